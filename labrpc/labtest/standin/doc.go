@@ -1,11 +1,12 @@
-// Package standin, for adapters, holds the packages that lab puts into its copy of the code under
-// test, so that code written for real time runs in virtual time and follows from a seed.
+// Package standin, for adapters, groups replacements for packages that the code under test uses.
+// The lab command substitutes them in its own copy of that code, so that a program written for real
+// time runs in virtual time, and is reproducible from a seed.
 //
-//	sync      locks that let virtual time pass
-//	deadlock  the same for github.com/sasha-s/go-deadlock
-//	rand      crypto/rand, seeded
-//	rand2     math/rand/v2, seeded
-//	clock     timers, readings of the clock, and busy loops
-//	printed   what the code prints
-//	own       testing, labrpc and porcupine, for a repository's own tests
+//	sync      replaces sync, with locks that let virtual time advance
+//	deadlock  replaces github.com/sasha-s/go-deadlock, with the same locks
+//	rand      replaces crypto/rand, with seeded numbers
+//	rand2     replaces math/rand/v2, with seeded numbers
+//	clock     adjusts sleeps, clock readings and busy loops for virtual time
+//	printed   copies the code's output into the trace
+//	own       replaces testing, labrpc and porcupine, to run a repository's own tests
 package standin

@@ -1,5 +1,6 @@
-// Package clock, for adapters, makes up for code taking no virtual time. Correct programs rely on
-// a clock that moves while they run, so lab run -code adds calls of this package to its copy.
+// Package clock, for adapters, compensates for the fact that executing code takes no virtual time.
+// Correct programs may rely on a clock that advances while they run, so "lab run -code" inserts
+// calls of this package into its copy of the code under test.
 package clock
 
 import (
@@ -10,37 +11,45 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// Late returns how long a sleep of d takes: a little longer, so that time.Since(before) > d holds
-// afterwards, and at least a millisecond, so that polling stays cheap. A sleep of 0 stays one.
-// Late does not return in a process that has been stopped after a crash.
+// Late returns the duration to use in place of a sleep of d. The result is 0.1% longer, so that the
+// sleeper wakes late as in real time, and time.Since(start) > d holds. It is also at least a
+// millisecond, so that polling stays cheap. A duration of 0 or less is returned unchanged.
+//
+// Late blocks forever if the caller's simulated process has been stopped after a crash.
 func Late(d time.Duration) time.Duration {
 	stalls.Proceed()
 	if d <= 0 {
 		return d
 	}
 	d = max(d, time.Millisecond)
-	return max(d, d+d/1000) // the sum may overflow
+	extended := d + d/1000
+	if extended < d { // The sum has overflowed.
+		return d
+	}
+	return extended
 }
 
-// latest is the last result of Distinct, and its run.
-var latest struct {
+// lastDistinct holds the latest result of Distinct, and the simulated world in which it was read.
+var lastDistinct struct {
 	sync.Mutex
 	world *sim.World
 	time  time.Time
 }
 
-// Distinct returns now, or a slightly later time if that is needed to be at least one unit after
-// all earlier results in this run. So IDs and seeds that are read from the clock differ.
+// Distinct returns now, increased if necessary to be at least unit after every earlier result in
+// the current run. This keeps IDs and random seeds that are derived from the clock unique.
 func Distinct(unit time.Duration, now time.Time) time.Time {
-	w := sim.Current()
-	if w == nil {
+	world := sim.Current()
+	if world == nil {
 		return now
 	}
-	latest.Lock()
-	defer latest.Unlock()
-	if next := latest.time.Add(unit); latest.world == w && now.Before(next) {
-		now = next
+	lastDistinct.Lock()
+	defer lastDistinct.Unlock()
+	earliest := lastDistinct.time.Add(unit)
+	if lastDistinct.world == world && now.Before(earliest) {
+		now = earliest
 	}
-	latest.world, latest.time = w, now
+	lastDistinct.world = world
+	lastDistinct.time = now
 	return now
 }

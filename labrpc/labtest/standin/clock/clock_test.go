@@ -41,7 +41,7 @@ func TestOnlyBusyWaitingTakesTime(t *testing.T) {
 			}
 			return time.Since(began)
 		}
-		require.Equal(t, 10*time.Millisecond, took(patience+10*batch))
-		require.Zero(t, took(patience), "it has blocked since")
+		require.Equal(t, 10*time.Millisecond, took(busyIterations+10*iterationsPerCheck))
+		require.Zero(t, took(busyIterations), "it has blocked since")
 	})
 }

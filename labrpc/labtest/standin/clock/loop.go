@@ -12,48 +12,66 @@ import (
 )
 
 const (
-	batch    = 8    // iterations between two looks at the clock
-	patience = 4096 // iterations at one instant after which a loop counts as busy waiting
+	iterationsPerCheck = 8    // how often a Loop reads the clock
+	busyIterations     = 4096 // iterations at one virtual instant that count as busy waiting
+
+	busySleep          = time.Millisecond // sleep per check of a busy loop
+	sleepsBeforeReport = int(time.Second / busySleep)
 )
 
-// A Loop lets time pass in a loop that waits without blocking. Otherwise virtual time would stand
-// still until the loop ends, and the loop would run until time passes. A Loop belongs to one call
-// of a function; its zero value is ready to use.
+// A Loop inserts sleeps into a loop that busy-waits. Without them, virtual time would stand still
+// until the loop ends, and the loop would run until time advances. Each call of an instrumented
+// function has its own Loop. The zero value is ready to use.
 type Loop struct {
-	turns  int   // since the clock last moved by itself
-	now    int64 // at the last look
-	pauses int   // since the clock last moved by itself
+	lastCheck int64 // virtual time of the previous check, in Unix nanoseconds
+
+	// These counters are reset whenever the loop blocks by itself and time advances.
+	iterations int
+	sleeps     int
 }
 
-// Turn counts an iteration.
+// Turn must be called in each iteration of the loop. It may sleep.
 func (l *Loop) Turn() {
-	l.turns++
-	if l.turns%batch == 0 {
-		l.look()
+	l.iterations++
+	if l.iterations%iterationsPerCheck == 0 {
+		l.sleepIfBusy()
 	}
 }
 
-func (l *Loop) look() {
-	stalls.Proceed()
-	switch now := time.Now().UnixNano(); {
-	case stalls.HasJustSpun(): // a lock has let that time pass, and each turn costs real time
-		l.turns = max(l.turns, patience)
-	case now != l.now:
-		*l = Loop{now: now}
+// sleepIfBusy sleeps briefly if the loop has run for many iterations without blocking.
+func (l *Loop) sleepIfBusy() {
+	stalls.Proceed() // This blocks forever if the simulated process has crashed.
+	now := time.Now().UnixNano()
+	if stalls.HasJustSpun() {
+		// Time has advanced only because a mutex detected the busy waiting first, and slept. Skip
+		// the remaining iterations up to the threshold, since each of them costs real time.
+		l.iterations = max(l.iterations, busyIterations)
+	} else if now != l.lastCheck {
+		*l = Loop{lastCheck: now}
 		return
 	}
-	if l.turns < patience {
+	if l.iterations < busyIterations {
 		return
 	}
-	// The loop may be endless by mistake, so the story of a failure names it.
-	l.pauses++
-	if l.pauses == int(time.Second/time.Millisecond) {
-		if w := sim.Current(); w != nil && w.Traced() {
-			_, file, line, _ := runtime.Caller(2)
-			w.Record(sim.Event{Kind: trace.Shown, Finding: trace.BusyLoop}.Described(contract.Say(
-				"the loop at %s:%d has run for a second without blocking", path.Base(file), line)))
-		}
+
+	l.sleeps++
+	if l.sleeps == sleepsBeforeReport {
+		reportBusyLoop()
 	}
-	time.Sleep(time.Millisecond)
-	l.now = time.Now().UnixNano()
+	time.Sleep(busySleep)
+	l.lastCheck = time.Now().UnixNano()
+}
+
+// reportBusyLoop records the loop's position in the trace. The loop may be endless by mistake, and
+// a failure report can then point to it.
+func reportBusyLoop() {
+	world := sim.Current()
+	if world == nil || !world.Traced() {
+		return
+	}
+	const skippedFrames = 3 // reportBusyLoop, sleepIfBusy and Turn
+	_, file, line, _ := runtime.Caller(skippedFrames)
+	description := contract.Say("the loop at %s:%d has run for a second without blocking",
+		path.Base(file), line)
+	world.Record(sim.Event{Kind: trace.Shown, Finding: trace.BusyLoop}.Described(description))
 }

@@ -1,6 +1,7 @@
-// Package deadlock, for adapters, replaces github.com/sasha-s/go-deadlock in code that lab run
-// -code tests. That package shares timers between runs, and stops virtual time while a goroutine
-// waits for a lock. These locks are the simulation's, which reports deadlocks itself.
+// Package deadlock, for adapters, replaces github.com/sasha-s/go-deadlock in the code that
+// "lab run -code" tests. The original does not work in a simulation: it shares timers between runs,
+// and stops virtual time while a goroutine waits for a lock. This package offers the same names,
+// backed by the simulator's locks. The simulator reports deadlocks itself.
 package deadlock
 
 import (
@@ -10,7 +11,7 @@ import (
 	"6.824/labrpc/labtest/standin/sync"
 )
 
-// The types of package sync.
+// Aliases for the types in the simulator's replacement for package sync.
 type (
 	Cond      = sync.Cond
 	Locker    = sync.Locker
@@ -22,7 +23,7 @@ type (
 	WaitGroup = sync.WaitGroup
 )
 
-// NewCond is sync.NewCond.
+// NewCond returns a new condition variable that uses the given lock.
 var NewCond = sync.NewCond
 
 // TimerPoolMode is the type of Opts.TimerPool.
@@ -35,7 +36,7 @@ const (
 	TimerPoolDisabled
 )
 
-// Opts lets code that sets options compile. They have no effect.
+// Opts exists so that code which sets go-deadlock's options compiles. The options have no effect.
 var Opts struct {
 	Disable, DisableLockOrderDetection, PrintAllCurrentGoroutines bool
 

@@ -6,43 +6,45 @@ import (
 	"6.824/labrpc"
 )
 
-// A Network is a part of the world's network that a test has made, and may clean up.
+// A Network is one test's view of the simulator's network. It remembers the client ends and servers
+// that were added through it, so that Cleanup can remove them without shutting down the network.
 type Network struct {
 	*labrpc.Network
 
-	mu      sync.Mutex
-	ends    []any
-	servers []any
+	mu          sync.Mutex
+	endNames    []any
+	serverNames []any
 }
 
-// MakeNetwork returns a part of the world's network.
-func MakeNetwork() *Network { return &Network{Network: current.Load().Net()} }
+// MakeNetwork returns a new view of the current run's simulated network.
+func MakeNetwork() *Network { return &Network{Network: currentWorld.Load().Net()} }
 
-// MakeEnd returns a new client end.
+// MakeEnd adds a client end with the given name to the network, and returns it.
 func (n *Network) MakeEnd(name any) *labrpc.ClientEnd {
 	n.mu.Lock()
-	n.ends = append(n.ends, name)
+	n.endNames = append(n.endNames, name)
 	n.mu.Unlock()
 	return n.Network.MakeEnd(name)
 }
 
-// AddServer adds a server.
-func (n *Network) AddServer(name any, s *labrpc.Server) {
+// AddServer adds server to the network under the given name.
+func (n *Network) AddServer(name any, server *labrpc.Server) {
 	n.mu.Lock()
-	n.servers = append(n.servers, name)
+	n.serverNames = append(n.serverNames, name)
 	n.mu.Unlock()
-	n.Network.AddServer(name, s)
+	n.Network.AddServer(name, server)
 }
 
-// Cleanup deletes the servers and ends of this part. The world's network goes on.
+// Cleanup removes the servers and client ends that were added through n. The underlying network
+// keeps running.
 func (n *Network) Cleanup() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for _, name := range n.servers {
+	for _, name := range n.serverNames {
 		n.DeleteServer(name)
 	}
-	for _, name := range n.ends {
+	for _, name := range n.endNames {
 		n.DeleteEnd(name)
 	}
-	n.servers, n.ends = nil, nil
+	n.serverNames, n.endNames = nil, nil
 }

@@ -2,29 +2,30 @@ package own
 
 import "sync"
 
-// outside runs functions on a goroutine that belongs to no world. Its channels are made outside,
-// too, so virtual time stands still while somebody waits for them.
-var outside struct {
-	mu   sync.Mutex
-	work chan func()
-	done chan struct{}
-}
+// These channels connect InRealTime to a worker goroutine. The worker and the channels are created
+// during package initialization, so they are outside of every simulation. Virtual time stands still
+// while a simulated goroutine waits on such a channel.
+var (
+	realTimeJobs = make(chan func())
+	realTimeDone = make(chan struct{})
+)
+
+// realTimeMu serializes the calls of InRealTime.
+var realTimeMu sync.Mutex
 
 func init() {
-	outside.work = make(chan func())
-	outside.done = make(chan struct{})
 	go func() {
-		for f := range outside.work {
-			f()
-			outside.done <- struct{}{}
+		for job := range realTimeJobs {
+			job()
+			realTimeDone <- struct{}{}
 		}
 	}()
 }
 
-// InRealTime calls f outside of the world, where the clock is real.
+// InRealTime calls f outside the simulation, where the clock is real, and waits for it to return.
 func InRealTime(f func()) {
-	outside.mu.Lock()
-	defer outside.mu.Unlock()
-	outside.work <- f
-	<-outside.done
+	realTimeMu.Lock()
+	defer realTimeMu.Unlock()
+	realTimeJobs <- f
+	<-realTimeDone
 }

@@ -1,9 +1,10 @@
-// Package own, for adapters, runs a course repository's own tests in a simulated world, for lab
-// run -own, which gave it its name: minutes take seconds, and a seed brings a failure back.
+// Package own, for adapters, runs a course repository's own tests in the simulator, as requested by
+// "lab run -own". In virtual time, tests that take minutes finish in seconds, and a failure can be
+// reproduced from its seed.
 //
-// The tests are written for real time and package testing, and are not changed. The packages
-// testing and labrpc below this one replace those that they import. So [Run] makes each test a
-// scenario whose network is that of the world, and a failed test is a violation.
+// The tests need no changes. The lab command redirects their imports of testing, labrpc and
+// porcupine to the subpackages of this package. [Run] then runs each test as a scenario on the
+// simulated network, and reports a test failure as a violation.
 package own
 
 import (
@@ -15,34 +16,46 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// A Test is a test of the repository.
+// A Test is one test function of the repository.
 type Test struct {
 	Name string
-	Doc  string // what it tries, in a line
-	Skip string // why it can't run, "" if it can
+	Doc  string // one-line description
+	Skip string // reason to skip the test; empty if the test can run
 	Func func(*T)
 }
 
-// current is the world of the run. The tests don't know it, and ask for a network by a function
-// without arguments: so a process can have one run at a time.
-var current atomic.Pointer[sim.World]
+// currentWorld is the simulated world of the running test. It has to be global, because tests call
+// functions such as MakeNetwork without arguments. So a process can run only one test at a time.
+var currentWorld atomic.Pointer[sim.World]
 
-// Run runs the tests of a package as scenarios.
-func Run(t *testing.T, suite string, tests []Test) {
-	s := labtest.NewSuite(suite, nil, labtest.Learners())
+// Run runs tests as the scenarios of a suite with the given name.
+func Run(t *testing.T, suiteName string, tests []Test) {
+	// "lab run -stalls" sets this variable to request random delays of goroutines. Only brief
+	// delays are used, because long ones would break the tests' timing assumptions.
 	stalls := sim.NoStalls
-	if os.Getenv("LAB_STALLS") != "" { // lab run -stalls; long ones would break the tests' timing
+	if os.Getenv("LAB_STALLS") != "" {
 		stalls = sim.BriefStalls
 	}
+
+	suite := labtest.NewSuite(suiteName, nil, labtest.Learners())
 	for _, test := range tests {
-		s.Add(labtest.Scenario{Name: test.Name, Doc: test.Doc, Skip: test.Skip, Course: true,
-			Stalls: stalls, Run: func(w *sim.World) {
-				current.Store(w)
-				t := &T{name: test.Name, world: w}
-				defer t.cleanup()
-				test.Func(t)
-			}})
+		suite.Add(labtest.Scenario{
+			Name:   test.Name,
+			Doc:    test.Doc,
+			Skip:   test.Skip,
+			Course: true,
+			Stalls: stalls,
+			Run:    test.run,
+		})
 	}
-	t.Cleanup(func() { current.Store(nil) })
-	s.Run(t)
+	t.Cleanup(func() { currentWorld.Store(nil) })
+	suite.Run(t)
+}
+
+// run runs the test once, in the given world.
+func (test Test) run(world *sim.World) {
+	currentWorld.Store(world)
+	t := &T{name: test.Name, world: world}
+	defer t.runCleanups()
+	test.Func(t)
 }

@@ -3,7 +3,6 @@ package own
 import (
 	"context"
 	"fmt"
-	"log"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -12,11 +11,11 @@ import (
 	"sync"
 	"time"
 
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
-// A T replaces a [testing.T]. A failure ends the run.
+// T replaces [testing.T] for a test that runs in the simulator. Unlike with testing.T, any failure
+// ends the simulated run, even a failure that is reported with Error or Fail.
 type T struct {
 	name  string
 	world *sim.World
@@ -26,59 +25,8 @@ type T struct {
 	cleanups []func()
 }
 
-// failed is the check that a failed test violates.
-var failed = sim.NewCheckSet().Add(sim.Check{Name: "the test passes", Kind: contract.Safety})
-
-// fail ends the run with a text and the lines of the tests that led here.
-func (t *T) fail(text string) { fail(t.world, text) }
-
-func fail(w *sim.World, text string) {
-	text = strings.TrimSpace(text)
-	for _, line := range trail() {
-		if !strings.Contains(text, line) { // our tester names them, too
-			text += "\nat " + line
-		}
-	}
-	w.Fail(failed, "%s", text)
-}
-
-// Fatalf replaces that of package log, and ends the run instead of the process.
-func Fatalf(format string, args ...any) { Fatal(fmt.Sprintf(format, args...)) }
-
-// Fatalln replaces that of package log.
-func Fatalln(args ...any) { Fatal(fmt.Sprintln(args...)) }
-
-// Fatal replaces that of package log.
-func Fatal(args ...any) {
-	if current.Load() == nil { // in TestMain
-		log.Fatal(args...)
-	}
-	fail(current.Load(), fmt.Sprint(args...))
-	runtime.Goexit()
-}
-
-// Exit replaces that of package os.
-func Exit(code int) {
-	if current.Load() == nil { // in TestMain
-		os.Exit(code)
-	}
-	Fatalf("os.Exit(%d) was called", code)
-}
-
-// trail returns the calls in files of tests, which the course calls test.go or raft_test.go, the
-// innermost first.
-func trail() (lines []string) {
-	pc := make([]uintptr, 100)
-	for frames := runtime.CallersFrames(pc[:runtime.Callers(3, pc)]); ; {
-		frame, more := frames.Next()
-		if strings.HasSuffix(frame.File, "test.go") {
-			lines = append(lines, fmt.Sprintf("%s:%d", frame.File, frame.Line))
-		}
-		if !more {
-			return lines
-		}
-	}
-}
+// fail fails the test with the given message.
+func (t *T) fail(message string) { failRun(t.world, message) }
 
 // Fail fails the test.
 func (t *T) Fail() { t.fail("Fail was called") }
@@ -89,19 +37,19 @@ func (t *T) FailNow() {
 	runtime.Goexit()
 }
 
-// Error fails the test.
+// Error fails the test with a message that is formatted as by [fmt.Sprintln].
 func (t *T) Error(args ...any) { t.fail(fmt.Sprintln(args...)) }
 
-// Errorf fails the test.
+// Errorf fails the test with a message that is formatted as by [fmt.Sprintf].
 func (t *T) Errorf(format string, args ...any) { t.fail(fmt.Sprintf(format, args...)) }
 
-// Fatal fails the test and ends the calling goroutine.
+// Fatal is like Error, and also ends the calling goroutine.
 func (t *T) Fatal(args ...any) {
 	t.fail(fmt.Sprintln(args...))
 	runtime.Goexit()
 }
 
-// Fatalf fails the test and ends the calling goroutine.
+// Fatalf is like Errorf, and also ends the calling goroutine.
 func (t *T) Fatalf(format string, args ...any) {
 	t.fail(fmt.Sprintf(format, args...))
 	runtime.Goexit()
@@ -110,60 +58,61 @@ func (t *T) Fatalf(format string, args ...any) {
 // Failed reports whether the run has failed.
 func (t *T) Failed() bool { return t.world.Failed() }
 
-// Log adds a line to the record of the run.
+// Log adds a line to the run's trace, formatted as by [fmt.Sprintln].
 func (t *T) Log(args ...any) { t.world.Logf("%s", strings.TrimSpace(fmt.Sprintln(args...))) }
 
-// Logf adds a line to the record of the run.
+// Logf adds a line to the run's trace, formatted as by [fmt.Sprintf].
 func (t *T) Logf(format string, args ...any) { t.world.Logf(format, args...) }
 
-// Helper does nothing: a failure names all lines that led to it.
+// Helper does nothing, because a failure message lists all callers in test files anyway.
 func (t *T) Helper() {}
 
 // Name returns the test's name.
 func (t *T) Name() string { return t.name }
 
-// Parallel does nothing: other tests have worlds of their own.
+// Parallel does nothing, because each test runs in a separate simulation.
 func (t *T) Parallel() {}
 
-// Run runs f as a part of this test, and reports whether it passed.
+// Run runs f as a subtest in the same simulation, waits for it, and reports whether it passed.
 func (t *T) Run(name string, f func(*T)) bool {
-	part := &T{name: t.name + "/" + name, world: t.world}
+	subtest := &T{name: t.name + "/" + name, world: t.world}
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		defer part.cleanup()
-		f(part)
+		defer subtest.runCleanups()
+		f(subtest)
 	}()
 	<-done
 	return !t.Failed()
 }
 
-// Cleanup calls f when the test is over, after those that were added later.
+// Cleanup registers f to be called when the test ends. The last registered is called first.
 func (t *T) Cleanup(f func()) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.cleanups = append(t.cleanups, f)
 }
 
-func (t *T) cleanup() {
+// runCleanups calls the functions that were registered with Cleanup.
+func (t *T) runCleanups() {
 	for _, f := range slices.Backward(t.cleanups) {
 		f()
 	}
 }
 
-// Skip ends the test.
+// Skip is equivalent to Log followed by SkipNow.
 func (t *T) Skip(args ...any) {
 	t.Log(args...)
 	t.SkipNow()
 }
 
-// Skipf ends the test.
+// Skipf is equivalent to Logf followed by SkipNow.
 func (t *T) Skipf(format string, args ...any) {
 	t.Logf(format, args...)
 	t.SkipNow()
 }
 
-// SkipNow ends the test.
+// SkipNow marks the test as skipped and ends the calling goroutine.
 func (t *T) SkipNow() {
 	t.mu.Lock()
 	t.skipped = true
@@ -185,7 +134,7 @@ func (t *T) Context() context.Context {
 	return ctx
 }
 
-// Deadline reports that there is none.
+// Deadline always reports that the test has no deadline.
 func (t *T) Deadline() (deadline time.Time, ok bool) { return time.Time{}, false }
 
 // TempDir returns a new directory, which is removed when the test is over.
@@ -198,14 +147,14 @@ func (t *T) TempDir() string {
 	return dir
 }
 
-// Setenv sets a variable of the environment until the test is over.
+// Setenv sets an environment variable, and restores its previous value when the test ends.
 func (t *T) Setenv(key, value string) {
-	before, had := os.LookupEnv(key)
+	previous, wasSet := os.LookupEnv(key)
 	os.Setenv(key, value)
 	t.Cleanup(func() {
 		os.Unsetenv(key)
-		if had {
-			os.Setenv(key, before)
+		if wasSet {
+			os.Setenv(key, previous)
 		}
 	})
 }

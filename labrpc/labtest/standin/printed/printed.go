@@ -1,6 +1,6 @@
-// Package printed, for adapters, replaces the functions with which the code under test prints, in
-// the copy that the lab command builds. The text goes where it went before, and into the trace:
-// see [sim.Printing].
+// Package printed, for adapters, replaces the printing functions in the lab command's copy of the
+// code under test. The output still reaches its original destination, and is also recorded in the
+// trace of the run. See [sim.Printing].
 package printed
 
 import (
@@ -13,62 +13,70 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// Log returns the writer for a logger that writes to out.
+// Log wraps out, the destination of a logger, so that the logged text is also recorded.
 func Log(out io.Writer) io.Writer { return sim.Printing(out) }
 
-// file is Log for files only: what goes into a buffer or a hash is not printed.
-func file(out io.Writer) io.Writer {
+// traceIfFile wraps out so that its text is also recorded, but only if out is a file. Writing to a
+// buffer or a hash does not count as printing.
+func traceIfFile(out io.Writer) io.Writer {
 	if _, ok := out.(*os.File); ok {
 		return sim.Printing(out)
 	}
 	return out
 }
 
-// Print is fmt.Print.
+// Print replaces [fmt.Print].
 func Print(a ...any) (int, error) { return Fprint(os.Stdout, a...) }
 
-// Println is fmt.Println.
+// Println replaces [fmt.Println].
 func Println(a ...any) (int, error) { return Fprintln(os.Stdout, a...) }
 
-// Printf is fmt.Printf.
+// Printf replaces [fmt.Printf].
 func Printf(format string, a ...any) (int, error) { return Fprintf(os.Stdout, format, a...) }
 
-// Fprint is fmt.Fprint.
-func Fprint(w io.Writer, a ...any) (int, error) { return fmt.Fprint(file(w), a...) }
+// Fprint replaces [fmt.Fprint].
+func Fprint(w io.Writer, a ...any) (int, error) { return fmt.Fprint(traceIfFile(w), a...) }
 
-// Fprintln is fmt.Fprintln.
-func Fprintln(w io.Writer, a ...any) (int, error) { return fmt.Fprintln(file(w), a...) }
+// Fprintln replaces [fmt.Fprintln].
+func Fprintln(w io.Writer, a ...any) (int, error) { return fmt.Fprintln(traceIfFile(w), a...) }
 
-// Fprintf is fmt.Fprintf.
+// Fprintf replaces [fmt.Fprintf].
 func Fprintf(w io.Writer, format string, a ...any) (int, error) {
-	return fmt.Fprintf(file(w), format, a...)
+	return fmt.Fprintf(traceIfFile(w), format, a...)
 }
 
-// BuiltinPrint is like the built-in function print.
-func BuiltinPrint(a ...any) { fmt.Fprint(file(os.Stderr), strings.Join(shallow(a), "")) }
+// BuiltinPrint replaces the built-in function print.
+func BuiltinPrint(a ...any) { fmt.Fprint(traceIfFile(os.Stderr), formatLikeBuiltin(a, "")) }
 
-// BuiltinPrintln is like the built-in function println.
-func BuiltinPrintln(a ...any) { fmt.Fprintln(file(os.Stderr), strings.Join(shallow(a), " ")) }
+// BuiltinPrintln replaces the built-in function println.
+func BuiltinPrintln(a ...any) { fmt.Fprintln(traceIfFile(os.Stderr), formatLikeBuiltin(a, " ")) }
 
-// shallow formats values without calling their methods or reading what they point to, which the
-// built-in functions don't do either.
-func shallow(values []any) (texts []string) {
-	for _, value := range values {
-		switch v := reflect.ValueOf(value); {
-		case v.Kind() == reflect.String:
-			value = v.String()
-		case v.Kind() == reflect.Bool:
-			value = v.Bool()
-		case v.CanInt():
-			value = v.Int()
-		case v.CanUint():
-			value = v.Uint()
-		case v.CanFloat():
-			value = v.Float()
-		default:
-			value = reflect.TypeOf(value)
-		}
-		texts = append(texts, fmt.Sprint(value))
+// formatLikeBuiltin formats values and joins them with separator. Like the built-in print, it never
+// calls a method of a value or follows a pointer.
+func formatLikeBuiltin(values []any, separator string) string {
+	texts := make([]string, len(values))
+	for i, value := range values {
+		texts[i] = fmt.Sprint(scalarOrType(value))
 	}
-	return texts
+	return strings.Join(texts, separator)
+}
+
+// scalarOrType converts a string, boolean or number to a predeclared type, which has no methods.
+// For any other value, it returns the value's type.
+func scalarOrType(value any) any {
+	v := reflect.ValueOf(value)
+	switch {
+	case v.Kind() == reflect.String:
+		return v.String()
+	case v.Kind() == reflect.Bool:
+		return v.Bool()
+	case v.CanInt():
+		return v.Int()
+	case v.CanUint():
+		return v.Uint()
+	case v.CanFloat():
+		return v.Float()
+	default:
+		return reflect.TypeOf(value)
+	}
 }

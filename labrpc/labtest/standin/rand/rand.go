@@ -1,6 +1,6 @@
-// Package rand, for adapters, replaces crypto/rand in code of the course that lab run -code tests:
-// its clients draw their numbers there. Here they follow from the run's seed, as those of
-// math/rand do, so that a failure comes back. Don't draw secrets from it.
+// Package rand, for adapters, replaces crypto/rand in the code that "lab run -code" tests. Clients
+// written for the course draw their IDs from crypto/rand. This package draws from math/rand, which
+// the simulator seeds for each run, so that failures are reproducible. Never use it for secrets.
 package rand
 
 import (
@@ -8,33 +8,35 @@ import (
 	"encoding/base32"
 	"io"
 	"math/big"
-	random "math/rand"
+	mathrand "math/rand"
 )
 
-// Reader is the source.
-var Reader io.Reader = source{}
+// Reader is a source of pseudorandom bytes that are determined by the run's seed.
+var Reader io.Reader = seededReader{}
 
-type source struct{}
+// A seededReader reads from the global generator of math/rand. It never fails.
+type seededReader struct{}
 
-func (source) Read(b []byte) (int, error) {
+func (seededReader) Read(b []byte) (int, error) {
 	for i := range b {
-		b[i] = byte(random.Int())
+		b[i] = byte(mathrand.Int())
 	}
 	return len(b), nil
 }
 
-// Read fills b.
+// Read fills b with bytes from [Reader].
 func Read(b []byte) (int, error) { return Reader.Read(b) }
 
-// Int returns a number from 0 to max-1.
-func Int(from io.Reader, max *big.Int) (*big.Int, error) { return rand.Int(from, max) }
+// Int returns a uniform random number in [0, max), using bytes from r.
+func Int(r io.Reader, max *big.Int) (*big.Int, error) { return rand.Int(r, max) }
 
-// Prime returns a prime number with the given number of bits.
-func Prime(from io.Reader, bits int) (*big.Int, error) { return rand.Prime(from, bits) }
+// Prime returns a random prime with the given number of bits. It calls [rand.Prime].
+func Prime(r io.Reader, bits int) (*big.Int, error) { return rand.Prime(r, bits) }
 
-// Text returns 26 characters of the base32 alphabet, which is 130 bits.
+// Text returns 26 random characters of the base32 alphabet, as [rand.Text] does.
 func Text() string {
-	var bits [20]byte
-	_, _ = source{}.Read(bits[:]) // which can't fail
-	return base32.StdEncoding.EncodeToString(bits[:])[:26]
+	const length = 26
+	var data [20]byte // This encodes to 32 characters without padding.
+	_, _ = seededReader{}.Read(data[:])
+	return base32.StdEncoding.EncodeToString(data[:])[:length]
 }

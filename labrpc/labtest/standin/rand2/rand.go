@@ -1,32 +1,46 @@
-// Package rand, for adapters, stands for math/rand/v2 in code of the course that lab run -code
-// tests. Its functions draw from package math/rand, whose numbers follow from the run's seed;
-// those of math/rand/v2 can't be seeded.
+// Package rand, for adapters, replaces math/rand/v2 in the code that "lab run -code" tests. The
+// global generator of math/rand/v2 cannot be seeded. This package draws from math/rand instead,
+// which the simulator seeds for each run, so that failures are reproducible.
 package rand
 
 import (
-	random "math/rand"
+	randv1 "math/rand"
 	"math/rand/v2"
 )
 
-type source struct{}
+// A seededSource is a [rand.Source] that draws from the global generator of math/rand.
+type seededSource struct{}
 
-func (source) Uint64() uint64 { return random.Uint64() }
+func (seededSource) Uint64() uint64 { return randv1.Uint64() }
 
-var global = rand.New(source{})
+var global = rand.New(seededSource{})
 
-// The functions that draw from the source of the process.
+// Replacements for the top-level functions of math/rand/v2.
 var (
-	Int, Int32, Int64             = global.Int, global.Int32, global.Int64
-	IntN, Int32N, Int64N          = global.IntN, global.Int32N, global.Int64N
-	Uint, Uint32, Uint64          = global.Uint, global.Uint32, global.Uint64
-	UintN, Uint32N, Uint64N       = global.UintN, global.Uint32N, global.Uint64N
-	Float32, Float64, NormFloat64 = global.Float32, global.Float64, global.NormFloat64
-	ExpFloat64, Perm, Shuffle     = global.ExpFloat64, global.Perm, global.Shuffle
+	ExpFloat64  = global.ExpFloat64
+	Float32     = global.Float32
+	Float64     = global.Float64
+	Int         = global.Int
+	Int32       = global.Int32
+	Int32N      = global.Int32N
+	Int64       = global.Int64
+	Int64N      = global.Int64N
+	IntN        = global.IntN
+	NormFloat64 = global.NormFloat64
+	Perm        = global.Perm
+	Shuffle     = global.Shuffle
+	Uint        = global.Uint
+	Uint32      = global.Uint32
+	Uint32N     = global.Uint32N
+	Uint64      = global.Uint64
+	Uint64N     = global.Uint64N
+	UintN       = global.UintN
 )
 
-// N returns a number from 0 to n-1, of any type of integers. It panics if n is not positive.
+// N returns a pseudorandom number in [0, n), for any integer type. It panics if n is not positive.
 func N[T interface {
-	~int | ~int8 | ~int16 | ~int32 | ~int64 | ~uint | ~uint8 | ~uint16 | ~uint32 | ~uint64 | ~uintptr
+	~int | ~int8 | ~int16 | ~int32 | ~int64 |
+		~uint | ~uint8 | ~uint16 | ~uint32 | ~uint64 | ~uintptr
 }](n T) T {
 	if n <= 0 {
 		panic("invalid argument to N")
@@ -34,7 +48,7 @@ func N[T interface {
 	return T(global.Uint64N(uint64(n)))
 }
 
-// Types and functions for sources of the code's own.
+// Aliases for the types of explicitly seeded generators, which are already reproducible.
 type (
 	Rand    = rand.Rand
 	Source  = rand.Source
@@ -43,7 +57,10 @@ type (
 	Zipf    = rand.Zipf
 )
 
+// The constructors of explicitly seeded generators.
 var (
-	New, NewPCG         = rand.New, rand.NewPCG
-	NewChaCha8, NewZipf = rand.NewChaCha8, rand.NewZipf
+	New        = rand.New
+	NewChaCha8 = rand.NewChaCha8
+	NewPCG     = rand.NewPCG
+	NewZipf    = rand.NewZipf
 )

@@ -7,39 +7,62 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// A spin notices that somebody asks for a lock again and again: until this server is the leader,
-// say. Virtual time would stand still for such a loop, and nobody would ever be elected.
-type spin struct {
-	mu        sync.Mutex
-	asked     int       // since the last look at the clock
-	since     time.Time // the last look
-	impatient bool      // a goroutine had spun just before that
-	spun      time.Time // when one last did
+const (
+	// callsPerCheck is the number of lock calls at one virtual instant that count as spinning. It
+	// is high because a correct server may need its lock hundreds of times at one instant.
+	callsPerCheck = 1000
+	// callsPerCheckAfterSpin replaces callsPerCheck once spinning has been detected. It is lower
+	// because each call costs real time.
+	callsPerCheckAfterSpin = 50
+	// spinSleep is the virtual time for which a spinning goroutine is put to sleep.
+	spinSleep = time.Millisecond
+)
+
+// A spinDetector detects a loop that acquires a lock over and over without blocking, for example to
+// wait until its server is the leader. Such a loop would stop virtual time, so the awaited event
+// could never happen.
+type spinDetector struct {
+	mu           sync.Mutex
+	lockCalls    int       // number of lock calls since the last check
+	countStart   time.Time // virtual time from which lockCalls counts
+	recentlySpun bool      // whether the last check was within spinSleep of lastSpin
+	lastSpin     time.Time // virtual time at which spinning was last detected
 }
 
-// lock notes that somebody asks for the lock, and lets time pass if it has stood still for long. A
-// server may well need its lock hundreds of times at one instant. Once it spins, time passes after
-// fewer turns, because each costs real time.
-func (s *spin) lock() {
-	const patience, pause = 1000, time.Millisecond
+// sleepIfSpinning must be called before each attempt to acquire the lock. If the caller is
+// spinning, it sleeps so that virtual time advances.
+func (s *spinDetector) sleepIfSpinning() {
+	isSpinning := s.countCall()
+	if isSpinning {
+		time.Sleep(spinSleep)
+		stalls.Spun() // Tell the detector of busy loops that this sleep was not the loop's own.
+	}
+}
+
+// countCall counts one lock call. After each batch of calls it checks the clock, and reports
+// spinning if virtual time has stood still for the whole batch.
+func (s *spinDetector) countCall() bool {
 	s.mu.Lock()
-	s.asked++
-	if s.asked < patience && !(s.impatient && s.asked >= patience/20) {
-		s.mu.Unlock()
-		return
+	defer s.mu.Unlock()
+	batchSize := callsPerCheck
+	if s.recentlySpun {
+		batchSize = callsPerCheckAfterSpin
 	}
+	s.lockCalls++
+	if s.lockCalls < batchSize {
+		return false
+	}
+
 	now := time.Now()
-	spins := now.Equal(s.since)
-	s.asked, s.since = 0, now
-	if spins {
-		s.since = now.Add(pause)
-		s.spun = now
+	isSpinning := now.Equal(s.countStart)
+	s.lockCalls = 0
+	s.countStart = now
+	if isSpinning {
+		s.countStart = now.Add(spinSleep) // The next batch begins when the caller wakes up.
+		s.lastSpin = now
 	}
-	// Several goroutines that spin wake at different instants, so time moves between two looks.
-	s.impatient = now.Sub(s.spun) <= pause
-	s.mu.Unlock()
-	if spins {
-		time.Sleep(pause)
-		stalls.Spun()
-	}
+	// Several spinning goroutines wake at different instants, so time can advance a little between
+	// two checks although the spinning continues.
+	s.recentlySpun = now.Sub(s.lastSpin) <= spinSleep
+	return isSpinning
 }

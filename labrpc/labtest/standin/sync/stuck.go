@@ -9,52 +9,69 @@ import (
 	"time"
 )
 
-// stuck is the function of OnStuck.
-var stuck atomic.Pointer[func(wants, took string)]
+// stuckTimeout is the virtual time after which a goroutine that waits for a lock counts as stuck.
+const stuckTimeout = time.Second
 
-// OnStuck makes this package call f when a lock is held for a second while a goroutine waits for
-// it, with the statements that want it and that took it last. A nil f ends that.
-func OnStuck(f func(wants, took string)) {
-	if f == nil {
-		stuck.Store(nil)
+// stuckHandler holds the function that was passed to OnStuck, or nil.
+var stuckHandler atomic.Pointer[func(waiterSite, holderSite string)]
+
+// OnStuck registers handler to be called when a goroutine has waited a second for a lock. The
+// arguments describe where that goroutine requested the lock, and where the lock was last acquired.
+// A nil handler removes the registration.
+func OnStuck(handler func(waiterSite, holderSite string)) {
+	if handler == nil {
+		stuckHandler.Store(nil)
 		return
 	}
-	stuck.Store(&f)
+	stuckHandler.Store(&handler)
 }
 
-// wait waits for a turn.
-func (m *RWMutex) wait(w waiter) {
-	tell := stuck.Load()
-	select { // also if nobody listens, or tracing would change the schedule
-	case <-w.turn:
-	case <-time.After(time.Second):
-		m.mu.Lock()
-		took, told := m.holder, m.told
-		m.told = true
-		m.mu.Unlock()
-		if !told && tell != nil { // the first who waits says it for all
-			(*tell)(w.at.String(), took.String())
-		}
-		<-w.turn
+// awaitGrant blocks until req has been granted the lock, and reports the wait if it gets stuck.
+func (m *RWMutex) awaitGrant(req request) {
+	handler := stuckHandler.Load()
+	// Start the timer even without a handler, so that registering one does not change the schedule.
+	select {
+	case <-req.granted:
+		return
+	case <-time.After(stuckTimeout):
 	}
-}
 
-// A place is where a lock was asked for: the innermost calls.
-type place [6]uintptr
-
-func here() (p place) {
-	if stuck.Load() != nil {
-		runtime.Callers(2, p[:])
+	// If several goroutines are stuck behind the same holder, only the first one reports it.
+	m.mu.Lock()
+	holderSite := m.holderSite
+	isFirst := !m.reportedStuck
+	m.reportedStuck = true
+	m.mu.Unlock()
+	if isFirst && handler != nil {
+		(*handler)(req.site.String(), holderSite.String())
 	}
-	return p
+	<-req.granted
 }
 
-// String returns the innermost function outside of this package, and the line in it.
-func (p place) String() string {
-	for frames := runtime.CallersFrames(p[:]); ; {
+// A callSite holds the program counters of the innermost calls that requested a lock. It is long
+// enough to reach past this package's own methods.
+type callSite [6]uintptr
+
+// currentCallSite returns the caller's callSite. Capturing it is slow, so the result is empty
+// unless a handler is registered.
+func currentCallSite() callSite {
+	const skippedFrames = 2 // runtime.Callers and currentCallSite
+	var site callSite
+	if stuckHandler.Load() != nil {
+		runtime.Callers(skippedFrames, site[:])
+	}
+	return site
+}
+
+// String describes the innermost call outside this package's locks, as in
+// "raft.(*Raft).Start (raft.go:42)".
+func (s callSite) String() string {
+	frames := runtime.CallersFrames(s[:])
+	for {
 		f, more := frames.Next()
-		if !strings.Contains(f.Function, "/standin/sync.(*") &&
-			!strings.HasSuffix(f.Function, "/standin/sync.here") {
+		isLockCode := strings.Contains(f.Function, "/standin/sync.(*") ||
+			strings.HasSuffix(f.Function, "/standin/sync.currentCallSite")
+		if !isLockCode {
 			return fmt.Sprintf("%s (%s:%d)", path.Base(f.Function), path.Base(f.File), f.Line)
 		}
 		if !more {

@@ -1,5 +1,6 @@
-// Package labrpc, for adapters, replaces 6.824/labrpc in the tests that [own.Run] runs: each
-// network is a part of the world's.
+// Package labrpc, for adapters, replaces 6.824/labrpc in a course repository's tests, when
+// [own.Run] runs them in the simulator. The networks that these tests create are views of the
+// simulator's network.
 package labrpc
 
 import (
@@ -7,7 +8,7 @@ import (
 	"6.824/labrpc/labtest/standin/own"
 )
 
-// The types of the package that this one replaces, except that of networks.
+// Network is replaced. The other types are aliases for the original ones.
 type (
 	Network   = own.Network
 	ClientEnd = labrpc.ClientEnd
@@ -15,11 +16,11 @@ type (
 	Service   = labrpc.Service
 )
 
-// MakeNetwork returns a network in the world of the present run.
+// MakeNetwork returns a new view of the current run's simulated network.
 func MakeNetwork() *Network { return own.MakeNetwork() }
 
 // MakeServer returns a server without services.
 func MakeServer() *Server { return labrpc.MakeServer() }
 
-// MakeService returns a service with the handlers of rcvr.
+// MakeService returns a service whose RPC handlers are the methods of rcvr.
 func MakeService(rcvr any) *Service { return labrpc.MakeService(rcvr) }

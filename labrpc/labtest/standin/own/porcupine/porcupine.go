@@ -1,6 +1,7 @@
-// Package porcupine, for adapters, replaces github.com/anishathalye/porcupine in the tests that
-// [own.Run] runs. The check of a history can take very long, so the course's tests give up after a
-// while. In virtual time they never would.
+// Package porcupine, for adapters, replaces the linearizability checker
+// github.com/anishathalye/porcupine in a course repository's tests, when [own.Run] runs them in the
+// simulator. A check can take very long, so the tests give it a timeout. In virtual time that
+// timeout would never expire, so this package runs the check in real time.
 package porcupine
 
 import (
@@ -13,7 +14,7 @@ import (
 	"6.824/labrpc/labtest/standin/own"
 )
 
-// The types of the package that this one replaces.
+// Aliases for the types of the original package.
 type (
 	Annotation        = porcupine.Annotation
 	CheckResult       = porcupine.CheckResult
@@ -24,7 +25,7 @@ type (
 	Operation         = porcupine.Operation
 )
 
-// The constants of the package that this one replaces.
+// The constants of the original package.
 const (
 	CallEvent   = porcupine.CallEvent
 	ReturnEvent = porcupine.ReturnEvent
@@ -33,39 +34,40 @@ const (
 	Illegal     = porcupine.Illegal
 )
 
-// patience is what a check without a timeout gets.
-const patience = 10 * time.Second
+// defaultTimeout limits a check for which the caller gives no timeout.
+const defaultTimeout = 10 * time.Second
 
-// CheckOperations reports whether a history is linearizable, or may be: there is no time to
-// decide.
+// CheckOperations reports whether history is linearizable. It also returns true if the check is
+// still undecided after ten seconds.
 func CheckOperations(model Model, history []Operation) bool {
-	return CheckOperationsTimeout(model, history, patience) != Illegal
+	return CheckOperationsTimeout(model, history, defaultTimeout) != Illegal
 }
 
-// CheckOperationsTimeout checks a history for as long as timeout, of processor time.
+// CheckOperationsTimeout checks whether history is linearizable. It returns [Unknown] if that takes
+// more than about timeout of CPU time.
 func CheckOperationsTimeout(model Model, history []Operation, timeout time.Duration) CheckResult {
 	result, _ := CheckOperationsVerbose(model, history, timeout)
 	return result
 }
 
-// CheckOperationsVerbose is [CheckOperationsTimeout] with what [Visualize] needs.
+// CheckOperationsVerbose is like [CheckOperationsTimeout], but also returns data for [Visualize].
 func CheckOperationsVerbose(model Model, history []Operation,
 	timeout time.Duration) (result CheckResult, info LinearizationInfo) {
 	own.InRealTime(func() {
-		cputime.Allow(timeout, func(timeout time.Duration) bool {
-			result, info = porcupine.CheckOperationsVerbose(model, history, timeout)
+		cputime.Allow(timeout, func(realTimeout time.Duration) (finished bool) {
+			result, info = porcupine.CheckOperationsVerbose(model, history, realTimeout)
 			return result != Unknown
 		})
 	})
 	return result, info
 }
 
-// Visualize writes a page that shows a history.
+// Visualize writes an HTML page that shows a checked history.
 func Visualize(model Model, info LinearizationInfo, output io.Writer) error {
 	return porcupine.Visualize(model, info, output)
 }
 
-// VisualizePath is [Visualize] for a file.
+// VisualizePath is like [Visualize], but writes to the file at path.
 func VisualizePath(model Model, info LinearizationInfo, path string) error {
 	return porcupine.VisualizePath(model, info, path)
 }

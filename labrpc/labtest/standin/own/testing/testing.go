@@ -1,4 +1,5 @@
-// Package testing, for adapters, replaces the standard library's in the tests that [own.Run] runs.
+// Package testing, for adapters, replaces the standard package testing in a course repository's
+// tests, when [own.Run] runs them in the simulator.
 package testing
 
 import (
@@ -7,10 +8,10 @@ import (
 	"6.824/labrpc/labtest/standin/own"
 )
 
-// A T is a test.
+// T replaces [testing.T] with a type that reports failures to the simulator.
 type T = own.T
 
-// These need no stand-in.
+// Aliases for the standard types that need no replacement.
 type (
 	B                  = testing.B
 	F                  = testing.F
@@ -25,7 +26,7 @@ type (
 	InternalTest       = testing.InternalTest
 )
 
-// The functions that know no T.
+// The standard functions that need no replacement.
 var (
 	AllocsPerRun  = testing.AllocsPerRun
 	Benchmark     = testing.Benchmark
@@ -40,7 +41,7 @@ var (
 	RunTests      = testing.RunTests
 )
 
-// TB has what tests and helpers call.
+// TB is the subset of [testing.TB] that tests and their helpers commonly use.
 type TB interface {
 	Cleanup(func())
 	Error(args ...any)
@@ -58,11 +59,11 @@ type TB interface {
 	TempDir() string
 }
 
-// Short reports that tests need not be short.
+// Short always returns false, since long tests are cheap in virtual time.
 func Short() bool { return false }
 
-// Verbose reports that nobody reads what tests print.
+// Verbose always returns false.
 func Verbose() bool { return false }
 
-// Testing reports that this is a test.
+// Testing always returns true.
 func Testing() bool { return true }

@@ -1,0 +1,78 @@
+package own
+
+import (
+	"fmt"
+	"log"
+	"os"
+	"runtime"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+)
+
+// checkTestPasses is the check that a failing test violates.
+var checkTestPasses = sim.NewCheckSet().Add(sim.Check{
+	Name: "the test passes",
+	Kind: contract.Safety,
+})
+
+// failRun ends the run in w with a violation. It appends the callers in test files to text.
+func failRun(w *sim.World, text string) {
+	text = strings.TrimSpace(text)
+	for _, position := range callersInTests() {
+		// The lab's tester package already puts these positions in its messages.
+		if !strings.Contains(text, position) {
+			text += "\nat " + position
+		}
+	}
+	w.Fail(checkTestPasses, "%s", text)
+}
+
+// callersInTests returns the "file:line" of each caller that is in a test file, innermost first.
+// The course's test files have names such as test.go and raft_test.go.
+func callersInTests() []string {
+	const (
+		maxFrames     = 100
+		skippedFrames = 3 // runtime.Callers, callersInTests and failRun
+	)
+	pcs := make([]uintptr, maxFrames)
+	n := runtime.Callers(skippedFrames, pcs)
+	frames := runtime.CallersFrames(pcs[:n])
+
+	var positions []string
+	for {
+		frame, more := frames.Next()
+		if strings.HasSuffix(frame.File, "test.go") {
+			positions = append(positions, fmt.Sprintf("%s:%d", frame.File, frame.Line))
+		}
+		if !more {
+			return positions
+		}
+	}
+}
+
+// Fatal replaces [log.Fatal]. It fails the current run and ends the calling goroutine instead of
+// the process. Outside of a run, as in TestMain, it calls log.Fatal.
+func Fatal(args ...any) {
+	if currentWorld.Load() == nil {
+		log.Fatal(args...)
+	}
+	failRun(currentWorld.Load(), fmt.Sprint(args...))
+	runtime.Goexit()
+}
+
+// Fatalf replaces [log.Fatalf]. See [Fatal].
+func Fatalf(format string, args ...any) { Fatal(fmt.Sprintf(format, args...)) }
+
+// Fatalln replaces [log.Fatalln]. See [Fatal].
+func Fatalln(args ...any) { Fatal(fmt.Sprintln(args...)) }
+
+// Exit replaces [os.Exit]. During a run it acts like [Fatal], whatever the code. Outside of a run,
+// as in TestMain, it calls os.Exit.
+func Exit(code int) {
+	if currentWorld.Load() == nil {
+		os.Exit(code)
+	}
+	Fatalf("os.Exit(%d) was called", code)
+}
