@@ -1,4 +1,6 @@
-// Package hunt, for suites, strikes at the worst moments: a leader, or the ends of a rare message.
+// Package hunt, for suites, provides fault injectors that watch a run and inject a fault, called a
+// strike, when it is most likely to expose a bug. [Hunter] targets the leader, and [Rare] targets
+// rare kinds of messages.
 package hunt
 
 import (
@@ -14,104 +16,142 @@ import (
 // countStrikes names the counter of the faults that a Hunter has injected.
 const countStrikes = "hunted"
 
-// Hunter is a nemesis that hits the leader at the worst moments: right after its election, some
-// time into its leadership, and at moments that the suite chooses. It injects ordinary faults, so
-// the schedule of the run, given back with -lab.faults, repeats them without a hunter.
+// strikeDelay is the time between the decision to strike and the fault. It gives the fault an
+// instant of its own, so that it falls between the same events when the schedule is replayed.
+const strikeDelay = time.Microsecond
+
+// The timing of a Hunter.
+const (
+	minPollMillis, maxPollMillis            = 5, 30   // interval between checks of who leads
+	maxNewLeaderMillis                      = 30      // wait before a new leader is struck
+	minCooldownMillis, cooldownSpreadMillis = 20, 600 // quiet time after a strike
+
+	pollsPerStrike   = 40 // an established leader is struck at one in this many polls
+	momentsPerStrike = 3  // one in this many events selected by Hunter.Moment causes a strike
+)
+
+// Hunter crashes, pauses or partitions the leader: just after its election, at random times during
+// its term, and after events that the suite selects. Its strikes are ordinary faults, so passing
+// the run's fault schedule to -lab.faults reproduces them without a Hunter.
 type Hunter struct {
-	// Nodes are the machines among which it hunts; nil means all.
+	// Nodes lists the machines of the cluster. Nil means all machines.
 	Nodes []string
-	// Leader returns the present leader. If that takes time, it sleeps by the given handle.
+	// Leader returns the current leader. If it has to wait, it must sleep through the given actor.
 	Leader func(*sim.Actor) (node string, ok bool)
-	// Moment reports whether to strike right after an event: a proposal, say, or an append that
-	// reached one follower. It is called with every event and must not block. It may be nil.
+	// Moment reports whether an event is a good moment to strike, such as a proposal, or an append
+	// that has reached only one follower. It is called for every event and must not block. It may
+	// be nil.
 	Moment func(sim.Event) bool
 }
 
-// hunt is a Hunter at work.
-type hunt struct {
+// A leaderHunt is the state of one call of [Hunter.Hunt].
+type leaderHunt struct {
 	Hunter
-	w *sim.World
+	world *sim.World
+	end   time.Duration // virtual time at which the hunt ends
 
-	mu   sync.Mutex
-	r    *rand.Rand
-	over time.Duration // when the hunt ends
-	free time.Duration // when the last strike ends
+	mu         sync.Mutex // guards the fields below
+	rand       *rand.Rand
+	nextStrike time.Duration // earliest virtual time for the next strike
 }
 
-// Hunt hunts for span, as an actor, and counts its strikes as "hunted".
-func (h Hunter) Hunt(a *sim.Actor, span time.Duration) {
-	w := a.World
+// Hunt injects faults for the duration span, during which it blocks actor. It adds the number of
+// strikes to the run's counter "hunted".
+func (h Hunter) Hunt(actor *sim.Actor, span time.Duration) {
+	world := actor.World
 	if h.Nodes == nil {
-		for _, n := range w.Machines() {
-			h.Nodes = append(h.Nodes, n.Name())
-		}
+		h.Nodes = machineNames(world)
 	}
-	x := &hunt{Hunter: h, w: w, r: w.Rand("hunter"), over: w.Now() + span}
+	hunt := &leaderHunt{
+		Hunter: h,
+		world:  world,
+		rand:   world.Rand("hunter"),
+		end:    world.Now() + span,
+	}
 	if h.Moment != nil {
-		x.lookOut()
+		hunt.watchEvents()
 	}
-	last := ""
-	for w.Now() < x.over {
-		a.Sleep(min(x.ms(5, 30), x.over-w.Now()))
-		leader, ok := h.Leader(a)
-		switch {
-		case !ok:
-		case leader != last:
-			last = leader
-			a.Sleep(min(x.ms(0, 30), x.over-w.Now())) // into its first round of messages
-			x.strike(a, leader)
-		case x.one(40):
-			x.strike(a, leader)
+	hunt.pollLeader(actor)
+}
+
+func machineNames(world *sim.World) []string {
+	var names []string
+	for _, machine := range world.Machines() {
+		names = append(names, machine.Name())
+	}
+	return names
+}
+
+// pollLeader strikes each new leader, and occasionally an established one, until the hunt ends.
+func (h *leaderHunt) pollLeader(actor *sim.Actor) {
+	previousLeader := ""
+	for h.world.Now() < h.end {
+		h.sleepBetween(actor, minPollMillis, maxPollMillis)
+		leader, ok := h.Leader(actor)
+		if !ok {
+			continue
+		}
+		if leader != previousLeader {
+			previousLeader = leader
+			// Strike in the middle of the new leader's first round of messages.
+			h.sleepBetween(actor, 0, maxNewLeaderMillis)
+			h.strike(actor, leader)
+		} else if h.randomInt(pollsPerStrike) == 0 {
+			h.strike(actor, leader)
 		}
 	}
 }
 
-// lookOut makes the hunter strike after some of its moments.
-func (x *hunt) lookOut() {
-	r := x.w.Rand("hunter's moments")
-	n := 0
-	x.w.OnEvent(func(e sim.Event) {
-		if e.At < x.over && x.Moment(e) && r.IntN(3) == 0 {
-			n++
-			x.w.Go(fmt.Sprintf("hunter's strike %d", n), func(a *sim.Actor) {
-				if leader, ok := x.Leader(a); ok {
-					x.strike(a, leader)
-				}
-			})
+// watchEvents arranges for strikes after some of the events that h.Moment selects.
+func (h *leaderHunt) watchEvents() {
+	random := h.world.Rand("hunter's moments")
+	count := 0
+	h.world.OnEvent(func(e sim.Event) {
+		if e.At >= h.end || !h.Moment(e) {
+			return
 		}
+		if random.IntN(momentsPerStrike) != 0 {
+			return
+		}
+		// Finding the leader may block, which an event callback must not do.
+		count++
+		h.world.Go(fmt.Sprintf("hunter's strike %d", count), func(actor *sim.Actor) {
+			if leader, ok := h.Leader(actor); ok {
+				h.strike(actor, leader)
+			}
+		})
 	})
 }
 
-func (x *hunt) ms(lo, hi int) time.Duration {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	return time.Duration(lo+x.r.IntN(hi-lo+1)) * time.Millisecond
+// sleepBetween sleeps for a random time in the given range, but not past the end of the hunt.
+func (h *leaderHunt) sleepBetween(actor *sim.Actor, minMillis, maxMillis int) {
+	millis := minMillis + h.randomInt(maxMillis-minMillis+1)
+	actor.Sleep(min(time.Duration(millis)*time.Millisecond, h.end-h.world.Now()))
 }
 
-// one is true with probability 1/n.
-func (x *hunt) one(n int) bool {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	return x.r.IntN(n) == 0
+// randomInt returns a random number in [0, n).
+func (h *leaderHunt) randomInt(n int) int {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.rand.IntN(n)
 }
 
-// aMoment is the delay between the decision to strike and the fault. So the fault has an instant
-// of its own, and falls between the same events when the schedule is replayed.
-const aMoment = time.Microsecond
-
-// strike hits the leader, unless the last strike still lasts.
-func (x *hunt) strike(a *sim.Actor, leader string) {
-	x.mu.Lock()
-	now := x.w.Now()
-	if now < x.free || now >= x.over {
-		x.mu.Unlock()
+// strike injects a random fault at leader, unless the hunt is over or the previous strike or its
+// cooldown is still in progress.
+func (h *leaderHunt) strike(actor *sim.Actor, leader string) {
+	h.mu.Lock()
+	now := h.world.Now()
+	if now < h.nextStrike || now >= h.end {
+		h.mu.Unlock()
 		return
 	}
-	f := fault.Strike(x.r, x.Nodes, leader)
-	f.At = aMoment
-	f.For = min(f.For, x.over-now)
-	x.free = now + f.For + time.Duration(20+x.r.IntN(600))*time.Millisecond
-	x.mu.Unlock()
-	x.w.Count(countStrikes)
-	a.Inject(fault.Schedule{f})
+	f := fault.Strike(h.rand, h.Nodes, leader)
+	f.At = strikeDelay
+	f.For = min(f.For, h.end-now)
+	cooldownMillis := minCooldownMillis + h.rand.IntN(cooldownSpreadMillis)
+	h.nextStrike = now + f.For + time.Duration(cooldownMillis)*time.Millisecond
+	h.mu.Unlock()
+
+	h.world.Count(countStrikes)
+	actor.Inject(fault.Schedule{f})
 }

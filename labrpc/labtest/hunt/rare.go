@@ -2,9 +2,7 @@ package hunt
 
 import (
 	"math/rand/v2"
-	"reflect"
 	"slices"
-	"strconv"
 	"time"
 
 	"6.824/labrpc"
@@ -16,145 +14,138 @@ import (
 // CountRareStrikes names the counter of the faults that were injected at a rare message.
 const CountRareStrikes = "struck at a rare message"
 
-// Rare is a nemesis that strikes at rare kinds of message. Most messages are heartbeats, so a
-// fault at a random time seldom falls next to a granted vote or the last step of a hand-over.
+// Rare injects faults, called strikes, around rare kinds of messages. Most messages are heartbeats,
+// so a fault at a random time seldom coincides with a granted vote or the last step of a hand-over.
 // Rare strikes a rare kind almost as often as a common one.
 //
-// It needs no knowledge of the protocol. A message's kind is its method, its flags and error
-// codes, and which of its lists are empty. The kind of a reply includes that of its request, and
-// that of the server's previous reply.
+// It needs no knowledge of the protocol. A message's kind consists of its method, its flags and
+// error codes, and which of its lists are empty. The kind of a reply also includes the kinds of the
+// request and of the server's previous reply.
 //
-// A strike delays or loses the message, or hits its sender or receiver: with a crash, a crash in
-// one of its next writes, or a cut from its group. There is one strike at a time. Strikes are
-// ordinary faults, like those of a [Hunter].
+// A strike delays or drops the message, or hits its sender or receiver with a crash, a crash during
+// a disk write, or isolation from its group. Strikes do not overlap. They are ordinary faults, so
+// the run's fault schedule reproduces them.
 type Rare struct {
-	// Groups are the machines that may be struck, by replica group. Nil means one group of all.
+	// Groups lists the machines that may be struck, by replica group. Nil means that all machines
+	// form one group.
 	Groups [][]string
-	// Wanted reports whether a message may be struck at. It must say the same of a request and its
-	// reply. Nil means all.
+	// Wanted reports whether a message may trigger a strike. It must give the same result for a
+	// request and its reply. Nil accepts all messages.
 	Wanted func(*labrpc.Event) bool
 }
 
-// rareHunt is a Rare at work. Only the engine uses it.
+// A rareHunt is the state of one call of [Rare.Hunt]. It needs no lock, because the simulator calls
+// onMessage sequentially.
 type rareHunt struct {
 	Rare
-	a    *sim.Actor
-	r    *rand.Rand
-	over time.Duration // when the hunt ends
-	free time.Duration // when the next strike may come
-
-	seen     map[string]int    // messages, by kind
-	asked    map[call]string   // the kinds of requests that have no reply yet
-	previous map[string]string // by server: the kind of its latest reply
+	actor       *sim.Actor
+	rand        *rand.Rand
+	end         time.Duration  // virtual time at which the hunt ends
+	nextStrike  time.Duration  // earliest virtual time for the next strike
+	countByKind map[string]int // number of messages seen so far
+	classifier  *classifier
 }
 
-// A call is identified by its link and number.
-type call struct {
-	from, to string
-	n        uint64
-}
-
-// Hunt hunts for span, as an actor, and counts its strikes in [CountRareStrikes]. All
-// strikes end within the span.
-func (h Rare) Hunt(a *sim.Actor, span time.Duration) {
-	if h.Groups == nil {
-		h.Groups = make([][]string, 1)
-		for _, m := range a.Machines() {
-			h.Groups[0] = append(h.Groups[0], m.Name())
-		}
+// Hunt injects faults for the duration span, during which it blocks actor. All faults end within
+// the span. It adds the number of strikes to the run's counter [CountRareStrikes].
+func (r Rare) Hunt(actor *sim.Actor, span time.Duration) {
+	if r.Groups == nil {
+		r.Groups = [][]string{machineNames(actor.World)}
 	}
-	x := &rareHunt{Rare: h, a: a, r: a.Rand("rare messages"), over: a.Now() + span,
-		seen: map[string]int{}, asked: map[call]string{}, previous: map[string]string{}}
-	a.OnMessage(x.observe)
-	a.Sleep(span)
+	hunt := &rareHunt{
+		Rare:        r,
+		actor:       actor,
+		rand:        actor.Rand("rare messages"),
+		end:         actor.Now() + span,
+		countByKind: map[string]int{},
+		classifier:  newClassifier(),
+	}
+	actor.OnMessage(hunt.onMessage)
+	actor.Sleep(span)
 }
 
-// observe counts a message that was sent, and may strike at it.
-func (x *rareHunt) observe(e *labrpc.Event) {
-	if (e.Kind != labrpc.Sent && e.Kind != labrpc.Replied) || e.Due.IsZero() ||
-		x.a.Now() >= x.over || (x.Wanted != nil && !x.Wanted(e)) {
+// onMessage counts each message that is sent, and decides whether to strike.
+func (h *rareHunt) onMessage(e *labrpc.Event) {
+	isSend := e.Kind == labrpc.Sent || e.Kind == labrpc.Replied
+	hasArrivalTime := !e.Due.IsZero()
+	if !isSend || !hasArrivalTime || h.actor.Now() >= h.end {
 		return
 	}
-	kind := x.kindOf(e)
-	x.seen[kind]++
-	// The chance at a kind's nth message is proportional to 1/n, so the kind's strikes grow only
-	// with the logarithm of the number of its messages.
-	if x.a.Now() >= x.free && x.r.IntN(4*x.seen[kind]) == 0 {
-		x.strike(e)
-	}
-}
-
-func (x *rareHunt) kindOf(e *labrpc.Event) string {
-	kind := string(appendShape([]byte(e.Method), reflect.ValueOf(e.Body())))
-	id := call{e.From, e.To, e.N}
-	if !e.Reply {
-		if !e.OneWay {
-			x.asked[id] = kind
-		}
-		return kind
-	}
-	kind = x.asked[id] + " → " + kind
-	delete(x.asked, id)
-	previous := x.previous[e.To]
-	x.previous[e.To] = kind
-	return previous + ", " + kind
-}
-
-// codeFields are the usual names of plain strings that have few values.
-var codeFields = []string{"Err", "Kind", "Op", "Type"}
-
-// appendShape appends those parts of a message that have few values.
-func appendShape(b []byte, v reflect.Value) []byte {
-	v = reflect.Indirect(v)
-	switch v.Kind() {
-	case reflect.Bool:
-		return strconv.AppendBool(b, v.Bool())
-	case reflect.Slice, reflect.Map:
-		return strconv.AppendBool(b, v.Len() == 0)
-	case reflect.Struct:
-		for i := range v.NumField() {
-			f := v.Field(i)
-			if f.Kind() != reflect.String {
-				b = appendShape(b, f)
-			} else if f.Type().PkgPath() != "" ||
-				slices.Contains(codeFields, v.Type().Field(i).Name) {
-				b = append(append(b, ' '), f.String()...)
-			}
-		}
-	}
-	return b
-}
-
-// strike injects faults next to a message, unless neither of its ends may be struck.
-func (x *rareHunt) strike(e *labrpc.Event) {
-	ends := []string{e.From, e.To}
-	if e.Reply {
-		slices.Reverse(ends)
-	}
-	target := ends[x.r.IntN(2)]
-	if x.groupOf(target) == nil {
-		target = ends[1-slices.Index(ends, target)]
-	}
-	group := x.groupOf(target)
-	arrival := time.Until(e.Due) + aMoment
-	// From a restart that nobody notices to an absence that outlasts an election.
-	long := sim.LogUniform(x.r, 20*time.Millisecond, 1500*time.Millisecond).
-		Truncate(time.Millisecond)
-	long = min(long, x.over-x.a.Now()-arrival)
-	if group == nil || long <= 0 {
+	if h.Wanted != nil && !h.Wanted(e) {
 		return
 	}
-	faults := x.draw(ends[0], ends[1], target, group, arrival)
-	for i := range faults {
-		faults[i].For = long
+
+	kind := h.classifier.classify(e)
+	h.countByKind[kind]++
+	if h.actor.Now() < h.nextStrike {
+		return
 	}
-	x.free = x.a.Now() + arrival + long + time.Duration(x.r.IntN(300))*time.Millisecond
-	x.a.Count(CountRareStrikes)
-	x.a.Inject(faults)
+	// The n-th message of a kind is struck with probability 1/(baseOdds*n). So the number of
+	// strikes grows only logarithmically with the number of messages.
+	const baseOdds = 4
+	if h.rand.IntN(baseOdds*h.countByKind[kind]) == 0 {
+		h.strike(e)
+	}
 }
 
-func (x *rareHunt) groupOf(machine string) []string {
-	for _, group := range x.Groups {
+// A strikeTarget describes the message and the machine at which a strike is aimed.
+type strikeTarget struct {
+	sender, receiver string
+	afterArrival     time.Duration // time from now until just after the message arrives
+	victim           string        // the sender or the receiver
+	group            []string      // the victim's replica group; nil if neither end may be struck
+}
+
+// strike injects a fault around the message e, unless neither end of the message may be struck or
+// the hunt is about to end.
+func (h *rareHunt) strike(e *labrpc.Event) {
+	const (
+		minDuration       = 20 * time.Millisecond   // too short for the other machines to notice
+		maxDuration       = 1500 * time.Millisecond // longer than an election takes
+		maxCooldownMillis = 300
+	)
+	now := h.actor.Now()
+	target := h.chooseTarget(e)
+	duration := sim.LogUniform(h.rand, minDuration, maxDuration).Truncate(time.Millisecond)
+	duration = min(duration, h.end-now-target.afterArrival)
+	if target.group == nil || duration <= 0 {
+		return
+	}
+
+	f := h.chooseFault(target)
+	f.For = duration
+	cooldown := time.Duration(h.rand.IntN(maxCooldownMillis)) * time.Millisecond
+	h.nextStrike = now + target.afterArrival + duration + cooldown
+	h.actor.Count(CountRareStrikes)
+	h.actor.Inject(fault.Schedule{f})
+}
+
+// chooseTarget picks a random end of the message as the victim, or the other end if the first is
+// not in h.Groups.
+func (h *rareHunt) chooseTarget(e *labrpc.Event) strikeTarget {
+	sender, receiver := e.From, e.To
+	if e.Reply { // From is always the caller, even in a reply.
+		sender, receiver = receiver, sender
+	}
+	victim, other := sender, receiver
+	if h.rand.IntN(2) == 1 {
+		victim, other = other, victim
+	}
+	if h.groupOf(victim) == nil {
+		victim = other
+	}
+	return strikeTarget{
+		sender:       sender,
+		receiver:     receiver,
+		afterArrival: time.Until(e.Due) + strikeDelay,
+		victim:       victim,
+		group:        h.groupOf(victim),
+	}
+}
+
+// groupOf returns the element of h.Groups that contains machine, or nil.
+func (h *rareHunt) groupOf(machine string) []string {
+	for _, group := range h.Groups {
 		if slices.Contains(group, machine) {
 			return group
 		}
@@ -162,25 +153,52 @@ func (x *rareHunt) groupOf(machine string) []string {
 	return nil
 }
 
-// draw draws the faults of a strike, which begin when the message has left or when it has arrived.
-// target is its sender or its receiver.
-func (x *rareHunt) draw(from, to, target string, group []string,
-	arrival time.Duration) fault.Schedule {
-	one := []string{target}
-	peers := slices.DeleteFunc(slices.Clone(group), func(m string) bool { return m == target })
-	at := []time.Duration{aMoment, arrival}[x.r.IntN(2)]
-	mode := []disk.CrashMode{disk.Keep, disk.Lose, disk.Torn}[x.r.IntN(3)]
-	switch n := x.r.IntN(8); {
-	case n < 2:
-		kind := []string{fault.KindHold, fault.KindCut}[n]
-		return fault.Schedule{{At: aMoment, Kind: kind, From: []string{from}, To: []string{to}}}
-	case n < 4:
-		return fault.Schedule{{At: aMoment, Kind: fault.KindCrashAtWrite, Nodes: one, Mode: mode,
-			N: 1 + x.r.IntN(3)}}
-	case n < 6 || len(peers) == 0:
-		return fault.Schedule{{At: arrival, Kind: fault.KindCrash, Nodes: one, Mode: mode}}
-	case n == 6: // its group has what it sends, and it does not learn that
-		return fault.Schedule{{At: at, Kind: fault.KindCut, From: peers, To: one}}
+// A strikeType is one of the things that a strike of [Rare] can do.
+type strikeType int
+
+const (
+	holdMessage strikeType = iota
+	dropMessage
+	crashDuringWrite
+	crashOnArrival
+	cutIncoming // the group receives the victim's messages, but the victim never learns that
+	isolateVictim
+)
+
+// chooseFault returns a random fault, without a duration. The fault begins just after the message
+// has left, or just after it has arrived.
+func (h *rareHunt) chooseFault(t strikeTarget) fault.Fault {
+	victim := []string{t.victim}
+	peers := slices.DeleteFunc(slices.Clone(t.group), func(m string) bool { return m == t.victim })
+
+	start := pick(h.rand, strikeDelay, t.afterArrival)
+	mode := pick(h.rand, disk.Keep, disk.Lose, disk.Torn)
+	// The crashes are listed twice, to double their probability.
+	strike := pick(h.rand, holdMessage, dropMessage, crashDuringWrite, crashDuringWrite,
+		crashOnArrival, crashOnArrival, cutIncoming, isolateVictim)
+	needsPeers := strike == cutIncoming || strike == isolateVictim
+	if needsPeers && len(peers) == 0 {
+		strike = crashOnArrival
 	}
-	return fault.Schedule{{At: at, Kind: fault.KindPartition, Groups: [][]string{one, peers}}}
+
+	from, to := []string{t.sender}, []string{t.receiver}
+	switch strike {
+	case holdMessage:
+		return fault.Fault{At: strikeDelay, Kind: fault.KindHold, From: from, To: to}
+	case dropMessage:
+		return fault.Fault{At: strikeDelay, Kind: fault.KindCut, From: from, To: to}
+	case crashDuringWrite:
+		nthWrite := pick(h.rand, 1, 2, 3)
+		return fault.Fault{At: strikeDelay, Kind: fault.KindCrashAtWrite, Nodes: victim, Mode: mode,
+			N: nthWrite}
+	case crashOnArrival:
+		return fault.Fault{At: t.afterArrival, Kind: fault.KindCrash, Nodes: victim, Mode: mode}
+	case cutIncoming:
+		return fault.Fault{At: start, Kind: fault.KindCut, From: peers, To: victim}
+	default: // isolateVictim
+		return fault.Fault{At: start, Kind: fault.KindPartition, Groups: [][]string{victim, peers}}
+	}
 }
+
+// pick returns one of the options at random.
+func pick[T any](r *rand.Rand, options ...T) T { return options[r.IntN(len(options))] }

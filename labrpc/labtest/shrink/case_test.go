@@ -53,7 +53,7 @@ func TestCaseReadsAsLines(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, text, b.String())
 	require.Equal(t, c.Faults.Sorted(), read.Faults)
-	require.Equal(t, 2, read.line)
+	require.Equal(t, 2, read.headerLine)
 
 	driven := Case{Suite: "toy", Scenario: "TestToy", Check: "c"}
 	b.Reset()
@@ -119,7 +119,7 @@ func TestWithoutNames(t *testing.T) {
 	require.Equal(t, fault.Schedule{
 		{Kind: "pause", Nodes: []string{"a"}},
 		{Kind: "partition", Groups: [][]string{{"a"}, {"c"}}}, {Kind: "unreliable"},
-	}.String(), withoutNames(s, func(n string) bool { return n == "b" }).String())
+	}.String(), removeFromFaults(s, func(n string) bool { return n == "b" }).String())
 }
 
 func TestCaseKeepsThePartsThatItDoesWithout(t *testing.T) {

@@ -1,42 +1,58 @@
 package shrink
 
-// minimize is delta debugging (the complements of Zeller and Hildebrandt's ddmin): it removes runs
-// of items, long ones first, as long as the rest still fails. Unless it is stopped, the result is
-// 1-minimal: without any one item it does not fail.
+import "slices"
+
+// The results of testing a batch of candidates, other than the index of a failing candidate.
+const (
+	noneFailed = -1
+	outOfTime  = -2
+)
+
+// minimize returns a sublist of items that still makes a test fail. It uses delta debugging (the
+// complement step of Zeller and Hildebrandt's ddmin): it tries to remove chunks of items, and
+// halves the chunk size after each pass. Unless time runs out, the result is 1-minimal, meaning
+// that removing any single item makes the test pass.
 //
-// first gets several candidates at once, so that it can try them side by side. It returns the
-// index of the first one that fails, -1 if none does, or -2 if the time is up.
-func minimize[T any](items []T, beside int, first func(candidates [][]T) int) []T {
-	for chunk := len(items); chunk > 0; {
-		removed := false
-		for at := 0; at < len(items); {
-			var candidates [][]T
-			for from := at; from < len(items) && len(candidates) < beside; from += chunk {
-				candidates = append(candidates, without(items, from, min(from+chunk, len(items))))
-			}
-			switch i := first(candidates); i {
-			case -2:
+// firstFailing receives up to batchSize candidates, which it may test in parallel. It returns the
+// index of the first candidate that fails, or noneFailed, or outOfTime.
+func minimize[T any](items []T, batchSize int, firstFailing func(candidates [][]T) int) []T {
+	chunkSize := len(items)
+	for len(items) > 0 {
+		sizeBeforePass := len(items)
+		for start := 0; start < len(items); {
+			candidates := complements(items, start, chunkSize, batchSize)
+			index := firstFailing(candidates)
+			switch index {
+			case outOfTime:
 				return items
-			case -1:
-				at += chunk * len(candidates)
+			case noneFailed:
+				start += chunkSize * len(candidates)
 			default:
-				items = candidates[i]
-				at = at + chunk*i
-				removed = true
+				items = candidates[index]
+				start += chunkSize * index // Continue where the removed chunk was.
 			}
 		}
-		switch {
-		case chunk == 1 && !removed:
-			return items
-		case chunk > 1:
-			chunk = min((chunk+1)/2, max(len(items), 1))
+
+		if chunkSize == 1 && len(items) == sizeBeforePass {
+			break
 		}
+		chunkSize = min((chunkSize+1)/2, len(items))
 	}
 	return items
 }
 
+// complements returns up to limit copies of items. The first lacks the chunk that begins at start,
+// the second lacks the following chunk, and so on.
+func complements[T any](items []T, start, chunkSize, limit int) [][]T {
+	var lists [][]T
+	for from := start; from < len(items) && len(lists) < limit; from += chunkSize {
+		to := min(from+chunkSize, len(items))
+		lists = append(lists, without(items, from, to))
+	}
+	return lists
+}
+
 // without returns a copy of items without items[from:to].
 func without[T any](items []T, from, to int) []T {
-	rest := make([]T, 0, len(items)-(to-from))
-	return append(append(rest, items[:from]...), items[to:]...)
+	return slices.Delete(slices.Clone(items), from, to)
 }

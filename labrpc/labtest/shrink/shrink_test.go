@@ -15,19 +15,19 @@ import (
 func TestGroupsKeepThreeServersOrGo(t *testing.T) {
 	before := strings.Fields("config/0 a/0 a/1 a/2 a/3 b/0 b/1 b/2")
 	for n, want := range []bool{true, true, false, false, true, true, false, false, true} {
-		require.Equal(t, want, keepsGroups(before, before[:n]), before[:n])
+		require.Equal(t, want, groupsAreLargeEnough(before, before[:n]), before[:n])
 	}
 }
 
 // A run that takes longer than what is left of the budget does not begin.
 func TestRunsEndWithinTheBudget(t *testing.T) {
 	failed := &sim.Outcome{Violation: &sim.Violation{Check: "safety"}}
-	s := &shrinker{deadline: time.Now().Add(time.Hour), Failure: &Failure{Outcome: failed,
+	s := &shrinker{deadline: time.Now().Add(time.Hour), original: &Failure{Outcome: failed,
 		Run: func(*Case) *sim.Outcome { return failed }}}
-	require.Zero(t, s.first([]*Case{{}}))
-	require.Zero(t, s.first([]*Case{{}}))
-	s.took = 2 * time.Hour
-	require.Equal(t, -2, s.first([]*Case{{}}))
+	require.Zero(t, s.tryBatch([]*Case{{}}))
+	require.Zero(t, s.tryBatch([]*Case{{}}))
+	s.lastBatchTime = 2 * time.Hour
+	require.Equal(t, outOfTime, s.tryBatch([]*Case{{}}))
 	require.Equal(t, 2, s.runs)
 }
 
@@ -38,7 +38,7 @@ func TestShrinkingDoesNotChangeToAnotherPanic(t *testing.T) {
 			Code:    []contract.Quote{{Lines: []contract.SourceLine{{Line: line}}}}}}}
 	}
 	same := func(original, smaller *sim.Outcome) bool {
-		return (&shrinker{Failure: &Failure{Outcome: original}}).same(&Case{}, smaller)
+		return (&shrinker{original: &Failure{Outcome: original}}).reproduces(&Case{}, smaller)
 	}
 	require.True(t, same(failure("rule", "a", 1), failure("rule", "b", 2)))
 	require.True(t, same(failure(sim.NoPanic, "", 1), failure(sim.NoPanic, "", 1)))
@@ -48,9 +48,10 @@ func TestShrinkingDoesNotChangeToAnotherPanic(t *testing.T) {
 func TestOnlyAHistoryMayFailLaterInASmallerCase(t *testing.T) {
 	for check, want := range map[string]bool{"linearizability": true, "clients finish": false} {
 		first := &sim.Outcome{Violation: &sim.Violation{Check: check, At: time.Second}}
-		later := &sim.Outcome{Violation: &sim.Violation{Check: check, At: time.Second + spare}}
-		s := &shrinker{Failure: &Failure{Outcome: first}, best: &Case{}, outcome: first}
-		require.Equal(t, want, s.same(&Case{}, later), check)
+		later := &sim.Outcome{Violation: &sim.Violation{Check: check,
+			At: time.Second + defaultMargin}}
+		s := &shrinker{original: &Failure{Outcome: first}, best: &Case{}, bestOutcome: first}
+		require.Equal(t, want, s.reproduces(&Case{}, later), check)
 	}
 }
 

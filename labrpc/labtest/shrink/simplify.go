@@ -14,224 +14,174 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// simplify makes faults and operations shorter and narrower, one thing at a time, and the run
-// shorter.
+// simplify replaces the faults and client operations of the best case by simpler variants, and
+// compresses its timeline, as long as the case still fails. The case must be played: see [Case].
 func (s *shrinker) simplify() {
-	vary(s, func(c *Case) []fault.Fault { return c.Faults }, faultVariants)
-	vary(s, func(c *Case) []sim.Operation { return c.Ops }, operationVariants)
-	s.sooner()
-	s.shorter()
+	simplifyItems(s, func(c *Case) []fault.Fault { return c.Faults }, faultVariants)
+	simplifyItems(s, func(c *Case) []sim.Operation { return c.Ops }, operationVariants)
+	s.shortenIdlePeriods()
+	s.shortenRun()
 }
 
-// vary tries the variants of each item, and then the variants of the one that still fails.
-func vary[T any](s *shrinker, list func(*Case) []T, variants func(T) []T) {
-	for i := 0; i < len(list(s.best)); i++ {
-		for k := 0; i < len(list(s.best)); k++ {
-			all := variants(list(s.best)[i])
-			if k >= len(all) {
+// simplifyItems repeatedly replaces each item in one list of the best case by the first of its
+// variants with which the case still fails. listOf selects the list.
+func simplifyItems[T any](s *shrinker, listOf func(*Case) []T, variantsOf func(T) []T) {
+	for i := 0; i < len(listOf(s.best)); {
+		adopted := false
+		for _, variant := range variantsOf(listOf(s.best)[i]) {
+			adopted = s.tryChange(func(c *Case) { listOf(c)[i] = variant })
+			if adopted {
 				break
 			}
-			if s.try(func(c *Case) bool { list(c)[i] = all[k]; return true }) {
-				k = -1 // go on with its variants
-			}
+		}
+		if !adopted {
+			i++
 		}
 	}
 }
 
-// longText is the length up to which a text stays as it is.
-const longText = 12
-
-// operationVariants returns o with a shorter text or one list element less in its argument.
-func operationVariants(o sim.Operation) (all []sim.Operation) {
+// operationVariants returns copies of op, each with one simplification of its JSON argument.
+func operationVariants(op sim.Operation) []sim.Operation {
+	decoder := json.NewDecoder(bytes.NewReader(op.Arg))
+	decoder.UseNumber() // Large integers must not be rounded.
 	var arg any
-	d := json.NewDecoder(bytes.NewReader(o.Arg))
-	d.UseNumber()
-	if d.Decode(&arg) != nil {
+	if err := decoder.Decode(&arg); err != nil {
 		return nil
 	}
-	vary := func() {
-		if text, err := jsonl.Marshal(arg); err == nil {
-			o := o
-			o.Arg = text
-			all = append(all, o)
-		}
-	}
-	switch value := arg.(type) {
+
+	var simplerArgs []any
+	switch arg := arg.(type) {
 	case string:
-		if len(value) > longText {
-			arg = "x"
-			vary()
-		}
+		simplerArgs = valueVariants(arg)
 	case map[string]any:
-		for _, name := range slices.Sorted(maps.Keys(value)) {
-			whole := value[name]
-			switch old := whole.(type) {
-			case string:
-				if len(old) > longText {
-					value[name] = "x"
-					vary()
-				}
-			case []any:
-				for i := range old {
-					if len(old) > 1 {
-						value[name] = without(old, i, i+1)
-						vary()
-					}
-				}
-			}
-			value[name] = whole
+		simplerArgs = objectVariants(arg)
+	}
+
+	var variants []sim.Operation
+	for _, simpler := range simplerArgs {
+		if encoded, err := jsonl.Marshal(simpler); err == nil {
+			variant := op
+			variant.Arg = encoded
+			variants = append(variants, variant)
 		}
 	}
-	return all
+	return variants
 }
 
-// faultVariants returns faults that are a little weaker than f.
-func faultVariants(f fault.Fault) (all []fault.Fault) {
-	vary := func(change func(*fault.Fault)) {
-		g := f
-		change(&g)
-		if g.Check() == nil {
-			all = append(all, g)
+// objectVariants returns copies of a JSON object, each with one member simplified.
+func objectVariants(object map[string]any) []any {
+	var variants []any
+	for _, key := range slices.Sorted(maps.Keys(object)) {
+		for _, value := range valueVariants(object[key]) {
+			variant := maps.Clone(object)
+			variant[key] = value
+			variants = append(variants, variant)
 		}
 	}
-	for _, names := range []func(*fault.Fault) *[]string{
-		func(g *fault.Fault) *[]string { return &g.Nodes },
-		func(g *fault.Fault) *[]string { return &g.From },
-		func(g *fault.Fault) *[]string { return &g.To },
-	} {
-		if n := len(*names(&f)); n > 1 {
-			for i := range n {
-				vary(func(g *fault.Fault) { *names(g) = without(*names(g), i, i+1) })
-			}
-		}
-	}
-	if c := f.Link; c != nil {
-		for _, heal := range []func(*labrpc.Conditions){
-			func(c *labrpc.Conditions) { c.DropRequest = 0 },
-			func(c *labrpc.Conditions) { c.DropReply = 0 },
-			func(c *labrpc.Conditions) { c.Duplicate = 0 },
-			func(c *labrpc.Conditions) { c.Reorder, c.ReorderBy = 0, labrpc.Dist{} },
-			func(c *labrpc.Conditions) { c.Delay = labrpc.Dist{} },
-			func(c *labrpc.Conditions) { c.Bandwidth, c.Queue = 0, 0 },
-		} {
-			if healed := *c; true {
-				heal(&healed)
-				if healed != *c {
-					vary(func(g *fault.Fault) { g.Link = &healed })
-				}
-			}
-		}
-	}
-	for _, n := range []int{1, f.N / 2, f.N - 1} {
-		if n >= 1 && n < f.N && f.Kind != fault.KindRot { // no bit is simpler than another
-			vary(func(g *fault.Fault) { g.N = n })
-		}
-	}
-	if f.Mode == disk.Zeros {
-		vary(func(g *fault.Fault) { g.Mode = disk.Torn })
-	}
-	if f.Mode == disk.Torn {
-		vary(func(g *fault.Fault) { g.Mode = disk.Lose })
-	}
-	if f.Mode == disk.Torn || f.Mode == disk.Lose {
-		vary(func(g *fault.Fault) { g.Mode = disk.Keep })
-	}
-	if half := (f.For / 2).Round(time.Millisecond); f.For >= 20*time.Millisecond {
-		vary(func(g *fault.Fault) { g.For = half })
-		vary(func(g *fault.Fault) { g.At, g.For = f.At+f.For-half, half })
-	}
-	return all
+	return variants
 }
 
-// sooner shortens quiet times, so that what follows comes sooner.
-func (s *shrinker) sooner() {
-	for i := 0; s.best.Played; i++ {
-		times := s.best.times()
-		if i >= len(times) {
-			return
+// valueVariants returns simpler versions of a JSON value: "x" for a long string, and for a list,
+// the lists with one element removed.
+func valueVariants(value any) []any {
+	const maxUnchangedLength = 12
+	var variants []any
+	switch value := value.(type) {
+	case string:
+		if len(value) > maxUnchangedLength {
+			variants = append(variants, "x")
 		}
-		from := times[i]
-		before := time.Duration(0)
-		if i > 0 {
-			before = times[i-1]
-		}
-		by := (from - before) / 2
-		if by >= 50*time.Millisecond &&
-			s.try(func(c *Case) bool { c.shift(from, -by); return true }) {
-			i--
+	case []any:
+		for _, list := range shorterLists(value) {
+			variants = append(variants, list)
 		}
 	}
+	return variants
 }
 
-// shorter ends the run sooner, for failures that show only at the end, such as those of a history.
-func (s *shrinker) shorter() {
-	for _, share := range []time.Duration{2, 4, 8, 16} {
-		for s.try(func(c *Case) bool {
-			by := c.Until / share
-			c.Until -= by
-			c.Faults = slices.DeleteFunc(c.Faults,
-				func(f fault.Fault) bool { return f.At > c.Until })
-			c.Ops = slices.DeleteFunc(c.Ops,
-				func(op sim.Operation) bool { return op.At > c.Until })
-			return by >= 10*time.Millisecond && s.outcome.Violation.At > c.Until
-		}) {
-		}
+// shorterLists returns the nonempty lists that result from removing one element of list.
+func shorterLists[T any](list []T) [][]T {
+	if len(list) <= 1 {
+		return nil
 	}
+	lists := make([][]T, len(list))
+	for i := range list {
+		lists[i] = without(list, i, i+1)
+	}
+	return lists
 }
 
-// times lists the instants of faults and operations.
-func (c *Case) times() (all []time.Duration) {
-	for _, f := range c.Faults {
-		all = append(all, f.At)
-	}
-	for _, op := range c.Ops {
-		all = append(all, op.At)
-	}
-	slices.Sort(all)
-	return slices.Compact(all)
+// milderCrashModes maps each crash mode to the modes to try in its place.
+var milderCrashModes = map[disk.CrashMode][]disk.CrashMode{
+	disk.Zeros: {disk.Torn},
+	disk.Torn:  {disk.Lose, disk.Keep},
+	disk.Lose:  {disk.Keep},
 }
 
-// shift moves everything from a time on. Faults that are active then end sooner.
-func (c *Case) shift(from, by time.Duration) {
-	for i := range c.Faults {
-		switch f := &c.Faults[i]; {
-		case f.At >= from:
-			f.At += by
-		case f.For > 0 && f.At+f.For > from:
-			f.For = max(f.For+by, time.Millisecond)
+// faultVariants returns the valid faults that are weaker than f in one respect.
+func faultVariants(f fault.Fault) []fault.Fault {
+	var variants []fault.Fault
+	add := func(change func(*fault.Fault)) {
+		variant := f
+		change(&variant)
+		if err := variant.Check(); err == nil {
+			variants = append(variants, variant)
 		}
 	}
-	for i := range c.Ops {
-		if c.Ops[i].At >= from {
-			c.Ops[i].At += by
+
+	for _, nodes := range shorterLists(f.Nodes) {
+		add(func(v *fault.Fault) { v.Nodes = nodes })
+	}
+	for _, senders := range shorterLists(f.From) {
+		add(func(v *fault.Fault) { v.From = senders })
+	}
+	for _, receivers := range shorterLists(f.To) {
+		add(func(v *fault.Fault) { v.To = receivers })
+	}
+	if f.Link != nil {
+		for _, link := range linkVariants(*f.Link) {
+			add(func(v *fault.Fault) { v.Link = &link })
 		}
 	}
-	c.Until += by
+	if f.Kind != fault.KindRot { // For bit rot, N selects a bit, so a smaller N is no simpler.
+		for _, n := range smallerCounts(f.N) {
+			add(func(v *fault.Fault) { v.N = n })
+		}
+	}
+	for _, mode := range milderCrashModes[f.Mode] {
+		add(func(v *fault.Fault) { v.Mode = mode })
+	}
+
+	// Try only the first half of the fault's duration, and only the second half.
+	const minDurationToSplit = 20 * time.Millisecond
+	if f.For >= minDurationToSplit {
+		half := (f.For / 2).Round(time.Millisecond)
+		add(func(v *fault.Fault) { v.For = half })
+		add(func(v *fault.Fault) {
+			v.At += f.For - half
+			v.For = half
+		})
+	}
+	return variants
 }
 
-// tidy rounds the times of the case, if it still fails, and ends it with its failure.
-func (s *shrinker) tidy() {
-	for _, unit := range []time.Duration{time.Millisecond, 10 * time.Microsecond,
-		time.Microsecond} {
-		if s.best.Played && s.try(func(c *Case) bool { c.round(unit); return true }) {
-			break
+// linkVariants returns copies of a network link's conditions, each with one impairment removed.
+func linkVariants(link labrpc.Conditions) []labrpc.Conditions {
+	repairs := []func(*labrpc.Conditions){
+		func(c *labrpc.Conditions) { c.DropRequest = 0 },
+		func(c *labrpc.Conditions) { c.DropReply = 0 },
+		func(c *labrpc.Conditions) { c.Duplicate = 0 },
+		func(c *labrpc.Conditions) { c.Reorder, c.ReorderBy = 0, labrpc.Dist{} },
+		func(c *labrpc.Conditions) { c.Delay = labrpc.Dist{} },
+		func(c *labrpc.Conditions) { c.Bandwidth, c.Queue = 0, 0 },
+	}
+	var variants []labrpc.Conditions
+	for _, repair := range repairs {
+		variant := link
+		repair(&variant)
+		if variant != link {
+			variants = append(variants, variant)
 		}
 	}
-	s.try(func(c *Case) bool {
-		c.Until = (s.outcome.Violation.At + s.spare).Round(time.Millisecond)
-		return true
-	})
-}
-
-// lastRuns is the real time for tidy, beyond the budget.
-const lastRuns = 2 * time.Second
-
-func (c *Case) round(unit time.Duration) {
-	for i := range c.Faults {
-		f := &c.Faults[i]
-		f.At, f.For = f.At.Round(unit), f.For.Round(unit)
-	}
-	for i := range c.Ops {
-		c.Ops[i].At = c.Ops[i].At.Round(unit)
-	}
+	return variants
 }

@@ -11,154 +11,250 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// A run has hundreds of stalls, of which one or two matter. Leaving the others out rarely works:
-// each has shifted all that follows, and the one that matters must hit a narrow gap. So the
-// shrinker first looks for another run of the seed that fails the same check with few stalls.
+// A stall is an injected delay of one goroutine at one site in the source code. A run can have
+// hundreds of stalls, of which one or two cause the failure. Simply removing the others rarely
+// works: each stall shifts the timing of everything after it, and the decisive stall must hit a
+// narrow window. So this file searches randomly for a different run of the same seed that violates
+// the same check with few stalls.
 
-// Bounds of that search, in runs without a gain.
+// Limits on the number of consecutive unsuccessful runs.
 const (
-	triesForSite = 400
-	triesPerSite = 40
-	triesForFew  = 150
+	maxSiteAttempts     = 400 // total for findSingleSite
+	attemptsPerSite     = 40  // average per suspected site in findSingleSite
+	maxMutationAttempts = 150 // for mutateStalls
 )
 
-// withStalls returns the faults of a schedule with other stalls.
-func withStalls(s, stalls fault.Schedule) fault.Schedule {
-	return append(slices.DeleteFunc(slices.Clone(s), fault.IsStall), stalls...)
+// replaceStalls returns a copy of schedule in which all stall faults are replaced by stalls.
+func replaceStalls(schedule, stalls fault.Schedule) fault.Schedule {
+	return append(slices.DeleteFunc(slices.Clone(schedule), fault.IsStall), stalls...)
 }
 
-// A stallSearch replaces a failure's outcome with one that has fewer stalls.
+// A stallSearch looks for a failing run with fewer stalls.
 type stallSearch struct {
-	*shrinker
-	until   time.Time
-	rand    *rand.Rand
-	others  fault.Schedule // the injected faults that are no stalls
-	longest time.Duration  // of the stalls that the scenario draws
+	shrinker    *shrinker
+	deadline    time.Time
+	rand        *rand.Rand
+	otherFaults fault.Schedule // the injected faults other than stalls
+	maxStall    time.Duration  // longest stall that the scenario can generate
 
-	onlyGaps bool // a run counts only if none of its stalls blocks another goroutine
+	best            *sim.Outcome // failing run from which the search continues
+	nonBlockingOnly bool         // whether to reject runs in which a stall blocks other goroutines
 }
 
-// fewerStalls searches for up to half of the budget, and reports whether that was enough.
-func (s *shrinker) fewerStalls() (inTime bool) {
-	x := stallSearch{shrinker: s, until: time.Now().Add(s.Budget / 2),
-		rand: rand.New(rand.NewPCG(uint64(s.Case.Seed), 0)), others: withStalls(s.Injected, nil)}
-	for _, f := range s.Injected {
-		x.longest = max(x.longest, f.Longest)
+// reduceStalls replaces s.original.Outcome by a failing run with fewer stalls, if it finds one. It
+// uses up to half of the budget, and reports whether the search finished in that time.
+func (s *shrinker) reduceStalls() bool {
+	search := stallSearch{
+		shrinker:    s,
+		deadline:    time.Now().Add(s.original.Budget / 2),
+		rand:        rand.New(rand.NewPCG(uint64(s.original.Case.Seed), 0)),
+		otherFaults: replaceStalls(s.original.Injected, nil),
+		best:        s.original.Outcome,
 	}
-	if len(s.Stalls) == 0 || x.longest == 0 || x.gains(nil) {
+	for _, f := range s.original.Injected {
+		search.maxStall = max(search.maxStall, f.Longest)
+	}
+	if len(s.original.Stalls) == 0 || search.maxStall == 0 {
 		return true
 	}
-	x.cutTail()
-	if len(s.Stalls) == 0 {
+	finished := search.run()
+	s.original.Outcome = search.best
+	return finished
+}
+
+// run performs the search, and reports whether it finished before the deadline.
+func (s *stallSearch) run() bool {
+	failsWithoutStalls := s.tryStalls(nil)
+	if failsWithoutStalls {
 		return true
 	}
-	// A goroutine that stalls with a lock makes others queue for it. The bug is then usually in a
-	// gap of one of those, and that is the place to show.
-	x.onlyGaps = s.Violation.Check != sim.NoDeadlock
-	if x.onlyGaps {
-		x.onlyGaps = (len(s.Stalls) == 1 && onlyGaps(s.Outcome)) || x.findSite(s.Gaps)
+	s.trimTail()
+	if len(s.best.Stalls) == 0 {
+		return true
 	}
-	if !x.onlyGaps && x.goesOn() {
-		x.findSite(s.Stalls)
+
+	if s.best.Violation.Check != sim.NoDeadlock {
+		s.preferNonBlockingStalls()
 	}
-	for tries := 0; tries < triesForFew && x.goesOn(); tries++ {
-		if x.gains(x.around(s.Stalls[len(s.Stalls)-1])) {
-			x.cutTail()
-			tries = 0
-		}
+	if !s.nonBlockingOnly && s.canImprove() {
+		s.findSingleSite(s.best.Stalls)
 	}
-	return time.Now().Before(x.until)
+	s.mutateStalls()
+	return time.Now().Before(s.deadline)
 }
 
-func (x *stallSearch) goesOn() bool { return len(x.Stalls) > 1 && time.Now().Before(x.until) }
-
-// attempt runs the scenario with these stalls, and returns the outcome if it fails [alike].
-func (x *stallSearch) attempt(stalls fault.Schedule) *sim.Outcome {
-	if time.Now().After(x.until) {
-		return nil
+// preferNonBlockingStalls looks for a failing run in which no stall blocks another goroutine. If it
+// finds one, it restricts the rest of the search to such runs.
+//
+// A goroutine that stalls while it holds a lock makes others wait for the lock. The bug is then
+// usually where one of those others was waiting, and that is the site to show to the user.
+func (s *stallSearch) preferNonBlockingStalls() {
+	s.nonBlockingOnly = true
+	if len(s.best.Stalls) == 1 && !hasBlockingStall(s.best) {
+		return
 	}
-	c := x.Case.Clone()
-	c.Plan = sim.Plan{Faults: slices.Concat(x.others, stalls), Varied: x.Varied}
-	x.runs++
-	o := x.Run(c)
-	if !alike(o.Violation, x.Violation) || (x.onlyGaps && !onlyGaps(o)) {
-		return nil
-	}
-	return o
-}
-
-// onlyGaps reports whether no stall of a run has blocked another goroutine.
-func onlyGaps(o *sim.Outcome) bool {
-	return !slices.ContainsFunc(o.Stalls, func(f fault.Fault) bool {
-		return !slices.ContainsFunc(o.Gaps,
-			func(g fault.Fault) bool { return g.At == f.At && g.For == f.For && g.Site == f.Site })
-	})
-}
-
-// gains adopts the run with these stalls if it fails and fewer happen in it.
-func (x *stallSearch) gains(stalls fault.Schedule) bool {
-	o := x.attempt(stalls)
-	if o == nil || len(o.Stalls) >= len(x.Stalls) {
-		return false
-	}
-	x.Outcome = o
-	return true
-}
-
-// cutTail leaves out stalls from the end, which keeps the history before them. The last that
-// remains is often the one that matters, so it is tried alone.
-func (x *stallSearch) cutTail() {
-	all := x.Stalls
-	sort.Search(len(all), func(n int) bool { return n > 0 && x.gains(all[:n]) })
-	if x.goesOn() {
-		x.gains(x.Stalls[len(x.Stalls)-1:])
+	found := s.findSingleSite(s.best.Gaps)
+	if !found {
+		s.nonBlockingOnly = false
 	}
 }
 
-// findSite looks for a run that fails with stalls at the site of only one of the suspects, and
-// reports whether it has found one. It favors those that ended nearest to the last stall's end.
-func (x *stallSearch) findSite(suspects fault.Schedule) bool {
-	last := x.Stalls[len(x.Stalls)-1]
-	end := last.At + last.For
-	distance := func(f fault.Fault) time.Duration { return (f.At + f.For - end).Abs() }
-	var sites fault.Schedule
-	for _, f := range slices.SortedStableFunc(slices.Values(suspects),
-		func(a, b fault.Fault) int { return cmp.Compare(distance(a), distance(b)) }) {
-		if !slices.ContainsFunc(sites, func(g fault.Fault) bool { return g.Site == f.Site }) {
-			sites = append(sites, f)
-		}
-	}
-	for try := range min(triesForSite, triesPerSite*len(sites)) {
-		suspect := sites[x.rand.IntN(1+x.rand.IntN(min(1+try/2, len(sites))))]
-		if o := x.attempt(x.at(suspect, 0, 0)); o != nil && len(o.Stalls) > 0 {
-			x.Outcome = o
-			x.cutTail()
+// hasBlockingStall reports whether a stall in the run has blocked another goroutine. Such a stall
+// is missing from outcome.Gaps, which lists the delays during which other goroutines could proceed.
+func hasBlockingStall(outcome *sim.Outcome) bool {
+	for _, stall := range outcome.Stalls {
+		isGap := slices.ContainsFunc(outcome.Gaps, func(gap fault.Fault) bool {
+			return gap.At == stall.At && gap.For == stall.For && gap.Site == stall.Site
+		})
+		if !isGap {
 			return true
 		}
 	}
 	return false
 }
 
-// at returns a fault that draws stalls like a given one, at its site, from a time on. span is 0
-// for no end.
-func (x *stallSearch) at(like fault.Fault, from, span time.Duration) fault.Schedule {
-	return fault.Schedule{{Kind: fault.Stalls, Site: like.Site, For: span, N: 1 << x.rand.IntN(4),
-		Nodes:   like.Nodes[:x.rand.IntN(2)],                     // all, or that one
-		At:      max(from, 1) + time.Duration(x.rand.IntN(1000)), // which changes the draws
-		Longest: min(x.longest, max(like.For, time.Millisecond)<<x.rand.IntN(10))}}
+// canImprove reports whether there are both stalls to remove and time to do so.
+func (s *stallSearch) canImprove() bool {
+	return len(s.best.Stalls) > 1 && time.Now().Before(s.deadline)
 }
 
-// around returns stalls to try instead of the present ones: some of these, or new ones shortly
-// before the culprit or at any other time.
-func (x *stallSearch) around(culprit fault.Fault) fault.Schedule {
-	span := (10 * time.Millisecond) << x.rand.IntN(8)
-	switch x.rand.IntN(3) {
-	case 0:
-		from := x.rand.IntN(len(x.Stalls))
-		return without(x.Stalls, from, from+1+x.rand.IntN(len(x.Stalls)-from))
-	case 1:
-		return x.at(culprit, culprit.At-span, culprit.For+2*span)
+func (s *stallSearch) lastStall() fault.Fault { return s.best.Stalls[len(s.best.Stalls)-1] }
+
+// reproduceWith runs the scenario with the given stall faults. It returns the outcome if that is an
+// acceptable reproduction of the failure, and nil if it is not or if time has run out.
+func (s *stallSearch) reproduceWith(stalls fault.Schedule) *sim.Outcome {
+	if time.Now().After(s.deadline) {
+		return nil
 	}
-	from := time.Duration(x.rand.Int64N(int64(x.Ended) + 1))
-	return x.at(culprit, from, culprit.For+span)
+	c := s.shrinker.original.Case.Clone()
+	c.Plan = sim.Plan{Faults: slices.Concat(s.otherFaults, stalls), Varied: s.best.Varied}
+	outcome := s.shrinker.runOnce(c)
+	if !isSameViolation(outcome.Violation, s.best.Violation) {
+		return nil
+	}
+	if s.nonBlockingOnly && hasBlockingStall(outcome) {
+		return nil
+	}
+	return outcome
+}
+
+// tryStalls adopts the run with the given stall faults if it fails and has fewer stalls than
+// s.best. It reports whether it has adopted the run.
+func (s *stallSearch) tryStalls(stalls fault.Schedule) bool {
+	outcome := s.reproduceWith(stalls)
+	if outcome == nil || len(outcome.Stalls) >= len(s.best.Stalls) {
+		return false
+	}
+	s.best = outcome
+	return true
+}
+
+// trimTail removes stalls from the end, which does not disturb the timing of the earlier ones. The
+// last remaining stall is often the decisive one, so it is then tried alone.
+func (s *stallSearch) trimTail() {
+	// Bisect for the shortest prefix that fails. tryStalls adopts each improvement on the way.
+	stalls := s.best.Stalls
+	sort.Search(len(stalls), func(n int) bool { return n > 0 && s.tryStalls(stalls[:n]) })
+	if s.canImprove() {
+		s.tryStalls(fault.Schedule{s.lastStall()})
+	}
+}
+
+// findSingleSite looks for a run that fails with random stalls at the site of just one of the
+// suspects, and reports whether it has found one.
+func (s *stallSearch) findSingleSite(suspects fault.Schedule) bool {
+	ranked := rankSites(suspects, s.lastStall())
+	for attempt := range min(maxSiteAttempts, attemptsPerSite*len(ranked)) {
+		// Admit one more site at every second attempt. Drawing twice favors the top ranks.
+		numAdmitted := min(1+attempt/2, len(ranked))
+		maxRank := s.rand.IntN(numAdmitted)
+		suspect := ranked[s.rand.IntN(maxRank+1)]
+
+		outcome := s.reproduceWith(s.randomStallsLike(suspect, 0, 0))
+		if outcome != nil && len(outcome.Stalls) > 0 {
+			s.best = outcome
+			s.trimTail()
+			return true
+		}
+	}
+	return false
+}
+
+// rankSites returns one of the suspects for each site, sorted by how close in time its end is to
+// the end of reference.
+func rankSites(suspects fault.Schedule, reference fault.Fault) fault.Schedule {
+	end := reference.At + reference.For
+	distance := func(f fault.Fault) time.Duration { return (f.At + f.For - end).Abs() }
+	suspects = slices.Clone(suspects)
+	slices.SortStableFunc(suspects,
+		func(a, b fault.Fault) int { return cmp.Compare(distance(a), distance(b)) })
+
+	var ranked fault.Schedule
+	seen := map[string]bool{}
+	for _, suspect := range suspects {
+		if !seen[suspect.Site] {
+			seen[suspect.Site] = true
+			ranked = append(ranked, suspect)
+		}
+	}
+	return ranked
+}
+
+// mutateStalls tries random changes to the stalls until they stop yielding improvements.
+func (s *stallSearch) mutateStalls() {
+	for attempts := 0; attempts < maxMutationAttempts && s.canImprove(); attempts++ {
+		adopted := s.tryStalls(s.randomMutation())
+		if adopted {
+			s.trimTail()
+			attempts = 0
+		}
+	}
+}
+
+// randomMutation returns stall faults to try in place of the current stalls. New stalls resemble
+// the last stall, which is the most likely cause of the failure.
+func (s *stallSearch) randomMutation() fault.Schedule {
+	const (
+		removeRange = iota
+		stallNearSuspect
+		stallAtAnyTime
+		numMutations
+	)
+	const minWindow, maxWindowDoublings = 10 * time.Millisecond, 7
+	suspect := s.lastStall()
+	window := minWindow << s.rand.IntN(maxWindowDoublings+1)
+
+	switch s.rand.IntN(numMutations) {
+	case removeRange:
+		from := s.rand.IntN(len(s.best.Stalls))
+		count := 1 + s.rand.IntN(len(s.best.Stalls)-from)
+		return without(s.best.Stalls, from, from+count)
+	case stallNearSuspect:
+		return s.randomStallsLike(suspect, suspect.At-window, suspect.For+2*window)
+	default: // stallAtAnyTime
+		start := time.Duration(s.rand.Int64N(int64(s.best.Ended) + 1))
+		return s.randomStallsLike(suspect, start, suspect.For+window)
+	}
+}
+
+// randomStallsLike returns a fault that generates random stalls at the site of example. The fault
+// is active from start for the duration span, where 0 means until the end of the run.
+func (s *stallSearch) randomStallsLike(example fault.Fault,
+	start, span time.Duration) fault.Schedule {
+	const maxRarityDoublings, maxLengthDoublings = 3, 9
+	f := fault.Fault{Kind: fault.Stalls, Site: example.Site, For: span}
+	f.N = 1 << s.rand.IntN(maxRarityDoublings+1) // One in N visits of the site stalls.
+
+	f.Nodes = []string{} // An empty list means all machines.
+	if s.rand.IntN(2) == 1 {
+		f.Nodes = example.Nodes[:1]
+	}
+
+	// The simulator's random choices depend on the start time, so jitter makes each run different.
+	jitter := time.Duration(s.rand.IntN(int(time.Microsecond)))
+	f.At = max(start, time.Nanosecond) + jitter
+
+	longest := max(example.For, time.Millisecond) << s.rand.IntN(maxLengthDoublings+1)
+	f.Longest = min(longest, s.maxStall)
+	return fault.Schedule{f}
 }

@@ -1,0 +1,164 @@
+package shrink
+
+import (
+	"fmt"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"6.824/labrpc/labtest/internal/checks"
+	"6.824/labrpc/labtest/sim"
+)
+
+// This file runs candidate cases, and adopts a candidate as the shrinker's best case if it still
+// reproduces the original failure.
+
+// tryChange applies change to a copy of the best case, and reports whether the copy was adopted.
+func (s *shrinker) tryChange(change func(*Case)) bool {
+	candidate := s.best.Clone()
+	change(candidate)
+	return s.tryCase(candidate)
+}
+
+// tryCase runs one candidate, and reports whether it was adopted.
+func (s *shrinker) tryCase(candidate *Case) bool { return s.tryBatch([]*Case{candidate}) == 0 }
+
+// tryBatch runs the candidates in parallel, adopts the first that reproduces the failure, and
+// returns its index or noneFailed. If the batch is not expected to finish by the deadline, tryBatch
+// runs nothing and returns outOfTime. The search for the initial case ignores the deadline.
+func (s *shrinker) tryBatch(candidates []*Case) int {
+	start := time.Now()
+	if s.best != nil && start.Add(s.lastBatchTime).After(s.deadline) {
+		s.isOutOfTime = true
+	}
+	if s.isOutOfTime {
+		return outOfTime
+	}
+	outcomes := s.runInParallel(candidates)
+	s.lastBatchTime = time.Since(start)
+
+	adopted := noneFailed
+	for i, candidate := range candidates {
+		if s.reproduces(candidate, outcomes[i]) {
+			s.adopt(candidate, outcomes[i])
+			adopted = i
+			break
+		}
+	}
+	if s.original.Progress != nil && s.best != nil {
+		s.original.Progress(s.best, s.runs)
+	}
+	return adopted
+}
+
+// adopt makes c the best case, given the failing outcome of its run.
+func (s *shrinker) adopt(c *Case, outcome *sim.Outcome) {
+	c.Digest = outcome.Digest
+	if c.Played {
+		c.removeAfter(outcome.Violation.At)
+	}
+	s.best = c
+	s.bestOutcome = outcome
+}
+
+// runOnce runs c and counts the run. It must not be called concurrently.
+func (s *shrinker) runOnce(c *Case) *sim.Outcome {
+	s.runs++
+	return s.original.Run(c)
+}
+
+// runInParallel returns the outcome of each candidate. A panic in a run is raised again on the
+// calling goroutine, where the caller of Shrink can recover from it.
+func (s *shrinker) runInParallel(candidates []*Case) []*sim.Outcome {
+	outcomes := make([]*sim.Outcome, len(candidates))
+	runs := make([]int, len(candidates))
+	var group errgroup.Group
+	for i, candidate := range candidates {
+		group.Go(func() (err error) {
+			defer func() {
+				if p := recover(); p != nil {
+					err = fmt.Errorf("%v", p)
+				}
+			}()
+			outcomes[i], runs[i] = s.runWithRetries(candidate)
+			return nil
+		})
+	}
+	if err := group.Wait(); err != nil {
+		panic(err)
+	}
+	for _, n := range runs {
+		s.runs += n
+	}
+	return outcomes
+}
+
+// runWithRetries runs c until it reproduces the failure, with at most s.retries extra runs. It
+// returns the last outcome and the number of runs.
+func (s *shrinker) runWithRetries(c *Case) (*sim.Outcome, int) {
+	var previous *sim.Outcome
+	for runs := 1; ; runs++ {
+		outcome := s.original.Run(c)
+		if runs > s.retries || s.reproduces(c, outcome) {
+			return outcome, runs
+		}
+		// After two identical runs, a third would most likely be identical too.
+		isDeterministic := previous != nil && previous.Digest == outcome.Digest
+		if isDeterministic || outcome.Frozen != "" || !time.Now().Before(s.deadline) {
+			return outcome, runs
+		}
+		previous = outcome
+	}
+}
+
+// reproduces reports whether outcome, from a run of c, shows the original failure.
+func (s *shrinker) reproduces(c *Case, outcome *sim.Outcome) bool {
+	if !isSameViolation(outcome.Violation, s.original.Violation) {
+		return false
+	}
+	if s.best == nil {
+		return true
+	}
+	if c.Played {
+		if s.original.Learners && c.Nodes != s.best.Nodes {
+			return groupsAreLargeEnough(s.original.Machines, outcome.Machines)
+		}
+		return true
+	}
+
+	// Here the scenario's code drives the run, and could fail merely because it expects something
+	// that was removed. To rule that out, each event that the scenario requires must happen often
+	// enough, or as often as originally, and the violation must come no later than before.
+	for _, quota := range outcome.Quotas {
+		required := min(quota.N, s.original.Counters[quota.Counter])
+		if outcome.Counters[quota.Counter] < required {
+			return false
+		}
+	}
+	// The time means nothing if runs are not deterministic. Nor does it for linearizability, which
+	// is checked only when the clients have finished.
+	mayBeLater := s.retries > 0 || outcome.Violation.Check == checks.Linearizability
+	return mayBeLater || outcome.Violation.At <= s.bestOutcome.Violation.At
+}
+
+// isSameViolation reports whether v, which may be nil, violates the same check as original. A panic
+// must also come from the same line. Other details may differ: one bug can have several symptoms,
+// and the symptom in a smaller run is often closer to the cause.
+func isSameViolation(v, original *sim.Violation) bool {
+	if v == nil || v.Check != original.Check {
+		return false
+	}
+	if v.Failure.Undecided && !original.Failure.Undecided {
+		return false // A linearizability check that timed out does not demonstrate a violation.
+	}
+	return panicLine(v) == panicLine(original)
+}
+
+// panicLine returns the "file:line" of the panic that v reports, or "" if there is none.
+func panicLine(v *sim.Violation) string {
+	code := v.Failure.Code
+	if v.Check != sim.NoPanic || len(code) == 0 || len(code[0].Lines) == 0 {
+		return ""
+	}
+	return fmt.Sprint(code[0].Lines[0].File, ":", code[0].Lines[0].Line)
+}

@@ -1,0 +1,71 @@
+package shrink
+
+import (
+	"maps"
+	"runtime"
+	"slices"
+
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+)
+
+// reduce removes from the best case whatever the failure does not need. It first reduces the scale
+// of the run, and then the lists of faults and client operations.
+func (s *shrinker) reduce() {
+	if s.best.Played {
+		s.reduceMachines()
+	} else {
+		s.reduceSizes()
+	}
+	removableFaults := s.best.Faults[len(s.requiredFaults):]
+	reduceList(s, removableFaults, func(c *Case, faults []fault.Fault) {
+		c.Faults = append(slices.Clip(s.requiredFaults), faults...)
+	})
+	reduceList(s, s.best.Ops, func(c *Case, ops []sim.Operation) { c.Ops = ops })
+}
+
+// reduceList minimizes one list of the best case. setList stores a shorter list in a candidate.
+func reduceList[T any](s *shrinker, items []T, setList func(*Case, []T)) {
+	// The result of minimize is not needed, because tryBatch updates s.best along the way.
+	minimize(items, runtime.GOMAXPROCS(0), func(lists [][]T) int {
+		candidates := make([]*Case, len(lists))
+		for i, list := range lists {
+			candidates[i] = s.best.Clone()
+			setList(candidates[i], slices.Clone(list))
+		}
+		return s.tryBatch(candidates)
+	})
+}
+
+// reduceSizes lowers each size parameter of the scenario, such as its number of input files.
+func (s *shrinker) reduceSizes() {
+	for _, name := range slices.Sorted(maps.Keys(s.bestOutcome.Sizes)) {
+		for adopted := true; adopted; {
+			adopted = s.trySmallerSize(name)
+		}
+	}
+}
+
+// trySmallerSize tries to lower the named size parameter once, and reports whether it succeeded.
+func (s *shrinker) trySmallerSize(name string) bool {
+	for _, size := range smallerCounts(s.bestOutcome.Sizes[name]) {
+		adopted := s.tryChange(func(c *Case) {
+			if c.Sizes == nil {
+				c.Sizes = map[string]int{}
+			}
+			c.Sizes[name] = size
+		})
+		if adopted {
+			return true
+		}
+	}
+	return false
+}
+
+// smallerCounts returns the positive numbers to try in place of n, smallest first.
+func smallerCounts(n int) []int {
+	if n <= 1 {
+		return nil
+	}
+	return []int{1, n / 2, n - 1}
+}
