@@ -1,7 +1,9 @@
-// Package cover, for adapters, notes which blocks of a user's code run. It is called by the code
-// that the lab command instruments, and is exported only for that.
+// Package cover, for adapters, records which basic blocks of a user's code are executed. The lab
+// command numbers the blocks and inserts a call of [Mark] into each one. The package is exported
+// only so that the instrumented code can import it.
 //
-// Go's own coverage can't tell the seeds of a process apart.
+// Go's own coverage counts per process. This package reports coverage per seed, that is, for each
+// of the many simulated runs in a process.
 package cover
 
 import (
@@ -10,37 +12,42 @@ import (
 	"sync/atomic"
 )
 
-// Capacity is the number of blocks that can be told apart.
+// Capacity is the number of blocks that can be distinguished. Larger block numbers wrap around.
 const Capacity = 1 << 14
 
+const bitsPerWord = 64
+
 var (
-	enabled atomic.Bool
-	marks   [Capacity / 64]atomic.Uint64 // a bit for each block
+	enabled  atomic.Bool
+	executed [Capacity / bitsPerWord]atomic.Uint64 // bit set, indexed by block number
 )
 
-// Enable declares that the binary has calls of [Mark].
+// Enable declares that the binary is instrumented with calls of [Mark].
 func Enable() { enabled.Store(true) }
 
-// Mark notes that the block with a number runs. Code that is built with -race must not call it:
-// the race detector takes it for synchronization, and would miss data races.
+// Mark records that the given block is being executed. Code that is built with -race must not call
+// Mark: the race detector treats atomic operations as synchronization, and would miss data races.
 func Mark(block uint) {
-	word := &marks[block%Capacity/64]
-	bit := uint64(1) << (block % 64)
+	word := &executed[block%Capacity/bitsPerWord]
+	bit := uint64(1) << (block % bitsPerWord)
 	if word.Load()&bit == 0 {
 		word.Or(bit)
 	}
 }
 
-// Take returns the blocks that have run since the last call, in order. It returns nil if it can't
-// tell which seed has run them: the binary has no marks, or may run several seeds at a time.
+// Take returns the numbers of the blocks executed since the previous call, in ascending order, and
+// resets the record. It returns nil if the binary is not instrumented, or if GOMAXPROCS allows
+// several seeds to run at once, since their blocks would be mixed.
 func Take() []int {
 	if !enabled.Load() || runtime.GOMAXPROCS(0) > 1 {
 		return nil
 	}
 	blocks := []int{}
-	for i := range marks {
-		for word := marks[i].Swap(0); word != 0; word &= word - 1 {
-			blocks = append(blocks, 64*i+bits.TrailingZeros64(word))
+	for i := range executed {
+		word := executed[i].Swap(0)
+		for word != 0 {
+			blocks = append(blocks, i*bitsPerWord+bits.TrailingZeros64(word))
+			word &= word - 1 // Clear the lowest set bit.
 		}
 	}
 	return blocks

@@ -1,5 +1,5 @@
-// Package figure, for suites, measures what an implementation costs in a simulated world. A run
-// adds its samples to its counters, so they reach lab run -compare with its result.
+// Package figure, for suites, measures the performance of an implementation in a simulation.
+// Samples are added to the counters of the run, from which "lab run -compare" computes their means.
 package figure
 
 import (
@@ -10,82 +10,94 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// A Figure is something that is measured. Less is better.
+// A Figure names a performance metric. Lower values are better.
 type Figure string
 
-// The figures that are virtual times, in nanoseconds.
+// The figures that are durations, in nanoseconds of virtual time.
 const (
-	Elect   Figure = "elect"   // from the start until a server leads
-	Commit  Figure = "commit"  // from a command's submission until it is done
-	Recover Figure = "recover" // from the leader's crash until the next command is done
-	Repair  Figure = "repair"  // for a leader to replace the conflicting entries of a follower
-	Move    Figure = "move"    // from a group's joining until all shards have been read
+	Elect   Figure = "elect"   // time from the start until a leader is elected
+	Commit  Figure = "commit"  // time from the submission of a command until it completes
+	Recover Figure = "recover" // time from the leader's crash until the next command completes
+	Repair  Figure = "repair"  // time a leader takes to replace a follower's conflicting entries
+	Move    Figure = "move"    // time from a group's joining until all shards have been read
 )
 
-// The figures that are amounts per command, over all machines.
+// The figures that are amounts per command, summed over all machines.
 const (
-	Messages Figure = "messages" // requests and replies
-	Sent     Figure = "sent"     // bytes in these
-	Written  Figure = "written"  // bytes given to disks
+	Messages Figure = "messages" // number of requests and replies
+	Sent     Figure = "sent"     // bytes in requests and replies
+	Written  Figure = "written"  // bytes written to disks
 )
 
-func (f Figure) sum() string     { return "sum: " + string(f) }
-func (f Figure) samples() string { return "samples: " + string(f) }
+// sumCounter returns the name of the counter that holds the sum of f's samples.
+func (f Figure) sumCounter() string { return "sum: " + string(f) }
 
-// Mean returns the figure from the counters of some runs. ok is false if none has measured it.
+// samplesCounter returns the name of the counter that holds the number of f's samples.
+func (f Figure) samplesCounter() string { return "samples: " + string(f) }
+
+// Mean returns the mean of f's samples, given the counters of one or more runs. ok is false if
+// there are no samples.
 func (f Figure) Mean(counters map[string]int64) (mean float64, ok bool) {
-	if counters[f.samples()] == 0 {
+	if counters[f.samplesCounter()] == 0 {
 		return 0, false
 	}
-	return float64(counters[f.sum()]) / float64(counters[f.samples()]), true
+	return float64(counters[f.sumCounter()]) / float64(counters[f.samplesCounter()]), true
 }
 
-// Time adds the virtual time that do takes as a sample.
-func (f Figure) Time(w *sim.World, do func()) {
-	began := w.Now()
-	do()
-	w.Add(f.sum(), int64(w.Now()-began))
-	w.Count(f.samples())
+// Time calls action and records its virtual duration as a sample of f.
+func (f Figure) Time(w *sim.World, action func()) {
+	start := w.Now()
+	action()
+	w.Add(f.sumCounter(), int64(w.Now()-start))
+	w.Count(f.samplesCounter())
 }
 
-// Commands calls do for 50 commands, one after the other, each with a value of 100 bytes. do
-// returns when its command is done. This measures [Commit] and the amounts per command, which
-// include whatever else the machines send and write meanwhile, such as heartbeats.
-func Commands(w *sim.World, do func(value string)) {
-	const commands, size = 50, 100
-	var over atomic.Bool
+// Commands measures [Commit], [Messages], [Sent] and [Written] over 50 sequential commands. It
+// calls execute with a random 100-byte value for each, and execute must block until the command
+// completes. The amounts include background activity during that time, such as heartbeats.
+func Commands(w *sim.World, execute func(value string)) {
+	const commands, valueSize = 50, 100
+	var finished atomic.Bool
 	w.OnEvent(func(e sim.Event) {
-		switch {
-		case over.Load():
-		case e.Kind == trace.KindSent, e.Kind == trace.KindReplied:
-			w.Count(Messages.sum())
-			w.Add(Sent.sum(), int64(e.Bytes))
-		case e.Kind == trace.KindAppend, e.Kind == trace.KindReplace:
-			w.Add(Written.sum(), int64(e.Bytes))
+		if finished.Load() {
+			return
+		}
+		switch e.Kind {
+		case trace.KindSent, trace.KindReplied:
+			w.Count(Messages.sumCounter())
+			w.Add(Sent.sumCounter(), int64(e.Bytes))
+		case trace.KindAppend, trace.KindReplace:
+			w.Add(Written.sumCounter(), int64(e.Bytes))
 		}
 	})
-	letters := w.Rand("values")
+
+	random := w.Rand("values")
 	for range commands {
-		value := make([]byte, size)
+		value := make([]byte, valueSize)
 		for i := range value {
-			value[i] = byte('a' + letters.IntN(26))
+			value[i] = byte('a' + random.IntN('z'-'a'+1))
 		}
-		Commit.Time(w, func() { do(string(value)) })
+		Commit.Time(w, func() { execute(string(value)) })
 	}
-	over.Store(true)
+	finished.Store(true)
+
 	for _, f := range []Figure{Messages, Sent, Written} {
-		w.Add(f.samples(), commands)
+		w.Add(f.samplesCounter(), commands)
 	}
 }
 
-// Await is [sim.World.Eventually] for a wait that is timed. It ends at most 0.1 ms or 2% late.
+// Await waits up to limit for cond to become true, and reports whether it did. Use it instead of
+// [sim.World.Eventually] when the wait is being measured: Await overshoots by at most 0.1 ms or 2%,
+// whichever is more.
 func Await(w *sim.World, limit time.Duration, cond func() bool) bool {
-	for began := w.Now(); !cond(); {
-		waited := w.Now() - began
-		if waited >= limit {
+	const minInterval, maxErrorPercent = 100 * time.Microsecond, 2
+	start := w.Now()
+	for !cond() {
+		elapsed := w.Now() - start
+		if elapsed >= limit {
 			return false
 		}
-		w.Sleep(max(100*time.Microsecond, waited/50))
+		w.Sleep(max(minInterval, elapsed*maxErrorPercent/100))
 	}
 	return true
 }

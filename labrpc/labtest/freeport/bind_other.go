@@ -7,5 +7,5 @@ import (
 	"net"
 )
 
-// bind returns a UDP socket at an address.
+// bind opens a UDP socket that is bound to addr.
 func bind(addr string) (io.Closer, error) { return net.ListenPacket("udp", addr) }

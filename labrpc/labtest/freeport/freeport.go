@@ -1,10 +1,11 @@
-// Package freeport, for suites, chooses TCP ports on loopback for servers that bind them later, or
-// again after a restart. A server that keeps its listener needs only port 0.
+// Package freeport, for suites, reserves loopback TCP ports for servers that bind them later, or
+// that bind them again after a restart. A server that keeps its listener open does not need this
+// package, and can listen on port 0.
 //
-// A port that the system chooses for port 0 is ephemeral: while no server has it, any outgoing
-// connection may take it. So the ports of this package are outside the ephemeral range. To keep
-// processes that choose at the same time apart, each holds the UDP port of the same number until
-// it ends.
+// The ports that the system assigns for port 0 are ephemeral: while the server is down, any
+// outgoing connection may take its port. This package therefore chooses ports outside the ephemeral
+// range. To keep two processes from choosing the same TCP port, a process holds the UDP port with
+// the same number as a lock until it exits.
 package freeport
 
 import (
@@ -19,7 +20,7 @@ import (
 	"syscall"
 )
 
-// claims has the UDP sockets of this process, which the garbage collector would otherwise close.
+// claims keeps this process's UDP sockets reachable, so the garbage collector does not close them.
 var claims struct {
 	sync.Mutex
 	sockets []io.Closer
@@ -31,19 +32,19 @@ func Addr() (string, error) {
 	return loopback(port), err
 }
 
-// Reserve reserves n consecutive ports until the process ends, and returns the first.
+// Reserve reserves n consecutive ports until the process exits, and returns the first.
 func Reserve(n int) (first int, err error) {
-	ephemeral, _ := os.ReadFile("/proc/sys/net/ipv4/ip_local_port_range") // only Linux has it
-	from := rangeStart(string(ephemeral))
+	const maxAttempts = 1000
 	if n < 1 || n > rangeSize {
 		return 0, fmt.Errorf("can't reserve %d ports", n)
 	}
-	for range 1000 {
-		first = from + rand.N(rangeSize-n+1)
-		err = nil
-		for i := 0; i < n && err == nil; i++ {
-			err = Claim(loopback(first + i))
-		}
+	// Only Linux has this file. Without it, rangeStart uses a default.
+	ephemeral, _ := os.ReadFile("/proc/sys/net/ipv4/ip_local_port_range")
+	start := rangeStart(string(ephemeral))
+
+	for range maxAttempts {
+		first = start + rand.N(rangeSize-n+1)
+		err = claimConsecutive(first, n)
 		if err == nil {
 			return first, nil
 		}
@@ -51,31 +52,45 @@ func Reserve(n int) (first int, err error) {
 	return 0, fmt.Errorf("no free port: %w", err)
 }
 
+// claimConsecutive claims n ports, starting at first. It stops at the first error.
+func claimConsecutive(first, n int) error {
+	for i := range n {
+		if err := Claim(loopback(first + i)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // rangeSize is the number of ports that Reserve chooses among.
 const rangeSize = 6000
 
-// rangeStart returns the lowest port that Reserve may choose, given the first and the last
-// ephemeral port as text. By default, those begin at 32768 on Linux, and at 49152 on macOS and
-// Windows.
+// rangeStart returns the lowest port that Reserve may choose. The argument holds the first and the
+// last ephemeral port, as in "32768 60999".
 func rangeStart(ephemeral string) int {
-	const usual, lowest = 24000, 1024
+	const (
+		// By default, ephemeral ports begin at 32768 on Linux, and at 49152 on macOS and Windows.
+		defaultStart = 24000
+		minPort      = 1024 // lower ports are privileged
+		maxPort      = 65535
+	)
 	var first, last int
 	if _, err := fmt.Sscan(ephemeral, &first, &last); err != nil {
-		return usual
+		return defaultStart
 	}
 	switch {
-	case first >= usual+rangeSize || last < usual:
-		return usual
-	case last+rangeSize < 1<<16:
+	case first >= defaultStart+rangeSize || last < defaultStart:
+		return defaultStart
+	case last+rangeSize <= maxPort:
 		return last + 1
-	case first-rangeSize >= lowest:
+	case first-rangeSize >= minPort:
 		return first - rangeSize
 	}
-	return usual // nearly all ports are ephemeral
+	return defaultStart // Nearly all ports are ephemeral, so an overlap is unavoidable.
 }
 
-// Claim reserves the port of an address that was chosen earlier, until the process ends. It fails
-// if the port is in use or reserved.
+// Claim reserves the port of addr until the process exits. It fails if the port is in use or
+// already reserved.
 func Claim(addr string) error {
 	socket, err := bind(addr)
 	if err != nil {
@@ -93,17 +108,17 @@ func Claim(addr string) error {
 
 // Check returns an error unless a server can listen on addr now.
 func Check(addr string) error {
-	// A child that is forked meanwhile would keep the listener open until it executes its program.
-	// On other systems, package net may take this lock itself.
+	// Block forks, because a child process would keep the listener open until it calls exec. This
+	// is safe only on Linux: on other systems, package net may acquire ForkLock itself.
 	if runtime.GOOS == "linux" {
 		syscall.ForkLock.RLock()
 		defer syscall.ForkLock.RUnlock()
 	}
-	l, err := net.Listen("tcp", addr)
+	listener, err := net.Listen("tcp", addr)
 	if err != nil {
 		return err
 	}
-	return l.Close()
+	return listener.Close()
 }
 
 func loopback(port int) string { return "127.0.0.1:" + strconv.Itoa(port) }

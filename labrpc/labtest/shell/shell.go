@@ -1,5 +1,5 @@
-// Package shell, for tools, quotes the commands that reports print, so that they can be pasted
-// into the shells of this system: POSIX shells, or on Windows cmd, PowerShell and Git Bash.
+// Package shell, for tools, quotes the commands that reports print, so that a user can paste them
+// into a shell. On Windows it targets cmd, PowerShell and Git Bash, and elsewhere POSIX shells.
 package shell
 
 import (
@@ -9,7 +9,7 @@ import (
 	"unicode"
 )
 
-// Quote returns text as one word of a shell. Text that needs no quotes gets none.
+// Quote quotes text, if necessary, so that a shell reads it as one literal word.
 func Quote(text string) string {
 	if runtime.GOOS == "windows" {
 		return quoteWindows(text)
@@ -17,15 +17,16 @@ func Quote(text string) string {
 	return quotePOSIX(text)
 }
 
+// quotePOSIX puts text in single quotes, unless it needs none.
 func quotePOSIX(text string) string {
-	if plain(text) {
+	if isBareWord(text) {
 		return text
 	}
 	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }
 
-// Path is [Quote] for a file name. It also keeps a command from taking the name for a flag. On
-// Windows it writes slashes, which bash does not take for escapes.
+// Path quotes a file name. A name that begins with "-" gets the prefix "./", so that it is not
+// mistaken for a flag. On Windows, backslashes become slashes, since bash treats them as escapes.
 func Path(name string) string {
 	if strings.HasPrefix(name, "-") {
 		name = "./" + name
@@ -33,18 +34,19 @@ func Path(name string) string {
 	return Quote(filepath.ToSlash(name))
 }
 
-// Program is [Path] for the first word of a command.
+// Program quotes the path of an executable for use as the first word of a command.
 func Program(path string) string {
 	if runtime.GOOS != "windows" {
 		return Path(path)
 	}
-	if abs, err := filepath.Abs(path); err == nil { // cmd takes ./lab for "." with an option
+	// Use an absolute path, because cmd reads ./lab as the command "." with the option /lab.
+	if abs, err := filepath.Abs(path); err == nil {
 		path = abs
 	}
-	return quoteWithin(filepath.ToSlash(path))
+	return quoteSpecialRuns(filepath.ToSlash(path))
 }
 
-// Join returns the command line with these words.
+// Join quotes each word and joins the results into a command line.
 func Join(words ...string) string {
 	quoted := make([]string, len(words))
 	for i, word := range words {
@@ -53,12 +55,13 @@ func Join(words ...string) string {
 	return strings.Join(quoted, " ")
 }
 
-// plain reports whether text is a word without quotes. zsh replaces =name with the path of that
-// command.
-func plain(text string) bool {
-	return text != "" && text[0] != '=' && !strings.ContainsFunc(text, special)
+// isBareWord reports whether text needs no quotes. A leading "=" needs them, because zsh expands
+// =name to the path of the command name.
+func isBareWord(text string) bool {
+	return text != "" && text[0] != '=' && !strings.ContainsFunc(text, isSpecial)
 }
 
-func special(r rune) bool {
+// isSpecial reports whether r may have a special meaning to a shell.
+func isSpecial(r rune) bool {
 	return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("+-./:=_", r)
 }

@@ -57,7 +57,7 @@ func TestWindowsGetsDoubleQuotesOnlyWhereNeeded(t *testing.T) {
 	} {
 		require.Equal(t, want, quoteWindows(text))
 	}
-	require.Equal(t, `C:/Program" "Files/lab.exe`, quoteWithin("C:/Program Files/lab.exe"))
+	require.Equal(t, `C:/Program" "Files/lab.exe`, quoteSpecialRuns("C:/Program Files/lab.exe"))
 }
 
 func TestPlainWordsStayPlain(t *testing.T) {

@@ -1,6 +1,6 @@
-// Package testnames is for suites in a learner's module: it lets go test -run select scenarios by
-// the names in the assignment. Scenarios are subtests, so without it -run 3A would select nothing,
-// and pass.
+// Package testnames is for suites in a learner's module. It lets "go test -run" select scenarios by
+// the names that the assignment uses. Scenarios are subtests of one test function, so without this
+// package "-run 3A" would select nothing, and pass.
 package testnames
 
 import (
@@ -15,77 +15,115 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// Names describes the names in an assignment.
+// Names maps the test names in an assignment to the scenarios of a suite.
 type Names struct {
-	Test string // the test function whose subtests are the scenarios
-	// Number is the lab's number in the assignment, and Was the one in the names of its scenarios.
-	// Both are "" if they are the same.
+	// Test is the test function whose subtests are the scenarios, such as "TestRaft".
+	Test string
+	// Number is the lab's number in the assignment, and Was is its number in the names of the
+	// scenarios. With "3" and "2", -run 3A selects the scenarios of part 2A. Both are empty if the
+	// lab has not been renumbered.
 	Number, Was string
-	// Means has a pattern of -run for each name that is not part of its subtests' names.
+	// Means defines aliases. It maps a name from the assignment to the -run pattern that selects
+	// the corresponding scenarios, such as "networks" to "^TestStar$".
 	Means map[string]string
-	// OnlyLab has the names, or patterns of [path.Match], that go test can't run.
+	// OnlyLab lists the tests that only "lab run" can run, as patterns for [path.Match].
 	OnlyLab []string
 }
 
-// Main runs the tests, and is to be called by TestMain. A -run without a slash then also selects
-// the scenarios that match it. Asking for a name of OnlyLab is an error.
+// Main rewrites the -run flag according to n, runs the tests, and exits. Call it from TestMain. A
+// pattern without a slash then selects matching scenarios as well as matching top-level tests.
+// Selecting a test in n.OnlyLab is an error.
 func Main(m *testing.M, n Names) {
 	flag.Parse()
-	if os.Getenv(contract.ExactVariable) == "" {
-		run := flag.Lookup("test.run").Value
-		pattern, err := n.translate(run.String())
-		if err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1)
-		}
-		_ = run.Set(pattern) // it takes any string
-		if n.Number != "" {
-			_ = os.Setenv(contract.NumberVariable, n.Number) // only for the names in reports
-		}
-		_ = os.Setenv(contract.ExactVariable, "1") // for the processes of -lab.apart
+	if err := n.rewriteRunFlag(); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
 	}
 	os.Exit(m.Run())
 }
 
-var (
-	word     = regexp.MustCompile(`[^|()^$]+`) // an alternative of a pattern
-	numbered = regexp.MustCompile(`^\d[a-d]$`) // a part in lower case, which lab takes too
-)
-
-// translate returns the pattern of -run that selects the tests which the user's pattern means.
-func (n Names) translate(pattern string) (string, error) {
-	parent, sub, nested := strings.Cut(pattern, "/")
-	if !nested {
-		sub = pattern
+// rewriteRunFlag translates the value of -run, unless a parent process has already done so.
+func (n Names) rewriteRunFlag() error {
+	if os.Getenv(contract.ExactVariable) != "" {
+		return nil
 	}
-	if strings.Trim(sub, "^$") == "" {
+	runFlag := flag.Lookup("test.run").Value
+	pattern, err := n.translate(runFlag.String())
+	if err != nil {
+		return err
+	}
+	_ = runFlag.Set(pattern) // The flag accepts any string.
+
+	if n.Number != "" {
+		// Make reports use the assignment's numbering.
+		_ = os.Setenv(contract.NumberVariable, n.Number)
+	}
+	// Keep child processes, which the flag -lab.apart starts, from translating their -run again.
+	_ = os.Setenv(contract.ExactVariable, "1")
+	return nil
+}
+
+// translate converts the user's -run pattern to a pattern over the actual test names. For example,
+// "3A" may become "3A|^TestRaft$/(2A)".
+func (n Names) translate(pattern string) (string, error) {
+	parent, subtests, hasSlash := strings.Cut(pattern, "/")
+	if !hasSlash {
+		subtests = pattern
+	}
+	if strings.Trim(subtests, "^$") == "" {
 		return pattern, nil
 	}
-	var err error
-	sub = word.ReplaceAllStringFunc(sub, func(name string) string {
-		if numbered.MatchString(name) {
-			name = strings.ToUpper(name)
-		}
-		for _, test := range []string{name, "Test" + name} {
-			for _, only := range n.OnlyLab {
-				if ok, _ := path.Match(only, test); ok {
-					err = fmt.Errorf("go test can't run %s, but lab run can", test)
-				}
-			}
-			if means, ok := n.Means[test]; ok {
-				return "(" + means + ")"
-			}
-		}
-		return name
-	})
+
+	subtests, err := n.expandAliases(subtests)
 	if err != nil {
 		return "", err
 	}
 	if n.Number != "" {
-		sub = regexp.MustCompile(n.Number+`([A-D[(])`).ReplaceAllString(sub, n.Was+"${1}")
+		// Match the number before a part's letter or a group of letters: 3A, 3[AB] or 3(A|B).
+		labNumber := regexp.MustCompile(n.Number + `([A-D[(])`)
+		subtests = labNumber.ReplaceAllString(subtests, n.Was+"${1}")
 	}
-	if nested {
-		return parent + "/" + sub, nil
+
+	if hasSlash {
+		return parent + "/" + subtests, nil
 	}
-	return fmt.Sprintf("%s|^%s$/(%s)", pattern, n.Test, sub), nil
+	return fmt.Sprintf("%s|^%s$/(%s)", pattern, n.Test, subtests), nil
+}
+
+var (
+	// alternative matches each name in a pattern: "3A" and "networks" in "^(3A|networks)$".
+	alternative = regexp.MustCompile(`[^|()^$]+`)
+	// lowercasePart matches a part of a lab such as "3a", which is accepted for "3A".
+	lowercasePart = regexp.MustCompile(`^\d[a-d]$`)
+)
+
+// expandAliases replaces each name in pattern that is a key of n.Means, and fails if a name is in
+// n.OnlyLab. Names may omit the prefix "Test".
+func (n Names) expandAliases(pattern string) (string, error) {
+	var err error
+	expanded := alternative.ReplaceAllStringFunc(pattern, func(name string) string {
+		if lowercasePart.MatchString(name) {
+			name = strings.ToUpper(name)
+		}
+		for _, test := range []string{name, "Test" + name} {
+			if n.needsLabRun(test) {
+				err = fmt.Errorf("go test can't run %s, but lab run can", test)
+			}
+			if expansion, ok := n.Means[test]; ok {
+				return "(" + expansion + ")"
+			}
+		}
+		return name
+	})
+	return expanded, err
+}
+
+// needsLabRun reports whether test matches a pattern in n.OnlyLab.
+func (n Names) needsLabRun(test string) bool {
+	for _, pattern := range n.OnlyLab {
+		if ok, _ := path.Match(pattern, test); ok {
+			return true
+		}
+	}
+	return false
 }

@@ -1,9 +1,8 @@
 // Package textfile, for tools, reads line-based files as editors and shells save them: in UTF-8 or
 // UTF-16, with or without a byte order mark, with any line ending, and with blank lines. It
-// refuses binary and oversized files without reading them whole.
+// rejects binary and oversized files without reading them in full.
 //
-// The kit and the commands share it. Every suite compiles it, so it imports only the standard
-// library.
+// Every test suite depends on this package, so it imports only the standard library.
 package textfile
 
 import (
@@ -16,86 +15,113 @@ import (
 	"os"
 )
 
-// Limits bounds a file, in bytes.
+const mebibyte = 1 << 20
+
+// Limits holds the maximum sizes that a [Scanner] accepts.
 type Limits struct {
-	Line int
-	File int64 // 0: no limit
+	Line int   // maximum length of a line, in bytes
+	File int64 // maximum size of the file, in bytes; 0 means unlimited
 }
 
-// Scanner reads the lines of a file.
+// checkFileSize returns an error if size exceeds l.File.
+func (l Limits) checkFileSize(size int64) error {
+	if l.File > 0 && size > l.File {
+		return fmt.Errorf("the file is larger than the limit of %s", formatSize(l.File))
+	}
+	return nil
+}
+
+// formatSize formats a number of bytes, as in "16 MiB" or "100 bytes".
+func formatSize(size int64) string {
+	if size%mebibyte == 0 {
+		return fmt.Sprintf("%d MiB", size/mebibyte)
+	}
+	return fmt.Sprintf("%d bytes", size)
+}
+
+// Scanner reads the lines of a text file.
 type Scanner struct {
-	lines  *bufio.Scanner
-	limits Limits
-	size   int64 // of the lines so far
-	number int
-	ended  bool // the current line has a line ending
-	err    error
+	lines         *bufio.Scanner
+	limits        Limits
+	bytesRead     int64
+	lineNumber    int
+	hasLineEnding bool // whether the current line is terminated
+	err           error
 }
 
-// NewScanner returns a scanner for r. If r is an [os.File] beyond the limit, it is not read.
+// NewScanner returns a scanner that reads from r. If r is an [os.File] whose size exceeds the
+// limit, the scanner fails without reading anything.
 func NewScanner(r io.Reader, limits Limits) *Scanner {
+	if err := limits.checkFileSize(fileSize(r)); err != nil {
+		return &Scanner{err: err}
+	}
+
+	in := peeker{Reader: Decode(r)}
 	s := &Scanner{limits: limits}
-	if f, ok := r.(*os.File); ok {
-		if info, err := f.Stat(); err == nil {
-			s.err = limits.check(info.Size())
-			if s.err != nil {
-				return s
-			}
-		}
-	}
-	in := Decode(r)
-	start := peek(&in, sniffSize)
-	// Only the first line counts: a power failure may leave zeros at the end of a short log.
-	first, _, _ := bytes.Cut(start, []byte("\n"))
-	if what := Binary(start); what != "" {
-		s.err = errors.New("this is " + what)
-	} else if bytes.IndexByte(first, 0) >= 0 {
-		s.err = errors.New("this is not text in UTF-8 or UTF-16")
-	}
-	s.lines = bufio.NewScanner(in)
+	s.err = checkIsText(in.peek(sniffSize))
+	s.lines = bufio.NewScanner(in.Reader)
 	s.lines.Buffer(nil, limits.Line+len("\r\n"))
 	s.lines.Split(s.split)
 	return s
 }
 
-func (l Limits) check(size int64) error {
-	if l.File > 0 && size > l.File {
-		return fmt.Errorf("the file is larger than the limit of %s", sizeText(l.File))
+// fileSize returns the size of r if r is a file, or 0 if the size is unknown.
+func fileSize(r io.Reader) int64 {
+	f, ok := r.(*os.File)
+	if !ok {
+		return 0
+	}
+	info, err := f.Stat()
+	if err != nil {
+		return 0
+	}
+	return info.Size()
+}
+
+// checkIsText returns an error if the file that begins with start is binary.
+func checkIsText(start []byte) error {
+	if description := Binary(start); description != "" {
+		return errors.New("this is " + description)
+	}
+	// Check only the first line, because a power failure may leave zeros at the end of a log.
+	firstLine, _, _ := bytes.Cut(start, []byte("\n"))
+	if bytes.IndexByte(firstLine, 0) >= 0 {
+		return errors.New("this is not text in UTF-8 or UTF-16")
 	}
 	return nil
 }
 
-func sizeText(n int64) string {
-	if n%(1<<20) == 0 {
-		return fmt.Sprintf("%d MiB", n>>20)
-	}
-	return fmt.Sprintf("%d bytes", n)
-}
-
-// split is a [bufio.SplitFunc] for lines that end with LF, CRLF or CR.
+// split is a [bufio.SplitFunc] for lines that end with LF, CRLF or CR. It enforces s.limits.
 func (s *Scanner) split(data []byte, atEOF bool) (advance int, line []byte, err error) {
 	line, _, _ = bytes.Cut(data, []byte("\n"))
 	line, _, _ = bytes.Cut(line, []byte("\r"))
+	if len(line) > s.limits.Line {
+		return 0, nil, fmt.Errorf("line %d: longer than the limit of %s", s.lineNumber+1,
+			formatSize(int64(s.limits.Line)))
+	}
+
 	rest := data[len(line):]
-	switch {
-	case len(line) > s.limits.Line:
-		return 0, nil, fmt.Errorf("line %d: longer than the limit of %s", s.number+1,
-			sizeText(int64(s.limits.Line)))
-	case len(data) == 0, !atEOF && (len(rest) == 0 || string(rest) == "\r"):
+	mayContinue := len(rest) == 0 || string(rest) == "\r" // A CR may be the start of a CRLF.
+	if len(data) == 0 || (mayContinue && !atEOF) {
 		return 0, nil, nil
 	}
-	advance = len(line) + min(len(rest), 1)
-	s.ended = len(rest) > 0
+
+	s.hasLineEnding = len(rest) > 0
+	advance = len(line)
 	if bytes.HasPrefix(rest, []byte("\r\n")) {
+		advance += len("\r\n")
+	} else if s.hasLineEnding {
 		advance++
 	}
-	s.size += int64(advance)
-	// Concatenated files have byte order marks in the middle.
-	return advance, bytes.TrimPrefix(line, []byte(bom)), s.limits.check(s.size)
+	s.bytesRead += int64(advance)
+
+	// In concatenated files, any line can begin with a byte order mark.
+	line = bytes.TrimPrefix(line, []byte(string(byteOrderMark)))
+	return advance, line, s.limits.checkFileSize(s.bytesRead)
 }
 
-// next advances to the next line, blank or not.
-func (s *Scanner) next() bool {
+// scanLine advances to the next line, even a blank one, and reports whether there is one.
+func (s *Scanner) scanLine() bool {
 	if s.err != nil {
 		return false
 	}
@@ -103,13 +129,13 @@ func (s *Scanner) next() bool {
 		s.err = s.lines.Err()
 		return false
 	}
-	s.number++
+	s.lineNumber++
 	return true
 }
 
 // Scan advances to the next line that is not blank, and reports whether there is one.
 func (s *Scanner) Scan() bool {
-	for s.next() {
+	for s.scanLine() {
 		if len(s.Bytes()) > 0 {
 			return true
 		}
@@ -117,11 +143,11 @@ func (s *Scanner) Scan() bool {
 	return false
 }
 
-// ScanRecord is Scan for a log of JSON lines. It skips a last line that a killed writer left
-// incomplete, but not one that only lacks its line ending.
+// ScanRecord is like Scan, for a log with one JSON value per line. It skips the last line if that
+// is both unterminated and invalid JSON, as when the writer was killed in the middle of a record.
 func (s *Scanner) ScanRecord() bool {
 	for s.Scan() {
-		if s.ended || json.Valid(s.Bytes()) {
+		if s.hasLineEnding || json.Valid(s.Bytes()) {
 			return true
 		}
 	}
@@ -131,27 +157,27 @@ func (s *Scanner) ScanRecord() bool {
 // Bytes returns the current line without white space around it. The next scan overwrites it.
 func (s *Scanner) Bytes() []byte { return bytes.TrimSpace(s.lines.Bytes()) }
 
-// Line returns the number of the current line, from 1. Blank lines count.
-func (s *Scanner) Line() int { return s.number }
+// Line returns the 1-based number of the current line in the file.
+func (s *Scanner) Line() int { return s.lineNumber }
 
 // Err returns the error that ended the scan, or nil at the end of the file.
 func (s *Scanner) Err() error { return s.err }
 
-// maxWhole bounds a file for ReadFile.
-const maxWhole = 16 << 20
-
-// ReadFile returns a file of up to 16 MiB as UTF-8, with LF after each line. It keeps blank lines
-// and indentation. Its errors name the file.
+// ReadFile returns the text of a file of up to 16 MiB as UTF-8, with LF after each line. It keeps
+// blank lines and indentation. Errors include the path.
 func ReadFile(path string) ([]byte, error) {
+	const maxSize = 16 * mebibyte
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
+
 	var text []byte
-	s := NewScanner(f, Limits{Line: maxWhole, File: maxWhole})
-	for s.next() {
-		text = append(append(text, s.lines.Bytes()...), '\n')
+	s := NewScanner(f, Limits{Line: maxSize, File: maxSize})
+	for s.scanLine() {
+		text = append(text, s.lines.Bytes()...)
+		text = append(text, '\n')
 	}
 	if s.err != nil {
 		return nil, fmt.Errorf("%s: %w", path, s.err)

@@ -8,22 +8,24 @@ import (
 	"6.824/labrpc/labtest/textfile"
 )
 
-// SeedsFile is the file with the seeds that known bugs need, relative to the folder of a package's
-// tests. They belong to the quick tier, unless their whole scenario is in the long one.
-// `lab mutants -save` writes the file.
+// SeedsFile is the path, relative to a package's directory, of the file that lists regression
+// seeds: random seeds that are known to expose a bug. These seeds run in the quick tier, unless
+// their whole test is in the long tier. The command "lab mutants -save" writes the file.
 const SeedsFile = "testdata/seeds.txt"
 
-// A Seed is a line of [SeedsFile].
+// A Seed is one line of [SeedsFile]: a test, a seed and an optional reason, as in
+//
+//	TestBackup2B 17 commits-old-terms
 type Seed struct {
-	Test string // the full name of the test that runs the scenario
+	Test string // full name of the test
 	Seed int64
-	// Twice runs the seed twice, for a bug that shows only when the two histories are compared. The
-	// file has a star behind such a seed.
+	// Twice requests two runs of the seed, for a bug that shows only as a difference between the
+	// runs. In the file, such a seed is followed by an asterisk: "17*".
 	Twice bool
-	Why   string // the name of the mutant that needs it, or any other text
+	Why   string // free text; usually the name of the mutant (planted bug) that the seed exposes
 }
 
-// String returns the line, without its end.
+// String formats s as a line of [SeedsFile], without a newline.
 func (s Seed) String() string {
 	star := ""
 	if s.Twice {
@@ -32,7 +34,7 @@ func (s Seed) String() string {
 	return fmt.Sprintf("%s %d%s %s", s.Test, s.Seed, star, s.Why)
 }
 
-// ReadSeeds reads a [SeedsFile]. It skips blank lines, and comments, which begin with #.
+// ReadSeeds parses the [SeedsFile] at path. It skips blank lines and lines that begin with #.
 func ReadSeeds(path string) ([]Seed, error) {
 	text, err := textfile.ReadFile(path)
 	if err != nil {
@@ -44,18 +46,25 @@ func ReadSeeds(path string) ([]Seed, error) {
 		if len(fields) == 0 || strings.HasPrefix(fields[0], "#") {
 			continue
 		}
-		s := Seed{Test: fields[0]}
-		if len(fields) > 1 {
-			var number string
-			number, s.Twice = strings.CutSuffix(fields[1], "*")
-			s.Seed, err = strconv.ParseInt(number, 10, 64)
-			s.Why = strings.Join(fields[2:], " ")
-		}
-		if err != nil || s.Seed < 1 {
+		seed, ok := parseSeed(fields)
+		if !ok {
 			return nil, fmt.Errorf("%s:%d: %q: want a test's name, and then a seed of 1 or more",
 				path, i+1, line)
 		}
-		seeds = append(seeds, s)
+		seeds = append(seeds, seed)
 	}
 	return seeds, nil
+}
+
+// parseSeed parses the fields of one line, and reports whether they are valid.
+func parseSeed(fields []string) (Seed, bool) {
+	if len(fields) < 2 {
+		return Seed{}, false
+	}
+	digits, twice := strings.CutSuffix(fields[1], "*")
+	seed, err := strconv.ParseInt(digits, 10, 64)
+	if err != nil || seed < 1 {
+		return Seed{}, false
+	}
+	return Seed{Test: fields[0], Seed: seed, Twice: twice, Why: strings.Join(fields[2:], " ")}, true
 }

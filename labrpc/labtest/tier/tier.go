@@ -1,12 +1,13 @@
-// Package tier, for suites, divides tests into two tiers: a quick one, which a plain go test runs,
-// and a long one. The environment variable LAB_TIER chooses between them:
+// Package tier, for suites, divides tests into a quick tier, which a plain "go test" runs, and a
+// long tier. The environment variable LAB_TIER selects what runs:
 //
-//	quick  the quick tier; this is the default
+//	quick  the quick tier (the default)
 //	full   both tiers
-//	long   the long tier, for a run that follows one of the quick tier: it leaves out the quick
-//	       tier's seeds, but not the tests that belong to no tier
+//	long   the long tier, to complete an earlier quick run: the quick tier's seeds are skipped,
+//	       but tests that are not assigned to a tier still run
 //
-// A test joins the long tier by calling [Long]. The option labtest.Tiered divides a suite's seeds.
+// A test joins the long tier by calling [Long]. The option labtest.Tiered divides the random seeds
+// of a suite between the tiers.
 package tier
 
 import (
@@ -22,8 +23,8 @@ const Variable = gotest.TierVariable
 // Chosen reports which tiers run. It fails the test if [Variable] has an unknown value.
 func Chosen(t testing.TB) (quick, long bool) {
 	t.Helper()
-	// go test notes the variables that a running test reads, and uses no cached result for another
-	// value. So this must not be read once, at start-up.
+	// Read the variable here and not at start-up. The cache of go test takes a variable into
+	// account only if it is read while the tests are running.
 	switch value := os.Getenv(Variable); value {
 	case "", "quick":
 		return true, false
@@ -37,8 +38,9 @@ func Chosen(t testing.TB) (quick, long bool) {
 	}
 }
 
-// Long skips the test unless the long tier runs. The message has the reason, such as "it builds
-// six programs". The first test that is skipped also says how to run that tier.
+// Long skips the test unless the long tier is selected. why gives the reason for the skip message,
+// such as "it builds six programs". With -v, the first skipped test also prints the command that
+// runs the long tier.
 func Long(t testing.TB, why string) {
 	t.Helper()
 	if _, long := Chosen(t); !long {
@@ -47,5 +49,5 @@ func Long(t testing.TB, why string) {
 	}
 }
 
-// Command returns the command that runs both tiers of a test, from the module's root.
+// Command returns a shell command that runs both tiers of the named test from the module's root.
 func Command(test string) string { return gotest.BothTiers("-run", gotest.Only(test)) }

@@ -1,5 +1,5 @@
-// Package traceback, for tools, reads the tracebacks that Go prints: of a panic, of all goroutines,
-// or of a data race.
+// Package traceback, for tools, parses the stack frames that Go prints in a panic, a goroutine dump
+// or a data race report.
 package traceback
 
 import (
@@ -10,51 +10,65 @@ import (
 
 // A Frame is one call in a traceback.
 type Frame struct {
-	Function string // with its package's path
-	Args     string // as Go prints them
-	Place    string // file:line
-	Creates  bool   // it is the go statement that has started the goroutine
+	Function string // fully qualified name, such as "6.824/raft.(*Raft).Start"
+	Args     string // arguments as printed, such as "0xc000010000, 0x1"
+	Place    string // source position, as "file:line"
+	Creates  bool   // whether this is a "created by" frame, which shows a go statement
 }
 
-// The two lines of a frame.
 var (
-	callLine = regexp.MustCompile(`^\s*(?:(created by )(\S+).*|(\S.*)\(([^()]*)\))$`)
+	// creatorLine matches "created by main.run in goroutine 1", and captures the function.
+	creatorLine = regexp.MustCompile(`^\s*created by (\S+).*$`)
+	// callLine matches "main.add(0x1, 0x2)", and captures the function and the arguments.
+	callLine = regexp.MustCompile(`^\s*(\S.*)\(([^()]*)\)$`)
+	// fileLine matches "\t/src/main.go:12 +0x1d", and captures "/src/main.go:12".
 	fileLine = regexp.MustCompile(`^\s+(\S.*(?:\.go|\.s|>):\d+)(?: \+0x\w+)?(?: fp=.*)?$`)
 )
 
-// Parse returns the frame that two lines describe, if they do.
+// Parse parses two consecutive lines of a traceback: a function and its source position. ok is
+// false if the lines are not a frame.
 func Parse(first, second string) (f Frame, ok bool) {
-	call := callLine.FindStringSubmatch(first)
 	file := fileLine.FindStringSubmatch(second)
-	if call == nil || file == nil {
-		return f, false
+	if file == nil {
+		return Frame{}, false
 	}
-	return Frame{call[2] + call[3], call[4], file[1], call[1] != ""}, true
+	if creator := creatorLine.FindStringSubmatch(first); creator != nil {
+		return Frame{Function: creator[1], Place: file[1], Creates: true}, true
+	}
+	if call := callLine.FindStringSubmatch(first); call != nil {
+		return Frame{Function: call[1], Args: call[2], Place: file[1]}, true
+	}
+	return Frame{}, false
 }
 
-// standard has the top-level packages of the standard library that code under test often calls.
-var standard = strings.Fields(`bufio bytes container context crypto encoding errors fmt hash
-	internal io log maps math os panic reflect runtime slices sort strconv strings sync syscall
-	testing time unicode`)
+// standardRoots lists the top-level packages of the standard library that tested code commonly
+// calls. It includes "panic", which tracebacks show without a package.
+var standardRoots = []string{
+	"bufio", "bytes", "container", "context", "crypto", "encoding", "errors", "fmt", "hash",
+	"internal", "io", "log", "maps", "math", "os", "panic", "reflect", "runtime", "slices", "sort",
+	"strconv", "strings", "sync", "syscall", "testing", "time", "unicode",
+}
 
-// cached matches the folder of a module in Go's module cache.
-var cached = regexp.MustCompile(`@v\d+\.\d+\.\d+[^/]*/`)
+// moduleCacheDir matches the version in a directory of Go's module cache, such as "@v1.2.3/".
+var moduleCacheDir = regexp.MustCompile(`@v\d+\.\d+\.\d+[^/]*/`)
 
 // InDependency reports whether the call is in the standard library, or in a module that the go
 // command has downloaded or vendored.
 func (f Frame) InDependency() bool {
-	first, _, _ := strings.Cut(f.Function, "/")
-	top, _, _ := strings.Cut(first, ".")
-	return slices.Contains(standard, top) || cached.MatchString(f.Place) ||
-		strings.Contains(f.Place, "/vendor/"+first+"/")
+	firstElement, _, _ := strings.Cut(f.Function, "/")
+	root, _, _ := strings.Cut(firstElement, ".")
+	return slices.Contains(standardRoots, root) ||
+		moduleCacheDir.MatchString(f.Place) ||
+		strings.Contains(f.Place, "/vendor/"+firstElement+"/")
 }
 
-// closure matches what the runtime appends to the name of a function for its closures and
-// instances.
-var closure = regexp.MustCompile(`(\.(func|gowrap|deferwrap)?\d+|-range\d+|\[\.\.\.\])+$`)
+// nameSuffix matches the suffixes that the compiler adds to a function's name for closures and
+// generic instances, such as ".func1.2", "-range1" and "[...]".
+var nameSuffix = regexp.MustCompile(`(\.(func|gowrap|deferwrap)?\d+|-range\d+|\[\.\.\.\])+$`)
 
-// Name returns the name of the declared function or method that a frame is in.
+// Name returns the unqualified name of the function or method that contains the call. For
+// "6.824/raft.(*Raft).Start.func1" it returns "Start".
 func (f Frame) Name() string {
-	name := closure.ReplaceAllString(f.Function, "")
+	name := nameSuffix.ReplaceAllString(f.Function, "")
 	return name[strings.LastIndexByte(name, '.')+1:]
 }

@@ -1,21 +1,28 @@
-// Package cputime measures limits in processor time, so that they don't depend on the machine's
+// Package cputime measures time limits in CPU time, so that they do not depend on the machine's
 // load.
 package cputime
 
 import "time"
 
-// slowest is the largest factor by which Allow makes up for a busy machine.
-const slowest = 20
+const (
+	// minCPUShare is the fraction of a processor below which the machine counts as busy.
+	minCPUShare = 0.8
+	// maxStretch is the largest factor by which Allow extends a timeout.
+	maxStretch = 20
+)
 
-// Allow gives about d of processor time to a computation that only knows timeouts in real time.
-// try reports whether it has finished. If the process had too little of a processor for that, try
-// is called once more, with a timeout that makes up for the load.
-func Allow(d time.Duration, try func(timeout time.Duration) bool) {
-	before := Used()
-	if try(d) {
+// Allow gives about budget of CPU time to a computation that supports only real-time timeouts. It
+// calls try with budget as the timeout. If try does not finish and the machine was busy, Allow
+// calls try once more, with a timeout that is extended to compensate for the load.
+func Allow(budget time.Duration, try func(timeout time.Duration) (finished bool)) {
+	start := Used()
+	finished := try(budget)
+	if finished || budget <= 0 {
 		return
 	}
-	if share := float64(Used()-before) / float64(d); d > 0 && share < 0.8 {
-		try(time.Duration(float64(d) * min(1/share, slowest)))
+	cpuShare := float64(Used()-start) / float64(budget)
+	if cpuShare < minCPUShare {
+		stretch := min(1/cpuShare, maxStretch)
+		try(time.Duration(float64(budget) * stretch))
 	}
 }

@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-var began = time.Now()
+var startTime = time.Now()
 
-// Used is what an idle machine would have given to this process.
-func Used() time.Duration { return time.Duration(runtime.NumCPU()) * time.Since(began) }
+// Used returns an upper bound on the CPU time that this process has used. This platform cannot
+// measure CPU time, so Used assumes that the process has kept all processors busy since it started.
+func Used() time.Duration { return time.Duration(runtime.NumCPU()) * time.Since(startTime) }

@@ -5,16 +5,18 @@ import (
 	"time"
 )
 
-// Used returns the processor time that this process has used.
+// Used returns the user and kernel CPU time of this process, or 0 if it cannot be read.
 func Used() time.Duration {
-	var used syscall.Rusage
-	self, _ := syscall.GetCurrentProcess() // a constant
-	if syscall.GetProcessTimes(self, &used.CreationTime, &used.ExitTime, &used.KernelTime,
-		&used.UserTime) != nil {
+	process, _ := syscall.GetCurrentProcess() // This returns a constant handle and cannot fail.
+	var creation, exit, kernel, user syscall.Filetime
+	if err := syscall.GetProcessTimes(process, &creation, &exit, &kernel, &user); err != nil {
 		return 0
 	}
-	ticks := func(t syscall.Filetime) time.Duration {
-		return time.Duration(t.HighDateTime)<<32 | time.Duration(t.LowDateTime)
-	}
-	return (ticks(used.KernelTime) + ticks(used.UserTime)) * 100 * time.Nanosecond
+	return toDuration(kernel) + toDuration(user)
+}
+
+// toDuration converts a Filetime that holds an amount of time, in ticks of 100 nanoseconds.
+func toDuration(t syscall.Filetime) time.Duration {
+	ticks := int64(t.HighDateTime)<<32 | int64(t.LowDateTime)
+	return time.Duration(ticks) * 100 * time.Nanosecond
 }

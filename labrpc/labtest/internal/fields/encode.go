@@ -3,6 +3,7 @@ package fields
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"strconv"
@@ -12,83 +13,108 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// Bounds on one field.
+// Limits on the JSON for one field of a server.
 const (
-	maxDepth  = 8
-	maxValues = 600
-	maxItems  = 32  // of a list or a map: the last ones
-	maxSorted = 512 // of a larger map only the size is shown
-	maxText   = 96  // bytes
+	maxDepth  = 8   // levels of nesting
+	maxValues = 600 // values in total, including nested ones
+	maxItems  = 32  // elements shown per list or map, taken from the end
+	maxSorted = 512 // size of the largest map whose entries are sorted and shown
+	maxText   = 96  // length of the longest string that is shown in full, in bytes
 )
 
-// An encoder writes a value as JSON. A list that is too long becomes an object with the last items
-// by index. Such a list and a map that is too large have their size under the key "…".
+// An encoder writes one field of a server as abbreviated JSON.
 type encoder struct {
-	out   []byte
-	home  string
-	roots []reflect.Type // are shown on their own
-	start time.Time
-	room  int // values left
+	out        []byte
+	serverPkg  string         // import path of the server's package
+	rootTypes  []reflect.Type // structs that are shown separately, and not through pointers
+	start      time.Time      // times are written relative to start
+	valuesLeft int            // number of values to write before the rest is elided
 }
 
-func (e *encoder) value(v reflect.Value, depth int) {
-	e.room--
-	if e.room < 0 || depth > maxDepth {
-		e.text("…")
+// writeValue writes v, which is nested at the given depth.
+func (e *encoder) writeValue(v reflect.Value, depth int) {
+	e.valuesLeft--
+	if e.valuesLeft < 0 || depth > maxDepth {
+		e.writeString("…")
 		return
 	}
-	switch kind := v.Kind(); {
+	switch {
 	case !v.IsValid():
 		e.out = append(e.out, "null"...)
 	case v.Type() == reflect.TypeFor[time.Duration]():
-		e.text(time.Duration(v.Int()).String())
-	case kind == reflect.Bool:
+		e.writeString(time.Duration(v.Int()).String())
+	case v.Kind() == reflect.Bool:
 		e.out = strconv.AppendBool(e.out, v.Bool())
-	case v.CanInt() && int64(int32(v.Int())) == v.Int():
-		e.out = strconv.AppendInt(e.out, v.Int(), 10)
 	case v.CanInt():
-		e.out = trace.AppendValue(e.out, v.Int(), maxText)
+		e.writeInt(v.Int())
 	case v.CanUint():
 		e.out = trace.AppendValue(e.out, v.Uint(), maxText)
 	case v.CanFloat():
 		e.out = trace.AppendValue(e.out, v.Float(), maxText)
-	case kind == reflect.String:
-		e.text(v.String())
-	case !isData(v.Type(), e.home), v.CanComplex(),
-		kind == reflect.Pointer && slices.Contains(e.roots, v.Type().Elem()):
-		e.text(v.Type().String())
-	case kind == reflect.Pointer, kind == reflect.Interface:
-		e.value(v.Elem(), depth+1)
-	case kind == reflect.Struct:
-		e.object(v, depth)
-	case kind == reflect.Map:
-		e.pairs(v, depth)
+	case v.Kind() == reflect.String:
+		e.writeString(v.String())
 	default:
-		e.list(v, depth)
+		e.writeComposite(v, depth)
 	}
 }
 
-// text writes a string. Of a long one it keeps both ends, since values grow by appending.
-func (e *encoder) text(s string) {
+// writeInt writes n. Small numbers take a fast path. Large ones may need quotes for JavaScript,
+// which trace.AppendValue adds.
+func (e *encoder) writeInt(n int64) {
+	if math.MinInt32 <= n && n <= math.MaxInt32 {
+		e.out = strconv.AppendInt(e.out, n, 10)
+		return
+	}
+	e.out = trace.AppendValue(e.out, n, maxText)
+}
+
+// writeString writes s. It elides the middle of a long string and keeps the end, because stored
+// values often grow by appending.
+func (e *encoder) writeString(s string) {
+	const headBytes, tailBytes = maxText / 3, maxText / 2
 	if len(s) > maxText {
-		s = strings.ToValidUTF8(fmt.Sprintf("%s…%s (%d bytes)", s[:maxText/3],
-			s[len(s)-maxText/2:], len(s)), "")
+		s = fmt.Sprintf("%s…%s (%d bytes)", s[:headBytes], s[len(s)-tailBytes:], len(s))
+		s = strings.ToValidUTF8(s, "") // The cuts may have split characters.
 	}
 	e.out = appendString(e.out, s)
 }
 
+// appendString appends all of s to dst as a JSON string.
 func appendString(dst []byte, s string) []byte { return trace.AppendValue(dst, s, len(s)) }
 
-// key begins the next member of an object.
-func (e *encoder) key(name string) {
+// writeKey begins the next member of the JSON object that is being written.
+func (e *encoder) writeKey(name string) {
 	if e.out[len(e.out)-1] != '{' {
 		e.out = append(e.out, ',')
 	}
-	e.text(name)
+	e.writeString(name)
 	e.out = append(e.out, ':')
 }
 
-func (e *encoder) object(v reflect.Value, depth int) {
+// writeComposite writes the contents of v, or only the name of its type if the contents are not to
+// be shown.
+func (e *encoder) writeComposite(v reflect.Value, depth int) {
+	t := v.Type()
+	pointsToRoot := t.Kind() == reflect.Pointer && slices.Contains(e.rootTypes, t.Elem())
+	if !isServerState(t, e.serverPkg) || pointsToRoot || v.CanComplex() {
+		e.writeString(t.String())
+		return
+	}
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Interface:
+		e.writeValue(v.Elem(), depth+1)
+	case reflect.Struct:
+		e.writeStruct(v, depth)
+	case reflect.Map:
+		e.writeMap(v, depth)
+	default:
+		e.writeList(v, depth)
+	}
+}
+
+// writeStruct writes a struct as a JSON object. A time.Time is written as an offset from e.start,
+// and a type of sync/atomic as the value that it holds.
+func (e *encoder) writeStruct(v reflect.Value, depth int) {
 	t := v.Type()
 	if !v.CanAddr() {
 		addressable := reflect.New(t).Elem()
@@ -97,80 +123,103 @@ func (e *encoder) object(v reflect.Value, depth int) {
 	}
 	switch {
 	case t == reflect.TypeFor[time.Time]() && v.IsZero():
-		e.text("never")
+		e.writeString("never")
 	case t == reflect.TypeFor[time.Time]():
-		e.text(trace.Stamp(v.Interface().(time.Time).Sub(e.start)))
+		e.writeString(trace.Stamp(v.Interface().(time.Time).Sub(e.start)))
 	case t.PkgPath() == "sync/atomic":
-		e.value(v.Addr().MethodByName("Load").Call(nil)[0], depth+1)
+		e.writeValue(v.Addr().MethodByName("Load").Call(nil)[0], depth+1)
 	default:
 		e.out = append(e.out, '{')
-		for i, f := range structOf(t).fields {
-			if f.Name != "_" && isData(f.Type, e.home) {
-				e.key(f.Name)
-				e.value(readable(v.Field(i)), depth+1)
+		for i, f := range structInfoOf(t).fields {
+			if f.Name != "_" && isServerState(f.Type, e.serverPkg) {
+				e.writeKey(f.Name)
+				e.writeValue(makeReadable(v.Field(i)), depth+1)
 			}
 		}
 		e.out = append(e.out, '}')
 	}
 }
 
-func (e *encoder) list(v reflect.Value, depth int) {
-	switch n, bytes := v.Len(), v.Type().Elem() == reflect.TypeFor[byte](); {
-	case bytes && v.Kind() == reflect.Array && n <= maxText: // a hash
-		b := make([]byte, n)
-		reflect.Copy(reflect.ValueOf(b), v)
-		e.text(fmt.Sprintf("%x", b))
-	case bytes:
-		e.text(fmt.Sprintf("%d bytes", n))
-	case n > maxItems:
-		e.out = fmt.Appendf(e.out, `{"…":"%d in all"`, n)
-		for i := n - maxItems; i < n; i++ {
-			e.key(strconv.Itoa(i))
-			e.value(v.Index(i), depth+1)
+// writeList writes a slice or an array. A long list becomes an object with the length and the last
+// elements by index, as in {"…":"100 in all","68":1,"69":1,...}.
+func (e *encoder) writeList(v reflect.Value, depth int) {
+	if v.Type().Elem() == reflect.TypeFor[byte]() {
+		e.writeBytes(v)
+		return
+	}
+
+	length := v.Len()
+	if length > maxItems {
+		e.out = fmt.Appendf(e.out, `{"…":"%d in all"`, length)
+		for i := length - maxItems; i < length; i++ {
+			e.writeKey(strconv.Itoa(i))
+			e.writeValue(v.Index(i), depth+1)
 		}
 		e.out = append(e.out, '}')
-	default:
-		e.out = append(e.out, '[')
-		for i := range n {
-			if i > 0 {
-				e.out = append(e.out, ',')
-			}
-			e.value(v.Index(i), depth+1)
-		}
-		e.out = append(e.out, ']')
+		return
 	}
+
+	e.out = append(e.out, '[')
+	for i := range length {
+		if i > 0 {
+			e.out = append(e.out, ',')
+		}
+		e.writeValue(v.Index(i), depth+1)
+	}
+	e.out = append(e.out, ']')
 }
 
-// pairs writes a map, sorted by its keys. Shorter keys come first, which sorts numbers by value.
-func (e *encoder) pairs(v reflect.Value, depth int) {
-	type pair struct {
+// writeBytes writes a short byte array, which is probably a hash, in hexadecimal. For byte slices
+// and long arrays it writes only the length.
+func (e *encoder) writeBytes(v reflect.Value) {
+	if v.Kind() != reflect.Array || v.Len() > maxText {
+		e.writeString(fmt.Sprintf("%d bytes", v.Len()))
+		return
+	}
+	data := make([]byte, v.Len())
+	reflect.Copy(reflect.ValueOf(data), v)
+	e.writeString(fmt.Sprintf("%x", data))
+}
+
+// writeMap writes the last entries of a map, in the order of their keys. If it omits entries, it
+// adds the size of the map under the key "…".
+func (e *encoder) writeMap(v reflect.Value, depth int) {
+	type entry struct {
 		key   string
 		value reflect.Value
 	}
-	var all []pair
-	for it := v.MapRange(); v.Len() <= maxSorted && depth < maxDepth && it.Next(); {
-		all = append(all, pair{e.keyOf(it.Key()), it.Value()})
+	var entries []entry
+	if v.Len() <= maxSorted && depth < maxDepth {
+		for it := v.MapRange(); it.Next(); {
+			entries = append(entries, entry{key: e.formatMapKey(it.Key()), value: it.Value()})
+		}
 	}
-	slices.SortFunc(all, func(a, b pair) int {
+	// Shorter keys come first, so that numbers are sorted by value.
+	slices.SortFunc(entries, func(a, b entry) int {
 		return cmp.Or(cmp.Compare(len(a.key), len(b.key)), cmp.Compare(a.key, b.key))
 	})
+	entries = entries[max(0, len(entries)-maxItems):]
+
 	e.out = append(e.out, '{')
-	if v.Len() > min(maxItems, len(all)) {
+	if len(entries) < v.Len() {
 		e.out = fmt.Appendf(e.out, `"…":"%d in all"`, v.Len())
 	}
-	for _, p := range all[max(0, len(all)-maxItems):] {
-		e.key(p.key)
-		e.value(p.value, depth+1)
+	for _, entry := range entries {
+		e.writeKey(entry.key)
+		e.writeValue(entry.value, depth+1)
 	}
 	e.out = append(e.out, '}')
 }
 
-// keyOf returns a map's key as text.
-func (e *encoder) keyOf(v reflect.Value) string {
-	if v.Kind() == reflect.String {
-		return v.String()
+// formatMapKey returns the key of a map entry as plain text.
+func (e *encoder) formatMapKey(key reflect.Value) string {
+	if key.Kind() == reflect.String {
+		return key.String()
 	}
-	key := encoder{home: e.home, roots: e.roots, start: e.start, room: maxItems}
-	key.value(v, maxDepth-1) // what a pointer leads to may contain the map
-	return strings.ReplaceAll(string(key.out), `"`, "")
+	keyEncoder := *e
+	keyEncoder.out = nil
+	keyEncoder.valuesLeft = maxItems
+	// Allow only one level of nesting, because a key may point back to the map.
+	keyEncoder.writeValue(key, maxDepth-1)
+	return strings.ReplaceAll(string(keyEncoder.out), `"`, "")
 }

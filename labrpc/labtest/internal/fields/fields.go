@@ -1,6 +1,6 @@
-// Package fields reads the fields of a server under test by reflection, unexported ones included.
-// It takes no lock and calls no method of the server, so reading can't change a run. The caller
-// makes sure that the server's goroutines are at rest.
+// Package fields reads the fields of a server under test by reflection, including unexported ones.
+// It takes no lock and calls no method of the server, so reading cannot change a run. The caller
+// must ensure that all goroutines of the server are blocked.
 package fields
 
 import (
@@ -9,22 +9,25 @@ import (
 	"time"
 )
 
-// A Reader reads the structs that make up one server. Its zero value has none.
+// A Reader tracks the fields of the structs that make up one server. The zero value is ready to
+// use.
 type Reader struct {
-	roots   []reflect.Type
-	fields  []field
-	changes int // how often Changes has returned some
-	buf     []byte
+	rootTypes  []reflect.Type // types of the structs passed to Add
+	fields     []field
+	numUpdates int    // number of non-nil results of Changes
+	scratch    []byte // buffer that is reused for encoding
 }
 
+// A field is a tracked field of a server.
 type field struct {
-	name  string // Raft.votedFor
-	home  string // the package of its struct
-	value reflect.Value
-	last  []byte // as JSON
+	name      string        // qualified by the struct's name, as in "Raft.votedFor"
+	serverPkg string        // import path of the struct's package
+	value     reflect.Value // the live field
+	lastJSON  []byte        // encoding of value at the previous call of Changes
 }
 
-// Add adds the struct that server points to. It ignores other values.
+// Add starts tracking the struct that server points to. It ignores other kinds of values, and
+// structs of the test harness.
 func (r *Reader) Add(server any) {
 	v := reflect.ValueOf(server)
 	if v.Kind() != reflect.Pointer || v.Elem().Kind() != reflect.Struct {
@@ -34,54 +37,89 @@ func (r *Reader) Add(server any) {
 	if isHarness(t) {
 		return
 	}
-	r.roots = append(r.roots, t)
+
+	r.rootTypes = append(r.rootTypes, t)
 	for i := range t.NumField() {
-		if f := t.Field(i); isData(f.Type, t.PkgPath()) {
-			r.fields = append(r.fields, field{name: t.Name() + "." + f.Name, home: t.PkgPath(),
-				value: readable(v.Elem().Field(i))})
+		if f := t.Field(i); isServerState(f.Type, t.PkgPath()) {
+			r.fields = append(r.fields, field{
+				name:      t.Name() + "." + f.Name,
+				serverPkg: t.PkgPath(),
+				value:     makeReadable(v.Elem().Field(i)),
+			})
 		}
 	}
 }
 
-// FullEvery is how often Changes returns all fields, for those who read only the end of a run.
+// FullEvery is the interval, in updates, at which [Reader.Changes] includes unchanged fields too.
+// This lets a viewer reconstruct the state from only the end of a run.
 const FullEvery = 100
 
-// Changes returns the fields that have changed since the last call as a JSON object, or nil if
-// none has. Times are given relative to start.
+// Changes returns an update: a JSON object with the fields that have changed since the previous
+// call. It returns nil if none has changed. Times are given relative to start.
 func (r *Reader) Changes(start time.Time) []byte {
-	var out []byte
-	changed := false
+	isFullUpdate := r.numUpdates%FullEvery == 0
+	anyChanged := false
+	var update []byte
 	for i := range r.fields {
 		f := &r.fields[i]
-		e := encoder{out: r.buf[:0], home: f.home, roots: r.roots, start: start, room: maxValues}
-		e.value(f.value, 0)
-		r.buf = e.out
-		if !bytes.Equal(e.out, f.last) {
-			changed = true
-			f.last = append(f.last[:0], e.out...)
-		} else if r.changes%FullEvery != 0 {
-			continue
+		changed := r.refresh(f, start)
+		if changed {
+			anyChanged = true
 		}
-		out = append(append(appendString(append(out, ','), f.name), ':'), f.last...)
+		if changed || isFullUpdate {
+			update = appendMember(update, f)
+		}
 	}
-	if !changed {
+	if !anyChanged {
 		return nil
 	}
-	r.changes++
-	out[0] = '{'
-	return append(out, '}')
+	r.numUpdates++
+	return append(update, '}')
 }
 
-// Size returns how many bytes of JSON the last call of Changes has compared.
-func (r *Reader) Size() (n int) {
-	for _, f := range r.fields {
-		n += len(f.last)
+// refresh updates f.lastJSON from the live field, and reports whether it has changed.
+func (r *Reader) refresh(f *field, start time.Time) bool {
+	e := encoder{
+		out:        r.scratch[:0],
+		serverPkg:  f.serverPkg,
+		rootTypes:  r.rootTypes,
+		start:      start,
+		valuesLeft: maxValues,
 	}
-	return n
+	e.writeValue(f.value, 0)
+	r.scratch = e.out
+	if bytes.Equal(e.out, f.lastJSON) {
+		return false
+	}
+	f.lastJSON = append(f.lastJSON[:0], e.out...)
+	return true
 }
 
-// readable returns an addressable field without the restrictions of an unexported one.
-func readable(f reflect.Value) reflect.Value {
+// appendMember appends f to an unfinished JSON object. If object is empty, it opens the object.
+func appendMember(object []byte, f *field) []byte {
+	if len(object) == 0 {
+		object = append(object, '{')
+	} else {
+		object = append(object, ',')
+	}
+	object = appendString(object, f.name)
+	object = append(object, ':')
+	return append(object, f.lastJSON...)
+}
+
+// Size returns the number of bytes of JSON that the latest call of Changes has compared, which is a
+// measure of its cost.
+func (r *Reader) Size() int {
+	size := 0
+	for _, f := range r.fields {
+		size += len(f.lastJSON)
+	}
+	return size
+}
+
+// makeReadable returns a view of the addressable struct field f without the restrictions that
+// package reflect places on unexported fields.
+func makeReadable(f reflect.Value) reflect.Value {
 	if f.CanInterface() {
 		return f
 	}

@@ -1,5 +1,6 @@
-// Package goroutine tells the simulator who is calling. Code written for the course passes no
-// handle around, so the goroutine itself is all there is to go by.
+// Package goroutine identifies the calling goroutine and the group that it belongs to. The
+// simulator needs this to attribute calls to a simulated process, because code written for the
+// course does not pass a context or any other handle.
 package goroutine
 
 import (
@@ -9,37 +10,41 @@ import (
 	"unsafe"
 )
 
-// A Group is the goroutines that have entered it and all that they start. It is identified by its
-// profiler labels, which goroutines inherit and tracebacks show.
+// A Group is a set of goroutines that share an associated value. It consists of the goroutines that
+// have entered it and their descendants. Groups are implemented with profiler labels, which new
+// goroutines inherit and tracebacks show.
 type Group struct {
-	labels context.Context
-	key    unsafe.Pointer
+	labels context.Context // carries the group's profiler labels
+	key    unsafe.Pointer  // address of the runtime's label set, which identifies the group
 }
 
-var values sync.Map // of open groups, by key
+// groupValues maps the key of each group that is not closed to the group's value.
+var groupValues sync.Map
 
-// NewGroup moves the calling goroutine into a new group. labels are pairs of key and value.
+// NewGroup creates a group with the associated value, and moves the calling goroutine into it.
+// labels alternates between keys and values, as for [pprof.Labels].
 func NewGroup(value any, labels ...string) Group {
 	g := Group{labels: pprof.WithLabels(context.Background(), pprof.Labels(labels...))}
 	g.Enter()
 	g.key = currentLabels()
-	values.Store(g.key, value)
+	groupValues.Store(g.key, value)
 	return g
 }
 
 // Enter moves the calling goroutine into the group.
 func (g Group) Enter() { pprof.SetGoroutineLabels(g.labels) }
 
-// Close forgets the group's value.
-func (g Group) Close() { values.Delete(g.key) }
+// Close releases the group's value. Afterwards, [Value] returns nil in the group's goroutines.
+func (g Group) Close() { groupValues.Delete(g.key) }
 
 // Value returns the value of the calling goroutine's group, or nil.
 func Value() any {
-	v, _ := values.Load(currentLabels())
+	v, _ := groupValues.Load(currentLabels())
 	return v
 }
 
-// The runtime keeps this function for outside users: see go.dev/issue/67401.
+// currentLabels returns the address of the calling goroutine's label set. The runtime has promised
+// to keep this function available to linkname: see go.dev/issue/67401.
 //
 //go:linkname currentLabels runtime/pprof.runtime_getProfLabel
 func currentLabels() unsafe.Pointer

@@ -7,9 +7,13 @@ import (
 	"runtime"
 )
 
-// ID returns a number that no other live goroutine has. It takes a traceback, which is slow.
-func ID() (id uintptr) {
-	var head [32]byte
-	_, _ = fmt.Sscanf(string(head[:runtime.Stack(head[:], false)]), "goroutine %d", &id)
+// ID returns a number that identifies the calling goroutine among all live goroutines. This
+// portable version is slow, because it parses a stack trace, which begins as in "goroutine 7 [".
+func ID() uintptr {
+	var header [32]byte
+	n := runtime.Stack(header[:], false)
+
+	var id uintptr
+	_, _ = fmt.Sscanf(string(header[:n]), "goroutine %d", &id)
 	return id
 }

@@ -12,7 +12,7 @@ import (
 )
 
 func TestCommandsWorkFromTheRoot(t *testing.T) {
-	defer func(was string) { dir = was }(dir)
+	defer func(was string) { packageDir = was }(packageDir)
 	root := t.TempDir()
 	nested := filepath.Join(root, "a module")
 	require.NoError(t, os.Mkdir(nested, 0o755))
@@ -24,7 +24,7 @@ func TestCommandsWorkFromTheRoot(t *testing.T) {
 		filepath.Join(root, "a", "b"): "go test ./a/b -v",
 		filepath.Join(nested, "c"):    "go test -C " + shell.Path(nested) + " ./c -v",
 	} {
-		dir = in
+		packageDir = in
 		require.Equal(t, want, strings.Replace(Command("-v"), " -race", "", 1))
 	}
 }

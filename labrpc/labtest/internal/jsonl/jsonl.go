@@ -1,9 +1,9 @@
-// Package jsonl reads files that people write by hand: JSON objects, one per line, with comments.
+// Package jsonl reads and writes JSON lines for files that people edit by hand, such as fault
+// schedules. Such a file has one JSON object per line, and may have blank lines and # comments.
 package jsonl
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,48 +13,58 @@ import (
 	"6.824/labrpc/labtest/textfile"
 )
 
-// MaxLine bounds a line, in bytes.
+// MaxLine is the maximum length of a line, in bytes.
 const MaxLine = 1 << 20
 
+// maxFile is the maximum size of a file, in bytes.
 const maxFile = 256 << 20
 
-// Each calls f with every line of r and its number, from 1. It skips empty lines and lines that
-// begin with #. It stops at the first error, which names the line in words for the file's author.
-// It returns the number of lines plus one.
-func Each(r io.Reader, f func(n int, line []byte) error) (next int, err error) {
-	return EachWithComments(r, func([]byte) {}, f)
+// A LineFunc processes one line of valid JSON. Line numbers start at 1.
+type LineFunc func(lineNumber int, line []byte) error
+
+// Each calls onLine for every line of r that is neither blank nor a comment. It stops at the first
+// error, and rewords that error for the file's author. It returns the number of the line at which
+// it stopped, which after a success is the number of lines plus one.
+func Each(r io.Reader, onLine LineFunc) (stopLine int, err error) {
+	return EachWithComments(r, func([]byte) {}, onLine)
 }
 
-// EachWithComments is [Each], and also calls comment with every line that begins with #.
-func EachWithComments(r io.Reader, comment func(line []byte),
-	f func(n int, line []byte) error) (next int, err error) {
-	lines := textfile.NewScanner(r, textfile.Limits{Line: MaxLine, File: maxFile})
-	for lines.Scan() {
-		n := lines.Line()
-		line := lines.Bytes()
+// EachWithComments is like [Each], but also calls onComment for every line that begins with #.
+func EachWithComments(r io.Reader, onComment func(line []byte),
+	onLine LineFunc) (stopLine int, err error) {
+	scanner := textfile.NewScanner(r, textfile.Limits{Line: MaxLine, File: maxFile})
+	for scanner.Scan() {
+		lineNumber := scanner.Line()
+		line := scanner.Bytes()
 		if line[0] == '#' {
-			comment(line)
+			onComment(line)
 			continue
 		}
-		err := json.Unmarshal(line, new(any)) // whose error is the clearest if this is not JSON
-		if err == nil {
-			err = f(n, line)
+		// Check the syntax first, since that gives the clearest error for a line that is not JSON.
+		if err := json.Unmarshal(line, new(any)); err != nil {
+			return lineNumber, lineError(lineNumber, err)
 		}
-		if err != nil {
-			return n, fmt.Errorf("line %d: %w", n, explain(err))
+		if err := onLine(lineNumber, line); err != nil {
+			return lineNumber, lineError(lineNumber, err)
 		}
 	}
-	return lines.Line() + 1, lines.Err()
+	return scanner.Line() + 1, scanner.Err()
 }
 
-// explain rewrites an error of encoding/json, which speaks of Go types.
-func explain(err error) error {
-	var kind *json.UnmarshalTypeError
-	if errors.As(err, &kind) {
-		return fmt.Errorf("%s can't be a %s", cmp.Or(kind.Field, "a fault"), kind.Value)
+func lineError(lineNumber int, err error) error {
+	return fmt.Errorf("line %d: %w", lineNumber, rewordError(err))
+}
+
+// rewordError rewrites an error of encoding/json so that it does not mention Go types.
+func rewordError(err error) error {
+	if typeErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		subject := typeErr.Field
+		if subject == "" { // The line as a whole has the wrong type.
+			subject = "a fault"
+		}
+		return fmt.Errorf("%s can't be a %s", subject, typeErr.Value)
 	}
-	var syntax *json.SyntaxError
-	if errors.As(err, &syntax) {
+	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
 		return fmt.Errorf("not JSON: %w", err)
 	}
 	if text, ok := strings.CutPrefix(err.Error(), "json: "); ok {
@@ -63,11 +73,11 @@ func explain(err error) error {
 	return err
 }
 
-// Marshal returns v as JSON that a person can read: with < and > as they are.
+// Marshal is like [json.Marshal], but leaves <, > and & unescaped for human readers.
 func Marshal(v any) (json.RawMessage, error) {
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	err := e.Encode(v)
-	return bytes.TrimSpace(b.Bytes()), err
+	var buf bytes.Buffer
+	encoder := json.NewEncoder(&buf)
+	encoder.SetEscapeHTML(false)
+	err := encoder.Encode(v)
+	return bytes.TrimSpace(buf.Bytes()), err
 }

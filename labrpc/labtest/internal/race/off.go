@@ -1,6 +1,6 @@
 //go:build !race
 
-// Package race says whether the race detector is on.
+// Package race reports whether the binary was built with the race detector.
 package race
 
 // Enabled reports whether this binary has the race detector.

@@ -5,27 +5,37 @@ import (
 	"sync"
 )
 
-// The runtime of an earlier release of lab lacks these entry points.
-var initializer, _ = any(new(runtime.Frames)).(interface {
+// initRuntime has the entry points with which the patched runtime repeats package initialization.
+type initRuntime interface {
+	// LabRetire stops the goroutines and timers of the original initialization, and returns the
+	// import paths of the packages that each run must initialize again.
 	LabRetire() []string
+	// LabInitializeAgain initializes those packages in the caller's synctest bubble.
 	LabInitializeAgain()
-})
+}
 
-// repeated returns the packages that each run initializes again. [Isolate] calls it first.
-var repeated = sync.OnceValue(func() []string {
-	if initializer == nil {
+// initHooks is nil with the stock runtime, and with the patched runtime of older releases of lab.
+// The patches add their entry points as methods of runtime.Frames, a type that every runtime has.
+var initHooks, _ = any(new(runtime.Frames)).(initRuntime)
+
+// reinitializedPackages returns the packages that each run initializes again. The first call, which
+// [Isolate] makes, also retires their original initialization.
+var reinitializedPackages = sync.OnceValue(func() []string {
+	if initHooks == nil {
 		return nil
 	}
-	return initializer.LabRetire()
+	return initHooks.LabRetire()
 })
 
-// MustInitialize reports whether the initialization of the code under test makes something that
-// belongs to a bubble, such as a channel, a timer or a goroutine. Each run then needs its own.
-func MustInitialize() bool { return repeated() != nil }
+// MustInitialize reports whether each run must call [Initialize]. That is the case if package
+// initialization in the code under test creates a channel, timer or goroutine, because these work
+// in virtual time only if they are created inside the run's synctest bubble.
+func MustInitialize() bool { return reinitializedPackages() != nil }
 
-// Initialize initializes that code again, in the caller's bubble. It returns the value of a panic.
-func Initialize() (panicked any) {
-	defer func() { panicked = recover() }()
-	initializer.LabInitializeAgain()
+// Initialize repeats the package initialization of the code under test, in the caller's bubble. If
+// that panics, Initialize returns the panic's value, and otherwise nil.
+func Initialize() (panicValue any) {
+	defer func() { panicValue = recover() }()
+	initHooks.LabInitializeAgain()
 	return nil
 }

@@ -1,5 +1,7 @@
-// Package repeat makes runs of arbitrary code repeatable, in a binary that lab has built with the
-// runtime of main/lab/internal/build/seeded. With the stock runtime it does nothing.
+// Package repeat makes runs of arbitrary code repeatable. It seeds the runtime's random choices,
+// and resets package-level variables between runs. Both need the patched ("seeded") Go runtime with
+// which the lab command builds tests: see main/lab/internal/build/seeded. With the stock runtime,
+// this package does nothing.
 package repeat
 
 import (
@@ -15,82 +17,101 @@ import (
 	"unsafe"
 )
 
-// The seeded runtime offers its entry points as methods of a type that every runtime has.
-var hooks, seeded = any(new(runtime.Frames)).(interface {
+// seededRuntime has the entry points of the patched runtime.
+type seededRuntime interface {
+	// LabSeed seeds the caller's synctest bubble. All its other goroutines must be blocked.
 	LabSeed(seed uint64)
+	// LabVariables returns pointers to the package-level variables under test, by import path.
 	LabVariables() map[string][]any
+	// LabCopyMap overwrites a map with a clone of another, including its iteration order.
 	LabCopyMap(to unsafe.Pointer, from any)
-})
-
-// Seeded reports whether the binary has the seeded runtime.
-func Seeded() bool { return seeded }
-
-// Seed seeds the runtime's choices in the caller's bubble, which has just begun.
-func Seed(scenario string, seed int64) {
-	if !seeded {
-		return
-	}
-	name := fnv.New64a()
-	name.Write([]byte(scenario))
-	synctest.Wait()
-	hooks.LabSeed(name.Sum64() ^ uint64(seed))
 }
 
-var oneRun sync.Mutex
+// The patches add the entry points as methods of runtime.Frames. Finding them by a type assertion
+// lets this package compile with the stock runtime too.
+var hooks, hasSeededRuntime = any(new(runtime.Frames)).(seededRuntime)
 
-// Isolate waits until no other run goes on, and saves the package-level variables of the code
-// under test. The function that it returns restores them.
+// Seeded reports whether the binary has the seeded runtime.
+func Seeded() bool { return hasSeededRuntime }
+
+// Seed makes the runtime's random choices in the caller's bubble depend only on scenario and seed.
+// Call it at the start of the bubble.
+func Seed(scenario string, seed int64) {
+	if !hasSeededRuntime {
+		return
+	}
+	hash := fnv.New64a()
+	hash.Write([]byte(scenario))
+	synctest.Wait()
+	hooks.LabSeed(hash.Sum64() ^ uint64(seed))
+}
+
+// runMu is held for the duration of a run, because all runs share the package-level variables.
+var runMu sync.Mutex
+
+// Isolate waits until no other run is in progress, and then saves the package-level variables of
+// the code under test. Calling end restores the variables and lets the next run begin.
 func Isolate() (end func()) {
-	if !seeded {
+	if !hasSeededRuntime {
 		return func() {}
 	}
-	oneRun.Lock()
-	s := &snapshot{packages: variables(), seen: map[object]bool{}}
+	runMu.Lock()
+	s := &snapshot{packages: restorableVariables(), seen: map[objectID]bool{}}
 	for _, pointers := range s.packages {
 		for _, p := range pointers {
 			s.save(reflect.ValueOf(p).Elem())
 		}
 	}
 	return func() {
-		defer oneRun.Unlock()
+		defer runMu.Unlock()
 		s.restore()
 	}
 }
 
-// variables returns pointers to the variables to restore, by package. It leaves out packages with
-// a goroutine outside of the runs, which may use them at any time.
-var variables = sync.OnceValue(func() map[string][]any {
-	all := maps.Clone(hooks.LabVariables())
-	others := maps.Clone(all)
-	for _, pkg := range repeated() {
-		delete(others, pkg)
+// restorableVariables returns pointers to the variables that Isolate restores, by import path. It
+// omits packages with a background goroutine outside the runs, which could use the variables at any
+// time.
+var restorableVariables = sync.OnceValue(func() map[string][]any {
+	const settleTime = 100 * time.Millisecond
+	variables := maps.Clone(hooks.LabVariables())
+
+	// The background goroutines of reinitialized packages have been stopped, and do no harm.
+	candidates := maps.Clone(variables)
+	for _, pkg := range reinitializedPackages() {
+		delete(candidates, pkg)
 	}
-	busy := withGoroutines(others)
-	if len(busy) > 0 { // they may be about to end or to listen
-		time.Sleep(100 * time.Millisecond)
-		busy = withGoroutines(others)
+	active := packagesWithGoroutines(candidates)
+	if len(active) > 0 {
+		// The goroutines may be about to exit or to start an HTTP server, so check again.
+		time.Sleep(settleTime)
+		active = packagesWithGoroutines(candidates)
 	}
-	for _, pkg := range busy {
-		delete(all, pkg)
+
+	for _, pkg := range active {
+		delete(variables, pkg)
 	}
-	return all
+	return variables
 })
 
-// withGoroutines returns the packages that have started a goroutine. Those of tests do not count,
-// nor HTTP servers, which many programs start for pprof.
-func withGoroutines(packages map[string][]any) (busy []string) {
-	var stacks strings.Builder
-	_ = pprof.Lookup("goroutine").WriteTo(&stacks, 2) // a builder does not fail
-	for stack := range strings.SplitSeq(stacks.String(), "\n\n") {
+// packagesWithGoroutines returns the keys of packages that have started a goroutine which is still
+// alive. It ignores goroutines started by test files, and HTTP servers, which many programs start
+// for pprof.
+func packagesWithGoroutines(packages map[string][]any) []string {
+	const panicFormat = 2 // the debug level that prints stacks as a panic does
+	var dump strings.Builder
+	_ = pprof.Lookup("goroutine").WriteTo(&dump, panicFormat) // Writing to a Builder cannot fail.
+
+	var active []string
+	for stack := range strings.SplitSeq(dump.String(), "\n\n") {
 		calls, creator, _ := strings.Cut(stack, "\ncreated by ")
 		if strings.Contains(calls, "\nnet/http.") || strings.Contains(creator, "_test.go:") {
 			continue
 		}
 		for pkg := range packages {
 			if strings.HasPrefix(creator, pkg+".") {
-				busy = append(busy, pkg)
+				active = append(active, pkg)
 			}
 		}
 	}
-	return busy
+	return active
 }

@@ -10,139 +10,166 @@ import (
 	"unsafe"
 )
 
-// A snapshot holds copies of variables and of what they point to. It restores each object in
-// place, so pointers keep their identity: a sentinel error stays equal to itself.
+// A snapshot holds copies of variables and of the objects that are reachable from them. It restores
+// each object in place, so pointers keep their identity: a sentinel error stays equal to itself.
 type snapshot struct {
-	packages map[string][]any // under test
-	seen     map[object]bool
-	undo     []func()
+	packages map[string][]any  // variables of the packages under test, by import path
+	seen     map[objectID]bool // objects that have been saved
+	undo     []func()          // each function restores one object
 }
 
-type object struct {
-	at  unsafe.Pointer
-	typ reflect.Type
+// An objectID identifies an object. The type distinguishes a struct from its first field.
+type objectID struct {
+	address unsafe.Pointer
+	typ     reflect.Type
 }
 
-// plainData are the standard packages whose structs are nothing but memory. A file, a timer or a
-// logger can't be turned back.
-var plainData = []string{"", "bytes", "container/list", "container/ring", "math/big", "math/rand",
-	"math/rand/v2", "strings", "sync/atomic"}
+// plainDataPackages lists the standard packages whose structs are plain memory, and so can be
+// restored, unlike a file, a timer or a logger. The empty path stands for unnamed struct types.
+var plainDataPackages = []string{
+	"", "bytes", "container/list", "container/ring", "math/big", "math/rand", "math/rand/v2",
+	"strings", "sync/atomic",
+}
 
-// opaque reports whether a type is a struct that the snapshot must not look into.
-func (s *snapshot) opaque(t reflect.Type) bool {
+// isOpaque reports whether t is a struct type that the snapshot must not look into.
+func (s *snapshot) isOpaque(t reflect.Type) bool {
+	if t.Kind() != reflect.Struct {
+		return false
+	}
 	pkg := t.PkgPath()
-	_, tested := s.packages[pkg]
-	return t.Kind() == reflect.Struct && !tested && !slices.Contains(plainData, pkg) &&
-		path.Base(pkg) != "sync" // or its stand-in
+	_, isUnderTest := s.packages[pkg]
+	isSync := path.Base(pkg) == "sync" // This includes the simulator's replacement for sync.
+	return !isUnderTest && !isSync && !slices.Contains(plainDataPackages, pkg)
 }
 
-// first reports whether the snapshot meets an object for the first time.
-func (s *snapshot) first(at unsafe.Pointer, t reflect.Type) bool {
-	seen := s.seen[object{at, t}]
-	s.seen[object{at, t}] = true
-	return !seen
-}
-
-// save saves an addressable value and what it points to.
+// save saves the addressable value v and everything that is reachable from it.
 func (s *snapshot) save(v reflect.Value) {
-	if !s.first(v.Addr().UnsafePointer(), v.Type()) {
+	id := objectID{address: v.Addr().UnsafePointer(), typ: v.Type()}
+	if s.seen[id] {
 		return
 	}
-	was := copyOf(v)
+	s.seen[id] = true
+
+	saved := shallowCopy(v)
 	s.undo = append(s.undo, func() {
-		if !bytes.Equal(memory(v), memory(was)) { // what has not changed may be read-only
-			v.Set(was)
+		// Do not write to an unchanged object, because it may be in read-only memory.
+		if !bytes.Equal(rawBytes(v), rawBytes(saved)) {
+			v.Set(saved)
 		}
 	})
-	s.follow(v)
+	s.saveReferents(v)
 }
 
-// follow saves what an addressable value points to.
-func (s *snapshot) follow(v reflect.Value) {
-	switch t := v.Type(); v.Kind() {
+// saveReferents saves everything that is reachable from the addressable value v, but not v itself.
+func (s *snapshot) saveReferents(v reflect.Value) {
+	t := v.Type()
+	switch v.Kind() {
 	case reflect.Pointer:
-		if !v.IsNil() && !s.opaque(t.Elem()) {
+		if !v.IsNil() && !s.isOpaque(t.Elem()) {
 			s.save(v.Elem())
 		}
 	case reflect.Interface:
 		if !v.IsNil() {
-			s.follow(copyOf(v.Elem()))
+			s.saveReferents(shallowCopy(v.Elem()))
 		}
 	case reflect.Slice:
 		if v.Cap() > 0 {
-			s.save(reflect.NewAt(reflect.ArrayOf(v.Cap(), t.Elem()), v.UnsafePointer()).Elem())
+			backingArray := valueAt(reflect.ArrayOf(v.Cap(), t.Elem()), v.UnsafePointer())
+			s.save(backingArray)
 		}
 	case reflect.Array:
-		if t.Elem().Kind() > reflect.Complex128 { // not numbers
+		holdsBoolsOrNumbers := t.Elem().Kind() <= reflect.Complex128
+		if !holdsBoolsOrNumbers {
 			for i := range v.Len() {
-				s.follow(v.Index(i))
+				s.saveReferents(v.Index(i))
 			}
 		}
 	case reflect.Map:
-		if !v.IsNil() && s.first(v.UnsafePointer(), t) {
-			s.saveMap(v)
-		}
+		s.saveMap(v)
 	case reflect.Struct:
-		s.followFields(v)
+		s.saveStructReferents(v)
 	}
 }
 
-func (s *snapshot) followFields(v reflect.Value) {
-	switch t := v.Type(); {
-	case s.opaque(t), t == reflect.TypeFor[sync.Pool](): // the runtime empties pools
+// saveStructReferents implements saveReferents for a struct.
+func (s *snapshot) saveStructReferents(v reflect.Value) {
+	t := v.Type()
+	// The contents of a sync.Pool need no saving, because the runtime empties pools.
+	if s.isOpaque(t) || t == reflect.TypeFor[sync.Pool]() {
+		return
+	}
+	switch {
 	case t == reflect.TypeFor[sync.Map]():
 		if !v.IsZero() {
 			s.saveSyncMap(v.Addr().Interface().(*sync.Map))
 		}
 	case t.PkgPath() == "sync/atomic" && strings.HasPrefix(t.Name(), "Pointer["):
-		// Its first field, a [0]*T, is the only one that names the type.
-		s.follow(reflect.NewAt(t.Field(0).Type.Elem(), v.Addr().UnsafePointer()).Elem())
+		// An atomic.Pointer[T] stores an untyped pointer. Its first field, a [0]*T, has the type.
+		pointerType := t.Field(0).Type.Elem()
+		s.saveReferents(valueAt(pointerType, v.Addr().UnsafePointer()))
 	default:
 		for i := range v.NumField() {
-			f := v.Field(i)
-			s.follow(reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Elem()) // now writable
+			field := v.Field(i)
+			s.saveReferents(valueAt(field.Type(), field.Addr().UnsafePointer()))
 		}
 	}
 }
 
+// saveMap saves the entries of m and everything that is reachable from them. It copies the map with
+// the patched runtime, which also preserves the iteration order.
 func (s *snapshot) saveMap(m reflect.Value) {
-	at := m.UnsafePointer()
-	was := reflect.MakeMap(m.Type())
-	hooks.LabCopyMap(was.UnsafePointer(), m.Interface())
-	s.undo = append(s.undo, func() { hooks.LabCopyMap(at, was.Interface()) })
+	id := objectID{address: m.UnsafePointer(), typ: m.Type()}
+	if m.IsNil() || s.seen[id] {
+		return
+	}
+	s.seen[id] = true
+
+	saved := reflect.MakeMap(m.Type())
+	hooks.LabCopyMap(saved.UnsafePointer(), m.Interface())
+	s.undo = append(s.undo, func() { hooks.LabCopyMap(id.address, saved.Interface()) })
 	for key, value := range m.Seq2() {
-		s.follow(copyOf(key))
-		s.follow(copyOf(value))
+		s.saveReferents(shallowCopy(key))
+		s.saveReferents(shallowCopy(value))
 	}
 }
 
+// saveSyncMap saves the entries of m and everything that is reachable from them.
 func (s *snapshot) saveSyncMap(m *sync.Map) {
-	var pairs [][2]any
+	type entry struct{ key, value any }
+	var entries []entry
 	for key, value := range m.Range {
-		pairs = append(pairs, [2]any{key, value})
+		entries = append(entries, entry{key: key, value: value})
+		s.saveReferents(reflect.ValueOf(&key).Elem())
+		s.saveReferents(reflect.ValueOf(&value).Elem())
 	}
-	s.follow(reflect.ValueOf(&pairs).Elem())
 	s.undo = append(s.undo, func() {
 		m.Clear()
-		for _, p := range pairs {
-			m.Store(p[0], p[1])
+		for _, e := range entries {
+			m.Store(e.key, e.value)
 		}
 	})
 }
 
+// restore returns all saved objects to their saved state.
 func (s *snapshot) restore() {
 	for _, undo := range s.undo {
 		undo()
 	}
 }
 
-// copyOf returns an addressable, shallow copy.
-func copyOf(v reflect.Value) reflect.Value {
-	c := reflect.New(v.Type()).Elem()
-	c.Set(v)
-	return c
+// shallowCopy returns an addressable shallow copy of v.
+func shallowCopy(v reflect.Value) reflect.Value {
+	clone := reflect.New(v.Type()).Elem()
+	clone.Set(v)
+	return clone
 }
 
-func memory(v reflect.Value) []byte {
+// valueAt returns the value of type t at address. It is writable even if it is an unexported field.
+func valueAt(t reflect.Type, address unsafe.Pointer) reflect.Value {
+	return reflect.NewAt(t, address).Elem()
+}
+
+// rawBytes returns the memory that the addressable value v occupies.
+func rawBytes(v reflect.Value) []byte {
 	return unsafe.Slice((*byte)(v.Addr().UnsafePointer()), v.Type().Size())
 }
