@@ -27,6 +27,11 @@ type Breach struct {
 	Sent *labrpc.Event
 	// Since is the earliest time at which a write to Fields can have broken the rule.
 	Since time.Duration
+	// Item matches the source lines that deal with what is wrong, such as `\bReward\b` for a block
+	// with a false reward. The report then begins at the matching lines that ran together with the
+	// last write to the first of Fields. If Until is set, later writes are ignored.
+	Item  *regexp.Regexp
+	Until time.Duration
 
 	// Code has the lines to quote, if the suite knows them itself.
 	Code string

@@ -7,6 +7,7 @@ import (
 	"6.824/labrpc/internal/testexit"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/internal/stalls"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -103,6 +104,7 @@ func (m *Machine) releaseDead(p *Process) {
 
 // crashInWrite is crash called by a goroutine of the process, in the middle of a write.
 func (m *Machine) crashInWrite(mode disk.CrashMode) {
+	stalls.RecordCrashInSave()
 	m.endFromWithin(mode,
 		contract.Say("%s, in the middle of a write", contract.Term(string(mode))))
 }

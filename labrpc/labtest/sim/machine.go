@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/stalls"
 )
 
 // A cluster is the part of a [World] that holds the machines and the links between them.
@@ -185,6 +186,7 @@ func (m *Machine) setPace(pace float64) { m.pace.Store(math.Float64bits(pace)) }
 
 // recordWrite records a write of the machine's disk.
 func (m *Machine) recordWrite(dw disk.Write) {
+	stalls.RecordSave()
 	m.use(usesDisk)
 	if m.w.sched.free {
 		return

@@ -100,7 +100,7 @@ func (w *World) addQuotes(v *Violation, check Check, m stalls.Mark, b Breach) {
 	f := quote.Failure{Kind: kind, At: v.At, Task: task, Panic: panicked, Known: b.Quotes,
 		Server: b.Server, Method: b.Method, Sent: b.Sent, Act: quote.Act(w.quoter.actOf(check)),
 		Since: b.Since, Routine: w.quoter.routine, OnlyWaits: w.quoter.onlyWaits, What: c.What,
-		Shards: w.quoter.shards, Backlogs: w.quoter.backlogs}
+		Shards: w.quoter.shards, Backlogs: w.quoter.backlogs, Item: b.Item, Until: b.Until}
 	f.Func = cmp.Or(b.Func, f.Func)
 	if b.Fields != nil {
 		f.Fields = b.Fields

@@ -6,37 +6,43 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// The functions of this file tell the search for possible deadlocks who uses a channel. Each
-// returns its channel: c <- v becomes To(0, c) <- v.
+// The functions in this file record which goroutines use a channel, so that deadlocks can be
+// predicted and a received value can be traced to its send. Each function returns its channel, so
+// that it can wrap an operand in place.
 
-// To precedes a send. In a select, others is the number of its other cases, which all receive.
+// To records a send that may block: c <- v becomes To(0, c) <- v. If the send is a case of a
+// select, others is the number of the remaining cases, which must all be receives.
 func To[C any](others int, c C) C {
-	if v, ok := followed(c); ok {
-		stalls.Sends(v, v.Len() == v.Cap(), others)
+	if v, ok := trackedChannel(c); ok {
+		isFull := v.Len() == v.Cap()
+		stalls.RecordSend(v, isFull, others)
 	}
 	return c
 }
 
-// Offer precedes a close, or a send in a select that has a default or another send.
+// Offer records an operation that does not depend on a receiver: a close, or a send in a select
+// that has a default case or a second send. For example, close(c) becomes close(Offer(c)).
 func Offer[C any](c C) C {
-	if v, ok := followed(c); ok {
-		stalls.Sends(v, false, 0)
+	if v, ok := trackedChannel(c); ok {
+		stalls.RecordSend(v, false, 0)
 	}
 	return c
 }
 
-// From precedes a receive at a site, or a range loop over what may be a channel.
+// From records a receive: <-c becomes <-From(site, c). It also wraps the operand of a range loop,
+// and does nothing if that operand is not a channel.
 func From[C any](site *Site, c C) C {
-	if v, ok := followed(c); ok {
-		stalls.Receives(v, site)
+	if v, ok := trackedChannel(c); ok {
+		stalls.RecordReceive(v, site)
 	}
 	return c
 }
 
-// followed reports whether c is a channel, and its run has a director.
-func followed[C any](c C) (v reflect.Value, ok bool) {
-	if stalls.Calling() == nil {
-		return v, false
+// trackedChannel returns c as a reflect.Value. ok is false unless c is a non-nil channel and the
+// calling goroutine's run tracks channels.
+func trackedChannel[C any](c C) (v reflect.Value, ok bool) {
+	if stalls.CurrentIfDirected() == nil {
+		return reflect.Value{}, false
 	}
 	v = reflect.ValueOf(c)
 	return v, v.Kind() == reflect.Chan && !v.IsNil()

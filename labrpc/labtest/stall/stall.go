@@ -1,7 +1,7 @@
 // Package stall, for adapters, is called by the code that the lab command instruments, and is
-// exported only for that. In a simulation code takes no time, so nothing would ever happen between
-// a server's Unlock and its next Lock. The command adds sites there at which a goroutine may
-// stall: see main/docs/reference/stalls.md.
+// exported only for that. In a simulation, code takes no time, so nothing would ever happen between
+// a server's Unlock and its next Lock. The command therefore inserts sites, at which a goroutine
+// may stall (be descheduled for some virtual time). See main/docs/reference/stalls.md.
 package stall
 
 import (
@@ -15,92 +15,66 @@ type (
 	Site = stalls.Site
 	// A Place is a line of the source.
 	Place = stalls.Place
-	// A Note is a line that a report may quote.
-	Note = stalls.Note
 	// A Lock records who holds a mutex, so that a deadlock can be reported as a cycle.
 	Lock = stalls.Lock
 )
 
-// Enable declares that the binary has sites or notes. Without that, scenarios about stalls are
-// skipped, and reports quote no steps.
+// Enable declares that the binary contains instrumented code. Unless it is called, scenarios that
+// need stalls are skipped, and reports quote no executed lines.
 func Enable() { stalls.Instrumented.Store(true) }
 
-// At may stall the calling goroutine. It does not return in a process that has been stopped.
+// At may stall the calling goroutine at a site. In a crashed process, it may block for ever.
 func At(site *Site) {
 	stalls.Linger()
 	stalls.Proceed()
-	if o := stalls.Calling(); o != nil {
+	if o := stalls.CurrentIfDirected(); o != nil {
 		o.Visit(site)
 	}
 }
 
-// Pass records that the calling goroutine is at a note, if its run is traced.
-func Pass(note *Note) {
-	if o := stalls.Noting(); o != nil {
-		o.Pass(note, true)
-	}
-}
-
-// If is [Pass] within a condition: it records and returns the condition's value.
-func If[B ~bool](note *Note, value B) B {
-	if o := stalls.Noting(); o != nil {
-		o.Pass(note, bool(value))
-	}
-	return value
-}
-
-// Index records which element of a map or a list the calling goroutine uses, if its run is traced:
-// m[key] becomes m[Index(note, key)].
-func Index[K any](note *Note, key K) K {
-	if o := stalls.Noting(); o != nil {
-		o.Index(note, key)
-	}
-	return key
-}
-
-// Operation begins a method that the suite may call as a client, if its run is traced. The method
-// defers the result.
-func Operation(name string) (end func()) {
-	if o := stalls.Noting(); o != nil && o.Process == nil {
-		return o.Operate(name)
-	}
-	return func() {}
-}
-
-// After is [At] within an expression: it returns v, which has just been computed.
+// After calls [At] and returns v. It places a site within an expression: n.Load() + 1 becomes
+// After(site, n.Load()) + 1.
 func After[T any](site *Site, v T) T {
 	At(site)
 	return v
 }
 
-// Go wraps the function of a new goroutine, which may stall before it begins: go f(x) becomes go
-// Go(site, f)(x). So f and x are still evaluated by the go statement.
+// Go wraps the function of a new goroutine, so that the goroutine may stall before it begins, and
+// its panic fails the run. The statement go f(x) becomes go Go(site, f)(x), which still evaluates
+// f and x on the parent goroutine.
 func Go[F any](site *Site, f F) F {
-	// The goroutine of a go statement inherits its owner anyway, but that of a timer does not.
-	o := stalls.Current()
-	// A method named Go may be the user's own, and recover from the panics of f.
-	catches := o != nil && o.Catches() && site.Op.What != "Go"
-	if o == nil || (o.Director == nil && !catches && site.Op.What != "AfterFunc") {
+	owner := stalls.Current()
+	if owner == nil {
 		return f
 	}
-	v := reflect.ValueOf(f)
-	begin := stalls.Fork()
-	return reflect.MakeFunc(v.Type(), func(args []reflect.Value) (results []reflect.Value) {
-		for i := range v.Type().NumOut() { // in case of a panic
-			results = append(results, reflect.Zero(v.Type().Out(i)))
+	// A method named Go may be the user's own, which may want to recover from the panics of f.
+	catchesPanics := owner.CatchesPanics() && site.Op.What != "Go"
+	// A go statement passes the owner on to the new goroutine, but a timer does not.
+	inheritsOwner := site.Op.What != "AfterFunc"
+	if owner.Director == nil && !catchesPanics && inheritsOwner {
+		return f
+	}
+
+	fn := reflect.ValueOf(f)
+	inherit := stalls.Fork()
+	wrapper := func(args []reflect.Value) (results []reflect.Value) {
+		// After a caught panic, the wrapper returns these zero values.
+		for i := range fn.Type().NumOut() {
+			results = append(results, reflect.Zero(fn.Type().Out(i)))
 		}
-		o.Enter()
-		defer o.Enter() // the next goroutine with this one's ID must not inherit its past
-		if catches {
-			defer o.Catch()
+		owner.Enter()
+		defer owner.Enter() // discards the goroutine's record, since its ID may be reused
+		if catchesPanics {
+			defer owner.CatchPanic()
 		}
-		begin()
+		inherit()
 		At(site)
-		if v.Type().IsVariadic() {
-			return v.CallSlice(args)
+		if fn.Type().IsVariadic() {
+			return fn.CallSlice(args)
 		}
-		return v.Call(args)
-	}).Interface().(F)
+		return fn.Call(args)
+	}
+	return reflect.MakeFunc(fn.Type(), wrapper).Interface().(F)
 }
 
 // Daemon calls start, which starts a server in a test that has no simulated machines. The server's

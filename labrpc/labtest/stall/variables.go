@@ -2,17 +2,20 @@ package stall
 
 import "6.824/labrpc/labtest/internal/stalls"
 
-// PerServer gives each server its own instances of a package's variables, as if it were a process.
-// variables has pointers to them. A server calls the initializers as it starts.
+// PerServer gives each server private copies of the package-level variables of the package with the
+// given import path, as if the server were a separate process. variables holds pointers to the
+// originals. Each server calls the initializers when it starts.
 func PerServer(path string, variables []any, initializers ...func()) {
 	stalls.AddPackage(stalls.Package{Path: path, Variables: variables, Initializers: initializers})
 }
 
-// Var returns the calling server's instance of a package-level variable: see [PerServer].
+// Var returns the calling server's copy of a package-level variable that was passed to [PerServer].
+// Outside of a server, it returns shared. Instrumented code uses *Var(&x) in place of x.
 func Var[T any](shared *T) *T { return stalls.Current().Variable(shared).(*T) }
 
-// OwnVariables gives the calling [Daemon] its instances. server is its name on the network. The
-// test must make its own calls of the server's methods through call.
+// OwnVariables creates the copies of the variables for a server that [Daemon] is starting. server
+// is its name on the network. If the test calls the server's methods directly, it must do so
+// within call, so that they use the same copies.
 func OwnVariables(server string) (call func(func())) {
 	return stalls.Current().BecomeServer(server).WithVariables
 }

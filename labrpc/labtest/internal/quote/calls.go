@@ -1,10 +1,7 @@
 package quote
 
 import (
-	"cmp"
 	"path"
-	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,147 +10,173 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// A call is one copy of a request. Its times are indices of steps, or 0.
+// A call is one RPC, reconstructed from the journal's network events. If the network duplicates a
+// request, each copy is a call.
 type call struct {
-	*labrpc.Event
-	reply                              *labrpc.Event
-	sent, delivered, replied, returned int
-	failed                             bool
+	*labrpc.Event               // the request
+	reply         *labrpc.Event // nil if the handler has not replied
 
-	handler, caller step // their first steps after the request, and after the reply or the failure
+	// These are the journal indices of the call's events. 0 means that the event has not happened.
+	sent, delivered, replied, returned int
+	failed                             bool // whether the caller got an error instead of a reply
+
+	handler step // the handler's first step
+	caller  step // the caller's first step after the reply or the failure
 }
 
-// short returns a method without its service.
-func short(method string) string { return method[strings.LastIndexByte(method, '.')+1:] }
+// shortMethod returns "Get" for "KVServer.Get".
+func shortMethod(method string) string { return method[strings.LastIndexByte(method, '.')+1:] }
 
-func group(server string) string { return path.Dir(server) }
+// noGroup is the group of a node whose name has no slash.
+const noGroup = "."
 
-func sameGroup(c *call) bool { return !fault.IsClient(c.From) && group(c.From) == group(c.To) }
+// groupOf returns a node's replica group: "g100" for "g100/2".
+func groupOf(node string) string { return path.Dir(node) }
 
-// findCalls relates messages to goroutines. The world takes one event at a time, so the first step
-// after a message is that of its handler, or of its caller.
+func sameGroup(a, b string) bool { return groupOf(a) == groupOf(b) }
+
+// isBetweenPeers reports whether the call is between two servers of one group, as Raft's are.
+func (c *call) isBetweenPeers() bool { return !fault.IsClient(c.From) && sameGroup(c.From, c.To) }
+
+// A callID identifies the call to which a network event belongs.
+type callID struct {
+	from, to string
+	number   uint64
+	copy     int
+}
+
+// findCalls fills j.calls and j.requests.
 func (j *journal) findCalls() {
-	type id struct {
-		from, to string
-		n        uint64
-		copy     int
-	}
-	open := map[id]*call{}
+	byID := map[callID]*call{}
 	for i, s := range j.steps {
 		e := s.Message
 		if e == nil {
 			continue
 		}
-		var next step
-		if i+1 < j.end() && j.steps[i+1].At == s.At && j.steps[i+1].Seq == s.Seq+1 {
-			next = j.at(i + 1)
+		id := callID{from: e.From, to: e.To, number: e.N, copy: e.Copy}
+		if e.Kind == labrpc.Returned && byID[id] == nil {
+			id.copy = 0 // the network has duplicated the reply, and not the request
 		}
-		key := id{e.From, e.To, e.N, e.Copy}
-		if e.Kind == labrpc.Returned && open[key] == nil && open[id{e.From, e.To, e.N, 1}] == nil {
-			key.copy = 0 // the network has duplicated the only reply
-		}
-		c := open[key]
-		if e.Kind == labrpc.Sent || (e.Kind == labrpc.Delivered && c == nil) {
-			c = &call{Event: e, sent: i}
-			open[key] = c
-			if !sameGroup(c) && !e.OneWay {
+		isDuplicate := e.Kind == labrpc.Delivered && byID[id] == nil
+		if e.Kind == labrpc.Sent || isDuplicate {
+			c := &call{Event: e, sent: i}
+			byID[id] = c
+			if !c.isBetweenPeers() && !e.OneWay {
 				j.requests = append(j.requests, c)
 			}
 		}
-		switch {
-		case c == nil, e.Kind == labrpc.Sent:
-		case e.Kind == labrpc.Delivered:
-			c.Event, c.delivered, j.calls = e, i, append(j.calls, c)
-			if next.node() == e.To && next.begins() {
-				c.handler = next
-			}
-		case e.Kind == labrpc.Returned, e.Kind == labrpc.Failed:
-			c.failed = e.Kind == labrpc.Failed
-			if !c.failed {
-				c.returned = i
-			}
-			if !next.none() && (next.node() == e.From || next.Owner.Process == nil) &&
-				(next.Op == nil || next.Op.Begin < j.steps[c.sent].Seq) {
-				c.caller = next
-			}
-		default: // a reply may be lost long after it was sent
-			c.replied = cmp.Or(c.replied, i)
-			c.reply = cmp.Or(c.reply, e)
+		if c := byID[id]; c != nil {
+			j.addEvent(c, i)
 		}
 	}
 }
 
-// lastOf returns the last of some calls that fits, or nil.
-func lastOf(calls []*call, fits func(*call) bool) *call {
+// addEvent adds the network event at index i to its call. The simulator processes one event at a
+// time, so the step right after a message is that of its handler or of its caller.
+func (j *journal) addEvent(c *call, i int) {
+	next := j.at(i + 1)
+	if next.At != j.steps[i].At || next.Seq != j.steps[i].Seq+1 {
+		next = step{}
+	}
+	switch e := j.steps[i].Message; e.Kind {
+	case labrpc.Delivered:
+		c.Event = e
+		c.delivered = i
+		j.calls = append(j.calls, c)
+		if next.node() == e.To && next.isEntry() {
+			c.handler = next
+		}
+	case labrpc.Replied, labrpc.ReplyDropped:
+		if c.reply == nil { // a reply may be dropped long after it was sent
+			c.reply = e
+			c.replied = i
+		}
+	case labrpc.Returned, labrpc.Failed:
+		c.failed = e.Kind == labrpc.Failed
+		if !c.failed {
+			c.returned = i
+		}
+		if j.mayBeCaller(next, c) {
+			c.caller = next
+		}
+	}
+}
+
+// mayBeCaller reports whether s may be a step of the goroutine that made a call. The name of a
+// test's actor may differ from the name under which it sends.
+func (j *journal) mayBeCaller(s step, c *call) bool {
+	if !s.exists() {
+		return false
+	}
+	isOnSender := s.node() == c.From || s.Owner.Process == nil
+	inLaterOperation := s.Op != nil && !j.sentDuring(c, s.Op)
+	return isOnSender && !inLaterOperation
+}
+
+// lastCall returns the last of the calls that matches, or nil.
+func lastCall(calls []*call, match func(*call) bool) *call {
 	for _, c := range slices.Backward(calls) {
-		if fits(c) {
+		if match(c) {
 			return c
 		}
 	}
 	return nil
 }
 
-// sender returns the step that has sent a request, or has called the library's clerk for it.
-func (j *journal) sender(c *call) step {
-	from, _ := j.instant(c.sent)
-	if !c.caller.none() {
+// sendStep returns the step that sent a call's request, or that asked the library's clerk to.
+func (j *journal) sendStep(c *call) step {
+	if c.caller.exists() {
 		last := first(j.before(c.caller), func(s step) bool { return s.index < c.sent })
-		send := first(j.since(last),
-			func(s step) bool { return s.is(stalls.Send) || s.At < last.At })
-		if send.is(stalls.Send) && send.At == last.At {
+		send := first(j.backFrom(last), func(s step) bool { return s.isRPC() || s.At < last.At })
+		if send.isRPC() && send.At == last.At {
 			return send
 		}
 		return last
 	}
-	waiting := func(s step) bool {
-		return s.is(stalls.Send) && cmp.Or(s.What, c.Method) == c.Method &&
-			j.finalOf[s.Task].index < c.sent
-	}
-	steps := j.between(from, c.sent)
-	return cmp.Or(first(steps, func(s step) bool { return waiting(s) && s.node() == c.From }),
-		first(steps, func(s step) bool { // the actor that uses a client's ends may have any name
-			return waiting(s) && s.Owner.Process == nil && fault.IsClient(c.From)
-		}))
-}
 
-// body returns the content of a message, which may be nil.
-func (j *journal) body(e *labrpc.Event) reflect.Value {
-	if _, known := j.bodies[e]; !known && e != nil {
-		j.bodies[e] = reflect.Indirect(reflect.ValueOf(e.Body()))
-	}
-	return j.bodies[e]
-}
-
-// The usual names of the strings in a store's messages.
-var (
-	keyField   = regexp.MustCompile(`(?i)^k(ey)?$`)
-	valueField = regexp.MustCompile(`(?i)^(v|val|value|result)$`)
-	errField   = regexp.MustCompile(`(?i)^(err(or)?|status)$`)
-)
-
-func (j *journal) key(c *call) string { return j.text(c.Event, keyField) }
-
-// text returns a message's string with such a name, or else "".
-func (j *journal) text(e *labrpc.Event, name *regexp.Regexp) (text string) {
-	anyField(j.body(e), func(field string, v reflect.Value) bool {
-		if v.Kind() == reflect.String && name.MatchString(field) {
-			text = v.String()
+	// The call has not returned, so look for a goroutine that is still blocked in it.
+	from, _ := j.instant(j.steps[c.sent].At)
+	var byActor step
+	for s := range j.between(from, c.sent) {
+		if !s.maySend(c.Method) || j.finalStepOf[s.Task].index >= c.sent {
+			continue
 		}
-		return text != ""
-	})
-	return text
-}
-
-// anyField reports whether a field of a struct fits, or one of a struct within it.
-func anyField(v reflect.Value, fits func(name string, v reflect.Value) bool) bool {
-	v = reflect.Indirect(v)
-	if v.Kind() != reflect.Struct {
-		return false
-	}
-	for field, v := range v.Fields() {
-		if fits(field.Name, v) || anyField(v, fits) {
-			return true
+		if s.node() == c.From {
+			return s
+		}
+		if !byActor.exists() && s.Owner.Process == nil && fault.IsClient(c.From) {
+			byActor = s
 		}
 	}
-	return false
+	return byActor
+}
+
+// maySend reports whether s sends an RPC whose method is the given one, or is not a constant.
+func (s step) maySend(method string) bool { return s.isRPC() && (s.What == method || s.What == "") }
+
+// handlerWaited reports whether virtual time passed between a call's arrival and its reply.
+func (j *journal) handlerWaited(c *call) bool {
+	return c.replied > 0 && j.steps[c.replied].At > j.steps[c.delivered].At
+}
+
+// sentDuring reports whether a call was sent after an operation began. op may be nil.
+func (j *journal) sentDuring(c *call, op *stalls.Operation) bool {
+	return op != nil && j.steps[c.sent].Seq > op.Begin
+}
+
+// hasReturned reports whether an operation had returned when the check failed.
+func (j *journal) hasReturned(op *stalls.Operation) bool {
+	return op.End > 0 && op.End <= j.steps[j.end()-1].Seq
+}
+
+// isHanging reports whether a call's handler has been running for long on a live server.
+func (q *quoter) isHanging(c *call) bool {
+	isRunning := c.reply == nil && c.handler.exists() && c.handler.Owner.Alive()
+	return isRunning && q.At-c.handler.At >= stuckAfter
+}
+
+// isRoutine reports whether a healthy system would repeat the call for ever, like a heartbeat.
+func (q *quoter) isRoutine(c *call) bool {
+	return c.reply != nil && slices.ContainsFunc(q.Routine,
+		func(isRoutine func(_, _ *labrpc.Event) bool) bool { return isRoutine(c.Event, c.reply) })
 }

@@ -2,6 +2,6 @@
 
 package quote
 
-// Linked reports whether the program has [Lines]. The tag lab_noquotes leaves it out of a program
-// that is not instrumented and must be small, such as a playground of the references.
+// Linked reports whether callers may use [Lines]. The build tag lab_noquotes makes it false, so
+// that the linker drops the rules from a program that must be small, such as the playground.
 const Linked = true

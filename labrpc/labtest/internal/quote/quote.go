@@ -1,16 +1,14 @@
-// Package quote picks the few lines of the code under test that a report shows, from the journal
-// of a traced run. A check names an act (acts.go). The report quotes the line that did it, the
-// conditions on the way there, and the last writes to what those lines read (slice.go). If
-// something has not happened, the act is a wait (waits.go) or a call that repeats (progress.go).
+// Package quote picks the few source lines that a failure report shows. Its input is the journal
+// of a traced run, which lists every executed line (a step) and every message.
 //
-// A service has a chain of acts (chain.go), which follows a client's operation: from its reply to
-// its execution (operation.go), from a wrong value to its write (value.go), and from a client that
-// waits to whatever it waits for (standstill.go).
+// It works in three stages. A [rule] finds the steps at which the failure became visible, called
+// findings. A dynamic slice then follows each finding back to the steps that it depends on
+// (slice.go). Last, the nearest of these are formatted as quotes (layout.go).
+//
+// main/docs/dev/quotes.md states the principles, and says how to change a rule.
 package quote
 
 import (
-	"cmp"
-	"fmt"
 	"regexp"
 	"slices"
 	"time"
@@ -20,205 +18,118 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// A Failure has what is known about a check that has failed.
+// A Failure describes a failed check. All fields but Kind, What and At are optional.
 type Failure struct {
-	Kind      contract.Kind
-	What      contract.Message
-	At        time.Duration
-	Task      int32         // the goroutine that has noticed it; 0 if that is unknown
-	Blamed    time.Duration // when the operation ended that it is about; 0 if that is unknown
-	Panic     bool
-	OnlyWaits bool // see sim.World.QuoteOnlyWaits
-
-	Reporter string // the machine that has reported a state in that instant, if any
-
-	Known []contract.Quote // come first, and are not repeated
-
-	// These are as in package sim, and may be empty.
-	Server, Method string
-	Sent           *labrpc.Event
-	Since          time.Duration
+	Kind contract.Kind
+	What contract.Message // what the check observed
+	At   time.Duration
 	Act
-	Routine  []func(request, reply *labrpc.Event) bool
-	Shards   Shards
+
+	Task     int32         // the number of the goroutine that made the check
+	Blamed   time.Duration // when the client operation returned that the check blames
+	Reporter string        // the machine that reported its state at the time At
+	Panic    bool          // whether the failure is a panic
+	// OnlyWaits restricts the quotes to goroutines that are blocked.
+	OnlyWaits bool
+	// Known holds quotes that the caller already has. Their lines are not repeated.
+	Known []contract.Quote
+
+	Server       string         // the machine that broke the rule
+	Method       string         // the RPC that Server was handling
+	Sent         *labrpc.Event  // the request that broke the rule
+	Since, Until time.Duration  // the span in which a write to Fields can have broken the rule
+	Item         *regexp.Regexp // matches the source lines that should have prevented that write
+
+	// Routine recognizes the calls that a healthy system repeats for ever, such as heartbeats.
+	Routine []func(request, reply *labrpc.Event) bool
+	Shards  Shards
+	// Backlogs describe the entries that a server has logged but not committed.
 	Backlogs []func(server string) contract.Message
 }
 
-// Act is sim.Act.
+// An Act says which action of the code a check judges. It mirrors sim.Act.
 type Act struct {
-	Func    string
-	Channel bool
-	Request bool
-	Fields  []*regexp.Regexp
+	Func    string           // a return from the function with this name
+	Channel bool             // a send on a channel from which the test receives
+	Request bool             // the sending of the most frequent request
+	Fields  []*regexp.Regexp // a write to the fields whose names match, the most important first
 }
 
-// Asked is the moment of the flag -lab.quote, or nil. If it is set, reports quote that moment in
-// place of the failure. It is set before the tests begin.
-var Asked *contract.Moment
-
-// Lines returns the lines behind a failure. Each quote begins with an act, and goes back in time.
-// steps end with the failure.
-func Lines(steps []stalls.Step, f Failure) (quotes []contract.Quote) {
-	defer func() { // the failure matters more than its lines
-		if p := recover(); p != nil {
-			quotes = append(slices.Clone(f.Known),
-				contract.Quote{Heading: contract.Say("lab has a bug in quoting: %v", p)})
-		}
-	}()
-	q := &quoter{journal: newJournal(steps), Failure: f, quotes: slices.Clone(f.Known)}
-	switch {
-	case Asked != nil:
-		q.quotes = nil
-		q.Failure = Failure{At: Asked.At, Server: Asked.Node}
-		q.quote(q.ofMoment(*Asked), fewLines)
-	case f.Panic:
-		q.panicked()
-	case f.OnlyWaits:
-		if f.Kind == contract.Liveness {
-			q.quoteAll(q.waits())
-		}
-	default:
-		q.quoteAll(q.acts())
-	}
-	if !q.told.IsZero() {
-		return slices.Insert(q.quotes, 0, contract.Quote{Heading: q.told})
-	}
-	return q.quotes
+// A rule finds the lines behind one class of failures. Each rule has a file rule_NAME.go.
+type rule struct {
+	name    string
+	applies func(*quoter) bool
+	quote   func(*quoter) // adds to quoter.quotes, unless the journal shows nothing
+	// decides means that if the rule applies, no later rule replaces it, even if it quotes nothing.
+	decides bool
+	// supplements means that the rule also runs after another rule has explained the failure.
+	supplements bool
 }
 
-// WithLocks adds the quote of goroutines that wait for a lock, and removes those that repeat one
-// of its lines. It comes first if the failure is a lack of progress.
-func WithLocks(quotes []contract.Quote, locks contract.Quote, k contract.Kind) []contract.Quote {
-	repeated := func(l contract.SourceLine) bool {
-		return stalls.Quotes(locks.Lines, stalls.Place{File: l.File, Line: l.Line, Code: l.Code})
+// rules returns the rules, ordered by how precisely the check has named what is wrong. The first
+// rule that applies and quotes something explains the failure.
+//
+// It is a function so that the linker can drop the rules: see [Linked].
+func rules() []rule {
+	return []rule{
+		momentRule,
+		panicRule,
+		requestRule,
+		handlerRule,
+		itemRule,
+		stuckClientRule,
+		noProgressRule,
+		outputRule,
+		fieldRule,
+		answerRule,
+		crashRule,
 	}
-	quotes = slices.DeleteFunc(slices.Clone(quotes),
-		func(q contract.Quote) bool { return slices.ContainsFunc(q.Lines, repeated) })
-	if k == contract.Liveness {
-		return slices.Insert(quotes, 0, locks)
-	}
-	return append(quotes, locks)
 }
 
-const (
-	mostLines = 7 // of code in a report
-	fewLines  = 3 // of those, for a second act
-)
-
-// A quoter collects the quotes of a report.
+// A quoter holds the state of one call of [Lines].
 type quoter struct {
 	*journal
 	Failure
-	quotes []contract.Quote
-	told   contract.Message // what was observed on the way to the acts
+	preface     contract.Message // observations in prose, which precede the quotes
+	quotes      []contract.Quote
+	quotedSteps []step // the steps whose lines the rules have quoted
 }
 
-// tell adds a line to what precedes the code.
-func (q *quoter) tell(line contract.Message) { q.told = contract.Join("\n", q.told, line) }
-
-// room returns how many more lines may be quoted.
-func (q *quoter) room() int {
-	room := mostLines
-	for _, quote := range q.quotes {
-		room -= len(quote.Lines)
-	}
-	return room
+// Lines returns the quotes for a failure. steps is the run's journal up to the failure. Each quote
+// begins with its most important line, and continues backwards in time.
+func Lines(steps []stalls.Step, f Failure) []contract.Quote {
+	q := &quoter{journal: newJournal(steps), Failure: f, quotes: slices.Clone(f.Known)}
+	q.applyRules()
+	return q.quotes
 }
 
-// has reports whether a step's line is quoted already.
-func (q *quoter) has(s step) bool {
-	return slices.ContainsFunc(q.quotes,
-		func(quote contract.Quote) bool { return stalls.Quotes(quote.Lines, s.Place) })
-}
-
-// quoteAll quotes a service's chain, or else the first two acts that have a line.
-func (q *quoter) quoteAll(acts []act) {
-	acts = slices.DeleteFunc(acts, act.none)
-	acts = slices.CompactFunc(acts, func(a, b act) bool { return a.sameLine(b.step) })
-	if q.service {
-		q.quoteChain(acts)
-		return
-	}
-	if len(acts) > 1 {
-		q.quote(acts[0], q.room()-fewLines)
-		acts = acts[1:]
-	}
-	if len(acts) > 0 {
-		q.quote(acts[0], q.room())
-	}
-}
-
-// quote adds an act with what has led to it, in at most so many lines.
-func (q *quoter) quote(a act, room int) {
-	if a.none() || room <= 0 || q.has(a.step) {
-		return
-	}
-	q.add(a, q.choose(q.leadsTo(a), room-1))
-}
-
-// leadsTo returns the steps that have led to an act, apart from those at its own line.
-func (j *journal) leadsTo(a act) []lead {
-	return slices.DeleteFunc(j.follow(slices.Concat(a.leads, []lead{{step: a.step}})),
-		func(l lead) bool { return l.sameLine(a.step) })
-}
-
-// add adds the quote of an act with some of its leads.
-func (q *quoter) add(a act, leads []lead) {
-	end := cmp.Or(a.end, a.step)
-	if q.At-end.At > moment {
-		a.heading = contract.Say("%s, at %s", a.heading, fmt.Sprintf("%.3fs", end.At.Seconds()))
-	}
-	q.quotes = append(q.quotes, contract.Quote{Node: a.node(),
-		Heading: contract.Say("%s:", a.heading),
-		Lines:   q.lines(end, append([]lead{{step: a.step}}, leads...))})
-}
-
-// moment is the time within which steps count as simultaneous for a reader.
-const moment = 10 * time.Millisecond
-
-// lines returns the lines of the leads to an act, with their remarks.
-func (q *quoter) lines(act step, leads []lead) (lines []contract.SourceLine) {
-	fn, at := "", act.At
-	for i, l := range leads {
-		var remarks []contract.Message
-		switch {
-		case !l.remark.IsZero():
-			remarks = append(remarks, l.remark)
-		case l.tests():
-			remarks = append(remarks, contract.Say("%t", l.True))
-		case l.Kind == stalls.Range:
-			remarks = append(remarks, contract.Say("a map has no order"))
-		case i == 0 || !l.writes():
-		case leads[0].On == l.On && q.isLast(l.step, leads[0].step):
-			remarks = append(remarks, contract.Say("previous write to %s", l.What))
-		case q.isLast(l.step, act):
-			remarks = append(remarks, contract.Say("last write to %s", l.What))
+// applyRules completes q.quotes, and returns the names of the rules that have quoted a line.
+func (q *quoter) applyRules() []string {
+	var names []string
+	explained := false
+	for _, r := range rules() {
+		isNeeded := !explained || r.supplements
+		if !isNeeded || !r.applies(q) {
+			continue
 		}
-		if l.Func != fn && !l.begins() {
-			remarks = append(remarks, contract.Say("in %s", l.Func))
+		before := len(q.quotedSteps)
+		r.quote(q)
+		if len(q.quotedSteps) > before {
+			names = append(names, r.name)
 		}
-		fn = l.Func
-		if (at - l.At).Abs() > moment {
-			remarks = append(remarks, contract.Say("at %.3fs", l.At.Seconds()))
-			at = l.At
-		}
-		lines = append(lines, contract.SourceLine{File: l.File, Line: l.Line, Func: l.Func,
-			Code: l.Code, Remark: contract.Join(", ", remarks...)})
+		explained = explained || r.decides || len(names) > 0
 	}
-	return lines
+	if !q.preface.IsZero() {
+		q.quotes = slices.Insert(q.quotes, 0, contract.Quote{Heading: q.preface})
+	}
+	return names
 }
 
-// isLast reports whether a write is the last one to its field before a step.
-func (q *quoter) isLast(w, before step) bool {
-	before.Indices = nil // of any element
-	return sure(w.field()) && q.written(before, w.field(), before.index) == w
+// addPreface appends a line to the preface. It ignores the zero message.
+func (q *quoter) addPreface(line contract.Message) {
+	q.preface = contract.Join("\n", q.preface, line)
 }
 
-// Round rounds a duration to three digits, or to seconds if it has more of these.
-func Round(d time.Duration) time.Duration {
-	unit := time.Nanosecond
-	for d.Abs()/unit >= 1000 && unit < time.Second {
-		unit *= 10
-	}
-	return d.Round(unit)
-}
+// isOnServer reports whether a step ran on the server that the check names. If the check names no
+// server, every step qualifies.
+func (q *quoter) isOnServer(s step) bool { return q.Server == "" || s.node() == q.Server }

@@ -10,157 +10,181 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// roles says what the parts of a service do, as far as the run shows.
+// roles says which parts of the code under test play which role in a service on top of Raft. In
+// such a service, an RPC handler submits an operation to Raft and waits. A goroutine called the
+// applier later executes the operation, and hands the result to the handler.
 type roles struct {
-	service   bool            // the failure is one of a service, and the rest is set
-	raft      map[string]bool // the packages that handle only requests from their own group
-	appliers  map[int32]bool  // the goroutines that take Raft's entries
-	plumbing  map[string]bool // the fields in which handlers wait for an applier
-	mutable   map[string]bool // the other fields that can change after a start
-	snapshots []step          // that restore one, or encode state for one, in order
-	stateful  map[int]bool    // caches usesState
+	isService    bool            // whether findRoles has set the other fields
+	raftPackages map[string]bool // the packages that handle only requests from their own group
+	appliers     map[int32]bool  // keyed by the number of the goroutine
+
+	waiterFields map[stalls.Var]bool // the fields in which handlers register to get their results
+	dataFields   map[stalls.Var]bool // the other fields that can change after the server's start
+
+	snapshotSteps []step       // the steps that make or restore a snapshot, in order
+	dependsCache  map[int]bool // the results of dependsOnData, by the step's index
 }
 
-// These match what a line reads and calls, by the course's names.
+// These patterns recognize lines by the names of the course's API.
 var (
-	applies     = regexp.MustCompile(`\.Command(Valid|Index)`)
-	restores    = regexp.MustCompile(`\.Snapshot\b|ReadSnapshot`)
-	encodes     = regexp.MustCompile(`(?i)\b(encode|marshal)\b`)
-	bookkeeping = regexp.MustCompile(
+	applyNames       = regexp.MustCompile(`\.Command(Valid|Index)`)
+	restoreNames     = regexp.MustCompile(`\.Snapshot\b|ReadSnapshot`)
+	encodingNames    = regexp.MustCompile(`(?i)\b(encode|marshal)\b`)
+	bookkeepingNames = regexp.MustCompile(
 		`\.(Command|Snapshot)(Index|Valid)|(?i)maxraftstate|StateSize|PersistBytes`)
 )
 
-func (s step) mentions(r *regexp.Regexp) bool { return r.MatchString(s.Reads + " " + s.Calls) }
-
-func (s step) applies() bool { return (s.begins() && s.Func == "DoOp") || s.mentions(applies) }
-
-// field returns the key of the field that a step writes.
-func (s step) field() string {
-	key, _, _ := strings.Cut(s.On, " ")
-	return key
+// mentions reports whether s reads a variable or calls a function whose name matches.
+func (s step) mentions(names *regexp.Regexp) bool {
+	return s.exists() && (names.MatchString(s.Reads) || names.MatchString(s.Calls))
 }
 
-// reads reports whether a step reads one of some fields.
-func (s step) reads(fields map[string]bool) bool {
-	return slices.ContainsFunc(strings.Fields(s.Reads), func(k string) bool { return fields[k] })
+// appliesEntry reports whether s examines a committed log entry.
+func (s step) appliesEntry() bool {
+	entersDoOp := s.isEntry() && s.Func == "DoOp"
+	return entersDoOp || s.mentions(applyNames)
 }
 
-// findRoles prepares the journal for a failure of a service. Slices then end at its Raft.
+func (j *journal) inRaft(s step) bool { return s.exists() && j.raftPackages[s.Package] }
+
+// findRoles infers the roles from the run. From then on, slices stay within the service.
 func (j *journal) findRoles() {
-	j.roles = roles{service: true, raft: map[string]bool{}, appliers: map[int32]bool{},
-		plumbing: map[string]bool{}, mutable: map[string]bool{}, stateful: map[int]bool{}}
-	served, handlers := map[string]bool{}, map[int32]bool{} // clients' requests
+	j.roles = roles{
+		isService:    true,
+		raftPackages: map[string]bool{},
+		appliers:     map[int32]bool{},
+		waiterFields: map[stalls.Var]bool{},
+		dataFields:   map[stalls.Var]bool{},
+		dependsCache: map[int]bool{},
+	}
+	servesOthers := map[string]bool{}
+	clientHandlers := map[int32]bool{}
 	for _, c := range j.calls {
-		if h := c.handler; !h.none() && !strings.Contains(c.From, " ") { // not a scenario's replay
-			handlers[h.Task] = fault.IsClient(c.From)
-			served[h.Package] = served[h.Package] || !sameGroup(c)
-			j.raft[h.Package] = !served[h.Package]
+		isReplay := strings.Contains(c.From, " ") // scenarios resend old messages under such names
+		if !c.handler.exists() || isReplay {
+			continue
 		}
+		pkg := c.handler.Package
+		if !c.isBetweenPeers() {
+			servesOthers[pkg] = true
+		}
+		j.raftPackages[pkg] = !servesOthers[pkg]
+		clientHandlers[c.handler.Task] = fault.IsClient(c.From)
 	}
-	for s := range j.inService(step.applies) {
-		j.appliers[s.Task] = !handlers[s.Task]
+	for s := range j.serviceSteps(step.appliesEntry) {
+		j.appliers[s.Task] = !clientHandlers[s.Task]
 	}
-	for note, passes := range j.passed { // a write that never ran shows in its conditions
-		s := j.at(passes[len(passes)-1])
-		if s.tests() && j.appliers[s.Task] && !j.raft[s.Package] {
-			for field := range strings.FieldsSeq(note.On) {
-				j.mutable[field] = sure(field)
+	j.findDataFields()
+	if len(j.appliers) > 0 {
+		j.findWaiterFields(clientHandlers)
+	}
+	j.snapshotSteps = slices.SortedFunc(j.serviceSteps(j.isSnapshotStep), latestFirst)
+	slices.Reverse(j.snapshotSteps)
+}
+
+// findDataFields marks the fields that the service has written after its start, and the fields that
+// an applier would have written had a condition turned out differently.
+func (j *journal) findDataFields() {
+	for _, note := range j.notes {
+		s := j.lastExecution(note)
+		if s.isCondition() && j.appliers[s.Task] && !j.inRaft(s) {
+			for _, field := range s.targets() {
+				j.dataFields[field] = !field.Escapes
 			}
 		}
 	}
-	byHandlers := map[string]bool{}
-	transient := map[string]bool{}
-	for s := range j.inService(step.writes) {
-		for field := range strings.FieldsSeq(s.On) {
-			j.mutable[field] = j.mutable[field] || !s.Boot
-		}
-		if handlers[s.Task] {
-			byHandlers[s.field()] = true
-		}
-		if strings.Contains(s.Code, "delete(") ||
-			(s.selects() && strings.Contains(s.Indices.What, "chan ")) {
-			transient[s.field()] = true
+	for s := range j.serviceSteps(step.isWrite) {
+		if !s.Boot {
+			for _, field := range s.targets() {
+				j.dataFields[field] = true
+			}
 		}
 	}
-	for field := range byHandlers {
-		if len(j.appliers) > 0 && transient[field] {
-			j.plumbing[field], j.mutable[field] = true, false
-		}
-	}
-	takes := func(s step) bool { return s.Func == "Snapshot" || lists(s.Calls, "Snapshot") }
-	j.snapshots = slices.SortedFunc(j.inService(func(s step) bool {
-		return s.mentions(restores) || (s.begins() && s.Func == "Restore") ||
-			lists(s.Calls, "Snapshot") ||
-			(s.mentions(encodes) && s.Func != "encode" && slices.ContainsFunc(j.round(s), takes))
-	}), func(a, b step) int { return a.index - b.index })
 }
 
-// inService yields the steps outside of Raft in no order, at the notes whose last step fits.
-func (j *journal) inService(fits func(step) bool) iter.Seq[step] {
+// findWaiterFields moves a field from dataFields to waiterFields if clients' handlers write it, and
+// it holds channels or its entries get deleted.
+func (j *journal) findWaiterFields(clientHandlers map[int32]bool) {
+	writtenByHandler := map[stalls.Var]bool{}
+	isTransient := map[stalls.Var]bool{}
+	for s := range j.serviceSteps(step.isWrite) {
+		if clientHandlers[s.Task] {
+			writtenByHandler[s.target()] = true
+		}
+		storesChannel := s.selectsElement() && strings.Contains(s.Indices.What, "chan ")
+		if storesChannel || strings.Contains(s.Code, "delete(") {
+			isTransient[s.target()] = true
+		}
+	}
+	for field := range writtenByHandler {
+		if isTransient[field] {
+			j.waiterFields[field] = true
+			delete(j.dataFields, field)
+		}
+	}
+}
+
+// isSnapshotStep reports whether s restores a snapshot, passes one to Raft, or encodes one.
+func (j *journal) isSnapshotStep(s step) bool {
+	entersRestore := s.isEntry() && s.Func == "Restore"
+	if entersRestore || s.mentions(restoreNames) || s.calls("Snapshot") {
+		return true
+	}
+	// The caller of a helper named encode shows which fields are encoded. The helper does not.
+	encodes := s.mentions(encodingNames) && s.Func != "encode"
+	return encodes && slices.ContainsFunc(j.applyIteration(s),
+		func(other step) bool { return other.Func == "Snapshot" || other.calls("Snapshot") })
+}
+
+// lastExecution returns the last step at a note from j.notes.
+func (j *journal) lastExecution(note *stalls.Note) step {
+	indices := j.executions[note]
+	return j.at(indices[len(indices)-1])
+}
+
+// serviceSteps yields all executions of the matching lines outside of Raft, grouped by line. For
+// speed, it calls match only with each line's last execution.
+func (j *journal) serviceSteps(match func(step) bool) iter.Seq[step] {
 	return func(yield func(step) bool) {
-		for note, passes := range j.passed {
-			if !j.raft[note.Package] && fits(j.at(passes[len(passes)-1])) &&
-				slices.ContainsFunc(passes, func(i int) bool { return !yield(j.at(i)) }) {
-				return
+		for _, note := range j.notes {
+			if j.raftPackages[note.Package] || !match(j.lastExecution(note)) {
+				continue
+			}
+			for _, i := range j.executions[note] {
+				if !yield(j.at(i)) {
+					return
+				}
 			}
 		}
 	}
 }
 
-// isIncidental reports whether a step is only about waiting handlers or about the log.
-func (j *journal) isIncidental(s step) bool {
-	return j.service && ((s.writes() && j.plumbing[s.field()]) || (s.keys() == nil &&
-		(s.reads(j.plumbing) || (j.appliers[s.Task] && s.mentions(bookkeeping)))))
-}
-
-// usesState reports whether the service's state has a part in a step's value. Other lines do the
-// same for the same request, as a switch on its kind does.
-func (j *journal) usesState(s step) bool {
-	uses, known := j.stateful[s.index]
-	if !known && !j.raft[s.Package] && !j.isIncidental(s) {
-		j.stateful[s.index] = false // a return and the function that it calls depend on each other
-		// Not through a result that it only receives, nor a function that computes an index.
-		uses = s.writes() || s.reads(j.mutable) || slices.ContainsFunc(j.sources(s),
-			func(from step) bool {
-				return from.Task == s.Task && !(s.begins() && from.selects()) && j.usesState(from)
-			})
-		j.stateful[s.index] = uses
+// isPlumbing reports whether s only manages the waiting handlers or the position in the log.
+func (j *journal) isPlumbing(s step) bool {
+	if s.isWrite() && j.waiterFields[s.target()] {
+		return true
 	}
-	return uses
-}
-
-// keys returns the strings by which the line of a step selects elements.
-func (s step) keys() (all []string) {
-	for x := s.Indices; x != nil; x = x.Older {
-		if key, ok := x.Value.(string); ok && x.What != stalls.Request && s.covers(x) {
-			all = append(all, key)
-		}
+	if s.stringKeys() != nil { // the line uses a key of the store
+		return false
 	}
-	return all
+	tracksLog := j.appliers[s.Task] && s.mentions(bookkeepingNames)
+	return tracksLog || s.readsAny(j.waiterFields)
 }
 
-// selects reports whether the line of a step selects an element.
-func (s step) selects() bool { return s.Indices != nil && s.covers(s.Indices) }
-
-// isAlias reports whether a step only takes the address of an element.
-func (s step) isAlias() bool {
-	return s.is(stalls.Local) && s.selects() && strings.Contains(s.Code, "= &")
-}
-
-func (s step) uses(key string) bool { return slices.Contains(s.keys(), key) }
-
-// sameElement reports whether a write to a field may be to the element that another step uses.
-func sameElement(w, other step, field string) bool {
-	for x := w.Indices; x != nil; x = x.Older {
-		// After s := &shards[i], i says whose s.data is written. But an index into data itself
-		// counts only on the line of the write, which may otherwise replace all of it.
-		y := other.Indices.Of(x.What)
-		if y != nil && lists(x.On, field) && x.Value != y.Value &&
-			(w.covers(x) || w.tests() || !strings.HasPrefix(x.On, field)) {
-			return false
-		}
+// dependsOnData reports whether s writes state, or its value derives from a data field on the same
+// goroutine. A switch on the kind of a request, for example, does neither.
+func (j *journal) dependsOnData(s step) bool {
+	depends, cached := j.dependsCache[s.index]
+	if cached || j.inRaft(s) || j.isPlumbing(s) {
+		return depends
 	}
-	return true
+	j.dependsCache[s.index] = false // "return f()" and f depend on each other
+	passesData := func(source step) bool {
+		computesIndex := s.isEntry() && source.selectsElement() // as in shards[shardOf(key)]
+		return source.Task == s.Task && !computesIndex && j.dependsOnData(source)
+	}
+	depends = s.isWrite() || s.readsAny(j.dataFields) ||
+		slices.ContainsFunc(j.localSources(s), passesData)
+	j.dependsCache[s.index] = depends
+	return depends
 }
-
-func (s step) covers(x *stalls.Index) bool { return stalls.Covers(s.Note, x.Note) }

@@ -1,7 +1,6 @@
 package quote
 
 import (
-	"cmp"
 	"maps"
 	"reflect"
 	"regexp"
@@ -11,136 +10,167 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
+// This file finds the requests that moved a shard between replica groups. Such a request, called a
+// move, names a shard but no key.
+
 // Shards describes a sharded store. It is zero for any other system.
 type Shards struct {
-	Of      func(key string) int
-	Configs map[int][]int // the group of each shard, by the number of the configuration
+	Of      func(key string) int // returns the shard of a key
+	Configs map[int][]int        // for each configuration's number, the group of each shard
 }
 
+func (q *quoter) isSharded() bool { return q.Shards.Of != nil }
+
+// shardField matches field names such as Shard, ShardIDs and sid.
 var shardField = regexp.MustCompile(`(?i)^(shard_?(id|idx|index|num|no|list)?|sid)s?$`)
 
-// shardsOf returns the shard of a request's key, or else the shards that the request names.
-func (q *quoter) shardsOf(c *call) (all []int) {
-	if q.Shards.Of == nil || !strings.HasPrefix(c.To, "g") {
+// shardsOf returns the shard of a request's key or, for a move, the sorted shards that it names.
+func (q *quoter) shardsOf(c *call) []int {
+	isToGroup := strings.HasPrefix(c.To, "g") // as opposed to the controller
+	if !q.isSharded() || !isToGroup {
 		return nil
-	} else if key := q.key(c); key != "" {
+	}
+	if key := q.keyOf(c); key != "" {
 		return []int{q.Shards.Of(key)}
 	}
-	anyField(q.body(c.Event), func(name string, v reflect.Value) bool {
-		items := []reflect.Value{v}
-		switch {
-		case !shardField.MatchString(name):
-			return false
-		case v.Kind() == reflect.Map:
-			items = v.MapKeys()
-		case v.Kind() == reflect.Slice:
-			for _, item := range v.Seq2() {
-				items = append(items, item)
-			}
-		}
-		for _, item := range items {
-			if item.CanInt() {
-				all = append(all, int(item.Int()))
-			}
-		}
-		return all != nil
-	})
-	slices.Sort(all)
-	return all
-}
-
-// moves returns the requests that name the shard of a call, in the order of their arrival. Of the
-// tries of one request, it has the last of those that have got furthest.
-func (q *quoter) moves(of *call, before int) (all []*call) {
-	for _, c := range q.calls {
-		if c.delivered > before || sameGroup(c) || !q.isMoveOf(c, of) {
+	for _, f := range fieldsOf(q.body(c.Event)) {
+		if !shardField.MatchString(f.name) {
 			continue
 		}
-		if n := len(all) - 1; n < 0 || !isRetry(all[n], c) {
-			all = append(all, c)
-		} else if q.reach(c) >= q.reach(all[n]) {
-			all[n] = c
+		if shards := integersIn(f.value); shards != nil {
+			return shards
 		}
 	}
-	return all
+	return nil
 }
 
-// isMoveOf reports whether a request has no key, and names the shard of another.
-func (q *quoter) isMoveOf(c, of *call) bool {
-	shards := q.shardsOf(of)
-	return shards != nil && q.key(c) == "" && slices.Contains(q.shardsOf(c), shards[0])
+// integersIn returns an integer, a slice's integer elements or a map's integer keys, sorted.
+func integersIn(v reflect.Value) []int {
+	var items []reflect.Value
+	switch v.Kind() {
+	case reflect.Map:
+		items = v.MapKeys()
+	case reflect.Slice:
+		for i := range v.Len() {
+			items = append(items, v.Index(i))
+		}
+	default:
+		items = append(items, v)
+	}
+	var integers []int
+	for _, item := range items {
+		if item.CanInt() {
+			integers = append(integers, int(item.Int()))
+		}
+	}
+	slices.Sort(integers)
+	return integers
 }
 
-// isRetry reports whether two calls bring one request to one group.
+// movesShardOf reports whether c is a move of the shard that the call subject is about.
+func (q *quoter) movesShardOf(c, subject *call) bool {
+	shards := q.shardsOf(subject)
+	return shards != nil && q.keyOf(c) == "" && slices.Contains(q.shardsOf(c), shards[0])
+}
+
+// movesOf returns the moves of subject's shard that arrived up to an index, in order. Among
+// consecutive retries, it keeps the last one that got furthest.
+func (q *quoter) movesOf(subject *call, until int) []*call {
+	var moves []*call
+	for _, c := range q.calls {
+		if c.delivered > until || c.isBetweenPeers() || !q.movesShardOf(c, subject) {
+			continue
+		}
+		last := len(moves) - 1
+		if last < 0 || !isRetry(moves[last], c) {
+			moves = append(moves, c)
+		} else if q.progressOf(c) >= q.progressOf(moves[last]) {
+			moves[last] = c
+		}
+	}
+	return moves
+}
+
+// isRetry reports whether two calls bring the same request to the same group.
 func isRetry(a, b *call) bool {
-	return a.Method == b.Method && a.Sum == b.Sum && group(a.To) == group(b.To)
+	return a.Method == b.Method && a.Sum == b.Sum && sameGroup(a.To, b.To)
 }
 
-// shardHistory says which groups have had the shard of a request, and gives the last message that
-// each group has got about it.
-func (q *quoter) shardHistory(of *call) contract.Message {
-	const most = 3 // owners, and messages
-	shards := q.shardsOf(of)
-	if shards == nil {
-		return contract.Message{}
+// lastTransfer returns the move that last brought subject's shard to subject's group, or nil. The
+// group may have received that move, or have sent it to pull the shard. Only moves before write
+// count or, if write is the zero step, moves before the reply to subject.
+func (q *quoter) lastTransfer(subject *call, write step) *call {
+	until := subject.replied
+	if write.exists() {
+		until = write.index
 	}
-	var owners, messages []contract.Message
-	shard := shards[0]
-	owner := 0
-	latest := 0
-	for _, latest = range slices.Sorted(maps.Keys(q.Shards.Configs)) {
-		if groups := q.Shards.Configs[latest]; uint(shard) < uint(len(groups)) &&
-			groups[shard] != owner {
-			owner = groups[shard]
-			owners = append(owners, contract.Say("g%d in #%d", owner, latest))
-		}
-	}
-	told := map[string]bool{}
-	for _, c := range slices.Backward(q.moves(of, q.end())) {
-		if !told[group(c.To)] && len(told) < most {
-			told[group(c.To)] = true
-			reply := q.replyOf(c)
-			if c.failed && c.reply != nil {
-				reply = contract.Say("%s (lost)", reply)
-			}
-			messages = append(messages, contract.Say("  %.3fs  %s from %s to %s: %s",
-				q.steps[c.delivered].At.Seconds(), short(c.Method), c.From, c.To, reply))
-		}
-	}
-	slices.Reverse(messages)
-	if owners == nil {
-		return contract.Message{}
-	}
-	return contract.Join("\n",
-		contract.Say("configurations up to #%d assign shard %d to %s", latest, shard,
-			contract.Join(", ", owners[max(0, len(owners)-most):]...)),
-		contract.Join("\n", messages...))
-}
-
-// handOver returns the last request about a call's shard that the call's group has got before a
-// write, which may be none. If the group pulls its shards, it returns the last pull instead.
-func (q *quoter) handOver(of *call, write step) *call {
-	moves := q.moves(of, cmp.Or(write.index, of.replied))
-	got := lastOf(moves, func(c *call) bool { return group(c.To) == group(of.To) })
-	pull := lastOf(moves, func(c *call) bool {
-		return group(c.From) == group(of.To) && anyField(q.body(c.reply), isCollection)
+	moves := q.movesOf(subject, until)
+	push := lastCall(moves, func(c *call) bool { return sameGroup(c.To, subject.To) })
+	pull := lastCall(moves, func(c *call) bool {
+		return sameGroup(c.From, subject.To) &&
+			slices.ContainsFunc(fieldsOf(q.body(c.reply)), bodyField.isCollection)
 	})
-	if pull == nil || (got != nil && got.delivered > pull.delivered && !write.none()) {
-		return got
+	if pull == nil {
+		return push
+	}
+	if write.exists() && push != nil && push.delivered > pull.delivered {
+		return push
 	}
 	return pull
 }
 
-func isCollection(_ string, v reflect.Value) bool {
-	return v.Kind() == reflect.Map || v.Kind() == reflect.Slice
+func (f bodyField) isCollection() bool {
+	return f.value.Kind() == reflect.Map || f.value.Kind() == reflect.Slice
 }
 
-// lastMoves returns how a call's group has executed its last two kinds of requests about the
-// call's shard.
-func (q *quoter) lastMoves(of *call) []act {
-	moves := slices.DeleteFunc(q.moves(of, q.end()),
-		func(c *call) bool { return group(c.To) != group(of.To) || c.reply == nil })
-	last := lastOf(moves, func(*call) bool { return true })
-	return []act{q.answered(last),
-		q.answered(lastOf(moves, func(c *call) bool { return c.Method != last.Method }))}
+// maxHistory is the number of owners, and of moves, in the history of a shard.
+const maxHistory = 3
+
+// shardHistory describes the last owners and moves of subject's shard, if any are known:
+//
+//	configurations up to #3 assign shard 1 to g2 in #1, g1 in #2
+//	  4.200s  Install from g2/0 to g1/0: OK
+func (q *quoter) shardHistory(subject *call) contract.Message {
+	shards := q.shardsOf(subject)
+	if shards == nil {
+		return contract.Message{}
+	}
+	shard := shards[0]
+	var owners []contract.Message
+	owner := 0
+	numbers := slices.Sorted(maps.Keys(q.Shards.Configs))
+	for _, number := range numbers {
+		groups := q.Shards.Configs[number]
+		if 0 <= shard && shard < len(groups) && groups[shard] != owner {
+			owner = groups[shard]
+			owners = append(owners, contract.Say("g%d in #%d", owner, number))
+		}
+	}
+	if owners == nil {
+		return contract.Message{}
+	}
+	owners = owners[max(0, len(owners)-maxHistory):]
+	summary := contract.Say("configurations up to #%d assign shard %d to %s", slices.Max(numbers),
+		shard, contract.Join(", ", owners...))
+	return contract.Join("\n", summary, q.describeLastMoves(subject))
+}
+
+// describeLastMoves returns a row for the last move of subject's shard that each group received.
+func (q *quoter) describeLastMoves(subject *call) contract.Message {
+	var rows []contract.Message
+	seen := map[string]bool{}
+	for _, c := range slices.Backward(q.movesOf(subject, q.end())) {
+		if seen[groupOf(c.To)] || len(rows) == maxHistory {
+			continue
+		}
+		seen[groupOf(c.To)] = true
+		reply := q.summarizeReply(c)
+		if c.failed && c.reply != nil {
+			reply = contract.Say("%s (lost)", reply)
+		}
+		rows = append(rows, contract.Say("  %.3fs  %s from %s to %s: %s",
+			q.steps[c.delivered].At.Seconds(), shortMethod(c.Method), c.From, c.To, reply))
+	}
+	slices.Reverse(rows)
+	return contract.Join("\n", rows...)
 }

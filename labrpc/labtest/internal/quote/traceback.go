@@ -13,90 +13,83 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// fromTraceback returns a quote of lines that a traceback names. It has their code only if lab has
-// instrumented it. Other binaries may have been built from other files than those on the disk, as
-// a mutant's is.
-func fromTraceback(node string, heading contract.Message, at ...bubble.Line) contract.Quote {
-	q := contract.Quote{Node: node, Heading: contract.Say("%s:", heading)}
-	for _, place := range at {
-		l := contract.SourceLine{File: filepath.Base(place.Path), Line: place.Number,
-			Func: place.Func, Remark: contract.Say("in %s", place.Func)}
-		if stalls.Instrumented.Load() {
-			l.Code = sourceOf(place)
-		}
-		q.Lines = append(q.Lines, l)
-		q.InText = q.InText || l.Code == ""
-	}
-	return q
-}
+// This file makes quotes from Go's tracebacks. They need no journal.
 
-// sourceOf returns a line of a file, "" if it can't be read.
-func sourceOf(l bubble.Line) string {
-	if runtime.GOOS == "js" {
-		// A browser has no files. Its refusal would come from outside the bubble, which is fatal.
-		return ""
-	}
-	text, _ := os.ReadFile(l.Path)
-	if lines := strings.Split(string(text), "\n"); 0 < l.Number && l.Number <= len(lines) {
-		return strings.TrimSpace(lines[l.Number-1])
-	}
-	return ""
-}
-
-// asserting matches the names of the functions that panic on behalf of their callers.
-var asserting = regexp.MustCompile(`(?i)assert|panic|fatal|^must|printf?$|debug|^d?logf?$`)
+// assertionNames matches the names of functions that panic on behalf of their callers.
+var assertionNames = regexp.MustCompile(`(?i)assert|panic|fatal|^must|printf?$|debug|^d?logf?$`)
 
 // Panic returns the line of the code under test at which a goroutine has panicked, and the line
 // that called its function. node may be "".
 func Panic(node, stack string) []contract.Quote {
-	lines := slices.Compact(bubble.PanicLines(stack))
-	for len(lines) > 1 && asserting.MatchString(lines[0].Func) {
-		lines = lines[1:]
+	frames := slices.Compact(bubble.PanicLines(stack))
+	for len(frames) > 1 && assertionNames.MatchString(frames[0].Func) {
+		frames = frames[1:]
 	}
-	if len(lines) == 0 {
+	if len(frames) == 0 {
 		return nil
 	}
-	return []contract.Quote{fromTraceback(node, contract.Say("%s panicked here", subject(node)),
-		lines[:min(2, len(lines))]...)}
+	heading := contract.Say("%s panicked here", nodeOrGoroutine(node))
+	return []contract.Quote{quoteFrames(node, heading, frames[:min(2, len(frames))]...)}
 }
 
-// Freeze returns the lines of the goroutines that have stopped the clock.
-func Freeze(culprits []bubble.Culprit) (quotes []contract.Quote) {
+// Freeze returns a quote for each goroutine that keeps virtual time from advancing.
+func Freeze(culprits []bubble.Culprit) []contract.Quote {
+	var quotes []contract.Quote
 	for _, c := range culprits {
-		heading := contract.Say("%s spins here", subject(c.Node))
+		who := nodeOrGoroutine(c.Node)
+		heading := contract.Say("%s spins here", who)
 		switch c.Role {
 		case bubble.Holds:
-			heading = contract.Say("%s waits here, and seems to hold the mutex", subject(c.Node))
+			heading = contract.Say("%s waits here, and seems to hold the mutex", who)
 		case bubble.Wants:
-			heading = contract.Say("%s wants the mutex here", subject(c.Node))
+			heading = contract.Say("%s wants the mutex here", who)
 		}
-		quotes = append(quotes, fromTraceback(c.Node, heading, c.Line))
+		quotes = append(quotes, quoteFrames(c.Node, heading, c.Line))
 	}
 	return quotes
 }
 
-func subject(node string) contract.Message {
+// nodeOrGoroutine returns the subject of a heading.
+func nodeOrGoroutine(node string) contract.Message {
 	if node == "" {
 		return contract.Say("a goroutine")
 	}
 	return contract.Verbatim(node)
 }
 
-// panicked adds to the lines of a traceback what they have read, and the way to them.
-func (q *quoter) panicked() {
-	last := q.last(func(s step) bool { return s.Task == q.Task })
-	if last.none() || len(q.Known) == 0 {
-		return
+// quoteFrames returns a quote of stack frames. It includes their source text only in a binary that
+// the lab command has instrumented. Another binary, such as a mutant's, may not match the files on
+// the disk.
+func quoteFrames(node string, heading contract.Message, frames ...bubble.Line) contract.Quote {
+	quote := contract.Quote{Node: node, Heading: contract.Say("%s:", heading)}
+	for _, frame := range frames {
+		line := contract.SourceLine{File: filepath.Base(frame.Path), Line: frame.Number,
+			Func: frame.Func, Remark: contract.Say("in %s", frame.Func)}
+		if stalls.Instrumented.Load() {
+			line.Code = readSourceLine(frame)
+		}
+		if line.Code == "" {
+			quote.InText = true // the quote adds nothing to the traceback
+		}
+		quote.Lines = append(quote.Lines, line)
 	}
-	var leads []lead
-	for _, l := range q.Known[0].Lines {
-		leads = append(leads, lead{step: first(q.since(last), func(s step) bool {
-			return s.File == l.File && s.Func == l.Func && s.Line <= l.Line
-		})})
+	return quote
+}
+
+// readSourceLine returns the text of a frame's line, or "" if it cannot be read.
+func readSourceLine(frame bubble.Line) string {
+	if runtime.GOOS == "js" {
+		// A browser has no files. The error would arrive from outside the simulation's synctest
+		// bubble, which is fatal.
+		return ""
 	}
-	known := q.quotes[0].Lines
-	above := lead{step: last} // stands for the line above the new ones
-	above.Note = &stalls.Note{Func: known[len(known)-1].Func}
-	more := q.lines(last, append([]lead{above}, q.choose(q.follow(leads), q.room())...))
-	q.quotes[0].Lines = slices.Concat(known, more[1:])
+	text, err := os.ReadFile(frame.Path)
+	if err != nil {
+		return ""
+	}
+	lines := strings.Split(string(text), "\n")
+	if frame.Number < 1 || frame.Number > len(lines) {
+		return ""
+	}
+	return strings.TrimSpace(lines[frame.Number-1])
 }

@@ -2,5 +2,6 @@
 
 package quote
 
-// Linked is described in linked.go.
+// Linked reports whether callers may use [Lines]. It is false in this build, so that the linker
+// drops the rules from a program that must be small, such as the playground.
 const Linked = false

@@ -10,204 +10,231 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/stalls"
-	"6.824/labrpc/labtest/trace"
 )
 
-// This file finds who waits at the end of a run, and says what has come back to them.
+// This file finds who is still waiting at the end of a run, and describes the replies they got.
 
-// lastTries is how many tries show what a waiter is doing: two rounds of five servers.
-const lastTries = 10
+const (
+	// recentTries is how many tries show what a waiter is doing: two rounds of five servers.
+	recentTries = 10
+	// slowOperation is how long a client's operation must have run for the client to be a waiter.
+	slowOperation = 250 * time.Millisecond
+)
 
-// A waiter is a client within an operation, or a server that has long been repeating a request.
+// A waiter is a client whose operation has not returned, or a server that keeps repeating a request
+// to another group.
 type waiter struct {
 	*call                   // the last try
-	tries []*call           // in order
+	tries []*call           // all tries, in order
 	op    *stalls.Operation // nil for a server
 }
 
-// waiters returns those of the run. Clients come first: one that the check names, one whose server
-// is up, and among equals the earliest.
-func (q *quoter) waiters() (all []waiter) {
-	type job struct {
+// findWaiters returns the waiters, the most relevant first: clients before servers, then those that
+// the check names, then those whose server is up, then those that began earliest.
+func (q *quoter) findWaiters() []waiter {
+	// A client does one thing at a time. A server may repeat several requests in parallel.
+	type stream struct {
 		from, group, method string
-		request             uint64
+		requestSum          uint64
 	}
-	jobs := map[job][]*call{}
+	streams := map[stream][]*call{}
 	for _, c := range q.requests {
-		id := job{from: c.From}
+		id := stream{from: c.From}
 		if !fault.IsClient(c.From) {
-			id = job{c.From, group(c.To), c.Method, c.Sum}
+			id = stream{from: c.From, group: groupOf(c.To), method: c.Method, requestSum: c.Sum}
 		}
-		jobs[id] = append(jobs[id], c)
+		streams[id] = append(streams[id], c)
 	}
-	ranks := map[*call][]int{}
-	for _, tries := range jobs {
-		if w, waits := q.waiterOf(tries); waits {
-			all, ranks[w.call] = append(all, w), []int{rank(w.op != nil),
-				rank(names(q.What, func(name string) bool { return name == w.From })),
-				rank(!q.isDown(w.To)), w.tries[0].sent}
+
+	var waiters []waiter
+	for _, calls := range streams {
+		if tries, op := q.pendingTries(calls); len(tries) > 0 {
+			waiters = append(waiters, waiter{call: tries[len(tries)-1], tries: tries, op: op})
 		}
 	}
-	slices.SortFunc(all,
-		func(a, b waiter) int { return slices.Compare(ranks[a.call], ranks[b.call]) })
-	return all
+	slices.SortFunc(waiters, func(a, b waiter) int {
+		return cmp.Or(
+			trueFirst(a.op != nil, b.op != nil),
+			trueFirst(q.namesNode(a.From), q.namesNode(b.From)),
+			trueFirst(!q.isDown(a.To), !q.isDown(b.To)),
+			cmp.Compare(a.tries[0].sent, b.tries[0].sent))
+	})
+	return waiters
 }
 
-// waiterOf returns the sender of some calls, and whether it still waits.
-func (q *quoter) waiterOf(calls []*call) (w waiter, waits bool) {
-	last := calls[len(calls)-1]
-	send := q.sender(last)
-	if send.none() && len(calls) > 1 { // the library's clerk may be making the call
-		send = calls[len(calls)-2].caller
-	}
-	switch op := send.Op; {
-	case send.none() || !send.Owner.Alive():
-	case op != nil && !q.isOver(op) && q.At-op.At >= long/4:
-		calls = slices.DeleteFunc(calls, func(c *call) bool { return !q.isOf(c, op) })
-		w.op, w.tries = op, q.withoutRoutine(calls)
-		if n := len(w.tries); n == 0 || w.tries[n-1].returned > 0 && q.age(w.tries[n-1]) > recent {
-			w.tries = calls // it has gone on to polling
-		}
-	case !fault.IsClient(last.From) &&
-		(q.isOpen(last) || (q.age(last) < recent && q.age(calls[0])-q.age(last) >= long)):
-		w.tries = q.withoutRoutine(calls)
-	}
-	w.call = lastOf(w.tries, func(*call) bool { return true })
-	return w, w.call != nil
-}
-
-// age returns how long before the failure a request was sent.
-func (q *quoter) age(c *call) time.Duration { return q.At - q.steps[c.sent].At }
-
-// rank sorts what is preferred first.
-func rank(preferred bool) int {
-	if preferred {
+// trueFirst is a comparison function that orders true before false.
+func trueFirst(a, b bool) int {
+	switch {
+	case a == b:
 		return 0
+	case a:
+		return -1
 	}
 	return 1
 }
 
-// names reports whether an argument of a message fits.
-func names(m contract.Message, fits func(string) bool) bool {
-	return fits(m.Text) ||
-		slices.ContainsFunc(m.Args, func(arg contract.Message) bool { return names(arg, fits) })
+// pendingTries returns those of one sender's calls for whose success it still waits, and their
+// operation if the sender is a client. calls must not be empty.
+func (q *quoter) pendingTries(calls []*call) ([]*call, *stalls.Operation) {
+	last := calls[len(calls)-1]
+	send := q.sendStep(last)
+	if !send.exists() && len(calls) > 1 { // the library's clerk, which has no steps, may be sending
+		send = calls[len(calls)-2].caller
+	}
+	if !send.exists() || !send.Owner.Alive() {
+		return nil, nil
+	}
+	if op := send.Op; op != nil && !q.hasReturned(op) && q.At-op.At >= slowOperation {
+		return q.triesOf(op, calls), op
+	}
+	keepsRepeating := q.age(last) < recentSpan && q.age(calls[0])-q.age(last) >= stuckAfter
+	isStuck := keepsRepeating || q.isHanging(last)
+	if isStuck && !fault.IsClient(last.From) {
+		return q.withoutPolling(calls), nil
+	}
+	return nil, nil
 }
 
-// withoutRoutine leaves out the calls to a group that the caller polls, except for an open one.
-func (q *quoter) withoutRoutine(calls []*call) (rest []*call) {
-	polled := map[string]bool{}
-	for _, c := range calls {
-		polled[group(c.To)] = polled[group(c.To)] || q.isRoutine(c)
+// triesOf returns the calls of an operation. It omits routine polling, such as for the current
+// configuration, unless the client has recently done nothing else.
+func (q *quoter) triesOf(op *stalls.Operation, calls []*call) []*call {
+	calls = slices.DeleteFunc(calls, func(c *call) bool { return !q.sentDuring(c, op) })
+	tries := q.withoutPolling(calls)
+	if len(tries) == 0 {
+		return calls
 	}
+	if last := tries[len(tries)-1]; last.returned > 0 && q.age(last) > recentSpan {
+		return calls
+	}
+	return tries
+}
+
+// withoutPolling omits the calls to each group that got a routine call, except for hanging ones.
+func (q *quoter) withoutPolling(calls []*call) []*call {
+	isPolled := map[string]bool{}
 	for _, c := range calls {
-		if !polled[group(c.To)] || q.isOpen(c) {
-			rest = append(rest, c)
+		if group := groupOf(c.To); !isPolled[group] {
+			isPolled[group] = q.isRoutine(c)
 		}
 	}
-	return rest
+	return slices.DeleteFunc(slices.Clone(calls),
+		func(c *call) bool { return isPolled[groupOf(c.To)] && !q.isHanging(c) })
 }
 
-// isOpen reports whether a handler has long been running.
-func (q *quoter) isOpen(c *call) bool {
-	return c.reply == nil && !c.handler.none() && c.handler.Owner.Alive() &&
-		q.At-c.handler.At >= long
-}
+// age returns how long before the failure a call was sent.
+func (q *quoter) age(c *call) time.Duration { return q.At - q.steps[c.sent].At }
 
+// isDown reports whether a server's latest process has crashed.
 func (j *journal) isDown(server string) bool {
-	s := first(slices.Values(j.final), func(s step) bool { return s.node() == server && !s.Dead })
-	return !s.none() && !s.Owner.Alive()
+	last := first(slices.Values(j.finalSteps),
+		func(s step) bool { return s.node() == server && !s.Dead })
+	return last.exists() && !last.Owner.Alive()
 }
 
-// leader returns the server that has last acted as the leader of a server's group.
-func (j *journal) leader(of string) string {
-	c := lastOf(j.calls, func(c *call) bool {
-		return sameGroup(c) && group(c.To) == group(of) && !strings.Contains(c.Method, "Vote")
+// leaderOf returns the member of a server's group that last acted as its leader, or else server.
+func (j *journal) leaderOf(server string) string {
+	c := lastCall(j.calls, func(c *call) bool {
+		return c.isBetweenPeers() && sameGroup(c.To, server) && !strings.Contains(c.Method, "Vote")
 	})
 	if c == nil {
-		return of
+		return server
 	}
 	return c.From
 }
 
-// reach returns a number that is higher the further a server has got with a request.
-func (q *quoter) reach(c *call) int {
-	const waited, open = 1000, 2000 // more than a handler has lines
+// progressOf scores how far a server got with a call. A handler that still waits beats one that has
+// waited, which beats one that answered at once. Within a class, more executed lines win.
+func (q *quoter) progressOf(c *call) int {
+	const classSize = 1000 // more than a handler has lines
+	if q.isHanging(c) {
+		return 2 * classSize
+	}
 	lines := map[*stalls.Note]bool{}
-	for s := range q.handling(c) {
+	for s := range q.handlerSteps(c) {
 		lines[s.Note] = true
 	}
-	if q.isOpen(c) {
-		return open
-	} else if q.hasWaited(c) {
-		return waited + len(lines)
+	if q.handlerWaited(c) {
+		return classSize + len(lines)
 	}
 	return len(lines)
 }
 
-// asked says what has come back for a waiter's last tries, and returns the one that got furthest.
-func (q *quoter) asked(w waiter) *call {
-	best := w.call
+// currentTries returns the waiter's tries that have the method and the group of its last one.
+func (w waiter) currentTries() []*call {
+	return slices.DeleteFunc(slices.Clone(w.tries),
+		func(c *call) bool { return c.Method != w.Method || !sameGroup(c.To, w.To) })
+}
+
+// lastTryPerServer returns a waiter's last try at each server, sorted by server. It prefers a try
+// whose outcome is known to one that was just sent.
+func (q *quoter) lastTryPerServer(w waiter) []*call {
+	tries := w.currentTries()
 	latest := map[string]*call{}
-	tries := slices.DeleteFunc(slices.Clone(w.tries),
-		func(c *call) bool { return c.Method != w.Method || group(c.To) != group(w.To) })
-	for _, c := range tries[max(0, len(tries)-lastTries):] {
-		if latest[c.To] == nil || c.failed || c.returned > 0 || q.age(c) >= long {
-			latest[c.To], best = c, c
+	for _, c := range tries[max(0, len(tries)-recentTries):] {
+		hasOutcome := c.failed || c.returned > 0 || q.age(c) >= stuckAfter
+		if latest[c.To] == nil || hasOutcome {
+			latest[c.To] = c
 		}
 	}
+	return slices.SortedFunc(maps.Values(latest),
+		func(a, b *call) int { return cmp.Compare(a.To, b.To) })
+}
+
+// furthestTry returns the recent try that got furthest. Ties go to the leader, then to the latest.
+func (q *quoter) furthestTry(w waiter) *call {
+	leader := q.leaderOf(w.To)
+	return slices.MinFunc(q.lastTryPerServer(w), func(a, b *call) int {
+		return cmp.Or(
+			cmp.Compare(q.progressOf(b), q.progressOf(a)),
+			trueFirst(a.To == leader, b.To == leader),
+			cmp.Compare(b.sent, a.sent))
+	})
+}
+
+// describeWaiter adds rows such as these to the preface:
+//
+//	client/0, in Get for 4s, has sent Get at least 28 times, and last got
+//	  from g1/0, g1/2: ErrWrongLeader
+//	  from g1/1: no reply (the server is down)
+func (q *quoter) describeWaiter(w waiter) {
 	who := contract.Verbatim(w.From)
 	if w.op != nil {
 		who = contract.Say("%s, in %s for %v,", w.From, w.op.Func, Round(q.At-w.op.At))
 	}
-	sends := len(slices.DeleteFunc(tries, func(c *call) bool { return c.Copy > 0 }))
-	if sends <= 1 {
-		q.tell(contract.Say("%s has sent %s, and got", who, short(w.Method)))
+	method := shortMethod(w.Method)
+	originals := slices.DeleteFunc(w.currentTries(), func(c *call) bool { return c.Copy > 0 })
+	if len(originals) <= 1 {
+		q.addPreface(contract.Say("%s has sent %s, and got", who, method))
 	} else {
-		q.tell(contract.Say("%s has sent %s at least %d times, and last got", who, short(w.Method),
-			sends))
+		q.addPreface(contract.Say("%s has sent %s at least %d times, and last got", who, method,
+			len(originals)))
 	}
+
 	var outcomes []contract.Message
-	servers := map[string][]contract.Message{}
-	for _, to := range slices.Sorted(maps.Keys(latest)) {
-		if cmp.Or(q.reach(latest[to])-q.reach(best), rank(to != q.leader(to))) > 0 {
-			best = latest[to]
+	servers := map[string][]contract.Message{} // keyed by the text of the outcome
+	for _, c := range q.lastTryPerServer(w) {
+		outcome := q.describeOutcome(c)
+		text := outcome.String()
+		if servers[text] == nil {
+			outcomes = append(outcomes, outcome)
 		}
-		m := q.outcome(latest[to])
-		servers[m.String()] = append(servers[m.String()], contract.Verbatim(to))
-		if len(servers) > len(outcomes) {
-			outcomes = append(outcomes, m)
-		}
+		servers[text] = append(servers[text], contract.Verbatim(c.To))
 	}
-	for _, m := range outcomes {
-		q.tell(contract.Say("  from %s: %s", contract.Join(", ", servers[m.String()]...), m))
+	for _, outcome := range outcomes {
+		names := contract.Join(", ", servers[outcome.String()]...)
+		q.addPreface(contract.Say("  from %s: %s", names, outcome))
 	}
-	return best
 }
 
-// outcome says what has come back for a call.
-func (q *quoter) outcome(c *call) contract.Message {
+// describeOutcome summarizes a call's reply, or says why there is none.
+func (q *quoter) describeOutcome(c *call) contract.Message {
 	switch {
 	case c.returned > 0:
-		return q.replyOf(c)
+		return q.summarizeReply(c)
 	case q.isDown(c.To):
 		return contract.Say("no reply (the server is down)")
-	case q.isOpen(c):
+	case q.isHanging(c):
 		return contract.Say("no reply (the handler has not returned)")
 	}
 	return contract.Say("no reply")
-}
-
-// replyOf returns a call's reply in a few words: its Err, or else its fields.
-func (j *journal) replyOf(c *call) contract.Message {
-	const most = 44 // characters
-	text := []rune(j.text(c.reply, errField))
-	if body := j.body(c.reply); !body.IsValid() {
-		return contract.Say("no reply")
-	} else if len(text) == 0 {
-		text = []rune(string(trace.AppendValue(nil, body.Interface(), most)))
-	}
-	if len(text) > most {
-		text = append(text[:most], '…')
-	}
-	return contract.Verbatim(trace.Printable(string(text)))
 }

@@ -4,100 +4,104 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"6.824/labrpc/labtest/internal/goroutine"
 )
 
-// Go can't end a goroutine from outside, and code without a Kill, or with loops that ignore it,
-// would run on after each crash. So the goroutines of a crashed process block for good at their
-// next site, sleep or loop. They don't exit, because their deferred calls would run, which those
-// of a real process don't.
+// This file stops the goroutines of a crashed process.
+//
+// Go cannot end a goroutine from outside, so code that has no Kill method, or ignores it, would
+// keep running after every crash. Instead, such goroutines block for ever at their next [Site],
+// sleep or loop iteration. They do not exit, because that would run their deferred calls, which a
+// real crash does not.
 
-// An ending is the state of a process whose goroutines are to stop.
-type ending struct {
-	begun atomic.Bool
-
-	mu      sync.Mutex
-	grace   int           // instants at which its goroutines may still run
-	instant int64         // the latest of those
-	needed  int           // goroutines of others that wait for it: see KeepRunning
-	resume  chan struct{} // closed to wake the goroutines that have stopped; nil if none has
-}
-
-// Grace is how long goroutines usually get to end by themselves. It counts the points of virtual
-// time, or instants, at which any of them runs, so that fast polling can't make it costly.
+// Grace is the usual grace period in which the goroutines of a crashed process may end by
+// themselves. It counts the distinct virtual times (instants) at which any of them runs. A
+// duration would be expensive for code that polls quickly.
 const Grace = 100
 
-// Current returns the owner of the calling goroutine, or nil.
-func Current() *Owner {
-	o, _ := goroutine.Value().(*Owner)
-	return o
+// A stopper decides when the goroutines of one process must block.
+type stopper struct {
+	stopping atomic.Bool // whether Stop has been called
+
+	mu           sync.Mutex
+	instantsLeft int           // the rest of the grace period
+	lastInstant  int64         // the latest instant that was counted, in Unix nanoseconds
+	keepRunning  int           // the number of unfinished calls of KeepRunning
+	resume       chan struct{} // closed to wake the blocked goroutines; nil if there are none
 }
 
-// Stop makes the goroutines of a dead process stop, once they have run at grace more instants.
-// Those that heed Kill use these to return, which frees their memory.
+// Stop makes o's goroutines block after a grace period of the given number of instants. Goroutines
+// that obey Kill return within that period, which frees their memory.
 func (o *Owner) Stop(grace int) {
-	e := &o.ending
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	e.grace = grace
-	e.begun.Store(true)
+	s := &o.stopper
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.instantsLeft = grace
+	s.stopping.Store(true)
 }
 
-// Proceed does not return if the process of the calling goroutine has been stopped. It also notes
-// the virtual time, so that a costly loop that sleeps is not taken for one that stops the clock.
+// Proceed blocks as long as the process of the calling goroutine is stopped. It also reports the
+// virtual time to the watchdog, which would otherwise mistake an expensive loop that sleeps for a
+// loop that freezes the clock.
 func Proceed() {
 	o := Current()
 	if o == nil {
 		return
 	}
 	o.NoteTime()
-	if o.ending.begun.Load() {
-		for resume := o.ending.stopped(); resume != nil; resume = o.ending.stopped() {
-			<-resume
+	if !o.stopper.stopping.Load() {
+		return
+	}
+	for {
+		resume := o.stopper.admit()
+		if resume == nil {
+			return
 		}
+		<-resume
 	}
 }
 
-// stopped returns the channel that a goroutine must wait on, or nil if it may go on.
-func (e *ending) stopped() <-chan struct{} {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	switch now := time.Now().UnixNano(); {
-	case e.needed > 0 || now == e.instant:
+// admit returns nil if a goroutine may run now, which may use up an instant of the grace period.
+// Otherwise it returns the channel on which the goroutine must wait before it asks again.
+func (s *stopper) admit() <-chan struct{} {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := time.Now().UnixNano()
+	if s.keepRunning > 0 || now == s.lastInstant {
 		return nil
-	case e.grace > 0:
-		e.grace = e.grace - 1
-		e.instant = now
-		return nil
-	case e.resume == nil:
-		e.resume = make(chan struct{})
 	}
-	return e.resume
+	if s.instantsLeft > 0 {
+		s.instantsLeft--
+		s.lastInstant = now
+		return nil
+	}
+	if s.resume == nil {
+		s.resume = make(chan struct{})
+	}
+	return s.resume
 }
 
 // KeepRunning lets o's goroutines run until done is called, even if they have been stopped. All
-// simulated processes share the package-level variables, so a dead one may hold a lock that a live
-// one wants.
+// simulated processes share the package-level variables, so a crashed process may hold a lock that
+// a live process needs.
 func (o *Owner) KeepRunning() (done func()) {
-	e := &o.ending
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	e.needed++
-	if e.resume != nil {
-		close(e.resume)
-		e.resume = nil
+	s := &o.stopper
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.keepRunning++
+	if s.resume != nil {
+		close(s.resume)
+		s.resume = nil
 	}
 	return func() {
-		e.mu.Lock()
-		defer e.mu.Unlock()
-		e.needed--
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.keepRunning--
 	}
 }
 
-// Spawn calls start, and returns a function that stops the goroutines that start has begun. They
-// get some grace, since a test may be waiting for their answer. If o is nil, as it is outside of a
-// simulation, they can't be stopped.
+// Spawn calls start, and returns a function that stops the goroutines that start has created. They
+// get a grace period, since a test may be waiting for their answer. Outside of a simulation o is
+// nil, and stop does nothing.
 func (o *Owner) Spawn(start func()) (stop func()) {
 	if o == nil {
 		start()

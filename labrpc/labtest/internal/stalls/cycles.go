@@ -6,181 +6,204 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// A dependency is an edge of the lock graph: a request, and one of the resources that its
-// goroutine held. See order.go.
+// This file searches a process's lock graph for cycles, each of which is a possible deadlock.
+// order.go explains the method, and defines resources, claims and requests.
+
+// A dependency is an edge of the lock graph: a goroutine requested one resource while it held
+// another.
 type dependency struct {
 	held claim
 	*request
 }
 
-// sameLines reports whether two dependencies come from the same lines of the code.
-func (a dependency) sameLines(b dependency) bool {
-	return a.held.site == b.held.site && a.wants.site == b.wants.site
-}
+// A sitePair identifies the two source lines of a dependency.
+type sitePair struct{ held, wanted *Site }
 
-// coincides reports whether nothing keeps two goroutines from making their requests at once.
-func (a dependency) coincides(b dependency) bool {
-	if a.task == b.task || a.before(b.request) || b.before(a.request) {
+func (a dependency) sites() sitePair { return sitePair{held: a.held.site, wanted: a.wanted.site} }
+
+func (a dependency) hasSameSites(b dependency) bool { return a.sites() == b.sites() }
+
+// mayCoincide reports whether two goroutines could make the requests of a and b at the same time.
+func (a dependency) mayCoincide(b dependency) bool {
+	if a.task == b.task || a.happensBefore(b.request) || b.happensBefore(a.request) {
 		return false
 	}
-	return !slices.ContainsFunc(a.holds,
-		func(c claim) bool { return slices.ContainsFunc(b.holds, c.excludes) })
+	return !slices.ContainsFunc(a.allHeld,
+		func(c claim) bool { return slices.ContainsFunc(b.allHeld, c.excludes) })
 }
 
-// A graph has the latest two dependencies of each pair of lines in a process. The latest alone is
-// not enough: if A sends to B and B to C, then A's send of one message can coincide only with what
-// C does after an earlier one.
-type graph struct {
-	byLines map[[2]*Site]*[2]dependency // the later one first
-	byHeld  map[resource][]*dependency  // point into byLines
+// recentDependencies holds the last two dependencies of a pair of sites. The latest alone is not
+// enough: if A sends to B and B sends to C, then A's send of one message can coincide only with
+// what C does for an earlier message.
+type recentDependencies struct{ latest, previous dependency }
+
+// A lockGraph holds the recent dependencies of a process. The zero value is an empty graph.
+type lockGraph struct {
+	bySites map[sitePair]*recentDependencies
+	byHeld  map[resource][]*dependency // the elements point into the values of bySites
 }
 
-func (g *graph) add(newest dependency) {
-	if g.byLines == nil {
-		*g = graph{map[[2]*Site]*[2]dependency{}, map[resource][]*dependency{}}
+func (g *lockGraph) add(dep dependency) {
+	if g.bySites == nil {
+		g.bySites = map[sitePair]*recentDependencies{}
+		g.byHeld = map[resource][]*dependency{}
 	}
-	lines := [2]*Site{newest.held.site, newest.wants.site}
-	if g.byLines[lines] == nil {
-		g.byLines[lines] = new([2]dependency)
+	recent := g.bySites[dep.sites()]
+	if recent == nil {
+		recent = new(recentDependencies)
+		g.bySites[dep.sites()] = recent
 	}
-	kept := g.byLines[lines]
-	g.replace(&kept[1], kept[0])
-	g.replace(&kept[0], newest)
+	g.store(&recent.previous, recent.latest)
+	g.store(&recent.latest, dep)
 }
 
-// replace overwrites a dependency, and keeps byHeld up to date.
-func (g *graph) replace(old *dependency, with dependency) {
-	if from, to := old.held.resource, with.held.resource; from != to {
+// store sets *slot to dep, and keeps byHeld up to date.
+func (g *lockGraph) store(slot *dependency, dep dependency) {
+	from, to := slot.held.resource, dep.held.resource
+	if from != to {
 		g.byHeld[from] = slices.DeleteFunc(g.byHeld[from],
-			func(e *dependency) bool { return e == old })
-		g.byHeld[to] = append(g.byHeld[to], old)
+			func(other *dependency) bool { return other == slot })
+		g.byHeld[to] = append(g.byHeld[to], slot)
 	}
-	*old = with
+	*slot = dep
 }
 
-// A cycle has dependencies of which each wants what the next one holds, and the last what the
-// first holds.
+// A cycle is a list of dependencies in which each wants the resource that the next one holds, and
+// the last wants the resource that the first holds.
 type cycle []dependency
 
-// depend adds a dependency to the graph of its process, and looks for the cycles that it closes.
-func (d *Director) depend(newest dependency) {
-	o := newest.task.owner
-	o.graph.add(newest)
-	if newest.held.resource != newest.wants.resource {
-		d.extend(cycle{newest}, &o.graph)
+// maxCycleLength is the largest number of goroutines in a cycle that the search finds.
+const maxCycleLength = 4
+
+// addDependency adds dep to the graph of its process, and records the cycles that dep closes.
+func (p *prediction) addDependency(dep dependency) {
+	owner := dep.task.owner
+	owner.graph.add(dep)
+	if dep.held.resource != dep.wanted.resource {
+		p.searchCycles(cycle{dep}, &owner.graph)
 		return
 	}
-	// A writer that asks between two RLocks of one goroutine keeps it from the second.
-	l := newest.held.lock
-	if l == nil || !newest.held.shared || l.writer == nil || l.writer.task.owner != o {
+
+	// A goroutine that calls RLock twice deadlocks if a writer arrives between the two calls.
+	lock := dep.held.lock
+	if lock == nil || !dep.held.forReading || lock.lastWriter == nil {
 		return
 	}
-	if writer := (dependency{request: l.writer}); writer.coincides(newest) {
-		d.found(cycle{newest, writer})
+	writer := dependency{request: lock.lastWriter}
+	if writer.task.owner == owner && writer.mayCoincide(dep) {
+		p.recordCycle(cycle{dep, writer})
 	}
 }
 
-// longestCycle bounds the search, in goroutines.
-const longestCycle = 4
-
-// extend searches for the cycles that begin with path.
-func (d *Director) extend(path cycle, g *graph) {
-	wants := path[len(path)-1].wants
-	for _, next := range g.byHeld[wants.resource] {
-		if !wants.excludes(next.held) ||
-			slices.ContainsFunc(path, func(e dependency) bool { return !e.coincides(*next) }) {
+// searchCycles records the cycles that begin with path.
+func (p *prediction) searchCycles(path cycle, g *lockGraph) {
+	wanted := path[len(path)-1].wanted
+	for _, next := range g.byHeld[wanted.resource] {
+		rulesOutNext := func(dep dependency) bool { return !dep.mayCoincide(*next) }
+		if !wanted.excludes(next.held) || slices.ContainsFunc(path, rulesOutNext) {
 			continue
 		}
-		if longer := append(slices.Clip(path), *next); next.wants.excludes(path[0].held) {
-			d.found(longer)
-		} else if len(longer) < longestCycle {
-			d.extend(longer, g)
+		longer := append(slices.Clip(path), *next)
+		if next.wanted.excludes(path[0].held) {
+			p.recordCycle(longer)
+		} else if len(longer) < maxCycleLength {
+			p.searchCycles(longer, g)
 		}
 	}
 }
 
-// found keeps a cycle, unless one with the same lines is known of its process.
-func (d *Director) found(c cycle) {
-	// It begins at a goroutine that holds a lock while it sends, if there is one: that is the
-	// usual mistake.
-	first := max(0, slices.IndexFunc(c,
-		func(e dependency) bool { return e.held.lock != nil && e.wants.channel != nil }))
+// recordCycle keeps a cycle, unless its process already has one with the same sites.
+func (p *prediction) recordCycle(c cycle) {
+	// Sending while holding a lock is the usual mistake, so rotate such a dependency to the front.
+	first := slices.IndexFunc(c,
+		func(dep dependency) bool { return dep.held.lock != nil && dep.wanted.channel != nil })
+	first = max(first, 0)
 	c = slices.Concat(c[first:], c[:first])
-	if !c.refuted() && !slices.ContainsFunc(d.cycles, func(known cycle) bool {
+
+	isSame := func(known cycle) bool {
 		return known[0].task.owner == c[0].task.owner &&
-			slices.EqualFunc(known, c, dependency.sameLines)
-	}) {
-		d.cycles = append(d.cycles, c)
+			slices.EqualFunc(known, c, dependency.hasSameSites)
+	}
+	if slices.ContainsFunc(c, dependency.othersMayUnblock) {
+		return
+	}
+	if !slices.ContainsFunc(p.cycles, isSame) {
+		p.cycles = append(p.cycles, c)
 	}
 }
 
-// refuted reports whether another goroutine could release what one of the cycle waits for.
-func (c cycle) refuted() bool {
-	return slices.ContainsFunc(c, func(e dependency) bool {
-		if l := e.wants.lock; l != nil {
-			return l.handedOver
-		}
-		return e.wants.channel.shared
-	})
+// othersMayUnblock reports whether a goroutine outside the cycle could release the wanted lock, or
+// receive from the wanted channel.
+func (a dependency) othersMayUnblock() bool {
+	if lock := a.wanted.lock; lock != nil {
+		return lock.releasedByOther
+	}
+	return a.wanted.channel.hasManyReceivers
 }
 
-// guarded reports whether a send of the cycle may happen only when its receiver has said that it
-// is ready: see channel.guards.
-func (c cycle) guarded() bool {
-	return slices.ContainsFunc(c, func(e dependency) bool {
-		ch := e.wants.channel
-		return ch != nil && slices.ContainsFunc(e.holds, func(held claim) bool {
-			return held.lock != nil && (ch.sends < 2 || slices.Contains(ch.guards, held.lock))
-		})
+// isGuardedSend reports whether the request is a send that may happen only after the receiver has
+// announced that it is ready. See channel.guards.
+func (a dependency) isGuardedSend() bool {
+	ch := a.wanted.channel
+	if ch == nil {
+		return false
+	}
+	guardsUnknown := ch.sendCount < sendsToKnowGuards
+	return slices.ContainsFunc(a.allHeld, func(held claim) bool {
+		return held.lock != nil && (guardsUnknown || slices.Contains(ch.guards, held.lock))
 	})
-}
-
-// escapes reports whether a select of the cycle may have another way to go on.
-func (c cycle) escapes() bool {
-	return slices.ContainsFunc(c, func(e dependency) bool { return e.escapes() })
 }
 
 // PossibleDeadlock describes goroutines that would wait for each other in another schedule of the
-// run that has ended, if it knows of any.
+// finished run. It returns the zero Explanation if it has found none.
 func (d *Director) PossibleDeadlock() Explanation {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for _, c := range d.cycles {
-		if !c.refuted() && !c.guarded() && !c.escapes() {
+	mayProceed := func(dep dependency) bool {
+		return dep.othersMayUnblock() || dep.isGuardedSend() || dep.mayTakeOtherCase()
+	}
+	for _, c := range d.prediction.cycles {
+		if !slices.ContainsFunc(c, mayProceed) {
 			return c.explain()
 		}
 	}
 	return Explanation{}
 }
 
+// explain says what each goroutine of the cycle holds, and what it waits for.
 func (c cycle) explain() Explanation {
 	node := c[0].task.owner.Name
-	x := newExplanation(node)
-	x.say(contract.Say("%s deadlocks if these steps coincide, which they did not in this run:",
+	e := newExplanation(node)
+	e.addRow(contract.Say("%s deadlocks if these steps coincide, which they did not in this run:",
 		node))
-	for i, e := range c {
+	for i, dep := range c {
+		isReceiver := dep.held.channel != nil
 		switch {
-		case e.held.lock != nil:
-			x.say(contract.Say("goroutine %d holds the lock that it took %s", i+1,
-				x.where(e.held.site)))
-		case e.held.channel != nil:
-			x.say(contract.Say("goroutine %d is the only receiver, %s", i+1, x.where(e.held.site)))
+		case dep.held.lock != nil:
+			e.addRow(contract.Say("goroutine %d holds the lock that it took %s", i+1,
+				e.cite(dep.held.site)))
+		case isReceiver:
+			e.addRow(contract.Say("goroutine %d is the only receiver, %s", i+1,
+				e.cite(dep.held.site)))
 		default:
-			x.say(contract.Say("goroutine %d, a writer, keeps new readers out", i+1))
+			e.addRow(contract.Say("goroutine %d, a writer, keeps new readers out", i+1))
 		}
+
 		next := (i+1)%len(c) + 1
-		at := x.where(e.wants.site)
-		switch receiver, locks := e.held.channel != nil, e.wants.lock != nil; {
-		case receiver && locks:
-			x.say(contract.Say("but first waits for goroutine %d's lock, %s", next, at))
-		case receiver:
-			x.say(contract.Say("but first waits for goroutine %d to receive what it sends %s",
-				next, at))
-		case locks:
-			x.say(contract.Say("and waits for goroutine %d's lock, %s", next, at))
+		place := e.cite(dep.wanted.site)
+		wantsLock := dep.wanted.lock != nil
+		switch {
+		case isReceiver && wantsLock:
+			e.addRow(contract.Say("but first waits for goroutine %d's lock, %s", next, place))
+		case isReceiver:
+			e.addRow(contract.Say("but first waits for goroutine %d to receive what it sends %s",
+				next, place))
+		case wantsLock:
+			e.addRow(contract.Say("and waits for goroutine %d's lock, %s", next, place))
 		default:
-			x.say(contract.Say("and waits for goroutine %d to receive what it sends %s", next, at))
+			e.addRow(contract.Say("and waits for goroutine %d to receive what it sends %s", next,
+				place))
 		}
 	}
-	return x
+	return e
 }

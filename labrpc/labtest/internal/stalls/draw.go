@@ -9,91 +9,116 @@ import (
 	"6.824/labrpc/labtest/fault"
 )
 
-// A point is a site on one node.
-type point struct {
-	pointName
-	hash    uint64
-	planned []fault.Fault // single stalls that have not happened yet
+// This file draws, from the run's faults and seed, whether and how long a goroutine stalls.
 
-	instant time.Duration // of the latest visit
-	nth     int           // visits at that instant
-	visits  int           // while stalls were drawn
+// A pointID names a [Site], by its key, on one node.
+type pointID struct{ node, site string }
+
+// A point holds the state of the draws for one site on one node.
+type point struct {
+	pointID
+	hash    uint64        // the hash of pointID, which seeds the draws
+	pending []fault.Fault // the faults of kind fault.Stall that have not taken effect yet
+
+	lastVisitAt time.Duration
+	visitsNow   int // the number of visits at the time lastVisitAt
+	draws       int // the number of random draws so far
 }
 
-type pointName struct{ node, site string }
-
-// point returns a point. d.mu is held.
-func (d *Director) point(node, site string) *point {
-	name := pointName{node, site}
-	p := d.points[name]
+// pointAt returns the point of a site on a node, creating it if necessary. d.mu must be held.
+func (d *Director) pointAt(node, site string) *point {
+	id := pointID{node: node, site: site}
+	p := d.points[id]
 	if p == nil {
 		h := fnv.New64a()
 		h.Write([]byte(node + " " + site))
-		p = &point{pointName: name, hash: h.Sum64()}
-		d.points[name] = p
+		p = &point{pointID: id, hash: h.Sum64()}
+		d.points[id] = p
 	}
 	return p
 }
 
-// Add adds a valid fault of the kind [fault.Stall] or [fault.Stalls]. These need no event to begin
-// or end, so a run with the stalls that another one drew has the same history.
+// Add registers a valid fault of kind [fault.Stall] (one stall) or [fault.Stalls] (a period of
+// random stalls). Neither kind needs an event to begin or end. Replaying the random stalls of a
+// run as single stalls therefore gives the same history.
 func (d *Director) Add(f fault.Fault) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if f.Kind == fault.Stalls {
-		d.windows = append(d.windows, f)
+		d.randomFaults = append(d.randomFaults, f)
 		return
 	}
 	for _, node := range f.Nodes {
-		p := d.point(node, f.Site)
-		p.planned = append(p.planned, f)
+		p := d.pointAt(node, f.Site)
+		p.pending = append(p.pending, f)
 	}
 }
 
-// draw returns how long a visit stalls, 0 if it does not. d.mu is held.
-func (d *Director) draw(p *point, now time.Duration) time.Duration {
-	if p.instant != now {
-		p.instant, p.nth = now, 0
+// drawStallLength counts a visit of a point, and returns how long the visit stalls, or 0. d.mu
+// must be held.
+func (d *Director) drawStallLength(p *point, now time.Duration) time.Duration {
+	if p.lastVisitAt != now {
+		p.lastVisitAt = now
+		p.visitsNow = 0
 	}
-	p.nth++
-	for i := range p.planned {
-		if f := &p.planned[i]; covers(f, now) && (now > f.At || p.nth >= f.N) {
-			rest := f.At + f.For - now
-			p.planned = slices.Delete(p.planned, i, i+1)
-			return rest
+	p.visitsNow++
+
+	for i := range p.pending {
+		f := &p.pending[i]
+		isDue := now > f.At || p.visitsNow >= f.N // N selects among the visits at the time At
+		if isActive(f, now) && isDue {
+			remaining := f.At + f.For - now
+			p.pending = slices.Delete(p.pending, i, i+1)
+			return remaining
 		}
 	}
-	for i := range d.windows {
-		f := &d.windows[i]
-		if covers(f, now) && (len(f.Nodes) == 0 || fault.Among(f.Nodes, p.node)) &&
-			(f.Site == "" || fault.Matches(f.Site, p.site)) {
-			if length := d.drawIn(f, p, now); length > 0 {
-				return length
-			}
+	for i := range d.randomFaults {
+		f := &d.randomFaults[i]
+		if !isActive(f, now) || !p.isTargetOf(f) {
+			continue
+		}
+		length := d.drawRandomLength(f, p, now)
+		if length > 0 {
+			return length
 		}
 	}
 	return 0
 }
 
-func covers(f *fault.Fault, now time.Duration) bool {
+// isActive reports whether a fault has begun and not ended. A fault without a length never ends.
+func isActive(f *fault.Fault, now time.Duration) bool {
 	return now >= f.At && (f.For == 0 || now < f.At+f.For)
 }
 
-// octaves is how many powers of two the shortest stall of a fault is below its longest.
-const octaves = 10
+// isTargetOf reports whether a fault applies to the point's node and site.
+func (p *point) isTargetOf(f *fault.Fault) bool {
+	if len(f.Nodes) > 0 && !fault.Among(f.Nodes, p.node) {
+		return false
+	}
+	return f.Site == "" || fault.Matches(f.Site, p.site)
+}
 
-// drawIn draws a visit's stall within a fault of the kind [fault.Stalls].
-func (d *Director) drawIn(f *fault.Fault, p *point, now time.Duration) time.Duration {
-	const spread = 0x9e3779b97f4a7c15 // 2⁶⁴ divided by the golden ratio
-	r := rand.NewPCG(p.hash+uint64(d.seed)*spread+uint64(p.nth), uint64(now)*spread+uint64(f.At))
-	// Heartbeats would get nearly all stalls if the odds were equal, and elections hardly any.
-	p.visits++
-	if r.Uint64()%uint64(min(f.N, 4+p.visits/2)) != 0 {
+// drawRandomLength returns how long a visit stalls under a fault of kind [fault.Stalls], or 0.
+func (d *Director) drawRandomLength(f *fault.Fault, p *point, now time.Duration) time.Duration {
+	const (
+		mix         = 0x9e3779b97f4a7c15 // 2⁶⁴ divided by the golden ratio
+		initialOdds = 4                  // at first, one visit in this many stalls
+		maxHalvings = 10                 // the shortest stall is f.Longest halved this often
+	)
+	random := rand.NewPCG(p.hash+uint64(d.seed)*mix+uint64(p.visitsNow),
+		uint64(now)*mix+uint64(f.At))
+
+	// The chance falls to 1 in f.N as a point gets busier. With equal chances, heartbeats would
+	// get nearly all stalls, and elections hardly any.
+	p.draws++
+	odds := min(f.N, initialOdds+p.draws/2)
+	if random.Uint64()%uint64(odds) != 0 {
 		return 0
 	}
-	// Log-uniform, in integers, so that all processors agree.
-	least := max(f.Longest>>(1+r.Uint64()%octaves), 1)
-	length := least + time.Duration(r.Uint64()%uint64(least))
+
+	// The length is log-uniform. It is computed in integers, so that all processors agree.
+	shortest := max(f.Longest>>(1+random.Uint64()%maxHalvings), 1)
+	length := shortest + time.Duration(random.Uint64()%uint64(shortest))
 	if f.For > 0 {
 		length = min(length, f.At+f.For-now)
 	}

@@ -1,74 +1,91 @@
 package stalls
 
-import "6.824/labrpc/labtest/trace"
+import (
+	"time"
 
-// The lab command looks for the name of this file: see instrument.IndexFile.
+	"6.824/labrpc/labtest/trace"
+)
 
-// An Index is an item of an immutable list, which has the last key that a goroutine has used for
-// each map or list in the present instant. It tells a report which element a line was about.
+// Do not rename this file. The lab command looks for it to learn whether this version of the
+// package can record indices: see instrument.IndexFile.
+
+// An Index records the key with which a goroutine last accessed a map or a slice, so that a report
+// can tell kv.data["a"] from kv.data["b"].
+//
+// Indices form an immutable linked list, newest first. A goroutine's list has one entry for each
+// map or slice that it has accessed at the current virtual time.
 type Index struct {
-	// Note.What names the map or list. Note.On has the keys of its field and of the fields of its
-	// elements, in this order.
+	// Note is the place of the access. Note.What identifies the map or slice. Note.On lists the
+	// field that holds it, followed by the fields of its elements.
 	*Note
-	Value any
+	Value any // the key
 	Older *Index
 }
 
-// Request is the What of an index whose value is the argument of Submit or DoOp, as a text.
+// Request is the What of a special Index, whose Value is the argument of a call of Submit or DoOp,
+// formatted as a string. It lets a report match the two calls.
 const Request = "request"
 
-// Of returns the item for a map or a list, or nil.
-func (x *Index) Of(what string) *Index {
+// Find returns the entry of the list x that has the given What, or nil.
+func (x *Index) Find(what string) *Index {
 	for x != nil && x.What != what {
 		x = x.Older
 	}
 	return x
 }
 
-// without returns the list without an item, which may be nil.
-func (x *Index) without(item *Index) *Index {
-	switch item {
+// without returns the list x without one of its entries. If entry is nil, it returns x.
+func (x *Index) without(entry *Index) *Index {
+	switch entry {
 	case nil:
 		return x
 	case x:
 		return x.Older
 	}
-	return &Index{x.Note, x.Value, x.Older.without(item)}
+	return &Index{Note: x.Note, Value: x.Value, Older: x.Older.without(entry)}
 }
 
-// Index records that the calling goroutine uses a key.
-func (o *Owner) Index(note *Note, key any) {
-	if note.What == Request { // its maps may become a part of the state
-		const most = 100 // bytes of a string, which may be a whole shard
-		key = string(trace.AppendValue(nil, key, most))
+// BelongsTo reports whether the access is on the line of a note or, if the note is a return
+// statement, on any line of that statement.
+func (x *Index) BelongsTo(n *Note) bool {
+	if n.File != x.File || n.Func != x.Func {
+		return false
 	}
+	continuesReturn := n.Kind == Return && n.Line < x.Line && x.Line <= n.Until
+	return x.Line == n.Line || continuesReturn
+}
+
+// RecordIndex records that the calling goroutine accesses the map or slice of a note with a key.
+func (o *Owner) RecordIndex(note *Note, key any) {
+	if note.What == Request {
+		// Format the request now, because the server may later modify maps that it contains.
+		const maxStringBytes = 100 // a string may hold a whole shard
+		key = string(trace.AppendValue(nil, key, maxStringBytes))
+	}
+
 	d := o.Director
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	j := d.journal
-	t := d.task(o)
-	if j == nil {
+	t := d.currentTask(o)
+	if d.journal == nil {
 		return
 	}
-	old := d.indices(t)
-	t.indices, t.indexedAt = &Index{note, key, old.without(old.Of(note.What))}, d.world.Now()
-	// Some notes, such as a return's, precede their statement.
-	if i := len(j.steps) - 1 - int(j.seq-t.seq); t.note != nil && t.seq > j.forgotten &&
-		t.note.Kind != Write && Covers(t.note, note) {
-		j.steps[i].Indices = t.indices
+	now := d.world.Now()
+	older := t.indicesAt(now)
+	t.indices = &Index{Note: note, Value: key, Older: older.without(older.Find(note.What))}
+	t.indexedAt = now
+
+	// Some steps, such as a return, are recorded before their statement evaluates its indices.
+	last := d.journal.lastStepOf(t)
+	if last != nil && last.Kind != Write && t.indices.BelongsTo(last.Note) {
+		last.Indices = t.indices
 	}
 }
 
-// indices returns those that a goroutine has used in this instant. d.mu is held.
-func (d *Director) indices(t *task) *Index {
-	if t.indexedAt != d.world.Now() {
+// indicesAt returns the goroutine's list of indices, or nil if the list is from an earlier time.
+func (t *task) indicesAt(now time.Duration) *Index {
+	if t.indexedAt != now {
 		return nil
 	}
 	return t.indices
-}
-
-// Covers reports whether another note is on the line of n, or within its return statement.
-func Covers(n, o *Note) bool {
-	return n.File == o.File && n.Func == o.Func &&
-		(o.Line == n.Line || (n.Kind == Return && n.Line < o.Line && o.Line <= n.Until))
 }

@@ -1,7 +1,6 @@
 package stalls
 
 import (
-	"reflect"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -10,230 +9,148 @@ import (
 	"6.824/labrpc"
 )
 
-// A Note is a line that a report may have to quote. Its Kind says what Place.What holds.
-//
-// Notes name variables by keys. N is a number that tells variables of one name apart:
-//
-//	term#N       a field of state, or a global variable
-//	term#N?      the same, if the notes may not tell each write
-//	persist#     a function, which a call "writes"
-//	args@N       a local variable
-//	args@N.Term  a part of that; an element has no name after the dot
-//	votes&N      a local variable that a closure changes, perhaps on another goroutine
-type Note struct {
-	Place
-	Package, Func string
-	Handler       bool // it is the first line of the RPC handler What, and has no Kind
-	Kind          Kind
-
-	// Helper means that the line says little by itself. It only passes values on, or is a
-	// condition in a function that computes a value in a few lines.
-	Helper bool
-	Until  int    // the last line of the statement, or of the code that a condition decides on
-	Origin string // unused; the code that earlier releases instrument sets it
-
-	// These are lists, with spaces between their items.
-	Reads string // the keys of what it reads
-	Calls string // the functions that it calls
-	// On has the keys of what the line writes, or of what may be written under a condition. For a
-	// Wait or a Signal, it has the names of the condition variables or channels.
-	On string
-}
-
-// A Kind is what a noted line does. Package instrument writes these values into the code.
-type Kind string
-
-// The kinds of notes.
-const (
-	Begin     Kind = "begin"  // the first line of a function, which writes its parameters
-	Condition Kind = "if"     // a branch
-	Exit      Kind = "exit"   // a Condition that may lead to a return or a jump
-	Write     Kind = "write"  // writes the field What of some state
-	Local     Kind = "local"  // writes What, a local variable or a part of one
-	Fill      Kind = "fill"   // writes the field What of a reply
-	Enter     Kind = "enter"  // precedes a statement that calls a function, or may panic
-	Return    Kind = "return" // precedes a return
-	Range     Kind = "range"  // a loop over a map whose result may depend on the map's order
-	Loop      Kind = "loop"   // begins a round of a loop that may retry a request
-	Signal    Kind = "signal" // wakes a goroutine if one is waiting, and does not block
-	Wait      Kind = "wait"   // precedes What, at which the goroutine may block
-	Send      Kind = "send"   // sends a request to the method What, "" if that is computed
-	Resume    Kind = "resume" // follows a Wait or a Send
-)
-
-// A Step is a goroutine passing a note, or else an event of the network.
+// A Step is an entry of a run's journal. It is either one execution of a [Note] by a goroutine, or
+// an event of the network. For an event, only Message, At and Seq are set.
 type Step struct {
 	*Note
 	Message *labrpc.Event
 	Owner   *Owner
-	Indices *Index
-	Op      *Operation // of an actor; may be nil
+	Indices *Index     // the keys with which the goroutine has just accessed maps and slices
+	Op      *Operation // the client operation in progress, or nil
 	At      time.Duration
-	Seq     int32 // numbers the step, from 1
-	Prev    int32 // the goroutine's step before, or the go statement that started it; or 0
-	Task    int32 // numbers the goroutine, from 1
-	Channel int32 // numbers the channel of a send or a receive, from 1; 0 if it is unknown
-	True    bool  // the value of a condition; with a Channel, that the step sends
-	Dead    bool  // the goroutine's process has died
-	Boot    bool  // that process is starting
+
+	Seq int32 // the number of the step, from 1
+	// Prev is the Seq of the goroutine's previous step. For a goroutine's first step, it is the Seq
+	// of the parent's last step before the go statement, or 0.
+	Prev    int32
+	Task    int32 // the number of the goroutine, from 1
+	Channel int32 // the number of the channel that the step uses, from 1; 0 if unknown
+
+	True    bool // the value of a condition; if Channel is set, whether the step sends or closes
+	Dead    bool // whether the process had already crashed
+	Boot    bool // whether the process was still starting
+	Saves   bool // whether the goroutine wrote to the disk before its next step
+	Crashes bool // whether the simulator crashed the process during that write
 }
 
-// A Mark is a moment of a journal, as one goroutine saw it.
-type Mark struct{ seq, task int32 }
-
-// A journal has the steps of a traced run, in order.
+// A journal holds the steps of a traced run, in order. In a long run, it drops most old steps.
 type journal struct {
-	steps     []Step
-	seq       int32 // of the last step
-	forgotten int32 // the last step that may be missing
-	limit     int   // the length at which it forgets steps
+	steps        []Step
+	lastSeq      int32
+	compactedSeq int32 // steps up to this Seq may have been dropped
+	compactAt    int   // the length of steps that triggers the next compaction
 
-	channels map[unsafe.Pointer]int32
+	channelNumbers map[unsafe.Pointer]int32
 }
 
-// mostSteps bounds the memory of a journal to about 72 MB, without its messages and indices.
-const mostSteps = 1 << 20
+// maxSteps bounds the memory of a journal to about 72 MB, not counting messages and indices.
+const maxSteps = 1 << 20
 
-// journals counts the open ones. Without any, a note costs a load.
-var journals atomic.Int32
-
-// Noting returns the owner of the calling goroutine, nil unless its run keeps a journal.
-func Noting() *Owner {
-	if journals.Load() == 0 {
-		return nil
-	}
-	return Calling()
-}
+// openJournals counts the directors that keep a journal. While it is zero, a note costs one atomic
+// load.
+var openJournals atomic.Int32
 
 // KeepJournal makes a new director record the steps of its run.
 func (d *Director) KeepJournal() {
-	journals.Add(1)
-	d.journal = &journal{limit: mostSteps, channels: map[unsafe.Pointer]int32{}}
+	openJournals.Add(1)
+	d.journal = &journal{compactAt: maxSteps, channelNumbers: map[unsafe.Pointer]int32{}}
 }
 
+// add numbers a step and appends it.
 func (j *journal) add(s Step) {
-	if len(j.steps) >= j.limit {
-		j.forget(len(j.steps) - mostSteps/2)
+	if len(j.steps) >= j.compactAt {
+		j.compact(len(j.steps) - maxSteps/2)
 	}
-	j.seq++
-	s.Seq = j.seq
+	j.lastSeq++
+	s.Seq = j.lastSeq
 	j.steps = append(j.steps, s)
 }
 
-// forget thins out the first n steps. The last one of each process at each note stays, so the last
-// write to each field is still known. So do the last few of each note and method, which are
-// all of a rare one, such as a shard's move. A wait stays only if it is not over.
-func (j *journal) forget(n int) {
-	const few = 256 // steps at a note, or events of a method
-	type line struct {
-		*Owner
-		*Note
+// stepsThrough returns the steps up to and including seq, which must exceed j.compactedSeq.
+func (j *journal) stepsThrough(seq int32) []Step {
+	return j.steps[:len(j.steps)-int(j.lastSeq-seq)]
+}
+
+// lastStepOf returns a goroutine's latest step, or nil if there is none since the last compaction.
+func (j *journal) lastStepOf(t *task) *Step {
+	if t.lastNote == nil || t.lastSeq <= j.compactedSeq {
+		return nil
 	}
-	seen := map[line]bool{}
-	kept := make([]Step, 0, mostSteps)
-	passes := map[*Note]int{}
-	events := map[string]int{}
-	wentOn := map[int32]bool{}
+	steps := j.stepsThrough(t.lastSeq)
+	return &steps[len(steps)-1]
+}
+
+// compact drops most of the first n steps. It keeps:
+//
+//   - each process's last step at each note, so that the last write to every field stays known;
+//   - the latest steps of each note and the latest events of each RPC method, so that something
+//     rare, such as the move of a shard, stays complete.
+//
+// A wait that has ended is always dropped, since it could be mistaken for a blocked goroutine.
+func (j *journal) compact(n int) {
+	const keepLatest = 256 // per note, and per method
+	type ownerNote struct {
+		owner *Owner
+		note  *Note
+	}
+	seen := map[ownerNote]bool{}
+	stepCount := map[*Note]int{}
+	eventCount := map[string]int{}
+	hasLaterStep := map[int32]bool{} // keyed by Step.Task
+
+	kept := make([]Step, 0, maxSteps)
 	for _, s := range slices.Backward(j.steps[:n]) {
-		switch l := (line{s.Owner, s.Note}); {
-		case s.Message != nil:
-			events[s.Message.Method]++
-			if events[s.Message.Method] <= few {
+		if s.Message != nil {
+			eventCount[s.Message.Method]++
+			if eventCount[s.Message.Method] <= keepLatest {
 				kept = append(kept, s)
 			}
-		case s.Kind == Wait && wentOn[s.Task]:
-		case !seen[l] || passes[s.Note] < few:
-			seen[l] = true
-			kept = append(kept, s)
-			passes[s.Note]++
+			continue
 		}
-		wentOn[s.Task] = true
+		if s.Kind == Wait && hasLaterStep[s.Task] {
+			continue
+		}
+		hasLaterStep[s.Task] = true
+		key := ownerNote{owner: s.Owner, note: s.Note}
+		if !seen[key] || stepCount[s.Note] < keepLatest {
+			seen[key] = true
+			stepCount[s.Note]++
+			kept = append(kept, s)
+		}
 	}
 	slices.Reverse(kept)
-	j.forgotten = j.steps[n-1].Seq
-	j.limit = max(mostSteps, len(kept)+mostSteps*3/4)
+
+	j.compactedSeq = j.steps[n-1].Seq
+	// Half of maxSteps was not compacted. Leave room for at least another quarter.
+	j.compactAt = max(maxSteps, len(kept)+maxSteps*3/4)
 	j.steps = append(kept, j.steps[n:]...)
 }
 
-// Pass records that the calling goroutine is at a note, with the value of its condition.
-func (o *Owner) Pass(note *Note, value bool) {
-	d := o.Director
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.pass(d.task(o), Step{Note: note, True: value})
-}
+// A Mark is a position in a journal, together with the goroutine that asked for it.
+type Mark struct{ seq, task int32 }
 
-// pass completes a step of a goroutine, and records it. d.mu is held.
-func (d *Director) pass(t *task, s Step) {
-	o := t.owner
-	// Of a dead process, a report only asks where its goroutines still wait.
-	s.Dead = !o.Alive()
-	if d.journal == nil || s.Note == nil ||
-		(s.Dead && s.Kind != Wait && s.Kind != Resume) {
-		return
-	}
-	s.Owner, s.At, s.Task, s.Prev = o, d.world.Now(), t.number, t.seq
-	s.Boot, s.Indices, s.Op = o.Process != nil && !o.booted, d.indices(t), t.operation
-	d.journal.add(s)
-	t.note, t.seq = s.Note, d.journal.seq
-}
-
-// passChannel repeats the calling goroutine's last step with a channel, if that step has announced
-// a send or a receive. A report can then tell for which goroutine a result was meant.
-func passChannel(v reflect.Value, sends bool) {
-	if journals.Load() == 0 || v.Type().Elem() == reflect.TypeFor[time.Time]() {
-		return
-	}
-	update(func(d *Director, t *task) {
-		j := d.journal
-		at := v.UnsafePointer()
-		if j == nil || t.note == nil || (t.note.Kind != Wait && t.note.What != "select") {
-			return
-		}
-		if j.channels[at] == 0 {
-			j.channels[at] = int32(len(j.channels) + 1)
-		}
-		d.pass(t, Step{Note: t.note, Channel: j.channels[at], True: sends})
-	})
-}
-
-// Carry records an event of the network in the journal, if there is one.
-func (d *Director) Carry(e *labrpc.Event) {
-	switch e.Kind {
-	case labrpc.Sent, labrpc.Delivered, labrpc.Replied, labrpc.ReplyDropped, labrpc.Returned,
-		labrpc.Failed:
-	default:
-		return
-	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.journal != nil {
-		d.journal.add(Step{Message: new(*e), At: d.world.Now()})
-	}
-}
-
-// Mark returns the present moment, as the calling goroutine sees it.
-func (d *Director) Mark() (m Mark) {
-	o := Calling()
+// Mark returns the current end of the journal, for a later call of [Director.Steps].
+func (d *Director) Mark() Mark {
+	o := CurrentIfDirected()
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.journal == nil {
-		return m
+		return Mark{}
 	}
-	m.seq = d.journal.seq
+	m := Mark{seq: d.journal.lastSeq}
 	if o != nil && o.Director == d {
-		m.task = d.task(o).number
+		m.task = d.currentTask(o).number
 	}
 	return m
 }
 
-// Steps returns the steps up to a mark, and the number of the mark's goroutine, or 0.
+// Steps returns the steps up to a mark, and the number of the mark's goroutine, or 0. It returns no
+// steps if the journal has since been compacted beyond the mark.
 func (d *Director) Steps(m Mark) (steps []Step, task int32) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	j := d.journal
-	if j == nil || m.seq <= j.forgotten {
+	if d.journal == nil || m.seq <= d.journal.compactedSeq {
 		return nil, m.task
 	}
-	return j.steps[:len(j.steps)-int(j.seq-m.seq)], m.task
+	return d.journal.stepsThrough(m.seq), m.task
 }

@@ -7,54 +7,59 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// An Operation is a call of the code under test by an actor, such as a clerk's Get.
+// An Operation is one call from a test's client into the code under test, such as a clerk's Get.
 type Operation struct {
-	Func       string
-	At         time.Duration
-	Begin, End int32 // the Seq of the last step before it, and after it; End is 0 until then
+	Func  string        // the name of the called method
+	At    time.Duration // when the call began
+	Begin int32         // the Seq of the journal's last step when the call began
+	End   int32         // the Seq of the journal's last step when the call returned; 0 until then
 }
 
-// overdue is how long an operation may take with [contract.Impatient]. The course's network delays
-// a call by up to 7 s.
-const overdue = 8 * time.Second
+// operationTimeout is how long an operation may take without any fault, if the environment
+// variable [contract.Impatient] is set. The course's network delays an RPC by up to 7 s.
+const operationTimeout = 8 * time.Second
 
-// Operate records that an actor's goroutine begins an operation, unless it is within one. It
-// returns the function that ends it.
-func (o *Owner) Operate(name string) (end func()) {
+// BeginOperation records that the calling goroutine begins an operation, and returns the function
+// that ends it. A nested call is a part of the outer operation, and is not recorded.
+func (o *Owner) BeginOperation(name string) (end func()) {
 	d := o.Director
 	d.mu.Lock()
-	j := d.journal
-	t := d.task(o)
-	if j == nil || t.operation != nil {
+	journal := d.journal
+	t := d.currentTask(o)
+	if journal == nil || t.operation != nil {
 		d.mu.Unlock()
 		return func() {}
 	}
-	op := &Operation{Func: name, At: d.world.Now(), Begin: j.seq}
+	op := &Operation{Func: name, At: d.world.Now(), Begin: journal.lastSeq}
 	t.operation = op
 	d.mu.Unlock()
+
 	if os.Getenv(contract.Impatient) != "" {
-		d.await(op, 0)
+		d.watchOperation(op, operationTimeout)
 	}
 	return func() {
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		op.End, t.operation = j.seq, nil
+		op.End = journal.lastSeq
+		t.operation = nil
 	}
 }
 
-// await looks at an operation every second. It has already waited so long without a fault.
-func (d *Director) await(op *Operation, waited time.Duration) {
+// watchOperation fails the run unless op ends within the remaining time. It checks once a second,
+// and restarts the timeout whenever it finds an active fault.
+func (d *Director) watchOperation(op *Operation, remaining time.Duration) {
 	d.world.At(d.world.Now()+time.Second, "overdue", func() {
 		d.mu.Lock()
 		ended := op.End > 0
 		d.mu.Unlock()
-		waited += time.Second
+		if ended {
+			return
+		}
 		switch {
-		case ended:
 		case d.world.Faulty():
-			d.await(op, 0)
-		case waited < overdue:
-			d.await(op, waited)
+			d.watchOperation(op, operationTimeout)
+		case remaining > time.Second:
+			d.watchOperation(op, remaining-time.Second)
 		default:
 			d.world.Overdue(op)
 		}

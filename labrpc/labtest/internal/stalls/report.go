@@ -1,172 +1,80 @@
 package stalls
 
 import (
-	"cmp"
-	"reflect"
 	"slices"
-	"strings"
 	"time"
 
-	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 )
 
-// meanwhile is what a node did during a stall.
-type meanwhile struct {
-	received []received
-	funcs    []string // in which other goroutines passed a site
-}
+// maxStallsShown is the number of stalls that a failure report describes.
+const maxStallsShown = 3
 
-type received struct {
-	labrpc.Event
-	handled bool // it is a request, and its handler has returned
-}
-
-// Bounds on what a stall remembers and a report shows.
-const (
-	mostReceived = 64
-	mostShown    = 3
-)
-
-func (m *meanwhile) passed(site *Site) {
-	if site.After && !slices.Contains(m.funcs, site.Func) {
-		m.funcs = append(m.funcs, site.Func)
-	}
-}
-
-// Observe notes the messages of nodes with a stalled goroutine.
-func (d *Director) Observe(e *labrpc.Event) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	switch e.Kind {
-	case labrpc.Dropped, labrpc.ReplyDropped, labrpc.Held, labrpc.Failed:
-		d.lastLoss = d.world.Now()
-	}
-	for _, s := range d.current {
-		switch {
-		case !s.owner.Alive():
-		case e.Kind == labrpc.Delivered && e.To == s.Node,
-			e.Kind == labrpc.Returned && e.From == s.Node:
-			if len(s.received) < mostReceived {
-				s.received = append(s.received, received{Event: *e})
-			}
-		case e.Kind == labrpc.Replied && e.To == s.Node:
-			for i := range s.received {
-				if r := &s.received[i]; !r.Reply && r.From == e.From && r.N == e.N {
-					r.handled = true
-				}
-			}
-		}
-	}
-}
-
-// message says what the node did, as a predicate.
-func (r *received) message() contract.Message {
-	what := contract.Verbatim(r.Method[strings.LastIndexByte(r.Method, '.')+1:])
-	if body := reflect.Indirect(reflect.ValueOf(r.Body())); body.Kind() == reflect.Struct {
-		if field, ok := body.Type().FieldByName("Term"); ok {
-			if term, err := body.FieldByIndexErr(field.Index); err == nil {
-				if r.Reply && !r.handled {
-					return contract.Say("got a reply of term %v to %s", term, what)
-				}
-				what = contract.Say("%s of term %v", what, term)
-			}
-		}
-	}
-	switch {
-	case r.handled:
-		return contract.Say("handled %s", what)
-	case r.Reply:
-		return contract.Say("got a reply to %s", what)
-	}
-	return contract.Say("received %s", what)
-}
-
-// message returns nothing if nothing happened.
-func (m *meanwhile) message() (text contract.Message) {
-	var did []contract.Message
-	for i := range m.received {
-		one := m.received[i].message()
-		if !slices.ContainsFunc(did,
-			func(known contract.Message) bool { return known.String() == one.String() }) {
-			did = append(did, one)
-		}
-	}
-	if n := len(did) - mostShown; n > 1 {
-		did = slices.Replace(did, 0, n, contract.Say("got at least %d earlier messages", n))
-	}
-	last := contract.Join(", ", did...)
-	switch funcs := strings.Join(m.funcs, ", "); {
-	case len(did) > 0 && funcs != "":
-		return contract.Say("meanwhile it %s;\nits other goroutines ran %s", last, funcs)
-	case len(did) > 0:
-		return contract.Say("meanwhile it %s", last)
-	case funcs != "":
-		return contract.Say("meanwhile its other goroutines ran %s", funcs)
-	}
-	return text
-}
-
-// Brief describes a stall that begins.
+// Brief describes a stall in one line of a trace, such as "stalls in Start before Lock
+// (raft.go:12), for 3ms".
 func (s *Stall) Brief() contract.Message {
+	op := s.Site.Op.describe()
+	length := roundToThreeDigits(s.For)
 	if s.Site.After {
-		return contract.Say("stalls in %s after %s, for %v", s.Site.Func, s.Site.Op.message(),
-			rounded(s.For))
+		return contract.Say("stalls in %s after %s, for %v", s.Site.Func, op, length)
 	}
-	return contract.Say("stalls in %s before %s, for %v", s.Site.Func, s.Site.Op.message(),
-		rounded(s.For))
+	return contract.Say("stalls in %s before %s, for %v", s.Site.Func, op, length)
 }
 
-// rounded returns d with three digits.
-func rounded(d time.Duration) time.Duration {
-	unit := time.Duration(1)
+func roundToThreeDigits(d time.Duration) time.Duration {
+	unit := time.Nanosecond
 	for d/unit >= 1000 {
 		unit *= 10
 	}
 	return d.Round(unit)
 }
 
-// Report describes the stalls so far, or the last few of them: between which lines, and what
-// happened meanwhile. The latest comes first, since a short report has room for only one. It
-// returns nothing if there were none. It shows the code of each line once, and not at all if the
-// report has it among its quotes.
+// Report describes the last few stalls for a failure report: between which lines each lay, and what
+// its node did meanwhile. The latest stall comes first, since a short report has room for only
+// one. A source line is shown once, and not at all if quotes already contains it. If there were no
+// stalls, Report returns the zero message.
 func (d *Director) Report(now time.Duration, quotes []contract.Quote) contract.Message {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	var rows []contract.Message
 	shown := d.stalls
-	if len(shown) > mostShown {
-		shown = slices.DeleteFunc(slices.Clone(shown),
-			func(s *Stall) bool { return s.At+s.For > now })
-		slices.SortStableFunc(shown,
-			func(a, b *Stall) int { return cmp.Compare(a.At+a.For, b.At+b.For) })
+	if len(shown) > maxStallsShown {
+		shown = d.lastEndedStalls(now)
 		if len(shown) == 0 {
 			return contract.Say("There were %d stalls, and none has ended.", len(d.stalls))
 		}
-		shown = shown[max(0, len(shown)-mostShown):]
 		rows = append(rows, contract.Say(
 			"There were %d stalls. These ended last, and need not be the cause:", len(d.stalls)))
 	}
+
 	var quoted []contract.SourceLine
 	for _, q := range quotes {
 		quoted = append(quoted, q.Lines...)
 	}
 	for _, s := range slices.Backward(shown) {
-		rows = append(rows, contract.Join(";\n", contract.Say("%s stalled between %s and %s",
-			s.Node, s.from.message(), s.to.message()), s.meanwhile.message()))
+		where := contract.Say("%s stalled between %s and %s", s.Node, s.from.describe(),
+			s.to.describe())
+		rows = append(rows, contract.Join(";\n", where, s.activity.describe()))
 		for _, p := range []Place{s.from, s.to} {
-			if !Quotes(quoted, p) {
-				rows = append(rows, p.quoted())
+			if !ContainsPlace(quoted, p) {
+				rows = append(rows, p.sourceRow())
 				quoted = append(quoted,
 					contract.SourceLine{File: p.File, Line: p.Line, Code: p.Code})
 			}
 		}
-		when := contract.Say("at %s, for %v", trace.Stamp(s.At), rounded(s.For))
-		if s.blocks {
+		when := contract.Say("at %s, for %v", trace.Stamp(s.At), roundToThreeDigits(s.For))
+		if s.blockedOthers {
 			when = contract.Say("%s, holding a lock that others wanted", when)
 		}
 		rows = append(rows, when)
 	}
 	return contract.Join("\n", rows...)
+}
+
+// lastEndedStalls returns the last maxStallsShown stalls that have ended, ordered by their ends.
+func (d *Director) lastEndedStalls(now time.Duration) []*Stall {
+	ended := slices.DeleteFunc(slices.Clone(d.stalls), func(s *Stall) bool { return s.end() > now })
+	slices.SortStableFunc(ended, compareEnds)
+	return ended[max(0, len(ended)-maxStallsShown):]
 }

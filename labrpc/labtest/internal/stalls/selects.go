@@ -5,62 +5,80 @@ import (
 	"slices"
 )
 
-// A send in a select can be part of a deadlock only if the other cases never become ready. A run
-// can't show that of a timeout that has not fired. It can show that a channel is one that Kill
-// closes, such as that of the server's context, and that nothing else has used it.
+// This file decides whether a send in a select statement can be a part of a predicted deadlock.
+// That requires that no other case ever becomes ready while the server runs, as in:
+//
+//	select {
+//	case applyCh <- msg:
+//	case <-rf.killed:
+//	}
+//
+// A run counts as evidence if the other channels were never used, and the server's Kill method
+// then closed them. A case with a timer is always a way out.
 
-// A choice is one execution of a select.
-type choice struct {
+// A selection is one execution of a select statement.
+type selection struct {
 	receives []reflect.Value // the channels of the cases that receive
-	// Kill has closed all of them, and until then none was ready.
-	onlyKill bool
+	// endsOnlyByKill means that none of these channels was ready until Kill closed them all.
+	endsOnlyByKill bool
 }
 
-// escapes reports whether the select of a request may have another way to go on.
-func (r *request) escapes() bool {
-	return r.others > 0 && (r.choice == nil || len(r.choice.receives) != r.others ||
-		!r.choice.onlyKill)
+// mayTakeOtherCase reports whether the request is a send in a select that could proceed through
+// another case.
+func (r *request) mayTakeOtherCase() bool {
+	if r.otherCases == 0 {
+		return false
+	}
+	allCasesKnown := r.selection != nil && len(r.selection.receives) == r.otherCases
+	return !allCasesKnown || !r.selection.endsOnlyByKill
 }
 
-// Kill calls the function that stops o's dead process, and notes which channels it closes.
+// Kill calls stop, which shuts down the code of o's crashed process, and records which selects
+// stop has released by closing their channels.
 func (o *Owner) Kill(stop func()) {
 	d := o.Director
 	if d == nil {
 		stop()
 		return
 	}
-	unused := d.unusedChoices(o)
+	idle := d.idleSelections(o)
 	stop()
+
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for _, c := range unused {
-		c.onlyKill = !slices.ContainsFunc(c.receives,
-			func(v reflect.Value) bool { return !closed(v) })
+	for _, s := range idle {
+		s.endsOnlyByKill = !slices.ContainsFunc(s.receives, isOpen)
 	}
 }
 
-// unusedChoices returns the selects in o's cycles whose other channels have never been ready.
-func (d *Director) unusedChoices(o *Owner) (unused []*choice) {
+// idleSelections returns the selects in o's possible deadlocks whose receiving cases have never
+// been ready.
+func (d *Director) idleSelections(o *Owner) []*selection {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	used := func(v reflect.Value) bool {
-		ch := d.channels[v.UnsafePointer()]
-		return ch == nil || ch.sends > 0 || closed(v) // timers are not in the map
+	mayHaveBeenReady := func(v reflect.Value) bool {
+		ch := d.prediction.channels[v.UnsafePointer()]
+		isTimer := ch == nil // the channels of timers are not recorded
+		return isTimer || ch.sendCount > 0 || !isOpen(v)
 	}
-	for _, c := range d.cycles {
-		for _, e := range c {
-			if e.task.owner == o && e.choice != nil &&
-				!slices.ContainsFunc(e.choice.receives, used) {
-				unused = append(unused, e.choice)
+	var idle []*selection
+	for _, c := range d.prediction.cycles {
+		for _, dep := range c {
+			if dep.task.owner != o || dep.selection == nil {
+				continue
+			}
+			if !slices.ContainsFunc(dep.selection.receives, mayHaveBeenReady) {
+				idle = append(idle, dep.selection)
 			}
 		}
 	}
-	return unused
+	return idle
 }
 
-// closed reports whether a channel is closed. It may take a value, which a dead process won't
-// miss.
-func closed(channel reflect.Value) bool {
-	value, sent := channel.TryRecv()
-	return value.IsValid() && !sent
+// isOpen reports whether a channel has not been closed. It may consume a value, so it is only for
+// the channels of a crashed process.
+func isOpen(ch reflect.Value) bool {
+	value, received := ch.TryRecv()
+	wouldBlock := !value.IsValid()
+	return received || wouldBlock
 }

@@ -9,31 +9,38 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// A Site is a point in the source at which a goroutine may stall.
+// Instrumented is set if the binary contains code with sites or notes.
+var Instrumented atomic.Bool
+
+// A Site is a point in the source at which a goroutine may stall. It lies directly before or after
+// a synchronizing operation, such as a call of Lock.
 type Site struct {
-	// Key names the site in case files: "raft.Raft.Start#2". It has no line number, so a seed
-	// keeps its history when the author adds a print statement.
+	// Key names the site in stored fault schedules. For example, "raft.Raft.Start#2" is the second
+	// site in that method. A key has no line number, so that a seed keeps its history when the
+	// author adds a print statement.
 	Key   string
-	Func  string
-	Op    Place // the operation that the site is next to
-	After bool  // the site follows Op; otherwise it precedes it
-	// Other is the statement on the other side of the site. Reports use it if the goroutine passes
-	// no site there.
+	Func  string // the enclosing function
+	Op    Place  // the synchronizing operation
+	After bool   // whether the site follows Op, instead of preceding it
+	// Other is the statement on the other side of the site. A report names it if the goroutine has
+	// visited no other site on that side.
 	Other Place
 }
 
 // A Place is a line of the source.
 type Place struct {
-	What string // "Lock", "a send"
+	What string // what happens on the line, such as "Lock" or "a send"
 	File string
 	Line int
-	Code string
+	Code string // the text of the line, which may be truncated
 }
 
-func (p Place) String() string { return p.message().String() }
+// String returns a text such as "Lock (raft.go:12)".
+func (p Place) String() string { return p.describe().String() }
 
-// operations has the values of Place.What that are words, and not names in the code.
-var operations = map[string]contract.Message{
+// translatablePhrases holds the values of Place.What that are English phrases. Other values are
+// identifiers, which are never translated.
+var translatablePhrases = map[string]contract.Message{
 	"a send":                     contract.Say("a send"),
 	"a receive":                  contract.Say("a receive"),
 	"a case of select":           contract.Say("a case of select"),
@@ -47,30 +54,27 @@ var operations = map[string]contract.Message{
 	"the start of the goroutine": contract.Say("the start of the goroutine"),
 }
 
-// message says what happens at the place, and where that is.
-func (p Place) message() contract.Message {
-	what, worded := operations[p.What]
+// describe returns the text of [Place.String] as a translatable message.
+func (p Place) describe() contract.Message {
+	what, isPhrase := translatablePhrases[p.What]
 	if name, deferred := strings.CutPrefix(p.What, "the deferred "); deferred {
 		what = contract.Say("the deferred %s", name)
-	} else if !worded {
+	} else if !isPhrase {
 		what = contract.Verbatim(p.What)
 	}
 	return contract.Say("%s (%s:%d)", what, p.File, p.Line)
 }
 
-// quoted returns a row with the place and its code.
-func (p Place) quoted() contract.Message {
+// sourceRow returns an indented row such as "  raft.go:12  rf.mu.Lock()".
+func (p Place) sourceRow() contract.Message {
 	return contract.Verbatim(fmt.Sprintf("  %s:%d  %s", p.File, p.Line, p.Code))
 }
 
-// Quotes reports whether one of the lines is that of a place. It compares the code, too, because
-// packages may have files of one name.
-func Quotes(lines []contract.SourceLine, p Place) bool {
+// ContainsPlace reports whether one of the lines is at p. It also compares the code, because two
+// packages may have files of the same name.
+func ContainsPlace(lines []contract.SourceLine, p Place) bool {
 	return slices.ContainsFunc(lines, func(l contract.SourceLine) bool {
-		return p.File == l.File && p.Line == l.Line &&
-			(strings.HasPrefix(l.Code, p.Code) || strings.HasPrefix(p.Code, l.Code))
+		sameCode := strings.HasPrefix(l.Code, p.Code) || strings.HasPrefix(p.Code, l.Code)
+		return p.File == l.File && p.Line == l.Line && sameCode
 	})
 }
-
-// Instrumented says that the binary has code with sites or notes.
-var Instrumented atomic.Bool

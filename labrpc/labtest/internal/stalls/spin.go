@@ -6,26 +6,33 @@ import (
 	"6.824/labrpc/labtest/internal/goroutine"
 )
 
-// A spinner is a goroutine that a lock has put to sleep, because it was asked for again and again
-// at one instant.
-type spinner struct {
-	id   uintptr
-	woke int64
+// A goroutine that spins on a lock would keep virtual time from advancing, so the simulator's locks
+// put it to sleep. This file remembers such a sleep, so that the goroutine's instrumented loop does
+// not add a second one.
+
+// A spinWakeup is the end of a spinning goroutine's sleep.
+type spinWakeup struct {
+	goroutineID uintptr
+	unixNano    int64 // the virtual time
 }
 
-// Spun records that the calling goroutine has just woken from such a sleep.
+// Spun records that the calling goroutine has just woken from a sleep that a lock imposed on it for
+// spinning.
 func Spun() {
 	if o := Current(); o != nil {
-		o.spinner.Store(&spinner{goroutine.ID(), time.Now().UnixNano()})
+		o.lastSpin.Store(&spinWakeup{goroutineID: goroutine.ID(), unixNano: time.Now().UnixNano()})
 	}
 }
 
-// HasJustSpun reports whether the calling goroutine has called [Spun] at this instant.
+// HasJustSpun reports whether the calling goroutine has called [Spun] at the current virtual time.
 func HasJustSpun() bool {
 	o := Current()
 	if o == nil {
 		return false
 	}
-	s := o.spinner.Load()
-	return s != nil && s.woke == time.Now().UnixNano() && s.id == goroutine.ID()
+	last := o.lastSpin.Load()
+	if last == nil {
+		return false
+	}
+	return last.unixNano == time.Now().UnixNano() && last.goroutineID == goroutine.ID()
 }

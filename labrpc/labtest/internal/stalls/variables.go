@@ -7,35 +7,38 @@ import (
 	"time"
 )
 
-// In the course of 2026, each server is a process, and so has its own package-level variables. The
-// lab command rewrites each use of one into a call that leads here. Clients and the test use the
-// variables themselves, as they are one process in the course, too.
+// This file gives each simulated server private copies of the package-level variables, because the
+// 2026 edition of the course runs each server as a separate process. The lab command rewrites each
+// use of such a variable so that it goes through [Owner.Variable]. Clients and the test use the
+// originals, since they share one process in the course, too.
 
-// A Package is one whose variables each server has an instance of.
+// A Package describes a Go package whose variables are copied for each server.
 type Package struct {
 	Path         string
-	Variables    []any    // pointers
-	Initializers []func() // set the variables' first values, and then call each init
+	Variables    []any    // pointers to the original variables
+	Initializers []func() // the variables' initializers, followed by the init functions
 }
 
-// packages are in the order in which Go has initialized them.
+// packages holds the registered packages, in the order in which Go initialized them.
 var packages []Package
 
-// AddPackage is called by a package's init, perhaps again in each run.
+// AddPackage registers a package. It ignores repeated calls, since init may run again in each run.
 func AddPackage(p Package) {
 	if !slices.ContainsFunc(packages, func(q Package) bool { return q.Path == p.Path }) {
 		packages = append(packages, p)
 	}
 }
 
-// InitializeVariables gives o its own variables. The calling goroutine must be its only one.
+// InitializeVariables creates and initializes o's copies of the variables. The calling goroutine
+// must be o's only goroutine.
 func (o *Owner) InitializeVariables() {
 	if packages == nil {
 		return
 	}
 	// Real processes start in different milliseconds, so the clock gives them different seeds.
 	time.Sleep(time.Millisecond)
-	// An init may seed the global source from that clock, which is the same in every run.
+	// An init function may seed math/rand from the virtual clock, which is the same in every run.
+	// Reseed it afterwards, so that runs still differ.
 	//lint:ignore SA1019 the code under test uses this source
 	defer rand.Seed(rand.Int63())
 
@@ -53,7 +56,8 @@ func (o *Owner) InitializeVariables() {
 	}
 }
 
-// Variable returns o's instance of a variable. o may be nil.
+// Variable returns a pointer to o's copy of the variable to which shared points. It returns shared
+// if o is nil or has no copy.
 func (o *Owner) Variable(shared any) any {
 	if o != nil {
 		if own, ok := o.variables[shared]; ok {
@@ -63,7 +67,7 @@ func (o *Owner) Variable(shared any) any {
 	return shared
 }
 
-// WithVariables calls f so that it uses o's variables, if there are any. o may be nil.
+// WithVariables calls f, which sees o's copies of the variables if o has any. o may be nil.
 func (o *Owner) WithVariables(f func()) {
 	if o != nil && o.variables != nil {
 		if caller := Current(); caller != nil {
@@ -74,8 +78,9 @@ func (o *Owner) WithVariables(f func()) {
 	f()
 }
 
-// BecomeServer is InitializeVariables for a server without a simulated machine. It returns the
-// owner of that server's handlers, which shares the variables, or nil if there are none.
+// BecomeServer creates the copies for a server that runs without a simulated machine. It returns a
+// new owner for the server's RPC handlers, which shares o's copies. It returns nil if o is nil or
+// no package is registered.
 func (o *Owner) BecomeServer(name string) *Owner {
 	if o == nil || packages == nil {
 		return nil

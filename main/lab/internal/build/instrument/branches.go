@@ -16,6 +16,12 @@ func (f *file) noteBranch(n ast.Node) {
 		return
 	}
 	switch n := n.(type) {
+	case *ast.FuncLit:
+		begin := note{place: place{"func", n.Pos()}, kind: "begin", plain: true, until: n.End()}
+		for _, param := range parameters(n.Type.Params, n.Type.Results) {
+			begin.on.add(f.localKey(param))
+		}
+		f.insert(n.Body.Lbrace+1, f.passes([]note{begin}))
 	case *ast.IfStmt:
 		f.noteIf(n)
 	case *ast.ForStmt:

@@ -145,7 +145,7 @@ func (f *file) opening(s ast.Stmt) (n note, ok bool) {
 			n.kind, n.plain = "range", false
 		}
 	}
-	return n, n.kind != "enter" || n.calls != nil || mayPanic
+	return n, n.kind != "enter" || n.calls != nil || mayPanic || n.what == "close"
 }
 
 // describeCall adds a call to the note of its statement.
@@ -170,6 +170,8 @@ func (f *file) describeCall(n *note, call *ast.CallExpr) {
 		n.kind, n.what, n.on = "wait", name, keys{lastName(of)}
 	case method && args == nil && (name == "Signal" || name == "Broadcast"):
 		n.kind, n.on = "signal", keys{lastName(of)}
+	case name == "close" && of == nil && !own:
+		n.what = name
 	case n.kind == "enter" && f.effectOfCall(call, f.forEffect[call]).acts:
 		n.what = cmp.Or(n.what, name)
 		n.on.add(name + "#")
@@ -224,8 +226,21 @@ func (f *file) called(n ast.Node) (names keys) {
 			!isLocking(name) && !stopping.MatchString(name) {
 			names.add(name)
 		}
+		if f.callsFuncValue(call) {
+			names.add("func")
+		}
 	}
 	return names
+}
+
+func (f *file) callsFuncValue(call *ast.CallExpr) bool {
+	switch fun := ast.Unparen(call.Fun).(type) {
+	case *ast.FuncLit:
+		return true
+	case *ast.SelectorExpr:
+		return f.variable(fun.Sel) != nil
+	}
+	return f.variable(root(call.Fun)) != nil
 }
 
 // passes returns statements that record that notes were reached.

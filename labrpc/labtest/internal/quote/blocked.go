@@ -1,0 +1,193 @@
+package quote
+
+import (
+	"slices"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// This file finds goroutines that are blocked although they should have continued. Most goroutines
+// of a healthy server are blocked too, so a wait is only quoted with evidence against it.
+
+// blockedGoroutines returns a finding for each line at which a server's goroutine is wrongly
+// blocked. The oldest wait comes first, since the others may be its consequences.
+func (q *quoter) blockedGoroutines() []finding {
+	if !q.last(func(s step) bool { return s.is(stalls.Begin) }).exists() {
+		return nil // an earlier release instrumented the code, and did not record the ends of waits
+	}
+	// Each goroutine costs a search of the journal, and thousands may have leaked.
+	const maxExaminedPerLine = 16
+	examined := map[*stalls.Note]int{}
+	reported := map[*stalls.Note]bool{}
+	var findings []finding
+	for _, s := range slices.Backward(q.finalSteps) {
+		isLongWait := s.isWait() && q.At-s.At >= stuckAfter
+		isOnLiveServer := s.Owner.Alive() && !fault.IsClient(s.node())
+		isLineDone := reported[s.Note] || examined[s.Note] == maxExaminedPerLine
+		if !isLongWait || !isOnLiveServer || isLineDone {
+			continue
+		}
+		examined[s.Note]++
+		if f := q.examineWait(s); f.exists() {
+			findings = append(findings, f)
+			reported[s.Note] = true
+		}
+	}
+	return append(findings, q.blockedAfterKill(), q.blockedInFunc())
+}
+
+// examineWait returns a finding if a long wait is a send without a receiver, or a missed wake-up.
+func (q *quoter) examineWait(wait step) finding {
+	if wait.What == "a send" && !q.isAbandonedReply(wait) {
+		return finding{step: wait,
+			heading: contract.Say("nobody has received what %s began to send", wait.node())}
+	}
+	if !q.isOnServer(wait) {
+		return finding{}
+	}
+	return q.missedWakeup(wait)
+}
+
+// isAbandonedReply reports whether a goroutine has made just one RPC before a channel send. Such a
+// send passes on the reply. It blocks harmlessly if the receiver has a majority or has given up.
+func (j *journal) isAbandonedReply(send step) bool {
+	rpcs := 0
+	for s := range j.before(send) {
+		if s.Task != send.Task || s.Note == send.Note {
+			continue
+		}
+		if s.Handler || s.isWait() {
+			return false
+		}
+		if s.isRPC() {
+			rpcs++
+		}
+	}
+	return rpcs == 1
+}
+
+// missedWakeup returns a finding if a wait's signal came too early, or if a field in its condition
+// was written long ago and no signal followed.
+func (q *quoter) missedWakeup(wait step) finding {
+	guard := first(q.before(wait), func(s step) bool { return s.guards(wait) })
+	if signal := q.earlySignal(wait, guard); signal.exists() {
+		f := finding{step: wait, heading: contract.Say(
+			"%s still waits here, and was last signalled before the wait", wait.node())}
+		f.pin(signal, 0)
+		return f
+	}
+	if !guard.exists() || wait.What != "Wait" || q.leadsToRPC(wait) {
+		return finding{}
+	}
+	for _, field := range guard.reads() {
+		write := q.lastTargeting(field, q.end(), func(s step) bool {
+			return s.Owner == wait.Owner && s.isWrite() && q.At-s.At > stuckAfter
+		})
+		if write.index > wait.index {
+			f := finding{step: wait, heading: contract.Say(
+				"%s has written %s since it began to wait here", wait.node(), write.What)}
+			f.relate(write, 0)
+			return f
+		}
+	}
+	return finding{}
+}
+
+// earlySignal returns the last signal for a wait, if it came after the goroutine had evaluated
+// guard, and before the goroutine began to wait. guard may be the zero step.
+func (j *journal) earlySignal(wait, guard step) step {
+	for _, channel := range wait.targets() {
+		signal := j.lastTargeting(channel, j.end(),
+			func(s step) bool { return s.Owner == wait.Owner && s.is(stalls.Signal) })
+		isInGap := guard.index < signal.index && signal.index < wait.index
+		if !isInGap || signal.Task == wait.Task {
+			continue
+		}
+		position := first(j.before(wait), func(s step) bool { return s.index < signal.index })
+		wasBusy := position.exists() && position.Note != wait.Note
+		if wasBusy && j.countWaitsSince(wait, signal) == 1 {
+			return signal
+		}
+	}
+	return step{}
+}
+
+// countWaitsSince returns how often a goroutine has reached the line of wait since another step.
+func (j *journal) countWaitsSince(wait, since step) int {
+	count := 0
+	for s := range j.backFrom(wait) {
+		// A wait has an additional step for each of its channels.
+		if s.index > since.index && s.Note == wait.Note && s.Channel == 0 {
+			count++
+		}
+	}
+	return count
+}
+
+// leadsToRPC reports whether any goroutine has sent an RPC after passing the line of a wait. Such a
+// goroutine works for one role, such as the leader's, and rightly waits for ever on other servers.
+func (j *journal) leadsToRPC(wait step) bool {
+	hasPassed := make([]bool, j.end())
+	for i := range j.steps {
+		s := j.at(i)
+		previous := j.prev(s)
+		passedEarlier := previous.exists() && hasPassed[previous.index]
+		hasPassed[i] = passedEarlier || s.Note == wait.Note
+		if hasPassed[i] && s.isRPC() {
+			return true
+		}
+	}
+	return false
+}
+
+// blockedAfterKill applies if all servers have been killed, so that the check must be about calls
+// that never return. It returns the line at which most goroutines of one process wait, if several
+// do.
+func (j *journal) blockedAfterKill() finding {
+	type place struct {
+		owner *stalls.Owner
+		note  *stalls.Note
+	}
+	count := map[place]int{}
+	highest := 1
+	var wait step
+	for _, s := range j.finalSteps {
+		if s.Owner.Process == nil || fault.IsClient(s.node()) {
+			continue
+		}
+		if s.Owner.Alive() {
+			return finding{}
+		}
+		p := place{owner: s.Owner, note: s.Note}
+		count[p]++
+		if s.isWait() && count[p] > highest {
+			highest = count[p]
+			wait = s
+		}
+	}
+	return finding{step: wait, heading: contract.Say(
+		"%s was killed, and %d of its goroutines were last seen here", wait.node(), highest)}
+}
+
+// blockedInFunc returns the wait of a goroutine that has long been in the function which the check
+// names.
+func (q *quoter) blockedInFunc() finding {
+	if q.Func == "" {
+		return finding{}
+	}
+	for _, s := range q.finalSteps {
+		if !s.isWait() || !s.Owner.Alive() || !q.isOnServer(s) {
+			continue
+		}
+		entry := q.entryOf(s)
+		for entry.exists() && entry.What != q.Func {
+			entry = q.entryOf(q.callSite(entry))
+		}
+		if entry.exists() && entry.Task == s.Task && q.At-entry.At >= stuckAfter {
+			return finding{step: s, heading: contract.Say("%s waits in %s", s.node(), q.Func)}
+		}
+	}
+	return finding{}
+}

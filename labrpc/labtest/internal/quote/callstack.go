@@ -1,0 +1,134 @@
+package quote
+
+import (
+	"iter"
+
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// This file reconstructs who called a function or a closure. The journal has no stack frames. It
+// has an entry step for each call, and the names of the functions that each statement calls.
+
+// isEntryOf reports whether s begins a function or a closure that contains the line of inner.
+func (s step) isEntryOf(inner step) bool {
+	if !s.isClosureEntry() {
+		return s.isEntry() && s.sameFunc(inner)
+	}
+	// Other steps on the first line of a longer closure belong to the enclosing statement.
+	isEnclosing := s.sameLine(inner) && s.Until > s.Line && s.Note != inner.Note
+	return s.spans(inner) && !isEnclosing
+}
+
+// entryOf returns the entry step of the innermost function or closure that ran a step.
+func (j *journal) entryOf(inner step) step {
+	return first(j.backFrom(inner), func(s step) bool { return s.isEntryOf(inner) })
+}
+
+// callSite returns the statement that led to an entry step. If a library has called a closure, as
+// after loop.Post(func() {...}), that is the statement which passed the closure to the library.
+func (j *journal) callSite(entry step) step {
+	if !entry.exists() {
+		return step{}
+	}
+	if entry.isClosureEntry() {
+		return j.closureCallSite(entry)
+	}
+	previous := j.prev(entry)
+	for s := range j.backFrom(previous) {
+		if !s.isCondition() && s.calls(entry.Func) {
+			return s
+		}
+		if s.At != previous.At || s.Note == entry.Note {
+			break
+		}
+	}
+	if previous.startsFuncValueCall() { // the function was used as a callback
+		return previous
+	}
+	return step{}
+}
+
+// closureCallSite implements [journal.callSite] for a closure.
+func (j *journal) closureCallSite(entry step) step {
+	previous := j.prev(entry)
+	if previous.exists() && previous.Task != entry.Task { // the closure is a new goroutine
+		return previous
+	}
+	// Skip the functions that computed the arguments, as in done(kv.execute(op)).
+	for previous.isReturn() && !previous.startsFuncValueCall() && !previous.sameFunc(entry) {
+		previous = j.callSite(j.entryOf(previous))
+	}
+	if previous.startsFuncValueCall() && previous.At == entry.At {
+		return previous
+	}
+	return j.closureCreation(entry)
+}
+
+// startsFuncValueCall reports whether s precedes a call through a variable or a field.
+func (s step) startsFuncValueCall() bool {
+	precedesStatement := s.is(stalls.Enter) || s.isReturn()
+	return precedesStatement && s.calls(stalls.FuncValue)
+}
+
+// closureCreation returns the statement that created the closure with the given entry step. It
+// searches only the same instant or client operation, because an older execution of that statement
+// may belong to another request.
+func (j *journal) closureCreation(entry step) step {
+	creates := func(s step) bool {
+		isStatement := s.is(stalls.Enter) || s.isRPC() || s.isWait()
+		return isStatement && s.Owner == entry.Owner && s.spans(entry)
+	}
+	if entry.Op != nil {
+		return first(j.before(entry), func(s step) bool { return s.Op == entry.Op && creates(s) })
+	}
+	from, _ := j.instant(entry.At)
+	return first(j.between(from, entry.index), creates)
+}
+
+// isExternalEntry reports whether s begins a declared function that the test or a library called.
+func (j *journal) isExternalEntry(s step) bool {
+	return s.isEntry() && !s.isClosureEntry() && !j.callSite(s).exists()
+}
+
+// callers yields the call sites on the stack of s, the innermost first.
+func (j *journal) callers(s step) iter.Seq[step] {
+	return func(yield func(step) bool) {
+		site := j.callSite(j.entryOf(s))
+		for site.exists() && yield(site) {
+			site = j.callSite(j.entryOf(site))
+		}
+	}
+}
+
+// inScope yields the earlier steps that share local variables with s, the latest first. From the
+// beginning of a closure, it continues in the enclosing function, which may have run on another
+// goroutine.
+func (j *journal) inScope(s step) iter.Seq[step] {
+	return func(yield func(step) bool) {
+		for inner := s; inner.exists(); {
+			var entry step
+			for earlier := range j.before(inner) {
+				if earlier.sameFunc(s) && !yield(earlier) {
+					return
+				}
+				if earlier.isEntryOf(inner) {
+					entry = earlier
+					break
+				}
+			}
+			inner = j.enclosingStep(entry)
+		}
+	}
+}
+
+// enclosingStep returns the step of the enclosing function that led to a closure's entry step. It
+// returns the zero step for a declared function.
+func (j *journal) enclosingStep(entry step) step {
+	if !entry.isClosureEntry() {
+		return step{}
+	}
+	if site := j.callSite(entry); site.sameFunc(entry) {
+		return site
+	}
+	return j.closureCreation(entry)
+}

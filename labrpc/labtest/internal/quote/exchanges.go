@@ -1,0 +1,118 @@
+package quote
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// This file finds the RPC that best shows why a run makes no progress.
+
+// An exchange stands for all calls on one link that had the same request and the same reply.
+type exchange struct {
+	*call                    // the latest of the calls
+	count      int           // the number of calls, as far back as the journal goes
+	firstAt    time.Duration // when the first call arrived
+	isRepeated bool          // whether there were minRepeats calls, spread over stuckAfter
+}
+
+const minRepeats = 3
+
+// A link is one method between two nodes.
+type link struct{ from, to, method string }
+
+func linkOf(c *call) link { return link{from: c.From, to: c.To, method: c.Method} }
+
+// An exchangeKey identifies an exchange by the hashes of its messages.
+type exchangeKey struct {
+	link
+	requestSum, replySum uint64
+}
+
+// stuckExchange returns the best exchange among the matching calls, or nil. It prefers one
+// that is repeated, then one that hangs, then one whose handler ran more lines, then the latest.
+// It ignores calls that are routine or that returned long ago.
+func (q *quoter) stuckExchange(match func(*call) bool) *exchange {
+	candidates := slices.DeleteFunc(q.findExchanges(match), func(e *exchange) bool {
+		isOld := e.reply != nil && q.At-q.steps[e.returned].At >= recentSpan
+		return isOld || q.isRoutine(e.call)
+	})
+	if len(candidates) == 0 {
+		return nil
+	}
+	return slices.MinFunc(candidates, func(a, b *exchange) int {
+		return cmp.Or(
+			trueFirst(a.isRepeated, b.isRepeated),
+			trueFirst(a.reply == nil, b.reply == nil),
+			cmp.Compare(q.linesUntilReply(b.call), q.linesUntilReply(a.call)),
+			cmp.Compare(b.delivered, a.delivered))
+	})
+}
+
+// linesUntilReply counts the distinct lines that a call's handler ran. It is 0 without a reply.
+func (j *journal) linesUntilReply(c *call) int {
+	lines := map[*stalls.Note]bool{}
+	for s := range j.between(c.delivered, c.replied) {
+		if s.Task == c.handler.Task {
+			lines[s.Note] = true
+		}
+	}
+	return len(lines)
+}
+
+// findExchanges returns the repeated exchanges, and each link's last hanging or completed one.
+func (q *quoter) findExchanges(match func(*call) bool) []*exchange {
+	lastOnLink := map[link]*exchange{}
+	byKey := map[exchangeKey]*exchange{}
+	for _, c := range q.calls {
+		hasSteps := c.handler.exists() || c.caller.exists()
+		if !hasSteps || c.OneWay || !match(c) {
+			continue
+		}
+		if q.isHanging(c) {
+			lastOnLink[linkOf(c)] = &exchange{call: c}
+		}
+		if c.returned == 0 || c.reply == nil {
+			continue
+		}
+		key := exchangeKey{link: linkOf(c), requestSum: c.Sum, replySum: c.reply.Sum}
+		at := q.steps[c.delivered].At
+		e := byKey[key]
+		if e == nil {
+			e = &exchange{firstAt: at}
+			byKey[key] = e
+		}
+		e.call = c
+		e.count++
+		e.isRepeated = e.count >= minRepeats && at-e.firstAt >= stuckAfter
+		lastOnLink[key.link] = e
+	}
+
+	exchanges := slices.Collect(maps.Values(lastOnLink))
+	for _, e := range byKey {
+		if e.isRepeated {
+			exchanges = append(exchanges, e)
+		}
+	}
+	return exchanges
+}
+
+// bothSides returns two findings: the caller's and the handler's part in an exchange. The caller
+// comes first if it is known, because it is the one that has to change its request.
+func (q *quoter) bothSides(e *exchange) []finding {
+	sides := []finding{q.reaction(e.call), q.handling(e.call)}
+	if !sides[0].exists() {
+		slices.Reverse(sides)
+	}
+	if e.isRepeated {
+		summary := contract.Say(
+			"%s has got the same reply from %s to the same %s at least %d times.",
+			e.From, e.To, shortMethod(e.Method), e.count)
+		sides[0].heading = contract.Join("\n", summary, sides[0].heading)
+	}
+	return sides
+}

@@ -1,0 +1,82 @@
+package quote
+
+import (
+	"fmt"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// This file formats the chosen steps as a quote:
+//
+//	kv/1 handled Add of client/0, at 2.500s:
+//	  reply.Err = ErrFull               // in Add
+//	  if len(kv.rows) >= kv.limit {     // true
+//	  kv.rows = append(kv.rows, row)    // last write to rows, in insert, at 1.200s
+
+// addQuote appends the quote of a finding with some of its dependencies.
+func (q *quoter) addQuote(f finding, deps []dep) {
+	heading := f.heading
+	if at := f.lastStep().At; q.At-at > simultaneous {
+		heading = contract.Say("%s, at %s", heading, fmt.Sprintf("%.3fs", at.Seconds()))
+	}
+	quote := contract.Quote{Node: f.node(), Heading: contract.Say("%s:", heading)}
+	q.addLines(&quote, f, append([]dep{{step: f.step}}, deps...))
+	q.quotes = append(q.quotes, quote)
+}
+
+// lastStep returns the step that completed the finding's action.
+func (f finding) lastStep() step {
+	if f.end.exists() {
+		return f.end
+	}
+	return f.step
+}
+
+// addLines appends a line for each dep to the quote of a finding. A line names its function and its
+// time only if they differ from those of the line above.
+func (q *quoter) addLines(quote *contract.Quote, f finding, deps []dep) {
+	shownTime := f.lastStep().At
+	for _, d := range deps {
+		remarks := []contract.Message{q.remarkOn(d, f)}
+		continuesFunc := len(quote.Lines) > 0 && quote.Lines[len(quote.Lines)-1].Func == d.Func
+		declaresFunc := d.isEntry() && !d.isClosureEntry()
+		if !continuesFunc && !declaresFunc {
+			remarks = append(remarks, contract.Say("in %s", d.Func))
+		}
+		if (shownTime - d.At).Abs() > simultaneous {
+			remarks = append(remarks, contract.Say("at %.3fs", d.At.Seconds()))
+			shownTime = d.At
+		}
+		quote.Lines = append(quote.Lines, contract.SourceLine{File: d.File, Line: d.Line,
+			Func: d.Func, Code: d.Code, Remark: contract.Join(", ", remarks...)})
+		q.quotedSteps = append(q.quotedSteps, d.step)
+	}
+}
+
+// remarkOn says what a dependency contributed to a finding. It may return the zero message.
+func (j *journal) remarkOn(d dep, f finding) contract.Message {
+	switch {
+	case !d.remark.IsZero():
+		return d.remark
+	case d.isCondition():
+		return contract.Say("%t", d.True)
+	case d.is(stalls.Range):
+		return contract.Say("a map has no order")
+	case !d.isWrite(), d.step == f.step:
+		return contract.Message{}
+	case f.isWrite() && f.target() == d.target() && j.isLastWriteBefore(d.step, f.step):
+		return contract.Say("previous write to %s", d.What)
+	case j.isLastWriteBefore(d.step, f.lastStep()):
+		return contract.Say("last write to %s", d.What)
+	}
+	return contract.Message{}
+}
+
+// isLastWriteBefore reports whether it is certain that no other write to the same field lies
+// between write and later.
+func (j *journal) isLastWriteBefore(write, later step) bool {
+	later.Indices = nil // a write to any element counts
+	field := write.target()
+	return !field.Escapes && j.lastWrite(later, field, later.index) == write
+}

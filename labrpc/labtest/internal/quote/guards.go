@@ -1,0 +1,131 @@
+package quote
+
+import (
+	"iter"
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// This file finds the control dependencies of a step. A guard of a step is a condition that decided
+// whether the step runs. slice.go defines distances.
+
+const (
+	// exitNotTakenPenalty is added for a guard such as "if stale { return }" that was false.
+	exitNotTakenPenalty = 6
+	// noEffectPenalty is added for the guards of a step that only computes or tests a value.
+	noEffectPenalty = 8
+)
+
+// A guardSearch collects the conditions on the way to one step.
+type guardSearch struct {
+	*journal
+	target   step
+	distance int                   // the distance that the next guard gets
+	seen     map[*stalls.Note]bool // only the last evaluation of each condition counts
+	deps     []dep
+}
+
+// controlDeps returns the conditions on the way to a step, in its own function and in the callers.
+// A caller without a guard is represented by its call.
+func (j *journal) controlDeps(target step) []dep {
+	g := guardSearch{journal: j, target: target, distance: toGuard, seen: map[*stalls.Note]bool{}}
+	if !target.hasEffect() {
+		g.distance += noEffectPenalty
+	}
+	for inner := target; inner.exists(); {
+		entry, guarded := g.scanFunction(inner)
+		if !entry.exists() {
+			break
+		}
+		if !guarded && inner != target {
+			g.addUnguardedCall(inner)
+		}
+		inner = j.callSite(entry)
+		if inner.Boot && inner.Task != entry.Task { // the process's start created this goroutine
+			break
+		}
+	}
+	return g.deps
+}
+
+// hasEffect reports whether the result of s is visible outside of its function.
+func (s step) hasEffect() bool {
+	writesShared := s.isWrite() || s.isReplyWrite() || s.writesCaptured()
+	return writesShared || s.isReturn() || s.isRPC()
+}
+
+// addUnguardedCall adds a call site, unless it only starts the process or a closure.
+func (g *guardSearch) addUnguardedCall(site step) {
+	if site.Boot || g.prev(site).Boot || strings.Contains(site.Code, "func(") {
+		return
+	}
+	g.deps = append(g.deps, dep{step: site, distance: g.distance, pinned: true})
+	g.distance += toOuterGuard
+}
+
+// scanFunction adds the conditions between inner and the entry step of its function. It returns
+// that entry step, or the zero step if the search is over, and whether it has found a guard.
+func (g *guardSearch) scanFunction(inner step) (entry step, guarded bool) {
+	for s := range g.withoutEarlierIterations(inner) {
+		if g.distance > maxDistance || s.inFirstBoot() {
+			break
+		}
+		if s.isEntryOf(inner) {
+			return s, guarded
+		}
+		isBranch := s.isCondition() || s.is(stalls.Range)
+		if !isBranch || g.seen[s.Note] || s.Package != inner.Package {
+			continue
+		}
+		g.seen[s.Note] = true
+		if s.guards(inner) {
+			g.addGuard(s)
+			guarded = true
+		} else if s.At == g.target.At {
+			g.addOtherBranch(s)
+		}
+	}
+	return step{}, guarded
+}
+
+// withoutEarlierIterations is like [journal.backFrom], but omits the steps of inner's function that
+// belong to an earlier iteration of a loop. It recognizes them by line numbers that rise again.
+func (j *journal) withoutEarlierIterations(inner step) iter.Seq[step] {
+	return func(yield func(step) bool) {
+		line := inner.Line
+		for s := range j.backFrom(inner) {
+			if s.sameFunc(inner) && !s.is(stalls.Range) && !s.isEntry() {
+				isOwnCondition := s.Line == inner.Line && s.isCondition()
+				if s.Line > line || isOwnCondition {
+					continue
+				}
+				line = s.Line
+			}
+			if !yield(s) {
+				return
+			}
+		}
+	}
+}
+
+func (g *guardSearch) addGuard(guard step) {
+	d := dep{step: guard, distance: g.distance}
+	if guard.is(stalls.Exit) && !guard.True {
+		d.distance += exitNotTakenPenalty
+	}
+	g.deps = append(g.deps, d)
+	g.distance += toOuterGuard
+}
+
+// addOtherBranch adds a branch that is no guard, if it is a loop over a map or a decision about the
+// server's state. Such a decision may have skipped a write that the target needed.
+func (g *guardSearch) addOtherBranch(s step) {
+	if s.is(stalls.Range) {
+		g.deps = append(g.deps, dep{step: s, distance: toLocal})
+	} else if s.isDecision() && slices.ContainsFunc(s.reads(), isState) {
+		distance := toOtherCondition + len(g.deps) // earlier conditions are slightly farther
+		g.deps = append(g.deps, dep{step: s, distance: distance, isLeaf: true})
+	}
+}

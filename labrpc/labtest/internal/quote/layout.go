@@ -1,0 +1,198 @@
+package quote
+
+import (
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// This file decides which lines of the findings' slices fit into a report.
+
+// A finding is a step that a rule wants to quote. The step becomes the quote's first line, its
+// headline. A finding without a step is ignored.
+type finding struct {
+	step
+	heading contract.Message // says what happened, such as "kv/1 handled Get of client/0"
+	related []dep            // further roots of the slice
+	end     step             // the step that completed the action, if that is a later one
+	isBrief bool             // whether only the headline is quoted
+}
+
+// brief returns the finding reduced to its headline.
+func (f finding) brief() finding {
+	f.isBrief = true
+	return f
+}
+
+// relate adds a step to the roots of the finding's slice.
+func (f *finding) relate(s step, distance int) {
+	f.related = append(f.related, dep{step: s, distance: distance})
+}
+
+// pin is like relate, and makes the step quotable even if it only passes a value on.
+func (f *finding) pin(s step, distance int) {
+	f.related = append(f.related, dep{step: s, distance: distance, pinned: true})
+}
+
+const (
+	maxLines       = 7 // the usual number of source lines in a report
+	secondaryLines = 3 // how many of them are reserved for a second finding
+
+	maxServiceFindings = 5
+	minServiceDeps     = 5 // a service's findings share at least this many further lines
+
+	// sameFuncPenalty is added for each quoted line of the same function, so that a report shows
+	// several functions.
+	sameFuncPenalty = 10
+)
+
+// quoteFindings quotes findings, which are ordered by importance. A service's operation passes
+// through several servers and goroutines, so its report has room for more findings than the usual
+// two.
+func (q *quoter) quoteFindings(findings ...finding) {
+	var distinct []finding
+	for _, f := range findings {
+		isRepeated := slices.ContainsFunc(distinct,
+			func(d finding) bool { return d.sameLine(f.step) })
+		if f.exists() && !isRepeated {
+			distinct = append(distinct, f)
+		}
+	}
+	switch {
+	case q.isService:
+		q.quoteTogether(distinct[:min(len(distinct), maxServiceFindings)])
+	case len(distinct) > 1:
+		q.quoteFinding(distinct[0], q.linesLeft()-secondaryLines)
+		q.quoteFinding(distinct[1], q.linesLeft())
+	case len(distinct) == 1:
+		q.quoteFinding(distinct[0], q.linesLeft())
+	}
+}
+
+// quoteFinding quotes a finding and its nearest dependencies in at most limit lines.
+func (q *quoter) quoteFinding(f finding, limit int) {
+	if f.exists() && limit > 0 && !q.isQuoted(f.step) {
+		q.addQuote(f, q.pickNearest(q.sliceOf(f), limit-1))
+	}
+}
+
+// quoteTogether quotes a service's findings, whose dependencies compete for the remaining lines.
+func (q *quoter) quoteTogether(findings []finding) {
+	var candidates []dep
+	for i, f := range findings {
+		for _, d := range q.sliceOf(f) {
+			isHeadline := slices.ContainsFunc(findings,
+				func(other finding) bool { return other.sameLine(d.step) })
+			if isHeadline || !d.isQuotable() || !q.mattersInService(d, f) {
+				continue
+			}
+			d.finding = i
+			d.distance += i // earlier findings win ties
+			if d.is(stalls.Local) && d.selectsElement() {
+				d.distance += toExecution // the line only gives an element a name
+			}
+			candidates = append(candidates, d)
+		}
+	}
+	picked := map[int][]dep{}
+	for _, d := range q.pickNearest(candidates, max(maxLines-len(findings), minServiceDeps)) {
+		picked[d.finding] = append(picked[d.finding], d)
+	}
+	for i, f := range findings {
+		q.addQuote(f, picked[i])
+	}
+}
+
+// sliceOf returns the dependencies of a finding, without those on its headline.
+func (j *journal) sliceOf(f finding) []dep {
+	if f.isBrief {
+		return nil
+	}
+	deps := j.slice(slices.Concat(f.related, []dep{{step: f.step}}))
+	return slices.DeleteFunc(deps, func(d dep) bool { return d.sameLine(f.step) })
+}
+
+// isQuotable reports whether the line of d does more than pass a value on.
+func (d dep) isQuotable() bool {
+	changesState := d.isWrite() && !d.Boot
+	computes := !d.Helper && !d.isResume()
+	return d.pinned || d.isCondition() || changesState || computes
+}
+
+// mattersInService reports whether a dependency of a service's finding deserves a line. Most lines
+// of a service only route a request, and do the same whatever the state is.
+func (j *journal) mattersInService(d dep, f finding) bool {
+	switch {
+	case !d.remark.IsZero(), j.inRaft(d.step), d.is(stalls.Range):
+		return true
+	case d.isEntry(), d.is(stalls.Enter):
+		return d.pinned && d.mentions(restoreNames)
+	case d.pinned:
+		return true
+	case d.isElementAlias(), strings.EqualFold(d.Func, "key2shard"):
+		return false
+	case d.Owner.Process == nil: // a client decides by replies, and not by replicated state
+		return !d.Helper
+	}
+	// If the headline only sets a constant, such as an error, its guard has made the choice.
+	isInnermostGuard := d.guards(f.step) && d.distance <= toGuard && d.Task == f.Task
+	choseConstant := isInnermostGuard && len(f.reads()) == 0
+	return choseConstant || j.dependsOnData(d.step)
+}
+
+// pickNearest returns up to limit of the nearest candidates, on lines that are not quoted yet. The
+// latest step comes first. It modifies candidates.
+func (q *quoter) pickNearest(candidates []dep, limit int) []dep {
+	candidates = slices.DeleteFunc(candidates,
+		func(d dep) bool { return !d.isQuotable() || q.isQuoted(d.step) })
+	var picked []dep
+	for len(candidates) > 0 && len(picked) < limit {
+		best := slices.MinFunc(candidates, nearestFirst)
+		if best.distance > maxDistance {
+			break
+		}
+		picked = append(picked, preferCondition(best, candidates))
+		candidates = slices.DeleteFunc(candidates,
+			func(d dep) bool { return d.sameLine(best.step) })
+		for i, d := range candidates {
+			madeReplyValue := d.inReply && d.isWrite()
+			if d.sameFunc(best.step) && !madeReplyValue {
+				candidates[i].distance += sameFuncPenalty
+			}
+		}
+	}
+	slices.SortFunc(picked, func(a, b dep) int { return latestFirst(a.step, b.step) })
+	return picked
+}
+
+// preferCondition returns d, unless d is the initializer in "if x := f(); x {". It then returns the
+// condition among the candidates, so that the report shows the condition's value.
+func preferCondition(d dep, candidates []dep) dep {
+	if d.isWrite() || d.isCondition() {
+		return d
+	}
+	for _, other := range candidates {
+		follows := other.Task == d.Task && other.index > d.index
+		if follows && other.isCondition() && other.sameLine(d.step) {
+			return other
+		}
+	}
+	return d
+}
+
+// linesLeft returns how many more lines the report has room for.
+func (q *quoter) linesLeft() int {
+	left := maxLines
+	for _, quote := range q.quotes {
+		left -= len(quote.Lines)
+	}
+	return left
+}
+
+// isQuoted reports whether the report already has the line of a step.
+func (q *quoter) isQuoted(s step) bool {
+	return slices.ContainsFunc(q.quotes,
+		func(quote contract.Quote) bool { return stalls.ContainsPlace(quote.Lines, s.Place) })
+}

@@ -1,0 +1,148 @@
+package quote
+
+import (
+	"cmp"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// This file builds the findings for the stages of one RPC, which several rules use: its sending,
+// its handling, and the caller's reaction to the reply.
+
+// sending returns a finding for the line that sent a call from a client or to another group.
+func (j *journal) sending(c *call) finding {
+	return finding{step: j.sendStep(c),
+		heading: contract.Say("%s sent %s", c.From, shortMethod(c.Method))}
+}
+
+func handledHeading(c *call) contract.Message {
+	return contract.Say("%s handled %s of %s", c.To, shortMethod(c.Method), c.From)
+}
+
+// handling returns a finding for how a server dealt with a call, which may be nil. The headline is
+// the last write to the reply, or else to the state, or else the last decision. For a server with
+// an applier, see [journal.execution].
+func (q *quoter) handling(c *call) finding {
+	if c == nil || !c.handler.exists() {
+		return finding{}
+	}
+	steps, end := q.stepsServing(c)
+	f := finding{heading: handledHeading(c), end: end}
+	namesFields := q.Fields != nil // other writes and decisions then don't concern the check
+	var replyWrite, stateWrite, decision step
+	for _, s := range steps {
+		switch {
+		case s.isReplyWrite():
+			keepFirst(&replyWrite, s)
+			if !namesFields && q.Kind == contract.Safety {
+				f.related = append(f.related, dep{step: s, inReply: true})
+			} else {
+				f.relate(s, toLocal)
+			}
+		case s.isWrite() && !namesFields:
+			keepFirst(&stateWrite, s)
+			f.relate(s, toInitialization)
+		case s.isDecision() && !decision.exists():
+			decision = s
+			if !namesFields {
+				f.relate(s, toGuard)
+			}
+		}
+	}
+	f.step = cmp.Or(replyWrite, stateWrite, decision, end)
+	return f
+}
+
+// stepsServing returns the last execution of each line that served a call, the latest first, and
+// the handler's own last step. If the handler left the reply to another goroutine, the steps are
+// those of its whole package at the time of the reply.
+func (j *journal) stepsServing(c *call) (steps []step, end step) {
+	from, to := j.instant(j.steps[max(c.delivered, c.replied)].At)
+	from = max(from, c.delivered)
+	if c.replied > 0 {
+		to = c.replied
+	}
+	inPackage := func(s step) bool {
+		return s.Owner == c.handler.Owner && s.Package == c.handler.Package
+	}
+	inHandler := func(s step) bool { return inPackage(s) && s.Task == c.handler.Task }
+	end = first(j.between(c.delivered, to), inHandler)
+
+	callbackWrite := first(j.between(from, to), func(s step) bool {
+		return inPackage(s) && s.isReplyWrite() && j.entryOf(s).isClosureEntry()
+	})
+	serves := inPackage
+	if first(j.backFrom(end), step.isReplyWrite).exists() && !callbackWrite.exists() {
+		serves = inHandler
+		from = c.delivered
+	}
+	seen := map[*stalls.Note]bool{}
+	for s := range j.between(from, to) {
+		if serves(s) && !seen[s.Note] {
+			seen[s.Note] = true
+			steps = append(steps, s)
+		}
+	}
+	return steps, end
+}
+
+// hangingHandler returns a finding for the line at which a call's handler is blocked.
+func (j *journal) hangingHandler(c *call) finding {
+	last := first(j.handlerSteps(c), func(s step) bool { return !s.isReturn() })
+	f := finding{step: first(j.handlerSteps(c), step.isWait), heading: contract.Say(
+		"%s has not answered %s of %s, and got this far", c.To, shortMethod(c.Method), c.From)}
+	keepFirst(&f.step, last)
+	f.pin(last, 0)
+	return f
+}
+
+// reaction returns a finding for what the caller did with a call's reply or failure. The headline
+// is its last write, or else its last decision. A service's client only decides whether to retry,
+// so its writes are ignored.
+func (j *journal) reaction(c *call) finding {
+	if !c.caller.exists() {
+		return finding{}
+	}
+	method := shortMethod(c.Method)
+	f := finding{heading: contract.Say("%s took the reply of %s to %s", c.From, c.To, method)}
+	if c.returned == 0 {
+		f.heading = contract.Say("%s got no reply from %s to %s", c.From, c.To, method)
+	}
+	ignoresWrites := j.isService && fault.IsClient(c.From)
+	decision := c.caller
+	for _, s := range j.stepsAfterReply(c) {
+		if s.isWrite() && !ignoresWrites && len(f.related) < maxRoots {
+			f.step = s
+			f.relate(s, toField)
+		} else if s.isDecision() {
+			decision = s
+		}
+	}
+	keepFirst(&f.step, decision)
+	f.relate(decision, toLocal)
+	f.relate(first(j.backFrom(c.caller), step.isRPC), toLocal)
+	return f
+}
+
+// stepsAfterReply returns the steps that the caller's package ran at the time of a call's reply, in
+// order, up to its next request.
+func (j *journal) stepsAfterReply(c *call) []step {
+	var steps []step
+	_, to := j.instant(c.caller.At)
+	for i := c.caller.index; i < to; i++ {
+		s := j.at(i)
+		inPackage := s.Owner == c.caller.Owner && s.Package == c.caller.Package
+		servesOtherPeer := s.Task != c.caller.Task && c.isBetweenPeers()
+		if !inPackage || servesOtherPeer {
+			continue
+		}
+		startsNextTry := j.isService && (s.is(stalls.Loop) || j.isExternalEntry(s))
+		if s.isRPC() || startsNextTry {
+			break
+		}
+		steps = append(steps, s)
+	}
+	return steps
+}

@@ -1,0 +1,168 @@
+package quote
+
+import (
+	"regexp"
+	"slices"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// fieldRule explains a check that names the fields whose values are wrong. It begins at the last
+// write to the first of them. If a server's term has fallen, for example:
+//
+//	raft/0 wrote term:
+//	  rf.term = reply.Term
+//	  if reply.Term != rf.term {    // true
+//
+// In a check of space, the write is missing, so the rule quotes the decisions that skipped it.
+var fieldRule = rule{
+	name:    "field",
+	applies: func(q *quoter) bool { return len(q.Fields) > 0 },
+	quote:   (*quoter).quoteFields,
+}
+
+func (q *quoter) quoteFields() {
+	if q.Kind == contract.Space {
+		q.quoteFindings(q.skippedWrites()...)
+		return
+	}
+	if q.Server == "" { // prefer a server that the check's text names
+		write, _ := q.lastTargetingName(q.Fields[0],
+			func(s step) bool { return s.isWrite() && q.namesNode(s.node()) })
+		q.Server = write.node()
+	}
+	q.quoteFindings(q.withFieldWrites(finding{}))
+}
+
+// lastTargetingName returns the last matching step that targets a field, or calls a function,
+// whose name matches. It also returns that field or function.
+func (j *journal) lastTargetingName(names *regexp.Regexp,
+	match func(step) bool) (step, stalls.Var) {
+	isNamed := func(v stalls.Var) bool { return isState(v) && names.MatchString(v.Name) }
+	var last step
+	for v := range j.notesByTarget {
+		if !isNamed(v) {
+			continue
+		}
+		if s := j.lastTargeting(v, j.end(), match); s.exists() && s.index >= last.index {
+			last = s
+		}
+	}
+	if !last.exists() {
+		return step{}, stalls.Var{}
+	}
+	return last, last.targets()[slices.IndexFunc(last.targets(), isNamed)]
+}
+
+// withFieldWrites adds to a finding the last write to each field that the check names. If the
+// finding is empty, the first such write becomes its headline.
+func (q *quoter) withFieldWrites(f finding) finding {
+	f.end = f.lastStep()
+	for rank, names := range q.Fields {
+		isPrimary := rank == 0
+		write, field := q.lastFieldWrite(f, names, isPrimary)
+		if q.Method != "" { // the handler may have decided against a newer write
+			skipped, _ := q.lastTargetingName(names, func(s step) bool {
+				return s.Task == f.Task && s.isCondition() && s.index > write.index
+			})
+			f.relate(skipped, toLocal)
+		}
+		if isPrimary && write.At < q.Since {
+			break
+		}
+		if !write.exists() {
+			continue
+		}
+
+		d := dep{step: write, distance: rank * toLocal, pinned: true}
+		if !f.exists() && write.isWrite() && !write.inFirstBoot() {
+			f.step = write
+			f.heading = wroteHeading(write)
+		} else if isPrimary {
+			q.focusOnField(&f, &d, names)
+		}
+		f.related = append(f.related, q.acrossRestart(d, field)...)
+	}
+	return f
+}
+
+func wroteHeading(write step) contract.Message {
+	return contract.Say("%s wrote %s", write.node(), write.What)
+}
+
+// lastFieldWrite returns the last write on the finding's node to a field whose name matches. Names
+// other than the primary one may also match a function, such as persist, whose last call counts.
+func (q *quoter) lastFieldWrite(f finding, names *regexp.Regexp,
+	isPrimary bool) (step, stalls.Var) {
+	return q.lastTargetingName(names, func(s step) bool {
+		isOnOtherNode := f.exists() && s.node() != f.node()
+		isAfterRequest := q.Sent != nil && f.exists() && s.index >= f.end.index
+		if !q.isOnServer(s) || isOnOtherNode || isAfterRequest {
+			return false
+		}
+		isOutermostCall := !isPrimary && !s.isCondition() && !names.MatchString(s.Func)
+		return s.isWrite() || isOutermostCall
+	})
+}
+
+// focusOnField moves the headline of a request's or a handler's finding to the line that set the
+// check's primary field, if the same goroutine ran that line. write is the field's last write, and
+// gets a remark if it came too late for the request.
+func (q *quoter) focusOnField(f *finding, write *dep, names *regexp.Regexp) {
+	setsArgument := first(q.backFrom(f.step), func(s step) bool {
+		return s.is(stalls.Local) && s.target().Part != "" && names.MatchString(s.What)
+	})
+	switch {
+	case q.Sent != nil && setsArgument.exists():
+		f.pin(f.step, 0)
+		f.step = setsArgument
+		if write.index > setsArgument.index {
+			*write = leaf(write.step, write.distance,
+				contract.Say("changes %s after the request was built", write.What))
+		}
+	case q.Method != "" && write.Task == f.Task:
+		f.relate(f.step, toField)
+		f.step = write.step
+	}
+}
+
+// acrossRestart returns the last write to a field. If the machine has restarted since, or wrote the
+// field while restarting, it returns the steps on both sides of the restart instead,
+// including the disk write through which the value had to pass.
+func (j *journal) acrossRestart(write dep, field stalls.Var) []dep {
+	latest := j.last(func(s step) bool { return s.node() == write.node() })
+	isCurrent := write.Owner == latest.Owner && !write.Boot
+	if isCurrent || !latest.Owner.Restarted {
+		return []dep{write}
+	}
+	deps := j.writeDeps(latest, field, j.end())
+	for i := range deps {
+		deps[i].distance -= toField // the check is about the field itself, and not about a read
+	}
+	save := j.last(func(s step) bool {
+		return s.Saves && s.node() == latest.node() && s.Owner != latest.Owner
+	})
+	return append(deps,
+		leaf(j.savingStatement(save), toField, contract.Say("the last save before the restart")))
+}
+
+// skippedWrites returns the last conditions, in up to two functions, that controlled a write to the
+// check's primary field.
+func (q *quoter) skippedWrites() []finding {
+	if len(q.Fields) == 0 {
+		return nil
+	}
+	lastOutside := func(excluded step) finding {
+		condition, field := q.lastTargetingName(q.Fields[0], func(s step) bool {
+			// If a check of space fails, even the writes that happened were not enough.
+			isSuspect := s.skipsWrite() || q.Kind == contract.Space
+			isCandidate := s.isCondition() && !s.Boot && !s.sameFunc(excluded)
+			return isSuspect && isCandidate && q.isOnServer(s)
+		})
+		return finding{step: condition,
+			heading: contract.Say("%s decided about %s", condition.node(), field.Name)}
+	}
+	latest := lastOutside(step{})
+	return []finding{latest, lastOutside(latest.step)}
+}

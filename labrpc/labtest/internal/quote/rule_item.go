@@ -1,0 +1,87 @@
+package quote
+
+import (
+	"cmp"
+	"slices"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// itemRule explains a write that accepted or lost an item which the check knows, such as a block's
+// falsified reward or a payment. It finds the write to the check's primary field, and quotes the
+// lines around it that dealt with the item. If a node accepts too high a reward, for example:
+//
+//	pow/0 ran this when it wrote chain:
+//	  if b.Reward < reward(height) {    // false, in valid
+//	pow/0 wrote chain:
+//	  n.chain = chain                   // in adopt
+//
+// If no line dealt with the item, a check is missing, and the rule shows only the way to the write.
+var itemRule = rule{
+	name:    "item",
+	applies: func(q *quoter) bool { return q.Item != nil && len(q.Fields) > 0 },
+	quote:   (*quoter).quoteItem,
+	decides: true,
+}
+
+func (q *quoter) quoteItem() {
+	write, _ := q.lastTargetingName(q.Fields[0], func(s step) bool {
+		isTooLate := q.Until > 0 && s.At > q.Until
+		return s.isWrite() && q.isOnServer(s) && s.At >= q.Since && !isTooLate
+	})
+	if !write.exists() {
+		return
+	}
+	if uses := q.itemUses(write); len(uses) > 0 {
+		f := finding{step: uses[0],
+			heading: contract.Say("%s ran this when it wrote %s", write.node(), write.What)}
+		deps := slices.DeleteFunc(q.withInputs(uses),
+			func(d dep) bool { return d.sameLine(f.step) })
+		q.addQuote(f, q.pickNearest(deps, maxLines-secondaryLines-1))
+	}
+	q.quoteFinding(finding{step: write, heading: wroteHeading(write)}, q.linesLeft())
+}
+
+// withInputs returns the uses of an item, and the results of the functions they call. It does not
+// follow their conditions, which are about other items.
+func (j *journal) withInputs(uses []step) []dep {
+	var deps []dep
+	for rank, use := range uses {
+		distance := rank * toLocal
+		deps = append(deps, dep{step: use, distance: distance, pinned: true})
+		for _, result := range j.calleeResults(use) {
+			if result.exists() {
+				deps = append(deps, dep{step: result, distance: distance + toLocal, pinned: true})
+			}
+		}
+	}
+	return deps
+}
+
+// itemUses returns the steps whose source matches q.Item, and which the goroutine of write ran at
+// the time of write. It has one step per line. Conditions come first, then the nearest to write.
+func (q *quoter) itemUses(write step) []step {
+	var uses []step
+	for s := range q.between(q.instant(write.At)) {
+		isUse := s.isCondition() || s.isWrite() || s.isReturn() || s.is(stalls.Local)
+		if isUse && s.Task == write.Task && q.Item.MatchString(s.Code) {
+			uses = append(uses, s)
+		}
+	}
+	gap := func(s step) int { return max(s.index-write.index, write.index-s.index) }
+	slices.SortStableFunc(uses, func(a, b step) int { return cmp.Compare(gap(a), gap(b)) })
+
+	var checks, others []step
+	for _, s := range uses {
+		if slices.ContainsFunc(checks, s.sameLine) || slices.ContainsFunc(others, s.sameLine) {
+			continue
+		}
+		if s.isCondition() && s.index < write.index {
+			checks = append(checks, s)
+		} else {
+			others = append(others, s)
+		}
+	}
+	return append(checks, others...)
+}

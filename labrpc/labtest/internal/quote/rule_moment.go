@@ -1,0 +1,78 @@
+package quote
+
+import (
+	"slices"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
+)
+
+// Asked is the value of the flag -lab.quote, or nil. It is set before the tests begin.
+var Asked *contract.Moment
+
+// momentRule quotes what one node did at the time that [Asked] names, instead of the failure. The
+// lab command reruns a seed with that flag when it has found an earlier symptom in the trace, which
+// its report describes in the row "seen". If raft/1 voted twice at 2.5 s, for example:
+//
+//	raft/1 ran this in the step that "seen" describes:
+//	  rf.votedFor = args.Candidate
+//	  if args.Term >= rf.term {       // true
+var momentRule = rule{
+	name:    "moment",
+	applies: func(*quoter) bool { return Asked != nil },
+	quote:   func(q *quoter) { q.quoteMoment(*Asked) },
+	decides: true,
+}
+
+// quoteMoment quotes the request that the node answered at the moment, or else its last writes.
+func (q *quoter) quoteMoment(m contract.Moment) {
+	q.quotes = nil
+	q.Failure = Failure{At: m.At, Server: m.Node}
+
+	answered := lastCall(q.calls, func(c *call) bool {
+		isRightLayer := m.Raft || !c.isBetweenPeers()
+		return isRightLayer && c.To == m.Node && c.replied > 0 && q.steps[c.replied].At == m.At
+	})
+	f := q.handling(answered)
+	if answered == nil {
+		steps := q.stepsAt(m)
+		f = writesAmong(steps)
+		keepFirst(&f.step, first(slices.Values(steps),
+			func(s step) bool { return s.isCondition() || s.isRPC() }))
+	}
+	f.heading = contract.Say("%s ran this in the step that \"seen\" describes", m.Node)
+	q.quoteFinding(f, secondaryLines)
+}
+
+// stepsAt returns the steps of one package at a moment, the latest first. A message reaches Raft
+// before the service, so Raft is the package that ran first, and the service the one that ran last.
+func (j *journal) stepsAt(m contract.Moment) []step {
+	node := m.Node
+	sent := lastCall(j.calls, func(c *call) bool { return c.From == node && c.caller.exists() })
+	if sent != nil && fault.IsClient(node) {
+		node = sent.caller.node() // the test's actor may have another name than its client
+	}
+	steps := slices.DeleteFunc(slices.Collect(j.between(j.instant(m.At))),
+		func(s step) bool { return s.node() != node || s.Boot })
+	if len(steps) == 0 {
+		return nil
+	}
+	pkg := steps[0].Package
+	if m.Raft {
+		pkg = steps[len(steps)-1].Package
+	}
+	return slices.DeleteFunc(steps, func(s step) bool { return s.Package != pkg })
+}
+
+// writesAmong returns a finding, without a heading, for the writes among steps. The steps must be
+// ordered latest first, and the latest write becomes the headline.
+func writesAmong(steps []step) finding {
+	var f finding
+	for _, s := range steps {
+		if s.isWrite() && len(f.related) < maxRoots {
+			keepFirst(&f.step, s)
+			f.relate(s, toField+len(f.related)) // earlier writes are slightly farther
+		}
+	}
+	return f
+}

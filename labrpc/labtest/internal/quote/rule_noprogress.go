@@ -1,0 +1,109 @@
+package quote
+
+import (
+	"slices"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// noProgressRule explains a liveness failure in which no clerk is stuck. It quotes goroutines that
+// should have woken up (blocked.go), and an RPC that hangs or repeats without effect
+// (exchanges.go). If a leader never lowers nextIndex, for example:
+//
+//	raft/0 has got the same reply from raft/1 to the same AppendEntries at least 29 times.
+//	raft/0 took the reply of raft/1 to AppendEntries:
+//	  if reply.Success {        // false
+//	raft/1 handled AppendEntries of raft/0:
+//	  reply.Success = false
+//
+// Without such an RPC, it quotes the decisions not to write the field that the check names.
+var noProgressRule = rule{
+	name:    "no progress",
+	applies: func(q *quoter) bool { return q.Kind == contract.Liveness || q.OnlyWaits },
+	quote:   (*quoter).quoteNoProgress,
+	decides: true,
+}
+
+func (q *quoter) quoteNoProgress() {
+	if q.Kind != contract.Liveness {
+		return
+	}
+	if q.OnlyWaits {
+		q.quoteFindings(q.blockedGoroutines()...)
+	} else {
+		q.quoteFindings(q.findStandstill()...)
+	}
+}
+
+// findStandstill returns the findings of [noProgressRule].
+func (q *quoter) findStandstill() []finding {
+	findings := q.blockedGoroutines()
+	e := q.stuckExchange(
+		func(c *call) bool { return q.Server == "" || c.To == q.Server || c.From == q.Server })
+	switch {
+	case e == nil:
+		findings = append(findings, q.skippedWrites()...)
+	case e.reply == nil:
+		findings = append(findings, q.ignoredMessage(e.call), q.hangingHandler(e.call))
+	default:
+		sides := q.bothSides(e)
+		if e.isRepeated && sides[0].exists() { // goroutines of other layers only wait for this RPC
+			findings = slices.DeleteFunc(findings,
+				func(f finding) bool { return f.exists() && f.Package != sides[0].Package })
+		}
+		findings = append(findings, sides...)
+	}
+	return findings
+}
+
+// ignoredMessage explains a hanging call in a protocol of one-way messages, which has no replies to
+// compare. It looks for a peer to which the call's server keeps sending the same message, and
+// returns the peer's decisions not to change its state for that message.
+func (q *quoter) ignoredMessage(hanging *call) finding {
+	repeated := q.repeatedOneWayMessage(hanging)
+	if repeated == nil {
+		return finding{}
+	}
+	f := finding{heading: contract.Say("%s keeps getting the same %s from %s", repeated.To,
+		shortMethod(repeated.Method), repeated.From)}
+	steps, _ := q.stepsServing(repeated)
+	for _, s := range slices.Backward(steps) {
+		if s.skipsWrite() {
+			keepFirst(&f.step, s)
+			f.relate(s, toGuard)
+		}
+	}
+	return f
+}
+
+// skipsWrite reports whether s is a decision that kept code from running which writes a field.
+func (s step) skipsWrite() bool {
+	skippedBranch := s.is(stalls.Condition) && !s.True
+	leftEarly := s.is(stalls.Exit) && s.True
+	isField := func(v stalls.Var) bool { return v.Pos != 0 } // as opposed to a function
+	controlsWrite := s.isDecision() && slices.ContainsFunc(s.targets(), isField)
+	return controlsWrite && (skippedBranch || leftEarly)
+}
+
+// repeatedOneWayMessage returns the largest one-way message that the server of a hanging call
+// has sent unchanged for long, and until recently, or nil. Smaller ones are likely heartbeats.
+func (q *quoter) repeatedOneWayMessage(hanging *call) *call {
+	var largest *call
+	firstSent := map[exchangeKey]*call{}
+	for _, c := range q.calls {
+		if !c.OneWay || c.From != hanging.To || c.sent < hanging.delivered || !c.handler.exists() {
+			continue
+		}
+		key := exchangeKey{link: linkOf(c), requestSum: c.Sum}
+		if firstSent[key] == nil {
+			firstSent[key] = c
+		}
+		isRepeated := q.age(firstSent[key])-q.age(c) >= stuckAfter && q.age(c) < recentSpan
+		isLargest := largest == nil || c.Bytes >= largest.Bytes
+		if isRepeated && isLargest {
+			largest = c
+		}
+	}
+	return largest
+}

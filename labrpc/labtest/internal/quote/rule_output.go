@@ -1,0 +1,88 @@
+package quote
+
+import "6.824/labrpc/labtest/contract"
+
+// outputRule explains a wrong value that the code handed directly to the test: the result of the
+// function that the check names, or a message on a channel. It begins at the return or the send. If
+// Raft applies an entry twice, for example:
+//
+//	raft/0 sent on a channel:
+//	  applyCh <- rf.log[rf.applied]
+//	  rf.applied = args.Index       // last write to applied, in InstallSnapshot
+var outputRule = rule{
+	name:    "output",
+	applies: func(q *quoter) bool { return q.Func != "" || q.Channel },
+	quote:   (*quoter).quoteOutput,
+	decides: true,
+}
+
+func (q *quoter) quoteOutput() {
+	switch {
+	case q.Func == "":
+		q.quoteChannelOutput()
+	case q.Kind == contract.Space: // the function should not have been called at all
+		site := q.last(func(s step) bool { return s.calls(q.Func) })
+		q.quoteFindings(finding{step: site, heading: contract.Say("%s ran", site.node())})
+	default:
+		q.quoteResult()
+	}
+}
+
+// quoteResult quotes the last return from q.Func. If that call has moved shards, it quotes both
+// sides of the last move instead, since the move made the function return.
+func (q *quoter) quoteResult() {
+	op := q.last(func(s step) bool { return s.Func == q.Func }).Op
+	move := lastCall(q.requests,
+		func(c *call) bool { return op != nil && c.caller.Op == op && q.shardsOf(c) != nil })
+	if move != nil {
+		q.findRoles()
+		q.addPreface(q.shardHistory(move))
+		q.quoteFindings(q.reaction(move), q.execution(move))
+		return
+	}
+	last := q.last(func(s step) bool {
+		returnsFromFunc := s.Func == q.Func && s.isReturn() && !q.entryOf(s).isClosureEntry()
+		return returnsFromFunc && q.isOnServer(s)
+	})
+	f := finding{step: last, heading: contract.Say("%s returned from %s", last.node(), q.Func)}
+	q.quoteFindings(q.withFieldWrites(f))
+}
+
+// quoteChannelOutput quotes the server's last send to the test. If a request triggered that send,
+// it also quotes the sending of the request.
+func (q *quoter) quoteChannelOutput() {
+	isInternal := q.channelsWithReceivers()
+	isOutput := func(s step) bool {
+		return s.isChannelSend() && s.isWait() && !isInternal[s.Channel] && q.isOnServer(s)
+	}
+	send := q.last(isOutput)
+	f := finding{step: send, heading: contract.Say("%s sent on a channel", send.node())}
+
+	// If the goroutine is still blocked in that send, the test may have judged the previous one.
+	previous := first(q.before(send), isOutput)
+	isBlocked := q.finalStepOf[send.Task] == send
+	if isBlocked && previous.exists() && previous.At == send.At && !previous.sameLine(send) {
+		f.step = previous
+		blocked := finding{step: send, heading: contract.Say("%s ran", send.node())}
+		q.quoteFindings(q.withFieldWrites(f), blocked)
+		return
+	}
+
+	var trigger finding
+	request := lastCall(q.calls, func(c *call) bool { return c.To == send.node() })
+	if request != nil && request.handler.At == send.At {
+		trigger = q.sendingOf(request.Event)
+	}
+	q.quoteFindings(q.withFieldWrites(f), trigger)
+}
+
+// channelsWithReceivers returns the channels from which the code under test receives.
+func (j *journal) channelsWithReceivers() map[int32]bool {
+	channels := map[int32]bool{}
+	for s := range j.between(0, j.end()) {
+		if s.Channel != 0 && !s.isChannelSend() {
+			channels[s.Channel] = true
+		}
+	}
+	return channels
+}

@@ -1,0 +1,105 @@
+package quote
+
+import (
+	"slices"
+	"strings"
+
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
+)
+
+// requestRule explains a request that is wrong, or that is sent too often. It begins at the line
+// that sent the request or, if the check names a field, at the line that filled in that field. If
+// a deposed leader sends AppendEntries with its new term, for example:
+//
+//	raft/0 sent AppendEntries:
+//	  args.Term = rf.term
+//	  peer.Call("Raft.AppendEntries", &args, &reply)
+//	  rf.term = reply.Term       // last write to term, in stepDown
+var requestRule = rule{
+	name: "request",
+	applies: func(q *quoter) bool {
+		isTooFrequent := q.Request && q.Kind != contract.Liveness
+		return !q.OnlyWaits && (q.Sent != nil || isTooFrequent)
+	},
+	quote:   (*quoter).quoteRequest,
+	decides: true,
+}
+
+func (q *quoter) quoteRequest() {
+	request := q.Sent
+	if request == nil {
+		request = q.mostFrequentRequest()
+	}
+	if request != nil {
+		q.quoteFindings(q.withFieldWrites(q.sendingOf(request)))
+	}
+}
+
+// mostFrequentRequest returns the last request of the method that was recently called most, or nil.
+func (q *quoter) mostFrequentRequest() *labrpc.Event {
+	var request *labrpc.Event
+	count := map[string]int{}
+	for _, c := range q.calls {
+		if q.At-q.steps[c.delivered].At >= recentSpan {
+			continue
+		}
+		count[c.Method]++
+		if request == nil || count[c.Method] >= count[request.Method] {
+			request = c.Event
+		}
+	}
+	return request
+}
+
+// sendingOf returns a finding for the line that sent a request. The finding is empty if several
+// lines may have sent it.
+func (j *journal) sendingOf(request *labrpc.Event) finding {
+	sent, ok := j.indexOfSent(request)
+	if !ok {
+		return finding{}
+	}
+	method := shortMethod(request.Method)
+	heading := contract.Say("%s sent %s", request.From, method)
+	var candidate finding
+	isAmbiguous := false
+	from, _ := j.instant(j.steps[sent].At)
+	for s := range j.between(from, sent) {
+		if s.node() != request.From || !s.maySend(request.Method) {
+			continue
+		}
+		f := finding{step: s, end: s, heading: heading}
+		if site := j.callSite(j.entryOf(s)); s.Helper && site.exists() {
+			f.step = site // s is in a wrapper, whose caller built the request
+		}
+		if s.What == request.Method || strings.Contains(f.Code, method+`"`) {
+			return f
+		}
+		if !candidate.exists() {
+			candidate = f
+		} else if !candidate.sameLine(f.step) {
+			isAmbiguous = true
+		}
+	}
+	if isAmbiguous {
+		return finding{}
+	}
+	return candidate
+}
+
+// indexOfSent returns the index of the event at which a request was sent. A request without a
+// number stands for its sender's last request of the same method.
+func (j *journal) indexOfSent(request *labrpc.Event) (index int, ok bool) {
+	for i, s := range slices.Backward(j.steps) {
+		e := s.Message
+		if e == nil || e.Kind != labrpc.Sent {
+			continue
+		}
+		isSameMethod := e.From == request.From && e.Method == request.Method
+		isSameCall := e.To == request.To && e.N == request.N
+		if isSameMethod && (isSameCall || request.N == 0) {
+			return i, true
+		}
+	}
+	return 0, false
+}

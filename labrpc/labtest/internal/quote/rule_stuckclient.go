@@ -1,0 +1,130 @@
+package quote
+
+import (
+	"slices"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// stuckClientRule explains a liveness failure in which a clerk's operation has not returned. It
+// follows the chain of waits: whom the client asks, why that server refuses or hangs, and whom that
+// server asks in turn. It quotes no goroutine off that chain. If a shard stays frozen, for example:
+//
+//	client/0, in Get for 4s, has sent Get at least 28 times, and last got
+//	  from g1/0: ErrWrongGroup
+//	g1/0 handled Get of client/0:
+//	  reply.Err = ErrWrongGroup
+//	  if kv.frozen {       // true
+//	  kv.frozen = true     // last write to frozen, in freeze
+var stuckClientRule = rule{
+	name:    "stuck client",
+	applies: func(q *quoter) bool { return !q.OnlyWaits && q.Kind == contract.Liveness },
+	quote:   (*quoter).quoteStuckClient,
+}
+
+// maxWaitChain is the largest number of waiters that the rule follows.
+const maxWaitChain = 3
+
+// quoteStuckClient quotes the end of the chain of waits first. It does nothing if no client waits.
+func (q *quoter) quoteStuckClient() {
+	waiters := q.findWaiters()
+	if len(waiters) == 0 || waiters[0].op == nil {
+		return
+	}
+	q.findRoles()
+	chain := q.waitChain(waiters)
+	q.describeChain(chain)
+
+	last := chain[len(chain)-1]
+	c := q.furthestTry(last)
+	findings := append(q.whyNotServed(c), q.retryLoop(last, c))
+	if len(chain) > 1 { // add the refusal that the previous waiter gets
+		findings = append(findings, q.refusal(q.furthestTry(chain[len(chain)-2])))
+	}
+	// A refusal may also follow from how a controller last moved the shard to the group.
+	move := q.lastTransfer(c, step{})
+	if move != nil && move.caller.Op != nil && move.From != c.From {
+		findings = append(findings, q.reaction(move), q.execution(move))
+	}
+	const pollersRank = 2 // after the two sides of the stuck call
+	findings = slices.Insert(findings, min(pollersRank, len(findings)), q.pollers(c)...)
+	q.quoteFindings(append(q.whyRaftIsStuck(c), findings...)...)
+}
+
+// waitChain returns the first waiter, then a waiter that holds it up, and so on.
+func (q *quoter) waitChain(waiters []waiter) []waiter {
+	chain := []waiter{waiters[0]}
+	for len(chain) < maxWaitChain {
+		c := q.furthestTry(chain[len(chain)-1])
+		waiters = slices.DeleteFunc(waiters, func(w waiter) bool { return w.From == c.From })
+		next := slices.IndexFunc(waiters, func(w waiter) bool { return q.holdsUp(w, c) })
+		if next < 0 {
+			break
+		}
+		chain = append(chain, waiters[next])
+	}
+	return chain
+}
+
+// holdsUp reports whether a waiter may be why a call to a sharded store is stuck: the waiter is a
+// server of the called group, or it is moving the shard of the call's key.
+func (q *quoter) holdsUp(w waiter, c *call) bool {
+	if !q.isSharded() || c.delivered == 0 {
+		return false
+	}
+	movesShard := q.keyOf(c) != "" && q.movesShardOf(w.call, c)
+	return movesShard || sameGroup(w.From, c.To)
+}
+
+// describeChain adds to the preface what each waiter has got, the history of the last shard on the
+// chain, and the uncommitted entries of the last group.
+func (q *quoter) describeChain(chain []waiter) {
+	aboutShard := chain[0].call
+	for _, w := range chain {
+		q.describeWaiter(w)
+		if c := q.furthestTry(w); q.shardsOf(c) != nil {
+			aboutShard = c
+		}
+	}
+	q.addPreface(q.shardHistory(aboutShard))
+	leader := q.leaderOf(q.furthestTry(chain[len(chain)-1]).To)
+	for _, backlog := range q.Backlogs {
+		q.addPreface(backlog(leader))
+	}
+}
+
+// retryLoop returns a finding for the loop in which a waiter repeats the call c.
+func (q *quoter) retryLoop(w waiter, c *call) finding {
+	if q.isHanging(c) && len(w.tries) < recentTries {
+		return finding{}
+	}
+	finished := lastCall(w.tries, func(try *call) bool { return try.caller.exists() })
+	if !c.caller.exists() && finished != nil {
+		c = finished
+	}
+	f := q.sending(c)
+	decision := q.reaction(c).step
+	f.related = []dep{
+		{step: decision, pinned: true, isLeaf: decision.isCondition()},
+		leaf(q.outermostLoop(w, f.step), 0, contract.Say("the loop that retries")),
+	}
+	return f
+}
+
+// outermostLoop returns the outermost loop around send that iterated during the recent tries.
+func (j *journal) outermostLoop(w waiter, send step) step {
+	var loop step
+	since := w.tries[max(0, len(w.tries)-recentTries)].sent
+	for s := range j.backFrom(send) {
+		if s.index <= since || !s.is(stalls.Loop) {
+			continue
+		}
+		encloses := s.sameFunc(loop) && s.Line < loop.Line
+		isInOperation := !s.sameFunc(loop) && w.op != nil && s.Func == w.op.Func
+		if !loop.exists() || encloses || isInOperation {
+			loop = s
+		}
+	}
+	return loop
+}

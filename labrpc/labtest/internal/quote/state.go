@@ -1,0 +1,162 @@
+package quote
+
+import (
+	"slices"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// This file finds where the value in a field of a server's state came from: an ordinary write, a
+// restart, or a snapshot. slice.go defines deps and their distances.
+
+// stateDeps returns the steps that gave a field the value which read sees.
+func (j *journal) stateDeps(read step, field stalls.Var) []dep {
+	write := j.lastWrite(read, field, read.index)
+	if j.isService && read.isElementAlias() && write.stringKeys() != nil {
+		return nil // the alias is not tied to a key yet, so the write may be to an unrelated one
+	}
+	deps := j.writeDeps(read, field, j.startOfUpdates(read, field))
+	if !j.dataFields[field] || read.isWrite() {
+		return deps
+	}
+
+	deps = append(deps, j.snapshotDeps(read, write)...)
+	neverChanged := !write.exists() || write.inFirstBoot()
+	if neverChanged && !j.appliers[read.Task] {
+		skipped := j.lastSkippedWrite(read, field)
+		deps = append(deps, dep{step: skipped, distance: toField, pinned: true})
+	}
+	return deps
+}
+
+// lastSkippedWrite returns the applier's last condition that could have led to a write of the field
+// which read sees.
+func (j *journal) lastSkippedWrite(read step, field stalls.Var) step {
+	return j.lastTargeting(field, read.index, func(s step) bool {
+		byApplier := s.Owner == read.Owner && j.appliers[s.Task]
+		return byApplier && s.isCondition() && j.maySameElement(s, read, field)
+	})
+}
+
+// lastWrite returns the last write to v before an index, in the process of read. In a service, the
+// write must also be to the element that read uses.
+func (j *journal) lastWrite(read step, v stalls.Var, before int) step {
+	return j.lastTargeting(v, before, func(s step) bool {
+		if s.Owner != read.Owner || s.isCondition() {
+			return false
+		}
+		return !j.isService || j.maySameElement(s, read, v)
+	})
+}
+
+// startOfUpdates returns the index before which to look for the source of a field that s reads.
+// That is s.index, unless s updates the field, as in log = append(log, e). Earlier updates by the
+// same function would tell the reader nothing new, so they are skipped.
+func (j *journal) startOfUpdates(s step, field stalls.Var) int {
+	if !s.isWrite() || !slices.Equal(s.targets(), []stalls.Var{field}) {
+		return s.index
+	}
+	other := j.lastTargeting(field, s.index,
+		func(w step) bool { return w.Owner == s.Owner && w.isWrite() && !w.sameFunc(s) })
+	if !other.exists() {
+		return s.index
+	}
+	return other.index + 1
+}
+
+// writeDeps returns the last write to a field before an index. If the field has not changed since a
+// restart, it adds the last write before the crash, and the line that restores the state.
+func (j *journal) writeDeps(read step, field stalls.Var, before int) []dep {
+	write := j.lastWrite(read, field, before)
+	if write.exists() && !write.Boot {
+		return []dep{{step: write, distance: toField}}
+	}
+	var beforeCrash step
+	if read.Owner.Restarted && !field.Escapes {
+		beforeCrash = j.lastTargeting(field, before, func(s step) bool {
+			inEarlierProcess := s.Owner != read.Owner && s.node() == read.node()
+			return inEarlierProcess && s.isWrite() && !s.Boot
+		})
+	}
+	if !beforeCrash.exists() {
+		return []dep{{step: write, distance: toInitialization}}
+	}
+
+	atRestart := contract.Say("at the restart")
+	remark := contract.Say("wrote %s before the restart", field.Name)
+	if !write.exists() {
+		remark = contract.Say("%s had not been written since the restart", field.Name)
+	}
+	if j.restoresState(write) {
+		return []dep{leaf(write, toField, atRestart), leaf(beforeCrash, toInitialization, remark)}
+	}
+	// The field was not restored. Show where other fields are.
+	restore := first(j.between(beforeCrash.index, before), func(s step) bool {
+		return s.Owner == read.Owner && s.Package == beforeCrash.Package && j.restoresState(s)
+	})
+	return []dep{
+		leaf(beforeCrash, toField, remark),
+		leaf(write, toField, atRestart),
+		leaf(restore, toField, atRestart),
+	}
+}
+
+// restoresState reports whether s is a write during a restart, on a line that no first start ran.
+func (j *journal) restoresState(s step) bool {
+	return s.inRestart() && s.isWrite() && !slices.ContainsFunc(j.executions[s.Note],
+		func(i int) bool { return j.at(i).inFirstBoot() })
+}
+
+// A snapshotTrail holds the steps by which a snapshot was made and restored.
+type snapshotTrail struct {
+	encode  step // encoded the state
+	take    step // passed the snapshot to Raft
+	restore step // began to restore a snapshot
+}
+
+// lastSnapshot returns the last restore by the process of read, with the last making of a snapshot
+// before that restore. Without a restore, it returns the last making before read.
+func (j *journal) lastSnapshot(read step) snapshotTrail {
+	var made, restored snapshotTrail
+	for _, s := range j.snapshotSteps {
+		if s.index > read.index {
+			break
+		}
+		switch {
+		case s.mentions(encodingNames):
+			made.encode = s
+		case s.calls("Snapshot"):
+			made.take = s
+		case s.Owner == read.Owner && made.encode.exists():
+			restored = made
+			restored.restore = s
+		}
+	}
+	if restored.restore.exists() {
+		return restored
+	}
+	return made
+}
+
+// snapshotDeps returns how the snapshot that read depends on was restored and made, in that order.
+// write is the last write to what read sees. If it is newer than the restore, the result is nil.
+func (j *journal) snapshotDeps(read, write step) []dep {
+	trail := j.lastSnapshot(read)
+	steps := j.applyIteration(trail.restore)
+	effect := first(slices.Values(steps),
+		func(s step) bool { return s.isWrite() && j.dataFields[s.target()] && !j.isPlumbing(s) })
+	if !effect.exists() { // the applier decided to ignore the snapshot
+		effect = decisionsAmong(steps).step
+	}
+	isCurrent := trail.restore.exists() && write.index <= max(trail.restore.index, effect.index)
+	if !isCurrent && !write.inRestart() {
+		return nil
+	}
+	return []dep{
+		{step: effect, distance: toField, pinned: true},
+		{step: trail.restore, distance: toExecution, pinned: true},
+		leaf(trail.take, toExecution, contract.Say("makes snapshots")),
+		leaf(trail.encode, toField, contract.Say("makes snapshots")),
+	}
+}

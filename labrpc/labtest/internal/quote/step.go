@@ -1,0 +1,116 @@
+package quote
+
+import (
+	"slices"
+
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// A step is one execution of a source line by a goroutine, with its position in the journal.
+//
+// The zero step is the result of a search that has found nothing. All methods accept it, but its
+// Note and Owner are nil.
+type step struct {
+	stalls.Step
+	operands *operands
+	index    int
+}
+
+// operands holds the parsed lists of a [stalls.Note].
+type operands struct {
+	reads   []stalls.Var
+	targets []stalls.Var // from Note.On
+	calls   []string
+}
+
+func (s step) exists() bool             { return s.Note != nil }
+func (s step) is(kind stalls.Kind) bool { return s.exists() && s.Kind == kind }
+
+func (s step) isCondition() bool    { return s.is(stalls.Condition) || s.is(stalls.Exit) }
+func (s step) isWrite() bool        { return s.is(stalls.Write) }
+func (s step) isReplyWrite() bool   { return s.is(stalls.Fill) }
+func (s step) isReturn() bool       { return s.is(stalls.Return) }
+func (s step) isWait() bool         { return s.is(stalls.Wait) }
+func (s step) isResume() bool       { return s.is(stalls.Resume) }
+func (s step) isRPC() bool          { return s.is(stalls.Send) }
+func (s step) isChannelSend() bool  { return s.Channel != 0 && s.True }
+func (s step) isEntry() bool        { return s.exists() && (s.Kind == stalls.Begin || s.Handler) }
+func (s step) isClosureEntry() bool { return s.is(stalls.Begin) && s.What == stalls.FuncValue }
+
+// isDecision reports whether s is a condition outside of a small helper function.
+func (s step) isDecision() bool { return s.isCondition() && !s.Helper }
+
+// writesCaptured reports whether s assigns to a local variable that is shared with a closure.
+func (s step) writesCaptured() bool {
+	return s.is(stalls.Local) && s.target().Scope == stalls.CapturedScope
+}
+
+// inFirstBoot reports whether s ran while its machine started for the first time.
+func (s step) inFirstBoot() bool { return s.exists() && s.Boot && !s.Owner.Restarted }
+
+// inRestart reports whether s ran while its machine started after a crash.
+func (s step) inRestart() bool { return s.exists() && s.Boot && s.Owner.Restarted }
+
+// node returns the name of the machine or client that ran s.
+func (s step) node() string {
+	if !s.exists() {
+		return ""
+	}
+	return s.Owner.Name
+}
+
+// reads returns the variables that s reads.
+func (s step) reads() []stalls.Var {
+	if !s.exists() {
+		return nil
+	}
+	return s.operands.reads
+}
+
+// targets returns the variables that s writes. See Note.On for conditions, waits and signals.
+func (s step) targets() []stalls.Var {
+	if !s.exists() {
+		return nil
+	}
+	return s.operands.targets
+}
+
+// target returns the first target. For a write of a struct, that is the struct and not a field.
+func (s step) target() stalls.Var {
+	if len(s.targets()) == 0 {
+		return stalls.Var{}
+	}
+	return s.targets()[0]
+}
+
+// readsAny reports whether s reads a variable of the set.
+func (s step) readsAny(set map[stalls.Var]bool) bool {
+	return slices.ContainsFunc(s.reads(), func(v stalls.Var) bool { return set[v] })
+}
+
+// calls reports whether the line of s calls a function with the given name.
+func (s step) calls(name string) bool {
+	return s.exists() && slices.Contains(s.operands.calls, name)
+}
+
+// sameFunc reports whether two steps are in the same declared function, including its closures.
+func (s step) sameFunc(other step) bool {
+	if !s.exists() || !other.exists() {
+		return false
+	}
+	return s.Func == other.Func && s.File == other.File && s.Package == other.Package
+}
+
+func (s step) sameLine(other step) bool { return s.sameFunc(other) && s.Line == other.Line }
+
+// spans reports whether the line of other lies within the statement, closure or branch of s.
+func (s step) spans(other step) bool {
+	return s.sameFunc(other) && s.Line <= other.Line && other.Line <= max(s.Line, s.Until)
+}
+
+// guards reports whether s is a condition that decides whether the line of other runs.
+func (s step) guards(other step) bool {
+	return s.isCondition() && s.spans(other) && s.Note != other.Note
+}
+
+func isState(v stalls.Var) bool { return v.Scope == stalls.StateScope }

@@ -1,0 +1,193 @@
+package quote
+
+import (
+	"slices"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// This file finds out why a service's server does not serve a call, for [stuckClientRule]. It looks
+// at the handler, at the applier (see [roles]), at background goroutines, and at Raft.
+
+// refusal returns a finding for the line that chose a call's reply, or at which its handler hangs.
+func (q *quoter) refusal(c *call) finding {
+	if q.isHanging(c) {
+		return q.hangingHandler(c)
+	}
+	return q.execution(c)
+}
+
+// whyNotServed returns the refusal of a call. If no result has reached the handler, it adds what
+// the applier did instead.
+func (q *quoter) whyNotServed(c *call) []finding {
+	if !c.handler.exists() {
+		return nil
+	}
+	refusal := q.refusal(c)
+	last := q.last(func(s step) bool {
+		return s.Owner == c.handler.Owner && q.appliers[s.Task] && !q.inRaft(s)
+	})
+	gotResult := c.reply != nil && q.handOff(c).exists()
+	if !last.exists() || gotResult {
+		return []finding{refusal}
+	}
+
+	if q.At-last.At >= stuckAfter && q.isBlockedOrGone(last) {
+		applier := decisionsAmong(q.applyIteration(last))
+		applier.step = last
+		applier.heading = contract.Say("the applier of %s has got no further", c.To)
+		return []finding{applier, refusal}
+	}
+	expectedResult := q.isHanging(c) || q.handlerWaited(c)
+	if expectedResult && last.index > c.delivered {
+		return []finding{refusal, q.firstEntryApplied(c, last)}
+	}
+	return []finding{refusal}
+}
+
+// firstEntryApplied returns the applier's decisions about its first entry after a call arrived,
+// which is most likely the call's own. last is the applier's last step.
+func (j *journal) firstEntryApplied(c *call, last step) finding {
+	earliest := last
+	for s := range j.between(c.delivered, last.index) {
+		if j.isApplierStepFor(s, c) && !j.inRaft(s) && s.appliesEntry() {
+			earliest = s
+		}
+	}
+	f := decisionsAmong(j.applyIteration(earliest))
+	f.heading = contract.Say("the applier of %s ran after that request had come", c.To)
+	return f
+}
+
+// isBlockedOrGone reports whether an applier's last step shows that it is not simply waiting for
+// its next entry.
+func (j *journal) isBlockedOrGone(last step) bool {
+	leftLoop := last.isReturn() && first(j.backFrom(last), step.isResume).sameFunc(last)
+	isSending := last.isChannelSend() && last.isWait()
+	return leftLoop || isSending || last.isRPC() || last.What == "Wait"
+}
+
+// decisionsAmong returns a finding, without a heading, for the decisions among steps, which must be
+// ordered latest first. The headline is the latest one that is not about the log's bookkeeping.
+func decisionsAmong(steps []step) finding {
+	var f finding
+	for _, s := range steps {
+		if !s.isDecision() || len(f.related) == maxRoots {
+			continue
+		}
+		if !f.exists() || f.mentions(bookkeepingNames) {
+			f.step = s
+		}
+		f.related = append(f.related, dep{step: s, distance: toGuard + len(f.related),
+			pinned: !s.mentions(bookkeepingNames)})
+	}
+	return f
+}
+
+// pollers returns the last decisions of the leader's background goroutines that could end a sharded
+// store's refusal of a call, such as the one that fetches configurations.
+func (q *quoter) pollers(c *call) []finding {
+	if !q.isSharded() || c.reply == nil || !c.handler.exists() {
+		return nil
+	}
+	refusal := q.execution(c)
+	fields := q.dataReadFor(c, refusal)
+	leader := q.leaderOf(c.To)
+	var findings []finding
+	for _, last := range q.finalSteps {
+		if last.node() != leader || !last.Owner.Alive() || q.appliers[last.Task] {
+			continue
+		}
+		steps := q.ownServiceSteps(last)
+		if q.isPoller(steps, fields) {
+			findings = append(findings, q.lastPoll(steps, c, refusal))
+		}
+	}
+	return findings
+}
+
+// ownServiceSteps returns last and its goroutine's earlier steps, except for those in Raft.
+func (j *journal) ownServiceSteps(last step) []step {
+	var steps []step
+	for s := range j.backFrom(last) {
+		if s.Task != last.Task {
+			break
+		}
+		if !j.inRaft(s) {
+			steps = append(steps, s)
+		}
+	}
+	return steps
+}
+
+// dataReadFor returns the data fields that a server read to decide on its refusal of a call.
+func (j *journal) dataReadFor(c *call, refusal finding) map[stalls.Var]bool {
+	fields := map[stalls.Var]bool{}
+	for _, d := range append(j.sliceOf(refusal), dep{step: refusal.step}) {
+		for _, field := range d.reads() {
+			if j.dataFields[field] && d.index > c.delivered {
+				fields[field] = true
+			}
+		}
+	}
+	return fields
+}
+
+// isPoller reports whether steps, ordered latest first, are those of a long-lived goroutine that
+// sends RPCs or reads one of the fields. A goroutine that could propose log entries, but has long
+// been blocked, also counts.
+func (q *quoter) isPoller(steps []step, fields map[stalls.Var]bool) bool {
+	if len(steps) == 0 {
+		return false
+	}
+	newest, oldest := steps[0], steps[len(steps)-1]
+	if oldest.Handler {
+		return false
+	}
+	isLongLived := newest.At-oldest.At >= stuckAfter || q.prev(oldest).Boot
+	isRelated := func(s step) bool { return s.isRPC() || s.readsAny(fields) }
+	if isLongLived && slices.ContainsFunc(steps, isRelated) {
+		return true
+	}
+	raftStart := stalls.Var{Name: "Start", Scope: stalls.StateScope}
+	mayPropose := func(s step) bool { return slices.Contains(s.targets(), raftStart) }
+	return newest.isWait() && q.At-newest.At >= recentSpan && slices.ContainsFunc(steps, mayPropose)
+}
+
+// lastPoll returns a finding for a poller's last decisions in the package that refused c. If the
+// poller has stopped, the headline is its last step.
+func (q *quoter) lastPoll(steps []step, c *call, refusal finding) finding {
+	inPackage := func(s step) bool { return s.Package == c.handler.Package }
+	newest := first(slices.Values(steps), inPackage)
+	f := decisionsAmong(slices.DeleteFunc(steps, func(s step) bool {
+		isOld := newest.At-s.At >= stuckAfter
+		return isOld || !inPackage(s) || s.sameFunc(refusal.step) || q.isPlumbing(s)
+	}))
+	if q.At-newest.At >= recentSpan {
+		f.step = newest
+	}
+	f.heading = contract.Say("%s last ran this in the background", newest.node())
+	return f
+}
+
+// whyRaftIsStuck returns findings for why Raft has not delivered a call's entry: a goroutine that
+// missed its wake-up, or an RPC that Raft repeats in vain.
+func (q *quoter) whyRaftIsStuck(c *call) []finding {
+	if !c.handler.exists() || q.handOff(c).exists() {
+		return nil
+	}
+	var findings []finding
+	for _, s := range q.finalSteps {
+		sleepsOnCond := s.isWait() && s.What == "Wait" && q.At-s.At >= stuckAfter
+		if sleepsOnCond && s.Owner == c.handler.Owner && q.inRaft(s) {
+			findings = append(findings, q.missedWakeup(s))
+		}
+	}
+	e := q.stuckExchange(
+		func(other *call) bool { return other.isBetweenPeers() && sameGroup(other.To, c.To) })
+	if e != nil && e.isRepeated {
+		findings = append(findings, q.bothSides(e)...)
+	}
+	return findings
+}

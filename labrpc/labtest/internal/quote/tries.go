@@ -1,0 +1,73 @@
+package quote
+
+import (
+	"slices"
+	"strings"
+)
+
+// This file relates the tries of a client's write, which are the calls that one operation makes
+// until it gets an answer.
+
+// isEarlierTry reports whether the operation of c had sent other before c.
+func (j *journal) isEarlierTry(other, c *call) bool {
+	isSameRequest := other.From == c.From && other.Method == c.Method
+	return isSameRequest && other.sent < c.sent && j.sentDuring(other, c.caller.Op)
+}
+
+// firstTry returns the first try of c's operation that a server may have logged, or else c.
+func (j *journal) firstTry(c *call) *call {
+	for _, other := range j.requests {
+		outcomeUnknown := other.delivered > 0 && other.returned == 0
+		mayBeLogged := outcomeUnknown || j.handlerWaited(other)
+		if mayBeLogged && j.isEarlierTry(other, c) {
+			return other
+		}
+	}
+	return c
+}
+
+// isFinalTry reports whether c is the last try of an operation that has returned.
+func (j *journal) isFinalTry(c *call) bool {
+	op := c.caller.Op
+	if op == nil || !j.hasReturned(op) {
+		return false
+	}
+	return c == lastCall(j.requests,
+		func(other *call) bool { return other.caller.Op == op && other.Method == c.Method })
+}
+
+// suspectWrite returns the last try of the last write whose value is missing from the reply to
+// read, or appears in it twice. It returns nil if there is none. The tests write unique values.
+func (j *journal) suspectWrite(read *call) *call {
+	key := j.keyOf(read)
+	got := j.replyValue(read)
+	settled := map[string]bool{"": true, j.requestValue(read): true}
+	for _, write := range slices.Backward(j.requests) {
+		value := j.requestValue(write)
+		if j.keyOf(write) != key || settled[value] {
+			continue
+		}
+		switch strings.Count(got, value) {
+		case 0:
+			if j.wasAcknowledgedBefore(write, read) {
+				return write
+			}
+			settled[value] = true
+		case 1:
+			if strings.HasPrefix(got, value) && !j.isAppend(write) {
+				return nil // this Put has rightly replaced all earlier writes
+			}
+			settled[value] = true
+		default:
+			if write.reply != nil && j.execution(write).isWrite() && j.firstTry(write) != write {
+				return write
+			}
+		}
+	}
+	return nil
+}
+
+// wasAcknowledgedBefore reports whether a write had succeeded before the server answered read.
+func (j *journal) wasAcknowledgedBefore(write, read *call) bool {
+	return !j.isRejectedPut(write) && write.caller.index < read.replied && j.isFinalTry(write)
+}

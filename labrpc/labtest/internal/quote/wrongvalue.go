@@ -1,0 +1,212 @@
+package quote
+
+import (
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/stalls"
+)
+
+// This file follows the wrong value in a replicated store's reply back to its origin, for
+// [answerRule]. It compares the value with the clients' earlier writes, to learn whether one of
+// them is missing or was executed twice.
+
+// A valueTrace holds what is known about a wrong reply.
+type valueTrace struct {
+	*quoter
+	key       string
+	read      *call   // the call with the wrong reply
+	write     *call   // the write that the reply lacks or repeats, or nil
+	readExec  finding // the execution of read
+	writeExec finding // the execution of write
+}
+
+// traceWrongValue returns the findings behind the wrong reply to read, the likeliest origin first.
+// blamed is the write that the check blames, or nil.
+func (q *quoter) traceWrongValue(read, blamed *call) []finding {
+	q.findRoles()
+	if len(q.appliers) == 0 { // the server is not built on Raft's apply channel
+		q.roles = roles{}
+		return []finding{q.handling(read), q.handling(blamed)}
+	}
+	t := valueTrace{quoter: q, key: q.keyOf(read), read: read, write: blamed}
+	if blamed == nil {
+		t.write = q.suspectWrite(read)
+	}
+	t.readExec = q.execution(read)
+	t.writeExec = q.execution(t.write)
+
+	submit := first(q.handlerSteps(read),
+		func(s step) bool { return s.Indices.Find(stalls.Request) != nil })
+	switch {
+	case q.isUntraceable(read):
+		return []finding{q.endOfTrail(read)}
+	case !maySameRequest(q.handOff(read), submit): // the handler took another request's result
+		return []finding{q.endOfWait(read), t.readExec.brief()}
+	case t.key != "" && !t.readExec.usesKey(t.key): // the reply does not come from the stored value
+		return []finding{t.readExec, q.endOfWait(read), q.reaction(read).brief()}
+	case t.write == nil:
+		origin := q.originOf(t.readExec, step{})
+		findings := []finding{origin, t.readExec}
+		if q.Fields == nil { // the check does not rule out that the clerk garbled a correct reply
+			findings = append(findings, q.reaction(read).brief())
+		}
+		return t.withTransfer(read, origin, findings...)
+	case !t.writeExec.usesKey(t.key) && q.firstTry(t.write) == t.write: // the write never ran
+		return []finding{t.writeExec, q.endOfWait(t.write), q.sending(t.write), t.readExec.brief()}
+	case strings.Contains(q.replyValue(read), q.requestValue(t.write)):
+		return t.repeatedWrite()
+	}
+	return t.lostWrite()
+}
+
+// isUntraceable reports whether a handler waited, and the journal shows neither what woke it nor
+// any line that wrote its reply.
+func (j *journal) isUntraceable(c *call) bool {
+	wroteReply := first(j.handlerSteps(c), step.isReplyWrite).exists()
+	return j.handlerWaited(c) && !wroteReply && !j.handOff(c).exists()
+}
+
+// endOfTrail returns a finding that says where the search for a reply's origin had to stop.
+func (j *journal) endOfTrail(c *call) finding {
+	last := first(j.handlerSteps(c), func(s step) bool { return !s.isReturn() })
+	return finding{step: last, isBrief: true, heading: contract.Say(
+		"lab cannot tell which line made the reply of %s to %s. The trail ends here", c.To,
+		shortMethod(c.Method))}
+}
+
+// repeatedWrite returns the findings for a write that ran twice. What matters is the state that its
+// second execution found.
+func (t valueTrace) repeatedWrite() []finding {
+	origin := t.originOf(t.writeExec, t.writeExec.step)
+	if t.write == t.suspectWrite(t.read) { // the reply proves the repetition
+		t.addPreface(t.changeBetweenTries(origin))
+	}
+	findings := []finding{t.writeExec}
+	if t.firstTry(t.write).Sum != t.write.Sum { // the client changed its request
+		findings = append(findings, t.sending(t.write))
+	}
+	if !origin.sameFunc(t.writeExec.step) || t.isSharded() {
+		findings = append(findings, origin)
+	}
+	return t.withTransfer(t.write, origin, findings...)
+}
+
+// changeBetweenTries says what changed between the tries of a write that ran twice, if that is
+// known. origin produced the state that the second execution found.
+func (t valueTrace) changeBetweenTries(origin finding) contract.Message {
+	write := t.write
+	elsewhere := lastCall(t.requests, func(c *call) bool {
+		if !t.isEarlierTry(c, write) || sameGroup(c.To, write.To) {
+			return false
+		}
+		execution := t.execution(c)
+		return execution.isWrite() && execution.usesKey(t.keyOf(write))
+	})
+	firstTry := t.firstTry(write)
+	switch {
+	case elsewhere != nil:
+		return contract.Say("%s, of another group, had executed an earlier try", elsewhere.To)
+	case !sameGroup(firstTry.To, write.To): // a request to another group may rightly differ
+		return contract.Message{}
+	case firstTry.Sum != write.Sum:
+		return contract.Say("%s has changed its request between two tries", write.From)
+	case t.isRestoreAfter(origin, firstTry):
+		return contract.Say("%s has restarted or got a snapshot after the first try", write.To)
+	}
+	return contract.Message{}
+}
+
+// lostWrite returns the findings for an acknowledged write that the reply lacks.
+func (t valueTrace) lostWrite() []finding {
+	origin := t.originOf(t.readExec, t.writeExec.step)
+	isSameGroup := sameGroup(t.read.To, t.write.To)
+	var findings []finding
+	switch {
+	case !t.writeExec.usesKey(t.key): // the last try was taken for a duplicate
+		findings = []finding{t.writeExec, t.endOfWait(t.write), t.sending(t.write), origin}
+	case origin.exists() && isSameGroup: // the value was overwritten
+		findings = []finding{origin, t.writeExec.brief(), t.readExec.brief()}
+		if t.isRestoreAfter(origin, t.write) {
+			t.addPreface(contract.Say("%s has restarted or got a snapshot since the missing write",
+				t.read.To))
+		}
+	case !isSameGroup: // the value did not move with its shard
+		findings = []finding{origin, t.writeExec, t.readExec.brief()}
+	default: // the value has not reached this replica
+		findings = []finding{t.incompleteRestore(), t.readExec, t.writeExec.brief(),
+			t.endOfWait(t.read)}
+	}
+	return t.withTransfer(t.read, origin, findings...)
+}
+
+// incompleteRestore returns a finding for a snapshot that the reading server got after the write,
+// and that should therefore have brought the value.
+func (t valueTrace) incompleteRestore() finding {
+	f := finding{related: t.snapshotDeps(t.readExec.step, t.writeExec.step),
+		heading: contract.Say("%s ran", t.read.To)}
+	for _, d := range f.related {
+		if !d.isLeaf {
+			keepFirst(&f.step, d.step)
+		}
+	}
+	return f
+}
+
+// withTransfer appends a finding for the sender of the shard, if the shard reached the group of c
+// before origin, and after the write.
+func (t valueTrace) withTransfer(c *call, origin finding, findings ...finding) []finding {
+	move := t.lastTransfer(c, origin.step)
+	if move == nil {
+		return findings
+	}
+	if t.write != nil && sameGroup(c.To, t.write.To) && move.delivered <= t.firstTry(t.write).sent {
+		return findings
+	}
+	t.addPreface(t.shardHistory(c))
+	if sameGroup(move.From, c.To) { // the group pulled the shard, so the data was in the reply
+		return append(findings, t.execution(move))
+	}
+	return append(findings, t.sending(move))
+}
+
+// originOf returns a finding for the write that produced the data which an execution read. If that
+// write restored a snapshot, the finding has related steps.
+//
+// suspect is the execution of the lost or repeated write, or the zero step. Other writes on its
+// line are ordinary operations, and are skipped.
+func (j *journal) originOf(execution finding, suspect step) finding {
+	var write step
+	for _, field := range execution.reads() {
+		if !j.dataFields[field] {
+			continue
+		}
+		last := j.lastTargeting(field, execution.index, func(s step) bool {
+			writesData := s.Owner == execution.Owner && s.isWrite() && !j.isPlumbing(s)
+			return writesData && !s.sameLine(suspect) && j.maySameElement(s, execution.step, field)
+		})
+		if last.index > write.index {
+			write = last
+		}
+	}
+	precedesLostWrite := suspect != execution.step && write.Owner == suspect.Owner &&
+		write.index < suspect.index
+	if !write.exists() || write.inFirstBoot() || precedesLostWrite {
+		return finding{}
+	}
+	return finding{step: write, heading: wroteHeading(write),
+		related: j.snapshotDeps(execution.step, write)}
+}
+
+// isRestoreAfter reports whether a result of originOf belongs to a restart or an InstallSnapshot
+// that came after a call.
+func (j *journal) isRestoreAfter(origin finding, c *call) bool {
+	if origin.related == nil || origin.index <= c.delivered {
+		return false
+	}
+	return origin.Boot || slices.ContainsFunc(j.calls, func(other *call) bool {
+		isBetween := c.delivered < other.delivered && other.delivered < origin.index
+		return isBetween && other.To == origin.node() && strings.Contains(other.Method, "Snap")
+	})
+}

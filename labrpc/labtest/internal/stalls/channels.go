@@ -1,0 +1,111 @@
+package stalls
+
+import (
+	"reflect"
+	"slices"
+)
+
+// A channel records how goroutines have used a Go channel. It serves the prediction of deadlocks,
+// which order.go explains.
+type channel struct {
+	lastSender, lastReceiver *task
+	sendersClock             clock // the joined clocks of the senders before lastSender
+	receiversClock           clock // the joined clocks of the receivers before lastReceiver
+	hasManyReceivers         bool  // whether more than one goroutine has received
+	sendCount                int
+
+	// guards holds the locks that the receiver has taken between every two sends. Under such a
+	// lock, the receiver may announce that it is about to receive. A send under the same lock then
+	// never blocks for long.
+	guards []*Lock
+	// receiverLocks holds the locks that the receiver has taken since the last send began.
+	receiverLocks []*Lock
+}
+
+// sendsToKnowGuards is the number of sends after which channel.guards has a meaning.
+const sendsToKnowGuards = 2
+
+// channelFor returns the record of a Go channel, creating it if necessary.
+func (p *prediction) channelFor(v reflect.Value) *channel {
+	address := v.UnsafePointer()
+	ch := p.channels[address]
+	if ch == nil {
+		ch = &channel{}
+		p.channels[address] = ch
+	}
+	return ch
+}
+
+// RecordSend records that the calling goroutine is about to send on the channel v, or to close it.
+// mayBlock says that the send needs a receiver. If the send is a case of a select, otherCases is
+// the number of the remaining cases.
+func RecordSend(v reflect.Value, mayBlock bool, otherCases int) {
+	recordChannel(v, true)
+	withTask(func(d *Director, t *task) {
+		if !d.predictsFor(t) {
+			return
+		}
+		ch := d.prediction.channelFor(v)
+		hasSite := t.lastSite != nil && !t.lastSite.After
+		if mayBlock && hasSite && len(t.claims) > 0 {
+			d.prediction.addRequest(&request{
+				task:       t,
+				wanted:     claim{resource: resource{channel: ch}, site: t.lastSite},
+				otherCases: otherCases,
+				selection:  t.selection,
+			})
+		}
+
+		if ch.lastSender != nil {
+			ch.sendersClock = ch.sendersClock.join(ch.lastSender.clock)
+		}
+		ch.countSend()
+		t.syncClock()
+		ch.lastSender = t
+		t.sendingOn = append(t.sendingOn, ch)
+	})
+}
+
+// countSend counts a send, and keeps only the guards that the receiver has taken since the
+// previous send.
+func (ch *channel) countSend() {
+	ch.sendCount++
+	if ch.sendCount == sendsToKnowGuards {
+		ch.guards = ch.receiverLocks
+	} else {
+		ch.guards = slices.DeleteFunc(ch.guards,
+			func(l *Lock) bool { return !slices.Contains(ch.receiverLocks, l) })
+	}
+	ch.receiverLocks = nil
+}
+
+// RecordReceive records that the calling goroutine is about to receive from the channel v.
+func RecordReceive(v reflect.Value, site *Site) {
+	recordChannel(v, false)
+	withTask(func(d *Director, t *task) {
+		if !d.predictsFor(t) {
+			return
+		}
+		if t.selection != nil {
+			t.selection.receives = append(t.selection.receives, v)
+		}
+		if isTimerChannel(v) {
+			return
+		}
+
+		ch := d.prediction.channelFor(v)
+		if ch.lastReceiver != nil && ch.lastReceiver != t {
+			ch.receiversClock = ch.receiversClock.join(ch.lastReceiver.clock)
+			ch.hasManyReceivers = true
+		}
+		ch.lastReceiver = t
+		t.syncClock()
+
+		// If a site receives from a new channel each time, the goroutine holds only the latest.
+		t.claims = slices.DeleteFunc(t.claims, func(c claim) bool {
+			isFromThisSite := c.channel != nil && c.site == site
+			return c.channel == ch || isFromThisSite
+		})
+		t.claims = append(t.claims, claim{resource: resource{channel: ch}, site: site})
+	})
+}

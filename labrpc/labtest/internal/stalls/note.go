@@ -1,0 +1,57 @@
+package stalls
+
+// A Note is the static description of a source line that a report may quote. The lab command
+// generates a table of notes for each file that it instruments. Each execution of a noted line is
+// a [Step].
+//
+// The command and this package may be from different releases, so the fields and their formats
+// must not change.
+type Note struct {
+	Place         // the meaning of Place.What depends on Kind
+	Package, Func string
+	Handler       bool // whether this is the first line of an RPC handler; Kind is then empty
+	Kind          Kind
+
+	// Helper marks a line that explains little by itself: it only copies values, or it is a
+	// condition in a short function without side effects.
+	Helper bool
+	// Until is the last line of the statement or function literal. For a condition, it is the last
+	// line of the code that the condition controls.
+	Until int
+	// Origin is unused. Code that earlier releases have instrumented still sets it.
+	Origin string
+
+	// Reads lists the variables that the line reads, separated by spaces. See [ParseVars].
+	Reads string
+	// Calls lists the names of the functions that the line calls, separated by spaces.
+	Calls string
+	// On lists, in the format of Reads, the variables that the line writes. For a condition, it
+	// lists the variables that the controlled code may write. For a Wait or a Signal, it lists the
+	// condition variables or channels.
+	On string
+}
+
+// FuncValue stands for a function without a name. It is the What of a function literal's [Begin]
+// note, and appears in Note.Calls for a call through a variable or a field.
+const FuncValue = "func"
+
+// A Kind says what a noted line does.
+type Kind string
+
+// The kinds of notes.
+const (
+	Begin     Kind = "begin"  // the first line of a function, which writes the parameters
+	Condition Kind = "if"     // the condition of a branch or a loop
+	Exit      Kind = "exit"   // a condition whose branch contains a return or a jump
+	Write     Kind = "write"  // a write to the field What of a server's state
+	Local     Kind = "local"  // a write to the local variable What, or to a part of it
+	Fill      Kind = "fill"   // a write to the field What of an RPC reply
+	Enter     Kind = "enter"  // the start of a statement that calls a function or may panic
+	Return    Kind = "return" // the start of a return statement
+	Range     Kind = "range"  // a loop whose result may depend on the iteration order of a map
+	Loop      Kind = "loop"   // an iteration of a loop that may retry a request
+	Signal    Kind = "signal" // a statement that wakes a waiting goroutine and never blocks
+	Wait      Kind = "wait"   // the start of the operation What, which may block
+	Send      Kind = "send"   // an RPC to the method What, which is "" unless it is a constant
+	Resume    Kind = "resume" // the end of a Wait or a Send
+)

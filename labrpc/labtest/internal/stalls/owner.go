@@ -1,0 +1,97 @@
+package stalls
+
+import (
+	"sync/atomic"
+	"time"
+
+	"6.824/labrpc/labtest/internal/goroutine"
+	"6.824/labrpc/labtest/internal/race"
+)
+
+// An Owner is what a goroutine belongs to: either a simulated process, or an actor, which is a
+// part of the test such as a client. It is the value of the goroutine's [goroutine.Group].
+type Owner struct {
+	Name      string
+	Group     goroutine.Group
+	Director  *Director                 // nil if the run has no director
+	Process   interface{ Alive() bool } // nil for an actor
+	Free      bool                      // whether the run looks for data races; see [Linger]
+	Restarted bool                      // whether the machine has run a process before this one
+
+	// Print records the owner's output in the trace. It is nil unless the run is traced.
+	Print func(text string)
+	// Panicked fails the run because the calling goroutine has panicked.
+	Panicked func(value any)
+	// NoteTime shows the run's watchdog that virtual time is advancing.
+	NoteTime func()
+	// Sibling creates an actor with the owner's name, and moves the calling goroutine to it.
+	Sibling func() *Owner
+	// NewServer creates an actor that handles the named server's requests from now on, and moves
+	// the calling goroutine to it.
+	NewServer func(name string) *Owner
+
+	// variables maps the address of each package-level variable to that of the owner's private
+	// copy. It is nil if the owner has no copies.
+	variables map[any]any
+	stopper   stopper
+	lastSpin  atomic.Pointer[spinWakeup]
+
+	// Director.mu guards the remaining fields.
+	hasVisitedSite bool
+	firstVisitAt   time.Duration
+	booted         bool
+	processOrder
+}
+
+// Current returns the owner of the calling goroutine, or nil outside of a simulation.
+func Current() *Owner {
+	o, _ := goroutine.Value().(*Owner)
+	return o
+}
+
+// Alive reports whether o is an actor, or a process that has not crashed.
+func (o *Owner) Alive() bool { return o.Process == nil || o.Process.Alive() }
+
+// Enter makes o the owner of the calling goroutine. The director treats the goroutine as a new one
+// from then on.
+func (o *Owner) Enter() {
+	o.Group.Enter()
+	if d := o.Director; d != nil {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		delete(d.tasks, goroutine.ID())
+	}
+}
+
+// Booted records that the process has been set up, and may get requests from now on.
+func (o *Owner) Booted() {
+	if d := o.Director; d != nil {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		o.bootRequests = o.allRequests
+		o.booted = true
+	}
+}
+
+// CatchesPanics reports whether a panic on one of o's goroutines should become a failure of the
+// run, which can be explained and shrunk, instead of ending the test binary.
+//
+// Catching needs a call by reflection, whose synchronization could hide a data race. Under the
+// race detector, only runs with stalls therefore catch panics.
+func (o *Owner) CatchesPanics() bool { return !race.Enabled || o.mayStall() }
+
+func (o *Owner) mayStall() bool { return o.Director != nil && o.Director.stallsEnabled }
+
+// CatchPanic recovers from a panic and fails the run. It must be deferred.
+//
+// A panic in a crashed process still ends the test binary, as it does in the course's tests. In a
+// run with stalls such a panic is ignored, because a stall may have kept the goroutine alive.
+func (o *Owner) CatchPanic() {
+	if !o.Alive() && !o.mayStall() {
+		return
+	}
+	value := recover()
+	if value != nil && o.Alive() {
+		o.Panicked(value)
+	}
+}
