@@ -89,7 +89,7 @@ var (
 		Name:  "an honest payment confirms",
 		Kind:  contract.Liveness,
 		Paper: "§5",
-		Act:   &sim.Act{Fields: []*regexp.Regexp{regexp.MustCompile(`(?i)pool|pending`)}},
+		Act:   &sim.Act{Fields: []*regexp.Regexp{poolNames}},
 	})
 	validPaymentIsAccepted = checks.Add(sim.Check{
 		Name:  "a valid payment is accepted",

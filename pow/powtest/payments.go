@@ -2,6 +2,7 @@ package powtest
 
 import (
 	"maps"
+	"runtime"
 	"slices"
 	"time"
 
@@ -134,9 +135,8 @@ func (n *network) confirmedAt(i int, p Payment, depth int) bool {
 func (n *network) Confirmed(p Payment, depth int) {
 	for i := range n.N {
 		if !n.confirmedAt(i, p, depth) {
-			n.FailAndExit(honestPaymentConfirms,
-				"a payment has not reached %d confirmations at %s within %v", depth, n.names[i],
-				n.settleBound())
+			n.FailWith(honestPaymentConfirms, n.unconfirmed(i, p, depth))
+			runtime.Goexit()
 		}
 	}
 	n.Count(countConfirmed)

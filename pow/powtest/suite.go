@@ -141,5 +141,5 @@ func protocolScenarios() []scenario {
 
 // acts gives the checks without an act of their own the last change of a node's chain.
 var acts = map[string]sim.Act{
-	"": {Fields: []*regexp.Regexp{regexp.MustCompile(`(?i)chain|tip|blocks`)}},
+	"": {Fields: []*regexp.Regexp{chainNames}},
 }

@@ -80,6 +80,8 @@ type audits struct {
 	lie      *lie          // that the scenario tells; nil if there is none
 	lies     map[Hash]bool // the blocks that a node has only if it believes the lie
 	falseTxs map[wire.Tx]bool
+
+	dropped map[wire.Tx]droppedPayment // the payments that were last seen leaving a chain
 }
 
 type audited struct {
@@ -92,7 +94,7 @@ func (n *network) newAudits() audits {
 		auditor: auditor{genesis: wire.Genesis(n.difficulty()), period: n.period(),
 			spacing: n.spacing(), genuine: map[wire.Tx]bool{}},
 		valid: make([]audited, n.N), lies: map[Hash]bool{}, falseTxs: map[wire.Tx]bool{},
-		miners: map[string]bool{}, sent: map[Hash]bool{},
+		miners: map[string]bool{}, sent: map[Hash]bool{}, dropped: map[wire.Tx]droppedPayment{},
 	}
 }
 
@@ -121,7 +123,9 @@ func (n *network) auditNode(i int, chain []wire.Block) []Block {
 		return last.outline
 	}
 	if flaws, _ := n.audit(chain); flaws != nil {
-		n.FailWith(n.blame(i, chain[flaws[0].height], flaws[0]))
+		check, breach := n.blame(i, chain[flaws[0].height], flaws[0])
+		breach.Item = linesAboutRule[flaws[0].rule]
+		n.FailWith(check, breach)
 		return nil
 	}
 	now := audited{slices.Clone(chain), outline(chain)}
@@ -133,6 +137,7 @@ func (n *network) auditNode(i int, chain []wire.Block) []Block {
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	n.recordDroppedPayments(i, last, now)
 	n.audits.valid[i] = now
 	return now.outline
 }
