@@ -12,58 +12,83 @@ import (
 	"6.824/labrpc/labtest/words"
 )
 
-// CatalogExt ends the names of files with short texts.
+// CatalogExt is the file extension of a catalog, which holds short texts in English and Chinese.
+// Package words describes the format.
 const CatalogExt = ".words"
 
-// Catalogs returns the files with short texts.
-func Catalogs(tree fs.FS) ([]string, error) { return filesWith(tree, CatalogExt) }
+// Catalogs returns the names of all catalog files in tree.
+func Catalogs(tree fs.FS) ([]string, error) { return findFiles(tree, CatalogExt) }
 
-// filesWith returns the files that have an extension, except in hidden folders.
-func filesWith(tree fs.FS, ext string) (names []string, err error) {
-	err = fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-		case entry.IsDir() && name != "." && entry.Name()[0] == '.':
+// findFiles returns the names of the files in tree that have the extension ext. It skips hidden
+// directories.
+func findFiles(tree fs.FS, ext string) ([]string, error) {
+	var names []string
+	err := fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		isHidden := name != "." && strings.HasPrefix(entry.Name(), ".")
+		if entry.IsDir() && isHidden {
 			return fs.SkipDir
-		case !entry.IsDir() && path.Ext(name) == ext:
+		}
+		if !entry.IsDir() && path.Ext(name) == ext {
 			names = append(names, name)
 		}
-		return err
+		return nil
 	})
 	return names, err
 }
 
-// StampCatalog returns a file of short texts with today's stamps, and an error for each text that
-// can't have one. A stamp is the hash of the English text, then that of the Chinese. So a change
-// to only the English shows, and needs same: the word that the translation is still right.
-func StampCatalog(file string, same bool) (string, error) {
-	c := words.Catalog{}
-	if err := c.Add(file); err != nil {
-		return file, err
+// StampCatalog takes the contents of a catalog file and returns them with up-to-date stamps. A
+// stamp stands next to the key of each text, and consists of a hash of the English followed by a
+// hash of the Chinese. The old stamp therefore reveals which language has been edited.
+//
+// If only the English of a text has changed, StampCatalog rejects the text unless
+// translationStillValid is set. It also rejects a text that lacks a language, or whose languages
+// have different placeholders. Rejected texts keep their old stamps, and the error lists them all.
+func StampCatalog(contents string, translationStillValid bool) (string, error) {
+	catalog := words.Catalog{}
+	if err := catalog.Add(contents); err != nil {
+		return contents, err
 	}
-	lines := strings.Split(file, "\n")
+
+	lines := strings.Split(contents, "\n")
 	var errs []error
-	for _, key := range slices.Sorted(maps.Keys(c)) {
-		t := c[key]
-		en := words.Placeholders(t.English)
-		zh := words.Placeholders(t.Chinese)
-		source := hash(t.English)[:6]
-		target := hash(t.Chinese)[:6]
-		problem := ""
-		switch {
-		case t.English == "":
-			problem = "has no English text"
-		case t.Chinese == "":
-			problem = "has no translation"
-		case !slices.Equal(en, zh):
-			problem = fmt.Sprintf("has the placeholders %v in English, but %v in Chinese", en, zh)
-		case !same && strings.HasSuffix(t.Stamp, target) && t.Stamp != source+target:
-			problem = "has changed in English only: translate it again, or confirm with -same"
-		default:
-			lines[t.Line-1] = key + " " + source + target
+	for _, key := range slices.Sorted(maps.Keys(catalog)) {
+		text := catalog[key]
+		stamp, err := newStamp(text, translationStillValid)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("line %d: %s %w", text.Line, key, err))
 			continue
 		}
-		errs = append(errs, fmt.Errorf("line %d: %s %s", t.Line, key, problem))
+		lines[text.Line-1] = key + " " + stamp
 	}
 	return strings.Join(lines, "\n"), errors.Join(errs...)
+}
+
+// newStamp returns the stamp for text, or the reason why [StampCatalog] rejects the text.
+func newStamp(text words.Text, translationStillValid bool) (string, error) {
+	if text.English == "" {
+		return "", errors.New("has no English text")
+	}
+	if text.Chinese == "" {
+		return "", errors.New("has no translation")
+	}
+	englishPlaceholders := words.Placeholders(text.English)
+	chinesePlaceholders := words.Placeholders(text.Chinese)
+	if !slices.Equal(englishPlaceholders, chinesePlaceholders) {
+		return "", fmt.Errorf("has the placeholders %v in English, but %v in Chinese",
+			englishPlaceholders, chinesePlaceholders)
+	}
+
+	const digitsPerLanguage = 6
+	englishHash := hash(text.English)[:digitsPerLanguage]
+	chineseHash := hash(text.Chinese)[:digitsPerLanguage]
+	stamp := englishHash + chineseHash
+	onlyEnglishChanged := text.Stamp != stamp && strings.HasSuffix(text.Stamp, chineseHash)
+	if onlyEnglishChanged && !translationStillValid {
+		return "", errors.New(
+			"has changed in English only: translate it again, or confirm with -same")
+	}
+	return stamp, nil
 }

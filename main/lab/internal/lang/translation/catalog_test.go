@@ -16,7 +16,7 @@ const root = "../../../../.."
 
 // eachFile calls visit with the repository's files that have an extension.
 func eachFile(t *testing.T, ext string, visit func(name, text string)) {
-	names, err := filesWith(os.DirFS(root), ext)
+	names, err := findFiles(os.DirFS(root), ext)
 	require.NoError(t, err)
 	for _, name := range names {
 		if !strings.HasSuffix(name, "_test.go") {

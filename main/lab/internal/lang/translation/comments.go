@@ -1,6 +1,7 @@
 package translation
 
 import (
+	"bytes"
 	"go/format"
 	"go/scanner"
 	"go/token"
@@ -10,70 +11,107 @@ import (
 	"6.824/main/internal/screen"
 )
 
-// CodeExt ends the name of a skeleton's Go file. The passages of such a document are its comments.
+// CodeExt is the extension of the Go files in a lab's skeleton (the starter code for students).
+// Only the comments of these files are translated.
 const CodeExt = ".go.txt"
 
-// A comment is a paragraph or a list item in the // comments of Go code.
+// A comment is one paragraph or list item in the // comments of Go code. It may span several lines.
 type comment struct {
-	text     string // on one line, without the slashes
-	from, to int    // in the code
-	line     int
-	lead     string // what stands before the text: the slashes, and the dash of an item
-	indent   string // of its lines
-	trailing bool   // it follows code
+	text       string // the words, joined into one line and without the marker
+	start, end int    // byte offsets in the code
+	line       int    // number of the first line
+	marker     string // the characters before the text: "// ", or "//   - " for a list item
+	linePrefix string // the indentation or code that precedes the marker on its line
 }
 
-// commentsOf returns the comments of Go code, without directives and indented examples.
-func commentsOf(code string) (all []comment) {
-	var s scanner.Scanner
+// followsCode reports whether the comment is at the end of a line of code.
+func (c comment) followsCode() bool { return strings.TrimSpace(c.linePrefix) != "" }
+
+// isDirectlyBelow reports whether c starts on the line after previous, and neither comment shares
+// a line with code.
+func (c comment) isDirectlyBelow(previous comment, code string) bool {
+	if c.followsCode() || previous.followsCode() {
+		return false
+	}
+	return code[previous.end:c.start] == "\n"+c.linePrefix
+}
+
+// wrap breaks text into lines that fit in the place of the comment. It starts every line but the
+// first with indentation and slashes.
+func (c comment) wrap(text string) string {
+	const lineWidth, tabWidth = 100, 4
+	if c.followsCode() {
+		return text
+	}
+	width := lineWidth - tabWidth*len(c.linePrefix) - len(c.marker)
+	continuationMarker := strings.Replace(c.marker, "-", " ", 1)
+	return screen.Wrap(text, width, "\n"+c.linePrefix+continuationMarker)
+}
+
+// findComments returns the comments of Go code, except for directives and tab-indented examples.
+func findComments(code string) []comment {
+	var lexer scanner.Scanner
 	file := token.NewFileSet().AddFile("", -1, len(code))
-	s.Init(file, []byte(code), nil, scanner.ScanComments)
-	for pos, tok, lit := s.Scan(); tok != token.EOF; pos, tok, lit = s.Scan() {
-		text, isProse := strings.CutPrefix(lit, "// ")
+	lexer.Init(file, []byte(code), nil, scanner.ScanComments)
+
+	var comments []comment
+	for {
+		pos, tok, literal := lexer.Scan()
+		if tok == token.EOF {
+			return comments
+		}
+		text, isProse := strings.CutPrefix(literal, "// ")
 		if tok != token.COMMENT || !isProse {
 			continue
 		}
-		from := file.Offset(pos)
-		before := code[strings.LastIndexByte(code[:from], '\n')+1 : from]
-		text, isItem := strings.CutPrefix(strings.TrimSpace(text), "- ")
-		c := comment{text: text, from: from, to: from + len(lit), line: file.Line(pos),
-			lead: strings.TrimSuffix(lit, text), indent: before,
-			trailing: strings.TrimSpace(before) != ""}
-		begins := isItem || strings.HasPrefix(text, "Part ")
-		if last := len(all) - 1; last >= 0 && !all[last].trailing && !c.trailing &&
-			code[all[last].to:from] == "\n"+before && !begins {
-			all[last].text, all[last].to = all[last].text+" "+text, c.to
+
+		text, isListItem := strings.CutPrefix(strings.TrimSpace(text), "- ")
+		start := file.Offset(pos)
+		lineStart := strings.LastIndexByte(code[:start], '\n') + 1
+		current := comment{
+			text:       text,
+			start:      start,
+			end:        start + len(literal),
+			line:       file.Line(pos),
+			marker:     strings.TrimSuffix(literal, text),
+			linePrefix: code[lineStart:start],
+		}
+
+		// Instructions such as "Part 2A: ..." start a new paragraph even without a blank line.
+		startsParagraph := len(comments) == 0 || isListItem || strings.HasPrefix(text, "Part ")
+		if startsParagraph || !current.isDirectlyBelow(comments[len(comments)-1], code) {
+			comments = append(comments, current)
 			continue
 		}
-		all = append(all, c)
+		previous := &comments[len(comments)-1]
+		previous.text += " " + current.text
+		previous.end = current.end
 	}
-	return all
 }
 
-// ChineseCode returns a Go file with its comments in Chinese, as far as they are translated.
+// ChineseCode returns the named Go file with its comments in Chinese. Comments that have no
+// translation stay in English.
 func ChineseCode(tree fs.FS, name string) ([]byte, error) {
 	code, err := readFile(tree, name)
 	if err != nil {
 		return nil, err
 	}
-	p, err := Load(tree, name)
+	translations, err := Load(tree, name)
 	if err != nil {
 		return nil, err
 	}
-	const width, tab = 100, 4
-	var out strings.Builder
-	done := 0
-	for _, c := range commentsOf(code) {
-		text := p.Of(c.text)
-		if text == c.text {
+
+	var out bytes.Buffer
+	offset := 0 // code[:offset] has been processed
+	for _, comment := range findComments(code) {
+		chinese := translations.Of(comment.text)
+		if chinese == comment.text {
 			continue
 		}
-		if !c.trailing {
-			text = screen.Wrap(text, width-tab*len(c.indent)-len(c.lead),
-				"\n"+c.indent+strings.Replace(c.lead, "-", " ", 1))
-		}
-		out.WriteString(code[done:c.from] + c.lead + text)
-		done = c.to
+		out.WriteString(code[offset:comment.start])
+		out.WriteString(comment.marker + comment.wrap(chinese))
+		offset = comment.end
 	}
-	return format.Source([]byte(out.String() + code[done:]))
+	out.WriteString(code[offset:])
+	return format.Source(out.Bytes())
 }

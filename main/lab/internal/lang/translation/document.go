@@ -1,154 +1,145 @@
 package translation
 
 import (
-	"errors"
-	"fmt"
 	"io/fs"
 	"path"
 	"regexp"
-	"slices"
 	"strings"
-	"unicode"
 
 	"6.824/labrpc/labtest/words"
 )
 
-// Document is an English document with what is translated of it.
+// A Document is an English document together with the translations of its passages.
 type Document struct {
-	tree       fs.FS
-	name       string
-	plain      bool // its passages are plain text: hints, or the comments of Go code
-	parts      []part
-	translated Passages
+	tree         fs.FS
+	name         string // path of the English file in tree
+	isPlainText  bool   // true for hints and Go comments, false for Markdown
+	passages     []passage
+	translations Passages
 }
 
-// part is a passage, or a block that stays as it is.
-type part struct {
-	text  string
-	prose bool
-	line  int
+// A passage is a piece of an English document that is translated or copied as a whole.
+type passage struct {
+	text    string
+	isProse bool // false for passages that are copied unchanged, such as code blocks
+	line    int  // number of the first line in the English file
 }
 
-// hintText matches the fields of package hints that people read, and the headlines of checks.
-var hintText = regexp.MustCompile(`(?m)^(?:(?:What|Harm|Rule|Text):|Check:.*? \|)(.*(?:\n +.*)*)`)
-
-// Read reads a document and its translation.
+// Read reads the named English document and its translation, if there is one.
 func Read(tree fs.FS, name string) (*Document, error) {
 	text, err := readFile(tree, name)
 	if err != nil {
 		return nil, err
 	}
-	d := &Document{tree: tree, name: name}
+
+	doc := &Document{tree: tree, name: name}
 	switch {
 	case strings.HasSuffix(name, CodeExt):
-		d.plain = true
-		for _, c := range commentsOf(text) {
-			d.parts = append(d.parts, part{c.text, true, c.line})
-		}
+		doc.isPlainText = true
+		doc.passages = splitCode(text)
 	case path.Base(name) == "hints.txt":
-		d.plain = true
-		for _, m := range hintText.FindAllStringSubmatchIndex(text, -1) {
-			d.parts = append(d.parts, part{strings.Join(strings.Fields(text[m[2]:m[3]]), " "), true,
-				1 + strings.Count(text[:m[0]], "\n")})
-		}
+		doc.isPlainText = true
+		doc.passages = splitHints(text)
 	default:
-		for _, b := range Split([]byte(text)) {
-			if !strings.HasPrefix(b.Text, "<!--") { // a remark, or the recipe of a tour's run
-				d.parts = append(d.parts,
-					part{strings.TrimRight(b.Text, "\n"), b.isProse(), b.Line})
-			}
-		}
+		doc.passages = splitMarkdown(text)
 	}
-	d.translated, err = Load(tree, name)
-	return d, err
+	doc.translations, err = Load(tree, name)
+	return doc, err
+}
+
+// splitCode returns a passage for each comment in Go code.
+func splitCode(code string) []passage {
+	var passages []passage
+	for _, c := range findComments(code) {
+		passages = append(passages, passage{text: c.text, isProse: true, line: c.line})
+	}
+	return passages
+}
+
+// hintText captures the human-readable text in a hints file (see package hints), including indented
+// continuation lines. It matches fields such as "What: TEXT" and "Check: name | TEXT".
+var hintText = regexp.MustCompile(`(?m)^(?:(?:What|Harm|Rule|Text):|Check:.*? \|)(.*(?:\n +.*)*)`)
+
+// splitHints returns a passage for each human-readable field in a hints file.
+func splitHints(text string) []passage {
+	var passages []passage
+	for _, match := range hintText.FindAllStringSubmatchIndex(text, -1) {
+		start, end := match[2], match[3] // bounds of the captured text
+		passages = append(passages, passage{
+			text:    collapseSpace(text[start:end]),
+			isProse: true,
+			line:    1 + strings.Count(text[:start], "\n"),
+		})
+	}
+	return passages
+}
+
+// splitMarkdown returns a passage for each top-level Markdown block, except for HTML comments.
+func splitMarkdown(text string) []passage {
+	var passages []passage
+	for _, block := range Split([]byte(text)) {
+		if strings.HasPrefix(block.Text, "<!--") {
+			continue
+		}
+		passages = append(passages, passage{
+			text:    strings.TrimRight(block.Text, "\n"),
+			isProse: block.isProse(),
+			line:    block.Line,
+		})
+	}
+	return passages
 }
 
 // Begun reports whether any passage has been translated.
-func (d *Document) Begun() bool { return len(d.translated) > 0 }
+func (d *Document) Begun() bool { return len(d.translations) > 0 }
 
 // Empty reports whether the document has nothing to translate.
-func (d *Document) Empty() bool { return len(d.parts) == 0 }
+func (d *Document) Empty() bool { return len(d.passages) == 0 }
 
-// missing returns the passages without a translation, each once.
-func (d *Document) missing() (parts []part) {
+// untranslatedPassages returns the prose passages that have no translation, without duplicates.
+func (d *Document) untranslatedPassages() []passage {
+	var untranslated []passage
 	seen := map[string]bool{}
-	for _, p := range d.parts {
-		if id := hash(p.text); p.prose && d.translated[id] == "" && !seen[id] {
-			seen[id] = true
-			parts = append(parts, p)
-		}
-	}
-	return parts
-}
-
-// Check returns an error if a passage has no translation, or one that does not fit it.
-func (d *Document) Check() error {
-	var errs []error
-	if m := d.missing(); len(m) > 0 {
-		errs = append(errs, fmt.Errorf("%s:%d: %d new or changed passages have no translation: "+
-			"go run ./main/lab/translate -todo %[1]s", d.name, m[0].line, len(m)))
-	}
-	for _, p := range d.parts {
-		if chinese := d.translated[hash(p.text)]; p.prose && chinese != "" {
-			errs = append(errs, d.compare(p, chinese))
-		}
-	}
-	return errors.Join(errs...)
-}
-
-// sentence matches English prose, as opposed to a name or a title.
-var sentence = regexp.MustCompile(`\b[a-z]+ [a-z]+ [a-z]+\b`)
-
-// compare returns an error if a text can't be the translation of a passage.
-func (d *Document) compare(p part, chinese string) error {
-	want := shape(englishLinks(p.text, d.name))
-	got := shape(chinese)
-	if d.plain { // but the file must read back as it was written
-		want = []string{"Paragraph"}
-		got = nil
-		for _, b := range Split([]byte(chinese)) {
-			got = append(got, b.Node.Kind().String())
-		}
-	}
-	problem := ""
-	switch {
-	case !slices.Equal(want, got):
-		problem = fmt.Sprintf("lacks %q, and adds %q", without(want, got), without(got, want))
-	case sentence.MatchString(p.text) &&
-		!strings.ContainsFunc(chinese, func(r rune) bool { return unicode.Is(unicode.Han, r) }):
-		problem = "has no Chinese"
-	default:
-		return nil
-	}
-	return fmt.Errorf("%s:%d: the translation of %s %s", d.name, p.line, hash(p.text), problem)
-}
-
-// File returns the text of the translation's file.
-func (d *Document) File() string {
-	base := path.Base(d.name)
-	blocks := []string{"> " + words.ModelMade(words.Chinese) + " [English](" + base + ")"}
-	written := map[string]bool{}
-	for _, p := range d.parts {
+	for _, p := range d.passages {
 		id := hash(p.text)
-		chinese := d.translated[id]
-		switch {
-		case d.plain && (chinese == "" || written[id]):
-		case !p.prose || chinese == "":
-			blocks = append(blocks, p.text)
-		default:
-			blocks = append(blocks, "<!-- "+id+" -->\n"+chineseLinks(chinese, d.name, d.tree))
+		if p.isProse && d.translations[id] == "" && !seen[id] {
+			seen[id] = true
+			untranslated = append(untranslated, p)
 		}
-		written[id] = true
+	}
+	return untranslated
+}
+
+// File returns the contents of the translation file, in the format that [Load] reads. The file of a
+// Markdown document is meant to be read by people, so it also contains the untranslated passages.
+// The file of a plain text document contains only the translations, each of them once.
+func (d *Document) File() string {
+	notice := "> " + words.ModelMade(words.Chinese) + " [English](" + path.Base(d.name) + ")"
+	blocks := []string{notice}
+	seen := map[string]bool{}
+	for _, passage := range d.passages {
+		id := hash(passage.text)
+		if d.isPlainText && seen[id] {
+			continue
+		}
+		seen[id] = true
+
+		chinese := d.translations[id]
+		if passage.isProse && chinese != "" {
+			blocks = append(blocks, "<!-- "+id+" -->\n"+chineseLinks(chinese, d.name, d.tree))
+		} else if !d.isPlainText {
+			blocks = append(blocks, passage.text)
+		}
 	}
 	return strings.Join(blocks, "\n\n") + "\n"
 }
 
-// Chinese returns a Markdown document without the marks of its file. Passages that have no
-// translation stay English.
+// Chinese returns a Markdown document in Chinese, without the notice and the hash comments of the
+// translation file. Passages that have no translation stay in English.
 func (d *Document) Chinese() string {
 	var blocks []string
-	for _, p := range d.parts {
-		blocks = append(blocks, d.translated.Of(p.text))
+	for _, p := range d.passages {
+		blocks = append(blocks, d.translations.Of(p.text))
 	}
 	return strings.Join(blocks, "\n\n") + "\n"
 }

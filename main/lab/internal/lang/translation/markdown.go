@@ -3,8 +3,6 @@ package translation
 import (
 	"bytes"
 	"fmt"
-	"io/fs"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,35 +14,46 @@ import (
 	gmtext "github.com/yuin/goldmark/text"
 )
 
+// parser parses CommonMark with tables.
 var parser = goldmark.New(goldmark.WithExtensions(extension.Table)).Parser()
 
-// Block is a top-level block of Markdown.
+// A Block is a top-level block of Markdown, such as a paragraph, a heading or a whole list.
 type Block struct {
 	Node ast.Node
-	Text string // as it is written, with one newline at its end
-	Line int
+	Text string // the block's source text, ending in exactly one newline
+	Line int    // number of the first line, starting at 1
 }
 
-// Split returns the blocks of CommonMark with tables.
-func Split(source []byte) (blocks []Block) {
-	lineStart := func(n ast.Node) int {
-		if n == nil {
-			return len(source)
+// Split parses Markdown source and returns its top-level blocks.
+func Split(source []byte) []Block {
+	var blocks []Block
+	root := parser.Parse(gmtext.NewReader(source))
+	for node := root.FirstChild(); node != nil; node = node.NextSibling() {
+		start := lineStart(node, source)
+		end := len(source)
+		if next := node.NextSibling(); next != nil {
+			end = lineStart(next, source)
 		}
-		if n.Kind() == extast.KindTable { // its position is that of a paragraph just above it
-			n = n.FirstChild()
-		}
-		return bytes.LastIndexByte(source[:n.Pos()], '\n') + 1
-	}
-	for n := parser.Parse(gmtext.NewReader(source)).FirstChild(); n != nil; n = n.NextSibling() {
-		from := lineStart(n)
-		to := lineStart(n.NextSibling())
-		blocks = append(blocks, Block{n, strings.TrimRight(string(source[from:to]), " \t\n") + "\n",
-			1 + bytes.Count(source[:from], []byte("\n"))})
+		blocks = append(blocks, Block{
+			Node: node,
+			Text: strings.TrimRight(string(source[start:end]), " \t\n") + "\n",
+			Line: 1 + bytes.Count(source[:start], []byte("\n")),
+		})
 	}
 	return blocks
 }
 
+// lineStart returns the offset in source of the line on which node starts.
+func lineStart(node ast.Node, source []byte) int {
+	// If a table directly follows a paragraph, goldmark gives the table the paragraph's position.
+	// The position of the header row is correct.
+	if node.Kind() == extast.KindTable {
+		node = node.FirstChild()
+	}
+	return bytes.LastIndexByte(source[:node.Pos()], '\n') + 1
+}
+
+// htmlTag matches an HTML tag or comment.
 var htmlTag = regexp.MustCompile(`(?s)<!--.*?-->|<[^>]*>`)
 
 // isProse reports whether a block has something to translate.
@@ -58,90 +67,58 @@ func (b Block) isProse() bool {
 	return true
 }
 
-// shape returns what a translation must keep of a passage, sorted: its blocks, items and cells,
-// its code, links and bold parts.
-func shape(passage string) (parts []string) {
-	source := []byte(passage)
+// structureOf returns a sorted list of the Markdown elements that a translation must preserve:
+// blocks, list items, table cells, code, links and bold text. For "Run `lab`, see [here](a.md)."
+// the list is "Paragraph", "`lab`", "link to a.md".
+func structureOf(markdown string) []string {
+	source := []byte(markdown)
+	var elements []string
 	var visit func(ast.Node)
-	visit = func(n ast.Node) {
-		switch n := n.(type) {
-		case *ast.Document, *ast.Text, *ast.TextBlock, *ast.String:
-		case *ast.Heading:
-			parts = append(parts, fmt.Sprint("Heading ", n.Level))
-		case *ast.Emphasis:
-			if n.Level == 2 {
-				parts = append(parts, "**bold** (which needs a space if it ends in punctuation)")
-			}
-		case *ast.Link:
-			parts = append(parts, "link to "+string(n.Destination))
-		case *ast.Image:
-			parts = append(parts, "picture "+string(n.Destination))
-		case *ast.CodeSpan:
-			var code []string
-			for c := n.FirstChild(); c != nil; c = c.NextSibling() {
-				code = append(code, strings.Fields(string(c.(*ast.Text).Value(source)))...)
-			}
-			parts = append(parts, "`"+strings.Join(code, " ")+"`")
-		case *ast.CodeBlock, *ast.FencedCodeBlock:
-			parts = append(parts, "code "+strings.TrimSpace(string(n.Lines().Value(source))))
-		case *ast.HTMLBlock:
-			for _, tag := range htmlTag.FindAllString(string(n.Lines().Value(source)), -1) {
-				parts = append(parts, strings.Fields(tag)[0])
-			}
-		default:
-			parts = append(parts, n.Kind().String())
-		}
-		for c := n.FirstChild(); c != nil; c = c.NextSibling() {
-			visit(c)
+	visit = func(node ast.Node) {
+		elements = append(elements, describeNode(node, source)...)
+		for child := node.FirstChild(); child != nil; child = child.NextSibling() {
+			visit(child)
 		}
 	}
 	visit(parser.Parse(gmtext.NewReader(source)))
-	slices.Sort(parts)
-	return parts
+	slices.Sort(elements)
+	return elements
 }
 
-// without returns the items of a that b does not have as often.
-func without(a, b []string) []string {
-	a = slices.Clone(a)
-	for _, item := range b {
-		if i := slices.Index(a, item); i >= 0 {
-			a = slices.Delete(a, i, i+1)
+// describeNode returns the entries that a single node contributes to [structureOf]. Translators see
+// these entries in error messages.
+func describeNode(node ast.Node, source []byte) []string {
+	switch node := node.(type) {
+	case *ast.Document, *ast.Text, *ast.TextBlock, *ast.String:
+		return nil
+	case *ast.Heading:
+		return []string{fmt.Sprint("Heading ", node.Level)}
+	case *ast.Emphasis:
+		const boldLevel = 2
+		if node.Level != boldLevel {
+			return nil
 		}
+		return []string{"**bold** (which needs a space if it ends in punctuation)"}
+	case *ast.Link:
+		return []string{"link to " + string(node.Destination)}
+	case *ast.Image:
+		return []string{"picture " + string(node.Destination)}
+	case *ast.CodeSpan:
+		var code []string
+		for child := node.FirstChild(); child != nil; child = child.NextSibling() {
+			line := child.(*ast.Text).Value(source)
+			code = append(code, strings.Fields(string(line))...)
+		}
+		return []string{"`" + strings.Join(code, " ") + "`"}
+	case *ast.CodeBlock, *ast.FencedCodeBlock:
+		return []string{"code " + strings.TrimSpace(string(node.Lines().Value(source)))}
+	case *ast.HTMLBlock:
+		var tags []string
+		for _, tag := range htmlTag.FindAllString(string(node.Lines().Value(source)), -1) {
+			tags = append(tags, strings.Fields(tag)[0]) // attributes may be translated
+		}
+		return tags
+	default:
+		return []string{node.Kind().String()}
 	}
-	return a
-}
-
-var link = regexp.MustCompile(`\]\([^()\s]+\)`)
-
-// mapLinks replaces the targets of a passage's links and pictures.
-func mapLinks(passage string, to func(target string) string) string {
-	return link.ReplaceAllStringFunc(passage, func(s string) string {
-		return "](" + to(s[len("]("):len(s)-1]) + ")"
-	})
-}
-
-// chineseLinks points the links of a translated passage at translations. A link to a heading, and
-// one to the translation itself, lead to the English.
-func chineseLinks(passage, document string, tree fs.FS) string {
-	dir, base := path.Split(document)
-	return mapLinks(passage, func(target string) string {
-		if target[0] == '#' {
-			return base + target
-		}
-		if _, err := fs.Stat(tree, Name(path.Join(dir, target))); err == nil && target != base &&
-			strings.HasSuffix(strings.TrimSuffix(target, ".txt"), ".md") {
-			return Name(target)
-		}
-		return target
-	})
-}
-
-// englishLinks undoes chineseLinks.
-func englishLinks(passage, document string) string {
-	return mapLinks(passage, func(target string) string {
-		if heading, ok := strings.CutPrefix(target, path.Base(document)+"#"); ok {
-			return "#" + heading
-		}
-		return strings.Replace(target, infix+"md", ".md", 1)
-	})
 }

@@ -1,36 +1,44 @@
-// Package translation keeps the Chinese texts in step with the English ones: the short texts of
-// package words, and documents.
+// Package translation keeps the project's Chinese texts in sync with the English originals. It
+// handles two kinds of files: catalogs of short texts (see package words), and documents.
 //
-// A document is Markdown, a file of hints, or the comments of a skeleton's Go file. Its
-// translation lies beside it, as README.zh.md, hints.zh.txt or raft.zh.go.txt. There each passage
-// follows a comment with the hash of its English source, so a passage that has changed has no
-// translation. The code blocks of Markdown are copies of the English ones.
+// A document is a Markdown file, a hints file, or the comments of a skeleton's Go file. Its
+// translation is stored in the same directory, for example as README.zh.md, hints.zh.txt or
+// raft.zh.go.txt.
+//
+// The unit of translation is a passage, such as a paragraph or a heading. In the translated file,
+// each passage follows an HTML comment with the hash of the English passage. Editing the English
+// changes the hash, so the passage counts as untranslated again. Markdown code blocks are copied
+// from the English document.
 package translation
 
 import (
-	"crypto/sha256"
-	"errors"
-	"fmt"
 	"io/fs"
 	"path"
-	"regexp"
 	"strings"
-
-	"6.824/labrpc/labtest/textfile"
 )
 
-// Documents are the patterns of the documents that readers of Chinese get.
-var Documents = []string{"README.md", "*/TOUR.md", "main/agreement/TOUR.md",
-	"main/docs/install.md", "main/docs/run.md", "main/docs/failures.md", "main/docs/labs.md",
+// Documents lists glob patterns for the documents that must have a Chinese translation.
+var Documents = []string{
+	"README.md",
+	"*/TOUR.md",
+	"main/agreement/TOUR.md",
+	"main/docs/install.md",
+	"main/docs/run.md",
+	"main/docs/failures.md",
+	"main/docs/labs.md",
 	"main/docs/glossary.md",
-	"*/*/hints.txt", "*/*/*/hints.txt", "*/*/*/*/hints.txt", "*/*/*/*/*/hints.txt",
+	"*/*/hints.txt",
+	"*/*/*/hints.txt",
+	"*/*/*/*/hints.txt",
+	"*/*/*/*/*/hints.txt",
 	"main/lab/internal/learn/skeleton/*.md",
 	"main/lab/internal/learn/skeleton/labs/*/README.md.txt",
 	"main/lab/internal/learn/skeleton/labs/*/*" + CodeExt,
 	"main/lab/internal/learn/skeleton/protocol/*" + CodeExt,
-	"main/lab/internal/learn/handout/README.md.txt"}
+	"main/lab/internal/learn/handout/README.md.txt",
+}
 
-// Find returns the documents that match patterns, without translations.
+// Find returns the names of the English documents in tree that match the glob patterns.
 func Find(tree fs.FS, patterns []string) (names []string) {
 	for _, pattern := range patterns {
 		found, _ := fs.Glob(tree, pattern) // only a malformed pattern fails
@@ -43,61 +51,14 @@ func Find(tree fs.FS, patterns []string) (names []string) {
 	return names
 }
 
-const infix = ".zh."
+// chineseInfix replaces the first dot of a file name to give the name of the file's translation.
+const chineseInfix = ".zh."
 
 // Name returns the name of a document's translation: README.zh.md for README.md.
 func Name(document string) string {
 	dir, base := path.Split(document)
-	return dir + strings.Replace(base, ".", infix, 1)
+	return dir + strings.Replace(base, ".", chineseInfix, 1)
 }
 
 // IsChinese reports whether a file is the translation of a document.
-func IsChinese(name string) bool { return strings.Contains(path.Base(name), infix) }
-
-// hash identifies a text, however its lines are broken.
-func hash(text string) string {
-	return fmt.Sprintf("%.4x", sha256.Sum256([]byte(strings.Join(strings.Fields(text), " "))))
-}
-
-// Passages are Chinese texts by the hash of the English. Their links are those of the English.
-type Passages map[string]string
-
-var marker = regexp.MustCompile(`^<!-- ([0-9a-f]{8}) -->$`)
-
-// Load returns the translated passages of a document; none if it has no translation.
-func Load(tree fs.FS, document string) (Passages, error) {
-	text, err := readFile(tree, Name(document))
-	if errors.Is(err, fs.ErrNotExist) {
-		return Passages{}, nil
-	}
-	p := Passages{}
-	blocks := Split([]byte(text))
-	for i := 0; i+1 < len(blocks); i++ {
-		if m := marker.FindStringSubmatch(strings.TrimSpace(blocks[i].Text)); m != nil {
-			p[m[1]] = englishLinks(strings.TrimSpace(blocks[i+1].Text), document)
-		}
-	}
-	return p, err
-}
-
-// Of returns the translation of a passage, or the passage itself if it has none.
-func (p Passages) Of(english string) string {
-	if chinese, ok := p[hash(english)]; ok {
-		return chinese
-	}
-	return english
-}
-
-// readFile returns a file as UTF-8 with LF, however it was saved.
-func readFile(tree fs.FS, name string) (string, error) {
-	f, err := tree.Open(name)
-	if err != nil {
-		return "", err
-	}
-	defer f.Close()
-	var text strings.Builder
-	if _, err := textfile.Decode(f).WriteTo(&text); err != nil {
-		return "", fmt.Errorf("%s: %w", name, err)
-	}
-	return strings.ReplaceAll(text.String(), "\r\n", "\n"), nil
-}
+func IsChinese(name string) bool { return strings.Contains(path.Base(name), chineseInfix) }

@@ -1,11 +1,15 @@
-// Package zh has the Chinese of reports, stories, summaries and grades: a catalog for each area of
-// the source, with the translations of its keys (see [contract.Message]). The test kit must not
-// import it, or the playground would grow.
+// Package zh holds the Chinese translations of the messages in reports, timelines, summaries and
+// grades. Each area of the source tree has its own catalog, a .po file that maps English message
+// keys (see [contract.Message]) to Chinese.
+//
+// The test kit, labtest, must not import this package. The embedded catalogs would increase the
+// size of the playground's WebAssembly programs.
 package zh
 
 import (
 	"embed"
 	"io/fs"
+	"slices"
 	"sync"
 
 	"6.824/labrpc/labtest/contract"
@@ -13,60 +17,66 @@ import (
 )
 
 //go:embed *.po
-var embedded embed.FS
+var catalogFiles embed.FS
 
-// For returns the translation into a language, which is nil for English. Don't change it.
+// For returns the translation table for lang, or nil for English. The table is shared, so the
+// caller must not modify it.
 func For(lang words.Language) contract.Translation {
 	if lang != words.Chinese {
 		return nil
 	}
-	return chinese()
+	return loadChinese()
 }
 
-var chinese = sync.OnceValue(func() contract.Translation {
-	catalogs, err := readAll(embedded)
+// loadChinese builds the Chinese translation table on first use.
+var loadChinese = sync.OnceValue(func() contract.Translation {
+	catalogs, err := readCatalogs(catalogFiles)
 	if err != nil {
-		panic(err) // the tests read the same files
+		panic(err) // unreachable: the tests parse the same embedded files
 	}
-	t := merge(catalogs)
-	addJoins(t)
-	return t
+	table := mergeCatalogs(catalogs)
+	addListFormats(table)
+	return table
 })
 
-// addJoins adds full-width punctuation for what [contract.Join] makes.
-func addJoins(t contract.Translation) {
-	const most = 12
-	for english, wide := range map[string]string{", ": "，", "; ": "；", ": ": "：", ";\n": "；\n"} {
-		parts := []contract.Message{contract.Verbatim("first")}
-		for len(parts) < most {
-			parts = append(parts, parts[0])
-			t[contract.Join(english, parts...).Key] = contract.Join(wide, parts...).Key
+// fullWidthSeparators maps English list separators to their Chinese forms.
+var fullWidthSeparators = map[string]string{", ": "，", "; ": "；", ": ": "：", ";\n": "；\n"}
+
+// addListFormats adds translations for the formats that [contract.Join] generates at run time, so
+// that Chinese lists get full-width punctuation. Each separator and list length has its own format.
+func addListFormats(table contract.Translation) {
+	const maxItems = 12 // longer lists keep the English separator
+	for english, chinese := range fullWidthSeparators {
+		for count := 2; count <= maxItems; count++ {
+			items := slices.Repeat([]contract.Message{contract.Verbatim("item")}, count)
+			table[contract.Join(english, items...).Key] = contract.Join(chinese, items...).Key
 		}
 	}
 }
 
-// readAll reads the catalogs in a directory.
-func readAll(dir fs.FS) (all []*catalog, err error) {
+// readCatalogs parses all catalog files in dir.
+func readCatalogs(dir fs.FS) ([]*catalog, error) {
 	names, err := fs.Glob(dir, "*"+Ext)
 	if err != nil {
 		return nil, err
 	}
+	var catalogs []*catalog
 	for _, name := range names {
 		text, err := fs.ReadFile(dir, name)
 		if err != nil {
 			return nil, err
 		}
-		c, err := parse(name, string(text))
+		c, err := parseCatalog(name, string(text))
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, c)
+		catalogs = append(catalogs, c)
 	}
-	return all, nil
+	return catalogs, nil
 }
 
-// merge returns the entries of all catalogs that have a translation.
-func merge(catalogs []*catalog) contract.Translation {
+// mergeCatalogs combines catalogs into one table. It skips entries with an empty translation.
+func mergeCatalogs(catalogs []*catalog) contract.Translation {
 	t := contract.Translation{}
 	for _, c := range catalogs {
 		for _, e := range c.entries {

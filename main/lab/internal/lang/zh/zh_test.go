@@ -92,11 +92,11 @@ func TestLongEntriesAreWrapped(t *testing.T) {
 	want := entry{key: strings.Repeat("a \"b\"\n", 40), chinese: strings.Repeat("任期，", 40)}
 	text := po(want.key, want.chinese)
 	require.Equal(t, 7, strings.Count(text, "\n"), text)
-	c, err := parse("a.po", strings.ReplaceAll(text, "\n", "\r\n"))
+	c, err := parseCatalog("a.po", strings.ReplaceAll(text, "\n", "\r\n"))
 	require.NoError(t, err)
 	require.Equal(t, []entry{want}, c.entries)
 	for _, bad := range []string{`msgstr "a"`, `"a"`, "msgid \"a\"\nmsgid \"b\"", `msgid a`} {
-		_, err := parse("a.po", bad)
+		_, err := parseCatalog("a.po", bad)
 		require.ErrorContains(t, err, "a.po:", bad)
 	}
 }
