@@ -15,7 +15,7 @@ import (
 func TestPathTakesAnHourAndPassesEveryPlayground(t *testing.T) {
 	var labs []*catalog.Lab
 	minutes := 0
-	for _, s := range stops {
+	for _, s := range topics {
 		labs, minutes = append(labs, s.Labs...), minutes+s.Minutes
 	}
 	require.ElementsMatch(t, catalog.Labs, labs)

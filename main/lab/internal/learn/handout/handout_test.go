@@ -55,21 +55,21 @@ func TestHandoutsHaveNoSolution(t *testing.T) {
 	require.Equal(t, skeleton.Labs(), Labs())
 	root, err := filepath.Abs("../../../../..")
 	require.NoError(t, err)
-	s, err := load(t.Context(), root)
+	s, err := loadSourceTree(t.Context(), root)
 	require.NoError(t, err)
 	for _, name := range []string{"raft/TOUR.zh.md", "raft/rafttest/hints.zh.txt",
 		"labrpc/labtest/hints.zh.txt"} {
 		s.files[name] = []byte("译文")
 	}
 	for _, pkg := range s.commands {
-		assert.False(t, prunable(pkg.ImportPath) && !within(pkg.ImportPath, standIns...),
+		assert.False(t, isPrunable(pkg.ImportPath) && !isUnder(pkg.ImportPath, compatPackages...),
 			"lab needs all of %s, but handouts would have only a part", pkg.ImportPath)
 	}
 	forbidden := regexp.MustCompile(`testdata|\.patch$|TOUR|docs/|agreement/|_test\.go$`)
 	for _, lab := range Labs() {
-		files, err := s.library(lab)
+		files, err := s.buildLibrary(lab)
 		require.NoError(t, err, lab)
-		require.NotEmpty(t, files[folderOf(assignments[lab].suite)+"/hints.txt"], lab)
+		require.NotEmpty(t, files[packageDir(labSpecs[lab].suite)+"/hints.txt"], lab)
 		require.NotEmpty(t, files["labrpc/labtest/hints.zh.txt"], lab)
 		require.NotEmpty(t, files["main/lab/internal/learn/skeleton/labs/mr/README.zh.md.txt"], lab)
 		for _, name := range []string{"lab1/lab1.go", "standin/process/process.go"} {
@@ -81,11 +81,12 @@ func TestHandoutsHaveNoSolution(t *testing.T) {
 		require.NotContains(t, Given(lab), strings.TrimSuffix(lab, "1"))
 		var suite string
 		for name, text := range files {
-			if path.Dir(name) == folderOf(assignments[lab].suite) {
+			if path.Dir(name) == packageDir(labSpecs[lab].suite) {
 				suite += string(text)
 			}
 		}
-		require.Contains(t, importsOf(suite), "6.824/labrpc/labtest", "lab won't find %s", lab)
+		require.Contains(t, findLibraryImports(suite), "6.824/labrpc/labtest",
+			"lab won't find %s", lab)
 		var folders, leaks []string
 		for other, pattern := range solved {
 			if !slices.Contains(Given(lab), other) {
@@ -97,7 +98,7 @@ func TestHandoutsHaveNoSolution(t *testing.T) {
 			if forbidden.MatchString(name) && path.Base(name) != "handout_test.go" {
 				leaks = append(leaks, name)
 			}
-			if !withheld.MatchString(path.Dir(name)) || within(name, home.Modules, "main/lab") {
+			if !withheld.MatchString(path.Dir(name)) || isUnder(name, home.Modules, "main/lab") {
 				continue
 			}
 			for _, m := range function.FindAllSubmatch(text, -1) {

@@ -2,15 +2,10 @@ package handout
 
 import (
 	"context"
-	_ "embed"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
-	"os"
-	"path"
 	"path/filepath"
-	"strings"
 
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/atomicfile"
@@ -21,119 +16,87 @@ import (
 )
 
 const (
-	workflowFile   = ".github/workflows/lab.yml"
 	attributesFile = ".gitattributes"
-	// attributes make Git leave the library's line ends alone, and GitHub fold its files in diffs.
-	attributes = "** -text linguist-generated\n"
+
+	// libraryAttributes tells Git not to convert the line endings of the library's files, and
+	// GitHub to collapse these files in diffs.
+	libraryAttributes = "** -text linguist-generated\n"
 )
 
-//go:embed workflow.yml
-var workflow string
-
-// workflowIn returns the workflow for GitHub Actions that tests the module in a folder of a
-// repository.
-func workflowIn(folder string) []byte {
-	fill := strings.NewReplacer("MODULE/go.sum", path.Join(folder, "go.sum"), "MODULE", folder,
-		"VERSION", strings.TrimPrefix(gotool.Oldest, "go"))
-	return []byte(fill.Replace(workflow))
-}
-
-// Begin writes the skeleton of a lab as a module that works wherever it is cloned. Our module's
-// path is no address from which Go could download it, so the new one carries the copy that the
-// lab's handout has. The directory must be fresh: see [skeleton.RequireFresh].
+// Begin creates a self-contained student module for lab in dir, which must satisfy
+// [skeleton.RequireFresh]. The go command cannot download our module, because its path is not a
+// URL. So the new module gets its own copy of the library, built from the source tree at root.
 func Begin(ctx context.Context, root, lab, dir string, lang words.Language) error {
 	if err := skeleton.RequireFresh(dir); err != nil {
 		return err
 	}
-	files, err := libraryOf(ctx, root, lab)
+	files, err := libraryForLab(ctx, root, lab)
 	if err != nil {
 		return err
 	}
 	if err := skeleton.WriteIn(lang, lab, dir, root, Given(lab)...); err != nil {
 		return err
 	}
-	return carry(dir, files)
+	return installLibrary(dir, files)
 }
 
-// Update gives the module of a lab the library that [Begin] would give it, whichever release has
-// begun it.
-func Update(ctx context.Context, root, lab, module string) error {
-	if named, _ := home.Named(module); named == "" {
-		return fmt.Errorf("the go.mod in %s names no folder for the library", module)
+// Update replaces the library in an existing student module with the library that [Begin] would
+// install. The module may have been created by any earlier release.
+func Update(ctx context.Context, root, lab, moduleDir string) error {
+	if currentLibrary, _ := home.Named(moduleDir); currentLibrary == "" {
+		return fmt.Errorf("the go.mod in %s names no folder for the library", moduleDir)
 	}
-	library := filepath.Join(module, home.Carried)
-	if requireEmpty(library) != nil && !home.IsCarried(library) {
-		return fmt.Errorf("%s is not a copy of the library: move it away", library)
+	libraryDir := filepath.Join(moduleDir, home.Carried)
+	isEmpty := requireEmpty(libraryDir) == nil
+	if !isEmpty && !home.IsCarried(libraryDir) {
+		return fmt.Errorf("%s is not a copy of the library: move it away", libraryDir)
 	}
-	files, err := libraryOf(ctx, root, lab)
+
+	library, err := libraryForLab(ctx, root, lab)
 	if err != nil {
 		return err
 	}
-	if err := carry(module, files); err != nil {
+	if err := installLibrary(moduleDir, library); err != nil {
 		return err
 	}
-	return Require(ctx, module)
+	return Require(ctx, moduleDir)
 }
 
-// Require adds to a module's go.mod what its code and the library need. Unlike go mod tidy, it
+// Require adds any missing requirements to the go.mod file in moduleDir. Unlike "go mod tidy", it
 // works on unfinished code.
-func Require(ctx context.Context, module string) error {
+func Require(ctx context.Context, moduleDir string) error {
 	tool, err := gotool.Find()
 	if err != nil {
 		return err
 	}
-	_, err = tool.InOurs(module).Output(ctx, "list", "-mod=mod", "-e", "-test", "-deps",
-		"./...", "tool")
+	// With -mod=mod, "go list" updates go.mod. With -e, it tolerates broken packages.
+	_, err = tool.InOurs(moduleDir).Output(ctx,
+		"list", "-mod=mod", "-e", "-test", "-deps", "./...", "tool")
 	return err
 }
 
-// carry puts a library into a module in place of the one that it has used, and adds the workflow
-// unless the module has it.
-func carry(module string, library bundle.Files) error {
+// installLibrary replaces the module's .lab directory with library, and points go.mod at that
+// directory. It also adds a GitHub workflow if the module has none.
+func installLibrary(moduleDir string, library bundle.Files) error {
+	// Omit the bundled third-party modules. They are large, and the go command can download them.
 	library = maps.Clone(library)
 	maps.DeleteFunc(library, func(name string, _ []byte) bool {
-		return within(name, home.Modules) // large, and Go can download them
+		return isUnder(name, home.Modules)
 	})
-	library[attributesFile] = []byte(attributes)
-	root := filepath.Join(module, home.Carried)
-	if err := replaceFolder(root, library); err != nil {
+	library[attributesFile] = []byte(libraryAttributes)
+
+	libraryDir := filepath.Join(moduleDir, home.Carried)
+	if err := replaceDir(libraryDir, library); err != nil {
 		return err
 	}
-	mod, sum, err := home.Redirect(module, root, "./"+home.Carried)
+	goMod, goSum, err := home.Redirect(moduleDir, libraryDir, "./"+home.Carried)
 	if err != nil {
 		return err
 	}
-	err = errors.Join(atomicfile.Save(filepath.Join(module, "go.sum"), sum),
-		atomicfile.Save(filepath.Join(module, "go.mod"), mod))
-	_, missing := os.Stat(filepath.Join(module, workflowFile))
-	if errors.Is(missing, fs.ErrNotExist) {
-		text := workflowIn(".")
-		if home.Handout(root) == skeleton.Protocol {
-			text = protocolWorkflow()
-		}
-		err = errors.Join(err, writeFiles(module, bundle.Files{workflowFile: text}))
-	}
-	return err
-}
-
-// replaceFolder replaces a folder with one that has the files. The earlier one stays until they
-// are all written: it may have the only lab that can repeat an update.
-func replaceFolder(dir string, files bundle.Files) error {
-	temp := dir + "-update.tmp"
-	fresh := filepath.Join(temp, "new")
-	old := filepath.Join(temp, "old")
-	if err := os.RemoveAll(temp); err != nil { // of a killed update
-		return err
-	}
-	defer os.RemoveAll(temp)
-	if err := writeFiles(fresh, files); err != nil {
-		return err
-	}
-	if err := os.Rename(dir, old); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	if err := os.Rename(fresh, dir); err != nil {
-		return errors.Join(err, os.Rename(old, dir))
-	}
-	return nil
+	isGraded := home.Handout(libraryDir) != skeleton.Protocol
+	return errors.Join(
+		atomicfile.Save(filepath.Join(moduleDir, "go.sum"), goSum),
+		atomicfile.Save(filepath.Join(moduleDir, "go.mod"), goMod),
+		addWorkflow(moduleDir, isGraded),
+	)
 }

@@ -1,5 +1,5 @@
-// Package labpages makes the pages of the site that have the assignments, and the one that orders
-// the labs.
+// Package labpages renders the labs directory of the website: a page with the assignment of each
+// lab, and an index page that suggests an order for the labs.
 package labpages
 
 import (
@@ -21,61 +21,63 @@ import (
 	"6.824/main/lab/internal/learn/tour"
 )
 
-// order is the page of the manual that orders the labs.
-const order = "main/docs/labs.md"
+const (
+	// indexPage is the name of the index page. All other pages are named after their labs.
+	indexPage = "index"
 
-// mark ends each page, so that [CheckDir] can tell it from a teacher's own.
-const mark = "<!-- written by lab site -->"
+	// indexSource is the page of the manual from which the index page is generated.
+	indexSource = "main/docs/labs.md"
 
-func names() []string { return append(skeleton.Labs(), "index") }
+	// generatedMarker ends each generated page, to distinguish it from a page that a teacher wrote.
+	generatedMarker = "<!-- written by lab site -->"
+)
 
-func pathOf(name string) string { return "labs/" + name + ".html" }
+func pageNames() []string { return append(skeleton.Labs(), indexPage) }
 
-// CheckDir returns an error if writing the pages to dir would overwrite somebody's own. Those may
-// also lie beside the site of an earlier release, which had no folder labs.
+func pagePath(name string) string { return "labs/" + name + ".html" }
+
+// CheckDir returns an error if writing the pages to dir would overwrite a file that this package
+// did not generate. This can happen even if dir holds a generated website, because the website of
+// earlier releases had no labs directory.
 func CheckDir(dir string) error {
-	for _, name := range names() {
-		page, err := os.ReadFile(filepath.Join(dir, pathOf(name)))
-		switch {
-		case errors.Is(err, fs.ErrNotExist):
-		case err != nil:
+	for _, name := range pageNames() {
+		page, err := os.ReadFile(filepath.Join(dir, pagePath(name)))
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		if err != nil {
 			return err
-		case !bytes.Contains(page, []byte(mark)):
-			return fmt.Errorf("%s has a %q that lab site did not write: choose a new folder", dir,
-				pathOf(name))
+		}
+		if !bytes.Contains(page, []byte(generatedMarker)) {
+			return fmt.Errorf("%s has a %q that lab site did not write: choose a new folder",
+				dir, pagePath(name))
 		}
 	}
 	return nil
 }
 
-// All returns the pages by their paths in the site. They open in lang. root is the source tree,
-// and tours says whether the site has the recorded tours.
-func All(root string, tours bool, lang words.Language) (map[string][]byte, error) {
+// All renders all pages from the source tree at root, and returns them keyed by their paths
+// in the website. Each page contains both languages and initially shows lang. hasTours says whether
+// the pages may link to the tours.
+func All(root string, hasTours bool, lang words.Language) (map[string][]byte, error) {
 	pages := map[string][]byte{}
-	for _, name := range names() {
-		blocks := func(in words.Language) ([]string, error) {
-			if name == "index" {
-				return ordered(root, in)
-			}
-			return skeleton.ForSite(name, root, tours, in)
-		}
-		page, err := bilingual(blocks, lang)
+	for _, name := range pageNames() {
+		page, err := renderPage(root, name, hasTours, lang)
 		if err != nil {
 			return nil, fmt.Errorf("the page of the labs %q: %w", name, err)
 		}
-		pages[pathOf(name)] = append(page, mark+"\n"...)
+		pages[pagePath(name)] = append(page, generatedMarker+"\n"...)
 	}
 	return pages, nil
 }
 
-// bilingual returns a page with the blocks of both languages.
-func bilingual(blocks func(words.Language) ([]string, error),
-	lang words.Language) ([]byte, error) {
-	english, err := blocks(words.English)
+// renderPage returns the HTML of the named page.
+func renderPage(root, name string, hasTours bool, lang words.Language) ([]byte, error) {
+	english, err := readBlocks(root, name, hasTours, words.English)
 	if err != nil {
 		return nil, err
 	}
-	chinese, err := blocks(words.Chinese)
+	chinese, err := readBlocks(root, name, hasTours, words.Chinese)
 	if err != nil {
 		return nil, err
 	}
@@ -86,33 +88,49 @@ func bilingual(blocks func(words.Language) ([]string, error),
 	return frontpage.WayBack(page)
 }
 
-var link = regexp.MustCompile(`\[([^\[\]]+)\]\([^()\s]+\)`)
+// readBlocks returns the Markdown blocks of the named page in one language.
+func readBlocks(root, name string, hasTours bool, lang words.Language) ([]string, error) {
+	if name == indexPage {
+		return readIndexBlocks(root, lang)
+	}
+	return skeleton.RenderForSite(name, root, hasTours, lang)
+}
 
-// ordered returns the blocks of [order] for the site. A link whose text is the name of a lab leads
-// to its assignment. The site lacks the manual, so of other links only the text stays.
-func ordered(root string, lang words.Language) (blocks []string, err error) {
-	text, err := textfile.ReadFile(filepath.Join(root, order))
+// readIndexBlocks returns the Markdown blocks of [indexSource], adapted to the website.
+func readIndexBlocks(root string, lang words.Language) ([]string, error) {
+	source, err := textfile.ReadFile(filepath.Join(root, indexSource))
 	if err != nil {
 		return nil, err
 	}
-	translated := translation.Passages{}
+	var translations translation.Passages
 	if lang == words.Chinese {
-		if translated, err = translation.Load(os.DirFS(root), order); err != nil {
+		translations, err = translation.Load(os.DirFS(root), indexSource)
+		if err != nil {
 			return nil, err
 		}
 	}
-	for _, b := range translation.Split(text) {
-		if strings.HasPrefix(b.Text, "[中文]") { // the page has a switch
-			continue
+
+	var blocks []string
+	for _, block := range translation.Split(source) {
+		if strings.HasPrefix(block.Text, "[中文]") {
+			continue // the website has a language button instead of this link
 		}
-		block := strings.TrimRight(translated.Of(b.Text), "\n")
-		blocks = append(blocks, link.ReplaceAllStringFunc(block, func(found string) string {
-			text := link.FindStringSubmatch(found)[1]
-			if lab := strings.Trim(text, "`"); slices.Contains(skeleton.Labs(), lab) {
-				return "[" + text + "](" + lab + ".html)"
-			}
-			return text
-		}))
+		text := strings.TrimRight(translations.Of(block.Text), "\n")
+		blocks = append(blocks, markdownLink.ReplaceAllStringFunc(text, rewriteLink))
 	}
 	return blocks, nil
+}
+
+// markdownLink matches "[text](target)" and captures the text.
+var markdownLink = regexp.MustCompile(`\[([^\[\]]+)\]\([^()\s]+\)`)
+
+// rewriteLink points a Markdown link whose text is a lab's name at that lab's page. Any other link
+// is replaced by its text, because the website does not include the manual.
+func rewriteLink(link string) string {
+	text := markdownLink.FindStringSubmatch(link)[1]
+	lab := strings.Trim(text, "`")
+	if !slices.Contains(skeleton.Labs(), lab) {
+		return text
+	}
+	return "[" + text + "](" + lab + ".html)"
 }

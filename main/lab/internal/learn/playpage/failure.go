@@ -1,11 +1,9 @@
 package playpage
 
 import (
-	"cmp"
 	"embed"
 	"html/template"
 	"io"
-	"io/fs"
 	"strings"
 	"time"
 
@@ -18,31 +16,33 @@ import (
 //go:embed failure
 var failureFiles embed.FS
 
-// A Failure is what the page of a failed run says about it, in the reader's language.
+// A Failure is the content of the web page that explains a failed test run. All texts are already
+// in the reader's language.
 type Failure struct {
 	Headline string   `json:"headline"`
-	Fields   []Field  `json:"fields"`  // below the headline
-	Further  []Field  `json:"further"` // below the code
-	Nodes    []string `json:"nodes"`   // at fault
-	Event    int      `json:"event"`   // the number of the one that broke the rule, or -1
-	Code     []Quote  `json:"code"`
-	Story    []Told   `json:"story"`
+	Fields   []Field  `json:"fields"`  // paragraphs shown below the headline
+	Further  []Field  `json:"further"` // paragraphs shown below the quoted code
+	Nodes    []string `json:"nodes"`   // the nodes that caused the failure
+	Event    int      `json:"event"`   // sequence number of the violating event, or -1
+	Code     []Quote  `json:"code"`    // the code that led to the failure
+	Story    []Told   `json:"story"`   // the main events of the run, in order
 }
 
-// A Field is a part of a report.
+// A Field is a labeled paragraph of the failure report.
 type Field struct {
 	Label string `json:"label"`
 	Text  string `json:"text"`
 }
 
-// A Quote has lines of the code under test that belong together.
+// A Quote is a group of related lines from the code under test.
 type Quote struct {
-	Node    string `json:"node"` // that ran them
+	Node    string `json:"node"` // the node that executed the lines
 	Heading string `json:"heading"`
 	Lines   []Line `json:"lines"`
 }
 
-// A Line is a quoted line. Before and After are the lines around it, if they are known.
+// A Line is one quoted line of source code. Before and After hold the surrounding lines, if the
+// source file is available.
 type Line struct {
 	File   string   `json:"file"`
 	Number int      `json:"number"`
@@ -53,15 +53,15 @@ type Line struct {
 	After  []string `json:"after,omitempty"`
 }
 
-// Told is a line of the run's story.
+// A Told is one line in the timeline of the run.
 type Told struct {
-	At    time.Duration `json:"at"`
-	Who   string        `json:"who"`
+	At    time.Duration `json:"at"`  // virtual time since the start of the run
+	Who   string        `json:"who"` // the node that the line is about
 	Text  string        `json:"text"`
-	Fault bool          `json:"fault"` // it tells that one begins
+	Fault bool          `json:"fault"` // whether an injected fault starts here
 }
 
-// The playground's files that the page of a failure has, too.
+// The failure page reuses these files of the playground to draw the cluster.
 var (
 	sharedStyles = []string{"colors.css", "page.css", "stage.css", "labs/lockers.css",
 		"labs/raft.css", "labs/store.css"}
@@ -69,34 +69,55 @@ var (
 		"traffic.js", "labs/lockers.js", "labs/raft.js"}
 )
 
-// Write writes the page, as one file. It has the viewer's page within it, with at most so many of
-// the run's last events (see [view.Format.Write]), and draws its pictures from the same data.
-func (f *Failure) Write(w io.Writer, t *trace.Trace, lang words.Language, most int) error {
-	lang = cmp.Or(lang, words.English) // as the report is
-	var viewer strings.Builder
-	if err := view.Formats[0].In(lang).Write(&viewer, t, most); err != nil {
+// Write writes the failure page as one self-contained HTML file. The page embeds the trace viewer,
+// and draws the cluster from the viewer's data. maxEvents limits the viewer to the last events of
+// the run; see [view.Format.Write]. The default language is English.
+func (f *Failure) Write(w io.Writer, run *trace.Trace, lang words.Language, maxEvents int) error {
+	if lang == "" {
+		lang = words.English
+	}
+	var viewerPage strings.Builder
+	htmlFormat := view.Formats[0]
+	if err := htmlFormat.In(lang).Write(&viewerPage, run, maxEvents); err != nil {
 		return err
 	}
-	style, err := join(sharedStyles)
+
+	page, err := template.ParseFS(failureFiles, "failure/failure.html")
 	if err != nil {
 		return err
 	}
-	shared, err := join(sharedScripts)
-	if err != nil {
-		return err
+
+	// The page tries these field names to find the log in the state of a student's Raft.
+	raftFieldNames := map[string][]string{
+		"log":      names.Log.Choices(),
+		"term":     names.EntryTerm.Choices(),
+		"snapshot": names.SnapshotIndex.Choices(),
 	}
-	own := func(name string) string {
-		text, _ := fs.ReadFile(failureFiles, "failure/"+name) // it is embedded
-		return string(text)
-	}
-	program := view.Texts() + texts().Script() +
-		words.MustLoad(failureFiles, "failure/*.words").Script() + view.Panels() +
-		own("recorded.js") + string(shared) + own("team.js") + own("main.js")
-	return template.Must(template.New("").Parse(own("failure.html"))).Execute(w, map[string]any{
-		"Lang": lang, "Header": t.Header, "Headline": f.Headline, "Script": template.JS(program),
-		"Style": template.CSS(view.Style() + string(style) + own("failure.css")),
-		"Data": map[string]any{"failure": f, "viewer": viewer.String(),
-			"names": map[string][]string{"log": names.Log.Choices(),
-				"term": names.EntryTerm.Choices(), "snapshot": names.SnapshotIndex.Choices()}},
+	data := map[string]any{"failure": f, "viewer": viewerPage.String(), "names": raftFieldNames}
+	return page.Execute(w, map[string]any{
+		"Lang":     lang,
+		"Header":   run.Header,
+		"Headline": f.Headline,
+		"Script":   template.JS(failureScript()),
+		"Style":    template.CSS(failureStyle()),
+		"Data":     data,
 	})
+}
+
+// failureScript returns the JavaScript of the failure page, including its localized texts.
+func failureScript() string {
+	return view.Texts() +
+		loadTexts().Script() +
+		words.MustLoad(failureFiles, "failure/*.words").Script() +
+		view.Panels() +
+		concatFiles(failureFiles, "failure", "recorded.js") +
+		concatFiles(files, "page", sharedScripts...) +
+		concatFiles(failureFiles, "failure", "team.js", "main.js")
+}
+
+// failureStyle returns the style sheet of the failure page.
+func failureStyle() string {
+	return view.Style() +
+		concatFiles(files, "page", sharedStyles...) +
+		concatFiles(failureFiles, "failure", "failure.css")
 }

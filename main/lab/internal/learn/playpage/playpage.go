@@ -1,9 +1,10 @@
-// Package playpage is the playground's page: a stage, guided scenes, controls and the viewer's
-// panels around the engine of package play, which runs in a worker. The frame of the page knows no
-// protocol. It seats the nodes of the engine's frames, and makes a form for each control.
+// Package playpage assembles the web page of the playground, on which users watch and manipulate a
+// simulated cluster. The simulation itself (package play) runs in a web worker.
 //
-// The folder page/labs has what is a lab's own: its picture (see Picture in page/protocol.d.ts),
-// its style, its texts and its [Script].
+// The core of the page is independent of any protocol. It draws the nodes that the simulation
+// reports, and generates a form for each available control. Everything specific to one lab is in
+// the directory page/labs: the drawing code (see Picture in page/protocol.d.ts), the style sheet,
+// the texts, and the [Script] of guided scenes.
 package playpage
 
 import (
@@ -11,7 +12,8 @@ import (
 	"encoding/json"
 	"io/fs"
 	"maps"
-	"slices"
+	"path"
+	"strings"
 
 	"6.824/labrpc/labtest/view"
 	"6.824/labrpc/labtest/words"
@@ -21,65 +23,64 @@ import (
 //go:embed page
 var files embed.FS
 
-// scripts are the parts of the page's program in order. They share their top-level names.
-var scripts = []string{"dom.js", "notice.js", "download.js", "engine.js", "record.js",
+// programFiles lists the JavaScript files that are concatenated, in this order, to form play.js.
+// They share one top-level scope.
+var programFiles = []string{"dom.js", "notice.js", "download.js", "engine.js", "record.js",
 	"session.js", "address.js", "transport.js", "faces.js", "cast.js", "stage.js", "pictures.js",
 	"traffic.js", "forms.js", "inspector.js", "tables.js", "lists.js", "views.js", "scene.js",
 	"own.js", "guide.js", "share.js", "keys.js", "labs/*.js", "main.js"}
 
-// Files returns the page's files by name. It also needs labs.json, the program that this names,
-// Go's wasm_exec.js and the solutions beside them. checks explains failed checks, under the keys
-// play.what.CHECK and play.rule.CHECK.
-func Files(checks words.Catalog) (map[string][]byte, error) {
-	labs, err := Scripts()
+// Files returns the static files of the page, keyed by name. The caller must serve them together
+// with labs.json, the WebAssembly programs, Go's wasm_exec.js, and the solutions of the challenges.
+//
+// checkTexts has the explanations of failed checks, under the keys play.what.CHECK and
+// play.rule.CHECK.
+func Files(checkTexts words.Catalog) (map[string][]byte, error) {
+	labScripts, err := Scripts()
 	if err != nil {
 		return nil, err
 	}
-	data, _ := json.Marshal(labs) // it was JSON
-	shared := view.Texts() + texts().Script() + checks.Script() + view.Panels() +
-		"const labScripts = " + string(data) + ";\n"
-	parts := map[string]struct {
-		first    string
-		patterns []string
-	}{
-		"index.html": {"", []string{"index.html"}},
-		"worker.js":  {"", []string{"worker.js"}},
-		"play.css":   {view.Style(), []string{"*.css", "labs/*.css"}},
-		"play.js":    {shared, scripts},
+	labScriptsJSON, err := json.Marshal(labScripts)
+	if err != nil {
+		return nil, err
 	}
-	all := map[string][]byte{}
-	for name, p := range parts {
-		text, err := join(p.patterns)
-		if err != nil {
-			return nil, err
-		}
-		all[name] = slices.Concat([]byte(p.first), text)
-	}
-	return all, nil
+
+	style := view.Style() + concatFiles(files, "page", "*.css", "labs/*.css")
+	program := view.Texts() + loadTexts().Script() + checkTexts.Script() + view.Panels()
+	program += "const labScripts = " + string(labScriptsJSON) + ";\n"
+	program += concatFiles(files, "page", programFiles...)
+	return map[string][]byte{
+		"index.html": []byte(concatFiles(files, "page", "index.html")),
+		"worker.js":  []byte(concatFiles(files, "page", "worker.js")),
+		"play.css":   []byte(style),
+		"play.js":    []byte(program),
+	}, nil
 }
 
-// texts returns the texts of the page and of the labs.
-func texts() words.Catalog {
+// loadTexts returns the localized texts of the page and of all labs.
+func loadTexts() words.Catalog {
 	all := catalog.Texts()
 	maps.Copy(all, words.MustLoad(files, "page/*.words"))
 	maps.Copy(all, words.MustLoad(files, "page/labs/*.words"))
 	return all
 }
 
-// join returns the contents of the files that match the patterns.
-func join(patterns []string) (text []byte, err error) {
+// concatFiles concatenates the embedded files in dir that match the glob patterns. The files and
+// patterns are fixed at compile time, so it panics on an error.
+func concatFiles(embedded embed.FS, dir string, patterns ...string) string {
+	var result strings.Builder
 	for _, pattern := range patterns {
-		names, err := fs.Glob(files, "page/"+pattern)
+		names, err := fs.Glob(embedded, path.Join(dir, pattern))
 		if err != nil {
-			return nil, err
+			panic(err)
 		}
 		for _, name := range names {
-			b, err := files.ReadFile(name)
+			contents, err := embedded.ReadFile(name)
 			if err != nil {
-				return nil, err
+				panic(err)
 			}
-			text = append(text, b...)
+			result.Write(contents)
 		}
 	}
-	return text, nil
+	return result.String()
 }

@@ -32,28 +32,26 @@ func TestEveryFileIsUsed(t *testing.T) {
 // TestEveryKeyHasAText also finds the keys of notices, which reach say later. A key that ends in a
 // dot is completed by the script.
 func TestEveryKeyHasAText(t *testing.T) {
-	program, err := join(scripts)
-	require.NoError(t, err)
-	keys := regexp.MustCompile(`'(play\.page\.[\w.]*\w)'`).FindAllSubmatch(program, -1)
+	program := concatFiles(files, "page", programFiles...)
+	keys := regexp.MustCompile(`'(play\.page\.[\w.]*\w)'`).FindAllStringSubmatch(program, -1)
 	require.NotEmpty(t, keys)
-	known := texts()
+	known := loadTexts()
 	for _, key := range keys {
-		require.True(t, known.Has(string(key[1])), "%s", key[1])
+		require.True(t, known.Has(key[1]), "%s", key[1])
 	}
 }
 
 func TestEveryLabHasAPicture(t *testing.T) {
-	program, err := join(scripts)
-	require.NoError(t, err)
+	program := concatFiles(files, "page", programFiles...)
 	for _, lab := range catalog.Labs {
-		require.True(t, strings.Contains(string(program), "pictures."+lab.ID+" = {"), lab.ID)
+		require.True(t, strings.Contains(program, "pictures."+lab.ID+" = {"), lab.ID)
 	}
 }
 
 func TestScriptsHaveTheirTexts(t *testing.T) {
 	scripts, err := Scripts()
 	require.NoError(t, err)
-	known := texts()
+	known := loadTexts()
 	for id, script := range scripts {
 		lab := catalog.Find(id)
 		require.NotNil(t, lab, id)

@@ -11,74 +11,95 @@ import (
 	"6.824/main/lab/internal/play"
 )
 
-// Script is how the page guides through a lab. It is the file page/labs/LAB.json.
+// A Script describes the guided tutorial of one lab's playground. It is read from the file
+// page/labs/LAB.json.
 type Script struct {
-	// Scenes are guided scenes. The lab opens with the first.
+	// Scenes lists the guided scenes. The playground opens with the first scene.
 	Scenes []Scene `json:"scenes,omitempty"`
-	// Pauses stop time while a text is shown, by the key of that hint or thing to try.
+
+	// Pauses maps the key of a hint or suggestion to event patterns. While the page shows that
+	// text, the simulation pauses at each matching event.
 	Pauses map[string][]play.Cue `json:"pauses,omitempty"`
-	// Switch names two setups that the page offers as one, with the switch play.LAB.switch: off
-	// and on.
+
+	// Switch optionally names two setups that the page presents as a single setup with a toggle:
+	// the first for off, the second for on. The toggle's label has the text key play.LAB.switch.
 	Switch []string `json:"switch,omitempty"`
 }
 
-// Scene is a guided run of a setup. Its title is the text play.LAB.SCENE.title.
+// A Scene walks the user through a simulation step by step. Setup is the ID of the initial
+// configuration; see package catalog. The title has the text key play.LAB.SCENE.title.
 type Scene struct {
 	ID    string `json:"id"`
 	Setup string `json:"setup"`
 	Steps []Step `json:"steps"`
 }
 
-// Step is a sentence, the text play.LAB.SCENE.STEP, and a button. Time stands still until the user
-// presses the button. Then the action happens, time runs, and the next step begins. The last step
-// has only its sentence.
+// A Step shows one sentence, which has the text key play.LAB.SCENE.STEP, and a button. The
+// simulation is paused until the user presses the button. The page then performs the action, runs
+// the simulation for a while, and shows the next step. The last step of a scene has no button.
 type Step struct {
 	ID string `json:"id"`
-	// Select is the node that the sentence is about. By default it is the action's node, or else
-	// the message at which the step before has stopped.
+
+	// Select is the node to select while the sentence is shown. The default is the action's node,
+	// or else the message at which the previous step paused.
 	Select string `json:"select,omitempty"`
-	// Look has CSS selectors for the parts of the picture that the sentence is about. The page
-	// rings them, and the browser's test fails if one is missing.
+
+	// Look lists CSS selectors for the elements to highlight. The browser test fails if a
+	// selector matches nothing.
 	Look []string `json:"look,omitempty"`
 
-	// Do is the action, whose label the sentence must quote. Without one, the button says "Next".
+	// Do is the action that the button performs. The sentence must quote the action's label.
+	// If there is no action, the button is labeled "Next".
 	Do *Action `json:"do,omitempty"`
-	// Edit names the fields of the action that the user may change.
+
+	// Edit lists the arguments of the action that the user may change.
 	Edit []string `json:"edit,omitempty"`
 
-	// Time runs until Times events (by default, one) have met the cue Until, and for MS
-	// milliseconds more. With Ends, it runs until the verdict is that: "broken" or "won".
+	// Until is a pattern for the event at which the simulation pauses again.
 	Until play.Cue `json:"until,omitempty"`
-	Times int      `json:"times,omitempty"`
-	MS    int      `json:"ms,omitempty"`
-	Ends  string   `json:"ends,omitempty"`
-	Speed float64  `json:"speed,omitempty"` // by default, the lab's
+
+	// Times is the number of events that must match Until. The default is 1.
+	Times int `json:"times,omitempty"`
+
+	// MS is how many milliseconds the simulation continues after those events.
+	MS int `json:"ms,omitempty"`
+
+	// Ends, if set, runs the simulation until its verdict has this state: "broken" or "won".
+	Ends string `json:"ends,omitempty"`
+
+	// Speed overrides the lab's default playback speed.
+	Speed float64 `json:"speed,omitempty"`
 }
 
-// Action is the use of a control. One for messages applies to the message at which the step before
-// has stopped.
+// An Action invokes one of the playground's controls, such as "crash". A control that operates on a
+// message is applied to the message at which the previous step paused.
 type Action struct {
-	Op   string         `json:"op"`
-	Node string         `json:"node,omitempty"`
-	Arg  map[string]any `json:"arg,omitempty"`
+	Op   string         `json:"op"`             // name of the control
+	Node string         `json:"node,omitempty"` // target node, if the control needs one
+	Arg  map[string]any `json:"arg,omitempty"`  // arguments, keyed by name
 }
 
-// Scripts returns the scripts by the IDs of their labs.
+// Scripts returns the scripts of all labs, keyed by lab ID.
 func Scripts() (map[string]Script, error) {
-	names, _ := fs.Glob(files, "page/labs/*.json") // the pattern is valid
-	all := map[string]Script{}
+	names, err := fs.Glob(files, "page/labs/*.json")
+	if err != nil {
+		return nil, err
+	}
+
+	scripts := map[string]Script{}
 	for _, name := range names {
 		text, err := files.ReadFile(name)
 		if err != nil {
 			return nil, err
 		}
-		var s Script
-		d := json.NewDecoder(bytes.NewReader(text))
-		d.DisallowUnknownFields()
-		if err := d.Decode(&s); err != nil {
+		decoder := json.NewDecoder(bytes.NewReader(text))
+		decoder.DisallowUnknownFields()
+		var script Script
+		if err := decoder.Decode(&script); err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
-		all[strings.TrimSuffix(path.Base(name), ".json")] = s
+		lab := strings.TrimSuffix(path.Base(name), ".json")
+		scripts[lab] = script
 	}
-	return all, nil
+	return scripts, nil
 }

@@ -1,5 +1,6 @@
-// Package site builds the playgrounds' program, and makes the files of a static site around it. A
-// [Store] keeps what takes long to make, and a [Server] makes it when a browser asks for it.
+// Package site builds the playground's WebAssembly programs and the static website around them.
+// Some files take a long time to generate. A [Store] caches these files, and a [Server] generates
+// them when a browser first requests them.
 package site
 
 import (
@@ -18,19 +19,22 @@ import (
 	"6.824/main/lab/internal/play/catalog"
 )
 
+// programPackage is the main package of the playground's program.
 const programPackage = "6.824/main/lab/internal/play/program"
 
-// Browser is the environment in which the go command builds for the browser.
+// Browser holds the environment variables that make the go command build for a browser.
 var Browser = []string{"GOOS=js", "GOARCH=wasm"}
 
-// Builder builds the program: the references, and beside them the challenges' mutants.
+// A Builder compiles the playground's program. The program contains the reference implementations,
+// and also the mutants (deliberately buggy variants) that the playground's challenges use.
 type Builder struct {
 	Tool    gotool.Tool
-	Root    string // of the source tree
-	Scratch string // a directory for temporary files
+	Root    string // root of the source tree
+	Scratch string // directory for temporary files
 }
 
-// Native returns the path of the program for this machine.
+// Native builds the program for this machine, or takes it from the cache. It returns the path
+// of the executable, which is in b.Scratch.
 func (b Builder) Native(ctx context.Context) (string, error) {
 	program, err := Store{Root: b.Root}.Get(ctx, "native", func() ([]byte, error) {
 		return b.build(ctx, b.Tool.In(b.Root))
@@ -42,41 +46,49 @@ func (b Builder) Native(ctx context.Context) (string, error) {
 	return path, atomicfile.Write(path, program, atomicfile.Options{Mode: 0o755})
 }
 
-// Wasm returns one of the [catalog.Parts] for the browser. It names no path of this machine, and
-// is gzipped, since many web hosts would serve it uncompressed.
-func (b Builder) Wasm(ctx context.Context, part string, p *Progress) ([]byte, error) {
+// Wasm builds the program for the browser, with only the labs of one of the [catalog.Parts].
+// The result contains no file paths of this machine. It is compressed with gzip, because many web
+// hosts would serve it uncompressed.
+func (b Builder) Wasm(ctx context.Context, part string, progress *Progress) ([]byte, error) {
 	flags := []string{"-trimpath", "-tags=lab_noquotes,part,part_" + part}
-	for _, packages := range notInlined {
-		flags = append(flags, "-gcflags="+packages+"=-l")
+	for _, pattern := range noInlinePackages {
+		flags = append(flags, "-gcflags="+pattern+"=-l")
 	}
 	program, err := b.build(ctx, b.Tool.In(b.Root, Browser...), flags...)
 	if err != nil {
 		return nil, err
 	}
-	p.Set(Step{Doing: Linking})
-	var zipped bytes.Buffer
-	w, _ := gzip.NewWriterLevel(&zipped, gzip.BestCompression) // the level is valid
-	_, _ = w.Write(program)                                    // a buffer does not fail
-	err = w.Close()
-	return zipped.Bytes(), err
+
+	progress.Set(Step{Doing: Linking})
+	var compressed bytes.Buffer
+	writer, err := gzip.NewWriterLevel(&compressed, gzip.BestCompression)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := writer.Write(program); err != nil {
+		return nil, err
+	}
+	err = writer.Close()
+	return compressed.Bytes(), err
 }
 
-// notInlined has the packages that are compiled without inlining, which makes a download about 4%
-// smaller. The network, Raft and the ledger are compiled as usual.
-var notInlined = []string{
+// noInlinePackages are compiled without inlining, which makes a download about 4% smaller. The
+// network, Raft and the ledger are compiled as usual.
+var noInlinePackages = []string{
 	"6.824/labrpc/labtest/...", "6.824/...test", "6.824/raft/rafttest/...",
 	"6.824/raft/internal/rules", "6.824/main/lab/internal/play/...", "6.824/raft/rsm/...",
 	"6.824/kvraft...", "6.824/shard...", "6.824/mr",
 	"github.com/google/go-cmp/...", "html/template", "text/template/...",
 }
 
+// build compiles the program with the given additional flags, and returns the binary.
 func (b Builder) build(ctx context.Context, tool gotool.Tool, flags ...string) ([]byte, error) {
 	scratch, err := os.MkdirTemp(b.Scratch, "play-")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(scratch)
-	overlay, err := b.mutants(scratch)
+	overlay, err := b.writeMutantOverlay(scratch)
 	if err != nil {
 		return nil, err
 	}
@@ -88,28 +100,38 @@ func (b Builder) build(ctx context.Context, tool gotool.Tool, flags ...string) (
 	return os.ReadFile(linked)
 }
 
-// mutants writes the overlay with all mutants of the catalog.
-func (b Builder) mutants(scratch string) (overlay string, err error) {
+// writeMutantOverlay applies the patches of all mutants to copies of the sources in the directory
+// scratch. It returns the file to pass to "go build -overlay". The resulting program selects a
+// mutant at run time; see [patch.Merge].
+func (b Builder) writeMutantOverlay(scratch string) (string, error) {
 	names := catalog.Mutants()
-	patches := make([]*patch.Patch, len(names))
-	for i, name := range names {
-		text, err := textfile.ReadFile(filepath.Join(b.Root, name))
-		if err == nil {
-			patches[i], err = patch.Parse(bytes.NewReader(text))
-		}
+	var patches []*patch.Patch
+	for _, name := range names {
+		mutant, err := readPatch(filepath.Join(b.Root, name))
 		if err != nil {
 			return "", fmt.Errorf("the mutant %s: %w", name, err)
 		}
+		patches = append(patches, mutant)
 	}
-	overlay, merged, err := patch.Merge(b.Root, scratch, patches)
-	if i := slices.Index(merged, false); i >= 0 {
+
+	overlay, isMerged, err := patch.Merge(b.Root, scratch, patches)
+	if i := slices.Index(isMerged, false); i >= 0 {
 		return "", fmt.Errorf("the mutant %s does not apply, or changes more than the bodies of "+
 			"functions", names[i])
 	}
 	return overlay, err
 }
 
-// ReadLoader returns the [Loader] of the toolchain that builds the tree at root.
+func readPatch(file string) (*patch.Patch, error) {
+	text, err := textfile.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	return patch.Parse(bytes.NewReader(text))
+}
+
+// ReadLoader returns wasm_exec.js, the script that runs a Go program in a browser. The script comes
+// from the Go toolchain that builds the source tree at root.
 func ReadLoader(ctx context.Context, root string) ([]byte, error) {
 	tool, err := gotool.Find()
 	if err != nil {

@@ -2,7 +2,6 @@ package site
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -14,96 +13,14 @@ import (
 	"strings"
 	"time"
 
-	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/atomicfile"
-	"6.824/main/lab/internal/learn/playpage"
-	"6.824/main/lab/internal/play/catalog"
 )
 
-// Files are the contents of a site, by slash-separated path.
+// Files is a website in memory. It maps slash-separated paths to file contents.
 type Files map[string][]byte
 
-// Files of the playground.
-const (
-	Page       = "play/index.html"
-	Manifest   = "play/labs.json"     // describes the labs, and names their programs
-	Loader     = "play/wasm_exec.js"  // Go's script that runs them
-	OwnProgram = "play/labs-own.wasm" // with the user's Raft
-)
-
-const wasmSuffix = ".wasm.gz"
-
-// Program returns the path of one of the [catalog.Parts].
-func Program(part string) string { return "play/labs-" + part + wasmSuffix }
-
-// Versioned returns the path of a [Program] with a hash of its content, so that no browser keeps
-// an old one from a web host.
-func Versioned(part string, program []byte) string {
-	return Program(part + "-" + sumOf(program)[:12])
-}
-
-// Playground returns the files below play/, without the manifest, the loader and the programs.
-// root is the source tree.
-func Playground(root string, labs []*catalog.Lab, lang words.Language) (Files, error) {
-	checks, err := checks(root)
-	if err != nil {
-		return nil, err
-	}
-	page, err := playpage.Files(checks)
-	if err != nil {
-		return nil, err
-	}
-	for _, l := range labs {
-		for _, s := range l.Setups {
-			if file := l.Solution(&s); s.Challenge() {
-				if page[file], err = os.ReadFile(solution(root, l, &s)); err != nil {
-					return nil, err
-				}
-			}
-		}
-	}
-	files := Files{}
-	for name, content := range page {
-		files["play/"+name] = content
-	}
-	files[Page] = InLanguage(files[Page], lang)
-	return files, nil
-}
-
-// InLanguage returns a page that has both languages, and now opens in lang unless that is "".
-func InLanguage(page []byte, lang words.Language) []byte {
-	if lang == "" {
-		return page
-	}
-	return bytes.Replace(page, []byte("<html"), fmt.Appendf(nil, "<html data-lang=%q", lang), 1)
-}
-
-// Describe returns the [Manifest] of the references. programs has the paths of their parts.
-func Describe(programs map[string]string) ([]byte, error) {
-	m := catalog.NewManifest(catalog.Labs)
-	m.Programs = map[string]string{}
-	for part, file := range programs {
-		m.Programs[part] = path.Base(file)
-	}
-	return json.Marshal(m)
-}
-
-// DescribeOwn returns the [Manifest] of the user's Raft. code has its files by path, from which the
-// page quotes.
-func DescribeOwn(code map[string]string) ([]byte, error) {
-	m := catalog.NewManifest([]*catalog.Lab{catalog.OwnRaft})
-	m.Wasm = path.Base(OwnProgram)
-	m.Own = true
-	m.Code = code
-	return json.Marshal(m)
-}
-
-// solution returns the path of the case that wins a challenge.
-func solution(root string, l *catalog.Lab, s *catalog.Setup) string {
-	return filepath.Join(root, "main/lab/internal/play/playgrounds", l.Solution(s))
-}
-
-// CheckDir returns an error if writing a site to dir would overwrite somebody's own pages.
+// CheckDir returns an error if writing a website to dir would overwrite the user's own pages. A
+// directory that contains a [Manifest] holds a generated website, which may be overwritten.
 func CheckDir(dir string) error {
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
 		return fmt.Errorf("%s is not a directory", dir)
@@ -120,12 +37,18 @@ func CheckDir(dir string) error {
 	return nil
 }
 
-// Write writes the site. It replaces an earlier one, and leaves other files alone.
+// Write writes the website to dir. It overwrites a previously generated website and removes that
+// website's outdated programs. Other files in dir are left alone.
 func (f Files) Write(dir string) error {
-	old, _ := fs.Glob(os.DirFS(dir), "play/labs-*"+wasmSuffix) // the pattern is valid
-	// The manifest marks the folder as a site. Write it first, so that the next attempt is allowed
-	// to replace a half-written site.
-	for _, name := range slices.Insert(slices.Sorted(maps.Keys(f)), 0, Manifest) {
+	oldPrograms, err := fs.Glob(os.DirFS(dir), Program("*"))
+	if err != nil {
+		return err
+	}
+
+	// Write the manifest first. If writing is interrupted, CheckDir then still recognizes the
+	// directory as generated, and allows another attempt.
+	names := append([]string{Manifest}, slices.Sorted(maps.Keys(f))...)
+	for _, name := range names {
 		file := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 			return err
@@ -134,17 +57,19 @@ func (f Files) Write(dir string) error {
 			return err
 		}
 	}
-	for _, name := range old {
-		if f[name] == nil {
-			if err := os.Remove(filepath.Join(dir, name)); err != nil {
-				return err
-			}
+
+	for _, name := range oldPrograms {
+		if f[name] != nil {
+			continue
+		}
+		if err := os.Remove(filepath.Join(dir, name)); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// ServeHTTP serves the site as a plain host would.
+// ServeHTTP serves the files like a static web host. A directory is served by its index.html.
 func (f Files) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	name := strings.TrimPrefix(r.URL.Path, "/")
 	if name == "" || strings.HasSuffix(name, "/") {

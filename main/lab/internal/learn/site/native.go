@@ -12,37 +12,56 @@ import (
 	"6.824/main/lab/internal/play/catalog"
 )
 
-// Ask runs a native program with the mutant of a setup, and returns its replies to commands.
-func Ask(ctx context.Context, program string, s *catalog.Setup,
+// Ask runs the playground outside a browser. It starts program, an executable from
+// [Builder.Native], sends it the commands, and returns one reply per command. If setup has a mutant
+// (a deliberate bug), the mutant is enabled.
+func Ask(ctx context.Context, program string, setup *catalog.Setup,
 	commands ...play.Command) ([]play.Reply, error) {
-	var in, complaints bytes.Buffer
-	for _, c := range commands {
-		if err := json.NewEncoder(&in).Encode(c); err != nil {
+	var stdin bytes.Buffer
+	encoder := json.NewEncoder(&stdin)
+	for _, command := range commands {
+		if err := encoder.Encode(command); err != nil {
 			return nil, err
 		}
 	}
-	out, err := os.CreateTemp("", "lab-replies-")
+
+	// Replies go to a file, because the user's code may write to standard output.
+	replyFile, err := os.CreateTemp("", "lab-replies-")
 	if err != nil {
 		return nil, err
 	}
-	defer os.Remove(out.Name())
-	defer out.Close()
+	defer os.Remove(replyFile.Name())
+	defer replyFile.Close()
+
+	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, program)
-	cmd.Env = append(os.Environ(), catalog.Chosen+"="+s.Place(), play.Replies+"="+out.Name())
-	cmd.Stdin, cmd.Stderr = &in, &complaints
-	err = cmd.Run()
-	replies := make([]play.Reply, len(commands))
-	d := json.NewDecoder(out)
-	for i := 0; i < len(replies) && err == nil; i++ {
-		err = d.Decode(&replies[i])
+	cmd.Env = append(os.Environ(),
+		catalog.Chosen+"="+setup.Place(),
+		play.Replies+"="+replyFile.Name(),
+	)
+	cmd.Stdin = &stdin
+	cmd.Stderr = &stderr
+	if err := cmd.Run(); err != nil {
+		return nil, crashError(err, stderr.Bytes())
 	}
-	if err != nil {
-		const most = 4 << 10
-		text := complaints.Bytes()
-		if i := bytes.Index(text, []byte("\npanic: ")); i >= 0 {
-			text = text[i+1:]
+
+	replies := make([]play.Reply, len(commands))
+	decoder := json.NewDecoder(replyFile)
+	for i := range replies {
+		if err := decoder.Decode(&replies[i]); err != nil {
+			return nil, crashError(err, stderr.Bytes())
 		}
-		return nil, fmt.Errorf("the playground died: %w\n%s", err, text[:min(len(text), most)])
 	}
 	return replies, nil
+}
+
+// crashError wraps err with an excerpt of the program's standard error. If the program panicked,
+// the excerpt starts at the panic message.
+func crashError(err error, stderr []byte) error {
+	const maxExcerptBytes = 4 << 10
+	if i := bytes.Index(stderr, []byte("\npanic: ")); i >= 0 {
+		stderr = stderr[i+1:]
+	}
+	excerpt := stderr[:min(len(stderr), maxExcerptBytes)]
+	return fmt.Errorf("the playground died: %w\n%s", err, excerpt)
 }

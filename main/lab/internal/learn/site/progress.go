@@ -1,7 +1,6 @@
 package site
 
 import (
-	"sync"
 	"sync/atomic"
 
 	"6.824/labrpc/labtest/words"
@@ -9,75 +8,67 @@ import (
 	"6.824/main/lab/internal/play/catalog"
 )
 
-// An Activity is what a job is doing. It is the key of a text with {done} and {total}.
+// An Activity is the phase that a [Job] is in. Its value is the key of a localized text, which may
+// have the placeholders {done} and {total}.
 type Activity string
 
-// The activities.
+// The phases of a job.
 const (
 	Preparing Activity = "play.progress.preparing"
-	Waiting   Activity = "play.progress.waiting" // for another job, whose numbers these are
+	Waiting   Activity = "play.progress.waiting" // the counts refer to the job that runs first
 	Compiling Activity = "play.progress.compiling"
 	Linking   Activity = "play.progress.linking"
 	Recording Activity = "play.progress.recording"
 	Measuring Activity = "play.progress.measuring"
 )
 
-// A Step says how far a job is. Total is 0 if there is nothing to count.
+// A Step is a snapshot of a job's progress. Done and Total count units of work, such as packages.
+// Total is 0 if the activity has nothing to count.
 type Step struct {
 	Doing Activity `json:"doing"`
 	Done  int      `json:"done"`
 	Total int      `json:"total"`
 }
 
-// Say returns the step as a sentence.
+// Say describes the step as a sentence in lang.
 func (s Step) Say(lang words.Language) string {
 	return catalog.Texts().Say(lang, string(s.Doing), "done", s.Done, "total", s.Total)
 }
 
-// Progress is where a job reports its steps. The zero value is ready for use.
+// Progress tracks the progress of one job. It is safe for concurrent use, and the zero value is
+// ready to use.
 type Progress struct {
-	Compiler gotool.Progress // while it compiles, that is the step
+	// Compiler counts the packages of a running build. During a build, it takes precedence over
+	// the step that was passed to Set.
+	Compiler gotool.Progress
 
-	step  atomic.Pointer[Step]
-	queue atomic.Pointer[Queue] // in which the job waits
+	step  atomic.Pointer[Step]  // the latest argument of Set
+	queue atomic.Pointer[Queue] // the queue in which the job is waiting, or nil
 }
 
-// Set reports a step.
+// Set records the job's current step.
 func (p *Progress) Set(s Step) { p.step.Store(&s) }
 
-// Step returns the current step.
+// Step returns the job's current step. While the job waits in a [Queue], the step has the counts of
+// the job that is running.
 func (p *Progress) Step() Step {
-	if q := p.queue.Load(); q != nil {
-		if first := q.first.Load(); first != nil && first != p {
-			ahead := first.Step()
-			return Step{Waiting, ahead.Done, ahead.Total}
+	if queue := p.queue.Load(); queue != nil {
+		if active := queue.activeJob.Load(); active != nil && active != p {
+			step := active.Step()
+			step.Doing = Waiting
+			return step
 		}
 	}
-	if begun, total := p.Compiler.Packages(); begun > 0 && begun < total {
-		return Step{Compiling, begun, total}
-	} else if begun > 0 {
+
+	if started, total := p.Compiler.Packages(); started > 0 {
+		if started < total {
+			return Step{Doing: Compiling, Done: started, Total: total}
+		}
 		return Step{Doing: Linking}
 	}
-	if s := p.step.Load(); s != nil {
-		return *s
+
+	if step := p.step.Load(); step != nil {
+		return *step
 	}
 	return Step{Doing: Preparing}
-}
-
-// A Queue runs jobs one at a time. Two at once would both compile the packages that they share.
-type Queue struct {
-	turn  sync.Mutex
-	first atomic.Pointer[Progress]
-}
-
-// Enter waits for the turn of the job that reports to p.
-func (q *Queue) Enter(p *Progress) (leave func()) {
-	p.queue.Store(q)
-	q.turn.Lock()
-	p.queue.Store(nil)
-	q.first.Store(p)
-	return func() {
-		q.first.Store(nil)
-		q.turn.Unlock()
-	}
 }

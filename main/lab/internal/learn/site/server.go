@@ -13,149 +13,176 @@ import (
 	"6.824/main/lab/internal/build/gotool"
 )
 
-// patience is how long a request waits for a job, before it is told how far the job is.
-const patience = 500 * time.Millisecond
+// statusDelay is how long a request waits for a job before the server replies with a [Status].
+const statusDelay = 500 * time.Millisecond
 
-// A Job makes files of a site that take long.
+// A Job generates files of the website that take a long time to build.
 type Job struct {
-	Name  string   // for the terminal
-	Paths []string // of the files that Make returns
+	Name  string   // the name to show in the terminal
+	Paths []string // paths of the files that Make returns
 	Make  func(*Progress) (Files, error)
 }
 
-// A Status is the answer to a request for a file that is not there yet.
+// A Status is the reply to a request for a file whose job is unfinished or has failed.
 type Status struct {
 	Step
-	Seconds int    `json:"seconds"`           // since the job has begun
-	Failure string `json:"failure,omitempty"` // why it has ended without its files
+	Seconds int    `json:"seconds"`           // time since the job started
+	Failure string `json:"failure,omitempty"` // the error message, if the job has failed
 }
 
-// A Server serves a site, and runs each job when a browser first GETs one of its files. Until the
-// job ends, the answer is 202 with a [Status] for a page, and for a request with the header
-// "Prefer: respond-async" of RFC 7240. Other requests wait. A failure is answered once, with 500
-// and a Status, and the next GET tries again.
+// A Server serves a website, and starts each job on the first GET request for one of its files.
+//
+// While a job is running, two kinds of requests get the response 202 Accepted with a [Status]:
+// requests for HTML pages, and requests with the header "Prefer: respond-async" (RFC 7240). Other
+// requests block until the job ends. If the job fails, the response is 500 with a Status, and the
+// next GET request starts the job again.
 type Server struct {
-	Ready Files
+	Ready Files // the files that need no job
 	Jobs  []*Job
-	// Waiting returns the page that stands in for an HTML file. For others, the Status is JSON.
+
+	// Waiting renders a Status as the placeholder for an HTML page. For other files,
+	// the Status is sent as JSON.
 	Waiting func(Status) ([]byte, error)
 
-	mu      sync.Mutex
-	runs    map[*Job]*run
-	closed  bool
-	running sync.WaitGroup
+	mu         sync.Mutex // guards runs and closed
+	runs       map[*Job]*jobRun
+	closed     bool
+	activeRuns sync.WaitGroup
 }
 
-// A run is one attempt at a job.
-type run struct {
-	progress Progress
-	began    time.Time
-	done     chan struct{}
-	files    Files // these two are set when done is closed
-	err      error
+// A jobRun is one execution of a job.
+type jobRun struct {
+	progress  Progress
+	startTime time.Time
+	done      chan struct{} // closed after files and err are set
+	files     Files
+	err       error
 }
 
-// Begin begins a job before anybody asks for it.
-func (s *Server) Begin(job *Job) { s.runOf(job, true) }
+// Begin starts job in the background, unless it is already started or the server is closed.
+func (s *Server) Begin(job *Job) { s.findRun(job, true) }
 
-// Close waits for the jobs that have begun, and begins no more.
+// Close prevents further jobs from starting, and waits for the running jobs to end.
 func (s *Server) Close() {
 	s.mu.Lock()
 	s.closed = true
 	s.mu.Unlock()
-	s.running.Wait()
+	s.activeRuns.Wait()
 }
 
-// runOf returns the run of a job. If there is none, it begins one on request, or returns nil.
-func (s *Server) runOf(job *Job, begin bool) *run {
+// findRun returns the current run of job. If there is none, it starts one if mayStart is set and
+// the server is open, and returns nil otherwise.
+func (s *Server) findRun(job *Job, mayStart bool) *jobRun {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if run := s.runs[job]; run != nil {
+		return run
+	}
+	if !mayStart || s.closed {
+		return nil
+	}
+
+	run := &jobRun{startTime: time.Now(), done: make(chan struct{})}
 	if s.runs == nil {
-		s.runs = map[*Job]*run{}
+		s.runs = map[*Job]*jobRun{}
 	}
-	if s.runs[job] == nil && begin && !s.closed {
-		r := &run{began: time.Now(), done: make(chan struct{})}
-		s.runs[job] = r
-		s.running.Go(func() {
-			defer close(r.done)
-			r.files, r.err = job.Make(&r.progress)
-		})
-	}
-	return s.runs[job]
+	s.runs[job] = run
+	s.activeRuns.Go(func() {
+		defer close(run.done)
+		run.files, run.err = job.Make(&run.progress)
+	})
+	return run
 }
 
-func (s *Server) forget(job *Job, r *run) {
+// discardRun removes a failed run, so that the job can be retried. It leaves a newer run in place.
+func (s *Server) discardRun(job *Job, run *jobRun) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.runs[job] == r {
+	if s.runs[job] == run {
 		delete(s.runs, job)
 	}
 }
 
-func (s *Server) ServeHTTP(w http.ResponseWriter, request *http.Request) {
-	name := strings.TrimPrefix(request.URL.Path, "/")
-	i := slices.IndexFunc(s.Jobs, func(j *Job) bool { return slices.Contains(j.Paths, name) })
-	if i < 0 {
-		s.Ready.ServeHTTP(w, request)
-		return
+// ServeHTTP implements [http.Handler].
+func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	name := strings.TrimPrefix(r.URL.Path, "/")
+	for _, job := range s.Jobs {
+		if slices.Contains(job.Paths, name) {
+			s.serveJobFile(w, r, job)
+			return
+		}
 	}
-	get := request.Method == http.MethodGet
-	r := s.runOf(s.Jobs[i], get)
-	if r == nil {
-		s.tell(w, name, Status{Step: Step{Doing: Preparing}})
-		return
-	}
-	var impatient <-chan time.Time
-	if path.Ext(name) == ".html" || request.Header.Get("Prefer") == "respond-async" {
-		impatient = time.After(patience)
-	}
-	select {
-	case <-r.done:
-	case <-request.Context().Done():
-		return
-	case <-impatient:
-		seconds := int(time.Since(r.began).Seconds())
-		s.tell(w, name, Status{Step: r.progress.Step(), Seconds: seconds})
-		return
-	}
-	if r.err == nil {
-		r.files.ServeHTTP(w, request)
-		return
-	}
-	if get {
-		s.forget(s.Jobs[i], r)
-	}
-	s.tell(w, name, Status{Failure: Explain(r.err)})
+	s.Ready.ServeHTTP(w, r)
 }
 
-// tell answers a request for a file with a status.
-func (s *Server) tell(w http.ResponseWriter, name string, status Status) {
-	code, kind := http.StatusAccepted, "application/json"
-	if status.Failure != "" {
-		code = http.StatusInternalServerError
+// serveJobFile handles a request for one of the files that job generates.
+func (s *Server) serveJobFile(w http.ResponseWriter, r *http.Request, job *Job) {
+	isGet := r.Method == http.MethodGet
+	isPage := path.Ext(r.URL.Path) == ".html"
+	run := s.findRun(job, isGet)
+	if run == nil {
+		s.writeStatus(w, Status{Step: Step{Doing: Preparing}}, isPage)
+		return
 	}
-	body, err := json.Marshal(status)
-	if path.Ext(name) == ".html" {
-		kind = "text/html; charset=utf-8"
+
+	var timeout <-chan time.Time // a nil channel never fires
+	if isPage || r.Header.Get("Prefer") == "respond-async" {
+		timeout = time.After(statusDelay)
+	}
+	select {
+	case <-r.Context().Done():
+		return
+	case <-timeout:
+		seconds := int(time.Since(run.startTime).Seconds())
+		s.writeStatus(w, Status{Step: run.progress.Step(), Seconds: seconds}, isPage)
+		return
+	case <-run.done:
+	}
+
+	if run.err != nil {
+		if isGet {
+			s.discardRun(job, run)
+		}
+		s.writeStatus(w, Status{Failure: Explain(run.err)}, isPage)
+		return
+	}
+	run.files.ServeHTTP(w, r)
+}
+
+// writeStatus sends status as an HTML page or as JSON. The page of an unfinished job reloads itself
+// every second.
+func (s *Server) writeStatus(w http.ResponseWriter, status Status, asPage bool) {
+	var contentType string
+	var body []byte
+	var err error
+	if asPage {
+		contentType = "text/html; charset=utf-8"
 		body, err = s.Waiting(status)
+	} else {
+		contentType = "application/json"
+		body, err = json.Marshal(status)
 	}
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	if path.Ext(name) == ".html" && code == http.StatusAccepted {
+
+	code := http.StatusAccepted
+	if status.Failure != "" {
+		code = http.StatusInternalServerError
+	} else if asPage {
 		w.Header().Set("Refresh", "1")
 	}
-	w.Header().Set("Content-Type", kind)
+	w.Header().Set("Content-Type", contentType)
 	w.Header().Set("Cache-Control", "no-store")
 	w.WriteHeader(code)
-	_, _ = w.Write(body) // the browser may have left
+	_, _ = w.Write(body) // nothing can be done if the browser has disconnected
 }
 
-// Explain returns the text of a job's error, with the compiler's messages if it has any.
+// Explain returns the message of a job's error, followed by any output of the compiler.
 func Explain(err error) string {
-	if broken, ok := errors.AsType[*gotool.BuildError](err); ok {
-		return err.Error() + "\n" + broken.Output
+	if buildErr, ok := errors.AsType[*gotool.BuildError](err); ok {
+		return err.Error() + "\n" + buildErr.Output
 	}
 	return err.Error()
 }

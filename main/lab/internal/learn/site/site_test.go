@@ -40,7 +40,7 @@ func TestChallenges(t *testing.T) {
 				continue
 			}
 			t.Run(lab.ID+"/"+s.ID, func(t *testing.T) {
-				text, err := os.ReadFile(solution(b.Root, lab, &s))
+				text, err := os.ReadFile(solutionPath(b.Root, lab, &s))
 				require.NoError(t, err)
 				open := play.Command{Cmd: "open", Case: string(text)}
 				replies, err := Ask(t.Context(), program, &s, open)

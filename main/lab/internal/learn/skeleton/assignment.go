@@ -1,179 +1,156 @@
 package skeleton
 
 import (
-	"bytes"
-	"fmt"
 	"io/fs"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/yuin/goldmark/ast"
-
-	"6.824/labrpc/labtest/words"
-	"6.824/main/lab/internal/lang/translation"
 )
 
-// A block is a top-level block of Markdown in both languages, or a directive. A directive is an
-// HTML comment on a line of its own, outside lists:
-//
-//	check: NAME             the headline of that check's report, from the hints
-//	see: scene LAB/ID       a scene of the playground; likewise challenge LAB/ID
-//	see: run TOUR/HEADING   the run below that heading of a tour
-//	only: LAB … to end      the blocks between them are for these labs only
-//	passage: NAME to end    names the blocks between them
-//	include: LAB/NAME       that passage of another lab, with its translation
-//
-// A link leads to https://…, to a file of the skeleton, or to an assignment, as in lab:kvsrv.
-type block struct {
-	english, chinese string
-	node             ast.Node // of the English source
-	verb, arg        string   // of a directive
-	place            string   // file and line
-}
+// An assignment is written in Markdown with directives. A directive is an HTML comment on a line of
+// its own, outside any list, such as "<!-- only: raft1 -->". Links in an assignment may point to an
+// https URL, to a file of the skeleton, or to another assignment, as in "lab:kvsrv".
+const (
+	// "check: NAME" shows the headline that a report has when the named check fails.
+	checkDirective = "check"
+	// "see: scene LAB/ID" and "see: challenge LAB/ID" refer the reader to the playground.
+	// "see: run TOUR/HEADING" refers to the recorded run below that heading of a tour.
+	seeDirective = "see"
+	// "only: LAB ..." opens a region that appears only in the assignments of the listed labs.
+	onlyDirective = "only"
+	// "passage: NAME" opens a region that other assignments can include.
+	passageDirective = "passage"
+	// "end" closes the innermost open region.
+	endDirective = "end"
+	// "include: LAB/NAME" inserts a passage of another lab's assignment, with its translation.
+	includeDirective = "include"
+)
 
-func (b block) in(lang words.Language) string {
-	if lang == words.Chinese {
-		return b.chinese
-	}
-	return b.english
-}
+// assignmentPath returns the path of a lab's assignment among the embedded files.
+func assignmentPath(lab string) string { return path.Join("labs", SuiteOf(lab), Page+".txt") }
 
-// level returns the level of a heading, and 0 for other blocks.
-func (b block) level() int {
-	if heading, ok := b.node.(*ast.Heading); ok {
-		return heading.Level
-	}
-	return 0
-}
-
-func (b block) errorf(format string, args ...any) error {
-	return fmt.Errorf("%s: %s", b.place, fmt.Sprintf(format, args...))
-}
-
-var directive = regexp.MustCompile(`^<!-- *([a-z]+)(?:: *(.*?))? *-->\n$`)
-
-// readBlocks returns the blocks of a document as they are written.
-func readBlocks(tree fs.FS, name string) (blocks []block, err error) {
-	text, err := fs.ReadFile(tree, name)
+// readAssignment reads a lab's assignment and expands its regions and includes. The only directives
+// left in the result are "check" and "see".
+func readAssignment(tree fs.FS, lab string) ([]block, error) {
+	blocks, err := readBlocks(tree, assignmentPath(lab))
 	if err != nil {
 		return nil, err
 	}
-	translated, err := translation.Load(tree, name)
-	if err != nil {
-		return nil, err
-	}
-	for _, split := range translation.Split(bytes.ReplaceAll(text, []byte("\r"), nil)) {
-		english := strings.TrimRight(split.Text, "\n")
-		b := block{english: english, chinese: translated.Of(english), node: split.Node,
-			place: fmt.Sprintf("%s:%d", name, split.Line)}
-		if m := directive.FindStringSubmatch(split.Text); m != nil {
-			b.verb, b.arg = m[1], m[2]
-		} else if strings.Contains(english, "<!--") {
-			return nil, b.errorf("a comment must be one directive, with blank lines around it")
-		}
-		blocks = append(blocks, b)
-	}
-	return blocks, nil
+	return expander{tree: tree, lab: lab}.expand(blocks)
 }
 
-// source returns the file with the assignment of a lab.
-func source(lab string) string { return path.Join("labs", SuiteOf(lab), Page+".txt") }
-
-// assignment returns the text of a lab. Only the directives check and see are left in it.
-func assignment(tree fs.FS, lab string) ([]block, error) {
-	blocks, err := readBlocks(tree, source(lab))
+// Text returns a lab's assignment as English Markdown without directives. It does not apply
+// [Renumber], so parts and tests have the same names as in the grading rubric.
+func Text(lab string) (string, error) {
+	blocks, err := readAssignment(files, lab)
 	if err != nil {
-		return nil, err
+		return "", err
 	}
-	return expand(tree, lab, blocks, nil)
-}
-
-// Text returns the English Markdown of a lab's assignment, without directives and with the names of
-// the rubric.
-func Text(lab string) (text string, err error) {
-	blocks, err := assignment(files, lab)
+	var text strings.Builder
 	for _, b := range blocks {
-		if b.verb == "" {
-			text += b.english + "\n\n"
+		if b.directive == "" {
+			text.WriteString(b.english + "\n\n")
 		}
 	}
-	return text, err
+	return text.String(), nil
 }
 
-// expand follows the directives only, passage and include. including are the passages that are
-// being included.
-func expand(tree fs.FS, lab string, blocks []block, including []string) (out []block, err error) {
+// An expander resolves the directives "only", "passage" and "include" for one lab.
+type expander struct {
+	tree         fs.FS
+	lab          string
+	includeStack []string // arguments of the includes being expanded, to detect cycles
+}
+
+// expand returns blocks with each region and include replaced by its contents.
+func (e expander) expand(blocks []block) ([]block, error) {
+	var result []block
 	for len(blocks) > 0 {
-		b := blocks[0]
-		more := []block(nil)
+		current := blocks[0]
 		blocks = blocks[1:]
-		switch b.verb {
-		case "", "check", "see":
-			more = []block{b}
-		case "only", "passage":
-			var inside []block
-			if inside, blocks, err = enclosed(b, blocks); err != nil {
+
+		switch current.directive {
+		case "", checkDirective, seeDirective:
+			result = append(result, current)
+		case onlyDirective, passageDirective:
+			body, rest, err := cutRegion(current, blocks)
+			if err != nil {
 				return nil, err
 			}
-			labs := strings.Fields(b.arg)
-			if b.verb == "only" && slices.ContainsFunc(labs, func(l string) bool {
-				return !slices.Contains(Labs(), l)
-			}) {
-				return nil, b.errorf("%q names an unknown lab", b.arg)
+			expanded, err := e.expandRegion(current, body)
+			if err != nil {
+				return nil, err
 			}
-			if b.verb == "passage" || slices.Contains(labs, lab) {
-				more, err = expand(tree, lab, inside, including)
+			result = append(result, expanded...)
+			blocks = rest
+		case includeDirective:
+			expanded, err := e.expandInclude(current)
+			if err != nil {
+				return nil, err
 			}
-		case "include":
-			if slices.Contains(including, b.arg) {
-				return nil, b.errorf("%s includes itself", b.arg)
-			}
-			if more, err = passage(tree, b); err == nil {
-				more, err = expand(tree, lab, more, append(slices.Clip(including), b.arg))
-			}
+			result = append(result, expanded...)
 		default:
-			err = b.errorf("unexpected %q", b.verb)
+			return nil, current.errorf("unexpected %q", current.directive)
 		}
-		if err != nil {
-			return nil, err
-		}
-		out = append(out, more...)
 	}
-	return out, nil
+	return result, nil
 }
 
-// enclosed splits the blocks that follow a directive at its end.
-func enclosed(begin block, blocks []block) (inside, rest []block, err error) {
-	depth := 0
-	for i, b := range blocks {
-		switch b.verb {
-		case "only", "passage":
-			depth++
-		case "end":
-			depth--
-			if depth < 0 {
-				return blocks[:i], blocks[i+1:], nil
+// expandRegion expands the body of a region. It returns no blocks if the region is for other labs.
+func (e expander) expandRegion(opener block, body []block) ([]block, error) {
+	if opener.directive == onlyDirective {
+		labs := strings.Fields(opener.arg)
+		for _, lab := range labs {
+			if !slices.Contains(Labs(), lab) {
+				return nil, opener.errorf("%q names an unknown lab", opener.arg)
 			}
 		}
+		if !slices.Contains(labs, e.lab) {
+			return nil, nil
+		}
 	}
-	return nil, nil, begin.errorf("%s has no end", begin.verb)
+	return e.expand(body)
 }
 
-// passage returns the blocks that a directive includes.
-func passage(tree fs.FS, include block) ([]block, error) {
-	owner, name, _ := strings.Cut(include.arg, "/")
-	blocks, err := readBlocks(tree, source(owner))
+// expandInclude reads and expands the passage that an include directive names.
+func (e expander) expandInclude(include block) ([]block, error) {
+	if slices.Contains(e.includeStack, include.arg) {
+		return nil, include.errorf("%s includes itself", include.arg)
+	}
+	sourceLab, name, _ := strings.Cut(include.arg, "/")
+	blocks, err := readBlocks(e.tree, assignmentPath(sourceLab))
 	if err != nil {
 		return nil, include.errorf("%v", err)
 	}
-	i := slices.IndexFunc(blocks, func(b block) bool {
-		return b.verb == "passage" && b.arg == name
+	start := slices.IndexFunc(blocks, func(b block) bool {
+		return b.directive == passageDirective && b.arg == name
 	})
-	if i < 0 {
-		return nil, include.errorf("%s has no passage %q", owner, name)
+	if start < 0 {
+		return nil, include.errorf("%s has no passage %q", sourceLab, name)
 	}
-	inside, _, err := enclosed(blocks[i], blocks[i+1:])
-	return inside, err
+	body, _, err := cutRegion(blocks[start], blocks[start+1:])
+	if err != nil {
+		return nil, err
+	}
+
+	nested := e
+	nested.includeStack = append(slices.Clone(e.includeStack), include.arg)
+	return nested.expand(body)
+}
+
+// cutRegion splits the blocks that follow opener around the "end" directive that matches opener.
+func cutRegion(opener block, blocks []block) (body, rest []block, err error) {
+	depth := 1
+	for i, b := range blocks {
+		switch b.directive {
+		case onlyDirective, passageDirective:
+			depth++
+		case endDirective:
+			depth--
+		}
+		if depth == 0 {
+			return blocks[:i], blocks[i+1:], nil
+		}
+	}
+	return nil, nil, opener.errorf("%s has no end", opener.directive)
 }

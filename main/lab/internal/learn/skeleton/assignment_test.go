@@ -32,14 +32,14 @@ func TestAssignments(t *testing.T) {
 	visible := sights(t)
 	for _, lab := range Labs() {
 		t.Run(lab, func(t *testing.T) {
-			blocks, err := assignment(files, lab)
+			blocks, err := readAssignment(files, lab)
 			require.NoError(t, err)
-			require.Equal(t, 1, blocks[0].level(), "it begins with its title")
+			require.Equal(t, 1, blocks[0].headingLevel(), "it begins with its title")
 			var want, got []string
 			for _, p := range rubric[SuiteOf(lab)] {
 				want = append(want, p.Name)
 			}
-			for _, text := range sections(blocks, 2) {
+			for _, text := range splitSections(blocks, 2) {
 				if m := partHeading.FindStringSubmatch(text[0].english); m != nil {
 					got = append(got, m[1])
 					checkPart(t, m[1], text)
@@ -68,19 +68,19 @@ func expect(t *testing.T, ok bool, b block, format string, args ...any) {
 // checkPart checks that a part has all its sections, and that they have their form.
 func checkPart(t *testing.T, name string, text []block) {
 	var got []string
-	all := sections(text, 3)
+	all := splitSections(text, 3)
 	for _, section := range all {
 		got = append(got, section[0].english)
 		expect(t, len(section) > 1, section[0], "the section is empty")
 	}
-	if !assert.Equal(t, headings, got, text[0].place) {
+	if !assert.Equal(t, headings, got, text[0].position) {
 		return
 	}
-	steps, whole := sections(all[3], 4), false
+	steps, whole := splitSections(all[3], 4), false
 	for i, step := range steps {
 		expect(t, strings.HasPrefix(step[0].english, fmt.Sprintf("#### Step %d: ", i+1)), step[0],
 			"this must be step %d", i+1)
-		commands := commandsOf(step)
+		commands := stepCommands(step)
 		expect(t, commands != nil, step[0], "the step must end with an indented command")
 		whole = false
 		for _, command := range commands {
@@ -101,7 +101,7 @@ func checkPart(t *testing.T, name string, text []block) {
 			verbs = verbs[1:]
 		}
 		for _, verb := range verbs {
-			expect(t, slices.ContainsFunc(trap, func(b block) bool { return b.verb == verb }),
+			expect(t, slices.ContainsFunc(trap, func(b block) bool { return b.directive == verb }),
 				trap[0], "the trap lacks %s:", verb)
 		}
 	}
@@ -129,15 +129,15 @@ var testName = regexp.MustCompile(`\bTest[A-Z](?:\w|\[[\w-]+\]|\*)*`)
 
 // checkNames checks that the tests, checks, scenes, runs and links of a text exist.
 func checkNames(t *testing.T, lab string, blocks []block, visible []string) {
-	e, err := newEdition(lab, root, medium{}, words.English)
+	e, err := newRenderer(lab, root, destination{}, words.English)
 	require.NoError(t, err)
 	scenarios := scenariosIn(t, suiteDir(lab), map[string]bool{})
-	code, err := read(lab, words.English)
+	code, err := readCodeFiles(lab, words.English)
 	require.NoError(t, err)
 	for _, b := range blocks {
-		switch b.verb {
+		switch b.directive {
 		case "check":
-			expect(t, e.book.On(b.arg) != nil, b, "no hints.txt of this lab has that check")
+			expect(t, e.hints.On(b.arg) != nil, b, "no hints.txt of this lab has that check")
 		case "see":
 			expect(t, slices.Contains(visible, b.arg), b, "there is no %s", b.arg)
 		}
@@ -151,7 +151,7 @@ func checkNames(t *testing.T, lab string, blocks []block, visible []string) {
 				return ok
 			}), b, "the suite has no %s", name)
 		}
-		for _, m := range link.FindAllStringSubmatch(b.english, -1) {
+		for _, m := range linkOrCode.FindAllStringSubmatch(b.english, -1) {
 			other, toLab := strings.CutPrefix(m[2], "lab:")
 			expect(t, m[2] == "" || toLab && slices.Contains(Labs(), other) || code[m[2]] != nil ||
 				strings.HasPrefix(m[2], "https://"), b, "the link to %s leads nowhere", m[2])
@@ -180,7 +180,7 @@ func scenariosIn(t *testing.T, dir string, seen map[string]bool) (names []string
 		for _, m := range quotedTest.FindAllSubmatch(code, -1) {
 			names = append(names, string(m[1]))
 		}
-		for _, imported := range suitesImported(code) {
+		for _, imported := range importedSuiteDirs(code) {
 			names = append(names, scenariosIn(t, imported, seen)...)
 		}
 	}
@@ -208,7 +208,7 @@ func sights(t *testing.T) (all []string) {
 	for name, dir := range dirs {
 		text, err := tour.Read(root, dir, name)
 		require.NoError(t, err)
-		for _, id := range text.Recorded() {
+		for _, id := range text.RunHeadingIDs() {
 			all = append(all, "run "+name+"/"+id)
 		}
 	}

@@ -10,45 +10,49 @@ import (
 	"6.824/main/lab/internal/lang/translation"
 )
 
-// LanguageFile names the language of a module that was begun in Chinese. It lies outside the
-// carried library, which an update replaces.
+// LanguageFile is the file in a student's module that records the module's language. It is only
+// written for Chinese. It is kept outside the .lab directory, which an update replaces completely.
 const LanguageFile = ".lab-lang"
 
-// englishPage is the English assignment in a module whose [Page] is Chinese.
-const englishPage = "README.en.md"
-
-// LanguageOf returns the language that a module remembers, "" if it has none.
-func LanguageOf(module string) (words.Language, error) {
-	file := filepath.Join(module, LanguageFile)
+// LanguageOf returns the language that is recorded in the module in moduleDir, or "" if the module
+// has no [LanguageFile].
+func LanguageOf(moduleDir string) (words.Language, error) {
+	file := filepath.Join(moduleDir, LanguageFile)
 	info, err := os.Stat(file)
 	if err != nil {
-		return "", nil
+		return "", nil // the file is optional
 	}
-	if info.Mode().IsRegular() { // reading a pipe or a device may never end
-		name, err := textfile.ReadFile(file)
-		if err != nil {
-			return "", err
-		}
-		if lang, err := words.ParseLanguage(string(name)); err == nil {
-			return lang, nil
-		}
+	errInvalid := fmt.Errorf("%s must be a file that says en or zh", file)
+	if !info.Mode().IsRegular() { // reading a pipe or a device could block forever
+		return "", errInvalid
 	}
-	return "", fmt.Errorf("%s must be a file that says en or zh", file)
+
+	name, err := textfile.ReadFile(file)
+	if err != nil {
+		return "", err
+	}
+	lang, err := words.ParseLanguage(string(name))
+	if err != nil {
+		return "", errInvalid
+	}
+	return lang, nil
 }
 
-// otherPage returns the name of the assignment in a language that is not its module's.
-func otherPage(lang words.Language) string {
-	if lang == words.Chinese {
-		return translation.Name(Page)
-	}
-	return englishPage
-}
-
-// PageIn returns the name of the file in which a module has its assignment in a language.
-func PageIn(module string, lang words.Language) string {
-	name := otherPage(lang)
-	if _, err := os.Stat(filepath.Join(module, name)); err != nil {
+// PageIn returns the name of the file in moduleDir that contains the assignment in lang. This is
+// README.md for the module's own language, and README.en.md or README.zh.md for the other language.
+func PageIn(moduleDir string, lang words.Language) string {
+	name := secondaryPage(lang)
+	if _, err := os.Stat(filepath.Join(moduleDir, name)); err != nil {
 		return Page
 	}
 	return name
+}
+
+// secondaryPage returns the file name of the assignment in lang, for a module whose README.md is in
+// the other language.
+func secondaryPage(lang words.Language) string {
+	if lang == words.Chinese {
+		return translation.Name(Page)
+	}
+	return "README.en.md"
 }

@@ -33,9 +33,9 @@ func tokens(code []byte) (all []string) {
 
 func TestChineseSkeletonsHaveTheSameCode(t *testing.T) {
 	for _, lab := range Labs() {
-		english, err := read(lab, words.English)
+		english, err := readCodeFiles(lab, words.English)
 		require.NoError(t, err)
-		chinese, err := read(lab, words.Chinese)
+		chinese, err := readCodeFiles(lab, words.Chinese)
 		require.NoError(t, err)
 		require.Len(t, chinese, len(english))
 		assert.False(t, maps.EqualFunc(english, chinese, bytes.Equal), "%s has no Chinese", lab)
@@ -93,17 +93,17 @@ func TestLanguageFileAsEditorsSaveIt(t *testing.T) {
 func TestDirectives(t *testing.T) {
 	const owner = "<!-- passage: p -->\n\nShared.\n\n<!-- only: lock -->\n\nOf the lock.\n\n" +
 		"<!-- end -->\n<!-- end -->\n\n`a[i](j)`, [code](a.go), [next](lab:lock)\n"
-	expanded := func(lab, lock string, m medium) string {
-		blocks, err := assignment(fstest.MapFS{source("kvsrv"): {Data: []byte(owner)},
-			source("lock"): {Data: []byte(lock)}}, lab)
+	expanded := func(lab, lock string, m destination) string {
+		blocks, err := readAssignment(fstest.MapFS{assignmentPath("kvsrv"): {Data: []byte(owner)},
+			assignmentPath("lock"): {Data: []byte(lock)}}, lab)
 		if err != nil {
 			return err.Error()
 		}
-		return strings.Join(edition{medium: m, lab: lab}.markdown(blocks), "|")
+		return strings.Join(renderer{destination: m, lab: lab}.render(blocks), "|")
 	}
-	require.Equal(t, "Shared.|`a[i](j)`, [code](a.go), next", expanded("kvsrv", "", medium{}))
+	require.Equal(t, "Shared.|`a[i](j)`, [code](a.go), next", expanded("kvsrv", "", destination{}))
 	require.Equal(t, "Shared.|`a[i](j)`, code, [next](lock.html)",
-		expanded("kvsrv", "", medium{site: true}))
+		expanded("kvsrv", "", destination{isSite: true}))
 	for text, want := range map[string]string{
 		"<!-- include: kvsrv/p -->\r\n": "Shared.|Of the lock.",
 		"<!-- include: kvsrv/q -->":     `:1: kvsrv has no passage "q"`,
@@ -114,6 +114,6 @@ func TestDirectives(t *testing.T) {
 
 		"<!-- passage: p -->\n<!-- include: lock/p -->\n<!-- end -->": "includes itself",
 	} {
-		assert.Contains(t, expanded("lock", text, medium{}), want)
+		assert.Contains(t, expanded("lock", text, destination{}), want)
 	}
 }

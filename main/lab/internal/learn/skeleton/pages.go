@@ -1,7 +1,6 @@
 package skeleton
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -9,25 +8,26 @@ import (
 	"6.824/main/internal/screen"
 )
 
-// Page is the assignment, in the language of its module.
+// Page is the file in a student's module that contains the assignment in the module's language.
 const Page = "README.md"
 
-// Texts are the short texts of a new lab.
+// Texts holds the localized sentences that are added to assignments or printed by "lab new".
 var Texts = words.MustLoad(files, "skeleton.words")
 
-// Carried says what the folder .lab of a module has. given are the labs whose solutions are in it.
-func Carried(lang words.Language, given []string) string {
-	text := Texts.Say(lang, "skeleton.carried") + "\n"
-	if given != nil {
-		text += Texts.Say(lang, "skeleton.given", "labs", strings.Join(given, ", ")) + "\n"
+// Carried returns a note about the .lab directory, which holds a module's copy of our library.
+// If the copy contains the solutions of solvedLabs, the note warns against publishing them.
+func Carried(lang words.Language, solvedLabs []string) string {
+	note := Texts.Say(lang, "skeleton.carried") + "\n"
+	if solvedLabs != nil {
+		note += Texts.Say(lang, "skeleton.given", "labs", strings.Join(solvedLabs, ", ")) + "\n"
 	}
-	return text
+	return note
 }
 
-// text returns the assignment of a lab as blocks of Markdown, and the advice that all labs share.
-// A line below the title says how to type its commands.
-func text(lab, kit string, m medium, lang words.Language) ([]string, error) {
-	blocks, err := assignment(files, lab)
+// renderPage returns the Markdown blocks of a lab's assignment, followed by the debugging advice
+// that all labs share. The first block is the title.
+func renderPage(lab, libraryDir string, dest destination, lang words.Language) ([]string, error) {
+	assignment, err := readAssignment(files, lab)
 	if err != nil {
 		return nil, err
 	}
@@ -35,44 +35,61 @@ func text(lab, kit string, m medium, lang words.Language) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	e, err := newEdition(lab, kit, m, lang)
+	r, err := newRenderer(lab, libraryDir, dest, lang)
 	if err != nil {
 		return nil, err
 	}
-	first := e.say("skeleton.typing")
-	if m.site {
-		first = e.say("skeleton.begin", "lab", lab)
+	return r.render(slices.Concat(assignment, advice)), nil
+}
+
+// RenderForSite returns the Markdown blocks for the website's page labs/LAB.html. The blocks of the
+// two languages correspond one to one. hasTours says whether the page may link to the tours.
+func RenderForSite(lab, libraryDir string, hasTours bool, lang words.Language) ([]string, error) {
+	blocks, err := renderPage(lab, libraryDir, destination{isSite: true, hasTours: hasTours}, lang)
+	if err != nil {
+		return nil, err
 	}
-	return slices.Insert(e.markdown(slices.Concat(blocks, advice)), 1, first), nil
+	howToStart := Texts.Say(lang, "skeleton.begin", "lab", lab)
+	return slices.Insert(blocks, 1, howToStart), nil
 }
 
-// ForSite returns the assignment of a lab as blocks of Markdown, for the page labs/LAB.html of the
-// site. All languages have the same blocks. Without tours, the site lacks the recorded runs.
-func ForSite(lab, kit string, tours bool, lang words.Language) ([]string, error) {
-	return text(lab, kit, medium{site: true, tours: tours}, lang)
-}
+// addReadmes adds the assignment in both languages to contents, the files of a new module. The
+// version in moduleLang gets the name README.md.
+func addReadmes(contents map[string][]byte, lab, libraryDir string, moduleLang words.Language,
+	solvedLabs []string) error {
+	fileNames := map[words.Language]string{
+		words.English: secondaryPage(words.English),
+		words.Chinese: secondaryPage(words.Chinese),
+	}
+	if moduleLang == "" {
+		moduleLang = words.English
+	}
+	fileNames[moduleLang] = Page
 
-// addPages adds the assignment to the files of a lab: as [Page] in one language, and beside it in
-// the other.
-func addPages(texts map[string][]byte, lab, kit string, first words.Language,
-	given []string) error {
-	names := map[words.Language]string{words.English: otherPage(words.English),
-		words.Chinese: otherPage(words.Chinese)}
-	names[cmp.Or(first, words.English)] = Page
-	for lang, name := range names {
-		blocks, err := text(lab, kit, medium{}, lang)
+	for lang, name := range fileNames {
+		blocks, err := renderPage(lab, libraryDir, destination{}, lang)
 		if err != nil {
 			return err
 		}
-		other := "[中文](" + names[words.Chinese] + ")"
-		if lang == words.Chinese {
-			other = "> " + words.ModelMade(lang) + " [English](" + names[words.English] + ")"
-		} else { // in Chinese, Markdown would show a line break as a space
-			blocks[1] = screen.Wrap(blocks[1], 99, "\n")
-		}
-		blocks = append(slices.Insert(blocks, 1, other), Texts.Say(lang, "skeleton.folder"),
-			Carried(lang, given)+Texts.Say(lang, "skeleton.workflow"))
-		texts[name] = []byte(strings.Join(blocks, "\n\n") + "\n")
+		blocks = slices.Insert(blocks, 1, readmeIntro(lang, fileNames)...)
+		folderHeading := Texts.Say(lang, "skeleton.folder")
+		folderNote := Carried(lang, solvedLabs) + Texts.Say(lang, "skeleton.workflow")
+		blocks = append(blocks, folderHeading, folderNote)
+		contents[name] = []byte(strings.Join(blocks, "\n\n") + "\n")
 	}
 	return nil
+}
+
+// readmeIntro returns the blocks that follow the title of a README: a link to the README in the
+// other language, and instructions for typing the commands.
+func readmeIntro(lang words.Language, fileNames map[words.Language]string) []string {
+	instructions := Texts.Say(lang, "skeleton.typing")
+	if lang == words.Chinese {
+		// Chinese text is not wrapped, because Markdown renders a line break as a space.
+		link := "> " + words.ModelMade(lang) + " [English](" + fileNames[words.English] + ")"
+		return []string{link, instructions}
+	}
+	const lineWidth = 99
+	link := "[中文](" + fileNames[words.Chinese] + ")"
+	return []string{link, screen.Wrap(instructions, lineWidth, "\n")}
 }

@@ -9,104 +9,131 @@ import (
 	"6.824/labrpc/labtest/words"
 )
 
-// A Part is a part of an assignment. It earns the points of the rubric's part of that name.
+// A Part is a separately graded section of an assignment.
 type Part struct {
-	Name  string // in the rubric: 2A
-	As    string // in the lab's README: 3A in that of raft1
+	Name  string // the name in the grading rubric, such as "2A"
+	As    string // the name that the student sees, such as "3A"; see [Renumber]
 	Title string
 	Steps []Step
 }
 
-// A Step is a piece of work that ends with tests that pass.
+// A Step is a unit of work within a part. It is complete when its tests pass.
 type Step struct {
-	Number   int // from 1 in each part
+	Number   int // position within the part, starting at 1
 	Title    string
-	Tests    []string // names or patterns of path.Match, as the suite has them
-	Whole    bool     // it also needs all tests of its part
-	Commands []string // that run them, as in the lab's README
+	Tests    []string // test names or [path.Match] patterns, in the rubric's numbering
+	Whole    bool     // whether all other tests of the part must pass, too
+	Commands []string // the commands that run the tests, as the student sees them
 }
+
+// The Markdown heading levels of parts and steps.
+const (
+	partLevel = 2
+	stepLevel = 4
+)
 
 var (
 	partHeading = regexp.MustCompile(`^## Part (\w+): `)
 	stepHeading = regexp.MustCompile(`^#### Step (\d+): `)
-	title       = regexp.MustCompile(`^#+ .*?(?:: |：)(.+)`)
+
+	// headingTitle captures the text after the first English or Chinese colon of a heading.
+	headingTitle = regexp.MustCompile(`^#+ .*?(?:: |：)(.+)`)
+
+	// testCommand captures the test in "lab run ./TestBasic" or the pattern in "lab run './Test*'".
 	testCommand = regexp.MustCompile(`^lab run (?:\./(\w+)|'\./([\w*?\[\]-]+)')$`)
+
+	// partCommand matches a command that tests a whole part: "lab run 2A" or "lab grade -part 2A".
 	partCommand = regexp.MustCompile(`^lab (?:run (\w+)|grade -part (\w+))$`)
-	raftsPart   = regexp.MustCompile(`2([A-D])\b`)
 )
 
-// Renumber returns a text with the names of parts and tests that the README of a lab has. The
-// course of raft1 calls Raft its lab 3.
-func Renumber(lab, text string) string {
-	if lab != "raft1" {
-		return text
-	}
-	return raftsPart.ReplaceAllString(text, "3$1")
-}
-
-// Parts returns the parts of a lab's assignment with their titles in a language, nil for an
-// unknown lab.
+// Parts returns the parts of a lab's assignment, with titles in lang. It returns nil for an unknown
+// lab.
 func Parts(lab string, lang words.Language) []Part {
-	blocks, _ := assignment(files, lab) // embedded, and a test reads them all
+	blocks, err := readAssignment(files, lab)
+	if err != nil {
+		return nil // the lab is unknown: a test ensures that all embedded assignments parse
+	}
+
 	var parts []Part
-	for _, text := range sections(blocks, 2) {
-		if m := partHeading.FindStringSubmatch(text[0].english); m != nil {
-			part := Part{Name: m[1], As: Renumber(lab, m[1]), Title: titleOf(text[0], lab, lang)}
-			for _, s := range sections(text, 4) {
-				if stepHeading.MatchString(s[0].english) {
-					part.Steps = append(part.Steps, stepOf(s, len(part.Steps)+1, lab, lang))
-				}
-			}
-			parts = append(parts, part)
+	for _, section := range splitSections(blocks, partLevel) {
+		heading := section[0]
+		match := partHeading.FindStringSubmatch(heading.english)
+		if match == nil {
+			continue
 		}
+		parts = append(parts, Part{
+			Name:  match[1],
+			As:    Renumber(lab, match[1]),
+			Title: parseTitle(heading, lab, lang),
+			Steps: parseSteps(section, lab, lang),
+		})
 	}
 	return parts
 }
 
-// sections returns each heading of a level with the blocks below it.
-func sections(blocks []block, level int) (all [][]block) {
-	inside := false
-	for _, b := range blocks {
-		if l := b.level(); l > 0 && l <= level {
-			inside = l == level
-			if inside {
-				all = append(all, nil)
+// parseSteps returns the steps that the blocks of one part describe.
+func parseSteps(part []block, lab string, lang words.Language) []Step {
+	var steps []Step
+	for _, section := range splitSections(part, stepLevel) {
+		heading := section[0]
+		if !stepHeading.MatchString(heading.english) {
+			continue
+		}
+
+		step := Step{Number: len(steps) + 1, Title: parseTitle(heading, lab, lang)}
+		for _, command := range stepCommands(section) {
+			if match := testCommand.FindStringSubmatch(command); match != nil {
+				step.Tests = append(step.Tests, match[1]+match[2]) // one of the two is empty
 			}
+			if partCommand.MatchString(command) {
+				step.Whole = true
+			}
+			step.Commands = append(step.Commands, Renumber(lab, command))
 		}
-		if inside {
-			all[len(all)-1] = append(all[len(all)-1], b)
-		}
+		steps = append(steps, step)
 	}
-	return all
+	return steps
 }
 
-// titleOf returns what follows the colon in the heading of a part or step.
-func titleOf(heading block, lab string, lang words.Language) string {
-	m := title.FindStringSubmatch(heading.in(lang))
-	if m == nil {
+// splitSections returns the sections that start with a heading of the given level. A section
+// includes its heading and its subsections.
+func splitSections(blocks []block, level int) [][]block {
+	var sections [][]block
+	inSection := false
+	for _, b := range blocks {
+		switch blockLevel := b.headingLevel(); {
+		case blockLevel == level:
+			sections = append(sections, []block{b})
+			inSection = true
+		case blockLevel > 0 && blockLevel < level:
+			inSection = false
+		case inSection:
+			last := len(sections) - 1
+			sections[last] = append(sections[last], b)
+		}
+	}
+	return sections
+}
+
+// parseTitle returns the plain title of a part or step: "elections" for "## Part 2A: elections".
+func parseTitle(heading block, lab string, lang words.Language) string {
+	match := headingTitle.FindStringSubmatch(heading.text(lang))
+	if match == nil {
 		return ""
 	}
-	return Renumber(lab, strings.ReplaceAll(strings.TrimSpace(m[1]), "`", ""))
+	title := strings.ReplaceAll(strings.TrimSpace(match[1]), "`", "")
+	return Renumber(lab, title)
 }
 
-func stepOf(text []block, number int, lab string, lang words.Language) Step {
-	step := Step{Number: number, Title: titleOf(text[0], lab, lang)}
-	for _, command := range commandsOf(text) {
-		if m := testCommand.FindStringSubmatch(command); m != nil {
-			step.Tests = append(step.Tests, m[1]+m[2])
-		}
-		step.Whole = step.Whole || partCommand.MatchString(command)
-		step.Commands = append(step.Commands, Renumber(lab, command))
+// stepCommands returns the lines of the code block at the end of a step, or nil if there is none.
+func stepCommands(step []block) []string {
+	last := step[len(step)-1]
+	if last.node.Kind() != ast.KindCodeBlock {
+		return nil
 	}
-	return step
-}
-
-// commandsOf returns the lines of the code block with which a step ends.
-func commandsOf(step []block) (commands []string) {
-	if last := step[len(step)-1]; last.node.Kind() == ast.KindCodeBlock {
-		for line := range strings.Lines(last.english) {
-			commands = append(commands, strings.TrimSpace(line))
-		}
+	var commands []string
+	for line := range strings.Lines(last.english) {
+		commands = append(commands, strings.TrimSpace(line))
 	}
 	return commands
 }

@@ -92,7 +92,7 @@ func requireSelects(t *testing.T, lab, dir, name string, belongs func(test strin
 		require.Error(t, err, "the skeleton passes %s", name)
 		assert.NotContains(t, out, sim.TimeGoesOn, "the skeleton has no loop to blame")
 	}
-	_, onlyLab := meanings(lab)
+	_, onlyLab := resolveTestNames(lab)
 	for _, pattern := range []string{name, "/" + name} {
 		out, err := run(append(args, "-test.run", pattern)...)
 		if slices.Contains(onlyLab, name) || name == "TestStalls" {

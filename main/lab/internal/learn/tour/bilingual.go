@@ -3,74 +3,80 @@ package tour
 import (
 	"html/template"
 	"regexp"
-	"strconv"
-	"strings"
 
 	"github.com/yuin/goldmark/ast"
 
 	"6.824/main/lab/internal/lang/translation"
 )
 
-// titled matches the blocks of which both languages share one element: a heading, which has an id,
-// and the beginning of a folded part.
-var titled = regexp.MustCompile(
-	`(?s)^(<h\d[^>]*>|<details>\s*<summary>)(.*)(</h\d>\s*|</summary>\s*)$`)
-
-var notWord = regexp.MustCompile(`[^a-z0-9]+`)
-
-// anchor returns the id of a heading.
-func anchor(heading string) string {
-	return strings.Trim(notWord.ReplaceAllString(strings.ToLower(heading), "-"), "-")
-}
-
-// bilingual adds a block to the body, with its translation if that differs. Runs and code are
-// there once, so they keep their state when the reader switches.
-func (p *page) bilingual(b translation.Block, source string) {
-	heading, isHeading := b.Node.(*ast.Heading)
-	id := ""
+// addBlock appends an English Markdown block and its Chinese translation to the page. source is the
+// text from which block was parsed. If chinese equals the block's text, as for code and runs, both
+// languages share one element, which keeps its state when the reader switches the language.
+func (p *page) addBlock(block translation.Block, source []byte, chinese string) error {
+	heading, isHeading := block.Node.(*ast.Heading)
+	var id string
 	if isHeading {
-		id = anchor(p.content(heading))
-		p.anchors[id]++
-		if p.anchors[id] > 1 {
-			id += "-" + strconv.Itoa(p.anchors[id])
-		}
+		id = p.uniqueID(blockText(heading, source))
 		heading.SetAttributeString("id", id)
 	}
-	out := p.html(p.text, b)
-	if source != b.Text {
-		chinese := p.html([]byte(source), translation.Split([]byte(source))...)
-		en := titled.FindStringSubmatch(out)
-		zh := titled.FindStringSubmatch(chinese)
-		if en != nil && zh != nil {
-			out = en[1] + either("span", en[2], zh[2]) + en[3]
-		} else {
-			out = either("div", out, chinese) + "\n"
-		}
+
+	markup, err := p.renderBlocks(source, block)
+	if err != nil {
+		return err
 	}
-	p.Body += template.HTML(out) // from our own text, escaped where needed
+	if chinese != block.Text {
+		chineseSource := []byte(chinese)
+		chineseMarkup, err := p.renderBlocks(chineseSource, translation.Split(chineseSource)...)
+		if err != nil {
+			return err
+		}
+		markup = mergeLanguages(markup, chineseMarkup)
+	}
+	p.Body += template.HTML(markup) // safe: the Markdown comes from this repository
+
 	switch {
 	case isHeading && heading.Level == 1:
-		p.Title = p.content(heading)
+		p.Title = blockText(heading, source)
 	case isHeading && heading.Level == 2:
-		title := titled.FindStringSubmatch(out)[2]
-		p.Chapters = append(p.Chapters, chapter{id, template.HTML(title)})
+		title, _ := parseTitleElement(markup)
+		p.Chapters = append(p.Chapters, chapter{ID: id, Text: template.HTML(title.content)})
 	}
+	return nil
 }
 
-// html renders blocks of a source.
-func (p *page) html(source []byte, blocks ...translation.Block) string {
-	whole := p.text
-	p.text = source
-	p.out.Reset()
-	for _, b := range blocks {
-		p.render(b.Node)
+// mergeLanguages combines the HTML of a block in both languages.
+func mergeLanguages(english, chinese string) string {
+	englishTitle, englishOK := parseTitleElement(english)
+	chineseTitle, chineseOK := parseTitleElement(chinese)
+	if !englishOK || !chineseOK {
+		return bilingualElements("div", english, chinese) + "\n"
 	}
-	p.text = whole
-	return p.out.String()
+	content := bilingualElements("span", englishTitle.content, chineseTitle.content)
+	return englishTitle.startTag + content + englishTitle.endTag
 }
 
-// either returns two elements, of which the page shows the one in its language.
-func either(tag, english, chinese string) string {
+// bilingualElements returns one element per language. The page shows only the element of the
+// selected language.
+func bilingualElements(tag, english, chinese string) string {
 	return "<" + tag + ` data-only="en">` + english + "</" + tag + ">" +
 		"<" + tag + ` data-only="zh" hidden>` + chinese + "</" + tag + ">"
+}
+
+// A titleElement is a heading, or the summary of a <details> element. It cannot be duplicated for
+// each language: a heading has a unique id, and a <details> element has only one summary.
+type titleElement struct {
+	startTag, content, endTag string
+}
+
+// titlePattern matches `<h2 id="x">Title</h2>` and `<details><summary>Title</summary>`.
+var titlePattern = regexp.MustCompile(
+	`(?s)^(<h\d[^>]*>|<details>\s*<summary>)(.*)(</h\d>\s*|</summary>\s*)$`)
+
+// parseTitleElement splits markup into tags and content, and reports whether it is a title.
+func parseTitleElement(markup string) (titleElement, bool) {
+	match := titlePattern.FindStringSubmatch(markup)
+	if match == nil {
+		return titleElement{}, false
+	}
+	return titleElement{startTag: match[1], content: match[2], endTag: match[3]}, true
 }

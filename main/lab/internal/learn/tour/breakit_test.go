@@ -22,14 +22,14 @@ var (
 func TestMutantsBreakTheExcerpts(t *testing.T) {
 	claims := 0
 	for page, text := range pagesWithExcerpts(t) {
-		blocks, err := parse([]byte(text))
+		blocks, err := parseBlocks([]byte(text))
 		require.NoError(t, err, page)
 		var above excerpt
 		for _, b := range blocks {
 			if e, ok := excerptOf(page, b); ok {
 				above = e
 			}
-			if b.kind != prose || above.file == "" {
+			if b.kind != proseBlock || above.file == "" {
 				continue
 			}
 			for _, link := range mutantLink.FindAllStringSubmatch(b.text, -1) {

@@ -7,31 +7,45 @@ import (
 	"6.824/main/internal/screen"
 )
 
-const hintBegins = "<details>\n<summary>Hint</summary>\n"
+// hintOpening is the first block of the collapsed <details> element that holds a hint.
+const hintOpening = "<details>\n<summary>Hint</summary>\n"
 
-// Hint puts hints above the answers of exercises, folded away like these. on returns the hint on
-// the check that a run fails. It is given once: an exercise that fails the same check has none.
-func (t *Tour) Hint(on func(*Run) string) {
-	given := map[string]bool{}
-	for i := 0; i < len(t.blocks); i++ {
-		r := t.blocks[i].run
-		if r == nil || r.Mutant == "" {
+// Hint inserts a collapsed hint above the answer of each exercise, and replaces any hint
+// that is already there. An exercise is a run of code with a deliberate bug, and its answer is the
+// next <details> element.
+//
+// hintFor returns the text of the hint for a run. If several exercises would get the same text,
+// only the first gets a hint.
+func (t *Tour) Hint(hintFor func(*Run) string) {
+	const lineWidth = 99
+	seen := map[string]bool{}
+	for i := 0; i < len(t.blocks); i++ { // the loop body changes the number of blocks
+		run := t.blocks[i].run
+		if run == nil || run.Mutant == "" {
 			continue
 		}
-		text := screen.Wrap(on(r), 99, "\n") + "\n"
-		answer := i + slices.IndexFunc(t.blocks[i:], func(b block) bool {
-			return b.kind == raw && strings.HasPrefix(b.text, "<details>")
-		})
-		if answer < i { // the exercise has no answer
-			continue
+		text := screen.Wrap(hintFor(run), lineWidth, "\n") + "\n"
+		hint := []block{
+			{kind: htmlBlock, text: hintOpening},
+			{kind: proseBlock, text: text},
+			{kind: htmlBlock, text: "</details>\n"},
 		}
-		if t.blocks[answer].text == hintBegins { // of an earlier time
-			t.blocks = slices.Delete(t.blocks, answer, answer+3)
+
+		offset := slices.IndexFunc(t.blocks[i:], opensDetails)
+		if offset < 0 {
+			continue // the exercise has no answer
 		}
-		if !given[text] {
-			given[text] = true
-			t.blocks = slices.Insert(t.blocks, answer, block{kind: raw, text: hintBegins},
-				block{kind: prose, text: text}, block{kind: raw, text: "</details>\n"})
+		position := i + offset
+		if t.blocks[position].text == hintOpening {
+			t.blocks = slices.Delete(t.blocks, position, position+len(hint))
+		}
+		if !seen[text] {
+			seen[text] = true
+			t.blocks = slices.Insert(t.blocks, position, hint...)
 		}
 	}
+}
+
+func opensDetails(b block) bool {
+	return b.kind == htmlBlock && strings.HasPrefix(b.text, "<details>")
 }

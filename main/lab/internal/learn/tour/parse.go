@@ -6,83 +6,93 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/yuin/goldmark"
 	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/extension"
-	"github.com/yuin/goldmark/renderer/html"
 
 	"6.824/main/lab/internal/lang/translation"
 )
 
-// markdown is CommonMark with tables. Tours are our own text, so their HTML is kept.
-var markdown = goldmark.New(goldmark.WithExtensions(extension.Table),
-	goldmark.WithRendererOptions(html.WithUnsafe()))
-
-// kind is the kind of a block of Markdown.
-type kind int
+// A blockKind classifies the Markdown blocks of a tour.
+type blockKind int
 
 const (
-	prose   kind = iota
-	fence        // a code block
-	comment      // the recipe of a run, or a remark
-	raw          // HTML: <details>, <summary> and their ends
+	proseBlock   blockKind = iota // a paragraph, heading, list or table
+	codeBlock                     // a fenced code block
+	commentBlock                  // an HTML comment
+	htmlBlock                     // any other HTML, such as <details>
 )
 
-// block is a top-level block of Markdown as it is written.
+// A block is a top-level Markdown block. It keeps its source text, so that a tour can be written
+// back without reformatting.
 type block struct {
-	kind kind
-	line int
-	text string // of a fence: its content
-	// of a fence: its first and last line
-	opening, closing string
-	run              *Run // whose recipe a comment is
+	kind blockKind
+	line int    // number of the block's first line
+	text string // the source text; for a codeBlock, only the lines between the fences
+
+	opening, closing string // the two fence lines of a codeBlock
+	run              *Run   // the run that a commentBlock defines, if any
 }
 
-// parse splits a text into blocks.
-func parse(source []byte) (blocks []block, err error) {
-	for _, split := range translation.Split(source) {
-		b := block{line: split.Line, text: split.Text}
-		if err := b.classify(split.Node); err != nil {
-			return nil, fmt.Errorf("line %d: %w", b.line, err)
+// recipePrefix starts an HTML comment that defines a [Run].
+const recipePrefix = "<!-- run"
+
+// errUnterminated reports an unclosed code block or comment, which would otherwise silently extend
+// to the end of the file.
+var errUnterminated = errors.New("the block has no end")
+
+// parseBlocks splits the source of a tour into blocks.
+func parseBlocks(source []byte) ([]block, error) {
+	var blocks []block
+	for _, parsed := range translation.Split(source) {
+		next := block{kind: proseBlock, line: parsed.Line, text: parsed.Text}
+		var err error
+		switch node := parsed.Node.(type) {
+		case *ast.FencedCodeBlock:
+			err = next.parseCode(node)
+		case *ast.HTMLBlock:
+			err = next.parseHTML(node)
 		}
-		blocks = append(blocks, b)
+		if err != nil {
+			return nil, fmt.Errorf("line %d: %w", next.line, err)
+		}
+		blocks = append(blocks, next)
 	}
 	return blocks, nil
 }
 
-// errNoEnd refuses a block that would swallow the rest of the tour.
-var errNoEnd = errors.New("the block has no end")
-
-// classify completes a block whose text is the source of n.
-func (b *block) classify(n ast.Node) (err error) {
-	switch n := n.(type) {
-	case *ast.FencedCodeBlock:
-		lines := slices.Collect(strings.Lines(b.text))
-		last := 1 + n.Lines().Len()
-		if last >= len(lines) {
-			return errNoEnd
-		}
-		b.kind = fence
-		b.opening = lines[0]
-		b.closing = lines[last]
-		b.text = strings.Join(lines[1:last], "")
-	case *ast.HTMLBlock:
-		b.kind = raw
-		if !isComment(n) {
-			return nil
-		}
-		b.kind = comment
-		inside, _, closed := strings.Cut(b.text, "-->")
-		if !closed {
-			return errNoEnd
-		}
-		if recipe, ok := strings.CutPrefix(inside, recipeBegins); ok {
-			b.run, err = newRun(recipe)
-		}
+// parseCode marks b as a code block, and separates the fences from the code.
+func (b *block) parseCode(node *ast.FencedCodeBlock) error {
+	lines := slices.Collect(strings.Lines(b.text))
+	closingIndex := 1 + node.Lines().Len()
+	if closingIndex >= len(lines) {
+		return errUnterminated
 	}
+	b.kind = codeBlock
+	b.opening = lines[0]
+	b.text = strings.Join(lines[1:closingIndex], "")
+	b.closing = lines[closingIndex]
+	return nil
+}
+
+// parseHTML marks b as HTML or as a comment. If a comment defines a run, parseHTML sets b.run.
+func (b *block) parseHTML(node *ast.HTMLBlock) error {
+	if !isComment(node) {
+		b.kind = htmlBlock
+		return nil
+	}
+
+	b.kind = commentBlock
+	comment, _, isClosed := strings.Cut(b.text, "-->")
+	if !isClosed {
+		return errUnterminated
+	}
+	definition, isRun := strings.CutPrefix(comment, recipePrefix)
+	if !isRun {
+		return nil
+	}
+	var err error
+	b.run, err = parseRun(definition)
 	return err
 }
 
-const recipeBegins = "<!-- run"
-
+// isComment reports whether n is an HTML comment, which CommonMark calls an HTML block of type 2.
 func isComment(n *ast.HTMLBlock) bool { return n.HTMLBlockType == ast.HTMLBlockType2 }

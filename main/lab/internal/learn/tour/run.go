@@ -2,6 +2,7 @@ package tour
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -13,93 +14,119 @@ import (
 	"6.824/main/internal/screen"
 )
 
-// Run is a recorded run in a tour.
+// A Run is a simulator run that a tour shows. Normally it runs the reference implementation and
+// must pass all checks. If Mutant or Breaks is set, it must instead fail the check named by Check.
 type Run struct {
-	Recipe []byte // a case: see [shrink.Load]
-	view.Part
-	Most   int          // lines of the story
-	Trace  *trace.Trace // nil until the tour is played
-	Mutant string       // the mutant that must fail the case's check; "" for the reference
-	Breaks bool         // the reference must fail that check: the run has one fault too many
+	Recipe    []byte       // a case file that reproduces the run; see [shrink.Load]
+	view.Part              // the time range to show
+	MaxLines  int          // maximum length of the timeline
+	Trace     *trace.Trace // the recording; nil until [Tour.Play] is called
 
-	Suite, Package, Check string // of the case
+	// Mutant is the patch file that adds a deliberate bug to the reference, or "" for none.
+	Mutant string
+	// Breaks is true if the run injects more faults than the protocol tolerates.
+	Breaks bool
+
+	// These fields are copied from the header of Recipe.
+	Suite, Package, Check string
 }
 
-// newRun parses the comment of a run: options in its first line, and a case below.
-func newRun(comment string) (*Run, error) {
-	options, recipe, _ := strings.Cut(comment, "\n")
-	r := &Run{Recipe: []byte(recipe), Most: trace.Screenful,
-		Mutant: mutantOf(recipe)}
-	for _, option := range strings.Fields(options) {
-		name, value, _ := strings.Cut(option, "=")
-		var err error
-		switch name {
-		case "from":
-			r.From, err = time.ParseDuration(value)
-		case "to":
-			r.To, err = time.ParseDuration(value)
-		case "select":
-			r.Select, err = time.ParseDuration(value)
-		case "lines":
-			r.Most, err = strconv.Atoi(value)
-		case "details":
-			r.Details = true
-		case "breaks":
-			r.Breaks = true
-		default:
-			err = fmt.Errorf("unknown option; known: from, to, select, lines, details, breaks")
-		}
-		if err != nil {
+// parseRun parses the text between "<!-- run" and "-->". The first line has options, such as
+// "from=300ms lines=12 details". The remaining lines are the recipe.
+func parseRun(definition string) (*Run, error) {
+	options, recipe, _ := strings.Cut(definition, "\n")
+	run := &Run{Recipe: []byte(recipe), MaxLines: trace.Screenful, Mutant: mutantOf(recipe)}
+	for option := range strings.FieldsSeq(options) {
+		if err := run.setOption(option); err != nil {
 			return nil, fmt.Errorf("run: %s: %w", option, err)
 		}
 	}
-	c, err := shrink.Load(bytes.NewReader(r.Recipe))
+
+	testCase, err := shrink.Load(bytes.NewReader(run.Recipe))
 	if err != nil {
 		return nil, fmt.Errorf("run: %w", err)
 	}
-	r.Suite = c.Suite
-	r.Package = c.Package
-	r.Check = c.Check
-	return r, nil
+	run.Suite = testCase.Suite
+	run.Package = testCase.Package
+	run.Check = testCase.Check
+	return run, nil
 }
 
-// mutantOf returns the patch file of the mutant that a case runs, "" if it runs the reference.
+// setOption applies one option of the form "name" or "name=value".
+func (r *Run) setOption(option string) error {
+	name, value, _ := strings.Cut(option, "=")
+	var err error
+	switch name {
+	case "from":
+		r.From, err = time.ParseDuration(value)
+	case "to":
+		r.To, err = time.ParseDuration(value)
+	case "select":
+		r.Select, err = time.ParseDuration(value)
+	case "lines":
+		r.MaxLines, err = strconv.Atoi(value)
+	case "details":
+		r.Details = true
+	case "breaks":
+		r.Breaks = true
+	default:
+		err = errors.New("unknown option; known: from, to, select, lines, details, breaks")
+	}
+	return err
+}
+
+// mutantOf returns the file name in a recipe's line "# mutant FILE", or "" without such a line.
 func mutantOf(recipe string) string {
 	_, rest, _ := strings.Cut(recipe, "# mutant ")
 	name, _, _ := strings.Cut(rest, "\n")
 	return name
 }
 
-// take takes the recorded run, if it ended as the recipe says.
-func (r *Run) take(t *trace.Trace) error {
-	switch {
-	case t.Footer == nil:
-		return fmt.Errorf("the run did not end")
-	case r.Breaks && t.Footer.Check != r.Check:
-		return fmt.Errorf("the faults must break the check %q, not %q", r.Check, t.Footer.Check)
-	case r.Mutant == "" && !r.Breaks && !t.Footer.OK:
-		return fmt.Errorf("the run fails: %s: %s", t.Footer.Check, t.Footer.Text)
-	case r.Mutant != "" && t.Footer.Check != r.Check:
-		return fmt.Errorf("the mutant must fail the check %q, not %q", r.Check, t.Footer.Check)
+// execute runs the recipe by calling record. If the outcome is as expected, it sets r.Trace.
+func (r *Run) execute(record func(recipe []byte) (*trace.Trace, error)) error {
+	recording, err := record(r.Recipe)
+	if err != nil {
+		return err
 	}
-	r.Trace = t
+
+	outcome := recording.Footer
+	mustPass := r.Mutant == "" && !r.Breaks
+	switch {
+	case outcome == nil:
+		return errors.New("the run did not end")
+	case mustPass && !outcome.OK:
+		return fmt.Errorf("the run fails: %s: %s", outcome.Check, outcome.Text)
+	case r.Breaks && outcome.Check != r.Check:
+		return fmt.Errorf("the faults must break the check %q, not %q", r.Check, outcome.Check)
+	case r.Mutant != "" && outcome.Check != r.Check:
+		return fmt.Errorf("the mutant must fail the check %q, not %q", r.Check, outcome.Check)
+	}
+	r.Trace = recording
 	return nil
 }
 
-// story returns the text of the part to show.
-func (r *Run) story() string {
-	var b strings.Builder
-	lines := r.Part.Story(r.Trace)
-	for i := range lines {
-		lines[i].Text = screen.Cut(lines[i].Text, 100)
+// timeline formats the events in the run's time range, one per line. If r.Details is set, the
+// message of the failed check follows.
+func (r *Run) timeline() string {
+	const (
+		maxEventWidth = 100
+		detailsIndent = 23 // skips the columns for the time and the node
+		detailsWidth  = 76
+	)
+
+	events := r.Part.Story(r.Trace)
+	for i := range events {
+		events[i].Text = screen.Cut(events[i].Text, maxEventWidth)
 	}
-	trace.Tell(&b, lines, r.Most)
+	var out strings.Builder
+	trace.Tell(&out, events, r.MaxLines)
+
 	if r.Details {
-		indent := "\n" + strings.Repeat(" ", 23)
+		indent := strings.Repeat(" ", detailsIndent)
 		for line := range strings.Lines(r.Trace.Footer.Text) {
-			text := screen.Wrap(strings.TrimSpace(line), 76, "\n")
-			b.WriteString(indent[1:] + strings.ReplaceAll(text, "\n", indent) + "\n")
+			wrapped := screen.Wrap(strings.TrimSpace(line), detailsWidth, "\n")
+			out.WriteString(indent + strings.ReplaceAll(wrapped, "\n", "\n"+indent) + "\n")
 		}
 	}
-	return b.String()
+	return out.String()
 }

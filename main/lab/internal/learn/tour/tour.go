@@ -1,8 +1,8 @@
-// Package tour makes the tours of the labs: texts with recorded runs, to be read as Markdown or as
-// a page.
+// Package tour builds the guided tours of the labs. A tour is an explanatory text with recorded
+// simulator runs. It can be read as Markdown or as an HTML page.
 //
-// TOUR.md beside each lab is the source of both. A run in it begins with a recipe, in a comment
-// that readers of Markdown don't see; the code block below holds its story:
+// The source of a tour is the file TOUR.md in the lab's directory. Each run in it consists of a
+// recipe, which is hidden in an HTML comment, and a code block with the run's timeline:
 //
 //	<!-- run from=300ms to=1s
 //	{"case":"raft/TestBasicAgree2B","package":"./raft","test":"TestBasicAgree2B","seed":1,…}
@@ -12,10 +12,11 @@
 //	   0.327804s  raft/2   leads term 1
 //	```
 //
-// The recipe is a case, as lab replay runs it. [Tour.Play] runs all of them and updates the
-// stories, and a test compares these with the file. A picture, X.svg, is drawn from the transcript
-// X.txt beside it. Excerpts of the source are described in excerpt_test.go, which keeps them fresh.
-// The page also has the prose of TOUR.zh.md.
+// A recipe has the format of the case files that "lab replay" runs. [Tour.Play] runs all recipes
+// and regenerates the timelines, and a test compares the result with TOUR.md.
+//
+// [Draw] generates each picture X.svg from the transcript X.txt next to it. Quoted source code is
+// kept up to date by excerpt_test.go. The HTML page also contains the translation, TOUR.zh.md.
 package tour
 
 import (
@@ -33,99 +34,103 @@ import (
 	"6.824/main/lab/internal/lang/translation"
 )
 
-// File is the name of a tour, in the directory of its lab.
+// File is the name of a tour's source file in the directory of its lab.
 const File = "TOUR.md"
 
-// Tour is the tour of a lab.
+// A Tour is a parsed TOUR.md.
 type Tour struct {
-	Lab        string // raft
-	Root       string // directory of the repository
-	Dir        string // of the lab, from there, with slashes
-	Runs       []*Run
-	Lang       words.Language // in which the page opens; it has both
-	blocks     []block
-	translated translation.Passages
+	Lab  string         // name of the lab, such as "raft"
+	Root string         // root directory of the repository
+	Dir  string         // the lab's directory, slash-separated and relative to Root
+	Runs []*Run         // the runs, in the order in which they appear
+	Lang words.Language // the language that the HTML page shows initially
+
+	blocks       []block
+	translations translation.Passages
 }
 
-// Read reads the tour of a lab, which is in the directory dir of the repository.
+// Read reads the tour of lab from the directory dir of the repository at root.
 func Read(root, dir, lab string) (*Tour, error) {
-	path := filepath.Join(root, filepath.FromSlash(dir), File)
-	text, err := textfile.ReadFile(path)
+	file := filepath.Join(root, filepath.FromSlash(dir), File)
+	text, err := textfile.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}
-	t := &Tour{Lab: lab, Root: root, Dir: dir}
-	if t.blocks, err = parse(text); err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
+	blocks, err := parseBlocks(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
 	}
-	if t.translated, err = translation.Load(os.DirFS(filepath.Dir(path)), File); err != nil {
+	translations, err := translation.Load(os.DirFS(filepath.Dir(file)), File)
+	if err != nil {
 		return nil, err
 	}
-	for i := range t.blocks {
-		b := &t.blocks[i] // not a copy: the text is replaced while later blocks are read
-		if b.run == nil {
+
+	tour := &Tour{Lab: lab, Root: root, Dir: dir, blocks: blocks, translations: translations}
+	for i, block := range blocks {
+		if block.run == nil {
 			continue
 		}
-		if i+1 == len(t.blocks) || t.blocks[i+1].kind != fence {
-			return nil, fmt.Errorf("%s: line %d: a run needs a code block for its story", path,
-				b.line)
+		if i+1 == len(blocks) || blocks[i+1].kind != codeBlock {
+			return nil, fmt.Errorf("%s: line %d: a run needs a code block for its story",
+				file, block.line)
 		}
-		t.Runs = append(t.Runs, b.run)
+		tour.Runs = append(tour.Runs, block.run)
 	}
-	return t, nil
+	return tour, nil
 }
 
-// Play runs all recipes with record, some at a time, and updates the stories. record takes the
-// text of a case. Play returns an error if a run does not end as its recipe says: the run of a
-// mutant, or with the option "breaks", must fail the case's check, and any other must fail none.
-func (t *Tour) Play(atATime int, record func(recipe []byte) (*trace.Trace, error)) error {
-	var runs errgroup.Group
-	runs.SetLimit(atATime)
+// Play executes each recipe by calling record, and updates the timelines. At most parallelism
+// calls run at once. Play returns an error if a run has an unexpected outcome; see [Run].
+func (t *Tour) Play(parallelism int, record func(recipe []byte) (*trace.Trace, error)) error {
+	var group errgroup.Group
+	group.SetLimit(parallelism)
 	for i := range t.blocks {
-		b := &t.blocks[i] // not a copy: the text is replaced while later blocks are read
-		if b.run == nil {
+		// Copying the block would race with the goroutines that update the timelines.
+		recipe := &t.blocks[i]
+		if recipe.run == nil {
 			continue
 		}
-		runs.Go(func() error {
-			recorded, err := record(b.run.Recipe)
-			if err == nil {
-				err = b.run.take(recorded)
+		timeline := &t.blocks[i+1]
+		group.Go(func() error {
+			if err := recipe.run.execute(record); err != nil {
+				return fmt.Errorf("%s/%s: line %d: %w", t.Dir, File, recipe.line, err)
 			}
-			if err != nil {
-				return fmt.Errorf("%s/%s: line %d: %w", t.Dir, File, b.line, err)
-			}
-			t.blocks[i+1].text = b.run.story()
+			timeline.text = recipe.run.timeline()
 			return nil
 		})
 	}
-	return runs.Wait()
+	return group.Wait()
 }
 
-// Recorded returns the ids that the page gives to the headings with a run below them.
-func (t *Tour) Recorded() (ids []string) {
+// RunHeadingIDs returns, for each run, the HTML id of the closest heading above the run.
+func (t *Tour) RunHeadingIDs() []string {
+	var ids []string
 	heading := ""
 	for _, b := range t.blocks {
-		if b.kind == prose && strings.HasPrefix(b.text, "#") {
+		if b.kind == proseBlock && strings.HasPrefix(b.text, "#") {
 			heading = b.text
 		} else if b.run != nil {
-			ids = append(ids, anchor(heading))
+			ids = append(ids, headingID(heading))
 		}
 	}
 	return ids
 }
 
-// Markdown returns the text of the tour's file.
+// Markdown returns the tour's current contents in the format of TOUR.md.
 func (t *Tour) Markdown() []byte {
 	var out bytes.Buffer
-	for i, b := range t.blocks {
-		if i > 0 && (b.kind != fence || t.blocks[i-1].kind != comment) {
+	for i, block := range t.blocks {
+		// A blank line separates blocks, except for a comment and the code that it describes.
+		isCodeAfterComment := i > 0 && block.kind == codeBlock && t.blocks[i-1].kind == commentBlock
+		if i > 0 && !isCodeAfterComment {
 			out.WriteByte('\n')
 		}
-		if b.kind == fence {
-			out.WriteString(b.opening + b.text + b.closing)
-			continue
+
+		if block.kind == codeBlock {
+			out.WriteString(block.opening + block.text + block.closing)
+		} else {
+			out.WriteString(strings.TrimRight(block.text, "\n") + "\n")
 		}
-		out.WriteString(strings.TrimRight(b.text, "\n") + "\n")
 	}
 	return out.Bytes()
 }

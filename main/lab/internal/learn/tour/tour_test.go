@@ -64,10 +64,10 @@ func TestPageHasBothLanguages(t *testing.T) {
 	page, err := tour.Page()
 	require.NoError(t, err)
 	for _, want := range []string{`data-lang="zh"`, `data-say="words.model"`,
-		`<h2 id="part">` + either("span", "Part", "一节") + "</h2>",
-		`<a href="#part">` + either("span", "Part", "一节"),
+		`<h2 id="part">` + bilingualElements("span", "Part", "一节") + "</h2>",
+		`<a href="#part">` + bilingualElements("span", "Part", "一节"),
 		`<div data-only="zh" hidden><p>请看 <a href="#src-`,
-		"<summary>" + either("span", "Answer", "答案") + "</summary>"} {
+		"<summary>" + bilingualElements("span", "Answer", "答案") + "</summary>"} {
 		require.Contains(t, string(page), want)
 	}
 	require.Equal(t, 1, strings.Count(string(page), "<code>code"))

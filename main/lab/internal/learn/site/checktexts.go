@@ -7,17 +7,18 @@ import (
 	"6.824/main/lab/internal/hints"
 )
 
-// judges are the folders of the suites whose checks watch the playgrounds. If several have a hint
-// on a check, the first one counts.
-var judges = []string{"labrpc/labtest", "raft/rafttest", "raft/rsm/rsmtest", "kvraft/kvtest",
+// hintDirs lists the directories of the test suites whose checks run in the playgrounds. Each has a
+// file of hints that explain the checks. If several explain the same check, the first one wins.
+var hintDirs = []string{"labrpc/labtest", "raft/rafttest", "raft/rsm/rsmtest", "kvraft/kvtest",
 	"shardkv/shardtest", "shardctrler/ctrltest", "mr/mrtest", "pow/powtest",
 	"main/agreement/agreetest", "main/agreement/generals/generalstest",
 	"main/agreement/paxos/paxostest", "main/agreement/pbft/pbfttest"}
 
-// checks returns what the page says about a failed check: the texts of its hint.
-func checks(root string) (words.Catalog, error) {
+// loadCheckTexts returns the texts that the playground shows when a check fails: what went wrong,
+// and which rule was broken. It reads them from the hints in the source tree at root.
+func loadCheckTexts(root string) (words.Catalog, error) {
 	var dirs []string
-	for _, dir := range judges {
+	for _, dir := range hintDirs {
 		dirs = append(dirs, filepath.Join(root, dir))
 	}
 	english, err := hints.Load(words.English, dirs...)

@@ -1,0 +1,113 @@
+package handout
+
+import (
+	"go/token"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"6.824/main/lab/internal/build/prune"
+	"6.824/main/lab/internal/build/suites"
+)
+
+// toolPackages are the package trees that contain no part of any solution. They are never pruned.
+var toolPackages = []string{"6.824/labgob", "6.824/labrpc", "6.824/main"}
+
+const raftAdapterPackage = "6.824/raft/rafttest/adapt"
+
+// compatPackages support code that was written against the course's own API. The lab command
+// imports them, or injects them into such code, so every handout keeps all their declarations.
+var compatPackages = []string{
+	raftAdapterPackage,
+	"6.824/raft/rafttest/names",
+	"6.5840/kvsrv1/rpc",
+	"6.5840/kvtest1",
+	"6.5840/labgob",
+	"6.5840/labrpc",
+	"6.5840/models1",
+	"6.5840/raftapi",
+	"6.5840/tester1",
+}
+
+// rpcServerPackages matches, for each lab, the packages of its solution that define RPC handlers.
+// Handlers are called through reflection, so the pruner cannot see that they are used.
+var rpcServerPackages = map[string]*regexp.Regexp{
+	"raft":        regexp.MustCompile(`^6.824/raft(/consensus|/internal/.*)?$|^6.5840/raft1$`),
+	"rsm":         regexp.MustCompile(`^6.824/raft/rsm|^6.5840/kvraft1/rsm`),
+	"shardctrler": regexp.MustCompile(`^6.824/shardctrler`),
+	"kvsrv":       regexp.MustCompile(`^6.5840/kvsrv1(/srvtest/tinysrv)?$`),
+}
+
+// suiteEntryPoints are the declarations of a suite that are used by the tests that package course
+// generates.
+var suiteEntryPoints = []string{"RunCourse", "RunCourseMixed", "Snapshots", "Stops"}
+
+// isPrunable reports whether a package may contain solution code, so that a handout must omit its
+// unused declarations.
+func isPrunable(pkg string) bool {
+	return isUnder(pkg, suites.Module, suites.Newer) && !isUnder(pkg, toolPackages...)
+}
+
+// pruneRules returns the rules that decide which declarations the lab's handout keeps.
+func (s labSpec) pruneRules(skeletonCode string) prune.Rules {
+	imports := findLibraryImports(skeletonCode)
+	if slices.Contains(s.solvedLabs, "raft") {
+		// A student may use Raft directly, even if the skeleton only imports package rsm.
+		imports = append(imports, "6.824/raft", "6.5840/raft1")
+	}
+
+	isRoot := func(pkg, name string) bool {
+		if pkg == s.suite {
+			return slices.Contains(suiteEntryPoints, name) ||
+				containsName(skeletonCode, path.Base(pkg)+"."+name)
+		}
+		if isUnder(pkg, compatPackages...) || isUnder(pkg, s.supportPackages...) {
+			return true
+		}
+		return slices.Contains(imports, pkg) && token.IsExported(name)
+	}
+	return prune.Rules{Root: isRoot, Reflected: s.keepsUncalledMethod, Emptied: s.isStubbed}
+}
+
+// keepsUncalledMethod reports whether an exported method, given as "Type.Method", must be kept even
+// if no code calls it directly. This holds for the methods of test suites, of RPC servers, and of
+// the Persister that the course gives to students.
+func (s labSpec) keepsUncalledMethod(pkg, name string) bool {
+	if strings.HasSuffix(pkg, "test") || strings.HasPrefix(name, "Persister.") {
+		return true
+	}
+	return slices.ContainsFunc(s.solvedLabs, func(lab string) bool {
+		pattern, ok := rpcServerPackages[lab]
+		return ok && pattern.MatchString(pkg)
+	})
+}
+
+// isStubbed reports whether the handout omits the body of the named function or method.
+func (s labSpec) isStubbed(pkg, name string) bool {
+	if pkg != s.suite {
+		return false
+	}
+	receiver, _, _ := strings.Cut(name, ".")
+	return slices.Contains(s.stubbedFuncs, name) || slices.Contains(s.stubbedFuncs, receiver)
+}
+
+// libraryImport matches a quoted import path in one of our two modules, such as "6.824/raft".
+var libraryImport = regexp.MustCompile(`"(6\.(?:824|5840)/[\w/]+)"`)
+
+// findLibraryImports returns the import paths in Go code that refer to our packages.
+func findLibraryImports(code string) []string {
+	var imports []string
+	for _, match := range libraryImport.FindAllStringSubmatch(code, -1) {
+		imports = append(imports, match[1])
+	}
+	return imports
+}
+
+// containsName reports whether code contains name, other than as the prefix of a longer name.
+func containsName(code, name string) bool {
+	if !strings.Contains(code, name) {
+		return false // fast path that compiles no regular expression
+	}
+	return regexp.MustCompile(regexp.QuoteMeta(name) + `\b`).MatchString(code)
+}

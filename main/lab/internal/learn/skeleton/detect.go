@@ -1,0 +1,55 @@
+package skeleton
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+
+	"6.824/main/lab/internal/build/home"
+	"6.824/main/lab/internal/build/suites"
+)
+
+// LabOf returns the lab for which the module in moduleDir was created. It returns "" if the lab
+// cannot be determined, or if the module was created from the [Protocol] skeleton.
+func LabOf(moduleDir string) string {
+	if lab := ChoiceOf(moduleDir); lab != Protocol {
+		return lab
+	}
+	return ""
+}
+
+// ChoiceOf returns the name of the skeleton from which the module in moduleDir was created: a lab
+// or [Protocol]. It returns "" if the skeleton cannot be determined.
+func ChoiceOf(moduleDir string) string {
+	// Most modules contain a copy of our library, and the copy records the name.
+	if lab := home.Handout(filepath.Join(moduleDir, home.Carried)); lab != "" {
+		return lab
+	}
+
+	// Otherwise, recognize the lab by the name of its test file.
+	for _, lab := range Labs() {
+		if _, err := os.Stat(filepath.Join(moduleDir, lab+"_test.go")); err != nil {
+			continue
+		}
+		if lab == raft2022 {
+			return detectRaftVersion(moduleDir)
+		}
+		return lab
+	}
+	return ""
+}
+
+// detectRaftVersion distinguishes the two versions of the Raft lab by their imports, because their
+// test files have the same name.
+func detectRaftVersion(moduleDir string) string {
+	code, err := os.ReadFile(filepath.Join(moduleDir, "raft.go"))
+	if err == nil && importsNewerLabs(code) {
+		return raft2025
+	}
+	return raft2022
+}
+
+// importsNewerLabs reports whether Go code imports from module 6.5840, which has the labs of 2025.
+func importsNewerLabs(code []byte) bool {
+	return bytes.Contains(code, []byte(`"`+suites.Newer+`/`))
+}

@@ -1,0 +1,106 @@
+package skeleton
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+
+	"6.824/labrpc/labtest/words"
+)
+
+// OldPage is the name to which an existing README.md is moved to make room for the assignment.
+const OldPage = "README.old.md"
+
+// Write creates a student's module for lab in dir, which must satisfy [RequireFresh]. The module
+// depends on the copy of our library in libraryDir. solvedLabs lists the other labs whose solutions
+// that copy contains, so that the README can warn against publishing them.
+func Write(lab, dir, libraryDir string, solvedLabs ...string) error {
+	return WriteIn(words.English, lab, dir, libraryDir, solvedLabs...)
+}
+
+// WriteIn is like [Write], but writes the code comments and the README in lang. A Chinese module
+// records its language in [LanguageFile].
+func WriteIn(lang words.Language, lab, dir, libraryDir string, solvedLabs ...string) error {
+	if err := RequireFresh(dir); err != nil {
+		return err
+	}
+	libraryDir, err := filepath.Abs(libraryDir)
+	if err != nil {
+		return err
+	}
+	if !slices.Contains(Choices(), lab) {
+		return fmt.Errorf("no skeleton for %q", lab)
+	}
+
+	contents, err := readCodeFiles(lab, lang)
+	if err != nil {
+		return err
+	}
+	needsNewerLabs := slices.ContainsFunc(slices.Collect(maps.Values(contents)), importsNewerLabs)
+	if lang == words.Chinese {
+		contents[LanguageFile] = []byte(lang + "\n")
+	}
+	if lab != Protocol {
+		if err := addReadmes(contents, lab, libraryDir, lang, solvedLabs); err != nil {
+			return err
+		}
+	}
+
+	contents["go.mod"], err = generateGoMod(lab, libraryDir, needsNewerLabs)
+	if err != nil {
+		return err
+	}
+	contents["go.sum"], err = os.ReadFile(filepath.Join(libraryDir, "go.sum"))
+	if err != nil {
+		return err
+	}
+	return writeModule(dir, contents)
+}
+
+// writeModule writes files to dir. A README.md that would be overwritten is moved to [OldPage].
+func writeModule(dir string, contents map[string][]byte) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
+	if contents[Page] != nil {
+		err := os.Rename(filepath.Join(dir, Page), filepath.Join(dir, OldPage))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	for name, text := range contents {
+		if err := os.WriteFile(filepath.Join(dir, name), text, 0o644); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// boilerplateFile matches the files that Git hosts, editors and operating systems put into a new
+// repository or directory.
+var boilerplateFile = regexp.MustCompile(
+	`^(\.git(ignore|attributes)?|\.DS_Store|\.idea|\.vscode|Thumbs\.db|desktop\.ini|LICENSE.*|` +
+		`README\.md)$`)
+
+// RequireFresh returns an error if dir exists and contains anything other than the boilerplate of a
+// new repository, such as .git or LICENSE.
+func RequireFresh(dir string) error {
+	// Files are written with filepath.Join, which resolves "" and "missing/.." to the working
+	// directory. Clean makes this check look at the same directory.
+	dir = filepath.Clean(dir)
+	entries, err := os.ReadDir(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	for _, entry := range entries {
+		if !boilerplateFile.MatchString(entry.Name()) {
+			return fmt.Errorf("%s is not empty: it has %s", dir, entry.Name())
+		}
+	}
+	return err
+}
