@@ -10,143 +10,167 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/sim"
-	"6.824/labrpc/labtest/trace"
 	"6.824/main/lab/internal/play/catalog"
 )
 
-// Action is the use of a control.
+// An Action is one invocation of a [catalog.Control], such as crashing a particular node.
 type Action struct {
-	At      time.Duration  `json:"at"`
-	Op      string         `json:"op"`
-	Node    string         `json:"node,omitempty"`
-	Message string         `json:"message,omitempty"` // the ID of a message in flight
-	Arg     map[string]any `json:"arg,omitempty"`     // int, string or []string, by field
+	At      time.Duration  `json:"at"`                // virtual time
+	Op      string         `json:"op"`                // name of the control
+	Node    string         `json:"node,omitempty"`    // the target, for a control on nodes
+	Message string         `json:"message,omitempty"` // the target's ID, for a control on messages
+	Arg     map[string]any `json:"arg,omitempty"`     // arguments by name: int, string or []string
 }
 
-// Int returns a field of that kind, or 0.
+// Int returns the named integer argument, or 0 if there is none.
 func (a Action) Int(field string) int {
 	n, _ := a.Arg[field].(int)
 	return n
 }
 
-// Text returns a field with a text, a choice or a node, or "".
+// Text returns the named string argument (a text, a choice or a node), or "" if there is none.
 func (a Action) Text(field string) string {
 	s, _ := a.Arg[field].(string)
 	return s
 }
 
-// Nodes returns a field of that kind, or nil.
+// Nodes returns the named list of nodes, or nil if there is none.
 func (a Action) Nodes(field string) []string {
 	names, _ := a.Arg[field].([]string)
 	return names
 }
 
-// operation returns the action as a case has it.
-func (a Action) operation() sim.Operation {
-	op := sim.Operation{At: a.At, Op: a.Op, Node: a.Node}
-	arg := map[string]any{}
-	maps.Copy(arg, a.Arg)
+// toOperation converts the action to the form that is stored in case files. That form has no field
+// for a message ID, so the ID becomes the argument "message".
+func (a Action) toOperation() sim.Operation {
+	args := map[string]any{}
+	maps.Copy(args, a.Arg)
 	if a.Message != "" {
-		arg["message"] = a.Message
+		args["message"] = a.Message
 	}
-	if len(arg) > 0 {
-		op.Arg, _ = json.Marshal(arg) // of numbers and texts
+
+	op := sim.Operation{At: a.At, Op: a.Op, Node: a.Node}
+	if len(args) > 0 {
+		op.Arg, _ = json.Marshal(args) // marshaling integers and strings cannot fail
 	}
 	return op
 }
 
-// actionOf is the reverse of operation.
-func actionOf(op sim.Operation) (Action, *Text) {
-	a := Action{At: op.At, Op: op.Op, Node: op.Node}
-	if op.Arg != nil && json.Unmarshal(op.Arg, &a.Arg) != nil {
-		return a, Say("play.error.field", "op", short(op.Op), "field", "arg")
+// actionFromOperation is the inverse of [Action.toOperation]. The result is not normalized.
+func actionFromOperation(op sim.Operation) (Action, *Text) {
+	action := Action{At: op.At, Op: op.Op, Node: op.Node}
+	if op.Arg == nil {
+		return action, nil
 	}
-	if id, ok := a.Arg["message"].(string); ok {
-		a.Message = id
-		delete(a.Arg, "message")
+	if err := json.Unmarshal(op.Arg, &action.Arg); err != nil {
+		return action, errBadField(op.Op, "arg")
 	}
-	return a, nil
+	if id, ok := action.Arg["message"].(string); ok {
+		action.Message = id
+		delete(action.Arg, "message")
+	}
+	return action, nil
 }
 
-// check checks an action against the controls, as far as that is possible without a world. It
-// gives the arguments their types, and adds the defaults.
-func (a *Action) check(controls []catalog.Control) (*catalog.Control, *Text) {
+// normalize checks that the action is a well-formed use of one of the controls, and returns that
+// control. It converts the arguments to their Go types, and fills in default values.
+func (a *Action) normalize(controls []catalog.Control) (*catalog.Control, *Text) {
 	i := slices.IndexFunc(controls, func(c catalog.Control) bool { return c.Op == a.Op })
 	if i < 0 {
-		return nil, Say("play.error.op", "op", short(a.Op))
+		return nil, errUnknownOp(a.Op)
 	}
-	c := &controls[i]
-	wrong := func(field string) *Text {
-		return Say("play.error.field", "op", a.Op, "field", short(field))
+	control := &controls[i]
+
+	needsNode := control.On == catalog.Node
+	if hasNode := a.Node != ""; hasNode != needsNode {
+		return nil, errBadField(a.Op, "node")
 	}
-	outside := func(key string, f catalog.Field) *Text { // the page finds the field's label by op
-		return Say(key, "op", a.Op, "field", f.Name, "min", f.Min, "max", f.Max)
+	needsMessage := control.On == catalog.Message
+	if hasMessage := a.Message != ""; hasMessage != needsMessage {
+		return nil, errBadField(a.Op, "message")
 	}
-	if (a.Node != "") != (c.On == catalog.Node) {
-		return nil, wrong("node")
-	}
-	if (a.Message != "") != (c.On == catalog.Message) {
-		return nil, wrong("message")
-	}
-	arg := map[string]any{}
-	for _, f := range c.Fields {
-		given, ok := a.Arg[f.Name]
+
+	args := map[string]any{}
+	for _, field := range control.Fields {
+		value, ok := a.Arg[field.Name]
 		if !ok {
-			given = f.Default
+			value = field.Default
 		}
-		if arg[f.Name], ok = valueOf(f, given); ok {
-			continue
+		value = normalizeValue(value)
+		if !isValidValue(field, value) {
+			return nil, errBadValue(a.Op, field)
 		}
-		switch f.Kind {
-		case catalog.Int:
-			return nil, outside("play.error.range", f)
-		case catalog.Text, catalog.LongText:
-			return nil, outside("play.error.length", f)
-		}
-		return nil, wrong(f.Name)
+		args[field.Name] = value
 	}
 	for _, name := range slices.Sorted(maps.Keys(a.Arg)) {
-		if arg[name] == nil {
-			return nil, wrong(name)
+		if _, isKnown := args[name]; !isKnown {
+			return nil, errBadField(a.Op, name)
 		}
 	}
-	a.Arg = arg
-	return c, nil
+	a.Arg = args
+	return control, nil
 }
 
-// valueOf converts a value of JSON, or of the field's own type.
-func valueOf(f catalog.Field, given any) (value any, ok bool) {
-	switch v := given.(type) {
+// normalizeValue converts a whole JSON number to an int, and a list to a sorted []string without
+// duplicates. Other values are returned unchanged.
+func normalizeValue(value any) any {
+	switch value := value.(type) {
 	case float64:
-		if v == math.Trunc(v) && math.Abs(v) <= math.MaxInt32 {
-			return valueOf(f, int(v))
+		if value == math.Trunc(value) && math.Abs(value) <= math.MaxInt32 {
+			return int(value)
 		}
-	case int:
-		return v, f.Kind == catalog.Int && f.Min <= v && v <= f.Max
-	case string:
-		fits := f.Min <= len(v) && len(v) <= f.Max
-		return v, f.Kind == catalog.OneNode || (f.Kind == catalog.LongText && fits) ||
-			(f.Kind == catalog.Text && fits && !strings.ContainsAny(v, "\r\n")) ||
-			(f.Kind == catalog.Choice && slices.Contains(f.Options, v))
 	case []any:
-		names := make([]string, len(v))
-		for i := range v {
-			names[i] = fmt.Sprint(v[i])
+		names := make([]string, len(value))
+		for i, item := range value {
+			names[i] = fmt.Sprint(item)
 		}
-		return valueOf(f, names)
+		return normalizeValue(names)
 	case []string:
-		return slices.Compact(slices.Sorted(slices.Values(v))),
-			f.Kind == catalog.Nodes && len(v) > 0
+		return slices.Compact(slices.Sorted(slices.Values(value)))
 	}
-	return nil, false
+	return value
 }
 
-// short makes a user's text fit into a message.
-func short(text string) string { return clip(text, 60) }
-
-func clip(text string, most int) string {
-	if runes := []rune(text); len(runes) > most {
-		text = string(runes[:most]) + "…"
+// isValidValue reports whether a normalized value has the type and range that field requires.
+func isValidValue(field catalog.Field, value any) bool {
+	inRange := func(n int) bool { return field.Min <= n && n <= field.Max }
+	text, isText := value.(string)
+	switch field.Kind {
+	case catalog.Int:
+		n, isInt := value.(int)
+		return isInt && inRange(n)
+	case catalog.Text:
+		return isText && inRange(len(text)) && !strings.ContainsAny(text, "\r\n")
+	case catalog.LongText:
+		return isText && inRange(len(text))
+	case catalog.Choice:
+		return isText && slices.Contains(field.Options, text)
+	case catalog.OneNode:
+		return isText
+	case catalog.Nodes:
+		names, _ := value.([]string)
+		return len(names) > 0
+	default:
+		return false
 	}
-	return trace.Printable(text)
+}
+
+func errUnknownOp(op string) *Text { return NewText("play.error.op", "op", excerpt(op)) }
+
+func errBadField(op, field string) *Text {
+	return NewText("play.error.field", "op", excerpt(op), "field", excerpt(field))
+}
+
+// errBadValue returns the error for an invalid argument, with the permitted range if there is one.
+// The page needs op to look up the field's label.
+func errBadValue(op string, field catalog.Field) *Text {
+	args := []any{"op", op, "field", field.Name, "min", field.Min, "max", field.Max}
+	switch field.Kind {
+	case catalog.Int:
+		return NewText("play.error.range", args...)
+	case catalog.Text, catalog.LongText:
+		return NewText("play.error.length", args...)
+	default:
+		return errBadField(op, field.Name)
+	}
 }

@@ -1,189 +1,203 @@
 package play
 
 import (
-	"bytes"
 	"cmp"
-	"compress/zlib"
-	"encoding/base64"
-	"io"
-	"net/url"
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shrink"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/lab/internal/play/catalog"
 )
 
-// The limits of a case.
+// This file saves and loads playground sessions. They are stored as case files, the format in which
+// the test kit also stores failed test runs; see [shrink.Case].
+
+// Limits on the size of a case file.
 const (
 	MostActions = 1000
 	MostBytes   = 256 << 10
-	MostInLink  = 16 << 10 // characters
 )
 
-// These mark the cases of playgrounds.
 const (
-	Area = "play/" // begins their names: play/LAB/SETUP
+	// Area starts the name of every playground case, which is play/LAB/SETUP.
+	Area = "play/"
 
-	// Package is part of the stored format of cases and links. It names no folder.
+	// Package is stored in the "package" field of every playground case. It is a fixed part of
+	// the format, and does not name an existing directory.
 	Package = "./main/internal/play"
+
+	// delayKey is the key in [shrink.Case.Sizes] that stores a reduced message delay. Only cases of
+	// the user's own Raft may have it.
+	delayKey = "delay_ms"
 )
 
-// delaySize names the size with which a case of the user's own Raft notes a faster network.
-const delaySize = "delay_ms"
+// A script holds all inputs that determine the history of a run.
+type script struct {
+	lab     *catalog.Lab
+	setup   *catalog.Setup
+	seed    int64
+	delay   time.Duration // the message delay, or 0 for the lab's default
+	actions []Action      // sorted by time
+}
 
-// A record is a case of a playground.
-type record struct {
+// newScript returns a script without actions. It uses the setup's own seed if seed is 0 or the
+// setup is a challenge.
+func newScript(labs []*catalog.Lab, labID, setupID string, seed int64) (script, *Text) {
+	for _, lab := range labs {
+		setup := lab.Setup(setupID)
+		if lab.ID != labID || setup == nil {
+			continue
+		}
+		if setup.Challenge() || seed == 0 {
+			seed = cmp.Or(setup.Seed, 1)
+		}
+		return script{lab: lab, setup: setup, seed: seed}, nil
+	}
+	return script{}, NewText("play.error.lab", "lab", excerpt(labID+"/"+setupID))
+}
+
+// A savedCase is the content of a case file: a script, and how far it was run.
+type savedCase struct {
 	script
-	until   time.Duration
-	digest  string // "" if it is not known
-	release int    // of the library that gave that digest
+	endTime time.Duration
+	digest  string // hash of the history up to endTime, or "" if unknown
+	release int    // the release of this library that computed the digest
 }
 
-// text returns the case's file. check names what has failed, if anything has.
-func (r record) text(check string) string {
-	c := &shrink.Case{Suite: Area + r.lab.ID, Scenario: r.setup.ID, Seed: r.seed,
-		Package: Package, Test: "play", Check: cmp.Or(check, "all"),
-		Digest: r.digest, Release: r.release, Plan: sim.Plan{Played: true, Until: r.until}}
-	if r.delay > 0 {
-		c.Sizes = map[string]int{delaySize: int(r.delay.Milliseconds())}
+// save returns a case that reproduces the run up to the current time.
+func (r *run) save() savedCase {
+	saved := savedCase{
+		script:  r.script,
+		endTime: r.now,
+		digest:  r.digest(),
+		release: contract.Release,
 	}
-	for _, a := range r.actions {
-		c.Ops = append(c.Ops, a.operation())
+	saved.actions = r.actions[:r.numPerformed]
+	if r.isFinalPause || r.hasExited() {
+		// A replay stops before the events at endTime, but one of these events has ended the run.
+		saved.endTime = nextTick(r.now)
 	}
-	var b strings.Builder
-	_, _ = c.WriteTo(&b) // neither the builder nor these values fail
-	return b.String()
+	return saved
 }
 
-// read reads a case's file, and checks all that can be checked without running it.
-func read(labs []*catalog.Lab, text string) (r record, wrong *Text) {
-	if len(text) > MostBytes {
-		return r, tooLarge()
+// encode returns the text of the case file. check is the name of the failed check, or "".
+func (s savedCase) encode(check string) string {
+	file := &shrink.Case{
+		Suite:    Area + s.lab.ID,
+		Scenario: s.setup.ID,
+		Seed:     s.seed,
+		Package:  Package,
+		Test:     "play",
+		Check:    cmp.Or(check, "all"),
+		Digest:   s.digest,
+		Release:  s.release,
+		Plan:     sim.Plan{Played: true, Until: s.endTime},
 	}
-	c, err := shrink.Load(strings.NewReader(text))
-	if err != nil {
-		return r, Say("play.error.case", "why", clip(err.Error(), 200))
+	if s.delay > 0 {
+		file.Sizes = map[string]int{delayKey: int(s.delay.Milliseconds())}
 	}
-	lab, ok := strings.CutPrefix(c.Suite, Area)
-	if !ok || !c.Played || len(c.Faults) > 0 || c.Nodes != 0 {
-		return r, Say("play.error.foreign")
+	for _, action := range s.actions {
+		file.Ops = append(file.Ops, action.toOperation())
 	}
-	r.script, wrong = choose(labs, lab, c.Scenario, c.Seed)
-	if wrong != nil {
-		return r, wrong
-	}
-	for name, ms := range c.Sizes {
-		if r.lab != catalog.OwnRaft || name != delaySize || ms >= int(r.lab.Delay.Milliseconds()) {
-			return r, Say("play.error.foreign")
-		}
-		r.delay = time.Duration(ms) * time.Millisecond
-	}
-	r.until = c.Until
-	r.digest = c.Digest
-	r.release = c.Release
-	if r.until > r.lab.End()+tick {
-		return r, Say("play.error.long", "most", r.lab.End())
-	}
-	if len(c.Ops) > MostActions {
-		return r, Say("play.error.many", "most", MostActions)
-	}
-	controls := r.lab.Offers(r.setup)
-	for _, op := range sim.InOrder(c.Ops) {
-		a, wrong := actionOf(op)
-		if wrong == nil {
-			wrong = a.checkInCase(controls, max(r.setup.Begin, tick), r.until)
-		}
-		if wrong != nil {
-			return r, inAction(a, wrong)
-		}
-		r.actions = append(r.actions, a)
-	}
-	return r, nil
+
+	var text strings.Builder
+	_, _ = file.WriteTo(&text) // these values can always be encoded, and a Builder cannot fail
+	return text.String()
 }
 
-// SetupOf returns the setup of a case, or what is wrong with the case.
+// SetupOf validates the text of a case file, and returns the setup that the case runs.
 func SetupOf(labs []*catalog.Lab, text string) (*catalog.Setup, *Text) {
-	r, wrong := read(labs, text)
-	return r.setup, wrong
+	saved, err := parseCase(labs, text)
+	return saved.setup, err
 }
 
-func (a *Action) checkInCase(controls []catalog.Control, begin, until time.Duration) *Text {
-	c, wrong := a.check(controls)
-	switch {
-	case wrong != nil:
-		return wrong
-	case c.Query:
-		return Say("play.error.op", "op", a.Op)
-	case a.At < begin || a.At >= until:
-		return Say("play.error.time", "begin", begin, "until", until)
+// parseCase parses a case file, and checks everything that can be checked without running it.
+func parseCase(labs []*catalog.Lab, text string) (savedCase, *Text) {
+	if len(text) > MostBytes {
+		return savedCase{}, errTooLarge()
+	}
+	file, loadErr := shrink.Load(strings.NewReader(text))
+	if loadErr != nil {
+		reason := truncate(loadErr.Error(), maxErrorExcerpt)
+		return savedCase{}, NewText("play.error.case", "why", reason)
+	}
+	labID, hasPrefix := strings.CutPrefix(file.Suite, Area)
+	usesTestFeatures := !file.Played || len(file.Faults) > 0 || file.Nodes != 0
+	if !hasPrefix || usesTestFeatures {
+		return savedCase{}, errNotPlaygroundCase()
+	}
+
+	script, err := newScript(labs, labID, file.Scenario, file.Seed)
+	if err != nil {
+		return savedCase{}, err
+	}
+	saved := savedCase{
+		script:  script,
+		endTime: file.Until,
+		digest:  file.Digest,
+		release: file.Release,
+	}
+	for key, millis := range file.Sizes {
+		isReducedDelay := key == delayKey && millis < int(saved.lab.Delay.Milliseconds())
+		if saved.lab != catalog.OwnRaft || !isReducedDelay {
+			return saved, errNotPlaygroundCase()
+		}
+		saved.delay = time.Duration(millis) * time.Millisecond
+	}
+	if saved.endTime > saved.lab.End()+tick {
+		return saved, NewText("play.error.long", "most", saved.lab.End())
+	}
+
+	err = saved.addActions(file.Ops)
+	return saved, err
+}
+
+// addActions checks the operations of a case file, and adds them to the script in order of time.
+func (s *savedCase) addActions(ops []sim.Operation) *Text {
+	if len(ops) > MostActions {
+		return errTooManyActions()
+	}
+	controls := s.lab.Offers(s.setup)
+	startTime := max(s.setup.Begin, tick)
+	for _, op := range sim.InOrder(ops) {
+		action, err := actionFromOperation(op)
+		if err != nil {
+			return wrapActionError(action, err)
+		}
+		if err := action.normalizeForCase(controls, startTime, s.endTime); err != nil {
+			return wrapActionError(action, err)
+		}
+		s.actions = append(s.actions, action)
 	}
 	return nil
 }
 
-// inAction adds to an error which action of a case it is about.
-func inAction(a Action, wrong *Text) *Text {
-	return Say("play.error.action", "op", short(a.Op), "at", trace.Stamp(a.At), "why", wrong)
+// normalizeForCase calls [Action.normalize], and also checks that the action may be stored in a
+// case: it must not be a read-only query, and its time must be in the range [start, end).
+func (a *Action) normalizeForCase(controls []catalog.Control, start, end time.Duration) *Text {
+	control, err := a.normalize(controls)
+	if err != nil {
+		return err
+	}
+	if control.Query {
+		return errUnknownOp(a.Op)
+	}
+	if a.At < start || a.At >= end {
+		return NewText("play.error.time", "begin", start, "until", end)
+	}
+	return nil
 }
 
-func tooLarge() *Text { return Say("play.error.large", "kb", MostBytes>>10) }
-
-// choose returns a script without actions.
-func choose(labs []*catalog.Lab, lab, setup string, seed int64) (script, *Text) {
-	for _, l := range labs {
-		if s := l.Setup(setup); l.ID == lab && s != nil {
-			if s.Challenge() || seed == 0 {
-				seed = cmp.Or(s.Seed, 1)
-			}
-			return script{lab: l, setup: s, seed: seed}, nil
-		}
-	}
-	return script{}, Say("play.error.lab", "lab", short(lab+"/"+setup))
+// wrapActionError adds the name and time of an action to err.
+func wrapActionError(a Action, err *Text) *Text {
+	return NewText("play.error.action", "op", excerpt(a.Op), "at", trace.Stamp(a.At), "why", err)
 }
 
-// linkVersion is the first character of a link.
-const linkVersion = "1"
+func errTooLarge() *Text { return NewText("play.error.large", "kb", MostBytes>>10) }
 
-// Link returns a case's file in a form for URLs, "" if that is too long. It is deflated, with a
-// checksum (RFC 1950), and encoded as in RFC 4648, §5.
-func Link(text string) string {
-	var b bytes.Buffer
-	w, _ := zlib.NewWriterLevel(&b, zlib.BestCompression) // a valid level
-	_, _ = io.WriteString(w, text)                        // a buffer does not fail
-	_ = w.Close()
-	link := linkVersion + base64.RawURLEncoding.EncodeToString(b.Bytes())
-	if len(link) > MostInLink {
-		return ""
-	}
-	return link
-}
+func errTooManyActions() *Text { return NewText("play.error.many", "most", MostActions) }
 
-// Unlink is the reverse of [Link]. It also takes a whole URL of the page.
-func Unlink(link string) (text string, wrong *Text) {
-	if _, fragment, ok := strings.Cut(link, "#"); ok {
-		values, _ := url.ParseQuery(fragment) // it returns what it could read
-		link = values.Get("case")
-	}
-	link = strings.TrimSpace(link)
-	encoded, known := strings.CutPrefix(link, linkVersion)
-	switch {
-	case len(link) > MostInLink:
-		return "", Say("play.error.link.long", "most", MostInLink)
-	case !known && link != "" && '2' <= link[0] && link[0] <= '9':
-		return "", Say("play.error.link.newer")
-	}
-	r, err := zlib.NewReader(base64.NewDecoder(base64.RawURLEncoding, strings.NewReader(encoded)))
-	var b []byte
-	if err == nil {
-		b, err = io.ReadAll(io.LimitReader(r, MostBytes+1))
-	}
-	switch {
-	case err != nil || !known:
-		return "", Say("play.error.link")
-	case len(b) > MostBytes:
-		return "", tooLarge()
-	}
-	return string(b), nil
-}
+func errNotPlaygroundCase() *Text { return NewText("play.error.foreign") }

@@ -6,45 +6,65 @@ import (
 	"slices"
 )
 
-// A Cue describes the events at which time stops. It is a pattern for an event's JSON, as the page
-// gets it:
+// A Cue is a breakpoint: a pattern for the events at which the simulation should pause. It is
+// matched against the JSON form of an event, as the page receives it:
 //
 //	{"kind": "replied", "node": "client/*", "says": {"Result": {}}}
 //
-// An object matches if it has the pattern's fields, and a list if it has an item for each of the
-// pattern's. Texts are patterns of [path.Match]. In the events of a call, node is the caller and
-// to is the server, also for the reply.
+// An object matches if each field of the pattern matches. An array matches if each element of the
+// pattern matches some element. Strings are patterns for [path.Match]. In all events of an RPC,
+// including the reply, "node" is the caller and "to" is the server.
 type Cue map[string]any
 
-// meets reports whether an event matches one of the cues.
-func (r *recorded) meets(cues []Cue) bool {
-	var events []any
-	if len(cues) == 0 || json.Unmarshal(appendEvents(nil, []recorded{*r}), &events) != nil {
+// matchesAny reports whether the event matches at least one of the cues.
+func (e *recordedEvent) matchesAny(cues []Cue) bool {
+	if len(cues) == 0 {
 		return false
 	}
-	return slices.ContainsFunc(cues, func(c Cue) bool {
-		return matches(map[string]any(c), events[0])
-	})
+	var decoded any
+	if err := json.Unmarshal(e.appendJSON(nil), &decoded); err != nil {
+		return false
+	}
+	for _, cue := range cues {
+		if matchJSON(map[string]any(cue), decoded) {
+			return true
+		}
+	}
+	return false
 }
 
-func matches(pattern, value any) bool {
-	switch p := pattern.(type) {
+// matchJSON reports whether a decoded JSON value matches pattern, by the rules of [Cue].
+func matchJSON(pattern, value any) bool {
+	switch pattern := pattern.(type) {
 	case map[string]any:
 		object, ok := value.(map[string]any)
-		for name, field := range p {
-			ok = ok && matches(field, object[name])
-		}
-		return ok
+		return ok && matchObject(pattern, object)
 	case []any:
-		list, ok := value.([]any)
-		for _, item := range p {
-			ok = ok && slices.ContainsFunc(list, func(v any) bool { return matches(item, v) })
-		}
-		return ok
+		array, ok := value.([]any)
+		return ok && matchArray(pattern, array)
 	case string:
 		text, ok := value.(string)
-		matched, _ := path.Match(p, text) // a malformed pattern matches nothing
+		matched, _ := path.Match(pattern, text) // a malformed pattern matches nothing
 		return ok && matched
+	default:
+		return pattern == value
 	}
-	return pattern == value
+}
+
+func matchObject(patterns, object map[string]any) bool {
+	for name, pattern := range patterns {
+		if !matchJSON(pattern, object[name]) {
+			return false
+		}
+	}
+	return true
+}
+
+func matchArray(patterns, array []any) bool {
+	for _, pattern := range patterns {
+		if !slices.ContainsFunc(array, func(item any) bool { return matchJSON(pattern, item) }) {
+			return false
+		}
+	}
+	return true
 }

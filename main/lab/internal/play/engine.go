@@ -1,70 +1,81 @@
 package play
 
 import (
-	"encoding/json"
-	"maps"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/trace"
-	viewer "6.824/labrpc/labtest/view"
-	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/play/catalog"
 )
 
-// Engine answers commands, one at a time. It has one run.
+// An Engine executes the commands of the playground's page. It has at most one open run, and is not
+// safe for concurrent use.
 type Engine struct {
-	T           *testing.T // testing/synctest needs a test
-	Labs        []*catalog.Lab
-	Playgrounds map[string]Start // by the lab's ID
-	Learners    bool             // the code was written for the course: see [sim.Config]
-	// Mutant is the value of [catalog.Chosen] with which the process began.
+	T           *testing.T       // required by testing/synctest
+	Labs        []*catalog.Lab   // the labs that can be opened
+	Playgrounds map[string]Start // the start function of each lab, keyed by lab ID
+
+	// IsStudentCode is true if the engine runs a student's code instead of a reference solution.
+	IsStudentCode bool
+
+	// Mutant identifies the deliberate bug that is enabled in this process, if any. It is the value
+	// of the environment variable [catalog.Chosen].
 	Mutant string
-	// Prepare, unless nil, is called by [Engine.Listen] as soon as a lab may run.
+
+	// Prepare is optional. [Engine.Listen] calls it before serving the first command.
 	Prepare func()
-	// Delay, unless 0, replaces that of [catalog.OwnRaft]. A saved case keeps its own.
+
+	// Delay, if not 0, overrides the message delay of [catalog.OwnRaft]. A saved case is always
+	// replayed with the delay that it was recorded with.
 	Delay time.Duration
 
-	run *run
-	// kept is an index among the recorded events: the page has every event from there on.
-	kept int
+	run *run // the open run, or nil
+
+	// firstEventInPage is the index of the recorded event from which on the page has all events.
+	firstEventInPage int
 }
 
-// Do performs a command.
-func (e *Engine) Do(c Command) Reply {
-	r := e.run
-	if r != nil {
-		r.cues, r.met = c.Until, nil
+// Do executes a command.
+func (e *Engine) Do(command Command) Reply {
+	if command.Cmd == "open" {
+		return e.open(command)
 	}
-	switch {
-	case c.Cmd == "open":
-		return e.open(c)
-	case r == nil:
-		return Reply{Error: Say("play.error.command", "why", "nothing is open")}
-	case c.Cmd == "run":
-		return e.frame(r.advance(r.now+min(max(c.For, 0), r.lab.End()).Truncate(tick), false))
-	case c.Cmd == "step":
-		return e.frame(r.advance(r.now+r.lab.End()/10, true))
-	case c.Cmd == "act":
-		return e.act(c.Action)
-	case c.Cmd == "query":
-		return e.query(c.Action)
-	case c.Cmd == "rewind" && c.To != nil:
-		return e.rewind(*c.To, c.Keep)
-	case c.Cmd == "export":
-		rec := r.record()
-		text := rec.text(r.verdict.Check)
-		return Reply{Case: text, Link: Link(text), Digest: rec.digest}
-	case c.Cmd == "page":
-		return e.page(c.Lang)
+	run := e.run
+	if run == nil {
+		return Reply{Error: errBadCommand("nothing is open")}
 	}
-	return Reply{Error: Say("play.error.command", "why", short(c.Cmd))}
+	run.cues = command.Until
+	run.cueSeq = nil
+
+	switch command.Cmd {
+	case "run":
+		duration := min(max(command.For, 0), run.lab.End()).Truncate(tick)
+		err := run.advance(run.now+duration, untilDeadline)
+		return e.frameReply(err)
+	case "step":
+		maxWait := run.lab.End() / 10 // in an idle world, one step must not use up the whole run
+		err := run.advance(run.now+maxWait, untilNextEvent)
+		return e.frameReply(err)
+	case "act":
+		return e.performAction(command.Action)
+	case "query":
+		return e.query(command.Action)
+	case "rewind":
+		if command.To != nil {
+			return e.rewind(*command.To, command.Keep)
+		}
+	case "export":
+		saved := run.save()
+		text := saved.encode(run.verdict.Check)
+		return Reply{Case: text, Link: Link(text), Digest: saved.digest}
+	case "page":
+		return e.renderViewer(command.Lang)
+	}
+	return Reply{Error: errBadCommand(excerpt(command.Cmd))}
 }
 
-// Close ends the run.
+// Close ends the open run, if there is one.
 func (e *Engine) Close() {
 	if e.run != nil {
 		e.run.close()
@@ -72,203 +83,145 @@ func (e *Engine) Close() {
 	}
 }
 
-// replay replaces the current run by a run of the script, up to a time.
-func (e *Engine) replay(s script, to time.Duration, whole bool) (refused *Text) {
+// replay replaces the open run with a new run of the script, and advances it to the given time. It
+// returns an error if one of the script's actions is impossible.
+func (e *Engine) replay(s script, until time.Duration, policy retention) *Text {
 	e.Close()
-	e.run = e.startRun(s, whole)
-	return e.run.advance(to, false)
+	e.run = e.startRun(s, policy)
+	return e.run.advance(until, untilDeadline)
 }
 
-func (e *Engine) open(c Command) Reply {
-	rec, wrong := e.recordOf(c)
-	if wrong != nil {
-		return Reply{Error: wrong}
+// open starts the run that an "open" command describes.
+func (e *Engine) open(command Command) Reply {
+	saved, err := e.loadCase(command)
+	if err != nil {
+		return Reply{Error: err}
 	}
-	env := rec.lab.Env(rec.setup)
-	if c.Reference {
+
+	env := saved.lab.Env(saved.setup)
+	if command.Reference {
 		delete(env, catalog.Chosen)
 	}
-	if env[catalog.Chosen] != e.Mutant || e.Playgrounds[rec.lab.ID] == nil {
+	if env[catalog.Chosen] != e.Mutant || e.Playgrounds[saved.lab.ID] == nil {
 		return Reply{Restart: env}
 	}
-	if rec.digest == "" && rec.delay == 0 { // there is no history to repeat
-		rec.delay = e.Delay
+
+	hasHistory := saved.digest != ""
+	if !hasHistory && saved.delay == 0 {
+		saved.delay = e.Delay
 	}
-	to := rec.until
-	if c.To != nil {
-		to = min(to, *c.To)
+	until := saved.endTime
+	if command.To != nil {
+		until = min(until, *command.To)
 	}
-	reply := e.firstFrame(e.replay(rec.script, to, false))
-	if to == rec.until && rec.digest != "" && rec.digest != e.run.digest() {
-		reply.Notice = Say("play.notice.digest")
-		if rec.release != contract.Release {
-			reply.Notice = Say("play.notice.release")
+	err = e.replay(saved.script, until, keepRecentMessages)
+	reply := e.resetReply(err)
+
+	hasDiverged := hasHistory && until == saved.endTime && saved.digest != e.run.digest()
+	if hasDiverged {
+		reply.Notice = NewText("play.notice.digest")
+		if saved.release != contract.Release {
+			reply.Notice = NewText("play.notice.release")
 		}
 	}
 	return reply
 }
 
-// recordOf returns the case that a command opens.
-func (e *Engine) recordOf(c Command) (rec record, wrong *Text) {
-	if c.Link != "" {
-		c.Case, wrong = Unlink(c.Link)
-		if wrong != nil {
-			return rec, wrong
+// loadCase returns the case that an "open" command asks for. A new run is a case without actions.
+func (e *Engine) loadCase(command Command) (savedCase, *Text) {
+	if command.Link != "" {
+		text, err := Unlink(command.Link)
+		if err != nil {
+			return savedCase{}, err
 		}
-	} else if c.Lab != "" && c.Case == "" {
-		rec.script, wrong = choose(e.Labs, c.Lab, c.Setup, c.Seed)
-		return rec, wrong
+		return parseCase(e.Labs, text)
 	}
-	return read(e.Labs, c.Case)
+	if command.Lab != "" && command.Case == "" {
+		empty, err := newScript(e.Labs, command.Lab, command.Setup, command.Seed)
+		return savedCase{script: empty}, err
+	}
+	return parseCase(e.Labs, command.Case)
 }
 
-func (s script) header() trace.Header {
-	return trace.Header{Version: trace.Version, Suite: s.lab.ID, Scenario: s.setup.ID,
-		Seed: s.seed}
+// performAction performs an action at the current time. It discards any future actions that are
+// left from a rewind.
+func (e *Engine) performAction(action Action) Reply {
+	run := e.run
+	action.At = run.now
+	err := NewText("play.error.over")
+	if run.verdict.State == VerdictOK {
+		run.callInWorld(func() { err = run.validate(&action) })
+	}
+	if err != nil {
+		return Reply{Error: err}
+	}
+
+	// Accept the action only if the run can still be saved and loaded afterwards.
+	saved := run.save()
+	saved.actions = append(slices.Clone(saved.actions), action)
+	saved.endTime += tick
+	if len(saved.actions) > MostActions {
+		return Reply{Error: errTooManyActions()}
+	}
+	if err := action.normalizeForCase(run.controls, 0, saved.endTime); err != nil {
+		return Reply{Error: err}
+	}
+	const reservedBytes = 1 << 10 // for the name of a failed check, and a later end time
+	if len(saved.encode(""))+reservedBytes > MostBytes {
+		return Reply{Error: errTooLarge()}
+	}
+
+	run.actions = saved.actions
+	run.reportedActions = nil
+	err = run.advance(nextTick(run.now), untilDeadline)
+	return e.frameReply(err)
 }
 
-// record returns what has happened as a case.
-func (r *run) record() record {
-	rec := record{script: r.script, until: r.now, digest: r.digest(), release: contract.Release}
-	rec.actions = r.actions[:r.done]
-	if r.over || r.isGone() {
-		rec.until = after(r.now) // the run has ended in the middle of this instant
+// query evaluates a read-only control.
+func (e *Engine) query(action Action) Reply {
+	run := e.run
+	control, err := action.normalize(run.controls)
+	if err != nil {
+		return Reply{Error: err}
 	}
-	return rec
-}
+	reply := Reply{Error: errUnknownOp(action.Op)}
+	if !control.Query {
+		return reply
+	}
 
-func (e *Engine) act(a Action) Reply {
-	r := e.run
-	a.At = r.now
-	wrong := Say("play.error.over")
-	if r.verdict.State == "ok" {
-		r.inside(func() { wrong = r.refuse(&a) })
-	}
-	if wrong != nil {
-		return Reply{Error: wrong}
-	}
-	rec := r.record()
-	rec.actions = append(slices.Clone(rec.actions), a)
-	rec.until += tick
-	if len(rec.actions) > MostActions {
-		return Reply{Error: Say("play.error.many", "most", MostActions)}
-	}
-	const rest = 1 << 10 // for the name of a check, and a later end
-	wrong = a.checkInCase(r.controls, 0, rec.until)
-	if wrong != nil {
-		return Reply{Error: wrong}
-	} else if len(rec.text(""))+rest > MostBytes {
-		return Reply{Error: tooLarge()}
-	}
-	r.actions, r.listed = rec.actions, nil
-	return e.frame(r.advance(after(r.now), false))
-}
-
-func (e *Engine) query(a Action) Reply {
-	r := e.run
-	reply := Reply{Error: Say("play.error.op", "op", short(a.Op))}
-	c, wrong := a.check(r.controls)
-	if wrong != nil {
-		return Reply{Error: wrong}
-	}
-	if c.Query {
-		r.inside(func() {
-			reply.Error = r.refuse(&a)
-			if reply.Error == nil {
-				reply.Panels = r.world.lab.Query(a)
-			}
-		})
-	}
+	run.callInWorld(func() {
+		reply.Error = run.validate(&action)
+		if reply.Error == nil {
+			reply.Panels = run.world.lab.Query(action)
+		}
+	})
 	return reply
 }
 
-func (e *Engine) rewind(to time.Duration, keep bool) Reply {
-	s := e.run.script
+// rewind goes back to an earlier time by replaying the run from the start.
+func (e *Engine) rewind(to time.Duration, keepLaterActions bool) Reply {
+	script := e.run.script
 	to = min(to, e.run.now)
-	if !keep {
-		s.actions = slices.DeleteFunc(slices.Clone(s.actions),
-			func(a Action) bool { return a.At >= to })
+	if !keepLaterActions {
+		isLater := func(a Action) bool { return a.At >= to }
+		script.actions = slices.DeleteFunc(slices.Clone(script.actions), isLater)
 	}
-	refused := e.replay(s, to, false)
-	// The history of learners' code may differ from the one that the page has.
-	if e.Learners || e.run.isGone() {
-		return e.firstFrame(refused)
+	err := e.replay(script, to, keepRecentMessages)
+
+	// A student's code may be nondeterministic, so the events that the page has may be wrong now.
+	if e.IsStudentCode || e.run.hasExited() {
+		return e.resetReply(err)
 	}
-	t := e.run.recorder
-	t.trim()
-	if t.first < e.kept { // the page lacks some of the latest messages
-		return e.firstFrame(refused)
+	recorder := e.run.recorder
+	recorder.dropOldMessages()
+	if recorder.completeFrom < e.firstEventInPage { // the page lacks messages that it must show
+		return e.resetReply(err)
 	}
-	e.run.tell(t.take())
-	t.first = e.kept
-	reply := e.frame(refused)
+
+	// The page already has the replayed events. Only the timeline's state needs to catch up.
+	e.run.describeEvents(recorder.takeEvents())
+	recorder.completeFrom = e.firstEventInPage
+	reply := e.frameReply(err)
 	reply.Rewound = true
 	return reply
-}
-
-// tell returns the story of the next events.
-func (r *run) tell(events []recorded) []trace.Told {
-	told := []trace.Told{}
-	for i := range events {
-		told = append(told, r.narrate(events[i].Event)...)
-	}
-	return told
-}
-
-// firstFrame returns a frame that replaces all that the page has.
-func (e *Engine) firstFrame(refused *Text) Reply {
-	e.kept = 0
-	reply := e.frame(refused)
-	header := e.run.header()
-	reply.Reset, reply.Header = true, &header
-	return reply
-}
-
-func (e *Engine) frame(refused *Text) Reply {
-	r := e.run
-	f := &Frame{Lab: r.lab.ID, Setup: r.setup.ID, Now: r.now, Limit: r.lab.End()}
-	r.inside(func() { r.scene = r.world.scene(r.controls) })
-	if !r.isGone() { // a frozen world may still record
-		events := r.recorder.take()
-		f.Events, f.Told, f.Seq = appendEvents(nil, events), r.tell(events), r.recorder.seen
-		e.kept = max(e.kept, r.recorder.first, r.recorder.all-mostInPage)
-	}
-	f.Scene = r.scene
-	f.Verdict = r.verdict
-	f.Met = r.met
-	f.Orders, r.ordered = r.ordered, nil
-	if now := [2]int{len(r.actions), r.done}; r.listed == nil || *r.listed != now {
-		r.listed = &now
-		f.Actions = append([]Action{}, r.actions...)
-		f.Done = &now[1]
-	}
-	return Reply{Error: refused, Frame: f, Panels: r.scene.Panels}
-}
-
-// page runs everything again, to make the viewer's page of it.
-func (e *Engine) page(lang words.Language) Reply {
-	old := e.run
-	rec := old.record()
-	if refused := e.replay(old.script, rec.until, true); refused != nil || e.run.isGone() {
-		return Reply{Error: Say("play.error.over")}
-	}
-	r := e.run
-	events := r.recorder.take()
-	r.recorder.whole = false
-	v := r.verdict
-	t := &trace.Trace{Header: r.header(), Contents: map[int]json.RawMessage{},
-		Story: r.tell(events), Orders: r.ordered, Footer: &trace.Footer{Digest: r.digest(),
-			OK: v.Check == "", Check: v.Check, Paper: v.Paper, Text: v.Text, At: v.At, Seq: v.Seq}}
-	for i := range events {
-		t.Events = append(t.Events, events[i].line())
-		if len(events)-i <= viewer.MostEvents && events[i].message != nil {
-			t.Contents[events[i].Seq] = content(events[i].message)
-		}
-	}
-	maps.DeleteFunc(t.Contents, func(_ int, says json.RawMessage) bool { return says == nil })
-	var page strings.Builder
-	if err := viewer.Formats[0].In(lang).Write(&page, t, 0); err != nil {
-		return Reply{Error: Say("play.error.command", "why", err)}
-	}
-	return Reply{Page: page.String()}
 }

@@ -281,7 +281,7 @@ func toy(t *testing.T, setup catalog.Setup, lab play.Lab) *play.Engine {
 var do = play.Command{Cmd: "act", Action: play.Action{Op: "do"}}
 
 func TestVerdicts(t *testing.T) {
-	violate := play.Lab{Do: func(a *sim.Actor, _ play.Action) {
+	violate := play.Lab{Perform: func(a *sim.Actor, _ play.Action) {
 		a.Violate("first", "", "text")
 		a.Violate("second", "", "text")
 	}}
@@ -291,9 +291,9 @@ func TestVerdicts(t *testing.T) {
 		"won second": toy(t, catalog.Setup{Wins: []string{"second"}, Overlooks: []string{"first"}},
 			violate),
 		"broken no panic": toy(t, catalog.Setup{},
-			play.Lab{Do: func(*sim.Actor, play.Action) { panic("bug") }}),
-		"won ": toy(t, catalog.Setup{Goal: true}, play.Lab{Won: func() bool { return done },
-			Do: func(a *sim.Actor, _ play.Action) {
+			play.Lab{Perform: func(*sim.Actor, play.Action) { panic("bug") }}),
+		"won ": toy(t, catalog.Setup{Goal: true}, play.Lab{GoalReached: func() bool { return done },
+			Perform: func(a *sim.Actor, _ play.Action) {
 				done = true
 				a.Logf("done")
 			}}),
@@ -313,8 +313,8 @@ func TestVerdicts(t *testing.T) {
 func TestGoalIsReachedAtAnySpeed(t *testing.T) {
 	for _, stride := range []time.Duration{7 * ms, time.Second, time.Minute} {
 		done := false
-		e := toy(t, catalog.Setup{Goal: true}, play.Lab{Won: func() bool { return done },
-			Do: func(a *sim.Actor, _ play.Action) {
+		e := toy(t, catalog.Setup{Goal: true}, play.Lab{GoalReached: func() bool { return done },
+			Perform: func(a *sim.Actor, _ play.Action) {
 				a.Sleep(100 * ms)
 				done = true
 				a.Logf("done")
@@ -332,7 +332,7 @@ func TestGoalIsReachedAtAnySpeed(t *testing.T) {
 }
 
 func TestLimits(t *testing.T) {
-	e := toy(t, catalog.Setup{}, play.Lab{Do: func(*sim.Actor, play.Action) {}})
+	e := toy(t, catalog.Setup{}, play.Lab{Perform: func(*sim.Actor, play.Action) {}})
 	for range play.MostActions {
 		require.Nil(t, e.Do(do).Error)
 	}

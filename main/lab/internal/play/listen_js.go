@@ -7,36 +7,42 @@ import (
 	"syscall/js"
 )
 
-// Listen gives the worker its function, call(command, answer), and serves that for ever.
+// Listen serves the commands of the web worker that hosts this program, and never returns. It
+// passes a function to the worker's labPlayReady. The worker calls that function with a command in
+// JSON and a callback for the reply.
 func (e *Engine) Listen() {
-	debug.SetGCPercent(400) // the heap is small, and no other thread collects it
-	// A write to a file calls back from JavaScript, which panics in a bubble. The story has what
-	// the labs print, and the runtime still reports a panic.
+	// Collect garbage less often. The heap is small, and the collector shares the only thread.
+	debug.SetGCPercent(400)
+
+	// In a browser, writing to a file involves a callback from JavaScript, which panics inside a
+	// synctest bubble. Closing these files loses nothing: the timeline records what the labs print,
+	// and the runtime still reports panics.
 	os.Stdout.Close()
 	os.Stderr.Close()
-	log.SetOutput(console{})
+	log.SetOutput(consoleWriter{})
+
 	if e.Prepare != nil {
 		e.Prepare()
 	}
+
 	type request struct {
-		command string
-		answer  js.Value
+		command  string
+		callback js.Value
 	}
-	requests := make(chan request, 16) // the worker waits for each answer
+	const queueSize = 16 // ample, because the worker waits for each reply
+	requests := make(chan request, queueSize)
 	js.Global().Call("labPlayReady", js.FuncOf(func(_ js.Value, args []js.Value) any {
-		requests <- request{args[0].String(), args[1]}
+		requests <- request{command: args[0].String(), callback: args[1]}
 		return nil
 	}))
 	for r := range requests {
-		r.answer.Invoke(string(e.Serve([]byte(r.command))))
+		reply := e.Serve([]byte(r.command))
+		r.callback.Invoke(string(reply))
 	}
 }
 
-// console writes as the runtime does, without a callback. The worker keeps the text, so the page
-// can show the reason after a log.Fatal.
-type console struct{}
+// consoleWriter writes with the built-in print, which needs no callback from JavaScript. The worker
+// saves this output, so that the page can show the message of a log.Fatal.
+type consoleWriter struct{}
 
-func (console) Write(text []byte) (int, error) {
-	print(string(text))
-	return len(text), nil
-}
+var _ = MISSING

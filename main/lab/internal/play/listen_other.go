@@ -8,25 +8,29 @@ import (
 	"os"
 )
 
-// Listen answers each line of standard input with a line. What the labs print goes to standard
-// error. The answers go to standard output, or to the file that the variable [Replies] names.
+// Listen reads one JSON command per line from standard input, and writes one line per reply. The
+// replies go to the file named by the environment variable [Replies], or else to standard
+// output. Anything that the labs print is redirected to standard error.
 func (e *Engine) Listen() {
-	out := os.Stdout
+	replies := os.Stdout
 	if name := os.Getenv(Replies); name != "" {
-		var err error
-		if out, err = os.Create(name); err != nil {
+		file, err := os.Create(name)
+		if err != nil {
 			e.T.Fatal(err)
 		}
-		defer out.Close()
+		defer file.Close()
+		replies = file
 	}
 	os.Stdout = os.Stderr
+
 	if e.Prepare != nil {
 		e.Prepare()
 	}
+
 	lines := bufio.NewScanner(os.Stdin)
-	lines.Buffer(nil, 16*MostBytes)
+	lines.Buffer(nil, 2*maxRequestBytes) // lets Serve reject an oversized request with a message
 	for lines.Scan() {
-		fmt.Fprintf(out, "%s\n", e.Serve(lines.Bytes()))
+		fmt.Fprintf(replies, "%s\n", e.Serve(lines.Bytes()))
 	}
 	if err := lines.Err(); err != nil {
 		e.T.Fatal(err)

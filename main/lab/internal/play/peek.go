@@ -2,22 +2,28 @@ package play
 
 import "reflect"
 
-// Peek returns a field of v by the names on its path, or the zero value if the path leads through
-// nil. It also reads unexported fields, so that a picture shows a server's real state and the
-// references need no methods for that. Servers may be read only while the world stands still.
-func Peek[T any](v any, path ...string) (field T) {
-	at := reflect.ValueOf(v)
+// Peek reads a nested, possibly unexported field by reflection. For example,
+// Peek[int](server, "config", "Num") returns server.config.Num. The result is the zero value if the
+// path leads through a nil pointer.
+//
+// Peek lets the page show a server's real state without adding accessors to the reference
+// implementations. It takes no locks, so a server may only be read while the world is paused.
+func Peek[T any](root any, path ...string) T {
+	value := reflect.ValueOf(root)
 	for _, name := range path {
-		for at.Kind() == reflect.Pointer || at.Kind() == reflect.Interface {
-			at = at.Elem()
+		for value.Kind() == reflect.Pointer || value.Kind() == reflect.Interface {
+			value = value.Elem()
 		}
-		if !at.IsValid() {
-			return field
+		if !value.IsValid() {
+			var zero T
+			return zero
 		}
-		at = at.FieldByName(name)
-		if at.CanAddr() {
-			at = reflect.NewAt(at.Type(), at.Addr().UnsafePointer()).Elem()
+
+		value = value.FieldByName(name)
+		if value.CanAddr() {
+			// Going through the address lifts reflect's ban on reading unexported fields.
+			value = reflect.NewAt(value.Type(), value.Addr().UnsafePointer()).Elem()
 		}
 	}
-	return at.Interface().(T)
+	return value.Interface().(T)
 }

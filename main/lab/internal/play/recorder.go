@@ -1,9 +1,7 @@
 package play
 
 import (
-	"encoding/json"
 	"slices"
-	"strconv"
 	"time"
 
 	"6.824/labrpc"
@@ -11,195 +9,182 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// Bounds of what a frame contains.
+// maxMessageEvents limits the number of events about messages in one frame. Other events are never
+// dropped, because the page needs them to track the states of the nodes.
+const maxMessageEvents = 4000
+
+// A retention is a recorder's policy for events about messages.
+type retention int
+
 const (
-	mostMessageEvents = 4000    // the latest ones; other events have states, and are all kept
-	mostInPage        = 40_000  // the latest events, of which the page forgets none: record.js
-	mostInState       = 1 << 12 // items of a list or bytes of a text
-	mostInMessage     = 1 << 8
+	keepRecentMessages retention = iota // keep the latest maxMessageEvents
+	keepAllMessages
 )
 
-// A recorder keeps the events of a run until a frame takes them. It encodes nothing before that,
-// since most events of a replay are never shown.
+// A recorder buffers the events of a run until they are sent to the page. It does not encode them
+// in advance, because most events of a replay are never sent.
+//
+// There are two kinds of events. Most belong to the deterministic history of the run. Events of the
+// kind [trace.Shown] are display-only.
 type recorder struct {
-	whole    bool // keep all events about messages, not only the latest
-	events   []recorded
-	messages int // how many of the events are about messages
-	all      int // how many events there were, with those that are only shown
-	first    int // the index, among all events, from which on none was discarded
-	seen     int // how many events the history has
-	answers  int // how many operations of clients have returned
-	flying   map[call][]departure
-	saw      func(*recorded) // is called with each event of the history
-	sinks    []func(sim.Event)
-	readers  []func(*labrpc.Event)
+	retention           retention
+	buffer              []recordedEvent
+	numBufferedMessages int // number of events in buffer that are about messages
+	completeFrom        int // no event with this index or a higher one has been dropped
 
-	intercept func(sim.Event) bool // may be nil
+	numRecorded int // number of events so far, including display-only events
+	historyLen  int // number of events so far, excluding display-only events
+	numReturns  int // number of client operations that have returned
+
+	inFlight map[callID][]sentMessage // the undelivered messages of each RPC
+
+	onHistoryEvent   func(*recordedEvent)
+	eventObservers   []func(sim.Event)     // see [Playground.OnAnyEvent]
+	messageObservers []func(*labrpc.Event) // see [Playground.OnSent]
+	intercept        func(sim.Event) bool  // see [Playground.Intercept]; may be nil
 }
 
-type recorded struct {
-	sim.Event
-	message *labrpc.Event // the message that the event has sent, if any
-	place   int           // its index among all events
-	reply   bool
-	cause   int // the event that sent its message; -1 if there is none
+// A callID identifies an RPC.
+type callID struct {
+	caller, server string
+	number         uint64
 }
 
-type call struct {
-	from, to string
-	n        uint64
+// A sentMessage records the sending of a request or a reply.
+type sentMessage struct {
+	copyNumber int // distinguishes the duplicates of a message
+	isReply    bool
+	seq        int // sequence number of the send event
+	sentAt     time.Duration
 }
 
-// A departure is the sending of one of a call's messages.
-type departure struct {
-	copy  int
-	reply bool
-	seq   int
-	at    time.Duration
+func newRecorder(policy retention, onHistoryEvent func(*recordedEvent)) *recorder {
+	return &recorder{
+		retention:      policy,
+		inFlight:       map[callID][]sentMessage{},
+		onHistoryEvent: onHistoryEvent,
+	}
 }
 
 // Event implements [sim.Recording].
-func (t *recorder) Event(e *sim.Event, message *labrpc.Event) {
-	if e.Kind != trace.Shown || t.intercept == nil || !t.intercept(*e) {
-		t.add(e, message)
-	}
-}
-
-func (t *recorder) add(e *sim.Event, message *labrpc.Event) {
-	r := recorded{Event: *e, message: message, place: t.all, cause: -1}
-	t.all++
-	if e.To != "" {
-		t.follow(&r)
-		t.messages++
-	}
-	t.events = append(t.events, r)
-	if t.messages >= 2*mostMessageEvents {
-		t.trim()
-	}
-	for _, sink := range t.sinks {
-		sink(*e)
-	}
-	for _, read := range t.readers {
-		if message != nil {
-			read(message)
+func (r *recorder) Event(event *sim.Event, message *labrpc.Event) {
+	if event.Kind == trace.Shown && r.intercept != nil {
+		consumed := r.intercept(*event)
+		if consumed {
+			return
 		}
 	}
-	if e.Kind == trace.KindReturn {
-		t.answers++
-	}
-	if e.Kind != trace.Shown {
-		t.seen++
-		t.saw(&r)
-	}
+	r.add(event, message)
 }
 
 // Step implements [sim.Recording].
-func (t *recorder) Step() {}
+func (r *recorder) Step() {}
 
-// follow keeps track of the messages in flight, and finds the cause of an arrival.
-func (t *recorder) follow(r *recorded) {
-	c := call{r.Node, r.To, r.N}
-	flying := t.flying[c]
-	switch r.Kind {
+// add buffers an event and notifies the observers. message is nil unless the event sends one.
+func (r *recorder) add(event *sim.Event, message *labrpc.Event) {
+	recorded := recordedEvent{Event: *event, message: message, index: r.numRecorded, sendSeq: -1}
+	r.numRecorded++
+	if recorded.isAboutMessage() {
+		r.trackMessage(&recorded)
+		r.numBufferedMessages++
+	}
+	r.buffer = append(r.buffer, recorded)
+	if r.numBufferedMessages >= 2*maxMessageEvents { // drop in batches, to amortize the cost
+		r.dropOldMessages()
+	}
+
+	for _, observe := range r.eventObservers {
+		observe(*event)
+	}
+	if message != nil {
+		for _, observe := range r.messageObservers {
+			observe(message)
+		}
+	}
+
+	if event.Kind == trace.KindReturn {
+		r.numReturns++
+	}
+	if event.Kind != trace.Shown {
+		r.historyLen++
+		r.onHistoryEvent(&recorded)
+	}
+}
+
+// trackMessage updates r.inFlight, and fills in event.isReply and event.sendSeq.
+func (r *recorder) trackMessage(event *recordedEvent) {
+	call := callID{caller: event.Node, server: event.To, number: event.N}
+	messages := r.inFlight[call]
+
+	switch event.Kind {
 	case trace.KindSent, trace.KindReplied, trace.KindDuplicated:
-		r.reply = r.Kind == trace.KindReplied ||
-			(r.Kind == trace.KindDuplicated && len(flying) > 0 && flying[len(flying)-1].reply)
-		t.flying[c] = append(flying, departure{r.Copy, r.reply, r.Seq, r.At})
+		event.isReply = event.Kind == trace.KindReplied
+		if event.Kind == trace.KindDuplicated && len(messages) > 0 {
+			event.isReply = messages[len(messages)-1].isReply
+		}
+		r.inFlight[call] = append(messages, sentMessage{
+			copyNumber: event.Copy,
+			isReply:    event.isReply,
+			seq:        event.Seq,
+			sentAt:     event.At,
+		})
+
 	case trace.KindDelivered, trace.KindDropped, trace.KindReturned, trace.KindIgnored,
 		trace.KindReplyDropped, trace.KindHeld, trace.KindTampered:
-		i := slices.IndexFunc(flying, func(d departure) bool { return d.copy == r.Copy })
-		if i < 0 { // the reply of a server that has crashed was never sent
-			r.reply = r.Kind == trace.KindReplyDropped
+		i := indexOfCopy(messages, event.Copy)
+		if i < 0 { // a crashed server's reply is dropped without ever being sent
+			event.isReply = event.Kind == trace.KindReplyDropped
 			return
 		}
-		r.cause, r.reply = flying[i].seq, flying[i].reply
-		if r.Kind == trace.KindHeld || r.Kind == trace.KindTampered {
-			return
+		event.sendSeq = messages[i].seq
+		event.isReply = messages[i].isReply
+
+		if event.Kind == trace.KindHeld || event.Kind == trace.KindTampered {
+			return // the message is still in flight
 		}
-		t.flying[c] = slices.Delete(flying, i, i+1)
-		if len(flying) == 1 {
-			delete(t.flying, c)
+		r.inFlight[call] = slices.Delete(messages, i, i+1)
+		if len(r.inFlight[call]) == 0 {
+			delete(r.inFlight, call)
 		}
 	}
 }
 
-// departure returns the departure of a message in flight.
-func (t *recorder) departure(c call, copy int) departure {
-	for _, d := range t.flying[c] {
-		if d.copy == copy {
-			return d
-		}
+// findSent returns the record of a message in flight, or the zero value if there is none.
+func (r *recorder) findSent(message *labrpc.Event) sentMessage {
+	messages := r.inFlight[callID{caller: message.From, server: message.To, number: message.N}]
+	if i := indexOfCopy(messages, message.Copy); i >= 0 {
+		return messages[i]
 	}
-	return departure{}
+	return sentMessage{}
 }
 
-// trim forgets the earliest messages.
-func (t *recorder) trim() {
-	if t.whole {
+func indexOfCopy(messages []sentMessage, copyNumber int) int {
+	return slices.IndexFunc(messages, func(m sentMessage) bool {
+		return m.copyNumber == copyNumber
+	})
+}
+
+// dropOldMessages applies the retention policy to the buffer.
+func (r *recorder) dropOldMessages() {
+	if r.retention == keepAllMessages {
 		return
 	}
-	t.events = slices.DeleteFunc(t.events, func(r recorded) bool {
-		if r.To == "" || t.messages <= mostMessageEvents {
+	r.buffer = slices.DeleteFunc(r.buffer, func(event recordedEvent) bool {
+		if !event.isAboutMessage() || r.numBufferedMessages <= maxMessageEvents {
 			return false
 		}
-		t.messages--
-		t.first = r.place + 1
+		r.numBufferedMessages--
+		r.completeFrom = event.index + 1
 		return true
 	})
 }
 
-// take returns the events since the last call. They are valid until the run goes on.
-func (t *recorder) take() []recorded {
-	t.trim()
-	events := t.events
-	t.events, t.messages = t.events[:0], 0
+// takeEvents empties the buffer and returns its contents. The slice is reused, so it is only valid
+// until the world resumes.
+func (r *recorder) takeEvents() []recordedEvent {
+	r.dropOldMessages()
+	events := r.buffer
+	r.buffer = r.buffer[:0]
+	r.numBufferedMessages = 0
 	return events
-}
-
-// line returns the event as a trace has it.
-func (r *recorded) line() trace.Event {
-	e := trace.Event{Seq: r.Seq, At: r.At, Kind: r.Kind, Node: r.Node, To: r.To, Method: r.Method,
-		N: r.N, Copy: r.Copy, Bytes: r.Bytes, Sum: r.Sum, Text: r.Text}
-	if raw, ok := r.State.(json.RawMessage); ok && e.Inside() {
-		e.State = raw
-	} else if r.State != nil {
-		e.State = trace.AppendValue(nil, r.State, mostInState)
-	}
-	return e
-}
-
-// appendEvents appends a list of JSON: the lines of a trace, with reply, cause and says.
-func appendEvents(b []byte, events []recorded) []byte {
-	b = append(b, '[')
-	for i := range events {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		r := &events[i]
-		line := r.line()
-		b = trace.AppendEvent(b, &line)
-		b = b[:len(b)-len("}\n")]
-		if r.reply {
-			b = append(b, `,"reply":true`...)
-		}
-		if r.cause >= 0 {
-			b = strconv.AppendInt(append(b, `,"cause":`...), int64(r.cause), 10)
-		}
-		if says := content(r.message); says != nil {
-			b = append(append(b, `,"says":`...), says...)
-		}
-		b = append(b, '}')
-	}
-	return append(b, ']')
-}
-
-// content returns what a message says, nil if there is no message or it has no body.
-func content(m *labrpc.Event) json.RawMessage {
-	if m == nil {
-		return nil
-	}
-	if body := m.Body(); body != nil {
-		return trace.AppendValue(nil, body, mostInMessage)
-	}
-	return nil
 }

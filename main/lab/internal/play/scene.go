@@ -12,159 +12,181 @@ import (
 	"6.824/main/lab/internal/play/catalog"
 )
 
-// Scene is the world at one instant.
+// A Scene is a snapshot of the simulated world, for the page to draw.
 type Scene struct {
 	Nodes    []Node      `json:"nodes"`
 	Messages []Flight    `json:"messages"`
-	Cuts     [][2]string `json:"cuts"` // links that carry nothing, from and to
-	Panels   []Panel     `json:"-"`
-	Extra    any         `json:"extra,omitempty"`
-	// Unchecked is what the checks don't cover. If there is any, never say that all of them hold.
-	Unchecked []*Text `json:"unchecked,omitempty"`
-	Warnings  []*Text `json:"warnings,omitempty"` // see Lab
+	Cuts     [][2]string `json:"cuts"` // the blocked links, as pairs of sender and receiver
+
+	// These fields hold the results of the [Lab] callbacks with the same names.
+	Panels    []Panel `json:"-"`
+	Extra     any     `json:"extra,omitempty"`
+	Unchecked []*Text `json:"unchecked,omitempty"` // if set, the page must not claim success
+	Warnings  []*Text `json:"warnings,omitempty"`
 }
 
-// mostFlights bounds the messages of a scene. The user's code may send thousands at once.
-const mostFlights = 500
+// maxSceneMessages limits the messages in a scene, since a user's code may send thousands at once.
+const maxSceneMessages = 500
 
-// Node is a machine or a client.
+// The values of [Node.State].
+const (
+	NodeUp     = "up"
+	NodeDown   = "down"
+	NodePaused = "paused"
+)
+
+// A tone selects the color in which the page highlights a node or a table cell.
+const (
+	ToneLeader = "lead"
+	ToneBusy   = "busy"
+	ToneGood   = "good"
+	ToneBad    = "bad"
+)
+
+// A Node describes a machine or a client.
 type Node struct {
-	ID     string   `json:"id"`
+	ID     string   `json:"id"`    // for example "raft/0"
 	Group  string   `json:"group"` // by default, the ID up to its last slash
 	Client bool     `json:"client"`
-	State  string   `json:"state"`          // up, down or paused
-	Role   string   `json:"role,omitempty"` // the key of a text
-	Tone   string   `json:"tone,omitempty"` // lead, busy or bad
-	Lines  []*Text  `json:"lines,omitempty"`
+	State  string   `json:"state"`
+	Role   string   `json:"role,omitempty"`  // text key, such as "play.raft.leader"
+	Tone   string   `json:"tone,omitempty"`  // ToneLeader, ToneBusy, ToneBad or ""
+	Lines  []*Text  `json:"lines,omitempty"` // captions to show with the node
 	Timer  *Timer   `json:"timer,omitempty"`
-	Can    []string `json:"can"`             // the controls that apply to it
-	Facts  any      `json:"facts,omitempty"` // of the user's own Raft: a raftplay.State
+	Can    []string `json:"can"`             // the controls that currently apply
+	Facts  any      `json:"facts,omitempty"` // a raftplay.State, for the user's own Raft
 }
 
-// Timer runs down.
+// A Timer is a pending timeout that was set at the time From and fires at the time Due.
 type Timer struct {
 	From time.Duration `json:"from"`
 	Due  time.Duration `json:"due"`
 }
 
-// Flight is a message on its way.
+// A Flight describes a message that has been sent but not yet delivered.
 type Flight struct {
 	ID     string          `json:"id"`
-	Seq    int             `json:"seq"`  // of the event that sent it
-	From   string          `json:"from"` // the server, for a reply
+	Seq    int             `json:"seq"`  // sequence number of the send event
+	From   string          `json:"from"` // the sender, which is the server for a reply
 	To     string          `json:"to"`
 	Method string          `json:"method"`
 	Reply  bool            `json:"reply"`
-	Copy   int             `json:"copy"`
+	Copy   int             `json:"copy"` // greater than 0 for a duplicate
 	Sent   time.Duration   `json:"sent"`
-	Due    time.Duration   `json:"due"`
-	Held   bool            `json:"held"` // it waits at the end of its link
+	Due    time.Duration   `json:"due"`  // expected time of arrival
+	Held   bool            `json:"held"` // whether delivery is being held back
 	Says   json.RawMessage `json:"says,omitempty"`
-	Can    []string        `json:"can"`
+	Can    []string        `json:"can"` // the controls that currently apply
 }
 
-// names lists the machines, and then the clients.
-func (g *Playground) names() (names []string) {
-	for _, m := range g.Machines() {
-		names = append(names, m.Name())
-	}
-	clients := g.lab.Clients
-	if clients == nil {
-		clients = g.live.Names
-	}
-	return withNew(names, clients()...)
-}
+// captureScene describes the world, which must be paused.
+func (p *Playground) captureScene(controls []catalog.Control) *Scene {
+	validator := p.newValidator()
+	scene := &Scene{Messages: []Flight{}, Cuts: [][2]string{}} // JSON arrays, never null
 
-// withNew appends those names that the list lacks.
-func withNew(list []string, names ...string) []string {
-	for _, name := range names {
-		if !slices.Contains(list, name) {
-			list = append(list, name)
-		}
-	}
-	return list
-}
-
-// look returns the view of this hold, and the messages in flight.
-func (g *Playground) look() (*view, []labrpc.Event) {
-	v := &view{Playground: g, names: g.names(), flights: map[string]labrpc.Event{}}
-	flights := g.Net().InFlight()
-	for _, m := range flights {
-		v.flights[idOf(m)] = m
-		v.names = withNew(v.names, m.From, m.To)
-	}
-	return v, flights
-}
-
-// scene describes the world during a hold.
-func (g *Playground) scene(controls []catalog.Control) *Scene {
-	v, flights := g.look()
-	can := func(on catalog.Target, a Action) []string {
-		ops := []string{}
-		for i, c := range controls {
-			a.Op = c.Op
-			if c.On == on && v.refuse(&controls[i], a) == nil {
-				ops = append(ops, c.Op)
-			}
-		}
-		return ops
-	}
-	s := &Scene{Messages: []Flight{}, Cuts: [][2]string{}}
-	for _, name := range v.names {
-		n := g.node(name)
-		n.Can = can(catalog.Node, Action{Node: name})
-		s.Nodes = append(s.Nodes, n)
-		for _, to := range v.names {
-			if to != name && g.Cut(name, to) {
-				s.Cuts = append(s.Cuts, [2]string{name, to})
+	for _, name := range validator.nodes {
+		node := p.describeNode(name)
+		node.Can = validator.allowedOps(controls, catalog.Node, Action{Node: name})
+		scene.Nodes = append(scene.Nodes, node)
+		for _, peer := range validator.nodes {
+			if peer != name && p.IsCut(name, peer) {
+				scene.Cuts = append(scene.Cuts, [2]string{name, peer})
 			}
 		}
 	}
-	for _, m := range flights[:min(len(flights), mostFlights)] {
-		left := g.recorder.departure(call{m.From, m.To, m.N}, m.Copy)
-		f := Flight{ID: idOf(m), Seq: left.seq, From: m.From, To: m.To, Method: m.Method,
-			Reply: m.Reply, Copy: m.Copy, Sent: left.at, Due: g.Now(), Held: m.Kind == labrpc.Held,
-			Says: content(&m)}
-		f.Can = can(catalog.Message, Action{Message: f.ID})
-		if m.Reply {
-			f.From, f.To = f.To, f.From
-		}
-		if !f.Held {
-			f.Due = g.live.Time(m.Due)
-		}
-		s.Messages = append(s.Messages, f)
+
+	for i := range min(len(validator.messages), maxSceneMessages) {
+		message := p.describeMessage(&validator.messages[i])
+		message.Can = validator.allowedOps(controls, catalog.Message,
+			Action{Message: message.ID})
+		scene.Messages = append(scene.Messages, message)
 	}
-	slices.SortStableFunc(s.Messages, func(a, b Flight) int { return cmp.Compare(a.Seq, b.Seq) })
-	if g.lab.Panels != nil {
-		s.Panels = g.lab.Panels()
+	slices.SortStableFunc(scene.Messages, func(a, b Flight) int {
+		return cmp.Compare(a.Seq, b.Seq)
+	})
+
+	if p.lab.Panels != nil {
+		scene.Panels = p.lab.Panels()
 	}
-	if g.lab.Extra != nil {
-		s.Extra = g.lab.Extra()
+	if p.lab.Extra != nil {
+		scene.Extra = p.lab.Extra()
 	}
-	if g.lab.Unchecked != nil {
-		s.Unchecked = g.lab.Unchecked()
+	if p.lab.Unchecked != nil {
+		scene.Unchecked = p.lab.Unchecked()
 	}
-	if g.lab.Warnings != nil {
-		s.Warnings = g.lab.Warnings()
+	if p.lab.Warnings != nil {
+		scene.Warnings = p.lab.Warnings()
 	}
-	return s
+	return scene
 }
 
-func (g *Playground) node(name string) Node {
-	n := Node{ID: name, Group: name, Client: fault.IsClient(name), State: "up"}
+// nodeNames returns the names of the nodes in the scene, without duplicates: first the machines,
+// then the clients, and then any other endpoints of the given messages.
+func (p *Playground) nodeNames(inFlight []labrpc.Event) []string {
+	var names []string
+	add := func(more ...string) {
+		for _, name := range more {
+			if !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+
+	for _, machine := range p.Machines() {
+		add(machine.Name())
+	}
+	if p.lab.Clients != nil {
+		add(p.lab.Clients()...)
+	} else {
+		add(p.live.Names()...)
+	}
+	for _, message := range inFlight {
+		add(message.From, message.To)
+	}
+	return names
+}
+
+// describeNode returns the description of a node, except for the controls that apply to it.
+func (p *Playground) describeNode(name string) Node {
+	node := Node{ID: name, Group: name, Client: fault.IsClient(name), State: NodeUp}
 	if i := strings.LastIndexByte(name, '/'); i > 0 {
-		n.Group = name[:i]
+		node.Group = name[:i]
 	}
-	if m := g.Machine(name); m != nil {
-		n.Timer = g.timer(m)
-		if !m.Up() {
-			n.State = "down"
-		} else if m.Paused() {
-			n.State = "paused"
+	if machine := p.Machine(name); machine != nil {
+		node.Timer = p.pendingTimer(machine)
+		if !machine.Up() {
+			node.State = NodeDown
+		} else if machine.Paused() {
+			node.State = NodePaused
 		}
 	}
-	if g.lab.Node != nil {
-		g.lab.Node(&n)
+	if p.lab.DescribeNode != nil {
+		p.lab.DescribeNode(&node)
 	}
-	return n
+	return node
+}
+
+// describeMessage returns the description of a message, except for the controls that apply to it.
+func (p *Playground) describeMessage(event *labrpc.Event) Flight {
+	sent := p.recorder.findSent(event)
+	message := Flight{
+		ID:     messageID(*event),
+		Seq:    sent.seq,
+		From:   event.From,
+		To:     event.To,
+		Method: event.Method,
+		Reply:  event.Reply,
+		Copy:   event.Copy,
+		Sent:   sent.sentAt,
+		Due:    p.Now(),
+		Held:   event.Kind == labrpc.Held,
+		Says:   messageBody(event),
+	}
+	if event.Reply { // in labrpc, From is the caller even for a reply
+		message.From, message.To = message.To, message.From
+	}
+	if !message.Held {
+		message.Due = p.live.Time(event.Due)
+	}
+	return message
 }

@@ -2,59 +2,78 @@ package catalog
 
 import "time"
 
-// tell returns the control by which the user plays a traitor: from now on, a node tells another
-// one a lie, nothing, or the truth.
-func tell(lies ...string) Control {
-	return Control{Op: "tell", On: Node, Fields: []Field{{Name: "to", Kind: OneNode},
-		{Name: "says", Kind: Choice, Options: append(lies, "silence", "truth"), Default: lies[0]}}}
+// lieControl returns the control with which the user makes a node Byzantine. The user chooses a
+// receiver, and what the node sends to it from now on: one of the lies, nothing, or the truth.
+func lieControl(lies ...string) Control {
+	return Control{Op: "tell", On: Node, Fields: []Field{
+		{Name: "to", Kind: OneNode},
+		{Name: "says", Kind: Choice, Options: append(lies, "silence", "truth"), Default: lies[0]},
+	}}
 }
 
-// onlyLies are all built-in controls. The generals' algorithms assume that what loyal generals
-// send arrives in time.
-var onlyLies = func() (ops []string) {
-	for _, c := range BuiltIn {
-		ops = append(ops, c.Op)
-	}
-	return ops
-}()
-
-// Generals is the playground of the Byzantine generals.
+// Generals is the playground of the Byzantine generals. It offers no crashes or network faults,
+// because the algorithms assume that the messages of loyal generals arrive in time.
 var Generals = &Lab{
-	ID: "generals", Speed: 0.5, Delay: 600 * time.Millisecond,
-	Controls: []Control{tell("retreat", "attack")},
+	ID:       "generals",
+	Speed:    0.5,
+	Delay:    600 * time.Millisecond,
+	Controls: []Control{lieControl("retreat", "attack")},
 	Setups: []Setup{
-		{ID: "free", Without: onlyLies},
-		{ID: "signed", Without: onlyLies},
-		{ID: "three", Without: onlyLies, Hints: 2,
-			Wins: []string{"IC1: loyal lieutenants obey the same order",
-				"IC2: loyal lieutenants obey a loyal commander"}},
+		{ID: "free", Without: builtInOps()},
+		{ID: "signed", Without: builtInOps()},
+		{
+			ID:      "three",
+			Without: builtInOps(),
+			Wins: []string{
+				"IC1: loyal lieutenants obey the same order",
+				"IC2: loyal lieutenants obey a loyal commander",
+			},
+			Hints: 2,
+		},
 	},
 }
 
+// The client requests of the service that Paxos and PBFT replicate.
 var (
-	read  = Control{Op: "read", On: Node, Fields: []Field{keyField}}
-	write = Control{Op: "write", On: Node, Fields: []Field{keyField, valueField}}
+	readControl  = Control{Op: "read", On: Node, Fields: []Field{keyField}}
+	writeControl = Control{Op: "write", On: Node, Fields: []Field{keyField, valueField}}
 )
 
-// Paxos is the playground of multi-Paxos, which tolerates no liar.
+// Paxos is the playground of Multi-Paxos, which does not tolerate any Byzantine replica.
 var Paxos = &Lab{
-	ID: "paxos", Speed: 0.1, Delay: 15 * time.Millisecond,
-	Controls: []Control{read, write, tell("forged")},
+	ID:       "paxos",
+	Speed:    0.1,
+	Delay:    15 * time.Millisecond,
+	Controls: []Control{readControl, writeControl, lieControl("forged")},
 	Setups: []Setup{
 		{ID: "free", Begin: time.Second},
-		{ID: "one-liar", Begin: time.Second, Wins: []string{"correct replicas agree",
-			"linearizability"}, Hints: 2},
+		{
+			ID:    "one-liar",
+			Begin: time.Second,
+			Wins:  []string{"correct replicas agree", "linearizability"},
+			Hints: 2,
+		},
 	},
 }
 
-// PBFT is the playground of PBFT.
+// PBFT is the playground of Practical Byzantine Fault Tolerance. Its four replicas tolerate one
+// Byzantine replica, but not two.
 var PBFT = &Lab{
-	ID: "pbft", Speed: 0.05, Delay: 15 * time.Millisecond,
-	Controls: []Control{read, write, tell("null", "forged")},
+	ID:       "pbft",
+	Speed:    0.05,
+	Delay:    15 * time.Millisecond,
+	Controls: []Control{readControl, writeControl, lieControl("null", "forged")},
 	Setups: []Setup{
 		{ID: "free", Begin: time.Second},
-		{ID: "two-traitors", Begin: time.Second, Hints: 3,
-			Wins: []string{"one request prepares with a number in a view",
-				"one request commits with a number, in all views", "linearizability"}},
+		{
+			ID:    "two-traitors",
+			Begin: time.Second,
+			Wins: []string{
+				"one request prepares with a number in a view",
+				"one request commits with a number, in all views",
+				"linearizability",
+			},
+			Hints: 3,
+		},
 	},
 }

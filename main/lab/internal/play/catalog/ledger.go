@@ -7,42 +7,78 @@ var (
 	noteField   = Field{Name: "note", Kind: Text, Max: 90}
 )
 
-// Ledger is the playground of the proof-of-work ledger.
+// Ledger is the playground of the proof-of-work ledger. Package ledgerplay implements its controls.
 var Ledger = &Lab{
-	ID: "ledger", Speed: 2, Delay: 100 * time.Millisecond, Limit: time.Hour,
+	ID:    "ledger",
+	Speed: 2,
+	Delay: 100 * time.Millisecond,
+	Limit: time.Hour,
 	Controls: []Control{
+		// Pay one of the user's coins to a shop.
 		{Op: "pay", On: World, Fields: []Field{
 			{Name: "coin", Kind: Int, Min: 1, Max: 5, Default: 1},
-			{Name: "shop", Kind: Choice, Options: []string{"alice", "bob"}, Default: "alice"}}},
+			{Name: "shop", Kind: Choice, Options: []string{"alice", "bob"}, Default: "alice"},
+		}},
+		// Mine under many identities, to see that a Sybil attack gains nothing.
 		{Op: "identities", On: World, Fields: []Field{
-			{Name: "count", Kind: Choice, Options: []string{"1", "1000"}, Default: "1000"}}},
-		{Op: "retargeting", On: World, Query: true,
-			Fields: []Field{{Name: "percent", Kind: Int, Min: 1, Max: 10_000, Default: 800}}},
+			{Name: "count", Kind: Choice, Options: []string{"1", "1000"}, Default: "1000"},
+		}},
+
+		// Show charts of Bitcoin's difficulty adjustment and block reward.
+		{Op: "retargeting", On: World, Query: true, Fields: []Field{
+			{Name: "percent", Kind: Int, Min: 1, Max: 10_000, Default: 800},
+		}},
 		{Op: "halving", On: World, Query: true},
 
-		// The workbench.
+		// Make a private copy of the chain, and tamper with a block's note or payment.
 		{Op: "copy", On: World},
 		{Op: "edit", On: World, Fields: []Field{heightField, noteField}},
-		{Op: "amend", On: World, Fields: []Field{heightField,
-			{Name: "amount", Kind: Int, Min: 1, Max: 50, Default: 1}}},
-		{Op: "preview", On: World, Query: true, Fields: []Field{heightField, noteField,
-			{Name: "amount", Kind: Int, Max: 50, Default: 0}}},
-		{Op: "try", On: World,
-			Fields: []Field{heightField, {Name: "nonce", Kind: Int, Max: 999_999}}},
+		{Op: "amend", On: World, Fields: []Field{
+			heightField,
+			{Name: "amount", Kind: Int, Min: 1, Max: 50, Default: 1},
+		}},
+		{Op: "preview", On: World, Query: true, Fields: []Field{
+			heightField,
+			noteField,
+			{Name: "amount", Kind: Int, Max: 50, Default: 0},
+		}},
+
+		// Redo a block's proof of work, by trying one nonce or by searching for a valid one.
+		{Op: "try", On: World, Fields: []Field{
+			heightField,
+			{Name: "nonce", Kind: Int, Max: 999_999},
+		}},
 		{Op: "search", On: World, Fields: []Field{heightField}},
+
+		// Shorten or extend the private chain, and offer it to the other nodes.
 		{Op: "truncate", On: World, Fields: []Field{heightField}},
 		{Op: "add", On: World},
-		{Op: "mine", On: World,
-			Fields: []Field{{Name: "blocks", Kind: Int, Min: 1, Max: 10, Default: 1}}},
+		{Op: "mine", On: World, Fields: []Field{
+			{Name: "blocks", Kind: Int, Min: 1, Max: 10, Default: 1},
+		}},
 		{Op: "publish", On: World},
 	},
 	Setups: []Setup{
 		{ID: "free", Begin: 2 * time.Second, Without: []string{"amend"}},
-		{ID: "zeros", Seed: 8, Begin: 2 * time.Second}, // a colleague finds the next two blocks
-		{ID: "double-spend", Begin: 2 * time.Second, Without: []string{"amend"},
-			Goal: true, Hints: 3},
-		{ID: "most-work", Begin: 2 * time.Second, Without: []string{"pay", "identities", "amend"},
-			Mutant: "pow/powtest/mutants/chain/height-instead-of-work.patch",
-			Wins:   []string{"the tip moves to more work, and to nothing else"}, Hints: 3},
+		{
+			ID:    "zeros",
+			Seed:  8, // with this seed, other miners find the next two blocks before the user does
+			Begin: 2 * time.Second,
+		},
+		{
+			ID:      "double-spend",
+			Begin:   2 * time.Second,
+			Without: []string{"amend"},
+			Goal:    true,
+			Hints:   3,
+		},
+		{
+			ID:      "most-work",
+			Begin:   2 * time.Second,
+			Without: []string{"pay", "identities", "amend"},
+			Mutant:  "pow/powtest/mutants/chain/height-instead-of-work.patch",
+			Wins:    []string{"the tip moves to more work, and to nothing else"},
+			Hints:   3,
+		},
 	},
 }

@@ -5,80 +5,124 @@ import (
 	"slices"
 )
 
-// Manifest is what the page reads as labs.json. Titles, labels and so on are keys of [Texts].
+// A Manifest describes the playgrounds to the web page, which loads it as labs.json. Titles, labels
+// and hints appear as keys of [Texts]. The page's protocol.d.ts declares the full schema.
 type Manifest struct {
-	Version  int               `json:"version"`
-	Wasm     string            `json:"wasm,omitempty"`     // the only program's file
-	Programs map[string]string `json:"programs,omitempty"` // the files of the [Parts]
-	Own      bool              `json:"own"`                // the code is the user's
-	Code     map[string]string `json:"code,omitempty"`     // then its files, by path
-	Labs     []object          `json:"labs"`
+	Version int `json:"version"`
 
-	keys []string
+	// Wasm is the file name of the program, if there is only one. Otherwise, Programs maps each of
+	// the [Parts] to its file name.
+	Wasm     string            `json:"wasm,omitempty"`
+	Programs map[string]string `json:"programs,omitempty"`
+
+	// Own is true if the program runs the user's code. Code then maps the paths of the user's
+	// source files to their contents.
+	Own  bool              `json:"own"`
+	Code map[string]string `json:"code,omitempty"`
+
+	Labs []jsonObject `json:"labs"`
+
+	keys []string // the text keys that Labs refers to
 }
 
-type object = map[string]any
+type jsonObject = map[string]any
 
-// NewManifest describes labs. It has no programs yet.
+// NewManifest returns a manifest for labs. The caller must fill in Wasm or Programs.
 func NewManifest(labs []*Lab) *Manifest {
-	m := &Manifest{Version: 1}
-	for _, l := range labs {
-		var controls, setups []object
-		for _, c := range BuiltIn {
-			controls = append(controls, m.control("play", c))
-		}
-		for _, c := range l.Controls {
-			controls = append(controls, m.control("play."+l.ID, c))
-		}
-		for _, s := range l.Setups {
-			setups = append(setups, m.setup(l, s))
-		}
-		m.Labs = append(m.Labs, object{"id": l.ID, "title": m.key("play.%s.title", l.ID),
-			"about": m.key("play.%s.about", l.ID), "speed": l.Speed, "controls": controls,
-			"setups": setups})
+	manifest := &Manifest{Version: 1}
+	for _, lab := range labs {
+		manifest.Labs = append(manifest.Labs, manifest.describeLab(lab))
 	}
-	return m
+	return manifest
 }
 
-// Keys returns the keys of all texts that the manifest names.
+// Keys returns the sorted text keys that the manifest refers to, so that a test can verify that
+// they all exist.
 func (m *Manifest) Keys() []string { return slices.Compact(slices.Sorted(slices.Values(m.keys))) }
 
-func (m *Manifest) key(format string, args ...any) string {
-	key := fmt.Sprintf(format, args...)
+// registerKey adds key to the result of [Manifest.Keys], and returns key.
+func (m *Manifest) registerKey(key string) string {
 	m.keys = append(m.keys, key)
 	return key
 }
 
-func (m *Manifest) control(area string, c Control) object {
-	label := m.key("%s.op.%s", area, c.Op)
-	fields := []object{}
-	for _, f := range c.Fields {
-		options := []object{}
-		for _, o := range f.Options {
-			options = append(options,
-				object{"value": o, "label": m.key("%s.%s.%s", label, f.Name, o)})
-		}
-		fields = append(fields, object{"name": f.Name, "label": m.key("%s.%s", label, f.Name),
-			"kind": f.Kind, "min": f.Min, "max": f.Max, "default": f.Default, "options": options})
+// describeLab returns the JSON form of a lab, with all its controls and setups.
+func (m *Manifest) describeLab(lab *Lab) jsonObject {
+	keyPrefix := "play." + lab.ID
+	var controls, setups []jsonObject
+	for _, control := range BuiltIn {
+		controls = append(controls, m.describeControl("play", control))
 	}
-	return object{"op": c.Op, "label": label, "on": c.On, "query": c.Query, "fields": fields}
+	for _, control := range lab.Controls {
+		controls = append(controls, m.describeControl(keyPrefix, control))
+	}
+	for _, setup := range lab.Setups {
+		setups = append(setups, m.describeSetup(lab, &setup))
+	}
+	return jsonObject{
+		"id":       lab.ID,
+		"title":    m.registerKey(keyPrefix + ".title"),
+		"about":    m.registerKey(keyPrefix + ".about"),
+		"speed":    lab.Speed,
+		"controls": controls,
+		"setups":   setups,
+	}
 }
 
-func (m *Manifest) setup(l *Lab, s Setup) object {
-	area := fmt.Sprintf("play.%s.%s", l.ID, s.ID)
+// describeControl returns the JSON form of a control. Its label has a key like "play.raft.op.put".
+func (m *Manifest) describeControl(keyPrefix string, control Control) jsonObject {
+	label := m.registerKey(keyPrefix + ".op." + control.Op)
+	fields := []jsonObject{}
+	for _, field := range control.Fields {
+		fields = append(fields, m.describeField(label, field))
+	}
+	return jsonObject{
+		"op":     control.Op,
+		"label":  label,
+		"on":     control.On,
+		"query":  control.Query,
+		"fields": fields,
+	}
+}
+
+// describeField returns the JSON form of a field. Its label's key extends the key of its control.
+func (m *Manifest) describeField(controlKey string, field Field) jsonObject {
+	label := m.registerKey(controlKey + "." + field.Name)
+	options := []jsonObject{}
+	for _, option := range field.Options {
+		optionLabel := m.registerKey(label + "." + option)
+		options = append(options, jsonObject{"value": option, "label": optionLabel})
+	}
+	return jsonObject{
+		"name":    field.Name,
+		"label":   label,
+		"kind":    field.Kind,
+		"min":     field.Min,
+		"max":     field.Max,
+		"default": field.Default,
+		"options": options,
+	}
+}
+
+// describeSetup returns the JSON form of a setup.
+func (m *Manifest) describeSetup(lab *Lab, setup *Setup) jsonObject {
+	keyPrefix := "play." + lab.ID + "." + setup.ID
 	hints := []string{}
-	for i := range s.Hints {
-		hints = append(hints, m.key("%s.hint%d", area, i+1))
+	for i := range setup.Hints {
+		hints = append(hints, m.registerKey(fmt.Sprintf("%s.hint%d", keyPrefix, i+1)))
 	}
-	o := object{"id": s.ID, "title": m.key("%s.title", area), "about": m.key("%s.about", area),
-		"env": l.Env(&s), "challenge": s.Challenge(), "hints": hints,
-		"without": append([]string{}, s.Without...)}
-	if s.Challenge() {
-		o["won"], o["solution"] = m.key("%s.won", area), l.Solution(&s)
+	description := jsonObject{
+		"id":        setup.ID,
+		"title":     m.registerKey(keyPrefix + ".title"),
+		"about":     m.registerKey(keyPrefix + ".about"),
+		"env":       lab.Env(setup),
+		"challenge": setup.Challenge(),
+		"hints":     hints,
+		"without":   append([]string{}, setup.Without...), // encoded as [] rather than null
 	}
-	return o
+	if setup.Challenge() {
+		description["won"] = m.registerKey(keyPrefix + ".won")
+		description["solution"] = lab.Solution(setup)
+	}
+	return description
 }
-
-// Solution returns the file with the solution of a challenge, below package playgrounds and below
-// the page.
-func (l *Lab) Solution(s *Setup) string { return "solutions/" + l.ID + "/" + s.ID + ".case" }

@@ -9,68 +9,83 @@ import (
 	"6.824/pow/consensus"
 )
 
-// chart answers the queries for pictures. Both use the rules of Bitcoin's main network.
-func chart(a play.Action) []play.Panel {
-	if a.Op == "halving" {
-		return []play.Panel{halving(consensus.MainNet())}
+// halvingChart shows how the block reward halves and the money supply approaches its limit. It has
+// one row for each era (the time between two halvings) that still has a reward.
+func halvingChart(params *consensus.Params) play.Panel {
+	const secondsPerYear = 365.25 * 24 * 60 * 60
+	panel := play.NewTable("play.ledger.halving", "height", "reward", "supply")
+	curve := play.Series{
+		Name:   play.NewText("play.ledger.halving.supply"),
+		Points: [][2]float64{{0, 0}},
 	}
-	return []play.Panel{retargeting(consensus.MainNet(), float64(a.Int("percent"))/100)}
-}
 
-// halving shows the reward and the supply at the end of each era that has a reward.
-func halving(p *consensus.Params) play.Panel {
-	const year = 365.25 * 24 * 60 * 60
-	panel := play.Table("play.ledger.halving", "height", "reward", "supply")
-	supply := play.Series{Name: play.Say("play.ledger.halving.supply"), Points: [][2]float64{{}}}
-	var total int64
-	for from := 0; p.Subsidy(from) > 0; from += p.HalvingInterval {
-		next := from + p.HalvingInterval
-		total = p.Supply(next - 1)
-		years := float64(int64(next)*p.Spacing()) / year
-		millions := float64(total) / consensus.Coin / 1e6
-		supply.Points = append(supply.Points, [2]float64{math.Round(years), millions})
+	var supply int64
+	for eraStart := 0; params.Subsidy(eraStart) > 0; eraStart += params.HalvingInterval {
+		nextEra := eraStart + params.HalvingInterval
+		supply = params.Supply(nextEra - 1)
+		years := float64(int64(nextEra)*params.Spacing()) / secondsPerYear
+		millionCoins := float64(supply) / consensus.Coin / 1e6
+		curve.Points = append(curve.Points, [2]float64{math.Round(years), millionCoins})
 		panel.Rows = append(panel.Rows,
-			play.Literals(from, inCoins(p.Subsidy(from)), inCoins(total)))
+			play.LiteralCells(eraStart, formatCoins(params.Subsidy(eraStart)), formatCoins(supply)))
 	}
-	panel.Note = play.Say("play.ledger.halving.note", "eras", len(panel.Rows),
-		"sum", inCoins(total))
-	panel.Chart = &play.Chart{X: play.Say("play.ledger.halving.years"),
-		Y: play.Say("play.ledger.halving.millions"), Series: []play.Series{supply}}
+
+	panel.Note = play.NewText("play.ledger.halving.note",
+		"eras", len(panel.Rows), "sum", formatCoins(supply))
+	panel.Chart = &play.Chart{
+		X:      play.NewText("play.ledger.halving.years"),
+		Y:      play.NewText("play.ledger.halving.millions"),
+		Series: []play.Series{curve},
+	}
 	return panel
 }
 
-func inCoins(amount int64) string {
+// formatCoins formats an amount of the smallest unit as a number of coins, such as "12.5".
+func formatCoins(amount int64) string {
 	return strconv.FormatFloat(float64(amount)/consensus.Coin, 'f', -1, 64)
 }
 
-// retargeting shows how the difficulty follows the hash power, which changes by a factor after two
-// periods. Each block takes exactly the time that is to be expected.
-func retargeting(p *consensus.Params, factor float64) play.Panel {
+// retargetingChart shows how the difficulty adapts after the network's hash power is multiplied by
+// powerFactor. The model has no randomness: each block takes exactly its expected time.
+func retargetingChart(params *consensus.Params, powerFactor float64) play.Panel {
 	const (
-		periods, change = 8, 2
-		firstBits       = 0x1b0404cb // far enough from the easiest target
+		numPeriods   = 8          // a period is the time between two adjustments
+		changePeriod = 2          // the period in which the hash power changes
+		initialBits  = 0x1b0404cb // a target hard enough that the difficulty can also fall
 	)
-	work := func(bits uint32) float64 {
-		return float64(consensus.Work(targetOf(&consensus.Header{Bits: bits}))[0])
-	}
-	panel := play.Table("play.ledger.retargeting", "period", "power", "difficulty", "minutes")
-	minutes := play.Series{Name: play.Say("play.ledger.retargeting.minutes")}
-	bits := uint32(firstBits)
+	panel := play.NewTable("play.ledger.retargeting", "period", "power", "difficulty", "minutes")
+	curve := play.Series{Name: play.NewText("play.ledger.retargeting.minutes")}
+
+	bits := uint32(initialBits)
 	power := 1.0
-	for period := range periods {
-		if period == change {
-			power = factor
+	for period := range numPeriods {
+		if period == changePeriod {
+			power = powerFactor
 		}
-		difficulty := work(bits) / work(firstBits)
-		seconds := float64(p.Spacing()) * difficulty / power
+		difficulty := float64(blockWork(bits)) / float64(blockWork(initialBits))
+		secondsPerBlock := float64(params.Spacing()) * difficulty / power
+
+		// Draw each period as a horizontal step, rounded to tenths of a minute.
+		const secondsPerTenth = 6
 		x := float64(period)
-		y := math.Round(seconds/6) / 10
-		minutes.Points = append(minutes.Points, [2]float64{x, y}, [2]float64{x + 1, y})
-		panel.Rows = append(panel.Rows, play.Literals(period, fmt.Sprintf("×%.2f", power),
-			fmt.Sprintf("×%.2f", difficulty), fmt.Sprintf("%.1f", seconds/60)))
-		bits = p.NextBits(bits, 0, uint32(seconds*float64(p.RetargetInterval-1)))
+		minutes := math.Round(secondsPerBlock/secondsPerTenth) / 10
+		curve.Points = append(curve.Points, [2]float64{x, minutes}, [2]float64{x + 1, minutes})
+		panel.Rows = append(panel.Rows, play.LiteralCells(
+			period,
+			fmt.Sprintf("×%.2f", power),
+			fmt.Sprintf("×%.2f", difficulty),
+			fmt.Sprintf("%.1f", secondsPerBlock/60),
+		))
+
+		// Bitcoin measures the time from the first to the last block of the period.
+		timespan := secondsPerBlock * float64(params.RetargetInterval-1)
+		bits = params.NextBits(bits, 0, uint32(timespan))
 	}
-	panel.Chart = &play.Chart{X: play.Say("play.ledger.retargeting.period"),
-		Y: minutes.Name, Series: []play.Series{minutes}}
+
+	panel.Chart = &play.Chart{
+		X:      play.NewText("play.ledger.retargeting.period"),
+		Y:      curve.Name,
+		Series: []play.Series{curve},
+	}
 	return panel
 }

@@ -5,99 +5,128 @@ import (
 
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/lab/internal/play"
+	"6.824/pow/consensus"
 )
 
-// refuse says why an action is impossible now, or returns nil.
-func (n *network) refuse(a play.Action) *play.Text {
-	w := n.bench
-	height := a.Int("height")
-	absent := func(name string) *play.Text {
-		if n.works(name) {
-			return nil
-		}
-		return play.Say("play.ledger.absent", "node", name)
+// This file implements the controls that catalog.Ledger declares. Most of them operate on the
+// workbench, which is the user's private copy of the chain.
+
+// maxHeight is the height up to which the user may extend the private chain.
+const maxHeight = 500
+
+// validate returns the reason why an action is impossible right now, or nil.
+func (n *network) validate(action play.Action) *play.Text {
+	blocks := n.workbench.blocks
+	height := action.Int("height")
+	if height > len(blocks) {
+		return play.NewText("play.ledger.no-block", "height", height)
 	}
-	switch {
-	case height > len(w.blocks):
-		return play.Say("play.ledger.no-block", "height", height)
-	case a.Int("amount") > 0 && n.amendable(w.blocks[height-1]) < 0:
-		return play.Say("play.ledger.no-payment", "height", height)
-	case (a.Op == "try" || a.Op == "search") && w.valid() < height-1,
-		(a.Op == "add" || a.Op == "mine") && w.valid() < len(w.blocks):
-		return play.Say("play.ledger.repair", "height", w.valid()+1)
-	case (a.Op == "add" || a.Op == "mine") && len(w.blocks)+max(a.Int("blocks"), 1) > longest:
-		return play.Say("play.ledger.too-long", "most", longest)
-	case a.Op == "publish" && !n.mines() && w.ledger.Tip().Work.Cmp(n.best().Work) >= 0:
-		// A node remembers only the heaviest chain that a peer has shown.
-		return play.Say("play.ledger.most-work.too-much")
-	case a.Op == "publish":
-		return absent(you)
-	case a.Op == "pay":
-		return absent(shopNodes[a.Text("shop")])
+	if action.Int("amount") > 0 && n.findEditablePayment(blocks[height-1]) < 0 {
+		return play.NewText("play.ledger.no-payment", "height", height)
+	}
+
+	switch action.Op {
+	case "try", "search":
+		return n.requireValidUpTo(height - 1)
+	case "add":
+		return n.validateExtension(1)
+	case "mine":
+		return n.validateExtension(max(action.Int("blocks"), 1))
+	case "publish":
+		return n.validatePublish()
+	case "pay":
+		return n.requireRunning(shopNodes[action.Text("shop")])
+	default:
+		return nil
+	}
+}
+
+// validateExtension checks that numBlocks blocks may be added to the private chain.
+func (n *network) validateExtension(numBlocks int) *play.Text {
+	height := len(n.workbench.blocks)
+	if err := n.requireValidUpTo(height); err != nil {
+		return err
+	}
+	if height+numBlocks > maxHeight {
+		return play.NewText("play.ledger.too-long", "most", maxHeight)
 	}
 	return nil
 }
 
-func (n *network) do(actor *sim.Actor, a play.Action) {
-	if n.refuse(a) != nil { // because of another action at this instant
+// validatePublish checks that the private chain may be offered to the nodes.
+func (n *network) validatePublish() *play.Text {
+	// The challenge without mining is won by publishing a chain with less work. A node remembers
+	// only the heaviest chain that a peer has offered, so a heavier one would spoil later attempts.
+	hasLessWork := n.workbench.ledger.Tip().Work.Cmp(n.bestTip().Work) < 0
+	if !n.isMiningEnabled() && !hasLessWork {
+		return play.NewText("play.ledger.most-work.too-much")
+	}
+	return n.requireRunning(userNode)
+}
+
+// requireValidUpTo returns an error if the private chain has an invalid block at or below height.
+func (n *network) requireValidUpTo(height int) *play.Text {
+	if validHeight := n.workbench.validHeight(); validHeight < height {
+		return play.NewText("play.ledger.repair", "height", validHeight+1)
+	}
+	return nil
+}
+
+// requireRunning returns an error if the machine is down or paused.
+func (n *network) requireRunning(machine string) *play.Text {
+	if !n.IsRunning(machine) {
+		return play.NewText("play.ledger.absent", "node", machine)
+	}
+	return nil
+}
+
+// perform executes an action.
+func (n *network) perform(actor *sim.Actor, action play.Action) {
+	// Another action at the same instant may have made this one impossible since it was validated.
+	if n.validate(action) != nil {
 		return
 	}
-	w := n.bench
-	height := a.Int("height")
-	w.last, w.guesses = 0, nil
-	switch a.Op {
+
+	bench := n.workbench
+	bench.resetActionStats()
+	height := action.Int("height")
+	switch action.Op {
 	case "copy":
-		w.copy(n.best())
+		bench.copyChain(n.bestTip())
 	case "edit":
-		w.edit(height, a.Text("note"))
+		bench.setNote(height, action.Text("note"))
 	case "amend":
-		w.amend(height, a.Int("amount"))
+		bench.setPaymentAmount(height, action.Int("amount"))
 	case "try":
-		w.try(height, uint32(a.Int("nonce")))
+		bench.tryNonce(height, uint32(action.Int("nonce")))
 	case "search":
-		w.solve(height)
+		bench.remine(height)
 	case "truncate":
-		w.cut(height)
+		bench.truncate(height)
 	case "add":
-		w.extend(1, false)
+		bench.addUnminedBlock()
 	case "mine":
-		w.extend(a.Int("blocks"), true)
+		bench.mineBlocks(action.Int("blocks"))
 	case "publish":
-		clear(n.bans)
-		n.peer.publish(w.blocks)
+		clear(n.banReasons)
+		n.peer.publish(bench.blocks)
 	case "pay":
-		n.shops.pay(actor, a.Int("coin"), a.Text("shop"))
+		n.shops.pay(actor, action.Int("coin"), action.Text("shop"))
 	case "identities":
-		n.rig.identities, _ = strconv.Atoi(a.Text("count")) // one of the choices
+		n.miner.numIdentities, _ = strconv.Atoi(action.Text("count")) // all options are numbers
 	}
 }
 
-func (n *network) query(a play.Action) []play.Panel {
-	if a.Op == "preview" {
-		return []play.Panel{n.bench.preview(a.Int("height"), a.Text("note"), a.Int("amount"))}
+// query answers the read-only controls. The charts use the rules of Bitcoin's main network.
+func (n *network) query(action play.Action) []play.Panel {
+	var panel play.Panel
+	switch action.Op {
+	case "preview":
+		panel = n.workbench.preview(action.Int("height"), action.Text("note"), action.Int("amount"))
+	case "halving":
+		panel = halvingChart(consensus.MainNet())
+	case "retargeting":
+		panel = retargetingChart(consensus.MainNet(), float64(action.Int("percent"))/100)
 	}
-	return chart(a)
-}
-
-func (n *network) describe(node *play.Node) {
-	node.Role = "play.ledger.miner"
-	if node.ID == you {
-		node.Lines = []*play.Text{play.Say("play.ledger.identities", "n", n.rig.identities)}
-		return
-	}
-	tip := n.tip(node.ID)
-	node.Lines = []*play.Text{play.Say("play.ledger.tip", "height", tip.Height),
-		play.Say("play.ledger.work", "work", tip.Work[0])}
-	for shop, at := range shopNodes {
-		if at == node.ID && n.mines() { // without miners, nobody can pay
-			node.Role = "play.ledger.op.pay.shop." + shop
-		}
-	}
-}
-
-func (n *network) panels() []play.Panel {
-	if !n.mines() {
-		return nil
-	}
-	return []play.Panel{n.shops.panel(), n.rig.panel()}
+	return []play.Panel{panel}
 }

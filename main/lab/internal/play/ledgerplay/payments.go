@@ -3,53 +3,54 @@ package ledgerplay
 import (
 	"slices"
 
-	"6.824/pow/consensus"
-	"6.824/pow/headers"
+	"6.824/pow"
 	"6.824/pow/ledger"
 )
 
-// pastCoin is the block whose reward the user has already spent when the setup "zeros" begins.
-const pastCoin = coins + 1
+// noFees is the total fee of every block, because payments in the playground are free.
+const noFees = 0
 
-// pastPayments returns the payments for the initial block after tip.
-func (n *network) pastPayments(tip *headers.Entry) []*ledger.Tx {
-	p, ok := map[int]struct {
-		source int // the block whose miner pays
-		to     string
-		amount ledger.Amount
-	}{
-		11: {7, nodeName(1), 20},
-		12: {pastCoin, "alice", 40},
-		13: {8, nodeName(2), 7},
-		14: {9, nodeName(3), 25},
-	}[tip.Height+1]
-	if !ok || !n.zeros() {
-		return nil
-	}
-	source := n.blocks[tip.Ancestor(p.source).Hash].Txs[0]
-	return []*ledger.Tx{n.spend(source, p.to, p.amount*consensus.Coin)}
+// wallet returns the wallet whose key is derived from name, and records who owns that key.
+func (n *network) wallet(name string) *pow.Wallet {
+	wallet := pow.NewWallet(n.params, []byte(name))
+	n.keyOwners[wallet.Key()] = name
+	return wallet
 }
 
-// spend returns a payment out of a block's reward, signed by its owner, who keeps the change.
-func (n *network) spend(coinbase *ledger.Tx, to string, amount ledger.Amount) *ledger.Tx {
+// recipientOf returns the name of the wallet that a transaction pays. For a coinbase, this is the
+// miner.
+func (n *network) recipientOf(tx *ledger.Tx) string { return n.keyOwners[tx.Outputs[0].Owner] }
+
+// spendReward returns a signed transaction that pays amount from a block reward to recipient. The
+// change goes back to the owner of the reward. All payments in the playground have this form.
+func (n *network) spendReward(coinbase *ledger.Tx, recipient string,
+	amount ledger.Amount) *ledger.Tx {
 	reward := coinbase.Outputs[0]
-	t := &ledger.Tx{Inputs: []ledger.Input{{Prev: ledger.OutPoint{Tx: coinbase.ID()}}},
-		Outputs: []ledger.Output{{Value: amount, Owner: n.wallet(to).Key()}}}
+	tx := &ledger.Tx{
+		Inputs:  []ledger.Input{{Prev: ledger.OutPoint{Tx: coinbase.ID()}}},
+		Outputs: []ledger.Output{{Value: amount, Owner: n.wallet(recipient).Key()}},
+	}
 	if change := reward.Value - amount; change > 0 {
-		t.Outputs = append(t.Outputs, ledger.Output{Value: change, Owner: reward.Owner})
+		tx.Outputs = append(tx.Outputs, ledger.Output{Value: change, Owner: reward.Owner})
 	}
-	if err := n.wallet(n.owners[reward.Owner]).Sign(t); err != nil {
-		panic(err) // it has an input
+
+	payer := n.wallet(n.recipientOf(coinbase))
+	if err := payer.Sign(tx); err != nil {
+		panic(err) // unreachable, because the transaction has an input
 	}
-	return t
+	return tx
 }
 
-// sourceOf returns the coinbase that a payment spends.
-func (n *network) sourceOf(t *ledger.Tx) *ledger.Tx { return n.rewards[t.Inputs[0].Prev.Tx] }
+// spentCoinbase returns the coinbase whose reward a payment spends.
+func (n *network) spentCoinbase(payment *ledger.Tx) *ledger.Tx {
+	return n.coinbases[payment.Inputs[0].Prev.Tx]
+}
 
-// amendable returns the index in a block of the user's payment out of pastCoin, or -1.
-func (n *network) amendable(b *ledger.Block) int {
-	return slices.IndexFunc(b.Txs, func(t *ledger.Tx) bool {
-		return t != b.Txs[0] && n.sourceOf(t).Height == pastCoin
+// findEditablePayment returns the index in block.Txs of the one payment whose amount the user may
+// change (see [spentCoinHeight]). It returns -1 if the block does not contain that payment.
+func (n *network) findEditablePayment(block *ledger.Block) int {
+	coinbase := block.Txs[0]
+	return slices.IndexFunc(block.Txs, func(tx *ledger.Tx) bool {
+		return tx != coinbase && n.spentCoinbase(tx).Height == spentCoinHeight
 	})
 }

@@ -11,72 +11,80 @@ import (
 	"6.824/pow/ledger"
 )
 
-// peer is the user's machine. It speaks pow's protocol, and serves what the user has published,
-// valid or not.
-type peer struct {
-	net    *network
-	ends   []*labrpc.ClientEnd
-	heard  *headers.Entry  // the tip with the most work that it knows of
-	line   []*ledger.Block // the chain that it shows, from height 1 on
-	bodies map[consensus.Hash]*ledger.Block
+// A userPeer is the user's machine on the network. It speaks the protocol of package pow, but
+// serves whatever chain the user has published, even an invalid one.
+type userPeer struct {
+	net     *network
+	ends    []*labrpc.ClientEnd              // connections to the full nodes
+	bestTip *headers.Entry                   // the valid tip with the most work that it knows of
+	chain   []*ledger.Block                  // the chain that it offers, starting at height 1
+	blocks  map[consensus.Hash]*ledger.Block // every block that it has ever offered
 }
 
-func newPeer(n *network, tip *headers.Entry) *peer {
-	p := &peer{net: n, heard: tip, bodies: map[consensus.Hash]*ledger.Block{}}
-	n.AddMachine(you, func(process *sim.Process) (stop func()) {
-		p.ends = nil
-		for i := range nodes {
-			p.ends = append(p.ends, process.Dial(nodeName(i)))
+// newUserPeer adds the user's machine to the network and starts it.
+func newUserPeer(net *network, tip *headers.Entry) *userPeer {
+	peer := &userPeer{net: net, bestTip: tip, blocks: map[consensus.Hash]*ledger.Block{}}
+	machine := net.AddMachine(userNode, func(process *sim.Process) (stop func()) {
+		peer.ends = nil
+		for i := range numNodes {
+			peer.ends = append(peer.ends, process.Dial(nodeName(i)))
 		}
-		type Node struct{ *peer } // gives the RPC service its name
-		process.Serve(labrpc.MakeService(&Node{p}))
+		// labrpc names a service after its type, and the full nodes call "Node.Method".
+		type Node struct{ *userPeer }
+		process.Serve(labrpc.MakeService(&Node{userPeer: peer}))
 		return nil
-	}).Start()
-	return p
+	})
+	machine.Start()
+	return peer
 }
 
-// publish shows a chain, and announces its last block to all nodes.
-func (p *peer) publish(chain []*ledger.Block) {
-	p.line = slices.Clone(chain)
-	for _, b := range chain {
-		p.bodies[b.Hash()] = b
+// publish starts to offer chain, and announces the chain's last block to all nodes.
+func (p *userPeer) publish(chain []*ledger.Block) {
+	p.chain = slices.Clone(chain)
+	for _, block := range chain {
+		p.blocks[block.Hash()] = block
 	}
-	last := chain[len(chain)-1]
-	p.hear(last.Hash())
+
+	tip := chain[len(chain)-1]
+	p.updateBestTip(tip.Hash())
 	for _, end := range p.ends {
-		end.Send("Node.Announce", &pow.AnnounceArgs{From: you, Header: last.Header.Append(nil)})
+		end.Send("Node.Announce", &pow.AnnounceArgs{From: userNode, Header: tip.Header.Append(nil)})
 	}
 }
 
-func (p *peer) hear(tip consensus.Hash) {
-	if e := p.net.tree.Get(tip); e != nil && e.Work.Cmp(p.heard.Work) > 0 {
-		p.heard = e
+// updateBestTip adopts the block with the given hash if it is known to be valid and has more work.
+func (p *userPeer) updateBestTip(hash consensus.Hash) {
+	if entry := p.net.tree.Get(hash); entry != nil && entry.Work.Cmp(p.bestTip.Work) > 0 {
+		p.bestTip = entry
 	}
 }
 
-// Announce is an RPC handler.
-func (p *peer) Announce(args *pow.AnnounceArgs) { p.hear(consensus.DoubleSHA256(args.Header)) }
+// Announce is the RPC by which a node reports its new tip.
+func (p *userPeer) Announce(args *pow.AnnounceArgs) {
+	p.updateBestTip(consensus.DoubleSHA256(args.Header))
+}
 
-// GetHeaders is an RPC handler. It answers with the headers that the caller lacks.
-func (p *peer) GetHeaders(args *pow.GetHeadersArgs, reply *pow.HeadersReply) {
-	const most = 500 // pow.Limits.Headers
-	from := len(p.line)
-	for from > 0 && !slices.Contains(args.Locator, p.line[from-1].Hash()) {
-		from--
+// GetHeaders is the RPC that returns the headers after the last block that the caller already has.
+func (p *userPeer) GetHeaders(args *pow.GetHeadersArgs, reply *pow.HeadersReply) {
+	const maxHeaders = 500 // must not exceed pow.Limits.Headers
+	start := len(p.chain)
+	for start > 0 && !slices.Contains(args.Locator, p.chain[start-1].Hash()) {
+		start--
 	}
-	for _, b := range p.line[from:min(from+most, len(p.line))] {
-		reply.Headers = b.Header.Append(reply.Headers)
+	end := min(start+maxHeaders, len(p.chain))
+	for _, block := range p.chain[start:end] {
+		reply.Headers = block.Header.Append(reply.Headers)
 	}
 }
 
-// GetBlocks is an RPC handler.
-func (p *peer) GetBlocks(args *pow.GetBlocksArgs, reply *pow.BlocksReply) {
+// GetBlocks is the RPC that returns blocks by hash. Unknown hashes are skipped.
+func (p *userPeer) GetBlocks(args *pow.GetBlocksArgs, reply *pow.BlocksReply) {
 	for _, hash := range args.Hashes {
-		if b := p.bodies[hash]; b != nil {
+		if b := p.blocks[hash]; b != nil {
 			reply.Blocks = append(reply.Blocks, b.Append(nil))
 		}
 	}
 }
 
-// GetTxs is an RPC handler. The peer has no payments to pass on.
-func (p *peer) GetTxs(*pow.GetTxsArgs, *pow.TxsReply) {}
+// GetTxs is the RPC that returns pending transactions. This peer never has any.
+func (p *userPeer) GetTxs(*pow.GetTxsArgs, *pow.TxsReply) {}

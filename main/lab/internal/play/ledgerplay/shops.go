@@ -1,7 +1,7 @@
 package ledgerplay
 
 import (
-	"slices"
+	"strconv"
 
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/lab/internal/play"
@@ -10,120 +10,143 @@ import (
 	"6.824/pow/ledger"
 )
 
-// shopNodes are the nodes that the shops believe.
-var shopNodes = map[string]string{"alice": nodeName(0), "bob": nodeName(nodes - 1)}
+// shopNodes maps each shop to the full node whose chain it trusts.
+var shopNodes = map[string]string{"alice": nodeName(0), "bob": nodeName(numNodes - 1)}
 
-// enough is the number of confirmations at which a shop hands over its goods.
-const enough = 2
+// requiredConfirmations is the number of confirmations after which a shop delivers its goods.
+const requiredConfirmations = 2
 
-// shops are two merchants whom the user pays.
+// shops models two merchants whom the user can pay, and can try to defraud by double spending.
 type shops struct {
-	net      *network
-	coins    []*ledger.Tx // the coinbases that have paid the user
-	payments []*payment
-	mined    map[consensus.Hash][]*headers.Entry // by transaction: the blocks that have it
-	robbed   bool                                // see cheated
+	net       *network
+	userCoins []*ledger.Tx // the coinbases that the user can spend
+	payments  []*payment
+
+	// blocksByTx maps a transaction ID to the blocks, on any branch, that contain the transaction.
+	blocksByTx map[consensus.Hash][]*headers.Entry
+
+	// wasDefrauded is set once a shop has delivered goods for a coin that went to the other shop.
+	wasDefrauded bool
 }
 
-// payment gives a whole coin to a shop.
+// A payment transfers one of the user's coins to a shop.
 type payment struct {
-	coin      int // from 1
-	shop      string
-	id        consensus.Hash
-	refused   string // the rule by which the shop's node has refused it
-	delivered bool   // the shop has handed over the goods
+	coin            int // number of the coin, starting at 1
+	shop            string
+	txID            consensus.Hash
+	rejectionReason string // the rule by which the shop's node rejected the payment, or ""
+	goodsDelivered  bool
 }
 
-func newShops(n *network) *shops {
-	return &shops{net: n, mined: map[consensus.Hash][]*headers.Entry{}}
+func newShops(net *network) *shops {
+	return &shops{net: net, blocksByTx: map[consensus.Hash][]*headers.Entry{}}
 }
 
-// saw notes a new block.
-func (s *shops) saw(e *headers.Entry, b *ledger.Block) {
-	if len(s.coins) < coins {
-		s.coins = append(s.coins, b.Txs[0])
+// recordBlock indexes the transactions of a new public block.
+func (s *shops) recordBlock(entry *headers.Entry, block *ledger.Block) {
+	if len(s.userCoins) < numUserCoins { // the user has mined the first blocks
+		s.userCoins = append(s.userCoins, block.Txs[0])
 	}
-	for _, t := range b.Txs[1:] {
-		s.mined[t.ID()] = append(s.mined[t.ID()], e)
+	for _, tx := range block.Txs[1:] {
+		s.blocksByTx[tx.ID()] = append(s.blocksByTx[tx.ID()], entry)
 	}
 }
 
-// pay signs a payment, and hands it to the shop's node.
-func (s *shops) pay(a *sim.Actor, coin int, shop string) {
-	n := s.net
-	source := s.coins[coin-1]
-	t := n.spend(source, shop, source.Outputs[0].Value)
-	p := s.find(func(p *payment) bool { return p.id == t.ID() })
-	if p == nil {
-		p = &payment{coin: coin, shop: shop, id: t.ID()}
-		s.payments = append(s.payments, p)
+// pay signs a payment and submits it to the shop's node. Repeating a payment is not an error.
+func (s *shops) pay(actor *sim.Actor, coin int, shop string) {
+	coinbase := s.userCoins[coin-1]
+	tx := s.net.spendReward(coinbase, shop, coinbase.Outputs[0].Value)
+	record := s.findPayment(tx.ID())
+	if record == nil {
+		record = &payment{coin: coin, shop: shop, txID: tx.ID()}
+		s.payments = append(s.payments, record)
 	}
-	node := n.running[shopNodes[shop]]
-	a.Ask(func() {
-		err := node.Submit(t)
+
+	node := s.net.nodes[shopNodes[shop]]
+	actor.Ask(func() {
+		err := node.Submit(tx)
 		if class, _ := consensus.ClassOf(err); class == consensus.Known {
 			err = nil
 		}
-		p.refused = ruleOf(err)
+		record.rejectionReason = brokenRule(err)
 	})
 }
 
-func (s *shops) find(fits func(*payment) bool) *payment {
-	if i := slices.IndexFunc(s.payments, fits); i >= 0 {
-		return s.payments[i]
+// findPayment returns the user's payment with the given transaction ID, or nil.
+func (s *shops) findPayment(txID consensus.Hash) *payment {
+	for _, p := range s.payments {
+		if p.txID == txID {
+			return p
+		}
 	}
 	return nil
 }
 
-// confirmations returns the depth of a payment in a node's chain, 0 if it is not in it.
-func (s *shops) confirmations(p *payment, node string) int {
-	tip := s.net.tip(node)
-	for _, e := range s.mined[p.id] {
-		if tip.Ancestor(e.Height) == e {
-			return tip.Height - e.Height + 1
+// confirmations returns the depth of a payment in the chain that shop trusts. The result is 1 if
+// the payment is in the tip, and 0 if it is not in the chain.
+func (s *shops) confirmations(p *payment, shop string) int {
+	tip := s.net.tipOf(shopNodes[shop])
+	for _, entry := range s.blocksByTx[p.txID] {
+		if isOnChain(entry, tip) {
+			return tip.Height - entry.Height + 1
 		}
 	}
 	return 0
 }
 
-// replaced reports whether the chain of a payment's shop gives the coin to the other shop.
-func (s *shops) replaced(p *payment) bool {
-	rival := s.find(func(q *payment) bool { return q.coin == p.coin && q != p })
-	return rival != nil && s.confirmations(rival, shopNodes[p.shop]) > 0
+// isDoubleSpent reports whether the chain that p's shop trusts gives p's coin to the other shop.
+func (s *shops) isDoubleSpent(p *payment) bool {
+	for _, other := range s.payments {
+		if other != p && other.coin == p.coin {
+			return s.confirmations(other, p.shop) > 0
+		}
+	}
+	return false
 }
 
-// watch lets the shops look at their nodes' chains.
-func (s *shops) watch() {
+// updatePayments delivers goods and detects fraud. It is called whenever a node's tip changes.
+func (s *shops) updatePayments() {
 	for _, p := range s.payments {
-		p.delivered = p.delivered || s.confirmations(p, shopNodes[p.shop]) >= enough
-		s.robbed = s.robbed || (p.delivered && s.replaced(p))
+		if s.confirmations(p, p.shop) >= requiredConfirmations {
+			p.goodsDelivered = true
+		}
+		if p.goodsDelivered && s.isDoubleSpent(p) {
+			s.wasDefrauded = true
+		}
 	}
 }
 
-// cheated reports whether a shop has ever handed over goods for a coin that then went elsewhere.
-func (s *shops) cheated() bool { return s.robbed }
-
+// panel returns a table of the user's payments.
 func (s *shops) panel() play.Panel {
-	panel := play.Table("play.ledger.payments", "coin", "shop", "state", "goods")
-	for _, p := range s.payments {
-		state := play.Cell{Text: play.Say("play.ledger.payments.waiting")}
-		switch k := s.confirmations(p, shopNodes[p.shop]); {
-		case k > 0:
-			state = play.Cell{Text: play.Say("play.ledger.payments.confirmed", "n", k),
-				Tone: "good"}
-		case p.refused != "":
-			state = play.Cell{Text: play.Say("play.ledger.payments.refused", "rule", p.refused),
-				Tone: "bad"}
-		case s.replaced(p):
-			state = play.Cell{Text: play.Say("play.ledger.payments.replaced"), Tone: "bad"}
+	panel := play.NewTable("play.ledger.payments", "coin", "shop", "state", "goods")
+	for _, payment := range s.payments {
+		goodsKey := "play.ledger.payments.kept"
+		if payment.goodsDelivered {
+			goodsKey = "play.ledger.payments.delivered"
 		}
-		goods := play.Say("play.ledger.payments.kept")
-		if p.delivered {
-			goods = play.Say("play.ledger.payments.delivered")
-		}
-		panel.Rows = append(panel.Rows, append(play.Literals(p.coin),
-			play.Cell{Text: play.Say("play.ledger.op.pay.shop." + p.shop)}, state,
-			play.Cell{Text: goods}))
+		panel.Rows = append(panel.Rows, []play.Cell{
+			{Literal: strconv.Itoa(payment.coin)},
+			{Text: play.NewText("play.ledger.op.pay.shop." + payment.shop)},
+			s.statusCell(payment),
+			{Text: play.NewText(goodsKey)},
+		})
 	}
 	return panel
+}
+
+// statusCell describes a payment from the point of view of its shop.
+func (s *shops) statusCell(p *payment) play.Cell {
+	confirmations := s.confirmations(p, p.shop)
+	switch {
+	case confirmations > 0:
+		text := play.NewText("play.ledger.payments.confirmed", "n", confirmations)
+		return play.Cell{Text: text, Tone: play.ToneGood}
+	case p.rejectionReason != "":
+		text := play.NewText("play.ledger.payments.refused", "rule", p.rejectionReason)
+		return play.Cell{Text: text, Tone: play.ToneBad}
+	case s.isDoubleSpent(p):
+		return play.Cell{Text: play.NewText("play.ledger.payments.replaced"), Tone: play.ToneBad}
+	default:
+		return play.Cell{Text: play.NewText("play.ledger.payments.waiting")}
+	}
 }

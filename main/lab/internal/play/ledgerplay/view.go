@@ -1,9 +1,6 @@
 package ledgerplay
 
 import (
-	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"6.824/main/lab/internal/play"
@@ -12,196 +9,190 @@ import (
 	"6.824/pow/ledger"
 )
 
-const (
-	// shown is how many blocks of the workbench the page gets, the last ones.
-	shown = 24
-	// trunk is how many blocks of the tree it gets from before the chains part.
-	trunk = 8
-)
-
-// view is what the page draws.
-type view struct {
-	// The workbench.
-	Blocks  []blockView `json:"blocks"`
-	Yours   tipView     `json:"yours"` // the valid part of its chain
-	Tried   uint64      `json:"tried"`
-	Last    uint64      `json:"last"`
-	Guesses []guessView `json:"guesses,omitempty"`
+// A ledgerView is the JSON from which the page's labs/ledger.js draws the playground.
+type ledgerView struct {
+	// The workbench, which holds the user's private copy of the chain.
+	Blocks         []blockView   `json:"blocks"`
+	PrivateTip     tipView       `json:"yours"` // the last valid block
+	TotalAttempts  uint64        `json:"tried"` // number of nonces that the user has tried
+	ActionAttempts uint64        `json:"last"`  // the same, for the latest action only
+	RecentAttempts []attemptView `json:"guesses,omitempty"`
 
 	// The network.
-	Nodes []tipView    `json:"nodes"`
-	Heard tipView      `json:"heard"` // on which the user's computer mines
-	Tree  []branchView `json:"tree"`  // parents come first
+	NodeTips  []tipView       `json:"nodes"`
+	MiningTip tipView         `json:"heard"` // the block on which the user's computer mines
+	Tree      []treeBlockView `json:"tree"`  // each block comes after its parent
 }
 
-// blockView is a block on the workbench.
-type blockView struct {
-	Height   int           `json:"height"`
-	Miner    string        `json:"miner"`
-	Reward   float64       `json:"reward"`
-	Note     string        `json:"note"`
-	Payments []paymentView `json:"payments,omitempty"`
-	Nonce    uint32        `json:"nonce"`
-	Prev     string        `json:"prev"`
-	Hash     string        `json:"hash"`
-	Target   string        `json:"target"`
-	Work     uint64        `json:"work"`
-	Fits     bool          `json:"fits"`   // the hash meets the target
-	Linked   bool          `json:"linked"` // Prev is the hash of the block before
-	Rule     string        `json:"rule"`   // that it breaks; "" if it is valid
+// A tipView describes the last block of one participant's chain.
+type tipView struct {
+	Name      string `json:"name"`
+	Height    int    `json:"height"`
+	Work      uint64 `json:"work"`
+	Hash      string `json:"hash"`
+	BanReason string `json:"ban"` // the broken rule for which this node has banned the user
+
+	// IgnoresUserChain is true if this node has seen the user's chain, but it has too little work.
+	IgnoresUserChain bool `json:"declines,omitempty"`
 }
 
-// branchView is a valid block in the tree of all chains.
-type branchView struct {
-	Height   int           `json:"height"`
-	Miner    string        `json:"miner"`
-	Payments []paymentView `json:"payments,omitempty"`
-	Prev     string        `json:"prev"`
-	Hash     string        `json:"hash"`
-	Private  bool          `json:"private,omitempty"` // only the workbench has it
+// A treeBlockView describes a valid block in the picture of all branches.
+type treeBlockView struct {
+	Height    int           `json:"height"`
+	Miner     string        `json:"miner"`
+	Payments  []paymentView `json:"payments,omitempty"`
+	Prev      string        `json:"prev"`
+	Hash      string        `json:"hash"`
+	IsPrivate bool          `json:"private,omitempty"` // the block exists only on the workbench
 }
 
+// A paymentView describes a transaction other than a coinbase.
 type paymentView struct {
 	From   string  `json:"from"`
-	Shop   string  `json:"shop"` // or the colleague who is paid
+	To     string  `json:"shop"` // a shop or a node
 	Amount float64 `json:"amount"`
-	Coin   int     `json:"coin,omitempty"` // if it is one of the user's numbered coins
+	Coin   int     `json:"coin,omitempty"` // number of the user's coin that is spent, or 0
 }
 
-type guessView struct {
-	Nonce uint32 `json:"nonce"`
-	Hash  string `json:"hash"` // its first digits
-	Fits  bool   `json:"fits"`
-}
-
-type tipView struct {
-	Name   string `json:"name"`
-	Height int    `json:"height"`
-	Work   uint64 `json:"work"`
-	Hash   string `json:"hash"`
-	Ban    string `json:"ban"` // the rule for which it has banned the user
-	// Declines says that it has checked the headers of the user's copy, and found too little work.
-	Declines bool `json:"declines,omitempty"`
-}
-
+// view returns the current [ledgerView].
 func (n *network) view() any {
-	tip := func(name string, e *headers.Entry) tipView {
-		return tipView{name, e.Height, e.Work[0], e.Hash.String(), n.bans[name], n.declines(name)}
+	bench := n.workbench
+	view := ledgerView{
+		Blocks:         bench.describeBlocks(),
+		PrivateTip:     n.describeTip(userNode, bench.ledger.Tip()),
+		TotalAttempts:  bench.totalAttempts,
+		ActionAttempts: bench.actionAttempts,
+		RecentAttempts: bench.recentAttempts,
+		MiningTip:      n.describeTip(userNode, n.peer.bestTip),
+		Tree:           n.describeTree(),
 	}
-	w := n.bench
-	v := view{Blocks: w.view(), Yours: tip(you, w.ledger.Tip()), Tried: w.tried, Last: w.last,
-		Guesses: w.guesses, Heard: tip(you, n.peer.heard), Tree: n.branches()}
-	for i := range nodes {
-		v.Nodes = append(v.Nodes, tip(nodeName(i), n.tip(nodeName(i))))
+	for i := range numNodes {
+		name := nodeName(i)
+		view.NodeTips = append(view.NodeTips, n.describeTip(name, n.tipOf(name)))
 	}
-	return v
+	return view
 }
 
-// declines reports whether a node knows the tip of the user's copy, but follows another branch
-// with at least as much work. No event or message says so, hence it looks into the node. The
-// mutant of a challenge does not go by work.
-func (n *network) declines(name string) bool {
-	if n.running[name] == nil || !n.works(name) || n.Setup.Mutant != "" {
+func (n *network) describeTip(name string, tip *headers.Entry) tipView {
+	return tipView{
+		Name:             name,
+		Height:           tip.Height,
+		Work:             chainWork(tip),
+		Hash:             tip.Hash.String(),
+		BanReason:        n.banReasons[name],
+		IgnoresUserChain: n.ignoresUserChain(name),
+	}
+}
+
+// ignoresUserChain reports whether a node knows the tip of the user's private chain, but stays on
+// another branch that has at least as much work.
+func (n *network) ignoresUserChain(name string) bool {
+	comparesWork := n.Setup.Mutant == "" // the deliberately buggy nodes compare heights instead
+	if n.nodes[name] == nil || !n.IsRunning(name) || !comparesWork {
 		return false
 	}
-	chain := play.Peek[*ledger.Chain](n.running[name], "chain")
-	tip := chain.Tip()
-	yours := chain.Tree().Get(n.bench.ledger.Tip().Hash)
-	return yours != nil && yours.Work.Cmp(tip.Work) <= 0 &&
-		(yours.Height > tip.Height || tip.Ancestor(yours.Height) != yours)
+
+	// No event or message reveals this decision, so look inside the node.
+	chain := play.Peek[*ledger.Chain](n.nodes[name], "chain")
+	userTip := chain.Tree().Get(n.workbench.ledger.Tip().Hash)
+	if userTip == nil {
+		return false
+	}
+	return userTip.Work.Cmp(chain.Tip().Work) <= 0 && !isOnChain(userTip, chain.Tip())
 }
 
-// branches returns all blocks from a little below the height at which today's chains part.
-func (n *network) branches() (tree []branchView) {
-	w := n.bench
-	public := w.valid()
-	for public > 0 && n.tree.Get(w.ledger.At(public).Hash) == nil {
-		public--
+// describeTree returns the blocks of all branches, starting a little below the point at which the
+// participants' current chains fork.
+func (n *network) describeTree() []treeBlockView {
+	const numCommonBlocks = 8 // number of blocks to show up to the fork
+
+	// The user's chain consists of public blocks up to publicHeight, and of private blocks above.
+	bench := n.workbench
+	publicHeight := bench.validHeight()
+	for publicHeight > 0 && n.tree.Get(bench.ledger.At(publicHeight).Hash) == nil {
+		publicHeight--
 	}
-	tips := []*headers.Entry{n.peer.heard}
-	for i := range nodes {
-		tips = append(tips, n.tip(nodeName(i)))
+
+	fork := n.peer.bestTip
+	for i := range numNodes {
+		fork = commonAncestor(fork, n.tipOf(nodeName(i)))
 	}
-	if public < w.valid() {
-		tips = append(tips, n.tree.Get(w.ledger.At(public).Hash))
+	if publicHeight < bench.validHeight() {
+		fork = commonAncestor(fork, n.tree.Get(bench.ledger.At(publicHeight).Hash))
 	}
-	shared := n.best()
-	for _, tip := range tips {
-		for shared.Height > tip.Height || tip.Ancestor(shared.Height) != shared {
-			shared = shared.Parent()
+
+	var tree []treeBlockView
+	for _, entry := range n.entries {
+		if entry.Height > fork.Height-numCommonBlocks {
+			tree = append(tree, n.describeTreeBlock(entry, n.blocks[entry.Hash]))
 		}
 	}
-	add := func(e *headers.Entry, b *ledger.Block, private bool) {
-		tree = append(tree, branchView{e.Height, n.machineOf(b), n.shops.view(b),
-			b.Header.Prev.String(), e.Hash.String(), private})
-	}
-	for _, e := range n.found {
-		if e.Height > shared.Height-trunk {
-			add(e, n.blocks[e.Hash], false)
-		}
-	}
-	for height := public + 1; height <= w.valid(); height++ {
-		add(w.ledger.At(height), w.blocks[height-1], true)
+	for height := publicHeight + 1; height <= bench.validHeight(); height++ {
+		block := n.describeTreeBlock(bench.ledger.At(height), bench.blocks[height-1])
+		block.IsPrivate = true
+		tree = append(tree, block)
 	}
 	return tree
 }
 
-// machineOf returns the miner of a block, whichever identity it has used.
-func (n *network) machineOf(b *ledger.Block) string {
-	machine, _, _ := strings.Cut(n.minerOf(b), "#")
+func (n *network) describeTreeBlock(entry *headers.Entry, block *ledger.Block) treeBlockView {
+	return treeBlockView{
+		Height:   entry.Height,
+		Miner:    n.minerName(block),
+		Payments: n.describePayments(block),
+		Prev:     block.Header.Prev.String(),
+		Hash:     entry.Hash.String(),
+	}
+}
+
+// minerName returns the machine that has mined a block, regardless of the identity that it used.
+func (n *network) minerName(block *ledger.Block) string {
+	machine, _, _ := strings.Cut(n.recipientOf(block.Txs[0]), identitySeparator)
 	return machine
 }
 
-// view returns the payments in a block.
-func (s *shops) view(b *ledger.Block) (payments []paymentView) {
-	for _, t := range b.Txs[1:] {
-		id := t.ID()
-		paid := t.Outputs[0]
-		owners := s.net.owners
-		v := paymentView{From: owners[s.net.sourceOf(t).Outputs[0].Owner],
-			Shop: owners[paid.Owner], Amount: float64(paid.Value) / consensus.Coin}
-		if p := s.find(func(p *payment) bool { return p.id == id }); p != nil {
-			v.Coin = p.coin
+// describePayments describes all transactions of a block except the coinbase.
+func (n *network) describePayments(block *ledger.Block) []paymentView {
+	var views []paymentView
+	for _, tx := range block.Txs[1:] {
+		view := paymentView{
+			From:   n.recipientOf(n.spentCoinbase(tx)),
+			To:     n.recipientOf(tx),
+			Amount: float64(tx.Outputs[0].Value) / consensus.Coin,
 		}
-		payments = append(payments, v)
+		if payment := n.shops.findPayment(tx.ID()); payment != nil {
+			view.Coin = payment.coin
+		}
+		views = append(views, view)
 	}
-	return payments
+	return views
 }
 
-// view returns the last blocks.
-func (w *workbench) view() (blocks []blockView) {
-	n := w.net
-	for i := max(0, len(w.blocks)-shown); i < len(w.blocks); i++ {
-		b := w.blocks[i]
-		before := n.params.Genesis.Hash()
-		if i > 0 {
-			before = w.blocks[i-1].Hash()
-		}
-		t := targetOf(&b.Header)
-		blocks = append(blocks, blockView{
-			Height: i + 1, Miner: n.machineOf(b), Note: w.notes[i+1], Payments: n.shops.view(b),
-			Reward: float64(b.Txs[0].Outputs[0].Value) / consensus.Coin,
-			Nonce:  b.Header.Nonce, Prev: b.Header.Prev.String(), Hash: b.Hash().String(),
-			Target: fmt.Sprintf("%016x%016x%016x%016x", t[3], t[2], t[1], t[0]),
-			Work:   consensus.Work(t)[0], Fits: n.params.CheckWork(&b.Header, b.Hash()) == nil,
-			Linked: b.Header.Prev == before, Rule: ruleOf(w.refused[i]),
-		})
+// describeNode sets the role and the captions of a participant.
+func (n *network) describeNode(node *play.Node) {
+	node.Role = "play.ledger.miner"
+	if node.ID == userNode {
+		identities := play.NewText("play.ledger.identities", "n", n.miner.numIdentities)
+		node.Lines = []*play.Text{identities}
+		return
 	}
-	return blocks
+
+	tip := n.tipOf(node.ID)
+	node.Lines = []*play.Text{
+		play.NewText("play.ledger.tip", "height", tip.Height),
+		play.NewText("play.ledger.work", "work", chainWork(tip)),
+	}
+	for shop, shopNode := range shopNodes {
+		if shopNode == node.ID && n.isMiningEnabled() { // without mining, shops cannot be paid
+			node.Role = "play.ledger.op.pay.shop." + shop
+		}
+	}
 }
 
-// preview says what an edit, or with an amount an amendment, would make of the last blocks, so
-// that typing needs no action per key.
-// A row has a block's hash, whether it fits, whether the block is linked, and the broken rule.
-func (w *workbench) preview(height int, note string, amount int) (p play.Panel) {
-	trial := workbench{net: w.net, blocks: slices.Clone(w.blocks), notes: maps.Clone(w.notes)}
-	if amount > 0 {
-		trial.amend(height, amount)
-	} else {
-		trial.edit(height, note)
+// panels returns the tables of payments and of mining statistics.
+func (n *network) panels() []play.Panel {
+	if !n.isMiningEnabled() {
+		return nil
 	}
-	for _, b := range trial.view() {
-		p.Rows = append(p.Rows, play.Literals(b.Hash, b.Fits, b.Linked, b.Rule))
-	}
-	return p
+	return []play.Panel{n.shops.panel(), n.miner.panel()}
 }

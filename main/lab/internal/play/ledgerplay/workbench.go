@@ -1,186 +1,171 @@
 package ledgerplay
 
 import (
-	"errors"
 	"maps"
 	"slices"
 
 	"6.824/pow/consensus"
 	"6.824/pow/headers"
 	"6.824/pow/ledger"
-	"6.824/pow/mining"
 )
 
-const (
-	// mostTries ends a search. Blocks that come at once raise the difficulty without bound.
-	mostTries = 20_000
-	// longest is the greatest height to which the user may extend a chain.
-	longest = 500
-	// mostGuesses is how many of a search's hashes are kept for the page, the last ones.
-	mostGuesses = 60
-)
-
-// workbench is the user's copy of the chain. Time stands still while the user searches for nonces,
-// so here the user has all the hash power in the world.
+// A workbench is the user's private copy of the chain, on which the user can edit blocks and mine
+// them again. This takes no virtual time, so here the user has unlimited hash power.
 type workbench struct {
-	net    *network
-	blocks []*ledger.Block // from height 1 on; a change replaces a block, which others may hold
-	notes  map[int]string  // by height: what the user has written into a coinbase
-	tried  uint64          // nonces, ever
-	last   uint64          // of them, in the latest action
+	net *network
 
-	guesses []guessView // of the latest action's last search
+	// blocks[i] has the height i+1. The blocks are shared with the network, so they are replaced
+	// instead of being modified.
+	blocks []*ledger.Block
+	notes  map[int]string // the text that the user has written into a coinbase, keyed by height
 
-	// What a ledger says about the blocks.
-	ledger  *ledger.Chain
-	refused []error // by height, from 1
+	// The result of validating the blocks.
+	ledger      *ledger.Chain // contains the valid prefix of blocks
+	blockErrors []error       // blockErrors[i] is why blocks[i] is invalid, or nil
+
+	// Mining statistics for the page.
+	totalAttempts  uint64        // number of nonces tried so far
+	actionAttempts uint64        // number of nonces tried by the latest action
+	recentAttempts []attemptView // the last nonces of that action's last search
 }
 
-func newWorkbench(n *network, tip *headers.Entry) *workbench {
-	w := &workbench{net: n}
-	w.copy(tip)
+func newWorkbench(net *network, tip *headers.Entry) *workbench {
+	w := &workbench{net: net}
+	w.copyChain(tip)
 	return w
 }
 
-// copy replaces the chain by the one that ends with tip.
-func (w *workbench) copy(tip *headers.Entry) {
-	w.blocks = w.net.chain(tip)
+// copyChain replaces the private chain with the public chain that ends at tip.
+func (w *workbench) copyChain(tip *headers.Entry) {
+	w.blocks = w.net.chainTo(tip)
 	w.notes = map[int]string{}
-	w.validate()
+	w.revalidate()
 }
 
-// validate hands all blocks to an empty ledger, as a new node would get them.
-func (w *workbench) validate() {
-	var err error
-	if w.ledger, err = ledger.Open(ledger.Config{Params: w.net.params}); err != nil {
-		panic(err) // it has no disk
+// revalidate feeds all blocks to an empty ledger, just as a new node would receive them.
+func (w *workbench) revalidate() {
+	chain, err := ledger.Open(ledger.Config{Params: w.net.params})
+	if err != nil {
+		panic(err) // unreachable, because a ledger without a disk does no I/O
 	}
-	w.refused = nil
-	for _, b := range w.blocks {
-		_, err := w.ledger.AddBlock(b, w.net.date())
-		w.refused = append(w.refused, err)
+	w.ledger = chain
+	w.blockErrors = nil
+	for _, block := range w.blocks {
+		_, err := w.ledger.AddBlock(block, w.net.unixTime())
+		w.blockErrors = append(w.blockErrors, err)
 	}
 }
 
-// valid returns the height up to which the chain is valid.
-func (w *workbench) valid() int { return w.ledger.Height() }
+// validHeight returns the height up to which the chain is valid.
+func (w *workbench) validHeight() int { return w.ledger.Height() }
 
-// cut drops the blocks above a height.
-func (w *workbench) cut(height int) {
+// truncate removes the blocks above height.
+func (w *workbench) truncate(height int) {
 	w.blocks = w.blocks[:height]
 	maps.DeleteFunc(w.notes, func(h int, _ string) bool { return h > height })
-	w.validate()
+	w.revalidate()
 }
 
-// change modifies a copy of the block at a height.
-func (w *workbench) change(height int, modify func(*ledger.Block)) {
-	b := *w.blocks[height-1]
-	modify(&b)
-	w.blocks[height-1] = &b
-	w.validate()
+// editBlock replaces the block at height with a shallow copy that edit has modified.
+func (w *workbench) editBlock(height int, edit func(*ledger.Block)) {
+	block := *w.blocks[height-1]
+	edit(&block)
+	w.blocks[height-1] = &block
+	w.revalidate()
 }
 
-// edit writes a note into the coinbase of a block.
-func (w *workbench) edit(height int, note string) {
+// setNote writes a text into the coinbase of a block, which changes the block's hash.
+func (w *workbench) setNote(height int, note string) {
+	const forbiddenTxSize = 64 // see ledger.ErrTxSize64
 	w.notes[height] = note
-	w.change(height, func(b *ledger.Block) {
-		coinbase := *b.Txs[0]
+	w.editBlock(height, func(block *ledger.Block) {
+		coinbase := *block.Txs[0]
 		coinbase.Extra = []byte(note)
-		if coinbase.Size() == 64 { // see ledger.ErrTxSize64
+		if coinbase.Size() == forbiddenTxSize {
 			coinbase.Extra = append(coinbase.Extra, 0)
 		}
-		b.Txs = slices.Concat([]*ledger.Tx{&coinbase}, b.Txs[1:])
-		b.Seal()
+		block.Txs = slices.Clone(block.Txs)
+		block.Txs[0] = &coinbase
+		block.Seal()
 	})
 }
 
-// amend changes the amount of the user's old payment in a block, and signs it again.
-func (w *workbench) amend(height, amount int) {
-	n := w.net
-	w.change(height, func(b *ledger.Block) {
-		i := n.amendable(b)
-		old := b.Txs[i]
-		b.Txs = slices.Clone(b.Txs)
-		b.Txs[i] = n.spend(n.sourceOf(old), n.owners[old.Outputs[0].Owner],
-			ledger.Amount(amount)*consensus.Coin)
-		b.Seal()
+// setPaymentAmount changes the user's own payment in a block, and signs the payment again.
+func (w *workbench) setPaymentAmount(height, coins int) {
+	w.editBlock(height, func(block *ledger.Block) {
+		i := w.net.findEditablePayment(block)
+		old := block.Txs[i]
+		amount := ledger.Amount(coins) * consensus.Coin
+		block.Txs = slices.Clone(block.Txs)
+		block.Txs[i] = w.net.spendReward(w.net.spentCoinbase(old), w.net.recipientOf(old), amount)
+		block.Seal()
 	})
 }
 
-// try links a block to its predecessor, which must be valid, and gives it a nonce.
-func (w *workbench) try(height int, nonce uint32) {
-	w.count(1)
-	w.change(height, func(b *ledger.Block) {
-		b.Header.Prev, b.Header.Nonce = w.ledger.At(height-1).Hash, nonce
+// tryNonce links a block to its predecessor, which must be valid, and sets the block's nonce.
+func (w *workbench) tryNonce(height int, nonce uint32) {
+	w.countAttempts(1)
+	w.editBlock(height, func(block *ledger.Block) {
+		block.Header.Prev = w.ledger.At(height - 1).Hash
+		block.Header.Nonce = nonce
 	})
 }
 
-// solve is try with the first nonce that fits.
-func (w *workbench) solve(height int) {
-	w.change(height, func(b *ledger.Block) {
-		b.Header.Prev = w.ledger.At(height - 1).Hash
-		w.search(&b.Header)
+// remine is like tryNonce, but searches for a nonce that meets the target.
+func (w *workbench) remine(height int) {
+	w.editBlock(height, func(block *ledger.Block) {
+		block.Header.Prev = w.ledger.At(height - 1).Hash
+		w.searchNonce(&block.Header)
 	})
 }
 
-// extend adds blocks with the current time to a valid chain. Their nonces are 0, unless extend is
-// asked to search for valid nonces.
-func (w *workbench) extend(blocks int, solve bool) {
-	owner := w.net.wallet(you).Key()
-	for range blocks {
-		at := w.ledger.Tree().Next(w.ledger.Tip(), w.net.date())
-		b := ledger.NewBlock(w.net.params, at, owner, nil, 0, []byte("by hand"))
-		if solve {
-			w.search(&b.Header)
-		} else {
-			w.count(1)
-		}
-		_, err := w.ledger.AddBlock(b, w.net.date())
-		w.blocks = append(w.blocks, b)
-		w.refused = append(w.refused, err)
-		if err != nil {
+// addUnminedBlock extends a valid chain by a block with the nonce 0, which is probably invalid.
+func (w *workbench) addUnminedBlock() {
+	w.countAttempts(1)
+	w.appendBlock(w.newBlock())
+}
+
+// mineBlocks extends a valid chain by up to count blocks. It stops after a block that is invalid.
+func (w *workbench) mineBlocks(count int) {
+	for range count {
+		block := w.newBlock()
+		w.searchNonce(&block.Header)
+		isValid := w.appendBlock(block)
+		if !isValid {
 			return
 		}
 	}
 }
 
-func (w *workbench) count(tries uint64) { w.tried, w.last = w.tried+tries, w.last+tries }
-
-// search looks for a header's nonce, and notes the last hashes on the way.
-func (w *workbench) search(h *consensus.Header) {
-	tries := search(h)
-	w.count(tries)
-	w.guesses = nil
-	for guess, k := *h, tries-min(tries, mostGuesses); k < tries; k++ {
-		guess.Nonce = uint32(k)
-		w.guesses = append(w.guesses, guessView{guess.Nonce, guess.Hash().String()[:4],
-			w.net.params.CheckWork(&guess, guess.Hash()) == nil})
-	}
+// newBlock returns a block that follows the last valid one, has the current time and pays the user.
+func (w *workbench) newBlock() *ledger.Block {
+	position := w.ledger.Tree().Next(w.ledger.Tip(), w.net.unixTime())
+	owner := w.net.wallet(userNode).Key()
+	return ledger.NewBlock(w.net.params, position, owner, nil, noFees, []byte("by hand"))
 }
 
-// search gives a header the first nonce that meets its target, if there is one within mostTries.
-// It returns how many it has tried.
-func search(h *consensus.Header) uint64 {
-	nonce, tried, found := mining.NewSearch(*h, targetOf(h)).Run(0, mostTries)
-	if found {
-		h.Nonce = nonce
-	}
-	return tried
+// appendBlock adds a block to the end of the chain, and reports whether the block is valid.
+func (w *workbench) appendBlock(block *ledger.Block) bool {
+	_, err := w.ledger.AddBlock(block, w.net.unixTime())
+	w.blocks = append(w.blocks, block)
+	w.blockErrors = append(w.blockErrors, err)
+	return err == nil
 }
 
-func targetOf(h *consensus.Header) consensus.Uint256 {
-	target, _, _ := consensus.DecodeCompact(h.Bits)
-	return target
+// searchNonce calls [findNonce] and updates the statistics.
+func (w *workbench) searchNonce(header *consensus.Header) {
+	attempts := findNonce(header)
+	w.countAttempts(attempts)
+	w.recentAttempts = w.describeAttempts(*header, attempts)
 }
 
-// ruleOf returns the name of the rule that an error breaks, as Bitcoin Core has it, or "" for nil.
-func ruleOf(err error) string {
-	var rule *consensus.Rule
-	switch {
-	case err == nil:
-		return ""
-	case errors.As(err, &rule):
-		return rule.Name
-	}
-	return err.Error()
+func (w *workbench) countAttempts(attempts uint64) {
+	w.totalAttempts += attempts
+	w.actionAttempts += attempts
+}
+
+// resetActionStats clears the statistics of the previous action.
+func (w *workbench) resetActionStats() {
+	w.actionAttempts = 0
+	w.recentAttempts = nil
 }

@@ -14,129 +14,183 @@ import (
 	"6.824/main/lab/internal/play"
 )
 
-// army is generals at war, of whom the user plays the last.
-type army struct {
-	*traitors
-	forge   func(from, to string, message any)
-	battles []map[string]generals.Order // what each general has ordered or obeyed
-	ended   int                         // how many battles are over
-	endedAt time.Duration
+func init() { All["generals"] = startGenerals }
+
+// A generalsLab is a running playground of the Byzantine generals problem. The algorithm runs over
+// and over, and each instance is called a battle. The user controls the last general, the traitor.
+type generalsLab struct {
+	names     []string
+	adversary *adversary
+
+	// sign makes a forged message look genuine, as far as the traitor's own key allows.
+	sign func(from, to string, message any)
+
+	orders         []map[string]generals.Order // per battle, what each general ordered or obeyed
+	numDecided     int                         // number of battles that have been decided
+	lastDecisionAt time.Duration
 }
 
-func startGenerals(g *play.Playground) play.Lab {
-	n := 3
-	if g.Setup.ID == "free" {
-		n = 4
+// startGenerals starts the generals. With oral messages, four of them tolerate a traitor and three
+// do not. With signed messages, three are enough.
+func startGenerals(world *play.Playground) play.Lab {
+	const (
+		maxTraitors   = 1
+		roundDuration = time.Second
+	)
+	numGenerals := 3
+	if world.Setup.ID == "free" {
+		numGenerals = 4
 	}
-	a := &army{traitors: newTraitors(g, "generals", "general", n)}
-	a.lie = a.betray
-	g.OnEvent(a.see)
-	im := generalstest.Implementation{
-		Start: func(p *sim.Process, machine step.Config, c generals.Config) (func(), error) {
-			r, err := generals.Start(a.connect(machine), c)
-			if err != nil {
-				return nil, err
-			}
-			p.Serve(r)
-			return r.Close, nil
-		},
+	lab := &generalsLab{names: replicaNames("general", numGenerals)}
+	lab.adversary = newAdversary(world, "generals", lab.names, maxTraitors, lab.forgeOrder)
+	world.OnEvent(lab.handleEvent)
+
+	impl := generalstest.Implementation{Start: lab.startGeneral}
+	usesSignatures := world.Setup.ID == "signed"
+	lab.sign = generalstest.ByHand(world.World, impl, numGenerals, usesSignatures, roundDuration)
+	lab.adversary.corrupt(world.Self(), lab.names[numGenerals-1])
+
+	return play.Lab{
+		Perform:       lab.adversary.perform,
+		Validate:      lab.adversary.validate,
+		DescribeNode:  lab.describeNode,
+		DescribeEvent: generalstest.Suite(impl).Tell(),
+		Panels:        lab.panels,
+		Extra:         lab.view,
 	}
-	a.forge = generalstest.ByHand(g.World, im, n, g.Setup.ID == "signed", time.Second)
-	a.turn(g.Self(), a.replicas[n-1])
-	return play.Lab{Do: a.tell, Node: a.describe, Panels: a.panels,
-		Extra:  func() any { return extra{a.latestLies(), a.present()} },
-		Refuse: func(act play.Action) *play.Text { return a.refuse(act, 1) },
-		Tell:   generalstest.Suite(im).Tell()}
 }
 
-// betray changes the order in a message. The traitor can sign only for itself.
-func (a *army) betray(from, to step.ID, says string, message any) (lie any, changed string) {
-	order, was := generals.Retreat, generals.Retreat
-	if says == "attack" {
-		order = generals.Attack
+// startGeneral starts the reference implementation, with its messages routed through the adversary.
+func (l *generalsLab) startGeneral(process *sim.Process, machine step.Config,
+	config generals.Config) (stop func(), err error) {
+	general, err := generals.Start(l.adversary.interceptSends(machine), config)
+	if err != nil {
+		return nil, err
 	}
-	switch m := message.(type) {
+	process.Serve(general)
+	return general.Close, nil
+}
+
+// forgeOrder is the [forgeFunc] for the generals. The strategy is the order that the traitor sends.
+func (l *generalsLab) forgeOrder(from, to step.ID, strategy string, original any) (any, string) {
+	falseOrder := generals.Retreat
+	if strategy == "attack" {
+		falseOrder = generals.Attack
+	}
+
+	var trueOrder generals.Order
+	var forgery any
+	switch original := original.(type) {
 	case *generals.Oral:
-		was = m.Order
-		lie = &generals.Oral{Battle: m.Battle, Order: order,
-			Path: slices.Clone(m.Path)}
+		trueOrder = original.Order
+		forgery = &generals.Oral{
+			Battle: original.Battle,
+			Order:  falseOrder,
+			Path:   slices.Clone(original.Path),
+		}
 	case *generals.Signed:
-		was = m.Order
-		lie = &generals.Signed{Battle: m.Battle, Order: order,
-			Signers: slices.Clone(m.Signers), Signatures: slices.Clone(m.Signatures)}
+		trueOrder = original.Order
+		forgery = &generals.Signed{
+			Battle:     original.Battle,
+			Order:      falseOrder,
+			Signers:    slices.Clone(original.Signers),
+			Signatures: slices.Clone(original.Signatures),
+		}
 	}
-	if was == order {
+	if forgery == nil || trueOrder == falseOrder {
 		return nil, ""
 	}
-	a.forge(a.replicas[from], a.replicas[to], lie)
-	return lie, "the order is " + order.String() + ", not " + was.String()
+
+	l.sign(l.names[from], l.names[to], forgery)
+	return forgery, "the order is " + falseOrder.String() + ", not " + trueOrder.String()
 }
 
-func (a *army) see(e sim.Event) {
-	note := func(battle int, o generals.Order) {
-		for len(a.battles) <= battle {
-			a.battles = append(a.battles, map[string]generals.Order{})
-		}
-		a.battles[battle][e.Node] = o
-	}
-	switch r := e.State.(type) {
+// handleEvent records the commander's order and the lieutenants' decisions.
+func (l *generalsLab) handleEvent(event sim.Event) {
+	switch report := event.State.(type) {
 	case generals.Ordered:
-		note(r.Battle, r.Order)
+		l.recordOrder(report.Battle, event.Node, report.Order)
 	case generals.Decided:
-		note(r.Battle, r.Order)
-		a.ended = r.Battle + 1
-		a.endedAt = e.At
+		l.recordOrder(report.Battle, event.Node, report.Order)
+		l.numDecided = report.Battle + 1
+		l.lastDecisionAt = event.At
 	}
 }
 
-// present returns the battle to show. A new battle begins as soon as the last one is decided. The
-// decided one is shown for another millisecond, so that a pause at that moment shows its result.
-func (a *army) present() int {
-	if a.ended > 0 && a.g.Now() < a.endedAt+time.Millisecond {
-		return a.ended - 1
+func (l *generalsLab) recordOrder(battle int, general string, order generals.Order) {
+	for len(l.orders) <= battle {
+		l.orders = append(l.orders, map[string]generals.Order{})
 	}
-	return a.ended
+	l.orders[battle][general] = order
 }
 
-func (a *army) commander(battle int) string {
-	return a.replicas[generals.Config{Generals: len(a.replicas)}.Commander(battle)]
+// visibleBattle returns the battle to display. The next battle starts as soon as one is decided.
+// The decided battle stays visible for a millisecond, so that a pause at that moment shows it.
+func (l *generalsLab) visibleBattle() int {
+	now := l.adversary.world.Now()
+	if l.numDecided > 0 && now < l.lastDecisionAt+time.Millisecond {
+		return l.numDecided - 1
+	}
+	return l.numDecided
 }
 
-func (a *army) describe(n *play.Node) {
-	n.Role = "play.generals.lieutenant"
-	if n.ID == a.commander(a.present()) {
-		n.Role, n.Tone = "play.generals.commander", "lead"
-	}
-	a.traitors.describe(n)
+func (l *generalsLab) commanderOf(battle int) string {
+	config := generals.Config{Generals: len(l.names)}
+	return l.names[config.Commander(battle)]
 }
 
-// panels shows the latest battles, the newest first, and the standing orders.
-func (a *army) panels() []play.Panel {
-	const most = 5
-	p := play.Table("play.generals.battles", "battle")
-	for _, name := range a.replicas {
-		p.Columns = append(p.Columns, play.Say("play.generals.battles.general", "node", name))
+// describeNode labels a general as the commander or as a lieutenant.
+func (l *generalsLab) describeNode(node *play.Node) {
+	node.Role = "play.generals.lieutenant"
+	if node.ID == l.commanderOf(l.visibleBattle()) {
+		node.Role = "play.generals.commander"
+		node.Tone = play.ToneLeader
 	}
-	last := min(a.present(), len(a.battles)-1)
-	for b := last; b > max(-1, last-most); b-- {
-		row := play.Literals(b)
-		for _, name := range a.replicas {
-			order, known := a.battles[b][name]
-			key := strings.ToLower(order.String())
-			traitor := slices.Contains(a.names, name)
-			switch commands := name == a.commander(b); {
-			case traitor && commands:
-				key = "you-command"
-			case traitor:
-				key = "you"
-			case commands:
-				key = "orders-" + key
-			case !known:
-				key = "undecided"
-			}
-			row = append(row, play.Cell{Text: play.Say("play.generals.battles." + key)})
+	l.adversary.describeNode(node)
+}
+
+func (l *generalsLab) view() any {
+	view := l.adversary.view()
+	view.Battle = l.visibleBattle()
+	return view
+}
+
+// panels returns a table of the latest battles, newest first, and the traitor's strategies.
+func (l *generalsLab) panels() []play.Panel {
+	const maxRows = 5
+	table := play.NewTable("play.generals.battles", "battle")
+	for _, name := range l.names {
+		header := play.NewText("play.generals.battles.general", "node", name)
+		table.Columns = append(table.Columns, header)
+	}
+
+	newest := min(l.visibleBattle(), len(l.orders)-1)
+	for battle := newest; battle >= 0 && len(table.Rows) < maxRows; battle-- {
+		row := play.LiteralCells(battle)
+		for _, name := range l.names {
+			text := play.NewText("play.generals.battles." + l.outcomeKey(battle, name))
+			row = append(row, play.Cell{Text: text})
 		}
-		p.Rows = append(p.Rows, row)
+		table.Rows = append(table.Rows, row)
 	}
-	return []play.Panel{p, a.panel()}
+	return []play.Panel{table, l.adversary.panel()}
+}
+
+// outcomeKey returns the last part of the text key that says what a general did in a battle.
+func (l *generalsLab) outcomeKey(battle int, general string) string {
+	order, hasDecided := l.orders[battle][general]
+	isTraitor := l.adversary.isTraitor(general)
+	isCommander := general == l.commanderOf(battle)
+	switch {
+	case isTraitor && isCommander:
+		return "you-command"
+	case isTraitor:
+		return "you"
+	case isCommander:
+		return "orders-" + strings.ToLower(order.String())
+	case !hasDecided:
+		return "undecided"
+	default:
+		return strings.ToLower(order.String())
+	}
 }

@@ -45,7 +45,7 @@ func (u *user) wait(d time.Duration) {
 	}
 	for _, n := range u.Nodes {
 		if n.Role != "" {
-			u.read(play.Say(n.Role))
+			u.read(play.NewText(n.Role))
 		}
 		for _, line := range n.Lines {
 			u.read(line)

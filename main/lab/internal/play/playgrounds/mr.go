@@ -3,184 +3,157 @@
 package playgrounds
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"iter"
-	"slices"
-	"strconv"
 	"strings"
 	"sync/atomic"
-	"unicode"
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
-	"6.824/labrpc/labtest/trace"
 	"6.824/main/lab/internal/play"
 	"6.824/mr"
 	"6.824/mr/mrtest"
 	"6.824/mr/tasks"
 )
 
-// implementation returns the reference, whose workers let the latest job see their files.
-func (c *mrCluster) implementation() mrtest.Implementation {
-	return mrtest.Implementation{
-		Coordinator: func(e mrtest.CoordinatorEnv) (mrtest.Coordinator, error) {
-			return mr.NewCoordinator(mr.Config{
-				Files: e.Files, Reduces: e.Reduces, Store: e.Store, Journal: e.Journal,
-				Hosts: e.Hosts, ID: fmt.Sprint("j", e.Process.Incarnation()), Machine: e.Process,
-				Observe: func(ch mr.Change) { e.Process.Report(ch.What, ch) },
-			})
-		},
-		Worker: func(ctx context.Context, e mrtest.WorkerEnv) error {
-			name := fmt.Sprintf("%s.%d", e.Process.Name(), e.Process.Incarnation())
-			return mr.RunWorker(ctx, mr.WorkerConfig{
-				Name: name, Host: e.Process.Name(), App: e.App, Coordinator: e.End,
-				Store: copying{e.Store, c.job.Load(), name}, Input: e.Input,
-				Gate: e.Process.GateOf,
-				Done: func(r mr.Result) { e.Done(r.Outputs, r.Counters) },
-			})
-		},
+func init() { All["mr"] = startMapReduce }
+
+// numWorkers is the number of workers, and also the number of reduce tasks.
+const numWorkers = 3
+
+// A mapReduceLab is a running MapReduce playground, which counts the words of the user's text.
+type mapReduceLab struct {
+	// submit restarts the cluster with a new job, and returns the job's readOutput function.
+	submit       func(app mr.App, inputs []string) func() ([]string, bool)
+	isSubmitting bool
+
+	// readOutput returns the sorted output that the current job has committed so far. It is nil
+	// before the first job.
+	readOutput func() (lines []string, isFinished bool)
+
+	// picture tracks the current job. Before the first job, it has no tasks.
+	picture atomic.Pointer[jobPicture]
+}
+
+// startMapReduce starts a coordinator and its workers. They are idle until the user submits a text.
+func startMapReduce(world *play.Playground) play.Lab {
+	lab := &mapReduceLab{}
+	lab.picture.Store(&jobPicture{})
+	impl := mrtest.Implementation{Coordinator: startCoordinator, Worker: lab.runWorker}
+	features := labtest.Can(mrtest.Sorting, mrtest.Results)
+	lab.submit = mrtest.ByHand(world.World, impl, numWorkers, features)
+	world.OnEvent(func(event sim.Event) { lab.picture.Load().handleEvent(event) })
+
+	return play.Lab{
+		Perform:       lab.perform,
+		Validate:      lab.validate,
+		DescribeNode:  lab.describeNode,
+		DescribeEvent: mrtest.Suite(impl).Tell(),
+		Panels:        lab.panels,
+		Extra:         lab.view,
 	}
 }
 
-// wordCount counts the words of pages that pagesOf has made.
-var wordCount = mr.App{
-	Map: func(t *mr.Task, _, page string) {
-		for word := range strings.FieldsSeq(page) {
-			t.Emit(word, "1")
-			t.Count("words", 1)
-		}
-	},
-	Reduce: func(_ *mr.Task, _ string, values iter.Seq[string]) string {
-		return strconv.Itoa(len(slices.Collect(values)))
-	},
+// startCoordinator starts the reference coordinator, which reports each change of a task's state.
+func startCoordinator(env mrtest.CoordinatorEnv) (mrtest.Coordinator, error) {
+	return mr.NewCoordinator(mr.Config{
+		ID:      fmt.Sprint("j", env.Process.Incarnation()),
+		Files:   env.Files,
+		Reduces: env.Reduces,
+		Store:   env.Store,
+		Journal: env.Journal,
+		Hosts:   env.Hosts,
+		Machine: env.Process,
+		Observe: func(change mr.Change) { env.Process.Report(change.What, change) },
+	})
 }
 
-// pagesOf divides the words of a text among at most six pages, in lower case and with spaces
-// between them. A word is a sequence of letters and digits, or a single Chinese character.
-func pagesOf(text string) (pages []string) {
-	const most = 6
-	var spaced strings.Builder
-	for _, r := range strings.ToLower(text) {
-		switch {
-		case unicode.Is(unicode.Han, r):
-			fmt.Fprintf(&spaced, " %c ", r)
-		case unicode.In(r, unicode.Letter, unicode.Digit, unicode.Mark):
-			spaced.WriteRune(r)
-		default:
-			spaced.WriteByte(' ')
-		}
-	}
-	words := strings.Fields(spaced.String())
-	n := min(most, len(words))
-	for i := range n {
-		pages = append(pages, strings.Join(words[i*len(words)/n:(i+1)*len(words)/n], " "))
-	}
-	return pages
+// runWorker runs a reference worker, and gives the picture a copy of the files that it writes.
+func (l *mapReduceLab) runWorker(ctx context.Context, env mrtest.WorkerEnv) error {
+	name := fmt.Sprintf("%s.%d", env.Process.Name(), env.Process.Incarnation())
+	return mr.RunWorker(ctx, mr.WorkerConfig{
+		Name:        name,
+		Host:        env.Process.Name(),
+		App:         env.App,
+		Coordinator: env.End,
+		Store:       teeStore{Store: env.Store, copies: &l.picture.Load().files, worker: name},
+		Input:       env.Input,
+		Gate:        env.Process.GateOf,
+		Done:        func(result mr.Result) { env.Done(result.Outputs, result.Counters) },
+	})
 }
 
-// mrCluster is a coordinator and three workers that count the words of the user's text.
-type mrCluster struct {
-	submit   func(mr.App, []string) func() ([]string, bool)
-	starting bool
-	output   func() (lines []string, over bool) // nil before the first job
-	job      atomic.Pointer[mrJob]              // without tasks before the first job
-}
-
-const mrWorkers = 3
-
-func startMapReduce(g *play.Playground) play.Lab {
-	c := &mrCluster{}
-	c.job.Store(&mrJob{})
-	im := c.implementation()
-	c.submit = mrtest.ByHand(g.World, im, mrWorkers, labtest.Can(mrtest.Sorting, mrtest.Results))
-	g.OnEvent(c.see)
-	return play.Lab{Do: c.do, Refuse: c.refuse, Node: c.describe, Panels: c.panels, Extra: c.extra,
-		Tell: mrtest.Suite(im).Tell()}
-}
-
-func (c *mrCluster) see(e sim.Event) {
-	ch, changed := e.State.(mr.Change)
-	switch job := c.job.Load(); {
-	case changed:
-		job.follow(e.At, ch)
-	case e.Kind == trace.KindCrash:
-		job.end(e.Node, "lost")
-	case e.Kind == trace.KindSent && e.Method == "Coordinator.Ask":
-		job.end(e.Node, "void")
-	}
-}
-
-func (c *mrCluster) extra() any {
-	if c.output == nil {
-		return nil
-	}
-	lines, _ := c.output()
-	return c.job.Load().withTotals(lines)
-}
-
-func (c *mrCluster) refuse(a play.Action) *play.Text {
-	if a.Op == "count" && len(pagesOf(a.Text("text"))) == 0 {
-		return play.Say("play.mr.no-words")
+// validate rejects a text that contains no words.
+func (l *mapReduceLab) validate(action play.Action) *play.Text {
+	if action.Op == "count" && len(splitWords(action.Text("text"))) == 0 {
+		return play.NewText("play.mr.no-words")
 	}
 	return nil
 }
 
-func (c *mrCluster) do(_ *sim.Actor, a play.Action) {
-	if !c.starting { // another action of this instant may be starting a job
-		c.starting = true
-		pages := pagesOf(a.Text("text"))
-		c.job.Store(newMRJob(pages, mrWorkers))
-		c.output = c.submit(wordCount, pages)
-		c.starting = false
+// perform starts a job for the user's text.
+func (l *mapReduceLab) perform(_ *sim.Actor, action play.Action) {
+	if l.isSubmitting {
+		return // another action at the same instant is already starting a job
 	}
+	l.isSubmitting = true
+	inputs := splitInput(action.Text("text"))
+	l.picture.Store(newJobPicture(inputs, numWorkers))
+	l.readOutput = l.submit(wordCountApp, inputs)
+	l.isSubmitting = false
 }
 
-func (c *mrCluster) describe(n *play.Node) {
-	id, attempt := c.job.Load().busy(n.ID)
+// describeNode labels a machine with its role, and a busy worker with its task.
+func (l *mapReduceLab) describeNode(node *play.Node) {
+	attempt := l.picture.Load().runningAttempt(node.ID)
 	switch {
-	case strings.HasSuffix(n.ID, "coordinator"):
-		n.Role, n.Tone = "play.mr.coordinator", "lead"
+	case strings.HasSuffix(node.ID, "coordinator"):
+		node.Role = "play.mr.coordinator"
+		node.Tone = play.ToneLeader
 	case attempt != nil:
-		n.Role, n.Tone = "play.mr.works", "busy"
-		n.Lines = []*play.Text{play.Say("play.mr.page", "n", id.N+1)}
-		if id.Phase == tasks.Reduce {
-			n.Lines[0].Key = "play.mr.pile"
+		node.Role = "play.mr.works"
+		node.Tone = play.ToneBusy
+		key := "play.mr.page"
+		if attempt.task.Phase == tasks.Reduce {
+			key = "play.mr.pile"
 		}
-	case n.State != "down":
-		n.Role = "play.mr.idle"
+		node.Lines = []*play.Text{play.NewText(key, "n", attempt.task.N+1)}
+	case node.State != play.NodeDown:
+		node.Role = "play.mr.idle"
 	}
 }
 
-// panels shows the output that is in place, the most frequent words first.
-func (c *mrCluster) panels() []play.Panel {
-	const most = 100
-	p := play.Table("play.mr.counts", "word", "count")
-	if c.output == nil {
-		return []play.Panel{p}
+// view returns the JSON from which the page draws the current job, or nil before the first job.
+func (l *mapReduceLab) view() any {
+	if l.readOutput == nil {
+		return nil
 	}
-	type count struct {
-		word string
-		n    int
+	output, _ := l.readOutput()
+	return l.picture.Load().withTotals(output)
+}
+
+// panels returns a table of the output so far, with the most frequent words first.
+func (l *mapReduceLab) panels() []play.Panel {
+	const maxRows = 100
+	table := play.NewTable("play.mr.counts", "word", "count")
+	if l.readOutput == nil {
+		return []play.Panel{table}
 	}
-	var counts []count
-	sum := 0
-	lines, over := c.output()
-	for _, line := range lines {
-		word, number, _ := strings.Cut(line, " ")
-		n, _ := strconv.Atoi(number) // the suite has checked the line
-		counts = append(counts, count{word, n})
-		sum = sum + n
+
+	output, isFinished := l.readOutput()
+	counts := parseCounts(output)
+	numWords := 0
+	for _, entry := range counts {
+		numWords += entry.count
+		if len(table.Rows) < maxRows {
+			table.Rows = append(table.Rows, play.LiteralCells(entry.word, entry.count))
+		}
 	}
-	slices.SortStableFunc(counts, func(a, b count) int { return cmp.Compare(b.n, a.n) })
-	for _, c := range counts[:min(most, len(counts))] {
-		p.Rows = append(p.Rows, play.Literals(c.word, c.n))
+
+	table.Note = play.NewText("play.mr.counts.running")
+	if isFinished {
+		table.Note = play.NewText("play.mr.counts.over",
+			"words", numWords, "different", len(counts), "shown", len(table.Rows))
 	}
-	p.Note = play.Say("play.mr.counts.running")
-	if over {
-		p.Note = play.Say("play.mr.counts.over", "words", sum, "different", len(counts),
-			"shown", len(p.Rows))
-	}
-	return []play.Panel{p}
+	return []play.Panel{table}
 }

@@ -1,10 +1,12 @@
-// Package playgrounds puts the references into the playgrounds of package catalog. The folder
-// solutions has a case for each challenge that wins it.
+// Package playgrounds connects the reference implementations to the playgrounds that package
+// catalog describes. The directory solutions has a saved session that wins each challenge.
 //
-// With the build tags part and part_NAME it has only the playgrounds of one of [catalog.Parts].
+// By default, the package contains all playgrounds. To keep downloads small, the build tags "part"
+// and "part_NAME" together select only the playgrounds of one of the [catalog.Parts].
 package playgrounds
 
 import "6.824/main/lab/internal/play"
 
-// All are the playgrounds, by the IDs of their labs.
+// All maps the ID of each lab to the function that starts its playground. Each playground registers
+// itself in an init function, so that build tags can exclude it.
 var All = map[string]play.Start{}

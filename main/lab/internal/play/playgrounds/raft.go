@@ -10,10 +10,15 @@ import (
 	"6.824/raft/rafttest"
 )
 
-func startRaft(g *play.Playground) play.Lab {
-	return raftplay.Start(g, rafttest.Suite(rafttest.Implementation[*raft.Raft]{
-		Make: func(p rafttest.Peer) *raft.Raft {
-			return raft.Make(p.Ends, p.Me, p.Persister, p.ApplyCh, p.Simulated)
+func init() { All["raft"] = startRaft }
+
+// startRaft starts a cluster of the reference Raft, under the checks of its test suite.
+func startRaft(world *play.Playground) play.Lab {
+	reference := rafttest.Implementation[*raft.Raft]{
+		Make: func(peer rafttest.Peer) *raft.Raft {
+			return raft.Make(peer.Ends, peer.Me, peer.Persister, peer.ApplyCh, peer.Simulated)
 		},
-	}, labtest.Can(labtest.Machines, rafttest.PreVotes), labtest.Strict()))
+	}
+	features := labtest.Can(labtest.Machines, rafttest.PreVotes)
+	return raftplay.Start(world, rafttest.Suite(reference, features, labtest.Strict()))
 }

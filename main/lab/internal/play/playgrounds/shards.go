@@ -3,7 +3,6 @@
 package playgrounds
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
 
@@ -14,112 +13,156 @@ import (
 	"6.824/shardkv/shardtest"
 )
 
+func init() { All["shards"] = startShards }
+
 const (
-	administrator = "client/admin" // as the suite's player calls it
-	firstGroup    = 100
-	groups        = 3
-	groupSize     = 3
+	adminClient = "client/admin" // the suite's name for the client that changes the configuration
+	firstGID    = 100            // ID of the first replica group
+	numGroups   = 3
+	groupSize   = 3 // number of servers in each group, and in the controller
 )
 
-// shards is a sharded store: a controller and three groups, of which the first has joined.
-type shards struct {
-	*requests
-	rafts  rafts
-	joined map[int]bool               // by gid, as the administrator has asked for
-	latest map[int]shardkv.Transition // by gid
+// A shardsLab is a running playground of the sharded key/value store, package shardkv.
+type shardsLab struct {
+	statuses raftStatuses
+	picture  *shardsPicture
+	clients  *clientPool
+
+	// These maps are keyed by group ID.
+	hasJoined   map[int]bool               // membership as requested, even if not yet applied
+	groupStates map[int]shardkv.Transition // the most advanced state that a server has reported
 }
 
-func startShards(g *play.Playground) play.Lab {
-	states := followRafts(g)
-	picture := newShardsPicture(g, states)
+// startShards starts the controller and all groups. Only the first group joins initially.
+func startShards(world *play.Playground) play.Lab {
+	statuses := trackRaftStatuses(world)
+	lab := &shardsLab{
+		statuses:    statuses,
+		picture:     newShardsPicture(world, statuses),
+		hasJoined:   map[int]bool{},
+		groupStates: map[int]shardkv.Transition{},
+	}
 	suite := shardtest.Suite(shardtest.Implementation{
-		Server: func(p shardtest.Peer) shardtest.Server {
-			kv := shardkv.StartServer(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.GID, p.Ctrlers,
-				p.Dial, func(c *shardkv.Config) {
-					p.Simulated(&c.Config)
-					c.Observe = func(t shardkv.Transition) { p.Process.Report("moved", t) }
-				})
-			p.Serve(kv, kv.Raft())
-			picture.servers[p.Process.Name()] = kv
-			return kv
-		},
-		Clerk: func(d shardtest.Dialer) shardtest.Clerk {
-			return shardkv.MakeClerk(d.Ends, d.Dial)
+		Server: lab.startServer,
+		Clerk: func(dialer shardtest.Dialer) shardtest.Clerk {
+			return shardkv.MakeClerk(dialer.Ends, dialer.Dial)
 		},
 	})
-	s := &shards{rafts: states, joined: map[int]bool{}, latest: map[int]shardkv.Transition{}}
-	g.OnEvent(func(e sim.Event) {
-		if t, ok := e.State.(shardkv.Transition); ok && t.Moves > s.latest[t.GID].Moves {
-			s.latest[t.GID] = t
-		}
+	world.OnEvent(lab.recordGroupState)
+	const numServers = groupSize * (numGroups + 1) // includes the controller
+	player := world.StartScenario(suite, "TestJoinLeave", numServers)
+	lab.clients = newClientPool(world, player, plainValue)
+
+	// The suite fails unless some request completes within the first minute. After these initial
+	// requests, the user is free to stop all servers.
+	world.Go("opening", func(actor *sim.Actor) {
+		lab.reconfigure(actor, "join", firstGID, 0)
+		lab.clients.send(actor, clientNames[0], "put", map[string]any{"key": "a", "value": "1"})
 	})
-	s.requests = newRequests(g, playerOf(g, suite, "TestJoinLeave", groupSize*(1+groups)), asText)
-	// The suite expects a first answer within a minute. After that, the user may stop everything.
-	g.Go("opening", func(a *sim.Actor) {
-		s.change(a, "join", firstGroup, 0)
-		s.ask(a, clients[0], "put", map[string]any{"key": "a", "value": "1"})
-	})
-	return play.Lab{Do: s.do, Refuse: s.refuse, Node: s.describe, Panels: s.panels,
-		Clients: func() []string { return append([]string{administrator}, clients...) },
-		Extra:   picture.extra, Tell: suite.Tell()}
-}
-
-// groupOf returns the gid that an action of the administrator names, 0 for any other action.
-func groupOf(a play.Action) int {
-	gid, _ := strconv.Atoi(a.Text("group"))
-	return gid
-}
-
-func (s *shards) do(actor *sim.Actor, a play.Action) {
-	if groupOf(a) == 0 {
-		s.requests.do(actor, a)
-	} else if s.refuse(a) == nil {
-		s.change(actor, a.Op, groupOf(a), a.Int("shard"))
+	return play.Lab{
+		Perform:       lab.perform,
+		Validate:      lab.validate,
+		DescribeNode:  lab.describeNode,
+		DescribeEvent: suite.Tell(),
+		Clients:       func() []string { return append([]string{adminClient}, clientNames...) },
+		Panels:        lab.panels,
+		Extra:         lab.picture.view,
 	}
 }
 
-func (s *shards) change(a *sim.Actor, op string, gid, shard int) {
-	s.joined[gid] = op != "leave"
-	s.ask(a, administrator, op, map[string]any{"groups": []int{gid}, "shard": shard})
-}
-
-func (s *shards) refuse(a play.Action) *play.Text {
-	switch gid := groupOf(a); {
-	case gid == 0:
-		return s.requests.refuse(a)
-	case s.busy[administrator]:
-		return play.Say("play.requests.busy", "node", administrator)
-	case a.Op == "join" && s.joined[gid]:
-		return play.Say("play.shards.joined", "group", gid)
-	case a.Op != "join" && !s.joined[gid]:
-		return play.Say("play.shards.not-joined", "group", gid)
+// startServer starts or restarts one server of the reference implementation.
+func (l *shardsLab) startServer(peer shardtest.Peer) shardtest.Server {
+	configure := func(config *shardkv.Config) {
+		peer.Simulated(&config.Config)
+		config.Observe = func(t shardkv.Transition) { peer.Process.Report("moved", t) }
 	}
-	return nil
+	kv := shardkv.StartServer(peer.Ends, peer.Me, peer.Persister, peer.MaxRaftState, peer.GID,
+		peer.Ctrlers, peer.Dial, configure)
+	peer.Serve(kv, kv.Raft())
+	l.picture.servers[peer.Process.Name()] = kv
+	return kv
 }
 
-func (s *shards) describe(n *play.Node) {
-	s.requests.describe(n)
-	s.rafts.describe(n)
+// recordGroupState updates l.groupStates. It ignores the reports of servers that lag behind.
+func (l *shardsLab) recordGroupState(event sim.Event) {
+	state, ok := event.State.(shardkv.Transition)
+	if ok && state.Moves > l.groupStates[state.GID].Moves {
+		l.groupStates[state.GID] = state
+	}
 }
 
-// panels shows who keeps each shard, and who is about to.
-func (s *shards) panels() []play.Panel {
-	states := []shardkv.State{shardkv.Serving, shardkv.Awaiting, shardkv.Leaving, shardkv.Kept}
-	p := play.Table("play.shards.groups", "group", "configuration", "serving", "awaiting",
-		"leaving", "kept")
-	for gid := firstGroup; gid < firstGroup+groups; gid++ {
-		t := s.latest[gid]
-		row := play.Literals(gid, t.Num)
-		for _, state := range states {
-			var held []string
-			for shard := range shardctrler.NShards {
-				if t.States[shard] == state {
-					held = append(held, fmt.Sprint(shard))
-				}
-			}
-			row = append(row, play.Cell{Literal: strings.Join(held, " ")})
+// targetGroup returns the group ID of a join, leave or move. It reports false for other actions.
+func targetGroup(action play.Action) (int, bool) {
+	gid, err := strconv.Atoi(action.Text("group"))
+	return gid, err == nil
+}
+
+// perform sends a client's request, or changes the configuration.
+func (l *shardsLab) perform(actor *sim.Actor, action play.Action) {
+	gid, isReconfiguration := targetGroup(action)
+	if !isReconfiguration {
+		l.clients.perform(actor, action)
+		return
+	}
+	// Validate again, because another action at the same instant may have come first.
+	if l.validate(action) == nil {
+		l.reconfigure(actor, action.Op, gid, action.Int("shard"))
+	}
+}
+
+// reconfigure sends a join, leave or move to the controller. Only a move uses shard.
+func (l *shardsLab) reconfigure(actor *sim.Actor, op string, gid, shard int) {
+	l.hasJoined[gid] = op != "leave"
+	l.clients.send(actor, adminClient, op, map[string]any{"groups": []int{gid}, "shard": shard})
+}
+
+// validate returns the reason why an action is impossible right now, or nil.
+func (l *shardsLab) validate(action play.Action) *play.Text {
+	gid, isReconfiguration := targetGroup(action)
+	switch {
+	case !isReconfiguration:
+		return l.clients.validate(action)
+	case l.clients.isBusy[adminClient]:
+		return play.NewText("play.requests.busy", "node", adminClient)
+	case action.Op == "join" && l.hasJoined[gid]:
+		return play.NewText("play.shards.joined", "group", gid)
+	case action.Op != "join" && !l.hasJoined[gid]:
+		return play.NewText("play.shards.not-joined", "group", gid)
+	default:
+		return nil
+	}
+}
+
+func (l *shardsLab) describeNode(node *play.Node) {
+	l.clients.describeNode(node)
+	l.statuses.describeNode(node)
+}
+
+// panels returns a table of each group's shards by migration state, and the table of requests.
+func (l *shardsLab) panels() []play.Panel {
+	table := play.NewTable("play.shards.groups",
+		"group", "configuration", "serving", "awaiting", "leaving", "kept")
+	for gid := firstGID; gid < firstGID+numGroups; gid++ {
+		group := l.groupStates[gid]
+		table.Rows = append(table.Rows, play.LiteralCells(
+			gid,
+			group.Num,
+			listShards(group, shardkv.Serving),
+			listShards(group, shardkv.Awaiting),
+			listShards(group, shardkv.Leaving),
+			listShards(group, shardkv.Kept),
+		))
+	}
+	return []play.Panel{table, l.clients.panel()}
+}
+
+// listShards returns the numbers of the group's shards that are in a state, such as "0 3 7".
+func listShards(group shardkv.Transition, state shardkv.State) string {
+	var shards []string
+	for shard := range shardctrler.NShards {
+		if group.States[shard] == state {
+			shards = append(shards, strconv.Itoa(shard))
 		}
-		p.Rows = append(p.Rows, row)
 	}
-	return []play.Panel{p, s.panel()}
+	return strings.Join(shards, " ")
 }

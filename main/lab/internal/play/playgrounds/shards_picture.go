@@ -17,90 +17,127 @@ import (
 	"6.824/shardkv"
 )
 
-// shardsPicture collects what labs/shards.js draws.
+// A shardsPicture collects the data from which the page's labs/shards.js draws the sharded store.
 type shardsPicture struct {
-	*slips
-	rafts   rafts
-	servers map[string]*shardkv.ShardKV // the latest of each machine
-	plan    plan                        // the latest that the controller has given out
-	known   map[string]int              // the number of each client's plan
+	requests *requestTracker
+	statuses raftStatuses
+	servers  map[string]*shardkv.ShardKV // the latest incarnation of each server
+
+	latestConfig  configView     // the newest configuration that the controller has sent out
+	sentConfigs   map[callID]int // the configuration number in each reply to a client
+	clientConfigs map[string]int // the highest configuration number that each client has received
 }
 
-// A plan is a configuration.
-type plan struct {
+// A callID identifies an RPC.
+type callID struct {
+	client, server string
+	number         uint64
+}
+
+// A configView describes a configuration: the ID of the group that owns each shard.
+type configView struct {
 	Num    int                      `json:"num"`
 	Owners [shardctrler.NShards]int `json:"owners"`
 }
 
-// A team is the state of a group.
-type team struct {
-	Plan  int                      `json:"plan"`
-	Boxes [shardctrler.NShards]box `json:"boxes"`
+// A groupView describes the state of a replica group.
+type groupView struct {
+	ConfigNum int                            `json:"plan"`
+	Shards    [shardctrler.NShards]shardView `json:"boxes"`
 }
 
-// A box is a shard at one group.
-type box struct {
-	contents
-	State string `json:"state"`
+// A shardView describes one group's copy of a shard.
+type shardView struct {
+	dataView
+	State string `json:"state"` // the name of a shardkv.State
 }
 
-func newShardsPicture(g *play.Playground, states rafts) *shardsPicture {
-	p := &shardsPicture{slips: followSlips(g, "ShardKV.Write", asText), rafts: states,
-		servers: map[string]*shardkv.ShardKV{}, known: map[string]int{}}
-	type call struct {
-		client, server string
-		n              uint64
+// newShardsPicture returns a picture that is subscribed to the events of world.
+func newShardsPicture(world *play.Playground, statuses raftStatuses) *shardsPicture {
+	picture := &shardsPicture{
+		requests:      trackRequests(world, "ShardKV.Write", plainValue),
+		statuses:      statuses,
+		servers:       map[string]*shardkv.ShardKV{},
+		sentConfigs:   map[callID]int{},
+		clientConfigs: map[string]int{},
 	}
-	coming := map[call]int{} // the plans that were sent to clients
-	g.OnSent(func(m *labrpc.Event) {
-		if m.Method != "ShardCtrler.Read" || !m.Reply {
-			return
-		}
-		config := play.Peek[*shardctrler.Config](m.Body(), "Result", "Config")
-		if config == nil {
-			return
-		}
-		if config.Num > p.plan.Num {
-			p.plan = plan{config.Num, config.Shards}
-		}
-		if slices.Contains(clients, m.From) {
-			coming[call{m.From, m.To, m.N}] = config.Num
-		}
-	})
-	g.OnAll(func(e sim.Event) {
-		if num, ok := coming[call{e.Node, e.To, e.N}]; ok && e.Kind == trace.KindReturned {
-			p.known[e.Node] = max(p.known[e.Node], num)
-		}
-	})
-	return p
+	world.OnSent(picture.recordSentConfig)
+	world.OnAnyEvent(picture.recordReceivedConfig)
+	return picture
 }
 
-// team returns the state of the server that has applied most of a group's log.
-func (p *shardsPicture) team(gid int) (t team) {
-	ahead := fmt.Sprintf("g%d/0", gid)
-	for k := range groupSize {
-		if name := fmt.Sprintf("g%d/%d", gid, k); p.rafts[name].Applied > p.rafts[ahead].Applied {
-			ahead = name
-		}
+// recordSentConfig notes the configuration in a reply from the controller.
+func (p *shardsPicture) recordSentConfig(message *labrpc.Event) {
+	if message.Method != "ShardCtrler.Read" || !message.Reply {
+		return
 	}
-	machine := play.Peek[any](p.servers[ahead], "machine")
-	t.Plan = play.Peek[int](machine, "config", "Num")
-	for i, state := range play.Peek[[shardctrler.NShards]shardkv.State](machine, "states") {
-		t.Boxes[i].State = state.String()
+	config := play.Peek[*shardctrler.Config](message.Body(), "Result", "Config")
+	if config == nil {
+		return
+	}
+
+	if config.Num > p.latestConfig.Num {
+		p.latestConfig = configView{Num: config.Num, Owners: config.Shards}
+	}
+	if slices.Contains(clientNames, message.From) { // From is the caller, even in a reply
+		call := callID{client: message.From, server: message.To, number: message.N}
+		p.sentConfigs[call] = config.Num
+	}
+}
+
+// recordReceivedConfig notes that a reply with a configuration has reached its client.
+func (p *shardsPicture) recordReceivedConfig(event sim.Event) {
+	if event.Kind != trace.KindReturned {
+		return
+	}
+	call := callID{client: event.Node, server: event.To, number: event.N}
+	if num, ok := p.sentConfigs[call]; ok {
+		p.clientConfigs[event.Node] = max(p.clientConfigs[event.Node], num)
+	}
+}
+
+// view returns the JSON for the page. The keys are the names that the page's drawing uses.
+func (p *shardsPicture) view() any {
+	groups := map[int]groupView{}
+	for gid := firstGID; gid < firstGID+numGroups; gid++ {
+		groups[gid] = p.describeGroup(gid)
+	}
+	return map[string]any{
+		"plan":  p.latestConfig,
+		"teams": groups,
+		"known": p.clientConfigs,
+		"slips": p.requests.latest,
+	}
+}
+
+// describeGroup reads the state machine of the group's most up-to-date server.
+func (p *shardsPicture) describeGroup(gid int) groupView {
+	machine := play.Peek[any](p.mostUpToDateServer(gid), "machine")
+	states := play.Peek[[shardctrler.NShards]shardkv.State](machine, "states")
+	shards := reflect.ValueOf(play.Peek[any](machine, "shards")) // the element type is unexported
+
+	view := groupView{ConfigNum: play.Peek[int](machine, "config", "Num")}
+	for i, state := range states {
+		view.Shards[i].State = state.String()
 		if state == shardkv.Absent {
 			continue
 		}
-		shard := reflect.ValueOf(play.Peek[any](machine, "shards")).Index(i).Interface()
-		t.Boxes[i].contents = p.contents(play.Peek[*store.Map](shard, "pairs").From(""),
-			play.Peek[*rsm.Sessions[store.Result]](shard, "sessions"))
+		shard := shards.Index(i).Interface()
+		pairs := play.Peek[*store.Map](shard, "pairs").From("")
+		sessions := play.Peek[*rsm.Sessions[store.Result]](shard, "sessions")
+		view.Shards[i].dataView = p.requests.describeData(pairs, sessions)
 	}
-	return t
+	return view
 }
 
-func (p *shardsPicture) extra() any {
-	teams := map[int]team{}
-	for gid := firstGroup; gid < firstGroup+groups; gid++ {
-		teams[gid] = p.team(gid)
+// mostUpToDateServer returns the server of the group that has applied the most log entries.
+func (p *shardsPicture) mostUpToDateServer(gid int) *shardkv.ShardKV {
+	best := ""
+	for i := range groupSize {
+		name := fmt.Sprintf("g%d/%d", gid, i)
+		if best == "" || p.statuses[name].Applied > p.statuses[best].Applied {
+			best = name
+		}
 	}
-	return map[string]any{"plan": p.plan, "teams": teams, "known": p.known, "slips": p.latest}
+	return p.servers[best]
 }

@@ -9,80 +9,88 @@ import (
 	"6.824/kvraft/kvtest"
 	"6.824/labrpc/labtest/sim"
 	"6.824/main/lab/internal/play"
-	"6.824/raft"
 	"6.824/raft/rafttest"
 )
 
-// startStore starts three servers, whose logs are so short that a person sees snapshots.
-func startStore(g *play.Playground) play.Lab {
-	const servers, maxRaftState, fill = 3, 1000, 20
-	states := followRafts(g)
-	read := func(answer any) string { return answer.(kvtest.Answer).Value }
-	picture := newStorePicture(g, states, read)
-	r := newRequests(g, kvtest.ByHand(g.World, kvtest.Implementation{
-		Server: func(p kvtest.Peer) kvtest.Server {
-			p.FollowerReads = false // whatever the seed
-			kv := kvraft.StartKVServer(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.Simulated)
-			p.Serve(kv, kv.Raft())
-			picture.servers[p.Process.Name()] = kv
-			return kv
-		},
-		Clerk: func(d kvtest.Dialer) kvtest.Clerk { return kvraft.MakeClerk(d.Ends) },
-	}, servers, maxRaftState), read)
-	g.Go("opening", func(a *sim.Actor) {
-		r.ask(a, clients[0], "put", map[string]any{"key": "x", "value": "a"})
-		r.ask(a, clients[1], "get", map[string]any{"key": "x"})
+func init() { All["store"] = startStore }
+
+const (
+	numStoreServers = 3
+
+	// maxRaftState is the log size in bytes that triggers a snapshot. It is small enough for the
+	// user to see snapshots happen.
+	maxRaftState = 1000
+
+	// numFillWrites is the number of writes that the control "fill" sends.
+	numFillWrites = 20
+)
+
+// A storeLab is a running playground of the replicated key/value store, package kvraft.
+type storeLab struct {
+	statuses raftStatuses
+	picture  *storePicture
+	clients  *clientPool
+}
+
+// startStore starts the servers, and sends an initial put and get.
+func startStore(world *play.Playground) play.Lab {
+	statuses := trackRaftStatuses(world)
+	lab := &storeLab{statuses: statuses, picture: newStorePicture(world, statuses)}
+	impl := kvtest.Implementation{
+		Server: lab.startServer,
+		Clerk:  func(dialer kvtest.Dialer) kvtest.Clerk { return kvraft.MakeClerk(dialer.Ends) },
+	}
+	player := kvtest.ByHand(world.World, impl, numStoreServers, maxRaftState)
+	lab.clients = newClientPool(world, player, storeValue)
+
+	world.Go("opening", func(actor *sim.Actor) {
+		lab.clients.send(actor, clientNames[0], "put", map[string]any{"key": "x", "value": "a"})
+		lab.clients.send(actor, clientNames[1], "get", map[string]any{"key": "x"})
 	})
 	return play.Lab{
-		Do: func(actor *sim.Actor, a play.Action) {
-			if a.Op != "fill" {
-				r.do(actor, a)
-				return
-			}
-			for i := range fill {
-				r.ask(actor, a.Node, "put", map[string]any{"key": "n", "value": fmt.Sprint(i + 1)})
-			}
-		},
-		Node: func(n *play.Node) {
-			r.describe(n)
-			if s, ok := states.describe(n); ok {
-				n.Lines = []*play.Text{
-					play.Say("play.raft.log", "last", s.LastIndex, "commit", s.CommitIndex),
-					play.Say("play.store.snapshot", "index", s.SnapshotIndex)}
-			}
-		},
-		Refuse:  r.refuse,
-		Clients: func() []string { return clients },
-		Panels:  func() []play.Panel { return []play.Panel{r.panel()} },
-		Extra:   picture.extra,
-		Tell:    rafttest.TellLeaders(),
+		Perform:       lab.perform,
+		Validate:      lab.clients.validate,
+		DescribeNode:  lab.describeNode,
+		DescribeEvent: rafttest.TellLeaders(),
+		Clients:       func() []string { return clientNames },
+		Panels:        func() []play.Panel { return []play.Panel{lab.clients.panel()} },
+		Extra:         lab.picture.view,
 	}
 }
 
-// rafts are the states of the Rafts under a service, by machine.
-type rafts map[string]raft.Status
+// storeValue extracts the value from the result of a get.
+func storeValue(result any) string { return result.(kvtest.Answer).Value }
 
-func followRafts(g *play.Playground) rafts {
-	states := rafts{}
-	g.OnAll(func(e sim.Event) {
-		if t, ok := e.State.(raft.Transition); ok {
-			states[e.Node] = t.Status
+// startServer starts or restarts one server of the reference implementation.
+func (l *storeLab) startServer(peer kvtest.Peer) kvtest.Server {
+	peer.FollowerReads = false // the suite would enable them for some seeds
+	kv := kvraft.StartKVServer(
+		peer.Ends, peer.Me, peer.Persister, peer.MaxRaftState, peer.Simulated)
+	peer.Serve(kv, kv.Raft())
+	l.picture.servers[peer.Process.Name()] = kv
+	return kv
+}
+
+// perform sends one request, or a series of puts for the control "fill".
+func (l *storeLab) perform(actor *sim.Actor, action play.Action) {
+	if action.Op != "fill" {
+		l.clients.perform(actor, action)
+		return
+	}
+	for i := range numFillWrites {
+		args := map[string]any{"key": "n", "value": fmt.Sprint(i + 1)}
+		l.clients.send(actor, action.Node, "put", args)
+	}
+}
+
+// describeNode sets the role of a node. For a server, it adds the state of the log.
+func (l *storeLab) describeNode(node *play.Node) {
+	l.clients.describeNode(node)
+	l.statuses.describeNode(node)
+	if status, isServer := l.statuses[node.ID]; isServer {
+		node.Lines = []*play.Text{
+			play.NewText("play.raft.log", "last", status.LastIndex, "commit", status.CommitIndex),
+			play.NewText("play.store.snapshot", "index", status.SnapshotIndex),
 		}
-	})
-	return states
-}
-
-// describe gives a server its role, and returns its state. ok is false for a client.
-func (states rafts) describe(n *play.Node) (s raft.Status, ok bool) {
-	s, ok = states[n.ID]
-	switch {
-	case !ok || n.State == "down":
-	case s.Role == raft.Leader:
-		n.Role, n.Tone = "play.raft.leader", "lead"
-	case s.Role == raft.Follower:
-		n.Role = "play.raft.follower"
-	default:
-		n.Role, n.Tone = "play.raft.candidate", "busy"
 	}
-	return s, ok
 }

@@ -18,117 +18,167 @@ import (
 	"6.824/raft/rsm"
 )
 
-// storePicture collects what labs/store.js draws.
+// A storePicture collects the data from which the page's labs/store.js draws the key/value store.
+//
+// Servers report only the terms of their log entries. The picture learns the commands from
+// AppendEntries messages, and matches them to the entries by index and term.
 type storePicture struct {
-	*slips
-	rafts   rafts
-	servers map[string]*kvraft.KVServer // the latest of each machine
-	terms   map[string]map[int]int      // of the entries, by machine and index
-	// commands are the entries that a leader has sent, by index and term.
-	commands map[[2]int]line
-	logged   map[rsm.Request]int // the least index at which a request was sent
+	requests   *requestTracker
+	statuses   raftStatuses
+	servers    map[string]*kvraft.KVServer // the latest incarnation of each server
+	logTerms   map[string]map[int]int      // logTerms[server][index] is the term of that entry
+	entries    map[entryID]entryView       // every entry that a leader has sent
+	firstIndex map[rsm.Request]int         // the lowest log index at which each write has appeared
 }
 
-// A line is a log entry. Besides the clients' operations, Op may be "open" for a new session,
-// "noop", or "" if no message has shown the entry yet.
-type line struct {
-	slip
-	Index     int  `json:"index"`
-	Committed bool `json:"committed,omitempty"`
-	Again     bool `json:"again,omitempty"` // its request was logged before
+// An entryID identifies a Raft log entry.
+type entryID struct{ index, term int }
+
+// An entryView describes a log entry. Its Op is "put", "append", "open" for a new session, "noop",
+// or "" if the entry has not appeared in any message yet.
+type entryView struct {
+	requestView
+	Index       int  `json:"index"`
+	IsCommitted bool `json:"committed,omitempty"`
+	IsDuplicate bool `json:"again,omitempty"` // the same request is also at a lower index
 }
 
-// A desk is the state of a server.
-type desk struct {
-	contents
-	Snapshot int    `json:"snapshot"` // the last index that it covers
-	Log      []line `json:"log"`      // the last entries after that
+// A serverView describes the state machine and the log of one server.
+type serverView struct {
+	dataView
+	SnapshotIndex int         `json:"snapshot"`
+	Log           []entryView `json:"log"` // the last few entries after the snapshot
 }
 
-func newStorePicture(g *play.Playground, states rafts, read func(any) string) *storePicture {
-	p := &storePicture{slips: followSlips(g, "KVServer.Write", read), rafts: states,
-		servers: map[string]*kvraft.KVServer{}, terms: map[string]map[int]int{},
-		commands: map[[2]int]line{}, logged: map[rsm.Request]int{}}
-	g.OnAll(func(e sim.Event) {
-		if t, ok := e.State.(raft.Transition); ok {
-			if p.terms[e.Node] == nil {
-				p.terms[e.Node] = map[int]int{}
-			}
-			for k, entry := range t.Log {
-				p.terms[e.Node][t.From+k] = entry.Term
-			}
-		}
-	})
-	g.OnSent(func(m *labrpc.Event) {
-		if m.Method != "Raft.AppendEntries" || m.Reply {
-			return
-		}
-		args := m.Body().(*consensus.AppendEntriesArgs)
-		for k, entry := range args.Entries {
-			p.learn(args.PrevLogIndex+1+k, entry.Term, entry.NoOp, entry.Data)
-		}
-	})
-	return p
+// newStorePicture returns a picture that is subscribed to the events of world.
+func newStorePicture(world *play.Playground, statuses raftStatuses) *storePicture {
+	picture := &storePicture{
+		requests:   trackRequests(world, "KVServer.Write", storeValue),
+		statuses:   statuses,
+		servers:    map[string]*kvraft.KVServer{},
+		logTerms:   map[string]map[int]int{},
+		entries:    map[entryID]entryView{},
+		firstIndex: map[rsm.Request]int{},
+	}
+	world.OnAnyEvent(picture.recordTerms)
+	world.OnSent(picture.recordEntries)
+	return picture
 }
 
-// learn puts a log entry into words.
-func (p *storePicture) learn(index, term int, noOp bool, data []byte) {
-	l := line{Index: index}
-	if noOp {
-		l.Op = "noop"
-	} else if r, op := decodeCommand(data); r.Session == 0 {
-		l.Op = "open"
-	} else {
-		names := map[store.Kind]string{store.Put: "put", store.Append: "append"}
-		l.slip = slip{Client: p.owners[r.Session], No: r.Seq, Op: names[op.Kind], Key: op.Key,
-			Value: op.Value}
-		if first, ok := p.logged[r]; ok && first < index {
-			l.Again = true
+// recordTerms updates p.logTerms when a server reports a change to its log.
+func (p *storePicture) recordTerms(event sim.Event) {
+	transition, ok := event.State.(raft.Transition)
+	if !ok {
+		return
+	}
+	if p.logTerms[event.Node] == nil {
+		p.logTerms[event.Node] = map[int]int{}
+	}
+	for i, entry := range transition.Log {
+		p.logTerms[event.Node][transition.From+i] = entry.Term
+	}
+}
+
+// recordEntries adds the entries of an AppendEntries request to p.entries.
+func (p *storePicture) recordEntries(message *labrpc.Event) {
+	if message.Method != "Raft.AppendEntries" || message.Reply {
+		return
+	}
+	args := message.Body().(*consensus.AppendEntriesArgs)
+	for i, entry := range args.Entries {
+		id := entryID{index: args.PrevLogIndex + 1 + i, term: entry.Term}
+		if entry.NoOp {
+			p.entries[id] = entryView{requestView: requestView{Op: "noop"}}
 		} else {
-			p.logged[r] = index
+			p.recordCommand(id, entry.Data)
 		}
 	}
-	p.commands[[2]int{index, term}] = l
 }
 
+var writeOpNames = map[store.Kind]string{store.Put: "put", store.Append: "append"}
+
+// recordCommand decodes the command of one log entry, and adds the entry to p.entries.
+func (p *storePicture) recordCommand(id entryID, data []byte) {
+	request, op := decodeCommand(data)
+	if request.Session == 0 {
+		p.entries[id] = entryView{requestView: requestView{Op: "open"}}
+		return
+	}
+
+	firstIndex, isKnown := p.firstIndex[request]
+	isDuplicate := isKnown && firstIndex < id.index
+	if !isDuplicate {
+		p.firstIndex[request] = id.index
+	}
+	write := requestView{
+		Client: p.requests.sessionOwners[request.Session],
+		Seq:    request.Seq,
+		Op:     writeOpNames[op.Kind],
+		Key:    op.Key,
+		Value:  op.Value,
+	}
+	p.entries[id] = entryView{requestView: write, IsDuplicate: isDuplicate}
+}
+
+// opCodec decodes a store.Op. The store itself encodes this type, so CodecFor cannot fail.
 var opCodec, _ = labgob.CodecFor(reflect.TypeFor[store.Op]())
 
-// decodeCommand reads the data of a log entry, whose layout is in raft/rsm/command.go. Only a
+// decodeCommand decodes the data of a log entry; raft/rsm/command.go defines the layout. Only a
 // write has a session and an operation.
-func decodeCommand(data []byte) (r rsm.Request, op store.Op) {
-	// Raft's mark for raw bytes and rsm's for a header precede the header's two versions, the
-	// session, the request's number, and the session to close.
-	const marks = 2
-	var numbers [5]int64
-	data = data[marks:]
-	for i := range numbers {
-		n, size := binary.Varint(data)
-		numbers[i], data = n, data[size:]
+func decodeCommand(data []byte) (rsm.Request, store.Op) {
+	const numTagBytes = 2 // Raft and package rsm each prepend one byte that identifies the format
+	data = data[numTagBytes:]
+	readVarint := func() int64 {
+		value, size := binary.Varint(data)
+		data = data[size:]
+		return value
 	}
-	r = (rsm.Request{Session: numbers[2], Seq: numbers[3]})
-	if r.Session > 0 {
-		_ = opCodec.Decode(data, &op) // or else the page shows a question mark
+
+	var request rsm.Request
+	readVarint() // skip the header's two version numbers
+	readVarint()
+	request.Session = readVarint()
+	request.Seq = readVarint()
+	readVarint() // skip the ID of the session to close
+
+	var op store.Op
+	if request.Session > 0 {
+		_ = opCodec.Decode(data, &op) // on failure, the page shows a question mark
 	}
-	return r, op
+	return request, op
 }
 
-func (p *storePicture) extra() any {
-	const mostLines = 6
-	desks := map[string]desk{}
-	for name, kv := range p.servers {
-		pairs := play.Peek[interface {
-			From(key string) iter.Seq[store.Pair]
-		}](kv.Server, "machine")
-		sessions := play.Peek[*rsm.Sessions[store.Result]](kv.Server, "rsm", "sessions")
-		s := p.rafts[name]
-		d := desk{p.contents(pairs.From(""), sessions), s.SnapshotIndex, []line{}}
-		for i := max(s.SnapshotIndex, s.LastIndex-mostLines) + 1; i <= s.LastIndex; i++ {
-			l := p.commands[[2]int{i, p.terms[name][i]}]
-			l.Index = i
-			l.Committed = i <= s.CommitIndex
-			d.Log = append(d.Log, l)
-		}
-		desks[name] = d
+// view returns the JSON for the page, which draws servers as desks and requests as paper slips.
+func (p *storePicture) view() any {
+	servers := map[string]serverView{}
+	for name := range p.servers {
+		servers[name] = p.describeServer(name)
 	}
-	return map[string]any{"desks": desks, "slips": p.latest}
+	return map[string]any{"desks": servers, "slips": p.requests.latest}
+}
+
+// describeServer reads the named server's state machine, and adds the end of its log.
+func (p *storePicture) describeServer(name string) serverView {
+	const maxEntries = 6
+	type stateMachine interface {
+		From(key string) iter.Seq[store.Pair]
+	}
+	server := p.servers[name].Server
+	pairs := play.Peek[stateMachine](server, "machine").From("")
+	sessions := play.Peek[*rsm.Sessions[store.Result]](server, "rsm", "sessions")
+
+	status := p.statuses[name]
+	view := serverView{
+		dataView:      p.requests.describeData(pairs, sessions),
+		SnapshotIndex: status.SnapshotIndex,
+		Log:           []entryView{}, // encoded as [] rather than null
+	}
+	first := max(status.SnapshotIndex, status.LastIndex-maxEntries) + 1
+	for index := first; index <= status.LastIndex; index++ {
+		entry := p.entries[entryID{index: index, term: p.logTerms[name][index]}]
+		entry.Index = index
+		entry.IsCommitted = index <= status.CommitIndex
+		view.Log = append(view.Log, entry)
+	}
+	return view
 }

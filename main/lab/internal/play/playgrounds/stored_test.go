@@ -26,7 +26,7 @@ func TestOldLinksShowTheSameHistory(t *testing.T) {
 		digest, link, _ := strings.Cut(strings.TrimSpace(line), " ")
 		var notice *play.Text
 		if now, changed := changedDigests[digest]; changed {
-			digest, notice = now, play.Say("play.notice.release")
+			digest, notice = now, play.NewText("play.notice.release")
 		}
 		require.Equal(t, notice, u.Must(play.Command{Cmd: "open", Link: link}).Notice, link)
 		require.NotEmpty(t, u.Actions, link)

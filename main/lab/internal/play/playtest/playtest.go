@@ -1,4 +1,4 @@
-// Package playtest drives a playground in a test, as the page does.
+// Package playtest lets tests drive a playground with the same commands that the web page sends.
 package playtest
 
 import (
@@ -11,55 +11,63 @@ import (
 	"6.824/main/lab/internal/play/catalog"
 )
 
-// Session is an open playground. It runs the reference, also in a setup that names a mutant.
+// A Session is an open playground. It always runs the unmodified reference implementation, even if
+// the setup asks for a mutant (a variant with a deliberate bug).
 type Session struct {
-	play.Reply // the latest that has a frame
+	play.Reply // the most recent reply that contained a frame
 
 	t      *testing.T
 	engine *play.Engine
 }
 
-// Open opens a playground until the end of the test.
+// Open starts the given setup of a lab. The session is closed when the test ends.
 func Open(t *testing.T, playgrounds map[string]play.Start, lab, setup string) *Session {
 	t.Helper()
-	s := &Session{t: t, engine: &play.Engine{T: t, Labs: catalog.Labs, Playgrounds: playgrounds,
-		Mutant: catalog.Find(lab).Setup(setup).Place()}}
-	t.Cleanup(s.engine.Close)
-	s.Must(play.Command{Cmd: "open", Lab: lab, Setup: setup})
-	return s
-}
-
-// Do performs a command.
-func (s *Session) Do(c play.Command) play.Reply {
-	r := s.engine.Do(c)
-	if r.Frame != nil {
-		s.Reply = r
+	engine := &play.Engine{
+		T:           t,
+		Labs:        catalog.Labs,
+		Playgrounds: playgrounds,
+		// Pretend that the mutant is enabled, so that the engine does not ask for a restart.
+		Mutant: catalog.Find(lab).Setup(setup).Place(),
 	}
-	return r
+	t.Cleanup(engine.Close)
+
+	session := &Session{t: t, engine: engine}
+	session.Must(play.Command{Cmd: "open", Lab: lab, Setup: setup})
+	return session
 }
 
-// Must performs a command that must not be refused.
-func (s *Session) Must(c play.Command) play.Reply {
+// Do executes a command and returns the reply, which may contain an error.
+func (s *Session) Do(command play.Command) play.Reply {
+	reply := s.engine.Do(command)
+	if reply.Frame != nil {
+		s.Reply = reply
+	}
+	return reply
+}
+
+// Must is like Do, but fails the test if the engine rejects the command.
+func (s *Session) Must(command play.Command) play.Reply {
 	s.t.Helper()
-	r := s.Do(c)
-	require.Nil(s.t, r.Error, "%+v: %v", c, r.Error)
-	require.Nil(s.t, r.Restart, "%+v", c)
-	return r
+	reply := s.Do(command)
+	require.Nil(s.t, reply.Error, "%+v: %v", command, reply.Error)
+	require.Nil(s.t, reply.Restart, "%+v", command)
+	return reply
 }
 
-// Run lets time pass.
+// Run advances virtual time by d.
 func (s *Session) Run(d time.Duration) {
 	s.t.Helper()
 	s.Must(play.Command{Cmd: "run", For: d})
 }
 
-// Act uses a control on a node, or on the world if node is "".
+// Act invokes the control op on a node, or on the whole simulation if node is "".
 func (s *Session) Act(op, node string, arg map[string]any) {
 	s.t.Helper()
 	s.Must(play.Command{Cmd: "act", Action: play.Action{Op: op, Node: node, Arg: arg}})
 }
 
-// Export returns the case so far.
+// Export saves the session so far. The reply has the case file, its link and the history's digest.
 func (s *Session) Export() play.Reply {
 	s.t.Helper()
 	return s.Must(play.Command{Cmd: "export"})

@@ -1,4 +1,5 @@
-// Program is the playgrounds' program, which lab builds for the browser and for lab replay.
+// Program runs the playground engine with the reference implementations. The lab command compiles
+// it to WebAssembly for the website, and natively for "lab replay".
 package main
 
 import (
@@ -7,4 +8,6 @@ import (
 	"6.824/main/lab/internal/play/playgrounds"
 )
 
-func main() { play.Main(play.Engine{Labs: catalog.Labs, Playgrounds: playgrounds.All}) }
+func main() {
+	play.Main(play.Engine{Labs: catalog.Labs, Playgrounds: playgrounds.All})
+}

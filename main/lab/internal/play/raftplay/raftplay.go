@@ -1,5 +1,5 @@
-// Package raftplay is the playground of any Raft that has a suite: the reference, or one that
-// was written for the course. The suite's own player drives it, with the suite's checks.
+// Package raftplay implements the Raft playground, both for the reference implementation and for a
+// student's Raft. It reuses the cluster setup and the checks of the test suite, package rafttest.
 package raftplay
 
 import (
@@ -13,125 +13,155 @@ import (
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/lab/internal/play"
+	"6.824/main/lab/internal/play/catalog"
 	"6.824/raft"
 	"6.824/raft/rafttest"
 )
 
-// scenario names the scenario whose player drives the playground. That scenario takes no snapshots.
-const scenario = "TestFigure8Exactly"
+const (
+	// baseScenario is the scenario of the suite whose cluster the playground uses. It takes no
+	// snapshots, so the whole log stays visible.
+	baseScenario = "TestFigure8Exactly"
 
-// longestTimeout is the longest election timeout of the reference.
-const longestTimeout = 600 * time.Millisecond
+	// maxElectionTimeout is the longest election timeout of the reference implementation.
+	maxElectionTimeout = 600 * time.Millisecond
+)
 
-// A cluster is a running playground.
+// A cluster is a running Raft playground.
 type cluster struct {
-	g       *play.Playground
-	suite   *labtest.Suite
-	servers rafttest.Servers
-	play    func(*sim.Actor, sim.Operation)
-	states  map[string]raft.Status // as the events tell
-	ops     atomic.Int64           // how many puts and gets there were
+	world    *play.Playground
+	suite    *labtest.Suite
+	servers  rafttest.Servers
+	player   play.Player            // passes client operations to the suite
+	statuses map[string]raft.Status // the last reported status of each server
+	lastOpID atomic.Int64           // ID of the latest put or get
 }
 
-// serversOf names five servers, or three where these are enough for the challenge.
-func serversOf(g *play.Playground) rafttest.Servers {
-	n := 3
-	if !g.Setup.Challenge() || g.Setup.ID == "figure-8" {
-		n = 5
+// Start starts a cluster of the Raft implementation that suite tests.
+func Start(world *play.Playground, suite *labtest.Suite) play.Lab {
+	c := &cluster{
+		world:    world,
+		suite:    suite,
+		servers:  serverNames(world.Setup),
+		statuses: map[string]raft.Status{},
 	}
-	return rafttest.MakeServers("raft", n)
+	world.OnAnyEvent(c.trackStatus)
+	c.player = world.StartScenario(suite, baseScenario, len(c.servers))
+
+	return play.Lab{
+		Perform:       c.perform,
+		Validate:      c.validate,
+		DescribeNode:  func(node *play.Node) { describeServer(node, c.statuses[node.ID], nil) },
+		DescribeEvent: suite.Tell(),
+		TimeoutJump:   c.timeoutJump,
+		Clients:       func() []string { return nil }, // the user calls the servers directly
+	}
 }
 
-// Start starts the servers of a suite.
-func Start(g *play.Playground, suite *labtest.Suite) play.Lab {
-	c := &cluster{g: g, suite: suite, servers: serversOf(g), states: map[string]raft.Status{}}
-	g.OnAll(func(e sim.Event) {
-		if t, ok := e.State.(raft.Transition); ok {
-			c.states[e.Node] = t.Status
-		} else if e.Kind == trace.KindRestart {
-			s := c.states[e.Node]
-			s.Role = raft.Follower
-			c.states[e.Node] = s
-		}
-	})
-	i := slices.IndexFunc(suite.Scenarios,
-		func(sc labtest.Scenario) bool { return sc.Name == scenario })
-	c.play = suite.Scenarios[i].Play(g.World, len(c.servers))
-	return play.Lab{Do: c.do, Refuse: c.refuse, Node: c.describe, Leap: c.leap, Tell: suite.Tell(),
-		Clients: func() []string { return nil }}
+// serverNames returns the servers of a setup. There are five, except in the challenges that can be
+// won with three.
+func serverNames(setup *catalog.Setup) rafttest.Servers {
+	if setup.Challenge() && setup.ID != "figure-8" {
+		return rafttest.MakeServers("raft", 3)
+	}
+	return rafttest.MakeServers("raft", 5)
 }
 
-func (c *cluster) do(actor *sim.Actor, a play.Action) {
+// trackStatus keeps c.statuses up to date.
+func (c *cluster) trackStatus(event sim.Event) {
+	if transition, ok := event.State.(raft.Transition); ok {
+		c.statuses[event.Node] = transition.Status
+	} else if event.Kind == trace.KindRestart {
+		status := c.statuses[event.Node]
+		status.Role = raft.Follower
+		c.statuses[event.Node] = status
+	}
+}
+
+// perform translates the user's action into an operation of the suite, and executes it. The
+// operation "start" appends a command to the log, whereas "read" bypasses the log.
+func (c *cluster) perform(actor *sim.Actor, action play.Action) {
 	op := "start"
-	arg := any(nil)
-	switch a.Op {
+	var arg any
+	switch action.Op {
 	case "transfer":
-		op, arg = a.Op, slices.Index(c.servers, a.Text("to"))
+		op = "transfer"
+		arg = slices.Index(c.servers, action.Text("to"))
 	case "put":
-		arg = rafttest.Op{ID: int(c.ops.Add(1)), Put: true, Value: a.Int("value")}
+		arg = rafttest.Op{ID: int(c.lastOpID.Add(1)), Put: true, Value: action.Int("value")}
 	case "get":
-		arg = (rafttest.Op{ID: int(c.ops.Add(1))})
+		arg = rafttest.Op{ID: int(c.lastOpID.Add(1))}
 		if c.suite.Has(rafttest.Reads) {
 			op = "read"
 		}
 	}
-	text, _ := json.Marshal(arg) // of numbers
-	c.play(actor, sim.Operation{Op: op, Node: a.Node, Arg: text})
+	encodedArg, _ := json.Marshal(arg) // marshaling integers and booleans cannot fail
+	c.player(actor, sim.Operation{Op: op, Node: action.Node, Arg: encodedArg})
 }
 
-// refuse refuses requests that the server would refuse. Any server of the reference reads.
-func (c *cluster) refuse(a play.Action) *play.Text {
-	if a.Op != "put" && a.Op != "get" && a.Op != "transfer" {
+// validate rejects the requests that the target server is known to be unable to accept.
+func (c *cluster) validate(action play.Action) *play.Text {
+	if action.Op != "put" && action.Op != "get" && action.Op != "transfer" {
 		return nil
 	}
-	m := c.g.Machine(a.Node)
-	switch {
-	case m == nil || !m.Up() || (a.Op == "transfer" && (m.Paused() || a.Text("to") == a.Node)):
-		return play.Say("play.error.now", "op", a.Op)
-	case (a.Op == "get" && c.suite.Has(rafttest.Reads)) || c.suite.Foreign:
-		return nil
-	case c.states[a.Node].Role != raft.Leader:
-		return play.Say("play.raft.not-leader", "node", a.Node)
+	machine := c.world.Machine(action.Node)
+	if machine == nil || !machine.Up() {
+		return play.NewText("play.error.now", "op", action.Op)
 	}
-	return nil
+	if action.Op == "transfer" && (machine.Paused() || action.Text("to") == action.Node) {
+		return play.NewText("play.error.now", "op", action.Op)
+	}
+
+	anyServerAccepts := action.Op == "get" && c.suite.Has(rafttest.Reads)
+	isRoleUncertain := c.suite.Foreign // a student's Raft does not report its role
+	if anyServerAccepts || isRoleUncertain || c.statuses[action.Node].Role == raft.Leader {
+		return nil
+	}
+	return play.NewText("play.raft.not-leader", "node", action.Node)
 }
 
-func (c *cluster) describe(n *play.Node) { describe(n, c.states[n.ID], nil) }
+// timeoutJump advances a candidate's clock far enough to start a new election. At its next
+// deadline, the candidate would only resend its vote requests.
+func (c *cluster) timeoutJump(node string) time.Duration {
+	if role := c.statuses[node].Role; role == raft.Candidate || role == raft.PreCandidate {
+		return maxElectionTimeout
+	}
+	return 0
+}
 
-// describe gives a node its role and its lines. What is guessed gets a question mark.
-func describe(n *play.Node, s raft.Status, guessed []string) {
-	number := func(part string, value int) string {
-		if slices.Contains(guessed, part) {
+// describeServer sets the role and the captions of node. The values that are listed in guessed get
+// a question mark; see [State.Guessed].
+func describeServer(node *play.Node, status raft.Status, guessed []string) {
+	formatValue := func(name string, value int) string {
+		if slices.Contains(guessed, name) {
 			return fmt.Sprint(value, "?")
 		}
 		return fmt.Sprint(value)
 	}
-	n.Lines = []*play.Text{play.Say("play.raft.term", "term", number("term", s.Term)),
-		play.Say("play.raft.log", "last", number("log", s.LastIndex),
-			"commit", number("commit", s.CommitIndex))}
-	if n.State == "down" {
+	node.Lines = []*play.Text{
+		play.NewText("play.raft.term", "term", formatValue(guessedTerm, status.Term)),
+		play.NewText("play.raft.log",
+			"last", formatValue(guessedLog, status.LastIndex),
+			"commit", formatValue(guessedCommit, status.CommitIndex)),
+	}
+	if node.State == play.NodeDown {
 		return
 	}
-	switch s.Role {
-	case raft.Leader:
-		n.Role, n.Tone = "play.raft.leader", "lead"
-	case raft.Candidate:
-		n.Role, n.Tone = "play.raft.candidate", "busy"
-	case raft.PreCandidate:
-		n.Role, n.Tone = "play.raft.pre-candidate", "busy"
-	default:
-		n.Role = "play.raft.follower"
-	}
-	if slices.Contains(guessed, "role") {
-		n.Role += ".guessed"
-	}
-}
 
-// leap moves a candidate's clock far enough for another election. The candidate's next deadline
-// would only make it resend its requests for votes.
-func (c *cluster) leap(node string) time.Duration {
-	if role := c.states[node].Role; role == raft.Candidate || role == raft.PreCandidate {
-		return longestTimeout
+	switch status.Role {
+	case raft.Leader:
+		node.Role = "play.raft.leader"
+		node.Tone = play.ToneLeader
+	case raft.Candidate:
+		node.Role = "play.raft.candidate"
+		node.Tone = play.ToneBusy
+	case raft.PreCandidate:
+		node.Role = "play.raft.pre-candidate"
+		node.Tone = play.ToneBusy
+	default:
+		node.Role = "play.raft.follower"
 	}
-	return 0
+	if slices.Contains(guessed, guessedRole) {
+		node.Role += ".guessed"
+	}
 }

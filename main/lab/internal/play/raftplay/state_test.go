@@ -17,9 +17,9 @@ type entry struct {
 
 // leading returns the state of a Raft that has been made, and then has changed into a leader.
 func leading(rf any, lead func()) State {
-	r := reader{servers: 3, roles: Roles{{"follower", 1}, {"leader", uint8(6)}, {"leader", "l"},
-		{"leader", 7}, {"candidate", 7}}}
-	r.meet(reflect.ValueOf(rf))
+	r := stateReader{numServers: 3, roles: Roles{{"follower", 1}, {"leader", uint8(6)},
+		{"leader", "l"}, {"leader", 7}, {"candidate", 7}}}
+	r.calibrate(reflect.ValueOf(rf))
 	lead()
 	return r.read(reflect.ValueOf(rf),
 		State{Role: raft.Leader, Term: 9, VotedFor: 2, Log: []int{9}, Commit: 9})

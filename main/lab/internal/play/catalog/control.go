@@ -1,0 +1,74 @@
+package catalog
+
+// A Control is an operation that the user can invoke. The page shows it as a button or a form.
+type Control struct {
+	Op     string  // name of the operation, such as "crash"
+	On     Target  // what the operation applies to
+	Query  bool    // whether it is read-only; queries are not recorded in the history
+	Fields []Field // the parameters
+}
+
+// A Target is the kind of object that a control applies to.
+type Target string
+
+// A control applies to the whole simulation, to one node, or to one message in flight.
+const (
+	World   Target = "world"
+	Node    Target = "node"
+	Message Target = "message"
+)
+
+// A Field is a parameter of a control.
+type Field struct {
+	Name     string // must not be "message", which case files use for the target message
+	Kind     Kind
+	Min, Max int      // inclusive bounds on an integer, or on the length of a text in bytes
+	Default  any      // an int or a string; nil if the field is required
+	Options  []string // the permitted values of a Choice
+}
+
+// A Kind is the type of a field's value.
+type Kind string
+
+// The kinds of fields.
+const (
+	Int      Kind = "int"
+	Text     Kind = "text"     // a single line of text
+	LongText Kind = "longtext" // text that may contain line breaks
+	Choice   Kind = "choice"   // one of Field.Options
+	OneNode  Kind = "node"     // the name of a node
+	Nodes    Kind = "nodes"    // a non-empty list of node names
+)
+
+// BuiltIn lists the controls that the engine implements for every playground.
+var BuiltIn = []Control{
+	// Machine faults.
+	{Op: "crash", On: Node},
+	{Op: "restart", On: Node},
+	{Op: "pause", On: Node},
+	{Op: "resume", On: Node},
+	{Op: "timeout", On: Node},
+
+	// Network faults.
+	{Op: "isolate", On: Node},
+	{Op: "rejoin", On: Node},
+	{Op: "cut", On: Node, Fields: []Field{{Name: "to", Kind: OneNode}}},
+	{Op: "partition", On: World, Fields: []Field{{Name: "side", Kind: Nodes}}},
+	{Op: "heal", On: World},
+
+	// Faults of a single message.
+	{Op: "drop", On: Message},
+	{Op: "delay", On: Message, Fields: []Field{
+		{Name: "ms", Kind: Int, Min: 1, Max: 60_000, Default: 200},
+	}},
+	{Op: "duplicate", On: Message},
+}
+
+// builtInOps returns the names of all built-in controls.
+func builtInOps() []string {
+	var ops []string
+	for _, control := range BuiltIn {
+		ops = append(ops, control.Op)
+	}
+	return ops
+}

@@ -1,7 +1,0 @@
-//go:build !part || part_mr
-
-package playgrounds
-
-func init() {
-	All["mr"] = startMapReduce
-}

@@ -1,7 +1,0 @@
-//go:build !part || part_raft
-
-package playgrounds
-
-func init() {
-	All["raft"] = startRaft
-}

@@ -1,7 +1,0 @@
-//go:build !part || part_stores
-
-package playgrounds
-
-func init() {
-	All["store"], All["shards"] = startStore, startShards
-}

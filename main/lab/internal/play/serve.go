@@ -1,0 +1,63 @@
+package play
+
+import (
+	"encoding/json"
+	"os"
+	"testing"
+
+	"6.824/main/lab/internal/play/catalog"
+)
+
+// Replies is the environment variable that names a file for the replies of [Engine.Listen].
+// Standard output is not always usable, because the user's code may write to it.
+const Replies = "LAB_PLAY_REPLIES"
+
+// maxRequestBytes leaves room for the largest case file, although JSON escaping can turn one byte
+// into six.
+const maxRequestBytes = 8 * MostBytes
+
+// Main serves commands from the web page or from standard input. It does not return.
+func Main(engine Engine) {
+	engine.Mutant = os.Getenv(catalog.Chosen)
+
+	// The simulator uses testing/synctest, which only works inside a test.
+	test := testing.InternalTest{Name: "play", F: func(t *testing.T) {
+		engine.T = t
+		engine.Listen()
+	}}
+	matchAll := func(pattern, name string) (bool, error) { return true, nil }
+	testing.Main(matchAll, []testing.InternalTest{test}, nil, nil)
+}
+
+// Serve executes a JSON-encoded [Command] and returns the JSON-encoded [Reply].
+func (e *Engine) Serve(request []byte) []byte {
+	if len(request) > maxRequestBytes {
+		return encodeError(errTooLarge())
+	}
+	var command Command
+	if err := json.Unmarshal(request, &command); err != nil {
+		return encodeError(errBadCommand(truncate(err.Error(), maxErrorExcerpt)))
+	}
+
+	reply := e.Do(command)
+	encoded, err := json.Marshal(reply)
+	if err != nil { // Lab.Extra may return a value that cannot be encoded
+		return encodeError(errBadCommand(err.Error()))
+	}
+	if reply.Frame == nil || reply.Events == nil {
+		return encoded
+	}
+
+	// Splice the events in by hand. As a json.RawMessage, Marshal would parse them all again.
+	encoded = encoded[:len(encoded)-len("}")]
+	encoded = append(encoded, `,"events":`...)
+	encoded = append(encoded, reply.Events...)
+	return append(encoded, '}')
+}
+
+func encodeError(err *Text) []byte {
+	encoded, _ := json.Marshal(Reply{Error: err}) // marshaling strings cannot fail
+	return encoded
+}
+
+func errBadCommand(reason string) *Text { return NewText("play.error.command", "why", reason) }
