@@ -49,7 +49,7 @@ func translate(t *testing.T, tree fs.FS, name string, texts ...string) (*Documen
 	d, err := Read(tree, name)
 	require.NoError(t, err)
 	sheet := ""
-	for i, line := range sheetLine.FindAllString(d.Sheet(), -1) {
+	for i, line := range passageHeader.FindAllString(d.Sheet(), -1) {
 		sheet += line + "\r\n" + texts[i] + "\r\n"
 	}
 	return d, d.Put(sheet)
@@ -98,7 +98,7 @@ func TestOtherStructureIsRefused(t *testing.T) {
 	} {
 		d, err := translate(t, tree, "TOUR.md", texts...)
 		require.ErrorContains(t, err, want)
-		require.Len(t, d.missing(), 1, "the others are taken")
+		require.Len(t, d.untranslatedPassages(), 1, "the others are taken")
 		require.ErrorContains(t, d.Put("@@ 01234567\n文"), `no passage "01234567"`)
 	}
 }

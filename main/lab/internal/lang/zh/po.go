@@ -105,17 +105,18 @@ func (c *catalog) String() string {
 		for _, comment := range entry.comments {
 			out.WriteString(comment + "\n")
 		}
-		writeField(&out, "msgid", entry.key)
-		writeField(&out, "msgstr", entry.chinese)
+		out.WriteString(formatField("msgid", entry.key))
+		out.WriteString(formatField("msgstr", entry.chinese))
 		paragraphs = append(paragraphs, out.String())
 	}
 	return strings.Join(paragraphs, "\n")
 }
 
-// writeField writes a keyword and its quoted text. It wraps a long text at the places where Unicode
-// allows a line break.
-func writeField(out *strings.Builder, keyword, text string) {
+// formatField returns a keyword and its quoted text. It wraps a long text at the places where
+// Unicode allows a line break.
+func formatField(keyword, text string) string {
 	const maxWidth = 99
+	var out strings.Builder
 	prefix := keyword + " " // only the first line has a prefix
 	line := ""
 	state := -1 // uniseg's initial state
@@ -130,4 +131,5 @@ func writeField(out *strings.Builder, keyword, text string) {
 		line += word
 	}
 	out.WriteString(prefix + strconv.Quote(line) + "\n")
+	return out.String()
 }

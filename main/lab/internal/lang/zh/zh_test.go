@@ -52,7 +52,9 @@ func project(t *testing.T, body, own, other string) *Project {
 	return p
 }
 
-func po(key, chinese string) string { return wrap("msgid", key) + wrap("msgstr", chinese) }
+func po(key, chinese string) string {
+	return formatField("msgid", key) + formatField("msgstr", chinese)
+}
 
 func TestCheck(t *testing.T) {
 	const key, say = "%s has %d", `contract.Say("%s has %d", a, b)`

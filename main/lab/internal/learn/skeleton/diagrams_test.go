@@ -25,7 +25,7 @@ const (
 
 // published returns the blocks of an assignment as a reader gets them.
 func published(t *testing.T, lab string, lang words.Language) []string {
-	blocks, err := skeleton.ForSite(lab, sourceTree, false, lang)
+	blocks, err := skeleton.RenderForSite(lab, sourceTree, false, lang)
 	require.NoError(t, err)
 	return blocks
 }

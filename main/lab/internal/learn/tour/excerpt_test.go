@@ -49,7 +49,7 @@ type excerpt struct {
 // excerptOf parses a block of a page, and reports whether it is the comment of an excerpt.
 func excerptOf(page string, b block) (excerpt, bool) {
 	text, ok := strings.CutPrefix(b.text, excerptBegins)
-	if !ok || b.kind != comment {
+	if !ok || b.kind != commentBlock {
 		return excerpt{}, false
 	}
 	text, _, _ = strings.Cut(text, "-->")
@@ -181,7 +181,7 @@ func closeBraces(lines []string, shown []bool) {
 
 // requote returns the text of a page with its excerpts as the source has them.
 func requote(page, text string) (string, error) {
-	blocks, err := parse([]byte(text))
+	blocks, err := parseBlocks([]byte(text))
 	if err != nil {
 		return "", err
 	}
@@ -189,7 +189,7 @@ func requote(page, text string) (string, error) {
 	for i, b := range slices.Backward(blocks) { // so that the lines above keep their numbers
 		e, ok := excerptOf(page, b)
 		if !ok {
-			if b.kind == prose && strings.Contains(b.text, "  "+excerptBegins) &&
+			if b.kind == proseBlock && strings.Contains(b.text, "  "+excerptBegins) &&
 				!strings.HasPrefix(b.text, "    ") {
 				return "", fmt.Errorf("line %d: an excerpt can't be part of a list", b.line)
 			}

@@ -115,7 +115,7 @@ func TestPreviewIsAnEditThatChangesNothing(t *testing.T) {
 	u.do("edit", "", note, 0)
 	var edited [][]play.Cell
 	for _, b := range u.bench().Blocks {
-		edited = append(edited, play.Literals(b.Hash, b.Fits, b.Linked, b.Rule))
+		edited = append(edited, play.LiteralCells(b.Hash, b.Fits, b.Linked, b.Rule))
 	}
 	require.Equal(t, edited, rows)
 }
