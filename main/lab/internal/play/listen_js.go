@@ -45,4 +45,7 @@ func (e *Engine) Listen() {
 // saves this output, so that the page can show the message of a log.Fatal.
 type consoleWriter struct{}
 
-var _ = MISSING
+func (consoleWriter) Write(text []byte) (int, error) {
+	print(string(text))
+	return len(text), nil
+}

@@ -1,5 +1,5 @@
 // Requests as slips of paper, for the pictures of Raft and both stores. The stores' data is from
-// playgrounds/lockers.go.
+// playgrounds/kv_view.go.
 
 /**
  * @typedef {object} Slip a client's request
