@@ -78,7 +78,7 @@ func (p *project) edit(name string) {
 // builds reports whether a build misses the cache. It calls during in place of the compiler.
 func (p *project) builds(during func()) (missed bool) {
 	out, opt := filepath.Join(p.TempDir(), "a.exe"), p.opt
-	opt.packages = p.tool.lister(p.Context(), "./a", opt)
+	opt.listDependencies = p.tool.newDependencyLister(p.Context(), "./a", opt)
 	require.NoError(p, p.tool.buildCached(p.Context(), "./a", out, opt, nil, func() error {
 		if missed = true; during != nil {
 			during()
@@ -225,7 +225,7 @@ func TestCachedBinaryIsThatOfTheCode(t *testing.T) {
 
 func TestFlagsOfABuildAreInTheKey(t *testing.T) {
 	p := newProject(t)
-	p.opt.packages = p.tool.lister(t.Context(), "./a", p.opt)
+	p.opt.listDependencies = p.tool.newDependencyLister(t.Context(), "./a", p.opt)
 	plain, err := p.tool.fingerprint(t.Context(), "./a", p.opt, []string{"-race=false"})
 	require.NoError(t, err)
 	race, err := p.tool.fingerprint(t.Context(), "./a", p.opt, []string{"-race=true"})

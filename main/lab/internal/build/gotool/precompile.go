@@ -10,35 +10,40 @@ import (
 	"6.824/main/internal/goenv"
 )
 
-// Precompile leaves packages in Go's build cache as a test with the seeded runtime needs them.
-// Nearly all of the standard library depends on the runtime, so no other build has compiled them.
+// Precompile warms Go's build cache for tests that use the deterministic runtime of package
+// seeded. It compiles the packages that match the patterns against that runtime.
+//
+// Without this step the first such test is slow to build, because a change to the runtime forces
+// nearly all of the standard library to be recompiled.
 func (t Tool) Precompile(ctx context.Context, patterns ...string) error {
-	if os.Getenv("LAB_RUNTIME") == "stock" {
-		return nil
+	if os.Getenv(runtimeEnvVar) == stockRuntime {
+		return nil // the user has disabled the deterministic runtime
 	}
-	dir, err := goenv.MkdirTemp("lab-")
+	tempDir, err := goenv.MkdirTemp("lab-")
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(dir)
-	t, library, err := t.seededRuntime(ctx, dir)
+	defer os.RemoveAll(tempDir)
+
+	tool, runtimeFiles, err := t.prepareSeededRuntime(ctx, tempDir)
 	if err != nil {
 		return err
 	}
-	base, err := t.readOverlay("")
+	userOverlay, err := tool.readOverlay("")
 	if err != nil {
 		return err
 	}
-	opt := BuildOptions{Race: goenv.Read().Race(), Seeded: true}
-	if opt.Overlay, err = base.write(dir, library); err != nil {
+	overlayFile, err := userOverlay.write(tempDir, runtimeFiles)
+	if err != nil {
 		return err
 	}
-	// The main package that go test generates imports testdeps.
-	args := slices.Concat(opt.flags(), patterns, []string{"testing/internal/testdeps"})
-	opt.packages = sync.OnceValues(func() ([]dependency, error) {
-		return t.dependencies(ctx, args)
+
+	opt := BuildOptions{Race: goenv.Read().Race(), Seeded: true, Overlay: overlayFile}
+	// Include testdeps, because the generated main package of every test imports it.
+	listArgs := slices.Concat(opt.sourceFlags(), patterns, []string{"testing/internal/testdeps"})
+	opt.listDependencies = sync.OnceValues(func() ([]dependency, error) {
+		return tool.listDependencies(ctx, listArgs)
 	})
-	lean, _ := opt.debugFlags() // which fails only for a debugger
-	return t.compile(ctx, strings.Join(patterns, " "), dir, opt,
-		slices.Concat([]string{"build", withPaths}, lean, args))
+	buildArgs := slices.Concat([]string{"build", keepPathsFlag}, opt.stripFlags(), listArgs)
+	return tool.compile(ctx, strings.Join(patterns, " "), tempDir, opt, buildArgs)
 }

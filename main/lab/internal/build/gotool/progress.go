@@ -6,13 +6,16 @@ import (
 	"sync/atomic"
 )
 
-// Progress tells how far the latest build of a tool is. The zero value is ready for use.
-type Progress struct{ build atomic.Pointer[running] }
+// Progress reports how far the most recently started build of a [Tool] has advanced. It is safe
+// for concurrent use, and its zero value is ready to use.
+type Progress struct {
+	current atomic.Pointer[activeBuild] // nil while no build is running
+}
 
-// running is a go command that builds.
-type running struct {
-	temp     string // its GOTMPDIR
-	packages int    // including those that Go's cache has
+// An activeBuild describes a running go command.
+type activeBuild struct {
+	tempDir      string // the command's GOTMPDIR
+	packageCount int    // the number of packages that the command may have to compile
 }
 
 // WithProgress returns a tool whose builds report to p.
@@ -21,29 +24,34 @@ func (t Tool) WithProgress(p *Progress) Tool {
 	return t
 }
 
-// Packages returns how many packages the build has begun to compile, and how many it may have to.
-// It skips those in Go's cache without a word. Both numbers are 0 while nothing is built.
-func (p *Progress) Packages() (begun, atMost int) {
-	r := p.build.Load()
-	if r == nil {
+// Packages returns the number of packages that the build has started to compile, and an upper
+// bound for that number. The bound may never be reached, because packages in Go's build cache are
+// not compiled. Both results are 0 while no build is running.
+func (p *Progress) Packages() (started, atMost int) {
+	build := p.current.Load()
+	if build == nil {
 		return 0, 0
 	}
-	// go test -c prints no progress, but makes a folder for each package that it compiles.
-	work, _ := os.ReadDir(r.temp)
-	for _, w := range work {
-		folders, _ := os.ReadDir(filepath.Join(r.temp, w.Name()))
-		begun += len(folders)
+
+	// The go command prints no progress, but it creates a directory such as
+	// $GOTMPDIR/go-build123/b001 for each package that it compiles. Read errors are ignored,
+	// because the directories disappear when the build ends.
+	workDirs, _ := os.ReadDir(build.tempDir)
+	for _, workDir := range workDirs {
+		packageDirs, _ := os.ReadDir(filepath.Join(build.tempDir, workDir.Name()))
+		started += len(packageDirs)
 	}
-	return min(begun, r.packages), r.packages
+	return min(started, build.packageCount), build.packageCount
 }
 
-// follow makes p, which may be nil, report on a build until stop is called.
-func (p *Progress) follow(temp string, packages func() ([]dependency, error)) (stop func()) {
+// track makes p report on the build whose GOTMPDIR is tempDir, until stop is called. If p is nil,
+// track does nothing, and avoids the cost of calling listPackages.
+func (p *Progress) track(tempDir string, listPackages func() ([]dependency, error)) (stop func()) {
 	if p == nil {
 		return func() {}
 	}
-	all, _ := packages() // the build reports the error
-	r := &running{temp, len(all)}
-	p.build.Store(r)
-	return func() { p.build.CompareAndSwap(r, nil) }
+	packages, _ := listPackages() // the build itself will report an error
+	build := &activeBuild{tempDir: tempDir, packageCount: len(packages)}
+	p.current.Store(build)
+	return func() { p.current.CompareAndSwap(build, nil) }
 }

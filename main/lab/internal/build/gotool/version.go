@@ -8,23 +8,28 @@ import (
 	"strings"
 )
 
-// Oldest is the oldest release of Go that builds this module.
+// Oldest is the oldest Go release that can build this library.
 const Oldest = "go1.26"
 
-var release = regexp.MustCompile(`go1\.\d+(\.\d+)?`)
+// releasePattern matches a release such as "go1.26.2" in the output of "go version".
+var releasePattern = regexp.MustCompile(`go1\.\d+(\.\d+)?`)
 
-// CheckVersion returns an error if the go command is older than [Oldest], and can't switch to a
-// newer toolchain in the tool's directory.
+// CheckVersion returns an error if the toolchain that the go command selects in the tool's working
+// directory is older than [Oldest].
 func (t Tool) CheckVersion(ctx context.Context) error {
-	out, err := t.Output(ctx, "version")
-	if err != nil { // it may have failed to download a toolchain
-		if out, err = t.InOurs(t.dir, "GOTOOLCHAIN=local").Output(ctx, "version"); err != nil {
+	output, err := t.Output(ctx, "version")
+	if err != nil {
+		// The go command may have failed to download a newer toolchain. Check the installed one.
+		output, err = t.InOurs(t.dir, "GOTOOLCHAIN=local").Output(ctx, "version")
+		if err != nil {
 			return err
 		}
 	}
-	if found := release.FindString(out); found != "" && version.Compare(found, Oldest) < 0 {
+
+	release := releasePattern.FindString(output)
+	if release != "" && version.Compare(release, Oldest) < 0 {
 		return fmt.Errorf("%s is %s, which is too old: install Go %s or later from "+
-			"https://go.dev/dl", t.path, found, strings.TrimPrefix(Oldest, "go"))
+			"https://go.dev/dl", t.path, release, strings.TrimPrefix(Oldest, "go"))
 	}
 	return nil
 }

@@ -82,7 +82,7 @@ func TestToolchainInModuleCacheTakesTheOverlay(t *testing.T) {
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	tool.env = []string{"GOMODCACHE=" + filepath.Dir(build.Default.GOROOT), "GOTOOLCHAIN=local"}
 	tool.path = filepath.Join(build.Default.GOROOT, "bin", "go")
-	tool, files, err := tool.seededRuntime(t.Context(), t.TempDir())
+	tool, files, err := tool.prepareSeededRuntime(t.Context(), t.TempDir())
 	require.NoError(t, err)
 	file, err := overlay{map[string]string{}}.write(t.TempDir(), files)
 	require.NoError(t, err)

@@ -1,0 +1,177 @@
+package gotool
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"6.824/main/lab/internal/build/instrument"
+)
+
+// buildInstrumented builds a test binary in which package instrument has rewritten the code under
+// test. If the rewriting fails or its result does not compile, it builds the original code.
+func (t Tool) buildInstrumented(ctx context.Context, pkg, out string, opt BuildOptions) error {
+	tempDir, err := os.MkdirTemp(filepath.Dir(out), "stalls-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(tempDir)
+
+	overlayFile, blocks, err := t.writeInstrumentedOverlay(tempDir, opt)
+	if err != nil {
+		return t.buildUninstrumented(ctx, pkg, out, opt, err)
+	}
+
+	instrumentedOpt := opt
+	instrumentedOpt.Overlay = overlayFile
+	err = t.buildWithRuntime(ctx, pkg, out, instrumentedOpt)
+	if buildErr, ok := errors.AsType[*BuildError](err); ok {
+		return t.buildUninstrumented(ctx, pkg, out, opt, errors.New(buildErr.First()))
+	}
+	if err != nil {
+		return err
+	}
+
+	if blocks != nil {
+		opt.OnBlocks(blocks)
+	}
+	return nil
+}
+
+// buildUninstrumented builds the original code after instrumentation has failed for the given
+// reason. If the original code does not compile either, the user sees only its errors.
+func (t Tool) buildUninstrumented(ctx context.Context, pkg, out string, opt BuildOptions,
+	reason error) error {
+	if err := t.buildWithRuntime(ctx, pkg, out, opt); err != nil {
+		return err
+	}
+	if opt.OnNoStalls != nil {
+		opt.OnNoStalls(reason)
+	}
+	return nil
+}
+
+// writeInstrumentedOverlay writes an overlay with the instrumented code into dir. It returns the
+// overlay's JSON file, and the blocks of code that have coverage marks.
+func (t Tool) writeInstrumentedOverlay(dir string, opt BuildOptions) (
+	string, []instrument.Block, error) {
+	overlay, err := t.readOverlay(opt.Overlay)
+	if err != nil {
+		return "", nil, err
+	}
+	packages, err := opt.localPackages()
+	if err != nil {
+		return "", nil, err
+	}
+
+	inst := newInstrumenter(packages, overlay, opt)
+	for _, pkg := range packages {
+		if !isUnderTest(pkg.ImportPath, opt.StallReferences) {
+			continue
+		}
+		if err := inst.instrumentPackage(pkg); err != nil {
+			return "", nil, err
+		}
+	}
+	overlayFile, err := overlay.write(dir, inst.texts)
+	return overlayFile, inst.blocks, err
+}
+
+// An instrumenter instruments the packages of one test binary. It distinguishes the three kinds of
+// implementation that classify.go defines: user code, tiny solutions and references.
+type instrumenter struct {
+	opt           BuildOptions
+	overlay       overlay
+	hasUserCode   bool     // whether the binary contains user code other than tests
+	solutionFiles []string // all Go files of the user code and the tiny solutions
+
+	texts  map[string]string  // the rewritten files, keyed by path
+	blocks []instrument.Block // the blocks that have coverage marks
+}
+
+func newInstrumenter(packages []dependency, overlay overlay, opt BuildOptions) *instrumenter {
+	inst := &instrumenter{opt: opt, overlay: overlay, texts: map[string]string{}}
+	for _, pkg := range packages {
+		if !isUserCodeOrTiny(pkg.ImportPath) {
+			continue
+		}
+		if isUserCode(pkg.ImportPath) && len(withoutTestFiles(pkg.GoFiles)) > 0 {
+			inst.hasUserCode = true
+		}
+		for _, name := range pkg.GoFiles {
+			path := overlay.resolve(filepath.Join(pkg.Dir, name))
+			inst.solutionFiles = append(inst.solutionFiles, path)
+		}
+	}
+	return inst
+}
+
+// instrumentPackage rewrites the non-test files of pkg, and adds the results to inst.texts.
+func (inst *instrumenter) instrumentPackage(pkg dependency) error {
+	sources, err := inst.overlay.readSources(pkg)
+	if err != nil {
+		return err
+	}
+	if isUserCodeOrTiny(pkg.ImportPath) {
+		// Connect the package's own Persister, if it has one, to the simulated disk. The call also
+		// updates sources.
+		changed := instrument.TellSaves(sources, instrument.SimulatedDisk, inst.solutionFiles...)
+		inst.addTexts(changed)
+	}
+
+	var blocks *[]instrument.Block
+	if inst.opt.wantsCoverage(pkg.ImportPath) {
+		blocks = &inst.blocks
+	}
+	detail := inst.opt.supportedDetail()
+	if inst.hasUserCode && IsTiny(pkg.ImportPath) {
+		detail = instrument.NoNotes // failure reports should quote only the user's code
+	}
+	changed, err := instrument.Package(sources, blocks, detail)
+	if err != nil {
+		return fmt.Errorf("%s: %w", pkg.ImportPath, err)
+	}
+	inst.addTexts(changed)
+	return nil
+}
+
+func (inst *instrumenter) addTexts(files map[string][]byte) {
+	for path, text := range files {
+		inst.texts[path] = string(text)
+	}
+}
+
+// wantsCoverage reports whether a package gets coverage marks. Builds with the race detector get
+// none, because the marks would hide data races.
+func (opt BuildOptions) wantsCoverage(importPath string) bool {
+	if opt.OnBlocks == nil || opt.Race || opt.Debug {
+		return false
+	}
+	// The user's module may depend on a version of this library that predates coverage.
+	_, isSupported := opt.findDependency(instrument.CoverPackage)
+	return isSupported && isUserCode(importPath)
+}
+
+// supportedDetail returns the most detailed level of recording that is supported by the version of
+// this library in the test binary.
+func (opt BuildOptions) supportedDetail() instrument.Detail {
+	journal, ok := opt.findDependency(instrument.JournalPackage)
+	if ok && slices.Contains(journal.GoFiles, instrument.IndexFile) {
+		return instrument.Indices
+	}
+	return instrument.Notes
+}
+
+// findDependency returns the package of the test binary that has the given import path.
+func (opt BuildOptions) findDependency(importPath string) (dependency, bool) {
+	packages, _ := opt.listDependencies() // writeInstrumentedOverlay has checked the error
+	for _, pkg := range packages {
+		if pkg.ImportPath == importPath {
+			return pkg, true
+		}
+	}
+	return dependency{}, false
+}
