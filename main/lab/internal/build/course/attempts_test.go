@@ -15,8 +15,8 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-func parseTexts(t *testing.T, texts ...string) *source {
-	s := &source{fset: token.NewFileSet()}
+func parseTexts(t *testing.T, texts ...string) *parsedPackage {
+	s := &parsedPackage{fset: token.NewFileSet()}
 	for _, text := range texts {
 		file, err := parser.ParseFile(s.fset, "a.go", text, parser.SkipObjectResolution)
 		require.NoError(t, err)
@@ -57,7 +57,7 @@ func TestAnyAttemptMakesAPartWritten(t *testing.T) {
 		{"", "", "func (rf *Raft) lead() { rf.state = leader }", all},
 	} {
 		files := raftWith(t, c.start, c.snapshot, "package other\n"+c.more)
-		require.Equal(t, c.want, fmt.Sprint(unattempted("raft", files)), c)
+		require.Equal(t, c.want, fmt.Sprint(unattemptedParts("raft", files)), c)
 	}
 }
 
@@ -71,7 +71,7 @@ func TestAttemptsOfAStore(t *testing.T) {
 	} {
 		files := raftWith(t, "rf.persister.Keep(nil)", c.snapshot,
 			"package kvraft; func (kv *KVServer) apply() { "+c.apply+" }")
-		require.Equal(t, c.want, fmt.Sprint(unattempted("kvraft", files)), c)
+		require.Equal(t, c.want, fmt.Sprint(unattemptedParts("kvraft", files)), c)
 	}
 }
 
@@ -86,7 +86,7 @@ func TestStubsDoNothing(t *testing.T) {
 	} {
 		pkg := parseTexts(t, "package p\n"+text)
 		_, found := pkg.stubs()["Get"]
-		require.Equal(t, stub, found && !pkg.ownHandler("Get"), text)
+		require.Equal(t, stub, found && !pkg.hasAlternativeHandler("Get"), text)
 	}
 }
 
@@ -95,7 +95,7 @@ func TestSnapshotOfTheSkeletonIsAStub(t *testing.T) {
 		"return nil": true, "return encode(kv.data)": false, "e.Encode(kv.data); return nil": false,
 	} {
 		code := parseTexts(t, "package kv\nfunc (kv *KV) Snapshot() []byte { "+body+" }")
-		_, stub := snapshotEncoder(code.files)
+		_, stub := findSnapshotEncoder(code.files)
 		require.Equal(t, want, stub, body)
 	}
 }

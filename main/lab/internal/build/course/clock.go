@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
-	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -12,122 +11,147 @@ import (
 	"6.824/main/lab/internal/build/edit"
 )
 
-// clocks returns the edits for code that expects time to pass while it computes, which virtual
-// time does not. See package labrpc/labtest/standin/clock.
-func (w *writer) clocks(file *ast.File) []edit.Edit {
-	if w.real() {
+// clockEdits adapts code that assumes a real clock to the simulator. A real clock advances while
+// code computes, but the simulator's virtual clock advances only while all goroutines are blocked.
+// The inserted calls go to package labrpc/labtest/standin/clock, imported as labclock.
+func (w *moduleWriter) clockEdits(file *ast.File) []edit.Edit {
+	if w.runsInRealTime() {
 		return nil
 	}
-	edits := slices.Concat(spins(file), sleeps(file), stamps(file))
+	edits := slices.Concat(busyWaitEdits(file), sleepEdits(file), timestampEdits(file))
 	if len(edits) == 0 {
 		return nil
 	}
-	return append(edits, edit.Insert(file.Name.End(),
-		fmt.Sprintf("; import labclock %q", w.kit.Path+"/labrpc/labtest/standin/clock")))
+	return append(edits, addImport(file, "labclock", w.kit.Path+"/labrpc/labtest/standin/clock"))
 }
 
-// sleeps returns the edits that make sleeps end a little late, as real ones do.
-func sleeps(file *ast.File) (edits []edit.Edit) {
-	for n := range ast.Preorder(file) {
-		call := timeCall(file, n, "Sleep")
-		if receive, ok := n.(*ast.UnaryExpr); ok && receive.Op == token.ARROW {
-			call = timeCall(file, receive.X, "After")
+// sleepEdits makes sleeps last slightly longer than requested, as real sleeps do:
+//
+//	time.Sleep(d)     becomes   time.Sleep(labclock.Late(d))
+//	<-time.After(d)   becomes   <-time.After(labclock.Late(d))
+func sleepEdits(file *ast.File) []edit.Edit {
+	var edits []edit.Edit
+	for node := range ast.Preorder(file) {
+		call := asTimeCall(file, node, "Sleep")
+		if receive, ok := node.(*ast.UnaryExpr); ok && receive.Op == token.ARROW {
+			call = asTimeCall(file, receive.X, "After")
 		}
 		if call != nil {
-			edits = append(edits, edit.Insert(call.Lparen+1, "labclock.Late("),
+			edits = append(edits,
+				edit.Insert(call.Lparen+1, "labclock.Late("),
 				edit.Insert(call.Rparen, ")"))
 		}
 	}
 	return edits
 }
 
-// units maps the methods of time.Time that are precise enough for an ID to their resolution.
-var units = map[string]time.Duration{"UnixNano": time.Nanosecond, "Nanosecond": time.Nanosecond,
-	"UnixMicro": time.Microsecond}
+// timestampEdits makes time.Now return distinct values where a student may use it as a unique ID.
+// Otherwise, two clients created at the same virtual instant would get the same ID.
+//
+//	time.Now().UnixMicro()   becomes   labclock.Distinct(1000, time.Now()).UnixMicro()
+//
+// A time counts as an ID if it is only ever converted to a number, or if it is read in the
+// constructor of a clerk or a lock.
+func timestampEdits(file *ast.File) []edit.Edit {
+	resolutions := findNumericConversions(file)
+	isTimeNow := func(node ast.Node) bool { return asTimeCall(file, node, "Now") != nil }
 
-// stamps returns the edits that make results of time.Now distinct where they may be used as IDs:
-// where they are only converted to numbers, and in the constructors of clerks and locks.
-func stamps(file *ast.File) (edits []edit.Edit) {
-	unit := map[ast.Node]time.Duration{} // the resolution to which a time is converted
-	for n := range ast.Preorder(file) {
-		switch n := n.(type) {
-		case *ast.SelectorExpr:
-			unit[n.X] = max(unit[n.X], units[n.Sel.Name])
-		case *ast.CallExpr:
-			f, ok := n.Fun.(*ast.SelectorExpr)
-			if ok && slices.Contains([]string{"UTC", "Local", "In"}, f.Sel.Name) {
-				unit[f.X] = unit[n]
-			}
-		}
-	}
+	var edits []edit.Edit
 	for _, decl := range file.Decls {
-		f, ok := decl.(*ast.FuncDecl)
-		maker := ok && (strings.HasSuffix(f.Name.Name, "Clerk") || f.Name.Name == "MakeLock")
-		for n := range ast.Preorder(decl) {
-			if a, ok := n.(*ast.AssignStmt); ok && timeCall(file, a.Rhs[0], "Now") != nil {
-				unit[a.Rhs[0]] = unitOfUses(decl, a.Lhs[0], unit)
+		for node := range ast.Preorder(decl) {
+			// In "now := time.Now()", the uses of the variable decide. The traversal reaches the
+			// assignment before the call.
+			if assign, ok := node.(*ast.AssignStmt); ok && isTimeNow(assign.Rhs[0]) {
+				resolutions[assign.Rhs[0]] = variableResolution(decl, assign.Lhs[0], resolutions)
 			}
-			if timeCall(file, n, "Now") == nil {
+			if !isTimeNow(node) {
 				continue
 			}
-			if maker {
-				unit[n] = time.Microsecond
+
+			resolution := resolutions[node]
+			if isClientConstructor(decl) {
+				resolution = time.Microsecond
 			}
-			if unit[n] > 0 {
-				edits = append(edits, edit.Insert(n.End(), ")"),
-					edit.Insert(n.Pos(), fmt.Sprintf("labclock.Distinct(%d, ", unit[n])))
+			if resolution > 0 {
+				edits = append(edits,
+					edit.Insert(node.Pos(), fmt.Sprintf("labclock.Distinct(%d, ", resolution)),
+					edit.Insert(node.End(), ")"))
 			}
 		}
 	}
 	return edits
 }
 
-// unitOfUses returns the coarsest resolution to which a variable is converted, or 0 if it is also
-// used in other ways.
-func unitOfUses(scope ast.Node, variable ast.Expr,
-	unit map[ast.Node]time.Duration) (coarsest time.Duration) {
-	v, ok := variable.(*ast.Ident)
+// methodResolutions maps each method of time.Time that is precise enough for an ID to the
+// resolution of its result.
+var methodResolutions = map[string]time.Duration{
+	"UnixNano":   time.Nanosecond,
+	"Nanosecond": time.Nanosecond,
+	"UnixMicro":  time.Microsecond,
+}
+
+// timeZoneMethods are the methods of time.Time that change only the time zone.
+var timeZoneMethods = []string{"UTC", "Local", "In"}
+
+// findNumericConversions finds the expressions t in calls such as t.UnixNano() and
+// t.UTC().UnixNano(), and maps each to the resolution of the call.
+func findNumericConversions(file *ast.File) map[ast.Node]time.Duration {
+	resolutions := map[ast.Node]time.Duration{}
+	for node := range ast.Preorder(file) {
+		switch node := node.(type) {
+		case *ast.SelectorExpr:
+			if resolution, ok := methodResolutions[node.Sel.Name]; ok {
+				resolutions[node.X] = resolution
+			}
+		case *ast.CallExpr:
+			method, ok := node.Fun.(*ast.SelectorExpr)
+			if ok && slices.Contains(timeZoneMethods, method.Sel.Name) {
+				resolutions[method.X] = resolutions[node]
+			}
+		}
+	}
+	return resolutions
+}
+
+// variableResolution returns the coarsest resolution at which a variable is converted to a number
+// within scope. It returns 0 if the variable is also used in any other way.
+func variableResolution(scope ast.Node, variable ast.Expr,
+	resolutions map[ast.Node]time.Duration) time.Duration {
+	target, ok := variable.(*ast.Ident)
 	if !ok {
 		return 0
 	}
-	for n := range ast.Preorder(scope) {
-		if use, ok := n.(*ast.Ident); ok && use != v && use.Name == v.Name {
-			if unit[use] == 0 {
-				return 0
-			}
-			coarsest = max(coarsest, unit[use])
+
+	var coarsest time.Duration
+	for node := range ast.Preorder(scope) {
+		use, ok := node.(*ast.Ident)
+		if !ok || use == target || use.Name != target.Name {
+			continue
 		}
+		if resolutions[use] == 0 {
+			return 0
+		}
+		coarsest = max(coarsest, resolutions[use])
 	}
 	return coarsest
 }
 
-// timeCall returns n if it calls a function of package time, and else nil.
-func timeCall(file *ast.File, n ast.Node, name string) *ast.CallExpr {
-	call, ok := n.(*ast.CallExpr)
+// isClientConstructor reports whether decl is a function such as MakeClerk or MakeLock.
+func isClientConstructor(decl ast.Decl) bool {
+	fn, ok := decl.(*ast.FuncDecl)
+	return ok && (strings.HasSuffix(fn.Name.Name, "Clerk") || fn.Name.Name == "MakeLock")
+}
+
+// asTimeCall returns node as a call if it calls the named function of package time, and otherwise
+// nil.
+func asTimeCall(file *ast.File, node ast.Node, funcName string) *ast.CallExpr {
+	call, ok := node.(*ast.CallExpr)
 	if !ok {
 		return nil
 	}
-	f, ok := call.Fun.(*ast.SelectorExpr)
-	if !ok || f.Sel.Name != name || !isImport(file, f.X, "time") {
+	callee, ok := call.Fun.(*ast.SelectorExpr)
+	if !ok || callee.Sel.Name != funcName || !refersToPackage(file, callee.X, "time") {
 		return nil
 	}
 	return call
-}
-
-// functions returns the bodies of a file's functions and function literals.
-func functions(file *ast.File) iter.Seq[*ast.BlockStmt] {
-	return func(yield func(*ast.BlockStmt) bool) {
-		for n := range ast.Preorder(file) {
-			var body *ast.BlockStmt
-			switch n := n.(type) {
-			case *ast.FuncDecl:
-				body = n.Body
-			case *ast.FuncLit:
-				body = n.Body
-			}
-			if body != nil && !yield(body) {
-				return
-			}
-		}
-	}
 }

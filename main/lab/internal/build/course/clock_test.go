@@ -31,7 +31,7 @@ func TestWhatNeedsTheClock(t *testing.T) {
 			"package p; import \"time\"; func f() { "+code+" }", 0)
 		require.NoError(t, err)
 		added := ""
-		for _, e := range new(writer).clocks(file) {
+		for _, e := range new(moduleWriter).clockEdits(file) {
 			added += e.Text
 		}
 		require.Contains(t, added, want, code)

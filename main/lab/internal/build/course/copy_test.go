@@ -62,7 +62,7 @@ func TestImports(t *testing.T) {
 			}
 			dir, err := write(t, files, "raft")
 			require.NoError(t, err)
-			text := readFile(t, dir, theirs, "raft", "raft.go")
+			text := readFile(t, dir, copyModule, "raft", "raft.go")
 			require.Regexp(t, `^//line /.*/raft/raft.go:1:1
 package raft
 
@@ -70,8 +70,8 @@ import "6.824/labrpc"
 import u "your.code/util"
 import "math/rand"
 `, text)
-			require.FileExists(t, filepath.Join(dir, theirs, "util", "util.go"))
-			require.Contains(t, readFile(t, dir, theirs, "go.mod"), "module your.code\n")
+			require.FileExists(t, filepath.Join(dir, copyModule, "util", "util.go"))
+			require.Contains(t, readFile(t, dir, copyModule, "go.mod"), "module your.code\n")
 		})
 	}
 }
@@ -86,8 +86,8 @@ func (p *Persister) Save() { p.b = nil }`,
 		"raft/b.go": "package raft\nfunc (p *Persister) SaveState() { p.b = nil }",
 		"raft/c.go": `package raft; import "6.5840/raftapi"`}, "raft")
 	require.NoError(t, err)
-	require.Contains(t, readFile(t, dir, theirs, "raft/a.go"), "TellsSaved")
-	require.NotContains(t, readFile(t, dir, theirs, "raft/b.go"), "TellsSaved")
+	require.Contains(t, readFile(t, dir, copyModule, "raft/a.go"), "TellsSaved")
+	require.NotContains(t, readFile(t, dir, copyModule, "raft/b.go"), "TellsSaved")
 	require.Contains(t, readFile(t, dir, "go.mod"), "require 6.5840 ")
 }
 
@@ -144,9 +144,9 @@ func TestTester(t *testing.T) {
 	}
 	dir, err := write(t, files, "raft")
 	require.NoError(t, err)
-	require.FileExists(t, filepath.Join(dir, theirs, "raft1/test.go"))
-	require.NoDirExists(t, filepath.Join(dir, theirs, "tester1"))
-	text := readFile(t, dir, theirs, "raft1/raft.go")
+	require.FileExists(t, filepath.Join(dir, copyModule, "raft1/test.go"))
+	require.NoDirExists(t, filepath.Join(dir, copyModule, "tester1"))
+	text := readFile(t, dir, copyModule, "raft1/raft.go")
 	require.Contains(t, text, `import tester "6.5840/tester1"`)
 	require.Contains(t, readFile(t, dir, "go.mod"), "require 6.5840 ")
 }

@@ -12,104 +12,147 @@ import (
 	"6.824/main/lab/internal/build/edit"
 )
 
-// Daemons reports whether the repository runs each server as a process, as the labs of 2026 do.
-// Our tester runs them inside the test's process instead.
+// In the course of 2026, the tests start each server as a separate program, called a daemon. This
+// file adapts such code to the library's tester, which runs all servers in the test's process.
+
+// Daemons reports whether the repository's tester starts servers as daemons.
 func (r *Repo) Daemons() bool {
-	return declares(parse(sources(filepath.Join(r.dir, tester))), "InitDaemon")
+	return declaresFunc(parseDir(r.testerDir()), "InitDaemon")
 }
 
-// inProcess returns the edits that make code of 2026 run in one process: it renames the calls that
-// start daemons, and adds missing Kill methods.
-func (w *writer) inProcess(dir string, file *ast.File) (edits []edit.Edit) {
+// A daemonStarter describes a function of the course's tester that starts daemons. In 2025 the
+// same function had other parameters, so the library offers the 2026 version under a new name.
+type daemonStarter struct {
+	argCount   int    // the number of arguments in 2026
+	programArg int    // the index of the argument that names the daemon's program
+	newName    string // the name of the function in the library's tester
+}
+
+// daemonStarters is keyed by the names of the functions in the course's tester.
+var daemonStarters = map[string]daemonStarter{
+	"MakeConfig":     {argCount: 5, programArg: 3, newName: "MakeDaemons"},
+	"MakeGroupStart": {argCount: 4, programArg: 0, newName: "MakeDaemonsStart"},
+}
+
+// daemonEdits returns the edits that adapt a file of the package in dir to the library's tester.
+func (w *moduleWriter) daemonEdits(dir string, file *ast.File) []edit.Edit {
 	if !w.repo.Daemons() {
 		return nil
 	}
-	ast.Inspect(file, func(n ast.Node) bool {
-		switch n := n.(type) {
+
+	var edits []edit.Edit
+	for node := range ast.Preorder(file) {
+		switch node := node.(type) {
 		case *ast.CallExpr:
-			f, ok := n.Fun.(*ast.SelectorExpr)
-			name := ""
-			program := ast.Expr(nil)
-			switch {
-			case ok && f.Sel.Name == "MakeConfig" && len(n.Args) == 5:
-				name, program = "MakeDaemons", n.Args[3]
-			case ok && f.Sel.Name == "MakeGroupStart" && len(n.Args) == 4:
-				name, program = "MakeDaemonsStart", n.Args[0]
-			default:
-				return true
-			}
-			if text, ok := program.(*ast.BasicLit); ok {
-				name, _ := strconv.Unquote(text.Value)
-				w.daemons[name] = true
-			}
-			edits = append(edits, edit.Replace(f.Sel.Pos(), len(f.Sel.Name), name))
+			edits = append(edits, w.renameDaemonStarter(node)...)
 		case *ast.TypeSpec:
-			_, ok := n.Type.(*ast.StructType)
-			if name := n.Name.Name; ok && (name == "Raft" || name == "KVServer") &&
-				!declared(parse(w.sources(dir)))[name+".Kill"] {
-				edits = append(edits, edit.Insert(file.FileEnd,
-					fmt.Sprintf("\nfunc (*%s) Kill() {}\n", name)))
+			if w.isServerWithoutKill(dir, node) {
+				method := fmt.Sprintf("\nfunc (*%s) Kill() {}\n", node.Name.Name)
+				edits = append(edits, edit.Insert(file.FileEnd, method))
 			}
-		case *ast.CompositeLit: // only the TestClerk of 2026 has a third field
-			t, ok := n.Type.(*ast.SelectorExpr)
-			if ok && t.Sel.Name == "TestClerk" && len(n.Elts) == 3 && !w.own {
-				end := n.Elts[1].End()
-				edits = append(edits, edit.Replace(end, int(n.Elts[2].End()-end), ""))
+		case *ast.CompositeLit:
+			if !w.usesRepoTests() {
+				edits = append(edits, dropThirdClerkField(node)...)
 			}
 		}
-		return true
-	})
+	}
 	return edits
 }
 
-// A program describes a daemon in the folder main, whose main function has a call such as
-// tester.InitDaemon(os.Args[1:], raft.NewRfsrv).
-type program struct {
-	Name    string // such as raft1d
-	Package string // the import path of its server
-	Func    string // the function that starts the server
+// renameDaemonStarter returns the edit that renames a call to one of the [daemonStarters], and
+// records which daemon the call starts. For any other call it returns nil.
+func (w *moduleWriter) renameDaemonStarter(call *ast.CallExpr) []edit.Edit {
+	callee, ok := call.Fun.(*ast.SelectorExpr)
+	if !ok {
+		return nil
+	}
+	starter, ok := daemonStarters[callee.Sel.Name]
+	if !ok || len(call.Args) != starter.argCount {
+		return nil
+	}
+
+	if literal, ok := call.Args[starter.programArg].(*ast.BasicLit); ok {
+		name, _ := strconv.Unquote(literal.Value)
+		w.daemonNames[name] = true
+	}
+	return []edit.Edit{replaceNode(callee.Sel, starter.newName)}
 }
 
-// programs lists the daemons that the copied tests start, and copies their servers.
-func (w *writer) programs() (all []program, err error) {
-	for _, name := range slices.Sorted(maps.Keys(w.daemons)) {
-		source := filepath.Join(w.repo.dir, "main", name+".go")
-		file, err := edit.Parse(token.NewFileSet(), source, nil)
+// isServerWithoutKill reports whether spec declares a server type that has no Kill method. A
+// daemon needs none, but the library's tester calls it.
+func (w *moduleWriter) isServerWithoutKill(dir string, spec *ast.TypeSpec) bool {
+	name := spec.Name.Name
+	if name != "Raft" && name != "KVServer" {
+		return false
+	}
+	_, isStruct := spec.Type.(*ast.StructType)
+	return isStruct && !declaresFunc(parseFiles(w.filesToCopy(dir)), name+".Kill")
+}
+
+// dropThirdClerkField rewrites kvtest.TestClerk{a, b, c} to kvtest.TestClerk{a, b}, because the
+// library's type lacks the field that was added in 2026. For any other literal it returns nil.
+func dropThirdClerkField(literal *ast.CompositeLit) []edit.Edit {
+	typ, ok := literal.Type.(*ast.SelectorExpr)
+	if !ok || typ.Sel.Name != "TestClerk" || len(literal.Elts) != 3 {
+		return nil
+	}
+	return []edit.Edit{replaceRange(literal.Elts[1].End(), literal.Elts[2].End(), "")}
+}
+
+// A daemon describes a program in the repository's directory main that makes a call such as
+// tester.InitDaemon(os.Args[1:], raft.NewRfsrv).
+type daemon struct {
+	Name        string // the name of the program, such as "raft1d"
+	ImportPath  string // the copy of the package that implements the server
+	Constructor string // the function that creates the server, such as "NewRfsrv"
+}
+
+// copyDaemons returns the daemons that the copied tests start, and copies the packages that
+// implement their servers.
+func (w *moduleWriter) copyDaemons() ([]daemon, error) {
+	mainDir := filepath.Join(w.repo.dir, "main")
+	var daemons []daemon
+	for _, name := range slices.Sorted(maps.Keys(w.daemonNames)) {
+		mainFile := filepath.Join(mainDir, name+".go")
+		file, err := edit.Parse(token.NewFileSet(), mainFile, nil)
 		if err != nil {
 			return nil, fmt.Errorf("the tests start a program %s: %w", name, err)
 		}
-		start := startOf(file)
-		if start == nil {
-			return nil, fmt.Errorf("%s does not call tester.InitDaemon", source)
+		pkgName, constructor := findServerConstructor(file)
+		if constructor == "" {
+			return nil, fmt.Errorf("%s does not call tester.InitDaemon", mainFile)
 		}
+
 		for _, spec := range file.Imports {
-			imported, _ := strconv.Unquote(spec.Path.Value)
-			renamed, dir := w.imported(filepath.Dir(source), imported)
-			if dir == "" || PackageName(dir) != start.X.(*ast.Ident).Name {
+			target := w.resolveImport(filepath.Dir(mainFile), importPathOf(spec))
+			if target.sourceDir == "" || PackageName(target.sourceDir) != pkgName {
 				continue
 			}
-			if _, err := w.copy(dir); err != nil {
+			if _, err := w.copyPackage(target.sourceDir); err != nil {
 				return nil, err
 			}
-			all = append(all, program{name, renamed, start.Sel.Name})
+			daemons = append(daemons,
+				daemon{Name: name, ImportPath: target.path, Constructor: constructor})
 		}
 	}
-	return all, nil
+	return daemons, nil
 }
 
-// startOf returns the function that a program gives to InitDaemon, pkg.Func, or nil.
-func startOf(file *ast.File) (start *ast.SelectorExpr) {
-	ast.Inspect(file, func(n ast.Node) bool {
-		if call, ok := n.(*ast.CallExpr); ok && len(call.Args) == 2 {
-			if f, ok := call.Fun.(*ast.SelectorExpr); ok && f.Sel.Name == "InitDaemon" {
-				if arg, ok := call.Args[1].(*ast.SelectorExpr); ok {
-					if _, ok := arg.X.(*ast.Ident); ok {
-						start = arg
-					}
-				}
-			}
+// findServerConstructor finds the last call of the form tester.InitDaemon(args, pkgName.funcName)
+// in file. It returns empty strings if there is none.
+func findServerConstructor(file *ast.File) (pkgName, funcName string) {
+	for node := range ast.Preorder(file) {
+		call, ok := node.(*ast.CallExpr)
+		if !ok || len(call.Args) != 2 {
+			continue
 		}
-		return true
-	})
-	return start
+		callee, ok := call.Fun.(*ast.SelectorExpr)
+		if !ok || callee.Sel.Name != "InitDaemon" {
+			continue
+		}
+		if qualifier, name, ok := splitQualifiedName(call.Args[1]); ok {
+			pkgName, funcName = qualifier, name
+		}
+	}
+	return pkgName, funcName
 }

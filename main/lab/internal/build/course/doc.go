@@ -1,43 +1,43 @@
-// Package course runs our suites against code that was written for the course's labs. The code is
-// neither changed nor moved.
+// Package course runs this library's test suites against a student's repository for MIT's course
+// 6.824 (now 6.5840). The repository is never modified.
 //
-// A student's repository can't be used as a Go module beside ours: both are called 6.824, and both
-// have a package 6.824/raft. The student's kvraft needs the student's Persister and ApplyMsg,
-// while our suites need ours. So [Repo.Write] makes a temporary module:
+// The repository can't simply import the library. Both modules are called 6.824, and both have a
+// package 6.824/raft: the student's kvraft needs the student's version, while the suites need the
+// library's. So [Repo.Write] generates a temporary module that contains a renamed copy:
 //
-//	go.mod                  requires 6.824, which is this tree, and your.code
-//	raft/lab_test.go        rafttest.RunCourse(t, raft.Make), with the raft of your.code
-//	your.code/go.mod        the repository's go.mod with another module path. It keeps its Go
-//	                        version: before Go 1.22, loop iterations shared one variable
-//	your.code/raft/raft.go  the repository's file, in which the imports are renamed: labrpc and
-//	                        labgob are ours, its other packages are those of your.code, and
-//	                        sync, crypto/rand and math/rand/v2 have stand-ins that fit a
-//	                        simulation
+//	go.mod                  requires the library (6.824) and the copy (your.code)
+//	raft/lab_test.go        calls rafttest.RunCourse(t, raft.Make) with the copied Raft
+//	your.code/go.mod        the repository's go.mod, with the new module path
+//	your.code/raft/raft.go  the repository's file, with rewritten imports
 //
-// The copy of the Persister also writes to the simulated disk, so that a server can crash while it
-// saves.
+// The copy keeps the repository's Go version, because the meaning of loop variables changed in Go
+// 1.22. It imports the library's labrpc and labgob in place of the repository's. Some standard
+// packages, such as sync and crypto/rand, are replaced by stand-ins: packages with the same API
+// that work in a simulation. The copied Persister also writes to the simulated disk, so that a
+// server can crash in the middle of a save.
 //
-// Each copied file begins with a //line directive, so the compiler, panics and stack traces name
-// the original. go test -overlay would avoid the copies, but the imports would still need
-// renaming, and the repository would have to require our module.
+// Each copied file begins with a //line directive, so compiler errors and stack traces name the
+// original file. "go test -overlay" would avoid the copies, but the imports would still need
+// rewriting, and the repository would have to require the library.
 //
-// The table [editions] lists how the course's testers differ from year to year.
+// The table [editions] lists how the course's tests differ from year to year.
 //
 // # The labs since 2025
 //
-// The course's module is now called 6.5840, like ours in main/6.5840. A suite and the code under
-// test must share the types of the tester, the clerks and the configurations, so our packages with
-// those types replace the repository's. Only raft is tested with the repository's own tester if
-// possible, because students change the Persister in it.
+// Since 2025, the course provides a package tester1, called the tester, which starts servers and
+// connects them. A suite and the code under test must agree on the types of the tester, the clerks
+// and the shard configurations. The library's nested module 6.5840 therefore replaces the packages
+// that declare these types. Only the raft lab uses the repository's own tester if possible,
+// because students modify the Persister in that package.
 //
-// In the course of 2026, each server is a process behind a socket. We run all servers in one
-// process. So we can't measure the memory of one server, and the goroutines of a killed server
-// block forever instead of ending: see package labrpc/labtest/stall. Each server has its own
-// package-level variables: see servers.go.
+// In the course of 2026, each server is a separate process. The suites still run all servers in
+// one process, and give each server its own package-level variables (see serverisolation.go). As a
+// result, they can't measure the memory of a single server, and the goroutines of a killed server
+// block forever instead of exiting (see package labrpc/labtest/stall).
 //
 // # The repository's own tests
 //
-// [Repo.WriteOwn] writes a module in which the repository's own tests are scenarios. It also
-// replaces package testing, the network and the tester with stand-ins, and a call such as os.Exit
-// ends only the run. See package own in labrpc/labtest/standin.
+// [Repo.WriteOwn] generates a module that runs the repository's own tests in the simulator. It
+// also replaces package testing, the network and the tester, and makes calls such as os.Exit end
+// only the current test run. See package labrpc/labtest/standin/own.
 package course

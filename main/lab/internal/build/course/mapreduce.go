@@ -6,32 +6,46 @@ import (
 	"slices"
 )
 
-// Alone reports whether the repository is just a MapReduce package, as lab new creates it.
-func (r *Repo) Alone() bool { return declares(parse(sources(r.dir)), "MakeCoordinator") }
+// This file recognizes the variants in which a student's MapReduce may come.
 
-// standsAlone reports whether dir has a MapReduce with the course's API and our tests. Such a
-// package is part of the user's own module, not of a repository of the course.
-func standsAlone(dir string) bool {
-	ours := func(spec *ast.ImportSpec) bool { return spec.Path.Value == `"6.824/mr/mrtest"` }
-	return (&Repo{dir: dir}).Alone() && slices.ContainsFunc(parse(goFiles(dir, true)),
-		func(file *ast.File) bool { return slices.ContainsFunc(file.Imports, ours) })
+// Alone reports whether the repository consists of a single MapReduce package, such as "lab new"
+// creates.
+func (r *Repo) Alone() bool { return isMapReducePackage(r.dir) }
+
+func isMapReducePackage(dir string) bool {
+	return declaresFunc(parseDir(dir), "MakeCoordinator")
 }
 
-// takesSocket reports whether MakeCoordinator takes the name of the socket, as it does since 2026.
-func takesSocket(files []*ast.File) bool {
-	for f := range funcDecls(files...) {
-		if f.Recv == nil && f.Name.Name == "MakeCoordinator" && f.Type.Params.NumFields() > 0 &&
-			types.ExprString(f.Type.Params.List[0].Type) == "string" {
+// isMapReduceWithLibraryTests reports whether dir contains a MapReduce whose tests import this
+// library's suite. Such a package belongs to the user's own module, not to a course repository.
+func isMapReduceWithLibraryTests(dir string) bool {
+	if !isMapReducePackage(dir) {
+		return false
+	}
+	testImports := importPaths(parseFiles(testFiles(dir)))
+	return slices.Contains(testImports, "6.824/mr/mrtest")
+}
+
+// coordinatorTakesSocket reports whether the first parameter of MakeCoordinator is a string. That
+// parameter, the name of the socket, was added in 2026.
+func coordinatorTakesSocket(files []*ast.File) bool {
+	for fn := range funcDecls(files...) {
+		if qualifiedName(fn) != "MakeCoordinator" {
+			continue
+		}
+		params := fn.Type.Params.List
+		if len(params) > 0 && types.ExprString(params[0].Type) == "string" {
 			return true
 		}
 	}
 	return false
 }
 
-// yearOfMapReduce returns the year whose tests apply to a MapReduce. The tests of 2026 run the
-// coordinator and the workers in different directories, which earlier code need not support.
-func (r *Repo) yearOfMapReduce(files []*ast.File) int {
-	if takesSocket(files) {
+// mapReduceYear returns the year whose tests apply to the MapReduce in files. Code with the older
+// API never gets the tests of 2026. Those tests run the coordinator and the workers in different
+// directories, which older code did not have to support.
+func (r *Repo) mapReduceYear(files []*ast.File) int {
+	if coordinatorTakesSocket(files) {
 		return r.Year()
 	}
 	return min(r.Year(), 2025)

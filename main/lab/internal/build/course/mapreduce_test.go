@@ -13,7 +13,7 @@ func TestRealProcessesGetSocketsOfTheirOwn(t *testing.T) {
 		dir := t.TempDir()
 		_, err := r.Write(dir, Kit{Path: "6.824", Dir: "../../../../..", Processes: real}, "mr")
 		require.NoError(t, err)
-		if text := readFile(t, dir, theirs, "mr/rpc.go"); real {
+		if text := readFile(t, dir, copyModule, "mr/rpc.go"); real {
 			require.Regexp(t, `import labos "os"(?s:.*)MR_SOCKET`, text)
 		} else {
 			require.NotContains(t, text, "MR_SOCKET")

@@ -25,6 +25,6 @@ func TestOpUnderAnotherNameIsSeen(t *testing.T) {
 		text := "package rsm; func f() { labgob." + call + " }"
 		file, err := parser.ParseFile(token.NewFileSet(), "rsm.go", text, 0)
 		require.NoError(t, err)
-		assert.Equal(t, want, registersOp([]*ast.File{file}), call)
+		assert.Equal(t, want, hasCustomOpName([]*ast.File{file}), call)
 	}
 }

@@ -1,8 +1,6 @@
 package course
 
 import (
-	"bytes"
-	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -11,245 +9,198 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"text/template"
-
-	"6.824/main/lab/internal/build/edit"
 )
 
-// Own lists the repository's packages that have tests, as paths below [Repo.String]. It leaves out
-// labrpc, labgob and the tester, since ours replace them.
-func (r *Repo) Own() (packages []string) {
-	_ = filepath.WalkDir(r.dir, func(name string, d fs.DirEntry, err error) error {
-		if err != nil || !d.IsDir() {
-			return nil
+// This file finds the tests that come with a student's repository, as opposed to the library's
+// suites, and generates a module that runs them in the simulator.
+
+// repoTestsPackage runs such tests. The path is relative to the library's module path.
+const repoTestsPackage = "/labrpc/labtest/standin/own"
+
+// untestedDirs are the directories whose tests are ignored. The library replaces the first three,
+// and main contains only programs.
+var untestedDirs = []string{"labrpc", "labgob", testerPackage, "main"}
+
+// Own returns the repository's packages that have tests, as slash-separated relative paths such as
+// "kvraft1/rsm".
+func (r *Repo) Own() []string {
+	var packages []string
+	_ = filepath.WalkDir(r.dir, func(dir string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.IsDir() {
+			return nil // skip files and unreadable directories
 		}
-		rel, _ := filepath.Rel(r.dir, name)
-		rel = filepath.ToSlash(rel)
-		switch {
-		case rel == "labrpc" || rel == "labgob" || rel == tester || rel == "main" ||
-			(rel != "." && strings.HasPrefix(path.Base(rel), ".")):
-			return filepath.SkipDir
-		case len(tests(name)) > 0:
-			packages = append(packages, rel)
+		pkg := r.packagePath(dir)
+		isHiddenSubdir := pkg != "." && isHidden(entry)
+		if isHiddenSubdir || slices.Contains(untestedDirs, pkg) {
+			return fs.SkipDir
+		}
+		if len(findTests(dir)) > 0 {
+			packages = append(packages, pkg)
 		}
 		return nil
 	})
 	return packages
 }
 
-// OwnTests returns the names of the tests of a package that [Repo.Own] lists.
-func (r *Repo) OwnTests(name string) (names []string) {
-	for _, test := range tests(filepath.Join(r.dir, filepath.FromSlash(name))) {
+// OwnTests returns the names of the test functions in pkg, which is a path as from [Repo.Own].
+func (r *Repo) OwnTests(pkg string) []string {
+	var names []string
+	for _, test := range findTests(filepath.Join(r.dir, pkg)) {
 		names = append(names, test.Name)
 	}
 	return names
 }
 
-// A testFunc is one of the repository's tests.
-type testFunc struct {
-	Name string
-	Doc  string
-	Skip string // why it can't run in a simulation, "" if it can
+// A repoTest is a test function in the repository.
+type repoTest struct {
+	Name       string
+	Doc        string // the first line of the doc comment
+	SkipReason string // why the test can't run in the simulator, or "" if it can
 }
 
-// tests lists the test functions in the [testFiles] of a package.
-func tests(dir string) (found []testFunc) {
-	for _, name := range testFiles(dir) {
-		file, err := parser.ParseFile(token.NewFileSet(), name, nil,
-			parser.ParseComments|parser.SkipObjectResolution)
+// findTests returns the test functions in the [internalTestFiles] of dir.
+func findTests(dir string) []repoTest {
+	var tests []repoTest
+	for _, name := range internalTestFiles(dir) {
+		const mode = parser.ParseComments | parser.SkipObjectResolution
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, mode)
 		if err != nil {
-			continue // the compiler will report it
+			continue // the compiler will report the error
 		}
-		for f := range funcDecls(file) {
-			if f.Recv == nil && strings.HasPrefix(f.Name.Name, "Test") &&
-				f.Name.Name != "TestMain" && len(f.Type.Params.List) == 1 {
-				test := testFunc{Name: f.Name.Name}
-				test.Doc, _, _ = strings.Cut(strings.TrimSpace(f.Doc.Text()), "\n")
-				if f.Body != nil && mentions(f.Body, "ReadMemStats") {
-					test.Skip = "it measures memory, and the simulation needs some of its own; " +
-						"go test runs it"
-				}
-				found = append(found, test)
+		for fn := range funcDecls(file) {
+			if isTestFunc(fn) {
+				tests = append(tests, newRepoTest(fn))
 			}
 		}
 	}
-	return found
+	return tests
 }
 
-// setsUp reports whether a package has a TestMain that calls Run itself. One that leaves that to a
-// library, such as goleak, would blame the tests for the goroutines of the simulation.
-func setsUp(dir string) bool {
-	for f := range funcDecls(parse(testFiles(dir))...) {
-		if qualifiedName(f) == "TestMain" && f.Body != nil {
-			return mentions(f.Type, "M") && mentions(f.Body, "Run")
+func isTestFunc(fn *ast.FuncDecl) bool {
+	hasTestName := strings.HasPrefix(fn.Name.Name, "Test") && fn.Name.Name != "TestMain"
+	return hasTestName && fn.Recv == nil && len(fn.Type.Params.List) == 1
+}
+
+func newRepoTest(fn *ast.FuncDecl) repoTest {
+	firstLine, _, _ := strings.Cut(strings.TrimSpace(fn.Doc.Text()), "\n")
+	test := repoTest{Name: fn.Name.Name, Doc: firstLine}
+	if fn.Body != nil && hasIdent(fn.Body, "ReadMemStats") {
+		test.SkipReason = "it measures memory, and the simulation needs some of its own; " +
+			"go test runs it"
+	}
+	return test
+}
+
+// hasUsableTestMain reports whether the package in dir has a TestMain that calls m.Run itself. A
+// TestMain that delegates to a library is not used, because a library such as goleak would report
+// the simulator's goroutines as leaks.
+func hasUsableTestMain(dir string) bool {
+	for fn := range funcDecls(parseFiles(internalTestFiles(dir))...) {
+		if qualifiedName(fn) == "TestMain" && fn.Body != nil {
+			return hasIdent(fn.Type, "M") && hasIdent(fn.Body, "Run")
 		}
 	}
 	return false
 }
 
-// testFiles lists the test files of a package, without those of its external _test package.
-func testFiles(dir string) []string {
-	return slices.DeleteFunc(goFiles(dir, true), func(name string) bool {
+// internalTestFiles returns the test files in dir, except those of an external _test package.
+func internalTestFiles(dir string) []string {
+	return slices.DeleteFunc(testFiles(dir), func(name string) bool {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.PackageClauseOnly)
 		return err == nil && strings.HasSuffix(file.Name.Name, "_test")
 	})
 }
 
-// WriteOwn writes the tests of a package that [Repo.Own] lists, like [Repo.Write].
-func (r *Repo) WriteOwn(dir string, kit Kit, name string) (*Written, error) {
-	w := &writer{repo: r, dir: dir, kit: kit, done: map[string]*source{}, own: true,
-		daemons: map[string]bool{}, rewritten: map[string]*rewritten{},
-		test: filepath.Join(r.dir, filepath.FromSlash(name))}
-	// An earlier attempt may have left the files of another tester.
-	if err := os.RemoveAll(filepath.Join(dir, theirs)); err != nil {
+// WriteOwn generates a module in outDir that runs the tests of pkg in the simulator. pkg is a path
+// as from [Repo.Own].
+func (r *Repo) WriteOwn(outDir string, kit Kit, pkg string) (*Written, error) {
+	// An earlier call may have left the files of a different tester.
+	if err := os.RemoveAll(filepath.Join(outDir, copyModule)); err != nil {
 		return nil, err
 	}
-	w.planVariables(w.test)
-	if _, err := w.copy(w.test); err != nil {
+
+	pkgDir := filepath.Join(r.dir, pkg)
+	writer := newModuleWriter(r, kit, outDir)
+	writer.repoTestsDir = pkgDir
+	sharingWarning := writer.planServerIsolation([]string{pkgDir})
+	if _, err := writer.copyPackage(pkgDir); err != nil {
 		return nil, err
 	}
-	programs, err := w.programs()
+	daemons, err := writer.copyDaemons()
 	if err != nil {
 		return nil, err
 	}
-	ready := &Written{ImportPath: path.Join(module, "own", name), Test: "TestCourse", Dir: w.test,
-		Sharing: w.sharing}
-	if kit.Tester == TheirTypes {
-		if ready.Overlay, err = w.theirTypes(); err != nil {
-			return nil, err
-		}
-	}
-	if err := w.module(); err != nil {
-		return nil, err
-	}
-	to := filepath.Join(w.dir, "own", filepath.FromSlash(name))
-	if err := os.MkdirAll(to, 0o755); err != nil {
-		return nil, err
-	}
-	var b bytes.Buffer
-	err = ownFile.Execute(&b, map[string]any{"Kit": kit.Path, "Suite": name,
-		"Package": path.Join(theirs, filepath.ToSlash(w.rel(w.test))), "Tests": tests(w.test),
-		"Tester":   path.Join(theirs, filepath.ToSlash(w.rel(filepath.Join(r.dir, tester)))),
-		"Programs": programs, "SetsUp": setsUp(w.test)})
+	overlayFile, err := writer.finishModule()
 	if err != nil {
 		return nil, err
 	}
-	return ready, os.WriteFile(filepath.Join(to, "lab_test.go"), b.Bytes(), 0o644)
+
+	testPackage := path.Join("own", pkg)
+	testFile := filepath.Join(outDir, testPackage, generatedTestFile)
+	err = writeTemplate(testFile, repoTestsTemplate, repoTestsData{
+		SuiteName:     pkg,
+		RunnerImport:  kit.Path + repoTestsPackage,
+		PackageImport: writer.importPathOfCopy(pkgDir),
+		TesterImport:  writer.importPathOfCopy(r.testerDir()),
+		Daemons:       daemons,
+		HasTestMain:   hasUsableTestMain(pkgDir),
+		Tests:         findTests(pkgDir),
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &Written{
+		ImportPath: path.Join(generatedModule, testPackage),
+		Test:       generatedTestFunc,
+		Dir:        pkgDir,
+		Overlay:    overlayFile,
+		Sharing:    sharingWarning,
+	}, nil
 }
 
-var ownFile = template.Must(template.New("").Parse(`//go:debug randseednop=0
+// repoTestsData is the input of [repoTestsTemplate].
+type repoTestsData struct {
+	SuiteName     string
+	RunnerImport  string   // the import path of repoTestsPackage
+	PackageImport string   // the import path of the copied package with the tests
+	TesterImport  string   // the import path of the copied tester
+	Daemons       []daemon // the server programs that the tests start
+	HasTestMain   bool
+	Tests         []repoTest
+}
+
+// repoTestsTemplate generates the test that runs the repository's tests.
+var repoTestsTemplate = template.Must(template.New("").Parse(`//go:debug randseednop=0
 package lab
 
 import (
 	"testing"
 
-	"{{.Kit}}/labrpc/labtest/standin/own"
-	their "{{.Package}}"
-{{if .Programs}}	tester "{{.Tester}}"
-{{end}}{{range .Programs}}	{{.Name}} "{{.Package}}"
-{{end}})
+	"{{.RunnerImport}}"
+	their "{{.PackageImport}}"
+{{- if .Daemons}}
+	tester "{{.TesterImport}}"
+{{- end}}
+{{- range .Daemons}}
+	{{.Name}} "{{.ImportPath}}"
+{{- end}}
+)
 
 func init() {
-{{range .Programs}}	tester.Program({{printf "%q, %s.%s" .Name .Name .Func}})
-{{end}}}
-{{if .SetsUp}}
+{{- range .Daemons}}
+	tester.Program({{printf "%q" .Name}}, {{.Name}}.{{.Constructor}})
+{{- end}}
+}
+{{if .HasTestMain}}
 func TestMain(m *testing.M) { their.TestMain(m) }
 {{end}}
 func TestCourse(t *testing.T) {
-	own.Run(t, {{printf "%q" .Suite}}, []own.Test{
-{{range .Tests}}		{ {{printf "%q, %q, %q, their.%s" .Name .Doc .Skip .Name}} },
-{{end}}	})
+	own.Run(t, {{printf "%q" .SuiteName}}, []own.Test{
+{{- range .Tests}}
+		{ {{printf "%q, %q, %q" .Name .Doc .SkipReason}}, their.{{.Name}} },
+{{- end}}
+	})
 }
 `))
-
-// ours returns the new path of an import in the repository's own tests if one of our packages
-// replaces it, and otherwise "".
-func (w *writer) ours(by, name string) (renamed, dir string) {
-	switch name {
-	case "testing", "github.com/anishathalye/porcupine", w.repo.module + "/labrpc",
-		today + "/labrpc":
-		return w.kit.Path + "/labrpc/labtest/standin/own/" + path.Base(name), ""
-	}
-	if !strings.HasPrefix(by, w.kit.today()) {
-		return "", ""
-	}
-	// Our tester imports packages of the module 6.5840. Use the repository's package of that name,
-	// or ours if it has none.
-	rest, inside := strings.CutPrefix(name, today+"/")
-	if !inside {
-		return name, ""
-	}
-	dir = filepath.Join(w.repo.dir, rest)
-	if len(sources(dir)) == 0 {
-		dir = filepath.Join(w.kit.today(), rest)
-	}
-	return path.Join(theirs, filepath.ToSlash(w.rel(dir))), dir
-}
-
-// sources lists the files of a package that are copied.
-func (w *writer) sources(dir string) []string {
-	if w.own && w.ourTester(dir) {
-		return sources(filepath.Join(w.kit.today(), tester))
-	}
-	if dir == w.test {
-		return append(sources(dir), testFiles(dir)...)
-	}
-	return sources(dir)
-}
-
-// copied returns the file name of a copy. Test files become ordinary files, so that another
-// package can call the tests.
-func copied(name string) string {
-	return strings.Replace(filepath.Base(name), "_test.go", "_test_.go", 1)
-}
-
-// exits returns the edits that make log.Fatal and os.Exit end only the run. The course's tests
-// call them when a server applies a wrong command. The edits also disable rand.Seed and
-// runtime.GOMAXPROCS, since the simulation controls both.
-func (w *writer) exits(file *ast.File) (edits []edit.Edit) {
-	const own = "labown."
-	used := map[string]bool{}
-	replace := func(call *ast.SelectorExpr, pkg, text string) {
-		used[pkg+"."+call.Sel.Name] = true
-		edits = append(edits, edit.Replace(call.Pos(), int(call.End()-call.Pos()), text))
-	}
-	ast.Inspect(file, func(n ast.Node) bool {
-		call, ok := n.(*ast.SelectorExpr)
-		if !ok {
-			return true
-		}
-		pkg, _ := call.X.(*ast.Ident)
-		if pkg == nil || !imports(file, pkg.Name) {
-			return true
-		}
-		switch name := pkg.Name + "." + call.Sel.Name; name {
-		case "log.Fatal", "log.Fatalf", "log.Fatalln", "os.Exit":
-			replace(call, pkg.Name, own+call.Sel.Name)
-		case "rand.Seed":
-			replace(call, pkg.Name, "func(int64) {}")
-		case "runtime.GOMAXPROCS":
-			replace(call, pkg.Name, "func(int) {}")
-		}
-		return true
-	})
-	if len(edits) == 0 {
-		return nil
-	}
-	edits = append(edits, edit.Insert(file.Name.End(),
-		fmt.Sprintf("; import labown %q", w.kit.Path+"/labrpc/labtest/standin/own")))
-	rest := "\nvar _ = labown.Exit\n"
-	for name := range used { // the import may have no other use
-		rest += "var _ = " + name + "\n"
-	}
-	return append(edits, edit.Insert(file.FileEnd, rest))
-}
-
-// imports reports whether a file imports a package of the standard library by its own name.
-func imports(file *ast.File, name string) bool {
-	return slices.ContainsFunc(file.Imports, func(spec *ast.ImportSpec) bool {
-		imported, _ := strconv.Unquote(spec.Path.Value)
-		return spec.Name == nil && path.Base(imported) == name
-	})
-}

@@ -36,7 +36,7 @@ func TestFilesAreChosenByTheUsersSettings(t *testing.T) {
 		t.Setenv(name, value)
 	}
 	var names []string
-	for _, path := range sources(dir) {
+	for _, path := range sourceFiles(dir) {
 		names = append(names, filepath.Base(path))
 	}
 	require.Equal(t, []string{"added.go", "experiment.go", "pure.go", "tags.go"}, names)
@@ -52,7 +52,7 @@ func TestSettingsChooseTheDependenciesOfOwnCodeOnly(t *testing.T) {
 		text, err := Kit{}.Replacements(filepath.Join(dir, "m"), top, t.TempDir())
 		require.NoError(t, err)
 		require.NoError(t, os.WriteFile("result", []byte(text), 0o644))
-		for _, words := range directives("result", "replace") {
+		for _, words := range readDirectives("result", "replace") {
 			modules = append(modules, words[0])
 		}
 		return modules

@@ -48,20 +48,20 @@ func TestYear(t *testing.T) {
 		require.Equal(t, c.year >= 2021, r.Spares("kvraft", "TestSpeed3B") == "")
 		require.Empty(t, r.Spares("raft", "TestManyElections2A"))
 		require.True(t, r.Asks("raft", "TestPersist12C"))
-		require.Equal(t, c.year < 2021, slices.Contains(r.raftTester(), readsDuringMake))
+		require.Equal(t, c.year < 2021, slices.Contains(r.raftHarnessBehaviors(), readsDuringMake))
 	}
 }
 
 func TestTesterOfTheRepositoryDecides(t *testing.T) {
 	early := repoWith(t, "raft/config.go", "func start1() { go read(); rf := Make() }")
-	require.Contains(t, early.raftTester(), readsDuringMake)
+	require.Contains(t, early.raftHarnessBehaviors(), readsDuringMake)
 	late := repoWith(t, "raft/config.go", "func start1() { rf := Make(); go read() }")
-	require.NotContains(t, late.raftTester(), readsDuringMake)
+	require.NotContains(t, late.raftHarnessBehaviors(), readsDuringMake)
 	late.year = 2023
-	require.Contains(t, late.raftTester(), noCondInstall)
+	require.Contains(t, late.raftHarnessBehaviors(), noCondInstall)
 	calls := repoWith(t, "raft/config.go", "func read() { rf.CondInstallSnapshot() }")
 	calls.year = 2023
-	require.NotContains(t, calls.raftTester(), noCondInstall)
+	require.NotContains(t, calls.raftHarnessBehaviors(), noCondInstall)
 }
 
 func TestUncalledCondInstallSnapshot(t *testing.T) {
@@ -111,10 +111,10 @@ func TestEditionSaysOnlyWhatWasRecognized(t *testing.T) {
 func TestTestsOf2020DecideTheBoundOnLogs(t *testing.T) {
 	for bound, short := range map[string]bool{"2*c.maxraftstate": true, "8*c.maxraftstate": false} {
 		r := repoWith(t, "shardkv/config.go", "var tooLarge = size > "+bound)
-		require.False(t, r.wantsShortLogs("shardkv"))
+		require.False(t, r.requiresShortLogs("shardkv"))
 		r.year = 2020
-		require.Equal(t, short, r.wantsShortLogs("shardkv"))
+		require.Equal(t, short, r.requiresShortLogs("shardkv"))
 		require.NoError(t, r.SetYear(2020))
-		require.False(t, r.wantsShortLogs("shardkv"))
+		require.False(t, r.requiresShortLogs("shardkv"))
 	}
 }

@@ -1,0 +1,177 @@
+package course
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+)
+
+// ErrNoRepo is returned by [Open] if a directory contains no code for the course.
+var ErrNoRepo = contract.Errorf(
+	"no repository of the course: there is no raft/*.go or src/raft/*.go, nor another lab's")
+
+// Open finds and opens a student's repository. dir may be the repository itself, a directory above
+// it, or one of its packages. It may also be a single MapReduce package; see [Repo.Alone].
+func Open(dir string) (*Repo, error) {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return nil, err
+	}
+	info, err := os.Stat(dir)
+	if err != nil {
+		return nil, errors.Unwrap(err) // callers add the path themselves
+	}
+	if !info.IsDir() {
+		return nil, errors.New("not a directory")
+	}
+
+	if isMapReduceWithLibraryTests(dir) {
+		return OpenAt(dir, "")
+	}
+	// A module such as "myraft" is not a package of any repository that happens to surround it.
+	lab := LabOf(dir)
+	if Has(lab) && IsModule(dir, lab) && !strings.HasPrefix(filepath.Base(dir), lab) {
+		return nil, ErrNoRepo
+	}
+
+	labsDir, err := findLabsDir(dir)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkSupportedCourse(labsDir); err != nil {
+		return nil, err
+	}
+	return OpenAt(labsDir, "")
+}
+
+// OpenAt opens the repository whose lab packages are directly in dir, which must be absolute.
+// Unless boundary is "", no file above the directory boundary is read, not even a go.mod.
+func OpenAt(dir, boundary string) (*Repo, error) {
+	root := findUpwards("go.mod", dir, boundary)
+	if root == "" {
+		return &Repo{dir: dir, root: dir, boundary: boundary}, nil
+	}
+	module := ModulePath(root)
+	if module == "" {
+		return nil, missingf("%s has no module line", filepath.Join(root, "go.mod"))
+	}
+	return &Repo{dir: dir, root: root, module: module, boundary: boundary}, nil
+}
+
+// findLabsDir returns the directory near or below dir that contains the lab packages.
+func findLabsDir(dir string) (string, error) {
+	for _, candidate := range likelyLabsDirs(dir) {
+		if containsLab(candidate) {
+			return candidate, nil
+		}
+	}
+
+	found := Below(dir)
+	if len(found) == 0 {
+		return "", ErrNoRepo
+	}
+	if len(found) > 1 {
+		return "", fmt.Errorf("there are %d repositories of the course below it; "+
+			"choose one, such as %s", len(found), found[len(found)-1])
+	}
+	return found[0], nil
+}
+
+// likelyLabsDirs returns the usual locations of the lab packages for a user who names dir: dir
+// itself, dir/src and, if dir is a package, its parent.
+func likelyLabsDirs(dir string) []string {
+	dirs := []string{dir, filepath.Join(dir, "src")}
+	if hasSources(dir) {
+		dirs = append(dirs, filepath.Dir(dir))
+	}
+	return dirs
+}
+
+// maxSearchDepth is the number of directory levels that [Below] descends.
+const maxSearchDepth = 4
+
+// Below returns the directories in or below root that contain lab packages. There may be several,
+// because some students keep a copy of the repository for each lab.
+func Below(root string) []string {
+	var found []string
+	_ = filepath.WalkDir(root, func(dir string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.IsDir() {
+			return nil // skip files and unreadable directories
+		}
+		if containsLab(dir) {
+			found = append(found, dir)
+			return fs.SkipDir
+		}
+		if dir == root {
+			return nil
+		}
+
+		rel, _ := filepath.Rel(root, dir)
+		depth := strings.Count(rel, string(filepath.Separator)) + 1
+		if isHidden(entry) || depth >= maxSearchDepth {
+			return fs.SkipDir
+		}
+		return nil
+	})
+	return found
+}
+
+// markerPackages are the packages by which a course repository is recognized.
+var markerPackages = []string{"raft", "raft1", "kvraft", "shardkv", "mr", "kvsrv", "kvsrv1"}
+
+// containsLab reports whether one of the markerPackages is directly in dir.
+func containsLab(dir string) bool {
+	return slices.ContainsFunc(markerPackages, func(name string) bool {
+		return hasSources(filepath.Join(dir, name))
+	})
+}
+
+// Holds reports whether dir contains the lab packages of a user whose working directory is
+// workDir. workDir must be dir, a directory below it, or "" if it does not matter.
+func Holds(dir, workDir string) bool {
+	if !containsLab(dir) {
+		return false
+	}
+	if workDir == "" || workDir == dir {
+		return true
+	}
+	// An unrelated package named raft somewhere above the user is not enough.
+	repo := &Repo{dir: dir}
+	return repo.LabAt(workDir) != "" || repo.hasPackage("labrpc")
+}
+
+// PackageDir returns the directory of a lab's package within labsDir. It returns "" if there is no
+// such package, or if labsDir does not look like a course repository.
+func PackageDir(labsDir, lab string) string {
+	if !Has(lab) {
+		return ""
+	}
+	repo := &Repo{dir: labsDir}
+	pkgDir := repo.Dir(lab)
+	if containsLab(labsDir) {
+		return pkgDir
+	}
+
+	// A submission may consist of a single lab that is not among the markerPackages.
+	isNewerLabInPlace := Newer(lab) && pkgDir == filepath.Join(labsDir, Place(lab))
+	if lab == "shardctrler" || isNewerLabInPlace {
+		return pkgDir
+	}
+	return ""
+}
+
+// PackageIn returns the name of the package in dir if it is the name of a lab, and otherwise "".
+func PackageIn(dir string) string {
+	for _, file := range parseDir(dir) {
+		if Has(file.Name.Name) {
+			return file.Name.Name
+		}
+	}
+	return ""
+}

@@ -1,0 +1,168 @@
+package course
+
+import (
+	"fmt"
+	"go/ast"
+	"maps"
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+)
+
+// Written describes a generated test that is ready to be built.
+type Written struct {
+	ImportPath string // the package that contains the generated test
+	Test       string // the name of the generated test function
+	Dir        string // the original directory of the student's package
+	Overlay    string // the file to pass to "go build -overlay", or ""
+
+	// Unattempted lists the parts of the lab for which the source contains no code.
+	Unattempted []contract.Part
+
+	// OtherAPI, if not zero, explains why the test can't compile; see [APIError].
+	OtherAPI contract.Message
+
+	// LikelyAPI, if not zero, is the probable explanation in case the test fails to compile.
+	LikelyAPI contract.Message
+
+	// Sharing, if not zero, warns that the servers share package-level variables that would be
+	// separate under the course's tests.
+	Sharing contract.Message
+
+	// Replaced maps package names to the original import paths of the packages that the library
+	// has replaced with its own.
+	Replaced map[string]string
+}
+
+// Notes returns advice to append to a compiler's output: one line for each replaced package that
+// the output mentions. Each line begins with a newline.
+func (w *Written) Notes(compilerOutput string) string {
+	var notes strings.Builder
+	for _, pkgName := range slices.Sorted(maps.Keys(w.Replaced)) {
+		if strings.Contains(compilerOutput, pkgName+".") {
+			fmt.Fprintf(&notes, "\nnote: lab has its own package in place of %s, without what "+
+				"you may have added to that. Put additions into a package of yours.",
+				w.Replaced[pkgName])
+		}
+	}
+	return notes.String()
+}
+
+// Write generates a module in outDir that runs the library's suite for a lab against the
+// repository's code. It creates outDir if necessary. If the repository lacks the lab, or the
+// student has not started it, the error matches [ErrMissing].
+func (r *Repo) Write(outDir string, kit Kit, lab string) (*Written, error) {
+	lab = r.Lab(lab)
+	spec, ok := findLabSpec(lab)
+	if !ok {
+		return nil, missingf("the suite %s does not take code of the course", lab)
+	}
+	writer := newModuleWriter(r, kit, outDir)
+	writer.lab = spec
+
+	dirs, err := writer.labDirs()
+	if err != nil {
+		return nil, err
+	}
+	sharingWarning := writer.planServerIsolation(dirs)
+	labPkg, stubs, err := writer.copyLab()
+	if err != nil {
+		return nil, err
+	}
+
+	// An untouched skeleton from "lab new" is tested anyway, because the hints in the failure
+	// reports tell the student where to begin.
+	if isStandalone := r.Alone() || r.standaloneLab != ""; !isStandalone {
+		if err := r.Unbegun(lab); err != nil {
+			return nil, err
+		}
+	}
+
+	result := &Written{
+		ImportPath:  generatedModule + "/" + lab,
+		Test:        generatedTestFunc,
+		Dir:         r.Dir(lab),
+		Unattempted: unattemptedParts(lab, writer.copiedFiles()),
+		Sharing:     sharingWarning,
+		Replaced:    writer.imports.replacedPaths,
+	}
+	predatesSnapshots := false
+	if lab == "raft" {
+		// A missing import of labrpc is only a suspicion, so the first check disregards it.
+		result.OtherAPI = checkRaftAPI(result.Dir, labPkg.files, true)
+		result.LikelyAPI = checkRaftAPI(result.Dir, labPkg.files, writer.imports.usesLabrpc)
+		predatesSnapshots = slices.Contains(result.Unattempted, contract.Snapshots) &&
+			!r.Asks("raft", "SnapshotBasic")
+	}
+	if predatesSnapshots { // snapshots were not part of the assignment, so nothing is missing
+		result.Unattempted = withoutPart(result.Unattempted, contract.Snapshots)
+	}
+
+	result.Overlay, err = writer.finishModule()
+	if err != nil {
+		return nil, err
+	}
+	return result, writer.writeSuiteTest(labPkg, stubs, predatesSnapshots)
+}
+
+// labDirs returns the directories of the student's packages that the lab's suite needs. It returns
+// an error if a package is missing, unless the library provides it.
+func (w *moduleWriter) labDirs() ([]string, error) {
+	var dirs []string
+	for _, pkg := range w.lab.packages() {
+		if dir := w.repo.Dir(pkg); dir != "" {
+			dirs = append(dirs, dir)
+		} else if !w.usesLibraryImplementation(pkg) {
+			return nil, missingf("%s has no package %s%s",
+				w.repo, nameInCourse(pkg), w.repo.successorHint(pkg))
+		}
+	}
+	return dirs, nil
+}
+
+// successorHint returns advice for a user who asks for a lab such as kvraft, if the repository has
+// its successor kvraft1. Otherwise it returns "".
+func (r *Repo) successorHint(lab string) string {
+	successor := lab + "1"
+	if r.Dir(successor) == "" {
+		return ""
+	}
+	return fmt.Sprintf("; lab run %s tests its %s", successor, successor)
+}
+
+// copyLab copies the lab's package and its companions. It returns the lab's package, and the
+// methods of the assignment that are still stubs.
+func (w *moduleWriter) copyLab() (*parsedPackage, stubSet, error) {
+	labPkg, err := w.copyPackage(w.repo.Dir(w.lab.name))
+	if err != nil {
+		return nil, nil, err
+	}
+	if coordinatorTakesSocket(labPkg.files) {
+		w.writtenForModules = true // the API dates from 2026
+	}
+
+	stubs := labPkg.stubs()
+	for _, name := range w.lab.companions {
+		if w.usesLibraryImplementation(name) {
+			continue
+		}
+		companion, err := w.copyPackage(w.repo.Dir(name))
+		if err != nil {
+			return nil, nil, err
+		}
+		if w.lab.since2024 { // in older labs, a companion is a separate assignment
+			maps.Copy(stubs, companion.stubs())
+		}
+	}
+	return labPkg, stubs, nil
+}
+
+// copiedFiles returns the files of all packages copied so far, in no particular order.
+func (w *moduleWriter) copiedFiles() []*ast.File {
+	var files []*ast.File
+	for _, pkg := range w.copiedPackages {
+		files = append(files, pkg.files...)
+	}
+	return files
+}
