@@ -5,7 +5,6 @@ import (
 	"archive/zip"
 	"bytes"
 	"compress/gzip"
-	"errors"
 	"io/fs"
 	"maps"
 	"path"
@@ -13,26 +12,29 @@ import (
 	"time"
 )
 
-// archivedAt is the time of all entries, so that equal files give equal archives.
-var archivedAt = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
+// entryModTime is the modification time of every archive entry. A fixed time makes the archives
+// reproducible.
+var entryModTime = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
 
-func modeOf(name string) fs.FileMode {
+// entryMode returns the permissions of an archive entry. Only the files in bin are executable.
+func entryMode(name string) fs.FileMode {
 	if path.Dir(name) == "bin" {
 		return 0o755
 	}
 	return 0o644
 }
 
-// zip returns a zip file that has the files below a folder.
-func (f Files) zip(folder string) ([]byte, error) {
-	var b bytes.Buffer
-	archive := zip.NewWriter(&b)
+// zip returns a zip archive that contains the files under the directory topDir.
+func (f Files) zip(topDir string) ([]byte, error) {
+	var buf bytes.Buffer
+	archive := zip.NewWriter(&buf)
 	for _, name := range slices.Sorted(maps.Keys(f)) {
-		header := &zip.FileHeader{Name: path.Join(folder, name), Modified: archivedAt}
-		header.SetMode(modeOf(name))
-		if path.Ext(name) != ".zip" {
+		header := &zip.FileHeader{Name: path.Join(topDir, name), Modified: entryModTime}
+		header.SetMode(entryMode(name))
+		if path.Ext(name) != ".zip" { // nested archives are already compressed
 			header.Method = zip.Deflate
 		}
+
 		w, err := archive.CreateHeader(header)
 		if err != nil {
 			return nil, err
@@ -41,25 +43,38 @@ func (f Files) zip(folder string) ([]byte, error) {
 			return nil, err
 		}
 	}
-	err := archive.Close()
-	return b.Bytes(), err
+
+	if err := archive.Close(); err != nil {
+		return nil, err
+	}
+	return buf.Bytes(), nil
 }
 
-// tarball returns a compressed tar file that has the files below a folder.
-func (f Files) tarball(folder string) ([]byte, error) {
-	var b bytes.Buffer
-	compressed := gzip.NewWriter(&b)
-	archive := tar.NewWriter(compressed)
+// tarball returns a gzipped tar archive that contains the files under the directory topDir.
+func (f Files) tarball(topDir string) ([]byte, error) {
+	var buf bytes.Buffer
+	compressor := gzip.NewWriter(&buf)
+	archive := tar.NewWriter(compressor)
 	for _, name := range slices.Sorted(maps.Keys(f)) {
-		err := archive.WriteHeader(&tar.Header{Name: path.Join(folder, name), ModTime: archivedAt,
-			Mode: int64(modeOf(name)), Size: int64(len(f[name]))})
-		if err != nil {
+		header := &tar.Header{
+			Name:    path.Join(topDir, name),
+			ModTime: entryModTime,
+			Mode:    int64(entryMode(name)),
+			Size:    int64(len(f[name])),
+		}
+		if err := archive.WriteHeader(header); err != nil {
 			return nil, err
 		}
 		if _, err := archive.Write(f[name]); err != nil {
 			return nil, err
 		}
 	}
-	err := errors.Join(archive.Close(), compressed.Close())
-	return b.Bytes(), err
+
+	if err := archive.Close(); err != nil {
+		return nil, err
+	}
+	if err := compressor.Close(); err != nil {
+		return nil, err
+	}
+	return buf.Bytes(), nil
 }

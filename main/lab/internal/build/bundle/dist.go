@@ -18,106 +18,132 @@ import (
 	"6.824/main/lab/internal/build/suites"
 )
 
-// DistOptions say how [Dist] works.
+// DistOptions configures [Dist].
 type DistOptions struct {
 	Watch Watcher
-	Names io.Writer // gets the path of each archive
-	// Site has the executable lab write the site into dir. If it is nil, the archives have none.
-	Site func(lab, dir string) error
+	Names io.Writer // receives the path of each finished archive, one per line
+
+	// Site runs the lab executable at labPath to generate the web site of "lab play" in dir. If
+	// Site is nil, the archives contain no site.
+	Site func(labPath, dir string) error
 }
 
-// Dist writes an archive of the commands and the site for each target into dir, and their
-// checksums as SHA256SUMS.
+// Dist builds the release archives from the source tree at root. It writes one archive per target
+// into dir, along with the checksum file SHA256SUMS.
 func Dist(ctx context.Context, root string, targets []Target, dir string, opt DistOptions) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	return withBuilder(ctx, root, opt.Watch, func(b *builder) error {
-		site, err := b.site(ctx, targets, opt.Site)
+	builder, err := newBuilder(ctx, root, opt.Watch)
+	if err != nil {
+		return err
+	}
+	defer builder.close()
+
+	var site Files
+	if opt.Site != nil {
+		site, err = builder.generateSite(ctx, targets, opt.Site)
 		if err != nil {
 			return err
 		}
-		var sums []byte
-		for _, target := range targets {
-			name, archive, err := b.release(ctx, target, site)
-			if err != nil {
-				return err
-			}
-			if err := atomicfile.Save(filepath.Join(dir, name), archive); err != nil {
-				return err
-			}
-			sums = fmt.Appendf(sums, "%x  %s\n", sha256.Sum256(archive), name)
-			fmt.Fprintln(opt.Names, filepath.Join(dir, name))
+	}
+
+	var checksums []byte
+	for _, target := range targets {
+		files, err := builder.releaseFiles(ctx, target)
+		if err != nil {
+			return err
 		}
-		return atomicfile.Save(filepath.Join(dir, "SHA256SUMS"), sums)
-	})
+		maps.Copy(files, site)
+
+		name, archive, err := builder.pack(target, files)
+		if err != nil {
+			return err
+		}
+		if err := atomicfile.Save(filepath.Join(dir, name), archive); err != nil {
+			return err
+		}
+		checksums = fmt.Appendf(checksums, "%x  %s\n", sha256.Sum256(archive), name)
+		fmt.Fprintln(opt.Names, filepath.Join(dir, name))
+	}
+	return atomicfile.Save(filepath.Join(dir, "SHA256SUMS"), checksums)
 }
 
-// site returns the files below the folder site, where lab play looks for them. They are the same
-// for all targets, and are written by a lab for this machine with the same sources.
-func (b *builder) site(ctx context.Context, targets []Target,
-	write func(lab, dir string) error) (Files, error) {
-	if write == nil {
-		return nil, nil
-	}
-	// If a target is for this machine, it shares the compiled packages.
-	here := Target{OS: runtime.GOOS, Arch: runtime.GOARCH}
-	here.Native = !slices.Contains(targets, here)
-	lab := filepath.Join(b.scratch, "lab.exe")
-	if err := b.build(ctx, ".", here, lab, "./main/lab"); err != nil {
+// generateSite builds a lab executable for this machine, and calls generate with it. It returns
+// the generated files under "site/", where "lab play" looks for them. All targets share the site.
+func (b *builder) generateSite(ctx context.Context, targets []Target,
+	generate func(labPath, dir string) error) (Files, error) {
+	// If this machine's platform is one of the targets, build with that target's settings, so that
+	// the packages are compiled only once.
+	host := Target{OS: runtime.GOOS, Arch: runtime.GOARCH}
+	host.Native = !slices.Contains(targets, host)
+
+	labPath := filepath.Join(b.tempDir, "lab.exe")
+	if err := b.build(ctx, ".", host, labPath, labPackage); err != nil {
 		return nil, err
 	}
-	if err := write(lab, filepath.Join(b.scratch, "site")); err != nil {
+	if err := generate(labPath, filepath.Join(b.tempDir, "site")); err != nil {
 		return nil, err
 	}
-	files := Files{}
-	scratch := os.DirFS(b.scratch)
-	return files, fs.WalkDir(scratch, "site", func(name string, e fs.DirEntry, err error) error {
-		if err == nil && !e.IsDir() {
-			files[name], err = fs.ReadFile(scratch, name)
-		}
-		return err
-	})
+	return b.readOutput("site")
 }
 
-// release returns the archive for a target, and its file name.
-func (b *builder) release(ctx context.Context, t Target, site Files) (name string, archive []byte,
-	err error) {
-	files, err := b.licenses(ctx, t)
+// releaseFiles returns the licenses, the installation guide and the executables for a target.
+func (b *builder) releaseFiles(ctx context.Context, target Target) (Files, error) {
+	files, err := b.collectLicenses(ctx, target)
 	if err != nil {
-		return "", nil, err
+		return nil, err
 	}
-	maps.Copy(files, site)
 	files["LICENSE"] = b.files["LICENSE"]
-	if manual := b.files["main/docs/install.md"]; manual != nil {
-		files["INSTALL.md"] = manual
+	if guide := b.files["main/docs/install.md"]; guide != nil {
+		files["INSTALL.md"] = guide
 	}
-	name = strings.Join([]string{suites.Module, b.version(), t.OS, t.Arch}, "-")
-	bin := filepath.Join(b.scratch, "bin")
-	defer os.RemoveAll(bin)
-	if err := b.build(ctx, ".", t, bin+"/", b.commands()...); err != nil {
-		return "", nil, err
+
+	binDir := filepath.Join(b.tempDir, "bin")
+	defer os.RemoveAll(binDir)
+	if err := b.build(ctx, ".", target, binDir+"/", b.commandPackages()...); err != nil {
+		return nil, err
 	}
 	if b.hasKV() {
-		if err := b.build(ctx, kvDir, t, bin+"/", "."); err != nil {
-			return "", nil, err
+		if err := b.build(ctx, kvModuleDir, target, binDir+"/", "."); err != nil {
+			return nil, err
 		}
 	}
-	built, err := os.ReadDir(bin)
+
+	executables, err := b.readOutput("bin")
 	if err != nil {
-		return "", nil, err
+		return nil, err
 	}
-	for _, command := range built {
-		files["bin/"+command.Name()], err = os.ReadFile(filepath.Join(bin, command.Name()))
-		if err != nil {
-			return "", nil, err
+	maps.Copy(files, executables)
+	return files, nil
+}
+
+// readOutput reads all files below a subdirectory of the builder's temporary directory. The paths
+// in the result begin with subdir.
+func (b *builder) readOutput(subdir string) (Files, error) {
+	files := Files{}
+	tempFS := os.DirFS(b.tempDir)
+	err := fs.WalkDir(tempFS, subdir, func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
 		}
+		files[name], err = fs.ReadFile(tempFS, name)
+		return err
+	})
+	return files, err
+}
+
+// pack archives files in the usual format of the target. It returns a file name such as
+// "6.824-v1.0.0-linux-amd64.tar.gz", and the archive.
+func (b *builder) pack(target Target, files Files) (name string, archive []byte, err error) {
+	base := strings.Join([]string{suites.Module, b.version(), target.OS, target.Arch}, "-")
+	done := b.watch("packing "+base, new(gotool.Progress))
+	defer done()
+
+	if target.OS == "windows" {
+		archive, err = files.zip(base)
+		return base + ".zip", archive, err
 	}
-	defer b.watch("packing "+name, new(gotool.Progress))()
-	if t.OS == "windows" {
-		archive, err = files.zip(name)
-		return name + ".zip", archive, err
-	}
-	archive, err = files.tarball(name)
-	return name + ".tar.gz", archive, err
+	archive, err = files.tarball(base)
+	return base + ".tar.gz", archive, err
 }

@@ -1,8 +1,8 @@
-// Package cache keeps files that can be made again, such as test binaries, by a hash of their
-// inputs.
+// Package cache is an on-disk LRU cache for build results, such as test binaries.
 //
-// It needs no lock: an entry appears in one step, and ends with a checksum of its key and content.
-// So any number of processes may share a folder, be killed, or delete what is in it.
+// The cache needs no lock. Each entry is a file that is written atomically and ends with a
+// checksum of its key and content. Any number of processes may therefore share the directory, be
+// killed at any time, or delete entries.
 package cache
 
 import (
@@ -18,69 +18,85 @@ import (
 	"6.824/main/internal/atomicfile"
 )
 
-// A Key is a hash of all that an entry was made from.
+// A Key is a hash of all inputs from which an entry was built.
 type Key [sha256.Size]byte
 
-// A Cache is a folder that has nothing but entries.
+// A Cache stores one file per entry in a directory.
 type Cache struct {
-	Dir   string
-	Limit int64 // in bytes
+	Dir   string // must contain no other files, since eviction would delete them
+	Limit int64  // maximum total size of the entries, in bytes
 }
 
-func (c Cache) path(key Key) string { return filepath.Join(c.Dir, hex.EncodeToString(key[:])) }
-
-// checksum includes the key, so that an entry is worthless under another name.
-func checksum(key Key, data []byte) []byte {
-	sum := sha256.New()
-	sum.Write(key[:])
-	sum.Write(data)
-	return sum.Sum(nil)
-}
-
-// Get returns the content of an entry, and reports whether it is there and undamaged.
+// Get returns the data stored under key. If the entry is missing or corrupt, ok is false.
 func (c Cache) Get(key Key) (data []byte, ok bool) {
 	entry, err := os.ReadFile(c.path(key))
-	size := len(entry) - sha256.Size
-	if err != nil || size < 0 || !bytes.Equal(entry[size:], checksum(key, entry[:size])) {
+	if err != nil || len(entry) < sha256.Size {
 		return nil, false
 	}
-	_ = os.Chtimes(c.path(key), time.Time{}, time.Now()) // a read-only cache is still of use
-	return entry[:size], true
+	size := len(entry) - sha256.Size
+	data, storedSum := entry[:size], entry[size:]
+	if !bytes.Equal(storedSum, checksum(key, data)) {
+		return nil, false
+	}
+
+	// Mark the entry as recently used. The error is ignored so that a read-only cache works.
+	_ = os.Chtimes(c.path(key), time.Time{}, time.Now())
+	return data, true
 }
 
-// Put stores an entry, for which it removes those that have not been used for the longest time.
-// It stores nothing that exceeds the limit by itself. Only the user can read the entries.
+// Put stores data under key, in a file that only the current user can read. It evicts the least
+// recently used entries to stay within the limit. An entry larger than the limit is not stored.
 func (c Cache) Put(key Key, data []byte) error {
 	entry := slices.Concat(data, checksum(key, data))
 	if int64(len(entry)) > c.Limit {
 		return nil
 	}
+
+	// Only the cache directory itself is private. Its parents get the usual permissions.
 	if err := os.MkdirAll(filepath.Dir(c.Dir), 0o755); err != nil {
 		return err
 	}
 	if err := os.MkdirAll(c.Dir, 0o700); err != nil {
 		return err
 	}
+
+	// Evict after writing, so that the last of several concurrent writers sees all entries.
 	err := atomicfile.Write(c.path(key), entry, atomicfile.Options{Mode: 0o600})
-	c.trim() // after the write, so that the last of several processes sees all entries
+	c.evict()
 	return err
 }
 
-// trim removes the oldest files beyond the limit. Those that a killed process has left count, too.
-func (c Cache) trim() {
-	entries, _ := os.ReadDir(c.Dir) // somebody may have cleared the cache
+// evict removes the least recently used files until the rest fit within the limit. Temporary files
+// left behind by a killed process are treated like entries.
+func (c Cache) evict() {
+	entries, _ := os.ReadDir(c.Dir) // the user may have deleted the directory
 	var files []fs.FileInfo
-	for _, e := range entries {
-		if info, err := e.Info(); err == nil {
+	for _, entry := range entries {
+		if info, err := entry.Info(); err == nil {
 			files = append(files, info)
 		}
 	}
-	slices.SortFunc(files, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
-	var size int64
-	for _, f := range files {
-		size += f.Size()
-		if size > c.Limit {
-			_ = os.Remove(filepath.Join(c.Dir, f.Name())) // another process may be first
+	newestFirst := func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) }
+	slices.SortFunc(files, newestFirst)
+
+	var totalSize int64
+	for _, file := range files {
+		totalSize += file.Size()
+		if totalSize > c.Limit {
+			// Another process may already have removed the file.
+			_ = os.Remove(filepath.Join(c.Dir, file.Name()))
 		}
 	}
+}
+
+func (c Cache) path(key Key) string {
+	return filepath.Join(c.Dir, hex.EncodeToString(key[:]))
+}
+
+// checksum hashes the key along with the data, so that a renamed entry counts as corrupt.
+func checksum(key Key, data []byte) []byte {
+	sum := sha256.New()
+	sum.Write(key[:])
+	sum.Write(data)
+	return sum.Sum(nil)
 }

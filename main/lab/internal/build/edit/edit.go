@@ -1,5 +1,5 @@
 // Package edit changes the text of a parsed Go file. Unlike a printed syntax tree, the result
-// keeps the author's layout, and so its line numbers.
+// keeps the author's layout, and therefore the original line numbers.
 package edit
 
 import (
@@ -9,37 +9,48 @@ import (
 	"slices"
 )
 
-// An Edit replaces Length bytes at a position with a text.
+// An Edit replaces Length bytes, starting at position At, with Text.
 type Edit struct {
 	At     token.Pos
 	Length int
 	Text   string
 }
 
-// Insert returns the edit that inserts a text.
-func Insert(at token.Pos, text string) Edit { return Edit{at, 0, text} }
-
-// Replace returns the edit that replaces a number of bytes with a text.
-func Replace(at token.Pos, length int, text string) Edit { return Edit{at, length, text} }
-
-// Apply returns the text of a file with edits. Those at one position keep their order.
-func Apply(edits []Edit, file *ast.File, text []byte) []byte {
-	return Between(edits, file, text, file.FileStart, file.FileEnd)
+// Insert returns an edit that inserts text at the given position.
+func Insert(at token.Pos, text string) Edit {
+	return Edit{At: at, Text: text}
 }
 
-// Between is [Apply] for the text between two positions.
-func Between(edits []Edit, file *ast.File, text []byte, from, to token.Pos) (out []byte) {
-	begin := from
+// Replace returns an edit that replaces length bytes at the given position with text.
+func Replace(at token.Pos, length int, text string) Edit {
+	return Edit{At: at, Length: length, Text: text}
+}
+
+// Apply returns a copy of src, the source text of file, with the edits applied. The edits must not
+// overlap. Edits at the same position are applied in the order given.
+func Apply(edits []Edit, file *ast.File, src []byte) []byte {
+	return Between(edits, file, src, file.FileStart, file.FileEnd)
+}
+
+// Between is like [Apply], but returns only the text from start to end. It ignores edits that
+// begin before start or after end.
+func Between(edits []Edit, file *ast.File, src []byte, start, end token.Pos) []byte {
+	offset := func(pos token.Pos) int { return int(pos - file.FileStart) }
+
+	var out []byte
+	next := offset(start) // the first byte of src that is not yet copied or replaced
 	for _, e := range Sorted(edits) {
-		if e.At >= begin && e.At <= to {
-			out = append(append(out, text[from-file.FileStart:e.At-file.FileStart]...), e.Text...)
-			from = e.At + token.Pos(e.Length)
+		if e.At < start || e.At > end {
+			continue
 		}
+		out = append(out, src[next:offset(e.At)]...)
+		out = append(out, e.Text...)
+		next = offset(e.At) + e.Length
 	}
-	return append(out, text[from-file.FileStart:to-file.FileStart]...)
+	return append(out, src[next:offset(end)]...)
 }
 
-// Sorted returns edits in the order in which they apply.
+// Sorted returns a copy of edits in the order in which [Apply] applies them.
 func Sorted(edits []Edit) []Edit {
 	return slices.SortedStableFunc(slices.Values(edits),
 		func(a, b Edit) int { return cmp.Compare(a.At, b.At) })

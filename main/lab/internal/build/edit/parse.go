@@ -8,15 +8,24 @@ import (
 	"slices"
 )
 
-// Parse parses a user's file, as [parser.ParseFile] does. It also accepts the generic methods of
-// Go 1.27, which an older parser refuses although it reads the rest. The compiler judges them.
-func Parse(fset *token.FileSet, name string, text any) (*ast.File, error) {
-	file, err := parser.ParseFile(fset, name, text, parser.SkipObjectResolution|parser.AllErrors)
-	if list, ok := err.(scanner.ErrorList); ok {
-		list = slices.DeleteFunc(list,
-			func(e *scanner.Error) bool { return e.Msg == "method must have no type parameters" })
-		list.RemoveMultiples()
-		err = list.Err()
+// Parse parses a user's Go file. Its parameters are those of [parser.ParseFile].
+//
+// The file may be written for a newer Go release than this program was built with. A parser older
+// than Go 1.27 reports generic methods as errors, but still builds a usable syntax tree. Parse
+// drops these errors and leaves the decision to the user's compiler.
+func Parse(fset *token.FileSet, filename string, src any) (*ast.File, error) {
+	const mode = parser.SkipObjectResolution | parser.AllErrors
+	file, err := parser.ParseFile(fset, filename, src, mode)
+	syntaxErrors, ok := err.(scanner.ErrorList)
+	if !ok {
+		return file, err
 	}
-	return file, err
+
+	syntaxErrors = slices.DeleteFunc(syntaxErrors, isGenericMethodError)
+	syntaxErrors.RemoveMultiples()
+	return file, syntaxErrors.Err()
+}
+
+func isGenericMethodError(err *scanner.Error) bool {
+	return err.Msg == "method must have no type parameters"
 }

@@ -7,16 +7,37 @@ import (
 	"strings"
 )
 
-// HandoutFile marks a tree that package handout has written, and names its lab.
+// A handout is a reduced copy of this library's source tree for students. It contains what is
+// needed to test one lab, but not that lab's solution. Package handout writes such trees.
+
+// HandoutFile is the file that marks a source tree as a handout. It contains the name of the lab.
 const HandoutFile = ".handout"
 
-// Handout returns the lab whose handout a tree is, or "" if the tree is complete.
+// Carried is the subdirectory in which "lab new" puts a handout into a student's module, so that
+// the module builds without any files outside it.
+const Carried = ".lab"
+
+// Handout returns the name of the lab if the source tree at root is a handout, and "" if the tree
+// is complete.
 func Handout(root string) string {
-	lab, _ := os.ReadFile(filepath.Join(root, HandoutFile))
+	lab, _ := os.ReadFile(filepath.Join(root, HandoutFile)) // a complete tree has no such file
 	return strings.TrimSpace(string(lab))
 }
 
-// RequireSolutions returns an error if a tree is a handout.
+// IsCarried reports whether root is the handout inside a module created by "lab new".
+func IsCarried(root string) bool {
+	return filepath.Base(root) == Carried && Handout(root) != ""
+}
+
+// Covers reports whether the source tree at root can be used in place of the handout at
+// handoutRoot. Callers then prefer root, which may include the reference solutions and has
+// probably been compiled before.
+func Covers(root, handoutRoot string) bool {
+	return RequireLab(root, Handout(handoutRoot)) == nil
+}
+
+// RequireSolutions returns an error if the source tree at root is a handout, and therefore lacks
+// the reference solutions.
 func RequireSolutions(root string) error {
 	if IsCarried(root) {
 		return fmt.Errorf("the library in %s has only what the lab %s needs, and no reference, "+
@@ -30,7 +51,8 @@ func RequireSolutions(root string) error {
 	return nil
 }
 
-// RequireLab returns an error if a tree is the handout of another lab.
+// RequireLab returns an error unless the source tree at root is complete or is the handout for the
+// given lab.
 func RequireLab(root, lab string) error {
 	if Handout(root) == lab {
 		return nil

@@ -1,16 +1,16 @@
-// Package home finds the source tree of this module, from which lab builds its test binaries.
+// Package home finds the source tree of this library, from which the lab command builds its test
+// binaries.
 //
-// The tree is a checkout, or a copy in the user's cache. The copy is made from the archive in an
-// installed lab (see package bundle) or from a module that the go command has downloaded.
+// The tree is either a checkout or a copy in the user's cache directory. A copy is unpacked from
+// the archive embedded in an installed lab command (see package bundle), or from Go's module
+// cache.
 package home
 
 import (
 	"archive/zip"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -21,51 +21,63 @@ import (
 	"6.824/main/lab/internal/build/suites"
 )
 
-// Modules is the folder in which a tree may carry its dependencies, laid out as a module proxy.
-const Modules = ".modules"
-
-// archive is a tree as a zip file, and archiveID its hash. Package bundle sets them, in a file
-// that it adds to the build.
+// archive is the source tree as a zip file, and archiveID is its hash. Package bundle sets both
+// when it builds a self-contained lab command. In other builds they are empty.
 var archive, archiveID string
 
-// Find returns the tree that lab was built from, ready for builds. If that is gone, it returns
-// the one that the current module uses.
+// Find returns the root of the source tree that this program was built from, prepared for builds.
+// If that tree no longer exists, Find returns the tree that the current module depends on.
 func Find(ctx context.Context) (string, error) {
-	dir, _ := Own() // From reports the error, unless it finds another tree
+	dir, _ := Own() // if there is no other tree either, the call below returns this error
 	return From(ctx, dir)
 }
 
-// From returns the tree that the module in or above dir uses, or else lab's own, ready for builds.
-// It also prefers lab's own to one that the module carries: see [Covers].
+// From returns the root of the source tree to use for the module that contains dir. It prepares
+// the tree for builds, and checks that the installed Go is recent enough.
 func From(ctx context.Context, dir string) (string, error) {
 	tool, err := gotool.Find()
 	if err != nil {
 		return "", err
 	}
-	root := usedIn(ctx, tool, dir)
-	if root == "" {
-		if root, err = Own(); err != nil {
-			return "", err
-		}
-	} else if IsCarried(root) {
-		if own, err := Own(); err == nil && Covers(own, root) {
-			root = own
-		}
+	root, err := chooseTree(ctx, tool, dir)
+	if err != nil {
+		return "", err
 	}
+
 	tool = tool.InOurs(root)
 	if err := tool.CheckVersion(ctx); err != nil {
 		return "", err
 	}
-	if root, err = outsideModuleCache(ctx, tool, root); err != nil {
+	root, err = copyOutOfModuleCache(ctx, tool, root)
+	if err != nil {
 		return "", err
 	}
 	return root, fillModuleCache(ctx, tool, root)
 }
 
-// Own returns the tree that lab was built from. An installed lab unpacks it if necessary.
-func Own() (string, error) { return own() }
+// chooseTree returns the source tree that the module containing dir depends on. It returns this
+// program's own tree instead if the module depends on none, or only on a partial copy that this
+// program's tree can replace.
+func chooseTree(ctx context.Context, tool gotool.Tool, dir string) (string, error) {
+	root := requiredTree(ctx, tool, dir)
+	if root == "" {
+		return Own()
+	}
+	if IsCarried(root) {
+		if ownRoot, err := Own(); err == nil && Covers(ownRoot, root) {
+			return ownRoot, nil
+		}
+	}
+	return root, nil
+}
 
-var own = sync.OnceValues(func() (string, error) {
+// Own returns the root of the source tree that this program was built from. If the program embeds
+// its sources, the first call unpacks them.
+func Own() (string, error) { return findOwnTreeOnce() }
+
+var findOwnTreeOnce = sync.OnceValues(findOwnTree)
+
+func findOwnTree() (string, error) {
 	if archive != "" {
 		files, err := zip.NewReader(strings.NewReader(archive), int64(len(archive)))
 		if err != nil {
@@ -73,33 +85,37 @@ var own = sync.OnceValues(func() (string, error) {
 		}
 		return unpack(files, "src-"+archiveID)
 	}
+
+	// Derive the root of the checkout from the path at which this file was compiled.
 	_, file, _, _ := runtime.Caller(0)
 	root := filepath.FromSlash(strings.TrimSuffix(file, "/main/lab/internal/build/home/home.go"))
 	const advice = "run make install in a clone for a lab that carries its sources"
-	switch {
-	case !filepath.IsAbs(root):
+	if !filepath.IsAbs(root) {
 		return "", errors.New("built with -trimpath, so the checkout is unknown: " + advice)
-	case !isTree(root):
+	}
+	if !isSourceTree(root) {
 		return "", fmt.Errorf("built from %s, which is gone: %s", root, advice)
 	}
 	return root, nil
-})
+}
 
-// usedIn returns the tree that the go command uses in a directory, "" if there is none.
-func usedIn(ctx context.Context, tool gotool.Tool, dir string) string {
-	if abs, err := filepath.Abs(dir); err == nil && isTree(abs) {
+// requiredTree returns the directory to which the go command resolves this library's module when
+// it runs in dir, or "" if there is none.
+func requiredTree(ctx context.Context, tool gotool.Tool, dir string) string {
+	if abs, err := filepath.Abs(dir); err == nil && isSourceTree(abs) {
 		return abs
 	}
 	root, err := tool.In(dir, "GOPROXY=off").Output(ctx, "list", "-m", "-e", "-mod=readonly",
 		"-f={{.Dir}}", suites.Module)
-	if err != nil || root == "" || !isTree(root) {
+	if err != nil || root == "" || !isSourceTree(root) {
 		return ""
 	}
 	return root
 }
 
-// isTree tells our module from a repository of the course, which has the same module path.
-func isTree(dir string) bool {
+// isSourceTree reports whether dir is the root of this library. The module path can't answer that,
+// because students' repositories have the same module path.
+func isSourceTree(dir string) bool {
 	return exists(filepath.Join(dir, "go.mod")) && exists(filepath.Join(dir, "labrpc", "labtest"))
 }
 
@@ -108,23 +124,7 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// fillModuleCache hands the dependencies that a tree carries to the go command, which checks them
-// against go.sum. After that no build needs a network, not even the user's own go test.
-func fillModuleCache(ctx context.Context, tool gotool.Tool, root string) error {
-	dir := filepath.Join(root, Modules)
-	if !exists(dir) {
-		return nil
-	}
-	proxy := url.URL{Scheme: "file", Path: "/" + strings.TrimPrefix(filepath.ToSlash(dir), "/")}
-	_, err := tool.InOurs(root, "GONOPROXY=none",
-		"GOPROXY="+strings.ReplaceAll(proxy.String(), ",", "%2C")).Download(ctx)
-	if err != nil {
-		return cmp.Or(ctx.Err(), fmt.Errorf("can't fill Go's module cache: %w", err))
-	}
-	return nil
-}
-
-// IsDir reports whether a path names a directory that exists.
+// IsDir reports whether path is an existing directory.
 func IsDir(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()

@@ -12,63 +12,80 @@ import (
 	"6.824/main/lab/internal/build/gotool"
 )
 
-// unpackedAt is the modification time of all unpacked files. Another time reveals an edit.
-var unpackedAt = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
+// unpackedModTime is the modification time given to every unpacked file. A file with a different
+// time has been edited since.
+var unpackedModTime = time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// unpackedName matches the folders that lab unpacks into. LAB_CACHE may hold others, even a clone.
-var unpackedName = regexp.MustCompile(`^(src|mod)-[0-9a-f]{16}$`)
+// unpackedDirName matches the names of unpacked source trees, such as "src-0123456789abcdef". The
+// user can choose the cache directory, so it may also contain other trees, even a git clone.
+var unpackedDirName = regexp.MustCompile(`^(src|mod)-[0-9a-f]{16}$`)
 
-// IsCached reports whether a tree is a copy that lab has unpacked into the user's cache.
+// IsCached reports whether root is a source tree that was unpacked into the cache directory.
 func IsCached(root string) bool {
-	cache, err := gotool.CacheDir()
-	return err == nil && filepath.Dir(root) == cache && unpackedName.MatchString(filepath.Base(root))
+	cacheDir, err := gotool.CacheDir()
+	if err != nil {
+		return false
+	}
+	return filepath.Dir(root) == cacheDir && unpackedDirName.MatchString(filepath.Base(root))
 }
 
-// unpack makes sure that the cache has these files in the folder with this name, and returns the
-// folder's path. Different content must have different names.
+// unpack copies files into the named subdirectory of the cache directory, and returns the path of
+// the subdirectory. Callers must use different names for different content.
 //
-// It writes only files that are missing or changed, and each of them atomically. So it needs no
-// lock, and it repairs a folder that a killed process or a cache cleaner has left incomplete.
+// It writes only the files that are missing or changed, each of them atomically. It therefore
+// needs no lock, and it repairs a directory that a killed process or a cache cleaner has left
+// incomplete.
 func unpack(files fs.FS, name string) (string, error) {
-	cache, err := gotool.CacheDir()
-	dir := filepath.Join(cache, name)
-	if err == nil {
-		err = fs.WalkDir(files, ".", func(path string, entry fs.DirEntry, err error) error {
-			to := filepath.Join(dir, filepath.FromSlash(path))
-			if err != nil || entry.IsDir() || intact(to, entry) {
-				return err
-			}
-			data, err := fs.ReadFile(files, path)
-			if err != nil {
-				return err
-			}
-			// Windows can't replace a file that another lab has just written and opened.
-			if err := writeAtomically(to, data, cache); err != nil && !intact(to, entry) {
-				return err
-			}
-			return nil
-		})
-	}
+	const errFormat = "can't unpack the sources (LAB_CACHE sets the folder): %w"
+	cacheDir, err := gotool.CacheDir()
 	if err != nil {
-		return "", fmt.Errorf("can't unpack the sources (LAB_CACHE sets the folder): %w", err)
+		return "", fmt.Errorf(errFormat, err)
+	}
+
+	dir := filepath.Join(cacheDir, name)
+	err = fs.WalkDir(files, ".", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		dest := filepath.Join(dir, filepath.FromSlash(path))
+		if entry.IsDir() || isUpToDate(dest, entry) {
+			return nil
+		}
+
+		data, err := fs.ReadFile(files, path)
+		if err != nil {
+			return err
+		}
+		err = writeAtomically(dest, data, cacheDir)
+		if err != nil && isUpToDate(dest, entry) {
+			// Another process wrote the file first, and Windows can't replace an open file.
+			return nil
+		}
+		return err
+	})
+	if err != nil {
+		return "", fmt.Errorf(errFormat, err)
 	}
 	return dir, nil
 }
 
-func intact(path string, original fs.DirEntry) bool {
+// isUpToDate reports whether the file at path is an unmodified copy of original, judging by its
+// size and modification time.
+func isUpToDate(path string, original fs.DirEntry) bool {
 	want, err := original.Info()
 	if err != nil {
 		return false
 	}
 	got, err := os.Stat(path)
-	return err == nil && got.Size() == want.Size() && got.ModTime().Equal(unpackedAt)
+	return err == nil && got.Size() == want.Size() && got.ModTime().Equal(unpackedModTime)
 }
 
-// writeAtomically writes a file by way of a temporary file in tempDir, where no build sees it.
+// writeAtomically writes data to a temporary file in tempDir, and renames the file to path.
+// tempDir should be outside the source tree, so that no concurrent build sees the temporary file.
 func writeAtomically(path string, data []byte, tempDir string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
 	return atomicfile.Write(path, data,
-		atomicfile.Options{Mode: 0o644, ModTime: unpackedAt, TempDir: tempDir})
+		atomicfile.Options{Mode: 0o644, ModTime: unpackedModTime, TempDir: tempDir})
 }

@@ -9,130 +9,133 @@ import (
 	"github.com/bluekeyes/go-gitdiff/gitdiff"
 )
 
-// target is a file that a patch changes.
-type target struct {
-	lines []string // with their newlines
-	isGo  bool
+// A targetFile is a file to which a patch is applied.
+type targetFile struct {
+	path  string
+	lines []string // each line includes its newline
 }
 
-// edit replaces the lines from, up to but excluding to.
-type edit struct {
-	from, to int
-	fresh    []string
+// A lineEdit replaces lines[start:end] of a file with newLines.
+type lineEdit struct {
+	start, end int
+	newLines   []string
 }
 
-// apply returns the file's text after the hunks.
-func (t target) apply(hunks []*gitdiff.TextFragment) (string, error) {
-	edits, err := t.edits(hunks)
+// apply returns the text of the file with the hunks applied.
+func (t targetFile) apply(hunks []*gitdiff.TextFragment) (string, error) {
+	edits, err := t.resolveHunks(hunks)
 	if err != nil {
 		return "", err
 	}
+
 	var out []string
-	done := 0
-	for _, e := range edits {
-		out = append(append(out, t.lines[done:e.from]...), e.fresh...)
-		done = e.to
+	next := 0 // the first line that is not yet copied or replaced
+	for _, edit := range edits {
+		out = append(out, t.lines[next:edit.start]...)
+		out = append(out, edit.newLines...)
+		next = edit.end
 	}
-	return strings.Join(append(out, t.lines[done:]...), ""), nil
+	out = append(out, t.lines[next:]...)
+	return strings.Join(out, ""), nil
 }
 
-// edits returns what the hunks change, in order. A hunk belongs at its line number, shifted by the
-// hunks before it. If the file has changed and its lines are elsewhere, or differ in comments,
-// that place must be unique.
-func (t target) edits(hunks []*gitdiff.TextFragment) ([]edit, error) {
-	var edits []edit
-	done := 0    // lines consumed
-	shifted := 0 // distance of the last hunk from its line number
+// resolveHunks locates the hunks in the file, and returns their changes as edits in file order.
+// The file may have changed since the patch was made; see [targetFile.locate].
+func (t targetFile) resolveHunks(hunks []*gitdiff.TextFragment) ([]lineEdit, error) {
+	var edits []lineEdit
+	searchFrom := 0 // the first line after the previous hunk
+	offset := 0     // how far the previous hunk was from the line in its header
 	for i, hunk := range hunks {
 		old := oldLines(hunk)
-		expected := max(0, int(hunk.OldPosition)-1)
+		headerStart := max(0, int(hunk.OldPosition)-1)
 		if len(old) == 0 && hunk.OldPosition > 0 {
-			expected++ // an insertion without context follows the given line
+			headerStart++ // the header of a pure insertion names the preceding line
 		}
-		at, places, err := t.locate(old, done, expected+shifted)
+
+		match, err := t.locate(old, searchFrom, headerStart+offset)
 		if err != nil {
 			return nil, hunkError(i, hunk, err)
 		}
-		shifted = at - expected
-		done = at
-		add := func(e edit, extend bool) {
-			if last := len(edits) - 1; extend {
-				edits[last].to, edits[last].fresh = e.to, append(edits[last].fresh, e.fresh...)
-			} else {
-				edits = append(edits, e)
-			}
-		}
-		changing := false // there was no context since the last change
-		for _, line := range hunk.Lines {
-			e := edit{from: done, to: done}
-			if line.Old() {
-				place := places[0]
-				places = places[1:]
-				if place == ignored {
-					continue
-				}
-				e.from = place
-				e.to = place + 1
-			} else {
-				e.fresh = []string{line.Line}
-			}
-			if line.Op != gitdiff.OpContext {
-				add(e, changing)
-			}
-			done = e.to
-			changing = line.Op != gitdiff.OpContext
-		}
+		edits = append(edits, hunkEdits(hunk, match)...)
+		offset = match.start - headerStart
+		searchFrom = match.end
 	}
 	return edits, nil
 }
 
-// locate finds the old lines at or after from. It returns where they begin, and the index of each.
-func (t target) locate(old []string, from, expected int) (at int, places []int, err error) {
-	exact := find(t.lines, old, from)
-	if len(old) > 0 && len(exact) == 1 {
-		expected = exact[0]
-	}
-	if slices.Contains(exact, expected) {
-		for i := range old {
-			places = append(places, expected+i)
+// hunkEdits returns one edit for each run of added and deleted lines in a hunk that has been
+// located at match.
+func hunkEdits(hunk *gitdiff.TextFragment, match lineMatch) []lineEdit {
+	var edits []lineEdit
+	indexes := match.indexes
+	next := match.start // the line of the file before which an added line goes
+	inRun := false      // whether the previous line was added or deleted
+	for _, line := range hunk.Lines {
+		var edit lineEdit
+		if line.Op == gitdiff.OpAdd {
+			edit = lineEdit{start: next, end: next, newLines: []string{line.Line}}
+		} else {
+			index := indexes[0]
+			indexes = indexes[1:]
+			if index == ignoredLine {
+				continue
+			}
+			edit = lineEdit{start: index, end: index + 1}
 		}
-		return expected, places, nil
+		next = edit.end
+
+		switch {
+		case line.Op == gitdiff.OpContext:
+			inRun = false
+		case inRun:
+			run := &edits[len(edits)-1]
+			run.end = edit.end
+			run.newLines = append(run.newLines, edit.newLines...)
+		default:
+			edits = append(edits, edit)
+			inRun = true
+		}
 	}
-	found := t.index().find(old, from)
-	switch n := max(len(found), len(exact)); {
-	case len(found) == 1:
-		first := slices.IndexFunc(found[0], func(place int) bool { return place != ignored })
-		return found[0][first], found[0], nil
-	case n == 0 || len(old) == 0:
-		return 0, nil, errors.New("does not apply: the file lacks the lines that it changes")
-	default:
-		return 0, nil, fmt.Errorf("does not apply: the lines that it changes occur %d times, "+
-			"none at the given line", n)
-	}
+	return edits
 }
 
-// find returns the indexes at or after from at which lines contains part.
-func find(lines, part []string, from int) (found []int) {
-	for at := from; at+len(part) <= len(lines); at++ {
-		if slices.Equal(lines[at:at+len(part)], part) {
-			found = append(found, at)
-		}
+// locate finds a hunk's old lines in the file, at or after the index searchFrom. It accepts an
+// exact match that is unique or starts at expectedStart. Failing that, it accepts a unique match
+// that ignores comments and blank lines.
+func (t targetFile) locate(old []string, searchFrom, expectedStart int) (lineMatch, error) {
+	exactStarts := findAll(t.lines, old, searchFrom)
+	if len(old) > 0 && len(exactStarts) == 1 {
+		return contiguousMatch(exactStarts[0], len(old)), nil
 	}
-	return found
+	if slices.Contains(exactStarts, expectedStart) {
+		return contiguousMatch(expectedStart, len(old)), nil
+	}
+
+	matches := newMatcher(t).find(old, searchFrom)
+	if len(matches) == 1 {
+		return matches[0], nil
+	}
+	count := max(len(matches), len(exactStarts))
+	if count == 0 || len(old) == 0 {
+		return lineMatch{}, errors.New("does not apply: the file lacks the lines that it changes")
+	}
+	return lineMatch{}, fmt.Errorf("does not apply: the lines that it changes occur %d times, "+
+		"none at the given line", count)
 }
 
-// oldLines returns a hunk's context and the lines that it removes.
-func oldLines(hunk *gitdiff.TextFragment) (old []string) {
+// oldLines returns the lines that a hunk expects in the file: its context and its deleted lines.
+func oldLines(hunk *gitdiff.TextFragment) []string {
+	var lines []string
 	for _, line := range hunk.Lines {
 		if line.Old() {
-			old = append(old, line.Line)
+			lines = append(lines, line.Line)
 		}
 	}
-	return old
+	return lines
 }
 
-// hunkError adds to err the hunk's number, its line number and the first line that it changes.
-func hunkError(i int, hunk *gitdiff.TextFragment, err error) error {
-	gist := strings.TrimSpace(hunk.Lines[hunk.LeadingContext].Line)
-	return fmt.Errorf("hunk %d (line %d, %q): %w", i+1, hunk.OldPosition, gist, err)
+// hunkError wraps err with the hunk's number, its line number and the first line that it changes.
+func hunkError(index int, hunk *gitdiff.TextFragment, err error) error {
+	firstChange := strings.TrimSpace(hunk.Lines[hunk.LeadingContext].Line)
+	return fmt.Errorf("hunk %d (line %d, %q): %w", index+1, hunk.OldPosition, firstChange, err)
 }

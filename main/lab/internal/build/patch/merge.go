@@ -1,11 +1,7 @@
 package patch
 
 import (
-	"cmp"
 	"fmt"
-	"go/ast"
-	"go/parser"
-	"go/token"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,44 +9,13 @@ import (
 	"6.824/labrpc/labtest/textfile"
 )
 
-// Chosen is the environment variable that chooses a patch in a binary built with [Merge], by its
-// place among the patches, from 1 on. Without it, the binary works as if there were none.
+// Chosen is the environment variable that activates one patch in a binary built with [Merge]. Its
+// value is the number of the patch, counting from 1. If it is unset, the original code runs.
 const Chosen = "LAB_PATCH"
 
-// Merge writes an overlay with many patches, which takes one build instead of one per patch. A
-// patched function gets the bodies of all patches beside its own, and each process runs those of
-// the patch that it has chosen. merged reports which patches are in the overlay: those that apply,
-// and change nothing but the bodies of functions, and imports. For root, scratch and the overlay
-// see [Patch.Overlay].
-func Merge(root, scratch string, patches []*Patch) (overlay string, merged []bool, err error) {
-	originals := map[string]string{}
-	versions := make([]map[string]string, len(patches))
-	for i, p := range patches {
-		if texts, err := p.texts(root); err == nil {
-			versions[i] = texts
-		}
-		for path := range versions[i] {
-			original, _ := textfile.ReadFile(path) // there is none if the patch adds the file
-			originals[path] = string(original)
-		}
-	}
-	texts, merged := MergeTexts(originals, versions)
-	overlay, err = writeOverlay(texts, scratch)
-	return overlay, merged, err
-}
-
-// MergeTexts is [Merge] for patches that have been applied: each version has the files that one
-// patch has changed, or is nil. It returns the files of the overlay. All maps go by path.
-func MergeTexts(originals map[string]string, versions []map[string]string) (
-	texts map[string]string, merged []bool) {
-	files := map[string]*source{}
-	for i, version := range versions {
-		merged = append(merged, version != nil && merge(files, originals, version, i+1))
-	}
-	texts = map[string]string{}
-	for path, s := range files {
-		texts[path] = s.merged(path)
-		texts[filepath.Join(filepath.Dir(path), "lab_patch.go")] = fmt.Sprintf(`package %s
+// selectorFormat is the source of a file that is added to each patched package. Its arguments are
+// the package name and the name of the environment variable.
+const selectorFormat = `package %s
 
 import (
 	"os"
@@ -58,127 +23,134 @@ import (
 )
 
 var labPatch, _ = strconv.Atoi(os.Getenv(%q))
-`, s.pkg, Chosen)
+`
+
+// Merge combines many patches into one overlay, so that a single build serves them all. Each
+// patched function selects its body at run time, according to [Chosen]:
+//
+//	func f() int {
+//		if labPatch == 1 { /* the body according to patch 1 */ }
+//		if labPatch == 4 { /* the body according to patch 4 */ }
+//		/* the original body */
+//	}
+//
+// merged[i] reports whether patches[i] is included. A patch is left out if it does not apply, or
+// if it changes anything but function bodies and imports. See [Patch.Overlay] for root, outDir and
+// overlay.
+func Merge(root, outDir string, patches []*Patch) (overlay string, merged []bool, err error) {
+	originals := map[string]string{}
+	versions := make([]map[string]string, len(patches))
+	for i, patch := range patches {
+		texts, err := patch.patchedTexts(root)
+		if err != nil {
+			continue
+		}
+		versions[i] = texts
+		for path := range texts {
+			original, _ := textfile.ReadFile(path) // missing if the patch adds the file
+			originals[path] = string(original)
+		}
+	}
+
+	texts, merged := MergeTexts(originals, versions)
+	overlay, err = writeOverlay(texts, outDir)
+	return overlay, merged, err
+}
+
+// MergeTexts is like [Merge], but works in memory on patches that have already been applied.
+// versions[i] contains the files that patch i changed, or is nil to leave the patch out. The
+// result texts contains the files for the overlay. All maps are from file path to contents.
+func MergeTexts(originals map[string]string, versions []map[string]string) (
+	texts map[string]string, merged []bool) {
+	files := map[string]*mergedFile{}
+	for i, version := range versions {
+		ok := mergePatch(files, originals, version, i+1)
+		merged = append(merged, ok)
+	}
+
+	texts = map[string]string{}
+	for path, file := range files {
+		texts[path] = file.render()
+		selectorFile := filepath.Join(filepath.Dir(path), "lab_patch.go")
+		texts[selectorFile] = fmt.Sprintf(selectorFormat, file.original.pkgName, Chosen)
 	}
 	return texts, merged
 }
 
-// merge adds the n-th patch to files, unless it changes more than bodies and imports. texts are
-// the patched files. It reports whether it did.
-func merge(files map[string]*source, originals, texts map[string]string, n int) bool {
-	patched := map[string]*source{}
-	for path, text := range texts {
+// mergePatch adds the changed files of one patch, given as version, to files. It reports whether
+// the patch could be merged. If not, none of its changes are added.
+func mergePatch(files map[string]*mergedFile, originals, version map[string]string,
+	patchNumber int) bool {
+	if version == nil {
+		return false
+	}
+
+	patchedFiles := map[string]*outline{}
+	for path, text := range version {
 		if files[path] == nil {
-			s := parse(originals[path])
-			if s == nil {
+			original, err := parseOutline(originals[path])
+			if err != nil {
 				return false
 			}
-			files[path] = s
+			files[path] = &mergedFile{path: path, original: original, branches: map[int]string{}}
 		}
-		patched[path] = parse(text)
-		if patched[path] == nil || patched[path].outside != files[path].outside {
+		patched, err := parseOutline(text)
+		if err != nil || patched.skeleton != files[path].original.skeleton {
 			return false
 		}
+		patchedFiles[path] = patched
 	}
-	for path, p := range patched {
-		files[path].add(path, p, n)
+
+	for path, patched := range patchedFiles {
+		files[path].add(patched, patchNumber)
 	}
 	return true
 }
 
-// source is a Go file.
-type source struct {
-	text    string
-	pkg     string
-	clause  int      // offset of the end of the package clause
-	imports []string // as they are written
-	more    string   // further imports, of patches
-	outside string   // the text without imports and bodies
-	bodies  []body   // of all functions, in order
+// A mergedFile accumulates the changes that all patches make to one Go file.
+type mergedFile struct {
+	path       string
+	original   *outline
+	newImports []string       // import specs that only patches have
+	branches   map[int]string // the if statements to prepend, keyed by index in original.bodies
 }
 
-// body is the body of a function.
-type body struct {
-	from, to int            // offsets of what is between its braces
-	begins   token.Position // as the compiler reports it, so perhaps by a //line directive
-	decl     *ast.FuncDecl
-	patched  string // statements that run a patch's body instead, if it is chosen
-}
-
-// directive returns the comment that gives a copy of the body its lines in the file at path.
-func (b body) directive(path string) string {
-	return fmt.Sprintf("/*line %s:%d*/", cmp.Or(b.begins.Filename, path), b.begins.Line)
-}
-
-// parse parses a Go file. It returns nil if that fails.
-func parse(text string) *source {
-	fset := token.NewFileSet()
-	file, err := parser.ParseFile(fset, "", text, parser.SkipObjectResolution)
-	if err != nil {
-		return nil
-	}
-	at := func(p token.Pos) int { return fset.Position(p).Offset }
-	s := &source{text: text, pkg: file.Name.Name, clause: at(file.Name.End())}
-	for _, spec := range file.Imports {
-		s.imports = append(s.imports, text[at(spec.Pos()):at(spec.End())])
-	}
-	done := 0
-	skip := func(from, to int) {
-		s.outside += text[done:from]
-		done = to
-	}
-	for _, decl := range file.Decls {
-		switch d := decl.(type) {
-		case *ast.GenDecl:
-			if d.Tok == token.IMPORT {
-				skip(at(d.Pos()), at(d.End()))
-			}
-		case *ast.FuncDecl:
-			if d.Body != nil {
-				b := body{from: at(d.Body.Lbrace) + 1, to: at(d.Body.Rbrace),
-					begins: fset.Position(d.Body.Lbrace), decl: d}
-				skip(b.from, b.to)
-				s.bodies = append(s.bodies, b)
-			}
-		}
-	}
-	s.outside += text[done:]
-	return s
-}
-
-// add adds what the n-th patch has made of the file.
-func (s *source) add(path string, patched *source, n int) {
-	for i, p := range patched.bodies {
-		b := &s.bodies[i]
-		text := patched.text[p.from:p.to]
-		if text == s.text[b.from:b.to] {
+// add records the function bodies and imports in which patched differs from the original.
+func (f *mergedFile) add(patched *outline, patchNumber int) {
+	for i, body := range patched.bodies {
+		if body.text == f.original.bodies[i].text {
 			continue
 		}
-		text = p.nested(text, n)
-		if p.decl.Type.Results == nil {
-			text += "\nreturn\n"
-		}
-		b.patched += fmt.Sprintf("if labPatch == %d {%s%s}\n", n, p.directive(path), text)
+		f.branches[i] += fmt.Sprintf("if labPatch == %d {%s%s}\n",
+			patchNumber, body.lineDirective(f.path), body.asNestedBlock(patchNumber))
 	}
 	for _, spec := range patched.imports {
-		if !slices.Contains(s.imports, spec) {
-			s.imports = append(s.imports, spec)
-			s.more += "; import " + spec
+		if !slices.Contains(f.original.imports, spec) && !slices.Contains(f.newImports, spec) {
+			f.newImports = append(f.newImports, spec)
 		}
 	}
 }
 
-// merged returns the file with the bodies of all patches. Positions stay as they are.
-func (s *source) merged(path string) string {
+// render returns the source of the merged file. Line directives preserve the line numbers of every
+// version of a body.
+func (f *mergedFile) render() string {
+	src := f.original.text
+	next := f.original.pkgClauseEnd // the first byte of src that is not yet written
+
 	var out strings.Builder
-	out.WriteString(s.text[:s.clause] + s.more)
-	done := s.clause
-	for _, b := range s.bodies {
-		if b.patched != "" {
-			fmt.Fprintf(&out, "%s%s%s", s.text[done:b.from], b.patched, b.directive(path))
-			done = b.from
-		}
+	out.WriteString(src[:next])
+	for _, spec := range f.newImports {
+		out.WriteString("; import " + spec)
 	}
-	out.WriteString(s.text[done:])
+	for i, body := range f.original.bodies {
+		if f.branches[i] == "" {
+			continue
+		}
+		out.WriteString(src[next:body.offset])
+		out.WriteString(f.branches[i])
+		out.WriteString(body.lineDirective(f.path))
+		next = body.offset
+	}
+	out.WriteString(src[next:])
 	return out.String()
 }

@@ -1,5 +1,5 @@
-// Package patch turns a unified diff into an overlay for go build, which builds the patched tree
-// without changing any file.
+// Package patch turns a unified diff into a file for "go build -overlay", so that patched code can
+// be built without changing the source tree.
 package patch
 
 import (
@@ -18,13 +18,13 @@ import (
 	"6.824/labrpc/labtest/textfile"
 )
 
-// Patch is a parsed diff.
+// A Patch is a parsed unified diff.
 type Patch struct {
-	Preamble string // text before the diff
+	Preamble string // the text before the first file header
 	files    []*gitdiff.File
 }
 
-// Parse parses a unified diff from git or diff -u. File names may have the prefixes a/ and b/.
+// Parse parses the output of "git diff" or "diff -u". File names may have the prefixes a/ and b/.
 func Parse(r io.Reader) (*Patch, error) {
 	files, preamble, err := gitdiff.Parse(r)
 	if err != nil {
@@ -33,108 +33,116 @@ func Parse(r io.Reader) (*Patch, error) {
 	if len(files) == 0 {
 		return nil, errors.New("no diff in it")
 	}
-	for _, f := range files {
-		switch {
-		case f.IsBinary:
-			return nil, fmt.Errorf("%s: binary patches are not supported", f.NewName)
-		case f.IsRename || f.IsCopy:
-			return nil, fmt.Errorf("%s: renames and copies are not supported", f.NewName)
+
+	for _, diff := range files {
+		if diff.IsBinary {
+			return nil, fmt.Errorf("%s: binary patches are not supported", diff.NewName)
 		}
-		for i, frag := range f.TextFragments {
-			if err := frag.Validate(); err != nil {
-				return nil, fmt.Errorf("%s, hunk %d: %w", f.NewName, i+1, err)
+		if diff.IsRename || diff.IsCopy {
+			return nil, fmt.Errorf("%s: renames and copies are not supported", diff.NewName)
+		}
+		for i, hunk := range diff.TextFragments {
+			if err := hunk.Validate(); err != nil {
+				return nil, fmt.Errorf("%s, hunk %d: %w", diff.NewName, i+1, err)
 			}
 		}
 	}
 	return &Patch{Preamble: preamble, files: files}, nil
 }
 
-// Overlay writes the patched files and the overlay's JSON file to the directory scratch, and
-// returns the name of the latter. The patch's file names are relative to root and must stay inside
+// Overlay writes the patched files and the overlay's JSON file into outDir, and returns the path
+// of the JSON file. The file names in the patch are relative to root, and must not lead outside
 // it.
-func (p *Patch) Overlay(root, scratch string) (string, error) {
-	texts, err := p.texts(root)
+func (p *Patch) Overlay(root, outDir string) (string, error) {
+	texts, err := p.patchedTexts(root)
 	if err != nil {
 		return "", err
 	}
-	return writeOverlay(texts, scratch)
+	return writeOverlay(texts, outDir)
 }
 
-// texts returns the patched files by their absolute paths. The text of a deleted file is "".
-func (p *Patch) texts(root string) (map[string]string, error) {
+// patchedTexts returns the new text of each file that the patch changes, keyed by absolute path.
+// The text of a deleted file is "".
+func (p *Patch) patchedTexts(root string) (map[string]string, error) {
 	texts := map[string]string{}
-	err := p.each(root, func(path string, f *gitdiff.File, t target) (err error) {
-		texts[path] = ""
-		if !f.IsDelete {
-			texts[path], err = t.apply(f.TextFragments)
+	err := p.forEachFile(root, func(diff *gitdiff.File, target targetFile) error {
+		if diff.IsDelete {
+			texts[target.path] = ""
+			return nil
 		}
+		text, err := target.apply(diff.TextFragments)
+		texts[target.path] = text
 		return err
 	})
 	return texts, err
 }
 
-// each calls do for each file of the patch, with its absolute path, until that fails. A file that
-// the patch adds or deletes is not read.
-func (p *Patch) each(root string, do func(path string, f *gitdiff.File, t target) error) error {
+// forEachFile calls visit with the diff and the current contents of each file in the patch. It
+// stops at the first error. Files that the patch adds or deletes are not read.
+func (p *Patch) forEachFile(root string, visit func(*gitdiff.File, targetFile) error) error {
 	root, err := filepath.Abs(root)
 	if err != nil {
 		return err
 	}
-	for _, f := range p.files {
-		name := stripPrefix(f)
+	for _, diff := range p.files {
+		name := fileName(diff)
 		if !filepath.IsLocal(name) {
 			return fmt.Errorf("%s is not a file of the module", name)
 		}
-		path := filepath.Join(root, name)
-		t := target{isGo: filepath.Ext(name) == ".go"}
-		if !f.IsNew && !f.IsDelete {
-			text, err := textfile.ReadFile(path) // with the line endings of a patch
+
+		target := targetFile{path: filepath.Join(root, name)}
+		if !diff.IsNew && !diff.IsDelete {
+			text, err := textfile.ReadFile(target.path) // converts CRLF to LF, as patches use
 			if err != nil {
 				return fmt.Errorf("%s: %w", name, err)
 			}
-			t.lines = slices.Collect(strings.Lines(string(text)))
+			target.lines = slices.Collect(strings.Lines(string(text)))
 		}
-		if err := do(path, f, t); err != nil {
+		if err := visit(diff, target); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
 	return nil
 }
 
-// writeOverlay writes an overlay with the given files, and returns the name of its JSON file.
-func writeOverlay(texts map[string]string, scratch string) (string, error) {
-	scratch, err := filepath.Abs(scratch)
+// writeOverlay writes an overlay into outDir that gives each path in texts its new text. It
+// returns the path of the overlay's JSON file.
+func writeOverlay(texts map[string]string, outDir string) (string, error) {
+	outDir, err := filepath.Abs(outDir)
 	if err != nil {
 		return "", err
 	}
-	replace := map[string]string{}
+
+	replacements := map[string]string{}
 	for i, path := range slices.Sorted(maps.Keys(texts)) {
 		if texts[path] == "" {
-			replace[path] = "" // deletes the file
+			replacements[path] = "" // the go command treats the file as deleted
 			continue
 		}
-		replace[path] = filepath.Join(scratch, fmt.Sprintf("%d-%s", i, filepath.Base(path)))
-		if err := os.WriteFile(replace[path], []byte(texts[path]), 0o644); err != nil {
+		replacement := filepath.Join(outDir, fmt.Sprintf("%d-%s", i, filepath.Base(path)))
+		if err := os.WriteFile(replacement, []byte(texts[path]), 0o644); err != nil {
 			return "", err
 		}
+		replacements[path] = replacement
 	}
-	text, err := json.Marshal(map[string]any{"Replace": replace})
+
+	data, err := json.Marshal(map[string]any{"Replace": replacements})
 	if err != nil {
 		return "", err
 	}
-	file := filepath.Join(scratch, "overlay.json")
-	return file, os.WriteFile(file, text, 0o644)
+	overlayFile := filepath.Join(outDir, "overlay.json")
+	return overlayFile, os.WriteFile(overlayFile, data, 0o644)
 }
 
-// stripPrefix returns the file's name without the prefix a/ or b/, which the parser strips only
-// from diffs made by git.
-func stripPrefix(f *gitdiff.File) string {
-	name := f.NewName
-	if f.IsDelete {
-		name = f.OldName
+// fileName returns the name of the file that diff changes, without the prefix a/ or b/. Package
+// gitdiff strips these prefixes only from diffs that git has produced.
+func fileName(diff *gitdiff.File) string {
+	name := diff.NewName
+	if diff.IsDelete {
+		name = diff.OldName
 	}
 	if strings.HasPrefix(name, "a/") || strings.HasPrefix(name, "b/") {
-		name = name[2:]
+		name = name[len("a/"):]
 	}
 	return filepath.FromSlash(name)
 }

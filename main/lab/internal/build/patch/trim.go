@@ -11,56 +11,53 @@ import (
 	"github.com/bluekeyes/go-gitdiff/gitdiff"
 )
 
-// Trim returns the patch's text with the least context that makes the code of each hunk unique in
-// its file below root. git apply accepts such a patch only with --unidiff-zero.
+// Trim returns the text of the patch with as little context as possible, so that unrelated edits
+// rarely break it. Each hunk keeps just enough context to match a single place in its file below
+// root. "git apply" accepts such a patch only with --unidiff-zero.
 func (p *Patch) Trim(root string) (string, error) {
-	out := p.Preamble
-	err := p.each(root, func(_ string, f *gitdiff.File, t target) error {
-		name := filepath.ToSlash(stripPrefix(f))
-		before := "a/" + name
-		after := "b/" + name
-		hunks := f.TextFragments
+	var out strings.Builder
+	out.WriteString(p.Preamble)
+	err := p.forEachFile(root, func(diff *gitdiff.File, target targetFile) error {
+		name := filepath.ToSlash(fileName(diff))
+		oldName := "a/" + name
+		newName := "b/" + name
+		hunks := diff.TextFragments
 		switch {
-		case f.IsNew:
-			before = "/dev/null"
-		case f.IsDelete:
-			after = "/dev/null"
+		case diff.IsNew:
+			oldName = "/dev/null"
+		case diff.IsDelete:
+			newName = "/dev/null"
 		default:
-			edits, err := t.edits(hunks)
+			edits, err := target.resolveHunks(hunks)
 			if err != nil {
 				return err
 			}
-			hunks = t.index().hunks(edits)
+			hunks = newMatcher(target).minimalHunks(edits)
 		}
-		out += fmt.Sprintf("--- %s\n+++ %s\n", before, after)
+
+		fmt.Fprintf(&out, "--- %s\n+++ %s\n", oldName, newName)
 		for _, hunk := range hunks {
-			out += hunk.String()
+			out.WriteString(hunk.String())
 		}
 		return nil
 	})
-	return out, err
+	return out.String(), err
 }
 
-// CheckTrimmed returns an error if the patch needs [Patch.Trim]: the code of a hunk is not unique,
-// or its context ends in a line without code, or it has context on both sides and could do with
-// less. Spare context on one side, which an unrelated edit can leave, is accepted.
+// CheckTrimmed returns an error if the patch needs [Patch.Trim], because a hunk does not match
+// exactly one place or has too much context.
 func (p *Patch) CheckTrimmed(root string) error {
-	return p.each(root, func(_ string, f *gitdiff.File, t target) error {
-		if f.IsNew || f.IsDelete {
+	return p.forEachFile(root, func(diff *gitdiff.File, target targetFile) error {
+		if diff.IsNew || diff.IsDelete {
 			return nil
 		}
-		x := t.index()
-		for i, hunk := range f.TextFragments {
-			old := oldLines(hunk)
-			if !x.unique(old) {
+		matcher := newMatcher(target)
+		for i, hunk := range diff.TextFragments {
+			matches := matcher.find(oldLines(hunk), 0)
+			if len(matches) != 1 {
 				return hunkError(i, hunk, errors.New("its code does not identify one place"))
 			}
-			places := x.find(old, 0)[0]
-			last := len(old) - 1
-			leads := hunk.LeadingContext > 0
-			trails := hunk.TrailingContext > 0
-			if (leads && places[0] == ignored) || (trails && places[last] == ignored) ||
-				(leads && trails && (x.unique(old[1:]) || x.unique(old[:last]))) {
+			if matcher.hasExcessContext(hunk, matches[0]) {
 				return hunkError(i, hunk, errors.New("it has more context than it needs"))
 			}
 		}
@@ -68,86 +65,142 @@ func (p *Patch) CheckTrimmed(root string) error {
 	})
 }
 
-func (x index) unique(old []string) bool { return len(x.find(old, 0)) == 1 }
+// hasExcessContext reports whether a hunk, which was found at match, should have less context.
+func (m matcher) hasExcessContext(hunk *gitdiff.TextFragment, match lineMatch) bool {
+	old := oldLines(hunk)
+	last := len(old) - 1
+	hasLeading := hunk.LeadingContext > 0
+	hasTrailing := hunk.TrailingContext > 0
 
-// hunks returns a hunk for each edit. Edits whose contexts would touch share one.
-func (x index) hunks(edits []edit) (hunks []*gitdiff.TextFragment) {
-	type span struct{ first, last, from, to int } // edits, and lines with the context
-	var spans []span
-	for i, e := range edits {
-		s := span{first: i, last: i}
-		for {
-			s.from, s.to = x.widen(edits[s.first].from, e.to)
-			n := len(spans) - 1
-			if n < 0 || spans[n].to < s.from {
-				break
-			}
-			s.first, spans = spans[n].first, spans[:n]
-		}
-		spans = append(spans, s)
+	// A comment or a blank line at either end does not help to locate the hunk.
+	if hasLeading && match.indexes[0] == ignoredLine {
+		return true
 	}
-	var grown int64
-	for _, s := range spans {
-		h := &gitdiff.TextFragment{OldPosition: int64(s.from + 1), OldLines: int64(s.to - s.from)}
-		add := func(op gitdiff.LineOp, lines []string) {
-			for _, line := range lines {
-				h.Lines = append(h.Lines, gitdiff.Line{Op: op, Line: line})
-			}
-			if op != gitdiff.OpDelete {
-				h.NewLines += int64(len(lines))
-			}
-		}
-		done := s.from
-		for _, e := range edits[s.first : s.last+1] {
-			add(gitdiff.OpContext, x.lines[done:e.from])
-			add(gitdiff.OpDelete, x.lines[e.from:e.to])
-			add(gitdiff.OpAdd, e.fresh)
-			done = e.to
-		}
-		add(gitdiff.OpContext, x.lines[done:s.to])
-		h.NewPosition = h.OldPosition + grown
-		if h.NewLines == 0 {
-			h.NewPosition-- // an empty range is named by the line before it
-		}
-		grown += h.NewLines - h.OldLines
-		hunks = append(hunks, h)
+	if hasTrailing && match.indexes[last] == ignoredLine {
+		return true
+	}
+
+	// Tolerate context on only one side, which an unrelated edit can make unnecessary.
+	if !hasLeading || !hasTrailing {
+		return false
+	}
+	return m.isUnique(old[1:]) || m.isUnique(old[:last])
+}
+
+// An editGroup is a sequence of edits that share one hunk.
+type editGroup struct {
+	edits      []lineEdit
+	start, end int // the hunk covers lines[start:end] of the file, including its context
+}
+
+// minimalHunks converts edits to hunks with minimal context.
+func (m matcher) minimalHunks(edits []lineEdit) []*gitdiff.TextFragment {
+	var hunks []*gitdiff.TextFragment
+	var lineDelta int64 // the net number of lines that the preceding hunks add
+	for _, group := range m.groupEdits(edits) {
+		hunk := newHunk(m.file.lines, group, lineDelta)
+		lineDelta += hunk.NewLines - hunk.OldLines
+		hunks = append(hunks, hunk)
 	}
 	return hunks
 }
 
-// widen returns the cheapest unique range of lines that includes the given one. In a tie it
-// prefers leading context, which tends to say where the change is.
-func (x index) widen(from, to int) (int, int) {
-	least := math.MaxInt
-	bestFrom := 0
-	bestTo := len(x.lines)
-	for lo, before := from, 0; lo >= 0 && before <= least; lo-- {
-		for hi, cost := to, before; hi <= len(x.lines) && cost <= least; hi++ {
-			if x.unique(x.lines[lo:hi]) {
-				least = cost
-				bestFrom = lo
-				bestTo = hi
-				break
-			}
-			cost += x.cost(hi)
+// groupEdits puts each edit into its own group, except that edits whose contexts would touch or
+// overlap share a group.
+func (m matcher) groupEdits(edits []lineEdit) []editGroup {
+	var groups []editGroup
+	for _, edit := range edits {
+		group := editGroup{edits: []lineEdit{edit}}
+		group.start, group.end = m.addContext(edit.start, edit.end)
+		for len(groups) > 0 && groups[len(groups)-1].end >= group.start {
+			previous := groups[len(groups)-1]
+			groups = groups[:len(groups)-1]
+			group.edits = slices.Concat(previous.edits, group.edits)
+			group.start, group.end = m.addContext(group.edits[0].start, edit.end)
 		}
-		before += x.cost(lo - 1)
+		groups = append(groups, group)
 	}
-	return bestFrom, bestTo
+	return groups
 }
 
-// cost rates a line as context. Comments go stale, and a lone brace is unique only by chance.
-func (x index) cost(i int) int {
-	if i < 0 || i >= len(x.lines) {
+// newHunk returns the hunk for a group of edits. lineDelta is the net number of lines that the
+// preceding hunks add to the file.
+func newHunk(fileLines []string, group editGroup, lineDelta int64) *gitdiff.TextFragment {
+	hunk := &gitdiff.TextFragment{
+		OldPosition: int64(group.start + 1),
+		OldLines:    int64(group.end - group.start),
+	}
+	addLines := func(op gitdiff.LineOp, lines []string) {
+		for _, line := range lines {
+			hunk.Lines = append(hunk.Lines, gitdiff.Line{Op: op, Line: line})
+		}
+		if op != gitdiff.OpDelete {
+			hunk.NewLines += int64(len(lines))
+		}
+	}
+
+	next := group.start
+	for _, edit := range group.edits {
+		addLines(gitdiff.OpContext, fileLines[next:edit.start])
+		addLines(gitdiff.OpDelete, fileLines[edit.start:edit.end])
+		addLines(gitdiff.OpAdd, edit.newLines)
+		next = edit.end
+	}
+	addLines(gitdiff.OpContext, fileLines[next:group.end])
+
+	hunk.NewPosition = hunk.OldPosition + lineDelta
+	if hunk.NewLines == 0 {
+		hunk.NewPosition-- // a diff identifies an empty range by the preceding line
+	}
+	return hunk
+}
+
+// addContext widens the range lines[start:end] until it is unique in the file, at the lowest total
+// [matcher.contextCost]. In a tie it prefers leading context, which usually shows a reader where
+// the change is.
+func (m matcher) addContext(start, end int) (bestStart, bestEnd int) {
+	lines := m.file.lines
+	bestEnd = len(lines) // fall back to the whole file
+	bestCost := math.MaxInt
+
+	leadingCost := 0
+	for lo := start; lo >= 0 && leadingCost <= bestCost; lo-- {
+		cost := leadingCost
+		for hi := end; hi <= len(lines) && cost <= bestCost; hi++ {
+			if m.isUnique(lines[lo:hi]) {
+				bestStart, bestEnd = lo, hi
+				bestCost = cost
+				break
+			}
+			cost += m.contextCost(hi)
+		}
+		leadingCost += m.contextCost(lo - 1)
+	}
+	return bestStart, bestEnd
+}
+
+// The relative costs of using a line as context.
+const (
+	codeLineCost    = 2
+	trivialLineCost = 3 // a blank line or a lone brace makes a hunk unique only by chance
+	commentLineCost = 7 // a comment that is quoted in a patch soon goes out of date
+)
+
+// contextCost returns the cost of using the line at index as context, or 0 if index is out of
+// range.
+func (m matcher) contextCost(index int) int {
+	if index < 0 || index >= len(m.file.lines) {
 		return 0
 	}
-	words := strings.Fields(x.lines[i])
-	n, hasCode := slices.BinarySearch(x.at, i)
-	switch {
-	case len(strings.Join(words, "")) <= len("})"):
-		return 3
-	case !hasCode || !slices.Equal(words, strings.Fields(x.codes[n])):
-		return 7
+	words := strings.Fields(m.file.lines[index])
+	if len(strings.Join(words, "")) <= len("})") {
+		return trivialLineCost
 	}
-	return 2
+
+	codeIndex, hasCode := slices.BinarySearch(m.fileIndexes, index)
+	isOnlyCode := hasCode && slices.Equal(words, strings.Fields(m.codeLines[codeIndex]))
+	if !isOnlyCode {
+		return commentLineCost
+	}
+	return codeLineCost
 }

@@ -1,4 +1,5 @@
-// Package prune cuts Go packages down to the declarations that given roots need.
+// Package prune removes from Go packages all declarations that are unreachable from a given set of
+// root declarations.
 package prune
 
 import (
@@ -15,16 +16,20 @@ import (
 	"6.824/main/lab/internal/build/gotool"
 )
 
-// A Package is a package as go list describes it.
+// A Package is a Go package. The exported fields are those of "go list -json".
 type Package struct {
-	ImportPath, Dir                     string
-	GoFiles, IgnoredGoFiles, EmbedFiles []string
+	ImportPath     string
+	Dir            string
+	GoFiles        []string
+	IgnoredGoFiles []string
+	EmbedFiles     []string
 
 	types *types.Package
-	files []*file // none unless the package may be pruned
+	files []*sourceFile // nil unless the package is prunable
 }
 
-type file struct {
+// A sourceFile is a parsed Go file.
+type sourceFile struct {
 	path   string
 	text   []byte
 	syntax *ast.File
@@ -32,76 +37,104 @@ type file struct {
 
 // A Program is a set of type-checked packages.
 type Program struct {
-	Packages []*Package // each after those that it imports
+	Packages []*Package // in dependency order
 
-	byPath map[string]*Package
+	byPath map[string]*Package // keyed by import path
 	fset   *token.FileSet
-	info   *types.Info
+	info   *types.Info // covers only the prunable packages
 }
 
-// List returns the packages that match the patterns, each after all that it imports.
-func List(ctx context.Context, tool gotool.Tool, patterns ...string) (all []*Package, err error) {
-	out, err := tool.Output(ctx, append([]string{"list", "-deps",
-		"-json=ImportPath,Dir,GoFiles,IgnoredGoFiles,EmbedFiles"}, patterns...)...)
-	for dec := json.NewDecoder(strings.NewReader(out)); err == nil && dec.More(); {
-		all = append(all, new(Package))
-		err = dec.Decode(all[len(all)-1])
+// List returns the packages that match the patterns, and all their dependencies. Every package
+// comes after the packages that it imports.
+func List(ctx context.Context, tool gotool.Tool, patterns ...string) ([]*Package, error) {
+	args := []string{"list", "-deps", "-json=ImportPath,Dir,GoFiles,IgnoredGoFiles,EmbedFiles"}
+	out, err := tool.Output(ctx, append(args, patterns...)...)
+	if err != nil {
+		return nil, err
 	}
-	return all, err
-}
 
-// Load type-checks the result of [List]. A package that is not prunable must not import one that
-// is.
-//
-// It reads source, not export data, whose format is that of the user's Go and may be newer.
-func Load(packages []*Package, prunable func(importPath string) bool) (*Program, error) {
-	p := &Program{Packages: packages, byPath: map[string]*Package{}, fset: token.NewFileSet(),
-		info: &types.Info{Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{},
-			Implicits: map[ast.Node]types.Object{}, Types: map[ast.Expr]types.TypeAndValue{}}}
-	for _, pkg := range packages {
-		if err := p.check(pkg, prunable(pkg.ImportPath)); err != nil {
+	var packages []*Package
+	decoder := json.NewDecoder(strings.NewReader(out))
+	for decoder.More() {
+		pkg := new(Package)
+		if err := decoder.Decode(pkg); err != nil {
 			return nil, err
 		}
-		p.byPath[pkg.ImportPath] = pkg
+		packages = append(packages, pkg)
 	}
-	return p, nil
+	return packages, nil
 }
 
-func (p *Program) check(pkg *Package, prunable bool) (err error) {
+// Load type-checks the packages returned by [List]. isPrunable selects the packages from which
+// declarations may be removed. No other package may import a prunable package.
+//
+// Load reads source files rather than export data, because the user's Go toolchain may write
+// export data in a newer format than this program can read.
+func Load(packages []*Package, isPrunable func(importPath string) bool) (*Program, error) {
+	prog := &Program{
+		Packages: packages,
+		byPath:   map[string]*Package{},
+		fset:     token.NewFileSet(),
+		info: &types.Info{
+			Defs:      map[*ast.Ident]types.Object{},
+			Uses:      map[*ast.Ident]types.Object{},
+			Implicits: map[ast.Node]types.Object{},
+			Types:     map[ast.Expr]types.TypeAndValue{},
+		},
+	}
+	for _, pkg := range packages {
+		if err := prog.loadPackage(pkg, isPrunable(pkg.ImportPath)); err != nil {
+			return nil, err
+		}
+		prog.byPath[pkg.ImportPath] = pkg
+	}
+	return prog, nil
+}
+
+// loadPackage parses and type-checks pkg. Its imports must already be loaded.
+func (p *Program) loadPackage(pkg *Package, prunable bool) error {
 	var trees []*ast.File
 	for _, name := range pkg.GoFiles {
-		f := &file{path: filepath.Join(pkg.Dir, name)}
-		if f.text, err = os.ReadFile(f.path); err != nil {
+		path := filepath.Join(pkg.Dir, name)
+		text, err := os.ReadFile(path)
+		if err != nil {
 			return err
 		}
-		f.syntax, err = parser.ParseFile(p.fset, f.path, f.text,
-			parser.ParseComments|parser.SkipObjectResolution)
+		const mode = parser.ParseComments | parser.SkipObjectResolution
+		tree, err := parser.ParseFile(p.fset, path, text, mode)
 		if err != nil && prunable {
 			return err
 		}
-		trees = append(trees, f.syntax)
+
+		trees = append(trees, tree)
 		if prunable {
-			pkg.files = append(pkg.files, f)
+			pkg.files = append(pkg.files, &sourceFile{path: path, text: text, syntax: tree})
 		}
 	}
-	config := types.Config{Importer: importer(p.byPath)}
-	if prunable {
-		pkg.types, err = config.Check(pkg.ImportPath, p.fset, trees, p.info)
-		return err
+
+	config := types.Config{Importer: mapImporter(p.byPath)}
+	if !prunable {
+		// Only the API of such a package matters. Ignore errors, which cgo and vendored imports
+		// would cause.
+		config.IgnoreFuncBodies = true
+		config.Error = func(error) {}
+		pkg.types, _ = config.Check(pkg.ImportPath, p.fset, trees, nil)
+		return nil
 	}
-	// Only its API matters, not whether cgo and vendored packages resolve.
-	config.IgnoreFuncBodies, config.Error = true, func(error) {}
-	pkg.types, _ = config.Check(pkg.ImportPath, p.fset, trees, nil)
-	return nil
+
+	var err error
+	pkg.types, err = config.Check(pkg.ImportPath, p.fset, trees, p.info)
+	return err
 }
 
-type importer map[string]*Package
+// A mapImporter is a [types.Importer] for packages that are already type-checked.
+type mapImporter map[string]*Package
 
-func (known importer) Import(path string) (*types.Package, error) {
-	switch pkg := known[path]; {
-	case path == "unsafe":
+func (m mapImporter) Import(path string) (*types.Package, error) {
+	if path == "unsafe" {
 		return types.Unsafe, nil
-	case pkg != nil:
+	}
+	if pkg := m[path]; pkg != nil {
 		return pkg.types, nil
 	}
 	return nil, os.ErrNotExist

@@ -4,109 +4,50 @@ import (
 	"bytes"
 	"fmt"
 	"go/ast"
-	"go/format"
-	"go/parser"
 	"go/token"
 	"go/types"
-	"maps"
-	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 )
 
-// Prune returns what is left of the prunable packages, by file path. A package with files for
-// other platforms stays whole or not at all, since there is no telling what those need.
-func (p *Program) Prune(rules Rules) (left map[string][]byte, err error) {
-	w := p.walk(rules)
-	left = map[string][]byte{}
-	for pkg := range w.reached {
-		for _, f := range pkg.files {
-			if !slices.ContainsFunc(f.syntax.Decls, func(d ast.Decl) bool { return w.kept[d] }) {
-				continue
-			}
-			if left[f.path], err = format.Source(w.print(f)); err != nil {
-				return nil, fmt.Errorf("%s: %w", f.path, err)
-			}
-		}
-		for _, name := range append(pkg.variants(), pkg.EmbedFiles...) {
-			path := filepath.Join(pkg.Dir, name)
-			if left[path], err = os.ReadFile(path); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return left, p.verify(left)
-}
+// printFile returns the unformatted source of a file without its unreachable declarations and
+// unused imports. Kept declarations retain their comments. All other comments are dropped, because
+// they may describe removed code.
+func (r *reachability) printFile(file *sourceFile) []byte {
+	var buf bytes.Buffer
 
-// verify type-checks what is left.
-func (p *Program) verify(left map[string][]byte) error {
-	known := importer(maps.Clone(p.byPath))
-	for _, pkg := range p.Packages {
-		var trees []*ast.File
-		for _, f := range pkg.files {
-			if left[f.path] == nil {
-				continue
-			}
-			tree, err := parser.ParseFile(p.fset, f.path, left[f.path],
-				parser.SkipObjectResolution)
-			if err != nil {
-				return err
-			}
-			trees = append(trees, tree)
-		}
-		if trees == nil {
-			continue
-		}
-		checked, err := (&types.Config{Importer: known}).Check(pkg.ImportPath, p.fset, trees, nil)
-		if err != nil {
-			return fmt.Errorf("too much was pruned: %w", err)
-		}
-		known[pkg.ImportPath] = &Package{types: checked}
-	}
-	return nil
-}
-
-// variants returns the package's files for other platforms.
-func (pkg *Package) variants() []string {
-	return slices.DeleteFunc(slices.Clone(pkg.IgnoredGoFiles),
-		func(name string) bool { return strings.HasSuffix(name, "_test.go") })
-}
-
-func (pkg *Package) hasVariants() bool { return len(pkg.variants()) > 0 }
-
-// print returns the kept declarations of a file with their comments. Other comments go, since they
-// may describe what is gone.
-func (w *walk) print(f *file) []byte {
-	var b bytes.Buffer
-	for line := range bytes.Lines(f.between(f.syntax.FileStart, f.syntax.Package)) {
+	// Above the package clause, keep only directives such as //go:build.
+	header := file.textBetween(file.syntax.FileStart, file.syntax.Package)
+	for line := range bytes.Lines(header) {
 		if bytes.HasPrefix(line, []byte("//go:")) {
-			fmt.Fprintf(&b, "%s\n", line)
+			fmt.Fprintf(&buf, "%s\n", line)
 		}
 	}
-	fmt.Fprintf(&b, "package %s\n", f.syntax.Name)
+	fmt.Fprintf(&buf, "package %s\n", file.syntax.Name)
+
 	var imports []byte
-	for _, spec := range f.syntax.Imports {
-		if name := w.info.PkgNameOf(spec); w.imports[name] || name.Name() == "_" {
-			imports = fmt.Appendf(imports, "%s\n", f.between(spec.Pos(), spec.End()))
+	for _, spec := range file.syntax.Imports {
+		pkgName := r.prog.info.PkgNameOf(spec)
+		if r.usedImports[pkgName] || pkgName.Name() == "_" {
+			imports = fmt.Appendf(imports, "%s\n", file.textBetween(spec.Pos(), spec.End()))
 		}
 	}
-	if imports != nil {
-		fmt.Fprintf(&b, "\nimport (\n%s)\n", imports)
+	if len(imports) > 0 {
+		fmt.Fprintf(&buf, "\nimport (\n%s)\n", imports)
 	}
-	for _, decl := range f.syntax.Decls {
+
+	for _, decl := range file.syntax.Decls {
 		switch {
-		case w.emptied[decl]:
-			fmt.Fprintf(&b, "\n%s\n", f.emptied(decl.(*ast.FuncDecl)))
-		case w.kept[decl]:
-			fmt.Fprintf(&b, "\n%s\n", f.between(start(decl), decl.End()))
+		case r.stubbedDecls[decl]:
+			fmt.Fprintf(&buf, "\n%s\n", file.printStub(decl.(*ast.FuncDecl)))
+		case r.keptDecls[decl]:
+			fmt.Fprintf(&buf, "\n%s\n", file.textBetween(startWithDoc(decl), decl.End()))
 		}
 	}
-	return b.Bytes()
+	return buf.Bytes()
 }
 
-// start returns where a declaration begins, with its doc comment.
-func start(decl ast.Decl) token.Pos {
+// startWithDoc returns the position at which decl begins, including its doc comment.
+func startWithDoc(decl ast.Decl) token.Pos {
 	if fn, ok := decl.(*ast.FuncDecl); ok && fn.Doc != nil {
 		return fn.Doc.Pos()
 	}
@@ -116,20 +57,22 @@ func start(decl ast.Decl) token.Pos {
 	return decl.Pos()
 }
 
-func (f *file) between(from, to token.Pos) []byte {
-	return f.text[from-f.syntax.FileStart : to-f.syntax.FileStart]
+func (f *sourceFile) textBetween(start, end token.Pos) []byte {
+	return f.text[start-f.syntax.FileStart : end-f.syntax.FileStart]
 }
 
-// emptied returns a function with a body that only returns zero values.
-func (f *file) emptied(fn *ast.FuncDecl) string {
-	var zeros []string
+// printStub returns the source of fn with a body that only returns zero values:
+//
+//	func Load() (int, error) { return *new(int), *new(error) } // left out
+func (f *sourceFile) printStub(fn *ast.FuncDecl) string {
+	var zeroValues []string
 	if results := fn.Type.Results; results != nil {
 		for _, result := range results.List {
-			if result.Names == nil {
-				zeros = append(zeros, fmt.Sprintf("*new(%s)", types.ExprString(result.Type)))
+			if result.Names == nil { // named results need only a bare return
+				zeroValues = append(zeroValues, "*new("+types.ExprString(result.Type)+")")
 			}
 		}
 	}
-	return fmt.Sprintf("%s{ return %s } // left out", f.between(fn.Pos(), fn.Body.Pos()),
-		strings.Join(zeros, ", "))
+	signature := f.textBetween(fn.Pos(), fn.Body.Pos())
+	return fmt.Sprintf("%s{ return %s } // left out", signature, strings.Join(zeroValues, ", "))
 }

@@ -1,207 +1,154 @@
 package seeded
 
-import (
-	"fmt"
-	"go/ast"
-	"go/parser"
-	"go/token"
-	"go/types"
-	"strings"
+// This file lists the edits that make the standard library deterministic. Each [hook] names a
+// file, a declaration in that file, and the code to insert. In a replacement, "$0" stands for the
+// replaced text. Identifiers that begin with "lab" or "Lab" are defined in the directory _added.
+//
+// A run is the execution of one test with one seed, inside a synctest bubble. Outside of a run,
+// LabRun returns 0.
+
+// Paths that several hooks share, relative to GOROOT/src.
+const (
+	procFile = "runtime/proc.go"
+	randFile = "runtime/rand.go"
+	semaFile = "runtime/sema.go"
+	timeFile = "runtime/time.go"
+	onceFile = "sync/oncefunc.go"
+	poolFile = "sync/pool.go"
+	mapsDir  = "internal/runtime/maps/"
 )
 
-// A hook makes the standard library call the code in _added. It adds no line, so tracebacks stay
-// true.
-type hook struct {
-	file string // below GOROOT/src
-	in   string // a function, Type.method or struct; "" means the whole file
-	at   string // text that occurs there exactly once, or first or last
-	text string // replaces it; $0 stands for it
-}
-
-// Places for a statement or a field.
-const first, last = "{", "}"
-
+// Code fragments that several hooks share.
 const (
-	proc     = "runtime/proc.go"
-	random   = "runtime/rand.go"
-	timers   = "runtime/time.go"
-	mapsDir  = "internal/runtime/maps/"
-	pool     = "sync/pool.go"
-	once     = "sync/oncefunc.go"
-	sema     = "runtime/sema.go"
-	linkname = " runtime.rand\n"
-
+	randLinkname  = " runtime.rand\n" // the end of a go:linkname directive
 	importRuntime = `import labruntime "runtime"`
 	mutexWait     = "labMutexWait(addr, $0)"
 )
 
-// hooksOf has the versions of Go that the hooks are tested with, and the hooks that differ: those
-// that choose the hash function without CPU instructions.
-var hooksOf = map[string][]hook{
+// hooksByRelease lists the supported Go releases, with the hooks that are specific to each. These
+// hooks give maps a fixed hash function that does not depend on the CPU.
+var hooksByRelease = map[string][]hook{
 	"go1.26": {
-		{"runtime/alg.go", "", "package runtime", `$0; import "internal/runtime/maps"`},
-		{"runtime/alg.go", "alginit", first, "maps.LabFixHash(&hashkey); return"},
+		replaceIn("runtime/alg.go", wholeFile, "package runtime",
+			`$0; import "internal/runtime/maps"`),
+		prependTo("runtime/alg.go", "alginit", "maps.LabFixHash(&hashkey); return"),
 	},
-	"go1.27": {{mapsDir + "runtime_alg.go", "AlgInit", first, "LabFixHash(&hashkey); return"}},
+	"go1.27": {
+		prependTo(mapsDir+"runtime_alg.go", "AlgInit", "LabFixHash(&hashkey); return"),
+	},
 }
 
-var hooks = []hook{
-	{"runtime/runtime2.go", "g", last, "lab labG"},
-	{"runtime/synctest.go", "synctestBubble", last, "lab labRun"},
+// commonHooks apply to every supported release.
+var commonHooks = []hook{
+	// Add state to each goroutine and each bubble.
+	appendTo("runtime/runtime2.go", "g", "lab labG"),
+	appendTo("runtime/synctest.go", "synctestBubble", "lab labRun"),
 
-	// One P, whatever the program asks for: the course's tests ask for four.
-	{proc, "schedinit", "if procresize(", "procs, sched.customGOMAXPROCS = 1, true; $0"},
-	{"runtime/debug.go", "GOMAXPROCS", first, "n = 0"},
-	{"runtime/debug.go", "SetDefaultGOMAXPROCS", first, "return"},
+	// Fix GOMAXPROCS at 1, even if the program changes it, as the course's tests do.
+	replaceIn(procFile, "schedinit", "if procresize(",
+		"procs, sched.customGOMAXPROCS = 1, true; $0"),
+	prependTo("runtime/debug.go", "GOMAXPROCS", "n = 0"),
+	prependTo("runtime/debug.go", "SetDefaultGOMAXPROCS", "return"),
 
-	// Most goroutines serve one RPC, and outgrow the usual stack of 2 KB twice while they encode
-	// it. Copying their stacks took a tenth of a run.
-	{"runtime/stack.go", "gcComputeStartingStackSize", first,
-		"startingStackSize = max(fixedStack, 8<<10); return"},
+	// Start goroutines with 8 KB stacks. Most goroutines serve one RPC, and would outgrow the
+	// default of 2 KB twice while encoding it, at a cost of a tenth of the run time.
+	prependTo("runtime/stack.go", "gcComputeStartingStackSize",
+		"startingStackSize = max(fixedStack, 8<<10); return"),
 
-	// Turns.
-	{proc, "newproc", "runqput(", "labStart(gp, "},
-	{proc, "ready", "runqput(", "labWake("},
-	{proc, "park_m", "if bubble != nil {\n\t\tbubble.decActive", "labPark(gp); $0"},
-	{proc, "goexit0", first, "labEndTurn(gp)"},
-	{proc, "Gosched", first, "getg().lab.yields = true"},
-	{proc, "goschedImpl", "dropg()", "$0; if labYield(gp, preempted) { schedule() }"},
-	{proc, "retake", "preemptone(pp)", "labSliceOver.Store(true); $0"},
-	{"runtime/mgc.go", "GC", first, "getg().lab.collects = true"},
-	{"runtime/mgc.go", "GC", last, "getg().lab.collects = false"},
-	{"runtime/coro.go", "coroswitch_m", first, "labFrom := gp"},
-	{"runtime/coro.go", "coroswitch_m", "gogo(", "labSwitch(labFrom, gnext); $0"},
-	// A mutex changes its policy when somebody has waited for a millisecond.
-	{sema, "internal_sync_nanotime", first, "if LabRun() != 0 { return getg().bubble.now }"},
+	// Schedule the goroutines of a run one at a time, in an order derived from the seed.
+	replaceIn(procFile, "newproc", "runqput(", "labStart(gp, "),
+	replaceIn(procFile, "ready", "runqput(", "labWake("),
+	replaceIn(procFile, "park_m", "if bubble != nil {\n\t\tbubble.decActive", "labPark(gp); $0"),
+	prependTo(procFile, "goexit0", "labEndTurn(gp)"),
+	prependTo(procFile, "Gosched", "getg().lab.yields = true"),
+	replaceIn(procFile, "goschedImpl", "dropg()", "$0; if labYield(gp, preempted) { schedule() }"),
+	replaceIn(procFile, "retake", "preemptone(pp)", "labSliceOver.Store(true); $0"),
+	prependTo("runtime/mgc.go", "GC", "getg().lab.collects = true"),
+	appendTo("runtime/mgc.go", "GC", "getg().lab.collects = false"),
+	prependTo("runtime/coro.go", "coroswitch_m", "labFrom := gp"),
+	replaceIn("runtime/coro.go", "coroswitch_m", "gogo(", "labSwitch(labFrom, gnext); $0"),
 
-	// The locks of libraries.
-	{sema, "internal_sync_runtime_SemacquireMutex", "waitReasonSyncMutexLock", mutexWait},
-	{sema, "sync_runtime_SemacquireRWMutex", "waitReasonSyncRWMutexLock", mutexWait},
-	{sema, "sync_runtime_SemacquireRWMutexR", "waitReasonSyncRWMutexRLock", mutexWait},
+	// A mutex enters starvation mode after a wait of 1 ms. Measure the wait in virtual time.
+	prependTo(semaFile, "internal_sync_nanotime", "if LabRun() != 0 { return getg().bubble.now }"),
 
-	// Select and timers.
-	{"runtime/select.go", "selectgo", "cheaprandn(", "labSelect("},
-	{timers, "newTimer", "t.isFake = true", "$0; labNewTimer(&t.timer)"},
-	{timers, "timer.maybeAdd", "t.rand = cheaprand()", "if LabRun() == 0 { $0 }"},
-	{timers, "timerWhen.less", first,
-		"if tw.when == other.when { return tw.labRank() < other.labRank() }"},
+	// Let virtual time advance while a goroutine waits for a mutex in a third-party library.
+	replaceIn(semaFile, "internal_sync_runtime_SemacquireMutex", "waitReasonSyncMutexLock",
+		mutexWait),
+	replaceIn(semaFile, "sync_runtime_SemacquireRWMutex", "waitReasonSyncRWMutexLock", mutexWait),
+	replaceIn(semaFile, "sync_runtime_SemacquireRWMutexR", "waitReasonSyncRWMutexRLock",
+		mutexWait),
 
-	// Maps and pools.
-	{random, "rand", first, "if LabSeeded() { return labSalt() }"},
-	{random, "maps_rand", first, "return labSalt()"},
-	{"runtime/map.go", "mapIterStart", "it.Next()",
-		"if it.Map() != nil { it.LabBeginAt(labRange(t)) }; $0"},
-	{mapsDir + "table.go", "Iter.Init", last, "it.labOrder()"},
-	{mapsDir + "table.go", "Iter.Next", first,
-		"if it.dirIdx == labOrdered { it.labNext(); return }"},
-	{mapsDir + "runtime.go", "runtime_mapassign", first, "labAssign(typ, key)"},
-	{mapsDir + "runtime_fast32.go", "runtime_mapassign_fast32ptr", first,
-		"labAssign(typ, unsafe.Pointer(&key))"},
-	{mapsDir + "runtime_fast64.go", "runtime_mapassign_fast64ptr", first,
-		"labAssign(typ, unsafe.Pointer(&key))"},
-	{pool, "Pool", last, "lab *labPool"},
-	{pool, "Pool.pin", first, "if p != nil && runtime.LabRun() != 0 { return p.labPin() }"},
-	{pool, "Pool.getSlow", first, "if runtime.LabRun() != 0 { return nil }"},
+	// Derive the choice among select cases and the order of simultaneous timers from the seed.
+	replaceIn("runtime/select.go", "selectgo", "cheaprandn(", "labSelect("),
+	replaceIn(timeFile, "newTimer", "t.isFake = true", "$0; labNewTimer(&t.timer)"),
+	replaceIn(timeFile, "timer.maybeAdd", "t.rand = cheaprand()", "if LabRun() == 0 { $0 }"),
+	prependTo(timeFile, "timerWhen.less",
+		"if tw.when == other.when { return tw.labRank() < other.labRank() }"),
 
-	// Random numbers.
-	{"math/rand/rand.go", "", linkname, " runtime.LabNumber\n"},
-	{"math/rand/v2/rand.go", "", linkname, " runtime.LabNumber\n"},
-	{"os/tempfile.go", "", linkname, " runtime.labUnseeded\n"},
-	{"crypto/internal/sysrand/rand.go", "Read", first, "if labRead(b) { return }"},
-	{"hash/maphash/maphash.go", "", "package maphash", "$0; " + importRuntime},
-	{"hash/maphash/maphash.go", "MakeSeed", first, "return Seed{labruntime.LabNumber() | 1}"},
-	{random, "legacy_fastrand", first, "return uint32(LabNumber())"},
-	{random, "legacy_fastrandn", first, "return uint32(LabNumber() >> 32 * uint64(n) >> 32)"},
-	{random, "legacy_fastrand64", first, "return LabNumber()"},
+	// Make the iteration order of maps reproducible, even if their keys are pointers.
+	prependTo(randFile, "rand", "if LabSeeded() { return labSalt() }"),
+	prependTo(randFile, "maps_rand", "return labSalt()"),
+	replaceIn("runtime/map.go", "mapIterStart", "it.Next()",
+		"if it.Map() != nil { it.LabBeginAt(labRange(t)) }; $0"),
+	appendTo(mapsDir+"table.go", "Iter.Init", "it.labOrder()"),
+	prependTo(mapsDir+"table.go", "Iter.Next",
+		"if it.dirIdx == labOrdered { it.labNext(); return }"),
+	prependTo(mapsDir+"runtime.go", "runtime_mapassign", "labAssign(typ, key)"),
+	prependTo(mapsDir+"runtime_fast32.go", "runtime_mapassign_fast32ptr",
+		"labAssign(typ, unsafe.Pointer(&key))"),
+	prependTo(mapsDir+"runtime_fast64.go", "runtime_mapassign_fast64ptr",
+		"labAssign(typ, unsafe.Pointer(&key))"),
 
-	// A simulated process that exits ends only itself.
-	{"os/proc.go", "Exit", first, "labExit(code)"},
+	// Give each run its own storage in every sync.Pool.
+	appendTo(poolFile, "Pool", "lab *labPool"),
+	prependTo(poolFile, "Pool.pin", "if p != nil && runtime.LabRun() != 0 { return p.labPin() }"),
+	prependTo(poolFile, "Pool.getSlow", "if runtime.LabRun() != 0 { return nil }"),
 
-	// Package initialization.
-	{proc, "main", "doInit(m.", "labInitialize(m."},
-	{timers, "time_runtimeNow", first, "if LabInitializing() { return labInitNow() }"},
-	{proc, "newproc", "systemstack(", "labIsOfInit := labOfInit(pc); $0"},
-	{proc, "newproc", "pp := ", "newg.lab.ofInit = labIsOfInit; $0"},
-	{proc, "goexit1", first, "labPrecedesRuns(getg()); getg().lab.ofInit = false"},
-	{"runtime/chan.go", "makechan", first, "labBindAt(sys.GetCallerPC())"},
-	{timers, "newTimer", "return t", "labBindTimer(&t.timer); $0"},
-	{"flag/flag.go", "", "\npackage flag\n", "\npackage flag; " + importRuntime + "\n"},
-	{"flag/flag.go", "FlagSet.Var", first,
-		"if labruntime.LabRun() != 0 && f.formal[name] != nil { return }"},
-	// A package-level WaitGroup passes from one run to the next.
-	{"runtime/synctest.go", "getOrSetBubbleSpecial", "if s.bubbleid == bubbleid {",
-		"if add && LabRun() != 0 { s.bubbleid = bubbleid }; $0"},
-	// These make their channels, or keep their results, only when a run first asks for them.
-	{"context/context.go", "", "package context\n", "package context; " + importRuntime + "\n"},
-	{"context/context.go", "cancelCtx.propagateCancel", first, "labruntime.LabBind()"},
-	{once, "", "package sync", "$0; " + importRuntime},
-	{once, "OnceFunc", first, "labruntime.LabBind()"},
-	{once, "OnceValue", first, "labruntime.LabBind()"},
-	{once, "OnceValues", first, "labruntime.LabBind()"},
-	{"math/rand/rand.go", "New", first, "src = labWrap(src)"},
-	{"math/rand/v2/rand.go", "New", first, "src = labWrap(src)"},
-}
+	// Derive random numbers from the seed, except for the names of temporary files.
+	replaceIn("math/rand/rand.go", wholeFile, randLinkname, " runtime.LabNumber\n"),
+	replaceIn("math/rand/v2/rand.go", wholeFile, randLinkname, " runtime.LabNumber\n"),
+	replaceIn("os/tempfile.go", wholeFile, randLinkname, " runtime.labUnseeded\n"),
+	prependTo("crypto/internal/sysrand/rand.go", "Read", "if labRead(b) { return }"),
+	replaceIn("hash/maphash/maphash.go", wholeFile, "package maphash", "$0; "+importRuntime),
+	prependTo("hash/maphash/maphash.go", "MakeSeed", "return Seed{labruntime.LabNumber() | 1}"),
+	prependTo(randFile, "legacy_fastrand", "return uint32(LabNumber())"),
+	prependTo(randFile, "legacy_fastrandn", "return uint32(LabNumber() >> 32 * uint64(n) >> 32)"),
+	prependTo(randFile, "legacy_fastrand64", "return LabNumber()"),
 
-// An edit replaces the bytes from begin to end.
-type edit struct {
-	begin, end int
-	text       string
-}
+	// Make os.Exit in a simulated process end only that process, not the test binary.
+	prependTo("os/proc.go", "Exit", "labExit(code)"),
 
-// locate returns the edit that puts a hook into a file with the given blocks.
-func (h hook) locate(source string, blocks map[string]block) (edit, error) {
-	b, ok := blocks[h.in]
-	switch {
-	case !ok:
-		return edit{}, fmt.Errorf("%s has no %s", h.file, h.in)
-	case h.at == first:
-		return edit{b.begin, b.begin, h.text + ";"}, nil
-	case h.at == last:
-		return edit{b.end, b.end, h.text}, nil
-	}
-	inside := source[b.begin:b.end]
-	if n := strings.Count(inside, h.at); n != 1 {
-		return edit{}, fmt.Errorf("%s has %q %d times, not once", h.file, h.at, n)
-	}
-	at := b.begin + strings.Index(inside, h.at)
-	return edit{at, at + len(h.at), strings.ReplaceAll(h.text, "$0", h.at)}, nil
-}
+	// Packages are initialized outside of any bubble. Detect whether the code under test creates
+	// goroutines, channels or timers at that time, so that each run can initialize it again.
+	replaceIn(procFile, "main", "doInit(m.", "labInitialize(m."),
+	prependTo(timeFile, "time_runtimeNow", "if LabInitializing() { return labInitNow() }"),
+	replaceIn(procFile, "newproc", "systemstack(", "labIsOfInit := labOfInit(pc); $0"),
+	replaceIn(procFile, "newproc", "pp := ", "newg.lab.ofInit = labIsOfInit; $0"),
+	prependTo(procFile, "goexit1", "labPrecedesRuns(getg()); getg().lab.ofInit = false"),
+	prependTo("runtime/chan.go", "makechan", "labBindAt(sys.GetCallerPC())"),
+	replaceIn(timeFile, "newTimer", "return t", "labBindTimer(&t.timer); $0"),
 
-// A block is the bytes between two braces.
-type block struct{ begin, end int }
+	// Don't panic when a repeated initialization defines a flag for the second time.
+	replaceIn("flag/flag.go", wholeFile, "\npackage flag\n",
+		"\npackage flag; "+importRuntime+"\n"),
+	prependTo("flag/flag.go", "FlagSet.Var",
+		"if labruntime.LabRun() != 0 && f.formal[name] != nil { return }"),
 
-// blocksOf returns the bodies of a file's functions and structs, by the names that hooks use.
-func blocksOf(source []byte) map[string]block {
-	file := parse(source)
-	blocks := map[string]block{"": {0, len(source)}}
-	add := func(name string, opening, closing token.Pos) {
-		blocks[name] = block{int(opening-file.FileStart) + 1, int(closing - file.FileStart)}
-	}
-	ast.Inspect(file, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.TypeSpec:
-			if s, ok := n.Type.(*ast.StructType); ok {
-				add(n.Name.Name, s.Fields.Opening, s.Fields.Closing)
-			}
-		case *ast.FuncDecl:
-			name := n.Name.Name
-			if n.Recv != nil {
-				name = strings.TrimPrefix(types.ExprString(n.Recv.List[0].Type), "*") + "." + name
-			}
-			if n.Body != nil {
-				add(name, n.Body.Lbrace, n.Body.Rbrace)
-			}
-			return false
-		}
-		return true
-	})
-	return blocks
-}
+	// Let a package-level WaitGroup move from the bubble of one run to the bubble of the next.
+	replaceIn("runtime/synctest.go", "getOrSetBubbleSpecial", "if s.bubbleid == bubbleid {",
+		"if add && LabRun() != 0 { s.bubbleid = bubbleid }; $0"),
 
-// parse returns as much of a file as it understands. Errors are for the compiler to judge, which
-// may be newer than this parser.
-func parse(source []byte) *ast.File {
-	file, _ := parser.ParseFile(token.NewFileSet(), "", source,
-		parser.SkipObjectResolution|parser.AllErrors)
-	return file
+	// A context creates its channel on first use, and sync.OnceValue and its relatives keep their
+	// first result. Creating these during initialization also forces each run to initialize again.
+	replaceIn("context/context.go", wholeFile, "package context\n",
+		"package context; "+importRuntime+"\n"),
+	prependTo("context/context.go", "cancelCtx.propagateCancel", "labruntime.LabBind()"),
+	replaceIn(onceFile, wholeFile, "package sync", "$0; "+importRuntime),
+	prependTo(onceFile, "OnceFunc", "labruntime.LabBind()"),
+	prependTo(onceFile, "OnceValue", "labruntime.LabBind()"),
+	prependTo(onceFile, "OnceValues", "labruntime.LabBind()"),
+
+	// Keep a package-level random generator from carrying its state from one run to the next.
+	prependTo("math/rand/rand.go", "New", "src = labWrap(src)"),
+	prependTo("math/rand/v2/rand.go", "New", "src = labWrap(src)"),
 }

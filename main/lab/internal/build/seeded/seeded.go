@@ -1,79 +1,75 @@
-// Package seeded derives a runtime from the user's Go toolchain in which a synctest bubble follows
-// from a seed. The result is a set of files for go build -overlay; the toolchain is only read.
-// main/docs/reference/determinism.md states the promise and its limits.
+// Package seeded patches the Go runtime so that a seed determines everything that happens in a
+// [testing/synctest] bubble, including the order of goroutines. The result is a set of files for
+// "go build -overlay"; the user's toolchain is only read. See main/docs/reference/determinism.md
+// for the guarantee and its limits.
 //
-// The folder _added has the files that the standard library gains, and hooks.go the places from
-// which it calls them. Package labrpc/labtest/internal/repeat seeds each run.
+// The directory _added contains new files for the standard library. The file hooks.go lists the
+// edits that make the existing files call the new code. At run time, package
+// labrpc/labtest/internal/repeat sets the seed.
 //
-// To support another version of Go, read what has changed around the hooks, add the version to
-// hooksOf, and run this package's tests with it, with and without -race.
+// To support another Go release, review what has changed around the hooks, add the release to
+// hooksByRelease, and run this package's tests with that release, with and without -race.
 package seeded
 
 import (
-	"cmp"
 	"embed"
 	"fmt"
 	"go/version"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 )
 
 //go:embed all:_added
-var added embed.FS
+var addedFiles embed.FS
 
-// Runtime returns the changed and added files of a toolchain's standard library, by absolute path.
-// It returns an error if it does not know the version, or if the source is not as expected.
-func Runtime(goroot, goversion string) (map[string]string, error) {
-	release, _, _ := strings.Cut(goversion, " ") // a vendor or experiments may follow
-	special, ok := hooksOf[version.Lang(release)]
+// Runtime returns the contents of the changed and added files for the standard library in goroot,
+// keyed by absolute path. goVersion is the output of "go env GOVERSION". Runtime returns an error
+// if the release is not supported, or if a hook does not fit the source.
+func Runtime(goroot, goVersion string) (map[string]string, error) {
+	release, _, _ := strings.Cut(goVersion, " ") // drop a suffix such as "X:jsonv2"
+	releaseHooks, ok := hooksByRelease[version.Lang(release)]
 	if !ok {
-		return nil, fmt.Errorf("lab can seed %s, but not %s",
-			strings.Join(slices.Sorted(maps.Keys(hooksOf)), " and "), goversion)
+		supported := strings.Join(slices.Sorted(maps.Keys(hooksByRelease)), " and ")
+		return nil, fmt.Errorf("lab can seed %s, but not %s", supported, goVersion)
 	}
-	byFile := map[string][]hook{}
-	for _, h := range slices.Concat(hooks, special) {
+
+	hooksByFile := map[string][]hook{}
+	for _, h := range slices.Concat(commonHooks, releaseHooks) {
 		path := filepath.Join(goroot, "src", h.file)
-		byFile[path] = append(byFile[path], h)
+		hooksByFile[path] = append(hooksByFile[path], h)
 	}
-	files := map[string]string{}
-	for _, path := range slices.Sorted(maps.Keys(byFile)) {
-		text, err := hooked(path, byFile[path])
+
+	files, err := readAddedFiles(goroot)
+	if err != nil {
+		return nil, err
+	}
+	for _, path := range slices.Sorted(maps.Keys(hooksByFile)) {
+		text, err := applyHooks(path, hooksByFile[path])
 		if err != nil {
 			return nil, fmt.Errorf("lab can't seed this %s: %w", release, err)
 		}
 		files[path] = text
 	}
-	return files, fs.WalkDir(added, "_added", func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return err
-		}
-		text, err := added.ReadFile(name)
-		files[filepath.Join(goroot, "src", strings.TrimPrefix(name, "_added"))] = string(text)
-		return err
-	})
+	return files, nil
 }
 
-// hooked returns the text of a file with its hooks.
-func hooked(path string, hooks []hook) (string, error) {
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return "", err
-	}
-	source := string(text)
-	blocks := blocksOf(text)
-	edits := make([]edit, len(hooks))
-	for i, h := range hooks {
-		if edits[i], err = h.locate(source, blocks); err != nil {
-			return "", err
+// readAddedFiles returns the contents of the files in _added, keyed by their paths in goroot.
+func readAddedFiles(goroot string) (map[string]string, error) {
+	const dir = "_added"
+	files := map[string]string{}
+	err := fs.WalkDir(addedFiles, dir, func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
 		}
-	}
-	slices.SortFunc(edits, func(a, b edit) int { return cmp.Compare(b.begin, a.begin) })
-	for _, e := range edits {
-		source = source[:e.begin] + e.text + source[e.end:]
-	}
-	return source, nil
+		text, err := addedFiles.ReadFile(name)
+		if err != nil {
+			return err
+		}
+		files[filepath.Join(goroot, "src", strings.TrimPrefix(name, dir))] = string(text)
+		return nil
+	})
+	return files, err
 }

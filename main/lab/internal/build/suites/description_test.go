@@ -14,6 +14,6 @@ func TestGistLeavesOutThePackageAndItsAudience(t *testing.T) {
 		"Package p, for study, is a [Raft]: see below.": "a Raft",
 		"Package p, a part of q, solves a problem.":     "solves a problem",
 	} {
-		require.Equal(t, want, gist(gotool.Package{Name: "p", Doc: doc}))
+		require.Equal(t, want, shortDescription(gotool.Package{Name: "p", Doc: doc}))
 	}
 }

@@ -1,0 +1,181 @@
+package suites
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"6.824/main/lab/internal/build/gotool"
+)
+
+const (
+	// Module is the path of this library's main module.
+	Module = "6.824"
+
+	// Newer is the path of the nested module with the labs that the course has added since 2024.
+	// It must have this path, because students' code imports its packages by that name.
+	Newer = "6.5840"
+
+	// NewerDir is the directory of the nested module, relative to the main module.
+	NewerDir = "main/" + Newer
+
+	// labtestPackage is the test framework, which every conformance suite imports.
+	labtestPackage = Module + "/labrpc/labtest"
+)
+
+// A Catalog lists the packages of this library whose tests run a conformance suite.
+type Catalog struct {
+	Root string  // the root directory of the main module
+	Labs []Suite // the reference implementation of each lab
+	Also []Suite // other implementations that run a lab's conformance suite
+
+	tool         gotool.Tool
+	nestedDir    string // the directory of the nested module, or "" if the source tree lacks it
+	nestedLoaded bool   // whether the nested module's packages have been added
+}
+
+// Load returns the catalog of the main module. [Catalog.LoadNewer] adds the nested module.
+func Load(ctx context.Context, tool gotool.Tool) (*Catalog, error) {
+	packages, err := tool.List(ctx, Module+"/...")
+	if err != nil {
+		return nil, err
+	}
+	if len(packages) == 0 {
+		return nil, errors.New("module " + Module +
+			" not found: run lab in its source tree, or in a module that requires it")
+	}
+
+	catalog := &Catalog{tool: tool}
+	if module := packages[0].Module; module != nil {
+		catalog.Root = module.Dir
+		nestedDir := filepath.Join(module.Dir, NewerDir)
+		if _, err := os.Stat(filepath.Join(nestedDir, "go.mod")); err == nil {
+			catalog.nestedDir = nestedDir
+		}
+	}
+	catalog.addPackages(packages)
+	return catalog, nil
+}
+
+// LoadNewer adds the labs of the nested module to the catalog. It is as slow as [Load], so call it
+// only if all labs are needed or a name was not found.
+func (c *Catalog) LoadNewer(ctx context.Context) error {
+	if c.nestedDir == "" || c.nestedLoaded {
+		return nil
+	}
+	packages, err := c.tool.In(c.nestedDir).List(ctx, Newer+"/...")
+	if err != nil {
+		return err
+	}
+	c.addPackages(packages)
+	c.nestedLoaded = true
+	return nil
+}
+
+// Use sets the go command with which the catalog lists packages from now on.
+func (c *Catalog) Use(tool gotool.Tool) { c.tool = tool }
+
+// Foreign returns the implementations that have mutants (see [Suite.Mutants]), other than the
+// reference implementations.
+func (c *Catalog) Foreign() []Suite {
+	var withMutants []Suite
+	for _, suite := range c.Also {
+		if suite.hasMutants() {
+			withMutants = append(withMutants, suite)
+		}
+	}
+	return withMutants
+}
+
+// addPackages adds the packages of one module whose tests run a conformance suite.
+func (c *Catalog) addPackages(packages []gotool.Package) {
+	conformanceDirs := map[string]string{} // keyed by import path
+	for _, pkg := range packages {
+		if slices.Contains(pkg.Imports, labtestPackage) {
+			conformanceDirs[pkg.ImportPath] = pkg.Dir
+		}
+	}
+
+	for _, pkg := range packages {
+		conformancePath := conformanceImport(pkg, conformanceDirs)
+		if conformancePath == "" || conformancePath == pkg.ImportPath {
+			continue
+		}
+		suite := c.newLibrarySuite(pkg)
+		if strings.Contains(pkg.ImportPath, "/internal/") && !suite.hasMutants() {
+			continue // a helper package, not an implementation
+		}
+		if path.Dir(conformancePath) != pkg.ImportPath {
+			c.Also = append(c.Also, suite)
+			continue
+		}
+		if _, isConformance := conformanceDirs[pkg.ImportPath]; isConformance {
+			continue // a conformance suite whose tests use one of its own subpackages
+		}
+		suite.Name = labName(pkg.ImportPath)
+		suite.Conformance = conformanceDirs[conformancePath]
+		c.Labs = append(c.Labs, suite)
+	}
+
+	// A conformance suite is not an implementation, even if its tests import another suite.
+	for _, lab := range c.Labs {
+		c.Also = slices.DeleteFunc(c.Also, func(s Suite) bool { return s.Dir == lab.Conformance })
+	}
+}
+
+// conformanceImport returns the import path of the conformance suite that the tests of pkg import,
+// or "". If they import several, it prefers a direct subpackage of pkg, because a lab's suite may
+// build on other suites.
+func conformanceImport(pkg gotool.Package, conformanceDirs map[string]string) string {
+	best := ""
+	for _, importPath := range slices.Concat(pkg.TestImports, pkg.XTestImports) {
+		if _, ok := conformanceDirs[importPath]; !ok {
+			continue
+		}
+		if best == "" || path.Dir(importPath) == pkg.ImportPath {
+			best = importPath
+		}
+	}
+	return best
+}
+
+// newLibrarySuite returns the suite for a package of this library, named after the package's
+// directory in the source tree.
+func (c *Catalog) newLibrarySuite(pkg gotool.Package) Suite {
+	if rel, isNested := strings.CutPrefix(pkg.ImportPath, Newer+"/"); isNested {
+		suite := newSuite("./"+NewerDir+"/"+rel, pkg)
+		suite.Within = c.nestedDir
+		return suite
+	}
+	return newSuite("./"+strings.TrimPrefix(pkg.ImportPath, Module+"/"), pkg)
+}
+
+// labName returns the command-line name of the lab with the given import path:
+//
+//	6.824/raft/rsm               raft/rsm
+//	6.824/main/agreement/paxos   paxos
+//	6.5840/kvsrv1                kvsrv
+//	6.5840/kvsrv1/lock           lock
+//
+// Name clashes are resolved by fixed rules, so that a lab keeps its name in a source tree that
+// lacks the other labs.
+func labName(importPath string) string {
+	rel, isNested := strings.CutPrefix(importPath, Newer+"/")
+	if !isNested {
+		rel = strings.TrimPrefix(importPath, Module+"/")
+		return strings.TrimPrefix(rel, "main/agreement/")
+	}
+
+	if rel == "kvsrv" {
+		return "kvsrv2024" // "kvsrv" is the name of its successor, kvsrv1
+	}
+	short := strings.TrimSuffix(path.Base(rel), "1")
+	if short == "raft" || short == "kvraft" || short == "shardkv" {
+		return rel // the short name belongs to a lab of the main module
+	}
+	return short
+}

@@ -1,0 +1,42 @@
+package suites
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// IsPattern reports whether name contains any of the wildcards of [path.Match].
+func IsPattern(name string) bool { return strings.ContainsAny(name, "*?[") }
+
+// IsPackage reports whether a command-line argument is a directory path rather than the name of a
+// lab. As for the go command, a path is absolute or has "." or ".." as its first element.
+func IsPackage(arg string) bool {
+	arg = filepath.ToSlash(arg)
+	first, _, _ := strings.Cut(arg, "/")
+	return first == "." || first == ".." || filepath.IsAbs(arg)
+}
+
+// SameDir reports whether the paths a and b refer to the same existing directory.
+func SameDir(a, b string) bool {
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
+}
+
+// hasDirPrefix reports whether dir is root or lies below it. Both paths must be clean.
+func hasDirPrefix(dir, root string) bool {
+	return dir == root || strings.HasPrefix(dir, root+string(filepath.Separator))
+}
+
+func dirExists(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}
+
+// testFileNames returns the names of the _test.go files in dir.
+func testFileNames(dir string) []string {
+	names, _ := fs.Glob(os.DirFS(dir), "*_test.go") // fails only for a malformed pattern
+	return names
+}
