@@ -14,102 +14,132 @@ import (
 	"6.824/main/lab/internal/build/here"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/build/suites"
-	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/run/testbin"
 	"6.824/main/lab/internal/workspace/grader"
 )
 
-// OpenCase builds the code that a case was recorded with, and may correct the case's Test. If it
-// builds a copy, paths replaces the copy's paths in a report with those of the original.
-func OpenCase(ctx context.Context, c *testbin.Case, opt gotool.BuildOptions,
-	out screen.Screen) (ws *Workspace, all []*Built, paths func(string) string, err error) {
-	suite, _, _ := strings.Cut(c.Case, "/")
-	opt.StallReferences = c.Stalls
-	switch {
-	case c.Graded && opt.Debug && isRepo(c.Code): // no copy, or an editor's breakpoints would miss
-		ws, all, err = openYear(ctx, c.Code, c.Year, []string{suite}, opt, out)
-		if err == nil {
-			c.Test = path.Join(path.Dir(all[0].Scenarios[0].Test), path.Base(c.Test))
-		}
-	case c.Graded:
-		return openGraded(ctx, c, opt, out)
-	case c.Own:
-		ws, all, err = OpenOwn(ctx, c.Code, []string{path.Dir(c.Case)}, opt, out)
-	case c.Code != "":
-		ws, all, err = openYear(ctx, c.Code, c.Year, []string{suite}, opt, out)
-	default:
-		var root string
-		if root, err = moduleOf(ctx, *c); err == nil {
-			ws, all, err = openSuites(ctx, []string{suiteOf(*c, root)}, opt, out)
-		}
+// A case is a file that records a failed run, so that "lab replay" can repeat it. This file
+// rebuilds the code that a case was recorded with.
+
+// OpenCase builds the code that a case was recorded with. It updates record.Test if the scenario
+// has a different test name in the new binary.
+//
+// The build may use a temporary copy of the code. The returned function restorePaths replaces the
+// copy's paths in a text with the original paths.
+func OpenCase(ctx context.Context, record *testbin.Case, opt gotool.BuildOptions,
+	out screen.Screen) (
+	ws *Workspace, builds []*Built, restorePaths func(string) string, err error) {
+	opt.StallReferences = record.Stalls
+
+	// The grader builds a copy of the code, in which an editor's breakpoints would not be hit. So
+	// for a debugger, build the original if possible.
+	debugOriginal := record.Graded && opt.Debug && isCourseRepo(record.Code)
+	if record.Graded && !debugOriginal {
+		return openGradedCase(ctx, record, opt, out)
 	}
-	return ws, all, strings.Clone, err
+
+	ws, builds, err = openCaseInPlace(ctx, record, opt, out)
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	if debugOriginal {
+		updateTestName(record, builds[0].Scenarios)
+	}
+	return ws, builds, func(text string) string { return text }, nil
 }
 
-// openGraded is [OpenCase] for code in any form that lab grade takes. It sets the case's Test to
-// the name that the scenario has there.
-func openGraded(ctx context.Context, c *testbin.Case, opt gotool.BuildOptions,
+// openCaseInPlace builds the code of a case from its original location.
+func openCaseInPlace(ctx context.Context, record *testbin.Case, opt gotool.BuildOptions,
+	out screen.Screen) (*Workspace, []*Built, error) {
+	if record.Own && !record.Graded {
+		return OpenOwn(ctx, record.Code, []string{path.Dir(record.Case)}, opt, out)
+	}
+	if record.Code != "" || record.Graded {
+		lab, _, _ := strings.Cut(record.Case, "/")
+		return openCourseRepo(ctx, record.Code, record.Year, []string{lab}, opt, out)
+	}
+
+	root, err := findCaseModule(ctx, *record)
+	if err != nil {
+		return nil, nil, err
+	}
+	return openSuites(ctx, []string{caseSuiteArg(*record, root)}, opt, out)
+}
+
+// openGradedCase implements [OpenCase] for a case that "lab grade" has recorded. It builds the
+// submission as the grader did.
+func openGradedCase(ctx context.Context, record *testbin.Case, opt gotool.BuildOptions,
 	out screen.Screen) (*Workspace, []*Built, func(string) string, error) {
-	if _, err := os.Stat(c.Code); err != nil {
+	if _, err := os.Stat(record.Code); err != nil {
 		return nil, nil, nil, fmt.Errorf("replay: %w; -code DIR says where your code is", err)
 	}
 	ws, err := InSourceTree(ctx, out)
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	g := &grader.Grader{Terms: grader.Terms{Year: c.Year, Race: opt.Race}}
-	ws.Host(g).debug = opt.Debug
-	meter := ws.ShowBuild(path.Dir(c.Case))
-	built, paths, err := g.Open(ctx, c.Code, grade.LabOf(path.Dir(c.Case)))
-	meter.Stop()
+
+	host := ws.Host(&grader.Grader{Terms: grader.Terms{Year: record.Year, Race: opt.Race}})
+	host.debug = opt.Debug
+	submission, restorePaths, err := host.buildSubmission(ctx, record.Code, path.Dir(record.Case))
 	if err != nil {
 		ws.Close()
-		return nil, nil, nil, fmt.Errorf("replay: the code in %q (see -code): %w", c.Code, err)
+		return nil, nil, nil,
+			fmt.Errorf("replay: the code in %q (see -code): %w", record.Code, err)
 	}
-	if built.Processes != "" {
+	if submission.Processes != "" {
 		ws.Close()
-		return nil, nil, nil, &NeedsProcessesError{c.Code, built.Processes}
+		return nil, nil, nil, &NeedsProcessesError{Code: record.Code, Why: submission.Processes}
 	}
-	c.Test = path.Join(path.Dir(built.Scenarios[0].Test), path.Base(c.Test))
-	return ws, []*Built{{Binary: built.Binary}}, paths, nil
+
+	updateTestName(record, submission.Scenarios)
+	return ws, []*Built{{Binary: submission.Binary}}, restorePaths, nil
 }
 
-// suiteOf returns the suite of a case: the case's package, in the module at root or in the module
-// of the newer labs.
-func suiteOf(c testbin.Case, root string) string {
-	for _, module := range []string{root, filepath.Join(root, suites.NewerDir)} {
-		if dir := filepath.Join(module, c.Package); home.IsDir(dir) {
+// updateTestName gives record.Test the same parent test as the scenarios of a new binary. For
+// example, "TestSuite/TestBackup2B" may become "TestCourse/TestBackup2B".
+func updateTestName(record *testbin.Case, scenarios []testbin.Scenario) {
+	record.Test = path.Join(path.Dir(scenarios[0].Test), path.Base(record.Test))
+}
+
+// caseSuiteArg returns the argument that selects the suite of a case. That is the directory of the
+// case's package, if the module at root or its nested module has that package, and otherwise the
+// name of the lab.
+func caseSuiteArg(record testbin.Case, root string) string {
+	for _, moduleDir := range []string{root, filepath.Join(root, suites.NewerDir)} {
+		if dir := filepath.Join(moduleDir, record.Package); home.IsDir(dir) {
 			return dir
 		}
 	}
-	suite, _, _ := strings.Cut(c.Case, "/") // root belongs to a user's module
-	return suite
+	lab, _, _ := strings.Cut(record.Case, "/")
+	return lab
 }
 
-// isRepo reports whether a path is a folder with a repository of the course.
-func isRepo(path string) bool {
-	_, err := course.Open(path)
+func isCourseRepo(dir string) bool {
+	_, err := course.Open(dir)
 	return err == nil
 }
 
-// moduleOf returns the module with the package of a case: the one that the case names, else the
-// user's current one, else ours.
-func moduleOf(ctx context.Context, c testbin.Case) (string, error) {
-	if home.IsDir(c.Module) {
-		return c.Module, nil
+// findCaseModule returns the root of the module that contains the package of a case. It tries the
+// module that the case names, then the module of the working directory, and then the library.
+func findCaseModule(ctx context.Context, record testbin.Case) (string, error) {
+	if home.IsDir(record.Module) {
+		return record.Module, nil
 	}
-	dir, err := os.Getwd()
+
+	cwd, err := os.Getwd()
 	if err != nil {
 		return "", err
 	}
-	place, _ := here.Find(dir) // its errors are about code for the course
-	if (place.Kind == here.Module || place.Kind == here.Kit) &&
-		home.IsDir(filepath.Join(place.Root, c.Package)) {
+	place, _ := here.Find(cwd) // errors concern course repositories, which don't matter here
+	isInModule := place.Kind == here.Module || place.Kind == here.Kit
+	if isInModule && home.IsDir(filepath.Join(place.Root, record.Package)) {
 		return place.Root, nil
 	}
-	if c.Module != "" && filepath.Base(c.Module) != suites.Newer {
+
+	isFromLibrary := record.Module == "" || filepath.Base(record.Module) == suites.Newer
+	if !isFromLibrary {
 		return "", fmt.Errorf("replay: the case is of the code in %s, which is gone: "+
-			"run this in the folder of that code", c.Module)
+			"run this in the folder of that code", record.Module)
 	}
-	return home.From(ctx, dir)
+	return home.From(ctx, cwd)
 }

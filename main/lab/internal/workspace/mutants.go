@@ -10,128 +10,130 @@ import (
 	"strings"
 
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/gotool"
-	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// CourseMapReduce is the folder of our own solution of the course's lab 1, in the source tree. It
-// has mutants, but no package runs its suite, since lab must first rewrite it for the simulator.
-const CourseMapReduce = "main/lab/internal/build/course/testdata/mapreduce"
+// A mutant is a patch that injects a bug into an implementation, to check that the test suite
+// detects the bug. This file builds the binaries that package mutants runs.
 
-// OpenCourseMapReduce builds [CourseMapReduce], if the source tree has it.
-func (ws *Workspace) OpenCourseMapReduce(ctx context.Context) ([]*Built, error) {
-	dir := filepath.Join(ws.Catalog.Root, CourseMapReduce)
-	if !home.IsDir(dir) {
-		return nil, nil
+// Tester returns a tester for the suite's mutants, which builds them in ws.
+func (b *Built) Tester(ws *Workspace) mutants.Tester {
+	return mutants.Tester{
+		Suite:     b.Suite,
+		Scenarios: b.distinctScenarios(),
+		Reference: withShortHangTimeout(b.Binary),
+		Built:     b.mutantBundle,
+		Build: func(ctx context.Context, overlayFile, out string) error {
+			return ws.buildMutant(ctx, b, overlayFile, out)
+		},
 	}
-	repo, err := course.Open(dir)
-	if err != nil {
-		return nil, err
-	}
-	o, err := ws.openMapReduce(ctx, repo, "mr", gotool.BuildOptions{})
-	return []*Built{o}, err
 }
 
-// buildPatched builds a lab of a repository with the changes in an overlay, and writes the binary
-// to out. It uses the directory of out as scratch space.
-func (ws *Workspace) buildPatched(ctx context.Context, o *Built, overlay, out string) error {
-	apart := *ws
-	apart.Scratch, apart.Out = filepath.Dir(out), screen.Plain(io.Discard)
-	apart.uncached = true
-	repo, err := o.Repo.Patched(filepath.Join(apart.Scratch, "patched"), overlay)
+// buildMutant rebuilds original with the changes in overlayFile, and writes the binary to out. It
+// may use the directory of out for temporary files.
+func (ws *Workspace) buildMutant(ctx context.Context, original *Built,
+	overlayFile, out string) error {
+	opt := gotool.BuildOptions{Race: original.Binary.Race}
+	if original.Repo == nil {
+		opt.Overlay = overlayFile
+		opt = ws.completeOptions(original.Suite, opt)
+		return ws.ToolOf(original.Suite).BuildTest(ctx, original.ImportPath, out, opt)
+	}
+
+	// A course repository is rewritten before it is built, so the overlay is applied to a copy.
+	child := ws.withScratch(filepath.Dir(out))
+	child.Out = screen.Plain(io.Discard)
+	child.bypassCache = true
+	repo, err := original.Repo.Patched(filepath.Join(child.Scratch, "patched"), overlayFile)
 	if err != nil {
 		return err
 	}
-	all, err := apart.openCourse(ctx, repo, []string{o.Name},
-		gotool.BuildOptions{Race: o.Binary.Race})
+	builds, err := child.buildCourseLabs(ctx, repo, []string{original.Name}, opt)
 	if err != nil {
 		return err
 	}
-	return os.Rename(all[0].Binary.Path, out)
+	return os.Rename(builds[0].Binary.Path, out)
 }
 
-// mutantPatience shortens the CPU time without progress after which a run counts as frozen.
-// Mutants and unfinished code may freeze in every run, and each such run costs this long.
-const mutantPatience = "-lab.patience=10s"
-
-// Tester returns a tester of the suite's mutants.
-func (o *Built) Tester(ws *Workspace) mutants.Tester {
-	reference := o.Binary
-	reference.Flags = append(slices.Clone(reference.Flags), mutantPatience)
-	return mutants.Tester{Suite: o.Suite, Scenarios: o.once(), Reference: reference,
-		Built: o.bundle,
-		Build: func(ctx context.Context, overlay, out string) error {
-			if o.Repo != nil {
-				return ws.buildPatched(ctx, o, overlay, out)
-			}
-			return ws.ToolOf(o.Suite).BuildTest(ctx, o.ImportPath, out,
-				ws.options(o.Suite, gotool.BuildOptions{Overlay: overlay, Race: reference.Race}))
-		}}
-}
-
-// once returns each scenario once, although the package may run it with several variants of its
-// implementation. It chooses the main variant, which is the one with the most seeds.
-func (o *Built) once() (scenarios []testbin.Scenario) {
-	at := map[string]int{}
-	seeds := map[string]int{}
-	for _, sc := range o.Scenarios {
-		seeds[path.Dir(sc.Test)] += sc.Seeds
+// distinctScenarios returns each of the suite's scenarios once. A package may run a scenario under
+// several parent tests, each with a different variant of its implementation. Mutants are tested
+// only with the main variant, which is recognized by having the most seeds.
+func (b *Built) distinctScenarios() []testbin.Scenario {
+	seedsByParent := map[string]int{}
+	for _, scenario := range b.Scenarios {
+		seedsByParent[path.Dir(scenario.Test)] += scenario.Seeds
 	}
-	for _, sc := range o.Scenarios {
-		i, known := at[sc.Name]
-		switch {
-		case !known:
-			at[sc.Name] = len(scenarios)
-			scenarios = append(scenarios, sc)
-		case sc.Seeds > scenarios[i].Seeds, mutants.AboutStalls(sc) &&
-			seeds[path.Dir(sc.Test)] > seeds[path.Dir(scenarios[i].Test)]:
-			scenarios[i] = sc
-		case sc.Seeds == scenarios[i].Seeds && earlierSubtest(sc.Test, scenarios[i].Test):
-			scenarios[i] = sc
+
+	var distinct []testbin.Scenario
+	indexByName := map[string]int{}
+	for _, scenario := range b.Scenarios {
+		index, seen := indexByName[scenario.Name]
+		if !seen {
+			indexByName[scenario.Name] = len(distinct)
+			distinct = append(distinct, scenario)
+		} else if isBetterVariant(scenario, distinct[index], seedsByParent) {
+			distinct[index] = scenario
 		}
 	}
-	return scenarios
+	return distinct
 }
 
-// earlierSubtest reports whether a and b are subtests of one test, and a is the first by name.
-// Their order in a list says nothing: a test may take them from a map.
-func earlierSubtest(a, b string) bool {
-	parent, _, _ := strings.Cut(a, "/")
-	return strings.HasPrefix(b, parent+"/") && a < b
-}
-
-// OpenWithMutants opens the suite in a directory, with those of its mutants that are in shown. It
-// builds one binary for the reference and for them all.
-func (ws *Workspace) OpenWithMutants(ctx context.Context, dir string,
-	shown []string) (*Built, error) {
-	apart := *ws // build names binaries by their place in a directory
-	var err error
-	if apart.Scratch, err = os.MkdirTemp(ws.Scratch, "suite-"); err != nil {
-		return nil, err
+// isBetterVariant reports whether candidate should replace current, another variant of the same
+// scenario. seedsByParent is the total number of seeds under each parent test.
+func isBetterVariant(candidate, current testbin.Scenario, seedsByParent map[string]int) bool {
+	if candidate.Seeds > current.Seeds {
+		return true
 	}
-	chosen, _, err := ws.Choose(ctx, []string{dir})
+
+	// For scenarios that stall goroutines, the totals of the variants count as well.
+	hasLargerTotal := seedsByParent[path.Dir(candidate.Test)] >
+		seedsByParent[path.Dir(current.Test)]
+	if mutants.AboutStalls(candidate) && hasLargerTotal {
+		return true
+	}
+
+	// Break a tie between subtests of one test by name. Their order in the list may be random,
+	// because the test may iterate over a map.
+	topLevelTest, _, _ := strings.Cut(candidate.Test, "/")
+	areSiblings := strings.HasPrefix(current.Test, topLevelTest+"/")
+	return candidate.Seeds == current.Seeds && areSiblings && candidate.Test < current.Test
+}
+
+// OpenWithMutants builds the suite in dir as a single binary that contains both the original code
+// and the mutants whose patch files are listed in patchFiles.
+func (ws *Workspace) OpenWithMutants(ctx context.Context, dir string, patchFiles []string) (
+	*Built, error) {
+	scratch, err := os.MkdirTemp(ws.Scratch, "suite-")
 	if err != nil {
 		return nil, err
 	}
-	suite := chosen[0]
-	all, err := mutants.Load(suite.Mutants())
+	child := ws.withScratch(scratch)
+
+	selected, _, err := ws.Choose(ctx, []string{dir})
 	if err != nil {
 		return nil, err
 	}
-	all = slices.DeleteFunc(all, func(m *mutants.Mutant) bool {
-		return !slices.Contains(shown, m.File)
+	suite := selected[0]
+
+	available, err := mutants.Load(suite.Mutants())
+	if err != nil {
+		return nil, err
+	}
+	wanted := slices.DeleteFunc(available, func(mutant *mutants.Mutant) bool {
+		return !slices.Contains(patchFiles, mutant.File)
 	})
-	bundle, overlay, err := mutants.Merge(suite.Root, apart.Scratch, all)
+	mutantBundle, overlayFile, err := mutants.Merge(suite.Root, scratch, wanted)
 	if err != nil {
 		return nil, err
 	}
-	o, err := apart.build(ctx, 0, suite, gotool.BuildOptions{Overlay: overlay})
+
+	built, err := child.buildSuite(ctx, 0, suite, gotool.BuildOptions{Overlay: overlayFile})
 	if err != nil {
 		return nil, err
 	}
-	bundle.Path, o.bundle = o.Binary.Path, bundle
-	return o, nil
+	mutantBundle.Path = built.Binary.Path
+	built.mutantBundle = mutantBundle
+	return built, nil
 }

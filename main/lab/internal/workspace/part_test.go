@@ -103,7 +103,7 @@ func TestPartsOfOwnTests(t *testing.T) {
 	} {
 		s := Subject{Arg: c.arg, Code: repos[c.year], Own: true}
 		require.NoError(t, s.Find(), c)
-		packages, _, err := ownPackages(s.Repo, s.args())
+		packages, _, err := selectRepoPackages(s.Repo, s.suiteArgs())
 		require.NoError(t, err, c)
 		var all []*Built
 		for _, name := range packages {
@@ -113,7 +113,7 @@ func TestPartsOfOwnTests(t *testing.T) {
 			}
 			all = append(all, o)
 		}
-		all, err = s.keepPart(all)
+		all, err = s.filterByPart(all)
 		require.NoError(t, err, c)
 		var got []string
 		for _, o := range all {
@@ -133,9 +133,9 @@ func TestPartsHaveTheTestsOfTheirYear(t *testing.T) {
 		{2022, "3A", "kvraft", "TestBasic3A"}, {2024, "3A", "raft", "TestReElection2A"},
 		{2024, "4B", "kvraft", "TestSnapshotRPC3B"}, {2024, "5A", "shardctrler", "TestBasic"},
 	} {
-		p := part{name: c.part, year: c.year}
+		p := partSelector{name: c.part, year: c.year}
 		p.scheme, _ = grade.Parse(grade.Default)
 		require.NoError(t, p.resolve(""))
-		require.True(t, p.has(c.lab, c.test, false), c)
+		require.True(t, p.containsTest(c.lab, c.test, false), c)
 	}
 }

@@ -3,7 +3,6 @@ package workspace
 import (
 	"context"
 	"errors"
-	"fmt"
 	"path/filepath"
 
 	"6.824/main/lab/internal/build/course"
@@ -11,48 +10,64 @@ import (
 	"6.824/main/lab/internal/build/suites"
 )
 
-// openRaft opens a repository of the course, or a module whose root is a Raft, as from lab new.
-func openRaft(code string) (*course.Repo, error) {
-	repo, err := course.Open(code)
-	if !errors.Is(err, course.ErrNoRepo) || !course.IsModule(code, "raft") {
-		return repo, err
-	}
-	dir, err := filepath.Abs(code)
+// The playground is a web page that runs a Raft cluster interactively. This file prepares a
+// student's Raft for it.
+
+// OwnProgram builds the playground's program around the Raft in codeDir, and returns the path of
+// the binary. env contains additional environment variables for the go command, such as GOOS.
+func (ws *Workspace) OwnProgram(ctx context.Context, codeDir string, env ...string) (
+	string, error) {
+	repo, err := openRaftRepo(codeDir)
 	if err != nil {
-		return nil, err
+		return "", codeFlagError(codeDir, err)
 	}
-	return course.OpenModule(dir, dir, "raft")
+
+	moduleDir := ws.generatedModuleDir()
+	generator := moduleGenerator{
+		repo:    repo,
+		testers: repo.Testers("raft"),
+		generate: func(kit course.Kit) (*course.Written, error) {
+			kit.Playground = true
+			return repo.Write(moduleDir, kit, "raft")
+		},
+	}
+
+	// The program is a test binary, built in the same way as for "lab run".
+	binaryPath := filepath.Join(ws.Scratch, "own.test")
+	tool := ws.Tool.InWritten(moduleDir, env...)
+	_, err = ws.generateAndBuild(ctx, generator, func(test *course.Written) error {
+		opt := gotool.BuildOptions{Overlay: test.Overlay, Cached: true}
+		opt = ws.completeOptions(suites.Suite{Name: "raft"}, opt)
+		return tool.BuildTest(ctx, test.ImportPath, binaryPath, opt)
+	})
+	if err != nil {
+		return "", codeFlagError(codeDir, err)
+	}
+	return binaryPath, nil
 }
 
-// RaftTexts returns the files of the Raft in code, from which the page quotes.
-func RaftTexts(code string) (map[string]string, error) {
-	repo, err := openRaft(code)
+// RaftTexts returns the source files of the Raft in codeDir, keyed by path, so that the playground
+// can show lines from them.
+func RaftTexts(codeDir string) (map[string]string, error) {
+	repo, err := openRaftRepo(codeDir)
 	if err != nil {
 		return nil, err
 	}
 	return repo.Texts("raft")
 }
 
-// OwnProgram builds the playground's program around the Raft in code, as lab run builds its test,
-// and returns the program's path. env is added to the environment of the go command.
-func (ws *Workspace) OwnProgram(ctx context.Context, code string, env ...string) (string, error) {
-	repo, err := openRaft(code)
+// openRaftRepo opens codeDir, which is either a course repository or a standalone module whose
+// root package is a Raft.
+func openRaftRepo(codeDir string) (*course.Repo, error) {
+	repo, err := course.Open(codeDir)
+	isStandalone := errors.Is(err, course.ErrNoRepo) && course.IsModule(codeDir, "raft")
+	if !isStandalone {
+		return repo, err
+	}
+
+	dir, err := filepath.Abs(codeDir)
 	if err != nil {
-		return "", fmt.Errorf("-code %s: %w", code, err)
+		return nil, err
 	}
-	dir := filepath.Join(ws.Scratch, "code")
-	program := filepath.Join(ws.Scratch, "own.test")
-	write := func(kit course.Kit) (*course.Written, error) {
-		kit.Playground = true
-		return repo.Write(dir, kit, "raft")
-	}
-	build := func(ready *course.Written) error {
-		opt := ws.options(suites.Suite{Name: "raft"},
-			gotool.BuildOptions{Overlay: ready.Overlay, Cached: true})
-		return ws.Tool.InWritten(dir, env...).BuildTest(ctx, ready.ImportPath, program, opt)
-	}
-	if _, err := ws.tryTesters(ctx, repo, repo.Testers("raft"), write, build); err != nil {
-		return "", fmt.Errorf("-code %s: %w", code, err)
-	}
-	return program, nil
+	return course.OpenModule(dir, dir, "raft")
 }

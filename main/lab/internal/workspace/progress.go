@@ -2,18 +2,20 @@ package workspace
 
 import "6.824/main/internal/progress"
 
-// ShowBuild shows how far the build of something is, until the caller stops the meter.
-func (ws *Workspace) ShowBuild(what string) *progress.Meter {
+// ShowBuild displays the progress of building the named target, until the caller stops the
+// returned meter.
+func (ws *Workspace) ShowBuild(target string) *progress.Meter {
 	return progress.Timed(ws.Out, func() []string {
-		return []string{ws.Out.Say("building %s", what), ws.Compiling()}
+		return []string{ws.Out.Say("building %s", target), ws.Compiling()}
 	})
 }
 
-// Compiling says how far the compiler is, "" if it does not run.
+// Compiling returns a status such as "compiling package 12 of at most 80", in the user's language.
+// It returns "" if no package is being compiled.
 func (ws *Workspace) Compiling() string {
-	begun, atMost := ws.compiling.Packages()
-	if begun == 0 {
+	started, atMost := ws.buildProgress.Packages()
+	if started == 0 {
 		return ""
 	}
-	return ws.Out.Say("compiling package %d of at most %d", begun, atMost)
+	return ws.Out.Say("compiling package %d of at most %d", started, atMost)
 }

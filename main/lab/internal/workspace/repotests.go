@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -15,105 +14,150 @@ import (
 	"6.824/main/lab/internal/build/suites"
 )
 
-// OpenOwn is [OpenCode] for the tests that come with a repository of the course. args name one of
-// its packages, raft1 say, and perhaps a test in it.
-func OpenOwn(ctx context.Context, code string, args []string, opt gotool.BuildOptions,
+// This file implements the flag -own, which runs the tests that come with a student's repository
+// in the simulator, instead of the library's suites.
+
+// OpenOwn creates a workspace and builds the tests of the course repository in codeDir. args may
+// be empty for all packages, a list of packages, or a single argument such as
+// "raft1/TestBackup3B".
+func OpenOwn(ctx context.Context, codeDir string, args []string, opt gotool.BuildOptions,
 	out screen.Screen) (*Workspace, []*Built, error) {
-	repo, err := course.Open(code)
+	repo, err := course.Open(codeDir)
 	if err != nil {
-		return nil, nil, fmt.Errorf("-code %s: %w", code, err)
+		return nil, nil, codeFlagError(codeDir, err)
 	}
-	packages, test, err := ownPackages(repo, args)
+
+	wrapErr := func(err error) error { return fmt.Errorf("-code %s -own: %w", codeDir, err) }
+	packages, test, err := selectRepoPackages(repo, args)
 	if err != nil {
-		return nil, nil, fmt.Errorf("-code %s -own: %w", code, err)
+		return nil, nil, wrapErr(err)
 	}
-	if err := checkOwn(repo, packages[0], test); err != nil {
-		return nil, nil, fmt.Errorf("-code %s -own: %w", code, err)
+	if err := checkRepoTestExists(repo, packages[0], test); err != nil {
+		return nil, nil, wrapErr(err)
 	}
-	return openIn(ctx, sourceTree(), out, func(ws *Workspace) ([]*Built, error) {
-		all, err := ws.openOwn(ctx, repo, packages, opt)
-		if err == nil {
-			all, err = keep(all, test, args)
-		}
+
+	return buildInNewWorkspace(ctx, sourceTree(), out, func(ws *Workspace) ([]*Built, error) {
+		builds, err := ws.buildRepoTests(ctx, repo, packages, opt)
 		if err != nil {
-			return nil, fmt.Errorf("-code %s -own: %w", code, err)
+			return nil, wrapErr(err)
 		}
-		return all, nil
+		builds, err = filterBuilds(builds, test, args)
+		if err != nil {
+			return nil, wrapErr(err)
+		}
+		return builds, nil
 	})
 }
 
-// ownPackages returns the packages with tests that args name, and the test or pattern of tests.
-func ownPackages(repo *course.Repo, args []string) (packages []string, test string, err error) {
-	packages = repo.Own()
-	if len(packages) == 0 {
+// selectRepoPackages returns the packages that args select, of which there is at least one. It
+// also returns the name or pattern of the tests to run, or "" for all tests.
+func selectRepoPackages(repo *course.Repo, args []string) (
+	packages []string, test string, err error) {
+	available := repo.Own()
+	if len(available) == 0 {
 		return nil, "", fmt.Errorf("%s has no tests", repo)
 	}
 	if len(args) == 0 {
-		return packages, "", nil
+		return available, "", nil
 	}
-	if len(args) > 1 { // the packages of a part
-		other := func(name string) bool { return !slices.Contains(args, name) }
-		if named := slices.DeleteFunc(slices.Clone(packages), other); len(named) > 0 {
-			return named, "", nil
+
+	// Several arguments come from a graded part that spans labs. Some of them may be absent.
+	if len(args) > 1 {
+		for _, pkg := range available {
+			if slices.Contains(args, pkg) {
+				packages = append(packages, pkg)
+			}
+		}
+		if len(packages) > 0 {
+			return packages, "", nil
 		}
 	}
+
 	arg := strings.Trim(args[0], "/")
-	if slices.Contains(packages, arg) {
+	if slices.Contains(available, arg) {
 		return []string{arg}, "", nil
 	}
-	if above, last := path.Split(arg); slices.Contains(packages, strings.TrimSuffix(above, "/")) {
-		return []string{strings.TrimSuffix(above, "/")}, last, nil
+	pkg, test := path.Split(arg)
+	pkg = strings.TrimSuffix(pkg, "/")
+	if slices.Contains(available, pkg) {
+		return []string{pkg}, test, nil
 	}
-	near := suggest.Near(arg, packages)
-	if len(near) == 0 {
-		near = withTest(repo, path.Base(arg))
+
+	suggestions := suggest.Near(arg, available)
+	if len(suggestions) == 0 {
+		suggestions = findRepoTest(repo, test)
 	}
-	return nil, "", &suggest.UnknownError{What: "package", Name: arg, Near: near, Known: packages}
+	return nil, "", &suggest.UnknownError{
+		What:  "package",
+		Name:  arg,
+		Near:  suggestions,
+		Known: available,
+	}
 }
 
-// checkOwn returns an error if a package has no test of that name, before anything is built. An
-// empty name and a pattern are all right.
-func checkOwn(repo *course.Repo, name, test string) error {
-	tests := repo.OwnTests(name)
-	if test == "" || suites.IsPattern(test) || slices.Contains(tests, test) ||
-		slices.Contains(tests, "Test"+test) {
+// checkRepoTestExists returns an error if pkg has no test with the given name, so that a typo is
+// reported before the slow build. It accepts any pattern, and the empty name.
+func checkRepoTestExists(repo *course.Repo, pkg, test string) error {
+	if test == "" || suites.IsPattern(test) {
 		return nil
 	}
-	near := withTest(repo, test)
-	if len(near) == 0 {
-		near = suggest.Near(test, tests)
+	tests := repo.OwnTests(pkg)
+	if slices.Contains(tests, test) || slices.Contains(tests, "Test"+test) {
+		return nil
 	}
-	return &suggest.UnknownError{What: "test", Name: name + "/" + test, Near: near, Known: tests}
+
+	suggestions := findRepoTest(repo, test)
+	if len(suggestions) == 0 {
+		suggestions = suggest.Near(test, tests)
+	}
+	return &suggest.UnknownError{
+		What:  "test",
+		Name:  pkg + "/" + test,
+		Near:  suggestions,
+		Known: tests,
+	}
 }
 
-// withTest returns the arguments that run a test in the packages that have one of that name.
-func withTest(repo *course.Repo, test string) (args []string) {
-	for _, name := range repo.Own() {
-		if slices.Contains(repo.OwnTests(name), test) {
-			args = append(args, name+"/"+test)
+// findRepoTest returns an argument "package/test" for each package that has the named test.
+func findRepoTest(repo *course.Repo, test string) []string {
+	var args []string
+	for _, pkg := range repo.Own() {
+		if slices.Contains(repo.OwnTests(pkg), test) {
+			args = append(args, pkg+"/"+test)
 		}
 	}
 	return args
 }
 
-// openOwn builds the repository's own tests of some packages.
-func (ws *Workspace) openOwn(ctx context.Context, repo *course.Repo, packages []string,
-	opt gotool.BuildOptions) (all []*Built, err error) {
-	dir := filepath.Join(ws.Scratch, "code")
-	ws.Tool = ws.Tool.InWritten(dir)
-	for i, name := range packages {
-		o, _, err := ws.buildCourse(ctx, i, suites.Suite{Name: name}, opt, repo, repo.Testers(""),
-			func(kit course.Kit) (*course.Written, error) { return repo.WriteOwn(dir, kit, name) })
+// buildRepoTests builds one test binary for each of the repository's packages in the list.
+func (ws *Workspace) buildRepoTests(ctx context.Context, repo *course.Repo, packages []string,
+	opt gotool.BuildOptions) ([]*Built, error) {
+	moduleDir := ws.generatedModuleDir()
+	ws.Tool = ws.Tool.InWritten(moduleDir)
+
+	var builds []*Built
+	for i, pkg := range packages {
+		generator := moduleGenerator{
+			repo:    repo,
+			testers: repo.Testers(""),
+			generate: func(kit course.Kit) (*course.Written, error) {
+				return repo.WriteOwn(moduleDir, kit, pkg)
+			},
+		}
+		built, _, err := ws.buildGeneratedSuite(ctx, i, suites.Suite{Name: pkg}, generator, opt)
 		if err != nil {
 			return nil, err
 		}
-		o.Binary.Again = again(name, repo.String(), opt.Race) + " -own"
-		o.Binary.Own = true
-		if opt.StallReferences { // which is what -stalls sets
-			o.Binary.Stalls, o.Binary.Again = true, o.Binary.Again+" -stalls"
-			o.Binary.Env = append(o.Binary.Env, "LAB_STALLS=1")
+
+		binary := &built.Binary
+		binary.Own = true
+		binary.Again = codeRerunCommand(pkg, repo.String(), opt.Race) + " -own"
+		if opt.StallReferences { // the user passed -stalls, to pause goroutines at random
+			binary.Stalls = true
+			binary.Again += " -stalls"
+			binary.Env = append(binary.Env, "LAB_STALLS=1")
 		}
-		all = append(all, o)
+		builds = append(builds, built)
 	}
-	return all, nil
+	return builds, nil
 }

@@ -1,170 +1,163 @@
-// Package workspace finds the code that a command of lab is about, and builds its test binaries.
+// Package workspace finds the code that the lab command should test, and builds its test binaries.
 //
-// A [Subject] says which code the command line and the current directory name: our references, a
-// user's module, a repository of the course, or an archive. Opening it returns a [Workspace],
-// which owns the temporary files, and a [Built] for each suite.
+// A [Subject] identifies that code from the command line and the working directory. It may be one
+// of the library's reference implementations, a user's module, a student's repository for MIT's
+// course, or a submitted archive. Opening a subject returns a [Workspace], which owns the
+// temporary files, and a [Built] for each test suite.
 package workspace
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/goenv"
 	"6.824/main/internal/interrupt"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
-	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/build/suites"
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// A Workspace is where a command builds and runs suites. The caller must close it.
+// A Workspace holds the tools and the directories with which one command builds and runs test
+// suites. The caller must close it.
 type Workspace struct {
 	Tool    gotool.Tool
 	Catalog *suites.Catalog
-	Scratch string        // temporary directory for binaries and results, which Close removes
-	Traces  string        // directory for the traces of this run, which stays
-	Out     screen.Screen // shows the progress of builds
+	Scratch string        // temporary directory for binaries and results; removed by Close
+	Traces  string        // directory for the traces of test runs; kept after Close
+	Out     screen.Screen // where the progress of builds is shown
 
-	// A run of several labs goes on without those that can't be tested; see [Workspace.Skip].
-	Untested    []string             // their names
-	Skipped     []testbin.Skip       // for each of them, a line with the reason
-	Broken      []string             // the names of those that are begun, but do not build
-	Unsimulated *NeedsProcessesError // not nil if mr is untested since it needs real processes
-	unsimulated string               // its entry in Untested
+	// When several labs are tested, those that can't be built are skipped; see [Workspace.Skip].
+	Untested        []string             // names of the skipped labs
+	Skipped         []testbin.Skip       // Skipped[i] is the reason for Untested[i]
+	Broken          []string             // names of the skipped labs that the user has started
+	Unsimulated     *NeedsProcessesError // set if a MapReduce was skipped as impossible to simulate
+	unsimulatedName string               // the entry of that MapReduce in Untested
 
-	// These are set for grading.
-	memory    int64   // see [testbin.Binary]
-	contained bool    // likewise
-	note      *string // if not nil, receives a warning about the build
+	// These fields are set only for grading.
+	memoryLimit    int64             // bytes per test process, or 0 for no limit
+	useContainer   bool              // whether test processes run in a container
+	onBuildWarning func(text string) // if not nil, receives warnings about the build
 
-	// uncached keeps builds away from the cache of binaries: those of a mutant, which would only
-	// fill it, and those of a submission, whose grade must not depend on what others have left.
-	uncached  bool
-	compiling *gotool.Progress
+	// bypassCache disables the cache of test binaries. Builds with injected bugs would only fill
+	// the cache, and a grade must not depend on what other submissions have left in it.
+	bypassCache bool
 
-	release func() // cancels the removal of Scratch on a signal
+	buildProgress     *gotool.Progress
+	cancelExitCleanup func() // unregisters the handler that removes Scratch on a signal
 }
 
-// New returns a workspace with the labs that the module in dir uses, or else with those of lab's
-// own source tree. An empty dir means the current directory.
+// New returns a workspace for the version of the library that the module in dir depends on. If
+// there is no such module, it uses the source tree that this program was built from. An empty dir
+// means the working directory.
 func New(ctx context.Context, dir string, out screen.Screen) (*Workspace, error) {
 	tool, err := gotool.Find()
 	if err != nil {
 		return nil, err
 	}
-	defer progress.Doing(out, out.Say("preparing the library")).Stop()
-	root, err := home.From(ctx, dir)
+	meter := progress.Doing(out, out.Say("preparing the library"))
+	defer meter.Stop()
+
+	libraryRoot, err := home.From(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
-	compiling := new(gotool.Progress)
-	tool = tool.InTree(root).WithProgress(compiling)
-	if home.IsCached(root) {
-		tool = tool.Frozen(root)
+	buildProgress := new(gotool.Progress)
+	tool = tool.InTree(libraryRoot).WithProgress(buildProgress)
+	if home.IsCached(libraryRoot) {
+		tool = tool.Frozen(libraryRoot)
 	}
 	catalog, err := suites.Load(ctx, tool)
 	if err != nil {
 		return nil, err
 	}
+
 	scratch, err := goenv.MkdirTemp("lab-")
 	if err != nil {
 		return nil, fmt.Errorf("no temporary directory (see TMPDIR and GOTMPDIR): %w", err)
 	}
-	if dir == "" { // the other callers build modules that lab has written
-		l := &lender{tool: tool, root: root, scratch: scratch, files: map[string]string{},
-			warn: func(text string) { fmt.Fprintln(os.Stderr, "lab:", text) }}
-		tool = tool.WithModFiles(func(dir string) string { return l.modFile(ctx, dir) })
+	if dir == "" {
+		// Only in this case is a user's module built directly, and its go.mod may point to a
+		// missing library. All other callers build generated modules.
+		redirector := newLibraryRedirector(tool, libraryRoot, scratch, printWarning)
+		tool = tool.WithModFiles(func(dir string) string { return redirector.modFile(ctx, dir) })
 		catalog.Use(tool)
 	}
-	return &Workspace{Tool: tool, Catalog: catalog, Scratch: scratch, Out: out,
-		Traces: trace.NewDir(), compiling: compiling,
-		release: interrupt.OnExit(func() { os.RemoveAll(scratch) })}, nil
+
+	return &Workspace{
+		Tool:              tool,
+		Catalog:           catalog,
+		Scratch:           scratch,
+		Traces:            trace.NewDir(),
+		Out:               out,
+		buildProgress:     buildProgress,
+		cancelExitCleanup: interrupt.OnExit(func() { os.RemoveAll(scratch) }),
+	}, nil
 }
 
-// InSourceTree is [New] in the module that lab was built from. So lab finds its suites also when
-// it runs in the repository under test.
+// InSourceTree returns a workspace for the source tree that this program was built from,
+// regardless of the working directory.
 func InSourceTree(ctx context.Context, out screen.Screen) (*Workspace, error) {
 	return New(ctx, sourceTree(), out)
 }
 
-// sourceTree returns the directory of the module that lab was built from, "" if that is unknown or
-// gone. New then reports the error, unless the current module has the sources.
+// sourceTree returns the root of the source tree that this program was built from, or "" if it is
+// unavailable. In that case [New] tries the current module, and otherwise reports the error.
 func sourceTree() string {
 	dir, _ := home.Own()
 	return dir
 }
 
-// openIn calls build in a [New] workspace, and closes the workspace if build fails.
-func openIn(ctx context.Context, dir string, out screen.Screen,
+// buildInNewWorkspace creates a workspace as [New] does, and calls build with it. If build fails,
+// it closes the workspace.
+func buildInNewWorkspace(ctx context.Context, dir string, out screen.Screen,
 	build func(*Workspace) ([]*Built, error)) (*Workspace, []*Built, error) {
 	ws, err := New(ctx, dir, out)
 	if err != nil {
 		return nil, nil, err
 	}
-	all, err := build(ws)
+	builds, err := build(ws)
 	if err != nil {
 		ws.Close()
 		return nil, nil, err
 	}
-	return ws, all, nil
+	return ws, builds, nil
 }
 
-// KeepTracesIn replaces [Workspace.Traces], also for suites that are built but have not run yet.
-func (ws *Workspace) KeepTracesIn(dir string, built []*Built) error {
+// withScratch returns a copy of the workspace that has a different scratch directory, so that its
+// builds don't overwrite those of ws. The copy must not be closed.
+func (ws *Workspace) withScratch(dir string) *Workspace {
+	child := *ws
+	child.Scratch = dir
+	return &child
+}
+
+// generatedModuleDir returns the directory for the module that wraps a course repository.
+func (ws *Workspace) generatedModuleDir() string { return filepath.Join(ws.Scratch, "code") }
+
+// KeepTracesIn changes the directory for traces to dir. It also updates builds, which must not
+// have run yet.
+func (ws *Workspace) KeepTracesIn(dir string, builds []*Built) error {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return err
 	}
-	for _, o := range built {
-		o.Binary.Traces = filepath.Join(dir, filepath.Base(o.Binary.Traces))
+	for _, built := range builds {
+		built.Binary.Traces = filepath.Join(dir, filepath.Base(built.Binary.Traces))
 	}
 	ws.Traces = dir
 	return nil
 }
 
-// Close removes the binaries and all other temporary files.
+// Close removes the test binaries and all other temporary files.
 func (ws *Workspace) Close() {
 	os.RemoveAll(ws.Scratch)
-	ws.release()
+	ws.cancelExitCleanup()
 }
 
-// Skip notes that a lab can't be tested because of err. begun says whether the user has written
-// any of it.
-func (ws *Workspace) Skip(lab string, err error, begun bool) {
-	ws.Skipped = append(ws.Skipped, testbin.Skip{Why: skipReason(lab, err)})
-	ws.Untested = append(ws.Untested, lab)
-	if real, builds := errors.AsType[*NeedsProcessesError](err); builds {
-		ws.Unsimulated, ws.unsimulated = real, lab
-	} else if begun {
-		ws.Broken = append(ws.Broken, lab)
-	}
-}
-
-// UnskipMapReduce undoes [Workspace.Skip] for Unsimulated, once real processes have tested it.
-func (ws *Workspace) UnskipMapReduce() {
-	i := slices.Index(ws.Untested, ws.unsimulated)
-	ws.Untested = slices.Delete(ws.Untested, i, i+1)
-	ws.Skipped = slices.Delete(ws.Skipped, i, i+1)
-}
-
-// skipReason returns one line that says why a lab can't be tested.
-func skipReason(lab string, err error) string {
-	reason := err.Error()
-	var broken *gotool.BuildError
-	var real *NeedsProcessesError
-	switch {
-	case errors.Is(err, course.ErrMissing), errors.As(err, &real):
-		return reason
-	case errors.As(err, &broken):
-		reason = broken.First()
-	}
-	return lab + " does not build: " + reason
-}
+func printWarning(text string) { fmt.Fprintln(os.Stderr, "lab:", text) }

@@ -28,8 +28,8 @@ func TestModuleOfAnotherMachineGetsALibrary(t *testing.T) {
 	tool, err := gotool.Find()
 	require.NoError(t, err)
 	var warnings []string
-	l := &lender{tool: tool, root: root, scratch: t.TempDir(), files: map[string]string{},
-		warn: func(text string) { warnings = append(warnings, text) }}
+	l := newLibraryRedirector(tool, root, t.TempDir(),
+		func(text string) { warnings = append(warnings, text) })
 	tool = tool.WithModFiles(func(dir string) string { return l.modFile(t.Context(), dir) })
 	for range 2 {
 		found, err := tool.In(dir).List(t.Context(), "6.824/raft/rafttest")
@@ -48,10 +48,10 @@ func TestSuiteOfACase(t *testing.T) {
 	root, err := home.Find(t.Context())
 	require.NoError(t, err)
 	c := testbin.Case{Case: "raft/TestFigure82C", Package: "./raft"}
-	require.Equal(t, filepath.Join(root, "raft"), suiteOf(c, root))
-	require.Equal(t, "raft", suiteOf(c, t.TempDir()))
+	require.Equal(t, filepath.Join(root, "raft"), caseSuiteArg(c, root))
+	require.Equal(t, "raft", caseSuiteArg(c, t.TempDir()))
 	c = testbin.Case{Case: "lock/TestTwoLocks", Package: "./kvsrv1/lock/locktest/tinylock"}
-	require.Equal(t, filepath.Join(root, suites.NewerDir, c.Package), suiteOf(c, root))
+	require.Equal(t, filepath.Join(root, suites.NewerDir, c.Package), caseSuiteArg(c, root))
 }
 
 func TestMutantsMeetOneVariantInAnyOrderOfSubtests(t *testing.T) {
@@ -59,7 +59,7 @@ func TestMutantsMeetOneVariantInAnyOrderOfSubtests(t *testing.T) {
 		return testbin.Scenario{Name: "TestSwarm", Test: test + "/TestSwarm", Seeds: seeds}
 	}
 	chosen := func(all ...testbin.Scenario) []testbin.Scenario {
-		return (&Built{Scenarios: all}).once()
+		return (&Built{Scenarios: all}).distinctScenarios()
 	}
 	fast, slow := variant("TestPaces/Fast", 1), variant("TestPaces/Slow", 1)
 	usual := variant("TestUsual", 9)

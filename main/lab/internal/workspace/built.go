@@ -1,0 +1,134 @@
+package workspace
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
+	"6.824/main/lab/internal/build/course"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/learn/skeleton"
+	"6.824/main/lab/internal/mutants"
+	"6.824/main/lab/internal/run/testbin"
+)
+
+// Built is a test suite whose binary has been built. The binary exists until its [Workspace] is
+// closed.
+type Built struct {
+	suites.Suite
+	Binary    testbin.Binary
+	Scenarios []testbin.Scenario  // the selected test cases, including skipped ones
+	Options   gotool.BuildOptions // the options with which Binary was built
+
+	// Repo is the course repository that one of the library's suites tests, or nil.
+	Repo *course.Repo
+
+	// Unwritten lists the parts of the lab, such as snapshots, that the code does not implement.
+	Unwritten []contract.Part
+
+	// Part is the graded part, such as "2A", to which Scenarios is restricted, or "".
+	Part string
+
+	// Narrowed reports whether a name or a pattern has removed some of the suite's scenarios.
+	Narrowed bool
+
+	// SourceSum is a checksum of the sources before the build, if Options requested one.
+	SourceSum string
+
+	mutantBundle *mutants.Bundle // the injected bugs that are compiled into Binary, or nil
+}
+
+// skeletonLab returns the lab for which "lab new" created the suite's module, or "" if the module
+// has another origin.
+func (b *Built) skeletonLab() string {
+	if b.Binary.Module == "" {
+		return ""
+	}
+	return skeleton.LabOf(b.Binary.Module)
+}
+
+// Renumber renames the scenarios for display, as the course named them in the student's year. For
+// example, TestBackup2B becomes TestBackup3B in 2024.
+//
+// Graded parts and mutants refer to the original names, which remain available as the last element
+// of each scenario's Test field.
+func (b *Built) Renumber() {
+	for i := range b.Scenarios {
+		b.Scenarios[i].Name = b.Binary.InYear(b.Scenarios[i].Name)
+	}
+}
+
+// Skips returns the reason to show the user for skipping scenario, or "" if it can run.
+func (b *Built) Skips(scenario testbin.Scenario) string {
+	// The usual reason asks the user to declare an optional feature, which code written for the
+	// course has no way to do.
+	if b.Binary.Code != "" && scenario.Cause == contract.NoAbility {
+		return "beyond the course's API"
+	}
+	return scenario.Skip
+}
+
+// disableParts makes all runs avoid the given parts of the lab, and skips the scenarios that
+// require one of those parts.
+func (b *Built) disableParts(parts []contract.Part) {
+	if len(parts) == 0 {
+		return
+	}
+	if b.Binary.Again == "" {
+		// The command that repeats a failed run needs the flag -without, which "go test" lacks.
+		b.Binary.Again = basicRerunCommand(b.Name, b.Binary.Race)
+	}
+	b.Binary = b.Binary.Leaving(parts)
+
+	for i := range b.Scenarios {
+		scenario := &b.Scenarios[i]
+		for _, part := range parts {
+			if scenario.Skip == "" && scenario.About.Has(part) {
+				scenario.Skip = "-without " + string(part)
+			}
+		}
+	}
+}
+
+// injectFaults adds faults to all runs, and skips the scenarios that don't support added faults.
+// It returns an error if the suite rejects the faults.
+func (b *Built) injectFaults(ctx context.Context, faults fault.Added) error {
+	b.Binary = b.Binary.Adding(faults)
+	if faults.IsZero() || len(b.Scenarios) == 0 {
+		return nil
+	}
+
+	// Only the binary knows how its scenarios respond to the faults, so list them again.
+	var topLevelTests []string
+	for _, scenario := range b.Scenarios {
+		test, _, _ := strings.Cut(scenario.Test, "/")
+		topLevelTests = append(topLevelTests, test)
+	}
+	updates, err := b.Binary.List(ctx, slices.Compact(topLevelTests))
+	if err != nil {
+		return err
+	}
+
+	for _, update := range updates {
+		if update.Cause == contract.Excluded {
+			return errors.New(update.Skip)
+		}
+		for i, scenario := range b.Scenarios {
+			if scenario.Test == update.Test && scenario.Skip == "" {
+				b.Scenarios[i].Skip = update.Skip
+			}
+		}
+	}
+	return nil
+}
+
+// withShortHangTimeout returns a copy of binary that gives up sooner on a run that uses CPU time
+// without making progress. Use it for buggy or unfinished code, which may hang in every run.
+func withShortHangTimeout(binary testbin.Binary) testbin.Binary {
+	binary.Flags = append(slices.Clone(binary.Flags), "-lab.patience=10s")
+	return binary
+}

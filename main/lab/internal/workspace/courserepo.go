@@ -1,0 +1,186 @@
+package workspace
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/main/internal/progress"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/build/course"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/grade"
+)
+
+// This file builds the library's suites against a student's repository for MIT's course.
+
+// OpenCode builds the suites that args name (see [Workspace.Choose]) against the course repository
+// in codeDir. If codeDir is "", it builds the suites against their own packages.
+func OpenCode(ctx context.Context, codeDir string, args []string, opt gotool.BuildOptions,
+	out screen.Screen) (*Workspace, []*Built, error) {
+	if codeDir == "" {
+		return openSuites(ctx, args, opt, out)
+	}
+	return openCourseRepo(ctx, codeDir, 0, args, opt, out)
+}
+
+// openCourseRepo builds the suites that args name against the repository in codeDir, with the
+// tests of the given year. If year is 0, it is detected from the repository.
+func openCourseRepo(ctx context.Context, codeDir string, year int, args []string,
+	opt gotool.BuildOptions, out screen.Screen) (*Workspace, []*Built, error) {
+	repo, err := course.Open(codeDir)
+	if err != nil {
+		return nil, nil, codeFlagError(codeDir, err)
+	}
+	if err := repo.SetYear(year); err != nil {
+		return nil, nil, codeFlagError(codeDir, err)
+	}
+
+	return buildInNewWorkspace(ctx, sourceTree(), out, func(ws *Workspace) ([]*Built, error) {
+		builds, err := ws.buildCourseLabs(ctx, repo, args, opt)
+		if err != nil {
+			return nil, codeFlagError(codeDir, err)
+		}
+		for _, built := range builds {
+			built.Binary.Year = year
+			built.Binary.Again += yearFlag(year)
+		}
+		return builds, nil
+	})
+}
+
+// codeFlagError prefixes err with the flag -code and its value.
+func codeFlagError(code string, err error) error {
+	return fmt.Errorf("-code %s: %w", code, err)
+}
+
+// buildCourseLabs builds the labs that args name, or all labs that the repository has. If there
+// are several, it skips those that fail to build, and returns an error only if none is left.
+func (ws *Workspace) buildCourseLabs(ctx context.Context, repo *course.Repo, args []string,
+	opt gotool.BuildOptions) ([]*Built, error) {
+	if len(args) == 1 {
+		args = []string{course.Today(args[0])}
+	}
+	labs, scenario, err := ws.Choose(ctx, args)
+	if err != nil {
+		return nil, err
+	}
+	ws.Tool = ws.Tool.InWritten(ws.generatedModuleDir())
+
+	var builds []*Built
+	var failures labFailures
+	for i, lab := range labs {
+		if len(labs) > 1 && repo.Lab(lab.Name) != lab.Name {
+			continue // the repository's version of this lab is in the list under another name
+		}
+		built, unattempted, err := ws.buildCourseLab(ctx, i, lab, repo, opt)
+		if err != nil {
+			if len(labs) == 1 || isAborted(ctx, err) {
+				return nil, err
+			}
+			failures.record(ws, repo, lab.Name, err)
+			continue
+		}
+
+		meter := progress.Doing(ws.Out, ws.Out.Say("finding out which parts are written"))
+		err = built.skipUnwrittenParts(ctx, unattempted, nil)
+		meter.Stop()
+		if err != nil {
+			return nil, err
+		}
+		builds = append(builds, built)
+	}
+
+	if len(builds) == 0 {
+		return nil, failures.mostRelevant()
+	}
+	return filterBuilds(builds, canonicalScenarioName(builds, scenario), args)
+}
+
+// labFailures collects the errors from building several labs of a repository.
+type labFailures struct {
+	presentLabErr error // the first error for a lab that the repository contains
+	absentLabErr  error // the last error for a lab that the repository does not contain
+}
+
+// record notes that a lab failed to build. If the repository contains the lab, it also marks the
+// lab as skipped in ws.
+func (f *labFailures) record(ws *Workspace, repo *course.Repo, lab string, err error) {
+	if repo.Dir(lab) == "" {
+		f.absentLabErr = err
+		return
+	}
+	if f.presentLabErr == nil {
+		f.presentLabErr = err
+	}
+
+	isStarted := true
+	if errors.Is(err, course.ErrMissing) {
+		isStarted = course.Has(lab) && repo.Unbegun(lab) == nil
+	}
+	ws.Skip(lab, err, isStarted)
+}
+
+// mostRelevant returns the error to report if no lab could be built.
+func (f *labFailures) mostRelevant() error {
+	if f.presentLabErr != nil {
+		return f.presentLabErr
+	}
+	return f.absentLabErr
+}
+
+// buildCourseLab builds one lab of the repository. id makes the name of the binary unique. It also
+// returns the parts of the lab for which the source contains no code.
+func (ws *Workspace) buildCourseLab(ctx context.Context, id int, lab suites.Suite,
+	repo *course.Repo, opt gotool.BuildOptions) (*Built, []contract.Part, error) {
+	generator := moduleGenerator{
+		repo:    repo,
+		testers: repo.Testers(lab.Name),
+		generate: func(kit course.Kit) (*course.Written, error) {
+			return repo.Write(ws.generatedModuleDir(), kit, lab.Name)
+		},
+	}
+	built, generated, err := ws.buildGeneratedSuite(ctx, id, lab, generator, opt)
+	if err != nil {
+		if lab.Name == "mr" {
+			err = ws.diagnoseSimulatedBuild(ctx, repo, opt.Race, err)
+		}
+		return nil, nil, err
+	}
+
+	built.Repo = repo
+	built.Root = repo.String()
+	built.Binary.Again = codeRerunCommand(lab.Name, repo.String(), opt.Race)
+	built.Binary.Number = grade.NumberIn(repo.Year(), built.Scenarios[0].Suite)
+
+	// Adjust the scenarios to the tests that the course had in the repository's year.
+	for i := range built.Scenarios {
+		scenario := &built.Scenarios[i]
+		if scenario.Skip == "" {
+			scenario.Skip = repo.Spares(lab.Name, scenario.Name)
+		}
+		if !repo.Asks(lab.Name, scenario.Name) {
+			scenario.Course = false
+		}
+	}
+	return built, generated.Unattempted, nil
+}
+
+// canonicalScenarioName converts a test name from any year to the name that the suites use, such
+// as TestBackup3B to TestBackup2B. It returns name unchanged unless exactly one scenario matches.
+func canonicalScenarioName(builds []*Built, name string) string {
+	var matches []string
+	for _, built := range builds {
+		for _, scenario := range built.Scenarios {
+			if course.SameTest(scenario.Name, name) {
+				matches = append(matches, scenario.Name)
+			}
+		}
+	}
+	if len(matches) != 1 {
+		return name
+	}
+	return matches[0]
+}

@@ -1,0 +1,131 @@
+package workspace
+
+import (
+	"context"
+	"errors"
+	"io"
+
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/build/course"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/workspace/grader"
+)
+
+// A Host lets a grader build submissions in a workspace. It implements [grader.Host], but neither
+// shows the progress of tests nor explains failures.
+type Host struct {
+	workspace      *Workspace
+	grader         *grader.Grader
+	debug          bool // build for a debugger
+	forceProcesses bool // build a MapReduce as real processes, even if it could be simulated
+}
+
+// Host configures g to build and run in the workspace, and returns the host that it gives to g.
+func (ws *Workspace) Host(g *grader.Grader) *Host {
+	host := &Host{workspace: ws, grader: g}
+	g.Host = host
+	g.Tool = ws.Tool
+	g.Kit = ws.Catalog.Root
+	g.Scratch = ws.Scratch
+	g.Traces = ws.Traces
+	return host
+}
+
+// Watch implements [grader.Host]. It does nothing.
+func (*Host) Watch([]string, []runner.Job, *runner.Options) {}
+
+// Explain implements [grader.Host]. It does nothing.
+func (*Host) Explain(context.Context, runner.FailedSeed, *grade.Failure) {}
+
+// Build implements [grader.Host]. It builds the tests of target for the simulator. A MapReduce
+// that can't be simulated is built to run as real processes instead.
+func (h *Host) Build(ctx context.Context, target grader.Target) (*grader.Built, error) {
+	if target.Processes != "" {
+		return h.buildAsProcesses(ctx, target, target.Processes)
+	}
+	if h.forceProcesses {
+		return h.buildAsProcesses(ctx, target, "-processes asks for that")
+	}
+
+	var warning string
+	ws := h.workspaceFor(target)
+	ws.onBuildWarning = func(text string) { warning = text }
+
+	built, err := h.buildForSimulator(ctx, ws, target)
+	if needsProcesses, ok := errors.AsType[*NeedsProcessesError](err); ok {
+		return h.buildAsProcesses(ctx, target, needsProcesses.Why)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &grader.Built{
+		Binary:    withShortHangTimeout(built.Binary),
+		Scenarios: built.Scenarios,
+		Note:      warning,
+	}, nil
+}
+
+// workspaceFor returns a silent copy of the host's workspace that uses the target's directories
+// and the grader's limits.
+func (h *Host) workspaceFor(target grader.Target) *Workspace {
+	const bytesPerMB = 1 << 20
+
+	ws := h.workspace.withScratch(target.Scratch)
+	ws.Traces = target.Traces
+	ws.Tool = ws.Tool.InWritten(target.Dir)
+	ws.Out = screen.Plain(io.Discard)
+	ws.bypassCache = true
+	ws.memoryLimit = h.grader.Memory * bytesPerMB
+	ws.useContainer = h.grader.Contained
+	return ws
+}
+
+// buildForSimulator builds target, which is either a course repository or a standalone module.
+func (h *Host) buildForSimulator(ctx context.Context, ws *Workspace, target grader.Target) (
+	*Built, error) {
+	opt := gotool.BuildOptions{Race: h.grader.Race, Debug: h.debug}
+	if target.Repo == nil {
+		suite := suites.Suite{
+			Name:       target.Lab,
+			ImportPath: course.ModulePath(target.Dir),
+			Dir:        target.Dir,
+		}
+		return ws.buildSuite(ctx, 0, suite, opt)
+	}
+
+	builds, err := ws.buildCourseLabs(ctx, target.Repo, []string{target.Lab}, opt)
+	if err != nil {
+		return nil, err
+	}
+	return builds[0], nil
+}
+
+// buildAsProcesses builds a MapReduce to run as real processes. reason says why it is not
+// simulated.
+func (h *Host) buildAsProcesses(ctx context.Context, target grader.Target, reason string) (
+	*grader.Built, error) {
+	ws := h.workspaceFor(target)
+	// The module must be generated in target.Dir, where the grader checks its imports.
+	built, err := ws.buildProcesses(ctx, target.Repo, target.Dir, h.grader.Race)
+	if err != nil {
+		return nil, err
+	}
+
+	binary := withShortHangTimeout(built.Binary)
+	binary.Memory = ws.memoryLimit
+	binary.Contained = ws.useContainer
+	binary.Scratch = ws.Scratch
+	return &grader.Built{Binary: binary, Scenarios: built.Scenarios, Processes: reason}, nil
+}
+
+// buildSubmission has the grader build a copy of the code at codePath for a lab, and shows the
+// progress. The returned function replaces the copy's paths in a text with the original paths.
+func (h *Host) buildSubmission(ctx context.Context, codePath, lab string) (
+	*grader.Built, func(string) string, error) {
+	meter := h.workspace.ShowBuild(lab)
+	defer meter.Stop()
+	return h.grader.Open(ctx, codePath, grade.LabOf(lab))
+}

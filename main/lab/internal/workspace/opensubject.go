@@ -1,0 +1,158 @@
+package workspace
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"6.824/labrpc/labtest/shell"
+	"6.824/main/internal/screen"
+	"6.824/main/internal/suggest"
+	"6.824/main/lab/internal/build/course"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/build/here"
+)
+
+// Open prints which code will be tested, and builds its suites in a new workspace. The builds
+// contain only the scenarios that the subject's argument selects. Call [Subject.Find] first.
+func (s *Subject) Open(ctx context.Context, opt gotool.BuildOptions,
+	out screen.Screen) (*Workspace, []*Built, error) {
+	if err := s.checkWorkingDir(); err != nil {
+		return nil, nil, err
+	}
+	ws, builds, err := s.build(ctx, opt, out)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	builds, err = s.filterByPart(builds)
+	if err != nil {
+		ws.Close()
+		return nil, nil, err
+	}
+	for _, built := range builds {
+		built.disableParts(s.Without)
+		if err := built.injectFaults(ctx, s.Added); err != nil {
+			ws.Close()
+			return nil, nil, err
+		}
+	}
+	return ws, builds, nil
+}
+
+// OpenToList is like [Subject.Open], for a caller that only lists the scenarios.
+func (s *Subject) OpenToList(ctx context.Context, out screen.Screen) (*Workspace, []*Built,
+	error) {
+	if !s.IsUsers() && s.part == nil {
+		return openSuites(ctx, s.suiteArgs(), gotool.BuildOptions{}, out)
+	}
+	ws, builds, err := s.Open(ctx, gotool.BuildOptions{}, out)
+	if err != nil && s.IsUsers() && s.Place.Root != "" {
+		err = fmt.Errorf("%w\n-reference lists the scenarios without your code", err)
+	}
+	return ws, builds, err
+}
+
+// checkWorkingDir keeps a bare "lab run" from testing other code than the user expects. It returns
+// an error if the working directory contains a package for which there is no suite, or if the
+// user's code seems to be in a subdirectory.
+func (s *Subject) checkWorkingDir() error {
+	isExplicit := s.Arg != "" || s.part != nil || s.Own || s.Reference
+	if isExplicit {
+		return nil
+	}
+	if s.Place.Kind == here.Course {
+		if err := course.UnknownAt(s.cwd); err != nil {
+			return fmt.Errorf("%w; name the lab that you mean", err)
+		}
+		return nil
+	}
+	if s.Code != "" || s.Place.Kind != here.Elsewhere {
+		return nil
+	}
+
+	// No code was found, so the command would fall back to the reference implementations.
+	if name := course.PackageName(s.cwd); name != "" {
+		return fmt.Errorf("lab has no tests for the package %s here; -code DIR says where your "+
+			"code is, -reference tests ours", name)
+	}
+	if projects := here.JustBelow(s.cwd); len(projects) > 0 {
+		return fmt.Errorf("there is no code for a lab here, but in %s: run lab there; "+
+			"-reference tests ours", strings.Join(projects, ", "))
+	}
+	return nil
+}
+
+// build creates a workspace, and builds the suites in the way that fits the kind of code.
+func (s *Subject) build(ctx context.Context, opt gotool.BuildOptions,
+	out screen.Screen) (*Workspace, []*Built, error) {
+	switch {
+	case s.Repo != nil && s.Own:
+		s.announce(out)
+		return OpenOwn(ctx, s.Code, s.suiteArgs(), opt, out)
+	case s.Repo != nil:
+		s.announce(out)
+		ws, builds, err := openCourseRepo(ctx, s.Code, s.Year, s.suiteArgs(), opt, out)
+		return ws, builds, s.addRepoTestHint(err)
+	case s.HandedIn:
+		return buildInNewWorkspace(ctx, sourceTree(), out, func(ws *Workspace) ([]*Built, error) {
+			return s.buildSubmission(ctx, ws, opt.Race)
+		})
+	default:
+		return buildInNewWorkspace(ctx, "", out, func(ws *Workspace) ([]*Built, error) {
+			return s.buildPackages(ctx, ws, opt)
+		})
+	}
+}
+
+// addRepoTestHint extends an error about an unknown scenario: if the repository has its own test
+// of that name, it adds the command that runs the test. It returns any other error, and nil,
+// unchanged.
+func (s *Subject) addRepoTestHint(err error) error {
+	unknown, ok := errors.AsType[*suggest.UnknownError](err)
+	if !ok || unknown.What != "scenario" {
+		return err
+	}
+	testName := "Test" + strings.TrimPrefix(unknown.Name, "Test")
+	for _, arg := range findRepoTest(s.Repo, testName) {
+		err = fmt.Errorf("%w\nyour repository has that test: lab run -own %s -code %s",
+			err, shell.Quote(arg), shell.Path(s.Code))
+	}
+	return err
+}
+
+// buildPackages builds a subject that consists of packages of the library or of a user's module.
+func (s *Subject) buildPackages(ctx context.Context, ws *Workspace, opt gotool.BuildOptions) (
+	[]*Built, error) {
+	originalArgs := s.suiteArgs() // selectPackages may change s.Arg
+	selected, scenario, err := s.selectPackages(ctx, ws)
+	if err != nil {
+		return nil, err
+	}
+	s.origin = s.originOf(selected)
+	s.announce(ws.Out)
+
+	var builds []*Built
+	for i, suite := range selected {
+		isUserMapReduce := suite.RunsProcesses()
+		build := ws.buildSuite
+		if isUserMapReduce {
+			build = ws.buildUserMapReduce
+		}
+
+		built, err := build(ctx, i, suite, opt)
+		if err != nil {
+			// A MapReduce that can't be simulated must not keep other labs from being tested.
+			canSkip := isUserMapReduce && len(selected) > 1 && !isAborted(ctx, err)
+			if !canSkip {
+				return nil, err
+			}
+			isStarted := !errors.Is(err, course.ErrMissing)
+			ws.Skip(suite.ImportPath, err, isStarted)
+			continue
+		}
+		builds = append(builds, built)
+	}
+	return filterBuilds(builds, scenario, originalArgs)
+}

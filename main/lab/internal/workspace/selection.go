@@ -1,0 +1,160 @@
+package workspace
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"strings"
+
+	"6.824/main/internal/suggest"
+	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/run/testbin"
+)
+
+// This file selects suites and scenarios according to command-line arguments.
+
+// Foreign is a pseudo-argument for [Workspace.Choose]. It selects the suites that
+// [suites.Catalog.Foreign] returns.
+const Foreign = "-foreign"
+
+// Choose returns the suites that args name, without building them. If args is empty, it returns
+// all labs. A single argument may also name a scenario, as in "raft/TestBackup2B". If there are
+// several arguments, each must be the name of a lab.
+func (ws *Workspace) Choose(ctx context.Context, args []string) (
+	selected []suites.Suite, scenario string, err error) {
+	if len(args) == 0 {
+		selected, err = ws.allLabs(ctx)
+		return selected, "", err
+	}
+	if args[0] == Foreign {
+		selected, err = ws.alternativesWithMutants(ctx)
+		return selected, "", err
+	}
+
+	for _, arg := range args {
+		var matches []suites.Suite
+		matches, scenario, err = ws.Catalog.Match(ctx, arg)
+		if err != nil {
+			return nil, "", err
+		}
+		selected = append(selected, matches...)
+	}
+	return selected, scenario, nil
+}
+
+// allLabs returns the suites of all reference implementations.
+func (ws *Workspace) allLabs(ctx context.Context) ([]suites.Suite, error) {
+	if err := ws.Catalog.LoadNewer(ctx); err != nil {
+		return nil, err
+	}
+	if len(ws.Catalog.Labs) == 0 {
+		return nil, errors.New("the module has no suites: " +
+			"run lab in its own source tree; -code DIR tests the code of another")
+	}
+	return ws.Catalog.Labs, nil
+}
+
+// alternativesWithMutants returns the library's other implementations that have mutants, which are
+// patches that inject bugs.
+func (ws *Workspace) alternativesWithMutants(ctx context.Context) ([]suites.Suite, error) {
+	if err := ws.Catalog.LoadNewer(ctx); err != nil {
+		return nil, err
+	}
+	alternatives := ws.Catalog.Foreign()
+	if len(alternatives) == 0 {
+		return nil, errors.New("mutants: there are none of other implementations")
+	}
+	return alternatives, nil
+}
+
+// filterBuilds removes the scenarios that don't match pattern, and returns the builds that have
+// any left. An empty pattern matches everything. args is used only for the error message.
+func filterBuilds(builds []*Built, pattern string, args []string) ([]*Built, error) {
+	if pattern == "" {
+		return builds, nil
+	}
+	if len(builds) == 1 { // a single suite can give a more specific error
+		if err := builds[0].filterScenarios(pattern); err != nil {
+			return nil, err
+		}
+		return builds, nil
+	}
+
+	var matching []*Built
+	for _, built := range builds {
+		if err := built.filterScenarios(pattern); err == nil {
+			matching = append(matching, built)
+		}
+	}
+	if len(matching) == 0 {
+		return nil, fmt.Errorf("no scenario matches %q", args[0])
+	}
+	return matching, nil
+}
+
+// filterScenarios removes the scenarios that don't match pattern, which has the syntax of
+// [path.Match]. It returns an error if none matches.
+func (b *Built) filterScenarios(pattern string) error {
+	var matching []testbin.Scenario
+	for _, scenario := range b.Scenarios {
+		for _, name := range b.acceptedNames(scenario) {
+			ok, err := path.Match(pattern, name)
+			if err != nil {
+				return fmt.Errorf("%q: %w", pattern, err)
+			}
+			if ok {
+				matching = append(matching, scenario)
+				break
+			}
+		}
+	}
+	if len(matching) == 0 {
+		return b.noMatchError(pattern)
+	}
+
+	b.Narrowed = len(matching) < len(b.Scenarios)
+	b.Scenarios = matching
+	return nil
+}
+
+// acceptedNames returns all names by which a user may refer to scenario.
+func (b *Built) acceptedNames(scenario testbin.Scenario) []string {
+	nameInYear := b.Binary.InYear(scenario.Name) // the course renumbers its labs in some years
+	return []string{
+		scenario.Name, // TestBackup2B
+		strings.TrimPrefix(scenario.Name, "Test"), // Backup2B
+		scenario.Test,                          // TestCourse/TestBackup2B
+		nameInYear,                             // TestBackup3B
+		strings.TrimPrefix(nameInYear, "Test"), // Backup3B
+	}
+}
+
+// noMatchError returns the error for a pattern that matches no scenario, with a guess at what the
+// user meant.
+func (b *Built) noMatchError(pattern string) error {
+	// A binary without the race detector does not list the scenarios that look for data races, so
+	// only the user's wording shows that one of them was meant.
+	if strings.Contains(pattern, "DataRaces") && !b.Binary.Race {
+		return fmt.Errorf("%s needs -race", pattern)
+	}
+	// The user may have written a regular expression, as for "go test -run".
+	if glob := strings.ReplaceAll(pattern, ".*", "*"); glob != pattern {
+		return fmt.Errorf("no scenario of %s matches %q; did you mean %q?", b.Name, pattern, glob)
+	}
+	if suites.IsPattern(pattern) {
+		return fmt.Errorf("no scenario of %s matches %q; lab list %[1]s lists them",
+			b.Name, pattern)
+	}
+
+	var names []string
+	for _, scenario := range b.Scenarios {
+		names = append(names, b.Binary.InYear(scenario.Name))
+	}
+	return &suggest.UnknownError{
+		What:  "scenario",
+		Name:  pattern,
+		Near:  suggest.Near(pattern, names),
+		Known: []string{"see lab list " + b.Name},
+	}
+}
