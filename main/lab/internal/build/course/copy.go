@@ -26,6 +26,9 @@ func (w *moduleWriter) copyPackage(dir string) (*parsedPackage, error) {
 	}
 	pkg := &parsedPackage{fset: token.NewFileSet()}
 	w.copiedPackages[dir] = pkg
+	if err := os.MkdirAll(w.dirOfCopy(dir), 0o755); err != nil {
+		return nil, err
+	}
 
 	texts := map[string][]byte{} // keyed by the path of the original
 	for _, name := range w.filesToCopy(dir) {
@@ -101,9 +104,6 @@ func (w *moduleWriter) codeEdits(dir string, file *ast.File) []edit.Edit {
 // their original paths.
 func (w *moduleWriter) writeCopy(dir string, texts map[string][]byte) error {
 	destDir := w.dirOfCopy(dir)
-	if err := os.MkdirAll(destDir, 0o755); err != nil {
-		return err
-	}
 	for name, text := range texts {
 		// The directive makes compiler errors and stack traces refer to the original file.
 		data := fmt.Appendf(nil, "//line %s:1:1\n%s", name, text)
