@@ -68,7 +68,8 @@ func mayBusyWait(loop *ast.ForStmt) bool {
 	// A loop that steps a variable of its own condition terminates without outside help. It must
 	// not consume virtual time, however long it runs.
 	for _, stmt := range append([]ast.Stmt{loop.Post}, loop.Body.List...) {
-		if variable := steppedVariable(stmt); variable != nil && containsExpr(loop.Cond, variable) {
+		variable := steppedVariable(stmt)
+		if variable != nil && containsExpr(loop.Cond, variable) {
 			return false
 		}
 	}
