@@ -50,7 +50,8 @@ func TestUnpackRepairsOnlyWhatIsDamaged(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, os.RemoveAll("0"))
 	require.NoError(t, os.Truncate("1/1", 0))
-	require.NoError(t, os.Chtimes("1/1", unpackedModTime, unpackedAt)) // as after a power failure
+	// As after a power failure.
+	require.NoError(t, os.Chtimes("1/1", unpackedModTime, unpackedModTime))
 	require.NoError(t, os.WriteFile("2/2", []byte("edit 2"), 0o644))
 	unpackAll(t, someFiles())
 	after, err := os.Stat("3/3")
