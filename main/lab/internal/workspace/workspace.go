@@ -36,7 +36,7 @@ type Workspace struct {
 	Untested        []string             // names of the skipped labs
 	Skipped         []testbin.Skip       // Skipped[i] is the reason for Untested[i]
 	Broken          []string             // names of the skipped labs that the user has started
-	Unsimulated     *NeedsProcessesError // set if a MapReduce was skipped as impossible to simulate
+	Unsimulated     *NeedsProcessesError // set if a skipped MapReduce can't be simulated
 	unsimulatedName string               // the entry of that MapReduce in Untested
 
 	// These fields are set only for grading.
