@@ -24,16 +24,16 @@ func TestPlayOpensAScene(t *testing.T) {
 		"raft/story":       "#lab=raft&scene=story",
 		"raft/two-leaders": "#lab=raft&setup=two-leaders",
 	} {
-		_, page, err := firstPage([]string{arg}, false)
+		_, page, err := resolveStartPage([]string{arg}, false)
 		require.NoError(t, err)
 		require.Equal(t, "play/index.html"+want, page)
-		_, _, err = firstPage([]string{arg}, true)
+		_, _, err = resolveStartPage([]string{arg}, true)
 		require.ErrorContains(t, err, "leave out -code")
 	}
-	_, page, err := firstPage([]string{"raft/"}, true) // as a shell completes the folder
+	_, page, err := resolveStartPage([]string{"raft/"}, true) // as a shell completes the folder
 	require.NoError(t, err)
 	require.Equal(t, "play/index.html#lab=raft", page)
-	_, _, err = firstPage([]string{"raft/stroy"}, false)
+	_, _, err = resolveStartPage([]string{"raft/stroy"}, false)
 	require.ErrorContains(t, err, "story")
 }
 

@@ -17,83 +17,107 @@ import (
 )
 
 //go:embed completion
-var scripts embed.FS
+var completionScripts embed.FS
 
-// completionCmd prints the script for a shell. The script calls lab completion with "--" and the
-// words typed so far, which [dispatch] passes to [complete].
-func completionCmd(_ context.Context, args []string, out screen.Screen) error {
-	script, err := scripts.ReadFile("completion/" + strings.Join(args, ""))
-	if err != nil {
-		return needs("one of three shells")
+// defineCompletion defines "lab completion", which prints the completion script for a shell. The
+// script calls lab back for each completion, which ends up in [printCompletions].
+func defineCompletion(*flag.FlagSet) action {
+	return func(_ context.Context, args []string, out screen.Screen) error {
+		script, err := completionScripts.ReadFile("completion/" + optionalOperand(args))
+		if err != nil {
+			return missingArgError("one of three shells")
+		}
+
+		// A checkout on Windows may have CRLF line endings, which shells reject.
+		_, err = out.Write(bytes.ReplaceAll(script, []byte("\r"), nil))
+		return err
 	}
-	_, err = out.Write(bytes.ReplaceAll(script, []byte("\r"), nil)) // shells refuse CRLF
-	return err
 }
 
-// complete prints the words that begin with last and may follow the words before. If there are
-// none, shells offer files.
-func complete(ctx context.Context, before []string, last string, out screen.Screen) {
-	for _, word := range candidates(ctx, before, last) {
-		if strings.HasPrefix(word, last) {
-			fmt.Fprintln(out, word)
+// printCompletions prints the completions of the last word in args, which holds the words that the
+// user has typed after "lab". If it prints nothing, the shell offers file names.
+func printCompletions(ctx context.Context, args []string, out screen.Screen) {
+	previous, prefix := args[:len(args)-1], args[len(args)-1]
+	for _, candidate := range completionCandidates(ctx, previous, prefix) {
+		if strings.HasPrefix(candidate, prefix) {
+			fmt.Fprintln(out, candidate)
 		}
 	}
 }
 
-// candidates returns the commands, flags or operands that may follow the words before.
-func candidates(ctx context.Context, before []string, last string) []string {
-	if len(before) == 0 || before[0] == "help" {
-		return slices.Sorted(maps.Keys(commandsByName()))
+// completionCandidates returns the subcommands, flags or operands that may follow the previous
+// words. prefix is the incomplete word at the cursor.
+func completionCandidates(ctx context.Context, previous []string, prefix string) []string {
+	byName := subcommandsByName()
+	if len(previous) == 0 || previous[0] == "help" {
+		return slices.Sorted(maps.Keys(byName))
 	}
-	c := commandsByName()[before[0]]
-	if c == nil {
+	cmd, ok := byName[previous[0]]
+	if !ok {
 		return nil
 	}
-	takesValue := map[string]bool{}
-	flags, _ := c.declare()
-	flags.VisitAll(func(f *flag.Flag) {
-		value, _ := flag.UnquoteUsage(f) // the name of the value, which a boolean flag lacks
-		takesValue["-"+f.Name] = value != ""
-	})
-	switch {
-	case takesValue[before[len(before)-1]]:
-		return nil
-	case strings.HasPrefix(last, "-"):
+
+	takesValue := listFlags(cmd)
+	if takesValue[previous[len(previous)-1]] {
+		return nil // The cursor is at the value of a flag.
+	}
+	if strings.HasPrefix(prefix, "-") {
 		return slices.Sorted(maps.Keys(takesValue))
-	case c.complete == nil:
+	}
+	if cmd.complete == nil {
 		return nil
 	}
-	for i, word := range before[1:] {
-		if !strings.HasPrefix(word, "-") && !takesValue[before[i]] {
-			return nil // only the first operand is completed
+
+	// Only the first operand has completions.
+	for i := 1; i < len(previous); i++ {
+		isOperand := !strings.HasPrefix(previous[i], "-") && !takesValue[previous[i-1]]
+		if isOperand {
+			return nil
 		}
 	}
-	return c.complete(ctx, last)
+	return cmd.complete(ctx, prefix)
 }
 
-// A completer returns the values of an operand, of which the user has typed the beginning.
-type completer func(ctx context.Context, typed string) []string
+// listFlags maps each flag of cmd, such as "-seeds", to whether the flag takes a value.
+func listFlags(cmd *subcommand) map[string]bool {
+	flags := flag.NewFlagSet(cmd.name, flag.ContinueOnError)
+	cmd.define(flags)
 
-func shells(context.Context, string) []string { return []string{"bash", "fish", "zsh"} }
+	takesValue := map[string]bool{}
+	flags.VisitAll(func(f *flag.Flag) {
+		valueName, _ := flag.UnquoteUsage(f) // The name is empty for a boolean flag.
+		takesValue["-"+f.Name] = valueName != ""
+	})
+	return takesValue
+}
 
-func skeletons(context.Context, string) []string { return skeleton.Labs() }
+// A completer returns the possible values of an operand. prefix is what the user has typed so far.
+// The caller drops the values that do not begin with prefix.
+type completer func(ctx context.Context, prefix string) []string
 
-func newChoices(context.Context, string) []string { return skeleton.Choices() }
+func completeShell(context.Context, string) []string { return []string{"bash", "fish", "zsh"} }
 
-func labs(ctx context.Context, _ string) []string { return labsAndTests(ctx, "") }
+func completeAssignment(context.Context, string) []string { return skeleton.Labs() }
 
-// labsAndTests returns the labs, and after a slash also their tests as lab/test. It builds
-// nothing.
-func labsAndTests(ctx context.Context, typed string) (names []string) {
+func completeNewModule(context.Context, string) []string { return skeleton.Choices() }
+
+func completeLab(ctx context.Context, _ string) []string { return completeLabOrTest(ctx, "") }
+
+// completeLabOrTest returns the names of the labs. Once prefix contains a slash, it also returns
+// their tests, as in "raft/TestBackup2B". It compiles nothing, and it ignores errors, which a
+// shell could not show.
+func completeLabOrTest(ctx context.Context, prefix string) []string {
 	ws, err := workspace.New(ctx, "", screen.Plain(io.Discard))
 	if err != nil {
 		return nil
 	}
 	defer ws.Close()
-	all, _, _ := ws.Choose(ctx, nil) // a shell has no place for an error
-	for _, lab := range all {
+	labs, _, _ := ws.Choose(ctx, nil)
+
+	var names []string
+	for _, lab := range labs {
 		names = append(names, lab.Name)
-		if !strings.Contains(typed, "/") {
+		if !strings.Contains(prefix, "/") {
 			continue
 		}
 		for _, test := range lab.TestFunctions() {

@@ -7,7 +7,6 @@ import (
 	"flag"
 	"fmt"
 	"strings"
-	"unicode/utf8"
 
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/number"
@@ -17,169 +16,207 @@ import (
 	"6.824/main/lab/internal/explain/tracediff"
 )
 
-// wide is the width at which two events fit side by side.
-const wide = 140
+const (
+	// sideBySideWidth is the terminal width from which two events are printed next to each other.
+	sideBySideWidth = 140
+	// minPageContext is the minimum number of events around a difference on the HTML page.
+	minPageContext = 40
+)
 
-// diffCmd shows where two traces diverge.
-func diffCmd(f *flag.FlagSet) action {
-	var names []string
-	for _, l := range tracediff.Levels {
-		names = append(names, l.Name+" ("+l.Doc+")")
-	}
-	levelName := f.String("level", "all", "compare at `LEVEL`: "+strings.Join(names, ", "))
-	around := f.Int("context", 8,
-		"show `N` events before the first difference, and N after it")
-	page := f.String("o", "", "write a page with all levels to `FILE.html`, too")
-	return func(_ context.Context, args []string, out screen.Screen) error {
-		if err := positive(f, "context"); err != nil {
-			return err
-		}
-		if len(args) != 2 {
-			return needs("two traces, as go test … -lab.trace=DIR writes them")
-		}
-		level, err := tracediff.LevelNamed(*levelName)
-		if err != nil {
-			return fmt.Errorf("diff: -level: %w", err)
-		}
-		a, err := trace.Read(args[0])
-		if err != nil {
-			return fmt.Errorf("diff: %w", err)
-		}
-		b, err := trace.Read(args[1])
-		if err != nil {
-			return fmt.Errorf("diff: %w", err)
-		}
-		if *page != "" {
-			var html bytes.Buffer
-			if err := tracediff.Page(&html, a, b, max(*around, 40)); err != nil {
-				return fmt.Errorf("diff: -o: %w", err)
-			}
-			err := save(*page, html.Bytes(), outfile.Input{Path: args[0], What: "the first trace"},
-				outfile.Input{Path: args[1], What: "the second trace"})
-			if err != nil {
-				return fmt.Errorf("diff: -o: %w", err)
-			}
-		}
-		return printComparison(out, a, b, level, *around)
-	}
+// diffCommand implements "lab diff", which shows where two traces, A and B, first differ.
+type diffCommand struct {
+	flags       *flag.FlagSet
+	levelName   string
+	contextSize int
+	pageFile    string
 }
 
-// printComparison prints the comparison of two traces. It returns errFailed if they differ.
-func printComparison(out screen.Screen, a, b *trace.Trace, level tracediff.Level,
-	around int) error {
-	sides := table.New(table.Column{}, table.Column{Head: "trace", Gives: 20},
-		table.Column{Head: "seed", Right: true},
-		table.Column{Head: "events", Right: true}, table.Column{Head: "end", Gives: 20})
-	sides.Row("A", a.Path, a.Header.Seed, number.Count(len(a.Events)), a.End())
-	sides.Row("B", b.Path, b.Header.Seed, number.Count(len(b.Events)), b.End())
-	sides.Print(out)
+// defineDiff defines the flags of "lab diff" and returns its action.
+func defineDiff(flags *flag.FlagSet) action {
+	var levels []string
+	for _, level := range tracediff.Levels {
+		levels = append(levels, level.Name+" ("+level.Doc+")")
+	}
+
+	c := &diffCommand{flags: flags}
+	flags.StringVar(&c.levelName, "level", "all", "compare at `LEVEL`: "+strings.Join(levels, ", "))
+	flags.IntVar(&c.contextSize, "context", 8,
+		"show `N` events before the first difference, and N after it")
+	flags.StringVar(&c.pageFile, "o", "", "write a page with all levels to `FILE.html`, too")
+	return c.run
+}
+
+// run compares the two trace files in args. It returns errFailed if they differ.
+func (c *diffCommand) run(_ context.Context, args []string, out screen.Screen) error {
+	if err := requirePositive(c.flags, "context"); err != nil {
+		return err
+	}
+	if len(args) != 2 {
+		return missingArgError("two traces, as go test … -lab.trace=DIR writes them")
+	}
+	level, err := tracediff.LevelNamed(c.levelName)
+	if err != nil {
+		return fmt.Errorf("diff: -level: %w", err)
+	}
+
+	a, err := trace.Read(args[0])
+	if err != nil {
+		return fmt.Errorf("diff: %w", err)
+	}
+	b, err := trace.Read(args[1])
+	if err != nil {
+		return fmt.Errorf("diff: %w", err)
+	}
+
+	if c.pageFile != "" {
+		if err := c.savePage(a, b); err != nil {
+			return fmt.Errorf("diff: -o: %w", err)
+		}
+	}
+	return c.printComparison(out, a, b, level)
+}
+
+// savePage writes the comparison at all levels to the file of -o.
+func (c *diffCommand) savePage(a, b *trace.Trace) error {
+	var page bytes.Buffer
+	if err := tracediff.Page(&page, a, b, max(c.contextSize, minPageContext)); err != nil {
+		return err
+	}
+	return saveOutput(c.pageFile, page.Bytes(),
+		outfile.Input{Path: a.Path, What: "the first trace"},
+		outfile.Input{Path: b.Path, What: "the second trace"})
+}
+
+// printComparison prints an overview of all levels, and the first difference at the selected
+// level. It returns errFailed if the traces differ at that level, or are of different scenarios or
+// seeds.
+func (c *diffCommand) printComparison(out screen.Screen, a, b *trace.Trace,
+	selected tracediff.Level) error {
+	printTraceTable(out, a, b)
 	mismatch := tracediff.Mismatch(a, b)
 	if mismatch != "" {
 		fmt.Fprintln(out, out.Paint(screen.Bad, mismatch))
 	}
 
-	fmt.Fprintln(out)
-	levels := table.New(table.Column{Head: "level"},
+	overview := table.New(
+		table.Column{Head: "level"},
 		table.Column{Head: "first difference", Gives: 20},
-		table.Column{Head: "compares", Gives: 10})
-	var chosen *tracediff.Divergence
-	for _, l := range tracediff.Levels {
-		p := tracediff.Diff(a, b, l, around)
-		if l.Name == level.Name {
-			chosen = p
+		table.Column{Head: "compares", Gives: 10},
+	)
+	divergences := map[string]*tracediff.Divergence{}
+	for _, level := range tracediff.Levels {
+		divergences[level.Name] = tracediff.Diff(a, b, level, c.contextSize)
+		cell := describeDivergence(divergences[level.Name])
+		if note := level.DescribeEmpty(a, b); note != "" {
+			cell = table.Cell{Text: note, Style: screen.Faint}
 		}
-		if lacking := l.Lacking(a, b); lacking != "" {
-			levels.Row(l.Name, table.Cell{Text: lacking, Style: screen.Faint}, l.Doc)
-			continue
-		}
-		levels.Row(l.Name, where(p), l.Doc)
+		overview.Row(level.Name, cell, level.Doc)
 	}
-	levels.Print(out)
 	fmt.Fprintln(out)
-	if chosen == nil {
-		fmt.Fprintf(out, "%s at level %s\n", out.Paint(screen.Good, "equal"), level.Name)
-		if mismatch != "" {
-			return errFailed
-		}
-		return nil
+	overview.Print(out)
+	fmt.Fprintln(out)
+
+	if divergence := divergences[selected.Name]; divergence != nil {
+		printDivergence(out, divergence)
+		return errFailed
 	}
-	printDivergence(out, chosen)
-	return errFailed
+	fmt.Fprintf(out, "%s at level %s\n", out.Paint(screen.Good, "equal"), selected.Name)
+	if mismatch != "" {
+		return errFailed
+	}
+	return nil
 }
 
-// where describes the position of a difference.
-func where(p *tracediff.Divergence) any {
-	if p == nil {
+// printTraceTable prints the file, seed, length and outcome of both traces.
+func printTraceTable(out screen.Screen, a, b *trace.Trace) {
+	traces := table.New(
+		table.Column{},
+		table.Column{Head: "trace", Gives: 20},
+		table.Column{Head: "seed", Right: true},
+		table.Column{Head: "events", Right: true},
+		table.Column{Head: "end", Gives: 20},
+	)
+	traces.Row("A", a.Path, a.Header.Seed, number.Count(len(a.Events)), a.End())
+	traces.Row("B", b.Path, b.Header.Seed, number.Count(len(b.Events)), b.End())
+	traces.Print(out)
+}
+
+// describeDivergence returns a cell such as "1.250000s, after 40 events", or "none" for nil.
+func describeDivergence(divergence *tracediff.Divergence) table.Cell {
+	if divergence == nil {
 		return table.Cell{Text: "none", Style: screen.Good}
 	}
-	text := fmt.Sprintf("%.6fs", p.At.Seconds())
-	if p.Lane != "" {
-		text += " " + p.Lane
+	position := fmt.Sprintf("%.6fs", divergence.At.Seconds())
+	if divergence.Lane != "" {
+		position += " " + divergence.Lane
 	}
-	return text + ", after " + number.Plural(p.Index, "event")
+	return table.Cell{Text: position + ", after " + number.Plural(divergence.Index, "event")}
 }
 
-// printDivergence prints the events around a difference.
-func printDivergence(out screen.Screen, p *tracediff.Divergence) {
-	if p.Lane != "" {
-		fmt.Fprintln(out, out.Paint(screen.Bold, p.Lane))
+// printDivergence prints the events around a difference, and the fields that differ.
+func printDivergence(out screen.Screen, divergence *tracediff.Divergence) {
+	if divergence.Lane != "" {
+		fmt.Fprintln(out, out.Paint(screen.Bold, divergence.Lane))
 	}
+
 	width := out.Width()
-	for i, r := range append(p.Common, p.After...) {
-		if i == len(p.Common) {
-			fmt.Fprintln(out, out.Paint(screen.Faint,
-				"-- first difference; | differs, < only in A, > only in B, ~ at another time"))
-		}
-		row(out, r, width)
+	for _, row := range divergence.Common {
+		printDiffRow(out, row, width)
 	}
-	if first := p.After[0]; first.A == nil || first.B == nil {
-		side := "A"
-		if first.B == nil {
-			side = "B"
-		}
-		if p.OneSided() {
-			fmt.Fprintf(out, "%s has no more events\n", side)
-		}
+	fmt.Fprintln(out, out.Paint(screen.Faint,
+		"-- first difference; | differs, < only in A, > only in B, ~ at another time"))
+	for _, row := range divergence.After {
+		printDiffRow(out, row, width)
 	}
-	for _, f := range p.Fields {
-		fmt.Fprintf(out, "%s %s: %s in A, %s in B\n", out.Paint(screen.Bad, "differs"), f.Name,
-			cmp.Or(f.A, "nothing"), cmp.Or(f.B, "nothing"))
+
+	if divergence.OneSided() {
+		shorter := "A"
+		if divergence.After[0].B == nil {
+			shorter = "B"
+		}
+		fmt.Fprintf(out, "%s has no more events\n", shorter)
+	}
+	for _, field := range divergence.Fields {
+		fmt.Fprintf(out, "%s %s: %s in A, %s in B\n", out.Paint(screen.Bad, "differs"), field.Name,
+			cmp.Or(field.A, "nothing"), cmp.Or(field.B, "nothing"))
 	}
 }
 
-// row prints the events of a row side by side, or below each other if there is no room.
-func row(out screen.Screen, r tracediff.Row, width int) {
-	mark := r.Mark()
-	style := screen.Style("")
-	if mark != " " && mark != "~" {
+// printDiffRow prints two corresponding events side by side. On a narrow terminal, it prints them
+// one below the other, or only once if they are equal.
+func printDiffRow(out screen.Screen, row tracediff.Row, width int) {
+	mark := row.Mark()
+	var style screen.Style
+	if mark != tracediff.MarkEqual && mark != tracediff.MarkTimeDiffers {
 		style = screen.Bad
 	}
-	switch {
-	case width >= wide:
-		half := (width - 4) / 2
-		left := screen.Cut(text(r.A), half)
-		right := screen.Cut(text(r.B), half)
-		pad := strings.Repeat(" ", half-utf8.RuneCountInString(left))
-		fmt.Fprintln(out, strings.TrimRight(left+pad+" "+out.Paint(style, mark)+" "+right, " "))
-	case mark == " ":
-		fmt.Fprintln(out, screen.Cut("    "+text(r.A), width))
-	default:
-		for _, side := range []struct {
-			name  string
-			event *trace.Event
-		}{{"A", r.A}, {"B", r.B}} {
-			if side.event != nil {
-				fmt.Fprintln(out,
-					out.Paint(style, screen.Cut(mark+" "+side.name+" "+text(side.event), width)))
-			}
-		}
+
+	if width >= sideBySideWidth {
+		const reserved = 4 // for the mark, a space on each side of it, and the last column
+		half := (width - reserved) / 2
+		left := screen.Cut(formatEvent(row.A), half)
+		right := screen.Cut(formatEvent(row.B), half)
+		line := fmt.Sprintf("%-*s %s %s", half, left, out.Paint(style, mark), right)
+		fmt.Fprintln(out, strings.TrimRight(line, " "))
+		return
+	}
+
+	if mark == tracediff.MarkEqual {
+		fmt.Fprintln(out, screen.Cut("    "+formatEvent(row.A), width))
+		return
+	}
+	if row.A != nil {
+		fmt.Fprintln(out, out.Paint(style, screen.Cut(mark+" A "+formatEvent(row.A), width)))
+	}
+	if row.B != nil {
+		fmt.Fprintln(out, out.Paint(style, screen.Cut(mark+" B "+formatEvent(row.B), width)))
 	}
 }
 
-// text formats an event in one line; "" for nil.
-func text(e *trace.Event) string {
-	if e == nil {
+// formatEvent returns an event's number, time and description, or "" for nil.
+func formatEvent(event *trace.Event) string {
+	if event == nil {
 		return ""
 	}
-	return fmt.Sprintf("%6d %11s  %s", e.Seq, e.Stamp(), e.What())
+	return fmt.Sprintf("%6d %11s  %s", event.Seq, event.Stamp(), event.What())
 }

@@ -84,7 +84,7 @@ func rate(t *testing.T, ws *workspace.Workspace, suite *workspace.Built,
 	all []*mutants.Mutant) (rows []string) {
 	ctx, out, tester := t.Context(), screen.Plain(io.Discard), suite.Tester(ws)
 	tester.Reference.Traces = t.TempDir()
-	tester.Budget, tester.Jobs = seedsOfGoTest(suite), cores()
+	tester.Budget, tester.Jobs = maxDefaultSeeds(suite), defaultJobs()
 	tester.Others = (tester.Budget + 9) / 10
 	verdicts, err := tester.Test(ctx, all)
 	require.NoError(t, err)
@@ -101,7 +101,7 @@ func rate(t *testing.T, ws *workspace.Workspace, suite *workspace.Built,
 		explainer.Investigate(ctx, runner.FailedSeed{Failure: v.Failure,
 			Tally: runner.NewTally(runner.Job{Binary: b, Scenario: killer})}, triage.Options{}, out)
 		hint, quote := "none", "missed"
-		if likely := guide.Likely(v.Failure); len(likely) > 0 {
+		if likely := guide.LikelyMistakes(v.Failure); len(likely) > 0 {
 			if seen := likely[0].Seen; seen != nil {
 				t.Log("evidence:", seen.Fact)
 			}
@@ -119,7 +119,7 @@ func rate(t *testing.T, ws *workspace.Workspace, suite *workspace.Built,
 			}
 		}
 		row := fmt.Sprintf("%-5s %s %s\n", hint, quote, v.Mutant.Name)
-		t.Logf("%schanged: %s\n%s", row, changed, report.Whole(out, v.Failure))
+		t.Logf("%schanged: %s\n%s", row, changed, report.Full(out, v.Failure))
 		rows = append(rows, row)
 	}
 	return rows

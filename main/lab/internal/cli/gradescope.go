@@ -22,89 +22,141 @@ import (
 	"6.824/main/lab/internal/workspace/grader"
 )
 
-// gradescopeCmd writes the autograder of a lab.
-func gradescopeCmd(f *flag.FlagSet) action {
-	var terms termFlags
-	terms.register(f, 512)
-	to := f.String("o", "autograder.zip", "write the autograder to `FILE`")
-	timeout := f.Duration("timeout", 10*time.Minute, "the assignment's timeout on Gradescope")
-	return func(ctx context.Context, args []string, out screen.Screen) error {
-		if len(args) == 0 || !slices.Contains(grade.Labs(), course.Today(args[0])) {
-			return needs(fmt.Sprint("one of the labs ", grade.Labs()))
-		}
-		if *timeout < gradescope.MinTimeout {
-			return fmt.Errorf("gradescope: -timeout must be %v or more", gradescope.MinTimeout)
-		}
-		terms.Lab = course.Today(args[0])
-		parts := []outfile.Input{{Path: terms.parts, What: "the file of -parts"}}
-		err := errors.Join(terms.check(f), outfile.CheckAgainst(parts, outfile.Output{Path: *to}))
-		if err != nil {
-			return err
-		}
-		if err := terms.checkTests(ctx, out); err != nil {
-			return fmt.Errorf("gradescope: -parts: %w", err)
-		}
-		a := gradescope.Autograder{Lab: terms.Lab, Parts: terms.text, Timeout: *timeout}
-		f.VisitAll(func(given *flag.Flag) {
-			value := given.Value.String()
-			if value != "" && (value != "0" || given.Name == "seed") &&
-				!slices.Contains([]string{"o", "timeout", "parts"}, given.Name) {
-				a.Flags = append(a.Flags, "-"+given.Name+"="+value)
-			}
-		})
-		fmt.Fprintln(out, "building lab for Linux …")
-		if a.Program, a.Go, err = linuxLab(ctx, out); err != nil {
-			return fmt.Errorf("gradescope: %w", err)
-		}
-		if err := atomicfile.Replace(*to, a.Write); err != nil {
-			return fmt.Errorf("gradescope: -o: %w", err)
-		}
-		fmt.Fprintf(out,
-			"Upload %s under Configure Autograder. Keep it from students: it has our "+
-				"solutions.\n", *to)
-		return nil
-	}
+// gradescopeMemoryMB is the default memory limit of a test process on Gradescope's machines.
+const gradescopeMemoryMB = 512
+
+// gradescopeCommand implements "lab gradescope", which writes an autograder for the Gradescope
+// service. The autograder is a zip file with a Linux build of lab, and runs "lab grade" on each
+// submission.
+type gradescopeCommand struct {
+	flags      *flag.FlagSet
+	policy     gradingPolicy
+	outputFile string
+	timeout    time.Duration
 }
 
-// checkTests returns an error if the parts name a test that the lab does not have. Otherwise the
-// first student to submit would find out.
-func (t *termFlags) checkTests(ctx context.Context, out screen.Screen) error {
-	if t.parts == "" || t.Lab == "kvsrv" && t.Year == 2024 { // there is no skeleton of that kvsrv
+// defineGradescope defines the flags of "lab gradescope" and returns its action.
+func defineGradescope(flags *flag.FlagSet) action {
+	c := &gradescopeCommand{flags: flags}
+	c.policy.define(flags, gradescopeMemoryMB)
+	flags.StringVar(&c.outputFile, "o", "autograder.zip", "write the autograder to `FILE`")
+	flags.DurationVar(&c.timeout, "timeout", 10*time.Minute,
+		"the assignment's timeout on Gradescope")
+	return c.run
+}
+
+// run writes the autograder for the lab that args names.
+func (c *gradescopeCommand) run(ctx context.Context, args []string, out screen.Screen) error {
+	c.policy.Lab = course.Today(optionalOperand(args))
+	if err := c.validate(); err != nil {
+		return err
+	}
+	if err := c.checkRubricTests(ctx, out); err != nil {
+		return fmt.Errorf("gradescope: -parts: %w", err)
+	}
+
+	fmt.Fprintln(out, "building lab for Linux …")
+	executable, goVersion, err := buildLabForLinux(ctx, out)
+	if err != nil {
+		return fmt.Errorf("gradescope: %w", err)
+	}
+
+	autograder := gradescope.Autograder{
+		Lab:     c.policy.Lab,
+		Parts:   c.policy.rubricText,
+		Timeout: c.timeout,
+		Flags:   c.flagsToForward(),
+		Program: executable,
+		Go:      goVersion,
+	}
+	if err := atomicfile.Replace(c.outputFile, autograder.Write); err != nil {
+		return fmt.Errorf("gradescope: -o: %w", err)
+	}
+	fmt.Fprintf(out, "Upload %s under Configure Autograder. "+
+		"Keep it from students: it has our solutions.\n", c.outputFile)
+	return nil
+}
+
+// validate checks the lab, the flags and the output file.
+func (c *gradescopeCommand) validate() error {
+	if !slices.Contains(grade.Labs(), c.policy.Lab) {
+		return missingArgError(fmt.Sprint("one of the labs ", grade.Labs()))
+	}
+	if c.timeout < gradescope.MinTimeout {
+		return fmt.Errorf("gradescope: -timeout must be %v or more", gradescope.MinTimeout)
+	}
+
+	inputs := []outfile.Input{{Path: c.policy.rubricFile, What: "the file of -parts"}}
+	return errors.Join(
+		c.policy.validate(c.flags),
+		outfile.CheckAgainst(inputs, outfile.Output{Path: c.outputFile}),
+	)
+}
+
+// flagsToForward returns the flags that the autograder passes to "lab grade", such as "-seeds=20".
+func (c *gradescopeCommand) flagsToForward() []string {
+	// These flags configure the zip file itself.
+	notForwarded := []string{"o", "timeout", "parts"}
+
+	var args []string
+	c.flags.VisitAll(func(f *flag.Flag) {
+		// For a number, 0 means unset. But -seed takes any text as its secret, even "0".
+		value := f.Value.String()
+		isUnset := value == "" || (value == "0" && f.Name != "seed")
+		if !isUnset && !slices.Contains(notForwarded, f.Name) {
+			args = append(args, "-"+f.Name+"="+value)
+		}
+	})
+	return args
+}
+
+// checkRubricTests returns an error if a custom rubric names a test that the lab does not have.
+// Otherwise the mistake would show only when the first student submits. To list the tests, it
+// builds the lab's starter code.
+func (c *gradescopeCommand) checkRubricTests(ctx context.Context, out screen.Screen) error {
+	lab := c.policy.Lab
+	lacksStarterCode := lab == "kvsrv" && c.policy.Year == 2024
+	if c.policy.rubricFile == "" || lacksStarterCode {
 		return nil
 	}
+
 	ws, err := workspace.InSourceTree(ctx, out)
 	if err != nil {
 		return err
 	}
 	defer ws.Close()
-	g := &grader.Grader{}
-	dir := filepath.Join(ws.Scratch, "skeleton")
-	ws.Host(g)
-	if err := skeleton.Write(t.Lab, dir, g.Kit); err != nil {
+	var builder grader.Grader
+	ws.Host(&builder) // Configure the grader to build in this workspace.
+
+	starterDir := filepath.Join(ws.Scratch, "skeleton")
+	if err := skeleton.Write(lab, starterDir, builder.Kit); err != nil {
 		return err
 	}
-	built, _, err := g.Open(ctx, dir, t.Lab)
+	tests, _, err := builder.Open(ctx, starterDir, lab)
 	if err != nil {
 		return err
 	}
-	return t.Scheme.CheckTests(t.Lab, built.Names())
+	return c.policy.Scheme.CheckTests(lab, tests.Names())
 }
 
-// linuxLab returns a self-contained lab for Gradescope's machines, and the version of its Go.
-func linuxLab(ctx context.Context, out screen.Screen) (program []byte, version string, err error) {
+// buildLabForLinux builds a self-contained lab command for Gradescope's machines. It returns the
+// content of the executable, and the version of Go that built it.
+func buildLabForLinux(ctx context.Context, out screen.Screen) ([]byte, string, error) {
 	ws, err := workspace.InSourceTree(ctx, out)
 	if err != nil {
 		return nil, "", err
 	}
 	defer ws.Close()
-	if version, err = ws.Tool.Output(ctx, "env", "GOVERSION"); err != nil {
+	goVersion, err := ws.Tool.Output(ctx, "env", "GOVERSION")
+	if err != nil {
 		return nil, "", err
 	}
-	file := filepath.Join(ws.Scratch, "lab")
+
+	path := filepath.Join(ws.Scratch, "lab")
 	target := bundle.Target{OS: "linux", Arch: "amd64"}
-	if err := bundle.Build(ctx, ws.Catalog.Root, target, file); err != nil {
+	if err := bundle.Build(ctx, ws.Catalog.Root, target, path); err != nil {
 		return nil, "", err
 	}
-	program, err = os.ReadFile(file)
-	return program, version, err
+	executable, err := os.ReadFile(path)
+	return executable, goVersion, err
 }

@@ -74,14 +74,14 @@ func TestPlainRunFollowsTheAssignment(t *testing.T) {
 
 func TestMapReduceAsProcessesEndsWithTheNextStep(t *testing.T) {
 	var out strings.Builder
-	r := seedRun{out: screen.Plain(&out),
-		guide: &guide{lab: "mr", parts: skeleton.Parts("mr", words.English)}}
-	r.hint, r.race = &hintFlags{lang: words.English}, true
-	r.printProgressOfProcesses(errInterrupted)
+	r := runCommand{out: screen.Plain(&out),
+		assignment: &assignment{lab: "mr", parts: skeleton.Parts("mr", words.English)}}
+	r.hints, r.race = &hintFlags{lang: words.English}, true
+	r.printNextStepAfterProcesses(errInterrupted)
 	require.Empty(t, out.String())
-	r.printProgressOfProcesses(errFailed)
+	r.printNextStepAfterProcesses(errFailed)
 	require.Regexp(t, `^\nReal processes run all tests of part 1 `, out.String())
-	r.printProgressOfProcesses(nil)
+	r.printNextStepAfterProcesses(nil)
 	require.Contains(t, out.String(),
 		"Green: part 1\nCould not be tested: beyond\nNext: part beyond, step 1 ")
 	require.Contains(t, out.String(), "then  lab run -race\n")
@@ -90,12 +90,13 @@ func TestMapReduceAsProcessesEndsWithTheNextStep(t *testing.T) {
 func TestGuidedVerdictKeepsWhatOtherSuitesSkip(t *testing.T) {
 	other := &workspace.Built{Scenarios: []testbin.Scenario{
 		{Name: "TestOther", Skip: "a reason", Course: true}}}
-	r := seedRun{ws: &workspace.Workspace{},
-		guide: &guide{progress: steps.New(nil, nil), others: []*workspace.Built{other}}}
+	r := runCommand{ws: &workspace.Workspace{},
+		assignment: &assignment{progress: steps.New(nil, nil),
+			extraSuites: []*workspace.Built{other}}}
 	v := report.Verdict{Short: true, Skipped: []testbin.Skip{{Scenario: "TestOurs", Why: "no log"}}}
-	r.guideVerdict(&v)
+	r.adaptVerdictToAssignment(&v)
 	require.Equal(t, []testbin.Skip{{Scenario: "TestOther", Why: "a reason"}}, v.Skipped)
-	require.Len(t, v.Incomplete(), 1)
+	require.Len(t, v.Omissions(), 1)
 }
 
 func TestRaft1HasTheNamesOfItsYear(t *testing.T) {

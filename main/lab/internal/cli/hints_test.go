@@ -23,7 +23,7 @@ func TestMutantThatTheHintsDoNotListFails(t *testing.T) {
 	for name, want := range map[string]bool{"old-term-committed-by-counting": false, "new": true} {
 		r := &mutantReport{verdicts: []*mutants.Verdict{{Mutant: &mutants.Mutant{Name: name},
 			Killer: "TestFigure82C", Failure: &runner.Failure{Check: "agreement"}}}}
-		require.NoError(t, r.guide(catalog, "raft"))
+		require.NoError(t, r.scoreHints(catalog, "raft"))
 		require.Equal(t, []string{name}, r.hints.none)
 		require.Equal(t, want, r.failed(), name)
 	}

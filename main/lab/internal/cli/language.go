@@ -4,41 +4,67 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"slices"
 
 	"6.824/labrpc/labtest/words"
+	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/course"
+	"6.824/main/lab/internal/lang/zh"
 	"6.824/main/lab/internal/learn/skeleton"
 )
 
-// teachersFlags are the flags of lab grade that mark a teacher's command line.
-var teachersFlags = []string{"class", "code", "contain", "gradescope", "parts", "seed"}
+// A languageResolver returns the language of the output, or "" if the user has not chosen one. It
+// must be called after the flags have been parsed.
+type languageResolver func() (words.Language, error)
 
-// languageFlag is [words.Flag]. If neither the flag nor the variable names a language, it is that
-// of the module in which lab was started. Code that is only named as an argument never chooses it.
-func languageFlag(f *flag.FlagSet) func() (words.Language, error) {
-	chosen := words.Flag(f)
-	f.Lookup("lang").Usage = "explain in `LANGUAGE`: en or zh (default: $" + words.Variable +
+// defineLanguageFlag defines the -lang flag. The resolver tries the flag, then the environment,
+// and then the setting of the module that contains the working directory. A module that is only
+// named in an argument never determines the language.
+func defineLanguageFlag(flags *flag.FlagSet) languageResolver {
+	fromFlagOrEnv := words.Flag(flags)
+	flags.Lookup("lang").Usage = "explain in `LANGUAGE`: en or zh (default: $" + words.Variable +
 		", else your module's)"
+
 	return func() (words.Language, error) {
-		lang, err := chosen()
-		if lang != "" || err != nil || forTeacher(f) {
+		lang, err := fromFlagOrEnv()
+		if err != nil || lang != "" {
 			return lang, err
 		}
-		if module := course.ModuleAround("."); module != "" {
-			if lang, err = skeleton.LanguageOf(module); err != nil { // no reason to stop a grade
-				fmt.Fprintf(os.Stderr, "lab: warning: %v\n", err)
-			}
+		if isTeacherCommand(flags) {
+			// The working directory may be a student's submission, whose setting must not apply.
+			return "", nil
 		}
-		return lang, nil
+		return currentModuleLanguage(), nil
 	}
 }
 
-// forTeacher reports whether a command line is a teacher's, who may be in a submission's folder.
-func forTeacher(f *flag.FlagSet) bool {
-	teacher := f.Name() == "gradescope"
-	f.Visit(func(given *flag.Flag) {
-		teacher = teacher || (f.Name() == "grade" && slices.Contains(teachersFlags, given.Name))
-	})
-	return teacher
+// currentModuleLanguage returns the language that "lab new" recorded in the module around the
+// working directory, or "". An invalid setting causes only a warning, because it is no reason to
+// refuse a test or a grade.
+func currentModuleLanguage() words.Language {
+	module := course.ModuleAround(".")
+	if module == "" {
+		return ""
+	}
+	lang, err := skeleton.LanguageOf(module)
+	if err != nil {
+		fmt.Fprintf(os.Stderr, "lab: warning: %v\n", err)
+	}
+	return lang
+}
+
+// isTeacherCommand reports whether the subcommand or its flags are typical of a teacher.
+func isTeacherCommand(flags *flag.FlagSet) bool {
+	switch flags.Name() {
+	case "gradescope":
+		return true
+	case "grade":
+		return findFlag(flags, "class", "code", "contain", "gradescope", "parts", "seed") != ""
+	}
+	return false
+}
+
+// localize returns a copy of out that translates its messages to lang.
+func localize(out screen.Screen, lang words.Language) screen.Screen {
+	out.Words = zh.For(lang)
+	return out
 }

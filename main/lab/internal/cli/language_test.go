@@ -41,9 +41,9 @@ func TestModuleRemembersItsLanguage(t *testing.T) {
 		args := strings.Fields(c.line)
 		f := flag.NewFlagSet(args[0], flag.ContinueOnError)
 		f.String("seed", "", "")
-		h := newHintFlags(f)
+		h := defineHintFlags(f)
 		require.NoError(t, f.Parse(args[1:]))
-		require.NoError(t, h.check(f))
+		require.NoError(t, h.validate(f))
 		assert.Equal(t, c.want, h.lang, "%+v", c)
 	}
 }

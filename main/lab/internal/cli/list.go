@@ -16,52 +16,34 @@ import (
 	"6.824/main/lab/internal/workspace"
 )
 
-// listCmd prints the labs, or the scenarios of some.
-func listCmd(f *flag.FlagSet) action {
-	code := f.String("code", "", codeUsage)
-	reference := f.Bool("reference", false, "list ours, even from a folder of your code")
+// defineList defines "lab list". With an operand, it lists the scenarios of that suite. Without an
+// operand, it lists the labs.
+func defineList(flags *flag.FlagSet) action {
+	subject := &workspace.Subject{Quiet: true}
+	flags.StringVar(&subject.Code, "code", "", codeUsage)
+	flags.BoolVar(&subject.Reference, "reference", false,
+		"list ours, even from a folder of your code")
+
 	return func(ctx context.Context, args []string, out screen.Screen) error {
-		what := workspace.Subject{Code: *code, Reference: *reference, Quiet: true}
-		if len(args) > 0 {
-			what.Arg = args[0]
-		} else if *code != "" || *reference || !inOwnProtocol(".") {
-			return listLabs(ctx, *code, out)
+		switch {
+		case len(args) > 0:
+			subject.Arg = args[0]
+			return listScenarios(ctx, subject, out)
+		case subject.Code != "":
+			return listLabsInRepo(ctx, subject.Code, out)
+		case !subject.Reference && inProtocolModule("."):
+			// A module with the user's own protocol has scenarios, but no labs.
+			return listScenarios(ctx, subject, out)
+		default:
+			return listAllLabs(ctx, out)
 		}
-		if err := what.Find(); err != nil {
-			return err
-		}
-		ws, all, err := what.OpenToList(ctx, out)
-		if err != nil {
-			return err
-		}
-		defer ws.Close()
-		for i, o := range all {
-			if i > 0 {
-				fmt.Fprintln(out)
-			}
-			o.Renumber()
-			describe(out, o)
-		}
-		return nil
 	}
 }
 
-// listLabs prints the labs, or those that a repository has, and builds none.
-func listLabs(ctx context.Context, code string, out screen.Screen) (err error) {
-	var ws *workspace.Workspace
-	has := func(suites.Suite) bool { return true }
-	if code != "" {
-		repo, err := course.Open(code)
-		if err != nil {
-			return fmt.Errorf("-code %s: %w", code, err)
-		}
-		if ws, err = workspace.InSourceTree(ctx, out); err != nil {
-			return err
-		}
-		has = func(s suites.Suite) bool {
-			return repo.Lab(s.Name) == s.Name && repo.Dir(s.Name) != ""
-		}
-	} else if ws, err = workspace.New(ctx, "", out); err != nil {
+// listAllLabs prints the labs and their alternative implementations. It compiles nothing.
+func listAllLabs(ctx context.Context, out screen.Screen) error {
+	ws, err := workspace.New(ctx, "", out)
+	if err != nil {
 		return err
 	}
 	defer ws.Close()
@@ -69,55 +51,111 @@ func listLabs(ctx context.Context, code string, out screen.Screen) (err error) {
 	if err != nil {
 		return err
 	}
-	t := table.New(table.Column{Head: "lab"}, table.Column{Head: "what it is", Gives: 24})
-	for _, s := range labs {
-		if has(s) {
-			t.Row(s.Name, s.Doc)
-		}
-	}
-	t.Print(out)
-	fmt.Fprintln(out, "\nlab list LAB lists the scenarios of one.")
-	if code == "" && len(ws.Catalog.Also) > 0 {
+
+	printLabs(out, labs)
+	if alternatives := ws.Catalog.Also; len(alternatives) > 0 {
 		fmt.Fprintln(out, "\nOther implementations that run the same suites:")
-		for _, s := range ws.Catalog.Also {
-			fmt.Fprintf(out, "  lab run %s\n", s.Name)
+		for _, suite := range alternatives {
+			fmt.Fprintf(out, "  lab run %s\n", suite.Name)
 		}
 	}
 	return nil
 }
 
-// describe prints the scenarios of a suite, those of the course first.
-func describe(out screen.Screen, o *workspace.Built) {
-	var course, further []testbin.Scenario
-	for _, sc := range o.Scenarios {
-		if sc.Course {
-			course = append(course, sc)
+// listLabsInRepo prints the labs that the course repository in dir contains. It compiles nothing.
+func listLabsInRepo(ctx context.Context, dir string, out screen.Screen) error {
+	repo, err := course.Open(dir)
+	if err != nil {
+		return fmt.Errorf("-code %s: %w", dir, err)
+	}
+	ws, err := workspace.InSourceTree(ctx, out)
+	if err != nil {
+		return err
+	}
+	defer ws.Close()
+	allLabs, _, err := ws.Choose(ctx, nil)
+	if err != nil {
+		return err
+	}
+
+	var labs []suites.Suite
+	for _, lab := range allLabs {
+		// Some labs exist in several versions, such as kvraft and kvraft1.
+		isRepoVersion := repo.Lab(lab.Name) == lab.Name
+		if isRepoVersion && repo.Dir(lab.Name) != "" {
+			labs = append(labs, lab)
+		}
+	}
+	printLabs(out, labs)
+	return nil
+}
+
+// printLabs prints a table with the name and the description of each lab.
+func printLabs(out screen.Screen, labs []suites.Suite) {
+	list := table.New(table.Column{Head: "lab"}, table.Column{Head: "what it is", Gives: 24})
+	for _, lab := range labs {
+		list.Row(lab.Name, lab.Doc)
+	}
+	list.Print(out)
+	fmt.Fprintln(out, "\nlab list LAB lists the scenarios of one.")
+}
+
+// listScenarios builds the subject's suites, and prints their scenarios.
+func listScenarios(ctx context.Context, subject *workspace.Subject, out screen.Screen) error {
+	if err := subject.Find(); err != nil {
+		return err
+	}
+	ws, built, err := subject.OpenToList(ctx, out)
+	if err != nil {
+		return err
+	}
+	defer ws.Close()
+
+	for i, suite := range built {
+		if i > 0 {
+			fmt.Fprintln(out)
+		}
+		suite.Renumber() // Use the test names of the user's year of the course.
+		printScenarios(out, suite)
+	}
+	return nil
+}
+
+// printScenarios prints a table of a suite's scenarios: first the tests of the MIT course, and
+// then our additional tests.
+func printScenarios(out screen.Screen, suite *workspace.Built) {
+	var fromCourse, additional []testbin.Scenario
+	for _, scenario := range suite.Scenarios {
+		if scenario.Course {
+			fromCourse = append(fromCourse, scenario)
 		} else {
-			further = append(further, sc)
+			additional = append(additional, scenario)
 		}
 	}
 	fmt.Fprintf(out, "%s  %s: %s from the course, %d more\n",
-		out.Paint(screen.Bold, o.Name), cmp.Or(o.Binary.Code, o.ImportPath),
-		number.Plural(len(course), "scenario"),
-		len(further))
-	t := table.New(
+		out.Paint(screen.Bold, suite.Name), cmp.Or(suite.Binary.Code, suite.ImportPath),
+		number.Plural(len(fromCourse), "scenario"), len(additional))
+
+	list := table.New(
 		table.Column{Head: "  scenario", Gives: 24},
 		table.Column{Head: "what it tests", Gives: 24},
-		table.Column{Head: "paper", Gives: 16}, table.Column{Head: "seeds", Right: true})
-	rows := func(head string, scenarios []testbin.Scenario) {
+		table.Column{Head: "paper", Gives: 16},
+		table.Column{Head: "seeds", Right: true},
+	)
+	addSection := func(heading string, scenarios []testbin.Scenario) {
 		if len(scenarios) == 0 {
 			return
 		}
-		t.Row(table.Cell{Text: head, Style: screen.Bold})
-		for _, sc := range scenarios {
-			doc := sc.Doc
-			if reason := o.Skips(sc); reason != "" {
+		list.Row(table.Cell{Text: heading, Style: screen.Bold})
+		for _, scenario := range scenarios {
+			doc := scenario.Doc
+			if reason := suite.Skips(scenario); reason != "" {
 				doc = "skipped: " + reason
 			}
-			t.Row("  "+sc.Name, strings.TrimSpace(doc), sc.Paper, sc.Seeds)
+			list.Row("  "+scenario.Name, strings.TrimSpace(doc), scenario.Paper, scenario.Seeds)
 		}
 	}
-	rows("from the course", course)
-	rows("more", further)
-	t.Print(out)
+	addSection("from the course", fromCourse)
+	addSection("more", additional)
+	list.Print(out)
 }

@@ -24,212 +24,270 @@ import (
 	"6.824/main/lab/internal/workspace"
 )
 
-// mutantsOptions are the flags of lab mutants.
-type mutantsOptions struct {
-	flags                        *flag.FlagSet
-	seeds, jobs                  int
-	pattern                      string // -run
-	budget                       time.Duration
-	others, guided               bool // -foreign, -hints
-	shrink, quick, save, verbose bool
-	gen                          *generateFlags
+// mutantsCommand implements "lab mutants", which tests the test suites. A mutant is a patch that
+// puts one known bug into a correct solution. A suite "kills" a mutant if it detects the bug.
+type mutantsCommand struct {
+	flags *flag.FlagSet
+
+	// Which mutants to test.
+	codeDir  string
+	pattern  string
+	filter   *regexp.Regexp // the compiled pattern; set by validate
+	foreign  bool
+	generate generateFlags
+
+	// How to test them.
+	seeds        int
+	jobs         int
+	shrink       bool
+	shrinkBudget time.Duration
+	checkHints   bool
+	checkGoTest  bool
+	saveSeeds    bool
+	verbose      bool
 }
 
-// mutantsCmd runs suites against their mutants.
-func mutantsCmd(f *flag.FlagSet) action {
-	o := &mutantsOptions{flags: f, gen: newGenerateFlags(f)}
-	f.IntVar(&o.seeds, "seeds", mutants.DefaultBudget,
-		"run up to `N` seeds of the scenarios that should kill a mutant, and N/10 of the "+
-			"others; with -generate, N of each (default: as many as lab run)")
-	f.BoolVar(&o.others, "foreign", false,
+// defineMutants defines the flags of "lab mutants" and returns its action.
+func defineMutants(flags *flag.FlagSet) action {
+	c := &mutantsCommand{flags: flags}
+	c.generate.define(flags)
+	flags.StringVar(&c.codeDir, "code", "", codeUsage)
+	flags.StringVar(&c.pattern, "run", "",
+		"run only mutants whose file or name matches this `regexp`")
+	flags.BoolVar(&c.foreign, "foreign", false,
 		"test the mutants of all implementations that are not the labs' own, by default with as "+
 			"many seeds as lab run")
-	f.StringVar(&o.pattern, "run", "", "run only mutants whose file or name matches this `regexp`")
-	f.IntVar(&o.jobs, "jobs", cores(), "run `N` mutants at a time, on one core each")
-	f.BoolVar(&o.shrink, "shrink", false,
-		"shrink the failure that killed each mutant")
-	f.DurationVar(&o.budget, "budget", time.Minute,
+
+	flags.IntVar(&c.seeds, "seeds", mutants.DefaultBudget,
+		"run up to `N` seeds of the scenarios that should kill a mutant, and N/10 of the "+
+			"others; with -generate, N of each (default: as many as lab run)")
+	flags.IntVar(&c.jobs, "jobs", defaultJobs(), "run `N` mutants at a time, on one core each")
+	flags.BoolVar(&c.shrink, "shrink", false, "shrink the failure that killed each mutant")
+	flags.DurationVar(&c.shrinkBudget, "budget", time.Minute,
 		"spend at most this wall time on shrinking a failure")
-	f.BoolVar(&o.guided, "hints", false,
+	flags.BoolVar(&c.checkHints, "hints", false,
 		"check that the hints know each mutant's mistake, and count how often it comes first")
-	f.BoolVar(&o.quick, "quick", false,
+	flags.BoolVar(&c.checkGoTest, "quick", false,
 		"also check that a plain go test kills each mutant, or else the long tier with a seed "+
 			"that is recorded for it")
-	f.BoolVar(&o.save, "save", false,
+	flags.BoolVar(&c.saveSeeds, "save", false,
 		"like -quick, but record the seeds that go test lacks, in "+tier.SeedsFile)
-	f.BoolVar(&o.verbose, "v", false, "print the failure that killed each mutant")
-	return o.run
+	flags.BoolVar(&c.verbose, "v", false, "print the failure that killed each mutant")
+	return c.run
 }
 
-func (o *mutantsOptions) run(ctx context.Context, args []string, out screen.Screen) error {
-	f, gen := o.flags, o.gen
-	if err := positive(f, "seeds", "jobs", "sample"); err != nil {
+// run tests the mutants of the suite that args names, or of all suites if args is empty.
+func (c *mutantsCommand) run(ctx context.Context, args []string, out screen.Screen) error {
+	if err := c.validate(); err != nil {
 		return err
 	}
-	if err := checkBudget("mutants", o.budget); err != nil {
-		return err
+	if c.generate.enabled {
+		return c.testGeneratedMutants(ctx, optionalOperand(args), out)
 	}
-	chosen, err := regexp.Compile(o.pattern)
-	if err != nil {
-		return fmt.Errorf("mutants: -run: %w", err)
-	}
-	if err := gen.check(f); err != nil {
-		return err
-	}
-	if gen.on {
-		gen.chosen = chosen
-		gen.jobs = o.jobs
-		gen.verbose = o.verbose
-		if o.shrink {
-			gen.shrink = &testbin.ShrinkOptions{Budget: o.budget}
-		}
-		return gen.run(ctx, strings.Join(args, ""), out)
-	}
-	if len(args) > 0 && strings.HasPrefix(path.Base(args[0]), "Test") {
+
+	suiteIsNamed := len(args) > 0
+	switch {
+	case suiteIsNamed && strings.HasPrefix(path.Base(args[0]), "Test"):
 		return errors.New("mutants: needs a suite, not a scenario")
-	}
-	if o.others && len(args) > 0 {
+	case suiteIsNamed && c.foreign:
 		return errors.New("mutants: -foreign takes no suite")
-	}
-	if gen.code != "" && len(args) == 0 {
+	case !suiteIsNamed && c.codeDir != "":
 		return errors.New("mutants: -code needs a suite, such as mr")
 	}
-	if o.others {
+
+	if c.foreign {
 		args = []string{workspace.Foreign}
 	}
-	asGoTest := o.others
-	f.Visit(func(set *flag.Flag) { asGoTest = asGoTest && set.Name != "seeds" })
-	ws, all, err := workspace.OpenCode(ctx, gen.code, args, gotool.BuildOptions{}, out)
+	ws, built, err := workspace.OpenCode(ctx, c.codeDir, args, gotool.BuildOptions{}, out)
 	if err != nil {
 		return err
 	}
 	defer ws.Close()
-	if o.others {
-		more, err := ws.OpenCourseMapReduce(ctx)
+	if c.foreign {
+		mapReduce, err := ws.OpenCourseMapReduce(ctx)
 		if err != nil {
 			return err
 		}
-		all = append(all, more...)
+		built = append(built, mapReduce...)
 	}
-	alive, matched := false, false
-	var score hintScore
-	for _, suite := range all {
-		found, err := matchingMutants(suite, chosen)
+	return c.testSuites(ctx, ws, built, suiteIsNamed, out)
+}
+
+// validate checks the parsed flags, and sets c.filter.
+func (c *mutantsCommand) validate() error {
+	if err := requirePositive(c.flags, "seeds", "jobs", "sample"); err != nil {
+		return err
+	}
+	if c.shrinkBudget <= 0 {
+		return errors.New("mutants: -budget must be positive")
+	}
+	filter, err := regexp.Compile(c.pattern)
+	if err != nil {
+		return fmt.Errorf("mutants: -run: %w", err)
+	}
+	c.filter = filter
+	return c.generate.validate(c.flags)
+}
+
+// testSuites tests the selected mutants of each suite, and prints a report per suite. A suite
+// without selected mutants is an error if mustMatch is set, and is skipped otherwise.
+func (c *mutantsCommand) testSuites(ctx context.Context, ws *workspace.Workspace,
+	built []*workspace.Built, mustMatch bool, out screen.Screen) error {
+	var reports []*mutantReport
+	var totalScore hintScore
+	for _, suite := range built {
+		selected, err := c.selectMutants(suite)
 		if err != nil {
 			return err
 		}
-		if len(found) == 0 && len(args) > 0 && !o.others {
-			if suite.Repo != nil {
-				return fmt.Errorf("mutants: no patch in %s matches; -generate makes mutants",
-					suite.Mutants())
+		if len(selected) == 0 {
+			if mustMatch {
+				return noMutantsError(suite)
 			}
-			return fmt.Errorf("mutants: no mutant of %s matches", suite.Name)
-		}
-		if len(found) == 0 {
 			continue
 		}
-		matched = true
-		if (o.quick || o.save) && suite.Conformance == "" {
-			return fmt.Errorf("mutants: -quick and -save are only for the labs' references: lab "+
-				"builds %s with stalls and a seeded runtime, unlike go test", suite.Name)
-		}
-		var opt *testbin.ShrinkOptions
-		if o.shrink {
-			opt = &testbin.ShrinkOptions{Budget: o.budget,
-				Dir: suite.Binary.Traces}
-		}
-		if !o.shrink && !o.verbose && !o.guided { // nobody will look at a failure
-			suite.Binary.Traces = os.DevNull
-		}
-		if asGoTest {
-			o.seeds = seedsOfGoTest(suite)
-		}
-		report, err := testMutants(ctx, ws, suite, found, o.seeds, o.jobs, opt, o.quick || o.save)
-		if err != nil && ctx.Err() == nil {
+
+		result, err := c.testSuite(ctx, ws, suite, selected)
+		if err != nil {
 			return err
 		}
-		if o.save {
-			if err := report.saveSeeds(suite.Dir); err != nil {
-				return err
-			}
-		}
-		if o.guided {
-			if err := report.guide(ws.Catalog, suite.Scenarios[0].Suite); err != nil {
-				return err
-			}
-		}
-		report.print(out, o.verbose)
-		score.add(report.hints)
-		alive = alive || report.failed()
+		result.print(out, c.verbose)
+		reports = append(reports, result)
+		totalScore.add(result.hints)
 		if ctx.Err() != nil {
 			break
 		}
 	}
-	if len(all) > 1 {
-		score.print(out, "In all, of", false)
+	if len(built) > 1 {
+		totalScore.printCounts(out, "In all, of")
 	}
+
 	switch {
-	case alive:
+	case slices.ContainsFunc(reports, (*mutantReport).failed):
 		return errFailed
 	case ctx.Err() != nil:
 		return errInterrupted
-	case !matched && o.pattern != "":
-		return fmt.Errorf("mutants: no mutant matches -run %s", shell.Quote(o.pattern))
+	case len(reports) == 0 && c.pattern != "":
+		return fmt.Errorf("mutants: no mutant matches -run %s", shell.Quote(c.pattern))
 	}
 	return nil
 }
 
-// seedsOfGoTest returns the most seeds that go test runs of any scenario of a suite.
-func seedsOfGoTest(o *workspace.Built) int {
+// selectMutants returns the suite's mutants whose file or name matches -run.
+func (c *mutantsCommand) selectMutants(suite *workspace.Built) ([]*mutants.Mutant, error) {
+	all, err := mutants.Load(suite.Mutants())
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(all, func(m *mutants.Mutant) bool {
+		return !c.filter.MatchString(m.File) && !c.filter.MatchString(m.Name)
+	}), nil
+}
+
+func noMutantsError(suite *workspace.Built) error {
+	if suite.Repo != nil {
+		return fmt.Errorf("mutants: no patch in %s matches; -generate makes mutants",
+			suite.Mutants())
+	}
+	return fmt.Errorf("mutants: no mutant of %s matches", suite.Name)
+}
+
+// testSuite runs one suite against the selected mutants. After an interrupt, it returns a report
+// on the mutants that have finished.
+func (c *mutantsCommand) testSuite(ctx context.Context, ws *workspace.Workspace,
+	suite *workspace.Built, selected []*mutants.Mutant) (*mutantReport, error) {
+	tester, err := c.newTester(ws, suite)
+	if err != nil {
+		return nil, err
+	}
+
+	start := time.Now()
+	verdicts, err := testWithProgress(ctx, tester, suite.Name, selected, ws.Out)
+	if err != nil && ctx.Err() == nil {
+		return nil, err
+	}
+	result := &mutantReport{
+		suite:    suite.Name,
+		total:    len(selected),
+		verdicts: slices.DeleteFunc(verdicts, func(v *mutants.Verdict) bool { return v == nil }),
+		elapsed:  time.Since(start),
+	}
+
+	if c.saveSeeds {
+		if err := result.saveMissingSeeds(suite.Dir); err != nil {
+			return nil, err
+		}
+	}
+	if c.checkHints {
+		if err := result.scoreHints(ws.Catalog, suite.Scenarios[0].Suite); err != nil {
+			return nil, err
+		}
+	}
+	return result, nil
+}
+
+// newTester returns a tester for the suite's mutants, configured by the flags.
+func (c *mutantsCommand) newTester(ws *workspace.Workspace,
+	suite *workspace.Built) (*mutants.Tester, error) {
+	checkGoTest := c.checkGoTest || c.saveSeeds
+	if checkGoTest && !isReference(suite) {
+		return nil, fmt.Errorf("mutants: -quick and -save are only for the labs' references: lab "+
+			"builds %s with stalls and a seeded runtime, unlike go test", suite.Name)
+	}
+
+	needsTraces := c.shrink || c.verbose || c.checkHints
+	if !needsTraces {
+		suite.Binary.Traces = os.DevNull
+	}
+	seeds := c.seeds
+	if c.foreign && !isFlagSet(c.flags, "seeds") {
+		seeds = maxDefaultSeeds(suite)
+	}
+
+	// The scenarios that are not expected to kill a mutant get a tenth of the seeds, rounded up.
+	tester := suite.Tester(ws)
+	tester.Budget = seeds
+	tester.Others = (seeds + 9) / 10
+	tester.Jobs = c.jobs
+	if c.shrink {
+		tester.Shrink = &testbin.ShrinkOptions{Budget: c.shrinkBudget, Dir: suite.Binary.Traces}
+	}
+	if checkGoTest {
+		tester.Quick = suite.Scenarios
+	}
+	return &tester, nil
+}
+
+// maxDefaultSeeds returns the largest number of seeds that "go test" runs for any scenario of the
+// suite. "go test" skips the scenarios that stall goroutines.
+func maxDefaultSeeds(suite *workspace.Built) int {
 	seeds := 1
-	for _, sc := range o.Scenarios {
-		if !mutants.AboutStalls(sc) { // which go test skips
-			seeds = max(seeds, sc.Seeds)
+	for _, scenario := range suite.Scenarios {
+		if !mutants.AboutStalls(scenario) {
+			seeds = max(seeds, scenario.Seeds)
 		}
 	}
 	return seeds
 }
 
-// matchingMutants returns the suite's mutants whose file or name matches.
-func matchingMutants(o *workspace.Built, chosen *regexp.Regexp) ([]*mutants.Mutant, error) {
-	all, err := mutants.Load(o.Mutants())
-	if err != nil {
-		return nil, err
-	}
-	return slices.DeleteFunc(all, func(m *mutants.Mutant) bool {
-		return !chosen.MatchString(m.File) && !chosen.MatchString(m.Name)
-	}), nil
-}
-
-// testMutants runs the suite against mutants and shows the progress.
-func testMutants(ctx context.Context, ws *workspace.Workspace, o *workspace.Built,
-	all []*mutants.Mutant, seeds, jobs int, shrink *testbin.ShrinkOptions, quick bool) (
-	*mutantReport, error) {
+// testWithProgress tests the selected mutants, and prints a line as each one finishes. After an
+// interrupt, the verdicts of the unfinished mutants are nil.
+func testWithProgress(ctx context.Context, tester *mutants.Tester, suiteName string,
+	selected []*mutants.Mutant, out screen.Screen) ([]*mutants.Verdict, error) {
+	var finished, killed atomic.Int64
 	start := time.Now()
-	var done, killed atomic.Int64
-	meter := progress.Start(ws.Out, func(int) string {
-		return fmt.Sprintf("%s: %d/%d mutants tried, %d killed · %s", o.Name, done.Load(),
-			len(all), killed.Load(), number.Clock(time.Since(start)))
+	meter := progress.Start(out, func(int) string {
+		return fmt.Sprintf("%s: %d/%d mutants tried, %d killed · %s", suiteName, finished.Load(),
+			len(selected), killed.Load(), number.Clock(time.Since(start)))
 	})
-	tester := o.Tester(ws)
-	tester.Budget = seeds
-	tester.Others = (seeds + 9) / 10
-	tester.Jobs = jobs
-	tester.Shrink = shrink
-	if quick {
-		tester.Quick = o.Scenarios
-	}
-	tester.Done = func(v *mutants.Verdict) {
-		done.Add(1)
-		if v.Killed() {
+	defer meter.Stop()
+
+	tester.Done = func(verdict *mutants.Verdict) {
+		finished.Add(1)
+		if verdict.Killed() {
 			killed.Add(1)
 		}
-		status := statusOf(v)
-		meter.Say("%s %s: %s, %s", ws.Out.Paint(status.Style, status.word), v.Mutant.Name,
-			status.Text, number.Seconds(v.Took))
+		meter.Say("%s", formatMutantVerdict(out, verdict))
 	}
-	verdicts, err := tester.Test(ctx, all)
-	meter.Stop()
-	return &mutantReport{suite: o.Name, mutants: all, verdicts: verdicts,
-		took: time.Since(start)}, err
+	return tester.Test(ctx, selected)
 }

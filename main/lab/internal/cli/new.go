@@ -19,56 +19,150 @@ import (
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/explain/report"
-	"6.824/main/lab/internal/lang/zh"
 	"6.824/main/lab/internal/learn/handout"
 	"6.824/main/lab/internal/learn/skeleton"
 )
 
-// newCmd starts a module for a lab of one's own.
-func newCmd(f *flag.FlagSet) action {
-	chosen := languageFlag(f)
-	update := f.Bool("update", false,
+// newModuleCommand implements "lab new", which creates a Go module in which a learner solves a
+// lab. The module gets the assignment, starter code, and a copy of the parts of this library that
+// its tests need.
+type newModuleCommand struct {
+	update      bool
+	baseModule  string // the module with the learner's earlier lab to build on, or ""
+	resolveLang languageResolver
+
+	// Set by run.
+	lang words.Language
+	out  screen.Screen
+}
+
+// defineNew defines the flags of "lab new" and returns its action.
+func defineNew(flags *flag.FlagSet) action {
+	c := &newModuleCommand{resolveLang: defineLanguageFlag(flags)}
+	flags.BoolVar(&c.update, "update", false,
 		"give a module that lab new has begun the library of this lab, and leave its code alone")
-	from := f.String("from", "", "build on your earlier lab in the module `DIR` instead of our "+
-		"solution; with -update, copy it again")
-	return func(ctx context.Context, args []string, out screen.Screen) error {
-		lang, err := chosen()
-		if err != nil {
-			return err
-		}
-		if lang == "" && *from != "" {
-			lang, _ = skeleton.LanguageOf(*from) // English, if it has none
-		}
-		out.Words = zh.For(lang)
-		if *update {
-			return updateModule(ctx, args, *from, lang, out)
-		}
-		if len(args) == 0 {
-			printPath(out, lang)
-			return nil
-		} else if len(args) != 2 {
-			return needs("a new directory, as in: lab new raft1 ../myraft")
-		}
-		lab, dir := args[0], args[1]
-		if known := skeleton.Choices(); !slices.Contains(known, lab) {
-			return suggest.Unknown("lab", lab, known)
-		}
-		if err := writeModule(ctx, lab, dir, *from, out, func(kit string) error {
-			return handout.Begin(ctx, kit, lab, dir, lang)
-		}); err != nil {
-			return err
-		}
-		if _, err := os.Stat(filepath.Join(dir, skeleton.OldPage)); err == nil {
-			fmt.Fprintln(out, out.Say("Your README.md is now %s.", skeleton.OldPage))
-		}
-		welcome(out, lab, dir, lang)
+	flags.StringVar(&c.baseModule, "from", "",
+		"build on your earlier lab in the module `DIR` instead of our solution; "+
+			"with -update, copy it again")
+	return c.run
+}
+
+// run creates or updates a module. Without arguments, it lists the labs.
+func (c *newModuleCommand) run(ctx context.Context, args []string, out screen.Screen) error {
+	lang, err := c.resolveLang()
+	if err != nil {
+		return err
+	}
+	if lang == "" && c.baseModule != "" {
+		lang, _ = skeleton.LanguageOf(c.baseModule) // Without a valid setting, use English.
+	}
+	c.lang = lang
+	c.out = localize(out, lang)
+
+	switch {
+	case c.update:
+		return c.updateModule(ctx, args)
+	case len(args) == 0:
+		c.printCurriculum()
 		return nil
+	case len(args) == 2:
+		return c.createModule(ctx, args[0], args[1])
+	default:
+		return missingArgError("a new directory, as in: lab new raft1 ../myraft")
 	}
 }
 
-// printPath lists the labs in their order.
-func printPath(out screen.Screen, lang words.Language) {
-	fmt.Fprintln(out, out.Say(`The labs in order. If you do only one, do Raft.
+// createModule creates the module for lab in dir.
+func (c *newModuleCommand) createModule(ctx context.Context, lab, dir string) error {
+	if known := skeleton.Choices(); !slices.Contains(known, lab) {
+		return suggest.Unknown("lab", lab, known)
+	}
+	if err := c.writeModule(ctx, lab, dir); err != nil {
+		return err
+	}
+
+	if _, err := os.Stat(filepath.Join(dir, skeleton.OldPage)); err == nil {
+		fmt.Fprintln(c.out, c.out.Say("Your README.md is now %s.", skeleton.OldPage))
+	}
+	c.printModuleContents(lab, dir)
+	c.printFirstCommands(dir)
+	return nil
+}
+
+// updateModule implements -update. It replaces the copy of the library in the module that contains
+// the directory args[0], or the working directory if args is empty.
+func (c *newModuleCommand) updateModule(ctx context.Context, args []string) error {
+	if len(args) > 1 {
+		return errors.New("new: -update takes only the directory of the module")
+	}
+	dir := cmp.Or(optionalOperand(args), ".")
+	module := course.ModuleAround(dir)
+	lab := ""
+	if module != "" && home.IsDir(dir) {
+		lab = skeleton.ChoiceOf(module)
+	}
+	if lab == "" {
+		return fmt.Errorf("new: %s is not in a module that lab new has begun", dir)
+	}
+
+	if err := c.writeModule(ctx, lab, module); err != nil {
+		return fmt.Errorf("new: %w", err)
+	}
+	fmt.Fprint(c.out, skeleton.Carried(c.lang, handout.Given(lab)))
+	return nil
+}
+
+// writeModule creates or updates the files of the module in dir. With -from, it also copies the
+// learner's earlier labs into the module.
+func (c *newModuleCommand) writeModule(ctx context.Context, lab, dir string) error {
+	if c.baseModule == "" {
+		return c.copyLibrary(ctx, lab, dir)
+	}
+	out := c.out
+	translate := func(err error) error { return errors.New(out.Say("%v", err)) }
+
+	// Read the earlier labs first, so that nothing is written if they do not fit.
+	earlier, err := handout.ReadEarlier(c.baseModule, lab, dir)
+	if err != nil {
+		return translate(err)
+	}
+	if err := c.copyLibrary(ctx, lab, dir); err != nil {
+		return translate(err)
+	}
+	if err := earlier.CopyTo(dir); err != nil {
+		return translate(err)
+	}
+
+	if labs := earlier.Labs(); len(labs) > 0 {
+		fmt.Fprintln(out, out.Say("Your code builds on a copy of your %s, in the folder earlier.",
+			strings.Join(labs, ", ")))
+	}
+	for _, keptDir := range earlier.Kept {
+		fmt.Fprintln(out, out.Say("%s stays as it is.\nThe code in %s differs, and may be older. "+
+			"To take it, delete that folder first.", keptDir, c.baseModule))
+	}
+	return handout.Require(ctx, dir)
+}
+
+// copyLibrary copies the library into the module in dir. Without -update, it also writes the
+// assignment and the starter code.
+func (c *newModuleCommand) copyLibrary(ctx context.Context, lab, dir string) error {
+	meter := progress.Doing(c.out, c.out.Say("copying what the lab needs of the library"))
+	defer meter.Stop()
+
+	libraryRoot, err := home.Find(ctx)
+	if err != nil {
+		return err
+	}
+	if c.update {
+		return handout.Update(ctx, libraryRoot, lab, dir)
+	}
+	return handout.Begin(ctx, libraryRoot, lab, dir, c.lang)
+}
+
+// printCurriculum lists the labs in the recommended order.
+func (c *newModuleCommand) printCurriculum() {
+	fmt.Fprintln(c.out, c.out.Say(`The labs in order. If you do only one, do Raft.
 
   1  mr        MapReduce
   2  kvsrv     a store on one server
@@ -81,98 +175,45 @@ func printPath(out screen.Screen, lang words.Language) {
 
 With the course's API of 2022, in place of 2 to 7: raft, kvraft, shardctrler, shardkv.
 For a protocol of your own: protocol.`))
-	first := "lab new raft1 ../myraft"
-	if lang == words.Chinese {
-		first += " -lang zh"
+
+	example := "lab new raft1 ../myraft"
+	if c.lang == words.Chinese {
+		example += " -lang zh"
 	}
-	fmt.Fprintf(out, "\n    %s\n", out.Pasteable(first))
+	fmt.Fprintf(c.out, "\n    %s\n", c.out.Pasteable(example))
 }
 
-// writeModule is [withLibrary], and then makes the module build on the one in from, unless that is
-// "".
-func writeModule(ctx context.Context, lab, module, from string, out screen.Screen,
-	write func(kit string) error) error {
-	if from == "" {
-		return withLibrary(ctx, out, write)
-	}
-	earlier, err := handout.ReadEarlier(from, lab, module)
-	if err == nil {
-		err = withLibrary(ctx, out, write)
-	}
-	if err == nil {
-		err = earlier.CopyTo(module)
-	}
-	if err != nil {
-		return errors.New(out.Say("%v", err))
-	}
-	if labs := earlier.Labs(); len(labs) > 0 {
-		fmt.Fprintln(out, out.Say("Your code builds on a copy of your %s, in the folder earlier.",
-			strings.Join(labs, ", ")))
-	}
-	for _, dir := range earlier.Kept {
-		fmt.Fprintln(out, out.Say("%s stays as it is.\nThe code in %s differs, and may be older. "+
-			"To take it, delete that folder first.", dir, from))
-	}
-	return handout.Require(ctx, module)
-}
-
-// withLibrary calls write with the folder of the library, under a progress line.
-func withLibrary(ctx context.Context, out screen.Screen, write func(kit string) error) error {
-	defer progress.Doing(out, out.Say("copying what the lab needs of the library")).Stop()
-	kit, err := home.Find(ctx)
-	if err != nil {
-		return err
-	}
-	return write(kit)
-}
-
-// inOwnProtocol reports whether a folder is in a module from lab new protocol.
-func inOwnProtocol(dir string) bool {
-	module := course.ModuleAround(dir)
-	return module != "" && skeleton.ChoiceOf(module) == skeleton.Protocol
-}
-
-// welcome says what a new module has, and what to type first.
-func welcome(out screen.Screen, lab, dir string, lang words.Language) {
-	run := "lab run"
-	if out.Lab != "" && out.Lab != "lab" { // a path or go run, which may not work over there
-		run = "go tool lab run"
-	}
+// printModuleContents describes the new module in dir, and lists the parts of its assignment.
+func (c *newModuleCommand) printModuleContents(lab, dir string) {
+	out := c.out
 	if lab == skeleton.Protocol {
-		fmt.Fprintf(out, "%s%s\n\n    cd %s\n    %s\n", skeleton.Carried(lang, nil),
-			screen.Wrap(skeleton.Texts.Say(lang, "skeleton.protocol"), report.Width, "\n"),
-			shell.Path(dir), run)
+		introduction := skeleton.Texts.Say(c.lang, "skeleton.protocol")
+		fmt.Fprint(out, skeleton.Carried(c.lang, nil))
+		fmt.Fprintln(out, screen.Wrap(introduction, report.Width, "\n"))
 		return
 	}
-	fmt.Fprintf(out, "%s\n\n",
-		skeleton.Texts.Say(lang, "skeleton.written", "file", filepath.Join(dir, skeleton.Page)))
-	for _, part := range skeleton.Parts(lab, lang) {
+
+	readme := filepath.Join(dir, skeleton.Page)
+	fmt.Fprintf(out, "%s\n\n", skeleton.Texts.Say(c.lang, "skeleton.written", "file", readme))
+	for _, part := range skeleton.Parts(lab, c.lang) {
 		fmt.Fprintf(out, "    %-11s %s\n", part.As, part.Title)
 	}
-	fmt.Fprintf(out, "\n%s\n%s\n\n    cd %s\n    %s\n", skeleton.Carried(lang, handout.Given(lab)),
-		skeleton.Texts.Say(lang, "skeleton.go"), shell.Path(dir), run)
+	fmt.Fprintf(out, "\n%s\n", skeleton.Carried(c.lang, handout.Given(lab)))
+	fmt.Fprintln(out, skeleton.Texts.Say(c.lang, "skeleton.go"))
 }
 
-// updateModule is lab new -update.
-func updateModule(ctx context.Context, args []string, from string, lang words.Language,
-	out screen.Screen) error {
-	if len(args) > 1 {
-		return errors.New("new: -update takes only the directory of the module")
+// printFirstCommands prints the commands that run the tests of the new module in dir.
+func (c *newModuleCommand) printFirstCommands(dir string) {
+	// If the user started lab with a path or with "go run", that may not work inside the module.
+	command := "lab run"
+	if c.out.Lab != "" && c.out.Lab != "lab" {
+		command = "go tool lab run"
 	}
-	dir := cmp.Or(strings.Join(args, ""), ".")
+	fmt.Fprintf(c.out, "\n    cd %s\n    %s\n", shell.Path(dir), command)
+}
+
+// inProtocolModule reports whether dir is inside a module that "lab new protocol" created.
+func inProtocolModule(dir string) bool {
 	module := course.ModuleAround(dir)
-	lab := ""
-	if module != "" && home.IsDir(dir) {
-		lab = skeleton.ChoiceOf(module)
-	}
-	if lab == "" {
-		return fmt.Errorf("new: %s is not in a module that lab new has begun", dir)
-	}
-	if err := writeModule(ctx, lab, module, from, out, func(kit string) error {
-		return handout.Update(ctx, kit, lab, module)
-	}); err != nil {
-		return fmt.Errorf("new: %w", err)
-	}
-	fmt.Fprint(out, skeleton.Carried(lang, handout.Given(lab)))
-	return nil
+	return module != "" && skeleton.ChoiceOf(module) == skeleton.Protocol
 }

@@ -59,13 +59,14 @@ func TestEarlierExportsInTheClassAreReplaced(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			require.NoError(t, os.WriteFile("roster", []byte(roster), 0o644))
-			o := gradeOptions{class: ".", gradescope: "e", exports: exports{csv: "a", junit: "b",
-				html: "c", upload: "d", rosterFile: "roster"}}
+			o := gradeCommand{gradeOptions: gradeOptions{classPath: ".", gradescopeFile: "e",
+				exporter: gradeExporter{csvFile: "a", junitFile: "b",
+					htmlFile: "c", uploadFile: "d", rosterFile: "roster"}}}
 			require.NoError(t, o.checkFiles())
 			book := grade.Gradebook{
 				Reports: []*grade.Report{{Submission: "ann", Lab: "raft", Of: 1}}}
-			o.exports.assign(&book)
-			require.NoError(t, o.exports.write(book, io.Discard))
+			o.exporter.matchStudents(&book)
+			require.NoError(t, o.exporter.writeFiles(book, io.Discard))
 			require.NoError(t, atomicfile.Replace("e", gradescope.ResultsOf(book, "", nil).Write))
 			require.NoError(t, o.checkFiles())
 

@@ -151,7 +151,7 @@ func TestOwnRaftInTrouble(t *testing.T) {
 
 func TestPlainPlayOpensTheFrontPage(t *testing.T) {
 	for want, own := range map[string]bool{"": false, site.Page + "#lab=raft": true} {
-		_, page, err := firstPage(nil, own)
+		_, page, err := resolveStartPage(nil, own)
 		require.NoError(t, err)
 		require.Equal(t, want, page)
 	}
@@ -162,7 +162,7 @@ func TestPlayAnswersOnlyAsLoopback(t *testing.T) {
 	require.NoError(t, err)
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
-	go func() { ended <- serveLocally(ctx, listener, site.Files{"index.html": []byte("front")}) }()
+	go func() { ended <- serveLoopback(ctx, listener, site.Files{"index.html": []byte("front")}) }()
 	address := listener.Addr().String()
 	client := &http.Client{Transport: &http.Transport{}} // without a proxy
 	for host, want := range map[string]int{

@@ -14,176 +14,196 @@ import (
 	"6.824/main/lab/internal/workspace"
 )
 
-// runOptions are the flags of lab run.
+// runOptions holds the flags of "lab run". [runOptions.define] describes each flag.
 type runOptions struct {
-	listFaults bool // -inject help
+	// What to test, and in which mode.
+	subject      workspace.Subject
+	race         bool
+	stalls       bool
+	useProcesses bool
+	compare      bool
+	listFaults   bool // set by "-inject help"
 
-	what            workspace.Subject // -code, -year, -own and -reference
-	race, stalls    bool
-	processes       bool
-	comparing       bool
-	seed            int64
-	seeds           int
-	limit           time.Duration // -for
-	jobs, failures  int
-	failFast        bool
-	patience        time.Duration
-	shardOf, result string
-	shrink, save    bool
-	budget          time.Duration
-	verbose         bool
-	hint            *hintFlags
+	// Which seeds to run, and when to stop.
+	seeds       seedRange
+	timeLimit   time.Duration
+	jobs        int
+	maxFailures int
+	failFast    bool
+	hangTimeout time.Duration
+	shardSpec   string
 
-	// These are set by check.
-	share           sweep.Share
-	hasBudget       bool // -budget is given
-	allowsProcesses bool // no flag prevents lab from choosing real processes for a MapReduce
+	// How to report the results.
+	resultFile   string
+	shrink       bool
+	shrinkBudget time.Duration
+	saveCases    bool
+	verbose      bool
+	hints        *hintFlags
+
+	// Set by validate.
+	share             sweep.Share // the parsed shardSpec
+	hasExplicitBudget bool        // whether -budget is on the command line
+	allowsFallback    bool        // whether all flags on the command line are in fallbackFlags
 }
 
-// The flags of lab run that go with real processes. If lab itself chooses real processes, it also
-// ignores the flags that only say how much to simulate and how to report a failed seed.
-const (
-	processFlags  = "code race processes v"
-	fallBackFlags = processFlags +
-		" jobs seeds failures failfast patience shrink budget hints lang"
+var (
+	// compareFlags lists the flags that may be combined with -compare.
+	compareFlags = []string{"compare", "code", "year", "seed", "seeds", "jobs", "patience", "lang"}
+
+	// processFlags lists the flags that may be combined with -processes.
+	processFlags = []string{"processes", "code", "race", "v"}
+
+	// fallbackFlags lists the flags with which lab may switch to real processes on its own, if a
+	// MapReduce cannot be simulated. The additional flags only tune the simulation and its
+	// reports, so it is safe to ignore them.
+	fallbackFlags = slices.Concat(processFlags, []string{
+		"jobs", "seeds", "failures", "failfast", "patience", "shrink", "budget", "hints", "lang",
+	})
 )
 
-// compareFlags are the flags of lab run that go with -compare.
-const compareFlags = "compare code year seed seeds jobs patience lang"
-
-// declare declares the flags.
-func (o *runOptions) declare(f *flag.FlagSet) {
-	f.IntVar(&o.seeds, "seeds", 0,
-		"run `N` seeds of each scenario (default: the scenario's own number)")
-	f.Int64Var(&o.seed, "seed", 0,
-		"start with seed `S`; without -seeds, run only this one (default 1)")
-	f.DurationVar(&o.limit, "for", 0,
-		"run what failed last time, then new seeds, until `TIME` is over: 10m, say")
-	f.BoolVar(&o.race, "race", goenv.Read().Race(),
+// define defines the flags of "lab run".
+func (o *runOptions) define(flags *flag.FlagSet) {
+	flags.StringVar(&o.subject.Code, "code", "", codeUsage)
+	flags.IntVar(&o.subject.Year, "year", 0,
+		"use the tests and parts of the course's `YEAR` (default: the code's own)")
+	flags.BoolVar(&o.subject.Own, "own", false,
+		"run the tests of your repository of the course instead of our suites")
+	flags.BoolVar(&o.subject.Reference, "reference", false,
+		"test our reference, even from a folder of your code")
+	flags.Func("without", "do without these `PIECES` of the lab, as an earlier part does: "+
+		"log,persistence,snapshots", o.parseWithout)
+	flags.Func("inject", "add these `FAULTS` to each scenario, such as drop=30%,crash=1s or "+
+		"swarm; help lists them", o.parseInject)
+	flags.BoolVar(&o.race, "race", goenv.Read().Race(),
 		"enable the race detector, and add the scenarios TestDataRaces*")
-	f.IntVar(&o.jobs, "jobs", cores(), "run `N` processes at a time, on one core each")
-	f.IntVar(&o.failures, "failures", 10, "stop a scenario after `K` failures; 0 means never")
-	f.BoolVar(&o.failFast, "failfast", false, "stop all scenarios at the first failure")
-	f.DurationVar(&o.patience, "patience", 0,
+	flags.BoolVar(&o.stalls, "stalls", false,
+		"let goroutines stall also in our references, and in the tests of -own")
+	flags.BoolVar(&o.useProcesses, "processes", false,
+		"run your MapReduce as real processes, not in the simulator")
+	flags.BoolVar(&o.compare, "compare", false,
+		"measure your code beside our small and full solutions, on the same seeds")
+
+	flags.IntVar(&o.seeds.count, "seeds", 0,
+		"run `N` seeds of each scenario (default: the scenario's own number)")
+	flags.Int64Var(&o.seeds.first, "seed", 0,
+		"start with seed `S`; without -seeds, run only this one (default 1)")
+	flags.DurationVar(&o.timeLimit, "for", 0,
+		"run what failed last time, then new seeds, until `TIME` is over: 10m, say")
+	flags.IntVar(&o.jobs, "jobs", defaultJobs(), "run `N` processes at a time, on one core each")
+	flags.IntVar(&o.maxFailures, "failures", 10,
+		"stop a scenario after `K` failures; 0 means never")
+	flags.BoolVar(&o.failFast, "failfast", false, "stop all scenarios at the first failure")
+	flags.DurationVar(&o.hangTimeout, "patience", 0,
 		"cut off a seed whose virtual time stands still for this CPU time, and scale the bound "+
 			"on a whole seed with it (default 10s for your lab without -race, else 30s)")
-	f.StringVar(&o.shardOf, "shard", "",
-		"run only share `I/N` of the seeds, 1/4 to 4/4 say; "+
-			"env takes the share from the job array")
-	f.StringVar(&o.result, "result", "",
+	flags.StringVar(&o.shardSpec, "shard", "",
+		"run only share `I/N` of the seeds, 1/4 to 4/4 say; env takes the share from the job array")
+
+	flags.StringVar(&o.resultFile, "result", "",
 		"write the results to `FILE`, for lab merge; a second start continues an interrupted run")
-	f.BoolVar(&o.shrink, "shrink", true, "shrink the failures that are printed in full")
-	f.DurationVar(&o.budget, "budget", time.Minute,
+	flags.BoolVar(&o.shrink, "shrink", true, "shrink the failures that are printed in full")
+	flags.DurationVar(&o.shrinkBudget, "budget", time.Minute,
 		"spend at most this wall time on shrinking a failure; "+
 			"the default is 5s without -v or -save, and else 20s if lab has stopped the run early")
-	f.BoolVar(&o.save, "save", false,
+	flags.BoolVar(&o.saveCases, "save", false,
 		"save shrunk failures in the suite's testdata/regressions, which go test runs first")
-	f.BoolVar(&o.verbose, "v", false,
+	flags.BoolVar(&o.verbose, "v", false,
 		"print a row for each scenario, and if seeds fail up to three whole reports")
-	o.hint = newHintFlags(f)
-	f.StringVar(&o.what.Code, "code", "", codeUsage)
-	f.IntVar(&o.what.Year, "year", 0,
-		"use the tests and parts of the course's `YEAR` (default: the code's own)")
-	f.Func("without", "do without these `PIECES` of the lab, as an earlier part does: "+
-		"log,persistence,snapshots", o.leaveOut)
-	f.Func("inject", "add these `FAULTS` to each scenario, such as drop=30%,crash=1s or swarm; "+
-		"help lists them", o.inject)
-	f.BoolVar(&o.what.Own, "own", false,
-		"run the tests of your repository of the course instead of our suites")
-	f.BoolVar(&o.comparing, "compare", false,
-		"measure your code beside our small and full solutions, on the same seeds")
-	f.BoolVar(&o.processes, "processes", false,
-		"run your MapReduce as real processes, not in the simulator")
-	f.BoolVar(&o.what.Reference, "reference", false,
-		"test our reference, even from a folder of your code")
-	f.BoolVar(&o.stalls, "stalls", false,
-		"let goroutines stall also in our references, and in the tests of -own")
+	o.hints = defineHintFlags(flags)
 }
 
-// inject parses the value of -inject.
-func (o *runOptions) inject(faults string) error {
-	if faults == "help" {
+// parseInject parses the value of -inject, such as "drop=30%,crash=1s" or "help".
+func (o *runOptions) parseInject(value string) error {
+	if value == "help" {
 		o.listFaults = true
 		return nil
 	}
-	return o.what.Added.Set(faults)
+	return o.subject.Added.Set(value)
 }
 
-// leaveOut parses the value of -without.
-func (o *runOptions) leaveOut(pieces string) error {
-	for piece := range strings.SplitSeq(pieces, ",") {
-		if !slices.Contains(contract.Parts(), contract.Part(piece)) {
+// parseWithout parses the value of -without, such as "persistence,snapshots".
+func (o *runOptions) parseWithout(value string) error {
+	for name := range strings.SplitSeq(value, ",") {
+		feature := contract.Part(name)
+		if !slices.Contains(contract.Parts(), feature) {
 			return fmt.Errorf("the pieces are %q", contract.Parts())
 		}
-		o.what.Without = append(o.what.Without, contract.Part(piece))
+		o.subject.Without = append(o.subject.Without, feature)
 	}
 	return nil
 }
 
-// check returns an error if a parsed flag has a bad value, or does not go with another.
-func (o *runOptions) check(f *flag.FlagSet) (err error) {
-	if err := positive(f, "seeds", "seed", "jobs"); err != nil {
+// validate checks the parsed flags, and sets the fields that are derived from them.
+func (o *runOptions) validate(flags *flag.FlagSet) error {
+	if err := requirePositive(flags, "seeds", "seed", "jobs"); err != nil {
 		return err
 	}
-	if o.what.Own && !o.what.Added.IsZero() {
+	if o.subject.Own && !o.subject.Added.IsZero() {
 		return errors.New("run: -inject does not go with -own, whose tests have their own network")
 	}
-	if o.failures < 0 {
+	if o.maxFailures < 0 {
 		return errors.New("run: -failures must be 0 or more")
 	}
-	if o.patience < 0 || (o.patience > 0 && o.patience < time.Second) {
+	if o.hangTimeout != 0 && o.hangTimeout < time.Second {
 		return errors.New("run: -patience must be 1s or more")
 	}
-	if err := o.hint.check(f); err != nil {
+	if err := o.hints.validate(flags); err != nil {
 		return err
 	}
-	if o.share, err = shareOf(o.shardOf); err != nil {
+	share, err := parseShardFlag(o.shardSpec)
+	if err != nil {
 		return fmt.Errorf("run: %w", err)
 	}
-	if err := checkBudget("run", o.budget); err != nil {
-		return err
+	if o.shrinkBudget <= 0 {
+		return errors.New("run: -budget must be positive")
 	}
-	if o.result != "" {
-		if err := sweep.Check(o.result); err != nil {
+	if o.resultFile != "" {
+		if err := sweep.Check(o.resultFile); err != nil {
 			return fmt.Errorf("run: -result: %w", err)
 		}
 	}
-	if err := checkFor(f, o.limit); err != nil {
+	if err := o.validateModes(flags); err != nil {
 		return err
 	}
-	if other := flagBeyond(f, processFlags); other != "" && o.processes {
-		return fmt.Errorf("run: -processes does not go with -%s", other)
-	}
-	if other := flagBeyond(f, compareFlags); other != "" && o.comparing {
-		return fmt.Errorf("run: -compare does not go with -%s", other)
-	}
-	f.Visit(func(given *flag.Flag) { o.hasBudget = o.hasBudget || given.Name == "budget" })
-	o.allowsProcesses = flagBeyond(f, fallBackFlags) == ""
+
+	o.share = share
+	o.hasExplicitBudget = isFlagSet(flags, "budget")
+	o.allowsFallback = findFlagNotIn(flags, fallbackFlags) == ""
 	return nil
 }
 
-// fixedSeeds reports whether the run must keep to its plan, so that its results can be merged.
-func (o *runOptions) fixedSeeds() bool { return o.shardOf != "" || o.result != "" }
-
-// checkFor returns an error if -for is given, and is not positive or does not fit the other flags.
-func checkFor(f *flag.FlagSet, limit time.Duration) (err error) {
-	f.Visit(func(given *flag.Flag) {
-		switch name := given.Name; {
-		case name == "for" && limit <= 0:
-			err = errors.New("run: -for must be a time above 0, such as 10m")
-		case limit > 0 && (name == "shard" || name == "result"):
-			err = fmt.Errorf("run: -%s needs a fixed set of seeds: use -seeds, not -for", name)
+// validateModes checks -for, -processes and -compare, each of which excludes some other flags.
+func (o *runOptions) validateModes(flags *flag.FlagSet) error {
+	if isFlagSet(flags, "for") {
+		if o.timeLimit <= 0 {
+			return errors.New("run: -for must be a time above 0, such as 10m")
 		}
-	})
-	return err
+		if other := findFlag(flags, "shard", "result"); other != "" {
+			return fmt.Errorf("run: -%s needs a fixed set of seeds: use -seeds, not -for", other)
+		}
+	}
+	if other := findFlagNotIn(flags, processFlags); o.useProcesses && other != "" {
+		return fmt.Errorf("run: -processes does not go with -%s", other)
+	}
+	if other := findFlagNotIn(flags, compareFlags); o.compare && other != "" {
+		return fmt.Errorf("run: -compare does not go with -%s", other)
+	}
+	return nil
 }
 
-// flagBeyond returns a flag that is given but not among some names, "" if there is none.
-func flagBeyond(f *flag.FlagSet, names string) (other string) {
-	f.Visit(func(given *flag.Flag) {
-		if !slices.Contains(strings.Fields(names), given.Name) {
-			other = given.Name
-		}
-	})
-	return other
+// hasCustomSeeds reports whether -seed, -seeds or -for replaces the scenarios' default seeds.
+func (o *runOptions) hasCustomSeeds() bool {
+	return o.seeds.first != 0 || o.seeds.count != 0 || o.timeLimit != 0
+}
+
+// isMergeable reports whether the results may later be merged with those of other shards. Such a
+// run must not add seeds to its plan.
+func (o *runOptions) isMergeable() bool {
+	return o.shardSpec != "" || o.resultFile != ""
+}
+
+// altersScenarios reports whether -without or -inject changes what the scenarios do.
+func (o *runOptions) altersScenarios() bool {
+	return o.subject.Without != nil || !o.subject.Added.IsZero()
 }

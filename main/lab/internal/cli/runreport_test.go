@@ -22,12 +22,13 @@ func TestSlowCodeGetsLessEffortUnlessTheUserSetsABudget(t *testing.T) {
 		{"-v", false, true, 20 * time.Second, 1},
 		{"-budget=1m", true, true, time.Minute, 4},
 	} {
-		r := seedRun{shard: &shard{hung: c.hung}, tallies: []*runner.Tally{{Overtime: c.overtime}}}
+		r := runCommand{shard: &shard{stoppedByHangs: c.hung},
+			tallies: []*runner.Tally{{Overtime: c.overtime}}}
 		f := flag.NewFlagSet("run", flag.ContinueOnError)
-		r.declare(f)
+		r.define(f)
 		require.NoError(t, f.Parse([]string{"-jobs=4", c.flag}))
-		require.NoError(t, r.check(f))
-		budget, jobs := r.effort()
+		require.NoError(t, r.validate(f))
+		budget, jobs := r.investigationLimits()
 		require.Equal(t, c.budget, budget, c)
 		require.Equal(t, c.jobs, jobs, c)
 	}

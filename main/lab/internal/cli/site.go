@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -21,27 +20,27 @@ import (
 	"6.824/main/lab/internal/play/catalog"
 )
 
-// siteCmd writes the playground, the assignments and the tours as static files.
-func siteCmd(f *flag.FlagSet) action {
-	dir := f.String("o", "", "write the files to `DIR`")
-	tours := f.Bool("tours", true, "record the tours and the table, which takes minutes")
-	language := words.Flag(f)
+// defineSite defines "lab site", which writes the playground, the assignments and the tours as
+// static files that any web host can serve.
+func defineSite(flags *flag.FlagSet) action {
+	dir := flags.String("o", "", "write the files to `DIR`")
+	withTours := flags.Bool("tours", true, "record the tours and the table, which takes minutes")
+	resolveLang := words.Flag(flags)
+
 	return func(ctx context.Context, _ []string, out screen.Screen) error {
-		lang, err := language()
+		lang, err := resolveLang()
 		if err != nil {
 			return err
 		}
 		if *dir == "" {
-			return needs("a directory")
+			return missingArgError("a directory")
 		}
-		err = cmp.Or(site.CheckDir(*dir), labpages.CheckDir(*dir)) // before minutes of work
-		if err == nil {
-			err = os.MkdirAll(*dir, 0o755)
-		}
-		if err != nil {
+		// The build takes minutes, so check the directory first.
+		if err := createSiteDir(*dir); err != nil {
 			return fmt.Errorf("site: -o: %w", err)
 		}
-		files, err := buildSite(ctx, *tours, lang, out)
+
+		files, err := buildSite(ctx, *withTours, lang, out)
 		if err != nil {
 			return err
 		}
@@ -53,70 +52,104 @@ func siteCmd(f *flag.FlagSet) action {
 	}
 }
 
-// buildSite returns the site of the references, with or without the recorded pages.
-func buildSite(ctx context.Context, tours bool, lang words.Language,
+// createSiteDir creates dir if necessary. It returns an error if the site would overwrite pages in
+// dir that lab did not write.
+func createSiteDir(dir string) error {
+	if err := site.CheckDir(dir); err != nil {
+		return err
+	}
+	if err := labpages.CheckDir(dir); err != nil {
+		return err
+	}
+	return os.MkdirAll(dir, 0o755)
+}
+
+// buildSite returns all files of the site. If withTours is false, it leaves out the pages that are
+// made by recording test runs.
+func buildSite(ctx context.Context, withTours bool, lang words.Language,
 	out screen.Screen) (site.Files, error) {
-	m, err := newSiteMaker(ctx)
+	maker, err := newSiteMaker(ctx, lang)
 	if err != nil {
 		return nil, err
 	}
-	files, err := m.quickFiles(ctx, tours, lang)
+	files, err := maker.staticFiles(ctx, withTours)
 	if err != nil {
 		return nil, err
+	}
+
+	var recordedPages []string
+	if withTours {
+		recordedPages = slices.Sorted(maps.Keys(frontpage.Recorded()))
 	}
 	var jobs []*site.Job
-	for _, part := range slices.Sorted(maps.Keys(catalog.Parts)) {
-		jobs = append(jobs, m.program(ctx, part))
+	for _, name := range slices.Sorted(maps.Keys(catalog.Parts)) {
+		jobs = append(jobs, maker.programJob(ctx, name))
 	}
-	paths := map[string]string{site.Loader: site.Loader} // by their names in the store
-	if tours {
-		for _, path := range slices.Sorted(maps.Keys(frontpage.Recorded())) {
-			jobs = append(jobs, m.recorded(ctx, path, lang))
-			paths[path] = path
-		}
+	for _, path := range recordedPages {
+		jobs = append(jobs, maker.recordedPageJob(ctx, path))
 	}
-	if err := runJobs(jobs, files, out); err != nil {
+	if err := runSiteJobs(jobs, files, out); err != nil {
 		return nil, err
 	}
-	programs := map[string]string{}
-	for part := range catalog.Parts {
-		name := site.Program(part)
-		path := site.Versioned(part, files[name])
-		programs[part] = path
-		paths[name] = path
-		files[path] = files[name]
-		delete(files, name)
+	programPaths := addHashesToProgramPaths(files)
+
+	// A release archive includes a language-neutral site that an installed lab has built. The
+	// stamp lets "lab play" reuse the files of that site, if it has the same sources.
+	sourceID := home.SourceID()
+	if sourceID != "" && home.IsCached(maker.store.Root) && lang == "" {
+		files.Stamp(sourceID, listReusableFiles(programPaths, recordedPages))
 	}
-	if sources := home.SourceID(); sources != "" && home.IsCached(m.store.Root) && lang == "" {
-		files.Stamp(sources, paths) // as an archive carries it
-	}
-	files[site.Manifest], err = site.Describe(programs)
+
+	files[site.Manifest], err = site.Describe(programPaths)
 	return files, err
 }
 
-// runJobs runs one job after the other, and adds what they make to files.
-func runJobs(jobs []*site.Job, files site.Files, out screen.Screen) error {
-	var current atomic.Int64
-	reports := make([]site.Progress, len(jobs))
-	defer progress.Timed(out, func() []string {
+// runSiteJobs runs the jobs one after the other, and adds their output to files.
+func runSiteJobs(jobs []*site.Job, files site.Files, out screen.Screen) error {
+	var current atomic.Int64 // index of the running job
+	statuses := make([]site.Progress, len(jobs))
+	meter := progress.Timed(out, func() []string {
 		i := current.Load()
-		return []string{fmt.Sprintf("%s (%d of %d)", jobs[i].Name, i+1, len(jobs)),
-			reports[i].Step().Say(words.English)}
-	}).Stop()
+		title := fmt.Sprintf("%s (%d of %d)", jobs[i].Name, i+1, len(jobs))
+		return []string{title, statuses[i].Step().Say(words.English)}
+	})
+	defer meter.Stop()
+
 	for i, job := range jobs {
 		current.Store(int64(i))
-		made, err := job.Make(&reports[i])
+		output, err := job.Make(&statuses[i])
 		if err != nil {
 			return fmt.Errorf("%s: %w", job.Name, err)
 		}
-		maps.Copy(files, made)
+		maps.Copy(files, output)
 	}
 	return nil
 }
 
-// showProgress shows how far a job is, until the caller stops the meter.
-func showProgress(out screen.Screen, name string, p *site.Progress) *progress.Meter {
-	return progress.Timed(out, func() []string {
-		return []string{name, p.Step().Say(words.English)}
-	})
+// addHashesToProgramPaths renames each WebAssembly program in files to a path with a hash of its
+// content, so that browsers never use an outdated copy. It returns the new paths, keyed by the
+// name of the program.
+func addHashesToProgramPaths(files site.Files) map[string]string {
+	paths := map[string]string{}
+	for name := range catalog.Parts {
+		oldPath := site.Program(name)
+		newPath := site.Versioned(name, files[oldPath])
+		files[newPath] = files[oldPath]
+		delete(files, oldPath)
+		paths[name] = newPath
+	}
+	return paths
+}
+
+// listReusableFiles returns the files that "lab play" can take from a prebuilt site. It maps the
+// path under which "lab play" looks for each file to the file's path in the site.
+func listReusableFiles(programPaths map[string]string, recordedPages []string) map[string]string {
+	paths := map[string]string{site.Loader: site.Loader}
+	for name, hashedPath := range programPaths {
+		paths[site.Program(name)] = hashedPath
+	}
+	for _, path := range recordedPages {
+		paths[path] = path
+	}
+	return paths
 }

@@ -1,17 +1,10 @@
 package cli
 
 import (
-	"cmp"
 	"context"
-	"fmt"
-	"io"
 	"maps"
-	"os"
-	"os/exec"
-	"path/filepath"
 
 	"6.824/labrpc/labtest/words"
-	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/learn/frontpage"
 	"6.824/main/lab/internal/learn/labpages"
@@ -20,90 +13,113 @@ import (
 	"6.824/main/lab/internal/workspace"
 )
 
-// A siteMaker makes the files of the references' site, for lab play and lab site.
+// prebuiltSiteDir is the location of the site in a release archive, relative to the directory of
+// the lab executable.
+const prebuiltSiteDir = "../site"
+
+// A siteMaker makes the files of the web site for "lab play" and "lab site". There are three
+// kinds:
+//
+//   - Static files, such as the assignments, are available at once.
+//   - Programs are our reference solutions, compiled to WebAssembly for the playground.
+//   - Recorded pages, such as the tours, are made by running tests.
 type siteMaker struct {
-	store site.Store
-	// Programs and recorded pages share no compiled package, so a lab does not wait for a tour.
-	programs, recordings site.Queue
+	lang  words.Language
+	store site.Store // caches the programs and the recorded pages
+
+	// The jobs in a queue run one at a time, so that they do not compile the same packages twice.
+	// Programs and recorded pages share no compiled packages, so they need not wait for each
+	// other.
+	programQueue   site.Queue
+	recordingQueue site.Queue
 }
 
-// carriedSite is where an archive has its site, from the folder of lab.
-const carriedSite = "../site"
+// newSiteMaker locates lab's source tree, and the prebuilt site if there is one.
+func newSiteMaker(ctx context.Context, lang words.Language) (*siteMaker, error) {
+	prebuilt := site.ReadCarried(home.Beside(prebuiltSiteDir), home.SourceID())
 
-func newSiteMaker(ctx context.Context) (m *siteMaker, err error) {
-	m = &siteMaker{}
-	m.store.Carried = site.ReadCarried(home.Beside(carriedSite), home.SourceID())
-	if m.store.Carried != nil {
-		m.store.Root, err = home.Own() // without waiting for the go command
+	var root string
+	var err error
+	if prebuilt != nil {
+		root, err = home.Own() // Unlike Find, Own does not wait for the go command.
 	} else {
-		m.store.Root, err = home.Find(ctx)
+		root, err = home.Find(ctx)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return m, requireReferences(m.store.Root)
-}
-
-func requireReferences(root string) error {
-	err := home.RequireSolutions(root)
-	if lab := home.Handout(root); lab == "raft" || lab == "raft1" {
-		return fmt.Errorf("%w; lab play -code . plays with your Raft", err)
+	if err := requireReferences(root); err != nil {
+		return nil, err
 	}
-	return err
+	return &siteMaker{lang: lang, store: site.Store{Root: root, Carried: prebuilt}}, nil
 }
 
-// quickFiles returns the files that need no build, except for the manifest. tours says whether the
-// site has the recorded pages.
-func (m *siteMaker) quickFiles(ctx context.Context, tours bool, lang words.Language) (
-	site.Files, error) {
-	files, err := site.Playground(m.store.Root, catalog.Labs, lang)
+// staticFiles returns the files that need no build, except for the manifest. withTours says
+// whether they may link to the recorded pages.
+func (m *siteMaker) staticFiles(ctx context.Context, withTours bool) (site.Files, error) {
+	files, err := site.Playground(m.store.Root, catalog.Labs, m.lang)
 	if err != nil {
 		return nil, err
 	}
-	files[site.Loader] = m.store.Carried[site.Loader]
-	if files[site.Loader] == nil {
-		if files[site.Loader], err = site.ReadLoader(ctx, m.store.Root); err != nil {
-			return nil, err
-		}
+	files[site.Loader], err = m.readWasmLoader(ctx)
+	if err != nil {
+		return nil, err
 	}
-	assignments, err := labpages.All(m.store.Root, tours, lang)
+
+	assignments, err := labpages.All(m.store.Root, withTours, m.lang)
 	if err != nil {
 		return nil, err
 	}
 	maps.Copy(files, assignments)
-	files["index.html"], err = frontpage.Front(lang, tours)
+
+	files["index.html"], err = frontpage.Front(m.lang, withTours)
 	return files, err
 }
 
-// program returns the job that makes one of the playground's parts.
-func (m *siteMaker) program(ctx context.Context, part string) *site.Job {
-	path := site.Program(part)
-	build := func(p *site.Progress) (site.Files, error) {
-		program, err := m.get(ctx, path, &m.programs, p,
-			func(ws *workspace.Workspace) ([]byte, error) {
-				return siteBuilder(ws).Wasm(ctx, part, p)
-			})
-		return site.Files{path: program}, err
+// readWasmLoader returns wasm_exec.js, which must come from the Go version that built the
+// programs.
+func (m *siteMaker) readWasmLoader(ctx context.Context) ([]byte, error) {
+	if prebuilt := m.store.Carried[site.Loader]; prebuilt != nil {
+		return prebuilt, nil
 	}
-	return &site.Job{Name: "playground " + part, Paths: []string{path}, Make: build}
+	return site.ReadLoader(ctx, m.store.Root)
 }
 
-// recorded returns the job that makes a tour or the table. One recording serves all languages.
-func (m *siteMaker) recorded(ctx context.Context, path string, lang words.Language) *site.Job {
-	record := func(p *site.Progress) (site.Files, error) {
-		page, err := m.get(ctx, path, &m.recordings, p,
-			func(ws *workspace.Workspace) ([]byte, error) { return recordPage(ctx, ws, path, p) })
-		return site.Files{path: site.InLanguage(page, lang)}, err
+// programJob returns the job that builds a program. name is a key of [catalog.Parts].
+func (m *siteMaker) programJob(ctx context.Context, name string) *site.Job {
+	path := site.Program(name)
+	run := func(status *site.Progress) (site.Files, error) {
+		compile := func(ws *workspace.Workspace) ([]byte, error) {
+			return newPlaygroundBuilder(ws).Wasm(ctx, name, status)
+		}
+		wasm, err := m.loadOrBuild(ctx, path, &m.programQueue, status, compile)
+		return site.Files{path: wasm}, err
 	}
-	return &site.Job{Name: path, Paths: []string{path}, Make: record}
+	return &site.Job{Name: "playground " + name, Paths: []string{path}, Make: run}
 }
 
-// get returns a file from the store. If it is not there, get calls build when it is its turn.
-func (m *siteMaker) get(ctx context.Context, path string, q *site.Queue, p *site.Progress,
-	build func(*workspace.Workspace) ([]byte, error)) ([]byte, error) {
+// recordedPageJob returns the job that makes the recorded page at path. The cached page contains
+// all languages, and m.lang only selects the language in which the page opens.
+func (m *siteMaker) recordedPageJob(ctx context.Context, path string) *site.Job {
+	run := func(status *site.Progress) (site.Files, error) {
+		record := func(ws *workspace.Workspace) ([]byte, error) {
+			return recordPage(ctx, ws, path, status)
+		}
+		page, err := m.loadOrBuild(ctx, path, &m.recordingQueue, status, record)
+		return site.Files{path: site.InLanguage(page, m.lang)}, err
+	}
+	return &site.Job{Name: path, Paths: []string{path}, Make: run}
+}
+
+// loadOrBuild returns the file at path from the cache. On a miss, it waits for its turn in queue,
+// and then calls build with a new workspace.
+func (m *siteMaker) loadOrBuild(ctx context.Context, path string, queue *site.Queue,
+	status *site.Progress, build func(*workspace.Workspace) ([]byte, error)) ([]byte, error) {
 	return m.store.Get(ctx, path, func() ([]byte, error) {
-		defer q.Enter(p)()
-		ws, err := quietWorkspace(ctx, p)
+		leaveQueue := queue.Enter(status)
+		defer leaveQueue()
+
+		ws, err := openJobWorkspace(ctx, status)
 		if err != nil {
 			return nil, err
 		}
@@ -112,64 +128,6 @@ func (m *siteMaker) get(ctx context.Context, path string, q *site.Queue, p *site
 	})
 }
 
-// quietWorkspace returns a workspace in lab's source tree, whose builds report only to p.
-func quietWorkspace(ctx context.Context, p *site.Progress) (*workspace.Workspace, error) {
-	ws, err := workspace.InSourceTree(ctx, screen.Plain(io.Discard))
-	if err != nil {
-		return nil, err
-	}
-	return reportingTo(ws, p), nil
-}
-
-// reportingTo returns a copy of a workspace whose builds report only to p.
-func reportingTo(ws *workspace.Workspace, p *site.Progress) *workspace.Workspace {
-	quiet := *ws
-	quiet.Out, quiet.Tool = screen.Plain(io.Discard), ws.Tool.WithProgress(&p.Compiler)
-	return &quiet
-}
-
-func siteBuilder(ws *workspace.Workspace) site.Builder {
+func newPlaygroundBuilder(ws *workspace.Workspace) site.Builder {
 	return site.Builder{Tool: ws.Tool, Root: ws.Catalog.Root, Scratch: ws.Scratch}
-}
-
-// recordPage makes one of the site's recorded pages.
-func recordPage(ctx context.Context, ws *workspace.Workspace, path string,
-	p *site.Progress) ([]byte, error) {
-	if path == frontpage.Table {
-		return tablePage(ctx, ws, p)
-	}
-	lab, err := tourNamed(ctx, ws, frontpage.Recorded()[path])
-	if err != nil {
-		return nil, err
-	}
-	page, err := tourPage(ctx, ws, lab, "", p)
-	if err != nil {
-		return nil, err
-	}
-	return frontpage.WayBack(page)
-}
-
-// tablePage measures the protocols with four replicas, the fewest with which all of them run, and
-// with seven, where tolerating a third differs from tolerating a minority.
-func tablePage(ctx context.Context, ws *workspace.Workspace, p *site.Progress) ([]byte, error) {
-	p.Set(site.Step{Doing: site.Measuring})
-	file := filepath.Join(ws.Scratch, "table.html")
-	args := []string{"-n", "4,7", "-lang", "en", "-o", file}
-	// The page shows commands, which begin as this one does. So it must name no path.
-	if path := home.Installed(ctx, ws.Tool, "agreement"); path != "" &&
-		home.IsCached(ws.Catalog.Root) {
-		cmd := exec.CommandContext(ctx, path, args...)
-		cmd.Args[0] = "agreement"
-		if output, err := cmd.CombinedOutput(); err != nil {
-			return nil, cmp.Or(ctx.Err(), fmt.Errorf("agreement: %w\n%s", err, output))
-		}
-	} else if _, err := ws.Tool.In(ws.Catalog.Root).Output(ctx,
-		append([]string{"run", "./" + agreementDir}, args...)...); err != nil {
-		return nil, err
-	}
-	page, err := os.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	return frontpage.WayBack(page)
 }

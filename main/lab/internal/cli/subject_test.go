@@ -39,11 +39,11 @@ func TestCommandsInALabsFolder(t *testing.T) {
 		"package raft\nimport \"testing\"\nfunc TestMine(t *testing.T) {}")
 	t.Chdir(filepath.Join(dir, "src", "raft"))
 	var o gradeOptions
-	require.NoError(t, o.choose(nil))
-	require.Equal(t, filepath.Join(dir, "src"), o.code)
-	require.Equal(t, "raft", o.terms.Lab)
+	require.NoError(t, o.parseOperands(nil))
+	require.Equal(t, filepath.Join(dir, "src"), o.codePath)
+	require.Equal(t, "raft", o.policy.Lab)
 	for args, want := range map[string]string{
-		"list raft":      "raft  " + o.code,
+		"list raft":      "raft  " + o.codePath,
 		"run ./TestMine": "lab run -own raft/TestMine",
 	} {
 		var out bytes.Buffer

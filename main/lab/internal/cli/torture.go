@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"6.824/main/internal/command"
@@ -21,29 +20,41 @@ import (
 
 const tortureSynopsis = "kv|shards|pow [flags]"
 
-// tortured maps each system to the command that runs it as processes.
-var tortured = map[string]string{"kv": "kv", "shards": "kv", "pow": "pow"}
+// tortureCommands maps each system that "lab torture" can test to the command that implements it.
+var tortureCommands = map[string]string{"kv": "kv", "shards": "kv", "pow": "pow"}
 
-// tortureCmd passes its arguments to the subcommand torture of kv or pow.
-func tortureCmd(f *flag.FlagSet) action {
-	new(torture.Options).Flags().VisitAll(func(d *flag.Flag) { f.Var(d.Value, d.Name, d.Usage) })
+// defineTorture defines "lab torture", which tests a cluster of real processes under faults. It
+// only forwards its arguments to "kv torture" or "pow torture". The flags are defined here too,
+// for help, completion and syntax checks.
+func defineTorture(flags *flag.FlagSet) action {
+	var opts torture.Options
+	opts.Flags().VisitAll(func(f *flag.Flag) {
+		flags.Var(f.Value, f.Name, f.Usage)
+	})
 	return runTorture
 }
 
+// runTorture runs the torture test of the system args[0], and passes its exit status on.
 func runTorture(ctx context.Context, args []string, out screen.Screen) error {
-	if len(args) == 0 || tortured[args[0]] == "" {
+	name, ok := tortureCommands[optionalOperand(args)]
+	if !ok {
 		return errors.New("usage: lab torture " + tortureSynopsis)
 	}
-	program, err := findCommand(ctx, tortured[args[0]])
+	executable, err := findOrBuildCommand(ctx, name)
 	if err != nil {
 		return err
 	}
-	cmd := exec.CommandContext(ctx, program, slices.Concat([]string{"torture"}, args)...)
-	cmd.Stdout, cmd.Stderr = out, os.Stderr
+
+	cmd := exec.CommandContext(ctx, executable, append([]string{"torture"}, args...)...)
+	cmd.Stdout = out
+	cmd.Stderr = os.Stderr
+	// On cancellation, give the command time to stop its cluster.
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = time.Minute
-	if err = cmd.Run(); cmd.ProcessState == nil {
-		return err
+
+	err = cmd.Run()
+	if cmd.ProcessState == nil {
+		return err // The command did not start.
 	}
 	switch cmd.ProcessState.ExitCode() {
 	case command.Failure:
@@ -52,41 +63,49 @@ func runTorture(ctx context.Context, args []string, out screen.Screen) error {
 		return errInterrupted
 	}
 	if err != nil {
-		return fmt.Errorf("%s torture: %w", tortured[args[0]], err)
+		return fmt.Errorf("%s torture: %w", name, err)
 	}
 	return nil
 }
 
-// findCommand returns the path of kv or pow: the one that was installed with lab, or else one built
-// from lab's source tree.
-func findCommand(ctx context.Context, name string) (string, error) {
-	root, err := home.Find(ctx)
+// findOrBuildCommand returns the path of the command kv or pow. An installed lab uses the
+// executable next to itself, if there is one. Otherwise the command is built from source.
+func findOrBuildCommand(ctx context.Context, name string) (string, error) {
+	root, err := findTreeWithReferences(ctx)
 	if err != nil {
 		return "", err
 	}
-	if err := home.RequireSolutions(root); err != nil {
-		return "", err
-	}
-	if self, err := os.Executable(); err == nil && home.IsCached(root) {
+
+	// An installed lab unpacks its sources into the user's cache.
+	isInstalled := home.IsCached(root)
+	if self, err := os.Executable(); err == nil && isInstalled {
 		if path, err := exec.LookPath(filepath.Join(filepath.Dir(self), name)); err == nil {
 			return path, nil
 		}
 	}
-	source := filepath.Join(root, "main", name)
-	if _, err := os.Stat(source); err != nil {
+	return buildCommand(ctx, root, name)
+}
+
+// buildCommand builds the named command from the source tree at root, and returns the path of the
+// executable.
+func buildCommand(ctx context.Context, root, name string) (string, error) {
+	sourceDir := filepath.Join(root, "main", name)
+	if _, err := os.Stat(sourceDir); err != nil {
 		return "", fmt.Errorf("%s is not installed: run make install in a clone", name)
 	}
 	tool, err := gotool.Find()
 	if err != nil {
 		return "", err
 	}
-	cache, err := gotool.CacheDir()
+	cacheDir, err := gotool.CacheDir()
 	if err != nil {
 		return "", err
 	}
-	// The go command links the command again only if it is out of date.
-	tree := fmt.Sprintf("%x", sha256.Sum256([]byte(root)))[:16]
-	path := filepath.Join(cache, "commands", tree, name)
-	_, err = tool.InTree(root).In(source).Output(ctx, "build", "-o", path, ".")
+
+	// Each source tree has a fixed output path, so "go build" can skip an up-to-date executable.
+	const hashBytes = 8
+	rootHash := sha256.Sum256([]byte(root))
+	path := filepath.Join(cacheDir, "commands", fmt.Sprintf("%x", rootHash[:hashBytes]), name)
+	_, err = tool.InTree(root).In(sourceDir).Output(ctx, "build", "-o", path, ".")
 	return path, err
 }

@@ -35,7 +35,7 @@ func TestTours(t *testing.T) {
 	ws, err := workspace.New(t.Context(), root, screen.Plain(io.Discard))
 	require.NoError(t, err)
 	defer ws.Close()
-	labs, err := toured(t.Context(), ws)
+	labs, err := listLabsWithTours(t.Context(), ws)
 	require.NoError(t, err)
 	for _, lab := range labs {
 		t.Run(lab.Name, func(t *testing.T) {
@@ -84,7 +84,7 @@ func TestTours(t *testing.T) {
 	require.Equal(t, 12, len(labs), "labs with a tour")
 	for path, name := range frontpage.Recorded() {
 		if path != frontpage.Table {
-			require.Contains(t, tourNames(labs), name, "the front page links to it")
+			require.Contains(t, suiteNames(labs), name, "the front page links to it")
 		}
 	}
 }

@@ -10,18 +10,22 @@ import (
 	"6.824/main/lab/internal/build/home"
 )
 
-// versionCmd prints lab's version, or where its sources are.
-func versionCmd(f *flag.FlagSet) action {
-	source := f.Bool("source", false, "print the folder with lab's sources and manual instead")
+// defineVersion defines "lab version", which prints lab's version, or the location of its sources.
+func defineVersion(flags *flag.FlagSet) action {
+	printSourceDir := flags.Bool("source", false,
+		"print the folder with lab's sources and manual instead")
+
 	return func(ctx context.Context, _ []string, out screen.Screen) error {
-		if !*source {
+		if !*printSourceDir {
 			program.PrintVersion(out, "lab")
 			return nil
 		}
+
 		root, err := home.Find(ctx)
-		if err == nil {
-			fmt.Fprintln(out, root)
+		if err != nil {
+			return err
 		}
-		return err
+		fmt.Fprintln(out, root)
+		return nil
 	}
 }

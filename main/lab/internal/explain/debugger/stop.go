@@ -1,4 +1,4 @@
-// Package debugger runs a case under Delve, up to the instant of one of its events.
+// Package debugger replays a saved test case under Delve, and stops just before a chosen event.
 package debugger
 
 import (
@@ -11,75 +11,15 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// A Stop is an instant of a run. The debugger stops just before it, and so before the message or
-// timer that causes all its events.
+// A Stop is a point in the virtual time of a simulated run. The debugger stops just before that
+// time, when the message or timer that causes the next events has not been handled yet.
 type Stop struct {
 	At     time.Duration
-	Events []trace.Event // of the history, at that instant; there may be none
+	Events []trace.Event // the events that happen exactly at that time, if any
 }
 
-// AtEvent returns the stop before the event with a number.
-func AtEvent(t *trace.Trace, n int) (Stop, error) {
-	events := history(t)
-	if n >= len(events) {
-		return Stop{}, fmt.Errorf("there is no event %d: the run has %d, from 0", n, len(events))
-	}
-	return stopAt(events, events[n].At), nil
-}
-
-// AtFailure returns the stop before the first rule breaks. A check may notice that later, when no
-// code under test runs, so this is the last instant with an event up to then.
-func AtFailure(t *trace.Trace) (Stop, error) {
-	if t.Footer == nil || t.Footer.OK {
-		return Stop{}, errors.New("no check fails, so say where to stop: -at N")
-	}
-	events := history(t)
-	at := t.Footer.At
-	check := t.Footer.Check
-	if i := slices.IndexFunc(t.Story,
-		func(line trace.Told) bool { return line.Who == "BROKEN" }); i >= 0 {
-		at, check = t.Story[i].At, t.Story[i].Text
-	}
-	last := lastBefore(events, len(events), func(e trace.Event) bool { return e.At <= at })
-	if reply := wrongReply(t, events); check == "linearizability" && reply >= 0 {
-		last = reply
-	}
-	if last >= 0 && check != sim.NoPanic { // a panic is noticed at once
-		at = events[last].At
-	}
-	return stopAt(events, at), nil
-}
-
-// wrongReply returns the last reply to a client before it returns the first answer that no order
-// explains, or -1.
-func wrongReply(t *trace.Trace, events []trace.Event) int {
-	returned := slices.IndexFunc(events, t.Unexplained)
-	return lastBefore(events, returned, func(e trace.Event) bool {
-		return e.Kind == trace.KindReplied && e.Node == events[returned].Node
-	})
-}
-
-// lastBefore returns the index of the last event before the n-th that fits, or -1.
-func lastBefore(events []trace.Event, n int, fits func(trace.Event) bool) int {
-	for i := n - 1; i >= 0; i-- {
-		if fits(events[i]) {
-			return i
-		}
-	}
-	return -1
-}
-
-// history returns the events that have numbers of their own, which are their indices.
-func history(t *trace.Trace) []trace.Event {
-	return slices.DeleteFunc(slices.Clone(t.Events),
-		func(e trace.Event) bool { return e.Kind == trace.Shown })
-}
-
-func stopAt(events []trace.Event, at time.Duration) Stop {
-	return Stop{at, slices.DeleteFunc(events, func(e trace.Event) bool { return e.At != at })}
-}
-
-// Handler returns the Service.Method that the instant's request calls, "" if none arrives.
+// Handler returns the name of the RPC handler that receives a request at the stop, such as
+// "Raft.AppendEntries". It returns "" if no request arrives.
 func (s Stop) Handler() string {
 	for _, e := range s.Events {
 		if e.Kind == trace.KindDelivered {
@@ -87,4 +27,84 @@ func (s Stop) Handler() string {
 		}
 	}
 	return ""
+}
+
+// AtEvent returns the stop before event number n of a run, counting from 0.
+func AtEvent(run *trace.Trace, n int) (Stop, error) {
+	events := numberedEvents(run)
+	if n >= len(events) {
+		return Stop{}, fmt.Errorf("there is no event %d: the run has %d, from 0", n, len(events))
+	}
+	return newStop(events, events[n].At), nil
+}
+
+// AtFailure returns the stop before the event that made the run fail.
+func AtFailure(run *trace.Trace) (Stop, error) {
+	if run.Footer == nil || run.Footer.OK {
+		return Stop{}, errors.New("no check fails, so say where to stop: -at N")
+	}
+	events := numberedEvents(run)
+	failedCheck, failedAt := firstViolation(run)
+
+	switch failedCheck {
+	case sim.NoPanic:
+		// A panic is detected at the moment at which it happens.
+		return newStop(events, failedAt), nil
+	case "linearizability":
+		if reply, ok := findWrongReply(run, events); ok {
+			return newStop(events, reply.At), nil
+		}
+	}
+
+	// A check may detect a violation late, at a time when none of the user's code is running. Go
+	// back to the last event.
+	for _, event := range slices.Backward(events) {
+		if event.At <= failedAt {
+			return newStop(events, event.At), nil
+		}
+	}
+	return newStop(events, failedAt), nil
+}
+
+// firstViolation returns the name of the first check that failed, and the time of the failure.
+// A run can continue after a failed check, so it looks for the first line of the trace's timeline
+// that is marked "BROKEN". If there is none, it returns the check that ended the run.
+func firstViolation(run *trace.Trace) (name string, at time.Duration) {
+	for _, line := range run.Story {
+		if line.Who == "BROKEN" {
+			return line.Text, line.At
+		}
+	}
+	return run.Footer.Check, run.Footer.At
+}
+
+// findWrongReply finds the first client operation whose result is not linearizable, and returns
+// the last RPC reply that was sent to that client before the operation returned.
+func findWrongReply(run *trace.Trace, events []trace.Event) (trace.Event, bool) {
+	wrongReturn := slices.IndexFunc(events, run.Unexplained)
+	if wrongReturn < 0 {
+		return trace.Event{}, false
+	}
+
+	client := events[wrongReturn].Node
+	for _, event := range slices.Backward(events[:wrongReturn]) {
+		if event.Kind == trace.KindReplied && event.Node == client {
+			return event, true
+		}
+	}
+	return trace.Event{}, false
+}
+
+// numberedEvents returns the events of a run, indexed by event number. It leaves out the
+// annotations that are recorded only for display, which have no number of their own.
+func numberedEvents(run *trace.Trace) []trace.Event {
+	return slices.DeleteFunc(slices.Clone(run.Events), func(e trace.Event) bool {
+		return e.Kind == trace.Shown
+	})
+}
+
+// newStop returns the stop at the given time.
+func newStop(events []trace.Event, at time.Duration) Stop {
+	atOtherTime := func(e trace.Event) bool { return e.At != at }
+	return Stop{At: at, Events: slices.DeleteFunc(slices.Clone(events), atOtherTime)}
 }

@@ -50,7 +50,7 @@ func TestWithoutDelveThereIsStillALaunchConfiguration(t *testing.T) {
 		Mode, Program string
 		Args          []string
 	}
-	require.NoError(t, json.Unmarshal([]byte(s.Launch()), &launch))
+	require.NoError(t, json.Unmarshal([]byte(s.LaunchConfig()), &launch))
 	require.Equal(t, []string{"exec", s.Binary.Path}, []string{launch.Mode, launch.Program})
 	require.Subset(t, launch.Args, []string{"-lab.replay=x.case", "-lab.break=1.000000001s"})
 }

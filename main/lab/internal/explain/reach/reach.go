@@ -1,4 +1,5 @@
-// Package reach finds the code of a user that the seeds of a run have never run, or hardly ever.
+// Package reach finds coverage gaps: the blocks of a user's code that a test run executed rarely
+// or never. A block is a list of statements, such as the body of a function or of an if statement.
 package reach
 
 import (
@@ -11,116 +12,197 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// A block is rare if it runs in at most one of rareIn seeds.
-const rareIn = 100
+// A block is rare if at most one in rarityFactor seeds executes it.
+const rarityFactor = 100
 
-// A Gap is a block that few seeds have run, or none.
+// noParent is the parent index of a block that is the body of a declared function.
+const noParent = -1
+
+// A Gap is a block that few or no seeds executed.
 type Gap struct {
 	instrument.Spot
-	Seeds int // that have run it, at most
-	size  int // its statements that act, with those of its inner blocks
+	Seeds int // upper bound on the number of seeds that executed the block
+	size  int // number of statements with an effect, including those in nested blocks
 }
 
-// Gaps returns the blocks that the seeds of some tallies have missed, the largest first. It leaves
-// out those that are within another, and what the code that did run can't lead to. It returns nil
-// unless every seed has told what it has run.
+// Gaps returns the coverage gaps of a run, largest first. It omits the gaps inside other gaps, and
+// dead code that no executed function refers to. It returns nil if coverage data is missing for
+// any seed.
 func Gaps(tallies []*runner.Tally) []Gap {
-	// A package may be in several binaries: a store's seeds run its Raft, too.
-	ran := map[instrument.Spot]int{}
-	seeds := map[string]int{}
-	byBinary := map[string][]*runner.Tally{}
-	for _, t := range tallies {
-		b := t.Job.Binary
-		if t.Told < t.Done || len(b.Blocks) > cover.Capacity {
-			return nil
-		}
-		files := map[string]bool{}
-		for i, block := range b.Blocks {
-			ran[block.Spot] += t.Ran[i]
-			files[block.File] = true
-		}
-		for file := range files {
-			seeds[file] += t.Done
-		}
-		if t.Done > 0 {
-			byBinary[b.Path] = append(byBinary[b.Path], t)
+	if slices.ContainsFunc(tallies, lacksCoverageData) {
+		return nil
+	}
+
+	talliesByBinary := map[string][]*runner.Tally{}
+	for _, tally := range tallies {
+		if tally.Done > 0 {
+			path := tally.Job.Binary.Path
+			talliesByBinary[path] = append(talliesByBinary[path], tally)
 		}
 	}
+
+	total := sumCoverage(tallies)
 	gaps := map[instrument.Spot]Gap{}
-	for _, own := range byBinary {
-		s := search{blocks: own[0].Job.Binary.Blocks, scope: scopeOf(own), ran: ran, seeds: seeds,
-			gaps: gaps}
-		s.run()
+	for _, binaryTallies := range talliesByBinary {
+		maps.Copy(gaps, newGapFinder(binaryTallies, total).find())
 	}
+
 	return slices.SortedFunc(maps.Values(gaps), func(a, b Gap) int {
-		return cmp.Or(b.size-a.size, cmp.Compare(a.File, b.File), a.Line-b.Line,
-			cmp.Compare(a.Kind, b.Kind))
+		return cmp.Or(
+			cmp.Compare(b.size, a.size),
+			cmp.Compare(a.File, b.File),
+			cmp.Compare(a.Line, b.Line),
+			cmp.Compare(a.Kind, b.Kind),
+		)
 	})
 }
 
-// A search follows the blocks of one binary from the functions that have run.
-type search struct {
-	blocks []instrument.Block
-	scope  scope
-	ran    map[instrument.Spot]int // seeds
-	seeds  map[string]int          // that could have run a file's code
-	gaps   map[instrument.Spot]Gap
-
-	inner     map[int][]int    // by their parents
-	functions map[string][]int // by name
-	seen      map[int]bool
+// lacksCoverageData reports whether a seed did not report its coverage, or the binary has more
+// blocks than can be tracked.
+func lacksCoverageData(tally *runner.Tally) bool {
+	return tally.Told < tally.Done || len(tally.Job.Binary.Blocks) > cover.Capacity
 }
 
-func (s *search) run() {
-	s.inner = map[int][]int{}
-	s.functions = map[string][]int{}
-	s.seen = map[int]bool{}
-	for i, b := range s.blocks {
-		s.inner[b.Parent] = append(s.inner[b.Parent], i)
-		if b.Kind == instrument.Function {
-			s.functions[b.Name] = append(s.functions[b.Name], i)
-		}
-	}
-	for _, i := range s.inner[-1] {
-		if s.ran[s.blocks[i].Spot] > 0 {
-			s.visit(i)
-		}
-	}
+// coverage holds the execution counts of a whole run.
+type coverage struct {
+	seedsByBlock map[instrument.Spot]int // number of seeds that executed each block
+	seedsByFile  map[string]int          // number of seeds whose binary contained each file
 }
 
-// visit notes the gaps in a block, and in the functions that it mentions. It returns the block's
-// size, or 0 if it leaves the block out.
-func (s *search) visit(i int) (size int) {
-	b := s.blocks[i]
-	n := s.ran[b.Spot]
-	if s.seen[i] || !s.scope.has(b) || (n == 0 && b.Routine) || (s.isRare(b) && s.isUnasked(b)) {
+// sumCoverage adds up the coverage of all test binaries. One package can be in several binaries:
+// for example, the tests of a key/value store also execute its Raft.
+func sumCoverage(tallies []*runner.Tally) coverage {
+	total := coverage{seedsByBlock: map[instrument.Spot]int{}, seedsByFile: map[string]int{}}
+	for _, tally := range tallies {
+		files := map[string]bool{}
+		for i, block := range tally.Job.Binary.Blocks {
+			total.seedsByBlock[block.Spot] += tally.Ran[i]
+			files[block.File] = true
+		}
+		for file := range files {
+			total.seedsByFile[file] += tally.Done
+		}
+	}
+	return total
+}
+
+// wasExecuted reports whether any seed executed block.
+func (c coverage) wasExecuted(block instrument.Block) bool {
+	return c.seedsByBlock[block.Spot] > 0
+}
+
+// isRare reports whether few or no seeds executed block.
+func (c coverage) isRare(block instrument.Block) bool {
+	return c.seedsByBlock[block.Spot]*rarityFactor <= c.seedsByFile[block.File]
+}
+
+// A gapFinder does a depth-first search for gaps in one test binary. It identifies each block by
+// its index in blocks.
+type gapFinder struct {
+	coverage
+	scope     scope
+	blocks    []instrument.Block
+	children  map[int][]int    // nested blocks, keyed by their parent
+	functions map[string][]int // function bodies, keyed by function name
+
+	visited map[int]bool
+	gaps    map[instrument.Spot]Gap
+}
+
+// newGapFinder returns a finder for the binary to which all the tallies belong.
+func newGapFinder(tallies []*runner.Tally, total coverage) *gapFinder {
+	f := &gapFinder{
+		coverage:  total,
+		scope:     newScope(tallies),
+		blocks:    tallies[0].Job.Binary.Blocks,
+		children:  map[int][]int{},
+		functions: map[string][]int{},
+		visited:   map[int]bool{},
+		gaps:      map[instrument.Spot]Gap{},
+	}
+	for i, block := range f.blocks {
+		f.children[block.Parent] = append(f.children[block.Parent], i)
+		if block.Kind == instrument.Function {
+			f.functions[block.Name] = append(f.functions[block.Name], i)
+		}
+	}
+	return f
+}
+
+// find returns the gaps that are reachable from the functions that were executed.
+func (f *gapFinder) find() map[instrument.Spot]Gap {
+	for _, function := range f.children[noParent] {
+		if f.wasExecuted(f.blocks[function]) {
+			f.visit(function)
+		}
+	}
+	return f.gaps
+}
+
+// visit records the gaps in a block and in the functions that the block refers to. It returns the
+// size of the block, or 0 if the block is skipped.
+func (f *gapFinder) visit(index int) int {
+	block := f.blocks[index]
+	if f.visited[index] || f.isIrrelevant(block) {
 		return 0
 	}
-	s.seen[i], size = true, b.Size
-	for _, j := range s.inner[i] {
-		size += s.visit(j)
+	f.visited[index] = true
+
+	size := block.Size
+	for _, child := range f.children[index] {
+		size += f.visit(child)
 	}
-	for _, name := range b.Uses {
-		for _, j := range s.functions[name] {
-			s.visit(j)
+	for _, name := range block.Uses {
+		for _, function := range f.functions[name] {
+			f.visit(function)
 		}
 	}
-	isFirst := b.Parent < 0 || !s.isRare(s.blocks[b.Parent]) ||
-		(n == 0 && s.ran[s.blocks[b.Parent].Spot] > 0)
-	if s.isRare(b) && isFirst && !b.Routine {
-		s.gaps[b.Spot] = Gap{b.Spot, n, size}
+
+	if f.startsGap(block) {
+		f.gaps[block.Spot] = Gap{Spot: block.Spot, Seeds: f.seedsByBlock[block.Spot], size: size}
 	}
 	return size
 }
 
-// isRare reports whether a block has run in few seeds, or in none.
-func (s *search) isRare(b instrument.Block) bool { return s.ran[b.Spot]*rareIn <= s.seeds[b.File] }
+// isIrrelevant reports whether the run was not expected to execute block.
+func (f *gapFinder) isIrrelevant(block instrument.Block) bool {
+	if !f.scope.contains(block) {
+		return true
+	}
+	// A routine block only logs, asserts or gives up after an error.
+	if block.Routine && !f.wasExecuted(block) {
+		return true
+	}
+	return f.isRare(block) && f.belongsToUntestedFeature(block)
+}
 
-// isUnasked reports whether a block's condition, or a function that it calls, belongs to a part of
-// the lab that the run has not tested.
-func (s *search) isUnasked(b instrument.Block) bool {
-	return s.scope.isUnasked(b.Guard) || (b.Kind != instrument.Function &&
-		slices.ContainsFunc(b.Uses, func(name string) bool {
-			return s.functions[name] != nil && s.scope.isUnasked(name)
-		}))
+// startsGap reports whether block is a gap that is not already reported as part of its parent.
+func (f *gapFinder) startsGap(block instrument.Block) bool {
+	if block.Routine || !f.isRare(block) {
+		return false
+	}
+	if block.Parent == noParent {
+		return true
+	}
+
+	parent := f.blocks[block.Parent]
+	if !f.isRare(parent) {
+		return true
+	}
+	// Code that never ran is worth reporting even inside a block that ran rarely.
+	return f.wasExecuted(parent) && !f.wasExecuted(block)
+}
+
+// belongsToUntestedFeature reports whether the block's condition, or a function that the block
+// calls, is about a feature that the run did not test, such as snapshots.
+func (f *gapFinder) belongsToUntestedFeature(block instrument.Block) bool {
+	if f.scope.mentionsUntestedFeature(block.Guard) {
+		return true
+	}
+	if block.Kind == instrument.Function {
+		return false
+	}
+	return slices.ContainsFunc(block.Uses, func(name string) bool {
+		return f.functions[name] != nil && f.scope.mentionsUntestedFeature(name)
+	})
 }

@@ -14,65 +14,111 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// topics are the parts of labs whose code can be told by its words. The name is that of a
-// [contract.Part], or of a part that earns points.
-var topics = []struct {
-	suites, name string
-	words        *regexp.Regexp
-}{
-	{"raft", "log", regexp.MustCompile(`(?i)log|(^|[^d])entr|commit|appl|index|match|conflict`)},
-	{"raft", "persistence", regexp.MustCompile(`(?i)(read|load)_?(persist|state)|restore|decode`)},
-	{"raft rsm kvraft kvraft1 shardkv shardkv1", "snapshots",
-		regexp.MustCompile(`(?i)snap|compact|include|maxraft`)},
-	{"pow", "disk", regexp.MustCompile(`(?i)disk|load|restore`)},
-	{"pow", "difficulty", regexp.MustCompile(`(?i)retarget|difficulty`)},
-	{"pow", "payments", regexp.MustCompile(`(?i)tx|transaction|pay|balance|pool|submit`)},
+// A feature is a piece of a lab's functionality whose code can be recognized by its identifiers.
+type feature struct {
+	name     string         // a [contract.Part], or the name of a part in the grading rubric
+	suites   []string       // the suites that test the feature
+	keywords *regexp.Regexp // matches identifiers that are typical of the feature
 }
 
-// handedOut matches the files of a repository that the course has written.
-var handedOut = regexp.MustCompile(
+var features = []feature{
+	{
+		name:   "log",
+		suites: []string{"raft"},
+		// "entr" must not match AppendEntries, which elections need for their heartbeats.
+		keywords: regexp.MustCompile(`(?i)log|(^|[^d])entr|commit|appl|index|match|conflict`),
+	},
+	{
+		name:     "persistence",
+		suites:   []string{"raft"},
+		keywords: regexp.MustCompile(`(?i)(read|load)_?(persist|state)|restore|decode`),
+	},
+	{
+		name:     "snapshots",
+		suites:   []string{"raft", "rsm", "kvraft", "kvraft1", "shardkv", "shardkv1"},
+		keywords: regexp.MustCompile(`(?i)snap|compact|include|maxraft`),
+	},
+	{
+		name:     "disk",
+		suites:   []string{"pow"},
+		keywords: regexp.MustCompile(`(?i)disk|load|restore`),
+	},
+	{
+		name:     "difficulty",
+		suites:   []string{"pow"},
+		keywords: regexp.MustCompile(`(?i)retarget|difficulty`),
+	},
+	{
+		name:     "payments",
+		suites:   []string{"pow"},
+		keywords: regexp.MustCompile(`(?i)tx|transaction|pay|balance|pool|submit`),
+	},
+}
+
+// isTestedBy reports whether the tally's scenario is about the feature.
+func (f feature) isTestedBy(tally *runner.Tally) bool {
+	scenario := tally.Job.Scenario
+	return scenario.About.Has(contract.Part(f.name)) || grade.OwnPart(scenario) == f.name
+}
+
+// courseSupportFile matches the files in a student's repository that the course provides, such as
+// raft/persister.go.
+var courseSupportFile = regexp.MustCompile(
 	`/((config|persister|proxy)|(raft1|rsm)/server|shardcfg/\w+)\.go$`)
 
-// A scope is the code that the seeds of one binary were meant to test.
+// A scope is the code that one test binary was meant to test. Coverage gaps outside the scope are
+// not reported: a user who tests only elections expects that the snapshot code does not run.
 type scope struct {
-	binary  testbin.Binary
-	unasked []*regexp.Regexp // the words of the topics that no scenario was about
+	binary   testbin.Binary
+	untested []feature // the features of the suite that no scenario of the run was about
 }
 
-// scopeOf returns the scope of the tallies of one binary.
-func scopeOf(tallies []*runner.Tally) scope {
-	s := scope{binary: tallies[0].Job.Binary}
-	first := tallies[0].Job.Scenario
-	for _, topic := range topics {
-		about := func(t *runner.Tally) bool {
-			sc := t.Job.Scenario
-			return sc.About.Has(contract.Part(topic.name)) || grade.OwnPart(sc) == topic.name
-		}
-		applies := slices.Contains(strings.Fields(topic.suites), first.Suite)
-		if applies && !s.binary.Own && !slices.ContainsFunc(tallies, about) {
-			s.unasked = append(s.unasked, topic.words)
+// newScope returns the scope of the binary to which all the tallies belong.
+func newScope(tallies []*runner.Tally) scope {
+	job := tallies[0].Job
+	s := scope{binary: job.Binary}
+	if job.Binary.Own {
+		return s // A repository's own tests do not declare which features they are about.
+	}
+
+	for _, f := range features {
+		inSuite := slices.Contains(f.suites, job.Scenario.Suite)
+		if inSuite && !slices.ContainsFunc(tallies, f.isTestedBy) {
+			s.untested = append(s.untested, f)
 		}
 	}
 	return s
 }
 
-// has reports whether a block is the user's own, and belongs neither to another lab nor to a
-// function for another part.
-func (s scope) has(b instrument.Block) bool {
-	dir := filepath.Dir(b.File)
-	rel, err := filepath.Rel(s.binary.Dir, dir)
-	inLab := err == nil && filepath.IsLocal(rel)
-	switch {
-	case s.isUnasked(b.Name):
+// contains reports whether the user wrote block for the lab under test. It excludes the functions
+// that are named after an untested feature.
+func (s scope) contains(block instrument.Block) bool {
+	if s.mentionsUntestedFeature(block.Name) {
 		return false
-	case s.binary.Code != "":
-		return inLab && !handedOut.MatchString(filepath.ToSlash(b.File))
 	}
-	return inLab || !course.Has(course.Today(strings.TrimSuffix(filepath.Base(dir), "1")))
+
+	dir := filepath.Dir(block.File)
+	relative, err := filepath.Rel(s.binary.Dir, dir)
+	inLabDir := err == nil && filepath.IsLocal(relative)
+
+	isCourseRepo := s.binary.Code != ""
+	if isCourseRepo {
+		return inLabDir && !courseSupportFile.MatchString(filepath.ToSlash(block.File))
+	}
+	// In the user's own module, helper packages count too, but other labs do not.
+	return inLabDir || !isNamedAfterLab(dir)
 }
 
-// isUnasked reports whether a piece of code has the words of a topic that no scenario was about.
-func (s scope) isUnasked(code string) bool {
-	return slices.ContainsFunc(s.unasked,
-		func(words *regexp.Regexp) bool { return words.MatchString(code) })
+// isNamedAfterLab reports whether dir has the name of a lab in some year of the course, such as
+// raft, raft1 or shardmaster.
+func isNamedAfterLab(dir string) bool {
+	name := strings.TrimSuffix(filepath.Base(dir), "1")
+	return course.Has(course.Today(name))
+}
+
+// mentionsUntestedFeature reports whether code contains a keyword of an untested feature.
+func (s scope) mentionsUntestedFeature(code string) bool {
+	return slices.ContainsFunc(s.untested, func(f feature) bool {
+		return f.keywords.MatchString(code)
+	})
 }

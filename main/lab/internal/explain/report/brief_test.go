@@ -33,9 +33,9 @@ func TestBriefKeepsTheCauseAndTheEndOfTheStory(t *testing.T) {
 	for _, rows := range []int{12, 24, 37} {
 		text, cut := Brief(out, f, rows)
 		require.True(t, cut)
-		require.LessOrEqual(t, Rows(text), rows, text)
+		require.LessOrEqual(t, CountRows(text), rows, text)
 		require.NotContains(t, text, "long …", "a sentence is cut")
-		require.Equal(t, Rows(text), strings.Count(text, "\n"), "no line is too wide")
+		require.Equal(t, CountRows(text), strings.Count(text, "\n"), "no line is too wide")
 		require.Regexp(t, `^  check   a rule\n  what    observation 0 (.*\n)+`+
 			`  code    raft.go:0  x\+\+\n +raft.go:1  x\+\+\n  then    agreement: none\n`, text)
 		require.Contains(t, text, "\n  again   lab replay x.case\n")
@@ -95,7 +95,7 @@ func TestShortStoryKeepsTheBlamedLines(t *testing.T) {
 		5: "… > call > answer … BROKEN",
 		6: "… > call > answer … e BROKEN",
 	} {
-		got := contract.Field{Lines: ending(story, n)}.Text(nil)
+		got := contract.Field{Lines: truncateTimeline(story, n)}.Text(nil)
 		require.Equal(t, strings.Fields(want), strings.Fields(got))
 	}
 }
@@ -130,7 +130,7 @@ func TestBriefWithoutAPageKeepsTheTraceBeforeTheEvents(t *testing.T) {
 
 func TestALongValueIsBrokenAndNotCut(t *testing.T) {
 	value := strings.Repeat("<1.2>", 50)
-	rows := strings.Split(wrapped(value, textWidth), "\n")
+	rows := strings.Split(wrapLine(value, textWidth), "\n")
 	require.Len(t, rows, 3)
 	require.Equal(t, value, strings.Join(rows, ""))
 }

@@ -10,60 +10,84 @@ import (
 	"6.824/main/lab/internal/run/lastrun"
 )
 
-// Changes compare a run with the earlier ones on the same code. Each list has the headlines of
-// rules.
+// Changes describes how a run differs from earlier runs of the same project. Each check is
+// identified by its headline, a short description of its failure.
 type Changes struct {
-	Fixed []string // they hold in their saved cases, and in enough seeds
-	Gone  []string // they no longer break, but a scenario in which they did fails in another way
-	Still []string // they break again in the same scenario
-	New   []string // they break in a seed that has run before without breaking them
+	// Fixed lists the checks that failed before, and now pass both their saved failing cases and
+	// enough seeds.
+	Fixed []string
+	// Masked lists the checks that no longer fail, but whose scenario now fails in another way.
+	Masked []string
+	// StillFailing lists the checks that fail again in the same scenario.
+	StillFailing []string
+	// NewlyFailing lists the checks that fail with a seed with which they passed before.
+	NewlyFailing []string
 
-	Doubts   []Doubt
-	Relapses []Relapse // they make the verdict a failure
+	UnconfirmedFixes []UnconfirmedFix
+	Relapses         []Relapse
 }
 
-// A Doubt is a rule that holds now, but in too few runs to call it fixed.
-type Doubt struct {
+// An UnconfirmedFix is a check that failed before and passes now, but in too few seeds to count as
+// fixed.
+type UnconfirmedFix struct {
 	Headline string
-	Seeds    int // that pass now
-	Before   lastrun.Sighting
+	Seeds    int              // number of seeds that pass now
+	Before   lastrun.Sighting // how often the check failed before
 }
 
-// A Relapse is a rule that holds in the run's seeds, but breaks in a saved case or a further seed.
+// A Relapse is a check that passed all seeds of the run, but failed again when lab replayed a
+// saved failing case or tried additional seeds. A relapse makes the whole run fail.
 type Relapse struct {
-	Headline, Again string
-	Case            bool // not a seed
+	Headline     string
+	ReproCommand string // shell command that reproduces the failure
+	InSavedCase  bool   // whether a saved case failed, rather than an additional seed
 }
 
-// printChanges prints a line for each list of changes.
+// printChanges prints what has changed since the last run, beginning with the improvements.
 func (v *Verdict) printChanges(out screen.Screen) {
-	c := v.Changes
-	line := func(style screen.Style, heading string, rules []string) {
-		if rules != nil {
-			indent := screen.Columns(heading) + 1
-			fmt.Fprintln(out, out.Paint(style, heading),
-				screen.Wrap(strings.Join(rules, "; "), Width-indent,
-					"\n"+strings.Repeat(" ", indent)))
-		}
+	changes := v.Changes
+	printHeadlines(out, screen.Good, out.Say("fixed since the last run:"), changes.Fixed)
+	for _, fix := range changes.UnconfirmedFixes {
+		fix.print(out)
 	}
-	line(screen.Good, out.Say("fixed since the last run:"), c.Fixed)
-	for _, d := range c.Doubts {
-		before := out.Say("%d of %s", d.Before.Failed, number.Count(d.Before.Of))
-		if int64(d.Before.Of) < d.Before.Seed { // the seed was picked, so the counts say nothing
-			before = out.Say("seed %d", d.Before.Seed)
-		}
-		fmt.Fprintln(out, out.Say("not seen in %s; before, it showed in %s:", number.Seeds(d.Seeds),
-			before), d.Headline)
+	printHeadlines(out, screen.Good, out.Say("no longer seen:"), changes.Masked)
+	printHeadlines(out, screen.Bad, out.Say("new since the last run:"), changes.NewlyFailing)
+	printHeadlines(out, "", out.Say("still red:"), changes.StillFailing)
+	for _, relapse := range changes.Relapses {
+		relapse.print(out)
 	}
-	line(screen.Good, out.Say("no longer seen:"), c.Gone)
-	line(screen.Bad, out.Say("new since the last run:"), c.New)
-	line("", out.Say("still red:"), c.Still)
-	for _, r := range c.Relapses {
-		line(screen.Bad, out.Say("red on a closer look:"), []string{r.Headline})
-		fmt.Fprint(out, out.Command(contract.AgainField, r.Again))
-		if r.Case {
-			fmt.Fprintln(out, out.Say("If you have changed the test, so that this case is no "+
-				"longer fair, delete its file."))
-		}
+}
+
+// print prints how many seeds pass now, and how often the check failed before.
+func (fix UnconfirmedFix) print(out screen.Screen) {
+	before := out.Say("%d of %s", fix.Before.Failed, number.Count(fix.Before.Of))
+
+	// A seed above the number of seeds that ran was picked on purpose, so the failure rate of that
+	// run is meaningless.
+	if int64(fix.Before.Of) < fix.Before.Seed {
+		before = out.Say("seed %d", fix.Before.Seed)
 	}
+	heading := out.Say("not seen in %s; before, it showed in %s:", number.Seeds(fix.Seeds), before)
+	fmt.Fprintln(out, heading, fix.Headline)
+}
+
+// print prints the relapse and the command that reproduces it.
+func (r Relapse) print(out screen.Screen) {
+	printHeadlines(out, screen.Bad, out.Say("red on a closer look:"), []string{r.Headline})
+	fmt.Fprint(out, out.Command(contract.AgainField, r.ReproCommand))
+	if r.InSavedCase {
+		fmt.Fprintln(out, out.Say("If you have changed the test, so that this case is no "+
+			"longer fair, delete its file."))
+	}
+}
+
+// printHeadlines prints a heading with the headlines to its right, unless headlines is nil.
+func printHeadlines(out screen.Screen, style screen.Style, heading string, headlines []string) {
+	if headlines == nil {
+		return
+	}
+	indent := screen.Columns(heading) + 1
+	newline := "\n" + strings.Repeat(" ", indent)
+	list := screen.Wrap(strings.Join(headlines, "; "), Width-indent, newline)
+	fmt.Fprintln(out, out.Paint(style, heading), list)
 }

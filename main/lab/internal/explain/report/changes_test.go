@@ -12,7 +12,7 @@ import (
 
 func TestDoubtsSayHowOftenTheBugShowed(t *testing.T) {
 	var b bytes.Buffer
-	v := Verdict{Changes: Changes{Doubts: []Doubt{
+	v := Verdict{Changes: Changes{UnconfirmedFixes: []UnconfirmedFix{
 		{"x", 120, lastrun.Sighting{Seed: 7, Failed: 1, Of: 50}},
 		{"y", 1, lastrun.Sighting{Seed: 79, Failed: 1, Of: 1}}}}}
 	v.printChanges(screen.Plain(&b))

@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"slices"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/number"
@@ -10,71 +11,128 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// printCourse says which failed scenarios are the course's own and which go beyond the course,
-// with what the repository's own tests say, followed by notes on the code. It prints only the
-// caveats if all is well, or if the run is not about the course.
-func (v *Verdict) printCourse(out screen.Screen) {
-	var s grade.Standing
-	var said []grade.Opinion
-	relevant := false
-	for _, t := range v.Tallies {
-		sc := t.Job.Scenario
-		if t.Job.Binary.Added != "" { // which the course's tests don't have
-			relevant = false
-			break
-		}
-		relevant = relevant || sc.Course || t.Job.Binary.Code != ""
-		o, asked := opinionOnMapReduce(out, t)
-		if !asked {
-			o, asked = v.Own[t]
-		}
-		if t.MayBeOurs() { // the caveat below says why
-			s.Unsure = true
-			continue
-		}
-		s.Raced = s.Raced || t.Raced()
-		switch {
-		case t.Raced() && !sc.Course:
-		case t.Beyond() && o.Kind != grade.Contradicted:
-			s.AddBeyond(sc.Name, sc.Course)
-		case t.Failed > 0 && t.First.OverBudget():
-			s.CutOff = append(s.CutOff, sc.Name)
-		case t.Failed > 0:
-			s.FailsCourse = append(s.FailsCourse, sc.Name)
-		}
-		if asked {
-			o.Test = sc.Name
-			said = append(said, o)
-		}
-		if sc.Course && undecided(t) {
-			s.Undecided = append(s.Undecided, sc.Name)
-		} else if sc.Course && t.Done > t.Untried && !t.Cut && !t.Overtime {
-			s.CourseTests++
-		}
-	}
-	if relevant && !v.NoCourse && s.Fails() {
-		s.Print(out, said...)
-		for _, note := range v.Notes {
-			fmt.Fprintln(out, out.Say("note: %s", note))
-		}
+// Our suites are stricter than the tests of the MIT course. This file tells the user which
+// failures would also fail the course's tests, and which are "beyond the course".
+
+// printCourseResults lists the failures within and beyond the course, followed by the notes on the
+// user's code. Even if nothing failed, it prints the caveats: the reasons why a test of the course
+// may fail although our version of that test passes.
+func (v *Verdict) printCourseResults(out screen.Screen) {
+	if v.isComparableToCourse() {
+		v.printCourseFailures(out)
 	}
 	for _, caveat := range runner.Caveats(v.Tallies, out.Words) {
 		fmt.Fprintln(out, screen.Wrap(caveat, Width, "\n  "))
 	}
 }
 
-// opinionOnMapReduce returns what must be said beside a failure of one of the course's tests of
-// lab 1, if anything. The repository's own tests start programs, so they can't be asked.
-func opinionOnMapReduce(out screen.Screen, t *runner.Tally) (o grade.Opinion, ok bool) {
-	switch ours := t.Happened[contract.OurVersion]; {
-	case t.Job.Scenario.Suite != "mr" || !t.Job.Scenario.Course || t.Job.Binary.Code == "":
-	case t.Counted() == 0 && ours > 0:
-		return grade.Opinion{Kind: grade.Contradicted, Text: out.Say("ours fails %s of %s, "+
-			"but none with inputs and speeds like the course's", number.Count(ours),
-			number.Seeds(t.Done))}, true
-	case t.Counted() > 0 && t.Counted() < t.Done:
-		return grade.Opinion{Kind: grade.Unconfirmed,
-			Text: out.Say("only some seeds fail, so the course's own test may pass")}, true
+// isComparableToCourse reports whether the run says anything about how the code would do in the
+// course's tests.
+func (v *Verdict) isComparableToCourse() bool {
+	// The course's tests have none of the faults that -inject adds.
+	hasInjectedFaults := func(t *runner.Tally) bool { return t.Job.Binary.Added != "" }
+	if v.IsAssignment || slices.ContainsFunc(v.Tallies, hasInjectedFaults) {
+		return false
 	}
-	return o, false
+	return slices.ContainsFunc(v.Tallies, func(t *runner.Tally) bool {
+		return t.Job.Scenario.Course || t.Job.Binary.Code != ""
+	})
+}
+
+// printCourseFailures classifies the scenarios, and prints the result if any of them failed.
+func (v *Verdict) printCourseFailures(out screen.Screen) {
+	var results grade.Standing
+	var opinions []grade.Opinion
+	for _, tally := range v.Tallies {
+		if tally.MayBeOurs() {
+			// The simulator may have caused this failure. One of the caveats explains why.
+			results.Unsure = true
+			continue
+		}
+
+		opinion, ok := v.secondOpinion(out, tally)
+		if ok {
+			opinion.Test = tally.Job.Scenario.Name
+			opinions = append(opinions, opinion)
+		}
+		classifyFailure(&results, tally, opinion)
+		countCourseTest(&results, tally)
+	}
+	if !results.Fails() {
+		return
+	}
+
+	results.Print(out, opinions...)
+	for _, note := range v.Notes {
+		fmt.Fprintln(out, out.Say("note: %s", note))
+	}
+}
+
+// classifyFailure adds a failed scenario to the matching list in results. It does nothing for a
+// scenario that passed.
+func classifyFailure(results *grade.Standing, tally *runner.Tally, opinion grade.Opinion) {
+	scenario := tally.Job.Scenario
+	if tally.Raced() {
+		results.Raced = true
+		if !scenario.Course {
+			return
+		}
+	}
+
+	switch {
+	case tally.Beyond() && opinion.Kind != grade.Contradicted:
+		results.AddBeyond(scenario.Name, scenario.Course)
+	case tally.Failed > 0 && tally.First.OverBudget():
+		results.CutOff = append(results.CutOff, scenario.Name)
+	case tally.Failed > 0:
+		results.FailsCourse = append(results.FailsCourse, scenario.Name)
+	}
+}
+
+// countCourseTest records whether a test of the course reached a verdict. It does nothing for
+// other scenarios.
+func countCourseTest(results *grade.Standing, tally *runner.Tally) {
+	if !tally.Job.Scenario.Course {
+		return
+	}
+	if isUndecided(tally) {
+		results.Undecided = append(results.Undecided, tally.Job.Scenario.Name)
+		return
+	}
+	stoppedEarly := tally.Cut || tally.Overtime
+	if conclusiveSeeds(tally) > 0 && !stoppedEarly {
+		results.CourseTests++
+	}
+}
+
+// secondOpinion returns what is known about whether the course's original test would fail like our
+// scenario did. It returns false if nothing is known.
+func (v *Verdict) secondOpinion(out screen.Screen, tally *runner.Tally) (grade.Opinion, bool) {
+	if opinion, ok := estimateMapReduceOpinion(out, tally); ok {
+		return opinion, true
+	}
+	opinion, ok := v.SecondOpinions[tally]
+	return opinion, ok
+}
+
+// estimateMapReduceOpinion estimates from our own results whether the course's original MapReduce
+// test would fail. lab cannot simulate that test, because the test starts real processes.
+func estimateMapReduceOpinion(out screen.Screen, tally *runner.Tally) (grade.Opinion, bool) {
+	job := tally.Job
+	if job.Scenario.Suite != "mr" || !job.Scenario.Course || job.Binary.Code == "" {
+		return grade.Opinion{}, false
+	}
+
+	courseFailures := tally.Counted()
+	failuresOnlyInOurVersion := tally.Happened[contract.OurVersion]
+	switch {
+	case courseFailures == 0 && failuresOnlyInOurVersion > 0:
+		text := out.Say("ours fails %s of %s, but none with inputs and speeds like the course's",
+			number.Count(failuresOnlyInOurVersion), number.Seeds(tally.Done))
+		return grade.Opinion{Kind: grade.Contradicted, Text: text}, true
+	case courseFailures > 0 && courseFailures < tally.Done:
+		text := out.Say("only some seeds fail, so the course's own test may pass")
+		return grade.Opinion{Kind: grade.Unconfirmed, Text: text}, true
+	}
+	return grade.Opinion{}, false
 }

@@ -12,87 +12,159 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// ForPage returns a failure's report as its page shows it. t is the trace of the run.
-func ForPage(out screen.Screen, f *runner.Failure, t *trace.Trace) *playpage.Failure {
-	r := f.Report()
-	p := &playpage.Failure{Headline: cmp.Or(f.Headline, out.Words.Of(f.Rule())), Nodes: r.Nodes,
-		Event: breakingEvent(r, t), Story: storyOf(out, r, t)}
+// noEvent is the event number of a failure that cannot be attributed to a single event.
+const noEvent = -1
+
+// maxPageTimelineLines is the maximum length of the timeline on a failure's page.
+const maxPageTimelineLines = 400
+
+// ForPage converts a failure's report to the data of its HTML page. run is the trace of the
+// failing run.
+func ForPage(out screen.Screen, f *runner.Failure, run *trace.Trace) *playpage.Failure {
+	report := f.Report()
+	page := &playpage.Failure{
+		Headline: cmp.Or(f.Headline, out.Words.Of(f.Rule())),
+		Nodes:    report.Nodes,
+		Event:    findViolatingEvent(report, run),
+		Story:    pageTimeline(out, report, run),
+	}
+	page.Fields, page.Further = pageFields(out, *f)
+	for _, quote := range report.Code {
+		page.Code = append(page.Code, pageQuote(out, quote))
+	}
+	return page
+}
+
+// pageFields splits the report's text fields into the primary fields, which describe the failure,
+// and the secondary fields with further details.
+func pageFields(out screen.Screen, f runner.Failure) (primary, secondary []playpage.Field) {
+	// The page shows no hints, so the report itself must show the evidence from the trace.
+	f.HintsHaveSeen = false
+
+	// reportFields wraps these two fields for the terminal, but a browser wraps text itself.
 	unwrapped := map[contract.Label]string{seenField: f.Seen.In(out.Words), harmField: f.Harm}
-	alone := *f
-	alone.HintsHaveSeen = false // the page has no hints
-	for _, x := range fieldsOf(out, &alone) {
-		field := playpage.Field{Label: out.Words.Of(string(x.Label)),
-			Text: cmp.Or(unwrapped[x.Label], x.Text(out.Words))}
-		switch x.Label {
+
+	for _, field := range reportFields(out, &f) {
+		converted := playpage.Field{
+			Label: out.Words.Of(string(field.Label)),
+			Text:  cmp.Or(unwrapped[field.Label], field.Text(out.Words)),
+		}
+		switch field.Label {
 		case contract.WhatField, contract.ErrorField, seenField, harmField:
-			p.Fields = append(p.Fields, field)
+			primary = append(primary, converted)
 		case contract.CodeField, contract.StoryField, contract.EventsField, contract.PageField:
+			// The page has its own views of code and events, and needs no link to itself.
 		default:
-			p.Further = append(p.Further, field)
+			secondary = append(secondary, converted)
 		}
 	}
-	for _, q := range r.Code {
-		quote := playpage.Quote{Node: q.Node, Heading: q.Heading.In(out.Words),
-			Lines: []playpage.Line{}}
-		for _, l := range q.Lines {
-			quote.Lines = append(quote.Lines, playpage.Line{File: l.File, Number: l.Line,
-				Func: l.Func, Code: l.Code, Remark: l.Remark.In(out.Words)})
-		}
-		p.Code = append(p.Code, quote)
-	}
-	return p
+	return primary, secondary
 }
 
-// breakingEvent returns the number of the event that broke a report's rule, or -1 if none did.
-func breakingEvent(r *contract.Report, t *trace.Trace) int {
-	first := cmp.Or(t.Footer, &trace.Footer{}).Failure
-	if first == nil || first.Check != r.Check || (r.Kind != "" && r.Kind != contract.Safety) {
-		return -1
-	} else if first.Check != t.Footer.Check { // the run went on
-		return first.Event
-	}
-	for _, e := range t.Events {
-		// A wrong answer is noticed at once, or when the whole history is checked.
-		if t.Unexplained(e) && (e.At == t.Footer.At || r.Check == "linearizability") {
-			return e.Seq
+// pageQuote converts quoted source lines for the page.
+func pageQuote(out screen.Screen, quote contract.Quote) playpage.Quote {
+	lines := make([]playpage.Line, len(quote.Lines))
+	for i, line := range quote.Lines {
+		lines[i] = playpage.Line{
+			File:   line.File,
+			Number: line.Line,
+			Func:   line.Func,
+			Code:   line.Code,
+			Remark: line.Remark.In(out.Words),
 		}
 	}
-	for _, e := range slices.Backward(t.Events) {
-		if e.Seq <= first.Event && e.Kind != trace.Shown {
-			// A check that follows an event, but blames no node or answer, may have found old
-			// damage.
-			if e.At < t.Footer.At || (r.Nodes == nil && e.Kind != trace.KindReturn) {
-				break
-			}
-			return e.Seq
-		}
-	}
-	return -1
+	return playpage.Quote{Node: quote.Node, Heading: quote.Heading.In(out.Words), Lines: lines}
 }
 
-// storyOf returns the lines of a trace's story. Only the report has them in other languages, so if
-// that has a story, they are those that it has kept.
-func storyOf(out screen.Screen, r *contract.Report, t *trace.Trace) (story []playpage.Told) {
-	stalls := map[string]bool{} // a run that was not shrunk has thousands
-	for _, e := range t.Events {
-		if e.Text == trace.Stalled && e.Words != nil {
-			stalls[e.Words.String()] = true
+// findViolatingEvent returns the number of the event that violated the report's check, or
+// [noEvent]. Only a safety check can be violated by a single event.
+func findViolatingEvent(report *contract.Report, run *trace.Trace) int {
+	if run.Footer == nil || run.Footer.Failure == nil {
+		return noEvent
+	}
+	firstFailure := run.Footer.Failure
+	isSafety := report.Kind == "" || report.Kind == contract.Safety
+	if firstFailure.Check != report.Check || !isSafety {
+		return noEvent
+	}
+	if firstFailure.Check != run.Footer.Check {
+		return firstFailure.Event // The run continued, and ended with a different check.
+	}
+
+	// A wrong reply to a client is detected either immediately, or at the end of the run by the
+	// linearizability checker.
+	for _, event := range run.Events {
+		couldBeCause := event.At == run.Footer.At || report.Check == "linearizability"
+		if couldBeCause && run.Unexplained(event) {
+			return event.Seq
 		}
 	}
-	lines := trace.Lines(slices.DeleteFunc(slices.Clone(t.Story),
-		func(l trace.Told) bool { return l.Minor && stalls[l.Text] }), len(t.Story))
-	isTimed := func(l contract.Line) bool { return l.At > 0 } // none is in earlier releases
-	if i := slices.IndexFunc(r.More, has(contract.StoryField)); i >= 0 &&
-		slices.ContainsFunc(r.More[i].Lines, isTimed) {
-		lines = r.More[i].Lines
+	return findTriggeringEvent(report, run)
+}
+
+// findTriggeringEvent returns the number of the last event before the check failed, or [noEvent]
+// if the check may have detected the effect of an older event.
+func findTriggeringEvent(report *contract.Report, run *trace.Trace) int {
+	for _, event := range slices.Backward(run.Events) {
+		if event.Seq > run.Footer.Failure.Event || event.Kind == trace.Shown {
+			continue
+		}
+		failedImmediately := event.At >= run.Footer.At
+		blamesNodeOrReply := report.Nodes != nil || event.Kind == trace.KindReturn
+		if failedImmediately && blamesNodeOrReply {
+			return event.Seq
+		}
+		break
 	}
-	for _, l := range lines {
-		if len(l.Args) == 3 { // time, who and what: see [trace.Lines]
-			story = append(story, playpage.Told{At: l.At, Text: l.Args[2].In(out.Words),
-				Who: strings.TrimSpace(l.Args[1].In(out.Words)), Fault: l.Fault})
+	return noEvent
+}
+
+// pageTimeline returns the last lines of the run's timeline, translated and sorted by time.
+func pageTimeline(out screen.Screen, report *contract.Report, run *trace.Trace) []playpage.Told {
+	// trace.Lines formats each event from three arguments: its time, its actor and its text.
+	const (
+		actorArg  = 1
+		textArg   = 2
+		eventArgs = 3
+	)
+
+	var timeline []playpage.Told
+	for _, line := range timelineLines(report, run) {
+		if len(line.Args) != eventArgs {
+			continue
+		}
+		timeline = append(timeline, playpage.Told{
+			At:    line.At,
+			Who:   strings.TrimSpace(line.Args[actorArg].In(out.Words)),
+			Text:  line.Args[textArg].In(out.Words),
+			Fault: line.Fault,
+		})
+	}
+	slices.SortStableFunc(timeline, func(a, b playpage.Told) int {
+		return cmp.Compare(a.At, b.At)
+	})
+	return timeline[max(0, len(timeline)-maxPageTimelineLines):]
+}
+
+// timelineLines returns the timeline of the run. It prefers the report's timeline, which can be
+// translated, over the trace's, which is in English.
+func timelineLines(report *contract.Report, run *trace.Trace) []contract.Line {
+	// In the reports of earlier releases, lines have no timestamps.
+	hasTimestamp := func(line contract.Line) bool { return line.At > 0 }
+	i := slices.IndexFunc(report.More, hasLabel(contract.StoryField))
+	if i >= 0 && slices.ContainsFunc(report.More[i].Lines, hasTimestamp) {
+		return report.More[i].Lines
+	}
+
+	// Leave out goroutine stalls: a run that was not shrunk has thousands of them.
+	isStall := map[string]bool{}
+	for _, event := range run.Events {
+		if event.Text == trace.Stalled && event.Words != nil {
+			isStall[event.Words.String()] = true
 		}
 	}
-	slices.SortStableFunc(story, func(a, b playpage.Told) int { return cmp.Compare(a.At, b.At) })
-	const most = 400
-	return story[max(0, len(story)-most):]
+	lines := slices.DeleteFunc(slices.Clone(run.Story), func(line trace.Told) bool {
+		return line.Minor && isStall[line.Text]
+	})
+	return trace.Lines(lines, len(run.Story))
 }

@@ -12,121 +12,162 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// A Lab is a suite that gets a row for each part, instead of one for each scenario.
+// A Lab is a suite whose results are summarized per part instead of per scenario. A part is a
+// group of tests that earn points together, such as Raft's 2A.
 type Lab struct {
 	Binary    testbin.Binary
-	Scenarios []testbin.Scenario // with the skipped ones
-	Part      string             // the only part that they test; "" if they are the whole lab
+	Scenarios []testbin.Scenario // all selected scenarios, including the skipped ones
+	Part      string             // the part that the user selected, or "" for the whole lab
 }
 
-// Has reports whether a tally is of one of the lab's scenarios.
-func (l Lab) Has(t *runner.Tally) bool { return t.Job.Binary.Path == l.Binary.Path }
+// Has reports whether tally belongs to one of the lab's scenarios.
+func (l Lab) Has(tally *runner.Tally) bool { return tally.Job.Binary.Path == l.Binary.Path }
 
-// A standing says how the scenarios of a part have done.
-type standing struct {
-	all, passed          int // scenarios
-	course, coursePassed int // those of them that the course has in this part
-	courseOpen           int // those of the course that were stopped before a verdict
-	seeds                int // that have tested something
-	failed               bool
-	unfinished           bool
-	unwritten            bool // a scenario is skipped, since the code lacks a piece
-	lacking              bool // a scenario that the part can't do without has not run in full
+// A partSummary holds the results of one part of a lab.
+type partSummary struct {
+	scenarios int // number of scenarios that test the part
+	passed    int // number of scenarios that passed
+	seeds     int // number of seeds that tested something
+
+	courseTests     int // number of tests that the MIT course has in this part
+	coursePassed    int // number of course tests that passed
+	courseUndecided int // number of course tests that were stopped before a verdict
+
+	failed             bool // whether any scenario failed
+	unfinished         bool // whether any scenario has not passed all of its seeds
+	unimplemented      bool // whether a scenario was skipped because the code lacks a feature
+	requiredIncomplete bool // whether a required scenario did not run in full
 }
 
-// standingOf returns the standing of a part. Its scenarios are those that earn its points, and
-// those that it is the first to be enough for. They may do without what later parts add.
-func (v *Verdict) standingOf(l Lab, part string) (s standing) {
-	later := grade.Later(part, l.Scenarios)
-	for _, sc := range l.Scenarios {
-		own := grade.OwnPart(sc) == part
-		if l.Part == "" && !own && grade.FirstPart(sc) != part {
-			continue
-		}
-		t := v.tallyOf(l, sc)
-		reduced := slices.ContainsFunc(t.Missed(),
-			func(piece contract.Part) bool { return !slices.Contains(later, piece) })
-		s.all = s.all + 1
-		s.seeds = s.seeds + t.Done - t.Untried
-		s.failed = s.failed || t.Red()
-		s.unfinished = s.unfinished || !t.OK()
-		s.unwritten = s.unwritten || sc.Cause == contract.Unwritten
-		if sc.Course && own {
-			s.course++
-			if undecided(t) {
-				s.courseOpen++
-			} else if t.Beyond() && !reduced {
-				s.coursePassed++
+// printPartTable prints a row for each part of each lab in v.Labs.
+func (v *Verdict) printPartTable(out screen.Screen) {
+	if v.Labs == nil {
+		return
+	}
+
+	columns := []table.Column{
+		{Head: out.Say("part"), Gives: 20},
+		{Head: out.Say("verdict")},
+		{Head: out.Say("seeds"), Right: true, Spare: true},
+		{Head: out.Say("scenarios passed"), Right: true},
+	}
+	if !v.IsAssignment {
+		columns = append(columns, table.Column{Head: out.Say("the course's tests"), Right: true})
+	}
+
+	results := table.New(columns...)
+	for _, lab := range v.Labs {
+		results.Row(table.Cell{Text: lab.Scenarios[0].Suite, Style: screen.Bold})
+		for _, part := range grade.PartsOf(lab.Scenarios[0]) {
+			summary := v.summarizePart(lab, part.Name)
+			isSelected := lab.Part == "" || lab.Part == part.Name
+			if !isSelected || summary.scenarios == 0 {
+				continue
 			}
-		}
-		if !t.OK() || t.Done == t.Untried || reduced {
-			s.lacking = s.lacking || reduced || sc.Course || testbin.Lacking(sc)
-		} else if s.passed++; sc.Course && own {
-			s.coursePassed++
+			results.Row(
+				"  "+lab.Binary.InYear(part.Name)+": "+out.Words.Of(part.What),
+				summary.verdict(out),
+				number.Count(summary.seeds),
+				out.Say("%d of %d", summary.passed, summary.scenarios),
+				summary.formatCourseTests(out),
+			)
 		}
 	}
-	return s
+	results.Print(out)
 }
 
-// undecided reports whether a scenario was stopped early, and no seed has failed the course.
-func undecided(t *runner.Tally) bool {
-	return t.Counted() == 0 && (t.Cut || t.Done < t.Job.Seeds)
+// summarizePart adds up the results of a part. It counts the scenarios that are graded under this
+// part, and the scenarios that can run as soon as this part is implemented.
+func (v *Verdict) summarizePart(lab Lab, part string) partSummary {
+	// A scenario may skip the features that later parts add, such as snapshots, but no others.
+	laterFeatures := grade.Later(part, lab.Scenarios)
+	isRequired := func(feature contract.Part) bool {
+		return !slices.Contains(laterFeatures, feature)
+	}
+
+	var summary partSummary
+	for _, scenario := range lab.Scenarios {
+		isGradedHere := grade.OwnPart(scenario) == part
+		if lab.Part == "" && !isGradedHere && grade.FirstPart(scenario) != part {
+			continue
+		}
+
+		tally := v.findTally(lab, scenario)
+		lacksFeature := slices.ContainsFunc(tally.Missed(), isRequired)
+		summary.addScenario(scenario, tally, lacksFeature)
+		if scenario.Course && isGradedHere {
+			summary.addCourseTest(tally, lacksFeature)
+		}
+	}
+	return summary
 }
 
-// verdict returns the verdict on a part.
-func (s standing) verdict(out screen.Screen) table.Cell {
+// findTally returns the results of a scenario, or an empty tally if the scenario was skipped.
+func (v *Verdict) findTally(lab Lab, scenario testbin.Scenario) *runner.Tally {
+	for _, tally := range v.Tallies {
+		if lab.Has(tally) && tally.Job.Scenario.Test == scenario.Test {
+			return tally
+		}
+	}
+	return new(runner.Tally)
+}
+
+// addScenario counts a scenario. lacksFeature means that the scenario had to skip a feature that
+// the part requires.
+func (s *partSummary) addScenario(sc testbin.Scenario, tally *runner.Tally, lacksFeature bool) {
+	s.scenarios++
+	s.seeds += conclusiveSeeds(tally)
+	s.failed = s.failed || tally.Red()
+	s.unfinished = s.unfinished || !tally.OK()
+	s.unimplemented = s.unimplemented || sc.Cause == contract.Unwritten
+
+	if hasPassed(tally) && !lacksFeature {
+		s.passed++
+	} else if lacksFeature || sc.Course || testbin.Lacking(sc) {
+		s.requiredIncomplete = true
+	}
+}
+
+// addCourseTest counts a test of the course. The test also counts as passed if it failed only
+// checks that the course does not have.
+func (s *partSummary) addCourseTest(tally *runner.Tally, lacksFeature bool) {
+	s.courseTests++
+	if isUndecided(tally) {
+		s.courseUndecided++
+	}
+
+	failsOnlyExtraChecks := tally.Beyond() && !isUndecided(tally)
+	if !lacksFeature && (hasPassed(tally) || failsOnlyExtraChecks) {
+		s.coursePassed++
+	}
+}
+
+// verdict returns the table cell with the part's overall result.
+func (s *partSummary) verdict(out screen.Screen) table.Cell {
 	switch {
 	case s.failed:
 		return table.Cell{Text: out.Say("FAIL"), Style: screen.Bad}
-	case s.seeds == 0 && s.unwritten:
+	case s.seeds == 0 && s.unimplemented:
 		return table.Cell{Text: out.Say("not written"), Style: screen.Faint}
 	case s.seeds == 0:
 		return table.Cell{Text: out.Say("not tested"), Style: screen.Faint}
 	case s.unfinished:
 		return table.Cell{Text: out.Say("ok so far")}
-	case s.lacking || s.unwritten:
+	case s.requiredIncomplete || s.unimplemented:
 		return table.Cell{Text: out.Say("in part")}
 	}
 	return table.Cell{Text: out.Say("ok"), Style: screen.Good}
 }
 
-// printParts prints a row for each part of [Verdict.Labs].
-func (v *Verdict) printParts(out screen.Screen) {
-	columns := []table.Column{{Head: out.Say("part"), Gives: 20}, {Head: out.Say("verdict")},
-		{Head: out.Say("seeds"), Right: true, Spare: true},
-		{Head: out.Say("scenarios passed"), Right: true}}
-	if !v.NoCourse {
-		columns = append(columns, table.Column{Head: out.Say("the course's tests"), Right: true})
+// formatCourseTests returns a text such as "2 of 3 passed, 1 undecided", or "" if the course has
+// no test in the part.
+func (s *partSummary) formatCourseTests(out screen.Screen) string {
+	if s.courseTests == 0 {
+		return ""
 	}
-	t := table.New(columns...)
-	for _, l := range v.Labs {
-		t.Row(table.Cell{Text: l.Scenarios[0].Suite, Style: screen.Bold})
-		for _, part := range grade.PartsOf(l.Scenarios[0]) {
-			s := v.standingOf(l, part.Name)
-			course := ""
-			if s.course > 0 {
-				course = out.Say("%d of %d passed", s.coursePassed, s.course)
-			}
-			if s.courseOpen > 0 {
-				course = out.Say("%s, %d undecided", course, s.courseOpen)
-			}
-			if s.all > 0 && (l.Part == "" || l.Part == part.Name) {
-				t.Row("  "+l.Binary.InYear(part.Name)+": "+out.Words.Of(part.What), s.verdict(out),
-					number.Count(s.seeds), out.Say("%d of %d", s.passed, s.all), course)
-			}
-		}
+	text := out.Say("%d of %d passed", s.coursePassed, s.courseTests)
+	if s.courseUndecided > 0 {
+		text = out.Say("%s, %d undecided", text, s.courseUndecided)
 	}
-	if v.Labs != nil {
-		t.Print(out)
-	}
-}
-
-// tallyOf returns the tally of a lab's scenario, or an empty one if that is skipped.
-func (v *Verdict) tallyOf(l Lab, sc testbin.Scenario) *runner.Tally {
-	for _, t := range v.Tallies {
-		if l.Has(t) && t.Job.Scenario.Test == sc.Test {
-			return t
-		}
-	}
-	return new(runner.Tally)
+	return text
 }

@@ -26,7 +26,7 @@ func halfWritten() Verdict {
 				Skip: "no", Cause: contract.Unwritten},
 			{Name: "TestMix"},
 		}}
-	v := Verdict{Users: true, Short: true}
+	v := Verdict{IsUserCode: true, Short: true}
 	for i := range l.Scenarios {
 		sc := &l.Scenarios[i]
 		if sc.Suite, sc.Test = "raft", "TestCourse/"+sc.Name; sc.Skip != "" {
@@ -60,7 +60,7 @@ Data races`)
 	v.Labs[0].Scenarios[2].Cause = contract.NoStalls
 	require.Contains(t, rows(v), "|3A: leader election|in part|")
 
-	v.NoCourse = true
+	v.IsAssignment = true
 	require.NotContains(t, printed(v), "course")
 
 	v.Tallies = append(v.Tallies, tally("TestOfMyOwn", nil))
@@ -90,7 +90,8 @@ func TestRunOfOnePartClaimsNoOther(t *testing.T) {
 
 func TestNoPartIsCalledOKInARedRun(t *testing.T) {
 	relapsed, asProcesses := halfWritten(), halfWritten()
-	relapsed.Changes.Relapses = []Relapse{{Headline: "two leaders", Again: "lab replay x.case"}}
+	relapsed.Changes.Relapses = []Relapse{{Headline: "two leaders",
+		ReproCommand: "lab replay x.case"}}
 	asProcesses.Processes = ProcessesFail
 	require.NotContains(t, rows(relapsed), "|ok|")
 	require.NotContains(t, rows(asProcesses), "|ok|")
@@ -100,9 +101,9 @@ func TestScenarioOfSeveralPartsCountsOnce(t *testing.T) {
 	early := tally("TestSwarm", nil)
 	early.Job.Binary = early.Job.Binary.Leaving([]contract.Part{contract.Log, contract.Snapshots})
 	v := Verdict{Tallies: []*runner.Tally{early, tally("TestSwarm", nil)}}
-	v.Guide(true)
+	v.SetGuided(true)
 	require.Regexp(t, ` -without log,snapshots\n\|TestSwarm\|ok\|.*\n\w+\n\|TestSwarm\|`, rows(v))
-	require.Contains(t, v.others(screen.Plain(nil)), ": 1 passed.")
+	require.Contains(t, v.describeOtherScenarios(screen.Plain(nil)), ": 1 passed.")
 	v.Tallies[1].Failed = 1
-	require.NotContains(t, v.others(screen.Plain(nil)), "passed")
+	require.NotContains(t, v.describeOtherScenarios(screen.Plain(nil)), "passed")
 }

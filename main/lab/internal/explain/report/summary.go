@@ -7,138 +7,109 @@ import (
 	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/run/runner"
-	"6.824/main/lab/internal/run/testbin"
 )
 
-// summary returns the result in one line.
+// summary returns the result of the run in one line, such as "FAIL: 4 of 20 seeds failed, in 1 of
+// 2 scenarios; the seeds took 1.5s".
 func (v *Verdict) summary(out screen.Screen) string {
-	all := v.total()
-	if v.Interrupted && all.Done == 0 {
+	totals := v.totals()
+	if v.Interrupted && totals.Done == 0 {
 		return out.Say("interrupted before the first seed ended")
 	}
-	facts := append([]contract.Message{v.counts(all)}, v.Incomplete()...)
+
+	counts := v.describeCounts(totals)
 	if v.Changes.Relapses != nil && !v.Failed() {
-		facts[0] = contract.Say("%s pass, but a saved case or a further seed fails", facts[0])
+		counts = contract.Say("%s pass, but a saved case or a further seed fails", counts)
 	}
+
+	clauses := append([]contract.Message{counts}, v.Omissions()...)
 	switch v.Processes {
 	case ProcessesPass:
-		facts = append(facts, contract.Say("mr passes as real processes"))
+		clauses = append(clauses, contract.Say("mr passes as real processes"))
 	case ProcessesFail:
-		facts = append(facts, contract.Say("mr fails as real processes"))
+		clauses = append(clauses, contract.Say("mr fails as real processes"))
 	}
-	return out.Say("%s: %s", v.word(out, all),
-		contract.Join("; ", append(facts, v.times(all))...))
+	clauses = append(clauses, v.describeTimes(totals))
+
+	status := v.withStopReason(v.status(out, totals))
+	return out.Say("%s: %s", status, contract.Join("; ", clauses...))
 }
 
-// word returns the beginning of the summary: the verdict, and why it is not about all seeds.
-func (v *Verdict) word(out screen.Screen, all runner.Sums) contract.Message {
-	word := out.Paint(screen.Good, out.Say("ok"))
+// status returns the first words of the summary, such as "ok" or "FAIL".
+func (v *Verdict) status(out screen.Screen, totals runner.Sums) string {
+	faultsBlockedAllWork := !contract.NothingDone(totals.Happened).IsZero()
 	switch {
-	case v.red():
-		word = fail(out)
-	case all.Done > 0 && all.Untried == all.Done, !contract.NothingDone(all.Happened).IsZero():
-		word = out.Say("no verdict")
-	case v.Incomplete() != nil:
-		word = out.Say("incomplete")
+	case v.hasAnyFailure():
+		return failLabel(out)
+	case allInconclusive(totals) || faultsBlockedAllWork:
+		return out.Say("no verdict")
+	case v.Omissions() != nil:
+		return out.Say("incomplete")
+	default:
+		return out.Paint(screen.Good, out.Say("ok"))
 	}
+}
+
+// withStopReason appends to status why the run ended early, if it did.
+func (v *Verdict) withStopReason(status string) contract.Message {
 	switch {
 	case slices.ContainsFunc(v.Tallies, func(t *runner.Tally) bool { return t.Overtime }):
-		return contract.Say("%s, stopped to save time (-failures 0 goes on)", word)
-	case v.Hung:
-		return contract.Say("%s, stopped since seeds hang (-failures 0 goes on)", word)
-	case v.Stopped:
-		return contract.Say("%s, stopped by -failfast", word)
+		return contract.Say("%s, stopped to save time (-failures 0 goes on)", status)
+	case v.StoppedByHangs:
+		return contract.Say("%s, stopped since seeds hang (-failures 0 goes on)", status)
+	case v.StoppedByFailFast:
+		return contract.Say("%s, stopped by -failfast", status)
 	case v.Partial:
-		return contract.Say("%s so far", word)
+		return contract.Say("%s so far", status)
 	case v.Interrupted:
-		return contract.Say("%s so far, interrupted", word)
+		return contract.Say("%s so far, interrupted", status)
 	}
-	return contract.Verbatim(word)
+	return contract.Verbatim(status)
 }
 
-// scenarios counts the scenarios by their results. Each part that a scenario tests has a tally of
-// it, and the worst one counts.
-func (v *Verdict) scenarios() (passed, open, red int) {
-	const isOpen, isRed = 1, 2
-	worst := map[testbin.Scenario]int{}
-	for _, t := range v.Tallies {
-		state := 0
-		if t.Red() {
-			state = isRed
-		} else if !t.OK() || t.Done == t.Untried {
-			state = isOpen
-		}
-		worst[t.Job.Scenario] = max(worst[t.Job.Scenario], state)
+// describeCounts says how many seeds and scenarios ran, and how many failed.
+func (v *Verdict) describeCounts(totals runner.Sums) contract.Message {
+	counts := v.countScenarios()
+	failed := counts[outcomeFailed]
+	scenarios := number.Scenarios(counts[outcomePassed] + counts[outcomeUndecided] + failed)
+	if failed > 0 {
+		return contract.Say("%s of %s failed, in %d of %s", number.Count(totals.Failed),
+			number.Seeds(totals.Done), failed, scenarios)
 	}
-	var count [isRed + 1]int
-	for _, state := range worst {
-		count[state]++
+
+	// The format is also the key of its translation. %v keeps it distinct from other formats with
+	// "of", which are translated differently.
+	text := contract.Say("%v of %v", number.Seeds(totals.Done-totals.Untried), scenarios)
+	if totals.Untried > 0 {
+		text = contract.Say("%s, and %s not tried", text, number.Count(totals.Untried))
 	}
-	return count[0], count[isOpen], count[isRed]
+	if missing := MissingTests(v.Skipped); len(missing) > 0 {
+		text = contract.Say("%s, and %s not run", text, number.Scenarios(len(missing)))
+	}
+	if v.Omissions() != nil {
+		text = contract.Say("no failure in %s", text)
+	}
+	return text
 }
 
-// counts says how many seeds and scenarios have run, and how many of them have failed.
-func (v *Verdict) counts(all runner.Sums) contract.Message {
-	passed, open, red := v.scenarios()
-	scenarios := number.Scenarios(passed + open + red)
-	if red > 0 {
-		return contract.Say("%s of %s failed, in %d of %s", number.Count(all.Failed),
-			number.Seeds(all.Done), red, scenarios)
-	}
-	// The verbs tell this key from another "of".
-	m := contract.Say("%v of %v", number.Seeds(all.Done-all.Untried), scenarios)
-	if all.Untried > 0 {
-		m = contract.Say("%s, and %s not tried", m, number.Count(all.Untried))
-	}
-	if _, untested := SplitSkipped(v.Skipped); untested != nil {
-		m = contract.Say("%s, and %s not run", m, number.Scenarios(len(untested)))
-	}
-	if v.Incomplete() != nil {
-		m = contract.Say("no failure in %s", m)
-	}
-	return m
-}
-
-// times says how long the seeds took.
-func (v *Verdict) times(all runner.Sums) contract.Message {
-	var with contract.Message
+// describeTimes says how long the seeds took, in simulated and in real time.
+func (v *Verdict) describeTimes(totals runner.Sums) contract.Message {
+	var raceSuffix contract.Message
 	if v.Race {
-		with = contract.Say(" with -race")
+		raceSuffix = contract.Say(" with -race")
 	}
-	switch virtual, s := number.Seconds(all.Virtual), v.Took.Seconds(); {
-	case v.Took == 0:
-		return contract.Say("%s of virtual time in %s of one core%s", virtual,
-			number.Seconds(all.Wall), with)
-	case v.Failed() && v.Short:
-		return contract.Say("the seeds took %s%s", number.Seconds(v.Took), with)
-	default:
-		return contract.Say("%s of virtual time in %s%s (%s seeds/s, %s virtual s/s)", virtual,
-			number.Seconds(v.Took), with, number.Rate(float64(all.Done)/s),
-			number.Rate(all.Virtual.Seconds()/s))
-	}
-}
 
-// reduced says how many scenarios have done without a part. It is empty if none has.
-func reduced(tallies []*runner.Tally) (m contract.Message) {
-	n := 0
-	missed := map[contract.Part]bool{}
-	for _, t := range tallies {
-		for _, part := range t.Missed() {
-			missed[part] = true
-		}
-		n += min(1, len(t.Missed()))
+	virtual := number.Seconds(totals.Virtual)
+	if v.Elapsed == 0 {
+		return contract.Say("%s of virtual time in %s of one core%s",
+			virtual, number.Seconds(totals.Wall), raceSuffix)
 	}
-	inWords := map[contract.Part]contract.Message{contract.Log: contract.Say("log"),
-		contract.Persistence: contract.Say("persistence"),
-		contract.Snapshots:   contract.Say("snapshots")}
-	var names []contract.Message
-	for _, part := range contract.Parts() {
-		if missed[part] {
-			names = append(names, inWords[part])
-		}
+	if v.Failed() && v.Short {
+		return contract.Say("the seeds took %s%s", number.Seconds(v.Elapsed), raceSuffix)
 	}
-	if n == 0 {
-		return m
-	}
-	return contract.Say("%s ran without %s", number.Scenarios(n), contract.Join(", ", names...))
+
+	seedRate := number.Rate(float64(totals.Done) / v.Elapsed.Seconds())
+	speedup := number.Rate(totals.Virtual.Seconds() / v.Elapsed.Seconds())
+	return contract.Say("%s of virtual time in %s%s (%s seeds/s, %s virtual s/s)",
+		virtual, number.Seconds(v.Elapsed), raceSuffix, seedRate, speedup)
 }

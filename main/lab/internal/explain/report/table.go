@@ -11,9 +11,10 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// printTable prints a row for each scenario that has run, except those of [Verdict.Labs].
-func (v *Verdict) printTable(out screen.Screen) {
-	t := table.New(
+// printScenarioTable prints a row for each scenario that ran, under a heading for its suite. It
+// leaves out the suites in v.Labs, which are summarized per part instead.
+func (v *Verdict) printScenarioTable(out screen.Screen) {
+	results := table.New(
 		table.Column{Head: out.Say("scenario"), Gives: 20},
 		table.Column{Head: out.Say("verdict")},
 		table.Column{Head: out.Say("seeds"), Right: true},
@@ -23,56 +24,85 @@ func (v *Verdict) printTable(out screen.Screen) {
 		table.Column{Head: out.Say("seeds/s"), Right: true, Spare: true},
 		table.Column{Head: out.Say("messages"), Right: true, Spare: true},
 		table.Column{Head: out.Say("lost"), Right: true, Spare: true},
-		table.Column{Head: out.Say("faults"), Right: true, Spare: true})
-	suite := ""
-	notRun := v.notRun()
+		table.Column{Head: out.Say("faults"), Right: true, Spare: true},
+	)
+
+	unstarted := v.unstartedScenarios()
+	lastHeading := ""
 	for _, tally := range v.Tallies {
-		if slices.Contains(notRun, tally) ||
-			slices.ContainsFunc(v.Labs, func(l Lab) bool { return l.Has(tally) }) {
+		inPartTable := slices.ContainsFunc(v.Labs, func(lab Lab) bool { return lab.Has(tally) })
+		if inPartTable || slices.Contains(unstarted, tally) {
 			continue
 		}
-		sc := tally.Job.Scenario
-		heading := sc.Suite
-		if v.guided { // a scenario has a row for each part that it tests
+
+		heading := tally.Job.Scenario.Suite
+		if v.guided {
+			// A run that follows an assignment repeats a scenario with different features
+			// disabled. A heading such as "raft -without snapshots" tells the rows apart.
 			heading += testbin.WithoutFlag(tally.Job.Binary.Without)
 		}
-		if heading != suite {
-			suite = heading
-			t.Row(table.Cell{Text: suite, Style: screen.Bold})
+		if heading != lastHeading {
+			results.Row(table.Cell{Text: heading, Style: screen.Bold})
+			lastHeading = heading
 		}
-		seeds := number.Count(tally.Done)
-		if tally.Done < tally.Job.Seeds {
-			seeds += "/" + number.Count(tally.Job.Seeds)
-		}
-		t.Row("  "+sc.Name, VerdictOn(out, tally), seeds, number.Count(tally.Failed),
-			number.Seconds(tally.Virtual), number.Seconds(tally.Wall), number.Rate(tally.Rate()),
-			number.Count(tally.Messages), number.Count(tally.Lost), number.Count(tally.Faults))
+		results.Row(scenarioCells(out, tally)...)
 	}
-	if suite != "" {
-		t.Print(out)
+
+	if lastHeading != "" {
+		results.Print(out)
 	}
 }
 
-// VerdictOn returns the verdict on one scenario.
-func VerdictOn(out screen.Screen, t *runner.Tally) table.Cell {
+// scenarioCells returns the cells of a scenario's row.
+func scenarioCells(out screen.Screen, tally *runner.Tally) []any {
+	seeds := number.Count(tally.Done)
+	if tally.Done < tally.Job.Seeds {
+		seeds += "/" + number.Count(tally.Job.Seeds)
+	}
+	return []any{
+		"  " + tally.Job.Scenario.Name,
+		ScenarioVerdict(out, tally),
+		seeds,
+		number.Count(tally.Failed),
+		number.Seconds(tally.Virtual),
+		number.Seconds(tally.Wall),
+		number.Rate(tally.Rate()),
+		number.Count(tally.Messages),
+		number.Count(tally.Lost),
+		number.Count(tally.Faults),
+	}
+}
+
+// ScenarioVerdict returns the table cell with a scenario's overall result.
+func ScenarioVerdict(out screen.Screen, tally *runner.Tally) table.Cell {
+	faultsBlockedAllWork := !contract.NothingDone(tally.Happened).IsZero()
 	switch {
-	case t.Failed > 0:
+	case tally.Failed > 0:
 		return table.Cell{Text: out.Say("FAIL"), Style: screen.Bad}
-	case t.Vacuous() != "":
+	case tally.Vacuous() != "":
 		return table.Cell{Text: out.Say("VACUOUS"), Style: screen.Bad}
-	case t.Job.Seeds == 0: // more shares than seeds
+	case tally.Job.Seeds == 0:
+		// The run was split into more shards than the scenario has seeds.
 		return table.Cell{Text: out.Say("other share"), Style: screen.Faint}
-	case t.Done == 0:
+	case tally.Done == 0:
 		return table.Cell{Text: out.Say("not run"), Style: screen.Faint}
-	case t.Cut:
+	case tally.Cut:
 		return table.Cell{Text: out.Say("cut short"), Style: screen.Faint}
-	case t.Untried == t.Done, !contract.NothingDone(t.Happened).IsZero():
+	case conclusiveSeeds(tally) == 0 || faultsBlockedAllWork:
 		return table.Cell{Text: out.Say("not tried"), Style: screen.Faint}
-	case t.Done < t.Job.Seeds:
+	case tally.Done < tally.Job.Seeds:
 		return table.Cell{Text: out.Say("ok so far")}
-	case len(t.Missed()) > 0, t.Happened[contract.Idle] > 0,
-		!contract.SetAside(t.Happened).IsZero():
+	case isPartlyTested(tally):
 		return table.Cell{Text: out.Say("in part")}
 	}
 	return table.Cell{Text: out.Say("ok"), Style: screen.Good}
+}
+
+// isPartlyTested reports whether some seeds skipped steps of the scenario, because a feature is
+// not implemented or because the faults of -inject got in the way.
+func isPartlyTested(tally *runner.Tally) bool {
+	lacksFeature := len(tally.Missed()) > 0
+	faultsBlockedWork := tally.Happened[contract.Idle] > 0
+	faultsEndedScenario := !contract.SetAside(tally.Happened).IsZero()
+	return lacksFeature || faultsBlockedWork || faultsEndedScenario
 }

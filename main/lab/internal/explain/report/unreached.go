@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"6.824/main/internal/number"
@@ -13,69 +12,100 @@ import (
 	"6.824/main/lab/internal/explain/reach"
 )
 
-// The lines for the code that never ran, and for the code that few seeds ran.
-const neverLines, rareLines = 3, 2
+// Maximum heights of the two lists of coverage gaps.
+const (
+	maxNeverRunLines  = 3
+	maxRarelyRunLines = 2
+)
 
-// printUnreached names the largest gaps of the run.
+// printUnreached lists the largest blocks of the user's code that no seed executed, and the
+// largest blocks that only a few seeds executed.
 func (v *Verdict) printUnreached(out screen.Screen) {
-	var never, rare []string
-	few := 0
-	seeds := v.total().Done
-	root := ""
-	for _, g := range v.Unreached {
-		if b := v.Tallies[0].Job.Binary; filepath.Dir(g.File) != b.Dir {
-			root = cmp.Or(b.Code, b.Module, filepath.Dir(b.Dir)) // labs have files of one name
-		}
-	}
-	for _, g := range v.Unreached {
-		few = max(few, g.Seeds)
-		if g.Seeds == 0 {
-			never = append(never, nameOfGap(out, g, root))
+	root := v.unreachedRoot()
+
+	var neverRun, rarelyRun []string
+	maxSeeds := 0
+	for _, gap := range v.Unreached {
+		maxSeeds = max(maxSeeds, gap.Seeds)
+		if gap.Seeds == 0 {
+			neverRun = append(neverRun, describeGap(out, gap, root))
 		} else {
-			rare = append(rare, nameOfGap(out, g, root))
+			rarelyRun = append(rarelyRun, describeGap(out, gap, root))
 		}
 	}
-	printList(out, out.Say("never ran:"), never, neverLines)
-	printList(out, out.Say("ran in at most %d of %s:", few, number.Seeds(seeds)), rare, rareLines)
+
+	printList(out, out.Say("never ran:"), neverRun, maxNeverRunLines)
+	heading := out.Say("ran in at most %d of %s:", maxSeeds, number.Seeds(v.totals().Done))
+	printList(out, heading, rarelyRun, maxRarelyRunLines)
 }
 
-// nameOfGap returns the words for a gap, with the path of its file from root, unless that is "".
-func nameOfGap(out screen.Screen, g reach.Gap, root string) string {
-	file, _ := filepath.Rel(cmp.Or(root, filepath.Dir(g.File)), g.File)
-	at := fmt.Sprintf("%s:%d", filepath.ToSlash(cmp.Or(file, g.File)), g.Line)
-	switch g.Kind {
+// unreachedRoot returns the directory that the printed paths are relative to. It returns "" if all
+// gaps are in the tested package, so that base names are enough. Otherwise a name such as
+// server.go would be ambiguous.
+func (v *Verdict) unreachedRoot() string {
+	for _, gap := range v.Unreached {
+		binary := v.Tallies[0].Job.Binary
+		if filepath.Dir(gap.File) != binary.Dir {
+			return cmp.Or(binary.Code, binary.Module, filepath.Dir(binary.Dir))
+		}
+	}
+	return ""
+}
+
+// describeGap returns a text such as "the branch at raft.go:42". The path is relative to root, or
+// is a base name if root is "".
+func describeGap(out screen.Screen, gap reach.Gap, root string) string {
+	if root == "" {
+		root = filepath.Dir(gap.File)
+	}
+	file, err := filepath.Rel(root, gap.File)
+	if err != nil {
+		file = gap.File
+	}
+
+	position := fmt.Sprintf("%s:%d", filepath.ToSlash(file), gap.Line)
+	switch gap.Kind {
 	case instrument.Function:
-		return fmt.Sprintf("%s (%s)", g.Name, at)
+		return fmt.Sprintf("%s (%s)", gap.Name, position)
 	case instrument.Literal:
-		return out.Say("the function at %s", at)
+		return out.Say("the function at %s", position)
 	case instrument.Branch:
-		return out.Say("the branch at %s", at)
+		return out.Say("the branch at %s", position)
 	case instrument.Loop:
-		return out.Say("the body of the loop at %s", at)
+		return out.Say("the body of the loop at %s", position)
 	}
-	return out.Say("the code at %s", at)
+	return out.Say("the code at %s", position)
 }
 
-// printList prints a heading with as many items as fit into some lines, if there are any.
-func printList(out screen.Screen, heading string, items []string, most int) {
-	for n := len(items); n > 0; n-- {
-		words := slices.Clone(items[:n])
-		for i := range n - 1 {
-			words[i] += ","
-		}
-		if n < len(items) {
-			words[n-1] = out.Say("%s and %d more", words[n-1], len(items)-n)
-		}
-		lines := []string{heading}
-		for _, word := range words {
-			if screen.Columns(lines[len(lines)-1]+" "+word) > Width {
-				lines = append(lines, " ")
-			}
-			lines[len(lines)-1] += " " + word
-		}
-		if len(lines) <= most {
+// printList prints a heading and as many items as fit in maxLines lines, in the form "heading: a,
+// b and 3 more". It prints nothing if there are no items.
+func printList(out screen.Screen, heading string, items []string, maxLines int) {
+	for count := len(items); count > 0; count-- {
+		lines := formatList(out, heading, items[:count], len(items)-count)
+		if len(lines) <= maxLines {
 			fmt.Fprintln(out, strings.Join(lines, "\n"))
 			return
 		}
 	}
+}
+
+// formatList lays out a heading, the items, and the number of omitted items. It breaks lines only
+// between items.
+func formatList(out screen.Screen, heading string, items []string, omitted int) []string {
+	var lines []string
+	line := heading
+	for i, item := range items {
+		if i < len(items)-1 {
+			item += ","
+		} else if omitted > 0 {
+			item = out.Say("%s and %d more", item, omitted)
+		}
+
+		if screen.Columns(line+" "+item) > Width {
+			lines = append(lines, line)
+			line = " "
+		}
+		line += " " + item
+	}
+	return append(lines, line)
 }

@@ -25,7 +25,7 @@ func printed(v Verdict) string {
 }
 
 func TestGreenNamesWhatItDidNotReach(t *testing.T) {
-	v := Verdict{Users: true, Tallies: []*runner.Tally{tally("TestGood", nil)},
+	v := Verdict{IsUserCode: true, Tallies: []*runner.Tally{tally("TestGood", nil)},
 		Unreached: []reach.Gap{gap(instrument.Function, "raft/raft.go", 310, 0),
 			gap(instrument.Rest, "raft/log.go", 7, 2), gap(instrument.Loop, "raft/log.go", 9, 1),
 			gap(instrument.Branch, "raft/raft.go", 212, 0)}}
@@ -50,7 +50,7 @@ func TestGreenNamesWhatItDidNotReach(t *testing.T) {
 }
 
 func TestRemarkTakesFiveLines(t *testing.T) {
-	v := Verdict{Users: true, Tallies: []*runner.Tally{tally("TestGood", nil)}}
+	v := Verdict{IsUserCode: true, Tallies: []*runner.Tally{tally("TestGood", nil)}}
 	without := strings.Count(printed(v), "\n")
 	for i := range 200 {
 		v.Unreached = append(v.Unreached, gap(instrument.Branch, "raft.go", 100+i, i%2))

@@ -29,7 +29,7 @@ func tally(name string, first *runner.Failure) *runner.Tally {
 }
 
 func TestEachFailureHasItsCommand(t *testing.T) {
-	v := Verdict{Took: time.Second, Tallies: []*runner.Tally{tally("TestGood", nil)}}
+	v := Verdict{Elapsed: time.Second, Tallies: []*runner.Tally{tally("TestGood", nil)}}
 	for i := range 5 {
 		text := fmt.Sprintf("report %d", i)
 		if i == 1 {
@@ -57,7 +57,7 @@ func TestAScenarioThatFailsForTwoPartsCountsOnce(t *testing.T) {
 }
 
 func TestShortVerdictFitsOneScreen(t *testing.T) {
-	v := Verdict{Short: true, Took: time.Second, Tip: "a tip",
+	v := Verdict{Short: true, Elapsed: time.Second, Tip: "a tip",
 		Skipped: []testbin.Skip{{Scenario: "TestX", Why: "no"}},
 		Tallies: []*runner.Tally{tally("TestGood", nil)}}
 	for i := range 30 {
@@ -72,7 +72,7 @@ func TestShortVerdictFitsOneScreen(t *testing.T) {
 	}
 	var out bytes.Buffer
 	v.Print(screen.Plain(&out))
-	require.LessOrEqual(t, Rows(out.String()), Screenful, out.String())
+	require.LessOrEqual(t, CountRows(out.String()), ScreenRows, out.String())
 	require.Regexp(t, `^\nfails what the course asks: TestWithALongName00\n.*\n\n`+
 		`6 causes, in the order in which to fix them:\n(  \d  check rule \d \(5 seeds\)\n){6}\n`+
 		`FAIL raft/TestWithALongName00: .*\n  check   rule 0\n`, out.String())
@@ -145,13 +145,13 @@ func TestSeedsThatCouldNotBeTried(t *testing.T) {
 func TestPassWithoutTheRaceDetectorSaysSo(t *testing.T) {
 	passed := []*runner.Tally{tally("TestA", nil)}
 	for v, want := range map[*Verdict]bool{
-		{Tallies: passed, Users: true}:             true,
-		{Tallies: passed, Users: true, Race: true}: false,
-		{Tallies: passed}:                          false,
+		{Tallies: passed, IsUserCode: true}:             true,
+		{Tallies: passed, IsUserCode: true, Race: true}: false,
+		{Tallies: passed}:                               false,
 	} {
 		var out bytes.Buffer
 		v.Print(screen.Plain(&out))
-		require.Equal(t, want, strings.Contains(out.String(), RacesUnseen(screen.Plain(nil))),
+		require.Equal(t, want, strings.Contains(out.String(), RaceReminder(screen.Plain(nil))),
 			out.String())
 	}
 }
@@ -161,7 +161,7 @@ func TestInterruptedVerdict(t *testing.T) {
 	half.Done = 5
 	none := tally("TestNone", nil)
 	none.Done = 0
-	v := Verdict{Took: time.Second, Interrupted: true, Tallies: []*runner.Tally{half, none},
+	v := Verdict{Elapsed: time.Second, Interrupted: true, Tallies: []*runner.Tally{half, none},
 		Skipped: []testbin.Skip{{Scenario: "TestX", Why: "because"}}}
 	var out bytes.Buffer
 	v.Print(screen.Plain(&out))
@@ -175,7 +175,8 @@ func TestInterruptedVerdict(t *testing.T) {
 
 func TestByReason(t *testing.T) {
 	require.Equal(t, []string{"3 scenarios: a stub: x", "B: other"},
-		ByReason([]testbin.Skip{{Scenario: "A", Why: "a stub: x"}, {Scenario: "B", Why: "other"},
+		SummarizeSkips([]testbin.Skip{{Scenario: "A", Why: "a stub: x"},
+			{Scenario: "B", Why: "other"},
 			{Scenario: "C", Why: "a stub: x"}, {Scenario: "D", Why: "a stub: x"}}))
 }
 
@@ -210,7 +211,8 @@ func TestVerdictNamesWhatDidNotRunOrWasNotChecked(t *testing.T) {
 func TestAGistKeepsTheLinesOfItsObservationApart(t *testing.T) {
 	f := &runner.Failure{Stored: &contract.Report{Failure: contract.Failure{
 		What: contract.Verbatim("Done is false\nat 1s, a exits:\n  boom")}}}
-	require.Equal(t, "Done is false; at 1s, a exits: boom", observed(screen.Plain(nil), f))
+	require.Equal(t, "Done is false; at 1s, a exits: boom",
+		oneLineDescription(screen.Plain(nil), f))
 }
 
 // A scenario's seeds may fail for different bugs, and the best report need not be the first.
@@ -234,7 +236,7 @@ func TestALaterSeedWithAnotherSymptomIsReported(t *testing.T) {
 		out := screen.Plain(&b)
 		out.Lab, out.Words = "./lab", contract.Translation{"again": "重现"}
 		v := Verdict{Short: true, Tallies: []*runner.Tally{failed},
-			Changes: Changes{Fixed: []string{"x", "y"}, Still: []string{"z"}}}
+			Changes: Changes{Fixed: []string{"x", "y"}, StillFailing: []string{"z"}}}
 		v.Print(out)
 		require.Contains(t, b.String(), `
   1  check no panic (1 seed)       raft.go:7 f
@@ -270,8 +272,8 @@ func TestOneActIsOneCauseAndNoRuleIsHidden(t *testing.T) {
      check b (2 seeds)
   2  check a (4 seeds)  raft.go:9 commit
 `)
-	require.Contains(t, out.String(), "Every cause in full: "+v.details)
-	details, err := os.ReadFile(v.details)
+	require.Contains(t, out.String(), "Every cause in full: "+v.detailsFile)
+	details, err := os.ReadFile(v.detailsFile)
 	require.NoError(t, err)
 	require.Equal(t, []string{"Test0", "Test2", "Test1", "Test3"},
 		regexp.MustCompile(`Test\d`).FindAllString(string(details), -1))
@@ -283,7 +285,7 @@ func TestATestOfTheCourseIsNotCalledBeyondIt(t *testing.T) {
 	course := tally("Test2A", &runner.Failure{Check: "a"})
 	course.Job.Scenario.Course, course.Happened = true, map[string]int64{contract.BeyondCourse: 2}
 	var out bytes.Buffer
-	(&Verdict{Tallies: []*runner.Tally{ours, course}}).printCourse(screen.Plain(&out))
+	(&Verdict{Tallies: []*runner.Tally{ours, course}}).printCourseResults(screen.Plain(&out))
 	require.Contains(t, out.String(), "fails only what we add to the course's test: Test2A\n"+
 		"fails beyond the course: TestOurs\n")
 }

@@ -33,15 +33,16 @@ func TestEveryStepCanTurnGreen(t *testing.T) {
 			p := New(skeleton.Parts(lab, words.English), all[0].Scenarios)
 			require.NotEmpty(t, p.steps)
 			for i, s := range p.steps {
-				require.NotEmpty(t, s.tests, "%s, step %d", s.part.Name, s.Number)
-				for _, sc := range s.tests {
-					if isUnwritten(sc) {
+				require.NotEmpty(t, s.scenarios, "%s, step %d", s.part.Name, s.Number)
+				for _, sc := range s.scenarios {
+					if isUnimplemented(sc) {
 						require.Positive(t, i, "the first step needs more: %s", sc.Skip)
-					} else if s.misses(sc) && sc.Cause != contract.NoStalls { // it has no lock yet
+					} else if s.isRequiredButSkipped(sc) &&
+						sc.Cause != contract.NoStalls { // it has no lock yet
 						t.Errorf("%s, step %d: %s: %s", s.part.Name, s.Number, sc.Name, sc.Skip)
 					}
 				}
-				require.True(t, i == 0 || s.part == p.steps[0].part || !p.begun(s.part),
+				require.True(t, i == 0 || s.part == p.steps[0].part || !p.isStarted(s.part),
 					"%s looks begun", s.part.Name)
 			}
 		})

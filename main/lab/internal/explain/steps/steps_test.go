@@ -70,7 +70,7 @@ func follow(t *testing.T, change func(*testbin.Scenario),
 		[]byte("#### Step 2: Replace\n## Part 3A: Votes\r\n#### Step 2: `Replace`\r\n"+
 			"## Part networks: Networks\n#### Step 1: Be heard\n"), 0o644))
 	var out strings.Builder
-	p.PrintLead(screen.Plain(&out))
+	p.PrintFailedStep(screen.Plain(&out))
 	p.Print(screen.Screen{Writer: &out, Lab: "go tool lab"},
 		Module{Lab: "raft1", Page: "README.md", Comparable: true})
 	return strings.TrimSpace(reported), out.String()
@@ -142,7 +142,7 @@ func TestStepToReadFollowsTheReport(t *testing.T) {
 				Job:  runner.Job{Scenario: testbin.Scenario{Name: name, Test: name}},
 				Sums: runner.Sums{First: &runner.Failure{Check: "c", Events: events[i]}}})
 		}
-		named, test := p.explaining(red)
+		named, test := p.findStepAboutFailure(red)
 		require.Equal(t, want, named.Number)
 		require.Equal(t, names[want-1], test)
 	}
@@ -173,14 +173,14 @@ func TestStepWithATestThatTriedNothingIsNotGreen(t *testing.T) {
 	scenarios := []testbin.Scenario{{Test: "TestA"}, {Test: "TestB"}, {Test: "TestC"}}
 	p := New([]skeleton.Part{{Steps: []skeleton.Step{{Tests: []string{"TestA", "Test[BC]"}}}}},
 		scenarios)
-	for untried, want := range []state{untested, green} { // only TestA is named
+	for untried, want := range []state{inconclusive, passed} { // only TestA is named
 		var tallies []*runner.Tally
 		for _, sc := range scenarios {
 			tallies = append(tallies, &runner.Tally{Job: runner.Job{Scenario: sc, Seeds: 1},
 				Sums: runner.Sums{Done: 1}})
 		}
 		tallies[untried].Untried = 1
-		require.Equal(t, want, p.judge(0, tallies))
+		require.Equal(t, want, p.evaluateStep(0, tallies))
 	}
 }
 
@@ -218,12 +218,12 @@ func TestUntouched(t *testing.T) {
 
 func TestStepWithARelapseIsRed(t *testing.T) {
 	p := New(assignment, nil)
-	passed := new(runner.Tally)
+	relapsed := new(runner.Tally)
 	for _, s := range p.steps {
-		s.state = green
+		s.state = passed
 	}
-	p.steps[1].tallies = []*runner.Tally{passed}
-	p.Relapse(passed)
-	require.Same(t, p.steps[1], p.next())
-	require.Equal(t, "3A (step 2)", contract.Join(", ", p.inState(red)...).String())
+	p.steps[1].tallies = []*runner.Tally{relapsed}
+	p.MarkFailed(relapsed)
+	require.Same(t, p.steps[1], p.nextStep())
+	require.Equal(t, "3A (step 2)", contract.Join(", ", p.describeStepsIn(failed)...).String())
 }

@@ -12,37 +12,61 @@ import (
 	"6.824/main/lab/internal/learn/skeleton"
 )
 
-// Untouched reports whether the Go files of a module are still those of its skeleton, but for
-// comments and layout.
+// Untouched reports whether the module in dir still contains only the skeleton that "lab new"
+// wrote for lab. It ignores tests, comments and formatting.
 func Untouched(dir, lab string) bool {
 	module := os.DirFS(dir)
-	untouched := false
-	_ = fs.WalkDir(module, ".", func(name string, e fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-		case e.IsDir() && ((name != "." && e.Name()[0] == '.') || name == course.Earlier):
+	files := listSourceFiles(module)
+	for _, name := range files {
+		source, err := fs.ReadFile(module, name)
+		if err != nil || !matchesSkeleton(source, skeleton.File(lab, name)) {
+			return false
+		}
+	}
+	return len(files) > 0
+}
+
+// listSourceFiles returns the Go files of a module, without its tests. It skips hidden
+// directories, unreadable directories, and the copy of the learner's earlier labs.
+func listSourceFiles(module fs.FS) []string {
+	var files []string
+	_ = fs.WalkDir(module, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return nil
+		}
+		isHidden := name != "." && strings.HasPrefix(entry.Name(), ".")
+		if entry.IsDir() && (isHidden || name == course.Earlier) {
 			return fs.SkipDir
-		case strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go"):
-			text, err := fs.ReadFile(module, name)
-			untouched = err == nil && slices.EqualFunc(tokens(text),
-				tokens(skeleton.File(lab, name)), func(is, was string) bool {
-					return is == was || strings.Contains(is, "/"+course.Earlier+"/") // an import
-				})
-			if !untouched {
-				return fs.SkipAll
-			}
+		}
+		if strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") {
+			files = append(files, name)
 		}
 		return nil
 	})
-	return untouched
+	return files
 }
 
-// tokens returns those of a Go file, without its comments.
-func tokens(text []byte) (all []string) {
+// matchesSkeleton reports whether source has the same tokens as the skeleton's original file.
+// Imports of the learner's earlier labs may differ, because "lab new -from" rewrites them.
+func matchesSkeleton(source, original []byte) bool {
+	return slices.EqualFunc(tokenize(source), tokenize(original), func(got, want string) bool {
+		importsEarlierLab := strings.Contains(got, "/"+course.Earlier+"/")
+		return got == want || importsEarlierLab
+	})
+}
+
+// tokenize returns the tokens of a Go file, without its comments.
+func tokenize(source []byte) []string {
+	file := token.NewFileSet().AddFile("", -1, len(source))
 	var s scanner.Scanner
-	s.Init(token.NewFileSet().AddFile("", -1, len(text)), text, nil, 0)
-	for _, kind, literal := s.Scan(); kind != token.EOF; _, kind, literal = s.Scan() {
-		all = append(all, kind.String()+literal)
+	s.Init(file, source, nil, 0)
+
+	var tokens []string
+	for {
+		_, kind, literal := s.Scan()
+		if kind == token.EOF {
+			return tokens
+		}
+		tokens = append(tokens, kind.String()+literal)
 	}
-	return all
 }

@@ -1,5 +1,6 @@
-// Package tracediff compares two traces of one seed: from two implementations, or from one before
-// and after a change.
+// Package tracediff finds the first difference between two traces of the same scenario and seed.
+// The traces, called A and B, come from two implementations, or from one implementation before and
+// after a change.
 package tracediff
 
 import (
@@ -14,175 +15,138 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// Row is a pair of corresponding events. One of them may be nil.
-type Row struct{ A, B *trace.Event }
-
-// Divergence is the first difference between two traces at a level.
+// A Divergence is the first difference between two traces, with the events around it.
 type Divergence struct {
-	Lane   string // node or client; "" if the level compares all of them together
-	Index  int    // number of equal events in the lane
-	At     time.Duration
-	Common []Row // the last equal events
-	After  []Row // the events from the first difference on
-	Fields []Field
+	// Lane is the node or client whose events differ. It is "" if the [Level] compares the events
+	// of all nodes as one sequence.
+	Lane string
+
+	Index  int           // number of equal events in the lane before the difference
+	At     time.Duration // virtual time of the difference
+	Common []Row         // the last events before the difference
+	After  []Row         // the first differing events, and the events that follow them
+	Fields []Field       // the fields in which the first differing events differ
 }
 
-// Field is a difference between the two events at a divergence.
+// OneSided reports whether one of the traces has no more events at the divergence.
+func (d *Divergence) OneSided() bool {
+	continuesInA := slices.ContainsFunc(d.After, func(r Row) bool { return r.A != nil })
+	continuesInB := slices.ContainsFunc(d.After, func(r Row) bool { return r.B != nil })
+	return !continuesInA || !continuesInB
+}
+
+// A Field is a field of an event, with its value in each trace.
 type Field struct{ Name, A, B string }
 
-// Diff returns the first difference between two traces at a level, with some events of context, or
-// nil if there is none.
-func Diff(a, b *trace.Trace, level Level, context int) *Divergence {
-	lanesA := level.lanes(a)
-	lanesB := level.lanes(b)
-	var first *Divergence
-	for _, name := range keysOf(lanesA, lanesB) {
-		p := diffLane(lanesA[name], lanesB[name], level, context)
-		if p != nil && (first == nil || p.At < first.At) {
-			p.Lane = name
-			first = p
+// Diff returns the earliest difference between two traces at the given level, or nil if there is
+// none. The result includes up to contextSize events before and after the difference.
+func Diff(a, b *trace.Trace, level Level, contextSize int) *Divergence {
+	lanesA := level.splitIntoLanes(a)
+	lanesB := level.splitIntoLanes(b)
+
+	var earliest *Divergence
+	for _, lane := range unionOfKeys(lanesA, lanesB) {
+		divergence := diffLane(lanesA[lane], lanesB[lane], level, contextSize)
+		if divergence == nil {
+			continue
+		}
+		divergence.Lane = lane
+		if earliest == nil || divergence.At < earliest.At {
+			earliest = divergence
 		}
 	}
-	return first
+	return earliest
 }
 
-// keysOf returns the keys of two maps, sorted.
-func keysOf[V any](a, b map[string]V) []string {
-	both := maps.Clone(a)
-	maps.Copy(both, b)
-	return slices.Sorted(maps.Keys(both))
-}
-
-// diffLane returns the first difference between two lanes.
-func diffLane(a, b []trace.Event, level Level, context int) *Divergence {
-	n := 0
-	for n < len(a) && n < len(b) && level.same(a[n], b[n]) {
-		n++
+// diffLane returns the first difference between two sequences of events, or nil.
+func diffLane(a, b []trace.Event, level Level, contextSize int) *Divergence {
+	common := 0
+	for common < min(len(a), len(b)) && level.equal(a[common], b[common]) {
+		common++
 	}
-	if n == len(a) && n == len(b) {
+	if common == len(a) && common == len(b) {
 		return nil
 	}
-	p := &Divergence{Index: n}
-	for i := max(0, n-context); i < n; i++ {
-		p.Common = append(p.Common, Row{&a[i], &b[i]})
+
+	restA := a[common:min(len(a), common+contextSize)]
+	restB := b[common:min(len(b), common+contextSize)]
+	divergence := &Divergence{Index: common, After: align(restA, restB)}
+	for i := max(0, common-contextSize); i < common; i++ {
+		divergence.Common = append(divergence.Common, Row{A: &a[i], B: &b[i]})
 	}
-	a = a[n:min(len(a), n+context)]
-	b = b[n:min(len(b), n+context)]
+
 	switch {
-	case len(a) == 0:
-		p.At = b[0].At
-	case len(b) == 0:
-		p.At = a[0].At
+	case len(restA) == 0:
+		divergence.At = restB[0].At
+	case len(restB) == 0:
+		divergence.At = restA[0].At
 	default:
-		p.At = min(a[0].At, b[0].At)
-		p.Fields = fields(a[0], b[0])
+		divergence.At = min(restA[0].At, restB[0].At)
+		divergence.Fields = diffFields(restA[0], restB[0])
 	}
-	p.After = align(a, b)
-	return p
+	return divergence
 }
 
-// align pairs equal events by their longest common subsequence. It ignores times, because one late
-// event would otherwise make all later ones differ.
-func align(a, b []trace.Event) []Row {
-	length := make([][]int, len(a)+1) // of what a[i:] and b[j:] have in common
-	for i := range length {
-		length[i] = make([]int, len(b)+1)
-	}
-	for i := len(a) - 1; i >= 0; i-- {
-		for j := len(b) - 1; j >= 0; j-- {
-			length[i][j] = max(length[i+1][j], length[i][j+1])
-			if sameApartFromTime(a[i], b[j]) {
-				length[i][j] = length[i+1][j+1] + 1
-			}
-		}
-	}
-	var rows []Row
-	i, j := 0, 0
-	for i < len(a) || j < len(b) {
-		switch {
-		case i < len(a) && j < len(b) && (sameApartFromTime(a[i], b[j]) ||
-			length[i+1][j+1] == length[i][j]): // they match, or neither has a counterpart
-			rows = append(rows, Row{&a[i], &b[j]})
-			i = i + 1
-			j = j + 1
-		case j == len(b) || (i < len(a) && length[i+1][j] >= length[i][j+1]):
-			rows = append(rows, Row{A: &a[i]})
-			i++
-		default:
-			rows = append(rows, Row{B: &b[j]})
-			j++
-		}
-	}
-	return rows
-}
-
-// fields returns the differences between two events of the same kind and node, with one field for
-// each part of a reported state. It returns nil for other events.
-func fields(a, b trace.Event) []Field {
-	if a.Kind != b.Kind || a.Node != b.Node || a.To != b.To || a.Method != b.Method {
+// diffFields returns the fields in which two events differ. It returns nil for unrelated events,
+// where a comparison field by field would not help.
+func diffFields(a, b trace.Event) []Field {
+	if !sameAction(a, b) {
 		return nil
 	}
-	partsA := parts(a)
-	partsB := parts(b)
-	var differ []Field
-	for _, name := range keysOf(partsA, partsB) {
-		if x, y := partsA[name], partsB[name]; x != y {
-			differ = append(differ, Field{name, x, y})
+
+	valuesA := fieldValues(a)
+	valuesB := fieldValues(b)
+	var fields []Field
+	for _, name := range unionOfKeys(valuesA, valuesB) {
+		if valuesA[name] != valuesB[name] {
+			fields = append(fields, Field{Name: name, A: valuesA[name], B: valuesB[name]})
 		}
 	}
-	return differ
+	return fields
 }
 
-func parts(e trace.Event) map[string]string {
-	p := map[string]string{
-		"time": e.At.String(), "call": fmt.Sprint(e.N), "copy": fmt.Sprint(e.Copy),
-		"bytes":       fmt.Sprint(e.Bytes),
-		"fingerprint": fmt.Sprintf("%x", e.Sum), "text": trace.Printable(e.Text),
+// fieldValues formats the fields of an event, keyed by their display names. If the event carries a
+// node's state as a JSON object, each member becomes a field of its own, such as "state term".
+func fieldValues(event trace.Event) map[string]string {
+	values := map[string]string{
+		"time":        event.At.String(),
+		"call":        fmt.Sprint(event.N),
+		"copy":        fmt.Sprint(event.Copy),
+		"bytes":       fmt.Sprint(event.Bytes),
+		"fingerprint": fmt.Sprintf("%x", event.Sum),
+		"text":        trace.Printable(event.Text),
 	}
-	var state map[string]json.RawMessage
-	if bytes.HasPrefix(e.State, []byte("{")) && json.Unmarshal(e.State, &state) == nil {
-		for name, value := range state {
-			p["state "+name] = trace.Printable(string(value))
-		}
-	} else {
-		p["state"] = trace.Printable(string(e.State))
+
+	var members map[string]json.RawMessage
+	err := json.Unmarshal(event.State, &members)
+	if err != nil || !bytes.HasPrefix(event.State, []byte("{")) {
+		values["state"] = trace.Printable(string(event.State))
+		return values
 	}
-	return p
+	for name, value := range members {
+		values["state "+name] = trace.Printable(string(value))
+	}
+	return values
 }
 
-// Mark returns the row's symbol: blank for equal events, ~ for different times, | for different
-// events, < and > for an event on one side only.
-func (r Row) Mark() string {
-	switch {
-	case r.B == nil:
-		return "<"
-	case r.A == nil:
-		return ">"
-	case !sameApartFromTime(*r.A, *r.B):
-		return "|"
-	case r.A.At != r.B.At:
-		return "~"
-	}
-	return " "
+// unionOfKeys returns the keys that are in a or in b, sorted.
+func unionOfKeys[V any](a, b map[string]V) []string {
+	union := maps.Clone(a)
+	maps.Copy(union, b)
+	return slices.Sorted(maps.Keys(union))
 }
 
-// Mismatch explains why two traces are not of the same scenario and seed; "" if they are.
+// Mismatch returns a warning if two traces are not of the same scenario and seed, and otherwise
+// "".
 func Mismatch(a, b *trace.Trace) string {
-	x, y := a.Header, b.Header
-	var facts []string
-	if x.Suite != y.Suite || x.Scenario != y.Scenario {
-		facts = append(facts, fmt.Sprintf("the scenarios differ: %s/%s and %s/%s", x.Suite,
-			x.Scenario, y.Suite, y.Scenario))
+	var warnings []string
+	if a.Header.Suite != b.Header.Suite || a.Header.Scenario != b.Header.Scenario {
+		warnings = append(warnings, fmt.Sprintf("the scenarios differ: %s/%s and %s/%s",
+			a.Header.Suite, a.Header.Scenario, b.Header.Suite, b.Header.Scenario))
 	}
-	if x.Seed != y.Seed {
-		facts = append(facts, fmt.Sprintf("the seeds differ: %d and %d", x.Seed, y.Seed))
+	if a.Header.Seed != b.Header.Seed {
+		warnings = append(warnings, fmt.Sprintf("the seeds differ: %d and %d",
+			a.Header.Seed, b.Header.Seed))
 	}
-	return strings.Join(facts, "; ")
-}
-
-// OneSided reports whether one trace ends at the divergence.
-func (p *Divergence) OneSided() bool {
-	noA := !slices.ContainsFunc(p.After, func(r Row) bool { return r.A != nil })
-	noB := !slices.ContainsFunc(p.After, func(r Row) bool { return r.B != nil })
-	return noA || noB
+	return strings.Join(warnings, "; ")
 }

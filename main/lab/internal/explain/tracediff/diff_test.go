@@ -64,7 +64,7 @@ func TestEqualTraces(t *testing.T) {
 		traceOf(t, start, sent, leader, invoke, cut)
 	for _, l := range tracediff.Levels {
 		require.Nil(t, tracediff.Diff(a, b, l, 5), l.Name)
-		require.Empty(t, l.Lacking(a, b), l.Name)
+		require.Empty(t, l.DescribeEmpty(a, b), l.Name)
 	}
 	require.Empty(t, tracediff.Mismatch(a, b))
 }
@@ -158,9 +158,9 @@ func TestReadErrors(t *testing.T) {
 
 func TestLacking(t *testing.T) {
 	talks, silent := traceOf(t, start, leader), traceOf(t, start)
-	require.Equal(t, "only A has any", at("state").Lacking(talks, silent))
-	require.Equal(t, "only B has any", at("state").Lacking(silent, talks))
-	require.Equal(t, "neither has any", at("ops").Lacking(talks, silent))
+	require.Equal(t, "only A has any", at("state").DescribeEmpty(talks, silent))
+	require.Equal(t, "only B has any", at("state").DescribeEmpty(silent, talks))
+	require.Equal(t, "neither has any", at("ops").DescribeEmpty(talks, silent))
 	require.NotNil(t, tracediff.Diff(talks, silent, at("state"), 5))
 }
 

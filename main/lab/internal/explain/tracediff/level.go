@@ -1,6 +1,7 @@
 package tracediff
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,28 +9,47 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// Level selects what to compare.
+// A Level selects which events of two traces are compared, and how strictly.
 type Level struct {
-	Name, Doc string
-	kinds     []string // of events; none means all
-	// apart compares each node's and client's events separately and ignores times, because two
-	// implementations differ in timing and interleaving.
-	apart bool
+	Name string // value of the -level flag
+	Doc  string // description for the user
+
+	// kinds lists the kinds of events to compare. If it is empty, all kinds are compared.
+	kinds []string
+	// perNode compares the events of each node and client separately, and ignores their times.
+	// This suits two different implementations, whose timing and interleaving always differ.
+	perNode bool
 }
 
-// Levels are the levels, beginning with the most thorough.
+// Levels lists all levels, beginning with the strictest.
 var Levels = []Level{
-	{Name: "all", Doc: "every event and its time"},
-	{Name: "faults", Doc: "faults, crashes and restarts, and their times",
-		kinds: []string{trace.KindBegan, trace.KindEnded, trace.KindStart, trace.KindCrash,
-			trace.KindRestart, trace.KindPause, trace.KindResume}},
-	{Name: "ops", Doc: "each client's operations, without times",
-		kinds: []string{trace.KindInvoke, trace.KindReturn}, apart: true},
-	{Name: "state", Doc: "the states that each node reported, without times",
-		kinds: []string{trace.KindReport, trace.Shown}, apart: true},
+	{
+		Name: "all",
+		Doc:  "every event and its time",
+	},
+	{
+		Name: "faults",
+		Doc:  "faults, crashes and restarts, and their times",
+		kinds: []string{
+			trace.KindBegan, trace.KindEnded, trace.KindStart, trace.KindCrash,
+			trace.KindRestart, trace.KindPause, trace.KindResume,
+		},
+	},
+	{
+		Name:    "ops",
+		Doc:     "each client's operations, without times",
+		kinds:   []string{trace.KindInvoke, trace.KindReturn},
+		perNode: true,
+	},
+	{
+		Name:    "state",
+		Doc:     "the states that each node reported, without times",
+		kinds:   []string{trace.KindReport, trace.Shown},
+		perNode: true,
+	},
 }
 
-// LevelNamed returns a level by name.
+// LevelNamed returns the level with the given name.
 func LevelNamed(name string) (Level, error) {
 	var names []string
 	for _, l := range Levels {
@@ -42,55 +62,70 @@ func LevelNamed(name string) (Level, error) {
 		strings.Join(names, ", "))
 }
 
-// sees reports whether the level includes an event. None includes fields and printed lines: a new
-// field or log statement makes no other history.
-func (l Level) sees(e trace.Event) bool {
-	return !e.Inside() && (len(l.kinds) == 0 || slices.Contains(l.kinds, e.Kind))
-}
-
-// Lacking explains which traces have no events at this level, such as those of an implementation
-// that does not report its state; "" if both have some.
-func (l Level) Lacking(a, b *trace.Trace) string {
-	hasA := slices.ContainsFunc(a.Events, l.sees)
-	hasB := slices.ContainsFunc(b.Events, l.sees)
+// DescribeEmpty says which of two traces have no events at this level, as happens when an
+// implementation does not report its state. It returns "" if both traces have events.
+func (l Level) DescribeEmpty(a, b *trace.Trace) string {
+	inA := slices.ContainsFunc(a.Events, l.includes)
+	inB := slices.ContainsFunc(b.Events, l.includes)
 	switch {
-	case !hasA && !hasB:
+	case !inA && !inB:
 		return "neither has any"
-	case !hasB:
+	case !inB:
 		return "only A has any"
-	case !hasA:
+	case !inA:
 		return "only B has any"
 	}
 	return ""
 }
 
-// lanes groups the events that the level compares in order.
-func (l Level) lanes(t *trace.Trace) map[string][]trace.Event {
+// includes reports whether the level compares event.
+func (l Level) includes(event trace.Event) bool {
+	// No level compares a server's struct fields or log output, because adding a field or a log
+	// statement does not change the server's behavior.
+	if event.Inside() {
+		return false
+	}
+	return len(l.kinds) == 0 || slices.Contains(l.kinds, event.Kind)
+}
+
+// splitIntoLanes returns the level's events as lanes, which are sequences that are compared
+// independently. There is either one lane per node, keyed by the node's name, or a single lane
+// with the key "".
+func (l Level) splitIntoLanes(t *trace.Trace) map[string][]trace.Event {
 	lanes := map[string][]trace.Event{}
-	for _, e := range t.Events {
-		if !l.sees(e) {
+	for _, event := range t.Events {
+		if !l.includes(event) {
 			continue
 		}
 		lane := ""
-		if l.apart {
-			lane = e.Node
+		if l.perNode {
+			lane = event.Node
 		}
-		lanes[lane] = append(lanes[lane], e)
+		lanes[lane] = append(lanes[lane], event)
 	}
 	return lanes
 }
 
-// same reports whether two events are equal at this level. It ignores their numbers, which one
-// additional event would shift.
-func (l Level) same(a, b trace.Event) bool {
-	return (l.apart || a.At == b.At) && sameApartFromTime(a, b)
+// equal reports whether two events are equal at this level.
+func (l Level) equal(a, b trace.Event) bool {
+	timesMatch := l.perNode || a.At == b.At
+	return timesMatch && equalIgnoringTime(a, b)
 }
 
-// sameApartFromTime compares everything but number and time.
-func sameApartFromTime(a, b trace.Event) bool {
-	return a.Kind == b.Kind && a.Node == b.Node && a.To == b.To && a.Method == b.Method &&
-		a.N == b.N && a.Copy == b.Copy &&
-		a.Bytes == b.Bytes && a.Sum == b.Sum &&
-		strings.TrimPrefix(a.Text, trace.Guessed) == strings.TrimPrefix(b.Text, trace.Guessed) &&
-		string(a.State) == string(b.State)
+// equalIgnoringTime reports whether two events are equal except for their times. It also ignores
+// their sequence numbers, which a single additional event would shift.
+func equalIgnoringTime(a, b trace.Event) bool {
+	sameCall := a.N == b.N && a.Copy == b.Copy
+	samePayload := a.Bytes == b.Bytes && a.Sum == b.Sum && bytes.Equal(a.State, b.State)
+
+	// The prefix only marks a node's state as inferred from a message.
+	textA := strings.TrimPrefix(a.Text, trace.Guessed)
+	textB := strings.TrimPrefix(b.Text, trace.Guessed)
+
+	return sameAction(a, b) && sameCall && samePayload && textA == textB
+}
+
+// sameAction reports whether two events have the same kind, nodes and RPC method.
+func sameAction(a, b trace.Event) bool {
+	return a.Kind == b.Kind && a.Node == b.Node && a.To == b.To && a.Method == b.Method
 }

@@ -13,20 +13,27 @@ var pageSource string
 
 var pageTemplate = htmlpage.Must(pageSource, nil)
 
-// Page writes a self-contained HTML page with the first difference at every level, and some events
-// of context around it.
-func Page(w io.Writer, a, b *trace.Trace, context int) error {
-	type section struct {
-		Level
-		*Divergence
-	}
-	data := struct {
-		A, B     *trace.Trace
-		Mismatch string
-		Sections []section
-	}{A: a, B: b, Mismatch: Mismatch(a, b)}
-	for _, l := range Levels {
-		data.Sections = append(data.Sections, section{l, Diff(a, b, l, context)})
+// pageData is the input of pageTemplate.
+type pageData struct {
+	A, B     *trace.Trace
+	Mismatch string // warning that the traces are of different scenarios or seeds
+	Sections []pageSection
+}
+
+// A pageSection shows the comparison at one level. Its Divergence is nil if the traces are equal
+// at that level.
+type pageSection struct {
+	Level
+	*Divergence
+}
+
+// Page writes a self-contained HTML page that shows the first difference at every level, with up
+// to contextSize events before and after each difference.
+func Page(w io.Writer, a, b *trace.Trace, contextSize int) error {
+	data := pageData{A: a, B: b, Mismatch: Mismatch(a, b)}
+	for _, level := range Levels {
+		section := pageSection{Level: level, Divergence: Diff(a, b, level, contextSize)}
+		data.Sections = append(data.Sections, section)
 	}
 	return pageTemplate.Execute(w, data)
 }

@@ -15,73 +15,130 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// Confirm checks that the commands in the groups' reports repeat their failures. It checks only one
-// frozen run, since the kit takes long to decide that a run is frozen.
+// Confirm checks that the first failure of each group is reproducible, in at most jobs concurrent
+// processes. It adds a warning to each failure that is not.
+//
+// It reruns only one frozen run (a run whose virtual time stopped advancing), because a freeze is
+// detected only after a long timeout.
 func Confirm(ctx context.Context, groups []runner.Group, jobs int, out screen.Screen) {
 	if len(groups) == 0 || ctx.Err() != nil {
 		return
 	}
-	defer progress.Doing(out, out.Say("running %s again", number.Failures(len(groups)))).Stop()
+	meter := progress.Doing(out, out.Say("running %s again", number.Failures(len(groups))))
+	defer meter.Stop()
+
 	var workers errgroup.Group
 	workers.SetLimit(jobs)
-	froze := false
-	for _, g := range groups {
-		if !froze || !g[0].Frozen() {
-			workers.Go(func() error { confirm(ctx, g[0]); return nil })
+	reranFrozen := false
+	for _, group := range groups {
+		failure := group[0]
+		if failure.Frozen() {
+			if reranFrozen {
+				continue
+			}
+			reranFrozen = !failure.OverBudget() // confirm skips a run that exceeded its budget.
 		}
-		froze = froze || (g[0].Frozen() && !g[0].OverBudget())
+		workers.Go(func() error {
+			confirm(ctx, failure)
+			return nil
+		})
 	}
-	_ = workers.Wait()
+	_ = workers.Wait() // The workers return no errors.
 }
 
-// confirm runs a failure in a new process, and its shrunk case in another. If one of them does not
-// repeat, it sets the failure's Doubt.
-func confirm(ctx context.Context, failed runner.FailedSeed) {
-	defer survive(failed)
-	f, t := failed.Failure, failed.Tally
-	b, test := t.Job.Binary, t.Job.Scenario.Test
-	if t.Job.Scenario.Races {
+// confirm reruns a failed seed in a new process, and then its shrunk case if there is one. If a
+// rerun does not fail in the same way, confirm puts a warning in f.Doubt.
+func confirm(ctx context.Context, f runner.FailedSeed) {
+	defer recoverIntoReport(f)
+
+	if f.Tally.Job.Scenario.Races {
 		f.Doubt = contract.Unrepeatable
 		return
 	}
 	if f.Class == runner.Late || f.OverBudget() || f.Report().Undecided {
-		return // no seed reproduces a limit of the machine
+		return // Running out of time or memory depends on the machine, not on the seed.
 	}
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute+10*t.Wall) // another history may not end
+
+	// A rerun that takes a different course might never end.
+	const (
+		baseTimeout = 2 * time.Minute
+		maxSlowdown = 10
+	)
+	ctx, cancel := context.WithTimeout(ctx, baseTimeout+maxSlowdown*f.Tally.Wall)
 	defer cancel()
-	b.Traces = os.DevNull
-	res, out, err := b.RunSeed(ctx, test, f.Seed)
-	what := contract.Say("the seed")
-	how := difference(f, f.Digest, res, out)
-	if err == nil && how.IsZero() && f.Shrunk != nil {
-		res, out, err = b.Replay(ctx, test, f.Shrunk.File)
-		what, how = contract.Say("the shrunk case"), difference(f, f.Shrunk.Digest, res, out)
-	}
-	switch {
-	case err != nil:
+
+	warning, err := rerunAndCompare(ctx, f)
+	if err != nil {
 		f.Doubt = contract.Say("lab could not check that this failure comes back: %v", err)
-	case !how.IsZero():
-		f.Doubt = contract.Say("the history differs: in a new process, %s %s. "+
-			"See \"Limits\" in main/docs/reference/determinism.md", what, how)
+	} else if !warning.IsZero() {
+		f.Doubt = warning
 	}
 }
 
-// difference says how a second run differs from a failure with a digest, if it does.
-func difference(f *runner.Failure, digest string, res testbin.Result,
-	out testbin.Outcome) (how contract.Message) {
-	died := out.Reported == 0
-	switch {
-	case died && f.Died():
-	case died:
+// rerunAndCompare does the reruns for [confirm]. It returns a warning about the first rerun that
+// differs, or the zero Message if none differs.
+func rerunAndCompare(ctx context.Context, f runner.FailedSeed) (contract.Message, error) {
+	test := f.Tally.Job.Scenario.Test
+	binary := f.Tally.Job.Binary
+	binary.Traces = os.DevNull
+
+	result, outcome, err := binary.RunSeed(ctx, test, f.Seed)
+	if err != nil {
+		return contract.Message{}, err
+	}
+	if diff := describeDifference(f.Failure, f.Digest, result, outcome); !diff.IsZero() {
+		return nondeterminismWarning(contract.Say("the seed"), diff), nil
+	}
+	if f.Shrunk == nil {
+		return contract.Message{}, nil
+	}
+
+	result, outcome, err = binary.Replay(ctx, test, f.Shrunk.File)
+	if err != nil {
+		return contract.Message{}, err
+	}
+	if diff := describeDifference(f.Failure, f.Shrunk.Digest, result, outcome); !diff.IsZero() {
+		return nondeterminismWarning(contract.Say("the shrunk case"), diff), nil
+	}
+	return contract.Message{}, nil
+}
+
+func nondeterminismWarning(subject, difference contract.Message) contract.Message {
+	return contract.Say("the history differs: in a new process, %s %s. "+
+		"See \"Limits\" in main/docs/reference/determinism.md", subject, difference)
+}
+
+// describeDifference says how a rerun differs from the original failure, or returns the zero
+// Message if it does not differ. wantDigest is the hash of the original run's events. It can be ""
+// in a stored result, and is then not compared.
+func describeDifference(original *runner.Failure, wantDigest string, rerun testbin.Result,
+	outcome testbin.Outcome) contract.Message {
+	var noDifference contract.Message
+
+	rerunDied := outcome.Reported == 0
+	if rerunDied {
+		if original.Died() {
+			return noDifference
+		}
 		return contract.Say("ended the process")
-	case res.OK && f.Class == runner.Exit && out.Exit != nil: // the test failed after its runs
-	case res.OK:
+	}
+
+	if rerun.OK {
+		if original.Class == runner.Exit && outcome.Exit != nil {
+			return noDifference // Both times, the process failed after the seed had passed.
+		}
 		return contract.Say("passed")
-	case res.Check != f.Check && runner.FailureOf(res).Rule() != f.Rule():
-		// A shrunk case ends soon after its first rule, so only that must be the same.
-		return contract.Say("failed the check %q", res.Check)
-	case digest != "" && res.Digest != digest: // a stored result may have none
+	}
+
+	// A run can fail several checks, and a shrunk case ends soon after the first of them. So it is
+	// enough if either the first or the last failed check is the same.
+	sameFirstCheck := runner.FailureOf(rerun).Rule() == original.Rule()
+	sameLastCheck := rerun.Check == original.Check
+	if !sameFirstCheck && !sameLastCheck {
+		return contract.Say("failed the check %q", rerun.Check)
+	}
+	if wantDigest != "" && rerun.Digest != wantDigest {
 		return contract.Say("failed the same check after other events")
 	}
-	return how
+	return noDifference
 }

@@ -11,100 +11,129 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
-	"6.824/main/lab/internal/hints"
 	"6.824/main/lab/internal/hints/evidence"
 	"6.824/main/lab/internal/run/runner"
-	"6.824/main/lab/internal/run/testbin"
 )
 
-// addEvidence adds what a failure's trace shows beyond its report, and the lines that ran then.
+// maxEvidenceTraceBytes is the size of the largest trace that is searched for evidence.
+const maxEvidenceTraceBytes = 64 << 20
+
+// addEvidence searches a failure's trace for a finding: a suspicious event, such as a server that
+// votes twice. It adds the most relevant finding that the report does not mention yet.
 func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
 	if f.Crashed() {
 		return
 	}
-	if dir := f.Tally.Job.Binary.Traces; f.Report().Trace == "" && f.Class == contract.Violation &&
-		dir != "" && dir != os.DevNull && !isSlow(f) { // the run had no room for it
-		if res, same := record(ctx, f.Tally.Job.Binary, f, dir); same && res.Report != nil {
-			f.Report().Trace = res.Report.Trace
-		}
-	}
-	g, _ := e.guide(ctx, f.Tally.Job.Scenario.Suite)
-	for _, m := range g.Likely(f.Failure) {
-		// The finding of a rule is what the report says already.
-		if m.Seen == nil || m.Seen.Fact == f.Report().Finding ||
-			strings.Contains(f.Report().What.String(), fmt.Sprint(m.Seen.Text)) {
+	retraceViolation(ctx, f)
+
+	guide, _ := e.guideFor(ctx, f.Tally.Job.Scenario.Suite) // After an error, the guide is empty.
+	for _, mistake := range guide.LikelyMistakes(f.Failure) {
+		finding := mistake.Seen
+		if finding == nil || mentionsFinding(f.Report(), *finding) {
 			continue
 		}
-		f.Seen = seen(m)
-		f.HintsHaveSeen = e.Steps == hints.Steps
-		quoteFinding(ctx, f, *m.Seen)
+		f.Seen = describeFinding(*finding)
+		f.HintsHaveSeen = e.HintLevel == hintLevelMistakes // These hints show the finding too.
+		quoteFinding(ctx, f, *finding)
 		return
 	}
+
+	// Even if no known mistake matches, a busy loop can explain a lack of progress.
 	if f.Report().Kind == contract.Liveness {
-		for _, x := range findings(f.Failure) {
-			if x.Fact == trace.BusyLoop {
-				f.Seen = seen(hints.Guess{Seen: &x})
+		for _, finding := range readFindings(f.Failure) {
+			if finding.Fact == trace.BusyLoop {
+				f.Seen = describeFinding(finding)
 				return
 			}
 		}
 	}
 }
 
-// quoteFinding adds to a report the lines that ran in the step of a finding.
-func quoteFinding(ctx context.Context, f runner.FailedSeed, seen evidence.Finding) {
-	r := f.Report()
-	b := f.Tally.Job.Binary
-	if seen.Moment.Node == "" || r.Code == nil || (f.Shrunk == nil && isSlow(f)) {
+// readFindings returns the findings in a failure's trace. It returns nil if the trace is missing,
+// unreadable or too large.
+func readFindings(f *runner.Failure) []evidence.Finding {
+	path := f.Report().Trace
+	info, err := os.Stat(path)
+	if err != nil || info.Size() > maxEvidenceTraceBytes {
+		return nil
+	}
+	run, err := trace.Read(path)
+	if err != nil {
+		return nil
+	}
+
+	if run.Footer != nil && run.Footer.Check != f.Check && run.Footer.Check != f.Rule() {
+		return nil // The trace is of a different run.
+	}
+	isFullyShrunk := f.Shrunk != nil && !f.Shrunk.Stopped
+	if isFullyShrunk {
+		return evidence.FindInShrunk(run)
+	}
+	return evidence.Find(run)
+}
+
+// mentionsFinding reports whether the report already describes finding.
+func mentionsFinding(report *contract.Report, finding evidence.Finding) bool {
+	return finding.Fact == report.Finding ||
+		strings.Contains(report.What.String(), fmt.Sprint(finding.Text))
+}
+
+// describeFinding returns the text of a finding, preceded by its virtual time.
+func describeFinding(finding evidence.Finding) contract.Message {
+	return contract.Say("at %s: %s", trace.Stamp(finding.At), finding.Text)
+}
+
+// quoteFinding reruns a failure to learn which source lines were executing at the moment of a
+// finding, and adds these lines to the report.
+func quoteFinding(ctx context.Context, f runner.FailedSeed, finding evidence.Finding) {
+	report := f.Report()
+	if finding.Moment.Node == "" || report.Code == nil {
 		return
 	}
-	dir, err := os.MkdirTemp(filepath.Dir(r.Trace), "quote-")
+	if f.Shrunk == nil && isSlowToRerun(f) {
+		return
+	}
+
+	tempDir, err := os.MkdirTemp(filepath.Dir(report.Trace), "quote-")
 	if err != nil {
 		return
 	}
-	defer os.RemoveAll(dir)
-	moment, _ := json.Marshal(seen.Moment) // which has only plain fields
-	b.Flags = append(slices.Clone(b.Flags), "-lab.quote="+string(moment))
-	res, same := record(ctx, b, f, dir)
-	if !same || res.Report == nil {
-		return
+	defer os.RemoveAll(tempDir)
+
+	moment, _ := json.Marshal(finding.Moment) // Encoding a struct of scalars cannot fail.
+	binary := f.Tally.Job.Binary
+	binary.Flags = append(slices.Clone(binary.Flags), "-lab.quote="+string(moment))
+	result, reproduced := retrace(ctx, binary, f, tempDir)
+	if reproduced && result.Report != nil {
+		addFirstNewQuote(report, result.Report.Code)
 	}
-	for _, q := range res.Report.Code {
-		// Remarks rely on the line above, so the quote ends before a line that is quoted already.
-		if i := slices.IndexFunc(q.Lines,
-			func(l contract.SourceLine) bool { return quotes(r.Code, l) }); i >= 0 {
-			q.Lines = q.Lines[:i]
+}
+
+// addFirstNewQuote adds to report the first candidate that begins with a source line that the
+// report does not show yet.
+func addFirstNewQuote(report *contract.Report, candidates []contract.Quote) {
+	isDuplicate := func(line contract.SourceLine) bool { return containsLine(report.Code, line) }
+	for _, quote := range candidates {
+		// The remark on a line refers to the line above. So a duplicate cannot be removed from the
+		// middle of a quote, and ends the quote instead.
+		if i := slices.IndexFunc(quote.Lines, isDuplicate); i >= 0 {
+			quote.Lines = quote.Lines[:i]
 		}
-		if !q.InText && len(q.Lines) > 0 {
-			r.Code = append(r.Code, q)
+		if !quote.InText && len(quote.Lines) > 0 {
+			report.Code = append(report.Code, quote)
 			return
 		}
 	}
 }
 
-// quotes reports whether one of some quotes has a line.
-func quotes(all []contract.Quote, l contract.SourceLine) bool {
-	return slices.ContainsFunc(all, func(q contract.Quote) bool {
-		return slices.ContainsFunc(q.Lines,
-			func(h contract.SourceLine) bool { return h.File == l.File && h.Line == l.Line })
-	})
-}
-
-// isSlow reports whether another run of a failure would delay its report by many seconds.
-func isSlow(f runner.FailedSeed) bool {
-	const manyEvents = 500_000
-	return f.Frozen() || f.Events > manyEvents
-}
-
-// record repeats the run that a failure's report is about, and writes its trace into a directory.
-// It reports whether the history is the same.
-func record(ctx context.Context, b testbin.Binary, f runner.FailedSeed, dir string) (
-	res testbin.Result, same bool) {
-	b = b.Tracing(dir)
-	test := f.Tally.Job.Scenario.Test
-	if f.Shrunk != nil {
-		res, _, err := b.Replay(ctx, test, f.Shrunk.File)
-		return res, err == nil && res.Digest == f.Shrunk.Digest
+// containsLine reports whether any of the quotes contains the given source line.
+func containsLine(quotes []contract.Quote, want contract.SourceLine) bool {
+	for _, quote := range quotes {
+		for _, line := range quote.Lines {
+			if line.File == want.File && line.Line == want.Line {
+				return true
+			}
+		}
 	}
-	res, _, err := b.RunSeed(ctx, test, f.Seed)
-	return res, err == nil && res.Digest == f.Digest
+	return false
 }

@@ -1,124 +1,145 @@
 package triage
 
 import (
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/shell"
-	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/build/suites"
 	"6.824/main/lab/internal/hints"
-	"6.824/main/lab/internal/hints/evidence"
 	"6.824/main/lab/internal/mutants"
 	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
 	"6.824/main/lab/internal/workspace"
 )
 
-// A Guide has the hints of a suite and its mutants.
-type Guide struct {
-	Book    *hints.Book
-	mutants []*mutants.Mutant
+// Directories with hints that several suites share, relative to the root of the source tree.
+const (
+	agreementHintsDir = "main/agreement/agreetest"
+	simulatorHintsDir = "labrpc/labtest"
+	newerLabsHintsDir = "main/6.5840/versiontest"
+	raftHintsDir      = "raft/rafttest"
+)
 
-	// These are of our solution for the course, if the suite has one beside its reference.
-	courseDir     string
-	courseMutants []*mutants.Mutant
+// A Guide holds the hints of one suite, and the mutants that illustrate them. A mutant is a patch
+// that puts one known mistake into our solution.
+type Guide struct {
+	Book             *hints.Book
+	referenceMutants []*mutants.Mutant
+
+	// MapReduce has a second solution, which is written against the course's API.
+	courseDir     string            // directory of that solution
+	courseMutants []*mutants.Mutant // mutants of that solution
 }
 
-// LoadGuide returns the guide of a suite in a language.
-func LoadGuide(lang words.Language, catalog *suites.Catalog, suite string) (g *Guide, err error) {
-	g = &Guide{}
-	var dirs []string
-	// The first text on a check counts, and that of versiontest is true only of its own labs.
-	shared := []string{"main/agreement/agreetest", "labrpc/labtest", "main/6.5840/versiontest"}
-	for _, lab := range catalog.Labs {
-		if lab.Name == suite {
-			if strings.Contains(filepath.ToSlash(lab.Conformance), suites.NewerDir) {
-				shared[1], shared[2] = shared[2], shared[1]
-			}
-			dirs = append(dirs, lab.Conformance)
-			if g.mutants, err = mutants.Load(lab.Conformance); err != nil {
-				return nil, err
-			}
-		}
-	}
+func emptyGuide() *Guide { return &Guide{Book: &hints.Book{}} }
+
+// LoadGuide loads the guide of the named suite in the given language. A suite that is not one of
+// the labs gets only the shared hints.
+func LoadGuide(lang words.Language, catalog *suites.Catalog, suite string) (*Guide, error) {
 	if len(catalog.Labs) == 0 {
-		return &Guide{Book: &hints.Book{}}, nil
+		return emptyGuide(), nil
 	}
-	root := catalog.Root
-	if dir := filepath.Join(root, workspace.CourseMapReduce); suite == "mr" && home.IsDir(dir) {
-		g.courseDir = dir
-		if g.courseMutants, err = mutants.Load(filepath.Join(dir, "src", "mr")); err != nil {
+
+	var guide Guide
+	var suiteDir string
+	var err error
+	i := slices.IndexFunc(catalog.Labs, func(lab suites.Suite) bool { return lab.Name == suite })
+	if i >= 0 {
+		suiteDir = catalog.Labs[i].Conformance
+		guide.referenceMutants, err = mutants.Load(suiteDir)
+		if err != nil {
 			return nil, err
 		}
 	}
+
+	courseDir := filepath.Join(catalog.Root, workspace.CourseMapReduce)
+	if suite == "mr" && home.IsDir(courseDir) {
+		guide.courseDir = courseDir
+		guide.courseMutants, err = mutants.Load(filepath.Join(courseDir, "src", "mr"))
+		if err != nil {
+			return nil, err
+		}
+	}
+
+	guide.Book, err = hints.Load(lang, hintDirs(catalog.Root, suiteDir)...)
+	if err != nil {
+		return nil, err
+	}
+
+	// A service can also fail because of a mistake in the Raft below it.
+	if suite != "raft" {
+		raftHints, err := hints.Load(lang, filepath.Join(catalog.Root, raftHintsDir))
+		if err != nil {
+			return nil, err
+		}
+		guide.Book.Borrow("Raft", raftHints)
+	}
+	return &guide, nil
+}
+
+// hintDirs returns the directories with hints for the suite in suiteDir, which may be "". If
+// several directories explain the same check, the first one wins.
+func hintDirs(root, suiteDir string) []string {
+	// The hints of the newer labs are true only of those labs, so for any other suite they must
+	// not override the simulator's general hints.
+	shared := []string{agreementHintsDir, simulatorHintsDir, newerLabsHintsDir}
+	if strings.Contains(filepath.ToSlash(suiteDir), suites.NewerDir) {
+		shared = []string{agreementHintsDir, newerLabsHintsDir, simulatorHintsDir}
+	}
+
+	var dirs []string
+	if suiteDir != "" {
+		dirs = append(dirs, suiteDir)
+	}
 	for _, dir := range shared {
-		dirs = append(dirs, filepath.Join(root, filepath.FromSlash(dir)))
+		dirs = append(dirs, filepath.Join(root, dir))
 	}
-	if g.Book, err = hints.Load(lang, dirs...); err != nil || suite == "raft" {
-		return g, err
-	}
-	raft, err := hints.Load(lang, filepath.Join(root, "raft", "rafttest"))
-	if err == nil {
-		g.Book.Borrow("Raft", raft)
-	}
-	return g, err
+	return dirs
 }
 
-// Likely returns the mistakes for which a failure has evidence, the likeliest first.
-func (g *Guide) Likely(f *runner.Failure) []hints.Guess {
-	r := f.Report()
-	what := contract.Join("\n", r.What, r.Mistaken())
-	for _, q := range r.Code {
-		what = contract.Join("\n", what, q.Heading)
+// LikelyMistakes returns the known mistakes for which a failure's report or trace has evidence,
+// the likeliest first.
+func (g *Guide) LikelyMistakes(f *runner.Failure) []hints.Guess {
+	report := f.Report()
+	text := contract.Join("\n", report.What, report.Mistaken())
+	for _, quote := range report.Code {
+		text = contract.Join("\n", text, quote.Heading)
 	}
-	return g.Book.Likely(hints.Failure{Check: f.Rule(), What: what, Findings: findings(f)})
+	return g.Book.Likely(hints.Failure{Check: f.Rule(), What: text, Findings: readFindings(f)})
 }
 
-// example returns the command that shows a mistake in our code, "" if there is none. It prefers
-// our solution for the course, which looks more like a user's code than the reference does.
-func (g *Guide) example(m *hints.Mistake, suite, scenario string) string {
-	if mutant := making(m, g.courseMutants, scenario); mutant != nil {
-		return mutant.Again(suite) + " -code " + shell.Path(g.courseDir)
+// exampleCommand returns a command that runs a mutant with the given mistake, or "" if there is no
+// such mutant. It prefers the solution for the course, which resembles a user's code more closely
+// than the reference does.
+func (g *Guide) exampleCommand(mistake *hints.Mistake, scenario testbin.Scenario) string {
+	if mutant := findMutant(g.courseMutants, mistake, scenario.Name); mutant != nil {
+		return mutant.Again(scenario.Suite) + " -code " + shell.Path(g.courseDir)
 	}
-	if mutant := making(m, g.mutants, scenario); mutant != nil {
-		return mutant.Again(suite)
+	if mutant := findMutant(g.referenceMutants, mistake, scenario.Name); mutant != nil {
+		return mutant.Again(scenario.Suite)
 	}
 	return ""
 }
 
-// making returns a mutant that makes a mistake, if possible one that the scenario is known to
-// find. It returns nil if there is none.
-func making(m *hints.Mistake, known []*mutants.Mutant, scenario string) (found *mutants.Mutant) {
-	for _, mutant := range known {
-		ours := strings.HasPrefix(mutant.File, "mutants/") // not of tinyraft, say
-		if ours && slices.Contains(m.Mutants, mutant.Name) &&
-			(found == nil || slices.Contains(mutant.KilledBy, scenario)) {
-			found = mutant
+// findMutant returns a candidate that makes the given mistake, or nil. It prefers a mutant that
+// the named scenario is known to detect.
+func findMutant(candidates []*mutants.Mutant, mistake *hints.Mistake,
+	scenario string) *mutants.Mutant {
+	var best *mutants.Mutant
+	for _, mutant := range candidates {
+		// Patches in other directories apply to other implementations, such as tinyraft.
+		patchesSolution := strings.HasPrefix(mutant.File, "mutants/")
+		if !patchesSolution || !slices.Contains(mistake.Mutants, mutant.Name) {
+			continue
+		}
+		if best == nil || slices.Contains(mutant.KilledBy, scenario) {
+			best = mutant
 		}
 	}
-	return found
-}
-
-// findings returns the evidence in a failure's trace, if the trace exists and is not too large.
-func findings(f *runner.Failure) []evidence.Finding {
-	const maxSize = 64 << 20
-	path := f.Report().Trace
-	if info, err := os.Stat(path); err != nil || info.Size() > maxSize {
-		return nil
-	}
-	t, err := trace.Read(path)
-	switch {
-	case err != nil:
-		return nil
-	case t.Footer != nil && t.Footer.Check != f.Check && t.Footer.Check != f.Rule():
-		return nil // another run's trace
-	case f.Shrunk != nil && !f.Shrunk.Stopped:
-		return evidence.FindInShrunk(t)
-	}
-	return evidence.Find(t)
+	return best
 }

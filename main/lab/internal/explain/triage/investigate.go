@@ -10,40 +10,51 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// Options say how far [Explainer.Investigate] goes.
+// Options selects the optional steps of [Explainer.Investigate].
 type Options struct {
-	Shrink *testbin.ShrinkOptions // nil leaves the run as it is
-	// Confirm checks that the report's commands repeat the failure in a new process.
+	// Shrink, if not nil, reduces the failing run to a minimal case.
+	Shrink *testbin.ShrinkOptions
+	// Confirm checks that the failure can be reproduced in a new process.
 	Confirm bool
-	NoHints bool // leaves out those of [Explainer.Steps]
+	// NoHints leaves out the hints, regardless of [Explainer.HintLevel].
+	NoHints bool
 }
 
-// Investigate completes the report of a failure, which may take several more runs. It shows its
-// progress on out. Once ctx has ended, it adds only what needs no run.
-func (e *Explainer) Investigate(ctx context.Context, f runner.FailedSeed, opt Options,
+// Investigate completes the report of a failure, and shows its progress on out. It may rerun the
+// failed seed several times. Once ctx is done, it skips the steps that need a rerun.
+func (e *Explainer) Investigate(ctx context.Context, f runner.FailedSeed, opts Options,
 	out screen.Screen) {
-	defer survive(f)
-	sc := f.Tally.Job.Scenario
-	e.addHeadline(ctx, sc.Suite, f.Failure)
-	// A run that has exceeded its time limit would do so again. A search for races has no trace.
-	mayRun := func() bool { return ctx.Err() == nil && f.Class != runner.Late && !sc.Races }
-	if sc.Races {
+	defer recoverIntoReport(f)
+
+	scenario := f.Tally.Job.Scenario
+	e.addHeadline(ctx, scenario.Suite, f.Failure)
+	if scenario.Races {
 		f.Doubt = contract.Unrepeatable
 	}
-	if opt.Shrink != nil && mayRun() {
-		attempt(f, func() { shrink(ctx, f, *opt.Shrink, out) })
+	if opts.Shrink != nil && canRerun(ctx, f) {
+		runRecovering(f, func() { shrink(ctx, f, *opts.Shrink, out) })
 	}
-	defer progress.Doing(out, out.Say("examining the failure of %s", sc.Name)).Stop()
-	if mayRun() {
-		attempt(f, func() { traceDeath(ctx, f) })
-		attempt(f, func() { addFields(ctx, f) })
-		attempt(f, func() { e.addEvidence(ctx, f) })
+
+	meter := progress.Doing(out, out.Say("examining the failure of %s", scenario.Name))
+	defer meter.Stop()
+
+	if canRerun(ctx, f) {
+		runRecovering(f, func() { retraceCrash(ctx, f) })
+		runRecovering(f, func() { retraceWithoutRaceDetector(ctx, f) })
+		runRecovering(f, func() { e.addEvidence(ctx, f) })
 	}
-	addEarlier(f)
-	if opt.Confirm && mayRun() {
+	addEarlierLabNote(f)
+	if opts.Confirm && canRerun(ctx, f) {
 		confirm(ctx, f)
 	}
-	if !opt.NoHints {
-		e.addHints(ctx, sc, f.Failure)
+	if !opts.NoHints {
+		e.addHints(ctx, scenario, f.Failure)
 	}
+}
+
+// canRerun reports whether rerunning a failure can reveal anything. A run that timed out would
+// time out again, and a scenario that looks for data races records no trace.
+func canRerun(ctx context.Context, f runner.FailedSeed) bool {
+	timedOut := f.Class == runner.Late
+	return ctx.Err() == nil && !timedOut && !f.Tally.Job.Scenario.Races
 }

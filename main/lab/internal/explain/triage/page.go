@@ -3,151 +3,154 @@ package triage
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
-	"6.824/labrpc/labtest/view"
-	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/atomicfile"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/learn/playpage"
 	"6.824/main/lab/internal/run/runner"
-	"6.824/main/lab/internal/run/testbin"
 )
 
-// ReadTraceIn reads the only trace in a directory.
-func ReadTraceIn(dir string) (*trace.Trace, error) {
-	path, err := testbin.OnlyTrace(dir)
-	if err != nil {
-		return nil, err
-	}
-	return trace.Read(path)
+// A Page holds the inputs for the HTML page of a failed run, on which the user can read the report
+// and step through the events.
+type Page struct {
+	Trace   *trace.Trace
+	Failure *runner.Failure
+
+	// SourceDir is the directory of the code under test. If it is set, the page shows the lines
+	// around each quoted source line.
+	SourceDir string
+	// RewritePaths, if not nil, replaces temporary paths in a text with the user's own paths.
+	RewritePaths func(string) string
+	// ScenarioName, if set, makes SavePage replace the name in the trace. The years of the course
+	// number their tests differently.
+	ScenarioName string
+	// MaxEvents limits the page to the last events of the run. Zero selects a default limit.
+	MaxEvents int
 }
 
-// WritePage writes the viewer's page of the only trace in a directory.
-func WritePage(path, dir string, lang words.Language) error {
-	t, err := ReadTraceIn(dir)
+// HasFailureReport reports whether a trace contains enough to make a failure's page from the trace
+// alone. It does not if the run passed, if the process died, or if an earlier release wrote the
+// trace.
+func HasFailureReport(run *trace.Trace) bool {
+	return run.Footer != nil && run.Footer.Failure != nil && len(run.Events) > 0
+}
+
+// WritePage writes the page of a failure to w, in the language of out. For a trace without events,
+// it writes the plain trace viewer instead.
+func (e *Explainer) WritePage(ctx context.Context, w io.Writer, page Page,
+	out screen.Screen) error {
+	if len(page.Trace.Events) == 0 {
+		return writeViewerPage(w, page.Trace, e.Lang, page.MaxEvents)
+	}
+
+	failure := *page.Failure
+	if failure.Headline == "" && e.Catalog != nil {
+		e.addHeadline(ctx, page.Trace.Header.Suite, &failure)
+	}
+
+	content := report.ForPage(out, &failure, page.Trace)
+	if page.RewritePaths != nil {
+		rewriteFields(content.Fields, page.RewritePaths)
+		rewriteFields(content.Further, page.RewritePaths)
+	}
+	if page.SourceDir != "" {
+		addSurroundingLines(content.Code, page.SourceDir)
+	}
+	return content.Write(w, page.Trace, e.Lang, page.MaxEvents)
+}
+
+func rewriteFields(fields []playpage.Field, rewrite func(string) string) {
+	for i := range fields {
+		fields[i].Text = rewrite(fields[i].Text)
+	}
+}
+
+// SavePage writes the page of a failure to the file at path.
+func (e *Explainer) SavePage(ctx context.Context, path string, page Page, out screen.Screen) error {
+	if page.ScenarioName != "" {
+		page.Trace.Header.Scenario = page.ScenarioName
+	}
+	return atomicfile.Replace(path, func(w io.Writer) error {
+		return e.WritePage(ctx, w, page, out)
+	})
+}
+
+// AddPage saves a failure's page as basePath.html, and the log output of the code under test as
+// basePath.log. It names both files in the report. If basePath is "", the files are named after
+// the trace.
+func (e *Explainer) AddPage(ctx context.Context, f runner.FailedSeed, basePath string,
+	out screen.Screen) {
+	defer recoverIntoReport(f)
+	meter := progress.Doing(out, out.Say("examining the failure of %s", f.Tally.Job.Scenario.Name))
+	defer meter.Stop()
+
+	retraceBeginning(ctx, f)
+	if err := e.savePageAndLog(ctx, f, basePath, out); err != nil {
+		f.Missing = contract.Join("\n", f.Missing, contract.Say("there is no page: %v", err))
+	}
+}
+
+// savePageAndLog writes the files for [Explainer.AddPage]. It does nothing if the run has no
+// trace.
+func (e *Explainer) savePageAndLog(ctx context.Context, f runner.FailedSeed, basePath string,
+	out screen.Screen) error {
+	traceFile := f.Report().Trace
+	run, err := trace.Read(traceFile)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
 	if err != nil {
 		return err
 	}
-	return atomicfile.Replace(path,
-		func(w io.Writer) error { return view.Formats[0].In(lang).Write(w, t, 0) })
-}
+	if basePath == "" {
+		basePath = strings.TrimSuffix(traceFile, ".jsonl")
+	}
 
-// OpensOnFailure reports whether a trace has the report that [Explainer.Page] needs.
-// That of a run that has passed or died has not, nor that of an earlier release.
-func OpensOnFailure(t *trace.Trace) bool {
-	return t.Footer != nil && t.Footer.Failure != nil && len(t.Events) > 0
-}
-
-// A Page is the page of a run.
-type Page struct {
-	Trace   *trace.Trace
-	Failure *runner.Failure     // whose report it shows
-	Code    string              // the directory of the code under test, if it is known
-	Paths   func(string) string // rewrites the paths in a text; may be nil
-	Name    string              // of the scenario in the learner's year; "" means the trace's
-	Events  int                 // how many of the last ones it has; 0 means the viewer's default
-}
-
-// Page writes a page in the language of out: that of the failure, or else the viewer's.
-func (e *Explainer) Page(ctx context.Context, w io.Writer, p Page, out screen.Screen) error {
-	if len(p.Trace.Events) == 0 {
-		return view.Formats[0].In(e.Lang).Write(w, p.Trace, p.Events)
-	}
-	f := *p.Failure
-	if f.Headline == "" && e.Catalog != nil {
-		e.addHeadline(ctx, p.Trace.Header.Suite, &f)
-	}
-	shown := report.ForPage(out, &f, p.Trace)
-	for _, fields := range [][]playpage.Field{shown.Fields, shown.Further} {
-		for i := 0; p.Paths != nil && i < len(fields); i++ {
-			fields[i].Text = p.Paths(fields[i].Text)
-		}
-	}
-	if p.Code != "" {
-		addContext(shown.Code, p.Code)
-	}
-	return shown.Write(w, p.Trace, e.Lang, p.Events)
-}
-
-// SavePage writes a page to a file.
-func (e *Explainer) SavePage(ctx context.Context, path string, p Page, out screen.Screen) error {
-	p.Trace.Header.Scenario = cmp.Or(p.Name, p.Trace.Header.Scenario)
-	return atomicfile.Replace(path, func(w io.Writer) error { return e.Page(ctx, w, p, out) })
-}
-
-// AddPage writes the page of a failure and the lines that its code has logged, and names them in
-// the report. The files are called base, or else like the trace, with other extensions.
-func (e *Explainer) AddPage(ctx context.Context, f runner.FailedSeed, base string,
-	out screen.Screen) {
-	defer survive(f)
-	b := f.Tally.Job.Binary
-	sc := f.Tally.Job.Scenario
-	r := f.Report()
-	defer progress.Doing(out, out.Say("examining the failure of %s", sc.Name)).Stop()
-	noPage := func(err error) {
-		f.Missing = contract.Join("\n", f.Missing, contract.Say("there is no page: %v", err))
-	}
-	traceBriefly(ctx, f)
-	t, err := trace.Read(r.Trace)
-	if err != nil {
-		if !errors.Is(err, os.ErrNotExist) { // some runs have no trace
-			noPage(err)
-		}
-		return
-	}
-	base = cmp.Or(base, strings.TrimSuffix(r.Trace, ".jsonl"))
-	code := cmp.Or(b.Code, b.Module)
-	path := base + ".html"
-	f.Log = SaveLog(t, base+".log")
-	if f.Log.IsZero() && code != "" {
+	job := f.Tally.Job
+	sourceDir := cmp.Or(job.Binary.Code, job.Binary.Module)
+	f.Log = SaveLog(run, basePath+".log")
+	if f.Log.IsZero() && sourceDir != "" {
 		f.Log = contract.Say("no log lines: set Debug = true if you have DPrintf, " +
 			"or call log.Printf; run it again")
 	}
-	page := Page{Trace: t, Failure: f.Failure, Code: code, Name: b.InYear(sc.Name)}
-	if err := e.SavePage(ctx, path, page, out); err != nil {
-		noPage(err)
-		return
+
+	pageFile := basePath + ".html"
+	page := Page{
+		Trace:        run,
+		Failure:      f.Failure,
+		SourceDir:    sourceDir,
+		ScenarioName: job.Binary.InYear(job.Scenario.Name),
 	}
-	if f.Page != path {
-		os.Remove(f.Page) // the kit's, if it has drawn one
+	if err := e.SavePage(ctx, pageFile, page, out); err != nil {
+		return err
 	}
-	r.More = slices.DeleteFunc(r.More,
-		func(x contract.Field) bool { return x.Label == contract.PageField })
-	i := slices.IndexFunc(r.More,
-		func(x contract.Field) bool { return x.Label == contract.TraceField })
-	f.Page = path
-	r.More = slices.Insert(r.More, i+1,
-		contract.NewField(contract.PageField, contract.Verbatim(path)))
+	replacePage(f.Failure, pageFile)
+	return nil
 }
 
-// SaveLog writes the lines that the code of a run has logged to a file, and says so. If there are
-// none, it says nothing.
-func SaveLog(t *trace.Trace, path string) contract.Message {
-	var text []byte
-	for _, e := range t.Events {
-		var line string
-		if e.Inside() && e.Text == trace.Printed && json.Unmarshal(e.State, &line) == nil {
-			text = fmt.Appendf(text, "%12s  %-9s %s\n", e.Stamp(), e.Node, line)
-		}
+// replacePage makes file the page of a failure, and lists it in the report after the trace. It
+// deletes the simpler page that the test binary may have written.
+func replacePage(f *runner.Failure, file string) {
+	if f.Page != file {
+		os.Remove(f.Page)
 	}
-	if text == nil {
-		return contract.Message{}
-	}
-	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755),
-		atomicfile.Save(path, text)); err != nil {
-		return contract.Verbatim(err.Error())
-	}
-	return contract.Say("%s  (your log lines)", path)
+	f.Page = file
+
+	fields := slices.DeleteFunc(f.Report().More, func(field contract.Field) bool {
+		return field.Label == contract.PageField
+	})
+	traceIndex := slices.IndexFunc(fields, func(field contract.Field) bool {
+		return field.Label == contract.TraceField
+	})
+	pageField := contract.NewField(contract.PageField, contract.Verbatim(file))
+	f.Report().More = slices.Insert(fields, traceIndex+1, pageField)
 }

@@ -18,79 +18,109 @@ import (
 	"6.824/main/lab/internal/workspace"
 )
 
-// The Raft under a store is tried with its own suite. To run the store on our Raft would prove
-// less, since each seed then has another history, and many stores use more than the course's API.
+// When a service fails, the bug may be in the learner's Raft below the service. This file finds
+// out by running the Raft suite on that Raft.
+//
+// Running the service on our own Raft instead would prove less: each seed would produce different
+// events, and many services use more of their Raft than the course's API.
 
-// Bounds on the tests of that Raft, in processor time. The build doesn't count.
+// CPU time limits for testing the Raft. Building the tests does not count.
 const (
-	raftPerTest = 1500 * time.Millisecond
-	raftInAll   = 5 * time.Second
+	raftLimitPerTest = 1500 * time.Millisecond
+	raftLimitTotal   = 5 * time.Second
 )
 
-// onRaft are the suites of services that run on a Raft.
-var onRaft = []string{"kvraft", "shardctrler", "shardkv", "rsm", "kvraft1", "shardkv1"}
+// raftServiceSuites lists the suites whose services run on a Raft.
+var raftServiceSuites = []string{"kvraft", "shardctrler", "shardkv", "rsm", "kvraft1", "shardkv1"}
 
-// TryRaft adds to the failure of a service how the learner's Raft under it does in the course's
-// tests. It runs them briefly, unless the tallies of the run have some.
-func TryRaft(ctx context.Context, f runner.FailedSeed, run []*runner.Tally, out screen.Screen) {
-	defer survive(f)
+// CheckUnderlyingRaft adds a note to the failure of a service, which says whether the learner's
+// Raft passes the course's Raft tests. It uses the Raft results in tallies if there are any, and
+// otherwise runs the tests for a few seconds.
+func CheckUnderlyingRaft(ctx context.Context, f runner.FailedSeed, tallies []*runner.Tally,
+	out screen.Screen) {
+	defer recoverIntoReport(f)
+
 	job := f.Tally.Job
-	if !slices.Contains(onRaft, job.Scenario.Suite) || f.Class == runner.Race {
+	if !slices.Contains(raftServiceSuites, job.Scenario.Suite) || f.Class == runner.Race {
 		return
 	}
-	code := cmp.Or(job.Binary.Code, filepath.Join(job.Binary.Dir, course.Earlier))
-	repo, err := course.Open(code)
+
+	// The Raft is either in the learner's course repository, or in the module's copy of the
+	// learner's earlier labs.
+	repoDir := cmp.Or(job.Binary.Code, filepath.Join(job.Binary.Dir, course.Earlier))
+	repo, err := course.Open(repoDir)
 	if err != nil || repo.Dir("raft") == "" {
 		return
 	}
-	act, _ := runner.ActOf(&f.Report().Failure)
-	if file, _ := findLine(repo.Dir("raft"), act); file != "" { // the report leads there already
-		return
+	blamedLine, _ := runner.ActOf(&f.Report().Failure)
+	if _, inRaft := findSourceFile(repo.Dir("raft"), blamedLine); inRaft {
+		return // The report already points to the Raft.
 	}
-	tallies := slices.DeleteFunc(slices.Clone(run), func(t *runner.Tally) bool {
+
+	raftTallies := slices.DeleteFunc(slices.Clone(tallies), func(t *runner.Tally) bool {
 		return t.Job.Scenario.Suite != "raft" || !t.Job.Scenario.Course || t.Done == 0
 	})
-	if len(tallies) == 0 {
-		defer progress.Doing(out, out.Say("testing your Raft alone")).Stop()
-		tallies = testRaft(ctx, code)
+	if len(raftTallies) == 0 {
+		meter := progress.Doing(out, out.Say("testing your Raft alone"))
+		defer meter.Stop()
+		raftTallies = runRaftTests(ctx, repoDir)
 	}
-	switch failed := runner.MostTelling(tallies); {
-	case len(failed) > 0:
-		first := failed[0]
+	addRaftNote(f.Failure, raftTallies)
+}
+
+// addRaftNote summarizes the results of the Raft tests in the failure of a service.
+func addRaftNote(f *runner.Failure, raftTallies []*runner.Tally) {
+	raftFailures := runner.MostTelling(raftTallies)
+	switch {
+	case len(raftFailures) > 0:
+		first := raftFailures[0]
+		location := cmp.Or(runner.PlaceOf(&first.Report().Failure), first.Tally.Job.Scenario.Name)
+		f.Raft = contract.Say("your Raft alone fails too (maybe a second bug): %s", location)
 		f.RaftCommand = first.Command
-		f.Raft = contract.Say("your Raft alone fails too (maybe a second bug): %s",
-			cmp.Or(runner.PlaceOf(&first.Report().Failure), first.Tally.Job.Scenario.Name))
-	case len(tallies) > 0:
+	case len(raftTallies) > 0:
 		f.Raft = contract.Say("your Raft alone passed the tests that ended in time (%s); "+
-			"it may still have a bug", number.Count(len(tallies)))
+			"it may still have a bug", number.Count(len(raftTallies)))
 	default:
 		f.Raft = contract.Say("your Raft lies underneath, but lab could not test it alone here")
 	}
 }
 
-// testRaft runs a seed of each of the course's tests, until one fails or the time is over. It
-// begins with the last ones, which test the most. It returns the tallies of those that have ended.
-func testRaft(ctx context.Context, code string) (ended []*runner.Tally) {
-	ws, all, err := workspace.OpenCode(ctx, code, []string{"raft"}, gotool.BuildOptions{},
+// runRaftTests runs one seed of each of the course's Raft tests, until a test fails or the time is
+// up. It goes backward, because the last tests cover the most. It returns the results of the tests
+// that reached a verdict.
+func runRaftTests(ctx context.Context, repoDir string) []*runner.Tally {
+	ws, built, err := workspace.OpenCode(ctx, repoDir, []string{"raft"}, gotool.BuildOptions{},
 		screen.Plain(io.Discard))
-	if err != nil { // the library that a store's module carries has no suite for Raft
-		return nil
+	if err != nil {
+		return nil // The copy of this library in a service's module lacks the Raft suite.
 	}
 	defer ws.Close()
-	all[0].Renumber()
-	b, left := all[0].Binary, raftInAll
-	b.Env = append(b.Env, contract.FirstRule+"=1")
-	for _, sc := range slices.Backward(all[0].Scenarios) {
-		if !sc.Course || sc.Skip != "" || left <= 0 || runner.AnyFailed(ended) {
+
+	suite := built[0]
+	suite.Renumber()
+	binary := suite.Binary
+	binary.Env = append(binary.Env, contract.FirstRule+"=1") // Stop at the first failed check.
+
+	var finished []*runner.Tally
+	timeLeft := raftLimitTotal
+	for _, scenario := range slices.Backward(suite.Scenarios) {
+		if timeLeft <= 0 || runner.AnyFailed(finished) {
+			break
+		}
+		if !scenario.Course || scenario.Skip != "" {
 			continue
 		}
-		tallies, _ := runner.Run(ctx, []runner.Job{{Binary: b, Scenario: sc, First: 1, Seeds: 1}},
-			runner.Options{Limit: min(left, raftPerTest)})
-		t := tallies[0]
-		left -= t.CPU
-		if t.Done > t.Untried && !t.Late {
-			ended = append(ended, t)
+
+		job := runner.Job{Binary: binary, Scenario: scenario, First: 1, Seeds: 1}
+		opts := runner.Options{Limit: min(timeLeft, raftLimitPerTest)}
+		tallies, _ := runner.Run(ctx, []runner.Job{job}, opts) // There is a tally even on error.
+		tally := tallies[0]
+		timeLeft -= tally.CPU
+
+		hasVerdict := tally.Done > tally.Untried && !tally.Late
+		if hasVerdict {
+			finished = append(finished, tally)
 		}
 	}
-	return ended
+	return finished
 }

@@ -19,7 +19,8 @@ func TestRaftIsNotTestedTwiceInARun(t *testing.T) {
 	}
 	said := func(code string) string {
 		f := runner.FailedSeed{Tally: tally("kvraft", code), Failure: &runner.Failure{}}
-		TryRaft(t.Context(), f, []*runner.Tally{f.Tally, tally("raft", code)}, screen.Plain(nil))
+		CheckUnderlyingRaft(t.Context(), f, []*runner.Tally{f.Tally, tally("raft", code)},
+			screen.Plain(nil))
 		return f.Raft.String()
 	}
 	require.Contains(t, said("../../build/course/testdata/interleavings"), "in time (1)")

@@ -1,7 +1,6 @@
 package triage
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,168 +21,240 @@ import (
 	"6.824/main/lab/internal/workspace"
 )
 
-// Our scenarios only follow the course's tests. So before lab run says that code fails what the
-// course asks, it runs the repository's own test of the same name.
+// Our scenarios are reimplementations of the course's tests. Before lab claims that code fails a
+// test of the course, it gets a second opinion: it runs the original test of the same name from
+// the user's repository.
 
-// Bounds on the repository's own tests, in processor time: see [runner.Options.Limit]. Builds
-// don't count.
+// Limits for the repository's tests. The times are CPU times, and do not include builds.
 const (
-	ownSeeds   = 10
-	ownPerTest = 20 * time.Second
-	ownInAll   = time.Minute
+	repoTestSeeds    = 10
+	repoLimitPerTest = 20 * time.Second
+	repoLimitTotal   = time.Minute
 )
 
-// AskOwnTests runs the repository's own versions of the course's tests that have failed, the most
-// telling first, until one of them fails too.
-func AskOwnTests(ctx context.Context, s *workspace.Subject, tallies []*runner.Tally, jobs int,
-	out screen.Screen) map[*runner.Tally]grade.Opinion {
-	if s.Repo == nil || s.Own || !s.Added.IsZero() {
+// SecondOpinions runs the repository's original test for each failed scenario, beginning with the
+// most important failure, until one original test fails too. It uses at most jobs concurrent
+// processes.
+//
+// It returns nil if subject is not a course repository, or if the run used -own or -inject.
+func SecondOpinions(ctx context.Context, subject *workspace.Subject, tallies []*runner.Tally,
+	jobs int, out screen.Screen) map[*runner.Tally]grade.Opinion {
+	if subject.Repo == nil || subject.Own || !subject.Added.IsZero() {
 		return nil
 	}
-	own := ownTester{code: s.Code, jobs: jobs, out: out,
-		left: ownInAll, built: map[string]ownPackage{}}
-	defer own.close()
-	all := map[*runner.Tally]grade.Opinion{}
-	confirmed := false
+	tester := repoTester{
+		repoDir:  subject.Code,
+		jobs:     jobs,
+		out:      out,
+		timeLeft: repoLimitTotal,
+		builds:   map[string]packageBuild{},
+	}
+	defer tester.close()
+
+	opinions := map[*runner.Tally]grade.Opinion{}
 	for _, f := range runner.MostTelling(tallies) {
-		t := f.Tally
-		if f.Failure != t.First {
+		tally := f.Tally
+		if f.Failure != tally.First || !needsSecondOpinion(tally) {
 			continue
 		}
-		pkg := s.Repo.Meant(t.Job.Binary.Dir, "", true)
-		// The own tests of mr start programs, which no simulation can.
-		if t.Beyond() || t.MayBeOurs() || t.First.OverBudget() || pkg == "" ||
-			t.Job.Scenario.Suite == "mr" {
+		const wantPackageName = true
+		pkg := subject.Repo.Meant(tally.Job.Binary.Dir, "", wantPackageName)
+		if pkg == "" {
 			continue
 		}
-		switch test := namesake(t.Job.Scenario.Name, s.Repo.OwnTests(pkg)); {
-		case test == "":
-		case confirmed:
-			all[t] = own.unconfirmed("lab stops at the first test that confirms a failure")
-		case ctx.Err() != nil || own.left <= 0:
-			all[t] = own.unconfirmed("no time was left for the repository's own test")
-		default:
-			meter := progress.Doing(out, out.Say("running the repository's own %s", test))
-			all[t] = own.ask(ctx, t, pkg, test)
-			meter.Stop()
-			confirmed = all[t].Kind == grade.Confirmed
+		test := findOriginalTest(tally.Job.Scenario.Name, subject.Repo.OwnTests(pkg))
+		if test != "" {
+			opinions[tally] = tester.opinionOn(ctx, tally, pkg, test)
 		}
 	}
-	return all
+	return opinions
 }
 
-// mayBeALimit reports whether a failure may not happen in real time, or with a process per server.
-func mayBeALimit(f *runner.Failure) bool {
-	return f.Frozen() || f.Undecided() || f.Class == runner.Memory || f.Check == contract.Modelled
+// needsSecondOpinion reports whether lab would claim that a failed scenario fails the course's
+// test, and can verify the claim.
+func needsSecondOpinion(tally *runner.Tally) bool {
+	if tally.Job.Scenario.Suite == "mr" {
+		return false // The original MapReduce tests start processes, which cannot be simulated.
+	}
+	failsOnlyExtraChecks := tally.Beyond()
+	mayBeSimulatorsFault := tally.MayBeOurs() || tally.First.OverBudget()
+	return !failsOnlyExtraChecks && !mayBeSimulatorsFault
 }
 
-// namesake returns the test that has the name of a scenario, "" if there is none. Years renumber
-// the labs, but the letter of a part still tells TestSpeed4A from TestSpeed4B.
-func namesake(scenario string, tests []string) string {
+// findOriginalTest returns the test that corresponds to the named scenario, or "" if there is no
+// unique match. The years of the course number their labs differently, so TestSpeed3A matches
+// TestSpeed4A, but not TestSpeed4B. It matches a plain TestSpeed only if there is no better match.
+func findOriginalTest(scenario string, tests []string) string {
 	if slices.Contains(tests, scenario) {
 		return scenario
 	}
-	part := course.PartLetter(scenario)
-	alike := slices.DeleteFunc(slices.Clone(tests), func(test string) bool {
-		return !course.SameTest(test, scenario) || (part != "" &&
-			cmp.Or(course.PartLetter(test), part) != part)
-	})
-	if len(alike) > 1 { // a name without a part fits only if there is no other
-		alike = slices.DeleteFunc(alike,
-			func(test string) bool { return course.PartLetter(test) != part })
+
+	wantLetter := course.PartLetter(scenario)
+	var sameLetter, missingLetter []string
+	for _, test := range tests {
+		if !course.SameTest(test, scenario) {
+			continue
+		}
+		letter := course.PartLetter(test)
+		if letter == wantLetter {
+			sameLetter = append(sameLetter, test)
+		} else if letter == "" || wantLetter == "" {
+			missingLetter = append(missingLetter, test)
+		}
 	}
-	if len(alike) != 1 {
+
+	matches := sameLetter
+	if len(matches) == 0 {
+		matches = missingLetter
+	}
+	if len(matches) != 1 {
 		return ""
 	}
-	return alike[0]
+	return matches[0]
 }
 
-func (o *ownTester) unconfirmed(format string, args ...any) grade.Opinion {
-	return grade.Opinion{Kind: grade.Unconfirmed, Text: o.out.Say(format, args...)}
+// A repoTester builds and runs the original tests of a course repository.
+type repoTester struct {
+	repoDir string
+	jobs    int // maximum number of concurrent processes
+	out     screen.Screen
+
+	timeLeft  time.Duration           // remaining CPU time for all tests
+	confirmed bool                    // whether an original test has failed too
+	builds    map[string]packageBuild // cache, keyed by package
 }
 
-// An ownTester builds and runs the tests of a repository.
-type ownTester struct {
-	code  string
-	jobs  int
-	out   screen.Screen
-	left  time.Duration // of ownInAll
-	built map[string]ownPackage
+// A packageBuild is the result of building the tests of one package.
+type packageBuild struct {
+	ws     *workspace.Workspace
+	suites []*workspace.Built
+	err    error
 }
 
-// An ownPackage is a package whose tests have been built, or the reason why that failed.
-type ownPackage struct {
-	ws  *workspace.Workspace
-	all []*workspace.Built
-	err error
-}
-
-func (o *ownTester) close() {
-	for _, p := range o.built {
-		if p.err == nil {
-			p.ws.Close()
+// close deletes the test binaries.
+func (r *repoTester) close() {
+	for _, build := range r.builds {
+		if build.err == nil {
+			build.ws.Close()
 		}
 	}
 }
 
-// ask runs a test of a package, beginning with the seed at which the scenario of ours has failed.
-func (o *ownTester) ask(ctx context.Context, ours *runner.Tally, pkg, test string) grade.Opinion {
-	p, known := o.built[pkg]
-	if !known {
-		p.ws, p.all, p.err = workspace.OpenOwn(ctx, o.code, []string{pkg},
-			gotool.BuildOptions{Race: ours.Job.Binary.Race}, screen.Plain(io.Discard))
-		o.built[pkg] = p
+// build returns the tests of pkg, and builds them on first use.
+func (r *repoTester) build(ctx context.Context, pkg string, race bool) (*workspace.Built, error) {
+	build, ok := r.builds[pkg]
+	if !ok {
+		build.ws, build.suites, build.err = workspace.OpenOwn(ctx, r.repoDir, []string{pkg},
+			gotool.BuildOptions{Race: race}, screen.Plain(io.Discard))
+		r.builds[pkg] = build
 	}
-	if broken, ok := errors.AsType[*gotool.BuildError](p.err); ok {
-		return o.unconfirmed("lab can't build the repository's own tests: %s", broken.First())
-	} else if p.err != nil {
-		return o.unconfirmed("lab can't run the repository's own tests: %s", p.err)
+	if build.err != nil {
+		return nil, build.err
 	}
-	scenarios := p.all[0].Scenarios
-	i := slices.IndexFunc(scenarios, func(sc testbin.Scenario) bool { return sc.Name == test })
-	if i < 0 {
-		return o.unconfirmed("the repository's own test is not part of its package")
+	return build.suites[0], nil
+}
+
+// opinionOn runs the named original test of pkg if it can, and says whether that test confirms the
+// failure of our scenario.
+func (r *repoTester) opinionOn(ctx context.Context, ours *runner.Tally,
+	pkg, test string) grade.Opinion {
+	if r.confirmed {
+		return r.unconfirmed("lab stops at the first test that confirms a failure")
 	}
-	if why := scenarios[i].Skip; why != "" {
-		return o.unconfirmed("the repository's own test can't run: %s", why)
+	if ctx.Err() != nil || r.timeLeft <= 0 {
+		return r.unconfirmed("no time was left for the repository's own test")
 	}
-	job := runner.Job{Binary: p.all[0].Binary, Scenario: scenarios[i], First: ours.First.Seed,
-		Seeds: ownSeeds}
-	job.Binary.Traces = os.DevNull
-	if ours.First.Frozen() { // the default patience would outlast the test's time
-		job.Binary.Flags = append(slices.Clip(job.Binary.Flags),
-			fmt.Sprint("-lab.patience=", ownPerTest/2))
+	meter := progress.Doing(r.out, r.out.Say("running the repository's own %s", test))
+	defer meter.Stop()
+
+	suite, err := r.build(ctx, pkg, ours.Job.Binary.Race)
+	if buildErr, ok := errors.AsType[*gotool.BuildError](err); ok {
+		return r.unconfirmed("lab can't build the repository's own tests: %s", buildErr.First())
+	}
+	if err != nil {
+		return r.unconfirmed("lab can't run the repository's own tests: %s", err)
 	}
 
-	limit := min(ownPerTest, o.left)
-	theirs, err := runner.Run(ctx, []runner.Job{job},
-		runner.Options{Workers: o.jobs, FailFast: true, Limit: limit})
-	t := theirs[0]
-	if t.Late {
-		o.left -= limit
+	i := slices.IndexFunc(suite.Scenarios, func(s testbin.Scenario) bool { return s.Name == test })
+	if i < 0 {
+		return r.unconfirmed("the repository's own test is not part of its package")
+	}
+	scenario := suite.Scenarios[i]
+	if scenario.Skip != "" {
+		return r.unconfirmed("the repository's own test can't run: %s", scenario.Skip)
+	}
+
+	original, runErr := r.run(ctx, suite.Binary, scenario, ours.First)
+	if ctx.Err() != nil {
+		runErr = nil // After an interrupt, judge the seeds that have finished.
+	}
+	opinion := r.compareResults(ours, original, runErr)
+	r.confirmed = opinion.Kind == grade.Confirmed
+	return opinion
+}
+
+// run runs an original test, beginning with the seed of our failure, and deducts the time that it
+// takes. It returns a tally even with an error.
+func (r *repoTester) run(ctx context.Context, binary testbin.Binary, test testbin.Scenario,
+	ourFailure *runner.Failure) (*runner.Tally, error) {
+	binary.Traces = os.DevNull
+	if ourFailure.Frozen() {
+		// By default, detecting a hang would take longer than the test may run.
+		hangTimeout := fmt.Sprint("-lab.patience=", repoLimitPerTest/2)
+		binary.Flags = append(slices.Clip(binary.Flags), hangTimeout)
+	}
+
+	job := runner.Job{Binary: binary, Scenario: test, First: ourFailure.Seed, Seeds: repoTestSeeds}
+	limit := min(repoLimitPerTest, r.timeLeft)
+	opts := runner.Options{Workers: r.jobs, FailFast: true, Limit: limit}
+	tallies, err := runner.Run(ctx, []runner.Job{job}, opts)
+
+	tally := tallies[0]
+	if tally.Late {
+		r.timeLeft -= limit
 	} else {
-		o.left -= t.CPU
+		r.timeLeft -= tally.CPU
 	}
-	failures := t.Failures()
-	failed := slices.IndexFunc(failures,
-		func(f *runner.Failure) bool { return f.Class != runner.Late })
-	switch passed := t.Done - t.Failed; {
-	case failed >= 0 && (t.MayBeOurs() || mayBeALimit(failures[failed])):
-		return o.unconfirmed("the repository's own test fails too, but a limit of lab's " +
-			"simulator can cause that: run it with go test")
-	case failed >= 0:
-		return grade.Opinion{Kind: grade.Confirmed,
-			Text: o.out.Say("the repository's own test fails too: %s", failures[failed].Command)}
-	case err != nil && ctx.Err() == nil:
-		return o.unconfirmed("the repository's own test can't run: %s", err)
+	return tally, err
+}
+
+// compareResults says whether the results of the original test confirm the failure of our
+// scenario. runErr is the error from running the original test.
+func (r *repoTester) compareResults(ours, original *runner.Tally, runErr error) grade.Opinion {
+	for _, failure := range original.Failures() {
+		if failure.Class == runner.Late {
+			continue // The seed only exceeded our time limit.
+		}
+		if original.MayBeOurs() || mayBeSimulatorArtifact(failure) {
+			return r.unconfirmed("the repository's own test fails too, but a limit of lab's " +
+				"simulator can cause that: run it with go test")
+		}
+		text := r.out.Say("the repository's own test fails too: %s", failure.Command)
+		return grade.Opinion{Kind: grade.Confirmed, Text: text}
+	}
+
+	passed := original.Done - original.Failed
+	switch {
+	case runErr != nil:
+		return r.unconfirmed("the repository's own test can't run: %s", runErr)
 	case passed == 0:
-		return o.unconfirmed("no seed of the repository's own test ended in time")
-	case passed < ownSeeds && ours.First.Frozen(): // a seed that was cut off may have frozen too
-		return o.unconfirmed("no time was left for the repository's own test")
-	default:
-		return grade.Opinion{Kind: grade.Contradicted,
-			Text: o.out.Say("ours fails %s of %s; the repository's own passed %s",
-				number.Count(ours.Counted()), number.Seeds(ours.Done),
-				number.Seeds(passed))}
+		return r.unconfirmed("no seed of the repository's own test ended in time")
+	case passed < repoTestSeeds && ours.First.Frozen():
+		// The seed that exceeded the time limit may have been hanging, as ours was.
+		return r.unconfirmed("no time was left for the repository's own test")
 	}
+	text := r.out.Say("ours fails %s of %s; the repository's own passed %s",
+		number.Count(ours.Counted()), number.Seeds(ours.Done), number.Seeds(passed))
+	return grade.Opinion{Kind: grade.Contradicted, Text: text}
+}
+
+// unconfirmed returns the opinion that the original test proves nothing, with the reason.
+func (r *repoTester) unconfirmed(format string, args ...any) grade.Opinion {
+	return grade.Opinion{Kind: grade.Unconfirmed, Text: r.out.Say(format, args...)}
+}
+
+// mayBeSimulatorArtifact reports whether a failure might not happen in real time, or with a
+// separate process for each server.
+func mayBeSimulatorArtifact(f *runner.Failure) bool {
+	return f.Frozen() || f.Undecided() || f.Class == runner.Memory || f.Check == contract.Modelled
 }

@@ -14,56 +14,83 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// shrinkGrace is how long a process that shrinks may outlive its budget. The kit ends its runs in
-// time, but not one whose virtual time stands still, nor a slow check of linearizability.
+// shrinkGrace is how long the shrinking process may exceed its time budget before it is killed.
+// The process normally stops by itself, but it cannot interrupt a run that hangs, or a slow
+// linearizability check.
 const shrinkGrace = 10 * time.Second
 
-// shrink replaces a failure's report by that of a smaller run. Some failures can't be shrunk, such
-// as the death of a process or an undecided history; they stay as they are.
-func shrink(ctx context.Context, f runner.FailedSeed, opt testbin.ShrinkOptions,
+// shrink removes faults and client operations from a failing run for as long as the run still
+// fails. It then replaces the failure's report with the report of the smaller run. If the failure
+// cannot be shrunk, the original report stays.
+func shrink(ctx context.Context, f runner.FailedSeed, opts testbin.ShrinkOptions,
 	out screen.Screen) {
-	t := f.Tally
 	if f.Frozen() || f.Report().Undecided || ctx.Err() != nil {
 		return
 	}
-	if t.Wall > time.Duration(t.Done)*opt.Budget && !f.Died() {
+	averageRunExceedsBudget := f.Tally.Wall > time.Duration(f.Tally.Done)*opts.Budget
+	if averageRunExceedsBudget && !f.Died() {
 		f.Report().Add(contract.ShrunkField,
-			contract.Say("no: one run takes longer than -budget %v", opt.Budget))
+			contract.Say("no: one run takes longer than -budget %v", opts.Budget))
 		return
 	}
+
+	scenario := f.Tally.Job.Scenario
 	start := time.Now()
 	meter := progress.Start(out, func(int) string {
-		return out.Say("shrinking %s/%s seed=%d · %s of at most %s",
-			t.Job.Scenario.Suite, t.Job.Scenario.Name, f.Seed,
-			number.Clock(time.Since(start)), number.Clock(opt.Budget))
+		return out.Say("shrinking %s/%s seed=%d · %s of at most %s", scenario.Suite, scenario.Name,
+			f.Seed, number.Clock(time.Since(start)), number.Clock(opts.Budget))
 	})
 	defer meter.Stop()
-	b := t.Job.Binary
-	if b.Code == "" { // in code for the course, runs share a source of random numbers
-		b.Cores = runtime.GOMAXPROCS(0)
+
+	// The process overwrites the trace, and may be killed while it does so. Keep a backup.
+	traceFile := f.Report().Trace
+	backupFile := traceFile + ".whole"
+	if err := os.Rename(traceFile, backupFile); err == nil {
+		defer os.Remove(backupFile)
 	}
-	limited, cancel := context.WithTimeout(ctx, opt.Budget+shrinkGrace)
-	defer cancel()
-	// The process writes the trace anew, and may be stopped in the middle of it.
-	whole := f.Report().Trace
-	aside := whole + ".whole"
-	if os.Rename(whole, aside) == nil {
-		defer os.Remove(aside)
-	}
-	res, err := b.Shrink(limited, t.Job.Scenario.Test, f.Seed, opt)
-	if limited.Err() != nil && ctx.Err() == nil {
-		f.Report().Add(contract.ShrunkField,
-			contract.Say("no: the time ran out (a budget of %v)", opt.Budget))
-	} else if err != nil && ctx.Err() == nil && !f.Died() {
-		f.Missing = contract.Say("shrinking has failed: %v", err)
-	} else if res.Suite == "" && ctx.Err() == nil && !f.Died() {
-		f.Missing = contract.Say("shrinking has failed: %v",
-			contract.Say("the process exited without a result for this seed"))
-	}
-	if err != nil || res.Failure == "" || (res.Shrunk == nil && res.Check != f.Check) {
-		_ = os.Rename(aside, whole) // if there is one
+
+	result, ok := runShrinkProcess(ctx, f, opts)
+	if !ok {
+		_ = os.Rename(backupFile, traceFile) // There is no backup if the run had no trace.
 		return
 	}
-	f.Rewrite(res)
-	f.Shrunk, f.Page = res.Shrunk, res.Page // which the first run did not draw
+	f.Rewrite(result)
+	f.Shrunk = result.Shrunk
+	f.Page = result.Page
+}
+
+// runShrinkProcess has the test binary shrink a failure. It reports whether the result can replace
+// the original report. If the process times out or fails, it adds a note to the report.
+func runShrinkProcess(ctx context.Context, f runner.FailedSeed,
+	opts testbin.ShrinkOptions) (testbin.Result, bool) {
+	// Code that was written for the course uses a global source of random numbers, so its runs are
+	// deterministic only one at a time.
+	binary := f.Tally.Job.Binary
+	isCourseCode := binary.Code != ""
+	if !isCourseCode {
+		binary.Cores = runtime.GOMAXPROCS(0)
+	}
+
+	shrinkCtx, cancel := context.WithTimeout(ctx, opts.Budget+shrinkGrace)
+	defer cancel()
+	result, err := binary.Shrink(shrinkCtx, f.Tally.Job.Scenario.Test, f.Seed, opts)
+
+	// An interrupt needs no note. Neither does a crash, if the original run crashed too.
+	if ctx.Err() == nil {
+		switch {
+		case shrinkCtx.Err() != nil:
+			f.Report().Add(contract.ShrunkField,
+				contract.Say("no: the time ran out (a budget of %v)", opts.Budget))
+		case err != nil && !f.Died():
+			f.Missing = contract.Say("shrinking has failed: %v", err)
+		case result.Suite == "" && !f.Died():
+			f.Missing = contract.Say("shrinking has failed: %v",
+				contract.Say("the process exited without a result for this seed"))
+		}
+	}
+
+	if err != nil || result.Failure == "" {
+		return result, false
+	}
+	return result, result.Shrunk != nil || result.Check == f.Check
 }

@@ -13,61 +13,88 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// addEarlier says so if the act of a failure is in the copy of one of the learner's earlier labs.
-func addEarlier(f runner.FailedSeed) {
-	act, _ := runner.ActOf(&f.Report().Failure)
-	name, _ := findLine(filepath.Join(f.Tally.Job.Binary.Dir, course.Earlier), act)
-	if lab, _, found := strings.Cut(name, "/"); found {
+// This file looks up the lines that a failure report quotes in the user's source files.
+
+// A sourceFile is a file of the user's code.
+type sourceFile struct {
+	path  string // slash-separated, relative to the directory that was searched
+	lines []string
+}
+
+// addEarlierLabNote adds a note if the line that a failure is blamed on belongs to one of the
+// learner's earlier labs. The module contains only a copy of that lab, so the note explains how to
+// bring a fix into the copy.
+func addEarlierLabNote(f runner.FailedSeed) {
+	blamedLine, _ := runner.ActOf(&f.Report().Failure)
+	file, ok := findSourceFile(filepath.Join(f.Tally.Job.Binary.Dir, course.Earlier), blamedLine)
+	if !ok {
+		return
+	}
+	if lab, _, ok := strings.Cut(file.path, "/"); ok {
 		f.Origin = contract.Say("%s:%d is in your earlier lab %s. If you "+
 			"fix it in that module,\nlab new -update -from DIR brings the fix here.",
-			course.Earlier+"/"+name, act.Line, lab)
+			course.Earlier+"/"+file.path, blamedLine.Line, lab)
 	}
 }
 
-// addContext gives quoted lines their neighbours.
-func addContext(quotes []playpage.Quote, dir string) {
-	for _, q := range quotes {
-		for i := range q.Lines {
-			l := &q.Lines[i]
-			quoted := contract.SourceLine{File: l.File, Line: l.Number, Code: l.Code}
-			_, all := findLine(dir, quoted)
-			if k := l.Number - 1; all != nil {
-				l.Before = all[max(0, k-1):k]
-				l.Code = all[k]
-				l.After = all[k+1 : min(len(all), k+2)]
+// addSurroundingLines adds the previous and the next source line to each quoted line. It reads the
+// source files below dir.
+func addSurroundingLines(quotes []playpage.Quote, dir string) {
+	for _, quote := range quotes {
+		for i := range quote.Lines {
+			line := &quote.Lines[i]
+			quoted := contract.SourceLine{File: line.File, Line: line.Number, Code: line.Code}
+			file, ok := findSourceFile(dir, quoted)
+			if !ok {
+				continue
 			}
+
+			index := line.Number - 1
+			line.Before = file.lines[max(0, index-1):index]
+			line.Code = file.lines[index]
+			line.After = file.lines[index+1 : min(len(file.lines), index+2)]
 		}
 	}
 }
 
-// findLine returns the name and the lines of the file below dir that has a quoted line. A quote
-// has only the name of its file, so exactly one file of that name must have its text in that line.
-func findLine(dir string, l contract.SourceLine) (file string, lines []string) {
-	code := os.DirFS(dir)
-	found := 0
-	_ = fs.WalkDir(code, ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil || !d.Type().IsRegular() || d.Name() != path.Base(l.File) {
-			return nil // dir need not exist
+// findSourceFile returns the file below dir that contains a quoted line. A quote gives only the
+// base name of its file, so the text of the line must match too. findSourceFile returns false
+// unless exactly one file matches. dir need not exist.
+func findSourceFile(dir string, quoted contract.SourceLine) (sourceFile, bool) {
+	tree := os.DirFS(dir)
+	var matches []sourceFile
+	_ = fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.Type().IsRegular() || entry.Name() != path.Base(quoted.File) {
+			return nil
 		}
-		text, _ := fs.ReadFile(code, name)
-		all := strings.Split(strings.ReplaceAll(string(text), "\r\n", "\n"), "\n")
-		if 0 < l.Line && l.Line <= len(all) && beginAlike(all[l.Line-1], l.Code) {
-			file = name
-			lines = all
-			found = found + 1
+		content, err := fs.ReadFile(tree, name)
+		if err != nil {
+			return nil // An unreadable file is not a match.
+		}
+
+		lines := strings.Split(strings.ReplaceAll(string(content), "\r\n", "\n"), "\n")
+		hasLine := 1 <= quoted.Line && quoted.Line <= len(lines)
+		if hasLine && matchesQuote(lines[quoted.Line-1], quoted.Code) {
+			matches = append(matches, sourceFile{path: name, lines: lines})
 		}
 		return nil
 	})
-	if found != 1 {
-		return "", nil
+
+	if len(matches) != 1 {
+		return sourceFile{}, false
 	}
-	return file, lines
+	return matches[0], true
 }
 
-// beginAlike reports whether a line of a file is the one of a quote, which may be longer or cut.
-func beginAlike(line, quote string) bool {
+// matchesQuote reports whether a source line and a quote begin with the same text, ignoring white
+// space. Their ends can differ, because a quote may be truncated or may span several lines.
+func matchesQuote(line, quote string) bool {
+	const (
+		minPrefix = 2 // A lone brace would match in too many files.
+		maxPrefix = 20
+	)
 	line = strings.Join(strings.Fields(line), "")
 	quote = strings.Join(strings.Fields(quote), "")
-	n := min(len(line), len(quote), 20)
-	return n > 1 && line[:n] == quote[:n]
+	n := min(len(line), len(quote), maxPrefix)
+	return n >= minPrefix && line[:n] == quote[:n]
 }

@@ -21,14 +21,15 @@ import (
 func TestDifference(t *testing.T) {
 	failed, died := &runner.Failure{Check: "a"}, &runner.Failure{Class: runner.Exit}
 	reported, silent := testbin.Outcome{Reported: 1}, testbin.Outcome{Exit: &exec.ExitError{}}
-	require.Empty(t, difference(died, "", testbin.Result{}, silent).String())
-	require.Empty(t, difference(failed, "", testbin.Result{Check: "a", Digest: "1"},
+	require.Empty(t, describeDifference(died, "", testbin.Result{}, silent).String())
+	require.Empty(t, describeDifference(failed, "", testbin.Result{Check: "a", Digest: "1"},
 		reported).String())
-	require.Equal(t, "passed", difference(died, "", testbin.Result{OK: true}, reported).String())
-	require.Equal(t, "ended the process", difference(failed, "1", testbin.Result{},
+	require.Equal(t, "passed",
+		describeDifference(died, "", testbin.Result{OK: true}, reported).String())
+	require.Equal(t, "ended the process", describeDifference(failed, "1", testbin.Result{},
 		silent).String())
 	require.Equal(t, `failed the check "b"`,
-		difference(failed, "1", testbin.Result{Check: "b"}, reported).String())
+		describeDifference(failed, "1", testbin.Result{Check: "b"}, reported).String())
 }
 
 func TestUndecidedHistoryDoesNotRunAgain(t *testing.T) {
@@ -52,7 +53,7 @@ func TestNamesakesOfOtherYears(t *testing.T) {
 		"TestConcurrent1": "TestConcurrent1_5B", "TestPersist12C": "TestPersist13C",
 		"TestPersist22C": "", "TestPersist12D": "",
 	} {
-		require.Equal(t, want, namesake(scenario, tests), scenario)
+		require.Equal(t, want, findOriginalTest(scenario, tests), scenario)
 	}
 }
 
@@ -68,7 +69,7 @@ func TestHintsComeStepByStep(t *testing.T) {
 		return report.Notes(screen.Plain(nil), f)
 	}
 	hint := func(steps int) string {
-		return on(&Explainer{Steps: steps}, "raft", "TestFigure8Exactly",
+		return on(&Explainer{HintLevel: steps}, "raft", "TestFigure8Exactly",
 			&runner.Failure{Check: "leaders commit by their own term's entries"})
 	}
 	require.Empty(t, hint(0))
@@ -83,17 +84,17 @@ func TestHintsComeStepByStep(t *testing.T) {
 		require.Less(t, len([]rune(line)), 101)
 	}
 
-	none := on(&Explainer{Steps: 3}, "raft", "TestFigure82C",
+	none := on(&Explainer{HintLevel: 3}, "raft", "TestFigure82C",
 		&runner.Failure{Check: "agreement"})
 	require.Contains(t, none, "\n  hint    None: nothing in this run points to")
 	require.NotContains(t, none, "usually")
 
-	race := on(&Explainer{Steps: 3}, "mr", "TestWc",
+	race := on(&Explainer{HintLevel: 3}, "mr", "TestWc",
 		&runner.Failure{Class: runner.Race, Text: "TestWc: it died\nWARNING: DATA RACE"})
 	require.Regexp(t, `(?s)^  broke   Two goroutines .*usually One of the two lines`, race)
 	require.NotRegexp(t, `panic|Try -race`, race)
 
-	chinese := on(&Explainer{Steps: 3, Lang: words.Chinese}, "toy", "TestAgreement",
+	chinese := on(&Explainer{HintLevel: 3, Lang: words.Chinese}, "toy", "TestAgreement",
 		&runner.Failure{Check: "a connected quorum makes progress"})
 	require.Regexp(t, `^  现象    正常运行.*\n  规则    其余副本(.*\n)+  说明    .*模型生成`, chinese)
 	for line := range strings.Lines(chinese) {
@@ -138,6 +139,6 @@ func TestALimitOfTheSimulatorConfirmsNothing(t *testing.T) {
 	for class, limit := range map[contract.Class]bool{
 		contract.Freeze: true, runner.Memory: true, contract.Violation: false, runner.Race: false,
 	} {
-		require.Equal(t, limit, mayBeALimit(&runner.Failure{Class: class}), class)
+		require.Equal(t, limit, mayBeSimulatorArtifact(&runner.Failure{Class: class}), class)
 	}
 }

@@ -1,0 +1,306 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"sync"
+	"time"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/shell"
+	"6.824/main/internal/number"
+	"6.824/main/internal/progress"
+	"6.824/main/internal/screen"
+	"6.824/main/internal/table"
+	"6.824/main/lab/internal/build/course"
+	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/explain/triage"
+	"6.824/main/lab/internal/mutants"
+	"6.824/main/lab/internal/mutants/mutate"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
+)
+
+// A campaignReport collects and prints the results of "lab mutants -generate". A campaign tests
+// many generated mutants, and a trial is the result for one of them. A mutant is killed either by
+// a scenario of the suite (Trial.Killer) or by a unit test (Trial.Test).
+type campaignReport struct {
+	options   *mutantsCommand
+	campaign  *mutants.Campaign
+	suite     *workspace.Built
+	repo      *course.Repo // the user's course repository, or nil for other code
+	explainer *triage.Explainer
+
+	trials []*mutants.Trial // set by collect
+
+	mu       sync.Mutex                // guards failures while the campaign runs
+	failures map[*mutants.Trial]string // the failure text of each finished trial; may be ""
+}
+
+// collect runs the campaign, and prints a line as each mutant finishes.
+func (r *campaignReport) collect(ctx context.Context, out screen.Screen) error {
+	r.failures = map[*mutants.Trial]string{}
+	meter := progress.Start(out, func(int) string { return r.progressLine() })
+	defer meter.Stop()
+
+	r.campaign.Done = func(trial *mutants.Trial) {
+		line := formatTrial(out, trial)
+		failure := r.explainFailure(ctx, trial)
+		if trial.Killer != nil && r.options.shrink {
+			if quotesMutatedFunction(trial) {
+				line += "; the report quotes the function"
+			} else {
+				line += "; the report misses the function"
+			}
+		}
+		meter.Say("%s", line)
+
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.failures[trial] = failure
+	}
+
+	trials, err := r.campaign.Run(ctx)
+	slices.SortFunc(trials, func(a, b *mutants.Trial) int {
+		return mutate.Compare(a.Mutant, b.Mutant)
+	})
+	r.trials = trials
+	return err
+}
+
+func (r *campaignReport) progressLine() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return fmt.Sprintf("%s: %d/%d mutants tried · %s of at most %s of CPU time",
+		r.suite.Name, len(r.failures), len(r.campaign.Program.Mutants),
+		number.Clock(r.campaign.Spent()), number.Clock(r.campaign.Total))
+}
+
+// explainFailure returns the output of the unit test that killed a mutant, or the report of the
+// scenario that did. Reports need traces, which are recorded only with -v or -shrink. The time for
+// the report is added to the trial's CPU time.
+func (r *campaignReport) explainFailure(ctx context.Context, trial *mutants.Trial) string {
+	if trial.Test != nil {
+		return trial.Output
+	}
+	if trial.Killer == nil || r.campaign.Traces == "" {
+		return ""
+	}
+
+	if trial.Killer.First != nil {
+		var opts triage.Options
+		if r.options.shrink {
+			opts.Shrink = &testbin.ShrinkOptions{Budget: r.options.shrinkBudget}
+		}
+		start := time.Now()
+		failure := runner.FailedSeed{Tally: trial.Killer, Failure: trial.Killer.First}
+		r.explainer.Investigate(ctx, failure, opts, screen.Plain(io.Discard))
+		trial.CPU += time.Since(start)
+	}
+
+	// The report's repro commands would run the code without the mutant.
+	return report.WithoutCommands(trial.Killer)
+}
+
+// quotesMutatedFunction reports whether the failure report points to the function that was
+// mutated. A scenario must have killed the mutant.
+func quotesMutatedFunction(trial *mutants.Trial) bool {
+	failure := trial.Killer.First
+	return failure != nil && trial.QuotedIn(failure.Report().Code)
+}
+
+// formatTrial returns a mutant's result as one line.
+func formatTrial(out screen.Screen, trial *mutants.Trial) string {
+	status := out.Paint(screen.Good, "killed")
+	var detail string
+	switch {
+	case trial.Test != nil:
+		detail = fmt.Sprintf("by %s of %s", trial.Test.Name, trial.Test.Binary.Package)
+	case trial.Killer != nil:
+		detail = "by " + trial.Killer.Job.Scenario.Name
+		if failure := trial.Killer.First; failure != nil {
+			detail += fmt.Sprint(", seed ", failure.Seed)
+		}
+	default:
+		status = out.Paint(screen.Bad, "alive")
+		detail = describeSurvivor(trial)
+	}
+	return fmt.Sprintf("%s %s: %s, %s", status, trial.Name, detail, number.Seconds(trial.CPU))
+}
+
+// describeSurvivor says how thoroughly a surviving mutant was tested.
+func describeSurvivor(trial *mutants.Trial) string {
+	plannedSeeds := trial.Of
+	switch {
+	case trial.Fate == mutants.Unreached:
+		return "not reached"
+	case trial.Fate == mutants.CutShort && trial.Seeds == plannedSeeds:
+		return "cut short after " + number.Plural(trial.Tests, "other test")
+	case trial.Fate == mutants.CutShort:
+		return fmt.Sprintf("cut short at %s of %s",
+			number.Count(trial.Seeds), number.Plural(plannedSeeds, "seed"))
+	case trial.Tests > 0:
+		return fmt.Sprintf("passed %s and %s",
+			number.Plural(trial.Seeds, "seed"), number.Plural(trial.Tests, "test"))
+	default:
+		return "passed " + number.Plural(trial.Seeds, "seed")
+	}
+}
+
+// print prints the surviving mutants, the results per mutation operator, and a summary.
+func (r *campaignReport) print(out screen.Screen) {
+	var finished []*mutants.Trial
+	totals := map[mutants.Fate]int{}
+	for _, trial := range r.trials {
+		totals[trial.Fate]++
+		if trial.Fate != mutants.Untried {
+			finished = append(finished, trial)
+		}
+	}
+
+	if r.options.verbose {
+		r.printDetails(out, finished)
+	}
+	r.printSurvivors(out, finished)
+	fmt.Fprintln(out)
+	printOperatorTable(out, finished, totals)
+	fmt.Fprintln(out)
+	r.printUnfinished(out, totals)
+	r.printSummary(out, finished, totals[mutants.Killed])
+}
+
+// printDetails prints each mutant's diff, its failure, and the command that tests it again.
+func (r *campaignReport) printDetails(out screen.Screen, trials []*mutants.Trial) {
+	for _, trial := range trials {
+		operand := r.suite.Name
+		if trial.Killer != nil {
+			operand += "/" + trial.Killer.Job.Scenario.Name
+		}
+		fmt.Fprintf(out, "\n%s%s%s", trial.Diff(r.suite.Root), r.failures[trial],
+			out.Command(contract.AgainField, r.reproCommand(operand, trial.Name)))
+	}
+}
+
+// printSurvivors prints a table of the mutants that no test killed, if there are any.
+func (r *campaignReport) printSurvivors(out screen.Screen, trials []*mutants.Trial) {
+	const (
+		maxSourceWidth = 60
+		maxChangeWidth = 50
+	)
+	survivors := slices.DeleteFunc(slices.Clone(trials), func(t *mutants.Trial) bool {
+		return t.Killer != nil || t.Test != nil
+	})
+	if len(survivors) == 0 {
+		return
+	}
+
+	results := table.New(
+		table.Column{Head: "alive"},
+		table.Column{Head: "line", Right: true},
+		table.Column{Head: "source", Gives: 24},
+		table.Column{Head: "change", Gives: 20},
+		table.Column{Head: "result"},
+	)
+	for _, trial := range survivors {
+		results.Row(trial.Name, trial.Line, screen.Cut(trial.Source(), maxSourceWidth),
+			screen.Cut(trial.Change, maxChangeWidth), describeSurvivor(trial))
+	}
+
+	fmt.Fprintln(out)
+	results.Print(out)
+	fmt.Fprintf(out, "\nA survivor is a harmless change, or a bug that the tests miss.\n%s",
+		out.Command(contract.AgainField, r.reproCommand(r.suite.Name, "NAME")))
+}
+
+// printOperatorTable prints the number of mutants with each result, per kind of mutation.
+func printOperatorTable(out screen.Screen, trials []*mutants.Trial, totals map[mutants.Fate]int) {
+	results := table.New(
+		table.Column{Head: "operator"},
+		table.Column{Head: "killed", Right: true},
+		table.Column{Head: "survived", Right: true},
+		table.Column{Head: "cut short", Right: true},
+		table.Column{Head: "not reached", Right: true},
+	)
+	addRow := func(name string, counts map[mutants.Fate]int) {
+		if len(counts) > 0 {
+			results.Row(name, counts[mutants.Killed], counts[mutants.Survived],
+				counts[mutants.CutShort], counts[mutants.Unreached])
+		}
+	}
+
+	for _, operator := range mutate.Operators {
+		counts := map[mutants.Fate]int{}
+		for _, trial := range trials {
+			if trial.Operator == operator {
+				counts[trial.Fate]++
+			}
+		}
+		addRow(operator, counts)
+	}
+	addRow("all", totals)
+	results.Print(out)
+}
+
+// printUnfinished reports the mutants that were tested only in part, or not at all.
+func (r *campaignReport) printUnfinished(out screen.Screen, totals map[mutants.Fate]int) {
+	campaign := r.campaign
+	for _, mutant := range campaign.Program.Broken {
+		fmt.Fprintf(out, "left out %s: it or a mutant near it does not compile\n", mutant.Name)
+	}
+	if n := totals[mutants.CutShort]; n > 0 {
+		fmt.Fprintf(out, "%s had less than a lab run: see -cpu-each (%v) and -cpu.\n",
+			number.Plural(n, "mutant"), campaign.Each.Round(100*time.Millisecond))
+	}
+
+	if totals[mutants.Untried] == 0 {
+		return
+	}
+	untried := number.Plural(totals[mutants.Untried], "mutant")
+	if campaign.Spent() >= campaign.Total {
+		fmt.Fprintf(out, "-cpu %v was over before the last %s.\n", campaign.Total, untried)
+	} else {
+		fmt.Fprintf(out, "Interrupted before the last %s.\n", untried)
+	}
+}
+
+// printSummary prints how many of the finished trials killed their mutant, and with which tests.
+func (r *campaignReport) printSummary(out screen.Screen, finished []*mutants.Trial, killed int) {
+	var killedBySuite, quoted int
+	for _, trial := range finished {
+		if trial.Killer == nil {
+			continue
+		}
+		killedBySuite++
+		if quotesMutatedFunction(trial) {
+			quoted++
+		}
+	}
+
+	if killed > killedBySuite {
+		fmt.Fprintf(out, "The suite has killed %d, and the other tests %d.\n",
+			killedBySuite, killed-killedBySuite)
+	}
+	if killedBySuite > 0 && r.options.shrink {
+		fmt.Fprintf(out, "The report quotes a line of the changed function for %d of %d (%d %%).\n",
+			quoted, killedBySuite, 100*quoted/killedBySuite)
+	}
+	percentKilled := 100 * killed / max(1, len(finished))
+	fmt.Fprintf(out, "%s: %d of %s killed (%d %%) in %s of CPU time\n", r.suite.Name, killed,
+		number.Plural(len(finished), "mutant"), percentKilled, number.Seconds(r.campaign.Spent()))
+}
+
+// reproCommand returns the command that tests the named mutant again. operand is a suite, or
+// "suite/scenario".
+func (r *campaignReport) reproCommand(operand, mutant string) string {
+	command := shell.Join("lab", "mutants", operand, "-generate", "-v", "-run", "^"+mutant+"$")
+	if seeds := r.options.explicitSeeds(); seeds > 0 {
+		command += fmt.Sprint(" -seeds ", seeds)
+	}
+	if r.repo != nil {
+		command += " -code " + shell.Path(r.repo.String())
+	}
+	return command
+}

@@ -1,0 +1,57 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	"6.824/main/lab/internal/build/home"
+	"6.824/main/lab/internal/workspace"
+)
+
+// A reference is our own full solution of a lab, such as package raft. A full installation of lab
+// includes all references. A handout, the copy of this library for students, leaves some out.
+
+// isReference reports whether suite tests a reference. Only a reference has the directory of its
+// conformance suite set.
+func isReference(suite *workspace.Built) bool {
+	return suite.Conformance != ""
+}
+
+// allReferences reports whether every one of the suites tests a reference.
+func allReferences(built []*workspace.Built) bool {
+	for _, suite := range built {
+		if !isReference(suite) {
+			return false
+		}
+	}
+	return true
+}
+
+// hasReferences reports whether the running lab command includes the references.
+func hasReferences() bool {
+	root, err := home.Own()
+	return err == nil && home.RequireSolutions(root) == nil
+}
+
+// requireReferences returns an error if the source tree at root lacks the references that the
+// playground runs. For a Raft handout, the error suggests playing with the student's own Raft.
+func requireReferences(root string) error {
+	err := home.RequireSolutions(root)
+	if lab := home.Handout(root); lab == "raft" || lab == "raft1" {
+		return fmt.Errorf("%w; lab play -code . plays with your Raft", err)
+	}
+	return err
+}
+
+// findTreeWithReferences returns the root of lab's source tree, or an error if that tree lacks the
+// references.
+func findTreeWithReferences(ctx context.Context) (string, error) {
+	root, err := home.Find(ctx)
+	if err != nil {
+		return "", err
+	}
+	if err := home.RequireSolutions(root); err != nil {
+		return "", err
+	}
+	return root, nil
+}

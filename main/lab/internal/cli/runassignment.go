@@ -1,0 +1,156 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/main/lab/internal/build/here"
+	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/explain/steps"
+	"6.824/main/lab/internal/learn/handout"
+	"6.824/main/lab/internal/learn/skeleton"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/workspace"
+)
+
+// An assignment is the sequence of steps in a module that "lab new" created. A plain "lab run" in
+// such a module tests the steps in order, and tells the learner which step to work on next.
+type assignment struct {
+	lab   string
+	parts []skeleton.Part
+
+	// Set once the suites have been built.
+	progress    *steps.Progress
+	suite       *workspace.Built   // the suite that tests the assignment
+	extraSuites []*workspace.Built // suites that the learner has added to the module
+}
+
+// includes reports whether job belongs to the assignment's suite.
+func (a *assignment) includes(job runner.Job) bool {
+	return job.Binary.Path == a.suite.Binary.Path
+}
+
+// moduleLab returns the lab for which "lab new" created the module under test, or "" if the code
+// is not such a module.
+func (r *runCommand) moduleLab() string {
+	if r.subject.Place.Kind != here.Module {
+		return ""
+	}
+	return skeleton.LabOf(r.subject.Place.Root)
+}
+
+// findAssignment returns the assignment that the run should follow. It returns nil if the code has
+// no assignment, or if the user has asked for specific tests, seeds or faults.
+func (r *runCommand) findAssignment() *assignment {
+	lab := r.moduleLab()
+	if lab == "" {
+		return nil
+	}
+	testsRootPackage := r.subject.Arg == "" && r.subject.WayUp() != ""
+	isCustomized := r.hasCustomSeeds() || r.isMergeable() || r.altersScenarios()
+	if !testsRootPackage || isCustomized {
+		return nil
+	}
+
+	parts := skeleton.Parts(lab, r.hints.lang)
+	if parts == nil {
+		return nil
+	}
+	return &assignment{lab: lab, parts: parts}
+}
+
+// planAssignmentSteps adds the jobs that the assignment's steps need to the plan. If the module no
+// longer runs the lab's suite, the run continues without the assignment.
+func (r *runCommand) planAssignmentSteps() {
+	suiteName := skeleton.SuiteOf(r.assignment.lab)
+	i := slices.IndexFunc(r.suites, func(suite *workspace.Built) bool {
+		return suite.Scenarios[0].Suite == suiteName
+	})
+	if i < 0 {
+		r.assignment = nil
+		return
+	}
+
+	a := r.assignment
+	a.suite = r.suites[i]
+	a.extraSuites = slices.Delete(slices.Clone(r.suites), i, i+1)
+	a.progress = steps.New(a.parts, a.suite.Scenarios)
+	r.shard.jobs = a.progress.Plan(r.shard.jobs, a.includes)
+}
+
+// printStepResults prints the state of the steps, to go above the verdict. A step also counts as
+// failed if it has a relapse: an earlier failure that came back when lab rechecked it.
+func (r *runCommand) printStepResults(verdict *report.Verdict) {
+	progress := r.assignment.progress
+	for _, relapse := range r.changes.Relapses {
+		progress.MarkFailed(relapse.Tally)
+	}
+
+	if verdict.Failed() {
+		progress.PrintOverview(r.out)
+	}
+	// After a relapse, the failure report may not be about the first failed step.
+	if r.changes.Relapses == nil {
+		progress.PrintFailedStep(r.out)
+	}
+}
+
+// adaptVerdictToAssignment removes from the verdict what the overview of the steps already says.
+// Steps that the learner has not reached yet do not make the run incomplete.
+func (r *runCommand) adaptVerdictToAssignment(verdict *report.Verdict) {
+	progress := r.assignment.progress
+	verdict.SetGuided(progress.Finished())
+	if !progress.HasInconclusiveStep() {
+		verdict.Gaps = workspace.Gaps(r.assignment.extraSuites, r.ws.Untested)
+	}
+	if verdict.Short {
+		_, skipped := planJobs(r.assignment.extraSuites, seedRange{})
+		verdict.Skipped = slices.Concat(skipped, r.ws.Skipped)
+	}
+}
+
+// printFirstStep tells a learner who has not written any code yet where to begin.
+func (r *runCommand) printFirstStep() {
+	fmt.Fprintln(r.out, r.out.Say("Your code is still the skeleton, so no test has run."))
+	r.assignment.progress = steps.New(r.assignment.parts, nil)
+	r.printNextStep()
+}
+
+// printNextStepAfterProcesses tells the learner what to do after the MapReduce tests have run as
+// real processes, with the result testErr. It prints nothing if the tests could not finish.
+func (r *runCommand) printNextStepAfterProcesses(testErr error) {
+	switch {
+	case testErr == nil:
+		r.assignment.progress = steps.New(r.assignment.parts, nil)
+		r.assignment.progress.PassedAsProcesses()
+		r.printNextStep()
+	case errors.Is(testErr, errFailed):
+		fmt.Fprintln(r.out)
+		printParagraph(r.out, contract.Say("Real processes run all tests of part %s at once. "+
+			"Next: the first step in %s that has a test that failed.",
+			r.assignment.parts[0].As, r.assignmentFile()))
+	}
+}
+
+// printNextStep prints the learner's progress, and the step to work on next.
+func (r *runCommand) printNextStep() {
+	r.assignment.progress.Print(r.out, steps.Module{
+		Lab:        r.assignment.lab,
+		Page:       r.assignmentFile(),
+		Race:       r.race,
+		Comparable: supportsCompare(r.assignment.lab),
+		Installed:  hasReferences(),
+		CanBeBaseOf: func(nextLab string) bool {
+			_, err := handout.ReadEarlier(r.subject.Place.Root, nextLab, "")
+			return err == nil
+		},
+	})
+}
+
+// assignmentFile returns the path of the assignment's text, relative to the working directory.
+func (r *runCommand) assignmentFile() string {
+	return path.Join(r.subject.WayUp(), skeleton.PageIn(r.subject.Place.Root, r.hints.lang))
+}

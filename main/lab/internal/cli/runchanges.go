@@ -1,0 +1,88 @@
+package cli
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"6.824/main/internal/progress"
+	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/run/lastrun"
+	"6.824/main/lab/internal/run/runner"
+)
+
+// CPU time for the additional seeds that check whether an earlier failure has really been fixed.
+const (
+	recheckTimeAfterPass    = 20 * time.Second
+	recheckTimeAfterFailure = 3 * time.Second // shorter, because the user is waiting for a report
+)
+
+// compareWithLastRun finds the checks that have started or stopped failing since the last run, and
+// records this run for the next comparison.
+func (r *runCommand) compareWithLastRun(ctx context.Context) lastrun.Changes {
+	meter := progress.Doing(r.out, r.out.Say("comparing with the last run"))
+	defer meter.Stop()
+	return lastrun.Compare(ctx, r.tallies, r.recheckOptions(ctx))
+}
+
+// recheckOptions says how hard to look for the earlier failures that this run no longer shows. Any
+// edit can change what a seed does, so a passing seed does not prove a fix. It returns nil if
+// nothing more may run.
+func (r *runCommand) recheckOptions(ctx context.Context) *lastrun.Recheck {
+	switch {
+	case r.isMergeable() || ctx.Err() != nil:
+		return nil
+	case r.timeLimit > 0:
+		// The time of -for is used up, so there is none for additional seeds.
+		return &lastrun.Recheck{Workers: r.jobs}
+	case runner.AnyFailed(r.tallies):
+		return &lastrun.Recheck{Workers: r.jobs, CPU: recheckTimeAfterFailure}
+	default:
+		return &lastrun.Recheck{Workers: r.jobs, CPU: recheckTimeAfterPass}
+	}
+}
+
+// describeChanges converts r.changes for printing, by replacing each check with its headline.
+func (r *runCommand) describeChanges(ctx context.Context) report.Changes {
+	changes := report.Changes{
+		Fixed:        r.headlinesOf(ctx, r.changes.Fixed),
+		Masked:       r.headlinesOf(ctx, r.changes.Gone),
+		StillFailing: r.headlinesOf(ctx, r.changes.Still),
+		NewlyFailing: r.headlinesOf(ctx, r.changes.New),
+	}
+	for _, fix := range r.changes.Doubts {
+		changes.UnconfirmedFixes = append(changes.UnconfirmedFixes, report.UnconfirmedFix{
+			Headline: r.headlineOf(ctx, fix.Rule) + " (" + fix.Scenario + ")",
+			Seeds:    fix.Seeds,
+			Before:   fix.Before,
+		})
+	}
+	for _, relapse := range r.changes.Relapses {
+		changes.Relapses = append(changes.Relapses, report.Relapse{
+			Headline:     r.headlineOf(ctx, relapse.Rule),
+			ReproCommand: relapse.Again,
+			InSavedCase:  relapse.Seed == 0,
+		})
+	}
+	return changes
+}
+
+// headlinesOf returns the headlines of the given checks, without duplicates.
+func (r *runCommand) headlinesOf(ctx context.Context, checks []lastrun.Rule) []string {
+	var headlines []string
+	for _, check := range checks {
+		if headline := r.headlineOf(ctx, check); !slices.Contains(headlines, headline) {
+			headlines = append(headlines, headline)
+		}
+	}
+	return headlines
+}
+
+// headlineOf returns the short description of a check's failure from the suite's hints. If the
+// hints have none, it returns the name of the check.
+func (r *runCommand) headlineOf(ctx context.Context, id lastrun.Rule) string {
+	if hint := r.explainer.Hint(ctx, id.Suite, id.Check); hint.Headline != "" {
+		return hint.Headline
+	}
+	return r.out.Say("check %s", r.out.Words.Of(id.Check))
+}

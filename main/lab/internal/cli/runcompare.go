@@ -1,0 +1,217 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/main/internal/number"
+	"6.824/main/internal/progress"
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/build/gotool"
+	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/learn/skeleton"
+	"6.824/main/lab/internal/run/compare"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
+	"6.824/main/lab/internal/workspace"
+)
+
+// defaultCompareSeeds is the default of -seeds with -compare.
+const defaultCompareSeeds = 10
+
+var compareNeedsOneLab = contract.Say(
+	"-compare takes one lab: name it, as in lab run raft -compare")
+
+// supportsCompare reports whether -compare has a benchmark for lab.
+func supportsCompare(lab string) bool {
+	_, ok := compare.Of(skeleton.SuiteOf(lab))
+	return ok
+}
+
+// compareWithSolutions implements "lab run -compare". It runs the same benchmark on the user's
+// code, on our small solution and on our full solution, and prints the figures side by side.
+func (r *runCommand) compareWithSolutions(ctx context.Context) error {
+	if err := r.checkComparable(); err != nil {
+		return err
+	}
+	if err := r.build(ctx, gotool.BuildOptions{}); err != nil {
+		return err
+	}
+	defer r.ws.Close()
+	if len(r.suites) > 1 {
+		return r.localizedError(compareNeedsOneLab)
+	}
+
+	userSuite := r.suites[0]
+	labName := userSuite.Scenarios[0].Suite
+	lab, ok := compare.Of(labName)
+	if !ok {
+		return r.noBenchmarkError(labName)
+	}
+	if slices.Contains(userSuite.Unwritten, contract.Log) {
+		return r.localizedError(contract.Say("nothing to compare yet: Start accepts no command"))
+	}
+
+	r.setHangTimeouts()
+	userSuite.Renumber()
+	if err := r.requireCourseTestsPass(ctx, userSuite); err != nil {
+		return err
+	}
+	return r.runBenchmark(ctx, lab, userSuite)
+}
+
+// checkComparable does the checks for -compare that are possible before the build.
+func (r *runCommand) checkComparable() error {
+	lab := r.moduleLab()
+	operand := r.subject.Arg
+	switch {
+	case lab != "" && operand == "" && !supportsCompare(lab):
+		return r.noBenchmarkError(lab)
+	case !hasReferences():
+		return r.localizedError(contract.Say("-compare runs our solutions, which this copy of " +
+			"lab does not carry: use a lab that make install has installed"))
+	case !r.subject.IsUsers() && !suites.IsPackage(operand):
+		return r.localizedError(contract.Say(
+			"-compare needs your code: run it in the folder of your lab, or pass -code DIR"))
+	case r.subject.Repo != nil && operand == "":
+		return r.localizedError(compareNeedsOneLab)
+	}
+	return nil
+}
+
+func (r *runCommand) noBenchmarkError(lab string) error {
+	return r.localizedError(
+		contract.Say("%s has no comparison; these labs have one: %s", lab, compare.Names()))
+}
+
+func (r *runCommand) localizedError(message contract.Message) error {
+	return errors.New(message.In(r.out.Words))
+}
+
+// requireCourseTestsPass runs one seed of each of the course's tests, and returns errFailed if one
+// fails. Incorrect code can easily be fast, so its figures would mislead. Failing one of our
+// additional checks, which the course does not have, causes only a note.
+func (r *runCommand) requireCourseTestsPass(ctx context.Context, suite *workspace.Built) error {
+	jobs, _ := planJobs([]*workspace.Built{suite}, seedRange{first: 1, count: 1})
+	jobs = slices.DeleteFunc(jobs, func(job runner.Job) bool { return !job.Scenario.Course })
+	tallies, err := r.runWithoutTraces(ctx, jobs)
+	if err != nil {
+		return err
+	}
+
+	failures := runner.MostTelling(tallies)
+	if len(failures) == 0 {
+		printParagraph(r.out, contract.Say(
+			"One seed of each of the course's tests that ran (%d) found nothing.", len(tallies)))
+		return nil
+	}
+
+	worst := failures[0]
+	test := worst.Tally.Job.Scenario.Name
+	reproCommand := r.out.Command(contract.AgainField, worst.Command)
+	allFinished := !slices.ContainsFunc(tallies, func(t *runner.Tally) bool { return t.Cut })
+	if worst.Beyond() && allFinished {
+		printParagraph(r.out, contract.Say(
+			"%s fails beyond the course, which does not stop the comparison.", test))
+		fmt.Fprint(r.out, reproCommand)
+		return nil
+	}
+
+	printParagraph(r.out, contract.Say(
+		"No comparison, since %s fails. Make the tests green first.", test))
+	fmt.Fprint(r.out, reproCommand)
+	return errFailed
+}
+
+// runBenchmark measures the user's code and our two solutions, and prints the figures.
+func (r *runCommand) runBenchmark(ctx context.Context, lab compare.Lab,
+	userSuite *workspace.Built) error {
+	ws, err := workspace.InSourceTree(ctx, r.out)
+	if err != nil {
+		return err
+	}
+	defer ws.Close()
+	solutions, err := ws.Solutions(ctx, lab.Name, lab.Small, lab.SmallTest)
+	if err != nil {
+		return err
+	}
+	small, full := solutions[0], solutions[1]
+
+	seeds := r.seeds.withDefaults(defaultCompareSeeds)
+	tallies, err := r.runWithoutTraces(ctx, []runner.Job{
+		newBenchmarkJob(lab.Name, userSuite, seeds),
+		newBenchmarkJob(lab.Name, small, seeds),
+		newBenchmarkJob(lab.Name, full, seeds),
+	})
+	if err != nil {
+		return err
+	}
+	for _, tally := range tallies {
+		if tally.First != nil {
+			printBenchmarkFailure(r.out, tally.Job.Binary, *tally.First)
+			return errFailed
+		}
+	}
+
+	if slices.Contains(userSuite.Unwritten, contract.Persistence) {
+		printParagraph(r.out, contract.Say(
+			"Persistence is not written yet, so your figures lack its cost."))
+	}
+	printParagraph(r.out, contract.Say(
+		"%s on a healthy network, in virtual time; %s, the same for all three:",
+		lab.Name, number.Seeds(seeds.count)))
+	fmt.Fprintln(r.out)
+
+	result := compare.Result{
+		Lab:   lab,
+		Yours: tallies[0].Happened,
+		Small: tallies[1].Happened,
+		Full:  tallies[2].Happened,
+	}
+	result.Print(r.out, report.Width)
+	return nil
+}
+
+// newBenchmarkJob returns the job that measures one implementation of a lab.
+func newBenchmarkJob(lab string, suite *workspace.Built, seeds seedRange) runner.Job {
+	// With -lab.measure, any test of the suite runs the benchmark instead of its own scenario.
+	binary := suite.Binary
+	binary.Flags = append(slices.Clone(binary.Flags), "-lab.measure")
+	scenario := testbin.Scenario{Suite: lab, Name: "-compare", Test: suite.Scenarios[0].Test}
+	return runner.Job{Binary: binary, Scenario: scenario, First: seeds.first, Seeds: seeds.count}
+}
+
+// printBenchmarkFailure reports that an implementation failed a check during the benchmark.
+func printBenchmarkFailure(out screen.Screen, binary testbin.Binary, failure runner.Failure) {
+	printParagraph(out, contract.Say(
+		"No comparison, since %s fails in the run that measures, with seed %d:",
+		cmp.Or(binary.Code, binary.Package), failure.Seed))
+	failure.Command = "" // The command would run the test's own scenario, not the benchmark.
+	fmt.Fprint(out, report.Minimal(out, &failure))
+}
+
+// runWithoutTraces runs jobs while it shows a progress line. Each job stops at its first failure.
+func (r *runCommand) runWithoutTraces(ctx context.Context,
+	jobs []runner.Job) ([]*runner.Tally, error) {
+	for i := range jobs {
+		jobs[i].Binary.Traces = os.DevNull
+	}
+	status := newSeedProgress(jobs, r.out)
+	meter := progress.Start(r.out, status.line)
+	defer meter.Stop()
+
+	const race = false // -compare never uses the race detector.
+	opts := runner.Options{
+		Workers:     r.jobs,
+		MaxFailures: 1,
+		MaxHung:     newCPULimits(r.hangTimeout, race).allHangs,
+	}
+	status.subscribe(&opts)
+	return runner.Run(ctx, jobs, opts)
+}

@@ -1,0 +1,178 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"6.824/main/internal/progress"
+	"6.824/main/lab/internal/explain/report"
+	"6.824/main/lab/internal/run/lastrun"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/workspace"
+)
+
+// previewDelay is how long the other seeds may keep running after the first failure, before lab
+// prints a preview of that failure.
+const previewDelay = 5 * time.Second
+
+// runSeeds runs the planned seeds, and stores their results. An interrupt is not an error, because
+// the seeds that have finished still get a verdict.
+func (r *runCommand) runSeeds(ctx context.Context) error {
+	status := newSeedProgress(r.shard.jobs, r.out)
+	status.timeLimit = r.timeLimit
+	search := &lastrun.Search{For: r.timeLimit, First: r.seeds.first, Seeds: r.seeds.count}
+
+	err := r.runJobs(ctx, status, search)
+	if _, ok := errors.AsType[*workspace.NeedsProcessesError](err); ok {
+		return err
+	}
+	r.shard.recordEarlyStop(r.tallies, r.failFast)
+	if err == nil {
+		err = r.shard.finish(r.tallies)
+	}
+	if err != nil && ctx.Err() == nil {
+		return err
+	}
+	r.elapsed = status.elapsed()
+	r.changes = r.compareWithLastRun(ctx)
+
+	if r.timeLimit == 0 {
+		// Remember the failed seeds for a later run with -for. Only such a run depends on the
+		// cache, so only it reports errors.
+		_ = lastrun.Note(r.tallies)
+		return nil
+	}
+	if search.Unsaved != nil {
+		fmt.Fprintf(r.out, "the next run will try these seeds again: %v\n", search.Unsaved)
+	}
+	if status.finished == 0 && ctx.Err() == nil {
+		return fmt.Errorf("run: no seed ended within -for %v", r.timeLimit)
+	}
+	return nil
+}
+
+// runJobs runs the shard's jobs while it shows status, and sets r.tallies. With -for, search
+// chooses the seeds. If the code cannot be simulated, the error is a
+// [workspace.NeedsProcessesError].
+func (r *runCommand) runJobs(ctx context.Context, status *seedProgress,
+	search *lastrun.Search) error {
+	meter := progress.Start(r.out, status.line)
+	defer meter.Stop()
+
+	opts := r.runnerOptions()
+	opts.Clock = &status.clock
+	announce := r.newFailureAnnouncer(ctx, meter)
+	opts.Notify = func(job int, before, after runner.Snapshot) {
+		status.update(before, after)
+		if before.Failed == 0 && after.Failed > 0 {
+			announce(r.shard.jobs[job], *after.First)
+		}
+	}
+
+	var err error
+	switch {
+	case r.timeLimit > 0:
+		search.Retry = func(job runner.Job) {
+			meter.Say("%s", r.out.Say("first %s/%s seed=%d, which failed last time",
+				job.Scenario.Suite, job.Scenario.Name, job.First))
+		}
+		r.tallies, err = search.Run(ctx, r.shard.jobs, opts)
+	case r.assignment != nil:
+		r.tallies, err = r.assignment.progress.Run(ctx, r.shard.jobs, r.assignment.includes, opts)
+	default:
+		r.tallies, err = runner.Run(ctx, r.shard.jobs, opts)
+	}
+	if err := r.handleUnsimulatedMapReduce(err); err != nil {
+		return err
+	}
+
+	// With seeds that the user chose, the situation that a scenario tests may never come up, so
+	// add seeds where necessary. The default seeds must be enough, as they are for "go test".
+	if r.hasCustomSeeds() && !r.isMergeable() {
+		return runner.TopUp(ctx, r.tallies, opts)
+	}
+	return nil
+}
+
+// handleUnsimulatedMapReduce checks whether runErr means that a MapReduce did something that the
+// simulator does not model. If the other labs can still get a verdict, it marks MapReduce as
+// skipped and returns nil. It returns any other runErr unchanged.
+func (r *runCommand) handleUnsimulatedMapReduce(runErr error) error {
+	needsProcesses, otherTallies := r.subject.Unmodelled(runErr, r.tallies)
+	if needsProcesses == nil {
+		return runErr
+	}
+	if len(otherTallies) == 0 || r.isMergeable() {
+		return needsProcesses
+	}
+
+	const userHasStartedLab = true
+	r.ws.Skip("mr", needsProcesses, userHasStartedLab)
+	r.tallies = otherTallies
+	return nil
+}
+
+// runnerOptions converts the flags to options for package runner.
+func (r *runCommand) runnerOptions() runner.Options {
+	opts := runner.Options{
+		Workers:       r.jobs,
+		MaxFailures:   r.maxFailures,
+		FailFast:      r.failFast,
+		Record:        r.shard.record,
+		SpareDetector: r.canLimitRaceDetector(),
+	}
+	if r.maxFailures == 0 || r.timeLimit > 0 {
+		return opts // The user wants the run to go on, however slow its failures are.
+	}
+
+	limits := newCPULimits(r.hangTimeout, r.race)
+	opts.MaxHung = limits.allHangs
+	if r.seeds.count > 0 {
+		return opts // Over many seeds, even rare slow failures would add up to the other limits.
+	}
+	opts.Slow = limits.slowFailure
+	if !r.isMergeable() {
+		opts.Enough = limits.failingBinary
+	}
+	return opts
+}
+
+// canLimitRaceDetector reports whether a run with -race may save time by running most seeds in a
+// second binary that is built without the race detector.
+func (r *runCommand) canLimitRaceDetector() bool {
+	if !r.race || r.hasCustomSeeds() || r.isMergeable() {
+		return false
+	}
+	// All labs share one directory for their copied code, so only a single lab can be rebuilt.
+	if len(r.suites) != 1 || len(r.ws.Skipped) > 0 {
+		return false
+	}
+	// Only the detector can show that a race from an earlier run has been fixed.
+	return !slices.ContainsFunc(r.shard.jobs, lastrun.HasRaced)
+}
+
+// newFailureAnnouncer returns a function that prints a failure's headline above the progress line,
+// once for each check that fails.
+func (r *runCommand) newFailureAnnouncer(ctx context.Context,
+	meter *progress.Meter) func(runner.Job, runner.Failure) {
+	announced := map[string]bool{}
+	return func(job runner.Job, failure runner.Failure) {
+		checkName := failure.Rule()
+		if announced[checkName] {
+			return
+		}
+		announced[checkName] = true
+
+		failure.Headline = r.explainer.Hint(ctx, job.Scenario.Suite, checkName).Headline
+		meter.Say("%s", report.Announcement(r.out, job, &failure))
+
+		// The verdict has to wait for the slowest seed, so preview the first failure meanwhile.
+		if len(announced) == 1 {
+			heading := r.out.Say("The first failure, while the other seeds run:")
+			meter.SayLater(previewDelay, heading+"\n"+report.Minimal(r.out, &failure))
+		}
+	}
+}

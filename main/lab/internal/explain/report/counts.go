@@ -1,0 +1,81 @@
+package report
+
+import (
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
+)
+
+// conclusiveSeeds returns the number of a scenario's finished seeds that tested something. The
+// other seeds passed only because the situation that the scenario tests never came up.
+func conclusiveSeeds(tally *runner.Tally) int {
+	return tally.Done - tally.Untried
+}
+
+// hasPassed reports whether all seeds of a scenario passed, and at least one was conclusive.
+func hasPassed(tally *runner.Tally) bool {
+	return tally.OK() && conclusiveSeeds(tally) > 0
+}
+
+// isUndecided reports whether a scenario was stopped early, before any seed failed a check that
+// the MIT course has too.
+func isUndecided(tally *runner.Tally) bool {
+	stoppedEarly := tally.Cut || tally.Done < tally.Job.Seeds
+	return stoppedEarly && tally.Counted() == 0
+}
+
+// allInconclusive reports whether seeds have run, but none of them tested anything.
+func allInconclusive(sums runner.Sums) bool {
+	return sums.Done > 0 && sums.Untried == sums.Done
+}
+
+// totals adds up the seeds, times and counters of all scenarios.
+func (v *Verdict) totals() runner.Sums {
+	total := runner.NewTally(runner.Job{})
+	for _, tally := range v.Tallies {
+		total.Add(runner.Sums{
+			Done:     tally.Done,
+			Failed:   tally.Failed,
+			Untried:  tally.Untried,
+			Virtual:  tally.Virtual,
+			Wall:     tally.Wall,
+			Happened: tally.Happened,
+		})
+	}
+	return total.Sums
+}
+
+// An outcome is the result of a scenario. A higher value is a worse result.
+type outcome int
+
+const (
+	outcomePassed outcome = iota
+	outcomeUndecided
+	outcomeFailed
+)
+
+func outcomeOf(tally *runner.Tally) outcome {
+	switch {
+	case tally.Red():
+		return outcomeFailed
+	case hasPassed(tally):
+		return outcomePassed
+	default:
+		return outcomeUndecided
+	}
+}
+
+// countScenarios returns the number of scenarios with each outcome. A scenario that ran several
+// times, once for each part of the lab that it tests, counts once, with its worst outcome.
+func (v *Verdict) countScenarios() map[outcome]int {
+	worst := map[testbin.Scenario]outcome{}
+	for _, tally := range v.Tallies {
+		scenario := tally.Job.Scenario
+		worst[scenario] = max(worst[scenario], outcomeOf(tally))
+	}
+
+	counts := map[outcome]int{}
+	for _, result := range worst {
+		counts[result]++
+	}
+	return counts
+}

@@ -1,0 +1,91 @@
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/main/internal/screen"
+)
+
+// A bestEffortCheck is a check that must interpret the messages or the stored data of the user's
+// code, which is not possible for every implementation. The suite counts how often it evaluated
+// the check, and how often it had to skip the check. Some skips are normal, even for correct code.
+type bestEffortCheck struct {
+	skippedCounter   string
+	evaluatedCounter string
+	warning          contract.Message // printed if the check was always skipped
+}
+
+var bestEffortChecks = []bestEffortCheck{
+	{
+		skippedCounter:   "one owner: can't tell",
+		evaluatedCounter: "owners checked",
+		warning: contract.Say(
+			"that a shard has one owner, since no answer showed its group and configuration"),
+	},
+	{
+		skippedCounter:   "leftovers: can't tell",
+		evaluatedCounter: "leftovers looked for",
+		warning: contract.Say(
+			"that old shards are deleted, since the store deletes none or compresses values"),
+	},
+	{
+		skippedCounter:   "granted votes: can't tell",
+		evaluatedCounter: "granted votes checked",
+		warning: contract.Say(
+			"the rules for voters, since each reply that grants a vote sets a second bool"),
+	},
+	{
+		skippedCounter:   "accepted entries: can't tell",
+		evaluatedCounter: "accepted entries checked",
+		warning: contract.Say(
+			"that followers store entries, since Success comes with a second bool or a low index"),
+	},
+	{
+		skippedCounter:   "disk writes: can't tell",
+		evaluatedCounter: "disk writes checked",
+		warning: contract.Say(
+			"that votes and entries are saved in time, since lab saw no write to the Persister"),
+	},
+	{
+		skippedCounter:   "saved logs: can't tell",
+		evaluatedCounter: "saved logs checked",
+		warning: contract.Say("the rules can't read %s",
+			contract.Term("the saved log (a slice of entries, encoded by labgob)")),
+	},
+	{
+		skippedCounter:   "saved snapshots: can't tell",
+		evaluatedCounter: "saved snapshots checked",
+		warning: contract.Say("the log beside a snapshot: it has no-ops, " +
+			"or the service's bytes are not saved as such"),
+	},
+}
+
+// printUnchecked warns about the data of the user's code that the suite could not interpret, and
+// about the best-effort checks that were never evaluated.
+func (v *Verdict) printUnchecked(out screen.Screen) {
+	counters := v.totals().Happened
+
+	// A suite reports data that it cannot interpret with a counter named "unread: DATA".
+	var warnings []string
+	for name := range counters {
+		if data, ok := strings.CutPrefix(name, contract.Unread); ok {
+			warnings = append(warnings, out.Say("the rules can't read %s", contract.Term(data)))
+		}
+	}
+
+	// While an assignment is unfinished, checks are expected to have nothing to evaluate.
+	if !v.stepsRemain {
+		for _, check := range bestEffortChecks {
+			if counters[check.skippedCounter] > 0 && counters[check.evaluatedCounter] == 0 {
+				warnings = append(warnings, check.warning.In(out.Words))
+			}
+		}
+	}
+
+	slices.Sort(warnings)
+	for _, warning := range slices.Compact(warnings) {
+		printFaint(out, out.Say("not checked: %s", warning))
+	}
+}

@@ -1,0 +1,191 @@
+package steps
+
+import (
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/run/runner"
+)
+
+// A Module describes the Go module in which the learner works, and how it was tested.
+type Module struct {
+	Lab  string // name of the lab, as passed to "lab new"
+	Page string // path of the assignment's text, relative to the working directory
+
+	Comparable bool // whether "lab run -compare" supports the lab
+	Installed  bool // whether the running lab command includes our solutions and the other labs
+	Race       bool // whether the tests ran with the race detector
+
+	// CanBeBaseOf reports whether the given lab can be built on this module. It may be nil.
+	CanBeBaseOf func(lab string) bool
+}
+
+// nextLab maps each lab to its successor in main/docs/labs.md.
+var nextLab = map[string]string{
+	"mr":       "kvsrv",
+	"kvsrv":    "lock",
+	"lock":     "raft1",
+	"raft1":    "rsm",
+	"rsm":      "kvraft1",
+	"kvraft1":  "shardkv1",
+	"shardkv1": "pow",
+
+	// The labs with the course's API of 2022.
+	"raft":        "kvraft",
+	"kvraft":      "shardctrler",
+	"shardctrler": "shardkv",
+	"shardkv":     "pow",
+}
+
+// Print tells the learner what to do next. It begins with the overview of all steps, unless
+// [Progress.PrintOverview] has already printed the overview.
+func (p *Progress) Print(out screen.Screen, module Module) {
+	if p.overviewPrinted {
+		fmt.Fprintln(out)
+	} else {
+		p.PrintOverview(out)
+	}
+
+	next := p.nextStep()
+	if next == nil {
+		printFinished(out, module)
+		return
+	}
+
+	heading := out.Say("Next: part %s, step %d of %d: %s",
+		next.part.As, next.Number, len(next.part.Steps), next.Title)
+	fmt.Fprintln(out, out.Paint(screen.Bold, heading))
+	p.printWhatToRead(out, module, next)
+	printWhatToRun(out, module, next)
+	p.printReadingReminder(out, next)
+}
+
+// printWhatToRead points to the next step in the assignment's text. If a later step discusses the
+// test that failed, it points to that step too.
+func (p *Progress) printWhatToRead(out screen.Screen, module Module, next *step) {
+	if position, ok := findHeading(module.Page, next); ok {
+		fmt.Fprintln(out, out.Say("  read  %s", position))
+	} else {
+		fmt.Fprintln(out, out.Say(
+			"  read  the README of a new module (lab new %s DIR): %s lacks this step",
+			module.Lab, filepath.Base(module.Page)))
+	}
+
+	related, test := p.findStepAboutFailure(next)
+	if related == next {
+		return
+	}
+	if position, ok := findHeading(module.Page, related); ok {
+		fmt.Fprintln(out, out.Say("  read  %s, about %s", position, test))
+	}
+}
+
+// findStepAboutFailure looks for a step, at or after current, whose text mentions one of the
+// failed tests of current. It tries the failures in the order in which they are reported. It
+// returns the step and the name of the test, or current and "" if there is no such step.
+func (p *Progress) findStepAboutFailure(current *step) (*step, string) {
+	for _, failure := range runner.MostTelling(current.tallies) {
+		scenario := failure.Tally.Job.Scenario
+		for _, candidate := range p.steps[slices.Index(p.steps, current):] {
+			if candidate.mentions(scenario) {
+				return candidate, scenario.Name
+			}
+		}
+	}
+	return current, ""
+}
+
+// findHeading returns the position of a step's heading in the assignment's Markdown file, such as
+// "README.md:42". The heading can be missing if the learner has edited the file, or if an earlier
+// release wrote the file.
+func findHeading(file string, s *step) (position string, found bool) {
+	content, err := os.ReadFile(file)
+	if err != nil {
+		return "", false
+	}
+	text := strings.ReplaceAll(string(content), "`", "") // Titles are stored without backquotes.
+
+	inPart := false
+	for i, line := range strings.Split(text, "\n") {
+		line = strings.TrimSpace(line)
+		if strings.HasPrefix(line, "## ") {
+			inPart = strings.HasSuffix(line, s.part.Title)
+		} else if inPart && strings.HasPrefix(line, "#### ") && strings.HasSuffix(line, s.Title) {
+			return fmt.Sprintf("%s:%d", file, i+1), true
+		}
+	}
+	return "", false
+}
+
+// printWhatToRun prints the commands that test the next step.
+func printWhatToRun(out screen.Screen, module Module, next *step) {
+	if next.state == inconclusive {
+		fmt.Fprintln(out, out.Say("  why   %s", out.Pasteable("lab run -v")))
+	}
+	for _, command := range next.Commands {
+		fmt.Fprintln(out, out.Say("  test  %s", out.Pasteable(command)))
+	}
+
+	rerun := "lab run"
+	if module.Race {
+		rerun += " -race" // Without the flag, a step that has a data race would seem to pass.
+	}
+	fmt.Fprintln(out, out.Say("  then  %s", out.Pasteable(rerun)))
+}
+
+// printReadingReminder reminds a learner who is starting a new part to read the earlier steps.
+// Tests cannot verify everything that a step asks for, so a step may have passed unread.
+func (p *Progress) printReadingReminder(out screen.Screen, next *step) {
+	const minEarlierSteps = 2 // Every learner has been pointed to the first step.
+
+	index := slices.Index(p.steps, next)
+	if index < minEarlierSteps || next.Number > 1 {
+		return
+	}
+	if previous := p.steps[index-1]; previous.state == passed {
+		fmt.Fprintln(out, out.Say("A step can be green before you have written it. "+
+			"Read each one up to step %d of part %s.", previous.Number, previous.part.As))
+	}
+}
+
+// printFinished suggests what to do after all steps have passed.
+func printFinished(out screen.Screen, module Module) {
+	fmt.Fprintln(out, out.Paint(screen.Bold, out.Say("All parts are green. Next:")))
+	fmt.Fprintln(out, out.Say("  your points: %s", out.Pasteable("lab grade")))
+
+	// The following commands need a full installation. If this program is not one, they must begin
+	// with a plain "lab" instead of this program's name.
+	if !module.Installed {
+		out.Lab = ""
+	}
+	if module.Comparable {
+		command := out.Pasteable("lab run -compare")
+		fmt.Fprintln(out, out.Say("  your code beside our solutions: %s", command))
+	}
+	next, hasNext := nextLab[module.Lab]
+	if hasNext {
+		command := out.Pasteable(newLabCommand(module, next))
+		fmt.Fprintln(out, out.Say("  the next lab: %s", command))
+	}
+	if !module.Installed && (module.Comparable || hasNext) {
+		fmt.Fprintln(out, out.Say(
+			"A command that begins with plain lab needs one that make install has installed."))
+	}
+}
+
+// newLabCommand returns the command that starts lab in a directory next to module, such as "lab
+// new kvraft1 ../mykvraft -from .".
+func newLabCommand(module Module, lab string) string {
+	root := path.Dir(module.Page)
+	dir := path.Join(root, "../my"+strings.TrimSuffix(lab, "1"))
+	command := "lab new " + lab + " " + dir
+	if module.CanBeBaseOf != nil && module.CanBeBaseOf(lab) {
+		command += " -from " + root
+	}
+	return command
+}

@@ -1,0 +1,94 @@
+// Package triage investigates the failures of a test run. It shrinks each failure to a minimal
+// case, checks that the failure is reproducible, and looks for the programming mistake behind it.
+// The results are stored in the [runner.Failure], and package report prints them.
+package triage
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"6.824/labrpc/labtest/words"
+	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/hints"
+	"6.824/main/lab/internal/run/runner"
+)
+
+// An Explainer annotates failures with hints, the explanations that each suite keeps in its file
+// hints.txt. It is safe for concurrent use.
+type Explainer struct {
+	// Catalog locates the suites.
+	Catalog *suites.Catalog
+	// Lang is the language of the hints.
+	Lang words.Language
+	// HintLevel is the value of the -hints flag. A higher level reveals more, and 0 adds no hints.
+	HintLevel int
+	// OmitLocalPaths keeps this machine's directories out of hints that are read elsewhere.
+	OmitLocalPaths bool
+
+	mu     sync.Mutex        // guards guides, and the lazy loading of Catalog
+	guides map[string]*Guide // cache, keyed by suite name
+}
+
+// guideFor returns the hints of a suite, and loads them on first use. If loading fails, it returns
+// an empty guide together with the error.
+func (e *Explainer) guideFor(ctx context.Context, suite string) (*Guide, error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+
+	if guide, ok := e.guides[suite]; ok {
+		return guide, nil
+	}
+
+	// The catalog loads the labs of the course's newer years on demand. If that fails, these labs
+	// simply get no hints of their own.
+	if !slices.ContainsFunc(e.Catalog.Labs, func(s suites.Suite) bool { return s.Name == suite }) {
+		_ = e.Catalog.LoadNewer(ctx)
+	}
+	guide, err := LoadGuide(e.Lang, e.Catalog, suite)
+	if err != nil {
+		return emptyGuide(), err
+	}
+	if e.OmitLocalPaths {
+		guide.courseMutants = nil // The commands that run these mutants name a local directory.
+	}
+
+	if e.guides == nil {
+		e.guides = map[string]*Guide{}
+	}
+	e.guides[suite] = guide
+	return guide, nil
+}
+
+// Hint returns a suite's hint for the named check, or an empty hint if there is none.
+func (e *Explainer) Hint(ctx context.Context, suite, checkName string) *hints.Hint {
+	guide, _ := e.guideFor(ctx, suite) // After an error, the guide is empty.
+	if hint := guide.Book.On(checkName); hint != nil {
+		return hint
+	}
+	return &hints.Hint{}
+}
+
+// HasHints reports whether the -hints flag would explain any of the failures. There are no hints
+// for checks that the user has written.
+func (e *Explainer) HasHints(ctx context.Context, groups []runner.Group) bool {
+	return slices.ContainsFunc(slices.Concat(groups...), func(f runner.FailedSeed) bool {
+		return e.Hint(ctx, f.Tally.Job.Scenario.Suite, f.Rule()).What != ""
+	})
+}
+
+// Diagnose gives each failure its headline, and returns the failures grouped by cause.
+func (e *Explainer) Diagnose(ctx context.Context, tallies []*runner.Tally) []runner.Group {
+	for _, f := range runner.MostTelling(tallies) {
+		runRecovering(f, func() { e.addHeadline(ctx, f.Tally.Job.Scenario.Suite, f.Failure) })
+	}
+	return runner.Groups(tallies)
+}
+
+// addHeadline sets a failure's short description, and the harm that the bug could do in
+// production.
+func (e *Explainer) addHeadline(ctx context.Context, suite string, f *runner.Failure) {
+	hint := e.Hint(ctx, suite, f.Rule())
+	f.Headline = hint.Headline
+	f.Harm = hint.Harm
+}

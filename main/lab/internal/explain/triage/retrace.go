@@ -1,0 +1,147 @@
+package triage
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/trace"
+	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
+)
+
+// This file reruns a failed seed to record its trace, if the first run left no trace or an
+// incomplete one. All of it is best effort: if a rerun does not work, the report stays as it is.
+
+// retrace repeats the run that a failure's report describes, and writes the trace to dir. It
+// reports whether the rerun had exactly the same events as the original.
+func retrace(ctx context.Context, binary testbin.Binary, f runner.FailedSeed,
+	dir string) (testbin.Result, bool) {
+	binary = binary.Tracing(dir)
+	test := f.Tally.Job.Scenario.Test
+	if f.Shrunk != nil {
+		result, _, err := binary.Replay(ctx, test, f.Shrunk.File)
+		return result, err == nil && result.Digest == f.Shrunk.Digest
+	}
+	result, _, err := binary.RunSeed(ctx, test, f.Seed)
+	return result, err == nil && result.Digest == f.Digest
+}
+
+// isSlowToRerun reports whether rerunning a failure would delay its report by many seconds.
+func isSlowToRerun(f runner.FailedSeed) bool {
+	const maxEvents = 500_000
+	return f.Frozen() || f.Events > maxEvents
+}
+
+// retraceViolation records the trace of a failed check, if the first run had no space left for it.
+func retraceViolation(ctx context.Context, f runner.FailedSeed) {
+	if f.Report().Trace != "" || f.Class != contract.Violation || isSlowToRerun(f) {
+		return
+	}
+	binary := f.Tally.Job.Binary
+	if binary.Traces == "" || binary.Traces == os.DevNull {
+		return
+	}
+
+	result, reproduced := retrace(ctx, binary, f, binary.Traces)
+	if reproduced && result.Report != nil {
+		f.Report().Trace = result.Report.Trace
+	}
+}
+
+// retraceCrash records the events that led to the death of the test process. A panic in the code
+// under test ends the process before it can write its trace.
+func retraceCrash(ctx context.Context, f runner.FailedSeed) {
+	if !f.Died() || f.Shrunk != nil {
+		return
+	}
+
+	const noCPULimit = 0
+	job := f.Tally.Job
+	path, diedAgain, err := job.Binary.Trace(ctx, job.Scenario.Test, f.Seed, noCPULimit)
+	if err != nil {
+		return
+	}
+
+	text := contract.Say("%s  (up to the step in which the process died; lab view shows it)", path)
+	if !diedAgain {
+		text = contract.Say("%s  (of a second run, which survived; lab view shows it)", path)
+	}
+	f.Report().Trace = path
+	f.Report().Add(contract.TraceField, text)
+}
+
+// retraceBeginning records the first seconds of a failure that has no trace, usually because the
+// run hung or exceeded its CPU budget.
+func retraceBeginning(ctx context.Context, f runner.FailedSeed) {
+	const cpuLimit = 8 * time.Second
+
+	job := f.Tally.Job
+	report := f.Report()
+	if report.Trace != "" || job.Scenario.Races || ctx.Err() != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+
+	// End the rerun early if virtual time stops advancing, or if a client is stuck.
+	job.Binary.Flags = append(slices.Clip(job.Binary.Flags), "-lab.patience=1s")
+	job.Binary.Env = append(slices.Clip(job.Binary.Env), contract.Impatient+"=1")
+	path, _, err := job.Binary.Trace(ctx, job.Scenario.Test, f.Seed, cpuLimit)
+	if err != nil {
+		return
+	}
+	report.Trace = path
+	report.Add(contract.TraceField,
+		contract.Say("%s  (of a second run, which had at most %v of CPU time)", path, cpuLimit))
+
+	// If the rerun found a stuck client, that explains why the first run exceeded its budget.
+	rerun, err := trace.Read(path)
+	if err != nil || !f.OverBudget() || !HasFailureReport(rerun) {
+		return
+	}
+	cause := rerun.Footer.Failure
+	report.What = contract.Say("Before the run was cut off: %s\n%s", cause.What, report.What)
+	report.Code = cause.Code
+	report.Locks = cause.Locks
+}
+
+// retraceWithoutRaceDetector adds the values of the servers' struct fields to the trace and the
+// HTML page of a failure that was found with -race. The first run could not record these values,
+// because the race detector would have reported reading them as a data race.
+func retraceWithoutRaceDetector(ctx context.Context, f runner.FailedSeed) {
+	binary := f.Tally.Job.Binary
+	traceFile := f.Report().Trace
+	if binary.WithoutRace == nil || f.Died() || traceFile == "" {
+		return
+	}
+
+	tempDir, err := os.MkdirTemp(filepath.Dir(traceFile), "fields-")
+	if err != nil {
+		return
+	}
+	defer os.RemoveAll(tempDir)
+
+	binary.Path, err = binary.WithoutRace()
+	if err != nil {
+		return
+	}
+	binary.Race = false
+	result, reproduced := retrace(ctx, binary, f, tempDir)
+	if !reproduced {
+		return
+	}
+
+	// If a file cannot be replaced, the version from the first run is still usable.
+	if f.Page != "" {
+		if f.Shrunk != nil {
+			_ = SaveViewerPage(f.Page, tempDir, "")
+		} else {
+			_ = os.Rename(result.Page, f.Page)
+		}
+	}
+	_ = os.Rename(filepath.Join(tempDir, filepath.Base(traceFile)), traceFile)
+}
