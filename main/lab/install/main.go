@@ -1,5 +1,5 @@
-// Command install installs the commands of this module so that they work without its checkout, or
-// packs them for other machines. It is what make install and make dist run.
+// Command install installs the commands of this module, so that they work without the checkout.
+// With -dist, it packs them into release archives instead. "make install" and "make dist" run it.
 //
 //	go run ./main/lab/install [-lab]
 //	go run ./main/lab/install -dist DIR linux/amd64 windows/arm64
@@ -21,77 +21,134 @@ import (
 	"6.824/main/lab/internal/build/home"
 )
 
+// options holds the command line.
+type options struct {
+	distDir   string   // directory for the release archives; "" installs on this machine
+	platforms []string // platforms of the archives
+	withTours bool
+	onlyLab   bool
+}
+
 func main() {
-	dist := flag.String("dist", "", "write archives into `DIR`, one for each argument OS/ARCH")
-	tours := flag.Bool("tours", true, "with -dist: record the site's tours, which takes minutes")
-	onlyLab := flag.Bool("lab", false, "install only lab, without its playground built")
+	var opts options
+	flag.StringVar(&opts.distDir, "dist", "",
+		"write archives into `DIR`, one for each argument OS/ARCH")
+	flag.BoolVar(&opts.withTours, "tours", true,
+		"with -dist: record the site's tours, which takes minutes")
+	flag.BoolVar(&opts.onlyLab, "lab", false, "install only lab, without its playground built")
 	flag.Parse()
-	if err := run(interrupt.Context(), *dist, *tours, *onlyLab, flag.Args()); err != nil {
+	opts.platforms = flag.Args()
+
+	if err := run(interrupt.Context(), opts); err != nil {
 		fmt.Fprintln(os.Stderr, "install:", err)
 		os.Exit(2)
 	}
 }
 
-func run(ctx context.Context, dist string, tours, onlyLab bool, platforms []string) error {
-	if (dist == "") != (len(platforms) == 0) || (onlyLab && dist != "") {
+func run(ctx context.Context, opts options) error {
+	switch {
+	case opts.distDir == "" && len(opts.platforms) == 0:
+		return install(ctx, opts.onlyLab)
+	case opts.distDir != "" && len(opts.platforms) > 0 && !opts.onlyLab:
+		return writeArchives(ctx, opts)
+	default:
 		return errors.New("usage: install [-lab | -dist DIR [-tours=false] OS/ARCH...]")
 	}
+}
+
+// install installs all commands, or only lab, on this machine. It then fills the build caches, so
+// that the first use of lab is fast. That step is optional, so its errors are only warnings.
+func install(ctx context.Context, onlyLab bool) error {
+	root, err := home.Find(ctx)
+	if err != nil {
+		return err
+	}
+
+	fmt.Println("building; the first time may take a few minutes")
+	labPath, err := bundle.Install(ctx, root, !onlyLab, showProgress)
+	if err != nil {
+		return err
+	}
+	fmt.Println("installed in", filepath.Dir(labPath))
+	warnIfNotOnPath(labPath)
+
+	fmt.Println("compiling the simulator for the first lab run; Ctrl-C leaves that for later")
+	if err := precompile(ctx, labPath); err != nil && ctx.Err() == nil {
+		fmt.Fprintf(os.Stderr, "install: %v; lab run will try again\n", err)
+	}
+	if onlyLab || !canBuildSite(root) || ctx.Err() != nil {
+		return nil
+	}
+
+	fmt.Println("building the first lesson of lab play; Ctrl-C leaves that for later")
+	if err := runLab(ctx, labPath, "play", "-build"); err != nil && ctx.Err() == nil {
+		fmt.Fprintf(os.Stderr, "install: %v; lab play will try again\n", err)
+	}
+	return nil
+}
+
+// warnIfNotOnPath warns if typing "lab" would not start the executable at labPath.
+func warnIfNotOnPath(labPath string) {
+	found, err := exec.LookPath("lab")
+	if err != nil {
+		fmt.Println("Add that folder to your PATH.")
+	} else if found != labPath {
+		fmt.Printf("Your PATH leads to %s first.\n", found)
+	}
+}
+
+// writeArchives writes a release archive for each platform, and prints the names of the archives.
+func writeArchives(ctx context.Context, opts options) error {
 	var targets []bundle.Target
-	for _, platform := range platforms {
-		system, arch, _ := strings.Cut(platform, "/")
-		native := platform == "native"
-		if native {
-			system, arch = runtime.GOOS, runtime.GOARCH
+	for _, platform := range opts.platforms {
+		target, err := parsePlatform(platform)
+		if err != nil {
+			return err
 		}
-		if system == "" || arch == "" {
-			return fmt.Errorf("platform %q is neither OS/ARCH nor native", platform)
-		}
-		targets = append(targets, bundle.Target{OS: system, Arch: arch, Native: native})
+		targets = append(targets, target)
 	}
 	root, err := home.Find(ctx)
 	if err != nil {
 		return err
 	}
-	hasSite := home.Handout(root) == ""
-	if dist != "" {
-		opt := bundle.DistOptions{Watch: watch, Names: os.Stdout}
-		if hasSite {
-			opt.Site = func(lab, dir string) error {
-				return runLab(ctx, lab, "site", "-o", dir, fmt.Sprint("-tours=", tours))
-			}
-		}
-		return bundle.Dist(ctx, root, targets, dist, opt)
-	}
-	fmt.Println("building; the first time may take a few minutes")
-	lab, err := bundle.Install(ctx, root, !onlyLab, watch)
-	if err != nil {
-		return err
-	}
-	fmt.Println("installed in", filepath.Dir(lab))
-	if found, err := exec.LookPath("lab"); err != nil {
-		fmt.Println("Add that folder to your PATH.")
-	} else if found != lab {
-		fmt.Printf("Your PATH leads to %s first.\n", found)
-	}
-	fmt.Println("compiling the simulator for the first lab run; Ctrl-C leaves that for later")
-	if err := precompile(ctx, lab); err != nil && ctx.Err() == nil {
-		fmt.Fprintf(os.Stderr, "install: %v; lab run will try again\n", err)
-	}
-	if hasSite && !onlyLab && ctx.Err() == nil {
-		fmt.Println("building the first lesson of lab play; Ctrl-C leaves that for later")
-		if err := runLab(ctx, lab, "play", "-build"); err != nil && ctx.Err() == nil {
-			fmt.Fprintf(os.Stderr, "install: %v; lab play will try again\n", err)
+
+	distOpts := bundle.DistOptions{Watch: showProgress, Names: os.Stdout}
+	if canBuildSite(root) {
+		distOpts.Site = func(labPath, dir string) error {
+			return runLab(ctx, labPath, "site", "-o", dir, fmt.Sprint("-tours=", opts.withTours))
 		}
 	}
-	return nil
+	return bundle.Dist(ctx, root, targets, opts.distDir, distOpts)
 }
 
-// runLab runs a lab that has just been built. It shows its own progress.
-func runLab(ctx context.Context, lab string, args ...string) error {
-	cmd := exec.CommandContext(ctx, lab, args...)
-	cmd.Env = append(cmd.Environ(), "LAB_LANG=") // a site for an archive follows the browser
-	cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr
-	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // so that it cleans up
+// parsePlatform parses a platform such as "linux/amd64". "native" means this machine's platform.
+func parsePlatform(platform string) (bundle.Target, error) {
+	if platform == "native" {
+		return bundle.Target{OS: runtime.GOOS, Arch: runtime.GOARCH, Native: true}, nil
+	}
+	goos, goarch, _ := strings.Cut(platform, "/")
+	if goos == "" || goarch == "" {
+		return bundle.Target{}, fmt.Errorf("platform %q is neither OS/ARCH nor native", platform)
+	}
+	return bundle.Target{OS: goos, Arch: goarch}, nil
+}
+
+// canBuildSite reports whether the source tree at root can build the playground's web site. A
+// handout for students cannot, because it lacks the solutions that the playground runs.
+func canBuildSite(root string) bool {
+	return home.Handout(root) == ""
+}
+
+// runLab runs the newly built executable at labPath, and sends its output to standard error.
+func runLab(ctx context.Context, labPath string, args ...string) error {
+	cmd := exec.CommandContext(ctx, labPath, args...)
+	cmd.Stdout = os.Stderr
+	cmd.Stderr = os.Stderr
+	// The site in an archive must follow the browser's language, not the packager's.
+	cmd.Env = append(cmd.Environ(), "LAB_LANG=")
+	// On cancellation, let lab delete its temporary files.
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
+
 	if err := cmd.Run(); err != nil {
 		return fmt.Errorf("lab %s: %w", args[0], err)
 	}

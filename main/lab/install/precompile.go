@@ -6,37 +6,58 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/home"
 )
 
-// firstSuites are what the tests of the course's first two labs import. The other suites add few
-// packages to them.
-var firstSuites = []string{"./labrpc/labtest", "./labrpc/labtest/standin/...", "./raft/rafttest",
-	"./mr/mrtest/lab1", "./mr/mrtest/standin/..."}
+// precompiledPackages lists the packages that the tests of MapReduce and Raft import. The tests of
+// the other labs need few packages beyond these.
+var precompiledPackages = []string{
+	"./labrpc/labtest",
+	"./labrpc/labtest/standin/...",
+	"./raft/rafttest",
+	"./mr/mrtest/lab1",
+	"./mr/mrtest/standin/...",
+}
 
-// precompile does the part of the first lab run that is the same for everybody's code. Go's cache
-// knows a package by its directory, so it compiles the copy that the installed lab unpacks.
-func precompile(ctx context.Context, lab string) error {
-	var p gotool.Progress
-	defer watch("compiling the simulator", &p)()
-	cmd := exec.CommandContext(ctx, lab, "version", "-source")
-	cmd.Stderr = os.Stderr
-	out, err := cmd.Output()
+// precompile fills Go's build cache with the simulator and the test suites, so that the first "lab
+// run" has to compile little more than the user's code. labPath is the installed executable.
+func precompile(ctx context.Context, labPath string) error {
+	var status gotool.Progress
+	stop := showProgress("compiling the simulator", &status)
+	defer stop()
+
+	// A package's directory is part of its key in the build cache. So compile the copy of the
+	// sources that the installed lab will use, not the checkout.
+	root, err := unpackSources(ctx, labPath)
 	if err != nil {
-		return fmt.Errorf("lab version: %w", err)
+		return err
 	}
-	root := strings.TrimRight(string(out), "\r\n")
 	tool, err := gotool.Find()
 	if err != nil {
 		return err
 	}
-	missing := func(pattern string) bool { // a handout has only one lab
-		return !home.IsDir(filepath.Join(root, strings.TrimSuffix(pattern, "...")))
+
+	// A handout for students contains only one lab, so some packages may not exist.
+	var patterns []string
+	for _, pattern := range precompiledPackages {
+		if home.IsDir(filepath.Join(root, strings.TrimSuffix(pattern, "..."))) {
+			patterns = append(patterns, pattern)
+		}
 	}
-	return tool.InOurs(root).WithProgress(&p).Precompile(ctx,
-		slices.DeleteFunc(slices.Clone(firstSuites), missing)...)
+	return tool.InOurs(root).WithProgress(&status).Precompile(ctx, patterns...)
+}
+
+// unpackSources makes the executable at labPath unpack its embedded sources, and returns their
+// directory.
+func unpackSources(ctx context.Context, labPath string) (string, error) {
+	cmd := exec.CommandContext(ctx, labPath, "version", "-source")
+	cmd.Stderr = os.Stderr
+	output, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("lab version: %w", err)
+	}
+	return strings.TrimRight(string(output), "\r\n"), nil
 }

@@ -1,11 +1,13 @@
-// Command kvbuild builds the server that kv up -code runs, from a student's Raft and key/value
-// store. TREE is the source tree of this module, by default the current directory:
+// Command kvbuild compiles a student's Raft and key/value store into a real server, which "kv up
+// -code" then runs.
 //
 //	go run ./main/lab/kvbuild REPOSITORY EXECUTABLE [TREE]
+//
+// REPOSITORY is the student's code, and EXECUTABLE is the output file. TREE is the source tree of
+// this module, and defaults to the working directory.
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,54 +23,78 @@ import (
 )
 
 func main() {
-	err := errors.New("usage: kvbuild REPOSITORY EXECUTABLE [TREE]")
-	if args := append(os.Args[1:], "."); len(args) == 3 || len(args) == 4 {
-		err = build(interrupt.Context(), args[0], args[1], args[2])
-	}
-	if err != nil {
+	if err := run(interrupt.Context(), os.Args[1:]); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 }
 
-func build(ctx context.Context, code, out, tree string) error {
-	repo, err := course.OpenStore(code)
+// run parses the arguments, and builds the server.
+func run(ctx context.Context, args []string) error {
+	if len(args) < 2 || len(args) > 3 {
+		return errors.New("usage: kvbuild REPOSITORY EXECUTABLE [TREE]")
+	}
+	tree := "."
+	if len(args) == 3 {
+		tree = args[2]
+	}
+
+	repo, err := course.OpenStore(args[0])
 	if err != nil {
 		return err
 	}
-	root, err := filepath.Abs(tree)
+	executable, err := filepath.Abs(args[1])
 	if err != nil {
 		return err
 	}
-	if out, err = filepath.Abs(out); err != nil {
+	libraryRoot, err := filepath.Abs(tree)
+	if err != nil {
 		return err
 	}
+	return build(ctx, repo, libraryRoot, executable)
+}
+
+// build generates a main package for the store in repo, and compiles it to executable. The build
+// runs in a temporary directory, so both paths must be absolute.
+func build(ctx context.Context, repo *course.Repo, libraryRoot, executable string) error {
 	tool, err := gotool.Find()
 	if err != nil {
 		return err
 	}
-	dir, err := goenv.MkdirTemp("kvbuild-")
+	buildDir, err := goenv.MkdirTemp("kvbuild-")
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(dir)
-	tool = tool.InWritten(dir)
-	var first error
+	defer os.RemoveAll(buildDir)
+	tool = tool.InWritten(buildDir)
+
+	// The student's code imports the course's tester package, whose API differs between years. Try
+	// each version that may fit. The first is the likeliest, so its error is the one to report.
+	var firstErr error
 	for _, tester := range repo.StoreTesters() {
-		overlay, err := repo.WriteServer(dir,
-			course.Kit{Path: suites.Module, Dir: root, Tester: tester})
+		library := course.Kit{Path: suites.Module, Dir: libraryRoot, Tester: tester}
+		overlay, err := repo.WriteServer(buildDir, library)
 		if err != nil {
 			return err
 		}
-		_, err = tool.Output(ctx, "build", "-overlay", overlay, "-o", out, ".")
+
+		_, err = tool.Output(ctx, "build", "-overlay", overlay, "-o", executable, ".")
 		if err == nil {
 			return nil
 		}
-		first = cmp.Or(first, err)
+		if firstErr == nil {
+			firstErr = err
+		}
 	}
-	// The compiler names files relative to dir, which means nothing to the user.
-	if rel, err := filepath.Rel(dir, repo.String()); err == nil {
-		return errors.New(strings.ReplaceAll(first.Error(), "\n"+rel, "\n"+repo.String()))
+	return rewritePaths(firstErr, buildDir, repo.String())
+}
+
+// rewritePaths makes the file names in a compiler error begin with repoDir. The compiler prints
+// them relative to buildDir, which means nothing to the user.
+func rewritePaths(compileErr error, buildDir, repoDir string) error {
+	relative, err := filepath.Rel(buildDir, repoDir)
+	if err != nil {
+		return compileErr
 	}
-	return first
+	return errors.New(strings.ReplaceAll(compileErr.Error(), "\n"+relative, "\n"+repoDir))
 }

@@ -5,31 +5,44 @@ import (
 	"time"
 )
 
-// This file has what lab calls in its copy of the user's code: see guards.go in package course.
+// In a browser, an endless loop in the user's code would freeze the playground, and os.Exit would
+// end it. So lab rewrites its copy of the user's code to call the guards in this file, which panic
+// instead. The playground's page recognizes the two panics by their messages.
 
-// endless is the number of iterations at one instant after which a loop counts as endless. No log
-// in a playground has nearly as many entries.
-const endless = 1 << 20
+const (
+	// maxIterations is how often a loop may iterate while virtual time stands still, before it
+	// counts as endless. No Raft log in the playground has nearly this many entries.
+	maxIterations = 1 << 20
 
-// A Loop counts the iterations of a loop in one call of a function. Its zero value is ready.
+	// clockCheckInterval is the number of iterations between two readings of the clock.
+	clockCheckInterval = 1 << 10
+)
+
+// A Loop detects that a loop is endless. Each call of a function has its own Loop for each of the
+// function's loops. The zero value is ready to use.
 type Loop struct {
-	turns int   // since the clock last moved
-	now   int64 // at the last look
+	iterations int   // number of iterations since the clock last advanced
+	lastClock  int64 // the last reading of the clock, in Unix nanoseconds
 }
 
-// Turn counts an iteration, and panics if the loop is endless. The page knows the text.
+// Turn counts one iteration. It panics if the loop has iterated too often without waiting.
 func (l *Loop) Turn() {
-	const batch = 1 << 10 // iterations between two looks at the clock
-	l.turns++
-	if l.turns%batch != 0 {
+	l.iterations++
+	if l.iterations%clockCheckInterval != 0 {
 		return
 	}
-	if now := time.Now().UnixNano(); now != l.now {
-		*l = Loop{now: now}
-	} else if l.turns >= endless {
+
+	// The simulator's clock advances only while all goroutines wait.
+	now := time.Now().UnixNano()
+	if now != l.lastClock {
+		l.lastClock = now
+		l.iterations = 0
+		return
+	}
+	if l.iterations >= maxIterations {
 		panic("endless loop: a million iterations without a wait")
 	}
 }
 
-// Exit replaces os.Exit.
+// Exit replaces [os.Exit] in the user's code. It always panics.
 func Exit(code int) { panic(fmt.Sprintf("os.Exit(%d)", code)) }

@@ -1,5 +1,9 @@
-// Package playground, for adapters, is what lab play -code builds a Raft of the course with. It
-// takes the place of the suite in the test that lab writes. It is not for use in other programs.
+// Package playground, for adapters, connects a student's Raft to the interactive playground. Only
+// code that lab generates should import it.
+//
+// To test a student's Raft, lab generates an adapter: a test that calls package rafttest. For "lab
+// play -code", the adapter imports this package instead, which has the same entry point but runs
+// the playground.
 package playground
 
 import (
@@ -11,19 +15,23 @@ import (
 	"6.824/raft/rafttest"
 )
 
-// Snapshots is [rafttest.Snapshots].
+// Snapshots is the ability that an adapter declares if its Raft supports snapshots.
 const Snapshots = rafttest.Snapshots
 
-// Roles has the constants of the Raft for its roles: see [raftplay.Roles].
+// Roles tells the playground how the student's Raft represents a server's role. Each element pairs
+// the name of a role with the value of the student's constant for it, such as {"leader", 2}. The
+// adapter sets Roles before it calls [RunCourse].
 var Roles [][2]any
 
-// RunCourse serves the playground of a Raft that [rafttest.RunCourse] would test.
+// RunCourse runs the playground with the Raft servers that makeRaft creates. It takes the same
+// arguments as [rafttest.RunCourse]: P is the student's Persister type, M is the ApplyMsg type,
+// and R is the Raft type.
 func RunCourse[P, M any, R rafttest.Raft](t *testing.T,
-	make func(peers []*labrpc.ClientEnd, me int, persister *P, applyCh chan M) R,
+	makeRaft func(peers []*labrpc.ClientEnd, me int, persister *P, applyCh chan M) R,
 	opts ...labtest.Option) {
-	start, err := raftplay.Own(make, Roles, opts...)
+	startCluster, err := raftplay.Own(makeRaft, Roles, opts...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	raftplay.OwnEngine(t, start).Listen()
+	raftplay.OwnEngine(t, startCluster).Listen()
 }

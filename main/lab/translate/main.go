@@ -1,5 +1,12 @@
-// Command translate keeps the Chinese texts in step with the English ones. Run it in the root of
-// the repository; main/docs/dev/translating.md describes the work.
+// Command translate keeps the Chinese translations in sync with the English originals. Run it in
+// the root of the repository. main/docs/dev/translating.md describes the workflow.
+//
+// It handles three kinds of files:
+//
+//   - Documents, such as README.md, are translated passage by passage into a second file.
+//   - Short texts (*.words) have both languages in one file. Each entry has a stamp, a
+//     checksum that reveals a change to the English text.
+//   - Message catalogs (*.po) translate the format strings in the Go source.
 package main
 
 import (
@@ -27,10 +34,14 @@ const usage = `usage: go run ./main/lab/translate
 `
 
 var (
-	same = flag.Bool("same", false, "the translations of changed short texts are still right")
-	todo = flag.Bool("todo", false, "print what is left to translate")
-	put  = flag.Bool("put", false, "read translated passages from standard input")
-	tree = os.DirFS(".")
+	sameFlag = flag.Bool("same", false, "the translations of changed short texts are still right")
+	todoFlag = flag.Bool("todo", false, "print what is left to translate")
+	putFlag  = flag.Bool("put", false, "read translated passages from standard input")
+)
+
+var (
+	repository = os.DirFS(".")
+	errUsage   = errors.New(strings.TrimSpace(usage))
 )
 
 func main() {
@@ -39,113 +50,176 @@ func main() {
 		flag.PrintDefaults()
 	}
 	flag.Parse()
-	var names []string
-	for _, name := range flag.Args() {
-		names = append(names, filepath.ToSlash(filepath.Clean(name)))
+
+	var files []string
+	for _, arg := range flag.Args() {
+		files = append(files, filepath.ToSlash(filepath.Clean(arg)))
 	}
-	if err := run(names); err != nil {
+	if err := run(files); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 }
 
-func run(names []string) error {
+// run does the task that the flags and the file names select.
+func run(files []string) error {
 	switch {
-	case !*put && len(names) == 1 && path.Ext(names[0]) == zh.Ext:
-		return messages(names[0])
-	case *todo && !*put && len(names) == 0:
-		return listWork()
-	case *todo != *put && len(names) == 1:
-		d, err := translation.Read(tree, names[0])
-		if err != nil {
-			return err
+	case *putFlag:
+		if *todoFlag || len(files) != 1 {
+			return errUsage
 		}
-		if *put {
-			return take(d, names[0])
-		}
-		_, err = fmt.Print(d.Sheet())
-		return err
-	case *todo || *put:
-		return errors.New(strings.TrimSpace(usage))
-	case len(names) == 0:
-		catalogs, err := translation.Catalogs(tree)
-		if err != nil {
-			return err
-		}
-		names = append(catalogs, translation.Find(tree, translation.Documents)...)
+		return importPassages(files[0])
+	case *todoFlag:
+		return printTodo(files)
+	case len(files) == 0:
+		return refreshAll()
+	case len(files) == 1 && isMessageCatalog(files[0]):
+		return tidyMessageCatalog(files[0])
+	default:
+		return refreshFiles(files)
 	}
-	var errs []error
-	for _, name := range names {
-		errs = append(errs, refresh(name))
-	}
-	return errors.Join(errs...)
 }
 
-// messages prints the entries that a catalog of messages lacks, or tidies it.
-func messages(name string) error {
-	p, err := zh.Open(tree)
-	if err != nil {
-		return err
+func isMessageCatalog(file string) bool { return path.Ext(file) == zh.Ext }
+
+// printTodo prints what is left to translate in one file, or an overview if files is empty.
+func printTodo(files []string) error {
+	switch {
+	case len(files) == 0:
+		return listUnfinishedDocuments()
+	case len(files) > 1:
+		return errUsage
+	case isMessageCatalog(files[0]):
+		return printMissingMessages(files[0])
+	default:
+		return printMissingPassages(files[0])
 	}
-	if *todo {
-		missing, err := p.Missing(name)
-		fmt.Print(missing)
-		return err
-	}
-	tidy, err := p.Tidy(name)
-	if tidy == "" {
-		return err
-	}
-	return errors.Join(err, atomicfile.Save(path.Join(zh.Dir, path.Base(name)), []byte(tidy)))
 }
 
-// listWork lists the documents with the size of their sheets.
-func listWork() error {
-	for _, name := range translation.Find(tree, translation.Documents) {
-		d, err := translation.Read(tree, name)
+// listUnfinishedDocuments lists the documents that need work, with the amount of text to
+// translate.
+func listUnfinishedDocuments() error {
+	for _, file := range translation.Find(repository, translation.Documents) {
+		document, err := translation.Read(repository, file)
 		if err != nil {
 			return err
 		}
-		if sheet := d.Sheet(); sheet != "" {
-			fmt.Printf("%6d bytes  %s\n", len(sheet), name)
+		if worksheet := document.Sheet(); worksheet != "" {
+			fmt.Printf("%6d bytes  %s\n", len(worksheet), file)
 		}
 	}
 	return nil
 }
 
-// take adds the passages on standard input to a translation.
-func take(d *translation.Document, name string) error {
-	sheet, err := io.ReadAll(textfile.Decode(os.Stdin))
+// printMissingPassages prints a worksheet with the passages of a document whose translation is
+// missing or outdated.
+func printMissingPassages(file string) error {
+	document, err := translation.Read(repository, file)
 	if err != nil {
 		return err
 	}
-	before := d.File()
-	refused := d.Put(string(sheet))
-	if d.File() != before {
-		err = atomicfile.Save(translation.Name(name), []byte(d.File()))
-	}
-	return errors.Join(refused, err, d.Check())
+	_, err = fmt.Print(document.Sheet())
+	return err
 }
 
-// refresh stamps a file of short texts, or copies a document's code blocks to its translation.
-func refresh(name string) error {
-	if path.Ext(name) == translation.CatalogExt {
-		text, err := textfile.ReadFile(name)
-		if err != nil {
-			return err
-		}
-		stamped, refused := translation.StampCatalog(string(text), *same)
-		if refused != nil {
-			refused = fmt.Errorf("%s: %w", name, refused)
-		}
-		return errors.Join(refused, atomicfile.Save(name, []byte(stamped)))
-	}
-	d, err := translation.Read(tree, name)
-	if err != nil || !d.Begun() {
+// importPassages reads a completed worksheet from standard input, and adds its passages to the
+// translation of a document. It saves the valid passages even if it rejects others.
+func importPassages(file string) error {
+	document, err := translation.Read(repository, file)
+	if err != nil {
 		return err
 	}
-	if err := d.Check(); err != nil { // the outdated passages stay, for the translator to see
+	worksheet, err := io.ReadAll(textfile.Decode(os.Stdin))
+	if err != nil {
 		return err
 	}
-	return atomicfile.Save(translation.Name(name), []byte(d.File()))
+
+	before := document.File()
+	importErr := document.Put(string(worksheet))
+	var saveErr error
+	if after := document.File(); after != before {
+		saveErr = atomicfile.Save(translation.Name(file), []byte(after))
+	}
+	return errors.Join(importErr, saveErr, document.Check())
+}
+
+// printMissingMessages prints an empty entry for each message that a catalog lacks.
+func printMissingMessages(file string) error {
+	project, err := zh.Open(repository)
+	if err != nil {
+		return err
+	}
+	entries, err := project.Missing(file)
+	fmt.Print(entries)
+	return err
+}
+
+// tidyMessageCatalog sorts a catalog, and removes its unused entries. It saves the result even if
+// problems remain, and returns those problems as an error.
+func tidyMessageCatalog(file string) error {
+	project, err := zh.Open(repository)
+	if err != nil {
+		return err
+	}
+	content, tidyErr := project.Tidy(file)
+	if content == "" {
+		return tidyErr
+	}
+	saveErr := atomicfile.Save(path.Join(zh.Dir, path.Base(file)), []byte(content))
+	return errors.Join(tidyErr, saveErr)
+}
+
+// refreshAll refreshes all short texts and documents in the repository.
+func refreshAll() error {
+	shortTexts, err := translation.Catalogs(repository)
+	if err != nil {
+		return err
+	}
+	documents := translation.Find(repository, translation.Documents)
+	return refreshFiles(append(shortTexts, documents...))
+}
+
+// refreshFiles makes the updates that need no translator. It continues after an error.
+func refreshFiles(files []string) error {
+	var errs []error
+	for _, file := range files {
+		if path.Ext(file) == translation.CatalogExt {
+			errs = append(errs, updateStamps(file))
+		} else {
+			errs = append(errs, copyCodeBlocks(file))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// updateStamps updates the checksums in a file of short texts. Unless -same is set, it returns an
+// error for each entry whose English text has changed while its translation has not.
+func updateStamps(file string) error {
+	content, err := textfile.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	stamped, stampErr := translation.StampCatalog(string(content), *sameFlag)
+	if stampErr != nil {
+		stampErr = fmt.Errorf("%s: %w", file, stampErr)
+	}
+	saveErr := atomicfile.Save(file, []byte(stamped))
+	return errors.Join(stampErr, saveErr)
+}
+
+// copyCodeBlocks copies a document's code blocks to its translation, if it has a translation.
+func copyCodeBlocks(file string) error {
+	document, err := translation.Read(repository, file)
+	if err != nil {
+		return err
+	}
+	if !document.Begun() {
+		return nil
+	}
+
+	// Saving would drop the outdated passages, which the translator still needs to see.
+	if err := document.Check(); err != nil {
+		return err
+	}
+	return atomicfile.Save(translation.Name(file), []byte(document.File()))
 }
