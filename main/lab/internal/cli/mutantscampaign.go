@@ -26,7 +26,7 @@ import (
 
 // A campaignReport collects and prints the results of "lab mutants -generate". A campaign tests
 // many generated mutants, and a trial is the result for one of them. A mutant is killed either by
-// a scenario of the suite (Trial.Killer) or by a unit test (Trial.Test).
+// a scenario of the suite or by a unit test.
 type campaignReport struct {
 	options   *mutantsCommand
 	campaign  *mutants.Campaign

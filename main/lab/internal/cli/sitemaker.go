@@ -41,7 +41,7 @@ func newSiteMaker(ctx context.Context, lang words.Language) (*siteMaker, error) 
 	var root string
 	var err error
 	if prebuilt != nil {
-		root, err = home.Own() // Unlike Find, Own does not wait for the go command.
+		root, err = home.Own() // This avoids waiting for the go command.
 	} else {
 		root, err = home.Find(ctx)
 	}

@@ -47,7 +47,7 @@ func Confirm(ctx context.Context, groups []runner.Group, jobs int, out screen.Sc
 }
 
 // confirm reruns a failed seed in a new process, and then its shrunk case if there is one. If a
-// rerun does not fail in the same way, confirm puts a warning in f.Doubt.
+// rerun does not fail in the same way, confirm adds a warning to the report.
 func confirm(ctx context.Context, f runner.FailedSeed) {
 	defer recoverIntoReport(f)
 
