@@ -1,9 +1,10 @@
-// Package compare puts the figures of a learner's code beside those of our two solutions.
+// Package compare shows the performance of a student's code next to that of our two solutions: a
+// small one for study, and the full reference implementation.
 package compare
 
 import (
 	"fmt"
-	"strings"
+	"math"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
@@ -13,90 +14,102 @@ import (
 	"6.824/main/internal/table"
 )
 
-// Counters are the sums over the measuring runs of one implementation.
+// Counters holds the counters of one implementation, summed over all measured runs.
 type Counters = map[string]int64
 
-// A Result has the measurements of the three implementations of a lab, on the same seeds.
+// A Result holds the measurements of the three implementations of a lab, on the same seeds.
 type Result struct {
-	Lab                Lab
-	Yours, Small, Full Counters
+	Lab   Lab
+	Yours Counters // the student's code
+	Small Counters // our small solution
+	Full  Counters // our reference implementation
 }
 
-// largeGap is how many times the worse of our two figures is a large gap. It is above 2, so that
-// twice our election timeouts, or a second round of messages for each command, get no remark.
-const largeGap = 2.5
+// A gap is the student's figure divided by the worse of our two figures.
+const (
+	// largeGap is the gap from which a figure gets a remark. It is above 2, so that twice our
+	// election timeout, or a second round of messages per command, is still acceptable.
+	largeGap = 2.5
+	// sameCauseFactor limits how far a gap may exceed a related one and still be explained by it.
+	sameCauseFactor = 1.5
+)
 
-// alike is how many times another gap a gap may be, to be put down to the same cause.
-const alike = 1.5
-
-// gap returns the learner's figure as a multiple of the worse of ours, 0 if one is missing.
-func (r *Result) gap(f figure.Figure) float64 {
-	yours, _ := f.Mean(r.Yours)
-	small, _ := f.Mean(r.Small)
-	full, _ := f.Mean(r.Full)
+// gap returns the gap in metric, or 0 if a measurement is missing.
+func (r *Result) gap(metric figure.Figure) float64 {
+	student, _ := metric.Mean(r.Yours)
+	small, _ := metric.Mean(r.Small)
+	full, _ := metric.Mean(r.Full)
 	if small == 0 || full == 0 {
 		return 0
 	}
-	return yours / max(small, full)
+	return student / max(small, full)
 }
 
-// Print prints a row for each figure, and below them the usual cause of each large gap.
+// Print prints a table with a row for each figure. Below it comes the usual cause of each large
+// gap, wrapped to width.
 func (r *Result) Print(out screen.Screen, width int) {
-	t := table.New(table.Column{Head: out.Say("mean; less is better")},
+	figures := table.New(
+		table.Column{Head: out.Say("mean; less is better")},
 		table.Column{Head: out.Say("yours"), Right: true},
 		table.Column{Head: out.Say("our small"), Right: true},
-		table.Column{Head: out.Say("our full"), Right: true})
-	var causes []string
+		table.Column{Head: out.Say("our full"), Right: true},
+	)
+	var remarks []string
 	for _, row := range r.Lab.rows {
 		label := row.label.In(out.Words)
-		yours := table.Cell{Text: format(out, row.figure, r.Yours)}
+		student := table.Cell{Text: formatMean(out, row.figure, r.Yours)}
 		if gap := r.gap(row.figure); gap >= largeGap {
-			cause := row.cause
-			if other := r.gap(row.follows); other >= largeGap && gap <= alike*other {
-				cause = contract.Say("that of the gap in “%s”.", r.Lab.label(row.follows))
-			}
-			yours.Style = screen.Bold
-			causes = append(causes, out.Say("%s: %s times the worse of ours. A usual cause: %s",
-				label, rounded(gap), cause))
+			student.Style = screen.Bold
+			remarks = append(remarks, out.Say("%s: %s times the worse of ours. A usual cause: %s",
+				label, formatNumber(gap), r.likelyCause(row)))
 		}
-		t.Row(label, yours, format(out, row.figure, r.Small), format(out, row.figure, r.Full))
+		small := formatMean(out, row.figure, r.Small)
+		full := formatMean(out, row.figure, r.Full)
+		figures.Row(label, student, small, full)
 	}
-	t.Print(out)
-	if causes == nil {
-		causes = []string{out.Say("No large gap: each of your figures is below %s times the "+
-			"worse of ours.", rounded(largeGap))}
+	figures.Print(out)
+
+	if len(remarks) == 0 {
+		remarks = append(remarks, out.Say(
+			"No large gap: each of your figures is below %s times the worse of ours.",
+			formatNumber(largeGap)))
 	}
 	fmt.Fprintln(out)
-	for _, line := range causes {
-		fmt.Fprintln(out, screen.Wrap(line, width, "\n  "))
+	for _, remark := range remarks {
+		fmt.Fprintln(out, screen.Wrap(remark, width, "\n  "))
 	}
 }
 
-// format returns a figure with its unit.
-func format(out screen.Screen, f figure.Figure, c Counters) string {
-	mean, ok := f.Mean(c)
-	switch {
-	case !ok, f == figure.Written && mean == 0:
+// likelyCause explains a large gap in row. If the figure that row depends on has a similar gap, the
+// explanation refers to that figure.
+func (r *Result) likelyCause(row row) contract.Message {
+	relatedGap := r.gap(row.dependsOn)
+	if relatedGap >= largeGap && r.gap(row.figure) <= sameCauseFactor*relatedGap {
+		return contract.Say("that of the gap in “%s”.", r.Lab.label(row.dependsOn))
+	}
+	return row.cause
+}
+
+// formatMean formats the mean of metric. Times are shown in milliseconds.
+func formatMean(out screen.Screen, metric figure.Figure, counters Counters) string {
+	mean, ok := metric.Mean(counters)
+	sawNoWrites := metric == figure.Written && mean == 0
+	if !ok || sawNoWrites {
 		return out.Say("not seen")
-	case f == figure.Messages, f == figure.Sent, f == figure.Written:
-		return rounded(mean)
 	}
-	return rounded(mean/float64(time.Millisecond)) + " ms"
+	switch metric {
+	case figure.Messages, figure.Sent, figure.Written:
+		return formatNumber(mean)
+	default:
+		return formatNumber(mean/float64(time.Millisecond)) + " ms"
+	}
 }
 
-// rounded has a decimal only for a small number.
-func rounded(x float64) string {
-	if x < 9.95 {
+// formatNumber formats x with one decimal if it is below 10, and otherwise as a whole number.
+func formatNumber(x float64) string {
+	const roundsToTen = 9.95
+	if x < roundsToTen {
 		return fmt.Sprintf("%.1f", x)
 	}
-	return number.Count(int64(x + 0.5))
-}
-
-// Names lists the labs that have a comparison.
-func Names() string {
-	var names []string
-	for _, l := range labs {
-		names = append(names, l.Name)
-	}
-	return strings.Join(names, ", ")
+	return number.Count(int64(math.Round(x)))
 }

@@ -13,7 +13,7 @@ import (
 // counters returns those of a run in which each figure is 4 million, or a multiple of that.
 func counters(times map[figure.Figure]int64) Counters {
 	c := Counters{}
-	for _, row := range raft {
+	for _, row := range raftRows {
 		n, given := times[row.figure]
 		if !given {
 			n = 1

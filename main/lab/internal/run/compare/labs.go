@@ -2,87 +2,193 @@ package compare
 
 import (
 	"slices"
+	"strings"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/figure"
 )
 
-// A Lab is one whose suite has a scenario that measures. Its reference is the full solution.
+// A Lab describes what is compared in one lab. The lab's suite has a scenario that measures the
+// figures, and its reference implementation serves as the full solution.
 type Lab struct {
 	Name      string
-	Small     string // the import path of the small solution
-	SmallTest string // the test function that runs the suite on it
+	Small     string // import path of the small solution
+	SmallTest string // test function that runs the suite on the small solution
 	rows      []row
 }
 
-// A row is a figure with the usual cause of a large gap. We have not looked for that cause in the
-// learner's code, so it is never worded as a finding.
+// A row is one measured figure in the table of a comparison.
 type row struct {
-	figure       figure.Figure
-	label, cause contract.Message
-	follows      figure.Figure // an earlier row, whose gap usually explains a like one here
+	figure figure.Figure
+	label  contract.Message
+	// cause is the usual reason for a much worse figure than ours. Nothing checks that it applies
+	// to the student's code, so it must not be worded as a finding.
+	cause contract.Message
+	// dependsOn, if set, is the figure of an earlier row that usually drives this one.
+	dependsOn figure.Figure
 }
 
-// Of returns the lab of a suite's name. ok is false if it has no comparison.
-func Of(suite string) (l Lab, ok bool) {
-	i := slices.IndexFunc(labs, func(l Lab) bool { return l.Name == suite })
-	if i < 0 {
-		return l, false
+// Of returns the lab with the given name, and reports whether it has a comparison.
+func Of(name string) (Lab, bool) {
+	for _, lab := range labs {
+		if lab.Name == name {
+			return lab, true
+		}
 	}
-	return labs[i], true
+	return Lab{}, false
 }
 
-func (l Lab) label(f figure.Figure) contract.Message {
-	return l.rows[slices.IndexFunc(l.rows, func(r row) bool { return r.figure == f })].label
+// Names returns the comma-separated names of the labs that have a comparison.
+func Names() string {
+	var names []string
+	for _, lab := range labs {
+		names = append(names, lab.Name)
+	}
+	return strings.Join(names, ", ")
 }
 
+// label returns the label of metric, which must be in one of the lab's rows.
+func (l Lab) label(metric figure.Figure) contract.Message {
+	i := slices.IndexFunc(l.rows, func(r row) bool { return r.figure == metric })
+	return l.rows[i].label
+}
+
+// labs lists the labs that have a comparison.
 var labs = []Lab{
-	{"raft", "6.824/raft/rafttest/tinyraft", "TestTinyRaft", raft},
-	{"kvraft", "6.824/kvraft/kvtest/tinykv", "TestTinyKV", store},
-	{"kvraft1", "6.5840/kvraft1/kvrafttest/tinykv", "TestTinyKV", store},
-	{"shardkv", "6.824/shardkv/shardtest/tinyshard", "TestTinyShard", shards},
-	{"shardkv1", "6.5840/shardkv1/shardtest/tinyshard", "TestTinyShard", shards},
+	{
+		Name:      "raft",
+		Small:     "6.824/raft/rafttest/tinyraft",
+		SmallTest: "TestTinyRaft",
+		rows:      raftRows,
+	},
+	{
+		Name:      "kvraft",
+		Small:     "6.824/kvraft/kvtest/tinykv",
+		SmallTest: "TestTinyKV",
+		rows:      kvRows,
+	},
+	{
+		Name:      "kvraft1",
+		Small:     "6.5840/kvraft1/kvrafttest/tinykv",
+		SmallTest: "TestTinyKV",
+		rows:      kvRows,
+	},
+	{
+		Name:      "shardkv",
+		Small:     "6.824/shardkv/shardtest/tinyshard",
+		SmallTest: "TestTinyShard",
+		rows:      shardedRows,
+	},
+	{
+		Name:      "shardkv1",
+		Small:     "6.5840/shardkv1/shardtest/tinyshard",
+		SmallTest: "TestTinyShard",
+		rows:      shardedRows,
+	},
 }
 
-var raft = []row{
-	{figure.Elect, contract.Say("time to elect a leader"), contract.Say(
-		"long election timeouts, or so narrow a range of them that votes split."), ""},
-	{figure.Commit, contract.Say("time to commit a command"), contract.Say(
-		"entries wait for the next heartbeat, or a loop sleeps before it commits or applies."),
-		""},
-	{figure.Recover, contract.Say("time to recover from the leader's crash"), contract.Say(
-		"long election timeouts, or a candidate that waits for the dead server's reply."),
-		figure.Elect},
-	{figure.Repair, contract.Say("time to repair a follower's log"), contract.Say(
-		"the leader backs up one entry at a time, or retries only with the next heartbeat."),
-		figure.Commit},
-	{figure.Messages, contract.Say("messages per command"), contract.Say(
-		"very frequent heartbeats, or several goroutines that send the same entries."), ""},
-	{figure.Sent, contract.Say("bytes sent per command"), contract.Say(
-		"AppendEntries carries entries that the follower already has."), figure.Messages},
-	{figure.Written, contract.Say("bytes written per command"), contract.Say(
-		"the state is saved although it has not changed, as on every heartbeat."), ""},
+// raftRows are the figures of Raft.
+var raftRows = []row{
+	{
+		figure: figure.Elect,
+		label:  contract.Say("time to elect a leader"),
+		cause: contract.Say(
+			"long election timeouts, or so narrow a range of them that votes split."),
+	},
+	{
+		figure: figure.Commit,
+		label:  contract.Say("time to commit a command"),
+		cause: contract.Say(
+			"entries wait for the next heartbeat, or a loop sleeps before it commits or applies."),
+	},
+	{
+		figure: figure.Recover,
+		label:  contract.Say("time to recover from the leader's crash"),
+		cause: contract.Say(
+			"long election timeouts, or a candidate that waits for the dead server's reply."),
+		dependsOn: figure.Elect,
+	},
+	{
+		figure: figure.Repair,
+		label:  contract.Say("time to repair a follower's log"),
+		cause: contract.Say(
+			"the leader backs up one entry at a time, or retries only with the next heartbeat."),
+		dependsOn: figure.Commit,
+	},
+	{
+		figure: figure.Messages,
+		label:  contract.Say("messages per command"),
+		cause: contract.Say(
+			"very frequent heartbeats, or several goroutines that send the same entries."),
+	},
+	{
+		figure: figure.Sent,
+		label:  contract.Say("bytes sent per command"),
+		cause: contract.Say(
+			"AppendEntries carries entries that the follower already has."),
+		dependsOn: figure.Messages,
+	},
+	{
+		figure: figure.Written,
+		label:  contract.Say("bytes written per command"),
+		cause: contract.Say(
+			"the state is saved although it has not changed, as on every heartbeat."),
+	},
 }
 
-var store = []row{
-	{figure.Commit, contract.Say("time for a put"), contract.Say(
-		"a handler or the clerk sleeps between tries, or the Raft below is slow to commit."), ""},
-	{figure.Recover, contract.Say("time to recover from the leader's crash"), contract.Say(
-		"long timeouts or sleeps in the clerk or the handler, or long election timeouts."), ""},
-	{figure.Messages, contract.Say("messages per put"), contract.Say(
-		"the clerk forgets who leads, or heartbeats go out while a slow put waits."), ""},
-	{figure.Sent, contract.Say("bytes sent per put"), contract.Say(
-		"entries or snapshots are sent to followers that do not need them."), figure.Messages},
-	{figure.Written, contract.Say("bytes written per put"), contract.Say(
-		"snapshots are taken too often or never, or Raft saves a state that has not changed."),
-		""},
+// serviceRows are the figures that all key/value services have in common.
+var serviceRows = []row{
+	{
+		figure: figure.Commit,
+		label:  contract.Say("time for a put"),
+		cause: contract.Say(
+			"a handler or the clerk sleeps between tries, or the Raft below is slow to commit."),
+	},
+	{
+		figure: figure.Recover,
+		label:  contract.Say("time to recover from the leader's crash"),
+		cause: contract.Say(
+			"long timeouts or sleeps in the clerk or the handler, or long election timeouts."),
+	},
+	{
+		figure: figure.Messages,
+		label:  contract.Say("messages per put"),
+		cause: contract.Say(
+			"the clerk forgets who leads, or heartbeats go out while a slow put waits."),
+	},
+	{
+		figure: figure.Sent,
+		label:  contract.Say("bytes sent per put"),
+		cause: contract.Say(
+			"entries or snapshots are sent to followers that do not need them."),
+		dependsOn: figure.Messages,
+	},
 }
 
-// Both of our sharded stores run on our full Raft, which only appends to its disk.
-var shards = append(slices.Clone(store[:len(store)-1]),
-	row{figure.Written, contract.Say("bytes written per put"), contract.Say(
-		"a Raft that saves its whole log each time, as the course's does; ours here appends."),
-		""},
-	row{figure.Move, contract.Say("time to move shards to a new group"), contract.Say(
-		"long sleeps between polls or retries, or shards that move one after the other."),
-		figure.Commit})
+// kvRows are the figures of a key/value service without shards.
+var kvRows = slices.Concat(serviceRows, []row{
+	{
+		figure: figure.Written,
+		label:  contract.Say("bytes written per put"),
+		cause: contract.Say(
+			"snapshots are taken too often or never, or Raft saves a state that has not changed."),
+	},
+})
+
+// shardedRows are the figures of a sharded service. Both of our solutions run on our full Raft,
+// which only appends to its disk, so the usual reason for writing more bytes is a different one.
+var shardedRows = slices.Concat(serviceRows, []row{
+	{
+		figure: figure.Written,
+		label:  contract.Say("bytes written per put"),
+		cause: contract.Say(
+			"a Raft that saves its whole log each time, as the course's does; ours here appends."),
+	},
+	{
+		figure: figure.Move,
+		label:  contract.Say("time to move shards to a new group"),
+		cause: contract.Say(
+			"long sleeps between polls or retries, or shards that move one after the other."),
+		dependsOn: figure.Commit,
+	},
+})

@@ -11,132 +11,240 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// margin is how many times as many seeds as it took to find a bug must pass before the bug counts
-// as fixed.
-const margin = 5
+const (
+	// confidenceFactor determines when a bug counts as fixed. If it took n seeds to find the bug,
+	// then confidenceFactor*n seeds must pass.
+	confidenceFactor = 5
+	// maxSeedsToFind caps the estimate of n.
+	maxSeedsToFind = 100_000
+	// replayTimeout limits the replay of a saved failure, since the edited code may hang.
+	replayTimeout = time.Minute
+)
 
-// A Sighting says how often a rule broke in one scenario.
-type Sighting struct {
-	Seed   int64  `json:"-"`      // in which it broke
-	Failed int    `json:"failed"` // seeds that broke it
-	Of     int    `json:"of"`     // seeds that ran; 0 if an earlier release made the record
-	Late   int64  `json:"late"`   // the seed of its last [Relapse]; 0 if none
-	Case   string `json:"case"`   // the file of the shrunk failure, if there is one
-	Masked bool   `json:"masked"` // a run has said that it is no longer seen
+// A Recheck looks harder for bugs that a run no longer shows. Any edit can change what happens in a
+// seed, so it means little for a rare bug that its seed now passes.
+type Recheck struct {
+	Workers int           // number of concurrent processes
+	CPU     time.Duration // remaining budget for extra seeds
+
+	// extraSeeds counts the extra seeds of each scenario. They count for all its rules.
+	extraSeeds map[*runner.Tally]seedCounts
 }
 
-// took returns the number of seeds that it took to find the bug.
-func (s Sighting) took() int64 {
-	n := max(s.Late, int64(s.Of/max(s.Failed, 1)))
-	if s.Failed <= 1 { // a seed that is run alone was found by a search of that many seeds
-		n = max(n, s.Seed)
-	}
-	return min(n, rounds)
-}
+// seedCounts counts the seeds that passed, and those among them that tested nothing.
+type seedCounts struct{ passed, vacuous int }
 
-// A Doubt is a rule that holds now, but in too few runs to call it fixed.
-type Doubt struct {
-	Rule
-	Seeds    int // that pass now
-	Before   Sighting
-	Scenario string // that these counts are of
-}
-
-// A Relapse is a failure that the run itself has missed, and a [Recheck] has found.
+// A Relapse is a failure that the run itself has missed, but a [Recheck] has found.
 type Relapse struct {
 	Rule
-	Again string // the command that shows it
-	Seed  int64  // 0 if a case has failed
-
-	Tally *runner.Tally // of the scenario, in the run itself
+	Again string        // shell command that reproduces the failure
+	Seed  int64         // failed seed, or 0 if a saved case file has failed
+	Tally *runner.Tally // the scenario's results in the run itself
 }
 
-// A Recheck looks harder for the bugs that a run no longer shows. Any edit can give a seed another
-// history, so a seed that passes now says little about a rare bug.
-type Recheck struct {
-	Workers int
-	CPU     time.Duration // what is left for further seeds
-
-	passed map[*runner.Tally]int // further seeds
-	idle   map[*runner.Tally]int // those of them that have tested nothing
+// A ruleResult is the outcome of rechecking one rule in all scenarios that used to violate it.
+type ruleResult struct {
+	recheckedTests int
+	relapse        *Relapse // failure that was found, or nil
+	unconfirmed    *Doubt   // first scenario with too little evidence for a fix, or nil
+	isMasked       bool     // whether some scenario fails in another way, which may hide the bug
+	isNewlyMasked  bool     // whether that is so for the first time
 }
 
-// look replays the case in which a rule broke. If the scenario has passed, it also runs the seeds
-// that have failed, and further ones. It returns the failure that it finds, or else the number of
-// seeds that have passed, and whether all this is evidence enough.
-func (r *Recheck) look(ctx context.Context, t *runner.Tally, rule Rule, before Sighting) (
-	found *Relapse, seeds int, enough bool) {
-	found, passed := replay(ctx, t, rule, before.Case)
-	switch {
-	case found != nil && (t.Failed == 0 || found.Rule == rule):
-		return found, 0, false
-	case t.Failed > 0:
-		return nil, 0, false
-	}
-	for _, seed := range []int64{before.Seed, before.Late} {
-		if seed == 0 || ran(t, seed) {
+// recheckRule rechecks rule in each scenario that used to violate it and has run again. It updates
+// h, and stops at the first relapse. The only possible error is that of ctx.
+func (r *Recheck) recheckRule(
+	ctx context.Context, h history, tallies []*runner.Tally, rule Rule,
+) (ruleResult, error) {
+	var result ruleResult
+	for _, tally := range tallies {
+		past := h[tally.Job.Scenario.Test]
+		stats := past.Stats[rule.Check]
+		stats.Seed = past.FailedSeeds[rule.Check]
+		if !past.hasViolated(rule.Check) || !hasRetested(tally, stats.Seed) {
 			continue
 		}
-		again, found := r.run(ctx, t, seed, 1, 0)
-		if found != nil {
-			return found, 0, false
+		result.recheckedTests++
+
+		relapse, isFixed := r.recheckScenario(ctx, tally, rule, stats)
+		switch {
+		case ctx.Err() != nil:
+			return ruleResult{}, ctx.Err()
+		case relapse != nil:
+			if relapse.Seed != 0 {
+				stats.Late = relapse.Seed
+			}
+			stats.Masked = false
+			past.Stats[rule.Check] = stats
+			return ruleResult{relapse: relapse}, nil
+		case tally.Failed > 0:
+			result.isMasked = true
+			result.isNewlyMasked = result.isNewlyMasked || !stats.Masked
+			stats.Masked = true
+			past.Stats[rule.Check] = stats
+		case isFixed:
+			delete(past.FailedSeeds, rule.Check)
+		case result.unconfirmed == nil:
+			result.unconfirmed = &Doubt{
+				Rule:     rule,
+				Seeds:    r.meaningfulSeeds(tally),
+				Before:   stats,
+				Scenario: tally.Job.Scenario.Name,
+			}
 		}
-		passed = passed && again.OK()
 	}
-	need := max(margin*int(before.took()), t.Job.Scenario.Seeds)
-	if missing := need - t.Done - r.passed[t]; missing > 0 && r.CPU > 0 {
-		more, found := r.run(ctx, t, t.Job.First+int64(t.Job.Seeds+r.passed[t]), missing, r.CPU)
-		if found != nil {
-			return found, 0, false
-		}
-		r.passed[t] += more.Done - more.Failed
-		r.idle[t] += more.Untried
-	}
-	seeds = t.Done + r.passed[t] - t.Untried - r.idle[t]
-	return nil, seeds, passed && seeds >= need
+	return result, nil
 }
 
-// run runs seeds of a tally's scenario until one fails, within a CPU time unless that is 0.
-func (r *Recheck) run(ctx context.Context, t *runner.Tally, first int64, seeds int,
-	limit time.Duration) (*runner.Tally, *Relapse) {
-	job := runner.Job{Binary: t.Job.Binary, Scenario: t.Job.Scenario, First: first, Seeds: seeds}
-	job.Binary.Traces = os.DevNull
-	tallies, _ := runner.Run(ctx, []runner.Job{job}, // after an error, too few seeds have passed
-		runner.Options{Workers: r.Workers, MaxFailures: 1, Limit: limit})
-	more := tallies[0]
-	r.CPU -= more.CPU
-	for _, f := range more.Failures() {
-		if !dependsOnMachine(f) {
-			return more, &Relapse{Rule{job.Scenario.Suite, f.Rule()}, f.Command, f.Seed, t}
-		}
+// hasRetested reports whether tally had a fair chance to find a bug that once showed in seed. It
+// must include that seed, or have passed a timed search or the scenario's default number of seeds.
+func hasRetested(tally *runner.Tally, seed int64) bool {
+	if coversSeed(tally, seed) {
+		return true
 	}
-	for block, n := range more.Ran { // or the verdict would say that no seed has run it
-		t.Ran[block] += n
-	}
-	return more, nil
+	isThorough := tally.Searched || tally.Done >= tally.Job.Scenario.Seeds
+	return isThorough && tally.OK() && tally.Untried < tally.Done
 }
 
-// replay runs the case in which a rule broke, and returns its failure. passed is also true if there
-// never was a case, and false if it is gone or does not fit the scenario any more.
-func replay(ctx context.Context, t *runner.Tally, rule Rule, file string) (found *Relapse,
-	passed bool) {
-	if _, err := os.Stat(file); err != nil {
-		return nil, file == ""
+// recheckScenario replays the saved case of an old failure. If the scenario has passed, it also
+// runs the seeds that used to fail, and then new ones. It returns the first failure that it finds.
+// Without a failure, isFixed reports whether the evidence for a fix is sufficient.
+func (r *Recheck) recheckScenario(
+	ctx context.Context, tally *runner.Tally, rule Rule, stats Sighting,
+) (relapse *Relapse, isFixed bool) {
+	relapse, oldFailuresPass := replayCase(ctx, tally, rule, stats.Case)
+	// If the scenario fails anyway, a violation of some other rule is nothing new.
+	if relapse != nil && (tally.Failed == 0 || relapse.Rule == rule) {
+		return relapse, false
 	}
-	ctx, cancel := context.WithTimeout(ctx, time.Minute) // the edited code may hang
-	defer cancel()
-	job := t.Job
-	job.Binary.Traces = os.DevNull
-	result, out, err := job.Binary.Replay(ctx, job.Scenario.Test, file)
-	exit, exited := errors.AsType[*exec.ExitError](out.Exit)
-	died := exited && exit.ExitCode() > 1 // 1 is a test's own failure
-	switch f := runner.FailureOf(result); {
-	case err != nil, result.Replayed == "" && !died, dependsOnMachine(f):
+	if tally.Failed > 0 {
 		return nil, false
-	case result.OK:
-		return nil, true
-	case result.Replayed != "":
-		rule.Check = f.Rule()
 	}
-	return &Relapse{Rule: rule, Again: "lab replay " + shell.Path(file), Tally: t}, false
+
+	for _, seed := range []int64{stats.Seed, stats.Late} {
+		if seed == 0 || coversSeed(tally, seed) {
+			continue
+		}
+		const noCPULimit = 0
+		rerun, relapse := r.runSeeds(ctx, tally, seed, 1, noCPULimit)
+		if relapse != nil {
+			return relapse, false
+		}
+		oldFailuresPass = oldFailuresPass && rerun.OK()
+	}
+
+	required := max(confidenceFactor*stats.seedsToFind(), tally.Job.Scenario.Seeds)
+	if relapse := r.runExtraSeeds(ctx, tally, required); relapse != nil {
+		return relapse, false
+	}
+	return nil, oldFailuresPass && r.meaningfulSeeds(tally) >= required
+}
+
+// seedsToFind estimates how many seeds it took to find the bug.
+func (s Sighting) seedsToFind() int {
+	seedsPerFailure := int64(s.Of / max(s.Failed, 1))
+	estimate := max(seedsPerFailure, s.Late)
+	if s.Failed <= 1 {
+		// A user who runs only seed 500 has probably found it by searching 500 seeds.
+		estimate = max(estimate, s.Seed)
+	}
+	return int(min(estimate, maxSeedsToFind))
+}
+
+// meaningfulSeeds counts the scenario's seeds, including extra ones, that have tested something.
+func (r *Recheck) meaningfulSeeds(tally *runner.Tally) int {
+	extra := r.extraSeeds[tally]
+	return (tally.Done - tally.Untried) + (extra.passed - extra.vacuous)
+}
+
+// runExtraSeeds runs new seeds until the scenario has the required total, a seed fails, or the CPU
+// budget is used up. It returns the failure, or nil.
+func (r *Recheck) runExtraSeeds(ctx context.Context, tally *runner.Tally, required int) *Relapse {
+	extra := r.extraSeeds[tally]
+	missing := required - tally.Done - extra.passed
+	if missing <= 0 || r.CPU <= 0 {
+		return nil
+	}
+	first := tally.Job.First + int64(tally.Job.Seeds+extra.passed)
+	results, relapse := r.runSeeds(ctx, tally, first, missing, r.CPU)
+	if relapse != nil {
+		return relapse
+	}
+	extra.passed += results.Done - results.Failed
+	extra.vacuous += results.Untried
+	r.extraSeeds[tally] = extra
+	return nil
+}
+
+// runSeeds runs count seeds of the tally's scenario, up to the first failure, and charges them to
+// the budget. It returns their results, and the failure or nil.
+func (r *Recheck) runSeeds(
+	ctx context.Context, tally *runner.Tally, first int64, count int, cpuLimit time.Duration,
+) (*runner.Tally, *Relapse) {
+	job := runner.Job{
+		Binary:   tally.Job.Binary,
+		Scenario: tally.Job.Scenario,
+		First:    first,
+		Seeds:    count,
+	}
+	job.Binary.Traces = os.DevNull
+	options := runner.Options{Workers: r.Workers, MaxFailures: 1, Limit: cpuLimit}
+	// An error needs no handling, because it leaves too few passed seeds to confirm a fix.
+	tallies, _ := runner.Run(ctx, []runner.Job{job}, options)
+	results := tallies[0]
+	r.CPU -= results.CPU
+
+	for _, failure := range results.Failures() {
+		if !dependsOnMachine(failure) {
+			return results, &Relapse{
+				Rule:  Rule{Suite: job.Scenario.Suite, Check: failure.Rule()},
+				Again: failure.Command,
+				Seed:  failure.Seed,
+				Tally: tally,
+			}
+		}
+	}
+	// Merge the coverage, or the report would claim that these blocks were never executed.
+	for block, seeds := range results.Ran {
+		tally.Ran[block] += seeds
+	}
+	return results, nil
+}
+
+// replayCase runs the saved case file in which rule was violated, and returns any failure. Having
+// no case counts as a pass. A case that is lost or no longer runs neither passes nor fails.
+func replayCase(
+	ctx context.Context, tally *runner.Tally, rule Rule, caseFile string,
+) (relapse *Relapse, passed bool) {
+	if caseFile == "" {
+		return nil, true
+	}
+	if _, err := os.Stat(caseFile); err != nil {
+		return nil, false
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, replayTimeout)
+	defer cancel()
+	binary := tally.Job.Binary
+	binary.Traces = os.DevNull
+	result, outcome, err := binary.Replay(ctx, tally.Job.Scenario.Test, caseFile)
+	if err != nil {
+		return nil, false
+	}
+
+	exitErr, isExitStatus := errors.AsType[*exec.ExitError](outcome.Exit)
+	crashed := isExitStatus && exitErr.ExitCode() > 1 // Status 1 is an ordinary test failure.
+	hasReport := result.Replayed != ""
+	failure := runner.FailureOf(result)
+	if (!hasReport && !crashed) || dependsOnMachine(failure) {
+		return nil, false
+	}
+	if result.OK {
+		return nil, true
+	}
+	if hasReport {
+		rule.Check = failure.Rule()
+	}
+	command := "lab replay " + shell.Path(caseFile)
+	return &Relapse{Rule: rule, Again: command, Tally: tally}, false
 }

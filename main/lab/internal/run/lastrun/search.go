@@ -4,81 +4,119 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"6.824/main/lab/internal/run/runner"
 )
 
-// rounds times a scenario's usual number of seeds takes weeks. The runner keeps the proportions.
-const rounds = 100_000
+// unlimitedFactor turns a scenario's default number of seeds into one that would take weeks. A
+// common factor makes the runner keep the usual proportions between the scenarios.
+const unlimitedFactor = 100_000
 
-// A Search tries new seeds for some time.
+// A Search looks for failures for a fixed time, with seeds that have not been tried before.
 type Search struct {
-	For   time.Duration
-	First int64 // the first new seed; 0 means where the last search ended
-	Seeds int   // new seeds per scenario, at most; 0 means no limit
-	// Retry is called for each seed that failed last time, before any runs.
+	For   time.Duration // wall time of the search
+	First int64         // first new seed, or 0 to continue where the last search ended
+	Seeds int           // maximum number of new seeds per scenario, or 0 for no limit
+
+	// Retry is called before anything runs, for each seed that failed last time.
 	Retry func(runner.Job)
-	// Unsaved is why the next search will not know of this one; nil if it will.
+	// Unsaved is set by [Search.Run] if it cannot save its progress for the next search.
 	Unsaved error
 }
 
-// Run is [runner.Run] with other seeds than the plan's: first those that failed last time, which
-// run to their end, then new ones until the time is over. It uses opt.Record itself.
-func (s *Search) Run(ctx context.Context, plan []runner.Job,
-	opt runner.Options) ([]*runner.Tally, error) {
-	timed, cancel := context.WithTimeout(ctx, s.For)
+// Run is like [runner.Run], but chooses the seeds itself. It first retries the seeds that failed
+// last time, however long they take. Then it runs new seeds until the time is over. It overrides
+// options.Record.
+func (s *Search) Run(
+	ctx context.Context, jobs []runner.Job, options runner.Options,
+) ([]*runner.Tally, error) {
+	searchCtx, cancel := context.WithTimeout(ctx, s.For)
 	defer cancel()
-	failed := slices.Clone(plan)
-	fresh := slices.Clone(plan)
-	next := make([]int64, len(plan))
-	for i, job := range plan {
-		r := load(job)
-		failed[i].First, failed[i].Seeds = r.Failed, 0
-		if r.Failed > 0 {
-			failed[i].Seeds = 1
-			s.Retry(failed[i])
-		}
-		fresh[i].First = cmp.Or(s.First, max(r.Next, r.Failed+1, 1))
-		fresh[i].Seeds = cmp.Or(s.Seeds, rounds*max(job.Scenario.Seeds, 1))
-	}
-	opt.Record = nil
-	retried, err := runner.Run(ctx, failed, opt)
-	unmodelled, voided := errors.AsType[*runner.UnmodelledError](err)
-	if err != nil && ctx.Err() == nil && !voided {
+	retryJobs, newJobs := s.plan(jobs)
+
+	options.Record = nil
+	retried, err := runner.Run(ctx, retryJobs, options)
+	unmodelled, isUnmodelled := errors.AsType[*runner.UnmodelledError](err)
+	if err != nil && ctx.Err() == nil && !isUnmodelled {
 		return retried, err
 	}
-	for i, t := range retried {
-		if t.Stopped || (voided && unmodelled.Voids(t)) {
-			fresh[i].Seeds = 0
+	for i, tally := range retried {
+		if tally.Stopped || (isUnmodelled && unmodelled.Voids(tally)) {
+			newJobs[i].Seeds = 0
 		}
 	}
-	opt.Record = func(i int, p runner.Part) error {
-		next[i] = max(next[i], p.From+int64(p.Done))
+
+	nextSeeds := make([]int64, len(jobs)) // for each job, the seed after its last finished batch
+	options.Record = func(i int, result runner.Part) error {
+		nextSeeds[i] = max(nextSeeds[i], result.From+int64(result.Done))
 		return nil
 	}
-	tallies, err := runner.Run(timed, fresh, opt)
+	tallies, err := runner.Run(searchCtx, newJobs, options)
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = ctx.Err()
+		err = ctx.Err() // Running out of time is the normal end of a search.
 	}
-	if voided && (err == nil || ctx.Err() != nil) {
-		err = unmodelled
+
+	for i, tally := range tallies {
+		s.finishJob(tally, retried[i], nextSeeds[i])
 	}
-	failedFast := opt.FailFast && (runner.AnyFailed(retried) || runner.AnyFailed(tallies))
-	for i, t := range tallies {
-		r := load(t.Job)
-		r.Next = max(r.Next, next[i], t.Job.First+int64(t.Done))
-		t.Add(retried[i].Sums)
-		if t.First != nil {
-			r.Failed = t.First.Seed
-		} else if retried[i].Done > 0 {
-			r.Failed = 0
-		}
-		t.Job.Seeds = max(t.Done, 1)
-		t.Cut = failedFast && t.Failed == 0
-		t.Searched = true
-		s.Unsaved = cmp.Or(s.Unsaved, save(t.Job, r))
+	markAborted(tallies, options)
+
+	runFailed := err != nil && ctx.Err() == nil
+	if isUnmodelled && !runFailed {
+		return tallies, unmodelled
 	}
 	return tallies, err
+}
+
+// plan derives two jobs from each of jobs. One retries the seed that failed last time, and is empty
+// if there is none. The other runs new seeds.
+func (s *Search) plan(jobs []runner.Job) (retryJobs, newJobs []runner.Job) {
+	for _, job := range jobs {
+		record := loadSeedRecord(job)
+
+		retry := job
+		retry.First = record.Failed
+		retry.Seeds = 0
+		if record.Failed > 0 {
+			retry.Seeds = 1
+			s.Retry(retry)
+		}
+		retryJobs = append(retryJobs, retry)
+
+		firstUntried := max(record.Next, record.Failed+1, 1)
+		unlimited := unlimitedFactor * max(job.Scenario.Seeds, 1)
+		job.First = cmp.Or(s.First, firstUntried)
+		job.Seeds = cmp.Or(s.Seeds, unlimited)
+		newJobs = append(newJobs, job)
+	}
+	return retryJobs, newJobs
+}
+
+// finishJob adds the retried seed to the tally of the new seeds, and saves the progress.
+func (s *Search) finishJob(tally, retried *runner.Tally, nextSeed int64) {
+	record := loadSeedRecord(tally.Job)
+	record.Next = max(record.Next, nextSeed, tally.Job.First+int64(tally.Done))
+
+	tally.Add(retried.Sums)
+	tally.Job.Seeds = max(tally.Done, 1) // A job without any seed must not count as complete.
+	tally.Searched = true
+
+	if tally.First != nil {
+		record.Failed = tally.First.Seed
+	} else if retried.Done > 0 {
+		record.Failed = 0
+	}
+	err := saveSeedRecord(tally.Job, record)
+	if s.Unsaved == nil {
+		s.Unsaved = err
+	}
+}
+
+// markAborted marks the jobs that have no verdict, because another job's failure ended the search.
+func markAborted(tallies []*runner.Tally, options runner.Options) {
+	failedFast := options.FailFast && runner.AnyFailed(tallies)
+	for _, tally := range tallies {
+		tally.Cut = failedFast && tally.Failed == 0
+	}
 }

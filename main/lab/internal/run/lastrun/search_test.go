@@ -39,7 +39,7 @@ func TestEndOfTheTimeDoesNotHideUnmodelledCode(t *testing.T) {
 
 func TestSearchGoesOnAfterARetryThatIsNotModelled(t *testing.T) {
 	plan := twoLabs(t)
-	require.NoError(t, save(plan[0], record{Failed: 1}))
+	require.NoError(t, saveSeedRecord(plan[0], seedRecord{Failed: 1}))
 	search := Search{For: time.Hour, Seeds: 2, Retry: func(runner.Job) {}}
 	tallies, err := search.Run(t.Context(), plan, runner.Options{})
 	require.ErrorAs(t, err, new(*runner.UnmodelledError))

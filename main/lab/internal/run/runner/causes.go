@@ -1,155 +1,122 @@
 package runner
 
 import (
-	"cmp"
 	"path"
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/sim"
 )
 
-// A FailedSeed is a failure with the tally of its scenario.
-type FailedSeed struct {
-	Tally *Tally
-	*Failure
-}
-
-// Beyond reports whether the failure goes beyond what the course asks.
-func (f FailedSeed) Beyond() bool {
-	return f.Class != Race && (!f.Tally.Job.Scenario.Course || f.Excused)
-}
-
-// MostTelling returns a failure for each symptom in each tally, in the order in which to fix them:
-// the course's tests, then usual cluster sizes, and within these safety before progress before
-// cost. Among equals, the best evidence comes first, then a run that can be repeated, the fewest
-// stalls and the shortest run.
-func MostTelling(tallies []*Tally) (all []FailedSeed) {
-	ranks := map[*Failure][]int{}
-	for _, t := range tallies {
-		for _, f := range t.Failures() {
-			failed := FailedSeed{t, f}
-			all = append(all, failed)
-			ranks[f] = []int{asInt(failed.Beyond()), asInt(f.UnusualSize), f.urgency(),
-				-f.evidence(), asInt(t.Job.Scenario.Races), f.Report().Stalled, f.Events}
-		}
-	}
-	slices.SortStableFunc(all, func(a, b FailedSeed) int {
-		return slices.Compare(ranks[a.Failure], ranks[b.Failure])
-	})
-	return all
-}
-
-func asInt(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
-}
-
-// urgency returns the rank of a failure's kind, from 0 for the most urgent.
-func (f *Failure) urgency() int {
-	kind := f.Report().Kind
-	switch {
-	case f.Undecided():
-		kind = contract.Setup
-	case kind != "":
-	case f.Hangs(): // the result of an earlier release has only a class
-		kind = contract.Liveness
-	case f.Died() || f.Class == contract.Violation || f.Class == contract.Panic:
-		kind = contract.Safety
-	default:
-		kind = contract.Setup
-	}
-	return slices.Index([]contract.Kind{contract.Safety, contract.Liveness, contract.Space,
-		contract.Cost, contract.Setup}, kind)
-}
-
-// evidence returns how closely a report leads to the mistake: 3 if the code fails at a line that
-// it shows, 2 if it quotes the node at fault, 1 if it quotes anything, and otherwise 0.
-func (f *Failure) evidence() int {
-	switch r, s := f.Report(), f.Symptom(); {
-	case f.Crashed() && s.Place != "", s.Rule == sim.NoDeadlock, s.Rule == sim.TimeGoesOn:
-		return 3
-	case r.Code != nil:
-		return 1 + asInt(r.Nodes != nil)
-	}
-	return 0
-}
-
-// A Group has the failures with one cause, the most telling first.
+// A Group holds failures that probably have the same cause, the most informative first.
 type Group []FailedSeed
 
-// Groups sorts all failures of the tallies into groups, the most telling first. Failures belong
-// together if their acts are at one place, and their checks are of one [contract.Kind]. So do
-// those that read alike. One without a place joins the first group that breaks its rule.
-func Groups(tallies []*Tally) (groups []Group) {
-	type key struct {
-		suite   string
-		urgency int
-		Symptom
-	}
-	index := map[key]int{}
-	for _, f := range MostTelling(tallies) {
-		f.grouped = new(f.Symptom())
-		_, inTraceback := path.Split(f.grouped.Place)
-		f.Place = cmp.Or(PlaceOf(&f.Report().Failure), inTraceback)
-		k := key{f.Tally.Job.Scenario.Suite, f.urgency(), f.Symptom()}
-		k.Then = ""
-		placeless := k
-		if k.Place != "" && !f.Crashed() {
-			k.Rule, placeless.Place = "", ""
+// A causeKey is the same for failures that probably have the same cause.
+type causeKey struct {
+	suite   string
+	kind    contract.Kind
+	symptom Symptom
+}
+
+// Groups sorts the failures of all tallies into groups, in the order of [MostTelling].
+//
+// Failures belong together if they blame the same location, and their checks have the same kind or
+// the same headline. A failure without a location joins the first group that fails the same check.
+func Groups(tallies []*Tally) []Group {
+	var groups []Group
+	groupIndex := map[causeKey]int{}
+	for _, failed := range MostTelling(tallies) {
+		failed.pinSymptom()
+		key, keyWithoutLocation := failed.causeKeys()
+
+		i, ok := groupIndex[key]
+		if !ok {
+			i = slices.IndexFunc(groups, failed.hasSameLineAndCheck)
 		}
-		_, known := index[k]
-		if i := slices.IndexFunc(groups, f.readsLike); !known && i >= 0 {
-			index[k] = i
-		} else if !known {
-			index[k] = len(groups)
+		if i < 0 {
+			i = len(groups)
 			groups = append(groups, nil)
 		}
-		if _, ok := index[placeless]; !ok {
-			index[placeless] = index[k]
+		groups[i] = append(groups[i], failed)
+
+		groupIndex[key] = i
+		if _, ok := groupIndex[keyWithoutLocation]; !ok {
+			groupIndex[keyWithoutLocation] = i
 		}
-		groups[index[k]] = append(groups[index[k]], f)
 	}
 	return groups
 }
 
-// readsLike reports whether a group begins with the failure's headline, at the same line of code.
-func (f FailedSeed) readsLike(g Group) bool {
-	own, _ := ActOf(&f.Report().Failure)
-	other, _ := ActOf(&g[0].Report().Failure)
-	return f.Place != "" && f.Place == g[0].Place && own.Code == other.Code && f.sameRule(g)
-}
-
-func (f FailedSeed) sameRule(g Group) bool {
-	return f.Rule() == g[0].Rule() || (f.Headline != "" && f.Headline == g[0].Headline)
-}
-
-// ByRule splits a group by the rules that its failures break, unless these have one headline.
-func (g Group) ByRule() (parts []Group) {
-	for _, f := range g {
-		i := slices.IndexFunc(parts, f.sameRule)
-		if i < 0 {
-			i = len(parts)
-			parts = append(parts, nil)
-		}
-		parts[i] = append(parts[i], f)
+// pinSymptom stores the current symptom and location, so that they stay the same if shrinking later
+// replaces the report.
+func (f *Failure) pinSymptom() {
+	symptom := f.Symptom()
+	f.pinnedSymptom = &symptom
+	f.Place = PlaceOf(&f.Report().Failure)
+	if f.Place == "" { // Use the location from the stack trace, without its directory.
+		_, f.Place = path.Split(symptom.Place)
 	}
-	return parts
 }
 
-// Sequels returns a failure of the group for each check that has failed later in its run, and
-// that no failure of the groups begins with. It may have a cause of its own.
-func (g Group) Sequels(groups []Group) (some Group) {
-	all := slices.Concat(groups...)
-	for _, f := range g {
-		then := f.Symptom().Then
-		listed := func(o FailedSeed) bool { return o.Rule() == then }
-		same := func(o FailedSeed) bool { return o.Symptom().Then == then }
-		if then != "" && !slices.ContainsFunc(all, listed) && !slices.ContainsFunc(some, same) {
-			some = append(some, f)
+// causeKeys returns the key of the failure's group, and the key under which failures that have the
+// same check but no location can join that group.
+func (f FailedSeed) causeKeys() (key, keyWithoutLocation causeKey) {
+	key = causeKey{suite: f.Tally.Job.Scenario.Suite, kind: f.kind(), symptom: f.Symptom()}
+	key.symptom.Then = ""
+	keyWithoutLocation = key
+	if key.symptom.Place != "" && !f.Crashed() {
+		key.symptom.Rule = "" // One faulty line can violate several checks.
+		keyWithoutLocation.symptom.Place = ""
+	}
+	return key, keyWithoutLocation
+}
+
+// hasSameLineAndCheck reports whether the failure blames the same line of code as the first failure
+// of group, and satisfies [FailedSeed.hasSameCheck].
+func (f FailedSeed) hasSameLineAndCheck(group Group) bool {
+	if f.Place == "" || f.Place != group[0].Place {
+		return false
+	}
+	line, _ := ActOf(&f.Report().Failure)
+	groupLine, _ := ActOf(&group[0].Report().Failure)
+	return line.Code == groupLine.Code && f.hasSameCheck(group)
+}
+
+// hasSameCheck reports whether the failure violates the same check as the first failure of group.
+// Checks with the same headline count as one, since the reader cannot tell them apart.
+func (f FailedSeed) hasSameCheck(group Group) bool {
+	hasSameHeadline := f.Headline != "" && f.Headline == group[0].Headline
+	return hasSameHeadline || f.Rule() == group[0].Rule()
+}
+
+// ByRule splits the group by violated check. Checks with the same headline stay together.
+func (g Group) ByRule() []Group {
+	var subgroups []Group
+	for _, failed := range g {
+		if i := slices.IndexFunc(subgroups, failed.hasSameCheck); i >= 0 {
+			subgroups[i] = append(subgroups[i], failed)
+		} else {
+			subgroups = append(subgroups, Group{failed})
 		}
 	}
-	return some
+	return subgroups
+}
+
+// Sequels returns the failures of g whose run went on to violate a second check that is not the
+// first check of any failure in groups. Such a violation may have a cause of its own. The result
+// has one failure for each of these checks.
+func (g Group) Sequels(groups []Group) Group {
+	isListed := map[string]bool{}
+	for _, failed := range slices.Concat(groups...) {
+		isListed[failed.Rule()] = true
+	}
+
+	var failures Group
+	for _, failed := range g {
+		secondCheck := failed.Symptom().Then
+		if secondCheck != "" && !isListed[secondCheck] {
+			isListed[secondCheck] = true
+			failures = append(failures, failed)
+		}
+	}
+	return failures
 }

@@ -9,148 +9,188 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// Failure is a seed that failed.
+// A Failure describes a seed that failed. Result files store it as JSON.
 type Failure struct {
-	Seed    int64          `json:"seed"`
-	Class   contract.Class `json:"class,omitempty"`
-	Check   string         `json:"check,omitempty"`  // that ended the run; "" if the process died
-	Text    string         `json:"text"`             // the report, for programs that print it
-	Command string         `json:"command"`          // runs the seed again
-	Events  int            `json:"events,omitempty"` // length of the run
-	Digest  string         `json:"digest,omitempty"` // of its history
+	Seed  int64          `json:"seed"`
+	Class contract.Class `json:"class,omitempty"`
+	// Check is the name of the check that ended the run, or "" if the process died.
+	Check string `json:"check,omitempty"`
+	// Text is the rendered report.
+	Text string `json:"text"`
+	// Command is the shell command that runs the seed again.
+	Command string `json:"command"`
+	// Events is the number of simulated events in the run.
+	Events int `json:"events,omitempty"`
+	// Digest is a hash of the run's history.
+	Digest string `json:"digest,omitempty"`
 
-	// Stored is nil in the results of earlier releases: use [Failure.Report].
+	// Stored is the structured report. Earlier releases did not write it, so read it through
+	// [Failure.Report].
 	Stored *contract.Report `json:"report,omitempty"`
-	parsed *contract.Report
+	// legacyReport caches the report that is parsed from Text if none is stored.
+	legacyReport *contract.Report
 
-	Alike       int  `json:"alike,omitempty"`        // further seeds with its symptom
-	Excused     bool `json:"excused,omitempty"`      // the course's test would not fail
-	UnusualSize bool `json:"unusual_size,omitempty"` // see [contract.UnusualSize]
+	// Alike is the number of other seeds that failed with the same [Symptom].
+	Alike int `json:"alike,omitempty"`
+	// Excused is true if the run fails only a check that the MIT course's test does not make.
+	Excused bool `json:"excused,omitempty"`
+	// UnusualSize is true if the cluster had a single server, or an even number of servers.
+	UnusualSize bool `json:"unusual_size,omitempty"`
 
-	KilledEachTime bool `json:"-"` // see [testbin.Outcome]
-	Starved        bool `json:"-"` // the process has died for lack of memory or threads
+	// KilledEachTime is true if the process was killed in every attempt to run the seed.
+	KilledEachTime bool `json:"-"`
+	// Starved is true if the process died for lack of memory or threads.
+	Starved bool `json:"-"`
 
 	Triaged `json:"-"`
 }
 
-// Triaged is what lab finds out about a failure after the seeds have run.
+// Triaged holds what lab finds out about a failure after all seeds have run. Any field may be zero.
 type Triaged struct {
-	Shrunk *contract.Shrunk // nil unless shrinking worked
-	Page   string           // the file that shows the run
-	Log    contract.Message // says where the code's log lines are, or how to get some
-	Doubt  contract.Message // why the failure may not come back
-	// Missing says which parts of the report could not be made.
-	Missing contract.Message
-	Origin  contract.Message // says that the line at fault is in an earlier lab
+	Shrunk  *contract.Shrunk // minimized form of the failure
+	Page    string           // path of an HTML page that visualizes the run
+	Log     contract.Message // where to find the code's log output, or how to get some
+	Doubt   contract.Message // warning that the failure may not be reproducible
+	Missing contract.Message // note on the parts of the report that could not be produced
+	Origin  contract.Message // note that the faulty line belongs to an earlier lab
 
-	Raft        contract.Message // how the Raft under a service does in its own tests
-	RaftCommand string           // repeats its failure there, if it has one
+	// If a service on top of Raft fails, that Raft is also tested on its own.
+	Raft        contract.Message // result of the Raft's own tests
+	RaftCommand string           // command that reproduces a failure of these tests
 
-	Headline string           // what went wrong, in a few words; "" if the check has none
-	Harm     string           // what could go wrong for a user; "" likewise
-	Seen     contract.Message // what its trace shows beyond the report
-	Hints    []contract.Field // of -hints
-	// HintsHaveSeen means that the hints say what Seen says.
+	Headline string           // short description of what went wrong
+	Harm     string           // consequence that the bug could have for a user
+	Seen     contract.Message // observations from the trace that the report lacks
+	Hints    []contract.Field // hints that the flag -hints has requested
+	// HintsHaveSeen is true if Hints already include [Triaged.Seen].
 	HintsHaveSeen bool
 
-	Place   string   // of its act when it was grouped; may be ""
-	grouped *Symptom // by which it was grouped
+	// These fields are set by [Groups].
+	Place         string   // file, line and function that the report blames
+	pinnedSymptom *Symptom // symptom at the time of grouping
 }
 
-// FailureOf returns the failure in the result of a seed.
-func FailureOf(r testbin.Result) *Failure {
-	return &Failure{Seed: r.Seed, Class: r.Class, Check: r.Check, Stored: r.Report,
-		Text: cmp.Or(r.Replayed, r.Failure), Events: r.Events, Digest: r.Digest,
-		UnusualSize: r.Counters[contract.UnusualSize] > 0}
+// FailureOf extracts the failure from the result of a seed.
+func FailureOf(result testbin.Result) *Failure {
+	return &Failure{
+		Seed:        result.Seed,
+		Class:       result.Class,
+		Check:       result.Check,
+		Stored:      result.Report,
+		Text:        cmp.Or(result.Replayed, result.Failure),
+		Events:      result.Events,
+		Digest:      result.Digest,
+		UnusualSize: result.Counters[contract.UnusualSize] > 0,
+	}
 }
 
-// Report returns the failure's report. The caller may add to it.
+// processFailure returns a failure that the test process could not report itself. The check is ""
+// if the process died.
+func processFailure(
+	job Job, seed int64, class contract.Class, check string, description contract.Message,
+) Failure {
+	report := &contract.Report{
+		Title:   contract.Say("%s seed=%d failed", job.Scenario.Name, seed),
+		Failure: contract.Failure{Check: check, Kind: contract.Safety, What: description},
+	}
+	if class == Late {
+		report.Kind = contract.Cost
+	}
+	return Failure{
+		Seed:   seed,
+		Class:  class,
+		Check:  check,
+		Stored: report,
+		Text:   report.In(nil),
+	}
+}
+
+// Report returns the structured report, which is never nil. The caller may add fields to it.
 func (f *Failure) Report() *contract.Report {
-	if f.Stored == nil && f.parsed == nil {
-		f.parsed = parseText(f.Text, f.Class)
+	if f.Stored != nil {
+		return f.Stored
 	}
-	return cmp.Or(f.Stored, f.parsed)
+	if f.legacyReport == nil {
+		f.legacyReport = parseLegacyReport(f.Text, f.Class)
+	}
+	return f.legacyReport
 }
 
-// Rewrite replaces the report by that of another run of the same failure.
-func (f *Failure) Rewrite(r testbin.Result) {
-	f.Text = r.Failure
-	f.Stored = r.Report
-	f.parsed = nil
+// Rewrite takes over the report from another run of the same failure, such as a minimized run.
+func (f *Failure) Rewrite(result testbin.Result) {
+	f.Text = result.Failure
+	f.Stored = result.Report
+	f.legacyReport = nil
 }
 
-// Rule returns the first rule that broke. That is Check, unless the run went on after a rule
-// beyond the course had broken, or the process died.
+// Rule returns the name of the first check that the run violated. That differs from Check if the
+// run continued after failing one of our additional checks. If the process died, the name
+// describes the class of the crash.
 func (f *Failure) Rule() (check string) {
-	switch {
-	case f.Report().Then != nil, f.Check == "" && !f.Died(): // b045d1c stored no Check
-		return f.Report().Check
-	case !f.Died():
-		return f.Check
-	case f.Class == Exit:
+	if report := f.Report(); report.Then != nil {
+		return report.Check
+	}
+	if !f.Died() {
+		return cmp.Or(f.Check, f.Report().Check) // Early releases did not store f.Check.
+	}
+	switch f.Class {
+	case Exit:
 		return "the process lives"
-	case f.Class == Memory:
+	case Memory:
 		return "memory has a limit"
-	case f.Class == Race:
+	case Race:
 		return "no data race"
+	default:
+		return sim.NoPanic
 	}
-	return sim.NoPanic
 }
 
-// Again returns the command that repeats the run that the report is about.
+// Again returns the command that reproduces the run in the report. After shrinking, that is the
+// minimized run and not the original seed.
 func (f *Failure) Again() string {
-	more := f.Report().More
-	i := slices.IndexFunc(more,
-		func(x contract.Field) bool { return x.Label == contract.AgainField })
-	if i < 0 {
-		return f.Command
-	}
-	return more[i].Text(nil)
-}
-
-// Commands returns the commands that a report with the failure's hints offers.
-func (f *Failure) Commands() (all []string) {
-	for _, x := range slices.Concat(f.Report().More, f.Hints) {
-		if x.Label == contract.AgainField || x.Label == contract.WholeField ||
-			x.Label == SeeField {
-			all = append(all, x.Text(nil))
+	for _, field := range f.Report().More {
+		if field.Label == contract.AgainField {
+			return field.Text(nil)
 		}
 	}
-	return append(all, f.Command)
+	return f.Command
 }
 
-// SeeField is the label of a command among the hints.
+// SeeField is the label of a hint that consists of a shell command.
 const SeeField contract.Label = "see"
 
-// Died reports whether the process did, so that the kit wrote no report.
-func (f *Failure) Died() bool { return f.Check == "" && f.Report().Check == "" }
-
-// Frozen reports whether virtual time stood still. That costs the kit's whole patience for each
-// seed, and there is nothing to shrink.
-func (f *Failure) Frozen() bool { return f.Class == contract.Freeze }
-
-// OverBudget reports whether the run was cut off for its processor time or memory. That depends on
-// the machine, so another run may be cut off elsewhere, or not at all.
-func (f *Failure) OverBudget() bool { return f.Check == contract.WithinBudget }
-
-// Undecided reports whether the check of a history ran out of real time, as it may on a busy
-// machine. That shows no bug.
-func (f *Failure) Undecided() bool {
-	r := f.Report()
-	return r.Undecided || (r.Then != nil && r.Then.Undecided)
+// Commands returns all shell commands in the report and the hints, followed by f.Command.
+func (f *Failure) Commands() []string {
+	var commands []string
+	for _, field := range slices.Concat(f.Report().More, f.Hints) {
+		switch field.Label {
+		case contract.AgainField, contract.WholeField, SeeField:
+			commands = append(commands, field.Text(nil))
+		}
+	}
+	return append(commands, f.Command)
 }
 
-// Hangs reports whether the run came to no end: virtual time stood still, or its limit was over.
+// Died reports whether the test process ended before it could report the seed.
+func (f *Failure) Died() bool { return f.Check == "" && f.Report().Check == "" }
+
+// Crashed reports whether the code panicked or the test process died.
+func (f *Failure) Crashed() bool { return f.Died() || f.Rule() == sim.NoPanic }
+
+// Frozen reports whether virtual time stopped advancing, as in a busy loop. Such a failure is only
+// detected by a timeout, so it is expensive to repeat and cannot be shrunk.
+func (f *Failure) Frozen() bool { return f.Class == contract.Freeze }
+
+// Hangs reports whether the run never finished, because it froze or reached its time limit.
 func (f *Failure) Hangs() bool { return f.Frozen() || f.Check == sim.TimeLimit }
 
-// processFailure returns the failure of a seed for which its process has written no report. check
-// is "" if the process has died.
-func processFailure(job Job, seed int64, class contract.Class, check string,
-	what contract.Message) Failure {
-	r := &contract.Report{Title: contract.Say("%s seed=%d failed", job.Scenario.Name, seed),
-		Failure: contract.Failure{Check: check, Kind: contract.Safety, What: what}}
-	if class == Late {
-		r.Kind = contract.Cost
-	}
-	return Failure{Seed: seed, Class: class, Check: check, Stored: r, Text: r.In(nil)}
+// OverBudget reports whether the run was aborted for its use of CPU time or memory. That depends on
+// the machine, so another run may be aborted at a different point, or not at all.
+func (f *Failure) OverBudget() bool { return f.Check == contract.WithinBudget }
+
+// Undecided reports whether the checker of the run's history timed out, as it may on a busy
+// machine. Such a failure is no evidence of a bug.
+func (f *Failure) Undecided() bool {
+	report := f.Report()
+	return report.Undecided || (report.Then != nil && report.Then.Undecided)
 }

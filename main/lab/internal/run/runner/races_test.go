@@ -24,7 +24,7 @@ Goroutine 9 (running) created at:
       /labs/kv/server.go:99 +0x2
 `
 	race := func(later, earlier int) *Failure {
-		what := lastWords(fmt.Sprintf(report, later, earlier))
+		what := crashExcerpt(fmt.Sprintf(report, later, earlier))
 		return new(processFailure(Job{}, 1, Race, "", what))
 	}
 	require.Equal(t, race(32, 44).Symptom(), race(44, 32).Symptom())

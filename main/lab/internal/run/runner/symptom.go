@@ -6,96 +6,89 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/sim"
-	"6.824/labrpc/labtest/traceback"
-	"6.824/main/lab/internal/build/gotool"
 )
 
-// A Symptom is what failures have in common if they look alike.
+// A Symptom is the fingerprint of a failure. Failures with equal symptoms count as duplicates.
 type Symptom struct {
-	Rule  string // the first that broke
-	Place string // of the act: its line, or for a lack of progress its function; may be ""
-	Text  string // what was observed, without numbers, if the rule and the place say too little
-	Then  string // the check that failed later in the run; may be ""
+	// Rule is the name of the first check that the run violated.
+	Rule string
+	// Place is the source location that the report blames, or "". For a liveness failure it names
+	// only the file and the function, without a line.
+	Place string
+	// Text is the failure's message, usually with its numbers masked. It is set only if the check
+	// and the location are not enough to tell failures apart.
+	Text string
+	// Then is the name of a second check that failed later in the run, or "".
+	Then string
+}
+
+// Symptom returns the failure's symptom. Once [Groups] has seen the failure, the symptom stays the
+// same even if the report is replaced.
+func (f *Failure) Symptom() Symptom {
+	if f.pinnedSymptom != nil {
+		return *f.pinnedSymptom
+	}
+	report := f.Report()
+	symptom := Symptom{Rule: f.Rule()}
+	if report.Then != nil {
+		symptom.Then = report.Then.Check
+	}
+
+	message := report.What.String()
+	line, hasLine := ActOf(&report.Failure)
+	switch {
+	case isGenericCheck(symptom.Rule):
+		symptom.Text = maskNumbers(message)
+	case hasLine && report.Kind == contract.Liveness:
+		symptom.Place = line.File + " " + line.Func
+	case hasLine:
+		symptom.Place = PlaceOf(&report.Failure)
+	case f.Class == Race && raceLocation(message) != "":
+		symptom.Place = raceLocation(message)
+	case f.Crashed():
+		symptom.Place = crashLocation(message)
+		if symptom.Place == "" {
+			symptom.Text = f.crashReason()
+		}
+	}
+	return symptom
+}
+
+// isGenericCheck reports whether name is a check that many unrelated assertions share.
+func isGenericCheck(name string) bool {
+	return name == "the test passes" || name == "the scenario's assertion"
+}
+
+// crashReason returns the text that identifies a crash without a useful stack trace.
+func (f *Failure) crashReason() string {
+	message := f.Report().What.String()
+	lines := strings.Split(message, "\n")
+	if f.Died() && len(lines) > 1 {
+		return maskNumbers(lines[1]) // The first line gives only the exit status.
+	}
+	return message
 }
 
 var digits = regexp.MustCompile(`\d+`)
 
-// Symptom returns the failure's symptom. After [Groups], it stays the same when the report changes.
-func (f *Failure) Symptom() Symptom {
-	if f.grouped != nil {
-		return *f.grouped
-	}
-	r := f.Report()
-	s := Symptom{Rule: f.Rule()}
-	if r.Then != nil {
-		s.Then = r.Then.Check
-	}
-	act, quoted := ActOf(&r.Failure)
-	switch what := r.What.String(); {
-	case s.Rule == "the test passes" || s.Rule == "the scenario's assertion":
-		s.Text = digits.ReplaceAllString(what, "0")
-	case quoted && r.Kind == contract.Liveness:
-		s.Place = act.File + " " + act.Func
-	case quoted:
-		s.Place = PlaceOf(&r.Failure)
-	case f.Class == Race && racePlace(what) != "":
-		s.Place = racePlace(what)
-	case f.Crashed(): // only the output of the process is known
-		if place := firstPlace(what); place != "" {
-			s.Place = place
-		} else if lines := strings.SplitN(what, "\n", 3); f.Died() && len(lines) > 1 {
-			s.Text = digits.ReplaceAllString(lines[1], "0") // the reason, below the exit status
-		} else {
-			s.Text = what
+// maskNumbers replaces each number by 0, so that "term 3" and "term 12" become equal.
+func maskNumbers(text string) string { return digits.ReplaceAllString(text, "0") }
+
+// ActOf returns the source line that failure blames, which is the first line that it quotes. It
+// returns false if the failure quotes no code.
+func ActOf(failure *contract.Failure) (contract.SourceLine, bool) {
+	for _, quote := range failure.Code {
+		if len(quote.Lines) > 0 { // A quote may consist of only a heading.
+			return quote.Lines[0], true
 		}
 	}
-	return s
+	return contract.SourceLine{}, false
 }
 
-// PlaceOf returns the line and the function of a failure's act, "" if it quotes none.
-func PlaceOf(f *contract.Failure) string {
-	if act, ok := ActOf(f); ok {
-		return fmt.Sprintf("%s:%d %s", act.File, act.Line, act.Func)
+// PlaceOf formats the result of [ActOf] as in "raft.go:120 RequestVote", or returns "".
+func PlaceOf(failure *contract.Failure) string {
+	if line, ok := ActOf(failure); ok {
+		return fmt.Sprintf("%s:%d %s", line.File, line.Line, line.Func)
 	}
 	return ""
-}
-
-func ActOf(f *contract.Failure) (line contract.SourceLine, ok bool) {
-	for _, q := range f.Code {
-		if len(q.Lines) > 0 { // the first may only say what was observed
-			return q.Lines[0], true
-		}
-	}
-	return line, false
-}
-
-// Crashed reports whether the failure is a panic, or the death of the process.
-func (f *Failure) Crashed() bool { return f.Died() || f.Rule() == sim.NoPanic }
-
-// plumbing matches the functions of the network and the suites.
-var plumbing = regexp.MustCompile(
-	`^6\.(824|5840)/(labrpc|labgob|(\w+/)*\w+test(\.|/(adapt|lab1|standin|internal)))`)
-
-// UnderTest reports whether a call is in the code under test, not in a dependency or our library.
-func UnderTest(f traceback.Frame) bool {
-	return !f.InDependency() && !strings.HasPrefix(f.Place, "<autogenerated>") &&
-		(!plumbing.MatchString(f.Function) || gotool.IsTiny(f.Function))
-}
-
-// firstPlace returns the first line of the code under test in the tracebacks of a text, or "".
-func firstPlace(text string) string {
-	lines := strings.Split(text, "\n")
-	for i := 1; i < len(lines); i++ {
-		if f, ok := traceback.Parse(lines[i-1], lines[i]); ok && UnderTest(f) {
-			return f.Place + " " + f.Name()
-		}
-	}
-	return ""
-}
-
-// racePlace returns the place of one of a race's two accesses, the same whichever came first.
-func racePlace(report string) string {
-	later, earlier, _ := strings.Cut(report, "\nPrevious ")
-	return max(firstPlace(later), firstPlace(earlier))
 }

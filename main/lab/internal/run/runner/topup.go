@@ -1,44 +1,61 @@
 package runner
 
-import (
-	"cmp"
-	"context"
-)
+import "context"
 
-// A Refill says which scenarios get further seeds, and how many.
+// A scenario is vacuous if its seeds pass without producing the events that it is meant to test.
+// With few seeds, that can happen by chance. Topping up runs extra seeds until the events occur.
+
+// defaultTopUpRounds is the number of times that [TopUp] adds seeds before it gives up.
+const defaultTopUpRounds = 10
+
+// TopUp runs extra seeds of each vacuous scenario, and adds the results to its tally. It uses only
+// the options Workers and FailFast.
+func TopUp(ctx context.Context, tallies []*Tally, options Options) error {
+	policy := Refill{
+		Needed: func(tally *Tally) bool { return tally.Vacuous() != "" },
+		Rounds: defaultTopUpRounds,
+	}
+	return policy.Run(ctx, tallies, Options{Workers: options.Workers, FailFast: options.FailFast})
+}
+
+// A Refill decides which scenarios get extra seeds, and how many.
 type Refill struct {
-	Needed func(*Tally) bool // reports whether too little has happened in the seeds so far
-	Rounds int               // how often seeds are added at most
-	Seeds  int               // per round; 0 means the scenario's default number
+	Needed func(*Tally) bool // reports whether the scenario needs another round
+	Rounds int               // maximum number of rounds per scenario
+	Seeds  int               // seeds per round, or 0 for the scenario's default number
 }
 
-// TopUp runs further seeds of the scenarios that have passed but are vacuous, and adds them to
-// their tallies. An event that a scenario needs may just not have happened in a few seeds. It
-// uses only the options Workers and FailFast.
-func TopUp(ctx context.Context, tallies []*Tally, opt Options) error {
-	vacuous := func(t *Tally) bool { return t.Vacuous() != "" }
-	return Refill{Needed: vacuous, Rounds: 10}.Run(ctx, tallies,
-		Options{Workers: opt.Workers, FailFast: opt.FailFast})
-}
-
-// Run runs the further seeds, and adds them to the tallies.
-func (r Refill) Run(ctx context.Context, tallies []*Tally, opt Options) error {
-	for _, t := range tallies {
-		for n := 0; n < r.Rounds && r.Needed(t); n++ {
-			t.Cut = opt.FailFast && AnyFailed(tallies)
-			if t.Cut {
+// Run runs extra seeds according to the policy, and adds the results to tallies.
+func (p Refill) Run(ctx context.Context, tallies []*Tally, options Options) error {
+	for _, tally := range tallies {
+		for round := 0; round < p.Rounds && p.Needed(tally); round++ {
+			tally.Cut = options.FailFast && AnyFailed(tallies)
+			if tally.Cut {
 				break
 			}
-			more := Job{Binary: t.Job.Binary, Scenario: t.Job.Scenario,
-				First: t.Job.First + int64(t.Job.Seeds),
-				Seeds: cmp.Or(r.Seeds, max(t.Job.Scenario.Seeds, 1))}
-			added, err := Run(ctx, []Job{more}, opt)
-			t.Add(added[0].Sums)
-			t.Job.Seeds += more.Seeds
+
+			extra := p.nextJob(tally.Job)
+			results, err := Run(ctx, []Job{extra}, options)
+			tally.Add(results[0].Sums)
+			tally.Job.Seeds += extra.Seeds
 			if err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// nextJob returns the job for one round, whose seeds directly follow those of previous.
+func (p Refill) nextJob(previous Job) Job {
+	seeds := p.Seeds
+	if seeds == 0 {
+		seeds = max(previous.Scenario.Seeds, 1)
+	}
+	return Job{
+		Binary:   previous.Binary,
+		Scenario: previous.Scenario,
+		First:    previous.First + int64(previous.Seeds),
+		Seeds:    seeds,
+	}
 }

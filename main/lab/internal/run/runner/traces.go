@@ -9,36 +9,54 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// traceBytes is the size of a run's traces beyond which it keeps only those of new symptoms.
-const traceBytes = 32 << 20
+// maxTraceBytes is the disk space that the trace files of a run's failures may take. Beyond it,
+// only the first trace of each new [Symptom] is kept.
+const maxTraceBytes = 32 << 20
 
-// traces says what a run has kept so far.
-type traces struct {
-	bytes    int64
-	symptoms []Symptom
+// traceUsage describes the trace files that a run has kept so far.
+type traceUsage struct {
+	bytes    int64     // total size
+	symptoms []Symptom // symptoms that have at least one trace
 }
 
-// boundTraces removes the trace of a failure if the run has enough like it.
-func (r *run) boundTraces(job Job, res *testbin.Result) {
-	if res.OK || res.Report == nil || filepath.Dir(res.Report.Trace) != job.Binary.Traces {
+// limitTraces enforces [maxTraceBytes] for the trace of a failed seed. It touches only files in
+// the job's own trace directory.
+func (s *scheduler) limitTraces(job Job, result *testbin.Result) {
+	if result.OK || result.Report == nil {
 		return
 	}
-	info, err := os.Stat(res.Report.Trace)
+	path := result.Report.Trace
+	if filepath.Dir(path) != job.Binary.Traces {
+		return
+	}
+	info, err := os.Stat(path)
 	if err != nil {
 		return
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	t := &r.traces
-	s := FailureOf(*res).Symptom()
-	if !slices.Contains(t.symptoms, s) {
-		t.symptoms = append(t.symptoms, s)
-	} else if t.bytes+info.Size() > traceBytes && os.Remove(res.Report.Trace) == nil {
-		res.Report.Trace = ""
-		res.Report.More = slices.DeleteFunc(res.Report.More,
-			func(x contract.Field) bool { return x.Label == contract.TraceField })
-		res.Failure = res.Report.In(nil)
-		return
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	symptom := FailureOf(*result).Symptom()
+	if !slices.Contains(s.traces.symptoms, symptom) {
+		s.traces.symptoms = append(s.traces.symptoms, symptom)
+	} else if s.traces.bytes+info.Size() > maxTraceBytes {
+		if err := deleteTrace(result); err == nil {
+			return
+		}
 	}
-	t.bytes += info.Size()
+	s.traces.bytes += info.Size()
+}
+
+// deleteTrace deletes the trace file of result, and removes all mention of it from the report.
+func deleteTrace(result *testbin.Result) error {
+	report := result.Report
+	if err := os.Remove(report.Trace); err != nil {
+		return err
+	}
+	report.Trace = ""
+	report.More = slices.DeleteFunc(report.More, func(field contract.Field) bool {
+		return field.Label == contract.TraceField
+	})
+	result.Failure = report.In(nil)
+	return nil
 }

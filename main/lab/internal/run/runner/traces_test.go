@@ -14,16 +14,16 @@ import (
 )
 
 func TestARunKeepsOnlyTheTracesOfNewSymptomsBeyondItsBound(t *testing.T) {
-	r, job := new(run), Job{Binary: testbin.Binary{Traces: t.TempDir()}}
+	r, job := new(scheduler), Job{Binary: testbin.Binary{Traces: t.TempDir()}}
 	var kept []bool
 	for i, check := range []string{"a", "a", "a", "b"} {
 		path := filepath.Join(job.Binary.Traces, fmt.Sprint(i))
 		require.NoError(t, os.WriteFile(path, nil, 0o644))
-		require.NoError(t, os.Truncate(path, traceBytes/2))
+		require.NoError(t, os.Truncate(path, maxTraceBytes/2))
 		var res testbin.Result
 		res.Check, res.Report = check, &contract.Report{Trace: path}
 		res.Report.Add(contract.TraceField, contract.Verbatim(path))
-		r.boundTraces(job, &res)
+		r.limitTraces(job, &res)
 		_, err := os.Stat(path)
 		require.Equal(t, err == nil, strings.Contains(res.Report.In(nil), path))
 		kept = append(kept, err == nil)

@@ -2,45 +2,60 @@ package runner
 
 import "regexp"
 
-// An UnmodelledError says that code has done something that the simulator does not model. Then no
-// seed of that code is a verdict on it, whether it has passed or failed.
+// An UnmodelledError reports that the code under test did something that the simulator does not
+// model. This invalidates all results of that test binary, passes as well as failures.
 type UnmodelledError struct {
-	Binary string // its path
-	What   string
-	Suite  string
+	Binary string // path of the test binary
+	What   string // description of what the code did
+	Suite  string // name of the suite that was running
 }
 
 func (e *UnmodelledError) Error() string { return "no verdict: " + e.What }
 
-// Voids reports whether a tally is about that code.
-func (e *UnmodelledError) Voids(t *Tally) bool { return t.Job.Binary.Path == e.Binary }
-
-// voided reports whether a job's seeds no longer count. what is [contract.Result.Unmodelled] of
-// its latest seed. The first such seed stops all jobs of its binary, and the others go on.
-func (r *run) voided(w *work, what string) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if what != "" && r.unmodelled == nil {
-		r.unmodelled = &UnmodelledError{w.tally.Job.Binary.Path, what, w.tally.Job.Scenario.Suite}
-		for _, other := range r.all {
-			if r.unmodelled.Voids(other.tally) {
-				other.stop()
-			}
-		}
-	}
-	return r.unmodelled != nil && r.unmodelled.Voids(w.tally)
+// Voids reports whether tally comes from the affected binary.
+func (e *UnmodelledError) Voids(tally *Tally) bool {
+	return tally.Job.Binary.Path == e.Binary
 }
 
-// outsideOfBubble matches how the runtime ends a process in which two runs, or a run and the rest
-// of the process, share a channel, a timer or the like.
-var outsideOfBubble = regexp.MustCompile(`(?m)^fatal error: (.*synctest.* bubble.*)`)
+// noteUnmodelled records unmodelled behavior in job, and stops all jobs of the same binary. It does
+// nothing if description is "", or if the run already has such an error.
+func (s *scheduler) noteUnmodelled(job Job, description string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if description == "" || s.unmodelled != nil {
+		return
+	}
+	s.unmodelled = &UnmodelledError{
+		Binary: job.Binary.Path,
+		What:   description,
+		Suite:  job.Scenario.Suite,
+	}
+	for _, state := range s.jobs {
+		if s.unmodelled.Voids(state.tally) {
+			state.stop()
+		}
+	}
+}
 
-// limitBehind explains the death of a process if only the simulator can cause it, or returns "".
-func limitBehind(output string) string {
-	m := outsideOfBubble.FindStringSubmatch(output)
-	if m == nil {
+// isInvalidated reports whether an [UnmodelledError] has made the job's results meaningless.
+func (s *scheduler) isInvalidated(state *jobState) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.unmodelled != nil && s.unmodelled.Voids(state.tally)
+}
+
+// synctestError matches errors such as "fatal error: send on synctest channel from outside bubble".
+// Each seed runs in a bubble of package testing/synctest, and the Go runtime ends the process if a
+// channel, timer or WaitGroup is used outside the bubble that created it.
+var synctestError = regexp.MustCompile(`(?m)^fatal error: (.*synctest.* bubble.*)`)
+
+// explainUnmodelledCrash returns advice for the student if output shows a crash that can happen
+// only in the simulator. Otherwise it returns "".
+func explainUnmodelledCrash(output string) string {
+	groups := synctestError.FindStringSubmatch(output)
+	if groups == nil {
 		return ""
 	}
 	return "The code shares a channel, a timer or a WaitGroup between seeds, which the simulator " +
-		"can't run (" + m[1] + "). Make it in a constructor instead, such as Make."
+		"can't run (" + groups[1] + "). Make it in a constructor instead, such as Make."
 }

@@ -7,10 +7,19 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// lock keeps other processes from writing the file, until it is closed or we die. A lock on
-// Windows also keeps readers out, so it covers one byte far beyond the end.
-func lock(f *os.File) error {
-	const flags = windows.LOCKFILE_EXCLUSIVE_LOCK | windows.LOCKFILE_FAIL_IMMEDIATELY
-	return windows.LockFileEx(windows.Handle(f.Fd()), flags, 0, 1, 0,
-		&windows.Overlapped{OffsetHigh: math.MaxInt32})
+// lock takes an exclusive lock on file, or fails at once if another process holds it. The lock is
+// released when the file is closed or the process exits.
+//
+// On Windows, a lock also blocks readers of the locked range. So it covers only a single byte far
+// beyond the end of the file.
+func lock(file *os.File) error {
+	const (
+		flags      = windows.LOCKFILE_EXCLUSIVE_LOCK | windows.LOCKFILE_FAIL_IMMEDIATELY
+		reserved   = 0
+		lengthLow  = 1
+		lengthHigh = 0
+	)
+	handle := windows.Handle(file.Fd())
+	offset := &windows.Overlapped{OffsetHigh: math.MaxInt32}
+	return windows.LockFileEx(handle, flags, reserved, lengthLow, lengthHigh, offset)
 }

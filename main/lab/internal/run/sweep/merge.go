@@ -7,64 +7,92 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// Merged is the result of a run, from the result files of its shares.
+// Merged is the combined result of all shares of a run.
 type Merged struct {
-	Tallies []*runner.Tally
-	Header  Header     // shared by the files, apart from the share's number
-	Missing []int      // shares without a file
-	Partial []*Results // unfinished files; the tallies include them
+	Tallies []*runner.Tally // one tally per scenario
+	Header  Header          // header of the first file; the others describe the same run
+	Missing []int           // numbers of the shares that have no file
+	Partial []*Results      // unfinished files, whose results so far are included in Tallies
 }
 
-// Merge adds up the result files of one run. Files may be missing. Files of different runs, or two
-// files of one share, are an error.
-func Merge(all []*Results) (*Merged, error) {
-	m := &Merged{Header: all[0].Header}
+// Merge combines one or more result files of a run. Shares may be missing or unfinished. It is an
+// error if the files are from different runs, or if two of them cover the same share.
+func Merge(files []*Results) (*Merged, error) {
+	byShare, err := indexByShare(files)
+	if err != nil {
+		return nil, err
+	}
+	for _, file := range files {
+		if err := file.checkNoSeedsMissing(); err != nil {
+			return nil, err
+		}
+	}
+
+	merged := &Merged{Header: files[0].Header}
+	for share := 1; share <= merged.Header.Share.N; share++ {
+		file := byShare[share]
+		if file == nil {
+			merged.Missing = append(merged.Missing, share)
+		} else if !file.Complete {
+			merged.Partial = append(merged.Partial, file)
+		}
+	}
+	for i := range merged.Header.Scenarios {
+		merged.Tallies = append(merged.Tallies, mergeScenario(files, i))
+	}
+	return merged, nil
+}
+
+// indexByShare checks that files are distinct shares of one run, and returns them by share number.
+func indexByShare(files []*Results) (map[int]*Results, error) {
+	first := files[0]
 	byShare := map[int]*Results{}
-	for _, r := range all {
-		if err := together(all[0].Header, r.Header); err != nil {
-			return nil, fmt.Errorf("%s and %s are from different runs: %w", all[0].Path, r.Path,
-				err)
+	for _, file := range files {
+		if err := checkSameRun(first.Header, file.Header); err != nil {
+			return nil, fmt.Errorf("%s and %s are from different runs: %w",
+				first.Path, file.Path, err)
 		}
-		if other := byShare[r.Header.I]; other != nil {
-			return nil, fmt.Errorf("two files have share %s: %s and %s", r.Header.Share,
-				other.Path, r.Path)
+		share := file.Header.Share
+		if other := byShare[share.I]; other != nil {
+			return nil, fmt.Errorf("two files have share %s: %s and %s",
+				share, other.Path, file.Path)
 		}
-		byShare[r.Header.I] = r
+		byShare[share.I] = file
 	}
-	for i := range m.Header.N {
-		switch r := byShare[i+1]; {
-		case r == nil:
-			m.Missing = append(m.Missing, i+1)
-		case !r.Complete:
-			m.Partial = append(m.Partial, r)
-		}
-	}
-	for i, sc := range m.Header.Scenarios {
-		job := sc.job(Share{1, 1}, 0, m.Header.Race)
-		for _, r := range all {
-			job.Before = append(job.Before, r.Parts[i]...)
-		}
-		t := runner.NewTally(job)
-		t.Stopped = slices.ContainsFunc(all,
-			func(r *Results) bool { return slices.Contains(r.Stopped, i) })
-		m.Tallies = append(m.Tallies, t)
-	}
-	return m, m.whole(all)
+	return byShare, nil
 }
 
-// whole returns an error if a complete share lacks seeds, unless their scenario was stopped early.
-func (m *Merged) whole(all []*Results) error {
-	for _, r := range all {
-		for i, sc := range m.Header.Scenarios {
-			done := 0
-			for _, p := range r.Parts[i] {
-				done += p.Done
-			}
-			if want := sc.job(r.Header.Share, i, false).Seeds; r.Complete && done < want &&
-				!slices.Contains(r.Stopped, i) {
-				return fmt.Errorf("%s: marked as complete, but has only %d of %d seeds of %s/%s",
-					r.Path, done, want, sc.Suite, sc.Name)
-			}
+// mergeScenario returns the tally over all files for the scenario with the given index.
+func mergeScenario(files []*Results, index int) *runner.Tally {
+	wholeRun := files[0].Header
+	wholeRun.Share = Share{I: 1, N: 1}
+	job := wholeRun.job(index)
+	for _, file := range files {
+		job.Before = append(job.Before, file.Parts[index]...)
+	}
+
+	tally := runner.NewTally(job)
+	tally.Stopped = slices.ContainsFunc(files, func(file *Results) bool {
+		return slices.Contains(file.Stopped, index)
+	})
+	return tally
+}
+
+// checkNoSeedsMissing returns an error if a complete file lacks seeds of a scenario that did not
+// stop early.
+func (r *Results) checkNoSeedsMissing() error {
+	if !r.Complete {
+		return nil
+	}
+	for i, scenario := range r.Header.Scenarios {
+		done := 0
+		for _, batch := range r.Parts[i] {
+			done += batch.Done
+		}
+		expected := r.Header.job(i).Seeds
+		if done < expected && !slices.Contains(r.Stopped, i) {
+			return fmt.Errorf("%s: marked as complete, but has only %d of %d seeds of %s/%s",
+				r.Path, done, expected, scenario.Suite, scenario.Name)
 		}
 	}
 	return nil

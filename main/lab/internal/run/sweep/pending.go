@@ -7,80 +7,65 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"6.824/labrpc/labtest/textfile"
 )
 
-// The suffixes of what lies beside a result file.
-const (
-	pendingSuffix = ".pending"
-	tracesSuffix  = ".traces"
-)
-
-// PendingFile returns the file in which a [Task] for a result file leaves its mark.
-func PendingFile(result string) string {
-	return strings.TrimSuffix(result, Unfinished) + pendingSuffix
-}
-
-// TracesDir returns the folder for the traces, cases and pages of a result file's failures.
-func TracesDir(result string) string {
-	return strings.TrimSuffix(result, Unfinished) + tracesSuffix
-}
-
-// isBesideResults reports whether a path is a [PendingFile] or a [TracesDir].
-func isBesideResults(path string) bool {
-	suffix := filepath.Ext(path)
-	return suffix == pendingSuffix || suffix == tracesSuffix
-}
-
-// A Task is one start of a command that writes a result file.
+// A Task is one invocation of a command that writes a result file.
 //
-// The file may be of an earlier run, on other code. A task that refuses it, whose code does not
-// build, or that is killed early, must not leave it looking current. So a task marks the file as
-// pending before it does anything else, and removes the mark once the file is known to be its own.
+// The file may already exist from a run on older code. If the task then fails early, for example
+// because the new code does not build, the old results must not look current. So a task first
+// creates a marker, the [PendingFile]. It removes the marker once it has verified that the result
+// file belongs to the current run.
 type Task struct {
-	result string // "" if there is no file, or it has been accepted
+	resultPath string // "" if the task has no result file, or has accepted it
 }
 
-// Begin starts a task for a result file, which may be "".
-func Begin(result string) (*Task, error) {
-	t := &Task{result}
-	return t, t.mark(notEnded)
+// stillRunning is the text of a marker until its task reports a failure.
+const stillRunning = "it is still running, or was stopped"
+
+// Begin starts a task, and marks any existing results at resultPath as pending. If resultPath is
+// "", the task does nothing.
+func Begin(resultPath string) (*Task, error) {
+	task := &Task{resultPath: resultPath}
+	return task, task.writeMarker(stillRunning)
 }
 
-const notEnded = "it is still running, or was stopped"
-
-// Accept removes the mark.
+// Accept declares that the result file belongs to the current run, and removes the marker.
 func (t *Task) Accept() error {
-	if t.result == "" {
+	if t.resultPath == "" {
 		return nil
 	}
-	err := os.Remove(PendingFile(t.result))
-	if err != nil && exists(PendingFile(t.result)) {
+	err := os.Remove(PendingFile(t.resultPath))
+	if err != nil && pathExists(PendingFile(t.resultPath)) {
 		return err
 	}
-	t.result = ""
+	t.resultPath = ""
 	return nil
 }
 
-// End puts the reason why the task has failed into its mark, unless the file has been accepted.
+// End records failure in the marker. It does nothing if the task has succeeded, was interrupted, or
+// has already accepted the file.
 func (t *Task) End(ctx context.Context, failure error) {
 	if failure != nil && ctx.Err() == nil {
-		_ = t.mark(failure.Error()) // the mark of Begin suffices
+		_ = t.writeMarker(failure.Error()) // If this fails, the original marker still exists.
 	}
 }
 
-func (t *Task) mark(reason string) error {
-	if t.result == "" || !(hasResults(t.result) || hasResults(t.result+Unfinished)) {
+// writeMarker writes reason to the marker, provided that there are results that could be stale.
+func (t *Task) writeMarker(reason string) error {
+	if t.resultPath == "" {
 		return nil
 	}
-	return os.WriteFile(PendingFile(t.result), []byte(reason+"\n"), 0o644)
+	if !isResultFile(t.resultPath) && !isResultFile(t.resultPath+Unfinished) {
+		return nil
+	}
+	return os.WriteFile(PendingFile(t.resultPath), []byte(reason+"\n"), 0o644)
 }
 
-// hasResults reports whether a file begins like one of seeds or of grades.
-func hasResults(path string) bool {
+// isResultFile reports whether the file begins with a header from "lab run" or "lab grade".
+func isResultFile(path string) bool {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return false
 	}
@@ -89,33 +74,49 @@ func hasResults(path string) bool {
 		return false
 	}
 	defer file.Close()
+
 	lines := textfile.NewScanner(file, Limits)
+	if !lines.Scan() {
+		return false
+	}
 	var versions struct{ Sweep, Grades int }
-	return lines.Scan() && json.Unmarshal(lines.Bytes(), &versions) == nil &&
-		versions.Sweep+versions.Grades > 0
+	if err := json.Unmarshal(lines.Bytes(), &versions); err != nil {
+		return false
+	}
+	return versions.Sweep > 0 || versions.Grades > 0
 }
 
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
-}
-
-// CheckCurrent returns an error if a [Task] has left its mark on one of these result files.
-func CheckCurrent(results []string) error {
-	pending := slices.DeleteFunc(slices.Clone(results),
-		func(result string) bool { return !exists(PendingFile(result)) })
+// CheckCurrent returns an error if any of the result files is marked as pending.
+func CheckCurrent(resultPaths []string) error {
+	var pending []string
+	for _, path := range resultPaths {
+		if pathExists(PendingFile(path)) {
+			pending = append(pending, path)
+		}
+	}
 	if len(pending) == 0 {
 		return nil
 	}
-	mark := PendingFile(pending[0])
-	text, err := os.ReadFile(mark)
-	if err != nil {
-		text = []byte(err.Error())
-	}
+
+	marker := PendingFile(pending[0])
+	allMarkers := filepath.Join(filepath.Dir(marker), "*"+pendingSuffix)
 	return fmt.Errorf("incomplete: %d of %d result files may be out of date, since a later task "+
 		"has not accepted them. The task for %s: %s\n"+
 		"Run the tasks again, with a new folder if the code or the flags have changed. To count "+
 		"the earlier results instead, remove %s",
-		len(pending), len(results), pending[0], cmp.Or(strings.TrimSpace(string(text)), notEnded),
-		filepath.Join(filepath.Dir(mark), "*"+pendingSuffix))
+		len(pending), len(resultPaths), pending[0], readReason(marker), allMarkers)
+}
+
+// readReason returns the reason that is recorded in marker, or else why that cannot be read.
+func readReason(marker string) string {
+	text, err := os.ReadFile(marker)
+	if err != nil {
+		return err.Error()
+	}
+	return cmp.Or(strings.TrimSpace(string(text)), stillRunning)
+}
+
+func pathExists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
 }

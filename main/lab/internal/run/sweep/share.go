@@ -1,8 +1,8 @@
 // Package sweep splits a run among independent processes, such as the tasks of a job array, and
 // merges their results.
 //
-// Each process runs its [Share] of every scenario's seeds and writes a result [File]. [Merge] adds
-// them up.
+// Each process runs its [Share] of every scenario's seeds, and writes a result [File]. [Merge] then
+// combines these files.
 package sweep
 
 import (
@@ -11,39 +11,41 @@ import (
 	"strings"
 )
 
-// Share is the I-th of N shares, counting from 1.
+// A Share is one of several equal portions of a run.
 type Share struct {
-	I int `json:"share"`
-	N int `json:"of"`
+	I int `json:"share"` // position of this share, counting from 1
+	N int `json:"of"`    // total number of shares
 }
 
+// String formats the share as in "2/4".
 func (s Share) String() string { return fmt.Sprintf("%d/%d", s.I, s.N) }
 
-// ParseShare parses I/N.
+// ParseShare parses a text such as "2/4", which means the second of four shares.
 func ParseShare(text string) (Share, error) {
-	first, second, ok := strings.Cut(text, "/")
-	i, err1 := strconv.Atoi(first)
-	n, err2 := strconv.Atoi(second)
-	switch {
-	case !ok || err1 != nil || err2 != nil:
-		return Share{}, fmt.Errorf("%q is not a share: 1/4 is the first of four, 4/4 the last",
-			text)
-	case n < 1 || i < 1 || i > n:
-		return Share{},
-			fmt.Errorf("invalid share %s: want I/N with 1 ≤ I ≤ N", text)
+	indexText, countText, ok := strings.Cut(text, "/")
+	index, indexErr := strconv.Atoi(indexText)
+	count, countErr := strconv.Atoi(countText)
+	if !ok || indexErr != nil || countErr != nil {
+		return Share{}, fmt.Errorf(
+			"%q is not a share: 1/4 is the first of four, 4/4 the last", text)
 	}
-	return Share{i, n}, nil
+	if index < 1 || index > count {
+		return Share{}, fmt.Errorf("invalid share %s: want I/N with 1 ≤ I ≤ N", text)
+	}
+	return Share{I: index, N: count}, nil
 }
 
-// Of returns the share's part of a range of seeds: the first seed and the number. The N parts
-// cover the range without overlap, and their sizes differ by at most one. Which shares get the
-// extra seed rotates with turn, so that the totals over many scenarios are even.
-func (s Share) Of(first int64, seeds, turn int) (int64, int) {
-	k := (s.I - 1 + turn) % s.N
-	begin := cut(seeds, k, s.N)
-	end := cut(seeds, k+1, s.N)
+// Of returns the share's portion of the total seeds that begin with first. The portions of all
+// shares cover the range without overlap, and their sizes differ by at most one.
+//
+// The rotation shifts which share gets which portion. With a different rotation for each scenario,
+// the larger portions are spread evenly.
+func (s Share) Of(first int64, total, rotation int) (start int64, count int) {
+	portion := (s.I - 1 + rotation) % s.N
+	begin := mulDiv(total, portion, s.N)
+	end := mulDiv(total, portion+1, s.N)
 	return first + int64(begin), end - begin
 }
 
-// cut returns seeds*k/n without overflow.
-func cut(seeds, k, n int) int { return seeds/n*k + seeds%n*k/n }
+// mulDiv returns x*k/n without computing x*k, which may overflow.
+func mulDiv(x, k, n int) int { return (x/n)*k + (x%n)*k/n }

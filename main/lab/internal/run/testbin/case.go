@@ -6,107 +6,162 @@ import (
 	"fmt"
 	"os"
 	"strconv"
+	"strings"
 
 	"6.824/labgob/format"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/textfile"
 )
 
-// Case identifies a shrunk failure, by the first line of its file that is no comment.
+// A Case is the header of a case file, which stores a minimized failure for "lab replay". The file
+// begins with comments on how the test binary was built, and a line of JSON that names the test:
+//
+//	# code /home/ann/labs
+//	# with -year 2024
+//	{"case":"raft/TestBackup2B","package":"./raft","test":"TestBackup2B"}
+//
+// The rest of the file is read only by the test binary.
 type Case struct {
-	Case string `json:"case"` // suite/scenario
-	// directory of the suite's tests, relative to the module's root
-	Package     string `json:"package"`
-	Test        string `json:"test"` // full name of the test
-	Mutant      string `json:"-"`    // patch file of the mutant that failed; see [MarkCase]
-	Code        string `json:"-"`    // see [Binary].Code
-	Own, Stalls bool   `json:"-"`    // see [Binary]
-	Module      string `json:"-"`
-	Graded      bool   `json:"-"`
-	Year        int    `json:"-"`
+	Case    string `json:"case"`    // name in the form "suite/scenario"
+	Package string `json:"package"` // directory of the tests, relative to the module's root
+	Test    string `json:"test"`    // full name of the test
+
+	// Mutant is the patch file of the deliberate bug that caused the failure. See [MarkCase].
+	Mutant string `json:"-"`
+
+	// The remaining fields have the same meaning as in [Binary].
+	Code   string `json:"-"`
+	Module string `json:"-"`
+	Own    bool   `json:"-"`
+	Stalls bool   `json:"-"`
+	Graded bool   `json:"-"`
+	Year   int    `json:"-"`
 }
 
-// These begin the comments that name a case's mutant, the code that it is of, and its flags.
+// The comments in a case file. Each prefix is followed by a value.
 const (
-	mutantMark = "# mutant "
-	codeMark   = "# code "
-	ownMark    = "# with -own"
-	stallsMark = "# with -stalls"
-	moduleMark = "# in the module "
-	yearMark   = "# with -year "
-	gradedMark = "# from lab grade"
+	mutantPrefix = "# mutant "
+	codePrefix   = "# code "
+	modulePrefix = "# in the module "
+	yearPrefix   = "# with -year "
+
+	ownTestsComment = "# with -own"
+	stallsComment   = "# with -stalls"
+	gradedComment   = "# from lab grade"
 )
 
-// MarkCase notes in a case's file that the failure is a mutant's, given by its patch file.
-func MarkCase(path, mutant string) error { return mark(path, mutantMark+mutant) }
+// caseFileLimits are the same size limits that the test binary applies.
+var caseFileLimits = textfile.Limits{Line: 1 << 20, File: 256 << 20}
 
-func mark(path, line string) error {
-	text, err := os.ReadFile(path)
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(path, append([]byte(line+"\n"), text...), 0o644)
-}
-
-// ReadCase reads the beginning of a case's file. The kit reads the rest.
+// ReadCase reads the header of the case file at path.
 func ReadCase(path string) (Case, error) {
-	f, err := os.Open(path)
+	file, err := os.Open(path)
 	if err != nil {
 		return Case{}, err
 	}
-	defer f.Close()
-	lines := textfile.NewScanner(f, textfile.Limits{Line: 1 << 20, File: 256 << 20}) // the kit's
-	mutant := ""
-	code := ""
-	module := ""
-	var own, stalls, graded bool
-	year := 0
-	for lines.Scan() {
-		n := lines.Line()
-		line := lines.Bytes()
-		if name, ok := bytes.CutPrefix(line, []byte(mutantMark)); ok {
-			mutant = string(name)
-		}
-		if dir, ok := bytes.CutPrefix(line, []byte(codeMark)); ok {
-			code = string(dir)
-		}
-		if dir, ok := bytes.CutPrefix(line, []byte(moduleMark)); ok {
-			module = string(dir)
-		}
-		if digits, ok := bytes.CutPrefix(line, []byte(yearMark)); ok {
-			if year, err = strconv.Atoi(string(digits)); err != nil {
-				return Case{}, fmt.Errorf("%s: line %d: %q is no year", path, n, digits)
-			}
-		}
-		graded = graded || string(line) == gradedMark
-		own = own || string(line) == ownMark
-		stalls = stalls || string(line) == stallsMark
-		if line[0] == '#' {
-			continue
-		}
-		var c Case
-		err = format.CheckJSON("case", line, "version", contract.VariedCaseVersion)
-		if err != nil {
-			return c, fmt.Errorf("%s: %w", path, err)
-		}
-		switch err := json.Unmarshal(line, &c); {
-		case err != nil:
-			return c, fmt.Errorf("%s: line %d: not JSON: %w", path, n, err)
-		case c.Case == "" || c.Package == "" || c.Test == "":
-			return c, fmt.Errorf(`%s: line %d: the first line must identify the case: `+
-				`{"case":"suite/scenario","package":"./dir","test":"TestName",…}`, path, n)
-		}
-		c.Mutant = mutant
-		c.Code = code
-		c.Own = own
-		c.Stalls = stalls
-		c.Graded = graded
-		c.Year = year
-		c.Module = module
-		return c, nil
-	}
-	if err := lines.Err(); err != nil {
+	defer file.Close()
+
+	var header Case
+	if err := header.parse(textfile.NewScanner(file, caseFileLimits)); err != nil {
 		return Case{}, fmt.Errorf("%s: %w", path, err)
 	}
-	return Case{}, fmt.Errorf("%s: line %d: no case", path, lines.Line()+1)
+	return header, nil
+}
+
+// parse reads the leading comments and the first line of JSON.
+func (c *Case) parse(lines *textfile.Scanner) error {
+	for lines.Scan() {
+		line := lines.Bytes()
+		if !bytes.HasPrefix(line, []byte("#")) {
+			return c.parseJSON(line, lines.Line())
+		}
+		if err := c.parseComment(string(line)); err != nil {
+			return fmt.Errorf("line %d: %w", lines.Line(), err)
+		}
+	}
+	if err := lines.Err(); err != nil {
+		return err
+	}
+	return fmt.Errorf("line %d: no case", lines.Line()+1)
+}
+
+// parseComment sets the field that a comment describes. It ignores unknown comments.
+func (c *Case) parseComment(line string) error {
+	switch {
+	case line == ownTestsComment:
+		c.Own = true
+	case line == stallsComment:
+		c.Stalls = true
+	case line == gradedComment:
+		c.Graded = true
+	case strings.HasPrefix(line, mutantPrefix):
+		c.Mutant = strings.TrimPrefix(line, mutantPrefix)
+	case strings.HasPrefix(line, codePrefix):
+		c.Code = strings.TrimPrefix(line, codePrefix)
+	case strings.HasPrefix(line, modulePrefix):
+		c.Module = strings.TrimPrefix(line, modulePrefix)
+	case strings.HasPrefix(line, yearPrefix):
+		text := strings.TrimPrefix(line, yearPrefix)
+		year, err := strconv.Atoi(text)
+		if err != nil {
+			return fmt.Errorf("%q is no year", text)
+		}
+		c.Year = year
+	}
+	return nil
+}
+
+// parseJSON decodes and validates the line that names the test.
+func (c *Case) parseJSON(line []byte, lineNumber int) error {
+	if err := format.CheckJSON("case", line, "version", contract.VariedCaseVersion); err != nil {
+		return err
+	}
+	if err := json.Unmarshal(line, c); err != nil {
+		return fmt.Errorf("line %d: not JSON: %w", lineNumber, err)
+	}
+	if c.Case == "" || c.Package == "" || c.Test == "" {
+		return fmt.Errorf(`line %d: the first line must identify the case: `+
+			`{"case":"suite/scenario","package":"./dir","test":"TestName",…}`, lineNumber)
+	}
+	return nil
+}
+
+// caseComments returns the comments that record how the binary was built.
+func (b Binary) caseComments() []string {
+	var comments []string
+	if b.Code != "" {
+		comments = append(comments, codePrefix+b.Code)
+	}
+	if b.Module != "" {
+		comments = append(comments, modulePrefix+b.Module)
+	}
+	if b.Year != 0 {
+		comments = append(comments, yearPrefix+strconv.Itoa(b.Year))
+	}
+	if b.Graded {
+		comments = append(comments, gradedComment)
+	}
+	if b.Own {
+		comments = append(comments, ownTestsComment)
+	}
+	if b.Stalls {
+		comments = append(comments, stallsComment)
+	}
+	return comments
+}
+
+// MarkCase records in the case file at path that the failure needs the mutant in patchFile.
+func MarkCase(path, patchFile string) error { return prependLines(path, mutantPrefix+patchFile) }
+
+// prependLines inserts lines at the beginning of the file at path.
+func prependLines(path string, lines ...string) error {
+	if len(lines) == 0 {
+		return nil
+	}
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	prefix := []byte(strings.Join(lines, "\n") + "\n")
+	return os.WriteFile(path, append(prefix, content...), 0o644)
 }

@@ -3,60 +3,67 @@ package testbin
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"sync"
 )
 
-// output keeps the beginning and the end of a process's output: a panic gives its reason first, a
-// test its result last.
-type output struct {
-	mu      sync.Mutex
-	head    []byte
-	tail    []byte
-	dropped int
-}
-
-// beginning keeps the first megabytes that are written to it.
-type beginning struct{ bytes.Buffer }
-
-func (b *beginning) Write(p []byte) (int, error) {
-	b.Buffer.Write(p[:max(0, min(len(p), 8<<20-b.Len()))])
-	return len(p), nil
-}
-
+// The numbers of bytes that an [outputBuffer] keeps from each end of the output.
 const (
 	headSize = 64 << 10
 	tailSize = 64 << 10
 )
 
-func (o *output) Write(p []byte) (int, error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	n := len(p)
-	if room := headSize - len(o.head); room > 0 {
-		k := min(room, len(p))
-		o.head = append(o.head, p[:k]...)
-		p = p[k:]
-	}
-	o.tail = append(o.tail, p...)
-	if over := len(o.tail) - tailSize; over > tailSize { // rarely, to keep the cost linear
-		o.drop(over)
-	}
-	return n, nil
+// An outputBuffer keeps the beginning and the end of a process's output. Both matter: a panic
+// prints its reason first, and a test prints its result last. It is safe for concurrent use.
+type outputBuffer struct {
+	mu      sync.Mutex
+	head    []byte
+	tail    []byte
+	dropped int // number of bytes between head and tail
 }
 
-func (o *output) drop(n int) {
-	o.dropped += n
-	o.tail = append(o.tail[:0], o.tail[n:]...)
+// Write implements [io.Writer]. It never fails.
+func (b *outputBuffer) Write(p []byte) (int, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	toHead := min(len(p), headSize-len(b.head))
+	b.head = append(b.head, p[:toHead]...)
+	b.tail = append(b.tail, p[toHead:]...)
+
+	// Trimming copies the tail, so doing it rarely keeps the total cost linear.
+	if len(b.tail) > 2*tailSize {
+		b.trimTail()
+	}
+	return len(p), nil
 }
 
-func (o *output) String() string {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if over := len(o.tail) - tailSize; over > 0 {
-		o.drop(over)
+// trimTail shortens the tail to its last tailSize bytes. The caller holds b.mu.
+func (b *outputBuffer) trimTail() {
+	if excess := len(b.tail) - tailSize; excess > 0 {
+		b.dropped += excess
+		b.tail = slices.Delete(b.tail, 0, excess)
 	}
-	if o.dropped == 0 {
-		return string(o.head) + string(o.tail)
+}
+
+// String returns the output, with a note in place of any omitted bytes.
+func (b *outputBuffer) String() string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.trimTail()
+	if b.dropped == 0 {
+		return string(b.head) + string(b.tail)
 	}
-	return fmt.Sprintf("%s\n… %d bytes omitted …\n%s", o.head, o.dropped, o.tail)
+	return fmt.Sprintf("%s\n… %d bytes omitted …\n%s", b.head, b.dropped, b.tail)
+}
+
+const maxPrefixSize = 8 << 20
+
+// A prefixBuffer is a buffer whose Write method discards all but the first maxPrefixSize bytes.
+type prefixBuffer struct{ bytes.Buffer }
+
+// Write implements [io.Writer]. It never fails.
+func (b *prefixBuffer) Write(p []byte) (int, error) {
+	room := max(0, maxPrefixSize-b.Len())
+	b.Buffer.Write(p[:min(len(p), room)])
+	return len(p), nil
 }

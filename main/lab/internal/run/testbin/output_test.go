@@ -9,7 +9,7 @@ import (
 )
 
 func TestOutput(t *testing.T) {
-	var o output
+	var o outputBuffer
 	fmt.Fprint(&o, "first ")
 	for range 1000 {
 		fmt.Fprint(&o, strings.Repeat("x", 1000))
@@ -22,7 +22,7 @@ func TestOutput(t *testing.T) {
 	require.Less(t, len(got), headSize+tailSize+100)
 	require.Less(t, cap(o.tail), 4*tailSize)
 
-	var short output
+	var short outputBuffer
 	fmt.Fprint(&short, strings.Repeat("y", headSize+tailSize))
 	require.Equal(t, strings.Repeat("y", headSize+tailSize), short.String())
 }

@@ -4,14 +4,17 @@ package testbin
 
 import "os"
 
-// limited returns the command as it is: limits need Unix.
-func limited(path string, args []string, _ int64) (string, []string) { return path, args }
+// withResourceLimits returns the command line unchanged, because resource limits need Unix.
+func withResourceLimits(program string, args []string, _ int64) (string, []string) {
+	return program, args
+}
 
-// LimitsMemory reports whether this limit in [Binary.Memory] takes effect.
+// LimitsMemory reports whether [Binary.Memory] can be enforced, which it cannot on this system.
 func LimitsMemory(int64) bool { return false }
 
-func quit(pid int) {
-	if p, err := os.FindProcess(pid); err == nil {
-		_ = p.Kill() // it may have ended
+// quitProcess kills a process. Unlike on Unix, the process cannot be made to print its stacks.
+func quitProcess(pid int) {
+	if process, err := os.FindProcess(pid); err == nil {
+		_ = process.Kill() // The process may have exited already.
 	}
 }

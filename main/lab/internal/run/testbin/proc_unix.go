@@ -9,25 +9,35 @@ import (
 	"syscall"
 )
 
-// limited returns a command that runs another one with limits on the memory that each of its
-// processes allocates, in bytes, and on the size of the files that they write. A limit that can't
-// be set is skipped: macOS refuses the one on memory, and no system raises a lower hard limit.
-func limited(path string, args []string, memory int64) (string, []string) {
+// maxFileBytes limits the size of each file that a test writes. Traces are much smaller.
+const maxFileBytes = 1 << 30
+
+// The units of the shell's ulimit command, in bytes.
+const (
+	ulimitFileUnit = 512  // for -f, the file size
+	ulimitDataUnit = 1024 // for -d, the data segment
+)
+
+// withResourceLimits returns a command line that runs program without core dumps, and with limits
+// on file size and on the memory of each process. A limit that cannot be set is skipped: macOS
+// refuses the memory limit, and no system lets a process exceed an existing hard limit.
+func withResourceLimits(program string, args []string, memoryBytes int64) (string, []string) {
 	script := fmt.Sprintf(
 		`{ ulimit -c 0; ulimit -f %d; ulimit -d %d; } 2>/dev/null; exec "$0" "$@"`,
-		fileLimit>>9, memory>>10)
-	return "/bin/sh", append([]string{"-c", script, path}, args...)
+		maxFileBytes/ulimitFileUnit, memoryBytes/ulimitDataUnit)
+	return "/bin/sh", append([]string{"-c", script, program}, args...)
 }
 
-// LimitsMemory reports whether this limit in [Binary.Memory] takes effect. Only Linux counts the
-// mappings of Go's heap against it.
-func LimitsMemory(memory int64) bool {
-	return runtime.GOOS == "linux" &&
-		exec.Command("/bin/sh", "-c", fmt.Sprint("ulimit -d ", memory>>10)).Run() == nil
+// LimitsMemory reports whether this value of [Binary.Memory] can be enforced.
+func LimitsMemory(memoryBytes int64) bool {
+	if runtime.GOOS != "linux" { // Only Linux counts Go's heap toward the data segment.
+		return false
+	}
+	script := fmt.Sprintf("ulimit -d %d", memoryBytes/ulimitDataUnit)
+	return exec.Command("/bin/sh", "-c", script).Run() == nil
 }
 
-// fileLimit is the largest file in bytes, well above that of any trace.
-const fileLimit = 1 << 30
-
-// quit makes a Go program print its goroutines and exit.
-func quit(pid int) { _ = syscall.Kill(pid, syscall.SIGQUIT) } // it may have ended
+// quitProcess makes a Go program print the stacks of its goroutines and exit.
+func quitProcess(pid int) {
+	_ = syscall.Kill(pid, syscall.SIGQUIT) // The process may have exited already.
+}

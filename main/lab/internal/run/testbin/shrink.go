@@ -3,10 +3,9 @@ package testbin
 import (
 	"cmp"
 	"context"
-	"fmt"
+	"os"
 	"path"
-	"slices"
-	"strings"
+	"path/filepath"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
@@ -14,59 +13,59 @@ import (
 
 // ShrinkOptions configure [Binary.Shrink].
 type ShrinkOptions struct {
-	Budget time.Duration // wall time; 0 means the kit's default
-	Dir    string        // where to write the case; "" means Binary.Traces
-	Save   bool          // save it as a regression test
+	Budget time.Duration // wall time for shrinking, or 0 for labtest's default
+	Dir    string        // directory for the case file, or "" for [Binary.Traces]
+	Save   bool          // whether to save the case as a regression test
 }
 
-// Shrink runs a failing seed and shrinks its failure. The result's Shrunk is nil if that did not
-// work.
-func (b Binary) Shrink(ctx context.Context, test string, seed int64, opt ShrinkOptions) (Result,
-	error) {
-	b.Flags = append(slices.Clone(b.Flags), "-lab.shrink")
-	if opt.Budget > 0 {
-		b.Flags = append(b.Flags, fmt.Sprintf("-lab.budget=%v", opt.Budget))
+// Shrink runs a failing seed, removes as many faults and operations as it can while the run still
+// fails, and writes the rest to a case file. The result's Shrunk is nil if that did not succeed.
+func (b Binary) Shrink(
+	ctx context.Context, test string, seed int64, options ShrinkOptions,
+) (Result, error) {
+	b = b.withFlag("-lab.shrink")
+	if options.Budget > 0 {
+		b = b.withFlag("-lab.budget=" + options.Budget.String())
 	}
-	if dir := cmp.Or(opt.Dir, b.Traces); dir != "" {
+	if dir := cmp.Or(options.Dir, b.Traces); dir != "" {
 		b = b.Tracing(dir)
 	}
-	if opt.Save {
-		b.Flags = append(b.Flags, "-lab.save")
+	if options.Save {
+		b = b.withFlag("-lab.save")
+		b.Module = "" // A saved case is committed, so it must not record the module's location.
 	}
+
 	result, _, err := b.RunSeed(ctx, test, seed)
-	var marks []string
-	if b.Code != "" {
-		marks = append(marks, codeMark+b.Code)
+	if err != nil {
+		return result, err
 	}
-	if b.Module != "" && !opt.Save { // a saved case is committed, and moves with the module
-		marks = append(marks, moduleMark+b.Module)
+	// The path comes from the process under test, so it is checked before we write to it.
+	if result.Shrunk == nil || !isRegularFileIn(b.Traces, result.Shrunk.File) {
+		return result, nil
 	}
-	if b.Year != 0 {
-		marks = append(marks, fmt.Sprint(yearMark, b.Year))
-	}
-	if b.Graded {
-		marks = append(marks, gradedMark)
-	}
-	if b.Own {
-		marks = append(marks, ownMark)
-	}
-	if b.Stalls {
-		marks = append(marks, stallsMark)
-	}
-	if err == nil && marks != nil && result.Shrunk != nil && b.owns(result.Shrunk.File) {
-		err = mark(result.Shrunk.File, strings.Join(marks, "\n"))
-	}
-	return result, err
+	return result, prependLines(result.Shrunk.File, b.caseComments()...)
 }
 
-// Replay runs a case. If the case can't be run, the result has no digest and the output says why.
-func (b Binary) Replay(ctx context.Context, test, file string) (Result, Outcome, error) {
-	run := b
-	run.Flags = append(slices.Clone(b.Flags), "-lab.replay="+file)
-	result, out, err := run.RunSeed(ctx, test, 1)
-	parent, name := path.Split(test)
-	if renamed := contract.Renamed(name); renamed != name && result.Replayed == "" {
-		return b.Replay(ctx, parent+renamed, file)
+// isRegularFileIn reports whether file lies below dir and is a regular file, not a link.
+func isRegularFileIn(dir, file string) bool {
+	relative, err := filepath.Rel(dir, file)
+	if err != nil || !filepath.IsLocal(relative) {
+		return false
 	}
-	return result, out, err
+	info, err := os.Lstat(file)
+	return err == nil && info.Mode().IsRegular()
+}
+
+// Replay runs a case file that [Binary.Shrink] has written. If the case cannot be run, the result
+// has no digest, and the outcome's output gives the reason.
+func (b Binary) Replay(ctx context.Context, test, caseFile string) (Result, Outcome, error) {
+	const anySeed = 1 // The case determines the run.
+	result, outcome, err := b.withFlag("-lab.replay="+caseFile).RunSeed(ctx, test, anySeed)
+
+	// A case from an earlier release may name a scenario that has since been renamed.
+	parent, name := path.Split(test)
+	if newName := contract.Renamed(name); newName != name && result.Replayed == "" {
+		return b.Replay(ctx, parent+newName, caseFile)
+	}
+	return result, outcome, err
 }

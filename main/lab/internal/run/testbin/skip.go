@@ -2,12 +2,13 @@ package testbin
 
 import "strings"
 
-// A Skip is something that a run leaves out, with the reason.
+// A Skip records that a scenario or a whole lab was not run, and why.
 type Skip struct {
-	Scenario string // "" for a whole lab, which Why then names
-	Why      string
+	Scenario string // name of the scenario, or "" for a whole lab
+	Why      string // explanation; for a whole lab, it includes the lab's name
 }
 
+// String formats the skip as "scenario: reason", or as just the reason for a whole lab.
 func (s Skip) String() string {
 	if s.Scenario == "" {
 		return s.Why
@@ -15,14 +16,17 @@ func (s Skip) String() string {
 	return s.Scenario + ": " + s.Why
 }
 
-// MarshalText returns s as a result file stores it.
+// MarshalText implements [encoding.TextMarshaler]. Result files store a skip as its string.
 func (s Skip) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
-// UnmarshalText reads what MarshalText returns.
+// UnmarshalText implements [encoding.TextUnmarshaler]. The text before the first colon is taken
+// as a scenario only if it is a single word.
 func (s *Skip) UnmarshalText(text []byte) error {
-	*s = Skip{Why: string(text)}
-	if name, why, ok := strings.Cut(s.Why, ": "); ok && !strings.Contains(name, " ") {
-		*s = Skip{name, why}
+	scenario, reason, ok := strings.Cut(string(text), ": ")
+	if ok && !strings.Contains(scenario, " ") {
+		*s = Skip{Scenario: scenario, Why: reason}
+	} else {
+		*s = Skip{Why: string(text)}
 	}
 	return nil
 }

@@ -11,39 +11,50 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// Trace runs one seed and returns its trace file. If the process dies or uses up cpu (see
-// [Batch]), the trace ends with its last step.
-func (b Binary) Trace(ctx context.Context, test string, seed int64, cpu time.Duration) (
-	path string, died bool, err error) {
-	all := b.Traces
-	if all == "" {
-		all = trace.NewDir()
-	}
-	if err := os.MkdirAll(all, 0o755); err != nil {
-		return "", false, err
-	}
-	dir, err := os.MkdirTemp(all, "again-*")
+// Trace runs one seed with tracing, and returns the path of the trace file. If the process dies or
+// exceeds a positive cpuLimit, died is true, and the trace ends with the last recorded step.
+func (b Binary) Trace(
+	ctx context.Context, test string, seed int64, cpuLimit time.Duration,
+) (path string, died bool, err error) {
+	dir, err := b.makeTraceDir()
 	if err != nil {
 		return "", false, err
 	}
-	b = b.Tracing(dir)
-	out, err := b.Run(ctx, Batch{Tests: []string{test}, First: seed, Seeds: 1, CPU: cpu},
-		func(Result) {})
-	if err == nil || errors.Is(err, ErrCPULimit) {
-		path, err = OnlyTrace(dir)
-	}
-	if err != nil {
-		os.RemoveAll(dir)
+	defer func() {
+		if err != nil {
+			os.RemoveAll(dir)
+		}
+	}()
+
+	batch := Batch{Tests: []string{test}, First: seed, Seeds: 1, CPU: cpuLimit}
+	outcome, err := b.Tracing(dir).Run(ctx, batch, func(Result) {})
+	if err != nil && !errors.Is(err, ErrCPULimit) {
 		return "", false, err
 	}
-	return path, out.Reported == 0, nil
+	path, err = OnlyTrace(dir)
+	if err != nil {
+		return "", false, err
+	}
+	return path, outcome.Reported == 0, nil
 }
 
-// OnlyTrace returns the file of the only trace in a directory.
+// makeTraceDir creates an empty directory for the trace of a single run.
+func (b Binary) makeTraceDir() (string, error) {
+	parent := b.Traces
+	if parent == "" {
+		parent = trace.NewDir()
+	}
+	if err := os.MkdirAll(parent, 0o755); err != nil {
+		return "", err
+	}
+	return os.MkdirTemp(parent, "again-*")
+}
+
+// OnlyTrace returns the path of the trace file in dir, to which a single run has written.
 func OnlyTrace(dir string) (string, error) {
-	found, err := fs.Glob(os.DirFS(dir), "*.jsonl")
-	if err != nil || len(found) == 0 {
+	names, err := fs.Glob(os.DirFS(dir), "*.jsonl")
+	if err != nil || len(names) == 0 {
 		return "", errors.Join(err, errors.New("the run left no trace"))
 	}
-	return filepath.Join(dir, found[0]), nil
+	return filepath.Join(dir, names[0]), nil
 }

@@ -8,45 +8,65 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// NoTest is the Skip of a scenario whose test is missing, misnamed, or skips itself.
+// NoTest is the reason for skipping a scenario whose test function is missing, is misnamed, or
+// calls t.Skip.
 const NoTest = "the test is missing or skips itself"
 
-// WireFormat is the Ability of the ledger's scenarios with liars. Modules of earlier releases lack
-// it.
-const WireFormat = "wire format"
+// findUntested returns the scenarios that the output of -lab.list declares, but that are not among
+// tested. This keeps a deleted or skipped test function from going unnoticed.
+func findUntested(output string, tested []Scenario) []Scenario {
+	var untested []Scenario
+	isListed := func(matches func(Scenario) bool) bool {
+		return slices.ContainsFunc(tested, matches) || slices.ContainsFunc(untested, matches)
+	}
 
-// untested returns the scenarios that the output of -lab.list declares, but that are not among the
-// tested ones. A test that skips itself before it has named any scenario stands for its scenarios.
-func untested(output string, tested []Scenario) (missing []Scenario) {
-	var skipped []string
+	for _, declared := range declaredScenarios(output) {
+		isSame := func(other Scenario) bool {
+			return other.Suite == declared.Suite && other.Name == declared.Name
+		}
+		if !isListed(isSame) {
+			declared.Test = declared.Name
+			declared.Skip = NoTest
+			untested = append(untested, declared)
+		}
+	}
+
+	// A test that is skipped before it names any scenario is listed in place of its scenarios.
+	for _, test := range skippedTests(output) {
+		belongsToTest := func(scenario Scenario) bool {
+			return scenario.Test == test || strings.HasPrefix(scenario.Test, test+"/")
+		}
+		if !isListed(belongsToTest) {
+			untested = append(untested, Scenario{Test: test, Name: test, Skip: NoTest})
+		}
+	}
+	return untested
+}
+
+// declaredScenarios parses the lines of output that consist of [contract.Declared] and JSON.
+func declaredScenarios(output string) []Scenario {
+	var scenarios []Scenario
+	for line := range strings.Lines(output) {
+		text, ok := strings.CutPrefix(line, contract.Declared)
+		if !ok {
+			continue
+		}
+		var scenario Scenario
+		if err := json.Unmarshal([]byte(text), &scenario); err == nil {
+			scenarios = append(scenarios, scenario)
+		}
+	}
+	return scenarios
+}
+
+// skippedTests returns the test names from lines such as "--- SKIP: TestBackup2B (0.00s)".
+func skippedTests(output string) []string {
+	var tests []string
 	for line := range strings.Lines(output) {
 		if rest, ok := strings.CutPrefix(line, "--- SKIP: "); ok {
 			name, _, _ := strings.Cut(rest, " ")
-			skipped = append(skipped, name)
-		}
-		var sc Scenario
-		rest, ok := strings.CutPrefix(line, contract.Declared)
-		if !ok || json.Unmarshal([]byte(rest), &sc) != nil {
-			continue
-		}
-		same := func(o Scenario) bool { return o.Suite == sc.Suite && o.Name == sc.Name }
-		if !slices.ContainsFunc(tested, same) && !slices.ContainsFunc(missing, same) {
-			sc.Test, sc.Skip = sc.Name, NoTest
-			missing = append(missing, sc)
+			tests = append(tests, name)
 		}
 	}
-	for _, test := range skipped {
-		if !slices.ContainsFunc(slices.Concat(tested, missing), func(sc Scenario) bool {
-			return strings.HasPrefix(sc.Test+"/", test+"/")
-		}) {
-			missing = append(missing, Scenario{Test: test, Name: test, Skip: NoTest})
-		}
-	}
-	return missing
-}
-
-// Lacking reports whether a scenario is skipped although it needs no more than an assignment asks
-// for.
-func Lacking(sc Scenario) bool {
-	return sc.Skip == NoTest || sc.Cause == contract.NoStalls || sc.Ability == WireFormat
+	return tests
 }

@@ -13,50 +13,67 @@ import (
 	"6.824/main/internal/procgroup"
 )
 
-// ErrDisturbed means that a test without seeds has failed after one of its processes was ended from
-// outside. If that happens again in the next run, the code probably does it itself.
+// ErrDisturbed means that a test failed after one of its processes was killed by something other
+// than the test. If the next run ends the same way, the code under test probably kills itself.
 var ErrDisturbed = errors.New("a process of the tests was ended from outside")
 
-// signalled matches the lines by which mrtest and the Go runtime report that.
-var signalled = regexp.MustCompile(`a process may have been ended from outside|^SIGQUIT: `)
+// killedPattern matches the lines with which the MapReduce tests and the Go runtime report that a
+// process was killed.
+var killedPattern = regexp.MustCompile(`a process may have been ended from outside|^SIGQUIT: `)
 
-// Verbose runs one ordinary test, without seeds, and calls each with every line that it prints. It
-// returns an error if the test fails. Whatever the test has started ends with it.
-func (b Binary) Verbose(ctx context.Context, test string, each func(line string)) error {
+// Verbose runs one ordinary Go test with -test.v, and calls onLine with each line of its output. It
+// returns an error if the test fails. Any processes that the test leaves behind are killed.
+func (b Binary) Verbose(ctx context.Context, test string, onLine func(line string)) error {
 	args := append([]string{"-test.v", "-test.run", "^" + test + "$"}, b.Flags...)
-	cmd := b.command(ctx, args...)
-	cmd.Cancel = func() error { return procgroup.Stop(cmd.Process) }
-	cmd.WaitDelay = stopTimeout
-	procgroup.Detach(cmd)
-	text, printed := io.Pipe()
-	cmd.Stdout, cmd.Stderr = printed, printed
+	cmd := b.newGroupCommand(ctx, args...)
+	outputReader, outputWriter := io.Pipe()
+	cmd.Stdout = outputWriter
+	cmd.Stderr = outputWriter
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	defer interrupt.OnExit(func() { procgroup.Kill(cmd.Process) })()
-	ended := make(chan error, 1)
+	unregister := interrupt.OnExit(func() { procgroup.Kill(cmd.Process) })
+	defer unregister()
+
+	exited := make(chan error, 1)
 	go func() {
 		err := cmd.Wait()
 		procgroup.Kill(cmd.Process)
-		printed.Close()
-		ended <- err
+		outputWriter.Close()
+		exited <- err
 	}()
-	lines := bufio.NewReaderSize(text, 64<<10)
-	sawSignal := false
-	for {
-		line, cut, err := lines.ReadLine()
-		if err != nil {
-			break
-		}
-		sawSignal = sawSignal || signalled.Match(line)
-		each(string(line))
-		for cut && err == nil { // nobody reads such a line to its end
-			_, cut, err = lines.ReadLine()
-		}
+
+	sawKill := false
+	forEachLine(outputReader, func(line string) {
+		sawKill = sawKill || killedPattern.MatchString(line)
+		onLine(line)
+	})
+
+	err := <-exited
+	if err == nil || ctx.Err() != nil {
+		return err
 	}
-	err := <-ended
-	if err != nil && ctx.Err() == nil && (sawSignal || killed.FromOutside(err, "")) {
+	if sawKill || killed.FromOutside(err, "") {
 		return fmt.Errorf("%w: %w", ErrDisturbed, err)
 	}
 	return err
+}
+
+// forEachLine calls onLine with each line of r. Unlike [bufio.Scanner], it truncates an overlong
+// line and continues.
+func forEachLine(r io.Reader, onLine func(line string)) {
+	const maxLineBytes = 64 << 10
+
+	reader := bufio.NewReaderSize(r, maxLineBytes)
+	atLineStart := true
+	for {
+		chunk, isPrefix, err := reader.ReadLine()
+		if err != nil {
+			return
+		}
+		if atLineStart {
+			onLine(string(chunk))
+		}
+		atLineStart = !isPrefix
+	}
 }

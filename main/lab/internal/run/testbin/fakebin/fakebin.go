@@ -1,227 +1,112 @@
-// Package fakebin provides fake test binaries for the tests of what runs them. They follow the
-// same contract as those built on labrpc/labtest. A test binary becomes a fake if its TestMain
-// calls [Main].
+// Package fakebin provides fake test binaries, for testing the code that runs real ones. A fake
+// accepts the flags of a binary built on labrpc/labtest, but its results are scripted by a [Plan].
+//
+// The fake is the executable of the calling test, started a second time. For that to work, the
+// test's TestMain must call [Main].
 package fakebin
 
 import (
-	"cmp"
 	"encoding/json"
-	"flag"
-	"fmt"
 	"os"
-	"regexp"
-	"runtime"
-	"slices"
 	"syscall"
 	"testing"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/tier"
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// Plan is what the fake does.
+// A Plan scripts the behavior of a fake. By default, every seed passes. All maps are keyed by the
+// name of a test.
 type Plan struct {
 	Scenarios []testbin.Scenario
-	Fail      map[string][]int64 // per test: the seeds that fail
-	Check     string             // the check that fails then; election safety if empty
-	Class     contract.Class     // … and its class
-	Crash     map[string][]int64 // the seeds in which the process dies before it says anything
-	Hang      map[string][]int64 // the seeds that do not end
-	Void      map[string][]int64 // the seeds that do what the simulator does not model
-	Long      map[string]int64   // the seed of a test's long tier; the quick tier has seed 1
-	Bulky     []string           // the tests that have no quick tier
-	Spin      bool               // it never gets as far as reading its flags
-	Mute      bool               // no results at all
-	Exit      int                // the process ends with this status instead of 0
-	// per test: how often "election" has to happen overall; it happens once per seed
-	Vacuous map[string]int64
-	Took    time.Duration // each seed takes this long
-	// a file that gets a line per process: its -test.run, first seed, seeds
+
+	Fail  map[string][]int64 // seeds that fail
+	Check string             // check that these seeds violate; by default "election safety"
+	Class contract.Class     // class of their failures; by default [contract.Violation]
+
+	Crash  map[string][]int64 // seeds in which the process panics without reporting a result
+	Hang   map[string][]int64 // seeds that block for a minute
+	Void   map[string][]int64 // seeds that report behavior which the simulator cannot model
+	Deaths []Death            // signals that the process sends to itself
+
+	Long    map[string]int64 // seed for the long tier; the quick tier uses seed 1
+	Bulky   []string         // tests that run no seed in the quick tier
+	Vacuous map[string]int64 // number of elections that a test requires; each seed has one
+
+	Spin bool          // whether the process loops forever before it parses its flags
+	Mute bool          // whether the process reports no results at all
+	Exit int           // exit status if no seed fails
+	Took time.Duration // wall time of each seed
+
+	// Starts is a file to which each process appends its -test.run, first seed and seed count.
 	Starts string
-	Deaths []Death
 }
 
-// A Death is a signal that ends the first few processes that reach a seed.
+// A Death makes the first few processes that reach a certain point kill themselves with a signal.
 type Death struct {
-	Seed   int64 // or one of the constants below
+	Seed   int64 // seed at which to die, or [WhileListing] or [AtExit]
 	Signal syscall.Signal
-	Times  int
+	Times  int // number of processes that die
 }
 
-// The other moments of a [Death].
+// Special values of [Death.Seed].
 const (
-	WhileListing = -1 // after the first scenario
-	AtExit       = -2 // after the last result
+	WhileListing = -1 // Die after listing the first scenario.
+	AtExit       = -2 // Die after reporting the last result.
 )
 
-// mayDie ends the process if the plan says so. Folders in the binary's directory count the deaths.
-func (p Plan) mayDie(seed int64) {
-	for _, d := range p.Deaths {
-		for n := range d.Times {
-			if d.Seed == seed && os.Mkdir(fmt.Sprint("death ", seed, n), 0o755) == nil {
-				self, _ := os.FindProcess(os.Getpid()) // finding our own process can't fail
-				_ = self.Signal(d.Signal)
-				time.Sleep(time.Minute)
-			}
-		}
-	}
-}
+// A fake reads its plan as JSON from the environment, or from a file next to its executable.
+const (
+	planVariable = "LAB_FAKE_PLAN"
+	planSuffix   = ".plan"
+)
 
-const env = "LAB_FAKE_PLAN"
-
-// Binary is the running test binary as a fake that follows the plan.
-func Binary(t *testing.T, p Plan) testbin.Binary {
+// Binary returns a fake that follows plan.
+func Binary(t *testing.T, plan Plan) testbin.Binary {
 	t.Helper()
-	text, err := json.Marshal(p)
+	data, err := json.Marshal(plan)
 	if err != nil {
 		t.Fatal(err)
 	}
-	self, err := os.Executable()
+	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Setenv(env, string(text))
-	return testbin.Binary{Path: self, Dir: t.TempDir(), Scratch: t.TempDir(),
-		Package: "example.com/fake"}
+	t.Setenv(planVariable, string(data))
+	return testbin.Binary{
+		Path:    executable,
+		Dir:     t.TempDir(),
+		Scratch: t.TempDir(),
+		Package: "example.com/fake",
+	}
 }
 
-// Link makes the file out a fake that follows a plan of its own.
-func Link(b testbin.Binary, out string, p Plan) error {
-	text, err := json.Marshal(p)
+// Link creates a second fake at path, as a symbolic link to fake that follows a different plan.
+func Link(fake testbin.Binary, path string, plan Plan) error {
+	data, err := json.Marshal(plan)
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(out+".plan", text, 0o644); err != nil {
+	if err := os.WriteFile(path+planSuffix, data, 0o644); err != nil {
 		return err
 	}
-	return os.Symlink(b.Path, out)
+	return os.Symlink(fake.Path, path)
 }
 
-// Main is for TestMain: it runs the tests. In a process started by [Binary], it plays the plan.
+// Main implements TestMain. It runs the package's tests, unless this process was started as a fake.
 func Main(m *testing.M) {
-	text := os.Getenv(env)
-	if text == "" {
+	data := []byte(os.Getenv(planVariable))
+	if len(data) == 0 {
 		os.Exit(m.Run())
 	}
-	if own, err := os.ReadFile(os.Args[0] + ".plan"); err == nil {
-		text = string(own)
+	if linkedPlan, err := os.ReadFile(os.Args[0] + planSuffix); err == nil {
+		data = linkedPlan
 	}
-	var p Plan
-	if err := json.Unmarshal([]byte(text), &p); err != nil {
+
+	var plan Plan
+	if err := json.Unmarshal(data, &plan); err != nil {
 		panic(err)
 	}
-	os.Exit(p.act())
-}
-
-// A process that spins stays on the main thread, as an init that spins does. A signal goes to that
-// thread, and its traceback lacks the stack of a goroutine that runs on another.
-func init() {
-	if os.Getenv(env) != "" {
-		runtime.LockOSThread()
-	}
-}
-
-func (p Plan) act() int {
-	// The loop must not yield: a signal that interrupts the scheduler's reading of the clock gives
-	// a traceback without this function.
-	for turns := 0; p.Spin; {
-		turns++
-	}
-	flags := flag.NewFlagSet("fake", flag.ContinueOnError)
-	run := flags.String("test.run", "", "")
-	seed := flags.Int64("lab.seed", 1, "")
-	seeds := flags.Int("lab.seeds", 1, "")
-	results := flags.String("lab.results", "", "")
-	flags.String("lab.again", "", "")
-	flags.String("lab.unwritten", "", "")
-	list := flags.Bool("lab.list", false, "")
-	if err := flags.Parse(os.Args[1:]); err != nil {
-		return 2
-	}
-	chosen := regexp.MustCompile(*run)
-	if *list {
-		for _, sc := range p.Scenarios {
-			if chosen.MatchString(sc.Test) {
-				line, _ := json.Marshal(sc)
-				fmt.Println(string(line))
-				p.mayDie(WhileListing)
-			}
-		}
-		return 0
-	}
-	note(p.Starts, fmt.Sprintln(*run, *seed, *seeds))
-	status := p.Exit
-	for _, sc := range p.Scenarios {
-		if !chosen.MatchString(sc.Test) {
-			continue
-		}
-		if os.Getenv(tier.Variable) == "quick" && slices.Contains(p.Bulky, sc.Test) {
-			continue
-		}
-		first := *seed
-		if os.Getenv(tier.Variable) == "long" {
-			first = cmp.Or(p.Long[sc.Test], first)
-		}
-		for s := first; s < first+int64(*seeds); s++ {
-			if !p.one(sc, s, *results) {
-				status = 1
-			}
-		}
-	}
-	p.mayDie(AtExit)
-	return status
-}
-
-func (p Plan) one(sc testbin.Scenario, seed int64, results string) bool {
-	time.Sleep(p.Took)
-	p.mayDie(seed)
-	if slices.Contains(p.Crash[sc.Test], seed) {
-		fmt.Println("panic: the fake was told to crash")
-		os.Exit(2)
-	}
-	if slices.Contains(p.Hang[sc.Test], seed) {
-		time.Sleep(time.Minute)
-	}
-	if p.Mute {
-		return true
-	}
-	r := testbin.Result{
-		Suite: sc.Suite, Scenario: sc.Name, Seed: seed,
-		OK:        !slices.Contains(p.Fail[sc.Test], seed),
-		VirtualNS: int64(10 * time.Second), WallNS: int64(time.Millisecond),
-		Faults: map[string]int64{"cut": 2},
-		Counters: map[string]int64{"sent": 5, "dropped": 1, "reply-dropped": 2, "replied": 3,
-			"election": 1},
-	}
-	if slices.Contains(p.Void[sc.Test], seed) {
-		r.OK, r.Unmodelled = false, "this is not simulated"
-	}
-	if n, ok := p.Vacuous[sc.Test]; ok {
-		r.Overall = map[string]int64{"election": n}
-	}
-	if !r.OK {
-		r.Check = cmp.Or(p.Check, "election safety")
-		r.Class = cmp.Or(p.Class, contract.Violation)
-		r.Failure = fmt.Sprintf("%s seed=%d failed\n  check   %s", sc.Name, seed, r.Check)
-	}
-	line, _ := json.Marshal(r)
-	note(results, string(line)+"\n")
-	return r.OK
-}
-
-// note appends text to the file, if there is one.
-func note(file, text string) {
-	if file == "" {
-		return
-	}
-	f, err := os.OpenFile(file, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
-	if err != nil {
-		panic(err)
-	}
-	defer f.Close()
-	if _, err := f.WriteString(text); err != nil {
-		panic(err)
-	}
+	os.Exit(plan.execute())
 }

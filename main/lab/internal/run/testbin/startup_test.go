@@ -14,7 +14,8 @@ func TestLoopBeforeTheTestsIsCutOffAndNamed(t *testing.T) {
 	if !testbin.MeasuresCPU {
 		t.Skip("here the limit is minutes of wall time")
 	}
-	const named = `within 200ms of processor time: it is stuck in fakebin.Plan.act \(\S+\.go:\d+\)`
+	const named = `within 200ms of processor time: ` +
+		`it is stuck in fakebin.Plan.execute \(\S+\.go:\d+\)`
 	b := fakebin.Binary(t, fakebin.Plan{Spin: true})
 	b.Flags = []string{"-lab.patience=200ms"}
 	// While a signal for preemption is pending, SIGQUIT goes to another thread, whose traceback

@@ -1,0 +1,191 @@
+package lastrun
+
+import (
+	"slices"
+
+	"6.824/main/lab/internal/run/runner"
+)
+
+// A history holds the unresolved failures of one suite on one body of code, by test name.
+type history map[string]testHistory
+
+// A testHistory holds the unresolved failures of one test. Its maps are keyed by check name.
+type testHistory struct {
+	// FailedSeeds holds a seed for each check that was violated and is not known to be fixed.
+	FailedSeeds map[string]int64 `json:"broken"`
+	// Stats holds further details on each of these violations.
+	Stats map[string]Sighting `json:"seen"`
+
+	// The last complete run covered the seeds from FirstSeed up to, but not including, EndSeed.
+	FirstSeed int64 `json:"from"`
+	EndSeed   int64 `json:"to"`
+}
+
+// Sighting records how often and where one scenario has violated one check.
+type Sighting struct {
+	// Seed is a seed that violated the check. It is stored in [testHistory.FailedSeeds].
+	Seed int64 `json:"-"`
+	// Failed is the number of seeds that violated the check.
+	Failed int `json:"failed"`
+	// Of is the number of seeds that ran, or 0 in a record from an earlier release.
+	Of int `json:"of"`
+	// Late is the seed of the latest [Relapse], or 0.
+	Late int64 `json:"late"`
+	// Case is the file with the minimized failure, or "".
+	Case string `json:"case"`
+	// Masked is true if a run has already noted that another failure now hides this one.
+	Masked bool `json:"masked"`
+}
+
+// loadHistory reads the history at path. A missing or damaged file counts as an empty history.
+func loadHistory(path string) history {
+	var h history
+	if err := readJSON(path, &h); err != nil || h == nil {
+		return history{}
+	}
+	for test, past := range h {
+		if past.Stats == nil { // Earlier releases did not write this field.
+			past.Stats = map[string]Sighting{}
+			h[test] = past
+		}
+	}
+	return h
+}
+
+// updateHistories calls update with the history and the tallies of each suite, and saves the
+// result. The cache is optional, so errors are ignored.
+func updateHistories(tallies []*runner.Tally, update func(history, []*runner.Tally)) {
+	var paths []string
+	talliesByPath := map[string][]*runner.Tally{}
+	for _, tally := range tallies {
+		// Runs with -race have a separate history, since only they can show that a race is gone.
+		path, err := cachePath(tally.Job, tally.Job.Binary.OfRaceRun())
+		if err != nil {
+			continue
+		}
+		paths = appendUnique(paths, path)
+		talliesByPath[path] = append(talliesByPath[path], tally)
+	}
+
+	for _, path := range paths {
+		h := loadHistory(path)
+		update(h, talliesByPath[path])
+		_ = writeJSON(path, h)
+	}
+}
+
+// HasRaced reports whether an ordinary scenario has an unresolved data race. If so, all its seeds
+// need the race detector to show that the race is gone.
+func HasRaced(job runner.Job) bool {
+	const withRaceDetector = true
+	path, err := cachePath(job, withRaceDetector)
+	if err != nil || job.Scenario.Races {
+		return false
+	}
+	race := runner.Failure{Class: runner.Race}
+	past := loadHistory(path)[job.Scenario.Test]
+	return past.hasViolated(race.Rule())
+}
+
+// NoteCases adds the case files of failures that were minimized after [Compare] to the history.
+func NoteCases(tallies []*runner.Tally) {
+	if !runner.AnyFailed(tallies) {
+		return
+	}
+	updateHistories(tallies, func(h history, tallies []*runner.Tally) {
+		for _, tally := range tallies {
+			for _, failure := range tally.Failures() {
+				if failure.Shrunk != nil {
+					h[tally.Job.Scenario.Test].addCaseFile(failure)
+				}
+			}
+		}
+	})
+}
+
+// addCaseFile attaches the case file of a minimized failure to the record of its check. Minimizing
+// can change which check fails first, and the original record is then found by its seed.
+func (t testHistory) addCaseFile(failure *runner.Failure) {
+	checkChanged := t.FailedSeeds[failure.Rule()] != failure.Seed
+	for check, stats := range t.Stats {
+		isOriginalCheck := checkChanged && t.FailedSeeds[check] == failure.Seed
+		if check == failure.Rule() || isOriginalCheck {
+			stats.Case = failure.Shrunk.File
+			t.Stats[check] = stats
+		}
+	}
+}
+
+// hasViolated reports whether the test has an unresolved violation of check.
+func (t testHistory) hasViolated(check string) bool {
+	_, ok := t.FailedSeeds[check]
+	return ok
+}
+
+// countViolatingTests returns the number of tests with an unresolved violation of check.
+func (h history) countViolatingTests(check string) int {
+	count := 0
+	for _, past := range h {
+		if past.hasViolated(check) {
+			count++
+		}
+	}
+	return count
+}
+
+// forget removes the violations of check from all tests.
+func (h history) forget(check string) {
+	for _, past := range h {
+		delete(past.FailedSeeds, check)
+	}
+}
+
+// record adds the failures in tally to the history.
+func (h history) record(tally *runner.Tally) {
+	job := tally.Job
+	past := h[job.Scenario.Test]
+	if past.FailedSeeds == nil {
+		past.FailedSeeds = map[string]int64{}
+	}
+
+	// Go backward, so that the first failure of each check is the one that remains.
+	failureCounts := map[string]int{}
+	for _, failure := range slices.Backward(tally.Failures()) {
+		if !dependsOnMachine(failure) {
+			past.FailedSeeds[failure.Rule()] = failure.Seed
+			failureCounts[failure.Rule()] += 1 + failure.Alike
+		}
+	}
+
+	// Rebuild the map, which drops the details of resolved violations.
+	stats := map[string]Sighting{}
+	for check := range past.FailedSeeds {
+		stats[check] = past.Stats[check].afterRun(failureCounts[check], tally.Done)
+	}
+	past.Stats = stats
+
+	if coversSeed(tally, job.First) {
+		past.FirstSeed = job.First
+		past.EndSeed = job.First + int64(job.Seeds)
+	}
+	h[job.Scenario.Test] = past
+}
+
+// afterRun returns the record after a run in which failed of total seeds violated the check. A
+// smaller run does not replace the counts: repeating one failed seed says nothing about the rate.
+func (s Sighting) afterRun(failed, total int) Sighting {
+	if failed == 0 {
+		return s
+	}
+	s.Masked = false
+	if total >= s.Of {
+		s.Failed = failed
+		s.Of = total
+	}
+	return s
+}
+
+// dependsOnMachine reports whether failure may come and go while the code stays the same.
+func dependsOnMachine(failure *runner.Failure) bool {
+	return failure.OverBudget() || failure.Undecided() || failure.Class == runner.Late
+}

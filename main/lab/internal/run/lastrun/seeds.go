@@ -1,0 +1,58 @@
+package lastrun
+
+import "6.824/main/lab/internal/run/runner"
+
+// A seedRecord tells the next [Search] where to begin, for one scenario on one body of code.
+type seedRecord struct {
+	Failed int64 `json:"failed,omitempty"` // a seed that failed when it last ran, or 0
+	Next   int64 `json:"next,omitempty"`   // the first seed that no search has tried
+}
+
+// Note records a failed seed of each tally, and forgets a recorded seed that has now passed.
+func Note(tallies []*runner.Tally) error {
+	for _, tally := range tallies {
+		record := loadSeedRecord(tally.Job)
+		if tally.First != nil {
+			record.Failed = tally.First.Seed
+		} else if coversSeed(tally, record.Failed) {
+			record.Failed = 0
+		}
+		if err := saveSeedRecord(tally.Job, record); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// coversSeed reports whether tally certainly includes seed, and has tested something.
+func coversSeed(tally *runner.Tally, seed int64) bool {
+	job := tally.Job
+	ranWholeRange := !tally.Searched && tally.Done >= job.Seeds
+	isInRange := seed >= job.First && seed-job.First < int64(job.Seeds)
+	return ranWholeRange && isInRange && tally.Untried < tally.Done
+}
+
+// loadSeedRecord returns the record for job. A missing or damaged record counts as empty.
+func loadSeedRecord(job runner.Job) seedRecord {
+	path, err := cachePath(job, job.Scenario.Test)
+	if err != nil {
+		return seedRecord{}
+	}
+	var record seedRecord
+	if err := readJSON(path, &record); err != nil {
+		return seedRecord{}
+	}
+	return record
+}
+
+// saveSeedRecord stores the record for job, unless it is unchanged.
+func saveSeedRecord(job runner.Job, record seedRecord) error {
+	if record == loadSeedRecord(job) {
+		return nil
+	}
+	path, err := cachePath(job, job.Scenario.Test)
+	if err != nil {
+		return err
+	}
+	return writeJSON(path, record)
+}

@@ -1,0 +1,68 @@
+package runner
+
+import (
+	"cmp"
+	"slices"
+
+	"6.824/main/lab/internal/run/testbin"
+)
+
+// A Job is a range of consecutive seeds to run for one scenario.
+type Job struct {
+	Binary   testbin.Binary
+	Scenario testbin.Scenario
+	First    int64  // first seed
+	Seeds    int    // number of seeds
+	Before   []Part // results of an earlier run, whose seeds do not run again
+}
+
+// Part is the result of one batch of a job. It covers Done consecutive seeds, beginning with From.
+type Part struct {
+	From int64 `json:"from"`
+	Sums
+}
+
+// Left returns the number of seeds that still have to run.
+func (j Job) Left() int { return countSeeds(j.remainingRanges()) }
+
+// remainingRanges returns the gaps between the ranges in [Job.Before], in ascending order.
+func (j Job) remainingRanges() []seedRange {
+	finished := slices.Clone(j.Before)
+	slices.SortFunc(finished, func(a, b Part) int { return cmp.Compare(a.From, b.From) })
+
+	var gaps []seedRange
+	next := j.First
+	for _, result := range finished {
+		if result.From > next {
+			gaps = append(gaps, seedRange{first: next, count: int(result.From - next)})
+		}
+		next = result.From + int64(result.Done)
+	}
+	if count := j.Seeds - int(next-j.First); count > 0 {
+		gaps = append(gaps, seedRange{first: next, count: count})
+	}
+	return gaps
+}
+
+// A seedRange is a range of consecutive seeds. It is empty unless count is positive.
+type seedRange struct {
+	first int64
+	count int
+}
+
+// end returns the first seed after the range.
+func (r seedRange) end() int64 { return r.first + int64(r.count) }
+
+// skip returns the range without its first n seeds.
+func (r seedRange) skip(n int) seedRange {
+	return seedRange{first: r.first + int64(n), count: r.count - n}
+}
+
+// countSeeds returns the total number of seeds in ranges.
+func countSeeds(ranges []seedRange) int {
+	total := 0
+	for _, r := range ranges {
+		total += r.count
+	}
+	return total
+}

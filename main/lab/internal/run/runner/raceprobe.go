@@ -1,0 +1,52 @@
+package runner
+
+// The race detector makes a seed several times slower, yet an ordinary scenario hides nearly all
+// data races from it. With [Options.SpareDetector], only the first seed of such a job runs with
+// the detector. That seed is called the race probe.
+//
+// If the probe passes, the other seeds use a second build without the detector. If it fails, they
+// keep the detector, so that all failures of a job come from the same build.
+
+// secondBuildCost is the number of seeds up to which a second build costs more than it saves.
+const secondBuildCost = 20
+
+// planRaceProbes chooses the jobs that begin with a race probe. It runs before the workers start.
+func (s *scheduler) planRaceProbes() {
+	var eligible []*jobState
+	fasterSeeds := 0
+	for _, state := range s.jobs {
+		job := state.tally.Job
+		canDropDetector := job.Binary.WithoutRace != nil && !job.Scenario.Races
+		if canDropDetector && job.Seeds > 1 && state.startedSeeds == 0 {
+			eligible = append(eligible, state)
+			fasterSeeds += job.Seeds - 1
+		}
+	}
+	if fasterSeeds <= secondBuildCost {
+		return
+	}
+	for _, state := range eligible {
+		state.awaitsRaceProbe = true
+	}
+}
+
+// finishRaceProbe chooses the binary for the remaining seeds of a job, and lets them start. No
+// batch of the job is running at this point.
+func (s *scheduler) finishRaceProbe(state *jobState) {
+	s.mu.Lock()
+	binary := state.tally.Job.Binary
+	passed := state.tally.Failed == 0 && !state.tally.Stopped
+	s.mu.Unlock()
+
+	// Building is slow, so the lock is not held. If the build fails, the job keeps the detector.
+	if passed {
+		if faster, err := binary.WithoutDetector(); err == nil {
+			binary = faster
+		}
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	state.tally.Job.Binary = binary
+	state.awaitsRaceProbe = false
+}

@@ -1,0 +1,87 @@
+package runner
+
+import "time"
+
+// This file implements the [Options] that stop jobs before their last seed. While workers are
+// running, all its methods require scheduler.mu.
+
+// stopAll stops every job.
+func (s *scheduler) stopAll() {
+	for _, state := range s.jobs {
+		state.stop()
+	}
+}
+
+// hasFailedEnough reports whether a job should stop because of its own failures.
+func (s *scheduler) hasFailedEnough(tally *Tally) bool {
+	if tally.Late {
+		return true
+	}
+	if s.options.MaxFailures <= 0 {
+		return false
+	}
+	// One hanging seed is enough, since the other seeds would probably hang too.
+	hangs := tally.First != nil && tally.First.Hangs()
+	return hangs || tally.Counted() >= s.options.MaxFailures
+}
+
+// isOverHangBudget reports whether the binary of job has used up [Options.MaxHung].
+func (s *scheduler) isOverHangBudget(job Job) bool {
+	budget := s.options.MaxHung
+	return budget > 0 && s.hangTime[job.Binary.Path] >= budget
+}
+
+// chargeHangTime counts cpu toward [Options.MaxHung] for the binary of job. If that exhausts the
+// budget, it stops all jobs of the binary.
+func (s *scheduler) chargeHangTime(job Job, cpu time.Duration) {
+	s.hangTime[job.Binary.Path] += cpu
+	for _, state := range s.jobs {
+		if s.isOverHangBudget(state.tally.Job) {
+			state.stop()
+		}
+	}
+}
+
+// stopIfOverFailureBudget enforces [Options.Enough] for the binary of job.
+func (s *scheduler) stopIfOverFailureBudget(job Job) {
+	budget := s.options.Enough
+	if budget <= 0 {
+		return
+	}
+	var sameBinary []*jobState
+	var cpu time.Duration
+	failures := 0
+	for _, state := range s.jobs {
+		if state.tally.Job.Binary.Path == job.Binary.Path {
+			sameBinary = append(sameBinary, state)
+			cpu += state.tally.CPU
+			failures += state.tally.Failed
+		}
+	}
+	if failures == 0 || cpu < budget {
+		return
+	}
+
+	for _, state := range sameBinary {
+		tally := state.tally
+		if tally.Done > 0 && !tally.ranAllSeeds() && !tally.Stopped {
+			tally.Overtime = true
+			state.stop()
+		}
+	}
+}
+
+// markAbortedJobs sets [Tally.Cut] at the end of a run, for the jobs that were stopped because of
+// other jobs' failures.
+func (s *scheduler) markAbortedJobs(tallies []*Tally) {
+	failedFast := s.options.FailFast && AnyFailed(tallies)
+	for _, tally := range tallies {
+		binaryHangs := s.isOverHangBudget(tally.Job)
+		if binaryHangs { // Hanging is the more specific reason.
+			tally.Overtime = false
+		}
+		if failedFast || binaryHangs || tally.Overtime {
+			tally.Cut = tally.Failed == 0 && !tally.ranAllSeeds()
+		}
+	}
+}

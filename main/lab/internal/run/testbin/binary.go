@@ -1,0 +1,132 @@
+package testbin
+
+import (
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/shell"
+	"6.824/main/lab/internal/build/instrument"
+)
+
+// A Binary is a compiled test binary, together with the settings for running it. Methods that
+// change a setting return a modified copy.
+type Binary struct {
+	Path    string   // path of the executable
+	Dir     string   // working directory, which is the package's directory as with "go test"
+	Package string   // import path of the package
+	Race    bool     // whether the binary was built with -race
+	Scratch string   // directory for temporary files
+	Flags   []string // additional flags for every run
+	Env     []string // additional environment variables
+	Cores   int      // GOMAXPROCS of each process; 0 means 1
+
+	// Traces is the directory for the traces and case files of failures. The value "" selects
+	// labtest's default, and os.DevNull turns them off.
+	Traces string
+	// Again is the command that reproduces a failure, with the placeholders {scenario} and {seed}.
+	// If it is "", reports show a "go test" command.
+	Again string
+
+	// The next fields record how the binary was built, so that a [Case] can build it again.
+	Code   string // directory of the code under test, if that is outside this module
+	Module string // directory of the user's module
+	Own    bool   // whether the tests are those in the student's repository (flag -own)
+	Stalls bool   // whether the flag -stalls was given, which lets goroutines stall
+	Year   int    // value of the flag -year
+	Graded bool   // whether the code is a submission that "lab grade" has built from a copy
+
+	// Without lists the features, such as snapshots, that runs are told not to use.
+	Without []contract.Part
+	// Written lists the disabled features that the code implements. Only these change the runs.
+	Written []contract.Part
+	// Added describes extra faults for every run, in the syntax of the flag -inject.
+	Added string
+	// Number is the lab's number in the student's year. See [contract.NumberVariable].
+	Number string
+
+	// Memory, if positive, is the number of bytes that a process may allocate where
+	// [LimitsMemory] is true. It also turns on a limit for file sizes. It is ignored with the race
+	// detector, which needs too much memory.
+	Memory int64
+	// Contained runs each process in a sandbox. See [CanContain].
+	Contained bool
+
+	// Blocks lists the instrumented blocks of the user's code. [contract.Result.Ran] refers to it.
+	Blocks []instrument.Block
+	// Sharing, if not zero, warns of global variables that the code's servers share in the
+	// simulator, but not in the course's tests.
+	Sharing contract.Message
+
+	// WithoutRace, if not nil, builds the same tests without -race and returns their path.
+	WithoutRace func() (string, error)
+	// noRacePath, if not "", is executed instead of Path. Path still identifies the tests.
+	noRacePath string
+}
+
+// OfRaceRun reports whether the binary was requested with -race, even if
+// [Binary.WithoutDetector] has since removed the detector.
+func (b Binary) OfRaceRun() bool { return b.Race || b.noRacePath != "" }
+
+// WithoutDetector returns a copy that runs the build from [Binary.WithoutRace].
+func (b Binary) WithoutDetector() (Binary, error) {
+	path, err := b.WithoutRace()
+	b.noRacePath = path
+	b.Race = false
+	b.WithoutRace = nil
+
+	const flag = " -race"
+	if i := strings.LastIndex(b.Again, flag); i >= 0 {
+		b.Again = b.Again[:i] + b.Again[i+len(flag):]
+	}
+	return b, err
+}
+
+// withFlag returns a copy that passes one more flag to every run.
+func (b Binary) withFlag(flag string) Binary {
+	b.Flags = append(slices.Clone(b.Flags), flag)
+	return b
+}
+
+// Tracing returns a copy that writes a trace of every run to dir.
+func (b Binary) Tracing(dir string) Binary { return b.withFlag("-lab.trace=" + dir) }
+
+// Adding returns a copy that injects extra faults into every run.
+func (b Binary) Adding(faults fault.Added) Binary {
+	b.Added = faults.String()
+	if b.Added == "" {
+		return b
+	}
+	if b.Again != "" {
+		b.Again += " -inject " + shell.Quote(b.Added)
+	}
+	return b.withFlag("-lab.inject=" + b.Added)
+}
+
+// InYear returns the name of a scenario in the student's year: TestBackup2B may be TestBackup3B.
+func (b Binary) InYear(name string) string {
+	return contract.Renumbered(name, b.Number)
+}
+
+// Command returns a shell command that runs one seed of test from anywhere in the module.
+func (b Binary) Command(test string, seed int64) string {
+	seedText := strconv.FormatInt(seed, 10)
+	if b.Again != "" {
+		scenario := shell.Quote(b.InYear(path.Base(test)))
+		placeholders := strings.NewReplacer("{scenario}", scenario, "{seed}", seedText)
+		return placeholders.Replace(b.Again)
+	}
+
+	goTest := "go test"
+	if b.Race {
+		goTest += " -race"
+	}
+	args := []string{b.Package, "-run", RunPattern(test), "-lab.seed=" + seedText}
+	if b.Added != "" {
+		args = append(args, "-lab.inject="+b.Added)
+	}
+	return goTest + " " + shell.Join(args...)
+}
