@@ -11,49 +11,56 @@ import (
 	"6.824/main/lab/internal/build/patch"
 )
 
-// Bundle is a test binary with many mutants, of which each process chooses one. A process that
-// chooses none runs the reference. To compile and link a mutant takes many times as long as to kill
-// it.
+// A Bundle is a test binary that contains many mutants. An environment variable selects one of them
+// at run time; without it, the binary runs the reference implementation. Bundling saves time,
+// because building a mutant takes much longer than killing it.
 type Bundle struct {
-	Path   string
-	chosen map[string]string // the environment variable that chooses a mutant, by its file
+	Path string
+	// selectors maps [Mutant.File] to the "NAME=value" setting that activates the mutant. Mutants
+	// that [patch.Merge] could not merge have no entry, and must be built separately.
+	selectors map[string]string
 }
 
-// Merge writes an overlay to the directory scratch, with which a test binary contains the mutants,
-// as far as that is possible: see [patch.Merge]. The caller builds it as the bundle's Path. root is
-// the directory that the patches apply to.
-func Merge(root, scratch string, all []*Mutant) (b *Bundle, overlay string, err error) {
-	patches := make([]*patch.Patch, len(all))
-	for i, m := range all {
-		patches[i] = m.Patch
+// Merge writes a file for "go build -overlay" that merges mutants into the module at root. The file
+// goes into the directory scratch. The caller builds the binary, and sets the bundle's Path.
+func Merge(root, scratch string, mutants []*Mutant) (bundle *Bundle, overlay string, err error) {
+	patches := make([]*patch.Patch, len(mutants))
+	for i, mutant := range mutants {
+		patches[i] = mutant.Patch
 	}
-	overlay, merged, err := patch.Merge(root, scratch, patches)
-	b = &Bundle{chosen: map[string]string{}}
-	for i, m := range all {
-		if err == nil && merged[i] {
-			b.chosen[m.File] = fmt.Sprintf("%s=%d", patch.Chosen, i+1)
+	bundle = &Bundle{selectors: map[string]string{}}
+	overlay, isMerged, err := patch.Merge(root, scratch, patches)
+	if err != nil {
+		return bundle, "", err
+	}
+	for i, mutant := range mutants {
+		if isMerged[i] {
+			bundle.selectors[mutant.File] = fmt.Sprintf("%s=%d", patch.Chosen, i+1)
 		}
 	}
-	return b, overlay, err
+	return bundle, overlay, nil
 }
 
-// Bundle builds the mutants in one binary, as far as that is possible: see [patch.Merge]. The
-// binary exists as long as the reference's directory for temporary files.
-func (t *Tester) Bundle(ctx context.Context, all []*Mutant) (*Bundle, error) {
+// Bundle builds as many of mutants as possible into one binary, which is stored in the scratch
+// directory of t.Reference.
+func (t *Tester) Bundle(ctx context.Context, mutants []*Mutant) (*Bundle, error) {
 	scratch, err := os.MkdirTemp(t.Reference.Scratch, "mutants-")
 	if err != nil {
 		return nil, err
 	}
-	b, overlay, err := Merge(t.Suite.Root, scratch, all)
-	if err != nil || len(b.chosen) == 0 {
-		return b, err
+	bundle, overlay, err := Merge(t.Suite.Root, scratch, mutants)
+	if err != nil || len(bundle.selectors) == 0 {
+		return bundle, err
 	}
-	b.Path = filepath.Join(scratch, "mutants.test")
-	var broken *gotool.BuildError
-	if err := t.Build(ctx, overlay, b.Path); errors.As(err, &broken) {
-		return &Bundle{}, nil // built alone, the broken mutant will show
-	} else if err != nil {
+
+	bundle.Path = filepath.Join(scratch, "mutants.test")
+	err = t.Build(ctx, overlay, bundle.Path)
+	if _, isCompileError := errors.AsType[*gotool.BuildError](err); isCompileError {
+		// With an empty bundle, each mutant is built separately, which reveals the broken one.
+		return &Bundle{}, nil
+	}
+	if err != nil {
 		return nil, err
 	}
-	return b, nil
+	return bundle, nil
 }

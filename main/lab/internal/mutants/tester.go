@@ -2,12 +2,10 @@ package mutants
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -20,94 +18,114 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// Verdict is the result for one mutant.
-type Verdict struct {
-	Mutant   *Mutant
-	Killer   string          // the scenario that failed; "" if none did
-	Failure  *runner.Failure // the failure of Killer
-	Seeds    int             // seeds of the killer up to the failure
-	Runs     int             // seeds of all scenarios
-	Expected bool            // the mutant names the killer
-	Took     time.Duration   // build and runs
-	Shrunk   *testbin.Shrunk // the shrunk failure; nil if there is none
-	Unsound  bool            // the reference fails in the shrunk case, too
-	Unsteady bool            // two runs of the shrunk case differ
-	Alarms   []string        // commands of seeds in which the reference fails as well
-	Missing  *tier.Seed      // the seed that go test lacks to kill it; see [Tester.Quick]
-	OnlyLong bool            // go test kills it only in the long tier, as is recorded
-	Err      error           // the patch does not apply, or the mutant does not build
-}
+// DefaultBudget is the value of [Tester.Budget] when "lab mutants" has no flag -seeds.
+const DefaultBudget = 200
 
-// Killed reports whether the suite found the bug: a scenario failed with a seed that the reference
-// passes.
-func (v *Verdict) Killed() bool { return v.Err == nil && v.Killer != "" }
-
-// Tester runs a suite against its mutants.
+// A Tester runs a suite against the mutants that are stored as patch files.
 type Tester struct {
 	Suite     suites.Suite
 	Scenarios []testbin.Scenario
-	Reference testbin.Binary // without a bug
-	// Build builds the suite's test binary with an overlay.
-	Build  func(ctx context.Context, overlay, out string) error
-	Budget int                    // seeds per scenario that a mutant names
-	Others int                    // seeds per other scenario
-	Jobs   int                    // concurrent mutants
-	Shrink *testbin.ShrinkOptions // nil does not shrink failures
-	Done   func(*Verdict)         // if not nil, called for each verdict, one call at a time
-	Built  *Bundle                // mutants in it need no build; may be nil
-	// Quick has the scenarios of all the package's tests. If it is not nil, Test also checks
-	// that go test kills each mutant: in the quick tier, or else as [tier.SeedsFile] records.
-	Quick []testbin.Scenario
+	Reference testbin.Binary // test binary of the unmutated code
 
-	passed     sync.Map // whether the reference passes, by scenario and seed
-	passedTier sync.Map // each tierOf that the reference passes
+	// Build builds the suite's test binary at the path out, with a file for "go build -overlay".
+	Build func(ctx context.Context, overlay, out string) error
+	// Built, if not nil, holds mutants that need no separate build.
+	Built *Bundle
+
+	Budget int // seeds for each scenario in [Mutant.KilledBy]
+	Others int // seeds for each other scenario
+	Jobs   int // number of mutants that are tested concurrently
+
+	// Shrink, if not nil, turns on the minimization of each failure.
+	Shrink *testbin.ShrinkOptions
+	// Quick lists the scenarios of all tests in the suite's package. If it is not nil, the
+	// tester also checks that the few seeds of a plain "go test" kill each mutant.
+	Quick []testbin.Scenario
+	// Done, if not nil, is called with each verdict. Calls do not overlap.
+	Done func(*Verdict)
+
+	// These maps cache the results of the reference.
+	referenceSeeds sync.Map // maps a testSeed to whether the reference passes it
+	referenceTiers sync.Map // holds each tierRun that the reference passes
 }
 
-// Test returns a verdict per mutant. If ctx ends, the verdicts of unfinished mutants are nil.
-func (t *Tester) Test(ctx context.Context, all []*Mutant) ([]*Verdict, error) {
-	verdicts := make([]*Verdict, len(all))
-	if t.Built == nil && len(all) > 1 {
-		var err error
-		if t.Built, err = t.Bundle(ctx, all); err != nil {
+// A testSeed identifies one seed of one test.
+type testSeed struct {
+	test string
+	seed int64
+}
+
+// A Verdict is the result of testing one mutant.
+type Verdict struct {
+	Mutant *Mutant
+	Err    error         // reason why the mutant could not be tested, such as a stale patch
+	Runs   int           // number of seeds that ran, over all scenarios
+	Took   time.Duration // wall time for building and running
+	Alarms []string      // commands for seeds that fail even without the mutant
+
+	// These fields are set if the mutant was killed.
+	Killer   string // name of the scenario that failed
+	Failure  *runner.Failure
+	Seeds    int  // number of seeds that Killer needed
+	Expected bool // whether [Mutant.KilledBy] is empty or includes Killer
+
+	// These fields are set only with [Tester.Shrink].
+	Shrunk   *testbin.Shrunk // minimized failure, or nil
+	Unsound  bool            // whether the reference also fails the minimized case
+	Unsteady bool            // whether two runs of the minimized case differ
+
+	// These fields are set only with [Tester.Quick].
+	Missing  *tier.Seed // seed that "go test" must add to kill the mutant, or nil
+	OnlyLong bool       // whether "go test" kills the mutant only in the long tier
+}
+
+// Killed reports whether the suite found the bug, with a seed that the reference passes.
+func (v *Verdict) Killed() bool { return v.Err == nil && v.Killer != "" }
+
+// Test returns a verdict for each mutant. If ctx ends, the verdicts of unfinished mutants are nil.
+func (t *Tester) Test(ctx context.Context, mutants []*Mutant) ([]*Verdict, error) {
+	verdicts := make([]*Verdict, len(mutants))
+	if t.Built == nil && len(mutants) > 1 {
+		bundle, err := t.Bundle(ctx, mutants)
+		if err != nil {
 			return verdicts, err
 		}
+		t.Built = bundle
 	}
+
+	var callbackMu sync.Mutex
 	var workers errgroup.Group
 	workers.SetLimit(max(1, t.Jobs))
-	var mu sync.Mutex
-	for i, m := range all {
+	for i, mutant := range mutants {
 		workers.Go(func() error {
 			if ctx.Err() != nil {
 				return nil
 			}
-			v := t.verdict(ctx, m)
-			if ctx.Err() != nil && !v.Killed() {
+			start := time.Now()
+			verdict := &Verdict{Mutant: mutant}
+			verdict.Err = t.testMutant(ctx, verdict)
+			verdict.Took = time.Since(start)
+			if ctx.Err() != nil && !verdict.Killed() {
 				return nil
 			}
-			mu.Lock()
-			defer mu.Unlock()
-			verdicts[i] = v
+
+			verdicts[i] = verdict
 			if t.Done != nil {
-				t.Done(v)
+				callbackMu.Lock()
+				defer callbackMu.Unlock()
+				t.Done(verdict)
 			}
 			return nil
 		})
 	}
-	workers.Wait()
+	_ = workers.Wait() // Errors are stored in the verdicts.
 	return verdicts, ctx.Err()
 }
 
-// verdict builds a mutant and runs the suite against it.
-func (t *Tester) verdict(ctx context.Context, m *Mutant) *Verdict {
-	start := time.Now()
-	v := &Verdict{Mutant: m}
-	v.Err = t.try(ctx, v)
-	v.Took = time.Since(start)
-	return v
-}
-
-func (t *Tester) try(ctx context.Context, v *Verdict) error {
-	batches, err := t.plan(v.Mutant)
+// testMutant builds verdict.Mutant, runs the suite against it, and fills in the verdict.
+func (t *Tester) testMutant(ctx context.Context, verdict *Verdict) error {
+	mutant := verdict.Mutant
+	batches, err := t.plan(mutant)
 	if err != nil {
 		return err
 	}
@@ -116,122 +134,116 @@ func (t *Tester) try(ctx context.Context, v *Verdict) error {
 		return err
 	}
 	defer os.RemoveAll(scratch)
-	b, err := t.binary(ctx, v.Mutant, scratch)
+	binary, err := t.buildMutant(ctx, mutant, scratch)
 	if err != nil {
 		return err
 	}
-	for len(batches) > 0 {
-		found, rest, err := batches[0].run(ctx, b, &v.Runs)
-		if err != nil {
-			return err
-		}
-		batches = append(rest, batches[1:]...)
-		if found == nil {
-			continue
-		}
-		referenceOK, err := t.passes(ctx, found.scenario, found.Seed)
-		if err != nil {
-			return err
-		}
-		if !referenceOK {
-			v.Alarms = append(v.Alarms, t.Reference.Command(found.scenario.Test, found.Seed))
-			continue
-		}
-		v.Killer = found.scenario.Name
-		v.Failure = found.Failure
-		v.Seeds = int(found.Seed)
-		v.Expected = len(v.Mutant.KilledBy) == 0 || slices.Contains(v.Mutant.KilledBy, v.Killer)
-		if err := t.checkQuick(ctx, b, found, v); err != nil {
-			return err
-		}
-		if t.Shrink != nil {
-			return t.shrink(ctx, b, found.scenario.Test, v)
-		}
+
+	kill, err := t.runUntilKilled(ctx, binary, batches, verdict)
+	if err != nil || kill == nil {
+		return err
+	}
+	verdict.Killer = kill.scenario.Name
+	verdict.Failure = kill.Failure
+	verdict.Seeds = int(kill.Seed) // Seeds run in order, beginning with 1.
+	verdict.Expected = len(mutant.KilledBy) == 0 || slices.Contains(mutant.KilledBy, verdict.Killer)
+
+	if err := t.checkTiers(ctx, binary, kill, verdict); err != nil {
+		return err
+	}
+	if t.Shrink == nil {
 		return nil
 	}
-	return nil
+	return t.shrinkFailure(ctx, binary, kill.scenario.Test, verdict)
 }
 
-// DefaultBudget is the default of -seeds for lab mutants.
-const DefaultBudget = 200
+// runUntilKilled runs the batches in queue, and returns the first failure in a seed that the
+// reference passes. It returns nil if the mutant survives.
+func (t *Tester) runUntilKilled(
+	ctx context.Context, binary testbin.Binary, queue []batch, verdict *Verdict,
+) (*failure, error) {
+	for len(queue) > 0 {
+		result, err := queue[0].run(ctx, binary)
+		verdict.Runs += result.seedsRun
+		if err != nil {
+			return nil, err
+		}
+		queue = slices.Concat(result.remaining, queue[1:])
+		failed := result.failure
+		if failed == nil {
+			continue
+		}
 
-// binary returns the test binary of a mutant, and builds it in the directory scratch if need be.
-func (t *Tester) binary(ctx context.Context, m *Mutant, scratch string) (testbin.Binary, error) {
-	b := t.Reference
-	b.Scratch = scratch
-	if b.Traces != "" && b.Traces != os.DevNull { // two mutants may fail the same seed
-		b.Traces = filepath.Join(b.Traces, strings.TrimSuffix(filepath.Base(m.File), ".patch"))
+		isKill, err := t.referencePasses(ctx, failed.scenario, failed.Seed)
+		if err != nil {
+			return nil, err
+		}
+		if isKill {
+			return failed, nil
+		}
+		command := t.Reference.Command(failed.scenario.Test, failed.Seed)
+		verdict.Alarms = append(verdict.Alarms, command)
 	}
-	b.Again = m.Again(t.Suite.Name)
-	if t.Budget > DefaultBudget {
-		b.Again += " -seeds " + strconv.Itoa(t.Budget)
+	return nil, nil
+}
+
+// referencePasses reports whether the unmutated code passes a seed of scenario.
+func (t *Tester) referencePasses(
+	ctx context.Context, scenario testbin.Scenario, seed int64,
+) (bool, error) {
+	key := testSeed{test: scenario.Test, seed: seed}
+	if passed, ok := t.referenceSeeds.Load(key); ok {
+		return passed.(bool), nil
 	}
-	if b.Code != "" {
-		b.Again += " -code " + shell.Path(b.Code)
-	}
-	if t.Built != nil && t.Built.chosen[m.File] != "" {
-		b.Path = t.Built.Path
-		b.Env = []string{t.Built.chosen[m.File]}
-		return b, nil
-	}
-	overlay, err := m.Patch.Overlay(t.Suite.Root, scratch)
+	single := batch{scenarios: []testbin.Scenario{scenario}, firstSeed: seed, seeds: 1}
+	result, err := single.run(ctx, t.Reference)
 	if err != nil {
-		return b, err
+		return false, err
 	}
-	b.Path = filepath.Join(scratch, "mutant.test")
-	return b, t.Build(ctx, overlay, b.Path)
+	passed := result.failure == nil
+	t.referenceSeeds.Store(key, passed)
+	return passed, nil
 }
 
-// Binary returns the test binary of a mutant. It lasts as long as the reference's.
-func (t *Tester) Binary(ctx context.Context, m *Mutant) (testbin.Binary, error) {
+// Binary returns the test binary of mutant. Its files are in the scratch directory of t.Reference.
+func (t *Tester) Binary(ctx context.Context, mutant *Mutant) (testbin.Binary, error) {
 	scratch, err := os.MkdirTemp(t.Reference.Scratch, "mutant-")
 	if err != nil {
 		return testbin.Binary{}, err
 	}
-	return t.binary(ctx, m, scratch)
+	return t.buildMutant(ctx, mutant, scratch)
 }
 
-// shrink shrinks the failure that killed a mutant. It checks that the shrunk case fails again, and
-// that the reference passes it.
-func (t *Tester) shrink(ctx context.Context, b testbin.Binary, test string, v *Verdict) error {
-	opt := *t.Shrink
-	opt.Dir = filepath.Join(opt.Dir, strings.TrimSuffix(filepath.Base(v.Mutant.File), ".patch"))
-	res, err := b.Shrink(ctx, test, v.Failure.Seed, opt)
-	if err != nil || res.Shrunk == nil {
-		return err
+// buildMutant returns the test binary of mutant. Unless [Tester.Built] contains the mutant, it is
+// built in the directory scratch.
+func (t *Tester) buildMutant(
+	ctx context.Context, mutant *Mutant, scratch string,
+) (testbin.Binary, error) {
+	binary := t.Reference
+	binary.Scratch = scratch
+	if binary.Traces != "" && binary.Traces != os.DevNull {
+		// Two mutants may fail the same seed, so each needs a directory of its own.
+		binary.Traces = filepath.Join(binary.Traces, mutant.baseName())
 	}
-	if err := testbin.MarkCase(res.Shrunk.File, v.Mutant.File); err != nil {
-		return err
+	binary.Again = mutant.Again(t.Suite.Name)
+	if t.Budget > DefaultBudget {
+		binary.Again += " -seeds " + strconv.Itoa(t.Budget)
 	}
-	v.Shrunk = res.Shrunk
-	v.Failure.Rewrite(res)
-	replay := func(b testbin.Binary) (testbin.Result, error) {
-		again, out, err := b.Replay(ctx, test, res.Shrunk.File)
-		if err == nil && again.Digest == "" {
-			err = fmt.Errorf("%s: %s", res.Shrunk.File, strings.TrimSpace(out.Output))
+	if binary.Code != "" {
+		binary.Again += " -code " + shell.Path(binary.Code)
+	}
+
+	if t.Built != nil {
+		if selector, ok := t.Built.selectors[mutant.File]; ok {
+			binary.Path = t.Built.Path
+			binary.Env = []string{selector}
+			return binary, nil
 		}
-		return again, err
 	}
-	again, err := replay(b)
+	overlay, err := mutant.Patch.Overlay(t.Suite.Root, scratch)
 	if err != nil {
-		return err
+		return binary, err
 	}
-	v.Unsteady = again.Digest != res.Shrunk.Digest
-	reference, err := replay(t.Reference)
-	v.Unsound = !reference.OK
-	return err
-}
-
-// passes reports whether the reference passes a seed. If it doesn't, a mutant's failure there says
-// nothing about the mutant.
-func (t *Tester) passes(ctx context.Context, sc testbin.Scenario, seed int64) (bool, error) {
-	key := fmt.Sprint(sc.Test, seed)
-	if passed, known := t.passed.Load(key); known {
-		return passed.(bool), nil
-	}
-	found, _, err := batch{[]testbin.Scenario{sc}, seed, 1}.run(ctx, t.Reference, new(int))
-	if err == nil {
-		t.passed.Store(key, found == nil)
-	}
-	return found == nil, err
+	binary.Path = filepath.Join(scratch, "mutant.test")
+	return binary, t.Build(ctx, overlay, binary.Path)
 }

@@ -9,129 +9,162 @@ import (
 	"strings"
 )
 
-// locking matches the methods of a mutex, and the usual wrappers of them.
-var locking = regexp.MustCompile(`^(?i:r?(un)?lock)$`)
+// This file finds the points at which a critical section can be split in two, by unlocking the
+// mutex and locking it again. The analysis is syntactic. In doubt, it assumes that no lock is held.
 
-// A lock is a mutex that is held, as text: "rf", ".mu.Lock()" and ".mu.Unlock()".
-type lock struct{ owner, acquire, release string }
+// lockMethodName matches Lock, Unlock, RLock and RUnlock, and wrappers such as rf.lock.
+var lockMethodName = regexp.MustCompile(`^(?i:r?(un)?lock)$`)
 
-// A section is the state of a critical section at a statement. The zero value is none.
-type section struct {
-	lock
-	used bool // the lock's owner has been mentioned in it
+// A heldLock describes a locked mutex by its source text. The zero value means that none is held.
+type heldLock struct {
+	owner   string // variable that contains the mutex, such as "rf"
+	acquire string // text after the owner that locks the mutex, such as ".mu.Lock()"
+	release string // text after the owner that unlocks the mutex, such as ".mu.Unlock()"
 }
 
-// A splitter follows locks through the statements of a package. Where it is in doubt, no lock is
-// held.
-type splitter struct {
-	*function
-	splits map[ast.Stmt]lock
-	calls  map[types.Object][]lock // of methods of a lock's owner, while it is held
+// A lockState is what is known about the critical section at some statement.
+type lockState struct {
+	lock      heldLock
+	ownerUsed bool // whether the section has already mentioned the lock's owner
 }
 
-// findSplits returns the statements before which a critical section can be split: they use the
-// owner of a lock that is held, as an earlier statement of the section has. A method begins with
-// a lock if all its callers hold it.
-func findSplits(info *types.Info, functions []*function) map[ast.Stmt]lock {
-	uses := map[types.Object]int{}
+// findSplitPoints returns the statements before which a split is interesting, with the lock held
+// there. Such a statement uses the lock's owner, and so does an earlier one in the same section.
+func findSplitPoints(info *types.Info, functions []*function) map[ast.Stmt]heldLock {
+	references := map[types.Object]int{}
 	for _, object := range info.Uses {
-		uses[object]++
+		references[object]++
 	}
-	entry := map[*function]lock{}
+
+	// A method holds a lock on entry if all its callers hold that lock. Each such method may reveal
+	// further ones, so repeat the analysis until no more are found.
+	heldOnEntry := map[*function]heldLock{}
 	for {
-		s := splitter{splits: map[ast.Stmt]lock{}, calls: map[types.Object][]lock{}}
-		for _, s.function = range functions {
-			s.block(s.decl.Body.List, section{lock: entry[s.function]})
+		tracker := lockTracker{
+			splitPoints: map[ast.Stmt]heldLock{},
+			lockedCalls: map[types.Object][]heldLock{},
 		}
-		known := len(entry)
+		for _, fn := range functions {
+			tracker.fn = fn
+			tracker.walkBlock(fn.decl.Body.List, lockState{lock: heldOnEntry[fn]})
+		}
+
+		knownBefore := len(heldOnEntry)
 		for _, fn := range functions {
 			method := info.Defs[fn.decl.Name]
-			if held := s.calls[method]; len(held) == uses[method] &&
-				len(slices.Compact(held)) == 1 && fn.decl.Recv != nil &&
-				len(fn.decl.Recv.List[0].Names) == 1 {
-				entry[fn] = lock{fn.decl.Recv.List[0].Names[0].Name, held[0].acquire,
-					held[0].release}
+			callerLocks := tracker.lockedCalls[method]
+			isAlwaysLocked := len(callerLocks) == references[method]
+			distinctLocks := slices.Compact(callerLocks)
+			if isAlwaysLocked && len(distinctLocks) == 1 && fn.receiverName() != "" {
+				lock := distinctLocks[0]
+				lock.owner = fn.receiverName()
+				heldOnEntry[fn] = lock
 			}
 		}
-		if len(entry) == known {
-			return s.splits
+		if len(heldOnEntry) == knownBefore {
+			return tracker.splitPoints
 		}
 	}
 }
 
-// block follows a list of statements, and returns the state at their end.
-func (s *splitter) block(list []ast.Stmt, now section) section {
-	for _, stmt := range list {
-		if call, _, name := s.called(stmt); locking.MatchString(name) {
-			now = section{lock: s.taken(call, name)}
-			continue
-		}
-		if s.onlyPrints(stmt) {
-			continue
-		}
-		next, uses := s.follow(stmt, now)
-		if uses && now.used {
-			s.splits[stmt] = now.lock
-		}
-		now = next
-	}
-	return now
+// A lockTracker follows the held lock through the statements of a package.
+type lockTracker struct {
+	fn          *function // function that is being analyzed
+	splitPoints map[ast.Stmt]heldLock
+	// lockedCalls has, for each method, an entry for every call that holds the receiver's lock. The
+	// owner is left blank, because each caller may have a different name for it.
+	lockedCalls map[types.Object][]heldLock
 }
 
-// follow returns the state after a statement, and whether the statement uses the lock's owner
-// outside of its blocks.
-func (s *splitter) follow(stmt ast.Stmt, now section) (next section, uses bool) {
-	next = now
-	ast.PreorderStack(stmt, nil, func(n ast.Node, stack []ast.Node) bool {
-		if list := statements(n); list != nil {
-			if end := s.block(list, now); end.lock == now.lock {
-				next.used = next.used || end.used
-			} else if !ends(list, token.CONTINUE) {
-				next = section{}
+// walkBlock records the split points in stmts, and returns the state after the last statement.
+func (t *lockTracker) walkBlock(stmts []ast.Stmt, state lockState) lockState {
+	for _, stmt := range stmts {
+		if call, ok := t.fn.asCall(stmt); ok && lockMethodName.MatchString(call.name) {
+			state = lockState{lock: t.lockHeldAfter(call)}
+			continue
+		}
+		if t.fn.isDiagnostic(stmt) {
+			continue
+		}
+		after, usesOwner := t.walkStmt(stmt, state)
+		if usesOwner && state.ownerUsed {
+			t.splitPoints[stmt] = state.lock
+		}
+		state = after
+	}
+	return state
+}
+
+// walkStmt analyzes stmt and its nested blocks. It returns the state after stmt, and whether stmt
+// uses the lock's owner outside of those blocks, such as in the condition of an if.
+func (t *lockTracker) walkStmt(stmt ast.Stmt, state lockState) (after lockState, usesOwner bool) {
+	after = state
+	_, isDeferred := stmt.(*ast.DeferStmt)
+	ast.PreorderStack(stmt, nil, func(node ast.Node, ancestors []ast.Node) bool {
+		if block := statementList(node); block != nil {
+			end := t.walkBlock(block, state)
+			if end.lock == state.lock {
+				after.ownerUsed = after.ownerUsed || end.ownerUsed
+			} else if !endsWithJump(block, token.CONTINUE) {
+				after = lockState{} // The lock now depends on which branch was taken.
 			}
 			return false
 		}
-		switch n := n.(type) {
-		case *ast.FuncLit:
-			s.block(n.Body.List, section{})
+
+		switch node := node.(type) {
+		case *ast.FuncLit: // It may run at any time.
+			t.walkBlock(node.Body.List, lockState{})
 			return false
 		case *ast.Ident:
-			if _, deferred := stmt.(*ast.DeferStmt); n.Name == now.owner && !deferred {
-				uses, now.used, next.used = true, true, true
+			if node.Name == state.lock.owner && !isDeferred {
+				usesOwner = true
+				state.ownerUsed = true // Nested blocks start from this state.
+				after.ownerUsed = true
 			}
 		case *ast.CallExpr:
-			x, ok := n.Fun.(*ast.SelectorExpr)
-			if ok && types.ExprString(x.X) == now.owner && !runsLater(stack[len(stack)-1]) {
-				method := s.info.Uses[x.Sel]
-				s.calls[method] = append(s.calls[method], lock{"", now.acquire, now.release})
-			}
+			t.recordCall(node, ancestors[len(ancestors)-1], state.lock)
 		}
 		return true
 	})
-	return next, uses
+	return after, usesOwner
 }
 
-func runsLater(parent ast.Node) bool {
+// recordCall adds call to t.lockedCalls if it invokes a method of the lock's owner.
+func (t *lockTracker) recordCall(call *ast.CallExpr, parent ast.Node, lock heldLock) {
 	switch parent.(type) {
 	case *ast.GoStmt, *ast.DeferStmt:
-		return true
+		return // The call runs later, possibly without the lock.
 	}
-	return false
+	selector, ok := call.Fun.(*ast.SelectorExpr)
+	if !ok || types.ExprString(selector.X) != lock.owner {
+		return
+	}
+	method := t.fn.info.Uses[selector.Sel]
+	lock.owner = ""
+	t.lockedCalls[method] = append(t.lockedCalls[method], lock)
 }
 
-// taken returns the lock that a call takes. It is none if the call releases one, or if the
-// function does not show how to release it.
-func (s *splitter) taken(call *ast.CallExpr, name string) (l lock) {
-	text := types.ExprString(call)
-	release := strings.ToLower(strings.TrimSuffix(types.ExprString(call.Fun), name) +
-		name[:len(name)-len("lock")] + "unlock")
-	owner, _, _ := strings.Cut(text, ".")
-	for n := range ast.Preorder(s.decl) {
-		other, ok := n.(*ast.CallExpr)
-		if ok && l.owner == "" && strings.ToLower(types.ExprString(other.Fun)) == release &&
-			token.IsIdentifier(owner) {
-			l = lock{owner, text[len(owner):], types.ExprString(other)[len(owner):]}
+// lockHeldAfter returns the lock that call acquires. It returns the zero value unless the function
+// also contains the matching unlock, which is never the case if call itself unlocks.
+func (t *lockTracker) lockHeldAfter(call callStmt) heldLock {
+	acquire := types.ExprString(call.expr)
+	owner, _, _ := strings.Cut(acquire, ".")
+	if !token.IsIdentifier(owner) {
+		return heldLock{}
+	}
+
+	// For rf.mu.RLock, look for rf.mu.runlock in any capitalization.
+	callee := strings.ToLower(types.ExprString(call.expr.Fun))
+	unlockCallee := strings.TrimSuffix(callee, "lock") + "unlock"
+	for node := range ast.Preorder(t.fn.decl) {
+		other, ok := node.(*ast.CallExpr)
+		if ok && strings.ToLower(types.ExprString(other.Fun)) == unlockCallee {
+			return heldLock{
+				owner:   owner,
+				acquire: acquire[len(owner):],
+				release: types.ExprString(other)[len(owner):],
+			}
 		}
 	}
-	return l
+	return heldLock{}
 }

@@ -1,6 +1,9 @@
-// Package mutate makes mechanical mutants of Go code: small changes that follow fixed rules, so
-// that nobody chooses them. The rules are in the file operators.go. No change adds a line or leaves
-// a name unused, so a mutant compiles, and reports on it have the author's line numbers.
+// Package mutate generates mutants of Go code. A mutant is a small change that probably adds a bug,
+// and that a good test suite should therefore detect. The changes follow fixed rules, the
+// [Operators], so that nobody can pick convenient ones.
+//
+// No change adds a line or leaves an identifier unused. So mutants compile, and failure reports
+// show the line numbers of the original code.
 package mutate
 
 import (
@@ -17,86 +20,117 @@ import (
 	"6.824/main/lab/internal/build/edit"
 )
 
-// Mutant is one change to a function.
+// A Mutant is one change to one function.
 type Mutant struct {
-	Name     string // file/function/operator/ordinal; changes to other functions don't affect it
+	// Name has the form file/function/operator/number, as in "raft.go/Raft.Start/compare/2". Edits
+	// to other functions do not affect it.
+	Name     string
 	Operator string // one of [Operators]
-	Change   string // in a few words
+	Change   string // short description, such as "drops the call"
 	Line     int
 
-	fn      *function
-	edits   []edit.Edit
-	reached token.Pos // where the statement with the change begins
+	fn       *function
+	edits    []edit.Edit
+	probePos token.Pos // position for a probe that detects whether a run reaches the change
 }
 
-// The halves into which the names divide all mutants. Whoever improves a suite looks at the
-// survivors of the first only, so that the second stays a fair measure.
+// All mutants are split at random into a tuning set and a held-out test set. Whoever improves a
+// suite looks only at the survivors of the first, so that the second remains a fair measure.
 const (
 	Tune = "tune"
 	Test = "test"
 )
 
-// Half returns [Tune] or [Test].
-func (m *Mutant) Half() string { return [...]string{Tune, Test}[m.hash()[0]%2] }
+// Half returns the set that the mutant belongs to, [Tune] or [Test].
+func (m *Mutant) Half() string {
+	if m.nameHash()[0]%2 == 0 {
+		return Tune
+	}
+	return Test
+}
 
-func (m *Mutant) hash() []byte {
+func (m *Mutant) nameHash() []byte {
 	sum := sha256.Sum256([]byte(m.Name))
 	return sum[:]
 }
 
-// Shuffle sorts mutants by the hashes of their names, so that the first n are a random sample, and
-// always the same one.
-func Shuffle(all []*Mutant) {
-	slices.SortFunc(all,
-		func(a, b *Mutant) int { return bytes.Compare(a.hash()[1:], b.hash()[1:]) })
+// Shuffle puts mutants into a pseudo-random order that is always the same, so that any prefix is a
+// reproducible sample.
+func Shuffle(mutants []*Mutant) {
+	// The first byte of the hash is skipped, because it determines the mutant's set.
+	slices.SortFunc(mutants, func(a, b *Mutant) int {
+		return bytes.Compare(a.nameHash()[1:], b.nameHash()[1:])
+	})
 }
 
-// Compare orders mutants by their places in the source.
+// Compare orders mutants by file, line and name.
 func Compare(a, b *Mutant) int {
-	return cmp.Or(cmp.Compare(a.fn.name, b.fn.name), cmp.Compare(a.Line, b.Line),
-		cmp.Compare(a.Name, b.Name))
+	return cmp.Or(
+		cmp.Compare(a.fn.relativePath, b.fn.relativePath),
+		cmp.Compare(a.Line, b.Line),
+		cmp.Compare(a.Name, b.Name),
+	)
 }
 
-// Source returns the changed line as its author wrote it.
-func (m *Mutant) Source() string { return strings.TrimSpace(m.fn.lines[m.Line-1]) }
+// Source returns the original text of the mutated line.
+func (m *Mutant) Source() string { return strings.TrimSpace(m.fn.authorLines[m.Line-1]) }
 
-// Diff returns the mutant as a patch for the directory root, in the format of a suite's mutants.
+// Diff returns the mutant as a patch file, in the format that package mutants loads. The path in
+// the patch is relative to root.
 func (m *Mutant) Diff(root string) string {
-	f := m.fn.file
-	changed := slices.Clone(f.lines)
-	first := len(changed)
-	last := 0
-	for _, e := range slices.Backward(edit.Sorted(m.edits)) {
-		line, column := f.locate(e.At)
-		changed[line] = changed[line][:column] + e.Text +
-			changed[line][min(column+e.Length, len(changed[line])):]
-		first = min(first, line)
-		last = max(last, line)
-	}
-	name, err := filepath.Rel(root, f.original)
+	const contextLines = 3
+
+	path, err := filepath.Rel(root, m.fn.authorPath)
 	if err != nil {
-		name = f.original
+		path = m.fn.authorPath
 	}
-	const context = 3
-	from := max(0, first-context)
-	to := min(len(changed), last+1+context)
-	text := fmt.Sprintf("Name: %s\nBreaks: %s\n--- a/%s\n+++ b/%[3]s\n@@ -%d,%d +%[4]d,%[5]d @@\n",
-		m.Name, m.Change, filepath.ToSlash(name), from+1, to-from)
-	for i := from; i < to; i++ {
-		if changed[i] == f.lines[i] {
-			text += " " + f.lines[i] + "\n"
+	path = filepath.ToSlash(path)
+
+	original := m.fn.authorLines
+	mutated, firstChanged, lastChanged := m.mutatedLines()
+	start := max(0, firstChanged-contextLines)
+	end := min(len(mutated), lastChanged+1+contextLines)
+	lineRange := fmt.Sprintf("%d,%d", start+1, end-start)
+
+	var diff strings.Builder
+	fmt.Fprintf(&diff, "Name: %s\nBreaks: %s\n", m.Name, m.Change)
+	fmt.Fprintf(&diff, "--- a/%s\n+++ b/%s\n", path, path)
+	fmt.Fprintf(&diff, "@@ -%s +%s @@\n", lineRange, lineRange)
+	for i := start; i < end; i++ {
+		if mutated[i] == original[i] {
+			fmt.Fprintf(&diff, " %s\n", original[i])
 		} else {
-			text += "-" + f.lines[i] + "\n+" + changed[i] + "\n"
+			fmt.Fprintf(&diff, "-%s\n+%s\n", original[i], mutated[i])
 		}
 	}
-	return text
+	return diff.String()
 }
 
-// QuotedIn reports whether one of a report's quotes has a line of the changed function.
-func (m *Mutant) QuotedIn(code []contract.Quote) bool {
-	return slices.ContainsFunc(code, func(q contract.Quote) bool {
-		return slices.ContainsFunc(q.Lines, func(l contract.SourceLine) bool {
-			return l.Func == m.fn.decl.Name.Name && m.fn.has("", l.File, l.Line)
-		})
-	})
+// mutatedLines applies the change to the lines of the author's file. It also returns the indexes of
+// the first and the last changed line.
+func (m *Mutant) mutatedLines() (lines []string, first, last int) {
+	lines = slices.Clone(m.fn.authorLines)
+	first = len(lines)
+	// Going backward keeps the columns of the remaining edits valid.
+	for _, change := range slices.Backward(edit.Sorted(m.edits)) {
+		i, start := m.fn.authorPosition(change.At)
+		end := min(start+change.Length, len(lines[i]))
+		lines[i] = lines[i][:start] + change.Text + lines[i][end:]
+		first = min(first, i)
+		last = max(last, i)
+	}
+	return lines, first, last
+}
+
+// QuotedIn reports whether the quotes of a failure report include a line of the mutated function.
+func (m *Mutant) QuotedIn(quotes []contract.Quote) bool {
+	for _, quote := range quotes {
+		for _, quoted := range quote.Lines {
+			line := sourceLine{file: quoted.File, number: quoted.Line}
+			if quoted.Func == m.fn.decl.Name.Name && m.fn.containsLine(line) {
+				return true
+			}
+		}
+	}
+	return false
 }

@@ -135,7 +135,7 @@ func (r *R) read() int {
 type R struct{ n int }
 `
 	dir, all := generate(t, text, nil)
-	all = slices.DeleteFunc(all, func(m *Mutant) bool { return m.Operator != split })
+	all = slices.DeleteFunc(all, func(m *Mutant) bool { return m.Operator != splitLock })
 	for _, m := range all {
 		require.Contains(t, m.Source(), "// split", m.Name)
 	}

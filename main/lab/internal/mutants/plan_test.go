@@ -17,7 +17,7 @@ func TestNamedScenariosRunOneByOneInTheirOrder(t *testing.T) {
 	require.NoError(t, err)
 	var order [][]string
 	for _, b := range plan {
-		order = append(order, names(b.scenarios))
+		order = append(order, scenarioNames(b.scenarios))
 	}
 	require.Equal(t, [][]string{{"TestC"}, {"TestA"}, {"TestC"}, {"TestA"}, {"TestB", "TestD"}},
 		order)
