@@ -9,78 +9,96 @@ import (
 	"6.824/main/internal/screen"
 )
 
-// Failure is a run that failed.
+// Failure describes one failed run of a test, as it is stored in a grade and shown to the student.
 type Failure struct {
-	Test  string         `json:"test"`
-	Seed  int64          `json:"seed"`
-	Class contract.Class `json:"class"` // or one of package runner, such as "race"
-	Check string         `json:"check,omitempty"`
-	Text  string         `json:"text"`           // the whole report
-	Again string         `json:"again"`          // the command that runs it again
-	Page  string         `json:"page,omitempty"` // the file that shows it
-
-	Commands []string `json:"commands,omitempty"` // in Text, to be spelled as lab was started
-
-	// Report has the fields of Text under their labels, all in More and already translated. It is
-	// nil for real processes, and in the grades of earlier releases.
+	Test string `json:"test"`
+	Seed int64  `json:"seed"`
+	// Class is a class of package contract, or one that package runner adds, such as "race".
+	Class contract.Class `json:"class"`
+	// Check is the name of the check that failed.
+	Check string `json:"check,omitempty"`
+	// Text is the complete failure report.
+	Text string `json:"text"`
+	// Again is the shell command that reproduces the run.
+	Again string `json:"again"`
+	// Page is the path of an HTML page that visualizes the run.
+	Page string `json:"page,omitempty"`
+	// Commands lists the shell commands that occur in Text. Printing adapts them to the way in
+	// which lab was invoked, so that the user can paste them.
+	Commands []string `json:"commands,omitempty"`
+	// Report is the structured form of Text. All its fields are in Report.More, and are already
+	// translated. It is nil for tests outside the simulator, and in grades of earlier releases.
 	Report *contract.Report `json:"report,omitempty"`
 }
 
-// SetReport sets Report and Text.
-func (f *Failure) SetReport(r *contract.Report, lang contract.Translation) {
-	f.Report, f.Text = r, strings.TrimRight(r.In(lang), "\n")
+// SetReport stores report, and renders it into Text in lang.
+func (f *Failure) SetReport(report *contract.Report, lang contract.Translation) {
+	f.Report = report
+	f.Text = strings.TrimRight(report.In(lang), "\n")
 }
 
-// WithoutFiles returns a copy without the fields that name files, for a reader who can't get them.
+// WithoutFiles returns a copy that does not refer to traces or other files, for students who have
+// no access to the grading machine.
 func (f Failure) WithoutFiles(lang contract.Translation) *Failure {
 	f.Page = ""
 	if f.Report != nil {
-		r := *f.Report
-		r.More = slices.DeleteFunc(slices.Clone(r.More), func(x contract.Field) bool {
-			return x.Label == contract.TraceField || x.Label == contract.PageField ||
-				x.Label == contract.FaultsField || x.Label == contract.TestField
-		})
-		f.SetReport(&r, lang)
+		report := *f.Report
+		report.More = slices.DeleteFunc(slices.Clone(report.More), isFileField)
+		f.SetReport(&report, lang)
 	}
 	return &f
 }
 
-// rewritten is [Report.Rewritten] for a failure.
-func (f Failure) rewritten(change func(string) string) *Failure {
-	f.Text, f.Again, f.Page = change(f.Text), change(f.Again), change(f.Page)
+// isFileField reports whether field holds the path of a file.
+func isFileField(field contract.Field) bool {
+	switch field.Label {
+	case contract.TraceField, contract.PageField, contract.FaultsField, contract.TestField:
+		return true
+	}
+	return false
+}
+
+// withPathsReplaced returns a copy in which replace has been applied to every text that may
+// contain file paths.
+func (f Failure) withPathsReplaced(replace func(string) string) *Failure {
+	f.Text = replace(f.Text)
+	f.Again = replace(f.Again)
+	f.Page = replace(f.Page)
+
 	f.Commands = slices.Clone(f.Commands)
 	for i, command := range f.Commands {
-		f.Commands[i] = change(command)
+		f.Commands[i] = replace(command)
 	}
-	if old := f.Report; old != nil {
-		f.Report = &contract.Report{Title: old.Title}
-		for _, x := range old.More {
-			f.Report.Add(x.Label, contract.Verbatim(change(x.Text(nil))))
+
+	if original := f.Report; original != nil {
+		f.Report = &contract.Report{Title: original.Title}
+		for _, field := range original.More {
+			f.Report.Add(field.Label, contract.Verbatim(replace(field.Text(nil))))
 		}
 	}
 	return &f
 }
 
-// print prints the text, and adds the command and the page unless the text has them.
+// print prints Text, followed by the reproduction command and the page unless Text mentions them.
 func (f *Failure) print(out screen.Screen) {
-	var spelled []string
+	var replacements []string
 	for _, command := range f.Commands {
-		spelled = append(spelled, command, out.Pasteable(command))
+		replacements = append(replacements, command, out.Pasteable(command))
 	}
-	fmt.Fprintln(out, strings.NewReplacer(spelled...).Replace(strings.TrimSpace(f.Text)))
-	if !f.shows(f.Again) {
+	fmt.Fprintln(out, strings.NewReplacer(replacements...).Replace(strings.TrimSpace(f.Text)))
+	if !f.mentions(f.Again) {
 		fmt.Fprint(out, out.Command(contract.AgainField, f.Again))
 	}
-	if !f.shows(f.Page) {
+	if !f.mentions(f.Page) {
 		fmt.Fprint(out, out.Field(contract.PageField, f.Page))
 	}
 }
 
-// shows reports whether a command or a path is a field of the report.
-func (f *Failure) shows(value string) bool {
+// mentions reports whether the failure report already contains value, a command or a path.
+func (f *Failure) mentions(value string) bool {
 	if f.Report == nil {
 		return strings.Contains(f.Text, value)
 	}
 	return slices.ContainsFunc(f.Report.More,
-		func(x contract.Field) bool { return x.Text(nil) == value })
+		func(field contract.Field) bool { return field.Text(nil) == value })
 }

@@ -2,7 +2,6 @@ package grade
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,145 +18,217 @@ import (
 	"6.824/main/lab/internal/run/sweep"
 )
 
-// Header is the first line of a file with the reports of a class. The reports follow, a line each.
+// A result file stores the grades of a class as JSON lines: a [Header], followed by one [Report]
+// per line. Several machines can split a class. Each then grades one share of the submissions and
+// writes its own file.
+
+// fileVersion is the version of the file format.
+const fileVersion = 1
+
+// Header is the first line of a result file.
 type Header struct {
-	Version     int        `json:"grades"`
-	sweep.Share            // of the submissions
-	Submissions []string   `json:"submissions"` // of all shares
-	Terms       string     `json:"terms"`       // seeds, limits and parts, the same for all shares
-	Ignored     []Ungraded `json:"ignored,omitempty"`
-
-	Senders map[string]handin.Sender `json:"senders,omitempty"` // see [Gradebook.Senders]
+	Version int `json:"grades"`
+	// Share is the share of Submissions that this file covers.
+	sweep.Share
+	// Submissions lists the submissions of the whole class.
+	Submissions []string `json:"submissions"`
+	// Terms encodes the scheme, seeds and limits as space-separated pairs, such as "seeds=10". It
+	// is the same in all shares.
+	Terms string `json:"terms"`
+	// Ignored lists the entries of the class's folder that are not submissions.
+	Ignored []Ungraded `json:"ignored,omitempty"`
+	// Senders maps each submission that was exported from Canvas or Moodle to its uploader.
+	Senders map[string]handin.Sender `json:"senders,omitempty"`
 }
 
-const version = 1
-
-// Class is the result of a class, or of a share of it.
-type Class struct {
-	Path    string
-	Header  Header
-	Reports []*Report
-}
-
-// Of returns the reports of a submission, one per lab.
-func (c *Class) Of(submission string) (all []*Report) {
-	for _, r := range c.Reports {
-		if r.Submission == submission {
-			all = append(all, r)
-		}
-	}
-	return all
-}
-
-// Own returns the submissions of the header's share.
+// Own returns the submissions that belong to the header's share.
 func (h Header) Own() []string {
-	first, n := h.Share.Of(0, len(h.Submissions), 0)
-	return h.Submissions[first:][:n]
+	first, count := h.Share.Of(0, len(h.Submissions), 0)
+	return h.Submissions[first:][:count]
 }
 
-// folder returns the folder of the class.
-func (h Header) folder() string {
+// classDir returns the directory that contains the submissions, or "" if there are none.
+func (h Header) classDir() string {
 	if len(h.Submissions) == 0 {
 		return ""
 	}
 	return filepath.Dir(h.Submissions[0])
 }
 
-// IsClass reports whether a file seems to have the reports of a class.
+// Class holds the content of a result file.
+type Class struct {
+	Path    string // path of the file, or "" if the results are only kept in memory
+	Header  Header
+	Reports []*Report
+}
+
+// Of returns the reports of a submission, one per lab.
+func (c *Class) Of(submission string) []*Report {
+	var reports []*Report
+	for _, report := range c.Reports {
+		if report.Submission == submission {
+			reports = append(reports, report)
+		}
+	}
+	return reports
+}
+
+// IsClass reports whether the file at path begins like a result file, even a truncated one.
 func IsClass(path string) bool {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
-		return false // a pipe can be read only once
+		return false // Looking into a pipe would consume its data.
 	}
-	f, err := os.Open(path)
+	file, err := os.Open(path)
 	if err != nil {
 		return false
 	}
-	defer f.Close()
-	lines := textfile.NewScanner(f, sweep.Limits)
-	var first struct{ Grades int }
-	return lines.Scan() && (bytes.HasPrefix(lines.Bytes(), []byte(`{"grades":`)) ||
-		(json.Unmarshal(lines.Bytes(), &first) == nil && first.Grades != 0))
+	defer file.Close()
+
+	lines := textfile.NewScanner(file, sweep.Limits)
+	if !lines.Scan() {
+		return false
+	}
+	if bytes.HasPrefix(lines.Bytes(), []byte(`{"grades":`)) {
+		return true
+	}
+	var header struct{ Grades int }
+	err = json.Unmarshal(lines.Bytes(), &header)
+	return err == nil && header.Grades != 0
 }
 
-// Read reads a file of reports. Its last line may be incomplete.
+var errNotResultFile = errors.New("not a result file of lab grade")
+
+// Read reads a result file. It ignores an incomplete last line, which a crash may leave behind.
 func Read(path string) (*Class, error) {
-	f, err := os.Open(path)
+	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
-	defer f.Close()
-	c := &Class{Path: path}
-	lines := textfile.NewScanner(f, sweep.Limits)
-	for lines.ScanRecord() {
-		if c.Header.Version == 0 {
-			if err := format.CheckJSON("grades", lines.Bytes(), "grades", version); err != nil {
-				return nil, fmt.Errorf("%s: %w", path, err)
-			}
-			err = json.Unmarshal(lines.Bytes(), &c.Header)
-			if err != nil || c.Header.Version != version || c.Header.I < 1 ||
-				c.Header.I > c.Header.N {
-				return nil, fmt.Errorf("%s: not a result file of lab grade", path)
-			}
-			continue
-		}
-		var r Report
-		if err := json.Unmarshal(lines.Bytes(), &r); err != nil {
-			return nil, fmt.Errorf("%s: line %d: %w", path, lines.Line(), err)
-		}
-		c.Reports = append(c.Reports, &r)
+	defer file.Close()
+
+	class := &Class{Path: path}
+	if err := class.parse(textfile.NewScanner(file, sweep.Limits)); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	switch {
-	case lines.Err() != nil:
-		return nil, fmt.Errorf("%s: %w", path, lines.Err())
-	case c.Header.Version != 0:
-		return c, nil
-	case IsClass(path):
-		return nil, fmt.Errorf("%s: its first line is incomplete", path)
-	}
-	return nil, fmt.Errorf("%s: not a result file of lab grade", path)
+	return class, nil
 }
 
-// Open creates the file of a share, or continues that of an earlier run on the same terms.
-// Submissions may have come and gone since.
-func Open(path string, h Header) (*Class, error) {
-	h.Version = version
-	info, err := os.Stat(path)
-	if err == nil && !info.Mode().IsRegular() {
-		return nil, fmt.Errorf("%s is not a regular file", path)
+// parse reads the header and the reports from lines.
+func (c *Class) parse(lines *textfile.Scanner) error {
+	if !lines.ScanRecord() {
+		if err := lines.Err(); err != nil {
+			return err
+		}
+		if IsClass(c.Path) {
+			return errors.New("its first line is incomplete")
+		}
+		return errNotResultFile
 	}
-	if err == nil && info.Size() > 0 {
-		old, err := Read(path)
-		if err != nil {
-			return nil, fmt.Errorf("won't overwrite %w", err)
+	if err := c.Header.parse(lines.Bytes()); err != nil {
+		return err
+	}
+
+	for lines.ScanRecord() {
+		var report Report
+		if err := json.Unmarshal(lines.Bytes(), &report); err != nil {
+			return fmt.Errorf("line %d: %w", lines.Line(), err)
 		}
-		if o := old.Header; o.Terms != h.Terms || o.Share != h.Share || o.folder() != h.folder() {
-			return nil, fmt.Errorf("%s has other results (%s); remove it or choose another name",
-				path, difference(o, h))
+		c.Reports = append(c.Reports, &report)
+	}
+	return lines.Err()
+}
+
+// parse decodes and validates the first line of a result file.
+func (h *Header) parse(line []byte) error {
+	if err := format.CheckJSON("grades", line, "grades", fileVersion); err != nil {
+		return err
+	}
+	if err := json.Unmarshal(line, h); err != nil {
+		return errNotResultFile
+	}
+	if h.Version != fileVersion || h.Share.I < 1 || h.Share.I > h.Share.N {
+		return errNotResultFile
+	}
+	return nil
+}
+
+// Open creates a result file, or resumes the file of an earlier run with the same settings. The
+// list of submissions may have changed since that run.
+func Open(path string, header Header) (*Class, error) {
+	header.Version = fileVersion
+	if info, err := os.Stat(path); err == nil {
+		if !info.Mode().IsRegular() {
+			return nil, fmt.Errorf("%s is not a regular file", path)
 		}
-		old.Header = h
-		return old, old.rewrite()
+		if info.Size() > 0 {
+			return resume(path, header)
+		}
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return nil, err
 	}
-	c := &Class{Path: path, Header: h}
-	return c, c.rewrite()
+	class := &Class{Path: path, Header: header}
+	return class, class.saveAll()
 }
 
-// difference names the settings in which two runs differ.
-func difference(old, now Header) string {
-	settings := func(h Header) []string {
-		return append(strings.Fields(h.Terms), "shard="+h.Share.String(), "class="+h.folder())
+// resume reads an existing result file and replaces its header, provided that the settings match.
+func resume(path string, header Header) (*Class, error) {
+	class, err := Read(path)
+	if err != nil {
+		return nil, fmt.Errorf("won't overwrite %w", err)
 	}
-	only := func(a, b Header) string {
-		shared := func(s string) bool { return slices.Contains(settings(b), s) }
-		return cmp.Or(strings.Join(slices.DeleteFunc(settings(a), shared), " "), "the default")
+	stored := class.Header
+	settingsMatch := stored.Terms == header.Terms &&
+		stored.Share == header.Share &&
+		stored.classDir() == header.classDir()
+	if !settingsMatch {
+		return nil, fmt.Errorf(
+			"%s has other results (it has %s, this run %s); remove it or choose another name",
+			path, stored.settingsNotIn(header), header.settingsNotIn(stored))
 	}
-	return fmt.Sprintf("it has %s, this run %s", only(old, now), only(now, old))
+	class.Header = header
+	return class, class.saveAll()
 }
 
-// rewrite replaces the file, if there is one.
-func (c *Class) rewrite() error {
+// settingsNotIn formats the settings in which h differs from other, for an error message.
+func (h Header) settingsNotIn(other Header) string {
+	different := slices.DeleteFunc(h.settingPairs(), func(pair string) bool {
+		return slices.Contains(other.settingPairs(), pair)
+	})
+	if len(different) == 0 {
+		return "the default"
+	}
+	return strings.Join(different, " ")
+}
+
+// settingPairs returns the settings that a resumed run must keep, each in the form "name=value".
+func (h Header) settingPairs() []string {
+	return append(strings.Fields(h.Terms), "shard="+h.Share.String(), "class="+h.classDir())
+}
+
+// Set replaces the reports of a submission, in memory and in the file. After a crash, the file
+// contains either all of the new reports or none of them.
+func (c *Class) Set(submission string, reports ...*Report) error {
+	hadReports := len(c.Of(submission)) > 0
+	c.Reports = slices.DeleteFunc(c.Reports, func(report *Report) bool {
+		return report.Submission == submission
+	})
+	c.Reports = append(c.Reports, reports...)
+	if hadReports || len(reports) > 1 || c.Path == "" {
+		return c.saveAll()
+	}
+
+	// Appending a single line is safe, because Read ignores it if it is incomplete.
+	file, err := os.OpenFile(c.Path, os.O_APPEND|os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	err = WriteJSON(file, reports)
+	return errors.Join(err, file.Close())
+}
+
+// saveAll atomically replaces the whole file. It does nothing if there is no file.
+func (c *Class) saveAll() error {
 	if c.Path == "" {
 		return nil
 	}
@@ -166,81 +237,13 @@ func (c *Class) rewrite() error {
 	})
 }
 
-// WriteJSON writes a line per report.
+// WriteJSON writes each report as one line of JSON.
 func WriteJSON(w io.Writer, reports []*Report) error {
-	lines := json.NewEncoder(w)
-	for _, r := range reports {
-		if err := lines.Encode(r); err != nil {
+	encoder := json.NewEncoder(w)
+	for _, report := range reports {
+		if err := encoder.Encode(report); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// Set replaces the reports of a submission, also in the file: all of them or, after a crash, none.
-func (c *Class) Set(submission string, reports ...*Report) error {
-	before := len(c.Reports)
-	c.Reports = slices.DeleteFunc(c.Reports,
-		func(r *Report) bool { return r.Submission == submission })
-	replaces := len(c.Reports) < before
-	c.Reports = append(c.Reports, reports...)
-	if replaces || len(reports) > 1 || c.Path == "" {
-		return c.rewrite()
-	}
-	f, err := os.OpenFile(c.Path, os.O_APPEND|os.O_WRONLY, 0)
-	if err != nil {
-		return err
-	}
-	return errors.Join(WriteJSON(f, reports), f.Close())
-}
-
-// same returns an error unless two files are of one run.
-func same(a, b Header) error {
-	switch {
-	case a.N != b.N:
-		return fmt.Errorf("one has %d shares, the other %d", a.N, b.N)
-	case !slices.Equal(a.Submissions, b.Submissions):
-		return errors.New("different submissions; run each share again")
-	case a.Terms != b.Terms:
-		return errors.New("different parts, seeds or limits")
-	}
-	return nil
-}
-
-// Merge returns the reports of all shares, by submission, and the submissions without one.
-func Merge(all []*Class) (b Gradebook, err error) {
-	first := all[0]
-	ledger := map[string]float64{}
-	for i, c := range all {
-		if err := same(first.Header, c.Header); err != nil {
-			return b, fmt.Errorf("%s and %s are from different runs: %w", first.Path,
-				c.Path, err)
-		}
-		if !c.ledgersAgree(ledger) {
-			return b, fmt.Errorf("%s has grades of pow by other parts; run each share again",
-				c.Path)
-		}
-		for _, other := range all[:i] {
-			if other.Header.I == c.Header.I {
-				return b, fmt.Errorf("two files have share %s: %s and %s", c.Header.Share,
-					other.Path, c.Path)
-			}
-		}
-	}
-	// A late submission can move other submissions into another share. This share keeps the
-	// reports that it has made for them.
-	reports := map[string][]*Report{}
-	for _, c := range all {
-		for _, name := range c.Header.Own() {
-			reports[name] = c.Of(name)
-		}
-	}
-	b.Ignored, b.Senders = first.Header.Ignored, first.Header.Senders
-	for _, name := range first.Header.Submissions {
-		b.Reports = append(b.Reports, reports[name]...)
-		if reports[name] == nil {
-			b.Missing = append(b.Missing, Ungraded{name, "not graded yet"})
-		}
-	}
-	return b, nil
 }

@@ -2,7 +2,6 @@ package grade
 
 import (
 	"fmt"
-	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -10,69 +9,129 @@ import (
 	"6.824/main/internal/suggest"
 )
 
-// matches reports whether a name or pattern in a part's tests means a test.
-func matches(lab, pattern, test string) bool {
-	names, byStar := namesOf(lab, test)
-	return (pattern != "*" || byStar) && slices.ContainsFunc(names, func(name string) bool {
-		ok, _ := path.Match(pattern, name)
-		return ok
+// This file matches tests against the names and patterns in [Part.Tests].
+
+// Of returns the part of lab that test belongs to, and whether that part is selected for grading.
+// It returns the zero Part if the test belongs to none.
+func (s Scheme) Of(lab, test string) (part Part, selected bool) {
+	i := s.indexOfPart(lab, test)
+	if i < 0 {
+		return Part{}, false
+	}
+	return s[lab][i], !s[lab][i].deselected
+}
+
+// PartOf returns the name of the part that test belongs to in the default scheme, or "".
+func PartOf(lab, test string) string {
+	part, _ := defaultScheme().Of(lab, test)
+	return part.Name
+}
+
+// TestsOf returns the test names and patterns of a part in the default scheme.
+func TestsOf(lab, part string) []string {
+	for _, p := range defaultScheme()[lab] {
+		if p.Name == part {
+			return p.Tests
+		}
+	}
+	return nil
+}
+
+// indexOfPart returns the index of the part of lab that test belongs to, or -1. Normally that is
+// the first part with a matching pattern.
+func (s Scheme) indexOfPart(lab, test string) int {
+	parts := s[lab]
+	index := slices.IndexFunc(parts, func(part Part) bool {
+		return slices.ContainsFunc(part.Tests, func(pattern string) bool {
+			return matchesTest(lab, pattern, test)
+		})
+	})
+
+	// The course forbids data races, so race tests do not belong in the part "beyond", except in
+	// pow, which is not a lab of the course. The scheme cannot list these tests, because they
+	// exist only with -race.
+	suffix, isRaceTest := strings.CutPrefix(test, "TestDataRaces")
+	isInBeyond := index > 0 && parts[index].Name == beyondPart
+	if !isRaceTest || !isInBeyond || lab == "pow" {
+		return index
+	}
+	placedByTeacher := slices.ContainsFunc(parts[index].Tests, func(pattern string) bool {
+		return !isDefaultPattern(lab, pattern) && matchesTest(lab, pattern, test)
+	})
+	if placedByTeacher {
+		return index
+	}
+
+	// TestDataRacesUnreliable goes to the part "unreliable", or failing that to the first part.
+	for i, part := range parts {
+		if strings.EqualFold(part.Name, suffix) {
+			return i
+		}
+	}
+	return 0
+}
+
+// matchesTest reports whether pattern matches test. The prefix "Test" is optional, so "*2A" and
+// "ReElection2A" both match TestReElection2A.
+func matchesTest(lab, pattern, test string) bool {
+	names := []string{test, strings.TrimPrefix(test, "Test")}
+	if lab == "mr" {
+		aliases := mapReduceAliases(test)
+		if aliases != nil {
+			names = aliases
+		} else if pattern == "*" {
+			// In MapReduce, "*" stands for the course's tests only. Our additional tests
+			// affect the points only if the scheme asks for them.
+			return false
+		}
+	}
+	return slices.ContainsFunc(names, func(name string) bool {
+		matched, _ := path.Match(pattern, name) // Parse has validated the pattern.
+		return matched
 	})
 }
 
-func isPattern(name string) bool { return strings.ContainsAny(name, `*?[\`) }
+// matchesAnyTest reports whether pattern matches at least one of tests.
+func matchesAnyTest(lab, pattern string, tests []string) bool {
+	return slices.ContainsFunc(tests, func(test string) bool {
+		return matchesTest(lab, pattern, test)
+	})
+}
 
-// isDefault reports whether [Default] has a name or pattern for a lab. Some are for tests that
-// only some years have, or only some code.
-func isDefault(lab, pattern string) bool {
-	return slices.ContainsFunc(defaults()[lab],
+// hasWildcard reports whether pattern contains a character that is special to [path.Match].
+func hasWildcard(pattern string) bool { return strings.ContainsAny(pattern, `*?[\`) }
+
+// isDefaultPattern reports whether the default scheme lists pattern in some part of lab.
+func isDefaultPattern(lab, pattern string) bool {
+	return slices.ContainsFunc(defaultScheme()[lab],
 		func(p Part) bool { return slices.Contains(p.Tests, pattern) })
 }
 
-// CheckLabs returns an error if the scheme has parts for a lab that does not exist.
-func (s Scheme) CheckLabs() error {
-	for _, lab := range slices.Sorted(maps.Keys(s)) {
-		if defaults()[lab] == nil {
-			return suggest.Unknown("lab", lab, Labs())
-		}
-	}
-	return nil
-}
-
-// CheckTests returns an error if a name or pattern in a lab's parts means none of its tests. The
-// other tests of the part would share the points.
+// CheckTests returns an error if a pattern in the parts of lab matches none of tests. A misspelled
+// name would otherwise silently give its points to the other tests of the part. The default
+// patterns are exempt, because some of their tests exist only in some years or for some code.
 func (s Scheme) CheckTests(lab string, tests []string) error {
-	for _, p := range s[lab] {
-		for _, pattern := range p.Tests {
-			means := func(test string) bool { return matches(lab, pattern, test) }
-			if !isDefault(lab, pattern) && !slices.ContainsFunc(tests, means) {
-				return fmt.Errorf("%s, part %q: %w", lab, p.Name, &suggest.UnknownError{
-					What: "test", Name: pattern, Near: suggest.Near(pattern, tests),
-					Known: []string{"see lab list " + lab}})
+	for _, part := range s[lab] {
+		for _, pattern := range part.Tests {
+			if isDefaultPattern(lab, pattern) || matchesAnyTest(lab, pattern, tests) {
+				continue
 			}
+			unknown := &suggest.UnknownError{
+				What:  "test",
+				Name:  pattern,
+				Near:  suggest.Near(pattern, tests),
+				Known: []string{"see lab list " + lab},
+			}
+			return fmt.Errorf("%s, part %q: %w", lab, part.Name, unknown)
 		}
 	}
 	return nil
 }
 
-// SinglesOut reports whether a teacher has asked for a test by its name.
-func (s Scheme) SinglesOut(lab, test string) bool {
-	p, _ := s.Of(lab, test)
-	return slices.ContainsFunc(p.Tests, func(name string) bool {
-		return !isPattern(name) && matches(lab, name, test) && !isDefault(lab, name)
+// NamesExplicitly reports whether a teacher has added test to the scheme by its exact name.
+func (s Scheme) NamesExplicitly(lab, test string) bool {
+	part, _ := s.Of(lab, test)
+	return slices.ContainsFunc(part.Tests, func(name string) bool {
+		return !hasWildcard(name) && matchesTest(lab, name, test) && !isDefaultPattern(lab, name)
 	})
-}
-
-// NeedsSimulator returns a name or pattern of mr that earns points and may mean more than the
-// [ProcessTests], "" if there is none.
-func (s Scheme) NeedsSimulator() string {
-	for _, p := range slices.Concat(s.Rounds("mr")...) {
-		for _, name := range p.Tests {
-			means := func(test string) bool { return matches("mr", name, test) }
-			if p.Points > 0 && name != "*" &&
-				(isPattern(name) || !slices.ContainsFunc(ProcessTests(), means)) {
-				return name
-			}
-		}
-	}
-	return ""
 }

@@ -18,9 +18,9 @@ func TestGradeIsPrintedInChineseAndStoredInEnglish(t *testing.T) {
 		{Name: "Test2A", Course: true, Result: Failed, Seeds: 2, Failed: 2, Class: contract.Leak},
 		{Name: "Flaky2A", Result: Flaky, Seeds: 2, Failed: 1, Class: contract.Violation},
 		{Name: "Test2B"}, {Name: "TestReads"}}
-	tests[2].SetResult(Blocked, NotRun+"nothing of part %s works", "2A")
+	tests[2].SetResult(Blocked, NotRunPrefix+"nothing of part %s works", "2A")
 	tests[3].SetResult(Skipped, BeyondAPI)
-	r := defaults().Score("./.", "raft", tests, nil)
+	r := defaultScheme().Score("./.", "raft", tests, nil)
 	r.Year = 2021
 
 	var text strings.Builder
@@ -39,7 +39,7 @@ func TestGradeIsPrintedInChineseAndStoredInEnglish(t *testing.T) {
 }
 
 func TestEveryDefaultPartHasItsChinese(t *testing.T) {
-	for lab, parts := range defaults() {
+	for lab, parts := range defaultScheme() {
 		for _, p := range parts {
 			if p.What != "MapReduce" {
 				require.NotEqual(t, p.What, zh.For(words.Chinese).Of(p.What), lab)
@@ -53,7 +53,7 @@ func TestAssignmentsGradeOmitsTheCourse(t *testing.T) {
 		{Name: "TestReads"}}
 	tests[1].SetResult(Skipped, BeyondAPI)
 	for _, noCourse := range []bool{false, true} {
-		r := defaults().Score("./.", "raft", tests, nil)
+		r := defaultScheme().Score("./.", "raft", tests, nil)
 		r.Year, r.NoCourse = 2021, noCourse
 		var text strings.Builder
 		r.Print(screen.Plain(&text))

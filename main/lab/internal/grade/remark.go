@@ -1,110 +1,144 @@
 package grade
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/main/lab/internal/run/runner"
 )
 
-// meanings has the words for a class of failure. In a gradebook, "late" would be read as a late
-// submission.
-var meanings = map[contract.Class]string{"late": "runs out of processor time",
-	"exit": "exits its process", "memory": "runs out of memory", "race": "has a data race",
-	contract.Panic: "panics", contract.Freeze: "hangs or spins",
-	contract.Leak: "leaves goroutines behind", contract.Differs: "differs from run to run"}
+// classDescriptions describes the classes of failure for a teacher. The bare names could mislead:
+// in a gradebook, "late" would be read as a late submission.
+var classDescriptions = map[contract.Class]string{
+	runner.Late:      "runs out of processor time",
+	runner.Exit:      "exits its process",
+	runner.Memory:    "runs out of memory",
+	runner.Race:      "has a data race",
+	contract.Panic:   "panics",
+	contract.Freeze:  "hangs or spins",
+	contract.Leak:    "leaves goroutines behind",
+	contract.Differs: "differs from run to run",
+}
 
-// remark says in a line what is worth knowing beside the points.
+// remark summarizes in one English line what a teacher should know besides the points, as in
+// "panics; flaky: TestBackup2B".
 func (r *Report) remark() string {
 	if r.Problem != "" {
-		line, _, _ := strings.Cut(strings.TrimSpace(r.Problem), "\n")
+		firstLine, _, _ := strings.Cut(strings.TrimSpace(r.Problem), "\n")
 		if r.Refused {
-			line = "refused: " + line
+			firstLine = "refused: " + firstLine
 		}
-		return strings.Join(append([]string{line}, r.Remarks...), "; ")
+		return strings.Join(append([]string{firstLine}, r.Remarks...), "; ")
 	}
-	var facts, flaky []string
+
+	var phrases []string
 	if r.Undecided > 0 {
-		facts = append(facts, r.Range(nil))
+		phrases = append(phrases, r.Range(nil))
 	}
-	facts = append(facts, r.byReason(nil, "%s could not check the code (%s)", "", Unchecked)...)
-	for _, p := range r.Parts {
-		for _, t := range p.Tests {
-			switch how := meanings[t.Class]; {
-			case t.Result == Flaky:
-				flaky = append(flaky, t.Name)
-			case how != "" && !slices.Contains(facts, how):
-				facts = append(facts, how)
+	for _, group := range r.groupByReason(nil, Unchecked) {
+		phrases = append(phrases, group.describe(nil, "%s could not check the code (%s)"))
+	}
+	phrases = append(phrases, r.describeFailures()...)
+	for _, group := range r.groupByReason(nil, Unwritten, Blocked) {
+		format := "%s did not run and earned nothing (%s)"
+		if group.hasRun {
+			format = "%s earned nothing (%s)"
+		}
+		phrases = append(phrases, group.describe(nil, format))
+	}
+	return strings.Join(append(phrases, r.Remarks...), "; ")
+}
+
+// describeFailures returns a phrase for each class of failure, and one that lists the flaky tests.
+func (r *Report) describeFailures() []string {
+	var phrases, flaky []string
+	for _, part := range r.Parts {
+		for _, test := range part.Tests {
+			if test.Result == Flaky {
+				flaky = append(flaky, test.Name)
+				continue
+			}
+			description, ok := classDescriptions[test.Class]
+			if ok && !slices.Contains(phrases, description) {
+				phrases = append(phrases, description)
 			}
 		}
 	}
 	if len(flaky) > 0 {
-		facts = append(facts, "flaky: "+strings.Join(flaky, ", "))
-	}
-	facts = append(facts, r.byReason(nil, "%s did not run and earned nothing (%s)",
-		"%s earned nothing (%s)", Unwritten, Blocked)...)
-	return strings.Join(append(facts, r.Remarks...), "; ")
-}
-
-// Range says between which points a grade lies that is partly undecided.
-func (r *Report) Range(lang contract.Translation) string {
-	return contract.Say("no grade, you decide: between %s and %s points", Number(r.Points),
-		Number(min(r.Points+r.Undecided, r.Of))).In(lang)
-}
-
-// BeyondAPI is why a test of what only our own implementations can do is skipped.
-const BeyondAPI = "it needs more than the course's API"
-
-// Uncounted says which tests are no part of the grade, "" if there are none.
-func (r *Report) Uncounted(lang contract.Translation) string {
-	return strings.Join(r.byReason(lang, "%s did not run and did not count (%s)",
-		"%s did not count (%s)", Skipped), "; ")
-}
-
-// uncountedForAuthor is Uncounted without the tests that our assignments don't mention.
-func (r *Report) uncountedForAuthor(lang contract.Translation) string {
-	var told Report
-	for _, p := range r.Parts {
-		p.Tests = slices.DeleteFunc(slices.Clone(p.Tests),
-			func(t Test) bool { return r.NoCourse && t.Why == BeyondAPI })
-		told.Parts = append(told.Parts, p)
-	}
-	return told.Uncounted(lang)
-}
-
-// byReason returns a phrase for each reason why tests have one of some results. Its format
-// takes the tests and the reason; ifRan is the format for tests that have run some seeds.
-func (r *Report) byReason(lang contract.Translation, format, ifRan string, results ...Result) (
-	phrases []string) {
-	var reasons []string
-	tests := map[string][]string{}
-	parts := map[string][]string{}
-	ran := map[string]bool{} // by reason
-	for _, p := range r.Parts {
-		for _, t := range p.Tests {
-			if !slices.Contains(results, t.Result) {
-				continue
-			}
-			why := cmp.Or(strings.TrimPrefix(t.why(lang), NotRun), string(t.Result))
-			if tests[why] == nil {
-				reasons = append(reasons, why)
-			}
-			ran[why] = ran[why] || t.Seeds > 0
-			tests[why], parts[why] = append(tests[why], t.Name), append(parts[why], p.Title())
-		}
-	}
-	for _, why := range reasons {
-		which := strings.Join(tests[why], ", ")
-		if n := len(tests[why]); n > 3 {
-			which = contract.Say("%d tests of %s", n,
-				strings.Join(slices.Compact(parts[why]), ", ")).In(lang)
-		}
-		said := contract.Say(format, which, why)
-		if ran[why] && ifRan != "" {
-			said = contract.Say(ifRan, which, why)
-		}
-		phrases = append(phrases, said.In(lang))
+		phrases = append(phrases, "flaky: "+strings.Join(flaky, ", "))
 	}
 	return phrases
+}
+
+// Uncounted explains which tests were skipped and so do not count toward the grade. It returns ""
+// if there are none.
+func (r *Report) Uncounted(lang contract.Translation) string {
+	var phrases []string
+	for _, group := range r.groupByReason(lang, Skipped) {
+		format := "%s did not run and did not count (%s)"
+		if group.hasRun {
+			format = "%s did not count (%s)"
+		}
+		phrases = append(phrases, group.describe(lang, format))
+	}
+	return strings.Join(phrases, "; ")
+}
+
+// skippedNoteForStudent is like [Report.Uncounted]. For this project's own assignments it omits
+// the tests that need a larger API, because the student has never heard of them.
+func (r *Report) skippedNoteForStudent(lang contract.Translation) string {
+	var filtered Report
+	for _, part := range r.Parts {
+		part.Tests = slices.DeleteFunc(slices.Clone(part.Tests),
+			func(test Test) bool { return r.NoCourse && test.Why == BeyondAPI })
+		filtered.Parts = append(filtered.Parts, part)
+	}
+	return filtered.Uncounted(lang)
+}
+
+// A reasonGroup is a set of tests that neither passed nor failed, all for the same reason.
+type reasonGroup struct {
+	reason string
+	tests  []string // names of the tests
+	parts  []string // titles of the parts that contain the tests
+	hasRun bool     // whether any of the tests has run a seed
+}
+
+// groupByReason groups the tests that have one of the given results by their reason in lang.
+func (r *Report) groupByReason(lang contract.Translation, results ...Result) []*reasonGroup {
+	var groups []*reasonGroup
+	byReason := map[string]*reasonGroup{}
+	for _, part := range r.Parts {
+		for _, test := range part.Tests {
+			if !slices.Contains(results, test.Result) {
+				continue
+			}
+			reason := strings.TrimPrefix(test.reasonIn(lang), NotRunPrefix)
+			if reason == "" {
+				reason = string(test.Result)
+			}
+
+			group := byReason[reason]
+			if group == nil {
+				group = &reasonGroup{reason: reason}
+				byReason[reason] = group
+				groups = append(groups, group)
+			}
+			group.tests = append(group.tests, test.Name)
+			group.parts = slices.Compact(append(group.parts, part.Title()))
+			group.hasRun = group.hasRun || test.Seeds > 0
+		}
+	}
+	return groups
+}
+
+// describe fills format with the group's tests and its reason. A long list of tests is summarized,
+// as in "9 tests of 2C, 2D".
+func (g *reasonGroup) describe(lang contract.Translation, format string) string {
+	tests := strings.Join(g.tests, ", ")
+	if len(g.tests) > maxListedTests {
+		tests = contract.Say("%d tests of %s", len(g.tests), strings.Join(g.parts, ", ")).In(lang)
+	}
+	return contract.Say(format, tests, g.reason).In(lang)
 }

@@ -1,5 +1,5 @@
-// Package grade says what a submission's test results are worth, as a table for people and as
-// JSON for scripts.
+// Package grade turns the test results of a submission into points, and presents them as a table
+// for people and as JSON for scripts.
 package grade
 
 import (
@@ -12,85 +12,112 @@ import (
 	"math"
 	"path"
 	"slices"
-	"strings"
 	"sync"
 
 	"go.yaml.in/yaml/v3"
+
+	"6.824/main/internal/suggest"
 )
 
-// Default is the file with the parts of each lab and their points.
+// Default is the built-in grading scheme in YAML. A teacher can replace it with the flag -parts.
 //
 //go:embed parts.yaml
 var Default []byte
 
-// Scheme has the parts of each lab.
+// Scheme is a grading scheme. It maps the name of each lab to its parts, in order.
 type Scheme map[string][]Part
 
-// Part is a group of tests that earn points together.
+// Part is a group of tests that share a number of points, such as part 2A of the Raft lab.
+//
+// [Scheme.Checksum] hashes the fields in order, so adding or moving a field invalidates stored
+// result files.
 type Part struct {
 	Name   string   `yaml:"part"`
-	Also   string   `yaml:"also"` // its name in other years
-	What   string   `yaml:"what"`
+	Also   string   `yaml:"also"` // name of the part in other years of the course
+	What   string   `yaml:"what"` // topic, such as "leader election"
 	Points float64  `yaml:"points"`
-	Tests  []string `yaml:"tests"` // names or patterns, see [path.Match]
-	Seeds  int      `yaml:"seeds"` // per test
-	Needs  string   `yaml:"needs"` // an earlier part, without which all tests of this one fail
+	Tests  []string `yaml:"tests"` // test names, or patterns for [path.Match]
+	Seeds  int      `yaml:"seeds"` // number of seeds per test
+	Needs  string   `yaml:"needs"` // earlier part without which all tests of this part fail
 
-	dropped bool // see [Scheme.Only]
+	deselected bool // whether [Scheme.Only] has excluded the part from grading
 }
 
-// defaultSeeds is the number of seeds per test. A bug that shows in one seed of 20 escapes them in
-// one submission of 13.
+// These parts of the default scheme ask for no new code. They test the earlier parts harder.
+const (
+	networksPart = "networks" // tests with slow and one-way links
+	beyondPart   = "beyond"   // all remaining tests that the course does not have
+)
+
+// defaultSeeds is the number of seeds per test if a part gives none. With 50 seeds, a bug that
+// fails one seed in 20 is missed in about one submission in 13.
 const defaultSeeds = 50
 
-// Parse reads a file like [Default].
-func Parse(text []byte) (Scheme, error) {
-	var s Scheme
-	decoder := yaml.NewDecoder(bytes.NewReader(text))
-	decoder.KnownFields(true)
-	if err := decoder.Decode(&s); err != nil && !errors.Is(err, io.EOF) {
-		return nil, err
-	}
-	if more := new(any); !errors.Is(decoder.Decode(more), io.EOF) && *more != nil {
-		return nil, errors.New("it goes on after a line ---; remove that line")
-	}
-	if len(s) == 0 {
-		return nil, errors.New("no lab has parts")
-	}
-	for _, lab := range slices.Sorted(maps.Keys(s)) {
-		seen := map[string]bool{}
-		for i := range s[lab] {
-			p := &s[lab][i]
-			if err := p.check(); err != nil {
-				return nil, fmt.Errorf("%s, part %q: %w", lab, p.Name, err)
-			}
-			if seen[p.Name] {
-				return nil, fmt.Errorf("%s has two parts %q", lab, p.Name)
-			}
-			if p.Needs != "" && !seen[p.Needs] {
-				return nil, fmt.Errorf("%s, part %q: needs: there is no earlier part %q", lab,
-					p.Name, p.Needs)
-			}
-			seen[p.Name] = true
-		}
-	}
-	return s, nil
-}
-
-// defaults returns the scheme of [Default], which must not be changed.
-var defaults = sync.OnceValue(func() Scheme {
-	s, err := Parse(Default)
+// defaultScheme returns [Default] in parsed form. Callers must not modify the result.
+var defaultScheme = sync.OnceValue(func() Scheme {
+	scheme, err := Parse(Default)
 	if err != nil {
-		panic(err) // a test reads it
+		panic(err) // The file is embedded, and a test checks that it parses.
 	}
-	return s
+	return scheme
 })
 
-// Labs lists the labs that [Default] has parts for.
-func Labs() []string { return slices.Sorted(maps.Keys(defaults())) }
+// Labs returns the sorted names of the labs in the default scheme.
+func Labs() []string { return slices.Sorted(maps.Keys(defaultScheme())) }
 
-// check completes a part, and returns an error if it makes no sense.
-func (p *Part) check() error {
+// Parse reads and validates a scheme in the format of [Default].
+func Parse(text []byte) (Scheme, error) {
+	decoder := yaml.NewDecoder(bytes.NewReader(text))
+	decoder.KnownFields(true)
+
+	var scheme Scheme
+	if err := decoder.Decode(&scheme); err != nil && !errors.Is(err, io.EOF) {
+		return nil, err
+	}
+	var secondDocument any
+	err := decoder.Decode(&secondDocument)
+	if !errors.Is(err, io.EOF) && secondDocument != nil {
+		return nil, errors.New("it goes on after a line ---; remove that line")
+	}
+	if len(scheme) == 0 {
+		return nil, errors.New("no lab has parts")
+	}
+
+	for _, lab := range slices.Sorted(maps.Keys(scheme)) {
+		parts := scheme[lab]
+		if err := validateParts(lab, parts); err != nil {
+			return nil, err
+		}
+		for i := range parts {
+			if parts[i].Seeds == 0 {
+				parts[i].Seeds = defaultSeeds
+			}
+		}
+	}
+	return scheme, nil
+}
+
+// validateParts checks that each part is valid, has a unique name, and follows its prerequisite.
+func validateParts(lab string, parts []Part) error {
+	seen := map[string]bool{}
+	for _, part := range parts {
+		if err := part.validate(); err != nil {
+			return fmt.Errorf("%s, part %q: %w", lab, part.Name, err)
+		}
+		if seen[part.Name] {
+			return fmt.Errorf("%s has two parts %q", lab, part.Name)
+		}
+		if part.Needs != "" && !seen[part.Needs] {
+			return fmt.Errorf("%s, part %q: needs: there is no earlier part %q",
+				lab, part.Name, part.Needs)
+		}
+		seen[part.Name] = true
+	}
+	return nil
+}
+
+// validate returns an error if a field of the part is missing or out of range.
+func (p Part) validate() error {
 	switch {
 	case p.Name == "":
 		return errors.New("it needs a name, as in part: 2A")
@@ -102,8 +129,6 @@ func (p *Part) check() error {
 		return fmt.Errorf("seeds: %d is negative", p.Seeds)
 	case len(p.Tests) == 0:
 		return errors.New("it needs tests")
-	case p.Seeds == 0:
-		p.Seeds = defaultSeeds
 	}
 	for _, pattern := range p.Tests {
 		if _, err := path.Match(pattern, ""); err != nil {
@@ -113,89 +138,12 @@ func (p *Part) check() error {
 	return nil
 }
 
-// find returns the part of a lab that has a test, by its index; -1 if none has.
-func (s Scheme) find(lab, test string) int {
-	i := slices.IndexFunc(s[lab], func(p Part) bool {
-		return slices.ContainsFunc(p.Tests,
-			func(pattern string) bool { return matches(lab, pattern, test) })
-	})
-	// A race is not beyond the course. The parts can't say so, since these tests need -race.
-	kind, races := strings.CutPrefix(test, "TestDataRaces")
-	isOwn := func(pattern string) bool { // a teacher has put the test there
-		return !isDefault(lab, pattern) && matches(lab, pattern, test)
-	}
-	if races && i > 0 && lab != "pow" && s[lab][i].Name == "beyond" &&
-		!slices.ContainsFunc(s[lab][i].Tests, isOwn) {
-		ofKind := func(p Part) bool { return strings.EqualFold(p.Name, kind) }
-		return max(slices.IndexFunc(s[lab], ofKind), 0)
-	}
-	return i
-}
-
-// Only drops all parts but those of a name, such as 2A. In a lab, or without one in a year, the
-// course's numbers mean what they do for lab run: see [Scheme.Meanings].
-func (s Scheme) Only(name, lab string, year int) error {
-	var known []string
-	found := false
-	for l, parts := range s {
-		var meanings [][]Named
-		if Numbered(name) && (lab == "" || l == lab) {
-			meanings = s.Meanings(name, l, year)
+// CheckLabs returns an error if the scheme has parts for a lab that does not exist.
+func (s Scheme) CheckLabs() error {
+	for _, lab := range slices.Sorted(maps.Keys(s)) {
+		if defaultScheme()[lab] == nil {
+			return suggest.Unknown("lab", lab, Labs())
 		}
-		if Numbered(name) && lab == "" && year != 0 {
-			meanings = s.Meanings(name, "", year)
-		}
-		for i := range parts {
-			p := &parts[i]
-			known = append(known, p.Name)
-			p.dropped = !strings.EqualFold(p.Name, name) &&
-				(p.Also == "" || !strings.EqualFold(p.Also, name))
-			if len(meanings) > 0 {
-				p.dropped = !slices.ContainsFunc(meanings[0],
-					func(n Named) bool { return n.Lab == l && n.Part == p.Name })
-			}
-			found = found || !p.dropped
-		}
-	}
-	if !found {
-		slices.Sort(known)
-		return fmt.Errorf("unknown part %q; known: %s", name,
-			strings.Join(slices.Compact(known), ", "))
 	}
 	return nil
-}
-
-// Rounds returns the parts of a lab that are to be graded, each in a later round than the one that
-// it needs.
-func (s Scheme) Rounds(lab string) (rounds [][]Part) {
-	in := map[string]int{}
-	for _, p := range s[lab] {
-		if p.dropped {
-			continue
-		}
-		n := 0
-		if needed, ok := in[p.Needs]; ok {
-			n = needed + 1
-		}
-		in[p.Name] = n
-		if n == len(rounds) {
-			rounds = append(rounds, nil)
-		}
-		rounds[n] = append(rounds[n], p)
-	}
-	return rounds
-}
-
-// Wants reports whether a part of the lab is to be graded.
-func (s Scheme) Wants(lab string) bool {
-	return slices.ContainsFunc(s[lab], func(p Part) bool { return !p.dropped })
-}
-
-// Of returns the part that a test belongs to, and whether that is to be graded.
-func (s Scheme) Of(lab, test string) (p Part, wanted bool) {
-	i := s.find(lab, test)
-	if i < 0 {
-		return Part{}, false
-	}
-	return s[lab][i], !s[lab][i].dropped
 }

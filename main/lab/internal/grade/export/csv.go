@@ -1,4 +1,3 @@
-// Package export writes grades for gradebooks, CI systems and browsers.
 package export
 
 import (
@@ -12,82 +11,152 @@ import (
 	"6.824/main/lab/internal/grade"
 )
 
-// CSV writes a row per submission and lab, and one per student without a submission. Where there
-// is no grade, the points are empty.
-func CSV(w io.Writer, b grade.Gradebook) error {
-	var parts []string
-	for _, r := range b.Reports {
-		for _, p := range r.Parts {
-			if !slices.Contains(parts, text(p.Part)) {
-				parts = append(parts, text(p.Part))
-			}
-		}
+// A csvRow holds the content of one row of the CSV export.
+type csvRow struct {
+	student    string
+	submission string        // path of the submission, or "" if the student has none
+	report     *grade.Report // nil if nothing was graded
+	author     grade.Author
+	remarks    []string // notes for the teacher; empty strings are omitted
+}
+
+// A csvLayout describes the columns that depend on the gradebook.
+type csvLayout struct {
+	// parts holds the escaped heading of each part's column. Scripts look columns up by heading,
+	// so these are the names in the grading scheme, which are the same in every year.
+	parts []string
+	// hasAuthors adds the columns "id" and "name".
+	hasAuthors bool
+	// hasRenamedParts adds a column that gives the parts' names in the student's year.
+	hasRenamedParts bool
+}
+
+// CSV writes one row per submission and lab, and one per student without a submission. Where there
+// is no grade, the cells for points are empty.
+func CSV(w io.Writer, book grade.Gradebook) error {
+	layout := newCSVLayout(book)
+	records := [][]string{layout.header()}
+	for _, row := range csvRows(book) {
+		records = append(records, layout.record(row))
 	}
-	header := slices.Concat([]string{"student", "lab", "points", "of"}, parts,
-		[]string{"remark", "submission"})
-	if len(b.Senders) > 0 || b.Authors != nil {
-		header = append(header, "id", "name")
-	}
-	rows := [][]string{header}
-	renamed := map[int]string{}
-	add := func(student string, results []string, submission string, author grade.Author,
-		remarks ...string) {
-		remark := strings.Join(slices.DeleteFunc(remarks, func(s string) bool { return s == "" }),
-			"; ")
-		rows = append(rows, slices.Concat([]string{text(student)}, results, []string{text(remark),
-			text(submission), text(author.ID), text(author.Name)})[:len(header)])
-	}
-	for _, s := range b.Sheets() {
-		for _, r := range s.Reports {
-			points := make([]string, len(parts))
-			for _, p := range r.Parts {
-				points[slices.Index(parts, text(p.Part))] = r.Shown(p)
-			}
-			total := []string{text(r.Lab), r.Total(), grade.Number(r.Of)}
-			add(b.Student(r.Submission), append(total, points...), r.Submission,
-				b.AuthorOf(r.Submission), s.Remark(r), r.Uncounted(nil))
-			if names := r.Renamed(); names != "" {
-				renamed[len(rows)-1] = names
-			}
-		}
-	}
-	none := make([]string, 3+len(parts))
-	for _, m := range b.Missing {
-		author := b.AuthorOf(m.Name)
-		add(b.Student(m.Name), none, m.Name, author, m.Why, author.Remark)
-	}
-	for _, s := range b.Absent {
-		add(cmp.Or(s.Name, s.ID), none, "", s, s.Remark)
-	}
-	if len(renamed) > 0 { // scripts find a part's column by a name that is the same in every year
-		renamed[0] = "part names"
-		for i := range rows {
-			rows[i] = append(rows[i], text(renamed[i]))
-		}
-	}
+
 	// Without a byte order mark, Excel reads the file in the system's legacy encoding.
 	if _, err := io.WriteString(w, "\uFEFF"); err != nil {
 		return err
 	}
 	out := csv.NewWriter(w)
 	out.UseCRLF = true
-	return out.WriteAll(rows)
+	return out.WriteAll(records)
+}
+
+// csvRows returns the rows for the reports, the ungraded submissions and the absent students.
+func csvRows(book grade.Gradebook) []csvRow {
+	var rows []csvRow
+	for _, sheet := range book.Sheets() {
+		for _, report := range sheet.Reports {
+			rows = append(rows, csvRow{
+				student:    book.Student(report.Submission),
+				submission: report.Submission,
+				report:     report,
+				author:     book.AuthorOf(report.Submission),
+				remarks:    []string{sheet.Remark(report), report.Uncounted(nil)},
+			})
+		}
+	}
+	for _, missing := range book.Missing {
+		author := book.AuthorOf(missing.Name)
+		rows = append(rows, csvRow{
+			student:    book.Student(missing.Name),
+			submission: missing.Name,
+			author:     author,
+			remarks:    []string{missing.Why, author.Remark},
+		})
+	}
+	for _, absent := range book.Absent {
+		rows = append(rows, csvRow{
+			student: cmp.Or(absent.Name, absent.ID),
+			author:  absent,
+			remarks: []string{absent.Remark},
+		})
+	}
+	return rows
+}
+
+// newCSVLayout returns the columns that the reports of book need.
+func newCSVLayout(book grade.Gradebook) csvLayout {
+	layout := csvLayout{hasAuthors: len(book.Senders) > 0 || book.Authors != nil}
+	for _, report := range book.Reports {
+		if report.Renamed() != "" {
+			layout.hasRenamedParts = true
+		}
+		for _, part := range report.Parts {
+			if heading := escapeCell(part.Part); !slices.Contains(layout.parts, heading) {
+				layout.parts = append(layout.parts, heading)
+			}
+		}
+	}
+	return layout
+}
+
+// header returns the column headings.
+func (l csvLayout) header() []string {
+	cells := []string{"student", "lab", "points", "of"}
+	cells = append(cells, l.parts...)
+	cells = append(cells, "remark", "submission")
+	if l.hasAuthors {
+		cells = append(cells, "id", "name")
+	}
+	if l.hasRenamedParts {
+		cells = append(cells, "part names")
+	}
+	return cells
+}
+
+// record returns the cells of row, in the order of the header.
+func (l csvLayout) record(row csvRow) []string {
+	var lab, points, maxPoints, renamedParts string
+	partPoints := make([]string, len(l.parts))
+	if report := row.report; report != nil {
+		lab = report.Lab
+		points = report.Total()
+		maxPoints = grade.FormatPoints(report.Of)
+		renamedParts = report.Renamed()
+		for _, part := range report.Parts {
+			column := slices.Index(l.parts, escapeCell(part.Part))
+			partPoints[column] = report.Shown(part)
+		}
+	}
+	remarks := slices.DeleteFunc(row.remarks, func(remark string) bool { return remark == "" })
+
+	cells := []string{escapeCell(row.student), escapeCell(lab), points, maxPoints}
+	cells = append(cells, partPoints...)
+	cells = append(cells, escapeCell(strings.Join(remarks, "; ")), escapeCell(row.submission))
+	if l.hasAuthors {
+		cells = append(cells, escapeCell(row.author.ID), escapeCell(row.author.Name))
+	}
+	if l.hasRenamedParts {
+		cells = append(cells, escapeCell(renamedParts))
+	}
+	return cells
 }
 
 var (
-	// In many countries Excel splits at semicolons, so a cell may begin behind one.
-	formula = regexp.MustCompile(`(^|[;\t\r\n])([\s"]*[-=+@＝＋－＠])`)
-	// A spreadsheet drops leading zeros, and digits after the fifteenth.
-	longNumber = regexp.MustCompile(`^(0\d+|\d{16,})$`)
+	// formulaStart matches a character such as "=" wherever a spreadsheet may begin a cell. That
+	// includes the position after a semicolon, which is Excel's separator in many countries.
+	formulaStart = regexp.MustCompile(`(^|[;\t\r\n])([\s"]*[-=+@＝＋－＠])`)
+	// lossyNumber matches the numbers that a spreadsheet would alter, since it drops leading
+	// zeros and keeps only 15 digits.
+	lossyNumber = regexp.MustCompile(`^(0\d+|\d{16,})$`)
 )
 
-// text keeps a spreadsheet from computing or shortening a cell.
-func text(cell string) string {
-	if longNumber.MatchString(cell) {
+// escapeCell keeps a spreadsheet from evaluating cell as a formula or altering it as a number.
+func escapeCell(cell string) string {
+	if lossyNumber.MatchString(cell) {
 		return "'" + cell
 	}
-	return NoFormula(cell)
+	return EscapeFormula(cell)
 }
 
-// NoFormula returns a cell that no spreadsheet takes for a formula.
-func NoFormula(cell string) string { return formula.ReplaceAllString(cell, "$1'$2") }
+// EscapeFormula inserts an apostrophe wherever a spreadsheet could see the start of a formula. For
+// example, "=1+1" becomes "'=1+1".
+func EscapeFormula(cell string) string { return formulaStart.ReplaceAllString(cell, "$1'$2") }

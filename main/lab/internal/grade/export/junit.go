@@ -11,6 +11,13 @@ import (
 	"6.824/main/lab/internal/grade"
 )
 
+// testSuites is the root element of a JUnit file.
+type testSuites struct {
+	XMLName xml.Name    `xml:"testsuites"`
+	Suites  []testSuite `xml:"testsuite"`
+}
+
+// A testSuite holds the results of one submission in one lab.
 type testSuite struct {
 	Name     string     `xml:"name,attr"`
 	Tests    int        `xml:"tests,attr"`
@@ -21,81 +28,104 @@ type testSuite struct {
 	Cases    []testCase `xml:"testcase"`
 }
 
+// A testCase is the result of one test. The test passed if Failure, Error and Skipped are all nil.
 type testCase struct {
-	Class   string  `xml:"classname,attr"` // GitLab shows this, not the suite's name
+	// Class repeats the suite's name, because GitLab displays only this attribute.
+	Class   string  `xml:"classname,attr"`
 	Name    string  `xml:"name,attr"`
 	Failure *detail `xml:"failure"`
 	Error   *detail `xml:"error"`
 	Skipped *detail `xml:"skipped"`
 }
 
+// A detail explains why a test case did not pass.
 type detail struct {
 	Message string `xml:"message,attr"`
 	Text    string `xml:",chardata"`
 }
 
+// newDetail returns a detail whose message is the first line of text.
 func newDetail(text string) *detail {
-	first, _, _ := strings.Cut(text, "\n")
-	return &detail{first, text}
+	firstLine, _, _ := strings.Cut(text, "\n")
+	return &detail{Message: firstLine, Text: text}
 }
 
-// JUnit writes a test suite per submission and lab. A test that costs points is a failure, and a
-// submission that could not be tested is an error.
-func JUnit(w io.Writer, b grade.Gradebook) error {
-	var all struct {
-		XMLName xml.Name    `xml:"testsuites"`
-		Suites  []testSuite `xml:"testsuite"`
+// JUnit writes the gradebook as JUnit XML, with one test suite per submission and lab. A test that
+// costs points is a failure, and a submission that could not be tested is an error.
+func JUnit(w io.Writer, book grade.Gradebook) error {
+	var root testSuites
+	for _, report := range book.Reports {
+		root.Suites = append(root.Suites, newTestSuite(report))
 	}
-	for _, r := range b.Reports {
-		all.Suites = append(all.Suites, suiteOf(r))
+	for _, missing := range book.Missing {
+		placeholder := &grade.Report{Submission: missing.Name, Problem: missing.Why}
+		root.Suites = append(root.Suites, newTestSuite(placeholder))
 	}
-	for _, m := range b.Missing {
-		all.Suites = append(all.Suites, suiteOf(&grade.Report{Submission: m.Name, Problem: m.Why}))
+
+	text, err := xml.MarshalIndent(root, "", "  ")
+	if err != nil {
+		return err
 	}
-	text, err := xml.MarshalIndent(all, "", "  ")
-	if err == nil {
-		_, err = fmt.Fprintf(w, "%s%s\n", xml.Header, text)
-	}
+	_, err = fmt.Fprintf(w, "%s%s\n", xml.Header, text)
 	return err
 }
 
-func suiteOf(r *grade.Report) testSuite {
-	s := testSuite{Name: strings.TrimSpace(filepath.Base(r.Submission) + " " + r.Lab),
-		Time: r.Seconds}
-	if r.Problem != "" {
-		s.Errors++
-		s.Cases = []testCase{{Class: s.Name, Name: "submission", Error: newDetail(r.Problem)}}
+// newTestSuite converts a report into a test suite.
+func newTestSuite(report *grade.Report) testSuite {
+	suite := testSuite{
+		Name: strings.TrimSpace(filepath.Base(report.Submission) + " " + report.Lab),
+		Time: report.Seconds,
 	}
-	for _, p := range r.Parts {
-		failures := s.Failures
-		for _, t := range p.Tests {
-			c := testCase{Class: s.Name + "." + p.Part, Name: t.Name}
-			switch t.Result {
-			case grade.Passed:
-			case grade.Skipped:
-				s.Skipped++
-				c.Skipped = &detail{Message: t.Why}
-			default:
-				s.Failures++
-				c.Failure = newDetail(explain(t, p.Failure))
+	if report.Problem != "" {
+		suite.add(testCase{Class: suite.Name, Name: "submission", Error: newDetail(report.Problem)})
+	}
+	for _, part := range report.Parts {
+		class := suite.Name + "." + part.Part
+		hasFailure := false
+		for _, test := range part.Tests {
+			result := testCase{Class: class, Name: test.Name}
+			if test.Result == grade.Skipped {
+				result.Skipped = &detail{Message: test.Why}
+			} else if test.Result != grade.Passed {
+				result.Failure = newDetail(describeFailure(test, part.Failure))
+				hasFailure = true
 			}
-			s.Cases = append(s.Cases, c)
+			suite.add(result)
 		}
-		if p.Points < p.Of && s.Failures == failures && r.Problem == "" {
-			s.Failures++
-			s.Cases = append(s.Cases, testCase{Class: s.Name + "." + p.Part, Name: "part",
-				Failure: newDetail("none of its tests could run")})
+
+		// Lost points must be visible even if no single test accounts for them.
+		if part.Points < part.Of && !hasFailure && report.Problem == "" {
+			failure := newDetail("none of its tests could run")
+			suite.add(testCase{Class: class, Name: "part", Failure: failure})
 		}
 	}
-	s.Tests = len(s.Cases)
-	return s
+	return suite
 }
 
-func explain(t grade.Test, shown *grade.Failure) string {
-	text := cmp.Or(t.Why, fmt.Sprintf("%d of %d seeds fail: %s", t.Failed, t.Seeds,
-		cmp.Or(t.Check, string(t.Class))))
-	if shown != nil && shown.Test == t.Name {
-		text += "\n" + strings.TrimSpace(shown.Text)
+// add appends a test case and updates the suite's counts.
+func (s *testSuite) add(result testCase) {
+	s.Cases = append(s.Cases, result)
+	s.Tests++
+	switch {
+	case result.Error != nil:
+		s.Errors++
+	case result.Failure != nil:
+		s.Failures++
+	case result.Skipped != nil:
+		s.Skipped++
 	}
-	return strings.TrimSpace(text + "\n" + t.Again)
+}
+
+// describeFailure explains why test earned no points. Each part keeps at most one detailed
+// failure, partFailure, whose text is included if it belongs to this test.
+func describeFailure(test grade.Test, partFailure *grade.Failure) string {
+	text := test.Why
+	if text == "" {
+		cause := cmp.Or(test.Check, string(test.Class))
+		text = fmt.Sprintf("%d of %d seeds fail: %s", test.Failed, test.Seeds, cause)
+	}
+	if partFailure != nil && partFailure.Test == test.Name {
+		text += "\n" + strings.TrimSpace(partFailure.Text)
+	}
+	return strings.TrimSpace(text + "\n" + test.Again)
 }

@@ -14,15 +14,19 @@ import (
 //go:embed page.html
 var pageSource string
 
-var page = htmlpage.Must(pageSource, template.FuncMap{
-	"number": grade.Number,
-	"some": func(most int, names []string) string {
-		if len(names) > most {
-			return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
-		}
-		return strings.Join(names, ", ")
-	},
+// pageTemplate renders a [grade.Gradebook].
+var pageTemplate = htmlpage.Must(pageSource, template.FuncMap{
+	"number":     grade.FormatPoints,
+	"abbreviate": abbreviateList,
 })
 
-// Page writes a self-contained page with the points per part and the most common failures.
-func Page(w io.Writer, b grade.Gradebook) error { return page.Execute(w, b) }
+// Page writes a self-contained HTML page with the points per part and the most common failures.
+func Page(w io.Writer, book grade.Gradebook) error { return pageTemplate.Execute(w, book) }
+
+// abbreviateList joins up to limit names and counts the rest, as in "ann, bob and 3 more".
+func abbreviateList(limit int, names []string) string {
+	if len(names) <= limit {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
+}

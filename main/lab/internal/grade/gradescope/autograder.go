@@ -15,27 +15,36 @@ import (
 
 var (
 	//go:embed setup.sh
-	setup []byte
+	setupScript []byte
 	//go:embed run_autograder
-	run []byte
+	runScript []byte
 )
 
-// MinTimeout leaves some time for tests, since the scripts keep a minute in reserve.
+// MinTimeout is the shortest useful [Autograder.Timeout]. The scripts keep one minute in reserve,
+// and the tests get the rest.
 const MinTimeout = 90 * time.Second
 
-// An Autograder grades one lab.
+// An Autograder describes the zip file that a teacher uploads to Gradescope to grade one lab.
 type Autograder struct {
 	Lab     string
-	Flags   []string      // of lab grade
-	Parts   []byte        // the file for -parts
-	Timeout time.Duration // of the assignment
-	Program []byte        // a lab for Linux that carries its sources
-	Go      string        // the version to install, as go env GOVERSION prints it
+	Flags   []string      // additional flags for "lab grade"
+	Parts   []byte        // grading scheme, in the format of the flag -parts
+	Timeout time.Duration // time limit that the assignment has in Gradescope
+	Program []byte        // Linux executable of lab, with the library's source embedded
+	Go      string        // Go version to install, as printed by "go env GOVERSION"
 }
 
+// goRelease matches the name of a downloadable Go release, such as go1.26.2 or go1.27rc1.
 var goRelease = regexp.MustCompile(`^go\d+\.\d+(\.|rc)\d+`)
 
-// Write writes the zip file.
+// A zipMember is a file in the autograder's zip file.
+type zipMember struct {
+	name string
+	mode fs.FileMode
+	data []byte
+}
+
+// Write writes the autograder to w as a zip file.
 func (a Autograder) Write(w io.Writer) error {
 	version := goRelease.FindString(a.Go)
 	if version == "" {
@@ -43,30 +52,39 @@ func (a Autograder) Write(w io.Writer) error {
 	}
 	settings := fmt.Appendf(nil, "lab=%s\nflags=(%s)\ntimeout=%.0f\ngo_version=%s\n",
 		shell.Quote(a.Lab), shell.Join(a.Flags...), a.Timeout.Seconds(), version)
+
+	// Gradescope shows these results if lab ends without writing any.
 	var fallback bytes.Buffer
-	if err := notGraded(ourFault, nil).Write(&fallback); err != nil {
+	if err := ungradedResults(autograderFailed, nil).Write(&fallback); err != nil {
 		return err
 	}
-	unix := func(script []byte) []byte { // a checkout on Windows may have CRLF
-		return bytes.ReplaceAll(script, []byte("\r"), nil)
-	}
+
+	return writeZip(w, []zipMember{
+		{name: "setup.sh", mode: 0o755, data: withUnixNewlines(setupScript)},
+		{name: "run_autograder", mode: 0o755, data: withUnixNewlines(runScript)},
+		{name: "settings.sh", mode: 0o644, data: settings},
+		{name: "parts.yaml", mode: 0o644, data: a.Parts},
+		{name: "not-graded.json", mode: 0o644, data: fallback.Bytes()},
+		{name: "lab", mode: 0o755, data: a.Program},
+	})
+}
+
+// withUnixNewlines removes the carriage returns that a Git checkout on Windows may have added.
+func withUnixNewlines(script []byte) []byte {
+	return bytes.ReplaceAll(script, []byte("\r"), nil)
+}
+
+// writeZip writes a compressed zip file with the given members.
+func writeZip(w io.Writer, members []zipMember) error {
 	archive := zip.NewWriter(w)
-	for _, f := range []struct {
-		name string
-		mode fs.FileMode
-		data []byte
-	}{
-		{"setup.sh", 0o755, unix(setup)}, {"run_autograder", 0o755, unix(run)},
-		{"settings.sh", 0o644, settings}, {"parts.yaml", 0o644, a.Parts},
-		{"not-graded.json", 0o644, fallback.Bytes()}, {"lab", 0o755, a.Program},
-	} {
-		header := &zip.FileHeader{Name: f.name, Method: zip.Deflate, Modified: time.Now()}
-		header.SetMode(f.mode)
-		member, err := archive.CreateHeader(header)
+	for _, member := range members {
+		header := &zip.FileHeader{Name: member.name, Method: zip.Deflate, Modified: time.Now()}
+		header.SetMode(member.mode)
+		content, err := archive.CreateHeader(header)
 		if err != nil {
 			return err
 		}
-		if _, err := member.Write(f.data); err != nil {
+		if _, err := content.Write(member.data); err != nil {
 			return err
 		}
 	}

@@ -1,5 +1,5 @@
-// Package gradescope writes an autograder for Gradescope, and its results. The formats are those
-// of docs/specs.md in github.com/gradescope/autograder_samples.
+// Package gradescope writes an autograder for Gradescope, and the results that it reports. Both
+// formats are specified in docs/specs.md of github.com/gradescope/autograder_samples.
 package gradescope
 
 import (
@@ -14,21 +14,23 @@ import (
 	"6.824/main/lab/internal/grade"
 )
 
-// Results is the file results.json.
+// Results is the content of results.json, from which Gradescope reads the grade of a submission.
 type Results struct {
 	Score   float64 `json:"score"`
 	Seconds int     `json:"execution_time,omitempty"`
 	Output  string  `json:"output"`
-	Format  string  `json:"output_format"` // by default, a student's text would be taken for HTML
-	Tests   []Test  `json:"tests,omitempty"`
-	// Visibility holds for all tests that have none of their own.
+	// Format is always "text". By default, Gradescope would render a student's output as HTML.
+	Format string `json:"output_format"`
+	Tests  []Test `json:"tests,omitempty"`
+	// Visibility is the default for [Test.Visibility].
 	Visibility string `json:"visibility,omitempty"`
 	Extra      struct {
+		// Graded is true if Score is a final grade.
 		Graded bool `json:"graded"`
 	} `json:"extra_data"`
 }
 
-// A Test is a part of the lab.
+// A Test is one scored item in Gradescope. It corresponds to a whole part of the lab, such as 2A.
 type Test struct {
 	Name       string  `json:"name"`
 	Score      float64 `json:"score"`
@@ -37,73 +39,111 @@ type Test struct {
 	Visibility string  `json:"visibility,omitempty"`
 }
 
-// Visibilities are the times at which Gradescope can show results to a student.
+// Visibilities lists Gradescope's settings for when a student can see a result.
 var Visibilities = []string{visible, "after_due_date", "after_published", "hidden"}
 
 const visible = "visible"
 
-// notGraded returns results without a grade. The format demands a score all the same.
-func notGraded(why contract.Message, lang contract.Translation) Results {
-	return Results{Format: "text",
-		Output: contract.Say("NOT GRADED: the score 0 is only a placeholder.\n%s", why).In(lang)}
-}
-
-var ourFault = contract.Say(
+// autograderFailed is shown to the student if grading fails through no fault of the submission.
+var autograderFailed = contract.Say(
 	"The autograder could not finish. Submit again, or tell the course staff.")
 
-// ResultsOf returns the results of a gradebook with one submission and lab. visibility is one of
-// [Visibilities], or "" for Gradescope's default. Why code can't be tested is always visible, so
-// that a student can submit again in time.
+// ResultsOf converts a gradebook with one submission and one lab. The visibility is one of
+// [Visibilities], or "" for Gradescope's default. If the code cannot be tested at all, the reason
+// is always visible, so that the student can resubmit in time.
 func ResultsOf(book grade.Gradebook, visibility string, lang contract.Translation) Results {
-	out := screen.Plain(nil)
-	out.Words = lang
 	if len(book.Reports) == 0 {
-		return notGraded(ourFault, lang) // the staff sees why in the standard output
+		// The course staff can find the cause in the autograder's standard output.
+		return ungradedResults(autograderFailed, lang)
 	}
-	r := book.Reports[0]
-	if r.Refused {
-		return notGraded(contract.Say("The submission is refused: %s", r.ShownProblem()), lang)
+	report := book.Reports[0]
+	if report.Refused {
+		reason := contract.Say("The submission is refused: %s", report.ShownProblem())
+		return ungradedResults(reason, lang)
 	}
-	res := Results{Score: r.Points, Seconds: int(math.Ceil(r.Seconds)), Format: "text",
-		Visibility: visibility}
-	res.Extra.Graded = true
-	for _, p := range r.Parts {
-		var lost strings.Builder
-		out.Writer = &lost
-		if p.Failure != nil {
-			p.Failure = p.Failure.WithoutFiles(lang)
-		}
-		p.PrintLost(out)
-		res.Tests = append(res.Tests, Test{strings.TrimSuffix(p.Title()+": "+p.About(out), ": "),
-			p.Points, p.Of, strings.TrimSpace(lost.String()), visibility})
-		for _, t := range p.Tests {
-			res.Extra.Graded = res.Extra.Graded && t.Why != grade.PastDeadline
-		}
+
+	results := Results{
+		Score:      report.Points,
+		Seconds:    int(math.Ceil(report.Seconds)),
+		Output:     summarize(report, lang),
+		Format:     "text",
+		Visibility: visibility,
 	}
-	notes := strings.Join(slices.Concat(r.Remarks, r.Caveats, []string{r.Note}), "\n")
-	res.Output = strings.TrimSpace(out.Say("%s of %s points. A test earns points if all its "+
-		"seeds pass. In commands, DIR is the folder of your code.\n%s\n%s", grade.Number(r.Points),
-		grade.Number(r.Of), r.ShownProblem(), notes))
+	for _, part := range report.Parts {
+		results.Tests = append(results.Tests, newTest(part, visibility, lang))
+	}
+
 	if visibility != "" && visibility != visible {
-		// The format does not promise to hide the output of the whole submission.
-		about := Test{Name: "submission", Output: res.Output, Visibility: visibility}
-		if r.Problem != "" {
-			about.Visibility = visible
+		// Gradescope does not promise to hide the top-level output, so move it into a test.
+		summary := Test{Name: "submission", Output: results.Output, Visibility: visibility}
+		if report.Problem != "" {
+			summary.Visibility = visible
 		}
-		res.Tests = append(res.Tests, about)
-		res.Output = out.Say("The course staff shows the results later.")
+		results.Tests = append(results.Tests, summary)
+		results.Output = contract.Say("The course staff shows the results later.").In(lang)
 	}
-	if r.Undecided > 0 {
-		res.Output = out.Say("UNDECIDED: some tests could not check this code, and have earned "+
-			"nothing so far. Tell the course staff.\n%s", res.Output)
+
+	if report.Undecided > 0 {
+		results.Output = contract.Say("UNDECIDED: some tests could not check this code, and have "+
+			"earned nothing so far. Tell the course staff.\n%s", results.Output).In(lang)
 	}
-	if !res.Extra.Graded {
-		res.Output = out.Say("INCOMPLETE: time ran out, because the code or the machine is "+
-			"slow. The score counts only the tests that ended. Tell the course staff.\n%s",
-			res.Output)
+	timedOut := missedDeadline(report)
+	if timedOut {
+		results.Output = contract.Say("INCOMPLETE: time ran out, because the code or the machine "+
+			"is slow. The score counts only the tests that ended. Tell the course staff.\n%s",
+			results.Output).In(lang)
 	}
-	res.Extra.Graded = res.Extra.Graded && r.Decided()
-	return res
+	results.Extra.Graded = report.Decided() && !timedOut
+	return results
+}
+
+// ungradedResults returns the results for a submission that has no grade. Gradescope requires a
+// score, so the output explains that the zero is a placeholder.
+func ungradedResults(reason contract.Message, lang contract.Translation) Results {
+	output := contract.Say("NOT GRADED: the score 0 is only a placeholder.\n%s", reason)
+	return Results{Format: "text", Output: output.In(lang)}
+}
+
+// summarize returns the text about the submission as a whole: its points and all notes.
+func summarize(report *grade.Report, lang contract.Translation) string {
+	notes := slices.Concat(report.Remarks, report.Caveats, []string{report.Note})
+	summary := contract.Say("%s of %s points. A test earns points if all its seeds pass. "+
+		"In commands, DIR is the folder of your code.\n%s\n%s",
+		grade.FormatPoints(report.Points), grade.FormatPoints(report.Of),
+		report.ShownProblem(), strings.Join(notes, "\n"))
+	return strings.TrimSpace(summary.In(lang))
+}
+
+// newTest converts the result of one part.
+func newTest(part grade.PartReport, visibility string, lang contract.Translation) Test {
+	if part.Failure != nil {
+		// Students cannot download files from the autograder.
+		part.Failure = part.Failure.WithoutFiles(lang)
+	}
+	var failures strings.Builder
+	out := screen.Plain(&failures)
+	out.Words = lang
+	part.PrintLost(out)
+
+	return Test{
+		Name:       strings.TrimSuffix(part.Title()+": "+part.About(out), ": "),
+		Score:      part.Points,
+		MaxScore:   part.Of,
+		Output:     strings.TrimSpace(failures.String()),
+		Visibility: visibility,
+	}
+}
+
+// missedDeadline reports whether the time for grading ran out before all tests had finished.
+func missedDeadline(report *grade.Report) bool {
+	for _, part := range report.Parts {
+		for _, test := range part.Tests {
+			if test.Why == grade.PastDeadline {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // Write writes the results as JSON.

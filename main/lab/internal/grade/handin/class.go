@@ -1,5 +1,3 @@
-// Package handin turns what students hand in, folders and archives, into a private copy of their
-// code.
 package handin
 
 import (
@@ -7,198 +5,168 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
-	"unicode"
 
 	"golang.org/x/text/encoding"
-	"golang.org/x/text/unicode/norm"
-
-	"6.824/labrpc/labtest/contract"
 )
 
-// A Refusal says why a submission gets no grade until somebody has looked at it.
-type Refusal struct {
-	why        contract.Message
-	unreadable bool // an archive is damaged or of another format
-}
+// A Roster reports how strongly the class list identifies the author of a submission. It is used
+// to choose between the interpretations of an ambiguous file name.
+type Roster func(submission string, sender Sender) Fit
 
-func (r *Refusal) Error() string { return r.why.String() }
-
-// Message returns the reason in a form that can be translated.
-func (r *Refusal) Message() contract.Message { return r.why }
-
-// Refuse returns a [Refusal].
-func Refuse(format string, args ...any) error {
-	return &Refusal{why: contract.Say(format, args...)}
-}
-
-// An Entry is a folder, a file or the uploads of one student, which may be a submission.
-type Entry struct {
-	Path    string // "" if there are Files
-	Name    string // Path as printable text, or the sender of the Files
-	Folder  string // for its feedback; unique in a class, even where case does not count
-	Ignored string // why it is no submission, "" if it is one
-
-	Files   []File
-	Sender  Sender   // zero unless it is from an export of Canvas or Moodle
-	Remarks []string // which of the sender's uploads are left out
-	// Transient means that no command can name it later: it has Files, or is from a zipped class.
-	Transient bool
-
-	isDir  bool
-	zipped *zipped // its class, unless that is a folder
-}
-
-// A File is one of several uploads.
-type File struct {
-	Path string
-	As   string // its name in the submission
-}
-
-// isWhole reports whether the entry can hold a whole submission.
-func (e Entry) isWhole() bool { return e.isDir || IsArchive(e.Path) }
-
-// Single returns the entry for a submission that is not in a class.
-func Single(path string) Entry {
-	e := Entry{Path: path, Name: readable(path)}
-	e.Folder = Student(e.Name)
-	if e.Folder == ".." {
-		e.Folder = "."
-	}
-	return e
-}
-
-// A Roster says how well it knows the author of a submission. It decides between the ways to read
-// a name.
-type Roster func(submission string, from Sender) Fit
-
-// A Fit is the evidence that a submission is from somebody on a roster.
+// Fit says what links a submission to a student on the roster.
 type Fit int
 
-// The fits, the weakest first.
+// The strengths of evidence, in increasing order.
 const (
-	Unknown Fit = iota
-	ByID
-	ByName // of the student or the group, and perhaps by the ID too
+	Unknown Fit = iota // No student was identified.
+	ByID               // Only an ID matches.
+	ByName             // The name of a student or a group matches.
 )
 
-// List returns all entries of a class, sorted. The class is a folder, or a zip file, for which
-// scratch is a temporary folder. outputs are the paths that lab writes or reads. roster may be
-// nil.
-//
-// The students of an export are named by their senders. But in a folder, a student's only archive
-// keeps its own name, which scripts for release 184a5fc5 expect, unless there is a roster.
-func List(ctx context.Context, class, scratch string, outputs []string, roster Roster) (
-	[]Entry, error) {
-	top, readDir := class, os.ReadDir
-	var z *zipped
+// A readDirFunc lists a directory of a class, either on disk or inside a zip file.
+type readDirFunc func(dir string) ([]fs.DirEntry, error)
+
+// List returns all entries of a class, sorted by file name. The class is a folder or a zip file;
+// a zip file needs the temporary directory scratch. Entries among outputs, the paths that lab
+// itself writes or reads, are marked as ignored. The roster may be nil.
+func List(
+	ctx context.Context, class, scratch string, outputs []string, roster Roster,
+) ([]Entry, error) {
+	var classZip *zippedClass
 	if info, err := os.Stat(class); err == nil && info.Mode().IsRegular() {
-		if z, err = openZipped(ctx, class, scratch, roster); err != nil {
+		classZip, err = openZippedClass(ctx, class, scratch, roster)
+		if err != nil {
 			return nil, err
 		}
-		top, readDir = scratch, z.readDir
 	}
-	dir := unwrapped(top, class, readDir)
+	entries, err := readEntries(class, classZip, roster)
+	if err != nil {
+		return nil, err
+	}
+	for i, entry := range entries {
+		entries[i].Ignored = reasonToIgnore(entry.Path, outputs)
+	}
+	entries = mergeUploads(entries, roster)
+
+	if !slices.ContainsFunc(entries, func(entry Entry) bool { return entry.Ignored == "" }) {
+		return nil, errors.New(class + " has no submissions")
+	}
+	nameSubmissions(entries, roster)
+	return entries, nil
+}
+
+// readEntries returns an entry for each file and folder of class. If the class is a folder,
+// classZip is nil.
+func readEntries(class string, classZip *zippedClass, roster Roster) ([]Entry, error) {
+	root := class
+	readDir := os.ReadDir
+	if classZip != nil {
+		root = classZip.root
+		readDir = classZip.readDir
+	}
+	wrapper := findWrapperDir(root, class, readDir)
+	dir := root
+	if wrapper != "" {
+		dir = filepath.Join(root, wrapper)
+	}
 	files, err := readDir(dir)
 	if err != nil {
 		return nil, err
 	}
-	var page encoding.Encoding
-	if z == nil { // some programs unzip names as they are
+
+	// The names in a zipped class are already decoded. A folder may come from an unzip program
+	// that has left the names in a legacy encoding.
+	var codePage encoding.Encoding
+	if classZip == nil {
 		var names []string
 		for _, file := range files {
 			names = append(names, file.Name())
 		}
-		page = codePageOf(names, roster)
+		codePage = detectCodePage(names, roster)
 	}
-	var all []Entry
+
+	var entries []Entry
 	for _, file := range files {
-		path := filepath.Join(dir, file.Name())
-		rel, _ := filepath.Rel(top, dir) // it is below top
-		e := Single(filepath.Join(class, rel, decode(file.Name(), page)))
-		info, err := os.Stat(path) // Unpack reports the error
-		e.Path, e.isDir, e.zipped = path, file.IsDir() || (err == nil && info.IsDir()), z
-		switch {
-		case isForOutputs(path, outputs):
-			e.Ignored = "it is lab's own output or input"
-		case hiddenEntry(file.Name()) || systemFile.MatchString(file.Name()):
-			e.Ignored = "it is hidden"
-		}
-		all = append(all, e)
+		entry := Single(filepath.Join(class, wrapper, decodePath(file.Name(), codePage)))
+		entry.Path = filepath.Join(dir, file.Name())
+		entry.classZip = classZip
+		target, err := os.Stat(entry.Path) // This follows links. Unpack reports any error later.
+		entry.isDir = file.IsDir() || (err == nil && target.IsDir())
+		entries = append(entries, entry)
 	}
-	all = bySender(all, roster)
-	names := map[string]bool{}
-	folders := map[string]bool{}
-	for i := range all {
-		if e := &all[i]; e.Ignored == "" {
-			e.Transient = e.Files != nil || top != class
-			if e.Transient || roster != nil {
-				e.Sender.Student = e.Sender.label()
-			}
-			e.Name = unique(e.Name, names, strings.Clone)
-			e.Folder = unique(cmp.Or(e.Sender.Student, e.Folder), folders, Fold)
-		}
-	}
-	if len(names) == 0 {
-		return nil, errors.New(class + " has no submissions")
-	}
-	return all, nil
+	return entries, nil
 }
 
-// systemFile matches the files that Windows and Excel hide.
+// findWrapperDir returns the name of the only folder in root if that folder holds the submissions,
+// and otherwise "". Zipping a folder, or unzipping into one, adds such a level.
+func findWrapperDir(root, class string, readDir readDirFunc) string {
+	files, _ := readDir(root) // The caller runs into the same error, and reports it.
+	files = withoutHiddenEntries(files)
+	if len(files) != 1 || !files[0].IsDir() || isUpload(files[0]) {
+		return ""
+	}
+
+	name := files[0].Name()
+	isNamedLikeZip := root != class && name == Student(class)
+	children, _ := readDir(filepath.Join(root, name))
+	if isNamedLikeZip || slices.ContainsFunc(children, isUpload) {
+		return name
+	}
+	return ""
+}
+
+// systemFile matches the hidden files that Windows and Excel create.
 var systemFile = regexp.MustCompile(`(?i)^(thumbs\.db|desktop\.ini|~\$.*)$`)
 
-// unique returns name, with a number if its key is taken, and takes the key of the result.
-func unique(name string, taken map[string]bool, key func(string) string) string {
-	result := name
-	for n := 2; taken[key(result)]; n++ {
-		result = fmt.Sprintf("%s~%d", name, n)
+// reasonToIgnore explains why the file at path is not a submission, or returns "".
+func reasonToIgnore(path string, outputs []string) string {
+	if isOutputEntry(path, outputs) {
+		return "it is lab's own output or input"
 	}
-	taken[key(result)] = true
-	return result
+	if name := filepath.Base(path); isHiddenEntry(name) || systemFile.MatchString(name) {
+		return "it is hidden"
+	}
+	return ""
 }
 
-var archiveSuffix = regexp.MustCompile(`(?i)(\.(zip|tar|tgz|gz|bz2|xz|zst|rar|7z))+$`)
-
-// IsArchive reports whether a file is named like an archive, even of a format that is refused.
-func IsArchive(name string) bool { return archiveSuffix.MatchString(name) }
-
-// Student returns the name of a submission without its directory and an archive's extension.
-func Student(submission string) string {
-	return archiveSuffix.ReplaceAllString(filepath.Base(filepath.Clean(submission)), "")
-}
-
-// Fold returns one string for all names that macOS or Windows take for the same.
-func Fold(name string) string { return strings.ToLower(norm.NFC.String(name)) }
-
-// readable returns a path in UTF-8 and without control characters.
-func readable(path string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) || r == '\uFEFF' {
-			return '_'
+// nameSubmissions gives each submission a unique name and a unique feedback folder.
+//
+// Uploads from Canvas or Moodle are listed under their sender. As an exception for existing
+// scripts, a student's only archive in a folder keeps its file name unless there is a roster.
+func nameSubmissions(entries []Entry, roster Roster) {
+	takenNames := map[string]bool{}
+	takenFolders := map[string]bool{}
+	for i := range entries {
+		entry := &entries[i]
+		if entry.Ignored != "" {
+			continue
 		}
-		return r
-	}, decode(path, nil))
+		entry.Transient = entry.Files != nil || entry.classZip != nil
+		if entry.Transient || roster != nil {
+			entry.Sender.Student = entry.Sender.label()
+		}
+
+		entry.Name = uniqueName(entry.Name, func(name string) bool { return takenNames[name] })
+		takenNames[entry.Name] = true
+
+		folder := cmp.Or(entry.Sender.Student, entry.Folder)
+		entry.Folder = uniqueName(folder, func(name string) bool {
+			return takenFolders[Fold(name)]
+		})
+		takenFolders[Fold(entry.Folder)] = true
+	}
 }
 
-// hidden reports whether a name is of what version control, editors and macOS leave behind.
-func hidden(name string) bool { return strings.HasPrefix(name, ".") || name == "__MACOSX" }
-
-// hiddenEntry is [hidden] for an entry of a class, where a group of Moodle may be called .NET.
-func hiddenEntry(name string) bool {
-	m := moodleName.FindStringSubmatch(name)
-	return hidden(name) && (m == nil || m[3] == "" || strings.HasPrefix(name, "._"))
-}
-
-// isOneOf reports whether a path names the same file as one of the others.
-func isOneOf(path string, others []string) bool {
-	info, err := os.Stat(path)
-	return err == nil && slices.ContainsFunc(others, func(other string) bool {
-		o, err := os.Stat(other)
-		return err == nil && os.SameFile(info, o)
-	})
+// uniqueName returns the first of name, name~2, name~3 and so on that is not taken.
+func uniqueName(name string, isTaken func(string) bool) string {
+	candidate := name
+	for n := 2; isTaken(candidate); n++ {
+		candidate = fmt.Sprintf("%s~%d", name, n)
+	}
+	return candidate
 }

@@ -1,9 +1,6 @@
 package handin
 
 import (
-	"archive/zip"
-	"encoding/binary"
-	"hash/crc32"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,193 +12,201 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-// Windows writes the names in a zip file in the code page of its language, and does not say which.
-// One name is too little to tell: the GBK of 谢强 is also UTF-8, for лǿ.
+// Windows writes the names in a zip file in the code page of the system's language, and does not
+// record which one that is. This file guesses the code page from all names together, because one
+// name can be ambiguous: the GBK bytes of 谢强 are also valid UTF-8, for лǿ.
+//
+// Throughout the file, a nil encoding stands for UTF-8.
 
 var (
-	gbk     = simplifiedchinese.GB18030
-	western = charmap.CodePage850
-	// codePages are those that a roster chooses from; nil is UTF-8.
-	codePages = []encoding.Encoding{nil, gbk, western, charmap.Windows1252, charmap.CodePage852,
-		charmap.CodePage866}
+	gbk             = simplifiedchinese.GB18030
+	westernEuropean = charmap.CodePage850
+
+	// candidateCodePages are the encodings that are tried if a roster can confirm the result.
+	candidateCodePages = []encoding.Encoding{
+		nil, gbk, westernEuropean, charmap.Windows1252, charmap.CodePage852, charmap.CodePage866,
+	}
 )
 
-// IsGBK reports whether text that is not UTF-8 is Chinese rather than Western. Most Chinese
-// characters are two bytes above ASCII, while most accented letters stand alone.
-func IsGBK(text string) bool {
-	high, paired := 0, 0
-	for i := range len(text) {
-		if text[i] >= utf8.RuneSelf {
-			high++
-			if i > 0 && text[i-1] >= utf8.RuneSelf {
-				paired++
-			}
-		}
-	}
-	chinese, _ := gbk.NewDecoder().String(text) // replaces what is invalid
-	return 3*paired > high && !strings.ContainsRune(chinese, utf8.RuneError)
-}
+// detectCodePage returns the encoding of the paths in one archive or folder. With a roster, that is
+// the encoding in which the most names match students. If roster is nil, it is only a guess.
+func detectCodePage(paths []string, roster Roster) encoding.Encoding {
+	const sampleSize = 20 // Searching the roster is slow, and a few names suffice.
 
-// codePageOf returns the encoding of the paths in one archive or folder: the one in which a roster
-// knows the most names, and otherwise the likeliest. The roster may be nil.
-func codePageOf(paths []string, roster Roster) encoding.Encoding {
-	var names []string // that are not ASCII; first those at the top, which are the students'
-	seen := map[string]bool{}
-	for _, depth := range []int{0, 1, -1} {
-		for _, path := range paths {
-			for i, name := range strings.Split(path, "/") {
-				if (i == depth || depth < 0) && !seen[name] && !isASCII(name) {
-					names = append(names, name)
-					seen[name] = true
-				}
-			}
-		}
-	}
-	best := likeliest(names)
+	names := nonASCIINames(paths)
+	best := guessCodePage(names)
 	if roster == nil {
 		return best
 	}
-	names = names[:min(len(names), 20)] // enough to tell; a search of the roster is slow
-	most := known(names, best, roster)
-	for _, page := range codePages {
-		if most == len(names) {
+
+	sample := names[:min(len(names), sampleSize)]
+	bestCount := countRosterMatches(sample, best, roster)
+	for _, codePage := range candidateCodePages {
+		if bestCount == len(sample) {
 			break
-		} else if n := known(names, page, roster); n > most {
-			best, most = page, n
+		}
+		if count := countRosterMatches(sample, codePage, roster); count > bestCount {
+			best = codePage
+			bestCount = count
 		}
 	}
 	return best
 }
 
-func known(names []string, page encoding.Encoding, roster Roster) (n int) {
-	for _, name := range names {
-		e := Single(decode(name, page))
-		if u, ok := parseUpload(e, nil); ok {
-			e = u.Entry
-		}
-		if roster(e.Name, e.Sender) == ByName {
-			n++
+// nonASCIINames returns the distinct elements of paths that are not ASCII. The top two levels come
+// first, because they are the most likely to be students' names.
+func nonASCIINames(paths []string) []string {
+	const studentLevels = 2
+	byLevel := make([][]string, studentLevels+1) // The last element holds all deeper levels.
+	for _, path := range paths {
+		for depth, name := range strings.Split(path, "/") {
+			level := min(depth, studentLevels)
+			byLevel[level] = append(byLevel[level], name)
 		}
 	}
-	return n
+
+	var names []string
+	seen := map[string]bool{}
+	for _, name := range slices.Concat(byLevel...) {
+		if !seen[name] && strings.ContainsFunc(name, isNonASCII) {
+			seen[name] = true
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
-func isASCII(s string) bool {
-	return !strings.ContainsFunc(s, func(r rune) bool { return r >= utf8.RuneSelf })
-}
+func isNonASCII(r rune) bool { return r >= utf8.RuneSelf }
 
-// likeliest returns the encoding that names suggest by themselves.
-func likeliest(names []string) encoding.Encoding {
-	invalid := 0
-	chinese := 0
-	garbled := 0
+// countRosterMatches returns how many of names contain a student's name when decoded with codePage.
+func countRosterMatches(names []string, codePage encoding.Encoding, roster Roster) int {
+	count := 0
 	for _, name := range names {
+		name = printable(decodePath(name, codePage))
+		upload, _ := parseUploadName(name, nil) // The sender is zero if this is not an upload.
+		if roster(name, upload.sender) == ByName {
+			count++
+		}
+	}
+	return count
+}
+
+// guessCodePage returns the most likely encoding of names, judging by their bytes alone.
+func guessCodePage(names []string) encoding.Encoding {
+	var (
+		western int // names that are neither UTF-8 nor GBK
+		chinese int // names that are GBK, and not UTF-8
+		garbled int // names that are GBK, and also valid but implausible UTF-8
+	)
+	for _, name := range names {
+		isUTF8 := utf8.ValidString(name)
 		switch {
-		case !utf8.ValidString(name):
-			invalid++
-			if IsGBK(name) {
-				chinese++
-			}
+		case !isUTF8 && IsGBK(name):
+			chinese++
+		case !isUTF8:
+			western++
 		case mixesAlphabets(name) && IsGBK(name):
 			garbled++
 		}
 	}
-	switch {
-	case invalid > 2*chinese:
-		return western
-	case invalid > 0 || 2*garbled > len(names):
+	if western > chinese {
+		return westernEuropean
+	}
+	if chinese > 0 || 2*garbled > len(names) {
 		return gbk
 	}
 	return nil
 }
 
-// alphabets are the scripts with two bytes a letter in UTF-8, as GBK has for a character.
-var alphabets = []*unicode.RangeTable{unicode.Latin, unicode.Greek, unicode.Cyrillic,
-	unicode.Armenian, unicode.Hebrew, unicode.Arabic, unicode.Syriac, unicode.Thaana, unicode.Nko}
+// IsGBK reports whether text in a legacy encoding is Chinese rather than Western. Most Chinese
+// characters are two non-ASCII bytes, while most accented letters stand between ASCII letters. So
+// in Chinese text, more than a third of the non-ASCII bytes directly follow another one.
+func IsGBK(text string) bool {
+	var nonASCII, adjacent int
+	for i := range len(text) {
+		if text[i] < utf8.RuneSelf {
+			continue
+		}
+		nonASCII++
+		if i > 0 && text[i-1] >= utf8.RuneSelf {
+			adjacent++
+		}
+	}
+	return 3*adjacent > nonASCII && isValidGBK(text)
+}
 
-// mixesAlphabets reports whether two neighbors above ASCII are of different alphabets.
+func isValidGBK(text string) bool {
+	decoded, _ := gbk.NewDecoder().String(text) // Invalid bytes become RuneError.
+	return !strings.ContainsRune(decoded, utf8.RuneError)
+}
+
+// twoByteAlphabets are the scripts whose letters take two bytes in UTF-8. A GBK character that is
+// misread as UTF-8 usually lands in one of them.
+var twoByteAlphabets = []*unicode.RangeTable{
+	unicode.Latin, unicode.Greek, unicode.Cyrillic, unicode.Armenian, unicode.Hebrew,
+	unicode.Arabic, unicode.Syriac, unicode.Thaana, unicode.Nko,
+}
+
+// mixesAlphabets reports whether two adjacent non-ASCII letters belong to different alphabets.
 func mixesAlphabets(name string) bool {
-	last := -1
+	previous := -1
 	for _, r := range name {
-		now := slices.IndexFunc(alphabets,
-			func(t *unicode.RangeTable) bool { return r >= utf8.RuneSelf && unicode.Is(t, r) })
-		if now >= 0 && last >= 0 && now != last {
+		current := slices.IndexFunc(twoByteAlphabets, func(alphabet *unicode.RangeTable) bool {
+			return isNonASCII(r) && unicode.Is(alphabet, r)
+		})
+		if current >= 0 && previous >= 0 && current != previous {
 			return true
 		}
-		last = now
+		previous = current
 	}
 	return false
 }
 
-// decode returns a path in UTF-8. It keeps those of its names that are plainly UTF-8 already,
-// since files may have been added on another machine.
-func decode(path string, page encoding.Encoding) string {
+// decodePath converts a slash-separated path to UTF-8. It treats each element separately, because
+// files may have been added on different machines.
+func decodePath(path string, codePage encoding.Encoding) string {
 	names := strings.Split(path, "/")
 	for i, name := range names {
-		page := page
-		switch valid := utf8.ValidString(name); {
-		case valid && (page != gbk || !mayBeGBK(name)):
-			continue
-		case page == nil:
-			page = likeliest(names[i : i+1])
-		}
-		names[i], _ = page.NewDecoder().String(name) // replaces what is invalid
+		names[i] = decodeName(name, codePage)
 	}
 	return strings.Join(names, "/")
 }
 
-// besideLetter matches a character above ASCII next to a letter of ASCII.
-var besideLetter = regexp.MustCompile(`[A-Za-z][^[:ascii:]]|[^[:ascii:]][A-Za-z]`)
+// decodeName converts name from codePage to UTF-8, unless it clearly is UTF-8 already.
+func decodeName(name string, codePage encoding.Encoding) string {
+	isAmbiguous := codePage == gbk && mayBeGBK(name)
+	if utf8.ValidString(name) && !isAmbiguous {
+		return name
+	}
+	if codePage == nil { // The name is not UTF-8 after all.
+		codePage = guessCodePage([]string{name})
+	}
+	decoded, _ := codePage.NewDecoder().String(name) // Invalid bytes become RuneError.
+	return decoded
+}
 
-// alphabeticWord matches four letters of one alphabet, which a Chinese name in GBK hardly ever is.
+// accentInWord matches a non-ASCII character next to an ASCII letter, such as the "sé" in José.
+var accentInWord = regexp.MustCompile(`[A-Za-z][^[:ascii:]]|[^[:ascii:]][A-Za-z]`)
+
+// alphabeticWord matches four letters of one alphabet, which misread GBK hardly ever produces.
 var alphabeticWord = regexp.MustCompile(
 	`\p{Cyrillic}{4}|\p{Greek}{4}|\p{Armenian}{4}|\p{Hebrew}{4}|\p{Arabic}{4}`)
 
-// mayBeGBK reports whether a name that is valid UTF-8 may be GBK instead. It may not if, as UTF-8,
-// it is Chinese, or a name such as José or Иван.
+// mayBeGBK reports whether name may be GBK even if it is valid UTF-8. That is ruled out if the
+// UTF-8 reading is plausible, like 张伟, José or Иван.
 func mayBeGBK(name string) bool {
-	chinese, _ := gbk.NewDecoder().String(name)
-	all := func(is func(rune) bool) bool {
-		return !strings.ContainsFunc(name,
-			func(r rune) bool { return r >= utf8.RuneSelf && !is(r) })
-	}
-	han := func(r rune) bool { return unicode.Is(unicode.Han, r) }
-	latin := func(r rune) bool { return unicode.In(r, unicode.Latin, unicode.Inherited) }
-	return !strings.ContainsRune(chinese, utf8.RuneError) && !all(han) &&
-		!(all(latin) && besideLetter.MatchString(name)) && !alphabeticWord.MatchString(name)
+	isChinese := usesOnly(name, unicode.Han)
+	isLatin := usesOnly(name, unicode.Latin, unicode.Inherited) && accentInWord.MatchString(name)
+	isPlausibleUTF8 := isChinese || isLatin || alphabeticWord.MatchString(name)
+	return !isPlausibleUTF8 && isValidGBK(name)
 }
 
-// decodeNames turns the names of a zip file's members into UTF-8.
-func decodeNames(members []*zip.File, roster Roster) {
-	var unknown []*zip.File
-	var paths []string
-	for _, m := range members {
-		if name := unicodePath(m); name != "" {
-			m.Name = name
-		} else if m.NonUTF8 || !utf8.ValidString(m.Name) {
-			unknown = append(unknown, m)
-			paths = append(paths, m.Name)
+// usesOnly reports whether every non-ASCII character of name belongs to one of scripts.
+func usesOnly(name string, scripts ...*unicode.RangeTable) bool {
+	for _, r := range name {
+		if isNonASCII(r) && !unicode.In(r, scripts...) {
+			return false
 		}
 	}
-	page := codePageOf(paths, roster)
-	for _, m := range unknown {
-		m.Name = decode(m.Name, page)
-	}
-}
-
-// unicodePath returns the name in a member's Unicode Path field, "" if it has none or was renamed
-// since: section 4.6.9 of PKWARE's APPNOTE.TXT.
-func unicodePath(m *zip.File) string {
-	const tag, version = 0x7075, 1
-	order := binary.LittleEndian
-	for rest := m.Extra; len(rest) >= 4; {
-		field := rest[4:min(len(rest), 4+int(order.Uint16(rest[2:])))]
-		if order.Uint16(rest) == tag && len(field) > 5 && field[0] == version &&
-			order.Uint32(field[1:]) == crc32.ChecksumIEEE([]byte(m.Name)) &&
-			utf8.Valid(field[5:]) {
-			return string(field[5:])
-		}
-		rest = rest[4+len(field):]
-	}
-	return ""
+	return true
 }

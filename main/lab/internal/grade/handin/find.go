@@ -1,161 +1,104 @@
 package handin
 
 import (
-	"os"
+	"maps"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"6.824/main/lab/internal/build/course"
 )
 
-// Code is where a submission has a lab.
+// Code is the location of a lab's code within a [Copy].
 type Code struct {
-	Dir    string   // relative to the copy, with slashes
-	Module bool     // Dir is a module that lab new has begun, not a repository of the course
-	Others []string // further directories with the lab, which are not graded
+	// Dir is the root of the code, as a slash-separated path relative to the copy.
+	Dir string
+	// Module is true if Dir is a standalone module, as created by "lab new". Otherwise Dir is laid
+	// out like the src directory of the course's repository.
+	Module bool
+	// Others lists the directories with other versions of the lab, which are not graded.
+	Others []string
 }
 
-// Find returns the code of a lab, nil if there is none. Of several that differ it takes the one in
-// the usual place, which is the folder that holds them all or its src. Otherwise it refuses.
+// Find locates the code of lab, and returns nil if there is none. If the copy has several versions
+// that differ, Find takes the one in the usual place: the src directory of their common ancestor,
+// or that ancestor itself. If neither holds a version, it returns a [Refusal].
 func (c *Copy) Find(lab string) (*Code, error) {
-	found := c.candidates(lab)
-	if len(found) == 0 {
+	versions := c.findVersions(lab)
+	if len(versions) == 0 {
 		return nil, nil
 	}
-	var dirs, digests []string
-	top := found[0].Dir
-	for _, code := range found {
-		dirs = append(dirs, code.Dir)
-		digests = append(digests, c.digest(code.Dir, func(name string) bool {
-			return path.Ext(name) == ".go" || name == "go.mod"
-		}))
-		for _, ok := below(top, code.Dir); !ok; _, ok = below(top, code.Dir) {
-			top = path.Dir(top)
+
+	isSource := func(name string) bool { return path.Ext(name) == ".go" || name == "go.mod" }
+	var dirs []string
+	digests := map[string]bool{}
+	for _, version := range versions {
+		dirs = append(dirs, version.Dir)
+		digests[c.digestDir(version.Dir, isSource)] = true
+	}
+	if len(digests) == 1 {
+		return &versions[0], nil
+	}
+
+	ancestor := commonAncestor(dirs)
+	for _, usualDir := range []string{path.Join(ancestor, "src"), ancestor} {
+		if i := slices.Index(dirs, usualDir); i >= 0 {
+			versions[i].Others = slices.Delete(dirs, i, i+1)
+			return &versions[i], nil
 		}
 	}
-	if len(slices.Compact(digests)) == 1 {
-		return &found[0], nil
-	}
-	for _, usual := range []string{path.Join(top, "src"), top} {
-		if i := slices.Index(dirs, usual); i >= 0 {
-			found[i].Others = slices.Delete(dirs, i, i+1)
-			return &found[i], nil
-		}
-	}
-	return nil, Refuse("it has %d versions of %s; keep one of: %.500s", len(dirs), lab,
-		strings.Join(dirs, ", "))
+	return nil, Refuse("it has %d versions of %s; keep one of: %.500s",
+		len(dirs), lab, strings.Join(dirs, ", "))
 }
 
-func (c *Copy) candidates(lab string) (found []Code) {
-	for _, dir := range c.folders() {
-		pkg := course.PackageDir(c.path(dir), lab)
-		switch {
-		case course.IsModule(c.path(dir), lab):
-			found = append(found, Code{Dir: dir, Module: true})
-		case pkg != "" && !course.IsModule(pkg, lab) && path.Base(dir) != "shardkv1":
-			found = append(found, Code{Dir: dir}) // shardkv1/shardctrler is not the lab of 2022
+// commonAncestor returns the deepest directory that is or contains each of dirs.
+func commonAncestor(dirs []string) string {
+	ancestor := dirs[0]
+	for _, dir := range dirs {
+		for !isWithin(ancestor, dir) {
+			ancestor = path.Dir(ancestor)
 		}
 	}
-	return found
+	return ancestor
 }
 
-// HasCode reports whether the copy has Go code that may be the student's.
-func (c *Copy) HasCode() bool { return len(c.folders()) > 0 }
-
-// folders lists the directories in or below which there is Go code that may be the student's.
-func (c *Copy) folders() []string {
-	var all, kits []string
-	for name := range c.sums {
-		if kit, _, ok := strings.Cut("/"+name, "/labrpc/labtest/"); ok {
-			kits = append(kits, path.Join(".", kit))
+// findVersions returns every module and course repository in the copy that contains lab.
+func (c *Copy) findVersions(lab string) []Code {
+	var versions []Code
+	for _, dir := range c.codeDirs() {
+		if course.IsModule(c.diskPath(dir), lab) {
+			versions = append(versions, Code{Dir: dir, Module: true})
+			continue
 		}
-		for isGo := path.Ext(name) == ".go"; isGo && name != "."; {
-			name = path.Dir(name)
-			all = append(all, name)
+		if path.Base(dir) == "shardkv1" { // Its subpackage shardctrler is not the lab of that name.
+			continue
+		}
+		packageDir := course.PackageDir(c.diskPath(dir), lab)
+		if packageDir != "" && !course.IsModule(packageDir, lab) {
+			versions = append(versions, Code{Dir: dir})
 		}
 	}
-	slices.Sort(all)
-	slices.Sort(kits)
-	kits = slices.Compact(kits)
-	return slices.DeleteFunc(slices.Compact(all), func(dir string) bool {
-		parts := strings.Split(dir, "/")
-		if i := slices.Index(parts, course.Earlier); i >= 0 { // copies, if they are in a module
-			if _, ok := c.sums[path.Join(path.Join(parts[:i]...), "go.mod")]; ok {
-				return true
-			}
-		}
-		return slices.Contains(parts, "vendor") || slices.Contains(parts, "testdata") ||
-			slices.ContainsFunc(kits, func(kit string) bool { return c.isOurs(kit, dir) })
-	})
+	return versions
 }
 
-// isOurs reports whether dir belongs to the copy of this library in kit, not to a module that a
-// student has put there.
-func (c *Copy) isOurs(kit, dir string) bool {
-	rest, inside := below(kit, dir)
-	for ; inside && dir != kit && !strings.HasPrefix(rest, "main/"); dir = path.Dir(dir) {
-		if _, ok := c.sums[path.Join(dir, "go.mod")]; ok {
-			return false
-		}
-	}
-	return inside
+// hasAnyLab reports whether the copy contains at least one of labs.
+func (c *Copy) hasAnyLab(labs []string) bool {
+	return slices.ContainsFunc(labs, func(lab string) bool { return len(c.findVersions(lab)) > 0 })
 }
 
-// arrange reports whether the copy has one of the labs. If it only has the files of a lab's
-// package, loose or in a folder of another name, it moves them to where the course has them. A
-// lab that the course does not have becomes a module.
-func (c *Copy) arrange(labs []string) (bool, error) {
-	has := func(lab string) bool { return c.candidates(lab) != nil }
-	if slices.ContainsFunc(labs, has) {
-		return true, nil
-	}
-	for _, dir := range c.folders() {
-		var err error
-		switch lab := course.LabOf(c.path(dir)); {
-		case !slices.Contains(labs, lab) || strings.Contains(dir+"/", lab+"1/"):
-		case path.Base(dir) == lab && course.Has(lab) && !course.Newer(lab): // of shardkv1, say
-		case course.Has(lab):
-			err = c.movePackage(dir, path.Join(dir, "src", course.Place(lab)))
-		default:
-			err = c.write(path.Join(dir, "go.mod"),
-				strings.NewReader("module example.com/"+lab+"\n\ngo 1.26\n"))
-		}
-		if err != nil {
-			return false, err
-		}
-	}
-	return slices.ContainsFunc(labs, has), nil
-}
+// HasCode reports whether the copy contains Go code that the student may have written.
+func (c *Copy) HasCode() bool { return len(c.codeDirs()) > 0 }
 
-// movePackage moves the files of a directory and copies its subdirectories, which the package may
-// embed, or import by either path.
-func (c *Copy) movePackage(from, to string) (err error) {
-	for _, name := range c.names() {
-		switch rest, inside := below(from, name); {
-		case !inside || IsArchive(name):
-		case path.Dir(name) == from:
-			err = c.move(name, path.Join(to, rest))
-		default:
-			err = c.copyLink(path.Join(to, rest), name, []string{name})
-		}
-		if err != nil {
-			return blameName(name, err)
-		}
-	}
-	return nil
-}
-
-// Misplaced returns a refusal if the copy has a package with the name of one of the labs, or only
-// files that are no Go, such as a link to the code. It is for a copy in which [Copy.Find] finds
-// none of the labs.
+// Misplaced decides whether a copy in which [Copy.Find] has found none of labs deserves a second
+// look. It returns a [Refusal] if a package is named like one of labs, or if there are only files
+// other than Go code, such as a link to a repository. Otherwise it returns nil.
 func (c *Copy) Misplaced(labs []string) error {
-	if len(c.sums) > 0 && !c.HasCode() {
-		return Refuse("it has no Go code, only %.200s", strings.Join(c.names(), ", "))
+	if len(c.fileHashes) > 0 && !c.HasCode() {
+		return Refuse("it has no Go code, only %.200s", strings.Join(c.fileNames(), ", "))
 	}
-	for _, dir := range c.folders() {
-		name := course.PackageName(c.path(dir))
+	for _, dir := range c.codeDirs() {
+		// The package of a newer lab such as kvraft1 is named without the digit.
+		name := course.PackageName(c.diskPath(dir))
 		if slices.Contains(labs, name) || slices.Contains(labs, name+"1") {
 			return Refuse("its package %s is of another year or can't be tested alone: hand in "+
 				"the course's whole src", name)
@@ -164,36 +107,60 @@ func (c *Copy) Misplaced(labs []string) error {
 	return nil
 }
 
-func (c *Copy) move(from, to string) error {
-	if err := os.MkdirAll(c.path(path.Dir(to)), 0o755); err != nil {
-		return err
-	}
-	c.sums[to], c.Moved = c.sums[from], true
-	delete(c.sums, from)
-	return os.Rename(c.path(from), c.path(to))
-}
-
-// Enclosing returns the folder to copy if a user names dir: the whole repository if dir is the
-// package of a lab, or a src whose go.mod is beside it.
-func Enclosing(dir string) string {
-	abs, err := filepath.Abs(dir)
-	if err != nil || course.ModulePath(abs) != "" {
-		return dir
-	}
-	parent := filepath.Dir(abs)
-	for _, src := range []string{parent, filepath.Dir(parent)} { // src/raft, src/kvraft1/rsm
-		if course.PackageName(abs) == "" || !course.Holds(src, abs) {
+// codeDirs returns, in sorted order, the directories in or below which there is Go code. It omits
+// dependencies, test data and copies of this library.
+func (c *Copy) codeDirs() []string {
+	dirs := map[string]bool{}
+	libraryRoots := map[string]bool{}
+	for name := range c.fileHashes {
+		if root, _, ok := strings.Cut("/"+name, "/labrpc/labtest/"); ok {
+			libraryRoots[path.Join(".", root)] = true
+		}
+		if path.Ext(name) != ".go" {
 			continue
 		}
-		repo, err := course.OpenAt(src, src) // grading reports the error
-		if err != nil || repo.LabAt(abs) != "" || (src == parent && repo.Twin(abs) == "") {
-			abs = src
+		for dir := path.Dir(name); !dirs[dir]; dir = path.Dir(dir) {
+			dirs[dir] = true
 		}
-		break
 	}
-	if above := filepath.Dir(abs); filepath.Base(abs) == "src" && course.ModulePath(abs) == "" &&
-		course.ModulePath(above) != "" {
-		return above
-	}
-	return abs
+
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(dirs)), func(dir string) bool {
+		for root := range libraryRoots {
+			if c.isLibraryDir(root, dir) {
+				return true
+			}
+		}
+		return c.isSupportDir(dir)
+	})
 }
+
+// isSupportDir reports whether dir holds vendored code, test data, or a module's copies of the
+// student's earlier labs.
+func (c *Copy) isSupportDir(dir string) bool {
+	elements := strings.Split(dir, "/")
+	if slices.Contains(elements, "vendor") || slices.Contains(elements, "testdata") {
+		return true
+	}
+	i := slices.Index(elements, course.Earlier)
+	return i >= 0 && c.hasGoMod(path.Join(elements[:i]...))
+}
+
+// isLibraryDir reports whether dir belongs to the copy of this library at root. A nested module
+// belongs to the student, except below main, where the library has modules of its own.
+func (c *Copy) isLibraryDir(root, dir string) bool {
+	relative, ok := relativeTo(root, dir)
+	if !ok {
+		return false
+	}
+	if strings.HasPrefix(relative, "main/") {
+		return true
+	}
+	for ; dir != root; dir = path.Dir(dir) {
+		if c.hasGoMod(dir) {
+			return false
+		}
+	}
+	return true
+}
+
+func (c *Copy) hasGoMod(dir string) bool { return c.hasFile(path.Join(dir, "go.mod")) }

@@ -123,7 +123,7 @@ func TestCodeIsFoundInEveryForm(t *testing.T) {
 			} else {
 				require.Equal(t, filepath.Dir(c.want), found.Dir)
 			}
-			text, err := os.ReadFile(unpacked.path(c.want + "/raft.go"))
+			text, err := os.ReadFile(unpacked.diskPath(c.want + "/raft.go"))
 			require.NoError(t, err)
 			require.Equal(t, code, string(text))
 			digests[unpacked.Digest()] = true
@@ -135,13 +135,13 @@ func TestCodeIsFoundInEveryForm(t *testing.T) {
 func TestDirectoriesOfOtherZipPrograms(t *testing.T) {
 	c, err := unpack(t, saved(t, files{"/": "", `raft\`: "", `raft\raft.go`: code}.zip(t)))
 	require.NoError(t, err)
-	require.Equal(t, []string{"raft/raft.go"}, c.names())
+	require.Equal(t, []string{"raft/raft.go"}, c.fileNames())
 }
 
 func TestLooseFilesKeepTheirFolders(t *testing.T) {
 	c, err := unpack(t, files{"raft.go": code, "log/log.go": "package log"}.folder(t))
 	require.NoError(t, err)
-	require.FileExists(t, c.path("src/raft/log/log.go"))
+	require.FileExists(t, c.diskPath("src/raft/log/log.go"))
 }
 
 func TestEnclosing(t *testing.T) {
@@ -190,7 +190,7 @@ func TestLinksLeadNowhereElse(t *testing.T) {
 		saved(t, through.tar(t)), saved(t, through.zip(t))} {
 		c, err := unpack(t, from)
 		require.NoError(t, err)
-		require.NoFileExists(t, c.path("raft/raft.go"))
+		require.NoFileExists(t, c.diskPath("raft/raft.go"))
 		require.NoFileExists(t, filepath.Join(neighbor, "new"))
 		require.Equal(t, []string{"raft (a link to no file of the submission)"}, c.LeftOut)
 	}
@@ -229,6 +229,6 @@ func TestUnreadableArchiveBesideTheCode(t *testing.T) {
 	all["lab.zip"] = files{"raft/raft.go": code}.zip(t)
 	c, err := unpack(t, all.folder(t))
 	require.NoError(t, err)
-	require.Equal(t, []string{"lab.zip.d/raft/raft.go"}, c.names())
+	require.Equal(t, []string{"lab.zip.d/raft/raft.go"}, c.fileNames())
 	require.Len(t, c.Unread, 2)
 }

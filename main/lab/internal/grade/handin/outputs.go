@@ -8,45 +8,75 @@ import (
 	"slices"
 )
 
-// CheckFeedback returns an error if writing feedback to dir would change a submission of a class.
-func CheckFeedback(class, dir string) error {
-	if isOneOf(class, []string{dir}) {
-		return fmt.Errorf("%s has the submissions; choose another folder", dir)
+// A teacher may let lab write its outputs into the class's folder. This file keeps those outputs
+// and the submissions apart.
+
+// CheckFeedback returns an error if writing to feedbackDir would modify a submission in class.
+func CheckFeedback(class, feedbackDir string) error {
+	if isSameFileAsAny(class, []string{feedbackDir}) {
+		return fmt.Errorf("%s has the submissions; choose another folder", feedbackDir)
 	}
-	files, _ := os.ReadDir(class) // a zip file has none
+	files, _ := os.ReadDir(class) // This fails for a zipped class, which cannot be affected.
 	for _, file := range files {
-		if entry := filepath.Join(class, file.Name()); holds(entry, dir) && hasCode(entry) {
+		entry := filepath.Join(class, file.Name())
+		if containsPath(entry, feedbackDir) && containsCode(entry) {
 			return fmt.Errorf("it is in the submission %s; choose another folder", entry)
 		}
 	}
 	return nil
 }
 
-// isForOutputs reports whether an entry of a class is an output, or a folder with one and no code.
-func isForOutputs(entry string, outputs []string) bool {
-	inside := func(output string) bool { return holds(entry, output) }
-	return isOneOf(entry, outputs) || (slices.ContainsFunc(outputs, inside) && !hasCode(entry))
+// isOutputEntry reports whether entry is one of outputs, or a folder with an output and no code.
+func isOutputEntry(entry string, outputs []string) bool {
+	if isSameFileAsAny(entry, outputs) {
+		return true
+	}
+	containsOutput := slices.ContainsFunc(outputs, func(output string) bool {
+		return containsPath(entry, output)
+	})
+	return containsOutput && !containsCode(entry)
 }
 
-// holds reports whether a path, which need not exist, is dir or in it.
-func holds(dir, path string) bool {
-	at, err := filepath.Abs(path)
-	for ; path != "" && err == nil && at != filepath.Dir(at); at = filepath.Dir(at) {
-		if isOneOf(at, []string{dir}) {
+// containsPath reports whether path, which need not exist, is dir or lies below it.
+func containsPath(dir, path string) bool {
+	if path == "" {
+		return false
+	}
+	ancestor, err := filepath.Abs(path)
+	if err != nil {
+		return false
+	}
+	for ancestor != filepath.Dir(ancestor) {
+		if isSameFileAsAny(ancestor, []string{dir}) {
 			return true
 		}
+		ancestor = filepath.Dir(ancestor)
 	}
 	return false
 }
 
-// hasCode reports whether there is a Go file or an archive in or below dir.
-func hasCode(dir string) (found bool) {
-	_ = filepath.WalkDir(dir+"/.", func(name string, d fs.DirEntry, err error) error {
-		if err == nil && !d.IsDir() && (filepath.Ext(name) == ".go" || IsArchive(name)) {
+// containsCode reports whether there is a Go file or an archive in or below dir.
+func containsCode(dir string) bool {
+	found := false
+	// The trailing "/." makes WalkDir follow dir if it is a symbolic link.
+	_ = filepath.WalkDir(dir+"/.", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return nil // Unreadable directories are skipped.
+		}
+		if filepath.Ext(name) == ".go" || IsArchive(name) {
 			found = true
 			return fs.SkipAll
 		}
 		return nil
 	})
 	return found
+}
+
+// isSameFileAsAny reports whether path and one of others refer to the same existing file.
+func isSameFileAsAny(path string, others []string) bool {
+	info, err := os.Stat(path)
+	return err == nil && slices.ContainsFunc(others, func(other string) bool {
+		otherInfo, err := os.Stat(other)
+		return err == nil && os.SameFile(info, otherInfo)
+	})
 }

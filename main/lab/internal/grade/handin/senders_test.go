@@ -23,7 +23,7 @@ func describe(t *testing.T, class string) (lines []string) {
 		if c, err := Unpack(t.Context(), e, t.TempDir(), []string{"raft"}, nil); err != nil {
 			has = "refused"
 		} else {
-			has = strings.Join(c.names(), " ")
+			has = strings.Join(c.fileNames(), " ")
 		}
 		s := e.Sender
 		lines = append(lines, fmt.Sprintf("%s {%s %s %s %v} %s%v", e.Folder, s.System, s.ID,

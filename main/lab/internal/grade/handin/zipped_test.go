@@ -38,12 +38,12 @@ func sized(name string, size uint64) zip.FileHeader {
 func TestHugeMemberAffectsOnlyItsSubmission(t *testing.T) {
 	const right = uint64(len(code))
 	headers := []zip.FileHeader{sized("log/raft.go", right), sized("log/out.log", 100<<30),
-		sized("good/raft.go", right), sized("source/raft.go", maxFile+1),
+		sized("good/raft.go", right), sized("source/raft.go", maxFileBytes+1),
 		sized("whole.zip", 2<<30),
 		sized("nested/lab.zip", 2<<30), sized("lies/raft.go", 3), sized("overflow/a", 1<<63),
-		sized("doe_101_8_a.zip", maxBytes+1), sized("doe_101_9_raft.go", right)}
-	for i := range maxBytes/maxFile + 1 {
-		headers = append(headers, sized(fmt.Sprint("many/", i), maxFile))
+		sized("doe_101_8_a.zip", maxTotalBytes+1), sized("doe_101_9_raft.go", right)}
+	for i := range maxTotalBytes/maxFileBytes + 1 {
+		headers = append(headers, sized(fmt.Sprint("many/", i), maxFileBytes))
 	}
 	scratch := t.TempDir()
 	entries, err := List(t.Context(), saved(t, claiming(t, headers...)), scratch, nil, nil)
@@ -54,7 +54,7 @@ func TestHugeMemberAffectsOnlyItsSubmission(t *testing.T) {
 			require.ErrorAs(t, err, new(*Refusal))
 			got[e.Folder] = err.Error()
 		} else {
-			got[e.Folder] = fmt.Sprint(c.names(), c.LeftOut)
+			got[e.Folder] = fmt.Sprint(c.fileNames(), c.LeftOut)
 		}
 	}
 	large := errTooLarge.Error()
@@ -68,7 +68,7 @@ func TestHugeMemberAffectsOnlyItsSubmission(t *testing.T) {
 }
 
 func TestTarFilesShareOneLimit(t *testing.T) {
-	c := &Copy{Dir: t.TempDir(), tarred: 2*maxBytes - 3000}
+	c := &Copy{Dir: t.TempDir(), tarBytesRead: 2*maxTotalBytes - 3000}
 	padded := strings.Repeat("\x00", 2048)
 	require.NoError(t, c.addTar(t.Context(), strings.NewReader(padded), "."))
 	require.ErrorIs(t, c.addTar(t.Context(), strings.NewReader(padded), "."), errTooLarge)
@@ -111,7 +111,7 @@ func TestWordsInUTF8AreNotTakenForGBK(t *testing.T) {
 	const chinese = "\xd5\xc5\xc8\xfd" // 张三
 	for _, name := range []string{"Иван", "Γιώργος", "Хетæгкаты", "Олексíй"} {
 		for _, names := range [][]string{{name}, {name, chinese}} {
-			require.Equal(t, name, decode(name, codePageOf(names, nil)))
+			require.Equal(t, name, decodePath(name, detectCodePage(names, nil)))
 		}
 	}
 }

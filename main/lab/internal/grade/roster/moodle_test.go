@@ -105,5 +105,5 @@ func TestMaximumOfMoodleHasAnyNumberOfDecimals(t *testing.T) {
 // A spreadsheet may save a time as a count of days, here behind an empty online text.
 func TestTimeIsNoMaximum(t *testing.T) {
 	r := mustRead(t, sheet("Elev%d;%s;ok;;20;Ja;45628,44;;45630,5;", "Ann", "Bob"))
-	require.Equal(t, 3, r.sheet.grade)
+	require.Equal(t, 3, r.worksheet.grade)
 }

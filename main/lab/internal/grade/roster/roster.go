@@ -1,19 +1,18 @@
-// Package roster reads the list of a class's students, finds the author of each submission in it,
-// and writes it back with their points.
+// Package roster reads the list of a class's students, matches submissions to these students, and
+// writes the list back with their points.
 //
-// A roster is a plain table, the export of Canvas's gradebook (lib/gradebook_exporter.rb and
-// gradebook_importer.rb of instructure/canvas-lms), or Moodle's grading worksheet
-// (mod/assign/gradingtable.php and feedback/offline of moodle/moodle).
+// A roster is a CSV file in one of three formats:
+//
+//   - a plain table with a column of names or IDs;
+//   - an export of the Canvas gradebook, as defined by lib/gradebook_exporter.rb and
+//     gradebook_importer.rb in instructure/canvas-lms;
+//   - a Moodle grading worksheet, as defined by mod/assign/gradingtable.php and feedback/offline
+//     in moodle/moodle.
 package roster
 
 import (
-	"cmp"
 	"errors"
-	"fmt"
-	"regexp"
 	"slices"
-	"strings"
-	"unicode"
 
 	"6.824/main/lab/internal/grade/handin"
 )
@@ -22,205 +21,97 @@ import (
 type Roster struct {
 	system   string // [handin.Canvas], [handin.Moodle], or "" for a plain table
 	header   row
-	possible row       // Canvas's "Points Possible"
-	sheet    worksheet // of Moodle
-	rows     []row     // below the header
+	rows     []row // all rows below the header
 	students []*student
+
+	pointsPossibleRow row             // Canvas only: the row with each assignment's maximum
+	worksheet         worksheetLayout // Moodle only: the positions of the columns
 }
 
-type student struct {
-	row
-	id, name string
-	systemID string   // in the names of the system's export
-	keys     []string // IDs and user names, as [plain] returns them
-	again    []int    // the lines of further rows that list the student
-}
-
-// The headers of columns, as [plain] returns them. Of IDs, the first is the one that is shown.
+// The recognized column headers, in the form that [normalize] returns. If a roster has several ID
+// columns, the order of idHeaders decides which ID is displayed.
 var (
 	idHeaders = []string{"sisuserid", "studentid", "studentnumber", "studentno", "idnumber", "sid",
 		"学号", "matrikelnummer", "id", "userid", "sisloginid", "loginid", "login", "username",
 		"netid", "用户名", "email", "emailaddress", "邮箱", "电子邮件地址"}
 	nameHeaders = []string{"name", "fullname", "student", "studentname", "姓名", "学生姓名",
 		"全名"}
-	firstHeaders = []string{"firstname", "givenname", "vorname", "名"}
-	lastHeaders  = []string{"lastname", "surname", "familyname", "nachname", "姓"}
-	groupHeaders = []string{"group", "小组"}
+	firstNameHeaders = []string{"firstname", "givenname", "vorname", "名"}
+	lastNameHeaders  = []string{"lastname", "surname", "familyname", "nachname", "姓"}
+	groupHeaders     = []string{"group", "小组"}
+
+	identityHeaders = slices.Concat(idHeaders, nameHeaders, firstNameHeaders, lastNameHeaders)
 )
 
-// columns returns the columns that have one of some headers, in the order of those.
-func (r row) columns(headers ...string) (found []int) {
-	for _, header := range headers {
-		for i, cell := range r.cells {
-			if plain(cell) == header {
-				found = append(found, i)
-			}
-		}
-	}
-	return found
-}
-
-// column returns the first of [row.columns], -1 if there is none.
-func (r row) column(headers ...string) int { return append(r.columns(headers...), -1)[0] }
-
-// Read reads a roster.
+// Read reads a roster. It detects the file's encoding, separator and format.
 func Read(path string) (*Roster, error) {
 	text, err := readText(path)
 	if err != nil {
 		return nil, err
 	}
-	var best []row // from the header on
+	table, err := findTable(text)
+	if err != nil {
+		return nil, err
+	}
+
+	roster := &Roster{header: table[0], rows: table[1:], system: detectSystem(table)}
+	roster.worksheet, _ = detectWorksheet(table)
+	err = roster.parseStudents()
+	return roster, err
+}
+
+// headerSearchRows is the number of rows that are searched for the header. Titles may precede it.
+const headerSearchRows = 20
+
+// findTable returns the rows of text from the header on. It tries each common separator and each
+// candidate for the header row, and chooses the combination with the most recognized headers.
+func findTable(text string) ([]row, error) {
+	var best []row
+	bestScore := 0
 	bestErr := errors.New("no row is a header with a column ID, Student ID, Name or 学号")
-	most := 0
 	for _, separator := range ",;\t|" {
-		rows, err := split(text, separator)
-		for i := range min(len(rows), maxTitleRows) {
-			if n := headerCells(rows[i:]); n > most {
+		// A syntax error matters only if this separator turns out to be the right one.
+		rows, err := parseRows(text, separator)
+		for i := range min(len(rows), headerSearchRows) {
+			if score := scoreHeader(rows[i:]); score > bestScore {
 				best = rows[i:]
-				most = n
+				bestScore = score
 				bestErr = err
 			}
 		}
 	}
-	if bestErr != nil {
-		return nil, bestErr
-	}
-	r := &Roster{header: best[0], rows: best[1:], system: systemOf(best)}
-	r.sheet, _ = worksheetOf(best)
-	return r, r.addStudents(best[1:])
+	return best, bestErr
 }
 
-// maxTitleRows is how far down the header may be.
-const maxTitleRows = 20
-
-// headerCells returns how many cells of the first row are known as headers.
-func headerCells(rows []row) int {
-	n := len(rows[0].columns(slices.Concat(idHeaders, nameHeaders, firstHeaders, lastHeaders)...))
-	if systemOf(rows) == handin.Moodle {
-		n++
+// scoreHeader counts the recognized headers in the first row of table. A Moodle worksheet gets an
+// extra point, because all its headers may be in a language that is not recognized.
+func scoreHeader(table []row) int {
+	score := len(table[0].columns(identityHeaders...))
+	if detectSystem(table) == handin.Moodle {
+		score++
 	}
-	return n
+	return score
 }
 
-// systemOf returns the system that has exported a table. Canvas's headers are always English, but
-// Moodle's worksheet may be known only by its form.
-func systemOf(rows []row) string {
-	has := func(headers ...string) bool { return rows[0].column(headers...) >= 0 }
-	_, isWorksheet := worksheetOf(rows)
-	switch {
-	case has("student", "lastname") && has("id") && has("section") &&
-		(has("sisloginid") || slices.ContainsFunc(rows, row.hasPointsPossible)):
+// detectSystem returns the system that exported table, or "" for a plain table.
+func detectSystem(table []row) string {
+	if isCanvasExport(table) {
 		return handin.Canvas
-	case isWorksheet:
+	}
+	if _, ok := detectWorksheet(table); ok {
 		return handin.Moodle
 	}
 	return ""
 }
 
-func (r row) hasPointsPossible() bool { return r.column("pointspossible") >= 0 }
-
-// identifier returns the cell by which Moodle knows the student in a row.
-func (r *Roster) identifier(row row) string { return row.cell(r.sheet.identifier) }
-
-// rounded matches a long number that a spreadsheet has saved in scientific notation.
-var rounded = regexp.MustCompile(`^\d([.,]\d+)?E\+\d+$`)
-
-func (r *Roster) addStudents(rows []row) error {
-	byID := map[string]*student{}
-	for _, row := range rows {
-		if slices.Equal(row.cells, r.header.cells) {
-			continue
-		}
-		if r.system == handin.Canvas && row.cell(r.header.column("id")) == "" {
-			if row.hasPointsPossible() {
-				r.possible = row
-				continue
-			} else if name := r.studentIn(row).name; name != "" {
-				return fmt.Errorf("line %d: %s has no ID", row.line, name)
-			}
-			continue // it says which assignments are posted manually
-		}
-		if id := r.identifier(row); r.system == handin.Moodle && !participant.MatchString(id) {
-			return fmt.Errorf("line %d: %q is no participant of Moodle", row.line, id)
-		}
-		if len(row.cells) > len(r.header.cells) &&
-			strings.Join(row.cells[len(r.header.cells):], "") != "" {
-			return fmt.Errorf("line %d has more cells than the header; a name with a comma needs "+
-				"quotes", row.line)
-		}
-		s := r.studentIn(row)
-		id := cmp.Or(s.systemID, key(s.id))
-		switch other := byID[id]; {
-		case s.id == "" && s.name == "", r.system == "" && s.isTotal():
-		case rounded.MatchString(cmp.Or(s.systemID, s.id)):
-			return fmt.Errorf("line %d: a spreadsheet has rounded the ID %s; export the roster "+
-				"again", row.line, cmp.Or(s.systemID, s.id))
-		case other != nil && other.name != s.name:
-			return fmt.Errorf("lines %d and %d have the same ID %s", other.line, row.line, s.id)
-		case other != nil: // a student of two sections is listed twice
-			other.again = append(other.again, row.line)
-		default:
-			r.students = append(r.students, s)
-			if id != "" {
-				byID[id] = s
-			}
-		}
+// isCanvasExport reports whether table is a Canvas gradebook, whose headers are always English.
+func isCanvasExport(table []row) bool {
+	header := table[0]
+	if !header.has("student", "lastname") || !header.has("id") || !header.has("section") {
+		return false
 	}
-	if r.students == nil {
-		return errors.New("it lists no students")
-	}
-	return nil
+	return header.has("sisloginid") || slices.ContainsFunc(table, isPointsPossibleRow)
 }
 
-func (r *Roster) studentIn(row row) *student {
-	h := r.header
-	s := &student{row: row, name: row.cell(h.column(nameHeaders...))}
-	if first := h.column(firstHeaders...); first >= 0 {
-		last := cmp.Or(row.cell(h.column(lastHeaders...)), row.cell(h.column("name")))
-		s.name = strings.TrimSpace(row.cell(first) + " " + last)
-	} else if s.name == "" {
-		s.name = row.cell(h.column(lastHeaders...))
-	}
-	for _, column := range h.columns(idHeaders...) {
-		if cell := row.cell(column); cell != "" &&
-			(r.system != handin.Moodle || cell != r.identifier(row)) {
-			user, _, _ := strings.Cut(cell, "@")
-			s.id, s.keys = cmp.Or(s.id, cell), append(s.keys, key(user))
-		}
-	}
-	switch r.system {
-	case handin.Canvas:
-		s.systemID = row.cell(h.column("id"))
-	case handin.Moodle:
-		s.systemID = participant.FindStringSubmatch(r.identifier(row))[2]
-		s.id = cmp.Or(s.id, r.identifier(row))
-		if s.name == "" {
-			s.name = row.cell(r.sheet.name) // under a header in another language
-		}
-		for _, cell := range row.cells[:max(0, min(r.sheet.grade, len(row.cells)))] {
-			if user, _, isAddress := strings.Cut(cell, "@"); isAddress {
-				s.keys = append(s.keys, key(user))
-			}
-		}
-	}
-	return s
-}
-
-// totals are the labels of rows that sum up a table, as [plain] returns them. Sum and Mean are
-// left out, since they are also people's names.
-var totals = []string{"total", "totals", "grandtotal", "average", "classaverage", "median",
-	"summe", "gesamt", "合计", "总计", "平均", "平均分"}
-
-// isTotal reports whether the row has such a label, and no ID or name beside it.
-func (s *student) isTotal() bool {
-	return slices.Contains(totals, plain(cmp.Or(s.id, s.name))) &&
-		(s.id == "" || !strings.ContainsFunc(s.name, unicode.IsLetter))
-}
-
-// String returns the name and the ID.
-func (s *student) String() string {
-	if s.name == "" || s.id == "" {
-		return s.name + s.id
-	}
-	return fmt.Sprintf("%s (%s)", s.name, s.id)
-}
+// isPointsPossibleRow reports whether r is the row in which Canvas gives the maximum points.
+func isPointsPossibleRow(r row) bool { return r.has("pointspossible") }

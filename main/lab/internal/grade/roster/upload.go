@@ -6,9 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"6.824/main/lab/internal/grade"
@@ -16,240 +14,197 @@ import (
 	"6.824/main/lab/internal/grade/handin"
 )
 
-// assignmentID matches what Canvas appends to the title of an assignment.
-var assignmentID = regexp.MustCompile(` \(\d+\)$`)
-
-// Column returns the index of the column that is to get the points, -1 for a new one. The title ""
-// means Moodle's grade, and otherwise a new column.
-func (r *Roster) Column(title string) (int, error) {
-	if title == "" && r.system != handin.Moodle {
-		return -1, nil
-	}
-	if r.system == handin.Moodle && r.sheet.grade < 0 {
-		return 0, errors.New("it is Moodle's worksheet, but no column of grades is followed by " +
-			"their maximum; the assignment must be graded by points")
-	}
-	if title == "" {
-		return r.sheet.grade, r.checkColumn(r.sheet.grade)
-	}
-	var found []int
-	var choices []string
-	var refusal error
-	for i, cell := range r.header.cells {
-		err := r.checkColumn(i)
-		if err == nil {
-			choices = append(choices, cell)
-		}
-		switch {
-		case !strings.EqualFold(cell, title) &&
-			!strings.EqualFold(assignmentID.ReplaceAllString(cell, ""), title):
-		case err == nil:
-			found = append(found, i)
-		default:
-			refusal = err
-		}
-	}
-	switch {
-	case len(found) == 1:
-		return found[0], nil
-	case found != nil || (refusal == nil && r.system != ""):
-		refusal = fmt.Errorf("%d columns of the roster are called %q", len(found), title)
-	case refusal == nil:
-		return -1, nil
-	}
-	if choices == nil {
-		return 0, fmt.Errorf("%w; the roster has no column for points", refusal)
-	}
-	return 0, fmt.Errorf("%w; -column names one of %q", refusal, choices)
-}
-
-// checkColumn returns an error unless a column is for points.
-func (r *Roster) checkColumn(column int) error {
-	title := r.header.cell(column)
-	identities := r.header.columns(slices.Concat(idHeaders, nameHeaders, firstHeaders, lastHeaders,
-		groupHeaders, []string{"section", "identifier"})...)
-	if slices.Contains(identities, column) {
-		return fmt.Errorf("the column %q takes no points: it says who a student is", title)
-	}
-	possible, err := r.pointsPossible(column)
-	forPoints := true
-	switch r.system {
-	case handin.Canvas: // not Notes, Integration ID or a total
-		forPoints = possible > 0 || assignmentID.MatchString(title)
-	case handin.Moodle:
-		forPoints = column == r.sheet.grade
-	}
-	if err == nil && !forPoints {
-		err = fmt.Errorf("the column %q takes no points: it has no assignment's grades", title)
-	}
-	return err
-}
-
-// An Upload is a roster with points, in the form that its system imports.
+// An Upload is a roster with grades, in the form that Canvas, Moodle or a spreadsheet imports.
 type Upload struct {
-	rows    [][]string
-	bom     bool
-	Summary string // for the teacher
+	Summary string // description for the teacher, such as "the grades of 28 of 30 students"
+
+	rows     [][]string
+	needsBOM bool // whether to write a byte order mark, by which Excel recognizes UTF-8
 }
 
-// Upload puts the points of a gradebook into the [Roster.Column] with a title.
-func (r *Roster) Upload(b grade.Gradebook, title string) (*Upload, error) {
-	column, err := r.Column(title)
+// A gradeColumn is the column that an upload fills in.
+type gradeColumn struct {
+	index  int // position in the roster, or [noColumn] for a new column
+	title  string
+	points map[*student]string // formatted points of the students who have a grade
+}
+
+// Upload fills the column that [Roster.Column] selects for title with the points of book. If the
+// roster states a maximum for that column, the points are scaled to it.
+func (r *Roster) Upload(book grade.Gradebook, title string) (*Upload, error) {
+	index, err := r.Column(title)
 	if err != nil {
 		return nil, err
 	}
-	sheets := slices.DeleteFunc(b.Sheets(), func(s grade.Sheet) bool { return s.Lab == "" })
-	switch {
-	case len(sheets) != 1:
-		return nil, fmt.Errorf("it needs the grades of one lab, not of %d", len(sheets))
-	case sheets[0].MixedYears() != "":
-		return nil, errors.New("the submissions had the tests of different years; pass -year")
-	}
-	of := sheets[0].Of()
-	possible, err := r.pointsPossible(column)
+	sheet, err := singleSheet(book)
 	if err != nil {
 		return nil, err
 	}
-	scale, scaled := 1.0, ""
-	if possible > 0 && of > 0 && possible != of {
-		scale = possible / of
-		scaled = fmt.Sprintf(", scaled from %s to %s points", grade.Number(of),
-			grade.Number(possible))
+	rosterMax, err := r.pointsPossible(index)
+	if err != nil {
+		return nil, err
 	}
-	points := map[*student]string{}
-	matches := r.match(b)
-	for _, report := range sheets[0].Graded() {
-		for _, s := range matches[report.Submission].students {
-			// In Canvas, EX is a student who is excused.
-			if matches[report.Submission].sure && !strings.EqualFold(s.cell(column), "EX") {
-				points[s] = grade.Number(scale * min(report.Points, of))
+
+	labMax := sheet.Of()
+	scale := 1.0
+	scaleNote := ""
+	if rosterMax > 0 && labMax > 0 && rosterMax != labMax {
+		scale = rosterMax / labMax
+		scaleNote = fmt.Sprintf(", scaled from %s to %s points",
+			grade.FormatPoints(labMax), grade.FormatPoints(rosterMax))
+	}
+
+	column := gradeColumn{index: index, title: r.header.rawCell(index)}
+	if column.title == "" {
+		// This is the only text in the upload that does not come from the roster.
+		column.title = export.EscapeFormula(cmp.Or(title, sheet.Lab))
+	}
+	column.fill(sheet, r.matchAll(book), scale)
+
+	summary := fmt.Sprintf("the grades of %d of %d students", len(column.points), len(r.students))
+	upload := &Upload{Summary: summary + scaleNote + partialGradeWarning(sheet, column.title)}
+	switch r.system {
+	case handin.Canvas:
+		upload.rows = r.canvasRows(column, labMax)
+	case handin.Moodle:
+		upload.rows = r.moodleRows(column)
+	default:
+		upload.rows = r.plainRows(column)
+		upload.needsBOM = true
+	}
+	return upload, nil
+}
+
+// singleSheet returns the grades of the only lab in book. They must all be from the same year.
+func singleSheet(book grade.Gradebook) (grade.Sheet, error) {
+	sheets := slices.DeleteFunc(book.Sheets(), func(s grade.Sheet) bool { return s.Lab == "" })
+	if len(sheets) != 1 {
+		return grade.Sheet{}, fmt.Errorf("it needs the grades of one lab, not of %d", len(sheets))
+	}
+	if sheets[0].MixedYears() != "" {
+		return grade.Sheet{}, errors.New(
+			"the submissions had the tests of different years; pass -year")
+	}
+	return sheets[0], nil
+}
+
+// fill sets the scaled points of each student who is certainly an author of a graded submission.
+func (c *gradeColumn) fill(sheet grade.Sheet, matches map[string]match, scale float64) {
+	const excused = "EX" // Canvas's mark for an excused student must not be overwritten.
+
+	c.points = map[*student]string{}
+	labMax := sheet.Of()
+	for _, report := range sheet.Graded() {
+		authors := matches[report.Submission]
+		if !authors.certain {
+			continue
+		}
+		for _, s := range authors.students {
+			if !strings.EqualFold(s.cell(c.index), excused) {
+				c.points[s] = grade.FormatPoints(scale * min(report.Points, labMax))
 			}
 		}
 	}
-	u := &Upload{Summary: fmt.Sprintf("the grades of %d of %d students%s", len(points),
-		len(r.students), scaled)}
-	// Besides the points, a new column's title is the only cell that we write.
-	title = cmp.Or(r.header.asGiven(column), export.NoFormula(cmp.Or(title, sheets[0].Lab)))
-	if leftOut := sheets[0].Reports[0].LeftOut; leftOut != nil {
-		u.Summary += fmt.Sprintf(".\nWarning: part %s alone makes the whole grade in %q, since "+
-			"-part has left out %s", strings.Join(sheets[0].PartNames(), ", "), title,
-			strings.Join(leftOut, ", "))
-	}
-	switch r.system {
-	case handin.Canvas:
-		u.rows = r.forCanvas(title, column < 0, of, points)
-	case handin.Moodle:
-		u.rows = r.forMoodle(column, points)
-	default:
-		u.rows = r.withColumn(column, title, points)
-		u.bom = true
-	}
-	return u, nil
 }
 
-// decimal matches a number with points or commas. A last group of three digits is no fraction.
-var decimal = regexp.MustCompile(`^(\d[\d.,]*?)(?:[.,](\d{1,2}|\d{4,}))?$`)
+func (c *gradeColumn) hasGrade(s *student) bool { return c.points[s] != "" }
 
-// pointsPossible returns what the roster says that a column is worth, 0 if it does not say.
-func (r *Roster) pointsPossible(column int) (float64, error) {
-	text := r.possible.cell(column)
-	if r.system == handin.Moodle {
-		text = r.students[0].cell(append(r.header.columns("maximumgrade"), column+1)[0])
-		// Moodle shows up to five decimals and never groups thousands, so 20,000 is 20.
-		n, err := strconv.ParseFloat(strings.Replace(text, ",", ".", 1), 64)
-		if err == nil && decimal.MatchString(text) {
-			return n, nil
-		}
-	} else if text == "" {
-		return 0, nil
+// partialGradeWarning returns a suffix for the summary if only some parts of the lab were graded.
+func partialGradeWarning(sheet grade.Sheet, title string) string {
+	excluded := sheet.Reports[0].LeftOut
+	if excluded == nil {
+		return ""
 	}
-	m := decimal.FindStringSubmatch(text)
-	if m == nil {
-		return 0, fmt.Errorf("the column %q takes no points: its maximum is %q",
-			r.header.cell(column), text)
-	}
-	return strconv.ParseFloat(strings.NewReplacer(".", "", ",", "").Replace(m[1])+"."+m[2], 64)
+	return fmt.Sprintf(
+		".\nWarning: part %s alone makes the whole grade in %q, since -part has left out %s",
+		strings.Join(sheet.PartNames(), ", "), title, strings.Join(excluded, ", "))
 }
 
-// canvasHeader is the beginning of the header of an upload for Canvas.
+// canvasHeader names the columns that precede the grades in an upload for Canvas.
 var canvasHeader = []string{"Student", "ID", "Section"}
 
-// UploadMark returns the beginning of the header of the roster's uploads, by which an earlier one
-// is recognized.
+// UploadMark returns the text with which every upload of this roster begins. It identifies an
+// existing file as an earlier upload, which is safe to overwrite.
 func (r *Roster) UploadMark() string {
-	cells := r.header.given[:min(2, len(r.header.given))]
+	const markColumns = 2
 	if r.system == handin.Canvas {
-		cells = canvasHeader
+		return csvLine(canvasHeader)
 	}
-	return csvLine(cells)
+	headers := r.header.rawCells
+	return csvLine(headers[:min(markColumns, len(headers))])
 }
 
-// forCanvas leaves out other assignments, and students without a grade: an empty cell would erase
-// the grade that they have.
-func (r *Roster) forCanvas(title string, isNew bool, of float64,
-	points map[*student]string) [][]string {
-	rows := [][]string{append(slices.Clone(canvasHeader), title)}
-	if isNew {
-		rows = append(rows, []string{"Points Possible", "", "", grade.Number(of)})
+// canvasRows returns the table for Canvas. It omits other assignments, and also students without
+// a grade, because an empty cell would erase the grade that they already have.
+func (r *Roster) canvasRows(column gradeColumn, maxPoints float64) [][]string {
+	rows := [][]string{append(slices.Clone(canvasHeader), column.title)}
+	if column.index == noColumn {
+		rows = append(rows, []string{"Points Possible", "", "", grade.FormatPoints(maxPoints)})
 	}
-	for _, s := range r.where(func(s *student) bool { return points[s] != "" }) {
-		rows = append(rows, []string{cmp.Or(s.asGiven(r.header.column("student")), s.name),
-			s.systemID, s.asGiven(r.header.column("section")), points[s]})
+	for _, s := range r.filterStudents(column.hasGrade) {
+		name := cmp.Or(s.rawCell(r.header.column("student")), s.name)
+		section := s.rawCell(r.header.column("section"))
+		rows = append(rows, []string{name, s.systemID, section, column.points[s]})
 	}
 	return rows
 }
 
-// forMoodle leaves out the columns of feedback, so that the import keeps what Moodle has.
-func (r *Roster) forMoodle(column int, points map[*student]string) (rows [][]string) {
-	width := cmp.Or(r.sheet.timeGraded+1, len(r.header.cells))
-	width = max(width, column+1, r.sheet.identifier+1)
-	rows = append(rows, r.header.given[:width])
-	for _, s := range r.where(func(s *student) bool { return points[s] != "" }) {
-		cells := s.with(width, column, points[s])
-		cells[r.sheet.identifier] = r.identifier(s.row) // the import allows no space around it
+// moodleRows returns the table for Moodle. It omits the trailing feedback columns, so that the
+// import does not overwrite the feedback in Moodle.
+func (r *Roster) moodleRows(column gradeColumn) [][]string {
+	width := len(r.header.cells)
+	if r.worksheet.timeGraded != noColumn {
+		lastNeeded := max(r.worksheet.timeGraded, r.worksheet.identifier, column.index)
+		width = lastNeeded + 1
+	}
+
+	rows := [][]string{r.header.rawCells[:width]}
+	for _, s := range r.filterStudents(column.hasGrade) {
+		cells := s.withCell(width, column.index, column.points[s])
+		// Use the trimmed identifier, because the import allows no space around it.
+		cells[r.worksheet.identifier] = r.moodleIdentifier(s.row)
 		rows = append(rows, cells)
 	}
 	return rows
 }
 
-// withColumn returns a plain roster with the points in a column, or in a new one for -1.
-func (r *Roster) withColumn(column int, title string, points map[*student]string) [][]string {
+// plainRows returns the whole roster with the grades filled in. All other cells are unchanged.
+func (r *Roster) plainRows(column gradeColumn) [][]string {
 	width := len(r.header.cells)
-	if column < 0 {
-		column = width
-		width = width + 1
+	if column.index == noColumn {
+		column.index = width
+		width++
 	}
-	rows := [][]string{r.header.with(width, column, title)}
-	byLine := map[int]string{}
-	for _, s := range r.students {
-		for _, line := range append([]int{s.line}, s.again...) {
-			byLine[line] = points[s]
+
+	pointsByLine := map[int]string{}
+	for s, points := range column.points {
+		pointsByLine[s.line] = points
+		for _, line := range s.duplicateLines {
+			pointsByLine[line] = points
 		}
 	}
+
+	rows := [][]string{r.header.withCell(width, column.index, column.title)}
 	for _, row := range r.rows {
-		rows = append(rows, row.with(width, column, cmp.Or(byLine[row.line], row.asGiven(column))))
+		cell, ok := pointsByLine[row.line]
+		if !ok {
+			cell = row.rawCell(column.index)
+		}
+		rows = append(rows, row.withCell(width, column.index, cell))
 	}
 	return rows
 }
 
-// with returns some cells of a row, with another text in a column.
-func (r row) with(width, column int, text string) []string {
-	cells := make([]string, width)
-	copy(cells, r.given)
-	cells[column] = text
-	return cells
-}
-
-// Write writes the upload as CSV in UTF-8. It changes no cell: what a spreadsheet would compute in
-// one was in the roster already.
+// Write writes the upload as CSV in UTF-8. It does not escape formulas, since any formula was
+// already in the teacher's roster.
 func (u *Upload) Write(w io.Writer) error {
-	if u.bom { // for Excel
+	if u.needsBOM {
 		if _, err := io.WriteString(w, "\uFEFF"); err != nil {
 			return err
 		}
 	}
 	for _, row := range u.rows {
-		// UseCRLF would also change the line breaks within cells.
+		// csv.Writer.UseCRLF is unsuitable, because it also changes line breaks within cells.
 		if _, err := io.WriteString(w, csvLine(row)+"\r\n"); err != nil {
 			return err
 		}
@@ -257,9 +212,9 @@ func (u *Upload) Write(w io.Writer) error {
 	return nil
 }
 
-// csvLine returns a row as CSV, without a line ending.
-func csvLine(row []string) string {
+// csvLine formats cells as one CSV record, without a line ending.
+func csvLine(cells []string) string {
 	var line strings.Builder
-	_ = csv.NewWriter(&line).WriteAll([][]string{row}) // a builder does not fail
+	_ = csv.NewWriter(&line).WriteAll([][]string{cells}) // Writing to a Builder cannot fail.
 	return strings.TrimSuffix(line.String(), "\n")
 }

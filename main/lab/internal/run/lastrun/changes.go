@@ -121,8 +121,8 @@ func (c *Changes) addRechecked(
 	}
 	allRechecked := result.recheckedTests == violatingTests
 
-	if result.relapse != nil {
-		c.Relapses = appendUnique(c.Relapses, *result.relapse)
+	if result.recurrence != nil {
+		c.Relapses = appendUnique(c.Relapses, *result.recurrence)
 		return
 	}
 	if result.isMasked {
@@ -147,8 +147,8 @@ func (c *Changes) addRechecked(
 // because a scenario has a separate history for each part of the lab that runs it.
 func (c *Changes) keepWorstVerdicts(tallies []*runner.Tally) {
 	seen := violatedRules(tallies)
-	for _, relapse := range c.Relapses {
-		seen[relapse.Rule] = true
+	for _, recurrence := range c.Relapses {
+		seen[recurrence.Rule] = true
 	}
 	markSeen := func(rule Rule) (wasSeen bool) {
 		wasSeen = seen[rule]

@@ -45,14 +45,14 @@ type Relapse struct {
 // A ruleResult is the outcome of rechecking one rule in all scenarios that used to violate it.
 type ruleResult struct {
 	recheckedTests int
-	relapse        *Relapse // failure that was found, or nil
+	recurrence     *Relapse // failure that was found, or nil
 	unconfirmed    *Doubt   // first scenario with too little evidence for a fix, or nil
 	isMasked       bool     // whether some scenario fails in another way, which may hide the bug
 	isNewlyMasked  bool     // whether that is so for the first time
 }
 
 // recheckRule rechecks rule in each scenario that used to violate it and has run again. It updates
-// h, and stops at the first relapse. The only possible error is that of ctx.
+// h, and stops at the first recurrence. The only possible error is that of ctx.
 func (r *Recheck) recheckRule(
 	ctx context.Context, h history, tallies []*runner.Tally, rule Rule,
 ) (ruleResult, error) {
@@ -66,17 +66,17 @@ func (r *Recheck) recheckRule(
 		}
 		result.recheckedTests++
 
-		relapse, isFixed := r.recheckScenario(ctx, tally, rule, stats)
+		recurrence, isFixed := r.recheckScenario(ctx, tally, rule, stats)
 		switch {
 		case ctx.Err() != nil:
 			return ruleResult{}, ctx.Err()
-		case relapse != nil:
-			if relapse.Seed != 0 {
-				stats.Late = relapse.Seed
+		case recurrence != nil:
+			if recurrence.Seed != 0 {
+				stats.Late = recurrence.Seed
 			}
 			stats.Masked = false
 			past.Stats[rule.Check] = stats
-			return ruleResult{relapse: relapse}, nil
+			return ruleResult{recurrence: recurrence}, nil
 		case tally.Failed > 0:
 			result.isMasked = true
 			result.isNewlyMasked = result.isNewlyMasked || !stats.Masked
@@ -111,11 +111,11 @@ func hasRetested(tally *runner.Tally, seed int64) bool {
 // Without a failure, isFixed reports whether the evidence for a fix is sufficient.
 func (r *Recheck) recheckScenario(
 	ctx context.Context, tally *runner.Tally, rule Rule, stats Sighting,
-) (relapse *Relapse, isFixed bool) {
-	relapse, oldFailuresPass := replayCase(ctx, tally, rule, stats.Case)
+) (recurrence *Relapse, isFixed bool) {
+	recurrence, oldFailuresPass := replayCase(ctx, tally, rule, stats.Case)
 	// If the scenario fails anyway, a violation of some other rule is nothing new.
-	if relapse != nil && (tally.Failed == 0 || relapse.Rule == rule) {
-		return relapse, false
+	if recurrence != nil && (tally.Failed == 0 || recurrence.Rule == rule) {
+		return recurrence, false
 	}
 	if tally.Failed > 0 {
 		return nil, false
@@ -126,16 +126,16 @@ func (r *Recheck) recheckScenario(
 			continue
 		}
 		const noCPULimit = 0
-		rerun, relapse := r.runSeeds(ctx, tally, seed, 1, noCPULimit)
-		if relapse != nil {
-			return relapse, false
+		rerun, recurrence := r.runSeeds(ctx, tally, seed, 1, noCPULimit)
+		if recurrence != nil {
+			return recurrence, false
 		}
 		oldFailuresPass = oldFailuresPass && rerun.OK()
 	}
 
 	required := max(confidenceFactor*stats.seedsToFind(), tally.Job.Scenario.Seeds)
-	if relapse := r.runExtraSeeds(ctx, tally, required); relapse != nil {
-		return relapse, false
+	if recurrence := r.runExtraSeeds(ctx, tally, required); recurrence != nil {
+		return recurrence, false
 	}
 	return nil, oldFailuresPass && r.meaningfulSeeds(tally) >= required
 }
@@ -166,9 +166,9 @@ func (r *Recheck) runExtraSeeds(ctx context.Context, tally *runner.Tally, requir
 		return nil
 	}
 	first := tally.Job.First + int64(tally.Job.Seeds+extra.passed)
-	results, relapse := r.runSeeds(ctx, tally, first, missing, r.CPU)
-	if relapse != nil {
-		return relapse
+	results, recurrence := r.runSeeds(ctx, tally, first, missing, r.CPU)
+	if recurrence != nil {
+		return recurrence
 	}
 	extra.passed += results.Done - results.Failed
 	extra.vacuous += results.Untried
@@ -215,7 +215,7 @@ func (r *Recheck) runSeeds(
 // no case counts as a pass. A case that is lost or no longer runs neither passes nor fails.
 func replayCase(
 	ctx context.Context, tally *runner.Tally, rule Rule, caseFile string,
-) (relapse *Relapse, passed bool) {
+) (recurrence *Relapse, passed bool) {
 	if caseFile == "" {
 		return nil, true
 	}

@@ -1,179 +1,196 @@
 package grader
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"time"
 
 	"6.824/main/lab/internal/build/course"
-	"6.824/main/lab/internal/build/suites"
 	"6.824/main/lab/internal/grade"
-	"6.824/main/lab/internal/learn/skeleton"
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// A Target is code whose tests are to be built.
+// A Target describes the code for which a [Host] builds a test binary.
 type Target struct {
-	Lab     string
-	Repo    *course.Repo // nil if Dir is a module of a lab that the course does not have
-	Dir     string       // where the go command runs; for a Repo, "code" in Scratch
-	Scratch string
-	Traces  string
-	// Processes says why a MapReduce must run as real processes; "" leaves that to the build.
+	Lab string
+	// Repo is the code of a lab of the MIT course. For any other lab it is nil, and Dir holds the
+	// student's module.
+	Repo    *course.Repo
+	Dir     string // directory in which the go command runs; the Host creates it for a Repo
+	Scratch string // directory for temporary files
+	Traces  string // directory for the traces of failures
+	// Processes, if not "", forces a MapReduce to run as real processes and gives the reason.
 	Processes string
 }
 
-// Built are the tests of a target.
+// Built is the result of building a [Target].
 type Built struct {
-	Binary    testbin.Binary
-	Scenarios []testbin.Scenario // for real processes, only the test that has all others
-	Note      string             // what a report must say about the build
-	// Processes says why a MapReduce runs as real processes; "" if it is simulated.
+	Binary testbin.Binary
+	// Scenarios lists the tests in the binary. For real processes, it holds only their parent test.
+	Scenarios []testbin.Scenario
+	// Note is a remark about the build for the report, or "".
+	Note string
+	// Processes explains why a MapReduce runs as real processes. It is "" for the simulator.
 	Processes string
 }
 
 // Names returns the names of the scenarios.
-func (b *Built) Names() (names []string) {
-	for _, sc := range b.Scenarios {
-		names = append(names, sc.Name)
+func (b *Built) Names() []string {
+	var names []string
+	for _, scenario := range b.Scenarios {
+		names = append(names, scenario.Name)
 	}
 	return names
 }
 
-// buildLimit is the time that a submission may take to build.
-const buildLimit = 10 * time.Minute
+// buildTimeout limits the time for building one lab of a submission.
+const buildTimeout = 10 * time.Minute
 
-// build finds the lab's code, builds its tests, and checks that it is the student's own.
+// build finds the lab's code, builds its tests, and checks that it imports none of our solutions.
 func (a *attempt) build(ctx context.Context) (*Built, error) {
-	ctx, cancel := context.WithTimeout(ctx, buildLimit)
+	ctx, cancel := context.WithTimeout(ctx, buildTimeout)
 	defer cancel()
-	target, err := a.target()
+
+	target, err := a.prepareTarget()
 	if err != nil {
-		return nil, a.blame(err, "")
+		return nil, a.classifyBuildError(err, "")
 	}
-	built, err := a.Host.Build(ctx, target)
-	for {
-		added, failed := a.complete(err, target.Dir)
-		if failed != nil {
-			return nil, failed
-		} else if !added {
-			break
-		}
-		built, err = a.Host.Build(ctx, target)
+	built, buildErr := a.buildWithStarterFiles(ctx, target)
+	if buildErr != nil {
+		buildErr = a.diagnoseBuildError(ctx, buildErr, target.Dir)
 	}
-	verdict := cmp.Or(a.incomplete(err, target.Dir), a.blame(err, target.Dir))
-	if err = a.doubt(ctx, err, verdict); ctx.Err() != nil {
-		return nil, fmt.Errorf("its build did not end in time: %w", ctx.Err())
+	if err := ctx.Err(); err != nil {
+		return nil, fmt.Errorf("its build did not end in time: %w", err)
 	}
-	if err := a.checkImports(ctx, target, err); err != nil {
+	if err := a.checkImports(ctx, target, buildErr); err != nil {
 		return nil, err
 	}
+
 	if built.Note != "" {
 		a.notes = append(a.notes, built.Note)
 	}
 	if built.Processes != "" {
 		a.notes = append(a.notes, "it ran as real processes, without seeds: "+built.Processes)
 	}
-	b := &built.Binary
-	b.Again, b.Code, b.Graded, b.Year = a.again(built), ".", true, a.imposedYear()
-	b.Number = grade.NumberIn(a.namingYear(), a.lab)
-	if a.Feedback == "" && !a.Portable {
-		b.Again, b.Code = a.local(b.Again), a.original()
-	}
+	a.configureBinary(built)
 	return built, nil
 }
 
-func (a *attempt) target() (t Target, err error) {
+// prepareTarget locates the lab's code in the copy, and makes it ready for building.
+func (a *attempt) prepareTarget() (Target, error) {
 	if a.refusal != nil {
-		return t, a.refusal
+		return Target{}, a.refusal
 	}
-	if a.lab != "" && a.Has != nil && !a.Has(a.lab) {
-		return t, fmt.Errorf("this installation of lab has no suite for %s", a.lab)
+	if a.lab != noLab && a.Has != nil && !a.Has(a.lab) {
+		return Target{}, fmt.Errorf("this installation of lab has no suite for %s", a.lab)
 	}
-	code, err := a.copy.Find(a.lab)
-	switch {
-	case err != nil:
-		return t, err
-	case code == nil && a.lab == "":
-		return t, cmp.Or[error](a.copy.Misplaced(a.Labs()), problemf("%v", course.ErrNoRepo))
-	case code == nil:
-		return t, cmp.Or[error](a.copy.Misplaced([]string{a.lab}),
-			problemf("it has no package %s", a.lab))
-	case code.Others != nil:
-		a.remarks = append(a.remarks, fmt.Sprintf("graded the code in %q, not that in %q",
-			code.Dir, code.Others))
+	if err := a.locateCode(); err != nil {
+		return Target{}, err
 	}
-	for _, name := range a.copy.Unopened {
-		a.remarks = append(a.remarks, "graded the code beside "+name+", not what is in it")
+
+	target := Target{
+		Lab:       a.lab,
+		Dir:       a.codeDir(),
+		Scratch:   a.scratch,
+		Traces:    a.artifactDir(),
+		Processes: a.processReason,
+	}
+	if !course.Has(a.lab) {
+		return target, a.prepareModule(target.Dir)
+	}
+
+	if err := a.openRepo(); err != nil {
+		return Target{}, err
+	}
+	target.Repo = a.repo
+	target.Dir = filepath.Join(a.scratch, "code")
+	return target, os.RemoveAll(target.Dir) // It may hold the build of the previous lab.
+}
+
+// locateCode sets a.code, and notes which other files of the submission are not graded.
+func (a *attempt) locateCode() error {
+	code, err := a.files.Find(a.lab)
+	if err != nil {
+		return err
+	}
+	if code == nil {
+		return a.missingCodeError()
 	}
 	a.code = *code
-	a.notes = append(a.notes, a.copy.Unread...)
-	t = Target{Lab: a.lab, Dir: filepath.Join(a.top(), code.Dir), Scratch: a.scratch,
-		Traces: a.evidence(), Processes: a.unmodelled}
-	switch {
-	case !course.Has(a.lab):
-		return t, a.adopt(t.Dir)
-	case code.Module:
-		a.repo, err = course.OpenModule(t.Dir, a.top(), a.lab)
-	default:
-		a.repo, err = course.OpenAt(t.Dir, a.top())
+
+	if len(code.Others) > 0 {
+		remark := fmt.Sprintf("graded the code in %q, not that in %q", code.Dir, code.Others)
+		a.remarks = append(a.remarks, remark)
+	}
+	for _, archive := range a.files.Unopened {
+		a.remarks = append(a.remarks, "graded the code beside "+archive+", not what is in it")
+	}
+	a.notes = append(a.notes, a.files.Unread...)
+	return nil
+}
+
+// missingCodeError returns the error for a submission that lacks the lab. That is a refusal if the
+// code may only be packaged wrongly, and otherwise a [studentError].
+func (a *attempt) missingCodeError() error {
+	if a.lab == noLab {
+		if refusal := a.files.Misplaced(a.Labs()); refusal != nil {
+			return refusal
+		}
+		return studentErrorf("%v", course.ErrNoRepo)
+	}
+	if refusal := a.files.Misplaced([]string{a.lab}); refusal != nil {
+		return refusal
+	}
+	return studentErrorf("it has no package %s", a.lab)
+}
+
+// openRepo opens the code as a repository of the course, and determines the year of its tests.
+func (a *attempt) openRepo() error {
+	var err error
+	if a.code.Module {
+		a.repo, err = course.OpenModule(a.codeDir(), a.copyDir(), a.lab)
+	} else {
+		a.repo, err = course.OpenAt(a.codeDir(), a.copyDir())
 	}
 	if err != nil {
-		return t, err
+		return err
 	}
 	if err := a.repo.SetYear(a.imposedYear()); err != nil {
-		return t, err
+		return err
 	}
-	a.year, a.repo.NewestGo = a.repo.GradedYear(), a.graded // loose files have no go.mod
-	if a.Uniform && a.Year > 2024 && a.repo.Lab(a.lab) != a.lab {
-		return t, problemf("it has the %s of 2024, not of %d", a.lab, a.Year)
+	a.year = a.repo.GradedYear()
+
+	// A grade must not depend on the Go version in go.mod, which loose files do not have.
+	a.repo.NewestGo = a.isGrading
+
+	// After 2024, a different lab took over the name kvsrv.
+	isLabOf2024 := a.repo.Lab(a.lab) != a.lab
+	if isLabOf2024 && a.Uniform && a.Year > 2024 {
+		return studentErrorf("it has the %s of 2024, not of %d", a.lab, a.Year)
 	}
-	t.Repo = a.repo
-	t.Dir = filepath.Join(a.scratch, "code")
-	return t, os.RemoveAll(t.Dir) // of the previous lab
+	return nil
 }
 
-// adopt gives the copy of a module our tests instead of its own, and this library instead of the
-// one on its author's machine.
-func (a *attempt) adopt(dir string) error {
-	test, err := skeleton.Test(a.lab)
-	if err != nil {
-		return err
+// configureBinary tells the binary how its failures can be reproduced.
+func (a *attempt) configureBinary(built *Built) {
+	binary := &built.Binary
+	binary.Graded = true
+	binary.Year = a.imposedYear()
+	binary.Number = grade.NumberIn(a.namingYear(), a.lab)
+	binary.Again = a.reproTemplate(built)
+	binary.Code = "."
+	if a.Feedback == "" && !a.Portable { // The results stay on this machine.
+		binary.Again = a.localizePaths(binary.Again)
+		binary.Code = a.originalPath()
 	}
-	kit := course.Kit{Path: suites.Module, Dir: a.Kit}
-	replacements, err := kit.Replacements(dir, a.top(), a.scratch)
-	if err != nil {
-		return err
-	}
-	_, noNewer := os.Stat(filepath.Join(a.Kit, suites.NewerDir, "go.mod"))
-	mod := fmt.Append(kit.Standalone(dir), skeleton.Requirements(a.Kit, noNewer == nil),
-		replacements)
-	theirs, _ := os.ReadFile(filepath.Join(dir, "go.sum")) // there may be none
-	ours, err := os.ReadFile(filepath.Join(a.Kit, "go.sum"))
-	if err != nil {
-		return err
-	}
-	files, err := os.ReadDir(dir)
-	for _, f := range files {
-		if strings.HasSuffix(f.Name(), "_test.go") {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, f.Name())))
-		}
-	}
-	for name, text := range map[string][]byte{"lab_grade_test.go": test, "go.mod": mod,
-		"go.sum": slices.Concat(ours, theirs)} {
-		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), text, 0o644))
-	}
-	return err
 }
 
-// again returns the command that runs a {seed} of a {scenario} again on the code in DIR.
-func (a *attempt) again(built *Built) (command string) {
+// reproTemplate returns the command that reproduces a failure, with the placeholders {scenario},
+// {seed} and DIR, which stands for the student's code.
+func (a *attempt) reproTemplate(built *Built) string {
+	var command string
 	switch {
 	case built.Processes != "":
 		command = "lab run mr -code DIR"
@@ -181,8 +198,8 @@ func (a *attempt) again(built *Built) (command string) {
 		command = "go -C DIR tool lab run ./{scenario} -seed {seed}"
 	default:
 		command = "lab run " + a.lab + "/{scenario} -seed {seed} -code DIR"
-		if a.imposedYear() != 0 {
-			command += fmt.Sprint(" -year ", a.imposedYear())
+		if year := a.imposedYear(); year != 0 {
+			command += fmt.Sprintf(" -year %d", year)
 		}
 	}
 	if a.Race {

@@ -1,16 +1,12 @@
 package grader
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -23,197 +19,187 @@ import (
 	"6.824/main/lab/internal/lang/zh"
 )
 
-// reportFile returns the file of a lab's report in the feedback.
-func (s *submission) reportFile(lab, extension string) string {
-	if lab == "" {
+// Each student has a feedback folder. For every lab it contains the report as text and as JSON,
+// and a subfolder of artifacts, which are the traces, replay files and HTML pages of failures:
+//
+//	ann/raft.txt
+//	ann/raft.json
+//	ann/raft/TestBackup2B-seed7.html
+
+// reportPath returns the path of the report for lab with the given extension.
+func (s *submission) reportPath(lab, extension string) string {
+	if lab == noLab {
 		lab = "no-lab"
 	}
-	return filepath.Join(s.folder(), lab+extension)
+	return filepath.Join(s.feedbackDir(), lab+extension)
 }
 
-// ReportFiles returns the reports that an entry's feedback may get.
-func (g *Grader) ReportFiles(e handin.Entry) (files []outfile.Output) {
-	s := submission{Grader: g, entry: e}
+// ReportFiles returns the report files that grading entry may overwrite. There are none if the
+// entry has no feedback folder yet.
+func (g *Grader) ReportFiles(entry handin.Entry) []outfile.Output {
+	s := submission{Grader: g, entry: entry}
+	if g.Feedback == "" || !pathExists(s.feedbackDir()) {
+		return nil
+	}
+	var files []outfile.Output
 	for _, lab := range g.Labs() {
-		if g.Feedback != "" && exists(s.folder()) {
-			files = append(files, outfile.Output{Path: s.reportFile(lab, ".txt"), Mark: lab + " "},
-				outfile.Output{Path: s.reportFile(lab, ".json"), Mark: `"lab"`})
-		}
+		files = append(files,
+			outfile.Output{Path: s.reportPath(lab, ".txt"), Mark: lab + " "},
+			outfile.Output{Path: s.reportPath(lab, ".json"), Mark: `"lab"`})
 	}
 	return files
 }
 
-// earlierReport returns the report of a lab that is in the feedback, nil if there is none.
-func (s *submission) earlierReport(lab string) *grade.Report {
-	var r grade.Report
-	text, err := os.ReadFile(s.reportFile(lab, ".json"))
-	if s.Feedback == "" || err != nil || json.Unmarshal(text, &r) != nil || r.Lab != lab ||
-		r.Submission == "" {
+// savedReport reads the report for lab from the feedback. It returns nil if there is no valid one.
+func (s *submission) savedReport(lab string) *grade.Report {
+	if s.Feedback == "" {
 		return nil
 	}
-	return &r
+	data, err := os.ReadFile(s.reportPath(lab, ".json"))
+	if err != nil {
+		return nil
+	}
+	var report grade.Report
+	err = json.Unmarshal(data, &report)
+	if err != nil || report.Lab != lab || report.Submission == "" {
+		return nil
+	}
+	return &report
 }
 
-// checkFeedback returns an error if a lab's report would overwrite a file that is no report.
-func (s *submission) checkFeedback(lab string) error {
-	if s.Feedback == "" || s.earlierReport(lab) != nil {
+// otherSavedReports returns the saved reports of the selected labs that are not among reports.
+func (s *submission) otherSavedReports(reports []*grade.Report) []*grade.Report {
+	var others []*grade.Report
+	for _, lab := range append(s.Labs(), noLab) {
+		if slices.ContainsFunc(reports, func(r *grade.Report) bool { return r.Lab == lab }) {
+			continue
+		}
+		if saved := s.savedReport(lab); saved != nil {
+			others = append(others, saved)
+		}
+	}
+	return others
+}
+
+// isFeedbackCurrent reports whether the feedback matches reports, or is not wanted at all.
+func (s *submission) isFeedbackCurrent(reports []*grade.Report) bool {
+	if s.Feedback == "" {
+		return true
+	}
+	for _, report := range reports {
+		saved := s.savedReport(report.Lab)
+		if saved == nil || saved.Digest != report.Digest {
+			return false
+		}
+		sameWording := saved.Hints == report.Hints && saved.Lang == report.Lang
+		samePoints := saved.Points == report.Points && saved.Of == report.Of
+		if !sameWording || !samePoints {
+			return false
+		}
+	}
+	return true
+}
+
+// checkFeedbackOverwrite returns an error if the report for lab would replace an unrelated file.
+func (s *submission) checkFeedbackOverwrite(lab string) error {
+	if s.Feedback == "" || s.savedReport(lab) != nil {
 		return nil
 	}
-	// A killed run may have left one of the two files, or a part of it.
-	for _, kind := range [][2]string{{".txt", lab + " " + filepath.Base(s.entry.Name)},
-		{".json", "{\n\t\"submission\":"}} {
-		extension, beginning := kind[0], kind[1]
-		text, _ := os.ReadFile(s.reportFile(lab, extension)) // there may be none
-		if len(text) > 0 && !bytes.HasPrefix(text, []byte(beginning)) {
-			return fmt.Errorf("won't overwrite %s: it is no report", s.reportFile(lab, extension))
-		}
+	// A run that was killed may have left only one of the two files, or a truncated one.
+	title := lab + " " + filepath.Base(s.entry.Name)
+	if err := checkReportPrefix(s.reportPath(lab, ".txt"), title); err != nil {
+		return err
+	}
+	return checkReportPrefix(s.reportPath(lab, ".json"), "{\n\t\"submission\":")
+}
+
+// checkReportPrefix returns an error if the file has content that does not begin with prefix.
+func checkReportPrefix(path, prefix string) error {
+	data, _ := os.ReadFile(path) // A missing file is as good as an empty one.
+	if len(data) > 0 && !bytes.HasPrefix(data, []byte(prefix)) {
+		return fmt.Errorf("won't overwrite %s: it is no report", path)
 	}
 	return nil
 }
 
-// clearOtherFeedback removes the feedback of the labs that have none of the given reports, unless
-// grading has failed and that feedback is of the same content.
-func (s *submission) clearOtherFeedback(reports []*grade.Report, failed bool) (err error) {
-	for _, lab := range append(s.Labs(), "") {
-		old := s.earlierReport(lab)
-		fresh := slices.ContainsFunc(reports, func(r *grade.Report) bool { return r.Lab == lab })
-		if old != nil && !fresh && !(failed && old.Digest == s.digest) {
-			err = errors.Join(err, s.clearFeedback(lab))
+// findOrphanedFeedback returns the feedback folders that have a report for a selected lab, but
+// belong to none of entries. They are never removed, because they may belong to another class or
+// contain a teacher's notes.
+func (g *Grader) findOrphanedFeedback(entries []handin.Entry) []string {
+	inUse := map[string]bool{}
+	for _, entry := range entries {
+		if entry.Ignored == "" {
+			inUse[handin.Fold(entry.Folder)] = true
 		}
 	}
-	return err
-}
 
-// hasFeedback reports whether the feedback that is asked for exists, and is of these reports.
-func (s *submission) hasFeedback(reports []*grade.Report) bool {
-	return s.Feedback == "" || !slices.ContainsFunc(reports, func(r *grade.Report) bool {
-		written := s.earlierReport(r.Lab)
-		return written == nil || written.Hints != r.Hints ||
-			written.Lang != r.Lang || written.Digest != r.Digest ||
-			written.Points != r.Points || written.Of != r.Of
-	})
-}
-
-// outdatedFeedback returns the folders that have a report of a lab that is to be graded, and
-// belong to no entry. They stay, since they may be another class's, or have a teacher's notes.
-func (g *Grader) outdatedFeedback(entries []handin.Entry) (outdated []string) {
-	current := map[string]bool{}
-	for _, e := range entries {
-		if e.Ignored == "" {
-			current[handin.Fold(e.Folder)] = true
+	var orphaned []string
+	labs := append(g.Labs(), noLab)
+	folders, _ := os.ReadDir(g.Feedback) // The directory may not exist yet.
+	for _, folder := range folders {
+		if inUse[handin.Fold(folder.Name())] {
+			continue
+		}
+		former := submission{Grader: g, entry: handin.Entry{Folder: folder.Name()}}
+		hasReport := func(lab string) bool { return pathExists(former.reportPath(lab, ".json")) }
+		if slices.ContainsFunc(labs, hasReport) {
+			orphaned = append(orphaned, filepath.Join(g.Feedback, folder.Name()))
 		}
 	}
-	folders, _ := os.ReadDir(g.Feedback) // there may be none
-	for _, f := range folders {
-		old := submission{Grader: g, entry: handin.Entry{Folder: f.Name()}}
-		has := func(lab string) bool { return exists(old.reportFile(lab, ".json")) }
-		if !current[handin.Fold(f.Name())] && slices.ContainsFunc(append(g.Labs(), ""), has) {
-			outdated = append(outdated, filepath.Join(g.Feedback, f.Name()))
-		}
-	}
-	return outdated
+	return orphaned
 }
 
-var evidenceName = regexp.MustCompile(`-seed\d+\.(case|html|jsonl|faults\.jsonl)$|^died-\d+$`)
-
-// clearFeedback removes what an earlier grade of a lab has left, and nothing else.
-func (s *submission) clearFeedback(lab string) error {
-	if s.earlierReport(lab) == nil {
-		return nil
+// removeFeedback deletes saved reports and their artifacts. It leaves all other files alone.
+func (s *submission) removeFeedback(reports []*grade.Report) error {
+	var errs []error
+	for _, report := range reports {
+		artifacts := s.savedArtifacts(report.Lab)
+		errs = append(errs,
+			os.Remove(s.reportPath(report.Lab, ".json")),
+			os.RemoveAll(s.reportPath(report.Lab, ".txt")),
+			s.removeArtifacts(artifacts))
 	}
-	evidence := s.earlierEvidence(lab)
-	return errors.Join(os.Remove(s.reportFile(lab, ".json")),
-		os.RemoveAll(s.reportFile(lab, ".txt")), s.removeEvidence(evidence))
+	return errors.Join(errs...)
 }
 
-// earlierEvidence returns the evidence of a lab's report in the feedback, relative to its folder.
-func (s *submission) earlierEvidence(lab string) (paths []string) {
-	if s.earlierReport(lab) == nil {
-		return nil
-	}
-	files, _ := os.ReadDir(filepath.Join(s.folder(), lab)) // there may be none
-	for _, f := range files {
-		if evidenceName.MatchString(f.Name()) {
-			paths = append(paths, filepath.Join(lab, f.Name()))
-		}
-	}
-	return paths
-}
-
-func (s *submission) removeEvidence(paths []string) (err error) {
-	for _, path := range paths {
-		err = errors.Join(err, os.RemoveAll(filepath.Join(s.folder(), path)))
-	}
-	return err
-}
-
-// writeFeedback writes the evidence, and the report as text and as JSON, in place of earlier ones.
-// It removes nothing until the new report is whole.
-func (a *attempt) writeFeedback(r *grade.Report) error {
+// writeFeedback replaces the lab's feedback with report and its artifacts. It removes old
+// artifacts only after the new feedback is complete.
+func (a *attempt) writeFeedback(report *grade.Report) error {
 	if a.Feedback == "" {
 		return nil
 	}
-	if err := os.MkdirAll(a.folder(), 0o755); err != nil {
+	if err := os.MkdirAll(a.feedbackDir(), 0o755); err != nil {
 		return err
 	}
-	outdated := slices.DeleteFunc(a.earlierEvidence(a.lab),
-		func(path string) bool { return exists(filepath.Join(a.evidence(), path)) })
-	var text strings.Builder
+	data, err := json.MarshalIndent(report, "", "\t")
+	if err != nil {
+		return err
+	}
+	obsolete := slices.DeleteFunc(a.savedArtifacts(a.lab), func(path string) bool {
+		return pathExists(filepath.Join(a.artifactDir(), path))
+	})
+
+	if err := a.saveArtifacts(); err != nil {
+		return err
+	}
+	if err := atomicfile.Save(a.reportPath(a.lab, ".txt"), feedbackText(report)); err != nil {
+		return err
+	}
+	if err := atomicfile.Save(a.reportPath(a.lab, ".json"), append(data, '\n')); err != nil {
+		return err
+	}
+	return a.removeArtifacts(obsolete)
+}
+
+// feedbackText renders report in its language, and explains the placeholder DIR if it occurs.
+func feedbackText(report *grade.Report) []byte {
+	var text bytes.Buffer
 	out := screen.Plain(&text)
-	out.Words = zh.For(words.Language(r.Lang))
-	r.Print(out)
+	out.Words = zh.For(words.Language(report.Lang))
+	report.Print(out)
 	if strings.Contains(text.String(), " DIR") {
 		fmt.Fprintf(out, "\n%s\n",
 			out.Say("Run the commands in this folder, with that of your code for DIR."))
 	}
-	data, err := json.MarshalIndent(r, "", "\t")
-	if err := errors.Join(err, a.copyEvidence()); err != nil {
-		return err
-	}
-	if err := atomicfile.Save(a.reportFile(a.lab, ".txt"), []byte(text.String())); err != nil {
-		return err
-	}
-	if err := atomicfile.Save(a.reportFile(a.lab, ".json"), append(data, '\n')); err != nil {
-		return err
-	}
-	return a.removeEvidence(outdated)
-}
-
-// copyEvidence moves traces, cases and pages to the feedback, without this machine's paths.
-func (a *attempt) copyEvidence() error {
-	if _, err := os.Stat(a.evidence()); a.Feedback == "" || errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	defer os.RemoveAll(a.evidence())
-	paths := a.portable()
-	return filepath.WalkDir(a.evidence(), func(from string, d fs.DirEntry, err error) error {
-		if err != nil || !d.Type().IsRegular() {
-			return err
-		}
-		to := a.folder() + strings.TrimPrefix(from, a.evidence())
-		if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
-			return err
-		}
-		return atomicfile.Replace(to, func(w io.Writer) error { return rewrite(w, from, paths) })
-	})
-}
-
-// rewrite copies a file line by line, with replacements.
-func rewrite(w io.Writer, from string, r *strings.Replacer) error {
-	f, err := os.Open(from)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	for lines := bufio.NewReader(f); err == nil; {
-		var line string
-		line, err = lines.ReadString('\n')
-		if _, err := r.WriteString(w, line); err != nil {
-			return err
-		}
-	}
-	if err == io.EOF {
-		return nil
-	}
-	return err
+	return text.Bytes()
 }

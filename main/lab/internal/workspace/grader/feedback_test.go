@@ -11,11 +11,11 @@ import (
 )
 
 func TestEarlierFeedbackStaysUntilTheNewIsWhole(t *testing.T) {
-	s := &submission{Grader: &Grader{goDirs: []string{"/go", "/mod"}}, scratch: t.TempDir()}
+	s := &submission{Grader: &Grader{goRoot: "/go", goModCache: "/mod"}, scratch: t.TempDir()}
 	s.Feedback = t.TempDir()
 	a := &attempt{submission: s, lab: "raft"}
 	write := func(points float64, trace string) error {
-		path := filepath.Join(a.evidence(), "raft", trace)
+		path := filepath.Join(a.artifactDir(), "raft", trace)
 		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
 		require.NoError(t, os.WriteFile(path, nil, 0o644))
 		return a.writeFeedback(&grade.Report{Submission: "ada", Lab: "raft", Points: points})
@@ -26,10 +26,10 @@ func TestEarlierFeedbackStaysUntilTheNewIsWhole(t *testing.T) {
 	obstacle := filepath.Join(s.Feedback, "raft", "blocked")
 	require.NoError(t, os.Mkdir(obstacle, 0o755))
 	require.Error(t, write(2, "blocked"))
-	require.EqualValues(t, 1, s.earlierReport("raft").Points)
+	require.EqualValues(t, 1, s.savedReport("raft").Points)
 	require.FileExists(t, first)
 
 	require.NoError(t, write(3, "a-seed2.jsonl"))
-	require.EqualValues(t, 3, s.earlierReport("raft").Points)
+	require.EqualValues(t, 3, s.savedReport("raft").Points)
 	require.NoFileExists(t, first)
 }

@@ -46,7 +46,7 @@ func newClassroom(t *testing.T) *classroom {
 	c := &classroom{t: t, dir: t.TempDir()}
 	c.plan.Scenarios = []testbin.Scenario{{Suite: "raft", Name: "TestA", Test: "TestA"}}
 	c.Grader = Grader{Terms: Terms{Lab: "raft", Limit: time.Minute}, Host: c,
-		Tool: tool, Kit: absolute("../../../../.."), Scratch: t.TempDir(), Traces: t.TempDir()}
+		Tool: tool, Kit: absolutePath("../../../../.."), Scratch: t.TempDir(), Traces: t.TempDir()}
 	c.useParts(`"*"`)
 	return c
 }
@@ -210,7 +210,8 @@ func TestWhoIsToBlameForABuild(t *testing.T) {
 		"raft: compile: signal: killed":                                 false,
 		"something new":                                                 false,
 	} {
-		_, zero := a.blame(&gotool.BuildError{Output: output}, "/s/code").(problem)
+		err := a.classifyBuildError(&gotool.BuildError{Output: output}, "/s/code")
+		_, zero := err.(studentError)
 		require.Equal(t, theirs, zero, output)
 	}
 }
@@ -220,14 +221,15 @@ func TestWhoIsToBlameForATest(t *testing.T) {
 	failed := func(text string) runner.Sums {
 		return runner.Sums{First: &runner.Failure{Text: text}, Wall: time.Hour, CPU: time.Second}
 	}
-	require.NoError(t, terms.unfair("A", failed("the process died (exit status 2)\npanic: x")))
-	require.Error(t, terms.unfair("A", failed("the process died (signal: killed)")))
-	require.Error(t, terms.unfair("A", failed("undecided after 1m0s")))
+	require.NoError(t,
+		terms.checkMachineFault("A", failed("the process died (exit status 2)\npanic: x")))
+	require.Error(t, terms.checkMachineFault("A", failed("the process died (signal: killed)")))
+	require.Error(t, terms.checkMachineFault("A", failed("undecided after 1m0s")))
 	late := failed("")
 	late.Late = true
-	require.ErrorContains(t, terms.unfair("A", late), "too busy")
+	require.ErrorContains(t, terms.checkMachineFault("A", late), "too busy")
 	late.CPU = time.Minute
-	require.NoError(t, terms.unfair("A", late))
+	require.NoError(t, terms.checkMachineFault("A", late))
 }
 
 // Every lab must refuse its reference and its tiny implementation, and accept its skeleton.
@@ -243,7 +245,7 @@ func TestSolutionsOfAllLabs(t *testing.T) {
 	}
 	chain := func(lab string, imported ...string) []string {
 		imports["mine"] = imported
-		return chainTo(lab, "mine", imports, map[string]bool{})
+		return importChainToSolution(lab, "mine", imports, map[string]bool{})
 	}
 	ours := regexp.MustCompile(`6\.\d+/[\w/]+"`)
 	importsOf := func(text []byte) []string {
@@ -356,9 +358,9 @@ func TestQuotedCodeDoesNotBlameTheMachine(t *testing.T) {
 	r := &contract.Report{Failure: contract.Failure{
 		Code: []contract.Quote{{Lines: []contract.SourceLine{{Code: trouble}}}}}}
 	sums := runner.Sums{First: &runner.Failure{Stored: r, Text: r.In(nil)}}
-	require.NoError(t, Terms{}.unfair("TestA", sums))
+	require.NoError(t, Terms{}.checkMachineFault("TestA", sums))
 	r.Then = &contract.Failure{What: contract.Verbatim(trouble)}
-	require.Error(t, Terms{}.unfair("TestA", sums))
+	require.Error(t, Terms{}.checkMachineFault("TestA", sums))
 }
 
 func TestRefusalsAreInTheLanguageOfTheGrade(t *testing.T) {

@@ -1,9 +1,7 @@
 package grader
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path"
@@ -18,9 +16,12 @@ import (
 	"6.824/main/lab/internal/grade/handin"
 )
 
-// solutions are our packages that do the work of a lab, as patterns of [path.Match]. A package
-// that imports one of them counts as well, unless it is [given].
-var solutions = map[string][]string{
+// This library contains a solution to every lab. This file makes sure that a submission does not
+// simply import that solution, or any other code that was not handed in.
+
+// solutionPackages maps each lab to the packages that solve it, as patterns for [path.Match]. They
+// must not be imported, not even indirectly.
+var solutionPackages = map[string][]string{
 	"raft": {"6.824/raft", "6.824/raft/consensus", "6.824/raft/*/tiny*", "6.5840/raft1",
 		"6.824/main/agreement/*"},
 	"kvraft": {"6.824/kvraft", "6.824/kvraft/store", "6.824/kvraft/*/tiny*", "6.824/raft/rsm",
@@ -38,102 +39,148 @@ var solutions = map[string][]string{
 		"6.5840/shardkv1/*/tiny*", "6.824/shardkv"},
 }
 
-// given are packages that skeletons import, or that lab adds to a copy. They use types of our
+// allowedPackages are imported by the starter code, or added by the build. They use types of our
 // solutions, but offer no way to run one.
-var given = []string{"6.5840/tester1", "6.5840/raftapi", "6.824/pow/powtest",
-	"6.824/raft/rafttest/adapt"}
+var allowedPackages = []string{
+	"6.5840/tester1", "6.5840/raftapi", "6.824/pow/powtest", "6.824/raft/rafttest/adapt",
+}
 
-// builtOn is an earlier lab that is given for one lab, although it shares code with its solution.
-var builtOn = map[string]string{"kvraft1": "6.5840/kvraft1/rsm"}
+// allowedPrerequisite maps a lab to our solution of an earlier lab that it may import, even though
+// that package shares code with a forbidden one.
+var allowedPrerequisite = map[string]string{"kvraft1": "6.5840/kvraft1/rsm"}
 
-// checkImports refuses code that is not all the student's own. Otherwise it returns the error of
-// the build, which may be nil.
-func (a *attempt) checkImports(ctx context.Context, t Target, buildErr error) error {
-	if _, ok := errors.AsType[problem](buildErr); ok {
+// checkImports returns a refusal if the target depends on forbidden code. Otherwise it returns
+// buildErr, which may be nil. It also runs after a failed build, because a bad import may explain
+// the failure.
+func (a *attempt) checkImports(ctx context.Context, target Target, buildErr error) error {
+	if isError[studentError](buildErr) {
 		return buildErr
 	}
-	args := []string{fmt.Sprint("-race=", a.Race), "-deps", "."}
-	if t.Repo != nil {
-		args[2] = course.Copies
+	pattern := "."
+	if target.Repo != nil {
+		pattern = course.Copies
 	}
-	packages, err := a.Tool.InWritten(t.Dir, "GOPROXY=off").List(ctx, args...)
+	goTool := a.Tool.InWritten(target.Dir, "GOPROXY=off")
+	packages, err := goTool.List(ctx, fmt.Sprintf("-race=%t", a.Race), "-deps", pattern)
 	if err != nil {
-		return cmp.Or(buildErr, err)
+		if buildErr != nil {
+			return buildErr
+		}
+		return err
 	}
-	return cmp.Or(a.audit(packages), buildErr)
+
+	if err := a.checkNoSolutionImported(packages); err != nil {
+		return err
+	}
+	if err := a.checkSelfContained(packages); err != nil {
+		return err
+	}
+	return buildErr
 }
 
-// audit looks at the packages of a build, in the order of go list -deps.
-func (a *attempt) audit(packages []gotool.Package) error {
+// checkNoSolutionImported returns a refusal if the student's code depends on our solution of the
+// lab. The packages are in the order of "go list -deps", with dependencies before their importers.
+func (a *attempt) checkNoSolutionImported(packages []gotool.Package) error {
 	imports := map[string][]string{}
-	var own []string
-	var other error
-	for _, p := range slices.Backward(packages) { // importers first
-		imports[p.ImportPath] = p.Imports
-		module, _, _ := strings.Cut(p.ImportPath, "/")
-		switch ours := module == suites.Module || module == suites.Newer; {
-		case within(a.scratch, p.Dir):
-			own = append(own, p.ImportPath)
-			imports[p.ImportPath] = append(p.Imports, linked(p.Dir)...)
-		case ours && p.Dir == "":
-			other = handin.Refuse("it imports %s, which was not handed in", p.ImportPath)
-		case !ours && p.Module != nil && p.Dir != "" && !within(a.goDirs[1], p.Dir):
-			other = handin.Refuse("it takes %s from outside of the submission", p.ImportPath)
+	var studentPackages []string
+	for _, pkg := range slices.Backward(packages) {
+		imports[pkg.ImportPath] = pkg.Imports
+		if isWithin(a.scratch, pkg.Dir) {
+			studentPackages = append(studentPackages, pkg.ImportPath)
+			imports[pkg.ImportPath] = slices.Concat(pkg.Imports, linknamedPackages(pkg.Dir))
 		}
 	}
-	seen := map[string]bool{}
-	for _, start := range own {
-		if chain := chainTo(a.lab, start, imports, seen); chain != nil {
-			return handin.Refuse("it imports our solution of %s: %s", a.lab,
-				a.originalImports(strings.Join(chain, " → ")))
-		}
-	}
-	return other
-}
 
-// originalImports gives the packages of the copy in a text the paths that the student knows.
-func (a *attempt) originalImports(text string) string {
-	copies := path.Dir(course.Copies)
-	if a.code.Module {
-		return strings.ReplaceAll(text, copies,
-			course.ModulePath(filepath.Join(a.top(), a.code.Dir)))
-	}
-	return strings.ReplaceAll(text, copies+"/", "")
-}
-
-// chainTo returns the shortest chain of imports from a package to a solution of a lab, nil
-// if there is none. It avoids the packages in seen, and adds those that it visits.
-func chainTo(lab, start string, imports map[string][]string, seen map[string]bool) []string {
-	for queue := [][]string{{start}}; len(queue) > 0; queue = queue[1:] {
-		chain := queue[0]
-		last := chain[len(chain)-1]
-		if seen[last] || slices.Contains(given, last) || last == builtOn[lab] {
-			continue
-		}
-		seen[last] = true
-		for _, pattern := range solutions[lab] {
-			if match, _ := path.Match(pattern, last); match && len(chain) > 1 {
-				return chain
-			}
-		}
-		for _, next := range imports[last] {
-			queue = append(queue, append(slices.Clip(chain), next))
+	visited := map[string]bool{}
+	for _, start := range studentPackages {
+		if chain := importChainToSolution(a.lab, start, imports, visited); chain != nil {
+			text := a.restoreImportPaths(strings.Join(chain, " → "))
+			return handin.Refuse("it imports our solution of %s: %s", a.lab, text)
 		}
 	}
 	return nil
 }
 
-var linkname = regexp.MustCompile(`//go:linkname\s+\S+\s+(6\.\d+/[\w/]+)\.`)
+// checkSelfContained returns a refusal if a package is missing from the submission, or is taken
+// from a directory other than the submission, this library, GOROOT and the module cache.
+func (a *attempt) checkSelfContained(packages []gotool.Package) error {
+	for _, pkg := range packages {
+		if isWithin(a.scratch, pkg.Dir) {
+			continue
+		}
+		// Students' repositories have the same module paths as this library.
+		module, _, _ := strings.Cut(pkg.ImportPath, "/")
+		isCourseModule := module == suites.Module || module == suites.Newer
+		if isCourseModule && pkg.Dir == "" {
+			return handin.Refuse("it imports %s, which was not handed in", pkg.ImportPath)
+		}
+		isThirdParty := !isCourseModule && pkg.Module != nil
+		if isThirdParty && pkg.Dir != "" && !isWithin(a.goModCache, pkg.Dir) {
+			return handin.Refuse("it takes %s from outside of the submission", pkg.ImportPath)
+		}
+	}
+	return nil
+}
 
-// linked lists our packages whose symbols the Go files in dir use without an import.
-func linked(dir string) (packages []string) {
-	files, _ := os.ReadDir(dir) // the go command has just read them
-	for _, f := range files {
-		if filepath.Ext(f.Name()) == ".go" {
-			text, _ := os.ReadFile(filepath.Join(dir, f.Name()))
-			for _, m := range linkname.FindAllSubmatch(text, -1) {
-				packages = append(packages, string(m[1]))
-			}
+// restoreImportPaths replaces the build's temporary import paths in text by the student's own.
+func (a *attempt) restoreImportPaths(text string) string {
+	temporaryRoot := path.Dir(course.Copies)
+	if a.code.Module {
+		return strings.ReplaceAll(text, temporaryRoot, course.ModulePath(a.codeDir()))
+	}
+	return strings.ReplaceAll(text, temporaryRoot+"/", "")
+}
+
+// importChainToSolution returns the shortest chain of imports from start to a solution of lab, or
+// nil. The breadth-first search skips the packages in visited, and adds those that it reaches.
+func importChainToSolution(
+	lab, start string, imports map[string][]string, visited map[string]bool,
+) []string {
+	queue := [][]string{{start}}
+	for len(queue) > 0 {
+		chain := queue[0]
+		queue = queue[1:]
+
+		pkg := chain[len(chain)-1]
+		isAllowed := slices.Contains(allowedPackages, pkg) || pkg == allowedPrerequisite[lab]
+		if isAllowed || visited[pkg] {
+			continue
+		}
+		visited[pkg] = true
+		if pkg != start && isSolution(lab, pkg) {
+			return chain
+		}
+		for _, imported := range imports[pkg] {
+			queue = append(queue, append(slices.Clone(chain), imported))
+		}
+	}
+	return nil
+}
+
+// isSolution reports whether importPath is one of the [solutionPackages] of lab.
+func isSolution(lab, importPath string) bool {
+	return slices.ContainsFunc(solutionPackages[lab], func(pattern string) bool {
+		matched, _ := path.Match(pattern, importPath) // All patterns are valid.
+		return matched
+	})
+}
+
+// linknamePattern matches a go:linkname directive whose target is in this library, such as
+// 6.824/raft.Make. It captures the import path.
+var linknamePattern = regexp.MustCompile(`//go:linkname\s+\S+\s+(6\.\d+/[\w/]+)\.`)
+
+// linknamedPackages returns the packages of this library that the Go files in dir reach through
+// go:linkname, which needs no import. It ignores errors, since "go list" has just read the files.
+func linknamedPackages(dir string) []string {
+	var packages []string
+	files, _ := os.ReadDir(dir)
+	for _, file := range files {
+		if filepath.Ext(file.Name()) != ".go" {
+			continue
+		}
+		source, _ := os.ReadFile(filepath.Join(dir, file.Name()))
+		for _, groups := range linknamePattern.FindAllSubmatch(source, -1) {
+			packages = append(packages, string(groups[1]))
 		}
 	}
 	return packages

@@ -1,11 +1,6 @@
 package grader
 
 import (
-	"crypto/sha256"
-	"encoding/binary"
-	"fmt"
-	"strings"
-
 	"6.824/labrpc/labtest/contract"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/grade"
@@ -13,94 +8,132 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// plan returns the tests of a part that can run, and the results of the others.
-func (a *attempt) plan(built *Built, part grade.Part) (jobs []runner.Job, other []grade.Test) {
-	for _, sc := range built.Scenarios {
-		if p, _ := a.Scheme.Of(a.lab, sc.Name); p.Name != part.Name {
+// planPart returns a job for each test of part that can run, and a result for each that cannot.
+func (a *attempt) planPart(built *Built, part grade.Part) (jobs []runner.Job, notRun []grade.Test) {
+	for _, scenario := range built.Scenarios {
+		if a.partOfTest(scenario.Name) != part.Name {
 			continue
 		}
-		if !a.asks(sc.Name) {
-			other = append(other, ofOtherYear(sc.Name))
+		if !a.isRequired(scenario.Name) {
+			notRun = append(notRun, otherYearResult(scenario.Name))
 			continue
 		}
-		sc.Course = sc.Course || (a.repo != nil && !a.repo.Asks(a.lab, sc.Name))
-		if sc.Skip != "" {
-			other = append(other, a.notRun(sc))
+		if a.repo != nil && !a.repo.Asks(a.lab, scenario.Name) {
+			// This is a course test from a year other than the repository's, but it is required.
+			scenario.Course = true
+		}
+		if scenario.Skip != "" {
+			notRun = append(notRun, a.unrunnableResult(scenario))
 			continue
 		}
-		job := runner.Job{Binary: built.Binary, Scenario: sc, First: a.firstSeed(a.lab, sc.Name),
-			Seeds: part.Seeds}
-		if strings.HasPrefix(sc.Name, "TestStalls") { // a few seeds find little
-			job.Seeds = max(job.Seeds, sc.Seeds)
-		}
-		if sc.Races {
-			job.Seeds = sc.Seeds
-		}
-		if a.Seeds > 0 {
-			job.Seeds = a.Seeds
-		}
-		jobs = append(jobs, job)
+		jobs = append(jobs, runner.Job{
+			Binary:   built.Binary,
+			Scenario: scenario,
+			First:    a.firstSeed(a.lab, scenario.Name),
+			Seeds:    a.seedCount(scenario, part),
+		})
 	}
-	return jobs, other
+	return jobs, notRun
 }
 
-// asks reports whether the year of the grade has a test, or the teacher has asked for it.
-func (a *attempt) asks(test string) bool {
-	return a.repo == nil || course.Asks(a.year, a.lab, test) || a.Scheme.SinglesOut(a.lab, test)
+// partOfTest returns the name of the part that test belongs to, or "".
+func (a *attempt) partOfTest(test string) string {
+	part, _ := a.Scheme.Of(a.lab, test)
+	return part.Name
 }
 
-func ofOtherYear(test string) grade.Test {
-	t := grade.Test{Name: test, OtherYear: true}
-	t.SetResult(grade.Skipped, "the labs of the code's year did not have this test")
-	return t
-}
-
-// notRun returns the result of a test that can't run. Only a reason that holds for everybody takes
-// a test out of the grade. Otherwise deleting a faulty Snapshot, say, would pay.
-func (a *attempt) notRun(sc testbin.Scenario) grade.Test {
-	t := grade.Test{Name: sc.Name, Result: grade.Unwritten, Why: sc.Skip, Course: sc.Course}
-	beyondAPI := sc.Cause == contract.NoAbility || sc.Name == "TestOneServer"
-	named := a.Scheme.SinglesOut(a.lab, sc.Name)
+// seedCount returns the number of seeds to run of a scenario in part.
+func (a *attempt) seedCount(scenario testbin.Scenario, part grade.Part) int {
 	switch {
-	case sc.Cause == contract.Unwritten:
-	case a.lab == "raft" && sc.Ability == "snapshots":
-		if !named && !course.Asks(a.year, a.lab, "SnapshotBasic") {
-			return ofOtherYear(sc.Name)
-		}
-		t.SetResult(grade.Unwritten, "snapshots are not written yet")
-	case a.lab == "raft" && sc.Ability == "disk":
-		t.SetResult(grade.Unchecked, "lab can't see the writes of its Persister")
-	case a.lab == "pow" && sc.Ability == testbin.WireFormat:
-		t.SetResult(grade.Unwritten, "not tested for proof of work or against liars: the node "+
-			"lacks the wire format of today's lab new pow")
-	case a.lab == "rsm" && sc.Ability == "stops":
-		if !named && a.year >= 2026 { // since then, Submit need not return after a kill
-			return ofOtherYear(sc.Name)
-		}
-	case sc.Cause == contract.NoStalls:
-		t.SetResult(grade.Unchecked, "lab can't make the code's goroutines stall")
-	case !beyondAPI:
-		t.Result = grade.Unchecked
-	case sc.Course:
-	case named:
-		t.SetResult(grade.Unwritten, "-parts names it, but it needs more than the course's API")
+	case a.Seeds > 0:
+		return a.Seeds
+	case scenario.Races:
+		return scenario.Seeds
+	case testbin.HasLongStalls(scenario): // Only a few of its seeds expose a given bug.
+		return max(part.Seeds, scenario.Seeds)
 	default:
-		t.SetResult(grade.Skipped, grade.BeyondAPI)
+		return part.Seeds
 	}
-	return t
 }
 
-// firstSeed returns the seed with which a test begins. Each test has secret seeds of its own,
-// since a failure shows its seed, and so its neighbors.
-func (t Terms) firstSeed(lab, test string) int64 {
-	if t.Secret == "" {
-		return 1
+// isRequired reports whether test applies to the graded year, or the teacher has asked for it.
+func (a *attempt) isRequired(test string) bool {
+	if a.repo == nil { // Only the labs of the MIT course differ by year.
+		return true
 	}
-	const public = 1_000_000 // more seeds than a student's own runs get to
-	return public + int64(t.hash("first seed", lab, test)%2_000_000_000)
+	return course.Asks(a.year, a.lab, test) || a.Scheme.NamesExplicitly(a.lab, test)
 }
 
-func (t Terms) hash(purpose ...string) uint64 {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q", t.Secret, purpose))
-	return binary.BigEndian.Uint64(sum[:])
+// otherYearResult returns the result of a test that the graded year did not have.
+func otherYearResult(test string) grade.Test {
+	result := grade.Test{Name: test, OtherYear: true}
+	result.SetResult(grade.Skipped, "the labs of the code's year did not have this test")
+	return result
+}
+
+// unrunnableResult returns the result of a scenario that cannot run on this code. The test is
+// excluded from the grade only for a reason that holds for every student. Otherwise a student could
+// gain points by deleting a faulty feature.
+func (a *attempt) unrunnableResult(scenario testbin.Scenario) grade.Test {
+	result := grade.Test{
+		Name:   scenario.Name,
+		Result: grade.Unwritten,
+		Why:    scenario.Skip,
+		Course: scenario.Course,
+	}
+	if scenario.Cause == contract.Unwritten {
+		return result
+	}
+	isRequested := a.Scheme.NamesExplicitly(a.lab, scenario.Name)
+	missing := ability{lab: a.lab, name: scenario.Ability}
+	if !isRequested && missing.isOptionalIn(a.year) {
+		return otherYearResult(scenario.Name)
+	}
+
+	switch {
+	case missing == raftSnapshots:
+		result.SetResult(grade.Unwritten, "snapshots are not written yet")
+	case missing == raftObservableDisk:
+		result.SetResult(grade.Unchecked, "lab can't see the writes of its Persister")
+	case missing == powWireFormat:
+		result.SetResult(grade.Unwritten, "not tested for proof of work or against liars: "+
+			"the node lacks the wire format of today's lab new pow")
+	case missing == rsmShutdown:
+		return result
+	case scenario.Cause == contract.NoStalls:
+		result.SetResult(grade.Unchecked, "lab can't make the code's goroutines stall")
+	case !testbin.NeedsUnsupportedFeature(scenario):
+		result.Result = grade.Unchecked
+	case scenario.Course: // The course requires the feature.
+		return result
+	case isRequested:
+		result.SetResult(grade.Unwritten,
+			"-parts names it, but it needs more than the course's API")
+	default:
+		result.SetResult(grade.Skipped, grade.BeyondAPI)
+	}
+	return result
+}
+
+// An ability is a feature that some scenarios of a lab need. Its name is that in
+// [contract.Scenario.Ability].
+type ability struct{ lab, name string }
+
+// The abilities whose absence is graded in a special way.
+var (
+	raftSnapshots      = ability{lab: "raft", name: "snapshots"}
+	raftObservableDisk = ability{lab: "raft", name: "disk"}
+	powWireFormat      = ability{lab: "pow", name: testbin.WireFormat}
+	rsmShutdown        = ability{lab: "rsm", name: "stops"}
+)
+
+// isOptionalIn reports whether the course requires the ability in some years, but not in year.
+func (a ability) isOptionalIn(year int) bool {
+	switch a {
+	case raftSnapshots:
+		return !course.Asks(year, a.lab, "SnapshotBasic")
+	case rsmShutdown:
+		return year >= 2026 // Since then, Submit need not return after the server is killed.
+	}
+	return false
 }

@@ -1,7 +1,6 @@
 package grader
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,103 +17,173 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-var (
-	// Workers print much, and the tests say what went wrong.
-	noise   = regexp.MustCompile(`^(\d{4}/\d\d/\d\d \d\d:|=== )`)
-	subtest = regexp.MustCompile(`^--- (PASS|FAIL): \w+/(.*) \(.*s\)$`)
+// A MapReduce that the simulator cannot run is tested with real processes, in real time and without
+// seeds. The results are read from the output of "go test -v".
 
-	outOfMemory = regexp.MustCompile(`^fatal error: .*(of|allocate) memory`)
-)
-
-// processes runs the tests of a MapReduce as processes in real time, which have no seeds.
-func (a *attempt) processes(ctx context.Context, built *Built) error {
-	if name := a.Scheme.NeedsSimulator(); name != "" {
+// runAsProcesses runs the course's MapReduce tests, and records their results in a.tests.
+func (a *attempt) runAsProcesses(ctx context.Context, built *Built) error {
+	if pattern := a.Scheme.NeedsSimulator(); pattern != "" {
 		return handin.Refuse(
 			"-parts has %q, but only the course's tests run as real processes: %s",
-			name, built.Processes)
+			pattern, built.Processes)
 	}
-	b, parent := built.Binary, built.Scenarios[0].Test
-	// They mostly wait, and if they all wait for ever, their time must be over before the limit.
-	b.Flags = []string{"-test.parallel=8"}
-	limited, cancel := context.WithTimeout(ctx, a.Limit)
-	defer cancel()
-	var last []string
-	var tests, failed []grade.Test
-	var trouble string
-	starved := false
-	temporary := regexp.MustCompile(regexp.QuoteMeta(filepath.Clean(os.TempDir())) + `\b`)
-	paths := a.portable()
-	err := b.Verbose(limited, parent, func(line string) {
-		line = strings.TrimSpace(line)
-		if !strings.Contains(line, "signal: ") { // tests kill
-			trouble = cmp.Or(trouble, machineTrouble.FindString(line))
+
+	run := a.runProcessTests(ctx, built)
+	if errors.Is(run.err, testbin.ErrDisturbed) && ctx.Err() == nil {
+		// Something has killed a process. Give the machine time to recover, and retry once.
+		if err := killed.Pause(ctx, killed.Attempts-1); err != nil {
+			return err
 		}
-		starved = starved || outOfMemory.MatchString(line)
-		if !noise.MatchString(line) {
-			text := temporary.ReplaceAllString(paths.Replace(line), "TMPDIR")
-			last = append(last[max(0, len(last)-MostLines+1):],
-				fmt.Sprintf("%.200s", strings.Replace(text, parent+"/", "", 1)))
-		}
-		if m := subtest.FindStringSubmatch(line); m != nil {
-			t := grade.Test{Name: strings.ReplaceAll(m[2], "_", " "), Result: grade.Passed,
-				Seeds: 1}
-			if m[1] == "FAIL" {
-				t.Result = grade.Failed
-				t.Failed = 1
-				t.Class = contract.Violation
-				failed = append(failed, t)
+		run = a.runProcessTests(ctx, built)
+	}
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	if err := a.checkProcessRun(run); err != nil {
+		return err
+	}
+
+	a.tests = a.completeProcessResults(run.tests)
+	for _, test := range a.tests {
+		part := a.partOfTest(test.Name)
+		if test.Result == grade.Failed && a.failures[part] == nil {
+			a.failures[part] = &grade.Failure{
+				Test:  test.Name,
+				Class: test.Class,
+				Text:  run.output(),
+				Again: built.Binary.Again,
 			}
-			tests = append(tests, t)
-		}
-	})
-	text := strings.Join(last, "\n")
-	switch {
-	case ctx.Err() != nil:
-		return ctx.Err()
-	case err == nil:
-	case errors.Is(err, testbin.ErrDisturbed) && !a.wasDisturbed:
-		a.wasDisturbed = true
-		_ = killed.Pause(ctx, killed.Attempts-1) // the next run returns the error of ctx
-		return a.processes(ctx, built)
-	case errors.Is(err, testbin.ErrDisturbed) && !a.canSignal() && !(starved && a.limitsMemory()):
-		return fmt.Errorf("the machine failed: %w", err)
-	case trouble != "":
-		return errors.New("the machine failed: " + trouble)
-	case overloaded():
-		return errors.New("the machine is too busy for processes that run in real time")
-	case limited.Err() != nil:
-		return problemf("its tests took longer than %v", a.Limit)
-	case machineTrouble.MatchString(err.Error()), startTrouble.MatchString(err.Error()):
-		return fmt.Errorf("the machine failed: %w", err)
-	case failed == nil:
-		return problemf("%v\n%s", err, text)
-	}
-	a.tests = a.allSeven(tests)
-	for _, t := range failed {
-		if !slices.Contains(a.tests, t) {
-			continue // it is of another year
-		}
-		if part, _ := a.Scheme.Of(a.lab, t.Name); a.failures[part.Name] == nil {
-			a.failures[part.Name] = &grade.Failure{Test: t.Name, Class: t.Class, Text: text,
-				Again: b.Again}
 		}
 	}
 	return nil
 }
 
-// allSeven completes the results of the course's tests. Code can end the process before some have
-// a result, and not every year has all.
-func (a *attempt) allSeven(tests []grade.Test) []grade.Test {
-	for _, simulated := range grade.ProcessTests() {
-		name := grade.GradedName("mr", simulated)
-		i := slices.IndexFunc(tests, func(t grade.Test) bool { return t.Name == name })
-		if i < 0 {
-			i = len(tests)
-			tests = append(tests, grade.Test{Name: name})
-			tests[i].SetResult(grade.Blocked, grade.NotRun+"the process of the tests ended early")
+// A processRun is the outcome of one run of the test binary.
+type processRun struct {
+	err          error // nil if the binary exited successfully
+	timedOut     bool
+	tests        []grade.Test
+	lastLines    []string // end of the output, for the report
+	machineFault string   // first line of output that points to a fault of the machine, or ""
+	outOfMemory  bool
+}
+
+func (r *processRun) output() string { return strings.Join(r.lastLines, "\n") }
+
+// Patterns for single lines of output.
+var (
+	// logLinePattern matches the workers' log lines, and progress lines such as "=== RUN".
+	logLinePattern = regexp.MustCompile(`^(\d{4}/\d\d/\d\d \d\d:|=== )`)
+	// subtestPattern matches "--- FAIL: TestMR/job_count (1.2s)". It captures verdict and subtest.
+	subtestPattern = regexp.MustCompile(`^--- (PASS|FAIL): \w+/(.*) \(.*s\)$`)
+	// outOfMemoryPattern matches the Go runtime's "out of memory" and "cannot allocate memory".
+	outOfMemoryPattern = regexp.MustCompile(`^fatal error: .*(of|allocate) memory`)
+)
+
+// runProcessTests runs the test binary once, within the time limit.
+func (a *attempt) runProcessTests(ctx context.Context, built *Built) *processRun {
+	ctx, cancel := context.WithTimeout(ctx, a.Limit)
+	defer cancel()
+
+	// The tests mostly wait. They all run at once, so that their own timeouts expire before our
+	// limit even if every test hangs.
+	binary := built.Binary
+	binary.Flags = []string{"-test.parallel=8"}
+
+	parentTest := built.Scenarios[0].Test
+	paths := a.portablePaths()
+	tempDir := regexp.MustCompile(regexp.QuoteMeta(filepath.Clean(os.TempDir())) + `\b`)
+	run := &processRun{}
+	run.err = binary.Verbose(ctx, parentTest, func(line string) {
+		line = strings.TrimSpace(line)
+		run.parseLine(line)
+		if !logLinePattern.MatchString(line) {
+			line = tempDir.ReplaceAllString(paths.Replace(line), "TMPDIR")
+			run.keepLine(strings.Replace(line, parentTest+"/", "", 1))
 		}
-		if !a.asks(simulated) {
-			tests[i] = ofOtherYear(name)
+	})
+	run.timedOut = ctx.Err() != nil
+	return run
+}
+
+// parseLine looks for a test's verdict or a fault of the machine in one line of output.
+func (r *processRun) parseLine(line string) {
+	// A signal is no sign of a faulty machine here, because the tests kill workers on purpose.
+	if r.machineFault == "" && !strings.Contains(line, "signal: ") {
+		r.machineFault = machineFaultPattern.FindString(line)
+	}
+	if outOfMemoryPattern.MatchString(line) {
+		r.outOfMemory = true
+	}
+
+	groups := subtestPattern.FindStringSubmatch(line)
+	if groups == nil {
+		return
+	}
+	verdict, name := groups[1], groups[2]
+	test := grade.Test{Name: strings.ReplaceAll(name, "_", " "), Result: grade.Passed, Seeds: 1}
+	if verdict == "FAIL" {
+		test.Result = grade.Failed
+		test.Failed = 1
+		test.Class = contract.Violation
+	}
+	r.tests = append(r.tests, test)
+}
+
+// keepLine appends line to r.lastLines, and drops the oldest line if there are too many.
+func (r *processRun) keepLine(line string) {
+	const maxLineLength = 200
+	r.lastLines = append(r.lastLines, fmt.Sprintf("%.*s", maxLineLength, line))
+	if len(r.lastLines) > MostLines {
+		r.lastLines = r.lastLines[1:]
+	}
+}
+
+// checkProcessRun returns nil if the verdicts of run can be graded. Otherwise it returns a
+// [studentError], or an ordinary error if the machine may be at fault.
+func (a *attempt) checkProcessRun(run *processRun) error {
+	if run.err == nil {
+		return nil
+	}
+	if errors.Is(run.err, testbin.ErrDisturbed) {
+		exceededMemoryLimit := run.outOfMemory && a.limitsMemory()
+		if !exceededMemoryLimit && !a.canKillItself() {
+			return fmt.Errorf("the machine failed: %w", run.err)
+		}
+	}
+
+	isFailed := func(test grade.Test) bool { return test.Result == grade.Failed }
+	switch {
+	case run.machineFault != "":
+		return errors.New("the machine failed: " + run.machineFault)
+	case isMachineOverloaded():
+		return errors.New("the machine is too busy for processes that run in real time")
+	case run.timedOut:
+		return studentErrorf("its tests took longer than %v", a.Limit)
+	case mayBeMachineFault(run.err):
+		return fmt.Errorf("the machine failed: %w", run.err)
+	case !slices.ContainsFunc(run.tests, isFailed): // The binary has failed outside of any test.
+		return studentErrorf("%v\n%s", run.err, run.output())
+	}
+	return nil
+}
+
+// completeProcessResults returns tests with a result for each of the course's MapReduce tests. A
+// result is missing if the code has ended the test binary early. Tests that the graded year did not
+// have are marked as skipped.
+func (a *attempt) completeProcessResults(tests []grade.Test) []grade.Test {
+	for _, simulatorName := range grade.ProcessTests() {
+		name := grade.GradedName("mr", simulatorName)
+		i := slices.IndexFunc(tests, func(test grade.Test) bool { return test.Name == name })
+		if i < 0 {
+			missing := grade.Test{Name: name}
+			missing.SetResult(grade.Blocked,
+				grade.NotRunPrefix+"the process of the tests ended early")
+			i = len(tests)
+			tests = append(tests, missing)
+		}
+		if !a.isRequired(simulatorName) {
+			tests[i] = otherYearResult(name)
 		}
 	}
 	return tests

@@ -28,8 +28,8 @@ func TestChecksumTellsLedgersApart(t *testing.T) {
 
 // Grades of the earlier ledger would stand in the wrong columns of a table with today's.
 func TestLedgersAreNotMixed(t *testing.T) {
-	today := defaults()
-	earlier := today.withEarlierLedger()
+	today := defaultScheme()
+	earlier := today.withLegacyPowParts()
 	share := func(i int, lab string, s Scheme) *Class {
 		h := Header{Share: sweep.Share{I: i, N: 2}, Submissions: []string{"ann", "ben"}}
 		r := &Report{Submission: h.Own()[0], Lab: lab}
@@ -38,10 +38,10 @@ func TestLedgersAreNotMixed(t *testing.T) {
 		}
 		return &Class{Header: h, Reports: []*Report{r}}
 	}
-	require.ErrorContains(t, share(1, "pow", earlier).CheckLedger(today), "other parts")
-	require.NoError(t, share(1, "pow", earlier).CheckLedger(earlier))
-	require.NoError(t, share(1, "pow", today).CheckLedger(today))
-	require.NoError(t, share(1, "raft", earlier).CheckLedger(today))
+	require.ErrorContains(t, share(1, "pow", earlier).CheckPowParts(today), "other parts")
+	require.NoError(t, share(1, "pow", earlier).CheckPowParts(earlier))
+	require.NoError(t, share(1, "pow", today).CheckPowParts(today))
+	require.NoError(t, share(1, "raft", earlier).CheckPowParts(today))
 
 	_, err := Merge([]*Class{share(1, "pow", earlier), share(2, "pow", today)})
 	require.ErrorContains(t, err, "other parts")

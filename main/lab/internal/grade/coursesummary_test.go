@@ -11,7 +11,7 @@ import (
 
 func TestTestThatRanInPartNeitherFailsNorPasses(t *testing.T) {
 	var s Standing
-	s.add(Test{Name: "TestChurn", Course: true, Result: Unwritten, Seeds: 3})
+	s.addTest(Test{Name: "TestChurn", Course: true, Result: Unwritten, Seeds: 3})
 	var out strings.Builder
 	s.Print(screen.Plain(&out))
 	require.Equal(t, "\nran only in part: TestChurn\n", out.String())

@@ -30,7 +30,7 @@ func TestShutdownCountsUntil2025(t *testing.T) {
 	for year, want := range map[int]grade.Result{2025: grade.Unwritten, 2026: grade.Skipped} {
 		a := &attempt{submission: &submission{Grader: &Grader{}}, lab: "rsm", year: year}
 		a.Scheme = scheme
-		jobs, other := a.plan(&Built{Scenarios: []testbin.Scenario{sc}}, part)
+		jobs, other := a.planPart(&Built{Scenarios: []testbin.Scenario{sc}}, part)
 		require.Empty(t, jobs)
 		require.Len(t, other, 1)
 		require.Equal(t, want, other[0].Result, year)
@@ -47,7 +47,7 @@ func TestNamedTestCountsInEveryYear(t *testing.T) {
 			a := &attempt{submission: &submission{Grader: &Grader{}}, lab: "raft", year: 2020,
 				repo: &course.Repo{}}
 			a.Scheme = scheme
-			jobs, other := a.plan(&Built{Scenarios: []testbin.Scenario{sc}}, scheme["raft"][0])
+			jobs, other := a.planPart(&Built{Scenarios: []testbin.Scenario{sc}}, scheme["raft"][0])
 			require.Equal(t, counts, jobs != nil || other[0].Result != grade.Skipped,
 				tests+sc.Skip)
 		}
@@ -92,7 +92,7 @@ func TestRunsThatCheckedTooLittle(t *testing.T) {
 	result := func(course bool, s runner.Sums) grade.Result {
 		s.Done = 2
 		job := runner.Job{Seeds: 2, Scenario: testbin.Scenario{Course: course}}
-		return testOf(&runner.Tally{Job: job, Sums: s}, contract.Message{}).Result
+		return testResult(&runner.Tally{Job: job, Sums: s}, contract.Message{}).Result
 	}
 	unread := runner.Sums{Happened: map[string]int64{contract.Unread + "votes": 2}}
 	require.Equal(t, grade.Unchecked, result(false, unread))
@@ -103,7 +103,7 @@ func TestRunsThatCheckedTooLittle(t *testing.T) {
 
 func TestNothingHappensBecauseNothingWorks(t *testing.T) {
 	settled := func(other grade.Result) grade.Result {
-		return (&attempt{}).settle([]grade.Test{{Result: other},
+		return (&attempt{}).correctResults([]grade.Test{{Result: other},
 			{Result: grade.Unchecked, Class: contract.Untried}})[1].Result
 	}
 	require.Equal(t, grade.Unchecked, settled(grade.Passed))
@@ -126,7 +126,8 @@ func TestMisspeltTestEndsGrading(t *testing.T) {
 func TestProcessesThatEndEarly(t *testing.T) {
 	scheme, err := grade.Parse(grade.Default)
 	require.NoError(t, err)
-	tests := (&attempt{lab: "mr"}).allSeven([]grade.Test{{Name: "wc", Result: grade.Passed}})
+	tests := (&attempt{lab: "mr"}).completeProcessResults(
+		[]grade.Test{{Name: "wc", Result: grade.Passed}})
 	require.Equal(t, 14.29, scheme.Score("ann", "mr", tests, nil).Points)
 }
 
@@ -148,9 +149,9 @@ func TestSecretSeeds(t *testing.T) {
 func TestSearchForRacesCountsOnlyWithARace(t *testing.T) {
 	var tally runner.Tally
 	tally.Job.Scenario.Races, tally.Job.Seeds, tally.Done = true, 1, 1
-	require.Equal(t, grade.Skipped, testOf(&tally, contract.Message{}).Result)
+	require.Equal(t, grade.Skipped, testResult(&tally, contract.Message{}).Result)
 	tally.Untried = 1
-	require.Equal(t, grade.Skipped, testOf(&tally, contract.Message{}).Result)
+	require.Equal(t, grade.Skipped, testResult(&tally, contract.Message{}).Result)
 	tally.Untried, tally.Failed, tally.First = 0, 1, &runner.Failure{Class: runner.Race}
-	require.Equal(t, grade.Failed, testOf(&tally, contract.Message{}).Result)
+	require.Equal(t, grade.Failed, testResult(&tally, contract.Message{}).Result)
 }

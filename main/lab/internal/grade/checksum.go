@@ -1,0 +1,89 @@
+package grade
+
+import (
+	"fmt"
+	"hash/crc32"
+	"maps"
+	"reflect"
+	"slices"
+)
+
+// Checksum identifies the scheme in a result file. Result files can be resumed or merged only if
+// their checksums are equal.
+//
+// One checksum covers all labs, so any change to the default scheme would invalidate all files of
+// earlier releases. To prevent that, Checksum undoes those changes before it hashes the scheme.
+func (s Scheme) Checksum() uint32 {
+	legacy := s.withoutUngradedMapReducePart().withLegacyPowParts()
+	legacy = legacy.withoutPattern("shardkv", "Rejection")
+	legacy = legacy.withoutPattern("lock", "Reliable*")
+	return crc32.ChecksumIEEE(fmt.Append(nil, legacy))
+}
+
+// withoutUngradedMapReducePart returns the scheme without MapReduce's part "beyond", provided that
+// this part is worth no points.
+func (s Scheme) withoutUngradedMapReducePart() Scheme {
+	if s["mr"] == nil {
+		return s
+	}
+	parts := slices.DeleteFunc(slices.Clone(s["mr"]), func(part Part) bool {
+		return part.Name == beyondPart && part.Points == 0
+	})
+	return s.withParts("mr", parts)
+}
+
+// withoutPattern returns the scheme without a test pattern in the first part of lab.
+func (s Scheme) withoutPattern(lab, pattern string) Scheme {
+	parts := slices.Clone(s[lab])
+	if len(parts) == 0 {
+		return s
+	}
+	parts[0].Tests = slices.DeleteFunc(slices.Clone(parts[0].Tests), func(other string) bool {
+		return other == pattern
+	})
+	return s.withParts(lab, parts)
+}
+
+// legacyPowParts are the default parts of the proof-of-work lab up to release 599c6425.
+var legacyPowParts = []Part{
+	{Name: "chain", What: "one chain for all", Points: 50, Seeds: 10,
+		Tests: []string{"Converge", "Partition", "Ties", "LateJoiner", "Ring", "Lossy", "Crash"}},
+	{Name: "difficulty", Needs: "chain", What: "blocks come in time", Points: 10, Seeds: 5,
+		Tests: []string{"Retarget", "WorkNotLength"}},
+	{Name: "payments", Needs: "chain", What: "money that is spent once", Points: 25, Seeds: 10,
+		Tests: []string{"Payments", "DoubleSpend", "Return", "LostReward", "Replay"}},
+	{Name: "disk", Needs: "chain", What: "power failures", Points: 10, Seeds: 5,
+		Tests: []string{"PowerFailure", "CrashInReorg"}},
+	{Name: "beyond", Needs: "chain", What: "all at once", Points: 5, Seeds: 5,
+		Tests: []string{"*"}},
+}
+
+// withLegacyPowParts returns the scheme with [legacyPowParts] in place of the current default
+// parts of pow. It returns s unchanged if a teacher has edited those parts, or has selected one of
+// the two parts that the legacy scheme lacks, since the checksum must reflect both.
+func (s Scheme) withLegacyPowParts() Scheme {
+	current := slices.Clone(s["pow"])
+	deselected := map[string]bool{}
+	for i, part := range current {
+		deselected[part.Name] = part.deselected
+		current[i].deselected = false
+	}
+	isEdited := !reflect.DeepEqual(current, defaultScheme()["pow"])
+	selectsNewPart := deselected["work"] != deselected["theft"]
+	if isEdited || selectsNewPart {
+		return s
+	}
+
+	legacy := slices.Clone(legacyPowParts)
+	for i, part := range legacy {
+		legacy[i].deselected = deselected[part.Name]
+	}
+	return s.withParts("pow", legacy)
+}
+
+// withParts returns a copy of the scheme in which lab has the given parts.
+func (s Scheme) withParts(lab string, parts []Part) Scheme {
+	changed := maps.Clone(s)
+	changed[lab] = parts
+	return changed
+}

@@ -1,0 +1,48 @@
+package handin
+
+// An Entry is one item in a class's folder that may be a submission. It is either a single file or
+// folder, or the set of files that one student has uploaded to Canvas or Moodle.
+type Entry struct {
+	// Path is the location of the file or folder. It is "" if the entry consists of Files.
+	Path string
+	// Name identifies the entry in reports. It is a printable form of Path or, for Files, a path
+	// that ends in the sender's name and ID.
+	Name string
+	// Folder is the name of the entry's feedback folder. It is unique within the class, even on a
+	// case-insensitive file system.
+	Folder string
+	// Ignored explains why the entry is not a submission. It is "" for a submission.
+	Ignored string
+
+	// Files lists the separately uploaded files that make up the submission.
+	Files []File
+	// Sender is the uploader. It is zero unless the entry was exported from Canvas or Moodle.
+	Sender Sender
+	// Remarks name the uploads that were dropped in favor of newer ones.
+	Remarks []string
+	// Transient is true if the submission has no path that a later command could refer to,
+	// because it consists of Files or lies inside a zipped class.
+	Transient bool
+
+	isDir    bool
+	classZip *zippedClass // zip file that contains the entry, or nil if the class is a folder
+}
+
+// A File is an uploaded file or folder that is part of an [Entry].
+type File struct {
+	Path string // location of the upload
+	Name string // name within the submission, or "." if the upload is the whole submission
+}
+
+// Single returns the entry for a standalone submission at path.
+func Single(path string) Entry {
+	name := printable(path)
+	folder := Student(name)
+	if folder == ".." { // Feedback must not be written outside the feedback directory.
+		folder = "."
+	}
+	return Entry{Path: path, Name: name, Folder: folder}
+}
+
+// isDirOrArchive reports whether the entry could contain a complete submission.
+func (e Entry) isDirOrArchive() bool { return e.isDir || IsArchive(e.Path) }

@@ -1,0 +1,81 @@
+package handin
+
+import (
+	"maps"
+	"path"
+	"path/filepath"
+	"slices"
+)
+
+// A [Copy] contains no links, because they could point outside the submission. Links are collected
+// in Copy.pendingLinks during unpacking, and then replaced by copies of their targets.
+
+const (
+	maxLinks     = 1000
+	maxLinkChain = 8 // longest chain of links to links that is resolved
+)
+
+// addSymlink records a symbolic link from an archive.
+func (c *Copy) addSymlink(name, target string) {
+	if !path.IsAbs(target) {
+		target = path.Join(path.Dir(name), printable(target))
+	}
+	c.pendingLinks[name] = target
+}
+
+// diskLinkTarget returns the name that the target of a symbolic link gets when the folder root is
+// copied to destDir. It returns "" if the link is broken.
+func diskLinkTarget(link, root, destDir string) string {
+	target, err := filepath.EvalSymlinks(link)
+	if err != nil {
+		return ""
+	}
+	relative, err := filepath.Rel(root, target)
+	if err != nil {
+		return ""
+	}
+	return path.Join(destDir, printable(filepath.ToSlash(relative)))
+}
+
+// resolveLinks replaces the pending links by copies of their targets. Links whose target is not in
+// the submission are listed in [Copy.LeftOut].
+func (c *Copy) resolveLinks() error {
+	if len(c.pendingLinks) > maxLinks {
+		return Refuse("it has more than %d links", maxLinks)
+	}
+	// Each pass resolves one more link of every chain.
+	for range maxLinkChain {
+		files := c.fileNames()
+		for _, link := range slices.Sorted(maps.Keys(c.pendingLinks)) {
+			if err := c.resolveLink(link, c.pendingLinks[link], files); err != nil {
+				return err
+			}
+		}
+	}
+
+	for _, link := range slices.Sorted(maps.Keys(c.pendingLinks)) {
+		c.LeftOut = append(c.LeftOut, link+" (a link to no file of the submission)")
+	}
+	clear(c.pendingLinks)
+	return nil
+}
+
+// resolveLink copies each of files that lies at or below target to the corresponding name below
+// link. The link stays pending if there is no such file.
+func (c *Copy) resolveLink(link, target string, files []string) error {
+	if isWithin(target, link) { // A link to its own ancestor is a cycle, and is dropped.
+		delete(c.pendingLinks, link)
+		return nil
+	}
+	for _, file := range files {
+		relative, ok := relativeTo(target, file)
+		if !ok {
+			continue
+		}
+		delete(c.pendingLinks, link)
+		if err := c.duplicateFile(file, path.Join(link, relative)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

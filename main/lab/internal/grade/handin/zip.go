@@ -1,0 +1,153 @@
+package handin
+
+import (
+	"archive/zip"
+	"context"
+	"encoding/binary"
+	"errors"
+	"hash/crc32"
+	"io"
+	"io/fs"
+	"os"
+	"strings"
+	"unicode/utf8"
+)
+
+const (
+	zipEncryptedFlag   = 0x1 // bit in [zip.FileHeader.Flags]
+	maxLinkTargetBytes = 4096
+)
+
+// addZip unpacks a zip file into the copy's directory destDir.
+func (c *Copy) addZip(ctx context.Context, file *os.File, destDir string) error {
+	info, err := file.Stat()
+	if err != nil {
+		return err
+	}
+	if info.Size() > maxTotalBytes {
+		return errTooLarge
+	}
+	archive, err := zip.NewReader(file, info.Size())
+	if err != nil {
+		return err
+	}
+	decodeZipNames(archive.File, nil)
+	return c.addZipMembers(ctx, archive.File, destDir)
+}
+
+// addZipMembers adds members, whose names must already be UTF-8. If they obviously exceed the
+// limits of a submission, it fails before it writes anything.
+func (c *Copy) addZipMembers(ctx context.Context, members []*zip.File, destDir string) error {
+	if len(members) > maxEntries {
+		return c.reserveEntries(len(members)) // This returns the refusal.
+	}
+	if c.totalBytes+unpackedSize(members) > maxTotalBytes {
+		return errTooLarge
+	}
+	for _, member := range members {
+		if err := c.addZipMember(ctx, member, destDir); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// unpackedSize returns the total size of the members that will be copied. Their headers can be
+// trusted, because package zip never returns more data than a header declares.
+func unpackedSize(members []*zip.File) int64 {
+	var total int64
+	for _, member := range members {
+		name, _ := localName(member.Name) // An invalid name is refused later.
+		isOversized := member.UncompressedSize64 > maxFileBytes && !IsArchive(name)
+		if !isOversized && !isHiddenPath(name) {
+			total += int64(min(member.UncompressedSize64, maxTotalBytes+1)) // Avoid overflow.
+		}
+	}
+	return total
+}
+
+// addZipMember adds one file, directory or link, unless it is hidden.
+func (c *Copy) addZipMember(ctx context.Context, member *zip.File, destDir string) error {
+	if isZipDir(member) {
+		member.Name += "/" // Package zip recognizes a directory by this suffix.
+	}
+	name, err := c.admitMember(ctx, destDir, member.Name)
+	switch {
+	case err != nil:
+		return err
+	case name == "":
+		return nil
+	case member.Flags&zipEncryptedFlag != 0:
+		return errors.New("it needs a password")
+	case member.Mode()&fs.ModeSymlink != 0:
+		return c.addZipLink(name, member)
+	default:
+		return c.add(name, member.FileInfo(), member.Open)
+	}
+}
+
+// addZipLink records a symbolic link. A zip file stores the target as the member's content.
+func (c *Copy) addZipLink(name string, member *zip.File) error {
+	content, err := member.Open()
+	if err != nil {
+		return err
+	}
+	defer content.Close()
+	target, err := io.ReadAll(io.LimitReader(content, maxLinkTargetBytes))
+	c.addSymlink(name, string(target))
+	return err
+}
+
+// isZipDir reports whether member is a directory. Windows PowerShell marks directories only with a
+// trailing backslash.
+func isZipDir(member *zip.File) bool {
+	return member.Mode().IsDir() || strings.HasSuffix(member.Name, `\`)
+}
+
+// decodeZipNames converts the names of members to UTF-8. The roster, which may be nil, helps to
+// detect their encoding.
+func decodeZipNames(members []*zip.File, roster Roster) {
+	var undecoded []*zip.File
+	var rawNames []string
+	for _, member := range members {
+		if name := unicodePath(member); name != "" {
+			member.Name = name
+		} else if member.NonUTF8 || !utf8.ValidString(member.Name) {
+			undecoded = append(undecoded, member)
+			rawNames = append(rawNames, member.Name)
+		}
+	}
+	codePage := detectCodePage(rawNames, roster)
+	for _, member := range undecoded {
+		member.Name = decodePath(member.Name, codePage)
+	}
+}
+
+// unicodePath returns the name in the member's extra field "Unicode Path", which is specified in
+// section 4.6.9 of PKWARE's APPNOTE.TXT. It returns "" if there is no such field, or if the member
+// was renamed after the field was written.
+func unicodePath(member *zip.File) string {
+	const (
+		headerSize     = 4 // Each extra field begins with a 16-bit tag and a 16-bit length.
+		unicodePathTag = 0x7075
+		version        = 1
+		nameOffset     = 5 // The name follows a version byte and the CRC-32 of the legacy name.
+	)
+	extra := member.Extra
+	for len(extra) >= headerSize {
+		tag := binary.LittleEndian.Uint16(extra)
+		length := int(binary.LittleEndian.Uint16(extra[2:]))
+		end := min(len(extra), headerSize+length)
+		data := extra[headerSize:end]
+		extra = extra[end:]
+
+		if tag != unicodePathTag || len(data) <= nameOffset || data[0] != version {
+			continue
+		}
+		isCurrent := binary.LittleEndian.Uint32(data[1:]) == crc32.ChecksumIEEE([]byte(member.Name))
+		if name := data[nameOffset:]; isCurrent && utf8.Valid(name) {
+			return string(name)
+		}
+	}
+	return ""
+}

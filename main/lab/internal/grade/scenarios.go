@@ -1,0 +1,87 @@
+package grade
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+)
+
+// This file decides which scenarios "lab run" uses to test a part of the default scheme.
+//
+// A scenario earns points in exactly one part, but it can often run earlier. For example,
+// TestLateVotes is graded under "networks", yet needs only leader election, so it also tests 2A.
+
+// LabOf returns the lab whose parts apply to a suite, such as "kvsrv" for the suite "kvsrv2024".
+func LabOf(suite string) string { return strings.TrimSuffix(suite, "2024") }
+
+// PartsOf returns the default parts of the scenario's lab. Callers must not modify them.
+func PartsOf(scenario contract.Scenario) []Part {
+	return defaultScheme()[LabOf(scenario.Suite)]
+}
+
+// partIndex returns the position of part in the scenario's lab, or -1.
+func partIndex(scenario contract.Scenario, part string) int {
+	return slices.IndexFunc(PartsOf(scenario), func(p Part) bool { return p.Name == part })
+}
+
+// OwnPart returns the part in which the scenario earns points, or "" if there is none.
+func OwnPart(scenario contract.Scenario) string {
+	// Unlike scenario.Name, the name of the test is never renumbered for the student's year.
+	return PartOf(LabOf(scenario.Suite), path.Base(scenario.Test))
+}
+
+// FirstPart returns the earliest part that the scenario tests, or "" if it tests none.
+func FirstPart(scenario contract.Scenario) string {
+	gradedPart := OwnPart(scenario)
+	firstRunnable := partIndex(scenario, scenario.Enough)
+	if firstRunnable >= 0 && firstRunnable < partIndex(scenario, gradedPart) {
+		return scenario.Enough
+	}
+	return gradedPart
+}
+
+// requiresNewCode reports whether part asks the student to implement something. The other parts
+// only add tests for the code of earlier parts.
+func requiresNewCode(part string) bool { return part != networksPart && part != beyondPart }
+
+// Tests reports whether part is tested with the scenario. Every part gets the scenarios that are
+// graded under it. A part that requires new code also gets each runnable scenario that needs no
+// later part.
+func Tests(part string, scenario contract.Scenario) bool {
+	if OwnPart(scenario) == part {
+		return true
+	}
+	if scenario.Skip != "" || !requiresNewCode(part) {
+		return false
+	}
+	first := partIndex(scenario, FirstPart(scenario))
+	return first >= 0 && first <= partIndex(scenario, part)
+}
+
+// Later returns the features, such as snapshots, that are introduced only after part, given all
+// scenarios of the lab. The tests of part must run without these features, or a bug in a later
+// part would fail them.
+func Later(part string, scenarios []contract.Scenario) []contract.Part {
+	return slices.DeleteFunc(contract.Parts(), func(feature contract.Part) bool {
+		return !isIntroducedAfter(feature, part, scenarios)
+	})
+}
+
+// isIntroducedAfter reports whether feature is needed by some later part, but neither by part
+// itself nor by an earlier one.
+func isIntroducedAfter(feature contract.Part, part string, scenarios []contract.Scenario) bool {
+	neededLater := false
+	for _, scenario := range scenarios {
+		first := FirstPart(scenario)
+		if !scenario.About.Has(feature) || !requiresNewCode(first) {
+			continue
+		}
+		if partIndex(scenario, first) <= partIndex(scenario, part) {
+			return false
+		}
+		neededLater = true
+	}
+	return neededLater
+}

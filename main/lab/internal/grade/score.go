@@ -1,0 +1,87 @@
+package grade
+
+import (
+	"math"
+	"slices"
+)
+
+// notThisYear is appended to the description of a part that has no tests in the submission's year.
+const notThisYear = " (not in this year's labs)"
+
+// Score computes the report of a submission from the results of its tests. The map failures holds
+// the failure to show for each part, by part name.
+func (s Scheme) Score(submission, lab string, tests []Test, failures map[string]*Failure) *Report {
+	report := &Report{Submission: submission, Lab: lab}
+	for i, part := range s[lab] {
+		if part.deselected {
+			continue
+		}
+
+		partTests := []Test{} // The JSON must have [] and not null.
+		for _, test := range tests {
+			if s.indexOfPart(lab, test.Name) == i {
+				test.Name = GradedName(lab, test.Name)
+				partTests = append(partTests, test)
+				report.addTest(test)
+			}
+		}
+
+		result := part.score(partTests)
+		if original := failures[part.Name]; original != nil {
+			failure := *original
+			failure.Test = GradedName(lab, failure.Test)
+			result.Failure = &failure
+		}
+
+		report.Parts = append(report.Parts, result)
+		report.Points += result.Points
+		report.Of += result.Of
+		report.Undecided += result.Undecided
+	}
+	report.Points = roundPoints(report.Points)
+	report.Of = roundPoints(report.Of)
+	report.Undecided = roundPoints(report.Undecided)
+	return report
+}
+
+// score divides the part's points evenly among its tests that were not skipped. A part that the
+// submission's year did not have is worth nothing.
+func (p Part) score(tests []Test) PartReport {
+	result := PartReport{
+		Part:  p.Name,
+		What:  p.What,
+		Of:    roundPoints(p.Points),
+		Tests: tests,
+	}
+	counted := len(tests) - countResults(tests, Skipped)
+	if counted > 0 {
+		result.Points = p.pointsFor(countResults(tests, Passed), counted)
+		result.Undecided = p.pointsFor(countResults(tests, Unchecked), counted)
+		return result
+	}
+	if slices.ContainsFunc(tests, func(test Test) bool { return test.OtherYear }) {
+		result.Of = 0
+		result.What += notThisYear
+	}
+	return result
+}
+
+// pointsFor returns what n of the part's total tests are worth, rounded to two decimals.
+func (p Part) pointsFor(n, total int) float64 {
+	hundredths := 100 * p.Points * float64(n) / float64(total)
+	return math.Round(hundredths) / 100
+}
+
+// roundPoints rounds points to two decimals.
+func roundPoints(points float64) float64 { return math.Round(100*points) / 100 }
+
+// countResults returns the number of tests with the given result.
+func countResults(tests []Test, result Result) int {
+	count := 0
+	for _, test := range tests {
+		if test.Result == result {
+			count++
+		}
+	}
+	return count
+}

@@ -1,0 +1,87 @@
+package grade
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Only restricts grading to the parts with the given name, as the flag -part does. It returns an
+// error if no part has that name.
+//
+// A part number such as 3A has stood for different parts in different years of the course. The
+// optional lab and year resolve the ambiguity, as described at [Scheme.Meanings].
+func (s Scheme) Only(name, lab string, year int) error {
+	var knownNames []string
+	found := false
+	for partsLab, parts := range s {
+		meanings := s.numberMeanings(name, partsLab, lab, year)
+		for i, part := range parts {
+			selected := part.hasName(name)
+			if len(meanings) > 0 {
+				selected = slices.ContainsFunc(meanings[0], func(meant Named) bool {
+					return meant.Lab == partsLab && meant.Part == part.Name
+				})
+			}
+			parts[i].deselected = !selected
+			found = found || selected
+			knownNames = append(knownNames, part.Name)
+		}
+	}
+	if !found {
+		slices.Sort(knownNames)
+		return fmt.Errorf("unknown part %q; known: %s",
+			name, strings.Join(slices.Compact(knownNames), ", "))
+	}
+	return nil
+}
+
+// numberMeanings returns the interpretations of a part number by which the parts of lab are
+// selected, the most likely first. It returns nil if name is not a part number, or if the user has
+// requested a different lab.
+func (s Scheme) numberMeanings(name, lab, requestedLab string, year int) [][]Named {
+	if !Numbered(name) {
+		return nil
+	}
+	if requestedLab == "" && year != 0 {
+		// The year determines which lab the number belongs to.
+		return s.Meanings(name, "", year)
+	}
+	if requestedLab == "" || requestedLab == lab {
+		return s.Meanings(name, lab, year)
+	}
+	return nil
+}
+
+// hasName reports whether name is the part's name or alias, ignoring case.
+func (p Part) hasName(name string) bool {
+	isAlias := p.Also != "" && strings.EqualFold(p.Also, name)
+	return isAlias || strings.EqualFold(p.Name, name)
+}
+
+// Wants reports whether any part of lab is selected for grading.
+func (s Scheme) Wants(lab string) bool {
+	return slices.ContainsFunc(s[lab], func(p Part) bool { return !p.deselected })
+}
+
+// Rounds groups the selected parts of lab into rounds that are graded one after another. Each part
+// is in the round after its prerequisite, or in the first round if it has no selected prerequisite.
+func (s Scheme) Rounds(lab string) [][]Part {
+	var rounds [][]Part
+	roundOfPart := map[string]int{}
+	for _, part := range s[lab] {
+		if part.deselected {
+			continue
+		}
+		round := 0
+		if previous, ok := roundOfPart[part.Needs]; ok {
+			round = previous + 1
+		}
+		roundOfPart[part.Name] = round
+		if round == len(rounds) {
+			rounds = append(rounds, nil)
+		}
+		rounds[round] = append(rounds[round], part)
+	}
+	return rounds
+}

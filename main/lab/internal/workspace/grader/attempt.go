@@ -1,0 +1,190 @@
+package grader
+
+import (
+	"context"
+	"errors"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/words"
+	"6.824/main/lab/internal/build/course"
+	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/grade/handin"
+	"6.824/main/lab/internal/lang/zh"
+	"6.824/main/lab/internal/learn/skeleton"
+	"6.824/main/lab/internal/run/runner"
+)
+
+// An attempt holds the state of grading one lab of one submission.
+type attempt struct {
+	*submission
+	lab       string
+	isGrading bool // false if [Grader.Open] only builds the code
+
+	// processReason, if not "", explains why this MapReduce cannot run in the simulator.
+	processReason string
+
+	// These fields are set by the build.
+	code    handin.Code
+	repo    *course.Repo // nil if the MIT course does not have the lab
+	year    int          // year whose tests count, or 0 if repo is nil
+	notes   []string     // lines for [grade.Report.Note]
+	remarks []string     // lines for [grade.Report.Remarks]
+
+	// These fields are set by running the tests.
+	tallies   []*runner.Tally
+	tests     []grade.Test
+	failures  map[string]*grade.Failure // failure to show, by part name
+	caseFiles []string                  // minimized failures, which "lab replay" can run
+}
+
+// gradeLab grades one lab and writes its feedback. If ctx ends, it may return a partial report
+// together with the error.
+func (s *submission) gradeLab(ctx context.Context, lab string) (*grade.Report, error) {
+	start := time.Now()
+	a := &attempt{
+		submission: s,
+		lab:        lab,
+		isGrading:  true,
+		remarks:    slices.Clone(s.entry.Remarks),
+		failures:   map[string]*grade.Failure{},
+	}
+	runErr := a.buildAndTest(ctx)
+	if isError[fatalError](runErr) {
+		return nil, runErr
+	}
+	report := a.newReport()
+	report.Seconds = time.Since(start).Round(10 * time.Millisecond).Seconds()
+	report.Refused = isError[*handin.Refusal](runErr)
+
+	if err := ctx.Err(); err != nil {
+		if a.tests == nil {
+			return nil, err
+		}
+		return report.Rewritten(a.localizePaths), errors.Join(err, a.saveArtifacts())
+	}
+	if report.Refused || isError[studentError](runErr) {
+		a.setProblem(report, runErr)
+	} else if runErr != nil {
+		return nil, errors.New(a.localizePaths(runErr.Error()))
+	}
+
+	portable := report.Rewritten(a.portablePaths().Replace)
+	portable.Submission = filepath.Base(report.Submission)
+	if err := a.writeFeedback(portable); err != nil {
+		return nil, fatalFlagError("-o", err)
+	}
+	if s.Portable {
+		return portable, nil
+	}
+	return report.Rewritten(a.localizePaths), nil
+}
+
+// buildAndTest builds the lab and runs its tests, within the grader's deadline.
+func (a *attempt) buildAndTest(ctx context.Context) error {
+	if !a.Deadline.IsZero() {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, a.Deadline)
+		defer cancel()
+	}
+
+	initialState := *a
+	built, err := a.build(ctx)
+	if err != nil {
+		return err
+	}
+	if built.Processes != "" {
+		return a.runAsProcesses(ctx, built)
+	}
+
+	err = a.runInSimulator(ctx, built)
+	unmodelled, ok := errors.AsType[*runner.UnmodelledError](err)
+	if !ok {
+		return err
+	}
+
+	// The code did something that the simulator cannot model, so no simulated result counts. Only
+	// MapReduce can start over as real processes.
+	if a.lab != "mr" {
+		return handin.Refuse("%v", unmodelled.What)
+	}
+	*a = initialState
+	a.processReason = unmodelled.What
+	return a.buildAndTest(ctx)
+}
+
+// newReport scores the results so far, and adds all notes.
+func (a *attempt) newReport() *grade.Report {
+	report := a.Scheme.Score(a.entry.Name, a.lab, a.tests, a.failures)
+	a.Scheme.Label(report, a.namingYear())
+	if a.repo != nil {
+		report.Year = a.year
+		if a.repo.Dated() && a.repo.Year() != a.repo.ApparentYear() {
+			report.LooksLike = a.repo.ApparentYear()
+		}
+		if report.Fails() {
+			a.notePossibleCauses()
+		}
+	}
+
+	report.NoCourse = a.code.Module && a.Year == 0
+	report.Hints = a.Hints
+	report.Lang = a.Lang
+	report.Digest = a.digest
+	report.Remarks = a.remarks
+	report.Caveats = runner.Caveats(a.tallies, a.translation())
+	report.Note = strings.TrimSpace(strings.Join(a.notes, "\n"))
+	return report
+}
+
+// notePossibleCauses records peculiarities of the repository that may explain failed tests: edits
+// to labrpc or labgob, which lab replaces, and a Raft method that the tests never call.
+func (a *attempt) notePossibleCauses() {
+	if a.lab != "mr" { // MapReduce uses neither labrpc nor labgob.
+		a.notes = append(a.notes, a.repo.Edited())
+	}
+	if remark := a.repo.Uncalled(); remark != "" && a.lab == "raft" {
+		a.remarks = append(a.remarks, remark)
+	}
+}
+
+// setProblem records in report that err has prevented all testing. If files were omitted from the
+// copy, they may be the real cause, so a grade of zero becomes a refusal.
+func (a *attempt) setProblem(report *grade.Report, err error) {
+	problem := contract.Say("%v", err)
+	if isError[studentError](err) && len(a.files.LeftOut) > 0 {
+		report.Refused = true
+		problem = contract.Say("it may need what was left out: %.500s\n%v",
+			strings.Join(a.files.LeftOut, ", "), err)
+	}
+	report.Problem = problem.String()
+	if a.Lang != "" {
+		report.ProblemInLang = problem.In(a.translation())
+	}
+}
+
+// translation returns the message catalog for the student's language.
+func (a *attempt) translation() contract.Translation { return zh.For(words.Language(a.Lang)) }
+
+// namingYear returns the year whose part numbers the report uses, since part 2A of one year is 3A
+// in another. It returns 0 if neither the flag -year nor the files determine the year.
+func (a *attempt) namingYear() int {
+	switch {
+	case a.imposedYear() != 0:
+		return a.Year
+	case a.repo != nil && a.repo.Dated():
+		return a.year
+	case a.code.Module:
+		return skeleton.YearOf(a.codeDir())
+	default:
+		return 0
+	}
+}
+
+// partTitle returns the name under which the report shows part.
+func (a *attempt) partTitle(part string) string {
+	return a.Scheme.Title(a.lab, part, a.namingYear())
+}

@@ -1,0 +1,132 @@
+package grader
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/grade/handin"
+	"6.824/main/lab/internal/run/sweep"
+)
+
+// OpenClass lists the submissions in class, which is a folder or a zip file, and returns those that
+// belong to share. It also opens or creates the result file, which may hold the reports of an
+// earlier run. If resultPath is "", results are kept only in memory.
+func (g *Grader) OpenClass(
+	ctx context.Context, class string, share sweep.Share, resultPath string,
+) ([]handin.Entry, *grade.Class, error) {
+	scratch := filepath.Join(g.Scratch, "class")
+	entries, err := handin.List(ctx, class, scratch, g.Outputs, g.Roster)
+	if err != nil {
+		return nil, nil, fmt.Errorf("-class: %w", err)
+	}
+	g.Outdated = g.findOrphanedFeedback(entries)
+
+	header := g.resultHeader(entries, share)
+	results, err := g.openResults(resultPath, header)
+	if err != nil {
+		return nil, nil, fmt.Errorf("-result: %w", err)
+	}
+
+	entries = slices.DeleteFunc(entries, func(entry handin.Entry) bool {
+		return entry.Ignored != "" || !slices.Contains(header.Own(), entry.Name)
+	})
+	return entries, results, nil
+}
+
+// resultHeader returns the header of the result file for one share of entries.
+func (g *Grader) resultHeader(entries []handin.Entry, share sweep.Share) grade.Header {
+	header := grade.Header{
+		Share:   share,
+		Terms:   g.Terms.String(),
+		Senders: map[string]handin.Sender{},
+	}
+	for _, entry := range entries {
+		if entry.Sender.System != "" {
+			header.Senders[entry.Name] = entry.Sender
+		}
+		if entry.Ignored == "" {
+			header.Submissions = append(header.Submissions, entry.Name)
+		} else {
+			ignored := grade.Ungraded{Name: entry.Name, Why: entry.Ignored}
+			header.Ignored = append(header.Ignored, ignored)
+		}
+	}
+	return header
+}
+
+// openResults opens the result file at path, and checks that it fits the grading scheme.
+func (g *Grader) openResults(path string, header grade.Header) (*grade.Class, error) {
+	if path == "" {
+		return &grade.Class{Header: header}, nil
+	}
+	results, err := grade.Open(path, header)
+	if err != nil {
+		return nil, err
+	}
+	return results, results.CheckPowParts(g.Scheme)
+}
+
+// Class grades entries and stores their reports in results. It reuses the stored reports of
+// unchanged submissions. Before each entry, it calls onStart with the entry's index.
+//
+// If ctx ends, err is nil, and partial holds the results so far of the interrupted entry.
+func (g *Grader) Class(
+	ctx context.Context, entries []handin.Entry, results *grade.Class, onStart func(index int),
+) (book grade.Gradebook, partial []*grade.Report, err error) {
+	book = grade.Gradebook{Ignored: results.Header.Ignored, Senders: results.Header.Senders}
+	for i, entry := range entries {
+		onStart(i)
+		reports, err := g.gradeEntry(ctx, entry, results)
+		switch {
+		case ctx.Err() != nil:
+			return book, reports, nil
+		case isError[fatalError](err):
+			return book, nil, err
+		case err != nil:
+			missing := grade.Ungraded{Name: entry.Name, Why: err.Error()}
+			book.Missing = append(book.Missing, missing)
+		default:
+			book.Reports = append(book.Reports, reports...)
+		}
+	}
+	return book, nil, nil
+}
+
+// gradeEntry returns the reports of one submission, and brings results up to date.
+func (g *Grader) gradeEntry(
+	ctx context.Context, entry handin.Entry, results *grade.Class,
+) ([]*grade.Report, error) {
+	s, err := g.unpack(ctx, entry, g.Labs())
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(s.scratch)
+
+	// Without a digest, it is not known which files the stored reports are about.
+	if stored := results.Of(entry.Name); len(stored) > 0 && stored[0].Digest != "" {
+		isUnchanged := stored[0].Digest == s.digest
+		hasSameWording := stored[0].Hints == g.Hints && stored[0].Lang == g.Lang
+		if isUnchanged && hasSameWording && s.isFeedbackCurrent(stored) {
+			return stored, nil
+		}
+		if !isUnchanged {
+			// Remove the stale reports now, in case grading is interrupted.
+			if err := results.Set(entry.Name); err != nil {
+				return nil, fatalFlagError("-result", err)
+			}
+		}
+	}
+
+	reports, err := s.gradeAllLabs(ctx)
+	if err != nil {
+		return reports, err
+	}
+	if err := results.Set(entry.Name, reports...); err != nil {
+		return nil, fatalFlagError("-result", err)
+	}
+	return reports, nil
+}

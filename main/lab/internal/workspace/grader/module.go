@@ -1,0 +1,70 @@
+package grader
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"6.824/main/lab/internal/build/course"
+	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/learn/skeleton"
+)
+
+// prepareModule makes the copy of a student's standalone module in dir ready for grading. The
+// module gets our tests in place of its own, and depends on this machine's copy of the library.
+func (a *attempt) prepareModule(dir string) error {
+	tests, err := skeleton.Test(a.lab)
+	if err != nil {
+		return err
+	}
+	goMod, err := a.rewriteGoMod(dir)
+	if err != nil {
+		return err
+	}
+	librarySums, err := os.ReadFile(filepath.Join(a.Kit, "go.sum"))
+	if err != nil {
+		return err
+	}
+	studentSums, _ := os.ReadFile(filepath.Join(dir, "go.sum")) // The file is optional.
+
+	if err := removeTestFiles(dir); err != nil {
+		return err
+	}
+	return errors.Join(
+		os.WriteFile(filepath.Join(dir, "lab_grade_test.go"), tests, 0o644),
+		os.WriteFile(filepath.Join(dir, "go.mod"), goMod, 0o644),
+		os.WriteFile(filepath.Join(dir, "go.sum"), slices.Concat(librarySums, studentSums), 0o644),
+	)
+}
+
+// rewriteGoMod returns a go.mod for the module in dir that has no paths of the student's machine.
+func (a *attempt) rewriteGoMod(dir string) ([]byte, error) {
+	library := course.Kit{Path: suites.Module, Dir: a.Kit}
+	replacements, err := library.Replacements(dir, a.copyDir(), a.scratch)
+	if err != nil {
+		return nil, err
+	}
+	hasNewerLabs := pathExists(filepath.Join(a.Kit, suites.NewerDir, "go.mod"))
+	requirements := skeleton.Requirements(a.Kit, hasNewerLabs)
+	return fmt.Append(library.Standalone(dir), requirements, replacements), nil
+}
+
+// removeTestFiles removes the Go test files that are directly in dir.
+func removeTestFiles(dir string) error {
+	files, err := os.ReadDir(dir)
+	if err != nil {
+		return err
+	}
+	for _, file := range files {
+		if !strings.HasSuffix(file.Name(), "_test.go") {
+			continue
+		}
+		if err := os.RemoveAll(filepath.Join(dir, file.Name())); err != nil {
+			return err
+		}
+	}
+	return nil
+}
