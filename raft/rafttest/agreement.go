@@ -71,7 +71,7 @@ func agreement() []scenario {
 		{
 			Name: "TestBasicAgree2B",
 			Doc:  "commands are agreed on, one after the other, from index 1", Paper: "§5.3",
-			Course: true, Run: basicAgree,
+			Course: true, Setup: setup{ServersBefore2020: 5}, Run: basicAgree,
 		}, {
 			Name: "TestRPCBytes2B", Doc: "each command is sent to each server once", Paper: "§5.3",
 			Course: true, Run: rpcBytes,
@@ -127,8 +127,8 @@ func (c *Cluster) expectIndex(got, want int) {
 func (c *Cluster) expectNobody(index int, why string) {
 	if n, command := c.Applied(index); n > 0 {
 		c.Fail(noCommitmentWithoutMajority,
-			"%d servers have applied %v at index %d, though %s.", n, command, index,
-			contract.Term(why))
+			"%d servers have applied %v at index %d, though %s.",
+			n, command, index, contract.Term(why))
 	}
 }
 
@@ -151,7 +151,7 @@ func rpcBytes(c *Cluster) {
 		sent += len(command)
 	}
 	took := c.Net().GetTotalBytes() - before
-	if bound := int64(c.N*sent + 50000); took > bound && !c.badLuck() {
+	if bound := int64(c.N*sent + 50000); took > bound && !c.boundIsWaived() {
 		c.Fail(commandsAreSentOnce,
 			"Commands of %d bytes took %d bytes on the network, more than %d.", sent, took, bound)
 	}
@@ -231,8 +231,8 @@ func failNoAgree(c *Cluster) {
 	index, _, ok = c.Start(second, 30)
 	if !ok || index < 2 || index > 3 {
 		c.Fail(indicesCountCommands,
-			"The command should have been accepted at index 2 or 3. Accepted: %v, index: %d.", ok,
-			index)
+			"The command should have been accepted at index 2 or 3. Accepted: %v, index: %d.",
+			ok, index)
 	}
 	c.One(1000, c.N, true)
 }
@@ -388,7 +388,7 @@ func (c *Cluster) allCalls() (n int) {
 // countElection waits for the first leader, and checks the number of calls until then.
 func (c *Cluster) countElection(violate func(check sim.Check, format string, args ...any)) {
 	c.Leader()
-	if n := c.allCalls(); n < 1 || (n > 30 && !c.badLuck()) {
+	if n := c.allCalls(); n < 1 || (n > 30 && !c.boundIsWaived()) {
 		violate(callsForElection, "The first election took %d calls, not 1 to 30.", n)
 	}
 }
@@ -440,7 +440,7 @@ tries:
 				continue tries
 			}
 		}
-		if took := c.allCalls() - before; took > bound && !c.badLuck() {
+		if took := c.allCalls() - before; took > bound && !c.boundIsWaived() {
 			c.Fail(callsForAgreement,
 				"Agreement on %d commands that were proposed at once took %d calls, more than %d.",
 				n+1, took, bound)

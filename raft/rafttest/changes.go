@@ -99,8 +99,8 @@ func removedServerLearns(c *Cluster) {
 			m, _ := c.service(i).rf.(interface{ Members() (raft.Members, int) }).Members()
 			if slices.Contains(m.Voters, i) || slices.Contains(m.Learners, i) {
 				c.Fail(removedServerLearnsOfIt,
-					"%s still lists itself as a member, %v after its removal.", c.Servers[i],
-					c.electionBound())
+					"%s still lists itself as a member, %v after its removal.",
+					c.Servers[i], c.electionBound())
 			}
 		}
 	}

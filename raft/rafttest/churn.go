@@ -103,6 +103,12 @@ func churnServers(c *Cluster) {
 	if c.asCourse {
 		c.Sleep(c.electionPause())
 	}
+	c.expectCommandsSurvived(seen)
+}
+
+// expectCommandsSurvived checks that the final log has each command that a client has seen applied.
+// seen lists these commands by client.
+func (c *Cluster) expectCommandsSurvived(seen [][]int) {
 	last := c.One(c.command(), c.N, true)
 	survived := map[any]bool{}
 	for index := 1; index <= last; index++ {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"reflect"
 	"slices"
-	"strings"
 	"time"
 
 	"6.824/labrpc"
@@ -52,7 +51,7 @@ func commandAtDeposedLeader(c *Cluster) {
 		if round%2 == 0 {
 			by = "leader"
 			counter = countDeposedByLeader
-			heard.lead(c, later)
+			heard.replayAsLeader(c, later)
 		} else {
 			b.ask(c, leader, request{candidate: other, term: later, emptyLog: true})
 		}
@@ -72,14 +71,27 @@ func commandAtDeposedLeader(c *Cluster) {
 	c.Recover(c.electionBound())
 }
 
-// lead delivers one of the recorded appends again, in a later term, as if its sender led that
-// term. It takes the append with the fewest fields set, since heartbeats may be handled apart from
-// the others.
-func (t *tape) lead(c *Cluster, term int) {
-	appends := slices.DeleteFunc(slices.Clone(t.requests), func(m labrpc.Message) bool {
-		return strings.Contains(m.Method, "Vote") ||
-			!rules.FieldOf(m.Body, names.Term).IsValid()
-	})
+// appends returns the recorded AppendEntries and heartbeats. If none is recognized, they must be
+// among the unknown requests, so it returns those. Each result has a term.
+func (t *tape) appends() []labrpc.Message {
+	byKind := map[names.RPC][]labrpc.Message{}
+	for _, m := range t.requests {
+		if rules.HasFields(m.Body, names.Term) {
+			kind := likelyKind(&m)
+			byKind[kind] = append(byKind[kind], m)
+		}
+	}
+	if recognized := byKind[names.AppendRPC]; len(recognized) > 0 {
+		return recognized
+	}
+	return byKind[names.UnknownRPC]
+}
+
+// replayAsLeader delivers one of the recorded appends again, in a later term, as if its sender led
+// that term. It takes the append with the fewest fields set, since an implementation may handle
+// heartbeats separately.
+func (t *tape) replayAsLeader(c *Cluster, term int) {
+	appends := t.appends()
 	if len(appends) == 0 {
 		return
 	}

@@ -3,7 +3,6 @@ package rafttest
 import (
 	"regexp"
 	"runtime"
-	"strings"
 	"time"
 
 	"6.824/labrpc"
@@ -121,10 +120,8 @@ func flappingLink(c *Cluster) {
 	c.One(c.command(), c.N, true)
 	leader, term, _ := c.LeaderNow()
 	deaf := (leader + 1 + c.rand.IntN(c.N-1)) % c.N
-	c.onEvents(countAskedForVotes, func(e sim.Event) bool {
-		return e.Kind == trace.KindSent && e.Node == c.Servers[deaf] &&
-			strings.Contains(e.Method, "Vote")
-	})
+	c.countVoteRequests(countAskedForVotes,
+		func(server string) bool { return server == c.Servers[deaf] })
 	for range 6 {
 		long := time.Duration(700+c.rand.IntN(800)) * time.Millisecond
 		from := c.Others(deaf)
@@ -227,8 +224,7 @@ func deafLeader(c *Cluster) {
 			c.Fail(isolatedLeaderStepsDown,
 				"%s gets no messages, so it can't commit anything, but its heartbeats keep the "+
 					"others from an election. After %v there is still no progress.",
-				c.Servers[leader],
-				c.electionBound())
+				c.Servers[leader], c.electionBound())
 		}
 		c.Sleep(long - (c.Now() - began))
 	}
@@ -247,9 +243,8 @@ func leaderWithoutMajority(c *Cluster) {
 		for _, s := range c.States() {
 			if s.server == leader && s.leads {
 				c.Fail(isolatedLeaderStepsDown,
-					"%s has reached only one other server for %v "+
-						"and still believes that it leads.",
-					c.Servers[leader], 2*c.electionPause())
+					"%s has reached only one other server for %v and still believes that it "+
+						"leads.", c.Servers[leader], 2*c.electionPause())
 			}
 		}
 		c.One(c.command(), c.N-2, true)
@@ -262,13 +257,11 @@ func hopelessCandidate(c *Cluster) {
 	c.AtLeast(countAskedForVotes, 4)
 	c.One(c.command(), c.N, true)
 	stale := -1
-	c.onEvents(countAskedForVotes, func(e sim.Event) bool {
-		return stale >= 0 && e.Kind == trace.KindSent && e.Node == c.Servers[stale] &&
-			strings.Contains(e.Method, "Vote")
-	})
+	c.countVoteRequests(countAskedForVotes,
+		func(server string) bool { return stale >= 0 && server == c.Servers[stale] })
 	for range 3 {
 		leader := c.Leader()
-		heir := (leader + 2) % c.N
+		successor := (leader + 2) % c.N
 		stale = (leader + 1) % c.N
 		c.Disconnect(stale)
 		c.One(c.command(), c.N-1, true)
@@ -282,7 +275,7 @@ func hopelessCandidate(c *Cluster) {
 				"Only %s has a log that can win an election. %s keeps asking for votes and is "+
 					"refused. %s must not restart its election timer for that: only a granted "+
 					"vote restarts it.",
-				c.Servers[heir], c.Servers[stale], c.Servers[heir])
+				c.Servers[successor], c.Servers[stale], c.Servers[successor])
 		}
 		c.Restart(leader)
 		c.Sleep(max(0, c.electionBound()-(c.Now()-began)))
@@ -308,10 +301,7 @@ func refusedVotes(c *Cluster) {
 		c.Disconnect(i)
 		c.rebootIfSaved(i)
 		stood := "elections of " + c.Servers[i]
-		c.onEvents(stood, func(e sim.Event) bool {
-			return e.Kind == trace.KindSent && e.Node == c.Servers[i] &&
-				strings.Contains(e.Method, "Vote")
-		})
+		c.countVoteRequests(stood, func(server string) bool { return server == c.Servers[i] })
 		before := c.Counter(stood)
 		bound := 3 * c.electionPause()
 		candidate := (i + 1) % c.N
@@ -327,8 +317,11 @@ func refusedVotes(c *Cluster) {
 					What: contract.Say("%s has heard of no leader for %v and has not stood for "+
 						"election. It was asked for its vote and refused, which must not "+
 						"restart its election timer.", c.Servers[i], bound),
-					Course: true, Server: c.Servers[i], Method: b.method,
-					Fields: []*regexp.Regexp{property.TimerField}})
+					Course: true,
+					Server: c.Servers[i],
+					Method: b.method,
+					Fields: []*regexp.Regexp{property.TimerField},
+				})
 				runtime.Goexit()
 			}
 		}
@@ -358,9 +351,8 @@ func (c *Cluster) expectLeadersVotes(b *ballot) {
 	if granted > (c.N-1)/2 {
 		c.FailAndExit(property.OneVotePerTerm,
 			"%s leads in term %d, and then %d of %d servers voted for another candidate in that "+
-				"term. One of them has voted twice: a vote is only forgotten "+
-				"when a new term begins.",
-			c.Servers[leader], term, granted, c.N)
+				"term. One of them has voted twice: a vote is only forgotten when a new term "+
+				"begins.", c.Servers[leader], term, granted, c.N)
 	}
 }
 

@@ -2,7 +2,6 @@ package rafttest
 
 import (
 	"math"
-	"strings"
 	"time"
 
 	"6.824/labrpc"
@@ -16,28 +15,29 @@ import (
 
 // installs returns the scenarios in which leaders send snapshots.
 func installs() []scenario {
-	// several chunks, if the implementation sends chunks
-	big := setup{Snapshots: true, Pad: 30 << 10}
+	const severalChunks = 30 << 10 // bytes, for an implementation that sends snapshots in chunks
 	return []scenario{
 		{
 			Name: "TestCrashDuringInstall", Parts: aboutAll,
 			Doc:   "a follower crashes at every step of installing a snapshot",
 			Paper: "§7, Figure 13",
-			Setup: big, Run: func(c *Cluster) { crashDuringInstall(c, false) },
+			Setup: setup{Snapshots: true, Pad: severalChunks, AlsoSpooled: true},
+			Run:   func(c *Cluster) { crashDuringInstall(c, false) },
 		}, {
 			Name: "TestLeaderCrashDuringInstall", Parts: aboutAll,
 			Doc:   "the leader crashes at every step of sending a snapshot",
 			Paper: "§7, Figure 13",
-			Setup: big, Run: func(c *Cluster) { crashDuringInstall(c, true) },
+			Setup: setup{Snapshots: true, Pad: severalChunks},
+			Run:   func(c *Cluster) { crashDuringInstall(c, true) },
 		}, {
 			Name: "TestLateSnapshots", Doc: "snapshots arrive twice, and long after newer ones",
 			Paper: "§7, Figure 13",
-			Setup: setup{Snapshots: true, Staggered: true}, Run: lateSnapshots,
+			Setup: setup{Snapshots: true, Staggered: true, AlsoSpooled: true}, Run: lateSnapshots,
 		}, {
 			Name:  "TestSnapshotOverConflicts",
 			Doc:   "a snapshot goes to a server whose own entries conflict with it",
 			Paper: "§7, Figure 13, 6–7",
-			Setup: setup{Snapshots: true}, Run: snapshotOverConflicts,
+			Setup: setup{Snapshots: true, AlsoSpooled: true}, Run: snapshotOverConflicts,
 		}, {
 			Name:  "TestSnapshotWhileApplying",
 			Doc:   "a snapshot arrives while the service still works on the commands before it",
@@ -47,7 +47,7 @@ func installs() []scenario {
 			Name: "TestSnapshotAfterRestart", Parts: aboutAll,
 			Doc:   "a server that needs a snapshot returns after all others have restarted",
 			Paper: "§7, Figure 13",
-			Seeds: 5, Setup: setup{Snapshots: true}, Run: snapshotAfterRestart,
+			Seeds: 5, Setup: setup{Snapshots: true, AlsoSpooled: true}, Run: snapshotAfterRestart,
 		}, {
 			Name: "TestSnapshotBehindLog",
 			Doc: "a snapshot arrives at a server that has more entries, " +
@@ -63,8 +63,6 @@ func installs() []scenario {
 		},
 	}
 }
-
-func isInstall(method string) bool { return strings.Contains(strings.ToLower(method), "snap") }
 
 func crashDuringInstall(c *Cluster, leaderToo bool) {
 	c.AtLeast(countCrashedInInstall, 3)
@@ -223,8 +221,10 @@ func snapshotBehindLog(c *Cluster) {
 		var snapshots tape
 		sent := func() bool { return len(snapshots.requests) > 0 }
 		remove := c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
+			if m.From != c.Servers[leader] || m.To != c.Servers[follower] {
+				return v
+			}
 			switch {
-			case m.From != c.Servers[leader] || m.To != c.Servers[follower]:
 			case isInstall(m.Method):
 				snapshots.requests = append(snapshots.requests, *m)
 				v.Drop = true

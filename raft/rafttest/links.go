@@ -170,8 +170,7 @@ func slowFollower(c *Cluster) {
 		c.Fail(slowServerCatchesUp,
 			"The link to %s carries a snapshot in 250 ms, and what clients write meanwhile in "+
 				"far less. After 2 s the server is still %d commands behind: does the leader "+
-				"start over with each new snapshot?",
-			c.Servers[away], behind())
+				"start over with each new snapshot?", c.Servers[away], behind())
 	}
 	c.Count(countCaughtUp)
 	c.expectTerm(leader, term, "sending to one server must not delay heartbeats to any")
@@ -196,8 +195,7 @@ func largeCommands(c *Cluster) {
 		if took := c.Now() - began; took > 1300*time.Millisecond {
 			c.Fail(linkIsUsed,
 				"A command of %d bytes has not been applied everywhere after %v, though each "+
-					"link carries it in a second.",
-				size, took)
+					"link carries it in a second.", size, took)
 		}
 		if !c.suite.Has(Reads) {
 			continue
@@ -207,8 +205,7 @@ func largeCommands(c *Cluster) {
 		if took := c.Now() - asked; err != nil || took > readBound {
 			c.Fail(heartbeatsDoNotQueue,
 				"While a large command was in flight, a read waited %v for its round of "+
-					"heartbeats (error: %v).",
-				took, err)
+					"heartbeats (error: %v).", took, err)
 		}
 	}
 	c.expectBytes(before, size*(c.N-1), "no message was lost")

@@ -89,8 +89,11 @@ func (c *Cluster) Load(l Load) *Load {
 	if c.Without(contract.Log) {
 		l.Clients = 0
 	}
-	l.c, l.lastAnswer, l.worst = c, c.Now(), 0
-	l.history, l.workload = sim.NewHistory(c.World, registerModel()), sim.NewWorkload(c.World)
+	l.c = c
+	l.lastAnswer = c.Now()
+	l.worst = 0
+	l.history = sim.NewHistory(c.World, registerModel())
+	l.workload = sim.NewWorkload(c.World)
 	l.workload.Start(l.Clients, func(number int) sim.Client {
 		number += l.first
 		name := fmt.Sprint("client ", number)

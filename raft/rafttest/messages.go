@@ -1,7 +1,6 @@
 package rafttest
 
 import (
-	"strings"
 	"time"
 
 	"6.824/labrpc"
@@ -139,7 +138,7 @@ func lateVotes(c *Cluster) {
 	c.AtLeastInTen(countTerms, 60)
 	r := c.Rand("late")
 	remove := c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
-		if !strings.Contains(m.Method, "Vote") {
+		if !isElectionRPC(likelyKind(m)) {
 			return v
 		}
 		c.Count(countLateVotes)

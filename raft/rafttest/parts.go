@@ -19,12 +19,20 @@ var (
 	aboutAll       = contract.Parts()
 )
 
+// The names of the stages, which the course calls the parts of lab 2.
+const (
+	stage2A = "2A" // elections
+	stage2B = "2B" // the log
+	stage2C = "2C" // persistence
+	stage2D = "2D" // snapshots
+)
+
 // stages has what each part of the assignment adds.
 var stages = []labtest.Stage{
-	{Name: "2A", Can: []labtest.Ability{Disk}},
-	{Name: "2B", Adds: aboutLog},
-	{Name: "2C", Adds: aboutCrashes},
-	{Name: "2D", Adds: aboutSnapshots, Can: []labtest.Ability{Snapshots}},
+	{Name: stage2A, Can: []labtest.Ability{Disk}},
+	{Name: stage2B, Adds: aboutLog},
+	{Name: stage2C, Adds: aboutCrashes},
+	{Name: stage2D, Adds: aboutSnapshots, Can: []labtest.Ability{Snapshots}},
 }
 
 // partsOf returns the parts that a scenario is about.

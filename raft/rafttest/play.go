@@ -48,27 +48,47 @@ func (c *Cluster) play(history *sim.History, client int, o sim.Operation) {
 			tryOnce(op, c.readByIndex)
 		}
 	case "transfer":
-		var to int
-		if json.Unmarshal(o.Arg, &to) == nil && server >= 0 && to >= 0 && to < c.N &&
-			c.suite.Has(Transfers) {
-			c.transfer(server, to)
-		}
+		c.playTransfer(server, o.Arg)
 	case "change":
-		var m raft.Members
-		if json.Unmarshal(o.Arg, &m) == nil && c.suite.Has(Members) {
-			c.change(m, 2*time.Second)
-		}
+		c.playChange(o.Arg)
 	case "recover":
-		var within string
-		json.Unmarshal(o.Arg, &within)
-		if d, err := time.ParseDuration(within); err == nil && d > 0 {
-			c.Recover(d)
-		}
+		c.playRecover(o.Arg)
 	default:
 		c.Fail(sim.CheckValidCase,
-			"unknown operation %q: the operations of a Raft are start, read, transfer, "+
-				"change and recover",
-			o.Op)
+			"unknown operation %q: the operations of a Raft are start, read, transfer, change "+
+				"and recover", o.Op)
+	}
+}
+
+// playTransfer asks a server to hand its leadership to the server whose number is arg. Like the
+// other operations, it does nothing if its argument is invalid or the Raft lacks the ability.
+func (c *Cluster) playTransfer(server int, arg json.RawMessage) {
+	var to int
+	if err := json.Unmarshal(arg, &to); err != nil || !c.suite.Has(Transfers) {
+		return
+	}
+	if server >= 0 && to >= 0 && to < c.N {
+		c.transfer(server, to)
+	}
+}
+
+// playChange changes the members to arg, which encodes a [raft.Members].
+func (c *Cluster) playChange(arg json.RawMessage) {
+	var members raft.Members
+	if err := json.Unmarshal(arg, &members); err != nil || !c.suite.Has(Members) {
+		return
+	}
+	c.change(members, 2*time.Second)
+}
+
+// playRecover calls Recover with the time limit in arg, such as "5s".
+func (c *Cluster) playRecover(arg json.RawMessage) {
+	var text string
+	if err := json.Unmarshal(arg, &text); err != nil {
+		return
+	}
+	if limit, err := time.ParseDuration(text); err == nil && limit > 0 {
+		c.Recover(limit)
 	}
 }
 

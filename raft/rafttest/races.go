@@ -2,7 +2,6 @@ package rafttest
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"6.824/labrpc/labtest"
@@ -13,22 +12,22 @@ import (
 // races returns the scenarios that look for data races, one for each part of the lab. The seeds of
 // each take turns at several scripts. For code of the course, those include the course's own.
 func races(ordinary []scenario, withCourse bool) []scenario {
-	of := func(part, doc string, parts []contract.Part, rivals func(*Cluster)) scenario {
+	search := func(stage, doc string, parts []contract.Part, rivals func(*Cluster)) scenario {
 		snapshots := slices.Contains(parts, contract.Snapshots)
 		busy := scenario{Setup: setup{Snapshots: snapshots},
 			Run: func(c *Cluster) { seekRaces(c, parts) }}
 		returning := scenario{Run: rivals,
-			Setup: setup{Servers: 5, Snapshots: snapshots, Unreliable: part == "2C"}}
+			Setup: setup{Servers: 5, Snapshots: snapshots, Unreliable: stage == stage2C}}
 		scripts := []scenario{busy, busy, busy, busy, returning, returning}
 		for _, sc := range ordinary {
-			if withCourse && sc.Course && strings.HasSuffix(sc.Name, part) {
+			if withCourse && sc.Setup.stage == stage {
 				sc.Setup.course = true
 				scripts = append(scripts, sc)
 			}
 		}
 		all := setup{Snapshots: snapshots, scripts: scripts}
 		return scenario{
-			Name: "TestDataRaces" + part, Doc: doc, Parts: parts, Stalls: sim.FreeRun,
+			Name: "TestDataRaces" + stage, Doc: doc, Parts: parts, Stalls: sim.FreeRun,
 			Seeds: len(scripts), ForeignSeeds: len(scripts), Setup: all,
 			Run: func(c *Cluster) {
 				// Without steps, a script can't rely on the order of its calls and messages.
@@ -38,10 +37,11 @@ func races(ordinary []scenario, withCourse bool) []scenario {
 		}
 	}
 	return []scenario{
-		of("2A", "goroutines run freely while leaders are deposed", aboutElections, rivalTerms),
-		of("2B", "the same with concurrent clients", aboutLog, rivalLogs),
-		of("2C", "the same while servers restart", aboutCrashes, rivalLogs),
-		of("2D", "the same while followers fall behind snapshots", aboutAll, rivalLogs),
+		search(stage2A, "goroutines run freely while leaders are deposed", aboutElections,
+			rivalTerms),
+		search(stage2B, "the same with concurrent clients", aboutLog, rivalLogs),
+		search(stage2C, "the same while servers restart", aboutCrashes, rivalLogs),
+		search(stage2D, "the same while followers fall behind snapshots", aboutAll, rivalLogs),
 	}
 }
 

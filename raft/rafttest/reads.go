@@ -113,8 +113,8 @@ func (c *Cluster) get(server, key int, within time.Duration) (value int, ok bool
 func (c *Cluster) expectRead(server, got, want int) {
 	if got != want {
 		c.Fail(readsAreLinearizable,
-			"A put of %d was answered, and a read at %s that began after that returned %d.", want,
-			c.Servers[server], got)
+			"A put of %d was answered, and a read at %s that began after that returned %d.",
+			want, c.Servers[server], got)
 	}
 }
 
@@ -130,7 +130,7 @@ func readAtDeposedLeader(c *Cluster) {
 		}
 		c.Disconnect(old)
 		value++
-		heir := c.put(0, value)
+		successor := c.put(0, value)
 		c.Connect(old) // clients reach all servers, and only the servers are partitioned
 		c.Inject(fault.Fault{Kind: fault.KindIsolate, For: time.Second, Nodes: c.Names(old)})
 		for range 2 {
@@ -138,9 +138,9 @@ func readAtDeposedLeader(c *Cluster) {
 				c.expectRead(old, got, value)
 			}
 		}
-		if got, ok := c.get(heir, 0, time.Second); ok {
+		if got, ok := c.get(successor, 0, time.Second); ok {
 			c.Count(countRead)
-			c.expectRead(heir, got, value)
+			c.expectRead(successor, got, value)
 		}
 		c.Sleep(time.Second)
 	}
@@ -225,22 +225,22 @@ func readAtNewLeader(c *Cluster) {
 		// committed.
 		old := c.put(0, value)
 		c.Crash(old)
-		heir := -1
+		successor := -1
 		c.until(c.electionBound(), func() bool {
 			leader, _, ok := c.LeaderNow()
 			if ok {
-				heir = leader
+				successor = leader
 			}
 			return ok
 		})
-		if heir < 0 {
+		if successor < 0 {
 			c.Fail(property.LeaderIsElected,
 				"The leader is dead, and two of three servers have elected no other within %v.",
 				c.electionBound())
 		}
-		if got, ok := c.get(heir, 0, time.Second); ok {
+		if got, ok := c.get(successor, 0, time.Second); ok {
 			c.Count(countReadAtNewLeader)
-			c.expectRead(heir, got, value)
+			c.expectRead(successor, got, value)
 		}
 		c.Restart(old)
 	}

@@ -2,7 +2,6 @@ package rafttest
 
 import (
 	"runtime"
-	"strings"
 	"time"
 
 	"6.824/labrpc"
@@ -102,9 +101,9 @@ func (c *Cluster) voteTwice(b *ballot, voter int) {
 	second := request{candidate: other, term: term}
 	expectNoVote := func() {
 		if b.ask(c, voter, second) {
-			c.votedTwice(b, voter, contract.Say(
-				"%s has voted for both %s and %s in term %d, with a restart in between.",
-				c.Servers[voter], c.Servers[one], c.Servers[other], term))
+			const restarted = true
+			c.votedTwice(b, voter, property.VotedTwice(c.Servers[voter], c.Servers[one],
+				c.Servers[other], term, restarted))
 		}
 	}
 	expectNoVote()
@@ -137,8 +136,8 @@ func (c *Cluster) expectOwnVote(b *ballot, server, term int) {
 
 // votedTwice ends the run, since a server has just granted its second vote in a term.
 func (c *Cluster) votedTwice(b *ballot, voter int, what contract.Message) {
-	c.FailWith(property.OneVotePerTerm, sim.Breach{What: what,
-		Course: true, Server: c.Servers[voter], Method: b.method})
+	c.FailWith(property.OneVotePerTerm,
+		sim.Breach{What: what, Course: true, Server: c.Servers[voter], Method: b.method})
 	runtime.Goexit()
 }
 
@@ -350,7 +349,7 @@ func leaderReturns(c *Cluster) {
 // other candidates. It reports whether that worked in time.
 func (c *Cluster) elect(server int, within time.Duration) bool {
 	remove := c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
-		v.Drop = !m.Reply && m.From != c.Servers[server] && strings.Contains(m.Method, "Vote")
+		v.Drop = !m.Reply && m.From != c.Servers[server] && isElectionRPC(likelyKind(m))
 		return v
 	})
 	defer remove()

@@ -55,11 +55,6 @@ func CourseSuite[P, M any, R Raft](start func([]*labrpc.ClientEnd, int, *P, chan
 		adapt.Tell(p.Process, rf)
 		return rf
 	}}, append(fixed, opts...)...)
-	for i := range s.Scenarios {
-		if sc := &s.Scenarios[i]; sc.Name == "TestOneServer" {
-			sc.Skip = "the course never has a cluster of one, which needs nobody's reply to commit"
-		}
-	}
 	adapt.Watch(s)
 	return s, nil
 }

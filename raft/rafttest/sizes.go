@@ -17,7 +17,12 @@ func sizes() []scenario {
 		{Name: "TestOneServer", Parts: aboutCrashes,
 			Doc: "a cluster of one, which the course never has, elects itself, commits, " +
 				"and survives crashes",
-			Paper: "§5.2", Setup: setup{Servers: 1}, Run: oneServer},
+			Paper: "§5.2", Run: oneServer,
+			Setup: setup{
+				Servers: 1,
+				SkipForCourse: "the course never has a cluster of one, " +
+					"which needs nobody's reply to commit",
+			}},
 		{Name: "TestFourServers", Parts: aboutElections,
 			Doc:   "half of four servers are no majority",
 			Paper: "§5.2", Setup: setup{Servers: 4}, Run: fourServers},

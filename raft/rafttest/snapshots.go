@@ -2,7 +2,6 @@ package rafttest
 
 import (
 	"regexp"
-	"strings"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
@@ -17,33 +16,46 @@ var logIsCompacted = checks.Add(sim.Check{
 	Act:   &sim.Act{Fields: []*regexp.Regexp{property.SnapshotIndexField}},
 })
 
-// snapshots returns the scenarios of the course's part 2D.
+// snapshots returns the scenarios of the course's part 2D. Those that read the disk are about all
+// parts of the lab, persistence included.
 func snapshots() []scenario {
-	with := func(name, doc string, servers setup, run func(*Cluster)) scenario {
-		servers.Snapshots = true
-		parts := aboutSnapshots
-		if strings.Contains(name, "Crash") || strings.Contains(name, "Basic") ||
-			strings.Contains(name, "Init") { // these read the disk
-			parts = aboutAll
-		}
-		return scenario{Name: name, Doc: doc, Paper: "§7", Course: true, Parts: parts,
-			Setup: servers, Run: run}
-	}
 	return []scenario{
-		with("TestSnapshotBasic2D", "the log stays short", setup{},
-			func(c *Cluster) { compactAndFail(c, nothingFails) }),
-		with("TestSnapshotInstall2D", "servers that were isolated need a snapshot", setup{},
-			func(c *Cluster) { compactAndFail(c, isCutOff) }),
-		with("TestSnapshotInstallUnreliable2D", "the same over a network that loses messages",
-			setup{Unreliable: true}, func(c *Cluster) { compactAndFail(c, isCutOff) }),
-		with("TestSnapshotInstallCrash2D", "servers that crashed need a snapshot", setup{},
-			func(c *Cluster) { compactAndFail(c, crashes) }),
-		with("TestSnapshotInstallUnCrash2D", "the same over a network that loses messages",
-			setup{Unreliable: true}, func(c *Cluster) { compactAndFail(c, crashes) }),
-		with("TestSnapshotAllCrash2D", "all servers crash and restart, with snapshots", setup{},
-			allCrash),
-		with("TestSnapshotInit2D", "a server that restarts with a snapshot keeps it when it saves",
-			setup{}, restartTwice),
+		{
+			Name: "TestSnapshotBasic2D", Parts: aboutAll,
+			Doc:   "the log stays short",
+			Paper: "§7", Course: true, Setup: setup{Snapshots: true},
+			Run: func(c *Cluster) { compactAndFail(c, nothingFails) },
+		}, {
+			Name: "TestSnapshotInstall2D", Parts: aboutSnapshots,
+			Doc:   "servers that were isolated need a snapshot",
+			Paper: "§7", Course: true, Setup: setup{Snapshots: true},
+			Run: func(c *Cluster) { compactAndFail(c, isCutOff) },
+		}, {
+			Name: "TestSnapshotInstallUnreliable2D", Parts: aboutSnapshots,
+			Doc:   "the same over a network that loses messages",
+			Paper: "§7", Course: true, Setup: setup{Snapshots: true, Unreliable: true},
+			Run: func(c *Cluster) { compactAndFail(c, isCutOff) },
+		}, {
+			Name: "TestSnapshotInstallCrash2D", Parts: aboutAll,
+			Doc:   "servers that crashed need a snapshot",
+			Paper: "§7", Course: true, Setup: setup{Snapshots: true},
+			Run: func(c *Cluster) { compactAndFail(c, crashes) },
+		}, {
+			Name: "TestSnapshotInstallUnCrash2D", Parts: aboutAll,
+			Doc:   "the same over a network that loses messages",
+			Paper: "§7", Course: true, Setup: setup{Snapshots: true, Unreliable: true},
+			Run: func(c *Cluster) { compactAndFail(c, crashes) },
+		}, {
+			Name: "TestSnapshotAllCrash2D", Parts: aboutAll,
+			Doc:   "all servers crash and restart, with snapshots",
+			Paper: "§7", Course: true, Setup: setup{Snapshots: true, UnreliableSince2025: true},
+			Run: allCrash,
+		}, {
+			Name: "TestSnapshotInit2D", Parts: aboutAll,
+			Doc:   "a server that restarts with a snapshot keeps it when it saves",
+			Paper: "§7", Course: true, Setup: setup{Snapshots: true, UnreliableSince2025: true},
+			Run: restartTwice,
+		},
 	}
 }
 

@@ -14,15 +14,13 @@ import (
 	"6.824/raft/consensus"
 )
 
-// spools returns the scenarios on a [raft.Spooler], as real servers have one: some of the others
-// again, and one of its own.
+// spools returns the scenarios on a [raft.Spooler], as real servers have one: a copy of each of
+// the others that has AlsoSpooled, and one with a slow spool.
 func spools(others []scenario) (all []scenario) {
-	again := []string{"TestCrashDuringInstall", "TestLateSnapshots", "TestSnapshotOverConflicts",
-		"TestSnapshotAfterRestart", "TestSwarm", "TestMembersSwarm"}
 	for _, sc := range others {
-		if slices.Contains(again, sc.Name) {
-			sc.Name = sc.Name + "Spooled"
-			sc.Doc = sc.Doc + "; snapshots are spooled"
+		if sc.Setup.AlsoSpooled {
+			sc.Name += "Spooled"
+			sc.Doc += "; snapshots are spooled"
 			sc.Seeds = 5
 			sc.Needs = append(slices.Clone(sc.Needs), Spools)
 			sc.Setup.Spool = 20 * time.Millisecond
@@ -94,7 +92,7 @@ func (c *Cluster) timeForSpools() time.Duration {
 // A spooler keeps its spools in memory, which a crash loses like a directory's unnamed files.
 type spooler struct {
 	storage
-	longest time.Duration // that a spool's Sync takes; half of it at least
+	longest time.Duration // a spool's Sync takes between half of this time and all of it
 
 	mu   sync.Mutex
 	rand *rand.Rand

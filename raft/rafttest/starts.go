@@ -27,13 +27,13 @@ func (c *Cluster) sawStart(i, index, term int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	violate := func(check sim.Check, format string, args ...any) {
-		c.FailWith(check, sim.Breach{What: contract.Say(format, args...),
-			Server: c.Servers[i], Func: "Start"})
+		what := contract.Say(format, args...)
+		c.FailWith(check, sim.Breach{What: what, Server: c.Servers[i], Func: "Start"})
 	}
 	if index < 1 || term < c.firstTerm() {
 		violate(startResultIsValid,
-			"%s accepted a command at index %d in term %d. Both count from 1.", c.Servers[i],
-			index, term)
+			"%s accepted a command at index %d in term %d. Both count from 1.",
+			c.Servers[i], index, term)
 		return
 	}
 	p := c.starts[term]
@@ -43,8 +43,8 @@ func (c *Cluster) sawStart(i, index, term int) {
 	}
 	if p.server != i {
 		violate(property.ElectionSafety,
-			"%s accepted a command as the leader of term %d, and so did %s.", c.Servers[i], term,
-			c.Servers[p.server])
+			"%s accepted a command as the leader of term %d, and so did %s.",
+			c.Servers[i], term, c.Servers[p.server])
 	}
 	if p.indices[index] {
 		violate(startResultIsValid,

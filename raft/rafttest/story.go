@@ -9,8 +9,9 @@ import (
 	"6.824/raft/rafttest/invariant"
 )
 
-// storyteller describes changes of a server's role, term, vote, log, commit index and snapshot.
-func storyteller() func(sim.Event) contract.Message {
+// newNarrator returns a function that describes, for a run's timeline, the changes of a server's
+// role, term, vote, log, commit index and snapshot.
+func newNarrator() func(sim.Event) contract.Message {
 	last := map[string]raft.Transition{}
 	return func(e sim.Event) contract.Message {
 		switch now := e.State.(type) {
@@ -20,10 +21,10 @@ func storyteller() func(sim.Event) contract.Message {
 			if !known {
 				was = raft.Transition{Status: raft.Status{VotedFor: -1, Leader: -1}}
 			}
-			if guessed(e, now) {
-				return tellMessage(was, now)
+			if isInferred(e, now) {
+				return describeInferred(was, now)
 			}
-			return tell(was, now)
+			return describeReported(was, now)
 		case invariant.Applied:
 			if now.Snapshot {
 				return contract.Say("restores a snapshot up to %d", now.Index)
@@ -40,97 +41,99 @@ func TellLeaders() func(sim.Event) string { return labtest.InEnglish(SayLeaders(
 
 // SayLeaders is [TellLeaders] for [labtest.Suite.Narrate].
 func SayLeaders() func(sim.Event) contract.Message {
-	leads := map[string]bool{}
-	terms := map[string]int{}
+	last := map[string]raft.Status{}
 	return func(e sim.Event) contract.Message {
 		now, ok := e.State.(raft.Transition)
 		if !ok {
 			return contract.Message{}
 		}
-		was := leads[e.Node]
-		if was && guessed(e, now) && now.Role == raft.Candidate && now.Term == terms[e.Node] {
+		was := last[e.Node]
+		wasLeader := was.Role == raft.Leader
+		inferred := isInferred(e, now)
+		if wasLeader && inferred && now.Role == raft.Candidate && now.Term == was.Term {
 			return contract.Message{} // a request for a vote may leave after the election
 		}
-		terms[e.Node] = now.Term
-		leads[e.Node] = now.Role == raft.Leader
+		last[e.Node] = now.Status
+
+		isLeader := now.Role == raft.Leader
 		switch {
-		case leads[e.Node] && !was && guessed(e, now):
+		case isLeader == wasLeader:
+			return contract.Message{}
+		case isLeader && inferred:
 			return contract.Say("acts as leader of term %d", now.Term)
-		case was && !leads[e.Node] && guessed(e, now):
-			return contract.Say("no longer acts as leader, in term %d", now.Term)
-		case leads[e.Node] && !was:
+		case isLeader:
 			return contract.Say("leads term %d", now.Term)
-		case was && !leads[e.Node]:
-			return contract.Say("no longer leads, in term %d", now.Term)
+		case inferred:
+			return contract.Say("no longer acts as leader, in term %d", now.Term)
 		}
-		return contract.Message{}
+		return contract.Say("no longer leads, in term %d", now.Term)
 	}
 }
 
-func tell(was, now raft.Transition) contract.Message {
-	var news []contract.Message
-	say := func(format string, args ...any) { news = append(news, contract.Say(format, args...)) }
+// isInferred reports whether a transition was inferred from one message: see adapt.Watch.
+func isInferred(e sim.Event, t raft.Transition) bool { return e.Text == trace.Guessed+t.Event }
+
+// describeReported describes a transition that the server itself has reported.
+func describeReported(was, now raft.Transition) contract.Message {
+	var role, log, commit, snapshot contract.Message
 	switch {
 	case now.Role != was.Role && now.Role == raft.Leader:
-		say("leads term %d", now.Term)
+		role = contract.Say("leads term %d", now.Term)
 	case now.Role != was.Role && now.Role != raft.Follower:
-		say("is a %v in term %d", contract.Term(now.Role.String()), now.Term)
+		role = contract.Say("is a %v in term %d", contract.Term(now.Role.String()), now.Term)
 	case now.Role != was.Role:
-		say("is a follower again, in term %d", now.Term)
+		role = contract.Say("is a follower again, in term %d", now.Term)
 	case now.Term != was.Term:
-		say("is in term %d", now.Term)
-	}
-	if now.VotedFor >= 0 && (now.VotedFor != was.VotedFor || now.Term != was.Term) &&
-		now.Role == raft.Follower {
-		say("votes for raft/%d", now.VotedFor)
+		role = contract.Say("is in term %d", now.Term)
 	}
 	if now.Log != nil && (now.LastIndex != was.LastIndex || now.LastTerm != was.LastTerm) {
-		say("has a log up to %d, of term %d", now.LastIndex, now.LastTerm)
+		log = contract.Say("has a log up to %d, of term %d", now.LastIndex, now.LastTerm)
 	}
 	if now.CommitIndex != was.CommitIndex {
-		say("commits up to %d", now.CommitIndex)
+		commit = contract.Say("commits up to %d", now.CommitIndex)
 	}
 	if now.SnapshotIndex != was.SnapshotIndex {
-		say("has a snapshot up to %d", now.SnapshotIndex)
+		snapshot = contract.Say("has a snapshot up to %d", now.SnapshotIndex)
 	}
-	return contract.Join(", ", news...)
+	return contract.Join(", ", role, describeVote(was, now), log, commit, snapshot)
 }
 
-// guessed reports whether a transition was concluded from one message: see adapt.Watch.
-func guessed(e sim.Event, t raft.Transition) bool { return e.Text == trace.Guessed+t.Event }
+// describeInferred describes a transition that was inferred from a message. It says only what the
+// message shows, since a server with a bug need not be in the state that follows from Figure 2.
+func describeInferred(was, now raft.Transition) contract.Message {
+	var role, log, commit contract.Message
+	if now.Role != was.Role || now.Term != was.Term {
+		switch now.Role {
+		case raft.Leader:
+			role = contract.Say("acts as leader of term %d", now.Term)
+		case raft.Candidate:
+			role = contract.Say("asks for votes in term %d", now.Term)
+		default:
+			role = contract.Say("answers in term %d", now.Term)
+		}
+	}
+	if now.Log != nil {
+		if now.Role == raft.Leader {
+			log = contract.Say("sends entries up to %d, of term %d", now.LastIndex, now.LastTerm)
+		} else {
+			log = contract.Say("accepts entries up to %d, of term %d", now.LastIndex, now.LastTerm)
+		}
+	}
+	if now.CommitIndex != was.CommitIndex {
+		if now.Role == raft.Leader {
+			commit = contract.Say("says that index %d is committed", now.CommitIndex)
+		} else {
+			commit = contract.Say("is told that index %d is committed", now.CommitIndex)
+		}
+	}
+	return contract.Join(", ", role, describeVote(was, now), log, commit)
+}
 
-// tellMessage describes a transition that is guessed. It says only what the message shows, since a
-// server with a bug need not be in the state that follows from Figure 2.
-func tellMessage(was, now raft.Transition) contract.Message {
-	var news []contract.Message
-	say := func(format string, args ...any) { news = append(news, contract.Say(format, args...)) }
-	leads := now.Role == raft.Leader
-	switch {
-	case now.Role == was.Role && now.Term == was.Term:
-	case leads:
-		say("acts as leader of term %d", now.Term)
-	case now.Role == raft.Candidate:
-		say("asks for votes in term %d", now.Term)
-	default:
-		say("answers in term %d", now.Term)
+// describeVote describes a follower's new vote. It returns the zero message if there is none.
+func describeVote(was, now raft.Transition) contract.Message {
+	isNew := now.VotedFor != was.VotedFor || now.Term != was.Term
+	if !isNew || now.VotedFor < 0 || now.Role != raft.Follower {
+		return contract.Message{}
 	}
-	if now.VotedFor >= 0 && (now.VotedFor != was.VotedFor || now.Term != was.Term) &&
-		now.Role == raft.Follower {
-		say("votes for raft/%d", now.VotedFor)
-	}
-	switch {
-	case now.Log == nil:
-	case leads:
-		say("sends entries up to %d, of term %d", now.LastIndex, now.LastTerm)
-	default:
-		say("accepts entries up to %d, of term %d", now.LastIndex, now.LastTerm)
-	}
-	switch {
-	case now.CommitIndex == was.CommitIndex:
-	case leads:
-		say("says that index %d is committed", now.CommitIndex)
-	default:
-		say("is told that index %d is committed", now.CommitIndex)
-	}
-	return contract.Join(", ", news...)
+	return contract.Say("votes for raft/%d", now.VotedFor)
 }

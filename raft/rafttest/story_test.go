@@ -20,11 +20,11 @@ func TestStoryTellsNoGuessAsAFact(t *testing.T) {
 	}
 	const guess = trace.Guessed + "AppendEntries"
 	require.Equal(t, "leads term 4, has a log up to 2, of term 4, commits up to 1",
-		told(storyteller(), raft.Leader, ""))
+		told(newNarrator(), raft.Leader, ""))
 	require.Equal(t, "acts as leader of term 4, sends entries up to 2, of term 4, "+
-		"says that index 1 is committed", told(storyteller(), raft.Leader, guess))
+		"says that index 1 is committed", told(newNarrator(), raft.Leader, guess))
 	require.Equal(t, "answers in term 4, accepts entries up to 2, of term 4, "+
-		"is told that index 1 is committed", told(storyteller(), raft.Follower, guess))
+		"is told that index 1 is committed", told(newNarrator(), raft.Follower, guess))
 	require.Equal(t, "acts as leader of term 4", told(SayLeaders(), raft.Leader, guess))
 }
 

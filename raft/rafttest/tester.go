@@ -28,7 +28,8 @@ func (c *Cluster) delayLostCalls() {
 		return
 	}
 	const flood = 200 // lost calls on one link in one second
-	lost := map[[2]string]int{}
+	type endpoints struct{ from, to string }
+	lost := map[endpoints]int{}
 	second := time.Duration(0)
 	c.OnEvent(func(e sim.Event) {
 		if e.Kind != trace.KindDropped {
@@ -38,7 +39,7 @@ func (c *Cluster) delayLostCalls() {
 			second = now
 			clear(lost)
 		}
-		link := [2]string{e.Node, e.To}
+		link := endpoints{from: e.Node, to: e.To}
 		lost[link]++
 		if lost[link] == flood {
 			c.Net().LongDelays(true)
@@ -90,72 +91,105 @@ type violation struct {
 	What  contract.Message
 }
 
-func outOfOrder(format string, args ...any) violation {
-	return violation{Check: property.EntriesAreAppliedInOrder,
-		What: contract.Say(format, args...)}
+// outOfOrder returns a violation of the order in which entries are applied.
+func outOfOrder(what contract.Message) violation {
+	return violation{Check: property.EntriesAreAppliedInOrder, What: what}
+}
+
+// toleratesDisorder reports whether a tester that accepts repeated commands does so in this
+// scenario. Since 2022, the tests with snapshots are strict.
+func (c *Cluster) toleratesDisorder() bool {
+	return !c.setup.Snapshots || c.suite.Has(adapt.LaxSnapshots)
 }
 
 // admitCommand deals with the commands out of order that some tester accepts, and reports whether
 // the service is to apply m.
 func (s *service) admitCommand(m raft.ApplyMsg) bool {
-	c, d := s.c, &s.deliveries
+	c := s.c
 	if !c.suite.Has(adapt.AcceptsRepeats) || !s.process.Alive() {
 		return true
 	}
+	d := &s.deliveries
 	index := m.CommandIndex
 	applied := s.upTo()
 	sum := labgob.Fingerprint(m.Command)
-	lax := !c.setup.Snapshots || c.suite.Has(adapt.LaxSnapshots)
 	if before, ok := d.sums[index]; ok && before != sum {
 		return true // the checks report it
 	}
-	first := len(d.sums) == 0
-	if first {
+
+	isFirst := len(d.sums) == 0
+	if isFirst {
 		d.sums = map[int]uint64{}
 	}
 	d.sums[index] = sum
 	c.mu.Lock()
-	reached, covered := c.reached[s.name], c.covered[s.name]
+	reached := c.reached[s.name]
+	covered := c.covered[s.name]
 	c.reached[s.name] = max(reached, index)
 	c.mu.Unlock()
+
 	switch {
 	case d.rewound > 0:
-		if index != d.rewound && !lax {
-			c.report(outOfOrder(
-				"%s has delivered an old snapshot, and then index %d instead of %d.",
-				s.name, index, d.rewound))
-		}
-		d.rewound++
-		if index > applied {
-			d.rewound = 0
-		}
-	case index <= applied && lax && c.setup.Snapshots:
+		return s.admitAfterOldSnapshot(index, applied)
+	case index <= applied && c.toleratesDisorder():
 		// In 2021 it was the service's job to drop the commands that a snapshot had overtaken.
-	case index <= applied && lax:
-		c.overlook(outOfOrder("%s has applied index %d (%v) after index %d. A server must apply "+
-			"every entry once, in log order, from index 1.", s.name, index, m.Command, applied))
-	case first && d.opaque && index > applied+1 && index <= covered+1:
-		s.catchUp(applied, index)
-	case first && index > applied+1 && index <= reached+1:
-		why := contract.Say("the applied index survived a restart. lastApplied is volatile, " +
-			"because the service loses its state in a crash and needs the entries again.")
-		if index <= covered+1 {
-			why = contract.Say("before its restart it had a snapshot up to index %d, which the "+
-				"service has not got back. A snapshot must be saved with Raft's state, and each "+
-				"later save must keep it.", covered)
+		if !c.setup.Snapshots {
+			c.overlook(outOfOrder(property.AppliedOutOfOrder(s.name, index, m.Command, applied)))
 		}
-		v := outOfOrder("%s has applied index %d (%v) after index %d: %s", s.name, index,
-			m.Command, applied, why)
-		if !lax || !c.suite.Has(adapt.AcceptsResuming) {
-			c.report(v)
-			return false
-		}
-		c.overlook(v)
+		return false
+	case isFirst && index > applied+1:
+		return s.admitAfterGap(m, applied, reached, covered)
+	}
+	return true
+}
+
+// admitAfterOldSnapshot is admitCommand while Raft repeats the commands after an old snapshot.
+func (s *service) admitAfterOldSnapshot(index, applied int) bool {
+	d := &s.deliveries
+	if index != d.rewound && !s.c.toleratesDisorder() {
+		s.c.report(outOfOrder(contract.Say(
+			"%s has delivered an old snapshot, and then index %d instead of %d.",
+			s.name, index, d.rewound)))
+	}
+	if index <= applied {
+		d.rewound++
+		return false
+	}
+	d.rewound = 0
+	return true
+}
+
+// admitAfterGap is admitCommand for the first command of an incarnation, if Raft has skipped the
+// commands before it. Earlier incarnations have applied up to reached, and have had snapshots up to
+// covered.
+func (s *service) admitAfterGap(m raft.ApplyMsg, applied, reached, covered int) bool {
+	c := s.c
+	index := m.CommandIndex
+	followsSnapshot := index <= covered+1
+	if followsSnapshot && s.deliveries.opaque {
 		s.catchUp(applied, index)
-	default:
 		return true
 	}
-	return index > applied
+	if index > reached+1 {
+		return true // no restart explains the gap, and the checks report it
+	}
+
+	why := contract.Say("the applied index survived a restart. lastApplied is volatile, " +
+		"because the service loses its state in a crash and needs the entries again.")
+	if followsSnapshot {
+		why = contract.Say("before its restart it had a snapshot up to index %d, which the "+
+			"service has not got back. A snapshot must be saved with Raft's state, and each "+
+			"later save must keep it.", covered)
+	}
+	v := outOfOrder(contract.Say("%s has applied index %d (%v) after index %d: %s",
+		s.name, index, m.Command, applied, why))
+	if !c.toleratesDisorder() || !c.suite.Has(adapt.AcceptsResuming) {
+		c.report(v)
+		return false
+	}
+	c.overlook(v)
+	s.catchUp(applied, index)
+	return true
 }
 
 // catchUp applies the commands between two indices, which Raft has left out.
@@ -244,10 +278,10 @@ func (s *service) admitSnapshot(m raft.ApplyMsg) bool {
 		return true
 	}
 	s.deliveries.rewound = m.SnapshotIndex + 1
-	c.overlook(violation{Check: property.SnapshotMovesForward,
-		What: contract.Say(
-			"%s had applied index %d and then got a snapshot that ends at index %d.",
-			s.name, applied, m.SnapshotIndex)})
+	c.overlook(violation{
+		Check: property.SnapshotMovesForward,
+		What:  property.AppliedOldSnapshot(s.name, applied, m.SnapshotIndex),
+	})
 	return false
 }
 
@@ -286,8 +320,7 @@ func (c *Cluster) overlook(v violation) {
 // breach reports a violation with the lines of the server that is the first argument of its
 // message. ofCourse says that the course's tests make this check.
 func (c *Cluster) breach(v violation, ofCourse bool) {
-	c.FailWith(v.Check, sim.Breach{What: v.What, Course: ofCourse,
-		Server: c.serverIn(v.What)})
+	c.FailWith(v.Check, sim.Breach{What: v.What, Course: ofCourse, Server: c.serverIn(v.What)})
 }
 
 // serverIn returns the first argument of a message that is a server, "" if there is none.

@@ -104,16 +104,16 @@ func transferUnderLoad(c *Cluster) {
 	c.Sleep(200 * time.Millisecond)
 	for range 20 {
 		leader := c.Leader()
-		heir := (leader + 1 + c.rand.IntN(c.N-1)) % c.N
-		if !c.transfer(leader, heir) {
+		successor := (leader + 1 + c.rand.IntN(c.N-1)) % c.N
+		if !c.transfer(leader, successor) {
 			c.Fail(healthyTransferSucceeds,
 				"%s could not transfer its leadership to %s, though nothing has failed.",
-				c.Servers[leader], c.Servers[heir])
+				c.Servers[leader], c.Servers[successor])
 		}
-		if now := c.Leader(); now != heir {
+		if now := c.Leader(); now != successor {
 			c.Fail(transferGoesToChosenServer,
-				"%s reported a transfer of its leadership to %s, but %s leads.", c.Servers[leader],
-				c.Servers[heir], c.Servers[now])
+				"%s reported a transfer of its leadership to %s, but %s leads.",
+				c.Servers[leader], c.Servers[successor], c.Servers[now])
 		}
 		c.Sleep(time.Duration(c.rand.IntN(150)) * time.Millisecond)
 	}
@@ -133,38 +133,37 @@ func transferToLaggard(c *Cluster) {
 	for range 3 {
 		// Transfer to a server so far behind that it needs a snapshot first.
 		leader := c.Leader()
-		heir := (leader + 1) % c.N
-		c.Disconnect(heir)
+		successor := (leader + 1) % c.N
+		c.Disconnect(successor)
 		c.agreeOften(25, c.N-1)
-		c.Connect(heir)
-		c.tryTransfer(leader, heir)
+		c.Connect(successor)
+		c.tryTransfer(leader, successor)
 
 		// Transfer to an isolated server: the leader must continue to lead. Meanwhile it may
 		// accept or reject commands, but must not return an index twice.
 		leader = c.Leader()
-		heir = (leader + 1) % c.N
-		c.Disconnect(heir)
+		successor = (leader + 1) % c.N
+		c.Disconnect(successor)
 		c.Go("client", func(c *Cluster) {
 			for range 50 {
 				c.Start(leader, c.command())
 				c.Sleep(10 * time.Millisecond)
 			}
 		})
-		if c.tryTransfer(leader, heir) {
+		if c.tryTransfer(leader, successor) {
 			c.Fail(reportedTransferHasHappened,
 				"%s reported a transfer of its leadership to %s, which is isolated.",
-				c.Servers[leader],
-				c.Servers[heir])
+				c.Servers[leader], c.Servers[successor])
 		}
 		c.One(c.command(), c.N-1, true)
-		c.Connect(heir)
+		c.Connect(successor)
 
 		// Transfer to a server that is isolated during the transfer.
 		leader = c.Leader()
-		heir = (leader + 1) % c.N
+		successor = (leader + 1) % c.N
 		c.Inject(fault.Fault{At: time.Duration(c.rand.IntN(3000)) * time.Microsecond,
-			For: 700 * time.Millisecond, Kind: fault.KindIsolate, Nodes: c.Names(heir)})
-		c.tryTransfer(leader, heir)
+			For: 700 * time.Millisecond, Kind: fault.KindIsolate, Nodes: c.Names(successor)})
+		c.tryTransfer(leader, successor)
 		c.One(c.command(), c.N-1, true)
 		c.Sleep(700 * time.Millisecond)
 		c.One(c.command(), c.N, true)

@@ -1,12 +1,12 @@
 package rafttest
 
 import (
-	"strings"
 	"time"
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rafttest/names"
 )
 
 var votesCountInTerm = checks.Add(sim.Check{
@@ -52,7 +52,7 @@ func votesAfterHeartbeat(c *Cluster) {
 		stop()
 		// The votes follow at once, before any other answer wakes the candidate.
 		c.oneElection(candidate, electionPoll+agreementPoll,
-			func(term int) { heard.lead(c, term+1) })
+			func(term int) { heard.replayAsLeader(c, term+1) })
 	}
 	c.Recover(c.electionBound())
 }
@@ -67,12 +67,12 @@ func (c *Cluster) oneElection(candidate int, delay time.Duration, asked func(ter
 		term, asks := asksForVote(m)
 		switch {
 		case m.From != c.Servers[candidate]:
-			v.Drop = asks || (!m.Reply && isPreVote(m))
+			v.Drop = asks || (!m.Reply && likelyKind(m) == names.PreVoteRPC)
 		case asks && first == 0:
 			first = term
 		case asks:
 			v.Drop = term > first
-		case m.Reply && strings.Contains(m.Method, "Vote") && !isPreVote(m):
+		case m.Reply && likelyKind(m) == names.VoteRPC:
 			v.Delay = delay
 			c.Count(countLateVotes)
 		}
@@ -89,9 +89,8 @@ func (c *Cluster) oneElection(candidate int, delay time.Duration, asked func(ter
 		}
 		if leader, term, ok := c.LeaderNow(); ok && term > first {
 			c.Fail(votesCountInTerm,
-				"%s leads in term %d, but no server got its requests for votes in that "+
-					"term: it has counted votes of term %d.",
-				c.Servers[leader], term, first)
+				"%s leads in term %d, but no server got its requests for votes in that term: it "+
+					"has counted votes of term %d.", c.Servers[leader], term, first)
 		}
 	}
 	remove()

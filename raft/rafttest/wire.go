@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"slices"
-	"strings"
 	"time"
 
 	"6.824/labrpc"
@@ -13,22 +12,32 @@ import (
 	"6.824/raft/rafttest/names"
 )
 
-// isPreVote reports whether a message is about a pre-vote, which promises nothing.
-func isPreVote(m *labrpc.Message) bool {
-	return rules.FieldOf(m.Body, names.PreVote).True() ||
-		strings.Contains(strings.ToLower(m.Method), "prevote")
+// likelyKind returns the kind of RPC that a request or reply seems to belong to: see [rules.Guess].
+func likelyKind(m *labrpc.Message) names.RPC { return rules.Guess(m.Method, m.Body) }
+
+// isElectionRPC reports whether a kind of RPC asks for a vote or a pre-vote.
+func isElectionRPC(kind names.RPC) bool { return kind == names.VoteRPC || kind == names.PreVoteRPC }
+
+// isInstall reports whether a method seems to be InstallSnapshot.
+func isInstall(method string) bool { return rules.GuessByMethod(method) == names.SnapshotRPC }
+
+// countVoteRequests counts, from now on, the requests for votes and pre-votes that the chosen
+// servers send.
+func (c *Cluster) countVoteRequests(counter string, isChosen func(server string) bool) {
+	c.OnMessage(func(e *labrpc.Event) {
+		if e.Kind != labrpc.Sent || !isChosen(e.From) {
+			return
+		}
+		if isElectionRPC(rules.Guess(e.Method, e.Body())) {
+			c.Count(counter)
+		}
+	})
 }
 
-// has reports whether a message has all these fields.
-func has(m *labrpc.Message, fields ...*names.Pattern) bool {
-	return !slices.ContainsFunc(fields,
-		func(n *names.Pattern) bool { return !rules.FieldOf(m.Body, n).IsValid() })
-}
-
-// asksForVote reports whether a message is a request for a vote, and in which term.
+// asksForVote reports whether a message is a request for a vote whose fields can be read, and in
+// which term. A pre-vote does not count.
 func asksForVote(m *labrpc.Message) (term int, ok bool) {
-	if m.Reply || isPreVote(m) ||
-		!has(m, names.Term, names.Candidate, names.LastIndex, names.LastTerm) {
+	if m.Reply || likelyKind(m) != names.VoteRPC || !rules.HasVoteRequestFields(m.Body) {
 		return 0, false
 	}
 	return rules.FieldOf(m.Body, names.Term).Number(), true
@@ -40,21 +49,37 @@ func asksForVote(m *labrpc.Message) (term int, ok bool) {
 type ballot struct {
 	method      string
 	args, reply reflect.Value
+	isCertain   bool // the request is a RequestVote, and does not merely resemble one
+}
+
+// learnFrom keeps a message if it is a request for a vote, or the reply to such a request. An RPC
+// that only resembles RequestVote never displaces the real one.
+func (b *ballot) learnFrom(m *labrpc.Message) {
+	if m.Reply {
+		answersVote := m.Method == b.method && likelyKind(m) != names.PreVoteRPC
+		if answersVote && rules.HasFields(m.Body, names.Term, names.Granted) {
+			b.reply = reflect.ValueOf(m.Body).Elem()
+		}
+		return
+	}
+	if _, ok := asksForVote(m); !ok {
+		return
+	}
+	isCertain := rules.Classify(m.Method, m.Body) != names.UnknownRPC
+	if isCertain || !b.isCertain {
+		b.method = m.Method
+		b.args = reflect.ValueOf(m.Body).Elem()
+		b.isCertain = isCertain
+	}
 }
 
 // learnBallot waits for a leader and returns the form of the requests that elected it, nil if none
 // of them could be read.
 func (c *Cluster) learnBallot() *ballot {
 	b := &ballot{}
-	remove := c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
-		body := reflect.ValueOf(m.Body).Elem()
-		if _, ok := asksForVote(m); ok {
-			b.method, b.args = m.Method, body
-		} else if m.Reply && m.Method == b.method && !isPreVote(m) &&
-			has(m, names.Term, names.Granted) {
-			b.reply = body
-		}
-		return v
+	remove := c.Net().Hook(func(m *labrpc.Message) labrpc.Verdict {
+		b.learnFrom(m)
+		return labrpc.Verdict{}
 	})
 	defer remove()
 	c.Leader()

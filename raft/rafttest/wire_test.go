@@ -38,3 +38,27 @@ func TestRequestsForVotesAreRead(t *testing.T) {
 	}{}})
 	require.False(t, ok)
 }
+
+func TestBallotIsNotLearnedFromALookalike(t *testing.T) {
+	args := &struct{ Term, From, LastLogIndex, LastLogTerm int }{}
+	b := &ballot{}
+	b.learnFrom(&labrpc.Message{Method: "Raft.Elect", Body: args})
+	require.Equal(t, "Raft.Elect", b.method, "nothing better is known")
+
+	for _, method := range []string{"Raft.RequestVote", "Raft.Progress", "Raft.PreVote"} {
+		b.learnFrom(&labrpc.Message{Method: method, Body: args})
+		require.Equal(t, "Raft.RequestVote", b.method, "after %s", method)
+	}
+}
+
+func TestOnlyAppendsAreReplayedAsALeaders(t *testing.T) {
+	args := &struct{ Term int }{}
+	vote := labrpc.Message{Method: "Raft.RequestVote", Body: args}
+	unknown := labrpc.Message{Method: "Raft.Ping", Body: args}
+	heartbeat := labrpc.Message{Method: "Raft.Heartbeat", Body: args}
+
+	recorded := &tape{requests: []labrpc.Message{vote, unknown}}
+	require.Equal(t, []labrpc.Message{unknown}, recorded.appends(), "nothing better is known")
+	recorded.requests = append(recorded.requests, heartbeat)
+	require.Equal(t, []labrpc.Message{heartbeat}, recorded.appends())
+}

@@ -36,8 +36,8 @@ func (o *Operator) watchQuorum(a *sim.Actor) {
 		for ; !over(); a.Sleep(5 * poll) {
 			if !o.serves(a, over) {
 				a.Fail(property.QuorumMakesProgress,
-					"%v are up and connected, but a client has waited for %v.%s", quorum,
-					timeLimit, o)
+					"%v are up and connected, but a client has waited for %v.%s",
+					quorum, timeLimit, o)
 			} else if !over() {
 				a.Count(countServedByQuorum)
 			}
@@ -94,8 +94,8 @@ func (o *Operator) settle(a *sim.Actor) {
 	expect := func(ok bool, format string, args ...any) {
 		if !ok {
 			a.FailAndExit(clusterSettlesAfterFaults,
-				"All faults have ended, but after %v %s.%s", timeLimit,
-				contract.Say(format, args...), o)
+				"All faults have ended, but after %v %s.%s",
+				timeLimit, contract.Say(format, args...), o)
 		}
 	}
 	never := func() bool { return false }

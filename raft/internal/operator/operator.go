@@ -32,7 +32,7 @@ type Cluster struct {
 	// Strangers are the servers of another cluster of the same service. Faults mix them up with
 	// this cluster's servers.
 	Strangers []string
-	Raft      func(id int) any // of a server that is up; nil while it starts
+	Raft      func(id int) any // returns a server's Raft, or nil while it is down or starting
 	// Change replaces Raft.Change in a service that must announce its members. It may be nil.
 	Change func(ctx context.Context, leader int, to raft.Members) error
 }
@@ -51,8 +51,10 @@ type cluster struct {
 	Cluster
 	w       *sim.World
 	servers []*server
-	changed bool    // a change of the members was asked for
-	voters  [][]int // that may be in use: the last confirmed set, then those asked for
+	changed bool // a change of the members was asked for
+	// voters has the sets of voters that may be in use: the last confirmed set, and then each set
+	// that was requested since.
+	voters [][]int
 }
 
 type server struct {

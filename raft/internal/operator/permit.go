@@ -38,12 +38,15 @@ func (o *Operator) permits(f fault.Fault, node string) bool {
 // isIntact reports whether a server with a foreign or empty disk would hear only from healthy
 // servers of this cluster. Otherwise it might rightly conclude that it belongs to another cluster.
 func (c *cluster) isIntact() bool {
-	leadsOutside := func(f fault.Fault) bool {
-		return f.Kind == fault.KindMisroute && !slices.Contains(c.Servers, f.Nodes[0]) &&
-			(f.For == 0 || f.At+f.For >= c.w.Now()) &&
-			slices.ContainsFunc(c.Servers, func(s string) bool { return fault.Among(f.From, s) })
+	misroutesOutside := func(f fault.Fault) bool {
+		if f.Kind != fault.KindMisroute || slices.Contains(c.Servers, f.Nodes[0]) {
+			return false
+		}
+		hasEnded := f.For != 0 && f.At+f.For < c.w.Now()
+		isAffected := func(server string) bool { return fault.Among(f.From, server) }
+		return !hasEnded && slices.ContainsFunc(c.Servers, isAffected)
 	}
-	return !c.damaged() && !slices.ContainsFunc(c.w.Injected(), leadsOutside) &&
+	return !c.damaged() && !slices.ContainsFunc(c.w.Injected(), misroutesOutside) &&
 		!slices.ContainsFunc(c.servers, func(s *server) bool { return s.Mistake() != "" })
 }
 

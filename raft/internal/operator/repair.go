@@ -53,8 +53,8 @@ func (c *cluster) checkWiped(id int) {
 	if s.Mistake() == fault.KindWipe && s.Incarnation() > s.loss.incarnation && c.runs(id) &&
 		s.status.LastIndex > 0 {
 		c.w.Fail(wipedVoterStops,
-			"%s has forgotten its votes and %d entries, and takes part again.", s.Name(),
-			s.loss.status.LastIndex)
+			"%s has forgotten its votes and %d entries, and takes part again.",
+			s.Name(), s.loss.status.LastIndex)
 	}
 }
 

@@ -60,12 +60,19 @@ func (c *cluster) drawFaults(r *rand.Rand, generators []string) fault.Schedule {
 	for i, f := range s {
 		// Spare the links to other clusters, which are clients of this one.
 		if f.Kind == fault.KindHold {
-			s[i].Nodes, s[i].From, s[i].To = nil, f.Nodes, c.Servers
-			f.Nodes, f.From, f.To = nil, c.Servers, f.Nodes
-			s = append(s, f)
+			s[i] = onLinks(f, f.Nodes, c.Servers)
+			s = append(s, onLinks(f, c.Servers, f.Nodes))
 		}
 	}
 	return slices.DeleteFunc(s, func(f fault.Fault) bool { return f.At >= span })
+}
+
+// onLinks returns a copy of f that affects the links from some nodes to others, not whole nodes.
+func onLinks(f fault.Fault, from, to []string) fault.Fault {
+	f.Nodes = nil
+	f.From = from
+	f.To = to
+	return f
 }
 
 // administer moves the leadership around. In some runs it also changes the members, or injects the
@@ -119,11 +126,17 @@ func (c *cluster) drawTargeted(r *rand.Rand, kind, leader int) fault.Schedule {
 	switch {
 	case kind == dyingDisks:
 		slow := f // a dying disk is slow first
-		slow.Kind, slow.Nodes, slow.Latency = fault.KindSlowDisk, one, labrpc.Constant(ms(2, 20))
-		f.Kind, f.Nodes, f.At = fault.KindHangDisk, one, ms(50, 400)
+		slow.Kind = fault.KindSlowDisk
+		slow.Nodes = one
+		slow.Latency = labrpc.Constant(ms(2, 20))
+		f.Kind = fault.KindHangDisk
+		f.Nodes = one
+		f.At = ms(50, 400)
 		return fault.Schedule{slow, f}
 	case kind == oldBackups: // too recent for anybody but the leader to know
-		f.Kind, f.Nodes, f.At = fault.KindOldDisk, follower, ms(5, 60)
+		f.Kind = fault.KindOldDisk
+		f.Nodes = follower
+		f.At = ms(5, 60)
 		return fault.Schedule{{At: time.Microsecond, Kind: fault.KindBackup, Nodes: follower}, f}
 	case kind == lateRequests && r.IntN(2) == 0:
 		f.From, f.To = one, c.Servers

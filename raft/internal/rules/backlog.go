@@ -6,42 +6,60 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// A backlog has the entries that a leader's requests show in its log, beyond its commit index.
+// A backlog tracks the entries that a leader has sent but not committed. It breaks no rule, but
+// helps a report to explain why clients are stuck.
 type backlog struct {
-	commit int
-	last   entry
-	since  time.Duration // from then on, the first of them has been waiting
-	until  time.Duration // the time of the leader's last request
+	commit        int           // the highest commit index in the leader's requests
+	last          entry         // the highest entry in the leader's requests
+	waitingSince  time.Duration // when commit last advanced, or the backlog last began to fill
+	lastRequestAt time.Duration
 }
 
-// update notes a request of the leader.
+const (
+	// minBacklogAge is how long entries must have waited before a report mentions them.
+	minBacklogAge = time.Second
+	// maxLeaderSilence is how long after its last request a server is assumed to lead still.
+	maxLeaderSilence = time.Second
+)
+
+func (b *backlog) isEmpty() bool { return b.last.index <= b.commit }
+
+// update records the commit index and the last entry of a request that the leader sends now.
 func (b *backlog) update(commit int, last entry, now time.Duration) {
-	if commit > b.commit || b.last.index <= b.commit {
-		b.since = now
+	if commit > b.commit || b.isEmpty() {
+		b.waitingSince = now
 	}
 	b.commit = max(b.commit, commit)
-	b.until = now
+	b.lastRequestAt = now
 	if last.index > b.last.index {
 		b.last = last
 	}
 }
 
-// uncommitted describes the entries that a leader has logged, and for a second not committed.
-func (m *Monitor) uncommitted(name string) (text contract.Message) {
-	// The monitor itself may be reporting the failure.
-	if m.off.Load() || m.servers[name] == nil || !m.mu.TryLock() {
-		return text
+// isStuck reports whether the leader is still active, and has long had entries to commit.
+func (b *backlog) isStuck(now time.Duration) bool {
+	isOld := b.lastRequestAt-b.waitingSince >= minBacklogAge
+	leaderIsActive := now-b.lastRequestAt <= maxLeaderSilence
+	return !b.isEmpty() && isOld && leaderIsActive
+}
+
+// describeBacklog describes the backlog of the named server if the server leads and its backlog is
+// stuck. Otherwise it returns the zero message.
+func (m *Monitor) describeBacklog(name string) contract.Message {
+	s := m.servers[name]
+	if s == nil || m.stopped.Load() {
+		return contract.Message{}
+	}
+	// Lock would deadlock if the monitor itself is reporting the failure.
+	if !m.mu.TryLock() {
+		return contract.Message{}
 	}
 	defer m.mu.Unlock()
-	l := m.leaders[m.servers[name].promisedTerm]
-	if l == nil || l.leader.name != name {
-		return text
-	}
-	b := l.backlog
-	if b.last.index <= b.commit || b.until-b.since < time.Second ||
-		m.w.Now()-b.until > time.Second {
-		return text
+
+	l := m.leaderships[s.promisedTerm]
+	if l == nil || l.leader != s || !l.backlog.isStuck(m.world.Now()) {
+		return contract.Message{}
 	}
 	return contract.Say("%s leads term %d and has logged %v, but has committed only up to %d.",
-		name, l.term, b.last, b.commit)
+		name, l.term, l.backlog.last, l.backlog.commit)
 }

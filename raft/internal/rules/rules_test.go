@@ -12,6 +12,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/internal/property"
+	"6.824/raft/rafttest/names"
 )
 
 // Each script is legal except for one step, which it takes in a right or a wrong way. Only the
@@ -375,21 +376,21 @@ func TestUnreadableCodePassesAndSaysSo(t *testing.T) {
 		l.send(1, 1, 1, no, 1)
 	})
 	require.Nil(t, o.Violation)
-	require.EqualValues(t, 1, o.Counters[contract.Unread+string(voteRequests)])
-	require.EqualValues(t, 1, o.Counters[contract.Unread+string(entries)])
+	require.EqualValues(t, 1, o.Counters[contract.Unread+string(inputVoteRequests)])
+	require.EqualValues(t, 1, o.Counters[contract.Unread+string(inputEntries)])
 }
 
 // That is the AppendEntries of a learner who has written only elections.
 func TestHeartbeatWithoutALogLeavesVotesChecked(t *testing.T) {
 	r := readRequest("Raft.AppendEntries", &struct{ Term, LeaderId int }{})
-	require.Equal(t, appendEntries, r.kind)
-	require.Equal(t, []part{commits, entries}, r.unread)
+	require.Equal(t, names.AppendRPC, r.kind)
+	require.Equal(t, []input{inputCommitIndices, inputEntries}, r.unreadable)
 }
 
 func TestPlaceholderIsNoEntryOfTermZero(t *testing.T) {
 	o := play(t, false, func(c *cluster) { c.elect(0, 1, 1).replicate(1, 0, 1) })
 	require.Nil(t, o.Violation)
-	require.EqualValues(t, 1, o.Counters[contract.Unread+string(entries)])
+	require.EqualValues(t, 1, o.Counters[contract.Unread+string(inputEntries)])
 }
 
 // The slice that the rules find in such a Raft has only the latest entries.
@@ -417,7 +418,7 @@ func TestLogInAMapPassesAndSaysSo(t *testing.T) {
 			l.send(1, 1, 0, receives, 1, 1)
 		})
 		require.Nil(t, o.Violation, "volatile: %v", volatile)
-		require.EqualValues(t, 1, o.Counters[contract.Unread+string(mappedLogs)])
+		require.EqualValues(t, 1, o.Counters[contract.Unread+string(inputLogInMap)])
 	}
 }
 
@@ -431,33 +432,36 @@ func TestReadsOtherShapes(t *testing.T) {
 	}
 	r := readRequest("Raft.AE",
 		&args{Header{4}, 2, 1, 2, []*item{{3, 1}, {4, 4}, {5, 4}}})
-	require.Empty(t, r.unread)
+	require.Empty(t, r.unreadable)
 	require.Equal(t, []any{4, entry{2, 1}, 2, []entry{{3, 1}, {5, 4}}},
-		[]any{r.term, r.prev, r.commit, r.runs})
+		[]any{r.term, r.prev, r.commit, r.termEnds})
 
 	require.Empty(t, readRequest("Raft.AppendEntries", &struct {
 		Term, PreviousLogIndex, TermBeforeEntries, LeaderHighestCommittedIndex int
 
 		New []struct{ ElectionTerm int }
-	}{}).unread)
+	}{}).unreadable)
 
 	for _, odd := range [][]*item{{{4, 1}, {3, 1}}, {{0, -1}, {1, 1}}} {
 		r := readRequest("Raft.AppendEntries", &args{Logs: odd})
-		require.Equal(t, []part{entries}, r.unread)
+		require.Equal(t, []input{inputEntries}, r.unreadable)
 	}
-	require.Equal(t, []part{voteRequests},
-		readRequest("Raft.RequestVote", &struct{ Term, Phase int }{}).unread)
-	require.Equal(t, appendReplies, readReply(appendEntries, &struct{ Err string }{}).unread)
-	require.Equal(t, []int{7}, readReply(appendEntries, &struct {
+	require.Equal(t, []input{inputVoteRequests},
+		readRequest("Raft.RequestVote", &struct{ Term, Phase int }{}).unreadable)
+	require.Equal(t, inputAppendReplies,
+		readReply(names.AppendRPC, &struct{ Err string }{}).unreadable)
+	require.Equal(t, []int{7}, readReply(names.AppendRPC, &struct {
 		Success            bool
 		XLen, Term, Stored int
-	}{true, 1, 2, 7}).numbers)
+	}{true, 1, 2, 7}).matchIndices)
 
 	// Success may mean no more than that the term is current.
-	require.Equal(t, reply{unread: appendReplies},
-		readReply(appendEntries, &struct{ Success, Matched bool }{Success: true}))
-	require.True(t, readReply(appendEntries, &struct{ Success, Conflict bool }{Success: true}).yes)
-	require.True(t, readReply(requestVote, &struct{ VoteFor bool }{true}).yes)
+	require.Equal(t, reply{unreadable: inputAppendReplies},
+		readReply(names.AppendRPC, &struct{ Success, Matched bool }{Success: true}))
+	require.Equal(t, answerYes,
+		readReply(names.AppendRPC, &struct{ Success, Conflict bool }{Success: true}).answer)
+	require.Equal(t, answerYes,
+		readReply(names.VoteRPC, &struct{ VoteFor bool }{true}).answer)
 }
 
 // Code under test may send any numbers. They may break a rule, but not the monitor.
@@ -489,7 +493,7 @@ func TestLateReplyIsBlamedOnItsHandler(t *testing.T) {
 		c.elect(0, 1, 1)
 		c.ask(2, 1, 1, func(*Raft) bool { time.Sleep(time.Millisecond); return true })
 	})
-	require.Equal(t, "Raft.RequestVote", m.pending.Method)
+	require.Equal(t, "Raft.RequestVote", m.pending.method)
 }
 
 func TestRulesSayWhatTheyCouldNotSee(t *testing.T) {
@@ -498,20 +502,20 @@ func TestRulesSayWhatTheyCouldNotSee(t *testing.T) {
 	}
 	first := &appendArgs{Term: 1, Entries: logOf(1)}
 	for _, test := range []struct {
-		spot   blindSpot
+		spot   subject
 		script func(*cluster)
 	}{
 		{grantedVotes, func(c *cluster) {
 			c.call(0, 1, "RequestVotes", &voteArgs{Term: 1}, &flaggedReply{}, yes)
 		}},
-		{acceptedLogs, func(c *cluster) {
+		{acceptedEntries, func(c *cluster) {
 			c.elect(0, 1, 1).call(0, 1, "AppendEntry", first, &flaggedReply{}, yes)
 		}},
-		{acceptedLogs, func(c *cluster) {
+		{acceptedEntries, func(c *cluster) {
 			c.elect(0, 1, 1).call(0, 1, "AppendSome", first, &progressReply{}, yes)
 		}},
 		{diskWrites, func(c *cluster) { c.volatile = true; c.elect(0, 1, 1).replicate(1, 1) }},
-		{storedLogs, func(c *cluster) { c.elect(0, 1, 1).send(1, 0, 0, savesAndSaysYes, 1) }},
+		{savedLogs, func(c *cluster) { c.elect(0, 1, 1).send(1, 0, 0, savesAndSaysYes, 1) }},
 		{savedSnapshots, func(c *cluster) { c.ask(0, 1, 1, saves([]byte{1}, []byte("zipped"))) }},
 		{savedSnapshots, func(c *cluster) { // which are a part of the state
 			c.elect(0, 1, 1).call(0, 1, "InstallSnapshot", &snapshotArgs{Term: 1}, &appendReply{},
@@ -541,5 +545,5 @@ func TestRaftOfAnotherNameBelowAStoreIsNamed(t *testing.T) {
 	o := play(t, false, func(c *cluster) {
 		go c.servers[0].process.Dial("raft/1").Call("Node.RequestVote", &voteArgs{}, &voteReply{})
 	})
-	require.Contains(t, o.Counters, contract.Unread+string(otherServices))
+	require.Contains(t, o.Counters, contract.Unread+string(inputOtherServices))
 }

@@ -1,72 +1,48 @@
 package rules
 
 import (
-	"cmp"
-
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/raft/internal/property"
+	"6.824/raft/rafttest/names"
 )
 
-// elections holds what the monitor knows about the elections of a cluster.
-type elections struct {
-	candidacies map[candidacy]*election
-	// The requests that have been granted, until the reply arrives.
-	votesInFlight map[callID]*call
-	anyStood      bool // there has been a request for a vote
-	// The last index of an empty log, as the run's first request for a vote has it.
-	emptyLog int
-}
+// This file checks a server that grants a vote (Figure 2, RequestVote RPC).
 
-type candidacy struct {
-	candidate *server
-	term      int
-}
+// A voterState holds a server's part in elections.
+type voterState struct {
+	promisedTerm int          // see [Monitor.PromisedTerm]
+	repliedTerm  int          // the highest term in the server's replies since its last start
+	votes        map[int]vote // the server's votes, keyed by term
+	votedFor     *server      // the latest candidate that the server has not refused
 
-// An election is the campaign of one candidate in one term.
-type election struct {
-	stood  bool             // the candidate has sent a request
-	last   entry            // the last entry of its log, by its most up-to-date request
-	voters map[*server]bool // the servers that have replied with anything but a clear no
-}
-
-// A voter holds a server's part in elections: the requests that it has received, and its votes.
-type voter struct {
-	promisedTerm int               // see [Monitor.PromisedTerm]
-	votes        map[int]*server   // by term
-	votedFor     *server           // the latest candidate that it has not refused
-	votedIn      map[int]int       // by term, its incarnation when it voted
-	askedAt      map[candidacy]int // how many writes it had made when the first request arrived
-
-	// The latest AppendEntries that it has accepted. When that request arrived, the server was not
-	// in a later term.
-	followed    *call
-	repliedTerm int // the highest term in a reply since its last start
-	// The earliest term of a vote that has reached it since it last stood for election; 0 if none.
+	// writesWhenAsked has, for each candidacy, how many disk writes the server had made when the
+	// first request for its vote arrived.
+	writesWhenAsked map[candidacy]int
+	// lastAcceptedAppend is the latest AppendEntries that the server has accepted, or nil. When
+	// that request arrived, the server was not in a later term than the request.
+	lastAcceptedAppend *call
+	// oldestVoteReceived is the earliest term of the votes that have reached the server since it
+	// last stood for election, or 0 if none has.
 	oldestVoteReceived int
 }
 
-func newElections() elections {
-	return elections{candidacies: map[candidacy]*election{}, votesInFlight: map[callID]*call{}}
+// A vote is a server's vote in one term.
+type vote struct {
+	candidate   *server
+	incarnation int // the voter's incarnation when it voted
 }
 
-func newVoter() voter {
-	return voter{votes: map[int]*server{}, votedIn: map[int]int{}, askedAt: map[candidacy]int{}}
-}
-
-func (m *Monitor) election(candidate *server, term int) *election {
-	key := candidacy{candidate, term}
-	if m.candidacies[key] == nil {
-		m.candidacies[key] = &election{voters: map[*server]bool{}}
-	}
-	return m.candidacies[key]
+func newVoterState() voterState {
+	return voterState{votes: map[int]vote{}, writesWhenAsked: map[candidacy]int{}}
 }
 
 // PromisedTerm returns the latest term in which a server has voted, led or acknowledged entries.
-// Others rely on it, so the server must never be in an earlier term again. It returns 0 once the
-// rules are off.
+// Other servers rely on that term, so the server must never be in an earlier term again.
+// PromisedTerm returns 0 once the monitor has stopped.
 func (m *Monitor) PromisedTerm(name string) int {
-	if m.off.Load() {
+	if m.stopped.Load() {
 		return 0
 	}
 	m.mu.Lock()
@@ -74,172 +50,131 @@ func (m *Monitor) PromisedTerm(name string) int {
 	return m.servers[name].promisedTerm
 }
 
-// sentVoteRequest records that a server asks for votes. The request promises nothing yet: a
-// candidate may save its term later, or give up and vote for another.
-func (m *Monitor) sentVoteRequest(candidate *server, r *request) {
-	if !m.anyStood && r.prev.term <= 0 {
-		m.emptyLog = r.prev.index
-	}
-	m.anyStood = true
-	// A candidate's log can still grow, by a snapshot that waited for CondInstallSnapshot.
-	if e := m.election(candidate, r.term); !e.stood {
-		e.stood = true
-		e.last = r.prev
-		candidate.oldestVoteReceived = 0
-	} else if e.last.olderThan(r.prev) {
-		e.last = r.prev
+// recordVoteRequest records that a RequestVote has reached the server.
+func (s *server) recordVoteRequest(c *call) {
+	key := candidacy{candidate: c.from, term: c.term}
+	if _, ok := s.writesWhenAsked[key]; !ok {
+		s.writesWhenAsked[key] = s.writes
 	}
 }
 
-// voteReturned records that a reply to a request for a vote has reached the candidate.
-func (m *Monitor) voteReturned(id callID) {
-	id.copy = 0
-	if c := m.votesInFlight[id]; c != nil && id.from == c.from.name {
-		c.from.oldestVoteReceived = min(cmp.Or(c.from.oldestVoteReceived, c.term), c.term)
-	}
-	delete(m.votesInFlight, id)
+// recordVote records that the server has voted for a candidate, which may be the server itself.
+func (s *server) recordVote(term int, candidate *server) {
+	s.votes[term] = vote{candidate: candidate, incarnation: s.incarnation}
+	s.promisedTerm = max(s.promisedTerm, term)
+	s.votedFor = candidate
 }
 
-func (s *server) voteRequestArrived(c *call) {
-	key := candidacy{c.from, c.term}
-	if _, ok := s.askedAt[key]; !ok {
-		s.askedAt[key] = s.writes
+// checkVoteReply checks a reply to RequestVote that is not a clear refusal. An unclear reply counts
+// as a vote for the candidate, but does not bind the voter.
+func (m *Monitor) checkVoteReply(c *call, r reply) {
+	m.campaignOf(c.from, c.term).possibleVoters[c.to] = true
+	if r.answer != answerUnknown {
+		m.countCoverage(grantedVotes, r.answer == answerYes)
 	}
-}
 
-// granted checks a vote: Figure 2, RequestVote RPC.
-func (m *Monitor) granted(c *call) {
-	s, earlier := c.to, c.to.votes[c.term]
-	if m.unread[voteRequests] || earlier == c.from || m.leaderOf(c.term) == c.from {
-		return // this vote changes nothing
-	}
-	switch {
-	case c.term < c.promisedTerm:
-		m.broke(s, property.OldTermsAreRefused, trace.KindReplied, contract.FactVoteForOldTerm,
-			"%s grants %s its vote in term %d, after it has been in term %d.",
-			s, c.from, c.term, c.promisedTerm)
-	case earlier != nil && c.term < c.repliedTerm: // so votedFor is rightly that of another term
-		m.broke(s, property.OldTermsAreRefused, trace.KindReplied, contract.FactVoteForOldTerm,
-			"%s grants %s its vote in term %d, after it has sent a reply of term %d.",
-			s, c.from, c.term, c.repliedTerm)
-	case earlier != nil:
-		m.votedTwice(s, trace.KindReplied, c.term, c.from)
-	case m.sawSave && s.writes == s.askedAt[candidacy{c.from, c.term}] &&
-		!m.diskMayNameCandidate(c):
-		m.broke(s, property.VoteIsSaved, trace.KindReplied, contract.FactVoteNotSaved,
-			"%s grants %s its vote in term %d, but has saved nothing new since it was asked. "+
-				"After a crash it could vote again in that term.", s, c.from, c.term)
-	case m.isBehind(c.prev, c.mustKeep) && m.isBehind(c.prev, s.mustKeep):
-		m.broke(s, property.OnlyCompleteLogIsElected, trace.KindReplied,
-			contract.FactVoteForWorseLog,
-			"%s votes for %s, whose request says that its log ends with %v. But the voter has "+
-				"acknowledged or committed %v, so its own log should be more up to date.",
-			s, c.from, c.prev, s.mustKeep)
-	}
-	s.vote(c.term, c.from)
-}
-
-// diskMayNameCandidate reports whether votedFor on a voter's disk may name the candidate without a
-// new write. That happens if the voter stores its leader in votedFor, or does not clear it in a
-// new term. Both can cost elections, but are safe.
-func (m *Monitor) diskMayNameCandidate(c *call) bool {
-	for _, o := range m.open { // the voter may have crashed before its reply
-		if o.kind == requestVote && o.from == c.from && o.to == c.to && o.term < c.term {
-			return true
+	if r.accepts(c.term) {
+		m.votesInFlight[c.id.original()] = c
+		isRepeated := c.to.votes[c.term].candidate == c.from
+		hasAlreadyWon := m.leaderOf(c.term) == c.from
+		if !m.unreadable[inputVoteRequests] && !isRepeated && !hasAlreadyWon {
+			m.checkNewVote(c)
+			c.to.recordVote(c.term, c.from)
 		}
 	}
-	return c.to.votedFor == c.from || c.to.leader == c.from
+	c.to.votedFor = c.from
 }
 
-func (s *server) vote(term int, candidate *server) {
-	s.votes[term] = candidate
-	s.promisedTerm = max(s.promisedTerm, term)
-	s.votedFor, s.votedIn[term] = candidate, s.incarnation
-}
-
-// votedTwice reports a second vote in a term. A restart in between need not be the cause, so its
-// finding is only a sign. Package evidence looks at votedFor to tell.
-func (m *Monitor) votedTwice(s *server, event string, term int, candidate *server) {
-	if s.votedIn[term] == s.incarnation {
-		m.broke(s, property.OneVotePerTerm, event, contract.FactVotedTwice,
-			"%s has voted for both %s and %s in term %d.",
-			s, s.votes[term], candidate, term)
-		return
+// checkNewVote checks that the receiver of c was allowed to grant its vote, and has saved the vote.
+func (m *Monitor) checkNewVote(c *call) {
+	voter := c.to
+	_, hasVoted := voter.votes[c.term]
+	violate := func(check sim.Check, fact contract.Fact, what contract.Message) {
+		m.violate(voter,
+			violation{check: check, fact: fact, what: what, eventKind: trace.KindReplied})
 	}
-	m.broke(s, property.OneVotePerTerm, event, contract.FactVoteLostInCrash,
-		"%s has voted for both %s and %s in term %d, with a restart in between.",
-		s, s.votes[term], candidate, term)
+
+	switch {
+	case c.term < c.onArrival.promisedTerm:
+		violate(property.OldTermsAreRefused, contract.FactVoteForOldTerm, contract.Say(
+			"%s grants %s its vote in term %d, after it has been in term %d.",
+			voter, c.from, c.term, c.onArrival.promisedTerm))
+
+	case hasVoted && c.term < c.onArrival.repliedTerm:
+		// This is a second vote, too. But the voter was right to clear votedFor in the later term,
+		// so its mistake is that it has not refused the old term.
+		violate(property.OldTermsAreRefused, contract.FactVoteForOldTerm, contract.Say(
+			"%s grants %s its vote in term %d, after it has sent a reply of term %d.",
+			voter, c.from, c.term, c.onArrival.repliedTerm))
+
+	case hasVoted:
+		m.violateOneVotePerTerm(voter, c.from, c.term, trace.KindReplied)
+
+	case m.isVoteUnsaved(c):
+		violate(property.VoteIsSaved, contract.FactVoteNotSaved, contract.Say(
+			"%s grants %s its vote in term %d, but has saved nothing new since it was asked. "+
+				"After a crash it could vote again in that term.", voter, c.from, c.term))
+
+	case m.isCandidateBehind(c.candidateLast, c.onArrival.mustKeep) &&
+		m.isCandidateBehind(c.candidateLast, voter.mustKeep):
+		violate(property.OnlyCompleteLogIsElected, contract.FactVoteForWorseLog, contract.Say(
+			"%s votes for %s, whose request says that its log ends with %v. But the voter has "+
+				"acknowledged or committed %v, so its own log should be more up to date.",
+			voter, c.from, c.candidateLast, voter.mustKeep))
+	}
 }
 
-// isBehind reports whether a candidate's log, by the last entry that it names, is certainly less
-// up to date than any log that has the entry e.
-func (m *Monitor) isBehind(last, e entry) bool {
-	if m.unread[voteLogs] || m.unread[entries] || e.term == 0 {
+// isVoteUnsaved reports whether the vote that answers c is certainly not on the voter's disk.
+func (m *Monitor) isVoteUnsaved(c *call) bool {
+	voter := c.to
+	writesWhenAsked := voter.writesWhenAsked[candidacy{candidate: c.from, term: c.term}]
+	if !m.sawSave || voter.writes != writesWhenAsked {
 		return false
 	}
-	// Requests for votes may count indices differently from AppendEntries. Then convert the index,
-	// and add one for the benefit of the doubt.
-	if m.emptyLog != m.origin {
-		last.index += m.origin - m.emptyLog + 1
-	}
-	return last.olderThan(e)
-}
 
-// elected checks a server that sends its first request as the leader of a term.
-func (m *Monitor) elected(s *server, r *request) {
-	if m.unread[voteRequests] || !m.anyStood {
-		return
-	}
-	e := m.election(s, r.term)
-	e.voters[s] = true
-	switch n, old := len(e.voters), s.oldestVoteReceived; {
-	case n >= m.majority():
-	case r.kind == installSnapshot && !e.stood:
-		m.broke(s, property.OnlyLeaderInstalls, trace.KindSent, contract.FactLedWithoutElection,
-			"%s sends %s in term %d, in which it has not stood for election.", s, r.method, r.term)
-	case r.kind == installSnapshot:
-		m.broke(s, property.OnlyLeaderInstalls, trace.KindSent, contract.Fact{},
-			"%s sends %s in term %d, but has at most %d of %d votes in that term.",
-			s, r.method, r.term, n, len(m.servers))
-	case old != 0 && old < r.term && (e.stood || m.leaderOf(old) != s):
-		m.broke(s, property.ElectedByMajority, trace.KindSent, contract.FactElectedByOldVotes,
-			"%s sends %s as the leader of term %d, but has at most %d of %d votes in that term. "+
-				"Since it last stood for election, it has received a vote for term %d.",
-			s, r.method, r.term, n, len(m.servers), old)
-	case !e.stood:
-		m.broke(s, property.ElectedByMajority, trace.KindSent, contract.FactLedWithoutElection,
-			"%s sends %s as the leader of term %d, in which it has not stood for election.",
-			s, r.method, r.term)
-	default:
-		m.broke(s, property.ElectedByMajority, trace.KindSent, contract.FactElectedByMinority,
-			"%s sends %s as the leader of term %d, but has at most %d of %d votes in that term.",
-			s, r.method, r.term, n, len(m.servers))
-	}
-	if other := s.votes[r.term]; other != nil && other != s {
-		m.votedTwice(s, trace.KindSent, r.term, s)
-	}
-	if c := s.followed; m.sawSave && c != nil && c.term < r.term && c.writes == s.writes {
-		m.broke(s, property.VoteIsSaved, trace.KindSent, contract.FactVoteNotSaved,
-			"%s leads term %d with its own vote, but has saved nothing new since term %d. After "+
-				"a crash it could vote again in term %d.", s, r.term, c.term, r.term)
-	}
-	s.vote(r.term, s)
-	if e.stood && m.committedBy < r.term && m.lacksCommitted(e.last) {
-		m.broke(s, property.LeaderCompleteness, trace.KindSent, contract.Fact{},
-			"%s leads term %d, and its requests for votes said that its log ends with %v. Such "+
-				"a log lacks %v, which the leader of term %d has committed.",
-			s, r.term, e.last, m.committed, m.committedBy)
-	}
-}
-
-// lacksCommitted reports whether a candidate's log certainly lacks a committed entry.
-func (m *Monitor) lacksCommitted(last entry) bool {
-	if m.unread[voteLogs] || m.unread[entries] || m.committed.term == 0 {
+	// The saved votedFor may name the candidate without a new write: if the voter stores its leader
+	// in votedFor, or does not clear votedFor in a new term. Both can cost elections, but are safe.
+	if voter.votedFor == c.from || voter.leader == c.from {
 		return false
 	}
-	// If the log's last term is later than the committed entry's, the log has that entry only if
-	// the part before that term does.
-	before, known := m.tree[last.term]
-	return m.isBehind(last, m.committed) ||
-		(last.term > m.committed.term && known && m.tree.excludes(before, m.committed))
+	// The voter may also have saved an earlier vote for the candidate, and never replied.
+	for _, open := range m.openCalls {
+		isSameLink := open.from == c.from && open.to == voter
+		if isSameLink && open.kind == names.VoteRPC && open.term < c.term {
+			return false
+		}
+	}
+	return true
+}
+
+// violateOneVotePerTerm records that a voter has voted for a second candidate in a term.
+func (m *Monitor) violateOneVotePerTerm(voter, second *server, term int, eventKind string) {
+	first := voter.votes[term]
+	restarted := first.incarnation != voter.incarnation
+	fact := contract.FactVotedTwice
+	if restarted {
+		// The restart need not be the cause. The hints confirm it by the values of votedFor.
+		fact = contract.FactVoteLostInCrash
+	}
+	m.violate(voter, violation{
+		check:     property.OneVotePerTerm,
+		fact:      fact,
+		eventKind: eventKind,
+		what: property.VotedTwice(voter.name, first.candidate.name, second.name, term,
+			restarted),
+	})
+}
+
+// isCandidateBehind reports whether a candidate's log, which ends with candidateLast, is certainly
+// less up to date than any log that has the entry e.
+func (m *Monitor) isCandidateBehind(candidateLast, e entry) bool {
+	if m.unreadable[inputCandidateLogs] || m.unreadable[inputEntries] || e.term == 0 {
+		return false
+	}
+	// RequestVote may count indices differently from AppendEntries. If so, convert the index, and
+	// add one for the benefit of the doubt.
+	if m.emptyLogIndex != m.origin {
+		candidateLast.index += m.origin - m.emptyLogIndex + 1
+	}
+	return candidateLast.olderThan(e)
 }

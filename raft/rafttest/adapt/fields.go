@@ -18,7 +18,8 @@ func Fields[From, To any](needed ...string) (convert func(From) To, err error) {
 	if from.Kind() != reflect.Struct {
 		return nil, fmt.Errorf("%v is not a struct", from)
 	}
-	var pairs [][2]int
+	type indexPair struct{ from, to int }
+	var pairs []indexPair
 	found := map[string]bool{}
 	for i := range from.NumField() {
 		f := from.Field(i)
@@ -27,10 +28,12 @@ func Fields[From, To any](needed ...string) (convert func(From) To, err error) {
 			name = later
 		}
 		ours, ok := to.FieldByName(name)
-		if ok && f.IsExported() && !found[name] && f.Type.ConvertibleTo(ours.Type) &&
-			f.Type.Kind() == ours.Type.Kind() {
+		if !ok || !f.IsExported() || found[name] {
+			continue
+		}
+		if f.Type.ConvertibleTo(ours.Type) && f.Type.Kind() == ours.Type.Kind() {
 			found[name] = true
-			pairs = append(pairs, [2]int{i, ours.Index[0]})
+			pairs = append(pairs, indexPair{from: i, to: ours.Index[0]})
 		}
 	}
 	for _, name := range needed {
@@ -44,8 +47,8 @@ func Fields[From, To any](needed ...string) (convert func(From) To, err error) {
 		source := reflect.ValueOf(v)
 		target := reflect.ValueOf(&w).Elem()
 		for _, p := range pairs {
-			f := target.Field(p[1])
-			f.Set(source.Field(p[0]).Convert(f.Type()))
+			f := target.Field(p.to)
+			f.Set(source.Field(p.from).Convert(f.Type()))
 		}
 		return w
 	}, nil

@@ -25,7 +25,7 @@ func Decode(b []byte) (command any, err error) {
 // value belongs to an empty log. It is not safe for concurrent use.
 type Numbers struct {
 	before  int      // the number of commands in the snapshot
-	indices []uint64 // of the commands behind it
+	indices []uint64 // the log indices of the commands after the snapshot
 }
 
 // Append notes that the log ends with an entry at index now.

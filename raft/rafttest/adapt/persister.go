@@ -151,7 +151,9 @@ func (m *Memory) Crash() {
 	defer m.mu.Unlock()
 	if m.live != nil {
 		last := m.copy()
-		m.state, m.snapshot, m.live = last.ReadRaftState(), last.ReadSnapshot(), nil
+		m.state = last.ReadRaftState()
+		m.snapshot = last.ReadSnapshot()
+		m.live = nil
 	}
 }
 

@@ -23,7 +23,7 @@ func Chain(chain, sum uint64) uint64 { return link(chain, 0, sum) }
 type applied struct {
 	command any
 	sum     uint64
-	chain   uint64 // of all up to here
+	chain   uint64 // the fingerprint of all commands up to this one
 	by      string
 }
 
@@ -33,17 +33,16 @@ type applied struct {
 func (m *Monitor) apply(s *server, a Applied) {
 	if s.reports && a.Index >= len(m.committed) {
 		m.fail(property.OnlyCommittedIsApplied,
-			"%s has applied index %d, but entries are committed only up to %d.", s.name, a.Index,
-			len(m.committed)-1)
+			"%s has applied index %d, but entries are committed only up to %d.",
+			s.name, a.Index, len(m.committed)-1)
 	}
 	if a.Snapshot {
 		m.applySnapshot(s, a)
 		return
 	}
 	if a.Index != s.applied+1 {
-		m.fail(property.EntriesAreAppliedInOrder,
-			"%s has applied index %d (%v) after index %d. A server must apply every entry once, "+
-				"in log order.", s.name, a.Index, a.Command, s.applied)
+		m.failWith(property.EntriesAreAppliedInOrder,
+			property.AppliedOutOfOrder(s.name, a.Index, a.Command, s.applied))
 		return
 	}
 	s.applied = a.Index
@@ -65,9 +64,8 @@ func (m *Monitor) apply(s *server, a Applied) {
 func (m *Monitor) applySnapshot(s *server, a Applied) {
 	switch {
 	case a.Index < s.applied:
-		m.fail(property.SnapshotMovesForward,
-			"%s had applied index %d and then got a snapshot that ends at index %d.",
-			s.name, s.applied, a.Index)
+		m.failWith(property.SnapshotMovesForward,
+			property.AppliedOldSnapshot(s.name, s.applied, a.Index))
 	case a.Index >= len(m.history) || m.history[a.Index].chain != a.Sum:
 		m.fail(property.SnapshotMatchesApplied,
 			"The snapshot up to index %d that %s got does not hold the commands that were "+

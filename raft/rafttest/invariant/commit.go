@@ -23,28 +23,31 @@ func (m *Monitor) checkCommit(s *server, t raft.Transition) {
 	known := len(m.committed) - 1
 	if i := min(n, known); s.log[i].chain != m.committed[i].chain {
 		m.fail(property.CommittedEntriesAgree,
-			"%s has commit index %d, but at or below index %d its entries differ from those "+
-				"that a leader of term %d has committed. A follower may commit only up to the "+
-				"last entry that the leader's message has shown to match.", s.name, n, i,
-			m.committed[i].by)
+			"%s has commit index %d, but at or below index %d its entries differ from those that "+
+				"a leader of term %d has committed. A follower may commit only up to the last "+
+				"entry that the leader's message has shown to match.",
+			s.name, n, i, m.committed[i].by)
 		return
 	}
-	counting := leads(t) && (n > known || (s.reports && leads(s.last) && s.last.Term == t.Term))
-	if counting && s.log[n].term != t.Term {
-		m.fail(property.CommitByOwnTerm,
-			"%s, leader of term %d, has moved its commit index to %d, an entry of term %d. Even "+
-				"if a majority has an entry of an earlier term, a server without it can be "+
-				"elected. Such entries are committed together with one of the current term.",
-			s.name, t.Term, n, s.log[n].term)
+	// A new leader may have learned its commit index as a follower, without counting replicas.
+	countedReplicas := leads(t) && (n > known || s.wasLeaderOf(t.Term))
+	if countedReplicas && s.log[n].term != t.Term {
+		m.failWith(property.CommitByOwnTerm, property.CommittedEarlierTerm(s.name, t.Term, n))
 	}
-	if n <= known {
-		return
+	if n > known {
+		m.checkFirstCommit(s, t)
 	}
-	if !leads(t) && !(s.reports && leads(s.last)) {
+}
+
+// checkFirstCommit checks and records a commit index that no server has reached before.
+func (m *Monitor) checkFirstCommit(s *server, t raft.Transition) {
+	n := t.CommitIndex
+	known := len(m.committed) - 1
+	if !leads(t) && !s.wasLeader() {
 		// a leader may commit and be deposed in one batch
 		m.fail(property.FollowersCommitAfterLeader,
-			"%s (%s) has commit index %d, but no leader has committed beyond %d.", s.name,
-			contract.Term(t.Role.String()), n, known)
+			"%s (%s) has commit index %d, but no leader has committed beyond %d.",
+			s.name, contract.Term(t.Role.String()), n, known)
 	}
 	holds := func(o *server) bool {
 		unwritten := o.last.Unwritten
@@ -54,9 +57,8 @@ func (m *Monitor) checkCommit(s *server, t raft.Transition) {
 		return n < len(o.log)-unwritten && o.log[n].chain == s.log[n].chain
 	}
 	if !m.majority(s, holds) {
-		m.fail(property.MajorityHasWhatIsCommitted,
-			"%s, leader of term %d, has committed up to index %d, which only %s have on disk.",
-			s.name, t.Term, n, m.count(s, holds))
+		m.failWith(property.MajorityHasWhatIsCommitted,
+			property.CommittedWithoutMajority(s.name, t.Term, n, m.count(s, holds)))
 	}
 	by := t.Term
 	if !leads(t) {
@@ -66,7 +68,7 @@ func (m *Monitor) checkCommit(s *server, t raft.Transition) {
 		m.committed = append(m.committed, commitment{s.log[i], by})
 	}
 	for _, other := range m.servers {
-		if other.reports && leads(other.last) && other.last.Term > t.Term {
+		if other.wasLeader() && other.last.Term > t.Term {
 			m.checkCompleteness(other, other.last.Term)
 		}
 	}
@@ -86,10 +88,7 @@ func (m *Monitor) checkCompleteness(s *server, term int) {
 	for first < min(i, len(s.log)) && s.log[first].chain == m.committed[first].chain {
 		first++
 	}
-	m.fail(property.LeaderCompleteness,
-		"%s leads in term %d without the entry at index %d, which a leader of term %d has "+
-			"committed (the commit index is %d, its log ends at %d). A server must refuse its "+
-			"vote to a candidate whose log is less up-to-date, and must keep acknowledged "+
-			"entries over crashes.",
-		s.name, term, first, m.committed[first].by, i, len(s.log)-1)
+	missing := m.committed[first]
+	m.failWith(property.LeaderCompleteness,
+		property.LeaderLacksEntry(s.name, term, property.Entry(first, missing.term), missing.by))
 }

@@ -27,8 +27,8 @@ func (m *Monitor) restore(s *server, t raft.Transition) {
 
 	if s.ever && t.SnapshotIndex < s.last.SnapshotIndex {
 		m.fail(property.WhatIsOnDiskSurvives,
-			"%s had a snapshot up to index %d and has one up to %d after a restart.", s.name,
-			s.last.SnapshotIndex, t.SnapshotIndex)
+			"%s had a snapshot up to index %d and has one up to %d after a restart.",
+			s.name, s.last.SnapshotIndex, t.SnapshotIndex)
 	}
 	last := len(before) - 1 - s.last.Unwritten
 	if s.writing {
@@ -46,9 +46,8 @@ func (m *Monitor) restore(s *server, t raft.Transition) {
 	}
 	m.fail(property.WhatIsOnDiskSurvives,
 		"%s had an entry at index %d that others may rely on, but after a restart it is gone or "+
-			"different (the log ended at index %d and ends at %d now). "+
-			"Entries must be on disk before they are acknowledged.", s.name, lost, len(before)-1,
-		len(s.log)-1)
+			"different (the log ended at index %d and ends at %d now). Entries must be on disk "+
+			"before they are acknowledged.", s.name, lost, len(before)-1, len(s.log)-1)
 }
 
 // checkTermAndVote checks that terms never fall and that votes are never changed, even over
@@ -62,13 +61,23 @@ func (m *Monitor) checkTermAndVote(s *server, t raft.Transition) {
 			"%s was in term %d and is in term %d now.", s.name, s.last.Term, t.Term)
 	}
 	if t.Term == s.last.Term && s.last.VotedFor != -1 && t.VotedFor != s.last.VotedFor {
-		what := contract.Say("%s voted for %d in term %d, and now its vote in that term is %d "+
-			"(-1 means no vote).", s.name, s.last.VotedFor, t.Term, t.VotedFor)
-		if !s.reports {
-			what = contract.Say("%s It has restarted in between.", what)
-		}
-		m.fail(property.OneVotePerTerm, "%s", what)
+		m.failWith(property.OneVotePerTerm, m.describeChangedVote(s, t))
 	}
+}
+
+// describeChangedVote describes a vote that differs from the server's earlier vote in that term.
+func (m *Monitor) describeChangedVote(s *server, t raft.Transition) contract.Message {
+	first := m.nameOf(s.last.VotedFor)
+	restarted := !s.reports
+	if t.VotedFor != -1 {
+		return property.VotedTwice(s.name, first, m.nameOf(t.VotedFor), t.Term, restarted)
+	}
+	what := contract.Say("%s voted for %s in term %d, and has forgotten that vote in the same "+
+		"term.", s.name, first, t.Term)
+	if restarted {
+		return property.AcrossRestart(what)
+	}
+	return what
 }
 
 // checkMonotonic checks what must never decrease while a server is up.

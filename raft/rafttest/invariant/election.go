@@ -21,10 +21,7 @@ func (m *Monitor) checkElection(s *server, incarnation, term int) {
 	case !ok:
 		m.leaders[term] = now
 	case before.server != s:
-		m.fail(property.ElectionSafety,
-			"%s leads in term %d, and so did %s. A leader needs the votes of a majority in its "+
-				"own term, and each server has one vote per term.",
-			s.name, term, before.server.name)
+		m.failWith(property.ElectionSafety, property.TwoLeaders(s.name, before.server.name, term))
 	case before.incarnation != incarnation:
 		m.fail(property.ElectionSafety,
 			"%s leads in term %d again after a restart. A server starts as a follower and can "+
@@ -47,13 +44,16 @@ func (m *Monitor) checkVotes(s *server, t raft.Transition) {
 		passed := !known && voter.ever && voter.last.Term > t.Term
 		return passed || (known && vote == t.VotedFor)
 	}
-	if t.VotedFor == -1 || !m.majority(s, voted) {
-		m.fail(property.ElectedByMajority,
-			"%s leads in term %d, in which it voted for %d (-1 means no vote), as did at most "+
-				"%s. A vote counts once, and only in the term in which the "+
-				"candidate asked for it.",
-			s.name, t.Term, t.VotedFor, m.count(s, voted))
+	if t.VotedFor != -1 && m.majority(s, voted) {
+		return
 	}
+	if m.nameOf(t.VotedFor) != s.name {
+		m.fail(property.ElectedByMajority,
+			"%s leads term %d, but has not voted for itself in that term.", s.name, t.Term)
+		return
+	}
+	m.failWith(property.ElectedByMajority,
+		property.LeadsWithoutMajority(s.name, t.Term, m.count(s, voted)))
 }
 
 // Leads processes a late result of GetState: the server has led the term at some time.
@@ -74,9 +74,7 @@ func (m *Monitor) State(name string, incarnation, term int, isLeader bool) {
 		return
 	}
 	if term < s.term {
-		m.fail(property.TermsNeverFall,
-			"GetState of %s returned term %d after it had returned %d. The current term never "+
-				"falls, even over crashes.", name, term, s.term)
+		m.failWith(property.TermsNeverFall, property.GetStateTermFell(name, term, s.term))
 	}
 	s.term = max(s.term, term)
 	if isLeader {

@@ -14,8 +14,7 @@ func (m *Monitor) checkAppendOnly(s *server, t raft.Transition) {
 	if t.From <= s.last.LastIndex {
 		m.fail(property.LeaderAppendOnly,
 			"%s, leader of term %d, had entries up to index %d and has rewritten its log from "+
-				"index %d on. A leader may have sent any entry in its log, "+
-				"and others rely on it.",
+				"index %d on. A leader may have sent any entry in its log, and others rely on it.",
 			s.name, t.Term, s.last.LastIndex, t.From)
 	}
 }
@@ -34,8 +33,8 @@ func (m *Monitor) follow(s *server, t raft.Transition) {
 	}
 	if t.From > len(s.log) {
 		m.fail(property.ReportsFitTogether,
-			"%s reports that its log continues at index %d, but it ended at index %d.", s.name,
-			t.From, len(s.log)-1)
+			"%s reports that its log continues at index %d, but it ended at index %d.",
+			s.name, t.From, len(s.log)-1)
 		return
 	}
 	s.log = s.log[:t.From]
@@ -75,8 +74,8 @@ func (m *Monitor) checkMatching(s *server, index int, e entry, live bool) {
 		m.fail(property.LogMatching,
 			"%s has an entry of term %d at index %d, as another server had, but the two logs "+
 				"differ there or before. A follower must refuse AppendEntries unless its entry "+
-				"at prevLogIndex has prevLogTerm, and must delete conflicting entries.", s.name,
-			e.term, index)
+				"at prevLogIndex has prevLogTerm, and must delete conflicting entries.",
+			s.name, e.term, index)
 	}
 }
 
@@ -90,11 +89,8 @@ func (m *Monitor) compact(s *server, t raft.Transition) {
 		return // the server has compacted its own log
 	}
 	if t.Log == nil && t.LastIndex > index {
-		m.fail(property.SnapshotReplacesConflicts,
-			"%s has installed a snapshot up to index %d and kept the entries behind it, but it "+
-				"had a different entry at index %d, so these entries may conflict with "+
-				"committed ones.",
-			s.name, index, index)
+		m.failWith(property.SnapshotReplacesConflicts,
+			property.KeptConflictingLog(s.name, index, t.SnapshotTerm))
 	}
 	s.log = m.prefix(index)
 }
@@ -110,9 +106,9 @@ func (m *Monitor) checkSnapshot(s *server, t raft.Transition) bool {
 		return false
 	case t.SnapshotTerm != m.committed[index].term:
 		m.fail(property.SnapshotIsCommitted,
-			"%s has a snapshot that ends with an entry of term %d at index %d, but the "+
-				"committed entry there is of term %d.", s.name, t.SnapshotTerm, index,
-			m.committed[index].term)
+			"%s has a snapshot that ends with an entry of term %d at index %d, but the committed "+
+				"entry there is of term %d.",
+			s.name, t.SnapshotTerm, index, m.committed[index].term)
 	}
 	return true
 }
@@ -150,7 +146,7 @@ func (m *Monitor) checkReport(s *server, t raft.Transition) {
 		t.SnapshotIndex > t.CommitIndex {
 		m.fail(property.IndicesAreOrdered,
 			"%s has a snapshot up to index %d, has applied up to %d, and has commit index %d, "+
-				"with a log that ends at %d.", s.name, t.SnapshotIndex, t.Applied, t.CommitIndex,
-			t.LastIndex)
+				"with a log that ends at %d.",
+			s.name, t.SnapshotIndex, t.Applied, t.CommitIndex, t.LastIndex)
 	}
 }

@@ -289,6 +289,10 @@ func TestWhatIsNot(t *testing.T) {
 				require.Equal(t, c.when == "forgotten in a crash",
 					strings.Contains(p.said[0], "restarted"), p.said)
 			}
+			if c.when == "another vote" {
+				require.Equal(t, fmt.Sprintf("%s has voted for both %s and %s in term 1.",
+					name(1), name(0), name(2)), p.said[0])
+			}
 		})
 	}
 }
