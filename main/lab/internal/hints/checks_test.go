@@ -92,7 +92,7 @@ func TestEveryCheckHasAHint(t *testing.T) {
 			checks := checksBelow(sets, importPath(dir)+"/")
 			require.NotEmpty(t, checks)
 			book := load(t, dir)
-			if strings.HasPrefix(importPath(dir), "6.824/shard") { // as lab does for the services on Raft
+			if strings.HasPrefix(importPath(dir), "6.824/shard") { // as lab does for stores
 				book.Borrow("Raft", load(t, root+"/raft/rafttest"))
 			}
 			for _, check := range checks {
@@ -108,7 +108,7 @@ func TestEveryCheckHasAHint(t *testing.T) {
 			for _, h := range own.Hints {
 				assert.True(t, slices.Contains(names, h.Check), "%q is no check", h.Check)
 				for _, name := range h.From {
-					assert.NotNil(t, book.mistake(name), "the mistake %s of %q", name, h.Check)
+					assert.NotNil(t, book.findMistake(name), "the mistake %s of %q", name, h.Check)
 				}
 			}
 		})

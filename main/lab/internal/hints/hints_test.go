@@ -58,6 +58,9 @@ func load(t *testing.T, dir string) *Book {
 	return b
 }
 
+// add parses the text of a file that has no translation.
+func (b *Book) add(text string) error { return b.parse(text, nil) }
+
 // A headline and a harm each fit into one row of a report, in both languages.
 func TestEveryCheckHasAHeadlineAndAHarm(t *testing.T) {
 	dirs := conformance(t)
@@ -79,9 +82,9 @@ func TestEveryCheckHasAHeadlineAndAHarm(t *testing.T) {
 
 func TestHeadlineAndHarm(t *testing.T) {
 	below, b := &Book{}, &Book{}
-	require.NoError(t, below.parse("Check: a | no a\nCheck: b |\n  no b\n"+
+	require.NoError(t, below.add("Check: a | no a\nCheck: b |\n  no b\n"+
 		"What: w\nHarm: It can hurt.\nRule: r\nFrom: m"))
-	require.NoError(t, b.parse("Check: old\nWhat: w\nRule: r\nFrom: m")) // of an earlier release
+	require.NoError(t, b.add("Check: old\nWhat: w\nRule: r\nFrom: m")) // of an earlier release
 	b.Borrow("Raft", below)
 	for check, want := range map[string][2]string{"a": {"no a", "It can hurt."},
 		"b": {"no b", "It can hurt."}, "old": {}} {
@@ -118,8 +121,8 @@ func TestEveryMutantHasAMistake(t *testing.T) {
 // Suites that build on each other explain some mistakes twice. A reader gets one text.
 func TestMistakeIsNamedOnce(t *testing.T) {
 	b := &Book{}
-	require.NoError(t, b.parse("Mistake: lost\nText: It is gone.\nMutants: a"))
-	require.NoError(t, b.parse("Mistake: lost\nText: It has gone.\nMutants: b"))
+	require.NoError(t, b.add("Mistake: lost\nText: It is gone.\nMutants: a"))
+	require.NoError(t, b.add("Mistake: lost\nText: It has gone.\nMutants: b"))
 	require.Equal(t, []*Mistake{{Name: "lost", Text: "It is gone.", Mutants: []string{"a", "b"}}},
 		b.Mistakes)
 }
@@ -142,9 +145,9 @@ func TestEveryFactHasAMistake(t *testing.T) {
 
 func TestHintsNeedEvidence(t *testing.T) {
 	b := &Book{}
-	require.NoError(t, b.parse("Check: c\nWhat: w\nRule: r\nFrom: usual, sign"))
+	require.NoError(t, b.add("Check: c\nWhat: w\nRule: r\nFrom: usual, sign"))
 	for _, name := range []string{"unrelated", "usual", "typical", "sign", "late", "early"} {
-		require.NoError(t, b.parse(strings.ReplaceAll(
+		require.NoError(t, b.add(strings.ReplaceAll(
 			"Mistake: @\nText: t\nEvidence: @\nTypical: check d\nTypical: key @\nMutants: @",
 			"@", name)))
 	}
@@ -163,7 +166,7 @@ func TestHintsNeedEvidence(t *testing.T) {
 	require.Equal(t, []string{"early", "late"}, likely("typical", sign,
 		evidence.Finding{Fact: "early", Breach: true},
 		evidence.Finding{Fact: "late", Breach: true}))
-	require.ErrorContains(t, b.parse("Mistake: m\nText: t\nReport: (\nMutants:"), "the mistake m")
+	require.ErrorContains(t, b.add("Mistake: m\nText: t\nReport: (\nMutants:"), "the mistake m")
 }
 
 // Rewording a message or renaming a check must not silently turn a hint off.
@@ -173,7 +176,7 @@ func TestEverySignNamesWhatExists(t *testing.T) {
 		book := load(t, dir)
 		for _, m := range book.Mistakes {
 			for _, s := range m.Typical {
-				assert.Nil(t, s.english, "%s: use Typical, not Report", m.Name)
+				assert.Nil(t, s.legacy, "%s: use Typical, not Report", m.Name)
 				assert.True(t, s.Check == "" || book.On(s.Check) != nil, "no check %q", s.Check)
 				assert.True(t, slices.ContainsFunc(messages,
 					func(key string) bool { return strings.HasPrefix(key, s.Key) }),
@@ -201,11 +204,11 @@ func TestSigns(t *testing.T) {
 		`Report: ^no panic: the \w+`:           "no panic: the boot", // of an earlier release
 	} {
 		b := &Book{}
-		require.NoError(t, b.parse("Mistake: m\nText: t\nMutants:\n"+field))
-		assert.Equal(t, want, b.Mistakes[0].Typical[0].in(f).String(), field)
+		require.NoError(t, b.add("Mistake: m\nText: t\nMutants:\n"+field))
+		assert.Equal(t, want, b.Mistakes[0].Typical[0].match(f).String(), field)
 	}
 	for _, wrong := range []string{"", "key", "text a", "key a & key b"} {
-		assert.Error(t, new(Book).parse("Mistake: m\nText: t\nMutants:\nTypical: "+wrong), wrong)
+		assert.Error(t, new(Book).add("Mistake: m\nText: t\nMutants:\nTypical: "+wrong), wrong)
 	}
 }
 

@@ -1,66 +1,117 @@
 package evidence
 
-// appends examines the server as a follower.
-func (s *raft) appends() {
-	for _, c := range s.heard {
-		before, after := s.around(c)
-		taken := c.yes || (c.replied == never && after.last != before.last &&
-			(c.index <= before.base || before.termAt(c.index) == c.indexTerm))
-		if c.kind != appendEntries || !taken || !known(c.reach) {
+import "6.824/raft/rafttest/names"
+
+// examineAppends looks for mistakes in the server's AppendEntries handler (Figure 2), by comparing
+// its states before and after each request that it accepted.
+func (s *serverHistory) examineAppends() {
+	for _, call := range s.incoming {
+		if call.kind != names.AppendRPC || !known(call.lastIndex) {
 			continue
 		}
-		if known(before.last, after.last, c.indexTerm) {
-			s.accepted(c, before, after)
+		before, after := s.statesAround(call)
+		if !call.isAccepted && !isAcceptedWithoutReply(call, before, after) {
+			continue
 		}
-		if known(before.commit) && after.commit > max(before.commit, c.reach) {
-			s.note(factCommittedBeyondRequest, c.delivered,
+
+		if known(before.lastIndex, after.lastIndex, call.logTerm) {
+			s.examineLogChange(call, before, after)
+		}
+		commitAdvanced := known(before.commitIndex) && after.commitIndex > before.commitIndex
+		if commitAdvanced && after.commitIndex > call.lastIndex {
+			s.addFinding(factCommittedBeyondRequest, call.deliverEvent,
 				"%s committed up to %d after a request that matched its log only up to %d",
-				s, after.commit, c.reach)
+				s, after.commitIndex, call.lastIndex)
 		}
 	}
 }
 
-// accepted examines what a successful AppendEntries has done to the log.
-func (s *raft) accepted(c *rpc, before, after view) {
-	conflict, readable := false, true
-	for i, term := range c.entries {
-		index := c.index + 1 + i
-		if was := before.termAt(index); known(was) {
-			conflict = conflict || was != term
-		} else if index <= before.last && index > before.base {
-			readable = false
-		}
-	}
-	want := max(before.last, c.reach)
-	if conflict {
-		want = c.reach
-	}
-	switch had := before.termAt(c.index); {
-	case c.index < before.base:
-		if after.last != want && after.last != before.last && (readable || after.last != c.reach) {
-			s.note(factEntriesMisplacedBehindSnapshot, c.delivered,
-				"%s, with a snapshot up to %d and a log up to %d, got the entries after %d "+
-					"up to %d; then its log ended at %d",
-				s, before.base, before.last, c.index, c.reach, after.last)
-		}
+// isAcceptedWithoutReply reports whether the states show that a server has accepted a one-way
+// request: the request's previous entry matches the log, and the log has changed.
+func isAcceptedWithoutReply(call *rpc, before, after serverState) bool {
+	prevIsCompacted := call.logIndex <= before.snapshotIndex
+	prevMatches := prevIsCompacted || before.termAt(call.logIndex) == call.logTerm
+	return call.replyEvent == noEvent && prevMatches && after.lastIndex != before.lastIndex
+}
+
+// examineLogChange examines what an accepted AppendEntries has done to the log.
+func (s *serverHistory) examineLogChange(call *rpc, before, after serverState) {
+	if call.logIndex < before.snapshotIndex {
+		s.examineOverlapWithSnapshot(call, before, after)
 		return
-	case c.index > before.last || (known(had) && had != c.indexTerm):
-		if len(c.entries) > 0 || after.commit > before.commit { // otherwise it had no effect
-			s.note(factMismatchAccepted, c.delivered,
+	}
+
+	prevTerm := before.termAt(call.logIndex)
+	prevTermDiffers := known(prevTerm) && prevTerm != call.logTerm
+	if call.logIndex > before.lastIndex || prevTermDiffers {
+		hadEffect := len(call.entryTerms) > 0 || after.commitIndex > before.commitIndex
+		if hadEffect {
+			s.addFinding(factMismatchAccepted, call.deliverEvent,
 				"%s reported success to %s, though it had no entry %d of term %d",
-				s, c.method, c.index, c.indexTerm)
+				s, call.method, call.logIndex, call.logTerm)
 		}
 		return
-	case conflict && after.last > want:
-		s.note(factConflictKept, c.delivered,
-			"%s received conflicting entries up to %d, and kept its log up to %d",
-			s, c.reach, after.last)
 	}
-	for i, term := range c.entries {
-		if now := after.termAt(c.index + 1 + i); conflict && known(now) && now != term {
-			s.note(factConflictKept, c.delivered,
-				"%s accepted entry %d of term %d, and kept its own of term %d",
-				s, c.index+1+i, term, now)
+
+	if _, hasConflict := firstConflict(call, before); hasConflict {
+		s.examineConflictResolution(call, after)
+	}
+}
+
+// examineOverlapWithSnapshot examines a request whose first entries are already in the server's
+// snapshot. A log that ends in the wrong place afterwards suggests a wrong offset into the log.
+func (s *serverHistory) examineOverlapWithSnapshot(call *rpc, before, after serverState) {
+	if after.lastIndex == before.lastIndex {
+		return // the server may ignore such a request
+	}
+	_, hasConflict := firstConflict(call, before)
+	mayTruncate := hasConflict || hasUnreadableOverlap(call, before)
+	extendsLog := call.lastIndex > before.lastIndex
+	if after.lastIndex == call.lastIndex && (extendsLog || mayTruncate) {
+		return
+	}
+	s.addFinding(factEntriesMisplacedBehindSnapshot, call.deliverEvent,
+		"%s, with a snapshot up to %d and a log up to %d, got the entries after %d "+
+			"up to %d; then its log ended at %d",
+		s, before.snapshotIndex, before.lastIndex, call.logIndex, call.lastIndex, after.lastIndex)
+}
+
+// examineConflictResolution examines the log after a request that conflicted with it. The server
+// must have deleted the conflicting entry and all that follow it (Figure 2, step 3).
+func (s *serverHistory) examineConflictResolution(call *rpc, after serverState) {
+	if after.lastIndex > call.lastIndex {
+		s.addFinding(factConflictKept, call.deliverEvent,
+			"%s received conflicting entries up to %d, and kept its log up to %d",
+			s, call.lastIndex, after.lastIndex)
+		return
+	}
+	if index, stillConflicts := firstConflict(call, after); stillConflicts {
+		sentTerm := call.entryTerms[index-call.logIndex-1]
+		s.addFinding(factConflictKept, call.deliverEvent,
+			"%s accepted entry %d of term %d, and kept its own of term %d",
+			s, index, sentTerm, after.termAt(index))
+	}
+}
+
+// firstConflict returns the first index at which a log is known to have another term than the
+// request's new entry, and whether there is such an index.
+func firstConflict(call *rpc, state serverState) (int, bool) {
+	for i, sentTerm := range call.entryTerms {
+		index := call.logIndex + 1 + i
+		if term := state.termAt(index); known(term) && term != sentTerm {
+			return index, true
 		}
 	}
+	return 0, false
+}
+
+// hasUnreadableOverlap reports whether the request covers a log entry whose term the trace omits.
+func hasUnreadableOverlap(call *rpc, state serverState) bool {
+	for index := call.logIndex + 1; index <= call.lastIndex; index++ {
+		isInLog := index > state.snapshotIndex && index <= state.lastIndex
+		if isInLog && !known(state.termAt(index)) {
+			return true
+		}
+	}
+	return false
 }

@@ -1,15 +1,16 @@
-// Package evidence searches the trace of a failed run for behavior that points to a common
-// mistake.
+// Package evidence searches the trace of a failed run for facts that point to a common mistake. A
+// fact is a named kind of behavior, such as "voted-twice". Each suite's hints map facts to
+// mistakes.
 //
-// It decides no verdict: the suites' rules do that during the run. This package collects the
-// rules' findings from the trace. For Raft's own suite, it adds what the rules don't know: facts
-// that distinguish the causes of one broken rule, or explain a lack of progress. The hints for a
-// store rest on its report instead.
+// The package decides no verdict: the suites' checks do that during the run, and record their own
+// facts in the trace. [Find] collects those. For the Raft suite, it also reconstructs the history
+// of each server, and adds facts that distinguish the causes of one broken rule, or that explain a
+// lack of progress.
 //
-// It uses only what any implementation shows: messages, crashes, and the servers' fields. It finds
-// fields by their usual names, and reports nothing about those that it can't read. A finding
-// states what the trace shows. It never draws a conclusion from a delay, a missing field or a
-// field's initial value. Each suite's hints map the facts to mistakes.
+// It uses only what can be observed of any implementation: messages, crashes, and the servers'
+// fields. It finds fields by their usual names, and reports nothing about a field that it can't
+// read. A finding states what the trace shows. It never rests on a delay that the simulator has
+// caused, on a missing field, or on a field's initial value.
 package evidence
 
 import (
@@ -24,72 +25,126 @@ import (
 
 // A Finding is the first occurrence of a fact in a run.
 type Finding struct {
-	Fact string           // names the behavior, such as "voted-twice"
-	Text contract.Message // says who did what
-	At   time.Duration
-	// Breach says that the behavior breaks a rule. Otherwise it is only a sign of a mistake, which
-	// correct code may show, too.
+	Fact string           // the name of the fact
+	Text contract.Message // a sentence that says which server did what
+	At   time.Duration    // the virtual time of the occurrence
+	// Breach says that the behavior breaks a rule. Otherwise it is only a symptom of a mistake,
+	// which correct code may show, too.
 	Breach bool
-	// Moment is the step of the node that did it. It has no Node if no single step shows the fact.
+	// Moment is the step whose code a report should quote. It is zero if no single step shows the
+	// fact.
 	Moment contract.Moment
 
-	event int
+	event int // the index of the occurrence in the trace's events
 }
 
 // Find returns the findings of a run, the earliest first.
 func Find(t *trace.Trace) []Finding {
-	r := &run{Trace: t}
-	for _, s := range r.rafts() {
-		for _, examine := range []func(){s.votes, s.elections, s.roles, s.timers, s.silence,
-			s.appends, s.leads, s.backsUp, s.snapshots, s.restarts} {
-			examine()
+	a := &analysis{Trace: t}
+	for _, s := range a.readRaftHistories() {
+		s.examineVotes()
+		s.examineCandidacies()
+		s.examineRoleChanges()
+		s.examineElectionTimeouts()
+		s.examineLastCandidacy()
+		s.examineAppends()
+		s.examineLeaderships()
+		s.examineBacktracking()
+		s.examineSnapshots()
+		s.examineRestarts()
+	}
+	a.collectSuiteFindings()
+
+	slices.SortStableFunc(a.findings, func(x, y Finding) int {
+		return cmp.Compare(x.event, y.event)
+	})
+	return a.findings
+}
+
+// An analysis is the state of the search in one trace. Throughout this package, an event is
+// identified by its index in Trace.Events.
+type analysis struct {
+	*trace.Trace
+	findings []Finding
+
+	// The remaining fields are set only for the Raft suite.
+	nodes       []*serverHistory // all servers and clients, in the order of their first events
+	clusterSize int
+	// firstSampledEvent is the event from which on a long trace omits some changes of fields.
+	firstSampledEvent int
+	// hasUnknownRPCs says that some request could not be classified. It may have been a vote, a
+	// heartbeat or an acknowledgment, so the absence of such a message proves nothing.
+	hasUnknownRPCs bool
+}
+
+// collectSuiteFindings adds the facts that the suite has recorded during the run.
+func (a *analysis) collectSuiteFindings() {
+	for i, e := range a.Events {
+		if e.Finding == "" || e.Words == nil {
+			continue
 		}
-	}
-	for i, e := range r.Events {
-		if e.Finding != "" && e.Words != nil {
-			r.add(Finding{Fact: e.Finding, Breach: factNamed(e.Finding).BreaksRule, event: i,
-				At: time.Duration(e.N), Text: *e.Words})
+		f := a.newFinding(lookupFact(e.Finding), i, *e.Words)
+		if e.N != 0 { // the suite has recorded the fact after it occurred, and N says when it did
+			f.At = time.Duration(e.N)
 		}
-	}
-	slices.SortStableFunc(r.found, func(a, b Finding) int { return cmp.Compare(a.event, b.event) })
-	return r.found
-}
-
-// note records that the event with the given index shows a fact.
-func (r *run) note(fact contract.Fact, event int, format string, args ...any) {
-	text := contract.Say(format, args...)
-	r.add(Finding{Fact: fact.Name, Breach: fact.BreaksRule, event: event, Text: text})
-}
-
-// add adds a finding, unless its fact was seen earlier.
-func (r *run) add(f Finding) {
-	same := func(x Finding) bool { return x.Fact == f.Fact }
-	if i := slices.IndexFunc(r.found, same); i < 0 || f.event < r.found[i].event {
-		f.At, f.Moment, f.Text = cmp.Or(f.At, r.at(f.event)), r.moment(f.event), printable(f.Text)
-		r.found = append(slices.DeleteFunc(r.found, same), f)
+		a.keepIfEarliest(f)
 	}
 }
 
-// moment returns the node that acted in an event, and when. There is none for the last event,
-// which stands for the whole run, nor for a stall, which names its own line.
-func (r *run) moment(event int) contract.Moment {
-	e := &r.Events[event]
-	node, _, _ := strings.Cut(e.Node, " ")
-	switch {
-	case event == r.end(), e.Text == trace.Stalled:
+// addFinding records that an event shows a fact, which format and args describe.
+func (a *analysis) addFinding(fact contract.Fact, event int, format string, args ...any) {
+	a.keepIfEarliest(a.newFinding(fact, event, contract.Say(format, args...)))
+}
+
+func (a *analysis) newFinding(fact contract.Fact, event int, text contract.Message) Finding {
+	return Finding{
+		Fact:   fact.Name,
+		Text:   makePrintable(text),
+		At:     a.timeOf(event),
+		Breach: fact.BreaksRule,
+		Moment: a.momentOf(event),
+		event:  event,
+	}
+}
+
+// keepIfEarliest stores a finding if it is the earliest occurrence of its fact so far.
+func (a *analysis) keepIfEarliest(f Finding) {
+	i := slices.IndexFunc(a.findings, func(other Finding) bool { return other.Fact == f.Fact })
+	if i >= 0 {
+		if a.findings[i].event <= f.event {
+			return
+		}
+		a.findings = slices.Delete(a.findings, i, i+1)
+	}
+	a.findings = append(a.findings, f)
+}
+
+// momentOf returns the node whose code ran in an event, and the time. The result is zero for the
+// last event, which stands for the whole run, and for a stall, whose text names its line of code.
+func (a *analysis) momentOf(event int) contract.Moment {
+	e := &a.Events[event]
+	if event == a.lastEvent() || e.Text == trace.Stalled {
 		return contract.Moment{}
-	case e.Kind == trace.KindDelivered, e.Kind == trace.KindReplied:
+	}
+	node := machineName(e.Node)
+	if e.Kind == trace.KindDelivered || e.Kind == trace.KindReplied {
 		node = e.To
 	}
 	return contract.Moment{Node: node, At: e.At, Raft: true}
 }
 
-// printable applies [trace.Printable] to the texts in m, which come from the code under test.
-func printable(m contract.Message) contract.Message {
+// machineName returns the machine of an event's node: "raft/0" for "raft/0 service".
+func machineName(node string) string {
+	name, _, _ := strings.Cut(node, " ")
+	return name
+}
+
+// makePrintable applies [trace.Printable] to the texts in m, which come from the code under test.
+func makePrintable(m contract.Message) contract.Message {
 	m.Text = trace.Printable(m.Text)
 	m.Args = slices.Clone(m.Args)
 	for i, arg := range m.Args {
-		m.Args[i] = printable(arg)
+		m.Args[i] = makePrintable(arg)
 	}
 	return m
 }

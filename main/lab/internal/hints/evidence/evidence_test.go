@@ -30,9 +30,9 @@ func TestCorrectCodeShowsNoBreach(t *testing.T) {
 	for _, path := range paths {
 		tr, err := trace.Read(path)
 		require.NoError(t, err)
-		rafts := (&run{Trace: tr}).rafts()
+		rafts := (&analysis{Trace: tr}).readRaftHistories()
 		require.NotEmpty(t, rafts, path)
-		require.Equal(t, 0, rafts[0].views[0].last, "%s: the log can be read", path)
+		require.Equal(t, 0, rafts[0].states[0].lastIndex, "%s: the log can be read", path)
 		for _, f := range Find(tr) {
 			require.False(t, f.Breach, "%s: %+v", path, f)
 		}
@@ -53,9 +53,9 @@ func TestShapesOfLogs(t *testing.T) {
 		`{"Raft.log":{"Entries":[{"Term":1},{"Term":2},{"Term":3}],"Index0":5}}`,
 		`{"Raft.log_entries":{"…":"3 in all","1":{"Term":2},"2":{"Term":3}},"Raft.snap_idx":5}`,
 	} {
-		v := viewOf(0, decode([]byte(fields)))
-		v.last--
+		v := readState(0, decodeObject([]byte(fields)))
+		v.lastIndex--
 		require.Equal(t, []int{5, 7, unknown, 2, 3},
-			[]int{v.base, v.last, v.termAt(5), v.termAt(6), v.termAt(7)}, fields)
+			[]int{v.snapshotIndex, v.lastIndex, v.termAt(5), v.termAt(6), v.termAt(7)}, fields)
 	}
 }

@@ -6,37 +6,45 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// The facts that only this package finds. Those that suites record are in package contract.
-var (
-	factAppendedWithoutLeading         = brokenRule("appended-without-leading")
-	factConflictKept                   = brokenRule("conflict-kept")
-	factEntriesLostInCrash             = brokenRule("entries-lost-in-a-crash")
-	factEntriesMisplacedBehindSnapshot = brokenRule("entries-misplaced-behind-a-snapshot")
-	factLastTermMisstated              = brokenRule("last-term-misstated")
-	factMismatchAccepted               = brokenRule("mismatch-accepted")
-	factNeedsStall                     = brokenRule("needs-a-stall")
-	factOldReplyCounted                = brokenRule("old-reply-counted")
-	factOlderSnapshotInstalled         = brokenRule("older-snapshot-installed")
-	factStoodWithoutOwnVote            = brokenRule("stood-without-its-own-vote")
-	factVoteKeptInNewTerm              = brokenRule("vote-kept-in-a-new-term")
+// A fact is a named kind of behavior that a trace can show. The suites' hints refer to facts by
+// these names. This file declares the facts that only this package finds; package contract declares
+// those that the suites record during a run.
 
-	factCommittedBeyondRequest  = symptom("committed-beyond-the-request")
-	factEmptySnapshotSent       = symptom("empty-snapshot-sent")
-	factMajorityNotEnough       = symptom("majority-not-enough")
-	factMatchBeyondReplies      = symptom("match-beyond-the-replies")
-	factNoVoteForGoodLog        = symptom("no-vote-for-a-good-log")
-	factRefusedRequestRepeated  = symptom("refused-request-repeated")
-	factRestartedBeforeSnapshot = symptom("restarted-before-its-snapshot")
-	factRoleKept                = symptom("role-kept")
-	factSnapshotLostInCrash     = symptom("snapshot-lost-in-a-crash")
-	factSnapshotNeverApplied    = symptom("snapshot-never-applied")
-	factSnapshotNeverSent       = symptom("snapshot-never-sent")
-	factStoodBetweenHeartbeats  = symptom("stood-between-heartbeats")
-	factStoodDespiteHeartbeats  = symptom("stood-despite-heartbeats")
-	factStoodOnlyOnce           = symptom("stood-only-once")
-	factTermLostInCrash         = symptom("term-lost-in-a-crash")
-	factTimeoutsAllEqual        = symptom("timeouts-all-equal")
-	factVoteClearedInTerm       = symptom("vote-cleared-in-its-term")
+// Broken rules: correct code never shows these facts.
+var (
+	factAppendedWithoutLeading         = declareBrokenRule("appended-without-leading")
+	factConflictKept                   = declareBrokenRule("conflict-kept")
+	factEntriesLostInCrash             = declareBrokenRule("entries-lost-in-a-crash")
+	factEntriesMisplacedBehindSnapshot = declareBrokenRule("entries-misplaced-behind-a-snapshot")
+	factLastTermMisstated              = declareBrokenRule("last-term-misstated")
+	factMismatchAccepted               = declareBrokenRule("mismatch-accepted")
+	factNeedsStall                     = declareBrokenRule("needs-a-stall")
+	factOldReplyCounted                = declareBrokenRule("old-reply-counted")
+	factOlderSnapshotInstalled         = declareBrokenRule("older-snapshot-installed")
+	factStoodWithoutOwnVote            = declareBrokenRule("stood-without-its-own-vote")
+	factVoteKeptInNewTerm              = declareBrokenRule("vote-kept-in-a-new-term")
+)
+
+// Symptoms: these facts suggest a mistake, but correct code may show them, too. A server "stood" if
+// it stood for election.
+var (
+	factCommittedBeyondRequest  = declareSymptom("committed-beyond-the-request")
+	factEmptySnapshotSent       = declareSymptom("empty-snapshot-sent")
+	factMajorityNotEnough       = declareSymptom("majority-not-enough")
+	factMatchBeyondReplies      = declareSymptom("match-beyond-the-replies")
+	factNoVoteForGoodLog        = declareSymptom("no-vote-for-a-good-log")
+	factRefusedRequestRepeated  = declareSymptom("refused-request-repeated")
+	factRestartedBeforeSnapshot = declareSymptom("restarted-before-its-snapshot")
+	factRoleKept                = declareSymptom("role-kept")
+	factSnapshotLostInCrash     = declareSymptom("snapshot-lost-in-a-crash")
+	factSnapshotNeverApplied    = declareSymptom("snapshot-never-applied")
+	factSnapshotNeverSent       = declareSymptom("snapshot-never-sent")
+	factStoodBetweenHeartbeats  = declareSymptom("stood-between-heartbeats")
+	factStoodDespiteHeartbeats  = declareSymptom("stood-despite-heartbeats")
+	factStoodOnlyOnce           = declareSymptom("stood-only-once")
+	factTermLostInCrash         = declareSymptom("term-lost-in-a-crash")
+	factTimeoutsAllEqual        = declareSymptom("timeouts-all-equal")
+	factVoteClearedInTerm       = declareSymptom("vote-cleared-in-its-term")
 )
 
 // facts has the facts that suites record, and those that this file declares.
@@ -45,8 +53,9 @@ var facts = contract.Facts()
 // Facts returns all facts that a [Finding] in a run of the library's suites can name.
 func Facts() []contract.Fact { return slices.Clone(facts) }
 
-// factNamed returns the fact that a trace names. A fact of a user's own suite is a symptom.
-func factNamed(name string) contract.Fact {
+// lookupFact returns the fact with the given name. An undeclared name, which may come from a suite
+// that a user has written, counts as a symptom.
+func lookupFact(name string) contract.Fact {
 	for _, fact := range facts {
 		if fact.Name == name {
 			return fact
@@ -55,12 +64,15 @@ func factNamed(name string) contract.Fact {
 	return contract.Fact{Name: name}
 }
 
-func brokenRule(name string) contract.Fact {
+func declareBrokenRule(name string) contract.Fact {
 	return declare(contract.Fact{Name: name, BreaksRule: true})
 }
 
-func symptom(name string) contract.Fact { return declare(contract.Fact{Name: name}) }
+func declareSymptom(name string) contract.Fact {
+	return declare(contract.Fact{Name: name})
+}
 
+// declare adds a fact to the result of [Facts], and returns it.
 func declare(fact contract.Fact) contract.Fact {
 	facts = append(facts, fact)
 	return fact

@@ -5,149 +5,161 @@ import (
 	"slices"
 )
 
-// A leadership holds the replies that a leader has received in its term.
+// A leadership replays the replies that a leader received in one term, to compare them with the
+// leader's matchIndex and commitIndex.
 type leadership struct {
-	*raft
+	leader *serverHistory
 	term   int
-	acked  map[int]int // by follower, the last index that it may have confirmed
-	unsure bool        // acked includes a reply that can't be read for certain
-	last   arrival
+
+	confirmedIndex  map[int]int // for each follower's ID, the last index that it may have confirmed
+	hasUnclearReply bool        // confirmedIndex counts a reply that can't be read for certain
+	lastArrival     arrival     // the last message that has been replayed; its rpc may be nil
 }
 
-// leads examines the server as a leader.
-func (s *raft) leads() {
+// examineLeaderships looks for mistakes in the terms in which the server stood for election: in how
+// it counts acknowledgments if it won, and in acting as the leader if it did not.
+func (s *serverHistory) examineLeaderships() {
+	voteRequests := indexByTerm(s.firstVoteRequests())
 	leaderships := map[int]*leadership{}
-	stood := byTerm(s.firsts(false))
-	for _, c := range s.firsts(true) {
-		leaderships[c.term] = &leadership{raft: s, term: c.term, acked: map[int]int{}}
+	for _, call := range s.firstLeaderRequests() {
+		term := call.term
+		leaderships[term] = &leadership{leader: s, term: term, confirmedIndex: map[int]int{}}
 	}
-	for before, after := range s.changes {
-		first := stood[after.term]
-		if first == nil || before.term != after.term || after.event < first.sent ||
-			slices.ContainsFunc(s.arrived(before.event, after.event), s.fromLeader) {
+
+	for before, after := range s.stateChanges() {
+		voteRequest := voteRequests[after.term]
+		if voteRequest == nil || before.term != after.term || after.event < voteRequest.sendEvent {
 			continue
 		}
-		if r := leaderships[after.term]; r != nil {
-			r.change(before, after)
-		} else if after.last > before.last && after.termAt(after.last) == after.term &&
-			!s.followed(after) {
-			if _, votes := s.votesReceived(first, after.event); votes <= s.size/2 {
-				s.note(factAppendedWithoutLeading, after.event,
-					"%s appended an entry of term %d without a majority of that term's votes",
-					s, after.term)
-			}
+		arrivals := s.arrivalsBetween(before.event, after.event)
+		if slices.ContainsFunc(arrivals, s.isRequestFromLeader) {
+			continue // another leader may have caused the change
+		}
+
+		if l := leaderships[after.term]; l != nil {
+			l.examineChange(before, after)
+		} else {
+			s.examineCandidateAppend(voteRequest, before, after)
 		}
 	}
 }
 
-func (s *raft) fromLeader(a arrival) bool { return a.to == s && a.kind != requestVote }
-
-// followed reports whether the server had heard from a leader of its term.
-func (s *raft) followed(v view) bool {
-	return slices.ContainsFunc(s.arrived(0, v.event),
-		func(a arrival) bool { return s.fromLeader(a) && a.term == v.term })
+// examineCandidateAppend looks for an entry that a candidate has created without being elected.
+func (s *serverHistory) examineCandidateAppend(voteRequest *rpc, before, after serverState) {
+	hasNewEntry := after.lastIndex > before.lastIndex && after.termAt(after.lastIndex) == after.term
+	if !hasNewEntry || s.hasUnknownRPCs {
+		return
+	}
+	for _, a := range s.arrivalsBetween(0, after.event) {
+		if s.isRequestFromLeader(a) && a.term == after.term {
+			return // the entry may be from the term's real leader
+		}
+	}
+	if _, possibleVotes := s.countVotes(voteRequest, after.event); !s.isMajority(possibleVotes) {
+		s.addFinding(factAppendedWithoutLeading, after.event,
+			"%s appended an entry of term %d without a majority of that term's votes",
+			s, after.term)
+	}
 }
 
-// change examines a change of the leader's variables that no other leader's request has caused.
-func (r *leadership) change(before, after view) {
-	for _, a := range r.arrived(r.last.event+1, after.event) {
-		r.last = a
-		if a.from != r.raft || a.kind == requestVote || a.term != r.term || a.no && !a.repeated {
+// examineChange examines a change of the leader's state. Changes must be passed in order.
+func (l *leadership) examineChange(before, after serverState) {
+	l.replayRepliesUntil(after.event)
+	if l.canJudgeMatchIndex(before, after) {
+		isJustified := l.examineMatchIndex(before, after)
+		if !isJustified {
+			return
+		}
+	}
+	if after.commitIndex <= max(before.commitIndex, after.snapshotIndex) {
+		l.examineMissedCommit(after)
+	}
+}
+
+// replayRepliesUntil updates confirmedIndex with the replies that have arrived up to an event.
+func (l *leadership) replayRepliesUntil(event int) {
+	for _, a := range l.leader.arrivalsBetween(l.lastArrival.event+1, event) {
+		l.lastArrival = a
+		isReplyInTerm := a.from == l.leader && a.isLeaderRequest() && a.term == l.term
+		if !isReplyInTerm || !a.mayBeAccepted() {
 			continue
 		}
-		r.unsure = r.unsure || !a.yes || !known(a.reach)
-		r.acked[a.to.id()] = max(r.acked[a.to.id()], a.reach)
-		if !known(a.reach) {
-			r.acked[a.to.id()] = math.MaxInt
+
+		if !a.isAccepted || !known(a.lastIndex) {
+			l.hasUnclearReply = true
 		}
-	}
-	if r.matches(before, after) && after.commit <= max(before.commit, after.base) {
-		r.neverCommits(after)
+		confirmed := a.lastIndex
+		if !known(confirmed) {
+			confirmed = math.MaxInt // the follower may have confirmed any index
+		}
+		follower := a.to.id()
+		l.confirmedIndex[follower] = max(l.confirmedIndex[follower], confirmed)
 	}
 }
 
-// matches reports whether the replies justify matchIndex, and adds a finding if they don't.
-func (r *leadership) matches(before, after view) bool {
-	if (len(r.acked) == 0 && after.commit == before.commit && r.last.rpc != nil &&
-		r.last.kind == requestVote) || len(after.match) != len(before.match) {
-		return true // it may not lead yet
+// canJudgeMatchIndex reports whether the replayed replies must account for the new matchIndex. They
+// need not while the server is still being elected, or is initializing matchIndex.
+func (l *leadership) canJudgeMatchIndex(before, after serverState) bool {
+	if l.leader.hasUnknownRPCs || len(after.matchIndex) != len(before.matchIndex) {
+		return false
 	}
-	for id := range after.match {
-		was := asNumber(before.match[id])
-		now := asNumber(after.match[id])
-		switch {
-		case id == r.id():
-		case now > max(was, r.acked[id]) && r.last.rpc != nil && r.last.term < r.term &&
-			r.last.to.id() == id && r.last.kind != requestVote:
-			r.note(factOldReplyCounted, after.event,
+	followsVote := l.lastArrival.rpc != nil && l.lastArrival.isVoteRequest()
+	hasMadeProgress := len(l.confirmedIndex) > 0 || after.commitIndex != before.commitIndex
+	return hasMadeProgress || !followsVote
+}
+
+// examineMatchIndex adds a finding and returns false if the replies do not justify matchIndex.
+func (l *leadership) examineMatchIndex(before, after serverState) bool {
+	s := l.leader
+	for follower, match := range after.matchIndex {
+		confirmed := l.confirmedIndex[follower]
+		if follower == s.id() || match <= confirmed {
+			continue
+		}
+		if match > before.matchIndex[follower] && l.justGotStaleReplyFrom(follower) {
+			s.addFinding(factOldReplyCounted, after.event,
 				"%s, leader of term %d, raised matchIndex[%d] to %d after a reply to its "+
-					"request of term %d", r, r.term, id, now, r.last.term)
+					"request of term %d", s, l.term, follower, match, l.lastArrival.term)
 			return false
-		case now > max(r.acked[id], before.commit) && len(r.acked) > 0:
-			r.note(factMatchBeyondReplies, after.event,
+		}
+		// A wrong matchIndex at or below commitIndex can't commit anything.
+		if match > before.commitIndex && len(l.confirmedIndex) > 0 {
+			s.addFinding(factMatchBeyondReplies, after.event,
 				"%s had matchIndex[%d] = %d, but in term %d that server had confirmed only %d",
-				r, id, now, r.term, r.acked[id])
+				s, follower, match, l.term, confirmed)
 			return false
 		}
 	}
 	return true
 }
 
-// neverCommits looks for an entry that the leader could have committed until the end of the run.
-func (r *leadership) neverCommits(v view) {
-	copies := 1
-	last := r.after(r.end())
-	for _, acked := range r.acked {
-		if acked >= v.last {
+// justGotStaleReplyFrom reports whether the last arrival is a follower's reply to a request that
+// the server sent as the leader of an earlier term.
+func (l *leadership) justGotStaleReplyFrom(follower int) bool {
+	last := l.lastArrival
+	return last.rpc != nil && last.isLeaderRequest() && last.term < l.term &&
+		last.to.id() == follower
+}
+
+// examineMissedCommit adds a finding if the leader was entitled to commit the last entry of a
+// state, and had still not done so when the run ended.
+func (l *leadership) examineMissedCommit(state serverState) {
+	s := l.leader
+	copies := 1 // the leader's own
+	for _, confirmed := range l.confirmedIndex {
+		if confirmed >= state.lastIndex {
 			copies++
 		}
 	}
-	if copies > r.size/2 && !r.unsure && v.termAt(v.last) == r.term && last.term == r.term &&
-		known(last.commit) && last.commit < v.last && r.between(v.event, r.end()) > overdue {
-		r.note(factMajorityNotEnough, v.event,
+	if !s.isMajority(copies) || l.hasUnclearReply || state.termAt(state.lastIndex) != l.term {
+		return
+	}
+
+	final := s.stateAfter(s.lastEvent())
+	neverCommitted := known(final.commitIndex) && final.commitIndex < state.lastIndex
+	if neverCommitted && final.term == l.term && s.gracePeriodHasPassed(state.event) {
+		s.addFinding(factMajorityNotEnough, state.event,
 			"%s had replies by which %d of %d servers had entry %d of its term, and did not "+
-				"commit it", r, copies, r.size, v.last)
-	}
-}
-
-// repeatedRefusals is how often in a row a leader must repeat a refused request for a finding.
-const repeatedRefusals = 8
-
-// backsUp examines what the leader sends after refusals.
-func (s *raft) backsUp() {
-	last := map[*raft]*rpc{}
-	times := map[*raft]int{}
-	for _, c := range s.asked {
-		before := last[c.to]
-		if c.kind != appendEntries || c.returned == never || (before != nil &&
-			c.sent < before.returned) {
-			continue
-		}
-		last[c.to] = c
-		if before == nil || !c.no || c.replyTerm > c.term || !known(c.index) ||
-			c.index != before.index || c.term != before.term {
-			times[c.to] = 0
-		} else if times[c.to]++; times[c.to] == repeatedRefusals {
-			s.stuck(c)
-		}
-	}
-}
-
-// stuck examines why a leader repeats a request that its follower refuses.
-func (s *raft) stuck(c *rpc) {
-	v := s.after(c.sent)
-	id := c.to.id()
-	switch {
-	case id < len(v.match) && c.index > 0 && asNumber(v.match[id]) >= c.index:
-		s.note(factMatchBeyondReplies, c.sent,
-			"%s had matchIndex[%d] = %v, while that server kept refusing the previous index %d",
-			s, id, v.match[id], c.index)
-	case c.index > 0 && c.index <= v.base:
-		s.note(factSnapshotNeverSent, c.sent,
-			"%s kept sending %s the previous index %d, which it refused. Only a snapshot has "+
-				"the entries before that", s, c.to, c.index)
-	default:
-		s.note(factRefusedRequestRepeated, c.sent,
-			"%s kept sending %s the previous index %d, which it refused", s, c.to, c.index)
+				"commit it", s, copies, s.clusterSize, state.lastIndex)
 	}
 }

@@ -5,50 +5,76 @@ import (
 	"sort"
 )
 
-// restarts compares what the server had before each crash with what it has afterwards.
-func (s *raft) restarts() {
-	for _, crash := range s.crashes {
-		i := slices.IndexFunc(s.views, func(v view) bool { return v.event > crash })
-		next := sort.SearchInts(s.starts, crash)
-		if i < 0 || next == len(s.starts) || s.life(s.views[i].event) != s.life(crash)+1 ||
-			len(s.arrived(crash, s.views[i].event)) > 0 {
+// examineRestarts looks for persistent state that the server has lost in a crash.
+func (s *serverHistory) examineRestarts() {
+	for _, crashEvent := range s.crashes {
+		nextStart := sort.SearchInts(s.starts, crashEvent)
+		if nextStart == len(s.starts) {
+			continue // the server stayed down
+		}
+		restored, ok := s.restoredState(crashEvent)
+		if !ok {
 			continue
 		}
-		restart := s.starts[next] // the first view may come later
-		was := s.before(crash)
-		now := s.views[i]
-		if known(now.term) && now.term < was.term { // harmless if it has promised nothing in it
-			s.note(factTermLostInCrash, restart,
-				"%s crashed in term %d and restarted in term %d", s, was.term, now.term)
-		}
-		switch {
-		case known(now.base) && now.base < was.base:
-			s.note(factSnapshotLostInCrash, restart,
-				"%s crashed with a snapshot up to %d and restarted with one up to %d",
-				s, was.base, now.base)
-		case known(now.last) && now.last < min(was.last, was.commit):
-			s.note(factEntriesLostInCrash, restart,
-				"%s restarted without entry %d, which it had committed", s, now.last+1)
-		case known(now.applied) && now.applied < now.base:
-			s.note(factRestartedBeforeSnapshot, restart,
-				"%s restarted with a snapshot up to %d, but lastApplied = %d",
-				s, now.base, now.applied)
-		}
-		s.restored(now)
+		s.compareAcrossRestart(s.stateBefore(crashEvent), restored, s.starts[nextStart])
+		s.examineRestoredSnapshot(restored)
 	}
 }
 
-// restored examines the snapshot with which the suite's service has restarted.
-func (s *raft) restored(now view) {
-	index := 0
-	for i := s.settled(now.event); i > 0 && s.life(i) >= s.life(now.event)-1; i-- {
-		if upTo, snapshot, _ := s.applies(i); snapshot {
-			index = max(index, upTo)
+// restoredState returns the state with which the server restarted after a crash. It returns false
+// if the trace does not show that state before a message or another crash may have changed it.
+func (s *serverHistory) restoredState(crashEvent int) (serverState, bool) {
+	i := slices.IndexFunc(s.states, func(state serverState) bool {
+		return state.event > crashEvent
+	})
+	if i < 0 {
+		return unknownState, false
+	}
+	state := s.states[i]
+	isNextIncarnation := s.epochAt(state.event) == s.epochAt(crashEvent)+1
+	gotMessages := len(s.arrivalsBetween(crashEvent, state.event)) > 0
+	return state, isNextIncarnation && !gotMessages
+}
+
+// compareAcrossRestart compares the server's state before a crash with its state after the restart.
+func (s *serverHistory) compareAcrossRestart(before, after serverState, restartEvent int) {
+	// This is only a symptom: a server may forget a term in which it has promised nothing.
+	if known(after.term) && after.term < before.term {
+		s.addFinding(factTermLostInCrash, restartEvent,
+			"%s crashed in term %d and restarted in term %d", s, before.term, after.term)
+	}
+
+	switch {
+	case known(after.snapshotIndex) && after.snapshotIndex < before.snapshotIndex:
+		s.addFinding(factSnapshotLostInCrash, restartEvent,
+			"%s crashed with a snapshot up to %d and restarted with one up to %d",
+			s, before.snapshotIndex, after.snapshotIndex)
+	case known(after.lastIndex) && after.lastIndex < min(before.lastIndex, before.commitIndex):
+		s.addFinding(factEntriesLostInCrash, restartEvent,
+			"%s restarted without entry %d, which it had committed", s, after.lastIndex+1)
+	case known(after.lastApplied) && after.lastApplied < after.snapshotIndex:
+		s.addFinding(factRestartedBeforeSnapshot, restartEvent,
+			"%s restarted with a snapshot up to %d, but lastApplied = %d",
+			s, after.snapshotIndex, after.lastApplied)
+	}
+}
+
+// examineRestoredSnapshot looks for a gap between the snapshot that the service has loaded at a
+// restart and the beginning of the log that Raft has restored.
+func (s *serverHistory) examineRestoredSnapshot(restored serverState) {
+	// Search back to the crash, since the trace may list the loading before the restart.
+	downtimeEpoch := s.epochAt(restored.event) - 1
+	end := s.endOfInstant(restored.event)
+	loadedIndex := 0
+	for event := end; event > 0 && s.epochAt(event) >= downtimeEpoch; event-- {
+		if msg, ok := s.applyMsgAt(event); ok && msg.isSnapshot {
+			loadedIndex = max(loadedIndex, msg.index)
 		}
 	}
-	if now.base > index {
-		s.note(factSnapshotLostInCrash, now.event,
+
+	if restored.snapshotIndex > loadedIndex {
+		s.addFinding(factSnapshotLostInCrash, restored.event,
 			"%s restarted with a log that begins after %d, but its service got a snapshot only "+
-				"up to %d", s, now.base, index)
+				"up to %d", s, restored.snapshotIndex, loadedIndex)
 	}
 }

@@ -5,78 +5,115 @@ import (
 	"time"
 )
 
+// Any sensible election timeout lies between these bounds.
 const (
-	// Any sensible election timeout lies between these.
-	shortestTimeout = 110 * time.Millisecond
-	longestTimeout  = 2 * time.Second
-
-	equalTimeouts = 5 // so many equal timeouts in a row are no coincidence
+	minElectionTimeout = 110 * time.Millisecond
+	maxElectionTimeout = 2 * time.Second
 )
 
-// timers examines when the server stands for election.
-func (s *raft) timers() {
-	stood := s.firsts(false)
-	var timeouts []time.Duration
-	for i, c := range stood {
-		since := 0
-		if i > 0 {
-			since = stood[i-1].sent
-			if stood[i-1].term == c.term-1 {
-				timeouts = append(timeouts, s.between(since, c.sent))
+// timeoutSampleSize is how many election timeouts must be equal to rule out a coincidence.
+const timeoutSampleSize = 5
+
+// examineElectionTimeouts looks for election timeouts that are not random (§5.2), or that expire
+// although the server has a live leader.
+func (s *serverHistory) examineElectionTimeouts() {
+	var timeouts []time.Duration // the times between candidacies in consecutive terms
+	var previous *rpc
+	for _, voteRequest := range s.firstVoteRequests() {
+		previousEvent := 0
+		if previous != nil {
+			previousEvent = previous.sendEvent
+			if previous.term == voteRequest.term-1 {
+				timeouts = append(timeouts, s.timeBetween(previousEvent, voteRequest.sendEvent))
 			}
 		}
-		if n := len(timeouts); n == equalTimeouts && slices.Min(timeouts) == slices.Max(timeouts) {
-			s.note(factTimeoutsAllEqual, c.sent, "%s stood for election again after %v, %d times",
-				s, timeouts[0], n)
+		previous = voteRequest
+
+		if len(timeouts) == timeoutSampleSize && slices.Min(timeouts) == slices.Max(timeouts) {
+			s.addFinding(factTimeoutsAllEqual, voteRequest.sendEvent,
+				"%s stood for election again after %v, %d times", s, timeouts[0], len(timeouts))
 		}
-		for _, a := range slices.Backward(s.arrived(since, c.sent)) {
-			if a.to == s && a.kind != requestVote && a.term == c.term-1 {
-				s.candidacyAfter(a.rpc, c)
+		for _, a := range slices.Backward(s.arrivalsBetween(previousEvent, voteRequest.sendEvent)) {
+			if s.isRequestFromLeader(a) && a.term == voteRequest.term-1 {
+				s.examineTimeoutAfterHeartbeat(a.rpc, voteRequest)
 				break
 			}
 		}
 	}
 }
 
-// candidacyAfter examines the time between the last heartbeat of a term and the server's candidacy
-// in the next.
-func (s *raft) candidacyAfter(heartbeat, stood *rpc) {
+// examineTimeoutAfterHeartbeat examines the time between the last heartbeat that the server got in
+// a term, and its first RequestVote in the next term.
+func (s *serverHistory) examineTimeoutAfterHeartbeat(heartbeat, voteRequest *rpc) {
+	if s.hasUnknownRPCs {
+		return // an RPC such as TimeoutNow may have started the election
+	}
 	leader := heartbeat.from
-	gap := s.between(heartbeat.delivered, stood.sent)
-	if leader.starts == nil || !s.undisturbed(heartbeat.delivered, stood.sent) {
+	isFromScenario := len(leader.starts) == 0
+	if isFromScenario || !s.isUndisturbed(heartbeat.deliverEvent, voteRequest.sendEvent) {
 		return
 	}
-	if gap < shortestTimeout {
-		s.note(factStoodDespiteHeartbeats, stood.sent,
+
+	gap := s.timeBetween(heartbeat.deliverEvent, voteRequest.sendEvent)
+	if gap < minElectionTimeout {
+		s.addFinding(factStoodDespiteHeartbeats, voteRequest.sendEvent,
 			"%s stood for election %v after a request of its leader %s", s, gap, leader)
-		return
-	}
-	deposed := slices.ContainsFunc(leader.arrived(heartbeat.sent, stood.sent),
-		func(a arrival) bool { return max(a.term, a.replyTerm) > heartbeat.term })
-	tried := slices.ContainsFunc(leader.asked, func(c *rpc) bool {
-		return c.to == s && c.sent > heartbeat.sent && c.sent < stood.sent
-	})
-	if !deposed && !tried && heartbeat.returned != never && heartbeat.returned < stood.sent &&
-		leader.undisturbed(heartbeat.sent, stood.sent) {
-		s.note(factStoodBetweenHeartbeats, stood.sent,
+	} else if isLeaderIdle(heartbeat, voteRequest.sendEvent) {
+		s.addFinding(factStoodBetweenHeartbeats, voteRequest.sendEvent,
 			"%s stood for election after %v, in which its leader %s sent it nothing",
 			s, gap, leader)
 	}
 }
 
-// silence examines whether the server has stayed a candidate until the end of the run.
-func (s *raft) silence() {
-	if len(s.asked) == 0 {
+// isLeaderIdle reports whether the sender of a heartbeat sent that follower nothing more until an
+// event, although it was running, had got the reply, and had not heard of a later term.
+func isLeaderIdle(heartbeat *rpc, until int) bool {
+	leader := heartbeat.from
+	gotReply := heartbeat.returnEvent != noEvent && heartbeat.returnEvent < until
+	if !gotReply || !leader.isUndisturbed(heartbeat.sendEvent, until) {
+		return false
+	}
+	for _, a := range leader.arrivalsBetween(heartbeat.sendEvent, until) {
+		if max(a.term, a.replyTerm) > heartbeat.term {
+			return false
+		}
+	}
+	for _, call := range leader.outgoing {
+		isInGap := call.sendEvent > heartbeat.sendEvent && call.sendEvent < until
+		if isInGap && call.to == heartbeat.to {
+			return false
+		}
+	}
+	return true
+}
+
+// examineLastCandidacy looks for a candidate whose election timer never fires again: its last
+// request of the run is a RequestVote, and nothing has reset its timer for a long time since.
+func (s *serverHistory) examineLastCandidacy() {
+	if len(s.outgoing) == 0 {
 		return
 	}
-	last := s.asked[len(s.asked)-1]
-	long := s.between(last.sent, s.end())
-	obeyed := slices.ContainsFunc(s.arrived(last.sent, s.end()), func(a arrival) bool {
-		return a.to == s && a.replyTerm <= a.term && !(a.kind == requestVote && a.no)
-	})
-	if last.kind == requestVote && long >= longestTimeout && !obeyed &&
-		s.undisturbed(last.sent, s.end()) && s.after(s.end()).term <= last.term {
-		s.note(factStoodOnlyOnce, s.end(),
-			"%s asked for votes, and then neither led nor asked again for %v", s, long)
+	last := s.outgoing[len(s.outgoing)-1]
+	if !last.isVoteRequest() || s.lastPreVoteEvent > last.sendEvent {
+		return
 	}
+	end := s.lastEvent()
+	silence := s.timeBetween(last.sendEvent, end)
+	if silence < maxElectionTimeout || !s.isUndisturbed(last.sendEvent, end) {
+		return
+	}
+
+	timerWasReset := slices.ContainsFunc(s.arrivalsBetween(last.sendEvent, end), s.mayResetTimer)
+	if !timerWasReset && s.stateAfter(end).term <= last.term {
+		s.addFinding(factStoodOnlyOnce, end,
+			"%s asked for votes, and then neither led nor asked again for %v", s, silence)
+	}
+}
+
+// mayResetTimer reports whether an arrival may rightly reset the server's election timer. Any
+// request may, unless its term is outdated or it asks for a vote that the server refuses.
+func (s *serverHistory) mayResetTimer(a arrival) bool {
+	isOutdated := known(a.term) && a.replyTerm > a.term
+	isRefusedVote := a.isVoteRequest() && a.isRefused
+	return a.to == s && !isOutdated && !isRefusedVote
 }
