@@ -10,255 +10,264 @@ import (
 	"strings"
 )
 
-// This file marks the blocks of the code, so that a seed can tell which of them it has run.
+// This file inserts a coverage mark at the start of each block, so that a report can name the code
+// that no run has executed.
 
-// CoverPackage is the package that marked code imports.
+// CoverPackage is the package that code with coverage marks imports.
 const CoverPackage = "6.824/labrpc/labtest/cover"
 
-// A Block is a list of statements. Its index among those of its binary is the number of its mark.
+// A Block is a sequence of statements with one coverage mark. The number of the mark is the block's
+// index among all blocks of its binary.
 type Block struct {
 	Spot
-	Parent int      // the block that it is in or follows; -1 for a [Function]
-	Guard  string   // the code that decides whether it runs
-	Size   int      // its statements that act, without those of other blocks
-	Uses   []string // the names that these and its other statements mention, unless they only log
-	// Routine says that nobody needs to hear if it has not run: it only logs, asserts, gives up
-	// after an error, or ends a killed server.
+	Parent int      // the index of the enclosing or preceding block; -1 for a [Function]
+	Guard  string   // the source of the condition that decides whether the block runs
+	Size   int      // the number of its statements with side effects, without nested blocks
+	Uses   []string // the names that its statements mention, except for those that only log
+	// Routine marks a block that is not worth reporting if it never runs. Such a block only logs,
+	// asserts, gives up after an error, or shuts down a killed server.
 	Routine bool
 }
 
-// A Spot is where a block begins.
+// A Spot is the place at which a block begins.
 type Spot struct {
 	Kind BlockKind
-	Name string // of a [Function]
+	Name string // the function's name, if Kind is Function
 	File string // the path of the author's file
 	Line int
 }
 
-// A BlockKind says what a block is the body of.
+// A BlockKind says to which construct a block belongs.
 type BlockKind int
 
 // The kinds of blocks.
 const (
-	Function BlockKind = iota // a declared function or method
-	Literal                   // a function literal
-	Branch                    // an if, an else, or a case
-	Loop
-	Rest // the statements after one that may jump
+	Function BlockKind = iota // the body of a declared function or method
+	Literal                   // the body of a function literal
+	Branch                    // the body of an if, an else, or a case
+	Loop                      // the body of a loop
+	Rest                      // the statements after one that may return or jump
 )
 
 var (
-	// generated matches the names that package course has added, and init, which no seed runs.
-	generated = regexp.MustCompile(`^(lab(loop|Init|Variable)\d+|init)$`)
-	// ending matches the other names of Kill, and the channels that tell of it.
-	ending = regexp.MustCompile(`(?i)^(close|stop|shutdown)$|` +
+	// generatedNames matches the functions that package course has added, and init, which runs
+	// before any test.
+	generatedNames = regexp.MustCompile(`^(lab(loop|Init|Variable)\d+|init)$`)
+	// shutdownCode matches synonyms of Kill, and receives such as <-ctx.Done() and <-rf.quit.
+	shutdownCode = regexp.MustCompile(`(?i)^(close|stop|shutdown)$|` +
 		`^<-.*(done\(\)|quit|stop|shutdown|close|exit)`)
-	// failing matches a test for an error.
-	failing = regexp.MustCompile(`(\be|[eE]rr\w*|code\(.*\)) [!=]= nil|os\.Is|errors\.Is`)
+	// errorTests matches conditions such as err != nil and d.Decode(&x) != nil.
+	errorTests = regexp.MustCompile(`(\be|[eE]rr\w*|code\(.*\)) [!=]= nil|os\.Is|errors\.Is`)
 )
 
-// A marker marks the blocks of a file.
-type marker struct {
+// A blockMarker marks the blocks of one file.
+type blockMarker struct {
 	*file
-	blocks *[]Block
+	blocks []Block           // all blocks of the binary so far
+	marked map[ast.Node]bool // the statements that already belong to a block
 }
 
-// markBlocks marks the functions of a file that matter, and appends their blocks.
+// markBlocks marks the file's blocks, and appends them to *blocks.
 func (f *file) markBlocks(blocks *[]Block) {
-	before := len(*blocks)
-	for _, decl := range f.Decls {
-		if fn, ok := decl.(*ast.FuncDecl); ok && fn.Body != nil && (function{fn, f}).matters() {
-			f.fn, f.locals = fn, declaredIn(fn)
-			marker{f, blocks}.body(Block{Spot: Spot{Name: fn.Name.Name}, Parent: -1}, fn, fn.Body)
+	m := &blockMarker{file: f, blocks: *blocks, marked: map[ast.Node]bool{}}
+	for _, fn := range f.declaredFunctions() {
+		if fn.needsCoverage() {
+			f.fn = fn.FuncDecl
+			f.locals = declaredIn(fn.FuncDecl)
+			b := Block{Spot: Spot{Kind: Function, Name: fn.Name.Name}, Parent: -1}
+			m.markBody(b, fn, fn.Body.Lbrace, fn.Body.List)
 		}
 	}
-	if len(*blocks) > before {
-		f.insert(f.Name.End(), fmt.Sprintf("; import labcover %q", CoverPackage))
+	if len(m.blocks) > len(*blocks) {
+		f.addImport("labcover", CoverPackage)
 		f.insert(f.FileEnd, "\nfunc init() { labcover.Enable() }\n")
 	}
+	*blocks = m.blocks
 }
 
-// matters reports whether a function does more than log, format, compute a small value, or stop.
-func (fn function) matters() bool {
+// needsCoverage reports whether a function does more than log, format, compute a small value, or
+// shut its server down.
+func (fn function) needsCoverage() bool {
 	name := fn.Name.Name
-	return !exempt(fn.FuncDecl) && !fn.file.loggers[fn.FuncDecl] && !fn.isHelper(fn.Body) &&
-		!(returnsOnly(fn.FuncDecl, "string") && !fn.effect().acts) &&
-		!stopping.MatchString(name) && !ending.MatchString(name) && !generated.MatchString(name)
+	shutsDown := killNames.MatchString(name) || shutdownCode.MatchString(name)
+	if shutsDown || generatedNames.MatchString(name) || isExempt(fn.FuncDecl) {
+		return false
+	}
+	formats := returnsOnly(fn.FuncDecl, "string") && !fn.effect().hasSideEffect
+	return !formats && !fn.file.loggers[fn.FuncDecl] && !fn.isHelper(fn.Body)
 }
 
-// body adds the block that is the body of a node.
-func (m marker) body(b Block, of ast.Node, body *ast.BlockStmt) {
-	m.statements(m.add(b, of.Pos(), body.Lbrace+1, body.List), body.List)
+// markBody adds b as the block for the body of owner, and then the blocks within. opening is the
+// position of the brace or colon before the body.
+func (m *blockMarker) markBody(b Block, owner ast.Node, opening token.Pos, body []ast.Stmt) {
+	index := m.addBlock(b, owner.Pos(), opening+1, body)
+	m.addStatements(index, body)
 }
 
-// add adds the block of some statements with a mark at a position, and returns its index.
-func (m marker) add(b Block, named, at token.Pos, list []ast.Stmt) int {
-	where := m.fset.Position(named)
-	b.File, b.Line = where.Filename, where.Line
-	asserts := b.Kind != Function && slices.ContainsFunc(list, isFatal)
-	b.Routine = b.Routine || asserts || !slices.ContainsFunc(list, m.acts)
-	m.insert(at, fmt.Sprintf(" labcover.Mark(%d); ", len(*m.blocks)))
-	*m.blocks = append(*m.blocks, b)
-	return len(*m.blocks) - 1
+// addBlock appends a block, inserts its mark at markPos, and returns its index. Reports locate the
+// block at reportPos.
+func (m *blockMarker) addBlock(b Block, reportPos, markPos token.Pos, body []ast.Stmt) int {
+	position := m.fset.Position(reportPos)
+	b.File, b.Line = position.Filename, position.Line
+	asserts := b.Kind != Function && slices.ContainsFunc(body, isFatalStatement)
+	if asserts || !slices.ContainsFunc(body, m.hasOwnSideEffect) {
+		b.Routine = true
+	}
+	index := len(m.blocks)
+	m.blocks = append(m.blocks, b)
+	m.insert(markPos, fmt.Sprintf(" labcover.Mark(%d); ", index))
+	return index
 }
 
-// statements adds statements to the block with an index.
-func (m marker) statements(in int, list []ast.Stmt) {
+// addStatements adds statements to the block with the given index. After a statement that may jump,
+// it starts a block of kind [Rest].
+func (m *blockMarker) addStatements(block int, list []ast.Stmt) {
 	for i, s := range list {
-		switch s.(type) {
-		case *ast.CaseClause, *ast.CommClause, *ast.LabeledStmt: // a jump would miss the mark
-		default:
-			if i > 0 && jumps(list[i-1]) && m.line(list[i-1].End()) < m.line(s.Pos()) {
-				_, onlyReturns := s.(*ast.ReturnStmt)
-				rest := Block{Spot: Spot{Kind: Rest}, Parent: in, Routine: onlyReturns}
-				if before, ok := list[i-1].(*ast.IfStmt); ok {
-					rest.Guard = types.ExprString(before.Cond)
-				}
-				in = m.add(rest, s.Pos(), s.Pos(), list[i:])
+		if i > 0 && m.startsRest(list[i-1], s) {
+			rest := Block{Spot: Spot{Kind: Rest}, Parent: block, Routine: is[*ast.ReturnStmt](s)}
+			if previous, ok := list[i-1].(*ast.IfStmt); ok {
+				rest.Guard = types.ExprString(previous.Cond)
 			}
+			block = m.addBlock(rest, s.Pos(), s.Pos(), list[i:])
 		}
 		switch s.(type) {
 		case *ast.AssignStmt, *ast.IncDecStmt, *ast.ExprStmt, *ast.SendStmt, *ast.GoStmt:
-			if m.acts(s) {
-				(*m.blocks)[in].Size++
+			if m.hasOwnSideEffect(s) {
+				m.blocks[block].Size++
 			}
 		}
 		if !m.onlyLogs(s) {
-			m.scan(in, s)
+			ast.Inspect(s, func(n ast.Node) bool { return m.visit(block, n) })
 		}
+		m.marked[s] = true
 	}
 }
 
-// scan adds the names and the inner blocks of a statement to the block with an index.
-func (m marker) scan(in int, s ast.Stmt) {
-	inner := func(kind BlockKind) Block { return Block{Spot: Spot{Kind: kind}, Parent: in} }
-	done := map[ast.Node]bool{}
-	branch := func(b Block, of ast.Node, opening token.Pos, list []ast.Stmt, guards ...ast.Expr) {
-		m.statements(m.add(m.guarded(b, list, guards), of.Pos(), opening+1, list), list)
-		for _, s := range list {
-			done[s] = true
-		}
+// startsRest reports whether s begins a new line after a statement that may jump.
+func (m *blockMarker) startsRest(previous, s ast.Stmt) bool {
+	if isClause(s) || is[*ast.LabeledStmt](s) { // a jump to s would skip a mark before it
+		return false
 	}
-	body := func(kind BlockKind, of ast.Node, body *ast.BlockStmt, guard ast.Expr) {
-		b := inner(kind)
-		if guard != nil {
-			b.Guard = types.ExprString(guard)
-		}
-		m.body(b, of, body)
-		done[body] = true
-	}
-	ast.Inspect(s, func(n ast.Node) bool {
-		if done[n] {
-			return false
-		}
-		switch n := n.(type) {
-		case *ast.IfStmt:
-			b := inner(Branch)
-			b.Routine = m.isRoutine(n.Cond)
-			branch(b, n, n.Body.Lbrace, n.Body.List, n.Cond)
-			if other, ok := n.Else.(*ast.BlockStmt); ok {
-				branch(b, other, other.Lbrace, other.List, n.Cond)
-				done[other] = true
-			}
-			done[n.Body] = true
-		case *ast.CaseClause:
-			branch(inner(Branch), n, n.Colon, n.Body, n.List...)
-		case *ast.CommClause:
-			var received []ast.Expr
-			if s, ok := n.Comm.(*ast.ExprStmt); ok {
-				received = append(received, s.X)
-			}
-			branch(inner(Branch), n, n.Colon, n.Body, received...)
-		case *ast.ForStmt:
-			body(Loop, n, n.Body, n.Cond)
-		case *ast.RangeStmt:
-			body(Loop, n, n.Body, n.X)
-		case *ast.FuncLit:
-			body(Literal, n, n.Body, nil)
-		case *ast.BlockStmt:
-			m.statements(in, n.List)
-			return false
-		case *ast.Ident, *ast.BasicLit:
-			(*m.blocks)[in].Uses = append((*m.blocks)[in].Uses, m.namesIn(n)...)
-		}
-		return true
-	})
+	return containsOutsideClosures(previous, isJump) && m.lineOf(previous.End()) < m.lineOf(s.Pos())
 }
 
-// guarded completes a branch with the conditions that lead into it.
-func (m marker) guarded(b Block, list []ast.Stmt, conditions []ast.Expr) Block {
-	for _, x := range conditions {
-		text := types.ExprString(x)
-		b.Guard += text + " "
-		b.Routine = b.Routine || ending.MatchString(text) ||
-			((stopping.MatchString(text) || failing.MatchString(text)) && !m.changesState(list))
+// visit adds a node's names to a block, or marks the node's body as a nested block. It reports
+// whether the node's children still need a visit.
+func (m *blockMarker) visit(block int, n ast.Node) bool {
+	if m.marked[n] {
+		return false
+	}
+	switch n := n.(type) {
+	case *ast.IfStmt:
+		m.markIfBranch(block, n, n.Body, n.Cond)
+		if elseBody, ok := n.Else.(*ast.BlockStmt); ok {
+			m.markIfBranch(block, elseBody, elseBody, n.Cond)
+		}
+	case *ast.CaseClause:
+		m.markBody(m.branchBlock(block, n.Body, n.List...), n, n.Colon, n.Body)
+	case *ast.CommClause:
+		var conditions []ast.Expr
+		if receive, ok := n.Comm.(*ast.ExprStmt); ok {
+			conditions = append(conditions, receive.X)
+		}
+		m.markBody(m.branchBlock(block, n.Body, conditions...), n, n.Colon, n.Body)
+	case *ast.ForStmt:
+		m.markBraces(loopBlock(block, n.Cond), n, n.Body)
+	case *ast.RangeStmt:
+		m.markBraces(loopBlock(block, n.X), n, n.Body)
+	case *ast.FuncLit:
+		m.markBraces(Block{Spot: Spot{Kind: Literal}, Parent: block}, n, n.Body)
+	case *ast.BlockStmt:
+		m.addStatements(block, n.List)
+		return false
+	case *ast.Ident, *ast.BasicLit:
+		m.blocks[block].Uses = append(m.blocks[block].Uses, m.namesIn(n)...)
+	}
+	return true
+}
+
+// markBraces is markBody for a body in braces.
+func (m *blockMarker) markBraces(b Block, owner ast.Node, body *ast.BlockStmt) {
+	m.markBody(b, owner, body.Lbrace, body.List)
+	m.marked[body] = true
+}
+
+// markIfBranch marks one branch of an if statement with the condition cond.
+func (m *blockMarker) markIfBranch(parent int, owner ast.Node, body *ast.BlockStmt, cond ast.Expr) {
+	b := m.branchBlock(parent, body.List, cond)
+	if m.isTrivialCondition(cond) {
+		b.Routine = true
+	}
+	m.markBraces(b, owner, body)
+}
+
+// loopBlock returns the block for a loop's body. guard is its condition or operand, or nil.
+func loopBlock(parent int, guard ast.Expr) Block {
+	b := Block{Spot: Spot{Kind: Loop}, Parent: parent}
+	if guard != nil {
+		b.Guard = types.ExprString(guard)
 	}
 	return b
 }
 
-// changesState reports whether statements assign to a field, or call a function of the package
-// that acts.
-func (m marker) changesState(list []ast.Stmt) bool {
-	for n := range ast.Preorder(&ast.BlockStmt{List: list}) {
-		call, ok := n.(*ast.CallExpr)
-		if (ok && slices.ContainsFunc(m.callees(call), func(fn function) bool {
-			return fn.effect().acts
-		})) || m.writesState(n) {
-			return true
+// branchBlock returns the block for a branch, given the conditions that lead into it.
+func (m *blockMarker) branchBlock(parent int, body []ast.Stmt, conditions ...ast.Expr) Block {
+	b := Block{Spot: Spot{Kind: Branch}, Parent: parent}
+	for _, cond := range conditions {
+		text := types.ExprString(cond)
+		b.Guard += text + " "
+		testsForTrouble := killNames.MatchString(text) || errorTests.MatchString(text)
+		onlyGivesUp := testsForTrouble && !m.changesState(body)
+		if onlyGivesUp || shutdownCode.MatchString(text) {
+			b.Routine = true
 		}
 	}
-	return false
+	return b
 }
 
-// namesIn returns the names in an identifier or a literal: "Raft.Vote" has Vote. A constant or a
-// variable of the package also has those in its value.
-func (m marker) namesIn(n ast.Node) (names []string) {
+// changesState reports whether statements assign to state, or call a function of the package that
+// has side effects.
+func (m *blockMarker) changesState(list []ast.Stmt) bool {
+	return containsNode(&ast.BlockStmt{List: list}, func(n ast.Node) bool {
+		if call, ok := n.(*ast.CallExpr); ok {
+			return slices.ContainsFunc(m.possibleCallees(call),
+				func(fn function) bool { return fn.effect().hasSideEffect })
+		}
+		return m.mayAssignState(n)
+	})
+}
+
+// namesIn returns the name of an identifier, or the text after the last dot of a string literal, so
+// that "Raft.Vote" mentions Vote. For a package-level name, it adds the names in its initializer.
+func (m *blockMarker) namesIn(n ast.Node) []string {
 	nodes := []ast.Node{n}
-	if id, ok := n.(*ast.Ident); ok && m.values[id.Name] != nil {
-		nodes = slices.AppendSeq(nodes, ast.Preorder(m.values[id.Name]))
+	if id, ok := n.(*ast.Ident); ok && m.globalValues[id.Name] != nil {
+		nodes = slices.AppendSeq(nodes, ast.Preorder(m.globalValues[id.Name]))
 	}
-	for _, n := range nodes {
-		if id, ok := n.(*ast.Ident); ok {
-			names = append(names, id.Name)
-		} else if text, ok := n.(*ast.BasicLit); ok && text.Kind == token.STRING {
-			names = append(names, strings.Trim(text.Value[strings.LastIndex(text.Value, ".")+1:],
-				"\"`"))
+	var names []string
+	for _, node := range nodes {
+		switch node := node.(type) {
+		case *ast.Ident:
+			names = append(names, node.Name)
+		case *ast.BasicLit:
+			if node.Kind == token.STRING {
+				afterDot := node.Value[strings.LastIndex(node.Value, ".")+1:]
+				names = append(names, strings.Trim(afterDot, "\"`"))
+			}
 		}
 	}
 	return names
 }
 
-// acts reports whether a statement of the author's acts: see [effect].
-func (m marker) acts(s ast.Stmt) bool {
+// hasOwnSideEffect reports whether a statement has a side effect, and is not a generated call.
+func (m *blockMarker) hasOwnSideEffect(s ast.Stmt) bool {
 	call := callOf(s)
-	return m.effectOf(s).acts && (call == nil || !generated.MatchString(rootName(call.Fun)))
+	isGenerated := call != nil && generatedNames.MatchString(rootName(call.Fun))
+	return !isGenerated && m.effectOf(s).hasSideEffect
 }
 
-// isFatal reports whether a statement panics or exits.
-func isFatal(s ast.Stmt) bool {
+// isFatalStatement reports whether a statement panics or exits.
+func isFatalStatement(s ast.Stmt) bool {
 	call := callOf(s)
-	return call != nil && fatal.MatchString(lastName(call.Fun))
-}
-
-// callOf returns the call that a statement consists of, or nil.
-func callOf(s ast.Stmt) (call *ast.CallExpr) {
-	if s, ok := s.(*ast.ExprStmt); ok {
-		call, _ = s.X.(*ast.CallExpr)
-	}
-	return call
-}
-
-// jumps reports whether a statement contains a return, a break or the like, outside of function
-// literals.
-func jumps(s ast.Stmt) (found bool) {
-	ast.Inspect(s, func(n ast.Node) bool {
-		switch n.(type) {
-		case *ast.ReturnStmt, *ast.BranchStmt:
-			found = true
-		case *ast.FuncLit:
-			return false
-		}
-		return !found
-	})
-	return found
+	return call != nil && isFatalCall(call)
 }

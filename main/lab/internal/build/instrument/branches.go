@@ -4,159 +4,156 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-	"slices"
 	"strings"
 )
 
-// This file marks the conditions and the cases that a report may quote.
+// This file inserts the notes (see [note]) that record a function's control flow: its entry, its
+// conditions, and the cases that it takes.
 
-// noteBranch marks the head of an if, a loop, a switch or a case of select.
-func (f *file) noteBranch(n ast.Node) {
-	if f.unnoted {
+// noteFunctionEntry inserts the notes at the beginning of the current function.
+func (f *file) noteFunctionEntry() {
+	n := f.entryNote(f.fn.Name.Name, f.fn.Pos(),
+		parameters(f.fn.Recv, f.fn.Type.Params, f.fn.Type.Results))
+	if isHandler(f.fn) {
+		n.kind = handlerNote
+	}
+	f.recordClientOperation()
+	f.insert(f.fn.Body.Lbrace+1, f.passCalls(n))
+	f.recordDoOpRequest()
+}
+
+// entryNote returns the note for the first line of a function, which writes the parameters.
+func (f *file) entryNote(name string, pos token.Pos, params []ast.Expr) note {
+	n := note{kind: beginNote, what: name, pos: pos, isMinor: true}
+	for _, param := range params {
+		n.targets.add(f.localKey(param))
+	}
+	return n
+}
+
+// noteControlFlow inserts the notes for a function literal, an if statement, a loop, a switch, or a
+// case of a select. It ignores other nodes.
+func (f *file) noteControlFlow(node ast.Node) {
+	switch node := node.(type) {
+	case *ast.FuncLit:
+		entry := f.entryNote(funcValue, node.Pos(), parameters(node.Type.Params, node.Type.Results))
+		entry.until = node.End()
+		f.insert(node.Body.Lbrace+1, f.passCalls(entry))
+	case *ast.IfStmt:
+		f.noteIf(node)
+	case *ast.ForStmt:
+		f.noteFor(node)
+	case *ast.RangeStmt:
+		f.noteRetryLoop(node, node.Body)
+		if seemsToRangeOverChannel(node) {
+			received := note{kind: resumeNote, what: "a receive", pos: node.For}
+			f.insert(node.Body.Lbrace+1, f.passCalls(received))
+		}
+		f.insert(node.Body.Lbrace+1, f.passCalls(f.writeNotes(node)...))
+	case *ast.SwitchStmt:
+		f.noteSwitch(node.Body, node.Tag)
+	case *ast.TypeSwitchStmt:
+		f.noteSwitch(node.Body, node.Assign)
+	case *ast.CommClause:
+		chosen := note{kind: resumeNote, what: "a case of select", pos: node.Case,
+			until: node.End()}
+		f.insert(node.Colon+1, f.passCalls(chosen))
+		f.insert(node.Colon+1, f.passCalls(f.immediateWriteNotes(node.Comm)...))
+	}
+}
+
+// noteIf records the value of an if statement's condition.
+func (f *file) noteIf(s *ast.IfStmt) {
+	// Notes that precede an "else if" need a block: else { notes; if ... }.
+	if elseIf, ok := s.Else.(*ast.IfStmt); ok {
+		if before, _ := f.statementNotes(elseIf); before != nil {
+			f.insert(elseIf.Pos(), "{ "+f.passCalls(before...))
+			f.insert(elseIf.End(), " }")
+		}
+	}
+
+	n := f.conditionNote(s.Cond, s)
+	n.calls.add(f.calleeNames(s.Init)...)
+	switch {
+	case checksUnexpectedError(s): // only an actual error can explain a failure
+		f.insert(s.Body.Lbrace+1, f.passCalls(n))
+	case f.isRecordedIf(s):
+		f.wrap(s.Cond, "If", f.addNote(n))
+	}
+}
+
+// noteFor records a for loop's condition, and a post statement that writes state.
+func (f *file) noteFor(loop *ast.ForStmt) {
+	f.noteRetryLoop(loop, loop.Body)
+	if loop.Cond != nil && !f.isTrivialCondition(loop.Cond) && !isCountingLoop(loop) {
+		f.wrap(loop.Cond, "If", f.addNote(f.conditionNote(loop.Cond, loop)))
+	}
+	if f.mayAssignState(loop.Post) { // a post statement must stay a single statement
+		f.insert(loop.Post.Pos(), "func() { ")
+		f.insert(loop.Post.End(), "; "+f.passCalls(f.immediateWriteNotes(loop.Post)...)+"}()")
+	}
+}
+
+// noteRetryLoop records each iteration of a loop that makes an RPC, or of a client's endless loop.
+func (f *file) noteRetryLoop(loop ast.Stmt, body *ast.BlockStmt) {
+	if f.detail < Indices {
 		return
 	}
-	switch n := n.(type) {
-	case *ast.FuncLit:
-		begin := note{place: place{"func", n.Pos()}, kind: "begin", plain: true, until: n.End()}
-		for _, param := range parameters(n.Type.Params, n.Type.Results) {
-			begin.on.add(f.localKey(param))
-		}
-		f.insert(n.Body.Lbrace+1, f.passes([]note{begin}))
-	case *ast.IfStmt:
-		f.noteIf(n)
-	case *ast.ForStmt:
-		f.noteRetries(n, n.Body)
-		if n.Cond != nil && !f.isRoutine(n.Cond) && (n.Post == nil || !counts(n.Cond)) {
-			f.wrap(n.Cond, "If", f.note(f.decision(n.Cond, n)))
-		}
-		if f.writesState(n.Post) {
-			f.insert(n.Post.Pos(), "func() { ")
-			f.insert(n.Post.End(), "; "+f.passes(f.writesIn(n.Post))+"}()")
-		}
-	case *ast.RangeStmt:
-		f.noteRetries(n, n.Body)
-		notes := f.writeNotes(n)
-		if rangesOverChannel(n) {
-			notes = slices.Insert(notes, 0, note{place: place{"a receive", n.For}, kind: "resume"})
-		}
-		f.insert(n.Body.Lbrace+1, f.passes(notes))
-	case *ast.SwitchStmt:
-		f.noteCases(n.Body, n.Tag)
-	case *ast.TypeSwitchStmt:
-		f.noteCases(n.Body, n.Assign)
-	case *ast.CommClause:
-		notes := []note{{place: place{"a case of select", n.Case}, kind: "resume", until: n.End()}}
-		f.insert(n.Colon+1, f.passes(append(notes, f.writesIn(n.Comm)...)))
-	}
-}
-
-// noteRetries marks the rounds of a loop that sends a request, or that a client leaves only from
-// within.
-func (f *file) noteRetries(loop ast.Stmt, body *ast.BlockStmt) {
-	endless, ok := loop.(*ast.ForStmt)
-	retries := ok && endless.Cond == nil && f.isClient()
-	for n := range ast.Preorder(body) {
+	forLoop, ok := loop.(*ast.ForStmt)
+	isClientLoop := ok && forLoop.Cond == nil && f.inClientMethod()
+	makesRPC := containsNode(body, func(n ast.Node) bool {
 		call, ok := n.(*ast.CallExpr)
-		retries = retries || (ok && lastName(call.Fun) == "Call")
-	}
-	if retries && f.detail == Indices {
-		f.insert(body.Lbrace+1,
-			f.passes([]note{{place: place{pos: loop.Pos()}, kind: "loop", plain: true}}))
-	}
-}
-
-// counts reports whether a loop's condition only compares its counter with a length or a number.
-func counts(cond ast.Expr) bool {
-	test, ok := cond.(*ast.BinaryExpr)
-	if !ok {
-		return false
-	}
-	call, isCall := test.Y.(*ast.CallExpr)
-	_, number := test.Y.(*ast.BasicLit)
-	return number || (isCall && lastName(call.Fun) == "len")
-}
-
-func (f *file) noteIf(s *ast.IfStmt) {
-	if next, ok := s.Else.(*ast.IfStmt); ok {
-		if before, _ := f.notesOf(next); before != nil {
-			f.insert(next.Pos(), "{ "+f.passes(before))
-			f.insert(next.End(), " }")
-		}
-	}
-	n := f.decision(s.Cond, s)
-	if s.Init != nil {
-		n.calls.add(f.called(s.Init)...)
-	}
-	switch {
-	case checksStorage(s): // that nothing has gone wrong explains no failure
-		f.insert(s.Body.Lbrace+1, f.passes([]note{n}))
-	case f.decides(s):
-		f.wrap(s.Cond, "If", f.note(n))
+		return ok && lastName(call.Fun) == "Call"
+	})
+	if isClientLoop || makesRPC {
+		f.insert(body.Lbrace+1, f.passCalls(note{kind: loopNote, pos: loop.Pos(), isMinor: true}))
 	}
 }
 
-// decides reports whether a statement is an if whose condition gets a note.
-func (f *file) decides(stmt ast.Stmt) bool {
-	s, ok := stmt.(*ast.IfStmt)
-	return ok && !checksStorage(s) && !f.isRoutine(s.Cond) &&
-		(f.effectOf(s.Body).acts || (s.Else != nil && f.effectOf(s.Else).acts))
-}
-
-// checksStorage reports whether an if tests for an error, and either panics or has got that error
-// from saving state or reading it back.
-func checksStorage(s *ast.IfStmt) bool {
-	test, ok := s.Cond.(*ast.BinaryExpr)
-	for ok && test.Op == token.LOR {
-		test, ok = test.X.(*ast.BinaryExpr)
-	}
-	if !ok || test.Op != token.NEQ || lastName(test.Y) != "nil" || len(s.Body.List) == 0 {
-		return false
-	}
-	panics := func(c *ast.CallExpr) bool { return fatal.MatchString(lastName(c.Fun)) }
-	return slices.ContainsFunc(callsIn(s), usesStorage) ||
-		slices.ContainsFunc(callsIn(s.Body.List[len(s.Body.List)-1]), panics)
-}
-
-// noteCases marks the cases of a switch. Without a tag, each is a condition.
-func (f *file) noteCases(body *ast.BlockStmt, tag ast.Node) {
-	if !f.effectOf(body).acts {
+// noteSwitch records which case a switch takes. If tag is nil, each case is a condition, and is
+// also recorded when it is false.
+func (f *file) noteSwitch(body *ast.BlockStmt, tag ast.Node) {
+	if !f.effectOf(body).hasSideEffect {
 		return
 	}
 	for _, s := range body.List {
 		clause := s.(*ast.CaseClause)
+		if tag == nil && clause.List == nil {
+			continue // the false conditions already explain the default case
+		}
 		if tag == nil && len(clause.List) == 1 && !types.IsInterface(f.typeOf(clause.List[0])) {
-			n := f.decision(clause.List[0], clause)
-			n.until = max(n.until, body.End())
-			f.wrap(clause.List[0], "If", f.note(n))
-			continue
-		} else if tag == nil && clause.List == nil {
+			n := f.conditionNote(clause.List[0], clause)
+			n.until = max(n.until, body.End()) // the condition also controls the later cases
+			f.wrap(clause.List[0], "If", f.addNote(n))
 			continue
 		}
-		n := note{place: place{pos: clause.Pos()}, end: clause.Colon, kind: "if",
-			reads: f.reads(clause.List...), until: clause.End()}
+		n := note{kind: conditionNote, pos: clause.Pos(), end: clause.Colon, until: clause.End(),
+			reads: f.readsOf(clause.List...)}
 		if tag != nil {
 			f.addReads(&n.reads, tag, 0)
 		}
-		f.insert(clause.Colon+1, f.passes([]note{n}))
+		f.insert(clause.Colon+1, f.passCalls(n))
 	}
 }
 
-// decision returns the note of a statement's condition.
-func (f *file) decision(cond ast.Expr, of ast.Stmt) note {
-	n := note{place: place{pos: cond.Pos()}, end: cond.End(), kind: "if", reads: f.reads(cond),
-		calls: f.called(cond), until: of.End(), plain: f.helper}
-	for inner := range ast.Preorder(of) {
-		_, returns := inner.(*ast.ReturnStmt)
-		if _, jumps := inner.(*ast.BranchStmt); returns || jumps {
-			n.kind, n.until = "exit", f.body.End()
-		}
+// conditionNote returns the note for the condition of a statement. If the statement contains a
+// return or a jump, the condition controls the rest of the function.
+func (f *file) conditionNote(cond ast.Expr, s ast.Stmt) note {
+	n := note{kind: conditionNote, pos: cond.Pos(), end: cond.End(), until: s.End(),
+		reads: f.readsOf(cond), calls: f.calleeNames(cond), isMinor: f.inHelper}
+	if containsNode(s, isJump) {
+		n.kind = exitNote
+		n.until = f.body.End()
 	}
-	n.on = function{f.fn, f}.mayWrite(cond.End(), n.until)
-	// An earlier version of the kit takes the names of the fields from What.
+	n.targets = f.possibleWrites(f.fn.Body, cond.End(), n.until)
+
+	// An older release of the library expects the names of the fields that are read in What.
+	var fields []string
 	for _, key := range n.reads {
-		if name, _, state := strings.Cut(key, "#"); state {
-			n.what = strings.TrimSpace(n.what + " " + name)
+		if key.scope == stateScope {
+			fields = append(fields, key.name)
 		}
 	}
+	n.what = strings.Join(fields, " ")
 	return n
 }

@@ -1,7 +1,6 @@
 package instrument
 
 import (
-	"cmp"
 	"fmt"
 	"go/ast"
 	"go/token"
@@ -9,96 +8,104 @@ import (
 	"regexp"
 )
 
-// This file tells the search for possible deadlocks who sends on a channel and who receives.
+// This file wraps the channel in each channel operation, so that the simulator learns which
+// goroutines send and receive. For example, c <- v becomes labstall.To(0, c) <- v.
 
-// channels wraps the channel of a send, a receive, a range loop or a close.
-func (f *file) channels(n ast.Node) {
+// nonBlockingWrapper begins the wrapper of an operation that does not depend on a receiver.
+const nonBlockingWrapper = "labstall.Offer("
+
+// blockingWrapper begins the wrapper of a send that may wait for a receiver. otherCases is the
+// number of the remaining cases in its select, if any.
+func blockingWrapper(otherCases int) string { return fmt.Sprintf("labstall.To(%d, ", otherCases) }
+
+// wrapChannels wraps the channel of a send, a receive, a range loop or a close. It must be called
+// for the nodes of a function in preorder.
+func (f *file) wrapChannels(n ast.Node) {
 	switch n := n.(type) {
 	case *ast.SelectStmt:
-		f.sendsOf(n)
+		f.chooseSendWrappers(n)
 	case *ast.SendStmt:
-		f.enclose(n.Chan, cmp.Or(f.selected[n], "labstall.To(0, "))
+		wrapper, inSelect := f.sendWrappers[n]
+		if !inSelect {
+			wrapper = blockingWrapper(0)
+		}
+		f.enclose(n.Chan, wrapper)
 	case *ast.CallExpr:
-		if types.ExprString(n.Fun) == "close" && len(n.Args) == 1 &&
-			types.ExprString(n.Args[0]) != "nil" { // the function may be the package's own
-			f.enclose(n.Args[0], "labstall.Offer(")
+		isClose := types.ExprString(n.Fun) == "close" && len(n.Args) == 1
+		// The package may declare its own close, and a generic wrapper cannot take an untyped nil.
+		if isClose && types.ExprString(n.Args[0]) != "nil" {
+			f.enclose(n.Args[0], nonBlockingWrapper)
 		}
 	case *ast.UnaryExpr:
-		if n.Op == token.ARROW {
-			f.receive(n.X, n.Pos())
+		if isReceive(n) {
+			f.wrapReceive(n.X, n.Pos())
 		}
 	case *ast.RangeStmt:
-		if rangesOverChannel(n) || (n.Value == nil && f.channelNames[lastName(n.X)]) {
-			f.receive(n.X, n.For)
+		isDeclaredChannel := n.Value == nil && f.channelNames[lastName(n.X)]
+		if isDeclaredChannel || seemsToRangeOverChannel(n) {
+			f.wrapReceive(n.X, n.For)
 		}
 	}
 }
 
-// sendsOf chooses the wrappers for the sends of a select.
-func (f *file) sendsOf(s *ast.SelectStmt) {
+// chooseSendWrappers adds the sends of a select to f.sendWrappers. Such a send depends on its
+// receiver only if the select has neither a default case nor another send.
+func (f *file) chooseSendWrappers(s *ast.SelectStmt) {
 	var sends []*ast.SendStmt
 	hasDefault := false
 	for _, clause := range s.Body.List {
-		comm := clause.(*ast.CommClause).Comm
-		if send, ok := comm.(*ast.SendStmt); ok {
-			sends = append(sends, send)
+		switch comm := clause.(*ast.CommClause).Comm.(type) {
+		case nil:
+			hasDefault = true
+		case *ast.SendStmt:
+			sends = append(sends, comm)
 		}
-		hasDefault = hasDefault || comm == nil
+	}
+	wrapper := blockingWrapper(len(s.Body.List) - 1)
+	if hasDefault || len(sends) > 1 {
+		wrapper = nonBlockingWrapper
 	}
 	for _, send := range sends {
-		f.selected[send] = fmt.Sprintf("labstall.To(%d, ", len(s.Body.List)-1)
-		if hasDefault || len(sends) > 1 {
-			f.selected[send] = "labstall.Offer("
-		}
+		f.sendWrappers[send] = wrapper
 	}
 }
 
-// receive wraps the channel of a receive. Its site has a table of its own, because no goroutine
-// stalls there, and the keys of the others are their numbers.
-func (f *file) receive(channel ast.Expr, at token.Pos) {
-	f.receives = append(f.receives, fmt.Sprintf("{Func: %q, Op: %s},\n", f.fn.Name.Name,
-		f.literal(place{"a receive", at})))
-	f.wrap(channel, "From", fmt.Sprintf("&%sReceives[%d]", f.table, len(f.receives)-1))
+// wrapReceive wraps the channel of a receive. The stall.Site that describes the receive goes into a
+// separate table, because an entry in f.sites would renumber the sites at which goroutines stall.
+func (f *file) wrapReceive(channel ast.Expr, pos token.Pos) {
+	op := f.sitePlaceLiteral(place{what: "a receive", pos: pos})
+	f.wrap(channel, "From", f.receives.add(fmt.Sprintf("{Func: %q, Op: %s}", f.fn.Name.Name, op)))
 }
 
-// channelName matches what people call a channel.
-var channelName = regexp.MustCompile(`(\bch|Ch|[cC]han(nel)?|\.C)$`)
+// channelSuffix matches the usual names of channels, such as applyCh and ticker.C.
+var channelSuffix = regexp.MustCompile(`(\bch|Ch|[cC]han(nel)?|\.C)$`)
 
-func rangesOverChannel(loop *ast.RangeStmt) bool {
-	return loop.Value == nil && channelName.MatchString(types.ExprString(loop.X))
+// seemsToRangeOverChannel reports whether the operand of a loop is named like a channel.
+func seemsToRangeOverChannel(loop *ast.RangeStmt) bool {
+	return loop.Value == nil && channelSuffix.MatchString(types.ExprString(loop.X))
 }
 
-// channelsOf returns the names that a package declares with a channel type, or gives to a new
-// channel.
-func channelsOf(files []*file) map[string]bool {
+// findChannelNames returns the names of a package's fields and parameters with a channel type, and
+// the names to which it assigns make(chan T).
+func findChannelNames(files []*file) map[string]bool {
 	names := map[string]bool{}
-	isChannel := func(t ast.Expr) bool { _, ok := t.(*ast.ChanType); return ok }
 	for _, f := range files {
 		for n := range ast.Preorder(f.File) {
 			switch n := n.(type) {
 			case *ast.Field:
-				for _, name := range n.Names {
-					names[name.Name] = names[name.Name] || isChannel(n.Type)
+				if is[*ast.ChanType](n.Type) {
+					for _, name := range n.Names {
+						names[name.Name] = true
+					}
 				}
 			case *ast.AssignStmt:
-				call, ok := n.Rhs[0].(*ast.CallExpr)
-				if ok && len(call.Args) > 0 && isChannel(call.Args[0]) {
-					names[lastName(n.Lhs[0])] = true
+				call, isCall := n.Rhs[0].(*ast.CallExpr)
+				makesChannel := isCall && len(call.Args) > 0 && is[*ast.ChanType](call.Args[0])
+				if name := lastName(n.Lhs[0]); makesChannel && name != "" {
+					names[name] = true
 				}
 			}
 		}
 	}
-	delete(names, "")
 	return names
-}
-
-// lastName returns b of b and of a.b, and "" of any other expression.
-func lastName(x ast.Expr) string {
-	switch x := x.(type) {
-	case *ast.Ident:
-		return x.Name
-	case *ast.SelectorExpr:
-		return x.Sel.Name
-	}
-	return ""
 }

@@ -6,123 +6,129 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
-	"strings"
 )
 
-// This file records which element of a map or a list a line is about: see stall.Index. It also
-// records the requests of Submit and DoOp, since the library's rsm between them has no notes,
-// and when a client's operations begin and end.
+// This file inserts the calls for the detail [Indices], with which a report can follow one client
+// operation through a store. They record:
+//
+//   - which element of a map or slice a line uses: m[k] becomes m[labstall.Index(note, k)];
+//   - the argument of Submit and of DoOp, because the library between the two is not instrumented;
+//   - when a client's operation begins and ends.
 
-// noteIndex wraps the index of an element, the key of a delete, or the request of a Submit.
-func (f *file) noteIndex(n ast.Node) {
-	if f.unnoted || f.detail < Indices {
+// noteIndices records the index of an element, the key of a delete, or the request of a Submit. It
+// must be called for the nodes of a function in preorder.
+func (f *file) noteIndices(n ast.Node) {
+	if f.detail < Indices {
 		return
 	}
 	switch n := n.(type) {
 	case ast.Stmt:
-		for part := range partsOf(n) {
-			u, unary := part.(*ast.UnaryExpr)
-			if _, call := part.(*ast.CallExpr); call || (unary && u.Op == token.ARROW) {
-				f.lastCall = max(f.lastCall, part.End())
+		for _, part := range immediateNodes(n) {
+			if is[*ast.CallExpr](part) || isReceive(part) {
+				f.lastCallEnd = max(f.lastCallEnd, part.End())
 			}
 		}
 	case *ast.GenDecl:
 		if n.Tok == token.CONST {
-			f.lastConst = n.End()
+			f.lastConstEnd = n.End()
 		}
 	case *ast.IndexExpr:
-		f.noteElement(n.X, n.Index)
+		f.recordElement(n.X, n.Index)
 	case *ast.CallExpr:
 		if types.ExprString(n.Fun) == "delete" && len(n.Args) == 2 {
-			f.noteElement(n.Args[0], n.Args[1])
-		} else if lastName(n.Fun) == "Submit" && len(n.Args) == 1 && f.isOperand(n.Args[0]) {
-			f.wrap(n.Args[0], "Index", f.note(note{place: place{"request", n.Pos()}}))
+			f.recordElement(n.Args[0], n.Args[1])
+		}
+		if lastName(n.Fun) == "Submit" && len(n.Args) == 1 && f.hasFixedType(n.Args[0]) {
+			f.wrap(n.Args[0], "Index", f.addNote(note{what: "request", pos: n.Pos()}))
 		}
 	}
 }
 
-// noteOperation marks the function at hand, if it may be one of a clerk or a controller.
-func (f *file) noteOperation() {
-	if f.detail == Indices && f.isClient() && f.fn.Name.IsExported() {
+// recordDoOpRequest records the parameter of the current function, if that function is DoOp.
+func (f *file) recordDoOpRequest() {
+	if f.detail < Indices || f.fn.Name.Name != "DoOp" {
+		return
+	}
+	params := parameters(f.fn.Type.Params)
+	if len(params) == 1 && f.hasFixedType(params[0]) {
+		request := f.addNote(note{what: "request", pos: f.fn.Pos()})
+		f.insert(f.fn.Body.Lbrace+1,
+			fmt.Sprintf("labstall.Index(%s, %s); ", request, rootName(params[0])))
+	}
+}
+
+// recordClientOperation records the calls of the current function, if it may be an operation of a
+// clerk or a controller.
+func (f *file) recordClientOperation() {
+	if f.detail == Indices && f.inClientMethod() && f.fn.Name.IsExported() {
 		f.insert(f.fn.Body.Lbrace+1, fmt.Sprintf("defer labstall.Operation(%q)(); ", f.fn.Name))
 	}
 }
 
-// isClient reports whether the function at hand is a method of a type without handlers.
-func (f *file) isClient() bool {
+// inClientMethod reports whether the current function is a method of a type without RPC handlers.
+func (f *file) inClientMethod() bool {
 	if f.fn.Recv.NumFields() != 1 {
 		return false
 	}
-	t := f.typeOf(f.fn.Recv.List[0].Type)
-	if pointer, ok := t.(*types.Pointer); ok {
-		t = pointer.Elem()
+	receiver := f.typeOf(f.fn.Recv.List[0].Type)
+	if pointer, ok := receiver.(*types.Pointer); ok {
+		receiver = pointer.Elem()
 	}
-	return !f.servers[t]
+	return !f.serverTypes[receiver]
 }
 
-// noteRequest records the parameter of the function at hand, if that is DoOp.
-func (f *file) noteRequest() {
-	params := parameters(f.fn.Type.Params)
-	if f.detail == Indices && f.fn.Name.Name == "DoOp" && len(params) == 1 &&
-		f.isOperand(params[0]) {
-		f.insert(f.fn.Body.Lbrace+1, "labstall.Index("+
-			f.note(note{place: place{"request", f.fn.Pos()}})+", "+rootName(params[0])+"); ")
-	}
-}
-
-// noteElement wraps an index into state. It leaves out logs, whose indices shift.
-func (f *file) noteElement(whole, index ast.Expr) {
-	field := f.stateOf(whole, true)
-	t := f.typeOf(whole)
-	call, computed := index.(*ast.CallExpr) // as in key2shard(key)
-	if field == nil || f.appended[field] ||
-		(!f.isOperand(index) && !(computed && slices.ContainsFunc(call.Args, f.isOperand))) {
+// recordElement records an index into a container of the state. It skips slices that grow by
+// append, such as a log, whose indices shift when it is trimmed.
+func (f *file) recordElement(container, index ast.Expr) {
+	field := f.stateOf(container, true)
+	if field == nil || f.appendedTo[field] || !f.canWrapIndex(index) {
 		return
 	}
-	// Go loads a variable after the calls of its statement, which may change it. A wrapper would
-	// load it before.
-	mayChange := slices.ContainsFunc(f.reads(index),
-		func(key string) bool { return strings.ContainsAny(key, "#&") })
-	if (mayChange && !computed && f.lastCall > index.End()) || index.Pos() < f.lastConst {
-		return
-	}
+	key := f.stateKey(field)
+	containerType := f.typeOf(container)
 	// The type tells the levels of a map of maps apart.
-	n := note{place: place{f.stateKey(field) + t.String(), index.Pos()}}
-	n.on.add(f.stateKey(field))
-	f.addFields(&n.on, t, 0)
-	f.wrap(index, "Index", f.note(n))
+	n := note{what: key.String() + containerType.String(), pos: index.Pos(), targets: varSet{key}}
+	f.addReachableFields(&n.targets, containerType, 0)
+	f.wrap(index, "Index", f.addNote(n))
 }
 
-// isOperand reports whether x is a variable, a part of one, or a composite literal. It then has
-// one value, whose type does not depend on its use.
-func (f *file) isOperand(x ast.Expr) bool {
-	_, literal := root(x).(*ast.CompositeLit)
-	return f.variable(root(x)) != nil || literal
+// canWrapIndex reports whether passing an index through a generic function keeps its meaning.
+func (f *file) canWrapIndex(index ast.Expr) bool {
+	if index.Pos() < f.lastConstEnd { // a constant expression cannot contain the call
+		return false
+	}
+	if call, ok := index.(*ast.CallExpr); ok { // as in shards[key2shard(key)]
+		return slices.ContainsFunc(call.Args, f.hasFixedType)
+	}
+	// In m[rf.term] = f(), Go loads rf.term after the call, which may change it. The wrapper would
+	// load it before.
+	isShared := func(k varKey) bool { return k.scope == stateScope || k.scope == capturedScope }
+	laterCallMayChange := f.lastCallEnd > index.End() &&
+		slices.ContainsFunc(f.readsOf(index), isShared)
+	return f.hasFixedType(index) && !laterCallMayChange
 }
 
-// addFields adds the keys of the fields that a value of a type holds.
-func (f *file) addFields(all *keys, t types.Type, depth int) {
-	const deepest = 5
-	if depth > deepest || f.servers[t] {
+// hasFixedType reports whether x is a variable, a composite literal, or a part of either. Unlike an
+// untyped constant, it then has the same type in any context.
+func (f *file) hasFixedType(x ast.Expr) bool {
+	root := rootOf(x)
+	return f.variableOf(root) != nil || is[*ast.CompositeLit](root)
+}
+
+// addReachableFields adds the fields that a value of type t holds, also through pointers and
+// containers. It does not follow a pointer back to a server.
+func (f *file) addReachableFields(keys *varSet, t types.Type, depth int) {
+	const maxDepth = 5 // types may be recursive
+	if depth > maxDepth || f.serverTypes[t] {
 		return
 	}
 	switch t := t.Underlying().(type) {
-	case interface{ Elem() types.Type }:
-		f.addFields(all, t.Elem(), depth+1)
+	case containerType:
+		f.addReachableFields(keys, t.Elem(), depth+1)
 	case *types.Struct:
 		for field := range t.Fields() {
-			all.add(f.stateKey(field.Origin()))
-			f.addFields(all, field.Type(), depth+1)
-		}
-	}
-}
-
-// assumeLengths gives all arrays one length. Without imports, the type checker would know neither
-// the length of [shardcfg.NShards]Shard nor its elements.
-func assumeLengths(file *ast.File) {
-	for n := range ast.Preorder(file) {
-		if array, ok := n.(*ast.ArrayType); ok && array.Len != nil {
-			array.Len = &ast.BasicLit{ValuePos: array.Len.Pos(), Kind: token.INT, Value: "99"}
+			keys.add(f.stateKey(field.Origin()))
+			f.addReachableFields(keys, field.Type(), depth+1)
 		}
 	}
 }

@@ -6,16 +6,25 @@ import (
 	"strings"
 )
 
-// mergedBodies returns the bodies that patch.Merge has given a function, and its own.
-func mergedBodies(f *ast.FuncDecl) (bodies []*ast.BlockStmt) {
-	own := *f.Body
-	for len(own.List) > 0 {
-		choice, ok := own.List[0].(*ast.IfStmt)
-		if !ok || !strings.HasPrefix(types.ExprString(choice.Cond), "labPatch == ") {
+// mergedBodies returns the alternative bodies of a function, with the original body last. To build
+// many mutants into one binary, patch.Merge puts each mutant's body before the original one:
+//
+//	func f() {
+//		if labPatch == 1 { ...the body in mutant 1... }
+//		...the original body...
+//	}
+//
+// For a function without mutants, the result is only its body.
+func mergedBodies(fn *ast.FuncDecl) []*ast.BlockStmt {
+	var bodies []*ast.BlockStmt
+	original := *fn.Body
+	for len(original.List) > 0 {
+		mutant, ok := original.List[0].(*ast.IfStmt)
+		if !ok || !strings.HasPrefix(types.ExprString(mutant.Cond), "labPatch == ") {
 			break
 		}
-		bodies = append(bodies, choice.Body)
-		own.List = own.List[1:]
+		bodies = append(bodies, mutant.Body)
+		original.List = original.List[1:]
 	}
-	return append(bodies, &own)
+	return append(bodies, &original)
 }

@@ -1,93 +1,111 @@
 package instrument
 
 import (
-	"fmt"
 	"go/ast"
 	"strings"
-
-	"6.824/main/lab/internal/build/edit"
 )
+
+// This file rewrites the calls that print or log, so that their text also appears in the trace of a
+// run. The replacements are in printedPackage, which is imported as labprinted.
 
 const printedPackage = "6.824/labrpc/labtest/standin/printed"
 
-// writerFirst are the functions whose first argument is where a logger writes, with the number of
-// their arguments. The simulator sees to the standard logger's default.
-var writerFirst = map[string]int{"log.New": 3, "log.SetOutput": 1,
-	"log/slog.NewTextHandler": 2, "log/slog.NewJSONHandler": 2}
+// loggerSetups maps each function whose first argument is a logger's destination to its number of
+// arguments. The simulator itself redirects the standard logger's default destination.
+var loggerSetups = map[string]int{
+	"log.New":                 3,
+	"log.SetOutput":           1,
+	"log/slog.NewTextHandler": 2,
+	"log/slog.NewJSONHandler": 2,
+}
 
-// prints sends what the file prints or logs into the trace as well. own has the names that the
-// package declares in place of the built-in print and println.
-func (f *file) prints(own map[string]bool) {
-	before := len(f.edits)
+// redirectPrints rewrites the file's printing calls. shadowed is the result of shadowedPrints.
+func (f *file) redirectPrints(shadowed map[string]bool) {
+	editsBefore := len(f.edits)
 	fmtName := ""
-	ast.Inspect(f.File, func(n ast.Node) bool {
+	for n := range ast.Preorder(f.File) {
 		switch n := n.(type) {
-		case *ast.SelectorExpr:
-			if name := n.Sel.Name; f.imported(n.X) == "fmt" &&
-				(strings.HasPrefix(name, "Print") || strings.HasPrefix(name, "Fprint")) {
-				fmtName = n.X.(*ast.Ident).Name
-				f.edits = append(f.edits, edit.Replace(n.Pos(), len(fmtName), "labprinted"))
+		case *ast.SelectorExpr: // fmt.Printf becomes labprinted.Printf
+			name := n.Sel.Name
+			prints := strings.HasPrefix(name, "Print") || strings.HasPrefix(name, "Fprint")
+			if prints && f.importNamed(n.X) == "fmt" {
+				fmtName = lastName(n.X)
+				f.replace(n.Pos(), fmtName, "labprinted")
 			}
-		case *ast.CallExpr:
-			if id, ok := n.Fun.(*ast.Ident); ok && isPrint(id) && !own[id.Name] {
-				f.edits = append(f.edits, edit.Replace(id.Pos(), len("p"), "labprinted.BuiltinP"))
+		case *ast.CallExpr: // println becomes labprinted.BuiltinPrintln
+			if id, ok := n.Fun.(*ast.Ident); ok && isPrintName(id) && !shadowed[id.Name] {
+				f.replace(id.Pos(), "print", "labprinted.BuiltinPrint")
 			}
-			if fn, ok := n.Fun.(*ast.SelectorExpr); ok && len(n.Args) > 0 &&
-				writerFirst[f.imported(fn.X)+"."+fn.Sel.Name] == len(n.Args) {
-				f.insert(n.Args[0].Pos(), "labprinted.Log(")
-				f.insert(n.Args[0].End(), ")")
-			}
-			f.writes(n)
+			f.redirectWriter(n)
 		}
-		return true
-	})
-	if len(f.edits) > before {
-		f.insert(f.Name.End(), fmt.Sprintf("; import labprinted %q", printedPackage))
 	}
-	if fmtName != "" { // the file may have had no other use for it
+	if len(f.edits) > editsBefore {
+		f.addImport("labprinted", printedPackage)
+	}
+	if fmtName != "" { // keep the import of fmt in use
 		f.insert(f.FileEnd, "\nvar _ "+fmtName+".Stringer\n")
 	}
 }
 
-// writes sends the text of a direct write to os.Stdout or os.Stderr into the trace as well.
-func (f *file) writes(call *ast.CallExpr) {
-	fn, ok := call.Fun.(*ast.SelectorExpr)
+// redirectWriter rewrites a call that sets a logger's destination, or that writes directly to
+// os.Stdout or os.Stderr.
+func (f *file) redirectWriter(call *ast.CallExpr) {
+	fun, ok := call.Fun.(*ast.SelectorExpr)
 	if !ok || len(call.Args) == 0 {
 		return
 	}
-	isTerminal := func(e ast.Expr) bool {
-		s, ok := e.(*ast.SelectorExpr)
-		return ok && f.imported(s.X) == "os" && (s.Sel.Name == "Stdout" || s.Sel.Name == "Stderr")
-	}
-	switch name := fn.Sel.Name; {
-	case name == "Write" && isTerminal(fn.X):
-		f.insert(fn.X.Pos(), "labprinted.Log(")
-		f.insert(fn.X.End(), ")")
-	case name == "WriteString" && f.imported(fn.X) == "io" && isTerminal(call.Args[0]):
-		f.insert(call.Args[0].Pos(), "labprinted.Log(")
-		f.insert(call.Args[0].End(), ")")
-	case name == "WriteString" && isTerminal(fn.X) && int(call.Lparen-fn.X.End()) == 1+len(name):
-		f.insert(fn.X.Pos(), "labprinted.Fprint(")
-		f.edits = append(f.edits, edit.Replace(fn.X.End(), len(".WriteString("), ", "))
+	name := fun.Sel.Name
+	qualifiedName := f.importNamed(fun.X) + "." + name
+	switch {
+	case loggerSetups[qualifiedName] == len(call.Args),
+		qualifiedName == "io.WriteString" && f.isStandardStream(call.Args[0]):
+		f.wrapWriter(call.Args[0])
+	case name == "Write" && f.isStandardStream(fun.X):
+		f.wrapWriter(fun.X)
+	case name == "WriteString" && f.isStandardStream(fun.X):
+		// os.Stdout.WriteString(s) becomes labprinted.Fprint(os.Stdout, s), unless white space
+		// interrupts the text to be replaced.
+		const method = ".WriteString("
+		if int(call.Lparen+1-fun.X.End()) == len(method) {
+			f.insert(fun.X.Pos(), "labprinted.Fprint(")
+			f.replace(fun.X.End(), method, ", ")
+		}
 	}
 }
 
-func isPrint(id *ast.Ident) bool { return id.Name == "print" || id.Name == "println" }
+// wrapWriter turns w into labprinted.Log(w).
+func (f *file) wrapWriter(w ast.Expr) {
+	f.insert(w.Pos(), "labprinted.Log(")
+	f.insert(w.End(), ")")
+}
 
-// ownPrints returns which of print and println the files mention without calling it. That is not
-// possible with a built-in function, so they declare it.
-func ownPrints(files []*file) map[string]bool {
-	own := map[string]bool{}
-	called := map[ast.Node]bool{}
-	for _, f := range files {
-		ast.Inspect(f.File, func(n ast.Node) bool {
-			if call, ok := n.(*ast.CallExpr); ok {
-				called[call.Fun] = true
-			} else if id, ok := n.(*ast.Ident); ok && isPrint(id) && !called[id] {
-				own[id.Name] = true
-			}
-			return true
-		})
+// isStandardStream reports whether x is os.Stdout or os.Stderr.
+func (f *file) isStandardStream(x ast.Expr) bool {
+	selector, ok := x.(*ast.SelectorExpr)
+	if !ok || f.importNamed(selector.X) != "os" {
+		return false
 	}
-	return own
+	return selector.Sel.Name == "Stdout" || selector.Sel.Name == "Stderr"
+}
+
+func isPrintName(id *ast.Ident) bool { return id.Name == "print" || id.Name == "println" }
+
+// shadowedPrints returns which of the names print and println a package declares itself. A built-in
+// function can only be called, so any other mention of its name implies a declaration.
+func shadowedPrints(files []*file) map[string]bool {
+	shadowed := map[string]bool{}
+	isCalled := map[ast.Node]bool{}
+	for _, f := range files {
+		for n := range ast.Preorder(f.File) {
+			switch n := n.(type) {
+			case *ast.CallExpr:
+				isCalled[n.Fun] = true
+			case *ast.Ident:
+				if isPrintName(n) && !isCalled[n] {
+					shadowed[n.Name] = true
+				}
+			}
+		}
+	}
+	return shadowed
 }

@@ -5,188 +5,169 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
-	"go/types"
 	"maps"
 	"slices"
-
-	"6.824/main/lab/internal/build/edit"
 )
 
-// SimulatedDisk is the package whose function Saved writes to the simulator's disk.
+// SimulatedDisk is the package whose function Saved copies a Persister to the simulator's disk.
 const SimulatedDisk = "6.824/raft/rafttest/adapt"
 
-// TellSaves makes a package call the function Saved of the package hook after each write to its
-// own Persister. Then the rules of Raft see what is on the disk, and a machine can crash during a
-// save. It returns the files that have changed, and changes them in sources, too. others are the
-// files of packages that may import this one.
+// hookedMarker is the empty method by which the test suites recognize a Persister that calls Saved.
+const hookedMarker = "TellsSaved"
+
+// TellSaves makes a package call a hook, the function Saved of hookPackage, after each write to its
+// own Persister type. The simulator then sees what is on the disk, and can crash a machine during a
+// save. TellSaves updates sources, and returns the files that have changed. otherPaths are the
+// files of the packages that may import this one.
 //
-// A write that Saved misses would be lost in a crash. So if TellSaves can't follow every write, it
-// changes nothing, and the suites copy the Persister at a crash, as the course's tester does.
-func TellSaves(sources map[string][]byte, hook string, others ...string) map[string][]byte {
-	if !slices.ContainsFunc(slices.Collect(maps.Values(sources)),
-		func(text []byte) bool { return bytes.Contains(text, []byte("Persister")) }) {
+// A write without the hook would be lost in a crash. So if TellSaves cannot cover every write, it
+// changes nothing. The suites then copy the Persister at a crash, as the course's tests do.
+func TellSaves(sources map[string][]byte, hookPackage string,
+	otherPaths ...string) map[string][]byte {
+	mentionsPersister := func(text []byte) bool { return bytes.Contains(text, []byte("Persister")) }
+	if !slices.ContainsFunc(slices.Collect(maps.Values(sources)), mentionsPersister) {
 		return nil
 	}
-	fset := token.NewFileSet()
-	var files []*file
-	for _, path := range slices.Sorted(maps.Keys(sources)) {
-		syntax, err := edit.Parse(fset, path, sources[path])
-		if err != nil {
-			return nil // the compiler reports it
-		}
-		files = append(files, &file{File: syntax, fset: fset, path: path, text: sources[path]})
+	files, err := parseFiles(sources)
+	if err != nil {
+		return nil // the compiler will report the error
 	}
-	p := findPersister(files, others)
+	p := findPersister(files, otherPaths)
 	if p == nil {
 		return nil
 	}
-	for _, fn := range p.bodies {
-		if p.hidesLock(fn) || (!p.helpers[fn] && !p.readers[fn] && !p.tell(fn)) {
-			return nil
-		}
-	}
-	if !p.told {
+	covered := p.insertHooks()
+	if !covered || !p.hookInserted {
 		return nil
 	}
+
 	changed := map[string][]byte{}
 	for _, f := range files {
 		if f.edits == nil {
 			continue
 		}
-		f.insert(f.Name.End(), fmt.Sprintf("; import labadapt %q", hook))
-		if len(changed) == 0 { // by this method, the suites know such a Persister
-			f.insert(f.FileEnd, "\nfunc (*Persister) TellsSaved() {}\n")
+		f.addImport("labadapt", hookPackage)
+		if len(changed) == 0 {
+			f.insert(f.FileEnd, "\nfunc (*Persister) "+hookedMarker+"() {}\n")
 		}
-		changed[f.path] = f.result()
+		changed[f.path] = f.editedText()
 	}
 	maps.Copy(sources, changed)
 	return changed
 }
 
-// tell adds calls of Saved to a function, and reports whether they follow all its writes.
-func (p *persister) tell(fn function) bool {
-	writes := p.writesIn(fn, nil)
-	locks := p.locks(fn)
-	saved := func(x ast.Expr) string {
-		p.told = true
-		return fmt.Sprintf("labadapt.Saved(%s)", p.pointer(x))
-	}
-	if self := p.self(fn); self != nil && !p.returnsFunc(fn) {
-		switch {
-		case len(locks) == 1 && !locks[0].deferred && halfOfLocking(fn) != "":
-			// Its caller holds the lock.
-		case len(writes) > 0 && fn.Type.Results == nil, isSave(fn):
-			fn.file.insert(fn.Body.Lbrace+1, " defer "+saved(self)+"; ")
-		case p.mayWrite(fn):
-			fn.file.insert(fn.Body.Lbrace+1, " defer labadapt.Saving("+p.pointer(self)+")(); ")
+// insertHooks inserts the hook into the package's functions, and reports whether it covers all
+// writes.
+func (p *persister) insertHooks() bool {
+	for _, fn := range p.funcs {
+		if p.mayLockIndirectly(fn) {
+			return false
 		}
-		return true
-	}
-	if fn.Recv.NumFields() == 1 && p.typeOf(fn.Recv.List[0].Type) == p.typ {
-		return len(writes) == 0 // Saved would get the address of a copy
-	}
-	for n := range writes {
-		next := slices.IndexFunc(locks, func(l locking) bool { return l.Pos() > n.Pos() })
-		if next > 0 && !locks[next].releases { // between two critical sections
+		if !p.mayCallHook(fn) {
+			continue
+		}
+		if p.isMethod(fn) && !p.returnsFunc(fn) { // a returned closure may write later
+			p.hookMethod(fn)
+			continue
+		}
+		covered := p.hookWrites(fn)
+		if !covered {
 			return false
 		}
 	}
-	before := len(writes)
-	maps.DeleteFunc(writes, func(n ast.Node, _ ast.Expr) bool { return holds(locks, n) })
-	for _, l := range locks {
-		switch {
-		case len(writes) == before || !l.releases || p.owner(l.method) == nil:
-		case l.deferred:
-			fn.file.insert(l.Pos(), "defer "+saved(p.owner(l.method))+"; ")
-		default:
-			fn.file.insert(l.End(), "; "+saved(p.owner(l.method)))
-		}
-	}
-	for n := range ast.Preorder(fn.Body) {
-		list := statementsOf(n)
-		for i, s := range list {
-			to := writes[s]
-			if to == nil {
-				continue
-			}
-			// Adjacent writes are one save, such as those of the state and the snapshot.
-			delete(writes, s)
-			if i+1 == len(list) || writes[list[i+1]] == nil {
-				fn.file.insert(s.End(), "; "+saved(to))
-			}
-		}
-	}
-	return len(writes) == 0
+	return true
 }
 
-// isSave reports whether a method is one of the course's, which save in any case.
-func isSave(fn function) bool {
+// mayCallHook reports whether fn can call the hook without a deadlock or an endless recursion.
+func (p *persister) mayCallHook(fn function) bool { return !p.helpers[fn] && !p.readers[fn] }
+
+// insertHook inserts a call of the hook for the Persister x. template has a %s for the call.
+func (p *persister) insertHook(f *file, pos token.Pos, template string, x ast.Expr) {
+	f.insert(pos, fmt.Sprintf(template, "labadapt.Saved("+p.pointerSource(x)+")"))
+	p.hookInserted = true
+}
+
+// hookMethod makes a method of the Persister call the hook when it returns. If it is uncertain
+// whether the method saves, it gets Saving instead, which calls the hook only if the data changed.
+func (p *persister) hookMethod(fn function) {
+	ops := p.lockOpsIn(fn)
+	isLockWrapper := len(ops) == 1 && !ops[0].isDeferred && soleLockMethod(fn) != ""
+	if isLockWrapper {
+		return // the lock is held before or after the method, so its caller gets the hook
+	}
+	start := fn.Body.Lbrace + 1
+	receiver := receiverIdent(fn)
+	isSetter := fn.Type.Results == nil && len(p.writesIn(fn, nil)) > 0
+	if isSetter || isCourseSave(fn) {
+		p.insertHook(fn.file, start, " defer %s; ", receiver)
+	} else if p.mayWrite(fn) {
+		fn.file.insert(start, " defer labadapt.Saving("+p.pointerSource(receiver)+")(); ")
+	}
+}
+
+// isCourseSave reports whether fn has the name of one of the course's methods that always save.
+func isCourseSave(fn function) bool {
 	return slices.Contains([]string{"Save", "SaveRaftState", "SaveSnapshot",
 		"SaveStateAndSnapshot"}, fn.Name.Name)
 }
 
-// hidesLock reports whether a function outside the Persister may hold its lock in a way that locks
-// does not see: by a pointer to a field, or by a method that takes or returns a
-// function. A call of Saved could then deadlock.
-func (p *persister) hidesLock(fn function) (hides bool) {
-	isFunc := func(x ast.Expr) bool {
-		_, ok := p.typeOf(x).Underlying().(*types.Signature)
-		return ok
+// hookWrites inserts the hook after each write in a function or, for a write under the Persister's
+// lock, after the Unlock. It reports whether that covers all of the function's writes.
+func (p *persister) hookWrites(fn function) bool {
+	writes := p.writesIn(fn, nil)
+	hasValueReceiver := fn.Recv.NumFields() == 1 && p.typeOf(fn.Recv.List[0].Type) == p.typ
+	if hasValueReceiver { // the hook would get the address of a copy
+		return len(writes) == 0
 	}
-	for n := range ast.Preorder(fn.Body) {
-		switch n := n.(type) {
-		case *ast.UnaryExpr:
-			hides = hides || (n.Op == token.AND && p.owner(n.X) != nil)
-		case *ast.SelectorExpr: // an alias of a lock that the Persister points to
-			hides = hides || (isLocking(n.Sel.Name) && p.variable(n.X) != nil && p.isStored(n.X))
-		case *ast.CallExpr:
-			callee, ok := p.called(n)
-			hides = hides || (ok && (p.self(callee) != nil || p.locks(callee) != nil) &&
-				(p.returnsFunc(callee) || slices.ContainsFunc(n.Args, isFunc)))
+
+	ops := p.lockOpsIn(fn)
+	unlocked := persisterWrites{}
+	for n, target := range writes {
+		if isBetweenSections(ops, n) {
+			return false
+		}
+		if !mayHoldLock(ops, n) {
+			unlocked[n] = target
 		}
 	}
-	return hides && p.self(fn) == nil
-}
-
-// returnsFunc reports whether a function returns a closure, which may write later.
-func (p *persister) returnsFunc(fn function) bool {
-	return fn.Type.Results != nil && slices.ContainsFunc(fn.Type.Results.List,
-		func(result *ast.Field) bool {
-			_, ok := p.typeOf(result.Type).Underlying().(*types.Signature)
-			return ok
-		})
-}
-
-// mayWrite reports whether a method does more than read fields and call methods that tell of
-// their own writes.
-func (p *persister) mayWrite(fn function) bool {
-	if fn.Name.Name == "String" { // package fmt may call it with the lock held
-		return false
+	if len(unlocked) < len(writes) {
+		p.hookUnlocks(fn, ops)
 	}
+	covered := p.hookStatements(fn, unlocked)
+	return covered == len(unlocked)
+}
+
+// hookUnlocks makes the hook run after each Unlock among a function's lock operations.
+func (p *persister) hookUnlocks(fn function, ops []lockOp) {
+	for _, op := range ops {
+		target := p.enclosingPersister(op.method)
+		if !op.isUnlock || target == nil {
+			continue
+		}
+		if op.isDeferred { // an earlier defer runs later
+			p.insertHook(fn.file, op.Pos(), "defer %s; ", target)
+		} else {
+			p.insertHook(fn.file, op.End(), "; %s", target)
+		}
+	}
+}
+
+// hookStatements inserts the hook after the writes that are whole statements on a known Persister,
+// and returns their number. Adjacent writes, such as of the state and the snapshot, are one save.
+func (p *persister) hookStatements(fn function, writes persisterWrites) int {
+	covered := 0
 	for n := range ast.Preorder(fn.Body) {
-		switch n := n.(type) {
-		case *ast.AssignStmt, *ast.IncDecStmt, *ast.SendStmt:
-			return true
-		case *ast.CallExpr:
-			callee, ok := p.called(n)
-			tells := ok && p.self(callee) != nil && !p.helpers[callee] && !p.readers[callee]
-			if !tells && !isHarmless(lastName(n.Fun)) {
-				return true
+		list := statementsOf(n)
+		for i, s := range list {
+			if writes[s] == nil {
+				continue
+			}
+			covered++
+			endsSave := i+1 == len(list) || writes[list[i+1]] == nil
+			if endsSave {
+				p.insertHook(fn.file, s.End(), "; %s", writes[s])
 			}
 		}
 	}
-	return false
-}
-
-// statementsOf returns the statements of a block or a clause.
-func statementsOf(n ast.Node) []ast.Stmt {
-	switch n := n.(type) {
-	case *ast.BlockStmt:
-		return n.List
-	case *ast.CaseClause:
-		return n.Body
-	case *ast.CommClause:
-		return n.Body
-	}
-	return nil
+	return covered
 }

@@ -1,246 +1,189 @@
 package instrument
 
 import (
+	"fmt"
 	"go/ast"
 	"go/token"
 	"go/types"
-	"slices"
 	"strings"
-	"unicode"
-
-	"6.824/main/lab/internal/build/edit"
 )
 
-// visit adds the sites that belong to a node.
-func (f *file) visit(n ast.Node) bool {
-	f.noteBranch(n)
-	f.noteIndex(n)
-	f.channels(n)
+// This file inserts sites: points next to a synchronizing operation at which the simulator may
+// stall a goroutine. For example:
+//
+//	labstall.At(&labSites0[3]); rf.mu.Lock()
+//
+// Stored test cases name a site by its number within its function, so the order in which sites are
+// added must not change.
+
+// A side says whether a site precedes or follows its operation.
+type side int
+
+const (
+	beforeOp side = iota
+	afterOp
+)
+
+// addSite adds a site to the file's table, and returns an expression for its address. neighbor is
+// the code on the other side of the site from op.
+func (f *file) addSite(op place, side side, neighbor place) string {
+	funcName := f.fn.Name.Name
+	qualifier := f.Name.Name
+	if receiver := receiverTypeName(f.fn); receiver != "" {
+		qualifier += "." + receiver
+	}
+	number := len(f.sites.elements) - f.firstSite + 1
+	key := fmt.Sprintf("%s.%s#%d", qualifier, funcName, number)
+	return f.sites.add(fmt.Sprintf("{Key: %q, Func: %q, Op: %s, After: %t, Other: %s}", key,
+		funcName, f.sitePlaceLiteral(op), side == afterOp, f.sitePlaceLiteral(neighbor)))
+}
+
+// sitePlaceLiteral returns the source of a stall.Place within a stall.Site.
+func (f *file) sitePlaceLiteral(p place) string {
+	const maxCodeRunes = 120
+	return f.placeLiteral(p, token.NoPos, maxCodeRunes)
+}
+
+// insertSiteAfter inserts, at pos, a site that follows op and precedes next.
+func (f *file) insertSiteAfter(op place, pos token.Pos, next place) {
+	f.insert(pos, "; labstall.At("+f.addSite(op, afterOp, next)+"); ")
+}
+
+// insertSiteInBody inserts a site at the start of a body, whose statement has op in its header.
+func (f *file) insertSiteInBody(op place, body *ast.BlockStmt) {
+	f.insertSiteAfter(op, body.Lbrace+1, firstPlace(body.List, body.Rbrace))
+}
+
+// firstPlace returns the place of the first statement or, without one, of the block's end.
+func firstPlace(statements []ast.Stmt, blockEnd token.Pos) place {
+	if len(statements) == 0 {
+		return place{what: "the end of the block", pos: blockEnd}
+	}
+	return place{what: "the next statement", pos: statements[0].Pos()}
+}
+
+// addSites inserts the sites that belong to one node, without those of nested blocks.
+func (f *file) addSites(n ast.Node) {
 	switch n := n.(type) {
 	case *ast.BlockStmt:
-		f.statements(n.List, n.Lbrace, n.Rbrace)
+		f.instrumentStatements(n.List, n.Lbrace, n.Rbrace)
 	case *ast.CaseClause:
-		f.statements(n.Body, n.Colon, n.End())
+		f.instrumentStatements(n.Body, n.Colon, n.End())
 	case *ast.CommClause:
 		if len(n.Body) > 0 {
-			f.after(n.Colon+1, place{"a case of select", n.Case}, next(n.Body, n.End()))
+			op := place{what: "a case of select", pos: n.Case}
+			f.insertSiteAfter(op, n.Colon+1, firstPlace(n.Body, n.End()))
 		}
-		f.statements(n.Body, n.Colon, n.End())
+		f.instrumentStatements(n.Body, n.Colon, n.End())
 	case *ast.ForStmt:
-		if op, ok := f.operationIn(n.Cond); ok {
-			f.after(n.Body.Lbrace+1, op.place, next(n.Body.List, n.Body.Rbrace))
+		if op, ok := f.firstSyncOp(n.Cond); ok {
+			f.insertSiteInBody(op.place, n.Body)
 		}
-	case *ast.IfStmt: // check, then act
-		op, ok := f.operationIn(n.Init)
-		if !ok {
-			op, ok = f.operationIn(n.Cond)
-		}
-		if ok && op.after {
-			f.after(n.Body.Lbrace+1, op.place, next(n.Body.List, n.Body.Rbrace))
+	case *ast.IfStmt: // a stall between a check and its consequence exposes races
+		if op, _ := f.firstSyncOp(n.Init, n.Cond); op.siteAfter {
+			f.insertSiteInBody(op.place, n.Body)
 		}
 	case *ast.RangeStmt:
-		if rangesOverChannel(n) {
-			f.after(n.Body.Lbrace+1, place{"a receive", n.For}, next(n.Body.List, n.Body.Rbrace))
+		if seemsToRangeOverChannel(n) {
+			f.insertSiteInBody(place{what: "a receive", pos: n.For}, n.Body)
 		}
-	case *ast.BinaryExpr: // n.Store(n.Load() + 1)
-		if op, ok := f.operation(n.X); ok && strings.Contains(op.what, "Load") {
-			f.wrap(n.X, "After", f.site(op.place, true, place{"its use", n.OpPos}))
+	case *ast.BinaryExpr: // n.Store(n.Load() + 1) needs a site within the expression
+		if op, ok := f.syncOpOf(n.X); ok && strings.Contains(op.what, "Load") {
+			f.wrap(n.X, "After", f.addSite(op.place, afterOp, place{what: "its use", pos: n.OpPos}))
 		}
 	case *ast.CallExpr:
-		x, ok := n.Fun.(*ast.SelectorExpr)
-		if ok && x.Sel.Name == "AfterFunc" && f.imported(x.X) == "time" && len(n.Args) == 2 {
-			f.goroutine(place{"AfterFunc", n.Pos()}, n.Args[1])
-		}
-		if ok && x.Sel.Name == "Go" && len(n.Args) == 1 { // of a WaitGroup or an errgroup
-			if fn, ok := n.Args[0].(*ast.FuncLit); ok {
-				f.goroutine(place{"Go", n.Pos()}, fn)
-			}
-		}
+		f.addSiteToCallback(n)
 	}
-	return true
 }
 
-// statements adds the sites around the statements of a block.
-func (f *file) statements(list []ast.Stmt, begin, end token.Pos) {
-	previous := place{"the start of the block", begin}
+// instrumentStatements inserts the sites and the notes around the statements of a block. The notes
+// go inside the sites, so that no stall separates a statement from its record in the journal.
+func (f *file) instrumentStatements(list []ast.Stmt, blockStart, blockEnd token.Pos) {
+	previous := place{what: "the start of the block", pos: blockStart}
 	for i, s := range list {
-		// No stall comes between a statement and its notes.
-		before, after := f.notesOf(s)
-		if _, deferred := s.(*ast.DeferStmt); deferred && before != nil {
-			f.insert(s.End(), "; defer func() { "+f.passes(before)+"}()")
+		before, after := f.statementNotes(s)
+		switch {
+		case is[*ast.DeferStmt](s) && before != nil: // record the call when it runs
+			f.insert(s.End(), "; defer func() { "+f.passCalls(before...)+"}()")
 			before = nil
-		} else if _, returns := s.(*ast.ReturnStmt); returns && after != nil {
-			f.insert(s.Pos(), "defer "+f.passes(after))
-		} else if after != nil {
-			f.insert(s.End(), "; "+strings.TrimSuffix(f.passes(after), "; "))
+		case is[*ast.ReturnStmt](s) && after != nil:
+			f.insert(s.Pos(), "defer "+f.passCalls(after...))
+		case after != nil:
+			f.insert(s.End(), "; "+strings.TrimSuffix(f.passCalls(after...), "; "))
 		}
-		f.statement(s, previous, next(list[i+1:], end))
-		f.insert(s.Pos(), f.passes(before))
-		previous = place{"the statement before", s.Pos()}
+		if !isClause(s) {
+			f.addSitesAround(s, previous, firstPlace(list[i+1:], blockEnd))
+		}
+		f.insert(s.Pos(), f.passCalls(before...))
+		previous = place{what: "the statement before", pos: s.Pos()}
 	}
 }
 
-func next(rest []ast.Stmt, end token.Pos) place {
-	if len(rest) == 0 {
-		return place{"the end of the block", end}
-	}
-	return place{"the next statement", rest[0].Pos()}
-}
-
-func (f *file) statement(s ast.Stmt, previous, following place) {
+// addSitesAround inserts the sites before and after a statement, given its two neighbors.
+func (f *file) addSitesAround(s ast.Stmt, previous, next place) {
 	switch s := s.(type) {
-	case *ast.CaseClause, *ast.CommClause:
-		return
 	case *ast.GoStmt:
-		op := place{"go", s.Go}
-		f.goroutine(op, s.Call.Fun)
-		f.after(s.End(), op, following)
-		return
-	case *ast.DeferStmt:
-		if op, ok := f.operation(s.Call); ok && op.after {
+		op := place{what: "go", pos: s.Go}
+		f.addSiteToGoroutine(op, s.Call.Fun)
+		f.insertSiteAfter(op, s.End(), next)
+	case *ast.DeferStmt: // an earlier defer runs after this one
+		if op, _ := f.syncOpOf(s.Call); op.siteAfter {
 			op.what = "the deferred " + op.what
-			site := f.site(op.place, true, place{"the return", f.body.Rbrace})
+			site := f.addSite(op.place, afterOp, place{what: "the return", pos: f.body.Rbrace})
 			f.insert(s.Pos(), "defer labstall.At("+site+"); ")
 		}
-		return
-	}
-	op, ok := f.operationIn(s)
-	if f.writesUnguarded(s) {
-		op = operation{place{"a write", s.Pos()}, true, false}
-		ok = true
-	}
-	if ok && op.before {
-		f.insert(s.Pos(), "labstall.At("+f.site(op.place, false, previous)+"); ")
-	}
-	if ok && op.after && goesOn(s) {
-		f.after(s.End(), op.place, following)
+	default:
+		op, _ := f.firstSyncOp(s)
+		if f.isUnguardedWrite(s) {
+			op = syncOp{place: place{what: "a write", pos: s.Pos()}, siteBefore: true}
+		}
+		if op.siteBefore {
+			f.insert(s.Pos(), "labstall.At("+f.addSite(op.place, beforeOp, previous)+"); ")
+		}
+		if op.siteAfter && canAppendTo(s) {
+			f.insertSiteAfter(op.place, s.End(), next)
+		}
 	}
 }
 
-// goesOn reports whether s is a simple statement that can't be the terminating one of a function.
-func goesOn(s ast.Stmt) bool {
-	switch s := s.(type) {
-	case *ast.ExprStmt:
-		return !strings.HasPrefix(types.ExprString(s.X), "panic(")
-	case *ast.AssignStmt, *ast.SendStmt, *ast.DeclStmt:
+// addSiteToCallback handles the calls that start a goroutine: time.AfterFunc, and the method Go of
+// a sync.WaitGroup or an errgroup.Group.
+func (f *file) addSiteToCallback(call *ast.CallExpr) {
+	fun, ok := call.Fun.(*ast.SelectorExpr)
+	if !ok {
+		return
+	}
+	op := place{what: fun.Sel.Name, pos: call.Pos()}
+	switch {
+	case op.what == "AfterFunc" && f.importNamed(fun.X) == "time" && len(call.Args) == 2:
+		f.addSiteToGoroutine(op, call.Args[1])
+	case op.what == "Go" && len(call.Args) == 1 && is[*ast.FuncLit](call.Args[0]):
+		f.addSiteToGoroutine(op, call.Args[0])
+	}
+}
+
+// addSiteToGoroutine wraps the function of a new goroutine, so that it may stall before it begins.
+func (f *file) addSiteToGoroutine(op place, fn ast.Expr) {
+	if !f.isUsableAsValue(fn) {
+		return
+	}
+	start := place{what: "the start of the goroutine", pos: fn.Pos()}
+	if literal, ok := ast.Unparen(fn).(*ast.FuncLit); ok {
+		start = firstPlace(literal.Body.List, literal.Body.Rbrace)
+	}
+	f.wrap(fn, "Go", f.addSite(op, afterOp, start))
+}
+
+// isUsableAsValue reports whether fn can certainly be passed as an argument. A built-in or generic
+// function cannot, and a function of another package may be generic.
+func (f *file) isUsableAsValue(fn ast.Expr) bool {
+	switch fn := ast.Unparen(fn).(type) {
+	case *ast.Ident:
+		return !f.genericFuncs[fn.Name] && types.Universe.Lookup(fn.Name) == nil
+	case *ast.SelectorExpr:
+		return f.importNamed(fn.X) == ""
+	case *ast.FuncLit, *ast.CallExpr, *ast.StarExpr:
 		return true
 	}
 	return false
-}
-
-func (f *file) after(at token.Pos, op, following place) {
-	f.insert(at, "; labstall.At("+f.site(op, true, following)+"); ")
-}
-
-func (f *file) wrap(x ast.Expr, with, site string) {
-	f.enclose(x, "labstall."+with+"("+site+", ")
-}
-
-// enclose makes x the last argument of a call that begins with opening.
-func (f *file) enclose(x ast.Expr, opening string) {
-	if at := f.fset.Position(x.Pos()).Offset; unicode.IsLetter(rune(f.text[at-1])) {
-		opening = " " + opening // as in if(ok) or return!ok
-	}
-	f.insert(x.Pos(), opening)
-	// Before what follows the statement, which may end at the same place.
-	f.edits = slices.Insert(f.edits, 0, edit.Insert(x.End(), ")"))
-}
-
-// goroutine adds a site at the start of a goroutine, unless its function may not be a value:
-// built-in and generic functions can only be called.
-func (f *file) goroutine(op place, fn ast.Expr) {
-	start := place{"the start of the goroutine", fn.Pos()}
-	switch x := ast.Unparen(fn).(type) {
-	case *ast.Ident:
-		if f.generic[x.Name] || types.Universe.Lookup(x.Name) != nil {
-			return
-		}
-	case *ast.SelectorExpr:
-		if f.imported(x.X) != "" {
-			return
-		}
-	case *ast.FuncLit:
-		start = next(x.Body.List, x.Body.Rbrace)
-	case *ast.CallExpr, *ast.StarExpr: // always values
-	default:
-		return
-	}
-	f.wrap(fn, "Go", f.site(op, true, start))
-}
-
-// An operation is something by which goroutines affect each other, and the sides of it that get a
-// site.
-type operation struct {
-	place
-	before, after bool
-}
-
-// operationIn returns the first operation of a statement or expression, outside of its blocks.
-func (f *file) operationIn(n ast.Node) (op operation, found bool) {
-	if n == nil {
-		return op, false
-	}
-	ast.Inspect(n, func(n ast.Node) bool {
-		if _, block := n.(*ast.BlockStmt); block || found {
-			return false
-		}
-		op, found = f.operation(n)
-		return !found
-	})
-	return op, found
-}
-
-func (f *file) operation(n ast.Node) (operation, bool) {
-	switch n := n.(type) {
-	case *ast.SendStmt:
-		return operation{place{"a send", n.Pos()}, true, true}, true
-	case *ast.UnaryExpr:
-		return operation{place{"a receive", n.Pos()}, true, true}, n.Op == token.ARROW
-	case *ast.SelectStmt:
-		return operation{place{"select", n.Pos()}, true, false}, true
-	case *ast.CallExpr:
-		op := f.call(n)
-		return op, op.before || op.after
-	}
-	return operation{}, false
-}
-
-func (f *file) call(call *ast.CallExpr) operation {
-	if id, ok := call.Fun.(*ast.Ident); ok && id.Name == "close" {
-		return operation{place{"close", call.Pos()}, true, true}
-	}
-	x, ok := call.Fun.(*ast.SelectorExpr)
-	if !ok {
-		return operation{}
-	}
-	name := x.Sel.Name
-	at := place{name, call.Pos()}
-	switch pkg := f.imported(x.X); {
-	case pkg == "sync/atomic":
-		return operation{place{"atomic." + name, call.Pos()}, true, true}
-	case pkg != "":
-		return operation{}
-	case isLocking(name):
-		unlock := strings.HasSuffix(strings.ToLower(name), "unlock")
-		return operation{at, !unlock, unlock}
-	}
-	switch name {
-	case "TryLock", "TryRLock", "Wait", "Signal", "Broadcast":
-		return operation{at, true, false}
-	case "Call", "Get", "Put": // an RPC, directly or by a clerk
-		return operation{at, true, false}
-	case "Start", "GetState", "Submit", "Query", "Snapshot": // the layer below locks by itself
-		return operation{at, false, true}
-	case "Load", "Store", "Swap", "CompareAndSwap", "LoadOrStore", "LoadAndDelete", "Delete":
-		return operation{at, true, true}
-	case "Add": // of a counter, not of a time
-		counts := len(call.Args) == 1 && strings.Trim(types.ExprString(call.Args[0]), "-1") == ""
-		return operation{at, counts, counts}
-	}
-	return operation{}
-}
-
-// isLocking reports whether a method's name says that it takes or releases a lock.
-func isLocking(name string) bool {
-	return slices.Contains([]string{"lock", "rlock", "unlock", "runlock"}, strings.ToLower(name))
 }

@@ -5,64 +5,63 @@ import (
 	"slices"
 )
 
-// Sites lie beside locks and other operations, so an RPC handler without any would run in one step,
-// and look correct. This file finds such handlers, whose writes get a site each.
+// Goroutines normally stall only next to locks and other synchronizing operations. An RPC handler
+// that has none would run atomically in the simulator, and its missing lock would go unnoticed.
+// This file finds such unguarded handlers, so that they can stall before each write.
 
-// findUnguarded notes the syntax nodes of those handlers, and of the functions that they call.
-func (p *program) findUnguarded(all []function) {
-	p.unguarded = map[ast.Node]bool{}
-	for _, fn := range all {
-		if !isHandler(fn.FuncDecl) || slices.ContainsFunc(all, fn.isCalledBy) {
-			continue // its caller may hold the lock
+// findUnguarded adds to p.unguarded the syntax nodes of the unguarded handlers and their callees.
+func (p *packageInfo) findUnguarded(funcs []function) {
+	for _, fn := range funcs {
+		// If the package calls a handler directly, the caller may hold the lock.
+		if !isHandler(fn.FuncDecl) || slices.ContainsFunc(funcs, fn.mayBeCalledBy) {
+			continue
 		}
 		for _, body := range mergedBodies(fn.FuncDecl) {
-			if reached := map[*ast.BlockStmt]bool{}; !fn.file.synchronizes(body, reached) {
-				for body := range reached {
-					for s := range ast.Preorder(body) {
-						p.unguarded[s] = true
-					}
+			visited := map[*ast.BlockStmt]bool{}
+			if fn.file.synchronizes(body, visited) {
+				continue
+			}
+			for block := range visited {
+				for n := range ast.Preorder(block) {
+					p.unguarded[n] = true
 				}
 			}
 		}
 	}
 }
 
-// isCalledBy reports whether another function may call the handler directly.
-func (fn function) isCalledBy(caller function) bool {
-	for n := range ast.Preorder(caller.Body) {
-		if call, ok := n.(*ast.CallExpr); ok && len(call.Args) == 2 &&
-			slices.Contains(caller.file.callees(call), fn) {
-			return true
-		}
-	}
-	return false
+// mayBeCalledBy reports whether caller may call the handler fn directly.
+func (fn function) mayBeCalledBy(caller function) bool {
+	return containsNode(caller.Body, func(n ast.Node) bool {
+		call, ok := n.(*ast.CallExpr)
+		return ok && len(call.Args) == fn.Type.Params.NumFields() &&
+			slices.Contains(caller.file.possibleCallees(call), fn)
+	})
 }
 
-// synchronizes reports whether a body, or a function that it calls, has an operation, or code that
-// may run on another goroutine. It adds the bodies that it examines to reached.
-func (f *file) synchronizes(body *ast.BlockStmt, reached map[*ast.BlockStmt]bool) bool {
-	if reached[body] {
+// synchronizes reports whether a body, or a function that it calls, has a synchronizing operation
+// or code that may run on another goroutine. It adds the bodies that it examines to visited.
+func (f *file) synchronizes(body *ast.BlockStmt, visited map[*ast.BlockStmt]bool) bool {
+	if visited[body] {
 		return false
 	}
-	reached[body] = true
-	for n := range ast.Preorder(body) {
-		if _, ok := f.operation(n); ok {
+	visited[body] = true
+	return containsNode(body, func(n ast.Node) bool {
+		if _, ok := f.syncOpOf(n); ok {
 			return true
 		}
 		switch n := n.(type) {
 		case *ast.FuncLit, *ast.GoStmt:
 			return true
 		case *ast.CallExpr:
-			if slices.ContainsFunc(f.callees(n),
-				func(fn function) bool { return fn.file.synchronizes(fn.Body, reached) }) {
-				return true
-			}
+			return slices.ContainsFunc(f.possibleCallees(n),
+				func(fn function) bool { return fn.file.synchronizes(fn.Body, visited) })
 		}
-	}
-	return false
+		return false
+	})
 }
 
-// writesUnguarded reports whether a statement changes state for a handler that has no operation.
-func (f *file) writesUnguarded(s ast.Stmt) bool {
-	return f.unguarded[s] && !f.loggers[f.fn] && f.writesState(s)
+// isUnguardedWrite reports whether a statement may change state on behalf of an unguarded handler.
+func (f *file) isUnguardedWrite(s ast.Stmt) bool {
+	return f.unguarded[s] && !f.loggers[f.fn] && f.mayAssignState(s)
 }

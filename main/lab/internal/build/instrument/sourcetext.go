@@ -1,0 +1,86 @@
+package instrument
+
+import (
+	"fmt"
+	"go/ast"
+	"go/scanner"
+	"go/token"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// This file extracts the source text that failure reports show.
+
+// A place is a position in the source, with a label for what happens there, such as "Lock".
+type place struct {
+	what string
+	pos  token.Pos
+}
+
+// placeLiteral returns the source of a stall.Place. Its Code has the lines from p up to end, cut
+// after maxRunes. If end is token.NoPos, it has only the line of p.
+func (f *file) placeLiteral(p place, end token.Pos, maxRunes int) string {
+	position := f.fset.Position(p.pos)
+	code := f.joinLines(p.pos, max(p.pos, end))
+	return fmt.Sprintf("labstall.Place{What: %q, File: %q, Line: %d, Code: %.*q}", p.what,
+		filepath.Base(position.Filename), position.Line, maxRunes, code)
+}
+
+// loadOriginalLines sets f.originalLines. If a //line directive names another file, and that file
+// is readable, the lines come from there.
+func (f *file) loadOriginalLines() {
+	original := f.text
+	if name := f.fset.Position(f.Package).Filename; name != f.path {
+		if text, err := os.ReadFile(name); err == nil {
+			original = text
+			f.isCopy = true
+		}
+	}
+	f.originalLines = strings.Split(string(original), "\n")
+}
+
+// lineOf returns the number of a position's line in f.originalLines, from 1.
+func (f *file) lineOf(pos token.Pos) int { return f.fset.PositionFor(pos, f.isCopy).Line }
+
+// quotableEnd returns the end of a node that is short enough to be quoted whole, and contains no
+// block. For any other node, it returns token.NoPos.
+func (f *file) quotableEnd(n ast.Node) token.Pos {
+	const maxLines = 3
+	lines := f.lineOf(n.End()) - f.lineOf(n.Pos()) + 1
+	if lines > maxLines || containsNode(n, is[*ast.BlockStmt]) {
+		return token.NoPos
+	}
+	return n.End()
+}
+
+// joinLines returns the original lines between two positions as one line, without line comments.
+func (f *file) joinLines(from, to token.Pos) string {
+	var parts []string
+	last := min(f.lineOf(to), len(f.originalLines))
+	for n := f.lineOf(from); n <= last; n++ {
+		if part := strings.TrimSpace(withoutComment(f.originalLines[n-1])); part != "" {
+			parts = append(parts, part)
+		}
+	}
+	return strings.Join(parts, " ")
+}
+
+// withoutComment removes a trailing line comment. Two slashes within a string are no comment.
+func withoutComment(line string) string {
+	if !strings.Contains(line, "//") {
+		return line
+	}
+	var s scanner.Scanner
+	file := token.NewFileSet().AddFile("", -1, len(line))
+	s.Init(file, []byte(line), nil, scanner.ScanComments)
+	for {
+		pos, kind, text := s.Scan()
+		if kind == token.EOF {
+			return line
+		}
+		if kind == token.COMMENT && strings.HasPrefix(text, "//") {
+			return line[:file.Offset(pos)]
+		}
+	}
+}

@@ -1,0 +1,44 @@
+package instrument
+
+import (
+	"go/ast"
+	"strconv"
+)
+
+// simulatedSync is the simulator's replacement for package sync.
+const simulatedSync = "6.824/labrpc/labtest/standin/sync"
+
+// isSyncPackage reports whether an import path is that of package sync or of a replacement.
+func isSyncPackage(path string) bool {
+	const forwarder = "6.824/raft/rafttest/adapt/sync"
+	return path == "sync" || path == forwarder || path == simulatedSync
+}
+
+// replaceSync makes the file use the simulator's locks. A goroutine that waits for a lock of the
+// real package sync keeps virtual time from advancing, so a stalled holder would never resume.
+func (f *file) replaceSync() {
+	for _, spec := range f.Imports {
+		if path := importPath(spec); isSyncPackage(path) && path != simulatedSync {
+			f.replace(spec.Path.Pos(), spec.Path.Value, strconv.Quote(simulatedSync))
+		}
+	}
+
+	// sync.Once becomes sync.DurableOnce, except as an embedded field, whose name would change.
+	isEmbedded := map[ast.Node]bool{}
+	ast.Inspect(f.File, func(n ast.Node) bool {
+		if isEmbedded[n] {
+			return false
+		}
+		switch n := n.(type) {
+		case *ast.StructType:
+			for _, field := range n.Fields.List {
+				isEmbedded[field.Type] = field.Names == nil
+			}
+		case *ast.SelectorExpr:
+			if n.Sel.Name == "Once" && isSyncPackage(f.importNamed(n.X)) {
+				f.insert(n.Sel.Pos(), "Durable")
+			}
+		}
+		return true
+	})
+}

@@ -1,0 +1,112 @@
+package instrument
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+)
+
+// A varKey identifies a variable in a [note]. The zero key stands for no variable.
+type varKey struct {
+	name  string
+	pos   token.Pos // the declaration, which tells variables of the same name apart
+	scope scope
+	// part selects a part of a local variable: ".Term" for a field, "." for any element, and "" for
+	// the whole variable.
+	part string
+	// escapes means that notes may miss writes to the variable. See markEscaping.
+	escapes bool
+}
+
+// A scope is the kind of variable that a key identifies.
+type scope int
+
+const (
+	nameOnly      scope = iota // a channel or a condition variable, known only by its name
+	stateScope                 // a field of a server's state, or a package-level variable
+	functionScope              // a function with side effects, which each call is said to write
+	localScope                 // a local variable or a parameter
+	capturedScope              // a local variable that a closure assigns to
+)
+
+func (k varKey) isZero() bool { return k == varKey{} }
+
+// String encodes the key for a stall.Note, as in "term#12" or "args@34.Term". Every release of the
+// library must be able to parse the result, so the format cannot change.
+func (k varKey) String() string {
+	switch k.scope {
+	case stateScope:
+		if k.escapes {
+			return fmt.Sprintf("%s#%d?", k.name, k.pos)
+		}
+		return fmt.Sprintf("%s#%d", k.name, k.pos)
+	case functionScope:
+		return k.name + "#"
+	case localScope:
+		return fmt.Sprintf("%s@%d%s", k.name, k.pos, k.part)
+	case capturedScope:
+		return fmt.Sprintf("%s&%d%s", k.name, k.pos, k.part)
+	}
+	return k.name
+}
+
+// nameKey returns the key of a channel or a condition variable.
+func nameKey(x ast.Expr) varKey { return varKey{name: lastName(x), scope: nameOnly} }
+
+func functionKey(name string) varKey { return varKey{name: name, scope: functionScope} }
+
+// stateKey returns the key of a field of the state, or of a package-level variable.
+func (p *packageInfo) stateKey(v *types.Var) varKey {
+	return varKey{name: v.Name(), pos: v.Pos(), scope: stateScope, escapes: p.escaping[v]}
+}
+
+// localKey returns the key of the local variable of which x is a part, or else the zero key. Only
+// the first selection counts, so the part of args.Entries[0].Term is ".Entries".
+func (p *packageInfo) localKey(x ast.Expr) varKey {
+	part := ""
+	for ; baseOf(x) != nil; x = baseOf(x) {
+		switch x := x.(type) {
+		case *ast.SelectorExpr:
+			part = "." + x.Sel.Name
+		case *ast.IndexExpr:
+			part = "."
+		}
+	}
+	v := p.variableOf(x)
+	isServerItself := p.isReceiver(x) && p.holdsState(x)
+	if v == nil || v.IsField() || p.isGlobal(v) || isServerItself {
+		return varKey{}
+	}
+	if p.captured[v] {
+		return varKey{name: v.Name(), pos: v.Pos(), scope: capturedScope}
+	}
+	return varKey{name: v.Name(), pos: v.Pos(), scope: localScope, part: part}
+}
+
+// A varSet is a set of variables, in the order of their first mention.
+type varSet = orderedSet[varKey]
+
+// An orderedSet is a small set that keeps the order of insertion.
+type orderedSet[T comparable] []T
+
+// add appends the items that are neither zero nor in the set already.
+func (s *orderedSet[T]) add(items ...T) {
+	var zero T
+	for _, item := range items {
+		if item != zero && !slices.Contains(*s, item) {
+			*s = append(*s, item)
+		}
+	}
+}
+
+// String returns the items, separated by spaces.
+func (s orderedSet[T]) String() string {
+	words := make([]string, len(s))
+	for i, item := range s {
+		words[i] = fmt.Sprint(item)
+	}
+	return strings.Join(words, " ")
+}
