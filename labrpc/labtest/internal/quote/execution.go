@@ -143,8 +143,9 @@ func (j *journal) replyOrigins(c *call, steps []step) map[int]bool {
 		visited[s.index] = true
 
 		sources := j.localSources(s)
-		for _, other := range steps { // the applier may have left the result in a field
-			isEarlierWrite := other.isWrite() && other.Task != s.Task && other.index < s.index
+		for _, other := range steps { // the applier may have left the result in a variable
+			isShared := other.isWrite() || other.writesCaptured()
+			isEarlierWrite := isShared && other.Task != s.Task && other.index < s.index
 			if isEarlierWrite && slices.Contains(s.reads(), other.target()) {
 				sources = append(sources, other)
 			}

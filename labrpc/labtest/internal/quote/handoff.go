@@ -53,8 +53,24 @@ func (j *journal) handOff(c *call) step {
 		return write
 	}
 	from, _ := j.instant(j.steps[c.replied].At)
-	return first(j.between(from, c.replied),
-		func(s step) bool { return s.isReplyWrite() && j.isApplierStepFor(s, c) })
+	return j.preferSameKey(c, func(match func(step) bool) step {
+		return first(j.between(from, c.replied),
+			func(s step) bool { return s.isReplyWrite() && j.isApplierStepFor(s, c) && match(s) })
+	})
+}
+
+// preferSameKey searches for an applier's step that served a call. The applier may have executed
+// several entries at once, so it first tries only the entries that used the call's key.
+func (j *journal) preferSameKey(c *call, search func(match func(step) bool) step) step {
+	key := j.keyOf(c)
+	withKey := search(func(s step) bool {
+		return slices.ContainsFunc(j.applyIteration(s),
+			func(other step) bool { return other.usesKey(key) })
+	})
+	if withKey.exists() {
+		return withKey
+	}
+	return search(func(step) bool { return true })
 }
 
 // isApplierStepFor reports whether the applier of a call's server ran s after the call arrived.
@@ -62,23 +78,21 @@ func (j *journal) isApplierStepFor(s step, c *call) bool {
 	return s.index > c.delivered && j.appliers[s.Task] && s.Owner == c.handler.Owner
 }
 
-// applierWriteSeenBy returns a write that the applier made during a call, to a field that the
-// handler's step read uses.
+// applierWriteSeenBy returns a write that the applier made during a call, to a field or a captured
+// variable that the handler's step read uses.
 func (j *journal) applierWriteSeenBy(read step, c *call) step {
-	key := j.keyOf(c)
-	for _, field := range read.reads() {
-		isCandidate := func(s step) bool {
-			return j.isApplierStepFor(s, c) && s.isWrite() && j.maySameElement(s, read, field)
+	for _, v := range read.reads() {
+		if v.Scope == stalls.LocalScope {
+			continue
 		}
-		// The applier may have gone on to other entries, so prefer an entry with the call's key.
-		withKey := j.lastTargeting(field, read.index, func(s step) bool {
-			return isCandidate(s) && slices.ContainsFunc(j.applyIteration(s),
-				func(other step) bool { return other.usesKey(key) })
+		write := j.preferSameKey(c, func(match func(step) bool) step {
+			return j.lastTargeting(v, read.index, func(s step) bool {
+				isShared := s.isWrite() || s.writesCaptured()
+				return isShared && j.isApplierStepFor(s, c) && j.maySameElement(s, read, v) &&
+					match(s)
+			})
 		})
-		if withKey.exists() {
-			return withKey
-		}
-		if write := j.lastTargeting(field, read.index, isCandidate); write.exists() {
+		if write.exists() {
 			return write
 		}
 	}
@@ -89,7 +103,9 @@ func (j *journal) applierWriteSeenBy(read step, c *call) step {
 // the latest first. It omits steps in Raft.
 func (j *journal) applyIteration(during step) []step {
 	startsIteration := func(s step) bool {
-		endsReceive := s.isResume() && !j.prev(s).isChannelSend()
+		previous := j.prev(s)
+		endsSend := previous.isChannelSend() && previous.What != "close"
+		endsReceive := s.isResume() && !endsSend
 		return !j.inRaft(s) && (endsReceive || j.isExternalEntry(s))
 	}
 	last := during

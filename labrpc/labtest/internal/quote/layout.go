@@ -150,7 +150,7 @@ func (q *quoter) pickNearest(candidates []dep, limit int) []dep {
 	var picked []dep
 	for len(candidates) > 0 && len(picked) < limit {
 		best := slices.MinFunc(candidates, nearestFirst)
-		if best.distance > maxDistance {
+		if q.isService && best.distance > maxDistance { // its headlines already fill the report
 			break
 		}
 		picked = append(picked, preferCondition(best, candidates))

@@ -3,8 +3,10 @@ package quote
 import (
 	"iter"
 	"slices"
+	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/stalls"
 )
 
 // crashRule quotes the disk write during which the simulator crashed a server, if that write was
@@ -80,12 +82,16 @@ func areSeparateWrites(a, b step) bool {
 }
 
 // writesDisk reports whether s wrote to the disk. A crashed process cannot, so its step counts if
-// the same line wrote to the disk at another time.
+// the same line wrote to the disk at another time, or calls a method such as SaveSnapshot.
 func (j *journal) writesDisk(s step) bool {
 	if !s.Dead {
 		return s.Saves
 	}
-	return slices.ContainsFunc(j.executions[s.Note], func(i int) bool { return j.steps[i].Saves })
+	next := first(j.after(s), step.exists)
+	callsOwnFunc := next.isEntry() && next.Func == s.What // whose own lines then decide
+	callsSave := s.is(stalls.Enter) && strings.HasPrefix(s.What, "Save") && !callsOwnFunc
+	return callsSave || slices.ContainsFunc(j.executions[s.Note],
+		func(i int) bool { return j.steps[i].Saves })
 }
 
 // savingStatement returns the statement that made the disk write after s. In Save(rf.encode()), the

@@ -133,6 +133,27 @@ func (b *Box) Churn() {
 	}
 }
 
+// Peek runs on the goroutine to which post hands its closure.
+func (b *Box) Peek(post func(func()), n int) int {
+	result := 0
+	twice := n * 2
+	post(func() {
+		if twice > b.spare {
+			b.spare = twice
+		} else {
+			result = twice
+		}
+	})
+	return result
+}
+
+type Disk interface{ Replace(map[string][]byte) error }
+
+func (b *Box) Store(d Disk) {
+	d.Replace(map[string][]byte{"head": {1}})
+	d.Replace(map[string][]byte{"rows": {2}})
+}
+
 func set(p any) { *p.(*int) = 1 }
 
 func (b *Box) Far() int {

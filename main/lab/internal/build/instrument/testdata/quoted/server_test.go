@@ -362,3 +362,49 @@ func TestAWriteThatIsTooOldIsNotBlamed(t *testing.T) {
 		w.Breach(sim.Breach{Check: "rule", Server: "box/a", Fields: rows, Since: w.Now()})
 	})
 }
+
+func TestAPostedClosureIsFollowedToItsOwnCaller(t *testing.T) {
+	expect(t, `
+		box/a returned from Peek:
+		return result
+		result = twice
+		if twice > b.spare { // false
+		twice := n * 2
+		b.spare = twice // last write to spare`, func(w world) {
+		queue, done := make(chan func()), make(chan bool)
+		w.on("box/a", func(*Box) {
+			for f := range queue {
+				f()
+				done <- true
+			}
+		})
+		for _, n := range []int{2, 1} {
+			w.Sleep(time.Second)
+			w.on("box/a", func(b *Box) { b.Peek(func(f func()) { queue <- f; <-done }, n) })
+		}
+		w.fail(sim.Act{Func: "Peek"})
+	})
+}
+
+func TestACrashBetweenTwoWritesOfOneSave(t *testing.T) {
+	expect(t, `
+		box/a was crashed while it saved in two steps:
+		d.Replace(map[string][]byte{"head": {1}})
+		d.Replace(map[string][]byte{"rows": {2}}) // the crash prevented this write
+		box/a handled Take of client/0:
+		a.N = b.rows[i]
+		b.taken++
+		b.rows = saved // at the restart
+		b.rows = append(b.rows, n) // wrote rows before the restart`, func(w world) {
+		m := w.Machine("box/a")
+		w.call("Add", 1)
+		m.Disk().CrashAtWrite(3, disk.Keep)
+		for range 2 {
+			w.on("box/a", func(b *Box) { b.Store(m.Process().Open()) })
+			w.Sleep(time.Second)
+		}
+		m.Start()
+		w.call("Take", 0)
+		w.fail(sim.Act{})
+	})
+}

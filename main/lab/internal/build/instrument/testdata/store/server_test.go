@@ -117,7 +117,8 @@ func write(op, key, value string) Args { return Args{Op: op, Key: key, Value: va
 
 // Another key was written later, and another operation ends the batch.
 func TestAReplyLeadsToItsExecutionAndToTheWriteOfItsKey(t *testing.T) {
-	for _, method := range []string{"ByChannel", "ByCond", "ByLibrary"} {
+	for _, method := range []string{"ByChannel", "ByCond", "ByLibrary", "ByCallback",
+		"ByCapture", "ByMethod"} {
 		expect(t, method, `
 			g1/0 wrote Data:
 			  s.Data[op.Key] = op.Value
