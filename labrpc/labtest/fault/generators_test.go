@@ -116,7 +116,7 @@ func TestGeneratorsDoWhatTheirNamesSay(t *testing.T) {
 		"disk-faults": {"crashatwrite", "failwrites", "slowdisk"}, "clock-skew": {"skew"},
 		"pauses": {"pause"}, "duplicates": {"link"}, "reorder": {"link"},
 	} {
-		g, err := generatorOf(name)
+		g, err := findGenerator(name)
 		require.NoError(t, err)
 		require.Equal(t, want, kindsOf(g.Draw(dice(1), nodes, span)), name)
 	}
@@ -138,7 +138,9 @@ func TestGeneratorsDoWhatTheirNamesSay(t *testing.T) {
 
 // hears says whom a node hears in a partition, itself included.
 func hears(f Fault, nodes []string, node string) (all []string) {
-	effect := partitionEffect(&f)
+	effect := func(from, to string, c *labrpc.Conditions) {
+		cutBetweenGroups(&f, from, to, c)
+	}
 	for _, from := range nodes {
 		var c labrpc.Conditions
 		if effect(from, node, &c); !c.Cut {

@@ -1,316 +1,127 @@
 package fault
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"6.824/labrpc"
-	"6.824/labrpc/labtest/disk"
 )
 
-// kind defines a kind of fault. To add a kind, add an entry to kinds, and a field to Fault if it
-// needs a new one.
+// The following constants, with [Stall] and [Stalls], are the values of [Fault.Kind]. The package
+// documentation describes each kind.
+
+// Network faults.
+const (
+	KindPartition      = "partition"
+	KindCut            = "cut"
+	KindIsolate        = "isolate"
+	KindClients        = "clients"
+	KindHold           = "hold"
+	KindLink           = "link"
+	KindUnreliable     = "unreliable"
+	KindLongReordering = "long-reordering"
+	KindQuorum         = "quorum"
+)
+
+// Machine faults.
+const (
+	KindCrash   = "crash"
+	KindRestart = "restart"
+	KindPause   = "pause"
+	KindSkew    = "skew"
+)
+
+// Disk faults.
+const (
+	KindSlowDisk     = "slowdisk"
+	KindHangDisk     = "hangdisk"
+	KindFailWrites   = "failwrites"
+	KindCrashAtWrite = "crashatwrite"
+)
+
+// Byzantine faults.
+const (
+	KindLie  = "lie"
+	KindTwin = "twin"
+)
+
+// An operator's mistakes, and damage to a disk at rest.
+const (
+	KindWipe       = "wipe"
+	KindBackup     = "backup"
+	KindOldDisk    = "olddisk"
+	KindRot        = "rot"
+	KindWrongDisk  = "wrongdisk"
+	KindWrongPeers = "wrongpeers"
+	KindMisroute   = "misroute"
+)
+
+// A kind defines the fields and the behavior of one kind of fault. To add a kind, declare its name
+// above, and add an entry to one of the tables that init merges.
 type kind struct {
+	// doc is the description that [KindDoc] returns.
 	doc string
-	// fields lists the fields it uses beside at, for and kind. A ? marks an optional one. "ends"
-	// stands for either nodes (all links of these, both ways) or from and to.
-	fields  string
-	instant bool                // it is over as soon as it has begun
-	check   func(*Fault) error  // validates the fields' values; nil if any will do
-	link    func(*Fault) effect // of a fault of the network
-	// begin and end act on one machine that the fault names, after the fault has joined or left
-	// the active ones. end may be nil.
+	// fields lists the fields that the kind uses besides At, For and Kind.
+	fields []fieldUse
+	// selectsLinks means that the kind also requires either Nodes, for all links of those nodes in
+	// both directions, or From and To, for links in one direction.
+	selectsLinks bool
+	// check, if not nil, validates the values of the fields.
+	check func(*Fault) error
+
+	// link, if not nil, applies a fault to the conditions of the link between two nodes. It is
+	// called for every link whenever a fault begins or ends, and for each message to count hits.
+	link func(f *Fault, from, to string, c *labrpc.Conditions)
+	// begin and end, if not nil, are called for each machine in Fault.Nodes, after the fault has
+	// been added to or removed from the active faults.
 	begin, end func(a *Active, f *Fault, node string)
-	switches   bool // it is one of the course's switches of the whole network
-	byzantine  bool // machines that it hits can't be trusted in that run
-	operated   bool // it needs an OperatedStage
-	routes     bool // it changes who is reached at an address
+
+	instant       bool // the fault has no duration
+	courseSwitch  bool // the fault sets a network-wide switch: see [Stage.SetCourse]
+	byzantine     bool // the affected machines can't be trusted for the rest of the run
+	needsOperator bool // the fault requires an [OperatedStage]
+	changesRoutes bool // the fault changes which machine an address reaches
 }
 
-// effect changes the conditions of a link. It is called for every link whenever a fault begins or
-// ends, and for each message, to see whether a fault affected it.
-type effect func(from, to string, c *labrpc.Conditions)
-
-// kinds is filled in by init, since its functions refer to it.
-var kinds map[string]*kind
+// kinds holds all kinds by name. It is filled in init to avoid an initialization cycle.
+var kinds = map[string]*kind{}
 
 func init() {
-	kinds = map[string]*kind{
-		KindPartition: {
-			doc: "names of different groups don't hear each other; one that is in several " +
-				"groups hears all of them, and one that is in none hears everybody",
-			fields: "groups", link: partitionEffect,
-		},
-		KindCut: {
-			doc:    "nothing gets from these to those: one way",
-			fields: "from to", link: cutEffect,
-		},
-		KindIsolate: {
-			doc:    "these nodes hear nobody, and nobody hears them",
-			fields: "nodes", link: cutEffect,
-		},
-		KindClients: {
-			doc:    "these nodes and the clients don't hear each other",
-			fields: "nodes",
-			link: func(f *Fault) effect {
-				return func(from, to string, c *labrpc.Conditions) {
-					if (IsClient(from) && Among(f.Nodes, to)) ||
-						(IsClient(to) && Among(f.Nodes, from)) {
-						c.Cut = true
-					}
-				}
-			},
-		},
-		KindHold: {
-			doc:    "what goes this way waits until the end, and then goes on in its order",
-			fields: "ends",
-			link: func(f *Fault) effect {
-				return func(from, to string,
-					c *labrpc.Conditions) {
-					c.Hold = c.Hold || f.onLink(from, to)
-				}
-			},
-		},
-		KindLink: {
-			doc: "what goes this way is lost, duplicated, delayed, reordered, " +
-				"or waits for bandwidth",
-			fields: "ends conditions", check: checkConditions,
-			link: func(f *Fault) effect {
-				return func(from, to string, c *labrpc.Conditions) {
-					if f.onLink(from, to) {
-						worsen(c, f.Link)
-					}
-				}
-			},
-		},
-		KindUnreliable: {
-			doc: "the network is the course's unreliable one: messages are lost, " +
-				"and requests come late",
-			switches: true,
-		},
-		KindLongReordering: {
-			doc:      "two of three replies come late, as in the course's network",
-			switches: true,
-		},
-		KindCrash: {
-			doc:    "these nodes crash, and start again at the end",
-			fields: "nodes mode?",
-			begin:  func(a *Active, f *Fault, node string) { a.crash(f, node) },
-			end:    func(a *Active, f *Fault, node string) { a.letUp(node) },
-		},
-		KindRestart: {
-			doc: "these nodes crash, if they are up, and start at once, " +
-				"whatever keeps them down",
-			fields: "nodes mode?", instant: true,
-			begin: func(a *Active, f *Fault, node string) {
-				a.crash(f, node)
-				a.restart(node)
-			},
-		},
-		KindPause: {
-			doc: "these nodes stand still, as in a long garbage collection, " +
-				"and go on at the end",
-			fields: "nodes",
-			begin: func(a *Active, f *Fault, node string) {
-				a.hitIfUp(f, node)
-				a.stage.Pause(node)
-			},
-			end: func(a *Active, f *Fault, node string) {
-				if len(a.on(node, KindPause)) == 0 {
-					a.stage.Resume(node)
-				}
-			},
-		},
-		Stall: stallKind, Stalls: stallsKind,
-		KindLie: {
-			doc:    "what these tell those is a little wrong; n chooses what, and how",
-			fields: "from to n", byzantine: true,
-			check: func(f *Fault) error {
-				if f.N < 1 {
-					return fmt.Errorf("n chooses a lie, from 1, not %d", f.N)
-				}
-				return nil
-			},
-		},
-		KindTwin: {
-			doc: "each of these nodes has a twin: a second one with its identity and an empty " +
-				"disk, named like it, with a ' at the end",
-			fields: "nodes", byzantine: true,
-			begin: func(a *Active, f *Fault, node string) {
-				a.stage.Count(HitCounter(f.Kind))
-				a.stage.SetTwin(node, true)
-			},
-			end: func(a *Active, f *Fault, node string) {
-				a.stage.SetTwin(node, len(a.on(node, KindTwin)) > 0)
-			},
-		},
-		KindSkew: {
-			doc:    "these nodes' clocks advance by pace seconds per second",
-			fields: "nodes pace",
-			begin: func(a *Active, f *Fault, node string) {
-				a.hitIfUp(f, node)
-				a.setPace(node)
-			},
-			end: func(a *Active, f *Fault, node string) { a.setPace(node) },
-		},
-		KindSlowDisk: {
-			doc:    "these nodes' disks are slow to make writes durable",
-			fields: "nodes latency? rate?",
-			check: func(f *Fault) error {
-				if f.Rate < 0 || (f.Rate == 0 && f.Latency.IsZero()) {
-					return fmt.Errorf("a slow disk has a latency, or a rate above 0")
-				}
-				return nil
-			},
-			begin: func(a *Active, f *Fault, node string) { a.setDiskSpeed(node) },
-			end:   func(a *Active, f *Fault, node string) { a.setDiskSpeed(node) },
-		},
-		KindHangDisk: {
-			doc:    "these nodes' disks make nothing durable until the end, and report no error",
-			fields: "nodes", begin: (*Active).setHung, end: (*Active).setHung,
-		},
-		KindQuorum: quorumKind,
-		KindFailWrites: {
-			doc: "these nodes' next n writes fail (-1: all); at the end the disk works " +
-				"again, and a node whose write failed restarts without its unsynced writes",
-			fields: "nodes n",
-			check: func(f *Fault) error {
-				if f.N < -1 {
-					return fmt.Errorf("n is how many writes fail, or -1 for all, not %d", f.N)
-				}
-				return nil
-			},
-			begin: func(a *Active, f *Fault, node string) { a.disk(node).FailWrites(f.N) },
-			end:   func(a *Active, f *Fault, node string) { a.repair(node) },
-		},
-		KindCrashAtWrite: {
-			doc: "these nodes crash in the middle of their n-th write from now, " +
-				"and start again at the end",
-			fields: "nodes n? mode?",
-			check: func(f *Fault) error {
-				if f.N < 0 {
-					return fmt.Errorf("n is the number of a write from now, from 1, not %d", f.N)
-				}
-				return nil
-			},
-			begin: func(a *Active, f *Fault,
-				node string) {
-				a.disk(node).CrashAtWrite(max(f.N, 1), orKeep(f.Mode))
-			},
-			end: func(a *Active, f *Fault, node string) {
-				if len(a.on(node, KindCrashAtWrite)) == 0 {
-					a.disk(node).CrashAtWrite(0, disk.Keep)
-				}
-				a.letUp(node)
-			},
-		},
-	}
-	maps.Copy(kinds, mistakeKinds())
+	maps.Copy(kinds, networkKinds)
+	maps.Copy(kinds, machineKinds)
+	maps.Copy(kinds, diskKinds)
+	maps.Copy(kinds, byzantineKinds)
+	maps.Copy(kinds, operatorKinds)
+	maps.Copy(kinds, stallKinds)
+	kinds[KindQuorum] = quorumKind
 }
 
-// Kinds lists the kinds of faults, sorted.
+// Kinds returns the names of all kinds of faults, sorted.
 func Kinds() []string { return slices.Sorted(maps.Keys(kinds)) }
 
-// KindDoc describes a kind of fault and its fields in a line. It is "" if there is no such kind.
+// KindDoc describes a kind of fault in one line, or returns "" for an unknown kind. The line ends
+// with the kind's fields, as in "(nodes mode?)", where a question mark means optional.
 func KindDoc(name string) string {
-	k := kinds[name]
-	if k == nil {
+	spec := kinds[name]
+	if spec == nil {
 		return ""
 	}
-	if k.fields == "" {
-		return k.doc
-	}
-	return fmt.Sprintf("%s (%s)", k.doc, strings.ReplaceAll(k.fields, "ends", "nodes, or from to"))
-}
 
-// needs lists the fields that f must have.
-func (k *kind) needs(f *Fault) (need []string) {
-	for _, field := range strings.Fields(k.fields) {
-		switch {
-		case strings.HasSuffix(field, "?"):
-		case field == "ends" && len(f.Nodes) > 0:
-			need = append(need, "nodes")
-		case field == "ends":
-			need = append(need, "from", "to")
-		default:
-			need = append(need, field)
+	var fields []string
+	if spec.selectsLinks {
+		fields = append(fields, "nodes, or from to")
+	}
+	for _, use := range spec.fields {
+		text := string(use.name)
+		if use.isOptional {
+			text += "?"
 		}
+		fields = append(fields, text)
 	}
-	return need
-}
-
-// has reports whether f uses a field of that name, required or optional.
-func (k *kind) has(f *Fault, field string) bool {
-	return slices.Contains(k.needs(f), field) ||
-		slices.Contains(strings.Fields(k.fields), field+"?")
-}
-
-// inJSON is a field as users write it.
-func inJSON(field string) string {
-	if field == "conditions" {
-		return `conditions ("dropRequest", "dropReply", "duplicate", "delay", "reorder", ` +
-			`"reorderBy", "bandwidth", "queue", "cut" or "hold")`
+	if len(fields) == 0 {
+		return spec.doc
 	}
-	return strconv.Quote(field)
-}
-
-func orKeep(mode disk.CrashMode) disk.CrashMode { return cmp.Or(mode, disk.Keep) }
-
-// IsClient reports whether a name is a client's.
-func IsClient(name string) bool { return strings.HasPrefix(name, "client") }
-
-// onLink reports whether f hits what goes from one name to another.
-func (f *Fault) onLink(from, to string) bool {
-	if from == to {
-		return false
-	}
-	if len(f.Nodes) > 0 {
-		return Among(f.Nodes, from) || Among(f.Nodes, to)
-	}
-	return Among(f.From, from) && Among(f.To, to)
-}
-
-func cutEffect(f *Fault) effect {
-	return func(from, to string, c *labrpc.Conditions) { c.Cut = c.Cut || f.onLink(from, to) }
-}
-
-func partitionEffect(f *Fault) effect {
-	return func(from, to string, c *labrpc.Conditions) {
-		hasFrom, hasTo := false, false
-		for _, g := range f.Groups {
-			a := Among(g, from)
-			b := Among(g, to)
-			if a && b {
-				return
-			}
-			hasFrom = hasFrom || a
-			hasTo = hasTo || b
-		}
-		c.Cut = c.Cut || (hasFrom && hasTo)
-	}
-}
-
-// worsen adds a link fault's conditions to c. Probabilities combine as those of independent
-// events. The later fault's delay and the smaller bandwidth win.
-func worsen(c, by *labrpc.Conditions) {
-	either := func(p *float64, q float64) { *p += q - *p*q }
-	either(&c.DropRequest, by.DropRequest)
-	either(&c.DropReply, by.DropReply)
-	either(&c.Duplicate, by.Duplicate)
-	if by.Reorder > 0 {
-		either(&c.Reorder, by.Reorder)
-		c.ReorderBy = by.ReorderBy
-	}
-	if !by.Delay.IsZero() {
-		c.Delay = by.Delay
-	}
-	c.Cut = c.Cut || by.Cut
-	c.Hold = c.Hold || by.Hold
-	if by.Bandwidth > 0 && (c.Bandwidth == 0 || by.Bandwidth < c.Bandwidth) {
-		c.Bandwidth, c.Queue = by.Bandwidth, by.Queue
-	}
+	return fmt.Sprintf("%s (%s)", spec.doc, strings.Join(fields, " "))
 }

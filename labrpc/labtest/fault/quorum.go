@@ -5,31 +5,36 @@ import (
 	"slices"
 )
 
-// quorumKind is the liveness phase of TigerBeetle's simulator. Healing everything would hide bugs
-// in which a broken minority keeps a healthy majority from making progress.
+// quorumKind defines the fault that heals only a quorum of the machines, and shields it from other
+// faults, like the liveness phase of TigerBeetle's simulator. Healing all machines would hide bugs
+// in which a faulty minority keeps a healthy majority from making progress.
 var quorumKind = &kind{
 	doc: "these nodes, the links among them and all links of clients are healed, while other " +
 		"faults outlast their time; at the end all faults end",
-	fields: "nodes",
-	begin: func(a *Active, f *Fault, node string) {
-		a.stage.Count(HitCounter(f.Kind))
-		for _, other := range a.all() {
-			if end := kinds[other.Kind].end; end != nil && Among(other.Nodes, node) {
-				end(a, other.Fault, node)
-			}
-		}
-	},
+	fields: []fieldUse{required(fieldNodes)},
+	begin:  (*Active).healQuorumMember,
 }
 
-// Quorum returns the names in the active faults of the kind "quorum", nil if there is none.
+// healQuorumMember undoes the effects of the active faults on one machine of a quorum.
+func (a *Active) healQuorumMember(quorum *Fault, node string) {
+	a.stage.Count(HitCounter(quorum.Kind))
+	for _, f := range a.snapshot() {
+		if f.spec.end != nil && Among(f.Nodes, node) {
+			f.spec.end(a, f.Fault, node)
+		}
+	}
+}
+
+// Quorum returns the machines that active faults of [KindQuorum] shield, or nil if there are none.
 func (a *Active) Quorum() []string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.quorum()
+	return a.quorumLocked()
 }
 
-// quorum is Quorum with a.mu held.
-func (a *Active) quorum() (names []string) {
+// quorumLocked is like [Active.Quorum], but the caller must hold a.mu.
+func (a *Active) quorumLocked() []string {
+	var names []string
 	for _, f := range a.faults {
 		if f.Kind == KindQuorum {
 			names = append(names, f.Nodes...)
@@ -38,29 +43,42 @@ func (a *Active) quorum() (names []string) {
 	return names
 }
 
-// healed reports whether a quorum, which may be nil, shields a link from faults.
-func healed(quorum []string, from, to string) bool {
-	return quorum != nil &&
-		(IsClient(from) || IsClient(to) || (Among(quorum, from) && Among(quorum, to)))
+// isShielded reports whether a link is exempt from faults. While there is a quorum, that is true of
+// the links within the quorum and of all clients' links.
+func isShielded(quorum []string, from, to string) bool {
+	if quorum == nil {
+		return false
+	}
+	if IsClient(from) || IsClient(to) {
+		return true
+	}
+	return Among(quorum, from) && Among(quorum, to)
 }
 
-// OnlyQuorum draws a liveness phase, which begins at once and lasts until World.Heal. The machines
-// of quorum are healed. Each other one of nodes keeps its faults, and most get one more: they are
-// down, deaf, mute, or cut off from some machines in one direction or both.
+// OnlyQuorum returns a random schedule for testing liveness, which begins at once and lasts until
+// World.Heal. It heals the machines in quorum. The other nodes keep their faults, and most of them
+// also crash, or lose their links in one direction or both.
 func OnlyQuorum(r *rand.Rand, nodes, quorum []string) Schedule {
-	s := Schedule{{Kind: KindQuorum, Nodes: slices.Clone(quorum)}}
-	for _, node := range others(nodes, quorum...) {
-		one := []string{node}
-		peers := others(nodes, node)
-		if r.IntN(3) == 0 && len(peers) > 0 {
-			peers = some(r, peers, 1+r.IntN(len(peers)))
+	schedule := Schedule{{Kind: KindQuorum, Nodes: slices.Clone(quorum)}}
+	for _, node := range without(nodes, quorum...) {
+		victim := []string{node}
+		peers := without(nodes, node)
+		cutsOnlySomeLinks := r.IntN(3) == 0
+		if cutsOnlySomeLinks && len(peers) > 0 {
+			peers = nonEmptySubset(r, peers)
 		}
-		deaf := Fault{Kind: KindCut, From: peers, To: one}
-		mute := Fault{Kind: KindCut, From: one, To: peers}
+
+		cutIncoming := Fault{Kind: KindCut, From: peers, To: victim}
+		cutOutgoing := Fault{Kind: KindCut, From: victim, To: peers}
+		crash := Fault{Kind: KindCrash, Nodes: victim}
 		choices := []Schedule{
-			nil, {deaf}, {deaf}, {mute}, {deaf, mute}, {{Kind: KindCrash, Nodes: one}},
+			{},
+			{cutIncoming}, {cutIncoming}, // twice as likely as each other choice
+			{cutOutgoing},
+			{cutIncoming, cutOutgoing},
+			{crash},
 		}
-		s = append(s, choices[r.IntN(len(choices))]...)
+		schedule = append(schedule, oneOf(r, choices...)...)
 	}
-	return s
+	return schedule
 }

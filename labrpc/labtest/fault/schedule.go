@@ -13,8 +13,8 @@ import (
 	"6.824/labrpc/labtest/internal/jsonl"
 )
 
-// Schedule is a list of faults. They may overlap, and any of them can be removed without affecting
-// the others.
+// A Schedule is a list of faults. The faults may overlap in time, and any of them can be removed
+// without affecting the others.
 type Schedule []Fault
 
 // String returns one line per fault, in order of time.
@@ -26,10 +26,10 @@ func (s Schedule) String() string {
 	return b.String()
 }
 
-// WriteTo writes s as JSON lines in order of time, which [Load] reads. If a fault is invalid, it
-// returns an error and writes nothing.
+// WriteTo writes s in order of time, in the format that [Load] reads. If a fault is invalid, it
+// writes nothing and returns an error.
 func (s Schedule) WriteTo(w io.Writer) (int64, error) {
-	var b bytes.Buffer
+	var buf bytes.Buffer
 	for _, f := range s.Sorted() {
 		if err := f.Check(); err != nil {
 			return 0, err
@@ -38,45 +38,46 @@ func (s Schedule) WriteTo(w io.Writer) (int64, error) {
 		if err != nil {
 			return 0, err
 		}
-		b.Write(append(line, '\n'))
+		buf.Write(append(line, '\n'))
 	}
-	return b.WriteTo(w)
+	return buf.WriteTo(w)
 }
 
-// Sorted returns a copy of s in order of time. Faults of one instant keep their order.
+// Sorted returns a copy of s in order of start time. Faults with equal times keep their order.
 func (s Schedule) Sorted() Schedule {
 	return slices.SortedStableFunc(slices.Values(s),
 		func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 }
 
-// end returns when the last fault that ends by itself has ended.
-func (s Schedule) end() (end time.Duration) {
+// end returns the time by which all faults have begun, and all those with a duration have ended.
+func (s Schedule) end() time.Duration {
+	var latest time.Duration
 	for _, f := range s {
-		end = max(end, f.At+f.For)
+		latest = max(latest, f.At+f.For)
 	}
-	return end
+	return latest
 }
 
-// Load reads a schedule from JSON lines, one fault each:
+// Load reads a schedule that has one fault per line, in JSON:
 //
 //	{"at":"1.2s","for":"800ms","kind":"partition","groups":[["raft/0"],["raft/1","raft/2"]]}
 //
-// Times are Go durations since the world began. [KindDoc] lists the fields of a kind. Empty lines
-// and lines that begin with # are ignored. An error names the line and the mistake.
+// Times are Go durations, and "at" counts from the start of the world. [KindDoc] lists the fields
+// of each kind. Empty lines and lines that begin with # are ignored. Errors give the line number.
 func Load(r io.Reader) (Schedule, error) {
-	s := Schedule{}
+	schedule := Schedule{}
 	_, err := jsonl.Each(r, func(_ int, line []byte) error {
 		var f Fault
 		if err := json.Unmarshal(line, &f); err != nil {
 			return err
 		}
-		s = append(s, f)
+		schedule = append(schedule, f)
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	return s, nil
+	return schedule, nil
 }
 
 // Validate returns an error if a fault is invalid or names a machine that is not among nodes.

@@ -209,8 +209,8 @@ func TestEveryKindIsDocumented(t *testing.T) {
 		require.NotEmpty(t, kinds[name].doc, name)
 		require.NotContains(t, KindDoc(name), "\n", name)
 		require.True(t, kinds[name].link != nil || kinds[name].begin != nil ||
-			kinds[name].routes ||
-			kinds[name].switches || kinds[name].byzantine || IsStall(Fault{Kind: name}), name)
+			kinds[name].changesRoutes ||
+			kinds[name].courseSwitch || kinds[name].byzantine || IsStall(Fault{Kind: name}), name)
 	}
 	require.Empty(t, KindDoc("meteor"))
 	require.Contains(t, KindDoc("hold"), "(nodes, or from to)")
@@ -237,7 +237,7 @@ func FuzzLoad(f *testing.F) {
 }
 
 func TestPackageDocHasAllKinds(t *testing.T) {
-	text, err := os.ReadFile("fault.go")
+	text, err := os.ReadFile("doc.go")
 	require.NoError(t, err)
 	doc := strings.Join(strings.Fields(strings.ReplaceAll(string(text), "//", "")), " ")
 	for _, kind := range Kinds() {

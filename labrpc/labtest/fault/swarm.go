@@ -7,59 +7,73 @@ import (
 	"time"
 )
 
-// Swarm mixes generators by name (see [Generators]; all of them if none is named). Each draw turns
-// about half of them off and drops a random share of the others' faults. A constant mix of
-// everything hides bugs that only show where some trouble is absent: this is swarm testing (Groce
-// et al., ISSTA 2012). A majority of the machines always stays up. An unknown name is a panic.
+// minKeptShare is the smallest share of an enabled generator's faults that [Swarm] aims to keep.
+const minKeptShare = 0.2
+
+// Swarm returns a random mix of faults from the named generators, or from all default [Generators]
+// if none is named. It panics on an unknown name. A majority of the machines always stays up.
+//
+// Each call disables about half of the generators, and drops a random share of the others' faults.
+// This is swarm testing (Groce et al., ISSTA 2012): a constant mix of everything would hide the
+// bugs that appear only when some kind of fault is absent.
 func Swarm(r *rand.Rand, nodes []string, span time.Duration, generators ...string) Schedule {
-	all := Generators()
-	if len(generators) > 0 {
-		all = all[:0]
-		for _, name := range generators {
-			g, err := generatorOf(name)
-			if err != nil {
-				panic(err)
-			}
-			all = append(all, g)
-		}
+	candidates := mustFindGenerators(generators)
+
+	// Each generator has its own random stream, so that it draws the same faults in any mix.
+	seed := r.Uint64()
+	streams := make([]*rand.Rand, len(candidates))
+	enabled := make([]bool, len(candidates))
+	for i, generator := range candidates {
+		streams[i] = rand.New(rand.NewPCG(seed, stableHash(generator.Name)))
+		enabled[i] = streams[i].IntN(2) == 0
 	}
-	// each generator has a stream of its own, so that it draws the same in any mix
-	key := r.Uint64()
-	streams := make([]*rand.Rand, len(all))
-	on := make([]bool, len(all))
-	for i, g := range all {
-		streams[i] = rand.New(rand.NewPCG(key, hash(g.Name)))
-		on[i] = streams[i].IntN(2) == 0
+	if !slices.Contains(enabled, true) {
+		enabled[r.IntN(len(candidates))] = true
 	}
-	if len(all) > 0 && !slices.Contains(on, true) {
-		on[r.IntN(len(all))] = true
-	}
-	var s Schedule
-	for i, g := range all {
-		if !on[i] {
+
+	var schedule Schedule
+	for i, generator := range candidates {
+		if !enabled[i] {
 			continue
 		}
-		share := 0.2 + 0.8*streams[i].Float64()
-		for _, f := range g.Draw(streams[i], nodes, span) {
-			if stays := streams[i].Float64() < share; stays || len(s) == 0 {
-				s = append(s, f)
+		keptShare := minKeptShare + (1-minKeptShare)*streams[i].Float64()
+		for _, f := range generator.Draw(streams[i], nodes, span) {
+			keep := streams[i].Float64() < keptShare
+			if keep || len(schedule) == 0 { // The first fault is always kept.
+				schedule = append(schedule, f)
 			}
 		}
 	}
-	return s.withinMinority(nodes)
+	return schedule.withinMinority(nodes)
 }
 
-// VariedSwarm is [Swarm] with a density that is drawn, too: between all of the faults and one in
-// sparsest. The generators spread a number of faults over a span, so this draws them for a longer
-// one, and keeps those that begin within span.
+// mustFindGenerators returns the named generators, or the default ones if names is empty.
+func mustFindGenerators(names []string) []Generator {
+	if len(names) == 0 {
+		return Generators()
+	}
+	var generators []Generator
+	for _, name := range names {
+		generator, err := findGenerator(name)
+		if err != nil {
+			panic(err)
+		}
+		generators = append(generators, generator)
+	}
+	return generators
+}
+
+// VariedSwarm is like [Swarm], but also varies how the faults are spread. It draws them for a span
+// that is longer by a random factor from 1 to sparsest, and keeps those that begin within span.
 func VariedSwarm(r *rand.Rand, nodes []string, span time.Duration, sparsest int,
 	generators ...string) Schedule {
-	s := Swarm(r, nodes, time.Duration(1+r.IntN(sparsest))*span, generators...)
-	return slices.DeleteFunc(s, func(f Fault) bool { return f.At >= span })
+	longerSpan := time.Duration(1+r.IntN(sparsest)) * span
+	schedule := Swarm(r, nodes, longerSpan, generators...)
+	return slices.DeleteFunc(schedule, func(f Fault) bool { return f.At >= span })
 }
 
-// hash returns a hash of s that is the same in every process.
-func hash(s string) uint64 {
+// stableHash returns a hash of s that is the same in every process.
+func stableHash(s string) uint64 {
 	h := fnv.New64a()
 	h.Write([]byte(s))
 	return h.Sum64()

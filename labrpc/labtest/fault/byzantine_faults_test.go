@@ -37,10 +37,10 @@ func TestLie(t *testing.T) {
 		16: "Digest is 0000, not 0102",
 		19: "Ballot is 4, not 3", // from the start again
 	} {
-		require.Equal(t, want, lie(said(), n, earlier), n)
+		require.Equal(t, want, falsify(said(), n, earlier), n)
 	}
-	require.Empty(t, lie(new(struct{}), 1, nil))
-	require.Empty(t, lie(&vote{}, 10, nil), "it has never said anything else")
+	require.Empty(t, falsify(new(struct{}), 1, nil))
+	require.Empty(t, falsify(&vote{}, 10, nil), "it has never said anything else")
 }
 
 func TestLiesAreForSome(t *testing.T) {

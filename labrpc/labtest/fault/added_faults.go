@@ -1,0 +1,216 @@
+package fault
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/disk"
+)
+
+// Added describes the faults that a user adds to a scenario from the command line, as in
+// "drop=30%,crash=1s,pauses". It implements [flag.Value], with the syntax that [AddedHelp]
+// describes. The zero value adds no faults.
+type Added struct {
+	Drop      float64       // the percentage of messages that are lost
+	Delay     time.Duration // the maximum delay of a message
+	Partition time.Duration // the time from one partition to the next
+	Crash     time.Duration // the time from one crash to the next
+	For       time.Duration // the time by which all added faults end; 0 lets the suite decide
+	// Generators is a comma-separated list of names of generators. It may include "swarm".
+	Generators string
+}
+
+// AddedUsage explains some of the notation of [Added].
+//
+// Deprecated: Use [AddedHelp].
+const AddedUsage = `separate them by commas:
+  drop=30%      lose this share of the requests and replies
+  delay=50ms    let each message take up to this long, which also reorders them
+  partition=2s  split the servers this often, for half of that time
+  crash=1s      crash a server this often, for half of that time
+  for=10s       end these faults after this much virtual time (default 1m)`
+
+// swarmName is the name under which users add a [Swarm].
+const swarmName = "swarm"
+
+// AddedHelp lists the settings of [Added], with a line for each.
+func AddedHelp() string {
+	help := `Separate the faults by commas. A lab refuses those that its model excludes.
+  drop=30%           lose this share of the requests and replies
+  delay=50ms         let each message take up to this long, which also reorders them
+  partition=2s       split the servers this often, for half of that time
+  crash=1s           crash a server this often, for half of that time
+  for=10s            end all added faults after this much virtual time, at the latest
+  swarm              a mix of the following faults that fit the lab, drawn from the seed`
+	for _, g := range append(Generators(), OptionalGenerators()...) {
+		help += fmt.Sprintf("\n  %-18s %s", g.Name, g.Doc)
+	}
+	return help
+}
+
+// Named returns the names in a.Generators as a slice.
+func (a Added) Named() []string {
+	return strings.FieldsFunc(a.Generators, func(r rune) bool { return r == ',' })
+}
+
+// IsZero reports whether a adds no fault. It ignores a.For, which only limits other faults.
+func (a Added) IsZero() bool { return a == Added{For: a.For} }
+
+// A timeSetting connects a duration in [Added] with its name on the command line.
+type timeSetting struct {
+	name    string
+	value   *time.Duration
+	minimum time.Duration
+}
+
+func (a *Added) timeSettings() []timeSetting {
+	return []timeSetting{
+		{name: "delay", value: &a.Delay, minimum: time.Millisecond},
+		{name: "partition", value: &a.Partition, minimum: 10 * time.Millisecond},
+		{name: "crash", value: &a.Crash, minimum: 10 * time.Millisecond},
+		{name: "for", value: &a.For, minimum: 10 * time.Millisecond},
+	}
+}
+
+// Set parses text, such as "drop=30%,crash=1s", and adds its settings to a. An error includes the
+// list of valid settings.
+func (a *Added) Set(text string) error {
+	for setting := range strings.SplitSeq(text, ",") {
+		name, value, _ := strings.Cut(setting, "=")
+		if err := a.set(strings.TrimSpace(name), strings.TrimSpace(value)); err != nil {
+			return fmt.Errorf("%w\n%s", err, AddedHelp())
+		}
+	}
+	if a.IsZero() {
+		return fmt.Errorf("it adds no fault\n%s", AddedHelp())
+	}
+	return nil
+}
+
+// set applies one setting. value is empty if the setting is only a name.
+func (a *Added) set(name, value string) error {
+	if name == "drop" {
+		return a.setDrop(value)
+	}
+	for _, setting := range a.timeSettings() {
+		if setting.name == name {
+			return setting.set(value)
+		}
+	}
+	return a.addGenerator(name, value)
+}
+
+// setDrop parses a percentage such as "30%".
+func (a *Added) setDrop(value string) error {
+	number, hasPercentSign := strings.CutSuffix(value, "%")
+	percent, err := strconv.ParseFloat(number, 64)
+	inRange := percent >= 0 && percent <= 100
+	if !hasPercentSign || err != nil || !inRange {
+		return fmt.Errorf("drop takes a share such as 30%%, at most 100%%, not %q", value)
+	}
+	if a.Drop != 0 {
+		return errors.New("drop is given twice")
+	}
+	a.Drop = percent
+	return nil
+}
+
+// set parses a duration such as "50ms".
+func (s timeSetting) set(value string) error {
+	duration, err := time.ParseDuration(value)
+	if err != nil || duration < s.minimum || duration > time.Hour {
+		return fmt.Errorf("%s takes a time from %v to 1h, not %q", s.name, s.minimum, value)
+	}
+	if *s.value != 0 {
+		return fmt.Errorf("%s is given twice", s.name)
+	}
+	*s.value = duration
+	return nil
+}
+
+// addGenerator appends name to a.Generators. A generator takes no value.
+func (a *Added) addGenerator(name, value string) error {
+	if _, err := findGenerator(name); err != nil && name != swarmName {
+		return fmt.Errorf("there is no fault %q", name)
+	}
+	if value != "" {
+		return fmt.Errorf("%s takes no value", name)
+	}
+	if slices.Contains(a.Named(), name) {
+		return fmt.Errorf("%s is given twice", name)
+	}
+	a.Generators = strings.Join(append(a.Named(), name), ",")
+	return nil
+}
+
+// String formats a in the syntax that [Added.Set] parses.
+func (a Added) String() string {
+	settings := a.Named()
+	if a.Drop > 0 {
+		settings = append(settings, fmt.Sprintf("drop=%v%%", a.Drop))
+	}
+	for _, s := range a.timeSettings() {
+		if *s.value > 0 {
+			settings = append(settings, s.name+"="+s.value.String())
+		}
+	}
+	return strings.Join(settings, ",")
+}
+
+// OnLinks returns the faults that apply a.Drop and a.Delay to all links. Their times are not set.
+func (a Added) OnLinks() Schedule {
+	const minDelay = 100 * time.Microsecond // as on a healthy link
+	var faults Schedule
+	add := func(c labrpc.Conditions) {
+		faults = append(faults, Fault{Kind: KindLink, Nodes: []string{"*"}, Link: &c})
+	}
+	if a.Drop > 0 {
+		add(labrpc.Conditions{DropRequest: a.Drop / 100, DropReply: a.Drop / 100})
+	}
+	if a.Delay > 0 {
+		add(labrpc.Conditions{Delay: labrpc.Uniform(minDelay, a.Delay)})
+	}
+	return faults
+}
+
+// DrawPartition returns a random split of nodes into two groups, which lasts for half of
+// a.Partition. If there is only one node, it is isolated from its clients instead.
+func (a Added) DrawPartition(r *rand.Rand, nodes []string) Fault {
+	if len(nodes) == 1 {
+		return Fault{For: a.Partition / 2, Kind: KindIsolate, Nodes: nodes}
+	}
+	side := sample(r, nodes, 1+r.IntN(len(nodes)/2))
+	return Fault{For: a.Partition / 2, Kind: KindPartition,
+		Groups: [][]string{side, without(nodes, side...)}}
+}
+
+// DrawCrash returns a crash of a random node, which lasts for half of a.Crash.
+func (a Added) DrawCrash(r *rand.Rand, nodes []string) Fault {
+	return Fault{For: a.Crash / 2, Kind: KindCrash, Nodes: sample(r, nodes, 1), Mode: disk.Lose}
+}
+
+// DrawNamed returns random faults within span from each of a.Generators. For the name "swarm", it
+// calls [Swarm] with the generators in swarm.
+func (a Added) DrawNamed(
+	r *rand.Rand, nodes []string, span time.Duration, swarm []string,
+) Schedule {
+	var faults Schedule
+	for _, name := range a.Named() {
+		if name == swarmName {
+			faults = append(faults, Swarm(r, nodes, span, swarm...)...)
+			continue
+		}
+		generator, err := findGenerator(name)
+		if err != nil {
+			continue // Set has rejected unknown names, unless the caller has bypassed it.
+		}
+		faults = append(faults, generator.Draw(r, nodes, span)...)
+	}
+	return faults
+}

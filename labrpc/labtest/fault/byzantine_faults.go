@@ -1,0 +1,97 @@
+package fault
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"6.824/labrpc"
+)
+
+// byzantineKinds defines the faults that make machines violate their protocol.
+//
+// A lie changes only one value in a message, because protocols ignore nonsense but are fooled by
+// messages that are almost right (Winter et al., "Randomized Testing of Byzantine Fault Tolerant
+// Algorithms", OOPSLA 2023). A twin is a second machine with the same identity, so that the
+// identity contradicts itself (Bano et al., "Twins: BFT Systems Made Robust", OPODIS 2021).
+var byzantineKinds = map[string]*kind{
+	KindLie: {
+		doc:       "what these tell those is a little wrong; n chooses what, and how",
+		fields:    []fieldUse{required(fieldFrom), required(fieldTo), required(fieldN)},
+		byzantine: true,
+		check: func(f *Fault) error {
+			if f.N < 1 {
+				return fmt.Errorf("n chooses a lie, from 1, not %d", f.N)
+			}
+			return nil
+		},
+	},
+	KindTwin: {
+		doc: "each of these nodes has a twin: a second one with its identity and an empty " +
+			"disk, named like it, with a ' at the end",
+		fields:    []fieldUse{required(fieldNodes)},
+		byzantine: true,
+		begin: func(a *Active, f *Fault, node string) {
+			a.stage.Count(HitCounter(f.Kind))
+			a.stage.SetTwin(node, true)
+		},
+		end: func(a *Active, _ *Fault, node string) {
+			a.stage.SetTwin(node, a.hasFault(node, KindTwin))
+		},
+	},
+}
+
+const twinSuffix = "'"
+
+// TwinOf returns the name of a machine's twin, such as "pbft/0'" for "pbft/0".
+func TwinOf(name string) string { return name + twinSuffix }
+
+// Liar reports whether f makes the named machine Byzantine. A twin counts as its original.
+func (f *Fault) Liar(name string) bool {
+	spec := kinds[f.Kind]
+	if spec == nil || !spec.byzantine {
+		return false
+	}
+	name = strings.TrimSuffix(name, twinSuffix)
+	return Among(f.Nodes, name) || Among(f.From, name)
+}
+
+// A messageClass groups the messages of one sender that have the same type.
+type messageClass struct {
+	sender  string
+	method  string
+	isReply bool
+}
+
+// maxRememberedMessages is the number of messages per class from which a lie can take old values.
+const maxRememberedMessages = 8
+
+// Lie changes m, a message in transit, according to the first active lie that has an effect on it.
+// It returns a description of the change, such as "Term is 4, not 3", or "" if m is unchanged.
+func (a *Active) Lie(m *labrpc.Message) (changed string) {
+	from, to := m.From, m.To
+	if m.Reply {
+		from, to = to, from
+	}
+	class := messageClass{sender: from, method: m.Method, isReply: m.Reply}
+
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	earlier := a.sentByLiars[class]
+	for _, f := range a.faults {
+		if f.Kind != KindLie || !f.affectsLink(from, to) {
+			continue
+		}
+		description := falsify(m.Body, f.N, earlier)
+		if description != "" {
+			return description
+		}
+	}
+
+	// Remember the truthful message as material for later lies.
+	if len(earlier) == maxRememberedMessages {
+		earlier = slices.Delete(earlier, 0, 1)
+	}
+	a.sentByLiars[class] = append(earlier, m.Body)
+	return ""
+}

@@ -1,0 +1,129 @@
+package fault
+
+import "6.824/labrpc"
+
+// A hit is a message, write or process that a fault has actually affected. Scenarios count hits to
+// make sure that their faults have tested something.
+
+// BegunCounter returns the name of the counter of the injected faults of a kind that have begun.
+func BegunCounter(kind string) string { return "fault:" + kind }
+
+// HitCounter returns the name of the counter of the messages, writes and processes that injected
+// faults of a kind have actually affected.
+func HitCounter(kind string) string { return "hit:" + kind }
+
+// OwnCounter returns the name of the counter of the crashes or pauses that a scenario has caused
+// directly, through the methods of a machine.
+func OwnCounter(kind string) string { return "own:" + kind }
+
+// countHit counts a hit of f on a machine. A stage with a method Hit decides for itself: a
+// simulated world counts only the faults that the machine's code can notice.
+func (a *Active) countHit(f *Fault, node string) {
+	if world, ok := a.stage.(interface{ Hit(kind, node string) }); ok {
+		world.Hit(f.Kind, node)
+	} else {
+		a.stage.Count(HitCounter(f.Kind))
+	}
+}
+
+// countHitIfUp is like countHit, but ignores a machine that is down.
+func (a *Active) countHitIfUp(f *Fault, node string) {
+	if a.stage.Up(node) {
+		a.countHit(f, node)
+	}
+}
+
+// Observe takes an event of the network, and increments "hit:KIND" for each active fault that may
+// have affected the message. For a fault of [KindLink] it also counts the effect, as in "hit:drop",
+// "hit:duplicate", "hit:reorder", "hit:delay" or "hit:queue".
+func (a *Active) Observe(e *labrpc.Event) {
+	if !a.hasFaults.Load() {
+		return
+	}
+	switch e.Kind {
+	case labrpc.Sent, labrpc.Replied, labrpc.Dropped, labrpc.ReplyDropped, labrpc.Duplicated,
+		labrpc.Held:
+		for _, hit := range a.networkHits(e) {
+			a.stage.Count(HitCounter(hit))
+		}
+	}
+}
+
+// networkHits returns the kinds of faults, and the effects, that [Active.Observe] counts for e.
+func (a *Active) networkHits(e *labrpc.Event) []string {
+	from, to := e.From, e.To
+	if e.Reply {
+		from, to = to, from
+	}
+
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	shielded := isShielded(a.quorumLocked(), from, to)
+	var hits []string
+	for _, f := range a.faults {
+		if isHitBySwitchOrRoute(f.Fault, e) {
+			hits = append(hits, f.Kind)
+		}
+		if f.spec.link == nil || shielded {
+			continue
+		}
+
+		var conditions labrpc.Conditions // the conditions that this fault alone causes
+		f.spec.link(f.Fault, from, to, &conditions)
+		effects := possibleEffects(&conditions, e)
+		if len(effects) > 0 {
+			hits = append(hits, f.Kind)
+		}
+		if f.Kind == KindLink {
+			hits = append(hits, effects...)
+		}
+	}
+	return hits
+}
+
+// isHitBySwitchOrRoute reports whether f has affected the message of e through a network-wide
+// switch or a wrong route, rather than through the conditions of a link.
+func isHitBySwitchOrRoute(f *Fault, e *labrpc.Event) bool {
+	switch f.Kind {
+	case KindUnreliable:
+		return e.Why == "unreliable"
+	case KindLongReordering:
+		return e.Why == "long reordering"
+	case KindMisroute:
+		// Events lack the intended address, so this includes requests meant for f.Nodes[0].
+		return e.Kind == labrpc.Sent && e.To == f.Nodes[0] && Among(f.From, e.From)
+	}
+	return false
+}
+
+// possibleEffects names the effects that the conditions c may have had on the message of e.
+func possibleEffects(c *labrpc.Conditions, e *labrpc.Event) []string {
+	var effects []string
+	addIf := func(applies bool, effect string) {
+		if applies {
+			effects = append(effects, effect)
+		}
+	}
+	switch e.Kind {
+	case labrpc.Dropped, labrpc.ReplyDropped:
+		dropRate := c.DropRequest
+		if e.Reply {
+			dropRate = c.DropReply
+		}
+		addIf(e.Why == "cut" && c.Cut, "cut")
+		addIf(e.Why == "drop" && dropRate > 0, "drop")
+		addIf(e.Why == "queue full" && c.Queue > 0, "queue")
+	case labrpc.Duplicated:
+		addIf(c.Duplicate > 0, "duplicate")
+	case labrpc.Held:
+		addIf(c.Hold, "hold")
+	case labrpc.Sent, labrpc.Replied:
+		// The network publishes these events after it has decided when the message arrives.
+		willArrive := !e.Due.IsZero()
+		if willArrive {
+			addIf(e.Why == "reorder" && c.Reorder > 0, "reorder")
+			addIf(!c.Delay.IsZero() || c.Bandwidth > 0, "delay")
+		}
+	}
+	return effects
+}

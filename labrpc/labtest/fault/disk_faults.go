@@ -1,0 +1,124 @@
+package fault
+
+import (
+	"errors"
+	"fmt"
+
+	"6.824/labrpc/labtest/disk"
+)
+
+// diskKinds defines the faults that delay, fail or interrupt a running machine's writes.
+var diskKinds = map[string]*kind{
+	KindSlowDisk: {
+		doc:    "these nodes' disks are slow to make writes durable",
+		fields: []fieldUse{required(fieldNodes), optional(fieldLatency), optional(fieldRate)},
+		check: func(f *Fault) error {
+			if f.Rate < 0 || (f.Rate == 0 && f.Latency.IsZero()) {
+				return errors.New("a slow disk has a latency, or a rate above 0")
+			}
+			return nil
+		},
+		begin: (*Active).updateDiskSpeed,
+		end:   (*Active).updateDiskSpeed,
+	},
+	KindHangDisk: {
+		doc:    "these nodes' disks make nothing durable until the end, and report no error",
+		fields: []fieldUse{required(fieldNodes)},
+		begin:  (*Active).updateDiskHang,
+		end:    (*Active).updateDiskHang,
+	},
+	KindFailWrites: {
+		doc: "these nodes' next n writes fail (-1: all); at the end the disk works " +
+			"again, and a node whose write failed restarts without its unsynced writes",
+		fields: []fieldUse{required(fieldNodes), required(fieldN)},
+		check: func(f *Fault) error {
+			if f.N < -1 {
+				return fmt.Errorf("n is how many writes fail, or -1 for all, not %d", f.N)
+			}
+			return nil
+		},
+		begin: func(a *Active, f *Fault, node string) { a.watchedDisk(node).FailWrites(f.N) },
+		end:   (*Active).repairDisk,
+	},
+	KindCrashAtWrite: {
+		doc: "these nodes crash in the middle of their n-th write from now, " +
+			"and start again at the end",
+		fields: []fieldUse{required(fieldNodes), optional(fieldN), optional(fieldMode)},
+		check: func(f *Fault) error {
+			if f.N < 0 {
+				return fmt.Errorf("n is the number of a write from now, from 1, not %d", f.N)
+			}
+			return nil
+		},
+		begin: func(a *Active, f *Fault, node string) {
+			a.watchedDisk(node).CrashAtWrite(max(f.N, 1), f.crashMode())
+		},
+		end: func(a *Active, _ *Fault, node string) {
+			if !a.hasFault(node, KindCrashAtWrite) {
+				a.watchedDisk(node).CrashAtWrite(0, disk.Keep) // Cancel a pending crash.
+			}
+			a.restartIfReleased(node)
+		},
+	},
+}
+
+// updateDiskSpeed applies the most recent active slowdisk fault to a machine's disk. Without such a
+// fault, it restores full speed.
+func (a *Active) updateDiskSpeed(_ *Fault, node string) {
+	var latest Fault
+	for _, f := range a.faultsOn(node, KindSlowDisk) {
+		latest = *f
+	}
+	a.watchedDisk(node).SetLatency(latest.Latency)
+	a.watchedDisk(node).SetRate(latest.Rate)
+}
+
+// updateDiskHang makes a machine's disk hang if a hangdisk fault is active, and resume otherwise.
+func (a *Active) updateDiskHang(_ *Fault, node string) {
+	a.watchedDisk(node).Hang(a.hasFault(node, KindHangDisk))
+}
+
+// repairDisk lets a machine's writes succeed again, unless another failwrites fault is active.
+// After a failed write the process has stopped or can't be trusted, so it is restarted, as an
+// operator would do.
+func (a *Active) repairDisk(_ *Fault, node string) {
+	if a.hasFault(node, KindFailWrites) {
+		return
+	}
+	a.watchedDisk(node).FailWrites(0)
+
+	var writeFailed bool
+	a.updateNode(node, func(state *nodeState) {
+		writeFailed = state.writeFailed
+		state.writeFailed = false
+	})
+	if writeFailed && a.stage.Up(node) {
+		a.stage.Crash(node, disk.Lose)
+		a.restart(node)
+	}
+}
+
+// watchedDisk returns a machine's disk, which from now on reports affected writes to recordDiskHit.
+func (a *Active) watchedDisk(node string) *disk.Disk {
+	d := a.stage.Disk(node)
+	d.OnTouched(func(kind string) { a.recordDiskHit(node, kind) })
+	return d
+}
+
+// recordDiskHit records that a disk fault of the given kind has affected a write. It runs on the
+// writing goroutine, before the write crashes the machine.
+func (a *Active) recordDiskHit(node, kind string) {
+	if !a.hasFault(node, kind) {
+		return // The scenario has manipulated the disk directly.
+	}
+	a.stage.Count(HitCounter(kind))
+	a.updateNode(node, func(state *nodeState) {
+		switch kind {
+		case KindFailWrites:
+			state.writeFailed = true
+		case KindCrashAtWrite:
+			state.crashedByFault = true
+			state.crashedAtWrite = true
+		}
+	})
+}
