@@ -2,49 +2,68 @@ package contract
 
 import "6.824/labrpc/labtest/internal/checks"
 
-// The counters behind [Caveats].
+// Keys of [Result.Counters] from which [Caveats] are derived.
 const (
-	// Unlucky is 1 in a run that has missed a bound of the course by bad luck, which is no failure.
+	// Unlucky is 1 if the run missed one of the MIT course's bounds on time or RPCs, and was
+	// forgiven because a sample of other seeds, the control seeds, showed such misses to be rare.
 	Unlucky = "bad luck"
-	// ControlSeeds is, in such a run, the number of further seeds that have confirmed that.
+	// ControlSeeds is the size of that sample.
 	ControlSeeds = "control seeds"
-	// FailedControls is the number of those that have missed a bound, too.
+	// FailedControls is the number of control seeds that also missed a bound.
 	FailedControls = "control seeds failed"
-	// Timed is 1 in a run that measures a speed which the course measures in real time.
+	// Timed is 1 if the run measures in virtual time a speed that the course measures in real time.
 	Timed = "timed without CPU time"
 )
 
-// Caveats returns the reasons why the course's own test may fail although its namesake passes,
-// and the faults that could not reach the code, given the sums of the counters over some seeds.
-func Caveats(test string, seeds int, sums map[string]int64) (all []Message) {
-	if n := sums[Unlucky]; n > 0 {
-		all = append(all, Say("%s missed a bound of the course in %d of %d runs. That counts as "+
-			"bad luck and costs no points, but the course's own test can fail as often.",
-			test, n+sums[FailedControls]/n, int64(seeds)+sums[ControlSeeds]/n))
+// Caveats returns warnings that qualify a test's verdict: reasons why the course's original test
+// may still fail, and faults that could not affect the code. seeds is the number of the test's
+// runs, and sums holds their counters, summed by name.
+func Caveats(test string, seeds int, sums map[string]int64) []Message {
+	var caveats []Message
+	if forgiven := sums[Unlucky]; forgiven > 0 {
+		// Every forgiven run reports the same control seeds, so divide to count them once.
+		misses := forgiven + sums[FailedControls]/forgiven
+		runs := int64(seeds) + sums[ControlSeeds]/forgiven
+		caveats = append(caveats, Say("%s missed a bound of the course in %d of %d runs. "+
+			"That counts as bad luck and costs no points, but the course's own test can fail "+
+			"as often.", test, misses, runs))
 	}
 	if sums[Timed] > 0 {
-		all = append(all, Say("Speed here omits CPU time, such as that of persist. "+
+		caveats = append(caveats, Say("Speed here omits CPU time, such as that of persist. "+
 			"With the course's own tests, go test -run Speed counts it."))
 	}
-	for _, u := range unreached {
-		if sums[u.counter] > 0 {
-			all = append(all, u.advice)
+	for _, facility := range unusedFacilities {
+		if sums[facility.counter] > 0 {
+			caveats = append(caveats, facility.advice)
 		}
 	}
-	return all
+	return caveats
 }
 
-// unreached says what code must use for a fault to reach it.
-var unreached = []struct {
+// unusedFacilities has advice for each facility of a simulated machine, such as its clock, that
+// faults may target although the code does not use it. The counter marks the runs where they did.
+var unusedFacilities = []struct {
 	counter string
 	advice  Message
 }{
-	{checks.ClockUnused, Say("Clock skew does not change time.Now, time.Since or time.Sleep. " +
-		"If your nodes use these, write Node.Now and Node.After of package loop instead.")},
-	{checks.GateUnused, Say("A pause holds a node's messages, but not its own goroutines. " +
-		"To pause their work too, run it on loop.Start(p), or call p.Gate before each step.")},
-	{checks.DiskUnused, Say("Disk faults don't reach package os, and no node has used its " +
-		"simulated disk. If your nodes keep files, keep them on p.Open().")},
-	{checks.PeersUnused, Say("A wrong list of peers reaches only a node that gets its list " +
-		"from p.Peers, and none has.")},
+	{
+		counter: checks.ClockUnused,
+		advice: Say("Clock skew does not change time.Now, time.Since or time.Sleep. " +
+			"If your nodes use these, write Node.Now and Node.After of package loop instead."),
+	},
+	{
+		counter: checks.GateUnused,
+		advice: Say("A pause holds a node's messages, but not its own goroutines. " +
+			"To pause their work too, run it on loop.Start(p), or call p.Gate before each step."),
+	},
+	{
+		counter: checks.DiskUnused,
+		advice: Say("Disk faults don't reach package os, and no node has used its " +
+			"simulated disk. If your nodes keep files, keep them on p.Open()."),
+	},
+	{
+		counter: checks.PeersUnused,
+		advice: Say("A wrong list of peers reaches only a node that gets its list " +
+			"from p.Peers, and none has."),
+	},
 }

@@ -6,46 +6,51 @@ import (
 	"strings"
 )
 
-// Difference returns a line that shows where two values first differ, as [fmt.Sprint] prints them.
-// It goes before a text that has both values, since a short report cuts such a text. It is empty
-// if the values are equal, or short enough to be compared at a glance.
+// Difference returns a line that shows where two values, as printed by [fmt.Sprint], first differ:
+//
+//	First difference (offset 52): "…x 0 4 yx 0 6 y" instead of "…x 0 4 yx 0 5 y".
+//
+// Put the line before any text that contains both values, since a short report truncates such a
+// text. The message is empty if the values are equal, or short enough to compare at a glance.
 func Difference(got, want any) Message {
-	const long = 40
-	a := fmt.Sprint(got)
-	b := fmt.Sprint(want)
-	if a == b || max(len(a), len(b)) <= long {
+	const maxShortLength = 40
+	gotText := fmt.Sprint(got)
+	wantText := fmt.Sprint(want)
+	if gotText == wantText || max(len(gotText), len(wantText)) <= maxShortLength {
 		return Message{}
 	}
-	at := 0
-	for at < min(len(a), len(b)) && a[at] == b[at] {
-		at++
+
+	offset := 0
+	for offset < min(len(gotText), len(wantText)) && gotText[offset] == wantText[offset] {
+		offset++
 	}
-	return Say("First difference (offset %d): %s instead of %s.\n", at, around(a, at),
-		around(b, at))
+	return Say("First difference (offset %d): %s instead of %s.\n",
+		offset, quoteAround(gotText, offset), quoteAround(wantText, offset))
 }
 
-// around quotes the part of a text around an offset, in whole characters.
-func around(text string, at int) string {
-	const before, after = 10, 12
-	from := 0
-	to := len(text)
+// quoteAround returns a quoted excerpt of text around a byte offset. It does not split characters,
+// and marks omitted text with an ellipsis.
+func quoteAround(text string, offset int) string {
+	const bytesBefore, bytesAfter = 10, 12
+	start := 0
+	end := len(text)
 	for i := range text {
-		if i <= at-before {
-			from = i
-		} else if i >= at+after {
-			to = i
+		if i <= offset-bytesBefore {
+			start = i
+		} else if i >= offset+bytesAfter {
+			end = i
 			break
 		}
 	}
-	part := text[from:to]
-	if from > 0 {
-		part = "…" + part
+	excerpt := text[start:end]
+	if start > 0 {
+		excerpt = "…" + excerpt
 	}
-	if to < len(text) {
-		part += "…"
+	if end < len(text) {
+		excerpt += "…"
 	}
-	if strings.Contains(part, `"`) && strconv.CanBackquote(part) {
-		return "`" + part + "`"
+	if strings.Contains(excerpt, `"`) && strconv.CanBackquote(excerpt) {
+		return "`" + excerpt + "`"
 	}
-	return strconv.Quote(part)
+	return strconv.Quote(excerpt)
 }

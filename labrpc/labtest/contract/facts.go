@@ -13,7 +13,7 @@ type Fact struct {
 	BreaksRule bool
 }
 
-// The facts that the rules of Raft record.
+// The facts that the checks of Raft's rules record.
 var (
 	FactVotedTwice          = brokenRule("voted-twice")
 	FactVoteNotSaved        = brokenRule("vote-not-saved")
@@ -34,7 +34,7 @@ var (
 	FactVoteLostInCrash     = symptom("vote-lost-in-a-crash")
 )
 
-// The facts that the suite of MapReduce records.
+// The facts that the MapReduce suite records.
 var (
 	FactFinishedFileEmptied      = symptom("finished-file-emptied")
 	FactFileWrittenByTwo         = symptom("file-written-by-two")
@@ -58,15 +58,19 @@ var (
 // FactServedWithoutShard is recorded when a group answers for a shard that it does not own.
 var FactServedWithoutShard = symptom("served-without-the-shard")
 
-// facts has the facts that this file declares.
+// facts lists all facts that are declared above.
 var facts []Fact
 
 // Facts returns all facts that the library's suites can record.
 func Facts() []Fact { return slices.Clone(facts) }
 
+// brokenRule declares a fact that proves a mistake.
 func brokenRule(name string) Fact { return declareFact(Fact{Name: name, BreaksRule: true}) }
-func symptom(name string) Fact    { return declareFact(Fact{Name: name}) }
 
+// symptom declares a fact that only suggests a mistake.
+func symptom(name string) Fact { return declareFact(Fact{Name: name}) }
+
+// declareFact adds f to the list of all facts, and returns it.
 func declareFact(f Fact) Fact {
 	facts = append(facts, f)
 	return f

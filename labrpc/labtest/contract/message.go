@@ -7,19 +7,19 @@ import (
 	"strings"
 )
 
-// A Message is a text that is put into words only when it is shown, in the reader's language. It
-// has either a key with arguments, or a text that is the same in all languages.
+// A Message is a text that can be translated when it is shown. It has either a Key with Args, or a
+// Text that is the same in all languages.
 type Message struct {
-	Key  string    `json:"key,omitempty"` // the English format, as for [fmt.Sprintf]
-	Args []Message `json:"args,omitempty"`
-	Text string    `json:"text,omitempty"` // a name, a number, a line of code
+	Key  string    `json:"key,omitempty"`  // the English format, as for [fmt.Sprintf]
+	Args []Message `json:"args,omitempty"` // the arguments of the format
+	Text string    `json:"text,omitempty"` // a literal text, such as a name or a line of code
 }
 
-// A Translation has formats in another language, by their keys. These name the arguments by
-// number, as in %[2]s. A missing one stays English, so nil means English.
+// A Translation maps English formats to formats in another language, which refer to the arguments
+// by number, as in %[2]s. Missing formats stay in English, so a nil Translation means English.
 type Translation map[string]string
 
-// Of returns the translation of a key, or else the key.
+// Of returns the translation of key, or key itself if there is none.
 func (t Translation) Of(key string) string {
 	if format, ok := t[key]; ok {
 		return format
@@ -27,53 +27,58 @@ func (t Translation) Of(key string) string {
 	return key
 }
 
-// Say returns the message that reads as fmt.Sprintf(format, args...) in English. An argument is
-// translated, too, if it is a Message or has a method Message that returns one. Other arguments
-// are printed at once, so they may change afterwards.
+// Say is like [fmt.Sprintf], but returns a translatable message. An argument is translatable too if
+// it is a Message, or has a method Message that returns one. Other arguments are formatted
+// immediately, so the caller may change them afterwards.
 func Say(format string, args ...any) Message {
 	english := fmt.Sprintf(format, args...)
-	m := Message{Key: format}
+	message := Message{Key: format}
 	if len(args) > 0 {
-		m.Args = make([]Message, len(args))
+		message.Args = make([]Message, len(args))
 	}
-	catchers := make([]any, len(args))
+
+	// Let package fmt pair each argument with its verb, and record the results in message.Args.
+	recorders := make([]any, len(args))
 	for i, arg := range args {
-		catchers[i] = catcher{arg, &m.Args[i]}
+		recorders[i] = argRecorder{arg: arg, dest: &message.Args[i]}
 	}
-	fmt.Fprintf(io.Discard, format, catchers...)
-	switch {
-	case m.String() != english: // as with %T, or a width that is an argument
+	fmt.Fprintf(io.Discard, format, recorders...)
+
+	if message.String() != english {
+		// Some formats bypass the recorders, such as %T and %*d. They can't be translated.
 		return Verbatim(english)
-	case format == "%s" && len(args) == 1:
-		return m.Args[0]
 	}
-	return m
+	if format == "%s" && len(args) == 1 {
+		return message.Args[0]
+	}
+	return message
 }
 
-// A catcher stands in for an argument, to see with which verb the format prints it.
-type catcher struct {
-	arg any
-	to  *Message
+// An argRecorder is a [fmt.Formatter] that stores its argument in dest instead of printing it.
+type argRecorder struct {
+	arg  any
+	dest *Message
 }
 
-func (c catcher) Format(f fmt.State, verb rune) {
-	switch arg := c.arg.(type) {
+func (r argRecorder) Format(f fmt.State, verb rune) {
+	switch arg := r.arg.(type) {
 	case Message:
-		*c.to = arg
+		*r.dest = arg
 	case interface{ Message() Message }:
-		*c.to = arg.Message()
+		*r.dest = arg.Message()
 	default:
-		c.to.Text = fmt.Sprintf(fmt.FormatString(f, verb), arg)
+		r.dest.Text = fmt.Sprintf(fmt.FormatString(f, verb), arg)
 	}
 }
 
 // Verbatim returns a message that is never translated.
 func Verbatim(text string) Message { return Message{Text: text} }
 
-// Term returns the message for a name that is its own key, such as that of a check.
+// Term returns a translatable message for a fixed phrase, such as the name of a check. A percent
+// sign in the phrase has no special meaning.
 func Term(name string) Message { return Message{Key: strings.ReplaceAll(name, "%", "%%")} }
 
-// Join returns the messages that are not empty, with a separator between them.
+// Join concatenates the parts that are not empty, with separator between them.
 func Join(separator string, parts ...Message) Message {
 	parts = slices.DeleteFunc(slices.Clone(parts), Message.IsZero)
 	switch len(parts) {
@@ -82,17 +87,21 @@ func Join(separator string, parts ...Message) Message {
 	case 1:
 		return parts[0]
 	}
-	next := strings.ReplaceAll(separator, "%", "%%") + "%s"
-	return Message{Key: "%s" + strings.Repeat(next, len(parts)-1), Args: parts}
+	nextPart := strings.ReplaceAll(separator, "%", "%%") + "%s"
+	return Message{Key: "%s" + strings.Repeat(nextPart, len(parts)-1), Args: parts}
 }
 
-// Errorf is [Say] for an error. A message that has the error as an argument can translate it.
-func Errorf(format string, args ...any) error { return &messageError{Say(format, args...)} }
+// Errorf is like [Say], but returns an error. The error remains translatable when it is passed to
+// Say as an argument.
+func Errorf(format string, args ...any) error {
+	return &messageError{message: Say(format, args...)}
+}
 
-type messageError struct{ m Message }
+// A messageError is an error with a translatable text.
+type messageError struct{ message Message }
 
-func (e *messageError) Error() string    { return e.m.String() }
-func (e *messageError) Message() Message { return e.m }
+func (e *messageError) Error() string    { return e.message.String() }
+func (e *messageError) Message() Message { return e.message }
 
 // IsZero reports whether the message is empty.
 func (m Message) IsZero() bool { return m.Key == "" && m.Text == "" }
@@ -100,30 +109,46 @@ func (m Message) IsZero() bool { return m.Key == "" && m.Text == "" }
 // String returns the message in English.
 func (m Message) String() string { return m.In(nil) }
 
-// In returns the message in the language of a translation.
+// In returns the message in the language of t.
 func (m Message) In(t Translation) string {
 	if m.Key == "" {
 		return m.Text
 	}
 	args := make([]any, len(m.Args))
 	for i, arg := range m.Args {
-		args[i] = printed(arg.In(t))
+		args[i] = formattedArg(arg.In(t))
 	}
 	return fmt.Sprintf(t.Of(m.Key), args...)
 }
 
-// printed is an argument that has been printed already, so that it fits any verb. A width counts
-// the columns of a terminal.
-type printed string
+// A formattedArg is an argument that has been formatted already, and so ignores its verb. It only
+// honors a width, which it measures in terminal columns.
+type formattedArg string
 
-func (p printed) Format(f fmt.State, _ rune) {
-	text := string(p)
+func (a formattedArg) Format(f fmt.State, _ rune) {
+	text := string(a)
 	if width, ok := f.Width(); ok {
-		if pad := strings.Repeat(" ", max(0, width-columns(text))); f.Flag('-') {
-			text += pad
+		padding := strings.Repeat(" ", max(0, width-columns(text)))
+		if f.Flag('-') {
+			text += padding
 		} else {
-			text = pad + text
+			text = padding + text
 		}
 	}
 	_, _ = io.WriteString(f, text)
+}
+
+// columns returns the width of English or Chinese text in a terminal, where a Chinese character
+// takes two columns.
+func columns(text string) int {
+	const firstCJK = 0x2e80
+	width := 0
+	for _, r := range text {
+		if r >= firstCJK {
+			width += 2
+		} else {
+			width++
+		}
+	}
+	return width
 }

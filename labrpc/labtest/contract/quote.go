@@ -6,25 +6,26 @@ import (
 	"time"
 )
 
-// A Quote has lines of the code under test that belong together.
+// A Quote is a group of related lines from the code under test, which a failure report shows.
 type Quote struct {
-	Node    string       `json:"node,omitempty"` // that ran them
-	Heading Message      `json:"heading"`        // what they did
+	Node    string       `json:"node,omitempty"` // the node that executed the lines
+	Heading Message      `json:"heading"`        // a description of what the lines did
 	Lines   []SourceLine `json:"lines,omitempty"`
 
-	// InText means that another field of the failure shows these lines, as the text of a deadlock
-	// does. The field "code" then leaves them out.
+	// InText is true if another field of the report shows these lines, as the description of a
+	// deadlock does. The report's field "code" then omits them.
 	InText bool `json:"in_text,omitempty"`
 }
 
-// A Moment is an instant of one node in a run. The flag -lab.quote takes it as JSON.
+// A Moment selects the code to quote: the lines that one node executed at one instant of a run. The
+// flag -lab.quote takes a Moment in JSON.
 type Moment struct {
 	Node string        `json:"node"`
 	At   time.Duration `json:"at"`
-	Raft bool          `json:"raft,omitempty"` // about Raft's code, not the service's
+	Raft bool          `json:"raft,omitempty"` // whether to quote Raft instead of the service on it
 }
 
-// A SourceLine is a line of the code under test, or a condition that takes several.
+// A SourceLine is a line of the code under test, or a condition that spans several lines.
 type SourceLine struct {
 	File   string  `json:"file"`
 	Line   int     `json:"line"`
@@ -33,56 +34,86 @@ type SourceLine struct {
 	Remark Message `json:"remark,omitzero"`
 }
 
-// rows returns the heading and the lines as a report has them.
+// rows formats the heading and the lines of q as rows of a report.
 func (q Quote) rows(t Translation) []string {
 	if q.InText {
 		return nil
 	}
 	rows := []string{q.Heading.In(t)}
-	for _, l := range q.Lines {
-		rows = append(rows, l.rows(t)...)
+	for _, line := range q.Lines {
+		rows = append(rows, line.rows(t)...)
 	}
 	return rows
 }
 
-// codeWidth is the number of columns that a short report has for a row of code.
-const codeWidth = 100 - Margin
+const (
+	reportWidth = 100                  // the columns of a short report
+	codeWidth   = reportWidth - Margin // the columns that remain for a row of code
+	wrapIndent  = "      "             // the indentation of a continuation row
+)
 
-// rows returns the line with its place and its remark. It wraps what does not fit, and cuts
-// nothing: any part of a condition may be the one that decided.
-func (l SourceLine) rows(t Translation) (rows []string) {
-	const indent = "      "
-	row := fmt.Sprintf("  %s:%d ", l.File, l.Line)
-	add := func(gap, part string) {
-		if columns(row+gap+part) > codeWidth {
-			rows = append(rows, strings.TrimRight(row, " "))
-			row = indent
-			gap = ""
-		}
-		row += gap + part
-	}
-	operands := strings.NewReplacer("&& ", "&&\n", "|| ", "||\n").Replace(l.Code)
-	for i, operand := range strings.Split(operands, "\n") {
-		// A row breaks between the operands of && and ||, if they fit.
-		if i > 0 && columns(indent+operand) <= codeWidth {
-			add(" ", operand)
-			continue
-		}
-		for word := range strings.SplitSeq(operand, " ") {
-			add(" ", word)
-		}
-	}
+// rows formats l as in "  raft.go:42  if term > rf.term {  // remark". A long line is wrapped, and
+// never truncated, because any part of a condition may have been the decisive one.
+func (l SourceLine) rows(t Translation) []string {
+	wrapper := rowWrapper{current: fmt.Sprintf("  %s:%d ", l.File, l.Line)}
+	wrapper.addCode(l.Code)
 	if !l.Remark.IsZero() {
-		remark := "// " + l.Remark.In(t)
-		if columns(indent+remark) <= codeWidth {
-			add("  ", remark)
+		wrapper.addRemark(l.Remark.In(t))
+	}
+	wrapper.endRow()
+	return wrapper.rows
+}
+
+// A rowWrapper breaks text into rows of at most codeWidth columns.
+type rowWrapper struct {
+	rows    []string // the completed rows
+	current string   // the row that is being filled
+}
+
+// addCode adds a line of code. Where possible, rows break after && or ||.
+func (w *rowWrapper) addCode(code string) {
+	operandPerLine := strings.NewReplacer("&& ", "&&\n", "|| ", "||\n").Replace(code)
+	for i, operand := range strings.Split(operandPerLine, "\n") {
+		if i > 0 && fitsInOneRow(operand) {
+			w.add(" ", operand)
 		} else {
-			rows = append(rows, row)
-			row = indent + "//"
-			for word := range strings.SplitSeq(l.Remark.In(t), " ") {
-				add(" ", word)
-			}
+			w.addWords(operand)
 		}
 	}
-	return append(rows, strings.TrimRight(row, " "))
 }
+
+// addRemark adds a comment. A comment that needs several rows begins in a new row.
+func (w *rowWrapper) addRemark(remark string) {
+	comment := "// " + remark
+	if fitsInOneRow(comment) {
+		w.add("  ", comment)
+		return
+	}
+	w.rows = append(w.rows, w.current)
+	w.current = wrapIndent + "//"
+	w.addWords(remark)
+}
+
+// addWords adds text, which may be broken at any space.
+func (w *rowWrapper) addWords(text string) {
+	for word := range strings.SplitSeq(text, " ") {
+		w.add(" ", word)
+	}
+}
+
+// add appends separator and text to the current row. If they don't fit, text begins a new row.
+func (w *rowWrapper) add(separator, text string) {
+	if columns(w.current+separator+text) > codeWidth {
+		w.endRow()
+		separator = ""
+	}
+	w.current += separator + text
+}
+
+// endRow completes the current row, and begins a continuation row.
+func (w *rowWrapper) endRow() {
+	w.rows = append(w.rows, strings.TrimRight(w.current, " "))
+	w.current = wrapIndent
+}
+
+func fitsInOneRow(text string) bool { return columns(wrapIndent+text) <= codeWidth }

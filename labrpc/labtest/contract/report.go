@@ -6,162 +6,109 @@ import (
 	"time"
 )
 
-// A Kind says what a check is about. It decides which lines a report quotes, and which of several
-// failures comes first.
-type Kind string
-
-// The kinds of checks. One that its suite has not declared is about safety.
-const (
-	Safety   Kind = "safety"   // something wrong has happened
-	Liveness Kind = "liveness" // something has not happened in time
-	Cost     Kind = "cost"     // the work was done, but with too many messages or too slowly
-	Space    Kind = "space"    // what is stored is larger than it may be
-	Setup    Kind = "setup"    // the run itself is no good, so it says little about the code
-
-	// Scripted is no kind of its own. It marks the checks that hold only if each step of their
-	// scenario goes as planned, which added faults may prevent. The name "" marks all that the
-	// scenario and its actors make themselves. A check that is also listed under Safety counts
-	// under any faults, whatever its kind.
-	Scripted Kind = "scripted"
-)
-
-// A Failure is a check that has failed, with what is known about why.
-type Failure struct {
-	Check string  `json:"check,omitempty"`
-	Kind  Kind    `json:"kind,omitempty"`
-	Paper string  `json:"paper,omitempty"` // the section that states the check
-	What  Message `json:"what,omitzero"`   // was observed; its arguments are the values
-
-	// Undecided means that the check ran out of real time. That shows no bug.
-	Undecided bool `json:"undecided,omitempty"`
-
-	Nodes   []string `json:"nodes,omitempty"`   // at fault, if they are known
-	Event   int      `json:"event,omitempty"`   // the last one before the check failed
-	Finding string   `json:"finding,omitempty"` // names the behaviour, such as "voted-twice"
-	Code    []Quote  `json:"code,omitempty"`    // the lines that led there, the best first
-
-	Locks   Message  `json:"locks,omitzero"`    // why a goroutine has long been waiting for a lock
-	Stalls  Message  `json:"stalls,omitzero"`   // between which lines goroutines stalled
-	Stalled int      `json:"stalled,omitempty"` // how many did
-	Errors  []string `json:"errors,omitempty"`  // calls that can never succeed, labgob's warnings
-
-	// Mistakes has the Errors in a form that can be translated. Earlier releases write none.
-	Mistakes []Message `json:"mistakes,omitempty"`
-}
-
-// Mistaken returns a line for each of the Errors.
-func (c *Failure) Mistaken() Message {
-	if len(c.Mistakes) != len(c.Errors) {
-		return Verbatim(strings.Join(c.Errors, "\n"))
-	}
-	return Join("\n", c.Mistakes...)
-}
-
-// CodeIn returns the quoted lines as a report has them.
-func (c *Failure) CodeIn(t Translation) string {
-	var rows []string
-	for _, q := range c.Code {
-		rows = append(rows, q.rows(t)...)
-	}
-	return strings.Join(rows, "\n")
-}
-
-// A Report is a failure as a value. [Report.In] makes its text, and nothing parses that text.
+// A Report is the structured description of a failed run. Tools read its fields, and never parse
+// its text. [Report.In] formats it as a title, followed by labeled fields:
+//
+//	protocol/TestFaults seed=620 failed
+//	  check   clients finish
+//	  what    still waiting: [client/0]
 type Report struct {
 	Title   Message  `json:"title"`
-	Failure          // the first rule that broke
-	Remark  Message  `json:"remark,omitzero"` // follows the name of its check
-	Then    *Failure `json:"then,omitempty"`  // a later one, if the run went on
-	Trace   string   `json:"trace,omitempty"` // the file with the run's events
-	More    []Field  `json:"more,omitempty"`  // the time, commands, a story
+	Failure          // the first check that failed
+	Remark  Message  `json:"remark,omitzero"` // a note that is shown after the name of that check
+	Then    *Failure `json:"then,omitempty"`  // a second failure, if the run continued
+	Trace   string   `json:"trace,omitempty"` // the path of the file with the run's events
+	More    []Field  `json:"more,omitempty"`  // further fields, such as commands and the story
 }
 
-// A Label names a field of a report. It is its own key in a [Translation].
+// A Label is the name of a field of a report. It also serves as a key in a [Translation].
 type Label string
 
-// The labels of fields.
+// The labels, each with the content of its field.
 const (
-	CheckField  Label = "check"
-	WhatField   Label = "what"
-	CodeField   Label = "code"
-	ThenField   Label = "then"
-	LaterField  Label = "later" // the code behind the check of ThenField
-	LocksField  Label = "locks"
-	StallField  Label = "stall"
-	ErrorField  Label = "error"
-	PaperField  Label = "paper"
-	WhenField   Label = "when"
-	UnderField  Label = "under"
-	EventsField Label = "events"
-	AgainField  Label = "again"
-	WholeField  Label = "whole"
-	TestField   Label = "test" // where the scenario's body is
-	TraceField  Label = "trace"
-	PageField   Label = "page"
-	FaultsField Label = "faults"
-	ShrunkField Label = "shrunk"
-	StoryField  Label = "story"
-	FrozenField Label = "frozen"
-	DigestField Label = "digest"
-	NoteField   Label = "note"
+	CheckField  Label = "check"  // the name of the failed check
+	WhatField   Label = "what"   // what was observed
+	CodeField   Label = "code"   // the code that led to the failure
+	ThenField   Label = "then"   // the second failure
+	LaterField  Label = "later"  // the code that led to the second failure
+	LocksField  Label = "locks"  // why a goroutine is waiting for a lock
+	StallField  Label = "stall"  // where goroutines were delayed
+	ErrorField  Label = "error"  // invalid RPCs, and encoding warnings
+	PaperField  Label = "paper"  // the section of a paper that states the property
+	WhenField   Label = "when"   // the virtual time of the failure
+	UnderField  Label = "under"  // the faults that were active
+	EventsField Label = "events" // the last events before the failure
+	AgainField  Label = "again"  // the command that reproduces the run
+	WholeField  Label = "whole"  // the command that reproduces the run before shrinking
+	TestField   Label = "test"   // the source position of the scenario
+	TraceField  Label = "trace"  // the path of the trace
+	PageField   Label = "page"   // the path of the web page that shows the trace
+	FaultsField Label = "faults" // the path of the fault schedule
+	ShrunkField Label = "shrunk" // the outcome of shrinking
+	StoryField  Label = "story"  // the timeline of the run
+	FrozenField Label = "frozen" // why virtual time has stopped
+	DigestField Label = "digest" // whether a replay had the same events as the saved run
+	NoteField   Label = "note"   // any other remark
 )
 
-// A Field is a part of a report.
+// A Field is a labeled section of a report.
 type Field struct {
 	Label Label  `json:"label"`
 	Lines []Line `json:"lines"`
 }
 
-// A Line is a part of a field that begins a row. It may take several.
+// A Line is one entry of a [Field]. Its text may contain newlines. The fields other than Message
+// apply only to the lines of a story.
 type Line struct {
 	Message
-	Blamed bool `json:"blamed,omitempty"` // it is about an operation that the cause names
-	Gap    bool `json:"gap,omitempty"`    // it says how many lines are left out
+	Blamed bool `json:"blamed,omitempty"` // whether the line is marked as relevant to the failure
+	Gap    bool `json:"gap,omitempty"`    // whether the line stands for omitted lines
 
-	At    time.Duration `json:"at,omitempty"`    // of a line of a story
-	Fault bool          `json:"fault,omitempty"` // it tells that a fault begins
+	At    time.Duration `json:"at,omitempty"`    // the virtual time of the event
+	Fault bool          `json:"fault,omitempty"` // whether the event is the beginning of a fault
 }
 
-// NewField returns a field with the messages that are not empty.
+// NewField returns a field with a line for each message that is not empty.
 func NewField(label Label, lines ...Message) Field {
-	f := Field{Label: label}
+	field := Field{Label: label}
 	for _, m := range lines {
 		if !m.IsZero() {
-			f.Lines = append(f.Lines, Line{Message: m})
+			field.Lines = append(field.Lines, Line{Message: m})
 		}
 	}
-	return f
+	return field
 }
 
-// Add appends a field, unless it is empty.
+// Add appends a field to r.More, unless all its lines are empty.
 func (r *Report) Add(label Label, lines ...Message) {
 	if f := NewField(label, lines...); f.Lines != nil {
 		r.More = append(r.More, f)
 	}
 }
 
-// Fields returns all fields that are not empty, in their order.
+// Fields returns the report's non-empty fields in display order. Names of checks, citations and
+// quoted code are already translated with t.
 func (r *Report) Fields(t Translation) []Field {
-	var then, later Message
+	var secondFailure, secondCode Message
 	if r.Then != nil {
-		then = Join(": ", Verbatim(t.Of(r.Then.Check)), r.Then.What)
-		later = Verbatim(r.Then.CodeIn(t))
+		secondFailure = Join(": ", Verbatim(t.Of(r.Then.Check)), r.Then.What)
+		secondCode = Verbatim(r.Then.CodeIn(t))
 	}
-	all := append([]Field{
+	fields := append([]Field{
 		NewField(CheckField, Join(" ", Verbatim(t.Of(r.Check)), r.Remark)),
 		NewField(WhatField, r.What),
 		NewField(CodeField, Verbatim(r.CodeIn(t))),
-		NewField(ThenField, then),
-		NewField(LaterField, later),
+		NewField(ThenField, secondFailure),
+		NewField(LaterField, secondCode),
 		NewField(LocksField, r.Locks),
 		NewField(StallField, r.Stalls),
 		NewField(ErrorField, r.Mistaken()),
 		NewField(PaperField, Verbatim(t.Of(r.Paper))),
 	}, r.More...)
-	return slices.DeleteFunc(all, func(f Field) bool { return len(f.Lines) == 0 })
+	return slices.DeleteFunc(fields, func(f Field) bool { return len(f.Lines) == 0 })
 }
 
-// In returns the whole text of the report.
+// In returns the whole text of the report, in the language of t.
 func (r *Report) In(t Translation) string {
 	var b strings.Builder
 	b.WriteString(r.Title.In(t) + "\n")
@@ -171,40 +118,32 @@ func (r *Report) In(t Translation) string {
 	return b.String()
 }
 
-// Text returns the lines of a field without its label.
+// Text returns the lines of the field without its label, in the language of t.
 func (f Field) Text(t Translation) string {
 	texts := make([]string, len(f.Lines))
-	for i, l := range f.Lines {
-		texts[i] = l.In(t)
+	for i, line := range f.Lines {
+		texts[i] = line.In(t)
 	}
 	return strings.TrimRight(strings.Join(texts, "\n"), "\n")
 }
 
-// Margin is the number of columns before the text of a field.
+// Margin is the number of columns to the left of a field's text.
 const Margin = 10
 
-// In returns the field as a report has it: the label, and beside it the indented lines. A field
-// without a label is not indented, and one without lines is "".
+// In formats the field in the language of t, with the label in the margin. A field without a label
+// has no margin, and a field without lines yields "".
 func (f Field) In(t Translation) string {
-	text := f.Text(t)
-	label := t.Of(string(f.Label))
 	if len(f.Lines) == 0 {
 		return ""
-	} else if label == "" {
+	}
+	text := f.Text(t)
+	label := t.Of(string(f.Label))
+	if label == "" {
 		return text + "\n"
 	}
-	return "  " + label + strings.Repeat(" ", max(1, Margin-2-columns(label))) +
-		strings.ReplaceAll(text, "\n", "\n"+strings.Repeat(" ", Margin)) + "\n"
-}
 
-// columns returns the width of English or Chinese text in a terminal.
-func columns(text string) (n int) {
-	const firstCJK = 0x2e80
-	for _, r := range text {
-		n++
-		if r >= firstCJK {
-			n++
-		}
-	}
-	return n
+	label = "  " + label
+	padding := strings.Repeat(" ", max(1, Margin-columns(label)))
+	indented := strings.ReplaceAll(text, "\n", "\n"+strings.Repeat(" ", Margin))
+	return label + padding + indented + "\n"
 }

@@ -1,17 +1,22 @@
 package contract
 
-// The versions of case files. A header without the field "version" has version 1.
+// This file has what keeps stored cases readable across releases. A case is a file that reproduces
+// one failure.
+
+// The versions of the format of case files. A header without the field "version" means version 1.
 const (
-	CaseVersion       = 1 // of most cases, which earlier releases can read, too
-	VariedCaseVersion = 2 // the newest: of cases whose header has the field "varied"
+	// CaseVersion is written whenever possible, so that earlier releases can read the file.
+	CaseVersion = 1
+	// VariedCaseVersion is the newest version. A header with the field "varied" requires it.
+	VariedCaseVersion = 2
 )
 
-// Release counts the releases of this library, up to this one. A case notes it, since another
-// release may give the case another history.
+// Release is the sequence number of this release of the library. A case records it, because
+// replaying the case with another release may produce different events.
 const Release = 8
 
-// Renamed returns today's name of a scenario that had another one in an earlier release, which
-// saved cases and test functions may still use. It returns any other name unchanged.
+// Renamed maps a scenario's name from an earlier release, which stored cases and test functions may
+// still use, to its current name. It returns any other name unchanged.
 func Renamed(scenario string) string {
 	if scenario == "TestTenThousandKeys" {
 		return "TestThousandsOfKeys"

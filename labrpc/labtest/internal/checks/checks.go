@@ -1,9 +1,10 @@
-// Package checks names the checks that several packages of the kit must recognize.
+// Package checks holds the names of the checks and counters that several packages of labtest must
+// recognize. It has no imports, so that any of those packages can use it.
 package checks
 
-// Linearizability is the check of a history. It runs at the end, but finds a wrong answer in the
-// middle of the run.
+// Linearizability names the check that the clients' operations are linearizable. The check is made
+// at the end of a run, but the wrong answer that it finds may have been given at any time.
 const Linearizability = "linearizability"
 
-// TraceWritten is the check that fails when the trace of a run can't be written.
+// TraceWritten names the check that fails if the trace of a run can't be written.
 const TraceWritten = "trace"

@@ -1,0 +1,69 @@
+package contract
+
+import "strings"
+
+// A Kind is a category of checks. It determines which lines of code a report quotes, and which of
+// several failures is reported first.
+type Kind string
+
+// The kinds of checks. A check whose suite declares no kind is a safety check.
+const (
+	Safety   Kind = "safety"   // something wrong has happened
+	Liveness Kind = "liveness" // something has not happened in time
+	Cost     Kind = "cost"     // the work was done, but with too many messages or too slowly
+	Space    Kind = "space"    // the stored data is too large
+	Setup    Kind = "setup"    // the run itself is invalid, so it says little about the code
+
+	// Scripted is not a kind, but an additional key in a suite's table of kinds (sim.Kinds). It
+	// lists the checks that hold only if every step of the scenario goes as planned, which the
+	// faults of -lab.inject may prevent. An empty name in that list stands for all checks that the
+	// scenario and its actors make directly. A check that the table also lists under Safety counts
+	// under any faults, whatever its kind.
+	Scripted Kind = "scripted"
+)
+
+// A Failure describes a failed check, and what is known about its cause.
+type Failure struct {
+	Check string  `json:"check,omitempty"` // the name of the check
+	Kind  Kind    `json:"kind,omitempty"`
+	Paper string  `json:"paper,omitempty"` // the section of a paper that states the property
+	What  Message `json:"what,omitzero"`   // the observation, with its values as arguments
+
+	// Undecided is true if the check ran out of real time, which is no evidence of a bug.
+	Undecided bool `json:"undecided,omitempty"`
+
+	Nodes   []string `json:"nodes,omitempty"`   // the responsible nodes, if they are known
+	Event   int      `json:"event,omitempty"`   // the number of the last event before the failure
+	Finding string   `json:"finding,omitempty"` // the name of a [Fact], such as "voted-twice"
+	Code    []Quote  `json:"code,omitempty"`    // the responsible code, most relevant first
+
+	// Locks explains why a goroutine has been waiting for a lock for a long time.
+	Locks Message `json:"locks,omitzero"`
+	// Stalls says between which lines of code the simulator has delayed goroutines.
+	Stalls Message `json:"stalls,omitzero"`
+	// Stalled is the number of goroutines that the simulator has delayed.
+	Stalled int `json:"stalled,omitempty"`
+
+	// Errors lists RPCs that can never succeed and warnings from package labgob, in English.
+	Errors []string `json:"errors,omitempty"`
+	// Mistakes is Errors in translatable form. Earlier releases do not write it.
+	Mistakes []Message `json:"mistakes,omitempty"`
+}
+
+// Mistaken returns f.Errors as one message with a line for each error. The message is translatable
+// if f.Mistakes is complete.
+func (f *Failure) Mistaken() Message {
+	if len(f.Mistakes) != len(f.Errors) {
+		return Verbatim(strings.Join(f.Errors, "\n"))
+	}
+	return Join("\n", f.Mistakes...)
+}
+
+// CodeIn formats the quoted code for a report, in the language of t.
+func (f *Failure) CodeIn(t Translation) string {
+	var rows []string
+	for _, q := range f.Code {
+		rows = append(rows, q.rows(t)...)
+	}
+	return strings.Join(rows, "\n")
+}

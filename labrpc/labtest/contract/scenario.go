@@ -1,0 +1,49 @@
+package contract
+
+// A Scenario describes one test of a suite. The flag -lab.list prints one per line, in JSON.
+type Scenario struct {
+	Suite  string `json:"suite"`
+	Test   string `json:"test"` // the full name of the Go test that runs the scenario
+	Name   string `json:"scenario"`
+	Course bool   `json:"course"` // whether the scenario reproduces a test of the MIT course
+	Doc    string `json:"doc"`    // a one-line description
+	Paper  string `json:"paper"`  // the section of a paper that states the tested property
+	Seeds  int    `json:"seeds"`  // the number of seeds that run by default
+
+	// Skip is the reason why the scenario can't run. It is empty if the scenario can run.
+	Skip string `json:"skip,omitempty"`
+	// Cause classifies the reason in Skip. It is empty if no [Cause] applies.
+	Cause Cause `json:"cause,omitempty"`
+	// Ability names the missing ability if Cause is [NoAbility] and only one is missing.
+	Ability string `json:"ability,omitempty"`
+
+	// About holds the parts of the lab that must be written before the scenario can run.
+	About PartSet `json:"about,omitzero"`
+	// Enough names the first stage of the assignment, such as "2B", after which the scenario can
+	// pass. It is empty if no such stage is known.
+	Enough string `json:"enough,omitempty"`
+	// Races is true if the scenario looks for data races. Such runs can't be traced or shrunk.
+	Races bool `json:"races,omitempty"`
+}
+
+// Unrepeatable is the note that accompanies a failure of a scenario with [Scenario.Races].
+var Unrepeatable = Say("goroutines ran in no fixed order, so no seed is sure to repeat this")
+
+// A Cause classifies the reason why a scenario is skipped.
+type Cause string
+
+// The values of [Scenario.Cause].
+const (
+	NoAbility Cause = "ability"   // the implementation lacks an ability that the scenario needs
+	NoStalls  Cause = "stalls"    // the code is not instrumented, so goroutines can't be delayed
+	Excluded  Cause = "excluded"  // the suite refuses a fault of -lab.inject
+	Unwritten Cause = "unwritten" // a part of the lab that the scenario needs is not written yet
+)
+
+// Declared is the prefix of additional lines of -lab.list, each followed by a [Scenario] whose Test
+// is empty. A suite that uses one test function per scenario prints such a line for every scenario,
+// so that a tool can detect a missing test function.
+const Declared = "declared: "
+
+// Lacks is the prefix of [Scenario.Skip] if the implementation lacks a required ability.
+const Lacks = "the implementation is not known to have the ability "
