@@ -27,8 +27,8 @@ func withFaults(t *testing.T, faults string, run func(w *sim.World, ask func() i
 	t.Setenv("LAB_TRACES", os.DevNull)
 	kinds := sim.Kinds{contract.Cost: {"cheap"}, contract.Scripted: {"as planned"}}
 	r := &runner{t: t, suite: &Suite{Name: "kit", Kinds: kinds}, seed: 1}
-	require.NoError(t, r.added.Set(faults))
-	r.sc = Scenario{Name: "TestIt", Limit: 2 * time.Minute, Run: func(w *sim.World) {
+	require.NoError(t, r.addedFaults.Set(faults))
+	r.scenario = Scenario{Name: "TestIt", Limit: 2 * time.Minute, Run: func(w *sim.World) {
 		w.AddMachine("server", func(p *sim.Process) func() {
 			p.Serve(&Lives{w.Machine("server").Incarnation()})
 			return nil
@@ -79,9 +79,9 @@ func TestNoProgressAfterAddedFaultsFailsAndShrinks(t *testing.T) {
 	require.NoError(t, err)
 	saved, err := shrink.Load(&file)
 	require.NoError(t, err)
-	require.Equal(t, r.added, saved.Added)
+	require.Equal(t, r.addedFaults, saved.Added)
 	require.Len(t, saved.Faults, 1)
-	again := r.suite.runCase(t, r.sc, saved, "x.case")
+	again := r.suite.runCase(t, r.scenario, saved, "x.case")
 	require.Equal(t, "liveness", again.Check)
 	require.Equal(t, saved.Digest, again.Digest)
 }
@@ -205,7 +205,7 @@ func TestSafetyIsJudgedUnderTheLoad(t *testing.T) {
 			return func() {}
 		})
 	})
-	r.sc.Limit, r.suite.MayLeak = time.Minute, true
+	r.scenario.Limit, r.suite.MayLeak = time.Minute, true
 	res := r.run(false)
 	require.Equal(t, "safe", res.Check)
 	require.Zero(t, res.Counters[contract.Recovered])

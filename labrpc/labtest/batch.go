@@ -16,63 +16,77 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// timing has the real times that keep a failing go test short. A program that asks for results
-// counts the seeds and prints the failures itself, so none of them applies to it.
+// timing holds the wall-clock limits that keep a failing go test short. They don't apply with
+// -lab.results, where the calling program counts the seeds and prints the failures.
 var timing = struct {
-	// firstCheck is the time for the check of a history at first. A seed that needs more waits
-	// until all others have run, since one of those may fail at once.
+	// firstCheck limits the first attempt to check a run for linearizability. A seed that needs
+	// longer is postponed until all others have run, since another seed may fail quickly.
 	firstCheck time.Duration
-	// lowerSeeds is how long a report waits for lower seeds, which may fail, too.
+	// lowerSeeds is how long a failure's report is delayed, in case a lower seed fails too.
 	lowerSeeds time.Duration
-	// afterFailure is how long further default seeds start after one has failed.
+	// afterFailure is how long default seeds continue to start after the first failure.
 	afterFailure time.Duration
-}{2 * time.Second, 300 * time.Millisecond, 3 * time.Second}
-
-// A batch runs seeds of one scenario on all cores.
-type batch struct {
-	t      *testing.T
-	suite  *Suite
-	sc     Scenario
-	faults fault.Schedule
-	trials []trial
-
-	shrinking atomic.Bool // only the first failure is shrunk
-	hung      atomic.Bool
-	enough    atomic.Bool // no further seed starts
-	advise    sync.Once
-
-	mu      sync.Mutex
-	results []*result // by trial; nil for a seed that has not run
-	putOff  []*result // by trial: the first run, if its check needs more time
-	failed  bool
-	printed bool
+}{
+	firstCheck:   2 * time.Second,
+	lowerSeeds:   300 * time.Millisecond,
+	afterFailure: 3 * time.Second,
 }
 
-// runTrials runs seeds and returns their results, in order. Some may be left out, but only after a
-// failure, or after the violation that a scenario must have:
+// A batch runs seeds of one scenario in parallel.
+type batch struct {
+	t        *testing.T
+	suite    *Suite
+	scenario Scenario
+	faults   fault.Schedule // the schedule of -lab.faults, or nil
+	trials   []trial        // the seeds to run
+
+	shrinkStarted  atomic.Bool // ensures that only the first failure is shrunk
+	hung           atomic.Bool // set when a run has frozen or exceeded its time limit
+	stopped        atomic.Bool // set when no more seeds are needed
+	postponeNotice sync.Once
+
+	// postponed has, by index in trials, the first result of each seed whose check timed out.
+	postponed []*result
+
+	mu      sync.Mutex // guards the fields below
+	results []*result  // indexed like trials; nil for a seed that has not finished
+	failed  bool       // whether there is a failure to print
+	printed bool       // whether a failure has been printed
+}
+
+// runTrials runs the given seeds and returns their results in order. It omits seeds in three cases:
 //
-//   - When a run hangs, no other seed starts: that would usually hang, too.
-//   - Soon after a failure, no other default seed starts. Nor does any seed get more time for its
-//     check.
-//   - A scenario that must break needs no more default seeds once it has.
-func (s *Suite) runTrials(t *testing.T, sc Scenario, faults fault.Schedule,
-	trials []trial) []*result {
-	b := &batch{t: t, suite: s, sc: sc, faults: faults, trials: trials,
-		results: make([]*result, len(trials)), putOff: make([]*result, len(trials))}
-	b.forAll(b.runFirst)
-	b.forAll(b.runPutOff)
+//   - After a run hangs, no other seed starts, since other seeds would usually hang too.
+//   - Soon after a failure, no default seed starts, and no postponed seed is run again.
+//   - After the violation that [Scenario.Breaks] demands, no default seed starts.
+func (s *Suite) runTrials(
+	t *testing.T, sc Scenario, faults fault.Schedule, trials []trial,
+) []*result {
+	b := &batch{
+		t:         t,
+		suite:     s,
+		scenario:  sc,
+		faults:    faults,
+		trials:    trials,
+		results:   make([]*result, len(trials)),
+		postponed: make([]*result, len(trials)),
+	}
+	b.forEachTrial(b.runOrPostpone)
+	b.forEachTrial(b.runPostponed)
 	b.printFailure()
+
 	results := slices.DeleteFunc(slices.Clone(b.results), func(r *result) bool { return r == nil })
-	if left := len(trials) - len(results); b.hung.Load() {
+	omitted := len(trials) - len(results)
+	if b.hung.Load() {
 		t.Log("a run hung: the remaining seeds were left out")
-	} else if left > 0 && b.failed && testing.Verbose() {
-		t.Logf("after the failure, %d of %d seeds were left out", left, len(trials))
+	} else if omitted > 0 && b.failed && testing.Verbose() {
+		t.Logf("after the failure, %d of %d seeds were left out", omitted, len(trials))
 	}
 	return results
 }
 
-// forAll calls run with the index of each trial, some at a time.
-func (b *batch) forAll(run func(trial int)) {
+// forEachTrial calls run with the index of each trial, on up to GOMAXPROCS goroutines, and waits.
+func (b *batch) forEachTrial(run func(index int)) {
 	var workers errgroup.Group
 	workers.SetLimit(runtime.GOMAXPROCS(0))
 	for i := range b.trials {
@@ -84,104 +98,148 @@ func (b *batch) forAll(run func(trial int)) {
 	_ = workers.Wait()
 }
 
-// runFirst runs a trial, and puts it off if its history is hard to check.
-func (b *batch) runFirst(i int) {
-	r := b.runner(i)
-	// A second run must repeat the history, and must not stop at a breakpoint again.
-	if isPlain() && *flags.breakAt == 0 && !b.suite.MayDiffer && !b.sc.Breaks {
+// runOrPostpone runs a trial, and postpones it if its linearizability check takes too long.
+func (b *batch) runOrPostpone(index int) {
+	r := b.newRunner(index)
+	// A postponed seed runs twice, so it must be deterministic and have no debugger breakpoint.
+	canRerun := !b.suite.MayDiffer && *flags.breakAt == 0
+	if canRerun && printsReports() && !b.scenario.Breaks {
 		r.checkTime = timing.firstCheck
 	}
-	res := b.run(r, i)
+
+	res := b.run(r, index)
 	if res == nil {
 		return
 	}
-	if !r.putsOff(res) {
-		b.finish(i, res)
+	if !r.needsMoreCheckTime(res) {
+		b.finish(index, res)
 		return
 	}
-	res.run = nil // which is large
-	b.putOff[i] = res
-	b.advise.Do(func() {
+
+	res.outcome = nil // Free its memory.
+	b.postponed[index] = res
+	b.postponeNotice.Do(func() {
 		printNow(b.t, fmt.Sprintf(
 			"%s gets more time later, unless another seed fails. So far it is %s",
 			r.label(), res.violation.Text))
 	})
 }
 
-// runPutOff gives a trial that was put off the whole time for its check.
-func (b *batch) runPutOff(i int) {
-	first := b.putOff[i]
+// runPostponed runs a trial again if it was postponed, now with the full time for its check.
+func (b *batch) runPostponed(index int) {
+	first := b.postponed[index]
 	if first == nil || b.hasFailed() {
 		return
 	}
-	res := b.run(b.runner(i), i)
+	res := b.run(b.newRunner(index), index)
 	if res == nil {
 		return
 	}
-	if res.OK && res.Digest != first.Digest { // another history says nothing about the first
-		first.run, res = res.run, first
+	if res.OK && res.Digest != first.Digest {
+		// The second run had different events, so the first run remains undecided.
+		first.outcome = res.outcome
+		res = first
 	}
-	b.finish(i, res)
+	b.finish(index, res)
 }
 
-func (b *batch) runner(i int) *runner {
-	return &runner{t: b.t, suite: b.suite, sc: b.sc, seed: b.trials[i].seed, faults: b.faults,
-		added: added}
+func (b *batch) newRunner(index int) *runner {
+	return &runner{
+		t:           b.t,
+		suite:       b.suite,
+		scenario:    b.scenario,
+		seed:        b.trials[index].seed,
+		faults:      b.faults,
+		addedFaults: addedFaults,
+	}
 }
 
-// run runs a trial when a core is free. It returns nil if no further seed is wanted by then.
-func (b *batch) run(r *runner, i int) (res *result) {
-	b.suite.onACore(func() {
-		hasError := watchErrors(b.t)
-		switch {
-		case b.hung.Load() || b.enough.Load() || thisRun.failsFast():
-		case b.sc.Stalls == sim.FreeRun:
-			res = r.runFree()
-		default:
-			res = r.run(b.trials[i].twice)
+// run waits for a free core and runs a trial. It returns nil if the batch has stopped meanwhile.
+func (b *batch) run(r *runner, index int) *result {
+	var res *result
+	b.suite.withWorldSlot(func() {
+		if b.hung.Load() || b.stopped.Load() || thisInvocation.shouldFailFast() {
+			return
 		}
-		alone := len(b.trials) == 1 || runtime.GOMAXPROCS(0) == 1
-		if res != nil && res.OK && alone && !race.Enabled && hasError() {
-			res.fail(r, newViolation(sim.CheckUsesWorld, adviceOnErrors), evidence{})
+		testHasFailed := watchForFailure(b.t)
+		if b.scenario.Stalls == sim.FreeRun {
+			res = r.runForRaces()
+		} else {
+			res = r.run(b.trials[index].twice)
 		}
-		if res != nil && !res.OK && !r.putsOff(res) { // before the core is free
-			thisRun.fail(res)
+
+		if res.OK && b.canAttributeTestFailure() && testHasFailed() {
+			res.fail(r, newViolation(sim.CheckUsesWorld, sharedTAdvice), evidence{})
+		}
+		// Record a failure before releasing the core, so that -failfast stops the next seed.
+		if !res.OK && !r.needsMoreCheckTime(res) {
+			thisInvocation.recordFailure(res)
 		}
 	})
 	return res
 }
 
-// finish shrinks a trial's failure if that is wanted, and keeps the result.
-func (b *batch) finish(i int, res *result) {
-	if (res.run.Frozen != "" || res.Check == sim.TimeLimit) && isPlain() {
+// canAttributeTestFailure reports whether a failure of b.t during a run must come from that run,
+// rather than from a concurrent seed or from the race detector.
+func (b *batch) canAttributeTestFailure() bool {
+	runsAlone := len(b.trials) == 1 || runtime.GOMAXPROCS(0) == 1
+	return runsAlone && !race.Enabled
+}
+
+// finish handles the final result of a trial: it stops the batch if necessary, shrinks a
+// violation, and stores the result.
+func (b *batch) finish(index int, res *result) {
+	hung := res.isFrozen() || res.Check == sim.TimeLimit
+	if hung && printsReports() {
 		b.hung.Store(true)
 	}
-	broken := res.Counters[broken] > 0
-	if broken && !chosenSeeds() {
-		b.enough.Store(true)
+	violatedAsExpected := res.Counters[countExpectedViolations] > 0
+	if violatedAsExpected && !userChoseSeeds() {
+		b.stopped.Store(true)
 	}
-	if *flags.shrink && (broken || !res.OK) && b.sc.Stalls != sim.FreeRun &&
-		b.shrinking.CompareAndSwap(false, true) {
-		r := b.runner(i)
-		r.added = res.added
-		r.shrinkReport(res)
-	}
-	if broken && res.Failure != "" {
-		b.t.Log("as it must be: " + res.Failure)
-		res.OK, res.Failure = true, ""
-	}
-	res.run = nil // which is large
-	writeResult(b.t, &res.Result)
 
+	if violatedAsExpected || !res.OK {
+		b.shrinkIfFirst(index, res)
+	}
+	if violatedAsExpected && res.Failure != "" {
+		// Shrinking has reported the expected violation as a failure.
+		b.t.Log("as it must be: " + res.Failure)
+		res.OK = true
+		res.Failure = ""
+	}
+
+	res.outcome = nil // Free its memory.
+	writeResult(b.t, &res.Result)
+	b.store(index, res)
+}
+
+// shrinkIfFirst shrinks the batch's first violation, if -lab.shrink is set.
+func (b *batch) shrinkIfFirst(index int, res *result) {
+	if !*flags.shrink || b.scenario.Stalls == sim.FreeRun {
+		return
+	}
+	alreadyStarted := b.shrinkStarted.Swap(true)
+	if alreadyStarted {
+		return
+	}
+	r := b.newRunner(index)
+	r.addedFaults = res.addedFaults
+	r.shrinkAndReport(res)
+}
+
+// store keeps a result. The first failure starts the timers that print a report and stop the batch.
+func (b *batch) store(index int, res *result) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.results[i] = res
-	if !res.OK && !b.failed && isPlain() {
-		b.failed = true
-		time.AfterFunc(timing.lowerSeeds, b.printFailure)
-		if !chosenSeeds() {
-			time.AfterFunc(timing.afterFailure, func() { b.enough.Store(true) })
-		}
+	b.results[index] = res
+	if res.OK || b.failed || !printsReports() {
+		return
+	}
+
+	b.failed = true
+	time.AfterFunc(timing.lowerSeeds, b.printFailure)
+	if !userChoseSeeds() {
+		time.AfterFunc(timing.afterFailure, func() { b.stopped.Store(true) })
 	}
 }
 
@@ -191,7 +249,8 @@ func (b *batch) hasFailed() bool {
 	return b.failed
 }
 
-// printFailure prints the report of the lowest seed that has failed so far, once.
+// printFailure prints the report of the lowest seed that has failed so far. It prints at most one
+// report per batch.
 func (b *batch) printFailure() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -40,7 +40,7 @@ func TestHardHistoryGetsMoreTime(t *testing.T) {
 		results := (&Suite{Name: "kit"}).runSeeds(t, sc, nil)
 		require.Len(t, results, 1)
 		require.Equal(t, legal, results[0].OK)
-		require.False(t, results[0].undecided())
+		require.False(t, results[0].isUndecided())
 	}
 }
 

@@ -1,16 +1,15 @@
 package labtest
 
 import (
-	"slices"
 	"testing"
 	"time"
 )
 
-// Bench runs one seed after another of a scenario, b.N in all, and reports how many virtual
-// seconds and events it simulates per second.
+// Bench benchmarks the named scenario, with a new seed in each iteration. It reports how many
+// virtual seconds and how many events are simulated per second.
 func (s *Suite) Bench(b *testing.B, scenario string) {
 	b.Helper()
-	sc := s.benched(b, scenario)
+	sc := s.scenarioToBench(b, scenario)
 	b.ReportAllocs()
 	var virtual time.Duration
 	var events int
@@ -23,46 +22,48 @@ func (s *Suite) Bench(b *testing.B, scenario string) {
 	b.ReportMetric(float64(events)/b.Elapsed().Seconds(), "events/s")
 }
 
-// BenchRecording runs one seed after another of a scenario, with and without a trace, and reports
-// the overhead of the trace in per cent.
+// BenchRecording runs each seed of the named scenario with and without a trace file, and reports
+// the overhead of tracing in percent.
 func (s *Suite) BenchRecording(b *testing.B, scenario string) {
 	b.Helper()
-	sc := s.benched(b, scenario)
+	sc := s.scenarioToBench(b, scenario)
 	dir := b.TempDir()
-	var took [2]time.Duration
-	for seed := int64(1); b.Loop(); seed++ {
-		for i, traceDir := range []string{"", dir} {
-			start := time.Now()
-			s.benchSeed(b, sc, seed, traceDir)
-			took[i] += time.Since(start)
-		}
+	timeRun := func(seed int64, traceDir string) time.Duration {
+		start := time.Now()
+		s.benchSeed(b, sc, seed, traceDir)
+		return time.Since(start)
 	}
-	b.ReportMetric(100*(took[1].Seconds()/took[0].Seconds()-1), "%recording")
+
+	var untraced, traced time.Duration
+	for seed := int64(1); b.Loop(); seed++ {
+		untraced += timeRun(seed, "")
+		traced += timeRun(seed, dir)
+	}
+	b.ReportMetric(100*(traced.Seconds()/untraced.Seconds()-1), "%recording")
 }
 
-// benched returns the scenario of that name.
-func (s *Suite) benched(b *testing.B, scenario string) Scenario {
+// scenarioToBench returns the named scenario. It fails b if there is none, and skips b if the
+// scenario can't run.
+func (s *Suite) scenarioToBench(b *testing.B, name string) Scenario {
 	b.Helper()
-	i := slices.IndexFunc(s.Scenarios, func(sc Scenario) bool { return sc.Name == scenario })
+	i := s.indexOf(name)
 	if i < 0 {
-		b.Fatalf("suite %s has no scenario %s", s.Name, scenario)
+		b.Fatalf("suite %s has no scenario %s", s.Name, name)
 	}
 	sc := s.Scenarios[i]
 	if sc.Skip != "" {
 		b.Skip(sc.Skip)
 	}
-	if sc.Limit == 0 {
-		sc.Limit = defaultLimit
-	}
-	return sc
+	return sc.withDefaultLimit()
 }
 
+// benchSeed runs one seed, which must pass. It writes a trace to traceDir, unless that is empty.
 func (s *Suite) benchSeed(b *testing.B, sc Scenario, seed int64, traceDir string) *result {
 	b.Helper()
-	// a bubble needs a T, but does not use it
-	r := &runner{t: new(testing.T), suite: s, sc: sc, seed: seed}
-	res := r.once(traceDir, nil)
-	if res.violation != nil || res.run.Frozen != "" {
+	// The simulator requires a testing.T for package synctest, but reports nothing to it.
+	r := &runner{t: new(testing.T), suite: s, scenario: sc, seed: seed}
+	res := r.runOnce(traceDir, nil)
+	if !res.endedCleanly() {
 		b.Fatalf("seed %d failed; to see how: %s", seed, res.Repro)
 	}
 	return res

@@ -20,7 +20,7 @@ func TestListNamesTheCauseOfASkip(t *testing.T) {
 	var got []string
 	for _, sc := range s.Scenarios {
 		var line contract.Scenario
-		require.NoError(t, json.Unmarshal([]byte(listed(s, sc, "")), &line))
+		require.NoError(t, json.Unmarshal([]byte(scenarioJSON(s, sc, "")), &line))
 		got = append(got, string(line.Cause)+":"+line.Ability)
 	}
 	require.Equal(t, []string{":", "ability:b", "ability:", "stalls:", ":"}, got)

@@ -8,32 +8,36 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// cores limits the worlds that run at a time to the number of processors, over all scenarios that
-// run in parallel. More would be slower: eight on two cores evict each other from the caches and
-// take a third longer under -race.
-var cores = semaphore.NewWeighted(allCores)
+// coreCount is the number of cores that the process may use.
+var coreCount = int64(runtime.GOMAXPROCS(0))
 
-var allCores = int64(runtime.GOMAXPROCS(0))
+// cores limits the number of simulated worlds that run at once, across all parallel scenarios.
+// More worlds than cores evict each other from the CPU caches: eight worlds on two cores take a
+// third longer under -race.
+var cores = semaphore.NewWeighted(coreCount)
 
-// ballast is live memory that nobody touches. With it, the garbage collector runs once per 64 MB
-// of garbage. A world has only a few MB, and collecting it that often took a fifth of the time.
-var ballast = sync.OnceValue(func() []byte { return make([]byte, 64<<20) })
+// allocateBallast allocates memory that stays live but is never touched, so that the garbage
+// collector runs only once per 64 MB of garbage. A world's heap is only a few MB, and without the
+// ballast, collections take a fifth of the time.
+var allocateBallast = sync.OnceValue(func() []byte { return make([]byte, 64<<20) })
 
-// onACore calls f when a processor is free.
-func onACore(f func()) { onCores(1, f) }
+// withOneCore waits for a free core, and holds it while calling f.
+func withOneCore(f func()) { withCores(1, f) }
 
-// onACore calls f, which runs a world, when a processor is free, or when no other world runs.
-func (s *Suite) onACore(f func()) {
-	if s.learners { // there is one math/rand in a process
-		onCores(allCores, f)
+// withWorldSlot waits until another of the suite's worlds may run, and then calls runWorld.
+func (s *Suite) withWorldSlot(runWorld func()) {
+	if s.isCourseCode {
+		// Students' code uses the global source of math/rand, so its worlds must run one at a time.
+		withCores(coreCount, runWorld)
 		return
 	}
-	onCores(1, f)
+	withOneCore(runWorld)
 }
 
-func onCores(n int64, f func()) {
-	ballast()
-	_ = cores.Acquire(context.Background(), n) // which can't fail
+// withCores waits for n free cores, and holds them while calling f.
+func withCores(n int64, f func()) {
+	allocateBallast()
+	_ = cores.Acquire(context.Background(), n) // Acquire fails only if its context ends.
 	defer cores.Release(n)
 	f()
 }

@@ -1,7 +1,6 @@
 package labtest
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -10,39 +9,46 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// A scenario with the name of one of the course's tests decides whether other people's code does
-// what that test asks. This file has what such scenarios need to tell the course's demands from
-// ours. See also [sim.World.FailBeyond].
+// A scenario with [Scenario.Course] reproduces a test of the MIT course, but may check more than
+// the original does. This file helps to separate the course's requirements from those extra checks.
+// A failure of only an extra check is called "beyond the course": see [sim.World.FailBeyond].
 
-// Year says for which year of the course the implementation was written.
+// Year declares the year of the course for which the implementation was written.
 func Year(year int) Option { return func(s *Suite) { s.year = year } }
 
-// Before reports whether the implementation is known to be for an earlier year: see [Year].
+// Before reports whether the implementation's [Year] is known and earlier than year.
 func (s *Suite) Before(year int) bool { return s.year != 0 && s.year < year }
 
-// Since reports whether the implementation is known to be for this year or a later one.
+// Since reports whether the implementation's [Year] is known and not earlier than year.
 func (s *Suite) Since(year int) bool { return s.year >= year }
 
-// OnlyCourse reports whether a run decides about one of the course's tests. Its scenario must then
-// leave out the steps that the course's test does not take.
+// OnlyCourse reports whether w runs one of the course's tests on an implementation other than the
+// reference. If so, the scenario must omit the steps that the original test does not have.
 func (s *Suite) OnlyCourse(w *sim.World) bool {
 	return s.Foreign && slices.ContainsFunc(s.Scenarios, func(sc Scenario) bool {
 		return sc.Course && sc.Name == w.Scenario()
 	})
 }
 
-// AsCourse is [Suite.OnlyCourse] for code that was written for the course: see [Learners]. The
-// scenario must then have the faults, the pauses and the bounds of the course's test. Other code
-// may have longer timeouts than the course allows.
-func (s *Suite) AsCourse(w *sim.World) bool { return s.learners && s.OnlyCourse(w) }
+// AsCourse reports whether [Suite.OnlyCourse] is true and the code was written for the course (see
+// [Learners]). If so, the scenario must also use the faults, pauses and bounds of the original
+// test. Other code is exempt, since its timeouts may be longer than the course allows.
+func (s *Suite) AsCourse(w *sim.World) bool { return s.isCourseCode && s.OnlyCourse(w) }
 
-// LimitCourse gives the scenarios that have been added the course's limit of two minutes, where
-// [Suite.AsCourse] is true. Like the course, it looks at the clock when a test has ended.
+// courseLimit is how long a test of the course may take. Most tests have no other time limit.
+const courseLimit = 2 * time.Minute
+
+// LimitCourse applies the course's limit of two minutes to all scenarios added so far, in runs for
+// which [Suite.AsCourse] is true. As in the course, the time is checked when the test has ended.
 func (s *Suite) LimitCourse() {
 	for i, sc := range s.Scenarios {
 		s.Scenarios[i].Run = func(w *sim.World) {
 			sc.Run(w)
-			if s.AsCourse(w) && w.Now() > courseLimit && !BadLuck(w) {
+			if !s.AsCourse(w) || w.Now() <= courseLimit {
+				return
+			}
+			waived := BadLuck(w)
+			if !waived {
 				w.Fail(sim.CheckTimeLimit.Citing("the course's bound"),
 					"The test took %v, and the course allows %v.",
 					w.Now().Truncate(time.Millisecond), courseLimit)
@@ -51,87 +57,64 @@ func (s *Suite) LimitCourse() {
 	}
 }
 
-// courseLimit is how long a test of the course may take. Most have no other bound on time.
-const courseLimit = 2 * time.Minute
-
-// mostFutileCalls is how many calls may be made during a [Wait] that is overdue. Servers that wait
-// for a long timeout make few. Clients that retry in vain make many, and two minutes of their
-// retries can take hours to simulate, since each makes the log longer.
-const mostFutileCalls = 5000
-
-// A Wait is a scenario's wait for something on which the course's tests set no bound.
-type Wait struct {
-	w     *sim.World
-	began time.Duration
-	calls int // before it began
-}
-
-// BeginWait returns a wait that begins now.
-func BeginWait(w *sim.World) Wait { return Wait{w, w.Now(), w.Net().GetTotalCount()} }
-
-// Lasted returns the time since the wait began.
-func (t Wait) Lasted() time.Duration { return t.w.Now() - t.began }
-
-// Fail reports that the wait has outlasted our bound, which is a failure beyond the course. The
-// caller must go on waiting, and call Fail again from time to time. Once the run has taken
-// longer than a test of the course may, or thousands of calls have not ended the wait, the failure
-// is the course's too, and Fail does not return.
-func (t Wait) Fail(check sim.Check, format string, args ...any) {
-	if t.failsCourse() {
-		t.w.FailAndExit(check, format, args...)
-	}
-	t.w.FailBeyond(check, format, args...)
-}
-
-// Overdue is [Wait.Fail] for a check that is given by its name and paper.
-func (t Wait) Overdue(check, paper, format string, args ...any) {
-	if t.failsCourse() {
-		t.w.Abort(check, paper, format, args...)
-	}
-	t.w.ViolateBeyond(check, paper, format, args...)
-}
-
-// failsCourse reports whether the wait has gone on so long that the course's test would fail, too.
-func (t Wait) failsCourse() bool {
-	return t.w.Now() >= courseLimit || t.w.Net().GetTotalCount()-t.calls > mostFutileCalls
-}
-
 // LocalLinks makes healthy links as fast as the course's, whose messages never leave the process.
-// The course's bounds on speed assume that.
+// The course's speed tests assume such links.
 func LocalLinks(w *sim.World) {
 	w.Net().SetDefault(labrpc.Conditions{
 		Delay: labrpc.Uniform(20*time.Microsecond, 100*time.Microsecond)})
 }
 
-// decidesCourse reports whether the run is an unchanged test of the course on other people's code.
+// decidesCourse reports whether the run's verdict stands for that of the course's own test: the
+// scenario is the course's, the code is not the reference, and the user has changed no faults.
 func (r *runner) decidesCourse() bool {
-	return r.sc.Course && r.suite.Foreign && r.plan == nil && r.faults == nil && r.added.IsZero()
+	isUnmodified := r.plan == nil && r.faults == nil && r.addedFaults.IsZero()
+	return r.scenario.Course && r.suite.Foreign && isUnmodified
 }
 
-// passesCourse reports whether a run has passed all that the course checks.
+// passesCourse reports whether the run has passed every check that the course makes.
 func (res *result) passesCourse() bool {
-	return res.run.Frozen == "" &&
-		(res.violation == nil || res.Counters[contract.BeyondCourse] > 0)
+	if res.isFrozen() {
+		return false
+	}
+	return res.violation == nil || res.Counters[contract.BeyondCourse] > 0
 }
 
-// excuse counts the failure of one of the course's scenarios as beyond the course if it needs what
-// the course's test does not have: stalls, or else the inputs and speeds of our version. It runs
-// the seed without them to find out.
-func (r *runner) excuse(failed *result) {
-	if !r.decidesCourse() || failed.Counters[contract.BeyondCourse] > 0 ||
-		failed.Unmodelled != "" {
+// markIfBeyondCourse marks a failure as beyond the course if it depends on something that the
+// original test lacks. To find out, it reruns the seed without goroutine stalls, and then with the
+// original's inputs and speeds ([Scenario.Confirm]).
+func (r *runner) markIfBeyondCourse(failed *result) {
+	isMarked := failed.Counters[contract.BeyondCourse] > 0
+	if !r.decidesCourse() || isMarked || failed.Unmodelled != "" {
 		return
 	}
-	passes := func(run func(*sim.World)) bool {
-		calm := *r
-		calm.sc.Stalls, calm.sc.Run = sim.NoStalls, run
-		again := calm.once("", nil)
-		failed.Unmodelled = cmp.Or(failed.Unmodelled, again.Unmodelled)
-		return again.passesCourse()
+	rerun := func(body func(*sim.World)) *result {
+		res := r.runWithoutStalls(body)
+		if failed.Unmodelled == "" {
+			failed.Unmodelled = res.Unmodelled
+		}
+		return res
 	}
-	if len(failed.run.Stalls) > 0 && passes(r.sc.Run) {
-		failed.Counters[contract.BeyondCourse] = 1
-	} else if r.sc.Confirm != nil && passes(r.sc.Confirm) {
-		failed.Counters[contract.BeyondCourse], failed.Counters[contract.OurVersion] = 1, 1
+
+	if len(failed.outcome.Stalls) > 0 {
+		unstalled := rerun(r.scenario.Run)
+		if unstalled.passesCourse() {
+			failed.Counters[contract.BeyondCourse] = 1
+			return
+		}
 	}
+	if r.scenario.Confirm != nil {
+		original := rerun(r.scenario.Confirm)
+		if original.passesCourse() {
+			failed.Counters[contract.BeyondCourse] = 1
+			failed.Counters[contract.OurVersion] = 1
+		}
+	}
+}
+
+// runWithoutStalls runs body with the runner's seed, and delays no goroutines.
+func (r *runner) runWithoutStalls(body func(*sim.World)) *result {
+	unstalled := *r
+	unstalled.scenario.Stalls = sim.NoStalls
+	unstalled.scenario.Run = body
+	return unstalled.runOnce("", nil)
 }

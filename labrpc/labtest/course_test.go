@@ -57,7 +57,8 @@ func TestFailureIsTheCoursesOnlyIfConfirmed(t *testing.T) {
 		"only later":    {run: fails("a"), confirm: fails(contract.Modelled), unmodelled: "so"},
 	} {
 		s := NewSuite("lab", nil)
-		res := (&runner{t: t, suite: s, seed: 1, sc: Scenario{Name: "TestTheirs", Course: true,
+		res := (&runner{t: t, suite: s, seed: 1, scenario: Scenario{
+			Name: "TestTheirs", Course: true,
 			Limit: time.Second, Run: c.run, Confirm: c.confirm}}).run(false)
 		require.False(t, res.OK, name)
 		require.Equal(t, []any{c.ours, c.ours, c.unmodelled}, []any{
@@ -86,7 +87,8 @@ func TestAStormAfterABrokenRuleIsNotTraced(t *testing.T) {
 	for firstRule, want := range map[string]int{"": 1, "1": 0} {
 		t.Setenv("LAB_FIRST_RULE", firstRule)
 		storms := 0
-		res := (&runner{t: t, suite: NewSuite("lab", nil), seed: 1, sc: Scenario{Name: "TestTheirs",
+		res := (&runner{t: t, suite: NewSuite("lab", nil), seed: 1, scenario: Scenario{
+			Name:   "TestTheirs",
 			Course: true, Limit: time.Hour, Run: func(w *sim.World) {
 				w.ViolateBeyond("the rule", "", "it broke")
 				w.Sleep(time.Second)

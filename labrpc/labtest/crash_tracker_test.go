@@ -19,7 +19,7 @@ func TestStoryTellsOfACrashBeforeSync(t *testing.T) {
 	}
 	s := newStory(nil, false)
 	runWorld := func(w *sim.World) {
-		w.OnEvent(s.see)
+		w.OnEvent(s.addEvent)
 		for _, c := range []struct {
 			name string
 			sync func(*disk.Disk, *disk.Volume)
@@ -44,10 +44,10 @@ func TestStoryTellsOfACrashBeforeSync(t *testing.T) {
 		}
 	}
 	sc := Scenario{Name: t.Name(), Limit: time.Hour, Run: runWorld}
-	res := (&runner{t: t, suite: &Suite{Name: "losses"}, sc: sc, seed: 1}).run(false)
+	res := (&runner{t: t, suite: &Suite{Name: "losses"}, scenario: sc, seed: 1}).run(false)
 	require.True(t, res.OK, res.Failure)
-	require.False(t, s.losses.blame(s.lines, 0))
-	require.True(t, s.losses.blame(s.lines, time.Hour))
+	require.False(t, s.crashes.markLastCrash(s.lines, 0))
+	require.True(t, s.crashes.markLastCrash(s.lines, time.Hour))
 	require.Regexp(t, `(?m)^ .* unlucky +crashes, and can lose .*appends: 1\)\n`+
 		`> .* hasty +crashes, and can lose .*appends: 1\)\n`+
 		` .* careful +crashes\n .* lucky +crashes\n`, s.field(res, 10).Text(nil))

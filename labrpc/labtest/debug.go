@@ -2,8 +2,8 @@ package labtest
 
 import "runtime"
 
-// breakpoint stops the process for its debugger, which shows these lines. It is a variable for a
-// test.
+// breakpoint stops the process in the debugger, at the virtual time that -lab.break gives. The
+// debugger shows the comment below to the user. It is a variable so that a test can replace it.
 var breakpoint = func() {
 	// The run stands just before the event. Set a breakpoint in the code, and continue.
 	runtime.Breakpoint()

@@ -28,8 +28,8 @@ func TestBreakStopsJustBeforeAnInstant(t *testing.T) {
 		}
 		w.Sleep(2 * time.Second)
 	}}
-	r := &runner{t: t, suite: &Suite{Name: "toy"}, sc: sc, seed: 1}
-	plain := r.once("", func(e sim.Event) {
+	r := &runner{t: t, suite: &Suite{Name: "toy"}, scenario: sc, seed: 1}
+	plain := r.runOnce("", func(e sim.Event) {
 		if e.Kind == "delivered" {
 			deliveries = append(deliveries, e.At)
 		}
@@ -41,7 +41,7 @@ func TestBreakStopsJustBeforeAnInstant(t *testing.T) {
 		var seen []int64
 		*flags.breakAt = at
 		breakpoint = func() { seen = append(seen, handled.Load(), woken.Load()) }
-		res := r.once("", nil)
+		res := r.runOnce("", nil)
 		require.Equal(t, want, seen, at)
 		require.Nil(t, res.violation)
 		require.Equal(t, plain.Digest, res.Digest)

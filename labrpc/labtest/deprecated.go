@@ -17,6 +17,9 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
+// This file forwards the names that have moved to subpackages, so that programs written against
+// earlier releases still compile.
+
 // Deprecated: Use [sim.World].
 type World = sim.World
 
@@ -100,7 +103,7 @@ type Hunter struct {
 	Moment func(Event) bool
 }
 
-// Hunt is [hunt.Hunter.Hunt] with the scenario as the actor.
+// Hunt calls [hunt.Hunter.Hunt] on behalf of the scenario's own goroutine.
 func (h Hunter) Hunt(w *World, span time.Duration) {
 	leader := func(*sim.Actor) (string, bool) { return h.Leader() }
 	hunt.Hunter{Nodes: h.Nodes, Leader: leader, Moment: h.Moment}.Hunt(w.Self(), span)
@@ -202,7 +205,9 @@ func Reorder(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	return generatorNamed("reorder").Draw(r, nodes, span)
 }
 
+// generatorNamed returns the default generator with the given name, which must exist.
 func generatorNamed(name string) Generator {
-	all := fault.Generators()
-	return all[slices.IndexFunc(all, func(g Generator) bool { return g.Name == name })]
+	generators := fault.Generators()
+	i := slices.IndexFunc(generators, func(g Generator) bool { return g.Name == name })
+	return generators[i]
 }

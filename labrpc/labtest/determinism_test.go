@@ -10,11 +10,11 @@ import (
 
 func TestEventLogKeepsEveryEvent(t *testing.T) {
 	var l eventLog
-	const n = 2*pieceSize + 1
+	const n = 2*chunkSize + 1
 	for i := range n {
 		l.add(sim.Event{Seq: i})
 	}
-	require.Equal(t, n, l.n)
+	require.Equal(t, n, l.count)
 	for i := range n {
 		require.Equal(t, i, l.at(i).Seq)
 	}
@@ -29,30 +29,30 @@ func TestDivergenceNamesTheFirstDifference(t *testing.T) {
 		}
 		return l
 	}
-	same := &divergence{first: logOf(first)}
+	same := &runComparison{firstRun: logOf(first)}
 	for _, e := range first {
-		same.sink(e)
+		same.compareNext(e)
 	}
-	same.close()
-	require.False(t, same.found)
+	same.finish()
+	require.Nil(t, same.divergence)
 
-	other := &divergence{first: logOf(first)}
-	other.sink(first[0])
-	other.sink(sim.Event{Kind: "x", Seq: 1})
-	other.sink(first[2])
-	other.close()
-	require.True(t, other.found)
+	other := &runComparison{firstRun: logOf(first)}
+	other.compareNext(first[0])
+	other.compareNext(sim.Event{Kind: "x", Seq: 1})
+	other.compareNext(first[2])
+	other.finish()
+	require.NotNil(t, other.divergence)
 	require.Contains(t, other.violation().Text, " 1    0.000000s  b ")
 	require.Contains(t, other.violation().Text, " 1    0.000000s  x ")
 
-	short := &divergence{first: logOf(first)}
-	short.sink(first[0])
-	short.close()
-	require.True(t, short.found)
-	long := &divergence{first: logOf(first[:1])}
-	long.sink(first[0])
-	long.sink(first[1])
-	require.True(t, long.found)
+	short := &runComparison{firstRun: logOf(first)}
+	short.compareNext(first[0])
+	short.finish()
+	require.NotNil(t, short.divergence)
+	long := &runComparison{firstRun: logOf(first[:1])}
+	long.compareNext(first[0])
+	long.compareNext(first[1])
+	require.NotNil(t, long.divergence)
 }
 
 func TestDivergenceShowsWhatStatesDifferIn(t *testing.T) {
@@ -62,8 +62,8 @@ func TestDivergenceShowsWhatStatesDifferIn(t *testing.T) {
 	}
 	l := new(eventLog)
 	l.add(sim.Event{Kind: "report", State: state{3, 7, []string{"a", "b"}}})
-	d := &divergence{first: l}
-	d.sink(sim.Event{Kind: "report", State: state{3, 8, []string{"a", "b"}}})
+	d := &runComparison{firstRun: l}
+	d.compareNext(sim.Event{Kind: "report", State: state{3, 8, []string{"a", "b"}}})
 	require.Regexp(t, `(?m)^-.*"Commit":.*7`, d.violation().Text)
 	require.Regexp(t, `(?m)^\+.*"Commit":.*8`, d.violation().Text)
 	require.NotRegexp(t, `(?m)^[-+].*"Term"`, d.violation().Text)

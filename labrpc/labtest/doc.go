@@ -1,9 +1,9 @@
 // Package labtest runs test suites for distributed systems in a simulated world.
 //
-// A [Suite] is a list of named [Scenario]s. A scenario is a function over a [sim.World], which has
-// machines, a network, disks and a clock of its own. The suite runs each scenario with many seeds,
-// repeats some of them to check that one seed has one history, and reports failures with all that
-// is needed to see them again:
+// A [Suite] is a named list of scenarios. A [Scenario] is a function of a [sim.World], which has
+// its own machines, network, disks and clock. The suite runs each scenario with many seeds, runs
+// some seeds twice to check that they are deterministic, and reports each failure with a command
+// that reproduces it:
 //
 //	var suite = labtest.Suite{Name: "echo", Scenarios: []labtest.Scenario{{
 //		Name: "TestEcho", Doc: "an echo comes back", Seeds: 10,
@@ -12,32 +12,61 @@
 //
 //	func TestEcho(t *testing.T) { suite.Test(t) }
 //
-// GUIDE.md, beside this file, builds a lab from an empty folder. The suites of the labs share
-// three more things: a [Fixture] starts the system for each of a suite's scenarios, a
-// [sim.Workload] runs the clients, and [sim.World.Require] ends a scenario whose expectation is
-// not met.
+// GUIDE.md, beside this file, builds a lab from an empty folder. Larger suites also use a
+// [Fixture] to start the system for each scenario, a [sim.Workload] to run the clients, and
+// [sim.World.Require] to end a scenario whose expectation is not met. The flags of test binaries,
+// such as -lab.seed, are declared in flags.go.
+//
+// # Terms
+//
+//   - A run is one execution of a scenario with one seed. Its history is the sequence of its
+//     events, and its digest is a hash of the history. A trace is a file with the events.
+//   - A story is the timeline in a failure report: a line for each noteworthy event.
+//   - A case is a file that reproduces a failure, usually after shrinking.
+//   - Added faults are those that the user adds to all scenarios with -lab.inject.
+//   - The course is MIT 6.824, whose tests some scenarios reproduce.
 //
 // # Testing other people's code
 //
-// A suite for foreign implementations lists the abilities that its scenarios need. [Can] and
-// [Cannot] say what an implementation has, [MayDiffer] and [MayLeak] what it does not promise, and
-// [Learners] that it was written for the course. Scenarios that need more are skipped, and say so.
-// A run in which too little happened to test anything, perhaps because the implementation is
-// slower than the lab's own, is reported as "could not be tried" and does not fail, unless the
-// suite is [Strict].
+// Each scenario lists the abilities that it needs, and is skipped if the implementation lacks one.
+// The options [Can] and [Cannot] declare an implementation's abilities, [MayDiffer] and [MayLeak]
+// relax checks, and [Learners] marks code that was written for the course. A run in which too
+// little happened to test anything, perhaps because the implementation is slower than the
+// reference, is reported as "could not be tried". It fails only if the suite is [Strict].
 //
 // # Packages
 //
-//   - [6.824/labrpc/labtest/sim]: the world, its machines, processes and actors.
-//   - [6.824/labrpc/labtest/fault]: what goes wrong, as data.
-//   - [6.824/labrpc/labtest/hunt]: strikes the leader at the worst moments.
-//   - [6.824/labrpc/labtest/disk]: disks that forget, tear, fail and are slow.
-//   - [6.824/labrpc/labtest/linear]: is a history linearizable, and if not, why?
-//   - [6.824/labrpc/labtest/shrink]: makes a failure smaller.
-//   - [6.824/labrpc/labtest/trace] and [6.824/labrpc/labtest/view]: recorded runs, and pictures of
-//     them.
-//   - [6.824/labrpc/labtest/tier]: the tests and seeds that a plain go test leaves for later.
-//   - [6.824/labrpc/labtest/contract]: what test binaries and the lab command tell each other.
+// The simulator:
 //
-// The flags of test binaries, such as -lab.seed, are in flags.go.
+//   - [6.824/labrpc/labtest/sim]: the world, with its machines, processes and actors.
+//   - [6.824/labrpc/labtest/fault]: faults and schedules of faults, as data.
+//   - [6.824/labrpc/labtest/hunt]: faults that hit a leader at critical moments.
+//   - [6.824/labrpc/labtest/disk]: disks that lose, tear, fail and delay writes.
+//   - [6.824/labrpc/labtest/linear]: checks linearizability, and explains violations.
+//
+// The runner, which is this package, and its helpers:
+//
+//   - [6.824/labrpc/labtest/shrink]: minimizes a failing run.
+//   - [6.824/labrpc/labtest/tier]: divides tests and seeds into a quick and a long tier.
+//   - [6.824/labrpc/labtest/figure]: measures what an implementation costs.
+//   - [6.824/labrpc/labtest/freeport]: chooses TCP ports for tests with real processes.
+//
+// Support for users' code, which the lab command rewrites and instruments:
+//
+//   - [6.824/labrpc/labtest/standin]: replacements for packages such as sync and crypto/rand.
+//   - [6.824/labrpc/labtest/stall]: the hooks at which instrumented goroutines can be delayed.
+//   - [6.824/labrpc/labtest/cover]: records which blocks of code have run.
+//   - [6.824/labrpc/labtest/testnames]: selects scenarios by their names in an assignment.
+//
+// Formats and pages:
+//
+//   - [6.824/labrpc/labtest/contract]: the data that test binaries and the lab command exchange.
+//   - [6.824/labrpc/labtest/trace]: the file format of recorded runs.
+//   - [6.824/labrpc/labtest/view]: converts a trace to a web page, or to other formats.
+//   - [6.824/labrpc/labtest/words]: the texts of pages and commands, in English and Chinese.
+//   - [6.824/labrpc/labtest/traceback]: parses Go's stack traces.
+//   - [6.824/labrpc/labtest/textfile]: reads text files in UTF-8 or UTF-16, with any line ending.
+//   - [6.824/labrpc/labtest/shell]: quotes the commands that reports print.
+//
+// Package [6.824/labrpc/labtest/twophase] is the example that GUIDE.md builds.
 package labtest

@@ -8,10 +8,9 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// Spec is a scenario that is written for a running system, such as a cluster of servers, instead
-// of an empty world. C is the type of the suite's handle on that system, and S the type that
-// describes how to set the system up. A [Fixture] turns a Spec into a [Scenario], whose fields of
-// the same names have the same meanings.
+// A Spec is a scenario that starts from a running system, such as a cluster of servers, instead of
+// an empty world. S describes how to set the system up, and C is the suite's handle on the running
+// system. A [Fixture] turns a Spec into a [Scenario], which documents the fields that they share.
 type Spec[S, C any] struct {
 	Name, Doc, Paper string
 
@@ -25,62 +24,56 @@ type Spec[S, C any] struct {
 
 	NoAddedFaults string
 
-	// ForeignSeeds replaces Seeds for all implementations but the suite's own, unless it is 0. Their
-	// authors wait for the verdict, so a scenario that finds little after its first seeds has fewer.
+	// ForeignSeeds, if not 0, replaces Seeds for implementations other than the reference. Use it
+	// to save their authors time if the scenario rarely finds a bug after its first seeds.
 	ForeignSeeds int
 
+	// Setup is passed to [Fixture.Start].
 	Setup S
-	Run   func(C)
+	// Run is the body of the scenario. It receives the result of [Fixture.Start].
+	Run func(C)
 }
 
 // A Fixture is the code that all scenarios of a suite share: it starts the system before
-// [Spec.Run], and checks the system afterwards.
+// [Spec.Run], and checks the system afterwards. All functions but Start may be nil.
 type Fixture[S, C any] struct {
 	Seeds int           // the default of [Spec.Seeds]
 	Limit time.Duration // the default of [Spec.Limit]
 
 	// Start starts the system in a new world.
 	Start func(w *sim.World, setup S) C
-	// Finish checks the state of the system after [Spec.Run] has returned. It may be nil. It is
-	// not called after an abort, nor when Play replays a run.
+	// Finish checks the state of the system after [Spec.Run] has returned. It is not called after
+	// an abort, nor when Play replays a run.
 	Finish func(C)
-	// Recover checks progress after faults that a user has added: see [sim.World.OnRecovery]. It
-	// may be nil.
+	// Recover checks that the system makes progress after the faults of -lab.inject have ended:
+	// see [sim.World.OnRecovery].
 	Recover func(C)
-	// Load starts the clients that go on under such faults: see [sim.World.OnLoad]. It may be nil.
+	// Load starts clients that run during the faults of -lab.inject: see [sim.World.OnLoad].
 	Load func(C) (finish func())
-	// Play starts the system to replay a recorded run, as a [sim.Player] does. It is nil if the
-	// suite's clients can't be replayed.
+	// Play starts the system in order to replay recorded client requests, as a [sim.Player] does.
 	Play func(w *sim.World, setup S, nodes int) func(*sim.Actor, sim.Operation)
 }
 
-// Add adds a scenario for each spec to a suite: see [Suite.Add].
+// Add turns each spec into a scenario, and adds it to s with [Suite.Add].
 func (f Fixture[S, C]) Add(s *Suite, specs ...Spec[S, C]) {
 	for _, spec := range specs {
 		sc := Scenario{
-			Name: spec.Name, Doc: spec.Doc, Paper: spec.Paper, Course: spec.Course,
-			Needs: spec.Needs, Parts: spec.Parts, Skip: spec.Skip, Stalls: spec.Stalls,
-			Seeds: cmp.Or(spec.Seeds, f.Seeds), Limit: cmp.Or(spec.Limit, f.Limit),
-			NoAddedFaults: spec.NoAddedFaults, body: spec.Run,
+			Name:          spec.Name,
+			Doc:           spec.Doc,
+			Paper:         spec.Paper,
+			Course:        spec.Course,
+			Needs:         spec.Needs,
+			Parts:         spec.Parts,
+			Skip:          spec.Skip,
+			Stalls:        spec.Stalls,
+			Seeds:         cmp.Or(spec.Seeds, f.Seeds),
+			Limit:         cmp.Or(spec.Limit, f.Limit),
+			NoAddedFaults: spec.NoAddedFaults,
+			Run:           func(w *sim.World) { f.run(w, spec) },
+			body:          spec.Run,
 		}
-		if s.Foreign {
-			sc.Seeds = cmp.Or(spec.ForeignSeeds, sc.Seeds)
-		}
-		sc.Run = func(w *sim.World) {
-			if f.Recover != nil {
-				w.HoldAddedFaults()
-			}
-			system := f.Start(w, spec.Setup)
-			if f.Recover != nil {
-				w.OnRecovery(func() { f.Recover(system) })
-			}
-			if f.Load != nil {
-				w.OnLoad(func() func() { return f.Load(system) })
-			}
-			spec.Run(system)
-			if f.Finish != nil {
-				f.Finish(system)
-			}
+		if s.Foreign && spec.ForeignSeeds != 0 {
+			sc.Seeds = spec.ForeignSeeds
 		}
 		if f.Play != nil {
 			sc.Play = func(w *sim.World, nodes int) func(*sim.Actor, sim.Operation) {
@@ -88,5 +81,24 @@ func (f Fixture[S, C]) Add(s *Suite, specs ...Spec[S, C]) {
 			}
 		}
 		s.Add(sc)
+	}
+}
+
+// run starts the system in w, runs spec on it, and checks the final state.
+func (f Fixture[S, C]) run(w *sim.World, spec Spec[S, C]) {
+	if f.Recover != nil {
+		w.HoldAddedFaults()
+	}
+	system := f.Start(w, spec.Setup)
+	if f.Recover != nil {
+		w.OnRecovery(func() { f.Recover(system) })
+	}
+	if f.Load != nil {
+		w.OnLoad(func() func() { return f.Load(system) })
+	}
+
+	spec.Run(system)
+	if f.Finish != nil {
+		f.Finish(system)
 	}
 }

@@ -14,8 +14,8 @@ import (
 	"6.824/labrpc/labtest/internal/quote"
 )
 
-// The flags of every test binary that uses the kit. `go test` passes them on
-// when they follow the package: go test ./raft -run TestFigure82C -lab.seed=7.
+// flags holds the flags of every test binary that imports this package. The go command passes them
+// on if they follow the package: go test ./raft -run TestFigure82C -lab.seed=7.
 var flags = struct {
 	seed     *int64
 	seeds    *int
@@ -68,104 +68,142 @@ var flags = struct {
 			"{scenario} and {seed} stand for the run's"),
 }
 
-// unwritten has the parts of -lab.unwritten.
-var unwritten []contract.Part
+// unwrittenParts holds the values of -lab.unwritten.
+var unwrittenParts []contract.Part
 
-// added has the faults of -lab.inject.
-var added fault.Added
+// addedFaults holds the value of -lab.inject.
+var addedFaults fault.Added
+
+// exitUsage is the exit code with which package flag rejects a command line.
+const exitUsage = 2
 
 func init() {
-	flag.Func("lab.inject", "add these `faults` to each scenario; help lists them", inject)
+	flag.Func("lab.inject", "add these `faults` to each scenario; help lists them", parseInjectFlag)
 	flag.Func("lab.quote", "let a report quote what a node ran at this `moment`, given as JSON",
 		func(moment string) error { return json.Unmarshal([]byte(moment), &quote.Asked) })
 	flag.Func("lab.unwritten", "do without this `part` of the lab, which is not written yet",
-		func(name string) error {
-			if !slices.Contains(contract.Parts(), contract.Part(name)) {
-				return fmt.Errorf("the parts are %q", contract.Parts())
-			}
-			unwritten = append(unwritten, contract.Part(name))
-			return nil
-		})
+		parseUnwrittenFlag)
 }
 
-// inject parses the value of -lab.inject. At a mistake it ends the process, as package flag would,
-// but without the list of all flags, which would push the choices off the screen.
-func inject(faults string) error {
+func parseUnwrittenFlag(name string) error {
+	part := contract.Part(name)
+	if !slices.Contains(contract.Parts(), part) {
+		return fmt.Errorf("the parts are %q", contract.Parts())
+	}
+	unwrittenParts = append(unwrittenParts, part)
+	return nil
+}
+
+// parseInjectFlag parses the value of -lab.inject. It exits instead of returning an error, because
+// package flag would then list all flags, and push the list of valid faults off the screen.
+func parseInjectFlag(faults string) error {
 	if faults == "help" {
 		fmt.Println(fault.AddedHelp())
-		os.Exit(2) // go test hides the output of a package that passes
+		os.Exit(exitUsage) // With exit code 0, go test would hide the output.
 	}
-	if err := added.Set(faults); err != nil {
+	if err := addedFaults.Set(faults); err != nil {
 		fmt.Fprintf(os.Stderr, "-lab.inject=%s: %v\n", faults, err)
-		os.Exit(2)
+		os.Exit(exitUsage)
 	}
 	return nil
 }
 
-// readEnvironment lets LAB_SEED, LAB_SEEDS and LAB_INJECT stand in for flags that are not given.
-// Packages without the kit refuse its flags, but ignore these.
-func readEnvironment() {
-	// They are read during a test, so that go test's cache knows of them.
+// flagDefaultsOnce ensures that applyFlagDefaults changes the flags only once.
+var flagDefaultsOnce sync.Once
+
+// applyFlagDefaults lets -lab.page imply -lab.trace, and fills in missing flags from LAB_SEED,
+// LAB_SEEDS and LAB_INJECT. Unlike the flags, these variables work with go test ./..., where
+// packages that don't import labtest would reject the flags.
+func applyFlagDefaults() {
+	// Read the variables on every call: go test's cache tracks only reads made during a test.
 	seed := os.Getenv("LAB_SEED")
 	seeds := os.Getenv("LAB_SEEDS")
 	faults := os.Getenv("LAB_INJECT")
-	set := func(variable, name, value string) {
-		if value != "" && flag.Set(name, value) != nil {
-			fmt.Fprintf(os.Stderr, "%s must be a number, not %q\n", variable, value)
-			os.Exit(2)
-		}
-	}
-	environment.Do(func() {
+
+	flagDefaultsOnce.Do(func() {
 		if *flags.page != "" {
 			*flags.trace = *flags.page
 		}
-		if !isPlain() || *flags.list || *flags.replay != "" { // a program or a case decides
-			return
+		if !printsReports() || *flags.list || *flags.replay != "" {
+			return // The calling program or the replayed file determines the seeds and faults.
 		}
-		if !chosenSeeds() {
-			set("LAB_SEED", "lab.seed", seed)
-			set("LAB_SEEDS", "lab.seeds", seeds)
+		if !userChoseSeeds() {
+			setFlagFromVariable("lab.seed", "LAB_SEED", seed)
+			setFlagFromVariable("lab.seeds", "LAB_SEEDS", seeds)
 		}
-		if added.IsZero() {
-			set("LAB_INJECT", "lab.inject", faults)
+		if addedFaults.IsZero() {
+			setFlagFromVariable("lab.inject", "LAB_INJECT", faults)
 		}
 	})
 }
 
-var environment sync.Once
+// setFlagFromVariable sets a flag to the value of an environment variable, unless the value is
+// empty. It exits if the value is invalid.
+func setFlagFromVariable(flagName, variable, value string) {
+	if value == "" {
+		return
+	}
+	if err := flag.Set(flagName, value); err != nil {
+		fmt.Fprintf(os.Stderr, "%s must be a number, not %q\n", variable, value)
+		os.Exit(exitUsage)
+	}
+}
 
-// seedsToRun returns the seeds that the flags ask for; byDefault is the scenario's own number of
-// them.
-func seedsToRun(byDefault int) []int64 {
-	first, count := *flags.seed, *flags.seeds
-	switch {
-	case first != 0 && count <= 0:
-		count = 1
-	case first == 0 && count <= 0:
-		first = 1
-		count = max(byDefault, 1)
-	case first == 0:
+// seedsToRun returns the seeds that -lab.seed and -lab.seeds select. Without these flags, it
+// returns the seeds from 1 to defaultCount. It always returns at least one seed.
+func seedsToRun(defaultCount int) []int64 {
+	first := *flags.seed
+	if first == 0 {
 		first = 1
 	}
-	seeds := make([]int64, count)
+	count := defaultCount
+	if userChoseSeeds() {
+		count = *flags.seeds
+	}
+
+	seeds := make([]int64, max(count, 1))
 	for i := range seeds {
 		seeds[i] = first + int64(i)
 	}
 	return seeds
 }
 
-// checkSeeds returns an error if the caller picked a seed or a number of seeds below 1.
-func checkSeeds() (err error) {
+// validateSeedFlags returns an error if -lab.seed or -lab.seeds was set to less than 1.
+func validateSeedFlags() error {
+	var err error
 	flag.Visit(func(f *flag.Flag) {
-		if f.Name == "lab.seed" && *flags.seed < 1 || f.Name == "lab.seeds" && *flags.seeds < 1 {
+		badSeed := f.Name == "lab.seed" && *flags.seed < 1
+		badCount := f.Name == "lab.seeds" && *flags.seeds < 1
+		if badSeed || badCount {
 			err = fmt.Errorf("-%s must be 1 or more, not %s", f.Name, f.Value)
 		}
 	})
 	return err
 }
 
-// oneSeed reports whether the caller picked a single one, and so will look at it.
-func oneSeed() bool { return *flags.seed != 0 && *flags.seeds <= 1 }
+// userChoseOneSeed reports whether the flags select a single seed, presumably to inspect its run.
+func userChoseOneSeed() bool { return *flags.seed != 0 && *flags.seeds <= 1 }
 
-// chosenSeeds reports whether the caller picked the seeds.
-func chosenSeeds() bool { return *flags.seed != 0 || *flags.seeds > 0 }
+// userChoseSeeds reports whether the flags override the scenarios' default seeds.
+func userChoseSeeds() bool { return *flags.seed != 0 || *flags.seeds > 0 }
+
+// printsReports reports whether this process prints failure reports for a person. With
+// -lab.results, it writes them to a file for another program instead.
+func printsReports() bool { return *flags.results == "" }
+
+// scheduleFromFlag loads the file that -lab.faults names. It returns nil if the flag is not set.
+func scheduleFromFlag() (fault.Schedule, error) {
+	if *flags.faults == "" {
+		return nil, nil
+	}
+	file, err := os.Open(*flags.faults)
+	if err != nil {
+		return nil, fmt.Errorf("-lab.faults: %w; -lab.inject takes faults without a file", err)
+	}
+	defer file.Close()
+	schedule, err := fault.Load(file)
+	if err != nil {
+		return nil, fmt.Errorf("-lab.faults %s: %w", *flags.faults, err)
+	}
+	return schedule, nil
+}

@@ -11,95 +11,103 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// An invocation is what the scenarios of one go test share. They are parallel tests, so all of
-// them have begun before the first one ends.
+// An invocation holds the state that all scenarios of one test process share, and prints the totals
+// when the last test ends. Scenarios are parallel tests, so all have begun before the first ends.
 type invocation struct {
-	broken  atomic.Bool  // a rule is broken
-	skipped atomic.Int64 // scenarios that take no added faults
-	// unexplained says that a test has failed, and that no run is known to be the cause.
-	unexplained atomic.Bool
+	hasViolation          atomic.Bool  // whether a run has failed a check
+	hasUnexplainedFailure atomic.Bool  // whether a test has failed without a failed run
+	skippedScenarios      atomic.Int64 // number of scenarios skipped because of -lab.inject
 
-	mu      sync.Mutex
-	pending int              // tests that have not ended, and [Main]
-	last    []string         // reports that follow all others
-	sums    map[string]int64 // of the counters of all runs
-	failed  int              // runs
+	mu              sync.Mutex       // guards the fields below
+	pending         int              // number of calls of begin without a matching end
+	deferredReports []string         // reports to print after all others
+	counterSums     map[string]int64 // the counters of all runs, summed by name
+	failedRuns      int
 }
 
-var thisRun = invocation{sums: map[string]int64{}}
+// thisInvocation is the invocation of the current process.
+var thisInvocation = invocation{counterSums: map[string]int64{}}
 
-// join adds a test. Without [Main], the last test to end speaks for all.
-func (in *invocation) join(t *testing.T) {
+// register keeps the invocation open until t ends. If t is the last test to end, and [Main] is not
+// used, t fails when the invocation as a whole does.
+func (in *invocation) register(t *testing.T) {
 	in.begin()
 	t.Cleanup(func() {
-		if !in.end() {
+		ok := in.end()
+		if !ok {
 			t.Fail()
 		}
 	})
 }
 
+// begin keeps the invocation open until a matching call of end.
 func (in *invocation) begin() {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.pending++
 }
 
-// end follows each begin. The last call prints what concerns all tests, and reports whether they
-// have tested anything.
-func (in *invocation) end() (ok bool) {
+// end matches a call of begin. The last call prints the deferred reports and the totals, and
+// returns false if the faults of -lab.inject have prevented all work. Other calls return true.
+func (in *invocation) end() bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.pending--
-	if in.pending > 0 || !isPlain() || *flags.list {
+	if in.pending > 0 || !printsReports() || *flags.list {
 		return true
 	}
-	for _, report := range in.last {
+
+	for _, report := range in.deferredReports {
 		fmt.Println(report)
 	}
-	in.last = nil
-	idle := contract.NothingDone(in.sums)
-	if !idle.IsZero() && in.failed == 0 {
-		fmt.Println(idle)
+	in.deferredReports = nil
+
+	noWorkWarning := contract.NothingDone(in.counterSums)
+	if !noWorkWarning.IsZero() && in.failedRuns == 0 {
+		fmt.Println(noWorkWarning)
 	}
-	if skipped := in.skipped.Load(); in.sums[contract.Disturbed]+skipped > 0 {
-		fmt.Println(contract.SumsOfAdded(in.sums, in.failed, int(skipped)))
-		if in.unexplained.Load() {
+	skipped := int(in.skippedScenarios.Load())
+	hadAddedFaults := in.counterSums[contract.Disturbed] > 0 || skipped > 0
+	if hadAddedFaults {
+		fmt.Println(contract.SumsOfAdded(in.counterSums, in.failedRuns, skipped))
+		if in.hasUnexplainedFailure.Load() {
 			fmt.Println("A test has also failed through t, which these counts can't include.")
 		}
 	}
-	return idle.IsZero()
+	return noWorkWarning.IsZero()
 }
 
-// add adds the runs of a scenario to the sums.
-func (in *invocation) add(results []*result) {
+// addResults adds the runs of a scenario to the totals.
+func (in *invocation) addResults(results []*result) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	for counter, n := range sumsOf(results) {
-		in.sums[counter] += n
+	for counter, n := range sumCounters(results) {
+		in.counterSums[counter] += n
 	}
 	for _, res := range results {
 		if !res.OK {
-			in.failed++
+			in.failedRuns++
 		}
 	}
 }
 
-// printLast prints a report after all others.
-func (in *invocation) printLast(report string) {
+// deferReport arranges for report to be printed when the last test has ended.
+func (in *invocation) deferReport(report string) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.last = append(in.last, report)
+	in.deferredReports = append(in.deferredReports, report)
 }
 
-// fail notes a failed run. If too little has happened in it, another run may still show why.
-func (in *invocation) fail(res *result) {
+// recordFailure records a failed run for -failfast. It ignores a run that failed only because too
+// little happened in it, since a later run may reveal the reason.
+func (in *invocation) recordFailure(res *result) {
 	if res.Check != sim.NotVacuous {
-		in.broken.Store(true)
+		in.hasViolation.Store(true)
 	}
 }
 
-// failsFast reports whether no more seeds may start because of go test's -failfast, which itself
-// does not stop parallel tests.
-func (in *invocation) failsFast() bool {
-	return in.broken.Load() && flag.Lookup("test.failfast").Value.String() == "true"
+// shouldFailFast reports whether -failfast forbids further seeds. Package testing does not stop
+// parallel tests that have already begun.
+func (in *invocation) shouldFailFast() bool {
+	return in.hasViolation.Load() && flag.Lookup("test.failfast").Value.String() == "true"
 }

@@ -31,7 +31,7 @@ func maybePanic(w *sim.World) {
 }
 
 func TestForeign(t *testing.T) {
-	if os.Getenv(isApart) == "" {
+	if os.Getenv(isolatedVariable) == "" {
 		t.Skip("it is run by TestApart")
 	}
 	foreign.Test(t)
@@ -41,15 +41,15 @@ func TestForeign(t *testing.T) {
 // trace.
 func TestApart(t *testing.T) {
 	t.Setenv("LAB_TRACES", t.TempDir())
-	require.Empty(t, runApart(t.Context(), "TestForeign"))
+	require.Empty(t, runIsolated(t.Context(), "TestForeign"))
 
 	t.Setenv("LAB_FOREIGN", "fails")
-	failure := runApart(t.Context(), "TestForeign")
+	failure := runIsolated(t.Context(), "TestForeign")
 	require.Contains(t, failure, "foreign/TestForeign seed=1 failed")
 	require.Contains(t, failure, "luck")
 
 	t.Setenv("LAB_FOREIGN", "panics")
-	failure = runApart(t.Context(), "TestForeign")
+	failure = runIsolated(t.Context(), "TestForeign")
 	require.Contains(t, failure, "foreign/TestForeign seed=3: the process died")
 	require.Contains(t, failure, "panic: on a goroutine of its own")
 	path := regexp.MustCompile(`trace   (\S+)`).FindStringSubmatch(failure)

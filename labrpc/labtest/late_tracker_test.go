@@ -15,9 +15,9 @@ import (
 )
 
 func TestLateMessageLongBeforeTheWrongAnswerIsNotCalledItsCause(t *testing.T) {
-	l := &latecomers{answered: map[string][]time.Duration{linear.ClientName(0): {50}}}
+	l := &lateTracker{replyTimes: map[string][]time.Duration{linear.ClientName(0): {50}}}
 	for at := range time.Duration(100) {
-		l.answered["client/1"] = append(l.answered["client/1"], at)
+		l.replyTimes["client/1"] = append(l.replyTimes["client/1"], at)
 	}
 	var wrong linear.Operation
 	wrong.Call.At, wrong.Return.At = 45, 90
@@ -25,23 +25,23 @@ func TestLateMessageLongBeforeTheWrongAnswerIsNotCalledItsCause(t *testing.T) {
 		30: "a late message (20 answers before the wrong answer):",
 		31: "a late message, a possible cause:",
 	} {
-		m := &latecomer{arrived: arrived}
-		require.Contains(t, m.line(l.repliesBetween(m, l.given(&wrong)), true).Text, want)
+		m := &lateMessage{arrived: arrived}
+		require.Contains(t, m.storyLine(l.repliesBetween(m, l.replyTime(&wrong)), true).Text, want)
 	}
 }
 
 func TestLateMessageIsMarkedOnlyWithASignOfHarm(t *testing.T) {
-	acted, ignored := &latecomer{acted: true}, new(latecomer)
-	l := &latecomers{all: []*latecomer{acted, ignored}}
-	m, suspect := l.before(nil, 1, false)
+	acted, ignored := &lateMessage{changedReceiver: true}, new(lateMessage)
+	l := &lateTracker{messages: []*lateMessage{acted, ignored}}
+	m, suspect := l.causeOfAnswer(nil, 1, false)
 	require.Same(t, acted, m)
-	require.True(t, m.line(0, suspect).Blamed)
+	require.True(t, m.storyLine(0, suspect).Blamed)
 
-	l.answered = map[string][]time.Duration{"client/1": make([]time.Duration, manyReplies)}
-	m, suspect = l.before(nil, 1, false)
+	l.replyTimes = map[string][]time.Duration{"client/1": make([]time.Duration, manyReplies)}
+	m, suspect = l.causeOfAnswer(nil, 1, false)
 	require.Same(t, ignored, m)
-	require.False(t, m.line(0, suspect).Blamed)
-	require.Contains(t, m.line(0, suspect).Text, "perhaps harmless")
+	require.False(t, m.storyLine(0, suspect).Blamed)
+	require.Contains(t, m.storyLine(0, suspect).Text, "perhaps harmless")
 }
 
 // requestWith returns the event of a request that carries a number.
@@ -62,21 +62,22 @@ func requestWith(t *testing.T, n int) (request labrpc.Event) {
 func TestRecentSignsOfHarmComeFirst(t *testing.T) {
 	const answer, replies, given = 7, 10, 20 // what arrives up to the time of the replies is old
 	same, other := requestWith(t, answer), requestWith(t, answer+1)
-	ranked := []*latecomer{
+	ranked := []*lateMessage{
 		{Event: same, arrived: replies + 1},
-		{Event: other, arrived: replies + 2, acted: true},
+		{Event: other, arrived: replies + 2, changedReceiver: true},
 		{Event: same, arrived: 1},
 		{Event: other, arrived: replies + 3},
-		{Event: other, arrived: 2, acted: true},
+		{Event: other, arrived: 2, changedReceiver: true},
 	}
 	const suspects = 3
-	l := &latecomers{answered: map[string][]time.Duration{
+	l := &lateTracker{replyTimes: map[string][]time.Duration{
 		"client/1": slices.Repeat([]time.Duration{replies}, manyReplies)}}
 	for rank, want := range ranked {
-		l.all = slices.SortedFunc(slices.Values(ranked[rank:]),
-			func(a, b *latecomer) int { return cmp.Compare(a.arrived, b.arrived) })
-		l.all = append(l.all, &latecomer{Event: same, arrived: given + 1, acted: true})
-		m, suspect := l.before(answer, given, false)
+		l.messages = slices.SortedFunc(slices.Values(ranked[rank:]),
+			func(a, b *lateMessage) int { return cmp.Compare(a.arrived, b.arrived) })
+		l.messages = append(l.messages,
+			&lateMessage{Event: same, arrived: given + 1, changedReceiver: true})
+		m, suspect := l.causeOfAnswer(answer, given, false)
 		require.Same(t, want, m, "rank %d", rank)
 		require.Equal(t, rank < suspects, suspect, "rank %d", rank)
 	}
@@ -84,38 +85,39 @@ func TestRecentSignsOfHarmComeFirst(t *testing.T) {
 
 func TestCrashWhileTheWrongAnswerTravelsIsNotMarked(t *testing.T) {
 	s := newStory(nil, false)
-	s.see(sim.Event{Kind: "crash", Node: "a", Seq: 1, At: 10})
-	s.see(sim.Event{Kind: "crash", Node: "a", Seq: 2, At: 30})
+	s.addEvent(sim.Event{Kind: "crash", Node: "a", Seq: 1, At: 10})
+	s.addEvent(sim.Event{Kind: "crash", Node: "a", Seq: 2, At: 30})
 	var wrong linear.Operation
 	wrong.Return.At = 40
 	v := newViolation(sim.CheckLinearizable, contract.Verbatim("wrong"))
 	v.Blamed = []*linear.Operation{&wrong}
-	s.tellCauses(&result{violation: v,
-		late: &latecomers{answered: map[string][]time.Duration{linear.ClientName(0): {20}}}})
+	s.markCauses(&result{violation: v,
+		lateMessages: &lateTracker{
+			replyTimes: map[string][]time.Duration{linear.ClientName(0): {20}}}})
 	require.True(t, s.lines[0].Blamed, "the crash before the reply was sent")
 	require.False(t, s.lines[1].Blamed, "the crash after the reply was sent")
 }
 
 func TestReplyThatARequestOvertakesIsLate(t *testing.T) {
-	l := &latecomers{sent: map[message]time.Duration{}, newest: map[route]time.Duration{}}
+	l := &lateTracker{sentAt: map[messageID]time.Duration{}, newest: map[route]time.Duration{}}
 	for at, e := range []labrpc.Event{
 		{Kind: labrpc.Replied, From: "cache", To: "home", Method: "Fetch", Reply: true},
 		{Kind: labrpc.Sent, From: "home", To: "cache", Method: "Invalidate"},
 		{Kind: labrpc.Delivered, From: "home", To: "cache", Method: "Invalidate"},
 		{Kind: labrpc.Returned, From: "cache", To: "home", Method: "Fetch", Reply: true},
 	} {
-		l.carried(&e, time.Duration(at))
+		l.observeNetwork(&e, time.Duration(at))
 	}
-	require.Len(t, l.all, 1)
-	require.Equal(t, "Fetch", l.all[0].Method)
+	require.Len(t, l.messages, 1)
+	require.Equal(t, "Fetch", l.messages[0].Method)
 }
 
 func TestCrashThatLosesOnlyMemoryIsMarked(t *testing.T) {
 	s := newStory(nil, false)
 	for i := range 3 {
-		s.see(sim.Event{Kind: "crash", Node: "a", Seq: i + 1, At: time.Duration(i)})
+		s.addEvent(sim.Event{Kind: "crash", Node: "a", Seq: i + 1, At: time.Duration(i)})
 	}
-	require.False(t, s.losses.blame(s.lines, 1))
+	require.False(t, s.crashes.markLastCrash(s.lines, 1))
 	for i, line := range s.lines {
 		require.Equal(t, i == 1, line.Blamed)
 	}
@@ -130,6 +132,6 @@ func TestMessageCarriesAnAnswerOfAnotherType(t *testing.T) {
 	type pair struct{ a, b any }
 	for answer, want := range map[any]bool{7: true, pair{7, "x"}: true, pair{7, "y"}: false,
 		"7": false, "none": true, 0: false, true: false, nil: false} {
-		require.Equal(t, want, carries(body, valuesOf(answer)), answer)
+		require.Equal(t, want, containsValues(body, valuesOf(answer)), answer)
 	}
 }

@@ -2,25 +2,26 @@ package labtest
 
 import "flag"
 
-var measuring = flag.Bool("lab.measure", false,
+var measureFlag = flag.Bool("lab.measure", false,
 	"in place of each scenario, run the one that measures the figures of lab run -compare")
 
-// Measure gives a suite the scenario that measures an implementation: see package figure. It is
-// none of the suite's tests, and runs only with -lab.measure.
+// Measure sets the scenario that measures an implementation's performance: see package figure.
+// This scenario is not one of the suite's tests, and runs only with -lab.measure.
 func (f Fixture[S, C]) Measure(s *Suite, setup S, run func(C)) {
-	apart := &Suite{}
-	f.Add(apart, Spec[S, C]{Name: "Measure", Setup: setup, Run: run})
-	s.measure = &apart.Scenarios[0]
+	scratch := &Suite{} // keeps the scenario out of s.Scenarios
+	f.Add(scratch, Spec[S, C]{Name: "Measure", Setup: setup, Run: run})
+	s.measure = &scratch.Scenarios[0]
 }
 
-// chosen returns what to run for a scenario's test.
-func (s *Suite) chosen(sc Scenario) Scenario {
-	switch {
-	case !*measuring:
-	case s.measure == nil:
-		sc.Skip = "the suite measures nothing"
-	default:
-		return *s.measure
+// scenarioToRun returns sc or, with -lab.measure, the suite's measuring scenario. If the suite has
+// no measuring scenario, the flag causes sc to be skipped.
+func (s *Suite) scenarioToRun(sc Scenario) Scenario {
+	if !*measureFlag {
+		return sc
 	}
-	return sc
+	if s.measure == nil {
+		sc.Skip = "the suite measures nothing"
+		return sc
+	}
+	return *s.measure
 }

@@ -41,7 +41,8 @@ func TestARareMissOfABoundIsBadLuck(t *testing.T) {
 				c.then(w)
 			}
 		}
-		res := (&runner{t: t, suite: NewSuite("lab", nil, c.opts...), seed: 1, sc: sc}).run(false)
+		r := &runner{t: t, suite: NewSuite("lab", nil, c.opts...), seed: 1, scenario: sc}
+		res := r.run(false)
 		require.Equal(t, c.fails, res.Check, name)
 		said := contract.Join("\n", contract.Caveats(sc.Name, 1, res.Counters)...).String()
 		require.Contains(t, said, c.says, name)
@@ -51,12 +52,12 @@ func TestARareMissOfABoundIsBadLuck(t *testing.T) {
 
 func TestAMissThatNeedsStallsIsNoBadLuck(t *testing.T) {
 	sc := Scenario{Name: "TestTheirs", Course: true, Limit: time.Minute, Run: func(*sim.World) {}}
-	r := &runner{t: t, suite: NewSuite("lab", nil), seed: 1, sc: sc}
-	missed := r.once("", nil)
-	missed.violation, missed.Counters = &sim.Violation{}, map[string]int64{boundsMissed: 1}
-	require.NotNil(t, r.withoutBadLuck(missed, false))
-	missed.run.Stalls = fault.Schedule{{Kind: fault.Stall}}
-	require.Nil(t, r.withoutBadLuck(missed, false))
+	r := &runner{t: t, suite: NewSuite("lab", nil), seed: 1, scenario: sc}
+	missed := r.runOnce("", nil)
+	missed.violation, missed.Counters = &sim.Violation{}, map[string]int64{countBoundsMissed: 1}
+	require.NotNil(t, r.rerunIfRareMiss(missed, false))
+	missed.outcome.Stalls = fault.Schedule{{Kind: fault.Stall}}
+	require.Nil(t, r.rerunIfRareMiss(missed, false))
 }
 
 func TestACoursesTestHasTwoMinutes(t *testing.T) {
@@ -66,7 +67,7 @@ func TestACoursesTestHasTwoMinutes(t *testing.T) {
 		s.Add(Scenario{Name: "TestLong", Course: course, Limit: time.Hour,
 			Run: func(w *sim.World) { w.Sleep(takes) }})
 		s.LimitCourse()
-		return (&runner{t: t, suite: s, seed: 1, sc: s.Scenarios[0]}).run(false).Check
+		return (&runner{t: t, suite: s, seed: 1, scenario: s.Scenarios[0]}).run(false).Check
 	}
 	require.Equal(t, sim.TimeLimit, fails(121*time.Second, true, Learners()))
 	require.Empty(t, fails(119*time.Second, true, Learners()))

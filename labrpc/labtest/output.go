@@ -1,208 +1,228 @@
 package labtest
 
 import (
-	"cmp"
 	"fmt"
-	"io"
-	"maps"
-	"os"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
-	"6.824/labrpc/labtest/trace"
 )
 
-// This file has what go test prints: each broken rule once in full, and a line for each test.
+// This file prints the results of scenarios under go test: one full report for each failed check,
+// and one line for each test in which the check has failed.
 
-// isPlain reports whether a person reads the output. A program asks for results instead.
-func isPlain() bool { return *flags.results == "" }
+// maxListedSeeds is the number of failed seeds that such a line lists.
+const maxListedSeeds = 5
 
-// Bounds on a printed report.
-const (
-	storyLines  = 10  // of a run that was not shrunk
-	mostLines   = 40  // of a field, such as a traceback
-	mostColumns = 400 // of a line
-	mostSeeds   = 5   // that a test's line names
-)
-
-// printedIn has the test that has printed the report, for each suite and rule.
+// printedIn prevents repeated output. It maps a reportKey, or the text of a notice, to the name of
+// the test that printed it.
 var printedIn sync.Map
 
-// rule returns the first rule that a failed run broke.
-func (res *result) rule() string { return cmp.Or(res.Report.Check, res.Check) }
+// A reportKey identifies the failures that share one printed report.
+type reportKey struct{ suite, firstCheck, lastCheck string }
 
-// printOnce prints the report of a failed run, unless one of its rule has been printed. It returns
-// the test that has printed that.
-func (res *result) printOnce(t *testing.T) (test string) {
-	key := [...]string{res.Suite, res.rule(), res.Check}
-	first, printed := printedIn.LoadOrStore(key, t.Name())
-	printed = printed || !claim(fmt.Sprint("the report of ", key))
-	if !printed && res.rule() == sim.NotVacuous { // often the sequel of a broken rule
-		thisRun.printLast(res.plainReport())
-	} else if !printed || (res.Shrunk != nil && !res.printed) { // the user wants each shrunk one
-		printNow(t, res.plainReport())
-		res.printed = true
+// reportResults prints the results of a scenario's seeds, and fails or skips t accordingly.
+func (s *Suite) reportResults(t *testing.T, sc Scenario, results []*result) {
+	t.Helper()
+	thisInvocation.addResults(results)
+	if len(results) == 0 && thisInvocation.shouldFailFast() {
+		t.Skip("-failfast: another test has failed")
 	}
-	return first.(string)
-}
 
-// printNow prints a text at once. Without -v, a test's own output waits for its slowest seed.
-func printNow(t *testing.T, text string) {
-	if testing.Verbose() {
-		fmt.Fprintln(t.Output(), text)
-	} else {
-		fmt.Fprintln(cmp.Or(reportsTo, io.Writer(os.Stdout)), text)
-	}
-}
-
-// plainReport returns the report of a failed run for a reader who has only the go command.
-func (res *result) plainReport() string {
-	text := res.Report.Title.String() + "\n"
-	r := *res.Report
-	r.More = slices.DeleteFunc(slices.Clone(r.More), func(f contract.Field) bool {
-		return res.saved && f.Label == contract.DigestField // it fails, whatever its history
-	})
-	isAgain := func(f contract.Field) bool { return f.Label == contract.AgainField }
-	if i := slices.IndexFunc(r.More, isAgain); i > 0 { // it belongs on the first screen
-		r.More = slices.Concat(r.More[i:i+1], r.More[:i], r.More[i+1:])
-	}
-	for _, f := range r.Fields(nil) {
-		if f.Label == contract.TraceField && res.Page == "" {
-			text += contract.NewField(f.Label, contract.Verbatim(res.Report.Trace)).In(nil)
-			f = contract.NewField(contract.PageField, contract.Verbatim(show(res.Report.Trace)))
-		}
-		if f.Label == contract.AgainField || f.Label == contract.WholeField {
-			text += f.In(nil)
-		} else {
-			text += bounded(f.In(nil))
+	for _, res := range results {
+		if *flags.digest && res.Digest != "" { // A frozen run has no digest.
+			printDigest(t, res)
 		}
 	}
-	return text
-}
-
-// bounded leaves out the middle of long lines, and the end of a long text.
-func bounded(text string) string {
-	lines := slices.Collect(strings.Lines(text))
-	if more := len(lines) - mostLines; more > 1 {
-		lines = append(lines[:mostLines],
-			fmt.Sprintf("%*s(%d more lines)\n", contract.Margin, "", more))
+	reportFailures(t, results)
+	if printsReports() {
+		printNotes(t, sc, results)
 	}
-	for i, line := range lines {
-		if r := []rune(line); len(r) > mostColumns {
-			lines[i] = string(r[:mostColumns/2]) + "…" + string(r[len(r)-mostColumns/2:])
+	reportInconclusive(t, results)
+
+	// The scenario's quotas apply only if its default seeds have all run unchanged and passed.
+	isDefaultRun := addedFaults.IsZero() && !userChoseSeeds()
+	if isDefaultRun && !anyFailed(results) && !thisInvocation.shouldFailFast() {
+		for _, message := range unmetQuotas(sc, results) {
+			t.Error(message)
 		}
 	}
-	return strings.Join(lines, "")
 }
 
-// reportFailures fails a test, with a line for each rule that its runs have broken.
+// printDigest prints the line of -lab.digest.
+func printDigest(t *testing.T, res *result) {
+	fmt.Printf("digest %s seed=%d %s\n", t.Name(), res.Seed, res.Digest)
+}
+
+// printNotes prints the caveats on a scenario's verdict and, with -v, its statistics.
+func printNotes(t *testing.T, sc Scenario, results []*result) {
+	if testing.Verbose() && len(results) > 0 {
+		fmt.Fprintln(t.Output(), summarize(sc, results))
+	}
+	if sc.Stalls == sim.FreeRun && t.Failed() {
+		fmt.Fprintln(t.Output(), contract.Unrepeatable)
+	}
+
+	sums := sumCounters(results)
+	cutShortNote := contract.SetAside(sums)
+	if testing.Verbose() && !cutShortNote.IsZero() {
+		fmt.Fprintln(t.Output(), cutShortNote)
+	}
+	for _, caveat := range contract.Caveats(t.Name(), len(results), sums) {
+		_, isRepeat := printedIn.LoadOrStore(caveat.String(), t.Name())
+		if !isRepeat || testing.Verbose() {
+			fmt.Println(caveat)
+		}
+	}
+}
+
+// reportInconclusive logs the seeds that have tested nothing, and skips t if there are no others.
+func reportInconclusive(t *testing.T, results []*result) {
+	t.Helper()
+	var reasons []string
+	for _, res := range results {
+		if res.Untried != "" {
+			reasons = append(reasons, fmt.Sprintf("seed %d: %s", res.Seed, res.Untried))
+		}
+	}
+	if len(reasons) == 0 {
+		return
+	}
+
+	t.Logf("could not be tried with %d of %d seeds:\n%s", len(reasons), len(results),
+		strings.Join(reasons, "\n"))
+	if len(reasons) == len(results) {
+		t.SkipNow()
+	}
+}
+
+// reportFailures fails t if any run has failed. For each failed check it prints a line such as:
+//
+//	2 of 10 seeds (3 7) broke "linearizability" (reported above)
 func reportFailures(t *testing.T, results []*result) {
 	t.Helper()
-	var rules []string
-	runs := map[string][]string{}
-	in := map[string]string{}
+	var failedChecks []string
+	seedsByCheck := map[string][]string{}
+	reportingTest := map[string]string{}
 	for _, res := range results {
 		if res.OK {
 			continue
 		}
 		t.Fail()
-		thisRun.fail(res)
-		if !isPlain() { // the results have the report
+		thisInvocation.recordFailure(res)
+		if !printsReports() {
 			continue
 		}
-		rule := res.rule()
-		in[rule] = res.printOnce(t)
-		if runs[rule] == nil {
-			rules = append(rules, rule)
+
+		check := res.firstFailedCheck()
+		reportingTest[check] = res.printOnce(t)
+		if seedsByCheck[check] == nil {
+			failedChecks = append(failedChecks, check)
 		}
-		runs[rule] = append(runs[rule], fmt.Sprint(res.Seed))
+		seedsByCheck[check] = append(seedsByCheck[check], fmt.Sprint(res.Seed))
 	}
-	for _, rule := range rules {
-		seeds := runs[rule]
-		which := "seed " + seeds[0]
-		if results[0].saved {
-			which = counted(int64(len(seeds)), "saved case")
-		} else if n := len(seeds); n > 1 {
-			if n > mostSeeds {
-				seeds = append(seeds[:mostSeeds], "…")
-			}
-			which = fmt.Sprintf("%d of %d seeds (%s)", n, len(results), strings.Join(seeds, " "))
+
+	for _, check := range failedChecks {
+		location := "above"
+		if check == sim.NotVacuous {
+			location = "at the end"
+		} else if testing.Verbose() { // Tools that use -v show each test's output separately.
+			location = "in " + reportingTest[check]
 		}
-		where := "above"
-		if rule == sim.NotVacuous {
-			where = "at the end"
-		} else if testing.Verbose() { // tools show the output of each test apart
-			where = "in " + in[rule]
-		}
-		fmt.Fprintf(t.Output(), "%s broke %q (reported %s)\n", which, rule, where)
+		runs := describeFailedRuns(seedsByCheck[check], results)
+		fmt.Fprintf(t.Output(), "%s broke %q (reported %s)\n", runs, check, location)
 	}
 }
 
-// summary returns a line about what has happened in the runs of a scenario, summed over the runs.
-func summary(sc Scenario, results []*result) string {
-	var virtual time.Duration
-	var servers []int
-	var bytes int64
-	sums := sumsOf(results)
-	hits := map[string]int64{}
-	for _, res := range results {
-		virtual = virtual + res.Virtual()
-		bytes = bytes + res.bytes
-		servers = append(servers, res.servers)
-		for kind, n := range res.Faults {
-			hits[kind] += n
-		}
-		for _, f := range res.own {
-			if res.Faults[f.Kind] == 0 && f.Kind != "restart" { // which counts as a crash
-				hits[f.Kind]++
-			}
-		}
+// describeFailedRuns returns a phrase such as "seed 3", "2 of 10 seeds (3 7)" or "2 saved cases".
+func describeFailedRuns(seeds []string, results []*result) string {
+	if results[0].isSavedCase {
+		return pluralize(int64(len(seeds)), "saved case")
 	}
-	size := counted(int64(slices.Max(servers)), "server")
-	if least := slices.Min(servers); least < slices.Max(servers) {
-		size = fmt.Sprint(least, " to ", size)
+	if len(seeds) == 1 {
+		return "seed " + seeds[0]
 	}
-	facts := []string{counted(int64(len(results)), "seed"), size,
-		counted(sums[trace.KindSent], "RPC"), counted(bytes, "byte")}
-	for _, work := range []string{"agreement", "operation", "block", "map call"} {
-		if n, ok := sums[work+"s"]; ok {
-			facts = append(facts, counted(n, work))
-		}
+	list := strings.Join(seeds[:min(len(seeds), maxListedSeeds)], " ")
+	if len(seeds) > maxListedSeeds {
+		list += " …"
 	}
-	var faults []string
-	for _, kind := range slices.Sorted(maps.Keys(hits)) {
-		faults = append(faults, fmt.Sprint(kind, " ", hits[kind]))
-	}
-	if lost := sums[trace.KindDropped] + sums[trace.KindReplyDropped]; lost > 0 {
-		faults = append(faults, counted(lost, "message")+" lost")
-	} else if faults == nil {
-		faults = []string{"none"}
-	}
-	line := fmt.Sprintf("%s, %v of virtual time; faults that hit: %s", strings.Join(facts, ", "),
-		virtual.Round(time.Millisecond), strings.Join(faults, ", "))
-	return contract.Join(" -- ", contract.Verbatim(sc.Doc), contract.Verbatim(line)).String()
+	return fmt.Sprintf("%d of %d seeds (%s)", len(seeds), len(results), list)
 }
 
-// sumsOf returns the sums of the counters of some runs.
-func sumsOf(results []*result) map[string]int64 {
-	sums := map[string]int64{}
-	for _, res := range results {
-		for name, n := range res.Counters {
-			sums[name] += n
-		}
+// printOnce prints the report of a failed run, unless the same checks have been reported already. A
+// shrunk failure is printed even then. It returns the name of the test with the first report.
+func (res *result) printOnce(t *testing.T) string {
+	key := reportKey{suite: res.Suite, firstCheck: res.firstFailedCheck(), lastCheck: res.Check}
+	firstTest, isRepeat := printedIn.LoadOrStore(key, t.Name())
+	if !isRepeat {
+		// Another worker process may have printed the report.
+		isRepeat = !claim(fmt.Sprint("the report of ", key))
 	}
-	return sums
+
+	isNewlyShrunk := res.Shrunk != nil && !res.printed
+	switch {
+	case !isRepeat && key.firstCheck == sim.NotVacuous:
+		// A run often does too little because of a bug that another report explains better.
+		thisInvocation.deferReport(res.plainReport())
+	case !isRepeat || isNewlyShrunk:
+		printNow(t, res.plainReport())
+		res.printed = true
+	}
+	return firstTest.(string)
 }
 
-// counted returns a number with its noun.
-func counted(n int64, noun string) string {
-	if n != 1 {
-		noun += "s"
+// printNow prints text immediately. Without -v it bypasses t, whose output would appear only after
+// the test's slowest seed.
+func printNow(t *testing.T, text string) {
+	switch {
+	case testing.Verbose():
+		fmt.Fprintln(t.Output(), text)
+	case reportWriter != nil:
+		fmt.Fprintln(reportWriter, text)
+	default:
+		fmt.Println(text)
 	}
-	return fmt.Sprint(n, " ", noun)
+}
+
+// plainReport formats the report of a failed run for a user of go test. Such a user may lack the
+// lab command, so plainReport also renders the trace as a web page.
+func (res *result) plainReport() string {
+	var text strings.Builder
+	text.WriteString(res.Report.Title.String() + "\n")
+	for _, field := range res.plainFields() {
+		if field.Label == contract.TraceField && res.Page == "" {
+			path := res.Report.Trace
+			text.WriteString(contract.NewField(field.Label, contract.Verbatim(path)).In(nil))
+			field = contract.NewField(contract.PageField, contract.Verbatim(renderPage(path)))
+		}
+
+		isCommand := field.Label == contract.AgainField || field.Label == contract.WholeField
+		if isCommand {
+			text.WriteString(field.In(nil))
+		} else {
+			text.WriteString(truncate(field.In(nil)))
+		}
+	}
+	return text.String()
+}
+
+// plainFields selects and orders the fields of plainReport.
+func (res *result) plainFields() []contract.Field {
+	report := *res.Report
+	report.More = nil
+	for _, field := range res.Report.More {
+		if field.Label == contract.DigestField && res.isSavedCase {
+			continue // A regression test must pass whatever its digest is.
+		}
+		if field.Label == contract.AgainField {
+			// The command that reproduces the failure belongs on the first screen.
+			report.More = slices.Insert(report.More, 0, field)
+		} else {
+			report.More = append(report.More, field)
+		}
+	}
+	return report.Fields(nil)
 }

@@ -104,5 +104,5 @@ func TestOutputOfGoTest(t *testing.T) {
 func TestDataRaceIsNotShortened(t *testing.T) {
 	output := "--- FAIL: TestA (0.00s)\nWARNING: DATA RACE\n" +
 		strings.Repeat("  raft.f()\n      raft.go:1 +0x1\n", 20)
-	require.Equal(t, output, shortened(output))
+	require.Equal(t, output, shortenTestOutput(output))
 }

@@ -8,38 +8,48 @@ import (
 	"6.824/labrpc/labtest/fault"
 )
 
-// runFree runs a seed of a scenario with sim.FreeRun. Such a run has no trace and no digest, and
-// takes no faults from the user. The race detector prints its own reports, and fails the test.
-func (r *runner) runFree() *result {
-	r.added = fault.Added{}
+// runForRaces runs one seed of a scenario that looks for data races (see sim.FreeRun). The order of
+// its goroutines is not controlled, so the run has no trace and no digest, and ignores faults from
+// the command line. The race detector itself reports a race and fails the test.
+func (r *runner) runForRaces() *result {
+	r.addedFaults = fault.Added{}
 	r.faults = nil
 	r.checkTime = 0
+
 	began := time.Now()
-	res := r.once("", nil)
+	res := r.runOnce("", nil)
 	res.WallNS = time.Since(began).Nanoseconds()
 	res.Digest = ""
 	res.Overall = nil
-	v := res.violation
-	if res.run.Frozen != "" {
-		v = frozen(res)
+
+	violation := res.violation
+	if res.isFrozen() {
+		violation = freezeViolation(res)
 	}
-	switch {
-	case v == nil:
-	case r.suite.Foreign && (res.run.Frozen != "" || v.Failure.Undecided):
-		res.Untried, res.Class, res.violation = v.Text, contract.Untried, nil
-		if res.run.Frozen != "" {
-			res.Class = contract.Freeze // so that lab ends this process, in which it may still spin
+	if violation == nil {
+		return res
+	}
+
+	// Only the reference implementation must finish such a run in time.
+	timedOut := res.isFrozen() || violation.Failure.Undecided
+	if timedOut && r.suite.Foreign {
+		res.markInconclusive(violation.Text)
+		if res.isFrozen() {
+			// This class makes the lab command end the process, in which the run may still spin.
+			res.Class = contract.Freeze
 		}
-	default:
-		v.At = 0 // there is no trace in which to look that time up
-		res.fail(r, v, evidence{})
+		return res
 	}
+
+	violation.At = 0 // Omit the time from the report, since there is no trace to look it up in.
+	res.fail(r, violation, evidence{})
 	return res
 }
 
-// skipWithoutRace stands in for such a scenario in a binary without the race detector.
+// skipWithoutRace replaces a scenario that looks for data races, in a binary built without -race.
 func skipWithoutRace(t *testing.T) {
-	if !*flags.list { // lab would name it as untested in every run
+	// A skip under -lab.list would make the lab command list the scenario as untested every time.
+	if !*flags.list {
 		t.Skip("it needs -race")
 	}
 }

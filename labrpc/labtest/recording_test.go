@@ -43,8 +43,9 @@ func withTrace(t *testing.T) (dir string) {
 func TestTraceOfAFailure(t *testing.T) {
 	dir := withTrace(t)
 	r := &runner{t: t, suite: &Suite{Name: "kit"}, seed: 7,
-		sc: Scenario{Name: "TestSpoken", Doc: "somebody speaks", Paper: "§0", Limit: time.Hour,
-			Run: spoken(true)}}
+		scenario: Scenario{Name: "TestSpoken", Doc: "somebody speaks", Paper: "§0",
+			Limit: time.Hour,
+			Run:   spoken(true)}}
 	res := r.run(false)
 	require.False(t, res.OK)
 	path := filepath.Join(dir, "kit-TestSpoken-seed7.jsonl")
@@ -87,8 +88,8 @@ func TestTraceOfAFailure(t *testing.T) {
 // not decode what messages say.
 func TestATraceIsNotSeen(t *testing.T) {
 	r := &runner{t: t, suite: &Suite{Name: "kit"}, seed: 7,
-		sc: Scenario{Name: "TestSpoken", Limit: time.Hour, Run: spoken(false)}}
-	plain := r.once("", nil)
+		scenario: Scenario{Name: "TestSpoken", Limit: time.Hour, Run: spoken(false)}}
+	plain := r.runOnce("", nil)
 	requireOK(t, plain)
 	dir := withTrace(t)
 	traced := r.run(false)

@@ -40,7 +40,7 @@ func TestFailureThatDoesNotAlwaysComeBack(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("LAB_TRACES", dir)
 	s := sometimes()
-	r := &runner{t: t, suite: s, sc: s.Scenarios[0], seed: 1}
+	r := &runner{t: t, suite: s, scenario: s.Scenarios[0], seed: 1}
 	res := r.run(false)
 	require.False(t, res.OK)
 	require.NotContains(t, res.Failure, "second run")
@@ -71,7 +71,7 @@ func TestSecondRunThatFreezes(t *testing.T) {
 				w.Violate("luck", "", "out of it")
 			}
 		}}
-		r := &runner{t: t, suite: &Suite{Name: "kit"}, seed: 1, sc: sc}
+		r := &runner{t: t, suite: &Suite{Name: "kit"}, seed: 1, scenario: sc}
 		res := r.run(true)
 		require.False(t, res.OK)
 		require.Contains(t, res.Failure, told)
@@ -97,17 +97,17 @@ func TestReportBeginsWithTheFirstBrokenRule(t *testing.T) {
 		w.Violate("the course's check", "§2", "it failed")
 	}}
 	s := &Suite{Name: "toy", Foreign: true}
-	r := &runner{t: t, suite: s, sc: sc, seed: 1}
+	r := &runner{t: t, suite: s, scenario: sc, seed: 1}
 	res := r.run(false)
 	const beginning = "toy/TestTwo seed=1 failed\n  check   the rule\n  what    it broke\n" +
 		"  then    the course's check: "
 	require.Contains(t, res.Failure, beginning+"it failed\n  paper   §1\n  when    2.000000s")
-	story, _ := r.story(&shrink.Case{Plan: sim.Plan{Faults: res.run.Injected}}, "")
+	story, _ := r.story(&shrink.Case{Plan: sim.Plan{Faults: res.outcome.Injected}}, "")
 	require.Regexp(t, `(?s)2.000000s  BROKEN +the rule, but.*3.000000s.*BROKEN +the course`, story)
 
 	shrunk := r.shrink(res)
 	require.NotNil(t, shrunk)
-	res.addShrunk(r, shrunk)
+	res.useShrunkReport(r, shrunk)
 	require.Contains(t, res.Failure, beginning+"(in the whole run) it failed\n")
 	require.Equal(t, "the course's check", res.Check, "which decides about the points")
 	require.Len(t, shrunk.Case.Faults, 1)
@@ -121,21 +121,21 @@ func TestReportQuotesTheLinesThatATracedRunKnows(t *testing.T) {
 		return &sim.Violation{Check: check, Earlier: earlier,
 			Failure: contract.Failure{Code: []contract.Quote{{Heading: contract.Verbatim(code)}}}}
 	}
-	addTraced(v, quoting("b", "x.go:9  y()", quoting("a", "x.go:1  x()", nil)))
-	addTraced(v, quoting("another check", "x.go:5  z()", nil))
+	copyTracedDetails(v, quoting("b", "x.go:9  y()", quoting("a", "x.go:1  x()", nil)))
+	copyTracedDetails(v, quoting("another check", "x.go:5  z()", nil))
 	require.Equal(t, `run failed
   check   a
   what    so
   code    x.go:1  x()
   then    b: later
   later   x.go:9  y()
-`, report("run", v, evidence{}).In(nil))
+`, newFullReport("run", v, evidence{}).In(nil))
 }
 
 func TestAgainIsOfTheRun(t *testing.T) {
 	defer func(before string) { *flags.again = before }(*flags.again)
 	*flags.again = "lab run x/{scenario} -seed {seed}"
-	r := &runner{t: t, sc: Scenario{Name: "TestSometimes"}, seed: 7}
+	r := &runner{t: t, scenario: Scenario{Name: "TestSometimes"}, seed: 7}
 	require.Equal(t, "lab run x/TestSometimes -seed 7", reproCommand(r))
 }
 
@@ -151,9 +151,9 @@ func TestASuiteThatTellsOfFaultsItself(t *testing.T) {
 		{At: 4e9, N: 3e9, Kind: trace.Shown, Node: "a", Text: trace.Steered, State: "empties"},
 		{At: 4e9, N: 1e9, Kind: trace.Shown, Node: "a", Text: trace.Steered, State: "opens"},
 	} {
-		s.see(e)
+		s.addEvent(e)
 	}
-	story := s.end(&result{violation: &sim.Violation{At: 4e9, Check: "rule"}}).Text(nil)
+	story := endStory(s, &result{violation: &sim.Violation{At: 4e9, Check: "rule"}}).Text(nil)
 	require.Equal(t, "1.000000s a opens 1.000000s a freezes 3.000000s a empties "+
 		"4.000000s b says Done 4.000000s BROKEN rule", strings.Join(strings.Fields(story), " "))
 }
@@ -166,7 +166,7 @@ func TestSuchASuiteHasAStoryWithoutShrinking(t *testing.T) {
 		w.Record(sim.Event{Kind: trace.Shown, Node: "a", Text: trace.Steered, State: "freezes"})
 		w.Violate("rule", "", "it broke")
 	}}
-	res := (&runner{t: t, suite: &Suite{Name: "toy", TellsFaults: true}, sc: sc}).run(false)
+	res := (&runner{t: t, suite: &Suite{Name: "toy", TellsFaults: true}, scenario: sc}).run(false)
 	require.Regexp(t, `story +1.000000s +a +freezes\n.*BROKEN +rule`, res.Failure)
 	require.NotContains(t, res.Failure, "\n  events ")
 }
@@ -174,16 +174,16 @@ func TestSuchASuiteHasAStoryWithoutShrinking(t *testing.T) {
 func TestStoryKeepsTheLastMishapsOfTheBlamedOperation(t *testing.T) {
 	s := newStory(func(e sim.Event) string { return e.Text }, false)
 	for n := range uint64(50) {
-		s.see(sim.Event{Kind: "invoke", Node: "client/1", N: n, State: "put"})
+		s.addEvent(sim.Event{Kind: "invoke", Node: "client/1", N: n, State: "put"})
 		for try := range 5 {
-			s.see(sim.Event{Kind: "failed", Node: "client/1", Text: fmt.Sprint("loses ", try)})
+			s.addEvent(sim.Event{Kind: "failed", Node: "client/1", Text: fmt.Sprint("loses ", try)})
 		}
-		s.see(sim.Event{Kind: "return", Node: "client/1", N: n, State: n})
+		s.addEvent(sim.Event{Kind: "return", Node: "client/1", N: n, State: n})
 	}
 	res := &result{violation: &sim.Violation{Blamed: []*linear.Operation{{Client: 1, N: 3}}}}
 	require.Regexp(t,
 		`calls put\n +\(3 lines left out\)\n>.* loses 3\n>.* loses 4\n>.* answered 3`,
-		s.end(res).Text(nil))
+		endStory(s, res).Text(nil))
 }
 
 func TestStoryKeepsTheBlamedOperation(t *testing.T) {
@@ -192,16 +192,16 @@ func TestStoryKeepsTheBlamedOperation(t *testing.T) {
 		for n := range uint64(50) {
 			at, request := time.Duration(n)*time.Second, fmt.Sprint("put ", n)
 			if played {
-				s.see(sim.Event{At: at, Kind: "asked", Node: "client/1", Text: request})
+				s.addEvent(sim.Event{At: at, Kind: "asked", Node: "client/1", Text: request})
 			}
-			s.see(sim.Event{At: at, Kind: "invoke", Node: "client/1", N: n, State: request})
-			s.see(sim.Event{At: at, Kind: "return", Node: "client/1", N: n, State: n})
+			s.addEvent(sim.Event{At: at, Kind: "invoke", Node: "client/1", N: n, State: request})
+			s.addEvent(sim.Event{At: at, Kind: "return", Node: "client/1", N: n, State: n})
 		}
 		res := &result{violation: &sim.Violation{At: time.Minute, Check: "rule",
 			Blamed: []*linear.Operation{{Client: 1, N: 3}}}}
 		require.Regexp(t, `^ +\(6 lines left out\)\n`+
 			`>  3.000000s  client/1 \S+ put 3\n>  3.000000s  client/1 is answered 3\n`+
-			` +\(63 lines left out\)\n[^>]+$`, s.end(res).Text(nil))
+			` +\(63 lines left out\)\n[^>]+$`, endStory(s, res).Text(nil))
 		require.NotContains(t, s.field(res, len(s.lines)).Text(nil), "left out")
 	}
 }
@@ -223,6 +223,6 @@ func TestReplayHasAnUnabridgedStory(t *testing.T) {
 
 // story runs a case, and returns its story and its result.
 func (r *runner) story(c *shrink.Case, traceDir string) (string, *result) {
-	s, res := r.follow(c, traceDir)
-	return s.end(res).Text(nil), res
+	s, res := r.runWithStory(c, traceDir)
+	return s.screenful(res).Text(nil), res
 }

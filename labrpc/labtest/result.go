@@ -1,262 +1,163 @@
 package labtest
 
 import (
-	"encoding/json"
-	"errors"
-	"fmt"
-	"os"
 	"slices"
-	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/cover"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/sim"
-	"6.824/labrpc/labtest/trace"
-	"6.824/labrpc/labtest/view"
 )
 
-// result is the result of one run.
+// A result is the result of one run. The embedded part is what -lab.results writes.
 type result struct {
 	contract.Result
-	run       *sim.Outcome
-	violation *sim.Violation
-	evidence  evidence      // of the failed run
-	untraced  error         // why its trace could not be written
-	tracing   time.Duration // the real time that it took to record that trace
-	printed   bool          // the report has been printed
-	saved     bool          // the run is that of a saved case
-	added     fault.Added
-	servers   int
-	bytes     int64          // that the network has carried
-	own       fault.Schedule // that the scenario has caused itself; only with -v
-	late      *latecomers    // nil unless the run was traced, and its suite has no storyteller
+	outcome   *sim.Outcome   // the simulator's record; dropped when the seed is finished
+	violation *sim.Violation // nil if no check has failed
+	evidence  evidence       // the commands and files that the failure's report lists
 
-	// story is that of the whole run, if it was traced and its suite tells it briefly (see
-	// [Suite.TellsFaults]) or it ends at a wrong answer. Otherwise go test gets the story's end.
+	traceErr    error         // the reason why the trace could not be written
+	traceTime   time.Duration // wall-clock time spent on recording the failure's trace
+	printed     bool          // whether the report has been printed
+	isSavedCase bool          // whether the run is a regression test
+
+	addedFaults fault.Added    // the faults of -lab.inject
+	ownFaults   fault.Schedule // the faults that the scenario's code has caused; set only with -v
+	servers     int            // number of servers
+	bytes       int64          // number of bytes that the network has carried
+
+	// lateMessages is set only in a traced run of a suite that does not describe its own events.
+	lateMessages *lateTracker
+
+	// story is the timeline for the report. It may be empty: see [runner.finishTrace].
 	story contract.Field
 }
 
-func newResult(r *runner, o *sim.Outcome) *result {
+// newResult returns the result of a run that has just ended. Its field OK is true, even after a
+// violation, until the caller has judged the run and called [result.fail].
+func newResult(r *runner, outcome *sim.Outcome) *result {
 	res := &result{
 		Result: contract.Result{
-			Suite: r.suite.Name, Scenario: r.sc.Name, Seed: r.seed, Digest: o.Digest, OK: true,
-			VirtualNS: o.Ended.Nanoseconds(), Events: o.Events, Faults: o.Hits,
-			Counters: o.Counters,
-			Overall:  o.Overall, Repro: reproCommand(r),
+			Suite:     r.suite.Name,
+			Scenario:  r.scenario.Name,
+			Seed:      r.seed,
+			Digest:    outcome.Digest,
+			OK:        true,
+			VirtualNS: outcome.Ended.Nanoseconds(),
+			Events:    outcome.Events,
+			Faults:    outcome.Hits,
+			Counters:  outcome.Counters,
+			Overall:   outcome.Overall,
+			Repro:     reproCommand(r),
 		},
-		run: o, violation: o.Violation, servers: len(o.Machines), bytes: o.Bytes, added: r.added,
+		outcome:     outcome,
+		violation:   outcome.Violation,
+		servers:     len(outcome.Machines),
+		bytes:       outcome.Bytes,
+		addedFaults: r.addedFaults,
 	}
-	if isPlain() && testing.Verbose() {
-		res.own = o.Script(false).Own
+	if printsReports() && testing.Verbose() {
+		res.ownFaults = outcome.Script(false).Own
 	}
-	if r.sc.Breaks { // runs end as soon as they can, so other conditions say nothing
-		res.Overall = map[string]int64{broken: 1}
+	if r.scenario.Breaks {
+		// These runs end at the expected violation, so the scenario's other quotas can't apply.
+		res.Overall = map[string]int64{countExpectedViolations: 1}
 	}
-	if v := o.Violation; v != nil && v.Check == contract.Modelled {
-		res.Unmodelled = v.Text
-	} else if o.Unmodelled {
-		res.Unmodelled = o.Frozen
+
+	violation := outcome.Violation
+	if violation != nil && violation.Check == contract.Modelled {
+		res.Unmodelled = violation.Text
+	} else if outcome.Unmodelled {
+		res.Unmodelled = outcome.Frozen
 	}
-	if !r.added.IsZero() && r.plan == nil {
-		res.countAdded()
+	if !r.addedFaults.IsZero() && r.plan == nil {
+		res.countAddedFaults()
 	}
 	if r.suite.Foreign {
+		// Only the reference implementation has to meet the scenario's quotas.
 		res.Overall = nil
-		if v := o.Violation; v != nil && v.Check == sim.NotVacuous {
-			res.Untried, res.Class, res.violation = v.Text, contract.Untried, nil
+		if violation != nil && violation.Check == sim.NotVacuous {
+			res.markInconclusive(violation.Text)
 		}
 	}
 	return res
 }
 
-// fail makes the result that of a failed run, and reports v.
+// markInconclusive discards the run's violation, and records why the run has tested nothing.
+func (res *result) markInconclusive(reason string) {
+	res.Untried = reason
+	res.Class = contract.Untried
+	res.violation = nil
+}
+
+// fail marks the run as failed with the violation v, and builds its report.
 func (res *result) fail(r *runner, v *sim.Violation, ev evidence) {
-	if ev.again == "" {
-		ev.again = reproCommand(r)
+	if ev.command == "" {
+		ev.command = reproCommand(r)
 	}
 	res.OK = false
 	res.violation = v
 	res.evidence = ev
-	delete(res.Counters, res.extent())
+	delete(res.Counters, res.coverageCounter())
 	res.Class = classOf(v.Check)
 	res.Check = v.Check
 	res.Page = ev.page
-	res.Report = report(r.label(), v, ev)
-	res.add(contract.NewField(contract.TestField, contract.Verbatim(r.sc.source())))
+	res.Report = newFullReport(r.label(), v, ev)
+	res.addFields(contract.NewField(contract.TestField, contract.Verbatim(r.scenario.source())))
 }
 
-// add adds fields to the report of a failed run.
-func (res *result) add(fields ...contract.Field) {
+// addFields adds fields to the report of a failed run.
+func (res *result) addFields(fields ...contract.Field) {
 	res.Report.More = append(res.Report.More, fields...)
 	res.Failure = res.Report.In(nil)
 }
 
-// undecided reports whether the check of a history has run out of time.
-func (res *result) undecided() bool {
-	return res.violation != nil && res.violation.Failure.Undecided
-}
-
-// wrongAnswer returns the answer that a traced run has failed at, if the kit has to tell how it
-// came about because the suite has no storyteller. Otherwise it returns nil.
-func (res *result) wrongAnswer() *linear.Operation {
-	v := firstBroken(res.violation)
-	if res.late != nil && v != nil && v.Check == checks.Linearizability && len(v.Blamed) > 0 {
-		return v.Blamed[0]
-	}
-	return nil
-}
-
-// tellStory puts the story of a failed run, if there is one, in place of its last events.
-func (res *result) tellStory() {
+// replaceEventsWithStory replaces the list of last events in the report by res.story, if it is set.
+func (res *result) replaceEventsWithStory() {
 	if res.story.Lines == nil {
 		return
 	}
 	res.Report.More = slices.DeleteFunc(res.Report.More,
 		func(f contract.Field) bool { return f.Label == contract.EventsField })
-	res.add(res.story)
+	res.addFields(res.story)
 }
 
-// classOf returns the class of a failed check.
-func classOf(check string) contract.Class {
-	switch check {
-	case sim.NoPanic:
-		return contract.Panic
-	case sim.TimeGoesOn, contract.WithinBudget:
-		return contract.Freeze
-	case sim.NothingLeft:
-		return contract.Leak
-	case sim.OneHistory:
-		return contract.Differs
-	case sim.NotVacuous:
-		return contract.Untried
-	}
-	return contract.Violation
+// isFrozen reports whether the simulator had to abandon the run: see [sim.Outcome.Frozen].
+func (res *result) isFrozen() bool { return res.outcome.Frozen != "" }
+
+// endedCleanly reports whether the run has ended without a violation and without freezing.
+func (res *result) endedCleanly() bool { return res.violation == nil && !res.isFrozen() }
+
+// isUndecided reports whether the linearizability check has run out of time.
+func (res *result) isUndecided() bool {
+	return res.violation != nil && res.violation.Failure.Undecided
 }
 
-// show writes a page beside a trace and returns its file, or why there is none.
-func show(tracePath string) string {
-	page := strings.TrimSuffix(tracePath, ".jsonl") + ".html"
-	var err error
-	panicked := withoutPanic(func() { err = writePage(page, tracePath) })
-	if err = errors.Join(err, panicked); err != nil {
-		return "none: " + err.Error()
+// firstFailedCheck returns the name of the first check that a failed run has violated.
+func (res *result) firstFailedCheck() string {
+	if res.Report.Check != "" {
+		return res.Report.Check
 	}
-	return page
+	return res.Check
 }
 
-func writePage(page, tracePath string) error {
-	t, err := trace.Read(tracePath)
-	if err != nil {
-		return err
+// wrongAnswer returns the operation whose answer is not linearizable. It returns nil for any other
+// failure, and for a run without lateMessages, whose story does not look for causes.
+func (res *result) wrongAnswer() *linear.Operation {
+	v := firstViolation(res.violation)
+	if res.lateMessages == nil || v == nil {
+		return nil
 	}
-	f, err := os.Create(page)
-	if err != nil {
-		return err
+	if v.Check != checks.Linearizability || len(v.Blamed) == 0 {
+		return nil
 	}
-	most := view.MostEvents
-	if *flags.page != "" { // whose reader wants the whole run, and not only how it has failed
-		most *= 5
-	}
-	err = view.Formats[0].Write(f, t, most)
-	if e := f.Close(); err == nil {
-		err = e
-	}
-	return err
+	return v.Blamed[0]
 }
 
-// saveSchedule writes the faults of the run beside its trace, for -lab.faults. It returns the
-// file, or "" if there were no faults or writing failed.
-func (res *result) saveSchedule(tracePath string) string {
-	if len(res.run.Injected) == 0 {
-		return ""
-	}
-	path := strings.TrimSuffix(tracePath, ".jsonl") + ".faults.jsonl"
-	old, _ := os.Stat(path)
-	if given, _ := os.Stat(*flags.faults); os.SameFile(old, given) {
-		return path // it is this run's input, which the user may have edited
-	}
-	f, err := os.Create(path)
-	if err != nil {
-		return ""
-	}
-	_, err = res.run.Injected.WriteTo(f)
-	if e := f.Close(); err != nil || e != nil {
-		return ""
-	}
-	return path
-}
-
-var resultsMu sync.Mutex
-
-// writeResult appends res to the file of -lab.results.
-func writeResult(t *testing.T, res *contract.Result) {
-	if *flags.results == "" {
-		return
-	}
-	res.Ran = cover.Take()
-	line, err := json.Marshal(res)
-	if err != nil {
-		t.Errorf("-lab.results: %v", err)
-		return
-	}
-	appendLine(t, line)
-}
-
-// appendLine opens the file for each line, so that several processes can share it and a crash
-// loses nothing.
-func appendLine(t *testing.T, line []byte) {
-	resultsMu.Lock()
-	defer resultsMu.Unlock()
-	f, err := os.OpenFile(*flags.results, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
-	if err == nil {
-		_, err = f.Write(append(line, '\n'))
-		if e := f.Close(); err == nil {
-			err = e
-		}
-	}
-	if err != nil {
-		t.Errorf("-lab.results: %v", err)
-	}
-}
-
-// listScenario prints the line of -lab.list.
-func listScenario(t *testing.T, s *Suite, sc Scenario) { fmt.Println(listed(s, sc, t.Name())) }
-
-// declared has the lines that listDeclared has printed. Each test may make its suite anew.
-var declared sync.Map
-
-// listDeclared prints the lines of [contract.Declared] for a suite, once. It leaves out the
-// searches for data races, which need no test function.
-func listDeclared(s *Suite) {
-	for _, sc := range s.Scenarios {
-		if sc.Stalls == sim.FreeRun {
-			continue
-		}
-		line := contract.Declared + listed(s, sc, "")
-		if _, printed := declared.LoadOrStore(line, true); !printed {
-			fmt.Println(line)
-		}
-	}
-}
-
-// listed returns the JSON of a scenario that a test runs.
-func listed(s *Suite, sc Scenario, test string) string {
-	cause, ability := s.cause(sc)
-	about := contract.PartSet{Log: slices.Contains(sc.Parts, contract.Log),
-		Persistence: slices.Contains(sc.Parts, contract.Persistence),
-		Snapshots:   slices.Contains(sc.Parts, contract.Snapshots)}
-	line, err := json.Marshal(contract.Scenario{Suite: s.Name, Test: test, Name: sc.Name,
-		Course: sc.Course, Doc: sc.Doc, Paper: sc.Paper, Seeds: sc.Seeds, Skip: sc.Skip,
-		Cause: cause, Ability: ability, About: about, Enough: s.enough(sc),
-		Races: sc.Stalls == sim.FreeRun})
-	if err != nil {
-		panic(err) // strings and an int
-	}
-	return string(line)
+// anyFailed reports whether at least one of the runs has failed.
+func anyFailed(results []*result) bool {
+	return slices.ContainsFunc(results, func(res *result) bool { return !res.OK })
 }

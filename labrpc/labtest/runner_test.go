@@ -39,7 +39,7 @@ func addEchoes(w *sim.World, count int) {
 
 func requireOK(t *testing.T, res *result) {
 	t.Helper()
-	require.Empty(t, res.run.Frozen)
+	require.Empty(t, res.outcome.Frozen)
 	if res.violation != nil {
 		t.Fatal(res.violation)
 	}
@@ -62,7 +62,7 @@ func freeze(w *sim.World) {
 func TestSelfCheckCatchesARace(t *testing.T) {
 	runs := 0
 	r := &runner{t: t, suite: &Suite{Name: "kit"}, seed: 1,
-		sc: Scenario{Name: t.Name(), Limit: time.Hour, Run: func(w *sim.World) {
+		scenario: Scenario{Name: t.Name(), Limit: time.Hour, Run: func(w *sim.World) {
 			runs++
 			addEchoes(w, 1)
 			w.Sleep(time.Second)
@@ -79,7 +79,7 @@ func TestSelfCheckCatchesARace(t *testing.T) {
 func TestViolationIsReportedOnceWithAllOneNeeds(t *testing.T) {
 	t.Setenv("LAB_TRACES", t.TempDir())
 	r := &runner{t: t, suite: &Suite{Name: "kit"}, seed: 7,
-		sc: Scenario{Name: t.Name(), Limit: time.Hour, Run: func(w *sim.World) {
+		scenario: Scenario{Name: t.Name(), Limit: time.Hour, Run: func(w *sim.World) {
 			addEchoes(w, 2)
 			w.OnEvent(func(e sim.Event) {
 				if e.Kind == "report" {
@@ -115,7 +115,7 @@ func TestEachTestHasItsTraces(t *testing.T) {
 	for _, name := range []string{"One", "Two"} {
 		t.Run(name, func(t *testing.T) {
 			t.Run(sc.Name, func(t *testing.T) {
-				res := (&runner{t: t, suite: s, sc: sc, seed: 1}).run(false)
+				res := (&runner{t: t, suite: s, scenario: sc, seed: 1}).run(false)
 				require.FileExists(t, res.evidence.trace)
 				require.Contains(t, res.evidence.trace, fmt.Sprintf("-%d/kit-", os.Getpid()))
 				traces[res.evidence.trace] = true
@@ -131,7 +131,7 @@ func TestTraceThatCannotBeWritten(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, nil, 0o644))
 	t.Setenv("LAB_TRACES", file)
 	r := &runner{t: t, suite: &Suite{Name: "kit"}, seed: 1,
-		sc: Scenario{Name: t.Name(), Limit: time.Hour,
+		scenario: Scenario{Name: t.Name(), Limit: time.Hour,
 			Run: func(w *sim.World) { w.Violate("silence", "", "somebody spoke") }}}
 	res := r.run(false)
 	require.NotContains(t, res.Failure, "\n  trace ")
@@ -143,7 +143,7 @@ func TestNoTraceWanted(t *testing.T) {
 	t.Setenv("LAB_TRACES", os.DevNull)
 	runs := 0
 	r := &runner{t: t, suite: &Suite{Name: "kit"}, seed: 1,
-		sc: Scenario{Name: t.Name(), Limit: time.Hour, Run: func(w *sim.World) {
+		scenario: Scenario{Name: t.Name(), Limit: time.Hour, Run: func(w *sim.World) {
 			runs++
 			w.Violate("silence", "", "somebody spoke")
 		}}}
@@ -177,7 +177,7 @@ func TestHangingEndsTheScenario(t *testing.T) {
 
 func TestSeedsBeginAtOne(t *testing.T) {
 	for _, flag := range []string{"-lab.seed", "-lab.seeds"} {
-		out, err := apart(t.Context(), "TestForeign", flag+"=0")
+		out, err := runTestProcess(t.Context(), "TestForeign", flag+"=0")
 		require.Error(t, err, out)
 		require.Contains(t, out, flag+" must be 1 or more, not 0\n")
 	}
@@ -221,7 +221,7 @@ func queue(w *sim.World) {
 func TestSelfCheckNamesCallsThatAreAlike(t *testing.T) {
 	for range 100 {
 		sc := Scenario{Name: t.Name(), Limit: time.Hour, Run: queue}
-		r := &runner{t: t, suite: &Suite{Name: "kit"}, seed: 1, sc: sc}
+		r := &runner{t: t, suite: &Suite{Name: "kit"}, seed: 1, scenario: sc}
 		if res := r.run(true); !res.OK {
 			require.Contains(t, res.Failure, "one seed, one history")
 			require.Contains(t, res.Failure, "a called Ticket.Take of srv several times")
@@ -250,7 +250,7 @@ func TestBreaks(t *testing.T) {
 	require.Less(t, len(results), 100)
 	for _, r := range results {
 		require.Equal(t, r.Seed != 2, r.OK, r.Seed)
-		require.Equal(t, r.Seed == 40, r.Counters[broken] > 0, r.Seed)
-		require.Equal(t, map[string]int64{broken: 1}, r.Overall)
+		require.Equal(t, r.Seed == 40, r.Counters[countExpectedViolations] > 0, r.Seed)
+		require.Equal(t, map[string]int64{countExpectedViolations: 1}, r.Overall)
 	}
 }

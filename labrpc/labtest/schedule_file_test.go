@@ -17,7 +17,7 @@ func TestGivenScheduleIsNotOverwritten(t *testing.T) {
 	require.NoError(t, os.WriteFile(given, []byte("# edited\n"), 0o644))
 	defer func(before string) { *flags.faults = before }(*flags.faults)
 	*flags.faults = dir + "/./run.faults.jsonl"
-	res := result{run: &sim.Outcome{Injected: make(fault.Schedule, 1)}}
+	res := result{outcome: &sim.Outcome{Injected: make(fault.Schedule, 1)}}
 	path := res.saveSchedule(filepath.Join(dir, "run.jsonl"))
 	text, err := os.ReadFile(given)
 	require.NoError(t, err)

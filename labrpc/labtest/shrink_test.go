@@ -136,8 +136,8 @@ func toySuite() *Suite {
 // shrunkToy returns the toy's failure after shrinking.
 func shrunkToy(t *testing.T) (*runner, *shrink.Result) {
 	s := toySuite()
-	r := &runner{t: t, suite: s, sc: s.Scenarios[0], seed: 3}
-	res := r.once("", nil)
+	r := &runner{t: t, suite: s, scenario: s.Scenarios[0], seed: 3}
+	res := r.runOnce("", nil)
 	require.NotNil(t, res.violation)
 	require.Equal(t, "what was acknowledged survives", res.violation.Check)
 	shrunk := r.shrink(res)
@@ -184,7 +184,7 @@ func TestEvidenceOfAShrunkFailure(t *testing.T) {
 	t.Setenv("LAB_TRACES", t.TempDir())
 	r, shrunk := shrunkToy(t)
 	res := r.run(false)
-	res.addShrunk(r, shrunk)
+	res.useShrunkReport(r, shrunk)
 	saved, err := shrink.LoadFile(res.Shrunk.File)
 	require.NoError(t, err)
 	traced, err := trace.Read(res.evidence.trace)
@@ -207,7 +207,7 @@ func TestReplay(t *testing.T) {
 		return read
 	}
 	again := func(change func(c *shrink.Case)) *result {
-		return r.suite.runCase(t, r.sc, save(change),
+		return r.suite.runCase(t, r.scenario, save(change),
 			path)
 	}
 
@@ -262,7 +262,7 @@ func TestACaseIsWhatItsFileSays(t *testing.T) {
 	run := func(c *shrink.Case) string {
 		again := *r
 		again.plan = &c.Plan
-		res := again.once("", nil)
+		res := again.runOnce("", nil)
 		return res.Digest
 	}
 	var file bytes.Buffer
@@ -298,9 +298,9 @@ func TestCutShort(t *testing.T) {
 					done("ok")
 				}
 			}}}}
-		r := &runner{t: t, suite: s, sc: s.Scenarios[0], seed: 1,
+		r := &runner{t: t, suite: s, scenario: s.Scenarios[0], seed: 1,
 			plan: &sim.Plan{Until: time.Second}}
-		res := r.once("", nil)
+		res := r.runOnce("", nil)
 		require.Nil(t, res.violation)
 		require.Greater(t, res.Counters["operations"], int64(5))
 		require.NotEqual(t, stubborn, left)
@@ -310,36 +310,36 @@ func TestCutShort(t *testing.T) {
 func TestRegressionsRunFirst(t *testing.T) {
 	r, shrunk := shrunkToy(t)
 	dir := t.TempDir()
-	file := filepath.Join(dir, caseFile(shrunk.Case))
+	file := filepath.Join(dir, caseFileName(shrunk.Case))
 	require.Equal(t, "TestToy-what-was-acknowledged-survives-seed3.case", filepath.Base(file))
 	require.NoError(t, shrunk.Case.Save(file))
 	all, err := loadRegressions(dir)
 	require.NoError(t, err)
 	require.Len(t, all, 1)
 
-	failures, err := r.suite.again(t, r.sc, all)
+	failures, err := r.suite.runSavedCases(t, r.scenario, all)
 	require.NoError(t, err)
 	require.Len(t, failures, 1)
 	require.Contains(t, failures[0].Failure, file+" fails again\n")
 	require.Contains(t, failures[0].Failure, "what was acknowledged survives")
 
-	failures, err = r.suite.again(t, Scenario{Name: "TestOther"}, all)
+	failures, err = r.suite.runSavedCases(t, Scenario{Name: "TestOther"}, all)
 	require.NoError(t, err)
 	require.Empty(t, failures, "they are of another scenario")
 
 	other := *r.suite
 	other.Name = "other"
-	_, err = other.again(t, r.sc, all)
+	_, err = other.runSavedCases(t, r.scenario, all)
 	require.NoError(t, err, "another suite of the package has nothing to do with it")
 
 	renamed := *r.suite
 	renamed.Scenarios = []Scenario{{Name: "TestToys"}}
-	_, err = renamed.again(t, renamed.Scenarios[0], all)
+	_, err = renamed.runSavedCases(t, renamed.Scenarios[0], all)
 	require.EqualError(t, err, file+`: line 3: the suite toy has no scenario "TestToy" (any more)`)
 
 	driven := *r.suite
 	driven.Scenarios = []Scenario{{Name: "TestToy"}}
-	_, err = driven.again(t, driven.Scenarios[0], all)
+	_, err = driven.runSavedCases(t, driven.Scenarios[0], all)
 	require.EqualError(t, err, file+
 		`: line 3: clients of TestToy can't be played, so the case can't be "played"`)
 
@@ -352,14 +352,14 @@ func TestRegressionsRunFirst(t *testing.T) {
 func TestShrinkOfADrivenScenario(t *testing.T) {
 	s := toySuite()
 	s.Scenarios[0].Play = nil
-	r := &runner{t: t, suite: s, sc: s.Scenarios[0], seed: 3}
-	res := r.once("", nil)
+	r := &runner{t: t, suite: s, scenario: s.Scenarios[0], seed: 3}
+	res := r.runOnce("", nil)
 	shrunk := r.shrink(res)
 	require.NotNil(t, shrunk)
 	require.False(t, shrunk.Case.Played)
 	require.Len(t, shrunk.Case.Faults, 1)
 	require.Equal(t, "link", shrunk.Case.Faults[0].Kind)
-	again := s.runCase(t, r.sc, shrunk.Case, "x")
+	again := s.runCase(t, r.scenario, shrunk.Case, "x")
 	require.Contains(t, again.Failure, "this is the same history")
 }
 
@@ -377,8 +377,8 @@ func TestShrinkKeepsWhatAScenarioNeeds(t *testing.T) {
 			w.Sleep(10 * time.Second)
 			w.Violate("always", "", "it fails")
 		}}}}
-	r := &runner{t: t, suite: s, sc: s.Scenarios[0], seed: 1}
-	res := r.once("", nil)
+	r := &runner{t: t, suite: s, scenario: s.Scenarios[0], seed: 1}
+	res := r.runOnce("", nil)
 	shrunk := r.shrink(res)
 	require.NotNil(t, shrunk)
 	require.Len(t, shrunk.Case.Faults, 2)
@@ -394,8 +394,8 @@ func TestShrinkMakesSizesSmaller(t *testing.T) {
 				w.Violate("too much", "", "of it all")
 			}
 		}}}}
-	r := &runner{t: t, suite: s, sc: s.Scenarios[0], seed: 1}
-	res := r.once("", nil)
+	r := &runner{t: t, suite: s, scenario: s.Scenarios[0], seed: 1}
+	res := r.runOnce("", nil)
 	shrunk := r.shrink(res)
 	require.NotNil(t, shrunk)
 	require.Equal(t, map[string]int{"nodes": 3, "work": 41}, shrunk.Case.Sizes)
@@ -404,12 +404,15 @@ func TestShrinkMakesSizesSmaller(t *testing.T) {
 	require.NoError(t, shrunk.Case.Save(path))
 	read, err := shrink.LoadFile(path)
 	require.NoError(t, err)
-	require.Contains(t, s.runCase(t, r.sc, read, path).Failure, "this is the same history")
+	require.Contains(t, s.runCase(t, r.scenario, read, path).Failure,
+		"this is the same history")
 
 	read.Sizes = map[string]int{"nodes": 3, "wrok": 41}
-	require.Contains(t, s.runCase(t, r.sc, read, path).Failure, "too much", "which comes first")
+	require.Contains(t, s.runCase(t, r.scenario, read, path).Failure,
+		"too much", "which comes first")
 	read.Sizes["nodes"] = 2
-	require.Contains(t, s.runCase(t, r.sc, read, path).Failure, `the scenario has no size "wrok"`)
+	require.Contains(t, s.runCase(t, r.scenario, read, path).Failure,
+		`the scenario has no size "wrok"`)
 }
 
 func TestNotEverythingCanBeShrunk(t *testing.T) {
@@ -426,8 +429,8 @@ func TestNotEverythingCanBeShrunk(t *testing.T) {
 			w.Violate("once", "", "a failure that does not come back")
 		}
 	}
-	r := &runner{t: t, suite: s, sc: s.Scenarios[0], seed: 1}
-	res := r.once("", nil)
+	r := &runner{t: t, suite: s, scenario: s.Scenarios[0], seed: 1}
+	res := r.runOnce("", nil)
 	require.NotNil(t, res.violation)
 	require.Nil(t, r.shrink(res))
 }
@@ -450,12 +453,12 @@ func TestShrinkTriesAgainIfRunsDiffer(t *testing.T) {
 				w.Violate("luck", "", "out of it")
 			}
 		}}}}
-	r := &runner{t: t, suite: s, sc: s.Scenarios[0], seed: 1}
-	shrunk := r.shrink(r.once("", nil))
+	r := &runner{t: t, suite: s, scenario: s.Scenarios[0], seed: 1}
+	shrunk := r.shrink(r.runOnce("", nil))
 	require.NotNil(t, shrunk)
 	require.Less(t, shrunk.Faults, 8)
 	require.Greater(t, shrunk.Case.Until, shrunk.Outcome.Violation.At+time.Second/2)
-	again := s.runCase(t, r.sc, shrunk.Case, "x")
+	again := s.runCase(t, r.scenario, shrunk.Case, "x")
 	require.Equal(t, "luck", again.Check)
 }
 
@@ -467,8 +470,8 @@ func TestHangingScenarioIsNotShrunk(t *testing.T) {
 			runs++
 			w.Sleep(time.Hour)
 		}}}}
-	r := &runner{t: t, suite: s, sc: s.Scenarios[0], seed: 1}
-	res := r.once("", nil)
+	r := &runner{t: t, suite: s, scenario: s.Scenarios[0], seed: 1}
+	res := r.runOnce("", nil)
 	require.NotNil(t, res.violation)
 	require.Equal(t, "time limit", res.violation.Check)
 	require.Nil(t, r.shrink(res))
@@ -501,32 +504,32 @@ func TestShrinkAbandonsASlowRun(t *testing.T) {
 			w.Sleep(time.Millisecond)
 		}
 	}}
-	r := &runner{t: t, suite: &Suite{Name: "toy"}, sc: sc, seed: 1}
+	r := &runner{t: t, suite: &Suite{Name: "toy"}, scenario: sc, seed: 1}
 	res, began := r.run(false), time.Now()
 	require.Nil(t, r.shrink(res))
-	require.Less(t, time.Since(began), 10*overtime)
+	require.Less(t, time.Since(began), 10*shrinkGracePeriod)
 	require.Contains(t, res.Failure, "\n  shrunk  no: the time ran out")
 }
 
 // The toy fails with two nodes, too, but the course asks for no such cluster.
 func TestShrinkKeepsThreeServersOfCourseCode(t *testing.T) {
 	s := toySuite()
-	s.learners = true
-	r := &runner{t: t, suite: s, sc: s.Scenarios[0], seed: 3}
-	shrunk := r.shrink(r.once("", nil))
+	s.isCourseCode = true
+	r := &runner{t: t, suite: s, scenario: s.Scenarios[0], seed: 3}
+	shrunk := r.shrink(r.runOnce("", nil))
 	require.NotNil(t, shrunk)
 	require.Equal(t, []int{3, 2, 1}, []int{shrunk.Case.Nodes, shrunk.Faults, shrunk.Ops})
 }
 
 func TestAStoryFitsOnAScreen(t *testing.T) {
-	s := &story{tell: func(sim.Event) string { return "does something" }}
+	s := &story{storyteller: storyteller{tell: func(sim.Event) string { return "does something" }}}
 	for i := range 100 {
-		s.see(sim.Event{At: time.Duration(i), Kind: "report", Node: "n"})
+		s.addEvent(sim.Event{At: time.Duration(i), Kind: "report", Node: "n"})
 		if i%10 == 0 {
-			s.see(sim.Event{At: time.Duration(i), Kind: "began", Text: "0.0s for 1s pause n"})
+			s.addEvent(sim.Event{At: time.Duration(i), Kind: "began", Text: "0.0s for 1s pause n"})
 		}
 	}
-	text := s.end(&result{}).Text(nil)
+	text := endStory(s, &result{}).Text(nil)
 	require.LessOrEqual(t, strings.Count(text, "\n"), trace.Screenful+12)
 	require.Equal(t, 10, strings.Count(text, "FAULT    pause n, for 1s"),
 		"causes are never left out in favour of effects")
@@ -542,8 +545,8 @@ func TestACaseKeepsTheSetupThatItFailedIn(t *testing.T) {
 	}
 	s := &Suite{Name: "toy",
 		Scenarios: []Scenario{{Name: "TestSetups", Limit: time.Hour, Run: run}}}
-	r := &runner{t: t, suite: s, sc: s.Scenarios[0], seed: 1}
-	shrunk := r.shrink(r.once("", nil))
+	r := &runner{t: t, suite: s, scenario: s.Scenarios[0], seed: 1}
+	shrunk := r.shrink(r.runOnce("", nil))
 	require.NotNil(t, shrunk)
 	var file strings.Builder
 	_, err := shrunk.Case.WriteTo(&file)
@@ -551,7 +554,8 @@ func TestACaseKeepsTheSetupThatItFailedIn(t *testing.T) {
 	require.Regexp(t, `"varied":true,.*"version":2}`, file.String())
 	read, err := shrink.Load(strings.NewReader(file.String()))
 	require.NoError(t, err)
-	require.Contains(t, s.runCase(t, r.sc, read, "x.case").Failure, "this is the same history")
+	require.Contains(t, s.runCase(t, r.scenario, read, "x.case").Failure,
+		"this is the same history")
 	read.Varied = false
-	require.True(t, s.runCase(t, r.sc, read, "x.case").OK)
+	require.True(t, s.runCase(t, r.scenario, read, "x.case").OK)
 }

@@ -13,144 +13,178 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// overtime is how long runs may go on after the budget, so that the case can still be tidied.
-const overtime = 2 * time.Second
+// shrinkGracePeriod is how long runs may continue after -lab.budget is used up, so that the
+// shrinker can still tidy its best case.
+const shrinkGracePeriod = 2 * time.Second
 
-// shrinkReport gives a failure the report of a smaller run, if it can. Shrinking takes long, so
-// the verdict is printed before it.
-func (r *runner) shrinkReport(res *result) {
-	if !res.OK && isPlain() {
-		printNow(r.t, fmt.Sprintf("%s broke %q; shrinking it", r.label(), res.rule()))
+// shrinkAndReport looks for a smaller run with the same failure. If it finds one, it replaces the
+// report in res. Shrinking is slow, so the failure is announced first.
+func (r *runner) shrinkAndReport(res *result) {
+	if !res.OK && printsReports() {
+		printNow(r.t, fmt.Sprintf("%s broke %q; shrinking it", r.label(), res.firstFailedCheck()))
 	}
-	err := withoutPanic(func() {
-		if s := r.shrink(res); s != nil {
-			res.addShrunk(r, s)
+	err := catchPanic(func() {
+		shrunk := r.shrink(res)
+		if shrunk != nil {
+			res.useShrunkReport(r, shrunk)
 		}
 	})
 	if err != nil {
-		res.notShrunk(r, err)
+		res.reportShrinkError(r, err)
 	}
 }
 
-// notShrunk says why shrinking has failed.
-func (res *result) notShrunk(r *runner, err error) {
-	if res.Report == nil { // the scenario had to break
+// reportShrinkError tells the user why shrinking has failed.
+func (res *result) reportShrinkError(r *runner, err error) {
+	if res.Report == nil { // An expected violation (see [Scenario.Breaks]) has no report.
 		r.t.Errorf("-lab.shrink: %v", err)
 		return
 	}
-	res.add(contract.NewField(contract.ShrunkField, contract.Say("no: %v", err)))
+	res.addFields(contract.NewField(contract.ShrunkField, contract.Say("no: %v", err)))
 }
 
-// shrink makes a failure smaller, as long as the same rule is the first to break. It returns nil
-// if it can't, and says so in the report if the reason is the time.
-//
-// -lab.budget includes the run that has failed, its trace, and the trace of the smaller run.
+// shrink searches for a smaller run whose first violation is of the same check as in res. It
+// returns nil if it finds none. If the reason is a lack of time, it says so in the report.
 func (r *runner) shrink(res *result) *shrink.Result {
-	budget := max(0, *flags.budget-time.Duration(res.WallNS)-2*res.tracing)
-	var late atomic.Bool
-	defer time.AfterFunc(budget+overtime, func() { late.Store(true) }).Stop()
-	told := time.Now()
-	s := shrink.Shrink(&shrink.Failure{
-		Outcome: upToFirst(res.run), Playable: r.sc.Play != nil, Budget: budget,
-		MayDiffer: r.suite.MayDiffer, Learners: r.suite.learners,
-		Case: shrink.Case{Suite: r.suite.Name, Scenario: r.sc.Name, Package: gotest.Package(),
-			Test: r.t.Name(), Seed: r.seed, Without: unwritten, Added: r.added},
-		Run: func(c *shrink.Case) (o *sim.Outcome) {
-			again := *r
-			again.plan, again.sc = &c.Plan, abandoned(r.sc, &late)
-			r.suite.onACore(func() { o = again.once("", nil).run })
-			return upToFirst(o)
+	// -lab.budget also covers the failed run and two traces: the original and the shrunk one.
+	budget := max(0, *flags.budget-time.Duration(res.WallNS)-2*res.traceTime)
+	var timedOut atomic.Bool
+	timer := time.AfterFunc(budget+shrinkGracePeriod, func() { timedOut.Store(true) })
+	defer timer.Stop()
+
+	shrunk := shrink.Shrink(&shrink.Failure{
+		Outcome:   withFirstViolation(res.outcome),
+		Playable:  r.scenario.Play != nil,
+		Budget:    budget,
+		MayDiffer: r.suite.MayDiffer,
+		Learners:  r.suite.isCourseCode,
+		Case: shrink.Case{
+			Suite:    r.suite.Name,
+			Scenario: r.scenario.Name,
+			Package:  gotest.Package(),
+			Test:     r.t.Name(),
+			Seed:     r.seed,
+			Without:  unwrittenParts,
+			Added:    r.addedFaults,
 		},
-		Progress: func(best *shrink.Case, runs int) {
-			if testing.Verbose() && time.Since(told) > time.Second {
-				told = time.Now()
-				fmt.Fprintf(os.Stderr, "lab.shrink: %s seed=%d: %s after %d runs\n", best.Name(),
-					best.Seed, best.Contents(), runs)
-			}
-		},
+		Run:      func(c *shrink.Case) *sim.Outcome { return r.runCandidate(c, &timedOut) },
+		Progress: newShrinkProgressPrinter(),
 	})
-	if s == nil && late.Load() && res.Failure != "" {
-		res.add(contract.NewField(contract.ShrunkField,
+	if shrunk == nil && timedOut.Load() && res.Failure != "" {
+		res.addFields(contract.NewField(contract.ShrunkField,
 			contract.Say("no: the time ran out (a budget of %v)", *flags.budget)))
 	}
-	return s
+	return shrunk
 }
 
-// upToFirst returns an outcome whose violation is the first rule that broke.
-func upToFirst(o *sim.Outcome) *sim.Outcome {
-	first := *o
-	first.Violation = firstBroken(o.Violation)
-	return &first
+// runCandidate runs a case that the shrinker proposes. A smaller case may take much longer than the
+// original failure, so the run is canceled once timedOut is set.
+func (r *runner) runCandidate(c *shrink.Case, timedOut *atomic.Bool) *sim.Outcome {
+	candidate := *r
+	candidate.plan = &c.Plan
+	candidate.scenario = withCancellation(r.scenario, timedOut)
+
+	var res *result
+	r.suite.withWorldSlot(func() { res = candidate.runOnce("", nil) })
+	return withFirstViolation(res.outcome)
 }
 
-// abandoned returns a scenario whose runs end at their next event once late is true. A smaller
-// case may take much longer than the failure did.
-func abandoned(sc Scenario, late *atomic.Bool) Scenario {
-	return watched(sc, func(w *sim.World) {
+// newShrinkProgressPrinter returns a callback that, with -v, prints the smallest case so far at
+// most once a second.
+func newShrinkProgressPrinter() func(best *shrink.Case, runs int) {
+	lastPrinted := time.Now()
+	return func(best *shrink.Case, runs int) {
+		if testing.Verbose() && time.Since(lastPrinted) > time.Second {
+			lastPrinted = time.Now()
+			fmt.Fprintf(os.Stderr, "lab.shrink: %s seed=%d: %s after %d runs\n",
+				best.Name(), best.Seed, best.Contents(), runs)
+		}
+	}
+}
+
+// withFirstViolation returns a copy of outcome that has only the run's first violation.
+func withFirstViolation(outcome *sim.Outcome) *sim.Outcome {
+	trimmed := *outcome
+	trimmed.Violation = firstViolation(outcome.Violation)
+	return &trimmed
+}
+
+// withCancellation returns a copy of sc whose runs end at the next event after canceled is set.
+func withCancellation(sc Scenario, canceled *atomic.Bool) Scenario {
+	return withSetup(sc, func(w *sim.World) {
 		w.OnEvent(func(sim.Event) {
-			if late.Load() {
-				w.Fail(sim.CheckTimeGoesOn, "the time ran out") // a check that is never shrunk
+			if canceled.Load() {
+				// This check is never shrunk, so it can't be mistaken for the original failure.
+				w.Fail(sim.CheckTimeGoesOn, "the time ran out")
 			}
 		})
 	})
 }
 
-// watched returns a scenario that calls watch before anything happens in a world.
-func watched(sc Scenario, watch func(*sim.World)) Scenario {
-	run, play := sc.Run, sc.Play
-	sc.Run = func(w *sim.World) {
-		watch(w)
-		run(w)
-	}
-	if play == nil {
-		return sc
-	}
-	sc.Play = func(w *sim.World, nodes int) func(*sim.Actor, sim.Operation) {
-		watch(w)
-		return play(w, nodes)
-	}
-	return sc
-}
-
-// addShrunk replaces the report of a failure by that of the smaller one: its text, trace and page
-// are of one run, which the case repeats. Only what the first broken rule led to is of the whole
-// run.
-func (res *result) addShrunk(r *runner, s *shrink.Result) {
+// useShrunkReport saves the shrunk case, and replaces the report, the trace and the page of res by
+// those of the shrunk run.
+func (res *result) useShrunkReport(r *runner, shrunk *shrink.Result) {
 	dir := traceDir()
-	file, err := saveCase(s.Case, dir)
+	casePath, err := saveCase(shrunk.Case, dir)
 	if err != nil {
-		res.notShrunk(r, err)
+		res.reportShrinkError(r, err)
 		return
 	}
-	small := *r
-	small.again = replayCommand(r.t.Name(), file)
-	told, traced := small.follow(s.Case, dir)
-	story := told.end(traced)
+
+	replayer := *r
+	replayer.reproOverride = replayCommand(r.t.Name(), casePath)
+	timeline, traced := replayer.runWithStory(shrunk.Case, dir)
+	storyField := timeline.screenful(traced)
 	res.Shrunk = &contract.Shrunk{
-		Story: story.Text(nil), What: s.Outcome.Violation.Text, File: file,
-		Digest: s.Case.Digest, Played: s.Case.Played,
-		FaultsBefore: s.FaultsBefore, OpsBefore: s.OpsBefore, Faults: s.Faults, Ops: s.Ops,
-		Sizes: s.Sizes, Runs: s.Runs, Took: s.Took, Stopped: s.Stopped,
+		Story:        storyField.Text(nil),
+		What:         shrunk.Outcome.Violation.Text,
+		File:         casePath,
+		Digest:       shrunk.Case.Digest,
+		Played:       shrunk.Case.Played,
+		FaultsBefore: shrunk.FaultsBefore,
+		OpsBefore:    shrunk.OpsBefore,
+		Faults:       shrunk.Faults,
+		Ops:          shrunk.Ops,
+		Sizes:        shrunk.Sizes,
+		Runs:         shrunk.Runs,
+		Took:         shrunk.Took,
+		Stopped:      shrunk.Stopped,
 	}
-	first, whole := *s.Outcome.Violation, *res.violation
-	first.At, first.Last, first.Under = 0, nil, nil // the story tells these
-	first.Failure.Errors, first.Failure.Mistakes = whole.Failure.Errors, whole.Failure.Mistakes
-	if first.Failure.Locks.IsZero() {
-		first.Failure.Locks = whole.Failure.Locks
+
+	ev := evidence{
+		command:         replayer.reproOverride,
+		unshrunkCommand: res.evidence.command,
+		trace:           res.evidence.trace, // The shrunk run has overwritten this file.
 	}
-	if traced.Digest == s.Case.Digest {
-		addTraced(&first, firstBroken(traced.violation))
-	}
-	brief := &first
-	if whole.Earlier != nil {
-		whole.Earlier = &first
-		whole.Failure.What = contract.Say("(in the whole run) %s", whole.Failure.What)
-		brief = &whole
-	}
-	ev := evidence{again: small.again, whole: res.evidence.again, trace: res.evidence.trace}
 	if res.evidence.page != "" {
-		ev.page = show(ev.trace)
+		ev.page = renderPage(ev.trace)
 	}
-	res.fail(r, brief, ev)
-	res.add(contract.NewField(contract.ShrunkField, contract.Say("%s", s)), story)
+	res.fail(r, shrunkViolation(*res.violation, shrunk, traced), ev)
+	res.addFields(contract.NewField(contract.ShrunkField, contract.Say("%s", shrunk)), storyField)
+}
+
+// shrunkViolation returns the violation to report after shrinking. traced is a traced run of the
+// shrunk case. If the original run continued to a second violation, that one is kept.
+func shrunkViolation(original sim.Violation, shrunk *shrink.Result, traced *result) *sim.Violation {
+	// Omit the time, the last events and the active faults, which the report's timeline shows.
+	first := *shrunk.Outcome.Violation
+	first.At = 0
+	first.Last = nil
+	first.Under = nil
+
+	first.Failure.Errors = original.Failure.Errors
+	first.Failure.Mistakes = original.Failure.Mistakes
+	if first.Failure.Locks.IsZero() {
+		first.Failure.Locks = original.Failure.Locks
+	}
+	if traced.Digest == shrunk.Case.Digest {
+		copyTracedDetails(&first, firstViolation(traced.violation))
+	}
+	if original.Earlier == nil {
+		return &first
+	}
+
+	original.Earlier = &first
+	original.Failure.What = contract.Say("(in the whole run) %s", original.Failure.What)
+	return &original
 }

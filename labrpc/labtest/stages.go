@@ -6,27 +6,30 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// A Stage is a part of a lab's assignment. The lab command tests it with every scenario that needs
-// no more than this stage and the earlier ones add.
+// A Stage is one step of a lab's assignment, such as part 2B of Raft. The lab command tests a stage
+// with every scenario whose requirements are met by that stage and the earlier ones.
 type Stage struct {
-	Name string          // in the rubric of lab grade: 2B
-	Adds []contract.Part // of the [Scenario.Parts]
-	Can  []Ability       // of the [Scenario.Needs]
+	Name string          // the stage's name in the grading rubric, such as "2B"
+	Adds []contract.Part // the parts that the stage implements: see [Scenario.Parts]
+	Can  []Ability       // the abilities that the stage provides: see [Scenario.Needs]
 }
 
-// enough returns the name of the first stage that is enough for a scenario, "" if none is.
-func (s *Suite) enough(sc Scenario) string {
-	parts := slices.Clone(sc.Parts)
-	needs := slices.Clone(sc.Needs)
+// firstSufficientStage returns the name of the earliest stage after which all requirements of sc
+// are met, or "" if there is no such stage.
+func (s *Suite) firstSufficientStage(sc Scenario) string {
+	missingParts := slices.Clone(sc.Parts)
+	missingAbilities := slices.Clone(sc.Needs)
 	for _, stage := range s.Stages {
-		parts, needs = remove(parts, stage.Adds), remove(needs, stage.Can)
-		if len(parts)+len(needs) == 0 {
+		missingParts = removeAll(missingParts, stage.Adds)
+		missingAbilities = removeAll(missingAbilities, stage.Can)
+		if len(missingParts) == 0 && len(missingAbilities) == 0 {
 			return stage.Name
 		}
 	}
 	return ""
 }
 
-func remove[T comparable](from, items []T) []T {
-	return slices.DeleteFunc(from, func(item T) bool { return slices.Contains(items, item) })
+// removeAll deletes the unwanted items from list in place, and returns the shortened list.
+func removeAll[T comparable](list, unwanted []T) []T {
+	return slices.DeleteFunc(list, func(item T) bool { return slices.Contains(unwanted, item) })
 }

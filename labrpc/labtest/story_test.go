@@ -25,13 +25,13 @@ func TestAStoryCanBeTranslated(t *testing.T) {
 		}
 		return tell(e)
 	}, false)
-	s.words = suite.words()
+	s.tellMessage = suite.tellMessages()
 	cut := fault.Fault{For: time.Second, Kind: "isolate", Nodes: []string{"a"}}
-	s.see(sim.Event{Kind: "began"}.Described(cut.Message()))
-	s.see(sim.Event{Kind: "report", Node: "a", State: 2})
-	s.see(sim.Event{Kind: "report", Node: "b", State: 3})
-	s.see(sim.Event{Kind: "return", Node: "client/0", State: strings.Repeat("x", 300)})
-	s.breaks(&sim.Violation{Check: "100% safe", Last: []sim.Event{{Kind: "sent", Node: "a",
+	s.addEvent(sim.Event{Kind: "began"}.Described(cut.Message()))
+	s.addEvent(sim.Event{Kind: "report", Node: "a", State: 2})
+	s.addEvent(sim.Event{Kind: "report", Node: "b", State: 3})
+	s.addEvent(sim.Event{Kind: "return", Node: "client/0", State: strings.Repeat("x", 300)})
+	s.addViolation(&sim.Violation{Check: "100% safe", Last: []sim.Event{{Kind: "sent", Node: "a",
 		To: "b", Method: "S.M", N: 1, Bytes: 9}}})
 
 	story := contract.Field{Lines: trace.Lines(s.lines, trace.Screenful)}
@@ -50,4 +50,10 @@ func TestAStoryCanBeTranslated(t *testing.T) {
 		"FAULT": "故障", "isolate": "隔离", "%s, for %s": "%[1]s，持续 %[2]s", "100%% safe": "安全",
 		"leads term %d": "领导任期 %[1]s", "is answered %+v": "得到 %[1]s", "sent": "发送",
 		"the step in which it broke: %s": "那一步：%[1]s"}))
+}
+
+// endStory concludes s, and returns it as a report has it.
+func endStory(s *story, res *result) contract.Field {
+	s.conclude(res)
+	return s.screenful(res)
 }

@@ -65,7 +65,7 @@ func TestMostScenariosCompareHistoriesOnlyInTheLongTier(t *testing.T) {
 		"kept":  {[]trial{{1, true}}, []trial{{1, true}}, nil},
 		"none":  {[]trial{{1, false}, {2, false}}, []trial{{1, false}}, []trial{{2, false}}},
 	} {
-		quick, long := divide(c.all, 1, nil, false)
+		quick, long := splitIntoTiers(c.all, 1, nil, false)
 		require.Equal(t, c.quick, quick, name)
 		require.Equal(t, c.long, long, name)
 	}
@@ -121,13 +121,13 @@ func TestQuickTierGoesOnUntilItIsNotVacuous(t *testing.T) {
 	sc := Scenario{Seeds: 20}
 	_, results := runTier(t, s, "", from(4))
 	require.Len(t, results, 6, "then half of the seeds have had an election")
-	require.Empty(t, vacuous(sc, results))
+	require.Empty(t, unmetQuotas(sc, results))
 
 	_, results = runTier(t, s, "", from(12))
 	require.Len(t, results, 20)
 	require.Equal(t, []string{`vacuous: over all 20 seeds "elections" happened 9 times, ` +
 		`but the scenario tests what it claims only if it happens at least 10 times`},
-		vacuous(sc, results))
+		unmetQuotas(sc, results))
 }
 
 func TestQuickTierGoesOnUntilASeedCanBeTried(t *testing.T) {

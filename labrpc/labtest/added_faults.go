@@ -1,0 +1,100 @@
+package labtest
+
+import (
+	"fmt"
+	"slices"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/checks"
+	"6.824/labrpc/labtest/sim"
+)
+
+// Added faults are the faults that a user adds to every scenario with -lab.inject. This file
+// decides which of them a suite accepts, and records how much a run has tested under them.
+
+// exclusionReason returns why the faults of the named generator can't be added to the suite, or ""
+// if they can.
+func (s *Suite) exclusionReason(generator string) string {
+	switch generator {
+	case "bit-rot", "lost-disks", "mix-ups":
+		return "the lab assumes that a server keeps its identity and what it has synced. " +
+			"Scenarios such as TestOperatorSwarm inject this fault when it can be survived"
+	case "disk-faults", "hung-disks", "zeroed-tails", "pauses", "clock-skew":
+		if !s.Has(Machines) {
+			return "the code is not declared to use its simulated machine's clock and " +
+				"disk. If it does, pass the option labtest.Can(labtest.Machines) where the suite " +
+				"is made; for a Suite literal, call labtest.Can(labtest.Machines)(suite)"
+		}
+	}
+	return s.Excludes[generator]
+}
+
+// swarmGenerators returns the names of the generators that -lab.inject=swarm mixes.
+func (s *Suite) swarmGenerators() []string {
+	return slices.DeleteFunc(s.Generators(),
+		func(name string) bool { return s.exclusionReason(name) != "" })
+}
+
+// addedFaultsRefusal returns a message about the first added fault that the suite excludes, or ""
+// if the suite accepts them all.
+func (s *Suite) addedFaultsRefusal() string {
+	for _, name := range addedFaults.Named() {
+		if reason := s.exclusionReason(name); reason != "" {
+			return fmt.Sprintf("%s does not take the fault %s: %s", s.Name, name, reason)
+		}
+	}
+	return ""
+}
+
+// addedFaultsSkipReason returns why the scenario can't run with the added faults, or "" if it can.
+func (sc Scenario) addedFaultsSkipReason() string {
+	if addedFaults.IsZero() {
+		return ""
+	}
+	const prefix = "it takes no added faults: "
+	if sc.Stalls == sim.FreeRun {
+		return prefix + "it runs without the simulator's engine, to find data races"
+	}
+	if sc.NoAddedFaults != "" {
+		return prefix + sc.NoAddedFaults
+	}
+	return ""
+}
+
+// countAddedFaults sets the counters of a run with added faults. A run that has neither failed nor
+// completed a check of progress is classed as inconclusive.
+func (res *result) countAddedFaults() {
+	res.markAddedFaults()
+	if res.endedCleanly() && res.Counters[contract.Recovered] == 0 {
+		res.Class = contract.Untried
+		res.Untried = "only safety was judged, since no check of progress was completed: see " +
+			"Fixture.Recover"
+	}
+	res.Counters[res.coverageCounter()] = 1
+}
+
+// markAddedFaults records that the seed was run with added faults.
+func (res *result) markAddedFaults() {
+	if res.Counters == nil { // a run in which virtual time stopped has no counters
+		res.Counters = map[string]int64{}
+	}
+	res.Counters[contract.Disturbed] = 1
+}
+
+// coverageCounter returns the name of the counter that says how much of its scenario the run has
+// covered under the added faults.
+func (res *result) coverageCounter() string {
+	switch {
+	case res.Counters[contract.Idle] > 0:
+		return checks.RanNothing
+	case res.Counters[contract.Recovered] == 0:
+		return checks.RanUnproven
+	case res.wasCutShort():
+		return checks.RanOnlyLoad
+	}
+	return checks.RanOwnSteps
+}
+
+// wasCutShort reports whether the scenario stopped early, at a check that even correct code can
+// fail under added faults.
+func (res *result) wasCutShort() bool { return !contract.SetAside(res.Counters).IsZero() }

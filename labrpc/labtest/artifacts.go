@@ -1,0 +1,119 @@
+package labtest
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+
+	"6.824/labrpc/labtest/trace"
+	"6.824/labrpc/labtest/view"
+)
+
+// This file names and writes the files that a run leaves behind: its trace, a web page that shows
+// the trace, and its schedule of faults.
+
+// traceDir returns the directory for the traces of failures, or [os.DevNull] if none are wanted.
+func traceDir() string {
+	if *flags.trace != "" {
+		return *flags.trace
+	}
+	if dir := os.Getenv("LAB_TRACES"); dir != "" { // The lab command sets this for each package.
+		return dir
+	}
+	return processTraceDir()
+}
+
+// processTraceDir returns the default directory for this process's traces.
+var processTraceDir = sync.OnceValue(trace.NewDir)
+
+// tracePath returns the path of a run's trace, such as dir/raft-TestBackup2B-seed7.jsonl.
+func tracePath(dir string, suite, test, scenario string, seed int64) string {
+	return filepath.Join(dir, fmt.Sprintf("%s-seed%d.jsonl", runName(suite, test, scenario), seed))
+}
+
+// tracePath returns the path of the runner's trace in dir.
+func (r *runner) tracePath(dir string) string {
+	return tracePath(dir, r.suite.Name, r.t.Name(), r.scenario.Name, r.seed)
+}
+
+// runName returns the prefix of a scenario's file names, such as "raft-TestBackup2B". For a subtest
+// it includes the parent's name, because several tests of a package may run the same suite.
+func runName(suite, test, scenario string) string {
+	if parent, isSubtest := strings.CutSuffix(test, "/"+scenario); isSubtest {
+		scenario = parent + "-" + scenario
+	}
+	const invalidOnWindows = `/\:*?"<>|`
+	return strings.Map(func(r rune) rune {
+		if strings.ContainsRune(invalidOnWindows, r) {
+			return '_'
+		}
+		return r
+	}, suite+"-"+displayName(scenario))
+}
+
+// renderPage writes a web page beside a trace. It returns the text for a report's field "page":
+// the page's path, or "none: " and the reason.
+func renderPage(tracePath string) string {
+	pagePath := strings.TrimSuffix(tracePath, ".jsonl") + ".html"
+	var writeErr error
+	panicErr := catchPanic(func() { writeErr = writePage(pagePath, tracePath) })
+	if err := errors.Join(writeErr, panicErr); err != nil {
+		return "none: " + err.Error()
+	}
+	return pagePath
+}
+
+// writePage converts the trace at tracePath to a web page at pagePath.
+func writePage(pagePath, tracePath string) error {
+	recorded, err := trace.Read(tracePath)
+	if err != nil {
+		return err
+	}
+	maxEvents := view.MostEvents
+	if *flags.page != "" {
+		// A user of -lab.page wants to see the whole run, not only the events before a failure.
+		const wholeRunFactor = 5
+		maxEvents *= wholeRunFactor
+	}
+
+	file, err := os.Create(pagePath)
+	if err != nil {
+		return err
+	}
+	htmlFormat := view.Formats[0]
+	writeErr := htmlFormat.Write(file, recorded, maxEvents)
+	return errors.Join(writeErr, file.Close())
+}
+
+// saveSchedule writes the run's faults beside its trace, in the format that -lab.faults reads. It
+// returns the path, or "" if there were no faults or writing failed.
+func (res *result) saveSchedule(tracePath string) string {
+	if len(res.outcome.Injected) == 0 {
+		return ""
+	}
+	path := strings.TrimSuffix(tracePath, ".jsonl") + ".faults.jsonl"
+	if isSameFile(path, *flags.faults) {
+		return path // Don't overwrite this run's input, which the user may have edited.
+	}
+
+	file, err := os.Create(path)
+	if err != nil {
+		return ""
+	}
+	_, writeErr := res.outcome.Injected.WriteTo(file)
+	closeErr := file.Close()
+	if writeErr != nil || closeErr != nil {
+		return ""
+	}
+	return path
+}
+
+// isSameFile reports whether two paths lead to the same existing file.
+func isSameFile(a, b string) bool {
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
+}

@@ -1,0 +1,73 @@
+package labtest
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
+)
+
+// A crashTracker finds the crashes that may have lost disk appends, because no Sync had followed
+// the appends. A node that acknowledges an unsynced append is a common cause of a wrong answer.
+type crashTracker struct {
+	unsyncedAppends map[string]int // number of appends since the last Sync, by machine
+	lossyCrashes    []int          // event numbers of the crashes that may have lost appends
+	otherCrashes    []int          // event numbers of the crashes that lost only memory
+}
+
+// recordDiskEvent updates the number of unsynced appends on the machine of e.
+func (c *crashTracker) recordDiskEvent(e sim.Event) {
+	machine := machineOf(e)
+	switch e.Kind {
+	case trace.KindAppend:
+		c.unsyncedAppends[machine]++
+	case trace.KindSync:
+		succeeded := e.Text == ""
+		if succeeded {
+			delete(c.unsyncedAppends, machine)
+		}
+	case trace.KindReplace:
+		// Appends are not counted per file, so assume that they were to the replaced file.
+		delete(c.unsyncedAppends, machine)
+	}
+}
+
+// recordCrash records the crash e, and returns the number of appends that it may have lost.
+func (c *crashTracker) recordCrash(e sim.Event) int {
+	machine := machineOf(e)
+	unsynced := c.unsyncedAppends[machine]
+	delete(c.unsyncedAppends, machine)
+
+	keepsWrites := strings.HasPrefix(e.Text, string(disk.Keep)) || e.IsExit()
+	if unsynced == 0 || keepsWrites {
+		c.otherCrashes = append(c.otherCrashes, e.Seq)
+		return 0
+	}
+	c.lossyCrashes = append(c.lossyCrashes, e.Seq)
+	return unsynced
+}
+
+// markLastCrash highlights one crash in a report's timeline, no later than until: the last crash
+// that may have lost appends or, if there is none, the last other crash.
+func (c *crashTracker) markLastCrash(lines []trace.Told, until time.Duration) (lostAppends bool) {
+	if markLast(lines, c.lossyCrashes, until) {
+		return true
+	}
+	markLast(lines, c.otherCrashes, until)
+	return false
+}
+
+// markLast highlights the last line that describes one of the given events and is no later than
+// until. It reports whether there is such a line.
+func markLast(lines []trace.Told, eventNumbers []int, until time.Duration) bool {
+	for i, line := range slices.Backward(lines) {
+		if line.At <= until && slices.Contains(eventNumbers, line.Seq) {
+			lines[i].Blamed = true
+			return true
+		}
+	}
+	return false
+}

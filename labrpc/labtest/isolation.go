@@ -1,0 +1,109 @@
+package labtest
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/gotest"
+)
+
+// A panic on a goroutine that the code under test has started can't be recovered. It ends the
+// process, and with it all remaining scenarios. The flag -lab.apart prevents that by isolating
+// each scenario in a child process.
+
+// isolatedVariable is the environment variable that marks such a child process.
+const isolatedVariable = "LAB_APART"
+
+// runLabelPattern matches the goroutine label of a run in a stack trace, and captures the suite,
+// the scenario and the seed. An example is `"lab": "raft/TestBackup2B seed=7"`.
+var runLabelPattern = regexp.MustCompile(`"lab": "([^"]+)/([^"/]+) seed=(\d+)"`)
+
+// runIsolated runs a test in a child process. It returns a description of the failure, or "" if
+// the test passes.
+func runIsolated(ctx context.Context, test string) string {
+	output, err := runTestProcess(ctx, test)
+	forwardOutput(output, err == nil)
+	if err == nil {
+		return ""
+	}
+
+	label := runLabelPattern.FindStringSubmatch(output)
+	diedInRun := label != nil && !strings.Contains(output, "--- FAIL: ")
+	if !diedInRun {
+		return fmt.Sprintf("%s\n(%v)", strings.TrimSpace(output), err)
+	}
+
+	suite := label[1]
+	scenario := label[2]
+	seed, _ := strconv.ParseInt(label[3], 10, 64) // The pattern admits only digits.
+	failure := fmt.Sprintf("%s/%s seed=%d: the process died (%v)\n%s",
+		suite, scenario, seed, err, strings.TrimSpace(output))
+
+	// Run the seed again to record a trace, which is useful only if the process dies again.
+	dir := traceDir()
+	_, err = runTestProcess(ctx, test,
+		fmt.Sprint("-lab.seed=", seed), "-lab.seeds=1", "-lab.trace="+dir)
+	if err == nil {
+		return failure
+	}
+	path := tracePath(dir, suite, test, scenario, seed)
+	if _, err := os.Stat(path); err != nil {
+		return failure
+	}
+	text := contract.Say("%s  (up to the step in which the process died; lab view shows it)", path)
+	return failure + "\n" + contract.NewField(contract.TraceField, text).In(nil)
+}
+
+// forwardOutput prints the lines of a child's output that the user has asked for: the digests of
+// -lab.digest, and the summary that a passing test prints under -lab.inject.
+func forwardOutput(output string, passed bool) {
+	hasSummary := passed && !addedFaults.IsZero()
+	for line := range strings.Lines(output) {
+		isSummary := hasSummary && line != "PASS\n"
+		if isSummary || strings.HasPrefix(line, "digest ") {
+			fmt.Print(line)
+		}
+	}
+}
+
+// runTestProcess runs one test of this binary in a child process on one core, and returns the
+// child's output. The child gets the relevant flags of this process, followed by extraArgs.
+func runTestProcess(ctx context.Context, test string, extraArgs ...string) (string, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return "", err
+	}
+	args := []string{"-test.run=" + gotest.Only(test)}
+	if !addedFaults.IsZero() {
+		args = append(args, "-lab.inject="+addedFaults.String())
+	}
+	flag.Visit(func(f *flag.Flag) {
+		if isInheritedFlag(f.Name) {
+			args = append(args, fmt.Sprintf("-%s=%s", f.Name, f.Value))
+		}
+	})
+
+	cmd := exec.CommandContext(ctx, self, append(args, extraArgs...)...)
+	cmd.Env = append(os.Environ(), isolatedVariable+"=1", "GOMAXPROCS=1")
+	var output []byte
+	withOneCore(func() { output, err = cmd.CombinedOutput() })
+	return string(output), err
+}
+
+// isInheritedFlag reports whether the named flag is copied to the child process as it is.
+func isInheritedFlag(name string) bool {
+	switch name {
+	case "lab.apart", "lab.inject":
+		return false
+	case "test.timeout", "test.short":
+		return true
+	}
+	return strings.HasPrefix(name, "lab.")
+}

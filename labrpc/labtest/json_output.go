@@ -1,0 +1,118 @@
+package labtest
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"sync"
+	"testing"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/cover"
+	"6.824/labrpc/labtest/sim"
+)
+
+// This file writes the JSON lines of -lab.results and -lab.list, which programs such as the lab
+// command read. Package contract defines their formats.
+
+// resultsMu serializes this process's writes to the file of -lab.results.
+var resultsMu sync.Mutex
+
+// writeResult appends res, with the code coverage of its run, to the file of -lab.results. It does
+// nothing if that flag is not set.
+func writeResult(t *testing.T, res *contract.Result) {
+	if *flags.results == "" {
+		return
+	}
+	res.Ran = cover.Take()
+	if err := appendResult(*flags.results, res); err != nil {
+		t.Errorf("-lab.results: %v", err)
+	}
+}
+
+// appendResult appends res to a file as one line. It reopens the file for each line, so that
+// several processes can share the file and a crash loses nothing.
+func appendResult(path string, res *contract.Result) error {
+	line, err := json.Marshal(res)
+	if err != nil {
+		return err
+	}
+
+	resultsMu.Lock()
+	defer resultsMu.Unlock()
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(append(line, '\n'))
+	return errors.Join(err, file.Close())
+}
+
+// printedDeclarations is the set of lines that listDeclared has printed. It is global because each
+// test may build its own copy of a suite.
+var printedDeclarations sync.Map
+
+// listDeclared prints a [contract.Declared] line for each scenario of s, once per process. It omits
+// the scenarios that look for data races, which need no test function.
+func listDeclared(s *Suite) {
+	for _, sc := range s.Scenarios {
+		if sc.Stalls == sim.FreeRun {
+			continue
+		}
+		line := contract.Declared + scenarioJSON(s, sc, "")
+		_, isRepeat := printedDeclarations.LoadOrStore(line, true)
+		if !isRepeat {
+			fmt.Println(line)
+		}
+	}
+}
+
+// scenarioJSON returns the line of -lab.list for sc, which the named test runs.
+func scenarioJSON(s *Suite, sc Scenario, test string) string {
+	cause, ability := s.skipCause(sc)
+	line, err := json.Marshal(contract.Scenario{
+		Suite:   s.Name,
+		Test:    test,
+		Name:    sc.Name,
+		Course:  sc.Course,
+		Doc:     sc.Doc,
+		Paper:   sc.Paper,
+		Seeds:   sc.Seeds,
+		Skip:    sc.Skip,
+		Cause:   cause,
+		Ability: ability,
+		About: contract.PartSet{
+			Log:         slices.Contains(sc.Parts, contract.Log),
+			Persistence: slices.Contains(sc.Parts, contract.Persistence),
+			Snapshots:   slices.Contains(sc.Parts, contract.Snapshots),
+		},
+		Enough: s.firstSufficientStage(sc),
+		Races:  sc.Stalls == sim.FreeRun,
+	})
+	if err != nil {
+		panic(err) // Strings, integers and booleans can always be encoded.
+	}
+	return string(line)
+}
+
+// skipCause classifies the reason why sc is skipped. If the reason is a single missing ability, it
+// also returns the ability's name.
+func (s *Suite) skipCause(sc Scenario) (cause contract.Cause, ability string) {
+	if sc.Skip == "" {
+		return "", ""
+	}
+	missing := s.missingAbilities(sc)
+	switch {
+	case s.addedFaultsRefusal() != "":
+		return contract.Excluded, ""
+	case len(missing) == 1:
+		return contract.NoAbility, string(missing[0])
+	case len(missing) > 1:
+		return contract.NoAbility, ""
+	case sc.cannotStall():
+		return contract.NoStalls, ""
+	}
+	return "", ""
+}

@@ -1,0 +1,131 @@
+package labtest
+
+import (
+	"slices"
+	"time"
+
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/linear"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
+)
+
+// A lateTracker finds the late messages of a run. A message is late if a newer message from the
+// same sender has reached the receiver first. Protocols often fail because they treat such a
+// message as current. Messages to clients are not tracked.
+type lateTracker struct {
+	sentAt     map[messageID]time.Duration
+	newest     map[route]time.Duration    // send time of the newest message that has arrived
+	replyTimes map[string][]time.Duration // times at which servers sent replies, by client
+	messages   []*lateMessage             // the late messages, in order of arrival
+}
+
+// A route is one direction between two nodes.
+type route struct{ sender, receiver string }
+
+// A messageID identifies a request or a reply.
+type messageID struct {
+	route
+	method     string
+	isReply    bool
+	callNumber uint64
+}
+
+// A lateMessage is a message that a newer one has overtaken.
+type lateMessage struct {
+	labrpc.Event // the network's event for the arrival
+	route
+	sent, arrived time.Duration
+
+	// seq is the number of the arrival among the run's events, or 0 until its step has ended.
+	seq int
+	// changedReceiver is true if the receiver wrote to its disk or reported a state at the instant
+	// of the arrival.
+	changedReceiver bool
+}
+
+// watch starts to track the messages of w. The scenario must not have sent any yet.
+func (l *lateTracker) watch(w *sim.World) {
+	l.sentAt = map[messageID]time.Duration{}
+	l.newest = map[route]time.Duration{}
+	l.replyTimes = map[string][]time.Duration{}
+	w.OnMessage(func(e *labrpc.Event) { l.observeNetwork(e, w.Now()) })
+	w.OnEvent(l.observeHistory)
+}
+
+// observeNetwork records that a message is sent or arrives.
+func (l *lateTracker) observeNetwork(e *labrpc.Event, now time.Duration) {
+	direction := route{sender: e.From, receiver: e.To}
+	if e.Reply {
+		direction = route{sender: e.To, receiver: e.From}
+	}
+	if fault.IsClient(direction.receiver) {
+		if e.Kind == labrpc.Replied {
+			l.replyTimes[direction.receiver] = append(l.replyTimes[direction.receiver], now)
+		}
+		return
+	}
+
+	id := messageID{route: direction, method: e.Method, isReply: e.Reply, callNumber: e.N}
+	switch e.Kind {
+	case labrpc.Sent, labrpc.Replied:
+		l.sentAt[id] = now
+	case labrpc.Delivered, labrpc.Returned:
+		l.recordArrival(e, id, now)
+	}
+}
+
+// recordArrival adds an arriving message to l.messages if it is late.
+func (l *lateTracker) recordArrival(e *labrpc.Event, id messageID, now time.Duration) {
+	sent := l.sentAt[id]
+	if sent >= l.newest[id.route] {
+		l.newest[id.route] = sent
+		return
+	}
+	message := &lateMessage{Event: *e, route: id.route, sent: sent, arrived: now}
+	l.messages = append(l.messages, message)
+}
+
+// observeHistory sets seq and changedReceiver in the messages that arrived at the instant of e.
+// The simulator publishes e at the end of its step, after observeNetwork has seen the arrival.
+func (l *lateTracker) observeHistory(e sim.Event) {
+	for _, message := range slices.Backward(l.messages) {
+		if message.arrived != e.At {
+			return
+		}
+		switch e.Kind {
+		case message.Kind.String():
+			isSameCall := e.Node == message.From && e.To == message.To && e.N == message.N
+			if isSameCall && message.seq == 0 {
+				message.seq = e.Seq
+			}
+		case trace.KindAppend, trace.KindReplace, trace.KindReport:
+			if machineOf(e) == message.receiver {
+				message.changedReceiver = true
+			}
+		}
+	}
+}
+
+// replyTime returns when a server sent the reply that completed op. The client may have received
+// the reply much later.
+func (l *lateTracker) replyTime(op *linear.Operation) time.Duration {
+	for _, at := range slices.Backward(l.replyTimes[linear.ClientName(op.Client)]) {
+		if op.Call.At <= at && at <= op.Return.At {
+			return at
+		}
+	}
+	return op.Return.At
+}
+
+// repliesBetween counts the replies sent to clients from the arrival of message to a later time.
+func (l *lateTracker) repliesBetween(message *lateMessage, until time.Duration) int {
+	count := 0
+	for _, times := range l.replyTimes {
+		first, _ := slices.BinarySearch(times, message.arrived)
+		end, _ := slices.BinarySearch(times, until)
+		count += end - first
+	}
+	return count
+}

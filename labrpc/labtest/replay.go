@@ -1,0 +1,189 @@
+package labtest
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/shrink"
+)
+
+// This file replays a case, which is a file that reproduces one failure: see [shrink.Case].
+
+// replay runs the case at path and reports the result to t. It skips t if the case belongs to
+// another scenario than sc.
+func (s *Suite) replay(t *testing.T, sc Scenario, path string) {
+	t.Helper()
+	c, err := shrink.LoadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := s.validateCase(c); err != nil {
+		t.Fatalf("%s: %v", path, err)
+	}
+	if s.currentName(c.Scenario) != sc.Name {
+		t.Skipf("%s is a case of %s", path, c.Scenario)
+	}
+
+	res := s.runCase(t, sc, c, path)
+	if *flags.digest {
+		printDigest(t, res)
+	}
+	if res.OK {
+		t.Log(res.Replayed)
+	} else {
+		t.Error(res.plainReport())
+	}
+	writeResult(t, &res.Result)
+}
+
+// validateCase returns an error if the suite can't run c.
+func (s *Suite) validateCase(c *shrink.Case) error {
+	if c.Suite != s.Name {
+		return c.Errorf("the case belongs to the suite %s, not to %s", c.Suite, s.Name)
+	}
+	i := s.indexOf(s.currentName(c.Scenario))
+	if i < 0 {
+		return c.Errorf("the suite %s has no scenario %q (any more)", s.Name, c.Scenario)
+	}
+	if c.Played && s.Scenarios[i].Play == nil {
+		return c.Errorf(`clients of %s can't be played, so the case can't be "played"`, c.Scenario)
+	}
+	return nil
+}
+
+// runCase runs c, which was read from path. The result has a report even if the run passes.
+func (s *Suite) runCase(t *testing.T, sc Scenario, c *shrink.Case, path string) *result {
+	r := &runner{
+		t:              t,
+		suite:          s,
+		scenario:       sc.withDefaultLimit(),
+		seed:           c.Seed,
+		plan:           &c.Plan,
+		unwrittenParts: c.Without,
+		addedFaults:    c.Added,
+		reproOverride:  replayCommand(t.Name(), path),
+	}
+	var res *result
+	s.withWorldSlot(func() {
+		res = r.retryUntilFailure(c.Check, func() *result { return r.runOnce(*flags.trace, nil) })
+	})
+	r.reportCase(c, res)
+
+	if sc.Breaks {
+		res.OK = r.isExpectedViolation(res.violation) && res.violation.Check == c.Check
+	} else {
+		res.OK = res.endedCleanly()
+	}
+	if res.OK {
+		return res
+	}
+
+	res.Failure = res.Replayed
+	if res.isFrozen() {
+		res.Class = contract.Freeze
+		res.Check = freezeViolation(res).Check
+	} else if res.violation != nil {
+		res.Class = classOf(res.violation.Check)
+		res.Check = res.violation.Check
+	}
+	return res
+}
+
+// reportCase sets res.Report and res.Replayed for a run of c. If the report's story (its timeline)
+// is abridged, it also sets res.WholeStory and res.Unabridged.
+func (r *runner) reportCase(c *shrink.Case, res *result) {
+	title := contract.Say("%s seed=%d: %s", c.Name(), c.Seed, c.Summary())
+	res.Report = &contract.Report{Title: title}
+	if res.isFrozen() {
+		res.Report.Code = res.outcome.FrozenAt
+		res.Report.Add(contract.FrozenField, res.outcome.FrozenBy)
+		res.Replayed = reportText(res.Report)
+		return
+	}
+
+	var shortStory, wholeStory contract.Field
+	if res.violation == nil {
+		res.Report.Check = c.Check
+		res.Report.Remark = contract.Say("holds")
+	} else {
+		if *flags.breakAt == 0 { // A second run would stop at the debugger's breakpoints again.
+			shortStory, wholeStory = r.rerunForStory(c, res)
+		}
+		res.Report = newReport(title, res.violation)
+		if !failedCheck(res.violation, c.Check) {
+			res.Report.Remark = contract.Say("(the file says %s)", contract.Term(c.Check))
+		}
+	}
+	res.Report.Add(contract.DigestField, compareDigests(c, res.Digest, res.violation != nil))
+
+	command := contract.NewField(contract.AgainField, contract.Verbatim(r.reproOverride))
+	if wholeStory.Text(nil) != shortStory.Text(nil) {
+		unabridged := *res.Report
+		unabridged.More = append(slices.Clone(unabridged.More), wholeStory, command)
+		res.Unabridged = reportText(&unabridged)
+		res.WholeStory = wholeStory.Lines
+	}
+	res.Report.More = append(res.Report.More, shortStory, command)
+	res.Replayed = reportText(res.Report)
+}
+
+// reportText returns report in English, without the final newline.
+func reportText(report *contract.Report) string { return strings.TrimSuffix(report.In(nil), "\n") }
+
+// rerunForStory runs a failed case again, and returns its story in two lengths. It also copies the
+// details that only the second run collects to the violation of failed.
+func (r *runner) rerunForStory(c *shrink.Case, failed *result) (short, whole contract.Field) {
+	timeline, rerun := r.runWithStory(c, "")
+	short = timeline.screenful(rerun)
+	whole = timeline.field(rerun, len(timeline.lines))
+
+	isRegressionTest := *flags.replay == ""
+	if isRegressionTest && printsReports() {
+		short = timeline.tail(rerun)
+	}
+	if rerun.Digest == failed.Digest {
+		copyTracedDetails(failed.violation, rerun.violation)
+	}
+	return short, whole
+}
+
+// runWithStory runs c, and returns its concluded story and its result. It writes a trace to
+// traceDir, unless that is empty.
+func (r *runner) runWithStory(c *shrink.Case, traceDir string) (*story, *result) {
+	var timeline *story
+	res := r.retryUntilFailure(c.Check, func() *result {
+		// Unlike the story in a trace file, which is in English, this one can be translated.
+		timeline = r.newStory(c.Played)
+		if r.suite.tellMessages != nil {
+			timeline.tellMessage = r.suite.tellMessages()
+		}
+
+		replayer := *r
+		replayer.plan = &c.Plan
+		replayer.shownSink = timeline.addEvent
+		return replayer.runOnce(traceDir, timeline.addEvent)
+	})
+	timeline.conclude(res)
+	return timeline, res
+}
+
+// compareDigests returns a message that compares a replay's digest (the hash of its events) with
+// the digest that is saved in c.
+func compareDigests(c *shrink.Case, digest string, failed bool) contract.Message {
+	switch {
+	case c.Digest == "":
+		return contract.Say("%s (the file has none)", digest)
+	case c.Digest == digest:
+		return contract.Say("%s, as in the file: this is the same history", digest)
+	case c.Release != contract.Release && failed:
+		return contract.Say("%s, not %s as in the file", digest, c.Digest)
+	case c.Release != contract.Release:
+		return contract.Say("%s, not %s as in the file:\n"+
+			"the library has changed since another release of it saved the case.\n"+
+			"Run the scenario again to look for the failure.", digest, c.Digest)
+	}
+	return contract.Say("%s, not %s as in the file: the file or the code has changed, "+
+		"and so has the history", digest, c.Digest)
+}

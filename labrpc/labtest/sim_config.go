@@ -1,0 +1,107 @@
+package labtest
+
+import (
+	"os"
+	"runtime"
+	"slices"
+	"time"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/race"
+	"6.824/labrpc/labtest/sim"
+)
+
+// firstYearWithoutKill is the year from which the MIT course's servers have no method Kill.
+const firstYearWithoutKill = 2026
+
+// simConfig translates the settings of the runner, its suite and the flags for the simulator.
+func (r *runner) simConfig(isTraced bool) sim.Config {
+	config := sim.Config{
+		Label:    r.label(),
+		Scenario: r.scenario.Name,
+		Seed:     r.seed,
+		Seeds:    r.scenario.Seeds,
+		Stalls:   r.scenario.Stalls,
+
+		Limit:     r.scenario.Limit,
+		Patience:  *flags.patience,
+		CheckTime: r.checkTime,
+
+		MayLeak:   r.suite.MayLeak,
+		Learners:  r.suite.isCourseCode,
+		Daemons:   r.suite.Since(firstYearWithoutKill),
+		Course:    r.continuesAfterViolation(),
+		Kinds:     r.suite.Kinds,
+		Unwritten: slices.Concat(unwrittenParts, r.unwrittenParts),
+
+		Faults: r.faults,
+		Plan:   r.plan,
+		Added:  r.addedFaults,
+		Span:   r.suite.Span,
+		Swarm:  r.suite.swarmGenerators(),
+
+		Shown:   r.shownSink,
+		Inspect: r.suite.isInspectable(),
+	}
+	config.MaxCPU, config.MaxMemory = r.budget(isTraced)
+	if *flags.breakAt > 0 {
+		config.BreakAt = *flags.breakAt
+		config.Break = breakpoint
+	}
+	return config
+}
+
+// continuesAfterViolation reports whether the run continues after failing a check that the course
+// does not make, in order to learn whether the course's own test would pass.
+func (r *runner) continuesAfterViolation() bool {
+	if !r.scenario.Course || !r.suite.Foreign || r.stopAtFirstViolation {
+		return false
+	}
+	isReplay := r.plan != nil // A replay must not depend on the environment.
+	return isReplay || os.Getenv(contract.FirstRule) == ""
+}
+
+// The resources that one run may use. The course's labs are known to need little, but other suites
+// may simulate anything. CPU time is given in multiples of -lab.patience.
+const (
+	defaultCPUFactor = 20
+	defaultMemory    = 4 << 30
+	courseCPUFactor  = 3
+	courseMemory     = 1 << 30
+
+	raceSlowdown  = 4 // multiplies the CPU time under the race detector
+	traceSlowdown = 3 // multiplies the CPU time while a trace is recorded
+)
+
+// budget returns the CPU time and the bytes of memory that the run may use.
+func (r *runner) budget(isTraced bool) (cpu time.Duration, memory int64) {
+	patience := *flags.patience
+	cpu = defaultCPUFactor * patience
+	memory = defaultMemory
+	if r.suite.isCourseCode {
+		cpu = courseCPUFactor * patience
+		memory = courseMemory
+	}
+	if race.Enabled {
+		cpu *= raceSlowdown
+	}
+	if isTraced {
+		cpu *= traceSlowdown
+	}
+	return cpu, memory
+}
+
+// isInspectable reports whether the simulator may read the servers' fields between two steps,
+// without a lock, for checks and traces.
+func (s *Suite) isInspectable() bool {
+	if !s.Foreign {
+		return false // The reference implementations report their state themselves.
+	}
+	if race.Enabled {
+		return false // The detector can't see that the reads precede the next wake-up.
+	}
+	// Concurrent runs may share data, so runs must be sequential, as those of course code always
+	// are. A worker of [ParallelMain] does not count, since using workers must change no verdict.
+	isWorker := claimsDir != ""
+	return s.isCourseCode || (runtime.GOMAXPROCS(0) == 1 && !isWorker)
+}

@@ -1,0 +1,129 @@
+package labtest
+
+import (
+	"slices"
+	"sort"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
+)
+
+// This file ends a [story], the timeline in a failure report: it adds the violation, highlights
+// possible causes, and cuts the story to the size of a report.
+
+// conclude adds the outcome of the run to the story. Call it once, after the last event.
+func (s *story) conclude(res *result) {
+	if res.violation != nil {
+		for _, op := range firstViolation(res.violation).Blamed {
+			s.markOperation(op)
+		}
+		s.markCauses(res)
+		s.addViolation(res.violation)
+	}
+	if s.tellErr != nil {
+		text := contract.Say("(The story is incomplete, since Suite.Tell has failed: %v)",
+			s.tellErr)
+		s.addLine(withText(trace.Told{At: res.Virtual(), Seq: res.Events - 1}, text))
+	}
+}
+
+// markCauses highlights the answer that is not linearizable, if any, and two possible causes: a
+// crash and a late message.
+func (s *story) markCauses(res *result) {
+	answer := res.wrongAnswer()
+	if answer == nil {
+		return
+	}
+	late := res.lateMessages
+	s.markOperation(answer)
+	repliedAt := late.replyTime(answer)
+
+	lostAppends := false
+	if s.crashes != nil {
+		lostAppends = s.crashes.markLastCrash(s.lines, repliedAt)
+	}
+
+	// Lost appends are the likelier cause, so beside them a message must have changed its receiver.
+	message, isSuspect := late.causeOfAnswer(answer.Output, repliedAt, lostAppends)
+	if message != nil {
+		s.insertInEventOrder(message.storyLine(late.repliesBetween(message, repliedAt), isSuspect))
+	}
+}
+
+// insertInEventOrder inserts line at the position that the number of its event gives.
+func (s *story) insertInEventOrder(line trace.Told) {
+	i := sort.Search(len(s.lines), func(i int) bool { return s.lines[i].Seq >= line.Seq })
+	s.lines = slices.Insert(s.lines, i, line)
+}
+
+// addViolation appends the step in which the check failed, and then the check's name. If the run
+// continued after an earlier violation, that violation gets a line at its own time.
+func (s *story) addViolation(v *sim.Violation) {
+	if earlier := v.Earlier; earlier != nil {
+		text := contract.Say("%s, but the run goes on", contract.Term(earlier.Check))
+		i := sort.Search(len(s.lines), func(i int) bool { return s.lines[i].At > earlier.At })
+		s.lines = slices.Insert(s.lines, i, violationLine(earlier, text))
+	}
+	if e, ok := triggeringEvent(v); ok {
+		text := contract.Say("the step in which it broke: %s", e.BriefMessage())
+		s.addLine(withText(trace.Told{At: e.At, Seq: e.Seq}, text))
+	}
+	s.lines = append(s.lines, violationLine(v, contract.Term(v.Check)))
+}
+
+func violationLine(v *sim.Violation, text contract.Message) trace.Told {
+	return withText(trace.Told{At: v.At, Who: labelViolation, Seq: v.Seq}, text)
+}
+
+// triggeringEvent returns the last event at the instant of v, ignoring state reports. There is
+// none if the check failed at a quiet moment, as after a timeout.
+func triggeringEvent(v *sim.Violation) (sim.Event, bool) {
+	for _, e := range slices.Backward(v.Last) {
+		if e.At < v.At {
+			break
+		}
+		if e.Kind != trace.KindReport {
+			return e, true
+		}
+	}
+	return sim.Event{}, false
+}
+
+// screenful removes irrelevant lines from a concluded story, and returns as much of the rest as
+// fits on a screen.
+func (s *story) screenful(res *result) contract.Field {
+	if s.scenarioTellsFaults {
+		s.lines = slices.DeleteFunc(s.lines, func(line trace.Told) bool { return line.Printed })
+	}
+	if answer := res.wrongAnswer(); answer != nil {
+		// Events after the wrong answer would crowd out the events that led to it.
+		s.lines = slices.DeleteFunc(s.lines, func(line trace.Told) bool {
+			return line.At > answer.Return.At && line.Who != labelViolation
+		})
+	}
+	return s.field(res, trace.Screenful)
+}
+
+// storyTailLines is the number of lines that [story.tail] keeps.
+const storyTailLines = 10
+
+// tail returns the highlighted lines and the last lines of a concluded story. Unlike screenful, it
+// does not prefer faults to minor lines: the faults of an unshrunk run would take all the room.
+func (s *story) tail(res *result) contract.Field {
+	unranked := story{lines: slices.Clone(s.lines)}
+	for i := range unranked.lines {
+		unranked.lines[i].Minor = false
+	}
+	return unranked.field(res, storyTailLines)
+}
+
+// field returns at most maxLines lines of a concluded story, as a field of a report.
+func (s *story) field(res *result, maxLines int) contract.Field {
+	field := contract.Field{Label: contract.StoryField, Lines: trace.Lines(s.lines, maxLines)}
+	if res.violation == nil {
+		field.Lines = append(field.Lines, contract.Line{Message: contract.Say(
+			"%12s  (this time the check held: runs of this implementation differ)", "")})
+	}
+	return field
+}

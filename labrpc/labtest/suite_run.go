@@ -1,0 +1,175 @@
+package labtest
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+)
+
+// Run runs every scenario as a parallel subtest of t.
+func (s *Suite) Run(t *testing.T) {
+	testHasFailed := watchForFailure(t)
+	var subtests []*testing.T
+	t.Cleanup(func() {
+		if !testHasFailed() {
+			return
+		}
+		subtestFailed := slices.ContainsFunc(subtests, (*testing.T).Failed)
+		if !subtestFailed && !thisInvocation.hasViolation.Load() {
+			printSharedTAdvice(t)
+		}
+	})
+
+	// A context creates its Done channel on first use. Force that now: a channel that is created
+	// during a run belongs to the run's synctest bubble, and can't be used outside of it.
+	t.Context().Done()
+
+	for _, sc := range s.Scenarios {
+		t.Run(sc.Name, func(t *testing.T) {
+			subtests = append(subtests, t)
+			beginTest(t)
+			s.runScenario(t, sc)
+		})
+	}
+	for _, name := range s.raceScenarios {
+		t.Run(name, skipWithoutRace)
+	}
+}
+
+// Test runs the scenario that has the same name as t. It makes t a parallel test, unless t is one
+// already or has called t.Setenv or t.Chdir.
+func (s *Suite) Test(t *testing.T) {
+	t.Helper()
+	beginTest(t)
+	claimed := claim(t.Name())
+	if !claimed {
+		t.Skip("another process runs it")
+	}
+	if *flags.list {
+		listDeclared(s)
+	}
+
+	name := filepath.Base(t.Name())
+	if i := s.indexOf(s.currentName(name)); i >= 0 {
+		s.runScenario(t, s.Scenarios[i])
+		return
+	}
+	if slices.Contains(s.raceScenarios, name) {
+		skipWithoutRace(t)
+		return
+	}
+	t.Fatalf("suite %s has no scenario %s", s.Name, name)
+}
+
+// beginTest registers t and makes it parallel, so that other scenarios can use the cores that its
+// last seeds leave idle. It does nothing under -lab.list, whose output must stay in order.
+func beginTest(t *testing.T) {
+	if *flags.list {
+		return
+	}
+	applyFlagDefaults()
+	thisInvocation.register(t)
+	tryParallel(t)
+}
+
+// runScenario lists, skips, replays or runs sc, as the flags demand.
+func (s *Suite) runScenario(t *testing.T, sc Scenario) {
+	t.Helper()
+	sc = s.scenarioToRun(sc).withDefaultLimit()
+	sc.Skip = s.decideSkip(t, sc)
+	if *flags.list {
+		fmt.Println(scenarioJSON(s, sc, t.Name()))
+		return
+	}
+
+	if err := validateSeedFlags(); err != nil {
+		t.Fatal(err)
+	}
+	if sc.Skip != "" {
+		t.Skip(sc.Skip)
+	}
+	if sc.Run == nil && *flags.replay == "" {
+		t.Fatalf("the scenario %s has no function Run", sc.Name)
+	}
+	if *flags.apart && os.Getenv(isolatedVariable) == "" {
+		failure := runIsolated(t.Context(), t.Name())
+		if failure != "" {
+			t.Error(failure)
+		}
+		return
+	}
+
+	faults, err := scheduleFromFlag()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if *flags.replay != "" {
+		s.replay(t, sc, *flags.replay)
+		return
+	}
+	s.runRegressions(t, sc)
+	s.runAndReportSeeds(t, sc, faults)
+}
+
+// notInstrumented is the reason for skipping a scenario that needs to delay goroutines.
+const notInstrumented = "goroutines stall only in instrumented code: lab run LAB/SCENARIO -stalls"
+
+// decideSkip returns the reason for skipping sc, or "" if sc can run. If the suite refuses a fault
+// of -lab.inject, the first test to notice fails, and the others are skipped.
+func (s *Suite) decideSkip(t *testing.T, sc Scenario) string {
+	t.Helper()
+	if refusal := s.addedFaultsRefusal(); refusal != "" {
+		_, isRepeat := printedIn.LoadOrStore(refusal, t.Name())
+		if !isRepeat && !*flags.list {
+			t.Fatal(refusal)
+		}
+		return refusal
+	}
+	if sc.Skip != "" {
+		return sc.Skip
+	}
+	if sc.cannotStall() {
+		return notInstrumented
+	}
+
+	reason := sc.addedFaultsSkipReason()
+	if reason != "" {
+		thisInvocation.skippedScenarios.Add(1)
+	}
+	return reason
+}
+
+// runAndReportSeeds runs the seeds of sc, and reports their results to t.
+func (s *Suite) runAndReportSeeds(t *testing.T, sc Scenario, faults fault.Schedule) {
+	t.Helper()
+	testHasFailed := watchForFailure(t)
+	results := s.runSeeds(t, sc, faults)
+
+	// No result has been reported yet. If t has failed, the scenario has probably used t directly,
+	// unless the scenario looks for data races.
+	reportHasAdvice := slices.ContainsFunc(results, func(res *result) bool {
+		return res.Check == sim.CheckUsesWorld.Name
+	})
+	if testHasFailed() && !reportHasAdvice && sc.Stalls != sim.FreeRun {
+		printSharedTAdvice(t)
+	}
+	s.reportResults(t, sc, results)
+}
+
+// runSeeds runs the selected seeds of sc, and then spare seeds until the results are conclusive.
+func (s *Suite) runSeeds(t *testing.T, sc Scenario, faults fault.Schedule) []*result {
+	selected, spare := s.selectTrials(t, sc)
+	results := s.runTrials(t, sc, faults, selected)
+	for _, next := range spare {
+		if !needsMoreSeeds(sc, results) {
+			break
+		}
+		results = append(results, s.runTrials(t, sc, faults, []trial{next})...)
+	}
+	return results
+}

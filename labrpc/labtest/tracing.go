@@ -1,0 +1,150 @@
+package labtest
+
+import (
+	"os"
+	"time"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/repeat"
+	"6.824/labrpc/labtest/trace"
+)
+
+// Recording a trace is slow, so a seed normally runs without one, and runs a second time with a
+// trace if it has failed. With -lab.trace, the first run is traced already.
+
+// startTrace creates the run's trace file in dir.
+func (r *runner) startTrace(dir string) (*traceFile, error) {
+	header := trace.Header{
+		Suite:    r.suite.Name,
+		Scenario: r.scenario.Name,
+		Seed:     r.seed,
+		Doc:      r.scenario.Doc,
+		Paper:    r.scenario.Paper,
+		Again:    reproCommand(r),
+	}
+	replaysRequests := r.plan != nil && r.plan.Played
+	return newTrace(r.tracePath(dir), header, r.newStory(replaysRequests))
+}
+
+// finishTrace completes and closes a run's trace. After a violation it also sets res.story, the
+// timeline for the report: a screenful if the story is concise or leads up to a wrong answer, and
+// otherwise, for users of go test, the last lines.
+func (r *runner) finishTrace(recording *traceFile, res *result) error {
+	recording.story.conclude(res)
+	failed := res.violation != nil
+	if failed || userChoseOneSeed() || *flags.page != "" {
+		recording.writeDetails(res.outcome.Orders())
+	}
+
+	if failed {
+		if r.suite.TellsFaults || res.wrongAnswer() != nil {
+			res.story = recording.story.screenful(res)
+		} else if printsReports() {
+			res.story = recording.story.tail(res)
+		}
+	}
+	return recording.close(newFooter(res.Digest, res.violation))
+}
+
+// failWithTrace marks a run with a violation as failed, with a report that refers to a trace.
+func (r *runner) failWithTrace(res *result) {
+	began := time.Now()
+	files := r.collectEvidence(res)
+	res.traceTime = time.Since(began)
+
+	res.fail(r, res.violation, files)
+	res.replaceEventsWithStory()
+}
+
+// collectEvidence writes the trace of a failed run and the files beside it, unless traces are
+// turned off. Any problem with the trace is appended to the description of the violation.
+func (r *runner) collectEvidence(failed *result) evidence {
+	dir := traceDir()
+	if dir == os.DevNull {
+		return evidence{}
+	}
+
+	failure := &failed.violation.Failure
+	wasTraced := *flags.trace != ""
+	if !wasTraced {
+		remark := r.traceFailure(dir, failed)
+		failure.What = contract.Join("\n", failure.What, remark)
+	}
+	if failed.traceErr != nil {
+		if failed.outcome.Violation != nil { // Otherwise traceErr is itself the failure.
+			failure.What = contract.Say("%s\n(There is no trace: %v.)",
+				failure.What, failed.traceErr)
+		}
+		return evidence{}
+	}
+
+	files := evidence{trace: r.tracePath(dir)}
+	// A saved schedule would include the faults of -lab.inject, which a rerun would add again.
+	if r.addedFaults.IsZero() {
+		files.faults = failed.saveSchedule(files.trace)
+	}
+	if wasTraced {
+		files.page = renderPage(files.trace)
+	}
+	return files
+}
+
+// maxEventsAfterViolation is the number of events after a run's first violation above which the
+// trace ends at that violation. A bug may set off a storm of retries that takes minutes to trace.
+const maxEventsAfterViolation = 100_000
+
+// traceFailure runs a failed seed again to write its trace to dir, and adds the details from that
+// run to failed. It returns a remark for the report if the trace differs from the first run.
+func (r *runner) traceFailure(dir string, failed *result) contract.Message {
+	tracer := *r
+	tracer.checkTime = 0
+	if failed.isUndecided() {
+		tracer.checkTime = timing.firstCheck // The full time would only run out again.
+	}
+
+	first := firstViolation(failed.violation)
+	if failed.Events-first.Seq > maxEventsAfterViolation {
+		shortTracer := tracer
+		shortTracer.stopAtFirstViolation = true
+		rerun := shortTracer.runOnce(dir, nil)
+		if v := rerun.violation; v != nil && v.Check == first.Check && v.Seq == first.Seq {
+			copyTracedDetails(first, v)
+			failed.traceErr = rerun.traceErr
+			return contract.Say("(The trace ends with the first rule that broke.)")
+		}
+	}
+
+	rerun := r.retryUntilFailure(failed.violation.Check, func() *result {
+		return tracer.runOnce(dir, nil)
+	})
+	failed.traceErr = rerun.traceErr
+	if rerun.Digest == failed.Digest {
+		copyTracedDetails(failed.violation, rerun.violation)
+		failed.story = rerun.story
+	}
+	if rerun.traceErr != nil {
+		return contract.Message{}
+	}
+	return r.describeRerun(failed, rerun)
+}
+
+// describeRerun says how the traced rerun differs from the failed run. The message is empty if
+// there is no difference worth mentioning.
+func (r *runner) describeRerun(failed, rerun *result) contract.Message {
+	shouldBeIdentical := !r.suite.MayDiffer || repeat.Seeded()
+	switch {
+	case rerun.outcome.OverBudget:
+		return contract.Say("(The trace is of a second run, which was cut off.)")
+	case rerun.isFrozen():
+		return contract.Say("(The trace is of a second run, in which virtual time stopped.)")
+	case rerun.violation == nil:
+		return contract.Say("(The trace is of a second run of this seed, which did not fail.)")
+	case rerun.violation.Check != failed.violation.Check:
+		return contract.Say("(The trace is of a second run of this seed, "+
+			"which failed another check: %s.)", contract.Term(rerun.violation.Check))
+	case shouldBeIdentical && rerun.Digest != failed.Digest:
+		return contract.Say("(The trace is of a second run of this seed with another history: "+
+			"digests %s and %s.)", failed.Digest, rerun.Digest)
+	}
+	return contract.Message{}
+}

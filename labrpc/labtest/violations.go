@@ -1,0 +1,91 @@
+package labtest
+
+import (
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/checks"
+	"6.824/labrpc/labtest/sim"
+)
+
+// runnerChecks holds the checks that the runner makes itself, outside of the simulation.
+var runnerChecks = sim.NewCheckSet()
+
+var (
+	checkBudget = runnerChecks.Add(sim.Check{Name: contract.WithinBudget, Kind: contract.Cost})
+	checkTrace  = runnerChecks.Add(sim.Check{Name: checks.TraceWritten, Kind: contract.Setup})
+)
+
+// newViolation returns a violation that the runner has found outside of the simulation.
+func newViolation(check sim.Check, description contract.Message) *sim.Violation {
+	return &sim.Violation{
+		Check:   check.Name,
+		Text:    description.String(),
+		Failure: contract.Failure{Check: check.Name, Kind: check.Kind, What: description},
+	}
+}
+
+// freezeViolation returns the violation for a frozen run, which is a run that the simulator had to
+// abandon: its virtual time stopped, it exceeded its budget, or it can't be simulated.
+func freezeViolation(res *result) *sim.Violation {
+	reason := res.outcome.FrozenBy
+	if res.outcome.Unmodelled {
+		return newViolation(sim.CheckModelled, reason)
+	}
+	if res.outcome.OverBudget {
+		if !res.addedFaults.IsZero() {
+			reason = contract.Say("%s\nUnder added faults, that need not be a bug. Try fewer.",
+				reason)
+		}
+		return newViolation(checkBudget, reason)
+	}
+	v := newViolation(sim.CheckTimeGoesOn, reason)
+	v.Failure.Code = res.outcome.FrozenAt
+	return v
+}
+
+// firstViolation returns the first violation of the run that ended with v. That is v itself, unless
+// the run continued after an earlier violation. It returns nil if v is nil.
+func firstViolation(v *sim.Violation) *sim.Violation {
+	if v != nil && v.Earlier != nil {
+		return v.Earlier
+	}
+	return v
+}
+
+// failedCheck reports whether the run that ended with v has failed the named check. v may be nil.
+func failedCheck(v *sim.Violation, check string) bool {
+	return v != nil && (v.Check == check || firstViolation(v).Check == check)
+}
+
+// copyTracedDetails copies the details that only a traced run collects, such as quoted lines of
+// code, from traced to v. Both violations must come from runs with the same events.
+func copyTracedDetails(v, traced *sim.Violation) {
+	if v == nil || traced == nil || v.Check != traced.Check {
+		return
+	}
+	if !traced.Failure.Locks.IsZero() {
+		v.Failure.Locks = traced.Failure.Locks
+	}
+	if traced.Failure.Code != nil {
+		v.Failure.Code = traced.Failure.Code
+		v.Failure.Nodes = traced.Failure.Nodes
+		v.Failure.Stalls = traced.Failure.Stalls // This version does not repeat the lines in Code.
+	}
+	copyTracedDetails(v.Earlier, traced.Earlier)
+}
+
+// classOf returns the class of a run that has failed the named check.
+func classOf(check string) contract.Class {
+	switch check {
+	case sim.NoPanic:
+		return contract.Panic
+	case sim.TimeGoesOn, contract.WithinBudget:
+		return contract.Freeze
+	case sim.NothingLeft:
+		return contract.Leak
+	case sim.OneHistory:
+		return contract.Differs
+	case sim.NotVacuous:
+		return contract.Untried
+	}
+	return contract.Violation
+}
