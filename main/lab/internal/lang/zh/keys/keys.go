@@ -1,245 +1,231 @@
-// Package keys finds in the source what a contract.Translation is asked for.
+// Package keys finds the translatable strings in the repository's Go source. These strings are the
+// keys of the Chinese catalogs:
 //
-// It goes by syntax and names, since checking the types of the whole tree takes too long. A format
-// is what reaches contract.Say, directly or through functions that pass it on. The name of a check
-// or of a paper's section is what becomes a parameter, result or field called check or paper.
+//   - formats that reach contract.Say, directly or through functions that forward them;
+//   - names of checks and citations of papers: the fields of literals such as sim.Check, and the
+//     values of string parameters named check or paper (as in Check.Citing), and of results
+//     named check;
+//   - labels, which are the constants of type contract.Label, and the arguments of contract.Term
+//     and Translation.Of.
+//
+// The search relies on syntax and names, because type-checking the whole tree takes too long.
 package keys
 
 import (
 	"go/ast"
-	"go/token"
 	"go/types"
 	"io/fs"
 	"slices"
-	"strings"
 )
 
-// A Role says what a key is.
+// A Role says how a key is used.
 type Role int
 
-// The roles of keys.
+// The roles correspond to the list in the package documentation.
 const (
-	Format Role = iota + 1
+	noRole Role = iota // the string is not translated
+	Format
 	Check
 	Paper
-	Label // also what contract.Term and Translation.Of are given
+	Label
 )
 
-// A Key is a constant of the source, and the place where it is used.
+// A Key is a translatable string, with the position at which it is used.
 type Key struct {
-	Text string // is empty for a format that is no constant
+	Text string // empty for a format that is not a constant, and so can't be translated
 	Role Role
 	File string
 	Line int
 }
 
-// Find returns the keys in a repository, in the order of the source. It leaves out tests.
+// Find returns the keys in a repository, in source order. It ignores tests.
 func Find(tree fs.FS) ([]Key, error) {
-	src, err := load(tree)
+	idx, err := load(tree)
 	if err != nil {
 		return nil, err
 	}
-	s := &search{source: src, takes: map[param]Role{
-		{kit + "/contract.Say", 0}: Format, {kit + "/contract:Of", 0}: Label,
-		{kit + "/contract.Term", 0}: Label}}
-	for known := 0; known < len(s.takes); { // until no more functions pass a key on
-		known = len(s.takes)
+	s := &search{index: idx, paramRoles: map[param]Role{}}
+	s.setFirstParamRole(symbol{dir: contractDir, name: "Say"}, Format)
+	s.setFirstParamRole(symbol{dir: contractDir, name: "Term"}, Label)
+	s.setFirstParamRole(memberOf(contractDir, "Of"), Label)
+
+	// Each pass may discover more functions that forward a key. Repeat until none is new.
+	for {
+		knownParams := len(s.paramRoles)
 		s.found = nil
-		for _, sc := range src.scopes {
-			s.scope = sc
-			s.visit()
+		for _, decl := range idx.declarations {
+			s.visitDeclaration(decl)
+		}
+		if len(s.paramRoles) == knownParams {
+			return s.found, nil
 		}
 	}
-	return s.found, nil
 }
 
-// A param is a parameter of a function, by its position.
+// labelType is the type contract.Label.
+var labelType = symbol{dir: contractDir, name: "Label"}
+
+// fieldRoles lists, by struct type, the fields that hold keys.
+var fieldRoles = map[symbol]map[string]Role{
+	{dir: simDir, name: "Check"}:        {"Name": Check, "Paper": Paper},
+	{dir: simDir, name: "Breach"}:       {"Check": Check, "Paper": Paper},
+	{dir: contractDir, name: "Failure"}: {"Check": Check, "Paper": Paper},
+}
+
+// A param identifies a parameter of a function.
 type param struct {
-	function string
-	index    int
+	function *function
+	position int
 }
 
+// A search holds the state of [Find].
 type search struct {
-	*source
-	*scope
-	takes   map[param]Role
-	found   []Key
-	lenient bool // what is no constant may be no format either
+	index      *index
+	paramRoles map[param]Role // the parameters whose arguments are known to be keys
+	found      []Key
 }
 
-// roleOf returns the role that the name of a parameter, result or field stands for, or 0.
-func roleOf(name string) Role {
-	switch name {
-	case "check", "Check":
-		return Check
-	case "paper", "Paper":
-		return Paper
+// setFirstParamRole records that the first argument of the named function is a key.
+func (s *search) setFirstParamRole(name symbol, role Role) {
+	for _, fn := range s.index.functions[name] {
+		s.paramRoles[param{function: fn, position: 0}] = role
 	}
-	return 0
 }
 
-func (s *search) visit() {
-	for _, n := range s.nodes {
-		switch n := n.(type) {
+// visitDeclaration collects the keys in a top-level declaration.
+func (s *search) visitDeclaration(decl *declaration) {
+	for _, node := range decl.keySites {
+		switch node := node.(type) {
 		case *ast.CallExpr:
-			s.call(n)
+			s.visitCall(decl, node)
 		case *ast.CompositeLit:
-			s.literal(n)
-		case *ast.AssignStmt:
-			for i, to := range n.Lhs {
-				if field, ok := to.(*ast.SelectorExpr); ok && len(n.Lhs) == len(n.Rhs) {
-					s.note(n.Rhs[i], roleOf(field.Sel.Name))
-				}
-			}
+			s.visitLiteral(decl, node)
 		case *ast.FuncDecl:
-			s.results(n.Type, n.Body)
-		case *ast.FuncLit:
-			s.results(n.Type, n.Body)
+			s.visitReturns(decl, node)
 		case *ast.ValueSpec:
-			if n.Type != nil && s.isLabel(n.Type) {
-				for _, value := range n.Values {
-					s.note(value, Label)
+			if decl.resolve(node.Type) == labelType {
+				for _, value := range node.Values {
+					s.collect(decl, value, Label)
 				}
 			}
 		}
 	}
 }
 
-func (s *search) isLabel(t ast.Expr) bool { return s.qualified(t) == kit+"/contract.Label" }
-
-func (s *search) call(call *ast.CallExpr) {
-	if len(call.Args) == 1 && s.isLabel(call.Fun) {
-		s.note(call.Args[0], Label)
+// visitCall collects the keys among the arguments of a call, or of a conversion to contract.Label.
+func (s *search) visitCall(decl *declaration, call *ast.CallExpr) {
+	if len(call.Args) == 1 && decl.resolve(call.Fun) == labelType {
+		s.collect(decl, call.Args[0], Label)
 	}
-	callees := s.callees(s.scope, call.Fun)
-	for _, f := range callees {
-		if !f.accepts(call) {
-			continue
+
+	var callees []*function
+	for _, fn := range s.index.callees(decl, call.Fun) {
+		if fn.acceptsArgCount(len(call.Args)) {
+			callees = append(callees, fn)
 		}
-		checks := slices.Contains(f.params, "check")
-		for i, arg := range call.Args[:min(len(call.Args), len(f.params))] {
-			role := s.takes[param{f.id, i}]
-			if role == 0 && checks && f.params[i] == "format" && f.opaque {
-				role = Format
-			} else if role == 0 {
-				role = roleOf(f.params[i])
+	}
+	for _, fn := range callees {
+		for i := range min(len(call.Args), len(fn.stringParams)) {
+			role := s.roleOfParam(fn, i)
+			if role == noRole {
+				continue
 			}
-			// A method of the same name may take something else than a string there.
-			s.lenient = slices.ContainsFunc(callees, func(other *function) bool {
-				return other.accepts(call) && i < len(other.params) && other.params[i] == ""
-			})
-			s.note(arg, role)
+			isConstant := s.collect(decl, call.Args[i], role)
+			// The actual callee may be a method of the same name that takes no format here.
+			if role == Format && !isConstant && !anyTakesNonString(callees, i) {
+				s.addKey("", Format, call.Args[i])
+			}
 		}
 	}
 }
 
-// literal notes the checks and papers among the fields of a struct.
-func (s *search) literal(lit *ast.CompositeLit) {
-	var names []string
-	if lit.Type != nil {
-		names = s.fields[s.qualified(lit.Type)]
-	}
-	for i, e := range lit.Elts {
-		if pair, ok := e.(*ast.KeyValueExpr); ok {
-			name, _ := pair.Key.(*ast.Ident)
-			if name != nil && name.Name == "Name" && s.qualified(lit.Type) == kit+"/sim.Check" {
-				s.note(pair.Value, Check)
-			} else if name != nil && name.Name == "Name" {
-				return // a scenario, whose paper is in no report
-			} else if name != nil {
-				s.note(pair.Value, roleOf(name.Name))
-			}
-		} else if i == 0 && names != nil && types.ExprString(lit.Type) == "rule" {
-			s.note(e, Check)
-		} else if i < len(names) {
-			s.note(e, roleOf(names[i]))
-		}
-	}
-}
-
-// results notes the checks and papers that a function returns.
-func (s *search) results(t *ast.FuncType, body *ast.BlockStmt) {
-	names := stringNames(t.Results)
-	if i := slices.Index(names, "rule"); i >= 0 {
-		names[i] = "check"
-	}
-	if body == nil || !slices.ContainsFunc(names, func(n string) bool { return roleOf(n) != 0 }) {
-		return
-	}
-	ast.Inspect(body, func(n ast.Node) bool {
-		if ret, ok := n.(*ast.ReturnStmt); ok && len(ret.Results) == len(names) {
-			for i, result := range ret.Results {
-				s.note(result, roleOf(names[i]))
-			}
-		}
-		_, inner := n.(*ast.FuncLit)
-		return !inner
+// anyTakesNonString reports whether one of the functions has a non-string parameter at position.
+func anyTakesNonString(functions []*function, position int) bool {
+	return slices.ContainsFunc(functions, func(fn *function) bool {
+		return position < len(fn.stringParams) && fn.stringParams[position] == ""
 	})
 }
 
-// note notes the values of an expression, or that a function passes it on.
-func (s *search) note(e ast.Expr, role Role) {
-	if role == 0 {
+// roleOfParam returns the role of the arguments that fn takes at position.
+func (s *search) roleOfParam(fn *function, position int) Role {
+	if role, ok := s.paramRoles[param{function: fn, position: position}]; ok {
+		return role
+	}
+	switch fn.stringParams[position] {
+	case "check":
+		return Check
+	case "paper":
+		return Paper
+	case "format":
+		// A callback's code is unknown. If it takes a check, assume that it reports a failure.
+		if fn.body == nil && fn.takesCheck {
+			return Format
+		}
+	}
+	return noRole
+}
+
+// visitLiteral collects the keys in a literal of one of the types in fieldRoles.
+func (s *search) visitLiteral(decl *declaration, literal *ast.CompositeLit) {
+	roles := fieldRoles[decl.resolve(literal.Type)]
+	if roles == nil {
 		return
 	}
-	texts, constant := s.texts(s.scope, e, 0)
-	if name, ok := e.(*ast.Ident); ok {
-		for _, f := range slices.Backward(s.functions) {
-			i := slices.Index(f.params, name.Name)
-			if i >= 0 && f.from <= e.Pos() && e.Pos() < f.to {
-				s.takes[param{f.id, i}], constant = role, constant || !s.assigned(name.Name)
-				break
-			}
+	for _, element := range literal.Elts {
+		field, isKeyed := element.(*ast.KeyValueExpr)
+		if !isKeyed {
+			continue
+		}
+		if role, ok := roles[types.ExprString(field.Key)]; ok {
+			s.collect(decl, field.Value, role)
 		}
 	}
-	texts = slices.DeleteFunc(texts, func(text string) bool { return text == "" })
-	if !constant && role == Format && !s.lenient {
-		texts = append(texts, "")
+}
+
+// visitReturns collects the names that a function returns if its only result is named check. The
+// lab command uses such a function to name failures that have no sim.Check, such as a data race.
+func (s *search) visitReturns(decl *declaration, fn *ast.FuncDecl) {
+	if fn.Type.Results.NumFields() != 1 {
+		return
 	}
+	names := fn.Type.Results.List[0].Names
+	if len(names) == 0 || names[0].Name != "check" {
+		return
+	}
+	ast.Inspect(fn, func(node ast.Node) bool {
+		if stmt, ok := node.(*ast.ReturnStmt); ok && len(stmt.Results) == 1 {
+			s.collect(decl, stmt.Results[0], Check)
+		}
+		_, isClosure := node.(*ast.FuncLit)
+		return !isClosure
+	})
+}
+
+// collect adds the possible values of expr as keys, and reports whether all of them are constants.
+// If expr is a parameter, the next pass collects its values from the function's callers.
+func (s *search) collect(decl *declaration, expr ast.Expr, role Role) (isConstant bool) {
+	texts, isConstant := s.index.stringValues(decl, expr, 0)
 	for _, text := range texts {
-		at := s.positions.PositionFor(e.Pos(), false)
-		s.found = append(s.found, Key{text, role, at.Filename, at.Line})
+		if text != "" {
+			s.addKey(text, role, expr)
+		}
 	}
+
+	ident, isIdent := expr.(*ast.Ident)
+	if !isIdent {
+		return isConstant
+	}
+	forwarded, isParam := decl.findStringParam(ident)
+	if !isParam {
+		return isConstant
+	}
+	s.paramRoles[forwarded] = role
+	return isConstant || !decl.assigns(ident.Name)
 }
 
-// texts returns the strings that an expression can be, and whether these are all.
-func (s *source) texts(in *scope, e ast.Expr, depth int) (all []string, constant bool) {
-	const deepest = 20 // only a variable that is defined by itself gets there
-	var values []value
-	switch e := ast.Unparen(e).(type) {
-	case *ast.BasicLit:
-		if e.Kind == token.STRING {
-			return []string{unquote(e)}, true
-		}
-	case *ast.BinaryExpr:
-		left, leftOK := s.texts(in, e.X, depth+2)
-		right, rightOK := s.texts(in, e.Y, depth+2)
-		for _, l := range left {
-			for _, r := range right {
-				all = append(all, l+r)
-			}
-		}
-		return all, leftOK && rightOK
-	case *ast.Ident:
-		values = in.locals[e.Name]
-		if values == nil {
-			values = s.globals[in.qualified(e)]
-		}
-	case *ast.SelectorExpr:
-		values = s.globals[in.qualified(e)]
-	}
-	if values == nil || depth > deepest {
-		return nil, false
-	}
-	constant = true
-	for _, v := range values {
-		texts, ok := s.texts(v.in, v.expr, depth+1)
-		all = append(all, texts...)
-		constant = constant && ok
-	}
-	return all, constant
-}
-
-func isSource(name string) bool {
-	return strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go")
+// addKey records a key at the position of expr.
+func (s *search) addKey(text string, role Role, expr ast.Expr) {
+	position := s.index.fileSet.PositionFor(expr.Pos(), false)
+	key := Key{Text: text, Role: role, File: position.Filename, Line: position.Line}
+	s.found = append(s.found, key)
 }

@@ -9,12 +9,12 @@ import (
 
 func TestFind(t *testing.T) {
 	found, err := Find(fstest.MapFS{
-		kit + "/contract/c.go": {Data: []byte(`package contract
+		labtestDir + "/contract/c.go": {Data: []byte(`package contract
 			type Label string
 			const What Label = "a label"
 			func Say(format string, args ...any) {}
 			func Term(name string) {}`)},
-		kit + "/sim/s.go": {Data: []byte(`package sim
+		labtestDir + "/sim/s.go": {Data: []byte(`package sim
 			import "6.824/labrpc/labtest/contract"
 			const NoPanic = "a constant of the kit"
 			func (w *World) Violate(check, paper, format string, args ...any) {
