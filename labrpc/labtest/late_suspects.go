@@ -1,10 +1,12 @@
 package labtest
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -17,7 +19,8 @@ import (
 const manyReplies = 20
 
 // causeOfAnswer returns the late message that most likely led to a wrong answer, which a server
-// sent at repliedAt. The suspects are, in order of preference:
+// sent at repliedAt. It considers only messages that their own sender has overtaken. The suspects
+// are, in order of preference:
 //
 //  1. a recent message that contains the answer;
 //  2. a recent message that changed its receiver;
@@ -30,7 +33,7 @@ func (l *lateTracker) causeOfAnswer(
 ) (best *lateMessage, isSuspect bool) {
 	answerValues := valuesOf(answer)
 	for _, message := range slices.Backward(l.messages) {
-		if message.arrived > repliedAt {
+		if message.arrived > repliedAt || message.inSenderOrder {
 			continue
 		}
 		if requireChange && !message.changedReceiver {
@@ -51,6 +54,78 @@ func (l *lateTracker) causeOfAnswer(
 		}
 	}
 	return best, isSuspect
+}
+
+const (
+	// lateFactor is how many times the median transit time a message must take to be much too late.
+	lateFactor = 10
+	// maxCauseAge is the longest time by which a suspect may precede the onset of a failure.
+	maxCauseAge = 2 * time.Second
+)
+
+// causeOfFailure returns the late message that most likely led to v, a failure other than a wrong
+// answer. The message must have arrived much too late, and must have changed its receiver shortly
+// before the [onset] of the failure. If there is no such message, the result is nil.
+func (l *lateTracker) causeOfFailure(v *sim.Violation) *lateMessage {
+	if len(l.messages) == 0 || v.Failure.Undecided {
+		return nil
+	}
+	transitTimes := slices.Sorted(slices.Values(l.transitTimes))
+	median := transitTimes[(len(transitTimes)-1)/2]
+	minTransit := min(lateFactor*median, longTransit)
+
+	for _, start := range l.progress.onsetsOf(v) {
+		suspects := l.suspectsBefore(start, minTransit)
+		if len(suspects) > 0 {
+			return closestTo(start.at, suspects)
+		}
+	}
+	return nil
+}
+
+// suspectsBefore returns the late messages that took at least minTransit, and changed their
+// receivers shortly before start.
+//
+// On a network that reorders all the time, some harmless message would always qualify. So a method
+// counts as tolerant once the run has survived a late message for it, and its messages are then
+// suspects only after a [longTransit], or if they arrive at the very onset.
+func (l *lateTracker) suspectsBefore(start onset, minTransit time.Duration) []*lateMessage {
+	var suspects []*lateMessage
+	isTolerant := map[string]bool{}
+	for _, message := range l.messages {
+		if !message.changedReceiver {
+			continue
+		}
+		if !l.arrivedShortlyBefore(message, start) {
+			isTolerant[message.Method] = true
+			continue
+		}
+
+		required := minTransit
+		if isTolerant[message.Method] && message.arrived != start.at {
+			required = longTransit
+		}
+		if message.arrived-message.sent >= required {
+			suspects = append(suspects, message)
+		}
+	}
+	return suspects
+}
+
+// arrivedShortlyBefore reports whether little time and few replies separate message from start.
+func (l *lateTracker) arrivedShortlyBefore(message *lateMessage, start onset) bool {
+	if message.arrived > start.at {
+		return message.arrived <= start.at+start.slack
+	}
+	age := start.at - message.arrived
+	return age <= maxCauseAge && l.repliesBetween(message, start.at) < manyReplies
+}
+
+// closestTo returns the message whose arrival is closest to the given time.
+func closestTo(at time.Duration, messages []*lateMessage) *lateMessage {
+	return slices.MinFunc(messages, func(a, b *lateMessage) int {
+		return cmp.Compare((a.arrived - at).Abs(), (b.arrived - at).Abs())
+	})
 }
 
 // maxShownItems limits the items of a list, and the bytes of a string, in a message that is shown.

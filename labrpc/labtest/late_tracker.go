@@ -12,14 +12,21 @@ import (
 )
 
 // A lateTracker finds the late messages of a run. A message is late if a newer message from the
-// same sender has reached the receiver first. Protocols often fail because they treat such a
-// message as current. Messages to clients are not tracked.
+// same sender has reached the receiver first. After a [longTransit] between two servers, a newer
+// message from any other server suffices. Protocols often fail because they treat a late message as
+// current. Messages to clients are not tracked.
 type lateTracker struct {
 	sentAt     map[messageID]time.Duration
 	newest     map[route]time.Duration    // send time of the newest message that has arrived
 	replyTimes map[string][]time.Duration // times at which servers sent replies, by client
 	messages   []*lateMessage             // the late messages, in order of arrival
+
+	transitTimes []time.Duration // how long each message took to arrive
+	progress     onsetTracker
 }
+
+// longTransit is a transit time that is abnormal on any simulated network.
+const longTransit = 100 * time.Millisecond
 
 // A route is one direction between two nodes.
 type route struct{ sender, receiver string }
@@ -43,6 +50,8 @@ type lateMessage struct {
 	// changedReceiver is true if the receiver wrote to its disk or reported a state at the instant
 	// of the arrival.
 	changedReceiver bool
+	// inSenderOrder is true if only messages from other senders have overtaken this one.
+	inSenderOrder bool
 }
 
 // watch starts to track the messages of w. The scenario must not have sent any yet.
@@ -52,6 +61,7 @@ func (l *lateTracker) watch(w *sim.World) {
 	l.replyTimes = map[string][]time.Duration{}
 	w.OnMessage(func(e *labrpc.Event) { l.observeNetwork(e, w.Now()) })
 	w.OnEvent(l.observeHistory)
+	l.progress.watch(w)
 }
 
 // observeNetwork records that a message is sent or arrives.
@@ -79,12 +89,35 @@ func (l *lateTracker) observeNetwork(e *labrpc.Event, now time.Duration) {
 // recordArrival adds an arriving message to l.messages if it is late.
 func (l *lateTracker) recordArrival(e *labrpc.Event, id messageID, now time.Duration) {
 	sent := l.sentAt[id]
-	if sent >= l.newest[id.route] {
+	transit := now - sent
+	l.transitTimes = append(l.transitTimes, transit)
+
+	inSenderOrder := sent >= l.newest[id.route]
+	if inSenderOrder {
 		l.newest[id.route] = sent
-		return
+		isSlowServerMessage := transit >= longTransit && !fault.IsClient(id.sender)
+		if !isSlowServerMessage || !l.hasNewerFromServer(id.receiver, sent) {
+			return
+		}
 	}
-	message := &lateMessage{Event: *e, route: id.route, sent: sent, arrived: now}
-	l.messages = append(l.messages, message)
+	l.messages = append(l.messages, &lateMessage{
+		Event:         *e,
+		route:         id.route,
+		sent:          sent,
+		arrived:       now,
+		inSenderOrder: inSenderOrder,
+	})
+}
+
+// hasNewerFromServer reports whether receiver has got a message that a server sent after the given
+// time.
+func (l *lateTracker) hasNewerFromServer(receiver string, sent time.Duration) bool {
+	for direction, newest := range l.newest {
+		if direction.receiver == receiver && !fault.IsClient(direction.sender) && newest > sent {
+			return true
+		}
+	}
+	return false
 }
 
 // observeHistory sets seq and changedReceiver in the messages that arrived at the instant of e.

@@ -29,6 +29,7 @@ type story struct {
 	clients    clientIndex
 	crashes    *crashTracker // nil if the suite has its own storyteller
 	stallCount int           // number of goroutine stalls so far
+	showsCause bool          // whether [lateTracker.causeOfFailure] has contributed a line
 
 	// backdated identifies, by their field Words, the lines that insertBackdated has added.
 	backdated map[*contract.Message]bool

@@ -5,6 +5,7 @@ import (
 	"sort"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 )
@@ -28,14 +29,25 @@ func (s *story) conclude(res *result) {
 	}
 }
 
-// markCauses highlights the answer that is not linearizable, if any, and two possible causes: a
-// crash and a late message.
+// markCauses highlights the possible causes of the failure, if the run has tracked them.
 func (s *story) markCauses(res *result) {
-	answer := res.wrongAnswer()
-	if answer == nil {
+	if res.lateMessages == nil {
 		return
 	}
-	late := res.lateMessages
+	if answer := res.wrongAnswer(); answer != nil {
+		s.markWrongAnswer(answer, res.lateMessages)
+		return
+	}
+	message := res.lateMessages.causeOfFailure(firstViolation(res.violation))
+	if message != nil {
+		s.insertInEventOrder(message.storyLine(0, true))
+		s.showsCause = true
+	}
+}
+
+// markWrongAnswer highlights an answer that is not linearizable, and two possible causes: a crash
+// and a late message.
+func (s *story) markWrongAnswer(answer *linear.Operation, late *lateTracker) {
 	s.markOperation(answer)
 	repliedAt := late.replyTime(answer)
 

@@ -27,8 +27,8 @@ func (r *runner) startTrace(dir string) (*traceFile, error) {
 }
 
 // finishTrace completes and closes a run's trace. After a violation it also sets res.story, the
-// timeline for the report: a screenful if the story is concise or leads up to a wrong answer, and
-// otherwise, for users of go test, the last lines.
+// timeline for the report: a screenful if the story is concise or leads up to a wrong answer.
+// Otherwise the report gets the end of the story, under go test or if the story shows a cause.
 func (r *runner) finishTrace(recording *traceFile, res *result) error {
 	recording.story.conclude(res)
 	failed := res.violation != nil
@@ -39,7 +39,7 @@ func (r *runner) finishTrace(recording *traceFile, res *result) error {
 	if failed {
 		if r.suite.TellsFaults || res.wrongAnswer() != nil {
 			res.story = recording.story.screenful(res)
-		} else if printsReports() {
+		} else if printsReports() || recording.story.showsCause {
 			res.story = recording.story.tail(res)
 		}
 	}
