@@ -132,7 +132,7 @@ const mixRounds = 3
 
 // timetable has the durations of a round's phases.
 type timetable struct {
-	plain, parted time.Duration // of the load, without and with partitions
+	plain, parted time.Duration // how long the load runs, without and with partitions
 	calm, healed  time.Duration // before the first partition, and after the last
 	down          time.Duration // between the crash and the restart
 }

@@ -47,7 +47,9 @@ func (c *Cluster) Load(l Load) *Load {
 	if c.im.Client == nil {
 		l.Rich = 0
 	}
-	l.c, l.workload, l.clerks = c, sim.NewWorkload(c.World), nil
+	l.c = c
+	l.workload = sim.NewWorkload(c.World)
+	l.clerks = nil
 	l.workload.Start(l.Clients, l.newClient)
 	return &l
 }

@@ -16,7 +16,7 @@ type Op struct {
 	Kind    string // get, put, append, putif, delete
 	Key     string
 	Value   string
-	Version int64 // that putif and delete expect; -1 makes delete accept any
+	Version int64 // the version that putif and delete expect; -1 makes delete accept any
 	Rich    bool  // the answer has the version, and whether the key exists
 }
 
@@ -41,8 +41,8 @@ func (o Op) Message() contract.Message {
 
 // Answer is the result of an operation.
 type Answer struct {
-	Value   string // that a get read
-	Version int64  // that the key has now, 0 if it does not exist; only for the richer API
+	Value   string // the value that a get has read
+	Version int64  // the key's version, 0 if it does not exist; only for the richer API
 	Refused string // "not found", "version", "not executed", or "" if the operation was executed
 }
 

@@ -19,7 +19,7 @@ type asked struct {
 type replayedClient struct {
 	id     int
 	clerk  *clerk // nil until the first operation, which shows the API that the client had
-	gaveUp bool   // its last operation stays open, so it must not begin another
+	gaveUp bool   // the client's last operation stays open, so it must not begin another
 }
 
 // player returns the function that replays the operations of a recorded run: see [sim.Player].

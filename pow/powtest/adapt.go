@@ -69,7 +69,9 @@ func (p Peer) config() pow.Config {
 		}
 	}
 	if p.outside != nil {
-		cfg.Params, cfg.Sigs, cfg.Observe = p.outside, nil, func(pow.Event) {}
+		cfg.Params = p.outside
+		cfg.Sigs = nil
+		cfg.Observe = func(pow.Event) {}
 	}
 	return cfg
 }

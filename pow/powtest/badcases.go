@@ -24,7 +24,7 @@ type badKit struct {
 	*forge
 	tip   *headers.Entry
 	mine  *pow.Wallet      // owns coins
-	coins []ledger.Unspent // its mature coins
+	coins []ledger.Unspent // the wallet's mature coins
 	young []ledger.Unspent // immature coins
 	spent ledger.OutPoint  // a coin that is spent
 }

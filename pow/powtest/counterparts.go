@@ -22,7 +22,9 @@ func counterpart(sc scenario) scenario {
 	switch sc.Name {
 	case "TestMine":
 		sc.Doc = "one node mines alone, and the reward halves"
-		sc.Setup, sc.Seeds, sc.Run = setup{Nodes: 1}, 1, func(n *network) {
+		sc.Setup = setup{Nodes: 1}
+		sc.Seeds = 1
+		sc.Run = func(n *network) {
 			n.Start()
 			n.Grow(0, n.Params.HalvingInterval+1)
 			n.checkMoney()
@@ -67,7 +69,7 @@ type rival struct {
 	*network
 	peer  *puppet
 	forge *forge
-	best  *headers.Entry // of the valid chains shown, the first with the most work
+	best  *headers.Entry // the tip of the first valid chain with the most work shown so far
 }
 
 func newRival(n *network) *rival {

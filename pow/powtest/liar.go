@@ -23,7 +23,7 @@ var heavierChainIsAccepted = checks.Add(sim.Check{
 type lie struct {
 	Check   sim.Check        // fails if a node believes the lie
 	what    contract.Message // a noun phrase
-	lighter bool             // its chains are valid, but have less work than the node's
+	lighter bool             // the lie's chains are valid, but have less work than the node's
 }
 
 // believed describes a node that has believed the lie. proof is a sentence that shows it.
@@ -46,7 +46,7 @@ const (
 type liar struct {
 	*network
 	end  *labrpc.ClientEnd
-	name string        // of the peer as which it sends; "" stands for a new stranger each time
+	name string        // the name under which the liar sends; "" means a new stranger each time
 	held []wire.Block  // the latest chain that the node had to accept
 	pace time.Duration // between the times of the blocks that it makes next
 }

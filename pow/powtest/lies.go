@@ -110,7 +110,9 @@ func mineAlone(n *network) {
 // lying completes a scenario in which node 0 is told a lie. Afterwards node 1 joins, and mines.
 func lying(told lie, tell func(*liar), sc scenario) scenario {
 	sc.Paper, sc.Seeds = told.Check.Paper, 3
-	sc.Setup.Nodes, sc.Setup.Miners, sc.Setup.Exactly = 2, 1, true
+	sc.Setup.Nodes = 2
+	sc.Setup.Miners = 1
+	sc.Setup.Exactly = true
 	if sc.Setup.Retargets {
 		sc.Needs = []labtest.Ability{Retargeting}
 	}

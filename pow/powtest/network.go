@@ -77,7 +77,7 @@ type network struct {
 	oracle    *oracle
 	rand      *rand.Rand // the scenario's own random numbers
 	sigs      *ledger.SigCache
-	receipts  []receipt // of all payments that the scenario has drafted
+	receipts  []receipt // one for each payment that the scenario has drafted
 	strangers bool      // accounts that the receipts lack may own money, as attackers do
 
 	forgedDifficulty uint64 // the highest difficulty of a block from forge.grow

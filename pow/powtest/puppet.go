@@ -51,8 +51,8 @@ type puppet struct {
 	line   []byte                    // headers, from height 1 on
 	bodies map[consensus.Hash][]byte // what it sends when it is asked for a block
 	txs    map[consensus.Hash][]byte
-	echoes bool                                     // it passes on announcements as its own
-	mute   bool                                     // it never answers
+	echoes bool                                     // the puppet passes on announcements as its own
+	mute   bool                                     // the puppet never answers
 	deaf   func(what requestKind, k int) bool       // selects the requests that it does not answer
 	atOnce int                                      // the most blocks in an answer; 0: no limit
 	drip   time.Duration                            // how long it takes to send blocks

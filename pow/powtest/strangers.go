@@ -155,7 +155,10 @@ func silence(n *network) {
 		})
 		if informed {
 			late = 0
-		} else if late += step; late > 3*time.Second {
+		} else {
+			late += step
+		}
+		if late > 3*time.Second {
 			n.Fail(nobodyCanSilenceAnotherNode,
 				"for %v, %s has not heard of a block or payment that %s has", late, n.names[1],
 				n.names[0])

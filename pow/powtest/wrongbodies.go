@@ -31,7 +31,7 @@ var (
 // wrongBody is a way to make a wrong body for a valid header.
 type wrongBody struct {
 	name    string
-	txs     []*ledger.Tx        // of the honest block
+	txs     []*ledger.Tx        // the transactions of the honest block
 	prepare func(*ledger.Block) // modifies the honest block; may be nil
 	spoil   func(*ledger.Block) // turns it into the wrong one
 }

@@ -9,9 +9,9 @@ import (
 
 // asked is the argument of a request, as it is saved in a case.
 type asked struct {
-	Groups []int `json:"groups,omitempty"` // that join or leave, or the one that gets the shard
+	Groups []int `json:"groups,omitempty"` // the groups that join, leave, or get the shard
 	Shard  int   `json:"shard,omitempty"`
-	Num    int   `json:"num,omitempty"` // of the configuration that is queried
+	Num    int   `json:"num,omitempty"` // the number of the configuration that is queried
 }
 
 // recorded is a clerk whose requests and answers are recorded and checked.

@@ -174,7 +174,7 @@ func (c *Controller) agree(ck Clerk[Config]) {
 type script struct {
 	c      *Controller
 	ck     Clerk[Config]
-	stream string // of random numbers
+	stream string // names the stream of random numbers
 	gids   []int  // the client's groups that have joined and not left
 	from   int    // the lowest gid to draw
 }

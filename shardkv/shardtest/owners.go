@@ -38,7 +38,7 @@ type owners struct {
 
 // A tenure says how far a shard has come.
 type tenure struct {
-	num    int    // it has been served under this configuration, or a later one
+	num    int    // the shard has been served under this configuration, or a later one
 	server string // by this server
 	// A configuration has given the shard to no group. The course does not say what follows.
 	orphaned bool

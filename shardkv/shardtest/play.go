@@ -56,7 +56,7 @@ func (st *Store) playAdmin(members *ctrltest.Members, op string, a asked) bool {
 	switch {
 	case op != "join" && op != "leave" && op != "move":
 		return false
-	case len(groups) == 0:
+	case len(groups) == 0: // shrinking has removed all groups of this operation
 	case op == "join":
 		st.Join(groups...)
 	case op == "leave":

@@ -16,7 +16,7 @@ const standstill = 2 * time.Minute
 type waiting struct {
 	mu    sync.Mutex
 	open  []*awaited
-	since time.Duration // of the last answer, or when the oldest began, if that is later
+	since time.Duration // the time of the last answer, or of the oldest open call if later
 }
 
 type awaited struct {

@@ -127,8 +127,8 @@ func (e *valueEncoder) truncate(s string) (prefix, note string) {
 	return s[:end], fmt.Sprintf("… (%d bytes)", len(s))
 }
 
-// appendDynamic appends the dynamic value of an interface. A named struct gets its type name as the
-// first field, as in {"_":"PutArgs","Key":"k"}.
+// appendDynamic appends the dynamic value of an interface. A named struct gets its type name as
+// the first field, as in {"_":"PutArgs","Key":"k"}.
 func (e *valueEncoder) appendDynamic(dst []byte, v reflect.Value, depth int) []byte {
 	for v.Kind() == reflect.Pointer && !v.IsNil() && !typeInfoOf(v.Type()).useStringer {
 		v = v.Elem()
@@ -143,7 +143,8 @@ func (e *valueEncoder) appendDynamic(dst []byte, v reflect.Value, depth int) []b
 }
 
 // appendFields appends the fields of the struct v to the unfinished JSON object at the end of dst.
-func (e *valueEncoder) appendFields(dst []byte, v reflect.Value, info *typeInfo, depth int) []byte {
+func (e *valueEncoder) appendFields(dst []byte, v reflect.Value, info *typeInfo,
+	depth int) []byte {
 	for _, field := range info.fields {
 		if dst[len(dst)-1] != '{' {
 			dst = append(dst, ',')
@@ -174,12 +175,12 @@ func (e *valueEncoder) appendMap(dst []byte, v reflect.Value, depth int) []byte 
 
 	dst = append(dst, '{')
 	for i, m := range members {
-		if i == e.maxItems {
-			dst = fmt.Appendf(dst, `,"…":"%d in all"`, len(members))
-			break
-		}
 		if i > 0 {
 			dst = append(dst, ',')
+		}
+		if i == e.maxItems {
+			dst = fmt.Appendf(dst, `"…":"%d in all"`, len(members))
+			break
 		}
 		dst = append(dst, m.key...)
 		dst = append(dst, ':')

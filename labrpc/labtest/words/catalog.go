@@ -42,7 +42,7 @@ func Placeholders(text string) []string {
 // Say formats the text for key in the given language, falling back to English. The remaining
 // arguments alternate between the name of a placeholder and its value:
 //
-//	c.Say(English, "play.waiting", "n", 3) // "3 messages are on the way."
+//	c.Say(English, key, "n", 3) // puts 3 in the place of {n}
 //
 // If c does not contain key, Say returns the key.
 func (c Catalog) Say(lang Language, key string, pairs ...any) string {
@@ -62,7 +62,8 @@ func (c Catalog) Say(lang Language, key string, pairs ...any) string {
 	return expandPlaceholders(text, values)
 }
 
-// expandPlaceholders substitutes values into text. Placeholders without a value are left unchanged.
+// expandPlaceholders substitutes values into text. Placeholders without a value are left
+// unchanged.
 func expandPlaceholders(text string, values map[any]string) string {
 	return placeholder.ReplaceAllStringFunc(text, func(original string) string {
 		match := placeholder.FindStringSubmatch(original)

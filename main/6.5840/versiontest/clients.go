@@ -75,8 +75,10 @@ func New(w *sim.World, clerk func(client string) Clerk) *Clients {
 		}
 	})
 	w.OnMessage(func(e *labrpc.Event) { // an event would come only after the clerk has returned
+		if !fault.IsClient(e.From) {
+			return
+		}
 		switch {
-		case !fault.IsClient(e.From):
 		case e.Kind == labrpc.Delivered:
 			c.see(e.From, func(s *seen) { s.arrived = w.Now() })
 		case e.Kind == labrpc.Failed, e.Kind == labrpc.Returned:

@@ -34,8 +34,8 @@ func (o Op) Message() contract.Message {
 // An Answer is what the clerk returned.
 type Answer struct {
 	Err     rpc.Err
-	Value   string       // of a get
-	Version rpc.Tversion // of a get
+	Value   string       // the value that a get has read
+	Version rpc.Tversion // the version that a get has read
 }
 
 func (a Answer) String() string { return a.Message().String() }

@@ -28,7 +28,7 @@ type Answer struct {
 // operation is what the network has seen of an operation.
 type operation struct {
 	first   *Replicas // the first group that the clerk has asked
-	several bool      // it has asked another one, too
+	several bool      // the client has asked more than one server
 	last    labrpc.Event
 	lastAt  time.Duration
 }

@@ -73,7 +73,9 @@ const MixSpan = 5 * time.Second
 // Run runs the episodes, in a random order. Afterwards some clients may still wait for answers.
 func (m *Mix) Run() {
 	w := m.World
-	m.rand, m.users, m.keys = w.Rand("mix"), sim.NewWorkload(w), m.Keys
+	m.rand = w.Rand("mix")
+	m.users = sim.NewWorkload(w)
+	m.keys = m.Keys
 	w.AtLeastInTen(countClientsAtLeaderThatIsCutOff, 10)
 	w.AtLeastInTen(countStragglers, 5)
 	w.AtLeastInTen(countLaggingServers, 5)

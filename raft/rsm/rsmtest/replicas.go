@@ -20,7 +20,7 @@ import (
 // may call methods that ask who leads.
 type Replicas struct {
 	rafttest.Servers
-	Name     string // of the service
+	Name     string // the name of the service
 	Founders int    // how many servers the service starts with; the others join it later
 	World    *sim.World
 	machines []*sim.Machine

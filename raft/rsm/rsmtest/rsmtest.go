@@ -29,7 +29,7 @@ type Peer struct {
 	Me        int             // this server's index in Ends
 	Persister *raft.Persister // has the previous incarnation's state
 	Process   *sim.Process    // the simulated process that the server runs in
-	Join      bool            // it is no member yet: see raft.Config
+	Join      bool            // the server is no member yet: see raft.Config
 
 	// limit on the number of sessions, for services that have them; 0 means the service's own
 	// default

@@ -22,7 +22,7 @@ type Writes struct {
 
 // written is what clients have written to one key.
 type written struct {
-	end      byte // of each write
+	end      byte // the byte with which each write ends
 	unsplit  bool // the writes don't have such an end
 	times    map[string]int
 	answered map[string]Answer

@@ -65,8 +65,8 @@ func brakeLoad(w *sim.World) *loadBrake {
 	w.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
 		served := b.served.Load()
 		kind := kindOf(m.Method)
-		if served != nil && m.Reply && group(m.To) > 0 && (kind == "Get" || kind == "Put") &&
-			served.Add(1) > mostInWait {
+		answersClient := m.Reply && group(m.To) > 0 && (kind == "Get" || kind == "Put")
+		if served != nil && answersClient && served.Add(1) > mostInWait {
 			v.Delay = loadDelay
 		}
 		return v

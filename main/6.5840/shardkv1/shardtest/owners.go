@@ -52,8 +52,8 @@ type call struct {
 type request struct {
 	holding
 	kind   string // Get, Put, Freeze, Install or Delete
-	key    string // of a get or put
-	num    int    // of the others
+	key    string // the key of a get or put
+	num    int    // the configuration's number in a freeze, install or delete
 	before tenure // when it was sent
 }
 
@@ -61,14 +61,16 @@ func watchOwners(w *sim.World) *owners {
 	o := &owners{w: w, shards: map[holding]*tenure{}, calls: map[call]request{},
 		first: map[uint64]tenure{}, told: map[[2]string]bool{}}
 	w.OnMessage(func(e *labrpc.Event) {
-		if (e.Kind != labrpc.Sent && e.Kind != labrpc.Replied) ||
-			strings.HasPrefix(e.Method, "Raft.") || group(e.To) == 0 ||
-			group(e.From) == group(e.To) {
+		hasBody := e.Kind == labrpc.Sent || e.Kind == labrpc.Replied
+		entersGroup := group(e.To) != 0 && group(e.From) != group(e.To)
+		if !hasBody || !entersGroup || strings.HasPrefix(e.Method, "Raft.") {
 			return
 		}
 		body := reflect.Indirect(reflect.ValueOf(e.Body()))
+		if body.Kind() != reflect.Struct {
+			return
+		}
 		switch {
-		case body.Kind() != reflect.Struct:
 		case e.Reply:
 			o.replied(e, body)
 		default:

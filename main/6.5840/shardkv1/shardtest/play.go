@@ -28,7 +28,7 @@ func (st *Store) player() func(*sim.Actor, sim.Operation) {
 				"%s %v: expected init, or join or leave with the number of a group", o.Node, o)
 		}
 		switch {
-		case group < 1 || group >= len(st.groups):
+		case group < 1 || group >= len(st.groups): // shrinking has removed this group
 		case o.Op == "join":
 			c.Join(group)
 		default:

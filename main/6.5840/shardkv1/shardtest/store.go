@@ -44,7 +44,7 @@ type Store struct {
 	groups  []*rsmtest.Replicas // from group 0, which is nil
 	retired []int
 
-	world   *sim.World // that of Clients, which are made after the first groups
+	world   *sim.World // the same as Clients.World, which is set only after the first groups start
 	suite   *labtest.Suite
 	im      code
 	setup   setup

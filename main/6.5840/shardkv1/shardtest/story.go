@@ -16,8 +16,8 @@ import (
 	"6.824/raft/rafttest"
 )
 
-// tellStored has the story say what controllers have stored, and with which number if that is a
-// configuration.
+// tellStored adds each successful Put to the configuration server to the story, with the
+// configuration's number if the value is one.
 func tellStored(w *sim.World) {
 	assign := w.DeclareShards(func(key string) int { return int(shardcfg.Key2Shard(key)) })
 	puts := map[call]reflect.Value{}
@@ -28,8 +28,10 @@ func tellStored(w *sim.World) {
 		}
 		id := call{e.From, e.To, e.N}
 		body := reflect.Indirect(reflect.ValueOf(e.Body()))
+		if body.Kind() != reflect.Struct {
+			return
+		}
 		switch args, known := puts[id]; {
-		case body.Kind() != reflect.Struct:
 		case !e.Reply:
 			puts[id] = body
 		case known && field(body, "Err").String() == rpc.OK:
@@ -61,7 +63,7 @@ func (o *owners) tellOnce(who string, line contract.Message) {
 type holders struct {
 	Owners [shardcfg.NShards]int  // the group that has confirmed the latest install or freeze
 	Nums   [shardcfg.NShards]int  // the number of that request
-	Frozen [shardcfg.NShards]bool // it was a freeze
+	Frozen [shardcfg.NShards]bool // the shard's latest step was a freeze
 }
 
 // showHolders shows where the shards are, if a request that a server has confirmed changes that.
@@ -71,7 +73,8 @@ func (o *owners) showHolders(server string, q request) {
 		h.Owners[i] = cmp.Or(h.Owners[i], int(shardcfg.Gid1))
 	}
 	if i := q.shard; i >= 0 && i < shardcfg.NShards &&
-		(q.kind == "Freeze" && q.num > h.Nums[i] || q.kind == "Install" && q.num >= h.Nums[i]) {
+		((q.kind == "Freeze" && q.num > h.Nums[i]) ||
+			(q.kind == "Install" && q.num >= h.Nums[i])) {
 		h.Owners[i] = q.gid
 		h.Nums[i] = q.num
 		h.Frozen[i] = q.kind == "Freeze"

@@ -145,8 +145,8 @@ func (c *client) name() string { return fmt.Sprintf("client/%d", c.number) }
 
 // asked is the argument of a request in a case file.
 type asked struct {
-	Server int  `json:"server"`         // that the client asks first
-	Size   int  `json:"size,omitempty"` // of the request, in bytes
+	Server int  `json:"server"`         // the server that the client asks first
+	Size   int  `json:"size,omitempty"` // the size of the request, in bytes
 	Once   bool `json:"once,omitempty"` // the client asks nobody else
 }
 

@@ -33,8 +33,8 @@ var solved = map[string]string{
 // a function before you add it.
 var harmless = regexp.MustCompile(`^(` + strings.Join([]string{
 	`.*:(String|Error|Unwrap|MarshalText|UnmarshalText|init)`,
-	`raft/(persister|storage).go:.*`,           // the course hands out the Persister
-	`raft/internal/(limits|operator|rules)/.*`, // parts of the suite
+	`raft/(persister|storage).go:.*`,                    // the course hands out the Persister
+	`raft/internal/(limits|operator|property|rules)/.*`, // parts of the suite
 	`raft/consensus/members.go:Check`,
 	`kvraft/lock.go:.*`, // a client of the store
 	`raft/rsm/clerk/.*:(Sleep|ended)|raft/rsm/internal/deadline/.*:Of`,
@@ -71,7 +71,8 @@ func TestHandoutsHaveNoSolution(t *testing.T) {
 		require.NoError(t, err, lab)
 		require.NotEmpty(t, files[packageDir(labSpecs[lab].suite)+"/hints.txt"], lab)
 		require.NotEmpty(t, files["labrpc/labtest/hints.zh.txt"], lab)
-		require.NotEmpty(t, files["main/lab/internal/learn/skeleton/labs/mr/README.zh.md.txt"], lab)
+		require.NotEmpty(t, files["main/lab/internal/learn/skeleton/labs/mr/README.zh.md.txt"],
+			lab)
 		for _, name := range []string{"lab1/lab1.go", "standin/process/process.go"} {
 			require.Equal(t, lab == "mr", files["mr/mrtest/"+name] != nil, "%s: %s", lab, name)
 		}

@@ -77,7 +77,7 @@ type audits struct {
 	miners map[string]bool // the nodes that have had a hash rate
 	sent   map[Hash]bool   // the blocks that the suite has sent
 
-	lie      *lie          // that the scenario tells; nil if there is none
+	lie      *lie          // the lie that the scenario tells, or nil
 	lies     map[Hash]bool // the blocks that a node has only if it believes the lie
 	falseTxs map[wire.Tx]bool
 
@@ -107,7 +107,7 @@ func (n *network) period() int {
 	return 1_000_000
 }
 
-// audit returns the flaws and the books of a chain.
+// audit returns a chain's violations of the rules, and its balances.
 func (n *network) audit(chain []wire.Block) ([]flaw, books) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -148,8 +148,10 @@ func (n *network) auditMiner(i int, b wire.Block, hash Hash) bool {
 	n.mu.Lock()
 	known := n.audits.sent[hash] || n.audits.miners[b.Miner]
 	n.mu.Unlock()
+	if known {
+		return true
+	}
 	switch {
-	case known:
 	case slices.Contains(n.names, b.Miner):
 		n.FailWith(noBlockWithoutHashRate, sim.Breach{Server: b.Miner,
 			What: contract.Say("the HashRate of %s is 0, but it is the Miner of "+
@@ -159,10 +161,10 @@ func (n *network) auditMiner(i int, b wire.Block, hash Hash) bool {
 			What: contract.Say("block %d of the chain of %s has the Miner "+
 				"%q, which is no node's Name", b.Height, n.names[i], b.Miner)})
 	}
-	return known
+	return false
 }
 
-// ownBlockCheck returns the check that fails if a block that is no lie of the suite breaks a rule.
+// ownBlockCheck returns the check to report when a node has itself mined an invalid block.
 func ownBlockCheck(broken rule) sim.Check {
 	switch broken {
 	case genesisRule:
