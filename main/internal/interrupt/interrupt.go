@@ -21,16 +21,16 @@ const echo = time.Second
 // of our output has gone away (lab run | head). A second Ctrl-C runs the functions of [OnExit] and
 // exits.
 //
-// A program that uses sockets needs [NetworkContext], or must call [SpareSockets].
+// A program that uses sockets needs [NetworkContext], or must call [ResetSIGPIPE].
 func Context() context.Context { return notify(os.Interrupt, syscall.SIGTERM, syscall.SIGPIPE) }
 
-// NetworkContext is [Context] after [SpareSockets].
+// NetworkContext is [Context] after [ResetSIGPIPE].
 func NetworkContext() context.Context { return notify(os.Interrupt, syscall.SIGTERM) }
 
-// SpareSockets keeps a write to a closed connection from ending the context of [Context]: it
+// ResetSIGPIPE keeps a write to a closed connection from ending the context of [Context]: it
 // raises the same signal as one to a closed pipe. The latter then ends the program at once, as by
 // default.
-func SpareSockets() { signal.Reset(syscall.SIGPIPE) }
+func ResetSIGPIPE() { signal.Reset(syscall.SIGPIPE) }
 
 func notify(of ...os.Signal) context.Context {
 	ctx, cancel := context.WithCancel(context.Background())

@@ -37,7 +37,7 @@ func TestClosedConnectionDoesNotStopAServer(t *testing.T) {
 	<-command.Done() // the signal has been delivered
 
 	spared := Context()
-	SpareSockets()
+	ResetSIGPIPE()
 	breakConnection(t)
 	time.Sleep(50 * time.Millisecond)
 	for _, ctx := range []context.Context{server, spared} {

@@ -17,8 +17,8 @@ import (
 
 // Input is a file or a folder that a command reads. It need not exist.
 type Input struct {
-	Path string
-	What string // for errors: "the trace"
+	Path        string
+	Description string // for errors: "the trace"
 }
 
 // Output is a file that a command writes.
@@ -104,10 +104,10 @@ func (out Output) spares(inputs []Input, file fs.FileInfo) error {
 		switch info, err := os.Stat(in.Path); {
 		case err != nil: // its reader explains that
 		case os.SameFile(file, info):
-			return fmt.Errorf("%s is %s itself", out.Path, in.What)
+			return fmt.Errorf("%s is %s itself", out.Path, in.Description)
 		case file.Size() > 0 && (isBelow(path, info) || isBelow(out.Path, info)) && !out.hasMark():
 			return fmt.Errorf("won't overwrite %s: it is part of %s, and no earlier result",
-				out.Path, in.What)
+				out.Path, in.Description)
 		}
 	}
 	name := filepath.Base(path)

@@ -43,8 +43,8 @@ func TestCheckAgainst(t *testing.T) {
 	}
 	abs, err := filepath.Abs("new")
 	require.NoError(t, err)
-	inputs := []outfile.Input{{Path: "trace", What: "the trace"},
-		{Path: "class", What: "the class"}, {Path: "result", What: "the result"}, {}}
+	inputs := []outfile.Input{{Path: "trace", Description: "the trace"},
+		{Path: "class", Description: "the class"}, {Path: "result", Description: "the result"}, {}}
 	for _, c := range []struct{ outputs, want string }{
 		{"new old class/new class/empty class/ann/grades away/notes new.go", ""},
 		{"dangling", ""},

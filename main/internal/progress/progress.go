@@ -46,8 +46,8 @@ func Timed(s screen.Screen, facts func() []string) *Meter {
 	})
 }
 
-// Doing is [Timed] for a task of which nothing is known but its name.
-func Doing(s screen.Screen, what string) *Meter {
+// StartTask is [Timed] for a task of which nothing is known but its name.
+func StartTask(s screen.Screen, what string) *Meter {
 	return Timed(s, func() []string { return []string{what} })
 }
 
@@ -125,7 +125,7 @@ func (m *Meter) draw() {
 		width-- // the last column would wrap on some terminals
 	}
 	last := m.last
-	m.last = screen.Cut(m.text(width), width)
+	m.last = screen.Truncate(m.text(width), width)
 	if !m.s.Live {
 		if m.last != last {
 			fmt.Fprintln(m.s.Log, m.last)

@@ -41,7 +41,7 @@ func logOf(out *bytes.Buffer) screen.Screen {
 func TestTimedTaskShowsItsClockButNotInAText(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log, text bytes.Buffer
-		defer Doing(screen.Plain(&text), "building").Stop()
+		defer StartTask(screen.Plain(&text), "building").Stop()
 		piped := screen.Screen{Writer: &text, Log: &log, Width: func() int { return 0 }}
 		m := Timed(piped, func() []string { return []string{"building", "", "half"} })
 		time.Sleep(5 * time.Second)

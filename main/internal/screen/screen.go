@@ -68,8 +68,8 @@ func (s Screen) Paint(style Style, text string) string {
 	return string(style) + text + reset
 }
 
-// Cut shortens text to at most width columns; 0 means no limit.
-func Cut(text string, width int) string {
+// Truncate shortens text to at most width columns; 0 means no limit.
+func Truncate(text string, width int) string {
 	if width <= 0 || Columns(text) <= width {
 		return text
 	}

@@ -36,17 +36,17 @@ func TestPaint(t *testing.T) {
 }
 
 func TestCut(t *testing.T) {
-	require.Equal(t, "§5.4.2 of", screen.Cut("§5.4.2 of", 9))
-	require.Equal(t, "§5.4.2 …", screen.Cut("§5.4.2 of", 8))
-	require.Equal(t, "anything", screen.Cut("anything", 0))
-	require.Equal(t, "…", screen.Cut("anything", 1))
+	require.Equal(t, "§5.4.2 of", screen.Truncate("§5.4.2 of", 9))
+	require.Equal(t, "§5.4.2 …", screen.Truncate("§5.4.2 of", 8))
+	require.Equal(t, "anything", screen.Truncate("anything", 0))
+	require.Equal(t, "…", screen.Truncate("anything", 1))
 }
 
 func TestWideAndCombinedCharacters(t *testing.T) {
 	for text, want := range map[string]int{"中文": 4, "かな": 4, "한글": 4, "e\u0301": 1, "👍🏽": 2} {
 		require.Equal(t, want, screen.Columns(text), text)
 	}
-	require.Equal(t, "e\u0301👍🏽…", screen.Cut("e\u0301👍🏽한글", 5))
+	require.Equal(t, "e\u0301👍🏽…", screen.Truncate("e\u0301👍🏽한글", 5))
 }
 
 func TestWrap(t *testing.T) {

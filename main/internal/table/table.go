@@ -11,10 +11,10 @@ import (
 
 // Column describes a column.
 type Column struct {
-	Head  string
-	Right bool // aligned to the right, for numbers
-	Gives int  // least width, to which the column may shrink in a narrow terminal; 0: it may not
-	Spare bool // omitted if the terminal is still too narrow, beginning with the last column
+	Header     string
+	AlignRight bool // aligned to the right, for numbers
+	MinWidth   int  // least width, to which the column may shrink in a narrow terminal; 0: it may not
+	Optional   bool // omitted if the terminal is still too narrow, beginning with the last column
 }
 
 // Cell is a text with a style.
@@ -32,8 +32,9 @@ type Table struct {
 // New returns an empty table.
 func New(columns ...Column) *Table { return &Table{columns: columns} }
 
-// Row adds a row. A cell is a [Cell], or a value to print as plain text. Missing cells are empty.
-func (t *Table) Row(cells ...any) {
+// AddRow adds a row. A cell is a [Cell], or a value to print as plain text. Missing cells are
+// empty.
+func (t *Table) AddRow(cells ...any) {
 	row := make([]Cell, len(t.columns))
 	for i, cell := range cells[:min(len(cells), len(row))] {
 		switch c := cell.(type) {
@@ -55,7 +56,7 @@ func (t *Table) Print(s screen.Screen) {
 	widths := t.widths(s.Width())
 	head := make([]Cell, len(t.columns))
 	for i, c := range t.columns {
-		head[i] = Cell{c.Head, screen.Faint}
+		head[i] = Cell{c.Header, screen.Faint}
 	}
 	t.line(s, widths, head)
 	for _, row := range t.rows {
@@ -73,7 +74,7 @@ func (t *Table) fitting(limit int) *Table {
 		if total <= limit {
 			break
 		}
-		if t.columns[i].Spare {
+		if t.columns[i].Optional {
 			t = t.without(i)
 		}
 	}
@@ -92,10 +93,10 @@ func (t *Table) line(s screen.Screen, widths []int, row []Cell) {
 	var b strings.Builder
 	space := ""
 	for i, cell := range row {
-		text := screen.Cut(cell.Text, widths[i])
+		text := screen.Truncate(cell.Text, widths[i])
 		pad := strings.Repeat(" ", widths[i]-screen.Columns(text))
 		painted := s.Paint(cell.Style, text)
-		if t.columns[i].Right {
+		if t.columns[i].AlignRight {
 			painted, pad = pad+painted, ""
 		}
 		b.WriteString(space + painted)
@@ -110,7 +111,7 @@ func (t *Table) widths(limit int) []int {
 	widths := make([]int, len(t.columns))
 	total := (len(widths) - 1) * len(gap)
 	for i, c := range t.columns {
-		widths[i] = screen.Columns(c.Head)
+		widths[i] = screen.Columns(c.Header)
 		for _, row := range t.rows {
 			widths[i] = max(widths[i], screen.Columns(row[i].Text))
 		}
@@ -119,7 +120,8 @@ func (t *Table) widths(limit int) []int {
 	for ; limit > 0 && total > limit; total-- { // shrink the widest column that may shrink
 		widest := -1
 		for i, c := range t.columns {
-			if c.Gives > 0 && widths[i] > c.Gives && (widest < 0 || widths[i] > widths[widest]) {
+			if c.MinWidth > 0 && widths[i] > c.MinWidth &&
+				(widest < 0 || widths[i] > widths[widest]) {
 				widest = i
 			}
 		}

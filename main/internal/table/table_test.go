@@ -11,11 +11,11 @@ import (
 )
 
 func sample() *table.Table {
-	t := table.New(table.Column{Head: "scenario", Gives: 10},
-		table.Column{Head: "seeds", Right: true}, table.Column{Head: "verdict"})
-	t.Row("TestElectionWithAVeryLongName", 1000, table.Cell{Text: "ok", Style: screen.Good})
-	t.Row("TestSmall", 7, "FAIL")
-	t.Row("TestNone")
+	t := table.New(table.Column{Header: "scenario", MinWidth: 10},
+		table.Column{Header: "seeds", AlignRight: true}, table.Column{Header: "verdict"})
+	t.AddRow("TestElectionWithAVeryLongName", 1000, table.Cell{Text: "ok", Style: screen.Good})
+	t.AddRow("TestSmall", 7, "FAIL")
+	t.AddRow("TestNone")
 	return t
 }
 
@@ -47,10 +47,11 @@ TestNone
 }
 
 func TestNarrowScreenOmitsSpareColumns(t *testing.T) {
-	tb := table.New(table.Column{Head: "name", Gives: 4}, table.Column{Head: "seeds", Right: true},
-		table.Column{Head: "wall", Right: true, Spare: true},
-		table.Column{Head: "lost", Right: true, Spare: true})
-	tb.Row("TestElection", 10, "3 s", 77)
+	tb := table.New(table.Column{Header: "name", MinWidth: 4},
+		table.Column{Header: "seeds", AlignRight: true},
+		table.Column{Header: "wall", AlignRight: true, Optional: true},
+		table.Column{Header: "lost", AlignRight: true, Optional: true})
+	tb.AddRow("TestElection", 10, "3 s", 77)
 	for width, want := range map[int]string{
 		0:  "name          seeds  wall  lost\nTestElection     10   3 s    77\n",
 		25: "name    seeds  wall  lost\nTestE…     10   3 s    77\n",
@@ -69,11 +70,11 @@ func TestColourHasNoWidth(t *testing.T) {
 	var out bytes.Buffer
 	s := screen.Plain(&out)
 	s.Colour = true
-	tb := table.New(table.Column{Head: "a", Right: true}, table.Column{Head: "b"},
-		table.Column{Head: "c"})
-	tb.Row(table.Cell{Text: "1", Style: screen.Bad}, table.Cell{Text: "x", Style: screen.Good},
+	tb := table.New(table.Column{Header: "a", AlignRight: true}, table.Column{Header: "b"},
+		table.Column{Header: "c"})
+	tb.AddRow(table.Cell{Text: "1", Style: screen.Bad}, table.Cell{Text: "x", Style: screen.Good},
 		"z")
-	tb.Row("22", "yyy", "z")
+	tb.AddRow("22", "yyy", "z")
 	tb.Print(s)
 	require.Contains(t, out.String(), " \x1b[1;31m1\x1b[0m  \x1b[32mx\x1b[0m    z\n22  yyy  z\n")
 }

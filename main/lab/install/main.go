@@ -112,9 +112,9 @@ func writeArchives(ctx context.Context, opts options) error {
 		return err
 	}
 
-	distOpts := bundle.DistOptions{Watch: showProgress, Names: os.Stdout}
+	distOpts := bundle.DistOptions{Watch: showProgress, PathsOut: os.Stdout}
 	if canBuildSite(root) {
-		distOpts.Site = func(labPath, dir string) error {
+		distOpts.GenerateSite = func(labPath, dir string) error {
 			return runLab(ctx, labPath, "site", "-o", dir, fmt.Sprint("-tours=", opts.withTours))
 		}
 	}
@@ -136,7 +136,7 @@ func parsePlatform(platform string) (bundle.Target, error) {
 // canBuildSite reports whether the source tree at root can build the playground's web site. A
 // handout for students cannot, because it lacks the solutions that the playground runs.
 func canBuildSite(root string) bool {
-	return home.Handout(root) == ""
+	return home.HandoutLab(root) == ""
 }
 
 // runLab runs the newly built executable at labPath, and sends its output to standard error.

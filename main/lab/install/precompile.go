@@ -47,7 +47,7 @@ func precompile(ctx context.Context, labPath string) error {
 			patterns = append(patterns, pattern)
 		}
 	}
-	return tool.InOurs(root).WithProgress(&status).Precompile(ctx, patterns...)
+	return tool.InIsolatedModule(root).WithProgress(&status).Precompile(ctx, patterns...)
 }
 
 // unpackSources makes the executable at labPath unpack its embedded sources, and returns their

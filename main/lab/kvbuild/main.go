@@ -66,7 +66,7 @@ func build(ctx context.Context, repo *course.Repo, libraryRoot, executable strin
 		return err
 	}
 	defer os.RemoveAll(buildDir)
-	tool = tool.InWritten(buildDir)
+	tool = tool.InGeneratedModule(buildDir)
 
 	// The student's code imports the course's tester package, whose API differs between years. Try
 	// each version that may fit. The first is the likeliest, so its error is the one to report.

@@ -29,9 +29,9 @@ var Roles [][2]any
 func RunCourse[P, M any, R rafttest.Raft](t *testing.T,
 	makeRaft func(peers []*labrpc.ClientEnd, me int, persister *P, applyCh chan M) R,
 	opts ...labtest.Option) {
-	startCluster, err := raftplay.Own(makeRaft, Roles, opts...)
+	startCluster, err := raftplay.NewStudentLab(makeRaft, Roles, opts...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	raftplay.OwnEngine(t, startCluster).Listen()
+	raftplay.NewStudentEngine(t, startCluster).Listen()
 }

@@ -104,7 +104,7 @@ func listUnfinishedDocuments() error {
 		if err != nil {
 			return err
 		}
-		if worksheet := document.Sheet(); worksheet != "" {
+		if worksheet := document.Worksheet(); worksheet != "" {
 			fmt.Printf("%6d bytes  %s\n", len(worksheet), file)
 		}
 	}
@@ -118,7 +118,7 @@ func printMissingPassages(file string) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Print(document.Sheet())
+	_, err = fmt.Print(document.Worksheet())
 	return err
 }
 
@@ -135,10 +135,10 @@ func importPassages(file string) error {
 	}
 
 	before := document.File()
-	importErr := document.Put(string(worksheet))
+	importErr := document.Import(string(worksheet))
 	var saveErr error
 	if after := document.File(); after != before {
-		saveErr = atomicfile.Save(translation.Name(file), []byte(after))
+		saveErr = atomicfile.Save(translation.ChineseName(file), []byte(after))
 	}
 	return errors.Join(importErr, saveErr, document.Check())
 }
@@ -213,7 +213,7 @@ func copyCodeBlocks(file string) error {
 	if err != nil {
 		return err
 	}
-	if !document.Begun() {
+	if !document.HasTranslations() {
 		return nil
 	}
 
@@ -221,5 +221,5 @@ func copyCodeBlocks(file string) error {
 	if err := document.Check(); err != nil {
 		return err
 	}
-	return atomicfile.Save(translation.Name(file), []byte(document.File()))
+	return atomicfile.Save(translation.ChineseName(file), []byte(document.File()))
 }

@@ -40,12 +40,12 @@ func (r Report) odds() *table.Table {
 	if i < 0 {
 		return nil
 	}
-	heads := []table.Column{{Head: r.in(text{"blocks", "确认数"}), Right: true},
-		{Head: r.in(text{"after", "等待"}), Right: true}}
+	heads := []table.Column{{Header: r.in(text{"blocks", "确认数"}), AlignRight: true},
+		{Header: r.in(text{"after", "等待"}), AlignRight: true}}
 	for _, q := range attackers {
 		model := fmt.Sprintf("%.0f %% %s", 100*q, r.in(text{"model", "模型"}))
 		for _, head := range []string{model, r.in(text{"Nakamoto", "中本聪"}), "Rosenfeld"} {
-			heads = append(heads, table.Column{Head: head, Right: true})
+			heads = append(heads, table.Column{Header: head, AlignRight: true})
 		}
 	}
 	t := table.New(heads...)
@@ -55,7 +55,7 @@ func (r Report) odds() *table.Table {
 			row = append(row, percent(undoes(q, k+1)), percent(powtest.Nakamoto(q, k+1)),
 				percent(powtest.Rosenfeld(q, k+1)))
 		}
-		t.Row(row...)
+		t.AddRow(row...)
 	}
 	return t
 }

@@ -42,9 +42,10 @@ func (r Report) Print(s screen.Screen) {
 }
 
 func (r Report) printColumns(s screen.Screen, columns []Column) {
-	heads := []table.Column{{Head: r.in(text{"protocol", "协议"})}, {Head: "n", Right: true}}
+	heads := []table.Column{{Header: r.in(text{"protocol", "协议"})},
+		{Header: "n", AlignRight: true}}
 	for _, c := range columns {
-		heads = append(heads, table.Column{Head: r.in(c.head), Right: true})
+		heads = append(heads, table.Column{Header: r.in(c.head), AlignRight: true})
 	}
 	t := table.New(heads...)
 	last := ""
@@ -57,7 +58,7 @@ func (r Report) printColumns(s screen.Screen, columns []Column) {
 		for _, c := range columns {
 			row = append(row, c.cell(r.Language, result))
 		}
-		t.Row(row...)
+		t.AddRow(row...)
 	}
 	t.Print(s)
 	fmt.Fprintln(s)

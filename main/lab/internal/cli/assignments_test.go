@@ -40,7 +40,7 @@ func TestPlayOpensAScene(t *testing.T) {
 // A step names only scenarios that a new module has, and the steps reach all that earn points.
 func TestStepsNameBuiltScenarios(t *testing.T) {
 	tier.Long(t, "it builds the tests of twelve new modules")
-	rubric, err := grade.Parse(grade.Default)
+	rubric, err := grade.Parse(grade.DefaultYAML)
 	require.NoError(t, err)
 	ws, err := workspace.InSourceTree(t.Context(), screen.Plain(io.Discard))
 	require.NoError(t, err)
@@ -48,8 +48,8 @@ func TestStepsNameBuiltScenarios(t *testing.T) {
 	for _, lab := range skeleton.Labs() {
 		t.Run(lab, func(t *testing.T) {
 			g, dir := &grader.Grader{}, filepath.Join(t.TempDir(), "mine")
-			ws.Host(g)
-			require.NoError(t, skeleton.WriteIn(words.Chinese, lab, dir, g.Kit))
+			ws.NewHost(g)
+			require.NoError(t, skeleton.WriteIn(words.Chinese, lab, dir, g.LibraryDir))
 			graded := lab
 			if lab == "raft1" {
 				graded = "raft"
@@ -59,7 +59,7 @@ func TestStepsNameBuiltScenarios(t *testing.T) {
 			scenarios, whole := built.Names(), map[string]bool{}
 			for _, part := range skeleton.Parts(lab, words.English) {
 				for _, step := range part.Steps {
-					whole[part.Name] = step.Whole
+					whole[part.Name] = step.NeedsWholePart
 					for _, pattern := range step.Tests {
 						assert.True(t, slices.ContainsFunc(scenarios, func(name string) bool {
 							ok, _ := path.Match(pattern, name)
@@ -70,7 +70,7 @@ func TestStepsNameBuiltScenarios(t *testing.T) {
 			}
 			require.NotEmpty(t, scenarios)
 			for _, name := range scenarios {
-				part, _ := rubric.Of(graded, name)
+				part, _ := rubric.PartOf(graded, name)
 				assert.True(t, part.Points == 0 || whole[part.Name], "no step reaches %s", name)
 			}
 		})

@@ -29,18 +29,18 @@ func readCaseFile(path string) (caseFile, error) {
 
 // isFromPlayground reports whether the case was saved in the playground, not by a test suite.
 func (c caseFile) isFromPlayground() bool {
-	return strings.HasPrefix(c.header.Case, play.Area) && c.header.Package == play.Package
+	return strings.HasPrefix(c.header.Case, play.CasePrefix) && c.header.Package == play.Package
 }
 
 // testBinary returns the binary that runs the case. That is the suite's binary, unless the case
 // names a mutant (a patch with a deliberate bug), which testBinary then builds.
 func (c caseFile) testBinary(ctx context.Context, ws *workspace.Workspace,
-	suite *workspace.Built) (testbin.Binary, error) {
+	suite *workspace.BuiltSuite) (testbin.Binary, error) {
 	if c.header.Mutant == "" {
 		return suite.Binary, nil
 	}
 
-	known, err := mutants.Load(suite.Mutants())
+	known, err := mutants.Load(suite.MutantsDir())
 	if err != nil {
 		return testbin.Binary{}, err
 	}
@@ -52,9 +52,9 @@ func (c caseFile) testBinary(ctx context.Context, ws *workspace.Workspace,
 	mutant := known[i]
 	fmt.Fprintf(ws.Out, "with the mutant %s, which breaks: %s\n", mutant.Name, mutant.Breaks)
 
-	meter := progress.Doing(ws.Out, ws.Out.Say("building"))
+	meter := progress.StartTask(ws.Out, ws.Out.Say("building"))
 	defer meter.Stop()
-	tester := suite.Tester(ws)
+	tester := suite.MutantTester(ws)
 	return tester.Binary(ctx, mutant)
 }
 
@@ -62,9 +62,9 @@ func (c caseFile) testBinary(ctx context.Context, ws *workspace.Workspace,
 // the case, the result's Replayed field is empty, and [caseFile.notRunError] explains why.
 func (c caseFile) replay(ctx context.Context, binary testbin.Binary, traceDir string,
 	out screen.Screen) (testbin.Result, testbin.Outcome, error) {
-	meter := progress.Doing(out, out.Say("replaying %s", c.header.Case))
+	meter := progress.StartTask(out, out.Say("replaying %s", c.header.Case))
 	defer meter.Stop()
-	return binary.Tracing(traceDir).Replay(ctx, c.header.Test, c.path)
+	return binary.WithTracing(traceDir).Replay(ctx, c.header.Test, c.path)
 }
 
 // notRunError extracts from the output of a test process why the process did not run the case.
@@ -76,7 +76,8 @@ func (c caseFile) notRunError(output string) error {
 		}
 	}
 	if strings.Contains(output, "no tests to run") {
-		return fmt.Errorf("%s: %s has no test %s any more", c.path, c.header.Package, c.header.Test)
+		return fmt.Errorf("%s: %s has no test %s any more", c.path, c.header.Package,
+			c.header.Test)
 	}
 	return fmt.Errorf("%s did not run:\n%s", c.path, strings.TrimSpace(output))
 }

@@ -112,7 +112,7 @@ func completeLabOrTest(ctx context.Context, prefix string) []string {
 		return nil
 	}
 	defer ws.Close()
-	labs, _, _ := ws.Choose(ctx, nil)
+	labs, _, _ := ws.SelectSuites(ctx, nil)
 
 	var names []string
 	for _, lab := range labs {

@@ -39,7 +39,8 @@ func defineDiff(flags *flag.FlagSet) action {
 	}
 
 	c := &diffCommand{flags: flags}
-	flags.StringVar(&c.levelName, "level", "all", "compare at `LEVEL`: "+strings.Join(levels, ", "))
+	flags.StringVar(&c.levelName, "level", "all",
+		"compare at `LEVEL`: "+strings.Join(levels, ", "))
 	flags.IntVar(&c.contextSize, "context", 8,
 		"show `N` events before the first difference, and N after it")
 	flags.StringVar(&c.pageFile, "o", "", "write a page with all levels to `FILE.html`, too")
@@ -79,12 +80,12 @@ func (c *diffCommand) run(_ context.Context, args []string, out screen.Screen) e
 // savePage writes the comparison at all levels to the file of -o.
 func (c *diffCommand) savePage(a, b *trace.Trace) error {
 	var page bytes.Buffer
-	if err := tracediff.Page(&page, a, b, max(c.contextSize, minPageContext)); err != nil {
+	if err := tracediff.WritePage(&page, a, b, max(c.contextSize, minPageContext)); err != nil {
 		return err
 	}
 	return saveOutput(c.pageFile, page.Bytes(),
-		outfile.Input{Path: a.Path, What: "the first trace"},
-		outfile.Input{Path: b.Path, What: "the second trace"})
+		outfile.Input{Path: a.Path, Description: "the first trace"},
+		outfile.Input{Path: b.Path, Description: "the second trace"})
 }
 
 // printComparison prints an overview of all levels, and the first difference at the selected
@@ -99,9 +100,9 @@ func (c *diffCommand) printComparison(out screen.Screen, a, b *trace.Trace,
 	}
 
 	overview := table.New(
-		table.Column{Head: "level"},
-		table.Column{Head: "first difference", Gives: 20},
-		table.Column{Head: "compares", Gives: 10},
+		table.Column{Header: "level"},
+		table.Column{Header: "first difference", MinWidth: 20},
+		table.Column{Header: "compares", MinWidth: 10},
 	)
 	divergences := map[string]*tracediff.Divergence{}
 	for _, level := range tracediff.Levels {
@@ -110,7 +111,7 @@ func (c *diffCommand) printComparison(out screen.Screen, a, b *trace.Trace,
 		if note := level.DescribeEmpty(a, b); note != "" {
 			cell = table.Cell{Text: note, Style: screen.Faint}
 		}
-		overview.Row(level.Name, cell, level.Doc)
+		overview.AddRow(level.Name, cell, level.Doc)
 	}
 	fmt.Fprintln(out)
 	overview.Print(out)
@@ -131,13 +132,13 @@ func (c *diffCommand) printComparison(out screen.Screen, a, b *trace.Trace,
 func printTraceTable(out screen.Screen, a, b *trace.Trace) {
 	traces := table.New(
 		table.Column{},
-		table.Column{Head: "trace", Gives: 20},
-		table.Column{Head: "seed", Right: true},
-		table.Column{Head: "events", Right: true},
-		table.Column{Head: "end", Gives: 20},
+		table.Column{Header: "trace", MinWidth: 20},
+		table.Column{Header: "seed", AlignRight: true},
+		table.Column{Header: "events", AlignRight: true},
+		table.Column{Header: "end", MinWidth: 20},
 	)
-	traces.Row("A", a.Path, a.Header.Seed, number.Count(len(a.Events)), a.End())
-	traces.Row("B", b.Path, b.Header.Seed, number.Count(len(b.Events)), b.End())
+	traces.AddRow("A", a.Path, a.Header.Seed, number.Count(len(a.Events)), a.End())
+	traces.AddRow("B", b.Path, b.Header.Seed, number.Count(len(b.Events)), b.End())
 	traces.Print(out)
 }
 
@@ -194,22 +195,22 @@ func printDiffRow(out screen.Screen, row tracediff.Row, width int) {
 	if width >= sideBySideWidth {
 		const reserved = 4 // for the mark, a space on each side of it, and the last column
 		half := (width - reserved) / 2
-		left := screen.Cut(formatEvent(row.A), half)
-		right := screen.Cut(formatEvent(row.B), half)
+		left := screen.Truncate(formatEvent(row.A), half)
+		right := screen.Truncate(formatEvent(row.B), half)
 		line := fmt.Sprintf("%-*s %s %s", half, left, out.Paint(style, mark), right)
 		fmt.Fprintln(out, strings.TrimRight(line, " "))
 		return
 	}
 
 	if mark == tracediff.MarkEqual {
-		fmt.Fprintln(out, screen.Cut("    "+formatEvent(row.A), width))
+		fmt.Fprintln(out, screen.Truncate("    "+formatEvent(row.A), width))
 		return
 	}
 	if row.A != nil {
-		fmt.Fprintln(out, out.Paint(style, screen.Cut(mark+" A "+formatEvent(row.A), width)))
+		fmt.Fprintln(out, out.Paint(style, screen.Truncate(mark+" A "+formatEvent(row.A), width)))
 	}
 	if row.B != nil {
-		fmt.Fprintln(out, out.Paint(style, screen.Cut(mark+" B "+formatEvent(row.B), width)))
+		fmt.Fprintln(out, out.Paint(style, screen.Truncate(mark+" B "+formatEvent(row.B), width)))
 	}
 }
 

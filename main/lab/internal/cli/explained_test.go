@@ -45,14 +45,14 @@ func TestExplained(t *testing.T) {
 	if !*explained {
 		t.Skip("it needs -explained")
 	}
-	ws, all, err := workspace.OpenCode(t.Context(), "", []string{workspace.Foreign},
+	ws, all, err := workspace.OpenCode(t.Context(), "", []string{workspace.AlternativesArg},
 		gotool.BuildOptions{}, screen.Plain(io.Discard))
 	require.NoError(t, err)
 	defer ws.Close()
 	more, err := ws.OpenCourseMapReduce(t.Context())
 	require.NoError(t, err)
 	for _, suite := range append(all, more...) {
-		found, err := mutants.Load(suite.Mutants())
+		found, err := mutants.Load(suite.MutantsDir())
 		require.NoError(t, err)
 		if len(found) == 0 {
 			continue
@@ -80,12 +80,12 @@ func TestExplained(t *testing.T) {
 }
 
 // rate returns a row for each mutant: its hint, its quotes, and its name.
-func rate(t *testing.T, ws *workspace.Workspace, suite *workspace.Built,
+func rate(t *testing.T, ws *workspace.Workspace, suite *workspace.BuiltSuite,
 	all []*mutants.Mutant) (rows []string) {
-	ctx, out, tester := t.Context(), screen.Plain(io.Discard), suite.Tester(ws)
-	tester.Reference.Traces = t.TempDir()
-	tester.Budget, tester.Jobs = maxDefaultSeeds(suite), defaultJobs()
-	tester.Others = (tester.Budget + 9) / 10
+	ctx, out, tester := t.Context(), screen.Plain(io.Discard), suite.MutantTester(ws)
+	tester.Reference.TraceDir = t.TempDir()
+	tester.KillerSeeds, tester.Jobs = maxDefaultSeeds(suite), defaultJobs()
+	tester.OtherSeeds = (tester.KillerSeeds + 9) / 10
 	verdicts, err := tester.Test(ctx, all)
 	require.NoError(t, err)
 	explainer := &triage.Explainer{Catalog: ws.Catalog, Lang: words.English}
@@ -93,13 +93,14 @@ func rate(t *testing.T, ws *workspace.Workspace, suite *workspace.Built,
 	require.NoError(t, err)
 	for _, v := range verdicts {
 		require.True(t, v.Killed(), "%s: %v", v.Mutant.Name, v.Err)
-		assert.Empty(t, v.Alarms)
+		assert.Empty(t, v.FalseAlarms)
 		b, err := tester.Binary(ctx, v.Mutant)
 		require.NoError(t, err)
 		killer := tester.Scenarios[slices.IndexFunc(tester.Scenarios,
 			func(sc testbin.Scenario) bool { return sc.Name == v.Killer })]
 		explainer.Investigate(ctx, runner.FailedSeed{Failure: v.Failure,
-			Tally: runner.NewTally(runner.Job{Binary: b, Scenario: killer})}, triage.Options{}, out)
+			Tally: runner.NewTally(runner.Job{Binary: b, Scenario: killer})}, triage.Options{},
+			out)
 		hint, quote := "none", "missed"
 		if likely := guide.LikelyMistakes(v.Failure); len(likely) > 0 {
 			if seen := likely[0].Seen; seen != nil {

@@ -38,7 +38,8 @@ func findFlag(flags *flag.FlagSet, names ...string) string {
 
 // findFlagNotIn returns a flag on the command line that is not in allowed, or "" if there is none.
 func findFlagNotIn(flags *flag.FlagSet, allowed []string) string {
-	return findFlagFunc(flags, func(f *flag.Flag) bool { return !slices.Contains(allowed, f.Name) })
+	return findFlagFunc(flags,
+		func(f *flag.Flag) bool { return !slices.Contains(allowed, f.Name) })
 }
 
 // findFlagFunc returns the name of a flag on the command line that satisfies match, or "". If
@@ -75,7 +76,7 @@ func requirePositive(flags *flag.FlagSet, names ...string) error {
 func parseShardFlag(value string) (sweep.Share, error) {
 	switch value {
 	case "":
-		return sweep.Share{I: 1, N: 1}, nil
+		return sweep.Share{Index: 1, Count: 1}, nil
 	case "env":
 		return sweep.ShareFromEnv(os.Getenv)
 	}

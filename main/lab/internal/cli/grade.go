@@ -39,7 +39,7 @@ func defineGrade(flags *flag.FlagSet) action {
 
 	return func(ctx context.Context, args []string, out screen.Screen) (err error) {
 		if *printRubric {
-			_, err := out.Write(grade.Default)
+			_, err := out.Write(grade.DefaultYAML)
 			return err
 		}
 
@@ -86,7 +86,7 @@ func (c *gradeCommand) run(ctx context.Context, out screen.Screen) error {
 	defer ws.Close()
 	if c.resultFile != "" {
 		// On a cluster, a node's temporary directory may be deleted when the job ends.
-		if err := ws.KeepTracesIn(sweep.TracesDir(c.resultFile), nil); err != nil {
+		if err := ws.SetTraceDir(sweep.TracesDir(c.resultFile), nil); err != nil {
 			return err
 		}
 	}
@@ -96,7 +96,7 @@ func (c *gradeCommand) run(ctx context.Context, out screen.Screen) error {
 	if err != nil {
 		return err
 	}
-	c.grader.Has = func(lab string) bool { return hasSuite(ctx, ws.Catalog, lab) }
+	c.grader.HasSuite = func(lab string) bool { return hasSuite(ctx, ws.Catalog, lab) }
 	book, partial, err := host.gradeAll(ctx, submissions, stored)
 	if err != nil {
 		return err
@@ -114,17 +114,17 @@ func (c *gradeCommand) configureGrader() {
 	}
 
 	c.grader = grader.Grader{
-		Terms:     c.policy.Terms,
-		Jobs:      c.jobs,
-		Contained: c.sandbox,
-		Hints:     c.policy.hints.level,
-		Feedback:  c.feedbackDir,
-		Outputs:   ownFiles,
-		Portable:  c.forGradescope(),
+		Settings:     c.policy.Settings,
+		Jobs:         c.jobs,
+		Sandboxed:    c.sandbox,
+		Hints:        c.policy.hints.level,
+		FeedbackRoot: c.feedbackDir,
+		Outputs:      ownFiles,
+		Portable:     c.forGradescope(),
 
 		// For official grades, limit how far a student's files can choose the year of the tests.
-		Uniform: c.gradesClass() || c.forGradescope(),
-		Latest:  c.forGradescope(),
+		StrictYear:    c.gradesClass() || c.forGradescope(),
+		UseLatestYear: c.forGradescope(),
 	}
 	if c.deadline > 0 {
 		c.grader.Deadline = time.Now().Add(c.deadline)
@@ -138,7 +138,7 @@ func (c *gradeCommand) configureGrader() {
 // can take hours, so these errors must not wait until the end.
 func (c *gradeCommand) checkEnvironment() error {
 	if c.sandbox {
-		if err := testbin.CanContain(); err != nil {
+		if err := testbin.CheckSandbox(); err != nil {
 			return fmt.Errorf("-contain: %w", err)
 		}
 	}
@@ -169,26 +169,28 @@ func (c *gradeCommand) createFeedbackDir() error {
 // another output.
 func (c *gradeCommand) checkFiles() error {
 	inputs := []outfile.Input{
-		{Path: c.classPath, What: "the class"},
-		{Path: c.policy.rubricFile, What: "the file of -parts"},
+		{Path: c.classPath, Description: "the class"},
+		{Path: c.policy.rubricFile, Description: "the file of -parts"},
 		// The result file counts as an input, because it is resumed and never overwritten.
-		{Path: c.resultFile, What: "the file of -result"},
+		{Path: c.resultFile, Description: "the file of -result"},
 	}
 	outputs := []outfile.Output{{Path: c.gradescopeFile, Mark: `{"score":`}}
 	if !c.gradesClass() {
-		inputs = append(inputs, outfile.Input{Path: handin.Enclosing(c.codePath), What: "the code"})
-		outputs = append(outputs, c.grader.ReportFiles(handin.Single(c.codePath))...)
+		inputs = append(inputs,
+			outfile.Input{Path: handin.EnclosingRoot(c.codePath), Description: "the code"})
+		outputs = append(outputs, c.grader.ReportFiles(handin.NewEntry(c.codePath))...)
 	}
 	return c.exporter.prepare(inputs, outputs...)
 }
 
 // listSubmissions returns the submissions that this process should grade, and the grades that
 // earlier runs have stored in the result file.
-func (c *gradeCommand) listSubmissions(ctx context.Context) ([]handin.Entry, *grade.Class, error) {
+func (c *gradeCommand) listSubmissions(ctx context.Context) ([]handin.Entry, *grade.ClassResults,
+	error) {
 	if !c.gradesClass() {
-		submission := handin.Single(c.codePath)
-		submission.Path = handin.Enclosing(c.codePath)
-		return []handin.Entry{submission}, &grade.Class{}, nil
+		submission := handin.NewEntry(c.codePath)
+		submission.Path = handin.EnclosingRoot(c.codePath)
+		return []handin.Entry{submission}, &grade.ClassResults{}, nil
 	}
 
 	share, err := parseShardFlag(c.shardSpec)
@@ -196,7 +198,7 @@ func (c *gradeCommand) listSubmissions(ctx context.Context) ([]handin.Entry, *gr
 		return nil, nil, err
 	}
 	if c.exporter.roster != nil {
-		c.grader.Roster = c.exporter.roster.Knows
+		c.grader.Roster = c.exporter.roster.Identify
 	}
 	return c.grader.OpenClass(ctx, c.classPath, share, c.resultFile)
 }

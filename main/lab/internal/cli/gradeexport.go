@@ -64,7 +64,7 @@ func (e *gradeExporter) prepare(inputs []outfile.Input, otherOutputs ...outfile.
 	if err := e.readRoster(); err != nil {
 		return err
 	}
-	inputs = append(inputs, outfile.Input{Path: e.rosterFile, What: "the roster"})
+	inputs = append(inputs, outfile.Input{Path: e.rosterFile, Description: "the roster"})
 
 	// A mark is the text by which an earlier export is recognized, so that it may be replaced.
 	upload := outfile.Output{Path: e.uploadFile}
@@ -96,7 +96,7 @@ func (e *gradeExporter) readRoster() error {
 		return fmt.Errorf("-roster %s: %w", e.rosterFile, err)
 	}
 	if e.uploadFile != "" {
-		if _, err := students.Column(e.uploadColumn); err != nil {
+		if _, err := students.GradeColumn(e.uploadColumn); err != nil {
 			return fmt.Errorf("-roster %s: %w", e.rosterFile, err)
 		}
 	}
@@ -150,7 +150,7 @@ func (e *gradeExporter) writeUpload(book grade.Gradebook, out io.Writer) error {
 // printGradebook prints all grades as a table, or as JSON with -json.
 func (e *gradeExporter) printGradebook(book grade.Gradebook, out screen.Screen) error {
 	if e.json {
-		book.PrintRest(os.Stderr)
+		book.PrintUnmatched(os.Stderr)
 		return grade.WriteJSON(out, book.Reports)
 	}
 	return printGradesChecked(out, book.Print)

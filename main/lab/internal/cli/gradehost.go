@@ -41,12 +41,12 @@ func newGradeHost(ws *workspace.Workspace, g *grader.Grader, hints *hintFlags,
 	shrinkBudget time.Duration) *gradeHost {
 	// Students read their feedback on their own machines.
 	explainer := hints.newExplainer(ws.Catalog)
-	explainer.OmitLocalPaths = g.Feedback != "" || g.Portable
+	explainer.OmitLocalPaths = g.FeedbackRoot != "" || g.Portable
 
 	host := &gradeHost{
 		grader:       g,
 		ws:           ws,
-		builder:      ws.Host(g),
+		builder:      ws.NewHost(g),
 		explainer:    explainer,
 		shrinkBudget: shrinkBudget,
 	}
@@ -57,7 +57,7 @@ func newGradeHost(ws *workspace.Workspace, g *grader.Grader, hints *hintFlags,
 // gradeAll grades the submissions that have no current grade in stored, and shows a progress line
 // meanwhile. After an interrupt, partial holds the results of the unfinished submission.
 func (h *gradeHost) gradeAll(ctx context.Context, submissions []handin.Entry,
-	stored *grade.Class) (book grade.Gradebook, partial []*grade.Report, err error) {
+	stored *grade.ClassResults) (book grade.Gradebook, partial []*grade.Report, err error) {
 	var current atomic.Int64 // index of the submission that is being graded
 	start := time.Now()
 	meter := progress.Start(h.ws.Out, func(int) string {
@@ -71,7 +71,7 @@ func (h *gradeHost) gradeAll(ctx context.Context, submissions []handin.Entry,
 	})
 	defer meter.Stop()
 
-	return h.grader.Class(ctx, submissions, stored, func(i int) {
+	return h.grader.GradeClass(ctx, submissions, stored, func(i int) {
 		current.Store(int64(i))
 		h.resetActivity()
 	})
@@ -89,7 +89,7 @@ func (h *gradeHost) describeActivity() string {
 	if h.runsProcesses.Load() {
 		return out.Say("running mr as real processes")
 	}
-	return progress.Join(out.Say("building"), h.ws.Compiling())
+	return progress.Join(out.Say("building"), h.ws.CompileStatus())
 }
 
 // resetActivity removes the previous tests from the progress line.
@@ -99,10 +99,10 @@ func (h *gradeHost) resetActivity() {
 }
 
 // Build builds the tests for one lab of a submission.
-func (h *gradeHost) Build(ctx context.Context, target grader.Target) (*grader.Built, error) {
+func (h *gradeHost) Build(ctx context.Context, target grader.Target) (*grader.BuildResult, error) {
 	h.resetActivity()
 	built, err := h.builder.Build(ctx, target)
-	h.runsProcesses.Store(err == nil && built.Processes != "")
+	h.runsProcesses.Store(err == nil && built.ProcessReason != "")
 	return built, err
 }
 
@@ -123,7 +123,7 @@ func (h *gradeHost) Watch(parts []string, jobs []runner.Job, opts *runner.Option
 func (h *gradeHost) Explain(ctx context.Context, failure runner.FailedSeed, dest *grade.Failure) {
 	h.currentFailure.Store(&failure)
 	defer h.currentFailure.Store(nil)
-	ctx, cancel := context.WithTimeout(ctx, h.grader.Limit+h.shrinkBudget)
+	ctx, cancel := context.WithTimeout(ctx, h.grader.CPULimit+h.shrinkBudget)
 	defer cancel()
 
 	opts := triage.Options{Confirm: true}
@@ -134,5 +134,5 @@ func (h *gradeHost) Explain(ctx context.Context, failure runner.FailedSeed, dest
 
 	// Format the report for a plain screen, so that it has no colors and no local path to lab.
 	plain := localize(screen.Plain(nil), h.explainer.Lang)
-	dest.SetReport(report.ForGrade(plain, failure.Failure, grader.MostLines), plain.Words)
+	dest.SetReport(report.ForGrade(plain, failure.Failure, grader.MaxOutputLines), plain.Words)
 }

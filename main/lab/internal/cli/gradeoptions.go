@@ -76,7 +76,7 @@ func (o *gradeOptions) forGradescope() bool { return o.gradescopeFile != "" }
 // code to grade, it selects the code in the working directory.
 func (o *gradeOptions) parseOperands(args []string) error {
 	knownLabs := grade.Labs()
-	if lab := course.Today(optionalOperand(args)); slices.Contains(knownLabs, lab) {
+	if lab := course.NormalizeLabName(optionalOperand(args)); slices.Contains(knownLabs, lab) {
 		o.policy.Lab = lab
 		args = args[1:]
 	}
@@ -119,11 +119,11 @@ func (o *gradeOptions) selectWorkingDirectory() error {
 		}
 		return fmt.Errorf("%w; %s", err, advice)
 	}
-	if !subject.IsUsers() {
+	if !subject.MayBeUserCode() {
 		return errors.New(advice)
 	}
 
-	o.codePath = subject.Place.Root
+	o.codePath = subject.Project.Root
 	if o.policy.Lab == "" && o.policy.onlyPart == "" {
 		o.policy.Lab = grade.LabOf(subject.Arg)
 	}

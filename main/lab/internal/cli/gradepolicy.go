@@ -20,7 +20,7 @@ import (
 // A gradingPolicy holds the flags that determine how a submission is graded and what feedback it
 // gets. "lab grade" and "lab gradescope" share these flags.
 type gradingPolicy struct {
-	grader.Terms
+	grader.Settings
 	onlyPart   string // the only part to grade, such as "2B"; "" grades all parts
 	visibility string // when Gradescope shows the results to students
 	hints      *hintFlags
@@ -41,9 +41,9 @@ func (p *gradingPolicy) define(flags *flag.FlagSet, defaultMemoryMB int64) {
 		"derive the seeds from `SECRET`, a long random text (default: seeds begin with 1)")
 	flags.StringVar(&p.visibility, "visibility", "",
 		"`WHEN` Gradescope shows the results: "+strings.Join(gradescope.Visibilities, ", "))
-	flags.DurationVar(&p.Limit, "limit", 5*time.Minute,
+	flags.DurationVar(&p.CPULimit, "limit", 5*time.Minute,
 		"stop a test whose processes have run for `TIME`")
-	flags.Int64Var(&p.Memory, "memory", defaultMemoryMB,
+	flags.Int64Var(&p.MemoryMB, "memory", defaultMemoryMB,
 		"let a process allocate at most `N` MB; not with -race")
 	p.hints = defineHintFlags(flags)
 }
@@ -65,7 +65,7 @@ func (p *gradingPolicy) validate(flags *flag.FlagSet) error {
 	if isFlagSet(flags, "seed") && p.Secret == "" {
 		return fmt.Errorf("%s: -seed is empty", flags.Name())
 	}
-	if p.Limit <= 0 {
+	if p.CPULimit <= 0 {
 		return fmt.Errorf("%s: -limit must be positive", flags.Name())
 	}
 	if err := course.CheckYear(p.Year); err != nil {
@@ -80,7 +80,7 @@ func (p *gradingPolicy) validate(flags *flag.FlagSet) error {
 
 // loadRubric parses the rubric into p.Scheme, and restricts it to the part that -part selects.
 func (p *gradingPolicy) loadRubric() error {
-	p.rubricText = grade.Default
+	p.rubricText = grade.DefaultYAML
 	if p.rubricFile != "" {
 		text, err := textfile.ReadFile(p.rubricFile)
 		if err != nil {
@@ -99,7 +99,7 @@ func (p *gradingPolicy) loadRubric() error {
 	p.Scheme = scheme
 
 	if p.onlyPart != "" {
-		if err := p.Scheme.Only(p.onlyPart, p.Lab, p.Year); err != nil {
+		if err := p.Scheme.SelectPart(p.onlyPart, p.Lab, p.Year); err != nil {
 			return err
 		}
 	}

@@ -18,9 +18,9 @@ import (
 
 // gradeResults holds the outcome of "lab grade".
 type gradeResults struct {
-	book    grade.Gradebook // the finished grades
-	partial []*grade.Report // results of the submission that an interrupt cut short, if any
-	stored  *grade.Class    // the content of the result file, including grades from earlier runs
+	book    grade.Gradebook     // the finished grades
+	partial []*grade.Report     // results of the submission that an interrupt cut short, if any
+	stored  *grade.ClassResults // the content of the result file, including grades from earlier runs
 }
 
 // publishGrades prints the grades, and saves them unless the run was interrupted. It returns
@@ -39,7 +39,7 @@ func (c *gradeCommand) publishGrades(ctx context.Context, results gradeResults,
 
 	errs := []error{printErr, saveErr}
 	for _, ungraded := range results.book.Missing {
-		errs = append(errs, fmt.Errorf("no grade for %s: %s", ungraded.Name, ungraded.Why))
+		errs = append(errs, fmt.Errorf("no grade for %s: %s", ungraded.Name, ungraded.Reason))
 	}
 	if err := errors.Join(errs...); err != nil {
 		return err
@@ -54,7 +54,7 @@ func (c *gradeCommand) publishGrades(ctx context.Context, results gradeResults,
 // requires that each submission has a known author, and that no student is absent.
 func allHaveFullPoints(book grade.Gradebook) bool {
 	for _, result := range book.Reports {
-		if !result.Full() || book.Authors[result.Submission].Unknown {
+		if !result.HasFullMarks() || book.Authors[result.Submission].Unknown {
 			return false
 		}
 	}
@@ -67,13 +67,16 @@ func (c *gradeCommand) saveGrades(results gradeResults, out screen.Screen) error
 
 	// The result file stays marked as stale if it still holds an old grade for a submission that
 	// could not be graded this time.
-	hasOldGrade := func(u grade.Ungraded) bool { return results.stored.Of(u.Name) != nil }
+	hasOldGrade := func(
+		u grade.UngradedEntry) bool {
+		return results.stored.ReportsOf(u.Name) != nil
+	}
 	if !slices.ContainsFunc(results.book.Missing, hasOldGrade) {
 		errs = append(errs, c.task.Accept())
 	}
 
 	errs = append(errs, c.exporter.writeFiles(results.book, out))
-	for _, dir := range c.grader.Outdated {
+	for _, dir := range c.grader.OrphanedFeedback {
 		fmt.Fprintf(os.Stderr, "lab: warning: %s has the grade of a submission that is gone or "+
 			"has another name now; don't hand it out\n", dir)
 	}
@@ -92,7 +95,7 @@ func (c *gradeCommand) printGrades(results gradeResults, out screen.Screen) erro
 	if c.exporter.json {
 		// The gradebook's table includes this warning, but the JSON does not.
 		for _, sheet := range book.Sheets() {
-			if warning := sheet.MixedYears(); warning != "" {
+			if warning := sheet.MixedYearsWarning(); warning != "" {
 				fmt.Fprintf(os.Stderr, "lab: %s: %s\n", sheet.Lab, warning)
 			}
 		}
@@ -121,14 +124,14 @@ func (c *gradeCommand) printSingleSubmission(results gradeResults, out screen.Sc
 
 	const bytesPerMB = 1 << 20
 	policy := c.policy
-	limits := out.Say("Its processes may run for %v in all.", policy.Limit)
-	if !policy.Race && testbin.LimitsMemory(policy.Memory*bytesPerMB) {
+	limits := out.Say("Its processes may run for %v in all.", policy.CPULimit)
+	if !policy.Race && testbin.LimitsMemory(policy.MemoryMB*bytesPerMB) {
 		limits = out.Say("Its processes may run for %v in all and allocate %d MB each.",
-			policy.Limit, policy.Memory)
+			policy.CPULimit, policy.MemoryMB)
 	}
 	fmt.Fprintf(out, "\n%s\n", out.Say("A test earns points if all its seeds pass. %s", limits))
 
-	if !policy.Race && slices.ContainsFunc(results.book.Reports, (*grade.Report).Full) {
+	if !policy.Race && slices.ContainsFunc(results.book.Reports, (*grade.Report).HasFullMarks) {
 		fmt.Fprintln(out, report.RaceReminder(out))
 	}
 }

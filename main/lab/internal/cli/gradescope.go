@@ -47,7 +47,7 @@ func defineGradescope(flags *flag.FlagSet) action {
 
 // run writes the autograder for the lab that args names.
 func (c *gradescopeCommand) run(ctx context.Context, args []string, out screen.Screen) error {
-	c.policy.Lab = course.Today(optionalOperand(args))
+	c.policy.Lab = course.NormalizeLabName(optionalOperand(args))
 	if err := c.validate(); err != nil {
 		return err
 	}
@@ -62,12 +62,12 @@ func (c *gradescopeCommand) run(ctx context.Context, args []string, out screen.S
 	}
 
 	autograder := gradescope.Autograder{
-		Lab:     c.policy.Lab,
-		Parts:   c.policy.rubricText,
-		Timeout: c.timeout,
-		Flags:   c.flagsToForward(),
-		Program: executable,
-		Go:      goVersion,
+		Lab:       c.policy.Lab,
+		Parts:     c.policy.rubricText,
+		Timeout:   c.timeout,
+		Flags:     c.flagsToForward(),
+		Program:   executable,
+		GoVersion: goVersion,
 	}
 	if err := atomicfile.Replace(c.outputFile, autograder.Write); err != nil {
 		return fmt.Errorf("gradescope: -o: %w", err)
@@ -86,7 +86,7 @@ func (c *gradescopeCommand) validate() error {
 		return fmt.Errorf("gradescope: -timeout must be %v or more", gradescope.MinTimeout)
 	}
 
-	inputs := []outfile.Input{{Path: c.policy.rubricFile, What: "the file of -parts"}}
+	inputs := []outfile.Input{{Path: c.policy.rubricFile, Description: "the file of -parts"}}
 	return errors.Join(
 		c.policy.validate(c.flags),
 		outfile.CheckAgainst(inputs, outfile.Output{Path: c.outputFile}),
@@ -126,10 +126,10 @@ func (c *gradescopeCommand) checkRubricTests(ctx context.Context, out screen.Scr
 	}
 	defer ws.Close()
 	var builder grader.Grader
-	ws.Host(&builder) // Configure the grader to build in this workspace.
+	ws.NewHost(&builder) // Configure the grader to build in this workspace.
 
 	starterDir := filepath.Join(ws.Scratch, "skeleton")
-	if err := skeleton.Write(lab, starterDir, builder.Kit); err != nil {
+	if err := skeleton.Write(lab, starterDir, builder.LibraryDir); err != nil {
 		return err
 	}
 	tests, _, err := builder.Open(ctx, starterDir, lab)

@@ -88,14 +88,15 @@ func TestMapReduceAsProcessesEndsWithTheNextStep(t *testing.T) {
 }
 
 func TestGuidedVerdictKeepsWhatOtherSuitesSkip(t *testing.T) {
-	other := &workspace.Built{Scenarios: []testbin.Scenario{
+	other := &workspace.BuiltSuite{Scenarios: []testbin.Scenario{
 		{Name: "TestOther", Skip: "a reason", Course: true}}}
 	r := runCommand{ws: &workspace.Workspace{},
 		assignment: &assignment{progress: steps.New(nil, nil),
-			extraSuites: []*workspace.Built{other}}}
-	v := report.Verdict{Short: true, Skipped: []testbin.Skip{{Scenario: "TestOurs", Why: "no log"}}}
+			extraSuites: []*workspace.BuiltSuite{other}}}
+	v := report.Verdict{Short: true,
+		Skipped: []testbin.Skip{{Scenario: "TestOurs", Reason: "no log"}}}
 	r.adaptVerdictToAssignment(&v)
-	require.Equal(t, []testbin.Skip{{Scenario: "TestOther", Why: "a reason"}}, v.Skipped)
+	require.Equal(t, []testbin.Skip{{Scenario: "TestOther", Reason: "a reason"}}, v.Skipped)
 	require.Len(t, v.Omissions(), 1)
 }
 
@@ -171,9 +172,10 @@ func TestCompareStores(t *testing.T) {
 }
 
 func TestLedgerOfAnEarlierReleaseIsIncomplete(t *testing.T) {
-	o := &workspace.Built{Scenarios: []testbin.Scenario{
+	o := &workspace.BuiltSuite{Scenarios: []testbin.Scenario{
 		{Skip: "a reason", Cause: contract.NoAbility, Ability: testbin.WireFormat}}}
-	require.Empty(t, workspace.Gaps([]*workspace.Built{o}, nil), "as our reference")
-	o.Binary.Module = newModule(t, "pow")
-	require.Len(t, workspace.Gaps([]*workspace.Built{o}, nil), 1)
+	require.Empty(t, workspace.DescribeSkipped([]*workspace.BuiltSuite{o}, nil),
+		"as our reference")
+	o.Binary.ModuleDir = newModule(t, "pow")
+	require.Len(t, workspace.DescribeSkipped([]*workspace.BuiltSuite{o}, nil), 1)
 }

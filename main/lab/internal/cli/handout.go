@@ -49,7 +49,7 @@ func writeHandout(ctx context.Context, lab, dir string, lang words.Language,
 	}
 
 	fmt.Fprintf(out, "wrote the handout of %s to %s; students begin with README.md\n", lab, dir)
-	if solvedLabs := handout.Given(lab); solvedLabs != nil {
+	if solvedLabs := handout.SolvedLabs(lab); solvedLabs != nil {
 		fmt.Fprintf(out, "It contains solutions of other labs, which it needs to run: %s.\n",
 			strings.Join(solvedLabs, ", "))
 	}

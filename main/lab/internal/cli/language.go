@@ -41,7 +41,7 @@ func defineLanguageFlag(flags *flag.FlagSet) languageResolver {
 // working directory, or "". An invalid setting causes only a warning, because it is no reason to
 // refuse a test or a grade.
 func currentModuleLanguage() words.Language {
-	module := course.ModuleAround(".")
+	module := course.FindModuleRoot(".")
 	if module == "" {
 		return ""
 	}

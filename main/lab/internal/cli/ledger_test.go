@@ -14,8 +14,8 @@ import (
 	"6.824/main/lab/internal/learn/skeleton"
 )
 
-// ledgerWithoutWork returns a module whose nodes agree on a chain, but never search for a nonce and
-// check nothing. changes are further pairs of an old and a new text of node.go.
+// ledgerWithoutWork returns a module whose nodes agree on a chain, but never search for a nonce
+// and check nothing. changes are further pairs of an old and a new text of node.go.
 func ledgerWithoutWork(t *testing.T, changes ...string) string {
 	dir := filepath.Join(t.TempDir(), "mine")
 	require.NoError(t, skeleton.Write("pow", dir, moduleDir))
@@ -23,7 +23,8 @@ func ledgerWithoutWork(t *testing.T, changes ...string) string {
 	changes = append([]string{
 		`"sync"`, `"slices"; "sync"; "time"`,
 		"dead         atomic.Bool", "chain []wire.Block; dead atomic.Bool",
-		"p.Serve(n)", "n.chain = []wire.Block{wire.Genesis(p.Difficulty)}; go n.mine(); p.Serve(n)",
+		"p.Serve(n)",
+		"n.chain = []wire.Block{wire.Genesis(p.Difficulty)}; go n.mine(); p.Serve(n)",
 		"Blocks() []wire.Block {", "Blocks() []wire.Block { return n.all() }\nfunc _() any {",
 		"Tell(news *wire.News) {", `Tell(news *wire.News) {
 			n.mu.Lock()
@@ -62,7 +63,7 @@ func TestLedgerWithoutWorkEarnsNothing(t *testing.T) {
 	r := graded(t, ledgerWithoutWork(t))
 	require.Empty(t, r.Problem)
 	require.Zero(t, r.Points)
-	require.Zero(t, r.Undecided)
+	require.Zero(t, r.UndecidedPoints)
 	for _, test := range r.Parts[0].Tests {
 		require.Equal(t, "a mined block has its proof of work", test.Check, test.Name)
 	}
@@ -76,12 +77,12 @@ func TestLedgerWithoutTheWireFormatEarnsNothingForWork(t *testing.T) {
 		r := graded(t, dir, "-part", part)
 		require.Empty(t, r.Problem)
 		require.Equal(t, points, r.Points, part)
-		require.Zero(t, r.Undecided)
-		require.False(t, r.Full())
+		require.Zero(t, r.UndecidedPoints)
+		require.False(t, r.HasFullMarks())
 		for _, test := range r.Parts[0].Tests {
 			if part != "chain" || test.Name == "TestMine" {
 				require.Equal(t, grade.Unwritten, test.Result, test.Name)
-				require.Contains(t, test.Why, "not tested for proof of work or against liars")
+				require.Contains(t, test.Reason, "not tested for proof of work or against liars")
 			}
 		}
 	}

@@ -47,13 +47,13 @@ func listAllLabs(ctx context.Context, out screen.Screen) error {
 		return err
 	}
 	defer ws.Close()
-	labs, _, err := ws.Choose(ctx, nil)
+	labs, _, err := ws.SelectSuites(ctx, nil)
 	if err != nil {
 		return err
 	}
 
 	printLabs(out, labs)
-	if alternatives := ws.Catalog.Also; len(alternatives) > 0 {
+	if alternatives := ws.Catalog.Alternatives; len(alternatives) > 0 {
 		fmt.Fprintln(out, "\nOther implementations that run the same suites:")
 		for _, suite := range alternatives {
 			fmt.Fprintf(out, "  lab run %s\n", suite.Name)
@@ -73,7 +73,7 @@ func listLabsInRepo(ctx context.Context, dir string, out screen.Screen) error {
 		return err
 	}
 	defer ws.Close()
-	allLabs, _, err := ws.Choose(ctx, nil)
+	allLabs, _, err := ws.SelectSuites(ctx, nil)
 	if err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ func listLabsInRepo(ctx context.Context, dir string, out screen.Screen) error {
 	var labs []suites.Suite
 	for _, lab := range allLabs {
 		// Some labs exist in several versions, such as kvraft and kvraft1.
-		isRepoVersion := repo.Lab(lab.Name) == lab.Name
+		isRepoVersion := repo.LibraryLabName(lab.Name) == lab.Name
 		if isRepoVersion && repo.Dir(lab.Name) != "" {
 			labs = append(labs, lab)
 		}
@@ -92,9 +92,10 @@ func listLabsInRepo(ctx context.Context, dir string, out screen.Screen) error {
 
 // printLabs prints a table with the name and the description of each lab.
 func printLabs(out screen.Screen, labs []suites.Suite) {
-	list := table.New(table.Column{Head: "lab"}, table.Column{Head: "what it is", Gives: 24})
+	list := table.New(table.Column{Header: "lab"},
+		table.Column{Header: "what it is", MinWidth: 24})
 	for _, lab := range labs {
-		list.Row(lab.Name, lab.Doc)
+		list.AddRow(lab.Name, lab.Doc)
 	}
 	list.Print(out)
 	fmt.Fprintln(out, "\nlab list LAB lists the scenarios of one.")
@@ -123,7 +124,7 @@ func listScenarios(ctx context.Context, subject *workspace.Subject, out screen.S
 
 // printScenarios prints a table of a suite's scenarios: first the tests of the MIT course, and
 // then our additional tests.
-func printScenarios(out screen.Screen, suite *workspace.Built) {
+func printScenarios(out screen.Screen, suite *workspace.BuiltSuite) {
 	var fromCourse, additional []testbin.Scenario
 	for _, scenario := range suite.Scenarios {
 		if scenario.Course {
@@ -133,26 +134,26 @@ func printScenarios(out screen.Screen, suite *workspace.Built) {
 		}
 	}
 	fmt.Fprintf(out, "%s  %s: %s from the course, %d more\n",
-		out.Paint(screen.Bold, suite.Name), cmp.Or(suite.Binary.Code, suite.ImportPath),
+		out.Paint(screen.Bold, suite.Name), cmp.Or(suite.Binary.CodeDir, suite.ImportPath),
 		number.Plural(len(fromCourse), "scenario"), len(additional))
 
 	list := table.New(
-		table.Column{Head: "  scenario", Gives: 24},
-		table.Column{Head: "what it tests", Gives: 24},
-		table.Column{Head: "paper", Gives: 16},
-		table.Column{Head: "seeds", Right: true},
+		table.Column{Header: "  scenario", MinWidth: 24},
+		table.Column{Header: "what it tests", MinWidth: 24},
+		table.Column{Header: "paper", MinWidth: 16},
+		table.Column{Header: "seeds", AlignRight: true},
 	)
 	addSection := func(heading string, scenarios []testbin.Scenario) {
 		if len(scenarios) == 0 {
 			return
 		}
-		list.Row(table.Cell{Text: heading, Style: screen.Bold})
+		list.AddRow(table.Cell{Text: heading, Style: screen.Bold})
 		for _, scenario := range scenarios {
 			doc := scenario.Doc
-			if reason := suite.Skips(scenario); reason != "" {
+			if reason := suite.SkipReason(scenario); reason != "" {
 				doc = "skipped: " + reason
 			}
-			list.Row("  "+scenario.Name, strings.TrimSpace(doc), scenario.Paper, scenario.Seeds)
+			list.AddRow("  "+scenario.Name, strings.TrimSpace(doc), scenario.Paper, scenario.Seeds)
 		}
 	}
 	addSection("from the course", fromCourse)

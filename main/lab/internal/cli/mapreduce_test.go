@@ -169,8 +169,8 @@ func TestMapReduceFallsBackToProcesses(t *testing.T) {
 func TestRealProcessesRunAgainAfterASignal(t *testing.T) {
 	tier.Long(t, buildsCode)
 	dir := mapReduce(t, "")
-	// Each job is over at once, and only that of "job count" has the right output. The coordinators
-	// of the first run, which have one parent, are killed.
+	// Each job is over at once, and only that of "job count" has the right output. The
+	// coordinators of the first run, which have one parent, are killed.
 	change(t, dir, "mr/coordinator.go", `"os"`, `"os"; "strconv"; "syscall"`,
 		"c.begin(Map, len(files))", `c.begin(Exit, 0)
 		os.WriteFile("mr-out-0", []byte("a 8\n"), 0o644)`,
@@ -204,10 +204,10 @@ func TestGradeMapReduce(t *testing.T) {
 	tier.Long(t, buildsCode)
 	r := graded(t, mapReduce(t, "intermediate-appended"), "mr", "-seeds=10")
 	require.Equal(t, 100.0, r.Points, "it passes the course's tests")
-	require.Equal(t, grade.Test{Name: "wc", Result: grade.Passed, Seeds: 10, Course: true},
+	require.Equal(t, grade.Test{Name: "wc", Result: grade.Passed, Seeds: 10, InCourse: true},
 		r.Parts[0].Tests[0])
 	require.Contains(t, r.FailsBeyond, "TestKills")
-	require.Regexp(t, `^lab run mr/Test\w+ -seed \d+ -code `, r.Parts[1].Failure.Again)
+	require.Regexp(t, `^lab run mr/Test\w+ -seed \d+ -code `, r.Parts[1].Failure.ReproCommand)
 }
 
 func TestNewMapReduceIsSimulated(t *testing.T) {

@@ -34,7 +34,8 @@ func TestRaceThatNeedsTinyInputsIsNotTheCourses(t *testing.T) {
 	require.Contains(t, out, "fails our version of the course's test: TestWc (ours fails ")
 	require.NotContains(t, out, "what the course asks")
 	wc := graded(t, dir, "mr", "-part=1", "-seeds=5").Parts[0].Tests[0]
-	require.Equal(t, []any{"wc", true, "passed"}, []any{wc.Name, wc.Beyond, string(wc.Result)})
+	require.Equal(t, []any{"wc", true, "passed"},
+		[]any{wc.Name, wc.BeyondCourse, string(wc.Result)})
 }
 
 func TestOutputThatItsOwnerCannotReadFails(t *testing.T) {

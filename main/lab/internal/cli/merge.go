@@ -23,7 +23,7 @@ func defineMerge(flags *flag.FlagSet) action {
 		if len(args) == 0 {
 			return missingArgError("result files or their directory")
 		}
-		paths, err := sweep.Files(args)
+		paths, err := sweep.FindFiles(args)
 		if err != nil {
 			return fmt.Errorf("merge: %w", err)
 		}
@@ -32,7 +32,7 @@ func defineMerge(flags *flag.FlagSet) action {
 		// still printed, but the command fails.
 		staleErr := sweep.CheckCurrent(paths)
 
-		if grade.IsClass(paths[0]) {
+		if grade.IsResultFile(paths[0]) {
 			mergeErr := mergeGrades(paths, exporter, out)
 			if err := errors.Join(mergeErr, staleErr); err != nil {
 				return fmt.Errorf("merge: %w", err)
@@ -52,13 +52,13 @@ func defineMerge(flags *flag.FlagSet) action {
 func mergeGrades(paths []string, exporter *gradeExporter, out screen.Screen) error {
 	var inputs []outfile.Input
 	for _, path := range paths {
-		inputs = append(inputs, outfile.Input{Path: path, What: "a result file"})
+		inputs = append(inputs, outfile.Input{Path: path, Description: "a result file"})
 	}
 	if err := exporter.prepare(inputs); err != nil {
 		return err
 	}
 
-	var shards []*grade.Class
+	var shards []*grade.ClassResults
 	for _, path := range paths {
 		grades, err := grade.Read(path)
 		if err != nil {

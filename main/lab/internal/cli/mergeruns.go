@@ -58,11 +58,11 @@ func mergeRuns(paths []string, staleErr error, asJSON bool, out screen.Screen) e
 }
 
 // newMergedVerdict returns the verdict on the combined results of all shards.
-func newMergedVerdict(merged *sweep.Merged, isStale bool) *report.Verdict {
+func newMergedVerdict(merged *sweep.MergeResult, isStale bool) *report.Verdict {
 	verdict := &report.Verdict{
 		Tallies:    merged.Tallies,
 		Skipped:    merged.Header.Skipped,
-		BrokenLabs: merged.Header.Broken,
+		BrokenLabs: merged.Header.BrokenLabs,
 		Race:       merged.Header.Race,
 		Partial:    len(merged.Missing) > 0 || len(merged.Partial) > 0,
 	}
@@ -80,16 +80,16 @@ func newMergedVerdict(merged *sweep.Merged, isStale bool) *report.Verdict {
 // their failures are, and how many shards were merged.
 func describeProvenance(shards []*sweep.Results) string {
 	oldest := slices.MinFunc(shards, func(a, b *sweep.Results) int {
-		return a.Header.Began.Compare(b.Header.Began)
+		return a.Header.StartTime.Compare(b.Header.StartTime)
 	})
 	header := oldest.Header
 
 	var text strings.Builder
 	for _, suite := range header.Suites {
-		fmt.Fprintf(&text, "code %s: %s", suite.Code, suite.Package)
+		fmt.Fprintf(&text, "code %s: %s", suite.CodeHash, suite.Package)
 		// The files of earlier releases have neither the start time nor the directory.
-		if !header.Began.IsZero() {
-			start := header.Began.Local().Format("2006-01-02 15:04 MST")
+		if !header.StartTime.IsZero() {
+			start := header.StartTime.Local().Format("2006-01-02 15:04 MST")
 			fmt.Fprintf(&text, " in %s, as of %s", suite.Dir, start)
 		}
 		text.WriteByte('\n')
@@ -97,17 +97,17 @@ func describeProvenance(shards []*sweep.Results) string {
 	if dirs := findFailureTraceDirs(shards); len(dirs) > 0 {
 		fmt.Fprintln(&text, "traces, cases and pages:", strings.Join(dirs, " "))
 	}
-	fmt.Fprintf(&text, "merged from %s of %d\n", number.Plural(len(shards), "share"), header.N)
+	fmt.Fprintf(&text, "merged from %s of %d\n", number.Plural(len(shards), "share"), header.Count)
 	return text.String()
 }
 
 // findFailureTraceDirs returns the existing trace directories of the shards that had a failure.
 func findFailureTraceDirs(shards []*sweep.Results) []string {
-	hasFailure := func(seeds runner.Part) bool { return seeds.Failed > 0 }
+	hasFailure := func(seeds runner.BatchResult) bool { return seeds.Failed > 0 }
 
 	var dirs []string
 	for _, results := range shards {
-		if !slices.ContainsFunc(slices.Concat(results.Parts...), hasFailure) {
+		if !slices.ContainsFunc(slices.Concat(results.Batches...), hasFailure) {
 			continue
 		}
 		dir := sweep.TracesDir(results.Path)
@@ -120,7 +120,7 @@ func findFailureTraceDirs(shards []*sweep.Results) []string {
 
 // describeMissingShards lists the shards that are missing or unfinished. The missing shards have
 // the syntax of a job array, such as "1-3,7", so that the user can resubmit them.
-func describeMissingShards(merged *sweep.Merged) string {
+func describeMissingShards(merged *sweep.MergeResult) string {
 	var clauses []string
 	if n := len(merged.Missing); n > 0 {
 		verb := "is"
@@ -128,7 +128,7 @@ func describeMissingShards(merged *sweep.Merged) string {
 			verb = "are"
 		}
 		clauses = append(clauses, fmt.Sprintf("%s of %d %s missing: %s", number.Plural(n, "share"),
-			merged.Header.N, verb, report.FormatRanges(merged.Missing, ",")))
+			merged.Header.Count, verb, report.FormatRanges(merged.Missing, ",")))
 	}
 	for _, results := range merged.Partial {
 		clauses = append(clauses,
@@ -149,10 +149,10 @@ type scenarioRecord struct {
 
 // writeScenariosJSON writes a [scenarioRecord] for each scenario. If the results are stale, every
 // verdict is "incomplete".
-func writeScenariosJSON(w io.Writer, merged *sweep.Merged, isStale bool) error {
+func writeScenariosJSON(w io.Writer, merged *sweep.MergeResult, isStale bool) error {
 	checksumByPackage := map[string]string{}
 	for _, suite := range merged.Header.Suites {
-		checksumByPackage[suite.Package] = suite.Code
+		checksumByPackage[suite.Package] = suite.CodeHash
 	}
 
 	encoder := json.NewEncoder(w)

@@ -58,7 +58,7 @@ func defineMutants(flags *flag.FlagSet) action {
 		"test the mutants of all implementations that are not the labs' own, by default with as "+
 			"many seeds as lab run")
 
-	flags.IntVar(&c.seeds, "seeds", mutants.DefaultBudget,
+	flags.IntVar(&c.seeds, "seeds", mutants.DefaultKillerSeeds,
 		"run up to `N` seeds of the scenarios that should kill a mutant, and N/10 of the "+
 			"others; with -generate, N of each (default: as many as lab run)")
 	flags.IntVar(&c.jobs, "jobs", defaultJobs(), "run `N` mutants at a time, on one core each")
@@ -96,7 +96,7 @@ func (c *mutantsCommand) run(ctx context.Context, args []string, out screen.Scre
 	}
 
 	if c.foreign {
-		args = []string{workspace.Foreign}
+		args = []string{workspace.AlternativesArg}
 	}
 	ws, built, err := workspace.OpenCode(ctx, c.codeDir, args, gotool.BuildOptions{}, out)
 	if err != nil {
@@ -132,7 +132,7 @@ func (c *mutantsCommand) validate() error {
 // testSuites tests the selected mutants of each suite, and prints a report per suite. A suite
 // without selected mutants is an error if mustMatch is set, and is skipped otherwise.
 func (c *mutantsCommand) testSuites(ctx context.Context, ws *workspace.Workspace,
-	built []*workspace.Built, mustMatch bool, out screen.Screen) error {
+	built []*workspace.BuiltSuite, mustMatch bool, out screen.Screen) error {
 	var reports []*mutantReport
 	var totalScore hintScore
 	for _, suite := range built {
@@ -174,8 +174,8 @@ func (c *mutantsCommand) testSuites(ctx context.Context, ws *workspace.Workspace
 }
 
 // selectMutants returns the suite's mutants whose file or name matches -run.
-func (c *mutantsCommand) selectMutants(suite *workspace.Built) ([]*mutants.Mutant, error) {
-	all, err := mutants.Load(suite.Mutants())
+func (c *mutantsCommand) selectMutants(suite *workspace.BuiltSuite) ([]*mutants.Mutant, error) {
+	all, err := mutants.Load(suite.MutantsDir())
 	if err != nil {
 		return nil, err
 	}
@@ -184,10 +184,10 @@ func (c *mutantsCommand) selectMutants(suite *workspace.Built) ([]*mutants.Mutan
 	}), nil
 }
 
-func noMutantsError(suite *workspace.Built) error {
+func noMutantsError(suite *workspace.BuiltSuite) error {
 	if suite.Repo != nil {
 		return fmt.Errorf("mutants: no patch in %s matches; -generate makes mutants",
-			suite.Mutants())
+			suite.MutantsDir())
 	}
 	return fmt.Errorf("mutants: no mutant of %s matches", suite.Name)
 }
@@ -195,7 +195,7 @@ func noMutantsError(suite *workspace.Built) error {
 // testSuite runs one suite against the selected mutants. After an interrupt, it returns a report
 // on the mutants that have finished.
 func (c *mutantsCommand) testSuite(ctx context.Context, ws *workspace.Workspace,
-	suite *workspace.Built, selected []*mutants.Mutant) (*mutantReport, error) {
+	suite *workspace.BuiltSuite, selected []*mutants.Mutant) (*mutantReport, error) {
 	tester, err := c.newTester(ws, suite)
 	if err != nil {
 		return nil, err
@@ -228,7 +228,7 @@ func (c *mutantsCommand) testSuite(ctx context.Context, ws *workspace.Workspace,
 
 // newTester returns a tester for the suite's mutants, configured by the flags.
 func (c *mutantsCommand) newTester(ws *workspace.Workspace,
-	suite *workspace.Built) (*mutants.Tester, error) {
+	suite *workspace.BuiltSuite) (*mutants.Tester, error) {
 	checkGoTest := c.checkGoTest || c.saveSeeds
 	if checkGoTest && !isReference(suite) {
 		return nil, fmt.Errorf("mutants: -quick and -save are only for the labs' references: lab "+
@@ -237,7 +237,7 @@ func (c *mutantsCommand) newTester(ws *workspace.Workspace,
 
 	needsTraces := c.shrink || c.verbose || c.checkHints
 	if !needsTraces {
-		suite.Binary.Traces = os.DevNull
+		suite.Binary.TraceDir = os.DevNull
 	}
 	seeds := c.seeds
 	if c.foreign && !isFlagSet(c.flags, "seeds") {
@@ -245,25 +245,25 @@ func (c *mutantsCommand) newTester(ws *workspace.Workspace,
 	}
 
 	// The scenarios that are not expected to kill a mutant get a tenth of the seeds, rounded up.
-	tester := suite.Tester(ws)
-	tester.Budget = seeds
-	tester.Others = (seeds + 9) / 10
+	tester := suite.MutantTester(ws)
+	tester.KillerSeeds = seeds
+	tester.OtherSeeds = (seeds + 9) / 10
 	tester.Jobs = c.jobs
 	if c.shrink {
-		tester.Shrink = &testbin.ShrinkOptions{Budget: c.shrinkBudget, Dir: suite.Binary.Traces}
+		tester.Shrink = &testbin.ShrinkOptions{Budget: c.shrinkBudget, Dir: suite.Binary.TraceDir}
 	}
 	if checkGoTest {
-		tester.Quick = suite.Scenarios
+		tester.GoTestScenarios = suite.Scenarios
 	}
 	return &tester, nil
 }
 
 // maxDefaultSeeds returns the largest number of seeds that "go test" runs for any scenario of the
 // suite. "go test" skips the scenarios that stall goroutines.
-func maxDefaultSeeds(suite *workspace.Built) int {
+func maxDefaultSeeds(suite *workspace.BuiltSuite) int {
 	seeds := 1
 	for _, scenario := range suite.Scenarios {
-		if !mutants.AboutStalls(scenario) {
+		if !mutants.HasLongStalls(scenario) {
 			seeds = max(seeds, scenario.Seeds)
 		}
 	}
@@ -282,7 +282,7 @@ func testWithProgress(ctx context.Context, tester *mutants.Tester, suiteName str
 	})
 	defer meter.Stop()
 
-	tester.Done = func(verdict *mutants.Verdict) {
+	tester.OnVerdict = func(verdict *mutants.Verdict) {
 		finished.Add(1)
 		if verdict.Killed() {
 			killed.Add(1)

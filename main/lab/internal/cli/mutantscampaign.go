@@ -30,7 +30,7 @@ import (
 type campaignReport struct {
 	options   *mutantsCommand
 	campaign  *mutants.Campaign
-	suite     *workspace.Built
+	suite     *workspace.BuiltSuite
 	repo      *course.Repo // the user's course repository, or nil for other code
 	explainer *triage.Explainer
 
@@ -46,7 +46,7 @@ func (r *campaignReport) collect(ctx context.Context, out screen.Screen) error {
 	meter := progress.Start(out, func(int) string { return r.progressLine() })
 	defer meter.Stop()
 
-	r.campaign.Done = func(trial *mutants.Trial) {
+	r.campaign.OnTrial = func(trial *mutants.Trial) {
 		line := formatTrial(out, trial)
 		failure := r.explainFailure(ctx, trial)
 		if trial.Killer != nil && r.options.shrink {
@@ -76,27 +76,27 @@ func (r *campaignReport) progressLine() string {
 	defer r.mu.Unlock()
 	return fmt.Sprintf("%s: %d/%d mutants tried · %s of at most %s of CPU time",
 		r.suite.Name, len(r.failures), len(r.campaign.Program.Mutants),
-		number.Clock(r.campaign.Spent()), number.Clock(r.campaign.Total))
+		number.Clock(r.campaign.Spent()), number.Clock(r.campaign.TotalBudget))
 }
 
 // explainFailure returns the output of the unit test that killed a mutant, or the report of the
 // scenario that did. Reports need traces, which are recorded only with -v or -shrink. The time for
 // the report is added to the trial's CPU time.
 func (r *campaignReport) explainFailure(ctx context.Context, trial *mutants.Trial) string {
-	if trial.Test != nil {
+	if trial.FailedTest != nil {
 		return trial.Output
 	}
 	if trial.Killer == nil || r.campaign.Traces == "" {
 		return ""
 	}
 
-	if trial.Killer.First != nil {
+	if trial.Killer.FirstFailure != nil {
 		var opts triage.Options
 		if r.options.shrink {
 			opts.Shrink = &testbin.ShrinkOptions{Budget: r.options.shrinkBudget}
 		}
 		start := time.Now()
-		failure := runner.FailedSeed{Tally: trial.Killer, Failure: trial.Killer.First}
+		failure := runner.FailedSeed{Tally: trial.Killer, Failure: trial.Killer.FirstFailure}
 		r.explainer.Investigate(ctx, failure, opts, screen.Plain(io.Discard))
 		trial.CPU += time.Since(start)
 	}
@@ -108,7 +108,7 @@ func (r *campaignReport) explainFailure(ctx context.Context, trial *mutants.Tria
 // quotesMutatedFunction reports whether the failure report points to the function that was
 // mutated. A scenario must have killed the mutant.
 func quotesMutatedFunction(trial *mutants.Trial) bool {
-	failure := trial.Killer.First
+	failure := trial.Killer.FirstFailure
 	return failure != nil && trial.QuotedIn(failure.Report().Code)
 }
 
@@ -117,11 +117,11 @@ func formatTrial(out screen.Screen, trial *mutants.Trial) string {
 	status := out.Paint(screen.Good, "killed")
 	var detail string
 	switch {
-	case trial.Test != nil:
-		detail = fmt.Sprintf("by %s of %s", trial.Test.Name, trial.Test.Binary.Package)
+	case trial.FailedTest != nil:
+		detail = fmt.Sprintf("by %s of %s", trial.FailedTest.Name, trial.FailedTest.Binary.Package)
 	case trial.Killer != nil:
 		detail = "by " + trial.Killer.Job.Scenario.Name
-		if failure := trial.Killer.First; failure != nil {
+		if failure := trial.Killer.FirstFailure; failure != nil {
 			detail += fmt.Sprint(", seed ", failure.Seed)
 		}
 	default:
@@ -133,18 +133,18 @@ func formatTrial(out screen.Screen, trial *mutants.Trial) string {
 
 // describeSurvivor says how thoroughly a surviving mutant was tested.
 func describeSurvivor(trial *mutants.Trial) string {
-	plannedSeeds := trial.Of
+	plannedSeeds := trial.PlannedSeeds
 	switch {
-	case trial.Fate == mutants.Unreached:
+	case trial.Outcome == mutants.Unreached:
 		return "not reached"
-	case trial.Fate == mutants.CutShort && trial.Seeds == plannedSeeds:
-		return "cut short after " + number.Plural(trial.Tests, "other test")
-	case trial.Fate == mutants.CutShort:
+	case trial.Outcome == mutants.TimedOut && trial.Seeds == plannedSeeds:
+		return "cut short after " + number.Plural(trial.PassedTests, "other test")
+	case trial.Outcome == mutants.TimedOut:
 		return fmt.Sprintf("cut short at %s of %s",
 			number.Count(trial.Seeds), number.Plural(plannedSeeds, "seed"))
-	case trial.Tests > 0:
+	case trial.PassedTests > 0:
 		return fmt.Sprintf("passed %s and %s",
-			number.Plural(trial.Seeds, "seed"), number.Plural(trial.Tests, "test"))
+			number.Plural(trial.Seeds, "seed"), number.Plural(trial.PassedTests, "test"))
 	default:
 		return "passed " + number.Plural(trial.Seeds, "seed")
 	}
@@ -153,10 +153,10 @@ func describeSurvivor(trial *mutants.Trial) string {
 // print prints the surviving mutants, the results per mutation operator, and a summary.
 func (r *campaignReport) print(out screen.Screen) {
 	var finished []*mutants.Trial
-	totals := map[mutants.Fate]int{}
+	totals := map[mutants.Outcome]int{}
 	for _, trial := range r.trials {
-		totals[trial.Fate]++
-		if trial.Fate != mutants.Untried {
+		totals[trial.Outcome]++
+		if trial.Outcome != mutants.Untried {
 			finished = append(finished, trial)
 		}
 	}
@@ -191,22 +191,22 @@ func (r *campaignReport) printSurvivors(out screen.Screen, trials []*mutants.Tri
 		maxChangeWidth = 50
 	)
 	survivors := slices.DeleteFunc(slices.Clone(trials), func(t *mutants.Trial) bool {
-		return t.Killer != nil || t.Test != nil
+		return t.Killer != nil || t.FailedTest != nil
 	})
 	if len(survivors) == 0 {
 		return
 	}
 
 	results := table.New(
-		table.Column{Head: "alive"},
-		table.Column{Head: "line", Right: true},
-		table.Column{Head: "source", Gives: 24},
-		table.Column{Head: "change", Gives: 20},
-		table.Column{Head: "result"},
+		table.Column{Header: "alive"},
+		table.Column{Header: "line", AlignRight: true},
+		table.Column{Header: "source", MinWidth: 24},
+		table.Column{Header: "change", MinWidth: 20},
+		table.Column{Header: "result"},
 	)
 	for _, trial := range survivors {
-		results.Row(trial.Name, trial.Line, screen.Cut(trial.Source(), maxSourceWidth),
-			screen.Cut(trial.Change, maxChangeWidth), describeSurvivor(trial))
+		results.AddRow(trial.Name, trial.Line, screen.Truncate(trial.Source(), maxSourceWidth),
+			screen.Truncate(trial.Change, maxChangeWidth), describeSurvivor(trial))
 	}
 
 	fmt.Fprintln(out)
@@ -216,26 +216,27 @@ func (r *campaignReport) printSurvivors(out screen.Screen, trials []*mutants.Tri
 }
 
 // printOperatorTable prints the number of mutants with each result, per kind of mutation.
-func printOperatorTable(out screen.Screen, trials []*mutants.Trial, totals map[mutants.Fate]int) {
+func printOperatorTable(out screen.Screen, trials []*mutants.Trial,
+	totals map[mutants.Outcome]int) {
 	results := table.New(
-		table.Column{Head: "operator"},
-		table.Column{Head: "killed", Right: true},
-		table.Column{Head: "survived", Right: true},
-		table.Column{Head: "cut short", Right: true},
-		table.Column{Head: "not reached", Right: true},
+		table.Column{Header: "operator"},
+		table.Column{Header: "killed", AlignRight: true},
+		table.Column{Header: "survived", AlignRight: true},
+		table.Column{Header: "cut short", AlignRight: true},
+		table.Column{Header: "not reached", AlignRight: true},
 	)
-	addRow := func(name string, counts map[mutants.Fate]int) {
+	addRow := func(name string, counts map[mutants.Outcome]int) {
 		if len(counts) > 0 {
-			results.Row(name, counts[mutants.Killed], counts[mutants.Survived],
-				counts[mutants.CutShort], counts[mutants.Unreached])
+			results.AddRow(name, counts[mutants.Killed], counts[mutants.Survived],
+				counts[mutants.TimedOut], counts[mutants.Unreached])
 		}
 	}
 
 	for _, operator := range mutate.Operators {
-		counts := map[mutants.Fate]int{}
+		counts := map[mutants.Outcome]int{}
 		for _, trial := range trials {
 			if trial.Operator == operator {
-				counts[trial.Fate]++
+				counts[trial.Outcome]++
 			}
 		}
 		addRow(operator, counts)
@@ -245,22 +246,22 @@ func printOperatorTable(out screen.Screen, trials []*mutants.Trial, totals map[m
 }
 
 // printUnfinished reports the mutants that were tested only in part, or not at all.
-func (r *campaignReport) printUnfinished(out screen.Screen, totals map[mutants.Fate]int) {
+func (r *campaignReport) printUnfinished(out screen.Screen, totals map[mutants.Outcome]int) {
 	campaign := r.campaign
 	for _, mutant := range campaign.Program.Broken {
 		fmt.Fprintf(out, "left out %s: it or a mutant near it does not compile\n", mutant.Name)
 	}
-	if n := totals[mutants.CutShort]; n > 0 {
+	if n := totals[mutants.TimedOut]; n > 0 {
 		fmt.Fprintf(out, "%s had less than a lab run: see -cpu-each (%v) and -cpu.\n",
-			number.Plural(n, "mutant"), campaign.Each.Round(100*time.Millisecond))
+			number.Plural(n, "mutant"), campaign.MutantBudget.Round(100*time.Millisecond))
 	}
 
 	if totals[mutants.Untried] == 0 {
 		return
 	}
 	untried := number.Plural(totals[mutants.Untried], "mutant")
-	if campaign.Spent() >= campaign.Total {
-		fmt.Fprintf(out, "-cpu %v was over before the last %s.\n", campaign.Total, untried)
+	if campaign.Spent() >= campaign.TotalBudget {
+		fmt.Fprintf(out, "-cpu %v was over before the last %s.\n", campaign.TotalBudget, untried)
 	} else {
 		fmt.Fprintf(out, "Interrupted before the last %s.\n", untried)
 	}
@@ -284,7 +285,8 @@ func (r *campaignReport) printSummary(out screen.Screen, finished []*mutants.Tri
 			killedBySuite, killed-killedBySuite)
 	}
 	if killedBySuite > 0 && r.options.shrink {
-		fmt.Fprintf(out, "The report quotes a line of the changed function for %d of %d (%d %%).\n",
+		fmt.Fprintf(out,
+			"The report quotes a line of the changed function for %d of %d (%d %%).\n",
 			quoted, killedBySuite, 100*quoted/killedBySuite)
 	}
 	percentKilled := 100 * killed / max(1, len(finished))

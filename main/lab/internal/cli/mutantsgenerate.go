@@ -55,7 +55,7 @@ func (g *generateFlags) define(flags *flag.FlagSet) {
 
 // validate returns an error if a flag has a bad value, or conflicts with another flag.
 func (g *generateFlags) validate(flags *flag.FlagSet) error {
-	if g.half != "" && g.half != mutate.Tune && g.half != mutate.Test {
+	if g.half != "" && g.half != mutate.TuningSet && g.half != mutate.TestSet {
 		return fmt.Errorf("mutants: -half is %q, but must be tune or test", g.half)
 	}
 	if g.cpuTotal <= 0 || g.cpuPerMutant < 0 {
@@ -130,11 +130,11 @@ func (c *mutantsCommand) findCodeToMutate(operand string) (*workspace.Subject, e
 	if err := subject.Find(); err != nil {
 		return nil, err
 	}
-	if subject.HandedIn {
+	if subject.IsSubmission {
 		return nil, fmt.Errorf("mutants: -code %s is no repository of the course; "+
 			"for a module of your own, run lab in it", c.codeDir)
 	}
-	if subject.Arg == "" && subject.Place.Kind != here.Module {
+	if subject.Arg == "" && subject.Project.Kind != here.UserModule {
 		return nil, errNeedsOneSuite
 	}
 	return subject, nil
@@ -150,7 +150,7 @@ func (c *mutantsCommand) generateMutants(target *mutationTarget) ([]*mutate.Muta
 
 	var selected []*mutate.Mutant
 	for _, mutant := range all {
-		inHalf := c.generate.half == "" || mutant.Half() == c.generate.half
+		inHalf := c.generate.half == "" || mutant.Subset() == c.generate.half
 		if inHalf && c.filter.MatchString(mutant.Name) {
 			selected = append(selected, mutant)
 		}
@@ -190,22 +190,22 @@ func (c *mutantsCommand) newCampaign(ctx context.Context, target *mutationTarget
 		return nil, err
 	}
 	seeds := c.explicitSeeds()
-	plan, _ := planJobs([]*workspace.Built{target.suite}, seedRange{count: seeds})
+	plan, _ := planJobs([]*workspace.BuiltSuite{target.suite}, seedRange{count: seeds})
 	if len(plan) == 0 && len(unitTests) == 0 {
 		return nil, fmt.Errorf("mutants: no test of %s can run", target.suite.Name)
 	}
 
 	campaign := &mutants.Campaign{
-		Program: program,
-		Plan:    plan,
-		Others:  unitTests,
-		Jobs:    c.jobs,
-		TopUp:   seeds > 0,
-		Each:    c.generate.cpuPerMutant,
-		Total:   c.generate.cpuTotal,
+		Program:      program,
+		Plan:         plan,
+		UnitTests:    unitTests,
+		Jobs:         c.jobs,
+		TopUp:        seeds > 0,
+		MutantBudget: c.generate.cpuPerMutant,
+		TotalBudget:  c.generate.cpuTotal,
 	}
 	if c.verbose || c.shrink {
-		campaign.Traces = target.suite.Binary.Traces
+		campaign.Traces = target.suite.Binary.TraceDir
 	}
 	return campaign, nil
 }
@@ -216,14 +216,14 @@ func checkUnmutatedCode(ctx context.Context, campaign *mutants.Campaign, out scr
 	tallies, droppedTests, err := runUnmutatedCode(ctx, campaign, out)
 	if errors.Is(err, mutants.ErrTooSlow) {
 		return fmt.Errorf("mutants: %w than -cpu %v; raise it, or lower -seeds",
-			err, campaign.Total)
+			err, campaign.TotalBudget)
 	}
 	if err != nil {
 		return err
 	}
 
 	for _, tally := range tallies {
-		if tally.Red() {
+		if tally.IsFailing() {
 			fmt.Fprintf(out, "%s\n%s the unmutated code fails, so no mutant was tried\n",
 				report.WithoutCommands(tally), out.Paint(screen.Bad, "FAIL:"))
 			return errFailed
@@ -233,7 +233,7 @@ func checkUnmutatedCode(ctx context.Context, campaign *mutants.Campaign, out scr
 		fmt.Fprintf(out, "left out %s of %s: it fails without a mutant\n",
 			test.Name, test.Binary.Package)
 	}
-	if len(campaign.Plan) == 0 && len(campaign.Others) == 0 {
+	if len(campaign.Plan) == 0 && len(campaign.UnitTests) == 0 {
 		return errors.New("mutants: no test passes without a mutant")
 	}
 
@@ -248,16 +248,16 @@ func checkUnmutatedCode(ctx context.Context, campaign *mutants.Campaign, out scr
 // runUnmutatedCode runs the scenarios on the original code, and then the unit tests if no scenario
 // failed. It returns the results of the scenarios, and the unit tests that failed.
 func runUnmutatedCode(ctx context.Context, campaign *mutants.Campaign,
-	out screen.Screen) ([]*runner.Tally, []*mutants.Test, error) {
+	out screen.Screen) ([]*runner.Tally, []*mutants.UnitTest, error) {
 	meter := progress.Start(out, func(int) string {
 		return "running the unmutated code · " + number.Seconds(campaign.Spent())
 	})
 	defer meter.Stop()
 
-	tallies, err := campaign.Check(ctx)
+	tallies, err := campaign.RunBaseline(ctx)
 	if err != nil || runner.AnyFailed(tallies) {
 		return tallies, nil, err
 	}
-	failedTests, err := campaign.CheckOthers(ctx)
+	failedTests, err := campaign.RunUnitBaseline(ctx)
 	return tallies, failedTests, err
 }

@@ -46,8 +46,8 @@ func (r *mutantReport) failed() bool {
 func (r *mutantReport) missingSeeds() []tier.Seed {
 	var seeds []tier.Seed
 	for _, verdict := range r.verdicts {
-		if verdict.Missing != nil {
-			seeds = append(seeds, *verdict.Missing)
+		if verdict.MissingSeed != nil {
+			seeds = append(seeds, *verdict.MissingSeed)
 		}
 	}
 	return seeds
@@ -67,7 +67,7 @@ func (r *mutantReport) saveMissingSeeds(dir string) error {
 func (r *mutantReport) referenceFailures() []string {
 	var commands []string
 	for _, verdict := range r.verdicts {
-		commands = append(commands, verdict.Alarms...)
+		commands = append(commands, verdict.FalseAlarms...)
 	}
 	slices.Sort(commands)
 	return slices.Compact(commands)
@@ -102,11 +102,11 @@ func (r *mutantReport) print(out screen.Screen, verbose bool) {
 // printTable prints a row for each mutant, with the scenario that killed it.
 func (r *mutantReport) printTable(out screen.Screen) {
 	results := table.New(
-		table.Column{Head: "mutant", Gives: 16},
-		table.Column{Head: "breaks", Gives: 20},
-		table.Column{Head: "killed by", Gives: 16},
-		table.Column{Head: "seeds", Right: true},
-		table.Column{Head: "time", Right: true},
+		table.Column{Header: "mutant", MinWidth: 16},
+		table.Column{Header: "breaks", MinWidth: 20},
+		table.Column{Header: "killed by", MinWidth: 16},
+		table.Column{Header: "seeds", AlignRight: true},
+		table.Column{Header: "time", AlignRight: true},
 	)
 	for _, verdict := range r.verdicts {
 		var killer table.Cell
@@ -122,7 +122,7 @@ func (r *mutantReport) printTable(out screen.Screen) {
 			seeds = number.Count(verdict.Seeds)
 		}
 		mutant := verdict.Mutant
-		results.Row(mutant.Name, mutant.Breaks, killer, seeds, number.Seconds(verdict.Took))
+		results.AddRow(mutant.Name, mutant.Breaks, killer, seeds, number.Seconds(verdict.Duration))
 	}
 	results.Print(out)
 }
@@ -159,7 +159,7 @@ func printKilledMutant(out screen.Screen, verdict *mutants.Verdict) {
 func (r *mutantReport) printLongTierKills(out screen.Screen) {
 	var names []string
 	for _, verdict := range r.verdicts {
-		if verdict.OnlyLong {
+		if verdict.LongTierOnly {
 			names = append(names, verdict.Mutant.Name)
 		}
 	}
@@ -231,6 +231,6 @@ func formatMutantVerdict(out screen.Screen, verdict *mutants.Verdict) string {
 			detail += fmt.Sprintf(" (not by %s)", strings.Join(verdict.Mutant.KilledBy, ", "))
 		}
 	}
-	elapsed := number.Seconds(verdict.Took)
+	elapsed := number.Seconds(verdict.Duration)
 	return fmt.Sprintf("%s %s: %s, %s", status, verdict.Mutant.Name, detail, elapsed)
 }

@@ -17,14 +17,14 @@ import (
 // failure was shrunk.
 func printShrinkStats(out screen.Screen, verdicts []*mutants.Verdict) {
 	stats := table.New(
-		table.Column{Head: "shrunk", Gives: 16},
-		table.Column{Head: "replays"},
-		table.Column{Head: "faults", Right: true},
-		table.Column{Head: "to", Right: true},
-		table.Column{Head: "operations", Right: true},
-		table.Column{Head: "to", Right: true},
-		table.Column{Head: "runs", Right: true},
-		table.Column{Head: "time", Right: true},
+		table.Column{Header: "shrunk", MinWidth: 16},
+		table.Column{Header: "replays"},
+		table.Column{Header: "faults", AlignRight: true},
+		table.Column{Header: "to", AlignRight: true},
+		table.Column{Header: "operations", AlignRight: true},
+		table.Column{Header: "to", AlignRight: true},
+		table.Column{Header: "runs", AlignRight: true},
+		table.Column{Header: "time", AlignRight: true},
 	)
 
 	var faultCounts, operationCounts []int
@@ -34,7 +34,7 @@ func printShrinkStats(out screen.Screen, verdicts []*mutants.Verdict) {
 		if shrunk == nil {
 			continue
 		}
-		stats.Row(
+		stats.AddRow(
 			verdict.Mutant.Name, describeShrunkCase(verdict),
 			number.Count(shrunk.FaultsBefore), number.Count(shrunk.Faults),
 			number.Count(shrunk.OpsBefore), number.Count(shrunk.Ops),
@@ -61,9 +61,9 @@ func printShrinkStats(out screen.Screen, verdicts []*mutants.Verdict) {
 // records, or why the case cannot be trusted.
 func describeShrunkCase(verdict *mutants.Verdict) table.Cell {
 	switch {
-	case verdict.Unsound:
+	case verdict.ReferenceFails:
 		return table.Cell{Text: "THE REFERENCE FAILS TOO", Style: screen.Bad}
-	case verdict.Unsteady:
+	case verdict.ReplayDiffers:
 		return table.Cell{Text: "runs differ"}
 	case !verdict.Shrunk.Played:
 		return table.Cell{Text: "faults only"}

@@ -24,7 +24,7 @@ const mutantMemoryLimit = 2 << 30
 // unit tests.
 type mutationTarget struct {
 	ws    *workspace.Workspace
-	suite *workspace.Built // has no scenarios if the package has only unit tests
+	suite *workspace.BuiltSuite // has no scenarios if the package has only unit tests
 
 	packages     map[string]gotool.Code // source code, keyed by import path
 	unitBinaries []testbin.Binary       // one test binary for each package with unit tests
@@ -54,14 +54,14 @@ func openMutationTarget(ctx context.Context, subject *workspace.Subject,
 // openSuiteToMutate returns a new workspace and the subject's only suite. It also accepts a
 // package that has only unit tests.
 func openSuiteToMutate(ctx context.Context, subject *workspace.Subject,
-	out screen.Screen) (*workspace.Workspace, *workspace.Built, error) {
-	if subject.Repo == nil && suites.IsPackage(subject.Arg) {
+	out screen.Screen) (*workspace.Workspace, *workspace.BuiltSuite, error) {
+	if subject.Repo == nil && suites.IsPathArg(subject.Arg) {
 		ws, err := workspace.New(ctx, "", out)
 		if err != nil {
 			return nil, nil, err
 		}
 		if pkg, ok := resolvePlainPackage(ctx, ws, subject.Arg); ok {
-			return ws, &workspace.Built{Suite: pkg}, nil
+			return ws, &workspace.BuiltSuite{Suite: pkg}, nil
 		}
 		ws.Close()
 	}
@@ -85,7 +85,7 @@ func resolvePlainPackage(ctx context.Context, ws *workspace.Workspace,
 	if err != nil || scenario != "" || pkg.RunsProcesses() {
 		return suites.Suite{}, false
 	}
-	dependencies, err := ws.ToolOf(pkg).Code(ctx, pkg.ImportPath, gotool.BuildOptions{})
+	dependencies, err := ws.ToolOf(pkg).ReadCode(ctx, pkg.ImportPath, gotool.BuildOptions{})
 	if err != nil {
 		return suites.Suite{}, false
 	}
@@ -115,7 +115,7 @@ func (t *mutationTarget) loadPackages(ctx context.Context) error {
 	if includeSubpackages {
 		pattern += "/..."
 	}
-	packages, err := t.goTool().Code(ctx, pattern, suite.Options)
+	packages, err := t.goTool().ReadCode(ctx, pattern, suite.Options)
 	if err != nil {
 		return err
 	}
@@ -166,11 +166,11 @@ func (t *mutationTarget) findUnitBinaries(ctx context.Context) error {
 			continue
 		}
 		t.unitBinaries = append(t.unitBinaries, testbin.Binary{
-			Package: pkg.ImportPath,
-			Dir:     pkg.Dir,
-			Path:    filepath.Join(t.ws.Scratch, fmt.Sprintf("other-%d.test", i)),
-			Scratch: t.ws.Scratch,
-			Memory:  mutantMemoryLimit,
+			Package:     pkg.ImportPath,
+			Dir:         pkg.Dir,
+			Path:        filepath.Join(t.ws.Scratch, fmt.Sprintf("other-%d.test", i)),
+			Scratch:     t.ws.Scratch,
+			MemoryLimit: mutantMemoryLimit,
 		})
 	}
 	return nil
@@ -184,7 +184,7 @@ func (t *mutationTarget) build(ctx context.Context,
 	defer meter.Stop()
 
 	t.suite.Binary.Path = filepath.Join(t.ws.Scratch, "mutants.test")
-	t.suite.Binary.Memory = mutantMemoryLimit
+	t.suite.Binary.MemoryLimit = mutantMemoryLimit
 	return mutate.Build(selected, func(sources map[string]string) error {
 		return t.compile(ctx, sources)
 	})
@@ -216,14 +216,14 @@ func (t *mutationTarget) compile(ctx context.Context, sources map[string]string)
 
 // listUnitTests returns the test functions that do not run a scenario. It must be called after
 // [mutationTarget.build].
-func (t *mutationTarget) listUnitTests(ctx context.Context) ([]*mutants.Test, error) {
+func (t *mutationTarget) listUnitTests(ctx context.Context) ([]*mutants.UnitTest, error) {
 	runsScenario := map[string]bool{}
 	for _, scenario := range t.suite.Scenarios {
 		function, _, _ := strings.Cut(scenario.Test, "/")
 		runsScenario[function] = true
 	}
 
-	var tests []*mutants.Test
+	var tests []*mutants.UnitTest
 	for _, binary := range t.unitBinaries {
 		functions, err := binary.Tests(ctx)
 		if err != nil {
@@ -233,7 +233,7 @@ func (t *mutationTarget) listUnitTests(ctx context.Context) ([]*mutants.Test, er
 			if binary.Package == t.suite.ImportPath && runsScenario[function] {
 				continue
 			}
-			tests = append(tests, &mutants.Test{Binary: binary, Name: function})
+			tests = append(tests, &mutants.UnitTest{Binary: binary, Name: function})
 		}
 	}
 	return tests, nil

@@ -81,8 +81,8 @@ func (c *newModuleCommand) createModule(ctx context.Context, lab, dir string) er
 		return err
 	}
 
-	if _, err := os.Stat(filepath.Join(dir, skeleton.OldPage)); err == nil {
-		fmt.Fprintln(c.out, c.out.Say("Your README.md is now %s.", skeleton.OldPage))
+	if _, err := os.Stat(filepath.Join(dir, skeleton.OldReadme)); err == nil {
+		fmt.Fprintln(c.out, c.out.Say("Your README.md is now %s.", skeleton.OldReadme))
 	}
 	c.printModuleContents(lab, dir)
 	c.printFirstCommands(dir)
@@ -96,7 +96,7 @@ func (c *newModuleCommand) updateModule(ctx context.Context, args []string) erro
 		return errors.New("new: -update takes only the directory of the module")
 	}
 	dir := cmp.Or(optionalOperand(args), ".")
-	module := course.ModuleAround(dir)
+	module := course.FindModuleRoot(dir)
 	lab := ""
 	if module != "" && home.IsDir(dir) {
 		lab = skeleton.ChoiceOf(module)
@@ -108,7 +108,7 @@ func (c *newModuleCommand) updateModule(ctx context.Context, args []string) erro
 	if err := c.writeModule(ctx, lab, module); err != nil {
 		return fmt.Errorf("new: %w", err)
 	}
-	fmt.Fprint(c.out, skeleton.Carried(c.lang, handout.Given(lab)))
+	fmt.Fprint(c.out, skeleton.LibraryNote(c.lang, handout.SolvedLabs(lab)))
 	return nil
 }
 
@@ -137,7 +137,7 @@ func (c *newModuleCommand) writeModule(ctx context.Context, lab, dir string) err
 		fmt.Fprintln(out, out.Say("Your code builds on a copy of your %s, in the folder earlier.",
 			strings.Join(labs, ", ")))
 	}
-	for _, keptDir := range earlier.Kept {
+	for _, keptDir := range earlier.SkippedDirs {
 		fmt.Fprintln(out, out.Say("%s stays as it is.\nThe code in %s differs, and may be older. "+
 			"To take it, delete that folder first.", keptDir, c.baseModule))
 	}
@@ -147,7 +147,7 @@ func (c *newModuleCommand) writeModule(ctx context.Context, lab, dir string) err
 // copyLibrary copies the library into the module in dir. Without -update, it also writes the
 // assignment and the starter code.
 func (c *newModuleCommand) copyLibrary(ctx context.Context, lab, dir string) error {
-	meter := progress.Doing(c.out, c.out.Say("copying what the lab needs of the library"))
+	meter := progress.StartTask(c.out, c.out.Say("copying what the lab needs of the library"))
 	defer meter.Stop()
 
 	libraryRoot, err := home.Find(ctx)
@@ -157,7 +157,7 @@ func (c *newModuleCommand) copyLibrary(ctx context.Context, lab, dir string) err
 	if c.update {
 		return handout.Update(ctx, libraryRoot, lab, dir)
 	}
-	return handout.Begin(ctx, libraryRoot, lab, dir, c.lang)
+	return handout.NewModule(ctx, libraryRoot, lab, dir, c.lang)
 }
 
 // printCurriculum lists the labs in the recommended order.
@@ -188,17 +188,17 @@ func (c *newModuleCommand) printModuleContents(lab, dir string) {
 	out := c.out
 	if lab == skeleton.Protocol {
 		introduction := skeleton.Texts.Say(c.lang, "skeleton.protocol")
-		fmt.Fprint(out, skeleton.Carried(c.lang, nil))
+		fmt.Fprint(out, skeleton.LibraryNote(c.lang, nil))
 		fmt.Fprintln(out, screen.Wrap(introduction, report.Width, "\n"))
 		return
 	}
 
-	readme := filepath.Join(dir, skeleton.Page)
+	readme := filepath.Join(dir, skeleton.Readme)
 	fmt.Fprintf(out, "%s\n\n", skeleton.Texts.Say(c.lang, "skeleton.written", "file", readme))
 	for _, part := range skeleton.Parts(lab, c.lang) {
-		fmt.Fprintf(out, "    %-11s %s\n", part.As, part.Title)
+		fmt.Fprintf(out, "    %-11s %s\n", part.DisplayName, part.Title)
 	}
-	fmt.Fprintf(out, "\n%s\n", skeleton.Carried(c.lang, handout.Given(lab)))
+	fmt.Fprintf(out, "\n%s\n", skeleton.LibraryNote(c.lang, handout.SolvedLabs(lab)))
 	fmt.Fprintln(out, skeleton.Texts.Say(c.lang, "skeleton.go"))
 }
 
@@ -214,6 +214,6 @@ func (c *newModuleCommand) printFirstCommands(dir string) {
 
 // inProtocolModule reports whether dir is inside a module that "lab new protocol" created.
 func inProtocolModule(dir string) bool {
-	module := course.ModuleAround(dir)
+	module := course.FindModuleRoot(dir)
 	return module != "" && skeleton.ChoiceOf(module) == skeleton.Protocol
 }

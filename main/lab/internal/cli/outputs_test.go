@@ -19,7 +19,7 @@ func TestNoOutputOverwritesAnInput(t *testing.T) {
 	a, b, _ := traces(t)
 	dir := t.TempDir()
 	files := map[string]string{"class/ann/raft.go": "package raft", "class/ann/notes": "mine",
-		"class/bob.zip": "PK", "parts": string(grade.Default), "roster": "name,id\nAnn,1\n"}
+		"class/bob.zip": "PK", "parts": string(grade.DefaultYAML), "roster": "name,id\nAnn,1\n"}
 	for name, text := range files {
 		require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o755))
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
@@ -64,7 +64,7 @@ func TestEarlierExportsInTheClassAreReplaced(t *testing.T) {
 					htmlFile: "c", uploadFile: "d", rosterFile: "roster"}}}
 			require.NoError(t, o.checkFiles())
 			book := grade.Gradebook{
-				Reports: []*grade.Report{{Submission: "ann", Lab: "raft", Of: 1}}}
+				Reports: []*grade.Report{{Submission: "ann", Lab: "raft", MaxPoints: 1}}}
 			o.exporter.matchStudents(&book)
 			require.NoError(t, o.exporter.writeFiles(book, io.Discard))
 			require.NoError(t, atomicfile.Replace("e", gradescope.ResultsOf(book, "", nil).Write))

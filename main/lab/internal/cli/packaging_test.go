@@ -132,7 +132,7 @@ func TestUnknownNamesRaiseNoGrade(t *testing.T) {
 		if names[0] == names[1] {
 			want = [2]float64{3, 0}
 		}
-		require.Equal(t, want, [2]float64{r.Points, r.Undecided}, "%v %s", names, r.Problem)
+		require.Equal(t, want, [2]float64{r.Points, r.UndecidedPoints}, "%v %s", names, r.Problem)
 	}
 }
 

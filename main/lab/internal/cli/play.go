@@ -83,7 +83,7 @@ func (c *playCommand) run(ctx context.Context, args []string, out screen.Screen)
 func (c *playCommand) serve(ctx context.Context, cancel context.CancelFunc, listener net.Listener,
 	playground *playSite, out screen.Screen) error {
 	// A browser that closes its connection raises SIGPIPE, which must not stop the server.
-	interrupt.SpareSockets()
+	interrupt.ResetSIGPIPE()
 
 	// If the user's Raft does not compile, there is nothing to serve, so shut down.
 	var buildErr error
@@ -101,7 +101,7 @@ func (c *playCommand) serve(ctx context.Context, cancel context.CancelFunc, list
 
 	server := playground.server
 	waitForOutput := reportJobProgress(ctx, server.Jobs, out)
-	server.Begin(playground.firstJob)
+	server.Start(playground.firstJob)
 	serveErr := serveLoopback(ctx, listener, server)
 
 	cancel()
@@ -167,14 +167,15 @@ func sceneParameter(lab *catalog.Lab, name string) (string, error) {
 		parameters[scene.ID] = "scene=" + scene.ID
 	}
 	for _, setup := range lab.Setups {
-		if setup.Challenge() {
+		if setup.IsChallenge() {
 			parameters[setup.ID] = "setup=" + setup.ID
 		}
 	}
 
 	parameter, ok := parameters[name]
 	if !ok {
-		return "", suggest.Unknown("scene or challenge", name, slices.Sorted(maps.Keys(parameters)))
+		return "",
+			suggest.Unknown("scene or challenge", name, slices.Sorted(maps.Keys(parameters)))
 	}
 	return parameter, nil
 }

@@ -31,7 +31,8 @@ func TestReplayOfThePlayground(t *testing.T) {
 	require.Contains(t, html, "Election Safety")
 	require.Contains(t, html, `data-lang="zh"`)
 
-	link := "http://127.0.0.1:6824/play/index.html#lab=raft&case=" + play.Link(readFile(t, file))
+	link := "http://127.0.0.1:6824/play/index.html#lab=raft&case=" + play.EncodeLink(readFile(t,
+		file))
 	_, linked, _ := labIn(t, t.Context(), moduleDir, "replay", link)
 	digest := regexp.MustCompile(`digest  \w{32}`).FindString(out)
 	require.NotEmpty(t, digest)
@@ -69,7 +70,7 @@ func TestReplayOfANewModule(t *testing.T) {
 	onCode(t, command.Success, "", "new", "raft", module)
 	out, _ := onCode(t, command.Success, module, "replay", file)
 	require.Contains(t, out, "No leader for")
-	texts, err := workspace.RaftTexts(module)
+	texts, err := workspace.ReadRaftSources(module)
 	require.NoError(t, err)
 	require.Contains(t, texts, filepath.ToSlash(filepath.Join(module, "raft.go")))
 
@@ -162,7 +163,10 @@ func TestPlayAnswersOnlyAsLoopback(t *testing.T) {
 	require.NoError(t, err)
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
-	go func() { ended <- serveLoopback(ctx, listener, site.Files{"index.html": []byte("front")}) }()
+	go func() {
+		ended <- serveLoopback(ctx, listener,
+			site.Files{"index.html": []byte("front")})
+	}()
 	address := listener.Addr().String()
 	client := &http.Client{Transport: &http.Transport{}} // without a proxy
 	for host, want := range map[string]int{
@@ -206,7 +210,7 @@ func TestPlayErrors(t *testing.T) {
 		"This link is damaged": {"replay", "http://localhost/play/#case=1abc"},
 		"链接已损坏":                {"replay", "#case=1abc", "-lang", "zh"},
 		"-hints does not go":   {"replay", "#case=1abc", "-hints", "1"},
-		"link is too long":     {"replay", "#case=1" + strings.Repeat("A", play.MostInLink)},
+		"link is too long":     {"replay", "#case=1" + strings.Repeat("A", play.MaxLinkLength)},
 	} {
 		_, errOut := onCode(t, command.CannotRun, "", args...)
 		require.Contains(t, errOut, want)

@@ -44,7 +44,7 @@ func newReferenceSite(ctx context.Context, firstLab *catalog.Lab,
 	var jobs []*site.Job
 	var firstJob *site.Job
 	programPaths := map[string]string{}
-	for name, labIDs := range catalog.Parts {
+	for name, labIDs := range catalog.Programs {
 		job := maker.programJob(ctx, name)
 		jobs = append(jobs, job)
 		programPaths[name] = site.Program(name)
@@ -52,18 +52,18 @@ func newReferenceSite(ctx context.Context, firstLab *catalog.Lab,
 			firstJob = job
 		}
 	}
-	for path := range frontpage.Recorded() {
+	for path := range frontpage.RecordedPages() {
 		jobs = append(jobs, maker.recordedPageJob(ctx, path))
 	}
 
-	files[site.Manifest], err = site.Describe(programPaths)
+	files[site.Manifest], err = site.ReferenceManifest(programPaths)
 	if err != nil {
 		return nil, err
 	}
 	waitingPage := func(status site.Status) ([]byte, error) {
-		return frontpage.Waiting(lang, status)
+		return frontpage.RenderPlaceholder(lang, status)
 	}
-	server := &site.Server{Ready: files, Jobs: jobs, Waiting: waitingPage}
+	server := &site.Server{StaticFiles: files, Jobs: jobs, RenderPlaceholder: waitingPage}
 	return &playSite{server: server, firstJob: firstJob}, nil
 }
 
@@ -74,11 +74,11 @@ func newUserRaftSite(ctx context.Context, codeDir string, lang words.Language) (
 		return nil, err
 	}
 	// Reject a directory without a Raft now, before the server starts.
-	if _, err := workspace.RaftTexts(codeDir); err != nil {
+	if _, err := workspace.ReadRaftSources(codeDir); err != nil {
 		return nil, fmt.Errorf("-code %s: %w", codeDir, err)
 	}
 
-	files, err := site.Playground(root, []*catalog.Lab{catalog.OwnRaft}, lang)
+	files, err := site.PlaygroundFiles(root, []*catalog.Lab{catalog.StudentRaft}, lang)
 	if err != nil {
 		return nil, err
 	}
@@ -95,24 +95,25 @@ func newUserRaftSite(ctx context.Context, codeDir string, lang words.Language) (
 			return buildUserRaft(ctx, codeDir, status)
 		},
 	}
-	server := &site.Server{Ready: files, Jobs: []*site.Job{job}}
+	server := &site.Server{StaticFiles: files, Jobs: []*site.Job{job}}
 	return &playSite{server: server, firstJob: job}, nil
 }
 
 // buildUserRaft compiles the Raft in codeDir to WebAssembly. It returns the program, and a
 // manifest with the matching source files, from which the page quotes.
-func buildUserRaft(ctx context.Context, codeDir string, status *site.Progress) (site.Files, error) {
+func buildUserRaft(ctx context.Context, codeDir string, status *site.Progress) (site.Files,
+	error) {
 	ws, err := openJobWorkspace(ctx, status)
 	if err != nil {
 		return nil, err
 	}
 	defer ws.Close()
 
-	sources, err := workspace.RaftTexts(codeDir)
+	sources, err := workspace.ReadRaftSources(codeDir)
 	if err != nil {
 		return nil, err
 	}
-	wasmPath, err := ws.OwnProgram(ctx, codeDir, site.Browser...)
+	wasmPath, err := ws.BuildPlayground(ctx, codeDir, site.BrowserEnv...)
 	if err != nil {
 		return nil, err
 	}
@@ -120,7 +121,7 @@ func buildUserRaft(ctx context.Context, codeDir string, status *site.Progress) (
 	if err != nil {
 		return nil, err
 	}
-	manifest, err := site.DescribeOwn(sources)
+	manifest, err := site.StudentManifest(sources)
 	if err != nil {
 		return nil, err
 	}

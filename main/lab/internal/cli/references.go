@@ -13,12 +13,12 @@ import (
 
 // isReference reports whether suite tests a reference. Only a reference has the directory of its
 // conformance suite set.
-func isReference(suite *workspace.Built) bool {
-	return suite.Conformance != ""
+func isReference(suite *workspace.BuiltSuite) bool {
+	return suite.ConformanceDir != ""
 }
 
 // allReferences reports whether every one of the suites tests a reference.
-func allReferences(built []*workspace.Built) bool {
+func allReferences(built []*workspace.BuiltSuite) bool {
 	for _, suite := range built {
 		if !isReference(suite) {
 			return false
@@ -29,7 +29,7 @@ func allReferences(built []*workspace.Built) bool {
 
 // hasReferences reports whether the running lab command includes the references.
 func hasReferences() bool {
-	root, err := home.Own()
+	root, err := home.OwnTree()
 	return err == nil && home.RequireSolutions(root) == nil
 }
 
@@ -37,7 +37,7 @@ func hasReferences() bool {
 // playground runs. For a Raft handout, the error suggests playing with the student's own Raft.
 func requireReferences(root string) error {
 	err := home.RequireSolutions(root)
-	if lab := home.Handout(root); lab == "raft" || lab == "raft1" {
+	if lab := home.HandoutLab(root); lab == "raft" || lab == "raft1" {
 		return fmt.Errorf("%w; lab play -code . plays with your Raft", err)
 	}
 	return err

@@ -72,7 +72,7 @@ func (c *replayCommand) run(ctx context.Context, args []string, out screen.Scree
 	if err != nil {
 		return fmt.Errorf("replay: %w", err)
 	}
-	codeDir := cmp.Or(c.codeDir, saved.header.Code, saved.header.Module)
+	codeDir := cmp.Or(c.codeDir, saved.header.CodeDir, saved.header.ModuleDir)
 	if err := c.checkPageFile(path, codeDir); err != nil {
 		return err
 	}
@@ -98,8 +98,8 @@ func (c *replayCommand) validate() error {
 // or the code.
 func (c *replayCommand) checkPageFile(casePath, codeDir string) error {
 	inputs := []outfile.Input{
-		{Path: casePath, What: "the case"},
-		{Path: codeDir, What: "the code"},
+		{Path: casePath, Description: "the case"},
+		{Path: codeDir, Description: "the code"},
 	}
 	page := outfile.Output{Path: c.pageFile, Mark: outfile.PageMark}
 	if err := outfile.CheckAgainst(inputs, page); err != nil {
@@ -114,11 +114,11 @@ func (c *replayCommand) replayTestCase(ctx context.Context, saved caseFile,
 	out screen.Screen) error {
 	header := &saved.header
 	if c.codeDir != "" {
-		header.Code = c.codeDir
+		header.CodeDir = c.codeDir
 		header.Mutant = ""
 		// Build the code as "lab grade" does, which accepts any layout, unless the case needs the
 		// repository's own tests.
-		header.Graded = !header.Own
+		header.Graded = !header.OwnTests
 	}
 	if c.debug && header.Mutant != "" {
 		return fmt.Errorf("replay: -debug would show the source without the mutant: apply %s, "+

@@ -87,7 +87,7 @@ func printDebuggerInstructions(out screen.Screen, session debugger.Session) {
 	fmt.Fprintf(out, "\nThe run stops just before %s.\n", trace.Stamp(stop.At))
 	for _, event := range stop.Events[:min(maxEvents, len(stop.Events))] {
 		line := fmt.Sprintf("  event %d  %s", event.Seq, trace.Printable(event.What()))
-		fmt.Fprintln(out, screen.Cut(line, report.Width))
+		fmt.Fprintln(out, screen.Truncate(line, report.Width))
 	}
 
 	if handler := stop.Handler(); handler != "" {

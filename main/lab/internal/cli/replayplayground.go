@@ -93,7 +93,7 @@ func (c *replayCommand) runPlaygroundCase(ctx context.Context, source string,
 	if c.pageFile != "" {
 		commands = append(commands, play.Command{Cmd: "page", Lang: c.hints.lang})
 	}
-	replies, err := site.Ask(ctx, executable, setup, commands...)
+	replies, err := site.RunCommands(ctx, executable, setup, commands...)
 	if err != nil {
 		return nil, err
 	}
@@ -119,7 +119,7 @@ func (c *replayCommand) runPlaygroundCase(ctx context.Context, source string,
 // case, so nothing is downloaded.
 func readPlaygroundCase(source string) (string, error) {
 	if isPlaygroundLink(source) {
-		text, linkErr := play.Unlink(source)
+		text, linkErr := play.DecodeLink(source)
 		if linkErr != nil {
 			return "", linkErr
 		}
@@ -133,20 +133,20 @@ func readPlaygroundCase(source string) (string, error) {
 	defer file.Close()
 
 	// Read one byte beyond the limit, so that an oversized case is rejected, not truncated.
-	text, err := io.ReadAll(io.LimitReader(textfile.Decode(file), play.MostBytes+1))
+	text, err := io.ReadAll(io.LimitReader(textfile.Decode(file), play.MaxCaseBytes+1))
 	return string(text), err
 }
 
 // findPlaygroundSetup returns the cluster setup that a case names. It checks that codeDir is set
 // exactly if the case was saved with the user's own Raft.
 func findPlaygroundSetup(caseText, codeDir string) (*catalog.Setup, error) {
-	labs := append([]*catalog.Lab{catalog.OwnRaft}, catalog.Labs...)
+	labs := append([]*catalog.Lab{catalog.StudentRaft}, catalog.Labs...)
 	setup, parseErr := play.SetupOf(labs, caseText)
 	if parseErr != nil {
 		return nil, parseErr
 	}
 
-	needsUserCode := setup == &catalog.OwnRaft.Setups[0]
+	needsUserCode := setup == &catalog.StudentRaft.Setups[0]
 	if needsUserCode && codeDir == "" {
 		return nil, errors.New("the case is of your own Raft: -code DIR says where that is")
 	}
@@ -164,10 +164,10 @@ func buildNativePlayground(ctx context.Context, ws *workspace.Workspace,
 	defer meter.Stop()
 
 	if codeDir != "" {
-		return ws.OwnProgram(ctx, codeDir)
+		return ws.BuildPlayground(ctx, codeDir)
 	}
 	if err := requireReferences(ws.Catalog.Root); err != nil {
 		return "", err
 	}
-	return newPlaygroundBuilder(ws).Native(ctx)
+	return newPlaygroundBuilder(ws).BuildNative(ctx)
 }

@@ -29,7 +29,8 @@ func (r *playgroundReplay) print(out screen.Screen) {
 	if r.failed() {
 		status = out.Paint(screen.Bad, "FAIL")
 	}
-	fmt.Fprintf(out, "%s %s%s/%s seed=%d: until %s\n", status, play.Area, frame.Lab, frame.Setup,
+	fmt.Fprintf(out, "%s %s%s/%s seed=%d: until %s\n", status, play.CasePrefix, frame.Lab,
+		frame.Setup,
 		frame.Header.Seed, trace.Stamp(frame.Now))
 
 	printSanitizedField(out, "mutant", r.mutant)
@@ -43,7 +44,7 @@ func (r *playgroundReplay) print(out screen.Screen) {
 	printSanitizedField(out, contract.DigestField, r.describeDigest())
 
 	var timeline strings.Builder
-	trace.Tell(&timeline, frame.Told, trace.Screenful)
+	trace.Tell(&timeline, frame.Timeline, trace.Screenful)
 	printSanitizedField(out, contract.StoryField, timeline.String())
 
 	for _, warning := range frame.Warnings {

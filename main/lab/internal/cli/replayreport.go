@@ -72,7 +72,7 @@ func (r *replayReporter) newFailure() *runner.Failure {
 	failure := runner.FailureOf(r.result)
 
 	// Code that uses an earlier release of this library returns its report only as text.
-	if verbose && failure.Stored == nil && r.result.Unabridged != "" {
+	if verbose && failure.StoredReport == nil && r.result.Unabridged != "" {
 		failure.Text = r.result.Unabridged
 	}
 
@@ -93,7 +93,7 @@ func (r *replayReporter) newFailure() *runner.Failure {
 
 // investigate adds evidence and hints to the report of a failed case.
 func (r *replayReporter) investigate(ctx context.Context, failure *runner.Failure) {
-	failure.Report().Trace, _ = testbin.OnlyTrace(r.traceDir) // The trace is optional.
+	failure.Report().Trace, _ = testbin.FindTrace(r.traceDir) // The trace is optional.
 
 	// Stopped means "possibly not minimal": the code may have changed since the case was shrunk.
 	failure.Shrunk = &contract.Shrunk{File: r.saved.path, Digest: r.result.Digest, Stopped: true}
@@ -106,7 +106,7 @@ func (r *replayReporter) investigate(ctx context.Context, failure *runner.Failur
 			Test:  r.saved.header.Test,
 		},
 	}
-	job.Binary.WithoutRace = nil // A second build without -race would take too long for a replay.
+	job.Binary.BuildWithoutRace = nil // A second build without -race would take too long for a replay.
 
 	failedSeed := runner.FailedSeed{Tally: runner.NewTally(job), Failure: failure}
 	r.explainer.Investigate(ctx, failedSeed, triage.Options{}, r.out)
@@ -119,7 +119,7 @@ func (r *replayReporter) saveLog(failure *runner.Failure) *trace.Trace {
 	if err != nil {
 		return nil
 	}
-	failure.Log = triage.SaveLog(run, filepath.Join(r.ws.Traces, "replay.log"))
+	failure.LogNote = triage.SaveLog(run, filepath.Join(r.ws.Traces, "replay.log"))
 	return run
 }
 
@@ -157,11 +157,11 @@ func (r *replayReporter) savePage(ctx context.Context, failure *runner.Failure,
 		Trace:        failedRun,
 		Failure:      failure,
 		RewritePaths: r.restorePaths,
-		ScenarioName: r.binary.InYear(r.result.Scenario),
+		ScenarioName: r.binary.NameInYear(r.result.Scenario),
 	}
 	// A mutant is patched in at build time, so the files on disk would not be the code that ran.
 	if r.saved.header.Mutant == "" {
-		page.SourceDir = r.binary.Code
+		page.SourceDir = r.binary.CodeDir
 	}
 	return r.explainer.SavePage(ctx, r.options.pageFile, page, r.out)
 }

@@ -24,8 +24,8 @@ type assignment struct {
 
 	// Set once the suites have been built.
 	progress    *steps.Progress
-	suite       *workspace.Built   // the suite that tests the assignment
-	extraSuites []*workspace.Built // suites that the learner has added to the module
+	suite       *workspace.BuiltSuite   // the suite that tests the assignment
+	extraSuites []*workspace.BuiltSuite // suites that the learner has added to the module
 }
 
 // includes reports whether job belongs to the assignment's suite.
@@ -36,10 +36,10 @@ func (a *assignment) includes(job runner.Job) bool {
 // moduleLab returns the lab for which "lab new" created the module under test, or "" if the code
 // is not such a module.
 func (r *runCommand) moduleLab() string {
-	if r.subject.Place.Kind != here.Module {
+	if r.subject.Project.Kind != here.UserModule {
 		return ""
 	}
-	return skeleton.LabOf(r.subject.Place.Root)
+	return skeleton.LabOf(r.subject.Project.Root)
 }
 
 // findAssignment returns the assignment that the run should follow. It returns nil if the code has
@@ -49,7 +49,7 @@ func (r *runCommand) findAssignment() *assignment {
 	if lab == "" {
 		return nil
 	}
-	testsRootPackage := r.subject.Arg == "" && r.subject.WayUp() != ""
+	testsRootPackage := r.subject.Arg == "" && r.subject.PathToRootPackage() != ""
 	isCustomized := r.hasCustomSeeds() || r.isMergeable() || r.altersScenarios()
 	if !testsRootPackage || isCustomized {
 		return nil
@@ -66,7 +66,7 @@ func (r *runCommand) findAssignment() *assignment {
 // longer runs the lab's suite, the run continues without the assignment.
 func (r *runCommand) planAssignmentSteps() {
 	suiteName := skeleton.SuiteOf(r.assignment.lab)
-	i := slices.IndexFunc(r.suites, func(suite *workspace.Built) bool {
+	i := slices.IndexFunc(r.suites, func(suite *workspace.BuiltSuite) bool {
 		return suite.Scenarios[0].Suite == suiteName
 	})
 	if i < 0 {
@@ -104,7 +104,7 @@ func (r *runCommand) adaptVerdictToAssignment(verdict *report.Verdict) {
 	progress := r.assignment.progress
 	verdict.SetGuided(progress.Finished())
 	if !progress.HasInconclusiveStep() {
-		verdict.Gaps = workspace.Gaps(r.assignment.extraSuites, r.ws.Untested)
+		verdict.Gaps = workspace.DescribeSkipped(r.assignment.extraSuites, r.ws.Untested)
 	}
 	if verdict.Short {
 		_, skipped := planJobs(r.assignment.extraSuites, seedRange{})
@@ -125,26 +125,26 @@ func (r *runCommand) printNextStepAfterProcesses(testErr error) {
 	switch {
 	case testErr == nil:
 		r.assignment.progress = steps.New(r.assignment.parts, nil)
-		r.assignment.progress.PassedAsProcesses()
+		r.assignment.progress.MarkPassedAsProcesses()
 		r.printNextStep()
 	case errors.Is(testErr, errFailed):
 		fmt.Fprintln(r.out)
 		printParagraph(r.out, contract.Say("Real processes run all tests of part %s at once. "+
 			"Next: the first step in %s that has a test that failed.",
-			r.assignment.parts[0].As, r.assignmentFile()))
+			r.assignment.parts[0].DisplayName, r.assignmentFile()))
 	}
 }
 
 // printNextStep prints the learner's progress, and the step to work on next.
 func (r *runCommand) printNextStep() {
 	r.assignment.progress.Print(r.out, steps.Module{
-		Lab:        r.assignment.lab,
-		Page:       r.assignmentFile(),
-		Race:       r.race,
-		Comparable: supportsCompare(r.assignment.lab),
-		Installed:  hasReferences(),
+		Lab:            r.assignment.lab,
+		AssignmentFile: r.assignmentFile(),
+		Race:           r.race,
+		Comparable:     supportsCompare(r.assignment.lab),
+		Installed:      hasReferences(),
 		CanBeBaseOf: func(nextLab string) bool {
-			_, err := handout.ReadEarlier(r.subject.Place.Root, nextLab, "")
+			_, err := handout.ReadEarlier(r.subject.Project.Root, nextLab, "")
 			return err == nil
 		},
 	})
@@ -152,5 +152,6 @@ func (r *runCommand) printNextStep() {
 
 // assignmentFile returns the path of the assignment's text, relative to the working directory.
 func (r *runCommand) assignmentFile() string {
-	return path.Join(r.subject.WayUp(), skeleton.PageIn(r.subject.Place.Root, r.hints.lang))
+	return path.Join(r.subject.PathToRootPackage(),
+		skeleton.ReadmeIn(r.subject.Project.Root, r.hints.lang))
 }

@@ -20,7 +20,7 @@ const (
 // compareWithLastRun finds the checks that have started or stopped failing since the last run, and
 // records this run for the next comparison.
 func (r *runCommand) compareWithLastRun(ctx context.Context) lastrun.Changes {
-	meter := progress.Doing(r.out, r.out.Say("comparing with the last run"))
+	meter := progress.StartTask(r.out, r.out.Say("comparing with the last run"))
 	defer meter.Stop()
 	return lastrun.Compare(ctx, r.tallies, r.recheckOptions(ctx))
 }
@@ -46,21 +46,21 @@ func (r *runCommand) recheckOptions(ctx context.Context) *lastrun.Recheck {
 func (r *runCommand) describeChanges(ctx context.Context) report.Changes {
 	changes := report.Changes{
 		Fixed:        r.headlinesOf(ctx, r.changes.Fixed),
-		Masked:       r.headlinesOf(ctx, r.changes.Gone),
-		StillFailing: r.headlinesOf(ctx, r.changes.Still),
+		Masked:       r.headlinesOf(ctx, r.changes.Masked),
+		StillFailing: r.headlinesOf(ctx, r.changes.Persisting),
 		NewlyFailing: r.headlinesOf(ctx, r.changes.New),
 	}
-	for _, fix := range r.changes.Doubts {
+	for _, fix := range r.changes.Unconfirmed {
 		changes.UnconfirmedFixes = append(changes.UnconfirmedFixes, report.UnconfirmedFix{
 			Headline: r.headlineOf(ctx, fix.Rule) + " (" + fix.Scenario + ")",
 			Seeds:    fix.Seeds,
-			Before:   fix.Before,
+			Before:   fix.Previous,
 		})
 	}
 	for _, relapse := range r.changes.Relapses {
 		changes.Relapses = append(changes.Relapses, report.Relapse{
 			Headline:     r.headlineOf(ctx, relapse.Rule),
-			ReproCommand: relapse.Again,
+			ReproCommand: relapse.ReproCommand,
 			InSavedCase:  relapse.Seed == 0,
 		})
 	}

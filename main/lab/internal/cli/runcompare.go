@@ -30,7 +30,7 @@ var compareNeedsOneLab = contract.Say(
 
 // supportsCompare reports whether -compare has a benchmark for lab.
 func supportsCompare(lab string) bool {
-	_, ok := compare.Of(skeleton.SuiteOf(lab))
+	_, ok := compare.Lookup(skeleton.SuiteOf(lab))
 	return ok
 }
 
@@ -50,7 +50,7 @@ func (r *runCommand) compareWithSolutions(ctx context.Context) error {
 
 	userSuite := r.suites[0]
 	labName := userSuite.Scenarios[0].Suite
-	lab, ok := compare.Of(labName)
+	lab, ok := compare.Lookup(labName)
 	if !ok {
 		return r.noBenchmarkError(labName)
 	}
@@ -76,7 +76,7 @@ func (r *runCommand) checkComparable() error {
 	case !hasReferences():
 		return r.localizedError(contract.Say("-compare runs our solutions, which this copy of " +
 			"lab does not carry: use a lab that make install has installed"))
-	case !r.subject.IsUsers() && !suites.IsPackage(operand):
+	case !r.subject.MayBeUserCode() && !suites.IsPathArg(operand):
 		return r.localizedError(contract.Say(
 			"-compare needs your code: run it in the folder of your lab, or pass -code DIR"))
 	case r.subject.Repo != nil && operand == "":
@@ -97,15 +97,16 @@ func (r *runCommand) localizedError(message contract.Message) error {
 // requireCourseTestsPass runs one seed of each of the course's tests, and returns errFailed if one
 // fails. Incorrect code can easily be fast, so its figures would mislead. Failing one of our
 // additional checks, which the course does not have, causes only a note.
-func (r *runCommand) requireCourseTestsPass(ctx context.Context, suite *workspace.Built) error {
-	jobs, _ := planJobs([]*workspace.Built{suite}, seedRange{first: 1, count: 1})
+func (r *runCommand) requireCourseTestsPass(ctx context.Context,
+	suite *workspace.BuiltSuite) error {
+	jobs, _ := planJobs([]*workspace.BuiltSuite{suite}, seedRange{first: 1, count: 1})
 	jobs = slices.DeleteFunc(jobs, func(job runner.Job) bool { return !job.Scenario.Course })
 	tallies, err := r.runWithoutTraces(ctx, jobs)
 	if err != nil {
 		return err
 	}
 
-	failures := runner.MostTelling(tallies)
+	failures := runner.RankFailures(tallies)
 	if len(failures) == 0 {
 		printParagraph(r.out, contract.Say(
 			"One seed of each of the course's tests that ran (%d) found nothing.", len(tallies)))
@@ -115,8 +116,8 @@ func (r *runCommand) requireCourseTestsPass(ctx context.Context, suite *workspac
 	worst := failures[0]
 	test := worst.Tally.Job.Scenario.Name
 	reproCommand := r.out.Command(contract.AgainField, worst.Command)
-	allFinished := !slices.ContainsFunc(tallies, func(t *runner.Tally) bool { return t.Cut })
-	if worst.Beyond() && allFinished {
+	allFinished := !slices.ContainsFunc(tallies, func(t *runner.Tally) bool { return t.Aborted })
+	if worst.IsBeyondCourse() && allFinished {
 		printParagraph(r.out, contract.Say(
 			"%s fails beyond the course, which does not stop the comparison.", test))
 		fmt.Fprint(r.out, reproCommand)
@@ -131,13 +132,13 @@ func (r *runCommand) requireCourseTestsPass(ctx context.Context, suite *workspac
 
 // runBenchmark measures the user's code and our two solutions, and prints the figures.
 func (r *runCommand) runBenchmark(ctx context.Context, lab compare.Lab,
-	userSuite *workspace.Built) error {
+	userSuite *workspace.BuiltSuite) error {
 	ws, err := workspace.InSourceTree(ctx, r.out)
 	if err != nil {
 		return err
 	}
 	defer ws.Close()
-	solutions, err := ws.Solutions(ctx, lab.Name, lab.Small, lab.SmallTest)
+	solutions, err := ws.BuildSolutions(ctx, lab.Name, lab.SmallPackage, lab.SmallTest)
 	if err != nil {
 		return err
 	}
@@ -153,8 +154,8 @@ func (r *runCommand) runBenchmark(ctx context.Context, lab compare.Lab,
 		return err
 	}
 	for _, tally := range tallies {
-		if tally.First != nil {
-			printBenchmarkFailure(r.out, tally.Job.Binary, *tally.First)
+		if tally.FirstFailure != nil {
+			printBenchmarkFailure(r.out, tally.Job.Binary, *tally.FirstFailure)
 			return errFailed
 		}
 	}
@@ -169,29 +170,30 @@ func (r *runCommand) runBenchmark(ctx context.Context, lab compare.Lab,
 	fmt.Fprintln(r.out)
 
 	result := compare.Result{
-		Lab:   lab,
-		Yours: tallies[0].Happened,
-		Small: tallies[1].Happened,
-		Full:  tallies[2].Happened,
+		Lab:     lab,
+		Student: tallies[0].Counters,
+		Small:   tallies[1].Counters,
+		Full:    tallies[2].Counters,
 	}
 	result.Print(r.out, report.Width)
 	return nil
 }
 
 // newBenchmarkJob returns the job that measures one implementation of a lab.
-func newBenchmarkJob(lab string, suite *workspace.Built, seeds seedRange) runner.Job {
+func newBenchmarkJob(lab string, suite *workspace.BuiltSuite, seeds seedRange) runner.Job {
 	// With -lab.measure, any test of the suite runs the benchmark instead of its own scenario.
 	binary := suite.Binary
 	binary.Flags = append(slices.Clone(binary.Flags), "-lab.measure")
 	scenario := testbin.Scenario{Suite: lab, Name: "-compare", Test: suite.Scenarios[0].Test}
-	return runner.Job{Binary: binary, Scenario: scenario, First: seeds.first, Seeds: seeds.count}
+	return runner.Job{Binary: binary, Scenario: scenario, FirstSeed: seeds.first,
+		Seeds: seeds.count}
 }
 
 // printBenchmarkFailure reports that an implementation failed a check during the benchmark.
 func printBenchmarkFailure(out screen.Screen, binary testbin.Binary, failure runner.Failure) {
 	printParagraph(out, contract.Say(
 		"No comparison, since %s fails in the run that measures, with seed %d:",
-		cmp.Or(binary.Code, binary.Package), failure.Seed))
+		cmp.Or(binary.CodeDir, binary.Package), failure.Seed))
 	failure.Command = "" // The command would run the test's own scenario, not the benchmark.
 	fmt.Fprint(out, report.Minimal(out, &failure))
 }
@@ -200,7 +202,7 @@ func printBenchmarkFailure(out screen.Screen, binary testbin.Binary, failure run
 func (r *runCommand) runWithoutTraces(ctx context.Context,
 	jobs []runner.Job) ([]*runner.Tally, error) {
 	for i := range jobs {
-		jobs[i].Binary.Traces = os.DevNull
+		jobs[i].Binary.TraceDir = os.DevNull
 	}
 	status := newSeedProgress(jobs, r.out)
 	meter := progress.Start(r.out, status.line)
@@ -210,7 +212,7 @@ func (r *runCommand) runWithoutTraces(ctx context.Context,
 	opts := runner.Options{
 		Workers:     r.jobs,
 		MaxFailures: 1,
-		MaxHung:     newCPULimits(r.hangTimeout, race).allHangs,
+		HangBudget:  newCPULimits(r.hangTimeout, race).allHangs,
 	}
 	status.subscribe(&opts)
 	return runner.Run(ctx, jobs, opts)

@@ -37,7 +37,7 @@ func (r *runCommand) investigationLimits() (shrinkBudget time.Duration, jobs int
 
 	shrinkBudget = r.shrinkBudget
 	jobs = r.jobs
-	ranOutOfTime := func(t *runner.Tally) bool { return t.Overtime }
+	ranOutOfTime := func(t *runner.Tally) bool { return t.OverBudget }
 	if r.shard.stoppedByHangs || slices.ContainsFunc(r.tallies, ranOutOfTime) {
 		shrinkBudget = slowCodeShrinkBudget
 		jobs = 1

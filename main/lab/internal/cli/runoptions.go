@@ -67,7 +67,7 @@ func (o *runOptions) define(flags *flag.FlagSet) {
 	flags.StringVar(&o.subject.Code, "code", "", codeUsage)
 	flags.IntVar(&o.subject.Year, "year", 0,
 		"use the tests and parts of the course's `YEAR` (default: the code's own)")
-	flags.BoolVar(&o.subject.Own, "own", false,
+	flags.BoolVar(&o.subject.UseRepoTests, "own", false,
 		"run the tests of your repository of the course instead of our suites")
 	flags.BoolVar(&o.subject.Reference, "reference", false,
 		"test our reference, even from a folder of your code")
@@ -119,7 +119,7 @@ func (o *runOptions) parseInject(value string) error {
 		o.listFaults = true
 		return nil
 	}
-	return o.subject.Added.Set(value)
+	return o.subject.InjectedFaults.Set(value)
 }
 
 // parseWithout parses the value of -without, such as "persistence,snapshots".
@@ -129,7 +129,7 @@ func (o *runOptions) parseWithout(value string) error {
 		if !slices.Contains(contract.Parts(), feature) {
 			return fmt.Errorf("the pieces are %q", contract.Parts())
 		}
-		o.subject.Without = append(o.subject.Without, feature)
+		o.subject.DisabledParts = append(o.subject.DisabledParts, feature)
 	}
 	return nil
 }
@@ -139,7 +139,7 @@ func (o *runOptions) validate(flags *flag.FlagSet) error {
 	if err := requirePositive(flags, "seeds", "seed", "jobs"); err != nil {
 		return err
 	}
-	if o.subject.Own && !o.subject.Added.IsZero() {
+	if o.subject.UseRepoTests && !o.subject.InjectedFaults.IsZero() {
 		return errors.New("run: -inject does not go with -own, whose tests have their own network")
 	}
 	if o.maxFailures < 0 {
@@ -159,7 +159,7 @@ func (o *runOptions) validate(flags *flag.FlagSet) error {
 		return errors.New("run: -budget must be positive")
 	}
 	if o.resultFile != "" {
-		if err := sweep.Check(o.resultFile); err != nil {
+		if err := sweep.CheckWritable(o.resultFile); err != nil {
 			return fmt.Errorf("run: -result: %w", err)
 		}
 	}
@@ -205,5 +205,5 @@ func (o *runOptions) isMergeable() bool {
 
 // altersScenarios reports whether -without or -inject changes what the scenarios do.
 func (o *runOptions) altersScenarios() bool {
-	return o.subject.Without != nil || !o.subject.Added.IsZero()
+	return o.subject.DisabledParts != nil || !o.subject.InjectedFaults.IsZero()
 }

@@ -63,7 +63,7 @@ func (r *runCommand) configureBinaries() error {
 	hasResultFile := r.resultFile != ""
 	if hasResultFile {
 		// On a cluster, a node's temporary directory may be deleted when the job ends.
-		if err := r.ws.KeepTracesIn(sweep.TracesDir(r.resultFile), r.suites); err != nil {
+		if err := r.ws.SetTraceDir(sweep.TracesDir(r.resultFile), r.suites); err != nil {
 			return err
 		}
 	}
@@ -72,7 +72,7 @@ func (r *runCommand) configureBinaries() error {
 		// Tests are normally renamed to match the user's year of the course, such as 2B to 3B.
 		// Programs read the result file, so it keeps the original names.
 		if hasResultFile {
-			suite.Binary.Number = ""
+			suite.Binary.LabNumber = ""
 		}
 		suite.Renumber()
 
@@ -92,8 +92,8 @@ func (r *runCommand) allSkipped() []testbin.Skip {
 
 // describeUntested describes the labs and features of the course that the run leaves out.
 func (r *runCommand) describeUntested() []contract.Message {
-	untested := workspace.Gaps(r.suites, r.ws.Untested)
-	if withoutFlag := testbin.WithoutFlag(r.subject.Without); withoutFlag != "" {
+	untested := workspace.DescribeSkipped(r.suites, r.ws.Untested)
+	if withoutFlag := testbin.WithoutFlag(r.subject.DisabledParts); withoutFlag != "" {
 		untested = append(untested, contract.Verbatim(strings.TrimSpace(withoutFlag)))
 	}
 	return untested
@@ -115,22 +115,22 @@ func (s seedRange) withDefaults(defaultCount int) seedRange {
 }
 
 // planJobs returns a job for each scenario that can run, and the scenarios that cannot run.
-func planJobs(built []*workspace.Built, requested seedRange) ([]runner.Job, []testbin.Skip) {
+func planJobs(built []*workspace.BuiltSuite, requested seedRange) ([]runner.Job, []testbin.Skip) {
 	var jobs []runner.Job
 	var skipped []testbin.Skip
 	for _, suite := range built {
 		for _, scenario := range suite.Scenarios {
-			if reason := suite.Skips(scenario); reason != "" {
-				skipped = append(skipped, testbin.Skip{Scenario: scenario.Name, Why: reason})
+			if reason := suite.SkipReason(scenario); reason != "" {
+				skipped = append(skipped, testbin.Skip{Scenario: scenario.Name, Reason: reason})
 				continue
 			}
 
 			seeds := requested.withDefaults(max(scenario.Seeds, 1))
 			jobs = append(jobs, runner.Job{
-				Binary:   suite.Binary,
-				Scenario: scenario,
-				First:    seeds.first,
-				Seeds:    seeds.count,
+				Binary:    suite.Binary,
+				Scenario:  scenario,
+				FirstSeed: seeds.first,
+				Seeds:     seeds.count,
 			})
 		}
 	}

@@ -21,7 +21,7 @@ import (
 // fallBackToProcesses says why a MapReduce cannot be simulated, and tests it as real processes.
 func (r *runCommand) fallBackToProcesses(ctx context.Context,
 	reason *workspace.NeedsProcessesError) error {
-	fmt.Fprintln(r.out, "mr runs as real processes, without seeds:", reason.Why)
+	fmt.Fprintln(r.out, "mr runs as real processes, without seeds:", reason.Reason)
 	return r.runAsProcesses(ctx, reason.Code)
 }
 
@@ -75,8 +75,9 @@ func (r *runCommand) runAsProcesses(ctx context.Context, codeDir string) error {
 
 // streamProcessTests runs the tests, and prints their output as it arrives. If another program
 // kills one of the processes, it runs the tests once more.
-func streamProcessTests(ctx context.Context, suite *workspace.Built, out screen.Screen) error {
-	meter := progress.Doing(out, out.Say("running mr as real processes"))
+func streamProcessTests(ctx context.Context, suite *workspace.BuiltSuite,
+	out screen.Screen) error {
+	meter := progress.StartTask(out, out.Say("running mr as real processes"))
 	defer meter.Stop()
 
 	// All tests are subtests of one parent. Hide the parent's name, and lines such as "=== RUN".
@@ -88,8 +89,8 @@ func streamProcessTests(ctx context.Context, suite *workspace.Built, out screen.
 		}
 	}
 
-	err := suite.Binary.Verbose(ctx, parentTest, printLine)
-	if !errors.Is(err, testbin.ErrDisturbed) {
+	err := suite.Binary.RunVerbose(ctx, parentTest, printLine)
+	if !errors.Is(err, testbin.ErrKilledExternally) {
 		return err
 	}
 
@@ -98,5 +99,5 @@ func streamProcessTests(ctx context.Context, suite *workspace.Built, out screen.
 	if err := killed.Pause(ctx, lastRetry); err != nil {
 		return err
 	}
-	return suite.Binary.Verbose(ctx, parentTest, printLine)
+	return suite.Binary.RunVerbose(ctx, parentTest, printLine)
 }

@@ -21,9 +21,9 @@ func (r *runCommand) inspectCourseRepo(ctx context.Context) error {
 	}
 
 	// Warn about a Raft that relies on CondInstallSnapshot, if the tests never call that method.
-	isRaft := func(suite *workspace.Built) bool { return suite.Name == "raft" }
+	isRaft := func(suite *workspace.BuiltSuite) bool { return suite.Name == "raft" }
 	if slices.ContainsFunc(r.suites, isRaft) {
-		if warning := repo.Uncalled(); warning != "" {
+		if warning := repo.CondInstallWarning(); warning != "" {
 			r.notes = append(r.notes, warning)
 		}
 	}
@@ -34,13 +34,13 @@ func (r *runCommand) inspectCourseRepo(ctx context.Context) error {
 // replaces both packages with its own, so code that depends on the edits fails every scenario in
 // the same way. In that case, only one scenario per lab runs.
 func (r *runCommand) checkEditedLibraries(ctx context.Context) error {
-	affected := slices.DeleteFunc(slices.Clone(r.suites), func(suite *workspace.Built) bool {
+	affected := slices.DeleteFunc(slices.Clone(r.suites), func(suite *workspace.BuiltSuite) bool {
 		return suite.Name == "mr" // MapReduce uses neither package.
 	})
 	if len(affected) == 0 {
 		return nil
 	}
-	warning := r.subject.Repo.Edited()
+	warning := r.subject.Repo.ModifiedLabrpcWarning()
 	if warning == "" {
 		return nil
 	}
@@ -56,7 +56,7 @@ func (r *runCommand) checkEditedLibraries(ctx context.Context) error {
 
 // skipRestIfFirstTestFails runs a few seeds of the suite's first course test. If all of these
 // seeds fail, it marks the suite's other scenarios as skipped.
-func skipRestIfFirstTestFails(ctx context.Context, suite *workspace.Built) error {
+func skipRestIfFirstTestFails(ctx context.Context, suite *workspace.BuiltSuite) error {
 	const probeSeeds = 3
 
 	scenarios := suite.Scenarios
@@ -67,12 +67,13 @@ func skipRestIfFirstTestFails(ctx context.Context, suite *workspace.Built) error
 		return nil
 	}
 
-	job := runner.Job{Binary: suite.Binary, Scenario: scenarios[first], First: 1, Seeds: probeSeeds}
+	job := runner.Job{Binary: suite.Binary, Scenario: scenarios[first], FirstSeed: 1,
+		Seeds: probeSeeds}
 	tallies, err := runner.Run(ctx, []runner.Job{job}, runner.Options{Workers: 1})
 	if err != nil {
 		return err
 	}
-	failedSeeds := tallies[0].Counted()
+	failedSeeds := tallies[0].CountedFailures()
 	if failedSeeds < tallies[0].Done {
 		return nil
 	}

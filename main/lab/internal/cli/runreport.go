@@ -21,7 +21,7 @@ import (
 func (r *runCommand) reportResults(ctx context.Context) error {
 	shrinkBudget, jobs := r.investigationLimits()
 	groups := r.investigateFailures(ctx, shrinkBudget, jobs)
-	lastrun.NoteCases(r.tallies)
+	lastrun.RecordCases(r.tallies)
 	processResult := r.runSkippedMapReduce(ctx)
 
 	verdict := r.newVerdict(ctx, groups, processResult)
@@ -84,14 +84,14 @@ func (r *runCommand) newVerdict(ctx context.Context, groups []runner.Group,
 // scenario. These are the suites that ran the regular tests of a whole lab, or of a whole part, on
 // the user's code.
 func (r *runCommand) labsToSummarize() []report.Lab {
-	ranRegularTests := r.share.N <= 1 && !r.subject.Own && !r.altersScenarios()
+	ranRegularTests := r.share.Count <= 1 && !r.subject.UseRepoTests && !r.altersScenarios()
 	if r.verbose || !ranRegularTests || r.subject.IsLibraryCode() {
 		return nil
 	}
 
 	var labs []report.Lab
 	for _, suite := range r.suites {
-		if isReference(suite) || suite.Narrowed {
+		if isReference(suite) || suite.IsFiltered {
 			continue
 		}
 		lab := report.Lab{Binary: suite.Binary, Scenarios: suite.Scenarios, Part: suite.Part}
@@ -106,7 +106,7 @@ func (r *runCommand) labsToSummarize() []report.Lab {
 // belongsToRegularPart reports whether the grading rubric puts scenario in a part other than the
 // catch-all part "beyond". That is false for a user's own suite, even if it has the name of a lab.
 func belongsToRegularPart(scenario testbin.Scenario) bool {
-	part := grade.OwnPart(scenario)
+	part := grade.GradedPart(scenario)
 	return part != "" && part != "beyond"
 }
 
@@ -137,7 +137,7 @@ func printVerdictWithNote(out screen.Screen, verdict *report.Verdict, note strin
 // warnIfNotUserCode warns if the run tested our code although the user did not ask for that, which
 // usually means that lab was started in the wrong directory.
 func (r *runCommand) warnIfNotUserCode() {
-	if r.subject.MeansOurs() {
+	if r.subject.WantsReference() {
 		return
 	}
 	out := r.out

@@ -23,7 +23,7 @@ func TestSlowCodeGetsLessEffortUnlessTheUserSetsABudget(t *testing.T) {
 		{"-budget=1m", true, true, time.Minute, 4},
 	} {
 		r := runCommand{shard: &shard{stoppedByHangs: c.hung},
-			tallies: []*runner.Tally{{Overtime: c.overtime}}}
+			tallies: []*runner.Tally{{OverBudget: c.overtime}}}
 		f := flag.NewFlagSet("run", flag.ContinueOnError)
 		r.define(f)
 		require.NoError(t, f.Parse([]string{"-jobs=4", c.flag}))

@@ -23,7 +23,8 @@ const previewDelay = 5 * time.Second
 func (r *runCommand) runSeeds(ctx context.Context) error {
 	status := newSeedProgress(r.shard.jobs, r.out)
 	status.timeLimit = r.timeLimit
-	search := &lastrun.Search{For: r.timeLimit, First: r.seeds.first, Seeds: r.seeds.count}
+	search := &lastrun.Search{Duration: r.timeLimit, FirstSeed: r.seeds.first,
+		Seeds: r.seeds.count}
 
 	err := r.runJobs(ctx, status, search)
 	if _, ok := errors.AsType[*workspace.NeedsProcessesError](err); ok {
@@ -42,11 +43,11 @@ func (r *runCommand) runSeeds(ctx context.Context) error {
 	if r.timeLimit == 0 {
 		// Remember the failed seeds for a later run with -for. Only such a run depends on the
 		// cache, so only it reports errors.
-		_ = lastrun.Note(r.tallies)
+		_ = lastrun.RecordSeeds(r.tallies)
 		return nil
 	}
-	if search.Unsaved != nil {
-		fmt.Fprintf(r.out, "the next run will try these seeds again: %v\n", search.Unsaved)
+	if search.SaveErr != nil {
+		fmt.Fprintf(r.out, "the next run will try these seeds again: %v\n", search.SaveErr)
 	}
 	if status.finished == 0 && ctx.Err() == nil {
 		return fmt.Errorf("run: no seed ended within -for %v", r.timeLimit)
@@ -68,16 +69,16 @@ func (r *runCommand) runJobs(ctx context.Context, status *seedProgress,
 	opts.Notify = func(job int, before, after runner.Snapshot) {
 		status.update(before, after)
 		if before.Failed == 0 && after.Failed > 0 {
-			announce(r.shard.jobs[job], *after.First)
+			announce(r.shard.jobs[job], *after.FirstFailure)
 		}
 	}
 
 	var err error
 	switch {
 	case r.timeLimit > 0:
-		search.Retry = func(job runner.Job) {
+		search.OnRetry = func(job runner.Job) {
 			meter.Say("%s", r.out.Say("first %s/%s seed=%d, which failed last time",
-				job.Scenario.Suite, job.Scenario.Name, job.First))
+				job.Scenario.Suite, job.Scenario.Name, job.FirstSeed))
 		}
 		r.tallies, err = search.Run(ctx, r.shard.jobs, opts)
 	case r.assignment != nil:
@@ -101,7 +102,7 @@ func (r *runCommand) runJobs(ctx context.Context, status *seedProgress,
 // simulator does not model. If the other labs can still get a verdict, it marks MapReduce as
 // skipped and returns nil. It returns any other runErr unchanged.
 func (r *runCommand) handleUnsimulatedMapReduce(runErr error) error {
-	needsProcesses, otherTallies := r.subject.Unmodelled(runErr, r.tallies)
+	needsProcesses, otherTallies := r.subject.CheckUnmodelled(runErr, r.tallies)
 	if needsProcesses == nil {
 		return runErr
 	}
@@ -118,24 +119,24 @@ func (r *runCommand) handleUnsimulatedMapReduce(runErr error) error {
 // runnerOptions converts the flags to options for package runner.
 func (r *runCommand) runnerOptions() runner.Options {
 	opts := runner.Options{
-		Workers:       r.jobs,
-		MaxFailures:   r.maxFailures,
-		FailFast:      r.failFast,
-		Record:        r.shard.record,
-		SpareDetector: r.canLimitRaceDetector(),
+		Workers:           r.jobs,
+		MaxFailures:       r.maxFailures,
+		FailFast:          r.failFast,
+		Record:            r.shard.record,
+		RaceFirstSeedOnly: r.canLimitRaceDetector(),
 	}
 	if r.maxFailures == 0 || r.timeLimit > 0 {
 		return opts // The user wants the run to go on, however slow its failures are.
 	}
 
 	limits := newCPULimits(r.hangTimeout, r.race)
-	opts.MaxHung = limits.allHangs
+	opts.HangBudget = limits.allHangs
 	if r.seeds.count > 0 {
 		return opts // Over many seeds, even rare slow failures would add up to the other limits.
 	}
-	opts.Slow = limits.slowFailure
+	opts.SlowThreshold = limits.slowFailure
 	if !r.isMergeable() {
-		opts.Enough = limits.failingBinary
+		opts.FailureBudget = limits.failingBinary
 	}
 	return opts
 }
@@ -151,7 +152,7 @@ func (r *runCommand) canLimitRaceDetector() bool {
 		return false
 	}
 	// Only the detector can show that a race from an earlier run has been fixed.
-	return !slices.ContainsFunc(r.shard.jobs, lastrun.HasRaced)
+	return !slices.ContainsFunc(r.shard.jobs, lastrun.HasUnresolvedRace)
 }
 
 // newFailureAnnouncer returns a function that prints a failure's headline above the progress line,
@@ -160,7 +161,7 @@ func (r *runCommand) newFailureAnnouncer(ctx context.Context,
 	meter *progress.Meter) func(runner.Job, runner.Failure) {
 	announced := map[string]bool{}
 	return func(job runner.Job, failure runner.Failure) {
-		checkName := failure.Rule()
+		checkName := failure.FirstCheck()
 		if announced[checkName] {
 			return
 		}

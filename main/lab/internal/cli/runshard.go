@@ -51,19 +51,20 @@ func (r *runCommand) openShard(ctx context.Context, allJobs []runner.Job) (*shar
 	}
 	s := &shard{share: r.share, jobs: file.Jobs(binaries), path: r.resultFile, file: file}
 	for _, job := range s.jobs {
-		s.resumedSeeds += job.Seeds - job.Left()
+		s.resumedSeeds += job.Seeds - job.RemainingSeeds()
 	}
 	return s, nil
 }
 
 // newResultHeader returns the header of the result file, which describes the whole run.
-func (r *runCommand) newResultHeader(ctx context.Context, jobs []runner.Job) (sweep.Header, error) {
+func (r *runCommand) newResultHeader(ctx context.Context, jobs []runner.Job) (sweep.Header,
+	error) {
 	header := sweep.Header{
-		Share:   r.share,
-		Race:    r.race,
-		Skipped: r.allSkipped(),
-		Broken:  r.ws.Broken,
-		Began:   time.Now().UTC().Truncate(time.Second),
+		Share:      r.share,
+		Race:       r.race,
+		Skipped:    r.allSkipped(),
+		BrokenLabs: r.ws.Broken,
+		StartTime:  time.Now().UTC().Truncate(time.Second),
 	}
 	for _, untested := range r.describeUntested() {
 		header.Gaps = append(header.Gaps, untested.String())
@@ -75,10 +76,10 @@ func (r *runCommand) newResultHeader(ctx context.Context, jobs []runner.Job) (sw
 			return sweep.Header{}, err
 		}
 		header.Suites = append(header.Suites, sweep.Suite{
-			Package: suite.Binary.Package,
-			Code:    checksum,
-			Dir:     cmp.Or(suite.Binary.Code, suite.Dir),
-			Stalls:  suite.Binary.Stalls,
+			Package:  suite.Binary.Package,
+			CodeHash: checksum,
+			Dir:      cmp.Or(suite.Binary.CodeDir, suite.Dir),
+			Stalls:   suite.Binary.Stalls,
 		})
 	}
 
@@ -86,10 +87,10 @@ func (r *runCommand) newResultHeader(ctx context.Context, jobs []runner.Job) (sw
 		header.Scenarios = append(header.Scenarios, sweep.Scenario{
 			Scenario: job.Scenario,
 			Package:  job.Binary.Package,
-			First:    job.First,
+			First:    job.FirstSeed,
 			Total:    job.Seeds,
-			Without:  job.Binary.Without,
-			Added:    job.Binary.Added,
+			Without:  job.Binary.DisabledFeatures,
+			Added:    job.Binary.ExtraFaults,
 		})
 	}
 	return header, nil
@@ -97,7 +98,8 @@ func (r *runCommand) newResultHeader(ctx context.Context, jobs []runner.Job) (sw
 
 // sourceChecksum returns the checksum of a suite's source code, with which "lab merge" verifies
 // that all shards tested the same code. Without -result, it returns "".
-func (r *runCommand) sourceChecksum(ctx context.Context, suite *workspace.Built) (string, error) {
+func (r *runCommand) sourceChecksum(ctx context.Context, suite *workspace.BuiltSuite) (string,
+	error) {
 	if r.resultFile == "" {
 		return "", nil
 	}
@@ -107,7 +109,7 @@ func (r *runCommand) sourceChecksum(ctx context.Context, suite *workspace.Built)
 	}
 
 	// The user may have edited the code during the build, unless lab built a private copy.
-	builtFromCopy := suite.Binary.Code != ""
+	builtFromCopy := suite.Binary.CodeDir != ""
 	if !builtFromCopy && suite.SourceSum != "" && suite.SourceSum != checksum {
 		return "", fmt.Errorf("run: the code of %s changed while it was built", suite.Name)
 	}
@@ -115,7 +117,7 @@ func (r *runCommand) sourceChecksum(ctx context.Context, suite *workspace.Built)
 }
 
 // record appends the results of a range of seeds to the result file, if there is a file.
-func (s *shard) record(jobIndex int, results runner.Part) error {
+func (s *shard) record(jobIndex int, results runner.BatchResult) error {
 	if s.path == "" {
 		return nil
 	}
@@ -124,8 +126,8 @@ func (s *shard) record(jobIndex int, results runner.Part) error {
 
 // recordEarlyStop determines from the results whether the run ended early, and why.
 func (s *shard) recordEarlyStop(tallies []*runner.Tally, failFast bool) {
-	wasCanceled := func(t *runner.Tally) bool { return t.Cut }
-	isIncomplete := func(t *runner.Tally) bool { return t.Cut || t.Done < t.Job.Seeds }
+	wasCanceled := func(t *runner.Tally) bool { return t.Aborted }
+	isIncomplete := func(t *runner.Tally) bool { return t.Aborted || t.Done < t.Job.Seeds }
 	switch {
 	case failFast && runner.AnyFailed(tallies) && slices.ContainsFunc(tallies, isIncomplete):
 		s.stoppedByFailFast = true
@@ -152,7 +154,7 @@ func (s *shard) finish(tallies []*runner.Tally) error {
 // describe returns a line such as "share 2/4; results in 2.jsonl\n". It returns "" for a run that
 // is not sharded and has no result file.
 func (s *shard) describe() string {
-	if s.share.N == 1 && s.path == "" {
+	if s.share.Count == 1 && s.path == "" {
 		return ""
 	}
 
@@ -172,8 +174,8 @@ func (s *shard) describeFile() string {
 	case s.file.Complete:
 		return "results in " + s.path
 	case s.stoppedByFailFast:
-		return "the same command without -failfast continues " + s.path + sweep.Unfinished
+		return "the same command without -failfast continues " + s.path + sweep.UnfinishedSuffix
 	default:
-		return "the same command continues " + s.path + sweep.Unfinished
+		return "the same command continues " + s.path + sweep.UnfinishedSuffix
 	}
 }

@@ -19,14 +19,15 @@ const raceSlowdown = 4
 func (r *runCommand) setHangTimeouts() {
 	for _, suite := range r.suites {
 		binary := &suite.Binary
-		isLearnerCode := binary.Code != "" || r.moduleLab() != ""
+		isLearnerCode := binary.CodeDir != "" || r.moduleLab() != ""
 
 		timeout := r.hangTimeout
 		if timeout == 0 && isLearnerCode && !binary.Race {
 			timeout = learnerHangTimeout
 		}
 		if timeout > 0 {
-			binary.Flags = append(slices.Clone(binary.Flags), fmt.Sprint("-lab.patience=", timeout))
+			binary.Flags = append(slices.Clone(binary.Flags),
+				fmt.Sprint("-lab.patience=", timeout))
 		}
 	}
 }

@@ -42,7 +42,7 @@ type seedProgress struct {
 func newSeedProgress(jobs []runner.Job, out screen.Screen) *seedProgress {
 	p := &seedProgress{out: out, start: time.Now()}
 	for _, job := range jobs {
-		p.remaining += job.Left()
+		p.remaining += job.RemainingSeeds()
 	}
 	return p
 }
@@ -59,7 +59,7 @@ func (p *seedProgress) update(before, after runner.Snapshot) {
 	defer p.mu.Unlock()
 	p.finished += after.Done - before.Done
 	p.failed += after.Failed - before.Failed
-	p.remaining += after.Left - before.Left
+	p.remaining += after.Remaining - before.Remaining
 	p.virtualTime += after.Virtual - before.Virtual
 	p.lostMessages += after.Lost - before.Lost
 	p.faultHits += after.Faults - before.Faults

@@ -79,10 +79,10 @@ func buildSite(ctx context.Context, withTours bool, lang words.Language,
 
 	var recordedPages []string
 	if withTours {
-		recordedPages = slices.Sorted(maps.Keys(frontpage.Recorded()))
+		recordedPages = slices.Sorted(maps.Keys(frontpage.RecordedPages()))
 	}
 	var jobs []*site.Job
-	for _, name := range slices.Sorted(maps.Keys(catalog.Parts)) {
+	for _, name := range slices.Sorted(maps.Keys(catalog.Programs)) {
 		jobs = append(jobs, maker.programJob(ctx, name))
 	}
 	for _, path := range recordedPages {
@@ -100,7 +100,7 @@ func buildSite(ctx context.Context, withTours bool, lang words.Language,
 		files.Stamp(sourceID, listReusableFiles(programPaths, recordedPages))
 	}
 
-	files[site.Manifest], err = site.Describe(programPaths)
+	files[site.Manifest], err = site.ReferenceManifest(programPaths)
 	return files, err
 }
 
@@ -131,9 +131,9 @@ func runSiteJobs(jobs []*site.Job, files site.Files, out screen.Screen) error {
 // name of the program.
 func addHashesToProgramPaths(files site.Files) map[string]string {
 	paths := map[string]string{}
-	for name := range catalog.Parts {
+	for name := range catalog.Programs {
 		oldPath := site.Program(name)
-		newPath := site.Versioned(name, files[oldPath])
+		newPath := site.VersionedProgram(name, files[oldPath])
 		files[newPath] = files[oldPath]
 		delete(files, oldPath)
 		paths[name] = newPath

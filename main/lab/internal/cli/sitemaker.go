@@ -36,12 +36,12 @@ type siteMaker struct {
 
 // newSiteMaker locates lab's source tree, and the prebuilt site if there is one.
 func newSiteMaker(ctx context.Context, lang words.Language) (*siteMaker, error) {
-	prebuilt := site.ReadCarried(home.Beside(prebuiltSiteDir), home.SourceID())
+	prebuilt := site.ReadPrebuilt(home.NextToExecutable(prebuiltSiteDir), home.SourceID())
 
 	var root string
 	var err error
 	if prebuilt != nil {
-		root, err = home.Own() // This avoids waiting for the go command.
+		root, err = home.OwnTree() // This avoids waiting for the go command.
 	} else {
 		root, err = home.Find(ctx)
 	}
@@ -51,13 +51,13 @@ func newSiteMaker(ctx context.Context, lang words.Language) (*siteMaker, error) 
 	if err := requireReferences(root); err != nil {
 		return nil, err
 	}
-	return &siteMaker{lang: lang, store: site.Store{Root: root, Carried: prebuilt}}, nil
+	return &siteMaker{lang: lang, store: site.Store{Root: root, Prebuilt: prebuilt}}, nil
 }
 
 // staticFiles returns the files that need no build, except for the manifest. withTours says
 // whether they may link to the recorded pages.
 func (m *siteMaker) staticFiles(ctx context.Context, withTours bool) (site.Files, error) {
-	files, err := site.Playground(m.store.Root, catalog.Labs, m.lang)
+	files, err := site.PlaygroundFiles(m.store.Root, catalog.Labs, m.lang)
 	if err != nil {
 		return nil, err
 	}
@@ -66,31 +66,31 @@ func (m *siteMaker) staticFiles(ctx context.Context, withTours bool) (site.Files
 		return nil, err
 	}
 
-	assignments, err := labpages.All(m.store.Root, withTours, m.lang)
+	assignments, err := labpages.RenderAll(m.store.Root, withTours, m.lang)
 	if err != nil {
 		return nil, err
 	}
 	maps.Copy(files, assignments)
 
-	files["index.html"], err = frontpage.Front(m.lang, withTours)
+	files["index.html"], err = frontpage.RenderFront(m.lang, withTours)
 	return files, err
 }
 
 // readWasmLoader returns wasm_exec.js, which must come from the Go version that built the
 // programs.
 func (m *siteMaker) readWasmLoader(ctx context.Context) ([]byte, error) {
-	if prebuilt := m.store.Carried[site.Loader]; prebuilt != nil {
+	if prebuilt := m.store.Prebuilt[site.Loader]; prebuilt != nil {
 		return prebuilt, nil
 	}
 	return site.ReadLoader(ctx, m.store.Root)
 }
 
-// programJob returns the job that builds a program. name is a key of [catalog.Parts].
+// programJob returns the job that builds a program. name is a key of [catalog.Programs].
 func (m *siteMaker) programJob(ctx context.Context, name string) *site.Job {
 	path := site.Program(name)
 	run := func(status *site.Progress) (site.Files, error) {
 		compile := func(ws *workspace.Workspace) ([]byte, error) {
-			return newPlaygroundBuilder(ws).Wasm(ctx, name, status)
+			return newPlaygroundBuilder(ws).BuildWasm(ctx, name, status)
 		}
 		wasm, err := m.loadOrBuild(ctx, path, &m.programQueue, status, compile)
 		return site.Files{path: wasm}, err
@@ -106,7 +106,7 @@ func (m *siteMaker) recordedPageJob(ctx context.Context, path string) *site.Job 
 			return recordPage(ctx, ws, path, status)
 		}
 		page, err := m.loadOrBuild(ctx, path, &m.recordingQueue, status, record)
-		return site.Files{path: site.InLanguage(page, m.lang)}, err
+		return site.Files{path: site.WithLanguage(page, m.lang)}, err
 	}
 	return &site.Job{Name: path, Paths: []string{path}, Make: run}
 }

@@ -41,7 +41,7 @@ func reportJobProgress(ctx context.Context, jobs []*site.Job, out screen.Screen)
 		err := <-done
 		meter.Stop()
 		if err != nil && ctx.Err() == nil {
-			fmt.Fprintf(out, "%s: %s\n", name, site.Explain(err))
+			fmt.Fprintf(out, "%s: %s\n", name, site.FormatError(err))
 		}
 	}
 

@@ -20,16 +20,16 @@ import (
 // either a lab's tour, or the table that compares the agreement protocols.
 func recordPage(ctx context.Context, ws *workspace.Workspace, path string,
 	status *site.Progress) ([]byte, error) {
-	if path == frontpage.Table {
-		status.Set(site.Step{Doing: site.Measuring})
+	if path == frontpage.TablePath {
+		status.Set(site.Step{Activity: site.Measuring})
 		page, err := measureProtocols(ctx, ws)
 		if err != nil {
 			return nil, err
 		}
-		return frontpage.WayBack(page)
+		return frontpage.AddHomeLink(page)
 	}
 
-	lab, err := findLabWithTour(ctx, ws, frontpage.Recorded()[path])
+	lab, err := findLabWithTour(ctx, ws, frontpage.RecordedPages()[path])
 	if err != nil {
 		return nil, err
 	}
@@ -37,7 +37,7 @@ func recordPage(ctx context.Context, ws *workspace.Workspace, path string,
 	if err != nil {
 		return nil, err
 	}
-	return frontpage.WayBack(page)
+	return frontpage.AddHomeLink(page)
 }
 
 // measureProtocols returns an HTML page that compares the agreement protocols.
@@ -57,7 +57,7 @@ func measureProtocols(ctx context.Context, ws *workspace.Workspace) ([]byte, err
 // runAgreementCommand runs the command "agreement". An installed lab uses the executable that was
 // installed with it. Otherwise the command runs from source.
 func runAgreementCommand(ctx context.Context, ws *workspace.Workspace, args ...string) error {
-	executable := home.Installed(ctx, ws.Tool, "agreement")
+	executable := home.FindInstalledCommand(ctx, ws.Tool, "agreement")
 	if executable == "" || !home.IsCached(ws.Catalog.Root) {
 		goArgs := append([]string{"run", "./" + agreementDir}, args...)
 		_, err := ws.Tool.In(ws.Catalog.Root).Output(ctx, goArgs...)

@@ -107,7 +107,8 @@ func TestAgainNamesTheReference(t *testing.T) {
 		screen.Plain(t.Output()))
 	require.NoError(t, err)
 	defer ws.Close()
-	require.Equal(t, "lab run raft/TestA -seed 3 -reference", all[0].Binary.Command("TestA", 3))
+	require.Equal(t, "lab run raft/TestA -seed 3 -reference",
+		all[0].Binary.ReproCommand("TestA", 3))
 }
 
 func TestRunPart(t *testing.T) {

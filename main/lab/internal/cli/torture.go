@@ -106,6 +106,6 @@ func buildCommand(ctx context.Context, root, name string) (string, error) {
 	const hashBytes = 8
 	rootHash := sha256.Sum256([]byte(root))
 	path := filepath.Join(cacheDir, "commands", fmt.Sprintf("%x", rootHash[:hashBytes]), name)
-	_, err = tool.InTree(root).In(sourceDir).Output(ctx, "build", "-o", path, ".")
+	_, err = tool.InLibrary(root).In(sourceDir).Output(ctx, "build", "-o", path, ".")
 	return path, err
 }

@@ -117,12 +117,13 @@ func readTour(root string, lab suites.Suite) (*tour.Tour, error) {
 
 // listLabsWithTours returns the labs that have a tour. It treats [agreementDir] as a lab.
 func listLabsWithTours(ctx context.Context, ws *workspace.Workspace) ([]suites.Suite, error) {
-	if err := ws.Catalog.LoadNewer(ctx); err != nil {
+	if err := ws.Catalog.LoadNestedModule(ctx); err != nil {
 		return nil, err
 	}
 
 	root := ws.Catalog.Root
-	agreement := suites.Suite{Name: "agreement", Root: root, Dir: filepath.Join(root, agreementDir)}
+	agreement := suites.Suite{Name: "agreement", Root: root,
+		Dir: filepath.Join(root, agreementDir)}
 	labs := append(slices.Clone(ws.Catalog.Labs), agreement)
 	return slices.DeleteFunc(labs, func(lab suites.Suite) bool {
 		_, err := os.Stat(filepath.Join(lab.Dir, tour.File))

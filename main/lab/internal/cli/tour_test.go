@@ -82,8 +82,8 @@ func TestTours(t *testing.T) {
 		})
 	}
 	require.Equal(t, 12, len(labs), "labs with a tour")
-	for path, name := range frontpage.Recorded() {
-		if path != frontpage.Table {
+	for path, name := range frontpage.RecordedPages() {
+		if path != frontpage.TablePath {
 			require.Contains(t, suiteNames(labs), name, "the front page links to it")
 		}
 	}

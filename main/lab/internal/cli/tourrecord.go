@@ -28,7 +28,7 @@ func recordTour(ctx context.Context, ws *workspace.Workspace, lab suites.Suite,
 		ws:         ws,
 		moduleRoot: lab.Root,
 		mutants:    map[string][]string{},
-		suites:     map[string]*workspace.Built{},
+		suites:     map[string]*workspace.BuiltSuite{},
 	}
 	for _, run := range labTour.Runs {
 		recorder.mutants[run.Package] = append(recorder.mutants[run.Package], run.Mutant)
@@ -36,11 +36,11 @@ func recordTour(ctx context.Context, ws *workspace.Workspace, lab suites.Suite,
 
 	var finished atomic.Int64
 	total := len(labTour.Runs)
-	status.Set(site.Step{Doing: site.Recording, Total: total})
+	status.Set(site.Step{Activity: site.Recording, Total: total})
 	return labTour.Play(defaultJobs(), func(caseText []byte) (*trace.Trace, error) {
 		run, err := recorder.record(ctx, caseText)
 		done := int(finished.Add(1))
-		status.Set(site.Step{Doing: site.Recording, Done: done, Total: total})
+		status.Set(site.Step{Activity: site.Recording, Done: done, Total: total})
 		return run, err
 	})
 }
@@ -66,7 +66,7 @@ func addExerciseHints(catalog *suites.Catalog, labTour *tour.Tour) error {
 		guides[run.Suite] = guide
 	}
 
-	labTour.Hint(func(run *tour.Run) string {
+	labTour.InsertHints(func(run *tour.Run) string {
 		hint := guides[run.Suite].Book.On(run.Check)
 		if hint == nil {
 			return "The check is: " + run.Check + "."
@@ -83,8 +83,8 @@ type tourRecorder struct {
 	moduleRoot string
 	mutants    map[string][]string // the mutants that the tour uses
 
-	mu     sync.Mutex                  // guards suites
-	suites map[string]*workspace.Built // the suites that have been built so far
+	mu     sync.Mutex                       // guards suites
+	suites map[string]*workspace.BuiltSuite // the suites that have been built so far
 }
 
 // record executes one run, given as the content of a case file, and returns its trace.
@@ -125,7 +125,7 @@ func (r *tourRecorder) record(ctx context.Context, caseText []byte) (*trace.Trac
 
 // buildSuite returns the test suite of a package. On first use, it builds one binary that contains
 // the correct solution and all of the tour's mutants for that package.
-func (r *tourRecorder) buildSuite(ctx context.Context, pkg string) (*workspace.Built, error) {
+func (r *tourRecorder) buildSuite(ctx context.Context, pkg string) (*workspace.BuiltSuite, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 

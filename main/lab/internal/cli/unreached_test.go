@@ -42,7 +42,8 @@ func TestResumedRunSaysNothingOfItsReach(t *testing.T) {
 
 	lines := strings.SplitAfterN(readFile(t, result), "\n", 3)
 	require.NoError(t, os.Remove(result))
-	require.NoError(t, os.WriteFile(result+sweep.Unfinished, []byte(lines[0]+lines[1]), 0o644))
+	require.NoError(t,
+		os.WriteFile(result+sweep.UnfinishedSuffix, []byte(lines[0]+lines[1]), 0o644))
 	out, _ = onCode(t, command.Success, dir, args...)
 	require.Contains(t, out, " ran earlier")
 	require.NotContains(t, out, "never ran")

@@ -52,12 +52,12 @@ func TestLastLineSaysWhatWasLeftOut(t *testing.T) {
 	beyond := testbin.Scenario{Name: "TestB", Skip: "a reason", Cause: contract.NoAbility}
 	tally := func(name string, first *runner.Failure) *runner.Tally {
 		t := &runner.Tally{Job: runner.Job{Scenario: testbin.Scenario{Name: name}, Seeds: 10},
-			Sums: runner.Sums{Done: 10, First: first}}
+			Sums: runner.Sums{Done: 10, FirstFailure: first}}
 		t.Failed = len(t.Failures())
 		return t
 	}
 	reduced := tally("TestMix", nil)
-	reduced.Happened = map[string]int64{contract.Persistence.Missed(): 1}
+	reduced.Counters = map[string]int64{contract.Persistence.Missed(): 1}
 	for _, c := range []struct {
 		tally    *runner.Tally
 		skipped  testbin.Scenario
@@ -71,9 +71,9 @@ func TestLastLineSaysWhatWasLeftOut(t *testing.T) {
 		{reduced, beyond, nil, "^incomplete: .*; 1 scenario ran without persistence"},
 		{tally("TestBad", &runner.Failure{}), ofCourse, nil, "^FAIL: .*; skipped 1 scenario of"},
 	} {
-		all := []*workspace.Built{{Scenarios: []testbin.Scenario{c.skipped}}}
+		all := []*workspace.BuiltSuite{{Scenarios: []testbin.Scenario{c.skipped}}}
 		v := report.Verdict{Tallies: []*runner.Tally{c.tally},
-			Gaps: workspace.Gaps(all, c.untested)}
+			Gaps: workspace.DescribeSkipped(all, c.untested)}
 		var out bytes.Buffer
 		v.Print(screen.Plain(&out))
 		require.Regexp(t, c.want, finalLine(out.String()))
@@ -111,7 +111,7 @@ func TestCorrectPartsPass(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint(c.lab, c.lacks), func(t *testing.T) {
 			dir := without(t, variant(t), c.lacks...)
-			if course.Newer(c.lab) {
+			if course.IsLabSince2024(c.lab) {
 				in2025(t, dir)
 			} else {
 				addShards(t, dir)

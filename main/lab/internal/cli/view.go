@@ -80,7 +80,7 @@ func (c *viewCommand) run(ctx context.Context, args []string, out screen.Screen)
 		_, err := out.Write(content.Bytes())
 		return err
 	}
-	input := outfile.Input{Path: traceFile, What: "the trace"}
+	input := outfile.Input{Path: traceFile, Description: "the trace"}
 	if err := saveOutput(path, content.Bytes(), input); err != nil {
 		return fmt.Errorf("view: -o: %w", err)
 	}
@@ -129,9 +129,9 @@ func (c *viewCommand) writeFailurePage(ctx context.Context, w io.Writer, run *tr
 	}
 
 	failure := &runner.Failure{
-		Check:   run.Footer.Failure.Check,
-		Command: run.Header.Again,
-		Stored:  &contract.Report{Failure: *run.Footer.Failure},
+		Check:        run.Footer.Failure.Check,
+		Command:      run.Header.Again,
+		StoredReport: &contract.Report{Failure: *run.Footer.Failure},
 	}
 	page := triage.Page{Trace: run, Failure: failure, MaxEvents: c.maxEvents}
 	return explainer.WritePage(ctx, w, page, localize(silent, lang))

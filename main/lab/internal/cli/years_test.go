@@ -106,7 +106,8 @@ func TestSendInMakeOfLaterYear(t *testing.T) {
 	dir := repository(t, "2022", "raft/raft.go", "go rf.ticker()", sendInMake,
 		"CommandTerm  int", "CommandTerm int; SnapshotValid bool",
 		"i, rf.log[i].Term}", "i, rf.log[i].Term, false}")
-	out, _ := onCode(t, command.Failure, dir, "run", "raft/Persist12C", "-seeds=1", "-shrink=false")
+	out,
+		_ := onCode(t, command.Failure, dir, "run", "raft/Persist12C", "-seeds=1", "-shrink=false")
 	require.Contains(t, out, "Make returns")
 	require.Contains(t, out, "\nfails what the course asks: TestPersist12C\n")
 }
@@ -132,9 +133,9 @@ func TestAppliedIndexThatSurvives(t *testing.T) {
   - {part: 2D, points: 5, tests: ["*2D"]}`)
 	r := graded(t, dir, "raft", "-parts", parts)
 	require.Equal(t, 2020, r.Year, "its ApplyMsg has no snapshots")
-	require.Equal(t, [2]float64{10, 10}, [2]float64{r.Points, r.Of}, "2D came in 2021")
-	require.Equal(t, grade.Standing{CourseTests: 1, FailsBeyond: []string{"TestPersist12C"}},
-		r.Standing)
+	require.Equal(t, [2]float64{10, 10}, [2]float64{r.Points, r.MaxPoints}, "2D came in 2021")
+	require.Equal(t, grade.CourseSummary{CourseTests: 1, FailsBeyond: []string{"TestPersist12C"}},
+		r.CourseSummary)
 	require.Regexp(t, "the applied index survived a restart.*The course accepts this",
 		r.Parts[0].Failure.Text)
 }

@@ -46,15 +46,17 @@ func (s Scheme) withoutPattern(lab, pattern string) Scheme {
 
 // legacyPowParts are the default parts of the proof-of-work lab up to release 599c6425.
 var legacyPowParts = []Part{
-	{Name: "chain", What: "one chain for all", Points: 50, Seeds: 10,
+	{Name: "chain", Description: "one chain for all", Points: 50, Seeds: 10,
 		Tests: []string{"Converge", "Partition", "Ties", "LateJoiner", "Ring", "Lossy", "Crash"}},
-	{Name: "difficulty", Needs: "chain", What: "blocks come in time", Points: 10, Seeds: 5,
+	{Name: "difficulty", Prerequisite: "chain", Description: "blocks come in time", Points: 10,
+		Seeds: 5,
 		Tests: []string{"Retarget", "WorkNotLength"}},
-	{Name: "payments", Needs: "chain", What: "money that is spent once", Points: 25, Seeds: 10,
+	{Name: "payments", Prerequisite: "chain", Description: "money that is spent once", Points: 25,
+		Seeds: 10,
 		Tests: []string{"Payments", "DoubleSpend", "Return", "LostReward", "Replay"}},
-	{Name: "disk", Needs: "chain", What: "power failures", Points: 10, Seeds: 5,
+	{Name: "disk", Prerequisite: "chain", Description: "power failures", Points: 10, Seeds: 5,
 		Tests: []string{"PowerFailure", "CrashInReorg"}},
-	{Name: "beyond", Needs: "chain", What: "all at once", Points: 5, Seeds: 5,
+	{Name: "beyond", Prerequisite: "chain", Description: "all at once", Points: 5, Seeds: 5,
 		Tests: []string{"*"}},
 }
 

@@ -14,11 +14,11 @@ func TestChecksumTellsLedgersApart(t *testing.T) {
 	parts := []string{"", "chain", "work", "theft", "beyond", "2A"}
 	for _, part := range parts {
 		for _, points := range []float64{0, 1} {
-			s, err := Parse(Default)
+			s, err := Parse(DefaultYAML)
 			require.NoError(t, err)
 			s["pow"][1].Points += points
 			if part != "" {
-				require.NoError(t, s.Only(part, "", 0))
+				require.NoError(t, s.SelectPart(part, "", 0))
 			}
 			seen[s.Checksum()] = true
 		}
@@ -30,21 +30,21 @@ func TestChecksumTellsLedgersApart(t *testing.T) {
 func TestLedgersAreNotMixed(t *testing.T) {
 	today := defaultScheme()
 	earlier := today.withLegacyPowParts()
-	share := func(i int, lab string, s Scheme) *Class {
-		h := Header{Share: sweep.Share{I: i, N: 2}, Submissions: []string{"ann", "ben"}}
-		r := &Report{Submission: h.Own()[0], Lab: lab}
+	share := func(i int, lab string, s Scheme) *ClassResults {
+		h := Header{Share: sweep.Share{Index: i, Count: 2}, Submissions: []string{"ann", "ben"}}
+		r := &Report{Submission: h.OwnSubmissions()[0], Lab: lab}
 		for _, p := range s[lab] {
-			r.Parts = append(r.Parts, PartReport{Part: p.Name, Of: p.Points})
+			r.Parts = append(r.Parts, PartReport{Part: p.Name, MaxPoints: p.Points})
 		}
-		return &Class{Header: h, Reports: []*Report{r}}
+		return &ClassResults{Header: h, Reports: []*Report{r}}
 	}
 	require.ErrorContains(t, share(1, "pow", earlier).CheckPowParts(today), "other parts")
 	require.NoError(t, share(1, "pow", earlier).CheckPowParts(earlier))
 	require.NoError(t, share(1, "pow", today).CheckPowParts(today))
 	require.NoError(t, share(1, "raft", earlier).CheckPowParts(today))
 
-	_, err := Merge([]*Class{share(1, "pow", earlier), share(2, "pow", today)})
+	_, err := Merge([]*ClassResults{share(1, "pow", earlier), share(2, "pow", today)})
 	require.ErrorContains(t, err, "other parts")
-	_, err = Merge([]*Class{share(1, "pow", earlier), share(2, "pow", earlier)})
+	_, err = Merge([]*ClassResults{share(1, "pow", earlier), share(2, "pow", earlier)})
 	require.NoError(t, err)
 }

@@ -79,7 +79,7 @@ func (t *Test) failedCheck() string {
 		return "the process lives"
 	case runner.Memory:
 		return "memory has a limit"
-	case runner.Late:
+	case runner.Timeout:
 		return "time limit"
 	case contract.Violation:
 		return "the test passes"

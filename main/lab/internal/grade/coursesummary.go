@@ -10,69 +10,70 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// Standing tells a student whether the code would pass the MIT course. Our suites contain a
+// CourseSummary tells a student whether the code would pass the MIT course. Our suites contain a
 // version of each course test, but add further tests and stricter checks. A failure that only
 // these additions detect is said to be "beyond the course".
-type Standing struct {
+type CourseSummary struct {
 	// CourseTests is the number of course tests that ran.
 	CourseTests int `json:"course_tests,omitempty"`
 	// FailsCourse lists the tests that fail a check which the course makes too.
 	FailsCourse []string `json:"fails_course,omitempty"`
 	// FailsBeyond lists the tests whose failures are all beyond the course.
 	FailsBeyond []string `json:"fails_beyond,omitempty"`
-	// InPart lists the course tests that skipped a step because a feature is not implemented.
-	InPart []string `json:"in_part,omitempty"`
-	// CutOff lists the course tests that "lab run" aborted for their use of CPU time or memory.
-	CutOff []string `json:"-"`
-	// Undecided lists the course tests that "lab run" stopped before their last seed.
-	Undecided []string `json:"-"`
-	// Stricter lists the course tests among [Standing.FailsBeyond].
-	Stricter []string `json:"-"`
-	// Unsure is true if some failures are not listed, because the simulator may be at fault.
-	Unsure bool `json:"-"`
-	// Raced is true if any test found a data race.
-	Raced bool `json:"raced,omitempty"`
+	// PartlyRun lists the course tests that skipped a step because a feature is not implemented.
+	PartlyRun []string `json:"in_part,omitempty"`
+	// OverBudget lists the course tests that "lab run" aborted for their use of CPU time or
+	// memory.
+	OverBudget []string `json:"-"`
+	// StoppedEarly lists the course tests that "lab run" stopped before their last seed.
+	StoppedEarly []string `json:"-"`
+	// FailsAddedChecks lists the course tests among [CourseSummary.FailsBeyond].
+	FailsAddedChecks []string `json:"-"`
+	// HasUnlisted is true if some failures are not listed, because the simulator may be at fault.
+	HasUnlisted bool `json:"-"`
+	// HasRace is true if any test found a data race.
+	HasRace bool `json:"raced,omitempty"`
 }
 
 // addTest records the result of a test.
-func (s *Standing) addTest(test Test) {
+func (s *CourseSummary) addTest(test Test) {
 	foundRace := test.Class == runner.Race
 	if foundRace {
-		s.Raced = true
+		s.HasRace = true
 	}
 	hasRun := test.Seeds > 0 || test.Failed > 0
-	if test.Course && hasRun && test.Result != Skipped {
+	if test.InCourse && hasRun && test.Result != Skipped {
 		s.CourseTests++
 	}
 
 	ranPartially := test.Result == Unwritten && test.Seeds > 0 && test.Failed == 0
 	failed := test.Failed > 0 || test.Result == Unwritten
 	switch {
-	case test.Beyond:
-		s.AddBeyond(test.Name, test.Course)
-	case test.Course && ranPartially:
-		s.InPart = append(s.InPart, test.Name)
-	case foundRace || (test.Course && failed):
+	case test.BeyondCourse:
+		s.AddBeyond(test.Name, test.InCourse)
+	case test.InCourse && ranPartially:
+		s.PartlyRun = append(s.PartlyRun, test.Name)
+	case foundRace || (test.InCourse && failed):
 		s.FailsCourse = append(s.FailsCourse, test.Name)
 	}
 }
 
 // AddBeyond records a test whose failures are all beyond the course.
-func (s *Standing) AddBeyond(test string, isCourseTest bool) {
+func (s *CourseSummary) AddBeyond(test string, isCourseTest bool) {
 	s.FailsBeyond = append(s.FailsBeyond, test)
 	if isCourseTest {
-		s.Stricter = append(s.Stricter, test)
+		s.FailsAddedChecks = append(s.FailsAddedChecks, test)
 	}
 }
 
 // Fails reports whether any test failed, was aborted, or ran only partially.
-func (s Standing) Fails() bool {
+func (s CourseSummary) Fails() bool {
 	failed := len(s.FailsCourse) > 0 || len(s.FailsBeyond) > 0
-	return failed || s.Raced || s.hasIncompleteTests()
+	return failed || s.HasRace || s.hasIncompleteTests()
 }
 
-func (s Standing) hasIncompleteTests() bool {
-	return len(s.CutOff) > 0 || len(s.InPart) > 0
+func (s CourseSummary) hasIncompleteTests() bool {
+	return len(s.OverBudget) > 0 || len(s.PartlyRun) > 0
 }
 
 // Opinion is the outcome of running the original course test in the student's repository after
@@ -95,7 +96,7 @@ const (
 
 // Print prints whether the code passes the course, followed by a line for each other category of
 // failure. A failure that one of crossChecks contradicts does not count as failing the course.
-func (s Standing) Print(out screen.Screen, crossChecks ...Opinion) {
+func (s CourseSummary) Print(out screen.Screen, crossChecks ...Opinion) {
 	failed := slices.Clone(s.FailsCourse)
 	var contradicted []Opinion
 	for _, crossCheck := range crossChecks {
@@ -115,7 +116,7 @@ func (s Standing) Print(out screen.Screen, crossChecks ...Opinion) {
 		s.printPassVerdict(out)
 	}
 
-	if s.Raced {
+	if s.HasRace {
 		fmt.Fprintln(out, out.Paint(screen.Bad,
 			out.Say("has a data race, so the course's tests can fail under go test -race")))
 	}
@@ -124,27 +125,28 @@ func (s Standing) Print(out screen.Screen, crossChecks ...Opinion) {
 		detail := contract.Say("%s (%s)", crossCheck.Test, crossCheck.Text)
 		fmt.Fprintln(out, out.Say("%s: %s", heading, detail))
 	}
-	if len(s.InPart) > 0 {
-		fmt.Fprintln(out, out.Say("ran only in part: %s", abbreviateList(s.InPart)))
+	if len(s.PartlyRun) > 0 {
+		fmt.Fprintln(out, out.Say("ran only in part: %s", abbreviateList(s.PartlyRun)))
 	}
 
 	addedTests := slices.DeleteFunc(slices.Clone(s.FailsBeyond), func(test string) bool {
-		return slices.Contains(s.Stricter, test)
+		return slices.Contains(s.FailsAddedChecks, test)
 	})
-	printFailedTests(out, out.Say("too costly to finish the course's test"), s.CutOff)
-	printFailedTests(out, out.Say("fails only what we add to the course's test"), s.Stricter)
+	printFailedTests(out, out.Say("too costly to finish the course's test"), s.OverBudget)
+	printFailedTests(out, out.Say("fails only what we add to the course's test"),
+		s.FailsAddedChecks)
 	printFailedTests(out, out.Say("fails beyond the course"), addedTests)
 }
 
 // printPassVerdict prints that the code passes the course, or which tests were stopped too early
 // to tell. It prints nothing if there is any other reason for doubt.
-func (s Standing) printPassVerdict(out screen.Screen) {
-	if s.Raced || s.Unsure {
+func (s CourseSummary) printPassVerdict(out screen.Screen) {
+	if s.HasRace || s.HasUnlisted {
 		return
 	}
-	if len(s.Undecided) > 0 {
+	if len(s.StoppedEarly) > 0 {
 		fmt.Fprintln(out, out.Say("tests of the course that were stopped early: %s",
-			abbreviateList(s.Undecided)))
+			abbreviateList(s.StoppedEarly)))
 		return
 	}
 	if s.CourseTests > 0 && len(s.FailsCourse) == 0 && !s.hasIncompleteTests() {

@@ -10,8 +10,8 @@ import (
 )
 
 func TestTestThatRanInPartNeitherFailsNorPasses(t *testing.T) {
-	var s Standing
-	s.addTest(Test{Name: "TestChurn", Course: true, Result: Unwritten, Seeds: 3})
+	var s CourseSummary
+	s.addTest(Test{Name: "TestChurn", InCourse: true, Result: Unwritten, Seeds: 3})
 	var out strings.Builder
 	s.Print(screen.Plain(&out))
 	require.Equal(t, "\nran only in part: TestChurn\n", out.String())

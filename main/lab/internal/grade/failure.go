@@ -19,8 +19,8 @@ type Failure struct {
 	Check string `json:"check,omitempty"`
 	// Text is the complete failure report.
 	Text string `json:"text"`
-	// Again is the shell command that reproduces the run.
-	Again string `json:"again"`
+	// ReproCommand is the shell command that reproduces the run.
+	ReproCommand string `json:"again"`
 	// Page is the path of an HTML page that visualizes the run.
 	Page string `json:"page,omitempty"`
 	// Commands lists the shell commands that occur in Text. Printing adapts them to the way in
@@ -62,7 +62,7 @@ func isFileField(field contract.Field) bool {
 // contain file paths.
 func (f Failure) withPathsReplaced(replace func(string) string) *Failure {
 	f.Text = replace(f.Text)
-	f.Again = replace(f.Again)
+	f.ReproCommand = replace(f.ReproCommand)
 	f.Page = replace(f.Page)
 
 	f.Commands = slices.Clone(f.Commands)
@@ -86,8 +86,8 @@ func (f *Failure) print(out screen.Screen) {
 		replacements = append(replacements, command, out.Pasteable(command))
 	}
 	fmt.Fprintln(out, strings.NewReplacer(replacements...).Replace(strings.TrimSpace(f.Text)))
-	if !f.mentions(f.Again) {
-		fmt.Fprint(out, out.Command(contract.AgainField, f.Again))
+	if !f.mentions(f.ReproCommand) {
+		fmt.Fprint(out, out.Command(contract.AgainField, f.ReproCommand))
 	}
 	if !f.mentions(f.Page) {
 		fmt.Fprint(out, out.Field(contract.PageField, f.Page))

@@ -32,18 +32,18 @@ type Header struct {
 	sweep.Share
 	// Submissions lists the submissions of the whole class.
 	Submissions []string `json:"submissions"`
-	// Terms encodes the scheme, seeds and limits as space-separated pairs, such as "seeds=10". It
-	// is the same in all shares.
-	Terms string `json:"terms"`
+	// Settings encodes the scheme, seeds and limits as space-separated pairs, such as "seeds=10".
+	// It is the same in all shares.
+	Settings string `json:"terms"`
 	// Ignored lists the entries of the class's folder that are not submissions.
-	Ignored []Ungraded `json:"ignored,omitempty"`
+	Ignored []UngradedEntry `json:"ignored,omitempty"`
 	// Senders maps each submission that was exported from Canvas or Moodle to its uploader.
 	Senders map[string]handin.Sender `json:"senders,omitempty"`
 }
 
-// Own returns the submissions that belong to the header's share.
-func (h Header) Own() []string {
-	first, count := h.Share.Of(0, len(h.Submissions), 0)
+// OwnSubmissions returns the submissions that belong to the header's share.
+func (h Header) OwnSubmissions() []string {
+	first, count := h.Share.Portion(0, len(h.Submissions), 0)
 	return h.Submissions[first:][:count]
 }
 
@@ -55,15 +55,15 @@ func (h Header) classDir() string {
 	return filepath.Dir(h.Submissions[0])
 }
 
-// Class holds the content of a result file.
-type Class struct {
+// ClassResults holds the content of a result file.
+type ClassResults struct {
 	Path    string // path of the file, or "" if the results are only kept in memory
 	Header  Header
 	Reports []*Report
 }
 
-// Of returns the reports of a submission, one per lab.
-func (c *Class) Of(submission string) []*Report {
+// ReportsOf returns the reports of a submission, one per lab.
+func (c *ClassResults) ReportsOf(submission string) []*Report {
 	var reports []*Report
 	for _, report := range c.Reports {
 		if report.Submission == submission {
@@ -73,8 +73,8 @@ func (c *Class) Of(submission string) []*Report {
 	return reports
 }
 
-// IsClass reports whether the file at path begins like a result file, even a truncated one.
-func IsClass(path string) bool {
+// IsResultFile reports whether the file at path begins like a result file, even a truncated one.
+func IsResultFile(path string) bool {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return false // Looking into a pipe would consume its data.
 	}
@@ -99,14 +99,14 @@ func IsClass(path string) bool {
 var errNotResultFile = errors.New("not a result file of lab grade")
 
 // Read reads a result file. It ignores an incomplete last line, which a crash may leave behind.
-func Read(path string) (*Class, error) {
+func Read(path string) (*ClassResults, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
 
-	class := &Class{Path: path}
+	class := &ClassResults{Path: path}
 	if err := class.parse(textfile.NewScanner(file, sweep.Limits)); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
@@ -114,12 +114,12 @@ func Read(path string) (*Class, error) {
 }
 
 // parse reads the header and the reports from lines.
-func (c *Class) parse(lines *textfile.Scanner) error {
+func (c *ClassResults) parse(lines *textfile.Scanner) error {
 	if !lines.ScanRecord() {
 		if err := lines.Err(); err != nil {
 			return err
 		}
-		if IsClass(c.Path) {
+		if IsResultFile(c.Path) {
 			return errors.New("its first line is incomplete")
 		}
 		return errNotResultFile
@@ -146,7 +146,7 @@ func (h *Header) parse(line []byte) error {
 	if err := json.Unmarshal(line, h); err != nil {
 		return errNotResultFile
 	}
-	if h.Version != fileVersion || h.Share.I < 1 || h.Share.I > h.Share.N {
+	if h.Version != fileVersion || h.Share.Index < 1 || h.Share.Index > h.Share.Count {
 		return errNotResultFile
 	}
 	return nil
@@ -154,7 +154,7 @@ func (h *Header) parse(line []byte) error {
 
 // Open creates a result file, or resumes the file of an earlier run with the same settings. The
 // list of submissions may have changed since that run.
-func Open(path string, header Header) (*Class, error) {
+func Open(path string, header Header) (*ClassResults, error) {
 	header.Version = fileVersion
 	if info, err := os.Stat(path); err == nil {
 		if !info.Mode().IsRegular() {
@@ -167,18 +167,18 @@ func Open(path string, header Header) (*Class, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return nil, err
 	}
-	class := &Class{Path: path, Header: header}
+	class := &ClassResults{Path: path, Header: header}
 	return class, class.saveAll()
 }
 
 // resume reads an existing result file and replaces its header, provided that the settings match.
-func resume(path string, header Header) (*Class, error) {
+func resume(path string, header Header) (*ClassResults, error) {
 	class, err := Read(path)
 	if err != nil {
 		return nil, fmt.Errorf("won't overwrite %w", err)
 	}
 	stored := class.Header
-	settingsMatch := stored.Terms == header.Terms &&
+	settingsMatch := stored.Settings == header.Settings &&
 		stored.Share == header.Share &&
 		stored.classDir() == header.classDir()
 	if !settingsMatch {
@@ -203,13 +203,13 @@ func (h Header) settingsNotIn(other Header) string {
 
 // settingPairs returns the settings that a resumed run must keep, each in the form "name=value".
 func (h Header) settingPairs() []string {
-	return append(strings.Fields(h.Terms), "shard="+h.Share.String(), "class="+h.classDir())
+	return append(strings.Fields(h.Settings), "shard="+h.Share.String(), "class="+h.classDir())
 }
 
 // Set replaces the reports of a submission, in memory and in the file. After a crash, the file
 // contains either all of the new reports or none of them.
-func (c *Class) Set(submission string, reports ...*Report) error {
-	hadReports := len(c.Of(submission)) > 0
+func (c *ClassResults) Set(submission string, reports ...*Report) error {
+	hadReports := len(c.ReportsOf(submission)) > 0
 	c.Reports = slices.DeleteFunc(c.Reports, func(report *Report) bool {
 		return report.Submission == submission
 	})
@@ -228,7 +228,7 @@ func (c *Class) Set(submission string, reports ...*Report) error {
 }
 
 // saveAll atomically replaces the whole file. It does nothing if there is no file.
-func (c *Class) saveAll() error {
+func (c *ClassResults) saveAll() error {
 	if c.Path == "" {
 		return nil
 	}

@@ -14,24 +14,24 @@ func FormatPoints(points float64) string {
 	return strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
 }
 
-// Total formats the report's points. It returns "" if they are not a final grade.
-func (r *Report) Total() string {
-	return r.Shown(PartReport{Points: r.Points, Undecided: r.Undecided})
+// FormatTotal formats the report's points. It returns "" if they are not a final grade.
+func (r *Report) FormatTotal() string {
+	return r.FormatPart(PartReport{Points: r.Points, UndecidedPoints: r.UndecidedPoints})
 }
 
-// Shown formats the points of one of the report's parts. It returns "" if the submission was
+// FormatPart formats the points of one of the report's parts. It returns "" if the submission was
 // refused, or if a teacher still has to decide on some of the part's points.
-func (r *Report) Shown(part PartReport) string {
-	if r.Refused || part.Undecided > 0 {
+func (r *Report) FormatPart(part PartReport) string {
+	if r.Refused || part.UndecidedPoints > 0 {
 		return ""
 	}
 	return FormatPoints(part.Points)
 }
 
-// Range returns a sentence with the lowest and the highest possible grade of a report in which a
-// teacher still has to decide on some points.
-func (r *Report) Range(lang contract.Translation) string {
+// FormatRange returns a sentence with the lowest and the highest possible grade of a report in
+// which a teacher still has to decide on some points.
+func (r *Report) FormatRange(lang contract.Translation) string {
 	lowest := FormatPoints(r.Points)
-	highest := FormatPoints(min(r.Points+r.Undecided, r.Of))
+	highest := FormatPoints(min(r.Points+r.UndecidedPoints, r.MaxPoints))
 	return contract.Say("no grade, you decide: between %s and %s points", lowest, highest).In(lang)
 }

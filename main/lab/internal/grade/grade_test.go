@@ -26,7 +26,7 @@ raft:
 }
 
 func TestDefaultParts(t *testing.T) {
-	s, err := Parse(Default)
+	s, err := Parse(DefaultYAML)
 	require.NoError(t, err)
 	require.Len(t, Labs(), 11)
 	for _, lab := range Labs() {
@@ -36,9 +36,9 @@ func TestDefaultParts(t *testing.T) {
 		}
 		require.Equal(t, 100.0, total, lab)
 	}
-	p, _ := s.Of("raft", "TestBackup2B")
+	p, _ := s.PartOf("raft", "TestBackup2B")
 	require.Equal(t, "2B", p.Name)
-	p, _ = s.Of("shardkv", "TestConcurrent2")
+	p, _ = s.PartOf("shardkv", "TestConcurrent2")
 	require.Equal(t, "4B", p.Name)
 }
 
@@ -66,8 +66,8 @@ func TestPoints(t *testing.T) {
 	tests := []Test{
 		{Name: "TestGood2A", Result: Passed, Seeds: 7},
 		{Name: "TestFlaky2A", Result: Flaky, Seeds: 7, Failed: 2, Class: contract.Violation,
-			Again: "lab run"},
-		{Name: "TestLate2A", Result: Unfinished, Why: "time"},
+			ReproCommand: "lab run"},
+		{Name: "TestLate2A", Result: Unfinished, Reason: "time"},
 		{Name: "TestOther", Result: Skipped},
 		{Name: "TestFurther", Result: Passed, Seeds: 50},
 	}
@@ -75,7 +75,7 @@ func TestPoints(t *testing.T) {
 	require.Equal(t, 3.33, r.Parts[0].Points)
 	require.Equal(t, 5.0, r.Parts[1].Points)
 	require.Equal(t, 8.33, r.Points)
-	require.False(t, r.Full())
+	require.False(t, r.HasFullMarks())
 
 	var out bytes.Buffer
 	r.Print(screen.Plain(&out))
@@ -97,31 +97,32 @@ func TestRounds(t *testing.T) {
 		}
 		return all
 	}
-	s, err := Parse(Default)
+	s, err := Parse(DefaultYAML)
 	require.NoError(t, err)
 	require.Equal(t, [][]string{{"2A"}, {"2B"}, {"2C", "2D", "networks", "beyond"}}, rounds(s))
-	require.NoError(t, s.Only("2C", "raft", 0))
+	require.NoError(t, s.SelectPart("2C", "raft", 0))
 	require.Equal(t, [][]string{{"2C"}}, rounds(s))
 }
 
 func TestOnePart(t *testing.T) {
 	s := scheme(t)
-	require.ErrorContains(t, s.Only("2Z", "raft", 0), `unknown part "2Z"; known: 2A, beyond`)
-	require.NoError(t, s.Only("3a", "raft", 0))
-	_, wanted := s.Of("raft", "TestGood2A")
+	require.ErrorContains(t, s.SelectPart("2Z", "raft", 0), `unknown part "2Z"; known: 2A, beyond`)
+	require.NoError(t, s.SelectPart("3a", "raft", 0))
+	_, wanted := s.PartOf("raft", "TestGood2A")
 	require.True(t, wanted)
-	_, wanted = s.Of("raft", "TestFurther")
+	_, wanted = s.PartOf("raft", "TestFurther")
 	require.False(t, wanted)
-	require.Equal(t, 10.0, s.Score("ann", "raft", nil, nil).Of)
+	require.Equal(t, 10.0, s.Score("ann", "raft", nil, nil).MaxPoints)
 }
 
 func TestSharesOfAClass(t *testing.T) {
 	dir := t.TempDir()
 	header := func(i int) Header {
-		return Header{Share: sweep.Share{I: i, N: 2}, Submissions: []string{"ann", "bob", "eve"},
-			Terms: "seeds=5"}
+		return Header{Share: sweep.Share{Index: i, Count: 2},
+			Submissions: []string{"ann", "bob", "eve"},
+			Settings:    "seeds=5"}
 	}
-	var all []*Class
+	var all []*ClassResults
 	for i, names := range [][]string{{"ann"}, {"bob"}} {
 		c, err := Open(filepath.Join(dir, names[0]+".jsonl"), header(i+1))
 		require.NoError(t, err)
@@ -133,8 +134,8 @@ func TestSharesOfAClass(t *testing.T) {
 	book, err := Merge(all)
 	require.NoError(t, err)
 	require.Len(t, book.Reports, 2)
-	require.Equal(t, []Ungraded{{"eve", "not graded yet"}}, book.Missing)
-	_, err = Merge([]*Class{all[0], all[0]})
+	require.Equal(t, []UngradedEntry{{"eve", "not graded yet"}}, book.Missing)
+	_, err = Merge([]*ClassResults{all[0], all[0]})
 	require.ErrorContains(t, err, "two files have share 1/2")
 
 	// A process was killed while it wrote.
@@ -144,8 +145,8 @@ func TestSharesOfAClass(t *testing.T) {
 	require.NoError(t, os.WriteFile(path, append(text, `{"submission":"e`...), 0o644))
 	c, err := Open(path, header(2))
 	require.NoError(t, err)
-	require.Len(t, c.Of("bob"), 1)
-	require.Empty(t, c.Of("eve"))
+	require.Len(t, c.ReportsOf("bob"), 1)
+	require.Empty(t, c.ReportsOf("eve"))
 	require.NoError(t, c.Set("eve", &Report{Submission: "eve", Lab: "raft"}))
 	c, err = Read(path)
 	require.NoError(t, err)
@@ -176,9 +177,9 @@ func TestPartsHaveTheNumbersOfLabRun(t *testing.T) {
 		{"3B", "kvraft", 0, "kvraft 3B"}, {"4C", "kvraft", 0, "kvraft 3B"},
 		{"5B", "shardkv", 0, "shardkv 4B"}, {"3A", "", 2024, "raft 2A"},
 	} {
-		s, err := Parse(Default)
+		s, err := Parse(DefaultYAML)
 		require.NoError(t, err)
-		require.NoError(t, s.Only(c.name, c.lab, c.year))
+		require.NoError(t, s.SelectPart(c.name, c.lab, c.year))
 		var got []string
 		for _, lab := range Labs() {
 			for _, p := range slices.Concat(s.Rounds(lab)...) {
@@ -207,7 +208,7 @@ func TestNamesThatMeanNothing(t *testing.T) {
 	for tests, want := range map[string]string{`"*", wc, TestWc`: "", "wc, Kills": "Kills",
 		`"Test*"`: "Test*"} {
 		require.Equal(t, want,
-			parse("mr: [{part: A, points: 1, tests: ["+tests+"]}]").NeedsSimulator())
+			parse("mr: [{part: A, points: 1, tests: ["+tests+"]}]").SimulatorOnlyPattern())
 	}
 	_, err := Parse([]byte("raft: [{part: A, tests: [x]}]\n---\nmr: []"))
 	require.ErrorContains(t, err, "after a line ---")

@@ -9,8 +9,8 @@ import (
 // A Gradebook holds the results of a class. It accounts for every entry of the class's folder.
 type Gradebook struct {
 	Reports []*Report
-	Missing []Ungraded // submissions that could not be graded, or have not been graded yet
-	Ignored []Ungraded // entries that are not submissions
+	Missing []UngradedEntry // submissions that could not be graded, or have not been graded yet
+	Ignored []UngradedEntry // entries that are not submissions
 
 	// Senders maps each submission that was exported from Canvas or Moodle to its uploader.
 	Senders map[string]handin.Sender
@@ -20,10 +20,10 @@ type Gradebook struct {
 	Absent []Author
 }
 
-// Ungraded is an entry of a class's folder that has no report, with the reason.
-type Ungraded struct {
-	Name string `json:"name"`
-	Why  string `json:"why"`
+// UngradedEntry is an entry of a class's folder that has no report, with the reason.
+type UngradedEntry struct {
+	Name   string `json:"name"`
+	Reason string `json:"why"`
 }
 
 // An Author is the student, or the group of students, who wrote a submission.
@@ -69,7 +69,7 @@ func (b Gradebook) Student(submission string) string {
 	if name := b.Senders[submission].Student; name != "" {
 		return name
 	}
-	return handin.Student(submission)
+	return handin.BaseName(submission)
 }
 
 // Sheets groups the reports by lab, in the order in which the labs first occur.

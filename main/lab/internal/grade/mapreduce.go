@@ -44,9 +44,9 @@ func mapReduceAliases(test string) []string {
 	return nil
 }
 
-// NeedsSimulator returns a MapReduce test pattern that earns points and may match a test that only
-// the simulator can run. It returns "" if real processes are enough for the whole grade.
-func (s Scheme) NeedsSimulator() string {
+// SimulatorOnlyPattern returns a MapReduce test pattern that earns points and may match a test
+// that only the simulator can run. It returns "" if real processes are enough for the whole grade.
+func (s Scheme) SimulatorOnlyPattern() string {
 	for _, part := range slices.Concat(s.Rounds("mr")...) {
 		if part.Points <= 0 {
 			continue

@@ -23,16 +23,16 @@ mr:
 		"TestMapParallel": "parallel", "TestCrashWorker": "rest", "early exit": "rest",
 		"TestKills": "kills", "TestFreezes": "",
 	} {
-		p, _ := s.Of("mr", test)
+		p, _ := s.PartOf("mr", test)
 		require.Equal(t, want, p.Name, test)
 	}
 }
 
 func TestMapReduceBeyondTheCourseCostsNothing(t *testing.T) {
-	s, err := Parse(Default)
+	s, err := Parse(DefaultYAML)
 	require.NoError(t, err)
 	r := s.Score("a", "mr", []Test{{Name: "TestWc", Result: Passed},
-		{Name: "TestKills", Result: Failed, Beyond: true}}, nil)
+		{Name: "TestKills", Result: Failed, BeyondCourse: true}}, nil)
 	require.Equal(t, 100.0, r.Points)
 	require.Equal(t, "TestKills", r.Parts[1].Tests[0].Name)
 
@@ -42,10 +42,10 @@ func TestMapReduceBeyondTheCourseCostsNothing(t *testing.T) {
 }
 
 func TestMapReduceKeepsItsTestNamesInGrades(t *testing.T) {
-	s, err := Parse(Default)
+	s, err := Parse(DefaultYAML)
 	require.NoError(t, err)
 	r := s.Score("a", "mr",
-		[]Test{{Name: "TestJobCount", Result: Failed, Failed: 1, Course: true}},
+		[]Test{{Name: "TestJobCount", Result: Failed, Failed: 1, InCourse: true}},
 		map[string]*Failure{"1": {Test: "TestJobCount"}})
 	require.Equal(t, "job count", r.Parts[0].Tests[0].Name)
 	require.Equal(t, "job count", r.Parts[0].Failure.Test)
@@ -53,7 +53,7 @@ func TestMapReduceKeepsItsTestNamesInGrades(t *testing.T) {
 }
 
 func TestSheetHasReportsFromBeforeAPart(t *testing.T) {
-	course := PartReport{Part: "1", Points: 100, Of: 100}
+	course := PartReport{Part: "1", Points: 100, MaxPoints: 100}
 	old := &Report{Submission: "old", Lab: "mr", Points: 100, Parts: []PartReport{course}}
 	var text strings.Builder
 	Gradebook{Reports: []*Report{old, {Submission: "new", Lab: "mr", Points: 100,

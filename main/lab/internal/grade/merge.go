@@ -8,7 +8,7 @@ import (
 
 // Merge combines the result files of a class that was graded in several shares. Submissions that
 // have no report yet are listed as missing. The argument must not be empty.
-func Merge(shares []*Class) (Gradebook, error) {
+func Merge(shares []*ClassResults) (Gradebook, error) {
 	if err := checkMergeable(shares); err != nil {
 		return Gradebook{}, err
 	}
@@ -17,8 +17,8 @@ func Merge(shares []*Class) (Gradebook, error) {
 	// the old file. Only the reports of the share that now owns a submission count.
 	reports := map[string][]*Report{}
 	for _, share := range shares {
-		for _, name := range share.Header.Own() {
-			reports[name] = share.Of(name)
+		for _, name := range share.Header.OwnSubmissions() {
+			reports[name] = share.ReportsOf(name)
 		}
 	}
 
@@ -27,14 +27,15 @@ func Merge(shares []*Class) (Gradebook, error) {
 	for _, name := range header.Submissions {
 		book.Reports = append(book.Reports, reports[name]...)
 		if reports[name] == nil {
-			book.Missing = append(book.Missing, Ungraded{Name: name, Why: "not graded yet"})
+			book.Missing = append(book.Missing,
+				UngradedEntry{Name: name, Reason: "not graded yet"})
 		}
 	}
 	return book, nil
 }
 
 // checkMergeable returns an error unless the files are distinct shares of the same grading run.
-func checkMergeable(shares []*Class) error {
+func checkMergeable(shares []*ClassResults) error {
 	first := shares[0]
 	powPoints := map[string]float64{}
 	for i, share := range shares {
@@ -47,7 +48,7 @@ func checkMergeable(shares []*Class) error {
 				share.Path)
 		}
 		for _, earlier := range shares[:i] {
-			if earlier.Header.I == share.Header.I {
+			if earlier.Header.Index == share.Header.Index {
 				return fmt.Errorf("two files have share %s: %s and %s",
 					share.Header.Share, earlier.Path, share.Path)
 			}
@@ -59,11 +60,11 @@ func checkMergeable(shares []*Class) error {
 // checkSameRun returns an error that describes the difference if a and b are from different runs.
 func checkSameRun(a, b Header) error {
 	switch {
-	case a.N != b.N:
-		return fmt.Errorf("one has %d shares, the other %d", a.N, b.N)
+	case a.Count != b.Count:
+		return fmt.Errorf("one has %d shares, the other %d", a.Count, b.Count)
 	case !slices.Equal(a.Submissions, b.Submissions):
 		return errors.New("different submissions; run each share again")
-	case a.Terms != b.Terms:
+	case a.Settings != b.Settings:
 		return errors.New("different parts, seeds or limits")
 	}
 	return nil

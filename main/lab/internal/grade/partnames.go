@@ -9,21 +9,21 @@ import (
 	"6.824/main/lab/internal/build/course"
 )
 
-// The course renumbered its labs in the year [course.Renumbered]: Raft's part 2A became 3A, and so
-// on. The default scheme uses the old numbers, and this file translates them for a given year.
-// Throughout the file, the year 0 means that the year is unknown.
+// The course renumbered its labs in the year [course.RenumberingYear]: Raft's part 2A became 3A,
+// and so on. The default scheme uses the old numbers, and this file translates them for a given
+// year. Throughout the file, the year 0 means that the year is unknown.
 
-// Named identifies a part of a lab, together with its name in a particular year.
-type Named struct {
-	Lab  string
-	Part string // name in the scheme, such as "2A"
-	As   string // name in the year, such as "3A"
+// PartName identifies a part of a lab, together with its name in a particular year.
+type PartName struct {
+	Lab        string
+	Part       string // name in the scheme, such as "2A"
+	CourseName string // name in the year, such as "3A"
 }
 
 var partNumberPattern = regexp.MustCompile(`^\d[A-Za-z]?$`)
 
-// Numbered reports whether name looks like a part number of the course, such as 1, 2A or 2a.
-func Numbered(name string) bool { return partNumberPattern.MatchString(name) }
+// IsPartNumber reports whether name looks like a part number of the course, such as 1, 2A or 2a.
+func IsPartNumber(name string) bool { return partNumberPattern.MatchString(name) }
 
 // newPartNumbers maps old part numbers to new ones. The mapping is not in parts.yaml, because
 // result files depend on the checksum of the scheme.
@@ -37,15 +37,15 @@ var newPartNumbers = map[string]string{
 // the renumbering have only ever had the new numbers.
 func partNameInYear(year int, lab, part string) string {
 	newNumber, ok := newPartNumbers[part]
-	if ok && year >= course.Renumbered && !course.Newer(lab) {
+	if ok && year >= course.RenumberingYear && !course.IsLabSince2024(lab) {
 		return newNumber
 	}
 	return part
 }
 
-// NumberIn returns the number of lab in year, such as "3" for Raft in 2024. It returns "" if the
-// number is the same as in the default scheme.
-func NumberIn(year int, lab string) string {
+// LabNumberIn returns the number of lab in year, such as "3" for Raft in 2024. It returns "" if
+// the number is the same as in the default scheme.
+func LabNumberIn(year int, lab string) string {
 	parts := defaultScheme()[lab]
 	if parts == nil {
 		return ""
@@ -57,19 +57,19 @@ func NumberIn(year int, lab string) string {
 	return name[:1]
 }
 
-// Names returns the parts of lab with their names in year. If lab is "", it returns the numbered
-// parts of all labs that the course had in year, or of all labs if the year is unknown.
-func (s Scheme) Names(lab string, year int) []Named {
-	var names []Named
+// PartNames returns the parts of lab with their names in year. If lab is "", it returns the
+// numbered parts of all labs that the course had in year, or of all labs if the year is unknown.
+func (s Scheme) PartNames(lab string, year int) []PartName {
+	var names []PartName
 	for _, candidate := range slices.Sorted(maps.Keys(s)) {
-		isInYear := year == 0 || course.Had(year, candidate)
+		isInYear := year == 0 || course.YearHasLab(year, candidate)
 		for _, part := range s[candidate] {
-			isCoursePart := isInYear && Numbered(part.Name)
+			isCoursePart := isInYear && IsPartNumber(part.Name)
 			if candidate == lab || (lab == "" && isCoursePart) {
-				names = append(names, Named{
-					Lab:  candidate,
-					Part: part.Name,
-					As:   partNameInYear(year, candidate, part.Name),
+				names = append(names, PartName{
+					Lab:        candidate,
+					Part:       part.Name,
+					CourseName: partNameInYear(year, candidate, part.Name),
 				})
 			}
 		}
@@ -77,34 +77,34 @@ func (s Scheme) Names(lab string, year int) []Named {
 	return names
 }
 
-// Meanings returns the interpretations of name among [Scheme.Names], the most likely first. Parts
-// that have the name in year come before parts that have it only in other years. If the year is
-// unknown, older labs come before newer ones.
+// Resolve returns the interpretations of name among [Scheme.PartNames], the most likely first.
+// Parts that have the name in year come before parts that have it only in other years. If the year
+// is unknown, older labs come before newer ones.
 //
 // An interpretation is a list, because one number can span several labs, as 4C does since 2025.
-func (s Scheme) Meanings(name, lab string, year int) [][]Named {
+func (s Scheme) Resolve(name, lab string, year int) [][]PartName {
 	// A lower rank is more likely.
 	const (
 		newerLabPenalty  = 1
 		otherYearPenalty = 2
 	)
-	byRank := map[int][]Named{}
-	for _, part := range s.Names(lab, year) {
-		newName := partNameInYear(course.Renumbered, part.Lab, part.Part)
+	byRank := map[int][]PartName{}
+	for _, part := range s.PartNames(lab, year) {
+		newName := partNameInYear(course.RenumberingYear, part.Lab, part.Part)
 		if !strings.EqualFold(part.Part, name) && !strings.EqualFold(newName, name) {
 			continue
 		}
 		rank := 0
-		if !strings.EqualFold(part.As, name) {
+		if !strings.EqualFold(part.CourseName, name) {
 			rank += otherYearPenalty
 		}
-		if year == 0 && course.Newer(part.Lab) {
+		if year == 0 && course.IsLabSince2024(part.Lab) {
 			rank += newerLabPenalty
 		}
 		byRank[rank] = append(byRank[rank], part)
 	}
 
-	var meanings [][]Named
+	var meanings [][]PartName
 	for _, rank := range slices.Sorted(maps.Keys(byRank)) {
 		meanings = append(meanings, byRank[rank])
 	}
@@ -125,27 +125,29 @@ func (s Scheme) hasPart(lab, name string) bool {
 	return slices.ContainsFunc(s[lab], func(part Part) bool { return part.Name == name })
 }
 
-// Label fills in [PartReport.InYear] and [Report.LeftOut] with the part names of year.
-func (s Scheme) Label(report *Report, year int) {
+// LabelParts fills in [PartReport.CourseName] and [Report.ExcludedParts] with the part names of
+// year.
+func (s Scheme) LabelParts(report *Report, year int) {
 	for i, part := range report.Parts {
 		if title := s.Title(report.Lab, part.Part, year); title != part.Part {
-			report.Parts[i].InYear = title
+			report.Parts[i].CourseName = title
 		}
 	}
 	for _, part := range s[report.Lab] {
 		if part.deselected && part.Points > 0 {
-			report.LeftOut = append(report.LeftOut, s.Title(report.Lab, part.Name, year))
+			report.ExcludedParts = append(report.ExcludedParts,
+				s.Title(report.Lab, part.Name, year))
 		}
 	}
 }
 
-// Renamed describes the parts that have another name in the report's year, as in
+// RenamedPartsNote describes the parts that have another name in the report's year, as in
 // "2A is your 3A, 2B is your 3B". It returns "" if there are none.
-func (r *Report) Renamed() string {
+func (r *Report) RenamedPartsNote() string {
 	var phrases []string
 	for _, part := range r.Parts {
-		if part.InYear != "" {
-			phrases = append(phrases, part.Part+" is your "+part.InYear)
+		if part.CourseName != "" {
+			phrases = append(phrases, part.Part+" is your "+part.CourseName)
 		}
 	}
 	return strings.Join(phrases, ", ")

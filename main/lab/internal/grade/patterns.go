@@ -11,9 +11,9 @@ import (
 
 // This file matches tests against the names and patterns in [Part.Tests].
 
-// Of returns the part of lab that test belongs to, and whether that part is selected for grading.
-// It returns the zero Part if the test belongs to none.
-func (s Scheme) Of(lab, test string) (part Part, selected bool) {
+// PartOf returns the part of lab that test belongs to, and whether that part is selected for
+// grading. It returns the zero Part if the test belongs to none.
+func (s Scheme) PartOf(lab, test string) (part Part, selected bool) {
 	i := s.indexOfPart(lab, test)
 	if i < 0 {
 		return Part{}, false
@@ -23,7 +23,7 @@ func (s Scheme) Of(lab, test string) (part Part, selected bool) {
 
 // PartOf returns the name of the part that test belongs to in the default scheme, or "".
 func PartOf(lab, test string) string {
-	part, _ := defaultScheme().Of(lab, test)
+	part, _ := defaultScheme().PartOf(lab, test)
 	return part.Name
 }
 
@@ -130,7 +130,7 @@ func (s Scheme) CheckTests(lab string, tests []string) error {
 
 // NamesExplicitly reports whether a teacher has added test to the scheme by its exact name.
 func (s Scheme) NamesExplicitly(lab, test string) bool {
-	part, _ := s.Of(lab, test)
+	part, _ := s.PartOf(lab, test)
 	return slices.ContainsFunc(part.Tests, func(name string) bool {
 		return !hasWildcard(name) && matchesTest(lab, name, test) && !isDefaultPattern(lab, name)
 	})

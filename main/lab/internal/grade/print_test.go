@@ -15,7 +15,8 @@ import (
 
 func TestGradeIsPrintedInChineseAndStoredInEnglish(t *testing.T) {
 	tests := []Test{
-		{Name: "Test2A", Course: true, Result: Failed, Seeds: 2, Failed: 2, Class: contract.Leak},
+		{Name: "Test2A", InCourse: true, Result: Failed, Seeds: 2, Failed: 2,
+			Class: contract.Leak},
 		{Name: "Flaky2A", Result: Flaky, Seeds: 2, Failed: 1, Class: contract.Violation},
 		{Name: "Test2B"}, {Name: "TestReads"}}
 	tests[2].SetResult(Blocked, NotRunPrefix+"nothing of part %s works", "2A")
@@ -41,25 +42,25 @@ func TestGradeIsPrintedInChineseAndStoredInEnglish(t *testing.T) {
 func TestEveryDefaultPartHasItsChinese(t *testing.T) {
 	for lab, parts := range defaultScheme() {
 		for _, p := range parts {
-			if p.What != "MapReduce" {
-				require.NotEqual(t, p.What, zh.For(words.Chinese).Of(p.What), lab)
+			if p.Description != "MapReduce" {
+				require.NotEqual(t, p.Description, zh.For(words.Chinese).Of(p.Description), lab)
 			}
 		}
 	}
 }
 
 func TestAssignmentsGradeOmitsTheCourse(t *testing.T) {
-	tests := []Test{{Name: "Test2A", Course: true, Result: Failed, Seeds: 2, Failed: 2},
+	tests := []Test{{Name: "Test2A", InCourse: true, Result: Failed, Seeds: 2, Failed: 2},
 		{Name: "TestReads"}}
 	tests[1].SetResult(Skipped, BeyondAPI)
 	for _, noCourse := range []bool{false, true} {
 		r := defaultScheme().Score("./.", "raft", tests, nil)
-		r.Year, r.NoCourse = 2021, noCourse
+		r.Year, r.IsOwnAssignment = 2021, noCourse
 		var text strings.Builder
 		r.Print(screen.Plain(&text))
 		for _, said := range []string{"labs of 2021", "what the course asks", BeyondAPI} {
 			require.Equal(t, !noCourse, strings.Contains(text.String(), said), text.String())
 		}
-		require.Contains(t, r.Uncounted(nil), "TestReads", "the teacher's table keeps it")
+		require.Contains(t, r.SkippedNote(nil), "TestReads", "the teacher's table keeps it")
 	}
 }

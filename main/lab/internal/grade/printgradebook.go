@@ -11,7 +11,7 @@ import (
 )
 
 // Print prints the gradebook for the teacher: a table of points for each lab, followed by the
-// output of [Gradebook.PrintRest].
+// output of [Gradebook.PrintUnmatched].
 func (b Gradebook) Print(out screen.Screen) {
 	for i, sheet := range b.Sheets() {
 		if i > 0 {
@@ -19,12 +19,12 @@ func (b Gradebook) Print(out screen.Screen) {
 		}
 		sheet.print(out)
 	}
-	b.PrintRest(out)
+	b.PrintUnmatched(out)
 }
 
-// PrintRest prints the mismatches between the submissions and the roster, and the entries of the
-// class's folder that were ignored.
-func (b Gradebook) PrintRest(out io.Writer) {
+// PrintUnmatched prints the mismatches between the submissions and the roster, and the entries of
+// the class's folder that were ignored.
+func (b Gradebook) PrintUnmatched(out io.Writer) {
 	for _, name := range b.Submissions() {
 		if author := b.Authors[name]; author.Remark != "" {
 			fmt.Fprintf(out, "roster: %s: %s\n", name, author.Remark)
@@ -35,34 +35,34 @@ func (b Gradebook) PrintRest(out io.Writer) {
 		fmt.Fprintf(out, "roster: %s: %s\n", name, student.Remark)
 	}
 	for _, entry := range b.Ignored {
-		fmt.Fprintf(out, "ignored %s: %s\n", entry.Name, entry.Why)
+		fmt.Fprintf(out, "ignored %s: %s\n", entry.Name, entry.Reason)
 	}
 }
 
 // print prints a table with one row per submission and one column per part, and the average.
 func (s Sheet) print(out screen.Screen) {
-	columns := []table.Column{{Head: s.Lab, Gives: 20}, {Head: "points", Right: true}}
+	columns := []table.Column{{Header: s.Lab, MinWidth: 20}, {Header: "points", AlignRight: true}}
 	for _, name := range s.PartNames() {
-		columns = append(columns, table.Column{Head: name, Right: true})
+		columns = append(columns, table.Column{Header: name, AlignRight: true})
 	}
-	remarkColumn := table.Column{Head: "", Gives: 30}
+	remarkColumn := table.Column{Header: "", MinWidth: 30}
 	grades := table.New(append(columns, remarkColumn)...)
 
 	const noGrade = "-"
 	for _, report := range s.Reports {
-		cells := []any{report.Submission, cmp.Or(report.Total(), noGrade)}
+		cells := []any{report.Submission, cmp.Or(report.FormatTotal(), noGrade)}
 		for _, part := range report.Parts {
-			cells = append(cells, cmp.Or(report.Shown(part), noGrade))
+			cells = append(cells, cmp.Or(report.FormatPart(part), noGrade))
 		}
 		cells = append(cells, table.Cell{Text: s.Remark(report), Style: screen.Faint})
-		grades.Row(cells...)
+		grades.AddRow(cells...)
 	}
 	grades.Print(out)
 
 	if count := len(s.Graded()); count > 1 {
 		mean := s.Average()
 		fmt.Fprintf(out, "%d submissions, %s of %s points on average\n",
-			count, FormatPoints(mean.Points), FormatPoints(mean.Of))
+			count, FormatPoints(mean.Points), FormatPoints(mean.MaxPoints))
 	}
 	if note := s.YearNote(); note != "" {
 		fmt.Fprintln(out, note)

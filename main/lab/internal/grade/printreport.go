@@ -14,10 +14,10 @@ import (
 // points, and any notes.
 func (r *Report) Print(out screen.Screen) {
 	fmt.Fprintf(out, "%s %s\n", out.Paint(screen.Bold, r.Lab), r.Submission)
-	if r.Year != 0 && !r.NoCourse {
+	if r.Year != 0 && !r.IsOwnAssignment {
 		fmt.Fprintln(out, out.Paint(screen.Faint, out.Say("graded as the labs of %d", r.Year)))
 	}
-	problem := r.ShownProblem()
+	problem := r.LocalizedProblem()
 	if r.Refused {
 		fmt.Fprintln(out, out.Paint(screen.Bad, out.Say("refused, no grade:")), problem)
 		return
@@ -28,9 +28,9 @@ func (r *Report) Print(out screen.Screen) {
 
 	r.printPoints(out)
 	for _, part := range r.Parts {
-		part.PrintLost(out)
+		part.PrintFailures(out)
 	}
-	isCourseLab := !r.NoCourse && (r.CourseTests > 0 || r.Year != 0)
+	isCourseLab := !r.IsOwnAssignment && (r.CourseTests > 0 || r.Year != 0)
 	if isCourseLab && r.Fails() {
 		r.printCourseSummary(out)
 	}
@@ -41,20 +41,20 @@ func (r *Report) Print(out screen.Screen) {
 			fmt.Fprintln(out, out.Say("note: %s", note))
 		}
 	}
-	if r.Undecided > 0 {
-		fmt.Fprintln(out, out.Paint(screen.Bad, r.Range(out.Words)))
+	if r.UndecidedPoints > 0 {
+		fmt.Fprintln(out, out.Paint(screen.Bad, r.FormatRange(out.Words)))
 	}
 }
 
 // printPoints prints a table with one row per part, and a row for the total.
 func (r *Report) printPoints(out screen.Screen) {
 	points := table.New(
-		table.Column{Head: out.Say("part")},
-		table.Column{Head: out.Say("points"), Right: true},
-		table.Column{Head: out.Say("of"), Right: true},
-		table.Column{Head: out.Say("tests"), Right: true},
-		table.Column{Head: out.Say("seeds"), Right: true},
-		table.Column{Head: "", Gives: 20},
+		table.Column{Header: out.Say("part")},
+		table.Column{Header: out.Say("points"), AlignRight: true},
+		table.Column{Header: out.Say("of"), AlignRight: true},
+		table.Column{Header: out.Say("tests"), AlignRight: true},
+		table.Column{Header: out.Say("seeds"), AlignRight: true},
+		table.Column{Header: "", MinWidth: 20},
 	)
 	for _, part := range r.Parts {
 		passed := countResults(part.Tests, Passed)
@@ -64,34 +64,34 @@ func (r *Report) printPoints(out screen.Screen) {
 			seeds += test.Seeds
 		}
 		earned := table.Cell{Text: FormatPoints(part.Points), Style: screen.Good}
-		if part.Points < part.Of {
+		if part.Points < part.MaxPoints {
 			earned.Style = screen.Bad
 		}
-		points.Row(part.Title(), earned, FormatPoints(part.Of),
-			fmt.Sprintf("%d/%d", passed, counted), seeds, part.About(out))
+		points.AddRow(part.Title(), earned, FormatPoints(part.MaxPoints),
+			fmt.Sprintf("%d/%d", passed, counted), seeds, part.Describe(out))
 	}
 	totalLabel := table.Cell{Text: out.Say("all"), Style: screen.Bold}
-	points.Row(totalLabel, FormatPoints(r.Points), FormatPoints(r.Of))
+	points.AddRow(totalLabel, FormatPoints(r.Points), FormatPoints(r.MaxPoints))
 	points.Print(out)
 }
 
-// About returns the part's description in the language of out. A description that a teacher wrote
-// has no translation, and is returned unchanged.
-func (p *PartReport) About(out screen.Screen) string {
-	if description, ok := strings.CutSuffix(p.What, notThisYear); ok {
+// Describe returns the part's description in the language of out. A description that a teacher
+// wrote has no translation, and is returned unchanged.
+func (p *PartReport) Describe(out screen.Screen) string {
+	if description, ok := strings.CutSuffix(p.Description, notThisYear); ok {
 		return out.Say("%s"+notThisYear, out.Words.Of(description))
 	}
-	return out.Words.Of(p.What)
+	return out.Words.Of(p.Description)
 }
 
 // printCourseSummary prints which failures matter for the MIT course, with the test names of the
 // report's year.
 func (r *Report) printCourseSummary(out screen.Screen) {
-	summary := r.Standing
+	summary := r.CourseSummary
 	summary.FailsCourse = r.testNamesInYear(summary.FailsCourse)
 	summary.FailsBeyond = r.testNamesInYear(summary.FailsBeyond)
-	summary.InPart = r.testNamesInYear(summary.InPart)
-	summary.Stricter = r.testNamesInYear(summary.Stricter)
+	summary.PartlyRun = r.testNamesInYear(summary.PartlyRun)
+	summary.FailsAddedChecks = r.testNamesInYear(summary.FailsAddedChecks)
 	summary.Print(out, r.skippedCrossChecks(out)...)
 }
 
@@ -105,7 +105,7 @@ func (r *Report) skippedCrossChecks(out screen.Screen) []Opinion {
 	var crossChecks []Opinion
 	for _, part := range r.Parts {
 		for _, test := range part.Tests {
-			if test.Course && test.Failed > 0 && !test.Beyond {
+			if test.InCourse && test.Failed > 0 && !test.BeyondCourse {
 				crossChecks = append(crossChecks, Opinion{
 					Test: part.testNameInYear(test.Name),
 					Kind: Unconfirmed,
@@ -117,9 +117,9 @@ func (r *Report) skippedCrossChecks(out screen.Screen) []Opinion {
 	return crossChecks
 }
 
-// PrintLost prints the tests of the part that failed or earned no points, grouped by reason, and
-// then one failure in detail. It prints nothing if there are no such tests.
-func (p *PartReport) PrintLost(out screen.Screen) {
+// PrintFailures prints the tests of the part that failed or earned no points, grouped by reason,
+// and then one failure in detail. It prints nothing if there are no such tests.
+func (p *PartReport) PrintFailures(out screen.Screen) {
 	var flaky []Test
 	var reasons []string
 	testsByReason := map[string][]string{}
@@ -145,10 +145,11 @@ func (p *PartReport) PrintLost(out screen.Screen) {
 	for _, test := range flaky {
 		class := contract.Term(string(test.Class))
 		fmt.Fprintln(out, " ", out.Say("flaky: %s fails %d of %d seeds (%s): %s",
-			p.testNameInYear(test.Name), test.Failed, test.Seeds, class, test.Again))
+			p.testNameInYear(test.Name), test.Failed, test.Seeds, class, test.ReproCommand))
 	}
 	for _, reason := range reasons {
-		fmt.Fprintln(out, " ", out.Say("%s: %s", reason, strings.Join(testsByReason[reason], ", ")))
+		fmt.Fprintln(out, " ",
+			out.Say("%s: %s", reason, strings.Join(testsByReason[reason], ", ")))
 	}
 	if p.Failure != nil {
 		p.Failure.print(out)
@@ -160,7 +161,7 @@ func (p *PartReport) PrintLost(out screen.Screen) {
 func (t *Test) describeProblem(out screen.Screen) string {
 	switch class := contract.Term(string(t.Class)); t.Result {
 	case Passed:
-		if t.Beyond {
+		if t.BeyondCourse {
 			return out.Say("fails only a check that the course does not have, " +
 				"and keeps its points")
 		}

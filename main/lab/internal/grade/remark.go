@@ -11,7 +11,7 @@ import (
 // classDescriptions describes the classes of failure for a teacher. The bare names could mislead:
 // in a gradebook, "late" would be read as a late submission.
 var classDescriptions = map[contract.Class]string{
-	runner.Late:      "runs out of processor time",
+	runner.Timeout:   "runs out of processor time",
 	runner.Exit:      "exits its process",
 	runner.Memory:    "runs out of memory",
 	runner.Race:      "has a data race",
@@ -33,8 +33,8 @@ func (r *Report) remark() string {
 	}
 
 	var phrases []string
-	if r.Undecided > 0 {
-		phrases = append(phrases, r.Range(nil))
+	if r.UndecidedPoints > 0 {
+		phrases = append(phrases, r.FormatRange(nil))
 	}
 	for _, group := range r.groupByReason(nil, Unchecked) {
 		phrases = append(phrases, group.describe(nil, "%s could not check the code (%s)"))
@@ -71,9 +71,9 @@ func (r *Report) describeFailures() []string {
 	return phrases
 }
 
-// Uncounted explains which tests were skipped and so do not count toward the grade. It returns ""
-// if there are none.
-func (r *Report) Uncounted(lang contract.Translation) string {
+// SkippedNote explains which tests were skipped and so do not count toward the grade. It returns
+// "" if there are none.
+func (r *Report) SkippedNote(lang contract.Translation) string {
 	var phrases []string
 	for _, group := range r.groupByReason(lang, Skipped) {
 		format := "%s did not run and did not count (%s)"
@@ -85,16 +85,16 @@ func (r *Report) Uncounted(lang contract.Translation) string {
 	return strings.Join(phrases, "; ")
 }
 
-// skippedNoteForStudent is like [Report.Uncounted]. For this project's own assignments it omits
+// skippedNoteForStudent is like [Report.SkippedNote]. For this project's own assignments it omits
 // the tests that need a larger API, because the student has never heard of them.
 func (r *Report) skippedNoteForStudent(lang contract.Translation) string {
 	var filtered Report
 	for _, part := range r.Parts {
 		part.Tests = slices.DeleteFunc(slices.Clone(part.Tests),
-			func(test Test) bool { return r.NoCourse && test.Why == BeyondAPI })
+			func(test Test) bool { return r.IsOwnAssignment && test.Reason == BeyondAPI })
 		filtered.Parts = append(filtered.Parts, part)
 	}
-	return filtered.Uncounted(lang)
+	return filtered.SkippedNote(lang)
 }
 
 // A reasonGroup is a set of tests that neither passed nor failed, all for the same reason.

@@ -16,8 +16,8 @@ type Report struct {
 	Lab string `json:"lab"`
 	// Points is the number of points earned.
 	Points float64 `json:"points"`
-	// Of is the number of points that could be earned.
-	Of float64 `json:"of"`
+	// MaxPoints is the number of points that could be earned.
+	MaxPoints float64 `json:"of"`
 	// Problem explains why nothing could be tested, for example because the code does not build.
 	Problem string `json:"problem,omitempty"`
 	// Parts holds the results of the graded parts, in the order of the scheme.
@@ -29,47 +29,47 @@ type Report struct {
 	// Note describes circumstances that may explain the failures.
 	Note string `json:"note,omitempty"`
 
-	Standing
+	CourseSummary
 
 	// Refused is true if the submission has no grade until a teacher has looked at Problem. That
 	// is different from a grade of zero.
 	Refused bool `json:"refused,omitempty"`
 	// Digest is a hash of the submission's files.
 	Digest string `json:"digest,omitempty"`
-	// LooksLike is the year that the submitted files suggest, if it differs from Year.
-	LooksLike int `json:"looks_like,omitempty"`
+	// ApparentYear is the year that the submitted files suggest, if it differs from Year.
+	ApparentYear int `json:"looks_like,omitempty"`
 	// Hints is the value of the flag -hints.
 	Hints int `json:"hints,omitempty"`
 	// Lang is the language of the failure texts, or "" for English.
 	Lang string `json:"lang,omitempty"`
-	// Undecided is the value of the [Unchecked] tests, which is not included in Points.
+	// UndecidedPoints is the value of the [Unchecked] tests, which is not included in Points.
 	// Unless it is zero, the submission has no grade until a teacher has decided.
-	Undecided float64 `json:"undecided,omitempty"`
+	UndecidedPoints float64 `json:"undecided,omitempty"`
 	// Remarks explain which files were graded, where that is not obvious.
 	Remarks []string `json:"remarks,omitempty"`
 	// Caveats explain, in the language Lang, why the course's own tests may fail where ours pass.
 	Caveats []string `json:"caveats,omitempty"`
-	// LeftOut lists the parts that are worth points but were excluded by the flag -part.
-	LeftOut []string `json:"left_out,omitempty"`
-	// NoCourse is true if the code solves one of this project's own assignments. The printed
-	// report then does not mention the MIT course.
-	NoCourse bool `json:"no_course,omitempty"`
+	// ExcludedParts lists the parts that are worth points but were excluded by the flag -part.
+	ExcludedParts []string `json:"left_out,omitempty"`
+	// IsOwnAssignment is true if the code solves one of this project's own assignments. The
+	// printed report then does not mention the MIT course.
+	IsOwnAssignment bool `json:"no_course,omitempty"`
 	// ProblemInLang is Problem translated into Lang, or "" if Lang is English.
 	ProblemInLang string `json:"problem_in_lang,omitempty"`
 }
 
-// ShownProblem returns Problem in the student's language.
-func (r *Report) ShownProblem() string { return cmp.Or(r.ProblemInLang, r.Problem) }
+// LocalizedProblem returns Problem in the student's language.
+func (r *Report) LocalizedProblem() string { return cmp.Or(r.ProblemInLang, r.Problem) }
 
-// Decided reports whether Points is a final grade.
-func (r *Report) Decided() bool { return !r.Refused && r.Undecided == 0 }
+// IsFinal reports whether Points is a final grade.
+func (r *Report) IsFinal() bool { return !r.Refused && r.UndecidedPoints == 0 }
 
-// Full reports whether the submission has earned all points.
-func (r *Report) Full() bool { return r.Problem == "" && r.Points >= r.Of }
+// HasFullMarks reports whether the submission has earned all points.
+func (r *Report) HasFullMarks() bool { return r.Problem == "" && r.Points >= r.MaxPoints }
 
-// Rewritten returns a copy of the report in which replace has been applied to every text that may
-// contain file paths.
-func (r Report) Rewritten(replace func(string) string) *Report {
+// ReplacePaths returns a copy of the report in which replace has been applied to every text that
+// may contain file paths.
+func (r Report) ReplacePaths(replace func(string) string) *Report {
 	r.Problem = replace(r.Problem)
 	r.ProblemInLang = replace(r.ProblemInLang)
 	r.Note = replace(r.Note)
@@ -79,8 +79,8 @@ func (r Report) Rewritten(replace func(string) string) *Report {
 		part := &r.Parts[i]
 		part.Tests = slices.Clone(part.Tests)
 		for j, test := range part.Tests {
-			part.Tests[j].Again = replace(test.Again)
-			part.Tests[j].Why = replace(test.Why)
+			part.Tests[j].ReproCommand = replace(test.ReproCommand)
+			part.Tests[j].Reason = replace(test.Reason)
 		}
 		if part.Failure != nil {
 			part.Failure = part.Failure.withPathsReplaced(replace)
@@ -93,24 +93,24 @@ func (r Report) Rewritten(replace func(string) string) *Report {
 type PartReport struct {
 	// Part is the name of the part in the scheme, such as "2A".
 	Part string `json:"part"`
-	// InYear is the name of the part in the student's year, if it differs from Part.
-	InYear string `json:"in_year,omitempty"`
-	// What is the topic of the part, such as "leader election".
-	What string `json:"what"`
+	// CourseName is the name of the part in the student's year, if it differs from Part.
+	CourseName string `json:"in_year,omitempty"`
+	// Description is the topic of the part, such as "leader election".
+	Description string `json:"what"`
 	// Points is the number of points earned.
 	Points float64 `json:"points"`
-	// Of is the number of points that could be earned.
-	Of float64 `json:"of"`
+	// MaxPoints is the number of points that could be earned.
+	MaxPoints float64 `json:"of"`
 	// Tests holds the result of each test of the part.
 	Tests []Test `json:"tests"`
 	// Failure is the failure that the student should look at first, or nil if there is none.
 	Failure *Failure `json:"failure,omitempty"`
-	// Undecided is the part's share of [Report.Undecided].
-	Undecided float64 `json:"undecided,omitempty"`
+	// UndecidedPoints is the part's share of [Report.UndecidedPoints].
+	UndecidedPoints float64 `json:"undecided,omitempty"`
 }
 
 // Title returns the name to display for the part.
-func (p PartReport) Title() string { return cmp.Or(p.InYear, p.Part) }
+func (p PartReport) Title() string { return cmp.Or(p.CourseName, p.Part) }
 
 // Test is the result of one test over all its seeds.
 type Test struct {
@@ -124,18 +124,19 @@ type Test struct {
 	Class contract.Class `json:"class,omitempty"`
 	// Check is the name of the check that the first failure violated.
 	Check string `json:"check,omitempty"`
-	// Again is the shell command that reproduces the first failure.
-	Again string `json:"again,omitempty"`
-	// Why explains why the test neither passed nor failed.
-	Why string `json:"why,omitempty"`
-	// Course is true if the course had this test in the submission's year.
-	Course bool `json:"course,omitempty"`
-	// Beyond is true if the test has failures, but none that the course's tests would detect.
-	Beyond bool `json:"beyond,omitempty"`
+	// ReproCommand is the shell command that reproduces the first failure.
+	ReproCommand string `json:"again,omitempty"`
+	// Reason explains why the test neither passed nor failed.
+	Reason string `json:"why,omitempty"`
+	// InCourse is true if the course had this test in the submission's year.
+	InCourse bool `json:"course,omitempty"`
+	// BeyondCourse is true if the test has failures, but none that the course's tests would
+	// detect.
+	BeyondCourse bool `json:"beyond,omitempty"`
 	// OtherYear is true if the test was skipped because the submission's year did not have it.
 	OtherYear bool `json:"-"`
 
-	// translatableReason is the message behind [Test.Why]. It is not stored, and may be nil.
+	// translatableReason is the message behind [Test.Reason]. It is not stored, and may be nil.
 	translatableReason *contract.Message
 }
 
@@ -143,16 +144,16 @@ type Test struct {
 func (t *Test) SetResult(result Result, format string, args ...any) {
 	reason := contract.Say(format, args...)
 	t.Result = result
-	t.Why = reason.String()
+	t.Reason = reason.String()
 	t.translatableReason = &reason
 }
 
-// reasonIn returns [Test.Why] in lang, or in English if there is no translation.
+// reasonIn returns [Test.Reason] in lang, or in English if there is no translation.
 func (t *Test) reasonIn(lang contract.Translation) string {
-	if t.translatableReason != nil && t.translatableReason.String() == t.Why {
+	if t.translatableReason != nil && t.translatableReason.String() == t.Reason {
 		return t.translatableReason.In(lang)
 	}
-	return lang.Of(t.Why)
+	return lang.Of(t.Reason)
 }
 
 // Result is the verdict on a test.
@@ -170,7 +171,7 @@ const (
 	Skipped    Result = "skipped"    // The test is for another year or API, and does not count.
 )
 
-// Texts in [Test.Why] that other code recognizes.
+// Texts in [Test.Reason] that other code recognizes.
 const (
 	// NotRunPrefix begins the reason of every [Blocked] test.
 	NotRunPrefix = "not run, since "

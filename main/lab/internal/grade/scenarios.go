@@ -26,15 +26,15 @@ func partIndex(scenario contract.Scenario, part string) int {
 	return slices.IndexFunc(PartsOf(scenario), func(p Part) bool { return p.Name == part })
 }
 
-// OwnPart returns the part in which the scenario earns points, or "" if there is none.
-func OwnPart(scenario contract.Scenario) string {
+// GradedPart returns the part in which the scenario earns points, or "" if there is none.
+func GradedPart(scenario contract.Scenario) string {
 	// Unlike scenario.Name, the name of the test is never renumbered for the student's year.
 	return PartOf(LabOf(scenario.Suite), path.Base(scenario.Test))
 }
 
 // FirstPart returns the earliest part that the scenario tests, or "" if it tests none.
 func FirstPart(scenario contract.Scenario) string {
-	gradedPart := OwnPart(scenario)
+	gradedPart := GradedPart(scenario)
 	firstRunnable := partIndex(scenario, scenario.Enough)
 	if firstRunnable >= 0 && firstRunnable < partIndex(scenario, gradedPart) {
 		return scenario.Enough
@@ -46,11 +46,11 @@ func FirstPart(scenario contract.Scenario) string {
 // only add tests for the code of earlier parts.
 func requiresNewCode(part string) bool { return part != networksPart && part != beyondPart }
 
-// Tests reports whether part is tested with the scenario. Every part gets the scenarios that are
-// graded under it. A part that requires new code also gets each runnable scenario that needs no
-// later part.
-func Tests(part string, scenario contract.Scenario) bool {
-	if OwnPart(scenario) == part {
+// IsTestedWith reports whether part is tested with the scenario. Every part gets the scenarios
+// that are graded under it. A part that requires new code also gets each runnable scenario that
+// needs no later part.
+func IsTestedWith(part string, scenario contract.Scenario) bool {
+	if GradedPart(scenario) == part {
 		return true
 	}
 	if scenario.Skip != "" || !requiresNewCode(part) {
@@ -60,10 +60,10 @@ func Tests(part string, scenario contract.Scenario) bool {
 	return first >= 0 && first <= partIndex(scenario, part)
 }
 
-// Later returns the features, such as snapshots, that are introduced only after part, given all
-// scenarios of the lab. The tests of part must run without these features, or a bug in a later
-// part would fail them.
-func Later(part string, scenarios []contract.Scenario) []contract.Part {
+// LaterFeatures returns the features, such as snapshots, that are introduced only after part,
+// given all scenarios of the lab. The tests of part must run without these features, or a bug in a
+// later part would fail them.
+func LaterFeatures(part string, scenarios []contract.Scenario) []contract.Part {
 	return slices.DeleteFunc(contract.Parts(), func(feature contract.Part) bool {
 		return !isIntroducedAfter(feature, part, scenarios)
 	})

@@ -36,13 +36,13 @@ func TestPartsHaveAllThatTheyAreEnoughFor(t *testing.T) {
 	} {
 		var tests []string
 		for _, sc := range all {
-			if Tests(c.part, sc) {
+			if IsTestedWith(c.part, sc) {
 				tests = append(tests, sc.Test[strings.LastIndex(sc.Test, "Test")+len("Test"):])
 			}
 		}
 		require.Equal(t, c.tests, strings.Join(tests, " "), c.part)
-		require.ElementsMatch(t, c.later, Later(c.part, all), c.part)
+		require.ElementsMatch(t, c.later, LaterFeatures(c.part, all), c.part)
 	}
-	require.Equal(t, "networks", OwnPart(all[4]), "points stay where they are")
+	require.Equal(t, "networks", GradedPart(all[4]), "points stay where they are")
 	require.Equal(t, "2A", FirstPart(all[4]))
 }

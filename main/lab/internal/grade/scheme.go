@@ -19,10 +19,11 @@ import (
 	"6.824/main/internal/suggest"
 )
 
-// Default is the built-in grading scheme in YAML. A teacher can replace it with the flag -parts.
+// DefaultYAML is the built-in grading scheme in YAML. A teacher can replace it with the flag
+// -parts.
 //
 //go:embed parts.yaml
-var Default []byte
+var DefaultYAML []byte
 
 // Scheme is a grading scheme. It maps the name of each lab to its parts, in order.
 type Scheme map[string][]Part
@@ -32,15 +33,15 @@ type Scheme map[string][]Part
 // [Scheme.Checksum] hashes the fields in order, so adding or moving a field invalidates stored
 // result files.
 type Part struct {
-	Name   string   `yaml:"part"`
-	Also   string   `yaml:"also"` // name of the part in other years of the course
-	What   string   `yaml:"what"` // topic, such as "leader election"
-	Points float64  `yaml:"points"`
-	Tests  []string `yaml:"tests"` // test names, or patterns for [path.Match]
-	Seeds  int      `yaml:"seeds"` // number of seeds per test
-	Needs  string   `yaml:"needs"` // earlier part without which all tests of this part fail
+	Name         string   `yaml:"part"`
+	Alias        string   `yaml:"also"` // name of the part in other years of the course
+	Description  string   `yaml:"what"` // topic, such as "leader election"
+	Points       float64  `yaml:"points"`
+	Tests        []string `yaml:"tests"` // test names, or patterns for [path.Match]
+	Seeds        int      `yaml:"seeds"` // number of seeds per test
+	Prerequisite string   `yaml:"needs"` // earlier part without which all tests of this part fail
 
-	deselected bool // whether [Scheme.Only] has excluded the part from grading
+	deselected bool // whether [Scheme.SelectPart] has excluded the part from grading
 }
 
 // These parts of the default scheme ask for no new code. They test the earlier parts harder.
@@ -53,9 +54,9 @@ const (
 // fails one seed in 20 is missed in about one submission in 13.
 const defaultSeeds = 50
 
-// defaultScheme returns [Default] in parsed form. Callers must not modify the result.
+// defaultScheme returns [DefaultYAML] in parsed form. Callers must not modify the result.
 var defaultScheme = sync.OnceValue(func() Scheme {
-	scheme, err := Parse(Default)
+	scheme, err := Parse(DefaultYAML)
 	if err != nil {
 		panic(err) // The file is embedded, and a test checks that it parses.
 	}
@@ -65,7 +66,7 @@ var defaultScheme = sync.OnceValue(func() Scheme {
 // Labs returns the sorted names of the labs in the default scheme.
 func Labs() []string { return slices.Sorted(maps.Keys(defaultScheme())) }
 
-// Parse reads and validates a scheme in the format of [Default].
+// Parse reads and validates a scheme in the format of [DefaultYAML].
 func Parse(text []byte) (Scheme, error) {
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
 	decoder.KnownFields(true)
@@ -107,9 +108,9 @@ func validateParts(lab string, parts []Part) error {
 		if seen[part.Name] {
 			return fmt.Errorf("%s has two parts %q", lab, part.Name)
 		}
-		if part.Needs != "" && !seen[part.Needs] {
+		if part.Prerequisite != "" && !seen[part.Prerequisite] {
 			return fmt.Errorf("%s, part %q: needs: there is no earlier part %q",
-				lab, part.Name, part.Needs)
+				lab, part.Name, part.Prerequisite)
 		}
 		seen[part.Name] = true
 	}

@@ -35,12 +35,12 @@ func (s Scheme) Score(submission, lab string, tests []Test, failures map[string]
 
 		report.Parts = append(report.Parts, result)
 		report.Points += result.Points
-		report.Of += result.Of
-		report.Undecided += result.Undecided
+		report.MaxPoints += result.MaxPoints
+		report.UndecidedPoints += result.UndecidedPoints
 	}
 	report.Points = roundPoints(report.Points)
-	report.Of = roundPoints(report.Of)
-	report.Undecided = roundPoints(report.Undecided)
+	report.MaxPoints = roundPoints(report.MaxPoints)
+	report.UndecidedPoints = roundPoints(report.UndecidedPoints)
 	return report
 }
 
@@ -48,20 +48,20 @@ func (s Scheme) Score(submission, lab string, tests []Test, failures map[string]
 // submission's year did not have is worth nothing.
 func (p Part) score(tests []Test) PartReport {
 	result := PartReport{
-		Part:  p.Name,
-		What:  p.What,
-		Of:    roundPoints(p.Points),
-		Tests: tests,
+		Part:        p.Name,
+		Description: p.Description,
+		MaxPoints:   roundPoints(p.Points),
+		Tests:       tests,
 	}
 	counted := len(tests) - countResults(tests, Skipped)
 	if counted > 0 {
 		result.Points = p.pointsFor(countResults(tests, Passed), counted)
-		result.Undecided = p.pointsFor(countResults(tests, Unchecked), counted)
+		result.UndecidedPoints = p.pointsFor(countResults(tests, Unchecked), counted)
 		return result
 	}
 	if slices.ContainsFunc(tests, func(test Test) bool { return test.OtherYear }) {
-		result.Of = 0
-		result.What += notThisYear
+		result.MaxPoints = 0
+		result.Description += notThisYear
 	}
 	return result
 }

@@ -6,12 +6,12 @@ import (
 	"strings"
 )
 
-// Only restricts grading to the parts with the given name, as the flag -part does. It returns an
-// error if no part has that name.
+// SelectPart restricts grading to the parts with the given name, as the flag -part does. It
+// returns an error if no part has that name.
 //
 // A part number such as 3A has stood for different parts in different years of the course. The
-// optional lab and year resolve the ambiguity, as described at [Scheme.Meanings].
-func (s Scheme) Only(name, lab string, year int) error {
+// optional lab and year resolve the ambiguity, as described at [Scheme.Resolve].
+func (s Scheme) SelectPart(name, lab string, year int) error {
 	var knownNames []string
 	found := false
 	for partsLab, parts := range s {
@@ -19,7 +19,7 @@ func (s Scheme) Only(name, lab string, year int) error {
 		for i, part := range parts {
 			selected := part.hasName(name)
 			if len(meanings) > 0 {
-				selected = slices.ContainsFunc(meanings[0], func(meant Named) bool {
+				selected = slices.ContainsFunc(meanings[0], func(meant PartName) bool {
 					return meant.Lab == partsLab && meant.Part == part.Name
 				})
 			}
@@ -39,33 +39,34 @@ func (s Scheme) Only(name, lab string, year int) error {
 // numberMeanings returns the interpretations of a part number by which the parts of lab are
 // selected, the most likely first. It returns nil if name is not a part number, or if the user has
 // requested a different lab.
-func (s Scheme) numberMeanings(name, lab, requestedLab string, year int) [][]Named {
-	if !Numbered(name) {
+func (s Scheme) numberMeanings(name, lab, requestedLab string, year int) [][]PartName {
+	if !IsPartNumber(name) {
 		return nil
 	}
 	if requestedLab == "" && year != 0 {
 		// The year determines which lab the number belongs to.
-		return s.Meanings(name, "", year)
+		return s.Resolve(name, "", year)
 	}
 	if requestedLab == "" || requestedLab == lab {
-		return s.Meanings(name, lab, year)
+		return s.Resolve(name, lab, year)
 	}
 	return nil
 }
 
 // hasName reports whether name is the part's name or alias, ignoring case.
 func (p Part) hasName(name string) bool {
-	isAlias := p.Also != "" && strings.EqualFold(p.Also, name)
+	isAlias := p.Alias != "" && strings.EqualFold(p.Alias, name)
 	return isAlias || strings.EqualFold(p.Name, name)
 }
 
-// Wants reports whether any part of lab is selected for grading.
-func (s Scheme) Wants(lab string) bool {
+// IsSelected reports whether any part of lab is selected for grading.
+func (s Scheme) IsSelected(lab string) bool {
 	return slices.ContainsFunc(s[lab], func(p Part) bool { return !p.deselected })
 }
 
 // Rounds groups the selected parts of lab into rounds that are graded one after another. Each part
-// is in the round after its prerequisite, or in the first round if it has no selected prerequisite.
+// is in the round after its prerequisite, or in the first round if it has no selected
+// prerequisite.
 func (s Scheme) Rounds(lab string) [][]Part {
 	var rounds [][]Part
 	roundOfPart := map[string]int{}
@@ -74,7 +75,7 @@ func (s Scheme) Rounds(lab string) [][]Part {
 			continue
 		}
 		round := 0
-		if previous, ok := roundOfPart[part.Needs]; ok {
+		if previous, ok := roundOfPart[part.Prerequisite]; ok {
 			round = previous + 1
 		}
 		roundOfPart[part.Name] = round

@@ -32,7 +32,7 @@ func newSheet(book Gradebook, lab string, reports []*Report) Sheet {
 		sheet.filesByStudent[key] = append(sheet.filesByStudent[key], file)
 	}
 	sheet.padParts()
-	sheet.hasMixedYears = sheet.MixedYears() != ""
+	sheet.hasMixedYears = sheet.MixedYearsWarning() != ""
 	return sheet
 }
 
@@ -51,9 +51,9 @@ func (s Sheet) padParts() {
 		padded.Parts = slices.Clone(report.Parts)
 		for _, part := range missing {
 			padded.Parts = append(padded.Parts, PartReport{
-				Part:   part.Part,
-				InYear: part.InYear,
-				What:   part.What,
+				Part:        part.Part,
+				CourseName:  part.CourseName,
+				Description: part.Description,
 			})
 		}
 		s.Reports[i] = &padded
@@ -66,7 +66,7 @@ var downloadSuffix = regexp.MustCompile(` ?\(\d\)$`)
 // studentKey returns the same key for submissions that appear to be from the same student, such
 // as "Ann.zip" and "ann (1).zip".
 func (r *Report) studentKey() string {
-	return handin.Fold(downloadSuffix.ReplaceAllString(handin.Student(r.Submission), ""))
+	return handin.FoldName(downloadSuffix.ReplaceAllString(handin.BaseName(r.Submission), ""))
 }
 
 // PartNames returns the column heading of each part. That is the part's name in the year of the
@@ -76,7 +76,7 @@ func (s Sheet) PartNames() []string {
 	for i, part := range s.Reports[0].Parts {
 		var titles []string
 		for _, report := range s.Reports {
-			if report.Year != 0 || report.Parts[i].InYear != "" {
+			if report.Year != 0 || report.Parts[i].CourseName != "" {
 				titles = append(titles, report.Parts[i].Title())
 			}
 		}
@@ -110,9 +110,9 @@ func (s Sheet) Remark(report *Report) string {
 	return strings.Join(notes, "; ")
 }
 
-// MixedYears returns a warning if the submissions were graded with the tests of different years,
-// and otherwise "".
-func (s Sheet) MixedYears() string {
+// MixedYearsWarning returns a warning if the submissions were graded with the tests of different
+// years, and otherwise "".
+func (s Sheet) MixedYearsWarning() string {
 	counts := map[int]int{}
 	for _, report := range s.Graded() {
 		// Code that could not be tested gets zero points regardless of the year.
@@ -130,15 +130,15 @@ func (s Sheet) MixedYears() string {
 // YearNote returns a note if the choice of the year may have affected grades, and otherwise "".
 // That is so if the years are mixed, or if code that lost points seems written for another year.
 func (s Sheet) YearNote() string {
-	if warning := s.MixedYears(); warning != "" {
+	if warning := s.MixedYearsWarning(); warning != "" {
 		return warning
 	}
 	gradedYear := 0
 	counts := map[int]int{}
 	for _, report := range s.Graded() {
-		if report.LooksLike != 0 && report.Problem == "" && !report.Full() {
+		if report.ApparentYear != 0 && report.Problem == "" && !report.HasFullMarks() {
 			gradedYear = report.Year
-			counts[report.LooksLike]++
+			counts[report.ApparentYear]++
 		}
 	}
 	if gradedYear == 0 {
@@ -160,16 +160,17 @@ func formatYearCounts(counts map[int]int) string {
 // Graded returns the reports that have a final grade.
 func (s Sheet) Graded() []*Report {
 	return slices.DeleteFunc(slices.Clone(s.Reports), func(report *Report) bool {
-		return !report.Decided()
+		return !report.IsFinal()
 	})
 }
 
-// Of returns the number of points that can be earned in the lab. It takes the minimum over the
-// reports, because the report of code that does not build also counts parts that its year lacks.
-func (s Sheet) Of() float64 {
-	points := s.Reports[0].Of
+// MaxPoints returns the number of points that can be earned in the lab. It takes the minimum over
+// the reports, because the report of code that does not build also counts parts that its year
+// lacks.
+func (s Sheet) MaxPoints() float64 {
+	points := s.Reports[0].MaxPoints
 	for _, report := range s.Reports {
-		points = min(points, report.Of)
+		points = min(points, report.MaxPoints)
 	}
 	return points
 }
@@ -180,9 +181,9 @@ func (s Sheet) Average() Report {
 	for i, name := range s.PartNames() {
 		part := s.Reports[0].Parts[i]
 		mean.Parts = append(mean.Parts, PartReport{
-			Part:   part.Part,
-			InYear: name,
-			What:   part.What,
+			Part:        part.Part,
+			CourseName:  name,
+			Description: part.Description,
 		})
 	}
 
@@ -190,10 +191,10 @@ func (s Sheet) Average() Report {
 	count := float64(len(graded))
 	for _, report := range graded {
 		mean.Points += report.Points / count
-		mean.Of += report.Of / count
+		mean.MaxPoints += report.MaxPoints / count
 		for i := range min(len(report.Parts), len(mean.Parts)) {
 			mean.Parts[i].Points += report.Parts[i].Points / count
-			mean.Parts[i].Of += report.Parts[i].Of / count
+			mean.Parts[i].MaxPoints += report.Parts[i].MaxPoints / count
 		}
 	}
 	return mean

@@ -38,11 +38,11 @@ func conformance(t *testing.T) (dirs []string) {
 	require.NoError(t, err)
 	catalog, err := suites.Load(t.Context(), tool)
 	require.NoError(t, err)
-	require.NoError(t, catalog.LoadNewer(t.Context()))
+	require.NoError(t, catalog.LoadNestedModule(t.Context()))
 	here, err := filepath.Abs(root)
 	require.NoError(t, err)
 	for _, lab := range catalog.Labs {
-		dir, err := filepath.Rel(here, lab.Conformance)
+		dir, err := filepath.Rel(here, lab.ConformanceDir)
 		require.NoError(t, err)
 		dirs = append(dirs, filepath.Join(root, dir))
 	}

@@ -57,10 +57,10 @@ func (b *Book) addHints(r record, translations translation.Passages) {
 		check, headline, _ := strings.Cut(value, " | ")
 		b.Hints = append(b.Hints, &Hint{
 			Check:    check,
-			Headline: translations.Of(headline),
-			What:     translations.Of(r.text("What")),
-			Harm:     translations.Of(r.text("Harm")),
-			Rule:     translations.Of(r.text("Rule")),
+			Headline: translations.Translate(headline),
+			What:     translations.Translate(r.text("What")),
+			Harm:     translations.Translate(r.text("Harm")),
+			Rule:     translations.Translate(r.text("Rule")),
 			From:     r.list("From"),
 		})
 	}
@@ -81,7 +81,7 @@ func (b *Book) addMistake(r record, translations translation.Passages) error {
 	}
 
 	if m.Text == "" {
-		m.Text = translations.Of(r.text("Text"))
+		m.Text = translations.Translate(r.text("Text"))
 	}
 	m.Mutants = append(m.Mutants, r.list("Mutants")...)
 	m.Evidence = append(m.Evidence, r.list("Evidence")...)
@@ -127,7 +127,8 @@ func (r record) list(field string) []string {
 
 // isHint reports whether the record has all fields that a hint requires.
 func (r record) isHint() bool {
-	return r["Check"] != nil && r.text("What") != "" && r.text("Rule") != "" && r.text("From") != ""
+	return r["Check"] != nil && r.text("What") != "" && r.text("Rule") != "" &&
+		r.text("From") != ""
 }
 
 // isMistake reports whether the record has all fields that a mistake requires. Text is required

@@ -38,17 +38,17 @@ func (b batch) run(ctx context.Context, binary testbin.Binary) (batchResult, err
 // runOneScenario uses package runner, which also turns a crash into the failure of a seed.
 func (b batch) runOneScenario(ctx context.Context, binary testbin.Binary) (batchResult, error) {
 	scenario := b.scenarios[0]
-	job := runner.Job{Binary: binary, Scenario: scenario, First: b.firstSeed, Seeds: b.seeds}
+	job := runner.Job{Binary: binary, Scenario: scenario, FirstSeed: b.firstSeed, Seeds: b.seeds}
 	options := runner.Options{Workers: 1, MaxFailures: 1, OneProcess: true}
 	tallies, err := runner.Run(ctx, []runner.Job{job}, options)
 	tally := tallies[0]
-	if err != nil || tally.First == nil {
+	if err != nil || tally.FirstFailure == nil {
 		return batchResult{seedsRun: tally.Done}, err
 	}
 
-	done := int(tally.First.Seed-b.firstSeed) + 1
+	done := int(tally.FirstFailure.Seed-b.firstSeed) + 1
 	return batchResult{
-		failure:   &failure{Failure: tally.First, scenario: scenario},
+		failure:   &failure{Failure: tally.FirstFailure, scenario: scenario},
 		seedsRun:  done,
 		remaining: b.remainder([]int{done}),
 	}, nil
@@ -57,7 +57,7 @@ func (b batch) runOneScenario(ctx context.Context, binary testbin.Binary) (batch
 // runManyScenarios runs all scenarios in one process. It cannot attribute a crash to a seed. The
 // remaining batches have one scenario each, so the crash is attributed when they run.
 func (b batch) runManyScenarios(ctx context.Context, binary testbin.Binary) (batchResult, error) {
-	request := testbin.Batch{First: b.firstSeed, Seeds: b.seeds}
+	request := testbin.Batch{FirstSeed: b.firstSeed, Seeds: b.seeds}
 	for _, scenario := range b.scenarios {
 		request.Tests = append(request.Tests, scenario.Test)
 	}
@@ -75,7 +75,7 @@ func (b batch) runManyScenarios(ctx context.Context, binary testbin.Binary) (bat
 		done[i]++
 		if !seed.OK {
 			result.failure = &failure{Failure: runner.FailureOf(seed), scenario: b.scenarios[i]}
-			result.failure.Command = binary.Command(b.scenarios[i].Test, seed.Seed)
+			result.failure.Command = binary.ReproCommand(b.scenarios[i].Test, seed.Seed)
 			stopProcess()
 		}
 	})

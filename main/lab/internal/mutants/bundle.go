@@ -11,8 +11,8 @@ import (
 	"6.824/main/lab/internal/build/patch"
 )
 
-// A Bundle is a test binary that contains many mutants. An environment variable selects one of them
-// at run time; without it, the binary runs the reference implementation. Bundling saves time,
+// A Bundle is a test binary that contains many mutants. An environment variable selects one of
+// them at run time; without it, the binary runs the reference implementation. Bundling saves time,
 // because building a mutant takes much longer than killing it.
 type Bundle struct {
 	Path string
@@ -21,8 +21,8 @@ type Bundle struct {
 	selectors map[string]string
 }
 
-// Merge writes a file for "go build -overlay" that merges mutants into the module at root. The file
-// goes into the directory scratch. The caller builds the binary, and sets the bundle's Path.
+// Merge writes a file for "go build -overlay" that merges mutants into the module at root. The
+// file goes into the directory scratch. The caller builds the binary, and sets the bundle's Path.
 func Merge(root, scratch string, mutants []*Mutant) (bundle *Bundle, overlay string, err error) {
 	patches := make([]*patch.Patch, len(mutants))
 	for i, mutant := range mutants {
@@ -35,15 +35,15 @@ func Merge(root, scratch string, mutants []*Mutant) (bundle *Bundle, overlay str
 	}
 	for i, mutant := range mutants {
 		if isMerged[i] {
-			bundle.selectors[mutant.File] = fmt.Sprintf("%s=%d", patch.Chosen, i+1)
+			bundle.selectors[mutant.File] = fmt.Sprintf("%s=%d", patch.SelectorEnvVar, i+1)
 		}
 	}
 	return bundle, overlay, nil
 }
 
-// Bundle builds as many of mutants as possible into one binary, which is stored in the scratch
-// directory of t.Reference.
-func (t *Tester) Bundle(ctx context.Context, mutants []*Mutant) (*Bundle, error) {
+// BuildBundle builds as many of mutants as possible into one binary, which is stored in the
+// scratch directory of t.Reference.
+func (t *Tester) BuildBundle(ctx context.Context, mutants []*Mutant) (*Bundle, error) {
 	scratch, err := os.MkdirTemp(t.Reference.Scratch, "mutants-")
 	if err != nil {
 		return nil, err

@@ -15,30 +15,32 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// progressTimeout is the CPU time without progress after which a run counts as frozen. It is short,
-// because many generated mutants loop forever.
+// progressTimeout is the CPU time without progress after which a run counts as frozen. It is
+// short, because many generated mutants loop forever.
 const progressTimeout = 3 * time.Second
 
 // ErrTooSlow means that testing the unmutated code has used up the campaign's whole CPU budget.
 var ErrTooSlow = errors.New("the unmutated code alone needs more processor time")
 
 // A Campaign runs a suite against the generated mutants of a program, within a CPU budget. Call
-// [Campaign.Check] and [Campaign.CheckOthers] to test the unmutated code, and then [Campaign.Run].
+// [Campaign.RunBaseline] and [Campaign.RunUnitBaseline] to test the unmutated code, and then
+// [Campaign.Run].
 type Campaign struct {
-	Program *mutate.Program
-	Plan    []runner.Job // scenarios and seeds to run, with the binary of Program
-	Others  []*Test      // ordinary Go tests, which run against mutants that survive the plan
-	Jobs    int          // number of concurrent processes
-	TopUp   bool         // whether vacuous scenarios get extra seeds; see [runner.TopUp]
-	Traces  string       // directory for the traces of failures, or "" for none
+	Program   *mutate.Program
+	Plan      []runner.Job // scenarios and seeds to run, with the binary of Program
+	UnitTests []*UnitTest  // ordinary Go tests, which run against mutants that survive the plan
+	Jobs      int          // number of concurrent processes
+	TopUp     bool         // whether vacuous scenarios get extra seeds; see [runner.TopUp]
+	Traces    string       // directory for the traces of failures, or "" for none
 
-	// Each is the CPU budget for one mutant. If it is 0, [Campaign.Check] chooses a value.
-	Each time.Duration
-	// Total is the CPU budget for the whole campaign.
-	Total time.Duration
-	// Done is called, possibly concurrently, for each finished trial. Any time that it adds to
+	// MutantBudget is the CPU budget for one mutant. If it is 0, [Campaign.RunBaseline] chooses a
+	// value.
+	MutantBudget time.Duration
+	// TotalBudget is the CPU budget for the whole campaign.
+	TotalBudget time.Duration
+	// OnTrial is called, possibly concurrently, for each finished trial. Any time that it adds to
 	// [Trial.CPU] is charged to the budget.
-	Done func(*Trial)
+	OnTrial func(*Trial)
 
 	baselines []baseline // one for each job of Plan
 
@@ -54,24 +56,24 @@ type baseline struct {
 	kills   map[string]int // number of mutants that the job has killed, by operator
 }
 
-// Check runs the plan on the unmutated code, up to the first failure, and records which jobs reach
-// which mutants. The campaign may go on only if all returned tallies are OK.
-func (c *Campaign) Check(ctx context.Context) ([]*runner.Tally, error) {
+// RunBaseline runs the plan on the unmutated code, up to the first failure, and records which jobs
+// reach which mutants. The campaign may go on only if all returned tallies are OK.
+func (c *Campaign) RunBaseline(ctx context.Context) ([]*runner.Tally, error) {
 	var jobs []runner.Job
 	var coverageFiles []string
 	for i, job := range c.Plan {
 		file := filepath.Join(job.Binary.Scratch, fmt.Sprintf("reached-%d", i))
 		coverageFiles = append(coverageFiles, file)
-		jobs = append(jobs, withVariant(job, c.Program.Unmutated(file)))
+		jobs = append(jobs, withVariant(job, c.Program.UnmutatedEnv(file)))
 	}
 
 	tallies, err := runner.Run(ctx, jobs, runner.Options{
 		Workers:  c.Jobs,
 		FailFast: true,
-		Limit:    c.Total,
-		Record: func(_ int, batch runner.Part) error {
+		CPULimit: c.TotalBudget,
+		Record: func(_ int, batch runner.BatchResult) error {
 			c.charge(batch.CPU)
-			if c.remainingCPU() <= 0 || batch.Late {
+			if c.remainingCPU() <= 0 || batch.TimedOut {
 				return ErrTooSlow
 			}
 			return nil
@@ -85,7 +87,7 @@ func (c *Campaign) Check(ctx context.Context) ([]*runner.Tally, error) {
 		if _, err := c.runExtraSeeds(ctx, tally); err != nil {
 			return tallies, err
 		}
-		reaches, err := c.Program.Reached(coverageFiles[i])
+		reaches, err := c.Program.ReadCoverage(coverageFiles[i])
 		if err != nil {
 			return nil, err
 		}
@@ -96,9 +98,9 @@ func (c *Campaign) Check(ctx context.Context) ([]*runner.Tally, error) {
 			kills:   map[string]int{},
 		})
 	}
-	if c.Each == 0 {
+	if c.MutantBudget == 0 {
 		// Allow a mutant to be twice as slow as the unmutated code, and to freeze four times.
-		c.Each = 2*c.Spent() + 4*progressTimeout
+		c.MutantBudget = 2*c.Spent() + 4*progressTimeout
 	}
 	return tallies, nil
 }
@@ -160,4 +162,4 @@ func (c *Campaign) Spent() time.Duration {
 }
 
 // remainingCPU returns what is left of the budget. The result may be negative.
-func (c *Campaign) remainingCPU() time.Duration { return c.Total - c.Spent() }
+func (c *Campaign) remainingCPU() time.Duration { return c.TotalBudget - c.Spent() }

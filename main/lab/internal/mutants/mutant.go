@@ -1,6 +1,6 @@
 // Package mutants measures a test suite by running it against mutants, which are implementations
-// with one deliberate bug each. The suite kills a mutant if some test fails. A mutant that survives
-// reveals a gap in the suite.
+// with one deliberate bug each. The suite kills a mutant if some test fails. A mutant that
+// survives reveals a gap in the suite.
 //
 // A [Tester] runs the mutants that are stored as patch files. A [Campaign] runs the mutants that
 // package mutate generates.
@@ -38,8 +38,9 @@ type Mutant struct {
 	Patch    *patch.Patch
 }
 
-// Again returns the shell command that runs suite against the mutant, and prints the failure.
-func (m *Mutant) Again(suite string) string {
+// ReproCommand returns the shell command that runs suite against the mutant, and prints the
+// failure.
+func (m *Mutant) ReproCommand(suite string) string {
 	return shell.Join("lab", "mutants", suite, "-v", "-run", "^"+regexp.QuoteMeta(m.Name)+"$")
 }
 

@@ -88,7 +88,7 @@ func newTester(t *testing.T, reference fakebin.Plan,
 	b := fakebin.Binary(t, reference)
 	return &mutants.Tester{
 		Suite: suites.Suite{Name: "fake", Root: root}, Scenarios: scenarios, Reference: b,
-		Budget: 50, Others: 20, Jobs: 2,
+		KillerSeeds: 50, OtherSeeds: 20, Jobs: 2,
 		Build: func(_ context.Context, overlay, out string) error {
 			text, err := os.ReadFile(filepath.Join(filepath.Dir(overlay), "0-p.go"))
 			if err != nil {
@@ -126,13 +126,13 @@ func TestVerdicts(t *testing.T) {
 		"expected":  fails("TestTwo", 20, 33),
 		"elsewhere": fails("TestOne", 5),
 		// beyond the budget
-		"survives": {Fail: map[string][]int64{"TestOne": {21}}, Starts: starts},
+		"survives": {Fail: map[string][]int64{"TestOne": {21}}, StartLog: starts},
 		"crashes":  {Crash: map[string][]int64{"TestTwo": {3}}},
 		"innocent": fails("TestThree", 9), // but so does the reference
 		"guilty":   fails("TestThree", 9, 11),
 	})
 	done := 0
-	mt.Done = func(*mutants.Verdict) { done++ }
+	mt.OnVerdict = func(*mutants.Verdict) { done++ }
 	verdicts, err := mt.Test(t.Context(), []*mutants.Mutant{
 		mutant(t, "expected", "TestTwo"), mutant(t, "elsewhere", "TestTwo"),
 		mutant(t, "survives", ""),
@@ -178,13 +178,14 @@ func TestVerdicts(t *testing.T) {
 	v = by["innocent"]
 	require.NoError(t, v.Err)
 	require.False(t, v.Killed(), "the reference fails where it does")
-	require.Equal(t, []string{"go test example.com/fake -run '^TestThree$' -lab.seed=9"}, v.Alarms)
+	require.Equal(t, []string{"go test example.com/fake -run '^TestThree$' -lab.seed=9"},
+		v.FalseAlarms)
 	require.Equal(t, 50+2*20, v.Runs, "the search goes on after it")
 
 	v = by["guilty"]
 	require.True(t, v.Killed())
 	require.Equal(t, 11, v.Seeds, "seed 9 does not count")
-	require.Len(t, v.Alarms, 1)
+	require.Len(t, v.FalseAlarms, 1)
 
 	require.EqualError(t, by["broken"].Err, "does not build")
 	require.EqualError(t, by["misnamed"].Err,
@@ -224,7 +225,7 @@ func TestBundle(t *testing.T) {
 		require.True(t, v.Killed(), v.Mutant.Name)
 	}
 
-	builds, breaks, mt.Built = 0, true, nil
+	builds, breaks, mt.Prebuilt = 0, true, nil
 	verdicts, err = mt.Test(t.Context(), all)
 	require.NoError(t, err)
 	require.Equal(t, 1+3, builds)
@@ -236,10 +237,10 @@ func TestBundle(t *testing.T) {
 func TestInterruptionKeepsVerdicts(t *testing.T) {
 	mt := newTester(t, fakebin.Plan{}, map[string]fakebin.Plan{
 		"quick": {Fail: map[string][]int64{"TestOne": {1}}},
-		"slow":  {Took: time.Hour},
+		"slow":  {SeedDuration: time.Hour},
 	})
 	ctx, cancel := context.WithCancel(t.Context())
-	mt.Done = func(*mutants.Verdict) { cancel() }
+	mt.OnVerdict = func(*mutants.Verdict) { cancel() }
 	start := time.Now()
 	verdicts, err := mt.Test(ctx, []*mutants.Mutant{mutant(t, "slow", ""),
 		mutant(t, "quick", "TestOne"), mutant(t, "quick", "")})

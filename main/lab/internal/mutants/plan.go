@@ -26,8 +26,8 @@ func (t *Tester) plan(mutant *Mutant) ([]batch, error) {
 		}
 	}
 
-	expectedSeeds := t.Budget
-	if i := slices.IndexFunc(expected, AboutStalls); i >= 0 {
+	expectedSeeds := t.KillerSeeds
+	if i := slices.IndexFunc(expected, HasLongStalls); i >= 0 {
 		expectedSeeds = max(expectedSeeds, expected[i].Seeds)
 	}
 
@@ -36,13 +36,14 @@ func (t *Tester) plan(mutant *Mutant) ([]batch, error) {
 	separately := slices.Collect(slices.Chunk(expected, 1))
 	return slices.Concat(
 		growingBatches(separately, expectedSeeds),
-		growingBatches(groupByParentTest(others), t.Others),
+		growingBatches(groupByParentTest(others), t.OtherSeeds),
 	), nil
 }
 
-// AboutStalls reports whether scenario pauses goroutines for a long time. Only some of its seeds
-// expose a bug, so a mutant that relies on it gets at least the scenario's default number of seeds.
-func AboutStalls(scenario testbin.Scenario) bool { return testbin.HasLongStalls(scenario) }
+// HasLongStalls reports whether scenario pauses goroutines for a long time. Only some of its seeds
+// expose a bug, so a mutant that relies on it gets at least the scenario's default number of
+// seeds.
+func HasLongStalls(scenario testbin.Scenario) bool { return testbin.HasLongStalls(scenario) }
 
 // groupByParentTest groups scenarios by their parent test, since one process can run such a group.
 func groupByParentTest(scenarios []testbin.Scenario) [][]testbin.Scenario {

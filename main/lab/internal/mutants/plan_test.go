@@ -9,7 +9,7 @@ import (
 )
 
 func TestNamedScenariosRunOneByOneInTheirOrder(t *testing.T) {
-	tester := &Tester{Budget: 10, Others: 1}
+	tester := &Tester{KillerSeeds: 10, OtherSeeds: 1}
 	for _, name := range []string{"TestA", "TestB", "TestC", "TestD"} {
 		tester.Scenarios = append(tester.Scenarios, testbin.Scenario{Name: name, Test: name})
 	}

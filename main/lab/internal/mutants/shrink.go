@@ -21,24 +21,25 @@ func (t *Tester) shrinkFailure(
 		return err
 	}
 	caseFile := result.Shrunk.File
-	if err := testbin.MarkCase(caseFile, verdict.Mutant.File); err != nil {
+	if err := testbin.SetCaseMutant(caseFile, verdict.Mutant.File); err != nil {
 		return err
 	}
 	verdict.Shrunk = result.Shrunk
-	verdict.Failure.Rewrite(result)
+	verdict.Failure.ReplaceReport(result)
 
 	withMutant, err := replayCase(ctx, binary, test, caseFile)
 	if err != nil {
 		return err
 	}
-	verdict.Unsteady = withMutant.Digest != result.Shrunk.Digest
+	verdict.ReplayDiffers = withMutant.Digest != result.Shrunk.Digest
 
 	withReference, err := replayCase(ctx, t.Reference, test, caseFile)
-	verdict.Unsound = !withReference.OK
+	verdict.ReferenceFails = !withReference.OK
 	return err
 }
 
-// replayCase runs a case file. If the binary rejects the case, the error holds the binary's output.
+// replayCase runs a case file. If the binary rejects the case, the error holds the binary's
+// output.
 func replayCase(
 	ctx context.Context, binary testbin.Binary, test, caseFile string,
 ) (testbin.Result, error) {

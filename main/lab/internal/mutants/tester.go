@@ -18,8 +18,8 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// DefaultBudget is the value of [Tester.Budget] when "lab mutants" has no flag -seeds.
-const DefaultBudget = 200
+// DefaultKillerSeeds is the value of [Tester.KillerSeeds] when "lab mutants" has no flag -seeds.
+const DefaultKillerSeeds = 200
 
 // A Tester runs a suite against the mutants that are stored as patch files.
 type Tester struct {
@@ -29,20 +29,20 @@ type Tester struct {
 
 	// Build builds the suite's test binary at the path out, with a file for "go build -overlay".
 	Build func(ctx context.Context, overlay, out string) error
-	// Built, if not nil, holds mutants that need no separate build.
-	Built *Bundle
+	// Prebuilt, if not nil, holds mutants that need no separate build.
+	Prebuilt *Bundle
 
-	Budget int // seeds for each scenario in [Mutant.KilledBy]
-	Others int // seeds for each other scenario
-	Jobs   int // number of mutants that are tested concurrently
+	KillerSeeds int // seeds for each scenario in [Mutant.KilledBy]
+	OtherSeeds  int // seeds for each other scenario
+	Jobs        int // number of mutants that are tested concurrently
 
 	// Shrink, if not nil, turns on the minimization of each failure.
 	Shrink *testbin.ShrinkOptions
-	// Quick lists the scenarios of all tests in the suite's package. If it is not nil, the
-	// tester also checks that the few seeds of a plain "go test" kill each mutant.
-	Quick []testbin.Scenario
-	// Done, if not nil, is called with each verdict. Calls do not overlap.
-	Done func(*Verdict)
+	// GoTestScenarios lists the scenarios of all tests in the suite's package. If it is not nil,
+	// the tester also checks that the few seeds of a plain "go test" kill each mutant.
+	GoTestScenarios []testbin.Scenario
+	// OnVerdict, if not nil, is called with each verdict. Calls do not overlap.
+	OnVerdict func(*Verdict)
 
 	// These maps cache the results of the reference.
 	referenceSeeds sync.Map // maps a testSeed to whether the reference passes it
@@ -57,11 +57,11 @@ type testSeed struct {
 
 // A Verdict is the result of testing one mutant.
 type Verdict struct {
-	Mutant *Mutant
-	Err    error         // reason why the mutant could not be tested, such as a stale patch
-	Runs   int           // number of seeds that ran, over all scenarios
-	Took   time.Duration // wall time for building and running
-	Alarms []string      // commands for seeds that fail even without the mutant
+	Mutant      *Mutant
+	Err         error         // reason why the mutant could not be tested, such as a stale patch
+	Runs        int           // number of seeds that ran, over all scenarios
+	Duration    time.Duration // wall time for building and running
+	FalseAlarms []string      // commands for seeds that fail even without the mutant
 
 	// These fields are set if the mutant was killed.
 	Killer   string // name of the scenario that failed
@@ -70,13 +70,13 @@ type Verdict struct {
 	Expected bool // whether [Mutant.KilledBy] is empty or includes Killer
 
 	// These fields are set only with [Tester.Shrink].
-	Shrunk   *testbin.Shrunk // minimized failure, or nil
-	Unsound  bool            // whether the reference also fails the minimized case
-	Unsteady bool            // whether two runs of the minimized case differ
+	Shrunk         *testbin.Shrunk // minimized failure, or nil
+	ReferenceFails bool            // whether the reference also fails the minimized case
+	ReplayDiffers  bool            // whether two runs of the minimized case differ
 
-	// These fields are set only with [Tester.Quick].
-	Missing  *tier.Seed // seed that "go test" must add to kill the mutant, or nil
-	OnlyLong bool       // whether "go test" kills the mutant only in the long tier
+	// These fields are set only with [Tester.GoTestScenarios].
+	MissingSeed  *tier.Seed // seed that "go test" must add to kill the mutant, or nil
+	LongTierOnly bool       // whether "go test" kills the mutant only in the long tier
 }
 
 // Killed reports whether the suite found the bug, with a seed that the reference passes.
@@ -85,12 +85,12 @@ func (v *Verdict) Killed() bool { return v.Err == nil && v.Killer != "" }
 // Test returns a verdict for each mutant. If ctx ends, the verdicts of unfinished mutants are nil.
 func (t *Tester) Test(ctx context.Context, mutants []*Mutant) ([]*Verdict, error) {
 	verdicts := make([]*Verdict, len(mutants))
-	if t.Built == nil && len(mutants) > 1 {
-		bundle, err := t.Bundle(ctx, mutants)
+	if t.Prebuilt == nil && len(mutants) > 1 {
+		bundle, err := t.BuildBundle(ctx, mutants)
 		if err != nil {
 			return verdicts, err
 		}
-		t.Built = bundle
+		t.Prebuilt = bundle
 	}
 
 	var callbackMu sync.Mutex
@@ -104,16 +104,16 @@ func (t *Tester) Test(ctx context.Context, mutants []*Mutant) ([]*Verdict, error
 			start := time.Now()
 			verdict := &Verdict{Mutant: mutant}
 			verdict.Err = t.testMutant(ctx, verdict)
-			verdict.Took = time.Since(start)
+			verdict.Duration = time.Since(start)
 			if ctx.Err() != nil && !verdict.Killed() {
 				return nil
 			}
 
 			verdicts[i] = verdict
-			if t.Done != nil {
+			if t.OnVerdict != nil {
 				callbackMu.Lock()
 				defer callbackMu.Unlock()
-				t.Done(verdict)
+				t.OnVerdict(verdict)
 			}
 			return nil
 		})
@@ -146,7 +146,8 @@ func (t *Tester) testMutant(ctx context.Context, verdict *Verdict) error {
 	verdict.Killer = kill.scenario.Name
 	verdict.Failure = kill.Failure
 	verdict.Seeds = int(kill.Seed) // Seeds run in order, beginning with 1.
-	verdict.Expected = len(mutant.KilledBy) == 0 || slices.Contains(mutant.KilledBy, verdict.Killer)
+	verdict.Expected = len(mutant.KilledBy) == 0 ||
+		slices.Contains(mutant.KilledBy, verdict.Killer)
 
 	if err := t.checkTiers(ctx, binary, kill, verdict); err != nil {
 		return err
@@ -181,8 +182,8 @@ func (t *Tester) runUntilKilled(
 		if isKill {
 			return failed, nil
 		}
-		command := t.Reference.Command(failed.scenario.Test, failed.Seed)
-		verdict.Alarms = append(verdict.Alarms, command)
+		command := t.Reference.ReproCommand(failed.scenario.Test, failed.Seed)
+		verdict.FalseAlarms = append(verdict.FalseAlarms, command)
 	}
 	return nil, nil
 }
@@ -214,28 +215,28 @@ func (t *Tester) Binary(ctx context.Context, mutant *Mutant) (testbin.Binary, er
 	return t.buildMutant(ctx, mutant, scratch)
 }
 
-// buildMutant returns the test binary of mutant. Unless [Tester.Built] contains the mutant, it is
-// built in the directory scratch.
+// buildMutant returns the test binary of mutant. Unless [Tester.Prebuilt] contains the mutant, it
+// is built in the directory scratch.
 func (t *Tester) buildMutant(
 	ctx context.Context, mutant *Mutant, scratch string,
 ) (testbin.Binary, error) {
 	binary := t.Reference
 	binary.Scratch = scratch
-	if binary.Traces != "" && binary.Traces != os.DevNull {
+	if binary.TraceDir != "" && binary.TraceDir != os.DevNull {
 		// Two mutants may fail the same seed, so each needs a directory of its own.
-		binary.Traces = filepath.Join(binary.Traces, mutant.baseName())
+		binary.TraceDir = filepath.Join(binary.TraceDir, mutant.baseName())
 	}
-	binary.Again = mutant.Again(t.Suite.Name)
-	if t.Budget > DefaultBudget {
-		binary.Again += " -seeds " + strconv.Itoa(t.Budget)
+	binary.ReproTemplate = mutant.ReproCommand(t.Suite.Name)
+	if t.KillerSeeds > DefaultKillerSeeds {
+		binary.ReproTemplate += " -seeds " + strconv.Itoa(t.KillerSeeds)
 	}
-	if binary.Code != "" {
-		binary.Again += " -code " + shell.Path(binary.Code)
+	if binary.CodeDir != "" {
+		binary.ReproTemplate += " -code " + shell.Path(binary.CodeDir)
 	}
 
-	if t.Built != nil {
-		if selector, ok := t.Built.selectors[mutant.File]; ok {
-			binary.Path = t.Built.Path
+	if t.Prebuilt != nil {
+		if selector, ok := t.Prebuilt.selectors[mutant.File]; ok {
+			binary.Path = t.Prebuilt.Path
 			binary.Env = []string{selector}
 			return binary, nil
 		}

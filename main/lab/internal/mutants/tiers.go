@@ -14,8 +14,8 @@ import (
 )
 
 // A plain "go test" runs only a few seeds of each scenario, which are called the quick tier. Very
-// expensive tests run only in the long tier. Both tiers include the seeds in [tier.SeedsFile]. This
-// file checks that these few seeds are enough to kill each mutant.
+// expensive tests run only in the long tier. Both tiers include the seeds in [tier.SeedsFile].
+// This file checks that these few seeds are enough to kill each mutant.
 
 // The values of the environment variable [tier.Variable].
 const (
@@ -32,7 +32,7 @@ func (t *Tester) checkTiers(
 	ctx context.Context, binary testbin.Binary, kill *failure, verdict *Verdict,
 ) error {
 	// "go test" skips the scenarios with long stalls, so it cannot kill their mutants.
-	if t.Quick == nil || AboutStalls(kill.scenario) {
+	if t.GoTestScenarios == nil || HasLongStalls(kill.scenario) {
 		return nil
 	}
 	for _, test := range t.likelyKillers(verdict.Mutant, kill.scenario) {
@@ -47,10 +47,10 @@ func (t *Tester) checkTiers(
 		return err
 	}
 	if killed {
-		verdict.OnlyLong = true
+		verdict.LongTierOnly = true
 		return nil
 	}
-	verdict.Missing = &tier.Seed{
+	verdict.MissingSeed = &tier.Seed{
 		Test:  kill.scenario.Test,
 		Seed:  kill.Seed,
 		Why:   verdict.Mutant.Name,
@@ -63,10 +63,10 @@ func (t *Tester) checkTiers(
 // mutant's other expected killers.
 func (t *Tester) likelyKillers(mutant *Mutant, killer testbin.Scenario) []string {
 	var first, others []string
-	for _, scenario := range t.Quick {
+	for _, scenario := range t.GoTestScenarios {
 		if scenario.Name == killer.Name {
 			first = append(first, scenario.Test)
-		} else if slices.Contains(mutant.KilledBy, scenario.Name) && !AboutStalls(scenario) {
+		} else if slices.Contains(mutant.KilledBy, scenario.Name) && !HasLongStalls(scenario) {
 			others = append(others, scenario.Test)
 		}
 	}
@@ -129,7 +129,7 @@ func runTier(
 	ctx context.Context, binary testbin.Binary, run tierRun,
 ) (failed bool, seeds int, err error) {
 	binary.Env = append(slices.Clone(binary.Env), tier.Variable+"="+run.tier)
-	binary.Traces = os.DevNull
+	binary.TraceDir = os.DevNull
 	ctx, stopProcess := context.WithCancel(ctx)
 	defer stopProcess()
 

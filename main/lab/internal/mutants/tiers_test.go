@@ -20,29 +20,29 @@ func TestVerdictsNameTheSeedsThatTheQuickTierLacks(t *testing.T) {
 			"late":    {Fail: map[string][]int64{"TestTwo": {7}}},
 			"unclear": {Fail: map[string][]int64{"TestThree": {1, 2}}},
 		})
-	mt.Quick = scenarios
+	mt.GoTestScenarios = scenarios
 	verdicts, err := mt.Test(t.Context(), []*mutants.Mutant{mutant(t, "early", "TestOne"),
 		mutant(t, "crashes", "TestOne"), mutant(t, "late", "TestTwo"),
 		mutant(t, "unclear", "TestThree")})
 	require.NoError(t, err)
 	for _, v := range verdicts[:2] {
 		require.True(t, v.Killed())
-		require.Nil(t, v.Missing)
+		require.Nil(t, v.MissingSeed)
 	}
-	require.Equal(t, &tier.Seed{Test: "TestTwo", Seed: 7, Why: "late"}, verdicts[2].Missing)
+	require.Equal(t, &tier.Seed{Test: "TestTwo", Seed: 7, Why: "late"}, verdicts[2].MissingSeed)
 	require.ErrorContains(t, verdicts[3].Err, "the reference fails as well")
 }
 
 func TestMutantThatTheQuickTierMissesMustBeKnownToDieInTheLongTier(t *testing.T) {
 	failing := func(long int64) fakebin.Plan {
 		return fakebin.Plan{Fail: map[string][]int64{"TestTwo": {7}},
-			Long: map[string]int64{"TestTwo": long}}
+			LongTierSeed: map[string]int64{"TestTwo": long}}
 	}
 	light := failing(7)
-	light.Fail["TestOne"], light.Long["TestOne"] = []int64{8}, 8
-	mt := newTester(t, fakebin.Plan{Bulky: []string{"TestTwo"}}, map[string]fakebin.Plan{
+	light.Fail["TestOne"], light.LongTierSeed["TestOne"] = []int64{8}, 8
+	mt := newTester(t, fakebin.Plan{LongTierOnly: []string{"TestTwo"}}, map[string]fakebin.Plan{
 		"known": failing(7), "unknown": failing(7), "stale": failing(5), "not-bulky": light})
-	mt.Quick = scenarios
+	mt.GoTestScenarios = scenarios
 	require.NoError(t, mutants.SaveSeeds(filepath.Join(mt.Reference.Dir, tier.SeedsFile),
 		[]tier.Seed{{Test: "TestTwo", Seed: 7, Why: "known"},
 			{Test: "TestTwo", Seed: 5, Why: "stale"},
@@ -51,11 +51,11 @@ func TestMutantThatTheQuickTierMissesMustBeKnownToDieInTheLongTier(t *testing.T)
 		mutant(t, "unknown", "TestTwo"), mutant(t, "stale", "TestTwo"),
 		mutant(t, "not-bulky", "TestTwo")})
 	require.NoError(t, err)
-	require.True(t, verdicts[0].OnlyLong)
-	require.Nil(t, verdicts[0].Missing)
+	require.True(t, verdicts[0].LongTierOnly)
+	require.Nil(t, verdicts[0].MissingSeed)
 	for _, v := range verdicts[1:] {
-		require.False(t, v.OnlyLong)
-		require.Equal(t, &tier.Seed{Test: "TestTwo", Seed: 7, Why: v.Mutant.Name}, v.Missing)
+		require.False(t, v.LongTierOnly)
+		require.Equal(t, &tier.Seed{Test: "TestTwo", Seed: 7, Why: v.Mutant.Name}, v.MissingSeed)
 	}
 }
 

@@ -11,31 +11,31 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// Fate is the result of testing a generated mutant.
-type Fate int
+// Outcome is the result of testing a generated mutant.
+type Outcome int
 
 // The possible results.
 const (
-	Untried   Fate = iota // The campaign ended before the mutant had a result.
-	Killed                // A scenario or an ordinary test failed.
-	Survived              // All tests that reach the mutant passed.
-	CutShort              // No test failed, but time ran out before all had finished.
-	Unreached             // No test executes the mutated statement.
+	Untried   Outcome = iota // The campaign ended before the mutant had a result.
+	Killed                   // A scenario or an ordinary test failed.
+	Survived                 // All tests that reach the mutant passed.
+	TimedOut                 // No test failed, but time ran out before all had finished.
+	Unreached                // No test executes the mutated statement.
 )
 
 // A Trial is the test of one generated mutant in a [Campaign].
 type Trial struct {
 	*mutate.Mutant
-	Fate Fate
-	CPU  time.Duration
+	Outcome Outcome
+	CPU     time.Duration
 
-	Killer *runner.Tally // scenario that failed, or nil
-	Seeds  int           // number of planned seeds that ran
-	Of     int           // number of planned seeds in the scenarios that reach the mutant
+	Killer       *runner.Tally // scenario that failed, or nil
+	Seeds        int           // number of planned seeds that ran
+	PlannedSeeds int           // number of planned seeds in the scenarios that reach the mutant
 
-	Test   *Test  // ordinary Go test that failed, or nil
-	Output string // output of the failed test
-	Tests  int    // number of ordinary tests that passed
+	FailedTest  *UnitTest // ordinary Go test that failed, or nil
+	Output      string    // output of the failed test
+	PassedTests int       // number of ordinary tests that passed
 
 	index int // position among the program's mutants
 }
@@ -52,10 +52,10 @@ func (c *Campaign) runTrial(ctx context.Context, trial *Trial) error {
 			return err
 		}
 	}
-	trial.Fate = outcome
+	trial.Outcome = outcome
 
 	cpuBefore := trial.CPU
-	c.Done(trial)
+	c.OnTrial(trial)
 	c.charge(trial.CPU - cpuBefore)
 	return nil
 }
@@ -65,7 +65,7 @@ func (c *Campaign) runTrial(ctx context.Context, trial *Trial) error {
 var roundFractions = []float64{0, 1.0 / 8, 1}
 
 // runScenarios runs the jobs that reach the mutant, in rounds, until one of them fails.
-func (c *Campaign) runScenarios(ctx context.Context, trial *Trial) (Fate, error) {
+func (c *Campaign) runScenarios(ctx context.Context, trial *Trial) (Outcome, error) {
 	baselines := c.rankJobs(trial)
 	if len(baselines) == 0 {
 		return Unreached, nil
@@ -73,7 +73,7 @@ func (c *Campaign) runScenarios(ctx context.Context, trial *Trial) (Fate, error)
 	tallies := make([]*runner.Tally, len(baselines))
 	for i, base := range baselines {
 		tallies[i] = runner.NewTally(c.mutantJob(base.job, trial))
-		trial.Of += base.job.Seeds
+		trial.PlannedSeeds += base.job.Seeds
 	}
 
 	for _, fraction := range roundFractions {
@@ -86,15 +86,15 @@ func (c *Campaign) runScenarios(ctx context.Context, trial *Trial) (Fate, error)
 			if err != nil {
 				return Untried, err
 			}
-			if tally.Red() {
+			if tally.IsFailing() {
 				trial.Killer = tally
 				c.countKill(baselines[i], trial.Operator)
 				return Killed, nil
 			}
 		}
 	}
-	if trial.Seeds < trial.Of {
-		return CutShort, nil
+	if trial.Seeds < trial.PlannedSeeds {
+		return TimedOut, nil
 	}
 	return Survived, nil
 }
@@ -102,9 +102,9 @@ func (c *Campaign) runScenarios(ctx context.Context, trial *Trial) (Fate, error)
 // mutantJob returns job with the trial's mutant selected.
 func (c *Campaign) mutantJob(job runner.Job, trial *Trial) runner.Job {
 	job = withVariant(job, c.Program.Env(trial.index))
-	job.Binary.Traces = os.DevNull
+	job.Binary.TraceDir = os.DevNull
 	if c.Traces != "" {
-		job.Binary.Traces = filepath.Join(c.Traces, strconv.Itoa(trial.index+1))
+		job.Binary.TraceDir = filepath.Join(c.Traces, strconv.Itoa(trial.index+1))
 	}
 	return job
 }
@@ -118,9 +118,9 @@ func (c *Campaign) runSeeds(
 	var retriedSeed int64 // Seeds begin at 1, so 0 means none.
 	for {
 		job := tally.Job
-		job.First += int64(tally.Done)
+		job.FirstSeed += int64(tally.Done)
 		job.Seeds = target - tally.Done
-		limit := min(c.Each-trial.CPU, c.remainingCPU())
+		limit := min(c.MutantBudget-trial.CPU, c.remainingCPU())
 		if job.Seeds <= 0 || limit <= 0 {
 			return nil
 		}
@@ -128,7 +128,7 @@ func (c *Campaign) runSeeds(
 			limit = min(limit, c.earlyRoundLimit(base, job.Seeds))
 		}
 
-		options := runner.Options{MaxFailures: 1, OneProcess: true, Limit: limit}
+		options := runner.Options{MaxFailures: 1, OneProcess: true, CPULimit: limit}
 		tallies, err := runner.Run(ctx, []runner.Job{job}, options)
 		sums := tallies[0].Sums
 		trial.CPU += sums.CPU
@@ -138,15 +138,15 @@ func (c *Campaign) runSeeds(
 		}
 
 		shouldRetry := false
-		if failed := sums.First; failed != nil {
+		if failed := sums.FirstFailure; failed != nil {
 			shouldRetry = mayBeSpuriousCrash(failed) && failed.Seed != retriedSeed
 			retriedSeed = failed.Seed
-			if shouldRetry || sums.Late || failed.Undecided() {
+			if shouldRetry || sums.TimedOut || failed.Undecided() {
 				// The seed has neither passed nor failed, so count only the seeds before it.
-				sums.Done = int(failed.Seed - job.First)
+				sums.Done = int(failed.Seed - job.FirstSeed)
 				sums.Failed = 0
-				sums.First = nil
-				sums.Others = nil
+				sums.FirstFailure = nil
+				sums.OtherFailures = nil
 			}
 		}
 		tally.Add(sums)
@@ -165,12 +165,13 @@ func (c *Campaign) earlyRoundLimit(base baseline, seeds int) time.Duration {
 		timeToDetectFreeze = 2 * progressTimeout
 	)
 	expected := base.tally.CPU * time.Duration(seeds) / time.Duration(base.tally.Done)
-	halfOfBudget := c.Each / 2
+	halfOfBudget := c.MutantBudget / 2
 	return min(allowedSlowdown*expected+timeToDetectFreeze, halfOfBudget)
 }
 
-// mayBeSpuriousCrash reports whether the process may have been killed from outside, or may have run
-// out of memory because of earlier seeds. Such a crash counts only if a new process repeats it.
+// mayBeSpuriousCrash reports whether the process may have been killed from outside, or may have
+// run out of memory because of earlier seeds. Such a crash counts only if a new process repeats
+// it.
 func mayBeSpuriousCrash(failed *runner.Failure) bool {
 	return failed.Died() && (failed.Class == runner.Exit || failed.Class == runner.Memory)
 }

@@ -25,8 +25,8 @@ const (
 	failuresToKill = 2
 )
 
-// A Test is an ordinary top-level Go test of the mutated code, as opposed to a scenario.
-type Test struct {
+// A UnitTest is an ordinary top-level Go test of the mutated code, as opposed to a scenario.
+type UnitTest struct {
 	Binary testbin.Binary // test binary that contains the program's mutants
 	Name   string
 
@@ -34,13 +34,13 @@ type Test struct {
 	reaches   []bool          // whether the test executes the mutated statement, by mutant
 }
 
-// CheckOthers runs [Campaign.Others] on the unmutated code, and records which mutants each
+// RunUnitBaseline runs [Campaign.UnitTests] on the unmutated code, and records which mutants each
 // test reaches. It removes and returns the tests that fail, since they say nothing about a mutant.
 // The remaining tests are sorted by their CPU time.
-func (c *Campaign) CheckOthers(ctx context.Context) ([]*Test, error) {
+func (c *Campaign) RunUnitBaseline(ctx context.Context) ([]*UnitTest, error) {
 	workers, ctx := errgroup.WithContext(ctx)
 	workers.SetLimit(max(1, c.Jobs))
-	for i, test := range c.Others {
+	for i, test := range c.UnitTests {
 		coverageFile := filepath.Join(test.Binary.Scratch, fmt.Sprintf("reached-test-%d", i))
 		workers.Go(func() error { return c.runUnmutated(ctx, test, coverageFile) })
 	}
@@ -48,25 +48,25 @@ func (c *Campaign) CheckOthers(ctx context.Context) ([]*Test, error) {
 		return nil, err
 	}
 
-	var passed, failed []*Test
-	for _, test := range c.Others {
+	var passed, failed []*UnitTest
+	for _, test := range c.UnitTests {
 		if test.unmutated.Exit == nil {
 			passed = append(passed, test)
 		} else {
 			failed = append(failed, test)
 		}
 	}
-	slices.SortStableFunc(passed, func(a, b *Test) int {
+	slices.SortStableFunc(passed, func(a, b *UnitTest) int {
 		return cmp.Compare(a.unmutated.CPU, b.unmutated.CPU)
 	})
-	c.Others = passed
+	c.UnitTests = passed
 	return failed, nil
 }
 
 // runUnmutated runs test on the unmutated code, and stores its outcome and its coverage.
-func (c *Campaign) runUnmutated(ctx context.Context, test *Test, coverageFile string) error {
+func (c *Campaign) runUnmutated(ctx context.Context, test *UnitTest, coverageFile string) error {
 	const noCPULimit = 0
-	outcome, err := test.run(ctx, c.Program.Unmutated(coverageFile), noCPULimit, goTestTimeout)
+	outcome, err := test.run(ctx, c.Program.UnmutatedEnv(coverageFile), noCPULimit, goTestTimeout)
 	c.charge(outcome.CPU)
 	if err != nil {
 		return err
@@ -75,30 +75,31 @@ func (c *Campaign) runUnmutated(ctx context.Context, test *Test, coverageFile st
 		return ErrTooSlow
 	}
 	test.unmutated = outcome
-	test.reaches, err = c.Program.Reached(coverageFile)
+	test.reaches, err = c.Program.ReadCoverage(coverageFile)
 	return err
 }
 
 // runUnitTests runs the tests that reach the trial's mutant, the cheapest first. Given the outcome
 // of the scenarios, it returns the final outcome.
-func (c *Campaign) runUnitTests(ctx context.Context, trial *Trial, outcome Fate) (Fate, error) {
-	for _, test := range c.Others {
+func (c *Campaign) runUnitTests(ctx context.Context, trial *Trial, outcome Outcome) (Outcome,
+	error) {
+	for _, test := range c.UnitTests {
 		if !test.reaches[trial.index] {
 			continue
 		}
 		if c.remainingCPU() <= 0 {
-			return CutShort, nil
+			return TimedOut, nil
 		}
 		killed, err := c.runMutated(ctx, test, trial)
 		if err != nil {
 			return Untried, err
 		}
 		if killed {
-			trial.Test = test
+			trial.FailedTest = test
 			return Killed, nil
 		}
 
-		trial.Tests++
+		trial.PassedTests++
 		if outcome == Unreached {
 			outcome = Survived
 		}
@@ -106,10 +107,10 @@ func (c *Campaign) runUnitTests(ctx context.Context, trial *Trial, outcome Fate)
 	return outcome, nil
 }
 
-// runMutated runs test on the trial's mutant. The mutant is killed if the test fails repeatedly, or
-// exceeds its CPU limit once.
+// runMutated runs test on the trial's mutant. The mutant is killed if the test fails repeatedly,
+// or exceeds its CPU limit once.
 func (c *Campaign) runMutated(
-	ctx context.Context, test *Test, trial *Trial,
+	ctx context.Context, test *UnitTest, trial *Trial,
 ) (killed bool, err error) {
 	cpuLimit := maxTestSlowdown*test.unmutated.CPU + progressTimeout
 	timeout := maxTestSlowdown * (test.unmutated.Wall + progressTimeout)
@@ -129,7 +130,7 @@ func (c *Campaign) runMutated(
 }
 
 // run runs the test once, as "go test" would. The environment env selects the variant of the code.
-func (t *Test) run(
+func (t *UnitTest) run(
 	ctx context.Context, env []string, cpuLimit, timeout time.Duration,
 ) (testbin.Outcome, error) {
 	// Some tests read the traces that they write, so traces cannot be turned off.
@@ -141,12 +142,12 @@ func (t *Test) run(
 
 	binary := t.Binary
 	binary.Env = env
-	binary.Again = "" // This would add a flag that a binary without labtest rejects.
-	binary.Traces = traceDir
+	binary.ReproTemplate = "" // This would add a flag that a binary without labtest rejects.
+	binary.TraceDir = traceDir
 	binary.Cores = unitTestCores
 	binary.Flags = []string{
 		"-test.failfast", "-test.paniconexit0", "-test.timeout=" + timeout.String(),
 	}
-	request := testbin.Batch{Tests: []string{t.Name}, CPU: cpuLimit, Plain: true}
+	request := testbin.Batch{Tests: []string{t.Name}, CPULimit: cpuLimit, Plain: true}
 	return binary.Run(ctx, request, func(testbin.Result) {})
 }

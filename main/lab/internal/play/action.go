@@ -81,11 +81,11 @@ func (a *Action) normalize(controls []catalog.Control) (*catalog.Control, *Text)
 	}
 	control := &controls[i]
 
-	needsNode := control.On == catalog.Node
+	needsNode := control.Target == catalog.Node
 	if hasNode := a.Node != ""; hasNode != needsNode {
 		return nil, errBadField(a.Op, "node")
 	}
-	needsMessage := control.On == catalog.Message
+	needsMessage := control.Target == catalog.Message
 	if hasMessage := a.Message != ""; hasMessage != needsMessage {
 		return nil, errBadField(a.Op, "message")
 	}

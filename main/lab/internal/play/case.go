@@ -12,25 +12,25 @@ import (
 	"6.824/main/lab/internal/play/catalog"
 )
 
-// This file saves and loads playground sessions. They are stored as case files, the format in which
-// the test kit also stores failed test runs; see [shrink.Case].
+// This file saves and loads playground sessions. They are stored as case files, the format in
+// which the test kit also stores failed test runs; see [shrink.Case].
 
 // Limits on the size of a case file.
 const (
-	MostActions = 1000
-	MostBytes   = 256 << 10
+	MaxActions   = 1000
+	MaxCaseBytes = 256 << 10
 )
 
 const (
-	// Area starts the name of every playground case, which is play/LAB/SETUP.
-	Area = "play/"
+	// CasePrefix starts the name of every playground case, which is play/LAB/SETUP.
+	CasePrefix = "play/"
 
 	// Package is stored in the "package" field of every playground case. It is a fixed part of
 	// the format, and does not name an existing directory.
 	Package = "./main/internal/play"
 
-	// delayKey is the key in [shrink.Case.Sizes] that stores a reduced message delay. Only cases of
-	// the user's own Raft may have it.
+	// delayKey is the key in [shrink.Case.Sizes] that stores a reduced message delay. Only cases
+	// of the user's own Raft may have it.
 	delayKey = "delay_ms"
 )
 
@@ -51,7 +51,7 @@ func newScript(labs []*catalog.Lab, labID, setupID string, seed int64) (script, 
 		if lab.ID != labID || setup == nil {
 			continue
 		}
-		if setup.Challenge() || seed == 0 {
+		if setup.IsChallenge() || seed == 0 {
 			seed = cmp.Or(setup.Seed, 1)
 		}
 		return script{lab: lab, setup: setup, seed: seed}, nil
@@ -86,7 +86,7 @@ func (r *run) save() savedCase {
 // encode returns the text of the case file. check is the name of the failed check, or "".
 func (s savedCase) encode(check string) string {
 	file := &shrink.Case{
-		Suite:    Area + s.lab.ID,
+		Suite:    CasePrefix + s.lab.ID,
 		Scenario: s.setup.ID,
 		Seed:     s.seed,
 		Package:  Package,
@@ -116,7 +116,7 @@ func SetupOf(labs []*catalog.Lab, text string) (*catalog.Setup, *Text) {
 
 // parseCase parses a case file, and checks everything that can be checked without running it.
 func parseCase(labs []*catalog.Lab, text string) (savedCase, *Text) {
-	if len(text) > MostBytes {
+	if len(text) > MaxCaseBytes {
 		return savedCase{}, errTooLarge()
 	}
 	file, loadErr := shrink.Load(strings.NewReader(text))
@@ -124,7 +124,7 @@ func parseCase(labs []*catalog.Lab, text string) (savedCase, *Text) {
 		reason := truncate(loadErr.Error(), maxErrorExcerpt)
 		return savedCase{}, NewText("play.error.case", "why", reason)
 	}
-	labID, hasPrefix := strings.CutPrefix(file.Suite, Area)
+	labID, hasPrefix := strings.CutPrefix(file.Suite, CasePrefix)
 	usesTestFeatures := !file.Played || len(file.Faults) > 0 || file.Nodes != 0
 	if !hasPrefix || usesTestFeatures {
 		return savedCase{}, errNotPlaygroundCase()
@@ -142,13 +142,13 @@ func parseCase(labs []*catalog.Lab, text string) (savedCase, *Text) {
 	}
 	for key, millis := range file.Sizes {
 		isReducedDelay := key == delayKey && millis < int(saved.lab.Delay.Milliseconds())
-		if saved.lab != catalog.OwnRaft || !isReducedDelay {
+		if saved.lab != catalog.StudentRaft || !isReducedDelay {
 			return saved, errNotPlaygroundCase()
 		}
 		saved.delay = time.Duration(millis) * time.Millisecond
 	}
-	if saved.endTime > saved.lab.End()+tick {
-		return saved, NewText("play.error.long", "most", saved.lab.End())
+	if saved.endTime > saved.lab.EndTime()+tick {
+		return saved, NewText("play.error.long", "most", saved.lab.EndTime())
 	}
 
 	err = saved.addActions(file.Ops)
@@ -157,11 +157,11 @@ func parseCase(labs []*catalog.Lab, text string) (savedCase, *Text) {
 
 // addActions checks the operations of a case file, and adds them to the script in order of time.
 func (s *savedCase) addActions(ops []sim.Operation) *Text {
-	if len(ops) > MostActions {
+	if len(ops) > MaxActions {
 		return errTooManyActions()
 	}
-	controls := s.lab.Offers(s.setup)
-	startTime := max(s.setup.Begin, tick)
+	controls := s.lab.ControlsFor(s.setup)
+	startTime := max(s.setup.StartTime, tick)
 	for _, op := range sim.InOrder(ops) {
 		action, err := actionFromOperation(op)
 		if err != nil {
@@ -182,7 +182,7 @@ func (a *Action) normalizeForCase(controls []catalog.Control, start, end time.Du
 	if err != nil {
 		return err
 	}
-	if control.Query {
+	if control.IsQuery {
 		return errUnknownOp(a.Op)
 	}
 	if a.At < start || a.At >= end {
@@ -196,8 +196,8 @@ func wrapActionError(a Action, err *Text) *Text {
 	return NewText("play.error.action", "op", excerpt(a.Op), "at", trace.Stamp(a.At), "why", err)
 }
 
-func errTooLarge() *Text { return NewText("play.error.large", "kb", MostBytes>>10) }
+func errTooLarge() *Text { return NewText("play.error.large", "kb", MaxCaseBytes>>10) }
 
-func errTooManyActions() *Text { return NewText("play.error.many", "most", MostActions) }
+func errTooManyActions() *Text { return NewText("play.error.many", "most", MaxActions) }
 
 func errNotPlaygroundCase() *Text { return NewText("play.error.foreign") }

@@ -23,7 +23,7 @@ func TestBadCases(t *testing.T) {
 	s, _, _ := raft(t)
 	before := s.Export()
 	edit := func(old, fresh string) string { return strings.Replace(header+crash, old, fresh, 1) }
-	link := play.Link(header + crash)
+	link := play.EncodeLink(header + crash)
 	for _, c := range []struct {
 		play.Command
 		want string
@@ -40,13 +40,13 @@ func TestBadCases(t *testing.T) {
 		{play.Command{Case: edit(`"crash"`, `"put","arg":[]`)}, "missing or wrong"},
 		{play.Command{Case: edit("crash", `\u001b`+strings.Repeat("x", 9999))}, "no control"},
 		{play.Command{Case: header + strings.Repeat(crash, 1001)}, "at most 1000 actions"},
-		{play.Command{Case: header + strings.Repeat("\n", play.MostBytes)}, "at most 256 KB"},
+		{play.Command{Case: header + strings.Repeat("\n", play.MaxCaseBytes)}, "at most 256 KB"},
 		{play.Command{Link: link[:len(link)-3]}, "link is damaged"},
 		{play.Command{Link: link[:40] + "AAAA" + link[44:]}, "link is damaged"},
 		{play.Command{Link: "http://localhost/#lab=raft"}, "link is damaged"},
 		{play.Command{Link: "2" + link[1:]}, "later release"},
-		{play.Command{Link: link + strings.Repeat("A", play.MostInLink)}, "link is too long"},
-		{play.Command{Link: play.Link(strings.Repeat("\n", 8<<20))}, "at most 256 KB"},
+		{play.Command{Link: link + strings.Repeat("A", play.MaxLinkLength)}, "link is too long"},
+		{play.Command{Link: play.EncodeLink(strings.Repeat("\n", 8<<20))}, "at most 256 KB"},
 	} {
 		c.Cmd = "open"
 		wrong := s.Do(c.Command).Error
@@ -106,7 +106,7 @@ func TestAnotherMutantNeedsAnotherProcess(t *testing.T) {
 
 func FuzzServe(f *testing.F) {
 	for _, c := range []play.Command{{Cmd: "open", Case: header + crash}, {Cmd: "step"},
-		{Cmd: "open", Link: play.Link(header)}, {Cmd: "rewind"}, {Cmd: "query"},
+		{Cmd: "open", Link: play.EncodeLink(header)}, {Cmd: "rewind"}, {Cmd: "query"},
 		{Cmd: "act", Action: play.Action{Op: "partition",
 			Arg: map[string]any{"side": []any{1}}}}} {
 		text, _ := json.Marshal(c)

@@ -9,8 +9,8 @@ import (
 	"6.824/main/lab/internal/play/catalog"
 )
 
-// An Engine executes the commands of the playground's page. It has at most one open run, and is not
-// safe for concurrent use.
+// An Engine executes the commands of the playground's page. It has at most one open run, and is
+// not safe for concurrent use.
 type Engine struct {
 	T           *testing.T       // required by testing/synctest
 	Labs        []*catalog.Lab   // the labs that can be opened
@@ -19,15 +19,15 @@ type Engine struct {
 	// IsStudentCode is true if the engine runs a student's code instead of a reference solution.
 	IsStudentCode bool
 
-	// Mutant identifies the deliberate bug that is enabled in this process, if any. It is the value
-	// of the environment variable [catalog.Chosen].
+	// Mutant identifies the deliberate bug that is enabled in this process, if any. It is the
+	// value of the environment variable [catalog.MutantEnvVar].
 	Mutant string
 
 	// Prepare is optional. [Engine.Listen] calls it before serving the first command.
 	Prepare func()
 
-	// Delay, if not 0, overrides the message delay of [catalog.OwnRaft]. A saved case is always
-	// replayed with the delay that it was recorded with.
+	// Delay, if not 0, overrides the message delay of [catalog.StudentRaft]. A saved case is
+	// always replayed with the delay that it was recorded with.
 	Delay time.Duration
 
 	run *run // the open run, or nil
@@ -50,11 +50,11 @@ func (e *Engine) Do(command Command) Reply {
 
 	switch command.Cmd {
 	case "run":
-		duration := min(max(command.For, 0), run.lab.End()).Truncate(tick)
+		duration := min(max(command.For, 0), run.lab.EndTime()).Truncate(tick)
 		err := run.advance(run.now+duration, untilDeadline)
 		return e.frameReply(err)
 	case "step":
-		maxWait := run.lab.End() / 10 // in an idle world, one step must not use up the whole run
+		maxWait := run.lab.EndTime() / 10 // in an idle world, one step must not use up the whole run
 		err := run.advance(run.now+maxWait, untilNextEvent)
 		return e.frameReply(err)
 	case "act":
@@ -68,7 +68,7 @@ func (e *Engine) Do(command Command) Reply {
 	case "export":
 		saved := run.save()
 		text := saved.encode(run.verdict.Check)
-		return Reply{Case: text, Link: Link(text), Digest: saved.digest}
+		return Reply{Case: text, Link: EncodeLink(text), Digest: saved.digest}
 	case "page":
 		return e.renderViewer(command.Lang)
 	}
@@ -100,9 +100,9 @@ func (e *Engine) open(command Command) Reply {
 
 	env := saved.lab.Env(saved.setup)
 	if command.Reference {
-		delete(env, catalog.Chosen)
+		delete(env, catalog.MutantEnvVar)
 	}
-	if env[catalog.Chosen] != e.Mutant || e.Playgrounds[saved.lab.ID] == nil {
+	if env[catalog.MutantEnvVar] != e.Mutant || e.Playgrounds[saved.lab.ID] == nil {
 		return Reply{Restart: env}
 	}
 
@@ -130,7 +130,7 @@ func (e *Engine) open(command Command) Reply {
 // loadCase returns the case that an "open" command asks for. A new run is a case without actions.
 func (e *Engine) loadCase(command Command) (savedCase, *Text) {
 	if command.Link != "" {
-		text, err := Unlink(command.Link)
+		text, err := DecodeLink(command.Link)
 		if err != nil {
 			return savedCase{}, err
 		}
@@ -160,14 +160,14 @@ func (e *Engine) performAction(action Action) Reply {
 	saved := run.save()
 	saved.actions = append(slices.Clone(saved.actions), action)
 	saved.endTime += tick
-	if len(saved.actions) > MostActions {
+	if len(saved.actions) > MaxActions {
 		return Reply{Error: errTooManyActions()}
 	}
 	if err := action.normalizeForCase(run.controls, 0, saved.endTime); err != nil {
 		return Reply{Error: err}
 	}
 	const reservedBytes = 1 << 10 // for the name of a failed check, and a later end time
-	if len(saved.encode(""))+reservedBytes > MostBytes {
+	if len(saved.encode(""))+reservedBytes > MaxCaseBytes {
 		return Reply{Error: errTooLarge()}
 	}
 
@@ -185,7 +185,7 @@ func (e *Engine) query(action Action) Reply {
 		return Reply{Error: err}
 	}
 	reply := Reply{Error: errUnknownOp(action.Op)}
-	if !control.Query {
+	if !control.IsQuery {
 		return reply
 	}
 

@@ -62,12 +62,12 @@ func TestCuesStopTimeAndLeaveTheHistory(t *testing.T) {
 	until := func(cue string) *int {
 		c := play.Command{Cmd: "run", For: time.Second}
 		require.NoError(t, json.Unmarshal([]byte("["+cue+"]"), &c.Until))
-		return s.Must(c).Met
+		return s.Must(c).CueSeq
 	}
 	s.Act("put", leader, map[string]any{"value": 7})
 	met := until(`{"kind": "replied", "to": "` + follower + `", "says": {"Match": 1}}`)
 	require.NotNil(t, met)
-	i := slices.IndexFunc(s.Messages, func(m play.Flight) bool { return m.Seq == *met })
+	i := slices.IndexFunc(s.Messages, func(m play.Message) bool { return m.Seq == *met })
 	require.GreaterOrEqual(t, i, 0, "the reply is in flight")
 	require.Equal(t, follower, s.Messages[i].From)
 	require.InDelta(t, s.Messages[i].Sent, s.Now, float64(time.Microsecond))
@@ -94,13 +94,13 @@ func TestNodeControls(t *testing.T) {
 	s.Act("pause", follower, nil)
 	s.Run(300 * ms)
 	require.Equal(t, "paused", node(s, follower).State)
-	require.True(t, slices.ContainsFunc(s.Messages, func(m play.Flight) bool { return m.Held }))
+	require.True(t, slices.ContainsFunc(s.Messages, func(m play.Message) bool { return m.Held }))
 	s.Act("resume", follower, nil)
 	s.Run(300 * ms)
 	require.Equal(t, "play.raft.follower", node(s, follower).Role)
 
 	s.Act("crash", leader, nil)
-	require.Equal(t, []string{"restart", "isolate", "cut"}, node(s, leader).Can)
+	require.Equal(t, []string{"restart", "isolate", "cut"}, node(s, leader).Controls)
 	require.Nil(t, node(s, leader).Timer)
 	s.Act("restart", leader, nil)
 	require.Equal(t, "play.raft.follower", node(s, leader).Role)
@@ -134,7 +134,7 @@ func TestMessageControls(t *testing.T) {
 		s.Run(50 * ms) // until the heartbeats are answered
 		s.Act("put", leader, nil)
 		m, before := s.Messages[0], len(s.Messages)
-		require.Contains(t, string(m.Says), "Entries")
+		require.Contains(t, string(m.Body), "Entries")
 		s.Must(play.Command{Cmd: "act", Action: play.Action{Op: op, Message: m.ID}})
 		require.Len(t, s.Messages, before+want.more, op)
 		all := events(t, s.Frame)
@@ -244,13 +244,13 @@ func TestHistoryFollowsFromTheActions(t *testing.T) {
 }
 
 func anyAction(r *rand.Rand, lab *catalog.Lab, s *play.Scene) play.Action {
-	controls := lab.Offers(&lab.Setups[0])
+	controls := lab.ControlsFor(&lab.Setups[0])
 	c := controls[r.IntN(len(controls))]
 	a := play.Action{Op: c.Op, Arg: map[string]any{}}
 	anyNode := func() string { return s.Nodes[r.IntN(len(s.Nodes))].ID }
-	if c.On == catalog.Node {
+	if c.Target == catalog.Node {
 		a.Node = anyNode()
-	} else if c.On == catalog.Message && len(s.Messages) > 0 {
+	} else if c.Target == catalog.Message && len(s.Messages) > 0 {
 		a.Message = s.Messages[r.IntN(len(s.Messages))].ID
 	}
 	for _, f := range c.Fields {
@@ -270,7 +270,7 @@ func anyAction(r *rand.Rand, lab *catalog.Lab, s *play.Scene) play.Action {
 func toy(t *testing.T, setup catalog.Setup, lab play.Lab) *play.Engine {
 	setup.ID = "free"
 	e := &play.Engine{T: t, Labs: []*catalog.Lab{{ID: "toy", Limit: time.Minute,
-		Controls: []catalog.Control{{Op: "do", On: catalog.World}},
+		Controls: []catalog.Control{{Op: "do", Target: catalog.World}},
 		Setups:   []catalog.Setup{setup}}},
 		Playgrounds: map[string]play.Start{"toy": func(*play.Playground) play.Lab { return lab }}}
 	t.Cleanup(e.Close)
@@ -287,16 +287,18 @@ func TestVerdicts(t *testing.T) {
 	}}
 	done := false
 	for want, e := range map[string]*play.Engine{
-		"broken first": toy(t, catalog.Setup{Wins: []string{"second"}}, violate),
-		"won second": toy(t, catalog.Setup{Wins: []string{"second"}, Overlooks: []string{"first"}},
+		"broken first": toy(t, catalog.Setup{TargetChecks: []string{"second"}}, violate),
+		"won second": toy(t,
+			catalog.Setup{TargetChecks: []string{"second"}, IgnoredChecks: []string{"first"}},
 			violate),
 		"broken no panic": toy(t, catalog.Setup{},
 			play.Lab{Perform: func(*sim.Actor, play.Action) { panic("bug") }}),
-		"won ": toy(t, catalog.Setup{Goal: true}, play.Lab{GoalReached: func() bool { return done },
-			Perform: func(a *sim.Actor, _ play.Action) {
-				done = true
-				a.Logf("done")
-			}}),
+		"won ": toy(t, catalog.Setup{HasGoal: true},
+			play.Lab{GoalReached: func() bool { return done },
+				Perform: func(a *sim.Actor, _ play.Action) {
+					done = true
+					a.Logf("done")
+				}}),
 	} {
 		over := e.Do(do)
 		require.Equal(t, want, fmt.Sprint(over.Verdict.State, " ", over.Verdict.Check))
@@ -313,14 +315,15 @@ func TestVerdicts(t *testing.T) {
 func TestGoalIsReachedAtAnySpeed(t *testing.T) {
 	for _, stride := range []time.Duration{7 * ms, time.Second, time.Minute} {
 		done := false
-		e := toy(t, catalog.Setup{Goal: true}, play.Lab{GoalReached: func() bool { return done },
-			Perform: func(a *sim.Actor, _ play.Action) {
-				a.Sleep(100 * ms)
-				done = true
-				a.Logf("done")
-				a.Sleep(100 * ms)
-				a.Violate("too late", "", "text")
-			}})
+		e := toy(t, catalog.Setup{HasGoal: true},
+			play.Lab{GoalReached: func() bool { return done },
+				Perform: func(a *sim.Actor, _ play.Action) {
+					a.Sleep(100 * ms)
+					done = true
+					a.Logf("done")
+					a.Sleep(100 * ms)
+					a.Violate("too late", "", "text")
+				}})
 		r := e.Do(do)
 		want := r.Now + 100*ms
 		for r.Verdict.State == "ok" {
@@ -333,7 +336,7 @@ func TestGoalIsReachedAtAnySpeed(t *testing.T) {
 
 func TestLimits(t *testing.T) {
 	e := toy(t, catalog.Setup{}, play.Lab{Perform: func(*sim.Actor, play.Action) {}})
-	for range play.MostActions {
+	for range play.MaxActions {
 		require.Nil(t, e.Do(do).Error)
 	}
 	require.Equal(t, "play.error.many", e.Do(do).Error.Key)
@@ -347,12 +350,12 @@ func TestLimits(t *testing.T) {
 
 func TestEachLabIsInOnePart(t *testing.T) {
 	require.ElementsMatch(t, catalog.IDs(),
-		slices.Concat(slices.Collect(maps.Values(catalog.Parts))...))
+		slices.Concat(slices.Collect(maps.Values(catalog.Programs))...))
 }
 
 func TestTextsOfTheCatalog(t *testing.T) {
 	texts := catalog.Texts()
-	for _, key := range catalog.NewManifest(append([]*catalog.Lab{catalog.OwnRaft},
+	for _, key := range catalog.NewManifest(append([]*catalog.Lab{catalog.StudentRaft},
 		catalog.Labs...)).Keys() {
 		require.True(t, texts.Has(key), key)
 	}

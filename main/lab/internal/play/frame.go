@@ -11,7 +11,8 @@ type actionCounts struct {
 	total, performed int
 }
 
-// frameReply returns a reply with the next [Frame] of the open run, and with err, which may be nil.
+// frameReply returns a reply with the next [Frame] of the open run, and with err, which may be
+// nil.
 func (e *Engine) frameReply(err *Text) Reply {
 	run := e.run
 	run.callInWorld(func() { run.scene = run.world.captureScene(run.controls) })
@@ -19,11 +20,11 @@ func (e *Engine) frameReply(err *Text) Reply {
 		Lab:     run.lab.ID,
 		Setup:   run.setup.ID,
 		Now:     run.now,
-		Limit:   run.lab.End(),
+		Limit:   run.lab.EndTime(),
 		Orders:  run.unreportedOrders,
 		Scene:   run.scene,
 		Verdict: run.verdict,
-		Met:     run.cueSeq,
+		CueSeq:  run.cueSeq,
 	}
 	run.unreportedOrders = nil
 
@@ -32,7 +33,7 @@ func (e *Engine) frameReply(err *Text) Reply {
 		recorder := run.recorder
 		events := recorder.takeEvents()
 		frame.Events = encodeEvents(events)
-		frame.Told = run.describeEvents(events)
+		frame.Timeline = run.describeEvents(events)
 		frame.Seq = recorder.historyLen
 		e.firstEventInPage = max(e.firstEventInPage,
 			recorder.completeFrom, recorder.numRecorded-maxEventsInPage)

@@ -9,16 +9,16 @@ import (
 	"strings"
 )
 
-// MostInLink is the maximum number of characters in a link.
-const MostInLink = 16 << 10
+// MaxLinkLength is the maximum number of characters in a link.
+const MaxLinkLength = 16 << 10
 
 // linkVersion is the first character of a link. Higher digits are reserved for future formats.
 const linkVersion = "1"
 
-// Link encodes a case file (a saved session) for use in a URL. After the version digit, the
+// EncodeLink encodes a case file (a saved session) for use in a URL. After the version digit, the
 // link has the file in zlib format (RFC 1950), encoded as URL-safe base64 (RFC 4648, section 5).
 // The result is "" if the link would be too long.
-func Link(caseFile string) string {
+func EncodeLink(caseFile string) string {
 	// These calls cannot fail: the level is valid, and the destination is a buffer.
 	var compressed bytes.Buffer
 	writer, _ := zlib.NewWriterLevel(&compressed, zlib.BestCompression)
@@ -26,22 +26,22 @@ func Link(caseFile string) string {
 	_ = writer.Close()
 
 	link := linkVersion + base64.RawURLEncoding.EncodeToString(compressed.Bytes())
-	if len(link) > MostInLink {
+	if len(link) > MaxLinkLength {
 		return ""
 	}
 	return link
 }
 
-// Unlink is the inverse of [Link]. It also accepts a complete URL of the playground,
+// DecodeLink is the inverse of [EncodeLink]. It also accepts a complete URL of the playground,
 // such as "https://example.org/play/#case=LINK".
-func Unlink(link string) (string, *Text) {
+func DecodeLink(link string) (string, *Text) {
 	if _, fragment, ok := strings.Cut(link, "#"); ok {
 		params, _ := url.ParseQuery(fragment) // malformed parameters are skipped
 		link = params.Get("case")
 	}
 	link = strings.TrimSpace(link)
-	if len(link) > MostInLink {
-		return "", NewText("play.error.link.long", "most", MostInLink)
+	if len(link) > MaxLinkLength {
+		return "", NewText("play.error.link.long", "most", MaxLinkLength)
 	}
 
 	isFutureVersion := link != "" && '2' <= link[0] && link[0] <= '9'
@@ -59,11 +59,11 @@ func Unlink(link string) (string, *Text) {
 	if err != nil {
 		return "", errMalformed
 	}
-	caseFile, err := io.ReadAll(io.LimitReader(reader, MostBytes+1))
+	caseFile, err := io.ReadAll(io.LimitReader(reader, MaxCaseBytes+1))
 	if err != nil {
 		return "", errMalformed
 	}
-	if len(caseFile) > MostBytes {
+	if len(caseFile) > MaxCaseBytes {
 		return "", errTooLarge()
 	}
 	return string(caseFile), nil

@@ -9,11 +9,11 @@ import (
 )
 
 // Listen reads one JSON command per line from standard input, and writes one line per reply. The
-// replies go to the file named by the environment variable [Replies], or else to standard
+// replies go to the file named by the environment variable [ReplyFileEnv], or else to standard
 // output. Anything that the labs print is redirected to standard error.
 func (e *Engine) Listen() {
 	replies := os.Stdout
-	if name := os.Getenv(Replies); name != "" {
+	if name := os.Getenv(ReplyFileEnv); name != "" {
 		file, err := os.Create(name)
 		if err != nil {
 			e.T.Fatal(err)

@@ -25,11 +25,11 @@ func (r *run) schedulePause(at time.Duration) {
 	})
 }
 
-// pauseIfNeeded is called for each event of the history. It schedules a pause right after the event
-// if the user has asked for one, or if the engine must update the verdict.
+// pauseIfNeeded is called for each event of the history. It schedules a pause right after the
+// event if the user has asked for one, or if the engine must update the verdict.
 func (r *run) pauseIfNeeded(event *recordedEvent) {
 	userHasControl := r.numPauses > 0
-	if userHasControl && r.setup.Goal && !r.goalReached {
+	if userHasControl && r.setup.HasGoal && !r.goalReached {
 		r.goalReached = r.world.lab.GoalReached()
 	}
 	if r.cueSeq == nil && event.matchesAny(r.cues) {

@@ -64,7 +64,7 @@ type run struct {
 func (e *Engine) startRun(s script, policy retention) *run {
 	r := &run{
 		script:   s,
-		controls: s.lab.Offers(s.setup),
+		controls: s.lab.ControlsFor(s.setup),
 		requests: make(chan func()),
 		paused:   make(chan struct{}),
 		exited:   make(chan struct{}),
@@ -86,7 +86,7 @@ func (r *run) simConfig(isStudentCode bool) sim.Config {
 		Label:     "play/" + r.lab.ID,
 		Scenario:  r.setup.ID,
 		Seed:      r.seed,
-		Limit:     r.lab.End() + time.Second,
+		Limit:     r.lab.EndTime() + time.Second,
 		Patience:  realTimeLimit,
 		MayLeak:   true,
 		Learners:  isStudentCode,
@@ -117,9 +117,9 @@ func (r *run) simulate(t *testing.T, config sim.Config, start Start) {
 			live:     sim.Steer(w),
 			recorder: r.recorder,
 		}
-		r.world.live.Overlook(r.setup.Overlooks...)
+		r.world.live.Overlook(r.setup.IgnoredChecks...)
 		r.world.lab = start(r.world)
-		r.schedulePause(max(r.setup.Begin, nextTick(w.Now())))
+		r.schedulePause(max(r.setup.StartTime, nextTick(w.Now())))
 		w.Sleep(config.Limit)
 	})
 	r.hangReport = result.Frozen
@@ -143,12 +143,12 @@ const (
 	untilNextEvent
 )
 
-// advance runs the world up to the deadline, and performs the script's actions on the way. It stops
-// early if the run ends or an event matches a cue. If an action is impossible, advance discards
-// that action and all later ones, and returns the reason.
+// advance runs the world up to the deadline, and performs the script's actions on the way. It
+// stops early if the run ends or an event matches a cue. If an action is impossible, advance
+// discards that action and all later ones, and returns the reason.
 func (r *run) advance(deadline time.Duration, mode advanceMode) *Text {
 	defer r.updateVerdict()
-	deadline = min(deadline, r.lab.End())
+	deadline = min(deadline, r.lab.EndTime())
 	isSingleStep := mode == untilNextEvent
 	for r.now < deadline && r.canContinue() {
 		var err *Text
@@ -185,7 +185,7 @@ func (r *run) canContinue() bool {
 
 // isAtLimit reports whether the run has used up its virtual time or its number of events.
 func (r *run) isAtLimit() bool {
-	return r.now >= r.lab.End() || r.recorder.historyLen > maxEvents
+	return r.now >= r.lab.EndTime() || r.recorder.historyLen > maxEvents
 }
 
 // nextAction returns the first action that has not been performed yet, or nil.
@@ -212,8 +212,8 @@ func (r *run) performDueActions() *Text {
 	return nil
 }
 
-// validate normalizes the action, and returns the reason why it is impossible right now, or nil. It
-// must be called in the world.
+// validate normalizes the action, and returns the reason why it is impossible right now, or nil.
+// It must be called in the world.
 func (r *run) validate(action *Action) *Text {
 	control, err := action.normalize(r.controls)
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 // A Scene is a snapshot of the simulated world, for the page to draw.
 type Scene struct {
 	Nodes    []Node      `json:"nodes"`
-	Messages []Flight    `json:"messages"`
+	Messages []Message   `json:"messages"`
 	Cuts     [][2]string `json:"cuts"` // the blocked links, as pairs of sender and receiver
 
 	// These fields hold the results of the [Lab] callbacks with the same names.
@@ -45,16 +45,16 @@ const (
 
 // A Node describes a machine or a client.
 type Node struct {
-	ID     string   `json:"id"`    // for example "raft/0"
-	Group  string   `json:"group"` // by default, the ID up to its last slash
-	Client bool     `json:"client"`
-	State  string   `json:"state"`
-	Role   string   `json:"role,omitempty"`  // text key, such as "play.raft.leader"
-	Tone   string   `json:"tone,omitempty"`  // ToneLeader, ToneBusy, ToneBad or ""
-	Lines  []*Text  `json:"lines,omitempty"` // captions to show with the node
-	Timer  *Timer   `json:"timer,omitempty"`
-	Can    []string `json:"can"`             // the controls that currently apply
-	Facts  any      `json:"facts,omitempty"` // a raftplay.State, for the user's own Raft
+	ID       string   `json:"id"`    // for example "raft/0"
+	Group    string   `json:"group"` // by default, the ID up to its last slash
+	Client   bool     `json:"client"`
+	State    string   `json:"state"`
+	Role     string   `json:"role,omitempty"`  // text key, such as "play.raft.leader"
+	Tone     string   `json:"tone,omitempty"`  // ToneLeader, ToneBusy, ToneBad or ""
+	Lines    []*Text  `json:"lines,omitempty"` // captions to show with the node
+	Timer    *Timer   `json:"timer,omitempty"`
+	Controls []string `json:"can"`             // the controls that currently apply
+	Details  any      `json:"facts,omitempty"` // a raftplay.State, for the user's own Raft
 }
 
 // A Timer is a pending timeout that was set at the time From and fires at the time Due.
@@ -63,30 +63,30 @@ type Timer struct {
 	Due  time.Duration `json:"due"`
 }
 
-// A Flight describes a message that has been sent but not yet delivered.
-type Flight struct {
-	ID     string          `json:"id"`
-	Seq    int             `json:"seq"`  // sequence number of the send event
-	From   string          `json:"from"` // the sender, which is the server for a reply
-	To     string          `json:"to"`
-	Method string          `json:"method"`
-	Reply  bool            `json:"reply"`
-	Copy   int             `json:"copy"` // greater than 0 for a duplicate
-	Sent   time.Duration   `json:"sent"`
-	Due    time.Duration   `json:"due"`  // expected time of arrival
-	Held   bool            `json:"held"` // whether delivery is being held back
-	Says   json.RawMessage `json:"says,omitempty"`
-	Can    []string        `json:"can"` // the controls that currently apply
+// A Message describes a message that has been sent but not yet delivered.
+type Message struct {
+	ID       string          `json:"id"`
+	Seq      int             `json:"seq"`  // sequence number of the send event
+	From     string          `json:"from"` // the sender, which is the server for a reply
+	To       string          `json:"to"`
+	Method   string          `json:"method"`
+	Reply    bool            `json:"reply"`
+	Copy     int             `json:"copy"` // greater than 0 for a duplicate
+	Sent     time.Duration   `json:"sent"`
+	Due      time.Duration   `json:"due"`  // expected time of arrival
+	Held     bool            `json:"held"` // whether delivery is being held back
+	Body     json.RawMessage `json:"says,omitempty"`
+	Controls []string        `json:"can"` // the controls that currently apply
 }
 
 // captureScene describes the world, which must be paused.
 func (p *Playground) captureScene(controls []catalog.Control) *Scene {
 	validator := p.newValidator()
-	scene := &Scene{Messages: []Flight{}, Cuts: [][2]string{}} // JSON arrays, never null
+	scene := &Scene{Messages: []Message{}, Cuts: [][2]string{}} // JSON arrays, never null
 
 	for _, name := range validator.nodes {
 		node := p.describeNode(name)
-		node.Can = validator.allowedOps(controls, catalog.Node, Action{Node: name})
+		node.Controls = validator.allowedOps(controls, catalog.Node, Action{Node: name})
 		scene.Nodes = append(scene.Nodes, node)
 		for _, peer := range validator.nodes {
 			if peer != name && p.IsCut(name, peer) {
@@ -97,11 +97,11 @@ func (p *Playground) captureScene(controls []catalog.Control) *Scene {
 
 	for i := range min(len(validator.messages), maxSceneMessages) {
 		message := p.describeMessage(&validator.messages[i])
-		message.Can = validator.allowedOps(controls, catalog.Message,
+		message.Controls = validator.allowedOps(controls, catalog.Message,
 			Action{Message: message.ID})
 		scene.Messages = append(scene.Messages, message)
 	}
-	slices.SortStableFunc(scene.Messages, func(a, b Flight) int {
+	slices.SortStableFunc(scene.Messages, func(a, b Message) int {
 		return cmp.Compare(a.Seq, b.Seq)
 	})
 
@@ -167,9 +167,9 @@ func (p *Playground) describeNode(name string) Node {
 }
 
 // describeMessage returns the description of a message, except for the controls that apply to it.
-func (p *Playground) describeMessage(event *labrpc.Event) Flight {
+func (p *Playground) describeMessage(event *labrpc.Event) Message {
 	sent := p.recorder.findSent(event)
-	message := Flight{
+	message := Message{
 		ID:     messageID(*event),
 		Seq:    sent.seq,
 		From:   event.From,
@@ -180,7 +180,7 @@ func (p *Playground) describeMessage(event *labrpc.Event) Flight {
 		Sent:   sent.sentAt,
 		Due:    p.Now(),
 		Held:   event.Kind == labrpc.Held,
-		Says:   messageBody(event),
+		Body:   messageBody(event),
 	}
 	if event.Reply { // in labrpc, From is the caller even for a reply
 		message.From, message.To = message.To, message.From

@@ -8,17 +8,17 @@ import (
 	"6.824/main/lab/internal/play/catalog"
 )
 
-// Replies is the environment variable that names a file for the replies of [Engine.Listen].
+// ReplyFileEnv is the environment variable that names a file for the replies of [Engine.Listen].
 // Standard output is not always usable, because the user's code may write to it.
-const Replies = "LAB_PLAY_REPLIES"
+const ReplyFileEnv = "LAB_PLAY_REPLIES"
 
 // maxRequestBytes leaves room for the largest case file, although JSON escaping can turn one byte
 // into six.
-const maxRequestBytes = 8 * MostBytes
+const maxRequestBytes = 8 * MaxCaseBytes
 
 // Main serves commands from the web page or from standard input. It does not return.
 func Main(engine Engine) {
-	engine.Mutant = os.Getenv(catalog.Chosen)
+	engine.Mutant = os.Getenv(catalog.MutantEnvVar)
 
 	// The simulator uses testing/synctest, which only works inside a test.
 	test := testing.InternalTest{Name: "play", F: func(t *testing.T) {

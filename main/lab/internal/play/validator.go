@@ -7,8 +7,8 @@ import (
 	"6.824/main/lab/internal/play/catalog"
 )
 
-// A validator decides which actions are possible in a paused world. It caches the world's nodes and
-// messages, so it must not be used after the world resumes.
+// A validator decides which actions are possible in a paused world. It caches the world's nodes
+// and messages, so it must not be used after the world resumes.
 type validator struct {
 	world      *Playground
 	nodes      []string        // names of all nodes
@@ -38,7 +38,7 @@ func (v *validator) allowedOps(controls []catalog.Control, target catalog.Target
 	for i := range controls {
 		control := &controls[i]
 		action.Op = control.Op
-		if control.On == target && v.validate(control, action) == nil {
+		if control.Target == target && v.validate(control, action) == nil {
 			ops = append(ops, control.Op)
 		}
 	}
@@ -53,7 +53,7 @@ func (v *validator) validate(control *catalog.Control, action Action) *Text {
 			return NewText("play.error.node", "node", excerpt(name))
 		}
 	}
-	if control.On == catalog.Message && !v.isInFlight[action.Message] {
+	if control.Target == catalog.Message && !v.isInFlight[action.Message] {
 		return NewText("play.error.message", "message", excerpt(action.Message))
 	}
 	if !v.hasEffect(action) {
@@ -68,7 +68,7 @@ func (v *validator) validate(control *catalog.Control, action Action) *Text {
 // referencedNodes returns the nodes that an action names as its target or in its arguments.
 func referencedNodes(control *catalog.Control, action Action) []string {
 	var names []string
-	if control.On == catalog.Node {
+	if control.Target == catalog.Node {
 		names = append(names, action.Node)
 	}
 	for _, field := range control.Fields {

@@ -93,7 +93,7 @@ func (r *run) setVerdict(verdict Verdict) {
 	if r.verdict.State != VerdictOK {
 		return
 	}
-	if slices.Contains(r.setup.Wins, verdict.Check) {
+	if slices.Contains(r.setup.TargetChecks, verdict.Check) {
 		verdict.State = VerdictWon
 	}
 	if verdict.Seq == 0 {

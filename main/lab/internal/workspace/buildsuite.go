@@ -21,9 +21,9 @@ import (
 // openSuites creates a workspace and builds the suites that args name, or all labs if args is
 // empty. The builds contain only the scenarios that args select.
 func openSuites(ctx context.Context, args []string, opt gotool.BuildOptions,
-	out screen.Screen) (*Workspace, []*Built, error) {
-	return buildInNewWorkspace(ctx, "", out, func(ws *Workspace) ([]*Built, error) {
-		selected, scenario, err := ws.Choose(ctx, args)
+	out screen.Screen) (*Workspace, []*BuiltSuite, error) {
+	return buildInNewWorkspace(ctx, "", out, func(ws *Workspace) ([]*BuiltSuite, error) {
+		selected, scenario, err := ws.SelectSuites(ctx, args)
 		if err != nil {
 			return nil, err
 		}
@@ -37,8 +37,8 @@ func openSuites(ctx context.Context, args []string, opt gotool.BuildOptions,
 
 // buildSuites builds the suites in order, and stops at the first error.
 func (ws *Workspace) buildSuites(ctx context.Context, selected []suites.Suite,
-	opt gotool.BuildOptions) ([]*Built, error) {
-	var builds []*Built
+	opt gotool.BuildOptions) ([]*BuiltSuite, error) {
+	var builds []*BuiltSuite
 	for i, suite := range selected {
 		built, err := ws.buildSuite(ctx, i, suite, opt)
 		if err != nil {
@@ -50,12 +50,12 @@ func (ws *Workspace) buildSuites(ctx context.Context, selected []suites.Suite,
 }
 
 // isReference reports whether suite tests one of the library's reference implementations.
-func isReference(suite suites.Suite) bool { return suite.Conformance != "" }
+func isReference(suite suites.Suite) bool { return suite.ConformanceDir != "" }
 
 // buildSuite builds the test binary of suite, and lists its scenarios. The binary is named after
 // id, which must be unique among the workspace's builds.
 func (ws *Workspace) buildSuite(ctx context.Context, id int, suite suites.Suite,
-	opt gotool.BuildOptions) (*Built, error) {
+	opt gotool.BuildOptions) (*BuiltSuite, error) {
 	if isReference(suite) {
 		if err := home.RequireSolutions(ws.Catalog.Root); err != nil {
 			return nil, err
@@ -65,8 +65,8 @@ func (ws *Workspace) buildSuite(ctx context.Context, id int, suite suites.Suite,
 	defer meter.Stop()
 
 	opt = ws.completeOptions(suite, opt)
-	opt.Cached = !ws.bypassCache
-	built := &Built{Suite: suite, Binary: ws.describeBinary(id, suite, opt), Options: opt}
+	opt.UseCache = !ws.bypassCache
+	built := &BuiltSuite{Suite: suite, Binary: ws.describeBinary(id, suite, opt), Options: opt}
 	if err := ws.compile(ctx, built); err != nil {
 		return nil, err
 	}
@@ -82,8 +82,8 @@ func (ws *Workspace) buildSuite(ctx context.Context, id int, suite suites.Suite,
 
 	// The module was created by "lab new", so its author is writing the lab part by part.
 	lab := scenarios[0].Suite
-	built.Binary.Number = grade.NumberIn(skeleton.YearOf(built.Binary.Module), lab)
-	unattempted, stubs := course.Unattempted(lab, built.Binary.Module)
+	built.Binary.LabNumber = grade.LabNumberIn(skeleton.YearOf(built.Binary.ModuleDir), lab)
+	unattempted, stubs := course.FindUnattemptedParts(lab, built.Binary.ModuleDir)
 	return built, built.skipUnwrittenParts(ctx, unattempted, stubs)
 }
 
@@ -92,28 +92,28 @@ func (ws *Workspace) describeBinary(id int, suite suites.Suite,
 	opt gotool.BuildOptions) testbin.Binary {
 	traceSubdir := strings.ReplaceAll(filepath.Clean(suite.Name), "/", "_")
 	binary := testbin.Binary{
-		Path:      filepath.Join(ws.Scratch, fmt.Sprintf("%d.test", id)),
-		Dir:       suite.Dir,
-		Package:   suite.ImportPath,
-		Race:      opt.Race,
-		Stalls:    opt.StallReferences,
-		Scratch:   ws.Scratch,
-		Traces:    filepath.Join(ws.Traces, traceSubdir),
-		Memory:    ws.memoryLimit,
-		Contained: ws.useContainer,
-		Again:     suiteRerunCommand(suite, opt),
+		Path:          filepath.Join(ws.Scratch, fmt.Sprintf("%d.test", id)),
+		Dir:           suite.Dir,
+		Package:       suite.ImportPath,
+		Race:          opt.Race,
+		Stalls:        opt.StallReferences,
+		Scratch:       ws.Scratch,
+		TraceDir:      filepath.Join(ws.Traces, traceSubdir),
+		MemoryLimit:   ws.memoryLimit,
+		Sandboxed:     ws.useContainer,
+		ReproTemplate: suiteRerunCommand(suite, opt),
 	}
 	if !isReference(suite) {
-		binary.Module = suite.Within
+		binary.ModuleDir = suite.BuildDir
 	}
 	return binary
 }
 
 // compile creates the binary that built describes, and stores the by-products in built.
-func (ws *Workspace) compile(ctx context.Context, built *Built) error {
+func (ws *Workspace) compile(ctx context.Context, built *BuiltSuite) error {
 	tool := ws.ToolOf(built.Suite)
 	opt := built.Options
-	if opt.Summed {
+	if opt.WantSourceSum {
 		// Ignore an error, since the build will report it more clearly.
 		built.SourceSum, _ = tool.SourceSum(ctx, built.ImportPath)
 	}
@@ -126,7 +126,7 @@ func (ws *Workspace) compile(ctx context.Context, built *Built) error {
 	// A second binary without the race detector runs seeds faster, and can inspect the servers'
 	// fields after a failure. References get none, because they report their state themselves.
 	if opt.Race && !isReference(built.Suite) {
-		built.Binary.WithoutRace = lazyBuildWithoutRace(ctx, tool, built)
+		built.Binary.BuildWithoutRace = lazyBuildWithoutRace(ctx, tool, built)
 	}
 	return nil
 }
@@ -134,7 +134,7 @@ func (ws *Workspace) compile(ctx context.Context, built *Built) error {
 // lazyBuildWithoutRace returns a function that returns the path of a variant of built without the
 // race detector. The first call builds that variant.
 func lazyBuildWithoutRace(ctx context.Context, tool gotool.Tool,
-	built *Built) func() (string, error) {
+	built *BuiltSuite) func() (string, error) {
 	opt := built.Options
 	opt.Race = false
 	path := strings.TrimSuffix(built.Binary.Path, ".test") + "-plain.test"
@@ -155,8 +155,8 @@ func (ws *Workspace) completeOptions(suite suites.Suite,
 	opt.Instrumented = !isReference(suite) || opt.StallReferences
 	opt.Seeded = opt.Instrumented
 
-	opt.OnStock = warnAboutStockRuntime
-	opt.OnNoStalls = func(reason error) {
+	opt.OnRuntimeFallback = warnAboutStockRuntime
+	opt.OnInstrumentFailure = func(reason error) {
 		text := fmt.Sprintf("%s runs without stalls, as it can't be instrumented: %v",
 			suite.Name, reason)
 		printWarning(text)
@@ -178,8 +178,8 @@ func warnAboutStockRuntime(reason error) {
 
 // ToolOf returns the go command, set up to run in the module that contains suite.
 func (ws *Workspace) ToolOf(suite suites.Suite) gotool.Tool {
-	if suite.Within != "" {
-		return ws.Tool.In(suite.Within)
+	if suite.BuildDir != "" {
+		return ws.Tool.In(suite.BuildDir)
 	}
 	return ws.Tool
 }

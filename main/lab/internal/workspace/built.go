@@ -16,9 +16,9 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// Built is a test suite whose binary has been built. The binary exists until its [Workspace] is
-// closed.
-type Built struct {
+// BuiltSuite is a test suite whose binary has been built. The binary exists until its [Workspace]
+// is closed.
+type BuiltSuite struct {
 	suites.Suite
 	Binary    testbin.Binary
 	Scenarios []testbin.Scenario  // the selected test cases, including skipped ones
@@ -33,8 +33,8 @@ type Built struct {
 	// Part is the graded part, such as "2A", to which Scenarios is restricted, or "".
 	Part string
 
-	// Narrowed reports whether a name or a pattern has removed some of the suite's scenarios.
-	Narrowed bool
+	// IsFiltered reports whether a name or a pattern has removed some of the suite's scenarios.
+	IsFiltered bool
 
 	// SourceSum is a checksum of the sources before the build, if Options requested one.
 	SourceSum string
@@ -44,11 +44,11 @@ type Built struct {
 
 // skeletonLab returns the lab for which "lab new" created the suite's module, or "" if the module
 // has another origin.
-func (b *Built) skeletonLab() string {
-	if b.Binary.Module == "" {
+func (b *BuiltSuite) skeletonLab() string {
+	if b.Binary.ModuleDir == "" {
 		return ""
 	}
-	return skeleton.LabOf(b.Binary.Module)
+	return skeleton.LabOf(b.Binary.ModuleDir)
 }
 
 // Renumber renames the scenarios for display, as the course named them in the student's year. For
@@ -56,17 +56,17 @@ func (b *Built) skeletonLab() string {
 //
 // Graded parts and mutants refer to the original names, which remain available as the last element
 // of each scenario's Test field.
-func (b *Built) Renumber() {
+func (b *BuiltSuite) Renumber() {
 	for i := range b.Scenarios {
-		b.Scenarios[i].Name = b.Binary.InYear(b.Scenarios[i].Name)
+		b.Scenarios[i].Name = b.Binary.NameInYear(b.Scenarios[i].Name)
 	}
 }
 
-// Skips returns the reason to show the user for skipping scenario, or "" if it can run.
-func (b *Built) Skips(scenario testbin.Scenario) string {
+// SkipReason returns the reason to show the user for skipping scenario, or "" if it can run.
+func (b *BuiltSuite) SkipReason(scenario testbin.Scenario) string {
 	// The usual reason asks the user to declare an optional feature, which code written for the
 	// course has no way to do.
-	if b.Binary.Code != "" && scenario.Cause == contract.NoAbility {
+	if b.Binary.CodeDir != "" && scenario.Cause == contract.NoAbility {
 		return "beyond the course's API"
 	}
 	return scenario.Skip
@@ -74,15 +74,15 @@ func (b *Built) Skips(scenario testbin.Scenario) string {
 
 // disableParts makes all runs avoid the given parts of the lab, and skips the scenarios that
 // require one of those parts.
-func (b *Built) disableParts(parts []contract.Part) {
+func (b *BuiltSuite) disableParts(parts []contract.Part) {
 	if len(parts) == 0 {
 		return
 	}
-	if b.Binary.Again == "" {
+	if b.Binary.ReproTemplate == "" {
 		// The command that repeats a failed run needs the flag -without, which "go test" lacks.
-		b.Binary.Again = basicRerunCommand(b.Name, b.Binary.Race)
+		b.Binary.ReproTemplate = basicRerunCommand(b.Name, b.Binary.Race)
 	}
-	b.Binary = b.Binary.Leaving(parts)
+	b.Binary = b.Binary.WithoutFeatures(parts)
 
 	for i := range b.Scenarios {
 		scenario := &b.Scenarios[i]
@@ -96,8 +96,8 @@ func (b *Built) disableParts(parts []contract.Part) {
 
 // injectFaults adds faults to all runs, and skips the scenarios that don't support added faults.
 // It returns an error if the suite rejects the faults.
-func (b *Built) injectFaults(ctx context.Context, faults fault.Added) error {
-	b.Binary = b.Binary.Adding(faults)
+func (b *BuiltSuite) injectFaults(ctx context.Context, faults fault.Added) error {
+	b.Binary = b.Binary.WithFaults(faults)
 	if faults.IsZero() || len(b.Scenarios) == 0 {
 		return nil
 	}

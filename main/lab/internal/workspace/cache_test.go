@@ -26,7 +26,7 @@ func TestCourseCodeIsBuiltOnceButASubmissionIsNotKept(t *testing.T) {
 	require.NoError(t, err)
 	defer ws.Close()
 	g := new(grader.Grader)
-	ws.Host(g)
+	ws.NewHost(g)
 	_, _, err = g.Open(t.Context(), code, "raft")
 	require.NoError(t, err)
 	require.Empty(t, kept())

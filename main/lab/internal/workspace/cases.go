@@ -28,12 +28,12 @@ import (
 // copy's paths in a text with the original paths.
 func OpenCase(ctx context.Context, record *testbin.Case, opt gotool.BuildOptions,
 	out screen.Screen) (
-	ws *Workspace, builds []*Built, restorePaths func(string) string, err error) {
+	ws *Workspace, builds []*BuiltSuite, restorePaths func(string) string, err error) {
 	opt.StallReferences = record.Stalls
 
 	// The grader builds a copy of the code, in which an editor's breakpoints would not be hit. So
 	// for a debugger, build the original if possible.
-	debugOriginal := record.Graded && opt.Debug && isCourseRepo(record.Code)
+	debugOriginal := record.Graded && opt.Debug && isCourseRepo(record.CodeDir)
 	if record.Graded && !debugOriginal {
 		return openGradedCase(ctx, record, opt, out)
 	}
@@ -50,13 +50,13 @@ func OpenCase(ctx context.Context, record *testbin.Case, opt gotool.BuildOptions
 
 // openCaseInPlace builds the code of a case from its original location.
 func openCaseInPlace(ctx context.Context, record *testbin.Case, opt gotool.BuildOptions,
-	out screen.Screen) (*Workspace, []*Built, error) {
-	if record.Own && !record.Graded {
-		return OpenOwn(ctx, record.Code, []string{path.Dir(record.Case)}, opt, out)
+	out screen.Screen) (*Workspace, []*BuiltSuite, error) {
+	if record.OwnTests && !record.Graded {
+		return OpenRepoTests(ctx, record.CodeDir, []string{path.Dir(record.Case)}, opt, out)
 	}
-	if record.Code != "" || record.Graded {
+	if record.CodeDir != "" || record.Graded {
 		lab, _, _ := strings.Cut(record.Case, "/")
-		return openCourseRepo(ctx, record.Code, record.Year, []string{lab}, opt, out)
+		return openCourseRepo(ctx, record.CodeDir, record.Year, []string{lab}, opt, out)
 	}
 
 	root, err := findCaseModule(ctx, *record)
@@ -69,8 +69,8 @@ func openCaseInPlace(ctx context.Context, record *testbin.Case, opt gotool.Build
 // openGradedCase implements [OpenCase] for a case that "lab grade" has recorded. It builds the
 // submission as the grader did.
 func openGradedCase(ctx context.Context, record *testbin.Case, opt gotool.BuildOptions,
-	out screen.Screen) (*Workspace, []*Built, func(string) string, error) {
-	if _, err := os.Stat(record.Code); err != nil {
+	out screen.Screen) (*Workspace, []*BuiltSuite, func(string) string, error) {
+	if _, err := os.Stat(record.CodeDir); err != nil {
 		return nil, nil, nil, fmt.Errorf("replay: %w; -code DIR says where your code is", err)
 	}
 	ws, err := InSourceTree(ctx, out)
@@ -78,21 +78,24 @@ func openGradedCase(ctx context.Context, record *testbin.Case, opt gotool.BuildO
 		return nil, nil, nil, err
 	}
 
-	host := ws.Host(&grader.Grader{Terms: grader.Terms{Year: record.Year, Race: opt.Race}})
+	host := ws.NewHost(
+		&grader.Grader{Settings: grader.Settings{Year: record.Year, Race: opt.Race}})
 	host.debug = opt.Debug
-	submission, restorePaths, err := host.buildSubmission(ctx, record.Code, path.Dir(record.Case))
+	submission, restorePaths,
+		err := host.buildSubmission(ctx, record.CodeDir, path.Dir(record.Case))
 	if err != nil {
 		ws.Close()
 		return nil, nil, nil,
-			fmt.Errorf("replay: the code in %q (see -code): %w", record.Code, err)
+			fmt.Errorf("replay: the code in %q (see -code): %w", record.CodeDir, err)
 	}
-	if submission.Processes != "" {
+	if submission.ProcessReason != "" {
 		ws.Close()
-		return nil, nil, nil, &NeedsProcessesError{Code: record.Code, Why: submission.Processes}
+		return nil, nil, nil,
+			&NeedsProcessesError{Code: record.CodeDir, Reason: submission.ProcessReason}
 	}
 
 	updateTestName(record, submission.Scenarios)
-	return ws, []*Built{{Binary: submission.Binary}}, restorePaths, nil
+	return ws, []*BuiltSuite{{Binary: submission.Binary}}, restorePaths, nil
 }
 
 // updateTestName gives record.Test the same parent test as the scenarios of a new binary. For
@@ -105,7 +108,7 @@ func updateTestName(record *testbin.Case, scenarios []testbin.Scenario) {
 // case's package, if the module at root or its nested module has that package, and otherwise the
 // name of the lab.
 func caseSuiteArg(record testbin.Case, root string) string {
-	for _, moduleDir := range []string{root, filepath.Join(root, suites.NewerDir)} {
+	for _, moduleDir := range []string{root, filepath.Join(root, suites.NestedModuleDir)} {
 		if dir := filepath.Join(moduleDir, record.Package); home.IsDir(dir) {
 			return dir
 		}
@@ -122,8 +125,8 @@ func isCourseRepo(dir string) bool {
 // findCaseModule returns the root of the module that contains the package of a case. It tries the
 // module that the case names, then the module of the working directory, and then the library.
 func findCaseModule(ctx context.Context, record testbin.Case) (string, error) {
-	if home.IsDir(record.Module) {
-		return record.Module, nil
+	if home.IsDir(record.ModuleDir) {
+		return record.ModuleDir, nil
 	}
 
 	cwd, err := os.Getwd()
@@ -131,15 +134,16 @@ func findCaseModule(ctx context.Context, record testbin.Case) (string, error) {
 		return "", err
 	}
 	place, _ := here.Find(cwd) // errors concern course repositories, which don't matter here
-	isInModule := place.Kind == here.Module || place.Kind == here.Kit
+	isInModule := place.Kind == here.UserModule || place.Kind == here.Library
 	if isInModule && home.IsDir(filepath.Join(place.Root, record.Package)) {
 		return place.Root, nil
 	}
 
-	isFromLibrary := record.Module == "" || filepath.Base(record.Module) == suites.Newer
+	isFromLibrary := record.ModuleDir == "" ||
+		filepath.Base(record.ModuleDir) == suites.NestedModule
 	if !isFromLibrary {
 		return "", fmt.Errorf("replay: the case is of the code in %s, which is gone: "+
-			"run this in the folder of that code", record.Module)
+			"run this in the folder of that code", record.ModuleDir)
 	}
-	return home.From(ctx, cwd)
+	return home.FindForModule(ctx, cwd)
 }

@@ -28,7 +28,7 @@ func (s *Subject) originOf(selected []suites.Suite) codeOrigin {
 	if !slices.ContainsFunc(selected, isOutsideLibrary) {
 		return originLibrary
 	}
-	if s.Place.Kind == here.Module && suites.SameDir(selected[0].Root, s.Place.Root) {
+	if s.Project.Kind == here.UserModule && suites.SameDir(selected[0].Root, s.Project.Root) {
 		return originUserModule
 	}
 	return originOther
@@ -47,7 +47,7 @@ func (s *Subject) announce(out screen.Screen) {
 // announcement returns the line that announce prints, in the language of out.
 func (s *Subject) announcement(out screen.Screen) string {
 	selection := s.describeSelection()
-	isStandalone := s.HandedIn || (s.Repo != nil && s.Repo.Alone())
+	isStandalone := s.IsSubmission || (s.Repo != nil && s.Repo.IsStandaloneMapReduce())
 
 	switch {
 	case s.Code != "" && here.InLibrary(s.Code):
@@ -55,10 +55,11 @@ func (s *Subject) announcement(out screen.Screen) string {
 	case isStandalone:
 		return out.Say("testing your code in %s: %s", s.Code, selection)
 	case s.Repo != nil:
-		return out.Say("testing your code in %s (%s): %s", s.Repo, s.Repo.Edition(), selection)
+		return out.Say("testing your code in %s (%s): %s", s.Repo, s.Repo.DescribeYear(),
+			selection)
 	case s.origin == originUserModule:
-		return out.Say("testing your code in %s: %s", s.Place.Root, selection)
-	case !suites.IsPackage(s.Arg):
+		return out.Say("testing your code in %s: %s", s.Project.Root, selection)
+	case !suites.IsPathArg(s.Arg):
 		return out.Say("testing our reference: %s (-code DIR tests your code)", selection)
 	case s.origin == originLibrary:
 		return out.Say("testing the library's code: %s", selection)

@@ -16,10 +16,10 @@ import (
 
 // This file builds the library's suites against a student's repository for MIT's course.
 
-// OpenCode builds the suites that args name (see [Workspace.Choose]) against the course repository
-// in codeDir. If codeDir is "", it builds the suites against their own packages.
+// OpenCode builds the suites that args name (see [Workspace.SelectSuites]) against the course
+// repository in codeDir. If codeDir is "", it builds the suites against their own packages.
 func OpenCode(ctx context.Context, codeDir string, args []string, opt gotool.BuildOptions,
-	out screen.Screen) (*Workspace, []*Built, error) {
+	out screen.Screen) (*Workspace, []*BuiltSuite, error) {
 	if codeDir == "" {
 		return openSuites(ctx, args, opt, out)
 	}
@@ -29,7 +29,7 @@ func OpenCode(ctx context.Context, codeDir string, args []string, opt gotool.Bui
 // openCourseRepo builds the suites that args name against the repository in codeDir, with the
 // tests of the given year. If year is 0, it is detected from the repository.
 func openCourseRepo(ctx context.Context, codeDir string, year int, args []string,
-	opt gotool.BuildOptions, out screen.Screen) (*Workspace, []*Built, error) {
+	opt gotool.BuildOptions, out screen.Screen) (*Workspace, []*BuiltSuite, error) {
 	repo, err := course.Open(codeDir)
 	if err != nil {
 		return nil, nil, codeFlagError(codeDir, err)
@@ -38,14 +38,14 @@ func openCourseRepo(ctx context.Context, codeDir string, year int, args []string
 		return nil, nil, codeFlagError(codeDir, err)
 	}
 
-	return buildInNewWorkspace(ctx, sourceTree(), out, func(ws *Workspace) ([]*Built, error) {
+	return buildInNewWorkspace(ctx, sourceTree(), out, func(ws *Workspace) ([]*BuiltSuite, error) {
 		builds, err := ws.buildCourseLabs(ctx, repo, args, opt)
 		if err != nil {
 			return nil, codeFlagError(codeDir, err)
 		}
 		for _, built := range builds {
 			built.Binary.Year = year
-			built.Binary.Again += yearFlag(year)
+			built.Binary.ReproTemplate += yearFlag(year)
 		}
 		return builds, nil
 	})
@@ -59,20 +59,20 @@ func codeFlagError(code string, err error) error {
 // buildCourseLabs builds the labs that args name, or all labs that the repository has. If there
 // are several, it skips those that fail to build, and returns an error only if none is left.
 func (ws *Workspace) buildCourseLabs(ctx context.Context, repo *course.Repo, args []string,
-	opt gotool.BuildOptions) ([]*Built, error) {
+	opt gotool.BuildOptions) ([]*BuiltSuite, error) {
 	if len(args) == 1 {
-		args = []string{course.Today(args[0])}
+		args = []string{course.NormalizeLabName(args[0])}
 	}
-	labs, scenario, err := ws.Choose(ctx, args)
+	labs, scenario, err := ws.SelectSuites(ctx, args)
 	if err != nil {
 		return nil, err
 	}
-	ws.Tool = ws.Tool.InWritten(ws.generatedModuleDir())
+	ws.Tool = ws.Tool.InGeneratedModule(ws.generatedModuleDir())
 
-	var builds []*Built
+	var builds []*BuiltSuite
 	var failures labFailures
 	for i, lab := range labs {
-		if len(labs) > 1 && repo.Lab(lab.Name) != lab.Name {
+		if len(labs) > 1 && repo.LibraryLabName(lab.Name) != lab.Name {
 			continue // the repository's version of this lab is in the list under another name
 		}
 		built, unattempted, err := ws.buildCourseLab(ctx, i, lab, repo, opt)
@@ -84,7 +84,7 @@ func (ws *Workspace) buildCourseLabs(ctx context.Context, repo *course.Repo, arg
 			continue
 		}
 
-		meter := progress.Doing(ws.Out, ws.Out.Say("finding out which parts are written"))
+		meter := progress.StartTask(ws.Out, ws.Out.Say("finding out which parts are written"))
 		err = built.skipUnwrittenParts(ctx, unattempted, nil)
 		meter.Stop()
 		if err != nil {
@@ -118,7 +118,7 @@ func (f *labFailures) record(ws *Workspace, repo *course.Repo, lab string, err e
 
 	isStarted := true
 	if errors.Is(err, course.ErrMissing) {
-		isStarted = course.Has(lab) && repo.Unbegun(lab) == nil
+		isStarted = course.IsLab(lab) && repo.CheckStarted(lab) == nil
 	}
 	ws.Skip(lab, err, isStarted)
 }
@@ -134,11 +134,11 @@ func (f *labFailures) mostRelevant() error {
 // buildCourseLab builds one lab of the repository. id makes the name of the binary unique. It also
 // returns the parts of the lab for which the source contains no code.
 func (ws *Workspace) buildCourseLab(ctx context.Context, id int, lab suites.Suite,
-	repo *course.Repo, opt gotool.BuildOptions) (*Built, []contract.Part, error) {
+	repo *course.Repo, opt gotool.BuildOptions) (*BuiltSuite, []contract.Part, error) {
 	generator := moduleGenerator{
 		repo:    repo,
 		testers: repo.Testers(lab.Name),
-		generate: func(kit course.Kit) (*course.Written, error) {
+		generate: func(kit course.Kit) (*course.GeneratedTest, error) {
 			return repo.Write(ws.generatedModuleDir(), kit, lab.Name)
 		},
 	}
@@ -152,16 +152,16 @@ func (ws *Workspace) buildCourseLab(ctx context.Context, id int, lab suites.Suit
 
 	built.Repo = repo
 	built.Root = repo.String()
-	built.Binary.Again = codeRerunCommand(lab.Name, repo.String(), opt.Race)
-	built.Binary.Number = grade.NumberIn(repo.Year(), built.Scenarios[0].Suite)
+	built.Binary.ReproTemplate = codeRerunCommand(lab.Name, repo.String(), opt.Race)
+	built.Binary.LabNumber = grade.LabNumberIn(repo.Year(), built.Scenarios[0].Suite)
 
 	// Adjust the scenarios to the tests that the course had in the repository's year.
 	for i := range built.Scenarios {
 		scenario := &built.Scenarios[i]
 		if scenario.Skip == "" {
-			scenario.Skip = repo.Spares(lab.Name, scenario.Name)
+			scenario.Skip = repo.SkipReason(lab.Name, scenario.Name)
 		}
-		if !repo.Asks(lab.Name, scenario.Name) {
+		if !repo.YearHasTest(lab.Name, scenario.Name) {
 			scenario.Course = false
 		}
 	}
@@ -170,7 +170,7 @@ func (ws *Workspace) buildCourseLab(ctx context.Context, id int, lab suites.Suit
 
 // canonicalScenarioName converts a test name from any year to the name that the suites use, such
 // as TestBackup3B to TestBackup2B. It returns name unchanged unless exactly one scenario matches.
-func canonicalScenarioName(builds []*Built, name string) string {
+func canonicalScenarioName(builds []*BuiltSuite, name string) string {
 	var matches []string
 	for _, built := range builds {
 		for _, scenario := range built.Scenarios {

@@ -18,19 +18,20 @@ import (
 type moduleGenerator struct {
 	repo     *course.Repo
 	testers  []course.Tester // the versions of the tester to try, in order
-	generate func(course.Kit) (*course.Written, error)
+	generate func(course.Kit) (*course.GeneratedTest, error)
 }
 
 // buildGeneratedSuite generates a module, and builds its test in place of the suite's own package.
 // id makes the name of the binary unique.
 func (ws *Workspace) buildGeneratedSuite(ctx context.Context, id int, suite suites.Suite,
-	generator moduleGenerator, opt gotool.BuildOptions) (*Built, *course.Written, error) {
+	generator moduleGenerator, opt gotool.BuildOptions) (*BuiltSuite, *course.GeneratedTest,
+	error) {
 	// The suite no longer describes a package of the library.
-	suite.Conformance = ""
-	suite.Within = ""
+	suite.ConformanceDir = ""
+	suite.BuildDir = ""
 
-	var built *Built
-	generated, err := ws.generateAndBuild(ctx, generator, func(test *course.Written) error {
+	var built *BuiltSuite
+	generated, err := ws.generateAndBuild(ctx, generator, func(test *course.GeneratedTest) error {
 		suite.ImportPath = test.ImportPath
 		suite.Dir = test.Dir
 		suite.Tests = []string{test.Test}
@@ -44,15 +45,15 @@ func (ws *Workspace) buildGeneratedSuite(ctx context.Context, id int, suite suit
 		return nil, nil, err
 	}
 
-	built.Binary.Code = generator.repo.String()
-	built.Binary.Sharing = generated.Sharing
+	built.Binary.CodeDir = generator.repo.String()
+	built.Binary.SharedVarsNote = generated.SharedVariablesWarning
 	return built, generated, nil
 }
 
 // generateAndBuild generates the module with each tester in turn and calls build, until build
 // succeeds. It returns the test that was built, or the most helpful of the errors.
 func (ws *Workspace) generateAndBuild(ctx context.Context, generator moduleGenerator,
-	build func(*course.Written) error) (*course.Written, error) {
+	build func(*course.GeneratedTest) error) (*course.GeneratedTest, error) {
 	var bestErr error
 	for _, tester := range generator.testers {
 		kit := course.Kit{Path: suites.Module, Dir: ws.Catalog.Root, Tester: tester}
@@ -60,8 +61,8 @@ func (ws *Workspace) generateAndBuild(ctx context.Context, generator moduleGener
 		if err != nil {
 			return nil, err
 		}
-		if !test.OtherAPI.IsZero() {
-			return nil, course.APIError(test.OtherAPI.In(ws.Out.Words))
+		if !test.APIMismatch.IsZero() {
+			return nil, course.APIError(test.APIMismatch.In(ws.Out.Words))
 		}
 
 		err = build(test)
@@ -69,10 +70,10 @@ func (ws *Workspace) generateAndBuild(ctx context.Context, generator moduleGener
 			return test, nil
 		}
 		if buildErr, ok := errors.AsType[*gotool.BuildError](err); ok {
-			if !test.LikelyAPI.IsZero() && isInGeneratedTest(buildErr) {
-				return nil, course.APIError(test.LikelyAPI.In(ws.Out.Words))
+			if !test.SuspectedAPIMismatch.IsZero() && isInGeneratedTest(buildErr) {
+				return nil, course.APIError(test.SuspectedAPIMismatch.In(ws.Out.Words))
 			}
-			buildErr.Output += test.Notes(buildErr.Output)
+			buildErr.Output += test.ReplacementNotes(buildErr.Output)
 		}
 
 		if bestErr == nil {
@@ -83,7 +84,7 @@ func (ws *Workspace) generateAndBuild(ctx context.Context, generator moduleGener
 		}
 		// Prefer the attempt that includes the student's additions to the shared types. Other
 		// attempts may fail merely because they lack those additions.
-		if tester == course.TheirTypes {
+		if tester == course.RepoTypes {
 			bestErr = err
 		}
 	}
@@ -109,7 +110,7 @@ func appendAdvice(err *gotool.BuildError, repo *course.Repo) {
 	if isInGeneratedTest(err) {
 		err.Output += apiMismatchAdvice
 	}
-	if warning := repo.Edited(); warning != "" {
+	if warning := repo.ModifiedLabrpcWarning(); warning != "" {
 		err.Output = strings.TrimRight(err.Output, "\n") + "\nnote: " + warning
 	}
 }

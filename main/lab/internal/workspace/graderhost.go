@@ -23,12 +23,12 @@ type Host struct {
 	forceProcesses bool // build a MapReduce as real processes, even if it could be simulated
 }
 
-// Host configures g to build and run in the workspace, and returns the host that it gives to g.
-func (ws *Workspace) Host(g *grader.Grader) *Host {
+// NewHost configures g to build and run in the workspace, and returns the host that it gives to g.
+func (ws *Workspace) NewHost(g *grader.Grader) *Host {
 	host := &Host{workspace: ws, grader: g}
 	g.Host = host
 	g.Tool = ws.Tool
-	g.Kit = ws.Catalog.Root
+	g.LibraryDir = ws.Catalog.Root
 	g.Scratch = ws.Scratch
 	g.Traces = ws.Traces
 	return host
@@ -42,9 +42,9 @@ func (*Host) Explain(context.Context, runner.FailedSeed, *grade.Failure) {}
 
 // Build implements [grader.Host]. It builds the tests of target for the simulator. A MapReduce
 // that can't be simulated is built to run as real processes instead.
-func (h *Host) Build(ctx context.Context, target grader.Target) (*grader.Built, error) {
-	if target.Processes != "" {
-		return h.buildAsProcesses(ctx, target, target.Processes)
+func (h *Host) Build(ctx context.Context, target grader.Target) (*grader.BuildResult, error) {
+	if target.ProcessReason != "" {
+		return h.buildAsProcesses(ctx, target, target.ProcessReason)
 	}
 	if h.forceProcesses {
 		return h.buildAsProcesses(ctx, target, "-processes asks for that")
@@ -56,12 +56,12 @@ func (h *Host) Build(ctx context.Context, target grader.Target) (*grader.Built, 
 
 	built, err := h.buildForSimulator(ctx, ws, target)
 	if needsProcesses, ok := errors.AsType[*NeedsProcessesError](err); ok {
-		return h.buildAsProcesses(ctx, target, needsProcesses.Why)
+		return h.buildAsProcesses(ctx, target, needsProcesses.Reason)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return &grader.Built{
+	return &grader.BuildResult{
 		Binary:    withShortHangTimeout(built.Binary),
 		Scenarios: built.Scenarios,
 		Note:      warning,
@@ -75,17 +75,17 @@ func (h *Host) workspaceFor(target grader.Target) *Workspace {
 
 	ws := h.workspace.withScratch(target.Scratch)
 	ws.Traces = target.Traces
-	ws.Tool = ws.Tool.InWritten(target.Dir)
+	ws.Tool = ws.Tool.InGeneratedModule(target.Dir)
 	ws.Out = screen.Plain(io.Discard)
 	ws.bypassCache = true
-	ws.memoryLimit = h.grader.Memory * bytesPerMB
-	ws.useContainer = h.grader.Contained
+	ws.memoryLimit = h.grader.MemoryMB * bytesPerMB
+	ws.useContainer = h.grader.Sandboxed
 	return ws
 }
 
 // buildForSimulator builds target, which is either a course repository or a standalone module.
 func (h *Host) buildForSimulator(ctx context.Context, ws *Workspace, target grader.Target) (
-	*Built, error) {
+	*BuiltSuite, error) {
 	opt := gotool.BuildOptions{Race: h.grader.Race, Debug: h.debug}
 	if target.Repo == nil {
 		suite := suites.Suite{
@@ -106,7 +106,7 @@ func (h *Host) buildForSimulator(ctx context.Context, ws *Workspace, target grad
 // buildAsProcesses builds a MapReduce to run as real processes. reason says why it is not
 // simulated.
 func (h *Host) buildAsProcesses(ctx context.Context, target grader.Target, reason string) (
-	*grader.Built, error) {
+	*grader.BuildResult, error) {
 	ws := h.workspaceFor(target)
 	// The module must be generated in target.Dir, where the grader checks its imports.
 	built, err := ws.buildProcesses(ctx, target.Repo, target.Dir, h.grader.Race)
@@ -115,16 +115,17 @@ func (h *Host) buildAsProcesses(ctx context.Context, target grader.Target, reaso
 	}
 
 	binary := withShortHangTimeout(built.Binary)
-	binary.Memory = ws.memoryLimit
-	binary.Contained = ws.useContainer
+	binary.MemoryLimit = ws.memoryLimit
+	binary.Sandboxed = ws.useContainer
 	binary.Scratch = ws.Scratch
-	return &grader.Built{Binary: binary, Scenarios: built.Scenarios, Processes: reason}, nil
+	return &grader.BuildResult{Binary: binary, Scenarios: built.Scenarios, ProcessReason: reason},
+		nil
 }
 
 // buildSubmission has the grader build a copy of the code at codePath for a lab, and shows the
 // progress. The returned function replaces the copy's paths in a text with the original paths.
 func (h *Host) buildSubmission(ctx context.Context, codePath, lab string) (
-	*grader.Built, func(string) string, error) {
+	*grader.BuildResult, func(string) string, error) {
 	meter := h.workspace.ShowBuild(lab)
 	defer meter.Stop()
 	return h.grader.Open(ctx, codePath, grade.LabOf(lab))

@@ -49,7 +49,7 @@ func newLibraryRedirector(tool gotool.Tool, libraryRoot, scratchDir string,
 // modFile returns the alternative go.mod for the module that contains dir, or "" if the module's
 // own go.mod should be used.
 func (r *libraryRedirector) modFile(ctx context.Context, dir string) string {
-	moduleDir := course.ModuleAround(dir)
+	moduleDir := course.FindModuleRoot(dir)
 	if moduleDir == "" {
 		return ""
 	}
@@ -82,14 +82,15 @@ func (r *libraryRedirector) redirect(ctx context.Context, moduleDir string) stri
 // needsRedirect reports whether the module's go.mod points to a library that is missing, or to a
 // partial copy that this program's library can replace.
 func (r *libraryRedirector) needsRedirect(moduleDir string) bool {
-	configuredDir, exists := home.Named(moduleDir)
+	configuredDir, exists := home.ConfiguredLibraryDir(moduleDir)
 	if configuredDir == "" || suites.SameDir(configuredDir, r.libraryRoot) {
 		return false
 	}
 	if !exists {
 		return true
 	}
-	return home.IsCarried(configuredDir) && home.Covers(r.libraryRoot, configuredDir)
+	return home.IsEmbeddedHandout(configuredDir) &&
+		home.CanReplaceHandout(r.libraryRoot, configuredDir)
 }
 
 // canUseModFileFlag reports whether -modfile is available. It is not if the user has already set
@@ -137,7 +138,7 @@ func (r *libraryRedirector) writeModFile(ctx context.Context, moduleDir string) 
 // warnIfGoTestDiffers warns the user if a plain "go test", which is not redirected, would fail or
 // use a different version of the library.
 func (r *libraryRedirector) warnIfGoTestDiffers(moduleDir string) {
-	configuredDir, exists := home.Named(moduleDir)
+	configuredDir, exists := home.ConfiguredLibraryDir(moduleDir)
 	if !exists {
 		r.warn(fmt.Sprintf("using lab's own sources, since go.mod names %s, where the library is "+
 			"not. To mend that for go test and editors:\n    %s",
@@ -163,9 +164,9 @@ func (r *libraryRedirector) fixCommand(moduleDir string) string {
 	command := fmt.Sprintf("go -C %s mod edit -replace %s",
 		shell.Path(moduleDir), shell.Quote(suites.Module+"="+r.libraryRoot))
 	goMod, err := os.ReadFile(filepath.Join(moduleDir, "go.mod"))
-	if err == nil && strings.Contains(string(goMod), suites.Newer) {
-		nestedDir := filepath.Join(r.libraryRoot, suites.NewerDir)
-		command += " -replace " + shell.Quote(suites.Newer+"="+nestedDir)
+	if err == nil && strings.Contains(string(goMod), suites.NestedModule) {
+		nestedDir := filepath.Join(r.libraryRoot, suites.NestedModuleDir)
+		command += " -replace " + shell.Quote(suites.NestedModule+"="+nestedDir)
 	}
 	return command
 }

@@ -18,13 +18,13 @@ import (
 // A mutant is a patch that injects a bug into an implementation, to check that the test suite
 // detects the bug. This file builds the binaries that package mutants runs.
 
-// Tester returns a tester for the suite's mutants, which builds them in ws.
-func (b *Built) Tester(ws *Workspace) mutants.Tester {
+// MutantTester returns a tester for the suite's mutants, which builds them in ws.
+func (b *BuiltSuite) MutantTester(ws *Workspace) mutants.Tester {
 	return mutants.Tester{
 		Suite:     b.Suite,
 		Scenarios: b.distinctScenarios(),
 		Reference: withShortHangTimeout(b.Binary),
-		Built:     b.mutantBundle,
+		Prebuilt:  b.mutantBundle,
 		Build: func(ctx context.Context, overlayFile, out string) error {
 			return ws.buildMutant(ctx, b, overlayFile, out)
 		},
@@ -33,7 +33,7 @@ func (b *Built) Tester(ws *Workspace) mutants.Tester {
 
 // buildMutant rebuilds original with the changes in overlayFile, and writes the binary to out. It
 // may use the directory of out for temporary files.
-func (ws *Workspace) buildMutant(ctx context.Context, original *Built,
+func (ws *Workspace) buildMutant(ctx context.Context, original *BuiltSuite,
 	overlayFile, out string) error {
 	opt := gotool.BuildOptions{Race: original.Binary.Race}
 	if original.Repo == nil {
@@ -46,7 +46,8 @@ func (ws *Workspace) buildMutant(ctx context.Context, original *Built,
 	child := ws.withScratch(filepath.Dir(out))
 	child.Out = screen.Plain(io.Discard)
 	child.bypassCache = true
-	repo, err := original.Repo.Patched(filepath.Join(child.Scratch, "patched"), overlayFile)
+	repo,
+		err := original.Repo.CopyWithOverlay(filepath.Join(child.Scratch, "patched"), overlayFile)
 	if err != nil {
 		return err
 	}
@@ -60,7 +61,7 @@ func (ws *Workspace) buildMutant(ctx context.Context, original *Built,
 // distinctScenarios returns each of the suite's scenarios once. A package may run a scenario under
 // several parent tests, each with a different variant of its implementation. Mutants are tested
 // only with the main variant, which is recognized by having the most seeds.
-func (b *Built) distinctScenarios() []testbin.Scenario {
+func (b *BuiltSuite) distinctScenarios() []testbin.Scenario {
 	seedsByParent := map[string]int{}
 	for _, scenario := range b.Scenarios {
 		seedsByParent[path.Dir(scenario.Test)] += scenario.Seeds
@@ -90,7 +91,7 @@ func isBetterVariant(candidate, current testbin.Scenario, seedsByParent map[stri
 	// For scenarios that stall goroutines, the totals of the variants count as well.
 	hasLargerTotal := seedsByParent[path.Dir(candidate.Test)] >
 		seedsByParent[path.Dir(current.Test)]
-	if mutants.AboutStalls(candidate) && hasLargerTotal {
+	if mutants.HasLongStalls(candidate) && hasLargerTotal {
 		return true
 	}
 
@@ -104,20 +105,20 @@ func isBetterVariant(candidate, current testbin.Scenario, seedsByParent map[stri
 // OpenWithMutants builds the suite in dir as a single binary that contains both the original code
 // and the mutants whose patch files are listed in patchFiles.
 func (ws *Workspace) OpenWithMutants(ctx context.Context, dir string, patchFiles []string) (
-	*Built, error) {
+	*BuiltSuite, error) {
 	scratch, err := os.MkdirTemp(ws.Scratch, "suite-")
 	if err != nil {
 		return nil, err
 	}
 	child := ws.withScratch(scratch)
 
-	selected, _, err := ws.Choose(ctx, []string{dir})
+	selected, _, err := ws.SelectSuites(ctx, []string{dir})
 	if err != nil {
 		return nil, err
 	}
 	suite := selected[0]
 
-	available, err := mutants.Load(suite.Mutants())
+	available, err := mutants.Load(suite.MutantsDir())
 	if err != nil {
 		return nil, err
 	}

@@ -17,7 +17,7 @@ import (
 // Open prints which code will be tested, and builds its suites in a new workspace. The builds
 // contain only the scenarios that the subject's argument selects. Call [Subject.Find] first.
 func (s *Subject) Open(ctx context.Context, opt gotool.BuildOptions,
-	out screen.Screen) (*Workspace, []*Built, error) {
+	out screen.Screen) (*Workspace, []*BuiltSuite, error) {
 	if err := s.checkWorkingDir(); err != nil {
 		return nil, nil, err
 	}
@@ -32,8 +32,8 @@ func (s *Subject) Open(ctx context.Context, opt gotool.BuildOptions,
 		return nil, nil, err
 	}
 	for _, built := range builds {
-		built.disableParts(s.Without)
-		if err := built.injectFaults(ctx, s.Added); err != nil {
+		built.disableParts(s.DisabledParts)
+		if err := built.injectFaults(ctx, s.InjectedFaults); err != nil {
 			ws.Close()
 			return nil, nil, err
 		}
@@ -42,13 +42,13 @@ func (s *Subject) Open(ctx context.Context, opt gotool.BuildOptions,
 }
 
 // OpenToList is like [Subject.Open], for a caller that only lists the scenarios.
-func (s *Subject) OpenToList(ctx context.Context, out screen.Screen) (*Workspace, []*Built,
+func (s *Subject) OpenToList(ctx context.Context, out screen.Screen) (*Workspace, []*BuiltSuite,
 	error) {
-	if !s.IsUsers() && s.part == nil {
+	if !s.MayBeUserCode() && s.part == nil {
 		return openSuites(ctx, s.suiteArgs(), gotool.BuildOptions{}, out)
 	}
 	ws, builds, err := s.Open(ctx, gotool.BuildOptions{}, out)
-	if err != nil && s.IsUsers() && s.Place.Root != "" {
+	if err != nil && s.MayBeUserCode() && s.Project.Root != "" {
 		err = fmt.Errorf("%w\n-reference lists the scenarios without your code", err)
 	}
 	return ws, builds, err
@@ -58,17 +58,17 @@ func (s *Subject) OpenToList(ctx context.Context, out screen.Screen) (*Workspace
 // an error if the working directory contains a package for which there is no suite, or if the
 // user's code seems to be in a subdirectory.
 func (s *Subject) checkWorkingDir() error {
-	isExplicit := s.Arg != "" || s.part != nil || s.Own || s.Reference
+	isExplicit := s.Arg != "" || s.part != nil || s.UseRepoTests || s.Reference
 	if isExplicit {
 		return nil
 	}
-	if s.Place.Kind == here.Course {
-		if err := course.UnknownAt(s.cwd); err != nil {
+	if s.Project.Kind == here.CourseRepo {
+		if err := course.CheckSupportedLab(s.cwd); err != nil {
 			return fmt.Errorf("%w; name the lab that you mean", err)
 		}
 		return nil
 	}
-	if s.Code != "" || s.Place.Kind != here.Elsewhere {
+	if s.Code != "" || s.Project.Kind != here.NoProject {
 		return nil
 	}
 
@@ -77,7 +77,7 @@ func (s *Subject) checkWorkingDir() error {
 		return fmt.Errorf("lab has no tests for the package %s here; -code DIR says where your "+
 			"code is, -reference tests ours", name)
 	}
-	if projects := here.JustBelow(s.cwd); len(projects) > 0 {
+	if projects := here.ChildProjects(s.cwd); len(projects) > 0 {
 		return fmt.Errorf("there is no code for a lab here, but in %s: run lab there; "+
 			"-reference tests ours", strings.Join(projects, ", "))
 	}
@@ -86,21 +86,22 @@ func (s *Subject) checkWorkingDir() error {
 
 // build creates a workspace, and builds the suites in the way that fits the kind of code.
 func (s *Subject) build(ctx context.Context, opt gotool.BuildOptions,
-	out screen.Screen) (*Workspace, []*Built, error) {
+	out screen.Screen) (*Workspace, []*BuiltSuite, error) {
 	switch {
-	case s.Repo != nil && s.Own:
+	case s.Repo != nil && s.UseRepoTests:
 		s.announce(out)
-		return OpenOwn(ctx, s.Code, s.suiteArgs(), opt, out)
+		return OpenRepoTests(ctx, s.Code, s.suiteArgs(), opt, out)
 	case s.Repo != nil:
 		s.announce(out)
 		ws, builds, err := openCourseRepo(ctx, s.Code, s.Year, s.suiteArgs(), opt, out)
 		return ws, builds, s.addRepoTestHint(err)
-	case s.HandedIn:
-		return buildInNewWorkspace(ctx, sourceTree(), out, func(ws *Workspace) ([]*Built, error) {
-			return s.buildSubmission(ctx, ws, opt.Race)
-		})
+	case s.IsSubmission:
+		return buildInNewWorkspace(ctx, sourceTree(), out,
+			func(ws *Workspace) ([]*BuiltSuite, error) {
+				return s.buildSubmission(ctx, ws, opt.Race)
+			})
 	default:
-		return buildInNewWorkspace(ctx, "", out, func(ws *Workspace) ([]*Built, error) {
+		return buildInNewWorkspace(ctx, "", out, func(ws *Workspace) ([]*BuiltSuite, error) {
 			return s.buildPackages(ctx, ws, opt)
 		})
 	}
@@ -124,7 +125,7 @@ func (s *Subject) addRepoTestHint(err error) error {
 
 // buildPackages builds a subject that consists of packages of the library or of a user's module.
 func (s *Subject) buildPackages(ctx context.Context, ws *Workspace, opt gotool.BuildOptions) (
-	[]*Built, error) {
+	[]*BuiltSuite, error) {
 	originalArgs := s.suiteArgs() // selectPackages may change s.Arg
 	selected, scenario, err := s.selectPackages(ctx, ws)
 	if err != nil {
@@ -133,7 +134,7 @@ func (s *Subject) buildPackages(ctx context.Context, ws *Workspace, opt gotool.B
 	s.origin = s.originOf(selected)
 	s.announce(ws.Out)
 
-	var builds []*Built
+	var builds []*BuiltSuite
 	for i, suite := range selected {
 		isUserMapReduce := suite.RunsProcesses()
 		build := ws.buildSuite

@@ -101,14 +101,14 @@ func TestPartsOfOwnTests(t *testing.T) {
 		{2025, "raft/2A", "raft1/TestElection3A"},
 		{2025, "4C", "kvraft1/TestSnapshot4C kvraft1/rsm/TestSnapshot4C"},
 	} {
-		s := Subject{Arg: c.arg, Code: repos[c.year], Own: true}
+		s := Subject{Arg: c.arg, Code: repos[c.year], UseRepoTests: true}
 		require.NoError(t, s.Find(), c)
 		packages, _, err := selectRepoPackages(s.Repo, s.suiteArgs())
 		require.NoError(t, err, c)
-		var all []*Built
+		var all []*BuiltSuite
 		for _, name := range packages {
-			o := &Built{Suite: suites.Suite{Name: name}}
-			for _, test := range s.Repo.OwnTests(name) {
+			o := &BuiltSuite{Suite: suites.Suite{Name: name}}
+			for _, test := range s.Repo.TestNames(name) {
 				o.Scenarios = append(o.Scenarios, testbin.Scenario{Suite: name, Name: test})
 			}
 			all = append(all, o)
@@ -134,7 +134,7 @@ func TestPartsHaveTheTestsOfTheirYear(t *testing.T) {
 		{2024, "4B", "kvraft", "TestSnapshotRPC3B"}, {2024, "5A", "shardctrler", "TestBasic"},
 	} {
 		p := partSelector{name: c.part, year: c.year}
-		p.scheme, _ = grade.Parse(grade.Default)
+		p.scheme, _ = grade.Parse(grade.DefaultYAML)
 		require.NoError(t, p.resolve(""))
 		require.True(t, p.containsTest(c.lab, c.test, false), c)
 	}

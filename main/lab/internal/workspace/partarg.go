@@ -18,7 +18,7 @@ import (
 // "raft/2A" and "./myraft/2A" do. If so, it sets s.part, and replaces s.Arg with the lab or the
 // directory to build.
 func (s *Subject) parsePartArg() error {
-	if _, err := os.Stat(s.Arg); err == nil && suites.IsPackage(s.Arg) {
+	if _, err := os.Stat(s.Arg); err == nil && suites.IsPathArg(s.Arg) {
 		return nil // an existing path, even if it ends in the name of a part
 	}
 	prefix, name := path.Split(filepath.ToSlash(s.Arg))
@@ -27,7 +27,7 @@ func (s *Subject) parsePartArg() error {
 		prefix = ""
 	}
 
-	scheme, err := grade.Parse(grade.Default)
+	scheme, err := grade.Parse(grade.DefaultYAML)
 	if err != nil {
 		return err
 	}
@@ -37,7 +37,7 @@ func (s *Subject) parsePartArg() error {
 	}
 	s.part = &partSelector{scheme: scheme, name: name, year: s.numberingYear()}
 
-	if s.Repo == nil && suites.IsPackage(prefix) {
+	if s.Repo == nil && suites.IsPathArg(prefix) {
 		// Only the build shows which lab the package implements, so the part is resolved later.
 		s.Arg = prefix
 		return nil
@@ -45,7 +45,7 @@ func (s *Subject) parsePartArg() error {
 	if err := s.part.resolve(lab); err != nil {
 		return err
 	}
-	if s.Own && lab == "" {
+	if s.UseRepoTests && lab == "" {
 		s.extendPartToRepoTests()
 	}
 	s.Arg = s.partSuiteArgs()[0]
@@ -59,13 +59,13 @@ func (s *Subject) suiteOfPartArg(prefix, name string) string {
 		if prefix == "" {
 			return ""
 		}
-		return course.Today(s.Repo.Meant(s.cwd, prefix, false))
+		return course.NormalizeLabName(s.Repo.ResolveArg(s.cwd, prefix, false))
 	}
 
-	lab := course.Today(prefix)
-	if lab == "" && s.Place.Kind == here.Module && !grade.Numbered(name) {
+	lab := course.NormalizeLabName(prefix)
+	if lab == "" && s.Project.Kind == here.UserModule && !grade.IsPartNumber(name) {
 		// A word such as "payments" can only be a part of the current module's lab.
-		lab = skeleton.LabOf(s.Place.Root)
+		lab = skeleton.LabOf(s.Project.Root)
 	}
 	return skeleton.SuiteOf(lab)
 }
@@ -73,7 +73,7 @@ func (s *Subject) suiteOfPartArg(prefix, name string) string {
 // isPartName reports whether name has a form such as "2A", or is the name of one of labParts. Case
 // matters, because the lab pow has both a part "payments" and a scenario "Payments".
 func isPartName(labParts []grade.Part, name string) bool {
-	return grade.Numbered(name) ||
+	return grade.IsPartNumber(name) ||
 		slices.ContainsFunc(labParts, func(part grade.Part) bool { return part.Name == name })
 }
 
@@ -83,8 +83,8 @@ func (s *Subject) numberingYear() int {
 	if s.Repo != nil {
 		return s.Repo.Year()
 	}
-	if s.Year == 0 && s.Place.Kind == here.Module {
-		return skeleton.YearOf(s.Place.Root)
+	if s.Year == 0 && s.Project.Kind == here.UserModule {
+		return skeleton.YearOf(s.Project.Root)
 	}
 	return s.Year
 }
@@ -94,16 +94,16 @@ func (s *Subject) numberingYear() int {
 // in 5A.
 func (s *Subject) extendPartToRepoTests() {
 	selector := s.part
-	suffix := selector.selected()[0].As
+	suffix := selector.selected()[0].CourseName
 	hasSuffix := func(test string) bool { return course.PartOf(test) == suffix }
 
-	for _, part := range selector.scheme.Names("", selector.year) {
+	for _, part := range selector.scheme.PartNames("", selector.year) {
 		if _, isSelected := selector.selectedIn(part.Lab); isSelected {
 			continue
 		}
-		tests := s.Repo.OwnTests(s.repoPackageOf(part.Lab))
+		tests := s.Repo.TestNames(s.repoPackageOf(part.Lab))
 		if slices.ContainsFunc(tests, hasSuffix) {
-			extra := grade.Named{Lab: part.Lab, As: suffix}
+			extra := grade.PartName{Lab: part.Lab, CourseName: suffix}
 			selector.candidates[0] = append(selector.candidates[0], extra)
 		}
 	}
@@ -114,7 +114,7 @@ func (s *Subject) extendPartToRepoTests() {
 func (s *Subject) partSuiteArgs() []string {
 	var args []string
 	for _, part := range s.part.selected() {
-		if s.Own {
+		if s.UseRepoTests {
 			args = append(args, s.repoPackageOf(part.Lab))
 		} else {
 			args = append(args, part.Lab)

@@ -12,12 +12,12 @@ import (
 // filterByPart removes the scenarios that don't belong to the graded part (such as 2A) that the
 // user has selected, and returns the builds that have scenarios left. If the user has selected no
 // part, it returns all builds.
-func (s *Subject) filterByPart(builds []*Built) ([]*Built, error) {
+func (s *Subject) filterByPart(builds []*BuiltSuite) ([]*BuiltSuite, error) {
 	if s.part == nil {
 		return builds, nil
 	}
 
-	var remaining []*Built
+	var remaining []*BuiltSuite
 	for _, built := range builds {
 		lab := s.gradedLabOf(built)
 		if !s.part.isResolved() {
@@ -37,8 +37,8 @@ func (s *Subject) filterByPart(builds []*Built) ([]*Built, error) {
 }
 
 // gradedLabOf returns the name that the grading scheme uses for the lab that built tests.
-func (s *Subject) gradedLabOf(built *Built) string {
-	if s.Own { // a build of the repository's own tests is named after its directory
+func (s *Subject) gradedLabOf(built *BuiltSuite) string {
+	if s.UseRepoTests { // a build of the repository's own tests is named after its directory
 		return grade.LabOf(s.Repo.LabAt(filepath.Join(s.Repo.String(), built.Name)))
 	}
 	return grade.LabOf(built.Scenarios[0].Suite)
@@ -46,7 +46,7 @@ func (s *Subject) gradedLabOf(built *Built) string {
 
 // restrictToPart removes the scenarios of built, a suite for lab, that don't test the selected
 // part.
-func (s *Subject) restrictToPart(built *Built, lab string) {
+func (s *Subject) restrictToPart(built *BuiltSuite, lab string) {
 	part, labHasPart := s.part.selectedIn(lab)
 	if labHasPart {
 		built.Part = part.Part
@@ -55,7 +55,7 @@ func (s *Subject) restrictToPart(built *Built, lab string) {
 	// For MapReduce, the grading scheme lists only the scenarios for students' code. A
 	// repository's own tests and the reference's scenarios have other names, so they all count
 	// towards the part that contains the basic word-count test.
-	usesStudentSuite := !s.Own && built.Binary.Code != ""
+	usesStudentSuite := !s.UseRepoTests && built.Binary.CodeDir != ""
 	if lab == "mr" && !usesStudentSuite {
 		if !s.part.containsTest(lab, "TestWc", false) {
 			built.Scenarios = nil
@@ -65,7 +65,7 @@ func (s *Subject) restrictToPart(built *Built, lab string) {
 
 	var graded []testbin.Scenario // the scenarios that earn the part's points
 	for _, scenario := range built.Scenarios {
-		if s.part.containsTest(lab, scenario.Name, s.Own) {
+		if s.part.containsTest(lab, scenario.Name, s.UseRepoTests) {
 			graded = append(graded, scenario)
 		}
 	}
@@ -73,15 +73,15 @@ func (s *Subject) restrictToPart(built *Built, lab string) {
 	// If no graded scenario can run, the part is not written yet. Adding other scenarios that pass
 	// would hide that.
 	canRun := func(scenario testbin.Scenario) bool { return scenario.Skip == "" }
-	if s.Own || !labHasPart || !slices.ContainsFunc(graded, canRun) {
+	if s.UseRepoTests || !labHasPart || !slices.ContainsFunc(graded, canRun) {
 		built.Scenarios = graded
 		return
 	}
 
 	// Keep the other scenarios that exercise this part, too. Disable the features of later parts,
 	// so that a bug in one of those can't make this part fail.
-	built.disableParts(grade.Later(built.Part, built.Scenarios))
+	built.disableParts(grade.LaterFeatures(built.Part, built.Scenarios))
 	built.Scenarios = slices.DeleteFunc(built.Scenarios, func(scenario testbin.Scenario) bool {
-		return !grade.Tests(built.Part, scenario)
+		return !grade.IsTestedWith(built.Part, scenario)
 	})
 }

@@ -22,17 +22,17 @@ type partSelector struct {
 	// candidates lists the possible interpretations of name, the most likely first. It is nil
 	// until resolve has been called. An interpretation has several entries if the part spans
 	// several labs.
-	candidates [][]grade.Named
+	candidates [][]grade.PartName
 }
 
 // resolve looks up the name among the parts of lab, or of all labs if lab is "".
 func (p *partSelector) resolve(lab string) error {
-	p.candidates = p.scheme.Meanings(p.name, lab, p.year)
+	p.candidates = p.scheme.Resolve(p.name, lab, p.year)
 	if len(p.candidates) > 0 {
 		return nil
 	}
 
-	known := formatParts(p.scheme.Names(lab, p.year))
+	known := formatParts(p.scheme.PartNames(lab, p.year))
 	if known == "" {
 		return fmt.Errorf("unknown part %q: %s has no parts", p.name, lab)
 	}
@@ -45,16 +45,16 @@ func (p *partSelector) resolve(lab string) error {
 func (p *partSelector) isResolved() bool { return p.candidates != nil }
 
 // selected returns the most likely interpretation. The selector must be resolved.
-func (p *partSelector) selected() []grade.Named { return p.candidates[0] }
+func (p *partSelector) selected() []grade.PartName { return p.candidates[0] }
 
 // selectedIn returns the selected part of lab, and reports whether there is one.
-func (p *partSelector) selectedIn(lab string) (grade.Named, bool) {
+func (p *partSelector) selectedIn(lab string) (grade.PartName, bool) {
 	for _, part := range p.selected() {
 		if part.Lab == lab {
 			return part, true
 		}
 	}
-	return grade.Named{}, false
+	return grade.PartName{}, false
 }
 
 // containsTest reports whether a test of lab belongs to the selected part. The grading scheme
@@ -62,12 +62,12 @@ func (p *partSelector) selectedIn(lab string) (grade.Named, bool) {
 // in the test's name takes precedence.
 func (p *partSelector) containsTest(lab, test string, isRepoTest bool) bool {
 	suffix := course.PartOf(test)
-	partInScheme, _ := p.scheme.Of(lab, test)
+	partInScheme, _ := p.scheme.PartOf(lab, test)
 
-	return slices.ContainsFunc(p.selected(), func(part grade.Named) bool {
-		if isRepoTest && suffix != "" && grade.Numbered(part.As) {
+	return slices.ContainsFunc(p.selected(), func(part grade.PartName) bool {
+		if isRepoTest && suffix != "" && grade.IsPartNumber(part.CourseName) {
 			// The suffix may use either the year's numbering or the scheme's.
-			return suffix == part.As || (part.Lab == lab && suffix == part.Part)
+			return suffix == part.CourseName || (part.Lab == lab && suffix == part.Part)
 		}
 		return part.Lab == lab && part.Part == partInScheme.Name
 	})
@@ -84,7 +84,7 @@ func (p *partSelector) String() string {
 	for _, part := range p.selected() {
 		labs = append(labs, part.Lab)
 	}
-	name := p.selected()[0].As
+	name := p.selected()[0].CourseName
 	if !strings.EqualFold(name, typedName) {
 		name += fmt.Sprintf(" (%s in other years)", typedName)
 	}
@@ -93,14 +93,14 @@ func (p *partSelector) String() string {
 
 // formatParts lists parts by lab, as in "raft 2A 2B, kvraft 3A". The labs are sorted by the names
 // of their first parts.
-func formatParts(parts []grade.Named) string {
+func formatParts(parts []grade.PartName) string {
 	var labs []string
 	namesByLab := map[string][]string{}
 	for _, part := range parts {
 		if !slices.Contains(labs, part.Lab) {
 			labs = append(labs, part.Lab)
 		}
-		namesByLab[part.Lab] = append(namesByLab[part.Lab], part.As)
+		namesByLab[part.Lab] = append(namesByLab[part.Lab], part.CourseName)
 	}
 	slices.SortStableFunc(labs, func(a, b string) int {
 		return cmp.Compare(namesByLab[a][0], namesByLab[b][0])

@@ -13,9 +13,9 @@ import (
 // The playground is a web page that runs a Raft cluster interactively. This file prepares a
 // student's Raft for it.
 
-// OwnProgram builds the playground's program around the Raft in codeDir, and returns the path of
-// the binary. env contains additional environment variables for the go command, such as GOOS.
-func (ws *Workspace) OwnProgram(ctx context.Context, codeDir string, env ...string) (
+// BuildPlayground builds the playground's program around the Raft in codeDir, and returns the path
+// of the binary. env contains additional environment variables for the go command, such as GOOS.
+func (ws *Workspace) BuildPlayground(ctx context.Context, codeDir string, env ...string) (
 	string, error) {
 	repo, err := openRaftRepo(codeDir)
 	if err != nil {
@@ -26,7 +26,7 @@ func (ws *Workspace) OwnProgram(ctx context.Context, codeDir string, env ...stri
 	generator := moduleGenerator{
 		repo:    repo,
 		testers: repo.Testers("raft"),
-		generate: func(kit course.Kit) (*course.Written, error) {
+		generate: func(kit course.Kit) (*course.GeneratedTest, error) {
 			kit.Playground = true
 			return repo.Write(moduleDir, kit, "raft")
 		},
@@ -34,9 +34,9 @@ func (ws *Workspace) OwnProgram(ctx context.Context, codeDir string, env ...stri
 
 	// The program is a test binary, built in the same way as for "lab run".
 	binaryPath := filepath.Join(ws.Scratch, "own.test")
-	tool := ws.Tool.InWritten(moduleDir, env...)
-	_, err = ws.generateAndBuild(ctx, generator, func(test *course.Written) error {
-		opt := gotool.BuildOptions{Overlay: test.Overlay, Cached: true}
+	tool := ws.Tool.InGeneratedModule(moduleDir, env...)
+	_, err = ws.generateAndBuild(ctx, generator, func(test *course.GeneratedTest) error {
+		opt := gotool.BuildOptions{Overlay: test.Overlay, UseCache: true}
 		opt = ws.completeOptions(suites.Suite{Name: "raft"}, opt)
 		return tool.BuildTest(ctx, test.ImportPath, binaryPath, opt)
 	})
@@ -46,21 +46,21 @@ func (ws *Workspace) OwnProgram(ctx context.Context, codeDir string, env ...stri
 	return binaryPath, nil
 }
 
-// RaftTexts returns the source files of the Raft in codeDir, keyed by path, so that the playground
-// can show lines from them.
-func RaftTexts(codeDir string) (map[string]string, error) {
+// ReadRaftSources returns the source files of the Raft in codeDir, keyed by path, so that the
+// playground can show lines from them.
+func ReadRaftSources(codeDir string) (map[string]string, error) {
 	repo, err := openRaftRepo(codeDir)
 	if err != nil {
 		return nil, err
 	}
-	return repo.Texts("raft")
+	return repo.ReadSources("raft")
 }
 
 // openRaftRepo opens codeDir, which is either a course repository or a standalone module whose
 // root package is a Raft.
 func openRaftRepo(codeDir string) (*course.Repo, error) {
 	repo, err := course.Open(codeDir)
-	isStandalone := errors.Is(err, course.ErrNoRepo) && course.IsModule(codeDir, "raft")
+	isStandalone := errors.Is(err, course.ErrNoRepo) && course.IsStandaloneModule(codeDir, "raft")
 	if !isStandalone {
 		return repo, err
 	}

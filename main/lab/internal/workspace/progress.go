@@ -6,13 +6,13 @@ import "6.824/main/internal/progress"
 // returned meter.
 func (ws *Workspace) ShowBuild(target string) *progress.Meter {
 	return progress.Timed(ws.Out, func() []string {
-		return []string{ws.Out.Say("building %s", target), ws.Compiling()}
+		return []string{ws.Out.Say("building %s", target), ws.CompileStatus()}
 	})
 }
 
-// Compiling returns a status such as "compiling package 12 of at most 80", in the user's language.
-// It returns "" if no package is being compiled.
-func (ws *Workspace) Compiling() string {
+// CompileStatus returns a status such as "compiling package 12 of at most 80", in the user's
+// language. It returns "" if no package is being compiled.
+func (ws *Workspace) CompileStatus() string {
 	started, atMost := ws.buildProgress.Packages()
 	if started == 0 {
 		return ""

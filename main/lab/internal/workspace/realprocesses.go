@@ -27,20 +27,20 @@ import (
 
 // A NeedsProcessesError reports that a MapReduce compiles, but can't run in the simulator.
 type NeedsProcessesError struct {
-	Code string // the path of the code
-	Why  string // what prevents the simulation
+	Code   string // the path of the code
+	Reason string // what prevents the simulation
 }
 
 func (e *NeedsProcessesError) Error() string {
 	return fmt.Sprintf("mr: %s; so it has no seeds, and runs only with lab run mr -processes "+
-		"-code %s", e.Why, shell.Path(e.Code))
+		"-code %s", e.Reason, shell.Path(e.Code))
 }
 
 // ChooseProcesses prepares the subject for "lab run -processes". It checks that the subject is a
 // student's MapReduce, and prints which code will be tested.
 func (s *Subject) ChooseProcesses(out screen.Screen) error {
 	switch {
-	case s.Code == "" && s.Place.Kind == here.Module:
+	case s.Code == "" && s.Project.Kind == here.UserModule:
 		return errors.New("run: -processes is for a repository of the course; here, go test " +
 			"runs your MapReduce as real processes")
 	case s.Code == "":
@@ -55,34 +55,34 @@ func (s *Subject) ChooseProcesses(out screen.Screen) error {
 	return nil
 }
 
-// MeansOneLab reports whether the command line selects one whole lab, rather than a scenario or
-// all labs of a repository. Only then can real processes replace the entire simulated run. Call it
-// before [Subject.Open], which changes s.Arg.
-func (s *Subject) MeansOneLab() bool {
+// SelectsWholeLab reports whether the command line selects one whole lab, rather than a scenario
+// or all labs of a repository. Only then can real processes replace the entire simulated run. Call
+// it before [Subject.Open], which changes s.Arg.
+func (s *Subject) SelectsWholeLab() bool {
 	if s.Arg == "mr" {
 		return true
 	}
 	return s.Repo == nil && (s.Arg == "" || home.IsDir(s.Arg))
 }
 
-// Unmodelled checks whether runErr, the error from running the tests, means that a MapReduce used
-// a feature that the simulator does not model. If so, it returns the reason, and tallies without
-// the MapReduce's results. Otherwise it returns nil and all tallies.
-func (s *Subject) Unmodelled(runErr error, tallies []*runner.Tally) (
+// CheckUnmodelled checks whether runErr, the error from running the tests, means that a MapReduce
+// used a feature that the simulator does not model. If so, it returns the reason, and tallies
+// without the MapReduce's results. Otherwise it returns nil and all tallies.
+func (s *Subject) CheckUnmodelled(runErr error, tallies []*runner.Tally) (
 	*NeedsProcessesError, []*runner.Tally) {
 	unmodelled, ok := errors.AsType[*runner.UnmodelledError](runErr)
 	if !ok || unmodelled.Suite != "mr" {
 		return nil, tallies
 	}
-	isMapReduceTally := unmodelled.Voids
+	isMapReduceTally := unmodelled.Invalidates
 
 	// The binary records where its code is. For a submission, use the path that the user gave.
 	codePath := s.Code
-	if i := slices.IndexFunc(tallies, isMapReduceTally); i >= 0 && !s.HandedIn {
-		codePath = tallies[i].Job.Binary.Code
+	if i := slices.IndexFunc(tallies, isMapReduceTally); i >= 0 && !s.IsSubmission {
+		codePath = tallies[i].Job.Binary.CodeDir
 	}
 	otherTallies := slices.DeleteFunc(slices.Clone(tallies), isMapReduceTally)
-	return &NeedsProcessesError{Code: codePath, Why: unmodelled.What}, otherTallies
+	return &NeedsProcessesError{Code: codePath, Reason: unmodelled.Description}, otherTallies
 }
 
 // diagnoseSimulatedBuild returns the error to report after building a MapReduce for the simulator
@@ -101,17 +101,17 @@ func (ws *Workspace) diagnoseSimulatedBuild(ctx context.Context, repo *course.Re
 	if _, err := ws.buildProcesses(ctx, repo, moduleDir, race); err != nil {
 		return err
 	}
-	return &NeedsProcessesError{Code: repo.String(), Why: reason}
+	return &NeedsProcessesError{Code: repo.String(), Reason: reason}
 }
 
 // describeStandInProblem describes how the stand-ins may have caused err, or returns "" if they
 // can't have.
 func describeStandInProblem(err error) string {
-	if ioErr, ok := errors.AsType[*course.ReachError](err); ok {
+	if ioErr, ok := errors.AsType[*course.RealIOError](err); ok {
 		return ioErr.Error()
 	}
 	if buildErr, ok := errors.AsType[*gotool.BuildError](err); ok {
-		return rewordCompilerError(buildErr.First())
+		return rewordCompilerError(buildErr.FirstMessage())
 	}
 	if _, ok := errors.AsType[testbin.StartError](err); ok {
 		return "its packages fail to initialize with the stand-ins"
@@ -143,15 +143,15 @@ func rewordCompilerError(message string) string {
 // BuildProcesses builds the course's tests for the MapReduce at codePath, to run as real
 // processes. The result has a single scenario, which runs all of the tests.
 func (s *Subject) BuildProcesses(ctx context.Context, ws *Workspace, codePath string, race bool) (
-	*Built, error) {
-	if s.HandedIn {
+	*BuiltSuite, error) {
+	if s.IsSubmission {
 		host := s.newGraderHost(ws, race)
 		host.forceProcesses = true
 		submission, err := s.buildWithGrader(ctx, host)
 		if err != nil {
 			return nil, err
 		}
-		return &Built{Binary: submission.Binary, Scenarios: submission.Scenarios}, nil
+		return &BuiltSuite{Binary: submission.Binary, Scenarios: submission.Scenarios}, nil
 	}
 
 	repo, err := course.Open(codePath)
@@ -168,7 +168,7 @@ func (s *Subject) BuildProcesses(ctx context.Context, ws *Workspace, codePath st
 // buildProcesses builds the test that runs the MapReduce in repo as real processes. It generates
 // the test's module in moduleDir, and deletes any previous contents.
 func (ws *Workspace) buildProcesses(ctx context.Context, repo *course.Repo, moduleDir string,
-	race bool) (*Built, error) {
+	race bool) (*BuiltSuite, error) {
 	suite, _, err := ws.Catalog.Resolve(ctx, "mr")
 	if err != nil {
 		return nil, err
@@ -185,12 +185,12 @@ func (ws *Workspace) buildProcesses(ctx context.Context, repo *course.Repo, modu
 	meter := ws.ShowBuild("mr")
 	defer meter.Stop()
 	binaryPath := filepath.Join(ws.Scratch, "mr.test")
-	tool := ws.Tool.InWritten(moduleDir)
-	opt := gotool.BuildOptions{Race: race, Cached: !ws.bypassCache}
+	tool := ws.Tool.InGeneratedModule(moduleDir)
+	opt := gotool.BuildOptions{Race: race, UseCache: !ws.bypassCache}
 	if err := tool.BuildTest(ctx, test.ImportPath, binaryPath, opt); err != nil {
 		return nil, err
 	}
-	return &Built{
+	return &BuiltSuite{
 		Binary:    testbin.Binary{Path: binaryPath, Dir: ws.Scratch, Race: race},
 		Scenarios: []testbin.Scenario{{Test: test.Test}},
 	}, nil

@@ -17,11 +17,11 @@ import (
 // This file implements the flag -own, which runs the tests that come with a student's repository
 // in the simulator, instead of the library's suites.
 
-// OpenOwn creates a workspace and builds the tests of the course repository in codeDir. args may
-// be empty for all packages, a list of packages, or a single argument such as
+// OpenRepoTests creates a workspace and builds the tests of the course repository in codeDir. args
+// may be empty for all packages, a list of packages, or a single argument such as
 // "raft1/TestBackup3B".
-func OpenOwn(ctx context.Context, codeDir string, args []string, opt gotool.BuildOptions,
-	out screen.Screen) (*Workspace, []*Built, error) {
+func OpenRepoTests(ctx context.Context, codeDir string, args []string, opt gotool.BuildOptions,
+	out screen.Screen) (*Workspace, []*BuiltSuite, error) {
 	repo, err := course.Open(codeDir)
 	if err != nil {
 		return nil, nil, codeFlagError(codeDir, err)
@@ -36,7 +36,7 @@ func OpenOwn(ctx context.Context, codeDir string, args []string, opt gotool.Buil
 		return nil, nil, wrapErr(err)
 	}
 
-	return buildInNewWorkspace(ctx, sourceTree(), out, func(ws *Workspace) ([]*Built, error) {
+	return buildInNewWorkspace(ctx, sourceTree(), out, func(ws *Workspace) ([]*BuiltSuite, error) {
 		builds, err := ws.buildRepoTests(ctx, repo, packages, opt)
 		if err != nil {
 			return nil, wrapErr(err)
@@ -53,7 +53,7 @@ func OpenOwn(ctx context.Context, codeDir string, args []string, opt gotool.Buil
 // also returns the name or pattern of the tests to run, or "" for all tests.
 func selectRepoPackages(repo *course.Repo, args []string) (
 	packages []string, test string, err error) {
-	available := repo.Own()
+	available := repo.PackagesWithTests()
 	if len(available) == 0 {
 		return nil, "", fmt.Errorf("%s has no tests", repo)
 	}
@@ -101,7 +101,7 @@ func checkRepoTestExists(repo *course.Repo, pkg, test string) error {
 	if test == "" || suites.IsPattern(test) {
 		return nil
 	}
-	tests := repo.OwnTests(pkg)
+	tests := repo.TestNames(pkg)
 	if slices.Contains(tests, test) || slices.Contains(tests, "Test"+test) {
 		return nil
 	}
@@ -121,8 +121,8 @@ func checkRepoTestExists(repo *course.Repo, pkg, test string) error {
 // findRepoTest returns an argument "package/test" for each package that has the named test.
 func findRepoTest(repo *course.Repo, test string) []string {
 	var args []string
-	for _, pkg := range repo.Own() {
-		if slices.Contains(repo.OwnTests(pkg), test) {
+	for _, pkg := range repo.PackagesWithTests() {
+		if slices.Contains(repo.TestNames(pkg), test) {
 			args = append(args, pkg+"/"+test)
 		}
 	}
@@ -131,17 +131,17 @@ func findRepoTest(repo *course.Repo, test string) []string {
 
 // buildRepoTests builds one test binary for each of the repository's packages in the list.
 func (ws *Workspace) buildRepoTests(ctx context.Context, repo *course.Repo, packages []string,
-	opt gotool.BuildOptions) ([]*Built, error) {
+	opt gotool.BuildOptions) ([]*BuiltSuite, error) {
 	moduleDir := ws.generatedModuleDir()
-	ws.Tool = ws.Tool.InWritten(moduleDir)
+	ws.Tool = ws.Tool.InGeneratedModule(moduleDir)
 
-	var builds []*Built
+	var builds []*BuiltSuite
 	for i, pkg := range packages {
 		generator := moduleGenerator{
 			repo:    repo,
 			testers: repo.Testers(""),
-			generate: func(kit course.Kit) (*course.Written, error) {
-				return repo.WriteOwn(moduleDir, kit, pkg)
+			generate: func(kit course.Kit) (*course.GeneratedTest, error) {
+				return repo.WriteRepoTests(moduleDir, kit, pkg)
 			},
 		}
 		built, _, err := ws.buildGeneratedSuite(ctx, i, suites.Suite{Name: pkg}, generator, opt)
@@ -150,11 +150,11 @@ func (ws *Workspace) buildRepoTests(ctx context.Context, repo *course.Repo, pack
 		}
 
 		binary := &built.Binary
-		binary.Own = true
-		binary.Again = codeRerunCommand(pkg, repo.String(), opt.Race) + " -own"
+		binary.OwnTests = true
+		binary.ReproTemplate = codeRerunCommand(pkg, repo.String(), opt.Race) + " -own"
 		if opt.StallReferences { // the user passed -stalls, to pause goroutines at random
 			binary.Stalls = true
-			binary.Again += " -stalls"
+			binary.ReproTemplate += " -stalls"
 			binary.Env = append(binary.Env, "LAB_STALLS=1")
 		}
 		builds = append(builds, built)

@@ -14,20 +14,20 @@ import (
 
 // This file selects suites and scenarios according to command-line arguments.
 
-// Foreign is a pseudo-argument for [Workspace.Choose]. It selects the suites that
-// [suites.Catalog.Foreign] returns.
-const Foreign = "-foreign"
+// AlternativesArg is a pseudo-argument for [Workspace.SelectSuites]. It selects the suites that
+// [suites.Catalog.AlternativesWithMutants] returns.
+const AlternativesArg = "-foreign"
 
-// Choose returns the suites that args name, without building them. If args is empty, it returns
-// all labs. A single argument may also name a scenario, as in "raft/TestBackup2B". If there are
-// several arguments, each must be the name of a lab.
-func (ws *Workspace) Choose(ctx context.Context, args []string) (
+// SelectSuites returns the suites that args name, without building them. If args is empty, it
+// returns all labs. A single argument may also name a scenario, as in "raft/TestBackup2B". If
+// there are several arguments, each must be the name of a lab.
+func (ws *Workspace) SelectSuites(ctx context.Context, args []string) (
 	selected []suites.Suite, scenario string, err error) {
 	if len(args) == 0 {
 		selected, err = ws.allLabs(ctx)
 		return selected, "", err
 	}
-	if args[0] == Foreign {
+	if args[0] == AlternativesArg {
 		selected, err = ws.alternativesWithMutants(ctx)
 		return selected, "", err
 	}
@@ -45,7 +45,7 @@ func (ws *Workspace) Choose(ctx context.Context, args []string) (
 
 // allLabs returns the suites of all reference implementations.
 func (ws *Workspace) allLabs(ctx context.Context) ([]suites.Suite, error) {
-	if err := ws.Catalog.LoadNewer(ctx); err != nil {
+	if err := ws.Catalog.LoadNestedModule(ctx); err != nil {
 		return nil, err
 	}
 	if len(ws.Catalog.Labs) == 0 {
@@ -58,10 +58,10 @@ func (ws *Workspace) allLabs(ctx context.Context) ([]suites.Suite, error) {
 // alternativesWithMutants returns the library's other implementations that have mutants, which are
 // patches that inject bugs.
 func (ws *Workspace) alternativesWithMutants(ctx context.Context) ([]suites.Suite, error) {
-	if err := ws.Catalog.LoadNewer(ctx); err != nil {
+	if err := ws.Catalog.LoadNestedModule(ctx); err != nil {
 		return nil, err
 	}
-	alternatives := ws.Catalog.Foreign()
+	alternatives := ws.Catalog.AlternativesWithMutants()
 	if len(alternatives) == 0 {
 		return nil, errors.New("mutants: there are none of other implementations")
 	}
@@ -70,7 +70,7 @@ func (ws *Workspace) alternativesWithMutants(ctx context.Context) ([]suites.Suit
 
 // filterBuilds removes the scenarios that don't match pattern, and returns the builds that have
 // any left. An empty pattern matches everything. args is used only for the error message.
-func filterBuilds(builds []*Built, pattern string, args []string) ([]*Built, error) {
+func filterBuilds(builds []*BuiltSuite, pattern string, args []string) ([]*BuiltSuite, error) {
 	if pattern == "" {
 		return builds, nil
 	}
@@ -81,7 +81,7 @@ func filterBuilds(builds []*Built, pattern string, args []string) ([]*Built, err
 		return builds, nil
 	}
 
-	var matching []*Built
+	var matching []*BuiltSuite
 	for _, built := range builds {
 		if err := built.filterScenarios(pattern); err == nil {
 			matching = append(matching, built)
@@ -95,7 +95,7 @@ func filterBuilds(builds []*Built, pattern string, args []string) ([]*Built, err
 
 // filterScenarios removes the scenarios that don't match pattern, which has the syntax of
 // [path.Match]. It returns an error if none matches.
-func (b *Built) filterScenarios(pattern string) error {
+func (b *BuiltSuite) filterScenarios(pattern string) error {
 	var matching []testbin.Scenario
 	for _, scenario := range b.Scenarios {
 		for _, name := range b.acceptedNames(scenario) {
@@ -113,14 +113,14 @@ func (b *Built) filterScenarios(pattern string) error {
 		return b.noMatchError(pattern)
 	}
 
-	b.Narrowed = len(matching) < len(b.Scenarios)
+	b.IsFiltered = len(matching) < len(b.Scenarios)
 	b.Scenarios = matching
 	return nil
 }
 
 // acceptedNames returns all names by which a user may refer to scenario.
-func (b *Built) acceptedNames(scenario testbin.Scenario) []string {
-	nameInYear := b.Binary.InYear(scenario.Name) // the course renumbers its labs in some years
+func (b *BuiltSuite) acceptedNames(scenario testbin.Scenario) []string {
+	nameInYear := b.Binary.NameInYear(scenario.Name) // the course renumbers its labs in some years
 	return []string{
 		scenario.Name, // TestBackup2B
 		strings.TrimPrefix(scenario.Name, "Test"), // Backup2B
@@ -132,7 +132,7 @@ func (b *Built) acceptedNames(scenario testbin.Scenario) []string {
 
 // noMatchError returns the error for a pattern that matches no scenario, with a guess at what the
 // user meant.
-func (b *Built) noMatchError(pattern string) error {
+func (b *BuiltSuite) noMatchError(pattern string) error {
 	// A binary without the race detector does not list the scenarios that look for data races, so
 	// only the user's wording shows that one of them was meant.
 	if strings.Contains(pattern, "DataRaces") && !b.Binary.Race {
@@ -149,7 +149,7 @@ func (b *Built) noMatchError(pattern string) error {
 
 	var names []string
 	for _, scenario := range b.Scenarios {
-		names = append(names, b.Binary.InYear(scenario.Name))
+		names = append(names, b.Binary.NameInYear(scenario.Name))
 	}
 	return &suggest.UnknownError{
 		What:  "scenario",

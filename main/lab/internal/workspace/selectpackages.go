@@ -19,8 +19,8 @@ import (
 // It updates the subject to reflect the choice, for [Subject.announce].
 func (s *Subject) selectPackages(ctx context.Context, ws *Workspace) (
 	selected []suites.Suite, scenario string, err error) {
-	if s.Place.Kind != here.Module || suites.IsPackage(s.Arg) {
-		return ws.Choose(ctx, s.suiteArgs())
+	if s.Project.Kind != here.UserModule || suites.IsPathArg(s.Arg) {
+		return ws.SelectSuites(ctx, s.suiteArgs())
 	}
 
 	if s.part != nil {
@@ -31,13 +31,13 @@ func (s *Subject) selectPackages(ctx context.Context, ws *Workspace) (
 		if len(selected) > 0 {
 			return selected, "", nil
 		}
-		if lab := skeleton.LabOf(s.Place.Root); lab != "" {
+		if lab := skeleton.LabOf(s.Project.Root); lab != "" {
 			return nil, "", fmt.Errorf("your %s has no such part; -reference tests our %s",
 				lab, s.part)
 		}
 	}
 
-	selected, scenario, err = ws.Catalog.OfUser(ctx, s.Place.Root, s.cwd, s.Arg)
+	selected, scenario, err = ws.Catalog.ResolveInUserModule(ctx, s.Project.Root, s.cwd, s.Arg)
 	if err != nil {
 		return nil, "", err
 	}
@@ -50,13 +50,13 @@ func (s *Subject) selectPackages(ctx context.Context, ws *Workspace) (
 		return selected, scenario, nil
 	}
 
-	if lab, _, _ := strings.Cut(s.Arg, "/"); here.Implements(s.Place.Root, lab) {
+	if lab, _, _ := strings.Cut(s.Arg, "/"); here.ImplementsLab(s.Project.Root, lab) {
 		return nil, "", fmt.Errorf("no test in %s runs the suite: add one (see \"In a module of "+
-			"your own\" in main/docs/your-code.md); -reference tests our code", s.Place.Root)
+			"your own\" in main/docs/your-code.md); -reference tests our code", s.Project.Root)
 	}
 	// The module uses the library but does not implement the lab, so test the reference.
-	s.Place = here.Place{}
-	return ws.Choose(ctx, s.suiteArgs())
+	s.Project = here.Project{}
+	return ws.SelectSuites(ctx, s.suiteArgs())
 }
 
 // selectPackagesForPart returns the packages of the user's module that implement the selected
@@ -80,15 +80,15 @@ func (s *Subject) selectPackagesForPart(ctx context.Context, ws *Workspace) (
 	}
 
 	if len(best.packages) > 0 {
-		s.part.candidates = [][]grade.Named{best.parts}
+		s.part.candidates = [][]grade.PartName{best.parts}
 	}
 	return best.packages, nil
 }
 
 // A partImplementation is the user's code for one interpretation of a part's name.
 type partImplementation struct {
-	parts    []grade.Named  // the parts for whose labs the module has packages
-	packages []suites.Suite // the packages, named by their paths from the working directory
+	parts    []grade.PartName // the parts for whose labs the module has packages
+	packages []suites.Suite   // the packages, named by their paths from the working directory
 }
 
 func (p partImplementation) isBelowWorkingDir() bool {
@@ -97,10 +97,10 @@ func (p partImplementation) isBelowWorkingDir() bool {
 
 // findPartImplementation returns the packages of the user's module for the labs of parts.
 func (s *Subject) findPartImplementation(ctx context.Context, ws *Workspace,
-	parts []grade.Named) (partImplementation, error) {
+	parts []grade.PartName) (partImplementation, error) {
 	var found partImplementation
 	for _, part := range parts {
-		packages, _, err := ws.Catalog.OfUser(ctx, s.Place.Root, s.cwd, part.Lab)
+		packages, _, err := ws.Catalog.ResolveInUserModule(ctx, s.Project.Root, s.cwd, part.Lab)
 		if err != nil {
 			return partImplementation{}, err
 		}

@@ -21,7 +21,7 @@ import (
 // written any of the lab.
 func (ws *Workspace) Skip(lab string, err error, isStarted bool) {
 	ws.Untested = append(ws.Untested, lab)
-	ws.Skipped = append(ws.Skipped, testbin.Skip{Why: skipReason(lab, err)})
+	ws.Skipped = append(ws.Skipped, testbin.Skip{Reason: skipReason(lab, err)})
 
 	if needsProcesses, ok := errors.AsType[*NeedsProcessesError](err); ok {
 		// The lab is not broken: it builds, only not for the simulator.
@@ -51,7 +51,7 @@ func skipReason(lab string, err error) string {
 
 	reason := err.Error()
 	if buildErr, ok := errors.AsType[*gotool.BuildError](err); ok {
-		reason = buildErr.First()
+		reason = buildErr.FirstMessage()
 	}
 	return lab + " does not build: " + reason
 }
@@ -62,9 +62,10 @@ func isAborted(ctx context.Context, err error) bool {
 	return ctx.Err() != nil || errors.Is(err, killed.Err)
 }
 
-// Gaps describes the important tests that a run skips, for the last line of its verdict. An
-// example is "skipped 5 scenarios of the course". untested names the labs that could not be built.
-func Gaps(builds []*Built, untested []string) []contract.Message {
+// DescribeSkipped describes the important tests that a run skips, for the last line of its
+// verdict. An example is "skipped 5 scenarios of the course". untested names the labs that could
+// not be built.
+func DescribeSkipped(builds []*BuiltSuite, untested []string) []contract.Message {
 	counts := countSkippedScenarios(builds)
 
 	var gaps []contract.Message
@@ -95,7 +96,7 @@ type skipCounts struct {
 	byzantine int
 }
 
-func countSkippedScenarios(builds []*Built) skipCounts {
+func countSkippedScenarios(builds []*BuiltSuite) skipCounts {
 	var counts skipCounts
 	for _, built := range builds {
 		for _, scenario := range built.Scenarios {

@@ -9,26 +9,26 @@ import (
 	"6.824/main/lab/internal/build/suites"
 )
 
-// Solutions builds the library's two solutions of a lab, and returns them in this order: the
+// BuildSolutions builds the library's two solutions of a lab, and returns them in this order: the
 // minimal ("tiny") solution, and the full reference implementation.
 //
 // tinyImportPath is the package of the tiny solution, and tinyTest is the test function in that
 // package that runs the lab's suite. The workspace must not contain other builds, because their
 // binaries would be overwritten.
-func (ws *Workspace) Solutions(ctx context.Context, lab, tinyImportPath, tinyTest string) (
-	[]*Built, error) {
+func (ws *Workspace) BuildSolutions(ctx context.Context, lab, tinyImportPath, tinyTest string) (
+	[]*BuiltSuite, error) {
 	reference, _, err := ws.Catalog.Resolve(ctx, lab)
 	if err != nil {
 		return nil, err
 	}
 
-	index := slices.IndexFunc(ws.Catalog.Also, func(suite suites.Suite) bool {
+	index := slices.IndexFunc(ws.Catalog.Alternatives, func(suite suites.Suite) bool {
 		return suite.ImportPath == tinyImportPath
 	})
 	if index < 0 {
 		return nil, fmt.Errorf("the library has no package %s", tinyImportPath)
 	}
-	tiny := ws.Catalog.Also[index]
+	tiny := ws.Catalog.Alternatives[index]
 	tiny.Tests = []string{tinyTest}
 
 	return ws.buildSuites(ctx, []suites.Suite{tiny, reference}, gotool.BuildOptions{})

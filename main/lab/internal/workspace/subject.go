@@ -21,21 +21,21 @@ import (
 // the command line, calls [Subject.Find] to locate the code, and then calls [Subject.Open] to
 // build it.
 type Subject struct {
-	Arg       string          // the positional argument: a lab, scenario, part or directory
-	Code      string          // -code: the path of the student's code
-	Year      int             // -year: the year whose tests apply, or 0 to detect it
-	Own       bool            // -own: run the repository's tests instead of the library's
-	Reference bool            // -reference: test the library's reference implementation
-	Without   []contract.Part // -without: the parts of the lab to disable
-	Added     fault.Added     // -inject: the faults to add to every run
-	Quiet     bool            // don't print which code is tested
+	Arg            string          // the positional argument: a lab, scenario, part or directory
+	Code           string          // -code: the path of the student's code
+	Year           int             // -year: the year whose tests apply, or 0 to detect it
+	UseRepoTests   bool            // -own: run the repository's tests instead of the library's
+	Reference      bool            // -reference: test the library's reference implementation
+	DisabledParts  []contract.Part // -without: the parts of the lab to disable
+	InjectedFaults fault.Added     // -inject: the faults to add to every run
+	Quiet          bool            // don't print which code is tested
 
 	// These fields are set by Find.
-	Place    here.Place    // the project that contains the working directory
-	Repo     *course.Repo  // nil unless the code is a repository for MIT's course
-	HandedIn bool          // whether Code is an archive, loose files or a standalone module
-	cwd      string        // the working directory
-	part     *partSelector // nil unless Arg selects a graded part, such as 2A
+	Project      here.Project  // the project that contains the working directory
+	Repo         *course.Repo  // nil unless the code is a repository for MIT's course
+	IsSubmission bool          // whether Code is an archive, loose files or a standalone module
+	cwd          string        // the working directory
+	part         *partSelector // nil unless Arg selects a graded part, such as 2A
 
 	origin codeOrigin // set by Open
 }
@@ -46,7 +46,7 @@ var errMisplacedYear = errors.New(
 // Find validates the flags and locates the code. It infers from the working directory whatever the
 // command line leaves unspecified. It builds nothing.
 func (s *Subject) Find() error {
-	namesOtherCode := s.Code != "" || s.Own || suites.IsPackage(s.Arg)
+	namesOtherCode := s.Code != "" || s.UseRepoTests || suites.IsPathArg(s.Arg)
 	if s.Reference && namesOtherCode {
 		return errors.New("-reference goes with neither -code, -own nor a directory")
 	}
@@ -65,7 +65,7 @@ func (s *Subject) Find() error {
 		return s.resolvePackages()
 	}
 
-	if s.Year != 0 && s.Own {
+	if s.Year != 0 && s.UseRepoTests {
 		return errMisplacedYear
 	}
 	s.Repo, err = course.Open(s.Code)
@@ -81,13 +81,13 @@ func (s *Subject) inferFromWorkingDir() error {
 	if err != nil {
 		return fmt.Errorf("%w; -code DIR says where your code is, -reference tests ours", err)
 	}
-	s.Place = place
-	if place.Kind == here.Course {
+	s.Project = place
+	if place.Kind == here.CourseRepo {
 		s.Code = place.Root
 	}
 
 	// In a subdirectory without tests, "." and "./TestX" refer to the root of the module.
-	if root := s.WayUp(); strings.HasPrefix(root, "..") && namesWorkingDir(s.Arg) {
+	if root := s.PathToRootPackage(); strings.HasPrefix(root, "..") && namesWorkingDir(s.Arg) {
 		s.Arg = root + strings.TrimPrefix(s.Arg, ".")
 	}
 	return nil
@@ -114,10 +114,10 @@ func (s *Subject) resolvePackages() error {
 	}
 
 	// Without a course repository, the year only determines how parts are numbered.
-	if s.Year != 0 && (s.part == nil || s.Own) {
+	if s.Year != 0 && (s.part == nil || s.UseRepoTests) {
 		return errMisplacedYear
 	}
-	if s.Own {
+	if s.UseRepoTests {
 		return errors.New("-own needs -code DIR, the repository whose tests are meant")
 	}
 	return nil
@@ -125,17 +125,17 @@ func (s *Subject) resolvePackages() error {
 
 // resolveCourseRepo completes [Subject.Find] for a course repository.
 func (s *Subject) resolveCourseRepo() error {
-	if s.Own && s.Repo.Alone() {
+	if s.UseRepoTests && s.Repo.IsStandaloneMapReduce() {
 		return fmt.Errorf("-own needs a repository of the course; in %s, use go test", s.Code)
 	}
 
 	// A user who points at a spare copy, such as raft-old, would not expect raft to be tested.
-	isInsideRepo := s.Place.Kind == here.Course
+	isInsideRepo := s.Project.Kind == here.CourseRepo
 	intendedDir := s.Code
 	if isInsideRepo {
 		intendedDir = s.cwd
 	}
-	if testedDir := s.Repo.Twin(intendedDir); testedDir != "" && !s.Own {
+	if testedDir := s.Repo.DirTestedInsteadOf(intendedDir); testedDir != "" && !s.UseRepoTests {
 		return fmt.Errorf("the suites test %s, not %s: swap their names, or use lab grade %s",
 			testedDir, intendedDir, shell.Path(intendedDir))
 	}
@@ -148,23 +148,23 @@ func (s *Subject) resolveCourseRepo() error {
 	}
 	selectsAllLabs := s.Arg == "" && !isInsideRepo // the user gave only -code
 	if s.part == nil && !selectsAllLabs {
-		s.Arg = s.Repo.Meant(s.cwd, s.Arg, s.Own)
+		s.Arg = s.Repo.ResolveArg(s.cwd, s.Arg, s.UseRepoTests)
 	}
 	return nil
 }
 
-// WayUp returns the relative path from the working directory to the root of the user's module, if
-// the root package is the obvious one to test. That is so if the user is at the root, or if the
-// root has tests and the working directory has none. Otherwise it returns "".
-func (s *Subject) WayUp() string {
-	if s.Place.Kind != here.Module {
+// PathToRootPackage returns the relative path from the working directory to the root of the user's
+// module, if the root package is the obvious one to test. That is so if the user is at the root,
+// or if the root has tests and the working directory has none. Otherwise it returns "".
+func (s *Subject) PathToRootPackage() string {
+	if s.Project.Kind != here.UserModule {
 		return ""
 	}
-	if suites.SameDir(s.Place.Root, s.cwd) {
+	if suites.SameDir(s.Project.Root, s.cwd) {
 		return "."
 	}
-	rel, err := filepath.Rel(s.cwd, s.Place.Root)
-	if err != nil || hasTestFiles(s.cwd) || !hasTestFiles(s.Place.Root) {
+	rel, err := filepath.Rel(s.cwd, s.Project.Root)
+	if err != nil || hasTestFiles(s.cwd) || !hasTestFiles(s.Project.Root) {
 		return ""
 	}
 	return filepath.ToSlash(rel)
@@ -175,18 +175,19 @@ func hasTestFiles(dir string) bool {
 	return len(names) > 0
 }
 
-// IsUsers reports whether the subject may be the user's code rather than the library's.
-func (s *Subject) IsUsers() bool {
-	return s.Code != "" || s.Place.Kind == here.Module
+// MayBeUserCode reports whether the subject may be the user's code rather than the library's.
+func (s *Subject) MayBeUserCode() bool {
+	return s.Code != "" || s.Project.Kind == here.UserModule
 }
 
-// MeansOurs reports whether the user has asked for the library's reference implementations, either
-// with -reference or by working in the library's source tree.
-func (s *Subject) MeansOurs() bool {
-	return s.Reference || s.Place.Kind == here.Kit
+// WantsReference reports whether the user has asked for the library's reference implementations,
+// either with -reference or by working in the library's source tree.
+func (s *Subject) WantsReference() bool {
+	return s.Reference || s.Project.Kind == here.Library
 }
 
-// suiteArgs returns the arguments with which [Workspace.Choose] selects the subject's suites.
+// suiteArgs returns the arguments with which [Workspace.SelectSuites] selects the subject's
+// suites.
 func (s *Subject) suiteArgs() []string {
 	if s.part != nil && s.part.isResolved() {
 		return s.partSuiteArgs()

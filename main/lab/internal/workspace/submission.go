@@ -22,7 +22,7 @@ import (
 // repository. repoErr is the error from that attempt.
 func (s *Subject) resolveSubmission(repoErr error) error {
 	mayBeSubmission := isArchive(s.Code) || errors.Is(repoErr, course.ErrNoRepo)
-	if s.Own || !mayBeSubmission {
+	if s.UseRepoTests || !mayBeSubmission {
 		return codeFlagError(s.Code, repoErr)
 	}
 
@@ -38,13 +38,13 @@ func (s *Subject) resolveSubmission(repoErr error) error {
 				s.Code, s.part.name, s.Arg)
 		}
 	}
-	s.Arg = course.Today(s.Arg)
-	if lab, _, _ := strings.Cut(s.Arg, "/"); !course.Has(lab) {
+	s.Arg = course.NormalizeLabName(s.Arg)
+	if lab, _, _ := strings.Cut(s.Arg, "/"); !course.IsLab(lab) {
 		return fmt.Errorf("-code %s: %w; for an archive or loose files, name the lab: raft, say",
 			s.Code, repoErr)
 	}
 
-	s.HandedIn = true
+	s.IsSubmission = true
 	return course.CheckYear(s.Year)
 }
 
@@ -56,34 +56,35 @@ func isArchive(path string) bool {
 // buildSubmission builds the submission for the simulator, and keeps the scenarios that the
 // subject's argument selects.
 func (s *Subject) buildSubmission(ctx context.Context, ws *Workspace, race bool) (
-	[]*Built, error) {
+	[]*BuiltSuite, error) {
 	s.announce(ws.Out)
 	submission, err := s.buildWithGrader(ctx, s.newGraderHost(ws, race))
 	if err != nil {
 		return nil, err
 	}
-	if submission.Processes != "" {
-		return nil, &NeedsProcessesError{Code: s.Code, Why: submission.Processes}
+	if submission.ProcessReason != "" {
+		return nil, &NeedsProcessesError{Code: s.Code, Reason: submission.ProcessReason}
 	}
 
 	lab, scenario, _ := strings.Cut(s.Arg, "/")
-	built := &Built{
+	built := &BuiltSuite{
 		Suite:     suites.Suite{Name: lab},
 		Binary:    submission.Binary,
 		Scenarios: submission.Scenarios,
 	}
-	built.Binary.Again = codeRerunCommand(lab, built.Binary.Code, race) + yearFlag(s.Year)
-	return filterBuilds([]*Built{built}, scenario, s.suiteArgs())
+	built.Binary.ReproTemplate = codeRerunCommand(lab, built.Binary.CodeDir,
+		race) + yearFlag(s.Year)
+	return filterBuilds([]*BuiltSuite{built}, scenario, s.suiteArgs())
 }
 
 // newGraderHost sets up a grader for the subject in ws, and returns its host.
 func (s *Subject) newGraderHost(ws *Workspace, race bool) *Host {
-	return ws.Host(&grader.Grader{Terms: grader.Terms{Year: s.Year, Race: race}})
+	return ws.NewHost(&grader.Grader{Settings: grader.Settings{Year: s.Year, Race: race}})
 }
 
 // buildWithGrader has the host's grader build a temporary copy of the submission. From then on,
 // the workspace's output shows the original paths in place of the copy's.
-func (s *Subject) buildWithGrader(ctx context.Context, host *Host) (*grader.Built, error) {
+func (s *Subject) buildWithGrader(ctx context.Context, host *Host) (*grader.BuildResult, error) {
 	lab, _, _ := strings.Cut(s.Arg, "/")
 	submission, restorePaths, err := host.buildSubmission(ctx, s.Code, lab)
 	if err != nil {

@@ -24,7 +24,8 @@ var unwrittenReasons = map[contract.Part]string{
 //
 // candidates lists the parts for which an analysis of the source has found no code. Each is
 // confirmed by a trial run, unless it is also in stubs, the parts that are certainly unwritten.
-func (b *Built) skipUnwrittenParts(ctx context.Context, candidates, stubs []contract.Part) error {
+func (b *BuiltSuite) skipUnwrittenParts(ctx context.Context, candidates,
+	stubs []contract.Part) error {
 	for _, part := range candidates {
 		requiresPart := func(scenario testbin.Scenario) bool { return scenario.About.Has(part) }
 		if !slices.ContainsFunc(b.Scenarios, requiresPart) {
@@ -47,9 +48,9 @@ func (b *Built) skipUnwrittenParts(ctx context.Context, candidates, stubs []cont
 }
 
 // markUnwritten skips the scenarios that require part, and makes the other scenarios avoid it.
-func (b *Built) markUnwritten(part contract.Part) {
+func (b *BuiltSuite) markUnwritten(part contract.Part) {
 	b.Unwritten = append(b.Unwritten, part)
-	b.Binary.Flags = append(b.Binary.Flags, testbin.Unwritten(part))
+	b.Binary.Flags = append(b.Binary.Flags, testbin.DisableFlag(part))
 
 	for i := range b.Scenarios {
 		scenario := &b.Scenarios[i]
@@ -63,21 +64,21 @@ func (b *Built) markUnwritten(part contract.Part) {
 }
 
 // runTrial runs one scenario with one seed, and reports whether the code may implement part.
-func (b *Built) runTrial(ctx context.Context, part contract.Part) (bool, error) {
+func (b *BuiltSuite) runTrial(ctx context.Context, part contract.Part) (bool, error) {
 	scenario, ok := b.trialScenario(part)
 	if !ok {
 		return false, nil // the code lacks a necessary method or an earlier part
 	}
 
 	binary := withShortHangTimeout(b.Binary)
-	binary.Traces = os.DevNull
-	job := runner.Job{Binary: binary, Scenario: scenario, First: 1, Seeds: 1}
+	binary.TraceDir = os.DevNull
+	job := runner.Job{Binary: binary, Scenario: scenario, FirstSeed: 1, Seeds: 1}
 	tallies, err := runner.Run(ctx, []runner.Job{job}, runner.Options{Workers: 1})
 	if err != nil {
 		return false, err
 	}
 
-	eventCounts := tallies[0].Happened
+	eventCounts := tallies[0].Counters
 	if part == contract.Persistence && len(eventCounts) == 0 {
 		return true, nil // the run crashed before it reported anything, which proves nothing
 	}
@@ -85,7 +86,7 @@ func (b *Built) runTrial(ctx context.Context, part contract.Part) (bool, error) 
 }
 
 // trialScenario returns the first runnable scenario that would show whether part is implemented.
-func (b *Built) trialScenario(part contract.Part) (testbin.Scenario, bool) {
+func (b *BuiltSuite) trialScenario(part contract.Part) (testbin.Scenario, bool) {
 	for _, scenario := range b.Scenarios {
 		if scenario.Skip != "" {
 			continue

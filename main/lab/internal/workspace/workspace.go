@@ -3,7 +3,7 @@
 // A [Subject] identifies that code from the command line and the working directory. It may be one
 // of the library's reference implementations, a user's module, a student's repository for MIT's
 // course, or a submitted archive. Opening a subject returns a [Workspace], which owns the
-// temporary files, and a [Built] for each test suite.
+// temporary files, and a [BuiltSuite] for each test suite.
 package workspace
 
 import (
@@ -60,17 +60,17 @@ func New(ctx context.Context, dir string, out screen.Screen) (*Workspace, error)
 	if err != nil {
 		return nil, err
 	}
-	meter := progress.Doing(out, out.Say("preparing the library"))
+	meter := progress.StartTask(out, out.Say("preparing the library"))
 	defer meter.Stop()
 
-	libraryRoot, err := home.From(ctx, dir)
+	libraryRoot, err := home.FindForModule(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
 	buildProgress := new(gotool.Progress)
-	tool = tool.InTree(libraryRoot).WithProgress(buildProgress)
+	tool = tool.InLibrary(libraryRoot).WithProgress(buildProgress)
 	if home.IsCached(libraryRoot) {
-		tool = tool.Frozen(libraryRoot)
+		tool = tool.WithImmutableRoot(libraryRoot)
 	}
 	catalog, err := suites.Load(ctx, tool)
 	if err != nil {
@@ -86,7 +86,7 @@ func New(ctx context.Context, dir string, out screen.Screen) (*Workspace, error)
 		// missing library. All other callers build generated modules.
 		redirector := newLibraryRedirector(tool, libraryRoot, scratch, printWarning)
 		tool = tool.WithModFiles(func(dir string) string { return redirector.modFile(ctx, dir) })
-		catalog.Use(tool)
+		catalog.SetTool(tool)
 	}
 
 	return &Workspace{
@@ -109,14 +109,14 @@ func InSourceTree(ctx context.Context, out screen.Screen) (*Workspace, error) {
 // sourceTree returns the root of the source tree that this program was built from, or "" if it is
 // unavailable. In that case [New] tries the current module, and otherwise reports the error.
 func sourceTree() string {
-	dir, _ := home.Own()
+	dir, _ := home.OwnTree()
 	return dir
 }
 
 // buildInNewWorkspace creates a workspace as [New] does, and calls build with it. If build fails,
 // it closes the workspace.
 func buildInNewWorkspace(ctx context.Context, dir string, out screen.Screen,
-	build func(*Workspace) ([]*Built, error)) (*Workspace, []*Built, error) {
+	build func(*Workspace) ([]*BuiltSuite, error)) (*Workspace, []*BuiltSuite, error) {
 	ws, err := New(ctx, dir, out)
 	if err != nil {
 		return nil, nil, err
@@ -140,15 +140,15 @@ func (ws *Workspace) withScratch(dir string) *Workspace {
 // generatedModuleDir returns the directory for the module that wraps a course repository.
 func (ws *Workspace) generatedModuleDir() string { return filepath.Join(ws.Scratch, "code") }
 
-// KeepTracesIn changes the directory for traces to dir. It also updates builds, which must not
+// SetTraceDir changes the directory for traces to dir. It also updates builds, which must not
 // have run yet.
-func (ws *Workspace) KeepTracesIn(dir string, builds []*Built) error {
+func (ws *Workspace) SetTraceDir(dir string, builds []*BuiltSuite) error {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return err
 	}
 	for _, built := range builds {
-		built.Binary.Traces = filepath.Join(dir, filepath.Base(built.Binary.Traces))
+		built.Binary.TraceDir = filepath.Join(dir, filepath.Base(built.Binary.TraceDir))
 	}
 	ws.Traces = dir
 	return nil

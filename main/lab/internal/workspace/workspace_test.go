@@ -51,7 +51,7 @@ func TestSuiteOfACase(t *testing.T) {
 	require.Equal(t, filepath.Join(root, "raft"), caseSuiteArg(c, root))
 	require.Equal(t, "raft", caseSuiteArg(c, t.TempDir()))
 	c = testbin.Case{Case: "lock/TestTwoLocks", Package: "./kvsrv1/lock/locktest/tinylock"}
-	require.Equal(t, filepath.Join(root, suites.NewerDir, c.Package), caseSuiteArg(c, root))
+	require.Equal(t, filepath.Join(root, suites.NestedModuleDir, c.Package), caseSuiteArg(c, root))
 }
 
 func TestMutantsMeetOneVariantInAnyOrderOfSubtests(t *testing.T) {
@@ -59,7 +59,7 @@ func TestMutantsMeetOneVariantInAnyOrderOfSubtests(t *testing.T) {
 		return testbin.Scenario{Name: "TestSwarm", Test: test + "/TestSwarm", Seeds: seeds}
 	}
 	chosen := func(all ...testbin.Scenario) []testbin.Scenario {
-		return (&Built{Scenarios: all}).distinctScenarios()
+		return (&BuiltSuite{Scenarios: all}).distinctScenarios()
 	}
 	fast, slow := variant("TestPaces/Fast", 1), variant("TestPaces/Slow", 1)
 	usual := variant("TestUsual", 9)
@@ -72,7 +72,7 @@ func TestMutantsMeetOneVariantInAnyOrderOfSubtests(t *testing.T) {
 func TestAMapReduceIsUnskippedUnderAnyName(t *testing.T) {
 	var ws Workspace
 	ws.Skip("my/raft", errors.New("no"), true)
-	ws.Skip("my/mr", &NeedsProcessesError{Why: "exec"}, true)
+	ws.Skip("my/mr", &NeedsProcessesError{Reason: "exec"}, true)
 	ws.UnskipMapReduce()
 	require.Equal(t, []string{"my/raft"}, ws.Untested)
 	require.Len(t, ws.Skipped, 1)

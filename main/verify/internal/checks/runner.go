@@ -129,8 +129,8 @@ func (r *runner) failed() bool {
 
 // summarize prints the table of steps and times, and where the output of each failure is.
 func (r *runner) summarize(start time.Time) {
-	t := table.New(table.Column{Head: "step"}, table.Column{Head: "result"},
-		table.Column{Head: "time", Right: true}, table.Column{Head: "command"})
+	t := table.New(table.Column{Header: "step"}, table.Column{Header: "result"},
+		table.Column{Header: "time", AlignRight: true}, table.Column{Header: "command"})
 	styles := map[verdict]screen.Style{passed: screen.Good, failed: screen.Bad}
 	count := map[verdict]int{}
 	for _, o := range r.outcomes {
@@ -138,7 +138,7 @@ func (r *runner) summarize(start time.Time) {
 		if o.verdict == left || o.verdict == skipped {
 			took = ""
 		}
-		t.Row(o.step.name, table.Cell{Text: string(o.verdict), Style: styles[o.verdict]}, took,
+		t.AddRow(o.step.name, table.Cell{Text: string(o.verdict), Style: styles[o.verdict]}, took,
 			o.step.command)
 		count[o.verdict]++
 	}

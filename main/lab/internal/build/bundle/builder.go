@@ -148,7 +148,7 @@ func (b *builder) build(ctx context.Context, moduleDir string, target Target, ou
 	done := b.watch(step, &counter)
 	defer done()
 
-	tool := b.tool.InOurs(filepath.Join(b.root, moduleDir), target.env()...)
+	tool := b.tool.InIsolatedModule(filepath.Join(b.root, moduleDir), target.env()...)
 	return tool.WithProgress(&counter).Build(ctx, out, append(flags, packages...)...)
 }
 

@@ -78,6 +78,6 @@ func Install(ctx context.Context, root string, all bool, watch Watcher) (string,
 		}
 	}
 
-	tool := builder.tool.InOurs(root)
+	tool := builder.tool.InIsolatedModule(root)
 	return tool.Output(ctx, "list", "-buildvcs=false", "-f={{.Target}}", labPackage)
 }

@@ -20,12 +20,12 @@ import (
 
 // DistOptions configures [Dist].
 type DistOptions struct {
-	Watch Watcher
-	Names io.Writer // receives the path of each finished archive, one per line
+	Watch    Watcher
+	PathsOut io.Writer // receives the path of each finished archive, one per line
 
-	// Site runs the lab executable at labPath to generate the web site of "lab play" in dir. If
-	// Site is nil, the archives contain no site.
-	Site func(labPath, dir string) error
+	// GenerateSite runs the lab executable at labPath to generate the web site of "lab play" in
+	// dir. If Site is nil, the archives contain no site.
+	GenerateSite func(labPath, dir string) error
 }
 
 // Dist builds the release archives from the source tree at root. It writes one archive per target
@@ -41,8 +41,8 @@ func Dist(ctx context.Context, root string, targets []Target, dir string, opt Di
 	defer builder.close()
 
 	var site Files
-	if opt.Site != nil {
-		site, err = builder.generateSite(ctx, targets, opt.Site)
+	if opt.GenerateSite != nil {
+		site, err = builder.generateSite(ctx, targets, opt.GenerateSite)
 		if err != nil {
 			return err
 		}
@@ -64,7 +64,7 @@ func Dist(ctx context.Context, root string, targets []Target, dir string, opt Di
 			return err
 		}
 		checksums = fmt.Appendf(checksums, "%x  %s\n", sha256.Sum256(archive), name)
-		fmt.Fprintln(opt.Names, filepath.Join(dir, name))
+		fmt.Fprintln(opt.PathsOut, filepath.Join(dir, name))
 	}
 	return atomicfile.Save(filepath.Join(dir, "SHA256SUMS"), checksums)
 }

@@ -79,7 +79,7 @@ func (b *builder) appendKVDependencies(ctx context.Context, target Target,
 	modules []gotool.Download) ([]gotool.Download, error) {
 	// The template prints "<module path> <directory>" for each third-party package.
 	const format = "{{with .Module}}{{if not (or .Main .Replace)}}{{.Path}} {{.Dir}}{{end}}{{end}}"
-	tool := b.tool.InOurs(filepath.Join(b.root, kvModuleDir), target.env()...)
+	tool := b.tool.InIsolatedModule(filepath.Join(b.root, kvModuleDir), target.env()...)
 	out, err := tool.Output(ctx, "list", "-deps", "-buildvcs=false", "-f="+format, ".")
 	if err != nil {
 		return nil, err

@@ -45,7 +45,7 @@ func Read(ctx context.Context, root string) (Files, error) {
 		for _, file := range []string{module.Info, module.GoMod, module.Zip} {
 			// The module cache has the layout of a module proxy below cache/download.
 			parts := strings.Split(filepath.ToSlash(file), "/cache/download/")
-			name := path.Join(home.Modules, parts[len(parts)-1])
+			name := path.Join(home.BundledModulesDir, parts[len(parts)-1])
 			files[name], err = os.ReadFile(file)
 			if err != nil {
 				return nil, err
@@ -58,7 +58,7 @@ func Read(ctx context.Context, root string) (Files, error) {
 // listSources returns the paths of the library's files, relative to root. It omits files that git
 // ignores, and top-level files and directories that the user has added.
 func listSources(ctx context.Context, root string) ([]string, error) {
-	topLevelNames := append(gotool.OurFolders(),
+	topLevelNames := append(gotool.LibraryDirs(),
 		".", "go.mod", "go.sum", "LICENSE", "README.md", "README.zh.md", home.HandoutFile)
 	output := runGit(ctx, root,
 		"ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
@@ -117,5 +117,5 @@ func downloadDependencies(ctx context.Context, root string) ([]gotool.Download, 
 	if err != nil {
 		return nil, err
 	}
-	return tool.InOurs(root).Download(ctx)
+	return tool.InIsolatedModule(root).Download(ctx)
 }

@@ -16,11 +16,12 @@ import (
 // a persist method that is never called. This file tells the two cases apart by searching the
 // source for any attempt at a part. The tests of an attempted part always run.
 
-// Unattempted returns the parts of a lab that the packages in and below dir make no attempt at.
+// FindUnattemptedParts returns the parts of a lab that the packages in and below dir make no
+// attempt at.
 //
 // stubs lists the parts that are certainly unwritten, and for which a trial run would be
 // misleading because this library does some of their work.
-func Unattempted(lab, dir string) (parts, stubs []contract.Part) {
+func FindUnattemptedParts(lab, dir string) (parts, stubs []contract.Part) {
 	allFiles, labFiles := parseModule(dir)
 	parts = unattemptedParts(lab, allFiles)
 
@@ -59,7 +60,7 @@ func parseModule(root string) (allFiles, labFiles []*ast.File) {
 
 		files := parseDir(dir)
 		allFiles = append(allFiles, files...)
-		if filepath.Dir(dir) != filepath.Join(root, Earlier) {
+		if filepath.Dir(dir) != filepath.Join(root, EarlierLabsDir) {
 			labFiles = append(labFiles, files...)
 		}
 		return nil

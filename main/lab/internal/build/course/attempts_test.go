@@ -92,7 +92,8 @@ func TestStubsDoNothing(t *testing.T) {
 
 func TestSnapshotOfTheSkeletonIsAStub(t *testing.T) {
 	for body, want := range map[string]bool{
-		"return nil": true, "return encode(kv.data)": false, "e.Encode(kv.data); return nil": false,
+		"return nil": true, "return encode(kv.data)": false,
+		"e.Encode(kv.data); return nil": false,
 	} {
 		code := parseTexts(t, "package kv\nfunc (kv *KV) Snapshot() []byte { "+body+" }")
 		_, stub := findSnapshotEncoder(code.files)
@@ -106,9 +107,9 @@ func TestSnapshotThatNobodyCallsIsAnAttempt(t *testing.T) {
 		dir := t.TempDir()
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "server.go"),
 			[]byte("package kv\nfunc (kv *KV) Snapshot() []byte { "+body+" }"), 0o644))
-		parts, _ := Unattempted("kvraft", dir)
+		parts, _ := FindUnattemptedParts("kvraft", dir)
 		require.Equal(t, attempt, len(parts) == 0, body)
-		parts, _ = Unattempted("raft", dir)
+		parts, _ = FindUnattemptedParts("raft", dir)
 		require.Contains(t, parts, contract.Snapshots, "Raft's Snapshot is another method")
 	}
 }
@@ -125,9 +126,9 @@ func TestSnapshotsOfAnEarlierLabAreNoAttempt(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		require.NoError(t, os.CopyFS(dir, fstest.MapFS{
-			"server.go":                              {Data: []byte("package kv\n" + c.code)},
-			Earlier + "/" + c.earlier + "/server.go": {Data: []byte(takes)},
+			"server.go": {Data: []byte("package kv\n" + c.code)},
+			EarlierLabsDir + "/" + c.earlier + "/server.go": {Data: []byte(takes)},
 		}))
-		require.Equal(t, c.want, fmt.Sprint(Unattempted(c.lab, dir)), c)
+		require.Equal(t, c.want, fmt.Sprint(FindUnattemptedParts(c.lab, dir)), c)
 	}
 }

@@ -62,7 +62,7 @@ func (w *moduleWriter) copyPackage(dir string) (*parsedPackage, error) {
 
 // filesToCopy returns the Go files from which the copy of the package in dir is made.
 func (w *moduleWriter) filesToCopy(dir string) []string {
-	if w.usesRepoTests() && dir == w.repo.testerDir() && w.kit.Tester != TheirTester {
+	if w.usesRepoTests() && dir == w.repo.testerDir() && w.kit.Tester != RepoTester {
 		// The library's tester takes the place of the repository's.
 		return sourceFiles(filepath.Join(w.kit.nestedModuleDir(), testerPackage))
 	}

@@ -15,8 +15,8 @@ import (
 // In the course of 2026, the tests start each server as a separate program, called a daemon. This
 // file adapts such code to the library's tester, which runs all servers in the test's process.
 
-// Daemons reports whether the repository's tester starts servers as daemons.
-func (r *Repo) Daemons() bool {
+// UsesDaemons reports whether the repository's tester starts servers as daemons.
+func (r *Repo) UsesDaemons() bool {
 	return declaresFunc(parseDir(r.testerDir()), "InitDaemon")
 }
 
@@ -36,7 +36,7 @@ var daemonStarters = map[string]daemonStarter{
 
 // daemonEdits returns the edits that adapt a file of the package in dir to the library's tester.
 func (w *moduleWriter) daemonEdits(dir string, file *ast.File) []edit.Edit {
-	if !w.repo.Daemons() {
+	if !w.repo.UsesDaemons() {
 		return nil
 	}
 

@@ -37,7 +37,7 @@
 //
 // # The repository's own tests
 //
-// [Repo.WriteOwn] generates a module that runs the repository's own tests in the simulator. It
-// also replaces package testing, the network and the tester, and makes calls such as os.Exit end
-// only the current test run. See package labrpc/labtest/standin/own.
+// [Repo.WriteRepoTests] generates a module that runs the repository's own tests in the simulator.
+// It also replaces package testing, the network and the tester, and makes calls such as os.Exit
+// end only the current test run. See package labrpc/labtest/standin/own.
 package course

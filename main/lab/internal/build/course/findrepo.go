@@ -17,7 +17,8 @@ var ErrNoRepo = contract.Errorf(
 	"no repository of the course: there is no raft/*.go or src/raft/*.go, nor another lab's")
 
 // Open finds and opens a student's repository. dir may be the repository itself, a directory above
-// it, or one of its packages. It may also be a single MapReduce package; see [Repo.Alone].
+// it, or one of its packages. It may also be a single MapReduce package; see
+// [Repo.IsStandaloneMapReduce].
 func Open(dir string) (*Repo, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
@@ -36,7 +37,7 @@ func Open(dir string) (*Repo, error) {
 	}
 	// A module such as "myraft" is not a package of any repository that happens to surround it.
 	lab := LabOf(dir)
-	if Has(lab) && IsModule(dir, lab) && !strings.HasPrefix(filepath.Base(dir), lab) {
+	if IsLab(lab) && IsStandaloneModule(dir, lab) && !strings.HasPrefix(filepath.Base(dir), lab) {
 		return nil, ErrNoRepo
 	}
 
@@ -72,7 +73,7 @@ func findLabsDir(dir string) (string, error) {
 		}
 	}
 
-	found := Below(dir)
+	found := FindLabsDirs(dir)
 	if len(found) == 0 {
 		return "", ErrNoRepo
 	}
@@ -93,12 +94,12 @@ func likelyLabsDirs(dir string) []string {
 	return dirs
 }
 
-// maxSearchDepth is the number of directory levels that [Below] descends.
+// maxSearchDepth is the number of directory levels that [FindLabsDirs] descends.
 const maxSearchDepth = 4
 
-// Below returns the directories in or below root that contain lab packages. There may be several,
-// because some students keep a copy of the repository for each lab.
-func Below(root string) []string {
+// FindLabsDirs returns the directories in or below root that contain lab packages. There may be
+// several, because some students keep a copy of the repository for each lab.
+func FindLabsDirs(root string) []string {
 	var found []string
 	_ = filepath.WalkDir(root, func(dir string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.IsDir() {
@@ -132,9 +133,9 @@ func containsLab(dir string) bool {
 	})
 }
 
-// Holds reports whether dir contains the lab packages of a user whose working directory is
+// IsLabsDir reports whether dir contains the lab packages of a user whose working directory is
 // workDir. workDir must be dir, a directory below it, or "" if it does not matter.
-func Holds(dir, workDir string) bool {
+func IsLabsDir(dir, workDir string) bool {
 	if !containsLab(dir) {
 		return false
 	}
@@ -149,7 +150,7 @@ func Holds(dir, workDir string) bool {
 // PackageDir returns the directory of a lab's package within labsDir. It returns "" if there is no
 // such package, or if labsDir does not look like a course repository.
 func PackageDir(labsDir, lab string) string {
-	if !Has(lab) {
+	if !IsLab(lab) {
 		return ""
 	}
 	repo := &Repo{dir: labsDir}
@@ -159,17 +160,19 @@ func PackageDir(labsDir, lab string) string {
 	}
 
 	// A submission may consist of a single lab that is not among the markerPackages.
-	isNewerLabInPlace := Newer(lab) && pkgDir == filepath.Join(labsDir, Place(lab))
+	isNewerLabInPlace := IsLabSince2024(lab) &&
+		pkgDir == filepath.Join(labsDir, ExpectedLabDir(lab))
 	if lab == "shardctrler" || isNewerLabInPlace {
 		return pkgDir
 	}
 	return ""
 }
 
-// PackageIn returns the name of the package in dir if it is the name of a lab, and otherwise "".
-func PackageIn(dir string) string {
+// LabPackageName returns the name of the package in dir if it is the name of a lab, and otherwise
+// "".
+func LabPackageName(dir string) string {
 	for _, file := range parseDir(dir) {
-		if Has(file.Name.Name) {
+		if IsLab(file.Name.Name) {
 			return file.Name.Name
 		}
 	}

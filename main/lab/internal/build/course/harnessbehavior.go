@@ -99,9 +99,9 @@ func (r *Repo) requiresShortLogs(lab string) bool {
 	})
 }
 
-// Uncalled returns a warning if the student's Raft implements CondInstallSnapshot, but the tests
-// that apply never call it. Otherwise it returns "".
-func (r *Repo) Uncalled() string {
+// CondInstallWarning returns a warning if the student's Raft implements CondInstallSnapshot, but
+// the tests that apply never call it. Otherwise it returns "".
+func (r *Repo) CondInstallWarning() string {
 	const method = "CondInstallSnapshot"
 	raft := parsePackage(r.Dir("raft"))
 	isImplemented := anyFileHasIdent(raft.files, method) && !raft.stubs().contains(method)

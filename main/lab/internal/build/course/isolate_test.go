@@ -90,7 +90,8 @@ func TestRewrittenCodeMeansTheSame(t *testing.T) {
 	require.NoError(t, err)
 	binary, fatal := filepath.Join(dir, "mr.test"), func(why error) { t.Fatal(why) }
 	err = tool.In(dir, "GOWORK=off", "GOFLAGS=-mod=mod").BuildTest(t.Context(), "./mr", binary,
-		gotool.BuildOptions{Seeded: true, OnStock: fatal, Instrumented: true, OnNoStalls: fatal})
+		gotool.BuildOptions{Seeded: true, OnRuntimeFallback: fatal, Instrumented: true,
+			OnInstrumentFailure: fatal})
 	require.NoError(t, err, "%#v", err)
 
 	empty := t.TempDir()
@@ -133,7 +134,7 @@ func TestReachIsReported(t *testing.T) {
 			require.NoError(t, err, c.code)
 			continue
 		}
-		require.ErrorAs(t, err, new(*ReachError), c.code)
+		require.ErrorAs(t, err, new(*RealIOError), c.code)
 		require.ErrorContains(t, err, c.want)
 	}
 }

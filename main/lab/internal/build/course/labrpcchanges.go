@@ -18,10 +18,10 @@ import (
 //go:embed handouts.txt
 var knownChecksums string
 
-// Edited returns a warning if the repository's labrpc or labgob differs from every version that
-// the course has handed out, and otherwise "". The library replaces both packages, so code that
-// depends on a student's changes to them will fail.
-func (r *Repo) Edited() string {
+// ModifiedLabrpcWarning returns a warning if the repository's labrpc or labgob differs from every
+// version that the course has handed out, and otherwise "". The library replaces both packages, so
+// code that depends on a student's changes to them will fail.
+func (r *Repo) ModifiedLabrpcWarning() string {
 	finding := "is edited"
 	if r.mayBeFromOtherUniversity() {
 		finding = "is no version that lab knows"

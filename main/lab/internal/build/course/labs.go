@@ -142,14 +142,14 @@ func findLabSpec(name string) (labSpec, bool) {
 	return labSpec{}, false
 }
 
-// Has reports whether name is a lab of the course for which the library has a suite.
-func Has(name string) bool {
+// IsLab reports whether name is a lab of the course for which the library has a suite.
+func IsLab(name string) bool {
 	_, ok := findLabSpec(name)
 	return ok
 }
 
-// Newer reports whether the named lab was added to the course in 2024 or later.
-func Newer(name string) bool {
+// IsLabSince2024 reports whether the named lab was added to the course in 2024 or later.
+func IsLabSince2024(name string) bool {
 	spec, ok := findLabSpec(name)
 	return ok && spec.since2024
 }
@@ -162,9 +162,9 @@ func nameInCourse(lab string) string {
 	return lab
 }
 
-// Today replaces the old lab name shardmaster with shardctrler in an argument of the form "lab" or
-// "lab/test".
-func Today(arg string) string {
+// NormalizeLabName replaces the old lab name shardmaster with shardctrler in an argument of the
+// form "lab" or "lab/test".
+func NormalizeLabName(arg string) string {
 	lab, _, _ := strings.Cut(arg, "/")
 	if lab == "shardmaster" {
 		return "shardctrler" + arg[len(lab):]
@@ -172,9 +172,9 @@ func Today(arg string) string {
 	return arg
 }
 
-// Place returns the slash-separated directory in which a repository is expected to keep a lab.
-// That is the lab's name, except for labs that are nested in another, such as "kvraft1/rsm".
-func Place(lab string) string {
+// ExpectedLabDir returns the slash-separated directory in which a repository is expected to keep a
+// lab. That is the lab's name, except for labs that are nested in another, such as "kvraft1/rsm".
+func ExpectedLabDir(lab string) string {
 	if dir := alternativeDirs[lab]; strings.Contains(dir, "/") {
 		return dir
 	}

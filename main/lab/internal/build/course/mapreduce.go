@@ -8,9 +8,9 @@ import (
 
 // This file recognizes the variants in which a student's MapReduce may come.
 
-// Alone reports whether the repository consists of a single MapReduce package, such as "lab new"
-// creates.
-func (r *Repo) Alone() bool { return isMapReducePackage(r.dir) }
+// IsStandaloneMapReduce reports whether the repository consists of a single MapReduce package,
+// such as "lab new" creates.
+func (r *Repo) IsStandaloneMapReduce() bool { return isMapReducePackage(r.dir) }
 
 func isMapReducePackage(dir string) bool {
 	return declaresFunc(parseDir(dir), "MakeCoordinator")

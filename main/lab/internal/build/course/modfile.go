@@ -76,9 +76,9 @@ func ModulePath(dir string) string {
 	return readDirectiveValue(filepath.Join(dir, "go.mod"), "module")
 }
 
-// ModuleAround returns the closest directory at or above dir that has a go.mod, or "" if there is
-// none.
-func ModuleAround(dir string) string {
+// FindModuleRoot returns the closest directory at or above dir that has a go.mod, or "" if there
+// is none.
+func FindModuleRoot(dir string) string {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return ""
@@ -105,11 +105,11 @@ func enableGenerics(goMod []byte) []byte {
 	return setGoVersion(goMod, "1.18")
 }
 
-// Standalone returns a portable version of the go.mod in dir. It keeps only the module path, the
-// Go version and the requirements, because other directives may depend on the author's machine. It
-// requires the library's dependencies instead of the library, so that the go command has nothing
-// to look up.
-func (k Kit) Standalone(dir string) []byte {
+// PortableGoMod returns a portable version of the go.mod in dir. It keeps only the module path,
+// the Go version and the requirements, because other directives may depend on the author's
+// machine. It requires the library's dependencies instead of the library, so that the go command
+// has nothing to look up.
+func (k Kit) PortableGoMod(dir string) []byte {
 	libraryModules := k.modulePaths()
 
 	var goMod []byte
@@ -128,9 +128,9 @@ func (k Kit) Standalone(dir string) []byte {
 	return enableGenerics(goMod)
 }
 
-// Inherit updates the go.mod in destDir so that its module can contain code from the module in
-// srcDir. It adds the missing requirements, and raises the Go version if necessary.
-func Inherit(destDir, srcDir string) error {
+// MergeRequirements updates the go.mod in destDir so that its module can contain code from the
+// module in srcDir. It adds the missing requirements, and raises the Go version if necessary.
+func MergeRequirements(destDir, srcDir string) error {
 	destFile := filepath.Join(destDir, "go.mod")
 	srcFile := filepath.Join(srcDir, "go.mod")
 	goMod, err := readText(destFile)

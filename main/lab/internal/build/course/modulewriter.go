@@ -16,8 +16,9 @@ const (
 	copyModule = "your.code"
 )
 
-// Copies is the pattern by which the go command finds all copied packages in the temporary module.
-const Copies = copyModule + "/..."
+// CopiesPattern is the pattern by which the go command finds all copied packages in the temporary
+// module.
+const CopiesPattern = copyModule + "/..."
 
 // A moduleWriter generates one temporary module, which combines a rewritten copy of a student's
 // code with this library.
@@ -28,7 +29,7 @@ type moduleWriter struct {
 
 	// Exactly one of these three fields is set. It says what the module runs.
 	lab          labSpec // the library's suite for this lab; see [Repo.Write]
-	repoTestsDir string  // the repository's tests in this directory; see [Repo.WriteOwn]
+	repoTestsDir string  // the repository's tests in this directory; see [Repo.WriteRepoTests]
 	isRealServer bool    // a real key/value server; see [Repo.WriteServer]
 
 	// isolatesServers gives each simulated server its own package-level variables.
@@ -72,7 +73,7 @@ func (w *moduleWriter) simulatesMapReduce() bool {
 // sharesTypesWithSuite reports whether the copied code must use the library's versions of the
 // [sharedTypePackages].
 func (w *moduleWriter) sharesTypesWithSuite() bool {
-	return !w.usesRepoTests() && w.kit.Tester != TheirTester
+	return !w.usesRepoTests() && w.kit.Tester != RepoTester
 }
 
 // persisterHookPackage returns the import path of the package to which the copied Persister
@@ -110,7 +111,7 @@ func (w *moduleWriter) importPathOfCopy(dir string) string {
 // finishModule writes the files that depend on which packages have been copied. It returns the
 // file to pass to "go build -overlay", or "" if none is needed.
 func (w *moduleWriter) finishModule() (overlayFile string, err error) {
-	if w.kit.Tester == TheirTypes {
+	if w.kit.Tester == RepoTypes {
 		overlayFile, err = w.writeTypesOverlay()
 		if err != nil {
 			return "", err

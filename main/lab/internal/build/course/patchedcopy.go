@@ -7,12 +7,12 @@ import (
 	"strings"
 )
 
-// Patched copies the repository into destDir, applies the changes in overlayFile to the copy, and
-// returns the copy. overlayFile has the format of "go build -overlay".
+// CopyWithOverlay copies the repository into destDir, applies the changes in overlayFile to the
+// copy, and returns the copy. overlayFile has the format of "go build -overlay".
 //
 // The overlay can't be passed to the go command, because the go command never sees the
 // repository's files, only rewritten copies at other paths.
-func (r *Repo) Patched(destDir, overlayFile string) (*Repo, error) {
+func (r *Repo) CopyWithOverlay(destDir, overlayFile string) (*Repo, error) {
 	data, err := os.ReadFile(overlayFile)
 	if err != nil {
 		return nil, err

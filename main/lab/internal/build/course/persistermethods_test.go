@@ -42,12 +42,12 @@ func TestOwnTestsGetOneTesterAtATime(t *testing.T) {
 	root, err := filepath.Abs("../../../../..")
 	require.NoError(t, err)
 	repo, dir := repoWith(t, "tester1/mine.go", ""), t.TempDir()
-	require.Equal(t, []Tester{OurTester, TheirTypes, TheirTester}, repo.Testers(""))
+	require.Equal(t, []Tester{LibraryTester, RepoTypes, RepoTester}, repo.Testers(""))
 	for _, which := range repo.Testers("") {
 		kit := Kit{Path: "6.824", Dir: root, Tester: which}
-		ready, err := repo.WriteOwn(dir, kit, testerPackage)
+		ready, err := repo.WriteRepoTests(dir, kit, testerPackage)
 		require.NoError(t, err)
-		require.Equal(t, which == TheirTypes, ready.Overlay != "")
+		require.Equal(t, which == RepoTypes, ready.Overlay != "")
 	}
 	copies := sourceFiles(filepath.Join(dir, copyModule, testerPackage))
 	require.Len(t, copies, 1)

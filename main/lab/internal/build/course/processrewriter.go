@@ -64,7 +64,7 @@ func (r *processRewriter) rewriteFile(fset *token.FileSet, file *ast.File, src [
 		if value.Pos() < file.FileStart || value.Pos() > file.FileEnd {
 			continue // declared in another file
 		}
-		valueText := edit.Between(r.edits, file, src, value.Pos(), value.End())
+		valueText := edit.ApplyRange(r.edits, file, src, value.Pos(), value.End())
 		assignment := perProcessAssignment(initializer.Lhs, string(valueText))
 		position := fset.Position(value.Pos())
 		r.trailer += fmt.Sprintf("//line %s:%d:1\n", position.Filename, position.Line)

@@ -23,9 +23,9 @@ func TestRaftWithAnotherAPI(t *testing.T) {
 		ready, err := r.Write(t.TempDir(), Kit{Path: "6.824", Dir: "../../../../.."}, "raft")
 		require.NoError(t, err, code)
 		if want == "" {
-			require.Zero(t, ready.OtherAPI, code)
+			require.Zero(t, ready.APIMismatch, code)
 		} else {
-			require.Contains(t, ready.OtherAPI.String(), want, code)
+			require.Contains(t, ready.APIMismatch.String(), want, code)
 		}
 	}
 }
@@ -34,5 +34,5 @@ func TestOnlyRaftNeedsMake(t *testing.T) {
 	r := repoWith(t, "kvraft/server.go", "")
 	ready, err := r.Write(t.TempDir(), Kit{Path: "6.824", Dir: "../../../../.."}, "kvraft")
 	require.NoError(t, err)
-	require.Zero(t, ready.OtherAPI)
+	require.Zero(t, ready.APIMismatch)
 }

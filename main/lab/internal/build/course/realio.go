@@ -14,14 +14,14 @@ import (
 // which offer the same API on a simulated disk and network. This file detects code that could
 // bypass the stand-ins and do real I/O.
 
-// A ReachError reports that a MapReduce may access real files or sockets. Such code can't be
+// A RealIOError reports that a MapReduce may access real files or sockets. Such code can't be
 // simulated, and must run as real processes.
-type ReachError struct {
+type RealIOError struct {
 	Position token.Position
 	Reason   string // such as "imports os/exec, which has no stand-in"
 }
 
-func (e *ReachError) Error() string {
+func (e *RealIOError) Error() string {
 	return fmt.Sprintf("%s:%d %s", filepath.Base(e.Position.Filename), e.Position.Line, e.Reason)
 }
 
@@ -74,13 +74,13 @@ var libraryIONames = map[string]*regexp.Regexp{
 	"uuid": regexp.MustCompile(`^uuid\.(NewUUID|NewV[126]|NewDCE\w+|Node\w+)$`),
 }
 
-// checkNoRealIO returns a [ReachError] if pkg, the package in dir, may do real I/O.
+// checkNoRealIO returns a [RealIOError] if pkg, the package in dir, may do real I/O.
 func (w *moduleWriter) checkNoRealIO(dir string, pkg *parsedPackage) error {
 	for _, file := range pkg.files {
 		for _, spec := range file.Imports {
 			if importPath := importPathOf(spec); w.importAllowsRealIO(dir, importPath) {
 				reason := fmt.Sprintf("imports %s, which has no stand-in", importPath)
-				return &ReachError{Position: pkg.fset.Position(spec.Pos()), Reason: reason}
+				return &RealIOError{Position: pkg.fset.Position(spec.Pos()), Reason: reason}
 			}
 		}
 	}
@@ -92,7 +92,7 @@ func (w *moduleWriter) checkNoRealIO(dir string, pkg *parsedPackage) error {
 		}
 		if pos, name := findFirstUse(pkg.files, ioNames); name != "" {
 			reason := fmt.Sprintf("uses %s, by which a library reaches past the stand-ins", name)
-			return &ReachError{Position: pkg.fset.Position(pos), Reason: reason}
+			return &RealIOError{Position: pkg.fset.Position(pos), Reason: reason}
 		}
 	}
 	return nil

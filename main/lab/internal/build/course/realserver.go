@@ -86,7 +86,7 @@ func (r *Repo) WriteServer(outDir string, kit Kit) (overlayFile string, err erro
 		HookImport:    serverHookPackage,
 		StoreImport:   writer.importPathOfCopy(storeDir),
 		Since2025:     writer.imports.usesNestedModule,
-		Since2026:     r.Daemons(),
+		Since2026:     r.UsesDaemons(),
 	})
 	return overlayFile, err
 }

@@ -26,9 +26,10 @@ type Repo struct {
 // String returns the directory that contains the lab packages.
 func (r *Repo) String() string { return r.dir }
 
-// Lab converts the course's name for a lab to the library's name. The two differ only for the
-// kvsrv of 2024, which is recognized by not using the tester that the course introduced in 2025.
-func (r *Repo) Lab(name string) string {
+// LibraryLabName converts the course's name for a lab to the library's name. The two differ only
+// for the kvsrv of 2024, which is recognized by not using the tester that the course introduced in
+// 2025.
+func (r *Repo) LibraryLabName(name string) string {
 	if name == "kvsrv" && !r.HasTester() && !r.LacksTester(name) {
 		return kvsrv2024
 	}
@@ -38,7 +39,7 @@ func (r *Repo) Lab(name string) string {
 // Dir returns the directory of a lab's package, or "" if the repository has none. The lab may also
 // be one of the subpackages of shardkv1, such as "shardkv1/shardgrp".
 func (r *Repo) Dir(lab string) string {
-	if lab == "mr" && r.Alone() {
+	if lab == "mr" && r.IsStandaloneMapReduce() {
 		return r.dir
 	}
 	if r.standaloneLab != "" && r.standaloneLab == nameInCourse(lab) {
@@ -64,7 +65,7 @@ func (r *Repo) candidateDirs(lab string) []string {
 	}
 	candidates := []string{lab, alternativeDirs[lab]}
 	if r.standaloneLab == "shardkv" && lab == "shardctrler" {
-		candidates = append(candidates, Earlier+"/"+lab)
+		candidates = append(candidates, EarlierLabsDir+"/"+lab)
 	}
 	return candidates
 }
@@ -88,21 +89,21 @@ func (r *Repo) LabAt(dir string) string {
 	for _, spec := range labSpecs {
 		labDir := r.Dir(spec.name)
 		if isWithin(labDir, dir) && len(labDir) > len(bestDir) {
-			bestLab = r.Lab(spec.name)
+			bestLab = r.LibraryLabName(spec.name)
 			bestDir = labDir
 		}
 	}
 	return bestLab
 }
 
-// Twin checks whether dir is a spare copy of a lab's package, such as src/raft-old. If so, it
-// returns the directory that the suites test instead. Otherwise it returns "".
-func (r *Repo) Twin(dir string) string {
+// DirTestedInsteadOf checks whether dir is a spare copy of a lab's package, such as src/raft-old.
+// If so, it returns the directory that the suites test instead. Otherwise it returns "".
+func (r *Repo) DirTestedInsteadOf(dir string) string {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return ""
 	}
-	lab := PackageIn(dir)
+	lab := LabPackageName(dir)
 	if lab == "" || dir == r.dir || r.LabAt(dir) != "" {
 		return ""
 	}

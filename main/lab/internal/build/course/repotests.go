@@ -23,9 +23,9 @@ const repoTestsPackage = "/labrpc/labtest/standin/own"
 // and main contains only programs.
 var untestedDirs = []string{"labrpc", "labgob", testerPackage, "main"}
 
-// Own returns the repository's packages that have tests, as slash-separated relative paths such as
-// "kvraft1/rsm".
-func (r *Repo) Own() []string {
+// PackagesWithTests returns the repository's packages that have tests, as slash-separated relative
+// paths such as "kvraft1/rsm".
+func (r *Repo) PackagesWithTests() []string {
 	var packages []string
 	_ = filepath.WalkDir(r.dir, func(dir string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.IsDir() {
@@ -44,8 +44,9 @@ func (r *Repo) Own() []string {
 	return packages
 }
 
-// OwnTests returns the names of the test functions in pkg, which is a path as from [Repo.Own].
-func (r *Repo) OwnTests(pkg string) []string {
+// TestNames returns the names of the test functions in pkg, which is a path as from
+// [Repo.PackagesWithTests].
+func (r *Repo) TestNames(pkg string) []string {
 	var names []string
 	for _, test := range findTests(filepath.Join(r.dir, pkg)) {
 		names = append(names, test.Name)
@@ -113,9 +114,9 @@ func internalTestFiles(dir string) []string {
 	})
 }
 
-// WriteOwn generates a module in outDir that runs the tests of pkg in the simulator. pkg is a path
-// as from [Repo.Own].
-func (r *Repo) WriteOwn(outDir string, kit Kit, pkg string) (*Written, error) {
+// WriteRepoTests generates a module in outDir that runs the tests of pkg in the simulator. pkg is
+// a path as from [Repo.PackagesWithTests].
+func (r *Repo) WriteRepoTests(outDir string, kit Kit, pkg string) (*GeneratedTest, error) {
 	// An earlier call may have left the files of a different tester.
 	if err := os.RemoveAll(filepath.Join(outDir, copyModule)); err != nil {
 		return nil, err
@@ -151,12 +152,12 @@ func (r *Repo) WriteOwn(outDir string, kit Kit, pkg string) (*Written, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Written{
-		ImportPath: path.Join(generatedModule, testPackage),
-		Test:       generatedTestFunc,
-		Dir:        pkgDir,
-		Overlay:    overlayFile,
-		Sharing:    sharingWarning,
+	return &GeneratedTest{
+		ImportPath:             path.Join(generatedModule, testPackage),
+		Test:                   generatedTestFunc,
+		Dir:                    pkgDir,
+		Overlay:                overlayFile,
+		SharedVariablesWarning: sharingWarning,
 	}, nil
 }
 

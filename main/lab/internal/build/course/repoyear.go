@@ -32,14 +32,14 @@ func (r *Repo) SetYear(year int) error {
 // and tests that were introduced in each year, from the newest year to the oldest. If it finds
 // none, it goes by the API of the student's code.
 func (r *Repo) ApparentYear() int {
-	raftTests := r.OwnTests("raft")
+	raftTests := r.TestNames("raft")
 	var mapReduceFiles []*ast.File // considered only if there is no Raft
 	if r.Dir("raft") == "" {
 		mapReduceFiles = parseDir(r.Dir("mr"))
 	}
 
 	switch {
-	case r.Daemons() || coordinatorTakesSocket(mapReduceFiles):
+	case r.UsesDaemons() || coordinatorTakesSocket(mapReduceFiles):
 		return 2026
 	case r.hasLayoutOf2025():
 		return 2025
@@ -95,29 +95,29 @@ func hasTestWithPrefix(tests []string, prefix string) bool {
 	})
 }
 
-// Dated reports whether the repository's files are enough to determine its year. Without the
-// course's tests, code from any of the years 2021 to 2024 appears to be from 2022 or 2023.
-func (r *Repo) Dated() bool {
+// HasKnownYear reports whether the repository's files are enough to determine its year. Without
+// the course's tests, code from any of the years 2021 to 2024 appears to be from 2022 or 2023.
+func (r *Repo) HasKnownYear() bool {
 	if year := r.ApparentYear(); year != 2022 && year != 2023 {
 		return true
 	}
 	isCourseTest := func(test string) bool { return PartOf(test) != "" }
-	return slices.ContainsFunc(r.OwnTests("raft"), isCourseTest)
+	return slices.ContainsFunc(r.TestNames("raft"), isCourseTest)
 }
 
 // GradedYear returns the year whose tests count towards a grade. If the year can't be determined,
 // it returns 2024, whose tests include those of the other candidates. A student therefore can't
 // avoid a test by deleting files.
 func (r *Repo) GradedYear() int {
-	if r.yearIsExplicit || r.Dated() {
+	if r.yearIsExplicit || r.HasKnownYear() {
 		return r.Year()
 	}
 	return 2024
 }
 
-// Edition describes the repository's year for the user, as in "the course of 2024". The wording
-// shows how certain the year is.
-func (r *Repo) Edition() contract.Message {
+// DescribeYear describes the repository's year for the user, as in "the course of 2024". The
+// wording shows how certain the year is.
+func (r *Repo) DescribeYear() contract.Message {
 	year := r.Year()
 	if !r.yearIsExplicit {
 		if !r.hasProofOfYear() {
@@ -133,7 +133,7 @@ func (r *Repo) Edition() contract.Message {
 // hasProofOfYear reports whether the repository has a file or a test that is specific to its
 // apparent year. Otherwise that year is only the best fit.
 func (r *Repo) hasProofOfYear() bool {
-	raftTests := r.OwnTests("raft")
+	raftTests := r.TestNames("raft")
 	switch r.ApparentYear() {
 	case 2018:
 		return r.hasPackage("linearizability") // absent in 2016 and 2017
@@ -145,7 +145,7 @@ func (r *Repo) hasProofOfYear() bool {
 	case 2022:
 		return slices.Contains(raftTests, "TestSnapshotAllCrash2D")
 	default:
-		return r.Dated()
+		return r.HasKnownYear()
 	}
 }
 
@@ -155,7 +155,7 @@ func (r *Repo) mayBeFromOtherUniversity() bool {
 	if r.module != "" && r.module != "6.824" && r.module != module5840 {
 		return true
 	}
-	return slices.ContainsFunc(r.OwnTests("raft"), func(test string) bool {
+	return slices.ContainsFunc(r.TestNames("raft"), func(test string) bool {
 		return strings.HasPrefix(test, "TestBasicAgree") && PartOf(test) == ""
 	})
 }

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Meant converts the command-line argument of a user who is in the directory cwd to the form "lab"
-// or "lab/test". The result "" stands for all labs. For example:
+// ResolveArg converts the command-line argument of a user who is in the directory cwd to the form
+// "lab" or "lab/test". The result "" stands for all labs. For example:
 //
 //	cwd         arg                  result
 //	src         ""                   ""
@@ -19,7 +19,7 @@ import (
 // If repoTests is true, the user wants to run the repository's own tests, and the result names a
 // package (such as "raft1") instead of a lab. An argument that is not recognized is returned
 // unchanged.
-func (r *Repo) Meant(cwd, arg string, repoTests bool) string {
+func (r *Repo) ResolveArg(cwd, arg string, repoTests bool) string {
 	nameOfDir := r.LabAt
 	if repoTests {
 		nameOfDir = r.testedPackageAt
@@ -38,7 +38,7 @@ func (r *Repo) Meant(cwd, arg string, repoTests bool) string {
 	}
 
 	// A single word that is not the name of a lab is a test in the working directory.
-	isBareTest := parent == "" && !Has(Today(arg))
+	isBareTest := parent == "" && !IsLab(NormalizeLabName(arg))
 	if current := nameOfDir(cwd); current != "" && isBareTest {
 		return current + "/" + arg
 	}
@@ -70,10 +70,10 @@ func (r *Repo) findPackageDir(cwd, name string) string {
 	return ""
 }
 
-// testedPackageAt returns the path of dir within the repository if [Repo.Own] lists it, and
-// otherwise "".
+// testedPackageAt returns the path of dir within the repository if [Repo.PackagesWithTests] lists
+// it, and otherwise "".
 func (r *Repo) testedPackageAt(dir string) string {
-	if pkg := r.packagePath(dir); slices.Contains(r.Own(), pkg) {
+	if pkg := r.packagePath(dir); slices.Contains(r.PackagesWithTests(), pkg) {
 		return pkg
 	}
 	return ""

@@ -97,9 +97,9 @@ func buildableFiles(dir string, match func(name string) bool) []string {
 	return paths
 }
 
-// Texts returns the contents of a lab's non-test Go files, keyed by the slash-separated paths that
-// appear in stack traces.
-func (r *Repo) Texts(lab string) (map[string]string, error) {
+// ReadSources returns the contents of a lab's non-test Go files, keyed by the slash-separated
+// paths that appear in stack traces.
+func (r *Repo) ReadSources(lab string) (map[string]string, error) {
 	texts := map[string]string{}
 	for _, path := range sourceFiles(r.Dir(lab)) {
 		text, err := readText(path)

@@ -11,12 +11,13 @@ import (
 // created by "lab new", or a set of loose files. Such code is built as if it were in a repository,
 // so that its packaging does not affect the test results.
 
-// Earlier is the subdirectory in which a standalone module keeps copies of the student's earlier
-// labs.
-const Earlier = "earlier"
+// EarlierLabsDir is the subdirectory in which a standalone module keeps copies of the student's
+// earlier labs.
+const EarlierLabsDir = "earlier"
 
-// IsModule reports whether dir is a standalone module whose root package implements the given lab.
-func IsModule(dir, lab string) bool {
+// IsStandaloneModule reports whether dir is a standalone module whose root package implements the
+// given lab.
+func IsStandaloneModule(dir, lab string) bool {
 	goMod, err := os.ReadFile(filepath.Join(dir, "go.mod"))
 	if err != nil {
 		return false
@@ -26,8 +27,8 @@ func IsModule(dir, lab string) bool {
 	return !isPartOfRepo && LabOf(dir) == lab
 }
 
-// OpenModule opens the standalone module in dir, for which [IsModule] must be true. See [OpenAt]
-// for boundary.
+// OpenModule opens the standalone module in dir, for which [IsStandaloneModule] must be true. See
+// [OpenAt] for boundary.
 func OpenModule(dir, boundary, lab string) (*Repo, error) {
 	repo, err := OpenAt(dir, boundary)
 	if err != nil {
@@ -48,9 +49,9 @@ func LabOf(dir string) string {
 	return name
 }
 
-// Overlap reports whether two Go files declare a common name. Among loose files, that indicates
-// two versions of the same file.
-func Overlap(pathA, pathB string) bool {
+// DeclareCommonName reports whether two Go files declare a common name. Among loose files, that
+// indicates two versions of the same file.
+func DeclareCommonName(pathA, pathB string) bool {
 	namesA := declaredNames(parseFiles([]string{pathA}))
 	namesB := declaredNames(parseFiles([]string{pathB}))
 	for name := range namesA {

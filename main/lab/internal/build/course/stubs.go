@@ -18,10 +18,10 @@ func (s stubSet) contains(method string) bool {
 	return ok
 }
 
-// Unbegun returns an error that matches [ErrMissing] if the student has not started the named lab,
-// which means that a method that every test needs is still a stub.
-func (r *Repo) Unbegun(lab string) error {
-	spec, ok := findLabSpec(r.Lab(lab))
+// CheckStarted returns an error that matches [ErrMissing] if the student has not started the named
+// lab, which means that a method that every test needs is still a stub.
+func (r *Repo) CheckStarted(lab string) error {
+	spec, ok := findLabSpec(r.LibraryLabName(lab))
 	if !ok {
 		return nil
 	}

@@ -99,7 +99,7 @@ func (w *moduleWriter) writeSuiteTest(labPkg *parsedPackage, stubs stubSet,
 
 	if w.lab.name == "mr" {
 		w.configureMapReduce(data, labPkg)
-	} else if w.lab.constructors2026 != "" && w.repo.Daemons() {
+	} else if w.lab.constructors2026 != "" && w.repo.UsesDaemons() {
 		data.Constructors = w.lab.constructors2026
 		data.ImportsTester = true
 	}
@@ -145,7 +145,7 @@ func (w *moduleWriter) suiteImportPath() string {
 func (w *moduleWriter) extraSuiteOption(predatesSnapshots bool) string {
 	repo := w.repo
 	switch {
-	case w.lab.name == "rsm" && (repo.Daemons() || repo.Year() >= 2026):
+	case w.lab.name == "rsm" && (repo.UsesDaemons() || repo.Year() >= 2026):
 		return "labtest.Cannot(suite.Stops)" // since 2026, Submit need not return after a kill
 	case repo.standaloneLab == "shardkv1":
 		return "labtest.Can(suite.Retires)" // a superseded controller must terminate

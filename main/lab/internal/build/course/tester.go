@@ -17,9 +17,9 @@ type Tester int
 
 // The possible combinations of tester and shared types.
 const (
-	OurTester   Tester = iota // the library's tester and the library's types
-	TheirTypes                // the library's tester and the repository's types
-	TheirTester               // the repository's tester and the repository's types
+	LibraryTester Tester = iota // the library's tester and the library's types
+	RepoTypes                   // the library's tester and the repository's types
+	RepoTester                  // the repository's tester and the repository's types
 )
 
 // Testers returns the combinations with which a lab may compile, in the order in which to try
@@ -27,16 +27,16 @@ const (
 func (r *Repo) Testers(lab string) []Tester {
 	switch {
 	case !r.HasTester():
-		return []Tester{OurTester}
-	case r.Daemons() || Newer(lab):
+		return []Tester{LibraryTester}
+	case r.UsesDaemons() || IsLabSince2024(lab):
 		// The library's tester is required: either the repository's starts real processes, or the
 		// lab's suite is itself built on the library's tester.
-		return []Tester{OurTester, TheirTypes}
+		return []Tester{LibraryTester, RepoTypes}
 	case lab == "":
-		return []Tester{OurTester, TheirTypes, TheirTester}
+		return []Tester{LibraryTester, RepoTypes, RepoTester}
 	default:
 		// Students often change the Persister, which is declared in the tester.
-		return []Tester{TheirTester, OurTester}
+		return []Tester{RepoTester, LibraryTester}
 	}
 }
 

@@ -14,8 +14,8 @@ var unsupportedLabs = []string{
 	"mapreduce",
 }
 
-// UnknownAt returns an error if dir is the package of an unsupported lab.
-func UnknownAt(dir string) error {
+// CheckSupportedLab returns an error if dir is the package of an unsupported lab.
+func CheckSupportedLab(dir string) error {
 	name := filepath.Base(dir)
 	if slices.Contains(unsupportedLabs, name) && hasSources(dir) {
 		return fmt.Errorf("lab has no tests for the lab %s in %s", name, filepath.Dir(dir))
@@ -23,15 +23,15 @@ func UnknownAt(dir string) error {
 	return nil
 }
 
-// UnknownAround returns an error if there is an unsupported lab at or near dir. It checks dir, the
-// subdirectories of dir and dir/src and, if dir is a package, its siblings.
-func UnknownAround(dir string) error {
-	if err := UnknownAt(dir); err != nil {
+// CheckNearbyLabs returns an error if there is an unsupported lab at or near dir. It checks dir,
+// the subdirectories of dir and dir/src and, if dir is a package, its siblings.
+func CheckNearbyLabs(dir string) error {
+	if err := CheckSupportedLab(dir); err != nil {
 		return err
 	}
 	for _, labsDir := range likelyLabsDirs(dir) {
 		for _, name := range unsupportedLabs {
-			if err := UnknownAt(filepath.Join(labsDir, name)); err != nil {
+			if err := CheckSupportedLab(filepath.Join(labsDir, name)); err != nil {
 				return err
 			}
 		}
@@ -52,7 +52,7 @@ func checkSupportedCourse(labsDir string) error {
 	repo := &Repo{dir: labsDir}
 	hasModernLab := repo.Dir("raft") != "" || repo.Dir("mr") != "" || repo.Dir("kvsrv") != ""
 	if !hasModernLab {
-		return UnknownAt(filepath.Join(labsDir, "paxos"))
+		return CheckSupportedLab(filepath.Join(labsDir, "paxos"))
 	}
 	return nil
 }

@@ -10,8 +10,8 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// Written describes a generated test that is ready to be built.
-type Written struct {
+// GeneratedTest describes a generated test that is ready to be built.
+type GeneratedTest struct {
 	ImportPath string // the package that contains the generated test
 	Test       string // the name of the generated test function
 	Dir        string // the original directory of the student's package
@@ -20,30 +20,31 @@ type Written struct {
 	// Unattempted lists the parts of the lab for which the source contains no code.
 	Unattempted []contract.Part
 
-	// OtherAPI, if not zero, explains why the test can't compile; see [APIError].
-	OtherAPI contract.Message
+	// APIMismatch, if not zero, explains why the test can't compile; see [APIError].
+	APIMismatch contract.Message
 
-	// LikelyAPI, if not zero, is the probable explanation in case the test fails to compile.
-	LikelyAPI contract.Message
+	// SuspectedAPIMismatch, if not zero, is the probable explanation in case the test fails to
+	// compile.
+	SuspectedAPIMismatch contract.Message
 
-	// Sharing, if not zero, warns that the servers share package-level variables that would be
-	// separate under the course's tests.
-	Sharing contract.Message
+	// SharedVariablesWarning, if not zero, warns that the servers share package-level variables
+	// that would be separate under the course's tests.
+	SharedVariablesWarning contract.Message
 
-	// Replaced maps package names to the original import paths of the packages that the library
-	// has replaced with its own.
-	Replaced map[string]string
+	// ReplacedImports maps package names to the original import paths of the packages that the
+	// library has replaced with its own.
+	ReplacedImports map[string]string
 }
 
-// Notes returns advice to append to a compiler's output: one line for each replaced package that
-// the output mentions. Each line begins with a newline.
-func (w *Written) Notes(compilerOutput string) string {
+// ReplacementNotes returns advice to append to a compiler's output: one line for each replaced
+// package that the output mentions. Each line begins with a newline.
+func (w *GeneratedTest) ReplacementNotes(compilerOutput string) string {
 	var notes strings.Builder
-	for _, pkgName := range slices.Sorted(maps.Keys(w.Replaced)) {
+	for _, pkgName := range slices.Sorted(maps.Keys(w.ReplacedImports)) {
 		if strings.Contains(compilerOutput, pkgName+".") {
 			fmt.Fprintf(&notes, "\nnote: lab has its own package in place of %s, without what "+
 				"you may have added to that. Put additions into a package of yours.",
-				w.Replaced[pkgName])
+				w.ReplacedImports[pkgName])
 		}
 	}
 	return notes.String()
@@ -52,8 +53,8 @@ func (w *Written) Notes(compilerOutput string) string {
 // Write generates a module in outDir that runs the library's suite for a lab against the
 // repository's code. It creates outDir if necessary. If the repository lacks the lab, or the
 // student has not started it, the error matches [ErrMissing].
-func (r *Repo) Write(outDir string, kit Kit, lab string) (*Written, error) {
-	lab = r.Lab(lab)
+func (r *Repo) Write(outDir string, kit Kit, lab string) (*GeneratedTest, error) {
+	lab = r.LibraryLabName(lab)
 	spec, ok := findLabSpec(lab)
 	if !ok {
 		return nil, missingf("the suite %s does not take code of the course", lab)
@@ -73,27 +74,28 @@ func (r *Repo) Write(outDir string, kit Kit, lab string) (*Written, error) {
 
 	// An untouched skeleton from "lab new" is tested anyway, because the hints in the failure
 	// reports tell the student where to begin.
-	if isStandalone := r.Alone() || r.standaloneLab != ""; !isStandalone {
-		if err := r.Unbegun(lab); err != nil {
+	if isStandalone := r.IsStandaloneMapReduce() || r.standaloneLab != ""; !isStandalone {
+		if err := r.CheckStarted(lab); err != nil {
 			return nil, err
 		}
 	}
 
-	result := &Written{
-		ImportPath:  generatedModule + "/" + lab,
-		Test:        generatedTestFunc,
-		Dir:         r.Dir(lab),
-		Unattempted: unattemptedParts(lab, writer.copiedFiles()),
-		Sharing:     sharingWarning,
-		Replaced:    writer.imports.replacedPaths,
+	result := &GeneratedTest{
+		ImportPath:             generatedModule + "/" + lab,
+		Test:                   generatedTestFunc,
+		Dir:                    r.Dir(lab),
+		Unattempted:            unattemptedParts(lab, writer.copiedFiles()),
+		SharedVariablesWarning: sharingWarning,
+		ReplacedImports:        writer.imports.replacedPaths,
 	}
 	predatesSnapshots := false
 	if lab == "raft" {
 		// A missing import of labrpc is only a suspicion, so the first check disregards it.
-		result.OtherAPI = checkRaftAPI(result.Dir, labPkg.files, true)
-		result.LikelyAPI = checkRaftAPI(result.Dir, labPkg.files, writer.imports.usesLabrpc)
+		result.APIMismatch = checkRaftAPI(result.Dir, labPkg.files, true)
+		result.SuspectedAPIMismatch = checkRaftAPI(result.Dir, labPkg.files,
+			writer.imports.usesLabrpc)
 		predatesSnapshots = slices.Contains(result.Unattempted, contract.Snapshots) &&
-			!r.Asks("raft", "SnapshotBasic")
+			!r.YearHasTest("raft", "SnapshotBasic")
 	}
 	if predatesSnapshots { // snapshots were not part of the assignment, so nothing is missing
 		result.Unattempted = withoutPart(result.Unattempted, contract.Snapshots)

@@ -72,9 +72,9 @@ var editions = []edition{
 	},
 }
 
-// Renumbered is the year in which the course inserted a new lab 2, so that Raft became lab 3 and
-// the later labs also moved up by one.
-const Renumbered = 2024
+// RenumberingYear is the year in which the course inserted a new lab 2, so that Raft became lab 3
+// and the later labs also moved up by one.
+const RenumberingYear = 2024
 
 // editionOf returns the edition that was in use in a year, or the zero edition if the year
 // precedes all known editions.
@@ -104,24 +104,24 @@ func CheckYear(year int) error {
 	return nil
 }
 
-// Had reports whether a lab was part of the course in the given year.
-func Had(year int, lab string) bool {
+// YearHasLab reports whether a lab was part of the course in the given year.
+func YearHasLab(year int, lab string) bool {
 	const redesignYear = 2025 // the course replaced all labs that build on Raft
 	switch lab {
 	case "kvsrv":
-		return year >= Renumbered
+		return year >= RenumberingYear
 	case "kvraft", "shardctrler", "shardkv":
 		return year < redesignYear
 	}
-	if Newer(lab) {
+	if IsLabSince2024(lab) {
 		return year >= redesignYear
 	}
-	return Has(lab)
+	return IsLab(lab)
 }
 
-// Asks reports whether a test of a lab was part of the course in the given year. The test must
-// have been part of the course in some year; for any other test, the result is true.
-func Asks(year int, lab, test string) bool {
+// YearHasTest reports whether a test of a lab was part of the course in the given year. The test
+// must have been part of the course in some year; for any other test, the result is true.
+func YearHasTest(year int, lab, test string) bool {
 	key := lab + "/" + baseTestName(test)
 	for _, e := range editions {
 		addedLater := e.year > year && slices.Contains(e.addedTests, key)
@@ -133,17 +133,17 @@ func Asks(year int, lab, test string) bool {
 	return true
 }
 
-// Asks reports whether a test of a lab was part of the course in the repository's year.
-func (r *Repo) Asks(lab, test string) bool { return Asks(r.Year(), lab, test) }
+// YearHasTest reports whether a test of a lab was part of the course in the repository's year.
+func (r *Repo) YearHasTest(lab, test string) bool { return YearHasTest(r.Year(), lab, test) }
 
 // performanceTests only set a limit on time, on bytes sent, or on work done.
 var performanceTests = []string{"Speed", "RPCBytes", "JobCount"}
 
-// Spares returns the reason to skip a test for this repository, or "" if the test should run. Only
-// the performance tests of other years are skipped. The remaining tests of other years still run,
-// because they can find real bugs.
-func (r *Repo) Spares(lab, test string) string {
-	if slices.Contains(performanceTests, baseTestName(test)) && !r.Asks(lab, test) {
+// SkipReason returns the reason to skip a test for this repository, or "" if the test should run.
+// Only the performance tests of other years are skipped. The remaining tests of other years still
+// run, because they can find real bugs.
+func (r *Repo) SkipReason(lab, test string) string {
+	if slices.Contains(performanceTests, baseTestName(test)) && !r.YearHasTest(lab, test) {
 		return fmt.Sprintf("the labs of %d did not have this bound", r.Year())
 	}
 	return ""

@@ -43,11 +43,11 @@ func TestYear(t *testing.T) {
 	} {
 		r := repoWith(t, c.file, c.text)
 		require.Equal(t, c.year, r.Year(), c.file)
-		require.Equal(t, c.year >= 2021, r.Asks("kvraft", "TestSpeed3B"))
-		require.Equal(t, c.year < 2021, r.Asks("shardkv", "TestChallenge1Concurrent"))
-		require.Equal(t, c.year >= 2021, r.Spares("kvraft", "TestSpeed3B") == "")
-		require.Empty(t, r.Spares("raft", "TestManyElections2A"))
-		require.True(t, r.Asks("raft", "TestPersist12C"))
+		require.Equal(t, c.year >= 2021, r.YearHasTest("kvraft", "TestSpeed3B"))
+		require.Equal(t, c.year < 2021, r.YearHasTest("shardkv", "TestChallenge1Concurrent"))
+		require.Equal(t, c.year >= 2021, r.SkipReason("kvraft", "TestSpeed3B") == "")
+		require.Empty(t, r.SkipReason("raft", "TestManyElections2A"))
+		require.True(t, r.YearHasTest("raft", "TestPersist12C"))
 		require.Equal(t, c.year < 2021, slices.Contains(r.raftHarnessBehaviors(), readsDuringMake))
 	}
 }
@@ -69,7 +69,7 @@ func TestUncalledCondInstallSnapshot(t *testing.T) {
 		r := repoWith(t, "raft/snapshot.go",
 			"func (rf *Raft) CondInstallSnapshot() bool { "+body+"; return true }")
 		require.NoError(t, r.SetYear(year))
-		return r.Uncalled()
+		return r.CondInstallWarning()
 	}
 	require.Contains(t, note(2024, "rf.trim()"), "the tests of 2024 never call")
 	require.Empty(t, note(2022, "rf.trim()"))
@@ -77,7 +77,10 @@ func TestUncalledCondInstallSnapshot(t *testing.T) {
 }
 
 func TestEdited(t *testing.T) {
-	edited := func(text string) string { return repoWith(t, "labrpc/labrpc.go", text).Edited() }
+	edited := func(text string) string {
+		return repoWith(t, "labrpc/labrpc.go",
+			text).ModifiedLabrpcWarning()
+	}
 	require.Empty(t, edited("const LONGDELAY = 7000 // my comment"))
 	require.Empty(t, edited(`func (n *Network) Cleanup() { log.Print(n.ends); close(n.done) }`))
 	require.Contains(t, edited("const LONGDELAY = 70"), "labrpc is edited (LONGDELAY)")
@@ -93,7 +96,7 @@ func TestEditionSaysOnlyWhatWasRecognized(t *testing.T) {
 		{"mapreduce/master.go", "", unknown + "2018 apply"},
 		{"linearizability/model.go", "", "the course of 2018"},
 	} {
-		require.Equal(t, c.want, repoWith(t, c.file, c.text).Edition().String(), c.text)
+		require.Equal(t, c.want, repoWith(t, c.file, c.text).DescribeYear().String(), c.text)
 	}
 
 	// Princeton's COS 418 has the labs of 2016, and an edit of labrpc may be its teachers'.
@@ -102,10 +105,11 @@ func TestEditionSaysOnlyWhatWasRecognized(t *testing.T) {
 		"test_test.go": "package p; func TestBasicAgree(t *T) {}"} {
 		require.NoError(t, os.WriteFile(filepath.Join(r.Dir("raft"), name), []byte(text), 0o644))
 	}
-	require.Equal(t, unknown+"2018 apply", r.Edition().String())
-	require.Contains(t, r.Edited(), "labrpc is no version that lab knows (LONGDELAY)")
+	require.Equal(t, unknown+"2018 apply", r.DescribeYear().String())
+	require.Contains(t, r.ModifiedLabrpcWarning(),
+		"labrpc is no version that lab knows (LONGDELAY)")
 	require.NoError(t, r.SetYear(2020))
-	require.Equal(t, "the course of 2020", r.Edition().String())
+	require.Equal(t, "the course of 2020", r.DescribeYear().String())
 }
 
 func TestTestsOf2020DecideTheBoundOnLogs(t *testing.T) {

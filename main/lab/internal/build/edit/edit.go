@@ -29,12 +29,12 @@ func Replace(at token.Pos, length int, text string) Edit {
 // Apply returns a copy of src, the source text of file, with the edits applied. The edits must not
 // overlap. Edits at the same position are applied in the order given.
 func Apply(edits []Edit, file *ast.File, src []byte) []byte {
-	return Between(edits, file, src, file.FileStart, file.FileEnd)
+	return ApplyRange(edits, file, src, file.FileStart, file.FileEnd)
 }
 
-// Between is like [Apply], but returns only the text from start to end. It ignores edits that
+// ApplyRange is like [Apply], but returns only the text from start to end. It ignores edits that
 // begin before start or after end.
-func Between(edits []Edit, file *ast.File, src []byte, start, end token.Pos) []byte {
+func ApplyRange(edits []Edit, file *ast.File, src []byte, start, end token.Pos) []byte {
 	offset := func(pos token.Pos) int { return int(pos - file.FileStart) }
 
 	var out []byte

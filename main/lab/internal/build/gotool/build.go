@@ -24,9 +24,9 @@ type BuildError struct {
 
 func (e *BuildError) Error() string { return fmt.Sprintf("%s does not build", e.Package) }
 
-// First returns the first error message in the output, joined with its indented continuation lines
-// into a single line.
-func (e *BuildError) First() string {
+// FirstMessage returns the first error message in the output, joined with its indented
+// continuation lines into a single line.
+func (e *BuildError) FirstMessage() string {
 	var message []string
 	for line := range strings.Lines(e.Output) {
 		if len(message) > 0 && !strings.HasPrefix(line, "\t") {
@@ -84,7 +84,7 @@ func (t Tool) buildBinary(ctx context.Context, pkg, out string, opt BuildOptions
 		}
 		return nil
 	}
-	if !opt.Cached || opt.Debug {
+	if !opt.UseCache || opt.Debug {
 		return build()
 	}
 	return t.buildCached(ctx, pkg, out, opt, append(flags, opt.raceFlag()), build)

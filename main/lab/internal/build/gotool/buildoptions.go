@@ -16,28 +16,30 @@ type BuildOptions struct {
 	// Seeded builds with the deterministic runtime of package seeded. If that is impossible, the
 	// build falls back to Go's unmodified runtime.
 	Seeded bool
-	// OnStock, if not nil, is called with the reason for a fallback to the unmodified runtime.
-	OnStock func(reason error)
+	// OnRuntimeFallback, if not nil, is called with the reason for a fallback to the unmodified
+	// runtime.
+	OnRuntimeFallback func(reason error)
 
 	// Instrumented rewrites the code under test so that the simulator can stall (pause) its
 	// goroutines; see package instrument. If that is impossible, the code is built unchanged.
 	Instrumented bool
 	// StallReferences extends the instrumentation to this library's reference implementations.
 	StallReferences bool
-	// OnNoStalls, if not nil, is called with the reason why the code could not be instrumented.
-	OnNoStalls func(reason error)
+	// OnInstrumentFailure, if not nil, is called with the reason why the code could not be
+	// instrumented.
+	OnInstrumentFailure func(reason error)
 	// OnBlocks, if not nil, requests coverage marks in an instrumented build. If the binary gets
 	// such marks, the function is called with the marked blocks of the user's code.
 	OnBlocks func([]instrument.Block)
 
 	// Debug keeps the debug information, and disables optimization for the code under test.
 	Debug bool
-	// Cached reuses a cached binary that was built from the same inputs, and caches a new binary.
-	// Debug builds are never cached, because a debugger needs the source files at the paths
-	// recorded in the binary.
-	Cached bool
-	// Summed asks package workspace to compute [Tool.SourceSum] before the build.
-	Summed bool
+	// UseCache reuses a cached binary that was built from the same inputs, and caches a new
+	// binary. Debug builds are never cached, because a debugger needs the source files at the
+	// paths recorded in the binary.
+	UseCache bool
+	// WantSourceSum asks package workspace to compute [Tool.SourceSum] before the build.
+	WantSourceSum bool
 
 	// listDependencies returns the packages in the test binary. It runs "go list" only once per
 	// build, which suffices because instrumentation adds only imports of the test framework.

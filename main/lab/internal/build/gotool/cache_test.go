@@ -39,7 +39,7 @@ var projectFiles = map[string]string{
 
 func newProject(t *testing.T) *project {
 	t.Setenv("LAB_CACHE", t.TempDir())
-	p := &project{T: t, opt: BuildOptions{Cached: true, Overlay: "overlay.json"}}
+	p := &project{T: t, opt: BuildOptions{UseCache: true, Overlay: "overlay.json"}}
 	p.move()
 	return p
 }
@@ -49,7 +49,7 @@ func (p *project) move() {
 	tool, err := Find()
 	require.NoError(p, err)
 	p.dir = p.TempDir()
-	p.tool = tool.InWritten(p.dir)
+	p.tool = tool.InGeneratedModule(p.dir)
 	for name, text := range projectFiles {
 		p.write(name, text)
 	}
@@ -111,7 +111,7 @@ func TestEveryInputChangesTheKey(t *testing.T) {
 		"gcflags":     func(p *project) { p.Setenv("GOFLAGS", "-gcflags=-B") },
 		"environment": func(p *project) { p.Setenv("CGO_CFLAGS", "-O1") },
 		"tool's environment": func(p *project) {
-			p.tool = p.tool.InWritten(p.dir, "GOCOMPILEDEBUG=checkptr=1")
+			p.tool = p.tool.InGeneratedModule(p.dir, "GOCOMPILEDEBUG=checkptr=1")
 		},
 		"go command": func(p *project) {
 			data, err := os.ReadFile(p.tool.path)
@@ -240,7 +240,7 @@ func TestOnlyAFrozenTreeIsListedOnce(t *testing.T) {
 		require.NoError(t, err)
 		return len(found)
 	}
-	frozen := p.tool.Frozen(p.dir)
+	frozen := p.tool.WithImmutableRoot(p.dir)
 	require.Equal(t, []int{2, 2}, []int{count(frozen), count(p.tool)})
 	p.write("f/f.go", "package f\n")
 	require.Equal(t, []int{2, 3}, []int{count(frozen), count(p.tool)})

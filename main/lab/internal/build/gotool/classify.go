@@ -25,22 +25,22 @@ var libraryDirs = []string{
 	"kvraft", "labgob", "labrpc", "main", "mr", "pow", "raft", "shardctrler", "shardkv",
 }
 
-// OurFolders returns the names of this library's top-level directories.
-func OurFolders() []string { return slices.Clone(libraryDirs) }
+// LibraryDirs returns the names of this library's top-level directories.
+func LibraryDirs() []string { return slices.Clone(libraryDirs) }
 
 func isLibraryModule(modulePath string) bool {
 	return modulePath == mainModule || modulePath == nestedModule
 }
 
-// IsTiny reports whether a package is one of the library's tiny solutions.
-func IsTiny(importPath string) bool {
+// IsTinySolution reports whether a package is one of the library's tiny solutions.
+func IsTinySolution(importPath string) bool {
 	return strings.Contains(importPath, "test/tiny") ||
 		strings.Contains(importPath, "test/internal/tiny")
 }
 
 // isUserCode reports whether a package belongs to the user rather than to this library.
 func isUserCode(importPath string) bool {
-	if IsTiny(importPath) {
+	if IsTinySolution(importPath) {
 		return false
 	}
 	module, rest, hasDir := strings.Cut(importPath, "/")
@@ -52,7 +52,7 @@ func isUserCode(importPath string) bool {
 }
 
 func isUserCodeOrTiny(importPath string) bool {
-	return isUserCode(importPath) || IsTiny(importPath)
+	return isUserCode(importPath) || IsTinySolution(importPath)
 }
 
 // isReference reports whether a package of this library is part of a reference.

@@ -108,5 +108,5 @@ func TestGosAdviceIsKept(t *testing.T) {
 	var broken *gotool.BuildError
 	require.ErrorAs(t, tool.BuildTest(t.Context(), ".", filepath.Join(t.TempDir(), "a.test"),
 		gotool.BuildOptions{}), &broken)
-	require.Regexp(t, `^go: .*: go mod tidy$`, broken.First())
+	require.Regexp(t, `^go: .*: go mod tidy$`, broken.FirstMessage())
 }

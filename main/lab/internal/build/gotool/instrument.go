@@ -29,7 +29,7 @@ func (t Tool) buildInstrumented(ctx context.Context, pkg, out string, opt BuildO
 	instrumentedOpt.Overlay = overlayFile
 	err = t.buildWithRuntime(ctx, pkg, out, instrumentedOpt)
 	if buildErr, ok := errors.AsType[*BuildError](err); ok {
-		return t.buildUninstrumented(ctx, pkg, out, opt, errors.New(buildErr.First()))
+		return t.buildUninstrumented(ctx, pkg, out, opt, errors.New(buildErr.FirstMessage()))
 	}
 	if err != nil {
 		return err
@@ -48,8 +48,8 @@ func (t Tool) buildUninstrumented(ctx context.Context, pkg, out string, opt Buil
 	if err := t.buildWithRuntime(ctx, pkg, out, opt); err != nil {
 		return err
 	}
-	if opt.OnNoStalls != nil {
-		opt.OnNoStalls(reason)
+	if opt.OnInstrumentFailure != nil {
+		opt.OnInstrumentFailure(reason)
 	}
 	return nil
 }
@@ -127,7 +127,7 @@ func (inst *instrumenter) instrumentPackage(pkg dependency) error {
 		blocks = &inst.blocks
 	}
 	detail := inst.opt.supportedDetail()
-	if inst.hasUserCode && IsTiny(pkg.ImportPath) {
+	if inst.hasUserCode && IsTinySolution(pkg.ImportPath) {
 		detail = instrument.NoNotes // failure reports should quote only the user's code
 	}
 	changed, err := instrument.Package(sources, blocks, detail)

@@ -41,10 +41,10 @@ type PackageError struct{ Err string }
 // HasTests reports whether the package has test files.
 func (p Package) HasTests() bool { return len(p.TestGoFiles)+len(p.XTestGoFiles) > 0 }
 
-// Frozen returns a tool that caches the results of [Tool.List] on disk whenever it runs in or
-// below root. The files below root must never change, as in a directory that is named after a hash
-// of its contents.
-func (t Tool) Frozen(root string) Tool {
+// WithImmutableRoot returns a tool that caches the results of [Tool.List] on disk whenever it runs
+// in or below root. The files below root must never change, as in a directory that is named after
+// a hash of its contents.
+func (t Tool) WithImmutableRoot(root string) Tool {
 	t.immutableRoot = root
 	return t
 }

@@ -41,8 +41,8 @@ func (t Tool) buildWithRuntime(ctx context.Context, pkg, out string, opt BuildOp
 	if err := t.buildBinary(ctx, pkg, out, opt); err != nil {
 		return err
 	}
-	if opt.OnStock != nil {
-		opt.OnStock(reason)
+	if opt.OnRuntimeFallback != nil {
+		opt.OnRuntimeFallback(reason)
 	}
 	return nil
 }
@@ -86,7 +86,8 @@ func (t Tool) buildSeeded(ctx context.Context, pkg, out string, opt BuildOptions
 
 	err = tool.buildBinary(ctx, pkg, out, opt)
 	if buildErr, ok := errors.AsType[*BuildError](err); ok && buildErr.involves(runtimeFiles) {
-		return fallbackError{fmt.Errorf("the seeded runtime does not build: %s", buildErr.First())}
+		return fallbackError{fmt.Errorf("the seeded runtime does not build: %s",
+			buildErr.FirstMessage())}
 	}
 	return err
 }
@@ -111,7 +112,7 @@ func (e *BuildError) involves(runtimeFiles map[string]string) bool {
 // A toolchainEnv holds the values of "go env" that identify a toolchain.
 type toolchainEnv struct{ GOROOT, GOVERSION, GOMODCACHE string }
 
-// runtimeFilesCache maps a toolchainEnv to the result of [seeded.Runtime] for that toolchain.
+// runtimeFilesCache maps a toolchainEnv to the result of [seeded.RuntimeFiles] for that toolchain.
 var runtimeFilesCache sync.Map
 
 // prepareSeededRuntime returns the tool with which to build the seeded runtime, and the contents
@@ -138,7 +139,7 @@ func (t Tool) prepareSeededRuntime(ctx context.Context, tempDir string) (
 	if files, ok := runtimeFilesCache.Load(env); ok {
 		return t, files.(map[string]string), nil
 	}
-	files, err := seeded.Runtime(env.GOROOT, env.GOVERSION)
+	files, err := seeded.RuntimeFiles(env.GOROOT, env.GOVERSION)
 	if err != nil {
 		return t, nil, err
 	}
@@ -164,8 +165,8 @@ func linkToolchain(goroot, tempDir string) (string, error) {
 }
 
 // generateVariableFiles returns the files, keyed by path, that let the seeded runtime reset the
-// packages' variables between runs; see [seeded.Variables]. It skips imported packages of this
-// library, because the state of the suites and the simulator must outlive a run.
+// packages' variables between runs; see [seeded.GenerateVariablesFile]. It skips imported packages
+// of this library, because the state of the suites and the simulator must outlive a run.
 func generateVariableFiles(packages []dependency, overlay overlay) map[string]string {
 	files := map[string]string{}
 	for _, pkg := range packages {
@@ -176,7 +177,7 @@ func generateVariableFiles(packages []dependency, overlay overlay) map[string]st
 		for _, name := range withoutTestFiles(slices.Concat(pkg.GoFiles, pkg.CgoFiles)) {
 			paths = append(paths, overlay.resolve(filepath.Join(pkg.Dir, name)))
 		}
-		if text := seeded.Variables(pkg.ImportPath, paths); text != "" {
+		if text := seeded.GenerateVariablesFile(pkg.ImportPath, paths); text != "" {
 			files[filepath.Join(pkg.Dir, seeded.VariablesFile)] = text
 		}
 	}

@@ -37,7 +37,8 @@ func probe(t *testing.T) Tool {
 func runSeeded(t *testing.T, tool Tool) (out string, stock error) {
 	binary := filepath.Join(t.TempDir(), "a.test")
 	require.NoError(t, tool.BuildTest(t.Context(), ".", binary,
-		BuildOptions{Overlay: "o.json", Seeded: true, OnStock: func(why error) { stock = why }}))
+		BuildOptions{Overlay: "o.json", Seeded: true,
+			OnRuntimeFallback: func(why error) { stock = why }}))
 	text, err := exec.Command(binary).CombinedOutput()
 	require.NoError(t, err)
 	return string(text), stock

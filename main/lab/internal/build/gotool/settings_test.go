@@ -41,7 +41,7 @@ func TestBuildFollowsTheUsersSettings(t *testing.T) {
 	dir, err := filepath.Abs("a")
 	require.NoError(t, err)
 	binary := filepath.Join(t.TempDir(), "a.exe")
-	require.NoError(t, tool.InOurs(dir).BuildTest(t.Context(), ".", binary,
+	require.NoError(t, tool.InIsolatedModule(dir).BuildTest(t.Context(), ".", binary,
 		gotool.BuildOptions{Overlay: "ours.json"}))
 	out, err := exec.Command(binary).CombinedOutput()
 	require.NoError(t, err)
@@ -51,7 +51,8 @@ func TestBuildFollowsTheUsersSettings(t *testing.T) {
 	system, err := tool.Output(t.Context(), "env", "GOOS")
 	require.NoError(t, err)
 	require.Equal(t, goenv.Read().Context().GOOS, system)
-	browser, err := tool.InOurs(dir, "GOOS=js", "GOARCH=wasm").Output(t.Context(), "list", "-f",
+	browser, err := tool.InIsolatedModule(dir, "GOOS=js", "GOARCH=wasm").Output(t.Context(),
+		"list", "-f",
 		"{{context.GOOS}} {{context.BuildTags}}")
 	require.NoError(t, err)
 	require.Equal(t, "js [x y]", browser)

@@ -13,10 +13,11 @@ type Code struct {
 	UnderTest bool              // whether the package implements a lab, rather than testing one
 }
 
-// Code returns the source code of the packages in the test binary of pkg, keyed by import path. It
-// omits the standard library and downloaded modules. Callers can modify the code and build the
-// result with [Tool.BuildTestWith].
-func (t Tool) Code(ctx context.Context, pkg string, opt BuildOptions) (map[string]Code, error) {
+// ReadCode returns the source code of the packages in the test binary of pkg, keyed by import
+// path. It omits the standard library and downloaded modules. Callers can modify the code and
+// build the result with [Tool.BuildTestWith].
+func (t Tool) ReadCode(ctx context.Context, pkg string, opt BuildOptions) (map[string]Code,
+	error) {
 	overlay, err := t.readOverlay(opt.Overlay)
 	if err != nil {
 		return nil, err

@@ -22,8 +22,8 @@ type Tool struct {
 	env        []string     // additional environment variables
 	moduleKind goenv.Module // determines which of the user's Go settings apply in dir
 
-	libraryRoot   string                  // set by [Tool.InTree]
-	immutableRoot string                  // set by [Tool.Frozen]
+	libraryRoot   string                  // set by [Tool.InLibrary]
+	immutableRoot string                  // set by [Tool.WithImmutableRoot]
 	progress      *Progress               // set by [Tool.WithProgress]
 	modFileFor    func(dir string) string // set by [Tool.WithModFiles]
 }
@@ -43,15 +43,15 @@ func (t Tool) In(dir string, env ...string) Tool {
 	return t.inModule(goenv.Users, dir, env)
 }
 
-// InOurs is like [Tool.In], but ignores the user's go.work file and the flags -mod and -modfile in
-// GOFLAGS. Use it for modules that don't belong to the user, such as this library.
-func (t Tool) InOurs(dir string, env ...string) Tool {
+// InIsolatedModule is like [Tool.In], but ignores the user's go.work file and the flags -mod and
+// -modfile in GOFLAGS. Use it for modules that don't belong to the user, such as this library.
+func (t Tool) InIsolatedModule(dir string, env ...string) Tool {
 	return t.inModule(goenv.Ours, dir, env)
 }
 
-// InWritten is like [Tool.InOurs], but for a generated temporary module. The go command may add
-// missing requirements to the module's go.mod.
-func (t Tool) InWritten(dir string, env ...string) Tool {
+// InGeneratedModule is like [Tool.InIsolatedModule], but for a generated temporary module. The go
+// command may add missing requirements to the module's go.mod.
+func (t Tool) InGeneratedModule(dir string, env ...string) Tool {
 	return t.inModule(goenv.Written, dir, env)
 }
 
@@ -62,11 +62,12 @@ func (t Tool) inModule(kind goenv.Module, dir string, env []string) Tool {
 	return t
 }
 
-// InTree returns a tool that runs in root, the source tree of this library.
+// InLibrary returns a tool that runs in root, the source tree of this library.
 //
 // A go.work file above root would not list the library. So unless root has its own go.work, the
-// tool and all tools derived from it behave like [Tool.InOurs] whenever they run in or below root.
-func (t Tool) InTree(root string) Tool {
+// tool and all tools derived from it behave like [Tool.InIsolatedModule] whenever they run in or
+// below root.
+func (t Tool) InLibrary(root string) Tool {
 	if _, err := os.Stat(filepath.Join(root, "go.work")); err != nil {
 		t.libraryRoot = root
 	}

@@ -15,14 +15,14 @@ type Kind int
 
 // The kinds of projects.
 const (
-	Elsewhere Kind = iota // no project with code for a lab
-	Kit                   // the source tree of this library
-	Course                // a student's repository with the layout of MIT's course
-	Module                // a module that requires this library, such as one created by "lab new"
+	NoProject  Kind = iota // no project with code for a lab
+	Library                // the source tree of this library
+	CourseRepo             // a student's repository with the layout of MIT's course
+	UserModule             // a module that requires this library, such as one created by "lab new"
 )
 
-// A Place is the project that contains a directory.
-type Place struct {
+// A Project is the project that contains a directory.
+type Project struct {
 	Kind Kind
 	Root string // the project's directory, or "" if there is no project
 }
@@ -32,11 +32,11 @@ type Place struct {
 //
 // It returns an error if it finds several copies of the labs, a lab's package outside any project,
 // or only labs for which there is no test suite.
-func Find(dir string) (Place, error) {
+func Find(dir string) (Project, error) {
 	var labsDir string // the nearest directory that contains packages such as raft
 	for current := dir; ; current = filepath.Dir(current) {
-		if kind := moduleKind(current, dir); kind != Elsewhere {
-			return Place{Kind: kind, Root: current}, nil
+		if kind := moduleKind(current, dir); kind != NoProject {
+			return Project{Kind: kind, Root: current}, nil
 		}
 
 		if labsDir == "" {
@@ -48,7 +48,7 @@ func Find(dir string) (Place, error) {
 			// Labs with their own labrpc are a course repository, whatever project encloses them.
 			isSelfContained := exists(labsDir, "labrpc") && !isLibraryRoot(labsDir)
 			if isSelfContained || isLast {
-				return Place{Kind: Course, Root: labsDir}, nil
+				return Project{Kind: CourseRepo, Root: labsDir}, nil
 			}
 		}
 
@@ -56,72 +56,72 @@ func Find(dir string) (Place, error) {
 			return searchDownwards(dir, current)
 		}
 		if isLast {
-			return Place{}, checkNoStrayLab(dir)
+			return Project{}, checkNoStrayLab(dir)
 		}
 	}
 }
 
-// moduleKind returns [Kit] or [Module] if dir is the root of such a module, and otherwise
-// [Elsewhere]. workDir is the user's working directory.
+// moduleKind returns [Library] or [UserModule] if dir is the root of such a module, and otherwise
+// [NoProject]. workDir is the user's working directory.
 func moduleKind(dir, workDir string) Kind {
 	if exists(dir, "go.mod") && isLibraryRoot(dir) {
-		return Kit
+		return Library
 	}
 	if !requiresLibrary(dir) {
-		return Elsewhere
+		return NoProject
 	}
-	if exists(dir, "labrpc") && course.Holds(dir, workDir) {
-		return Elsewhere // a course repository, even though it requires the library
+	if exists(dir, "labrpc") && course.IsLabsDir(dir, workDir) {
+		return NoProject // a course repository, even though it requires the library
 	}
-	return Module
+	return UserModule
 }
 
 // labsDirAt returns dir if it contains the lab packages of a user who is in workDir. If dir is
 // workDir itself, it also tries dir/src. It returns "" if it finds no labs.
 func labsDirAt(dir, workDir string) string {
-	if course.Holds(dir, workDir) {
+	if course.IsLabsDir(dir, workDir) {
 		return dir
 	}
 	src := filepath.Join(dir, "src")
-	if dir == workDir && course.Holds(src, "") {
+	if dir == workDir && course.IsLabsDir(src, "") {
 		return src
 	}
 	return ""
 }
 
 // searchDownwards looks for a course repository below dir, and then below projectRoot.
-func searchDownwards(dir, projectRoot string) (Place, error) {
+func searchDownwards(dir, projectRoot string) (Project, error) {
 	// A git repository in the home directory tracks dotfiles, and is not a project.
 	if homeDir, _ := os.UserHomeDir(); projectRoot == homeDir {
-		return Place{}, checkNoStrayLab(dir)
+		return Project{}, checkNoStrayLab(dir)
 	}
 
 	for _, start := range []string{dir, projectRoot} {
-		repos := slices.DeleteFunc(course.Below(start), isLibraryRoot)
+		repos := slices.DeleteFunc(course.FindLabsDirs(start), isLibraryRoot)
 		if len(repos) == 1 {
-			return Place{Kind: Course, Root: repos[0]}, nil
+			return Project{Kind: CourseRepo, Root: repos[0]}, nil
 		}
 		if len(repos) > 1 {
-			return Place{}, errors.New("there are several copies of the labs here, such as " +
+			return Project{}, errors.New("there are several copies of the labs here, such as " +
 				repos[0] + " and " + repos[1])
 		}
 	}
-	return Place{}, checkNoStrayLab(dir)
+	return Project{}, checkNoStrayLab(dir)
 }
 
 // checkNoStrayLab returns an error if dir, which belongs to no project, nevertheless seems to
 // contain code for a lab.
 func checkNoStrayLab(dir string) error {
-	if name := course.PackageIn(dir); name != "" {
+	if name := course.LabPackageName(dir); name != "" {
 		return errors.New("package " + name + " is here, but not in a folder src/" +
 			name + " as in the course's repository")
 	}
-	return course.UnknownAround(dir)
+	return course.CheckNearbyLabs(dir)
 }
 
-// JustBelow returns the immediate subdirectories of dir that are a user's module or a course
+// ChildProjects returns the immediate subdirectories of dir that are a user's module or a course
 // repository, each in the form "./name".
-func JustBelow(dir string) []string {
+func ChildProjects(dir string) []string {
 	var projects []string
 	entries, _ := os.ReadDir(dir) // an unreadable directory contains nothing to test
 	for _, entry := range entries {

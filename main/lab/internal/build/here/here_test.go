@@ -43,22 +43,22 @@ func tree(t *testing.T) string {
 
 func TestFind(t *testing.T) {
 	root := tree(t)
-	at := func(kind here.Kind, dir string) here.Place {
-		return here.Place{Kind: kind, Root: filepath.Join(root, dir)}
+	at := func(kind here.Kind, dir string) here.Project {
+		return here.Project{Kind: kind, Root: filepath.Join(root, dir)}
 	}
-	for dir, want := range map[string]here.Place{
+	for dir, want := range map[string]here.Project{
 		".":                   {},
 		"stray/notes":         {},
-		"kit/raft":            at(here.Kit, "kit"),
-		"kit/main/6.5840":     at(here.Kit, "kit/main/6.5840"),
-		"kit/mine/raft":       at(here.Module, "kit/mine"),
-		"new":                 at(here.Course, "new/src"),
-		"kit/2020/src/raft":   at(here.Course, "kit/2020/src"),
-		"tool/raft1":          at(here.Course, "tool"),
-		"new/docs":            at(here.Course, "new/src"),
-		"new/src/kvraft1/rsm": at(here.Course, "new/src"),
-		"old/src/shardmaster": at(here.Course, "old/src"),
-		"twice/lab3/raft":     at(here.Course, "twice/lab3"),
+		"kit/raft":            at(here.Library, "kit"),
+		"kit/main/6.5840":     at(here.Library, "kit/main/6.5840"),
+		"kit/mine/raft":       at(here.UserModule, "kit/mine"),
+		"new":                 at(here.CourseRepo, "new/src"),
+		"kit/2020/src/raft":   at(here.CourseRepo, "kit/2020/src"),
+		"tool/raft1":          at(here.CourseRepo, "tool"),
+		"new/docs":            at(here.CourseRepo, "new/src"),
+		"new/src/kvraft1/rsm": at(here.CourseRepo, "new/src"),
+		"old/src/shardmaster": at(here.CourseRepo, "old/src"),
+		"twice/lab3/raft":     at(here.CourseRepo, "twice/lab3"),
 	} {
 		got, err := here.Find(filepath.Join(root, dir))
 		require.NoError(t, err, dir)
@@ -69,9 +69,9 @@ func TestFind(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 	for _, lab := range []string{"raft", "raft1", "mr"} {
-		require.True(t, here.Implements(filepath.Join(root, "kit/mine"), lab), lab)
+		require.True(t, here.ImplementsLab(filepath.Join(root, "kit/mine"), lab), lab)
 	}
-	require.False(t, here.Implements(filepath.Join(root, "kit/mine"), "kvraft"))
+	require.False(t, here.ImplementsLab(filepath.Join(root, "kit/mine"), "kvraft"))
 }
 
 func TestLabsWithoutASuiteAreRefused(t *testing.T) {
@@ -82,7 +82,7 @@ func TestLabsWithoutASuiteAreRefused(t *testing.T) {
 		"tinykv": "TinyKV", "tinykv/raft": "TinyKV", "tinykv/kv": "TinyKV",
 	} {
 		place, err := here.Find(filepath.Join(root, dir))
-		if place.Kind == here.Course {
+		if place.Kind == here.CourseRepo {
 			_, err = course.Open(place.Root)
 		}
 		require.ErrorContains(t, err, "lab has no tests for", dir)
@@ -94,8 +94,9 @@ func TestSecondCopyOfAPackage(t *testing.T) {
 	src := filepath.Join(tree(t), "new/src")
 	repo, err := course.Open(src)
 	require.NoError(t, err)
-	require.Equal(t, filepath.Join(src, "raft1"), repo.Twin(filepath.Join(src, "raft")))
-	require.Empty(t, repo.Twin(filepath.Join(src, "raft1")))
+	require.Equal(t, filepath.Join(src, "raft1"),
+		repo.DirTestedInsteadOf(filepath.Join(src, "raft")))
+	require.Empty(t, repo.DirTestedInsteadOf(filepath.Join(src, "raft1")))
 }
 
 func TestWhatIsMeant(t *testing.T) {
@@ -117,7 +118,7 @@ func TestWhatIsMeant(t *testing.T) {
 		require.NoError(t, err)
 		repo, err := course.Open(place.Root)
 		require.NoError(t, err)
-		require.Equal(t, c.meant, repo.Meant(dir, c.typed, false), "%+v", c)
+		require.Equal(t, c.meant, repo.ResolveArg(dir, c.typed, false), "%+v", c)
 	}
 }
 

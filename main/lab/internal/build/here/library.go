@@ -14,7 +14,7 @@ func isLibraryRoot(dir string) bool {
 	if exists(dir, "labrpc/labtest") {
 		return true
 	}
-	return filepath.Base(dir) == suites.Newer && exists(dir, "../../labrpc/labtest")
+	return filepath.Base(dir) == suites.NestedModule && exists(dir, "../../labrpc/labtest")
 }
 
 // InLibrary reports whether dir is the root of this library's source tree or lies within it. Test
@@ -28,7 +28,7 @@ func InLibrary(dir string) bool {
 	child := "" // the subdirectory of dir from which the search came
 	for {
 		if exists(dir, "go.mod") && exists(dir, "labrpc/labtest") {
-			return child == "" || slices.Contains(gotool.OurFolders(), child)
+			return child == "" || slices.Contains(gotool.LibraryDirs(), child)
 		}
 		child = filepath.Base(dir)
 		parent := filepath.Dir(dir)

@@ -20,10 +20,10 @@ func requiresLibrary(dir string) bool {
 	return err == nil && libraryRequirement.Match(goMod)
 }
 
-// Implements reports whether the module at root has a package named after the given lab, or after
-// any lab if lab is "". The package name may lack a trailing "1", as package kvraft does in the
-// lab kvraft1.
-func Implements(root, lab string) bool {
+// ImplementsLab reports whether the module at root has a package named after the given lab, or
+// after any lab if lab is "". The package name may lack a trailing "1", as package kvraft does in
+// the lab kvraft1.
+func ImplementsLab(root, lab string) bool {
 	found := false
 	// The suffix "/." makes WalkDir follow root if it is a symbolic link.
 	_ = filepath.WalkDir(root+"/.", func(dir string, entry fs.DirEntry, err error) error {
@@ -35,7 +35,7 @@ func Implements(root, lab string) bool {
 			return fs.SkipDir
 		}
 
-		pkgName := course.PackageIn(dir)
+		pkgName := course.LabPackageName(dir)
 		if pkgName == "" {
 			return nil
 		}

@@ -32,10 +32,10 @@ const (
 	suffixGroup = 4 // everything after the directory
 )
 
-// Named returns the directory with which the go.mod in moduleDir replaces this library, or "" if
-// there is no such directive. The result found reports whether the directory really contains the
-// library.
-func Named(moduleDir string) (dir string, found bool) {
+// ConfiguredLibraryDir returns the directory with which the go.mod in moduleDir replaces this
+// library, or "" if there is no such directive. The result found reports whether the directory
+// really contains the library.
+func ConfiguredLibraryDir(moduleDir string) (dir string, found bool) {
 	// If go.mod is unreadable, the go command reports the error later.
 	goMod, _ := os.ReadFile(filepath.Join(moduleDir, "go.mod"))
 	for _, match := range replaceDirective.FindAllStringSubmatch(string(goMod), -1) {
@@ -64,8 +64,8 @@ func Redirect(moduleDir, root, replacePath string) (goMod, goSum []byte, err err
 	goMod = replaceDirective.ReplaceAllFunc(goMod, func(line []byte) []byte {
 		match := replaceDirective.FindSubmatch(line)
 		dir := filepath.ToSlash(replacePath)
-		if string(match[moduleGroup]) == suites.Newer {
-			dir += "/" + suites.NewerDir
+		if string(match[moduleGroup]) == suites.NestedModule {
+			dir += "/" + suites.NestedModuleDir
 		}
 		return slices.Concat(match[prefixGroup], []byte(strconv.Quote(dir)), match[suffixGroup])
 	})

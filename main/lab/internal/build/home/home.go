@@ -28,13 +28,13 @@ var archive, archiveID string
 // Find returns the root of the source tree that this program was built from, prepared for builds.
 // If that tree no longer exists, Find returns the tree that the current module depends on.
 func Find(ctx context.Context) (string, error) {
-	dir, _ := Own() // if there is no other tree either, the call below returns this error
-	return From(ctx, dir)
+	dir, _ := OwnTree() // if there is no other tree either, the call below returns this error
+	return FindForModule(ctx, dir)
 }
 
-// From returns the root of the source tree to use for the module that contains dir. It prepares
-// the tree for builds, and checks that the installed Go is recent enough.
-func From(ctx context.Context, dir string) (string, error) {
+// FindForModule returns the root of the source tree to use for the module that contains dir. It
+// prepares the tree for builds, and checks that the installed Go is recent enough.
+func FindForModule(ctx context.Context, dir string) (string, error) {
 	tool, err := gotool.Find()
 	if err != nil {
 		return "", err
@@ -44,7 +44,7 @@ func From(ctx context.Context, dir string) (string, error) {
 		return "", err
 	}
 
-	tool = tool.InOurs(root)
+	tool = tool.InIsolatedModule(root)
 	if err := tool.CheckVersion(ctx); err != nil {
 		return "", err
 	}
@@ -61,19 +61,19 @@ func From(ctx context.Context, dir string) (string, error) {
 func chooseTree(ctx context.Context, tool gotool.Tool, dir string) (string, error) {
 	root := requiredTree(ctx, tool, dir)
 	if root == "" {
-		return Own()
+		return OwnTree()
 	}
-	if IsCarried(root) {
-		if ownRoot, err := Own(); err == nil && Covers(ownRoot, root) {
+	if IsEmbeddedHandout(root) {
+		if ownRoot, err := OwnTree(); err == nil && CanReplaceHandout(ownRoot, root) {
 			return ownRoot, nil
 		}
 	}
 	return root, nil
 }
 
-// Own returns the root of the source tree that this program was built from. If the program embeds
-// its sources, the first call unpacks them.
-func Own() (string, error) { return findOwnTreeOnce() }
+// OwnTree returns the root of the source tree that this program was built from. If the program
+// embeds its sources, the first call unpacks them.
+func OwnTree() (string, error) { return findOwnTreeOnce() }
 
 var findOwnTreeOnce = sync.OnceValues(findOwnTree)
 

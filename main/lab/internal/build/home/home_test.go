@@ -69,7 +69,7 @@ func TestCourseRepositoryIsNotOurTree(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, fstest.MapFS{"go.mod": {Data: []byte("module 6.824\n")},
 		"labrpc/labrpc.go": {Data: []byte("package labrpc\n")}}))
-	root, err := From(t.Context(), dir)
+	root, err := FindForModule(t.Context(), dir)
 	require.NoError(t, err)
 	require.FileExists(t, filepath.Join(root, "main/lab/main.go"))
 }
@@ -80,7 +80,7 @@ func TestOldGoIsOneLine(t *testing.T) {
 	}
 	mod, err := os.ReadFile("../../../../../go.mod")
 	require.NoError(t, err)
-	require.Contains(t, string(mod), "\ngo "+gotool.Oldest[len("go"):]+".0")
+	require.Contains(t, string(mod), "\ngo "+gotool.MinVersion[len("go"):]+".0")
 	fake := filepath.Join(t.TempDir(), "go")
 	t.Setenv("PATH", filepath.Dir(fake))
 	t.Setenv("GOTOOLCHAIN", "auto") // whose download fails
@@ -108,7 +108,7 @@ func TestRedirectTakesAnyMachinesGoMod(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, want, string(got))
 		require.Contains(t, string(sum), "porcupine")
-		named, found := Named(module)
+		named, found := ConfiguredLibraryDir(module)
 		require.Equal(t, mod != want, named != "", mod)
 		require.False(t, found)
 	}

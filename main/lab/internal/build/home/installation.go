@@ -13,9 +13,9 @@ import (
 // was built by "make install" or "make dist".
 func SourceID() string { return archiveID }
 
-// Beside resolves name relative to the directory of the running executable. It returns "" if that
-// directory is unknown.
-func Beside(name string) string {
+// NextToExecutable resolves name relative to the directory of the running executable. It returns
+// "" if that directory is unknown.
+func NextToExecutable(name string) string {
 	executable, err := os.Executable()
 	if err != nil {
 		return ""
@@ -27,13 +27,13 @@ func Beside(name string) string {
 	return filepath.Join(filepath.Dir(executable), name)
 }
 
-// Installed returns the path of the named command if the command is installed next to the running
-// executable and was built from the same sources. Otherwise it returns "".
-func Installed(ctx context.Context, tool gotool.Tool, name string) string {
+// FindInstalledCommand returns the path of the named command if the command is installed next to
+// the running executable and was built from the same sources. Otherwise it returns "".
+func FindInstalledCommand(ctx context.Context, tool gotool.Tool, name string) string {
 	if archiveID == "" {
 		return ""
 	}
-	path := Beside(name)
+	path := NextToExecutable(name)
 	if !exists(path) {
 		path += ".exe"
 	}

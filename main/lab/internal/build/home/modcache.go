@@ -15,22 +15,22 @@ import (
 	"6.824/main/lab/internal/build/suites"
 )
 
-// Modules is the subdirectory in which a source tree may bundle its dependencies. It has the
-// layout of a module proxy.
-const Modules = ".modules"
+// BundledModulesDir is the subdirectory in which a source tree may bundle its dependencies. It has
+// the layout of a module proxy.
+const BundledModulesDir = ".modules"
 
 // fillModuleCache adds the dependencies bundled with the source tree at root to Go's module cache.
 // The go command verifies them against go.sum. Afterwards no build needs the network, not even the
 // user's own "go test".
 func fillModuleCache(ctx context.Context, tool gotool.Tool, root string) error {
-	dir := filepath.Join(root, Modules)
+	dir := filepath.Join(root, BundledModulesDir)
 	if !exists(dir) {
 		return nil
 	}
 
 	dirURL := url.URL{Scheme: "file", Path: "/" + strings.TrimPrefix(filepath.ToSlash(dir), "/")}
 	proxy := strings.ReplaceAll(dirURL.String(), ",", "%2C") // GOPROXY is a comma-separated list
-	tool = tool.InOurs(root, "GONOPROXY=none", "GOPROXY="+proxy)
+	tool = tool.InIsolatedModule(root, "GONOPROXY=none", "GOPROXY="+proxy)
 	if _, err := tool.Download(ctx); err != nil {
 		if ctx.Err() != nil {
 			return ctx.Err()
@@ -99,7 +99,8 @@ func addNestedModule(ctx context.Context, tool gotool.Tool, parent, copyDir stri
 		}
 	}
 
-	_, err := unpack(os.DirFS(nestedDir), filepath.Join(filepath.Base(copyDir), suites.NewerDir))
+	_, err := unpack(os.DirFS(nestedDir),
+		filepath.Join(filepath.Base(copyDir), suites.NestedModuleDir))
 	return err
 }
 
@@ -115,7 +116,7 @@ func downloadNestedModule(ctx context.Context, tool gotool.Tool, parent string) 
 
 	var firstErr error
 	for _, query := range queries {
-		downloads, err := tool.Download(ctx, parentPath+"/"+suites.NewerDir+"@"+query)
+		downloads, err := tool.Download(ctx, parentPath+"/"+suites.NestedModuleDir+"@"+query)
 		if err == nil {
 			return downloads[0].Dir, nil
 		}

@@ -9,9 +9,10 @@ import (
 	"6.824/labrpc/labtest/textfile"
 )
 
-// Chosen is the environment variable that activates one patch in a binary built with [Merge]. Its
-// value is the number of the patch, counting from 1. If it is unset, the original code runs.
-const Chosen = "LAB_PATCH"
+// SelectorEnvVar is the environment variable that activates one patch in a binary built with
+// [Merge]. Its value is the number of the patch, counting from 1. If it is unset, the original
+// code runs.
+const SelectorEnvVar = "LAB_PATCH"
 
 // selectorFormat is the source of a file that is added to each patched package. Its arguments are
 // the package name and the name of the environment variable.
@@ -26,7 +27,7 @@ var labPatch, _ = strconv.Atoi(os.Getenv(%q))
 `
 
 // Merge combines many patches into one overlay, so that a single build serves them all. Each
-// patched function selects its body at run time, according to [Chosen]:
+// patched function selects its body at run time, according to [SelectorEnvVar]:
 //
 //	func f() int {
 //		if labPatch == 1 { /* the body according to patch 1 */ }
@@ -72,7 +73,7 @@ func MergeTexts(originals map[string]string, versions []map[string]string) (
 	for path, file := range files {
 		texts[path] = file.render()
 		selectorFile := filepath.Join(filepath.Dir(path), "lab_patch.go")
-		texts[selectorFile] = fmt.Sprintf(selectorFormat, file.original.pkgName, Chosen)
+		texts[selectorFile] = fmt.Sprintf(selectorFormat, file.original.pkgName, SelectorEnvVar)
 	}
 	return texts, merged
 }

@@ -68,7 +68,7 @@ func TestMerge(t *testing.T) {
 		"3": "20 18 220 ", // its own lines
 	} {
 		cmd := exec.Command(binary)
-		cmd.Env = append(os.Environ(), patch.Chosen+"="+chosen)
+		cmd.Env = append(os.Environ(), patch.SelectorEnvVar+"="+chosen)
 		out, err := cmd.Output()
 		require.NoError(t, err)
 		require.Equal(t, want, string(out), "patch %q", chosen)

@@ -16,16 +16,17 @@ import (
 // Rules control which declarations [Program.Prune] keeps. Each function receives an import path
 // and the name of a declaration. Methods are named "Type.Method".
 type Rules struct {
-	// Root reports whether a declaration must be kept even if nothing refers to it.
-	Root func(pkg, name string) bool
+	// IsRoot reports whether a declaration must be kept even if nothing refers to it.
+	IsRoot func(pkg, name string) bool
 
-	// Reflected reports whether an exported method may be called by reflection, as an RPC handler
-	// is. Such a method is kept whenever its type is kept. Other methods are kept only if they are
-	// referred to, or could be called through an interface.
-	Reflected func(pkg, name string) bool
+	// IsCalledByReflection reports whether an exported method may be called by reflection, as an
+	// RPC handler is. Such a method is kept whenever its type is kept. Other methods are kept only
+	// if they are referred to, or could be called through an interface.
+	IsCalledByReflection func(pkg, name string) bool
 
-	// Emptied reports whether to replace a function's body with a stub that returns zero values.
-	Emptied func(pkg, name string) bool
+	// ShouldStub reports whether to replace a function's body with a stub that returns zero
+	// values.
+	ShouldStub func(pkg, name string) bool
 }
 
 // Prune removes the unreachable declarations from the prunable packages. It returns the contents

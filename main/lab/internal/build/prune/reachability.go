@@ -148,7 +148,7 @@ func (r *reachability) addInterface(typ types.Type) {
 // isImplicitlyNeeded reports whether decl must be kept even if no kept code refers to it.
 func (r *reachability) isImplicitlyNeeded(decl *declaration) bool {
 	for _, name := range decl.names {
-		if r.rules.Root(decl.pkg.ImportPath, name) {
+		if r.rules.IsRoot(decl.pkg.ImportPath, name) {
 			return true
 		}
 	}
@@ -166,7 +166,8 @@ func (r *reachability) isImplicitlyNeeded(decl *declaration) bool {
 // interface.
 func (r *reachability) mayBeCalledDynamically(method *declaration) bool {
 	name := method.node.(*ast.FuncDecl).Name.Name
-	if ast.IsExported(name) && r.rules.Reflected(method.pkg.ImportPath, method.names[0]) {
+	if ast.IsExported(name) &&
+		r.rules.IsCalledByReflection(method.pkg.ImportPath, method.names[0]) {
 		return true
 	}
 	if name == "Is" || name == "As" || name == "Unwrap" {
@@ -195,7 +196,7 @@ func (r *reachability) keep(decl *declaration) {
 	r.keptPackages[decl.pkg] = true
 
 	_, isFunc := decl.node.(*ast.FuncDecl)
-	isStub := isFunc && r.rules.Emptied(decl.pkg.ImportPath, decl.names[0])
+	isStub := isFunc && r.rules.ShouldStub(decl.pkg.ImportPath, decl.names[0])
 	r.stubbedDecls[decl.node] = isStub
 
 	ast.Inspect(decl.node, func(node ast.Node) bool {

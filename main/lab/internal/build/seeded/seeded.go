@@ -25,10 +25,10 @@ import (
 //go:embed all:_added
 var addedFiles embed.FS
 
-// Runtime returns the contents of the changed and added files for the standard library in goroot,
-// keyed by absolute path. goVersion is the output of "go env GOVERSION". Runtime returns an error
-// if the release is not supported, or if a hook does not fit the source.
-func Runtime(goroot, goVersion string) (map[string]string, error) {
+// RuntimeFiles returns the contents of the changed and added files for the standard library in
+// goroot, keyed by absolute path. goVersion is the output of "go env GOVERSION". Runtime returns
+// an error if the release is not supported, or if a hook does not fit the source.
+func RuntimeFiles(goroot, goVersion string) (map[string]string, error) {
 	release, _, _ := strings.Cut(goVersion, " ") // drop a suffix such as "X:jsonv2"
 	releaseHooks, ok := hooksByRelease[version.Lang(release)]
 	if !ok {

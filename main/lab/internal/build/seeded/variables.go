@@ -11,7 +11,8 @@ import (
 	"strings"
 )
 
-// VariablesFile is the file name under which the result of [Variables] is added to a package.
+// VariablesFile is the file name under which the result of [GenerateVariablesFile] is added to a
+// package.
 const VariablesFile = "lab_seeded_variables.go"
 
 // variablesFormat is the source of [VariablesFile]. Its arguments are the package name, the import
@@ -28,12 +29,12 @@ func init() { labruntime.LabRegister(%[2]q%[3]s); labruntime.LabRepeatable(%[2]q
 // package that imports mrtest/standin is initialized by the simulated MapReduce processes instead.
 var initOnceImport = regexp.MustCompile(`^(net|net/http.*|expvar|.*/mrtest/standin/.*)$`)
 
-// Variables generates a Go file that registers a package's package-level variables with the
-// patched runtime, so that the test framework can reset them between runs. paths lists the
-// package's source files.
+// GenerateVariablesFile generates a Go file that registers a package's package-level variables
+// with the patched runtime, so that the test framework can reset them between runs. paths lists
+// the package's source files.
 //
 // It returns "" if there are no files, or if a file is unreadable, which the compiler will report.
-func Variables(importPath string, paths []string) string {
+func GenerateVariablesFile(importPath string, paths []string) string {
 	var pkgName string
 	var pointers strings.Builder
 	canReinitialize := true

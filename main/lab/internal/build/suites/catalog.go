@@ -16,12 +16,12 @@ const (
 	// Module is the path of this library's main module.
 	Module = "6.824"
 
-	// Newer is the path of the nested module with the labs that the course has added since 2024.
-	// It must have this path, because students' code imports its packages by that name.
-	Newer = "6.5840"
+	// NestedModule is the path of the nested module with the labs that the course has added since
+	// 2024. It must have this path, because students' code imports its packages by that name.
+	NestedModule = "6.5840"
 
-	// NewerDir is the directory of the nested module, relative to the main module.
-	NewerDir = "main/" + Newer
+	// NestedModuleDir is the directory of the nested module, relative to the main module.
+	NestedModuleDir = "main/" + NestedModule
 
 	// labtestPackage is the test framework, which every conformance suite imports.
 	labtestPackage = Module + "/labrpc/labtest"
@@ -29,16 +29,16 @@ const (
 
 // A Catalog lists the packages of this library whose tests run a conformance suite.
 type Catalog struct {
-	Root string  // the root directory of the main module
-	Labs []Suite // the reference implementation of each lab
-	Also []Suite // other implementations that run a lab's conformance suite
+	Root         string  // the root directory of the main module
+	Labs         []Suite // the reference implementation of each lab
+	Alternatives []Suite // other implementations that run a lab's conformance suite
 
 	tool         gotool.Tool
 	nestedDir    string // the directory of the nested module, or "" if the source tree lacks it
 	nestedLoaded bool   // whether the nested module's packages have been added
 }
 
-// Load returns the catalog of the main module. [Catalog.LoadNewer] adds the nested module.
+// Load returns the catalog of the main module. [Catalog.LoadNestedModule] adds the nested module.
 func Load(ctx context.Context, tool gotool.Tool) (*Catalog, error) {
 	packages, err := tool.List(ctx, Module+"/...")
 	if err != nil {
@@ -52,7 +52,7 @@ func Load(ctx context.Context, tool gotool.Tool) (*Catalog, error) {
 	catalog := &Catalog{tool: tool}
 	if module := packages[0].Module; module != nil {
 		catalog.Root = module.Dir
-		nestedDir := filepath.Join(module.Dir, NewerDir)
+		nestedDir := filepath.Join(module.Dir, NestedModuleDir)
 		if _, err := os.Stat(filepath.Join(nestedDir, "go.mod")); err == nil {
 			catalog.nestedDir = nestedDir
 		}
@@ -61,13 +61,13 @@ func Load(ctx context.Context, tool gotool.Tool) (*Catalog, error) {
 	return catalog, nil
 }
 
-// LoadNewer adds the labs of the nested module to the catalog. It is as slow as [Load], so call it
-// only if all labs are needed or a name was not found.
-func (c *Catalog) LoadNewer(ctx context.Context) error {
+// LoadNestedModule adds the labs of the nested module to the catalog. It is as slow as [Load], so
+// call it only if all labs are needed or a name was not found.
+func (c *Catalog) LoadNestedModule(ctx context.Context) error {
 	if c.nestedDir == "" || c.nestedLoaded {
 		return nil
 	}
-	packages, err := c.tool.In(c.nestedDir).List(ctx, Newer+"/...")
+	packages, err := c.tool.In(c.nestedDir).List(ctx, NestedModule+"/...")
 	if err != nil {
 		return err
 	}
@@ -76,14 +76,14 @@ func (c *Catalog) LoadNewer(ctx context.Context) error {
 	return nil
 }
 
-// Use sets the go command with which the catalog lists packages from now on.
-func (c *Catalog) Use(tool gotool.Tool) { c.tool = tool }
+// SetTool sets the go command with which the catalog lists packages from now on.
+func (c *Catalog) SetTool(tool gotool.Tool) { c.tool = tool }
 
-// Foreign returns the implementations that have mutants (see [Suite.Mutants]), other than the
-// reference implementations.
-func (c *Catalog) Foreign() []Suite {
+// AlternativesWithMutants returns the implementations that have mutants (see [Suite.MutantsDir]),
+// other than the reference implementations.
+func (c *Catalog) AlternativesWithMutants() []Suite {
 	var withMutants []Suite
-	for _, suite := range c.Also {
+	for _, suite := range c.Alternatives {
 		if suite.hasMutants() {
 			withMutants = append(withMutants, suite)
 		}
@@ -110,20 +110,21 @@ func (c *Catalog) addPackages(packages []gotool.Package) {
 			continue // a helper package, not an implementation
 		}
 		if path.Dir(conformancePath) != pkg.ImportPath {
-			c.Also = append(c.Also, suite)
+			c.Alternatives = append(c.Alternatives, suite)
 			continue
 		}
 		if _, isConformance := conformanceDirs[pkg.ImportPath]; isConformance {
 			continue // a conformance suite whose tests use one of its own subpackages
 		}
 		suite.Name = labName(pkg.ImportPath)
-		suite.Conformance = conformanceDirs[conformancePath]
+		suite.ConformanceDir = conformanceDirs[conformancePath]
 		c.Labs = append(c.Labs, suite)
 	}
 
 	// A conformance suite is not an implementation, even if its tests import another suite.
 	for _, lab := range c.Labs {
-		c.Also = slices.DeleteFunc(c.Also, func(s Suite) bool { return s.Dir == lab.Conformance })
+		c.Alternatives = slices.DeleteFunc(c.Alternatives,
+			func(s Suite) bool { return s.Dir == lab.ConformanceDir })
 	}
 }
 
@@ -146,9 +147,9 @@ func conformanceImport(pkg gotool.Package, conformanceDirs map[string]string) st
 // newLibrarySuite returns the suite for a package of this library, named after the package's
 // directory in the source tree.
 func (c *Catalog) newLibrarySuite(pkg gotool.Package) Suite {
-	if rel, isNested := strings.CutPrefix(pkg.ImportPath, Newer+"/"); isNested {
-		suite := newSuite("./"+NewerDir+"/"+rel, pkg)
-		suite.Within = c.nestedDir
+	if rel, isNested := strings.CutPrefix(pkg.ImportPath, NestedModule+"/"); isNested {
+		suite := newSuite("./"+NestedModuleDir+"/"+rel, pkg)
+		suite.BuildDir = c.nestedDir
 		return suite
 	}
 	return newSuite("./"+strings.TrimPrefix(pkg.ImportPath, Module+"/"), pkg)
@@ -164,7 +165,7 @@ func (c *Catalog) newLibrarySuite(pkg gotool.Package) Suite {
 // Name clashes are resolved by fixed rules, so that a lab keeps its name in a source tree that
 // lacks the other labs.
 func labName(importPath string) string {
-	rel, isNested := strings.CutPrefix(importPath, Newer+"/")
+	rel, isNested := strings.CutPrefix(importPath, NestedModule+"/")
 	if !isNested {
 		rel = strings.TrimPrefix(importPath, Module+"/")
 		return strings.TrimPrefix(rel, "main/agreement/")

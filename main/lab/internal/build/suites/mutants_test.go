@@ -18,10 +18,10 @@ func TestEveryFolderOfMutantsBelongsToASuite(t *testing.T) {
 	require.NoError(t, err)
 	c, err := Load(t.Context(), tool)
 	require.NoError(t, err)
-	require.NoError(t, c.LoadNewer(t.Context()))
+	require.NoError(t, c.LoadNestedModule(t.Context()))
 	run := []string{filepath.Join(c.Root, "labrpc/labtest/twophase/mutants")} // by a step of CI
-	for _, s := range slices.Concat(c.Labs, c.Foreign()) {
-		run = append(run, s.Mutants())
+	for _, s := range slices.Concat(c.Labs, c.AlternativesWithMutants()) {
+		run = append(run, s.MutantsDir())
 	}
 	require.NoError(t, filepath.WalkDir(c.Root, func(path string, e fs.DirEntry, err error) error {
 		switch {

@@ -10,9 +10,9 @@ import (
 // IsPattern reports whether name contains any of the wildcards of [path.Match].
 func IsPattern(name string) bool { return strings.ContainsAny(name, "*?[") }
 
-// IsPackage reports whether a command-line argument is a directory path rather than the name of a
+// IsPathArg reports whether a command-line argument is a directory path rather than the name of a
 // lab. As for the go command, a path is absolute or has "." or ".." as its first element.
-func IsPackage(arg string) bool {
+func IsPathArg(arg string) bool {
 	arg = filepath.ToSlash(arg)
 	first, _, _ := strings.Cut(arg, "/")
 	return first == "." || first == ".." || filepath.IsAbs(arg)

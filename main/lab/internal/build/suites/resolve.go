@@ -22,12 +22,12 @@ func (c *Catalog) Match(ctx context.Context, arg string) (
 		pattern = arg
 		scenario = ""
 	}
-	if IsPackage(arg) || !IsPattern(pattern) {
+	if IsPathArg(arg) || !IsPattern(pattern) {
 		suite, scenario, err := c.Resolve(ctx, arg)
 		return []Suite{suite}, scenario, err
 	}
 
-	if err := c.LoadNewer(ctx); err != nil {
+	if err := c.LoadNestedModule(ctx); err != nil {
 		return nil, "", err
 	}
 	for _, lab := range c.Labs {
@@ -56,7 +56,7 @@ func (c *Catalog) Match(ctx context.Context, arg string) (
 // The scenario is "" if arg names none. Resolve does not check that the scenario exists.
 func (c *Catalog) Resolve(ctx context.Context, arg string) (
 	suite Suite, scenario string, err error) {
-	if !IsPackage(arg) {
+	if !IsPathArg(arg) {
 		return c.resolveLab(ctx, strings.Trim(arg, "/"))
 	}
 	if suite, scenario, ok := c.resolveLibraryPath(ctx, arg); ok {
@@ -80,7 +80,7 @@ func (c *Catalog) resolveLab(ctx context.Context, arg string) (Suite, string, er
 		return lab, scenario, nil
 	}
 	// The labs of the nested module are slow to list, so they are loaded only on demand.
-	if err := c.LoadNewer(ctx); err != nil {
+	if err := c.LoadNestedModule(ctx); err != nil {
 		return Suite{}, "", err
 	}
 	if lab, scenario, ok := cutSuiteName(c.Labs, arg); ok {
@@ -118,14 +118,14 @@ func cutSuiteName(candidates []Suite, arg string) (suite Suite, scenario string,
 // the working directory.
 func (c *Catalog) resolveLibraryPath(ctx context.Context, arg string) (
 	suite Suite, scenario string, found bool) {
-	if strings.HasPrefix(arg, "./"+NewerDir+"/") {
-		if err := c.LoadNewer(ctx); err != nil {
+	if strings.HasPrefix(arg, "./"+NestedModuleDir+"/") {
+		if err := c.LoadNestedModule(ctx); err != nil {
 			return Suite{}, "", false
 		}
 	}
 
 	var candidates []Suite
-	for _, candidate := range c.Also {
+	for _, candidate := range c.Alternatives {
 		if _, err := os.Stat(candidate.Name); err != nil {
 			candidates = append(candidates, candidate)
 		}
@@ -157,7 +157,7 @@ func (c *Catalog) resolveDir(ctx context.Context, dir string) (Suite, error) {
 		return Suite{}, err
 	}
 	if c.nestedDir != "" && hasDirPrefix(abs, c.nestedDir) {
-		if err := c.LoadNewer(ctx); err != nil {
+		if err := c.LoadNestedModule(ctx); err != nil {
 			return Suite{}, err
 		}
 	}

@@ -22,13 +22,13 @@ type Suite struct {
 	Dir        string // the directory of the package
 	Root       string // the root directory of the package's module
 
-	// Within is the directory in which the go command must run to find the package. It is "" for
+	// BuildDir is the directory in which the go command must run to find the package. It is "" for
 	// packages in the library's main module.
-	Within string
+	BuildDir string
 
-	// Conformance is the directory of the lab's conformance suite if the package is a lab's
+	// ConformanceDir is the directory of the lab's conformance suite if the package is a lab's
 	// reference implementation. It is "" for all other packages.
-	Conformance string
+	ConformanceDir string
 
 	// Tests, if not nil, overrides the result of [Suite.TestFunctions].
 	Tests []string
@@ -50,16 +50,16 @@ func newSuite(name string, pkg gotool.Package) Suite {
 	return suite
 }
 
-// Mutants returns the directory of the package's mutants, which are patches that each introduce a
-// bug for the scenarios to detect.
-func (s Suite) Mutants() string {
-	if s.Conformance != "" {
-		return filepath.Join(s.Conformance, "mutants")
+// MutantsDir returns the directory of the package's mutants, which are patches that each introduce
+// a bug for the scenarios to detect.
+func (s Suite) MutantsDir() string {
+	if s.ConformanceDir != "" {
+		return filepath.Join(s.ConformanceDir, "mutants")
 	}
 	return filepath.Join(s.Dir, "mutants")
 }
 
-func (s Suite) hasMutants() bool { return dirExists(s.Mutants()) }
+func (s Suite) hasMutants() bool { return dirExists(s.MutantsDir()) }
 
 // docPrefix matches the opening words of a package comment, such as "Package raft is " or "Package
 // pbft, for study, is ".

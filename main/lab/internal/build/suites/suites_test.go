@@ -104,11 +104,11 @@ func TestLoad(t *testing.T) {
 	raft := c.Labs[0]
 	require.Equal(t, "raft", raft.Name)
 	require.Equal(t, "6.824/raft", raft.ImportPath)
-	require.Equal(t, "rafttest", filepath.Base(raft.Conformance))
+	require.Equal(t, "rafttest", filepath.Base(raft.ConformanceDir))
 	require.Equal(t, filepath.Dir(raft.Dir), raft.Root)
 	require.Equal(t, []string{"TestElection2A", "TestThroughAHelper"}, raft.TestFunctions())
-	require.Len(t, c.Also, 1)
-	require.Equal(t, "./raft/rafttest/tiny", c.Also[0].Name)
+	require.Len(t, c.Alternatives, 1)
+	require.Equal(t, "./raft/rafttest/tiny", c.Alternatives[0].Name)
 }
 
 func TestResolve(t *testing.T) {
@@ -162,7 +162,7 @@ func TestNewerLabs(t *testing.T) {
 		s, scenario, err := c.Resolve(t.Context(), arg)
 		require.NoError(t, err, arg)
 		require.Equal(t, want, [2]string{s.Name, scenario}, arg)
-		require.Equal(t, "6.5840", filepath.Base(s.Within), arg)
+		require.Equal(t, "6.5840", filepath.Base(s.BuildDir), arg)
 	}
 	require.Len(t, c.Labs, 5)
 }

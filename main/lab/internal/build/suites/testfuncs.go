@@ -115,7 +115,7 @@ func isSuiteEntryPoint(callee *ast.SelectorExpr) bool {
 // RunsProcesses reports whether the package is a user's MapReduce whose test functions run it only
 // as real processes (mrtest.RunCourse), and never in the simulator (mrtest.Run or mrtest.Suite).
 func (s Suite) RunsProcesses() bool {
-	if s.Conformance != "" {
+	if s.ConformanceDir != "" {
 		return false // a reference implementation
 	}
 

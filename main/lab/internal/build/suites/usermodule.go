@@ -11,15 +11,15 @@ import (
 	"6.824/main/lab/internal/build/gotool"
 )
 
-// OfUser resolves a command-line argument against the user's module at root. It returns the
-// matching packages, of which there may be none, and the scenario that arg names.
+// ResolveInUserModule resolves a command-line argument against the user's module at root. It
+// returns the matching packages, of which there may be none, and the scenario that arg names.
 //
 // If arg is "lab" or "lab/scenario", the packages whose tests run that lab's conformance suite
 // match. Otherwise arg is taken as a scenario, and the packages that run any suite match. If some
 // of the matches are in or below the working directory cwd, only those are returned.
-func (c *Catalog) OfUser(ctx context.Context, root, cwd, arg string) (
+func (c *Catalog) ResolveInUserModule(ctx context.Context, root, cwd, arg string) (
 	matches []Suite, scenario string, err error) {
-	if err := c.LoadNewer(ctx); err != nil {
+	if err := c.LoadNestedModule(ctx); err != nil {
 		return nil, "", err
 	}
 	suiteImports, scenario := c.parseUserArg(arg)
@@ -40,7 +40,7 @@ func (c *Catalog) OfUser(ctx context.Context, root, cwd, arg string) (
 			return nil, "", err
 		}
 		name := filepath.ToSlash(rel)
-		if !IsPackage(name) {
+		if !IsPathArg(name) {
 			name = "./" + name
 		}
 
@@ -74,7 +74,7 @@ func (c *Catalog) parseUserArg(arg string) (suiteImports []string, scenario stri
 }
 
 func conformanceImportPath(lab Suite) string {
-	return path.Join(lab.ImportPath, filepath.Base(lab.Conformance))
+	return path.Join(lab.ImportPath, filepath.Base(lab.ConformanceDir))
 }
 
 // listModule returns all packages of the module at root.
@@ -95,7 +95,7 @@ func (c *Catalog) listModule(ctx context.Context, root string) ([]gotool.Package
 func (c *Catalog) newUserSuite(name string, pkg gotool.Package) Suite {
 	suite := newSuite(name, pkg)
 	if !SameDir(suite.Root, c.Root) {
-		suite.Within = suite.Root
+		suite.BuildDir = suite.Root
 	}
 	return suite
 }

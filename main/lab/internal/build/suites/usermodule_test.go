@@ -23,10 +23,10 @@ func TestModuleThatGoWorkLeavesOutIsAnError(t *testing.T) {
 	c, mine := &Catalog{tool: tool}, filepath.Join(above, "mine")
 
 	t.Setenv("GOWORK", "")
-	_, _, err = c.OfUser(t.Context(), mine, mine, "raft")
+	_, _, err = c.ResolveInUserModule(t.Context(), mine, mine, "raft")
 	require.ErrorContains(t, err, "go.work")
 
 	t.Setenv("GOWORK", "off")
-	_, _, err = c.OfUser(t.Context(), mine, mine, "raft")
+	_, _, err = c.ResolveInUserModule(t.Context(), mine, mine, "raft")
 	require.NoError(t, err)
 }

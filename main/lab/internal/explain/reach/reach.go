@@ -60,7 +60,7 @@ func Gaps(tallies []*runner.Tally) []Gap {
 // lacksCoverageData reports whether a seed did not report its coverage, or the binary has more
 // blocks than can be tracked.
 func lacksCoverageData(tally *runner.Tally) bool {
-	return tally.Told < tally.Done || len(tally.Job.Binary.Blocks) > cover.Capacity
+	return tally.CoverageSeeds < tally.Done || len(tally.Job.Binary.Blocks) > cover.Capacity
 }
 
 // coverage holds the execution counts of a whole run.
@@ -76,7 +76,7 @@ func sumCoverage(tallies []*runner.Tally) coverage {
 	for _, tally := range tallies {
 		files := map[string]bool{}
 		for i, block := range tally.Job.Binary.Blocks {
-			total.seedsByBlock[block.Spot] += tally.Ran[i]
+			total.seedsByBlock[block.Spot] += tally.Coverage[i]
 			files[block.File] = true
 		}
 		for file := range files {

@@ -30,20 +30,20 @@ func node(t *testing.T) string {
 
 // tally returns 1,000 seeds of a lab on a file below src, whose comments say what they run.
 func tally(t *testing.T, lab, file, text string) *runner.Tally {
-	b := testbin.Binary{Path: lab + ".test", Dir: filepath.Join(src, lab), Code: src}
+	b := testbin.Binary{Path: lab + ".test", Dir: filepath.Join(src, lab), CodeDir: src}
 	_, err := instrument.Package(map[string][]byte{filepath.Join(src, file): []byte(text)},
 		&b.Blocks, instrument.Notes)
 	require.NoError(t, err)
 	all := runner.NewTally(runner.Job{Binary: b,
 		Scenario: testbin.Scenario{Suite: lab, Name: "TestMix", About: whole}})
-	all.Done, all.Told, all.Ran[-1] = 1000, 1000, 1000
+	all.Done, all.CoverageSeeds, all.Coverage[-1] = 1000, 1000, 1000
 	for i, block := range b.Blocks {
-		all.Ran[i] = all.Ran[block.Parent]
+		all.Coverage[i] = all.Coverage[block.Parent]
 		line := strings.Split(text, "\n")[block.Line-1]
 		opens := strings.Contains(line, "{") // then the comment is about the body
 		if m := ranNote.FindStringSubmatch(line); m != nil &&
 			!(opens && block.Kind == instrument.Rest) {
-			all.Ran[i], _ = strconv.Atoi(m[1])
+			all.Coverage[i], _ = strconv.Atoi(m[1])
 		}
 	}
 	return all
@@ -102,7 +102,7 @@ func TestCodeOfOthersIsLeftOut(t *testing.T) {
 	} {
 		one := tally(t, c.lab, c.file, node(t))
 		if !c.course {
-			one.Job.Binary.Code = ""
+			one.Job.Binary.CodeDir = ""
 		}
 		require.Equal(t, c.named, len(Gaps([]*runner.Tally{one})) > 0, "%+v", c)
 	}
@@ -124,6 +124,6 @@ func TestNothingIsSaidUnlessEverySeedHasTold(t *testing.T) {
 	raft := tally(t, "raft", "raft/raft.go", node(t))
 	store := tally(t, "kvraft", "x.go", "package x")
 	require.NotEmpty(t, Gaps([]*runner.Tally{raft, store}))
-	store.Told--
+	store.CoverageSeeds--
 	require.Empty(t, Gaps([]*runner.Tally{raft, store}))
 }

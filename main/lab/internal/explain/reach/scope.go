@@ -58,7 +58,7 @@ var features = []feature{
 // isTestedBy reports whether the tally's scenario is about the feature.
 func (f feature) isTestedBy(tally *runner.Tally) bool {
 	scenario := tally.Job.Scenario
-	return scenario.About.Has(contract.Part(f.name)) || grade.OwnPart(scenario) == f.name
+	return scenario.About.Has(contract.Part(f.name)) || grade.GradedPart(scenario) == f.name
 }
 
 // courseSupportFile matches the files in a student's repository that the course provides, such as
@@ -77,7 +77,7 @@ type scope struct {
 func newScope(tallies []*runner.Tally) scope {
 	job := tallies[0].Job
 	s := scope{binary: job.Binary}
-	if job.Binary.Own {
+	if job.Binary.OwnTests {
 		return s // A repository's own tests do not declare which features they are about.
 	}
 
@@ -101,7 +101,7 @@ func (s scope) contains(block instrument.Block) bool {
 	relative, err := filepath.Rel(s.binary.Dir, dir)
 	inLabDir := err == nil && filepath.IsLocal(relative)
 
-	isCourseRepo := s.binary.Code != ""
+	isCourseRepo := s.binary.CodeDir != ""
 	if isCourseRepo {
 		return inLabDir && !courseSupportFile.MatchString(filepath.ToSlash(block.File))
 	}
@@ -113,7 +113,7 @@ func (s scope) contains(block instrument.Block) bool {
 // raft, raft1 or shardmaster.
 func isNamedAfterLab(dir string) bool {
 	name := strings.TrimSuffix(filepath.Base(dir), "1")
-	return course.Has(course.Today(name))
+	return course.IsLab(course.NormalizeLabName(name))
 }
 
 // mentionsUntestedFeature reports whether code contains a keyword of an untested feature.

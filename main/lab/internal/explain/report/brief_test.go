@@ -29,7 +29,7 @@ func TestBriefKeepsTheCauseAndTheEndOfTheStory(t *testing.T) {
 		numbered("stall", "stall %d", 30) + "  again   lab replay x.case\n" +
 		"  shrunk  the time ran out\n" +
 		numbered("story", "   step %d "+strings.Repeat("x ", 50), 40)}
-	require.Equal(t, "a rule", f.Rule())
+	require.Equal(t, "a rule", f.FirstCheck())
 	for _, rows := range []int{12, 24, 37} {
 		text, cut := Brief(out, f, rows)
 		require.True(t, cut)
@@ -105,7 +105,7 @@ func TestALongLineOfAStoryIsWrapped(t *testing.T) {
 	for _, blamed := range []bool{false, true} {
 		story := []contract.Field{{Label: contract.StoryField,
 			Lines: []contract.Line{{Message: contract.Verbatim(long), Blamed: blamed}}}}
-		text, _ := Brief(out, &runner.Failure{Stored: &contract.Report{More: story}}, 20)
+		text, _ := Brief(out, &runner.Failure{StoredReport: &contract.Report{More: story}}, 20)
 		require.Contains(t, text, "the value")
 	}
 }
@@ -117,7 +117,7 @@ func TestBriefQuotesTheLinesOfTheLaterFailure(t *testing.T) {
 			Code: []contract.Quote{{Heading: contract.Verbatim("raft/0 decided:"),
 				Lines: []contract.SourceLine{{File: "raft.go", Line: line, Code: "x++"}}}}}
 	}
-	text, _ := Brief(out, &runner.Failure{Check: "agreement", Stored: &contract.Report{
+	text, _ := Brief(out, &runner.Failure{Check: "agreement", StoredReport: &contract.Report{
 		Failure: quoting("a rule", 1), Then: new(quoting("agreement", 2))}}, 1)
 	require.Regexp(t, `raft.go:1 .*\n  then    agreement: .*\n  later   .*\n +raft.go:2 `, text)
 }

@@ -41,24 +41,24 @@ func printCauses(out screen.Screen, groups []runner.Group) {
 func causeRows(out screen.Screen, groups []runner.Group) []causeRow {
 	var rows []causeRow
 	for i, group := range groups {
-		for j, failures := range group.ByRule() {
+		for j, failures := range group.SplitByCheck() {
 			title := headline(out, failures[0].Failure)
 			seeds := number.Seeds(countFailedSeeds(failures))
 			row := causeRow{description: out.Say("%s (%s)", title, seeds)}
 			if j == 0 {
 				row.ordinal = strconv.Itoa(i + 1)
-				row.position = group[0].Place
+				row.position = group[0].Location
 			}
 			rows = append(rows, row)
 		}
 
-		for _, failure := range group.Sequels(groups) {
-			name := out.Words.Of(failure.Symptom().Then)
+		for _, failure := range group.FollowUpFailures(groups) {
+			name := out.Words.Of(failure.Symptom().SecondCheck)
 			row := causeRow{description: out.Say("later in a run, this check fails: %s", name)}
 
 			// After shrinking, the report may be of a shorter run without the second failure.
 			if second := failure.Report().Then; second != nil {
-				row.position = runner.PlaceOf(second)
+				row.position = runner.BlamedLocation(second)
 			}
 			rows = append(rows, row)
 		}

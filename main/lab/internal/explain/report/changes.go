@@ -31,8 +31,8 @@ type Changes struct {
 // fixed.
 type UnconfirmedFix struct {
 	Headline string
-	Seeds    int              // number of seeds that pass now
-	Before   lastrun.Sighting // how often the check failed before
+	Seeds    int                    // number of seeds that pass now
+	Before   lastrun.ViolationStats // how often the check failed before
 }
 
 // A Relapse is a check that passed all seeds of the run, but failed again when lab replayed a
@@ -60,11 +60,11 @@ func (v *Verdict) printChanges(out screen.Screen) {
 
 // print prints how many seeds pass now, and how often the check failed before.
 func (fix UnconfirmedFix) print(out screen.Screen) {
-	before := out.Say("%d of %s", fix.Before.Failed, number.Count(fix.Before.Of))
+	before := out.Say("%d of %s", fix.Before.Failed, number.Count(fix.Before.Total))
 
 	// A seed above the number of seeds that ran was picked on purpose, so the failure rate of that
 	// run is meaningless.
-	if int64(fix.Before.Of) < fix.Before.Seed {
+	if int64(fix.Before.Total) < fix.Before.Seed {
 		before = out.Say("seed %d", fix.Before.Seed)
 	}
 	heading := out.Say("not seen in %s; before, it showed in %s:", number.Seeds(fix.Seeds), before)

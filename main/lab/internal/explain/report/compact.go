@@ -114,7 +114,7 @@ func compactStackTraces(text string, quotes []contract.Quote) []string {
 		}
 
 		i++ // Skip the frame's second line.
-		if runner.UnderTest(frame) && !isQuoted[path.Base(frame.Place)] {
+		if runner.IsUnderTest(frame) && !isQuoted[path.Base(frame.Place)] {
 			compact = append(compact, formatFrame(frame))
 		}
 	}

@@ -8,7 +8,7 @@ import (
 // conclusiveSeeds returns the number of a scenario's finished seeds that tested something. The
 // other seeds passed only because the situation that the scenario tests never came up.
 func conclusiveSeeds(tally *runner.Tally) int {
-	return tally.Done - tally.Untried
+	return tally.Done - tally.VacuousSeeds
 }
 
 // hasPassed reports whether all seeds of a scenario passed, and at least one was conclusive.
@@ -19,13 +19,13 @@ func hasPassed(tally *runner.Tally) bool {
 // isUndecided reports whether a scenario was stopped early, before any seed failed a check that
 // the MIT course has too.
 func isUndecided(tally *runner.Tally) bool {
-	stoppedEarly := tally.Cut || tally.Done < tally.Job.Seeds
-	return stoppedEarly && tally.Counted() == 0
+	stoppedEarly := tally.Aborted || tally.Done < tally.Job.Seeds
+	return stoppedEarly && tally.CountedFailures() == 0
 }
 
 // allInconclusive reports whether seeds have run, but none of them tested anything.
 func allInconclusive(sums runner.Sums) bool {
-	return sums.Done > 0 && sums.Untried == sums.Done
+	return sums.Done > 0 && sums.VacuousSeeds == sums.Done
 }
 
 // totals adds up the seeds, times and counters of all scenarios.
@@ -33,12 +33,12 @@ func (v *Verdict) totals() runner.Sums {
 	total := runner.NewTally(runner.Job{})
 	for _, tally := range v.Tallies {
 		total.Add(runner.Sums{
-			Done:     tally.Done,
-			Failed:   tally.Failed,
-			Untried:  tally.Untried,
-			Virtual:  tally.Virtual,
-			Wall:     tally.Wall,
-			Happened: tally.Happened,
+			Done:         tally.Done,
+			Failed:       tally.Failed,
+			VacuousSeeds: tally.VacuousSeeds,
+			Virtual:      tally.Virtual,
+			Wall:         tally.Wall,
+			Counters:     tally.Counters,
 		})
 	}
 	return total.Sums
@@ -55,7 +55,7 @@ const (
 
 func outcomeOf(tally *runner.Tally) outcome {
 	switch {
-	case tally.Red():
+	case tally.IsFailing():
 		return outcomeFailed
 	case hasPassed(tally):
 		return outcomePassed

@@ -30,23 +30,23 @@ func (v *Verdict) printCourseResults(out screen.Screen) {
 // course's tests.
 func (v *Verdict) isComparableToCourse() bool {
 	// The course's tests have none of the faults that -inject adds.
-	hasInjectedFaults := func(t *runner.Tally) bool { return t.Job.Binary.Added != "" }
+	hasInjectedFaults := func(t *runner.Tally) bool { return t.Job.Binary.ExtraFaults != "" }
 	if v.IsAssignment || slices.ContainsFunc(v.Tallies, hasInjectedFaults) {
 		return false
 	}
 	return slices.ContainsFunc(v.Tallies, func(t *runner.Tally) bool {
-		return t.Job.Scenario.Course || t.Job.Binary.Code != ""
+		return t.Job.Scenario.Course || t.Job.Binary.CodeDir != ""
 	})
 }
 
 // printCourseFailures classifies the scenarios, and prints the result if any of them failed.
 func (v *Verdict) printCourseFailures(out screen.Screen) {
-	var results grade.Standing
+	var results grade.CourseSummary
 	var opinions []grade.Opinion
 	for _, tally := range v.Tallies {
-		if tally.MayBeOurs() {
+		if tally.MayBeSpurious() {
 			// The simulator may have caused this failure. One of the caveats explains why.
-			results.Unsure = true
+			results.HasUnlisted = true
 			continue
 		}
 
@@ -70,20 +70,20 @@ func (v *Verdict) printCourseFailures(out screen.Screen) {
 
 // classifyFailure adds a failed scenario to the matching list in results. It does nothing for a
 // scenario that passed.
-func classifyFailure(results *grade.Standing, tally *runner.Tally, opinion grade.Opinion) {
+func classifyFailure(results *grade.CourseSummary, tally *runner.Tally, opinion grade.Opinion) {
 	scenario := tally.Job.Scenario
-	if tally.Raced() {
-		results.Raced = true
+	if tally.HasRace() {
+		results.HasRace = true
 		if !scenario.Course {
 			return
 		}
 	}
 
 	switch {
-	case tally.Beyond() && opinion.Kind != grade.Contradicted:
+	case tally.IsBeyondCourse() && opinion.Kind != grade.Contradicted:
 		results.AddBeyond(scenario.Name, scenario.Course)
-	case tally.Failed > 0 && tally.First.OverBudget():
-		results.CutOff = append(results.CutOff, scenario.Name)
+	case tally.Failed > 0 && tally.FirstFailure.OverBudget():
+		results.OverBudget = append(results.OverBudget, scenario.Name)
 	case tally.Failed > 0:
 		results.FailsCourse = append(results.FailsCourse, scenario.Name)
 	}
@@ -91,15 +91,15 @@ func classifyFailure(results *grade.Standing, tally *runner.Tally, opinion grade
 
 // countCourseTest records whether a test of the course reached a verdict. It does nothing for
 // other scenarios.
-func countCourseTest(results *grade.Standing, tally *runner.Tally) {
+func countCourseTest(results *grade.CourseSummary, tally *runner.Tally) {
 	if !tally.Job.Scenario.Course {
 		return
 	}
 	if isUndecided(tally) {
-		results.Undecided = append(results.Undecided, tally.Job.Scenario.Name)
+		results.StoppedEarly = append(results.StoppedEarly, tally.Job.Scenario.Name)
 		return
 	}
-	stoppedEarly := tally.Cut || tally.Overtime
+	stoppedEarly := tally.Aborted || tally.OverBudget
 	if conclusiveSeeds(tally) > 0 && !stoppedEarly {
 		results.CourseTests++
 	}
@@ -119,12 +119,12 @@ func (v *Verdict) secondOpinion(out screen.Screen, tally *runner.Tally) (grade.O
 // test would fail. lab cannot simulate that test, because the test starts real processes.
 func estimateMapReduceOpinion(out screen.Screen, tally *runner.Tally) (grade.Opinion, bool) {
 	job := tally.Job
-	if job.Scenario.Suite != "mr" || !job.Scenario.Course || job.Binary.Code == "" {
+	if job.Scenario.Suite != "mr" || !job.Scenario.Course || job.Binary.CodeDir == "" {
 		return grade.Opinion{}, false
 	}
 
-	courseFailures := tally.Counted()
-	failuresOnlyInOurVersion := tally.Happened[contract.OurVersion]
+	courseFailures := tally.CountedFailures()
+	failuresOnlyInOurVersion := tally.Counters[contract.OurVersion]
 	switch {
 	case courseFailures == 0 && failuresOnlyInOurVersion > 0:
 		text := out.Say("ours fails %s of %s, but none with inputs and speeds like the course's",

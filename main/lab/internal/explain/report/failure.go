@@ -29,14 +29,15 @@ func Notes(out screen.Screen, f *runner.Failure) string {
 // little to pass.
 func WithoutCommands(tally *runner.Tally) string {
 	out := screen.Plain(nil)
-	if tally.First == nil {
-		return fmt.Sprintf("\n%s %s\n%s\n", failLabel(out), qualifiedName(tally), tally.Vacuous())
+	if tally.FirstFailure == nil {
+		return fmt.Sprintf("\n%s %s\n%s\n", failLabel(out), qualifiedName(tally),
+			tally.VacuityText())
 	}
 
-	report := *tally.First.Report()
+	report := *tally.FirstFailure.Report()
 	report.More = slices.DeleteFunc(slices.Clone(report.More), isReproCommand)
-	failure := *tally.First
-	failure.Stored = &report
+	failure := *tally.FirstFailure
+	failure.StoredReport = &report
 	failure.Command = ""
 
 	brief, _ := Brief(out, &failure, ScreenRows)
@@ -64,11 +65,11 @@ func ForGrade(out screen.Screen, f *runner.Failure, maxRows int) *contract.Repor
 func (v *Verdict) printFullReports(out screen.Screen) {
 	groups := v.failureGroups()
 	for _, group := range groups {
-		subgroups := group.ByRule()
+		subgroups := group.SplitByCheck()
 
 		// A check that failed only later in a run may have a cause of its own, so that run gets a
 		// report as well.
-		for _, failure := range group.Sequels(groups) {
+		for _, failure := range group.FollowUpFailures(groups) {
 			isReported := slices.ContainsFunc(subgroups, func(g runner.Group) bool {
 				return g[0] == failure
 			})
@@ -100,7 +101,7 @@ func formatSimilarFailures(out screen.Screen, group runner.Group) string {
 	slices.Sort(names)
 
 	similarity := contract.Say("with the same check and place in the code")
-	lacksPosition := func(f runner.FailedSeed) bool { return f.Symptom().Place == "" }
+	lacksPosition := func(f runner.FailedSeed) bool { return f.Symptom().Location == "" }
 	if slices.ContainsFunc(group, lacksPosition) {
 		similarity = contract.Say("with the same check, but perhaps another cause")
 	}
@@ -115,7 +116,7 @@ func formatSimilarFailures(out screen.Screen, group runner.Group) string {
 func countFailedSeeds(group runner.Group) int {
 	seeds := 0
 	for _, f := range group {
-		seeds += 1 + f.Alike
+		seeds += 1 + f.Duplicates
 	}
 	return seeds
 }

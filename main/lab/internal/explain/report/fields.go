@@ -21,13 +21,13 @@ const (
 // reportFields returns the fields of a failure's report, including the fields that package triage
 // has filled in. It does not modify the failure.
 func reportFields(out screen.Screen, f *runner.Failure) []contract.Field {
-	evidence := f.Seen
-	if f.HintsHaveSeen {
+	evidence := f.Observations
+	if f.ObservedInHints {
 		evidence = contract.Message{} // The hints below the report show the same evidence.
 	}
 	triageFields := []contract.Field{
 		wrappedField(out, seenField, evidence),
-		wrappedField(out, harmField, contract.Verbatim(f.Harm)),
+		wrappedField(out, harmField, contract.Verbatim(f.Impact)),
 	}
 
 	report := *f.Report()
@@ -40,7 +40,7 @@ func reportFields(out screen.Screen, f *runner.Failure) []contract.Field {
 	commandIndex := slices.IndexFunc(report.More, hasLabel(contract.AgainField))
 	pageIndex := slices.IndexFunc(report.More, hasLabel(contract.PageField))
 	logIndex := max(commandIndex, pageIndex) + 1
-	report.More = slices.Insert(report.More, logIndex, contract.NewField(logField, f.Log))
+	report.More = slices.Insert(report.More, logIndex, contract.NewField(logField, f.LogNote))
 
 	fields := report.Fields(out.Words)
 	for i, field := range fields {
@@ -54,12 +54,12 @@ func reportFields(out screen.Screen, f *runner.Failure) []contract.Field {
 // noteFields returns the fields that follow a failure's report: warnings, such as that the failure
 // may not be reproducible, and then the hints.
 func noteFields(out screen.Screen, f *runner.Failure) []contract.Field {
-	raftResult := contract.Verbatim(wrapLine(f.Raft.In(out.Words), textWidth))
+	raftResult := contract.Verbatim(wrapLine(f.RaftResult.In(out.Words), textWidth))
 	raftCommand := contract.Verbatim(out.Pasteable(f.RaftCommand))
 	fields := []contract.Field{
-		wrappedField(out, contract.NoteField, f.Doubt),
-		wrappedField(out, contract.NoteField, f.Missing),
-		contract.NewField(contract.NoteField, f.Origin),
+		wrappedField(out, contract.NoteField, f.ReproWarning),
+		wrappedField(out, contract.NoteField, f.MissingNote),
+		contract.NewField(contract.NoteField, f.OriginNote),
 		contract.NewField(raftField, raftResult, raftCommand),
 	}
 

@@ -24,9 +24,9 @@ func headline(out screen.Screen, f *runner.Failure) string {
 		return f.Headline
 	}
 	if f.Died() {
-		return screen.Cut(oneLineDescription(out, f), textWidth)
+		return screen.Truncate(oneLineDescription(out, f), textWidth)
 	}
-	return out.Say("check %s", out.Words.Of(f.Rule()))
+	return out.Say("check %s", out.Words.Of(f.FirstCheck()))
 }
 
 // oneLineDescription joins the lines of a failure's description. It puts a semicolon between two
@@ -66,26 +66,26 @@ func describeFrequency(out screen.Screen, f runner.FailedSeed) string {
 	recorded := 0  // failed seeds whose symptom is known
 	sameCheck := 0 // failed seeds that failed the same check as f
 	for _, other := range tally.Failures() {
-		recorded += 1 + other.Alike
-		if other.Rule() == f.Rule() {
-			sameCheck += 1 + other.Alike
+		recorded += 1 + other.Duplicates
+		if other.FirstCheck() == f.FirstCheck() {
+			sameCheck += 1 + other.Duplicates
 		}
 	}
 
 	// Failures with an unusual cluster size are ranked last, even if their seed is lower.
-	isLowestSeed := tally.Failed == 1 || tally.Happened[contract.UnusualSize] == 0
+	isLowestSeed := tally.Failed == 1 || tally.Counters[contract.UnusualSize] == 0
 	failed := number.Count(tally.Failed)
 	total := number.Seeds(tally.Done)
 	switch {
 	case f.Headline != "":
 		return out.Say("%s (%s of %s)", f.Headline, number.Count(sameCheck), total)
-	case tally.Others == nil && isLowestSeed:
+	case tally.OtherFailures == nil && isLowestSeed:
 		return out.Say("%s of %s failed, the first is %d", failed, total, f.Seed)
 	case recorded < tally.Failed:
 		// Result files of earlier releases contain only the first failure of each process.
 		return out.Say("%s of %s failed, among them %d", failed, total, f.Seed)
 	default:
-		return out.Say("%s of %s failed like seed %d", number.Count(1+f.Alike), total, f.Seed)
+		return out.Say("%s of %s failed like seed %d", number.Count(1+f.Duplicates), total, f.Seed)
 	}
 }
 

@@ -37,7 +37,7 @@ func describeMissingFeatures(tallies []*runner.Tally) contract.Message {
 	scenarios := 0
 	var missing []contract.Part
 	for _, tally := range tallies {
-		if features := tally.Missed(); len(features) > 0 {
+		if features := tally.MissingFeatures(); len(features) > 0 {
 			scenarios++
 			missing = append(missing, features...)
 		}
@@ -62,7 +62,7 @@ func (v *Verdict) printSkipped(out screen.Screen) {
 		printFaint(out, out.Say("%s did not run", number.Scenarios(n)))
 	}
 
-	if seeds := v.totals().Untried; seeds > 0 {
+	if seeds := v.totals().VacuousSeeds; seeds > 0 {
 		printFaint(out, out.Say("%s could not be tried: too little happened with this "+
 			"implementation to test anything", number.Seeds(seeds)))
 		for _, line := range SummarizeSkips(v.inconclusiveScenarios()) {
@@ -82,7 +82,7 @@ func (v *Verdict) printSkipped(out screen.Screen) {
 func (v *Verdict) unstartedScenarios() []*runner.Tally {
 	var unstarted []*runner.Tally
 	for _, tally := range v.Tallies {
-		stopped := v.Interrupted || tally.Cut
+		stopped := v.Interrupted || tally.Aborted
 		if stopped && tally.Done == 0 && tally.Job.Seeds > 0 {
 			unstarted = append(unstarted, tally)
 		}
@@ -95,7 +95,8 @@ func (v *Verdict) inconclusiveScenarios() []testbin.Skip {
 	var skips []testbin.Skip
 	for _, tally := range v.Tallies {
 		if allInconclusive(tally.Sums) {
-			skips = append(skips, testbin.Skip{Scenario: tally.Job.Scenario.Name, Why: tally.Why})
+			skips = append(skips,
+				testbin.Skip{Scenario: tally.Job.Scenario.Name, Reason: tally.VacuousReason})
 		}
 	}
 	return skips
@@ -109,24 +110,24 @@ func SummarizeSkips(skips []testbin.Skip) []string {
 
 	countByReason := map[string]int{}
 	for _, skip := range skips {
-		countByReason[skip.Why]++
+		countByReason[skip.Reason]++
 	}
 
 	var lines []string
 	listed := map[string]bool{}
 	for _, skip := range skips {
-		count := countByReason[skip.Why]
+		count := countByReason[skip.Reason]
 		if count < minGroupSize {
 			lines = append(lines, skip.String())
-		} else if !listed[skip.Why] {
-			lines = append(lines, fmt.Sprintf("%d scenarios: %s", count, skip.Why))
-			listed[skip.Why] = true
+		} else if !listed[skip.Reason] {
+			lines = append(lines, fmt.Sprintf("%d scenarios: %s", count, skip.Reason))
+			listed[skip.Reason] = true
 		}
 	}
 	return lines
 }
 
-func isMissingTest(skip testbin.Skip) bool { return skip.Why == testbin.NoTest }
+func isMissingTest(skip testbin.Skip) bool { return skip.Reason == testbin.NoTest }
 
 // MissingTests returns the names of the scenarios that were skipped because no test function runs
 // them.
@@ -156,7 +157,7 @@ func (v *Verdict) printMissingTests(out screen.Screen) {
 // situation that they test came up too rarely.
 func (v *Verdict) printVacuous(out screen.Screen) {
 	for _, tally := range v.Tallies {
-		if reason := tally.WhyVacuous(); !reason.IsZero() {
+		if reason := tally.VacuityMessage(); !reason.IsZero() {
 			fmt.Fprintf(out, "\n%s %s\n%s\n",
 				failLabel(out), qualifiedName(tally), reason.In(out.Words))
 		}

@@ -23,12 +23,12 @@ const maxPageTimelineLines = 400
 func ForPage(out screen.Screen, f *runner.Failure, run *trace.Trace) *playpage.Failure {
 	report := f.Report()
 	page := &playpage.Failure{
-		Headline: cmp.Or(f.Headline, out.Words.Of(f.Rule())),
+		Headline: cmp.Or(f.Headline, out.Words.Of(f.FirstCheck())),
 		Nodes:    report.Nodes,
 		Event:    findViolatingEvent(report, run),
-		Story:    pageTimeline(out, report, run),
+		Timeline: pageTimeline(out, report, run),
 	}
-	page.Fields, page.Further = pageFields(out, *f)
+	page.Fields, page.Details = pageFields(out, *f)
 	for _, quote := range report.Code {
 		page.Code = append(page.Code, pageQuote(out, quote))
 	}
@@ -39,10 +39,11 @@ func ForPage(out screen.Screen, f *runner.Failure, run *trace.Trace) *playpage.F
 // and the secondary fields with further details.
 func pageFields(out screen.Screen, f runner.Failure) (primary, secondary []playpage.Field) {
 	// The page shows no hints, so the report itself must show the evidence from the trace.
-	f.HintsHaveSeen = false
+	f.ObservedInHints = false
 
 	// reportFields wraps these two fields for the terminal, but a browser wraps text itself.
-	unwrapped := map[contract.Label]string{seenField: f.Seen.In(out.Words), harmField: f.Harm}
+	unwrapped := map[contract.Label]string{seenField: f.Observations.In(out.Words),
+		harmField: f.Impact}
 
 	for _, field := range reportFields(out, &f) {
 		converted := playpage.Field{
@@ -120,7 +121,8 @@ func findTriggeringEvent(report *contract.Report, run *trace.Trace) int {
 }
 
 // pageTimeline returns the last lines of the run's timeline, translated and sorted by time.
-func pageTimeline(out screen.Screen, report *contract.Report, run *trace.Trace) []playpage.Told {
+func pageTimeline(out screen.Screen, report *contract.Report,
+	run *trace.Trace) []playpage.TimelineEntry {
 	// trace.Lines formats each event from three arguments: its time, its actor and its text.
 	const (
 		actorArg  = 1
@@ -128,19 +130,19 @@ func pageTimeline(out screen.Screen, report *contract.Report, run *trace.Trace) 
 		eventArgs = 3
 	)
 
-	var timeline []playpage.Told
+	var timeline []playpage.TimelineEntry
 	for _, line := range timelineLines(report, run) {
 		if len(line.Args) != eventArgs {
 			continue
 		}
-		timeline = append(timeline, playpage.Told{
+		timeline = append(timeline, playpage.TimelineEntry{
 			At:    line.At,
-			Who:   strings.TrimSpace(line.Args[actorArg].In(out.Words)),
+			Node:  strings.TrimSpace(line.Args[actorArg].In(out.Words)),
 			Text:  line.Args[textArg].In(out.Words),
 			Fault: line.Fault,
 		})
 	}
-	slices.SortStableFunc(timeline, func(a, b playpage.Told) int {
+	slices.SortStableFunc(timeline, func(a, b playpage.TimelineEntry) int {
 		return cmp.Compare(a.At, b.At)
 	})
 	return timeline[max(0, len(timeline)-maxPageTimelineLines):]

@@ -46,26 +46,27 @@ func (v *Verdict) printPartTable(out screen.Screen) {
 	}
 
 	columns := []table.Column{
-		{Head: out.Say("part"), Gives: 20},
-		{Head: out.Say("verdict")},
-		{Head: out.Say("seeds"), Right: true, Spare: true},
-		{Head: out.Say("scenarios passed"), Right: true},
+		{Header: out.Say("part"), MinWidth: 20},
+		{Header: out.Say("verdict")},
+		{Header: out.Say("seeds"), AlignRight: true, Optional: true},
+		{Header: out.Say("scenarios passed"), AlignRight: true},
 	}
 	if !v.IsAssignment {
-		columns = append(columns, table.Column{Head: out.Say("the course's tests"), Right: true})
+		columns = append(columns,
+			table.Column{Header: out.Say("the course's tests"), AlignRight: true})
 	}
 
 	results := table.New(columns...)
 	for _, lab := range v.Labs {
-		results.Row(table.Cell{Text: lab.Scenarios[0].Suite, Style: screen.Bold})
+		results.AddRow(table.Cell{Text: lab.Scenarios[0].Suite, Style: screen.Bold})
 		for _, part := range grade.PartsOf(lab.Scenarios[0]) {
 			summary := v.summarizePart(lab, part.Name)
 			isSelected := lab.Part == "" || lab.Part == part.Name
 			if !isSelected || summary.scenarios == 0 {
 				continue
 			}
-			results.Row(
-				"  "+lab.Binary.InYear(part.Name)+": "+out.Words.Of(part.What),
+			results.AddRow(
+				"  "+lab.Binary.NameInYear(part.Name)+": "+out.Words.Of(part.Description),
 				summary.verdict(out),
 				number.Count(summary.seeds),
 				out.Say("%d of %d", summary.passed, summary.scenarios),
@@ -80,20 +81,20 @@ func (v *Verdict) printPartTable(out screen.Screen) {
 // part, and the scenarios that can run as soon as this part is implemented.
 func (v *Verdict) summarizePart(lab Lab, part string) partSummary {
 	// A scenario may skip the features that later parts add, such as snapshots, but no others.
-	laterFeatures := grade.Later(part, lab.Scenarios)
+	laterFeatures := grade.LaterFeatures(part, lab.Scenarios)
 	isRequired := func(feature contract.Part) bool {
 		return !slices.Contains(laterFeatures, feature)
 	}
 
 	var summary partSummary
 	for _, scenario := range lab.Scenarios {
-		isGradedHere := grade.OwnPart(scenario) == part
+		isGradedHere := grade.GradedPart(scenario) == part
 		if lab.Part == "" && !isGradedHere && grade.FirstPart(scenario) != part {
 			continue
 		}
 
 		tally := v.findTally(lab, scenario)
-		lacksFeature := slices.ContainsFunc(tally.Missed(), isRequired)
+		lacksFeature := slices.ContainsFunc(tally.MissingFeatures(), isRequired)
 		summary.addScenario(scenario, tally, lacksFeature)
 		if scenario.Course && isGradedHere {
 			summary.addCourseTest(tally, lacksFeature)
@@ -117,13 +118,13 @@ func (v *Verdict) findTally(lab Lab, scenario testbin.Scenario) *runner.Tally {
 func (s *partSummary) addScenario(sc testbin.Scenario, tally *runner.Tally, lacksFeature bool) {
 	s.scenarios++
 	s.seeds += conclusiveSeeds(tally)
-	s.failed = s.failed || tally.Red()
+	s.failed = s.failed || tally.IsFailing()
 	s.unfinished = s.unfinished || !tally.OK()
 	s.unimplemented = s.unimplemented || sc.Cause == contract.Unwritten
 
 	if hasPassed(tally) && !lacksFeature {
 		s.passed++
-	} else if lacksFeature || sc.Course || testbin.Lacking(sc) {
+	} else if lacksFeature || sc.Course || testbin.IsCoverageGap(sc) {
 		s.requiredIncomplete = true
 	}
 }
@@ -136,7 +137,7 @@ func (s *partSummary) addCourseTest(tally *runner.Tally, lacksFeature bool) {
 		s.courseUndecided++
 	}
 
-	failsOnlyExtraChecks := tally.Beyond() && !isUndecided(tally)
+	failsOnlyExtraChecks := tally.IsBeyondCourse() && !isUndecided(tally)
 	if !lacksFeature && (hasPassed(tally) || failsOnlyExtraChecks) {
 		s.coursePassed++
 	}

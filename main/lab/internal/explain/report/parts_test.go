@@ -14,7 +14,7 @@ import (
 
 // halfWritten returns the green run of a Raft without snapshots, in a year in which it is lab 3.
 func halfWritten() Verdict {
-	l := Lab{Binary: testbin.Binary{Path: "raft.test", Number: "3"},
+	l := Lab{Binary: testbin.Binary{Path: "raft.test", LabNumber: "3"},
 		Scenarios: []testbin.Scenario{
 			{Name: "TestElection2A", Course: true},
 			{Name: "TestSwarm", Enough: "2A"},
@@ -34,7 +34,7 @@ func halfWritten() Verdict {
 		}
 		t := tally(sc.Name, nil)
 		if t.Job.Binary, t.Job.Scenario = l.Binary, *sc; !sc.Course {
-			t.Happened = map[string]int64{contract.Snapshots.Missed(): 1}
+			t.Counters = map[string]int64{contract.Snapshots.Missed(): 1}
 		}
 		v.Tallies = append(v.Tallies, t)
 	}
@@ -70,7 +70,7 @@ Data races`)
 
 func TestPartThatTestedNothingIsNotGreen(t *testing.T) {
 	for want, change := range map[string]func(*runner.Tally){
-		"|not tested|0|0 of 1|0 of 1 passed": func(t *runner.Tally) { t.Untried = t.Done },
+		"|not tested|0|0 of 1|0 of 1 passed": func(t *runner.Tally) { t.VacuousSeeds = t.Done },
 		"|ok so far|4|0 of 1|0 of 1 passed":  func(t *runner.Tally) { t.Done = 4 },
 	} {
 		v := halfWritten()
@@ -84,7 +84,7 @@ func TestRunOfOnePartClaimsNoOther(t *testing.T) {
 	v := halfWritten()
 	v.Labs[0].Part, v.Labs[0].Scenarios = "2B", v.Labs[0].Scenarios[:4]
 	v.Tallies = v.Tallies[:3]
-	v.Tallies[1].Happened = nil
+	v.Tallies[1].Counters = nil
 	require.Contains(t, rows(v), "\nraft\n|3B: log|ok|30|3 of 4|1 of 1 passed\nData races")
 }
 
@@ -99,7 +99,8 @@ func TestNoPartIsCalledOKInARedRun(t *testing.T) {
 
 func TestScenarioOfSeveralPartsCountsOnce(t *testing.T) {
 	early := tally("TestSwarm", nil)
-	early.Job.Binary = early.Job.Binary.Leaving([]contract.Part{contract.Log, contract.Snapshots})
+	early.Job.Binary = early.Job.Binary.WithoutFeatures([]contract.Part{contract.Log,
+		contract.Snapshots})
 	v := Verdict{Tallies: []*runner.Tally{early, tally("TestSwarm", nil)}}
 	v.SetGuided(true)
 	require.Regexp(t, ` -without log,snapshots\n\|TestSwarm\|ok\|.*\n\w+\n\|TestSwarm\|`, rows(v))

@@ -48,7 +48,7 @@ func (v *Verdict) printFirstFailure(out screen.Screen) {
 	}
 
 	first := groups[0][0]
-	failsSecondCheck := first.Symptom().Then != ""
+	failsSecondCheck := first.Symptom().SecondCheck != ""
 	if len(groups) > 1 || len(groups[0]) > 1 || failsSecondCheck {
 		printCauses(out, groups)
 	}

@@ -37,7 +37,7 @@ func (v *Verdict) summary(out screen.Screen) string {
 
 // status returns the first words of the summary, such as "ok" or "FAIL".
 func (v *Verdict) status(out screen.Screen, totals runner.Sums) string {
-	faultsBlockedAllWork := !contract.NothingDone(totals.Happened).IsZero()
+	faultsBlockedAllWork := !contract.NothingDone(totals.Counters).IsZero()
 	switch {
 	case v.hasAnyFailure():
 		return failLabel(out)
@@ -53,7 +53,7 @@ func (v *Verdict) status(out screen.Screen, totals runner.Sums) string {
 // withStopReason appends to status why the run ended early, if it did.
 func (v *Verdict) withStopReason(status string) contract.Message {
 	switch {
-	case slices.ContainsFunc(v.Tallies, func(t *runner.Tally) bool { return t.Overtime }):
+	case slices.ContainsFunc(v.Tallies, func(t *runner.Tally) bool { return t.OverBudget }):
 		return contract.Say("%s, stopped to save time (-failures 0 goes on)", status)
 	case v.StoppedByHangs:
 		return contract.Say("%s, stopped since seeds hang (-failures 0 goes on)", status)
@@ -79,9 +79,9 @@ func (v *Verdict) describeCounts(totals runner.Sums) contract.Message {
 
 	// The format is also the key of its translation. %v keeps it distinct from other formats with
 	// "of", which are translated differently.
-	text := contract.Say("%v of %v", number.Seeds(totals.Done-totals.Untried), scenarios)
-	if totals.Untried > 0 {
-		text = contract.Say("%s, and %s not tried", text, number.Count(totals.Untried))
+	text := contract.Say("%v of %v", number.Seeds(totals.Done-totals.VacuousSeeds), scenarios)
+	if totals.VacuousSeeds > 0 {
+		text = contract.Say("%s, and %s not tried", text, number.Count(totals.VacuousSeeds))
 	}
 	if missing := MissingTests(v.Skipped); len(missing) > 0 {
 		text = contract.Say("%s, and %s not run", text, number.Scenarios(len(missing)))

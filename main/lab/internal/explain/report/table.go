@@ -15,16 +15,16 @@ import (
 // leaves out the suites in v.Labs, which are summarized per part instead.
 func (v *Verdict) printScenarioTable(out screen.Screen) {
 	results := table.New(
-		table.Column{Head: out.Say("scenario"), Gives: 20},
-		table.Column{Head: out.Say("verdict")},
-		table.Column{Head: out.Say("seeds"), Right: true},
-		table.Column{Head: out.Say("failed"), Right: true},
-		table.Column{Head: out.Say("virtual"), Right: true, Spare: true},
-		table.Column{Head: out.Say("wall"), Right: true, Spare: true},
-		table.Column{Head: out.Say("seeds/s"), Right: true, Spare: true},
-		table.Column{Head: out.Say("messages"), Right: true, Spare: true},
-		table.Column{Head: out.Say("lost"), Right: true, Spare: true},
-		table.Column{Head: out.Say("faults"), Right: true, Spare: true},
+		table.Column{Header: out.Say("scenario"), MinWidth: 20},
+		table.Column{Header: out.Say("verdict")},
+		table.Column{Header: out.Say("seeds"), AlignRight: true},
+		table.Column{Header: out.Say("failed"), AlignRight: true},
+		table.Column{Header: out.Say("virtual"), AlignRight: true, Optional: true},
+		table.Column{Header: out.Say("wall"), AlignRight: true, Optional: true},
+		table.Column{Header: out.Say("seeds/s"), AlignRight: true, Optional: true},
+		table.Column{Header: out.Say("messages"), AlignRight: true, Optional: true},
+		table.Column{Header: out.Say("lost"), AlignRight: true, Optional: true},
+		table.Column{Header: out.Say("faults"), AlignRight: true, Optional: true},
 	)
 
 	unstarted := v.unstartedScenarios()
@@ -39,13 +39,13 @@ func (v *Verdict) printScenarioTable(out screen.Screen) {
 		if v.guided {
 			// A run that follows an assignment repeats a scenario with different features
 			// disabled. A heading such as "raft -without snapshots" tells the rows apart.
-			heading += testbin.WithoutFlag(tally.Job.Binary.Without)
+			heading += testbin.WithoutFlag(tally.Job.Binary.DisabledFeatures)
 		}
 		if heading != lastHeading {
-			results.Row(table.Cell{Text: heading, Style: screen.Bold})
+			results.AddRow(table.Cell{Text: heading, Style: screen.Bold})
 			lastHeading = heading
 		}
-		results.Row(scenarioCells(out, tally)...)
+		results.AddRow(scenarioCells(out, tally)...)
 	}
 
 	if lastHeading != "" {
@@ -75,18 +75,18 @@ func scenarioCells(out screen.Screen, tally *runner.Tally) []any {
 
 // ScenarioVerdict returns the table cell with a scenario's overall result.
 func ScenarioVerdict(out screen.Screen, tally *runner.Tally) table.Cell {
-	faultsBlockedAllWork := !contract.NothingDone(tally.Happened).IsZero()
+	faultsBlockedAllWork := !contract.NothingDone(tally.Counters).IsZero()
 	switch {
 	case tally.Failed > 0:
 		return table.Cell{Text: out.Say("FAIL"), Style: screen.Bad}
-	case tally.Vacuous() != "":
+	case tally.VacuityText() != "":
 		return table.Cell{Text: out.Say("VACUOUS"), Style: screen.Bad}
 	case tally.Job.Seeds == 0:
 		// The run was split into more shards than the scenario has seeds.
 		return table.Cell{Text: out.Say("other share"), Style: screen.Faint}
 	case tally.Done == 0:
 		return table.Cell{Text: out.Say("not run"), Style: screen.Faint}
-	case tally.Cut:
+	case tally.Aborted:
 		return table.Cell{Text: out.Say("cut short"), Style: screen.Faint}
 	case conclusiveSeeds(tally) == 0 || faultsBlockedAllWork:
 		return table.Cell{Text: out.Say("not tried"), Style: screen.Faint}
@@ -101,8 +101,8 @@ func ScenarioVerdict(out screen.Screen, tally *runner.Tally) table.Cell {
 // isPartlyTested reports whether some seeds skipped steps of the scenario, because a feature is
 // not implemented or because the faults of -inject got in the way.
 func isPartlyTested(tally *runner.Tally) bool {
-	lacksFeature := len(tally.Missed()) > 0
-	faultsBlockedWork := tally.Happened[contract.Idle] > 0
-	faultsEndedScenario := !contract.SetAside(tally.Happened).IsZero()
+	lacksFeature := len(tally.MissingFeatures()) > 0
+	faultsBlockedWork := tally.Counters[contract.Idle] > 0
+	faultsEndedScenario := !contract.SetAside(tally.Counters).IsZero()
 	return lacksFeature || faultsBlockedWork || faultsEndedScenario
 }

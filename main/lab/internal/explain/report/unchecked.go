@@ -65,7 +65,7 @@ var bestEffortChecks = []bestEffortCheck{
 // printUnchecked warns about the data of the user's code that the suite could not interpret, and
 // about the best-effort checks that were never evaluated.
 func (v *Verdict) printUnchecked(out screen.Screen) {
-	counters := v.totals().Happened
+	counters := v.totals().Counters
 
 	// A suite reports data that it cannot interpret with a counter named "unread: DATA".
 	var warnings []string

@@ -46,7 +46,7 @@ func (v *Verdict) unreachedRoot() string {
 	for _, gap := range v.Unreached {
 		binary := v.Tallies[0].Job.Binary
 		if filepath.Dir(gap.File) != binary.Dir {
-			return cmp.Or(binary.Code, binary.Module, filepath.Dir(binary.Dir))
+			return cmp.Or(binary.CodeDir, binary.ModuleDir, filepath.Dir(binary.Dir))
 		}
 	}
 	return ""

@@ -39,7 +39,7 @@ func TestGreenNamesWhatItDidNotReach(t *testing.T) {
 	v.Unreached = append(v.Unreached, gap(instrument.Literal, "kvraft/server.go", 5, 0))
 	require.Contains(t, printed(v), "at raft/raft.go:212,\n  the function at kvraft/server.go:5\n")
 
-	v.Tallies[0].Job.Binary.Module = "raft"
+	v.Tallies[0].Job.Binary.ModuleDir = "raft"
 	v.Unreached[4].File = "raft/earlier/rsm/rsm.go"
 	require.Regexp(t, `at raft.go:212,\s+the function at earlier/rsm/rsm.go:5\n`, printed(v))
 

@@ -80,7 +80,10 @@ func (v *Verdict) SetGuided(finished bool) {
 }
 
 // Failed reports whether a simulated scenario has failed.
-func (v *Verdict) Failed() bool { return slices.ContainsFunc(v.Tallies, (*runner.Tally).Red) }
+func (v *Verdict) Failed() bool {
+	return slices.ContainsFunc(v.Tallies,
+		(*runner.Tally).IsFailing)
+}
 
 // hasAnyFailure reports whether the code failed a simulated scenario, a test with real processes,
 // or the recheck of an earlier failure.
@@ -91,7 +94,7 @@ func (v *Verdict) hasAnyFailure() bool {
 // failureGroups returns the failures, grouped by cause.
 func (v *Verdict) failureGroups() []runner.Group {
 	if v.Groups == nil {
-		return runner.Groups(v.Tallies)
+		return runner.GroupByCause(v.Tallies)
 	}
 	return v.Groups
 }
@@ -112,7 +115,7 @@ func (v *Verdict) Err() error {
 	}
 
 	// The faults of -inject can be so severe that the system does no work at all.
-	if reason := contract.NothingDone(totals.Happened); !reason.IsZero() {
+	if reason := contract.NothingDone(totals.Counters); !reason.IsZero() {
 		return errors.New(reason.String())
 	}
 	return nil
@@ -171,8 +174,8 @@ func (v *Verdict) printTables(out screen.Screen) {
 // printInjectedFaults prints statistics on the seeds that ran with -inject, if there were any.
 func (v *Verdict) printInjectedFaults(out screen.Screen) {
 	totals := v.totals()
-	if totals.Happened[contract.Disturbed] > 0 {
-		line := contract.SumsOfAdded(totals.Happened, totals.Failed, len(v.Skipped))
+	if totals.Counters[contract.Disturbed] > 0 {
+		line := contract.SumsOfAdded(totals.Counters, totals.Failed, len(v.Skipped))
 		fmt.Fprintln(out, screen.Wrap(line.In(out.Words), Width, "\n  "))
 	}
 }

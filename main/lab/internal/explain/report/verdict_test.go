@@ -21,7 +21,7 @@ import (
 
 func tally(name string, first *runner.Failure) *runner.Tally {
 	t := &runner.Tally{Job: runner.Job{Scenario: testbin.Scenario{Suite: "raft", Name: name},
-		Seeds: 10}, Sums: runner.Sums{Done: 10, First: first}}
+		Seeds: 10}, Sums: runner.Sums{Done: 10, FirstFailure: first}}
 	if first != nil {
 		t.Failed = 2
 	}
@@ -58,7 +58,7 @@ func TestAScenarioThatFailsForTwoPartsCountsOnce(t *testing.T) {
 
 func TestShortVerdictFitsOneScreen(t *testing.T) {
 	v := Verdict{Short: true, Elapsed: time.Second, Tip: "a tip",
-		Skipped: []testbin.Skip{{Scenario: "TestX", Why: "no"}},
+		Skipped: []testbin.Skip{{Scenario: "TestX", Reason: "no"}},
 		Tallies: []*runner.Tally{tally("TestGood", nil)}}
 	for i := range 30 {
 		check := fmt.Sprint("rule ", i%6)
@@ -87,7 +87,7 @@ func TestMostTellingFailuresFirst(t *testing.T) {
 	// The names of the checks would suggest other kinds.
 	failure := func(check string, r contract.Failure) *runner.Failure {
 		return &runner.Failure{Seed: 1, Class: contract.Violation, Check: check,
-			Stored: &contract.Report{Failure: r}}
+			StoredReport: &contract.Report{Failure: r}}
 	}
 	safety, code := contract.Safety, []contract.Quote{{}}
 	odd := failure("odd", contract.Failure{Kind: safety, Code: code})
@@ -123,7 +123,7 @@ func TestMostTellingFailuresFirst(t *testing.T) {
 
 func TestSeedsThatCouldNotBeTried(t *testing.T) {
 	some, all := tally("TestSome", nil), tally("TestAll", nil)
-	some.Untried, all.Untried, all.Why = 3, 10, "nobody voted"
+	some.VacuousSeeds, all.VacuousSeeds, all.VacuousReason = 3, 10, "nobody voted"
 	var out bytes.Buffer
 	v := Verdict{Tallies: []*runner.Tally{some, all}}
 	v.Print(screen.Plain(&out))
@@ -162,7 +162,7 @@ func TestInterruptedVerdict(t *testing.T) {
 	none := tally("TestNone", nil)
 	none.Done = 0
 	v := Verdict{Elapsed: time.Second, Interrupted: true, Tallies: []*runner.Tally{half, none},
-		Skipped: []testbin.Skip{{Scenario: "TestX", Why: "because"}}}
+		Skipped: []testbin.Skip{{Scenario: "TestX", Reason: "because"}}}
 	var out bytes.Buffer
 	v.Print(screen.Plain(&out))
 	require.Regexp(t, `TestHalf +ok so far +5/10`, out.String())
@@ -175,17 +175,17 @@ func TestInterruptedVerdict(t *testing.T) {
 
 func TestByReason(t *testing.T) {
 	require.Equal(t, []string{"3 scenarios: a stub: x", "B: other"},
-		SummarizeSkips([]testbin.Skip{{Scenario: "A", Why: "a stub: x"},
-			{Scenario: "B", Why: "other"},
-			{Scenario: "C", Why: "a stub: x"}, {Scenario: "D", Why: "a stub: x"}}))
+		SummarizeSkips([]testbin.Skip{{Scenario: "A", Reason: "a stub: x"},
+			{Scenario: "B", Reason: "other"},
+			{Scenario: "C", Reason: "a stub: x"}, {Scenario: "D", Reason: "a stub: x"}}))
 }
 
 func TestVerdictNamesWhatDidNotRunOrWasNotChecked(t *testing.T) {
 	passed := tally("TestGood", nil)
-	passed.Happened = map[string]int64{"one owner: can't tell": 2}
+	passed.Counters = map[string]int64{"one owner: can't tell": 2}
 	v := Verdict{Short: true, Tallies: []*runner.Tally{passed}}
 	for _, name := range []string{"TestA", "TestB", "TestC"} {
-		v.Skipped = append(v.Skipped, testbin.Skip{Scenario: name, Why: testbin.NoTest})
+		v.Skipped = append(v.Skipped, testbin.Skip{Scenario: name, Reason: testbin.NoTest})
 	}
 	printed := func() string {
 		var out bytes.Buffer
@@ -195,7 +195,7 @@ func TestVerdictNamesWhatDidNotRunOrWasNotChecked(t *testing.T) {
 	require.Contains(t, printed(), "skips itself: TestA TestB TestC\n")
 	require.Contains(t, printed(), "ok: 10 seeds of 1 scenario, and 3 scenarios not run;")
 	require.Contains(t, printed(), "not checked: that a shard has one owner")
-	passed.Happened["owners checked"], passed.Happened["executed once: can't tell"] = 1, 1
+	passed.Counters["owners checked"], passed.Counters["executed once: can't tell"] = 1, 1
 	require.NotContains(t, printed(), "not checked", "as with any correct store")
 
 	for _, rule := range []string{"x", "y"} {
@@ -203,13 +203,13 @@ func TestVerdictNamesWhatDidNotRunOrWasNotChecked(t *testing.T) {
 			&runner.Failure{Class: contract.Violation, Check: rule}))
 	}
 	require.Contains(t, printed(), "skips itself: TestA TestB TestC\n")
-	passed.Happened[contract.Unread+"votes"], passed.Happened["saved snapshots: can't tell"] = 1, 1
+	passed.Counters[contract.Unread+"votes"], passed.Counters["saved snapshots: can't tell"] = 1, 1
 	require.Contains(t, printed(), "not checked: the rules can't read votes\n", "in a red run")
 	require.Contains(t, printed(), "not checked: the log beside a snapshot", "in a red run")
 }
 
 func TestAGistKeepsTheLinesOfItsObservationApart(t *testing.T) {
-	f := &runner.Failure{Stored: &contract.Report{Failure: contract.Failure{
+	f := &runner.Failure{StoredReport: &contract.Report{Failure: contract.Failure{
 		What: contract.Verbatim("Done is false\nat 1s, a exits:\n  boom")}}}
 	require.Equal(t, "Done is false; at 1s, a exits: boom",
 		oneLineDescription(screen.Plain(nil), f))
@@ -220,8 +220,10 @@ func TestALaterSeedWithAnotherSymptomIsReported(t *testing.T) {
 	sums := func(seed int64, check, what string) runner.Sums {
 		r := &contract.Report{Failure: contract.Failure{Check: check, Kind: contract.Safety,
 			What: contract.Verbatim(what)}}
-		return runner.Sums{Done: 1, Failed: 1, First: &runner.Failure{Seed: seed, Check: check,
-			Class: contract.Violation, Stored: r, Command: fmt.Sprint("lab run -seed ", seed)}}
+		return runner.Sums{Done: 1, Failed: 1,
+			FirstFailure: &runner.Failure{Seed: seed, Check: check,
+				Class: contract.Violation, StoredReport: r,
+				Command: fmt.Sprint("lab run -seed ", seed)}}
 	}
 	seeds := []runner.Sums{sums(1, "agreement", "a"), sums(2, "agreement", "b"),
 		sums(3, "no panic", "boom\nyour.code/raft.f()\n\t/a/raft.go:7 +0x2")}
@@ -231,7 +233,8 @@ func TestALaterSeedWithAnotherSymptomIsReported(t *testing.T) {
 			failed.Add(s)
 		}
 		slices.Reverse(seeds)
-		failed.First.Headline, failed.First.Harm = "nothing was agreed", "A write can be lost."
+		failed.FirstFailure.Headline, failed.FirstFailure.Impact = "nothing was agreed",
+			"A write can be lost."
 		var b bytes.Buffer
 		out := screen.Plain(&b)
 		out.Lab, out.Words = "./lab", contract.Translation{"again": "重现"}
@@ -262,7 +265,7 @@ func TestOneActIsOneCauseAndNoRuleIsHidden(t *testing.T) {
 		code := []contract.Quote{{Lines: []contract.SourceLine{
 			{File: "raft.go", Line: f.line, Func: "commit"}}}}
 		v.Tallies = append(v.Tallies, tally(fmt.Sprint("Test", i), &runner.Failure{Check: f.rule,
-			Alike: i, Stored: &contract.Report{Failure: contract.Failure{Code: code}}}))
+			Duplicates: i, StoredReport: &contract.Report{Failure: contract.Failure{Code: code}}}))
 	}
 	var out bytes.Buffer
 	v.SaveDetails(screen.Plain(&out), t.TempDir())
@@ -277,13 +280,14 @@ func TestOneActIsOneCauseAndNoRuleIsHidden(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []string{"Test0", "Test2", "Test1", "Test3"},
 		regexp.MustCompile(`Test\d`).FindAllString(string(details), -1))
-	require.Contains(t, string(details), "3 seeds with the same check and place in the code: Test2")
+	require.Contains(t, string(details),
+		"3 seeds with the same check and place in the code: Test2")
 }
 
 func TestATestOfTheCourseIsNotCalledBeyondIt(t *testing.T) {
 	ours := tally("TestOurs", &runner.Failure{Check: "a"})
 	course := tally("Test2A", &runner.Failure{Check: "a"})
-	course.Job.Scenario.Course, course.Happened = true, map[string]int64{contract.BeyondCourse: 2}
+	course.Job.Scenario.Course, course.Counters = true, map[string]int64{contract.BeyondCourse: 2}
 	var out bytes.Buffer
 	(&Verdict{Tallies: []*runner.Tally{ours, course}}).printCourseResults(screen.Plain(&out))
 	require.Contains(t, out.String(), "fails only what we add to the course's test: Test2A\n"+
@@ -293,9 +297,9 @@ func TestATestOfTheCourseIsNotCalledBeyondIt(t *testing.T) {
 func TestACheckThatFailsOnlyAfterAnotherIsListed(t *testing.T) {
 	failed := runner.NewTally(tally("TestA", nil).Job)
 	for seed, then := range []*contract.Failure{nil, {Check: "no panic"}} {
-		failed.Add(runner.Sums{Done: 1, Failed: 1, First: &runner.Failure{Seed: int64(seed),
-			Check:  "a",
-			Stored: &contract.Report{Failure: contract.Failure{Check: "a"}, Then: then}}})
+		failed.Add(runner.Sums{Done: 1, Failed: 1, FirstFailure: &runner.Failure{Seed: int64(seed),
+			Check:        "a",
+			StoredReport: &contract.Report{Failure: contract.Failure{Check: "a"}, Then: then}}})
 	}
 	for short, want := range map[bool]string{true: "fails: no panic", false: "then    no panic"} {
 		var out bytes.Buffer
@@ -318,7 +322,7 @@ func TestFailureWithoutAPlaceIsNoSecondCause(t *testing.T) {
 	code := []contract.Quote{{Lines: []contract.SourceLine{{File: "raft.go", Line: 7, Func: "f"}}}}
 	v := Verdict{Short: true, Tallies: []*runner.Tally{
 		tally("TestA", &runner.Failure{Check: "a",
-			Stored: &contract.Report{Failure: contract.Failure{Code: code}}}),
+			StoredReport: &contract.Report{Failure: contract.Failure{Code: code}}}),
 		tally("TestB", &runner.Failure{Check: "a"}), tally("TestC", &runner.Failure{Check: "c"})}}
 	require.Contains(t, rows(v), "|1|check a (2 seeds)|raft.go:7 f\n|2|check c (1 seed)\n")
 	v.Short = false

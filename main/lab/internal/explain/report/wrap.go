@@ -27,7 +27,7 @@ func CountRows(text string) int {
 // large value, is truncated first.
 func wrapLine(line string, width int) string {
 	const maxRows = 8 // enough for a few sentences
-	line = screen.Cut(line, maxRows*width)
+	line = screen.Truncate(line, maxRows*width)
 
 	var rows []string
 	for row := range strings.SplitSeq(screen.Wrap(line, width, "\n"), "\n") {
@@ -41,7 +41,7 @@ func wrapLine(line string, width int) string {
 func splitLongWord(word string, width int) []string {
 	var chunks []string
 	for screen.Columns(word) > width && !strings.Contains(word, ".go:") {
-		chunk := strings.TrimSuffix(screen.Cut(word, width), "…")
+		chunk := strings.TrimSuffix(screen.Truncate(word, width), "…")
 		rest, ok := strings.CutPrefix(word, chunk)
 		if !ok || chunk == "" {
 			break

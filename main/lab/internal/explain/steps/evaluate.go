@@ -12,7 +12,7 @@ import (
 func (p *Progress) evaluateStep(index int, tallies []*runner.Tally) state {
 	isUnfinished := func(t *runner.Tally) bool { return !t.OK() }
 	switch {
-	case slices.ContainsFunc(tallies, (*runner.Tally).Red):
+	case slices.ContainsFunc(tallies, (*runner.Tally).IsFailing):
 		return failed
 	case slices.ContainsFunc(tallies, isUnfinished):
 		return notRun
@@ -29,7 +29,7 @@ func (p *Progress) evaluateStep(index int, tallies []*runner.Tally) state {
 // learner should have implemented by the step at index.
 func (p *Progress) lacksRequiredFeature(index int, tallies []*runner.Tally) bool {
 	for _, tally := range tallies {
-		for _, feature := range tally.Missed() {
+		for _, feature := range tally.MissingFeatures() {
 			introducedAt, ok := p.introducedAt[feature]
 			if ok && introducedAt <= index {
 				return true
@@ -49,7 +49,7 @@ func (s *step) isInconclusive(tallies []*runner.Tally) bool {
 
 	allIdle := true
 	for _, tally := range tallies {
-		if !tally.Idle() {
+		if !tally.TestedNothing() {
 			allIdle = false
 		} else if s.requires(tally.Job.Scenario) {
 			return true
@@ -67,5 +67,5 @@ func (s *step) requires(scenario testbin.Scenario) bool {
 // isRequiredButSkipped reports whether scenario is skipped although the step depends on it. A step
 // does not depend on the scenarios that need more than the assignment asks for.
 func (s *step) isRequiredButSkipped(scenario testbin.Scenario) bool {
-	return scenario.Skip != "" && (s.requires(scenario) || testbin.Lacking(scenario))
+	return scenario.Skip != "" && (s.requires(scenario) || testbin.IsCoverageGap(scenario))
 }

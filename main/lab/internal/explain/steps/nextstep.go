@@ -14,8 +14,8 @@ import (
 
 // A Module describes the Go module in which the learner works, and how it was tested.
 type Module struct {
-	Lab  string // name of the lab, as passed to "lab new"
-	Page string // path of the assignment's text, relative to the working directory
+	Lab            string // name of the lab, as passed to "lab new"
+	AssignmentFile string // path of the assignment's text, relative to the working directory
 
 	Comparable bool // whether "lab run -compare" supports the lab
 	Installed  bool // whether the running lab command includes our solutions and the other labs
@@ -58,7 +58,7 @@ func (p *Progress) Print(out screen.Screen, module Module) {
 	}
 
 	heading := out.Say("Next: part %s, step %d of %d: %s",
-		next.part.As, next.Number, len(next.part.Steps), next.Title)
+		next.part.DisplayName, next.Number, len(next.part.Steps), next.Title)
 	fmt.Fprintln(out, out.Paint(screen.Bold, heading))
 	p.printWhatToRead(out, module, next)
 	printWhatToRun(out, module, next)
@@ -68,19 +68,19 @@ func (p *Progress) Print(out screen.Screen, module Module) {
 // printWhatToRead points to the next step in the assignment's text. If a later step discusses the
 // test that failed, it points to that step too.
 func (p *Progress) printWhatToRead(out screen.Screen, module Module, next *step) {
-	if position, ok := findHeading(module.Page, next); ok {
+	if position, ok := findHeading(module.AssignmentFile, next); ok {
 		fmt.Fprintln(out, out.Say("  read  %s", position))
 	} else {
 		fmt.Fprintln(out, out.Say(
 			"  read  the README of a new module (lab new %s DIR): %s lacks this step",
-			module.Lab, filepath.Base(module.Page)))
+			module.Lab, filepath.Base(module.AssignmentFile)))
 	}
 
 	related, test := p.findStepAboutFailure(next)
 	if related == next {
 		return
 	}
-	if position, ok := findHeading(module.Page, related); ok {
+	if position, ok := findHeading(module.AssignmentFile, related); ok {
 		fmt.Fprintln(out, out.Say("  read  %s, about %s", position, test))
 	}
 }
@@ -89,7 +89,7 @@ func (p *Progress) printWhatToRead(out screen.Screen, module Module, next *step)
 // failed tests of current. It tries the failures in the order in which they are reported. It
 // returns the step and the name of the test, or current and "" if there is no such step.
 func (p *Progress) findStepAboutFailure(current *step) (*step, string) {
-	for _, failure := range runner.MostTelling(current.tallies) {
+	for _, failure := range runner.RankFailures(current.tallies) {
 		scenario := failure.Tally.Job.Scenario
 		for _, candidate := range p.steps[slices.Index(p.steps, current):] {
 			if candidate.mentions(scenario) {
@@ -149,7 +149,7 @@ func (p *Progress) printReadingReminder(out screen.Screen, next *step) {
 	}
 	if previous := p.steps[index-1]; previous.state == passed {
 		fmt.Fprintln(out, out.Say("A step can be green before you have written it. "+
-			"Read each one up to step %d of part %s.", previous.Number, previous.part.As))
+			"Read each one up to step %d of part %s.", previous.Number, previous.part.DisplayName))
 	}
 }
 
@@ -181,7 +181,7 @@ func printFinished(out screen.Screen, module Module) {
 // newLabCommand returns the command that starts lab in a directory next to module, such as "lab
 // new kvraft1 ../mykvraft -from .".
 func newLabCommand(module Module, lab string) string {
-	root := path.Dir(module.Page)
+	root := path.Dir(module.AssignmentFile)
 	dir := path.Join(root, "../my"+strings.TrimSuffix(lab, "1"))
 	command := "lab new " + lab + " " + dir
 	if module.CanBeBaseOf != nil && module.CanBeBaseOf(lab) {

@@ -42,9 +42,9 @@ func (p *Progress) PrintFailedStep(out screen.Screen) {
 
 	previous := p.steps[index-1]
 	success := out.Say("Step %d of part %s is green: %s",
-		previous.Number, previous.part.As, previous.Title)
+		previous.Number, previous.part.DisplayName, previous.Title)
 	failure := out.Say("The report below is about step %d of part %s: %s",
-		current.Number, current.part.As, current.Title)
+		current.Number, current.part.DisplayName, current.Title)
 	fmt.Fprintf(out, "\n%s\n%s\n", out.Paint(screen.Good, success), failure)
 }
 
@@ -69,9 +69,9 @@ func (p *Progress) describeStepsIn(states ...state) []contract.Message {
 // describeSteps names some steps of a part, as in "3A (steps 1-2)". If they are all of the part's
 // steps, it names only the part.
 func describeSteps(part *skeleton.Part, numbers []int) contract.Message {
-	name := contract.Verbatim(part.As)
-	if _, err := strconv.Atoi(part.As); err == nil {
-		name = contract.Say("part %s", part.As) // A bare number would look like a count.
+	name := contract.Verbatim(part.DisplayName)
+	if _, err := strconv.Atoi(part.DisplayName); err == nil {
+		name = contract.Say("part %s", part.DisplayName) // A bare number would look like a count.
 	}
 
 	switch len(numbers) {

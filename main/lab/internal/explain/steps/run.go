@@ -25,7 +25,7 @@ func (p *Progress) Plan(jobs []runner.Job, inAssignment func(runner.Job) bool) [
 				return other.Scenario == job.Scenario && s.needsJob(other)
 			})
 			if !isPlanned {
-				job.Binary = job.Binary.Leaving(s.laterFeatures)
+				job.Binary = job.Binary.WithoutFeatures(s.laterFeatures)
 				plan = append(plan, job)
 			}
 		}
@@ -35,7 +35,7 @@ func (p *Progress) Plan(jobs []runner.Job, inAssignment func(runner.Job) bool) [
 
 // needsJob reports whether job runs one of the step's scenarios with the right features disabled.
 func (s *step) needsJob(job runner.Job) bool {
-	return s.includes(job.Scenario) && slices.Equal(job.Binary.Without, s.laterFeatures)
+	return s.includes(job.Scenario) && slices.Equal(job.Binary.DisabledFeatures, s.laterFeatures)
 }
 
 // Run runs the jobs of [Progress.Plan] step by step, and sets the state of each step. When a step
@@ -163,7 +163,7 @@ func runSubset(ctx context.Context, plan []runner.Job, indices []int,
 		}
 	}
 	if record := opts.Record; record != nil {
-		opts.Record = func(i int, seeds runner.Part) error {
+		opts.Record = func(i int, seeds runner.BatchResult) error {
 			return record(indices[i], seeds)
 		}
 	}

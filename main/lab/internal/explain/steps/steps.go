@@ -45,7 +45,7 @@ type step struct {
 // includes reports whether scenario is one of the step's tests. A step can name its tests, and can
 // also ask for all tests of its part.
 func (s *step) includes(scenario testbin.Scenario) bool {
-	if s.Whole && grade.Tests(s.part.Name, scenario) {
+	if s.NeedsWholePart && grade.IsTestedWith(s.part.Name, scenario) {
 		return true
 	}
 	return s.mentions(scenario)
@@ -104,7 +104,8 @@ func New(parts []skeleton.Part, scenarios []testbin.Scenario) *Progress {
 
 // newStep returns a step of part, and selects its tests from the scenarios of the whole suite.
 func newStep(definition skeleton.Step, part *skeleton.Part, scenarios []testbin.Scenario) *step {
-	s := &step{Step: definition, part: part, laterFeatures: grade.Later(part.Name, scenarios)}
+	s := &step{Step: definition, part: part,
+		laterFeatures: grade.LaterFeatures(part.Name, scenarios)}
 	for _, scenario := range scenarios {
 		if s.includes(scenario) {
 			s.scenarios = append(s.scenarios, scenario)
@@ -123,9 +124,9 @@ func (p *Progress) MarkFailed(tally *runner.Tally) {
 	}
 }
 
-// PassedAsProcesses records that a MapReduce has passed as real processes, outside the simulator.
-// Real processes run all tests of the first part, and cannot test the other parts.
-func (p *Progress) PassedAsProcesses() {
+// MarkPassedAsProcesses records that a MapReduce has passed as real processes, outside the
+// simulator. Real processes run all tests of the first part, and cannot test the other parts.
+func (p *Progress) MarkPassedAsProcesses() {
 	for _, s := range p.steps {
 		if s.part == p.steps[0].part {
 			s.state = passed

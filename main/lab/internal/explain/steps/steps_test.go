@@ -20,14 +20,15 @@ import (
 func TestMain(m *testing.M) { fakebin.Main(m) }
 
 var assignment = []skeleton.Part{
-	{Name: "2A", As: "3A", Title: "Votes", Steps: []skeleton.Step{
+	{Name: "2A", DisplayName: "3A", Title: "Votes", Steps: []skeleton.Step{
 		{Number: 1, Title: "Elect", Tests: []string{"TestOne2A"}},
 		{Number: 2, Title: "Replace", Tests: []string{"TestTwo*"},
 			Commands: []string{"lab run x"}},
-		{Number: 3, Title: "Go on", Whole: true}}},
-	{Name: "2B", As: "3B", Title: "Log", Steps: []skeleton.Step{{Number: 1, Whole: true}}},
-	{Name: "networks", As: "networks", Title: "Networks", Steps: []skeleton.Step{
-		{Number: 1, Title: "Be heard", Tests: []string{"TestStar"}, Whole: true}}},
+		{Number: 3, Title: "Go on", NeedsWholePart: true}}},
+	{Name: "2B", DisplayName: "3B", Title: "Log",
+		Steps: []skeleton.Step{{Number: 1, NeedsWholePart: true}}},
+	{Name: "networks", DisplayName: "networks", Title: "Networks", Steps: []skeleton.Step{
+		{Number: 1, Title: "Be heard", Tests: []string{"TestStar"}, NeedsWholePart: true}}},
 }
 
 // follow runs the assignment on a fake suite, in which change has altered the scenarios and some
@@ -52,7 +53,7 @@ func follow(t *testing.T, change func(*testbin.Scenario),
 	for _, sc := range scenarios {
 		if sc.Skip == "" {
 			plan = append(plan,
-				runner.Job{Binary: fakebin.Binary(t, fake), Scenario: sc, First: 1, Seeds: 1})
+				runner.Job{Binary: fakebin.Binary(t, fake), Scenario: sc, FirstSeed: 1, Seeds: 1})
 		}
 	}
 	p := New(assignment, scenarios)
@@ -61,7 +62,7 @@ func follow(t *testing.T, change func(*testbin.Scenario),
 	require.NoError(t, err)
 	for _, tally := range tallies {
 		reported += " " + tally.Job.Scenario.Name
-		for _, piece := range tally.Job.Binary.Without {
+		for _, piece := range tally.Job.Binary.DisabledFeatures {
 			reported += "-" + string(piece)
 		}
 	}
@@ -72,7 +73,7 @@ func follow(t *testing.T, change func(*testbin.Scenario),
 	var out strings.Builder
 	p.PrintFailedStep(screen.Plain(&out))
 	p.Print(screen.Screen{Writer: &out, Lab: "go tool lab"},
-		Module{Lab: "raft1", Page: "README.md", Comparable: true})
+		Module{Lab: "raft1", AssignmentFile: "README.md", Comparable: true})
 	return strings.TrimSpace(reported), out.String()
 }
 
@@ -131,7 +132,7 @@ func TestPartRunsAllThatItIsEnoughFor(t *testing.T) {
 
 func TestStepToReadFollowsTheReport(t *testing.T) {
 	names := []string{"TestUnnamed", "TestSecond", "TestThird"}
-	p := New([]skeleton.Part{{Steps: []skeleton.Step{{Whole: true},
+	p := New([]skeleton.Part{{Steps: []skeleton.Step{{NeedsWholePart: true},
 		{Number: 2, Tests: names[1:2]}, {Number: 3, Tests: names[2:]}}}}, nil)
 	// The report begins with the shortest run.
 	for want, events := range map[int][]int{2: {3, 1, 2}, 3: {1, 3, 2}} {
@@ -140,7 +141,7 @@ func TestStepToReadFollowsTheReport(t *testing.T) {
 		for i, name := range names {
 			red.tallies = append(red.tallies, &runner.Tally{
 				Job:  runner.Job{Scenario: testbin.Scenario{Name: name, Test: name}},
-				Sums: runner.Sums{First: &runner.Failure{Check: "c", Events: events[i]}}})
+				Sums: runner.Sums{FirstFailure: &runner.Failure{Check: "c", Events: events[i]}}})
 		}
 		named, test := p.findStepAboutFailure(red)
 		require.Equal(t, want, named.Number)
@@ -179,7 +180,7 @@ func TestStepWithATestThatTriedNothingIsNotGreen(t *testing.T) {
 			tallies = append(tallies, &runner.Tally{Job: runner.Job{Scenario: sc, Seeds: 1},
 				Sums: runner.Sums{Done: 1}})
 		}
-		tallies[untried].Untried = 1
+		tallies[untried].VacuousSeeds = 1
 		require.Equal(t, want, p.evaluateStep(0, tallies))
 	}
 }

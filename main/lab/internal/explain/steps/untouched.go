@@ -35,7 +35,7 @@ func listSourceFiles(module fs.FS) []string {
 			return nil
 		}
 		isHidden := name != "." && strings.HasPrefix(entry.Name(), ".")
-		if entry.IsDir() && (isHidden || name == course.Earlier) {
+		if entry.IsDir() && (isHidden || name == course.EarlierLabsDir) {
 			return fs.SkipDir
 		}
 		if strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") {
@@ -50,7 +50,7 @@ func listSourceFiles(module fs.FS) []string {
 // Imports of the learner's earlier labs may differ, because "lab new -from" rewrites them.
 func matchesSkeleton(source, original []byte) bool {
 	return slices.EqualFunc(tokenize(source), tokenize(original), func(got, want string) bool {
-		importsEarlierLab := strings.Contains(got, "/"+course.Earlier+"/")
+		importsEarlierLab := strings.Contains(got, "/"+course.EarlierLabsDir+"/")
 		return got == want || importsEarlierLab
 	})
 }

@@ -167,7 +167,7 @@ func TestLacking(t *testing.T) {
 func TestPage(t *testing.T) {
 	evil := `"at":9,"kind":"note","text":"<script>alert(1)</script>"`
 	var out bytes.Buffer
-	require.NoError(t, tracediff.Page(&out, traceOf(t, start, sent, leader),
+	require.NoError(t, tracediff.WritePage(&out, traceOf(t, start, sent, leader),
 		traceOf(t, start, sent, evil, other), 5))
 	page := out.String()
 	require.Contains(t, page, "<title>TestX seed 7: two traces</title>")

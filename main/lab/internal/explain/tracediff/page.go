@@ -27,9 +27,9 @@ type pageSection struct {
 	*Divergence
 }
 
-// Page writes a self-contained HTML page that shows the first difference at every level, with up
-// to contextSize events before and after each difference.
-func Page(w io.Writer, a, b *trace.Trace, contextSize int) error {
+// WritePage writes a self-contained HTML page that shows the first difference at every level, with
+// up to contextSize events before and after each difference.
+func WritePage(w io.Writer, a, b *trace.Trace, contextSize int) error {
 	data := pageData{A: a, B: b, Mismatch: Mismatch(a, b)}
 	for _, level := range Levels {
 		section := pageSection{Level: level, Divergence: Diff(a, b, level, contextSize)}

@@ -24,7 +24,7 @@ func Confirm(ctx context.Context, groups []runner.Group, jobs int, out screen.Sc
 	if len(groups) == 0 || ctx.Err() != nil {
 		return
 	}
-	meter := progress.Doing(out, out.Say("running %s again", number.Failures(len(groups))))
+	meter := progress.StartTask(out, out.Say("running %s again", number.Failures(len(groups))))
 	defer meter.Stop()
 
 	var workers errgroup.Group
@@ -52,10 +52,10 @@ func confirm(ctx context.Context, f runner.FailedSeed) {
 	defer recoverIntoReport(f)
 
 	if f.Tally.Job.Scenario.Races {
-		f.Doubt = contract.Unrepeatable
+		f.ReproWarning = contract.Unrepeatable
 		return
 	}
-	if f.Class == runner.Late || f.OverBudget() || f.Report().Undecided {
+	if f.Class == runner.Timeout || f.OverBudget() || f.Report().Undecided {
 		return // Running out of time or memory depends on the machine, not on the seed.
 	}
 
@@ -69,9 +69,9 @@ func confirm(ctx context.Context, f runner.FailedSeed) {
 
 	warning, err := rerunAndCompare(ctx, f)
 	if err != nil {
-		f.Doubt = contract.Say("lab could not check that this failure comes back: %v", err)
+		f.ReproWarning = contract.Say("lab could not check that this failure comes back: %v", err)
 	} else if !warning.IsZero() {
-		f.Doubt = warning
+		f.ReproWarning = warning
 	}
 }
 
@@ -80,7 +80,7 @@ func confirm(ctx context.Context, f runner.FailedSeed) {
 func rerunAndCompare(ctx context.Context, f runner.FailedSeed) (contract.Message, error) {
 	test := f.Tally.Job.Scenario.Test
 	binary := f.Tally.Job.Binary
-	binary.Traces = os.DevNull
+	binary.TraceDir = os.DevNull
 
 	result, outcome, err := binary.RunSeed(ctx, test, f.Seed)
 	if err != nil {
@@ -132,7 +132,7 @@ func describeDifference(original *runner.Failure, wantDigest string, rerun testb
 
 	// A run can fail several checks, and a shrunk case ends soon after the first of them. So it is
 	// enough if either the first or the last failed check is the same.
-	sameFirstCheck := runner.FailureOf(rerun).Rule() == original.Rule()
+	sameFirstCheck := runner.FailureOf(rerun).FirstCheck() == original.FirstCheck()
 	sameLastCheck := rerun.Check == original.Check
 	if !sameFirstCheck && !sameLastCheck {
 		return contract.Say("failed the check %q", rerun.Check)

@@ -32,8 +32,8 @@ func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
 		if finding == nil || mentionsFinding(f.Report(), *finding) {
 			continue
 		}
-		f.Seen = describeFinding(*finding)
-		f.HintsHaveSeen = e.HintLevel == hintLevelMistakes // These hints show the finding too.
+		f.Observations = describeFinding(*finding)
+		f.ObservedInHints = e.HintLevel == hintLevelMistakes // These hints show the finding too.
 		quoteFinding(ctx, f, *finding)
 		return
 	}
@@ -42,7 +42,7 @@ func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
 	if f.Report().Kind == contract.Liveness {
 		for _, finding := range readFindings(f.Failure) {
 			if finding.Fact == trace.BusyLoop {
-				f.Seen = describeFinding(finding)
+				f.Observations = describeFinding(finding)
 				return
 			}
 		}
@@ -62,7 +62,7 @@ func readFindings(f *runner.Failure) []evidence.Finding {
 		return nil
 	}
 
-	if run.Footer != nil && run.Footer.Check != f.Check && run.Footer.Check != f.Rule() {
+	if run.Footer != nil && run.Footer.Check != f.Check && run.Footer.Check != f.FirstCheck() {
 		return nil // The trace is of a different run.
 	}
 	isFullyShrunk := f.Shrunk != nil && !f.Shrunk.Stopped

@@ -43,7 +43,7 @@ func (e *Explainer) guideFor(ctx context.Context, suite string) (*Guide, error) 
 	// The catalog loads the labs of the course's newer years on demand. If that fails, these labs
 	// simply get no hints of their own.
 	if !slices.ContainsFunc(e.Catalog.Labs, func(s suites.Suite) bool { return s.Name == suite }) {
-		_ = e.Catalog.LoadNewer(ctx)
+		_ = e.Catalog.LoadNestedModule(ctx)
 	}
 	guide, err := LoadGuide(e.Lang, e.Catalog, suite)
 	if err != nil {
@@ -73,22 +73,22 @@ func (e *Explainer) Hint(ctx context.Context, suite, checkName string) *hints.Hi
 // for checks that the user has written.
 func (e *Explainer) HasHints(ctx context.Context, groups []runner.Group) bool {
 	return slices.ContainsFunc(slices.Concat(groups...), func(f runner.FailedSeed) bool {
-		return e.Hint(ctx, f.Tally.Job.Scenario.Suite, f.Rule()).What != ""
+		return e.Hint(ctx, f.Tally.Job.Scenario.Suite, f.FirstCheck()).What != ""
 	})
 }
 
 // Diagnose gives each failure its headline, and returns the failures grouped by cause.
 func (e *Explainer) Diagnose(ctx context.Context, tallies []*runner.Tally) []runner.Group {
-	for _, f := range runner.MostTelling(tallies) {
+	for _, f := range runner.RankFailures(tallies) {
 		runRecovering(f, func() { e.addHeadline(ctx, f.Tally.Job.Scenario.Suite, f.Failure) })
 	}
-	return runner.Groups(tallies)
+	return runner.GroupByCause(tallies)
 }
 
 // addHeadline sets a failure's short description, and the harm that the bug could do in
 // production.
 func (e *Explainer) addHeadline(ctx context.Context, suite string, f *runner.Failure) {
-	hint := e.Hint(ctx, suite, f.Rule())
+	hint := e.Hint(ctx, suite, f.FirstCheck())
 	f.Headline = hint.Headline
-	f.Harm = hint.Harm
+	f.Impact = hint.Harm
 }

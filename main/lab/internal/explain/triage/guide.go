@@ -50,14 +50,14 @@ func LoadGuide(lang words.Language, catalog *suites.Catalog, suite string) (*Gui
 	var err error
 	i := slices.IndexFunc(catalog.Labs, func(lab suites.Suite) bool { return lab.Name == suite })
 	if i >= 0 {
-		suiteDir = catalog.Labs[i].Conformance
+		suiteDir = catalog.Labs[i].ConformanceDir
 		guide.referenceMutants, err = mutants.Load(suiteDir)
 		if err != nil {
 			return nil, err
 		}
 	}
 
-	courseDir := filepath.Join(catalog.Root, workspace.CourseMapReduce)
+	courseDir := filepath.Join(catalog.Root, workspace.CourseMapReduceDir)
 	if suite == "mr" && home.IsDir(courseDir) {
 		guide.courseDir = courseDir
 		guide.courseMutants, err = mutants.Load(filepath.Join(courseDir, "src", "mr"))
@@ -88,7 +88,7 @@ func hintDirs(root, suiteDir string) []string {
 	// The hints of the newer labs are true only of those labs, so for any other suite they must
 	// not override the simulator's general hints.
 	shared := []string{agreementHintsDir, simulatorHintsDir, newerLabsHintsDir}
-	if strings.Contains(filepath.ToSlash(suiteDir), suites.NewerDir) {
+	if strings.Contains(filepath.ToSlash(suiteDir), suites.NestedModuleDir) {
 		shared = []string{agreementHintsDir, newerLabsHintsDir, simulatorHintsDir}
 	}
 
@@ -110,7 +110,8 @@ func (g *Guide) LikelyMistakes(f *runner.Failure) []hints.Guess {
 	for _, quote := range report.Code {
 		text = contract.Join("\n", text, quote.Heading)
 	}
-	return g.Book.Likely(hints.Failure{Check: f.Rule(), What: text, Findings: readFindings(f)})
+	return g.Book.Likely(hints.Failure{Check: f.FirstCheck(), What: text,
+		Findings: readFindings(f)})
 }
 
 // exampleCommand returns a command that runs a mutant with the given mistake, or "" if there is no
@@ -118,10 +119,10 @@ func (g *Guide) LikelyMistakes(f *runner.Failure) []hints.Guess {
 // than the reference does.
 func (g *Guide) exampleCommand(mistake *hints.Mistake, scenario testbin.Scenario) string {
 	if mutant := findMutant(g.courseMutants, mistake, scenario.Name); mutant != nil {
-		return mutant.Again(scenario.Suite) + " -code " + shell.Path(g.courseDir)
+		return mutant.ReproCommand(scenario.Suite) + " -code " + shell.Path(g.courseDir)
 	}
 	if mutant := findMutant(g.referenceMutants, mistake, scenario.Name); mutant != nil {
-		return mutant.Again(scenario.Suite)
+		return mutant.ReproCommand(scenario.Suite)
 	}
 	return ""
 }

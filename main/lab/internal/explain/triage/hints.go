@@ -31,7 +31,7 @@ func (e *Explainer) addHints(ctx context.Context, scenario testbin.Scenario, f *
 		e.addHintField(f, "hint.hint", err)
 		return
 	}
-	hint := guide.Book.On(f.Rule())
+	hint := guide.Book.On(f.FirstCheck())
 	if hint == nil {
 		return
 	}
@@ -81,7 +81,7 @@ func (e *Explainer) addMistake(f *runner.Failure, labelKey string, guess hints.G
 
 	const maxExcerptColumns = 70 // The report above the hints has the full text.
 	excerpt := trace.Printable(guess.Reported.In(zh.For(e.Lang)))
-	excerpt = screen.Cut(excerpt, maxExcerptColumns)
+	excerpt = screen.Truncate(excerpt, maxExcerptColumns)
 	e.addHintField(f, "hint.seen", hints.Texts.Say(e.Lang, "hint.reported", "text", excerpt))
 }
 

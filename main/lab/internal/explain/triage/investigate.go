@@ -29,13 +29,13 @@ func (e *Explainer) Investigate(ctx context.Context, f runner.FailedSeed, opts O
 	scenario := f.Tally.Job.Scenario
 	e.addHeadline(ctx, scenario.Suite, f.Failure)
 	if scenario.Races {
-		f.Doubt = contract.Unrepeatable
+		f.ReproWarning = contract.Unrepeatable
 	}
 	if opts.Shrink != nil && canRerun(ctx, f) {
 		runRecovering(f, func() { shrink(ctx, f, *opts.Shrink, out) })
 	}
 
-	meter := progress.Doing(out, out.Say("examining the failure of %s", scenario.Name))
+	meter := progress.StartTask(out, out.Say("examining the failure of %s", scenario.Name))
 	defer meter.Stop()
 
 	if canRerun(ctx, f) {
@@ -55,6 +55,6 @@ func (e *Explainer) Investigate(ctx context.Context, f runner.FailedSeed, opts O
 // canRerun reports whether rerunning a failure can reveal anything. A run that timed out would
 // time out again, and a scenario that looks for data races records no trace.
 func canRerun(ctx context.Context, f runner.FailedSeed) bool {
-	timedOut := f.Class == runner.Late
+	timedOut := f.Class == runner.Timeout
 	return ctx.Err() == nil && !timedOut && !f.Tally.Job.Scenario.Races
 }

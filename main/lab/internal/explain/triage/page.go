@@ -60,7 +60,7 @@ func (e *Explainer) WritePage(ctx context.Context, w io.Writer, page Page,
 	content := report.ForPage(out, &failure, page.Trace)
 	if page.RewritePaths != nil {
 		rewriteFields(content.Fields, page.RewritePaths)
-		rewriteFields(content.Further, page.RewritePaths)
+		rewriteFields(content.Details, page.RewritePaths)
 	}
 	if page.SourceDir != "" {
 		addSurroundingLines(content.Code, page.SourceDir)
@@ -75,7 +75,8 @@ func rewriteFields(fields []playpage.Field, rewrite func(string) string) {
 }
 
 // SavePage writes the page of a failure to the file at path.
-func (e *Explainer) SavePage(ctx context.Context, path string, page Page, out screen.Screen) error {
+func (e *Explainer) SavePage(ctx context.Context, path string, page Page,
+	out screen.Screen) error {
 	if page.ScenarioName != "" {
 		page.Trace.Header.Scenario = page.ScenarioName
 	}
@@ -90,12 +91,14 @@ func (e *Explainer) SavePage(ctx context.Context, path string, page Page, out sc
 func (e *Explainer) AddPage(ctx context.Context, f runner.FailedSeed, basePath string,
 	out screen.Screen) {
 	defer recoverIntoReport(f)
-	meter := progress.Doing(out, out.Say("examining the failure of %s", f.Tally.Job.Scenario.Name))
+	meter := progress.StartTask(out,
+		out.Say("examining the failure of %s", f.Tally.Job.Scenario.Name))
 	defer meter.Stop()
 
 	retraceBeginning(ctx, f)
 	if err := e.savePageAndLog(ctx, f, basePath, out); err != nil {
-		f.Missing = contract.Join("\n", f.Missing, contract.Say("there is no page: %v", err))
+		f.MissingNote = contract.Join("\n", f.MissingNote,
+			contract.Say("there is no page: %v", err))
 	}
 }
 
@@ -116,10 +119,10 @@ func (e *Explainer) savePageAndLog(ctx context.Context, f runner.FailedSeed, bas
 	}
 
 	job := f.Tally.Job
-	sourceDir := cmp.Or(job.Binary.Code, job.Binary.Module)
-	f.Log = SaveLog(run, basePath+".log")
-	if f.Log.IsZero() && sourceDir != "" {
-		f.Log = contract.Say("no log lines: set Debug = true if you have DPrintf, " +
+	sourceDir := cmp.Or(job.Binary.CodeDir, job.Binary.ModuleDir)
+	f.LogNote = SaveLog(run, basePath+".log")
+	if f.LogNote.IsZero() && sourceDir != "" {
+		f.LogNote = contract.Say("no log lines: set Debug = true if you have DPrintf, " +
 			"or call log.Printf; run it again")
 	}
 
@@ -128,7 +131,7 @@ func (e *Explainer) savePageAndLog(ctx context.Context, f runner.FailedSeed, bas
 		Trace:        run,
 		Failure:      f.Failure,
 		SourceDir:    sourceDir,
-		ScenarioName: job.Binary.InYear(job.Scenario.Name),
+		ScenarioName: job.Binary.NameInYear(job.Scenario.Name),
 	}
 	if err := e.SavePage(ctx, pageFile, page, out); err != nil {
 		return err

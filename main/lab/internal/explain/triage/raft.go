@@ -47,12 +47,12 @@ func CheckUnderlyingRaft(ctx context.Context, f runner.FailedSeed, tallies []*ru
 
 	// The Raft is either in the learner's course repository, or in the module's copy of the
 	// learner's earlier labs.
-	repoDir := cmp.Or(job.Binary.Code, filepath.Join(job.Binary.Dir, course.Earlier))
+	repoDir := cmp.Or(job.Binary.CodeDir, filepath.Join(job.Binary.Dir, course.EarlierLabsDir))
 	repo, err := course.Open(repoDir)
 	if err != nil || repo.Dir("raft") == "" {
 		return
 	}
-	blamedLine, _ := runner.ActOf(&f.Report().Failure)
+	blamedLine, _ := runner.BlamedLine(&f.Report().Failure)
 	if _, inRaft := findSourceFile(repo.Dir("raft"), blamedLine); inRaft {
 		return // The report already points to the Raft.
 	}
@@ -61,7 +61,7 @@ func CheckUnderlyingRaft(ctx context.Context, f runner.FailedSeed, tallies []*ru
 		return t.Job.Scenario.Suite != "raft" || !t.Job.Scenario.Course || t.Done == 0
 	})
 	if len(raftTallies) == 0 {
-		meter := progress.Doing(out, out.Say("testing your Raft alone"))
+		meter := progress.StartTask(out, out.Say("testing your Raft alone"))
 		defer meter.Stop()
 		raftTallies = runRaftTests(ctx, repoDir)
 	}
@@ -70,18 +70,20 @@ func CheckUnderlyingRaft(ctx context.Context, f runner.FailedSeed, tallies []*ru
 
 // addRaftNote summarizes the results of the Raft tests in the failure of a service.
 func addRaftNote(f *runner.Failure, raftTallies []*runner.Tally) {
-	raftFailures := runner.MostTelling(raftTallies)
+	raftFailures := runner.RankFailures(raftTallies)
 	switch {
 	case len(raftFailures) > 0:
 		first := raftFailures[0]
-		location := cmp.Or(runner.PlaceOf(&first.Report().Failure), first.Tally.Job.Scenario.Name)
-		f.Raft = contract.Say("your Raft alone fails too (maybe a second bug): %s", location)
+		location := cmp.Or(runner.BlamedLocation(&first.Report().Failure),
+			first.Tally.Job.Scenario.Name)
+		f.RaftResult = contract.Say("your Raft alone fails too (maybe a second bug): %s", location)
 		f.RaftCommand = first.Command
 	case len(raftTallies) > 0:
-		f.Raft = contract.Say("your Raft alone passed the tests that ended in time (%s); "+
+		f.RaftResult = contract.Say("your Raft alone passed the tests that ended in time (%s); "+
 			"it may still have a bug", number.Count(len(raftTallies)))
 	default:
-		f.Raft = contract.Say("your Raft lies underneath, but lab could not test it alone here")
+		f.RaftResult = contract.Say(
+			"your Raft lies underneath, but lab could not test it alone here")
 	}
 }
 
@@ -111,13 +113,13 @@ func runRaftTests(ctx context.Context, repoDir string) []*runner.Tally {
 			continue
 		}
 
-		job := runner.Job{Binary: binary, Scenario: scenario, First: 1, Seeds: 1}
-		opts := runner.Options{Limit: min(timeLeft, raftLimitPerTest)}
+		job := runner.Job{Binary: binary, Scenario: scenario, FirstSeed: 1, Seeds: 1}
+		opts := runner.Options{CPULimit: min(timeLeft, raftLimitPerTest)}
 		tallies, _ := runner.Run(ctx, []runner.Job{job}, opts) // There is a tally even on error.
 		tally := tallies[0]
 		timeLeft -= tally.CPU
 
-		hasVerdict := tally.Done > tally.Untried && !tally.Late
+		hasVerdict := tally.Done > tally.VacuousSeeds && !tally.TimedOut
 		if hasVerdict {
 			finished = append(finished, tally)
 		}

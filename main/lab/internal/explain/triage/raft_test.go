@@ -12,7 +12,7 @@ import (
 
 func TestRaftIsNotTestedTwiceInARun(t *testing.T) {
 	tally := func(suite, code string) *runner.Tally {
-		t := runner.NewTally(runner.Job{Binary: testbin.Binary{Code: code},
+		t := runner.NewTally(runner.Job{Binary: testbin.Binary{CodeDir: code},
 			Scenario: testbin.Scenario{Suite: suite, Course: true}})
 		t.Done = 1
 		return t
@@ -21,7 +21,7 @@ func TestRaftIsNotTestedTwiceInARun(t *testing.T) {
 		f := runner.FailedSeed{Tally: tally("kvraft", code), Failure: &runner.Failure{}}
 		CheckUnderlyingRaft(t.Context(), f, []*runner.Tally{f.Tally, tally("raft", code)},
 			screen.Plain(nil))
-		return f.Raft.String()
+		return f.RaftResult.String()
 	}
 	require.Contains(t, said("../../build/course/testdata/interleavings"), "in time (1)")
 	require.Empty(t, said(""), "the store runs on our Raft")

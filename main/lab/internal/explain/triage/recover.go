@@ -16,7 +16,8 @@ func runRecovering(f runner.FailedSeed, step func()) {
 // incomplete. It must be called directly by a defer statement.
 func recoverIntoReport(f runner.FailedSeed) {
 	if value := recover(); value != nil {
-		note := contract.Say("a part of this report is missing, because of a bug in lab: %v", value)
-		f.Missing = contract.Join("\n", f.Missing, note)
+		note := contract.Say("a part of this report is missing, because of a bug in lab: %v",
+			value)
+		f.MissingNote = contract.Join("\n", f.MissingNote, note)
 	}
 }

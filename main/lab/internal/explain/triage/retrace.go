@@ -20,7 +20,7 @@ import (
 // reports whether the rerun had exactly the same events as the original.
 func retrace(ctx context.Context, binary testbin.Binary, f runner.FailedSeed,
 	dir string) (testbin.Result, bool) {
-	binary = binary.Tracing(dir)
+	binary = binary.WithTracing(dir)
 	test := f.Tally.Job.Scenario.Test
 	if f.Shrunk != nil {
 		result, _, err := binary.Replay(ctx, test, f.Shrunk.File)
@@ -42,11 +42,11 @@ func retraceViolation(ctx context.Context, f runner.FailedSeed) {
 		return
 	}
 	binary := f.Tally.Job.Binary
-	if binary.Traces == "" || binary.Traces == os.DevNull {
+	if binary.TraceDir == "" || binary.TraceDir == os.DevNull {
 		return
 	}
 
-	result, reproduced := retrace(ctx, binary, f, binary.Traces)
+	result, reproduced := retrace(ctx, binary, f, binary.TraceDir)
 	if reproduced && result.Report != nil {
 		f.Report().Trace = result.Report.Trace
 	}
@@ -115,7 +115,7 @@ func retraceBeginning(ctx context.Context, f runner.FailedSeed) {
 func retraceWithoutRaceDetector(ctx context.Context, f runner.FailedSeed) {
 	binary := f.Tally.Job.Binary
 	traceFile := f.Report().Trace
-	if binary.WithoutRace == nil || f.Died() || traceFile == "" {
+	if binary.BuildWithoutRace == nil || f.Died() || traceFile == "" {
 		return
 	}
 
@@ -125,7 +125,7 @@ func retraceWithoutRaceDetector(ctx context.Context, f runner.FailedSeed) {
 	}
 	defer os.RemoveAll(tempDir)
 
-	binary.Path, err = binary.WithoutRace()
+	binary.Path, err = binary.BuildWithoutRace()
 	if err != nil {
 		return
 	}

@@ -39,7 +39,7 @@ const (
 // It returns nil if subject is not a course repository, or if the run used -own or -inject.
 func SecondOpinions(ctx context.Context, subject *workspace.Subject, tallies []*runner.Tally,
 	jobs int, out screen.Screen) map[*runner.Tally]grade.Opinion {
-	if subject.Repo == nil || subject.Own || !subject.Added.IsZero() {
+	if subject.Repo == nil || subject.UseRepoTests || !subject.InjectedFaults.IsZero() {
 		return nil
 	}
 	tester := repoTester{
@@ -52,17 +52,17 @@ func SecondOpinions(ctx context.Context, subject *workspace.Subject, tallies []*
 	defer tester.close()
 
 	opinions := map[*runner.Tally]grade.Opinion{}
-	for _, f := range runner.MostTelling(tallies) {
+	for _, f := range runner.RankFailures(tallies) {
 		tally := f.Tally
-		if f.Failure != tally.First || !needsSecondOpinion(tally) {
+		if f.Failure != tally.FirstFailure || !needsSecondOpinion(tally) {
 			continue
 		}
 		const wantPackageName = true
-		pkg := subject.Repo.Meant(tally.Job.Binary.Dir, "", wantPackageName)
+		pkg := subject.Repo.ResolveArg(tally.Job.Binary.Dir, "", wantPackageName)
 		if pkg == "" {
 			continue
 		}
-		test := findOriginalTest(tally.Job.Scenario.Name, subject.Repo.OwnTests(pkg))
+		test := findOriginalTest(tally.Job.Scenario.Name, subject.Repo.TestNames(pkg))
 		if test != "" {
 			opinions[tally] = tester.opinionOn(ctx, tally, pkg, test)
 		}
@@ -76,8 +76,8 @@ func needsSecondOpinion(tally *runner.Tally) bool {
 	if tally.Job.Scenario.Suite == "mr" {
 		return false // The original MapReduce tests start processes, which cannot be simulated.
 	}
-	failsOnlyExtraChecks := tally.Beyond()
-	mayBeSimulatorsFault := tally.MayBeOurs() || tally.First.OverBudget()
+	failsOnlyExtraChecks := tally.IsBeyondCourse()
+	mayBeSimulatorsFault := tally.MayBeSpurious() || tally.FirstFailure.OverBudget()
 	return !failsOnlyExtraChecks && !mayBeSimulatorsFault
 }
 
@@ -127,7 +127,7 @@ type repoTester struct {
 // A packageBuild is the result of building the tests of one package.
 type packageBuild struct {
 	ws     *workspace.Workspace
-	suites []*workspace.Built
+	suites []*workspace.BuiltSuite
 	err    error
 }
 
@@ -141,10 +141,11 @@ func (r *repoTester) close() {
 }
 
 // build returns the tests of pkg, and builds them on first use.
-func (r *repoTester) build(ctx context.Context, pkg string, race bool) (*workspace.Built, error) {
+func (r *repoTester) build(ctx context.Context, pkg string, race bool) (*workspace.BuiltSuite,
+	error) {
 	build, ok := r.builds[pkg]
 	if !ok {
-		build.ws, build.suites, build.err = workspace.OpenOwn(ctx, r.repoDir, []string{pkg},
+		build.ws, build.suites, build.err = workspace.OpenRepoTests(ctx, r.repoDir, []string{pkg},
 			gotool.BuildOptions{Race: race}, screen.Plain(io.Discard))
 		r.builds[pkg] = build
 	}
@@ -164,12 +165,13 @@ func (r *repoTester) opinionOn(ctx context.Context, ours *runner.Tally,
 	if ctx.Err() != nil || r.timeLeft <= 0 {
 		return r.unconfirmed("no time was left for the repository's own test")
 	}
-	meter := progress.Doing(r.out, r.out.Say("running the repository's own %s", test))
+	meter := progress.StartTask(r.out, r.out.Say("running the repository's own %s", test))
 	defer meter.Stop()
 
 	suite, err := r.build(ctx, pkg, ours.Job.Binary.Race)
 	if buildErr, ok := errors.AsType[*gotool.BuildError](err); ok {
-		return r.unconfirmed("lab can't build the repository's own tests: %s", buildErr.First())
+		return r.unconfirmed("lab can't build the repository's own tests: %s",
+			buildErr.FirstMessage())
 	}
 	if err != nil {
 		return r.unconfirmed("lab can't run the repository's own tests: %s", err)
@@ -184,7 +186,7 @@ func (r *repoTester) opinionOn(ctx context.Context, ours *runner.Tally,
 		return r.unconfirmed("the repository's own test can't run: %s", scenario.Skip)
 	}
 
-	original, runErr := r.run(ctx, suite.Binary, scenario, ours.First)
+	original, runErr := r.run(ctx, suite.Binary, scenario, ours.FirstFailure)
 	if ctx.Err() != nil {
 		runErr = nil // After an interrupt, judge the seeds that have finished.
 	}
@@ -197,20 +199,21 @@ func (r *repoTester) opinionOn(ctx context.Context, ours *runner.Tally,
 // takes. It returns a tally even with an error.
 func (r *repoTester) run(ctx context.Context, binary testbin.Binary, test testbin.Scenario,
 	ourFailure *runner.Failure) (*runner.Tally, error) {
-	binary.Traces = os.DevNull
+	binary.TraceDir = os.DevNull
 	if ourFailure.Frozen() {
 		// By default, detecting a hang would take longer than the test may run.
 		hangTimeout := fmt.Sprint("-lab.patience=", repoLimitPerTest/2)
 		binary.Flags = append(slices.Clip(binary.Flags), hangTimeout)
 	}
 
-	job := runner.Job{Binary: binary, Scenario: test, First: ourFailure.Seed, Seeds: repoTestSeeds}
+	job := runner.Job{Binary: binary, Scenario: test, FirstSeed: ourFailure.Seed,
+		Seeds: repoTestSeeds}
 	limit := min(repoLimitPerTest, r.timeLeft)
-	opts := runner.Options{Workers: r.jobs, FailFast: true, Limit: limit}
+	opts := runner.Options{Workers: r.jobs, FailFast: true, CPULimit: limit}
 	tallies, err := runner.Run(ctx, []runner.Job{job}, opts)
 
 	tally := tallies[0]
-	if tally.Late {
+	if tally.TimedOut {
 		r.timeLeft -= limit
 	} else {
 		r.timeLeft -= tally.CPU
@@ -222,10 +225,10 @@ func (r *repoTester) run(ctx context.Context, binary testbin.Binary, test testbi
 // scenario. runErr is the error from running the original test.
 func (r *repoTester) compareResults(ours, original *runner.Tally, runErr error) grade.Opinion {
 	for _, failure := range original.Failures() {
-		if failure.Class == runner.Late {
+		if failure.Class == runner.Timeout {
 			continue // The seed only exceeded our time limit.
 		}
-		if original.MayBeOurs() || mayBeSimulatorArtifact(failure) {
+		if original.MayBeSpurious() || mayBeSimulatorArtifact(failure) {
 			return r.unconfirmed("the repository's own test fails too, but a limit of lab's " +
 				"simulator can cause that: run it with go test")
 		}
@@ -239,12 +242,12 @@ func (r *repoTester) compareResults(ours, original *runner.Tally, runErr error) 
 		return r.unconfirmed("the repository's own test can't run: %s", runErr)
 	case passed == 0:
 		return r.unconfirmed("no seed of the repository's own test ended in time")
-	case passed < repoTestSeeds && ours.First.Frozen():
+	case passed < repoTestSeeds && ours.FirstFailure.Frozen():
 		// The seed that exceeded the time limit may have been hanging, as ours was.
 		return r.unconfirmed("no time was left for the repository's own test")
 	}
 	text := r.out.Say("ours fails %s of %s; the repository's own passed %s",
-		number.Count(ours.Counted()), number.Seeds(ours.Done), number.Seeds(passed))
+		number.Count(ours.CountedFailures()), number.Seeds(ours.Done), number.Seeds(passed))
 	return grade.Opinion{Kind: grade.Contradicted, Text: text}
 }
 

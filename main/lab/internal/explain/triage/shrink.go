@@ -54,7 +54,7 @@ func shrink(ctx context.Context, f runner.FailedSeed, opts testbin.ShrinkOptions
 		_ = os.Rename(backupFile, traceFile) // There is no backup if the run had no trace.
 		return
 	}
-	f.Rewrite(result)
+	f.ReplaceReport(result)
 	f.Shrunk = result.Shrunk
 	f.Page = result.Page
 }
@@ -66,7 +66,7 @@ func runShrinkProcess(ctx context.Context, f runner.FailedSeed,
 	// Code that was written for the course uses a global source of random numbers, so its runs are
 	// deterministic only one at a time.
 	binary := f.Tally.Job.Binary
-	isCourseCode := binary.Code != ""
+	isCourseCode := binary.CodeDir != ""
 	if !isCourseCode {
 		binary.Cores = runtime.GOMAXPROCS(0)
 	}
@@ -82,9 +82,9 @@ func runShrinkProcess(ctx context.Context, f runner.FailedSeed,
 			f.Report().Add(contract.ShrunkField,
 				contract.Say("no: the time ran out (a budget of %v)", opts.Budget))
 		case err != nil && !f.Died():
-			f.Missing = contract.Say("shrinking has failed: %v", err)
+			f.MissingNote = contract.Say("shrinking has failed: %v", err)
 		case result.Suite == "" && !f.Died():
-			f.Missing = contract.Say("shrinking has failed: %v",
+			f.MissingNote = contract.Say("shrinking has failed: %v",
 				contract.Say("the process exited without a result for this seed"))
 		}
 	}

@@ -25,15 +25,16 @@ type sourceFile struct {
 // learner's earlier labs. The module contains only a copy of that lab, so the note explains how to
 // bring a fix into the copy.
 func addEarlierLabNote(f runner.FailedSeed) {
-	blamedLine, _ := runner.ActOf(&f.Report().Failure)
-	file, ok := findSourceFile(filepath.Join(f.Tally.Job.Binary.Dir, course.Earlier), blamedLine)
+	blamedLine, _ := runner.BlamedLine(&f.Report().Failure)
+	file, ok := findSourceFile(filepath.Join(f.Tally.Job.Binary.Dir, course.EarlierLabsDir),
+		blamedLine)
 	if !ok {
 		return
 	}
 	if lab, _, ok := strings.Cut(file.path, "/"); ok {
-		f.Origin = contract.Say("%s:%d is in your earlier lab %s. If you "+
+		f.OriginNote = contract.Say("%s:%d is in your earlier lab %s. If you "+
 			"fix it in that module,\nlab new -update -from DIR brings the fix here.",
-			course.Earlier+"/"+file.path, blamedLine.Line, lab)
+			course.EarlierLabsDir+"/"+file.path, blamedLine.Line, lab)
 	}
 }
 

@@ -18,7 +18,7 @@ import (
 
 // ReadTraceIn reads the trace in dir, which must contain exactly one trace file.
 func ReadTraceIn(dir string) (*trace.Trace, error) {
-	path, err := testbin.OnlyTrace(dir)
+	path, err := testbin.FindTrace(dir)
 	if err != nil {
 		return nil, err
 	}

@@ -42,7 +42,7 @@ func TestUndecidedHistoryDoesNotRunAgain(t *testing.T) {
 		shrink(t.Context(), f, testbin.ShrinkOptions{}, screen.Plain(nil))
 		require.Equal(t, undecided, len(f.Report().More) == 0)
 		confirm(t.Context(), f)
-		require.Equal(t, undecided, f.Doubt.IsZero())
+		require.Equal(t, undecided, f.ReproWarning.IsZero())
 	}
 }
 
@@ -105,7 +105,7 @@ func TestHintsComeStepByStep(t *testing.T) {
 func TestOnlyStoresWithVersionsGetTheirRule(t *testing.T) {
 	const root = "../../../../.."
 	catalog := &suites.Catalog{Root: root, Labs: []suites.Suite{
-		{Name: "kvsrv", Conformance: root + "/main/6.5840/kvsrv1/srvtest"}}}
+		{Name: "kvsrv", ConformanceDir: root + "/main/6.5840/kvsrv1/srvtest"}}}
 	for suite, want := range map[string]bool{"kvsrv": true, "my protocol": false} {
 		g, err := LoadGuide(words.English, catalog, suite)
 		require.NoError(t, err)
@@ -123,7 +123,7 @@ func TestEachCauseIsConfirmedButOnlyOneFreeze(t *testing.T) {
 	}
 	Confirm(t.Context(), groups, 2, screen.Plain(nil))
 	for i, g := range groups { // without a binary, each attempt leaves a note
-		require.Equal(t, i == 2, g[0].Doubt.IsZero(), i)
+		require.Equal(t, i == 2, g[0].ReproWarning.IsZero(), i)
 	}
 }
 

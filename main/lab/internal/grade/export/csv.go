@@ -59,7 +59,7 @@ func csvRows(book grade.Gradebook) []csvRow {
 				submission: report.Submission,
 				report:     report,
 				author:     book.AuthorOf(report.Submission),
-				remarks:    []string{sheet.Remark(report), report.Uncounted(nil)},
+				remarks:    []string{sheet.Remark(report), report.SkippedNote(nil)},
 			})
 		}
 	}
@@ -69,7 +69,7 @@ func csvRows(book grade.Gradebook) []csvRow {
 			student:    book.Student(missing.Name),
 			submission: missing.Name,
 			author:     author,
-			remarks:    []string{missing.Why, author.Remark},
+			remarks:    []string{missing.Reason, author.Remark},
 		})
 	}
 	for _, absent := range book.Absent {
@@ -86,7 +86,7 @@ func csvRows(book grade.Gradebook) []csvRow {
 func newCSVLayout(book grade.Gradebook) csvLayout {
 	layout := csvLayout{hasAuthors: len(book.Senders) > 0 || book.Authors != nil}
 	for _, report := range book.Reports {
-		if report.Renamed() != "" {
+		if report.RenamedPartsNote() != "" {
 			layout.hasRenamedParts = true
 		}
 		for _, part := range report.Parts {
@@ -118,12 +118,12 @@ func (l csvLayout) record(row csvRow) []string {
 	partPoints := make([]string, len(l.parts))
 	if report := row.report; report != nil {
 		lab = report.Lab
-		points = report.Total()
-		maxPoints = grade.FormatPoints(report.Of)
-		renamedParts = report.Renamed()
+		points = report.FormatTotal()
+		maxPoints = grade.FormatPoints(report.MaxPoints)
+		renamedParts = report.RenamedPartsNote()
 		for _, part := range report.Parts {
 			column := slices.Index(l.parts, escapeCell(part.Part))
-			partPoints[column] = report.Shown(part)
+			partPoints[column] = report.FormatPart(part)
 		}
 	}
 	remarks := slices.DeleteFunc(row.remarks, func(remark string) bool { return remark == "" })

@@ -26,7 +26,7 @@ func written(t *testing.T, write func(io.Writer, grade.Gradebook) error) string 
 			[]grade.Test{fail("A", "rare"), fail("B", "usual"), fail("C", "usual")},
 			map[string]*grade.Failure{"2A": {Test: "A", Text: "\x1b[31m]]>"}}),
 		s.Score("c/李", "raft", []grade.Test{pass, fail("B", "usual")}, nil), refused},
-		Missing: []grade.Ungraded{{Name: "c/007", Why: "full;=disk"}}}))
+		Missing: []grade.UngradedEntry{{Name: "c/007", Reason: "full;=disk"}}}))
 	return b.String()
 }
 

@@ -58,7 +58,7 @@ func JUnit(w io.Writer, book grade.Gradebook) error {
 		root.Suites = append(root.Suites, newTestSuite(report))
 	}
 	for _, missing := range book.Missing {
-		placeholder := &grade.Report{Submission: missing.Name, Problem: missing.Why}
+		placeholder := &grade.Report{Submission: missing.Name, Problem: missing.Reason}
 		root.Suites = append(root.Suites, newTestSuite(placeholder))
 	}
 
@@ -77,7 +77,8 @@ func newTestSuite(report *grade.Report) testSuite {
 		Time: report.Seconds,
 	}
 	if report.Problem != "" {
-		suite.add(testCase{Class: suite.Name, Name: "submission", Error: newDetail(report.Problem)})
+		suite.add(testCase{Class: suite.Name, Name: "submission",
+			Error: newDetail(report.Problem)})
 	}
 	for _, part := range report.Parts {
 		class := suite.Name + "." + part.Part
@@ -85,7 +86,7 @@ func newTestSuite(report *grade.Report) testSuite {
 		for _, test := range part.Tests {
 			result := testCase{Class: class, Name: test.Name}
 			if test.Result == grade.Skipped {
-				result.Skipped = &detail{Message: test.Why}
+				result.Skipped = &detail{Message: test.Reason}
 			} else if test.Result != grade.Passed {
 				result.Failure = newDetail(describeFailure(test, part.Failure))
 				hasFailure = true
@@ -94,7 +95,7 @@ func newTestSuite(report *grade.Report) testSuite {
 		}
 
 		// Lost points must be visible even if no single test accounts for them.
-		if part.Points < part.Of && !hasFailure && report.Problem == "" {
+		if part.Points < part.MaxPoints && !hasFailure && report.Problem == "" {
 			failure := newDetail("none of its tests could run")
 			suite.add(testCase{Class: class, Name: "part", Failure: failure})
 		}
@@ -119,7 +120,7 @@ func (s *testSuite) add(result testCase) {
 // describeFailure explains why test earned no points. Each part keeps at most one detailed
 // failure, partFailure, whose text is included if it belongs to this test.
 func describeFailure(test grade.Test, partFailure *grade.Failure) string {
-	text := test.Why
+	text := test.Reason
 	if text == "" {
 		cause := cmp.Or(test.Check, string(test.Class))
 		text = fmt.Sprintf("%d of %d seeds fail: %s", test.Failed, test.Seeds, cause)
@@ -127,5 +128,5 @@ func describeFailure(test grade.Test, partFailure *grade.Failure) string {
 	if partFailure != nil && partFailure.Test == test.Name {
 		text += "\n" + strings.TrimSpace(partFailure.Text)
 	}
-	return strings.TrimSpace(text + "\n" + test.Again)
+	return strings.TrimSpace(text + "\n" + test.ReproCommand)
 }

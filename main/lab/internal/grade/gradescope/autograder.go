@@ -26,12 +26,12 @@ const MinTimeout = 90 * time.Second
 
 // An Autograder describes the zip file that a teacher uploads to Gradescope to grade one lab.
 type Autograder struct {
-	Lab     string
-	Flags   []string      // additional flags for "lab grade"
-	Parts   []byte        // grading scheme, in the format of the flag -parts
-	Timeout time.Duration // time limit that the assignment has in Gradescope
-	Program []byte        // Linux executable of lab, with the library's source embedded
-	Go      string        // Go version to install, as printed by "go env GOVERSION"
+	Lab       string
+	Flags     []string      // additional flags for "lab grade"
+	Parts     []byte        // grading scheme, in the format of the flag -parts
+	Timeout   time.Duration // time limit that the assignment has in Gradescope
+	Program   []byte        // Linux executable of lab, with the library's source embedded
+	GoVersion string        // Go version to install, as printed by "go env GOVERSION"
 }
 
 // goRelease matches the name of a downloadable Go release, such as go1.26.2 or go1.27rc1.
@@ -46,9 +46,9 @@ type zipMember struct {
 
 // Write writes the autograder to w as a zip file.
 func (a Autograder) Write(w io.Writer) error {
-	version := goRelease.FindString(a.Go)
+	version := goRelease.FindString(a.GoVersion)
 	if version == "" {
-		return fmt.Errorf("%q is no release of Go that Gradescope could install", a.Go)
+		return fmt.Errorf("%q is no release of Go that Gradescope could install", a.GoVersion)
 	}
 	settings := fmt.Appendf(nil, "lab=%s\nflags=(%s)\ntimeout=%.0f\ngo_version=%s\n",
 		shell.Quote(a.Lab), shell.Join(a.Flags...), a.Timeout.Seconds(), version)

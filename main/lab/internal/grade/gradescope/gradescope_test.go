@@ -24,16 +24,17 @@ func failure(lang contract.Translation) *grade.Failure {
 	r := &contract.Report{Title: contract.Verbatim("no leader")}
 	r.Add(contract.TraceField, contract.Verbatim("a.jsonl"))
 	r.Add(contract.AgainField, contract.Verbatim("lab run"))
-	f := &grade.Failure{Again: "lab run", Page: "a.html"}
+	f := &grade.Failure{ReproCommand: "lab run", Page: "a.html"}
 	f.SetReport(r, lang)
 	return f
 }
 
 func TestChineseResultsNameNoFiles(t *testing.T) {
 	lang := zh.For(words.Chinese)
-	r := &grade.Report{Of: 10, Parts: []grade.PartReport{{Part: "2A", Of: 10,
+	r := &grade.Report{MaxPoints: 10, Parts: []grade.PartReport{{Part: "2A", MaxPoints: 10,
 		Tests: []grade.Test{{Name: "A", Result: grade.Failed}}, Failure: failure(lang)}}}
-	res := ResultsOf(grade.Gradebook{Reports: []*grade.Report{r.Rewritten(strings.ToUpper)}}, "",
+	res := ResultsOf(grade.Gradebook{Reports: []*grade.Report{r.ReplacePaths(strings.ToUpper)}},
+		"",
 		lang)
 	require.NotRegexp(t, `(?i)jsonl|html|fails|part|again|points`, res.Output+res.Tests[0].Output)
 	require.Equal(t, 1, strings.Count(res.Tests[0].Output, "LAB RUN"))
@@ -41,15 +42,16 @@ func TestChineseResultsNameNoFiles(t *testing.T) {
 }
 
 func TestResults(t *testing.T) {
-	r := &grade.Report{Points: 5, Of: 10, Parts: []grade.PartReport{{Part: "2A", Points: 5, Of: 10,
-		Tests:   []grade.Test{{Name: "A", Result: grade.Failed}},
-		Failure: failure(nil)}}}
+	r := &grade.Report{Points: 5, MaxPoints: 10,
+		Parts: []grade.PartReport{{Part: "2A", Points: 5, MaxPoints: 10,
+			Tests:   []grade.Test{{Name: "A", Result: grade.Failed}},
+			Failure: failure(nil)}}}
 	book := grade.Gradebook{Reports: []*grade.Report{r}}
 	var text strings.Builder
 	require.NoError(t, ResultsOf(book, "", nil).Write(&text))
 	require.Regexp(t, `^{"score":5,.*"output_format":"text","tests":\[{"name":"2A","score":5,`+
 		`"max_score":10,"output":".*no leader\\n  again .*"graded":true`, text.String())
-	r.Parts[0].Tests[0].Why = grade.PastDeadline
+	r.Parts[0].Tests[0].Reason = grade.PastDeadline
 	require.Contains(t, ResultsOf(book, "", nil).Output, "INCOMPLETE")
 	r.Refused = true
 	require.Contains(t, ResultsOf(book, "", nil).Output, "NOT GRADED")
@@ -68,7 +70,7 @@ func TestScriptsAlwaysLeaveAResult(t *testing.T) {
 	}
 	var b bytes.Buffer
 	a := Autograder{Lab: "raft", Flags: []string{"-part=it's $A"}, Timeout: 10 * time.Minute,
-		Program: []byte(fakeLab), Go: "go1.0.0"}
+		Program: []byte(fakeLab), GoVersion: "go1.0.0"}
 	require.NoError(t, a.Write(&b))
 	archive, err := zip.NewReader(bytes.NewReader(b.Bytes()), int64(b.Len()))
 	require.NoError(t, err)
@@ -108,7 +110,8 @@ func TestScriptsAlwaysLeaveAResult(t *testing.T) {
 }
 
 func TestVisibility(t *testing.T) {
-	r := &grade.Report{Points: 7, Of: 9, Parts: []grade.PartReport{{Part: "2A", Points: 7, Of: 9}}}
+	r := &grade.Report{Points: 7, MaxPoints: 9,
+		Parts: []grade.PartReport{{Part: "2A", Points: 7, MaxPoints: 9}}}
 	book := grade.Gradebook{Reports: []*grade.Report{r}}
 	var text strings.Builder
 	res := ResultsOf(book, "after_published", nil)
@@ -121,7 +124,7 @@ func TestVisibility(t *testing.T) {
 	require.Contains(t, about.Output, r.Problem)
 	require.Equal(t, "visible", about.Visibility)
 
-	r.Undecided = 2
+	r.UndecidedPoints = 2
 	require.False(t, ResultsOf(book, "", nil).Extra.Graded)
 	require.Contains(t, ResultsOf(book, "", nil).Output, "UNDECIDED")
 }

@@ -58,7 +58,7 @@ func ResultsOf(book grade.Gradebook, visibility string, lang contract.Translatio
 	}
 	report := book.Reports[0]
 	if report.Refused {
-		reason := contract.Say("The submission is refused: %s", report.ShownProblem())
+		reason := contract.Say("The submission is refused: %s", report.LocalizedProblem())
 		return ungradedResults(reason, lang)
 	}
 
@@ -83,7 +83,7 @@ func ResultsOf(book grade.Gradebook, visibility string, lang contract.Translatio
 		results.Output = contract.Say("The course staff shows the results later.").In(lang)
 	}
 
-	if report.Undecided > 0 {
+	if report.UndecidedPoints > 0 {
 		results.Output = contract.Say("UNDECIDED: some tests could not check this code, and have "+
 			"earned nothing so far. Tell the course staff.\n%s", results.Output).In(lang)
 	}
@@ -93,7 +93,7 @@ func ResultsOf(book grade.Gradebook, visibility string, lang contract.Translatio
 			"is slow. The score counts only the tests that ended. Tell the course staff.\n%s",
 			results.Output).In(lang)
 	}
-	results.Extra.Graded = report.Decided() && !timedOut
+	results.Extra.Graded = report.IsFinal() && !timedOut
 	return results
 }
 
@@ -109,8 +109,8 @@ func summarize(report *grade.Report, lang contract.Translation) string {
 	notes := slices.Concat(report.Remarks, report.Caveats, []string{report.Note})
 	summary := contract.Say("%s of %s points. A test earns points if all its seeds pass. "+
 		"In commands, DIR is the folder of your code.\n%s\n%s",
-		grade.FormatPoints(report.Points), grade.FormatPoints(report.Of),
-		report.ShownProblem(), strings.Join(notes, "\n"))
+		grade.FormatPoints(report.Points), grade.FormatPoints(report.MaxPoints),
+		report.LocalizedProblem(), strings.Join(notes, "\n"))
 	return strings.TrimSpace(summary.In(lang))
 }
 
@@ -123,12 +123,12 @@ func newTest(part grade.PartReport, visibility string, lang contract.Translation
 	var failures strings.Builder
 	out := screen.Plain(&failures)
 	out.Words = lang
-	part.PrintLost(out)
+	part.PrintFailures(out)
 
 	return Test{
-		Name:       strings.TrimSuffix(part.Title()+": "+part.About(out), ": "),
+		Name:       strings.TrimSuffix(part.Title()+": "+part.Describe(out), ": "),
 		Score:      part.Points,
-		MaxScore:   part.Of,
+		MaxScore:   part.MaxPoints,
 		Output:     strings.TrimSpace(failures.String()),
 		Visibility: visibility,
 	}
@@ -138,7 +138,7 @@ func newTest(part grade.PartReport, visibility string, lang contract.Translation
 func missedDeadline(report *grade.Report) bool {
 	for _, part := range report.Parts {
 		for _, test := range part.Tests {
-			if test.Why == grade.PastDeadline {
+			if test.Reason == grade.PastDeadline {
 				return true
 			}
 		}

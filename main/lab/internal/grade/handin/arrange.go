@@ -19,8 +19,8 @@ func (c *Copy) arrangeLoosePackages(labs []string) error {
 		}
 
 		var err error
-		if course.Has(lab) {
-			err = c.movePackage(dir, path.Join(dir, "src", course.Place(lab)))
+		if course.IsLab(lab) {
+			err = c.movePackage(dir, path.Join(dir, "src", course.ExpectedLabDir(lab)))
 		} else {
 			goMod := "module example.com/" + lab + "\n\ngo 1.26\n"
 			err = c.writeFile(path.Join(dir, "go.mod"), strings.NewReader(goMod))
@@ -41,7 +41,7 @@ func belongsToNewerLab(dir, lab string) bool {
 	}
 	// An older lab in a folder of its own name needs no arranging. If it has not been recognized,
 	// it is a subpackage such as shardkv1/shardctrler.
-	return path.Base(dir) == lab && course.Has(lab) && !course.Newer(lab)
+	return path.Base(dir) == lab && course.IsLab(lab) && !course.IsLabSince2024(lab)
 }
 
 // movePackage moves the files of the directory from, except archives, to the directory to.

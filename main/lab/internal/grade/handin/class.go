@@ -16,16 +16,16 @@ import (
 
 // A Roster reports how strongly the class list identifies the author of a submission. It is used
 // to choose between the interpretations of an ambiguous file name.
-type Roster func(submission string, sender Sender) Fit
+type Roster func(submission string, sender Sender) Evidence
 
-// Fit says what links a submission to a student on the roster.
-type Fit int
+// Evidence says what links a submission to a student on the roster.
+type Evidence int
 
 // The strengths of evidence, in increasing order.
 const (
-	Unknown Fit = iota // No student was identified.
-	ByID               // Only an ID matches.
-	ByName             // The name of a student or a group matches.
+	Unknown Evidence = iota // No student was identified.
+	ByID                    // Only an ID matches.
+	ByName                  // The name of a student or a group matches.
 )
 
 // A readDirFunc lists a directory of a class, either on disk or inside a zip file.
@@ -49,11 +49,11 @@ func List(
 		return nil, err
 	}
 	for i, entry := range entries {
-		entries[i].Ignored = reasonToIgnore(entry.Path, outputs)
+		entries[i].IgnoreReason = reasonToIgnore(entry.Path, outputs)
 	}
 	entries = mergeUploads(entries, roster)
 
-	if !slices.ContainsFunc(entries, func(entry Entry) bool { return entry.Ignored == "" }) {
+	if !slices.ContainsFunc(entries, func(entry Entry) bool { return entry.IgnoreReason == "" }) {
 		return nil, errors.New(class + " has no submissions")
 	}
 	nameSubmissions(entries, roster)
@@ -92,7 +92,7 @@ func readEntries(class string, classZip *zippedClass, roster Roster) ([]Entry, e
 
 	var entries []Entry
 	for _, file := range files {
-		entry := Single(filepath.Join(class, wrapper, decodePath(file.Name(), codePage)))
+		entry := NewEntry(filepath.Join(class, wrapper, decodePath(file.Name(), codePage)))
 		entry.Path = filepath.Join(dir, file.Name())
 		entry.classZip = classZip
 		target, err := os.Stat(entry.Path) // This follows links. Unpack reports any error later.
@@ -112,7 +112,7 @@ func findWrapperDir(root, class string, readDir readDirFunc) string {
 	}
 
 	name := files[0].Name()
-	isNamedLikeZip := root != class && name == Student(class)
+	isNamedLikeZip := root != class && name == BaseName(class)
 	children, _ := readDir(filepath.Join(root, name))
 	if isNamedLikeZip || slices.ContainsFunc(children, isUpload) {
 		return name
@@ -143,7 +143,7 @@ func nameSubmissions(entries []Entry, roster Roster) {
 	takenFolders := map[string]bool{}
 	for i := range entries {
 		entry := &entries[i]
-		if entry.Ignored != "" {
+		if entry.IgnoreReason != "" {
 			continue
 		}
 		entry.Transient = entry.Files != nil || entry.classZip != nil
@@ -154,11 +154,11 @@ func nameSubmissions(entries []Entry, roster Roster) {
 		entry.Name = uniqueName(entry.Name, func(name string) bool { return takenNames[name] })
 		takenNames[entry.Name] = true
 
-		folder := cmp.Or(entry.Sender.Student, entry.Folder)
-		entry.Folder = uniqueName(folder, func(name string) bool {
-			return takenFolders[Fold(name)]
+		folder := cmp.Or(entry.Sender.Student, entry.FeedbackDir)
+		entry.FeedbackDir = uniqueName(folder, func(name string) bool {
+			return takenFolders[FoldName(name)]
 		})
-		takenFolders[Fold(entry.Folder)] = true
+		takenFolders[FoldName(entry.FeedbackDir)] = true
 	}
 }
 

@@ -32,12 +32,13 @@ type Copy struct {
 	Dir string
 	// Moved is true if the layout differs from the original, as after unpacking an archive.
 	Moved bool
-	// LeftOut lists omitted files that the code may need, each with the reason.
-	LeftOut []string
-	// Unread holds an error message for each nested archive that could not be unpacked.
-	Unread []string
-	// Unopened lists uploaded archives that were not unpacked, because code was found next to them.
-	Unopened []string
+	// Omitted lists omitted files that the code may need, each with the reason.
+	Omitted []string
+	// ArchiveErrors holds an error message for each nested archive that could not be unpacked.
+	ArchiveErrors []string
+	// SkippedArchives lists uploaded archives that were not unpacked, because code was found next
+	// to them.
+	SkippedArchives []string
 
 	fileHashes   map[string][sha256.Size]byte // hash of each file's content, by name
 	pendingLinks map[string]string            // target of each unresolved link, by name
@@ -106,7 +107,7 @@ func (c *Copy) add(name string, info fs.FileInfo, open func() (io.ReadCloser, er
 	case info.Size() > maxFileBytes && path.Ext(name) == ".go":
 		return Refuse("%s has more than %d MB", name, maxFileMB)
 	case info.Size() > maxFileBytes && !IsArchive(name):
-		c.LeftOut = append(c.LeftOut, fmt.Sprintf("%s (more than %d MB)", name, maxFileMB))
+		c.Omitted = append(c.Omitted, fmt.Sprintf("%s (more than %d MB)", name, maxFileMB))
 		return nil
 	}
 

@@ -6,10 +6,10 @@ import (
 	"6.824/main/lab/internal/build/course"
 )
 
-// Enclosing returns the folder that must be copied to test the code in dir. A lab depends on its
-// sibling packages, so for a package such as repo/src/raft the result is repo/src, or repo if the
-// go.mod is there. The root of a module is returned unchanged.
-func Enclosing(dir string) string {
+// EnclosingRoot returns the folder that must be copied to test the code in dir. A lab depends on
+// its sibling packages, so for a package such as repo/src/raft the result is repo/src, or repo if
+// the go.mod is there. The root of a module is returned unchanged.
+func EnclosingRoot(dir string) string {
 	absDir, err := filepath.Abs(dir)
 	if err != nil || isModuleRoot(absDir) {
 		return dir
@@ -32,9 +32,9 @@ func sourceRoot(dir string) string {
 	// A lab is one or two levels deep, as in src/raft and src/kvraft1/rsm.
 	parent := filepath.Dir(dir)
 	root := parent
-	if !course.Holds(root, dir) {
+	if !course.IsLabsDir(root, dir) {
 		root = filepath.Dir(parent)
-		if !course.Holds(root, dir) {
+		if !course.IsLabsDir(root, dir) {
 			return dir
 		}
 	}
@@ -46,7 +46,7 @@ func sourceRoot(dir string) string {
 	if repo.LabAt(dir) != "" {
 		return root
 	}
-	isSpareCopy := repo.Twin(dir) != ""
+	isSpareCopy := repo.DirTestedInsteadOf(dir) != ""
 	if root == parent && !isSpareCopy {
 		return root
 	}

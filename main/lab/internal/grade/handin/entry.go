@@ -8,11 +8,11 @@ type Entry struct {
 	// Name identifies the entry in reports. It is a printable form of Path or, for Files, a path
 	// that ends in the sender's name and ID.
 	Name string
-	// Folder is the name of the entry's feedback folder. It is unique within the class, even on a
-	// case-insensitive file system.
-	Folder string
-	// Ignored explains why the entry is not a submission. It is "" for a submission.
-	Ignored string
+	// FeedbackDir is the name of the entry's feedback folder. It is unique within the class, even
+	// on a case-insensitive file system.
+	FeedbackDir string
+	// IgnoreReason explains why the entry is not a submission. It is "" for a submission.
+	IgnoreReason string
 
 	// Files lists the separately uploaded files that make up the submission.
 	Files []File
@@ -34,14 +34,14 @@ type File struct {
 	Name string // name within the submission, or "." if the upload is the whole submission
 }
 
-// Single returns the entry for a standalone submission at path.
-func Single(path string) Entry {
+// NewEntry returns the entry for a standalone submission at path.
+func NewEntry(path string) Entry {
 	name := printable(path)
-	folder := Student(name)
+	folder := BaseName(name)
 	if folder == ".." { // Feedback must not be written outside the feedback directory.
 		folder = "."
 	}
-	return Entry{Path: path, Name: name, Folder: folder}
+	return Entry{Path: path, Name: name, FeedbackDir: folder}
 }
 
 // isDirOrArchive reports whether the entry could contain a complete submission.

@@ -18,14 +18,14 @@ var archiveSuffix = regexp.MustCompile(`(?i)(\.(zip|tar|tgz|gz|bz2|xz|zst|rar|7z
 // IsArchive reports whether name has the extension of an archive, even of an unsupported format.
 func IsArchive(name string) bool { return archiveSuffix.MatchString(name) }
 
-// Student returns the name of a submission without its directory and archive extension. For
+// BaseName returns the name of a submission without its directory and archive extension. For
 // example, "class/ann.tar.gz" becomes "ann".
-func Student(submission string) string {
+func BaseName(submission string) string {
 	return archiveSuffix.ReplaceAllString(filepath.Base(filepath.Clean(submission)), "")
 }
 
-// Fold returns the same string for all file names that macOS or Windows treat as equal.
-func Fold(name string) string { return strings.ToLower(norm.NFC.String(name)) }
+// FoldName returns the same string for all file names that macOS or Windows treat as equal.
+func FoldName(name string) string { return strings.ToLower(norm.NFC.String(name)) }
 
 // printable converts name to UTF-8, and replaces control characters with underscores.
 func printable(name string) string {
@@ -69,7 +69,8 @@ func isWithin(dir, name string) bool {
 	return ok
 }
 
-// isHidden reports whether name is metadata of version control, an editor or macOS, such as ".git".
+// isHidden reports whether name is metadata of version control, an editor or macOS, such as
+// ".git".
 func isHidden(name string) bool { return strings.HasPrefix(name, ".") || name == "__MACOSX" }
 
 // isHiddenPath reports whether any element of a slash-separated path is hidden.
@@ -77,8 +78,8 @@ func isHiddenPath(name string) bool {
 	return slices.ContainsFunc(strings.Split(name, "/"), isHidden)
 }
 
-// isHiddenEntry is like [isHidden] for the top level of a class. There, a leading dot may belong to
-// the name of a Moodle group, as in ".NET_7_assignsubmission_file".
+// isHiddenEntry is like [isHidden] for the top level of a class. There, a leading dot may belong
+// to the name of a Moodle group, as in ".NET_7_assignsubmission_file".
 func isHiddenEntry(name string) bool {
 	if strings.HasPrefix(name, "._") { // macOS stores the attributes of any file under this prefix.
 		return true

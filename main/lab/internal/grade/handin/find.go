@@ -13,11 +13,11 @@ import (
 type Code struct {
 	// Dir is the root of the code, as a slash-separated path relative to the copy.
 	Dir string
-	// Module is true if Dir is a standalone module, as created by "lab new". Otherwise Dir is laid
-	// out like the src directory of the course's repository.
-	Module bool
-	// Others lists the directories with other versions of the lab, which are not graded.
-	Others []string
+	// IsModule is true if Dir is a standalone module, as created by "lab new". Otherwise Dir is
+	// laid out like the src directory of the course's repository.
+	IsModule bool
+	// OtherDirs lists the directories with other versions of the lab, which are not graded.
+	OtherDirs []string
 }
 
 // Find locates the code of lab, and returns nil if there is none. If the copy has several versions
@@ -43,7 +43,7 @@ func (c *Copy) Find(lab string) (*Code, error) {
 	ancestor := commonAncestor(dirs)
 	for _, usualDir := range []string{path.Join(ancestor, "src"), ancestor} {
 		if i := slices.Index(dirs, usualDir); i >= 0 {
-			versions[i].Others = slices.Delete(dirs, i, i+1)
+			versions[i].OtherDirs = slices.Delete(dirs, i, i+1)
 			return &versions[i], nil
 		}
 	}
@@ -66,15 +66,15 @@ func commonAncestor(dirs []string) string {
 func (c *Copy) findVersions(lab string) []Code {
 	var versions []Code
 	for _, dir := range c.codeDirs() {
-		if course.IsModule(c.diskPath(dir), lab) {
-			versions = append(versions, Code{Dir: dir, Module: true})
+		if course.IsStandaloneModule(c.diskPath(dir), lab) {
+			versions = append(versions, Code{Dir: dir, IsModule: true})
 			continue
 		}
 		if path.Base(dir) == "shardkv1" { // Its subpackage shardctrler is not the lab of that name.
 			continue
 		}
 		packageDir := course.PackageDir(c.diskPath(dir), lab)
-		if packageDir != "" && !course.IsModule(packageDir, lab) {
+		if packageDir != "" && !course.IsStandaloneModule(packageDir, lab) {
 			versions = append(versions, Code{Dir: dir})
 		}
 	}
@@ -89,10 +89,10 @@ func (c *Copy) hasAnyLab(labs []string) bool {
 // HasCode reports whether the copy contains Go code that the student may have written.
 func (c *Copy) HasCode() bool { return len(c.codeDirs()) > 0 }
 
-// Misplaced decides whether a copy in which [Copy.Find] has found none of labs deserves a second
-// look. It returns a [Refusal] if a package is named like one of labs, or if there are only files
-// other than Go code, such as a link to a repository. Otherwise it returns nil.
-func (c *Copy) Misplaced(labs []string) error {
+// CheckPackaging decides whether a copy in which [Copy.Find] has found none of labs deserves a
+// second look. It returns a [Refusal] if a package is named like one of labs, or if there are only
+// files other than Go code, such as a link to a repository. Otherwise it returns nil.
+func (c *Copy) CheckPackaging(labs []string) error {
 	if len(c.fileHashes) > 0 && !c.HasCode() {
 		return Refuse("it has no Go code, only %.200s", strings.Join(c.fileNames(), ", "))
 	}
@@ -141,7 +141,7 @@ func (c *Copy) isSupportDir(dir string) bool {
 	if slices.Contains(elements, "vendor") || slices.Contains(elements, "testdata") {
 		return true
 	}
-	i := slices.Index(elements, course.Earlier)
+	i := slices.Index(elements, course.EarlierLabsDir)
 	return i >= 0 && c.hasGoMod(path.Join(elements[:i]...))
 }
 

@@ -78,7 +78,7 @@ func saved(t *testing.T, archive string) string {
 
 func unpack(t *testing.T, from string) (*Copy, error) {
 	around := t.TempDir()
-	c, err := Unpack(t.Context(), Single(from), filepath.Join(around, "copy"), []string{"raft"},
+	c, err := Unpack(t.Context(), NewEntry(from), filepath.Join(around, "copy"), []string{"raft"},
 		nil)
 	written, _ := os.ReadDir(around)
 	require.Len(t, written, 1, "something was written beside the copy")
@@ -119,7 +119,7 @@ func TestCodeIsFoundInEveryForm(t *testing.T) {
 			require.NoError(t, err, c.want)
 			require.NotNil(t, found, c.want)
 			if _, module := c.files[c.want+"/go.mod"]; module {
-				require.Equal(t, Code{Dir: c.want, Module: true}, *found)
+				require.Equal(t, Code{Dir: c.want, IsModule: true}, *found)
 			} else {
 				require.Equal(t, filepath.Dir(c.want), found.Dir)
 			}
@@ -149,7 +149,7 @@ func TestEnclosing(t *testing.T) {
 		"kvraft1/rsm/a.go": "package rsm"}.folder(t)
 	for dir, want := range map[string]string{"raft1": ".", "kvraft1/rsm": ".",
 		"raft-old": "raft-old"} {
-		require.Equal(t, filepath.Join(src, want), Enclosing(filepath.Join(src, dir)))
+		require.Equal(t, filepath.Join(src, want), EnclosingRoot(filepath.Join(src, dir)))
 	}
 }
 
@@ -192,7 +192,7 @@ func TestLinksLeadNowhereElse(t *testing.T) {
 		require.NoError(t, err)
 		require.NoFileExists(t, c.diskPath("raft/raft.go"))
 		require.NoFileExists(t, filepath.Join(neighbor, "new"))
-		require.Equal(t, []string{"raft (a link to no file of the submission)"}, c.LeftOut)
+		require.Equal(t, []string{"raft (a link to no file of the submission)"}, c.Omitted)
 	}
 }
 
@@ -203,7 +203,7 @@ func TestEveryEntryIsListed(t *testing.T) {
 	require.NoError(t, err)
 	var got []string
 	for _, e := range entries {
-		got = append(got, e.Folder+":"+e.Ignored)
+		got = append(got, e.FeedbackDir+":"+e.IgnoreReason)
 	}
 	require.Equal(t, []string{".DS_Store:it is hidden", "Li:",
 		"fb:it is lab's own output or input", "li~2:", "notes.txt:", "王:"}, got)
@@ -217,8 +217,8 @@ func TestOutputsInAClass(t *testing.T) {
 	entries, err := List(t.Context(), class, "",
 		[]string{class + "/out/fb", class + "/li/grades.csv"}, nil)
 	require.NoError(t, err)
-	require.Empty(t, entries[0].Ignored)
-	require.Equal(t, "it is lab's own output or input", entries[1].Ignored)
+	require.Empty(t, entries[0].IgnoreReason)
+	require.Equal(t, "it is lab's own output or input", entries[1].IgnoreReason)
 }
 
 func TestUnreadableArchiveBesideTheCode(t *testing.T) {
@@ -230,5 +230,5 @@ func TestUnreadableArchiveBesideTheCode(t *testing.T) {
 	c, err := unpack(t, all.folder(t))
 	require.NoError(t, err)
 	require.Equal(t, []string{"lab.zip.d/raft/raft.go"}, c.fileNames())
-	require.Len(t, c.Unread, 2)
+	require.Len(t, c.ArchiveErrors, 2)
 }

@@ -38,7 +38,7 @@ func diskLinkTarget(link, root, destDir string) string {
 }
 
 // resolveLinks replaces the pending links by copies of their targets. Links whose target is not in
-// the submission are listed in [Copy.LeftOut].
+// the submission are listed in [Copy.Omitted].
 func (c *Copy) resolveLinks() error {
 	if len(c.pendingLinks) > maxLinks {
 		return Refuse("it has more than %d links", maxLinks)
@@ -54,7 +54,7 @@ func (c *Copy) resolveLinks() error {
 	}
 
 	for _, link := range slices.Sorted(maps.Keys(c.pendingLinks)) {
-		c.LeftOut = append(c.LeftOut, link+" (a link to no file of the submission)")
+		c.Omitted = append(c.Omitted, link+" (a link to no file of the submission)")
 	}
 	clear(c.pendingLinks)
 	return nil

@@ -33,7 +33,7 @@ func mergeUploads(entries []Entry, roster Roster) []Entry {
 	senderOfEntry := make([]senderKey, len(entries)) // zero for entries that are not uploads
 	for i, entry := range entries {
 		name, ok := parseUploadName(entry.Name, roster)
-		if !ok || entry.Ignored != "" {
+		if !ok || entry.IgnoreReason != "" {
 			continue
 		}
 		entry.Sender = name.sender
@@ -77,7 +77,7 @@ func areInconsistent(uploads []upload) bool {
 		if u.fileID == "" {
 			continue
 		}
-		stem := Student(u.originalName) // An archive and its unpacked folder are the same file.
+		stem := BaseName(u.originalName) // An archive and its unpacked folder are the same file.
 		if earlier, ok := stemByFileID[u.fileID]; ok && earlier != stem {
 			return true
 		}
@@ -129,7 +129,7 @@ func combineUploads(uploads []upload) Entry {
 	})
 
 	newest := newestFirst[0].entry
-	combined := Single(filepath.Join(filepath.Dir(newest.Name), newest.Sender.label()))
+	combined := NewEntry(filepath.Join(filepath.Dir(newest.Name), newest.Sender.label()))
 	combined.Path = ""
 	combined.Sender = newest.Sender
 	combined.classZip = newest.classZip
@@ -148,7 +148,7 @@ func (e *Entry) addFile(u upload) {
 	}
 
 	sameName := slices.IndexFunc(e.Files, func(file File) bool {
-		return Fold(file.Name) == Fold(name)
+		return FoldName(file.Name) == FoldName(name)
 	})
 	if sameName >= 0 && u.isSupersededBy(e.Files[sameName]) {
 		e.Remarks = append(e.Remarks, "a newer upload replaces "+u.originalName)
@@ -171,6 +171,6 @@ func (u upload) isSupersededBy(newer File) bool {
 	case u.entry.classZip != nil:
 		return u.entry.classZip.shareDeclaration(u.entry.Path, newer.Path)
 	default:
-		return course.Overlap(u.entry.Path, newer.Path)
+		return course.DeclareCommonName(u.entry.Path, newer.Path)
 	}
 }

@@ -9,14 +9,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func nobody(string, Sender) Fit { return Unknown }
+func nobody(string, Sender) Evidence { return Unknown }
 
 // describe returns a line for each submission of a class: its name, its sender and its files.
 func describe(t *testing.T, class string) (lines []string) {
 	entries, err := List(t.Context(), class, filepath.Join(t.TempDir(), "class"), nil, nobody)
 	require.NoError(t, err)
 	for _, e := range entries {
-		if e.Ignored != "" {
+		if e.IgnoreReason != "" {
 			continue
 		}
 		var has string
@@ -26,7 +26,7 @@ func describe(t *testing.T, class string) (lines []string) {
 			has = strings.Join(c.fileNames(), " ")
 		}
 		s := e.Sender
-		lines = append(lines, fmt.Sprintf("%s {%s %s %s %v} %s%v", e.Folder, s.System, s.ID,
+		lines = append(lines, fmt.Sprintf("%s {%s %s %s %v} %s%v", e.FeedbackDir, s.System, s.ID,
 			s.Name,
 			s.Late, has, e.Remarks))
 	}
@@ -99,7 +99,7 @@ func TestStudentKeepsOneName(t *testing.T) {
 		entries, err := List(t.Context(), class, filepath.Join(t.TempDir(), "class"), nil, roster)
 		require.NoError(t, err)
 		require.Len(t, entries, 1)
-		return [2]string{entries[0].Folder, entries[0].Sender.Student}
+		return [2]string{entries[0].FeedbackDir, entries[0].Sender.Student}
 	}
 	for _, export := range []files{
 		{"doe_101_9_lab.zip": ""},

@@ -52,7 +52,7 @@ func Unpack(ctx context.Context, entry Entry, dir string, labs, outputs []string
 	}
 	for _, name := range c.archiveNames() {
 		if slices.ContainsFunc(entry.Files, func(file File) bool { return file.Name == name }) {
-			c.Unopened = append(c.Unopened, name)
+			c.SkippedArchives = append(c.SkippedArchives, name)
 		}
 	}
 	return c, nil
@@ -76,8 +76,8 @@ func (c *Copy) unpackUntilLabFound(ctx context.Context, labs []string) error {
 		switch {
 		case c.hasAnyLab(labs):
 			return nil
-		case len(archives) == 0 && len(c.Unread) > 0:
-			return Refuse("%s", c.Unread[0]) // The code may be in that archive.
+		case len(archives) == 0 && len(c.ArchiveErrors) > 0:
+			return Refuse("%s", c.ArchiveErrors[0]) // The code may be in that archive.
 		case len(archives) == 0:
 			return nil
 		case depth == maxNesting:
@@ -103,12 +103,12 @@ func (c *Copy) unpackNested(ctx context.Context, name string) error {
 	destDir := name + ".d"
 	err := c.addArchive(ctx, c.diskPath(name), destDir)
 	refusal, isRefusal := errors.AsType[*Refusal](err)
-	if !isRefusal || !refusal.isBadArchive || len(c.Unread) == maxBadArchives {
+	if !isRefusal || !refusal.isBadArchive || len(c.ArchiveErrors) == maxBadArchives {
 		return err
 	}
 
-	c.Unread = append(c.Unread, err.Error())
-	c.LeftOut = append(c.LeftOut, name+" (can't be unpacked)")
+	c.ArchiveErrors = append(c.ArchiveErrors, err.Error())
+	c.Omitted = append(c.Omitted, name+" (can't be unpacked)")
 	return c.removeDir(destDir)
 }
 
@@ -143,7 +143,7 @@ func (c *Copy) placeSingleFile(file File) string {
 		return file.Name
 	}
 	c.Moved = true
-	c.LeftOut = append(c.LeftOut, "its author's other files, if there are any")
+	c.Omitted = append(c.Omitted, "its author's other files, if there are any")
 	return printable(filepath.Base(file.Path))
 }
 

@@ -52,9 +52,9 @@ func TestHugeMemberAffectsOnlyItsSubmission(t *testing.T) {
 	for _, e := range entries {
 		if c, err := Unpack(t.Context(), e, t.TempDir(), []string{"raft"}, nil); err != nil {
 			require.ErrorAs(t, err, new(*Refusal))
-			got[e.Folder] = err.Error()
+			got[e.FeedbackDir] = err.Error()
 		} else {
-			got[e.Folder] = fmt.Sprint(c.fileNames(), c.LeftOut)
+			got[e.FeedbackDir] = fmt.Sprint(c.fileNames(), c.Omitted)
 		}
 	}
 	large := errTooLarge.Error()

@@ -182,5 +182,5 @@ func (z *zippedClass) shareDeclaration(pathA, pathB string) bool {
 			return false
 		}
 	}
-	return course.Overlap(pathA, pathB)
+	return course.DeclareCommonName(pathA, pathB)
 }

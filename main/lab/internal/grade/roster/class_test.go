@@ -31,12 +31,12 @@ func listed(t *testing.T, roster string, page encoding.Encoding, files ...string
 	require.NoError(t, class.Close())
 	var knows handin.Roster
 	if roster != "" {
-		knows = mustRead(t, roster).Knows
+		knows = mustRead(t, roster).Identify
 	}
 	entries, err := handin.List(t.Context(), class.Name(), t.TempDir(), nil, knows)
 	require.NoError(t, err)
 	for _, e := range entries {
-		all = append(all, e.Folder)
+		all = append(all, e.FeedbackDir)
 	}
 	return all
 }

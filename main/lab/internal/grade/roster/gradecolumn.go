@@ -14,10 +14,11 @@ import (
 // canvasAssignmentID matches the suffix that Canvas adds to a title, as in "Lab 2 (4711)".
 var canvasAssignmentID = regexp.MustCompile(` \(\d+\)$`)
 
-// Column returns the index of the column that is to receive the grades, or -1 if a new column must
-// be added. An empty title selects the grade column of a Moodle worksheet, and a new column in
-// other rosters. An unknown title is allowed only in a plain table, where it names a new column.
-func (r *Roster) Column(title string) (int, error) {
+// GradeColumn returns the index of the column that is to receive the grades, or -1 if a new column
+// must be added. An empty title selects the grade column of a Moodle worksheet, and a new column
+// in other rosters. An unknown title is allowed only in a plain table, where it names a new
+// column.
+func (r *Roster) GradeColumn(title string) (int, error) {
 	if r.system == handin.Moodle && r.worksheet.grade == noColumn {
 		return 0, errors.New("it is Moodle's worksheet, but no column of grades is followed by " +
 			"their maximum; the assignment must be graded by points")

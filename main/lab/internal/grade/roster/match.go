@@ -16,9 +16,9 @@ type match struct {
 	remark   string // note for the teacher, or ""
 }
 
-// Knows reports how strongly the roster identifies the author of a submission. It implements
+// Identify reports how strongly the roster identifies the author of a submission. It implements
 // [handin.Roster].
-func (r *Roster) Knows(submission string, sender handin.Sender) handin.Fit {
+func (r *Roster) Identify(submission string, sender handin.Sender) handin.Evidence {
 	found := r.matchSubmission(submission, sender, moodleAssignment{})
 	if len(found.students) == 0 {
 		return handin.Unknown
@@ -26,7 +26,7 @@ func (r *Roster) Knows(submission string, sender handin.Sender) handin.Fit {
 	if sender.System == handin.Moodle && r.system == handin.Moodle {
 		return handin.ByName // Such a match always requires the name.
 	}
-	name := cmp.Or(sender.Name, handin.Student(submission))
+	name := cmp.Or(sender.Name, handin.BaseName(submission))
 	if found.students[0].isNamedIn(name) {
 		return handin.ByName
 	}
@@ -41,7 +41,7 @@ func (r *Roster) Knows(submission string, sender handin.Sender) handin.Fit {
 func (r *Roster) matchSubmission(
 	submission string, sender handin.Sender, assignment moodleAssignment,
 ) match {
-	fileName := handin.Student(submission)
+	fileName := handin.BaseName(submission)
 	switch {
 	case sender.System == "":
 		return r.matchText(fileName)

@@ -60,10 +60,10 @@ func TestWorksheetIsKnownByItsForm(t *testing.T) {
 	}
 	_, err := read(t, sheet("Elev%d;%s;ok;;20;Ja;-;-", "Ann", "Bob")+"\nSumma;;;3")
 	require.ErrorContains(t, err, `line 4: "Summa" is no participant`)
-	_, err = mustRead(t, sheet("Elev%d;%s;ok;;bra eller ej;Ja;-;-", "Ann")).Column("")
+	_, err = mustRead(t, sheet("Elev%d;%s;ok;;bra eller ej;Ja;-;-", "Ann")).GradeColumn("")
 	require.ErrorContains(t, err, "must be graded by points")
 	column, err := mustRead(t,
-		sheet("Elev%d;N%[1]d;ok;%s;20;Ja;45628,44;-", "n/a", "", "3")).Column("")
+		sheet("Elev%d;N%[1]d;ok;%s;20;Ja;45628,44;-", "n/a", "", "3")).GradeColumn("")
 	require.NoError(t, err)
 	require.Equal(t, 3, column)
 

@@ -80,7 +80,7 @@ func book(senders map[string]handin.Sender) grade.Gradebook {
 	b := grade.Gradebook{Senders: senders}
 	for name := range senders {
 		b.Reports = append(b.Reports,
-			&grade.Report{Submission: name, Lab: "raft", Points: 10, Of: 20})
+			&grade.Report{Submission: name, Lab: "raft", Points: 10, MaxPoints: 20})
 	}
 	return b
 }
@@ -159,7 +159,7 @@ Li, Wei;103;009;lw2;B;;80,00;
 	r.Assign(&b)
 	require.Contains(t, b.Authors["a"].Remark, "by its ID, not its name")
 	require.True(t, b.Authors["c"].Unknown)
-	_, err := r.Column("Lab 4")
+	_, err := r.GradeColumn("Lab 4")
 	require.ErrorContains(t, err, `0 columns of the roster are called "Lab 4"`)
 
 	b.Reports[0].Year, b.Reports[1].Year = 2020, 2024
@@ -187,7 +187,7 @@ Participant 10,Tom O'Hara,,,100.00,-,
 	r = mustRead(t, "标识符,全名,状态,成绩,最高分,可更改,最后修改\n参与者7,张三,已提交,,20,是,-")
 	b = book(map[string]handin.Sender{"a": moodle("张三", "7")})
 	require.Contains(t, uploaded(t, r, b, "成绩"), "\n参与者7,张三,已提交,10,20,是,-\n")
-	b.Reports[0].Undecided = 1
+	b.Reports[0].UndecidedPoints = 1
 	require.NotContains(t, uploaded(t, r, b, "成绩"), "张三")
 }
 
@@ -218,7 +218,7 @@ func TestOnlyColumnsForPointsAreOffered(t *testing.T) {
 	} {
 		r := mustRead(t, text)
 		for _, title := range r.header.cells {
-			if _, err := r.Column(title); title == want {
+			if _, err := r.GradeColumn(title); title == want {
 				require.NoError(t, err)
 			} else {
 				require.ErrorContains(t, err, "takes no points", title)
@@ -230,11 +230,11 @@ func TestOnlyColumnsForPointsAreOffered(t *testing.T) {
 
 func TestUploadOfOnePartWarns(t *testing.T) {
 	r, b := mustRead(t, "id,name\n007,Ann"), book(map[string]handin.Sender{"ann": {}})
-	b.Reports[0].Parts = []grade.PartReport{{Part: "2A", InYear: "3A"}}
+	b.Reports[0].Parts = []grade.PartReport{{Part: "2A", CourseName: "3A"}}
 	u, err := r.Upload(b, "Lab 3")
 	require.NoError(t, err)
 	require.NotContains(t, u.Summary, "Warning")
-	b.Reports[0].LeftOut = []string{"3B", "3C"}
+	b.Reports[0].ExcludedParts = []string{"3B", "3C"}
 	u, err = r.Upload(b, "Lab 3")
 	require.NoError(t, err)
 	require.Contains(t, u.Summary,

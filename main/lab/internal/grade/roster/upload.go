@@ -29,10 +29,10 @@ type gradeColumn struct {
 	points map[*student]string // formatted points of the students who have a grade
 }
 
-// Upload fills the column that [Roster.Column] selects for title with the points of book. If the
-// roster states a maximum for that column, the points are scaled to it.
+// Upload fills the column that [Roster.GradeColumn] selects for title with the points of book. If
+// the roster states a maximum for that column, the points are scaled to it.
 func (r *Roster) Upload(book grade.Gradebook, title string) (*Upload, error) {
-	index, err := r.Column(title)
+	index, err := r.GradeColumn(title)
 	if err != nil {
 		return nil, err
 	}
@@ -45,7 +45,7 @@ func (r *Roster) Upload(book grade.Gradebook, title string) (*Upload, error) {
 		return nil, err
 	}
 
-	labMax := sheet.Of()
+	labMax := sheet.MaxPoints()
 	scale := 1.0
 	scaleNote := ""
 	if rosterMax > 0 && labMax > 0 && rosterMax != labMax {
@@ -81,7 +81,7 @@ func singleSheet(book grade.Gradebook) (grade.Sheet, error) {
 	if len(sheets) != 1 {
 		return grade.Sheet{}, fmt.Errorf("it needs the grades of one lab, not of %d", len(sheets))
 	}
-	if sheets[0].MixedYears() != "" {
+	if sheets[0].MixedYearsWarning() != "" {
 		return grade.Sheet{}, errors.New(
 			"the submissions had the tests of different years; pass -year")
 	}
@@ -93,7 +93,7 @@ func (c *gradeColumn) fill(sheet grade.Sheet, matches map[string]match, scale fl
 	const excused = "EX" // Canvas's mark for an excused student must not be overwritten.
 
 	c.points = map[*student]string{}
-	labMax := sheet.Of()
+	labMax := sheet.MaxPoints()
 	for _, report := range sheet.Graded() {
 		authors := matches[report.Submission]
 		if !authors.certain {
@@ -111,7 +111,7 @@ func (c *gradeColumn) hasGrade(s *student) bool { return c.points[s] != "" }
 
 // partialGradeWarning returns a suffix for the summary if only some parts of the lab were graded.
 func partialGradeWarning(sheet grade.Sheet, title string) string {
-	excluded := sheet.Reports[0].LeftOut
+	excluded := sheet.Reports[0].ExcludedParts
 	if excluded == nil {
 		return ""
 	}

@@ -52,7 +52,7 @@ func TestScrambledTracesCanBeRead(t *testing.T) {
 			if seed > 0 {
 				continue
 			}
-			require.NoError(t, tracediff.Page(io.Discard, original, tr, 5))
+			require.NoError(t, tracediff.WritePage(io.Discard, original, tr, 5))
 			for _, format := range viewer.Formats {
 				require.NoError(t, format.Write(io.Discard, tr, 0))
 			}

@@ -15,7 +15,8 @@ import (
 // Only the comments of these files are translated.
 const CodeExt = ".go.txt"
 
-// A comment is one paragraph or list item in the // comments of Go code. It may span several lines.
+// A comment is one paragraph or list item in the // comments of Go code. It may span several
+// lines.
 type comment struct {
 	text       string // the words, joined into one line and without the marker
 	start, end int    // byte offsets in the code
@@ -104,7 +105,7 @@ func ChineseCode(tree fs.FS, name string) ([]byte, error) {
 	var out bytes.Buffer
 	offset := 0 // code[:offset] has been processed
 	for _, comment := range findComments(code) {
-		chinese := translations.Of(comment.text)
+		chinese := translations.Translate(comment.text)
 		if chinese == comment.text {
 			continue
 		}

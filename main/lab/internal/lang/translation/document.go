@@ -56,8 +56,8 @@ func splitCode(code string) []passage {
 	return passages
 }
 
-// hintText captures the human-readable text in a hints file (see package hints), including indented
-// continuation lines. It matches fields such as "What: TEXT" and "Check: name | TEXT".
+// hintText captures the human-readable text in a hints file (see package hints), including
+// indented continuation lines. It matches fields such as "What: TEXT" and "Check: name | TEXT".
 var hintText = regexp.MustCompile(`(?m)^(?:(?:What|Harm|Rule|Text):|Check:.*? \|)(.*(?:\n +.*)*)`)
 
 // splitHints returns a passage for each human-readable field in a hints file.
@@ -90,8 +90,8 @@ func splitMarkdown(text string) []passage {
 	return passages
 }
 
-// Begun reports whether any passage has been translated.
-func (d *Document) Begun() bool { return len(d.translations) > 0 }
+// HasTranslations reports whether any passage has been translated.
+func (d *Document) HasTranslations() bool { return len(d.translations) > 0 }
 
 // Empty reports whether the document has nothing to translate.
 func (d *Document) Empty() bool { return len(d.passages) == 0 }
@@ -110,9 +110,9 @@ func (d *Document) untranslatedPassages() []passage {
 	return untranslated
 }
 
-// File returns the contents of the translation file, in the format that [Load] reads. The file of a
-// Markdown document is meant to be read by people, so it also contains the untranslated passages.
-// The file of a plain text document contains only the translations, each of them once.
+// File returns the contents of the translation file, in the format that [Load] reads. The file of
+// a Markdown document is meant to be read by people, so it also contains the untranslated
+// passages. The file of a plain text document contains only the translations, each of them once.
 func (d *Document) File() string {
 	notice := "> " + words.ModelMade(words.Chinese) + " [English](" + path.Base(d.name) + ")"
 	blocks := []string{notice}
@@ -139,7 +139,7 @@ func (d *Document) File() string {
 func (d *Document) Chinese() string {
 	var blocks []string
 	for _, p := range d.passages {
-		blocks = append(blocks, d.translations.Of(p.text))
+		blocks = append(blocks, d.translations.Translate(p.text))
 	}
 	return strings.Join(blocks, "\n\n") + "\n"
 }

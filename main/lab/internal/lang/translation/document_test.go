@@ -20,13 +20,14 @@ func TestDocumentsAreTranslated(t *testing.T) {
 		if d.Empty() {
 			continue
 		}
-		file, err := readFile(tree, Name(name))
+		file, err := readFile(tree, ChineseName(name))
 		if !assert.NoError(t, err, "%s has no translation", name) {
 			continue
 		}
 		if assert.NoError(t, d.Check()) {
 			assert.True(t, file == d.File(),
-				"%s is out of step with the English: go run ./main/lab/translate", Name(name))
+				"%s is out of step with the English: go run ./main/lab/translate",
+				ChineseName(name))
 		}
 	}
 	eachFile(t, ".txt", func(name, _ string) {
@@ -49,10 +50,10 @@ func translate(t *testing.T, tree fs.FS, name string, texts ...string) (*Documen
 	d, err := Read(tree, name)
 	require.NoError(t, err)
 	sheet := ""
-	for i, line := range passageHeader.FindAllString(d.Sheet(), -1) {
+	for i, line := range passageHeader.FindAllString(d.Worksheet(), -1) {
 		sheet += line + "\r\n" + texts[i] + "\r\n"
 	}
-	return d, d.Put(sheet)
+	return d, d.Import(sheet)
 }
 
 func TestTranslationFollowsItsSource(t *testing.T) {
@@ -82,7 +83,7 @@ func TestTranslationFollowsItsSource(t *testing.T) {
 	require.Contains(t, d.File(), "0.4s leads")
 	d = change("Read", "Skip")
 	require.ErrorContains(t, d.Check(), "TOUR.md:3: 1 new or changed passages")
-	require.Regexp(t, `^@@ \w{8}\nSkip \[the code\]\(@1\)[^#]*\*\*\.\n$`, d.Sheet())
+	require.Regexp(t, `^@@ \w{8}\nSkip \[the code\]\(@1\)[^#]*\*\*\.\n$`, d.Worksheet())
 	require.Contains(t, d.Chinese(), heading+"\n\nSkip [the code](a.go)")
 }
 
@@ -99,7 +100,7 @@ func TestOtherStructureIsRefused(t *testing.T) {
 		d, err := translate(t, tree, "TOUR.md", texts...)
 		require.ErrorContains(t, err, want)
 		require.Len(t, d.untranslatedPassages(), 1, "the others are taken")
-		require.ErrorContains(t, d.Put("@@ 01234567\n文"), `no passage "01234567"`)
+		require.ErrorContains(t, d.Import("@@ 01234567\n文"), `no passage "01234567"`)
 	}
 }
 
@@ -113,6 +114,6 @@ func TestHintsAreTranslatedByField(t *testing.T) {
 	tree["hints.zh.txt"] = &fstest.MapFile{Data: []byte(d.File())}
 	p, err := Load(tree, "hints.txt")
 	require.NoError(t, err)
-	require.Equal(t, "两个领导者。", p.Of("Two servers lead in one term."))
-	require.Equal(t, "Something new.", p.Of("Something new."))
+	require.Equal(t, "两个领导者。", p.Translate("Two servers lead in one term."))
+	require.Equal(t, "Something new.", p.Translate("Something new."))
 }

@@ -34,10 +34,10 @@ func chineseLinks(markdown, document string, tree fs.FS) string {
 		if !isMarkdown || target == base {
 			return target
 		}
-		if _, err := fs.Stat(tree, Name(path.Join(dir, target))); err != nil {
+		if _, err := fs.Stat(tree, ChineseName(path.Join(dir, target))); err != nil {
 			return target
 		}
-		return Name(target)
+		return ChineseName(target)
 	})
 }
 

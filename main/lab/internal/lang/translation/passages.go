@@ -29,7 +29,7 @@ var hashComment = regexp.MustCompile(`^<!-- ([0-9a-f]{8}) -->$`)
 // Load reads the translated passages of the named English document. The result is empty if the
 // document has no translation file.
 func Load(tree fs.FS, document string) (Passages, error) {
-	text, err := readFile(tree, Name(document))
+	text, err := readFile(tree, ChineseName(document))
 	if errors.Is(err, fs.ErrNotExist) {
 		return Passages{}, nil
 	}
@@ -49,8 +49,8 @@ func Load(tree fs.FS, document string) (Passages, error) {
 	return passages, nil
 }
 
-// Of returns the translation of a passage, or the passage itself if it has none.
-func (p Passages) Of(english string) string {
+// Translate returns the translation of a passage, or the passage itself if it has none.
+func (p Passages) Translate(english string) string {
 	if chinese, ok := p[hash(english)]; ok {
 		return chinese
 	}

@@ -54,8 +54,8 @@ func Find(tree fs.FS, patterns []string) (names []string) {
 // chineseInfix replaces the first dot of a file name to give the name of the file's translation.
 const chineseInfix = ".zh."
 
-// Name returns the name of a document's translation: README.zh.md for README.md.
-func Name(document string) string {
+// ChineseName returns the name of a document's translation: README.zh.md for README.md.
+func ChineseName(document string) string {
 	dir, base := path.Split(document)
 	return dir + strings.Replace(base, ".", chineseInfix, 1)
 }

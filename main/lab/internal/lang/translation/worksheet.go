@@ -13,12 +13,12 @@ import (
 	"6.824/labrpc/labtest/words"
 )
 
-// Sheet returns a worksheet for a translator. It lists each untranslated passage below the
+// Worksheet returns a worksheet for a translator. It lists each untranslated passage below the
 // passage's hash. Link targets are replaced by numbers, so that the translator need not type them:
 //
 //	@@ 1a2b3c4d
 //	See [the manual](@1).
-func (d *Document) Sheet() string {
+func (d *Document) Worksheet() string {
 	var sheet strings.Builder
 	for _, p := range d.untranslatedPassages() {
 		text, _ := numberLinks(p.text)
@@ -27,8 +27,8 @@ func (d *Document) Sheet() string {
 	return sheet.String()
 }
 
-// numberLinks replaces the link targets in markdown with the placeholders @1, @2 and so on. It also
-// returns the original target of each placeholder.
+// numberLinks replaces the link targets in markdown with the placeholders @1, @2 and so on. It
+// also returns the original target of each placeholder.
 func numberLinks(markdown string) (string, map[string]string) {
 	targets := map[string]string{}
 	numbered := mapLinks(markdown, func(target string) string {
@@ -42,9 +42,10 @@ func numberLinks(markdown string) (string, map[string]string) {
 // passageHeader matches a line "@@ HASH" in a worksheet, and captures the hash.
 var passageHeader = regexp.MustCompile(`(?m)^@@ *(\S*) *$`)
 
-// Put adds the translations from a completed worksheet (see [Document.Sheet]) to the document.
-// Invalid translations are skipped and listed in the error. The valid ones are added regardless.
-func (d *Document) Put(sheet string) error {
+// Import adds the translations from a completed worksheet (see [Document.Worksheet]) to the
+// document. Invalid translations are skipped and listed in the error. The valid ones are added
+// regardless.
+func (d *Document) Import(sheet string) error {
 	sheet = strings.ReplaceAll(sheet, "\r\n", "\n")
 	headers := passageHeader.FindAllStringSubmatch(sheet, -1)
 	texts := passageHeader.Split(sheet, -1) // texts[i+1] follows headers[i]

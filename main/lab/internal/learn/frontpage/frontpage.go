@@ -30,15 +30,15 @@ type pageData struct {
 	Status   site.Status // the progress that the placeholder page shows
 }
 
-// Front returns the front page, which initially shows lang. If the website does not include
+// RenderFront returns the front page, which initially shows lang. If the website does not include
 // the tours, the page shows the commands that generate them instead of links.
-func Front(lang words.Language, hasTours bool) ([]byte, error) {
+func RenderFront(lang words.Language, hasTours bool) ([]byte, error) {
 	return render("front", pageData{Lang: lang, Topics: topics, HasTours: hasTours})
 }
 
-// Waiting returns the placeholder for a page that is still being generated. The
+// RenderPlaceholder returns the placeholder for a page that is still being generated. The
 // placeholder shows the progress, or the reason why generation failed.
-func Waiting(lang words.Language, status site.Status) ([]byte, error) {
+func RenderPlaceholder(lang words.Language, status site.Status) ([]byte, error) {
 	return render("waiting", pageData{Lang: lang, Status: status})
 }
 
@@ -62,7 +62,7 @@ func render(name string, data pageData) ([]byte, error) {
 		"model":   words.ModelMade,
 		"tour":    tourPath,
 		"name":    func() string { return playpage.SiteName },
-		"table":   func() string { return Table },
+		"table":   func() string { return TablePath },
 		"colors":  func() template.CSS { return template.CSS(playpage.Colors) },
 		"faces":   func() template.JS { return template.JS(playpage.Faces) },
 		"program": func() template.JS { return template.JS(words.Program() + usedTexts.Script()) },
@@ -78,9 +78,9 @@ func render(name string, data pageData) ([]byte, error) {
 	return page.Bytes(), err
 }
 
-// WayBack inserts a link to the front page at the top of an HTML page. The page must be
+// AddHomeLink inserts a link to the front page at the top of an HTML page. The page must be
 // located one directory below the root of the website.
-func WayBack(page []byte) ([]byte, error) {
+func AddHomeLink(page []byte) ([]byte, error) {
 	const body = "<body>"
 	if !bytes.Contains(page, []byte(body)) {
 		return nil, errors.New("the page has no body")

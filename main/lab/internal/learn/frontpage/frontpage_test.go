@@ -23,16 +23,16 @@ func TestPathTakesAnHourAndPassesEveryPlayground(t *testing.T) {
 }
 
 func TestFrontLinksOnlyToPagesThatExist(t *testing.T) {
-	whole, err := Front(words.Chinese, true)
+	whole, err := RenderFront(words.Chinese, true)
 	require.NoError(t, err)
 	require.Contains(t, string(whole), ">比特币没有老板")
 	require.Contains(t, string(whole), "const faces =")
-	for path, name := range Recorded() {
+	for path, name := range RecordedPages() {
 		if !slices.Contains(otherTours, name) {
 			require.Contains(t, string(whole), `href="`+path+`"`)
 		}
 	}
-	quick, err := Front("", false)
+	quick, err := RenderFront("", false)
 	require.NoError(t, err)
 	require.NotContains(t, string(quick), "tours/")
 	require.Contains(t, string(quick), "lab tour raft")
@@ -42,12 +42,12 @@ func TestEveryPageHasTheSitesName(t *testing.T) {
 	play, err := playpage.Files(words.Catalog{})
 	require.NoError(t, err)
 	require.Contains(t, string(play["index.html"]), `"../index.html">`+playpage.SiteName+"</a>")
-	front, err := Front(words.Chinese, true)
+	front, err := RenderFront(words.Chinese, true)
 	require.NoError(t, err)
 	require.Contains(t, string(front), "<header><b>"+playpage.SiteName+"</b>")
-	waiting, err := Waiting("", site.Status{})
+	waiting, err := RenderPlaceholder("", site.Status{})
 	require.NoError(t, err)
-	tour, err := WayBack([]byte("<body>"))
+	tour, err := AddHomeLink([]byte("<body>"))
 	require.NoError(t, err)
 	for _, other := range [][]byte{waiting, tour} {
 		require.Contains(t, string(other), `"../index.html">← `+playpage.SiteName+"</a>")
@@ -55,14 +55,14 @@ func TestEveryPageHasTheSitesName(t *testing.T) {
 }
 
 func TestWaitingShowsProgressOrFailure(t *testing.T) {
-	page, err := Waiting(words.Chinese, site.Status{Seconds: 7,
-		Step: site.Step{Doing: site.Recording, Done: 3, Total: 9}})
+	page, err := RenderPlaceholder(words.Chinese, site.Status{Seconds: 7,
+		Step: site.Step{Activity: site.Recording, Done: 3, Total: 9}})
 	require.NoError(t, err)
 	for _, want := range []string{`"en" hidden>3 of 9 runs recorded<`, `"zh">已录制 3/9 次运行<`,
 		"· 7 ", `value="3" max="9"`} {
 		require.Contains(t, string(page), want)
 	}
-	page, err = Waiting("", site.Status{Failure: "<no disk>"})
+	page, err = RenderPlaceholder("", site.Status{Failure: "<no disk>"})
 	require.NoError(t, err)
 	require.Contains(t, string(page), "<pre>&lt;no disk&gt;</pre>")
 	require.NotContains(t, string(page), "<progress")

@@ -73,15 +73,15 @@ var topics = []topic{
 // otherTours belong to no topic. The website includes them because assignments link to them.
 var otherTours = []string{"kvsrv", "lock", "rsm", "kvraft1", "shardkv1"}
 
-// Table is the path of the page that compares the agreement protocols.
-const Table = "tours/table.html"
+// TablePath is the path of the page that compares the agreement protocols.
+const TablePath = "tours/table.html"
 
 func tourPath(name string) string { return "tours/" + name + ".html" }
 
-// Recorded returns the pages that are slow to generate because they run simulations. It maps
+// RecordedPages returns the pages that are slow to generate because they run simulations. It maps
 // the path of each tour to the tour's name, and the path of the table of protocols to "".
-func Recorded() map[string]string {
-	pages := map[string]string{Table: ""}
+func RecordedPages() map[string]string {
+	pages := map[string]string{TablePath: ""}
 	for _, name := range otherTours {
 		pages[tourPath(name)] = name
 	}
@@ -101,7 +101,7 @@ func (t topic) Challenges() []challenge {
 	var challenges []challenge
 	for _, lab := range t.Labs {
 		for _, setup := range lab.Setups {
-			if setup.Challenge() {
+			if setup.IsChallenge() {
 				challenges = append(challenges, challenge{Lab: lab.ID, Setup: setup.ID})
 			}
 		}

@@ -16,8 +16,8 @@ import (
 )
 
 // This file lets a student build a lab on their own solutions of earlier labs, such as a key/value
-// store on their own Raft. The solutions are copied into the module, so that the module is complete
-// when it is cloned or submitted.
+// store on their own Raft. The solutions are copied into the module, so that the module is
+// complete when it is cloned or submitted.
 
 // referenceImports maps each lab that a student's solution can replace to the import path of our
 // reference solution.
@@ -38,26 +38,26 @@ var prerequisites = map[string][]string{
 	"shardkv1":    {"rsm"},
 }
 
-// Earlier holds a student's solutions of earlier labs. They are read from one module, the source,
-// in order to be copied to another module, the target.
-type Earlier struct {
+// EarlierSolutions holds a student's solutions of earlier labs. They are read from one module, the
+// source, in order to be copied to another module, the target.
+type EarlierSolutions struct {
 	sourcePath string                  // module path of the source
 	sourceDir  string                  // directory of the source
 	sourceLab  string                  // the lab for which the source was created
 	solutions  map[string]bundle.Files // the code to copy, keyed by lab
 
-	// Kept lists the directories of the target that CopyTo did not overwrite, because their code
-	// may be newer than the source's.
-	Kept []string
+	// SkippedDirs lists the directories of the target that CopyTo did not overwrite, because their
+	// code may be newer than the source's.
+	SkippedDirs []string
 }
 
 // Labs returns the sorted names of the labs whose solutions are copied.
-func (e *Earlier) Labs() []string { return slices.Sorted(maps.Keys(e.solutions)) }
+func (e *EarlierSolutions) Labs() []string { return slices.Sorted(maps.Keys(e.solutions)) }
 
 // ReadEarlier reads the solutions in the module at sourceDir on which lab depends, directly or
 // indirectly. targetDir is the module for lab, which need not exist yet.
-func ReadEarlier(sourceDir, lab, targetDir string) (*Earlier, error) {
-	earlier := &Earlier{
+func ReadEarlier(sourceDir, lab, targetDir string) (*EarlierSolutions, error) {
+	earlier := &EarlierSolutions{
 		sourcePath: course.ModulePath(sourceDir),
 		sourceDir:  sourceDir,
 		sourceLab:  skeleton.LabOf(sourceDir),
@@ -80,7 +80,7 @@ func ReadEarlier(sourceDir, lab, targetDir string) (*Earlier, error) {
 }
 
 // readPrerequisites recursively adds the source's solutions of lab's prerequisites to e.solutions.
-func (e *Earlier) readPrerequisites(lab, targetDir string) error {
+func (e *EarlierSolutions) readPrerequisites(lab, targetDir string) error {
 	for _, prerequisite := range prerequisites[lab] {
 		dir := e.sourceDir
 		if prerequisite != e.sourceLab {
@@ -106,8 +106,8 @@ func (e *Earlier) readPrerequisites(lab, targetDir string) error {
 // CopyTo copies the solutions into the module at targetDir, and makes that module import them
 // instead of our reference solutions. If this would overwrite edits that the student made to an
 // existing copy, CopyTo returns an error and changes nothing.
-func (e *Earlier) CopyTo(targetDir string) error {
-	importPrefix := course.ModulePath(targetDir) + "/" + course.Earlier + "/"
+func (e *EarlierSolutions) CopyTo(targetDir string) error {
+	importPrefix := course.ModulePath(targetDir) + "/" + course.EarlierLabsDir + "/"
 
 	// Find the labs for which the target has a copy already, or is about to get one.
 	copies := map[string]*solutionCopy{}
@@ -119,7 +119,8 @@ func (e *Earlier) CopyTo(targetDir string) error {
 		}
 		if len(existing.files) > 0 || len(e.solutions[lab]) > 0 {
 			copies[lab] = existing
-			redirects = append(redirects, strconv.Quote(reference), strconv.Quote(importPrefix+lab))
+			redirects = append(redirects, strconv.Quote(reference),
+				strconv.Quote(importPrefix+lab))
 		}
 	}
 
@@ -148,16 +149,16 @@ func (e *Earlier) CopyTo(targetDir string) error {
 	if err := redirectModuleImports(targetDir, redirects, hasOwnController); err != nil {
 		return err
 	}
-	return course.Inherit(targetDir, e.sourceDir)
+	return course.MergeRequirements(targetDir, e.sourceDir)
 }
 
 // relocate returns the solution of lab with all imports of the source module changed to the
 // corresponding paths below importPrefix.
-func (e *Earlier) relocate(lab, importPrefix string) bundle.Files {
+func (e *EarlierSolutions) relocate(lab, importPrefix string) bundle.Files {
 	oldRoot := `"` + e.sourcePath
 	newRoot := `"` + importPrefix + e.sourceLab
 	return replaceInGoFiles(e.solutions[lab], []string{
-		oldRoot + "/" + course.Earlier + "/", `"` + importPrefix, // the source's own copies
+		oldRoot + "/" + course.EarlierLabsDir + "/", `"` + importPrefix, // the source's own copies
 		oldRoot + "/", newRoot + "/", // other subpackages of the source
 		oldRoot + `"`, newRoot + `"`, // the root package of the source
 	})
@@ -166,7 +167,8 @@ func (e *Earlier) relocate(lab, importPrefix string) bundle.Files {
 // resolveConflict decides what happens if the target already has different code for lab. An edited
 // copy is an error. A copy that may be newer than the incoming code is added to e.Kept, and lab is
 // removed from the solutions to copy.
-func (e *Earlier) resolveConflict(lab string, existing *solutionCopy, incoming bundle.Files) error {
+func (e *EarlierSolutions) resolveConflict(lab string, existing *solutionCopy,
+	incoming bundle.Files) error {
 	if len(existing.files) == 0 || isSameCode(existing.files, incoming) {
 		return nil
 	}
@@ -179,14 +181,14 @@ func (e *Earlier) resolveConflict(lab string, existing *solutionCopy, incoming b
 	isSameSource := previous.modulePath == e.sourcePath
 	isUpToDateOriginal := lab == e.sourceLab && !previous.hasEdits
 	if !isSameSource && !isUpToDateOriginal {
-		e.Kept = append(e.Kept, existing.dir)
+		e.SkippedDirs = append(e.SkippedDirs, existing.dir)
 		delete(e.solutions, lab)
 	}
 	return nil
 }
 
 // originOf returns the origin to record in the target's copy of lab.
-func (e *Earlier) originOf(lab string) origin {
+func (e *EarlierSolutions) originOf(lab string) origin {
 	if lab == e.sourceLab {
 		return origin{modulePath: e.sourcePath}
 	}

@@ -27,7 +27,8 @@ func TestEarlierLabsAreCopiedAndEditsKept(t *testing.T) {
 	kit, err := filepath.Abs("../../../../..")
 	require.NoError(t, err)
 	t.Chdir(t.TempDir())
-	require.NoError(t, writeFiles("rsm", bundle.Files{".git/HEAD": nil, "README.md": []byte("me")}))
+	require.NoError(t,
+		writeFiles("rsm", bundle.Files{".git/HEAD": nil, "README.md": []byte("me")}))
 	for _, lab := range []string{"raft1", "rsm", "shardkv1"} {
 		require.NoError(t, skeleton.Write(lab, lab, kit))
 	}
@@ -37,7 +38,7 @@ func TestEarlierLabsAreCopiedAndEditsKept(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		defer func() { kept = e.Kept }()
+		defer func() { kept = e.SkippedDirs }()
 		return e.CopyTo(lab)
 	}
 	has := func(file, want string) {

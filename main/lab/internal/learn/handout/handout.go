@@ -1,13 +1,13 @@
-// Package handout writes the files that a teacher gives to students: the skeleton of one lab, and a
-// reduced copy of this module, called the library, that tests and grades the lab but does not
+// Package handout writes the files that a teacher gives to students: the skeleton of one lab, and
+// a reduced copy of this module, called the library, that tests and grades the lab but does not
 // contain its solution.
 //
 // The library contains the lab command, the simulator and the hints. From all other packages it
 // takes only the declarations that the test suite and the skeleton need. Copying whole packages or
-// files would leak solutions, because suites share types with the reference implementations. Tests,
-// test data, mutants, tours and the manual are never copied.
+// files would leak solutions, because suites share types with the reference implementations.
+// Tests, test data, mutants, tours and the manual are never copied.
 //
-// A module that "lab new" creates contains the same library; see [Begin].
+// A module that "lab new" creates contains the same library; see [NewModule].
 package handout
 
 import (
@@ -31,8 +31,8 @@ var readmeTemplates embed.FS
 // studentDir is the subdirectory of a handout that holds the student's module.
 const studentDir = "work"
 
-// Write writes the handout for one of [Labs] to dir, which must be new or empty. root is the source
-// tree to copy from, and lang is the language of the student's module.
+// Write writes the handout for one of [Labs] to dir, which must be new or empty. root is the
+// source tree to copy from, and lang is the language of the student's module.
 func Write(ctx context.Context, root, lab, dir string, lang words.Language) (err error) {
 	if err := requireEmpty(dir); err != nil {
 		return err
@@ -57,7 +57,7 @@ func Write(ctx context.Context, root, lab, dir string, lang words.Language) (err
 	if err := writeFiles(libraryDir, library); err != nil {
 		return err
 	}
-	if err := skeleton.WriteIn(lang, lab, moduleDir, libraryDir, Given(lab)...); err != nil {
+	if err := skeleton.WriteIn(lang, lab, moduleDir, libraryDir, SolvedLabs(lab)...); err != nil {
 		return err
 	}
 	if err := installLibrary(moduleDir, library); err != nil {
@@ -86,9 +86,9 @@ func writeReadmes(dir, lab string) error {
 
 	fillIn := func(text string) []byte { return []byte(strings.ReplaceAll(text, "LAB", lab)) }
 	readmes := bundle.Files{"README.md": fillIn(string(english))}
-	if document.Begun() {
+	if document.HasTranslations() {
 		notice := "> " + words.ModelMade(words.Chinese) + "\n\n"
-		readmes[translation.Name("README.md")] = fillIn(notice + document.Chinese())
+		readmes[translation.ChineseName("README.md")] = fillIn(notice + document.Chinese())
 	}
 	return writeFiles(dir, readmes)
 }

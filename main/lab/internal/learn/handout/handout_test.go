@@ -79,7 +79,7 @@ func TestHandoutsHaveNoSolution(t *testing.T) {
 		if lab == "raft" {
 			require.NotEmpty(t, files["raft/rafttest/hints.zh.txt"])
 		}
-		require.NotContains(t, Given(lab), strings.TrimSuffix(lab, "1"))
+		require.NotContains(t, SolvedLabs(lab), strings.TrimSuffix(lab, "1"))
 		var suite string
 		for name, text := range files {
 			if path.Dir(name) == packageDir(labSpecs[lab].suite) {
@@ -90,7 +90,7 @@ func TestHandoutsHaveNoSolution(t *testing.T) {
 			"lab won't find %s", lab)
 		var folders, leaks []string
 		for other, pattern := range solved {
-			if !slices.Contains(Given(lab), other) {
+			if !slices.Contains(SolvedLabs(lab), other) {
 				folders = append(folders, pattern)
 			}
 		}
@@ -99,7 +99,8 @@ func TestHandoutsHaveNoSolution(t *testing.T) {
 			if forbidden.MatchString(name) && path.Base(name) != "handout_test.go" {
 				leaks = append(leaks, name)
 			}
-			if !withheld.MatchString(path.Dir(name)) || isUnder(name, home.Modules, "main/lab") {
+			if !withheld.MatchString(path.Dir(name)) ||
+				isUnder(name, home.BundledModulesDir, "main/lab") {
 				continue
 			}
 			for _, m := range function.FindAllSubmatch(text, -1) {
@@ -119,6 +120,7 @@ func TestWriteRefusesAFolderInUse(t *testing.T) {
 	require.NoError(t, os.Mkdir("work", 0o755))
 	for _, dir := range []string{".", "", "none/.."} {
 		require.ErrorContains(t, Write(t.Context(), root, "raft", dir, ""), ". is not empty", dir)
-		require.ErrorContains(t, Begin(t.Context(), root, "raft", dir, ""), ". is not empty", dir)
+		require.ErrorContains(t, NewModule(t.Context(), root, "raft", dir, ""), ". is not empty",
+			dir)
 	}
 }

@@ -70,5 +70,5 @@ var labSpecs = map[string]labSpec{
 // Labs lists the labs that can be handed out.
 func Labs() []string { return slices.Sorted(maps.Keys(labSpecs)) }
 
-// Given returns the other labs whose solutions are included in the handout of lab.
-func Given(lab string) []string { return labSpecs[lab].solvedLabs }
+// SolvedLabs returns the other labs whose solutions are included in the handout of lab.
+func SolvedLabs(lab string) []string { return labSpecs[lab].solvedLabs }

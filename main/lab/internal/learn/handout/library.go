@@ -19,7 +19,7 @@ import (
 )
 
 // hintFiles are the names of the files in which a package explains its failed checks.
-var hintFiles = []string{hints.File, translation.Name(hints.File)}
+var hintFiles = []string{hints.File, translation.ChineseName(hints.File)}
 
 // libraryForLab returns the library for lab: the files from the source tree at root that a student
 // needs, without the solution. If root is already the library for lab, it is copied unchanged.
@@ -27,7 +27,7 @@ func libraryForLab(ctx context.Context, root, lab string) (bundle.Files, error) 
 	if err := home.RequireLab(root, lab); err != nil {
 		return nil, err
 	}
-	if home.Handout(root) == lab {
+	if home.HandoutLab(root) == lab {
 		return bundle.Read(ctx, root)
 	}
 	if lab == skeleton.Protocol {
@@ -58,7 +58,7 @@ func loadSourceTree(ctx context.Context, root string) (*sourceTree, error) {
 	if err != nil {
 		return nil, err
 	}
-	tool = tool.InTree(root)
+	tool = tool.InLibrary(root)
 	commands, err := prune.List(ctx, tool,
 		"./main/lab", "./main/lab/install", "./labrpc/...", "./labgob/...")
 	if err != nil {
@@ -71,7 +71,8 @@ func loadSourceTree(ctx context.Context, root string) (*sourceTree, error) {
 		patterns = append(patterns, findLibraryImports(skeleton.Code(lab))...)
 	}
 	// List from within module 6.5840, which can see the packages of both modules.
-	packages, err := prune.List(ctx, tool.In(filepath.Join(root, suites.NewerDir)), patterns...)
+	packages,
+		err := prune.List(ctx, tool.In(filepath.Join(root, suites.NestedModuleDir)), patterns...)
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +144,8 @@ func addDiscoveryStubs(library bundle.Files, suite string) {
 // bundled dependencies, and those [toolPackages] that are in use.
 func (t *sourceTree) commonFiles() bundle.Files {
 	dataFiles := []string{
-		"LICENSE", "go.mod", "go.sum", suites.NewerDir + "/go.mod", suites.NewerDir + "/go.sum",
+		"LICENSE", "go.mod", "go.sum", suites.NestedModuleDir + "/go.mod",
+		suites.NestedModuleDir + "/go.sum",
 	}
 	isToolDir := map[string]bool{}
 	for _, pkg := range slices.Concat(t.commands, t.labs.Packages) {
@@ -160,7 +162,8 @@ func (t *sourceTree) commonFiles() bundle.Files {
 	files := bundle.Files{}
 	for name, text := range t.files {
 		isToolSource := isToolDir[path.Dir(name)] && isSourceFile(name)
-		if isToolSource || slices.Contains(dataFiles, name) || isUnder(name, home.Modules) {
+		if isToolSource || slices.Contains(dataFiles, name) ||
+			isUnder(name, home.BundledModulesDir) {
 			files[name] = text
 		}
 	}

@@ -23,10 +23,10 @@ const (
 	libraryAttributes = "** -text linguist-generated\n"
 )
 
-// Begin creates a self-contained student module for lab in dir, which must satisfy
+// NewModule creates a self-contained student module for lab in dir, which must satisfy
 // [skeleton.RequireFresh]. The go command cannot download our module, because its path is not a
 // URL. So the new module gets its own copy of the library, built from the source tree at root.
-func Begin(ctx context.Context, root, lab, dir string, lang words.Language) error {
+func NewModule(ctx context.Context, root, lab, dir string, lang words.Language) error {
 	if err := skeleton.RequireFresh(dir); err != nil {
 		return err
 	}
@@ -34,21 +34,21 @@ func Begin(ctx context.Context, root, lab, dir string, lang words.Language) erro
 	if err != nil {
 		return err
 	}
-	if err := skeleton.WriteIn(lang, lab, dir, root, Given(lab)...); err != nil {
+	if err := skeleton.WriteIn(lang, lab, dir, root, SolvedLabs(lab)...); err != nil {
 		return err
 	}
 	return installLibrary(dir, files)
 }
 
-// Update replaces the library in an existing student module with the library that [Begin] would
-// install. The module may have been created by any earlier release.
+// Update replaces the library in an existing student module with the library that [NewModule]
+// would install. The module may have been created by any earlier release.
 func Update(ctx context.Context, root, lab, moduleDir string) error {
-	if currentLibrary, _ := home.Named(moduleDir); currentLibrary == "" {
+	if currentLibrary, _ := home.ConfiguredLibraryDir(moduleDir); currentLibrary == "" {
 		return fmt.Errorf("the go.mod in %s names no folder for the library", moduleDir)
 	}
-	libraryDir := filepath.Join(moduleDir, home.Carried)
+	libraryDir := filepath.Join(moduleDir, home.EmbeddedHandoutDir)
 	isEmpty := requireEmpty(libraryDir) == nil
-	if !isEmpty && !home.IsCarried(libraryDir) {
+	if !isEmpty && !home.IsEmbeddedHandout(libraryDir) {
 		return fmt.Errorf("%s is not a copy of the library: move it away", libraryDir)
 	}
 
@@ -70,7 +70,7 @@ func Require(ctx context.Context, moduleDir string) error {
 		return err
 	}
 	// With -mod=mod, "go list" updates go.mod. With -e, it tolerates broken packages.
-	_, err = tool.InOurs(moduleDir).Output(ctx,
+	_, err = tool.InIsolatedModule(moduleDir).Output(ctx,
 		"list", "-mod=mod", "-e", "-test", "-deps", "./...", "tool")
 	return err
 }
@@ -81,19 +81,19 @@ func installLibrary(moduleDir string, library bundle.Files) error {
 	// Omit the bundled third-party modules. They are large, and the go command can download them.
 	library = maps.Clone(library)
 	maps.DeleteFunc(library, func(name string, _ []byte) bool {
-		return isUnder(name, home.Modules)
+		return isUnder(name, home.BundledModulesDir)
 	})
 	library[attributesFile] = []byte(libraryAttributes)
 
-	libraryDir := filepath.Join(moduleDir, home.Carried)
+	libraryDir := filepath.Join(moduleDir, home.EmbeddedHandoutDir)
 	if err := replaceDir(libraryDir, library); err != nil {
 		return err
 	}
-	goMod, goSum, err := home.Redirect(moduleDir, libraryDir, "./"+home.Carried)
+	goMod, goSum, err := home.Redirect(moduleDir, libraryDir, "./"+home.EmbeddedHandoutDir)
 	if err != nil {
 		return err
 	}
-	isGraded := home.Handout(libraryDir) != skeleton.Protocol
+	isGraded := home.HandoutLab(libraryDir) != skeleton.Protocol
 	return errors.Join(
 		atomicfile.Save(filepath.Join(moduleDir, "go.sum"), goSum),
 		atomicfile.Save(filepath.Join(moduleDir, "go.mod"), goMod),

@@ -19,8 +19,8 @@ func isUnder(name string, roots ...string) bool {
 // packageDir converts the import path of one of our packages to its directory in the source tree.
 // For example, "6.824/raft" is in "raft", and "6.5840/raft1" is in "main/6.5840/raft1".
 func packageDir(pkg string) string {
-	if rest, ok := strings.CutPrefix(pkg, suites.Newer+"/"); ok {
-		return path.Join(suites.NewerDir, rest)
+	if rest, ok := strings.CutPrefix(pkg, suites.NestedModule+"/"); ok {
+		return path.Join(suites.NestedModuleDir, rest)
 	}
 	return strings.TrimPrefix(pkg, suites.Module+"/")
 }

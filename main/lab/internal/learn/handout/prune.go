@@ -46,7 +46,7 @@ var suiteEntryPoints = []string{"RunCourse", "RunCourseMixed", "Snapshots", "Sto
 // isPrunable reports whether a package may contain solution code, so that a handout must omit its
 // unused declarations.
 func isPrunable(pkg string) bool {
-	return isUnder(pkg, suites.Module, suites.Newer) && !isUnder(pkg, toolPackages...)
+	return isUnder(pkg, suites.Module, suites.NestedModule) && !isUnder(pkg, toolPackages...)
 }
 
 // pruneRules returns the rules that decide which declarations the lab's handout keeps.
@@ -67,12 +67,13 @@ func (s labSpec) pruneRules(skeletonCode string) prune.Rules {
 		}
 		return slices.Contains(imports, pkg) && token.IsExported(name)
 	}
-	return prune.Rules{Root: isRoot, Reflected: s.keepsUncalledMethod, Emptied: s.isStubbed}
+	return prune.Rules{IsRoot: isRoot, IsCalledByReflection: s.keepsUncalledMethod,
+		ShouldStub: s.isStubbed}
 }
 
-// keepsUncalledMethod reports whether an exported method, given as "Type.Method", must be kept even
-// if no code calls it directly. This holds for the methods of test suites, of RPC servers, and of
-// the Persister that the course gives to students.
+// keepsUncalledMethod reports whether an exported method, given as "Type.Method", must be kept
+// even if no code calls it directly. This holds for the methods of test suites, of RPC servers,
+// and of the Persister that the course gives to students.
 func (s labSpec) keepsUncalledMethod(pkg, name string) bool {
 	if strings.HasSuffix(pkg, "test") || strings.HasPrefix(name, "Persister.") {
 		return true

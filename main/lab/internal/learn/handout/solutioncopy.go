@@ -38,7 +38,7 @@ type origin struct {
 
 // solutionDir returns the directory in which a module keeps its copy of the solution of lab.
 func solutionDir(moduleDir, lab string) string {
-	return filepath.Join(moduleDir, course.Earlier, lab)
+	return filepath.Join(moduleDir, course.EarlierLabsDir, lab)
 }
 
 // readSolutionCopy reads the copy in dir. If dir does not exist, the result has no files.

@@ -24,10 +24,10 @@ var excludedPath = regexp.MustCompile(
 	// In any directory: hidden files, tests, and the output of tests.
 	`(^|/)(\..+|testdata|.*_test\.go|.*\.(test|log|case|jsonl))$|` +
 		// At the top level: dependencies, module files, and the assignment.
-		`^(vendor|` + course.Earlier + `|go\.(mod|sum|work.*)|README.*)$`)
+		`^(vendor|` + course.EarlierLabsDir + `|go\.(mod|sum|work.*)|README.*)$`)
 
-// readCode returns the files of the student's solution in dir and its subdirectories. The result is
-// empty if dir does not exist.
+// readCode returns the files of the student's solution in dir and its subdirectories. The result
+// is empty if dir does not exist.
 func readCode(dir string) (bundle.Files, error) {
 	files := bundle.Files{}
 	if !home.IsDir(dir) {

@@ -29,7 +29,7 @@ func labWorkflow(moduleDir string) []byte {
 	placeholders := strings.NewReplacer(
 		"MODULE/go.sum", path.Join(moduleDir, "go.sum"),
 		"MODULE", moduleDir,
-		"VERSION", strings.TrimPrefix(gotool.Oldest, "go"),
+		"VERSION", strings.TrimPrefix(gotool.MinVersion, "go"),
 	)
 	return []byte(placeholders.Replace(workflowTemplate))
 }

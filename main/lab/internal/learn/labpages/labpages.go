@@ -28,7 +28,8 @@ const (
 	// indexSource is the page of the manual from which the index page is generated.
 	indexSource = "main/docs/labs.md"
 
-	// generatedMarker ends each generated page, to distinguish it from a page that a teacher wrote.
+	// generatedMarker ends each generated page, to distinguish it from a page that a teacher
+	// wrote.
 	generatedMarker = "<!-- written by lab site -->"
 )
 
@@ -56,10 +57,10 @@ func CheckDir(dir string) error {
 	return nil
 }
 
-// All renders all pages from the source tree at root, and returns them keyed by their paths
-// in the website. Each page contains both languages and initially shows lang. hasTours says whether
-// the pages may link to the tours.
-func All(root string, hasTours bool, lang words.Language) (map[string][]byte, error) {
+// RenderAll renders all pages from the source tree at root, and returns them keyed by their paths
+// in the website. Each page contains both languages and initially shows lang. hasTours says
+// whether the pages may link to the tours.
+func RenderAll(root string, hasTours bool, lang words.Language) (map[string][]byte, error) {
 	pages := map[string][]byte{}
 	for _, name := range pageNames() {
 		page, err := renderPage(root, name, hasTours, lang)
@@ -85,7 +86,7 @@ func renderPage(root, name string, hasTours bool, lang words.Language) ([]byte, 
 	if err != nil {
 		return nil, err
 	}
-	return frontpage.WayBack(page)
+	return frontpage.AddHomeLink(page)
 }
 
 // readBlocks returns the Markdown blocks of the named page in one language.
@@ -115,7 +116,7 @@ func readIndexBlocks(root string, lang words.Language) ([]string, error) {
 		if strings.HasPrefix(block.Text, "[中文]") {
 			continue // the website has a language button instead of this link
 		}
-		text := strings.TrimRight(translations.Of(block.Text), "\n")
+		text := strings.TrimRight(translations.Translate(block.Text), "\n")
 		blocks = append(blocks, markdownLink.ReplaceAllStringFunc(text, rewriteLink))
 	}
 	return blocks, nil

@@ -23,7 +23,7 @@ var (
 
 func TestLinksLeadToPagesOfTheSite(t *testing.T) {
 	for _, tours := range []bool{false, true} {
-		pages, err := All("../../../../..", tours, words.Chinese)
+		pages, err := RenderAll("../../../../..", tours, words.Chinese)
 		require.NoError(t, err)
 		for name, page := range pages {
 			ids := map[string]bool{}
@@ -35,7 +35,7 @@ func TestLinksLeadToPagesOfTheSite(t *testing.T) {
 				to, err := url.Parse(html.UnescapeString(string(m[1])))
 				require.NoError(t, err)
 				file := path.Join("labs", to.Path)
-				_, recorded := frontpage.Recorded()[file]
+				_, recorded := frontpage.RecordedPages()[file]
 				assert.True(t, to.Scheme == "https" || to.Path == "" && ids[to.Fragment] ||
 					pages[file] != nil || file == "index.html" || file == site.Page ||
 					tours && recorded, "%s links to %s", name, to)

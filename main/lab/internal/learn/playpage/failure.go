@@ -19,13 +19,13 @@ var failureFiles embed.FS
 // A Failure is the content of the web page that explains a failed test run. All texts are already
 // in the reader's language.
 type Failure struct {
-	Headline string   `json:"headline"`
-	Fields   []Field  `json:"fields"`  // paragraphs shown below the headline
-	Further  []Field  `json:"further"` // paragraphs shown below the quoted code
-	Nodes    []string `json:"nodes"`   // the nodes that caused the failure
-	Event    int      `json:"event"`   // sequence number of the violating event, or -1
-	Code     []Quote  `json:"code"`    // the code that led to the failure
-	Story    []Told   `json:"story"`   // the main events of the run, in order
+	Headline string          `json:"headline"`
+	Fields   []Field         `json:"fields"`  // paragraphs shown below the headline
+	Details  []Field         `json:"further"` // paragraphs shown below the quoted code
+	Nodes    []string        `json:"nodes"`   // the nodes that caused the failure
+	Event    int             `json:"event"`   // sequence number of the violating event, or -1
+	Code     []Quote         `json:"code"`    // the code that led to the failure
+	Timeline []TimelineEntry `json:"story"`   // the main events of the run, in order
 }
 
 // A Field is a labeled paragraph of the failure report.
@@ -53,10 +53,10 @@ type Line struct {
 	After  []string `json:"after,omitempty"`
 }
 
-// A Told is one line in the timeline of the run.
-type Told struct {
+// A TimelineEntry is one line in the timeline of the run.
+type TimelineEntry struct {
 	At    time.Duration `json:"at"`  // virtual time since the start of the run
-	Who   string        `json:"who"` // the node that the line is about
+	Node  string        `json:"who"` // the node that the line is about
 	Text  string        `json:"text"`
 	Fault bool          `json:"fault"` // whether an injected fault starts here
 }

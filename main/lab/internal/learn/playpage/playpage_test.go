@@ -67,16 +67,17 @@ func TestScriptsHaveTheirTexts(t *testing.T) {
 			require.NotNil(t, lab.Setup(scene.Setup), scene.Setup)
 			require.True(t, known.Has(area+"title"), area)
 			last := scene.Steps[len(scene.Steps)-1]
-			require.Equal(t, Step{ID: last.ID, Select: last.Select, Look: last.Look}, last,
+			require.Equal(t, Step{ID: last.ID, Select: last.Select, Highlight: last.Highlight},
+				last,
 				"it has no button")
 			for _, step := range scene.Steps {
 				require.True(t, known.Has(area+step.ID), area+step.ID)
-				if step.Do == nil {
+				if step.Action == nil {
 					continue
 				}
-				label := "play." + id + ".op." + step.Do.Op
+				label := "play." + id + ".op." + step.Action.Op
 				if !known.Has(label) {
-					label = "play.op." + step.Do.Op
+					label = "play.op." + step.Action.Op
 				}
 				for _, lang := range []words.Language{words.English, words.Chinese} {
 					require.Contains(t, known.Say(lang, area+step.ID),

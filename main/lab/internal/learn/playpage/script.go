@@ -44,16 +44,16 @@ type Step struct {
 	// or else the message at which the previous step paused.
 	Select string `json:"select,omitempty"`
 
-	// Look lists CSS selectors for the elements to highlight. The browser test fails if a
+	// Highlight lists CSS selectors for the elements to highlight. The browser test fails if a
 	// selector matches nothing.
-	Look []string `json:"look,omitempty"`
+	Highlight []string `json:"look,omitempty"`
 
-	// Do is the action that the button performs. The sentence must quote the action's label.
+	// Action is the action that the button performs. The sentence must quote the action's label.
 	// If there is no action, the button is labeled "Next".
-	Do *Action `json:"do,omitempty"`
+	Action *Action `json:"do,omitempty"`
 
-	// Edit lists the arguments of the action that the user may change.
-	Edit []string `json:"edit,omitempty"`
+	// EditableArgs lists the arguments of the action that the user may change.
+	EditableArgs []string `json:"edit,omitempty"`
 
 	// Until is a pattern for the event at which the simulation pauses again.
 	Until play.Cue `json:"until,omitempty"`
@@ -61,18 +61,19 @@ type Step struct {
 	// Times is the number of events that must match Until. The default is 1.
 	Times int `json:"times,omitempty"`
 
-	// MS is how many milliseconds the simulation continues after those events.
-	MS int `json:"ms,omitempty"`
+	// ExtraMillis is how many milliseconds the simulation continues after those events.
+	ExtraMillis int `json:"ms,omitempty"`
 
-	// Ends, if set, runs the simulation until its verdict has this state: "broken" or "won".
-	Ends string `json:"ends,omitempty"`
+	// UntilVerdict, if set, runs the simulation until its verdict has this state: "broken" or
+	// "won".
+	UntilVerdict string `json:"ends,omitempty"`
 
 	// Speed overrides the lab's default playback speed.
 	Speed float64 `json:"speed,omitempty"`
 }
 
-// An Action invokes one of the playground's controls, such as "crash". A control that operates on a
-// message is applied to the message at which the previous step paused.
+// An Action invokes one of the playground's controls, such as "crash". A control that operates on
+// a message is applied to the message at which the previous step paused.
 type Action struct {
 	Op   string         `json:"op"`             // name of the control
 	Node string         `json:"node,omitempty"` // target node, if the control needs one

@@ -22,8 +22,8 @@ import (
 // programPackage is the main package of the playground's program.
 const programPackage = "6.824/main/lab/internal/play/program"
 
-// Browser holds the environment variables that make the go command build for a browser.
-var Browser = []string{"GOOS=js", "GOARCH=wasm"}
+// BrowserEnv holds the environment variables that make the go command build for a browser.
+var BrowserEnv = []string{"GOOS=js", "GOARCH=wasm"}
 
 // A Builder compiles the playground's program. The program contains the reference implementations,
 // and also the mutants (deliberately buggy variants) that the playground's challenges use.
@@ -33,9 +33,9 @@ type Builder struct {
 	Scratch string // directory for temporary files
 }
 
-// Native builds the program for this machine, or takes it from the cache. It returns the path
+// BuildNative builds the program for this machine, or takes it from the cache. It returns the path
 // of the executable, which is in b.Scratch.
-func (b Builder) Native(ctx context.Context) (string, error) {
+func (b Builder) BuildNative(ctx context.Context) (string, error) {
 	program, err := Store{Root: b.Root}.Get(ctx, "native", func() ([]byte, error) {
 		return b.build(ctx, b.Tool.In(b.Root))
 	})
@@ -46,20 +46,20 @@ func (b Builder) Native(ctx context.Context) (string, error) {
 	return path, atomicfile.Write(path, program, atomicfile.Options{Mode: 0o755})
 }
 
-// Wasm builds the program for the browser, with only the labs of one of the [catalog.Parts].
-// The result contains no file paths of this machine. It is compressed with gzip, because many web
-// hosts would serve it uncompressed.
-func (b Builder) Wasm(ctx context.Context, part string, progress *Progress) ([]byte, error) {
+// BuildWasm builds the program for the browser, with only the labs of one of the
+// [catalog.Programs]. The result contains no file paths of this machine. It is compressed with
+// gzip, because many web hosts would serve it uncompressed.
+func (b Builder) BuildWasm(ctx context.Context, part string, progress *Progress) ([]byte, error) {
 	flags := []string{"-trimpath", "-tags=lab_noquotes,part,part_" + part}
 	for _, pattern := range noInlinePackages {
 		flags = append(flags, "-gcflags="+pattern+"=-l")
 	}
-	program, err := b.build(ctx, b.Tool.In(b.Root, Browser...), flags...)
+	program, err := b.build(ctx, b.Tool.In(b.Root, BrowserEnv...), flags...)
 	if err != nil {
 		return nil, err
 	}
 
-	progress.Set(Step{Doing: Linking})
+	progress.Set(Step{Activity: Linking})
 	var compressed bytes.Buffer
 	writer, err := gzip.NewWriterLevel(&compressed, gzip.BestCompression)
 	if err != nil {
@@ -130,14 +130,14 @@ func readPatch(file string) (*patch.Patch, error) {
 	return patch.Parse(bytes.NewReader(text))
 }
 
-// ReadLoader returns wasm_exec.js, the script that runs a Go program in a browser. The script comes
-// from the Go toolchain that builds the source tree at root.
+// ReadLoader returns wasm_exec.js, the script that runs a Go program in a browser. The script
+// comes from the Go toolchain that builds the source tree at root.
 func ReadLoader(ctx context.Context, root string) ([]byte, error) {
 	tool, err := gotool.Find()
 	if err != nil {
 		return nil, err
 	}
-	goroot, err := tool.InOurs(root).Output(ctx, "env", "GOROOT")
+	goroot, err := tool.InIsolatedModule(root).Output(ctx, "env", "GOROOT")
 	if err != nil {
 		return nil, err
 	}

@@ -43,7 +43,7 @@ func (s Store) fingerprint(ctx context.Context, name string) (fingerprint, bool)
 	if err != nil {
 		return fingerprint{}, false
 	}
-	goSettings, err := tool.InOurs(s.Root).Output(ctx,
+	goSettings, err := tool.InIsolatedModule(s.Root).Output(ctx,
 		"env", "GOVERSION", "GOFLAGS", "GOEXPERIMENT", "GOWASM", "GOOS", "GOARCH")
 	if err != nil {
 		return fingerprint{}, false
@@ -88,9 +88,10 @@ var hashExecutable = sync.OnceValues(func() ([sha256.Size]byte, error) {
 })
 
 // hashTree writes the name and hash of each source file to contents, and its modification time to
-// modTimes. It skips hidden files, and anything that a user has added at the top level of the tree.
+// modTimes. It skips hidden files, and anything that a user has added at the top level of the
+// tree.
 func hashTree(tree fs.FS, contents, modTimes io.Writer) error {
-	projectEntries := append(gotool.OurFolders(), "go.mod", "go.sum")
+	projectEntries := append(gotool.LibraryDirs(), "go.mod", "go.sum")
 	return fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || name == "." {
 			return err

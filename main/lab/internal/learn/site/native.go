@@ -12,10 +12,10 @@ import (
 	"6.824/main/lab/internal/play/catalog"
 )
 
-// Ask runs the playground outside a browser. It starts program, an executable from
-// [Builder.Native], sends it the commands, and returns one reply per command. If setup has a mutant
-// (a deliberate bug), the mutant is enabled.
-func Ask(ctx context.Context, program string, setup *catalog.Setup,
+// RunCommands runs the playground outside a browser. It starts program, an executable from
+// [Builder.BuildNative], sends it the commands, and returns one reply per command. If setup has a
+// mutant (a deliberate bug), the mutant is enabled.
+func RunCommands(ctx context.Context, program string, setup *catalog.Setup,
 	commands ...play.Command) ([]play.Reply, error) {
 	var stdin bytes.Buffer
 	encoder := json.NewEncoder(&stdin)
@@ -36,8 +36,8 @@ func Ask(ctx context.Context, program string, setup *catalog.Setup,
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, program)
 	cmd.Env = append(os.Environ(),
-		catalog.Chosen+"="+setup.Place(),
-		play.Replies+"="+replyFile.Name(),
+		catalog.MutantEnvVar+"="+setup.MutantNumber(),
+		play.ReplyFileEnv+"="+replyFile.Name(),
 	)
 	cmd.Stdin = &stdin
 	cmd.Stderr = &stderr

@@ -23,19 +23,19 @@ const (
 
 const wasmSuffix = ".wasm.gz"
 
-// Program returns the path of the WebAssembly program for one of the [catalog.Parts].
+// Program returns the path of the WebAssembly program for one of the [catalog.Programs].
 func Program(part string) string { return "play/labs-" + part + wasmSuffix }
 
-// Versioned is like [Program], but adds a hash of the program to the path. This keeps
+// VersionedProgram is like [Program], but adds a hash of the program to the path. This keeps
 // browsers from using an outdated copy from their cache.
-func Versioned(part string, program []byte) string {
+func VersionedProgram(part string, program []byte) string {
 	const hashDigits = 12
 	return Program(part + "-" + sha256Hex(program)[:hashDigits])
 }
 
-// Playground returns the playground's page and the solutions of the labs' challenges, read
+// PlaygroundFiles returns the playground's page and the solutions of the labs' challenges, read
 // from the source tree at root. The caller must add the manifest, the loader and the programs.
-func Playground(root string, labs []*catalog.Lab, lang words.Language) (Files, error) {
+func PlaygroundFiles(root string, labs []*catalog.Lab, lang words.Language) (Files, error) {
 	checkTexts, err := loadCheckTexts(root)
 	if err != nil {
 		return nil, err
@@ -49,18 +49,18 @@ func Playground(root string, labs []*catalog.Lab, lang words.Language) (Files, e
 	for name, content := range pageFiles {
 		files["play/"+name] = content
 	}
-	files[Page] = InLanguage(files[Page], lang)
+	files[Page] = WithLanguage(files[Page], lang)
 
 	for _, lab := range labs {
 		for _, setup := range lab.Setups {
-			if !setup.Challenge() {
+			if !setup.IsChallenge() {
 				continue
 			}
 			solution, err := os.ReadFile(solutionPath(root, lab, &setup))
 			if err != nil {
 				return nil, err
 			}
-			files["play/"+lab.Solution(&setup)] = solution
+			files["play/"+lab.SolutionFile(&setup)] = solution
 		}
 	}
 	return files, nil
@@ -68,21 +68,21 @@ func Playground(root string, labs []*catalog.Lab, lang words.Language) (Files, e
 
 // solutionPath returns the path in the source tree of the saved session that solves a challenge.
 func solutionPath(root string, l *catalog.Lab, s *catalog.Setup) string {
-	return filepath.Join(root, "main/lab/internal/play/playgrounds", l.Solution(s))
+	return filepath.Join(root, "main/lab/internal/play/playgrounds", l.SolutionFile(s))
 }
 
-// InLanguage sets the language that a bilingual HTML page shows initially. If lang is "",
+// WithLanguage sets the language that a bilingual HTML page shows initially. If lang is "",
 // the page is returned unchanged.
-func InLanguage(page []byte, lang words.Language) []byte {
+func WithLanguage(page []byte, lang words.Language) []byte {
 	if lang == "" {
 		return page
 	}
 	return bytes.Replace(page, []byte("<html"), fmt.Appendf(nil, "<html data-lang=%q", lang), 1)
 }
 
-// Describe returns the [Manifest] for the reference implementations. programs maps
-// each of the [catalog.Parts] to the path of its program.
-func Describe(programs map[string]string) ([]byte, error) {
+// ReferenceManifest returns the [Manifest] for the reference implementations. programs maps
+// each of the [catalog.Programs] to the path of its program.
+func ReferenceManifest(programs map[string]string) ([]byte, error) {
 	m := catalog.NewManifest(catalog.Labs)
 	m.Programs = map[string]string{}
 	for part, file := range programs {
@@ -91,10 +91,10 @@ func Describe(programs map[string]string) ([]byte, error) {
 	return json.Marshal(m)
 }
 
-// DescribeOwn returns the [Manifest] for the user's own Raft. code maps the paths of the
+// StudentManifest returns the [Manifest] for the user's own Raft. code maps the paths of the
 // user's source files to their contents, so that the page can quote from them.
-func DescribeOwn(code map[string]string) ([]byte, error) {
-	m := catalog.NewManifest([]*catalog.Lab{catalog.OwnRaft})
+func StudentManifest(code map[string]string) ([]byte, error) {
+	m := catalog.NewManifest([]*catalog.Lab{catalog.StudentRaft})
 	m.Wasm = path.Base(OwnProgram)
 	m.Own = true
 	m.Code = code

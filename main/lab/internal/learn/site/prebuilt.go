@@ -8,8 +8,8 @@ import (
 	"os"
 )
 
-// stampFile records from which sources a website was built. A lab command with the same sources can
-// serve the website's programs and tours instead of generating them again.
+// stampFile records from which sources a website was built. A lab command with the same sources
+// can serve the website's programs and tours instead of generating them again.
 const stampFile = "play/built.json"
 
 // A stamp is the content of [stampFile].
@@ -26,8 +26,8 @@ type stampEntry struct {
 
 func sha256Hex(data []byte) string { return fmt.Sprintf("%x", sha256.Sum256(data)) }
 
-// Stamp adds [stampFile] to the website. paths lists the reusable files: it maps the name that each
-// file has in a [Store] to the file's path in the website.
+// Stamp adds [stampFile] to the website. paths lists the reusable files: it maps the name that
+// each file has in a [Store] to the file's path in the website.
 func (f Files) Stamp(sourceID string, paths map[string]string) {
 	s := stamp{SourceID: sourceID, Files: map[string]stampEntry{}}
 	for name, path := range paths {
@@ -36,12 +36,13 @@ func (f Files) Stamp(sourceID string, paths map[string]string) {
 	f[stampFile], _ = json.Marshal(s) // marshaling strings cannot fail
 }
 
-// ReadCarried returns the reusable files of the prebuilt website in dir, keyed by their names in a
-// [Store]. It returns nil if the website was built from other sources.
+// ReadPrebuilt returns the reusable files of the prebuilt website in dir, keyed by their names in
+// a [Store]. It returns nil if the website was built from other sources.
 //
 // It also returns nil if any one file is missing or damaged. Prebuilt and new files must not be
-// mixed, because a WebAssembly program only runs with the [Loader] of the Go version that built it.
-func ReadCarried(dir, sourceID string) Files {
+// mixed, because a WebAssembly program only runs with the [Loader] of the Go version that built
+// it.
+func ReadPrebuilt(dir, sourceID string) Files {
 	if dir == "" || sourceID == "" {
 		return nil
 	}

@@ -25,14 +25,14 @@ const (
 // A Step is a snapshot of a job's progress. Done and Total count units of work, such as packages.
 // Total is 0 if the activity has nothing to count.
 type Step struct {
-	Doing Activity `json:"doing"`
-	Done  int      `json:"done"`
-	Total int      `json:"total"`
+	Activity Activity `json:"doing"`
+	Done     int      `json:"done"`
+	Total    int      `json:"total"`
 }
 
 // Say describes the step as a sentence in lang.
 func (s Step) Say(lang words.Language) string {
-	return catalog.Texts().Say(lang, string(s.Doing), "done", s.Done, "total", s.Total)
+	return catalog.Texts().Say(lang, string(s.Activity), "done", s.Done, "total", s.Total)
 }
 
 // Progress tracks the progress of one job. It is safe for concurrent use, and the zero value is
@@ -49,26 +49,26 @@ type Progress struct {
 // Set records the job's current step.
 func (p *Progress) Set(s Step) { p.step.Store(&s) }
 
-// Step returns the job's current step. While the job waits in a [Queue], the step has the counts of
-// the job that is running.
+// Step returns the job's current step. While the job waits in a [Queue], the step has the counts
+// of the job that is running.
 func (p *Progress) Step() Step {
 	if queue := p.queue.Load(); queue != nil {
 		if active := queue.activeJob.Load(); active != nil && active != p {
 			step := active.Step()
-			step.Doing = Waiting
+			step.Activity = Waiting
 			return step
 		}
 	}
 
 	if started, total := p.Compiler.Packages(); started > 0 {
 		if started < total {
-			return Step{Doing: Compiling, Done: started, Total: total}
+			return Step{Activity: Compiling, Done: started, Total: total}
 		}
-		return Step{Doing: Linking}
+		return Step{Activity: Linking}
 	}
 
 	if step := p.step.Load(); step != nil {
 		return *step
 	}
-	return Step{Doing: Preparing}
+	return Step{Activity: Preparing}
 }

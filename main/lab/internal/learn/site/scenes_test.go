@@ -21,7 +21,7 @@ import (
 // story of each step.
 func TestScenes(t *testing.T) {
 	tier.Long(t, "it builds all labs with their mutants")
-	program, err := builder(t).Native(t.Context())
+	program, err := builder(t).BuildNative(t.Context())
 	require.NoError(t, err)
 	scripts, err := playpage.Scripts()
 	require.NoError(t, err)
@@ -50,7 +50,7 @@ type rehearsal struct {
 
 func startRehearsal(t *testing.T, program string, lab *catalog.Lab, setup string) *rehearsal {
 	cmd := exec.CommandContext(t.Context(), program)
-	cmd.Env = append(os.Environ(), catalog.Chosen+"="+lab.Setup(setup).Place())
+	cmd.Env = append(os.Environ(), catalog.MutantEnvVar+"="+lab.Setup(setup).MutantNumber())
 	in, err := cmd.StdinPipe()
 	require.NoError(t, err)
 	out, err := cmd.StdoutPipe()
@@ -70,15 +70,15 @@ func (r *rehearsal) do(c play.Command) (met bool) {
 	require.NoError(r.t, r.out.Decode(&reply))
 	require.Nil(r.t, reply.Error, "%v", reply.Error)
 	r.frame = reply.Frame
-	for _, line := range reply.Told {
+	for _, line := range reply.Timeline {
 		r.t.Logf("    %v %s %s", line.At, line.Who, line.Text)
 	}
 	for _, m := range reply.Messages {
-		if reply.Met != nil && m.Seq == *reply.Met {
+		if reply.CueSeq != nil && m.Seq == *reply.CueSeq {
 			r.message = m.ID
 		}
 	}
-	return reply.Met != nil
+	return reply.CueSeq != nil
 }
 
 func (r *rehearsal) play(s playpage.Step) {
@@ -96,10 +96,10 @@ func (r *rehearsal) play(s playpage.Step) {
 		require.True(r.t, slices.ContainsFunc(r.frame.Nodes,
 			func(n play.Node) bool { return n.ID == s.Select }), "%s selects nobody", s.ID)
 	}
-	if s.Do != nil {
-		a := play.Action{Op: s.Do.Op, Node: s.Do.Node, Arg: s.Do.Arg}
-		if slices.ContainsFunc(r.lab.Offers(r.lab.Setup(r.frame.Setup)),
-			func(c catalog.Control) bool { return c.Op == a.Op && c.On == catalog.Message }) {
+	if s.Action != nil {
+		a := play.Action{Op: s.Action.Op, Node: s.Action.Node, Arg: s.Action.Arg}
+		if slices.ContainsFunc(r.lab.ControlsFor(r.lab.Setup(r.frame.Setup)),
+			func(c catalog.Control) bool { return c.Op == a.Op && c.Target == catalog.Message }) {
 			a.Message = message
 		}
 		if r.do(play.Command{Cmd: "act", Action: a, Until: cues}) {
@@ -110,12 +110,12 @@ func (r *rehearsal) play(s playpage.Step) {
 		require.True(r.t, r.do(play.Command{Cmd: "run", For: deadline - r.frame.Now, Until: cues}),
 			"%s waits in vain for %v; the verdict is %+v", s.ID, s.Until, r.frame.Verdict)
 	}
-	rest := time.Duration(s.MS) * time.Millisecond
-	if s.Ends != "" {
+	rest := time.Duration(s.ExtraMillis) * time.Millisecond
+	if s.UntilVerdict != "" {
 		rest = deadline - r.frame.Now
 	}
 	r.do(play.Command{Cmd: "run", For: rest})
-	require.Equal(r.t, cmp.Or(s.Ends, before), r.frame.Verdict.State, "%s: %+v", s.ID,
+	require.Equal(r.t, cmp.Or(s.UntilVerdict, before), r.frame.Verdict.State, "%s: %+v", s.ID,
 		r.frame.Verdict)
 	require.LessOrEqual(r.t, r.frame.Now, deadline, "%s takes too long to watch", s.ID)
 }

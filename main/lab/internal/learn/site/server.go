@@ -37,12 +37,12 @@ type Status struct {
 // requests block until the job ends. If the job fails, the response is 500 with a Status, and the
 // next GET request starts the job again.
 type Server struct {
-	Ready Files // the files that need no job
-	Jobs  []*Job
+	StaticFiles Files // the files that need no job
+	Jobs        []*Job
 
-	// Waiting renders a Status as the placeholder for an HTML page. For other files,
+	// RenderPlaceholder renders a Status as the placeholder for an HTML page. For other files,
 	// the Status is sent as JSON.
-	Waiting func(Status) ([]byte, error)
+	RenderPlaceholder func(Status) ([]byte, error)
 
 	mu         sync.Mutex // guards runs and closed
 	runs       map[*Job]*jobRun
@@ -59,8 +59,8 @@ type jobRun struct {
 	err       error
 }
 
-// Begin starts job in the background, unless it is already started or the server is closed.
-func (s *Server) Begin(job *Job) { s.findRun(job, true) }
+// Start starts job in the background, unless it is already started or the server is closed.
+func (s *Server) Start(job *Job) { s.findRun(job, true) }
 
 // Close prevents further jobs from starting, and waits for the running jobs to end.
 func (s *Server) Close() {
@@ -112,7 +112,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
-	s.Ready.ServeHTTP(w, r)
+	s.StaticFiles.ServeHTTP(w, r)
 }
 
 // serveJobFile handles a request for one of the files that job generates.
@@ -121,7 +121,7 @@ func (s *Server) serveJobFile(w http.ResponseWriter, r *http.Request, job *Job) 
 	isPage := path.Ext(r.URL.Path) == ".html"
 	run := s.findRun(job, isGet)
 	if run == nil {
-		s.writeStatus(w, Status{Step: Step{Doing: Preparing}}, isPage)
+		s.writeStatus(w, Status{Step: Step{Activity: Preparing}}, isPage)
 		return
 	}
 
@@ -143,21 +143,21 @@ func (s *Server) serveJobFile(w http.ResponseWriter, r *http.Request, job *Job) 
 		if isGet {
 			s.discardRun(job, run)
 		}
-		s.writeStatus(w, Status{Failure: Explain(run.err)}, isPage)
+		s.writeStatus(w, Status{Failure: FormatError(run.err)}, isPage)
 		return
 	}
 	run.files.ServeHTTP(w, r)
 }
 
-// writeStatus sends status as an HTML page or as JSON. The page of an unfinished job reloads itself
-// every second.
+// writeStatus sends status as an HTML page or as JSON. The page of an unfinished job reloads
+// itself every second.
 func (s *Server) writeStatus(w http.ResponseWriter, status Status, asPage bool) {
 	var contentType string
 	var body []byte
 	var err error
 	if asPage {
 		contentType = "text/html; charset=utf-8"
-		body, err = s.Waiting(status)
+		body, err = s.RenderPlaceholder(status)
 	} else {
 		contentType = "application/json"
 		body, err = json.Marshal(status)
@@ -179,8 +179,8 @@ func (s *Server) writeStatus(w http.ResponseWriter, status Status, asPage bool) 
 	_, _ = w.Write(body) // nothing can be done if the browser has disconnected
 }
 
-// Explain returns the message of a job's error, followed by any output of the compiler.
-func Explain(err error) string {
+// FormatError returns the message of a job's error, followed by any output of the compiler.
+func FormatError(err error) string {
 	if buildErr, ok := errors.AsType[*gotool.BuildError](err); ok {
 		return err.Error() + "\n" + buildErr.Output
 	}

@@ -25,8 +25,8 @@ func ask(t *testing.T, s *Server, method, path string, status int) *httptest.Res
 func TestServerRunsAJobOnceAndAgainAfterAFailure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		outcome, calls := make(chan error), 0
-		s := &Server{Ready: Files{"index.html": []byte("front")},
-			Waiting: func(s Status) ([]byte, error) { return []byte(s.Say("")), nil },
+		s := &Server{StaticFiles: Files{"index.html": []byte("front")},
+			RenderPlaceholder: func(s Status) ([]byte, error) { return []byte(s.Say("")), nil },
 			Jobs: []*Job{{Paths: []string{"a.wasm", "b.html"},
 				Make: func(p *Progress) (Files, error) {
 					calls++
@@ -64,10 +64,11 @@ func TestServerRunsAJobOnceAndAgainAfterAFailure(t *testing.T) {
 
 func TestPlainRequestForAProgramWaitsForIt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &Server{Jobs: []*Job{{Paths: []string{"a.wasm"}, Make: func(*Progress) (Files, error) {
-			time.Sleep(time.Minute)
-			return Files{"a.wasm": []byte("a")}, nil
-		}}}}
+		s := &Server{
+			Jobs: []*Job{{Paths: []string{"a.wasm"}, Make: func(*Progress) (Files, error) {
+				time.Sleep(time.Minute)
+				return Files{"a.wasm": []byte("a")}, nil
+			}}}}
 		w := httptest.NewRecorder()
 		s.ServeHTTP(w, httptest.NewRequest("GET", "/a.wasm", nil))
 		require.Equal(t, http.StatusOK, w.Code)
@@ -84,10 +85,10 @@ func TestClosedServerWaitsForJobsAndBeginsNone(t *testing.T) {
 			return nil, nil
 		}
 		var s Server
-		s.Begin(&Job{Make: slow})
+		s.Start(&Job{Make: slow})
 		s.Close()
 		require.Equal(t, 1, ended)
-		s.Begin(&Job{Make: slow})
+		s.Start(&Job{Make: slow})
 		s.Close()
 		require.Equal(t, 1, ended)
 	})
@@ -104,5 +105,5 @@ func TestQueuedJobShowsHowFarTheFirstIs(t *testing.T) {
 		time.Minute, time.Millisecond)
 	leave()
 	defer (<-entered)()
-	require.Equal(t, Step{Doing: Preparing}, second.Step())
+	require.Equal(t, Step{Activity: Preparing}, second.Step())
 }

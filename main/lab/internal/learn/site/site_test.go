@@ -23,27 +23,27 @@ func builder(t *testing.T) Builder {
 	require.NoError(t, err)
 	root, err := filepath.Abs("../../../../..")
 	require.NoError(t, err)
-	return Builder{Tool: tool.InTree(root), Root: root, Scratch: t.TempDir()}
+	return Builder{Tool: tool.InLibrary(root), Root: root, Scratch: t.TempDir()}
 }
 
 // TestChallenges runs the solution of every challenge. It must win, and only thanks to the mutant.
 // To wait for longer than the solution takes must not win.
 func TestChallenges(t *testing.T) {
 	tier.Long(t, "it builds all labs with their mutants")
-	require.Equal(t, patch.Chosen, catalog.Chosen)
+	require.Equal(t, patch.SelectorEnvVar, catalog.MutantEnvVar)
 	b := builder(t)
-	program, err := b.Native(t.Context())
+	program, err := b.BuildNative(t.Context())
 	require.NoError(t, err)
 	for _, lab := range catalog.Labs {
 		for _, s := range lab.Setups {
-			if !s.Challenge() {
+			if !s.IsChallenge() {
 				continue
 			}
 			t.Run(lab.ID+"/"+s.ID, func(t *testing.T) {
 				text, err := os.ReadFile(solutionPath(b.Root, lab, &s))
 				require.NoError(t, err)
 				open := play.Command{Cmd: "open", Case: string(text)}
-				replies, err := Ask(t.Context(), program, &s, open)
+				replies, err := RunCommands(t.Context(), program, &s, open)
 				require.NoError(t, err)
 				won := replies[0]
 				require.Nil(t, won.Error)
@@ -71,7 +71,7 @@ func TestChallenges(t *testing.T) {
 func survive(t *testing.T, program string, s *catalog.Setup, open play.Command,
 	d time.Duration) ([]trace.Told, *play.Frame) {
 	t.Helper()
-	replies, err := Ask(t.Context(), program, s, open, play.Command{Cmd: "run", For: d})
+	replies, err := RunCommands(t.Context(), program, s, open, play.Command{Cmd: "run", For: d})
 	require.NoError(t, err)
 	for _, r := range replies {
 		require.Nil(t, r.Error, "%v", r.Error)
@@ -80,7 +80,7 @@ func survive(t *testing.T, program string, s *catalog.Setup, open play.Command,
 	opened, last := replies[0].Frame, replies[1].Frame
 	require.Len(t, opened.Actions, *opened.Done, "all actions have happened")
 	require.Equal(t, opened.Now+d.Truncate(time.Microsecond), last.Now)
-	return append(opened.Told, last.Told...), last
+	return append(opened.Timeline, last.Timeline...), last
 }
 
 func TestWrite(t *testing.T) {

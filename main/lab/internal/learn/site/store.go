@@ -13,15 +13,16 @@ const maxCacheBytes = 256 << 20
 
 // A Store caches the files of the website that are slow to generate: programs and tour pages.
 type Store struct {
-	Root    string // root of the source tree
-	Carried Files  // optional files of a prebuilt website; see [ReadCarried]
+	Root     string // root of the source tree
+	Prebuilt Files  // optional files of a prebuilt website; see [ReadPrebuilt]
 }
 
 // Get returns the named file. It tries the prebuilt files first, and then the disk cache. If
-// neither has the file, Get calls build and caches the result. A cached file is only used while the
-// sources, the lab executable and the Go toolchain are unchanged.
-func (s Store) Get(ctx context.Context, name string, build func() ([]byte, error)) ([]byte, error) {
-	if data, ok := s.Carried[name]; ok {
+// neither has the file, Get calls build and caches the result. A cached file is only used while
+// the sources, the lab executable and the Go toolchain are unchanged.
+func (s Store) Get(ctx context.Context, name string, build func() ([]byte, error)) ([]byte,
+	error) {
+	if data, ok := s.Prebuilt[name]; ok {
 		return data, nil
 	}
 	cacheDir, err := gotool.CacheDir()

@@ -63,23 +63,23 @@ func TestStoreBuildsOnceForTheSameInputs(t *testing.T) {
 		require.True(t, builds("a", nothing), "again with a linked folder")
 	}
 
-	s.Carried = Files{"d": []byte("d")}
+	s.Prebuilt = Files{"d": []byte("d")}
 	require.False(t, builds("d", nothing))
 }
 
 func TestCarriedSiteCountsOnlyIfAllOfItMatches(t *testing.T) {
-	dir, path := t.TempDir(), Versioned("raft", []byte("program"))
+	dir, path := t.TempDir(), VersionedProgram("raft", []byte("program"))
 	files := Files{Manifest: nil, Loader: []byte("loader"), path: []byte("program")}
 	files.Stamp("ours", map[string]string{Loader: Loader, Program("raft"): path})
 	require.NoError(t, files.Write(dir))
 	require.Equal(t, Files{Loader: []byte("loader"), Program("raft"): []byte("program")},
-		ReadCarried(dir, "ours"))
-	require.Nil(t, ReadCarried(dir, "others"))
-	require.Nil(t, ReadCarried(t.TempDir(), "ours"))
+		ReadPrebuilt(dir, "ours"))
+	require.Nil(t, ReadPrebuilt(dir, "others"))
+	require.Nil(t, ReadPrebuilt(t.TempDir(), "ours"))
 
 	write(t, dir, Loader, "that of another Go")
-	require.Nil(t, ReadCarried(dir, "ours"))
+	require.Nil(t, ReadPrebuilt(dir, "ours"))
 	require.NoError(t, files.Write(dir))
 	require.NoError(t, os.Remove(filepath.Join(dir, path)))
-	require.Nil(t, ReadCarried(dir, "ours"))
+	require.Nil(t, ReadPrebuilt(dir, "ours"))
 }

@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// An assignment is written in Markdown with directives. A directive is an HTML comment on a line of
-// its own, outside any list, such as "<!-- only: raft1 -->". Links in an assignment may point to an
-// https URL, to a file of the skeleton, or to another assignment, as in "lab:kvsrv".
+// An assignment is written in Markdown with directives. A directive is an HTML comment on a line
+// of its own, outside any list, such as "<!-- only: raft1 -->". Links in an assignment may point
+// to an https URL, to a file of the skeleton, or to another assignment, as in "lab:kvsrv".
 const (
 	// "check: NAME" shows the headline that a report has when the named check fails.
 	checkDirective = "check"
@@ -27,10 +27,10 @@ const (
 )
 
 // assignmentPath returns the path of a lab's assignment among the embedded files.
-func assignmentPath(lab string) string { return path.Join("labs", SuiteOf(lab), Page+".txt") }
+func assignmentPath(lab string) string { return path.Join("labs", SuiteOf(lab), Readme+".txt") }
 
-// readAssignment reads a lab's assignment and expands its regions and includes. The only directives
-// left in the result are "check" and "see".
+// readAssignment reads a lab's assignment and expands its regions and includes. The only
+// directives left in the result are "check" and "see".
 func readAssignment(tree fs.FS, lab string) ([]block, error) {
 	blocks, err := readBlocks(tree, assignmentPath(lab))
 	if err != nil {

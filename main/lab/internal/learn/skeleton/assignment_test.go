@@ -27,7 +27,7 @@ var headings = []string{"### The problem", "### What to read", "### The contract
 	"### Traps", "### Questions"}
 
 func TestAssignments(t *testing.T) {
-	rubric, err := grade.Parse(grade.Default)
+	rubric, err := grade.Parse(grade.DefaultYAML)
 	require.NoError(t, err)
 	visible := sights(t)
 	for _, lab := range Labs() {
@@ -196,7 +196,7 @@ func sights(t *testing.T) (all []string) {
 			all = append(all, "scene "+lab.ID+"/"+scene.ID)
 		}
 		for _, setup := range lab.Setups {
-			if setup.Challenge() {
+			if setup.IsChallenge() {
 				all = append(all, "challenge "+lab.ID+"/"+setup.ID)
 			}
 		}

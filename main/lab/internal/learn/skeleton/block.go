@@ -66,7 +66,7 @@ func readBlocks(tree fs.FS, name string) ([]block, error) {
 		english := strings.TrimRight(markdown.Text, "\n")
 		next := block{
 			english:  english,
-			chinese:  translations.Of(english),
+			chinese:  translations.Translate(english),
 			node:     markdown.Node,
 			position: fmt.Sprintf("%s:%d", name, markdown.Line),
 		}

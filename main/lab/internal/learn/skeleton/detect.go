@@ -22,7 +22,7 @@ func LabOf(moduleDir string) string {
 // or [Protocol]. It returns "" if the skeleton cannot be determined.
 func ChoiceOf(moduleDir string) string {
 	// Most modules contain a copy of our library, and the copy records the name.
-	if lab := home.Handout(filepath.Join(moduleDir, home.Carried)); lab != "" {
+	if lab := home.HandoutLab(filepath.Join(moduleDir, home.EmbeddedHandoutDir)); lab != "" {
 		return lab
 	}
 
@@ -51,5 +51,5 @@ func detectRaftVersion(moduleDir string) string {
 
 // importsNewerLabs reports whether Go code imports from module 6.5840, which has the labs of 2025.
 func importsNewerLabs(code []byte) bool {
-	return bytes.Contains(code, []byte(`"`+suites.Newer+`/`))
+	return bytes.Contains(code, []byte(`"`+suites.NestedModule+`/`))
 }

@@ -60,8 +60,8 @@ func TestEachPartHasDifficultyAndDiagram(t *testing.T) {
 	for _, lab := range skeleton.Labs() {
 		blocks := published(t, lab, words.English)
 		for _, part := range skeleton.Parts(lab, words.English) {
-			t.Run(lab+"/"+part.As, func(t *testing.T) {
-				text := below(t, blocks, "## Part "+part.As+": ")
+			t.Run(lab+"/"+part.DisplayName, func(t *testing.T) {
+				text := below(t, blocks, "## Part "+part.DisplayName+": ")
 				assert.Regexp(t, `^This part is \*\*(easy|moderate|hard)\*\*: \S`, text[0])
 
 				// In the contract or a step, it would be taken for claims or hide the commands.
@@ -88,7 +88,7 @@ func passing(t *testing.T, lab string) string {
 	var label, verdict string
 	for _, part := range skeleton.Parts(lab, words.English) {
 		progress := steps.New([]skeleton.Part{part}, nil)
-		progress.PassedAsProcesses()
+		progress.MarkPassedAsProcesses()
 		var out strings.Builder
 		progress.Print(screen.Plain(&out), steps.Module{Lab: lab})
 		m := regexp.MustCompile(`(.+?: )(.+)\n+(.+)`).FindStringSubmatch(out.String())
@@ -111,7 +111,7 @@ func TestEachLabShowsPassingAndTwoIdeas(t *testing.T) {
 }
 
 func TestSiteKeepsDiagramsPreformatted(t *testing.T) {
-	pages, err := labpages.All(sourceTree, false, words.English)
+	pages, err := labpages.RenderAll(sourceTree, false, words.English)
 	require.NoError(t, err)
 	for _, lab := range skeleton.Labs() {
 		diagrams := fenced(published(t, lab, words.English))

@@ -9,8 +9,8 @@ import (
 	"6.824/main/lab/internal/build/suites"
 )
 
-// generateGoMod returns the go.mod file of a student's module. The file repeats all requirements of
-// our library in libraryDir, so that the go command does not have to look up any versions.
+// generateGoMod returns the go.mod file of a student's module. The file repeats all requirements
+// of our library in libraryDir, so that the go command does not have to look up any versions.
 func generateGoMod(lab, libraryDir string, needsNewerLabs bool) ([]byte, error) {
 	libraryMod, err := os.ReadFile(filepath.Join(libraryDir, "go.mod"))
 	if err != nil {
@@ -28,7 +28,8 @@ func generateGoMod(lab, libraryDir string, needsNewerLabs bool) ([]byte, error) 
 func Requirements(libraryDir string, needsNewerLabs bool) string {
 	directives := requireLocalModule(suites.Module, filepath.Clean(libraryDir))
 	if needsNewerLabs {
-		directives += requireLocalModule(suites.Newer, filepath.Join(libraryDir, suites.NewerDir))
+		directives += requireLocalModule(suites.NestedModule,
+			filepath.Join(libraryDir, suites.NestedModuleDir))
 	}
 	return directives
 }

@@ -15,7 +15,8 @@ const testKitDir = "labrpc/labtest"
 // loadHints reads the hints (explanations of failed checks) that apply to lab from the source tree
 // in libraryDir. They come from the lab's own test suite and from packages that many suites share.
 func loadHints(lab, libraryDir string, lang words.Language) (*hints.Book, error) {
-	dirs := []string{suiteDir(lab), suites.NewerDir + "/versiontest", testKitDir, "raft/rafttest"}
+	dirs := []string{suiteDir(lab), suites.NestedModuleDir + "/versiontest", testKitDir,
+		"raft/rafttest"}
 	for i, dir := range dirs {
 		dirs[i] = filepath.Join(libraryDir, filepath.FromSlash(dir))
 	}
@@ -47,8 +48,8 @@ func importedSuiteDirs(code []byte) []string {
 	var dirs []string
 	for _, match := range suiteImport.FindAllStringSubmatch(string(code), -1) {
 		module, dir := match[1], match[2]
-		if module == suites.Newer {
-			dir = suites.NewerDir + "/" + dir
+		if module == suites.NestedModule {
+			dir = suites.NestedModuleDir + "/" + dir
 		}
 		dirs = append(dirs, dir)
 	}

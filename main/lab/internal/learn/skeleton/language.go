@@ -38,21 +38,22 @@ func LanguageOf(moduleDir string) (words.Language, error) {
 	return lang, nil
 }
 
-// PageIn returns the name of the file in moduleDir that contains the assignment in lang. This is
-// README.md for the module's own language, and README.en.md or README.zh.md for the other language.
-func PageIn(moduleDir string, lang words.Language) string {
+// ReadmeIn returns the name of the file in moduleDir that contains the assignment in lang. This is
+// README.md for the module's own language, and README.en.md or README.zh.md for the other
+// language.
+func ReadmeIn(moduleDir string, lang words.Language) string {
 	name := secondaryPage(lang)
 	if _, err := os.Stat(filepath.Join(moduleDir, name)); err != nil {
-		return Page
+		return Readme
 	}
 	return name
 }
 
-// secondaryPage returns the file name of the assignment in lang, for a module whose README.md is in
-// the other language.
+// secondaryPage returns the file name of the assignment in lang, for a module whose README.md is
+// in the other language.
 func secondaryPage(lang words.Language) string {
 	if lang == words.Chinese {
-		return translation.Name(Page)
+		return translation.ChineseName(Readme)
 	}
 	return "README.en.md"
 }

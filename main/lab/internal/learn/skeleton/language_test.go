@@ -56,9 +56,9 @@ func TestReadmeIsInTheModulesLanguage(t *testing.T) {
 		got, err := LanguageOf(dir)
 		require.NoError(t, err)
 		require.Equal(t, remembered, got)
-		require.Equal(t, Page, PageIn(dir, begun))
+		require.Equal(t, Readme, ReadmeIn(dir, begun))
 		for lang, heading := range headings {
-			text, err := os.ReadFile(filepath.Join(dir, PageIn(dir, lang)))
+			text, err := os.ReadFile(filepath.Join(dir, ReadmeIn(dir, lang)))
 			require.NoError(t, err)
 			require.True(t, strings.Contains(string(text), heading), heading)
 			require.Empty(t, regexp.MustCompile(`<!--|2[A-D]\b|\(lab:`).FindString(string(text)))

@@ -8,15 +8,15 @@ import (
 	"6.824/main/internal/screen"
 )
 
-// Page is the file in a student's module that contains the assignment in the module's language.
-const Page = "README.md"
+// Readme is the file in a student's module that contains the assignment in the module's language.
+const Readme = "README.md"
 
 // Texts holds the localized sentences that are added to assignments or printed by "lab new".
 var Texts = words.MustLoad(files, "skeleton.words")
 
-// Carried returns a note about the .lab directory, which holds a module's copy of our library.
+// LibraryNote returns a note about the .lab directory, which holds a module's copy of our library.
 // If the copy contains the solutions of solvedLabs, the note warns against publishing them.
-func Carried(lang words.Language, solvedLabs []string) string {
+func LibraryNote(lang words.Language, solvedLabs []string) string {
 	note := Texts.Say(lang, "skeleton.carried") + "\n"
 	if solvedLabs != nil {
 		note += Texts.Say(lang, "skeleton.given", "labs", strings.Join(solvedLabs, ", ")) + "\n"
@@ -42,8 +42,8 @@ func renderPage(lab, libraryDir string, dest destination, lang words.Language) (
 	return r.render(slices.Concat(assignment, advice)), nil
 }
 
-// RenderForSite returns the Markdown blocks for the website's page labs/LAB.html. The blocks of the
-// two languages correspond one to one. hasTours says whether the page may link to the tours.
+// RenderForSite returns the Markdown blocks for the website's page labs/LAB.html. The blocks of
+// the two languages correspond one to one. hasTours says whether the page may link to the tours.
 func RenderForSite(lab, libraryDir string, hasTours bool, lang words.Language) ([]string, error) {
 	blocks, err := renderPage(lab, libraryDir, destination{isSite: true, hasTours: hasTours}, lang)
 	if err != nil {
@@ -64,7 +64,7 @@ func addReadmes(contents map[string][]byte, lab, libraryDir string, moduleLang w
 	if moduleLang == "" {
 		moduleLang = words.English
 	}
-	fileNames[moduleLang] = Page
+	fileNames[moduleLang] = Readme
 
 	for lang, name := range fileNames {
 		blocks, err := renderPage(lab, libraryDir, destination{}, lang)
@@ -73,7 +73,7 @@ func addReadmes(contents map[string][]byte, lab, libraryDir string, moduleLang w
 		}
 		blocks = slices.Insert(blocks, 1, readmeIntro(lang, fileNames)...)
 		folderHeading := Texts.Say(lang, "skeleton.folder")
-		folderNote := Carried(lang, solvedLabs) + Texts.Say(lang, "skeleton.workflow")
+		folderNote := LibraryNote(lang, solvedLabs) + Texts.Say(lang, "skeleton.workflow")
 		blocks = append(blocks, folderHeading, folderNote)
 		contents[name] = []byte(strings.Join(blocks, "\n\n") + "\n")
 	}

@@ -11,19 +11,19 @@ import (
 
 // A Part is a separately graded section of an assignment.
 type Part struct {
-	Name  string // the name in the grading rubric, such as "2A"
-	As    string // the name that the student sees, such as "3A"; see [Renumber]
-	Title string
-	Steps []Step
+	Name        string // the name in the grading rubric, such as "2A"
+	DisplayName string // the name that the student sees, such as "3A"; see [Renumber]
+	Title       string
+	Steps       []Step
 }
 
 // A Step is a unit of work within a part. It is complete when its tests pass.
 type Step struct {
-	Number   int // position within the part, starting at 1
-	Title    string
-	Tests    []string // test names or [path.Match] patterns, in the rubric's numbering
-	Whole    bool     // whether all other tests of the part must pass, too
-	Commands []string // the commands that run the tests, as the student sees them
+	Number         int // position within the part, starting at 1
+	Title          string
+	Tests          []string // test names or [path.Match] patterns, in the rubric's numbering
+	NeedsWholePart bool     // whether all other tests of the part must pass, too
+	Commands       []string // the commands that run the tests, as the student sees them
 }
 
 // The Markdown heading levels of parts and steps.
@@ -39,15 +39,16 @@ var (
 	// headingTitle captures the text after the first English or Chinese colon of a heading.
 	headingTitle = regexp.MustCompile(`^#+ .*?(?:: |：)(.+)`)
 
-	// testCommand captures the test in "lab run ./TestBasic" or the pattern in "lab run './Test*'".
+	// testCommand captures the test in "lab run ./TestBasic" or the pattern in "lab run
+	// './Test*'".
 	testCommand = regexp.MustCompile(`^lab run (?:\./(\w+)|'\./([\w*?\[\]-]+)')$`)
 
 	// partCommand matches a command that tests a whole part: "lab run 2A" or "lab grade -part 2A".
 	partCommand = regexp.MustCompile(`^lab (?:run (\w+)|grade -part (\w+))$`)
 )
 
-// Parts returns the parts of a lab's assignment, with titles in lang. It returns nil for an unknown
-// lab.
+// Parts returns the parts of a lab's assignment, with titles in lang. It returns nil for an
+// unknown lab.
 func Parts(lab string, lang words.Language) []Part {
 	blocks, err := readAssignment(files, lab)
 	if err != nil {
@@ -62,10 +63,10 @@ func Parts(lab string, lang words.Language) []Part {
 			continue
 		}
 		parts = append(parts, Part{
-			Name:  match[1],
-			As:    Renumber(lab, match[1]),
-			Title: parseTitle(heading, lab, lang),
-			Steps: parseSteps(section, lab, lang),
+			Name:        match[1],
+			DisplayName: Renumber(lab, match[1]),
+			Title:       parseTitle(heading, lab, lang),
+			Steps:       parseSteps(section, lab, lang),
 		})
 	}
 	return parts
@@ -86,7 +87,7 @@ func parseSteps(part []block, lab string, lang words.Language) []Step {
 				step.Tests = append(step.Tests, match[1]+match[2]) // one of the two is empty
 			}
 			if partCommand.MatchString(command) {
-				step.Whole = true
+				step.NeedsWholePart = true
 			}
 			step.Commands = append(step.Commands, Renumber(lab, command))
 		}

@@ -68,8 +68,8 @@ func generateNamesFile(lab string) ([]byte, error) {
 }
 
 // resolveTestNames finds the names in a lab's assignment that "go test -run" would not understand.
-// runPatterns maps such a name to an equivalent -run pattern. unsupported lists the names that have
-// no equivalent, because only the lab command can run their tests.
+// runPatterns maps such a name to an equivalent -run pattern. unsupported lists the names that
+// have no equivalent, because only the lab command can run their tests.
 func resolveTestNames(lab string) (runPatterns map[string]string, unsupported []string) {
 	runPatterns = map[string]string{}
 	unsupported = []string{"TestStalls*"}
@@ -78,7 +78,7 @@ func resolveTestNames(lab string) (runPatterns map[string]string, unsupported []
 	// simulated tests in the assignment, and some simulated tests have no counterpart.
 	isMapReduce := lab == "mr"
 	for _, part := range Parts(lab, words.English) {
-		runPatterns[part.As] = globsToRegexp(grade.TestsOf(SuiteOf(lab), part.Name)...)
+		runPatterns[part.DisplayName] = globsToRegexp(grade.TestsOf(SuiteOf(lab), part.Name)...)
 		for _, step := range part.Steps {
 			for _, test := range step.Tests {
 				processTest := grade.GradedName(lab, test)

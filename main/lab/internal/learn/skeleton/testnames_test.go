@@ -36,7 +36,7 @@ func TestNamesSelectTests(t *testing.T) {
 			out, err := build.CombinedOutput()
 			require.NoError(t, err, "%s", out)
 			for _, part := range Parts(lab, words.English) {
-				requireSelects(t, lab, dir, part.As, func(test string) bool {
+				requireSelects(t, lab, dir, part.DisplayName, func(test string) bool {
 					return part.Name == "beyond" || grade.PartOf(SuiteOf(lab), test) == part.Name
 				})
 				for _, step := range part.Steps {

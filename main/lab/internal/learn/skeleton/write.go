@@ -13,12 +13,12 @@ import (
 	"6.824/labrpc/labtest/words"
 )
 
-// OldPage is the name to which an existing README.md is moved to make room for the assignment.
-const OldPage = "README.old.md"
+// OldReadme is the name to which an existing README.md is moved to make room for the assignment.
+const OldReadme = "README.old.md"
 
 // Write creates a student's module for lab in dir, which must satisfy [RequireFresh]. The module
-// depends on the copy of our library in libraryDir. solvedLabs lists the other labs whose solutions
-// that copy contains, so that the README can warn against publishing them.
+// depends on the copy of our library in libraryDir. solvedLabs lists the other labs whose
+// solutions that copy contains, so that the README can warn against publishing them.
 func Write(lab, dir, libraryDir string, solvedLabs ...string) error {
 	return WriteIn(words.English, lab, dir, libraryDir, solvedLabs...)
 }
@@ -62,13 +62,13 @@ func WriteIn(lang words.Language, lab, dir, libraryDir string, solvedLabs ...str
 	return writeModule(dir, contents)
 }
 
-// writeModule writes files to dir. A README.md that would be overwritten is moved to [OldPage].
+// writeModule writes files to dir. A README.md that would be overwritten is moved to [OldReadme].
 func writeModule(dir string, contents map[string][]byte) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	if contents[Page] != nil {
-		err := os.Rename(filepath.Join(dir, Page), filepath.Join(dir, OldPage))
+	if contents[Readme] != nil {
+		err := os.Rename(filepath.Join(dir, Readme), filepath.Join(dir, OldReadme))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
@@ -87,8 +87,8 @@ var boilerplateFile = regexp.MustCompile(
 	`^(\.git(ignore|attributes)?|\.DS_Store|\.idea|\.vscode|Thumbs\.db|desktop\.ini|LICENSE.*|` +
 		`README\.md)$`)
 
-// RequireFresh returns an error if dir exists and contains anything other than the boilerplate of a
-// new repository, such as .git or LICENSE.
+// RequireFresh returns an error if dir exists and contains anything other than the boilerplate of
+// a new repository, such as .git or LICENSE.
 func RequireFresh(dir string) error {
 	// Files are written with filepath.Join, which resolves "" and "missing/.." to the working
 	// directory. Clean makes this check look at the same directory.

@@ -10,13 +10,13 @@ import (
 // hintOpening is the first block of the collapsed <details> element that holds a hint.
 const hintOpening = "<details>\n<summary>Hint</summary>\n"
 
-// Hint inserts a collapsed hint above the answer of each exercise, and replaces any hint
+// InsertHints inserts a collapsed hint above the answer of each exercise, and replaces any hint
 // that is already there. An exercise is a run of code with a deliberate bug, and its answer is the
 // next <details> element.
 //
 // hintFor returns the text of the hint for a run. If several exercises would get the same text,
 // only the first gets a hint.
-func (t *Tour) Hint(hintFor func(*Run) string) {
+func (t *Tour) InsertHints(hintFor func(*Run) string) {
 	const lineWidth = 99
 	seen := map[string]bool{}
 	for i := 0; i < len(t.blocks); i++ { // the loop body changes the number of blocks

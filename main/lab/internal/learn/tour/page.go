@@ -22,7 +22,8 @@ var texts = words.MustLoad(files, "page/*.words")
 
 var pageTemplate = template.Must(template.ParseFS(files, "page/page.html"))
 
-// A page is an HTML page under construction. The template page/page.html reads its exported fields.
+// A page is an HTML page under construction. The template page/page.html reads its exported
+// fields.
 type page struct {
 	Lang           words.Language // the language that is shown initially
 	HasTranslation bool
@@ -69,7 +70,7 @@ func (t *Tour) Page() ([]byte, error) {
 		if t.isPageCommand(block.Node, source) || t.isPageCommand(next, source) {
 			continue
 		}
-		errs = append(errs, page.addBlock(block, source, t.translations.Of(block.Text)))
+		errs = append(errs, page.addBlock(block, source, t.translations.Translate(block.Text)))
 	}
 	if err := errors.Join(errs...); err != nil {
 		return nil, fmt.Errorf("%s/%s: %w", t.Dir, File, err)
@@ -83,8 +84,9 @@ func (t *Tour) isPageCommand(node ast.Node, source []byte) bool {
 	return ok && strings.HasPrefix(blockText(code, source), "go run ./main/lab tour "+t.Lab+" -o ")
 }
 
-// TextPage renders plain Markdown in the style of a tour. The text must have no runs, and its links
-// are left unchanged. Each element of english is one block, and chinese[i] translates english[i].
+// TextPage renders plain Markdown in the style of a tour. The text must have no runs, and its
+// links are left unchanged. Each element of english is one block, and chinese[i] translates
+// english[i].
 func TextPage(english, chinese []string, lang words.Language) ([]byte, error) {
 	if len(english) != len(chinese) {
 		return nil, errors.New("the translation has other blocks than the text")

@@ -24,8 +24,8 @@ type Run struct {
 
 	// Mutant is the patch file that adds a deliberate bug to the reference, or "" for none.
 	Mutant string
-	// Breaks is true if the run injects more faults than the protocol tolerates.
-	Breaks bool
+	// MustFail is true if the run injects more faults than the protocol tolerates.
+	MustFail bool
 
 	// These fields are copied from the header of Recipe.
 	Suite, Package, Check string
@@ -68,7 +68,7 @@ func (r *Run) setOption(option string) error {
 	case "details":
 		r.Details = true
 	case "breaks":
-		r.Breaks = true
+		r.MustFail = true
 	default:
 		err = errors.New("unknown option; known: from, to, select, lines, details, breaks")
 	}
@@ -90,13 +90,13 @@ func (r *Run) execute(record func(recipe []byte) (*trace.Trace, error)) error {
 	}
 
 	outcome := recording.Footer
-	mustPass := r.Mutant == "" && !r.Breaks
+	mustPass := r.Mutant == "" && !r.MustFail
 	switch {
 	case outcome == nil:
 		return errors.New("the run did not end")
 	case mustPass && !outcome.OK:
 		return fmt.Errorf("the run fails: %s: %s", outcome.Check, outcome.Text)
-	case r.Breaks && outcome.Check != r.Check:
+	case r.MustFail && outcome.Check != r.Check:
 		return fmt.Errorf("the faults must break the check %q, not %q", r.Check, outcome.Check)
 	case r.Mutant != "" && outcome.Check != r.Check:
 		return fmt.Errorf("the mutant must fail the check %q, not %q", r.Check, outcome.Check)
@@ -116,7 +116,7 @@ func (r *Run) timeline() string {
 
 	events := r.Part.Story(r.Trace)
 	for i := range events {
-		events[i].Text = screen.Cut(events[i].Text, maxEventWidth)
+		events[i].Text = screen.Truncate(events[i].Text, maxEventWidth)
 	}
 	var out strings.Builder
 	trace.Tell(&out, events, r.MaxLines)

@@ -54,9 +54,9 @@ func TestPageHasBothLanguages(t *testing.T) {
 		"<details>\n<summary>Answer</summary>\n\n    code\n\n</details>\n")
 	d, err := translation.Read(os.DirFS(root), "toy/"+File)
 	require.NoError(t, err)
-	require.NoError(t, d.Put(strings.NewReplacer("A tour", "导览", "Part", "一节", "See", "请看",
-		"Answer", "答案").Replace(d.Sheet())))
-	file := filepath.Join(root, "toy", translation.Name(File))
+	require.NoError(t, d.Import(strings.NewReplacer("A tour", "导览", "Part", "一节", "See", "请看",
+		"Answer", "答案").Replace(d.Worksheet())))
+	file := filepath.Join(root, "toy", translation.ChineseName(File))
 	require.NoError(t, os.WriteFile(file, []byte(d.File()), 0o644))
 	tour, err := Read(root, "toy", "toy")
 	require.NoError(t, err)
@@ -129,12 +129,12 @@ func TestHints(t *testing.T) {
 	for _, before := range []string{exercise, want, strings.Replace(want, "Look at", "Old", 1)} {
 		tour, err := Read(write(t, before), "toy", "toy")
 		require.NoError(t, err)
-		tour.Hint(func(r *Run) string { return "Look at " + r.Check + "." })
+		tour.InsertHints(func(r *Run) string { return "Look at " + r.Check + "." })
 		require.Equal(t, want, string(tour.Markdown()))
 	}
 	twice, err := Read(write(t, want+"\n"+want), "toy", "toy")
 	require.NoError(t, err)
-	twice.Hint(func(r *Run) string { return "Look at " + r.Check + "." })
+	twice.InsertHints(func(r *Run) string { return "Look at " + r.Check + "." })
 	require.Equal(t, want+"\n"+exercise, string(twice.Markdown()), "a hint is given once")
 }
 

@@ -105,9 +105,9 @@ func howToStop(leads []lead, step place) (opt runner.Options, decides func(job i
 func breaking(t *testing.T, check string, reds []*runner.Tally, plan []runner.Job,
 	counts func(job int) bool) *runner.Tally {
 	among := func(tallies []*runner.Tally) *runner.Tally {
-		for _, f := range runner.MostTelling(tallies) {
-			if f.Rule() == check {
-				return &runner.Tally{Job: f.Tally.Job, Sums: runner.Sums{First: f.Failure}}
+		for _, f := range runner.RankFailures(tallies) {
+			if f.FirstCheck() == check {
+				return &runner.Tally{Job: f.Tally.Job, Sums: runner.Sums{FirstFailure: f.Failure}}
 			}
 		}
 		return nil
@@ -131,15 +131,16 @@ func requireRed(t *testing.T, m module, name, at string) *runner.Tally {
 	i := slices.IndexFunc(plan, func(j runner.Job) bool { return j.Scenario.Name == name })
 	require.NotEqual(t, -1, i, "%s: the trap names %s, which does not run", at, name)
 	tally := run(t, plan[i])
-	require.True(t, tally.Red(), "%s: the trap names %s, which passes", at, name)
+	require.True(t, tally.IsFailing(), "%s: the trap names %s, which passes", at, name)
 	return tally
 }
 
 // requireInnocent requires that a failure is due to the patch: the solution passes that seed.
 func requireInnocent(t *testing.T, unpatched module, red *runner.Tally) {
 	job := red.Job
-	if job.Binary = unpatched.binary.Leaving(job.Binary.Without); red.First != nil {
-		job.First, job.Seeds = red.First.Seed, 1
+	if job.Binary = unpatched.binary.WithoutFeatures(
+		job.Binary.DisabledFeatures); red.FirstFailure != nil {
+		job.FirstSeed, job.Seeds = red.FirstFailure.Seed, 1
 	}
 	tally := run(t, job)
 	require.True(t, tally.OK(), "without the patch: %s", describe(tally))
@@ -155,9 +156,9 @@ func run(t *testing.T, job runner.Job) *runner.Tally {
 func describe(reds ...*runner.Tally) string {
 	var lines []string
 	for _, red := range reds {
-		why := red.Vacuous()
-		if f := red.First; f != nil {
-			why = fmt.Sprintf("seed %d of %d: %s", f.Seed, red.Job.Seeds, f.Rule())
+		why := red.VacuityText()
+		if f := red.FirstFailure; f != nil {
+			why = fmt.Sprintf("seed %d of %d: %s", f.Seed, red.Job.Seeds, f.FirstCheck())
 		}
 		lines = append(lines, red.Job.Scenario.Name+", "+why)
 	}

@@ -72,9 +72,9 @@ func build(t *testing.T, lab string, files map[string]string) module {
 	}
 	require.NoError(t, err)
 	t.Cleanup(ws.Close)
-	m := module{filepath.Join(dir, skeleton.Page), skeleton.Parts(lab, words.English),
+	m := module{filepath.Join(dir, skeleton.Readme), skeleton.Parts(lab, words.English),
 		all[0].Binary, all[0].Scenarios}
-	m.binary.Traces = os.DevNull
+	m.binary.TraceDir = os.DevNull
 	m.binary.Flags = append(m.binary.Flags, "-lab.patience=10s") // some patches freeze a run
 	return m
 }
@@ -98,7 +98,7 @@ func buildAll(t *testing.T, lab string, s *solution, entries []*entry) (module, 
 	patched := slices.Repeat([]module{unpatched}, len(entries))
 	for i := range entries {
 		if merged[i] {
-			patched[i].binary.Env = []string{fmt.Sprint(patch.Chosen, "=", i+1)}
+			patched[i].binary.Env = []string{fmt.Sprint(patch.SelectorEnvVar, "=", i+1)}
 		} else {
 			patched[i] = with(versions[i])
 		}
@@ -111,7 +111,7 @@ func (m module) plan() (jobs []runner.Job) {
 	for _, sc := range m.scenarios {
 		if sc.Skip == "" {
 			jobs = append(jobs,
-				runner.Job{Binary: m.binary, Scenario: sc, First: 1, Seeds: max(sc.Seeds, 1)})
+				runner.Job{Binary: m.binary, Scenario: sc, FirstSeed: 1, Seeds: max(sc.Seeds, 1)})
 		}
 	}
 	return steps.New(m.parts, m.scenarios).Plan(jobs, func(runner.Job) bool { return true })
@@ -142,9 +142,9 @@ func (m module) follow(t *testing.T, plan []runner.Job, opt runner.Options,
 		require.NoError(t, err)
 	}
 	var out strings.Builder
-	progress.Print(screen.Plain(&out), steps.Module{Page: m.page})
+	progress.Print(screen.Plain(&out), steps.Module{AssignmentFile: m.page})
 	return m.leadIn(t, out.String()),
-		slices.DeleteFunc(tallies, func(t *runner.Tally) bool { return !t.Red() })
+		slices.DeleteFunc(tallies, func(t *runner.Tally) bool { return !t.IsFailing() })
 }
 
 func anyJob(int) bool { return true }
@@ -178,11 +178,11 @@ func (m module) leadIn(t *testing.T, output string) (l lead) {
 func (m module) leadOf(t *testing.T, failing int) lead {
 	plan := m.plan()
 	for i, job := range plan {
-		result := runner.Part{From: 1, Sums: runner.Sums{Done: job.Seeds}}
+		result := runner.BatchResult{From: 1, Sums: runner.Sums{Done: job.Seeds}}
 		if i == failing {
-			result.Failed, result.First = 1, &runner.Failure{Seed: 1, Check: "any"}
+			result.Failed, result.FirstFailure = 1, &runner.Failure{Seed: 1, Check: "any"}
 		}
-		plan[i].Before = []runner.Part{result}
+		plan[i].PriorResults = []runner.BatchResult{result}
 	}
 	l, _ := m.follow(t, plan, runner.Options{}, anyJob)
 	return l

@@ -1,5 +1,5 @@
-// Package mutate generates mutants of Go code. A mutant is a small change that probably adds a bug,
-// and that a good test suite should therefore detect. The changes follow fixed rules, the
+// Package mutate generates mutants of Go code. A mutant is a small change that probably adds a
+// bug, and that a good test suite should therefore detect. The changes follow fixed rules, the
 // [Operators], so that nobody can pick convenient ones.
 //
 // No change adds a line or leaves an identifier unused. So mutants compile, and failure reports
@@ -37,16 +37,16 @@ type Mutant struct {
 // All mutants are split at random into a tuning set and a held-out test set. Whoever improves a
 // suite looks only at the survivors of the first, so that the second remains a fair measure.
 const (
-	Tune = "tune"
-	Test = "test"
+	TuningSet = "tune"
+	TestSet   = "test"
 )
 
-// Half returns the set that the mutant belongs to, [Tune] or [Test].
-func (m *Mutant) Half() string {
+// Subset returns the set that the mutant belongs to, [TuningSet] or [TestSet].
+func (m *Mutant) Subset() string {
 	if m.nameHash()[0]%2 == 0 {
-		return Tune
+		return TuningSet
 	}
-	return Test
+	return TestSet
 }
 
 func (m *Mutant) nameHash() []byte {
@@ -106,8 +106,8 @@ func (m *Mutant) Diff(root string) string {
 	return diff.String()
 }
 
-// mutatedLines applies the change to the lines of the author's file. It also returns the indexes of
-// the first and the last changed line.
+// mutatedLines applies the change to the lines of the author's file. It also returns the indexes
+// of the first and the last changed line.
 func (m *Mutant) mutatedLines() (lines []string, first, last int) {
 	lines = slices.Clone(m.fn.authorLines)
 	first = len(lines)

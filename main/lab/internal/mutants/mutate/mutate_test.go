@@ -237,8 +237,8 @@ func TestOneBinaryHasAllMutants(t *testing.T) {
 		return string(out)
 	}
 	notes := filepath.Join(dir, "notes")
-	require.Equal(t, "13 3", run(p.Unmutated(notes)))
-	reached, err := p.Reached(notes)
+	require.Equal(t, "13 3", run(p.UnmutatedEnv(notes)))
+	reached, err := p.ReadCoverage(notes)
 	require.NoError(t, err)
 	got := map[string]string{}
 	for i, m := range p.Mutants {
@@ -260,7 +260,7 @@ func TestHalvesAndSamplesNeverChange(t *testing.T) {
 	halves := ""
 	for i := range 8 {
 		all = append(all, &Mutant{Name: fmt.Sprint("p.go/f/go/", i)})
-		halves += all[i].Half() + " "
+		halves += all[i].Subset() + " "
 	}
 	require.Equal(t, "tune test test tune test tune tune test ", halves)
 	Shuffle(all)

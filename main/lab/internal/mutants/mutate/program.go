@@ -29,8 +29,8 @@ const coverageVariable = "LAB_REACHED"
 // package's name, [coverageVariable], and the number of mutants. The probe labReach(i) sets byte i
 // of the coverage file.
 //
-// The probe is a closure in a variable so that lab's instrumentation leaves it alone: no stalls are
-// inserted into it, and its state is not reset between seeds.
+// The probe is a closure in a variable so that lab's instrumentation leaves it alone: no stalls
+// are inserted into it, and its state is not reset between seeds.
 const probeSource = `package %s
 
 import "os"
@@ -78,12 +78,12 @@ func Build(mutants []*Mutant, compile func(sources map[string]string) error) (*P
 	}
 }
 
-// positionPattern matches a position such as "raft/log.go:12" in the compiler's output. It captures
-// the optional directory, the file and the line.
+// positionPattern matches a position such as "raft/log.go:12" in the compiler's output. It
+// captures the optional directory, the file and the line.
 var positionPattern = regexp.MustCompile(`(?:(\w[\w.-]*)[/\\])?([\w.-]+\.go):(\d+)`)
 
-// rejectedMutants returns the mutants on the lines that the compiler's output names. If such a line
-// has no mutant, all mutants of the enclosing function are rejected.
+// rejectedMutants returns the mutants on the lines that the compiler's output names. If such a
+// line has no mutant, all mutants of the enclosing function are rejected.
 func (p *Program) rejectedMutants(output string) map[*Mutant]bool {
 	rejected := map[*Mutant]bool{}
 	for _, groups := range positionPattern.FindAllStringSubmatch(output, -1) {
@@ -138,17 +138,17 @@ func (p *Program) sources() (map[string]string, error) {
 
 // Env returns the environment variables that select the mutant with the given index.
 func (p *Program) Env(index int) []string {
-	return []string{fmt.Sprintf("%s=%d", patch.Chosen, index+1)}
+	return []string{fmt.Sprintf("%s=%d", patch.SelectorEnvVar, index+1)}
 }
 
-// Unmutated returns the environment variables that select the unmutated code, and make it record
-// the mutants that it reaches in coverageFile. Many processes may share that file.
-func (p *Program) Unmutated(coverageFile string) []string {
+// UnmutatedEnv returns the environment variables that select the unmutated code, and make it
+// record the mutants that it reaches in coverageFile. Many processes may share that file.
+func (p *Program) UnmutatedEnv(coverageFile string) []string {
 	return append(p.Env(len(p.Mutants)), coverageVariable+"="+coverageFile)
 }
 
-// Reached reads coverageFile, and reports for each mutant whether its statement was executed.
-func (p *Program) Reached(coverageFile string) ([]bool, error) {
+// ReadCoverage reads coverageFile, and reports for each mutant whether its statement was executed.
+func (p *Program) ReadCoverage(coverageFile string) ([]bool, error) {
 	// The file does not exist if the binary includes no mutated package.
 	flags, err := os.ReadFile(coverageFile)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {

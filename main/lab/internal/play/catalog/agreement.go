@@ -5,7 +5,7 @@ import "time"
 // lieControl returns the control with which the user makes a node Byzantine. The user chooses a
 // receiver, and what the node sends to it from now on: one of the lies, nothing, or the truth.
 func lieControl(lies ...string) Control {
-	return Control{Op: "tell", On: Node, Fields: []Field{
+	return Control{Op: "tell", Target: Node, Fields: []Field{
 		{Name: "to", Kind: OneNode},
 		{Name: "says", Kind: Choice, Options: append(lies, "silence", "truth"), Default: lies[0]},
 	}}
@@ -19,24 +19,24 @@ var Generals = &Lab{
 	Delay:    600 * time.Millisecond,
 	Controls: []Control{lieControl("retreat", "attack")},
 	Setups: []Setup{
-		{ID: "free", Without: builtInOps()},
-		{ID: "signed", Without: builtInOps()},
+		{ID: "free", DisabledOps: builtInOps()},
+		{ID: "signed", DisabledOps: builtInOps()},
 		{
-			ID:      "three",
-			Without: builtInOps(),
-			Wins: []string{
+			ID:          "three",
+			DisabledOps: builtInOps(),
+			TargetChecks: []string{
 				"IC1: loyal lieutenants obey the same order",
 				"IC2: loyal lieutenants obey a loyal commander",
 			},
-			Hints: 2,
+			NumHints: 2,
 		},
 	},
 }
 
 // The client requests of the service that Paxos and PBFT replicate.
 var (
-	readControl  = Control{Op: "read", On: Node, Fields: []Field{keyField}}
-	writeControl = Control{Op: "write", On: Node, Fields: []Field{keyField, valueField}}
+	readControl  = Control{Op: "read", Target: Node, Fields: []Field{keyField}}
+	writeControl = Control{Op: "write", Target: Node, Fields: []Field{keyField, valueField}}
 )
 
 // Paxos is the playground of Multi-Paxos, which does not tolerate any Byzantine replica.
@@ -46,12 +46,12 @@ var Paxos = &Lab{
 	Delay:    15 * time.Millisecond,
 	Controls: []Control{readControl, writeControl, lieControl("forged")},
 	Setups: []Setup{
-		{ID: "free", Begin: time.Second},
+		{ID: "free", StartTime: time.Second},
 		{
-			ID:    "one-liar",
-			Begin: time.Second,
-			Wins:  []string{"correct replicas agree", "linearizability"},
-			Hints: 2,
+			ID:           "one-liar",
+			StartTime:    time.Second,
+			TargetChecks: []string{"correct replicas agree", "linearizability"},
+			NumHints:     2,
 		},
 	},
 }
@@ -64,16 +64,16 @@ var PBFT = &Lab{
 	Delay:    15 * time.Millisecond,
 	Controls: []Control{readControl, writeControl, lieControl("null", "forged")},
 	Setups: []Setup{
-		{ID: "free", Begin: time.Second},
+		{ID: "free", StartTime: time.Second},
 		{
-			ID:    "two-traitors",
-			Begin: time.Second,
-			Wins: []string{
+			ID:        "two-traitors",
+			StartTime: time.Second,
+			TargetChecks: []string{
 				"one request prepares with a number in a view",
 				"one request commits with a number, in all views",
 				"linearizability",
 			},
-			Hints: 3,
+			NumHints: 3,
 		},
 	},
 }

@@ -39,27 +39,27 @@ type Lab struct {
 // A Setup is an initial configuration of a playground. A setup that the user can win is called a
 // challenge.
 type Setup struct {
-	ID      string
-	Seed    int64         // seed of the simulation; 0 means 1
-	Begin   time.Duration // virtual time at which the user takes over
-	Without []string      // names of the controls that are not available
+	ID          string
+	Seed        int64         // seed of the simulation; 0 means 1
+	StartTime   time.Duration // virtual time at which the user takes over
+	DisabledOps []string      // names of the controls that are not available
 
 	// Mutant is an optional patch to the reference implementation, which usually adds a bug. The
 	// path is relative to the module's root. The patch may change only the bodies of functions.
 	Mutant string
 
-	// Wins lists the checks that the user must try to break. Breaking any of them wins.
-	Wins []string
+	// TargetChecks lists the checks that the user must try to break. Breaking any of them wins.
+	TargetChecks []string
 
-	// Goal is true if the lab itself decides when the user has won; see play.Lab.GoalReached.
-	Goal bool
+	// HasGoal is true if the lab itself decides when the user has won; see play.Lab.GoalReached.
+	HasGoal bool
 
-	// Overlooks lists the checks that fail on the way to the goal. Their failure is noted in
+	// IgnoredChecks lists the checks that fail on the way to the goal. Their failure is noted in
 	// the history, but does not end the run.
-	Overlooks []string
+	IgnoredChecks []string
 
-	// Hints is the number of hints. Their text keys are play.LAB.SETUP.hint1 and so on.
-	Hints int
+	// NumHints is the number of hints. Their text keys are play.LAB.SETUP.hint1 and so on.
+	NumHints int
 }
 
 // Find returns the lab with the given ID, or nil if there is none.
@@ -89,18 +89,18 @@ func (l *Lab) Setup(id string) *Setup {
 	return &l.Setups[i]
 }
 
-// Offers returns the built-in and lab-specific controls that are available in a setup.
-func (l *Lab) Offers(s *Setup) []Control {
+// ControlsFor returns the built-in and lab-specific controls that are available in a setup.
+func (l *Lab) ControlsFor(s *Setup) []Control {
 	return slices.DeleteFunc(slices.Concat(BuiltIn, l.Controls),
-		func(c Control) bool { return slices.Contains(s.Without, c.Op) })
+		func(c Control) bool { return slices.Contains(s.DisabledOps, c.Op) })
 }
 
-// End returns the virtual time at which a run of the lab ends.
-func (l *Lab) End() time.Duration { return cmp.Or(l.Limit, defaultTimeLimit) }
+// EndTime returns the virtual time at which a run of the lab ends.
+func (l *Lab) EndTime() time.Duration { return cmp.Or(l.Limit, defaultTimeLimit) }
 
-// Solution returns the path of the saved session that wins a challenge. The path is relative
+// SolutionFile returns the path of the saved session that wins a challenge. The path is relative
 // to package playgrounds in the source tree, and to the playground's page on the website.
-func (l *Lab) Solution(s *Setup) string { return "solutions/" + l.ID + "/" + s.ID + ".case" }
+func (l *Lab) SolutionFile(s *Setup) string { return "solutions/" + l.ID + "/" + s.ID + ".case" }
 
-// Challenge reports whether the setup can be won.
-func (s *Setup) Challenge() bool { return s.Goal || len(s.Wins) > 0 }
+// IsChallenge reports whether the setup can be won.
+func (s *Setup) IsChallenge() bool { return s.HasGoal || len(s.TargetChecks) > 0 }

@@ -2,10 +2,10 @@ package catalog
 
 // A Control is an operation that the user can invoke. The page shows it as a button or a form.
 type Control struct {
-	Op     string  // name of the operation, such as "crash"
-	On     Target  // what the operation applies to
-	Query  bool    // whether it is read-only; queries are not recorded in the history
-	Fields []Field // the parameters
+	Op      string  // name of the operation, such as "crash"
+	Target  Target  // what the operation applies to
+	IsQuery bool    // whether it is read-only; queries are not recorded in the history
+	Fields  []Field // the parameters
 }
 
 // A Target is the kind of object that a control applies to.
@@ -43,25 +43,25 @@ const (
 // BuiltIn lists the controls that the engine implements for every playground.
 var BuiltIn = []Control{
 	// Machine faults.
-	{Op: "crash", On: Node},
-	{Op: "restart", On: Node},
-	{Op: "pause", On: Node},
-	{Op: "resume", On: Node},
-	{Op: "timeout", On: Node},
+	{Op: "crash", Target: Node},
+	{Op: "restart", Target: Node},
+	{Op: "pause", Target: Node},
+	{Op: "resume", Target: Node},
+	{Op: "timeout", Target: Node},
 
 	// Network faults.
-	{Op: "isolate", On: Node},
-	{Op: "rejoin", On: Node},
-	{Op: "cut", On: Node, Fields: []Field{{Name: "to", Kind: OneNode}}},
-	{Op: "partition", On: World, Fields: []Field{{Name: "side", Kind: Nodes}}},
-	{Op: "heal", On: World},
+	{Op: "isolate", Target: Node},
+	{Op: "rejoin", Target: Node},
+	{Op: "cut", Target: Node, Fields: []Field{{Name: "to", Kind: OneNode}}},
+	{Op: "partition", Target: World, Fields: []Field{{Name: "side", Kind: Nodes}}},
+	{Op: "heal", Target: World},
 
 	// Faults of a single message.
-	{Op: "drop", On: Message},
-	{Op: "delay", On: Message, Fields: []Field{
+	{Op: "drop", Target: Message},
+	{Op: "delay", Target: Message, Fields: []Field{
 		{Name: "ms", Kind: Int, Min: 1, Max: 60_000, Default: 200},
 	}},
-	{Op: "duplicate", On: Message},
+	{Op: "duplicate", Target: Message},
 }
 
 // builtInOps returns the names of all built-in controls.

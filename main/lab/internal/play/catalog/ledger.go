@@ -7,7 +7,8 @@ var (
 	noteField   = Field{Name: "note", Kind: Text, Max: 90}
 )
 
-// Ledger is the playground of the proof-of-work ledger. Package ledgerplay implements its controls.
+// Ledger is the playground of the proof-of-work ledger. Package ledgerplay implements its
+// controls.
 var Ledger = &Lab{
 	ID:    "ledger",
 	Speed: 2,
@@ -15,70 +16,70 @@ var Ledger = &Lab{
 	Limit: time.Hour,
 	Controls: []Control{
 		// Pay one of the user's coins to a shop.
-		{Op: "pay", On: World, Fields: []Field{
+		{Op: "pay", Target: World, Fields: []Field{
 			{Name: "coin", Kind: Int, Min: 1, Max: 5, Default: 1},
 			{Name: "shop", Kind: Choice, Options: []string{"alice", "bob"}, Default: "alice"},
 		}},
 		// Mine under many identities, to see that a Sybil attack gains nothing.
-		{Op: "identities", On: World, Fields: []Field{
+		{Op: "identities", Target: World, Fields: []Field{
 			{Name: "count", Kind: Choice, Options: []string{"1", "1000"}, Default: "1000"},
 		}},
 
 		// Show charts of Bitcoin's difficulty adjustment and block reward.
-		{Op: "retargeting", On: World, Query: true, Fields: []Field{
+		{Op: "retargeting", Target: World, IsQuery: true, Fields: []Field{
 			{Name: "percent", Kind: Int, Min: 1, Max: 10_000, Default: 800},
 		}},
-		{Op: "halving", On: World, Query: true},
+		{Op: "halving", Target: World, IsQuery: true},
 
 		// Make a private copy of the chain, and tamper with a block's note or payment.
-		{Op: "copy", On: World},
-		{Op: "edit", On: World, Fields: []Field{heightField, noteField}},
-		{Op: "amend", On: World, Fields: []Field{
+		{Op: "copy", Target: World},
+		{Op: "edit", Target: World, Fields: []Field{heightField, noteField}},
+		{Op: "amend", Target: World, Fields: []Field{
 			heightField,
 			{Name: "amount", Kind: Int, Min: 1, Max: 50, Default: 1},
 		}},
-		{Op: "preview", On: World, Query: true, Fields: []Field{
+		{Op: "preview", Target: World, IsQuery: true, Fields: []Field{
 			heightField,
 			noteField,
 			{Name: "amount", Kind: Int, Max: 50, Default: 0},
 		}},
 
 		// Redo a block's proof of work, by trying one nonce or by searching for a valid one.
-		{Op: "try", On: World, Fields: []Field{
+		{Op: "try", Target: World, Fields: []Field{
 			heightField,
 			{Name: "nonce", Kind: Int, Max: 999_999},
 		}},
-		{Op: "search", On: World, Fields: []Field{heightField}},
+		{Op: "search", Target: World, Fields: []Field{heightField}},
 
 		// Shorten or extend the private chain, and offer it to the other nodes.
-		{Op: "truncate", On: World, Fields: []Field{heightField}},
-		{Op: "add", On: World},
-		{Op: "mine", On: World, Fields: []Field{
+		{Op: "truncate", Target: World, Fields: []Field{heightField}},
+		{Op: "add", Target: World},
+		{Op: "mine", Target: World, Fields: []Field{
 			{Name: "blocks", Kind: Int, Min: 1, Max: 10, Default: 1},
 		}},
-		{Op: "publish", On: World},
+		{Op: "publish", Target: World},
 	},
 	Setups: []Setup{
-		{ID: "free", Begin: 2 * time.Second, Without: []string{"amend"}},
+		{ID: "free", StartTime: 2 * time.Second, DisabledOps: []string{"amend"}},
 		{
-			ID:    "zeros",
-			Seed:  8, // with this seed, other miners find the next two blocks before the user does
-			Begin: 2 * time.Second,
+			ID:        "zeros",
+			Seed:      8, // with this seed, other miners find the next two blocks before the user does
+			StartTime: 2 * time.Second,
 		},
 		{
-			ID:      "double-spend",
-			Begin:   2 * time.Second,
-			Without: []string{"amend"},
-			Goal:    true,
-			Hints:   3,
+			ID:          "double-spend",
+			StartTime:   2 * time.Second,
+			DisabledOps: []string{"amend"},
+			HasGoal:     true,
+			NumHints:    3,
 		},
 		{
-			ID:      "most-work",
-			Begin:   2 * time.Second,
-			Without: []string{"pay", "identities", "amend"},
-			Mutant:  "pow/powtest/mutants/chain/height-instead-of-work.patch",
-			Wins:    []string{"the tip moves to more work, and to nothing else"},
-			Hints:   3,
+			ID:           "most-work",
+			StartTime:    2 * time.Second,
+			DisabledOps:  []string{"pay", "identities", "amend"},
+			Mutant:       "pow/powtest/mutants/chain/height-instead-of-work.patch",
+			TargetChecks: []string{"the tip moves to more work, and to nothing else"},
+			NumHints:     3,
 		},
 	},
 }

@@ -5,13 +5,13 @@ import (
 	"slices"
 )
 
-// A Manifest describes the playgrounds to the web page, which loads it as labs.json. Titles, labels
-// and hints appear as keys of [Texts]. The page's protocol.d.ts declares the full schema.
+// A Manifest describes the playgrounds to the web page, which loads it as labs.json. Titles,
+// labels and hints appear as keys of [Texts]. The page's protocol.d.ts declares the full schema.
 type Manifest struct {
 	Version int `json:"version"`
 
 	// Wasm is the file name of the program, if there is only one. Otherwise, Programs maps each of
-	// the [Parts] to its file name.
+	// the [Programs] to its file name.
 	Wasm     string            `json:"wasm,omitempty"`
 	Programs map[string]string `json:"programs,omitempty"`
 
@@ -79,8 +79,8 @@ func (m *Manifest) describeControl(keyPrefix string, control Control) jsonObject
 	return jsonObject{
 		"op":     control.Op,
 		"label":  label,
-		"on":     control.On,
-		"query":  control.Query,
+		"on":     control.Target,
+		"query":  control.IsQuery,
 		"fields": fields,
 	}
 }
@@ -108,7 +108,7 @@ func (m *Manifest) describeField(controlKey string, field Field) jsonObject {
 func (m *Manifest) describeSetup(lab *Lab, setup *Setup) jsonObject {
 	keyPrefix := "play." + lab.ID + "." + setup.ID
 	hints := []string{}
-	for i := range setup.Hints {
+	for i := range setup.NumHints {
 		hints = append(hints, m.registerKey(fmt.Sprintf("%s.hint%d", keyPrefix, i+1)))
 	}
 	description := jsonObject{
@@ -116,13 +116,13 @@ func (m *Manifest) describeSetup(lab *Lab, setup *Setup) jsonObject {
 		"title":     m.registerKey(keyPrefix + ".title"),
 		"about":     m.registerKey(keyPrefix + ".about"),
 		"env":       lab.Env(setup),
-		"challenge": setup.Challenge(),
+		"challenge": setup.IsChallenge(),
 		"hints":     hints,
-		"without":   append([]string{}, setup.Without...), // encoded as [] rather than null
+		"without":   append([]string{}, setup.DisabledOps...), // encoded as [] rather than null
 	}
-	if setup.Challenge() {
+	if setup.IsChallenge() {
 		description["won"] = m.registerKey(keyPrefix + ".won")
-		description["solution"] = lab.Solution(setup)
+		description["solution"] = lab.SolutionFile(setup)
 	}
 	return description
 }

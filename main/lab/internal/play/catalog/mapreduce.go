@@ -12,7 +12,7 @@ var MapReduce = &Lab{
 	Speed: 1,
 	Delay: 100 * time.Millisecond,
 	Controls: []Control{
-		{Op: "count", On: World, Fields: []Field{
+		{Op: "count", Target: World, Fields: []Field{
 			{Name: "text", Kind: LongText, Min: 1, Max: 16_000, Default: sampleText},
 		}},
 	},

@@ -5,9 +5,9 @@ import (
 	"strconv"
 )
 
-// Parts maps the name of each WebAssembly program to the IDs of the labs that it contains. A single
-// program with all labs would take too long to download.
-var Parts = map[string][]string{
+// Programs maps the name of each WebAssembly program to the IDs of the labs that it contains. A
+// single program with all labs would take too long to download.
+var Programs = map[string][]string{
 	"raft":      {"raft"},
 	"agreement": {"generals", "paxos", "pbft"},
 	"stores":    {"store", "shards"},
@@ -15,11 +15,11 @@ var Parts = map[string][]string{
 	"ledger":    {"ledger"},
 }
 
-// Chosen is the environment variable that enables a mutant, which is a patched variant of a
+// MutantEnvVar is the environment variable that enables a mutant, which is a patched variant of a
 // reference implementation. A program is built with all mutants, and runs at most one of them.
-const Chosen = "LAB_PATCH"
+const MutantEnvVar = "LAB_PATCH"
 
-// programEnvVar tells the page which of the [Parts] to load.
+// programEnvVar tells the page which of the [Programs] to load.
 const programEnvVar = "LAB_PROGRAM"
 
 // Mutants returns the patch files of all setups, without duplicates.
@@ -35,9 +35,9 @@ func Mutants() []string {
 	return patches
 }
 
-// Place returns the value of [Chosen] for the setup: the position of its patch in
+// MutantNumber returns the value of [MutantEnvVar] for the setup: the position of its patch in
 // [Mutants], starting at 1. It returns "" if the setup has no mutant.
-func (s *Setup) Place() string {
+func (s *Setup) MutantNumber() string {
 	if s.Mutant == "" {
 		return ""
 	}
@@ -47,13 +47,13 @@ func (s *Setup) Place() string {
 // Env returns the environment variables that select the program and the mutant for a setup.
 func (l *Lab) Env(setup *Setup) map[string]string {
 	env := map[string]string{}
-	for program, labIDs := range Parts {
+	for program, labIDs := range Programs {
 		if slices.Contains(labIDs, l.ID) {
 			env[programEnvVar] = program
 		}
 	}
 	if setup.Mutant != "" {
-		env[Chosen] = setup.Place()
+		env[MutantEnvVar] = setup.MutantNumber()
 	}
 	return env
 }

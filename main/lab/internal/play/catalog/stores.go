@@ -10,9 +10,9 @@ var (
 
 // The client requests of both key/value stores.
 var (
-	getControl    = Control{Op: "get", On: Node, Fields: []Field{keyField}}
-	putControl    = Control{Op: "put", On: Node, Fields: []Field{keyField, valueField}}
-	appendControl = Control{Op: "append", On: Node, Fields: []Field{keyField, valueField}}
+	getControl    = Control{Op: "get", Target: Node, Fields: []Field{keyField}}
+	putControl    = Control{Op: "put", Target: Node, Fields: []Field{keyField, valueField}}
+	appendControl = Control{Op: "append", Target: Node, Fields: []Field{keyField, valueField}}
 )
 
 // storeMutants is the directory of the patches that add bugs to the reference store.
@@ -35,23 +35,23 @@ var Store = &Lab{
 		getControl,
 		putControl,
 		appendControl,
-		{Op: "fill", On: Node}, // sends enough writes to trigger a snapshot
+		{Op: "fill", Target: Node}, // sends enough writes to trigger a snapshot
 	},
 	Setups: []Setup{
-		{ID: "free", Begin: 2 * time.Second},
+		{ID: "free", StartTime: 2 * time.Second},
 		{
-			ID:     "append-twice",
-			Begin:  2 * time.Second,
-			Mutant: storeMutants + "sessions/no-dedup.patch",
-			Wins:   wrongValueChecks,
-			Hints:  3,
+			ID:           "append-twice",
+			StartTime:    2 * time.Second,
+			Mutant:       storeMutants + "sessions/no-dedup.patch",
+			TargetChecks: wrongValueChecks,
+			NumHints:     3,
 		},
 		{
-			ID:     "stale-read",
-			Begin:  2 * time.Second,
-			Mutant: storeMutants + "reads/leader-local.patch",
-			Wins:   wrongValueChecks,
-			Hints:  3,
+			ID:           "stale-read",
+			StartTime:    2 * time.Second,
+			Mutant:       storeMutants + "reads/leader-local.patch",
+			TargetChecks: wrongValueChecks,
+			NumHints:     3,
 		},
 	},
 }
@@ -68,9 +68,9 @@ var Shards = &Lab{
 	Speed: 0.2,
 	Delay: 20 * time.Millisecond,
 	Controls: []Control{
-		{Op: "join", On: World, Fields: []Field{groupField("101")}},
-		{Op: "leave", On: World, Fields: []Field{groupField("100")}},
-		{Op: "move", On: World, Fields: []Field{
+		{Op: "join", Target: World, Fields: []Field{groupField("101")}},
+		{Op: "leave", Target: World, Fields: []Field{groupField("100")}},
+		{Op: "move", Target: World, Fields: []Field{
 			{Name: "shard", Kind: Int, Max: 9, Default: 0},
 			groupField("100"),
 		}},
@@ -78,5 +78,5 @@ var Shards = &Lab{
 		putControl,
 		appendControl,
 	},
-	Setups: []Setup{{ID: "free", Begin: 3 * time.Second}},
+	Setups: []Setup{{ID: "free", StartTime: 3 * time.Second}},
 }

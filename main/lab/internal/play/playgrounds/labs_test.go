@@ -120,7 +120,7 @@ func (u *user) replays() {
 	played := u.Export()
 	lab := catalog.Find(u.Lab)
 	for _, c := range lab.Controls {
-		if !c.Query && !slices.Contains(lab.Setup(u.Setup).Without, c.Op) {
+		if !c.IsQuery && !slices.Contains(lab.Setup(u.Setup).DisabledOps, c.Op) {
 			require.Contains(u.t, played.Case, fmt.Sprintf(`"op":%q`, c.Op))
 		}
 	}

@@ -28,7 +28,7 @@ func Open(t *testing.T, playgrounds map[string]play.Start, lab, setup string) *S
 		Labs:        catalog.Labs,
 		Playgrounds: playgrounds,
 		// Pretend that the mutant is enabled, so that the engine does not ask for a restart.
-		Mutant: catalog.Find(lab).Setup(setup).Place(),
+		Mutant: catalog.Find(lab).Setup(setup).MutantNumber(),
 	}
 	t.Cleanup(engine.Close)
 

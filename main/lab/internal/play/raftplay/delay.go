@@ -17,13 +17,13 @@ var candidateDelays = []time.Duration{
 	time.Millisecond, // about the delay in the test suite
 }
 
-// OwnEngine returns an engine for a student's Raft, given the result of [Own].
+// NewStudentEngine returns an engine for a student's Raft, given the result of [NewStudentLab].
 // Before it serves commands, the engine chooses a message delay with which that Raft works.
-func OwnEngine(t *testing.T, start play.Start) *play.Engine {
+func NewStudentEngine(t *testing.T, start play.Start) *play.Engine {
 	engine := &play.Engine{
 		T:             t,
-		Labs:          []*catalog.Lab{catalog.OwnRaft},
-		Playgrounds:   map[string]play.Start{catalog.OwnRaft.ID: start},
+		Labs:          []*catalog.Lab{catalog.StudentRaft},
+		Playgrounds:   map[string]play.Start{catalog.StudentRaft.ID: start},
 		IsStudentCode: true,
 	}
 	engine.Prepare = func() { engine.Delay = chooseDelay(engine) }
@@ -62,14 +62,14 @@ func chooseDelay(engine *play.Engine) time.Duration {
 // runTrial runs the Raft without faults, and submits a command to each new leader.
 func runTrial(engine *play.Engine) (reached milestone, checkFailed bool) {
 	const timeLimit = 5 * time.Second // the time that the course allows for an election
-	frame := engine.Do(play.Command{Cmd: "open", Lab: catalog.OwnRaft.ID}).Frame
+	frame := engine.Do(play.Command{Cmd: "open", Lab: catalog.StudentRaft.ID}).Frame
 	lastLeader := ""
 	for frame.Now < timeLimit && frame.Verdict.State == play.VerdictOK {
 		for _, node := range frame.Nodes {
 			if node.Tone != play.ToneLeader {
 				continue
 			}
-			if node.Facts.(State).Commit > 0 {
+			if node.Details.(State).Commit > 0 {
 				return entryCommitted, false
 			}
 			reached = leaderElected

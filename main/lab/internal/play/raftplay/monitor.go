@@ -151,7 +151,7 @@ func (m *monitor) describeNode(node *play.Node) {
 	}
 	state := m.currentState(server)
 	state.Log = append([]int{}, state.Log...) // encoded as [] rather than null
-	node.Facts = state
+	node.Details = state
 	describeServer(node, state.status(slices.Index(m.names, node.ID)), state.Guessed)
 	if server.isStuck(m.world.Now()) {
 		node.Role = "play.raft.stuck"

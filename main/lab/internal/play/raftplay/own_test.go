@@ -22,12 +22,12 @@ import (
 )
 
 func tinyEngine(t *testing.T) *play.Engine {
-	start, err := Own(func(peers []*labrpc.ClientEnd, me int, persister *raft.Persister,
+	start, err := NewStudentLab(func(peers []*labrpc.ClientEnd, me int, persister *raft.Persister,
 		applyCh chan raft.ApplyMsg) *tinyraft.Raft {
 		return tinyraft.Make(peers, me, persister, applyCh, sim.Calling().Rand("raft"))
 	}, Roles{{"follower", 0}, {"candidate", 1}, {"leader", 2}})
 	require.NoError(t, err)
-	e := OwnEngine(t, start)
+	e := NewStudentEngine(t, start)
 	t.Cleanup(e.Close)
 	return e
 }
@@ -43,7 +43,7 @@ func TestOwnRaftIsShownAsItIs(t *testing.T) {
 		require.Nil(t, r.Error)
 		require.Equal(t, "ok", r.Verdict.State, r.Verdict.Text)
 		frame = r.Frame
-		for _, line := range frame.Told {
+		for _, line := range frame.Timeline {
 			story += fmt.Sprintln(line.Who, line.Text)
 		}
 		require.NotContains(t, story, "guessed")
@@ -53,7 +53,7 @@ func TestOwnRaftIsShownAsItIs(t *testing.T) {
 		do(play.Command{Cmd: "act", Action: play.Action{Op: op, Node: node, Arg: arg}})
 		do(play.Command{Cmd: "run", For: 3 * time.Second})
 	}
-	state := func(i int) State { return frame.Nodes[i].Facts.(State) }
+	state := func(i int) State { return frame.Nodes[i].Details.(State) }
 	do(play.Command{Cmd: "open", Lab: "raft"})
 	require.NotEmpty(t, frame.Unchecked)
 	do(play.Command{Cmd: "run", For: 3 * time.Second})

@@ -61,7 +61,7 @@ func Start(world *play.Playground, suite *labtest.Suite) play.Lab {
 // serverNames returns the servers of a setup. There are five, except in the challenges that can be
 // won with three.
 func serverNames(setup *catalog.Setup) rafttest.Servers {
-	if setup.Challenge() && setup.ID != "figure-8" {
+	if setup.IsChallenge() && setup.ID != "figure-8" {
 		return rafttest.MakeServers("raft", 3)
 	}
 	return rafttest.MakeServers("raft", 5)

@@ -11,10 +11,10 @@ import (
 	"6.824/raft/rafttest"
 )
 
-// Own returns the start function of a playground for a student's Raft, to be passed to
-// [OwnEngine]. makeRaft is the student's Make function. The playground applies the same
+// NewStudentLab returns the start function of a playground for a student's Raft, to be passed to
+// [NewStudentEngine]. makeRaft is the student's Make function. The playground applies the same
 // checks as [rafttest.RunCourse].
-func Own[P, M any, R rafttest.Raft](
+func NewStudentLab[P, M any, R rafttest.Raft](
 	makeRaft func(peers []*labrpc.ClientEnd, me int, persister *P, applyCh chan M) R,
 	roles Roles, opts ...labtest.Option,
 ) (play.Start, error) {

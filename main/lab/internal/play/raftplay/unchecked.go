@@ -10,13 +10,14 @@ import (
 // uncheckedKeyPrefix starts the keys of all texts in this file. They are in catalog/own.words.
 const uncheckedKeyPrefix = "play.raft.unchecked."
 
-// listUnchecked returns a notice for each property of a student's Raft that the playground does not
-// check. Some are only checked by "lab run", and others cannot be checked for this Raft at all.
+// listUnchecked returns a notice for each property of a student's Raft that the playground does
+// not check. Some are only checked by "lab run", and others cannot be checked for this Raft at
+// all.
 func (m *monitor) listUnchecked() []*play.Text {
 	var notices []*play.Text
 	if m.world.Delay > 0 { // this Raft only works on a faster network than the default
 		notices = append(notices, play.NewText(uncheckedKeyPrefix+"slow",
-			"usual", catalog.OwnRaft.Delay.Milliseconds(), "ms", m.world.Delay.Milliseconds()))
+			"usual", catalog.StudentRaft.Delay.Milliseconds(), "ms", m.world.Delay.Milliseconds()))
 	}
 	for _, data := range m.unreadableData {
 		notices = append(notices, unreadableNotice(data))

@@ -19,10 +19,10 @@ type Counters = map[string]int64
 
 // A Result holds the measurements of the three implementations of a lab, on the same seeds.
 type Result struct {
-	Lab   Lab
-	Yours Counters // the student's code
-	Small Counters // our small solution
-	Full  Counters // our reference implementation
+	Lab     Lab
+	Student Counters // the student's code
+	Small   Counters // our small solution
+	Full    Counters // our reference implementation
 }
 
 // A gap is the student's figure divided by the worse of our two figures.
@@ -36,7 +36,7 @@ const (
 
 // gap returns the gap in metric, or 0 if a measurement is missing.
 func (r *Result) gap(metric figure.Figure) float64 {
-	student, _ := metric.Mean(r.Yours)
+	student, _ := metric.Mean(r.Student)
 	small, _ := metric.Mean(r.Small)
 	full, _ := metric.Mean(r.Full)
 	if small == 0 || full == 0 {
@@ -49,15 +49,15 @@ func (r *Result) gap(metric figure.Figure) float64 {
 // gap, wrapped to width.
 func (r *Result) Print(out screen.Screen, width int) {
 	figures := table.New(
-		table.Column{Head: out.Say("mean; less is better")},
-		table.Column{Head: out.Say("yours"), Right: true},
-		table.Column{Head: out.Say("our small"), Right: true},
-		table.Column{Head: out.Say("our full"), Right: true},
+		table.Column{Header: out.Say("mean; less is better")},
+		table.Column{Header: out.Say("yours"), AlignRight: true},
+		table.Column{Header: out.Say("our small"), AlignRight: true},
+		table.Column{Header: out.Say("our full"), AlignRight: true},
 	)
 	var remarks []string
 	for _, row := range r.Lab.rows {
 		label := row.label.In(out.Words)
-		student := table.Cell{Text: formatMean(out, row.figure, r.Yours)}
+		student := table.Cell{Text: formatMean(out, row.figure, r.Student)}
 		if gap := r.gap(row.figure); gap >= largeGap {
 			student.Style = screen.Bold
 			remarks = append(remarks, out.Say("%s: %s times the worse of ours. A usual cause: %s",
@@ -65,7 +65,7 @@ func (r *Result) Print(out screen.Screen, width int) {
 		}
 		small := formatMean(out, row.figure, r.Small)
 		full := formatMean(out, row.figure, r.Full)
-		figures.Row(label, student, small, full)
+		figures.AddRow(label, student, small, full)
 	}
 	figures.Print(out)
 
@@ -80,8 +80,8 @@ func (r *Result) Print(out screen.Screen, width int) {
 	}
 }
 
-// likelyCause explains a large gap in row. If the figure that row depends on has a similar gap, the
-// explanation refers to that figure.
+// likelyCause explains a large gap in row. If the figure that row depends on has a similar gap,
+// the explanation refers to that figure.
 func (r *Result) likelyCause(row row) contract.Message {
 	relatedGap := r.gap(row.dependsOn)
 	if relatedGap >= largeGap && r.gap(row.figure) <= sameCauseFactor*relatedGap {

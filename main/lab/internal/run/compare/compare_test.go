@@ -25,8 +25,8 @@ func counters(times map[figure.Figure]int64) Counters {
 
 func printed(yours map[figure.Figure]int64) string {
 	var out strings.Builder
-	lab, _ := Of("raft")
-	r := Result{Lab: lab, Yours: counters(yours), Full: counters(nil),
+	lab, _ := Lookup("raft")
+	r := Result{Lab: lab, Student: counters(yours), Full: counters(nil),
 		Small: counters(map[figure.Figure]int64{figure.Written: 20})}
 	r.Print(screen.Plain(&out), 1000)
 	return out.String()

@@ -11,10 +11,10 @@ import (
 // A Lab describes what is compared in one lab. The lab's suite has a scenario that measures the
 // figures, and its reference implementation serves as the full solution.
 type Lab struct {
-	Name      string
-	Small     string // import path of the small solution
-	SmallTest string // test function that runs the suite on the small solution
-	rows      []row
+	Name         string
+	SmallPackage string // import path of the small solution
+	SmallTest    string // test function that runs the suite on the small solution
+	rows         []row
 }
 
 // A row is one measured figure in the table of a comparison.
@@ -28,8 +28,8 @@ type row struct {
 	dependsOn figure.Figure
 }
 
-// Of returns the lab with the given name, and reports whether it has a comparison.
-func Of(name string) (Lab, bool) {
+// Lookup returns the lab with the given name, and reports whether it has a comparison.
+func Lookup(name string) (Lab, bool) {
 	for _, lab := range labs {
 		if lab.Name == name {
 			return lab, true
@@ -56,34 +56,34 @@ func (l Lab) label(metric figure.Figure) contract.Message {
 // labs lists the labs that have a comparison.
 var labs = []Lab{
 	{
-		Name:      "raft",
-		Small:     "6.824/raft/rafttest/tinyraft",
-		SmallTest: "TestTinyRaft",
-		rows:      raftRows,
+		Name:         "raft",
+		SmallPackage: "6.824/raft/rafttest/tinyraft",
+		SmallTest:    "TestTinyRaft",
+		rows:         raftRows,
 	},
 	{
-		Name:      "kvraft",
-		Small:     "6.824/kvraft/kvtest/tinykv",
-		SmallTest: "TestTinyKV",
-		rows:      kvRows,
+		Name:         "kvraft",
+		SmallPackage: "6.824/kvraft/kvtest/tinykv",
+		SmallTest:    "TestTinyKV",
+		rows:         kvRows,
 	},
 	{
-		Name:      "kvraft1",
-		Small:     "6.5840/kvraft1/kvrafttest/tinykv",
-		SmallTest: "TestTinyKV",
-		rows:      kvRows,
+		Name:         "kvraft1",
+		SmallPackage: "6.5840/kvraft1/kvrafttest/tinykv",
+		SmallTest:    "TestTinyKV",
+		rows:         kvRows,
 	},
 	{
-		Name:      "shardkv",
-		Small:     "6.824/shardkv/shardtest/tinyshard",
-		SmallTest: "TestTinyShard",
-		rows:      shardedRows,
+		Name:         "shardkv",
+		SmallPackage: "6.824/shardkv/shardtest/tinyshard",
+		SmallTest:    "TestTinyShard",
+		rows:         shardedRows,
 	},
 	{
-		Name:      "shardkv1",
-		Small:     "6.5840/shardkv1/shardtest/tinyshard",
-		SmallTest: "TestTinyShard",
-		rows:      shardedRows,
+		Name:         "shardkv1",
+		SmallPackage: "6.5840/shardkv1/shardtest/tinyshard",
+		SmallTest:    "TestTinyShard",
+		rows:         shardedRows,
 	},
 }
 

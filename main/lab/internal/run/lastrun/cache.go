@@ -1,8 +1,8 @@
 // Package lastrun remembers the results of earlier runs in the user's cache directory.
 //
 // It records which seeds have failed and which have been tried, so that a [Search] can retry the
-// failed seeds and then continue with new ones. It also records which checks were violated, so that
-// [Compare] can tell the user what an edit has fixed or broken.
+// failed seeds and then continue with new ones. It also records which checks were violated, so
+// that [Compare] can tell the user what an edit has fixed or broken.
 package lastrun
 
 import (
@@ -20,8 +20,8 @@ import (
 // cacheNameBytes is the number of bytes of a hash that make up the name of a cache file.
 const cacheNameBytes = 12
 
-// cachePath returns the cache file for the suite and the code of job. The key distinguishes several
-// files for the same code. The path depends on where the code is, so it survives edits.
+// cachePath returns the cache file for the suite and the code of job. The key distinguishes
+// several files for the same code. The path depends on where the code is, so it survives edits.
 func cachePath(job runner.Job, key any) (string, error) {
 	dir, err := gotool.CacheDir()
 	if err != nil {
@@ -31,18 +31,18 @@ func cachePath(job runner.Job, key any) (string, error) {
 	// Each of these settings changes what a seed does or checks, so it needs a separate record.
 	// Unused settings stay out of the key, which keeps the files of earlier releases valid.
 	binary := job.Binary
-	if len(binary.Written) > 0 {
-		key = []any{key, binary.Written}
+	if len(binary.SuppressedFeatures) > 0 {
+		key = []any{key, binary.SuppressedFeatures}
 	}
-	if binary.Added != "" {
-		key = []any{key, binary.Added}
+	if binary.ExtraFaults != "" {
+		key = []any{key, binary.ExtraFaults}
 	}
 	if binary.Year != 0 {
 		key = []any{key, binary.Year}
 	}
 
-	codeDir := cmp.Or(binary.Code, binary.Dir)
-	identity := fmt.Sprintln(codeDir, binary.Own, binary.Stalls, job.Scenario.Suite, key)
+	codeDir := cmp.Or(binary.CodeDir, binary.Dir)
+	identity := fmt.Sprintln(codeDir, binary.OwnTests, binary.Stalls, job.Scenario.Suite, key)
 	hash := sha256.Sum256([]byte(identity))
 	return filepath.Join(dir, "seeds", fmt.Sprintf("%x.json", hash[:cacheNameBytes])), nil
 }

@@ -16,20 +16,21 @@ type Rule struct{ Suite, Check string }
 // A rule is listed as fixed or masked only once all scenarios that violated it have run again. A
 // rule that is violated only by seeds that never ran before is in no list.
 type Changes struct {
-	Fixed    []Rule // rules that now hold in enough seeds
-	Gone     []Rule // rules whose scenarios now fail in another way, which may hide the old bug
-	Still    []Rule // rules that are violated as before
-	New      []Rule // rules that are violated by a seed that did not violate them last time
-	Doubts   []Doubt
-	Relapses []Relapse
+	Fixed       []Rule // rules that now hold in enough seeds
+	Masked      []Rule // rules whose scenarios now fail in another way, which may hide the old bug
+	Persisting  []Rule // rules that are violated as before
+	New         []Rule // rules that are violated by a seed that did not violate them last time
+	Unconfirmed []UnconfirmedFix
+	Relapses    []Relapse
 }
 
-// Doubt describes a rule that now holds, but in too few seeds to be sure that it is fixed.
-type Doubt struct {
+// UnconfirmedFix describes a rule that now holds, but in too few seeds to be sure that it is
+// fixed.
+type UnconfirmedFix struct {
 	Rule
-	Seeds    int      // number of seeds that pass now
-	Before   Sighting // how often the rule used to be violated
-	Scenario string   // scenario to which these numbers refer
+	Seeds    int            // number of seeds that pass now
+	Previous ViolationStats // how often the rule used to be violated
+	Scenario string         // scenario to which these numbers refer
 }
 
 // Compare returns what has changed since the earlier runs, and records the current run. If recheck
@@ -59,15 +60,15 @@ func Compare(ctx context.Context, tallies []*runner.Tally, recheck *Recheck) Cha
 // addViolations lists the rules that the tallies of one suite violate as persisting or as new.
 func (c *Changes) addViolations(h history, tallies []*runner.Tally) {
 	candidates := c.New
-	for _, failed := range runner.MostTelling(tallies) {
+	for _, failed := range runner.RankFailures(tallies) {
 		if dependsOnMachine(failed.Failure) {
 			continue
 		}
 		scenario := failed.Tally.Job.Scenario
-		rule := Rule{Suite: scenario.Suite, Check: failed.Rule()}
+		rule := Rule{Suite: scenario.Suite, Check: failed.FirstCheck()}
 		past := h[scenario.Test]
 		if past.hasViolated(rule.Check) {
-			c.Still = appendUnique(c.Still, rule)
+			c.Persisting = appendUnique(c.Persisting, rule)
 		} else if past.FirstSeed <= failed.Seed && failed.Seed < past.EndSeed {
 			candidates = appendUnique(candidates, rule)
 		}
@@ -76,7 +77,7 @@ func (c *Changes) addViolations(h history, tallies []*runner.Tally) {
 	// A violation is not new if another scenario had it before.
 	c.New = nil
 	for _, rule := range candidates {
-		if !slices.Contains(c.Still, rule) {
+		if !slices.Contains(c.Persisting, rule) {
 			c.New = append(c.New, rule)
 		}
 	}
@@ -103,7 +104,7 @@ func violatedRules(tallies []*runner.Tally) map[Rule]bool {
 	violated := map[Rule]bool{}
 	for _, tally := range tallies {
 		for _, failure := range tally.Failures() {
-			violated[Rule{Suite: tally.Job.Scenario.Suite, Check: failure.Rule()}] = true
+			violated[Rule{Suite: tally.Job.Scenario.Suite, Check: failure.FirstCheck()}] = true
 		}
 	}
 	return violated
@@ -128,13 +129,13 @@ func (c *Changes) addRechecked(
 	if result.isMasked {
 		// The rule stays in the history, but the user is told only once.
 		if result.isNewlyMasked && allRechecked {
-			c.Gone = append(c.Gone, rule)
+			c.Masked = append(c.Masked, rule)
 		}
 		return
 	}
 
 	if result.unconfirmed != nil {
-		c.Doubts = append(c.Doubts, *result.unconfirmed)
+		c.Unconfirmed = append(c.Unconfirmed, *result.unconfirmed)
 	} else if allRechecked {
 		c.Fixed = append(c.Fixed, rule)
 	}
@@ -157,10 +158,10 @@ func (c *Changes) keepWorstVerdicts(tallies []*runner.Tally) {
 	}
 
 	// The lists are visited from the least to the most favorable.
-	c.Doubts = slices.DeleteFunc(c.Doubts, func(fix Doubt) bool {
+	c.Unconfirmed = slices.DeleteFunc(c.Unconfirmed, func(fix UnconfirmedFix) bool {
 		return markSeen(fix.Rule)
 	})
-	c.Gone = slices.DeleteFunc(c.Gone, markSeen)
+	c.Masked = slices.DeleteFunc(c.Masked, markSeen)
 	c.Fixed = slices.DeleteFunc(c.Fixed, markSeen)
 }
 

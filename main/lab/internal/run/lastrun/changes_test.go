@@ -18,28 +18,31 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 	// tally has the seeds from 1 of a scenario. The last one breaks a rule, unless that is "".
 	tally := func(name string, seeds int, rule string) *runner.Tally {
 		all := runner.NewTally(runner.Job{Scenario: testbin.Scenario{Test: name, Seeds: 3},
-			First: 1, Seeds: seeds})
+			FirstSeed: 1, Seeds: seeds})
 		if all.Done = seeds; rule != "" {
-			all.Failed, all.First = 1, &runner.Failure{Seed: int64(seeds), Check: rule}
+			all.Failed, all.FirstFailure = 1, &runner.Failure{Seed: int64(seeds), Check: rule}
 		}
 		return all
 	}
 	run := func(tallies ...*runner.Tally) Changes {
 		return Compare(t.Context(), tallies, &Recheck{})
 	}
-	doubt := func(check string) []Doubt {
-		return []Doubt{{Rule{Check: check}, 3, Sighting{Seed: 3, Failed: 1, Of: 3}, ""}}
+	doubt := func(check string) []UnconfirmedFix {
+		return []UnconfirmedFix{{Rule{Check: check}, 3,
+			ViolationStats{Seed: 3, Failed: 1, Total: 3}, ""}}
 	}
 	rule := func(check string) []Rule { return []Rule{{Check: check}} }
 
 	require.Zero(t, run(tally("A", 3, "a"), tally("B", 3, "b"), tally("C", 3, "c"),
 		tally("D", 3, "d"), tally("E", 3, "")), "the first run")
-	require.Equal(t, Changes{Doubts: doubt("a"), Gone: rule("b"), Still: rule("c"), New: rule("x")},
+	require.Equal(t,
+		Changes{Unconfirmed: doubt("a"), Masked: rule("b"), Persisting: rule("c"), New: rule("x")},
 		run(tally("A", 3, ""), tally("B", 3, "x"), tally("C", 3, "c"),
 			tally("D", 2, ""),   // without the seed that failed
 			tally("E", 4, "e"))) // in a seed that has never run
 	require.Equal(t, Changes{Fixed: rule("d")}, run(tally("A", 3, ""), tally("D", 15, "")))
-	require.Equal(t, Changes{Still: rule("x")}, run(tally("B", 3, "x")), "b was said to be gone")
+	require.Equal(t, Changes{Persisting: rule("x")}, run(tally("B", 3, "x")),
+		"b was said to be gone")
 	require.Equal(t, Changes{Fixed: []Rule{{Check: "b"}, {Check: "x"}}}, run(tally("B", 15, "")))
 
 	run(tally("Y", 1, "y"))
@@ -48,18 +51,19 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 	require.Zero(t, run(otherYear))
 
 	searched := tally("S", 2, "")
-	searched.Searched = true
+	searched.IsTimedSearch = true
 	run(searched)
 	require.Zero(t, run(tally("S", 2, "s")), "it is not known which seeds a search has run")
 
 	early := func(all *runner.Tally) *runner.Tally {
-		all.Job.Binary = all.Job.Binary.Leaving([]contract.Part{contract.Snapshots})
+		all.Job.Binary = all.Job.Binary.WithoutFeatures([]contract.Part{contract.Snapshots})
 		return all
 	}
 	run(early(tally("M", 1, "m")))
-	require.Empty(t, run(early(tally("M", 5, "")), tally("M", 1, "m")).Fixed, "red in a later part")
+	require.Empty(t, run(early(tally("M", 5, "")), tally("M", 1, "m")).Fixed,
+		"red in a later part")
 	unwritten := tally("N", 1, "n")
-	unwritten.Job.Binary.Flags = []string{testbin.Unwritten(contract.Snapshots)}
+	unwritten.Job.Binary.Flags = []string{testbin.DisableFlag(contract.Snapshots)}
 	run(early(unwritten))
 	require.Equal(t, Changes{Fixed: rule("n")}, run(tally("N", 5, "")), "the same runs")
 
@@ -73,19 +77,19 @@ func TestChangesClaimOnlyWhatHasRunAgain(t *testing.T) {
 	run(tally("I", 1, "i"), tally("J", 1, ""))
 	require.Equal(t, Changes{New: rule("i")}, run(tally("I", 1, ""), tally("J", 1, "i")),
 		"the same rule in a scenario that was green")
-	require.Equal(t, Changes{Still: rule("i")}, run(tally("I", 1, "i"), tally("J", 1, "i")))
+	require.Equal(t, Changes{Persisting: rule("i")}, run(tally("I", 1, "i"), tally("J", 1, "i")))
 	run(tally("K", 1, "k"))
 	undecided := tally("K", 1, "k")
-	undecided.First.Report().Undecided = true
+	undecided.FirstFailure.Report().Undecided = true
 	require.Zero(t, run(undecided), "a check that is undecided is neither gone nor still broken")
-	undecided.First.Seed, undecided.First.Alike = 2, 1
+	undecided.FirstFailure.Seed, undecided.FirstFailure.Duplicates = 2, 1
 	require.Zero(t, run(undecided), "seed 1 may be among those that are alike")
-	require.Equal(t, Changes{Still: rule("k")}, run(tally("K", 1, "k")))
+	require.Equal(t, Changes{Persisting: rule("k")}, run(tally("K", 1, "k")))
 	raced := tally("H", 1, "no data race")
 	raced.Job.Binary.Race = true
-	require.False(t, HasRaced(raced.Job))
+	require.False(t, HasUnresolvedRace(raced.Job))
 	run(raced)
-	require.True(t, HasRaced(raced.Job))
+	require.True(t, HasUnresolvedRace(raced.Job))
 	require.Zero(t, run(tally("H", 1, "")), "without the detector")
 }
 
@@ -102,7 +106,7 @@ func TestFixedNeedsEvidence(t *testing.T) {
 				Fail: map[string][]int64{test: fail}})
 			b.Dir = code
 			tallies, err := runner.Run(t.Context(),
-				[]runner.Job{{Binary: b, Scenario: scenario, First: first, Seeds: seeds}},
+				[]runner.Job{{Binary: b, Scenario: scenario, FirstSeed: first, Seeds: seeds}},
 				runner.Options{})
 			require.NoError(t, err)
 			return Compare(t.Context(), tallies, &Recheck{CPU: cpu})
@@ -114,7 +118,7 @@ func TestFixedNeedsEvidence(t *testing.T) {
 		for range 2 { // it stays on record
 			c := run(1, 10, time.Minute, 50)
 			require.Len(t, c.Relapses, 1)
-			require.Contains(t, c.Relapses[0].Again, "seed=50")
+			require.Contains(t, c.Relapses[0].ReproCommand, "seed=50")
 			require.Equal(t, Changes{Relapses: c.Relapses}, c)
 			require.Equal(t, rule, c.Relapses[0].Rule)
 			require.Equal(t, test, c.Relapses[0].Tally.Job.Scenario.Test)
@@ -139,8 +143,9 @@ func TestFixedNeedsEvidence(t *testing.T) {
 		}
 		require.Len(t, run(1, 5, time.Minute, 600).Relapses, 1, "after a change of a timer")
 		require.Len(t, run(1, 5, 0, 600).Relapses, 1, "with no time for a search")
-		require.Equal(t, Changes{Doubts: []Doubt{{rule, 5,
-			Sighting{Seed: 130, Failed: 1, Of: 1, Late: 600}, test}}}, run(1, 5, 0))
+		require.Equal(t, Changes{Unconfirmed: []UnconfirmedFix{{rule, 5,
+			ViolationStats{Seed: 130, Failed: 1, Total: 1, RecurrenceSeed: 600}, test}}},
+			run(1, 5, 0))
 	})
 	t.Run("a frequent bug in late seeds", func(t *testing.T) {
 		begin(t)
@@ -151,8 +156,8 @@ func TestFixedNeedsEvidence(t *testing.T) {
 		begin(t)
 		run(1, 10, 0, 2, 8)
 		run(2, 1, 0, 2, 8) // which keeps the counts of the larger run
-		require.Equal(t, Changes{Doubts: []Doubt{{rule, 10,
-			Sighting{Seed: 2, Failed: 2, Of: 10}, test}}}, run(1, 10, 0))
+		require.Equal(t, Changes{Unconfirmed: []UnconfirmedFix{{rule, 10,
+			ViolationStats{Seed: 2, Failed: 2, Total: 10}, test}}}, run(1, 10, 0))
 	})
 }
 
@@ -160,17 +165,18 @@ func TestFixedNeedsEvidence(t *testing.T) {
 func broke(t *testing.T, test, file string) *runner.Tally {
 	t.Helper()
 	all := passed(test)
-	all.Failed, all.First = 5, &runner.Failure{Seed: 1, Check: "rule", Alike: 4}
+	all.Failed, all.FirstFailure = 5, &runner.Failure{Seed: 1, Check: "rule", Duplicates: 4}
 	if file != "" {
-		all.First.Shrunk = &contract.Shrunk{File: file}
+		all.FirstFailure.Shrunk = &contract.Shrunk{File: file}
 	}
 	Compare(t.Context(), []*runner.Tally{all}, &Recheck{})
-	NoteCases([]*runner.Tally{all})
+	RecordCases([]*runner.Tally{all})
 	return all
 }
 
 func passed(test string) *runner.Tally {
-	all := runner.NewTally(runner.Job{Scenario: testbin.Scenario{Test: test}, First: 1, Seeds: 5})
+	all := runner.NewTally(runner.Job{Scenario: testbin.Scenario{Test: test}, FirstSeed: 1,
+		Seeds: 5})
 	all.Done = 5
 	return all
 }
@@ -190,11 +196,11 @@ func TestCaseThatWasNotReplayedIsNoEvidence(t *testing.T) {
 		broke(t, "A", lost)
 		other := passed("A")
 		other.Done, other.Failed = 1, 1
-		other.First = &runner.Failure{Seed: 1, Check: "panic"}
-		other.First.Shrunk = &contract.Shrunk{File: "another.case"}
+		other.FirstFailure = &runner.Failure{Seed: 1, Check: "panic"}
+		other.FirstFailure.Shrunk = &contract.Shrunk{File: "another.case"}
 		run(other)
-		NoteCases([]*runner.Tally{other})
-		require.Equal(t, lost, run(passed("A")).Doubts[1].Before.Case)
+		RecordCases([]*runner.Tally{other})
+		require.Equal(t, lost, run(passed("A")).Unconfirmed[1].Previous.Case)
 	})
 	t.Run("it outlasts runs of some scenarios", func(t *testing.T) {
 		t.Setenv("LAB_CACHE", t.TempDir())
@@ -204,18 +210,18 @@ func TestCaseThatWasNotReplayedIsNoEvidence(t *testing.T) {
 		run(passed("A"))
 		c := run(passed("A"), passed("B"))
 		require.Empty(t, c.Fixed)
-		require.Len(t, c.Doubts, 1)
+		require.Len(t, c.Unconfirmed, 1)
 	})
 	t.Run("it counts for more than another part's evidence", func(t *testing.T) {
 		t.Setenv("LAB_CACHE", t.TempDir())
 		early := func(all *runner.Tally) *runner.Tally {
-			all.Job.Binary = all.Job.Binary.Leaving([]contract.Part{contract.Snapshots})
+			all.Job.Binary = all.Job.Binary.WithoutFeatures([]contract.Part{contract.Snapshots})
 			return all
 		}
 		run(early(broke(t, "A", lost)))
 		c := run(early(passed("A")), passed("A"))
 		require.Empty(t, c.Fixed)
-		require.Equal(t, []Doubt{{Rule{Check: "rule"}, 5,
-			Sighting{Seed: 1, Failed: 5, Of: 5, Case: lost}, ""}}, c.Doubts)
+		require.Equal(t, []UnconfirmedFix{{Rule{Check: "rule"}, 5,
+			ViolationStats{Seed: 1, Failed: 5, Total: 5, Case: lost}, ""}}, c.Unconfirmed)
 	})
 }

@@ -14,23 +14,23 @@ type testHistory struct {
 	// FailedSeeds holds a seed for each check that was violated and is not known to be fixed.
 	FailedSeeds map[string]int64 `json:"broken"`
 	// Stats holds further details on each of these violations.
-	Stats map[string]Sighting `json:"seen"`
+	Stats map[string]ViolationStats `json:"seen"`
 
 	// The last complete run covered the seeds from FirstSeed up to, but not including, EndSeed.
 	FirstSeed int64 `json:"from"`
 	EndSeed   int64 `json:"to"`
 }
 
-// Sighting records how often and where one scenario has violated one check.
-type Sighting struct {
+// ViolationStats records how often and where one scenario has violated one check.
+type ViolationStats struct {
 	// Seed is a seed that violated the check. It is stored in [testHistory.FailedSeeds].
 	Seed int64 `json:"-"`
 	// Failed is the number of seeds that violated the check.
 	Failed int `json:"failed"`
-	// Of is the number of seeds that ran, or 0 in a record from an earlier release.
-	Of int `json:"of"`
-	// Late is the seed of the latest [Relapse], or 0.
-	Late int64 `json:"late"`
+	// Total is the number of seeds that ran, or 0 in a record from an earlier release.
+	Total int `json:"of"`
+	// RecurrenceSeed is the seed of the latest [Relapse], or 0.
+	RecurrenceSeed int64 `json:"late"`
 	// Case is the file with the minimized failure, or "".
 	Case string `json:"case"`
 	// Masked is true if a run has already noted that another failure now hides this one.
@@ -45,7 +45,7 @@ func loadHistory(path string) history {
 	}
 	for test, past := range h {
 		if past.Stats == nil { // Earlier releases did not write this field.
-			past.Stats = map[string]Sighting{}
+			past.Stats = map[string]ViolationStats{}
 			h[test] = past
 		}
 	}
@@ -59,7 +59,7 @@ func updateHistories(tallies []*runner.Tally, update func(history, []*runner.Tal
 	talliesByPath := map[string][]*runner.Tally{}
 	for _, tally := range tallies {
 		// Runs with -race have a separate history, since only they can show that a race is gone.
-		path, err := cachePath(tally.Job, tally.Job.Binary.OfRaceRun())
+		path, err := cachePath(tally.Job, tally.Job.Binary.IsRaceRun())
 		if err != nil {
 			continue
 		}
@@ -74,9 +74,9 @@ func updateHistories(tallies []*runner.Tally, update func(history, []*runner.Tal
 	}
 }
 
-// HasRaced reports whether an ordinary scenario has an unresolved data race. If so, all its seeds
-// need the race detector to show that the race is gone.
-func HasRaced(job runner.Job) bool {
+// HasUnresolvedRace reports whether an ordinary scenario has an unresolved data race. If so, all
+// its seeds need the race detector to show that the race is gone.
+func HasUnresolvedRace(job runner.Job) bool {
 	const withRaceDetector = true
 	path, err := cachePath(job, withRaceDetector)
 	if err != nil || job.Scenario.Races {
@@ -84,11 +84,11 @@ func HasRaced(job runner.Job) bool {
 	}
 	race := runner.Failure{Class: runner.Race}
 	past := loadHistory(path)[job.Scenario.Test]
-	return past.hasViolated(race.Rule())
+	return past.hasViolated(race.FirstCheck())
 }
 
-// NoteCases adds the case files of failures that were minimized after [Compare] to the history.
-func NoteCases(tallies []*runner.Tally) {
+// RecordCases adds the case files of failures that were minimized after [Compare] to the history.
+func RecordCases(tallies []*runner.Tally) {
 	if !runner.AnyFailed(tallies) {
 		return
 	}
@@ -106,10 +106,10 @@ func NoteCases(tallies []*runner.Tally) {
 // addCaseFile attaches the case file of a minimized failure to the record of its check. Minimizing
 // can change which check fails first, and the original record is then found by its seed.
 func (t testHistory) addCaseFile(failure *runner.Failure) {
-	checkChanged := t.FailedSeeds[failure.Rule()] != failure.Seed
+	checkChanged := t.FailedSeeds[failure.FirstCheck()] != failure.Seed
 	for check, stats := range t.Stats {
 		isOriginalCheck := checkChanged && t.FailedSeeds[check] == failure.Seed
-		if check == failure.Rule() || isOriginalCheck {
+		if check == failure.FirstCheck() || isOriginalCheck {
 			stats.Case = failure.Shrunk.File
 			t.Stats[check] = stats
 		}
@@ -152,40 +152,40 @@ func (h history) record(tally *runner.Tally) {
 	failureCounts := map[string]int{}
 	for _, failure := range slices.Backward(tally.Failures()) {
 		if !dependsOnMachine(failure) {
-			past.FailedSeeds[failure.Rule()] = failure.Seed
-			failureCounts[failure.Rule()] += 1 + failure.Alike
+			past.FailedSeeds[failure.FirstCheck()] = failure.Seed
+			failureCounts[failure.FirstCheck()] += 1 + failure.Duplicates
 		}
 	}
 
 	// Rebuild the map, which drops the details of resolved violations.
-	stats := map[string]Sighting{}
+	stats := map[string]ViolationStats{}
 	for check := range past.FailedSeeds {
 		stats[check] = past.Stats[check].afterRun(failureCounts[check], tally.Done)
 	}
 	past.Stats = stats
 
-	if coversSeed(tally, job.First) {
-		past.FirstSeed = job.First
-		past.EndSeed = job.First + int64(job.Seeds)
+	if coversSeed(tally, job.FirstSeed) {
+		past.FirstSeed = job.FirstSeed
+		past.EndSeed = job.FirstSeed + int64(job.Seeds)
 	}
 	h[job.Scenario.Test] = past
 }
 
 // afterRun returns the record after a run in which failed of total seeds violated the check. A
 // smaller run does not replace the counts: repeating one failed seed says nothing about the rate.
-func (s Sighting) afterRun(failed, total int) Sighting {
+func (s ViolationStats) afterRun(failed, total int) ViolationStats {
 	if failed == 0 {
 		return s
 	}
 	s.Masked = false
-	if total >= s.Of {
+	if total >= s.Total {
 		s.Failed = failed
-		s.Of = total
+		s.Total = total
 	}
 	return s
 }
 
 // dependsOnMachine reports whether failure may come and go while the code stays the same.
 func dependsOnMachine(failure *runner.Failure) bool {
-	return failure.OverBudget() || failure.Undecided() || failure.Class == runner.Late
+	return failure.OverBudget() || failure.Undecided() || failure.Class == runner.Timeout
 }

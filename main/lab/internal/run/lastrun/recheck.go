@@ -21,8 +21,8 @@ const (
 	replayTimeout = time.Minute
 )
 
-// A Recheck looks harder for bugs that a run no longer shows. Any edit can change what happens in a
-// seed, so it means little for a rare bug that its seed now passes.
+// A Recheck looks harder for bugs that a run no longer shows. Any edit can change what happens in
+// a seed, so it means little for a rare bug that its seed now passes.
 type Recheck struct {
 	Workers int           // number of concurrent processes
 	CPU     time.Duration // remaining budget for extra seeds
@@ -37,18 +37,18 @@ type seedCounts struct{ passed, vacuous int }
 // A Relapse is a failure that the run itself has missed, but a [Recheck] has found.
 type Relapse struct {
 	Rule
-	Again string        // shell command that reproduces the failure
-	Seed  int64         // failed seed, or 0 if a saved case file has failed
-	Tally *runner.Tally // the scenario's results in the run itself
+	ReproCommand string        // shell command that reproduces the failure
+	Seed         int64         // failed seed, or 0 if a saved case file has failed
+	Tally        *runner.Tally // the scenario's results in the run itself
 }
 
 // A ruleResult is the outcome of rechecking one rule in all scenarios that used to violate it.
 type ruleResult struct {
 	recheckedTests int
-	recurrence     *Relapse // failure that was found, or nil
-	unconfirmed    *Doubt   // first scenario with too little evidence for a fix, or nil
-	isMasked       bool     // whether some scenario fails in another way, which may hide the bug
-	isNewlyMasked  bool     // whether that is so for the first time
+	recurrence     *Relapse        // failure that was found, or nil
+	unconfirmed    *UnconfirmedFix // first scenario with too little evidence for a fix, or nil
+	isMasked       bool            // whether some scenario fails in another way, which may hide the bug
+	isNewlyMasked  bool            // whether that is so for the first time
 }
 
 // recheckRule rechecks rule in each scenario that used to violate it and has run again. It updates
@@ -72,7 +72,7 @@ func (r *Recheck) recheckRule(
 			return ruleResult{}, ctx.Err()
 		case recurrence != nil:
 			if recurrence.Seed != 0 {
-				stats.Late = recurrence.Seed
+				stats.RecurrenceSeed = recurrence.Seed
 			}
 			stats.Masked = false
 			past.Stats[rule.Check] = stats
@@ -85,10 +85,10 @@ func (r *Recheck) recheckRule(
 		case isFixed:
 			delete(past.FailedSeeds, rule.Check)
 		case result.unconfirmed == nil:
-			result.unconfirmed = &Doubt{
+			result.unconfirmed = &UnconfirmedFix{
 				Rule:     rule,
 				Seeds:    r.meaningfulSeeds(tally),
-				Before:   stats,
+				Previous: stats,
 				Scenario: tally.Job.Scenario.Name,
 			}
 		}
@@ -102,15 +102,15 @@ func hasRetested(tally *runner.Tally, seed int64) bool {
 	if coversSeed(tally, seed) {
 		return true
 	}
-	isThorough := tally.Searched || tally.Done >= tally.Job.Scenario.Seeds
-	return isThorough && tally.OK() && tally.Untried < tally.Done
+	isThorough := tally.IsTimedSearch || tally.Done >= tally.Job.Scenario.Seeds
+	return isThorough && tally.OK() && tally.VacuousSeeds < tally.Done
 }
 
 // recheckScenario replays the saved case of an old failure. If the scenario has passed, it also
 // runs the seeds that used to fail, and then new ones. It returns the first failure that it finds.
 // Without a failure, isFixed reports whether the evidence for a fix is sufficient.
 func (r *Recheck) recheckScenario(
-	ctx context.Context, tally *runner.Tally, rule Rule, stats Sighting,
+	ctx context.Context, tally *runner.Tally, rule Rule, stats ViolationStats,
 ) (recurrence *Relapse, isFixed bool) {
 	recurrence, oldFailuresPass := replayCase(ctx, tally, rule, stats.Case)
 	// If the scenario fails anyway, a violation of some other rule is nothing new.
@@ -121,7 +121,7 @@ func (r *Recheck) recheckScenario(
 		return nil, false
 	}
 
-	for _, seed := range []int64{stats.Seed, stats.Late} {
+	for _, seed := range []int64{stats.Seed, stats.RecurrenceSeed} {
 		if seed == 0 || coversSeed(tally, seed) {
 			continue
 		}
@@ -141,9 +141,9 @@ func (r *Recheck) recheckScenario(
 }
 
 // seedsToFind estimates how many seeds it took to find the bug.
-func (s Sighting) seedsToFind() int {
-	seedsPerFailure := int64(s.Of / max(s.Failed, 1))
-	estimate := max(seedsPerFailure, s.Late)
+func (s ViolationStats) seedsToFind() int {
+	seedsPerFailure := int64(s.Total / max(s.Failed, 1))
+	estimate := max(seedsPerFailure, s.RecurrenceSeed)
 	if s.Failed <= 1 {
 		// A user who runs only seed 500 has probably found it by searching 500 seeds.
 		estimate = max(estimate, s.Seed)
@@ -154,7 +154,7 @@ func (s Sighting) seedsToFind() int {
 // meaningfulSeeds counts the scenario's seeds, including extra ones, that have tested something.
 func (r *Recheck) meaningfulSeeds(tally *runner.Tally) int {
 	extra := r.extraSeeds[tally]
-	return (tally.Done - tally.Untried) + (extra.passed - extra.vacuous)
+	return (tally.Done - tally.VacuousSeeds) + (extra.passed - extra.vacuous)
 }
 
 // runExtraSeeds runs new seeds until the scenario has the required total, a seed fails, or the CPU
@@ -165,13 +165,13 @@ func (r *Recheck) runExtraSeeds(ctx context.Context, tally *runner.Tally, requir
 	if missing <= 0 || r.CPU <= 0 {
 		return nil
 	}
-	first := tally.Job.First + int64(tally.Job.Seeds+extra.passed)
+	first := tally.Job.FirstSeed + int64(tally.Job.Seeds+extra.passed)
 	results, recurrence := r.runSeeds(ctx, tally, first, missing, r.CPU)
 	if recurrence != nil {
 		return recurrence
 	}
 	extra.passed += results.Done - results.Failed
-	extra.vacuous += results.Untried
+	extra.vacuous += results.VacuousSeeds
 	r.extraSeeds[tally] = extra
 	return nil
 }
@@ -182,13 +182,13 @@ func (r *Recheck) runSeeds(
 	ctx context.Context, tally *runner.Tally, first int64, count int, cpuLimit time.Duration,
 ) (*runner.Tally, *Relapse) {
 	job := runner.Job{
-		Binary:   tally.Job.Binary,
-		Scenario: tally.Job.Scenario,
-		First:    first,
-		Seeds:    count,
+		Binary:    tally.Job.Binary,
+		Scenario:  tally.Job.Scenario,
+		FirstSeed: first,
+		Seeds:     count,
 	}
-	job.Binary.Traces = os.DevNull
-	options := runner.Options{Workers: r.Workers, MaxFailures: 1, Limit: cpuLimit}
+	job.Binary.TraceDir = os.DevNull
+	options := runner.Options{Workers: r.Workers, MaxFailures: 1, CPULimit: cpuLimit}
 	// An error needs no handling, because it leaves too few passed seeds to confirm a fix.
 	tallies, _ := runner.Run(ctx, []runner.Job{job}, options)
 	results := tallies[0]
@@ -197,16 +197,16 @@ func (r *Recheck) runSeeds(
 	for _, failure := range results.Failures() {
 		if !dependsOnMachine(failure) {
 			return results, &Relapse{
-				Rule:  Rule{Suite: job.Scenario.Suite, Check: failure.Rule()},
-				Again: failure.Command,
-				Seed:  failure.Seed,
-				Tally: tally,
+				Rule:         Rule{Suite: job.Scenario.Suite, Check: failure.FirstCheck()},
+				ReproCommand: failure.Command,
+				Seed:         failure.Seed,
+				Tally:        tally,
 			}
 		}
 	}
 	// Merge the coverage, or the report would claim that these blocks were never executed.
-	for block, seeds := range results.Ran {
-		tally.Ran[block] += seeds
+	for block, seeds := range results.Coverage {
+		tally.Coverage[block] += seeds
 	}
 	return results, nil
 }
@@ -226,7 +226,7 @@ func replayCase(
 	ctx, cancel := context.WithTimeout(ctx, replayTimeout)
 	defer cancel()
 	binary := tally.Job.Binary
-	binary.Traces = os.DevNull
+	binary.TraceDir = os.DevNull
 	result, outcome, err := binary.Replay(ctx, tally.Job.Scenario.Test, caseFile)
 	if err != nil {
 		return nil, false
@@ -243,8 +243,8 @@ func replayCase(
 		return nil, true
 	}
 	if hasReport {
-		rule.Check = failure.Rule()
+		rule.Check = failure.FirstCheck()
 	}
 	command := "lab replay " + shell.Path(caseFile)
-	return &Relapse{Rule: rule, Again: command, Tally: tally}, false
+	return &Relapse{Rule: rule, ReproCommand: command, Tally: tally}, false
 }

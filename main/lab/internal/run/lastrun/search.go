@@ -15,14 +15,14 @@ const unlimitedFactor = 100_000
 
 // A Search looks for failures for a fixed time, with seeds that have not been tried before.
 type Search struct {
-	For   time.Duration // wall time of the search
-	First int64         // first new seed, or 0 to continue where the last search ended
-	Seeds int           // maximum number of new seeds per scenario, or 0 for no limit
+	Duration  time.Duration // wall time of the search
+	FirstSeed int64         // first new seed, or 0 to continue where the last search ended
+	Seeds     int           // maximum number of new seeds per scenario, or 0 for no limit
 
-	// Retry is called before anything runs, for each seed that failed last time.
-	Retry func(runner.Job)
-	// Unsaved is set by [Search.Run] if it cannot save its progress for the next search.
-	Unsaved error
+	// OnRetry is called before anything runs, for each seed that failed last time.
+	OnRetry func(runner.Job)
+	// SaveErr is set by [Search.Run] if it cannot save its progress for the next search.
+	SaveErr error
 }
 
 // Run is like [runner.Run], but chooses the seeds itself. It first retries the seeds that failed
@@ -31,7 +31,7 @@ type Search struct {
 func (s *Search) Run(
 	ctx context.Context, jobs []runner.Job, options runner.Options,
 ) ([]*runner.Tally, error) {
-	searchCtx, cancel := context.WithTimeout(ctx, s.For)
+	searchCtx, cancel := context.WithTimeout(ctx, s.Duration)
 	defer cancel()
 	retryJobs, newJobs := s.plan(jobs)
 
@@ -42,13 +42,13 @@ func (s *Search) Run(
 		return retried, err
 	}
 	for i, tally := range retried {
-		if tally.Stopped || (isUnmodelled && unmodelled.Voids(tally)) {
+		if tally.Stopped || (isUnmodelled && unmodelled.Invalidates(tally)) {
 			newJobs[i].Seeds = 0
 		}
 	}
 
 	nextSeeds := make([]int64, len(jobs)) // for each job, the seed after its last finished batch
-	options.Record = func(i int, result runner.Part) error {
+	options.Record = func(i int, result runner.BatchResult) error {
 		nextSeeds[i] = max(nextSeeds[i], result.From+int64(result.Done))
 		return nil
 	}
@@ -69,24 +69,24 @@ func (s *Search) Run(
 	return tallies, err
 }
 
-// plan derives two jobs from each of jobs. One retries the seed that failed last time, and is empty
-// if there is none. The other runs new seeds.
+// plan derives two jobs from each of jobs. One retries the seed that failed last time, and is
+// empty if there is none. The other runs new seeds.
 func (s *Search) plan(jobs []runner.Job) (retryJobs, newJobs []runner.Job) {
 	for _, job := range jobs {
 		record := loadSeedRecord(job)
 
 		retry := job
-		retry.First = record.Failed
+		retry.FirstSeed = record.Failed
 		retry.Seeds = 0
 		if record.Failed > 0 {
 			retry.Seeds = 1
-			s.Retry(retry)
+			s.OnRetry(retry)
 		}
 		retryJobs = append(retryJobs, retry)
 
 		firstUntried := max(record.Next, record.Failed+1, 1)
 		unlimited := unlimitedFactor * max(job.Scenario.Seeds, 1)
-		job.First = cmp.Or(s.First, firstUntried)
+		job.FirstSeed = cmp.Or(s.FirstSeed, firstUntried)
 		job.Seeds = cmp.Or(s.Seeds, unlimited)
 		newJobs = append(newJobs, job)
 	}
@@ -96,20 +96,20 @@ func (s *Search) plan(jobs []runner.Job) (retryJobs, newJobs []runner.Job) {
 // finishJob adds the retried seed to the tally of the new seeds, and saves the progress.
 func (s *Search) finishJob(tally, retried *runner.Tally, nextSeed int64) {
 	record := loadSeedRecord(tally.Job)
-	record.Next = max(record.Next, nextSeed, tally.Job.First+int64(tally.Done))
+	record.Next = max(record.Next, nextSeed, tally.Job.FirstSeed+int64(tally.Done))
 
 	tally.Add(retried.Sums)
 	tally.Job.Seeds = max(tally.Done, 1) // A job without any seed must not count as complete.
-	tally.Searched = true
+	tally.IsTimedSearch = true
 
-	if tally.First != nil {
-		record.Failed = tally.First.Seed
+	if tally.FirstFailure != nil {
+		record.Failed = tally.FirstFailure.Seed
 	} else if retried.Done > 0 {
 		record.Failed = 0
 	}
 	err := saveSeedRecord(tally.Job, record)
-	if s.Unsaved == nil {
-		s.Unsaved = err
+	if s.SaveErr == nil {
+		s.SaveErr = err
 	}
 }
 
@@ -117,6 +117,6 @@ func (s *Search) finishJob(tally, retried *runner.Tally, nextSeed int64) {
 func markAborted(tallies []*runner.Tally, options runner.Options) {
 	failedFast := options.FailFast && runner.AnyFailed(tallies)
 	for _, tally := range tallies {
-		tally.Cut = failedFast && tally.Failed == 0
+		tally.Aborted = failedFast && tally.Failed == 0
 	}
 }

@@ -8,12 +8,13 @@ type seedRecord struct {
 	Next   int64 `json:"next,omitempty"`   // the first seed that no search has tried
 }
 
-// Note records a failed seed of each tally, and forgets a recorded seed that has now passed.
-func Note(tallies []*runner.Tally) error {
+// RecordSeeds records a failed seed of each tally, and forgets a recorded seed that has now
+// passed.
+func RecordSeeds(tallies []*runner.Tally) error {
 	for _, tally := range tallies {
 		record := loadSeedRecord(tally.Job)
-		if tally.First != nil {
-			record.Failed = tally.First.Seed
+		if tally.FirstFailure != nil {
+			record.Failed = tally.FirstFailure.Seed
 		} else if coversSeed(tally, record.Failed) {
 			record.Failed = 0
 		}
@@ -27,9 +28,9 @@ func Note(tallies []*runner.Tally) error {
 // coversSeed reports whether tally certainly includes seed, and has tested something.
 func coversSeed(tally *runner.Tally, seed int64) bool {
 	job := tally.Job
-	ranWholeRange := !tally.Searched && tally.Done >= job.Seeds
-	isInRange := seed >= job.First && seed-job.First < int64(job.Seeds)
-	return ranWholeRange && isInRange && tally.Untried < tally.Done
+	ranWholeRange := !tally.IsTimedSearch && tally.Done >= job.Seeds
+	isInRange := seed >= job.FirstSeed && seed-job.FirstSeed < int64(job.Seeds)
+	return ranWholeRange && isInRange && tally.VacuousSeeds < tally.Done
 }
 
 // loadSeedRecord returns the record for job. A missing or damaged record counts as empty.

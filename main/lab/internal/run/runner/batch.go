@@ -29,10 +29,10 @@ type batch struct {
 	cancel     context.CancelFunc
 
 	// These fields are set while the batch runs.
-	result       Part
+	result       BatchResult
 	outcome      testbin.Outcome
 	froze        bool // Virtual time stopped advancing in some seed.
-	failedSlowly bool // Some seed failed after more wall time than [Options.Slow].
+	failedSlowly bool // Some seed failed after more wall time than [Options.SlowThreshold].
 	abandoned    bool // The process was ended for one of these two reasons.
 }
 
@@ -44,7 +44,7 @@ func newBatch(ctx context.Context, state *jobState, seeds seedRange, limit time.
 		job:         state.tally.Job,
 		seeds:       seeds,
 		isRaceProbe: state.awaitsRaceProbe,
-		result:      Part{From: seeds.first, Sums: newSums()},
+		result:      BatchResult{From: seeds.first, Sums: newSums()},
 	}
 	if limit <= 0 {
 		b.processCtx, b.cancel = context.WithCancel(ctx)
@@ -101,11 +101,11 @@ func (s *scheduler) runProcess(b *batch) error {
 	defer abandon(nil)
 
 	request := testbin.Batch{
-		Tests:    []string{b.job.Scenario.Test},
-		First:    b.seeds.first,
-		Seeds:    b.seeds.count,
-		CPU:      b.cpuLimit,
-		NoPauses: b.state.killsItself.Load(),
+		Tests:     []string{b.job.Scenario.Test},
+		FirstSeed: b.seeds.first,
+		Seeds:     b.seeds.count,
+		CPULimit:  b.cpuLimit,
+		NoPauses:  b.state.killsItself.Load(),
 	}
 	outcome, err := b.job.Binary.Run(ctx, request, func(result testbin.Result) {
 		s.options.Clock.nextSeed(b)
@@ -137,7 +137,7 @@ func (s *scheduler) addResult(b *batch, result testbin.Result) {
 	if result.Class == contract.Freeze {
 		b.froze = true
 	}
-	threshold := s.options.Slow
+	threshold := s.options.SlowThreshold
 	if !result.OK && threshold > 0 && time.Duration(result.WallNS) > threshold {
 		b.failedSlowly = true
 	}
@@ -156,7 +156,7 @@ func (s *scheduler) accountForTime(b *batch) (jobStopped bool) {
 	b.state.adaptBatchSize(b.seeds.count, wall)
 
 	// A long wall time may be due to a busy machine, so the CPU time per seed must confirm it.
-	isSlow := b.failedSlowly && cpu > time.Duration(b.outcome.Reported)*s.options.Slow
+	isSlow := b.failedSlowly && cpu > time.Duration(b.outcome.Reported)*s.options.SlowThreshold
 	if isSlow {
 		b.state.stop()
 	}
@@ -174,11 +174,11 @@ func (s *scheduler) accountForTime(b *batch) (jobStopped bool) {
 
 // addTimeout records that the job's time ran out during seed.
 func (s *scheduler) addTimeout(b *batch, seed int64) {
-	failure := processFailure(b.job, seed, Late, sim.TimeLimit,
-		contract.Say("its seeds have run for longer than %v", s.options.Limit))
+	failure := processFailure(b.job, seed, Timeout, sim.TimeLimit,
+		contract.Say("its seeds have run for longer than %v", s.options.CPULimit))
 	s.updateSums(b, func(sums *Sums) {
 		sums.addAbortedSeed(b.job, failure)
-		sums.Late = true
+		sums.TimedOut = true
 	})
 }
 

@@ -17,14 +17,14 @@ type causeKey struct {
 	symptom Symptom
 }
 
-// Groups sorts the failures of all tallies into groups, in the order of [MostTelling].
+// GroupByCause sorts the failures of all tallies into groups, in the order of [RankFailures].
 //
 // Failures belong together if they blame the same location, and their checks have the same kind or
 // the same headline. A failure without a location joins the first group that fails the same check.
-func Groups(tallies []*Tally) []Group {
+func GroupByCause(tallies []*Tally) []Group {
 	var groups []Group
 	groupIndex := map[causeKey]int{}
-	for _, failed := range MostTelling(tallies) {
+	for _, failed := range RankFailures(tallies) {
 		failed.pinSymptom()
 		key, keyWithoutLocation := failed.causeKeys()
 
@@ -46,14 +46,14 @@ func Groups(tallies []*Tally) []Group {
 	return groups
 }
 
-// pinSymptom stores the current symptom and location, so that they stay the same if shrinking later
-// replaces the report.
+// pinSymptom stores the current symptom and location, so that they stay the same if shrinking
+// later replaces the report.
 func (f *Failure) pinSymptom() {
 	symptom := f.Symptom()
 	f.pinnedSymptom = &symptom
-	f.Place = PlaceOf(&f.Report().Failure)
-	if f.Place == "" { // Use the location from the stack trace, without its directory.
-		_, f.Place = path.Split(symptom.Place)
+	f.Location = BlamedLocation(&f.Report().Failure)
+	if f.Location == "" { // Use the location from the stack trace, without its directory.
+		_, f.Location = path.Split(symptom.Location)
 	}
 }
 
@@ -61,23 +61,23 @@ func (f *Failure) pinSymptom() {
 // same check but no location can join that group.
 func (f FailedSeed) causeKeys() (key, keyWithoutLocation causeKey) {
 	key = causeKey{suite: f.Tally.Job.Scenario.Suite, kind: f.kind(), symptom: f.Symptom()}
-	key.symptom.Then = ""
+	key.symptom.SecondCheck = ""
 	keyWithoutLocation = key
-	if key.symptom.Place != "" && !f.Crashed() {
-		key.symptom.Rule = "" // One faulty line can violate several checks.
-		keyWithoutLocation.symptom.Place = ""
+	if key.symptom.Location != "" && !f.Crashed() {
+		key.symptom.FirstCheck = "" // One faulty line can violate several checks.
+		keyWithoutLocation.symptom.Location = ""
 	}
 	return key, keyWithoutLocation
 }
 
-// hasSameLineAndCheck reports whether the failure blames the same line of code as the first failure
-// of group, and satisfies [FailedSeed.hasSameCheck].
+// hasSameLineAndCheck reports whether the failure blames the same line of code as the first
+// failure of group, and satisfies [FailedSeed.hasSameCheck].
 func (f FailedSeed) hasSameLineAndCheck(group Group) bool {
-	if f.Place == "" || f.Place != group[0].Place {
+	if f.Location == "" || f.Location != group[0].Location {
 		return false
 	}
-	line, _ := ActOf(&f.Report().Failure)
-	groupLine, _ := ActOf(&group[0].Report().Failure)
+	line, _ := BlamedLine(&f.Report().Failure)
+	groupLine, _ := BlamedLine(&group[0].Report().Failure)
 	return line.Code == groupLine.Code && f.hasSameCheck(group)
 }
 
@@ -85,11 +85,11 @@ func (f FailedSeed) hasSameLineAndCheck(group Group) bool {
 // Checks with the same headline count as one, since the reader cannot tell them apart.
 func (f FailedSeed) hasSameCheck(group Group) bool {
 	hasSameHeadline := f.Headline != "" && f.Headline == group[0].Headline
-	return hasSameHeadline || f.Rule() == group[0].Rule()
+	return hasSameHeadline || f.FirstCheck() == group[0].FirstCheck()
 }
 
-// ByRule splits the group by violated check. Checks with the same headline stay together.
-func (g Group) ByRule() []Group {
+// SplitByCheck splits the group by violated check. Checks with the same headline stay together.
+func (g Group) SplitByCheck() []Group {
 	var subgroups []Group
 	for _, failed := range g {
 		if i := slices.IndexFunc(subgroups, failed.hasSameCheck); i >= 0 {
@@ -101,18 +101,18 @@ func (g Group) ByRule() []Group {
 	return subgroups
 }
 
-// Sequels returns the failures of g whose run went on to violate a second check that is not the
-// first check of any failure in groups. Such a violation may have a cause of its own. The result
-// has one failure for each of these checks.
-func (g Group) Sequels(groups []Group) Group {
+// FollowUpFailures returns the failures of g whose run went on to violate a second check that is
+// not the first check of any failure in groups. Such a violation may have a cause of its own. The
+// result has one failure for each of these checks.
+func (g Group) FollowUpFailures(groups []Group) Group {
 	isListed := map[string]bool{}
 	for _, failed := range slices.Concat(groups...) {
-		isListed[failed.Rule()] = true
+		isListed[failed.FirstCheck()] = true
 	}
 
 	var failures Group
 	for _, failed := range g {
-		secondCheck := failed.Symptom().Then
+		secondCheck := failed.Symptom().SecondCheck
 		if secondCheck != "" && !isListed[secondCheck] {
 			isListed[secondCheck] = true
 			failures = append(failures, failed)

@@ -13,15 +13,15 @@ func TestEqualTextAtOneLineIsOneCause(t *testing.T) {
 		code := []contract.Quote{{Heading: contract.Verbatim("what was observed")},
 			{Lines: []contract.SourceLine{{File: "a.go", Line: 1, Func: "f", Code: "x++"}}}}
 		tally := new(Tally)
-		tally.First = &Failure{Check: check, Triaged: Triaged{Headline: headline},
-			Stored: &contract.Report{Failure: contract.Failure{Kind: kind, Code: code}}}
+		tally.FirstFailure = &Failure{Check: check, Diagnosis: Diagnosis{Headline: headline},
+			StoredReport: &contract.Report{Failure: contract.Failure{Kind: kind, Code: code}}}
 		return tally
 	}
 	for headline, causes := range map[string]int{"no answer": 1, "too large": 2} {
-		groups := Groups([]*Tally{failed("a", contract.Safety, "no answer"),
+		groups := GroupByCause([]*Tally{failed("a", contract.Safety, "no answer"),
 			failed("b", contract.Liveness, headline)})
 		require.Len(t, groups, causes)
-		require.Len(t, groups[0].ByRule(), 1)
-		require.Equal(t, "a.go:1 f", groups[0][0].Place)
+		require.Len(t, groups[0].SplitByCheck(), 1)
+		require.Equal(t, "a.go:1 f", groups[0][0].Location)
 	}
 }

@@ -12,10 +12,10 @@ import (
 // The classes of failure for a process that ends without reporting its seed. Such a failure can
 // also have the class [contract.Panic], since a panic in any goroutine ends the process.
 const (
-	Exit   contract.Class = "exit"   // The process called os.Exit, or was killed.
-	Race   contract.Class = "race"   // The race detector found a data race.
-	Memory contract.Class = "memory" // The process ran out of memory.
-	Late   contract.Class = "late"   // The process exceeded its time limit.
+	Exit    contract.Class = "exit"   // The process called os.Exit, or was killed.
+	Race    contract.Class = "race"   // The race detector found a data race.
+	Memory  contract.Class = "memory" // The process ran out of memory.
+	Timeout contract.Class = "late"   // The process exceeded its time limit.
 )
 
 // A crashMarker is a text with which the Go runtime announces that it ends a process.
@@ -57,7 +57,7 @@ func crashFailure(job Job, seed int64, outcome testbin.Outcome) Failure {
 	description := contract.Join("\n", status, crashExcerpt(outcome.Output))
 	failure := processFailure(job, seed, class, "", description)
 	failure.KilledEachTime = outcome.KilledEachTime
-	failure.Starved = killed.Starved(outcome.Output)
+	failure.OutOfResources = killed.Starved(outcome.Output)
 	return failure
 }
 
@@ -74,8 +74,8 @@ func describeExit(outcome testbin.Outcome) contract.Message {
 	}
 }
 
-// crashExcerpt returns the part of a dead process's output that explains its death, with the reason
-// first. It omits the debug output that students' code usually prints before.
+// crashExcerpt returns the part of a dead process's output that explains its death, with the
+// reason first. It omits the debug output that students' code usually prints before.
 func crashExcerpt(output string) contract.Message {
 	const maxLines = 60
 
@@ -107,7 +107,8 @@ func lastLineWithContext(lines []string) contract.Message {
 		return contract.Verbatim(lines[last])
 	}
 	preceding := lines[max(0, last-contextLines):last]
-	return contract.Say("%s\nBefore that it wrote:\n%s", lines[last], strings.Join(preceding, "\n"))
+	return contract.Say("%s\nBefore that it wrote:\n%s", lines[last],
+		strings.Join(preceding, "\n"))
 }
 
 // shortenRaceReport reduces a report of the race detector to the two conflicting accesses. Of each
@@ -124,7 +125,7 @@ func shortenRaceReport(lines []string) []string {
 			isInnermost = true
 			continue
 		}
-		if isInnermost || UnderTest(frame) {
+		if isInnermost || IsUnderTest(frame) {
 			kept = append(kept, lines[:linesPerFrame]...)
 		}
 		lines = lines[linesPerFrame:]

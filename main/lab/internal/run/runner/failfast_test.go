@@ -18,16 +18,16 @@ func TestFailFastEndsRunningProcesses(t *testing.T) {
 		runner.Options{Workers: 2, FailFast: true})
 	require.NoError(t, err)
 	require.Less(t, time.Since(began), 50*time.Second, "the seed that hangs has run to its end")
-	require.True(t, tallies[0].Cut)
+	require.True(t, tallies[0].Aborted)
 	require.Zero(t, tallies[0].Failed, "a process that was stopped counts as a failure")
-	require.False(t, tallies[1].Cut)
+	require.False(t, tallies[1].Aborted)
 	require.Equal(t, 1, tallies[1].Done)
 }
 
 func TestFailFastStopsAtEarlierFailure(t *testing.T) {
 	plan := jobs(fakebin.Binary(t, fakebin.Plan{Scenarios: both}), 20)
-	plan[1].Before = []runner.Part{
-		{From: 1, Sums: runner.Sums{Done: 1, Failed: 1, First: &runner.Failure{Seed: 1}}}}
+	plan[1].PriorResults = []runner.BatchResult{
+		{From: 1, Sums: runner.Sums{Done: 1, Failed: 1, FirstFailure: &runner.Failure{Seed: 1}}}}
 	tallies, err := runner.Run(t.Context(), plan, runner.Options{FailFast: true})
 	require.NoError(t, err)
 	require.Zero(t, tallies[0].Done)
@@ -36,13 +36,13 @@ func TestFailFastStopsAtEarlierFailure(t *testing.T) {
 // More seeds might have cured a scenario that is vacuous so far.
 func TestFailFastLeavesNothingVacuous(t *testing.T) {
 	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both,
-		Fail:    map[string][]int64{"TestCalm": {21}},
-		Vacuous: map[string]int64{"TestCalm": 30, "TestStorm": 30}})
+		Fail:         map[string][]int64{"TestCalm": {21}},
+		MinElections: map[string]int64{"TestCalm": 30, "TestStorm": 30}})
 	opt := runner.Options{FailFast: true}
 	tallies, err := runner.Run(t.Context(), jobs(b, 20), opt)
 	require.NoError(t, err)
 	require.NoError(t, runner.TopUp(t.Context(), tallies, opt))
 	require.Equal(t, [2]int{21, 20}, [2]int{tallies[0].Done, tallies[1].Done})
-	require.Empty(t, tallies[1].Vacuous())
+	require.Empty(t, tallies[1].VacuityText())
 	require.False(t, tallies[1].OK())
 }

@@ -24,63 +24,64 @@ type Failure struct {
 	// Digest is a hash of the run's history.
 	Digest string `json:"digest,omitempty"`
 
-	// Stored is the structured report. Earlier releases did not write it, so read it through
+	// StoredReport is the structured report. Earlier releases did not write it, so read it through
 	// [Failure.Report].
-	Stored *contract.Report `json:"report,omitempty"`
+	StoredReport *contract.Report `json:"report,omitempty"`
 	// legacyReport caches the report that is parsed from Text if none is stored.
 	legacyReport *contract.Report
 
-	// Alike is the number of other seeds that failed with the same [Symptom].
-	Alike int `json:"alike,omitempty"`
-	// Excused is true if the run fails only a check that the MIT course's test does not make.
-	Excused bool `json:"excused,omitempty"`
+	// Duplicates is the number of other seeds that failed with the same [Symptom].
+	Duplicates int `json:"alike,omitempty"`
+	// PassesCourse is true if the run fails only a check that the MIT course's test does not make.
+	PassesCourse bool `json:"excused,omitempty"`
 	// UnusualSize is true if the cluster had a single server, or an even number of servers.
 	UnusualSize bool `json:"unusual_size,omitempty"`
 
 	// KilledEachTime is true if the process was killed in every attempt to run the seed.
 	KilledEachTime bool `json:"-"`
-	// Starved is true if the process died for lack of memory or threads.
-	Starved bool `json:"-"`
+	// OutOfResources is true if the process died for lack of memory or threads.
+	OutOfResources bool `json:"-"`
 
-	Triaged `json:"-"`
+	Diagnosis `json:"-"`
 }
 
-// Triaged holds what lab finds out about a failure after all seeds have run. Any field may be zero.
-type Triaged struct {
-	Shrunk  *contract.Shrunk // minimized form of the failure
-	Page    string           // path of an HTML page that visualizes the run
-	Log     contract.Message // where to find the code's log output, or how to get some
-	Doubt   contract.Message // warning that the failure may not be reproducible
-	Missing contract.Message // note on the parts of the report that could not be produced
-	Origin  contract.Message // note that the faulty line belongs to an earlier lab
+// Diagnosis holds what lab finds out about a failure after all seeds have run. Any field may be
+// zero.
+type Diagnosis struct {
+	Shrunk       *contract.Shrunk // minimized form of the failure
+	Page         string           // path of an HTML page that visualizes the run
+	LogNote      contract.Message // where to find the code's log output, or how to get some
+	ReproWarning contract.Message // warning that the failure may not be reproducible
+	MissingNote  contract.Message // note on the parts of the report that could not be produced
+	OriginNote   contract.Message // note that the faulty line belongs to an earlier lab
 
 	// If a service on top of Raft fails, that Raft is also tested on its own.
-	Raft        contract.Message // result of the Raft's own tests
+	RaftResult  contract.Message // result of the Raft's own tests
 	RaftCommand string           // command that reproduces a failure of these tests
 
-	Headline string           // short description of what went wrong
-	Harm     string           // consequence that the bug could have for a user
-	Seen     contract.Message // observations from the trace that the report lacks
-	Hints    []contract.Field // hints that the flag -hints has requested
-	// HintsHaveSeen is true if Hints already include [Triaged.Seen].
-	HintsHaveSeen bool
+	Headline     string           // short description of what went wrong
+	Impact       string           // consequence that the bug could have for a user
+	Observations contract.Message // observations from the trace that the report lacks
+	Hints        []contract.Field // hints that the flag -hints has requested
+	// ObservedInHints is true if Hints already include [Diagnosis.Observations].
+	ObservedInHints bool
 
-	// These fields are set by [Groups].
-	Place         string   // file, line and function that the report blames
+	// These fields are set by [GroupByCause].
+	Location      string   // file, line and function that the report blames
 	pinnedSymptom *Symptom // symptom at the time of grouping
 }
 
 // FailureOf extracts the failure from the result of a seed.
 func FailureOf(result testbin.Result) *Failure {
 	return &Failure{
-		Seed:        result.Seed,
-		Class:       result.Class,
-		Check:       result.Check,
-		Stored:      result.Report,
-		Text:        cmp.Or(result.Replayed, result.Failure),
-		Events:      result.Events,
-		Digest:      result.Digest,
-		UnusualSize: result.Counters[contract.UnusualSize] > 0,
+		Seed:         result.Seed,
+		Class:        result.Class,
+		Check:        result.Check,
+		StoredReport: result.Report,
+		Text:         cmp.Or(result.Replayed, result.Failure),
+		Events:       result.Events,
+		Digest:       result.Digest,
+		UnusualSize:  result.Counters[contract.UnusualSize] > 0,
 	}
 }
 
@@ -93,22 +94,22 @@ func processFailure(
 		Title:   contract.Say("%s seed=%d failed", job.Scenario.Name, seed),
 		Failure: contract.Failure{Check: check, Kind: contract.Safety, What: description},
 	}
-	if class == Late {
+	if class == Timeout {
 		report.Kind = contract.Cost
 	}
 	return Failure{
-		Seed:   seed,
-		Class:  class,
-		Check:  check,
-		Stored: report,
-		Text:   report.In(nil),
+		Seed:         seed,
+		Class:        class,
+		Check:        check,
+		StoredReport: report,
+		Text:         report.In(nil),
 	}
 }
 
 // Report returns the structured report, which is never nil. The caller may add fields to it.
 func (f *Failure) Report() *contract.Report {
-	if f.Stored != nil {
-		return f.Stored
+	if f.StoredReport != nil {
+		return f.StoredReport
 	}
 	if f.legacyReport == nil {
 		f.legacyReport = parseLegacyReport(f.Text, f.Class)
@@ -116,17 +117,18 @@ func (f *Failure) Report() *contract.Report {
 	return f.legacyReport
 }
 
-// Rewrite takes over the report from another run of the same failure, such as a minimized run.
-func (f *Failure) Rewrite(result testbin.Result) {
+// ReplaceReport takes over the report from another run of the same failure, such as a minimized
+// run.
+func (f *Failure) ReplaceReport(result testbin.Result) {
 	f.Text = result.Failure
-	f.Stored = result.Report
+	f.StoredReport = result.Report
 	f.legacyReport = nil
 }
 
-// Rule returns the name of the first check that the run violated. That differs from Check if the
-// run continued after failing one of our additional checks. If the process died, the name
+// FirstCheck returns the name of the first check that the run violated. That differs from Check if
+// the run continued after failing one of our additional checks. If the process died, the name
 // describes the class of the crash.
-func (f *Failure) Rule() (check string) {
+func (f *Failure) FirstCheck() (check string) {
 	if report := f.Report(); report.Then != nil {
 		return report.Check
 	}
@@ -145,9 +147,9 @@ func (f *Failure) Rule() (check string) {
 	}
 }
 
-// Again returns the command that reproduces the run in the report. After shrinking, that is the
-// minimized run and not the original seed.
-func (f *Failure) Again() string {
+// ReproCommand returns the command that reproduces the run in the report. After shrinking, that is
+// the minimized run and not the original seed.
+func (f *Failure) ReproCommand() string {
 	for _, field := range f.Report().More {
 		if field.Label == contract.AgainField {
 			return field.Text(nil)
@@ -175,7 +177,7 @@ func (f *Failure) Commands() []string {
 func (f *Failure) Died() bool { return f.Check == "" && f.Report().Check == "" }
 
 // Crashed reports whether the code panicked or the test process died.
-func (f *Failure) Crashed() bool { return f.Died() || f.Rule() == sim.NoPanic }
+func (f *Failure) Crashed() bool { return f.Died() || f.FirstCheck() == sim.NoPanic }
 
 // Frozen reports whether virtual time stopped advancing, as in a busy loop. Such a failure is only
 // detected by a timeout, so it is expensive to repeat and cannot be shrunk.
@@ -184,8 +186,8 @@ func (f *Failure) Frozen() bool { return f.Class == contract.Freeze }
 // Hangs reports whether the run never finished, because it froze or reached its time limit.
 func (f *Failure) Hangs() bool { return f.Frozen() || f.Check == sim.TimeLimit }
 
-// OverBudget reports whether the run was aborted for its use of CPU time or memory. That depends on
-// the machine, so another run may be aborted at a different point, or not at all.
+// OverBudget reports whether the run was aborted for its use of CPU time or memory. That depends
+// on the machine, so another run may be aborted at a different point, or not at all.
 func (f *Failure) OverBudget() bool { return f.Check == contract.WithinBudget }
 
 // Undecided reports whether the checker of the run's history timed out, as it may on a busy

@@ -9,36 +9,37 @@ import (
 
 // A Job is a range of consecutive seeds to run for one scenario.
 type Job struct {
-	Binary   testbin.Binary
-	Scenario testbin.Scenario
-	First    int64  // first seed
-	Seeds    int    // number of seeds
-	Before   []Part // results of an earlier run, whose seeds do not run again
+	Binary       testbin.Binary
+	Scenario     testbin.Scenario
+	FirstSeed    int64         // first seed
+	Seeds        int           // number of seeds
+	PriorResults []BatchResult // results of an earlier run, whose seeds do not run again
 }
 
-// Part is the result of one batch of a job. It covers Done consecutive seeds, beginning with From.
-type Part struct {
+// BatchResult is the result of one batch of a job. It covers Done consecutive seeds, beginning
+// with From.
+type BatchResult struct {
 	From int64 `json:"from"`
 	Sums
 }
 
-// Left returns the number of seeds that still have to run.
-func (j Job) Left() int { return countSeeds(j.remainingRanges()) }
+// RemainingSeeds returns the number of seeds that still have to run.
+func (j Job) RemainingSeeds() int { return countSeeds(j.remainingRanges()) }
 
-// remainingRanges returns the gaps between the ranges in [Job.Before], in ascending order.
+// remainingRanges returns the gaps between the ranges in [Job.PriorResults], in ascending order.
 func (j Job) remainingRanges() []seedRange {
-	finished := slices.Clone(j.Before)
-	slices.SortFunc(finished, func(a, b Part) int { return cmp.Compare(a.From, b.From) })
+	finished := slices.Clone(j.PriorResults)
+	slices.SortFunc(finished, func(a, b BatchResult) int { return cmp.Compare(a.From, b.From) })
 
 	var gaps []seedRange
-	next := j.First
+	next := j.FirstSeed
 	for _, result := range finished {
 		if result.From > next {
 			gaps = append(gaps, seedRange{first: next, count: int(result.From - next)})
 		}
 		next = result.From + int64(result.Done)
 	}
-	if count := j.Seeds - int(next-j.First); count > 0 {
+	if count := j.Seeds - int(next-j.FirstSeed); count > 0 {
 		gaps = append(gaps, seedRange{first: next, count: count})
 	}
 	return gaps

@@ -22,18 +22,18 @@ func TestAKilledSeedRunsAgainAndCountsOnce(t *testing.T) {
 			{Seed: 5, Signal: syscall.SIGKILL, Times: 1},
 			{Seed: fakebin.AtExit, Signal: syscall.SIGTERM, Times: 1},
 		}})
-	var parts []runner.Part
+	var parts []runner.BatchResult
 	_, err := runner.Run(t.Context(), jobs(b, 6)[:1], runner.Options{OneProcess: true,
-		Record: func(_ int, p runner.Part) error {
+		Record: func(_ int, p runner.BatchResult) error {
 			parts = append(parts, p)
 			return nil
 		}})
 	require.NoError(t, err)
 	require.Len(t, parts, 1)
 	require.Equal(t, 6, parts[0].Done)
-	require.Equal(t, int64(6), parts[0].Happened["election"])
+	require.Equal(t, int64(6), parts[0].Counters["election"])
 	require.Equal(t, 1, parts[0].Failed)
-	require.Equal(t, "election safety", parts[0].First.Check)
+	require.Equal(t, "election safety", parts[0].FirstFailure.Check)
 }
 
 func TestASignalHidesNoExitStatus(t *testing.T) {
@@ -41,7 +41,7 @@ func TestASignalHidesNoExitStatus(t *testing.T) {
 		Deaths: []fakebin.Death{{Seed: fakebin.AtExit, Signal: syscall.SIGKILL, Times: 1}}})
 	tallies, err := runner.Run(t.Context(), jobs(b, 2)[:1], runner.Options{})
 	require.NoError(t, err)
-	require.Contains(t, tallies[0].First.Text, "the test failed (exit status 1)")
+	require.Contains(t, tallies[0].FirstFailure.Text, "the test failed (exit status 1)")
 }
 
 func TestASeedThatKillsItselfFails(t *testing.T) {
@@ -53,8 +53,8 @@ func TestASeedThatKillsItselfFails(t *testing.T) {
 	for _, tally := range tallies {
 		require.Equal(t, 3, tally.Done)
 		require.Equal(t, 1, tally.Failed)
-		require.Equal(t, int64(2), tally.First.Seed)
-		require.Contains(t, tally.First.Text, "(signal: killed), in each of 4 attempts")
+		require.Equal(t, int64(2), tally.FirstFailure.Seed)
+		require.Contains(t, tally.FirstFailure.Text, "(signal: killed), in each of 4 attempts")
 	}
 }
 

@@ -31,7 +31,7 @@ func parseLegacyReport(text string, class contract.Class) *contract.Report {
 	// If the process died or was ended, the title has the form "run: reason", and the output of
 	// the process may follow without a label.
 	startsWithOutput := len(fields) > 0 && fields[0].Label == ""
-	isProcessFailure := startsWithOutput || class == Exit || class == Late
+	isProcessFailure := startsWithOutput || class == Exit || class == Timeout
 	if run, reason, ok := strings.Cut(title, ": "); ok && isProcessFailure {
 		report.Title = contract.Say("%s failed", run)
 		report.What = contract.Verbatim(reason)

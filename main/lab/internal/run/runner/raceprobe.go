@@ -1,8 +1,8 @@
 package runner
 
 // The race detector makes a seed several times slower, yet an ordinary scenario hides nearly all
-// data races from it. With [Options.SpareDetector], only the first seed of such a job runs with
-// the detector. That seed is called the race probe.
+// data races from it. With [Options.RaceFirstSeedOnly], only the first seed of such a job runs
+// with the detector. That seed is called the race probe.
 //
 // If the probe passes, the other seeds use a second build without the detector. If it fails, they
 // keep the detector, so that all failures of a job come from the same build.
@@ -16,7 +16,7 @@ func (s *scheduler) planRaceProbes() {
 	fasterSeeds := 0
 	for _, state := range s.jobs {
 		job := state.tally.Job
-		canDropDetector := job.Binary.WithoutRace != nil && !job.Scenario.Races
+		canDropDetector := job.Binary.BuildWithoutRace != nil && !job.Scenario.Races
 		if canDropDetector && job.Seeds > 1 && state.startedSeeds == 0 {
 			eligible = append(eligible, state)
 			fasterSeeds += job.Seeds - 1

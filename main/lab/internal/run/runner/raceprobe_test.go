@@ -32,18 +32,19 @@ func TestOnlyFirstSeedsAndSearchesRunUnderTheDetector(t *testing.T) {
 			b := fakebin.Binary(t, failing(c.underDetector...))
 			plain := filepath.Join(t.TempDir(), "plain")
 			require.NoError(t, fakebin.Link(b, plain, failing(1, 9)))
-			b.Race, b.Again = true, "lab run -seed {seed} -race"
-			b.WithoutRace = func() (string, error) { return plain, c.buildErr }
+			b.Race, b.ReproTemplate = true, "lab run -seed {seed} -race"
+			b.BuildWithoutRace = func() (string, error) { return plain, c.buildErr }
 			all := jobs(b, 30)
 			all[0].Scenario.Races = c.search
 
 			tallies, err := runner.Run(t.Context(), all,
-				runner.Options{Workers: 4, SpareDetector: true})
+				runner.Options{Workers: 4, RaceFirstSeedOnly: true})
 			require.NoError(t, err)
 			got := tallies[0]
 			require.Equal(t, 30, got.Done)
 			require.Equal(t, c.failed, got.Failed)
-			require.Equal(t, c.command, got.Job.Binary.Command("TestCalm", got.First.Seed))
+			require.Equal(t, c.command,
+				got.Job.Binary.ReproCommand("TestCalm", got.FirstFailure.Seed))
 		})
 	}
 }

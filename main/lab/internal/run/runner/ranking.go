@@ -13,15 +13,16 @@ type FailedSeed struct {
 	*Failure
 }
 
-// Beyond reports whether the tests of the MIT course would not detect the failure. That is so if
-// the scenario or the failed check is our own addition. A data race always counts for the course.
-func (f FailedSeed) Beyond() bool {
-	return f.Class != Race && (!f.Tally.Job.Scenario.Course || f.Excused)
+// IsBeyondCourse reports whether the tests of the MIT course would not detect the failure. That is
+// so if the scenario or the failed check is our own addition. A data race always counts for the
+// course.
+func (f FailedSeed) IsBeyondCourse() bool {
+	return f.Class != Race && (!f.Tally.Job.Scenario.Course || f.PassesCourse)
 }
 
-// MostTelling returns one failure for each symptom of each tally, in the order in which a student
+// RankFailures returns one failure for each symptom of each tally, in the order in which a student
 // should fix them.
-func MostTelling(tallies []*Tally) []FailedSeed {
+func RankFailures(tallies []*Tally) []FailedSeed {
 	var failures []FailedSeed
 	ranks := map[*Failure][]int{}
 	for _, tally := range tallies {
@@ -41,7 +42,7 @@ func MostTelling(tallies []*Tally) []FailedSeed {
 // criterion, the lower value comes first.
 func (f FailedSeed) rank() []int {
 	return []int{
-		lastIf(f.Beyond()),
+		lastIf(f.IsBeyondCourse()),
 		lastIf(f.UnusualSize),
 		slices.Index(kindsByUrgency, f.kind()),
 		int(f.evidence()),
@@ -97,8 +98,8 @@ const (
 func (f *Failure) evidence() evidenceLevel {
 	report := f.Report()
 	symptom := f.Symptom()
-	crashesAtLine := f.Crashed() && symptom.Place != ""
-	hangsAtLine := symptom.Rule == sim.NoDeadlock || symptom.Rule == sim.TimeGoesOn
+	crashesAtLine := f.Crashed() && symptom.Location != ""
+	hangsAtLine := symptom.FirstCheck == sim.NoDeadlock || symptom.FirstCheck == sim.TimeGoesOn
 	switch {
 	case crashesAtLine || hangsAtLine:
 		return showsFailingLine

@@ -1,4 +1,5 @@
-// Package runner distributes the seeds of test scenarios over processes, and adds up their results.
+// Package runner distributes the seeds of test scenarios over processes, and adds up their
+// results.
 //
 // A [Job] is a range of seeds of one scenario. [Run] splits each job into batches, runs each batch
 // in a process of its own, and returns a [Tally] for each job.
@@ -17,27 +18,28 @@ type Options struct {
 	Workers int
 	// MaxFailures is the number of failed seeds after which a job stops.
 	MaxFailures int
-	// FailFast stops all jobs at the first failure, including a failure in [Job.Before].
+	// FailFast stops all jobs at the first failure, including a failure in [Job.PriorResults].
 	FailFast bool
 	// OneProcess runs all seeds of a job in a single process, unless that process crashes.
 	OneProcess bool
 
-	// Limit bounds the CPU time of each job. A job that exceeds it, or that takes 20 times as long
-	// in wall time, ends with a failure of class [Late].
-	Limit time.Duration
-	// MaxHung bounds the CPU time that one binary spends on seeds that hang. Once it is used up,
-	// all jobs of that binary stop, since most of them would hang too. A seed in which virtual
+	// CPULimit bounds the CPU time of each job. A job that exceeds it, or that takes 20 times as
+	// long in wall time, ends with a failure of class [Timeout].
+	CPULimit time.Duration
+	// HangBudget bounds the CPU time that one binary spends on seeds that hang. Once it is used
+	// up, all jobs of that binary stop, since most of them would hang too. A seed in which virtual
 	// time stops advancing counts double.
-	MaxHung time.Duration
-	// Slow is the CPU time above which a failed seed counts as hanging, as when a client retries
-	// forever. Its job stops, and the time counts toward [Options.MaxHung].
-	Slow time.Duration
-	// Enough is the CPU time after which a binary with a failure runs only the scenarios that have
-	// not had a seed yet. A binary without failures always gets all its seeds.
-	Enough time.Duration
+	HangBudget time.Duration
+	// SlowThreshold is the CPU time above which a failed seed counts as hanging, as when a client
+	// retries forever. Its job stops, and the time counts toward [Options.HangBudget].
+	SlowThreshold time.Duration
+	// FailureBudget is the CPU time after which a binary with a failure runs only the scenarios
+	// that have not had a seed yet. A binary without failures always gets all its seeds.
+	FailureBudget time.Duration
 
-	// SpareDetector saves time by running only the first seed of most jobs with the race detector.
-	SpareDetector bool
+	// RaceFirstSeedOnly saves time by running only the first seed of most jobs with the race
+	// detector.
+	RaceFirstSeedOnly bool
 
 	// Clock, if not nil, tracks the seeds that are currently running.
 	Clock *Clock
@@ -45,7 +47,7 @@ type Options struct {
 	Notify func(job int, before, after Snapshot)
 	// Record, if not nil, is called after every batch with the job's index. Calls do not overlap.
 	// An error ends the run.
-	Record func(job int, result Part) error
+	Record func(job int, result BatchResult) error
 }
 
 // Run runs the jobs and returns their tallies in the same order, even if there is an error. A
@@ -61,7 +63,7 @@ func Run(ctx context.Context, jobs []Job, options Options) ([]*Tally, error) {
 	if options.FailFast && AnyFailed(tallies) {
 		s.stopAll()
 	}
-	if options.SpareDetector {
+	if options.RaceFirstSeedOnly {
 		s.planRaceProbes()
 	}
 

@@ -26,13 +26,13 @@ var (
 )
 
 func jobs(b testbin.Binary, seeds int) []runner.Job {
-	return []runner.Job{{Binary: b, Scenario: calm, First: 1, Seeds: seeds},
-		{Binary: b, Scenario: storm, First: 1, Seeds: seeds}}
+	return []runner.Job{{Binary: b, Scenario: calm, FirstSeed: 1, Seeds: seeds},
+		{Binary: b, Scenario: storm, FirstSeed: 1, Seeds: seeds}}
 }
 
 func TestEverySeedRunsOnce(t *testing.T) {
 	starts := filepath.Join(t.TempDir(), "starts")
-	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, Starts: starts})
+	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, StartLog: starts})
 	seen := 0
 	tallies, err := runner.Run(t.Context(), jobs(b, 200),
 		runner.Options{Workers: 3, Notify: func(int, runner.Snapshot, runner.Snapshot) { seen++ }})
@@ -46,7 +46,7 @@ func TestEverySeedRunsOnce(t *testing.T) {
 		require.Equal(t, int64(200*8), tally.Messages)
 		require.Equal(t, int64(200*3), tally.Lost)
 		require.Equal(t, int64(200*2), tally.Faults)
-		require.Equal(t, map[string]int64{"cut": 400}, tally.Hits)
+		require.Equal(t, map[string]int64{"cut": 400}, tally.FaultsByKind)
 		require.True(t, tally.OK())
 		require.Positive(t, tally.Rate())
 	}
@@ -65,10 +65,10 @@ func TestFirstFailureIsTheLowestSeed(t *testing.T) {
 	require.False(t, storm.OK())
 	require.Equal(t, 3, storm.Failed)
 	require.Equal(t, 100, storm.Done)
-	require.Equal(t, int64(5), storm.First.Seed)
-	require.Contains(t, storm.First.Text, "election safety")
+	require.Equal(t, int64(5), storm.FirstFailure.Seed)
+	require.Contains(t, storm.FirstFailure.Text, "election safety")
 	require.Equal(t, "go test example.com/fake -run '^TestStorm$' -lab.seed=5",
-		storm.First.Command)
+		storm.FirstFailure.Command)
 }
 
 func TestCrashCostsOneSeed(t *testing.T) {
@@ -79,20 +79,20 @@ func TestCrashCostsOneSeed(t *testing.T) {
 	storm := tallies[1]
 	require.Equal(t, 30, storm.Done)
 	require.Equal(t, 3, storm.Failed)
-	require.Equal(t, int64(1), storm.First.Seed)
-	require.Contains(t, storm.First.Text, "the process died (exit status 2)")
-	require.Contains(t, storm.First.Text, "told to crash")
-	require.True(t, storm.First.Died())
-	require.Equal(t, contract.Panic, storm.First.Class)
+	require.Equal(t, int64(1), storm.FirstFailure.Seed)
+	require.Contains(t, storm.FirstFailure.Text, "the process died (exit status 2)")
+	require.Contains(t, storm.FirstFailure.Text, "told to crash")
+	require.True(t, storm.FirstFailure.Died())
+	require.Equal(t, contract.Panic, storm.FirstFailure.Class)
 	require.Equal(t, int64(27*8), storm.Messages)
 }
 
 func TestMissingResultIsAFailure(t *testing.T) {
-	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, Mute: true})
+	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, NoResults: true})
 	tallies, err := runner.Run(t.Context(), jobs(b, 3), runner.Options{Workers: 1})
 	require.NoError(t, err)
 	require.Equal(t, 3, tallies[0].Failed)
-	require.Contains(t, tallies[0].First.Text, "without a result")
+	require.Contains(t, tallies[0].FirstFailure.Text, "without a result")
 }
 
 func TestExitStatusCounts(t *testing.T) {
@@ -101,7 +101,7 @@ func TestExitStatusCounts(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, 1, tallies[0].Failed)
 	require.Equal(t, 1, tallies[0].Done)
-	require.Contains(t, tallies[0].First.Text, "but the test failed")
+	require.Contains(t, tallies[0].FirstFailure.Text, "but the test failed")
 }
 
 func TestMaxFailures(t *testing.T) {
@@ -110,12 +110,12 @@ func TestMaxFailures(t *testing.T) {
 		every = append(every, seed)
 	}
 	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both,
-		Fail: map[string][]int64{"TestStorm": every}, Took: 5 * time.Millisecond})
+		Fail: map[string][]int64{"TestStorm": every}, SeedDuration: 5 * time.Millisecond})
 	left := 600
 	tallies, err := runner.Run(t.Context(), jobs(b, 300),
 		runner.Options{Workers: 2, MaxFailures: 4,
 			Notify: func(_ int, before, after runner.Snapshot) {
-				left += after.Left - before.Left
+				left += after.Remaining - before.Remaining
 			}})
 	require.NoError(t, err)
 	require.Zero(t, left, "the seeds that will not run are no longer to come")
@@ -130,19 +130,20 @@ func TestMaxFailures(t *testing.T) {
 // nothing new.
 func TestHangingScenarioStops(t *testing.T) {
 	for _, plan := range []fakebin.Plan{{Class: contract.Freeze}, {Check: "time limit"}} {
-		plan.Scenarios, plan.Took = both, 100*time.Millisecond
+		plan.Scenarios, plan.SeedDuration = both, 100*time.Millisecond
 		plan.Fail = map[string][]int64{"TestCalm": {1, 2, 3, 4, 5}}
 		tallies, err := runner.Run(t.Context(), jobs(fakebin.Binary(t, plan), 100)[:1],
 			runner.Options{Workers: 1, MaxFailures: 10})
 		require.NoError(t, err)
 		require.Equal(t, 1, tallies[0].Failed)
 		require.True(t, tallies[0].Stopped)
-		require.True(t, tallies[0].First.Hangs())
+		require.True(t, tallies[0].FirstFailure.Hangs())
 	}
 }
 
 func TestClockNamesHangingSeed(t *testing.T) {
-	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, Hang: map[string][]int64{"TestCalm": {3}}})
+	b := fakebin.Binary(t,
+		fakebin.Plan{Scenarios: both, Hang: map[string][]int64{"TestCalm": {3}}})
 	ctx, cancel := context.WithCancel(t.Context())
 	var clock runner.Clock
 	ended := make(chan error)
@@ -163,7 +164,7 @@ func TestClockNamesHangingSeed(t *testing.T) {
 
 func TestStoppedJobEndsItsProcesses(t *testing.T) {
 	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, Fail: map[string][]int64{"TestCalm": {1}},
-		Hang: map[string][]int64{"TestCalm": {2}}, Took: 100 * time.Millisecond})
+		Hang: map[string][]int64{"TestCalm": {2}}, SeedDuration: 100 * time.Millisecond})
 	start := time.Now()
 	tallies, err := runner.Run(t.Context(), jobs(b, 2)[:1],
 		runner.Options{Workers: 2, MaxFailures: 1})
@@ -173,7 +174,7 @@ func TestStoppedJobEndsItsProcesses(t *testing.T) {
 }
 
 func TestInterruptReturnsPartialResults(t *testing.T) {
-	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, Took: 20 * time.Millisecond})
+	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, SeedDuration: 20 * time.Millisecond})
 	ctx, cancel := context.WithCancel(t.Context())
 	var ended atomic.Int64
 	start := time.Now()
@@ -194,13 +195,14 @@ func TestInterruptReturnsPartialResults(t *testing.T) {
 
 // A test that has no time left on a busy machine may be right. The tally shows that.
 func TestLateForWantOfACore(t *testing.T) {
-	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, Hang: map[string][]int64{"TestCalm": {1}}})
+	b := fakebin.Binary(t,
+		fakebin.Plan{Scenarios: both, Hang: map[string][]int64{"TestCalm": {1}}})
 	tallies, err := runner.Run(t.Context(), jobs(b, 1)[:1],
-		runner.Options{Workers: 1, Limit: 100 * time.Millisecond})
+		runner.Options{Workers: 1, CPULimit: 100 * time.Millisecond})
 	require.NoError(t, err)
-	require.Equal(t, runner.Late, tallies[0].First.Class)
-	require.Contains(t, tallies[0].First.Text, "have run for longer than 100ms")
-	require.True(t, tallies[0].Late)
+	require.Equal(t, runner.Timeout, tallies[0].FirstFailure.Class)
+	require.Contains(t, tallies[0].FirstFailure.Text, "have run for longer than 100ms")
+	require.True(t, tallies[0].TimedOut)
 	require.Less(t, tallies[0].CPU, tallies[0].Wall/2)
 }
 
@@ -212,21 +214,22 @@ func TestMissingBinaryIsAnError(t *testing.T) {
 
 func TestFailedScenarioIsNotAlsoVacuous(t *testing.T) {
 	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both,
-		Fail: map[string][]int64{"TestCalm": {20}}, Vacuous: map[string]int64{"TestCalm": 21}})
+		Fail:         map[string][]int64{"TestCalm": {20}},
+		MinElections: map[string]int64{"TestCalm": 21}})
 	tallies, err := runner.Run(t.Context(), jobs(b, 20), runner.Options{Workers: 1})
 	require.NoError(t, err)
 	require.False(t, tallies[0].OK())
-	require.Empty(t, tallies[0].Vacuous())
+	require.Empty(t, tallies[0].VacuityText())
 }
 
 func TestVacuousOverAllSeeds(t *testing.T) {
 	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both,
-		Vacuous: map[string]int64{"TestCalm": 20, "TestStorm": 21}})
+		MinElections: map[string]int64{"TestCalm": 20, "TestStorm": 21}})
 	tallies, err := runner.Run(t.Context(), jobs(b, 20), runner.Options{Workers: 2})
 	require.NoError(t, err)
 	require.True(t, tallies[0].OK())
 	require.False(t, tallies[1].OK())
-	require.Contains(t, tallies[1].Vacuous(),
+	require.Contains(t, tallies[1].VacuityText(),
 		`20 seeds had 20 "election", and the scenario needs at least 21`)
 
 	tallies, err = runner.Run(t.Context(), jobs(b, 5), runner.Options{Workers: 2})

@@ -61,8 +61,8 @@ func (s *scheduler) runWorker(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// takeBatch reserves the next seeds to run. It returns nil if none are available. Unless allDone is
-// true, the caller must then wait, because a running batch may return seeds to its queue.
+// takeBatch reserves the next seeds to run. It returns nil if none are available. Unless allDone
+// is true, the caller must then wait, because a running batch may return seeds to its queue.
 func (s *scheduler) takeBatch(ctx context.Context) (next *batch, allDone bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -72,7 +72,7 @@ func (s *scheduler) takeBatch(ctx context.Context) (next *batch, allDone bool) {
 	}
 
 	seeds := state.takeSeeds(s.nextBatchSize(state))
-	next = newBatch(ctx, state, seeds, s.options.Limit)
+	next = newBatch(ctx, state, seeds, s.options.CPULimit)
 	state.cancels[seeds.first] = next.cancel
 	s.runningBatches++
 	return next, false

@@ -14,25 +14,25 @@ func (s *scheduler) stopAll() {
 
 // hasFailedEnough reports whether a job should stop because of its own failures.
 func (s *scheduler) hasFailedEnough(tally *Tally) bool {
-	if tally.Late {
+	if tally.TimedOut {
 		return true
 	}
 	if s.options.MaxFailures <= 0 {
 		return false
 	}
 	// One hanging seed is enough, since the other seeds would probably hang too.
-	hangs := tally.First != nil && tally.First.Hangs()
-	return hangs || tally.Counted() >= s.options.MaxFailures
+	hangs := tally.FirstFailure != nil && tally.FirstFailure.Hangs()
+	return hangs || tally.CountedFailures() >= s.options.MaxFailures
 }
 
-// isOverHangBudget reports whether the binary of job has used up [Options.MaxHung].
+// isOverHangBudget reports whether the binary of job has used up [Options.HangBudget].
 func (s *scheduler) isOverHangBudget(job Job) bool {
-	budget := s.options.MaxHung
+	budget := s.options.HangBudget
 	return budget > 0 && s.hangTime[job.Binary.Path] >= budget
 }
 
-// chargeHangTime counts cpu toward [Options.MaxHung] for the binary of job. If that exhausts the
-// budget, it stops all jobs of the binary.
+// chargeHangTime counts cpu toward [Options.HangBudget] for the binary of job. If that exhausts
+// the budget, it stops all jobs of the binary.
 func (s *scheduler) chargeHangTime(job Job, cpu time.Duration) {
 	s.hangTime[job.Binary.Path] += cpu
 	for _, state := range s.jobs {
@@ -42,9 +42,9 @@ func (s *scheduler) chargeHangTime(job Job, cpu time.Duration) {
 	}
 }
 
-// stopIfOverFailureBudget enforces [Options.Enough] for the binary of job.
+// stopIfOverFailureBudget enforces [Options.FailureBudget] for the binary of job.
 func (s *scheduler) stopIfOverFailureBudget(job Job) {
-	budget := s.options.Enough
+	budget := s.options.FailureBudget
 	if budget <= 0 {
 		return
 	}
@@ -65,23 +65,23 @@ func (s *scheduler) stopIfOverFailureBudget(job Job) {
 	for _, state := range sameBinary {
 		tally := state.tally
 		if tally.Done > 0 && !tally.ranAllSeeds() && !tally.Stopped {
-			tally.Overtime = true
+			tally.OverBudget = true
 			state.stop()
 		}
 	}
 }
 
-// markAbortedJobs sets [Tally.Cut] at the end of a run, for the jobs that were stopped because of
-// other jobs' failures.
+// markAbortedJobs sets [Tally.Aborted] at the end of a run, for the jobs that were stopped because
+// of other jobs' failures.
 func (s *scheduler) markAbortedJobs(tallies []*Tally) {
 	failedFast := s.options.FailFast && AnyFailed(tallies)
 	for _, tally := range tallies {
 		binaryHangs := s.isOverHangBudget(tally.Job)
 		if binaryHangs { // Hanging is the more specific reason.
-			tally.Overtime = false
+			tally.OverBudget = false
 		}
-		if failedFast || binaryHangs || tally.Overtime {
-			tally.Cut = tally.Failed == 0 && !tally.ranAllSeeds()
+		if failedFast || binaryHangs || tally.OverBudget {
+			tally.Aborted = tally.Failed == 0 && !tally.ranAllSeeds()
 		}
 	}
 }

@@ -15,20 +15,20 @@ type Sums struct {
 	Done int `json:"done"`
 	// Failed is the number of seeds that failed.
 	Failed int `json:"failed,omitempty"`
-	// Untried is the number of seeds that passed without reaching the situation to be tested.
-	Untried int `json:"untried,omitempty"`
-	// Why describes what did not happen in the first of those seeds.
-	Why string `json:"why,omitempty"`
+	// VacuousSeeds is the number of seeds that passed without reaching the situation to be tested.
+	VacuousSeeds int `json:"untried,omitempty"`
+	// VacuousReason describes what did not happen in the first of those seeds.
+	VacuousReason string `json:"why,omitempty"`
 
-	// First is the failure that comes first by [compareFailures], or nil.
-	First *Failure `json:"first,omitempty"`
-	// Others holds one failure for each further [Symptom], in the same order.
-	Others []*Failure `json:"others,omitempty"`
+	// FirstFailure is the failure that comes first by [compareFailures], or nil.
+	FirstFailure *Failure `json:"first,omitempty"`
+	// OtherFailures holds one failure for each further [Symptom], in the same order.
+	OtherFailures []*Failure `json:"others,omitempty"`
 
-	Virtual time.Duration `json:"virtual_ns"` // simulated time
-	Wall    time.Duration `json:"wall_ns"`    // wall time, summed over single-core processes
-	CPU     time.Duration `json:"-"`          // CPU time of those processes
-	Late    bool          `json:"-"`          // whether the job exceeded [Options.Limit]
+	Virtual  time.Duration `json:"virtual_ns"` // simulated time
+	Wall     time.Duration `json:"wall_ns"`    // wall time, summed over single-core processes
+	CPU      time.Duration `json:"-"`          // CPU time of those processes
+	TimedOut bool          `json:"-"`          // whether the job exceeded [Options.CPULimit]
 
 	// Messages is the number of requests and replies that were sent.
 	Messages int64 `json:"messages"`
@@ -36,26 +36,27 @@ type Sums struct {
 	Lost int64 `json:"lost"`
 	// Faults is the number of messages, writes and processes that injected faults affected.
 	Faults int64 `json:"faults"`
-	// Hits breaks Faults down by the kind of fault.
-	Hits map[string]int64 `json:"hits,omitempty"`
-	// Happened holds the scenario's event counters, such as the number of elections.
-	Happened map[string]int64 `json:"happened"`
-	// Overall holds the totals that some counters must reach for the scenario to be meaningful.
-	Overall map[string]int64 `json:"overall,omitempty"`
+	// FaultsByKind breaks Faults down by the kind of fault.
+	FaultsByKind map[string]int64 `json:"hits,omitempty"`
+	// Counters holds the scenario's event counters, such as the number of elections.
+	Counters map[string]int64 `json:"happened"`
+	// MinCounters holds the totals that some counters must reach for the scenario to be
+	// meaningful.
+	MinCounters map[string]int64 `json:"overall,omitempty"`
 
-	// Told is the number of seeds that reported their code coverage.
-	Told int `json:"-"`
-	// Ran maps each block of [testbin.Binary.Blocks] to the number of seeds that executed it.
-	Ran map[int]int `json:"-"`
+	// CoverageSeeds is the number of seeds that reported their code coverage.
+	CoverageSeeds int `json:"-"`
+	// Coverage maps each block of [testbin.Binary.Blocks] to the number of seeds that executed it.
+	Coverage map[int]int `json:"-"`
 }
 
 // newSums returns empty sums whose maps are ready for use.
 func newSums() Sums {
 	return Sums{
-		Hits:     map[string]int64{},
-		Happened: map[string]int64{},
-		Overall:  map[string]int64{},
-		Ran:      map[int]int{},
+		FaultsByKind: map[string]int64{},
+		Counters:     map[string]int64{},
+		MinCounters:  map[string]int64{},
+		Coverage:     map[int]int{},
 	}
 }
 
@@ -63,31 +64,31 @@ func newSums() Sums {
 func (s *Sums) addResult(job Job, result testbin.Result) {
 	seed := newSums()
 	seed.Add(Sums{
-		Done:     1,
-		Why:      result.Untried,
-		Virtual:  result.Virtual(),
-		Messages: result.Messages(),
-		Lost:     result.Lost(),
-		Faults:   result.Hits(),
-		Hits:     result.Faults,
-		Happened: result.Counters,
-		Overall:  result.Overall,
+		Done:          1,
+		VacuousReason: result.Untried,
+		Virtual:       result.Virtual(),
+		Messages:      result.Messages(),
+		Lost:          result.Lost(),
+		Faults:        result.Hits(),
+		FaultsByKind:  result.Faults,
+		Counters:      result.Counters,
+		MinCounters:   result.Overall,
 	})
 	if result.Untried != "" {
-		seed.Untried = 1
+		seed.VacuousSeeds = 1
 	}
 	if !result.OK {
 		failure := FailureOf(result)
-		failure.Excused = result.Counters[contract.BeyondCourse] > 0
+		failure.PassesCourse = result.Counters[contract.BeyondCourse] > 0
 		seed.addFailure(job, *failure)
 	}
 	s.Add(seed)
 
 	if result.Ran != nil {
-		s.Told++
+		s.CoverageSeeds++
 	}
 	for _, block := range result.Ran {
-		s.Ran[block]++
+		s.Coverage[block]++
 	}
 }
 
@@ -99,38 +100,38 @@ func (s *Sums) addAbortedSeed(job Job, failure Failure) {
 
 // addFailure adds the failure of a seed that is already counted in Done.
 func (s *Sums) addFailure(job Job, failure Failure) {
-	failure.Command = job.Binary.Command(job.Scenario.Test, failure.Seed)
-	s.Add(Sums{Failed: 1, First: &failure})
+	failure.Command = job.Binary.ReproCommand(job.Scenario.Test, failure.Seed)
+	s.Add(Sums{Failed: 1, FirstFailure: &failure})
 }
 
 // Add adds the sums over other seeds of the same job.
 func (s *Sums) Add(other Sums) {
 	for _, original := range other.Failures() {
 		failure := *original
-		if other.Counted() == 0 { // Earlier releases stored only a counter, not this flag.
-			failure.Excused = true
+		if other.CountedFailures() == 0 { // Earlier releases stored only a counter, not this flag.
+			failure.PassesCourse = true
 		}
 		s.mergeFailure(&failure)
 	}
 
 	s.Done += other.Done
 	s.Failed += other.Failed
-	s.Untried += other.Untried
-	s.Why = cmp.Or(s.Why, other.Why)
+	s.VacuousSeeds += other.VacuousSeeds
+	s.VacuousReason = cmp.Or(s.VacuousReason, other.VacuousReason)
 	s.Virtual += other.Virtual
 	s.Wall += other.Wall
 	s.CPU += other.CPU
-	s.Late = s.Late || other.Late
+	s.TimedOut = s.TimedOut || other.TimedOut
 	s.Messages += other.Messages
 	s.Lost += other.Lost
 	s.Faults += other.Faults
-	s.Told += other.Told
+	s.CoverageSeeds += other.CoverageSeeds
 
-	addCounts(s.Ran, other.Ran)
-	addCounts(s.Hits, other.Hits)
-	addCounts(s.Happened, other.Happened)
-	for name, minimum := range other.Overall {
-		s.Overall[name] = max(s.Overall[name], minimum)
+	addCounts(s.Coverage, other.Coverage)
+	addCounts(s.FaultsByKind, other.FaultsByKind)
+	addCounts(s.Counters, other.Counters)
+	for name, minimum := range other.MinCounters {
+		s.MinCounters[name] = max(s.MinCounters[name], minimum)
 	}
 }
 
@@ -141,37 +142,37 @@ func addCounts[K comparable, N int | int64](totals, counts map[K]N) {
 	}
 }
 
-// Counted returns the number of failed seeds, except those that the MIT course's version of the
-// same test would have passed.
-func (s *Sums) Counted() int {
-	return s.Failed - int(s.Happened[contract.BeyondCourse])
+// CountedFailures returns the number of failed seeds, except those that the MIT course's version
+// of the same test would have passed.
+func (s *Sums) CountedFailures() int {
+	return s.Failed - int(s.Counters[contract.BeyondCourse])
 }
 
-// Idle reports whether no passing seed has tested anything, because the situation that the scenario
-// is about never arose.
-func (s *Sums) Idle() bool {
-	for name, minimum := range s.Overall {
-		if minimum > 0 && s.Happened[name] == 0 {
+// TestedNothing reports whether no passing seed has tested anything, because the situation that
+// the scenario is about never arose.
+func (s *Sums) TestedNothing() bool {
+	for name, minimum := range s.MinCounters {
+		if minimum > 0 && s.Counters[name] == 0 {
 			return true
 		}
 	}
-	return s.Counted()+s.Untried == s.Done
+	return s.CountedFailures()+s.VacuousSeeds == s.Done
 }
 
 // Failures returns one failure for each symptom, ordered by [compareFailures].
 func (s *Sums) Failures() []*Failure {
-	if s.First == nil {
+	if s.FirstFailure == nil {
 		return nil
 	}
-	return append([]*Failure{s.First}, s.Others...)
+	return append([]*Failure{s.FirstFailure}, s.OtherFailures...)
 }
 
 // maxSymptoms limits the number of failures that are kept for one job.
 const maxSymptoms = 64
 
-// mergeFailure adds failure to those that are kept. Of two failures with the same symptom, it keeps
-// the first by [compareFailures] and counts the other. It never modifies a kept failure, because a
-// [Snapshot] may share it.
+// mergeFailure adds failure to those that are kept. Of two failures with the same symptom, it
+// keeps the first by [compareFailures] and counts the other. It never modifies a kept failure,
+// because a [Snapshot] may share it.
 func (s *Sums) mergeFailure(failure *Failure) {
 	kept := s.Failures()
 	symptom := failure.Symptom()
@@ -183,15 +184,15 @@ func (s *Sums) mergeFailure(failure *Failure) {
 		if compareFailures(failure, kept[i]) < 0 {
 			merged = *failure
 		}
-		merged.Alike = kept[i].Alike + failure.Alike + 1
+		merged.Duplicates = kept[i].Duplicates + failure.Duplicates + 1
 		kept[i] = &merged
 	}
 
 	slices.SortFunc(kept, compareFailures)
-	s.First = kept[0]
-	s.Others = nil
+	s.FirstFailure = kept[0]
+	s.OtherFailures = nil
 	if len(kept) > 1 {
-		s.Others = kept[1:min(maxSymptoms, len(kept))]
+		s.OtherFailures = kept[1:min(maxSymptoms, len(kept))]
 	}
 }
 
@@ -199,8 +200,8 @@ func (s *Sums) mergeFailure(failure *Failure) {
 // course would detect, one that is not a timeout, one with a usual cluster size, and a lower seed.
 func compareFailures(a, b *Failure) int {
 	return cmp.Or(
-		cmp.Compare(lastIf(a.Excused), lastIf(b.Excused)),
-		cmp.Compare(lastIf(a.Class == Late), lastIf(b.Class == Late)),
+		cmp.Compare(lastIf(a.PassesCourse), lastIf(b.PassesCourse)),
+		cmp.Compare(lastIf(a.Class == Timeout), lastIf(b.Class == Timeout)),
 		cmp.Compare(lastIf(a.UnusualSize), lastIf(b.UnusualSize)),
 		cmp.Compare(a.Seed, b.Seed),
 	)

@@ -10,44 +10,44 @@ import (
 
 // A Symptom is the fingerprint of a failure. Failures with equal symptoms count as duplicates.
 type Symptom struct {
-	// Rule is the name of the first check that the run violated.
-	Rule string
-	// Place is the source location that the report blames, or "". For a liveness failure it names
-	// only the file and the function, without a line.
-	Place string
+	// FirstCheck is the name of the first check that the run violated.
+	FirstCheck string
+	// Location is the source location that the report blames, or "". For a liveness failure it
+	// names only the file and the function, without a line.
+	Location string
 	// Text is the failure's message, usually with its numbers masked. It is set only if the check
 	// and the location are not enough to tell failures apart.
 	Text string
-	// Then is the name of a second check that failed later in the run, or "".
-	Then string
+	// SecondCheck is the name of a second check that failed later in the run, or "".
+	SecondCheck string
 }
 
-// Symptom returns the failure's symptom. Once [Groups] has seen the failure, the symptom stays the
-// same even if the report is replaced.
+// Symptom returns the failure's symptom. Once [GroupByCause] has seen the failure, the symptom
+// stays the same even if the report is replaced.
 func (f *Failure) Symptom() Symptom {
 	if f.pinnedSymptom != nil {
 		return *f.pinnedSymptom
 	}
 	report := f.Report()
-	symptom := Symptom{Rule: f.Rule()}
+	symptom := Symptom{FirstCheck: f.FirstCheck()}
 	if report.Then != nil {
-		symptom.Then = report.Then.Check
+		symptom.SecondCheck = report.Then.Check
 	}
 
 	message := report.What.String()
-	line, hasLine := ActOf(&report.Failure)
+	line, hasLine := BlamedLine(&report.Failure)
 	switch {
-	case isGenericCheck(symptom.Rule):
+	case isGenericCheck(symptom.FirstCheck):
 		symptom.Text = maskNumbers(message)
 	case hasLine && report.Kind == contract.Liveness:
-		symptom.Place = line.File + " " + line.Func
+		symptom.Location = line.File + " " + line.Func
 	case hasLine:
-		symptom.Place = PlaceOf(&report.Failure)
+		symptom.Location = BlamedLocation(&report.Failure)
 	case f.Class == Race && raceLocation(message) != "":
-		symptom.Place = raceLocation(message)
+		symptom.Location = raceLocation(message)
 	case f.Crashed():
-		symptom.Place = crashLocation(message)
-		if symptom.Place == "" {
+		symptom.Location = crashLocation(message)
+		if symptom.Location == "" {
 			symptom.Text = f.crashReason()
 		}
 	}
@@ -74,9 +74,9 @@ var digits = regexp.MustCompile(`\d+`)
 // maskNumbers replaces each number by 0, so that "term 3" and "term 12" become equal.
 func maskNumbers(text string) string { return digits.ReplaceAllString(text, "0") }
 
-// ActOf returns the source line that failure blames, which is the first line that it quotes. It
-// returns false if the failure quotes no code.
-func ActOf(failure *contract.Failure) (contract.SourceLine, bool) {
+// BlamedLine returns the source line that failure blames, which is the first line that it quotes.
+// It returns false if the failure quotes no code.
+func BlamedLine(failure *contract.Failure) (contract.SourceLine, bool) {
 	for _, quote := range failure.Code {
 		if len(quote.Lines) > 0 { // A quote may consist of only a heading.
 			return quote.Lines[0], true
@@ -85,9 +85,10 @@ func ActOf(failure *contract.Failure) (contract.SourceLine, bool) {
 	return contract.SourceLine{}, false
 }
 
-// PlaceOf formats the result of [ActOf] as in "raft.go:120 RequestVote", or returns "".
-func PlaceOf(failure *contract.Failure) string {
-	if line, ok := ActOf(failure); ok {
+// BlamedLocation formats the result of [BlamedLine] as in "raft.go:120 RequestVote", or returns
+// "".
+func BlamedLocation(failure *contract.Failure) string {
+	if line, ok := BlamedLine(failure); ok {
 		return fmt.Sprintf("%s:%d %s", line.File, line.Line, line.Func)
 	}
 	return ""

@@ -13,20 +13,20 @@ type Tally struct {
 	Job Job
 	// Stopped is true if the job was told to stop, whether for its own failures or for others'.
 	Stopped bool
-	// Cut is true if the job has no verdict, because it was stopped for another job's failure.
-	Cut bool
-	// Overtime is true if the job was stopped by [Options.Enough].
-	Overtime bool
-	// Searched is true if the job ran for a fixed time instead of a fixed range of seeds. Job.Seeds
-	// is then just the number of seeds that ran.
-	Searched bool
+	// Aborted is true if the job has no verdict, because it was stopped for another job's failure.
+	Aborted bool
+	// OverBudget is true if the job was stopped by [Options.FailureBudget].
+	OverBudget bool
+	// IsTimedSearch is true if the job ran for a fixed time instead of a fixed range of seeds.
+	// Job.Seeds is then just the number of seeds that ran.
+	IsTimedSearch bool
 	Sums
 }
 
-// NewTally returns the initial tally of job, which includes the results in [Job.Before].
+// NewTally returns the initial tally of job, which includes the results in [Job.PriorResults].
 func NewTally(job Job) *Tally {
 	tally := &Tally{Job: job, Sums: newSums()}
-	for _, result := range job.Before {
+	for _, result := range job.PriorResults {
 		tally.Add(result.Sums)
 	}
 	return tally
@@ -42,10 +42,10 @@ func AnyFailed(tallies []*Tally) bool {
 func Caveats(tallies []*Tally, lang contract.Translation) []string {
 	var lines []string
 	for _, tally := range tallies {
-		test := tally.Job.Binary.InYear(tally.Job.Scenario.Name)
-		caveats := contract.Caveats(test, tally.Done, tally.Happened)
-		if tally.MayBeOurs() {
-			caveats = append(caveats, tally.Job.Binary.Sharing)
+		test := tally.Job.Binary.NameInYear(tally.Job.Scenario.Name)
+		caveats := contract.Caveats(test, tally.Done, tally.Counters)
+		if tally.MayBeSpurious() {
+			caveats = append(caveats, tally.Job.Binary.SharedVarsNote)
 		}
 		for _, caveat := range caveats {
 			if line := caveat.In(lang); !slices.Contains(lines, line) {
@@ -59,58 +59,59 @@ func Caveats(tallies []*Tally, lang contract.Translation) []string {
 func (t *Tally) ranAllSeeds() bool { return t.Done >= t.Job.Seeds }
 
 // OK reports whether all seeds have run, have passed, and have tested enough.
-func (t *Tally) OK() bool { return !t.Cut && t.ranAllSeeds() && !t.Red() }
+func (t *Tally) OK() bool { return !t.Aborted && t.ranAllSeeds() && !t.IsFailing() }
 
-// Red reports whether a seed has failed, or the job has passed only vacuously.
-func (t *Tally) Red() bool { return t.Failed > 0 || t.Vacuous() != "" }
+// IsFailing reports whether a seed has failed, or the job has passed only vacuously.
+func (t *Tally) IsFailing() bool { return t.Failed > 0 || t.VacuityText() != "" }
 
-// WhyVacuous explains why a passed job proves nothing: some event, such as an election, was rarer
-// than the scenario requires. It returns the zero message if all events were frequent enough. It
-// does so too if the counts are incomplete, because a seed has failed or too few seeds have run.
-func (t *Tally) WhyVacuous() contract.Message {
+// VacuityMessage explains why a passed job proves nothing: some event, such as an election, was
+// rarer than the scenario requires. It returns the zero message if all events were frequent
+// enough. It does so too if the counts are incomplete, because a seed has failed or too few seeds
+// have run.
+func (t *Tally) VacuityMessage() contract.Message {
 	hasEnoughSeeds := t.ranAllSeeds() && t.Done >= t.Job.Scenario.Seeds
-	if t.Failed > 0 || t.Cut || !hasEnoughSeeds {
+	if t.Failed > 0 || t.Aborted || !hasEnoughSeeds {
 		return contract.Message{}
 	}
-	for _, event := range slices.Sorted(maps.Keys(t.Overall)) {
-		if minimum := t.Overall[event]; t.Happened[event] < minimum {
+	for _, event := range slices.Sorted(maps.Keys(t.MinCounters)) {
+		if minimum := t.MinCounters[event]; t.Counters[event] < minimum {
 			return contract.Say("vacuous: %d seeds had %d %q, and the scenario needs at least %d "+
-				"to test what it claims", t.Done, t.Happened[event], event, minimum)
+				"to test what it claims", t.Done, t.Counters[event], event, minimum)
 		}
 	}
 	return contract.Message{}
 }
 
-// Vacuous returns [Tally.WhyVacuous] in English, or "".
-func (t *Tally) Vacuous() string { return t.WhyVacuous().String() }
+// VacuityText returns [Tally.VacuityMessage] in English, or "".
+func (t *Tally) VacuityText() string { return t.VacuityMessage().String() }
 
-// Missed returns the features, such as snapshots, that some seeds had to skip because the code does
-// not implement them. Features that the job disables on purpose are not included.
-func (t *Tally) Missed() []contract.Part {
+// MissingFeatures returns the features, such as snapshots, that some seeds had to skip because the
+// code does not implement them. Features that the job disables on purpose are not included.
+func (t *Tally) MissingFeatures() []contract.Part {
 	return slices.DeleteFunc(contract.Parts(), func(feature contract.Part) bool {
-		isDisabled := slices.Contains(t.Job.Binary.Without, feature)
-		return isDisabled || t.Happened[feature.Missed()] == 0
+		isDisabled := slices.Contains(t.Job.Binary.DisabledFeatures, feature)
+		return isDisabled || t.Counters[feature.Missed()] == 0
 	})
 }
 
-// MayBeOurs reports whether the job has failures that the simulator may have caused. That is
+// MayBeSpurious reports whether the job has failures that the simulator may have caused. That is
 // possible if the code's servers share global variables here, but not in the course's tests.
-func (t *Tally) MayBeOurs() bool {
-	return t.Failed > 0 && !t.Job.Binary.Sharing.IsZero()
+func (t *Tally) MayBeSpurious() bool {
+	return t.Failed > 0 && !t.Job.Binary.SharedVarsNote.IsZero()
 }
 
-// Raced reports whether a seed has found a data race.
-func (t *Tally) Raced() bool {
+// HasRace reports whether a seed has found a data race.
+func (t *Tally) HasRace() bool {
 	return slices.ContainsFunc(t.Failures(), func(f *Failure) bool { return f.Class == Race })
 }
 
-// Beyond reports whether the job has failures, but none that the course's tests would detect. A
-// data race always counts for the course.
-func (t *Tally) Beyond() bool {
-	if t.Failed == 0 || t.Raced() {
+// IsBeyondCourse reports whether the job has failures, but none that the course's tests would
+// detect. A data race always counts for the course.
+func (t *Tally) IsBeyondCourse() bool {
+	if t.Failed == 0 || t.HasRace() {
 		return false
 	}
-	return !t.Job.Scenario.Course || t.Counted() == 0
+	return !t.Job.Scenario.Course || t.CountedFailures() == 0
 }
 
 // Rate returns the number of seeds that one core runs per second.
@@ -127,21 +128,21 @@ type Snapshot struct {
 	Done, Failed int
 	Virtual      time.Duration
 	Lost, Faults int64
-	First        *Failure
-	Left         int // number of seeds that will still run
+	FirstFailure *Failure
+	Remaining    int // number of seeds that will still run
 }
 
 func (t *Tally) snapshot() Snapshot {
 	snapshot := Snapshot{
-		Done:    t.Done,
-		Failed:  t.Failed,
-		Virtual: t.Virtual,
-		Lost:    t.Lost,
-		Faults:  t.Faults,
-		First:   t.First,
+		Done:         t.Done,
+		Failed:       t.Failed,
+		Virtual:      t.Virtual,
+		Lost:         t.Lost,
+		Faults:       t.Faults,
+		FirstFailure: t.FirstFailure,
 	}
 	if !t.Stopped {
-		snapshot.Left = max(0, t.Job.Seeds-t.Done)
+		snapshot.Remaining = max(0, t.Job.Seeds-t.Done)
 	}
 	return snapshot
 }

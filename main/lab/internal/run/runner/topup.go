@@ -11,26 +11,26 @@ const defaultTopUpRounds = 10
 // TopUp runs extra seeds of each vacuous scenario, and adds the results to its tally. It uses only
 // the options Workers and FailFast.
 func TopUp(ctx context.Context, tallies []*Tally, options Options) error {
-	policy := Refill{
-		Needed: func(tally *Tally) bool { return tally.Vacuous() != "" },
+	policy := TopUpPolicy{
+		Needed: func(tally *Tally) bool { return tally.VacuityText() != "" },
 		Rounds: defaultTopUpRounds,
 	}
 	return policy.Run(ctx, tallies, Options{Workers: options.Workers, FailFast: options.FailFast})
 }
 
-// A Refill decides which scenarios get extra seeds, and how many.
-type Refill struct {
+// A TopUpPolicy decides which scenarios get extra seeds, and how many.
+type TopUpPolicy struct {
 	Needed func(*Tally) bool // reports whether the scenario needs another round
 	Rounds int               // maximum number of rounds per scenario
 	Seeds  int               // seeds per round, or 0 for the scenario's default number
 }
 
 // Run runs extra seeds according to the policy, and adds the results to tallies.
-func (p Refill) Run(ctx context.Context, tallies []*Tally, options Options) error {
+func (p TopUpPolicy) Run(ctx context.Context, tallies []*Tally, options Options) error {
 	for _, tally := range tallies {
 		for round := 0; round < p.Rounds && p.Needed(tally); round++ {
-			tally.Cut = options.FailFast && AnyFailed(tallies)
-			if tally.Cut {
+			tally.Aborted = options.FailFast && AnyFailed(tallies)
+			if tally.Aborted {
 				break
 			}
 
@@ -47,15 +47,15 @@ func (p Refill) Run(ctx context.Context, tallies []*Tally, options Options) erro
 }
 
 // nextJob returns the job for one round, whose seeds directly follow those of previous.
-func (p Refill) nextJob(previous Job) Job {
+func (p TopUpPolicy) nextJob(previous Job) Job {
 	seeds := p.Seeds
 	if seeds == 0 {
 		seeds = max(previous.Scenario.Seeds, 1)
 	}
 	return Job{
-		Binary:   previous.Binary,
-		Scenario: previous.Scenario,
-		First:    previous.First + int64(previous.Seeds),
-		Seeds:    seeds,
+		Binary:    previous.Binary,
+		Scenario:  previous.Scenario,
+		FirstSeed: previous.FirstSeed + int64(previous.Seeds),
+		Seeds:     seeds,
 	}
 }

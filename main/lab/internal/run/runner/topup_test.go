@@ -11,11 +11,11 @@ import (
 
 func TestTopUpEndsWhenEnoughHasHappenedOrGivesUp(t *testing.T) {
 	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both,
-		Vacuous: map[string]int64{"TestCalm": 21, "TestStorm": 1000}})
+		MinElections: map[string]int64{"TestCalm": 21, "TestStorm": 1000}})
 	tallies, err := runner.Run(t.Context(), jobs(b, 20), runner.Options{})
 	require.NoError(t, err)
 	require.NoError(t, runner.TopUp(t.Context(), tallies, runner.Options{}))
 	require.True(t, tallies[0].OK())
 	require.Equal(t, 20+tallies[0].Job.Scenario.Seeds, tallies[0].Done)
-	require.Contains(t, tallies[1].Vacuous(), "needs at least 1000")
+	require.Contains(t, tallies[1].VacuityText(), "needs at least 1000")
 }

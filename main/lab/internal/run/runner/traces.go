@@ -26,7 +26,7 @@ func (s *scheduler) limitTraces(job Job, result *testbin.Result) {
 		return
 	}
 	path := result.Report.Trace
-	if filepath.Dir(path) != job.Binary.Traces {
+	if filepath.Dir(path) != job.Binary.TraceDir {
 		return
 	}
 	info, err := os.Stat(path)

@@ -14,10 +14,10 @@ import (
 )
 
 func TestARunKeepsOnlyTheTracesOfNewSymptomsBeyondItsBound(t *testing.T) {
-	r, job := new(scheduler), Job{Binary: testbin.Binary{Traces: t.TempDir()}}
+	r, job := new(scheduler), Job{Binary: testbin.Binary{TraceDir: t.TempDir()}}
 	var kept []bool
 	for i, check := range []string{"a", "a", "a", "b"} {
-		path := filepath.Join(job.Binary.Traces, fmt.Sprint(i))
+		path := filepath.Join(job.Binary.TraceDir, fmt.Sprint(i))
 		require.NoError(t, os.WriteFile(path, nil, 0o644))
 		require.NoError(t, os.Truncate(path, maxTraceBytes/2))
 		var res testbin.Result

@@ -14,7 +14,7 @@ import (
 )
 
 // A File is a result file that is open for writing. Until it is complete, its name on disk is Path
-// followed by [Unfinished], and a lock keeps other tasks from writing it.
+// followed by [UnfinishedSuffix], and a lock keeps other tasks from writing it.
 type File struct {
 	Results
 	file *os.File // nil if the file was already complete when it was opened
@@ -27,7 +27,7 @@ var ErrBusy = errors.New("another process is writing it")
 // finished batches are then in its Results. Open never overwrites the results of a different run.
 func Open(path string, header Header) (*File, error) {
 	header.Version = fileVersion
-	if err := Check(path); err != nil {
+	if err := CheckWritable(path); err != nil {
 		return nil, err
 	}
 	if existing, err := Read(path); err == nil {
@@ -39,7 +39,7 @@ func Open(path string, header Header) (*File, error) {
 		}
 	}
 
-	file, err := os.OpenFile(path+Unfinished, os.O_RDWR|os.O_CREATE, 0o644)
+	file, err := os.OpenFile(path+UnfinishedSuffix, os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +65,7 @@ func (f *File) prepare(header Header) error {
 	existing, err := Read(f.file.Name())
 	if err != nil { // The file is new, or its header is truncated.
 		f.Header = header
-		f.Parts = make([][]runner.Part, len(header.Scenarios))
+		f.Batches = make([][]runner.BatchResult, len(header.Scenarios))
 		if err := f.truncate(0); err != nil {
 			return err
 		}
@@ -135,13 +135,13 @@ func (f *File) truncate(size int64) error {
 func (f *File) Jobs(binaries map[string]testbin.Binary) []runner.Job {
 	jobs := f.Header.Jobs(binaries)
 	for i := range jobs {
-		jobs[i].Before = f.Parts[i]
+		jobs[i].PriorResults = f.Batches[i]
 	}
 	return jobs
 }
 
 // Record appends a finished batch of the scenario with the given index.
-func (f *File) Record(scenario int, batch runner.Part) error {
+func (f *File) Record(scenario int, batch runner.BatchResult) error {
 	if err := f.addBatch(scenario, batch); err != nil {
 		return err
 	}
@@ -165,7 +165,7 @@ func (f *File) Finish(stopped []int) error {
 	if runtime.GOOS == "windows" {
 		f.Close()
 	}
-	err := inuse.Retry(func() error { return os.Rename(f.Path+Unfinished, f.Path) })
+	err := inuse.Retry(func() error { return os.Rename(f.Path+UnfinishedSuffix, f.Path) })
 	if err != nil {
 		return err
 	}

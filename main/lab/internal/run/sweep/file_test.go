@@ -15,8 +15,8 @@ import (
 
 func header(i, n int) sweep.Header {
 	return sweep.Header{
-		Share:  sweep.Share{I: i, N: n},
-		Suites: []sweep.Suite{{Package: "p", Code: "abc"}},
+		Share:  sweep.Share{Index: i, Count: n},
+		Suites: []sweep.Suite{{Package: "p", CodeHash: "abc"}},
 		Scenarios: []sweep.Scenario{
 			{Scenario: testbin.Scenario{Suite: "fake", Name: "TestCalm"}, Package: "p", First: 1,
 				Total: 100},
@@ -35,7 +35,7 @@ func complete(t *testing.T, path string, h sweep.Header) {
 		for s := 0; s < job.Seeds; s += 3 {
 			n := min(3, job.Seeds-s)
 			require.NoError(t, f.Record(i,
-				runner.Part{From: job.First + int64(s),
+				runner.BatchResult{From: job.FirstSeed + int64(s),
 					Sums: runner.Sums{Done: n, Messages: int64(10 * n)}}))
 		}
 	}
@@ -78,12 +78,15 @@ func TestMerge(t *testing.T) {
 
 func TestMergeRejectsDifferentRuns(t *testing.T) {
 	for want, change := range map[string]func(*sweep.Header){
-		"the code of p differs: abc and xyz": func(h *sweep.Header) { h.Suites[0].Code = "xyz" },
-		"one ran p, the other q":             func(h *sweep.Header) { h.Suites[0].Package = "q" },
-		"different scenarios or seeds":       func(h *sweep.Header) { h.Scenarios[0].First = 50 },
-		"one ran with -race":                 func(h *sweep.Header) { h.Race = true },
-		"one has 2 shares, the other 3":      func(h *sweep.Header) { h.N = 3 },
-		"different suites":                   func(h *sweep.Header) { h.Suites = nil },
+		"the code of p differs: abc and xyz": func(
+			h *sweep.Header) {
+			h.Suites[0].CodeHash = "xyz"
+		},
+		"one ran p, the other q":        func(h *sweep.Header) { h.Suites[0].Package = "q" },
+		"different scenarios or seeds":  func(h *sweep.Header) { h.Scenarios[0].First = 50 },
+		"one ran with -race":            func(h *sweep.Header) { h.Race = true },
+		"one has 2 shares, the other 3": func(h *sweep.Header) { h.Count = 3 },
+		"different suites":              func(h *sweep.Header) { h.Suites = nil },
 	} {
 		dir := t.TempDir()
 		a, b := filepath.Join(dir, "a"), filepath.Join(dir, "b")
@@ -105,10 +108,10 @@ func TestEditedFileResumes(t *testing.T) {
 	require.NoError(t, os.WriteFile(path, []byte(edited), 0o644))
 	require.True(t, read(t, path)[0].Complete)
 
-	require.NoError(t, os.Rename(path, path+sweep.Unfinished))
+	require.NoError(t, os.Rename(path, path+sweep.UnfinishedSuffix))
 	f, err := sweep.Open(path, header(1, 1))
 	require.NoError(t, err)
-	require.Zero(t, f.Jobs(nil)[0].Left())
+	require.Zero(t, f.Jobs(nil)[0].RemainingSeeds())
 	require.NoError(t, f.Finish(nil))
 	got, err := os.ReadFile(path)
 	require.NoError(t, err)
@@ -119,14 +122,14 @@ func TestKilledTaskResumes(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "deep", "1.jsonl")
 	f, err := sweep.Open(path, header(1, 1))
 	require.NoError(t, err)
-	require.NoError(t, f.Record(0, runner.Part{From: 11, Sums: runner.Sums{Done: 20}}))
+	require.NoError(t, f.Record(0, runner.BatchResult{From: 11, Sums: runner.Sums{Done: 20}}))
 	_, err = sweep.Open(path, header(1, 1))
 	require.ErrorContains(t, err, "another process is writing it")
 	require.ErrorIs(t, err, sweep.ErrBusy)
 	_, err = sweep.Open(path, header(1, 2))
 	require.ErrorContains(t, err, "another run", "so its task leaves a mark")
 	f.Close()
-	torn, err := os.OpenFile(path+sweep.Unfinished, os.O_APPEND|os.O_WRONLY, 0)
+	torn, err := os.OpenFile(path+sweep.UnfinishedSuffix, os.O_APPEND|os.O_WRONLY, 0)
 	require.NoError(t, err)
 	_, err = torn.WriteString(`{"scenario":0,"part":{"from":31,`)
 	require.NoError(t, err)
@@ -134,15 +137,16 @@ func TestKilledTaskResumes(t *testing.T) {
 
 	f, err = sweep.Open(path, header(1, 1))
 	require.NoError(t, err)
-	require.Equal(t, 80, f.Jobs(nil)[0].Left())
-	require.ErrorContains(t, f.Record(0, runner.Part{From: 30, Sums: runner.Sums{Done: 5}}),
+	require.Equal(t, 80, f.Jobs(nil)[0].RemainingSeeds())
+	require.ErrorContains(t, f.Record(0, runner.BatchResult{From: 30, Sums: runner.Sums{Done: 5}}),
 		"duplicate seeds")
-	require.ErrorContains(t, f.Record(0, runner.Part{From: 100, Sums: runner.Sums{Done: 5}}),
+	require.ErrorContains(t,
+		f.Record(0, runner.BatchResult{From: 100, Sums: runner.Sums{Done: 5}}),
 		"not in this share")
-	require.NoError(t, f.Record(0, runner.Part{From: 31, Sums: runner.Sums{Done: 70}}))
-	require.NoError(t, f.Record(0, runner.Part{From: 1, Sums: runner.Sums{Done: 10}}))
+	require.NoError(t, f.Record(0, runner.BatchResult{From: 31, Sums: runner.Sums{Done: 70}}))
+	require.NoError(t, f.Record(0, runner.BatchResult{From: 1, Sums: runner.Sums{Done: 10}}))
 	require.NoError(t, f.Finish([]int{1}))
-	require.NoFileExists(t, path+sweep.Unfinished)
+	require.NoFileExists(t, path+sweep.UnfinishedSuffix)
 	m, err := sweep.Merge(read(t, path))
 	require.NoError(t, err)
 	require.Equal(t, 100, m.Tallies[0].Done)
@@ -162,7 +166,7 @@ func TestOpenNeverOverwrites(t *testing.T) {
 	before, err := os.ReadFile(path)
 	require.NoError(t, err)
 	changed := header(1, 2)
-	changed.Suites[0].Code = "new"
+	changed.Suites[0].CodeHash = "new"
 	_, err = sweep.Open(path, changed)
 	require.ErrorContains(t, err, "has the results of another run (the code of p differs")
 	_, err = sweep.Open(path, header(2, 2))
@@ -173,11 +177,11 @@ func TestOpenNeverOverwrites(t *testing.T) {
 
 	notes := filepath.Join(dir, "notes")
 	require.NoError(t, os.WriteFile(notes, []byte("precious\n"), 0o644))
-	require.ErrorContains(t, sweep.Check(notes), "won't overwrite")
-	require.ErrorContains(t, sweep.Check(dir), "is a directory")
-	require.NoError(t, sweep.Check(filepath.Join(dir, "new", "1.jsonl")))
+	require.ErrorContains(t, sweep.CheckWritable(notes), "won't overwrite")
+	require.ErrorContains(t, sweep.CheckWritable(dir), "is a directory")
+	require.NoError(t, sweep.CheckWritable(filepath.Join(dir, "new", "1.jsonl")))
 	if _, err := os.Stat("/dev/full"); err == nil {
-		require.EqualError(t, sweep.Check("/dev/full"), "/dev/full is not a regular file")
+		require.EqualError(t, sweep.CheckWritable("/dev/full"), "/dev/full is not a regular file")
 		_, err = sweep.Read("/dev/zero")
 		require.EqualError(t, err, "/dev/zero is a device, not a result file")
 	}

@@ -27,18 +27,18 @@ type Header struct {
 	Skipped   []testbin.Skip `json:"skipped,omitempty"`
 	// Gaps describes the requirements of the course that the run does not test.
 	Gaps []string `json:"gaps,omitempty"`
-	// Broken lists the labs that the student has started, but that do not build.
-	Broken []string `json:"broken,omitempty"`
-	// Began is the time at which the file was created.
-	Began time.Time `json:"began,omitzero"`
+	// BrokenLabs lists the labs that the student has started, but that do not build.
+	BrokenLabs []string `json:"broken,omitempty"`
+	// StartTime is the time at which the file was created.
+	StartTime time.Time `json:"began,omitzero"`
 }
 
 // A Suite is a package whose scenarios are part of the run.
 type Suite struct {
-	Package string `json:"package"`          // import path
-	Code    string `json:"code"`             // hash of the source code
-	Dir     string `json:"dir,omitempty"`    // directory of the code under test
-	Stalls  bool   `json:"stalls,omitempty"` // whether the flag -stalls was given
+	Package  string `json:"package"`          // import path
+	CodeHash string `json:"code"`             // hash of the source code
+	Dir      string `json:"dir,omitempty"`    // directory of the code under test
+	Stalls   bool   `json:"stalls,omitempty"` // whether the flag -stalls was given
 }
 
 // A Scenario describes one scenario of the run, with the seeds of all shares together.
@@ -76,25 +76,25 @@ func (h Header) Jobs(binaries map[string]testbin.Binary) []runner.Job {
 // and has only the fields that a report needs.
 func (h Header) job(index int) runner.Job {
 	scenario := h.Scenarios[index]
-	first, count := h.Share.Of(scenario.First, scenario.Total, index)
+	first, count := h.Share.Portion(scenario.First, scenario.Total, index)
 	return runner.Job{
 		Binary: testbin.Binary{
-			Package: scenario.Package,
-			Race:    h.Race,
-			Without: scenario.Without,
-			Added:   scenario.Added,
+			Package:          scenario.Package,
+			Race:             h.Race,
+			DisabledFeatures: scenario.Without,
+			ExtraFaults:      scenario.Added,
 		},
-		Scenario: scenario.Scenario,
-		First:    first,
-		Seeds:    count,
+		Scenario:  scenario.Scenario,
+		FirstSeed: first,
+		Seeds:     count,
 	}
 }
 
 // checkSameRun returns an error that describes the difference if a and b are from different runs.
 func checkSameRun(a, b Header) error {
 	switch {
-	case a.N != b.N:
-		return fmt.Errorf("one has %d shares, the other %d", a.N, b.N)
+	case a.Count != b.Count:
+		return fmt.Errorf("one has %d shares, the other %d", a.Count, b.Count)
 	case a.Race != b.Race:
 		return errors.New("one ran with -race, the other without")
 	case len(a.Suites) != len(b.Suites):
@@ -104,9 +104,9 @@ func checkSameRun(a, b Header) error {
 		switch other := b.Suites[i]; {
 		case suite.Package != other.Package:
 			return fmt.Errorf("one ran %s, the other %s", suite.Package, other.Package)
-		case suite.Code != other.Code:
+		case suite.CodeHash != other.CodeHash:
 			return fmt.Errorf("the code of %s differs: %s and %s",
-				suite.Package, suite.Code, other.Code)
+				suite.Package, suite.CodeHash, other.CodeHash)
 		case suite.Stalls != other.Stalls:
 			return errors.New("one ran with -stalls, the other without")
 		}

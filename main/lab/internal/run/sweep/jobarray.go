@@ -6,9 +6,9 @@ import (
 	"strconv"
 )
 
-// CountVariable is the environment variable that gives the number of shares. Some schedulers do not
-// provide that number. The variable also overrides those that do, so that a few tasks of an array
-// can be run again on their own.
+// CountVariable is the environment variable that gives the number of shares. Some schedulers do
+// not provide that number. The variable also overrides those that do, so that a few tasks of an
+// array can be run again on their own.
 const CountVariable = "LAB_SHARDS"
 
 // A scheduler is a system that runs job arrays. Its fields name the environment variables that
@@ -94,7 +94,7 @@ func (s scheduler) share(env *envReader) (Share, error) {
 		return Share{}, fmt.Errorf("%s=%d is outside the %d tasks from %d",
 			s.indexVar, index, tasks.count, tasks.first)
 	}
-	return Share{I: position + 1, N: tasks.count}, nil
+	return Share{Index: position + 1, Count: tasks.count}, nil
 }
 
 // customRange reads a range that the user has chosen, such as Slurm's --array=10-50:10. It rejects

@@ -7,8 +7,8 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// Merged is the combined result of all shares of a run.
-type Merged struct {
+// MergeResult is the combined result of all shares of a run.
+type MergeResult struct {
 	Tallies []*runner.Tally // one tally per scenario
 	Header  Header          // header of the first file; the others describe the same run
 	Missing []int           // numbers of the shares that have no file
@@ -17,7 +17,7 @@ type Merged struct {
 
 // Merge combines one or more result files of a run. Shares may be missing or unfinished. It is an
 // error if the files are from different runs, or if two of them cover the same share.
-func Merge(files []*Results) (*Merged, error) {
+func Merge(files []*Results) (*MergeResult, error) {
 	byShare, err := indexByShare(files)
 	if err != nil {
 		return nil, err
@@ -28,8 +28,8 @@ func Merge(files []*Results) (*Merged, error) {
 		}
 	}
 
-	merged := &Merged{Header: files[0].Header}
-	for share := 1; share <= merged.Header.Share.N; share++ {
+	merged := &MergeResult{Header: files[0].Header}
+	for share := 1; share <= merged.Header.Share.Count; share++ {
 		file := byShare[share]
 		if file == nil {
 			merged.Missing = append(merged.Missing, share)
@@ -53,11 +53,11 @@ func indexByShare(files []*Results) (map[int]*Results, error) {
 				first.Path, file.Path, err)
 		}
 		share := file.Header.Share
-		if other := byShare[share.I]; other != nil {
+		if other := byShare[share.Index]; other != nil {
 			return nil, fmt.Errorf("two files have share %s: %s and %s",
 				share, other.Path, file.Path)
 		}
-		byShare[share.I] = file
+		byShare[share.Index] = file
 	}
 	return byShare, nil
 }
@@ -65,10 +65,10 @@ func indexByShare(files []*Results) (map[int]*Results, error) {
 // mergeScenario returns the tally over all files for the scenario with the given index.
 func mergeScenario(files []*Results, index int) *runner.Tally {
 	wholeRun := files[0].Header
-	wholeRun.Share = Share{I: 1, N: 1}
+	wholeRun.Share = Share{Index: 1, Count: 1}
 	job := wholeRun.job(index)
 	for _, file := range files {
-		job.Before = append(job.Before, file.Parts[index]...)
+		job.PriorResults = append(job.PriorResults, file.Batches[index]...)
 	}
 
 	tally := runner.NewTally(job)
@@ -86,7 +86,7 @@ func (r *Results) checkNoSeedsMissing() error {
 	}
 	for i, scenario := range r.Header.Scenarios {
 		done := 0
-		for _, batch := range r.Parts[i] {
+		for _, batch := range r.Batches[i] {
 			done += batch.Done
 		}
 		expected := r.Header.job(i).Seeds

@@ -11,8 +11,8 @@ import (
 
 // These suffixes are appended to the final name of a result file.
 const (
-	// Unfinished marks the result file itself while its share is still running.
-	Unfinished = ".part"
+	// UnfinishedSuffix marks the result file itself while its share is still running.
+	UnfinishedSuffix = ".part"
 
 	pendingSuffix = ".pending"
 	tracesSuffix  = ".traces"
@@ -20,12 +20,12 @@ const (
 
 // PendingFile returns the path of the marker with which a [Task] flags a result file as stale.
 func PendingFile(resultPath string) string {
-	return strings.TrimSuffix(resultPath, Unfinished) + pendingSuffix
+	return strings.TrimSuffix(resultPath, UnfinishedSuffix) + pendingSuffix
 }
 
 // TracesDir returns the directory for the traces, cases and pages of a result file's failures.
 func TracesDir(resultPath string) string {
-	return strings.TrimSuffix(resultPath, Unfinished) + tracesSuffix
+	return strings.TrimSuffix(resultPath, UnfinishedSuffix) + tracesSuffix
 }
 
 // isCompanionPath reports whether path is a [PendingFile] or a [TracesDir].
@@ -34,9 +34,9 @@ func isCompanionPath(path string) bool {
 	return suffix == pendingSuffix || suffix == tracesSuffix
 }
 
-// Files expands command-line arguments into the paths of result files. A directory stands for all
-// result files in it, including unfinished ones.
-func Files(args []string) ([]string, error) {
+// FindFiles expands command-line arguments into the paths of result files. A directory stands for
+// all result files in it, including unfinished ones.
+func FindFiles(args []string) ([]string, error) {
 	var paths []string
 	for _, arg := range args {
 		info, err := os.Stat(arg)
@@ -54,7 +54,7 @@ func Files(args []string) ([]string, error) {
 			continue
 		}
 
-		for _, pattern := range []string{"*.jsonl", "*.jsonl" + Unfinished} {
+		for _, pattern := range []string{"*.jsonl", "*.jsonl" + UnfinishedSuffix} {
 			names, err := fs.Glob(os.DirFS(arg), pattern)
 			if err != nil {
 				return nil, err

@@ -45,8 +45,8 @@ func (t *Task) Accept() error {
 	return nil
 }
 
-// End records failure in the marker. It does nothing if the task has succeeded, was interrupted, or
-// has already accepted the file.
+// End records failure in the marker. It does nothing if the task has succeeded, was interrupted,
+// or has already accepted the file.
 func (t *Task) End(ctx context.Context, failure error) {
 	if failure != nil && ctx.Err() == nil {
 		_ = t.writeMarker(failure.Error()) // If this fails, the original marker still exists.
@@ -58,7 +58,7 @@ func (t *Task) writeMarker(reason string) error {
 	if t.resultPath == "" {
 		return nil
 	}
-	if !isResultFile(t.resultPath) && !isResultFile(t.resultPath+Unfinished) {
+	if !isResultFile(t.resultPath) && !isResultFile(t.resultPath+UnfinishedSuffix) {
 		return nil
 	}
 	return os.WriteFile(PendingFile(t.resultPath), []byte(reason+"\n"), 0o644)

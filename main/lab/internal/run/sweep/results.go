@@ -23,8 +23,8 @@ var errNotResultFile = errors.New("not a result file of lab run -shard")
 // A record is either the result of one batch of seeds, or the end marker of a complete file.
 type record struct {
 	// A batch sets these fields.
-	Scenario int          `json:"scenario"` // index into [Header.Scenarios]
-	Batch    *runner.Part `json:"part,omitempty"`
+	Scenario int                 `json:"scenario"` // index into [Header.Scenarios]
+	Batch    *runner.BatchResult `json:"part,omitempty"`
 
 	// The end marker sets these fields.
 	Complete bool  `json:"complete,omitempty"`
@@ -35,9 +35,9 @@ type record struct {
 type Results struct {
 	Path     string
 	Header   Header
-	Parts    [][]runner.Part // finished batches, by index of the scenario
-	Stopped  []int           // indexes of the scenarios that stopped early after failures
-	Complete bool            // whether the file has its end marker
+	Batches  [][]runner.BatchResult // finished batches, by index of the scenario
+	Stopped  []int                  // indexes of the scenarios that stopped early after failures
+	Complete bool                   // whether the file has its end marker
 
 	// canonicalText holds the lines before the end marker, in UTF-8 with Unix line endings.
 	canonicalText []byte
@@ -87,10 +87,10 @@ func (r *Results) parseHeader(line []byte) error {
 		return err
 	}
 	err := json.Unmarshal(line, &r.Header)
-	if err != nil || r.Header.Version < 1 || r.Header.Share.N < 1 {
+	if err != nil || r.Header.Version < 1 || r.Header.Share.Count < 1 {
 		return errNotResultFile
 	}
-	r.Parts = make([][]runner.Part, len(r.Header.Scenarios))
+	r.Batches = make([][]runner.BatchResult, len(r.Header.Scenarios))
 	r.keepLine(line)
 	return nil
 }
@@ -110,7 +110,7 @@ func (r *Results) parseRecord(line []byte) error {
 		return nil
 	}
 
-	if rec.Batch == nil || rec.Scenario < 0 || rec.Scenario >= len(r.Parts) {
+	if rec.Batch == nil || rec.Scenario < 0 || rec.Scenario >= len(r.Batches) {
 		return errors.New("no such scenario")
 	}
 	if err := r.addBatch(rec.Scenario, *rec.Batch); err != nil {
@@ -128,19 +128,19 @@ func (r *Results) keepLine(line []byte) {
 
 // addBatch adds a batch to the scenario with the given index. It returns an error if the seeds are
 // outside the share, or overlap those of another batch.
-func (r *Results) addBatch(scenario int, batch runner.Part) error {
+func (r *Results) addBatch(scenario int, batch runner.BatchResult) error {
 	job := r.Header.job(scenario)
 	end := batch.From + int64(batch.Done)
-	if batch.Done < 1 || batch.From < job.First || end > job.First+int64(job.Seeds) {
+	if batch.Done < 1 || batch.From < job.FirstSeed || end > job.FirstSeed+int64(job.Seeds) {
 		return fmt.Errorf("seeds %d to %d are not in this share", batch.From, end-1)
 	}
-	for _, other := range r.Parts[scenario] {
+	for _, other := range r.Batches[scenario] {
 		otherEnd := other.From + int64(other.Done)
 		if batch.From < otherEnd && other.From < end {
 			return fmt.Errorf("duplicate seeds, from %d on", max(batch.From, other.From))
 		}
 	}
-	r.Parts[scenario] = append(r.Parts[scenario], batch)
+	r.Batches[scenario] = append(r.Batches[scenario], batch)
 	return nil
 }
 

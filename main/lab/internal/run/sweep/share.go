@@ -1,8 +1,8 @@
 // Package sweep splits a run among independent processes, such as the tasks of a job array, and
 // merges their results.
 //
-// Each process runs its [Share] of every scenario's seeds, and writes a result [File]. [Merge] then
-// combines these files.
+// Each process runs its [Share] of every scenario's seeds, and writes a result [File]. [Merge]
+// then combines these files.
 package sweep
 
 import (
@@ -13,12 +13,12 @@ import (
 
 // A Share is one of several equal portions of a run.
 type Share struct {
-	I int `json:"share"` // position of this share, counting from 1
-	N int `json:"of"`    // total number of shares
+	Index int `json:"share"` // position of this share, counting from 1
+	Count int `json:"of"`    // total number of shares
 }
 
 // String formats the share as in "2/4".
-func (s Share) String() string { return fmt.Sprintf("%d/%d", s.I, s.N) }
+func (s Share) String() string { return fmt.Sprintf("%d/%d", s.Index, s.Count) }
 
 // ParseShare parses a text such as "2/4", which means the second of four shares.
 func ParseShare(text string) (Share, error) {
@@ -32,18 +32,18 @@ func ParseShare(text string) (Share, error) {
 	if index < 1 || index > count {
 		return Share{}, fmt.Errorf("invalid share %s: want I/N with 1 ≤ I ≤ N", text)
 	}
-	return Share{I: index, N: count}, nil
+	return Share{Index: index, Count: count}, nil
 }
 
-// Of returns the share's portion of the total seeds that begin with first. The portions of all
-// shares cover the range without overlap, and their sizes differ by at most one.
+// Portion returns the share's portion of the total seeds that begin with first. The portions of
+// all shares cover the range without overlap, and their sizes differ by at most one.
 //
 // The rotation shifts which share gets which portion. With a different rotation for each scenario,
 // the larger portions are spread evenly.
-func (s Share) Of(first int64, total, rotation int) (start int64, count int) {
-	portion := (s.I - 1 + rotation) % s.N
-	begin := mulDiv(total, portion, s.N)
-	end := mulDiv(total, portion+1, s.N)
+func (s Share) Portion(first int64, total, rotation int) (start int64, count int) {
+	portion := (s.Index - 1 + rotation) % s.Count
+	begin := mulDiv(total, portion, s.Count)
+	end := mulDiv(total, portion+1, s.Count)
 	return first + int64(begin), end - begin
 }
 

@@ -18,7 +18,7 @@ func TestSharesCoverEachSeedOnce(t *testing.T) {
 			for turn := range 3 {
 				seen := map[int64]int{}
 				for i := range n {
-					first, k := sweep.Share{I: i + 1, N: n}.Of(-3, seeds, turn)
+					first, k := sweep.Share{Index: i + 1, Count: n}.Portion(-3, seeds, turn)
 					require.LessOrEqual(t, k, seeds/n+1)
 					require.GreaterOrEqual(t, k, seeds/n)
 					for s := range int64(k) {
@@ -35,14 +35,14 @@ func TestSharesCoverEachSeedOnce(t *testing.T) {
 }
 
 func TestShareDoesNotOverflow(t *testing.T) {
-	last, n := sweep.Share{I: 1000, N: 1000}.Of(0, math.MaxInt, 0)
+	last, n := sweep.Share{Index: 1000, Count: 1000}.Portion(0, math.MaxInt, 0)
 	require.Equal(t, int64(math.MaxInt), last+int64(n))
 }
 
 func TestParseShare(t *testing.T) {
 	s, err := sweep.ParseShare("3/16")
 	require.NoError(t, err)
-	require.Equal(t, sweep.Share{I: 3, N: 16}, s)
+	require.Equal(t, sweep.Share{Index: 3, Count: 16}, s)
 	for _, text := range []string{"", "3", "0/4", "5/4", "1/0", "-1/4", "a/b", "1/2/3", "1 / 2"} {
 		_, err := sweep.ParseShare(text)
 		require.Error(t, err, text)
@@ -82,7 +82,8 @@ func TestShareFromEnv(t *testing.T) {
 		{"Kubernetes without a count", map[string]string{"JOB_COMPLETION_INDEX": "0"},
 			"set LAB_SHARDS"},
 		{"Kubernetes with too small a count",
-			map[string]string{"JOB_COMPLETION_INDEX": "8", "LAB_SHARDS": "8"}, "outside the 8 tasks"},
+			map[string]string{"JOB_COMPLETION_INDEX": "8", "LAB_SHARDS": "8"},
+			"outside the 8 tasks"},
 		{"AWS Batch", map[string]string{"AWS_BATCH_JOB_ARRAY_INDEX": "3",
 			"AWS_BATCH_JOB_ARRAY_SIZE": "4"}, "4/4"},
 		{"AWS Batch without a count", map[string]string{"AWS_BATCH_JOB_ARRAY_INDEX": "0"},
@@ -91,7 +92,8 @@ func TestShareFromEnv(t *testing.T) {
 			"1/4"},
 		{"Grid Engine", map[string]string{"SGE_TASK_ID": "5", "SGE_TASK_FIRST": "1",
 			"SGE_TASK_LAST": "9", "SGE_TASK_STEPSIZE": "2"}, "3/5"},
-		{"Grid Engine, no array", map[string]string{"SGE_TASK_ID": "undefined"}, "not in a job array"},
+		{"Grid Engine, no array", map[string]string{"SGE_TASK_ID": "undefined"},
+			"not in a job array"},
 		{"GitLab", map[string]string{"CI_NODE_INDEX": "1", "CI_NODE_TOTAL": "2"}, "1/2"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

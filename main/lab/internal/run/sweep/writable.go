@@ -11,10 +11,11 @@ import (
 	"6.824/labgob/format"
 )
 
-// Check returns an error if a result file cannot be written to path, or would replace an unrelated
-// file. It lets a run fail before it has spent hours. It creates the directory if necessary.
-func Check(path string) error {
-	for _, name := range []string{path, path + Unfinished} {
+// CheckWritable returns an error if a result file cannot be written to path, or would replace an
+// unrelated file. It lets a run fail before it has spent hours. It creates the directory if
+// necessary.
+func CheckWritable(path string) error {
+	for _, name := range []string{path, path + UnfinishedSuffix} {
 		if err := checkReplaceable(name); err != nil {
 			return err
 		}

@@ -24,63 +24,64 @@ type Binary struct {
 	Env     []string // additional environment variables
 	Cores   int      // GOMAXPROCS of each process; 0 means 1
 
-	// Traces is the directory for the traces and case files of failures. The value "" selects
+	// TraceDir is the directory for the traces and case files of failures. The value "" selects
 	// labtest's default, and os.DevNull turns them off.
-	Traces string
-	// Again is the command that reproduces a failure, with the placeholders {scenario} and {seed}.
-	// If it is "", reports show a "go test" command.
-	Again string
+	TraceDir string
+	// ReproTemplate is the command that reproduces a failure, with the placeholders {scenario} and
+	// {seed}. If it is "", reports show a "go test" command.
+	ReproTemplate string
 
 	// The next fields record how the binary was built, so that a [Case] can build it again.
-	Code   string // directory of the code under test, if that is outside this module
-	Module string // directory of the user's module
-	Own    bool   // whether the tests are those in the student's repository (flag -own)
-	Stalls bool   // whether the flag -stalls was given, which lets goroutines stall
-	Year   int    // value of the flag -year
-	Graded bool   // whether the code is a submission that "lab grade" has built from a copy
+	CodeDir   string // directory of the code under test, if that is outside this module
+	ModuleDir string // directory of the user's module
+	OwnTests  bool   // whether the tests are those in the student's repository (flag -own)
+	Stalls    bool   // whether the flag -stalls was given, which lets goroutines stall
+	Year      int    // value of the flag -year
+	Graded    bool   // whether the code is a submission that "lab grade" has built from a copy
 
-	// Without lists the features, such as snapshots, that runs are told not to use.
-	Without []contract.Part
-	// Written lists the disabled features that the code implements. Only these change the runs.
-	Written []contract.Part
-	// Added describes extra faults for every run, in the syntax of the flag -inject.
-	Added string
-	// Number is the lab's number in the student's year. See [contract.NumberVariable].
-	Number string
+	// DisabledFeatures lists the features, such as snapshots, that runs are told not to use.
+	DisabledFeatures []contract.Part
+	// SuppressedFeatures lists the disabled features that the code implements. Only these change
+	// the runs.
+	SuppressedFeatures []contract.Part
+	// ExtraFaults describes extra faults for every run, in the syntax of the flag -inject.
+	ExtraFaults string
+	// LabNumber is the lab's number in the student's year. See [contract.NumberVariable].
+	LabNumber string
 
-	// Memory, if positive, is the number of bytes that a process may allocate where
+	// MemoryLimit, if positive, is the number of bytes that a process may allocate where
 	// [LimitsMemory] is true. It also turns on a limit for file sizes. It is ignored with the race
 	// detector, which needs too much memory.
-	Memory int64
-	// Contained runs each process in a sandbox. See [CanContain].
-	Contained bool
+	MemoryLimit int64
+	// Sandboxed runs each process in a sandbox. See [CheckSandbox].
+	Sandboxed bool
 
 	// Blocks lists the instrumented blocks of the user's code. [contract.Result.Ran] refers to it.
 	Blocks []instrument.Block
-	// Sharing, if not zero, warns of global variables that the code's servers share in the
+	// SharedVarsNote, if not zero, warns of global variables that the code's servers share in the
 	// simulator, but not in the course's tests.
-	Sharing contract.Message
+	SharedVarsNote contract.Message
 
-	// WithoutRace, if not nil, builds the same tests without -race and returns their path.
-	WithoutRace func() (string, error)
+	// BuildWithoutRace, if not nil, builds the same tests without -race and returns their path.
+	BuildWithoutRace func() (string, error)
 	// noRacePath, if not "", is executed instead of Path. Path still identifies the tests.
 	noRacePath string
 }
 
-// OfRaceRun reports whether the binary was requested with -race, even if
+// IsRaceRun reports whether the binary was requested with -race, even if
 // [Binary.WithoutDetector] has since removed the detector.
-func (b Binary) OfRaceRun() bool { return b.Race || b.noRacePath != "" }
+func (b Binary) IsRaceRun() bool { return b.Race || b.noRacePath != "" }
 
-// WithoutDetector returns a copy that runs the build from [Binary.WithoutRace].
+// WithoutDetector returns a copy that runs the build from [Binary.BuildWithoutRace].
 func (b Binary) WithoutDetector() (Binary, error) {
-	path, err := b.WithoutRace()
+	path, err := b.BuildWithoutRace()
 	b.noRacePath = path
 	b.Race = false
-	b.WithoutRace = nil
+	b.BuildWithoutRace = nil
 
 	const flag = " -race"
-	if i := strings.LastIndex(b.Again, flag); i >= 0 {
-		b.Again = b.Again[:i] + b.Again[i+len(flag):]
+	if i := strings.LastIndex(b.ReproTemplate, flag); i >= 0 {
+		b.ReproTemplate = b.ReproTemplate[:i] + b.ReproTemplate[i+len(flag):]
 	}
 	return b, err
 }
@@ -91,33 +92,34 @@ func (b Binary) withFlag(flag string) Binary {
 	return b
 }
 
-// Tracing returns a copy that writes a trace of every run to dir.
-func (b Binary) Tracing(dir string) Binary { return b.withFlag("-lab.trace=" + dir) }
+// WithTracing returns a copy that writes a trace of every run to dir.
+func (b Binary) WithTracing(dir string) Binary { return b.withFlag("-lab.trace=" + dir) }
 
-// Adding returns a copy that injects extra faults into every run.
-func (b Binary) Adding(faults fault.Added) Binary {
-	b.Added = faults.String()
-	if b.Added == "" {
+// WithFaults returns a copy that injects extra faults into every run.
+func (b Binary) WithFaults(faults fault.Added) Binary {
+	b.ExtraFaults = faults.String()
+	if b.ExtraFaults == "" {
 		return b
 	}
-	if b.Again != "" {
-		b.Again += " -inject " + shell.Quote(b.Added)
+	if b.ReproTemplate != "" {
+		b.ReproTemplate += " -inject " + shell.Quote(b.ExtraFaults)
 	}
-	return b.withFlag("-lab.inject=" + b.Added)
+	return b.withFlag("-lab.inject=" + b.ExtraFaults)
 }
 
-// InYear returns the name of a scenario in the student's year: TestBackup2B may be TestBackup3B.
-func (b Binary) InYear(name string) string {
-	return contract.Renumbered(name, b.Number)
+// NameInYear returns the name of a scenario in the student's year: TestBackup2B may be
+// TestBackup3B.
+func (b Binary) NameInYear(name string) string {
+	return contract.Renumbered(name, b.LabNumber)
 }
 
-// Command returns a shell command that runs one seed of test from anywhere in the module.
-func (b Binary) Command(test string, seed int64) string {
+// ReproCommand returns a shell command that runs one seed of test from anywhere in the module.
+func (b Binary) ReproCommand(test string, seed int64) string {
 	seedText := strconv.FormatInt(seed, 10)
-	if b.Again != "" {
-		scenario := shell.Quote(b.InYear(path.Base(test)))
+	if b.ReproTemplate != "" {
+		scenario := shell.Quote(b.NameInYear(path.Base(test)))
 		placeholders := strings.NewReplacer("{scenario}", scenario, "{seed}", seedText)
-		return placeholders.Replace(b.Again)
+		return placeholders.Replace(b.ReproTemplate)
 	}
 
 	goTest := "go test"
@@ -125,8 +127,8 @@ func (b Binary) Command(test string, seed int64) string {
 		goTest += " -race"
 	}
 	args := []string{b.Package, "-run", RunPattern(test), "-lab.seed=" + seedText}
-	if b.Added != "" {
-		args = append(args, "-lab.inject="+b.Added)
+	if b.ExtraFaults != "" {
+		args = append(args, "-lab.inject="+b.ExtraFaults)
 	}
 	return goTest + " " + shell.Join(args...)
 }

@@ -26,16 +26,16 @@ type Case struct {
 	Package string `json:"package"` // directory of the tests, relative to the module's root
 	Test    string `json:"test"`    // full name of the test
 
-	// Mutant is the patch file of the deliberate bug that caused the failure. See [MarkCase].
+	// Mutant is the patch file of the deliberate bug that caused the failure. See [SetCaseMutant].
 	Mutant string `json:"-"`
 
 	// The remaining fields have the same meaning as in [Binary].
-	Code   string `json:"-"`
-	Module string `json:"-"`
-	Own    bool   `json:"-"`
-	Stalls bool   `json:"-"`
-	Graded bool   `json:"-"`
-	Year   int    `json:"-"`
+	CodeDir   string `json:"-"`
+	ModuleDir string `json:"-"`
+	OwnTests  bool   `json:"-"`
+	Stalls    bool   `json:"-"`
+	Graded    bool   `json:"-"`
+	Year      int    `json:"-"`
 }
 
 // The comments in a case file. Each prefix is followed by a value.
@@ -89,7 +89,7 @@ func (c *Case) parse(lines *textfile.Scanner) error {
 func (c *Case) parseComment(line string) error {
 	switch {
 	case line == ownTestsComment:
-		c.Own = true
+		c.OwnTests = true
 	case line == stallsComment:
 		c.Stalls = true
 	case line == gradedComment:
@@ -97,9 +97,9 @@ func (c *Case) parseComment(line string) error {
 	case strings.HasPrefix(line, mutantPrefix):
 		c.Mutant = strings.TrimPrefix(line, mutantPrefix)
 	case strings.HasPrefix(line, codePrefix):
-		c.Code = strings.TrimPrefix(line, codePrefix)
+		c.CodeDir = strings.TrimPrefix(line, codePrefix)
 	case strings.HasPrefix(line, modulePrefix):
-		c.Module = strings.TrimPrefix(line, modulePrefix)
+		c.ModuleDir = strings.TrimPrefix(line, modulePrefix)
 	case strings.HasPrefix(line, yearPrefix):
 		text := strings.TrimPrefix(line, yearPrefix)
 		year, err := strconv.Atoi(text)
@@ -129,11 +129,11 @@ func (c *Case) parseJSON(line []byte, lineNumber int) error {
 // caseComments returns the comments that record how the binary was built.
 func (b Binary) caseComments() []string {
 	var comments []string
-	if b.Code != "" {
-		comments = append(comments, codePrefix+b.Code)
+	if b.CodeDir != "" {
+		comments = append(comments, codePrefix+b.CodeDir)
 	}
-	if b.Module != "" {
-		comments = append(comments, modulePrefix+b.Module)
+	if b.ModuleDir != "" {
+		comments = append(comments, modulePrefix+b.ModuleDir)
 	}
 	if b.Year != 0 {
 		comments = append(comments, yearPrefix+strconv.Itoa(b.Year))
@@ -141,7 +141,7 @@ func (b Binary) caseComments() []string {
 	if b.Graded {
 		comments = append(comments, gradedComment)
 	}
-	if b.Own {
+	if b.OwnTests {
 		comments = append(comments, ownTestsComment)
 	}
 	if b.Stalls {
@@ -150,8 +150,11 @@ func (b Binary) caseComments() []string {
 	return comments
 }
 
-// MarkCase records in the case file at path that the failure needs the mutant in patchFile.
-func MarkCase(path, patchFile string) error { return prependLines(path, mutantPrefix+patchFile) }
+// SetCaseMutant records in the case file at path that the failure needs the mutant in patchFile.
+func SetCaseMutant(path,
+	patchFile string) error {
+	return prependLines(path, mutantPrefix+patchFile)
+}
 
 // prependLines inserts lines at the beginning of the file at path.
 func prependLines(path string, lines ...string) error {

@@ -23,10 +23,10 @@ const (
 // newCommand returns a command that runs the binary with its resource limits and its sandbox.
 func (b Binary) newCommand(ctx context.Context, args ...string) *exec.Cmd {
 	program := cmp.Or(b.noRacePath, b.Path)
-	if b.Memory > 0 && !b.Race {
-		program, args = withResourceLimits(program, args, b.Memory)
+	if b.MemoryLimit > 0 && !b.Race {
+		program, args = withResourceLimits(program, args, b.MemoryLimit)
 	}
-	if b.Contained {
+	if b.Sandboxed {
 		program, args = b.withSandbox(program, args)
 	}
 	cmd := exec.CommandContext(ctx, program, args...)
@@ -45,8 +45,8 @@ func (b Binary) newGroupCommand(ctx context.Context, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// incompatibleDebugSetting matches the GODEBUG settings that would break a simulation, because they
-// change timers, scheduling, random numbers or the runtime's output.
+// incompatibleDebugSetting matches the GODEBUG settings that would break a simulation, because
+// they change timers, scheduling, random numbers or the runtime's output.
 var incompatibleDebugSetting = regexp.MustCompile(
 	`^(asynctimerchan|asyncpreemptoff|randseednop|traceback\w+|\w+trace)=`)
 
@@ -55,14 +55,14 @@ var incompatibleDebugSetting = regexp.MustCompile(
 func (b Binary) environ(extra ...string) []string {
 	base := []string{"PATH=/usr/bin:/bin", "HOME=/tmp", "TMPDIR=/tmp"}
 	var debugSettings []string
-	if !b.Contained {
+	if !b.Sandboxed {
 		base = os.Environ()
 		debugSettings = strings.Split(os.Getenv("GODEBUG"), ",")
 		debugSettings = slices.DeleteFunc(debugSettings, incompatibleDebugSetting.MatchString)
 	}
 
 	overrides := []string{
-		contract.NumberVariable + "=" + b.Number,
+		contract.NumberVariable + "=" + b.LabNumber,
 		contract.ExactVariable + "=1",
 		contract.FirstRule + "=",
 		// Crash reports are parsed from stack traces in the default format.

@@ -7,26 +7,26 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// A student implements a lab one feature at a time: the log, then persistence, then snapshots. Runs
-// can be told not to use a feature, because it is missing or to keep its bugs out of the way.
+// A student implements a lab one feature at a time: the log, then persistence, then snapshots.
+// Runs can be told not to use a feature, because it is missing or to keep its bugs out of the way.
 
-// Unwritten returns the flag that tells a test binary not to use feature.
-func Unwritten(feature contract.Part) string { return "-lab.unwritten=" + string(feature) }
+// DisableFlag returns the flag that tells a test binary not to use feature.
+func DisableFlag(feature contract.Part) string { return "-lab.unwritten=" + string(feature) }
 
-// Leaving returns a copy whose runs do not use features, whether the code implements them or not.
-// [Binary.Again] must be a "lab run" command, because a flag is appended to it.
-func (b Binary) Leaving(features []contract.Part) Binary {
+// WithoutFeatures returns a copy whose runs do not use features, whether the code implements them
+// or not. [Binary.ReproTemplate] must be a "lab run" command, because a flag is appended to it.
+func (b Binary) WithoutFeatures(features []contract.Part) Binary {
 	var newlyDisabled []contract.Part
 	for _, feature := range features {
 		// The flag is already present if the code lacks the feature.
-		if flag := Unwritten(feature); !slices.Contains(b.Flags, flag) {
+		if flag := DisableFlag(feature); !slices.Contains(b.Flags, flag) {
 			b = b.withFlag(flag)
 			newlyDisabled = append(newlyDisabled, feature)
 		}
 	}
-	b.Without = slices.Concat(b.Without, features)
-	b.Written = slices.Concat(b.Written, newlyDisabled)
-	b.Again += WithoutFlag(newlyDisabled)
+	b.DisabledFeatures = slices.Concat(b.DisabledFeatures, features)
+	b.SuppressedFeatures = slices.Concat(b.SuppressedFeatures, newlyDisabled)
+	b.ReproTemplate += WithoutFlag(newlyDisabled)
 	return b
 }
 

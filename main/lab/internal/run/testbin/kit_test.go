@@ -48,7 +48,7 @@ func TestContract(t *testing.T) {
 
 	run := func() (results []testbin.Result, out testbin.Outcome) {
 		out, err := b.Run(t.Context(),
-			testbin.Batch{Tests: []string{"TestOfTheKit"}, First: 1, Seeds: 3},
+			testbin.Batch{Tests: []string{"TestOfTheKit"}, FirstSeed: 1, Seeds: 3},
 			func(r testbin.Result) { results = append(results, r) })
 		require.NoError(t, err)
 		return results, out

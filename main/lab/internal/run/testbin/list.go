@@ -41,8 +41,9 @@ func (b Binary) Tests(ctx context.Context) ([]string, error) {
 	return strings.Fields(string(stdout)), nil
 }
 
-// List returns the scenarios of the named top-level tests, or of all tests if none is named. At the
-// end come the scenarios that the suite declares but no test runs. These are skipped with [NoTest].
+// List returns the scenarios of the named top-level tests, or of all tests if none is named. At
+// the end come the scenarios that the suite declares but no test runs. These are skipped with
+// [NoTest].
 func (b Binary) List(ctx context.Context, tests []string) ([]Scenario, error) {
 	run := b.runListing(ctx, b.listArgs(tests))
 	switch {
@@ -75,7 +76,8 @@ func (b Binary) List(ctx context.Context, tests []string) ([]Scenario, error) {
 		return append(scenarios, untested...), nil
 	}
 	if len(untested) > 0 {
-		return nil, startErrorf("%s has no scenarios: %s skips itself", b.Package, untested[0].Name)
+		return nil,
+			startErrorf("%s has no scenarios: %s skips itself", b.Package, untested[0].Name)
 	}
 	return nil, startErrorf("%s has no scenarios", b.Package)
 }
@@ -87,12 +89,12 @@ func (b Binary) listArgs(tests []string) []string {
 		pattern = anyOfPattern(tests)
 	}
 	args := []string{"-test.run", pattern, "-lab.list"}
-	if b.Added != "" {
-		args = append(args, "-lab.inject="+b.Added)
+	if b.ExtraFaults != "" {
+		args = append(args, "-lab.inject="+b.ExtraFaults)
 	}
 	// Verbose output reveals tests that call t.Skip. That matters only in a user's module, since
 	// our own tests skip only to leave slow runs to the long tier.
-	if b.Module != "" && len(tests) > 0 {
+	if b.ModuleDir != "" && len(tests) > 0 {
 		args = append(args, "-test.v")
 	}
 	return args

@@ -99,20 +99,20 @@ func (b Binary) batchCommand(ctx context.Context, batch Batch, resultPath string
 	}
 	if batch.Seeds > 0 {
 		args = append(args,
-			fmt.Sprintf("-lab.seed=%d", batch.First),
+			fmt.Sprintf("-lab.seed=%d", batch.FirstSeed),
 			fmt.Sprintf("-lab.seeds=%d", batch.Seeds))
 	}
 	args = append(args, b.Flags...)
-	if b.Again != "" {
-		args = append(args, "-lab.again="+b.Again)
+	if b.ReproTemplate != "" {
+		args = append(args, "-lab.again="+b.ReproTemplate)
 	}
 
 	cmd := b.newGroupCommand(ctx, args...)
 	cmd.Env = b.environ(
 		fmt.Sprintf("GOMAXPROCS=%d", max(b.Cores, 1)),
 		"GORACE="+defaultRaceOptions+" "+os.Getenv("GORACE")+" "+requiredRaceOptions)
-	if b.Traces != "" {
-		cmd.Env = append(cmd.Env, "LAB_TRACES="+b.Traces)
+	if b.TraceDir != "" {
+		cmd.Env = append(cmd.Env, "LAB_TRACES="+b.TraceDir)
 	}
 	return cmd
 }
@@ -159,11 +159,11 @@ func (p *process) killIfStuckAtStartup(ctx context.Context) {
 
 // enforceCPULimit kills the process if it has exceeded the CPU time of its batch.
 func (p *process) enforceCPULimit() {
-	if p.batch.CPU <= 0 {
+	if p.batch.CPULimit <= 0 {
 		return
 	}
 	p.outcome.CPU = max(p.outcome.CPU, CPUTime(p.cmd.Process.Pid))
-	if p.outcome.CPU > p.batch.CPU {
+	if p.outcome.CPU > p.batch.CPULimit {
 		p.exceededCPU = true
 		p.killGroup()
 	}

@@ -9,12 +9,12 @@ import (
 
 // A Batch is a range of seeds for one process to run.
 type Batch struct {
-	Tests []string // full names of the tests, which must have the same parent test
-	First int64    // first seed
-	Seeds int      // number of seeds per test, or 0 for the seeds that "go test" would run
+	Tests     []string // full names of the tests, which must have the same parent test
+	FirstSeed int64    // first seed
+	Seeds     int      // number of seeds per test, or 0 for the seeds that "go test" would run
 
-	// CPU, if positive, limits the CPU time of the process. It needs [MeasuresCPU].
-	CPU time.Duration
+	// CPULimit, if positive, limits the CPU time of the process. It needs [MeasuresCPU].
+	CPULimit time.Duration
 	// Plain is true for ordinary Go tests, which need not use labtest and report no results.
 	Plain bool
 	// NoPauses restarts a killed process immediately. It is for code that is known to kill itself.
@@ -41,9 +41,9 @@ type resultKey struct {
 	seed            int64
 }
 
-// Run runs batch in a new process, and calls onResult with each result as it arrives. A failed test
-// is not an error. Run returns an error if the process cannot be started, if its results cannot be
-// read, if it exceeds its CPU limit, or if ctx ends.
+// Run runs batch in a new process, and calls onResult with each result as it arrives. A failed
+// test is not an error. Run returns an error if the process cannot be started, if its results
+// cannot be read, if it exceeds its CPU limit, or if ctx ends.
 //
 // If the process is killed from outside, a new one continues the batch, and no result is reported
 // twice. Run gives up once [killed.Attempts] processes in a row are killed in the same seed. The
@@ -98,12 +98,12 @@ func (b Binary) Run(ctx context.Context, batch Batch, onResult func(Result)) (Ou
 // always includes the last seed, because the exit status is part of the verdict. A batch with
 // several tests or with default seeds cannot be resumed, and runs again in full.
 func (b Batch) remainder(results int, usedCPU time.Duration) Batch {
-	if b.CPU > 0 {
-		b.CPU = max(b.CPU-usedCPU, time.Millisecond)
+	if b.CPULimit > 0 {
+		b.CPULimit = max(b.CPULimit-usedCPU, time.Millisecond)
 	}
 	if len(b.Tests) == 1 && b.Seeds > 0 {
 		done := min(results, b.Seeds-1)
-		b.First += int64(done)
+		b.FirstSeed += int64(done)
 		b.Seeds -= done
 	}
 	return b
@@ -112,7 +112,7 @@ func (b Batch) remainder(results int, usedCPU time.Duration) Batch {
 // RunSeed is like [Binary.Run] for a single seed. The result is zero if the process reports none.
 func (b Binary) RunSeed(ctx context.Context, test string, seed int64) (Result, Outcome, error) {
 	var result Result
-	batch := Batch{Tests: []string{test}, First: seed, Seeds: 1}
+	batch := Batch{Tests: []string{test}, FirstSeed: seed, Seeds: 1}
 	outcome, err := b.Run(ctx, batch, func(r Result) { result = r })
 	return result, outcome, err
 }

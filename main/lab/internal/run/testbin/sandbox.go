@@ -6,14 +6,14 @@ import (
 	"os/exec"
 )
 
-// bubblewrap is the program that provides the sandbox for [Binary.Contained].
+// bubblewrap is the program that provides the sandbox for [Binary.Sandboxed].
 const bubblewrap = "bwrap"
 
 // ErrNoSandbox means that bubblewrap is not installed, or is not permitted to run on this machine.
 var ErrNoSandbox = errors.New("needs bubblewrap, the program bwrap, and user namespaces")
 
-// CanContain runs an empty command in a sandbox, and returns [ErrNoSandbox] if that fails.
-func CanContain() error {
+// CheckSandbox runs an empty command in a sandbox, and returns [ErrNoSandbox] if that fails.
+func CheckSandbox() error {
 	probe := exec.Command(bubblewrap, "--unshare-all", "--ro-bind", "/", "/", "/bin/sh", "-c", ":")
 	if err := probe.Run(); err != nil {
 		return ErrNoSandbox
@@ -40,10 +40,10 @@ func (b Binary) withSandbox(program string, args []string) (string, []string) {
 		"--ro-bind", b.Dir, b.Dir,
 		"--bind", b.Scratch, b.Scratch,
 		"--ro-bind", b.Path, b.Path)
-	if b.Traces != "" {
+	if b.TraceDir != "" {
 		// This fails for os.DevNull, which needs no mount.
-		if err := os.MkdirAll(b.Traces, 0o755); err == nil {
-			options = append(options, "--bind", b.Traces, b.Traces)
+		if err := os.MkdirAll(b.TraceDir, 0o755); err == nil {
+			options = append(options, "--bind", b.TraceDir, b.TraceDir)
 		}
 	}
 	options = append(options, "--chdir", b.Dir, "--", program)

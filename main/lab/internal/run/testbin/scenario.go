@@ -10,10 +10,10 @@ import (
 // nodes need. Code that was started from the skeleton of an earlier release lacks it.
 const WireFormat = "wire format"
 
-// Lacking reports whether scenario is skipped although a complete solution of the assignment would
-// run it. That happens if its test is missing, if the code could not be instrumented for stalls,
-// or if the code lacks [WireFormat].
-func Lacking(scenario Scenario) bool {
+// IsCoverageGap reports whether scenario is skipped although a complete solution of the assignment
+// would run it. That happens if its test is missing, if the code could not be instrumented for
+// stalls, or if the code lacks [WireFormat].
+func IsCoverageGap(scenario Scenario) bool {
 	return scenario.Skip == NoTest ||
 		scenario.Cause == contract.NoStalls ||
 		scenario.Ability == WireFormat

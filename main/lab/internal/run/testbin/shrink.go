@@ -14,7 +14,7 @@ import (
 // ShrinkOptions configure [Binary.Shrink].
 type ShrinkOptions struct {
 	Budget time.Duration // wall time for shrinking, or 0 for labtest's default
-	Dir    string        // directory for the case file, or "" for [Binary.Traces]
+	Dir    string        // directory for the case file, or "" for [Binary.TraceDir]
 	Save   bool          // whether to save the case as a regression test
 }
 
@@ -27,12 +27,12 @@ func (b Binary) Shrink(
 	if options.Budget > 0 {
 		b = b.withFlag("-lab.budget=" + options.Budget.String())
 	}
-	if dir := cmp.Or(options.Dir, b.Traces); dir != "" {
-		b = b.Tracing(dir)
+	if dir := cmp.Or(options.Dir, b.TraceDir); dir != "" {
+		b = b.WithTracing(dir)
 	}
 	if options.Save {
 		b = b.withFlag("-lab.save")
-		b.Module = "" // A saved case is committed, so it must not record the module's location.
+		b.ModuleDir = "" // A saved case is committed, so it must not record the module's location.
 	}
 
 	result, _, err := b.RunSeed(ctx, test, seed)
@@ -40,7 +40,7 @@ func (b Binary) Shrink(
 		return result, err
 	}
 	// The path comes from the process under test, so it is checked before we write to it.
-	if result.Shrunk == nil || !isRegularFileIn(b.Traces, result.Shrunk.File) {
+	if result.Shrunk == nil || !isRegularFileIn(b.TraceDir, result.Shrunk.File) {
 		return result, nil
 	}
 	return result, prependLines(result.Shrunk.File, b.caseComments()...)

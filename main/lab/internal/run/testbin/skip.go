@@ -5,15 +5,15 @@ import "strings"
 // A Skip records that a scenario or a whole lab was not run, and why.
 type Skip struct {
 	Scenario string // name of the scenario, or "" for a whole lab
-	Why      string // explanation; for a whole lab, it includes the lab's name
+	Reason   string // explanation; for a whole lab, it includes the lab's name
 }
 
 // String formats the skip as "scenario: reason", or as just the reason for a whole lab.
 func (s Skip) String() string {
 	if s.Scenario == "" {
-		return s.Why
+		return s.Reason
 	}
-	return s.Scenario + ": " + s.Why
+	return s.Scenario + ": " + s.Reason
 }
 
 // MarshalText implements [encoding.TextMarshaler]. Result files store a skip as its string.
@@ -24,9 +24,9 @@ func (s Skip) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 func (s *Skip) UnmarshalText(text []byte) error {
 	scenario, reason, ok := strings.Cut(string(text), ": ")
 	if ok && !strings.Contains(scenario, " ") {
-		*s = Skip{Scenario: scenario, Why: reason}
+		*s = Skip{Scenario: scenario, Reason: reason}
 	} else {
-		*s = Skip{Why: string(text)}
+		*s = Skip{Reason: string(text)}
 	}
 	return nil
 }

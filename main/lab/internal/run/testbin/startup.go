@@ -41,8 +41,8 @@ func (b Binary) progressTimeout() time.Duration {
 	return timeout
 }
 
-// probeStartup starts the binary without running any test. The error wraps [errStuck] if the binary
-// does not get through its initialization.
+// probeStartup starts the binary without running any test. The error wraps [errStuck] if the
+// binary does not get through its initialization.
 func (b Binary) probeStartup(ctx context.Context) error {
 	cmd := b.newCommand(ctx, "-test.run", "^$", "-lab.list")
 	return b.runWithStartupLimits(cmd, new(outputBuffer))
@@ -52,7 +52,7 @@ func (b Binary) probeStartup(ctx context.Context) error {
 func startupFailure(batch Batch, err error) Result {
 	const check = "the tests begin"
 	scenario := path.Base(batch.Tests[0])
-	seed := max(batch.First, 1)
+	seed := max(batch.FirstSeed, 1)
 	report := &contract.Report{
 		Title: contract.Say("%s seed=%d failed", scenario, seed),
 		Failure: contract.Failure{
@@ -103,7 +103,7 @@ func (b Binary) runWithStartupLimits(cmd *exec.Cmd, stderr *outputBuffer) error 
 		}
 	}
 
-	if b.Contained {
+	if b.Sandboxed {
 		pid = innermostPID(pid)
 	}
 	quitProcess(pid)

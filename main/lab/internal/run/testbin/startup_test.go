@@ -26,7 +26,8 @@ func TestLoopBeforeTheTestsIsCutOffAndNamed(t *testing.T) {
 	require.Regexp(t, named, err.Error())
 
 	var results []testbin.Result // nobody lists the scenarios of a mutant
-	_, err = b.Run(t.Context(), testbin.Batch{Tests: []string{"TestA/TestB"}, First: 3, Seeds: 2},
+	_, err = b.Run(t.Context(),
+		testbin.Batch{Tests: []string{"TestA/TestB"}, FirstSeed: 3, Seeds: 2},
 		func(r testbin.Result) { results = append(results, r) })
 	require.NoError(t, err)
 	require.Len(t, results, 1)

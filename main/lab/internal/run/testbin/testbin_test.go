@@ -45,7 +45,7 @@ func TestRunReportsEachSeed(t *testing.T) {
 		Fail: map[string][]int64{"TestElection2A": {4}}})
 	var got []testbin.Result
 	out, err := b.Run(t.Context(),
-		testbin.Batch{Tests: []string{"TestElection2A"}, First: 3, Seeds: 3},
+		testbin.Batch{Tests: []string{"TestElection2A"}, FirstSeed: 3, Seeds: 3},
 		func(r testbin.Result) { got = append(got, r) })
 	require.NoError(t, err)
 	require.Error(t, out.Exit)
@@ -63,9 +63,9 @@ func TestRunReportsEachSeed(t *testing.T) {
 
 func TestRunDistinguishesCrashes(t *testing.T) {
 	b := fakebin.Binary(t, fakebin.Plan{Scenarios: twoScenarios,
-		Crash: map[string][]int64{"TestElection2A": {4}}, Took: 70 * time.Millisecond})
+		Crash: map[string][]int64{"TestElection2A": {4}}, SeedDuration: 70 * time.Millisecond})
 	out, err := b.Run(t.Context(),
-		testbin.Batch{Tests: []string{"TestElection2A"}, First: 1, Seeds: 5},
+		testbin.Batch{Tests: []string{"TestElection2A"}, FirstSeed: 1, Seeds: 5},
 		func(testbin.Result) {})
 	require.NoError(t, err)
 	require.Equal(t, 3, out.Reported, "three seeds were reported before the fourth crashed")
@@ -79,7 +79,7 @@ func TestRunStreamsResults(t *testing.T) {
 		Hang: map[string][]int64{"TestElection2A": {2}}})
 	ctx, cancel := context.WithCancel(t.Context())
 	start := time.Now()
-	_, err := b.Run(ctx, testbin.Batch{Tests: []string{"TestElection2A"}, First: 1, Seeds: 2},
+	_, err := b.Run(ctx, testbin.Batch{Tests: []string{"TestElection2A"}, FirstSeed: 1, Seeds: 2},
 		func(testbin.Result) { cancel() })
 	require.ErrorIs(t, err, context.Canceled)
 	require.Less(t, time.Since(start), 20*time.Second, "the worker is stopped at once")
@@ -87,15 +87,16 @@ func TestRunStreamsResults(t *testing.T) {
 
 func TestRunStartError(t *testing.T) {
 	b := testbin.Binary{Path: "/nowhere/at/all", Scratch: t.TempDir(), Package: "p"}
-	_, err := b.Run(t.Context(), testbin.Batch{Tests: []string{"TestX"}, First: 1, Seeds: 1}, nil)
+	_, err := b.Run(t.Context(), testbin.Batch{Tests: []string{"TestX"}, FirstSeed: 1, Seeds: 1},
+		nil)
 	require.ErrorContains(t, err, "p: ")
 }
 
 func TestCommand(t *testing.T) {
 	b := testbin.Binary{Package: "6.824/raft"}
 	require.Equal(t, `go test 6.824/raft -run '^TestFigure82C$' -lab.seed=7`,
-		b.Command("TestFigure82C", 7))
+		b.ReproCommand("TestFigure82C", 7))
 	b.Race = true
 	require.Equal(t, `go test -race 6.824/raft -run '^TestRaft$/^TestFigure82C$' -lab.seed=7`,
-		b.Command("TestRaft/TestFigure82C", 7))
+		b.ReproCommand("TestRaft/TestFigure82C", 7))
 }

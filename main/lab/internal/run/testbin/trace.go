@@ -26,12 +26,12 @@ func (b Binary) Trace(
 		}
 	}()
 
-	batch := Batch{Tests: []string{test}, First: seed, Seeds: 1, CPU: cpuLimit}
-	outcome, err := b.Tracing(dir).Run(ctx, batch, func(Result) {})
+	batch := Batch{Tests: []string{test}, FirstSeed: seed, Seeds: 1, CPULimit: cpuLimit}
+	outcome, err := b.WithTracing(dir).Run(ctx, batch, func(Result) {})
 	if err != nil && !errors.Is(err, ErrCPULimit) {
 		return "", false, err
 	}
-	path, err = OnlyTrace(dir)
+	path, err = FindTrace(dir)
 	if err != nil {
 		return "", false, err
 	}
@@ -40,7 +40,7 @@ func (b Binary) Trace(
 
 // makeTraceDir creates an empty directory for the trace of a single run.
 func (b Binary) makeTraceDir() (string, error) {
-	parent := b.Traces
+	parent := b.TraceDir
 	if parent == "" {
 		parent = trace.NewDir()
 	}
@@ -50,8 +50,8 @@ func (b Binary) makeTraceDir() (string, error) {
 	return os.MkdirTemp(parent, "again-*")
 }
 
-// OnlyTrace returns the path of the trace file in dir, to which a single run has written.
-func OnlyTrace(dir string) (string, error) {
+// FindTrace returns the path of the trace file in dir, to which a single run has written.
+func FindTrace(dir string) (string, error) {
 	names, err := fs.Glob(os.DirFS(dir), "*.jsonl")
 	if err != nil || len(names) == 0 {
 		return "", errors.Join(err, errors.New("the run left no trace"))

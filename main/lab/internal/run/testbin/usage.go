@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// ErrCPULimit means that a process has used up [Batch.CPU].
+// ErrCPULimit means that a process has used up [Batch.CPULimit].
 var ErrCPULimit = errors.New("out of processor time")
 
 // MeasuresCPU is true if [CPUTime] works on this system. It needs the /proc file system of Linux.

@@ -13,17 +13,19 @@ import (
 	"6.824/main/internal/procgroup"
 )
 
-// ErrDisturbed means that a test failed after one of its processes was killed by something other
-// than the test. If the next run ends the same way, the code under test probably kills itself.
-var ErrDisturbed = errors.New("a process of the tests was ended from outside")
+// ErrKilledExternally means that a test failed after one of its processes was killed by something
+// other than the test. If the next run ends the same way, the code under test probably kills
+// itself.
+var ErrKilledExternally = errors.New("a process of the tests was ended from outside")
 
 // killedPattern matches the lines with which the MapReduce tests and the Go runtime report that a
 // process was killed.
 var killedPattern = regexp.MustCompile(`a process may have been ended from outside|^SIGQUIT: `)
 
-// Verbose runs one ordinary Go test with -test.v, and calls onLine with each line of its output. It
-// returns an error if the test fails. Any processes that the test leaves behind are killed.
-func (b Binary) Verbose(ctx context.Context, test string, onLine func(line string)) error {
+// RunVerbose runs one ordinary Go test with -test.v, and calls onLine with each line of its
+// output. It returns an error if the test fails. Any processes that the test leaves behind are
+// killed.
+func (b Binary) RunVerbose(ctx context.Context, test string, onLine func(line string)) error {
 	args := append([]string{"-test.v", "-test.run", "^" + test + "$"}, b.Flags...)
 	cmd := b.newGroupCommand(ctx, args...)
 	outputReader, outputWriter := io.Pipe()
@@ -54,7 +56,7 @@ func (b Binary) Verbose(ctx context.Context, test string, onLine func(line strin
 		return err
 	}
 	if sawKill || killed.FromOutside(err, "") {
-		return fmt.Errorf("%w: %w", ErrDisturbed, err)
+		return fmt.Errorf("%w: %w", ErrKilledExternally, err)
 	}
 	return err
 }

@@ -14,7 +14,8 @@ import (
 )
 
 // Artifacts are the files that failed tests leave behind: traces, replay files and HTML pages.
-// Tests write them to a temporary directory, from which they move to the student's feedback folder.
+// Tests write them to a temporary directory, from which they move to the student's feedback
+// folder.
 
 // artifactPattern matches the names of artifacts, such as "TestBackup2B-seed7.html" or "died-123".
 var artifactPattern = regexp.MustCompile(`-seed\d+\.(case|html|jsonl|faults\.jsonl)$|^died-\d+$`)
@@ -52,7 +53,7 @@ func (s *submission) savedArtifactPath(temporary string) string {
 // saveArtifacts moves the new artifacts to the feedback folder, and removes this machine's paths
 // from their content.
 func (a *attempt) saveArtifacts() error {
-	if a.Feedback == "" {
+	if a.FeedbackRoot == "" {
 		return nil
 	}
 	if _, err := os.Stat(a.artifactDir()); errors.Is(err, fs.ErrNotExist) {
@@ -61,18 +62,19 @@ func (a *attempt) saveArtifacts() error {
 	defer os.RemoveAll(a.artifactDir())
 
 	replacer := a.portablePaths()
-	return filepath.WalkDir(a.artifactDir(), func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || !entry.Type().IsRegular() {
-			return err
-		}
-		dest := a.savedArtifactPath(path)
-		if err := os.MkdirAll(filepath.Dir(dest), 0o755); err != nil {
-			return err
-		}
-		return atomicfile.Replace(dest, func(w io.Writer) error {
-			return copyWithReplacements(w, path, replacer)
+	return filepath.WalkDir(a.artifactDir(),
+		func(path string, entry fs.DirEntry, err error) error {
+			if err != nil || !entry.Type().IsRegular() {
+				return err
+			}
+			dest := a.savedArtifactPath(path)
+			if err := os.MkdirAll(filepath.Dir(dest), 0o755); err != nil {
+				return err
+			}
+			return atomicfile.Replace(dest, func(w io.Writer) error {
+				return copyWithReplacements(w, path, replacer)
+			})
 		})
-	})
 }
 
 // copyWithReplacements copies the file at path to w, and applies replacer to each line.

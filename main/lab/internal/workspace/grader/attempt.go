@@ -64,7 +64,7 @@ func (s *submission) gradeLab(ctx context.Context, lab string) (*grade.Report, e
 		if a.tests == nil {
 			return nil, err
 		}
-		return report.Rewritten(a.localizePaths), errors.Join(err, a.saveArtifacts())
+		return report.ReplacePaths(a.localizePaths), errors.Join(err, a.saveArtifacts())
 	}
 	if report.Refused || isError[studentError](runErr) {
 		a.setProblem(report, runErr)
@@ -72,7 +72,7 @@ func (s *submission) gradeLab(ctx context.Context, lab string) (*grade.Report, e
 		return nil, errors.New(a.localizePaths(runErr.Error()))
 	}
 
-	portable := report.Rewritten(a.portablePaths().Replace)
+	portable := report.ReplacePaths(a.portablePaths().Replace)
 	portable.Submission = filepath.Base(report.Submission)
 	if err := a.writeFeedback(portable); err != nil {
 		return nil, fatalFlagError("-o", err)
@@ -80,7 +80,7 @@ func (s *submission) gradeLab(ctx context.Context, lab string) (*grade.Report, e
 	if s.Portable {
 		return portable, nil
 	}
-	return report.Rewritten(a.localizePaths), nil
+	return report.ReplacePaths(a.localizePaths), nil
 }
 
 // buildAndTest builds the lab and runs its tests, within the grader's deadline.
@@ -96,7 +96,7 @@ func (a *attempt) buildAndTest(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if built.Processes != "" {
+	if built.ProcessReason != "" {
 		return a.runAsProcesses(ctx, built)
 	}
 
@@ -109,28 +109,28 @@ func (a *attempt) buildAndTest(ctx context.Context) error {
 	// The code did something that the simulator cannot model, so no simulated result counts. Only
 	// MapReduce can start over as real processes.
 	if a.lab != "mr" {
-		return handin.Refuse("%v", unmodelled.What)
+		return handin.Refuse("%v", unmodelled.Description)
 	}
 	*a = initialState
-	a.processReason = unmodelled.What
+	a.processReason = unmodelled.Description
 	return a.buildAndTest(ctx)
 }
 
 // newReport scores the results so far, and adds all notes.
 func (a *attempt) newReport() *grade.Report {
 	report := a.Scheme.Score(a.entry.Name, a.lab, a.tests, a.failures)
-	a.Scheme.Label(report, a.namingYear())
+	a.Scheme.LabelParts(report, a.namingYear())
 	if a.repo != nil {
 		report.Year = a.year
-		if a.repo.Dated() && a.repo.Year() != a.repo.ApparentYear() {
-			report.LooksLike = a.repo.ApparentYear()
+		if a.repo.HasKnownYear() && a.repo.Year() != a.repo.ApparentYear() {
+			report.ApparentYear = a.repo.ApparentYear()
 		}
 		if report.Fails() {
 			a.notePossibleCauses()
 		}
 	}
 
-	report.NoCourse = a.code.Module && a.Year == 0
+	report.IsOwnAssignment = a.code.IsModule && a.Year == 0
 	report.Hints = a.Hints
 	report.Lang = a.Lang
 	report.Digest = a.digest
@@ -144,9 +144,9 @@ func (a *attempt) newReport() *grade.Report {
 // to labrpc or labgob, which lab replaces, and a Raft method that the tests never call.
 func (a *attempt) notePossibleCauses() {
 	if a.lab != "mr" { // MapReduce uses neither labrpc nor labgob.
-		a.notes = append(a.notes, a.repo.Edited())
+		a.notes = append(a.notes, a.repo.ModifiedLabrpcWarning())
 	}
-	if remark := a.repo.Uncalled(); remark != "" && a.lab == "raft" {
+	if remark := a.repo.CondInstallWarning(); remark != "" && a.lab == "raft" {
 		a.remarks = append(a.remarks, remark)
 	}
 }
@@ -155,10 +155,10 @@ func (a *attempt) notePossibleCauses() {
 // copy, they may be the real cause, so a grade of zero becomes a refusal.
 func (a *attempt) setProblem(report *grade.Report, err error) {
 	problem := contract.Say("%v", err)
-	if isError[studentError](err) && len(a.files.LeftOut) > 0 {
+	if isError[studentError](err) && len(a.files.Omitted) > 0 {
 		report.Refused = true
 		problem = contract.Say("it may need what was left out: %.500s\n%v",
-			strings.Join(a.files.LeftOut, ", "), err)
+			strings.Join(a.files.Omitted, ", "), err)
 	}
 	report.Problem = problem.String()
 	if a.Lang != "" {
@@ -175,9 +175,9 @@ func (a *attempt) namingYear() int {
 	switch {
 	case a.imposedYear() != 0:
 		return a.Year
-	case a.repo != nil && a.repo.Dated():
+	case a.repo != nil && a.repo.HasKnownYear():
 		return a.year
-	case a.code.Module:
+	case a.code.IsModule:
 		return skeleton.YearOf(a.codeDir())
 	default:
 		return 0

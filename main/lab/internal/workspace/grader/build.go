@@ -21,23 +21,24 @@ type Target struct {
 	Dir     string // directory in which the go command runs; the Host creates it for a Repo
 	Scratch string // directory for temporary files
 	Traces  string // directory for the traces of failures
-	// Processes, if not "", forces a MapReduce to run as real processes and gives the reason.
-	Processes string
+	// ProcessReason, if not "", forces a MapReduce to run as real processes and gives the reason.
+	ProcessReason string
 }
 
-// Built is the result of building a [Target].
-type Built struct {
+// BuildResult is the result of building a [Target].
+type BuildResult struct {
 	Binary testbin.Binary
-	// Scenarios lists the tests in the binary. For real processes, it holds only their parent test.
+	// Scenarios lists the tests in the binary. For real processes, it holds only their parent
+	// test.
 	Scenarios []testbin.Scenario
 	// Note is a remark about the build for the report, or "".
 	Note string
-	// Processes explains why a MapReduce runs as real processes. It is "" for the simulator.
-	Processes string
+	// ProcessReason explains why a MapReduce runs as real processes. It is "" for the simulator.
+	ProcessReason string
 }
 
 // Names returns the names of the scenarios.
-func (b *Built) Names() []string {
+func (b *BuildResult) Names() []string {
 	var names []string
 	for _, scenario := range b.Scenarios {
 		names = append(names, scenario.Name)
@@ -49,7 +50,7 @@ func (b *Built) Names() []string {
 const buildTimeout = 10 * time.Minute
 
 // build finds the lab's code, builds its tests, and checks that it imports none of our solutions.
-func (a *attempt) build(ctx context.Context) (*Built, error) {
+func (a *attempt) build(ctx context.Context) (*BuildResult, error) {
 	ctx, cancel := context.WithTimeout(ctx, buildTimeout)
 	defer cancel()
 
@@ -71,8 +72,8 @@ func (a *attempt) build(ctx context.Context) (*Built, error) {
 	if built.Note != "" {
 		a.notes = append(a.notes, built.Note)
 	}
-	if built.Processes != "" {
-		a.notes = append(a.notes, "it ran as real processes, without seeds: "+built.Processes)
+	if built.ProcessReason != "" {
+		a.notes = append(a.notes, "it ran as real processes, without seeds: "+built.ProcessReason)
 	}
 	a.configureBinary(built)
 	return built, nil
@@ -83,7 +84,7 @@ func (a *attempt) prepareTarget() (Target, error) {
 	if a.refusal != nil {
 		return Target{}, a.refusal
 	}
-	if a.lab != noLab && a.Has != nil && !a.Has(a.lab) {
+	if a.lab != noLab && a.HasSuite != nil && !a.HasSuite(a.lab) {
 		return Target{}, fmt.Errorf("this installation of lab has no suite for %s", a.lab)
 	}
 	if err := a.locateCode(); err != nil {
@@ -91,13 +92,13 @@ func (a *attempt) prepareTarget() (Target, error) {
 	}
 
 	target := Target{
-		Lab:       a.lab,
-		Dir:       a.codeDir(),
-		Scratch:   a.scratch,
-		Traces:    a.artifactDir(),
-		Processes: a.processReason,
+		Lab:           a.lab,
+		Dir:           a.codeDir(),
+		Scratch:       a.scratch,
+		Traces:        a.artifactDir(),
+		ProcessReason: a.processReason,
 	}
-	if !course.Has(a.lab) {
+	if !course.IsLab(a.lab) {
 		return target, a.prepareModule(target.Dir)
 	}
 
@@ -120,14 +121,14 @@ func (a *attempt) locateCode() error {
 	}
 	a.code = *code
 
-	if len(code.Others) > 0 {
-		remark := fmt.Sprintf("graded the code in %q, not that in %q", code.Dir, code.Others)
+	if len(code.OtherDirs) > 0 {
+		remark := fmt.Sprintf("graded the code in %q, not that in %q", code.Dir, code.OtherDirs)
 		a.remarks = append(a.remarks, remark)
 	}
-	for _, archive := range a.files.Unopened {
+	for _, archive := range a.files.SkippedArchives {
 		a.remarks = append(a.remarks, "graded the code beside "+archive+", not what is in it")
 	}
-	a.notes = append(a.notes, a.files.Unread...)
+	a.notes = append(a.notes, a.files.ArchiveErrors...)
 	return nil
 }
 
@@ -135,12 +136,12 @@ func (a *attempt) locateCode() error {
 // code may only be packaged wrongly, and otherwise a [studentError].
 func (a *attempt) missingCodeError() error {
 	if a.lab == noLab {
-		if refusal := a.files.Misplaced(a.Labs()); refusal != nil {
+		if refusal := a.files.CheckPackaging(a.Labs()); refusal != nil {
 			return refusal
 		}
 		return studentErrorf("%v", course.ErrNoRepo)
 	}
-	if refusal := a.files.Misplaced([]string{a.lab}); refusal != nil {
+	if refusal := a.files.CheckPackaging([]string{a.lab}); refusal != nil {
 		return refusal
 	}
 	return studentErrorf("it has no package %s", a.lab)
@@ -149,7 +150,7 @@ func (a *attempt) missingCodeError() error {
 // openRepo opens the code as a repository of the course, and determines the year of its tests.
 func (a *attempt) openRepo() error {
 	var err error
-	if a.code.Module {
+	if a.code.IsModule {
 		a.repo, err = course.OpenModule(a.codeDir(), a.copyDir(), a.lab)
 	} else {
 		a.repo, err = course.OpenAt(a.codeDir(), a.copyDir())
@@ -166,33 +167,33 @@ func (a *attempt) openRepo() error {
 	a.repo.NewestGo = a.isGrading
 
 	// After 2024, a different lab took over the name kvsrv.
-	isLabOf2024 := a.repo.Lab(a.lab) != a.lab
-	if isLabOf2024 && a.Uniform && a.Year > 2024 {
+	isLabOf2024 := a.repo.LibraryLabName(a.lab) != a.lab
+	if isLabOf2024 && a.StrictYear && a.Year > 2024 {
 		return studentErrorf("it has the %s of 2024, not of %d", a.lab, a.Year)
 	}
 	return nil
 }
 
 // configureBinary tells the binary how its failures can be reproduced.
-func (a *attempt) configureBinary(built *Built) {
+func (a *attempt) configureBinary(built *BuildResult) {
 	binary := &built.Binary
 	binary.Graded = true
 	binary.Year = a.imposedYear()
-	binary.Number = grade.NumberIn(a.namingYear(), a.lab)
-	binary.Again = a.reproTemplate(built)
-	binary.Code = "."
-	if a.Feedback == "" && !a.Portable { // The results stay on this machine.
-		binary.Again = a.localizePaths(binary.Again)
-		binary.Code = a.originalPath()
+	binary.LabNumber = grade.LabNumberIn(a.namingYear(), a.lab)
+	binary.ReproTemplate = a.reproTemplate(built)
+	binary.CodeDir = "."
+	if a.FeedbackRoot == "" && !a.Portable { // The results stay on this machine.
+		binary.ReproTemplate = a.localizePaths(binary.ReproTemplate)
+		binary.CodeDir = a.originalPath()
 	}
 }
 
 // reproTemplate returns the command that reproduces a failure, with the placeholders {scenario},
 // {seed} and DIR, which stands for the student's code.
-func (a *attempt) reproTemplate(built *Built) string {
+func (a *attempt) reproTemplate(built *BuildResult) string {
 	var command string
 	switch {
-	case built.Processes != "":
+	case built.ProcessReason != "":
 		command = "lab run mr -code DIR"
 	case a.repo == nil:
 		command = "go -C DIR tool lab run ./{scenario} -seed {seed}"

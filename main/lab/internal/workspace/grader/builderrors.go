@@ -61,7 +61,7 @@ func (a *attempt) classifyBuildError(err error, dir string) error {
 		return studentErrorf("it does not build\n%s", apiErr.Error())
 	}
 	if errors.Is(err, course.ErrMissing) {
-		if a.repo != nil && a.repo.Unbegun(a.lab) == nil {
+		if a.repo != nil && a.repo.CheckStarted(a.lab) == nil {
 			// The student has worked on this lab. The missing code belongs to something else.
 			return handin.Refuse("%v", err)
 		}
@@ -71,7 +71,7 @@ func (a *attempt) classifyBuildError(err error, dir string) error {
 		return studentErrorf("%v", err)
 	}
 	if isError[testbin.StartError](err) && !mayBeMachineFault(err) {
-		output := firstLines(err.Error(), MostLines)
+		output := firstLines(err.Error(), MaxOutputLines)
 		return studentErrorf("it fails before the first test\n%s", output)
 	}
 	return err
@@ -130,12 +130,13 @@ func isEnvironmentFailure(output string) bool {
 // edited copy of the code against our own test harness. If that may have caused the error, the
 // result is a refusal. Otherwise it is studentErr.
 func (a *attempt) confirmStudentError(ctx context.Context, studentErr error, output string) error {
-	if a.repo.LacksTester(a.lab) && !a.code.Module {
+	if a.repo.LacksTester(a.lab) && !a.code.IsModule {
 		return handin.Refuse("it may need its tester1: hand in the course's whole src\n%v",
 			studentErr)
 	}
 	// An error in the generated lab_test.go means that the code does not fit the tests' calls.
-	changedCourseAPI := a.repo.Edited() != "" || strings.Contains(output, "lab_test.go:")
+	changedCourseAPI := a.repo.ModifiedLabrpcWarning() != "" ||
+		strings.Contains(output, "lab_test.go:")
 	if changedCourseAPI {
 		return studentErr
 	}
@@ -143,11 +144,11 @@ func (a *attempt) confirmStudentError(ctx context.Context, studentErr error, out
 	// Build the code without our edits.
 	dir := a.repo.Dir(a.lab)
 	goTool := a.Tool.In(dir, "GOPROXY=off", "GOTOOLCHAIN=local")
-	if a.code.Module {
+	if a.code.IsModule {
 		if err := a.prepareModule(dir); err != nil {
 			return err
 		}
-		goTool = goTool.InWritten(dir)
+		goTool = goTool.InGeneratedModule(dir)
 	}
 	if _, err := goTool.Output(ctx, "build", "."); err != nil {
 		return studentErr

@@ -12,18 +12,18 @@ import (
 	"6.824/main/lab/internal/run/sweep"
 )
 
-// OpenClass lists the submissions in class, which is a folder or a zip file, and returns those that
-// belong to share. It also opens or creates the result file, which may hold the reports of an
+// OpenClass lists the submissions in class, which is a folder or a zip file, and returns those
+// that belong to share. It also opens or creates the result file, which may hold the reports of an
 // earlier run. If resultPath is "", results are kept only in memory.
 func (g *Grader) OpenClass(
 	ctx context.Context, class string, share sweep.Share, resultPath string,
-) ([]handin.Entry, *grade.Class, error) {
+) ([]handin.Entry, *grade.ClassResults, error) {
 	scratch := filepath.Join(g.Scratch, "class")
 	entries, err := handin.List(ctx, class, scratch, g.Outputs, g.Roster)
 	if err != nil {
 		return nil, nil, fmt.Errorf("-class: %w", err)
 	}
-	g.Outdated = g.findOrphanedFeedback(entries)
+	g.OrphanedFeedback = g.findOrphanedFeedback(entries)
 
 	header := g.resultHeader(entries, share)
 	results, err := g.openResults(resultPath, header)
@@ -32,7 +32,7 @@ func (g *Grader) OpenClass(
 	}
 
 	entries = slices.DeleteFunc(entries, func(entry handin.Entry) bool {
-		return entry.Ignored != "" || !slices.Contains(header.Own(), entry.Name)
+		return entry.IgnoreReason != "" || !slices.Contains(header.OwnSubmissions(), entry.Name)
 	})
 	return entries, results, nil
 }
@@ -40,18 +40,18 @@ func (g *Grader) OpenClass(
 // resultHeader returns the header of the result file for one share of entries.
 func (g *Grader) resultHeader(entries []handin.Entry, share sweep.Share) grade.Header {
 	header := grade.Header{
-		Share:   share,
-		Terms:   g.Terms.String(),
-		Senders: map[string]handin.Sender{},
+		Share:    share,
+		Settings: g.Settings.String(),
+		Senders:  map[string]handin.Sender{},
 	}
 	for _, entry := range entries {
 		if entry.Sender.System != "" {
 			header.Senders[entry.Name] = entry.Sender
 		}
-		if entry.Ignored == "" {
+		if entry.IgnoreReason == "" {
 			header.Submissions = append(header.Submissions, entry.Name)
 		} else {
-			ignored := grade.Ungraded{Name: entry.Name, Why: entry.Ignored}
+			ignored := grade.UngradedEntry{Name: entry.Name, Reason: entry.IgnoreReason}
 			header.Ignored = append(header.Ignored, ignored)
 		}
 	}
@@ -59,9 +59,9 @@ func (g *Grader) resultHeader(entries []handin.Entry, share sweep.Share) grade.H
 }
 
 // openResults opens the result file at path, and checks that it fits the grading scheme.
-func (g *Grader) openResults(path string, header grade.Header) (*grade.Class, error) {
+func (g *Grader) openResults(path string, header grade.Header) (*grade.ClassResults, error) {
 	if path == "" {
-		return &grade.Class{Header: header}, nil
+		return &grade.ClassResults{Header: header}, nil
 	}
 	results, err := grade.Open(path, header)
 	if err != nil {
@@ -70,12 +70,13 @@ func (g *Grader) openResults(path string, header grade.Header) (*grade.Class, er
 	return results, results.CheckPowParts(g.Scheme)
 }
 
-// Class grades entries and stores their reports in results. It reuses the stored reports of
+// GradeClass grades entries and stores their reports in results. It reuses the stored reports of
 // unchanged submissions. Before each entry, it calls onStart with the entry's index.
 //
 // If ctx ends, err is nil, and partial holds the results so far of the interrupted entry.
-func (g *Grader) Class(
-	ctx context.Context, entries []handin.Entry, results *grade.Class, onStart func(index int),
+func (g *Grader) GradeClass(
+	ctx context.Context, entries []handin.Entry, results *grade.ClassResults,
+	onStart func(index int),
 ) (book grade.Gradebook, partial []*grade.Report, err error) {
 	book = grade.Gradebook{Ignored: results.Header.Ignored, Senders: results.Header.Senders}
 	for i, entry := range entries {
@@ -87,7 +88,7 @@ func (g *Grader) Class(
 		case isError[fatalError](err):
 			return book, nil, err
 		case err != nil:
-			missing := grade.Ungraded{Name: entry.Name, Why: err.Error()}
+			missing := grade.UngradedEntry{Name: entry.Name, Reason: err.Error()}
 			book.Missing = append(book.Missing, missing)
 		default:
 			book.Reports = append(book.Reports, reports...)
@@ -98,7 +99,7 @@ func (g *Grader) Class(
 
 // gradeEntry returns the reports of one submission, and brings results up to date.
 func (g *Grader) gradeEntry(
-	ctx context.Context, entry handin.Entry, results *grade.Class,
+	ctx context.Context, entry handin.Entry, results *grade.ClassResults,
 ) ([]*grade.Report, error) {
 	s, err := g.unpack(ctx, entry, g.Labs())
 	if err != nil {
@@ -107,7 +108,7 @@ func (g *Grader) gradeEntry(
 	defer os.RemoveAll(s.scratch)
 
 	// Without a digest, it is not known which files the stored reports are about.
-	if stored := results.Of(entry.Name); len(stored) > 0 && stored[0].Digest != "" {
+	if stored := results.ReportsOf(entry.Name); len(stored) > 0 && stored[0].Digest != "" {
 		isUnchanged := stored[0].Digest == s.digest
 		hasSameWording := stored[0].Hints == g.Hints && stored[0].Lang == g.Lang
 		if isUnchanged && hasSameWording && s.isFeedbackCurrent(stored) {

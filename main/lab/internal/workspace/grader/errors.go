@@ -41,8 +41,8 @@ func isError[E error](err error) bool {
 	return ok
 }
 
-// MostLines limits the number of lines of a process's output that a report quotes.
-const MostLines = 60
+// MaxOutputLines limits the number of lines of a process's output that a report quotes.
+const MaxOutputLines = 60
 
 // firstLines returns the first n lines of text, followed by the number of omitted lines, if any.
 func firstLines(text string, n int) string {

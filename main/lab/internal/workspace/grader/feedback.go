@@ -38,7 +38,7 @@ func (s *submission) reportPath(lab, extension string) string {
 // entry has no feedback folder yet.
 func (g *Grader) ReportFiles(entry handin.Entry) []outfile.Output {
 	s := submission{Grader: g, entry: entry}
-	if g.Feedback == "" || !pathExists(s.feedbackDir()) {
+	if g.FeedbackRoot == "" || !pathExists(s.feedbackDir()) {
 		return nil
 	}
 	var files []outfile.Output
@@ -52,7 +52,7 @@ func (g *Grader) ReportFiles(entry handin.Entry) []outfile.Output {
 
 // savedReport reads the report for lab from the feedback. It returns nil if there is no valid one.
 func (s *submission) savedReport(lab string) *grade.Report {
-	if s.Feedback == "" {
+	if s.FeedbackRoot == "" {
 		return nil
 	}
 	data, err := os.ReadFile(s.reportPath(lab, ".json"))
@@ -83,7 +83,7 @@ func (s *submission) otherSavedReports(reports []*grade.Report) []*grade.Report 
 
 // isFeedbackCurrent reports whether the feedback matches reports, or is not wanted at all.
 func (s *submission) isFeedbackCurrent(reports []*grade.Report) bool {
-	if s.Feedback == "" {
+	if s.FeedbackRoot == "" {
 		return true
 	}
 	for _, report := range reports {
@@ -92,7 +92,7 @@ func (s *submission) isFeedbackCurrent(reports []*grade.Report) bool {
 			return false
 		}
 		sameWording := saved.Hints == report.Hints && saved.Lang == report.Lang
-		samePoints := saved.Points == report.Points && saved.Of == report.Of
+		samePoints := saved.Points == report.Points && saved.MaxPoints == report.MaxPoints
 		if !sameWording || !samePoints {
 			return false
 		}
@@ -102,7 +102,7 @@ func (s *submission) isFeedbackCurrent(reports []*grade.Report) bool {
 
 // checkFeedbackOverwrite returns an error if the report for lab would replace an unrelated file.
 func (s *submission) checkFeedbackOverwrite(lab string) error {
-	if s.Feedback == "" || s.savedReport(lab) != nil {
+	if s.FeedbackRoot == "" || s.savedReport(lab) != nil {
 		return nil
 	}
 	// A run that was killed may have left only one of the two files, or a truncated one.
@@ -128,22 +128,22 @@ func checkReportPrefix(path, prefix string) error {
 func (g *Grader) findOrphanedFeedback(entries []handin.Entry) []string {
 	inUse := map[string]bool{}
 	for _, entry := range entries {
-		if entry.Ignored == "" {
-			inUse[handin.Fold(entry.Folder)] = true
+		if entry.IgnoreReason == "" {
+			inUse[handin.FoldName(entry.FeedbackDir)] = true
 		}
 	}
 
 	var orphaned []string
 	labs := append(g.Labs(), noLab)
-	folders, _ := os.ReadDir(g.Feedback) // The directory may not exist yet.
+	folders, _ := os.ReadDir(g.FeedbackRoot) // The directory may not exist yet.
 	for _, folder := range folders {
-		if inUse[handin.Fold(folder.Name())] {
+		if inUse[handin.FoldName(folder.Name())] {
 			continue
 		}
-		former := submission{Grader: g, entry: handin.Entry{Folder: folder.Name()}}
+		former := submission{Grader: g, entry: handin.Entry{FeedbackDir: folder.Name()}}
 		hasReport := func(lab string) bool { return pathExists(former.reportPath(lab, ".json")) }
 		if slices.ContainsFunc(labs, hasReport) {
-			orphaned = append(orphaned, filepath.Join(g.Feedback, folder.Name()))
+			orphaned = append(orphaned, filepath.Join(g.FeedbackRoot, folder.Name()))
 		}
 	}
 	return orphaned
@@ -165,7 +165,7 @@ func (s *submission) removeFeedback(reports []*grade.Report) error {
 // writeFeedback replaces the lab's feedback with report and its artifacts. It removes old
 // artifacts only after the new feedback is complete.
 func (a *attempt) writeFeedback(report *grade.Report) error {
-	if a.Feedback == "" {
+	if a.FeedbackRoot == "" {
 		return nil
 	}
 	if err := os.MkdirAll(a.feedbackDir(), 0o755); err != nil {

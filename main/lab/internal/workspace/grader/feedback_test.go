@@ -12,7 +12,7 @@ import (
 
 func TestEarlierFeedbackStaysUntilTheNewIsWhole(t *testing.T) {
 	s := &submission{Grader: &Grader{goRoot: "/go", goModCache: "/mod"}, scratch: t.TempDir()}
-	s.Feedback = t.TempDir()
+	s.FeedbackRoot = t.TempDir()
 	a := &attempt{submission: s, lab: "raft"}
 	write := func(points float64, trace string) error {
 		path := filepath.Join(a.artifactDir(), "raft", trace)
@@ -20,10 +20,10 @@ func TestEarlierFeedbackStaysUntilTheNewIsWhole(t *testing.T) {
 		require.NoError(t, os.WriteFile(path, nil, 0o644))
 		return a.writeFeedback(&grade.Report{Submission: "ada", Lab: "raft", Points: points})
 	}
-	first := filepath.Join(s.Feedback, "raft", "a-seed1.jsonl")
+	first := filepath.Join(s.FeedbackRoot, "raft", "a-seed1.jsonl")
 	require.NoError(t, write(1, "a-seed1.jsonl"))
 
-	obstacle := filepath.Join(s.Feedback, "raft", "blocked")
+	obstacle := filepath.Join(s.FeedbackRoot, "raft", "blocked")
 	require.NoError(t, os.Mkdir(obstacle, 0o755))
 	require.Error(t, write(2, "blocked"))
 	require.EqualValues(t, 1, s.savedReport("raft").Points)

@@ -19,7 +19,7 @@ import (
 // A Host provides the services that grading shares with "lab run".
 type Host interface {
 	// Build builds the test binary of a target.
-	Build(context.Context, Target) (*Built, error)
+	Build(context.Context, Target) (*BuildResult, error)
 	// Watch may add callbacks to opt in order to display the progress of the named parts.
 	Watch(parts []string, plan []runner.Job, opt *runner.Options)
 	// Explain investigates a failed seed, and stores the resulting report in the given failure.
@@ -28,47 +28,49 @@ type Host interface {
 
 // A Grader grades submissions, one at a time.
 type Grader struct {
-	Terms
+	Settings
 
-	// Latest selects the tests of the latest year if Year is 0, so that students cannot influence
-	// the choice. Otherwise the year is inferred from the submitted files.
-	Latest bool
-	// Uniform rejects the 2024 version of a lab if Year has a different lab of the same name.
-	Uniform bool
+	// UseLatestYear selects the tests of the latest year if Year is 0, so that students cannot
+	// influence the choice. Otherwise the year is inferred from the submitted files.
+	UseLatestYear bool
+	// StrictYear rejects the 2024 version of a lab if Year has a different lab of the same name.
+	StrictYear bool
 	// Deadline, if not zero, is the time after which unfinished tests earn no points.
 	Deadline time.Time
 
 	Hints     int    // number of hints that the Host adds to a failure
 	Lang      string // language of failures and feedback, or "" for English
 	Jobs      int    // number of concurrent test processes
-	Contained bool   // whether test processes run in a sandbox
+	Sandboxed bool   // whether test processes run in a sandbox
 
-	// Feedback is the directory that gets a folder of reports for each student, or "" for none.
-	Feedback string
+	// FeedbackRoot is the directory that gets a folder of reports for each student, or "" for
+	// none.
+	FeedbackRoot string
 	// Portable removes this machine's paths from the returned reports, as in the feedback.
 	Portable bool
 	// Outputs lists the paths that lab writes. They are never treated as part of a submission.
 	Outputs []string
 	// Roster helps to interpret the names of submissions. It may be nil.
 	Roster handin.Roster
-	// Outdated is set by [Grader.OpenClass] to the feedback folders whose submissions are gone.
-	Outdated []string
+	// OrphanedFeedback is set by [Grader.OpenClass] to the feedback folders whose submissions are
+	// gone.
+	OrphanedFeedback []string
 
-	// Has reports whether the test suite of lab is installed. A student handout has only one.
-	Has func(lab string) bool
+	// HasSuite reports whether the test suite of lab is installed. A student handout has only one.
+	HasSuite func(lab string) bool
 
-	Host    Host
-	Tool    gotool.Tool
-	Kit     string // directory with the source of this library
-	Scratch string // directory for temporary files
-	Traces  string // directory for the traces of failures, if no feedback is written
+	Host       Host
+	Tool       gotool.Tool
+	LibraryDir string // directory with the source of this library
+	Scratch    string // directory for temporary files
+	Traces     string // directory for the traces of failures, if no feedback is written
 
 	goRoot, goModCache string // set by [Grader.loadGoDirs]
 }
 
 // imposedYear returns the year whose tests every submission gets, or 0 if the year is inferred.
 func (g *Grader) imposedYear() int {
-	if g.Year == 0 && g.Latest {
+	if g.Year == 0 && g.UseLatestYear {
 		return course.LatestYear()
 	}
 	return g.Year
@@ -79,8 +81,8 @@ func (g *Grader) imposedYear() int {
 // the paths of that copy in a text to those of the original.
 func (g *Grader) Open(
 	ctx context.Context, code, lab string,
-) (built *Built, localize func(string) string, err error) {
-	s, err := g.unpack(ctx, handin.Single(handin.Enclosing(code)), []string{lab})
+) (built *BuildResult, localize func(string) string, err error) {
+	s, err := g.unpack(ctx, handin.NewEntry(handin.EnclosingRoot(code)), []string{lab})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -45,8 +45,9 @@ func newClassroom(t *testing.T) *classroom {
 	require.NoError(t, err)
 	c := &classroom{t: t, dir: t.TempDir()}
 	c.plan.Scenarios = []testbin.Scenario{{Suite: "raft", Name: "TestA", Test: "TestA"}}
-	c.Grader = Grader{Terms: Terms{Lab: "raft", Limit: time.Minute}, Host: c,
-		Tool: tool, Kit: absolutePath("../../../../.."), Scratch: t.TempDir(), Traces: t.TempDir()}
+	c.Grader = Grader{Settings: Settings{Lab: "raft", CPULimit: time.Minute}, Host: c,
+		Tool: tool, LibraryDir: absolutePath("../../../../.."), Scratch: t.TempDir(),
+		Traces: t.TempDir()}
 	c.useParts(`"*"`)
 	return c
 }
@@ -58,16 +59,16 @@ func (c *classroom) useParts(tests string) {
 	c.Scheme = scheme
 }
 
-func (c *classroom) Build(_ context.Context, t Target) (*Built, error) {
+func (c *classroom) Build(_ context.Context, t Target) (*BuildResult, error) {
 	if c.builds++; c.broken != "" {
 		return nil, &gotool.BuildError{Output: c.broken}
 	}
 	// The grader looks at the imports of this copy.
-	_, err := t.Repo.Write(t.Dir, course.Kit{Path: suites.Module, Dir: c.Kit}, t.Lab)
+	_, err := t.Repo.Write(t.Dir, course.Kit{Path: suites.Module, Dir: c.LibraryDir}, t.Lab)
 	if err != nil {
 		return nil, err
 	}
-	return &Built{Binary: fakebin.Binary(c.t, c.plan), Scenarios: c.plan.Scenarios}, nil
+	return &BuildResult{Binary: fakebin.Binary(c.t, c.plan), Scenarios: c.plan.Scenarios}, nil
 }
 
 func (*classroom) Watch([]string, []runner.Job, *runner.Options)              {}
@@ -90,9 +91,9 @@ func (c *classroom) result() string { return filepath.Join(c.dir, "grades.jsonl"
 func (c *classroom) run() grade.Gradebook {
 	c.builds = 0
 	entries, done, err := c.OpenClass(c.t.Context(), filepath.Join(c.dir, "class"),
-		sweep.Share{I: 1, N: 1}, c.result())
+		sweep.Share{Index: 1, Count: 1}, c.result())
 	require.NoError(c.t, err)
-	book, _, err := c.Class(c.t.Context(), entries, done, func(int) {})
+	book, _, err := c.GradeClass(c.t.Context(), entries, done, func(int) {})
 	require.NoError(c.t, err)
 	return book
 }
@@ -121,7 +122,7 @@ func TestResultsAreKeyedByContent(t *testing.T) {
 	check(1, 10, 0)
 	c.submit("bob", "// fixed")
 	check(1, 10, 10)
-	c.Feedback = t.TempDir()
+	c.FeedbackRoot = t.TempDir()
 	check(2, 10, 10)
 	check(0, 10, 10)
 	c.Hints = 2
@@ -131,7 +132,8 @@ func TestResultsAreKeyedByContent(t *testing.T) {
 	c.submit("bob", "// again")
 	c.broken = "go: write: no space left on device"
 	check(1, 10)
-	require.NoFileExists(t, filepath.Join(c.Feedback, "bob", "raft.txt"), "it is of other code")
+	require.NoFileExists(t, filepath.Join(c.FeedbackRoot, "bob", "raft.txt"),
+		"it is of other code")
 	c.broken = ""
 	check(1, 10, 10)
 }
@@ -177,11 +179,11 @@ func TestNoZeroForCodeThatMayBeRight(t *testing.T) {
 
 func TestNoGradeWithoutTheSuite(t *testing.T) {
 	c := newClassroom(t)
-	c.Lab, c.Has = "", func(string) bool { return false }
+	c.Lab, c.HasSuite = "", func(string) bool { return false }
 	c.submit("ann", "")
 	book := c.run()
 	require.Empty(t, book.Reports)
-	require.Contains(t, book.Missing[0].Why, "no suite for raft")
+	require.Contains(t, book.Missing[0].Reason, "no suite for raft")
 }
 
 func TestMissingSnapshotsCount(t *testing.T) {
@@ -217,16 +219,17 @@ func TestWhoIsToBlameForABuild(t *testing.T) {
 }
 
 func TestWhoIsToBlameForATest(t *testing.T) {
-	terms := Terms{Limit: time.Minute}
+	terms := Settings{CPULimit: time.Minute}
 	failed := func(text string) runner.Sums {
-		return runner.Sums{First: &runner.Failure{Text: text}, Wall: time.Hour, CPU: time.Second}
+		return runner.Sums{FirstFailure: &runner.Failure{Text: text}, Wall: time.Hour,
+			CPU: time.Second}
 	}
 	require.NoError(t,
 		terms.checkMachineFault("A", failed("the process died (exit status 2)\npanic: x")))
 	require.Error(t, terms.checkMachineFault("A", failed("the process died (signal: killed)")))
 	require.Error(t, terms.checkMachineFault("A", failed("undecided after 1m0s")))
 	late := failed("")
-	late.Late = true
+	late.TimedOut = true
 	require.ErrorContains(t, terms.checkMachineFault("A", late), "too busy")
 	late.CPU = time.Minute
 	require.NoError(t, terms.checkMachineFault("A", late))
@@ -236,8 +239,8 @@ func TestWhoIsToBlameForATest(t *testing.T) {
 func TestSolutionsOfAllLabs(t *testing.T) {
 	c := newClassroom(t)
 	imports := map[string][]string{}
-	for _, module := range []string{".", suites.NewerDir} {
-		packages, err := c.Tool.In(filepath.Join(c.Kit, module)).List(t.Context(), "./...")
+	for _, module := range []string{".", suites.NestedModuleDir} {
+		packages, err := c.Tool.In(filepath.Join(c.LibraryDir, module)).List(t.Context(), "./...")
 		require.NoError(t, err)
 		for _, p := range packages {
 			imports[p.ImportPath] = p.Imports
@@ -282,31 +285,32 @@ func TestSolutionsOfAllLabs(t *testing.T) {
 }
 
 func TestYearThatIsImposed(t *testing.T) {
-	require.Zero(t, (&Grader{Uniform: true}).imposedYear())
-	require.GreaterOrEqual(t, (&Grader{Latest: true}).imposedYear(), 2026)
-	require.Equal(t, 2020, (&Grader{Latest: true, Terms: Terms{Year: 2020}}).imposedYear())
+	require.Zero(t, (&Grader{StrictYear: true}).imposedYear())
+	require.GreaterOrEqual(t, (&Grader{UseLatestYear: true}).imposedYear(), 2026)
+	require.Equal(t, 2020,
+		(&Grader{UseLatestYear: true, Settings: Settings{Year: 2020}}).imposedYear())
 }
 
 func TestFeedbackStaysUntilThereIsNew(t *testing.T) {
 	c := newClassroom(t)
-	c.Feedback = t.TempDir()
+	c.FeedbackRoot = t.TempDir()
 	c.submit("bob", "")
 	c.run()
 	c.Hints, c.broken = 2, "go: write: no space left on device"
 	require.Len(t, c.run().Missing, 1)
-	require.FileExists(t, filepath.Join(c.Feedback, "bob", "raft.txt"))
+	require.FileExists(t, filepath.Join(c.FeedbackRoot, "bob", "raft.txt"))
 }
 
 func TestFeedbackOverwritesOnlyReports(t *testing.T) {
 	c := newClassroom(t)
 	c.submit("bob", "")
 	for _, name := range []string{"raft.txt", "raft.json"} {
-		c.Feedback = t.TempDir()
-		notes := filepath.Join(c.Feedback, "bob", name)
+		c.FeedbackRoot = t.TempDir()
+		notes := filepath.Join(c.FeedbackRoot, "bob", name)
 		require.NoError(t, os.Mkdir(filepath.Dir(notes), 0o755))
 		require.NoError(t, os.WriteFile(notes, []byte(`{"my":"notes"}`), 0o644))
-		entries := []handin.Entry{handin.Single(filepath.Join(c.dir, "class", "bob"))}
-		_, _, err := c.Class(t.Context(), entries, &grade.Class{}, func(int) {})
+		entries := []handin.Entry{handin.NewEntry(filepath.Join(c.dir, "class", "bob"))}
+		_, _, err := c.GradeClass(t.Context(), entries, &grade.ClassResults{}, func(int) {})
 		require.ErrorContains(t, err, "won't overwrite "+notes)
 		require.Zero(t, c.builds)
 	}
@@ -314,18 +318,18 @@ func TestFeedbackOverwritesOnlyReports(t *testing.T) {
 
 func TestResubmissionLeavesNoOldGradeUnnamed(t *testing.T) {
 	c := newClassroom(t)
-	c.Feedback = filepath.Join(c.dir, "feedback")
-	c.Roster = func(string, handin.Sender) handin.Fit { return handin.Unknown }
+	c.FeedbackRoot = filepath.Join(c.dir, "feedback")
+	c.Roster = func(string, handin.Sender) handin.Evidence { return handin.Unknown }
 	c.write("doe_101_9_notes.pdf", "")
 	c.write("gone/notes.pdf", "")
 	c.run()
-	require.NoError(t, os.Mkdir(filepath.Join(c.Feedback, "my notes"), 0o755))
+	require.NoError(t, os.Mkdir(filepath.Join(c.FeedbackRoot, "my notes"), 0o755))
 	require.NoError(t, os.RemoveAll(filepath.Join(c.dir, "class", "gone")))
 	c.write("doe_LATE_101_10_lab.zip", "")
 	book := c.run()
 	require.Equal(t, "doe_101", book.Student(book.Reports[0].Submission))
-	require.Equal(t, []string{filepath.Join(c.Feedback, "gone")}, c.Outdated)
-	require.FileExists(t, filepath.Join(c.Feedback, "gone", "raft.txt"))
+	require.Equal(t, []string{filepath.Join(c.FeedbackRoot, "gone")}, c.OrphanedFeedback)
+	require.FileExists(t, filepath.Join(c.FeedbackRoot, "gone", "raft.txt"))
 }
 
 func TestPartsHaveTheNamesOfTheYear(t *testing.T) {
@@ -336,12 +340,12 @@ func TestPartsHaveTheNamesOfTheYear(t *testing.T) {
 		c.Scheme, err = grade.Parse([]byte(`raft: [{part: 2A, points: 1, seeds: 1, tests: [A]},
 			{part: 3B, points: 1, tests: ["*"]}, {part: extra, points: 0, tests: ["*"]}]`))
 		require.NoError(t, err)
-		require.NoError(t, c.Scheme.Only("2A", "raft", year))
+		require.NoError(t, c.Scheme.SelectPart("2A", "raft", year))
 		c.submit("ann", "")
 		c.write("bob.pdf", "")
 		book := c.run()
 		require.Equal(t, "2A", book.Reports[0].Parts[0].Part, "scripts read this")
-		require.Equal(t, []string{"3B"}, book.Reports[0].LeftOut, "the teacher's own name")
+		require.Equal(t, []string{"3B"}, book.Reports[0].ExcludedParts, "the teacher's own name")
 		var table, report, csv strings.Builder
 		book.Print(screen.Plain(&table))
 		require.Regexp(t, `^raft +points +`+want, table.String())
@@ -357,10 +361,10 @@ func TestQuotedCodeDoesNotBlameTheMachine(t *testing.T) {
 	const trouble = "no space left on device"
 	r := &contract.Report{Failure: contract.Failure{
 		Code: []contract.Quote{{Lines: []contract.SourceLine{{Code: trouble}}}}}}
-	sums := runner.Sums{First: &runner.Failure{Stored: r, Text: r.In(nil)}}
-	require.NoError(t, Terms{}.checkMachineFault("TestA", sums))
+	sums := runner.Sums{FirstFailure: &runner.Failure{StoredReport: r, Text: r.In(nil)}}
+	require.NoError(t, Settings{}.checkMachineFault("TestA", sums))
 	r.Then = &contract.Failure{What: contract.Verbatim(trouble)}
-	require.Error(t, Terms{}.checkMachineFault("TestA", sums))
+	require.Error(t, Settings{}.checkMachineFault("TestA", sums))
 }
 
 func TestRefusalsAreInTheLanguageOfTheGrade(t *testing.T) {
@@ -369,6 +373,6 @@ func TestRefusalsAreInTheLanguageOfTheGrade(t *testing.T) {
 	c.Lang, c.broken = "zh", "replacement directory ../x does not exist"
 	r := c.run().Reports[0]
 	require.True(t, r.Refused)
-	require.Contains(t, r.ShownProblem(), "需要一个没有提交的目录")
+	require.Contains(t, r.LocalizedProblem(), "需要一个没有提交的目录")
 	require.Contains(t, r.Problem, "needs a directory", "for the teacher's scripts")
 }

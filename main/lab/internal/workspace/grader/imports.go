@@ -58,9 +58,9 @@ func (a *attempt) checkImports(ctx context.Context, target Target, buildErr erro
 	}
 	pattern := "."
 	if target.Repo != nil {
-		pattern = course.Copies
+		pattern = course.CopiesPattern
 	}
-	goTool := a.Tool.InWritten(target.Dir, "GOPROXY=off")
+	goTool := a.Tool.InGeneratedModule(target.Dir, "GOPROXY=off")
 	packages, err := goTool.List(ctx, fmt.Sprintf("-race=%t", a.Race), "-deps", pattern)
 	if err != nil {
 		if buildErr != nil {
@@ -110,7 +110,7 @@ func (a *attempt) checkSelfContained(packages []gotool.Package) error {
 		}
 		// Students' repositories have the same module paths as this library.
 		module, _, _ := strings.Cut(pkg.ImportPath, "/")
-		isCourseModule := module == suites.Module || module == suites.Newer
+		isCourseModule := module == suites.Module || module == suites.NestedModule
 		if isCourseModule && pkg.Dir == "" {
 			return handin.Refuse("it imports %s, which was not handed in", pkg.ImportPath)
 		}
@@ -124,8 +124,8 @@ func (a *attempt) checkSelfContained(packages []gotool.Package) error {
 
 // restoreImportPaths replaces the build's temporary import paths in text by the student's own.
 func (a *attempt) restoreImportPaths(text string) string {
-	temporaryRoot := path.Dir(course.Copies)
-	if a.code.Module {
+	temporaryRoot := path.Dir(course.CopiesPattern)
+	if a.code.IsModule {
 		return strings.ReplaceAll(text, temporaryRoot, course.ModulePath(a.codeDir()))
 	}
 	return strings.ReplaceAll(text, temporaryRoot+"/", "")

@@ -12,7 +12,8 @@ import (
 )
 
 // A student must not lose points because the grading machine is broken or busy. This file detects
-// failures that the machine may have caused. They become errors, and leave the submission ungraded.
+// failures that the machine may have caused. They become errors, and leave the submission
+// ungraded.
 
 // machineFaultPattern matches a whole line that reports a lack of resources, an external signal,
 // or a failure to start a process.
@@ -30,7 +31,8 @@ var startupFaultPattern = regexp.MustCompile(
 // maxSlowdown is the ratio of wall time to CPU time above which the machine counts as overloaded.
 const maxSlowdown = 3
 
-// mayBeMachineFault reports whether the machine may have caused the failure of a whole test binary.
+// mayBeMachineFault reports whether the machine may have caused the failure of a whole test
+// binary.
 func mayBeMachineFault(err error) bool {
 	text := err.Error()
 	return machineFaultPattern.MatchString(text) || startupFaultPattern.MatchString(text)
@@ -40,15 +42,16 @@ func mayBeMachineFault(err error) bool {
 // only at the first failure, because one genuine failure is enough to lose the points.
 func (a *attempt) checkFairness(tally *runner.Tally) error {
 	test := tally.Job.Scenario.Name
-	failure := tally.First
+	failure := tally.FirstFailure
 	if failure == nil || !failure.KilledEachTime {
 		return a.checkMachineFault(test, tally.Sums)
 	}
 
 	// The process was killed in every attempt. The student is responsible only if the code has
 	// exceeded our memory limit, or may have sent the signal itself.
-	exceededMemoryLimit := failure.Starved && failure.Class == runner.Memory && a.limitsMemory()
-	mayHaveKilledItself := !failure.Starved && a.canKillItself()
+	exceededMemoryLimit := failure.OutOfResources && failure.Class == runner.Memory &&
+		a.limitsMemory()
+	mayHaveKilledItself := !failure.OutOfResources && a.canKillItself()
 	if exceededMemoryLimit || mayHaveKilledItself {
 		return nil
 	}
@@ -58,17 +61,17 @@ func (a *attempt) checkFairness(tally *runner.Tally) error {
 
 // checkMachineFault returns an error if the first failure of test mentions a fault of the machine,
 // or if the test has run out of wall time while it was waiting for a CPU.
-func (t Terms) checkMachineFault(test string, sums runner.Sums) error {
-	if sums.First == nil {
+func (t Settings) checkMachineFault(test string, sums runner.Sums) error {
+	if sums.FirstFailure == nil {
 		return nil
 	}
-	if line := machineFaultPattern.FindString(observedText(sums.First)); line != "" {
+	if line := machineFaultPattern.FindString(observedText(sums.FirstFailure)); line != "" {
 		return fmt.Errorf("the machine failed in %s: %s", test, strings.TrimSpace(line))
 	}
 
-	mostOfLimit := t.Limit * 9 / 10
-	timedOutWithCPULeft := sums.Late && sums.CPU < mostOfLimit
-	checkerLackedCPU := sums.First.Undecided() && sums.CPU < sums.Wall/maxSlowdown
+	mostOfLimit := t.CPULimit * 9 / 10
+	timedOutWithCPULeft := sums.TimedOut && sums.CPU < mostOfLimit
+	checkerLackedCPU := sums.FirstFailure.Undecided() && sums.CPU < sums.Wall/maxSlowdown
 	if timedOutWithCPULeft || checkerLackedCPU {
 		return fmt.Errorf("the machine is too busy: %s had a core for only %v of %v",
 			test, sums.CPU.Round(time.Millisecond), sums.Wall.Round(time.Millisecond))
@@ -79,7 +82,7 @@ func (t Terms) checkMachineFault(test string, sums runner.Sums) error {
 // observedText returns what a failed test has observed. It omits the source code that the report
 // quotes, because code that handles an error such as a full disk may contain its message.
 func observedText(failure *runner.Failure) string {
-	report := failure.Stored
+	report := failure.StoredReport
 	if report == nil { // Binaries from earlier releases report only text.
 		return failure.Text
 	}

@@ -24,7 +24,7 @@ func (a *attempt) prepareModule(dir string) error {
 	if err != nil {
 		return err
 	}
-	librarySums, err := os.ReadFile(filepath.Join(a.Kit, "go.sum"))
+	librarySums, err := os.ReadFile(filepath.Join(a.LibraryDir, "go.sum"))
 	if err != nil {
 		return err
 	}
@@ -42,14 +42,14 @@ func (a *attempt) prepareModule(dir string) error {
 
 // rewriteGoMod returns a go.mod for the module in dir that has no paths of the student's machine.
 func (a *attempt) rewriteGoMod(dir string) ([]byte, error) {
-	library := course.Kit{Path: suites.Module, Dir: a.Kit}
+	library := course.Kit{Path: suites.Module, Dir: a.LibraryDir}
 	replacements, err := library.Replacements(dir, a.copyDir(), a.scratch)
 	if err != nil {
 		return nil, err
 	}
-	hasNewerLabs := pathExists(filepath.Join(a.Kit, suites.NewerDir, "go.mod"))
-	requirements := skeleton.Requirements(a.Kit, hasNewerLabs)
-	return fmt.Append(library.Standalone(dir), requirements, replacements), nil
+	hasNewerLabs := pathExists(filepath.Join(a.LibraryDir, suites.NestedModuleDir, "go.mod"))
+	requirements := skeleton.Requirements(a.LibraryDir, hasNewerLabs)
+	return fmt.Append(library.PortableGoMod(dir), requirements, replacements), nil
 }
 
 // removeTestFiles removes the Go test files that are directly in dir.

@@ -43,14 +43,14 @@ func (a *attempt) codeDir() string { return filepath.Join(a.copyDir(), a.code.Di
 
 // feedbackDir returns the absolute path of the student's feedback folder.
 func (s *submission) feedbackDir() string {
-	return absolutePath(filepath.Join(s.Feedback, s.entry.Folder))
+	return absolutePath(filepath.Join(s.FeedbackRoot, s.entry.FeedbackDir))
 }
 
 // artifactDir returns the directory to which failed tests write traces, replay files and pages.
 // If there is a feedback folder, this directory is temporary, and the files move there later.
 func (s *submission) artifactDir() string {
-	if s.Feedback == "" {
-		return filepath.Join(s.Traces, s.entry.Folder)
+	if s.FeedbackRoot == "" {
+		return filepath.Join(s.Traces, s.entry.FeedbackDir)
 	}
 	return filepath.Join(s.scratch, "evidence")
 }

@@ -9,7 +9,8 @@ import (
 )
 
 // planPart returns a job for each test of part that can run, and a result for each that cannot.
-func (a *attempt) planPart(built *Built, part grade.Part) (jobs []runner.Job, notRun []grade.Test) {
+func (a *attempt) planPart(built *BuildResult, part grade.Part) (jobs []runner.Job,
+	notRun []grade.Test) {
 	for _, scenario := range built.Scenarios {
 		if a.partOfTest(scenario.Name) != part.Name {
 			continue
@@ -18,7 +19,7 @@ func (a *attempt) planPart(built *Built, part grade.Part) (jobs []runner.Job, no
 			notRun = append(notRun, otherYearResult(scenario.Name))
 			continue
 		}
-		if a.repo != nil && !a.repo.Asks(a.lab, scenario.Name) {
+		if a.repo != nil && !a.repo.YearHasTest(a.lab, scenario.Name) {
 			// This is a course test from a year other than the repository's, but it is required.
 			scenario.Course = true
 		}
@@ -27,10 +28,10 @@ func (a *attempt) planPart(built *Built, part grade.Part) (jobs []runner.Job, no
 			continue
 		}
 		jobs = append(jobs, runner.Job{
-			Binary:   built.Binary,
-			Scenario: scenario,
-			First:    a.firstSeed(a.lab, scenario.Name),
-			Seeds:    a.seedCount(scenario, part),
+			Binary:    built.Binary,
+			Scenario:  scenario,
+			FirstSeed: a.firstSeed(a.lab, scenario.Name),
+			Seeds:     a.seedCount(scenario, part),
 		})
 	}
 	return jobs, notRun
@@ -38,7 +39,7 @@ func (a *attempt) planPart(built *Built, part grade.Part) (jobs []runner.Job, no
 
 // partOfTest returns the name of the part that test belongs to, or "".
 func (a *attempt) partOfTest(test string) string {
-	part, _ := a.Scheme.Of(a.lab, test)
+	part, _ := a.Scheme.PartOf(a.lab, test)
 	return part.Name
 }
 
@@ -61,7 +62,7 @@ func (a *attempt) isRequired(test string) bool {
 	if a.repo == nil { // Only the labs of the MIT course differ by year.
 		return true
 	}
-	return course.Asks(a.year, a.lab, test) || a.Scheme.NamesExplicitly(a.lab, test)
+	return course.YearHasTest(a.year, a.lab, test) || a.Scheme.NamesExplicitly(a.lab, test)
 }
 
 // otherYearResult returns the result of a test that the graded year did not have.
@@ -72,14 +73,14 @@ func otherYearResult(test string) grade.Test {
 }
 
 // unrunnableResult returns the result of a scenario that cannot run on this code. The test is
-// excluded from the grade only for a reason that holds for every student. Otherwise a student could
-// gain points by deleting a faulty feature.
+// excluded from the grade only for a reason that holds for every student. Otherwise a student
+// could gain points by deleting a faulty feature.
 func (a *attempt) unrunnableResult(scenario testbin.Scenario) grade.Test {
 	result := grade.Test{
-		Name:   scenario.Name,
-		Result: grade.Unwritten,
-		Why:    scenario.Skip,
-		Course: scenario.Course,
+		Name:     scenario.Name,
+		Result:   grade.Unwritten,
+		Reason:   scenario.Skip,
+		InCourse: scenario.Course,
 	}
 	if scenario.Cause == contract.Unwritten {
 		return result
@@ -131,7 +132,7 @@ var (
 func (a ability) isOptionalIn(year int) bool {
 	switch a {
 	case raftSnapshots:
-		return !course.Asks(year, a.lab, "SnapshotBasic")
+		return !course.YearHasTest(year, a.lab, "SnapshotBasic")
 	case rsmShutdown:
 		return year >= 2026 // Since then, Submit need not return after the server is killed.
 	}

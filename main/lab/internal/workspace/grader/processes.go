@@ -17,19 +17,19 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// A MapReduce that the simulator cannot run is tested with real processes, in real time and without
-// seeds. The results are read from the output of "go test -v".
+// A MapReduce that the simulator cannot run is tested with real processes, in real time and
+// without seeds. The results are read from the output of "go test -v".
 
 // runAsProcesses runs the course's MapReduce tests, and records their results in a.tests.
-func (a *attempt) runAsProcesses(ctx context.Context, built *Built) error {
-	if pattern := a.Scheme.NeedsSimulator(); pattern != "" {
+func (a *attempt) runAsProcesses(ctx context.Context, built *BuildResult) error {
+	if pattern := a.Scheme.SimulatorOnlyPattern(); pattern != "" {
 		return handin.Refuse(
 			"-parts has %q, but only the course's tests run as real processes: %s",
-			pattern, built.Processes)
+			pattern, built.ProcessReason)
 	}
 
 	run := a.runProcessTests(ctx, built)
-	if errors.Is(run.err, testbin.ErrDisturbed) && ctx.Err() == nil {
+	if errors.Is(run.err, testbin.ErrKilledExternally) && ctx.Err() == nil {
 		// Something has killed a process. Give the machine time to recover, and retry once.
 		if err := killed.Pause(ctx, killed.Attempts-1); err != nil {
 			return err
@@ -48,10 +48,10 @@ func (a *attempt) runAsProcesses(ctx context.Context, built *Built) error {
 		part := a.partOfTest(test.Name)
 		if test.Result == grade.Failed && a.failures[part] == nil {
 			a.failures[part] = &grade.Failure{
-				Test:  test.Name,
-				Class: test.Class,
-				Text:  run.output(),
-				Again: built.Binary.Again,
+				Test:         test.Name,
+				Class:        test.Class,
+				Text:         run.output(),
+				ReproCommand: built.Binary.ReproTemplate,
 			}
 		}
 	}
@@ -81,8 +81,8 @@ var (
 )
 
 // runProcessTests runs the test binary once, within the time limit.
-func (a *attempt) runProcessTests(ctx context.Context, built *Built) *processRun {
-	ctx, cancel := context.WithTimeout(ctx, a.Limit)
+func (a *attempt) runProcessTests(ctx context.Context, built *BuildResult) *processRun {
+	ctx, cancel := context.WithTimeout(ctx, a.CPULimit)
 	defer cancel()
 
 	// The tests mostly wait. They all run at once, so that their own timeouts expire before our
@@ -94,7 +94,7 @@ func (a *attempt) runProcessTests(ctx context.Context, built *Built) *processRun
 	paths := a.portablePaths()
 	tempDir := regexp.MustCompile(regexp.QuoteMeta(filepath.Clean(os.TempDir())) + `\b`)
 	run := &processRun{}
-	run.err = binary.Verbose(ctx, parentTest, func(line string) {
+	run.err = binary.RunVerbose(ctx, parentTest, func(line string) {
 		line = strings.TrimSpace(line)
 		run.parseLine(line)
 		if !logLinePattern.MatchString(line) {
@@ -134,7 +134,7 @@ func (r *processRun) parseLine(line string) {
 func (r *processRun) keepLine(line string) {
 	const maxLineLength = 200
 	r.lastLines = append(r.lastLines, fmt.Sprintf("%.*s", maxLineLength, line))
-	if len(r.lastLines) > MostLines {
+	if len(r.lastLines) > MaxOutputLines {
 		r.lastLines = r.lastLines[1:]
 	}
 }
@@ -145,7 +145,7 @@ func (a *attempt) checkProcessRun(run *processRun) error {
 	if run.err == nil {
 		return nil
 	}
-	if errors.Is(run.err, testbin.ErrDisturbed) {
+	if errors.Is(run.err, testbin.ErrKilledExternally) {
 		exceededMemoryLimit := run.outOfMemory && a.limitsMemory()
 		if !exceededMemoryLimit && !a.canKillItself() {
 			return fmt.Errorf("the machine failed: %w", run.err)
@@ -159,7 +159,7 @@ func (a *attempt) checkProcessRun(run *processRun) error {
 	case isMachineOverloaded():
 		return errors.New("the machine is too busy for processes that run in real time")
 	case run.timedOut:
-		return studentErrorf("its tests took longer than %v", a.Limit)
+		return studentErrorf("its tests took longer than %v", a.CPULimit)
 	case mayBeMachineFault(run.err):
 		return fmt.Errorf("the machine failed: %w", run.err)
 	case !slices.ContainsFunc(run.tests, isFailed): // The binary has failed outside of any test.
@@ -169,8 +169,8 @@ func (a *attempt) checkProcessRun(run *processRun) error {
 }
 
 // completeProcessResults returns tests with a result for each of the course's MapReduce tests. A
-// result is missing if the code has ended the test binary early. Tests that the graded year did not
-// have are marked as skipped.
+// result is missing if the code has ended the test binary early. Tests that the graded year did
+// not have are marked as skipped.
 func (a *attempt) completeProcessResults(tests []grade.Test) []grade.Test {
 	for _, simulatorName := range grade.ProcessTests() {
 		name := grade.GradedName("mr", simulatorName)

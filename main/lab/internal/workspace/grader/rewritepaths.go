@@ -11,9 +11,9 @@ import (
 	"6.824/main/lab/internal/build/suites"
 )
 
-// Tests run in a temporary copy of a submission, so their output is full of paths that will soon be
-// gone. This file rewrites those paths, either for the teacher's machine or for the student's. In
-// commands, the placeholder DIR stands for the directory of the student's code.
+// Tests run in a temporary copy of a submission, so their output is full of paths that will soon
+// be gone. This file rewrites those paths, either for the teacher's machine or for the student's.
+// In commands, the placeholder DIR stands for the directory of the student's code.
 
 const separator = string(filepath.Separator)
 
@@ -27,7 +27,7 @@ func (a *attempt) localizePaths(text string) string {
 	if a.entry.Transient { // The submission has no path that a command could refer to.
 		submissionArg = "DIR"
 	}
-	if a.Feedback != "" {
+	if a.FeedbackRoot != "" {
 		for _, file := range a.caseFiles {
 			saved := shell.Path(a.savedArtifactPath(file))
 			replace("lab replay "+shell.Path(file), "lab replay "+saved+" -code "+submissionArg)
@@ -71,8 +71,8 @@ func (a *attempt) portablePaths() *strings.Replacer {
 	}
 	replace(a.goRoot+separator, "GOROOT/")
 	replace(a.goModCache+separator, "GOMODCACHE/")
-	replace(a.Kit+separator, suites.Module+"/")
-	replace("replaced by "+a.Kit, "replaced by lab's own")
+	replace(a.LibraryDir+separator, suites.Module+"/")
+	replace("replaced by "+a.LibraryDir, "replaced by lab's own")
 
 	// A build may reach GOROOT through a link in lab's cache.
 	if cache, err := gotool.CacheDir(); err == nil {

@@ -11,23 +11,23 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// Terms holds the settings that can affect a grade.
-type Terms struct {
-	Scheme grade.Scheme
-	Lab    string        // lab to grade, or "" for every lab in a submission
-	Year   int           // year of the course whose tests count; for 0, see [Grader.Latest]
-	Seeds  int           // seeds per test, or 0 for the number in the scheme
-	Secret string        // secret from which seeds are derived, or "" to start at seed 1
-	Limit  time.Duration // CPU time per test
-	Memory int64         // memory per process, in MB
-	Race   bool          // whether to use the race detector
+// Settings holds the settings that can affect a grade.
+type Settings struct {
+	Scheme   grade.Scheme
+	Lab      string        // lab to grade, or "" for every lab in a submission
+	Year     int           // year of the course whose tests count; for 0, see [Grader.UseLatestYear]
+	Seeds    int           // seeds per test, or 0 for the number in the scheme
+	Secret   string        // secret from which seeds are derived, or "" to start at seed 1
+	CPULimit time.Duration // CPU time per test
+	MemoryMB int64         // memory per process, in MB
+	Race     bool          // whether to use the race detector
 }
 
 // String encodes the settings for the header of a result file, without revealing the secret. A
 // file can be resumed or merged only if this text is equal.
-func (t Terms) String() string {
+func (t Settings) String() string {
 	text := fmt.Sprintf("lab=%s parts=%08x seeds=%d limit=%v memory=%d race=%v",
-		t.Lab, t.Scheme.Checksum(), t.Seeds, t.Limit, t.Memory, t.Race)
+		t.Lab, t.Scheme.Checksum(), t.Seeds, t.CPULimit, t.MemoryMB, t.Race)
 	if t.Year != 0 {
 		text += fmt.Sprintf(" year=%d", t.Year)
 	}
@@ -42,22 +42,22 @@ func (t Terms) String() string {
 }
 
 // Labs returns the labs that are selected for grading.
-func (t Terms) Labs() []string {
+func (t Settings) Labs() []string {
 	return slices.DeleteFunc(grade.Labs(), func(lab string) bool {
 		isOtherLab := t.Lab != "" && lab != t.Lab
-		return isOtherLab || !t.Scheme.Wants(lab)
+		return isOtherLab || !t.Scheme.IsSelected(lab)
 	})
 }
 
 // limitsMemory reports whether the memory limit is enforced on this machine.
-func (t Terms) limitsMemory() bool {
+func (t Settings) limitsMemory() bool {
 	const megabyte = 1 << 20
-	return t.Memory > 0 && !t.Race && testbin.LimitsMemory(t.Memory*megabyte)
+	return t.MemoryMB > 0 && !t.Race && testbin.LimitsMemory(t.MemoryMB*megabyte)
 }
 
 // firstSeed returns the first of the consecutive seeds that test runs. With a secret, each test
 // has its own range, because a failure report reveals one seed and thereby its neighbors.
-func (t Terms) firstSeed(lab, test string) int64 {
+func (t Settings) firstSeed(lab, test string) int64 {
 	const (
 		minSecretSeed   = 1_000_000 // Students' own runs never get this far.
 		secretSeedRange = 2_000_000_000
@@ -69,7 +69,7 @@ func (t Terms) firstSeed(lab, test string) int64 {
 }
 
 // hashSecret derives a number from the secret. Different purposes yield unrelated numbers.
-func (t Terms) hashSecret(purpose ...string) uint64 {
+func (t Settings) hashSecret(purpose ...string) uint64 {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q", t.Secret, purpose))
 	return binary.BigEndian.Uint64(sum[:])
 }

@@ -44,7 +44,7 @@ func TestOnlyCodeThatCanKillItselfIsBlamedForThat(t *testing.T) {
 	book := c.run()
 	require.Len(t, book.Missing, 1)
 	require.Contains(t, book.Missing[0].Name, "ann")
-	require.Contains(t, book.Missing[0].Why, "the machine failed in TestA")
+	require.Contains(t, book.Missing[0].Reason, "the machine failed in TestA")
 	require.Len(t, book.Reports, 1)
 	require.Zero(t, book.Reports[0].Points)
 }

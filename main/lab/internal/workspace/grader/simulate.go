@@ -17,19 +17,19 @@ const maxFailures = 10
 
 // extraSeeds gives more seeds to a test that has passed without ever reaching the situation that
 // it is meant to test.
-var extraSeeds = runner.Refill{
+var extraSeeds = runner.TopUpPolicy{
 	Rounds: 5,
 	Seeds:  10,
 	Needed: func(tally *runner.Tally) bool {
 		isFinished := tally.Done >= tally.Job.Seeds
-		return isFinished && tally.Counted() == 0 && tally.Idle()
+		return isFinished && tally.CountedFailures() == 0 && tally.TestedNothing()
 	},
 }
 
 // runInSimulator runs the lab's tests, and records their results in a.tests. Parts run in rounds,
 // each after its prerequisite, so that 2B can be skipped if nothing in 2A works. If ctx ends, the
 // remaining tests are recorded as unfinished.
-func (a *attempt) runInSimulator(ctx context.Context, built *Built) error {
+func (a *attempt) runInSimulator(ctx context.Context, built *BuildResult) error {
 	if err := a.checkScheme(built); err != nil {
 		return err
 	}
@@ -61,7 +61,7 @@ func (a *attempt) runInSimulator(ctx context.Context, built *Built) error {
 }
 
 // checkScheme returns an error if the grading scheme names a test that the lab does not have.
-func (a *attempt) checkScheme(built *Built) error {
+func (a *attempt) checkScheme(built *BuildResult) error {
 	err := a.Scheme.CheckTests(a.lab, built.Names())
 	if err == nil {
 		return nil
@@ -76,7 +76,7 @@ func (a *attempt) checkScheme(built *Built) error {
 // planRound returns the jobs for parts, and records the results of the tests that will not run. A
 // part whose prerequisite is in brokenParts gets no jobs, and is added to brokenParts itself.
 func (a *attempt) planRound(
-	built *Built, parts []grade.Part, brokenParts map[string]bool,
+	built *BuildResult, parts []grade.Part, brokenParts map[string]bool,
 ) ([]runner.Job, error) {
 	var roundJobs []runner.Job
 	for _, part := range parts {
@@ -84,9 +84,9 @@ func (a *attempt) planRound(
 		if len(jobs) == 0 && len(notRun) == 0 {
 			return nil, fmt.Errorf("no test of %s belongs to part %s", a.lab, part.Name)
 		}
-		if brokenParts[part.Needs] {
+		if brokenParts[part.Prerequisite] {
 			brokenParts[part.Name] = true
-			notRun = blockedResults(a.partTitle(part.Needs), jobs, notRun)
+			notRun = blockedResults(a.partTitle(part.Prerequisite), jobs, notRun)
 		} else {
 			roundJobs = append(roundJobs, jobs...)
 		}
@@ -120,10 +120,10 @@ func (a *attempt) runJobs(ctx context.Context, jobs []runner.Job) ([]*runner.Tal
 	// The jobs remember the result of their first seed, so that it does not run twice.
 	partHasPass := map[string]bool{}
 	options := a.runnerOptions()
-	options.Record = func(i int, result runner.Part) error {
+	options.Record = func(i int, result runner.BatchResult) error {
 		job := &jobs[i]
-		job.Before = append(job.Before, result)
-		if !result.Idle() && !job.Scenario.Races {
+		job.PriorResults = append(job.PriorResults, result)
+		if !result.TestedNothing() && !job.Scenario.Races {
 			partHasPass[a.partOfTest(job.Scenario.Name)] = true
 		}
 		return nil
@@ -144,7 +144,7 @@ func (a *attempt) runJobs(ctx context.Context, jobs []runner.Job) ([]*runner.Tal
 
 	// In a part where no first seed has passed, further seeds of the failed tests are pointless.
 	for i, job := range jobs {
-		hasFailed := runner.NewTally(job).Counted() > 0
+		hasFailed := runner.NewTally(job).CountedFailures() > 0
 		if hasFailed && !partHasPass[a.partOfTest(job.Scenario.Name)] {
 			jobs[i].Seeds = 1
 		}
@@ -179,23 +179,23 @@ func runCheapestFirst(
 }
 
 func (a *attempt) runnerOptions() runner.Options {
-	return runner.Options{Workers: a.Jobs, MaxFailures: maxFailures, Limit: a.Limit}
+	return runner.Options{Workers: a.Jobs, MaxFailures: maxFailures, CPULimit: a.CPULimit}
 }
 
 // explainFailure investigates the most informative failure of part, and keeps it for the report.
 func (a *attempt) explainFailure(ctx context.Context, part string) {
-	ranked := runner.MostTelling(a.talliesOf(part))
+	ranked := runner.RankFailures(a.talliesOf(part))
 	if len(ranked) == 0 {
 		return
 	}
 	failed := ranked[0]
 	failure := &grade.Failure{
-		Test:  failed.Tally.Job.Scenario.Name,
-		Seed:  failed.Seed,
-		Class: failed.Class,
-		Check: failed.Check,
-		Text:  failed.Text,
-		Again: failed.Command,
+		Test:         failed.Tally.Job.Scenario.Name,
+		Seed:         failed.Seed,
+		Class:        failed.Class,
+		Check:        failed.Check,
+		Text:         failed.Text,
+		ReproCommand: failed.Command,
 	}
 	a.Host.Explain(ctx, failed, failure)
 

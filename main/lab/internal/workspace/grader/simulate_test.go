@@ -22,15 +22,15 @@ func lacking(ability string) testbin.Scenario {
 
 // A student's tester1 decides whether TestShutdown4A can run, but the year whether it counts.
 func TestShutdownCountsUntil2025(t *testing.T) {
-	scheme, err := grade.Parse(grade.Default)
+	scheme, err := grade.Parse(grade.DefaultYAML)
 	require.NoError(t, err)
 	sc := lacking("stops")
 	sc.Name, sc.Course = "TestShutdown4A", true
-	part, _ := scheme.Of("rsm", sc.Name)
+	part, _ := scheme.PartOf("rsm", sc.Name)
 	for year, want := range map[int]grade.Result{2025: grade.Unwritten, 2026: grade.Skipped} {
 		a := &attempt{submission: &submission{Grader: &Grader{}}, lab: "rsm", year: year}
 		a.Scheme = scheme
-		jobs, other := a.planPart(&Built{Scenarios: []testbin.Scenario{sc}}, part)
+		jobs, other := a.planPart(&BuildResult{Scenarios: []testbin.Scenario{sc}}, part)
 		require.Empty(t, jobs)
 		require.Len(t, other, 1)
 		require.Equal(t, want, other[0].Result, year)
@@ -47,7 +47,8 @@ func TestNamedTestCountsInEveryYear(t *testing.T) {
 			a := &attempt{submission: &submission{Grader: &Grader{}}, lab: "raft", year: 2020,
 				repo: &course.Repo{}}
 			a.Scheme = scheme
-			jobs, other := a.planPart(&Built{Scenarios: []testbin.Scenario{sc}}, scheme["raft"][0])
+			jobs, other := a.planPart(&BuildResult{Scenarios: []testbin.Scenario{sc}},
+				scheme["raft"][0])
 			require.Equal(t, counts, jobs != nil || other[0].Result != grade.Skipped,
 				tests+sc.Skip)
 		}
@@ -81,10 +82,10 @@ func TestWhatDidNotRunRaisesNoGrade(t *testing.T) {
 		sheet := c.run().Sheets()[0]
 		r := sheet.Reports[0]
 		require.Equal(t, [2]float64{test.points, test.undecided},
-			[2]float64{r.Points, r.Undecided})
+			[2]float64{r.Points, r.UndecidedPoints})
 		require.Contains(t, sheet.Remark(r), test.remark)
-		require.Equal(t, test.undecided > 0, r.Total() == "", test.sc)
-		require.Equal(t, test.points == 10, r.Uncounted(nil) != "", test.sc)
+		require.Equal(t, test.undecided > 0, r.FormatTotal() == "", test.sc)
+		require.Equal(t, test.points == 10, r.SkippedNote(nil) != "", test.sc)
 	}
 }
 
@@ -94,11 +95,11 @@ func TestRunsThatCheckedTooLittle(t *testing.T) {
 		job := runner.Job{Seeds: 2, Scenario: testbin.Scenario{Course: course}}
 		return testResult(&runner.Tally{Job: job, Sums: s}, contract.Message{}).Result
 	}
-	unread := runner.Sums{Happened: map[string]int64{contract.Unread + "votes": 2}}
+	unread := runner.Sums{Counters: map[string]int64{contract.Unread + "votes": 2}}
 	require.Equal(t, grade.Unchecked, result(false, unread))
 	require.Equal(t, grade.Passed, result(true, unread), "no rule costs it points")
-	require.Equal(t, grade.Unchecked, result(true, runner.Sums{Untried: 2}))
-	require.Equal(t, grade.Passed, result(true, runner.Sums{Untried: 1}))
+	require.Equal(t, grade.Unchecked, result(true, runner.Sums{VacuousSeeds: 2}))
+	require.Equal(t, grade.Passed, result(true, runner.Sums{VacuousSeeds: 1}))
 }
 
 func TestNothingHappensBecauseNothingWorks(t *testing.T) {
@@ -116,15 +117,15 @@ func TestMisspeltTestEndsGrading(t *testing.T) {
 	c.plan.Scenarios = append(c.plan.Scenarios, testbin.Scenario{Name: "TestReElection"})
 	c.submit("ann", "")
 	entries, done, err := c.OpenClass(t.Context(), filepath.Join(c.dir, "class"),
-		sweep.Share{I: 1, N: 1}, "")
+		sweep.Share{Index: 1, Count: 1}, "")
 	require.NoError(t, err)
-	book, _, err := c.Class(t.Context(), entries, done, func(int) {})
+	book, _, err := c.GradeClass(t.Context(), entries, done, func(int) {})
 	require.ErrorContains(t, err, `unknown test "Relection"; did you mean TestReElection?`)
 	require.Empty(t, book.Reports)
 }
 
 func TestProcessesThatEndEarly(t *testing.T) {
-	scheme, err := grade.Parse(grade.Default)
+	scheme, err := grade.Parse(grade.DefaultYAML)
 	require.NoError(t, err)
 	tests := (&attempt{lab: "mr"}).completeProcessResults(
 		[]grade.Test{{Name: "wc", Result: grade.Passed}})
@@ -134,14 +135,14 @@ func TestProcessesThatEndEarly(t *testing.T) {
 func TestSecretSeeds(t *testing.T) {
 	c := newClassroom(t)
 	c.submit("ann", "")
-	public := c.Terms.String()
+	public := c.Settings.String()
 	c.Secret = "open sesame"
 	first := c.firstSeed("raft", "TestA")
 	require.EqualValues(t, 461917231, first, "a teacher can repeat a grade with a later release")
 	require.NotEqual(t, first, c.firstSeed("raft", "TestB"))
-	require.NotEqual(t, public, c.Terms.String())
-	require.NotEqual(t, Terms{Secret: "a"}.String(), Terms{Secret: "b"}.String())
-	require.NotContains(t, c.Terms.String(), "sesame")
+	require.NotEqual(t, public, c.Settings.String())
+	require.NotEqual(t, Settings{Secret: "a"}.String(), Settings{Secret: "b"}.String())
+	require.NotContains(t, c.Settings.String(), "sesame")
 	c.plan.Fail = map[string][]int64{"TestA": {first}}
 	require.Equal(t, first, c.run().Reports[0].Parts[0].Failure.Seed)
 }
@@ -150,8 +151,9 @@ func TestSearchForRacesCountsOnlyWithARace(t *testing.T) {
 	var tally runner.Tally
 	tally.Job.Scenario.Races, tally.Job.Seeds, tally.Done = true, 1, 1
 	require.Equal(t, grade.Skipped, testResult(&tally, contract.Message{}).Result)
-	tally.Untried = 1
+	tally.VacuousSeeds = 1
 	require.Equal(t, grade.Skipped, testResult(&tally, contract.Message{}).Result)
-	tally.Untried, tally.Failed, tally.First = 0, 1, &runner.Failure{Class: runner.Race}
+	tally.VacuousSeeds, tally.Failed, tally.FirstFailure = 0, 1,
+		&runner.Failure{Class: runner.Race}
 	require.Equal(t, grade.Failed, testResult(&tally, contract.Message{}).Result)
 }

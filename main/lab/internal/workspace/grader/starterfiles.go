@@ -92,7 +92,7 @@ const Reward = 50
 func Supply(height int) int64 { return Reward * int64(height) }`
 
 // buildWithStarterFiles builds target, and retries for as long as it can add more substitutes.
-func (a *attempt) buildWithStarterFiles(ctx context.Context, target Target) (*Built, error) {
+func (a *attempt) buildWithStarterFiles(ctx context.Context, target Target) (*BuildResult, error) {
 	for {
 		built, buildErr := a.Host.Build(ctx, target)
 		added := false
@@ -149,7 +149,7 @@ var sharedNamePattern = regexp.MustCompile(`^(Err\w*|OK|Config|NShards|\w+Args|\
 // checkSharedDeclarations returns a refusal if a build in buildDir has failed because the starter
 // file with the shared RPC types is missing. Students extend that file, so it has no substitute.
 func (a *attempt) checkSharedDeclarations(buildErr error, buildDir string) error {
-	if a.code.Module {
+	if a.code.IsModule {
 		return nil
 	}
 	file := "common.go"

@@ -79,9 +79,9 @@ func (s *submission) labsToGrade() []string {
 	}
 
 	switch {
-	case s.Lab == "" && slices.ContainsFunc(found, s.Has):
+	case s.Lab == "" && slices.ContainsFunc(found, s.HasSuite):
 		// No lab was requested by name, so skip those whose suites are not installed.
-		return slices.DeleteFunc(found, func(lab string) bool { return !s.Has(lab) })
+		return slices.DeleteFunc(found, func(lab string) bool { return !s.HasSuite(lab) })
 	case len(found) > 0:
 		return found
 	case len(selected) == 1:

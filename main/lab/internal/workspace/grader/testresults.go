@@ -29,19 +29,19 @@ func testResults(ctx context.Context, tallies []*runner.Tally) []grade.Test {
 // if the test has not failed, but has not run all its seeds either.
 func testResult(tally *runner.Tally, stopReason contract.Message) grade.Test {
 	scenario := tally.Job.Scenario
-	test := grade.Test{Name: scenario.Name, Seeds: tally.Done, Course: scenario.Course}
-	if scenario.Races && !tally.Raced() {
+	test := grade.Test{Name: scenario.Name, Seeds: tally.Done, InCourse: scenario.Course}
+	if scenario.Races && !tally.HasRace() {
 		// A search for data races checks little else. It can cost points, but never earns any.
 		test.SetResult(grade.Skipped, "%s", describeRaceSearch(tally, stopReason))
 		return test
 	}
 
 	test.Failed = tally.Failed
-	test.Beyond = tally.Beyond()
-	failures := tally.Counted()
+	test.BeyondCourse = tally.IsBeyondCourse()
+	failures := tally.CountedFailures()
 	switch {
-	case tally.First != nil && tally.First.Class == runner.Late:
-		test.SetResult(grade.Unfinished, "%s", tally.First.Report().What)
+	case tally.FirstFailure != nil && tally.FirstFailure.Class == runner.Timeout:
+		test.SetResult(grade.Unfinished, "%s", tally.FirstFailure.Report().What)
 	case failures > 0 && failures < tally.Done:
 		test.Result = grade.Flaky
 	case failures > 0:
@@ -52,10 +52,10 @@ func testResult(tally *runner.Tally, stopReason contract.Message) grade.Test {
 		judgeCoverage(&test, tally)
 	}
 
-	if first := tally.First; first != nil {
+	if first := tally.FirstFailure; first != nil {
 		test.Class = first.Class
 		test.Check = first.Check
-		test.Again = first.Command
+		test.ReproCommand = first.Command
 	}
 	return test
 }
@@ -65,7 +65,7 @@ func describeRaceSearch(tally *runner.Tally, stopReason contract.Message) contra
 	if tally.Failed == 0 && tally.Done < tally.Job.Seeds {
 		return stopReason
 	}
-	if tally.Failed == 0 && tally.Idle() {
+	if tally.Failed == 0 && tally.TestedNothing() {
 		return contract.Say("too little happens with this code to test anything")
 	}
 	return contract.Say("no data race was found")
@@ -74,19 +74,20 @@ func describeRaceSearch(tally *runner.Tally, stopReason contract.Message) contra
 // judgeCoverage sets the result of a test whose seeds have all passed. The test itself passes only
 // if those seeds have checked what they should.
 func judgeCoverage(test *grade.Test, tally *runner.Tally) {
-	if missing := tally.Missed(); len(missing) > 0 {
+	if missing := tally.MissingFeatures(); len(missing) > 0 {
 		// If this counted as a pass, a student could gain points by deleting a faulty feature.
 		test.SetResult(grade.Unwritten,
 			"it ran only in part, without the unwritten %s", missing[0])
 		return
 	}
 
-	testedNothing := tally.Idle()
+	testedNothing := tally.TestedNothing()
 	if testedNothing {
 		test.Class = contract.Untried
 	}
-	// In a course test, our protocol rules cost no points, so it is fine if they cannot be checked.
-	rulesMatter := testedNothing || !test.Course
+	// In a course test, our protocol rules cost no points, so it is fine if they cannot be
+	// checked.
+	rulesMatter := testedNothing || !test.InCourse
 	unreadable := describeUnreadable(tally)
 	switch {
 	case rulesMatter && !unreadable.IsZero():
@@ -98,13 +99,13 @@ func judgeCoverage(test *grade.Test, tally *runner.Tally) {
 	}
 }
 
-// describeUnreadable lists the student's data, such as vote messages, that the protocol rules could
-// not decode in any seed. The message is zero if there is no such data.
+// describeUnreadable lists the student's data, such as vote messages, that the protocol rules
+// could not decode in any seed. The message is zero if there is no such data.
 func describeUnreadable(tally *runner.Tally) contract.Message {
 	var list contract.Message
-	for _, counter := range slices.Sorted(maps.Keys(tally.Happened)) {
+	for _, counter := range slices.Sorted(maps.Keys(tally.Counters)) {
 		name, ok := strings.CutPrefix(counter, contract.Unread)
-		if !ok || tally.Happened[counter] < int64(tally.Done) {
+		if !ok || tally.Counters[counter] < int64(tally.Done) {
 			continue
 		}
 		if list.IsZero() {
@@ -122,9 +123,9 @@ func blockedResults(prerequisite string, jobs []runner.Job, notRun []grade.Test)
 	tests := notRun
 	for _, job := range jobs {
 		tests = append(tests, grade.Test{
-			Name:   job.Scenario.Name,
-			Result: grade.Blocked,
-			Course: job.Scenario.Course,
+			Name:     job.Scenario.Name,
+			Result:   grade.Blocked,
+			InCourse: job.Scenario.Course,
 		})
 	}
 	for i, test := range tests {
@@ -136,11 +137,11 @@ func blockedResults(prerequisite string, jobs []runner.Job, notRun []grade.Test)
 	return tests
 }
 
-// correctResults withdraws the benefit of the doubt from the tests of one part, in place. Untouched
-// starter code earns nothing, even if it happens to pass a test. And if nothing in the part works,
-// the code is to blame for a test that found nothing to check.
+// correctResults withdraws the benefit of the doubt from the tests of one part, in place.
+// Untouched starter code earns nothing, even if it happens to pass a test. And if nothing in the
+// part works, the code is to blame for a test that found nothing to check.
 func (a *attempt) correctResults(tests []grade.Test) []grade.Test {
-	isStarterCode := a.repo != nil && a.repo.Unbegun(a.lab) != nil
+	isStarterCode := a.repo != nil && a.repo.CheckStarted(a.lab) != nil
 	for i, test := range tests {
 		mayEarnPoints := test.Result == grade.Passed || test.Result == grade.Unchecked
 		if isStarterCode && mayEarnPoints {

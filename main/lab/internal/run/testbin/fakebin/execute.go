@@ -81,7 +81,7 @@ func (p Plan) execute() int {
 		return 0
 	}
 
-	appendToFile(p.Starts, fmt.Sprintln(opts.runPattern, opts.firstSeed, opts.seeds))
+	appendToFile(p.StartLog, fmt.Sprintln(opts.runPattern, opts.firstSeed, opts.seeds))
 	status := p.Exit
 	for _, scenario := range selected {
 		if passed := p.runScenario(scenario, opts); !passed {
@@ -97,17 +97,17 @@ func (p Plan) runScenario(scenario testbin.Scenario, opts options) bool {
 	first := opts.firstSeed
 	switch os.Getenv(tier.Variable) {
 	case "quick":
-		if slices.Contains(p.Bulky, scenario.Test) {
+		if slices.Contains(p.LongTierOnly, scenario.Test) {
 			return true
 		}
 	case "long":
-		first = cmp.Or(p.Long[scenario.Test], first)
+		first = cmp.Or(p.LongTierSeed[scenario.Test], first)
 	}
 
 	passed := true
 	for seed := first; seed < first+int64(opts.seeds); seed++ {
 		p.runSeed(scenario.Test, seed)
-		if p.Mute {
+		if p.NoResults {
 			continue
 		}
 		result := p.result(scenario, seed)
@@ -119,7 +119,7 @@ func (p Plan) runScenario(scenario testbin.Scenario, opts options) bool {
 
 // runSeed waits for the duration of a seed, and dies, crashes or hangs if the plan says so.
 func (p Plan) runSeed(test string, seed int64) {
-	time.Sleep(p.Took)
+	time.Sleep(p.SeedDuration)
 	p.dieIfPlanned(seed)
 	if slices.Contains(p.Crash[test], seed) {
 		fmt.Println("panic: the fake was told to crash")
@@ -144,11 +144,11 @@ func (p Plan) result(scenario testbin.Scenario, seed int64) testbin.Result {
 			"sent": 5, "dropped": 1, "reply-dropped": 2, "replied": 3, "election": 1,
 		},
 	}
-	if slices.Contains(p.Void[scenario.Test], seed) {
+	if slices.Contains(p.Unmodelled[scenario.Test], seed) {
 		result.OK = false
 		result.Unmodelled = "this is not simulated"
 	}
-	if required, ok := p.Vacuous[scenario.Test]; ok {
+	if required, ok := p.MinElections[scenario.Test]; ok {
 		result.Overall = map[string]int64{"election": required}
 	}
 	if !result.OK {

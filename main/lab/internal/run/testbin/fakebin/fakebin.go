@@ -25,22 +25,22 @@ type Plan struct {
 	Check string             // check that these seeds violate; by default "election safety"
 	Class contract.Class     // class of their failures; by default [contract.Violation]
 
-	Crash  map[string][]int64 // seeds in which the process panics without reporting a result
-	Hang   map[string][]int64 // seeds that block for a minute
-	Void   map[string][]int64 // seeds that report behavior which the simulator cannot model
-	Deaths []Death            // signals that the process sends to itself
+	Crash      map[string][]int64 // seeds in which the process panics without reporting a result
+	Hang       map[string][]int64 // seeds that block for a minute
+	Unmodelled map[string][]int64 // seeds that report behavior which the simulator cannot model
+	Deaths     []Death            // signals that the process sends to itself
 
-	Long    map[string]int64 // seed for the long tier; the quick tier uses seed 1
-	Bulky   []string         // tests that run no seed in the quick tier
-	Vacuous map[string]int64 // number of elections that a test requires; each seed has one
+	LongTierSeed map[string]int64 // seed for the long tier; the quick tier uses seed 1
+	LongTierOnly []string         // tests that run no seed in the quick tier
+	MinElections map[string]int64 // number of elections that a test requires; each seed has one
 
-	Spin bool          // whether the process loops forever before it parses its flags
-	Mute bool          // whether the process reports no results at all
-	Exit int           // exit status if no seed fails
-	Took time.Duration // wall time of each seed
+	Spin         bool          // whether the process loops forever before it parses its flags
+	NoResults    bool          // whether the process reports no results at all
+	Exit         int           // exit status if no seed fails
+	SeedDuration time.Duration // wall time of each seed
 
-	// Starts is a file to which each process appends its -test.run, first seed and seed count.
-	Starts string
+	// StartLog is a file to which each process appends its -test.run, first seed and seed count.
+	StartLog string
 }
 
 // A Death makes the first few processes that reach a certain point kill themselves with a signal.
@@ -94,7 +94,8 @@ func Link(fake testbin.Binary, path string, plan Plan) error {
 	return os.Symlink(fake.Path, path)
 }
 
-// Main implements TestMain. It runs the package's tests, unless this process was started as a fake.
+// Main implements TestMain. It runs the package's tests, unless this process was started as a
+// fake.
 func Main(m *testing.M) {
 	data := []byte(os.Getenv(planVariable))
 	if len(data) == 0 {
