@@ -14,13 +14,14 @@ import (
 type Spec[S, C any] struct {
 	Name, Doc, Paper string
 
-	Course bool
-	Needs  []Ability
-	Parts  []contract.Part
-	Seeds  int           // 0 means [Fixture.Seeds]
-	Limit  time.Duration // 0 means [Fixture.Limit]
-	Skip   string
-	Stalls sim.Stalls
+	Course    bool
+	Needs     []Ability
+	Parts     []contract.Part
+	Seeds     int           // 0 means [Fixture.Seeds]
+	Limit     time.Duration // 0 means [Fixture.Limit]
+	Skip      string
+	SkipCause contract.Cause
+	Stalls    sim.Stalls
 
 	NoAddedFaults string
 
@@ -65,6 +66,7 @@ func (f Fixture[S, C]) Add(s *Suite, specs ...Spec[S, C]) {
 			Needs:         spec.Needs,
 			Parts:         spec.Parts,
 			Skip:          spec.Skip,
+			SkipCause:     spec.SkipCause,
 			Stalls:        spec.Stalls,
 			Seeds:         cmp.Or(spec.Seeds, f.Seeds),
 			Limit:         cmp.Or(spec.Limit, f.Limit),

@@ -54,8 +54,8 @@ func appendResult(path string, res *contract.Result) error {
 // test may build its own copy of a suite.
 var printedDeclarations sync.Map
 
-// listDeclared prints a [contract.Declared] line for each scenario of s, once per process. It omits
-// the scenarios that look for data races, which need no test function.
+// listDeclared prints a [contract.Declared] line for each scenario of s, once per process. It
+// omits the scenarios that look for data races, which need no test function.
 func listDeclared(s *Suite) {
 	for _, sc := range s.Scenarios {
 		if sc.Stalls == sim.FreeRun {
@@ -90,6 +90,8 @@ func scenarioJSON(s *Suite, sc Scenario, test string) string {
 		},
 		Enough: s.firstSufficientStage(sc),
 		Races:  sc.Stalls == sim.FreeRun,
+
+		LongStalls: sc.Stalls == sim.LongStalls,
 	})
 	if err != nil {
 		panic(err) // Strings, integers and booleans can always be encoded.
@@ -114,5 +116,5 @@ func (s *Suite) skipCause(sc Scenario) (cause contract.Cause, ability string) {
 	case sc.cannotStall():
 		return contract.NoStalls, ""
 	}
-	return "", ""
+	return sc.SkipCause, ""
 }

@@ -31,12 +31,14 @@ type Scenario struct {
 
 	// Skip, if not empty, is the reason why the scenario can't run with this implementation.
 	Skip string
+	// SkipCause classifies Skip for programs that read the listing. It may be empty.
+	SkipCause contract.Cause
 	// NoAddedFaults, if not empty, is the reason why the scenario is skipped under -lab.inject.
 	NoAddedFaults string
 
 	// Breaks marks a scenario that injects one fault more than the system tolerates. At least one
-	// seed must then violate a check, which shows that the bound is tight and that the check works.
-	// With -lab.shrink, the test prints the smallest violating run that it finds.
+	// seed must then violate a check, which shows that the bound is tight and that the check
+	// works. With -lab.shrink, the test prints the smallest violating run that it finds.
 	Breaks bool
 	// Stalls selects how goroutines are delayed in code that the lab command has instrumented.
 	Stalls sim.Stalls

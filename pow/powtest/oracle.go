@@ -142,9 +142,10 @@ func (o *oracle) observer(p *sim.Process) func(pow.Event) {
 			o.banned[e.Peer][p.Name()] = m.Err
 		}
 		o.mu.Unlock()
-		o.net.Count(m.Kind)
-		if e.Kind == pow.Failed { // "failed" counts calls, too
+		if e.Kind == pow.Failed { // the counter "failed" is the network's
 			o.net.Count(countStoppedNodes)
+		} else {
+			o.net.Count(m.Kind)
 		}
 		if len(m.Disconnected) > 0 {
 			o.net.Count(countReorgs)

@@ -36,11 +36,6 @@ var (
 		Paper: "Raft extended, §5.1 and Figure 2",
 		Act:   &sim.Act{Fields: []*regexp.Regexp{property.TermField}},
 	})
-	nothingIsSentWithoutNeed = checks.Add(sim.Check{
-		Name:  "nothing is sent without need",
-		Kind:  contract.Cost,
-		Paper: "Ongaro's dissertation, §10.2",
-	})
 	snapshotsAreUnchanged = checks.Add(sim.Check{
 		Name:  "snapshots come back as they were taken",
 		Kind:  contract.Safety,
@@ -48,3 +43,10 @@ var (
 		Act:   &sim.Act{Channel: true},
 	})
 )
+
+// CheckNoNeedlessSends fails if a server sends far more messages than its work needs.
+var CheckNoNeedlessSends = checks.Add(sim.Check{
+	Name:  "nothing is sent without need",
+	Kind:  contract.Cost,
+	Paper: "Ongaro's dissertation, §10.2",
+})

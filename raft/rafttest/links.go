@@ -78,7 +78,7 @@ func (c *Cluster) throttle(rate int, drop float64, from int, to ...int) {
 // count had the value before.
 func (c *Cluster) expectBytes(before int64, needed int, why string) {
 	if sent := c.Net().GetTotalBytes() - before; float64(sent) > 1.2*float64(needed)+10_000 {
-		c.Fail(nothingIsSentWithoutNeed,
+		c.Fail(CheckNoNeedlessSends,
 			"%d bytes were sent where %d are enough: %s.", sent, needed, contract.Term(why))
 	}
 }

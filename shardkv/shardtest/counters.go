@@ -10,8 +10,6 @@ const (
 	countDeposedLeaders       = "deposed leaders"
 	countFaults               = "faults"
 	countLateCopies           = "late copies"
-	countOneOwnerCannotTell   = "one owner: can't tell"
-	countOwnersChecked        = "owners checked"
 	countShardsMoved          = "shards moved"
 	countSilentOwners         = "silent owners"
 	countStruckInHandOver     = "struck in a hand-over"

@@ -128,10 +128,10 @@ func (o *owners) begin(client string, q request) (answered func(rsmtest.Answer))
 		defer o.mu.Unlock()
 		now := &o.shards[shard]
 		if a.Group == nil || o.latest == 0 || now.orphaned {
-			o.w.Count(countOneOwnerCannotTell)
+			o.w.Count(contract.ShardOwners.Skipped)
 			return
 		}
-		o.w.Count(countOwnersChecked)
+		o.w.Count(contract.ShardOwners.Checked)
 		gid := gidOf(slices.Index(o.groups, a.Group))
 		for num := max(before.num, 1); num <= o.latest; num++ {
 			if shards, seen := o.configs[num]; !seen || shards[shard] == gid {

@@ -24,6 +24,9 @@ type Scenario struct {
 	Enough string `json:"enough,omitempty"`
 	// Races is true if the scenario looks for data races. Such runs can't be traced or shrunk.
 	Races bool `json:"races,omitempty"`
+	// LongStalls is true if the scenario pauses goroutines for a long time between their critical
+	// sections. It exposes a bug in only some of its seeds, so it needs many.
+	LongStalls bool `json:"longStalls,omitempty"`
 }
 
 // Unrepeatable is the note that accompanies a failure of a scenario with [Scenario.Races].
@@ -38,11 +41,14 @@ const (
 	NoStalls  Cause = "stalls"    // the code is not instrumented, so goroutines can't be delayed
 	Excluded  Cause = "excluded"  // the suite refuses a fault of -lab.inject
 	Unwritten Cause = "unwritten" // a part of the lab that the scenario needs is not written yet
+
+	// NotInCourse means that the scenario asks for something that the course never does.
+	NotInCourse Cause = "not in course"
 )
 
-// Declared is the prefix of additional lines of -lab.list, each followed by a [Scenario] whose Test
-// is empty. A suite that uses one test function per scenario prints such a line for every scenario,
-// so that a tool can detect a missing test function.
+// Declared is the prefix of additional lines of -lab.list, each followed by a [Scenario] whose
+// Test is empty. A suite that uses one test function per scenario prints such a line for every
+// scenario, so that a tool can detect a missing test function.
 const Declared = "declared: "
 
 // Lacks is the prefix of [Scenario.Skip] if the implementation lacks a required ability.

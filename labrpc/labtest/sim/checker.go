@@ -23,8 +23,9 @@ type checker struct {
 }
 
 // Declare classifies checks by name, for this run. It is needed for checks that are reported by
-// name and are not about safety. It also overrides the class of a declared [Check]. Call it before
-// one of these checks can fail.
+// name and are not about safety. It can also give a declared [Check] another class than safety,
+// or, under [contract.Safety], make it count under any faults. Call it before one of these checks
+// can fail.
 func (w *World) Declare(kinds Kinds) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

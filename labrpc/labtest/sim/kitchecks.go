@@ -33,6 +33,9 @@ var (
 	// CheckAssertion fails with an assertion of testify that was given the World.
 	CheckAssertion = kitChecks.Add(Check{Name: "the scenario's assertion", Kind: contract.Safety})
 
+	// CheckTestPasses fails with an ordinary Go test that the lab command runs in a world.
+	CheckTestPasses = kitChecks.Add(Check{Name: "the test passes", Kind: contract.Safety})
+
 	// CheckLiveness is for a lack of progress that has no more specific check.
 	CheckLiveness = kitChecks.Add(Check{Name: "liveness", Kind: contract.Liveness})
 

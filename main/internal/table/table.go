@@ -13,8 +13,9 @@ import (
 type Column struct {
 	Header     string
 	AlignRight bool // aligned to the right, for numbers
-	MinWidth   int  // least width, to which the column may shrink in a narrow terminal; 0: it may not
-	Optional   bool // omitted if the terminal is still too narrow, beginning with the last column
+	// MinWidth is the width to which the column may shrink in a narrow terminal. 0 means never.
+	MinWidth int
+	Optional bool // omitted if the terminal is still too narrow, beginning with the last column
 }
 
 // Cell is a text with a style.

@@ -8,8 +8,8 @@ import (
 	"6.824/raft/internal/property"
 )
 
-// This file checks the log in a server's memory, for a Raft that saves nothing yet, or nothing that
-// the monitor can read.
+// This file checks the log in a server's memory, for a Raft that saves nothing yet, or nothing
+// that the monitor can read.
 
 // A memoryState gives access to the fields of a server's Raft.
 type memoryState struct {
@@ -18,7 +18,8 @@ type memoryState struct {
 	foundInMemory bool // the entries that the server must keep have been seen in its fields
 }
 
-// Inspect lets the monitor read the log in the fields of rf, the Raft that a process has just made.
+// Inspect lets the monitor read the log in the fields of rf, the Raft that a process has just
+// made.
 func (m *Monitor) Inspect(p *sim.Process, rf any) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -39,7 +40,8 @@ func (m *Monitor) Inspect(p *sim.Process, rf any) {
 func (m *Monitor) checkMemory(s *server) {
 	possiblePromise := s.possiblePromise
 	s.possiblePromise = entry{}
-	if m.canReadDisks || !m.options.NoSnapshots || m.world.Stalled() || m.unreadable[inputEntries] {
+	if m.canReadDisks || !m.options.NoSnapshots || m.world.Stalled() ||
+		m.unreadable[inputEntries] {
 		return
 	}
 	if s.mustKeep.term == 0 && possiblePromise.term == 0 {
@@ -53,7 +55,7 @@ func (m *Monitor) checkMemory(s *server) {
 	// An ambiguous reply was an acknowledgment if the server now has the request's entries.
 	if possiblePromise.term > 0 {
 		if _, isMissing := m.tree.findMissing(counts, m.origin, possiblePromise); !isMissing {
-			m.countCoverage(acceptedEntries, true)
+			m.countCoverage(contract.AcceptedEntries, true)
 			m.promiseEntries(s, s.possiblePromiseTerm, possiblePromise, anyEvent)
 		}
 	}
@@ -62,7 +64,8 @@ func (m *Monitor) checkMemory(s *server) {
 	}
 }
 
-// checkEntriesInMemory compares the entries that were counted in a server's fields with s.mustKeep.
+// checkEntriesInMemory compares the entries that were counted in a server's fields with
+// s.mustKeep.
 func (m *Monitor) checkEntriesInMemory(s *server, counts termCounts) {
 	missing, isMissing := m.tree.findMissing(counts, m.origin, s.mustKeep)
 	if !isMissing {

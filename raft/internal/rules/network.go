@@ -18,7 +18,8 @@ type call struct {
 }
 
 // A receiverState is a copy of some fields of a [server], taken when a request arrives. A reply is
-// judged by this copy, since the handler may have decided before later requests changed the server.
+// judged by this copy, since the handler may have decided before later requests changed the
+// server.
 type receiverState struct {
 	promisedTerm int
 	repliedTerm  int
@@ -90,8 +91,8 @@ func isRelevant(e *labrpc.Event) bool {
 	return false
 }
 
-// onOtherService handles a call to a service that is not named like a Raft. If the call seems to be
-// Raft's nonetheless, the user must learn that the rules did not check it.
+// onOtherService handles a call to a service that is not named like a Raft. If the call seems to
+// be Raft's nonetheless, the user must learn that the rules did not check it.
 func (m *Monitor) onOtherService(e *labrpc.Event) {
 	if m.servers[e.From] == nil {
 		return
@@ -107,6 +108,9 @@ func (m *Monitor) onOtherService(e *labrpc.Event) {
 func (m *Monitor) onRequest(e *labrpc.Event, to *server) {
 	r := m.messages.request(e)
 	from, byScenario := m.findSender(e.From)
+	if from == nil && r.kind == names.UnknownRPC && !m.options.OnlyRaft {
+		return // a clerk's call to a service with a name such as RaftKV
+	}
 	if r.fromReference || from == nil {
 		// The reference Raft reports its state to package invariant instead. And the rules assume
 		// that all requests come from members.

@@ -70,7 +70,7 @@ func (m *Monitor) promiseUnderNewLeader(promised entry, term int) entry {
 // checkAppendReply checks a reply to AppendEntries that is not a clear refusal.
 func (m *Monitor) checkAppendReply(c *call, r reply) {
 	if r.answer == answerQualifiedYes && c.hasEntries() {
-		m.countCoverage(acceptedEntries, false)
+		m.countCoverage(contract.AcceptedEntries, false)
 	}
 	if !r.accepts(c.term) {
 		return
@@ -108,7 +108,7 @@ func (m *Monitor) checkAcknowledgedEntries(c *call, r reply) {
 	// A lower index in the reply may mean that the follower has accepted only some of the entries.
 	isLower := func(index int) bool { return index < last.index }
 	if slices.ContainsFunc(r.matchIndices, isLower) {
-		m.countCoverage(acceptedEntries, false)
+		m.countCoverage(contract.AcceptedEntries, false)
 		isSetAndLower := func(index int) bool { return index > 0 && isLower(index) }
 		if !m.sawSave && !slices.ContainsFunc(r.matchIndices, isSetAndLower) {
 			s.possiblePromise = last
@@ -116,7 +116,7 @@ func (m *Monitor) checkAcknowledgedEntries(c *call, r reply) {
 		}
 		return
 	}
-	m.countCoverage(acceptedEntries, true)
+	m.countCoverage(contract.AcceptedEntries, true)
 
 	// An entry of the leader's own term can only have come from that leader. So the server must
 	// have written since it first received the entry, whether or not its disk can be read.
@@ -136,7 +136,7 @@ func (m *Monitor) promiseEntries(s *server, term int, last entry, eventKind stri
 		return
 	}
 	if !m.world.Lacks(contract.Persistence) {
-		m.countCoverage(diskWrites, m.sawSave)
+		m.countCoverage(contract.DiskWrites, m.sawSave)
 	}
 
 	extendsSameTerm := s.mustKeep.term == last.term
@@ -166,8 +166,8 @@ func (m *Monitor) promiseEntries(s *server, term int, last entry, eventKind stri
 }
 
 // violateStoredFirst records that s has promised its log up to last without having it on disk. If
-// the entries are in the server's memory at the end of the step, only the save was missing, and the
-// violation gets the fact that says so.
+// the entries are in the server's memory at the end of the step, only the save was missing, and
+// the violation gets the fact that says so.
 func (m *Monitor) violateStoredFirst(s *server, last entry, eventKind string,
 	what contract.Message) {
 	m.violate(s, violation{

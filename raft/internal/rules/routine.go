@@ -6,9 +6,9 @@ import (
 	"6.824/raft/rafttest/names"
 )
 
-// Declare tells a world which of Raft's calls are routine, and so not worth quoting in the report
-// of a failure. See [sim.World.DeclareRoutine].
-func Declare(w *sim.World) {
+// DeclareRoutineCalls tells a world which of Raft's calls are routine, and so not worth quoting in
+// the report of a failure. See [sim.World.DeclareRoutine].
+func DeclareRoutineCalls(w *sim.World) {
 	w.DeclareRoutine(isRoutine)
 }
 

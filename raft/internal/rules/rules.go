@@ -1,7 +1,8 @@
 // Package rules checks the rules of Raft's Figures 2 and 3 on code that reports nothing about
 // itself, at every step of every scenario. A broken rule rarely causes a visible failure: a vote
-// that was not saved matters only after a crash and a second candidate in the same term. But faulty
-// code breaks the rule in almost every run, and the report can then quote the lines that broke it.
+// that was not saved matters only after a crash and a second candidate in the same term. But
+// faulty code breaks the rule in almost every run, and the report can then quote the lines that
+// broke it.
 //
 // The rules use only what can be observed of any Raft: its messages, its writes to disk, and the
 // entries in its memory. Package property declares the checks, and these files enforce them:
@@ -53,7 +54,7 @@ type Monitor struct {
 	mu         sync.Mutex // guards the fields below, and the state of all servers
 	messages   messageCache
 	unreadable map[input]bool   // the inputs that this implementation has in an unknown form
-	coverage   map[outcome]bool // the outcomes that countCoverage has already counted
+	coverage   map[string]bool  // the outcomes that countCoverage has already counted
 	openCalls  map[callID]*call // the requests that have arrived and are not yet answered
 	pending    *violation       // the run's first violation, which is reported when its step ends
 
@@ -87,7 +88,7 @@ func Watch(w *sim.World, names []string, options Options) *Monitor {
 		servers:         map[string]*server{},
 		messages:        newMessageCache(),
 		unreadable:      map[input]bool{},
-		coverage:        map[outcome]bool{},
+		coverage:        map[string]bool{},
 		openCalls:       map[callID]*call{},
 		electionHistory: newElectionHistory(),
 		logHistory:      newLogHistory(),

@@ -114,7 +114,7 @@ func (m *Monitor) findMissingOnDisk(s *server) (entry, bool) {
 		if !m.canReadDisks && s.writes > maxWritesWithoutLog {
 			m.markUnreadable(inputSavedLog)
 		}
-		m.countCoverage(savedLogs, m.canReadDisks)
+		m.countCoverage(contract.SavedLogs, m.canReadDisks)
 	}
 	return missing, isMissing && m.canReadDisks
 }
@@ -158,11 +158,13 @@ func (m *Monitor) isHandlingStaleAppend(s *server) bool {
 	return false
 }
 
-// attributeLossToSnapshot updates the violation for a write that has lost an entry, if the handling
-// of a snapshot explains the loss. snapshotChanged says whether that write replaced the snapshot.
+// attributeLossToSnapshot updates the violation for a write that has lost an entry, if the
+// handling of a snapshot explains the loss. snapshotChanged says whether that write replaced the
+// snapshot.
 func (m *Monitor) attributeLossToSnapshot(v *violation, snapshotChanged bool) {
 	s := v.server
-	// If the entry is back on disk by the end of the step, the writes were only in the wrong order.
+	// If the entry is back on disk by the end of the step, the writes were only in the wrong
+	// order.
 	_, isStillMissing := m.findMissingOnDisk(s)
 	snapshotWentBack := s.snapshotIndex < s.highestSnapshotIndex
 	trimmedOutsideHandler := !snapshotChanged && v.method == ""
@@ -182,9 +184,9 @@ func (m *Monitor) attributeLossToSnapshot(v *violation, snapshotChanged bool) {
 	}
 }
 
-// checkLogAfterSnapshot checks the log that a server saves with a snapshot from its leader. If that
-// log ends with an earlier term than the snapshot, it breaks Log Matching. Figure 13 forbids that,
-// although the leader's next entries usually repair the log.
+// checkLogAfterSnapshot checks the log that a server saves with a snapshot from its leader. If
+// that log ends with an earlier term than the snapshot, it breaks Log Matching. Figure 13 forbids
+// that, although the leader's next entries usually repair the log.
 func (m *Monitor) checkLogAfterSnapshot(s *server) {
 	snapshotTerm, known := m.tree.termAt(m.committed, m.origin+s.snapshotIndex)
 	if !known || !m.canReadDisks || GuessByMethod(s.lastMethod) != names.SnapshotRPC {

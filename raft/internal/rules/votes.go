@@ -65,12 +65,12 @@ func (s *server) recordVote(term int, candidate *server) {
 	s.votedFor = candidate
 }
 
-// checkVoteReply checks a reply to RequestVote that is not a clear refusal. An unclear reply counts
-// as a vote for the candidate, but does not bind the voter.
+// checkVoteReply checks a reply to RequestVote that is not a clear refusal. An unclear reply
+// counts as a vote for the candidate, but does not bind the voter.
 func (m *Monitor) checkVoteReply(c *call, r reply) {
 	m.campaignOf(c.from, c.term).possibleVoters[c.to] = true
 	if r.answer != answerUnknown {
-		m.countCoverage(grantedVotes, r.answer == answerYes)
+		m.countCoverage(contract.GrantedVotes, r.answer == answerYes)
 	}
 
 	if r.accepts(c.term) {
@@ -85,7 +85,8 @@ func (m *Monitor) checkVoteReply(c *call, r reply) {
 	c.to.votedFor = c.from
 }
 
-// checkNewVote checks that the receiver of c was allowed to grant its vote, and has saved the vote.
+// checkNewVote checks that the receiver of c was allowed to grant its vote, and has saved the
+// vote.
 func (m *Monitor) checkNewVote(c *call) {
 	voter := c.to
 	_, hasVoted := voter.votes[c.term]
@@ -132,8 +133,9 @@ func (m *Monitor) isVoteUnsaved(c *call) bool {
 		return false
 	}
 
-	// The saved votedFor may name the candidate without a new write: if the voter stores its leader
-	// in votedFor, or does not clear votedFor in a new term. Both can cost elections, but are safe.
+	// The saved votedFor may name the candidate without a new write: if the voter stores its
+	// leader in votedFor, or does not clear votedFor in a new term. Both can cost elections, but
+	// are safe.
 	if voter.votedFor == c.from || voter.leader == c.from {
 		return false
 	}

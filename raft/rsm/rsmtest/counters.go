@@ -7,8 +7,6 @@ const (
 	countExecutedOnceCannotTell      = "executed once: can't tell"
 	countFaults                      = "faults"
 	countLaggingServers              = "lagging servers"
-	countLeftoversCannotTell         = "leftovers: can't tell"
-	countLeftoversLookedFor          = "leftovers looked for"
 	countRefusals                    = "refusals"
 	countRepeatedAttempts            = "repeated attempts"
 	countStragglers                  = "stragglers"

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -49,10 +50,10 @@ func (m *Markers) Leftover(patience time.Duration) (server string, shard int) {
 	}
 	w := m.World
 	if !m.deletes() {
-		w.Count(countLeftoversCannotTell)
+		w.Count(contract.ShardLeftovers.Skipped)
 		return "", 0
 	}
-	w.Count(countLeftoversLookedFor)
+	w.Count(contract.ShardLeftovers.Checked)
 	for end, pause := w.Now()+patience, settling; ; pause *= 2 {
 		fresh := m.refresh(false)
 		last := w.Now() >= end

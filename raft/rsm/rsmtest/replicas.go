@@ -44,7 +44,7 @@ func NewReplicas(w *sim.World, name string, n int, start func(Peer) Server) *Rep
 	if n == 1 || n%2 == 0 {
 		w.Count(contract.UnusualSize)
 	}
-	rules.Declare(w)
+	rules.DeclareRoutineCalls(w)
 	monitor := rules.Watch(w, rs.Servers, rules.Options{})
 	for i, name := range rs.Servers {
 		rs.hosts = append(rs.hosts, &host{persister: raft.MakePersister()})

@@ -7,15 +7,8 @@ import (
 	"runtime"
 	"strings"
 
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
-
-// checkTestPasses is the check that a failing test violates.
-var checkTestPasses = sim.NewCheckSet().Add(sim.Check{
-	Name: "the test passes",
-	Kind: contract.Safety,
-})
 
 // failRun ends the run in w with a violation. It appends the callers in test files to text.
 func failRun(w *sim.World, text string) {
@@ -26,7 +19,7 @@ func failRun(w *sim.World, text string) {
 			text += "\nat " + position
 		}
 	}
-	w.Fail(checkTestPasses, "%s", text)
+	w.Fail(sim.CheckTestPasses, "%s", text)
 }
 
 // callersInTests returns the "file:line" of each caller that is in a test file, innermost first.

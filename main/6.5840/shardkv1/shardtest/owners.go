@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rafttest/names"
 )
 
 // owners check that no group serves a shard that it has handed over, in any implementation with
@@ -63,7 +64,7 @@ func watchOwners(w *sim.World) *owners {
 	w.OnMessage(func(e *labrpc.Event) {
 		hasBody := e.Kind == labrpc.Sent || e.Kind == labrpc.Replied
 		entersGroup := group(e.To) != 0 && group(e.From) != group(e.To)
-		if !hasBody || !entersGroup || strings.HasPrefix(e.Method, "Raft.") {
+		if !hasBody || !entersGroup || names.IsRaftMethod(e.Method) {
 			return
 		}
 		body := reflect.Indirect(reflect.ValueOf(e.Body()))
@@ -173,7 +174,7 @@ func (o *owners) replied(e *labrpc.Event, reply reflect.Value) {
 		gone, lost = q.before.deleted, "deleted shard %d"
 		fallthrough
 	case "Put":
-		o.w.Count(countOwnersChecked)
+		o.w.Count(contract.ShardOwners.Checked)
 		if gone > t.installed && !o.unknown {
 			o.w.FailWith(oneGroupServesShard, sim.Breach{Server: e.To,
 				Method: e.Method, Finding: contract.FactServedWithoutShard.Name,

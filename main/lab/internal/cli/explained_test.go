@@ -103,7 +103,7 @@ func rate(t *testing.T, ws *workspace.Workspace, suite *workspace.BuiltSuite,
 			out)
 		hint, quote := "none", "missed"
 		if likely := guide.LikelyMistakes(v.Failure); len(likely) > 0 {
-			if seen := likely[0].Seen; seen != nil {
+			if seen := likely[0].Finding; seen != nil {
 				t.Log("evidence:", seen.Fact)
 			}
 			if hint = "wrong"; slices.Contains(likely[0].Mutants, v.Mutant.Name) {

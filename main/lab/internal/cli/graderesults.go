@@ -18,9 +18,10 @@ import (
 
 // gradeResults holds the outcome of "lab grade".
 type gradeResults struct {
-	book    grade.Gradebook     // the finished grades
-	partial []*grade.Report     // results of the submission that an interrupt cut short, if any
-	stored  *grade.ClassResults // the content of the result file, including grades from earlier runs
+	book    grade.Gradebook // the finished grades
+	partial []*grade.Report // results of the submission that an interrupt cut short, if any
+	// stored is the content of the result file, including grades from earlier runs.
+	stored *grade.ClassResults
 }
 
 // publishGrades prints the grades, and saves them unless the run was interrupted. It returns

@@ -263,7 +263,7 @@ func (c *mutantsCommand) newTester(ws *workspace.Workspace,
 func maxDefaultSeeds(suite *workspace.BuiltSuite) int {
 	seeds := 1
 	for _, scenario := range suite.Scenarios {
-		if !mutants.HasLongStalls(scenario) {
+		if !scenario.LongStalls {
 			seeds = max(seeds, scenario.Seeds)
 		}
 	}

@@ -106,7 +106,8 @@ func (r *replayReporter) investigate(ctx context.Context, failure *runner.Failur
 			Test:  r.saved.header.Test,
 		},
 	}
-	job.Binary.BuildWithoutRace = nil // A second build without -race would take too long for a replay.
+	// A second build without -race would take too long for a replay.
+	job.Binary.BuildWithoutRace = nil
 
 	failedSeed := runner.FailedSeed{Tally: runner.NewTally(job), Failure: failure}
 	r.explainer.Investigate(ctx, failedSeed, triage.Options{}, r.out)

@@ -67,7 +67,7 @@ func addExerciseHints(catalog *suites.Catalog, labTour *tour.Tour) error {
 	}
 
 	labTour.InsertHints(func(run *tour.Run) string {
-		hint := guides[run.Suite].Book.On(run.Check)
+		hint := guides[run.Suite].Book.HintFor(run.Check)
 		if hint == nil {
 			return "The check is: " + run.Check + "."
 		}

@@ -5,7 +5,9 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // A CommonFailure is one reason for lost points, with the tests and students that it affects.
@@ -76,13 +78,13 @@ func (t *Test) failedCheck() string {
 	}
 	switch t.Class {
 	case runner.Exit:
-		return "the process lives"
+		return testbin.CheckProcessLives.Name
 	case runner.Memory:
-		return "memory has a limit"
+		return testbin.CheckMemoryLimit.Name
 	case runner.Timeout:
-		return "time limit"
+		return sim.TimeLimit
 	case contract.Violation:
-		return "the test passes"
+		return sim.CheckTestPasses.Name
 	}
 	return "no " + string(t.Class)
 }

@@ -92,10 +92,10 @@ func (b *Book) loadDir(dir string) error {
 	return b.parse(string(text), translations)
 }
 
-// Borrow adds the book of a lower layer, such as the Raft under a key/value store, whose
+// AddLayer adds the book of a lower layer, such as the Raft under a key/value store, whose
 // checks also run in this suite. It prefixes the names of the mistakes with the layer's name, and
 // drops their report patterns, so that only facts in a trace can point to them.
-func (b *Book) Borrow(layer string, lower *Book) {
+func (b *Book) AddLayer(layer string, lower *Book) {
 	for _, m := range lower.Mistakes {
 		b.Mistakes = append(b.Mistakes, &Mistake{
 			Name:     layer + " " + m.Name,
@@ -113,8 +113,8 @@ func (b *Book) Borrow(layer string, lower *Book) {
 	}
 }
 
-// On returns the hint for the named check, or nil.
-func (b *Book) On(check string) *Hint {
+// HintFor returns the hint for the named check, or nil.
+func (b *Book) HintFor(check string) *Hint {
 	for _, h := range b.Hints {
 		if h.Check == check {
 			return h

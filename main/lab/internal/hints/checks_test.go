@@ -17,6 +17,8 @@ import (
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/lab/internal/hints/evidence"
+	"6.824/main/lab/internal/play/catalog"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // newerModule has the suites for the course's newer labs. This test can't import them.
@@ -74,7 +76,8 @@ func checksBelow(sets []*sim.CheckSet, prefix string) (checks []sim.Check) {
 }
 
 // deaths stand for the ends of processes that leave no report.
-var deaths = []string{"the process lives", "memory has a limit", "no data race"}
+var deaths = []string{testbin.CheckProcessLives.Name, testbin.CheckMemoryLimit.Name,
+	testbin.CheckNoDataRace.Name}
 
 // lenders have checks that fail in other suites, too, which may have hints of their own for them.
 var lenders = []string{root + "/raft/rsm/rsmtest", root + "/kvraft/kvtest"}
@@ -87,13 +90,14 @@ func TestEveryCheckHasAHint(t *testing.T) {
 	for _, dir := range slices.Concat(shared, lenders) {
 		common = append(common, checksBelow(sets, importPath(dir)+"/")...)
 	}
+	t.Run("playground", func(t *testing.T) { assertGoalsExist(t, checksBelow(sets, "")) })
 	for _, dir := range dirs {
 		t.Run(importPath(dir), func(t *testing.T) {
 			checks := checksBelow(sets, importPath(dir)+"/")
 			require.NotEmpty(t, checks)
 			book := load(t, dir)
 			if strings.HasPrefix(importPath(dir), "6.824/shard") { // as lab does for stores
-				book.Borrow("Raft", load(t, root+"/raft/rafttest"))
+				book.AddLayer("Raft", load(t, root+"/raft/rafttest"))
 			}
 			for _, check := range checks {
 				assertExplained(t, book, check)
@@ -115,16 +119,33 @@ func TestEveryCheckHasAHint(t *testing.T) {
 	}
 }
 
+// assertGoalsExist asserts that the playground's challenges name declared checks. Its catalog has
+// only their names, since importing all suites would put them into each of its programs.
+func assertGoalsExist(t *testing.T, checks []sim.Check) {
+	declared := map[string]bool{}
+	for _, check := range checks {
+		declared[check.Name] = true
+	}
+	for _, lab := range catalog.Labs {
+		for _, setup := range lab.Setups {
+			for _, name := range slices.Concat(setup.TargetChecks, setup.IgnoredChecks) {
+				assert.True(t, declared[name], "%s/%s: %q is no check", lab.ID, setup.ID, name)
+			}
+		}
+	}
+}
+
 // assertExplained asserts that a check has a hint, and that each of its facts leads to a mistake.
 func assertExplained(t *testing.T, book *Book, check sim.Check) {
 	if check.Name == contract.Modelled { // this is no failure of the code
 		return
 	}
-	assert.NotNil(t, book.On(check.Name), "%q has no hint", check.Name)
+	assert.NotNil(t, book.HintFor(check.Name), "%q has no hint", check.Name)
 	for _, fact := range check.Facts {
-		seen := evidence.Finding{Fact: fact.Name, Breach: fact.BreaksRule}
-		likely := book.Likely(Failure{Check: check.Name, Findings: []evidence.Finding{seen}})
-		assert.True(t, len(likely) > 0 && likely[0].Seen != nil,
+		seen := evidence.Finding{Fact: fact.Name, BreaksRule: fact.BreaksRule}
+		likely := book.LikelyMistakes(Failure{Check: check.Name,
+			Findings: []evidence.Finding{seen}})
+		assert.True(t, len(likely) > 0 && likely[0].Finding != nil,
 			"the fact %s of %q leads to no mistake", fact.Name, check.Name)
 	}
 }

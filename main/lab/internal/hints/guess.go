@@ -24,8 +24,8 @@ type Failure struct {
 // the two kinds of evidence is set.
 type Guess struct {
 	*Mistake
-	Seen     *evidence.Finding // the fact in the trace that points to the mistake, or nil
-	Reported contract.Message  // the part of the report that is typical of the mistake, or zero
+	Finding *evidence.Finding // the fact in the trace that points to the mistake, or nil
+	Excerpt contract.Message  // the part of the report that is typical of the mistake, or zero
 
 	basis        basis
 	findingIndex int // the position of the finding in Failure.Findings; 0 if there is no finding
@@ -40,11 +40,11 @@ const (
 	basisTypicalReport              // only the report is typical of the mistake
 )
 
-// Likely returns the mistakes for which a failure has evidence, the likeliest first. That a
-// mistake often fails the same check is not evidence by itself. Among findings of equal strength,
-// the earliest ranks highest, since the later findings may be its consequences.
-func (b *Book) Likely(f Failure) []Guess {
-	hint := b.On(f.Check)
+// LikelyMistakes returns the mistakes for which a failure has evidence, the likeliest first. That
+// a mistake often fails the same check is not evidence by itself. Among findings of equal
+// strength, the earliest ranks highest, since the later findings may be its consequences.
+func (b *Book) LikelyMistakes(f Failure) []Guess {
+	hint := b.HintFor(f.Check)
 	var guesses []Guess
 	for _, m := range b.Mistakes {
 		canFailCheck := hint != nil && slices.Contains(hint.From, m.Name)
@@ -62,22 +62,22 @@ func (b *Book) Likely(f Failure) []Guess {
 // weighEvidence returns the guess that the mistake has caused a failure, or false if there is no
 // evidence for that. canFailCheck says whether the hint of the failed check lists the mistake.
 func (m *Mistake) weighEvidence(f Failure, canFailCheck bool) (Guess, bool) {
-	guess := Guess{Mistake: m, Reported: m.matchReport(f), basis: basisTypicalReport}
-	reportIsTypical := !guess.Reported.IsZero()
+	guess := Guess{Mistake: m, Excerpt: m.matchReport(f), basis: basisTypicalReport}
+	reportIsTypical := !guess.Excerpt.IsZero()
 
 	i := m.strongestFinding(f.Findings)
 	if i < 0 {
 		return guess, reportIsTypical
 	}
 	switch {
-	case f.Findings[i].Breach:
+	case f.Findings[i].BreaksRule:
 		guess.basis = basisBrokenRule
 	case canFailCheck || reportIsTypical:
 		guess.basis = basisSymptom
 	default: // correct code may show a symptom, too
 		return Guess{}, false
 	}
-	guess.Seen = &f.Findings[i]
+	guess.Finding = &f.Findings[i]
 	guess.findingIndex = i
 	return guess, true
 }
@@ -101,7 +101,7 @@ func (m *Mistake) strongestFinding(findings []evidence.Finding) int {
 		if !slices.Contains(m.Evidence, f.Fact) {
 			continue
 		}
-		if f.Breach {
+		if f.BreaksRule {
 			return i
 		}
 		if firstSymptom < 0 {

@@ -28,7 +28,7 @@ const root = "../../../.."
 
 // shared has the checks and hints that suites have in common.
 var shared = []string{root + "/main/agreement/agreetest", root + "/main/agreement/chain/chaintest",
-	root + "/main/6.5840/versiontest", root + "/labrpc/labtest/standin/own",
+	root + "/main/6.5840/versiontest",
 	root + "/raft/internal/operator", root + "/labrpc/labtest"}
 
 // conformance lists the directories with the checks of the labs, and the shared ones.
@@ -85,12 +85,12 @@ func TestHeadlineAndHarm(t *testing.T) {
 	require.NoError(t, below.add("Check: a | no a\nCheck: b |\n  no b\n"+
 		"What: w\nHarm: It can hurt.\nRule: r\nFrom: m"))
 	require.NoError(t, b.add("Check: old\nWhat: w\nRule: r\nFrom: m")) // of an earlier release
-	b.Borrow("Raft", below)
+	b.AddLayer("Raft", below)
 	for check, want := range map[string][2]string{"a": {"no a", "It can hurt."},
 		"b": {"no b", "It can hurt."}, "old": {}} {
-		require.Equal(t, want, [2]string{b.On(check).Headline, b.On(check).Harm}, check)
+		require.Equal(t, want, [2]string{b.HintFor(check).Headline, b.HintFor(check).Harm}, check)
 	}
-	require.Nil(t, b.On("unknown"))
+	require.Nil(t, b.HintFor("unknown"))
 }
 
 // Each mutant of a lab makes a mistake that the hints explain.
@@ -152,8 +152,9 @@ func TestHintsNeedEvidence(t *testing.T) {
 			"@", name)))
 	}
 	likely := func(what string, seen ...evidence.Finding) (names []string) {
-		for _, g := range b.Likely(Failure{Check: "c", What: contract.Term(what), Findings: seen}) {
-			require.True(t, g.Seen != nil || g.Reported.Key == "typical", g.Name)
+		for _, g := range b.LikelyMistakes(Failure{Check: "c", What: contract.Term(what),
+			Findings: seen}) {
+			require.True(t, g.Finding != nil || g.Excerpt.Key == "typical", g.Name)
 			names = append(names, g.Name)
 		}
 		return names
@@ -164,8 +165,8 @@ func TestHintsNeedEvidence(t *testing.T) {
 	require.Equal(t, []string{"typical"}, likely("typical"))
 	require.Equal(t, []string{"sign", "typical"}, likely("typical", sign))
 	require.Equal(t, []string{"early", "late"}, likely("typical", sign,
-		evidence.Finding{Fact: "early", Breach: true},
-		evidence.Finding{Fact: "late", Breach: true}))
+		evidence.Finding{Fact: "early", BreaksRule: true},
+		evidence.Finding{Fact: "late", BreaksRule: true}))
 	require.ErrorContains(t, b.add("Mistake: m\nText: t\nReport: (\nMutants:"), "the mistake m")
 }
 
@@ -177,7 +178,8 @@ func TestEverySignNamesWhatExists(t *testing.T) {
 		for _, m := range book.Mistakes {
 			for _, s := range m.Typical {
 				assert.Nil(t, s.legacy, "%s: use Typical, not Report", m.Name)
-				assert.True(t, s.Check == "" || book.On(s.Check) != nil, "no check %q", s.Check)
+				assert.True(t, s.Check == "" || book.HintFor(s.Check) != nil, "no check %q",
+					s.Check)
 				assert.True(t, slices.ContainsFunc(messages,
 					func(key string) bool { return strings.HasPrefix(key, s.Key) }),
 					"no key begins with %q", s.Key)

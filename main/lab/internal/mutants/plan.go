@@ -27,7 +27,8 @@ func (t *Tester) plan(mutant *Mutant) ([]batch, error) {
 	}
 
 	expectedSeeds := t.KillerSeeds
-	if i := slices.IndexFunc(expected, HasLongStalls); i >= 0 {
+	hasLongStalls := func(s testbin.Scenario) bool { return s.LongStalls }
+	if i := slices.IndexFunc(expected, hasLongStalls); i >= 0 {
 		expectedSeeds = max(expectedSeeds, expected[i].Seeds)
 	}
 
@@ -39,11 +40,6 @@ func (t *Tester) plan(mutant *Mutant) ([]batch, error) {
 		growingBatches(groupByParentTest(others), t.OtherSeeds),
 	), nil
 }
-
-// HasLongStalls reports whether scenario pauses goroutines for a long time. Only some of its seeds
-// expose a bug, so a mutant that relies on it gets at least the scenario's default number of
-// seeds.
-func HasLongStalls(scenario testbin.Scenario) bool { return testbin.HasLongStalls(scenario) }
 
 // groupByParentTest groups scenarios by their parent test, since one process can run such a group.
 func groupByParentTest(scenarios []testbin.Scenario) [][]testbin.Scenario {

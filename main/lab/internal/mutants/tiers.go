@@ -32,7 +32,7 @@ func (t *Tester) checkTiers(
 	ctx context.Context, binary testbin.Binary, kill *failure, verdict *Verdict,
 ) error {
 	// "go test" skips the scenarios with long stalls, so it cannot kill their mutants.
-	if t.GoTestScenarios == nil || HasLongStalls(kill.scenario) {
+	if t.GoTestScenarios == nil || kill.scenario.LongStalls {
 		return nil
 	}
 	for _, test := range t.likelyKillers(verdict.Mutant, kill.scenario) {
@@ -66,7 +66,7 @@ func (t *Tester) likelyKillers(mutant *Mutant, killer testbin.Scenario) []string
 	for _, scenario := range t.GoTestScenarios {
 		if scenario.Name == killer.Name {
 			first = append(first, scenario.Test)
-		} else if slices.Contains(mutant.KilledBy, scenario.Name) && !HasLongStalls(scenario) {
+		} else if slices.Contains(mutant.KilledBy, scenario.Name) && !scenario.LongStalls {
 			others = append(others, scenario.Test)
 		}
 	}

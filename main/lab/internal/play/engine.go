@@ -54,7 +54,8 @@ func (e *Engine) Do(command Command) Reply {
 		err := run.advance(run.now+duration, untilDeadline)
 		return e.frameReply(err)
 	case "step":
-		maxWait := run.lab.EndTime() / 10 // in an idle world, one step must not use up the whole run
+		// In an idle world, one step must not use up the whole run.
+		maxWait := run.lab.EndTime() / 10
 		err := run.advance(run.now+maxWait, untilNextEvent)
 		return e.frameReply(err)
 	case "act":

@@ -62,7 +62,8 @@ func (r *run) checkLinearizability() {
 		// The checker has timed out on too many concurrent operations, which is not a bug.
 		r.setVerdict(Verdict{State: VerdictAtLimit, Text: failure})
 	} else if failure != "" && !r.isFinalPause {
-		r.setVerdict(Verdict{State: VerdictBroken, Check: "linearizability", Text: failure})
+		r.setVerdict(Verdict{State: VerdictBroken, Check: sim.CheckLinearizable.Name,
+			Text: failure})
 	}
 }
 

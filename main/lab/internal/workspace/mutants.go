@@ -91,7 +91,7 @@ func isBetterVariant(candidate, current testbin.Scenario, seedsByParent map[stri
 	// For scenarios that stall goroutines, the totals of the variants count as well.
 	hasLargerTotal := seedsByParent[path.Dir(candidate.Test)] >
 		seedsByParent[path.Dir(current.Test)]
-	if mutants.HasLongStalls(candidate) && hasLargerTotal {
+	if candidate.LongStalls && hasLargerTotal {
 		return true
 	}
 

@@ -50,7 +50,7 @@ func AtFailure(run *trace.Trace) (Stop, error) {
 	case sim.NoPanic:
 		// A panic is detected at the moment at which it happens.
 		return newStop(events, failedAt), nil
-	case "linearizability":
+	case sim.CheckLinearizable.Name:
 		if reply, ok := findWrongReply(run, events); ok {
 			return newStop(events, reply.At), nil
 		}

@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -133,4 +134,14 @@ func TestALongValueIsBrokenAndNotCut(t *testing.T) {
 	rows := strings.Split(wrapLine(value, textWidth), "\n")
 	require.Len(t, rows, 3)
 	require.Equal(t, value, strings.Join(rows, ""))
+}
+
+func TestAHangKeepsItsMarkedMessageOnAFullScreen(t *testing.T) {
+	story := slices.Repeat([]contract.Line{{Message: contract.Verbatim("a step")}}, 20)
+	story[3] = contract.Line{Message: contract.Verbatim("> a late message"), Blamed: true}
+	text := Minimal(out, &runner.Failure{StoredReport: &contract.Report{
+		Failure: contract.Failure{Kind: contract.Liveness},
+		More:    []contract.Field{{Label: contract.StoryField, Lines: story}},
+	}})
+	require.Contains(t, text, "a late message")
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/learn/playpage"
@@ -95,7 +96,7 @@ func findViolatingEvent(report *contract.Report, run *trace.Trace) int {
 	// A wrong reply to a client is detected either immediately, or at the end of the run by the
 	// linearizability checker.
 	for _, event := range run.Events {
-		couldBeCause := event.At == run.Footer.At || report.Check == "linearizability"
+		couldBeCause := event.At == run.Footer.At || report.Check == sim.CheckLinearizable.Name
 		if couldBeCause && run.Unexplained(event) {
 			return event.Seq
 		}

@@ -12,51 +12,43 @@ import (
 // code, which is not possible for every implementation. The suite counts how often it evaluated
 // the check, and how often it had to skip the check. Some skips are normal, even for correct code.
 type bestEffortCheck struct {
-	skippedCounter   string
-	evaluatedCounter string
-	warning          contract.Message // printed if the check was always skipped
+	counters contract.BestEffort
+	warning  contract.Message // printed if the check was always skipped
 }
 
 var bestEffortChecks = []bestEffortCheck{
 	{
-		skippedCounter:   "one owner: can't tell",
-		evaluatedCounter: "owners checked",
+		counters: contract.ShardOwners,
 		warning: contract.Say(
 			"that a shard has one owner, since no answer showed its group and configuration"),
 	},
 	{
-		skippedCounter:   "leftovers: can't tell",
-		evaluatedCounter: "leftovers looked for",
+		counters: contract.ShardLeftovers,
 		warning: contract.Say(
 			"that old shards are deleted, since the store deletes none or compresses values"),
 	},
 	{
-		skippedCounter:   "granted votes: can't tell",
-		evaluatedCounter: "granted votes checked",
+		counters: contract.GrantedVotes,
 		warning: contract.Say(
 			"the rules for voters, since each reply that grants a vote sets a second bool"),
 	},
 	{
-		skippedCounter:   "accepted entries: can't tell",
-		evaluatedCounter: "accepted entries checked",
+		counters: contract.AcceptedEntries,
 		warning: contract.Say(
 			"that followers store entries, since Success comes with a second bool or a low index"),
 	},
 	{
-		skippedCounter:   "disk writes: can't tell",
-		evaluatedCounter: "disk writes checked",
+		counters: contract.DiskWrites,
 		warning: contract.Say(
 			"that votes and entries are saved in time, since lab saw no write to the Persister"),
 	},
 	{
-		skippedCounter:   "saved logs: can't tell",
-		evaluatedCounter: "saved logs checked",
+		counters: contract.SavedLogs,
 		warning: contract.Say("the rules can't read %s",
 			contract.Term("the saved log (a slice of entries, encoded by labgob)")),
 	},
 	{
-		skippedCounter:   "saved snapshots: can't tell",
-		evaluatedCounter: "saved snapshots checked",
+		counters: contract.SavedSnapshots,
 		warning: contract.Say("the log beside a snapshot: it has no-ops, " +
 			"or the service's bytes are not saved as such"),
 	},
@@ -78,7 +70,7 @@ func (v *Verdict) printUnchecked(out screen.Screen) {
 	// While an assignment is unfinished, checks are expected to have nothing to evaluate.
 	if !v.stepsRemain {
 		for _, check := range bestEffortChecks {
-			if counters[check.skippedCounter] > 0 && counters[check.evaluatedCounter] == 0 {
+			if counters[check.counters.Skipped] > 0 && counters[check.counters.Checked] == 0 {
 				warnings = append(warnings, check.warning.In(out.Words))
 			}
 		}

@@ -28,7 +28,7 @@ func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
 
 	guide, _ := e.guideFor(ctx, f.Tally.Job.Scenario.Suite) // After an error, the guide is empty.
 	for _, mistake := range guide.LikelyMistakes(f.Failure) {
-		finding := mistake.Seen
+		finding := mistake.Finding
 		if finding == nil || mentionsFinding(f.Report(), *finding) {
 			continue
 		}

@@ -63,7 +63,7 @@ func (e *Explainer) guideFor(ctx context.Context, suite string) (*Guide, error) 
 // Hint returns a suite's hint for the named check, or an empty hint if there is none.
 func (e *Explainer) Hint(ctx context.Context, suite, checkName string) *hints.Hint {
 	guide, _ := e.guideFor(ctx, suite) // After an error, the guide is empty.
-	if hint := guide.Book.On(checkName); hint != nil {
+	if hint := guide.Book.HintFor(checkName); hint != nil {
 		return hint
 	}
 	return &hints.Hint{}

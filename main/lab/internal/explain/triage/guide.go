@@ -77,7 +77,7 @@ func LoadGuide(lang words.Language, catalog *suites.Catalog, suite string) (*Gui
 		if err != nil {
 			return nil, err
 		}
-		guide.Book.Borrow("Raft", raftHints)
+		guide.Book.AddLayer("Raft", raftHints)
 	}
 	return &guide, nil
 }
@@ -110,7 +110,7 @@ func (g *Guide) LikelyMistakes(f *runner.Failure) []hints.Guess {
 	for _, quote := range report.Code {
 		text = contract.Join("\n", text, quote.Heading)
 	}
-	return g.Book.Likely(hints.Failure{Check: f.FirstCheck(), What: text,
+	return g.Book.LikelyMistakes(hints.Failure{Check: f.FirstCheck(), What: text,
 		Findings: readFindings(f)})
 }
 

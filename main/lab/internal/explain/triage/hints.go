@@ -31,7 +31,7 @@ func (e *Explainer) addHints(ctx context.Context, scenario testbin.Scenario, f *
 		e.addHintField(f, "hint.hint", err)
 		return
 	}
-	hint := guide.Book.On(f.FirstCheck())
+	hint := guide.Book.HintFor(f.FirstCheck())
 	if hint == nil {
 		return
 	}
@@ -74,13 +74,13 @@ func (e *Explainer) addLikelyMistakes(guide *Guide, scenario testbin.Scenario, f
 // the trace, or an excerpt from the failure's report.
 func (e *Explainer) addMistake(f *runner.Failure, labelKey string, guess hints.Guess) {
 	e.addHintField(f, labelKey, guess.Text)
-	if guess.Seen != nil {
-		e.addHintField(f, "hint.seen", describeFinding(*guess.Seen))
+	if guess.Finding != nil {
+		e.addHintField(f, "hint.seen", describeFinding(*guess.Finding))
 		return
 	}
 
 	const maxExcerptColumns = 70 // The report above the hints has the full text.
-	excerpt := trace.Printable(guess.Reported.In(zh.For(e.Lang)))
+	excerpt := trace.Printable(guess.Excerpt.In(zh.For(e.Lang)))
 	excerpt = screen.Truncate(excerpt, maxExcerptColumns)
 	e.addHintField(f, "hint.seen", hints.Texts.Say(e.Lang, "hint.reported", "text", excerpt))
 }

@@ -109,7 +109,7 @@ func TestOnlyStoresWithVersionsGetTheirRule(t *testing.T) {
 	for suite, want := range map[string]bool{"kvsrv": true, "my protocol": false} {
 		g, err := LoadGuide(words.English, catalog, suite)
 		require.NoError(t, err)
-		rule := g.Book.On("linearizability").Rule
+		rule := g.Book.HintFor("linearizability").Rule
 		require.Equal(t, want, strings.Contains(rule, "version"), "%s: %s", suite, rule)
 	}
 }

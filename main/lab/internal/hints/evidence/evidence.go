@@ -28,9 +28,9 @@ type Finding struct {
 	Fact string           // the name of the fact
 	Text contract.Message // a sentence that says which server did what
 	At   time.Duration    // the virtual time of the occurrence
-	// Breach says that the behavior breaks a rule. Otherwise it is only a symptom of a mistake,
-	// which correct code may show, too.
-	Breach bool
+	// BreaksRule says that the behavior breaks a rule. Otherwise it is only a symptom of a
+	// mistake, which correct code may show, too.
+	BreaksRule bool
 	// Moment is the step whose code a report should quote. It is zero if no single step shows the
 	// fact.
 	Moment contract.Moment
@@ -98,12 +98,12 @@ func (a *analysis) addFinding(fact contract.Fact, event int, format string, args
 
 func (a *analysis) newFinding(fact contract.Fact, event int, text contract.Message) Finding {
 	return Finding{
-		Fact:   fact.Name,
-		Text:   makePrintable(text),
-		At:     a.timeOf(event),
-		Breach: fact.BreaksRule,
-		Moment: a.momentOf(event),
-		event:  event,
+		Fact:       fact.Name,
+		Text:       makePrintable(text),
+		At:         a.timeOf(event),
+		BreaksRule: fact.BreaksRule,
+		Moment:     a.momentOf(event),
+		event:      event,
 	}
 }
 

@@ -34,11 +34,11 @@ func TestCorrectCodeShowsNoBreach(t *testing.T) {
 		require.NotEmpty(t, rafts, path)
 		require.Equal(t, 0, rafts[0].states[0].lastIndex, "%s: the log can be read", path)
 		for _, f := range Find(tr) {
-			require.False(t, f.Breach, "%s: %+v", path, f)
+			require.False(t, f.BreaksRule, "%s: %+v", path, f)
 		}
 		tr.Events, tr.Contents = tr.Events[:len(tr.Events)/2], nil // as if the process had died
 		for _, f := range Find(tr) {
-			require.False(t, f.Breach, "half of %s: %+v", path, f)
+			require.False(t, f.BreaksRule, "half of %s: %+v", path, f)
 		}
 	}
 	require.Empty(t, Find(&trace.Trace{}))

@@ -7,8 +7,8 @@ import (
 	"6.824/main/lab/internal/hints"
 )
 
-// hintDirs lists the directories of the test suites whose checks run in the playgrounds. Each has a
-// file of hints that explain the checks. If several explain the same check, the first one wins.
+// hintDirs lists the directories of the test suites whose checks run in the playgrounds. Each has
+// a file of hints that explain the checks. If several explain the same check, the first one wins.
 var hintDirs = []string{"labrpc/labtest", "raft/rafttest", "raft/rsm/rsmtest", "kvraft/kvtest",
 	"shardkv/shardtest", "shardctrler/ctrltest", "mr/mrtest", "pow/powtest",
 	"main/agreement/agreetest", "main/agreement/generals/generalstest",
@@ -31,8 +31,8 @@ func loadCheckTexts(root string) (words.Catalog, error) {
 	}
 	texts := words.Catalog{}
 	for _, h := range english.Hints {
-		en := english.On(h.Check)
-		zh := chinese.On(h.Check)
+		en := english.HintFor(h.Check)
+		zh := chinese.HintFor(h.Check)
 		texts["play.what."+h.Check] = words.Text{English: en.What, Chinese: zh.What}
 		texts["play.rule."+h.Check] = words.Text{English: en.Rule, Chinese: zh.Rule}
 	}

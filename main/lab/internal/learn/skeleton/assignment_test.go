@@ -137,7 +137,7 @@ func checkNames(t *testing.T, lab string, blocks []block, visible []string) {
 	for _, b := range blocks {
 		switch b.directive {
 		case "check":
-			expect(t, e.hints.On(b.arg) != nil, b, "no hints.txt of this lab has that check")
+			expect(t, e.hints.HintFor(b.arg) != nil, b, "no hints.txt of this lab has that check")
 		case "see":
 			expect(t, slices.Contains(visible, b.arg), b, "there is no %s", b.arg)
 		}

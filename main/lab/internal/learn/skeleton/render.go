@@ -11,8 +11,8 @@ import (
 	"6.824/main/lab/internal/lang/zh"
 )
 
-// A destination describes where an assignment will be read. The zero value stands for the README of
-// a student's module.
+// A destination describes where an assignment will be read. The zero value stands for the README
+// of a student's module.
 type destination struct {
 	isSite   bool // the assignment is a page of the website
 	hasTours bool // the website includes the tours, so the assignment can link to them
@@ -82,7 +82,7 @@ func (r renderer) localize(key string, args ...any) string {
 func (r renderer) renderCheck(check string) string {
 	name := zh.For(r.lang).Of(check)
 	headline := name
-	if hint := r.hints.On(check); hint != nil && hint.Headline != "" {
+	if hint := r.hints.HintFor(check); hint != nil && hint.Headline != "" {
 		headline = hint.Headline
 	}
 	return r.localize("skeleton.report", "headline", headline, "check", name)
@@ -97,7 +97,7 @@ func (r renderer) renderCheckDetails(check string) []string {
 	summary := html.EscapeString(r.renderCheck(check))
 	summary = codeSpan.ReplaceAllString(summary, "<code>$1</code>")
 	blocks := []string{"<details>\n<summary>" + summary + "</summary>"}
-	if hint := r.hints.On(check); hint != nil {
+	if hint := r.hints.HintFor(check); hint != nil {
 		explanation := words.Join(words.Join(hint.What, hint.Harm), hint.Rule)
 		blocks = append(blocks, "<p>"+html.EscapeString(explanation)+"</p>")
 	}

@@ -62,8 +62,9 @@ var Ledger = &Lab{
 	Setups: []Setup{
 		{ID: "free", StartTime: 2 * time.Second, DisabledOps: []string{"amend"}},
 		{
-			ID:        "zeros",
-			Seed:      8, // with this seed, other miners find the next two blocks before the user does
+			ID: "zeros",
+			// With this seed, other miners find the next two blocks before the user does.
+			Seed:      8,
 			StartTime: 2 * time.Second,
 		},
 		{

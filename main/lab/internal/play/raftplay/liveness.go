@@ -29,8 +29,8 @@ const (
 	// progressTimeout is how long an election or a commit may take before a warning appears.
 	progressTimeout = 3 * time.Second
 
-	// maxCallsPerPoll is the number of RPCs from one server in one poll interval that ends the run.
-	// The page could not keep up with more.
+	// maxCallsPerPoll is the number of RPCs from one server in one poll interval that ends the
+	// run. The page could not keep up with more.
 	maxCallsPerPoll = 2000
 )
 
@@ -150,8 +150,7 @@ func (m *monitor) countCall(message *labrpc.Event) {
 	if sender.callsSincePoll != maxCallsPerPoll {
 		return
 	}
-	m.world.Breach(sim.Breach{
-		Check:  "nothing is sent without need",
+	m.world.FailWith(rafttest.CheckNoNeedlessSends, sim.Breach{
 		Server: message.From,
 		Fields: []*regexp.Regexp{}, // empty but not nil, so that the report quotes the sending code
 		Text: fmt.Sprintf("%s has made %d calls within %v, the last of them %s.",

@@ -47,8 +47,9 @@ type ruleResult struct {
 	recheckedTests int
 	recurrence     *Relapse        // failure that was found, or nil
 	unconfirmed    *UnconfirmedFix // first scenario with too little evidence for a fix, or nil
-	isMasked       bool            // whether some scenario fails in another way, which may hide the bug
-	isNewlyMasked  bool            // whether that is so for the first time
+	// isMasked is true if some scenario fails in another way, which may hide the bug.
+	isMasked      bool
+	isNewlyMasked bool // whether that is so for the first time
 }
 
 // recheckRule rechecks rule in each scenario that used to violate it and has run again. It updates

@@ -191,7 +191,7 @@ func (s *scheduler) addCrash(b *batch, seed int64) {
 // addBadExit records that the process exited with an error although all its seeds passed. The
 // failure is attributed to the last seed.
 func (s *scheduler) addBadExit(b *batch) {
-	failure := processFailure(b.job, b.seeds.end()-1, Exit, "the process ends with status 0",
+	failure := processFailure(b.job, b.seeds.end()-1, Exit, testbin.CheckExitStatus.Name,
 		contract.Say("every run passed, but the test failed (%v)\n%s",
 			b.outcome.Exit, crashExcerpt(b.outcome.Output)))
 	s.updateSums(b, func(sums *Sums) { sums.addFailure(b.job, failure) })

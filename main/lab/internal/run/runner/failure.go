@@ -128,7 +128,7 @@ func (f *Failure) ReplaceReport(result testbin.Result) {
 // FirstCheck returns the name of the first check that the run violated. That differs from Check if
 // the run continued after failing one of our additional checks. If the process died, the name
 // describes the class of the crash.
-func (f *Failure) FirstCheck() (check string) {
+func (f *Failure) FirstCheck() string {
 	if report := f.Report(); report.Then != nil {
 		return report.Check
 	}
@@ -137,11 +137,11 @@ func (f *Failure) FirstCheck() (check string) {
 	}
 	switch f.Class {
 	case Exit:
-		return "the process lives"
+		return testbin.CheckProcessLives.Name
 	case Memory:
-		return "memory has a limit"
+		return testbin.CheckMemoryLimit.Name
 	case Race:
-		return "no data race"
+		return testbin.CheckNoDataRace.Name
 	default:
 		return sim.NoPanic
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 )
 
 // A Symptom is the fingerprint of a failure. Failures with equal symptoms count as duplicates.
@@ -56,7 +57,7 @@ func (f *Failure) Symptom() Symptom {
 
 // isGenericCheck reports whether name is a check that many unrelated assertions share.
 func isGenericCheck(name string) bool {
-	return name == "the test passes" || name == "the scenario's assertion"
+	return name == sim.CheckTestPasses.Name || name == sim.CheckAssertion.Name
 }
 
 // crashReason returns the text that identifies a crash without a useful stack trace.

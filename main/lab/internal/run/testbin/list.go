@@ -161,5 +161,11 @@ func parseList(output string) ([]Scenario, error) {
 			scenarios[i].Course = courseTestName.MatchString(scenario.Name)
 		}
 	}
+	// A module that was made with an earlier release has a library that does not list this field.
+	if !slices.ContainsFunc(scenarios, func(s Scenario) bool { return s.LongStalls }) {
+		for i, scenario := range scenarios {
+			scenarios[i].LongStalls = strings.HasPrefix(scenario.Name, "TestStalls")
+		}
+	}
 	return scenarios, lines.Err()
 }

@@ -59,11 +59,14 @@ func (b *outputBuffer) String() string {
 const maxPrefixSize = 8 << 20
 
 // A prefixBuffer is a buffer whose Write method discards all but the first maxPrefixSize bytes.
-type prefixBuffer struct{ bytes.Buffer }
+// It does not embed its buffer, since [io.Copy] would then bypass Write through ReadFrom.
+type prefixBuffer struct{ kept bytes.Buffer }
+
+func (b *prefixBuffer) String() string { return b.kept.String() }
 
 // Write implements [io.Writer]. It never fails.
 func (b *prefixBuffer) Write(p []byte) (int, error) {
-	room := max(0, maxPrefixSize-b.Len())
-	b.Buffer.Write(p[:min(len(p), room)])
+	room := max(0, maxPrefixSize-b.kept.Len())
+	b.kept.Write(p[:min(len(p), room)])
 	return len(p), nil
 }

@@ -1,8 +1,6 @@
 package testbin
 
 import (
-	"strings"
-
 	"6.824/labrpc/labtest/contract"
 )
 
@@ -22,11 +20,5 @@ func IsCoverageGap(scenario Scenario) bool {
 // NeedsUnsupportedFeature reports whether a skipped scenario needs something that the code under
 // test does not claim to support. That is an optional ability, or a cluster of a single server.
 func NeedsUnsupportedFeature(scenario Scenario) bool {
-	return scenario.Cause == contract.NoAbility || scenario.Name == "TestOneServer"
-}
-
-// HasLongStalls reports whether scenario pauses goroutines for a long time between their critical
-// sections. Such a scenario exposes a bug in only some of its seeds, so it needs many.
-func HasLongStalls(scenario Scenario) bool {
-	return strings.HasPrefix(scenario.Name, "TestStalls")
+	return scenario.Cause == contract.NoAbility || scenario.Cause == contract.NotInCourse
 }

@@ -50,14 +50,13 @@ func (b Binary) probeStartup(ctx context.Context) error {
 
 // startupFailure returns the result for the first seed of a batch whose process is stuck with err.
 func startupFailure(batch Batch, err error) Result {
-	const check = "the tests begin"
 	scenario := path.Base(batch.Tests[0])
 	seed := max(batch.FirstSeed, 1)
 	report := &contract.Report{
 		Title: contract.Say("%s seed=%d failed", scenario, seed),
 		Failure: contract.Failure{
-			Check: check,
-			Kind:  contract.Liveness,
+			Check: CheckTestsBegin.Name,
+			Kind:  CheckTestsBegin.Kind,
 			What:  contract.Say("the process %v", err),
 		},
 	}
@@ -65,7 +64,7 @@ func startupFailure(batch Batch, err error) Result {
 		Scenario: scenario,
 		Seed:     seed,
 		Class:    contract.Freeze,
-		Check:    check,
+		Check:    CheckTestsBegin.Name,
 		Report:   report,
 		Failure:  report.In(nil),
 	}

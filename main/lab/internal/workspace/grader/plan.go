@@ -50,7 +50,7 @@ func (a *attempt) seedCount(scenario testbin.Scenario, part grade.Part) int {
 		return a.Seeds
 	case scenario.Races:
 		return scenario.Seeds
-	case testbin.HasLongStalls(scenario): // Only a few of its seeds expose a given bug.
+	case scenario.LongStalls: // Only a few of its seeds expose a given bug.
 		return max(part.Seeds, scenario.Seeds)
 	default:
 		return part.Seeds

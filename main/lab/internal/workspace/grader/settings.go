@@ -13,9 +13,10 @@ import (
 
 // Settings holds the settings that can affect a grade.
 type Settings struct {
-	Scheme   grade.Scheme
-	Lab      string        // lab to grade, or "" for every lab in a submission
-	Year     int           // year of the course whose tests count; for 0, see [Grader.UseLatestYear]
+	Scheme grade.Scheme
+	Lab    string // lab to grade, or "" for every lab in a submission
+	// Year is the year of the course whose tests count; for 0, see [Grader.UseLatestYear].
+	Year     int
 	Seeds    int           // seeds per test, or 0 for the number in the scheme
 	Secret   string        // secret from which seeds are derived, or "" to start at seed 1
 	CPULimit time.Duration // CPU time per test

@@ -3,8 +3,7 @@
 //
 //   - formats that reach contract.Say, directly or through functions that forward them;
 //   - names of checks and citations of papers: the fields of literals such as sim.Check, and the
-//     values of string parameters named check or paper (as in Check.Citing), and of results
-//     named check;
+//     values of string parameters named check or paper (as in Check.Citing);
 //   - labels, which are the constants of type contract.Label, and the arguments of contract.Term
 //     and Translation.Of.
 //
@@ -100,8 +99,6 @@ func (s *search) visitDeclaration(decl *declaration) {
 			s.visitCall(decl, node)
 		case *ast.CompositeLit:
 			s.visitLiteral(decl, node)
-		case *ast.FuncDecl:
-			s.visitReturns(decl, node)
 		case *ast.ValueSpec:
 			if decl.resolve(node.Type) == labelType {
 				for _, value := range node.Values {
@@ -180,25 +177,6 @@ func (s *search) visitLiteral(decl *declaration, literal *ast.CompositeLit) {
 			s.collect(decl, field.Value, role)
 		}
 	}
-}
-
-// visitReturns collects the names that a function returns if its only result is named check. The
-// lab command uses such a function to name failures that have no sim.Check, such as a data race.
-func (s *search) visitReturns(decl *declaration, fn *ast.FuncDecl) {
-	if fn.Type.Results.NumFields() != 1 {
-		return
-	}
-	names := fn.Type.Results.List[0].Names
-	if len(names) == 0 || names[0].Name != "check" {
-		return
-	}
-	ast.Inspect(fn, func(node ast.Node) bool {
-		if stmt, ok := node.(*ast.ReturnStmt); ok && len(stmt.Results) == 1 {
-			s.collect(decl, stmt.Results[0], Check)
-		}
-		_, isClosure := node.(*ast.FuncLit)
-		return !isClosure
-	})
 }
 
 // collect adds the possible values of expr as keys, and reports whether all of them are constants.
