@@ -197,32 +197,32 @@ func TestRacingAttempts(t *testing.T) { suite.Test(t) }
 func TestStalls(t *testing.T) { suite.Test(t) }
 
 // A worker's disk hangs in the only map task, while its heartbeats go on.
-// The body is in mrtest/mishaps.go: func hungWorker.
+// The body is in mrtest/operational.go: func hungWorker.
 func TestHungWorker(t *testing.T) { suite.Test(t) }
 
 // One worker can't write while the other is busy with a long task.
-// The body is in mrtest/mishaps.go: func oneFullDisk.
+// The body is in mrtest/operational.go: func oneFullDisk.
 func TestOneFullDisk(t *testing.T) { suite.Test(t) }
 
 // The coordinator's disk hangs: it stops with an error, and another resumes.
-// The body is in mrtest/mishaps.go: func hungJournal.
+// The body is in mrtest/operational.go: func hungJournal.
 func TestHungJournal(t *testing.T) { suite.Test(t) }
 
 // A bit of the journal flips: the coordinator does not start.
-// The body is in mrtest/mishaps.go: func rottenJournal.
+// The body is in mrtest/operational.go: func rottenJournal.
 func TestRottenJournal(t *testing.T) { suite.Test(t) }
 
 // The same job begins again without its journal: the workers go on.
-// The body is in mrtest/mishaps.go: func jobRestarted.
+// The body is in mrtest/operational.go: func jobRestarted.
 func TestJobRestarted(t *testing.T) { suite.Test(t) }
 
 // Another job begins at the coordinator's address: the old workers leave.
-// The body is in mrtest/mishaps.go: func jobReplaced.
+// The body is in mrtest/operational.go: func jobReplaced.
 func TestJobReplaced(t *testing.T) { suite.Test(t) }
 
 // A random mix of late messages and of hung, rotten, wiped and outdated disks; then only the
 // coordinator and one worker are healed.
-// The body is in mrtest/mishaps.go: func mishapSwarm.
+// The body is in mrtest/operational.go: func operationalSwarm.
 func TestMishaps(t *testing.T) { suite.Test(t) }
 
 // Only with -race.

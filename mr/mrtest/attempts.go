@@ -72,9 +72,9 @@ func (c *cluster) returned(p phase, what string) int {
 func zombieWrites(c *cluster) {
 	c.AtLeast(trace.KindPause, 1)
 	var (
-		file   string       // whose map task it is
-		zombie *sim.Process // nil when it is at its end
-		next   struct {     // its next operation
+		file   string       // the input of the map task that runs twice
+		zombie *sim.Process // nil once the paused worker has finished its task
+		next   struct {     // the zombie's next file operation
 			operation
 			name string
 		}
@@ -90,8 +90,10 @@ func zombieWrites(c *cluster) {
 		}
 	}
 	c.share.before = func(p *sim.Process, op operation, name string) {
+		if zombie == nil {
+			return
+		}
 		switch {
-		case zombie == nil:
 		case p == zombie:
 			next.operation, next.name = op, name
 			c.Machine(p.Name()).Pause()
@@ -119,11 +121,11 @@ func zombieWrites(c *cluster) {
 // worker ahead: by none in the first such task, by one in the next, and so on.
 func racingAttempts(c *cluster) {
 	c.AtLeast(trace.KindPause, 1)
-	const most = 4 // operations ahead
+	const maxHeadStart = 4
 	var (
-		file          string // whose map task it is
+		file          string // the input of the map task that runs twice
 		first, second *sim.Process
-		lead          = -1 // operations
+		headStart     = -1 // how many operations first is ahead of second
 		begun         bool // second has written something
 	)
 	release := func() {
@@ -137,11 +139,13 @@ func racingAttempts(c *cluster) {
 		if process == first || process == second { // it has another task now
 			release()
 		}
+		if p == reducing {
+			return
+		}
 		switch {
-		case p == reducing:
-		case first == nil && lead < most && c.calls[mapping].began[what] == 1:
+		case first == nil && headStart < maxHeadStart && c.calls[mapping].began[what] == 1:
 			file, first = what, process
-			lead++
+			headStart++
 		case first != nil && what == file:
 			second = process
 		}
@@ -156,7 +160,7 @@ func racingAttempts(c *cluster) {
 			steps := 1
 			if !begun {
 				begun = true
-				steps += lead
+				steps += headStart
 			}
 			for range steps {
 				m.Resume()

@@ -51,7 +51,9 @@ func ByHand(w *sim.World, im Implementation, workers int, opts ...labtest.Option
 			m.Disk().Restore(nil)
 		}
 		c := withoutMachines(w, suite, im, setup{Reduces: workers}, j)
-		c.main, c.workers, latest = machines[0], machines[1:], c
+		c.main = machines[0]
+		c.workers = machines[1:]
+		latest = c
 		c.slowDown()
 		c.Start()
 		jobs++
@@ -90,13 +92,13 @@ func sortedLines(text string) []string {
 // slowDown makes each task take about two seconds.
 func (c *cluster) slowDown() {
 	const task = 2 * time.Second
-	keys := max(len(c.lines)/c.setup.Reduces, 1) // of a reduce task
+	keysPerTask := max(len(c.lines)/c.setup.Reduces, 1)
 	c.mapTime = func(worker int) time.Duration { return task + task/10*time.Duration(worker) }
-	c.reduceTime = func(int) time.Duration { return task / time.Duration(keys) }
+	c.reduceTime = func(int) time.Duration { return task / time.Duration(keysPerTask) }
 }
 
-// watched returns an app whose calls by a worker are checked and take time.
-func (c *cluster) watched(worker int, app mr.App) mr.App {
+// instrumentApp returns an app whose calls by a worker are checked and take time.
+func (c *cluster) instrumentApp(worker int, app mr.App) mr.App {
 	mapf, reducef := app.Map, app.Reduce
 	app.Map = func(t *mr.Task, file, contents string) {
 		defer c.enter(worker, mapping, file)()

@@ -42,7 +42,7 @@ func newCalls() calls {
 // app returns the job's functions for a worker.
 func (c *cluster) app(worker int) mr.App {
 	if c.own != nil {
-		return c.watched(worker, *c.own)
+		return c.instrumentApp(worker, *c.own)
 	}
 	return mr.App{
 		Lines: c.setup.Poison,
@@ -57,7 +57,7 @@ func (c *cluster) app(worker int) mr.App {
 			for line := range strings.Lines(contents) {
 				number, word, _ := strings.Cut(strings.TrimSpace(line), " ")
 				if word == poison {
-					c.Count(countPoison)
+					c.Count(countPoisonedRecords)
 					if c.setup.Deadly {
 						c.die(worker)
 						return
@@ -95,8 +95,8 @@ func (c *cluster) enter(worker int, ph phase, what string) (leave func()) {
 	c.mu.Unlock()
 	if f := c.unmapped(); ph == reducing && len(f) > 0 {
 		c.Fail(jobcheck.ReduceBeginsWhenMapIsDone,
-			"%s calls Reduce for the key %q, but Map has not returned for %s", p.Name(), what,
-			f[0])
+			"%s calls Reduce for the key %q, but Map has not returned for %s",
+			p.Name(), what, f[0])
 	}
 	c.onCall(worker, ph, what)
 	d := c.mapTime(worker)

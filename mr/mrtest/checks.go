@@ -15,8 +15,8 @@ import (
 	"6.824/mr/tasks"
 )
 
-// checks has all checks that this package can report. A check that only one file makes is declared
-// in that file.
+// checks is the set of all checks that this package can report. A check that is used in only one
+// file is declared in that file.
 var checks = sim.NewCheckSet(jobcheck.Checks.List...)
 
 var (
@@ -25,7 +25,7 @@ var (
 		Kind:  contract.Safety,
 		Paper: "MapReduce §3.3",
 	})
-	outputsAreRight = checks.Add(sim.Check{
+	outputLinesAreCorrect = checks.Add(sim.Check{
 		Name:  "outputs are right",
 		Kind:  contract.Safety,
 		Paper: "MapReduce §3.3",
@@ -49,7 +49,7 @@ var (
 		Name: "workers learn the result",
 		Kind: contract.Safety,
 	})
-	onlyAssignedIsAccepted = checks.Add(sim.Check{
+	acceptedAttemptsWereAssigned = checks.Add(sim.Check{
 		Name:  "only attempts that were handed out are accepted",
 		Kind:  contract.Safety,
 		Paper: "MapReduce §3.3",
@@ -93,7 +93,7 @@ func (c *cluster) checkFile(name string, contents []byte) {
 	last := ""
 	for i, line := range lines {
 		if _, ok := slices.BinarySearch(c.lines, line); !ok {
-			c.Fail(outputsAreRight,
+			c.Fail(outputLinesAreCorrect,
 				"%s has the line %q, which a sequential run does not have", name, line)
 		}
 		key, _, _ := strings.Cut(line, " ")
@@ -124,10 +124,10 @@ func (c *cluster) difference() contract.Message {
 		}
 	}
 	if c.setup.Nonces {
-		var flaw contract.Message
-		lines, flaw = mixed(lines)
-		if !flaw.IsZero() {
-			return flaw
+		var mismatch contract.Message
+		lines, mismatch = checkNonces(lines)
+		if !mismatch.IsZero() {
+			return mismatch
 		}
 	}
 	return c.job.difference(lines)
@@ -146,9 +146,9 @@ func (c *cluster) Done() bool {
 		c.Fail(jobSucceeds, "the coordinator says that it failed: %v", f.Err())
 		return true
 	}
-	if flaw := c.difference(); !flaw.IsZero() {
+	if mismatch := c.difference(); !mismatch.IsZero() {
 		c.Fail(jobcheck.OutputIsSequential,
-			"the coordinator says that the job is over, but %v", flaw)
+			"the coordinator says that the job is over, but %v", mismatch)
 	}
 	if k, ok := co.(Counter); ok {
 		c.checkCounters(contract.Say("the coordinator"), k.Counters())
@@ -160,8 +160,8 @@ func (c *cluster) Done() bool {
 	return true
 }
 
-// keptOutput requires that the output has not changed since the job was over.
-func (c *cluster) keptOutput(check sim.Check) {
+// checkOutputUnchanged requires that the output has not changed since the job was over.
+func (c *cluster) checkOutputUnchanged(check sim.Check) {
 	if now := c.output(); now != c.final {
 		c.Fail(check, "the output has changed since the job was over (-was +is):\n%s",
 			cmp.Diff(c.final, now))
@@ -171,8 +171,8 @@ func (c *cluster) keptOutput(check sim.Check) {
 func (c *cluster) checkCounters(who contract.Message, counters map[string]int64) {
 	if n := counters[countWords]; n != c.words {
 		c.Fail(countersCountEachTaskOnce,
-			`%s says that the counter "words" is %d; in a sequential run it is %d`, who, n,
-			c.words)
+			`%s says that the counter "words" is %d; in a sequential run it is %d`,
+			who, n, c.words)
 	}
 }
 
@@ -189,51 +189,75 @@ func (c *cluster) checkResult(p *sim.Process, outputs []string, counters map[str
 	c.checkCounters(contract.Verbatim(p.Name()), counters)
 }
 
-// checkReports checks what a coordinator reports about itself, if it reports values of mr.Change.
-// One attempt per task is accepted, unless its output is lost, and it was handed out before.
-// Reduce tasks wait for the map tasks.
+// checkReports checks the mr.Change events that a coordinator reports, if it reports any.
 func (c *cluster) checkReports() {
-	type holder struct {
-		attempt tasks.Attempt
-		redo    bool
+	monitor := &taskMonitor{
+		cluster:     c,
+		assigned:    map[tasks.Attempt]tasks.ID{},
+		accepted:    map[tasks.ID]acceptance{},
+		runningMaps: map[tasks.ID]bool{},
 	}
-	given := map[tasks.Attempt]tasks.ID{}
-	accepted := map[tasks.ID]holder{}
-	mapping := map[tasks.ID]bool{} // handed out, and never finished
-	c.OnEvent(func(e sim.Event) {
-		if e.Kind == trace.KindRestart && e.Node == coordinator { // a report may have been cut off
-			clear(mapping)
-		}
-		ch, ok := e.State.(mr.Change)
-		if !ok {
-			return
-		}
-		switch ch.What {
-		case "handed out":
-			if _, done := accepted[ch.ID]; !done && ch.ID.Phase == tasks.Map {
-				mapping[ch.ID] = true
-			} else if ch.ID.Phase == tasks.Reduce && len(mapping) > 0 {
-				c.Fail(jobcheck.ReduceBeginsWhenMapIsDone,
-					"%v was handed out before %d of the map tasks had finished",
-					ch.ID, len(mapping))
-			}
-			given[ch.Attempt] = ch.ID
-			if h, ok := accepted[ch.ID]; ok { // its output must be lost
-				h.redo = true
-				accepted[ch.ID] = h
-			}
-		case "finished":
-			c.Count(countFinished)
-			delete(mapping, ch.ID)
-			if id, ok := given[ch.Attempt]; !ok || id != ch.ID {
-				c.Fail(onlyAssignedIsAccepted,
-					"attempt %v at %v was accepted, but never handed out", ch.Attempt, ch.ID)
-			}
-			if h, ok := accepted[ch.ID]; ok && h.attempt != ch.Attempt && !h.redo {
-				c.Fail(oneAttemptPerTaskIsAccepted,
-					"attempts %v and %v at %v were both accepted", h.attempt, ch.Attempt, ch.ID)
-			}
-			accepted[ch.ID] = holder{attempt: ch.Attempt}
-		}
-	})
+	c.OnEvent(monitor.onEvent)
+}
+
+// A taskMonitor follows the assignments and completions of tasks that a coordinator reports.
+type taskMonitor struct {
+	cluster     *cluster
+	assigned    map[tasks.Attempt]tasks.ID
+	accepted    map[tasks.ID]acceptance
+	runningMaps map[tasks.ID]bool // map tasks that were assigned, and have never finished
+}
+
+// An acceptance records which attempt at a task the coordinator has accepted.
+type acceptance struct {
+	attempt       tasks.Attempt
+	wasReassigned bool // the task was assigned again, presumably because its output was lost
+}
+
+func (m *taskMonitor) onEvent(e sim.Event) {
+	if e.Kind == trace.KindRestart && e.Node == coordinator { // a report may have been cut off
+		clear(m.runningMaps)
+	}
+	change, ok := e.State.(mr.Change)
+	if !ok {
+		return
+	}
+	switch change.What {
+	case "handed out":
+		m.checkAssignment(change.ID, change.Attempt)
+	case "finished":
+		m.checkCompletion(change.ID, change.Attempt)
+	}
+}
+
+// checkAssignment checks that reduce tasks wait for the map tasks.
+func (m *taskMonitor) checkAssignment(id tasks.ID, attempt tasks.Attempt) {
+	if id.Phase == tasks.Reduce && len(m.runningMaps) > 0 {
+		m.cluster.Fail(jobcheck.ReduceBeginsWhenMapIsDone,
+			"%v was handed out before %d of the map tasks had finished", id, len(m.runningMaps))
+	}
+	m.assigned[attempt] = id
+	if previous, ok := m.accepted[id]; ok {
+		previous.wasReassigned = true
+		m.accepted[id] = previous
+	} else if id.Phase == tasks.Map {
+		m.runningMaps[id] = true
+	}
+}
+
+// checkCompletion checks that an accepted attempt had been assigned, and that it is the task's only
+// accepted attempt unless the task was reassigned.
+func (m *taskMonitor) checkCompletion(id tasks.ID, attempt tasks.Attempt) {
+	m.cluster.Count(countFinishedTasks)
+	delete(m.runningMaps, id)
+	if assignedID, ok := m.assigned[attempt]; !ok || assignedID != id {
+		m.cluster.Fail(acceptedAttemptsWereAssigned,
+			"attempt %v at %v was accepted, but never handed out", attempt, id)
+	}
+	previous, ok := m.accepted[id]
+	if ok && previous.attempt != attempt && !previous.wasReassigned {
+		m.cluster.Fail(oneAttemptPerTaskIsAccepted,
+			"attempts %v and %v at %v were both accepted", previous.attempt, attempt, id)
+	}
+	m.accepted[id] = acceptance{attempt: attempt}
 }

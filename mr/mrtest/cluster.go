@@ -21,7 +21,7 @@ import (
 	"6.824/mr/store"
 )
 
-var nothingHappensWhenJobIsOver = checks.Add(sim.Check{
+var finishedJobIsQuiet = checks.Add(sim.Check{
 	Name: "nothing happens when the job is over",
 	Kind: contract.Safety,
 })
@@ -51,7 +51,7 @@ type cluster struct {
 	coord    Coordinator          // nil while it is down
 	working  map[int]*sim.Process // workers that have not returned
 	failed   map[string]bool      // workers of which a call has failed since they were started
-	calls    [2]calls             // of Map and of Reduce
+	calls    [2]calls             // the calls of Map and Reduce, indexed by phase
 	progress time.Duration        // when a call began or ended last
 	seen     map[string]string    // the output files' contents when they appeared, without nonces
 	over     bool                 // a coordinator has said that the job is over
@@ -281,14 +281,14 @@ func (c *cluster) finish() {
 	}
 	c.AwaitDone()
 	c.Sleep(lingerTime)
-	c.keptOutput(nothingHappensWhenJobIsOver)
+	c.checkOutputUnchanged(finishedJobIsQuiet)
 	if c.main.Up() {
 		c.Add(fault.OwnCounter(fault.KindCrash), -1) // the next one is no fault
 	}
 	c.main.Crash(disk.Keep) // as the course's coordinator exits
 	c.awaitWorkers()
 	if !c.setup.LocalDisks {
-		c.keptOutput(nothingHappensWhenJobIsOver)
+		c.checkOutputUnchanged(finishedJobIsQuiet)
 	}
 	c.Add(countMapCalls, int64(len(c.calls[mapping].log)))
 	c.AtLeast(countJobsDone, 1)

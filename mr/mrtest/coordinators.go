@@ -97,9 +97,8 @@ func (c *cluster) keptWork() {
 	if n := len(c.calls[mapping].log); n > len(c.files)+len(c.workers) {
 		c.Declare(sim.Kinds{contract.Scripted: {completedTasksStayCompleted.Name}})
 		c.Fail(completedTasksStayCompleted,
-			"Map was called %d times for %d files by %d workers, after a single crash", n,
-			len(c.files),
-			len(c.workers))
+			"Map was called %d times for %d files by %d workers, after a single crash",
+			n, len(c.files), len(c.workers))
 	}
 }
 
@@ -152,5 +151,5 @@ func powerFails(c *cluster) {
 	c.AwaitDone()
 	c.keptWork()
 	c.powerFailure(attic) // nobody need come back to repair anything
-	c.keptOutput(completedTasksStayCompleted)
+	c.checkOutputUnchanged(completedTasksStayCompleted)
 }

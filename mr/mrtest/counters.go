@@ -1,25 +1,25 @@
 package mrtest
 
-// The counters of this package. Scenarios use them to require that a run has tried what it claims
-// to test: see sim.World.AtLeast. Results store the names.
+// Names of event counters. A scenario can require a minimum count with sim.World.AtLeast, so that
+// it cannot pass without exercising what it tests. The names appear in stored results.
 const (
 	countConcurrentCalls    = "concurrent calls"
 	countCoordinatorCrashes = "coordinator crashes"
-	countCrashedAtMessage   = "crashed at a message"
-	countCrashedAtStep      = "crashed at a step"
-	countDamaged            = "damaged"
-	countFinished           = "finished"
-	countFull               = "full"
+	countCrashesAtMessage   = "crashed at a message"
+	countCrashesAtStep      = "crashed at a step"
+	countDamagedFiles       = "damaged"
+	countFinishedTasks      = "finished"
+	countDiskFullErrors     = "full"
 	countJobsDone           = "jobs done"
 	countLateMaps           = "late maps"
 	countLateMessages       = "late messages"
-	countLocal              = "local"
+	countLocalMaps          = "local"
 	countMapCalls           = "map calls"
 	countOutputs            = "outputs"
-	countPoison             = "poison"
+	countPoisonedRecords    = "poison"
 	countPowerFailures      = "power failures"
-	countRefused            = "refused"
-	countRepeated           = "repeated"
+	countRefusedOperations  = "refused"
+	countRequestReplays     = "repeated"
 	countStragglerPercent   = "straggler percent"
 	countWords              = "words"
 	countWorkersThatGaveUp  = "workers that gave up"

@@ -85,7 +85,7 @@ func (c *cluster) flip(b []byte) []byte {
 
 // damage loses or corrupts some intermediate files around the end of the map phase.
 func damage(c *cluster, lose bool) {
-	c.AtLeastInTen(countDamaged, 20)
+	c.AtLeastInTen(countDamagedFiles, 20)
 	attic := c.addIdleMachine()
 	c.Start()
 	c.reduceTime = func(int) time.Duration { return 100 * time.Millisecond }
@@ -98,7 +98,7 @@ func damage(c *cluster, lose bool) {
 			if c.Done() {
 				return
 			}
-			c.Count(countDamaged)
+			c.Count(countDamagedFiles)
 			switch {
 			case lose:
 				c.share.lose(name)
@@ -112,7 +112,7 @@ func damage(c *cluster, lose bool) {
 }
 
 func bitRot(c *cluster) {
-	c.AtLeast(countDamaged, 4)
+	c.AtLeast(countDamagedFiles, 4)
 	attic := c.addIdleMachine()
 	c.reduceTime = func(int) time.Duration { return 100 * time.Millisecond }
 	c.Start()
@@ -120,7 +120,7 @@ func bitRot(c *cluster) {
 	c.Sleep(10 * time.Millisecond)
 	for name, b := range c.intermediate {
 		c.share.spoil(name, c.flip(b), attic)
-		c.Count(countDamaged)
+		c.Count(countDamagedFiles)
 	}
 	c.AwaitDone()
 }
@@ -136,7 +136,7 @@ func localDisks(c *cluster) {
 }
 
 func lostOnReport(c *cluster) {
-	c.AtLeastInTen(countDamaged, 20)
+	c.AtLeastInTen(countDamagedFiles, 20)
 	left := 5
 	c.OnEvent(func(e sim.Event) {
 		if e.Kind != trace.KindSent || e.To != coordinator || left == 0 {
@@ -147,7 +147,7 @@ func lostOnReport(c *cluster) {
 		}
 		if name := c.share.latest(e.Node); name != "" && !isOutput(name) && c.rand.IntN(3) == 0 {
 			c.share.lose(name)
-			c.Count(countDamaged)
+			c.Count(countDamagedFiles)
 			left--
 		}
 	})
@@ -157,7 +157,7 @@ func lostOnReport(c *cluster) {
 
 // fullDisks lets every other write fail for some seconds, though files can be created and renamed.
 func fullDisks(c *cluster) {
-	c.AtLeast(countFull, 2)
+	c.AtLeast(countDiskFullErrors, 2)
 	n := 0
 	c.share.refuse = func(op operation, _ string) error {
 		if op != opWrite || c.Now() > 4*time.Second {
@@ -167,7 +167,7 @@ func fullDisks(c *cluster) {
 		if n%2 == 0 {
 			return nil
 		}
-		c.Count(countFull)
+		c.Count(countDiskFullErrors)
 		return errors.New("no space left on device")
 	}
 	c.Start()
@@ -196,12 +196,12 @@ func slowDisks(c *cluster) {
 }
 
 func outputsRefused(c *cluster) {
-	c.AtLeast(countRefused, 2)
+	c.AtLeast(countRefusedOperations, 2)
 	c.share.refuse = func(op operation, name string) error {
 		if op == opWrite || !isOutput(name) || c.Now() > 12*time.Second {
 			return nil
 		}
-		c.Count(countRefused)
+		c.Count(countRefusedOperations)
 		return fs.ErrPermission
 	}
 	c.Start()

@@ -122,9 +122,9 @@ const (
 // isNonce reports whether a line of the output is that of a nonce.
 func isNonce(line string) bool { return strings.HasPrefix(line, noncePrefix) }
 
-// mixed says so if different reduce tasks have read the output of different attempts at
-// one map task. It also returns the lines of output that are no nonces.
-func mixed(output []string) ([]string, contract.Message) {
+// checkNonces returns the lines of output that are not nonces. It also returns a message if
+// different reduce tasks have read the output of different attempts at one map task.
+func checkNonces(output []string) ([]string, contract.Message) {
 	values := map[string]string{}
 	rest := slices.DeleteFunc(output, func(line string) bool {
 		if isNonce(line) {

@@ -99,10 +99,10 @@ func (all requests) repeat(dial func(from string) *labrpc.ClientEnd) {
 // done and everything was repeated. So a coordinator that counts reports instead of tasks ends the
 // phase early.
 func repeatedRequests(c *cluster) {
-	c.AtLeast(countRepeated, 2)
+	c.AtLeast(countRequestReplays, 2)
 	sent := c.recordRequests()
 	again := func() {
-		c.Count(countRepeated)
+		c.Count(countRequestReplays)
 		sent.repeat(func(from string) *labrpc.ClientEnd { return c.World.Dial(from, coordinator) })
 	}
 	left := [2]func() int{

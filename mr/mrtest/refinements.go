@@ -101,7 +101,7 @@ func attemptsDoNotMix(c *cluster) {
 }
 
 func badRecords(c *cluster) {
-	c.AtLeast(countPoison, 2)
+	c.AtLeast(countPoisonedRecords, 2)
 	c.Start()
 	c.AwaitDone()
 	most := int64(4)
@@ -110,7 +110,7 @@ func badRecords(c *cluster) {
 		// backup.
 		most = 6
 	}
-	if n := c.Counter(countPoison); n > most {
+	if n := c.Counter(countPoisonedRecords); n > most {
 		c.Fail(badRecordsAreSkipped,
 			"Map was called %d times with the same bad record; %d would do", n, most)
 	}
@@ -121,8 +121,8 @@ func locality(c *cluster) {
 	c.AwaitDone()
 	for _, call := range c.calls[mapping].log {
 		if slices.Index(c.files, call.what)%len(c.workers) == call.worker {
-			c.Count(countLocal)
+			c.Count(countLocalMaps)
 		}
 	}
-	c.AtLeast(countLocal, int64(len(c.files)*8/10))
+	c.AtLeast(countLocalMaps, int64(len(c.files)*8/10))
 }

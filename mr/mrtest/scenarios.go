@@ -12,7 +12,7 @@ import (
 // scenarios lists all scenarios: the course's, then those about what fails.
 func scenarios() []scenario {
 	return slices.Concat(course(), workers(), attempts(), late(), files(), coordinators(),
-		refinements(), mishaps(), stalls())
+		refinements(), operationalFaults(), stalls())
 }
 
 // course is the course's checks in virtual time, and similar ones. Commands.Check has the same
@@ -83,8 +83,8 @@ func parallel(c *cluster, p phase) {
 	tasks := []int{len(c.files), c.setup.Reduces}[p]
 	if most := c.calls[p].most; most < min(2, len(c.workers), tasks) {
 		c.Fail(jobcheck.TasksRunInParallel,
-			"there are %d workers, but never more than %d calls of %v at a time", len(c.workers),
-			most, p)
+			"there are %d workers, but never more than %d calls of %v at a time",
+			len(c.workers), most, p)
 	}
 }
 

@@ -6,8 +6,8 @@ import (
 	"6.824/mr"
 )
 
-// storyteller describes what happens to tasks, from the reports of the coordinator.
-func storyteller() func(sim.Event) contract.Message {
+// newNarrator returns a function that turns the coordinator's events into lines of a timeline.
+func newNarrator() func(sim.Event) contract.Message {
 	return func(e sim.Event) contract.Message {
 		ch, ok := e.State.(mr.Change)
 		if !ok {

@@ -105,7 +105,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("mr", append(im.abilities(), labtest.Machines), opts...)
 	const givesUp = "a coordinator whose disk does not work may give its job up"
 	s.Excludes = map[string]string{"disk-faults": givesUp, "hung-disks": givesUp}
-	s.Narrate(storyteller)
+	s.Narrate(newNarrator)
 	s.Span = time.Minute // the job is the load
 	labtest.Fixture[setup, *cluster]{
 		Seeds: 10, Limit: 3 * time.Hour,
@@ -145,7 +145,7 @@ type setup struct {
 	LocalDisks bool // a worker's files are unavailable while it is down
 	Skip       bool // the coordinator skips bad records
 	Poison     bool // Map panics at one record
-	Deadly     bool // that record kills the process instead
+	Deadly     bool // the poisoned record kills the process, instead of causing a panic
 	Nonces     bool // Map also emits pairs that differ from call to call
 	Odd        bool // keys and values contain all kinds of characters
 }

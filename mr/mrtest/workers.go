@@ -72,7 +72,7 @@ func lossy(c *cluster) {
 // their task is attempted again, the worker gets one file operation further before its process
 // crashes. The files stay as they are, as when a real process is killed.
 func crashAtEveryStep(c *cluster) {
-	c.AtLeast(countCrashedAtStep, 2)
+	c.AtLeast(countCrashesAtStep, 2)
 	var chosen [2]string
 	var attempts [2]int
 	fuses := map[string]int{} // by worker, the operations until it crashes
@@ -95,7 +95,7 @@ func crashAtEveryStep(c *cluster) {
 		}
 		fuses[p.Name()]--
 		if fuses[p.Name()] == 0 {
-			c.Count(countCrashedAtStep)
+			c.Count(countCrashesAtStep)
 			m := c.Machine(p.Name())
 			m.Crash(disk.Keep)
 			c.restart(m, restartAfter)
@@ -122,7 +122,7 @@ func crashAtEveryWrite(c *cluster) {
 }
 
 func crashAtEveryMessage(c *cluster) {
-	c.AtLeast(countCrashedAtMessage, 1)
+	c.AtLeast(countCrashesAtMessage, 1)
 	const most = 16 // crashes
 	left := int(c.Seed()) % 7
 	crashes := 0
@@ -137,7 +137,7 @@ func crashAtEveryMessage(c *cluster) {
 		}
 		crashes++
 		left = 1 + c.rand.IntN(9)
-		c.Count(countCrashedAtMessage)
+		c.Count(countCrashesAtMessage)
 		c.Inject(fault.Schedule{{Kind: fault.KindCrash, For: 400 * time.Millisecond,
 			Nodes: []string{e.Node}, Mode: crashModes[c.rand.IntN(3)]}})
 	})

@@ -2,8 +2,6 @@ package lab1
 
 import (
 	"fmt"
-	"maps"
-	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,194 +11,194 @@ import (
 	"6.824/mr/mrtest/internal/system"
 )
 
-// A pair is the course's KeyValue.
-type pair = struct{ Key, Value string }
-
-// An app is a pair of functions Map and Reduce. They do what the course's plugins do, but are
-// linked in. Their process is nil in the sequential run.
+// An app is a MapReduce application. The apps in this file do what the course's plugins, such as
+// wc.so, do.
 type app struct {
-	mapf    func(c call, file, contents string) []pair
-	reducef func(c call, key string, values []string) string
-	// varies says that the output depends on the run, so that no sequential run predicts it.
-	varies bool
-	// byteTime is how long a byte of its files must take to read or write, so that they take as
-	// long as with the course's books. It is 0 if they are as small there as here.
+	mapf    func(env appEnv, file, contents string) []pair
+	reducef func(env appEnv, key string, values []string) string
+	// isNondeterministic is true if the output depends on timing, so that it cannot be compared
+	// with the output of a sequential run.
+	isNondeterministic bool
+	// byteTime is the disk time per byte at which the app's small files take as long to read and
+	// write as its files do in the course's test. It is 0 if those files are small too.
 	byteTime time.Duration
 }
 
-// A call is one of Map or Reduce.
-type call struct {
-	*job
-	process *system.Process // nil in the sequential run
+// An appEnv is the environment in which Map or Reduce is called.
+type appEnv struct {
+	job     *job
+	process *system.Process // the calling worker; nil in the sequential run
 }
 
-// work takes a time from least to most.
-func (c call) work(least, most time.Duration) {
-	if c.process != nil {
-		c.process.Sleep(least + time.Duration(c.process.Draw(int64(most-least)+1)))
+// compute simulates work that takes a random time from shortest to longest.
+func (env appEnv) compute(shortest, longest time.Duration) {
+	if env.process == nil {
+		return
+	}
+	extra := env.process.Draw(int64(longest-shortest) + 1)
+	env.process.Sleep(shortest + time.Duration(extra))
+}
+
+// maybeDelay takes up to ten seconds in half of all calls, but only in the period in which
+// [crashInMapAndReduce] kills workers.
+func (env appEnv) maybeDelay() {
+	if env.process == nil || env.job.Now() >= maxJobTime {
+		return
+	}
+	if env.process.Draw(2) > 0 {
+		env.compute(0, 10*time.Second)
 	}
 }
 
-// inParallel takes a second, and returns how many processes were in here when it began.
-func (c call) inParallel() (n int) {
-	c.mu.Lock()
-	c.busy[c.process] = true
-	for p := range c.busy {
+// measureParallelism takes one second. It returns the number of live workers, including the
+// caller, that were inside measureParallelism when the call began.
+func (env appEnv) measureParallelism() int {
+	j := env.job
+	workers := 0
+	j.mu.Lock()
+	j.measuringWorkers[env.process] = true
+	for p := range j.measuringWorkers {
 		if p.Machine().Alive() {
-			n++
+			workers++
 		}
 	}
-	c.mu.Unlock()
-	c.work(time.Second, time.Second)
-	c.mu.Lock()
-	delete(c.busy, c.process)
-	c.mu.Unlock()
-	return n
+	j.mu.Unlock()
+
+	env.compute(time.Second, time.Second)
+
+	j.mu.Lock()
+	delete(j.measuringWorkers, env.process)
+	j.mu.Unlock()
+	return workers
 }
 
-func words(text string) []string {
+// splitWords returns the runs of letters in text. For example, "it's 1 cat" gives it, s and cat.
+func splitWords(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) })
 }
 
-func count(_ call, _ string, values []string) string { return strconv.Itoa(len(values)) }
-
-func join(_ call, _ string, values []string) string {
-	return strings.Join(slices.Sorted(slices.Values(values)), " ")
+func joinSorted(values []string, separator string) string {
+	return strings.Join(slices.Sorted(slices.Values(values)), separator)
 }
 
-var wordCount = app{byteTime: 50 * time.Microsecond,
-	mapf: func(c call, _, contents string) (all []pair) {
-		c.work(0, c.workTime)
-		for _, word := range words(contents) {
-			all = append(all, pair{word, "1"})
+// wordCount counts the occurrences of each word, like wc.so.
+var wordCount = app{
+	byteTime: 50 * time.Microsecond,
+	mapf: func(env appEnv, _, contents string) []pair {
+		env.compute(0, env.job.maxMapTime)
+		var pairs []pair
+		for _, word := range splitWords(contents) {
+			pairs = append(pairs, pair{Key: word, Value: "1"})
 		}
-		return all
+		return pairs
 	},
-	reducef: func(c call, key string, values []string) string {
-		c.work(0, c.workTime/8)
-		return count(c, key, values)
+	reducef: func(env appEnv, _ string, values []string) string {
+		const speedup = 8 // reducing one key is faster than mapping a whole file
+		env.compute(0, env.job.maxMapTime/speedup)
+		return strconv.Itoa(len(values))
 	},
 }
 
-// slowLastMap is wordCount, but the call of Map that begins last takes 5 s.
-var slowLastMap = app{byteTime: wordCount.byteTime, reducef: wordCount.reducef,
-	mapf: func(c call, file, contents string) []pair {
-		if c.process != nil && len(c.logSnapshot().invocationsOf("Map")) == len(books) {
-			c.work(5*time.Second, 5*time.Second)
+// slowLastMap is like wordCount, but the call of Map that begins last takes five seconds longer.
+var slowLastMap = app{
+	byteTime: wordCount.byteTime,
+	mapf: func(env appEnv, file, contents string) []pair {
+		mapCalls := env.job.logSnapshot().invocationsOf(system.OpMap)
+		if len(mapCalls) == len(inputNames) {
+			env.compute(5*time.Second, 5*time.Second)
 		}
-		return wordCount.mapf(c, file, contents)
+		return wordCount.mapf(env, file, contents)
 	},
+	reducef: wordCount.reducef,
 }
 
-var indexer = app{byteTime: 5 * time.Microsecond,
-	mapf: func(c call, file, contents string) (all []pair) {
-		c.work(0, c.workTime)
-		for _, word := range slices.Compact(slices.Sorted(slices.Values(words(contents)))) {
-			all = append(all, pair{word, file})
+// indexer lists the files that contain each word, like indexer.so.
+var indexer = app{
+	byteTime: 5 * time.Microsecond,
+	mapf: func(env appEnv, file, contents string) []pair {
+		env.compute(0, env.job.maxMapTime)
+		words := splitWords(contents)
+		slices.Sort(words)
+		var pairs []pair
+		for _, word := range slices.Compact(words) {
+			pairs = append(pairs, pair{Key: word, Value: file})
 		}
-		return all
+		return pairs
 	},
-	reducef: func(_ call, _ string, files []string) string {
-		return fmt.Sprint(len(files), " ", strings.Join(slices.Sorted(slices.Values(files)), ","))
-	},
-}
-
-var mapTiming = app{varies: true, reducef: join,
-	mapf: func(c call, _, _ string) []pair {
-		began := fmt.Sprintf("%.1f", c.Now().Seconds())
-		return []pair{{fmt.Sprint("times-", c.process.Pid), began},
-			{fmt.Sprint("parallel-", c.process.Pid), strconv.Itoa(c.inParallel())}}
+	reducef: func(_ appEnv, _ string, files []string) string {
+		return fmt.Sprint(len(files), " ", joinSorted(files, ","))
 	},
 }
 
-var reduceTiming = app{varies: true,
-	mapf: func(call, string, string) (all []pair) {
+// mapTiming outputs when each worker called Map, and how many calls overlapped, like mtiming.so.
+var mapTiming = app{
+	isNondeterministic: true,
+	mapf: func(env appEnv, _, _ string) []pair {
+		startTime := fmt.Sprintf("%.1f", env.job.Now().Seconds())
+		parallelism := env.measureParallelism()
+		return []pair{
+			{Key: fmt.Sprint("times-", env.process.Pid), Value: startTime},
+			{Key: fmt.Sprint("parallel-", env.process.Pid), Value: strconv.Itoa(parallelism)},
+		}
+	},
+	reducef: func(_ appEnv, _ string, values []string) string { return joinSorted(values, " ") },
+}
+
+// reduceTiming outputs how many calls of Reduce overlapped, like rtiming.so.
+var reduceTiming = app{
+	isNondeterministic: true,
+	mapf: func(appEnv, string, string) []pair {
+		var pairs []pair
 		for _, key := range "abcdefghij" {
-			all = append(all, pair{string(key), "1"})
+			pairs = append(pairs, pair{Key: string(key), Value: "1"})
 		}
-		return all
+		return pairs
 	},
-	reducef: func(c call, _ string, _ []string) string { return strconv.Itoa(c.inParallel()) },
+	reducef: func(env appEnv, _ string, _ []string) string {
+		return strconv.Itoa(env.measureParallelism())
+	},
 }
 
-var jobCount = app{varies: true,
-	mapf: func(c call, _, _ string) []pair {
-		c.Count(slowMaps)
-		c.work(2*time.Second, 5*time.Second)
-		return []pair{{"a", "x"}}
+// countSlowMaps names the counter of the calls of jobCount's Map.
+const countSlowMaps = "slow maps"
+
+// jobCount outputs the number of calls of Map, as in "a 8", like jobcount.so.
+var jobCount = app{
+	isNondeterministic: true,
+	mapf: func(env appEnv, _, _ string) []pair {
+		env.job.Count(countSlowMaps)
+		env.compute(2*time.Second, 5*time.Second)
+		return []pair{{Key: "a", Value: "x"}}
 	},
-	reducef: func(c call, _ string, _ []string) string { return fmt.Sprint(c.Counter(slowMaps)) },
+	reducef: func(env appEnv, _ string, _ []string) string {
+		return fmt.Sprint(env.job.Counter(countSlowMaps))
+	},
 }
 
-// slowMaps counts the calls of jobCount's Map.
-const slowMaps = "slow maps"
-
+// earlyExit has two slow calls of Reduce, during which other workers are idle, like early_exit.so.
 var earlyExit = app{
-	mapf: func(_ call, file, _ string) []pair { return []pair{{file, "1"}} },
-	reducef: func(c call, key string, values []string) string {
+	mapf: func(_ appEnv, file, _ string) []pair { return []pair{{Key: file, Value: "1"}} },
+	reducef: func(env appEnv, key string, values []string) string {
 		if strings.Contains(key, "sherlock") || strings.Contains(key, "tom") {
-			c.work(3*time.Second, 3*time.Second)
+			env.compute(3*time.Second, 3*time.Second)
 		}
-		return count(c, key, values)
+		return strconv.Itoa(len(values))
 	},
 }
 
-// fewKeys is the course's crash.so without its crashes, which are the scenario's.
+// fewKeys is like crash.so, except that [crashInMapAndReduce] injects the crashes.
 var fewKeys = app{
-	mapf: func(c call, file, contents string) []pair {
-		c.dawdle()
-		return []pair{{"a", file}, {"b", strconv.Itoa(len(file))},
-			{"c", strconv.Itoa(len(contents))}, {"d", "xyzzy"}}
-	},
-	reducef: func(c call, key string, values []string) string {
-		c.dawdle()
-		return join(c, key, values)
-	},
-}
-
-// dawdle takes up to ten seconds in half of the calls, as long as the course's crashes go on.
-func (c call) dawdle() {
-	if c.process != nil && c.Now() < patience && c.process.Draw(2) > 0 {
-		c.work(0, 10*time.Second)
-	}
-}
-
-// sequential returns the lines that one process would write, sorted, and how many values each key
-// has.
-func (j *job) sequential() (lines []string, counts map[string]int) {
-	values := map[string][]string{}
-	counts = map[string]int{}
-	for i, file := range j.files {
-		for _, p := range j.app.mapf(call{job: j}, file, j.texts[i]) {
-			values[p.Key] = append(values[p.Key], p.Value)
-			counts[p.Key]++
+	mapf: func(env appEnv, file, contents string) []pair {
+		env.maybeDelay()
+		return []pair{
+			{Key: "a", Value: file},
+			{Key: "b", Value: strconv.Itoa(len(file))},
+			{Key: "c", Value: strconv.Itoa(len(contents))},
+			{Key: "d", Value: "xyzzy"},
 		}
-	}
-	for key := range maps.Keys(values) {
-		lines = append(lines, key+" "+j.app.reducef(call{job: j}, key, values[key]))
-	}
-	slices.Sort(lines)
-	return lines, counts
+	},
+	reducef: func(env appEnv, _ string, values []string) string {
+		env.maybeDelay()
+		return joinSorted(values, " ")
+	},
 }
-
-// books are the names of the course's input files, which some solutions look for themselves.
-var books = []string{"pg-being_ernest.txt", "pg-dorian_gray.txt", "pg-frankenstein.txt",
-	"pg-grimm.txt", "pg-huckleberry_finn.txt", "pg-metamorphosis.txt", "pg-sherlock_holmes.txt",
-	"pg-tom_sawyer.txt"}
-
-// texts are their contents. They are short, since a write of each pair is a step. Yet with the
-// course's hash function, nearly every map task has words for every reduce task.
-var texts = func() (all []string) {
-	vocabulary := strings.Fields("The the a A and of to in was he she it not you had with for " +
-		"said all one Tom river night door letter king forest naïve café garden")
-	r := rand.New(rand.NewPCG(6, 824))
-	for range books {
-		var text strings.Builder
-		for _, i := range r.Perm(len(vocabulary) + 6)[:26] {
-			text.WriteString(vocabulary[i%len(vocabulary)])
-			text.WriteString([]string{" ", " ", " ", ", ", ".\n", "\r\n\r\n"}[r.IntN(6)])
-		}
-		all = append(all, text.String())
-	}
-	return all
-}()

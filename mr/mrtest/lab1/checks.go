@@ -1,9 +1,7 @@
 package lab1
 
 import (
-	"regexp"
 	"slices"
-	"time"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
@@ -11,165 +9,129 @@ import (
 	"6.824/mr/mrtest/internal/system"
 )
 
-// checks has all checks that this package can report. A check that only one file makes is declared
-// in that file.
+// checks is the set of all checks that this suite can report.
 var checks = sim.NewCheckSet(jobcheck.Checks.List...)
 
 var (
 	onlyOutputIsNamedMrOut = checks.Add(sim.Check{
 		Name:  "only the output is named mr-out*",
 		Kind:  contract.Safety,
-		Paper: faultTolerance,
+		Paper: faultToleranceSection,
 	})
-	outputStaysAsItIs = checks.Add(sim.Check{
+	outputIsFinal = checks.Add(sim.Check{
 		Name:  "the output stays as it is",
 		Kind:  contract.Safety,
-		Paper: faultTolerance,
+		Paper: faultToleranceSection,
 	})
 	coordinatorSurvives = checks.Add(sim.Check{
 		Name:  "the coordinator survives",
 		Kind:  contract.Safety,
-		Paper: faultTolerance,
+		Paper: faultToleranceSection,
 	})
 )
 
-// declareDone checks the output when the coordinator says that the job is over, in some way.
-func (j *job) declareDone(how contract.Message) {
+// declareDone marks the job as done and checks its output. event is how the coordinator has ended
+// the job: "says Done" or "exits". Only the first call has an effect.
+func (j *job) declareDone(event contract.Message) {
 	if j.isDone() {
 		return
 	}
-	o := j.output()
-	j.result, j.doneAt = o.files, j.Now()
+	out := j.readOutput()
+	j.filesAtDone = out.files
+	j.doneAt = j.Now()
 	close(j.done)
-	j.Steer(j.coordinator.Name(), "%s", how)
-	if !j.app.varies {
-		j.checkOutput(o, false, func(mismatch contract.Message) contract.Message {
-			return contract.Say("the coordinator %s, but %s", how, mismatch)
+	j.Steer(j.coordinator.Name(), "%s", event) // adds a line to the report's timeline
+
+	if !j.app.isNondeterministic {
+		j.checkOutput(out, beyondCourse, func(problem contract.Message) contract.Message {
+			return contract.Say("the coordinator %s, but %s", event, problem)
 		})
 	}
 }
 
-// finalName matches the names that the lab gives to output files.
-var finalName = regexp.MustCompile(`(^|/)mr-out-\d\d?$`)
-
-// checkOutput compares an output with that of a sequential run. when adds the occasion to a
-// mismatch.
-func (j *job) checkOutput(o output, course bool, when func(contract.Message) contract.Message) {
-	switch {
-	case o.is(j.want):
-	case o.unreadable != "":
-		j.blame(jobcheck.OutputIsSequential, course, when(o.difference(j.want)),
-			j.namer(o, o.unreadable)...)
-	case !j.outputOf(finalName.MatchString).is(j.want):
-		j.blame(jobcheck.OutputIsSequential, course, when(o.difference(j.want)), j.suspects(o)...)
-	default:
-		name := o.strayFile()
-		j.blame(onlyOutputIsNamedMrOut, course,
-			when(contract.Say("%s lies beside the output, and the "+
-				"course's test reads all of mr-out*", name)), j.namer(o, name)...)
-	}
-}
-
-// changed checks that a process has not spoilt the output of a job that is over. A temporary file
-// that comes and goes meanwhile is no part of it.
-func (j *job) changed(p *system.Process) {
-	if !j.isDone() || j.app.varies || j.blamed.Load() {
+// checkOutput checks that out equals the output of a sequential run. addContext extends the
+// description of a problem to say when the problem was found.
+func (j *job) checkOutput(out output, scope failureScope,
+	addContext func(problem contract.Message) contract.Message) {
+	if out.equals(j.wantLines) {
 		return
 	}
-	o := j.outputOf(func(name string) bool {
-		return finalName.MatchString(name) || j.result[name] != nil
-	})
-	if o.is(j.want) {
-		return
-	}
-	j.noteAwake(p.Name)
+	check := jobcheck.OutputIsSequential
+	problem := out.describeDiff(j.wantLines)
 	var clues []clue
-	if o.unreadable == "" {
-		clues = j.suspects(o)
-	}
-	step := p.Last()
-	named := slices.ContainsFunc(clues, func(c clue) bool { return c.Step.Place == step.Place })
-	if !named && step.File != "" { // without a file it is the step of another goroutine
-		clues = slices.Insert(clues, min(1, len(clues)),
-			clue{Action: system.Action{By: p, Step: step, At: j.Now()},
-				text: contract.Say("changes the output: %s of %s", step.Op, step.File)})
-	}
-	j.blame(outputStaysAsItIs, false,
-		contract.Say("the job was over, but now %s", o.difference(j.want)), clues...)
-}
-
-// checkOrder checks that no worker has exited for lack of a file that was still to be made. One
-// that waits for the file may have its reduce task early.
-func (j *job) checkOrder() {
-	if clues := j.logSnapshot().tooEarly(); clues != nil {
-		j.blame(jobcheck.ReduceBeginsWhenMapIsDone, false,
-			contract.Say("a worker had a task before its input was there, and has exited"),
-			clues...)
-	}
-}
-
-// An exit is the end of a process, and the output at that time.
-type exit struct {
-	clue
-	output output
-}
-
-// exited checks a process that has ended by itself.
-func (j *job) exited(p *system.Process) {
-	_, status, _ := p.Exited()
-	c := j.exitOf(p)
-	if j.firstExit.Load() == nil && j.firstExit.CompareAndSwap(nil, &exit{c, j.output()}) &&
-		j.faithful {
-		time.AfterFunc(noticeExit, func() { j.firstExit.Store(&exit{c, j.output()}) })
-	}
-	if j.readsOutputAfter(p) && j.hasOutput() {
-		j.rightOnce.Store(true)
-	}
 	switch {
-	case p.Name != j.coordinator.Name():
-		j.noteExit(c, status)
+	case out.unreadableFile != "":
+		clues = j.findCreator(out, out.unreadableFile)
+	case j.finalFilesAreCorrect():
+		stray := out.strayFile()
+		check = onlyOutputIsNamedMrOut
+		problem = contract.Say("%s lies beside the output, and the "+
+			"course's test reads all of mr-out*", stray)
+		clues = j.findCreator(out, stray)
+	default:
+		clues = j.explainWrongOutput(out)
+	}
+	j.reportFailure(check, scope, addContext(problem), clues...)
+}
+
+// checkOutputUnchanged is called after p has changed a file. If the job is done, it checks that
+// the output is still correct. Temporary files that appear after the job was done are ignored.
+func (j *job) checkOutputUnchanged(p *system.Process) {
+	if !j.isDone() || j.app.isNondeterministic || j.hasFailed.Load() {
+		return
+	}
+	out := j.readOutputFiles(func(name string) bool {
+		return finalName.MatchString(name) || j.filesAtDone[name] != nil
+	})
+	if out.equals(j.wantLines) {
+		return
+	}
+
+	j.recordWakeUp(p.Name)
+	var clues []clue
+	if out.unreadableFile == "" {
+		clues = j.explainWrongOutput(out)
+	}
+
+	// Show the change itself as the second clue, unless a clue already points to its line. A last
+	// step without a file is not the change, but belongs to another goroutine of p.
+	step := p.LastStep()
+	isShown := slices.ContainsFunc(clues, func(c clue) bool { return c.Step.Place == step.Place })
+	if !isShown && step.File != "" {
+		change := clue{
+			Action: system.Action{By: p, Step: step, At: j.Now()},
+			text:   contract.Say("changes the output: %s of %s", step.Op, step.File),
+		}
+		clues = slices.Insert(clues, min(1, len(clues)), change)
+	}
+	text := contract.Say("the job was over, but now %s", out.describeDiff(j.wantLines))
+	j.reportFailure(outputIsFinal, beyondCourse, text, clues...)
+}
+
+// checkPhaseOrder checks that no worker has exited because its input did not exist yet. Handing
+// out a reduce task early is allowed if the worker waits for the files.
+func (j *job) checkPhaseOrder() {
+	if clues := j.logSnapshot().findExitOnMissingInput(); clues != nil {
+		text := contract.Say("a worker had a task before its input was there, and has exited")
+		j.reportFailure(jobcheck.ReduceBeginsWhenMapIsDone, beyondCourse, text, clues...)
+	}
+}
+
+// checkExit is called when a process has exited. An exit of the coordinator either ends the job
+// or, with a non-zero status, is a failure. The course's tests ignored that status until 2025.
+func (j *job) checkExit(p *system.Process) {
+	_, status, _ := p.Exited()
+	exit := j.newExitClue(p)
+	j.sampleOutputAtExit(exit)
+
+	switch {
+	case j.isWorker(p):
+		j.recordWorkerExit(exit, status)
 	case status == 0:
 		j.declareDone(contract.Say("exits"))
 	default:
-		j.blame(coordinatorSurvives, j.suite.Since(2026),
-			contract.Say("the coordinator has ended with an error"),
-			append([]clue{c}, j.callsBeforeCrash()...)...)
+		text := contract.Say("the coordinator has ended with an error")
+		clues := append([]clue{exit}, j.explainCoordinatorCrash()...)
+		j.reportFailure(coordinatorSurvives, j.inCourseSince(goTestYear), text, clues...)
 	}
-}
-
-// endless notes a job that has run out of time, and reports whether to give it up. calm is the
-// time since the last fault. The course's tests have asked that a job ends, and that the
-// coordinator survives, only since 2026, and they wait longer than we do. Before, they ended the
-// coordinator after a while, ignored its status, and looked at the output.
-func (j *job) endless(wait contract.Message, calm time.Duration) (giveUp bool) {
-	waits := j.verdict != nil && j.suite.Since(2026)
-	stuck := min(calm, j.Now()-time.Duration(j.progress.Load())) >= patience
-	course := waits && (stuck || j.Now() >= goTestLimit)
-	if waits && !course && j.overdue != nil {
-		return false
-	}
-	j.mu.Lock()
-	made := j.finisher != nil
-	j.mu.Unlock()
-	state := contract.Say("Done is still false")
-	if since := time.Duration(j.asked.Load()); !made {
-		state = contract.Say("the function that makes the coordinator has not returned")
-	} else if since >= 0 && j.Now()-since >= timeout {
-		state = contract.Say("the call of Done at %.0f s has not returned", since.Seconds())
-	}
-	if !j.app.varies && j.hasOutput() {
-		state = contract.Say("%s, though the output is complete", state)
-	}
-	text := contract.Say("%s, and %s", wait, state)
-	clues := j.obstacles()
-	j.overdue = func() { j.blame(jobcheck.JobEnds, course, text, clues...) }
-	return course || !waits
-}
-
-// hasOutput reports whether the output is complete, as far as that is known.
-func (j *job) hasOutput() bool {
-	if j.app.varies {
-		return len(j.output().lines) > 0
-	}
-	return j.output().is(j.want)
 }

@@ -1,8 +1,9 @@
 // Package lab1 is the conformance suite for a MapReduce with the course's API. It simulates the
-// coordinator and workers: processes that share files and call each other with net/rpc.
+// coordinator and the workers as processes that share files and call each other with net/rpc.
 //
-// That needs the stand-ins of package standin in the code under test, so this suite is for lab
-// run, which rewrites a copy of the code. Under go test, use mrtest.RunCourse.
+// The code under test must use the replacements for os, net and other standard packages in
+// mr/mrtest/standin. The command "lab run" rewrites a copy of the code to do so. Under plain
+// "go test", use mrtest.RunCourse instead.
 package lab1
 
 import (
@@ -14,13 +15,13 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// Socket is the name of the coordinator's socket, which the code gets as an argument since 2026.
+// Socket is the name of the coordinator's socket. Since 2026 the course passes it as an argument.
 const Socket = "/tmp/5840-mr-socket"
 
 // Finisher is a coordinator with the course's API.
 type Finisher interface{ Done() bool }
 
-// KeyValue is the course's, in whatever package.
+// KeyValue matches the course's KeyValue type, whichever package declares it.
 type KeyValue interface {
 	~struct {
 		Key   string
@@ -28,11 +29,17 @@ type KeyValue interface {
 	}
 }
 
-// A program is the code under test.
+// These are the course's types for applications, independent of the user's package.
+type (
+	pair       = struct{ Key, Value string }
+	mapFunc    func(file, contents string) []pair
+	reduceFunc func(key string, values []string) string
+)
+
+// A program holds the entry points of the code under test.
 type program struct {
 	coordinator func(files []string, nReduce int) Finisher
-	worker      func(mapf func(file, contents string) []pair,
-		reducef func(key string, values []string) string)
+	worker      func(mapFunc, reduceFunc)
 }
 
 // RunCourse runs the suite on the course's MakeCoordinator and Worker, each scenario as a subtest.
@@ -41,58 +48,60 @@ func RunCourse[C Finisher, KV KeyValue](t *testing.T,
 	worker func(mapf func(string, string) []KV, reducef func(string, []string) string),
 	opts ...labtest.Option) {
 	t.Helper()
-	suite(program{
+	code := program{
 		coordinator: func(files []string, n int) Finisher { return coordinator(files, n) },
-		worker: func(mapf func(string, string) []pair, reducef func(string, []string) string) {
-			worker(func(file, contents string) []KV {
-				all := []KV{}
-				for _, p := range mapf(file, contents) {
-					all = append(all, KV(p))
-				}
-				return all
-			}, reducef)
-		},
-	}, opts...).Run(t)
+		worker:      func(mapf mapFunc, reducef reduceFunc) { worker(adaptMap[KV](mapf), reducef) },
+	}
+	newSuite(code, opts...).Run(t)
 }
 
-// A scenario runs one job.
+// adaptMap makes a Map function return the user's own KeyValue type.
+func adaptMap[KV KeyValue](mapf mapFunc) func(file, contents string) []KV {
+	return func(file, contents string) []KV {
+		converted := []KV{}
+		for _, p := range mapf(file, contents) {
+			converted = append(converted, KV(p))
+		}
+		return converted
+	}
+}
+
+// A scenario is a test that runs one job. Its Run function only sets up the faults. The suite
+// starts the job afterwards.
 type scenario = labtest.Spec[setup, *job]
 
-func suite(code program, opts ...labtest.Option) *labtest.Suite {
-	s := labtest.NewSuite("mr", nil, append([]labtest.Option{labtest.Learners()}, opts...)...)
-	s.TellsFaults = true
-	s.Stages = []labtest.Stage{{Name: "1"}}
-	s.Span = time.Minute // the job is the load
-	course := courseTests(s)
-	labtest.Fixture[setup, *job]{
-		Seeds: 2, Limit: time.Hour,
-		Start:  func(w *sim.World, how setup) *job { return newJob(w, s, code, how) },
-		Finish: (*job).run,
-		Recover: func(j *job) {
-			j.lastFault.Store(int64(j.Now()))
-			j.limit, j.overdue = 0, nil
-			for _, m := range j.machines {
-				j.Go("a new shell of "+m.Name(), func(a *sim.Actor) { j.supervise(a, m, 0) })
-			}
-			j.awaitCoordinator()
-			if j.overdue != nil {
-				j.overdue()
-			}
-		},
-		// A replay has the faults that the scenario has caused as data, so it only runs the job.
-		Play: func(w *sim.World, how setup, nodes int) func(*sim.Actor, sim.Operation) {
-			w.Assert(nodes == 0 || nodes == 1+how.workers, sim.CheckValidCase,
-				"the scenario has %d machines, not %d", 1+how.workers, nodes)
-			j := newJob(w, s, code, how)
+// newSuite returns a suite with the course's tests and the additional tests of fault tolerance.
+func newSuite(code program, opts ...labtest.Option) *labtest.Suite {
+	opts = append([]labtest.Option{labtest.Learners()}, opts...)
+	suite := labtest.NewSuite("mr", nil, opts...)
+	suite.TellsFaults = true
+	suite.Stages = []labtest.Stage{{Name: "1"}}
+	suite.Span = time.Minute // there are no clients, so faults are spread over the job itself
+
+	fixture := labtest.Fixture[setup, *job]{
+		Seeds:   2,
+		Limit:   time.Hour,
+		Start:   func(w *sim.World, config setup) *job { return newJob(w, suite, code, config) },
+		Finish:  (*job).run,
+		Recover: (*job).resumeAfterFaults,
+		// A replay injects the recorded faults itself, and a job has no client operations. So
+		// Play only has to run the job.
+		Play: func(w *sim.World, config setup, nodes int) func(*sim.Actor, sim.Operation) {
+			machines := 1 + config.numWorkers
+			w.Assert(nodes == 0 || nodes == machines, sim.CheckValidCase,
+				"the scenario has %d machines, not %d", machines, nodes)
+			j := newJob(w, suite, code, config)
 			w.Go("the job", func(a *sim.Actor) {
 				j.Actor = a
 				j.run()
 			})
 			return func(*sim.Actor, sim.Operation) {}
 		},
-	}.Add(s, slices.Concat(course, faultTests())...)
-	for i, test := range course {
-		s.Scenarios[i].Confirm = confirmation(s, code, test)
 	}
-	return s
+	course := courseTests(suite)
+	fixture.Add(suite, slices.Concat(course, faultTests())...)
+	for i, test := range course {
+		suite.Scenarios[i].Confirm = newConfirmation(suite, code, test)
+	}
+	return suite
 }

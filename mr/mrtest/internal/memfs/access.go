@@ -8,7 +8,7 @@ import (
 )
 
 // ErrUnknown means that the result of an operation depends on what the file system does not model,
-// such as the contents of a [Node.Partial] directory.
+// such as the contents of a [Node.HasUnknownEntries] directory.
 var ErrUnknown = errors.New("not modelled")
 
 // The kinds of access, as the permission bits of other users.
@@ -21,7 +21,7 @@ const (
 // Allows returns EACCES unless the user has all of some kinds of access to the node.
 func (n *Node) Allows(access fs.FileMode) error {
 	bits := n.Mode.Perm()
-	if !n.Foreign {
+	if !n.OwnedByRoot {
 		bits >>= 6
 	}
 	if bits&access != access {
@@ -51,7 +51,7 @@ func permissions(mode fs.FileMode) (fs.FileMode, error) {
 
 // Chmod changes the permissions.
 func (n *Node) Chmod(mode fs.FileMode) error {
-	if n.Foreign {
+	if n.OwnedByRoot {
 		return syscall.EPERM
 	}
 	mode, err := permissions(mode)
@@ -63,7 +63,7 @@ func (n *Node) Chmod(mode fs.FileMode) error {
 
 // volume returns the top of the file system that a directory is on.
 func (n *Node) volume() *Node {
-	for !n.Mount && n != n.parent {
+	for !n.IsMountPoint && n != n.parent {
 		n = n.parent
 	}
 	return n

@@ -19,6 +19,11 @@ func (e Errno) Error() string { return string(e) }
 
 // Is makes errors.Is treat e as it treats the system's number.
 func (e Errno) Is(target error) bool {
-	return (e == ENOENT && (target == fs.ErrNotExist || target == syscall.ENOENT)) ||
-		(e == ENOTDIR && target == syscall.ENOTDIR)
+	switch e {
+	case ENOENT:
+		return target == fs.ErrNotExist || target == syscall.ENOENT
+	case ENOTDIR:
+		return target == syscall.ENOTDIR
+	}
+	return false
 }

@@ -23,13 +23,14 @@ type Node struct {
 	Data     []byte
 	Modified time.Time
 
-	Foreign bool // it belongs to root
-	Partial bool // of a directory: a real one has further entries, which are not known
-	Mount   bool // of a directory: it is the top of another file system
+	OwnedByRoot bool
 
-	parent   *Node            // of a directory; the root is its own
-	children map[string]*Node // nil unless it is a directory
-	removed  bool             // of a directory
+	// The remaining fields only apply to directories.
+	HasUnknownEntries bool             // the real directory has entries that are not simulated
+	IsMountPoint      bool             // the directory is the root of another file system
+	parent            *Node            // the root is its own parent
+	children          map[string]*Node // nil if the node is not a directory
+	removed           bool
 }
 
 // New returns the root of an empty file system.
@@ -93,24 +94,25 @@ func (e entry) set(node *Node) {
 	if node == nil {
 		delete(e.dir.children, e.name)
 	} else {
-		e.dir.children[e.name], node.parent = node, e.dir
+		e.dir.children[e.name] = node
+		node.parent = e.dir
 	}
 }
 
-// absent returns the error for a name that has no node.
-func (e entry) absent() error {
-	if e.dir.Partial {
+// notFoundError returns the error for a name that has no node.
+func (e entry) notFoundError() error {
+	if e.dir.HasUnknownEntries {
 		return ErrUnknown
 	}
 	return ENOENT
 }
 
-// free returns an error unless a node could get the name, given the permission.
-func (e entry) free(isDir bool) error {
+// checkAvailable returns an error if a new node cannot get this name. It ignores permissions.
+func (e entry) checkAvailable(isDir bool) error {
 	switch {
 	case e.node != nil:
 		return syscall.EEXIST
-	case e.dir.Partial && e.dir.Mount: // such as /dev, where anybody may write to some files
+	case e.dir.HasUnknownEntries && e.dir.IsMountPoint: // such as /dev, which has writable files
 		return ErrUnknown
 	case e.dir.removed, e.slash && !isDir:
 		return ENOENT
@@ -138,7 +140,7 @@ func (n *Node) find(path string) (entry, error) {
 		case name == "":
 			continue
 		case e.node == nil:
-			return e, e.absent()
+			return e, e.notFoundError()
 		case !e.node.IsDir():
 			return e, ENOTDIR
 		case e.node.Allows(Search) != nil:
@@ -163,12 +165,13 @@ func (n *Node) existing(path string) (entry, error) {
 	e, err := n.find(path)
 	switch {
 	case err != nil:
+		return e, err
 	case e.node == nil:
-		err = e.absent()
+		return e, e.notFoundError()
 	case e.slash && !e.node.IsDir():
-		err = ENOTDIR
+		return e, ENOTDIR
 	}
-	return e, err
+	return e, nil
 }
 
 // Lookup returns the node with a name.
@@ -188,7 +191,7 @@ func (n *Node) Make(path string, kind, perm fs.FileMode) (*Node, error) {
 		return nil, err
 	}
 	perm, err = permissions(perm)
-	if err = cmp.Or(e.free(kind.IsDir()), e.dir.Allows(Write), err); err != nil {
+	if err = cmp.Or(e.checkAvailable(kind.IsDir()), e.dir.Allows(Write), err); err != nil {
 		return nil, err
 	}
 	return e.dir.Put(e.name, kind|perm&^umask), nil
@@ -201,7 +204,6 @@ func (n *Node) Open(path string, flag int, perm fs.FileMode) (*Node, error) {
 		os.O_TRUNC
 	e, err := n.find(path)
 	creates := flag&os.O_CREATE != 0
-	access := accessOf(flag)
 	switch {
 	case flag&^known != 0:
 		return nil, ErrUnknown
@@ -212,8 +214,17 @@ func (n *Node) Open(path string, flag int, perm fs.FileMode) (*Node, error) {
 	case creates && (e.node == nil || flag&os.O_EXCL != 0):
 		return n.Make(path, 0, perm)
 	case e.node == nil:
-		return nil, e.absent()
-	case e.node.IsDir() && (creates || access&Write != 0):
+		return nil, e.notFoundError()
+	}
+	return e.openExisting(flag)
+}
+
+// openExisting returns the entry's node if that may be opened with the given flags.
+func (e entry) openExisting(flag int) (*Node, error) {
+	access := accessOf(flag)
+	modifies := flag&os.O_CREATE != 0 || access&Write != 0
+	switch {
+	case e.node.IsDir() && modifies:
 		return nil, syscall.EISDIR
 	case e.slash && !e.node.IsDir():
 		return nil, ENOTDIR
@@ -235,7 +246,7 @@ func (n *Node) Link(from, to string) error {
 	if err != nil {
 		return err
 	}
-	switch err := target.free(false); {
+	switch err := target.checkAvailable(false); {
 	case err != nil:
 		return err
 	case source.dir.volume() != target.dir.volume():
@@ -255,10 +266,10 @@ func (n *Node) Remove(path string) error {
 	switch {
 	case err != nil:
 		return err
-	case e.node == nil && e.free(true) == nil && e.dir.Allows(Write) != nil:
-		return ENOENT // also in a Partial directory, where it fails whether the name exists or not
+	case e.node == nil && e.checkAvailable(true) == nil && e.dir.Allows(Write) != nil:
+		return ENOENT // even with unknown entries: removal fails whether the name exists or not
 	case e.node == nil:
-		return e.absent()
+		return e.notFoundError()
 	case e.name == ".":
 		return syscall.EINVAL
 	case e.name == "":
@@ -283,7 +294,8 @@ func (n *Node) Rename(from, to string) error {
 		source, err := n.Lookup(from)
 		if err != nil {
 			return err
-		} else if from == to || source != target {
+		}
+		if from == to || source != target {
 			return syscall.EEXIST
 		}
 	}
@@ -292,23 +304,46 @@ func (n *Node) Rename(from, to string) error {
 		return err
 	}
 	target, err := n.find(to)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
+	}
+	if err := checkRenamePaths(source, target); err != nil {
+		return err
+	}
+	if source.node == target.node {
+		return nil
+	}
+	if err := checkRenameAllowed(source, target); err != nil {
+		return err
+	}
+	source.set(nil)
+	target.set(source.node)
+	return nil
+}
+
+// checkRenamePaths returns the error of rename(2) for paths that are invalid for a rename.
+func checkRenamePaths(source, target entry) error {
+	switch {
 	case source.dir.volume() != target.dir.volume():
 		return syscall.EXDEV
 	case source.isDots() || target.isDots():
 		return syscall.EBUSY
 	case source.node == nil:
-		return source.absent()
+		return source.notFoundError()
 	case target.dir.removed:
 		return ENOENT
 	case !source.node.IsDir() && (source.slash || target.slash):
 		return ENOTDIR
 	case target.dir.isWithin(source.node):
 		return syscall.EINVAL
-	case source.node == target.node:
-		return nil
+	}
+	return nil
+}
+
+// checkRenameAllowed returns the error of rename(2) if a permission is missing, or if a directory
+// would replace a file.
+func checkRenameAllowed(source, target entry) error {
+	switch {
 	case source.dir.Allows(Write) != nil || target.dir.Allows(Write) != nil:
 		return syscall.EACCES
 	case source.node.IsDir() && target.node != nil:
@@ -316,8 +351,6 @@ func (n *Node) Rename(from, to string) error {
 	case source.node.IsDir() && source.dir != target.dir && source.node.Allows(Write) != nil:
 		return syscall.EACCES // its entry ".." changes
 	}
-	source.set(nil)
-	target.set(source.node)
 	return nil
 }
 

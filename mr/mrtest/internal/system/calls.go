@@ -6,48 +6,64 @@ import (
 	"time"
 )
 
-// A Call is one of package rpc.
+// A Call is the record of one RPC. Its times are virtual, and are 0 until the event has happened.
 type Call struct {
-	Number      int // from 1
-	By          *Process
-	Step        Step
-	Args, Reply string // as messages show them
+	Number      int      // position among all calls of the run, starting at 1
+	By          *Process // the client
+	Step        Step     // the step that sent the request
+	Args, Reply string   // the values, formatted for reports
 
-	// When it was sent, when its handler began, and when that returned; 0 for what is yet to come.
-	Sent, Began, Answered time.Duration
-	Goroutine             int // of its handler: see [sim.World.Goroutine]
+	Sent      time.Duration // when the client sent the request
+	Began     time.Duration // when the handler started
+	Answered  time.Duration // when the handler returned
+	Goroutine int           // the handler's goroutine; see [sim.World.Goroutine]
 }
 
-// Name returns the call's method without its service.
-func (c Call) Name() string { return c.Step.Method[strings.LastIndexByte(c.Step.Method, '.')+1:] }
-
-// NoteCall notes that the process sends a call, and returns its number.
-func (p *Process) NoteCall(step Step, args string) int {
-	s := p.system
-	now := p.action(step).At
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.calls = append(s.calls, Call{Number: len(s.calls) + 1, By: p, Step: step, Args: args,
-		Sent: now})
-	return len(s.calls)
+// Name returns the call's method without its service, such as "Ask" for "Coordinator.Ask".
+func (c Call) Name() string {
+	dot := strings.LastIndexByte(c.Step.Method, '.')
+	return c.Step.Method[dot+1:]
 }
 
-// Handle runs the handler of a call on the calling goroutine, and returns its reply.
+// RecordCall records that the process sends an RPC, and returns the call's number.
+func (p *Process) RecordCall(step Step, args string) int {
+	call := Call{By: p, Step: step, Args: args, Sent: p.newAction(step).At}
+
+	p.system.mu.Lock()
+	defer p.system.mu.Unlock()
+	call.Number = len(p.system.calls) + 1
+	p.system.calls = append(p.system.calls, call)
+	return call.Number
+}
+
+// Handle runs the handler of the call with the given number on the calling goroutine. It records
+// the handler's times and reply, and returns the reply.
 func (p *Process) Handle(number int, handler func() (reply string)) string {
-	s, w := p.system, p.system.world
-	if w == nil {
+	world := p.system.world
+	if world == nil {
 		return handler()
 	}
-	now := w.Now()
-	goroutine := w.Goroutine()
-	p.Locked(func() { s.calls[number-1].Began, s.calls[number-1].Goroutine = now, goroutine })
+
+	began := world.Now()
+	goroutine := world.Goroutine()
+	p.Locked(func() {
+		call := &p.system.calls[number-1]
+		call.Began = began
+		call.Goroutine = goroutine
+	})
+
 	reply := handler()
-	now = w.Now()
-	p.Locked(func() { s.calls[number-1].Answered, s.calls[number-1].Reply = now, reply })
+
+	answered := world.Now()
+	p.Locked(func() {
+		call := &p.system.calls[number-1]
+		call.Answered = answered
+		call.Reply = reply
+	})
 	return reply
 }
 
-// Calls returns all calls, in the order of their numbers.
+// Calls returns a copy of all calls so far, ordered by number.
 func (s *System) Calls() []Call {
 	s.mu.Lock()
 	defer s.mu.Unlock()

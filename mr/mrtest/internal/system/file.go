@@ -10,352 +10,179 @@ import (
 	"syscall"
 	"time"
 
-	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/mr/mrtest/internal/memfs"
 )
 
-// A File is an os.File. Its exported methods are those of that type, and behave as on Linux.
+// A File replaces os.File. Its exported methods behave like those of os.File on Linux.
 type File struct {
-	*file // which copies of a File share
+	*file
 }
 
+// file is the state of an open file. As in package os, copies of a File share this state.
 type file struct {
-	opened Step
-	system *System
-	name   string
-	flag   int
-	isLog  bool      // by its name: see File.logs
-	sink   io.Writer // gets what is written to a console; nil for other files
+	openStep Step // the step that opened the file
+	system   *System
+	name     string
+	flag     int       // the flags of os.OpenFile
+	isLog    bool      // whether the file is a console, /dev/null, or named like a log
+	console  io.Writer // receives the output of a console; nil for other files
 
-	// Guarded by system.mu.
-	node    *memfs.Node
-	offset  int
-	unread  []entry // of a directory; nil before the first look
-	closed  bool
-	tearing bool // a fault has hit a write, which is not finished
+	// The remaining fields are guarded by system.mu.
+	node          *memfs.Node
+	offset        int
+	unreadEntries []dirEntry // what Readdir has yet to return; nil before its first call
+	wasRead       bool       // whether this open file is counted in [fileHistory.readers]
+	isClosed      bool
+	hasTornWrite  bool // whether a fault has interrupted a write that is still incomplete
 }
 
-// largest is the size at which the disk is full for a file. A write in an endless loop must not
-// take all memory.
-const largest = 64 << 20
+const (
+	megabyte = 1 << 20
+	// maxFileSize is the size beyond which writes fail with ENOSPC. It keeps an endless loop of
+	// writes from using up all memory.
+	maxFileSize = 64 * megabyte
+)
 
-// Console returns a file whose lines appear in the trace of a run.
-func Console(name string) *File {
-	return &File{&file{system: Current().system, name: name, flag: os.O_RDWR, isLog: true,
-		node: &memfs.Node{Mode: device}, sink: sim.Printing(nowhere{})}}
-}
-
-// nowhere is like io.Discard, which the simulator would not show.
-type nowhere struct{}
-
-func (nowhere) Write(b []byte) (int, error) { return len(b), nil }
-
-// Open is os.OpenFile.
+// Open implements os.OpenFile. op is the function that the code under test has called, such as
+// "os.Create".
 func (p *Process) Open(op, name string, flag int, perm fs.FileMode) (*File, error) {
 	if name == "/dev/stdout" || name == "/dev/stderr" {
 		return Console(name), nil
 	}
-	f := &File{&file{system: p.system, name: name, flag: flag, isLog: isLog(name)}}
-	kind := Look
-	if f.writes() {
-		kind = Use
-	}
-	var step Step
-	if name == Null { // where logs go that nobody wants
+	f := &File{file: &file{system: p.system, name: name, flag: flag, isLog: isLogName(name)}}
+	switch {
+	case name == Null: // usually the destination of a disabled logger
 		f.isLog = true
-	} else {
-		step = p.Step(kind, op, name)
+	case f.isWritable():
+		f.openStep = p.Step(KindFileIO, op, name)
+	default:
+		f.openStep = p.Step(KindLookup, op, name)
 	}
+
 	p.system.mu.Lock()
-	before, _ := p.dir.Lookup(name)
+	existing, _ := p.dir.Lookup(name)
 	node, err := p.dir.Open(name, flag, perm)
-	emptied := err == nil && flag&os.O_TRUNC != 0 && len(node.Data) > 0
+	truncates := err == nil && flag&os.O_TRUNC != 0 && len(node.Data) > 0
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		p.noteMissed(name, step)
-	case emptied:
-		err = p.truncate(node, name, 0, step)
-	case err == nil && before == nil:
-		p.noteNamed(name, nil, step)
+		p.recordFailedOpen(name, f.openStep)
+	case truncates:
+		err = p.truncate(node, name, 0, f.openStep)
+	case err == nil && existing == nil:
+		p.recordLink(name, nil, f.openStep)
 	}
 	p.system.mu.Unlock()
 	if err != nil {
-		return nil, pathError("open", name, p.checked(op, name, err))
+		return nil, pathError("open", name, p.reportError(op, name, err))
 	}
-	f.node, f.opened = node, step
-	if emptied {
-		p.changed(trace.KindReplace, name, 0)
+
+	f.node = node
+	if truncates {
+		p.publishChange(trace.KindReplace, name, 0)
 	}
 	return f, nil
 }
 
-func isLog(name string) bool { return strings.Contains(strings.ToLower(path.Base(name)), "log") }
-
-// logs reports whether a use of the file is logging. That is no part of the job, and takes no
-// steps: the logger may hold a lock for which virtual time can't wait.
-func (f *File) logs(from origin) bool { return f.isLog || from.logger }
-
-// A file that is opened with both O_WRONLY and O_RDWR can be neither read nor written.
-func (f *File) writes() bool { return (f.flag&os.O_WRONLY != 0) != (f.flag&os.O_RDWR != 0) }
-func (f *File) reads() bool  { return f.flag&os.O_WRONLY == 0 }
-
-func (f *File) isDevice() bool { return f.node.Mode&fs.ModeDevice != 0 }
-
-// truncate gives a file another size. system.mu is held.
-func (p *Process) truncate(node *memfs.Node, name string, size int64, step Step) error {
-	if size > largest {
-		return syscall.ENOSPC
-	}
-	p.noteTruncated(node, name, int(size), step)
-	node.Truncate(int(size))
-	return nil
+// isLogName reports whether a file is named like a log, such as "worker.log" or "Logfile".
+func isLogName(name string) bool {
+	return strings.Contains(strings.ToLower(path.Base(name)), "log")
 }
 
-// use takes a step and then calls do, if the file is open. It returns an error of the system call
-// as package os does, and other errors as they are.
-func (f *File) use(call, op string, do func(*Process, Step) error) error {
+// isLogging reports whether an operation on the file is logging, and so not part of the job.
+// Logging takes no [Step]: the logger may hold a real mutex, and virtual time cannot advance while
+// another goroutine waits for that mutex.
+func (f *File) isLogging(site callSite) bool { return f.isLog || site.inLogger }
+
+// isWritable reports whether the file is open for writing. As on Linux, a file that was opened
+// with both O_WRONLY and O_RDWR can be neither read nor written.
+func (f *File) isWritable() bool {
+	mode := f.flag & (os.O_WRONLY | os.O_RDWR)
+	return mode == os.O_WRONLY || mode == os.O_RDWR
+}
+
+func (f *File) isReadable() bool   { return f.flag&os.O_WRONLY == 0 }
+func (f *File) isAppendOnly() bool { return f.flag&os.O_APPEND != 0 }
+func (f *File) isDevice() bool     { return f.node.Mode&fs.ModeDevice != 0 }
+
+// runStep takes a [Step] named op, unless the caller is logging. It then runs operation as
+// [File.runLocked] does.
+func (f *File) runStep(syscallName, op string, operation func(*Process, Step) error) error {
 	if f == nil {
 		return fs.ErrInvalid
 	}
-	p := calling()
-	step := Step{}
-	from := caller()
-	if !f.logs(from) {
-		step = Current().take(from.step(Use, op, f.name))
+	p := currentOrNil()
+	site := findCallSite()
+	var step Step
+	if !f.isLogging(site) {
+		step = Current().takeStep(site.newStep(KindFileIO, op, f.name))
 	} else if p == nil {
-		return pathError(call, f.name, fs.ErrClosed)
+		return pathError(syscallName, f.name, fs.ErrClosed)
 	}
-	return f.locked(call, func() error { return do(p, step) })
+	return f.runLocked(syscallName, func() error { return operation(p, step) })
 }
 
-func (f *File) locked(call string, do func() error) error {
+// runLocked runs operation with the system locked, or fails if the file is closed. It wraps error
+// numbers in an fs.PathError, as package os does.
+func (f *File) runLocked(syscallName string, operation func() error) error {
 	var err error
 	f.system.Inspect(func() {
-		if err = pathError(call, f.name, fs.ErrClosed); !f.closed {
-			err = do()
+		if f.isClosed {
+			err = pathError(syscallName, f.name, fs.ErrClosed)
+		} else {
+			err = operation()
 		}
 	})
-	if err != nil && err != io.EOF {
-		if p := calling(); p != nil {
-			err = p.checked(call, f.name, err)
-		}
+	if err == nil || err == io.EOF {
+		return err
+	}
+
+	if p := currentOrNil(); p != nil {
+		err = p.reportError(syscallName, f.name, err)
 	}
 	switch err.(type) {
 	case syscall.Errno, memfs.Errno:
-		return pathError(call, f.name, err)
+		return pathError(syscallName, f.name, err)
 	}
 	return err
+}
+
+// waitForTransfer sleeps for as long as reading or writing n bytes takes. See [System.ByteTime].
+func (f *File) waitForTransfer(n int) {
+	if n <= 0 || f.system.ByteTime <= 0 {
+		return
+	}
+	if !f.isDevice() && !f.isLogging(findCallSite()) {
+		Current().Sleep(time.Duration(n) * f.system.ByteTime)
+	}
 }
 
 // Name returns the name by which the file was opened.
 func (f *File) Name() string { return f.name }
 
-// Read reads from the present offset.
-func (f *File) Read(b []byte) (n int, err error) {
-	err = f.use("read", "Read", func(p *Process, step Step) (err error) {
-		n, err = f.readAt(p, step, b, f.offset)
-		f.offset += n
-		return err
-	})
-	f.transfer(n)
-	return n, err
-}
-
-// ReadAt reads from an offset.
-func (f *File) ReadAt(b []byte, offset int64) (n int, err error) {
-	if f != nil && offset < 0 {
-		return 0, pathError("readat", f.name, errors.New("negative offset"))
-	} else if f != nil && len(b) == 0 {
-		return 0, nil
-	}
-	err = f.use("read", "ReadAt", func(p *Process, step Step) (err error) {
-		if n, err = f.readAt(p, step, b, int(offset)); err == nil && n < len(b) {
-			return io.EOF
-		}
-		return err
-	})
-	f.transfer(n)
-	return n, err
-}
-
-// transfer takes the time for some bytes: see [System.ByteTime].
-func (f *File) transfer(bytes int) {
-	if bytes > 0 && f.system.ByteTime > 0 && !f.isDevice() && !f.logs(caller()) {
-		Current().Sleep(time.Duration(bytes) * f.system.ByteTime)
-	}
-}
-
-func (f *File) readAt(p *Process, step Step, b []byte, offset int) (int, error) {
-	switch {
-	case len(b) == 0:
-		return 0, nil
-	case !f.reads():
-		return 0, syscall.EBADF
-	case f.node.IsDir():
-		return 0, syscall.EISDIR
-	case f.isDevice():
-		return p.readDevice(f.node, b)
-	}
-	if offset == 0 {
-		f.system.historyOf(f.node).reads++
-	}
-	if offset >= len(f.node.Data) {
-		f.noteReadToEnd(p, step)
-		return 0, io.EOF
-	}
-	return copy(b, f.node.Data[offset:]), nil
-}
-
-// Write writes at the present offset, or appends.
-func (f *File) Write(b []byte) (int, error) {
-	if f == nil {
-		return 0, fs.ErrInvalid
-	}
-	return f.write(b, &f.offset)
-}
-
-// WriteString is Write for a string.
-func (f *File) WriteString(s string) (int, error) { return f.Write([]byte(s)) }
-
-// WriteAt writes at an offset.
-func (f *File) WriteAt(b []byte, offset int64) (int, error) {
-	switch {
-	case f == nil:
-		return 0, fs.ErrInvalid
-	case f.flag&os.O_APPEND != 0:
-		return 0, errors.New("os: invalid use of WriteAt on file opened with O_APPEND")
-	case offset < 0:
-		return 0, pathError("writeat", f.name, errors.New("negative offset"))
-	case len(b) == 0:
-		return 0, nil
-	}
-	at := int(min(offset, largest))
-	return f.write(b, &at)
-}
-
-// write is atomic, unless a fault hits the process: then a part is written first.
-func (f *File) write(b []byte, offset *int) (int, error) {
-	if f.isDevice() {
-		return f.writeDevice(b)
-	}
-	from := caller()
-	if f.logs(from) {
-		return f.log(b, offset)
-	}
-	p := Current()
-	step := from.step(Use, "Write", f.name)
-	f.transfer(len(b))
-	p.begin(step)
-	torn := f.tear(p, step, b, offset)
-	if torn.written > 0 {
-		offset = &torn.rest
-	}
-	p.finish()
-	err := f.locked("write", func() error {
-		f.tearing = f.tearing && torn.written == 0
-		return f.put(p, step, b[torn.written:], offset)
-	})
-	if err != nil {
-		return torn.written, err
-	}
-	p.changed(trace.KindAppend, f.name, len(b)-torn.written)
-	return len(b), nil
-}
-
-// writeDevice is write for a device, which takes no step.
-func (f *File) writeDevice(b []byte) (int, error) {
-	err := f.locked("write", func() error {
-		if !f.writes() {
-			return syscall.EBADF
-		}
-		return nil
-	})
-	switch {
-	case err != nil:
-		return 0, err
-	case f.sink != nil:
-		return f.sink.Write(b)
-	}
-	return len(b), nil
-}
-
-// log is write for a logger. The goroutine of a dead process goes on, so that the logger releases
-// its lock, but writes nothing.
-func (f *File) log(b []byte, offset *int) (int, error) {
-	if calling() == nil {
-		return len(b), nil
-	}
-	err := f.locked("write", func() error { return f.put(nil, Step{}, b, offset) })
-	if err != nil {
-		return 0, err
-	}
-	return len(b), nil
-}
-
-// A tornWrite is the first part of a write.
-type tornWrite struct {
-	written int // 0 if the write is not torn
-	rest    int // the offset of the second part
-}
-
-// tear writes the first part of b if a fault has hit the process. An append is torn only by a
-// kill, since other appends would wait for a frozen one. So would the other writes to this File:
-// they stay whole, and go behind this one.
-func (f *File) tear(p *Process, step Step, b []byte, offset *int) (torn tornWrite) {
-	if killed, frozen := p.hit(); !killed && (!frozen || f.flag&os.O_APPEND != 0) {
-		return torn
-	}
-	n := int(p.Draw(int64(max(len(b), 1))))
-	_ = f.locked("write", func() error { // the second part reports an error
-		if n > 0 && !f.tearing && f.put(p, step, b[:n], offset) == nil {
-			f.tearing = true
-			torn = tornWrite{n, *offset}
-			*offset += len(b) - n
-		}
-		return nil
-	})
-	if torn.written > 0 {
-		p.changed(trace.KindAppend, f.name, n)
-	}
-	return torn
-}
-
-// put writes at an offset, which it advances. p is nil for a log. system.mu is held.
-func (f *File) put(p *Process, step Step, b []byte, offset *int) error {
-	if !f.writes() {
-		return syscall.EBADF
-	}
-	if f.flag&os.O_APPEND != 0 && len(b) > 0 {
-		*offset = len(f.node.Data)
-	}
-	if *offset > largest-len(b) {
-		return syscall.ENOSPC
-	}
-	if p != nil {
-		f.noteWrite(p, step)
-	}
-	f.node.WriteAt(b, *offset)
-	*offset += len(b)
-	return nil
-}
-
-// Seek sets the offset.
+// Seek sets the offset of the next read or write, and returns the new offset.
 func (f *File) Seek(offset int64, whence int) (int64, error) {
 	if f == nil {
 		return 0, fs.ErrInvalid
 	}
-	err := f.locked("seek", func() error {
+	err := f.runLocked("seek", func() error {
 		if f.isDevice() {
 			return memfs.ErrUnknown
 		}
-		from := []int{0, f.offset, len(f.node.Data)}
-		if whence < 0 || whence >= len(from) || offset+int64(from[whence]) < 0 {
+		switch whence {
+		case io.SeekStart: // offset is already absolute
+		case io.SeekCurrent:
+			offset += int64(f.offset)
+		case io.SeekEnd:
+			offset += int64(len(f.node.Data))
+		default:
 			return syscall.EINVAL
 		}
-		offset += int64(from[whence])
+		if offset < 0 {
+			return syscall.EINVAL
+		}
 		f.offset = int(offset)
-		f.unread = nil
+		f.unreadEntries = nil
 		return nil
 	})
 	if err != nil {
@@ -364,23 +191,9 @@ func (f *File) Seek(offset int64, whence int) (int64, error) {
 	return offset, nil
 }
 
-// Truncate changes the size of the file.
-func (f *File) Truncate(size int64) error {
-	err := f.use("truncate", "Truncate", func(p *Process, step Step) error {
-		if size < 0 || !f.writes() || f.isDevice() {
-			return syscall.EINVAL
-		}
-		return p.truncate(f.node, f.name, size, step)
-	})
-	if err == nil && !f.isLog {
-		Current().changed("replace", f.name, 0)
-	}
-	return err
-}
-
-// Sync does nothing: a process may die, but the file system never does.
+// Sync has nothing to flush, because only processes crash, and never the file system.
 func (f *File) Sync() error {
-	return f.use("sync", "Sync", func(*Process, Step) error {
+	return f.runStep("sync", "Sync", func(*Process, Step) error {
 		if f.isDevice() {
 			return syscall.EINVAL
 		}
@@ -390,27 +203,31 @@ func (f *File) Sync() error {
 
 // Close closes the file.
 func (f *File) Close() error {
-	return f.use("close", "Close", func(p *Process, _ Step) error {
-		f.closed = true
-		f.noteClosed(p)
+	return f.runStep("close", "Close", func(p *Process, _ Step) error {
+		f.isClosed = true
+		f.recordClose(p)
 		return nil
 	})
 }
 
 // Stat describes the file.
-func (f *File) Stat() (info fs.FileInfo, err error) {
-	err = f.use("stat", "Stat", func(*Process, Step) error {
+func (f *File) Stat() (fs.FileInfo, error) {
+	var info fs.FileInfo
+	err := f.runStep("stat", "Stat", func(*Process, Step) error {
 		info = f.node.Info(path.Base(f.name))
 		return nil
 	})
 	return info, err
 }
 
-// Chmod changes the permissions.
+// Chmod changes the file's permissions.
 func (f *File) Chmod(mode fs.FileMode) error {
-	err := f.use("chmod", "Chmod", func(*Process, Step) error { return f.node.Chmod(mode) })
-	if p := calling(); err == nil && p != nil {
+	err := f.runStep("chmod", "Chmod", func(*Process, Step) error { return f.node.Chmod(mode) })
+	if err != nil {
+		return err
+	}
+	if p := currentOrNil(); p != nil {
 		p.system.OnChange(p)
 	}
-	return err
+	return nil
 }

@@ -1,305 +1,195 @@
 package system
 
 import (
-	"fmt"
-	"path"
-	"regexp"
 	"runtime"
-	"strings"
-	"sync"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
 )
 
-// A Step is a point at which a process may be killed or frozen.
+// A Step is a point at which a process may be killed or frozen: a system call, or a call of the
+// application's Map or Reduce.
 type Step struct {
 	Kind   Kind
-	Op     string // a function, such as "os.Create", or one of the constants below
-	File   string // what it is about, as the code names it; "" if no file
-	Method string // of a call or its reply
-	Place  Place
-	From   Place // the line that has called the function of Place
+	Op     string // a function's name, such as "os.Create", or one of the Op constants
+	File   string // the file's name as the code under test spells it; "" if no file is involved
+	Method string // the RPC method, for OpCall and OpReply
+	Place  Place  // the line that takes the step
+	Caller Place  // the line that called the function containing Place
 }
 
-// The values of [Step.Op] that name no function.
+// Values of [Step.Op] that have a special meaning.
 const (
-	Calling       = "call"
-	Replying      = "reply"
-	MapReturns    = "return"
-	StopListening = "unlisten"
-	Exiting       = "exit" // the last step of a process that has called [Process.ExitHere]
+	OpCall          = "call"     // sends an RPC
+	OpReply         = "reply"    // receives the reply to an RPC
+	OpMap           = "Map"      // calls the application's Map
+	OpMapReturn     = "return"   // returns from the application's Map
+	OpReduce        = "Reduce"   // calls the application's Reduce
+	OpWrite         = "Write"    // writes to an open file
+	OpCloseListener = "unlisten" // closes a net.Listener
+	OpExit          = "exit"     // ends the process; see [Process.ExitHere]
 )
 
-// Kind is a class of steps.
+// A Kind is a class of steps.
 type Kind int
 
 // The kinds of steps.
 const (
-	Look    Kind = iota // asks about files without reading one, and may be part of a wait
-	Use                 // reads or changes files
-	Message             // connects, calls, or takes a reply
-	Compute             // begins or ends a call of Map or Reduce
+	KindLookup  Kind = iota // looks up a file without reading it, as a polling loop may do
+	KindFileIO              // reads or changes a file
+	KindMessage             // listens, connects, sends an RPC or receives a reply
+	KindCompute             // begins or ends a call of Map or Reduce
 )
 
-// Message describes the step.
+// Message describes the step, as in "os.Create of mr-7-4 at worker.go:60".
 func (s Step) Message() contract.Message {
 	what := contract.Verbatim(s.Op)
 	switch {
-	case s.Op == Calling:
+	case s.Op == OpCall:
 		what = contract.Say("the call of %s", s.Method)
-	case s.Op == Replying:
+	case s.Op == OpReply:
 		what = contract.Say("the reply of %s", s.Method)
-	case s.Op == MapReturns:
+	case s.Op == OpMapReturn:
 		what = contract.Say("the return of Map")
-	case s.Op == StopListening:
+	case s.Op == OpCloseListener:
 		what = contract.Say("Close of the listener")
-	case s.Op == Exiting:
+	case s.Op == OpExit:
 		what = contract.Say("its exit")
 	case s.File != "":
 		what = contract.Say("%s of %s", s.Op, s.File)
 	}
-	return s.Line().locate(what)
+	return s.Line().appendTo(what)
 }
 
-// Line returns the line that says most about the step. All calls tend to share one function, so
-// for a message that is the line which has called it.
+// Line returns the line that a report shows for the step. Most solutions send all RPCs through one
+// helper function, so for a message Line returns the helper's caller.
 func (s Step) Line() Place {
-	if s.Kind == Message && s.From.File != "" {
-		return s.From
+	if s.Kind == KindMessage && s.Caller.File != "" {
+		return s.Caller
 	}
 	return s.Place
 }
 
-// A Place is a line of the code under test. Its zero value means that none is known.
-type Place struct {
-	File string // the whole path
-	Line int
-	Func string // without its package and its receiver
+// An Action is a step that a particular process took at a particular time. The zero Action means
+// that nothing happened.
+type Action struct {
+	By   *Process
+	Step Step
+	At   time.Duration // the virtual time at which the step took effect
 }
 
-func (p Place) String() string { return fmt.Sprintf("%s:%d", path.Base(p.File), p.Line) }
-
-// locate adds the place to a message, if it is known.
-func (p Place) locate(m contract.Message) contract.Message {
-	if p.File == "" {
-		return m
+// newAction returns the action of taking step now.
+func (p *Process) newAction(step Step) Action {
+	action := Action{By: p, Step: step}
+	if w := p.system.world; w != nil {
+		action.At = w.Now()
 	}
-	return contract.Say("%s at %v", m, p)
+	return action
 }
 
-// declared matches the end of a function's name in the runtime, with the declared function that
-// is or contains it.
-var declared = regexp.MustCompile(`\.([^.]+?)(\.(func|gowrap|deferwrap)?\d+|-range\d+)*$`)
+// isByOtherThan reports whether the action happened, and in a process other than p.
+func (a Action) isByOtherThan(p *Process) bool { return a.By != nil && a.By != p }
 
-func placeOf(f runtime.Frame) Place {
-	p := Place{File: f.File, Line: f.Line}
-	if m := declared.FindStringSubmatch(strings.ReplaceAll(f.Function, "[...]", "")); m != nil {
-		p.Func = m[1]
-	}
-	return p
-}
-
-// An origin says where a system call comes from.
-type origin struct {
-	place  Place // the innermost line of the code under test
-	from   Place // the next one, in the same directory
-	logger bool  // a logging library is among the callers
-}
-
-type stack [24]uintptr
-
-var origins sync.Map // the origin of each stack
-
-// loggers matches the functions of the logging libraries that simulated code may use.
-var loggers = regexp.MustCompile(
-	`^(log|log/slog|golang\.org/x/exp/slog|go\.uber\.org/zap(/zapcore)?|` +
-		`github\.com/(rs/zerolog|sirupsen/logrus))\.`)
-
-// caller returns the origin of the present call.
-func caller() origin {
-	var calls stack
-	n := runtime.Callers(3, calls[:])
-	if known, ok := origins.Load(calls); ok {
-		return known.(origin)
-	}
-	var o origin
-	for frames, more := runtime.CallersFrames(calls[:n]), true; more; {
-		var f runtime.Frame
-		f, more = frames.Next()
-		switch {
-		case !underTest(f):
-		case o.place.File == "":
-			o.place = placeOf(f)
-		case o.from.File == "" && path.Dir(f.File) == path.Dir(o.place.File):
-			o.from = placeOf(f)
-		}
-		o.logger = o.logger || loggers.MatchString(f.Function)
-	}
-	origins.Store(calls, o)
-	return o
-}
-
-// underTest reports whether a call is in the module that lab makes of the user's code, or in a
-// test. The linker escapes the dot in the name of that module's root package.
-func underTest(f runtime.Frame) bool {
-	return strings.HasPrefix(f.Function, "your.code/") ||
-		strings.HasPrefix(f.Function, "your%2ecode.") ||
-		(strings.HasPrefix(f.Function, "6.824/") && strings.HasSuffix(f.File, "_test.go"))
-}
-
-// Step takes a step, after which the caller does what the step is about.
+// Step lets the time of one step pass. The caller performs the operation afterwards. If the
+// process is killed in the meantime, Step does not return.
 func (p *Process) Step(kind Kind, op, file string) Step {
-	return p.take(caller().step(kind, op, file))
+	return p.takeStep(findCallSite().newStep(kind, op, file))
 }
 
-// CallStep is [Process.Step] for [Calling] or [Replying].
+// CallStep is like [Process.Step] for [OpCall] or [OpReply].
 func (p *Process) CallStep(op, method string) Step {
-	step := caller().step(Message, op, "")
+	step := findCallSite().newStep(KindMessage, op, "")
 	step.Method = method
-	return p.take(step)
+	return p.takeStep(step)
 }
 
-func (o origin) step(kind Kind, op, file string) Step {
-	return Step{Kind: kind, Op: op, File: file, Place: o.place, From: o.from}
-}
-
-func (p *Process) take(step Step) Step {
-	p.begin(step)
-	p.finish()
+func (p *Process) takeStep(step Step) Step {
+	p.beginStep(step)
+	p.finishStep()
 	return step
 }
 
-// begin lets the time of a step pass, in which a fault may hit the process.
-func (p *Process) begin(step Step) {
+const (
+	// minStepTime keeps a replayed fault inside its step, even if it is a few nanoseconds late.
+	minStepTime = time.Microsecond
+	// maxStepJitter bounds the random extra time of a step that does not use the disk.
+	maxStepJitter = 50 * time.Microsecond
+)
+
+// beginStep records a step and sleeps for its duration, during which a fault may hit the process.
+func (p *Process) beginStep(step Step) {
 	if p.machine == nil {
 		return
-	} else if !p.alive() {
+	}
+	if !p.isAlive() {
 		runtime.Goexit()
 	}
-	s, kind := p.system, step.Kind
-	if kind == Look {
-		p.Poll(step.Op + step.File)
+	if step.Kind == KindLookup {
+		p.ThrottlePolling(step.Op + step.File)
 	}
-	s.mu.Lock()
-	p.last = step
-	p.within = true
-	p.lasting = nil
-	if kind == Use || kind == Compute {
-		p.polling = polling{}
+
+	p.system.mu.Lock()
+	p.lastStep = step
+	p.stepPending = true
+	p.operation = nil
+	if step.Kind == KindFileIO || step.Kind == KindCompute {
+		p.polls = pollHistory{}
 	}
-	s.mu.Unlock()
-	longest := 50 * time.Microsecond
-	if kind == Look || kind == Use {
-		longest = s.DiskTime
+	p.system.mu.Unlock()
+
+	maxJitter := maxStepJitter
+	if step.Kind == KindLookup || step.Kind == KindFileIO {
+		maxJitter = p.system.DiskTime
 	}
-	s.OnStep(p, step)
-	time.Sleep(p.upTo(longest))
+	p.system.OnStep(p, step)
+	time.Sleep(minStepTime + time.Duration(p.Draw(int64(maxJitter))))
 }
 
-// finish ends a step, as soon as the process may go on.
-func (p *Process) finish() {
+// finishStep waits while the process is frozen, and then marks its step as complete.
+func (p *Process) finishStep() {
 	p.Proceed()
-	p.Locked(func() { p.within = false })
+	p.Locked(func() { p.stepPending = false })
 }
 
-// During notes that what the latest step has begun, a call say, goes on until end is called.
-func (p *Process) During() (end func()) {
+// BeginOperation records that the last step has started a longer operation, such as an RPC.
+// [Process.Position] says "during" that step until end is called or the next step begins.
+func (p *Process) BeginOperation() (end func()) {
 	token := new(int)
-	p.Locked(func() { p.lasting = token })
+	p.Locked(func() { p.operation = token })
 	return func() {
 		p.Locked(func() {
-			if p.lasting == token {
-				p.lasting = nil
+			if p.operation == token {
+				p.operation = nil
 			}
 		})
 	}
 }
 
-// Busy reports whether what the latest step has begun still goes on: see [Process.During].
-func (p *Process) Busy() (yes bool) {
-	p.Locked(func() { yes = p.lasting != nil })
-	return yes
-}
+// Position describes where the process is, as in "before os.Create of mr-7-4 at worker.go:60". It
+// also returns the step that the description names.
+func (p *Process) Position() (contract.Message, Step) {
+	p.system.mu.Lock()
+	step := p.lastStep
+	isPending := p.stepPending
+	inOperation := p.operation != nil
+	p.system.mu.Unlock()
 
-// Where says how far the process has come, "before os.Create of mr-7-4 at worker.go:60" say, and
-// returns that step.
-func (p *Process) Where() (text contract.Message, step Step) {
-	var within, lasts bool
-	p.Locked(func() { step, within, lasts = p.last, p.within, p.lasting != nil })
 	switch {
 	case step.Op == "":
 		return contract.Say("at its start"), step
-	case within && step.Op == "Write": // a fault may tear it
+	case isPending && step.Op == OpWrite: // a part of the data may already be written
 		return contract.Say("during %s", step.Message()), step
-	case within:
+	case isPending:
 		return contract.Say("before %s", step.Message()), step
-	case lasts:
+	case inOperation:
 		return contract.Say("during %s", step.Message()), step
 	}
 	return contract.Say("after %s", step.Message()), step
 }
 
-// hit reports which fault has hit the process, if any.
-func (p *Process) hit() (killed, frozen bool) {
-	if p.machine == nil {
-		return false, false
-	}
-	if !p.machine.Alive() {
-		exited, _, _ := p.Exited()
-		return !exited, false
-	}
-	return false, p.machine.Paused()
-}
-
-// Last returns the latest step that the process has begun.
-func (p *Process) Last() (step Step) {
-	p.Locked(func() { step = p.last })
-	return step
-}
-
-// polling has the questions that a process has asked since it last did any work.
-type polling struct {
-	since time.Time
-	total int
-	asked map[string]asked
-}
-
-type asked struct {
-	times int
-	last  time.Time
-}
-
-// Poll slows down a process that asks the same question again and again. Many workers wait for a
-// task without sleeping, and their thousands of calls a second would be slow to simulate. A real
-// process may be slow, too, so this is no fault.
-func (p *Process) Poll(question string) {
-	const (
-		repeats    = 8   // of one question, after which it counts as waiting
-		questions  = 400 // of any kind: they may have a counter or a time in them
-		longestGap = 250 * time.Millisecond
-	)
-	now := time.Now()
+// LastStep returns the most recent step that the process has begun.
+func (p *Process) LastStep() Step {
 	p.system.mu.Lock()
-	w := &p.polling
-	w.total++
-	if w.asked == nil {
-		w.since = now
-		w.asked = map[string]asked{}
-	}
-	if w.total > questions {
-		question = ""
-	}
-	a := w.asked[question]
-	wait := time.Duration(0)
-	if gap := min(now.Sub(w.since)/8, longestGap); a.times > repeats {
-		// Goroutines that ask together don't queue up: a heartbeat would be ever later.
-		wait = max(0, min(gap, gap-now.Sub(a.last)))
-	}
-	w.asked[question] = asked{a.times + 1, now.Add(wait)}
-	p.system.mu.Unlock()
-	if wait > 0 {
-		time.Sleep(wait)
-		p.Proceed()
-	}
+	defer p.system.mu.Unlock()
+	return p.lastStep
 }

@@ -1,10 +1,12 @@
-// Package system is the operating system of a simulated MapReduce job: processes with their own
-// variables and working directories, one file system, and sockets. The stand-ins are its system
-// calls, and package lab1 runs jobs on it.
+// Package system is the operating system of a simulated MapReduce job. It provides processes with
+// their own variables and working directories, one shared file system, and sockets. The code under
+// test reaches it through the stand-ins, which are the replacements for os, net and other standard
+// packages in mr/mrtest/standin. Package lab1 runs jobs on it.
 //
-// Each process is a machine of the simulator. Each system call is a [Step] that takes some virtual
-// time, so a crash or a pause of the machine at the right time hits the process before that call.
-// Faults are therefore the kit's own, and are shrunk and replayed like any others.
+// Each process runs on its own machine of the simulator. Each system call is a [Step] that takes
+// some virtual time, so crashing or pausing the machine during that time stops the process just
+// before the call takes effect. Killing or freezing a process is therefore an ordinary fault of
+// the simulator, and is shrunk and replayed like any other.
 package system
 
 import (
@@ -16,58 +18,71 @@ import (
 	"6.824/mr/mrtest/internal/memfs"
 )
 
-// A System has the processes of one run.
+// A System holds the processes, files and sockets of one run. Its exported fields must be set
+// before the first process starts.
 type System struct {
-	// These are set before the first process starts.
-	DiskTime time.Duration        // the longest that a file operation takes
-	ByteTime time.Duration        // is added to that for each byte that is read or written
-	OnStep   func(*Process, Step) // is called as a step begins, and may cause a fault
-	OnChange func(*Process)       // is called when a process has changed a file or a name
-	OnExit   func(*Process)       // is called when a process has ended by itself
-	// OnIncident is called for each incident as it becomes known. It must not use the system.
+	DiskTime time.Duration // maximum duration of a file operation
+	ByteTime time.Duration // additional time for each byte that is read or written
+
+	// OnStep is called when a step begins. It may kill or freeze the process.
+	OnStep func(*Process, Step)
+	// OnChange is called after a process has changed a file or a directory.
+	OnChange func(*Process)
+	// OnExit is called after a process has exited, but not after it was killed.
+	OnExit func(*Process)
+	// OnIncident is called for each detected incident. It must not call the System's methods.
 	OnIncident func(Incident)
 
-	world *sim.World // nil for the system outside of runs
+	world *sim.World // nil for the system of [hostProcess]
 
-	// mu guards the system and its processes, and is never held while time passes.
-	mu        sync.Mutex
-	root      *memfs.Node
-	files     map[*memfs.Node]*history
-	usedFiles []*memfs.Node // the keys of files, in the order of their first use
-	missed    map[string]missed
-	sockets   map[any]*Listener // by the node or abstract name of a Unix socket, or by a port
-	pids      int
-	calls     []Call
+	// mu guards the system and its processes. It is never held while virtual time passes.
+	mu           sync.Mutex
+	root         *memfs.Node
+	histories    map[*memfs.Node]*fileHistory
+	usedFiles    []*memfs.Node          // the keys of histories, in order of first use
+	missingFiles map[string]missingFile // indexed by absolute path
+	sockets      map[socketKey]*Listener
+	numProcesses int // number of processes that were ever started
+	calls        []Call
 }
 
-// New returns a system without processes. Its files are those of [newTree].
+// New returns a system with the standard directories of Linux and no processes.
 func New(w *sim.World) *System {
-	return &System{world: w, root: newTree(), files: map[*memfs.Node]*history{},
-		missed: map[string]missed{}, sockets: map[any]*Listener{},
-		DiskTime: 100 * time.Microsecond, OnStep: func(*Process, Step) {},
-		OnChange: func(*Process) {}, OnExit: func(*Process) {}, OnIncident: func(Incident) {}}
+	return &System{
+		DiskTime:     100 * time.Microsecond,
+		OnStep:       func(*Process, Step) {},
+		OnChange:     func(*Process) {},
+		OnExit:       func(*Process) {},
+		OnIncident:   func(Incident) {},
+		world:        w,
+		root:         newRoot(),
+		histories:    map[*memfs.Node]*fileHistory{},
+		missingFiles: map[string]missingFile{},
+		sockets:      map[socketKey]*Listener{},
+	}
 }
 
-// Directory returns the directory with an absolute name, and creates it if necessary.
+// Directory returns the directory at an absolute path, creating it if necessary.
 func (s *System) Directory(path string) *memfs.Node {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return directory(s.root, path, false)
+	return mkdirAll(s.root, path, ownerUser)
 }
 
-// Inspect calls f, which may read and write the file system without being a process.
+// Inspect calls f with the system locked, so that f can read and write files directly.
 func (s *System) Inspect(f func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	f()
 }
 
-// Add adds a machine on which each start runs main as a new process in a directory.
+// Add adds a machine. Each start of the machine runs main in a new process whose working directory
+// is dir.
 func (s *System) Add(name string, dir *memfs.Node, main func(*Process)) *sim.Machine {
 	return s.world.AddMachine(name, func(incarnation *sim.Process) (stop func()) {
 		p := s.newProcess(name, dir, incarnation.Rand("system"))
 		p.machine = incarnation
-		processes.Store(incarnation, p)
+		liveProcesses.Store(incarnation, p)
 		go func() {
 			defer p.Recover()
 			for _, initialize := range initializers {
@@ -76,12 +91,6 @@ func (s *System) Add(name string, dir *memfs.Node, main func(*Process)) *sim.Mac
 			main(p)
 			p.Exit(0, contract.Say("main has returned"))
 		}()
-		return func() { processes.Delete(incarnation) }
+		return func() { liveProcesses.Delete(incarnation) }
 	})
 }
-
-// initializers initialize the variables of the code under test, and call its functions init.
-var initializers []func()
-
-// OnStart adds to what each process does before its main function. Only an init may call it.
-func OnStart(steps ...func()) { initializers = append(initializers, steps...) }

@@ -70,7 +70,7 @@ func Serve(l net.Listener, handler Handler) error {
 		if err != nil {
 			return err
 		}
-		if path := system.Path(c); path != "" {
+		if path := system.HTTPPath(c); path != "" {
 			system.Serve(c, cmp.Or(handler, Handler(defaultMux())).Route(path))
 		} else { // it waits for the end of a line of HTTP
 			system.Current().Mistakenf("a client that speaks no HTTP connects to http.Serve: " +

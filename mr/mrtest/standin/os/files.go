@@ -137,7 +137,7 @@ func RemoveAll(name string) error {
 		return nil
 	}
 	name = cmp.Or(strings.TrimRight(name, "/"), "/")
-	if err := p.Readable("os.RemoveAll", path.Dir(name)); err != nil { // package os opens it
+	if err := p.CheckReadable("os.RemoveAll", path.Dir(name)); err != nil { // package os opens it
 		return err
 	}
 	return removeTree(p, name)

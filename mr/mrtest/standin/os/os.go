@@ -97,7 +97,7 @@ func Getgid() int { return Getuid() }
 func Hostname() (string, error) { return "localhost", nil }
 
 // Getwd returns the process's working directory.
-func Getwd() (string, error) { return system.Current().Dir() }
+func Getwd() (string, error) { return system.Current().Getwd() }
 
 // TempDir returns /tmp, unless the process has set TMPDIR.
 func TempDir() string { return cmp.Or(Getenv("TMPDIR"), "/tmp") }

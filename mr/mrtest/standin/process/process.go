@@ -18,7 +18,7 @@ func Var[T any](shared *T) *T { return system.Variable(shared) }
 // Registered wraps the value that gob.Register gets, whose registry all processes share:
 // gob.Register(x) becomes gob.Register(Registered(x)).
 func Registered(value any) any {
-	system.Current().NoteRegistered(value)
+	system.Current().RecordGobType(value)
 	return value
 }
 

@@ -16,7 +16,7 @@ import (
 // A Message is a request or a reply on the simulated network. The network knows nothing of gob's
 // rules, so the values wait in the server's inbox, and the message has only their text.
 type Message struct {
-	Call  int // its number in the run
+	Call  int // the call's number within the run
 	Value string
 }
 
@@ -33,7 +33,7 @@ func describe(value any) string {
 // An exchange is a call on its way.
 type exchange struct {
 	method  string
-	step    system.Step // of the caller
+	step    system.Step // the step in which the client sent the call
 	handler reflect.Value
 	args    *stream
 

@@ -10,14 +10,14 @@ import (
 	"6.824/mr/mrtest/internal/system"
 )
 
-// This file tells reports what net/rpc loses in silence, or with an error that code often ignores.
+// This file records data that net/rpc drops silently, or with an error that is often ignored.
 // It looks at values, not types: a field that is lost while it is zero does no harm. It does not
 // look into maps, since their order is drawn from the seed, which would change the history.
 
 // deepest is how many levels of a value are examined. Values can be cyclic.
 const deepest = 6
 
-// encode is [inbox.encode], and tells of what can't be sent.
+// encode is [inbox.encode], and records as a mistake what cannot be sent.
 func (x *exchange) encode(in *inbox, value any) (*stream, error) {
 	s, err := in.encode(value)
 	if err != nil {
@@ -34,7 +34,7 @@ func (x *exchange) encode(in *inbox, value any) (*stream, error) {
 	return s, err
 }
 
-// decode is [inbox.decode], and tells of a value that does not fit the receiver's type.
+// decode is [inbox.decode], and records a value that does not fit the receiver's type.
 func (x *exchange) decode(in *inbox, s *stream, into any) error {
 	err := in.decode(s, into)
 	if err != nil {
@@ -45,7 +45,7 @@ func (x *exchange) decode(in *inbox, s *stream, into any) error {
 	return err
 }
 
-// checkOverwritten tells of a call whose decoded reply has fields that were zero at the server.
+// checkOverwritten records a call whose decoded reply has fields that were zero at the server.
 func (x *exchange) checkOverwritten(reply any) {
 	for _, path := range x.omitted {
 		if v := fieldAt(reflect.ValueOf(reply), path); v.IsValid() && !isOmitted(v) {
@@ -96,8 +96,10 @@ func zeroFields(v reflect.Value, prefix string, depth int) (paths []string) {
 	}
 	for i := range v.NumField() {
 		f := v.Type().Field(i)
+		if !f.IsExported() || !isData(f.Type) {
+			continue
+		}
 		switch path := prefix + "." + f.Name; {
-		case !f.IsExported() || !isData(f.Type):
 		case reflect.Indirect(v.Field(i)).Kind() == reflect.Struct:
 			paths = append(paths, zeroFields(v.Field(i), path, depth+1)...)
 		case isOmitted(v.Field(i)):

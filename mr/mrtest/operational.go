@@ -26,8 +26,8 @@ var (
 	})
 )
 
-// mishaps is the scenarios with broken disks and operators' mistakes.
-func mishaps() []scenario {
+// operationalFaults returns the scenarios with broken disks and operators' mistakes.
+func operationalFaults() []scenario {
 	all := []scenario{
 		{
 			Name: "TestHungWorker", Setup: setup{Files: 1}, Run: hungWorker,
@@ -55,7 +55,7 @@ func mishaps() []scenario {
 			Doc: "another job begins at the coordinator's address: the old workers leave",
 		},
 		{
-			Name: "TestMishaps", Seeds: 20, Run: mishapSwarm,
+			Name: "TestMishaps", Seeds: 20, Run: operationalSwarm,
 			Doc: "a random mix of late messages and of hung, rotten, wiped and outdated disks; " +
 				"then only the coordinator and one worker are healed",
 		},
@@ -80,8 +80,8 @@ func hungWorker(c *cluster) {
 func oneFullDisk(c *cluster) {
 	c.AtLeast(fault.HitCounter(fault.KindFailWrites), 2)
 	c.mapTime = func(worker int) time.Duration { return time.Duration(worker) * time.Minute }
-	c.Inject(
-		fault.Schedule{{Kind: fault.KindFailWrites, N: -1, Nodes: []string{c.workers[0].Name()}}})
+	fullDisk := fault.Fault{Kind: fault.KindFailWrites, N: -1, Nodes: []string{c.workers[0].Name()}}
+	c.Inject(fault.Schedule{fullDisk})
 	c.Start()
 	c.AwaitDone()
 }
@@ -153,7 +153,7 @@ func jobReplaced(c *cluster) {
 	}
 }
 
-func mishapSwarm(c *cluster) {
+func operationalSwarm(c *cluster) {
 	c.AtLeastInTen(trace.KindCrash, 5)
 	names := []string{coordinator}
 	for _, m := range c.workers {

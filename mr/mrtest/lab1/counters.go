@@ -1,7 +1,0 @@
-package lab1
-
-// The counters of this package. Scenarios use them to require that a run has tried what it claims
-// to test: see sim.World.AtLeast. Results store the names.
-const (
-	countFaults = "faults"
-)
