@@ -34,7 +34,7 @@ type Cluster struct {
 	*sim.World
 	Replicas []string // names of the machines, by ID
 	Rand     *rand.Rand
-	Tally    auth.Tally // of the replicas: see Peer.Counted
+	Tally    auth.Tally // counts the replicas' signatures; see [Peer.Counted]
 
 	suite   *labtest.Suite
 	im      Implementation
@@ -157,8 +157,9 @@ func (c *Cluster) Recover(l *Clients) {
 // await checks that clients get their last answers once all faults have ended.
 func (c *Cluster) await(who string, l *Clients) {
 	if !c.Eventually(patience, l.Ended) {
-		c.FailAndExit(livenessAfterFaults, "All replicas have been up and connected "+
-			"for %v, and %s still waits for an answer.", patience, contract.Term(who))
+		c.FailAndExit(livenessAfterFaults,
+			"All replicas have been up and connected for %v, and %s still waits for an answer.",
+			patience, contract.Term(who))
 	}
 }
 

@@ -52,7 +52,7 @@ func (k *client) do(op service.Op) {
 	if op.Read {
 		kind = "read"
 	}
-	k.c.Asks(kind, k.name, asked{op.Key, op.Value})()
+	k.c.Asks(kind, k.name, operationArgs{Key: op.Key, Value: op.Value})()
 	returned := func(any) {}
 	if k.c.history != nil {
 		returned = k.c.history.Invoke(k.number, op)
@@ -80,8 +80,8 @@ func (k *client) next(l Load) service.Op {
 // must be linearizable.
 type Load struct {
 	Clients    int           // 0 means 3
-	Operations int           // of each client; 0 means until Stop
-	Keys       int           // that they share; 0 means 3
+	Operations int           // operations per client; 0 means until Stop
+	Keys       int           // number of keys that the clients share; 0 means 3
 	Reads      float64       // share of the operations
 	Gap        time.Duration // average time between two operations; 0 means 30 ms
 }
@@ -116,8 +116,8 @@ func (l *Clients) Stop() { l.workload.Stop() }
 // Ended reports whether all clients have stopped.
 func (l *Clients) Ended() bool { return l.workload.Ended() }
 
-// asked is the argument of an operation, as a case file stores it.
-type asked struct {
+// operationArgs holds the arguments of an operation, as a case file stores them.
+type operationArgs struct {
 	Key   string `json:"key"`
 	Value string `json:"value,omitempty"`
 }
@@ -131,7 +131,7 @@ func (c *Cluster) player() func(*sim.Actor, sim.Operation) {
 		return c.client(number)
 	}
 	return sim.PlayClients(c.World, `read or write, with {"key":…,"value":…}`, newClient,
-		func(_ *sim.Actor, k *client, op string, a asked) (valid bool) {
+		func(_ *sim.Actor, k *client, op string, a operationArgs) (valid bool) {
 			if op != "read" && op != "write" {
 				return false
 			}

@@ -54,10 +54,18 @@ const firstOtherClient = 50
 func (c *Cluster) mayRefuse(name string, err error) bool {
 	var corrupt *wal.CorruptError
 	return slices.ContainsFunc(c.Injected(), func(f fault.Fault) bool {
-		return fault.Among(f.Nodes, name) &&
-			(f.Kind == fault.KindWrongPeers || f.Kind == fault.KindWrongDisk ||
-				(f.Kind == fault.KindRot && errors.As(err, &corrupt)) ||
-				(f.Kind == fault.KindWipe && errors.Is(err, step.ErrLostState)))
+		if !fault.Among(f.Nodes, name) {
+			return false
+		}
+		switch f.Kind {
+		case fault.KindWrongPeers, fault.KindWrongDisk:
+			return true
+		case fault.KindRot:
+			return errors.As(err, &corrupt)
+		case fault.KindWipe:
+			return errors.Is(err, step.ErrLostState)
+		}
+		return false
 	})
 }
 
@@ -73,7 +81,7 @@ func (sink) Envelope(*step.Envelope) {}
 
 // peer returns what a replica is started with. A fault may give it a wrong list of peers.
 func (c *Cluster) peer(p *sim.Process, id step.ID) Peer {
-	told := &Cluster{World: c.World, Replicas: p.Peers(c.Replicas), cluster: c.cluster}
-	return Peer{Config: told.machine(p, id), Replicas: len(told.Replicas), Process: p,
+	view := &Cluster{World: c.World, Replicas: p.Peers(c.Replicas), cluster: c.cluster}
+	return Peer{Config: view.machine(p, id), Replicas: len(view.Replicas), Process: p,
 		tally: &c.Tally}
 }

@@ -8,7 +8,7 @@ import (
 
 // Peer is what a replica is made from.
 type Peer struct {
-	step.Config // its machine
+	step.Config // describes the replica's machine
 	Replicas    int
 	Process     *sim.Process
 

@@ -10,8 +10,8 @@ import (
 // attacker can make a whole history in no time, and a test can count messages.
 type Offline[R any] struct {
 	Cores []step.Core[R]
-	Sent  func(m step.Message) // is told of each message between two replicas; may be nil
-	Seen  func(event any)      // is told what the replicas report; may be nil
+	Sent  func(m step.Message) // is called for each message between two replicas; may be nil
+	Seen  func(event any)      // is called for each event that a replica reports; may be nil
 	Now   time.Duration
 }
 

@@ -14,12 +14,12 @@ var (
 		Kind:  contract.Cost,
 		Paper: "§3: OM(m) invokes OM(m-1) … OM(0)",
 	})
-	ic2 = checks.Add(sim.Check{
+	loyalCommanderIsObeyed = checks.Add(sim.Check{
 		Name:  "IC2: loyal lieutenants obey a loyal commander",
 		Kind:  contract.Safety,
 		Paper: "§1",
 	})
-	ic1 = checks.Add(sim.Check{
+	lieutenantsAgree = checks.Add(sim.Check{
 		Name:  "IC1: loyal lieutenants obey the same order",
 		Kind:  contract.Safety,
 		Paper: "§1",
@@ -66,14 +66,14 @@ func (c *council) obeys(e sim.Event, d generals.Decided) {
 	}
 	commander := c.generals[d.Battle%c.n]
 	if order := c.ordered[d.Battle]; d.Order != order && !c.traitor(commander) {
-		c.violate(ic2,
+		c.violate(loyalCommanderIsObeyed,
 			"In battle %d the order is %v, and %s obeys %v.", d.Battle, order, e.Node, d.Order)
 	}
 	first, ok := c.agreed[d.Battle]
 	if !ok {
 		c.agreed[d.Battle] = d.Order
 	} else if d.Order != first {
-		c.violate(ic1,
+		c.violate(lieutenantsAgree,
 			"In battle %d %s obeys %v, and another one %v.", d.Battle, e.Node, d.Order, first)
 	}
 }

@@ -34,7 +34,7 @@ func Run(t *testing.T, im Implementation, opts ...labtest.Option) { Suite(im, op
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("generals", nil, opts...)
 	s.Kinds = checks.Kinds()
-	s.Narrate(func() func(sim.Event) contract.Message { return tell })
+	s.Narrate(func() func(sim.Event) contract.Message { return describeEvent })
 	oral := []army{{n: 4, m: 1}, {n: 7, m: 2}}
 	written := []army{{n: 3, m: 1, signed: true}, {n: 4, m: 2, signed: true},
 		{n: 6, m: 3, signed: true}}
@@ -88,8 +88,8 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 const synchronous = "each general that a fault hits counts as a traitor, and the algorithms " +
 	"promise nothing with more traitors than the scenario has already"
 
-// tell tells the story of a run.
-func tell(e sim.Event) contract.Message {
+// describeEvent returns the line for an event in a report's timeline.
+func describeEvent(e sim.Event) contract.Message {
 	switch r := e.State.(type) {
 	case generals.Ordered:
 		return contract.Say("orders %v", r.Order)

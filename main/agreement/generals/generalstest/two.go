@@ -16,7 +16,7 @@ var (
 		Name: "both attack",
 		Kind: contract.Safety,
 	})
-	oneLostMessageSplitsThem = checks.Add(sim.Check{
+	lostMessageSplitsGenerals = checks.Add(sim.Check{
 		Name: "one lost message splits them",
 		Kind: contract.Safety,
 	})
@@ -61,6 +61,6 @@ func twoGenerals(w *sim.World, im Implementation) {
 		For:  round,
 		Kind: fault.KindCut, From: names[k%2 : k%2+1], To: names[(k+1)%2 : (k+1)%2+1]}})
 	if got := war(); len(got) != 2 || got[0] == got[1] {
-		w.Fail(oneLostMessageSplitsThem, "%d confirmations, and they choose %v.", k, got)
+		w.Fail(lostMessageSplitsGenerals, "%d confirmations, and they choose %v.", k, got)
 	}
 }

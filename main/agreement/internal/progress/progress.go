@@ -8,10 +8,10 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// Checks has all checks of this package.
+// Checks is the set of the checks below.
 var Checks = sim.NewCheckSet()
 
-// The checks, which their names describe.
+// Each check's Name states the property that must hold.
 var (
 	AllReplicasCatchUp = Checks.Add(sim.Check{
 		Name:  "all replicas catch up",

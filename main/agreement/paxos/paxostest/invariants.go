@@ -29,7 +29,7 @@ var (
 		Kind:  contract.Safety,
 		Paper: "§2.2, phase 2 (a)",
 	})
-	promisesNeverGoBack = checks.Add(sim.Check{
+	promisesAreMonotonic = checks.Add(sim.Check{
 		Name:  "promises never go back",
 		Kind:  contract.Safety,
 		Paper: "§2.2, P1a",
@@ -49,7 +49,7 @@ var (
 		Kind:  contract.Safety,
 		Paper: "§2.2, P1a",
 	})
-	onlyProposedIsAccepted = checks.Add(sim.Check{
+	acceptedValuesWereProposed = checks.Add(sim.Check{
 		Name:  "only proposed values are accepted",
 		Kind:  contract.Safety,
 		Paper: "§2.1",
@@ -64,7 +64,7 @@ var (
 		Kind:  contract.Safety,
 		Paper: "§2.1",
 	})
-	equalServersHaveEqualStates = checks.Add(sim.Check{
+	replicaStatesMatch = checks.Add(sim.Check{
 		Name:  "equal servers have equal states",
 		Kind:  contract.Safety,
 		Paper: "§3",
@@ -183,7 +183,7 @@ func (m *monitor) leads(b paxos.Ballot, who string) {
 // promises checks that an acceptor keeps its promises: it never promises a lower ballot again.
 func (m *monitor) promises(b paxos.Ballot, who string) {
 	if last := m.promised[who]; b.Less(last) {
-		m.violate(promisesNeverGoBack, "%s promises ballot %v after ballot %v", who, b, last)
+		m.violate(promisesAreMonotonic, "%s promises ballot %v after ballot %v", who, b, last)
 		return
 	}
 	m.promised[who] = b
@@ -205,8 +205,9 @@ func (m *monitor) proposes(p paxos.Proposed, who string) {
 	s := m.slot(p.Slot)
 	if old := s.proposals[p.Ballot]; old != nil {
 		if !old.value.Same(p.Value) {
-			m.violate(ballotHasOneProposalPerSlot, "%s proposes %s and then %s "+
-				"in slot %d with ballot %v", who, show(old.value), show(p.Value), p.Slot, p.Ballot)
+			m.violate(ballotHasOneProposalPerSlot,
+				"%s proposes %s and then %s in slot %d with ballot %v",
+				who, show(old.value), show(p.Value), p.Slot, p.Ballot)
 		}
 		return
 	}
@@ -250,7 +251,7 @@ func (m *monitor) accepts(v paxos.Vote, who string) {
 	s := m.slot(v.Slot)
 	p := s.proposals[v.Ballot]
 	if p == nil || !p.value.Same(v.Value) {
-		m.violate(onlyProposedIsAccepted,
+		m.violate(acceptedValuesWereProposed,
 			"%s accepts %s in slot %d with ballot %v", who, show(v.Value), v.Slot, v.Ballot)
 		return
 	}
@@ -298,7 +299,7 @@ func (m *monitor) snapshots(s paxos.Snapshotted, who string) {
 	}
 	want, ok := m.replay.state(s.Snapshot.Slot, m.slots)
 	if !ok || !reflect.DeepEqual(want, s.Snapshot.State) {
-		m.violate(equalServersHaveEqualStates,
+		m.violate(replicaStatesMatch,
 			"%s has another state after slot %d than the chosen requests make",
 			who, s.Snapshot.Slot-1)
 	}

@@ -5,8 +5,8 @@ import (
 	"6.824/main/agreement/internal/progress"
 )
 
-// checks has all checks that this package can report. A check that only one file makes is declared
-// in that file.
+// checks is the set of all checks that this package can report. A check that is used in only one
+// file is declared in that file.
 var checks = sim.NewCheckSet(
 	progress.NoClientStarves,
 	progress.NewViewIsAccepted,

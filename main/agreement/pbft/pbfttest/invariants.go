@@ -104,9 +104,8 @@ func once[K comparable](k *checker, seen map[K]auth.Digest, key K, d auth.Digest
 func (k *checker) execute(node string, e pbft.Executed) {
 	last, running := k.executed[node]
 	if k.committed[e.Seq] != e.Digest || (running && e.Seq != last+1) {
-		k.Fail(sameExecutionOrder,
-			"%s has executed request %d, %s, after %d. %s has committed.", node, e.Seq, e.Digest,
-			last, k.committed[e.Seq])
+		k.Fail(sameExecutionOrder, "%s has executed request %d, %s, after %d. %s has committed.",
+			node, e.Seq, e.Digest, last, k.committed[e.Seq])
 	}
 	k.executed[node] = e.Seq
 }
@@ -121,8 +120,8 @@ func (k *checker) checkpoint(node string, c *pbft.Certificate) {
 	}
 	if n := len(k.Replicas); signers.Len() < quorum.Byzantine(n) {
 		k.Fail(watermarkNeedsQuorum,
-			"%s takes checkpoint %d for stable, which %d of %d replicas have signed.", node, c.Seq,
-			signers.Len(), n)
+			"%s takes checkpoint %d for stable, which %d of %d replicas have signed.",
+			node, c.Seq, signers.Len(), n)
 	}
 	once(k, k.stable, c.Seq, c.Digest, stableCheckpointsAreEqual, node)
 	k.Count(countStableCheckpoints)

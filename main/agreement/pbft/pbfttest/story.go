@@ -6,8 +6,8 @@ import (
 	"6.824/main/agreement/pbft"
 )
 
-// tell makes the storyteller of a run.
-func tell() func(sim.Event) contract.Message {
+// newNarrator returns a function that describes events for a report's timeline.
+func newNarrator() func(sim.Event) contract.Message {
 	return func(e sim.Event) contract.Message {
 		switch s := e.State.(type) {
 		case pbft.Prepared:

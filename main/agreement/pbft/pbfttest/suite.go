@@ -20,7 +20,7 @@ var protocol = agreetest.Protocol{Name: "pbft", Watch: watch, Sizes: []int{4, 7}
 // signatures to be made or checked.
 func Suite(im agreetest.Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := protocol.Suite(im, opts...)
-	s.Narrate(tell)
+	s.Narrate(newNarrator)
 	for i := range s.Scenarios {
 		if !s.Scenarios[i].Breaks { // such a scenario stops at the first seed that breaks
 			s.Scenarios[i].Seeds = max(1, s.Scenarios[i].Seeds/5)

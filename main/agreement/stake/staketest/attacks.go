@@ -36,7 +36,7 @@ func (im Implementation) attacks() []agreetest.Scenario {
 				lie: newTwins(quorum.ByzantineFaults)}),
 			Run: func(c *agreetest.Cluster) {
 				conflict(c, quorum.ByzantineFaults(len(c.Replicas)))
-				punished(c, len(c.Replicas)-1)
+				awaitSlashing(c, len(c.Replicas)-1)
 				c.Recover(nil)
 			}},
 		{Name: "TestSurround",
@@ -44,8 +44,8 @@ func (im Implementation) attacks() []agreetest.Scenario {
 			Paper: "§2, Fig. 2", Replicas: 7,
 			With: im.with(cast{liars: quorum.ByzantineFaults, lie: surrounder}),
 			Run: func(c *agreetest.Cluster) {
-				punished(c, 5) // the span came last
-				punished(c, 6) // the span came first
+				awaitSlashing(c, 5) // the span came last
+				awaitSlashing(c, 6) // the span came first
 				c.Recover(nil)
 			}},
 		{Name: "TestForgery",
@@ -75,28 +75,32 @@ func (im Implementation) attacks() []agreetest.Scenario {
 			Doc: "after a partition, less than a third of the stake keeps back " +
 				"what it says until it could make others change sides",
 			Replicas: 7,
-			Run: func(c *agreetest.Cluster) {
-				chaintest.Split(c, 3)
-				c.Sleep(300 * time.Millisecond)
-				c.Heal()
-				c.Sleep(100 * time.Millisecond)
-				final := c.Counter(progress.CountFinalized)
-				for range 25 {
-					span := time.Duration(1+c.Rand.IntN(2*stake.SlotsPerEpoch)) * slot
-					c.Inject(fault.Schedule{{Kind: fault.KindHold, For: span, From: c.Replicas[5:],
-						To: c.Replicas[:5]}})
-					c.Sleep(span + time.Millisecond)
-				}
-				if more := c.Counter(progress.CountFinalized) - final; more < 5*4 {
-					c.Fail(progress.FinalityGoesOn, "only %d times", more)
-				}
-				c.Recover(nil)
-			}},
+			Run:      bouncingAttack},
 	}
 }
 
-// punished waits until the chain has taken a validator's deposit.
-func punished(c *agreetest.Cluster, id int) {
+// bouncingAttack partitions the validators briefly, and then repeatedly delays the messages of two
+// of them. Finality must go on.
+func bouncingAttack(c *agreetest.Cluster) {
+	chaintest.Split(c, 3)
+	c.Sleep(300 * time.Millisecond)
+	c.Heal()
+	c.Sleep(100 * time.Millisecond)
+	final := c.Counter(progress.CountFinalized)
+	for range 25 {
+		span := time.Duration(1+c.Rand.IntN(2*stake.SlotsPerEpoch)) * slot
+		c.Inject(fault.Schedule{{Kind: fault.KindHold, For: span, From: c.Replicas[5:],
+			To: c.Replicas[:5]}})
+		c.Sleep(span + time.Millisecond)
+	}
+	if more := c.Counter(progress.CountFinalized) - final; more < 5*4 {
+		c.Fail(progress.FinalityGoesOn, "only %d times", more)
+	}
+	c.Recover(nil)
+}
+
+// awaitSlashing waits until the chain has taken a validator's deposit.
+func awaitSlashing(c *agreetest.Cluster, id int) {
 	if !c.Eventually(10*time.Second, func() bool {
 		return c.Counter(countSlashed(int(id))) > 0
 	}) {
@@ -120,9 +124,9 @@ func leaving(c *agreetest.Cluster) {
 			chaintest.KeysOf(3))
 		end.Send("Replica.Ballot", &stake.Ballot{From: 3, Vote: v})
 	}
-	punished(c, 3)
-	c.AtLeast(countJoined, 2)
-	c.AtLeast(countLeft, 2)
+	awaitSlashing(c, 3)
+	c.AtLeast(countValidatorsJoined, 2)
+	c.AtLeast(countValidatorsLeft, 2)
 	c.Recover(nil)
 }
 
@@ -213,7 +217,7 @@ func (im Implementation) grinding(c *agreetest.Cluster) {
 			first = leaders
 		}
 		if !slices.Equal(first, leaders) || len(leaders) == 0 {
-			c.Fail(nobodyCanSteerDrawOfLeaders, "%v and %v", first, leaders)
+			c.Fail(leaderLotteryIsUnbiased, "%v and %v", first, leaders)
 			return
 		}
 	}

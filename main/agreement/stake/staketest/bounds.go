@@ -46,19 +46,12 @@ func (im Implementation) bounds() []agreetest.Scenario {
 			Run: func(c *agreetest.Cluster) {
 				c.Sleep(300 * time.Millisecond)
 				c.Machine(c.Replicas[6]).Crash(disk.Keep)
-				stalls(c, 500*time.Millisecond)
+				checkFinalityStalls(c, 500*time.Millisecond)
 				c.Recover(nil)
 			}},
 		{Name: "TestEvenPartition", Seeds: 2,
 			Doc:   "in two halves, the chain forks and finality waits",
-			Paper: "§4.2", Run: func(c *agreetest.Cluster) {
-				c.AtLeast(countForks, 1)
-				l := c.Load(agreetest.Load{})
-				c.Sleep(300 * time.Millisecond)
-				chaintest.Split(c, len(c.Replicas)/2)
-				stalls(c, 3*time.Second) // more blocks than one message has
-				c.Recover(l)
-			}},
+			Paper: "§4.2", Run: evenPartition},
 		{Name: "TestMinorityReturns", Seeds: 1,
 			Doc: "two fifths of the stake make a chain of their own. " +
 				"Nothing is final, but the others keep their blocks",
@@ -77,8 +70,18 @@ func (im Implementation) bounds() []agreetest.Scenario {
 	}
 }
 
-// stalls checks that nothing becomes final for a while, though the chain grows.
-func stalls(c *agreetest.Cluster, span time.Duration) {
+// evenPartition splits the validators in half, so that the chain forks and nothing becomes final.
+func evenPartition(c *agreetest.Cluster) {
+	c.AtLeast(countForks, 1)
+	l := c.Load(agreetest.Load{})
+	c.Sleep(300 * time.Millisecond)
+	chaintest.Split(c, len(c.Replicas)/2)
+	checkFinalityStalls(c, 3*time.Second) // more blocks than one message has
+	c.Recover(l)
+}
+
+// checkFinalityStalls checks that nothing becomes final for a while, though the chain grows.
+func checkFinalityStalls(c *agreetest.Cluster, span time.Duration) {
 	c.Sleep(100 * time.Millisecond) // what was on its way has arrived
 	final := c.Counter(progress.CountFinalized)
 	blocks := c.Counter(countBlocks)
@@ -107,12 +110,11 @@ func conflict(c *agreetest.Cluster, liars int) {
 	c.Heal()
 	for _, name := range correct {
 		if !c.Eventually(5*time.Second, func() bool {
-			return int(c.Counter(countNamedBy+name)) >= liars
+			return int(c.Counter(countEvidencePrefix+name)) >= liars
 		}) {
 			c.World.Fail(progress.EvidencePoolsNameCulprits,
-				"%s knows %d guilty validators, and %d have lied", name,
-				c.Counter(countNamedBy+name),
-				liars)
+				"%s knows %d guilty validators, and %d have lied",
+				name, c.Counter(countEvidencePrefix+name), liars)
 		}
 	}
 }
@@ -125,8 +127,8 @@ func withheldVotes(c *agreetest.Cluster) {
 		c.Sleep(10 * slot)
 		c.Inject(fault.Schedule{{Kind: fault.KindCut, From: c.Replicas[1:], To: c.Replicas[:1]}})
 		c.Sleep(10 * slot)
-		c.Add(countWithheld, max(0, c.Counter(countJustifiedBy+c.Replicas[1])-
-			c.Counter(countJustifiedBy+c.Replicas[0])))
+		c.Add(countWithheld, max(0, c.Counter(countJustifiedPrefix+c.Replicas[1])-
+			c.Counter(countJustifiedPrefix+c.Replicas[0])))
 	}
 	returns(c)
 }
@@ -143,10 +145,10 @@ func privateChain(c *agreetest.Cluster) {
 func returns(c *agreetest.Cluster) {
 	const deep = 20
 	chaintest.Split(c, 1)
-	stalls(c, 6*time.Second)
+	checkFinalityStalls(c, 6*time.Second)
 	c.Heal()
 	c.Sleep(500 * time.Millisecond)
-	if lost := c.Counter(countLostBy + c.Replicas[0]); lost > deep {
+	if lost := c.Counter(countLostBlocksPrefix + c.Replicas[0]); lost > deep {
 		c.Fail(progress.DeepBlocksStay, "%d blocks are lost, and %d were deep", lost, lost-deep)
 	}
 	c.Recover(nil)

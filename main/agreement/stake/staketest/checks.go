@@ -6,8 +6,8 @@ import (
 	"6.824/main/agreement/internal/progress"
 )
 
-// checks has all checks that this package can report. A check that only one file makes is declared
-// in that file.
+// checks is the set of all checks that this package can report. A check that is used in only one
+// file is declared in that file.
 var checks = sim.NewCheckSet(
 	progress.MissedBlocksAreFetched,
 	progress.FinalityGoesOn,
@@ -19,7 +19,7 @@ var checks = sim.NewCheckSet(
 	progress.ChangeIsPassedOnOnce,
 )
 
-var nobodyCanSteerDrawOfLeaders = checks.Add(sim.Check{
+var leaderLotteryIsUnbiased = checks.Add(sim.Check{
 	Name: "nobody can steer the draw of the leaders",
 	Kind: contract.Safety,
 })

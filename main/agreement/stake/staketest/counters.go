@@ -2,28 +2,28 @@ package staketest
 
 import "fmt"
 
-// The counters of this package. Scenarios use them to require that a run has tried what it claims
-// to test: see sim.World.AtLeast. Results store the names.
+// Names of event counters. A scenario can require a minimum count with sim.World.AtLeast, so that
+// it cannot pass without exercising what it tests. The names appear in stored results.
 const (
-	countBlocks    = "blocks"
-	countChanges   = "changes"
-	countDeclined  = "declined"
-	countFooled    = "fooled"
-	countForks     = "forks"
-	countJoined    = "joined"
-	countJustified = "justified"
-	countLeft      = "left"
-	countRefused   = "refused"
-	countRenewals  = "renewals"
-	countVotes     = "votes"
-	countWithheld  = "withheld"
+	countBlocks           = "blocks"
+	countChanges          = "changes"
+	countDeclined         = "declined"
+	countFooled           = "fooled"
+	countForks            = "forks"
+	countValidatorsJoined = "joined"
+	countJustified        = "justified"
+	countValidatorsLeft   = "left"
+	countRefused          = "refused"
+	countRenewals         = "renewals"
+	countVotes            = "votes"
+	countWithheld         = "withheld"
 )
 
-// These begin the names of counters that end with the name of a replica.
+// Prefixes of per-replica counters. A counter's name is the prefix followed by the replica's name.
 const (
-	countNamedBy     = "named by "
-	countJustifiedBy = "justified by "
-	countLostBy      = "lost by "
+	countEvidencePrefix   = "named by "
+	countJustifiedPrefix  = "justified by "
+	countLostBlocksPrefix = "lost by "
 )
 
 // countSlashed names the counter of the times that a validator was slashed.

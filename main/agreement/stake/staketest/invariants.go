@@ -55,7 +55,7 @@ var (
 		Kind:  contract.Safety,
 		Paper: "Theorem 1",
 	})
-	evidenceNamesGuilty = checks.Add(sim.Check{
+	evidenceIsValid = checks.Add(sim.Check{
 		Name:  "evidence names the guilty",
 		Kind:  contract.Safety,
 		Paper: "§2, Fig. 2",
@@ -68,10 +68,10 @@ type monitor struct {
 	c *agreetest.Cluster
 
 	blocks    map[auth.Digest]*stake.Block
-	votes     map[step.ID][]stake.Link // all that each has signed
-	guilty    quorum.Set               // who has signed slashable votes
+	votes     map[step.ID][]stake.Link // the links that each validator has signed
+	guilty    quorum.Set               // the validators that have signed slashable votes
 	justified map[stake.Checkpoint]bool
-	links     map[stake.Link]bool         // that have justified their targets
+	links     map[stake.Link]bool         // the links that have justified their targets
 	final     map[int]auth.Digest         // by height
 	latest    map[string]stake.Checkpoint // by validator: the latest justified one that it knows
 	heads     map[string]auth.Digest      // by validator: the end of the chain that it follows
@@ -126,9 +126,9 @@ func (m *monitor) added(r stake.Added) {
 	m.reveals(r.Block)
 	for _, change := range r.Block.Changes {
 		if change.Deposit > 0 {
-			m.c.Count(countJoined)
+			m.c.Count(countValidatorsJoined)
 		} else {
-			m.c.Count(countLeft)
+			m.c.Count(countValidatorsLeft)
 		}
 	}
 }
@@ -138,8 +138,7 @@ func (m *monitor) reveals(b *stake.Block) {
 	for before := m.blocks[b.Parent]; before != nil; before = m.blocks[before.Parent] {
 		if before.Proposer == b.Proposer {
 			if sha256.Sum256(b.Reveal[:]) != before.Reveal && !m.renewed(b) {
-				m.c.Fail(nobodyCanSteerDrawOfLeaders, "%d has made up a number in %v",
-					b.Proposer, b)
+				m.c.Fail(leaderLotteryIsUnbiased, "%d has made up a number in %v", b.Proposer, b)
 			}
 			return
 		}
@@ -190,7 +189,7 @@ func (m *monitor) voted(v stake.Vote, who string) {
 func (m *monitor) justifies(r stake.Justified, who string) {
 	if l := m.latest[who]; r.Link.Target.Epoch > l.Epoch {
 		m.latest[who] = r.Link.Target
-		m.c.Add(countJustifiedBy+who, int64(r.Link.Target.Epoch-l.Epoch)) // sums to the epoch
+		m.c.Add(countJustifiedPrefix+who, int64(r.Link.Target.Epoch-l.Epoch)) // sums to the epoch
 	}
 	if m.links[r.Link] {
 		return
@@ -240,9 +239,8 @@ func (m *monitor) majority(r stake.Justified, voters quorum.Set, set string,
 		}
 	}
 	if 3*voted < 2*total {
-		m.c.Fail(justifiedByTwoThirds,
-			"%v is justified with %d of %d in the %s set", r.Link.Target, voted, total,
-			contract.Term(set))
+		m.c.Fail(justifiedByTwoThirds, "%v is justified with %d of %d in the %s set",
+			r.Link.Target, voted, total, contract.Term(set))
 	}
 }
 
@@ -255,8 +253,8 @@ func (m *monitor) follows(r stake.Head, who string) {
 	}
 	if lost := m.lost(m.heads[who], r.Block); lost > 0 {
 		m.c.Count(countForks)
-		if already := m.c.Counter(countLostBy + who); lost > already {
-			m.c.Add(countLostBy+who, lost-already)
+		if already := m.c.Counter(countLostBlocksPrefix + who); lost > already {
+			m.c.Add(countLostBlocksPrefix+who, lost-already)
 		}
 	}
 	m.heads[who] = r.Block
@@ -324,8 +322,8 @@ func (m *monitor) finalizes(r stake.Finalized, who string) {
 		m.broken = true
 		if guilty, total := m.stakeOf(m.guilty); 3*guilty < total {
 			m.c.World.Fail(accountableSafety,
-				"%s finalizes block %v at height %d, others %v. Guilty are only %v.", who, id,
-				height, other, slices.Collect(m.guilty.All()))
+				"%s finalizes block %v at height %d, others %v. Guilty are only %v.",
+				who, id, height, other, slices.Collect(m.guilty.All()))
 		}
 		m.c.Fail(noConflictingFinality,
 			"%s finalizes block %v at height %d, others %v.", who, id, height, other)
@@ -337,7 +335,7 @@ func (m *monitor) accuses(e stake.Evidence, who string) {
 	m.signed(e.A)
 	m.signed(e.B)
 	if !m.guilty.Has(e.A.Validator) || e.A.Validator != e.B.Validator {
-		m.c.Fail(evidenceNamesGuilty, "%s has %v", who, e)
+		m.c.Fail(evidenceIsValid, "%s has %v", who, e)
 	}
-	m.c.Count(countNamedBy + who)
+	m.c.Count(countEvidencePrefix + who)
 }

@@ -43,7 +43,7 @@ func wish(c *agreetest.Cluster, replica int, id step.ID, deposit int) {
 }
 
 func deposits(c *agreetest.Cluster) {
-	c.AtLeast(countJoined, 1)
+	c.AtLeast(countValidatorsJoined, 1)
 	c.AtLeast(countDeclined, 1)
 	c.Net().Hook(func(m *labrpc.Message) (pass labrpc.Verdict) {
 		if m.Method == "Replica.Change" {
@@ -66,7 +66,7 @@ func deposits(c *agreetest.Cluster) {
 }
 
 func exodus(c *agreetest.Cluster) {
-	c.AtLeast(countLeft, 3)
+	c.AtLeast(countValidatorsLeft, 3)
 	c.Inject(fault.Schedule{{Kind: fault.KindCrash, Nodes: c.Replicas[3:]}})
 	for id := range step.ID(3) {
 		wish(c, int(id), id, 0)

@@ -6,8 +6,8 @@ import (
 	"6.824/main/agreement/stake"
 )
 
-// tell tells the story of a run in terms of checkpoints and votes.
-func tell() func(sim.Event) contract.Message {
+// newNarrator returns a function that describes events in terms of checkpoints and votes.
+func newNarrator() func(sim.Event) contract.Message {
 	return func(e sim.Event) contract.Message {
 		switch s := e.State.(type) {
 		case stake.Added:

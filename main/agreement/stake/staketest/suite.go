@@ -51,7 +51,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 		Quorum:    quorum.Byzantine,
 		Scenarios: slices.Concat(im.bounds(), im.attacks(), im.limits(), campaigns),
 	}.Suite(im.Replicated(slot), opts...)
-	s.Narrate(tell)
+	s.Narrate(newNarrator)
 	return s
 }
 

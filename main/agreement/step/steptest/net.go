@@ -22,10 +22,10 @@ type Net[R any] struct {
 	// Delay returns how long a message travels. Messages that arrive at the same time do so in the
 	// order in which they were sent.
 	Delay func(from, to step.ID, message any) time.Duration
-	// Arrive is told about each message that arrives, also at somebody who does not exist, such as
+	// Arrive is called for each message that arrives, also at somebody who does not exist, such as
 	// a client. It may be nil.
 	Arrive func(from, to step.ID, message any)
-	// Observe is told what participants report. It may be nil.
+	// Observe is called for each event that a participant reports. It may be nil.
 	Observe func(id step.ID, event any)
 
 	now      time.Duration

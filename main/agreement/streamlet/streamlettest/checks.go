@@ -5,8 +5,8 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// checks has all checks that this package can report. A check that only one file makes is declared
-// in that file.
+// checks is the set of all checks that this package can report. A check that is used in only one
+// file is declared in that file.
 var checks = sim.NewCheckSet()
 
 var (
@@ -15,7 +15,7 @@ var (
 		Kind:  contract.Safety,
 		Paper: "§3",
 	})
-	twoThirdsNotarizeBlock = checks.Add(sim.Check{
+	notarizationNeedsQuorum = checks.Add(sim.Check{
 		Name:  "two thirds notarize a block",
 		Kind:  contract.Safety,
 		Paper: "§3",

@@ -1,8 +1,8 @@
 package streamlettest
 
-// The counters of this package. Scenarios use them to require that a run has tried what it claims
-// to test: see sim.World.AtLeast. Results store the names.
+// Names of event counters. A scenario can require a minimum count with sim.World.AtLeast, so that
+// it cannot pass without exercising what it tests. The names appear in stored results.
 const (
-	countNotarized = "notarized"
-	countOffered   = "offered"
+	countNotarizedBlocks = "notarized"
+	countOffered         = "offered"
 )

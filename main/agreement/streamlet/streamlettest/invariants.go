@@ -67,8 +67,8 @@ func (m *monitor) votes(r streamlet.Voted, who string) {
 	}
 	if r.Length <= m.longest[who] {
 		m.c.Fail(votesExtendLongestChain,
-			"%s votes for a chain of %d blocks, and knows a notarized one of %d", who, r.Length,
-			m.longest[who])
+			"%s votes for a chain of %d blocks, and knows a notarized one of %d",
+			who, r.Length, m.longest[who])
 	}
 	m.voted[who] = r.Epoch
 }
@@ -77,13 +77,13 @@ func (m *monitor) votes(r streamlet.Voted, who string) {
 func (m *monitor) notarizes(r streamlet.Notarized, who string) {
 	m.longest[who] = max(m.longest[who], r.Length)
 	if 3*r.Voters.Len() < 2*len(m.c.Replicas) {
-		m.c.Fail(twoThirdsNotarizeBlock, "%s counts %d votes of %d", who,
-			r.Voters.Len(), len(m.c.Replicas))
+		m.c.Fail(notarizationNeedsQuorum, "%s counts %d votes of %d",
+			who, r.Voters.Len(), len(m.c.Replicas))
 	}
 	if _, known := m.notarized[r.Block]; known {
 		return
 	}
-	m.c.Count(countNotarized)
+	m.c.Count(countNotarizedBlocks)
 	m.notarized[r.Block] = r
 	if other, taken := m.epochs[r.Epoch]; taken && other != r.Block {
 		m.c.Fail(oneNotarizedBlockPerEpoch, "epoch %d has %v and %v", r.Epoch, other, r.Block)

@@ -55,7 +55,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 		Quorum:    quorum.Byzantine,
 		Scenarios: append(im.bounds(), agreetest.Liars(quorum.ByzantineFaults, nil)...),
 	}.Suite(im.Replicated(epoch), opts...)
-	s.Narrate(tell)
+	s.Narrate(newNarrator)
 	return s
 }
 
@@ -89,9 +89,9 @@ func (im Implementation) bounds() []agreetest.Scenario {
 				c.Sleep(time.Second)
 				chaintest.Split(c, len(c.Replicas)/2)
 				c.Sleep(100 * time.Millisecond) // what was on its way has arrived
-				before := c.Counter(countNotarized)
+				before := c.Counter(countNotarizedBlocks)
 				c.Sleep(time.Second)
-				if more := c.Counter(countNotarized) - before; more > 0 {
+				if more := c.Counter(countNotarizedBlocks) - before; more > 0 {
 					// An assertion does not count under added faults, which may delay earlier
 					// votes.
 					c.Errorf("half of the players notarize %d", more)
@@ -152,8 +152,8 @@ func clientsVote(c *agreetest.Cluster) {
 		Vote: streamlet.Vote{Voter: client, Block: block,
 			Signature: chaintest.KeysOf(client).Sign(block)}})
 	c.Sleep(epoch)
-	if c.Counter(countNotarized) > 0 {
-		c.Fail(twoThirdsNotarizeBlock, "two players and a client notarize one")
+	if c.Counter(countNotarizedBlocks) > 0 {
+		c.Fail(notarizationNeedsQuorum, "two players and a client notarize one")
 	}
 	c.Recover(nil)
 }

@@ -5,14 +5,14 @@ import (
 	"6.824/main/agreement/zab"
 )
 
-// The counters of this package. Scenarios use them to require that a run has tried what it claims
-// to test: see sim.World.AtLeast. Results store the names.
+// Names of event counters. A scenario can require a minimum count with sim.World.AtLeast, so that
+// it cannot pass without exercising what it tests. The names appear in stored results.
 const (
-	countDiff        = string(zab.DIFF)
-	countEstablished = "established"
-	countSnap        = string(zab.SNAP)
-	countTrunc       = string(zab.TRUNC)
+	countDiff               = string(zab.DIFF)
+	countEstablishedLeaders = "established"
+	countSnap               = string(zab.SNAP)
+	countTrunc              = string(zab.TRUNC)
 )
 
-// countBroken names the counter of the failures of a check.
-func countBroken(check sim.Check) string { return "broken: " + check.Name }
+// countViolations names the counter of the failures of a check.
+func countViolations(check sim.Check) string { return "broken: " + check.Name }

@@ -22,7 +22,7 @@ var (
 		Kind:  contract.Safety,
 		Paper: "step ℓ.1.2",
 	})
-	epochsNeverGoBack = checks.Add(sim.Check{
+	epochsAreMonotonic = checks.Add(sim.Check{
 		Name:  "epochs never go back",
 		Kind:  contract.Safety,
 		Paper: "steps f.1.2 and f.2.1",
@@ -47,7 +47,7 @@ var (
 		Kind:  contract.Safety,
 		Paper: "Junqueira et al. 2011, PO atomic broadcast: primary integrity",
 	})
-	integrityCheck = checks.Add(sim.Check{
+	deliveryIntegrity = checks.Add(sim.Check{
 		Name:  "integrity",
 		Kind:  contract.Safety,
 		Paper: "Junqueira et al. 2011, PO atomic broadcast: integrity",
@@ -108,7 +108,7 @@ func watch(c *agreetest.Cluster) {
 
 // violate counts which checks fail, for scenarios in which some must.
 func (k *checker) violate(check sim.Check, format string, args ...any) {
-	k.Count(countBroken(check))
+	k.Count(countViolations(check))
 	k.Cluster.Fail(check, format, args...)
 }
 
@@ -124,7 +124,7 @@ func (k *checker) check(name string, r *replica, event any) {
 		}
 		k.epochs(name, r, e.Epoch, r.currentEpoch)
 	case zab.Established:
-		k.Count(countEstablished)
+		k.Count(countEstablishedLeaders)
 		if p := k.primaries[e.Epoch]; p != nil {
 			k.violate(oneLeaderPerEpoch, "epoch %d has %s and %s", e.Epoch, p.name, name)
 		}
@@ -144,7 +144,7 @@ func (k *checker) check(name string, r *replica, event any) {
 // epochs checks that a replica's epochs never go back, whatever happens to it.
 func (k *checker) epochs(name string, r *replica, accepted, current uint64) {
 	if accepted < r.acceptedEpoch || current < r.currentEpoch {
-		k.violate(epochsNeverGoBack,
+		k.violate(epochsAreMonotonic,
 			"%s had promised epoch %d and followed epoch %d; now these are %d and %d",
 			name, r.acceptedEpoch, r.currentEpoch, accepted, current)
 	}
@@ -165,9 +165,8 @@ func (k *checker) snapshot(name string, r *replica, s zab.Snapshot) {
 	}
 	want := registers.State()
 	if len(want.Values)+len(s.State.Values) > 0 && !reflect.DeepEqual(want, s.State) {
-		k.violate(snapshotMatchesLog,
-			"%s%s has at %v: %v; the transactions make %v", contract.Difference(s.State, want),
-			name, s.Last, s.State, want)
+		k.violate(snapshotMatchesLog, "%s%s has at %v: %v; the transactions make %v",
+			contract.Difference(s.State, want), name, s.Last, s.State, want)
 	}
 }
 
@@ -208,7 +207,7 @@ func (k *checker) deliver(name string, r *replica, t zab.Txn) {
 	p := k.primaries[t.Zxid.Epoch]
 	i := int(t.Zxid.Counter) - 1
 	if p == nil || i < 0 || i >= len(p.broadcast) || !p.broadcast[i].Request.Same(t.Request) {
-		k.violate(integrityCheck, "%s delivers %v, which nobody has broadcast", name, t)
+		k.violate(deliveryIntegrity, "%s delivers %v, which nobody has broadcast", name, t)
 		return
 	}
 	if n := r.delivered; n > 0 && k.order[n-1].Zxid.Epoch > t.Zxid.Epoch {
@@ -217,14 +216,13 @@ func (k *checker) deliver(name string, r *replica, t zab.Txn) {
 	}
 	if i > 0 && (r.delivered == 0 || k.order[r.delivered-1].Zxid != p.broadcast[i-1].Zxid) {
 		k.violate(localPrimaryOrder,
-			"%s delivers %v, but not right after %v, as its primary has broadcast it", name, t,
-			p.broadcast[i-1])
+			"%s delivers %v, but not right after %v, as its primary has broadcast it",
+			name, t, p.broadcast[i-1])
 	}
 	if r.delivered < len(k.order) {
 		if other := k.order[r.delivered]; other.Zxid != t.Zxid {
-			k.violate(totalOrderAndAgreement,
-				"%s delivers %v as number %d, and others deliver %v", name, t, r.delivered+1,
-				other)
+			k.violate(totalOrderAndAgreement, "%s delivers %v as number %d, and others deliver %v",
+				name, t, r.delivered+1, other)
 		}
 	} else {
 		k.order = append(k.order, t)

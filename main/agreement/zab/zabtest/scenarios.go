@@ -38,7 +38,7 @@ var scenarios = []agreetest.Scenario{
 func synchronization(c *agreetest.Cluster) {
 	const span = 7 * time.Second
 	c.AtLeastInTen(sim.CountOperations, 500)
-	c.AtLeastInTen(countEstablished, 50)
+	c.AtLeastInTen(countEstablishedLeaders, 50)
 	c.AtLeastInTen(countDiff, 50)
 	c.AtLeastInTen(countTrunc, 3)
 	c.AtLeastInTen(countSnap, 3)
@@ -74,7 +74,7 @@ func synchronization(c *agreetest.Cluster) {
 func rivals(c *agreetest.Cluster) {
 	const span = 8 * time.Second
 	c.AtLeastInTen(sim.CountOperations, 200)
-	c.AtLeastInTen(countEstablished, 15)
+	c.AtLeastInTen(countEstablishedLeaders, 15)
 	ms := func(lo, hi int) time.Duration {
 		return time.Duration(lo+c.Rand.IntN(hi-lo)) * time.Millisecond
 	}
@@ -117,7 +117,7 @@ func rejoin(c *agreetest.Cluster) {
 			Nodes: followers[c.Rand.IntN(len(followers)):][:1]}})
 		c.Sleep(away + 500*time.Millisecond)
 	}
-	if n := c.Counter(countEstablished); n != 1 {
+	if n := c.Counter(countEstablishedLeaders); n != 1 {
 		c.Fail(progress.LeaderWithQuorumStays,
 			"Only followers failed, and yet %d leaders were established.", n)
 	}
@@ -141,8 +141,8 @@ func stall(c *agreetest.Cluster) {
 	before := c.Counter(sim.CountOperations)
 	c.Sleep(2 * time.Second)
 	if c.Counter(sim.CountOperations) == before {
-		c.Fail(progress.MajorityIsEnough, "%d of %d replicas have stopped, and nobody "+
-			"answers.", f, len(order))
+		c.Fail(progress.MajorityIsEnough, "%d of %d replicas have stopped, and nobody answers.",
+			f, len(order))
 	}
 	stop(f)
 	before = c.Counter(sim.CountOperations)
@@ -158,7 +158,7 @@ func stall(c *agreetest.Cluster) {
 // its disk. So the third one, which has heard nothing, makes up a quorum without a memory.
 // Replicas may crash as often as they like, but stable storage must be stable.
 func forget(c *agreetest.Cluster) {
-	c.AtLeastOverall(countBroken(totalOrderAndAgreement), 1)
+	c.AtLeastOverall(countViolations(totalOrderAndAgreement), 1)
 	decide := func() {
 		c.Load(agreetest.Load{Operations: 5})
 		c.Sleep(3 * time.Second)

@@ -6,8 +6,8 @@ import (
 	"6.824/main/agreement/zab"
 )
 
-// tell tells the story of a run in terms of epochs and transactions.
-func tell() func(sim.Event) contract.Message {
+// newNarrator returns a function that describes events in terms of epochs and transactions.
+func newNarrator() func(sim.Event) contract.Message {
 	return func(e sim.Event) contract.Message {
 		switch s := e.State.(type) {
 		case zab.Recovered:

@@ -23,7 +23,7 @@ func Suite(im agreetest.Implementation, opts ...labtest.Option) *labtest.Suite {
 		Quorum:    quorum.Majority,
 		Scenarios: append(scenarios, agreetest.Liars(func(int) int { return 0 }, delivered)...),
 	}.Suite(im, opts...)
-	s.Narrate(tell)
+	s.Narrate(newNarrator)
 	return s
 }
 
