@@ -40,7 +40,11 @@ func (q *quoter) quoteItem() {
 			func(d dep) bool { return d.sameLine(f.step) })
 		q.addQuote(f, q.pickNearest(deps, maxLines-secondaryLines-1))
 	}
-	q.quoteFinding(finding{step: write, heading: wroteHeading(write)}, q.linesLeft())
+	// In a liveness failure, the write was right and only lost the item. The checks on the way to
+	// the write are then innocent.
+	change := finding{step: write, heading: wroteHeading(write),
+		isBrief: q.Kind == contract.Liveness}
+	q.quoteFinding(change, q.linesLeft())
 }
 
 // withInputs returns the uses of an item, and the results of the functions they call. It does not

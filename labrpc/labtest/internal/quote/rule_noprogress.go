@@ -17,7 +17,8 @@ import (
 //	raft/1 handled AppendEntries of raft/0:
 //	  reply.Success = false
 //
-// Without such an RPC, it quotes the decisions not to write the field that the check names.
+// Without such an RPC, it quotes the decisions not to write the field that the check names. If
+// Failure.OnlyWaits is set, the rule takes every failure, and quotes only blocked goroutines.
 var noProgressRule = rule{
 	name:    "no progress",
 	applies: func(q *quoter) bool { return q.Kind == contract.Liveness || q.OnlyWaits },

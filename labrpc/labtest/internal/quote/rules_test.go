@@ -96,6 +96,7 @@ func TestItemRuleQuotesTheCheckOfAFalsifiedField(t *testing.T) {
 func TestItemRuleIgnoresWhatRanAfterALoss(t *testing.T) {
 	r := newRun()
 	g := r.start("pow/0", "adopt")
+	g.test("if valid(chain) {", true)
 	g.do(stalls.Write, "n.chain = chain", writes("chain#1"))
 	g.do(stalls.Write, "n.pool = unspent(n.pool)", writes("pool#2"))
 	f := Failure{Kind: contract.Liveness, Act: fields("chain"), Item: regexp.MustCompile("pool"),
