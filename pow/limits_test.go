@@ -17,8 +17,8 @@ import (
 	"6.824/pow/powtest"
 )
 
-// referenceSuite returns the suite for the reference. In each run, the seed draws the limits of the
-// nodes, and at the end the nodes' counters are compared with what they count.
+// referenceSuite returns the suite for the reference. In each run, the seed draws the limits of
+// the nodes, and at the end the nodes' counters are compared with what they count.
 func referenceSuite() *labtest.Suite {
 	suiteOf := func(make func(pow.Config) (*pow.Node, error)) *labtest.Suite {
 		return powtest.Suite(powtest.Adapt(make), labtest.Strict(), labtest.Tiered(),
@@ -35,8 +35,9 @@ func referenceSuite() *labtest.Suite {
 	return s
 }
 
-// limits are those of all nodes in one run. A zero field keeps the default. A scenario's few blocks
-// and payments never reach a default limit, so the code that enforces it would never meet a fault.
+// limits are those of all nodes in one run. A zero field keeps the default. A scenario's few
+// blocks and payments never reach a default limit, so the code that enforces it would never meet a
+// fault.
 type limits struct {
 	// Fields of pow.Limits.
 	Headers, Blocks, Txs int `json:",omitempty"`
@@ -195,7 +196,7 @@ func (r *run) see(e *labrpc.Event) {
 // checkCounters fails the run if a node miscounts its calls, messages or bytes. A node may be busy
 // at one instant, but a wrong counter stays wrong. So a difference must show three times.
 func (r *run) checkCounters() {
-	if r.world.Free() { // the nodes are never at rest
+	if r.world.DetectsRaces() { // the nodes are never at rest
 		return
 	}
 	r.mu.Lock()

@@ -185,7 +185,7 @@ func deposedLeaderAnswers(c *Cluster) {
 		still := waiting(leader)
 		for _, call := range before {
 			if !leads && slices.Contains(still, call) {
-				c.Fail(leaderChangeIsNoticedCheck,
+				c.FailCheck(leaderChangeIsNoticedCheck,
 					"%s stepped down %v ago and has not answered %s, which came before that.",
 					c.Servers[leader], slack, call)
 			}
@@ -287,7 +287,7 @@ func sessionsExpire(c *Cluster) {
 	// There are 21 keys of some dozens of bytes, and 12 sessions.
 	const most = 2500
 	if size := c.snapshotSize(); size > most || size == 0 {
-		c.Fail(oldSessionsAreDropped,
+		c.FailCheck(oldSessionsAreDropped,
 			"Servers may keep at most %d of %d sessions, but the snapshot has %d "+
 				"bytes instead of 1 to %d.", c.setup.MaxSessions, waves*visitors, size, most)
 	}

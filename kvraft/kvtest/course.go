@@ -291,7 +291,7 @@ func speed(c *Cluster) {
 	})
 	c.Logf("an append took %v", took)
 	if took > bound && !(c.asCourse() && labtest.BadLuck(c.World)) {
-		c.Fail(rsmtest.CheckOperationsAreFast,
+		c.FailCheck(rsmtest.CheckOperationsAreFast,
 			"An append took %v on average, more than %v. "+
 				"Does the leader wait for its next heartbeat?",
 			took.Round(time.Microsecond), bound.Round(time.Microsecond))
@@ -377,7 +377,7 @@ func onePartition(c *Cluster) {
 	getDone := c.Go(get.name, func(*Cluster) { get.Get("1") })
 	c.Sleep(c.electionPause())
 	if putDone() || getDone() {
-		c.Fail(rsmtest.CheckMinorityCompletesNothing,
+		c.FailCheck(rsmtest.CheckMinorityCompletesNothing,
 			"Two of five servers, cut off from the others, have completed a put (%t) or a get "+
 				"(%t).", putDone(), getDone())
 	}
@@ -390,7 +390,7 @@ func onePartition(c *Cluster) {
 	healed := c.Now()
 	late := c.asCourse() && !c.Eventually(4*time.Second, putDone) && !labtest.BadLuck(c.World)
 	if late || !c.Eventually(c.patience(), func() bool { return putDone() && getDone() }) {
-		c.Fail(rsmtest.CheckCompletesAfterHealing,
+		c.FailCheck(rsmtest.CheckCompletesAfterHealing,
 			"A put and a get waited in the minority. %v after the partition ended, the put is "+
 				"completed: %t, the get: %t.", (c.Now() - healed).Truncate(time.Second),
 			putDone(), getDone())
@@ -464,7 +464,7 @@ func snapshotSize(c *Cluster) {
 	})
 	c.checkSizes()
 	if size := c.snapshotSize(); size > most || size == 0 {
-		violate := c.Fail
+		violate := c.FailCheck
 		if size == 0 {
 			violate = c.FailBeyond
 		}

@@ -113,7 +113,7 @@ func Forgotten(w *sim.World, name string, servers []string, client interface {
 	value, _, _ := client.Get(context.Background(), key)
 	for n, unclear := range unclear {
 		if times := strings.Count(value, text(n)); times > 1 || (times == 0 && !unclear) {
-			w.Fail(rsmtest.CheckWriteHappensOnce.Citing("Ongaro's dissertation, §6.3"),
+			w.FailCheck(rsmtest.CheckWriteHappensOnce.Citing("Ongaro's dissertation, §6.3"),
 				"%s was appended once, but the value is %q.", text(n), value)
 		}
 	}
@@ -126,7 +126,7 @@ func lateWrites(c *Cluster) {
 	put := func(value string) {
 		k.expect("nothing is wrong", func() {
 			if _, err := k.rich.Put(context.Background(), "k", value); err != nil {
-				c.Fail(rsmtest.CheckOperationsAreAnswered, "A put failed: %v", err)
+				c.FailCheck(rsmtest.CheckOperationsAreAnswered, "A put failed: %v", err)
 			}
 		})
 	}
@@ -141,7 +141,7 @@ func lateWrites(c *Cluster) {
 		_, err := k.rich.Put(ctx, "k", "late")
 		cancel()
 		if !errors.Is(err, kvraft.ErrMaybe) {
-			c.Fail(contextEndsOperation,
+			c.FailCheck(contextEndsOperation,
 				"A put was to end after %v, and its request was delayed by %v. It returned: %v",
 				patience, behind, err)
 		}
@@ -152,7 +152,7 @@ func lateWrites(c *Cluster) {
 		c.Sleep(behind)
 		got, _, err := k.rich.Get(context.Background(), "k")
 		if err != nil || got != after {
-			c.Fail(writesKeepClientOrder,
+			c.FailCheck(writesKeepClientOrder,
 				"A client gave up a put of \"late\" and then put %q. After the delayed request "+
 					"had arrived, the value was %q (error: %v).", after, got, err)
 		}
@@ -186,7 +186,7 @@ func lateLocks(c *Cluster) {
 	k.expect("all clients have released the lock", func() {
 		err := kvraft.NewLock(k.rich, "lock", "last").Acquire(context.Background())
 		if err != nil {
-			c.Fail(rsmtest.CheckLockIsUsable, "%v", err)
+			c.FailCheck(rsmtest.CheckLockIsUsable, "%v", err)
 		}
 	})
 	c.Recover(nil)
@@ -215,7 +215,7 @@ func largeValues(c *Cluster) {
 		began := c.Now()
 		k.expect("nothing is wrong", f)
 		if took := c.Now() - began; took > bound {
-			c.Fail(largeValuesUseLinkSpeed,
+			c.FailCheck(largeValuesUseLinkSpeed,
 				"A %s of %d MB over a link that carries %d MB/s took %v, more than %v.",
 				what, size>>20, rate>>20, took, bound)
 		}
@@ -223,12 +223,12 @@ func largeValues(c *Cluster) {
 	expect("put", func() { k.ck.Put("k", value) })
 	expect("get", func() {
 		if got := k.ck.Get("k"); got != value {
-			c.Fail(rsmtest.CheckClientReadsWhatWasWritten,
+			c.FailCheck(rsmtest.CheckClientReadsWhatWasWritten,
 				"A client put %d bytes and got %d others.", len(value), len(got))
 		}
 	})
 	if sent := c.Counter(countBytesOfClient); sent > 2*size*5/4 {
-		c.Fail(largeValuesAreSentOnce,
+		c.FailCheck(largeValuesAreSentOnce,
 			"To put and get %d bytes, the client and the servers sent %d.", size, sent)
 	}
 	c.Recover(nil)

@@ -42,7 +42,7 @@ func (c *Cluster) replace(to raft.Members) {
 	if !c.Change(func(ctx context.Context, leader Server) error {
 		return leader.(Changer).Change(ctx, to)
 	}) {
-		c.Fail(rsmtest.CheckServersCanBeReplaced,
+		c.FailCheck(rsmtest.CheckServersCanBeReplaced,
 			"The servers could not be changed to %v within a minute.", to.Voters)
 	}
 }

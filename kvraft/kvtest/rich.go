@@ -96,7 +96,7 @@ func counters(c *Cluster) {
 	value := ""
 	k.expect("all faults have ended", func() { value = k.Get("n") })
 	if n, err := strconv.Atoi(value); err != nil || n < sure || n > sure+maybe {
-		c.Fail(conditionalPutIsAtomic,
+		c.FailCheck(conditionalPutIsAtomic,
 			"There were %d increments, and %d more whose result is unknown. "+
 				"The counter is %q.", sure, maybe, value)
 	}
@@ -151,7 +151,7 @@ func (h *Holder) Section(a *sim.Actor, lock *kvraft.Lock, patience time.Duration
 			case errors.Is(err, kvraft.ErrMaybe), errors.Is(err, context.DeadlineExceeded):
 				// Try again. The lock itself allows for an earlier try, but only after ErrMaybe.
 			default:
-				a.Fail(rsmtest.CheckLockIsUsable, "%v", err)
+				a.FailCheck(rsmtest.CheckLockIsUsable, "%v", err)
 				return
 			}
 			pause()
@@ -159,7 +159,7 @@ func (h *Holder) Section(a *sim.Actor, lock *kvraft.Lock, patience time.Duration
 	}
 	until(lock.Acquire)
 	if other := h.swap(a.Name()); other != "" {
-		a.Fail(rsmtest.CheckLockHasOneHolder.Citing("Raft extended, §8"),
+		a.FailCheck(rsmtest.CheckLockHasOneHolder.Citing("Raft extended, §8"),
 			"%s has acquired the lock while %s held it.", a.Name(), other)
 	}
 	inside()
@@ -248,12 +248,12 @@ func (c *Cluster) checkScan(pairs []kvraft.Pair, name func(int) string, atLeast 
 		round, err := strconv.Atoi(p.Value)
 		switch {
 		case err != nil || p.Key != name(i):
-			c.Fail(scansAreInOrder, "Pair %d of a scan is %+v.", i, p)
+			c.FailCheck(scansAreInOrder, "Pair %d of a scan is %+v.", i, p)
 		case p.Version != int64(round):
-			c.Fail(rsmtest.CheckWriteHappensOnce.Citing("Ongaro's dissertation, §6.3"),
+			c.FailCheck(rsmtest.CheckWriteHappensOnce.Citing("Ongaro's dissertation, §6.3"),
 				"After %d puts to %q, a scan has it at version %d.", round, p.Key, p.Version)
 		case i > 0 && (round > before || round < first-1):
-			c.Fail(scanSeesOneInstant,
+			c.FailCheck(scanSeesOneInstant,
 				"A client writes its round's number to one key after the other, and a scan "+
 					"returned %+v.", pairs)
 		}
@@ -264,7 +264,7 @@ func (c *Cluster) checkScan(pairs []kvraft.Pair, name func(int) string, atLeast 
 		sum += round
 	}
 	if sum < atLeast {
-		c.Fail(scanSeesOneInstant,
+		c.FailCheck(scanSeesOneInstant,
 			"A scan saw %d puts, and the same client's next scan %d.", atLeast, sum)
 	}
 	return max(sum, atLeast)
@@ -289,12 +289,12 @@ func deadlines(c *Cluster) {
 				ctx, cancel := context.WithTimeout(context.Background(), patience)
 				began := c.Now()
 				if _, ok := k.do(ctx, op); ok {
-					c.Fail(rsmtest.CheckMinorityCompletesNothing,
+					c.FailCheck(rsmtest.CheckMinorityCompletesNothing,
 						"Two of five servers, cut off from the others, have completed %v.", op)
 				}
 				cancel()
 				if took := c.Now() - began; took > patience+slack {
-					c.Fail(contextEndsOperation,
+					c.FailCheck(contextEndsOperation,
 						"The context of %v ended after %v, but it returned after %v.", op,
 						patience, took)
 				}

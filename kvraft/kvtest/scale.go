@@ -110,7 +110,7 @@ func thousandsOfKeys(c *Cluster) {
 	c.Wait()
 	c.checkSizes()
 	if c.snapshotSize() < clients*each*len(key(0, 0)) {
-		c.Fail(rsmtest.CheckRaftStateStaysSmall,
+		c.FailCheck(rsmtest.CheckRaftStateStaysSmall,
 			"There are %d keys of %d bytes, but the largest snapshot has %d bytes.", clients*each,
 			len(key(0, 0)), c.snapshotSize())
 	}
@@ -140,12 +140,12 @@ func countKeys(c *Cluster, k *clerk, prefix string, want int) {
 	for from := ""; ; from = last + "\x00" {
 		pairs, err := k.rich.Scan(context.Background(), prefix, from, 1000)
 		if err != nil {
-			c.Fail(scansAreInOrder, "A scan for %q failed: %v", prefix, err)
+			c.FailCheck(scansAreInOrder, "A scan for %q failed: %v", prefix, err)
 			return
 		}
 		for _, p := range pairs {
 			if !strings.HasPrefix(p.Key, prefix) || p.Key <= last {
-				c.Fail(scansAreInOrder, "A scan for %q from %q has %q after %q.",
+				c.FailCheck(scansAreInOrder, "A scan for %q from %q has %q after %q.",
 					prefix, from, p.Key, last)
 			}
 			last = p.Key
@@ -156,7 +156,7 @@ func countKeys(c *Cluster, k *clerk, prefix string, want int) {
 		}
 	}
 	if found != want {
-		c.Fail(scansAreComplete,
+		c.FailCheck(scansAreComplete,
 			"There are %d keys with the prefix %q, but scans found %d.", want, prefix, found)
 	}
 }
@@ -227,7 +227,7 @@ func largeSnapshots(c *Cluster) {
 func keepServing(c *Cluster, l *Load, before int, long time.Duration) {
 	for end := c.Now() + long; c.Now() < end; c.Sleep(20 * time.Millisecond) {
 		if leader, term, _ := c.LeaderNow(); term != before {
-			c.Fail(leadsDuringSnapshot,
+			c.FailCheck(leadsDuringSnapshot,
 				"Nothing has failed, but the leader of term %d was replaced: now %s leads in "+
 					"term %d. Heartbeats must not wait for a disk.",
 				before, c.Servers[leader], term)
@@ -235,7 +235,7 @@ func keepServing(c *Cluster, l *Load, before int, long time.Duration) {
 		for number := range l.Clients {
 			k := l.clerk(number)
 			if wait := k.waits(); wait > c.first {
-				c.Fail(snapshotsDelayNoClient,
+				c.FailCheck(snapshotsDelayNoClient,
 					"%s has waited for an answer for %v, longer than for an election. The log "+
 						"must grow while a snapshot is written.", k.name, wait)
 			}

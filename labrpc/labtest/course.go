@@ -10,8 +10,9 @@ import (
 )
 
 // A scenario with [Scenario.Course] reproduces a test of the MIT course, but may check more than
-// the original does. This file helps to separate the course's requirements from those extra checks.
-// A failure of only an extra check is called "beyond the course": see [sim.World.FailBeyond].
+// the original does. This file helps to separate the course's requirements from those extra
+// checks. A failure of only an extra check is called "beyond the course": see
+// [sim.World.FailBeyond].
 
 // Year declares the year of the course for which the implementation was written.
 func Year(year int) Option { return func(s *Suite) { s.year = year } }
@@ -49,7 +50,7 @@ func (s *Suite) LimitCourse() {
 			}
 			waived := BadLuck(w)
 			if !waived {
-				w.Fail(sim.CheckTimeLimit.Citing("the course's bound"),
+				w.FailCheck(sim.CheckTimeLimit.Citing("the course's bound"),
 					"The test took %v, and the course allows %v.",
 					w.Now().Truncate(time.Millisecond), courseLimit)
 			}

@@ -22,7 +22,7 @@ func spoken(fails bool) func(*sim.World) {
 			w.Machine("echo/0").Process().Show("mood", map[string]int{"good": 1})
 			w.NoteFault(true, fault.Fault{Kind: "isolate", Nodes: []string{"echo/0"}})
 			a.Sleep(time.Second)
-			w.Steer("echo/1", "hears it %s", "again")
+			w.Annotate("echo/1", "hears it %s", "again")
 			w.NoteFault(false, fault.Fault{Kind: "isolate", Nodes: []string{"echo/0"}})
 			if fails {
 				w.Violate("silence", "§0", "somebody spoke")

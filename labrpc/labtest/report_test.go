@@ -176,7 +176,8 @@ func TestStoryKeepsTheLastMishapsOfTheBlamedOperation(t *testing.T) {
 	for n := range uint64(50) {
 		s.addEvent(sim.Event{Kind: "invoke", Node: "client/1", N: n, State: "put"})
 		for try := range 5 {
-			s.addEvent(sim.Event{Kind: "failed", Node: "client/1", Text: fmt.Sprint("loses ", try)})
+			s.addEvent(sim.Event{Kind: "failed", Node: "client/1",
+				Text: fmt.Sprint("loses ", try)})
 		}
 		s.addEvent(sim.Event{Kind: "return", Node: "client/1", N: n, State: n})
 	}
@@ -209,7 +210,7 @@ func TestStoryKeepsTheBlamedOperation(t *testing.T) {
 func TestReplayHasAnUnabridgedStory(t *testing.T) {
 	sc := Scenario{Name: "TestLong", Run: func(w *sim.World) {
 		for i := range 2 * trace.Screenful {
-			w.Steer("a", "step %d.", i)
+			w.Annotate("a", "step %d.", i)
 			w.Sleep(time.Millisecond)
 		}
 		w.Violate("rule", "", "it broke")

@@ -47,7 +47,8 @@ type Scenario struct {
 	Confirm func(*sim.World)
 	// Parts lists the parts of the lab that the scenario tests. The lab command skips the scenario
 	// while one of them is unwritten. If any other part is unwritten, the scenario omits the steps
-	// that need it: see [sim.World.Without]. A suite may define further parts for [Suite.Stages].
+	// that need it: see [sim.World.SkipIfMissing]. A suite may define further parts for
+	// [Suite.Stages].
 	Parts []contract.Part
 
 	// body is the function to which reports point if Run is only a wrapper. It may be nil.

@@ -77,8 +77,8 @@ func (r *runner) shrink(res *result) *shrink.Result {
 	return shrunk
 }
 
-// runCandidate runs a case that the shrinker proposes. A smaller case may take much longer than the
-// original failure, so the run is canceled once timedOut is set.
+// runCandidate runs a case that the shrinker proposes. A smaller case may take much longer than
+// the original failure, so the run is canceled once timedOut is set.
 func (r *runner) runCandidate(c *shrink.Case, timedOut *atomic.Bool) *sim.Outcome {
 	candidate := *r
 	candidate.plan = &c.Plan
@@ -115,7 +115,7 @@ func withCancellation(sc Scenario, canceled *atomic.Bool) Scenario {
 		w.OnEvent(func(sim.Event) {
 			if canceled.Load() {
 				// This check is never shrunk, so it can't be mistaken for the original failure.
-				w.Fail(sim.CheckTimeGoesOn, "the time ran out")
+				w.FailCheck(sim.CheckTimeGoesOn, "the time ran out")
 			}
 		})
 	})
@@ -165,7 +165,8 @@ func (res *result) useShrunkReport(r *runner, shrunk *shrink.Result) {
 
 // shrunkViolation returns the violation to report after shrinking. traced is a traced run of the
 // shrunk case. If the original run continued to a second violation, that one is kept.
-func shrunkViolation(original sim.Violation, shrunk *shrink.Result, traced *result) *sim.Violation {
+func shrunkViolation(original sim.Violation, shrunk *shrink.Result,
+	traced *result) *sim.Violation {
 	// Omit the time, the last events and the active faults, which the report's timeline shows.
 	first := *shrunk.Outcome.Violation
 	first.At = 0

@@ -142,8 +142,8 @@ func (s *story) addAnnotation(e sim.Event) {
 	}
 }
 
-// addScenarioNote adds a line that the scenario has written: see [sim.World.Steer]. If e.N is not
-// zero, it is the earlier time to which the note refers.
+// addScenarioNote adds a line that the scenario has written: see [sim.World.Annotate]. If e.N is
+// not zero, it is the earlier time to which the note refers.
 func (s *story) addScenarioNote(e sim.Event) {
 	line := eventLine(e, annotationText(e))
 	isBackdated := e.N != 0

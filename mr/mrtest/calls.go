@@ -94,7 +94,7 @@ func (c *cluster) enter(worker int, ph phase, what string) (leave func()) {
 	c.progress = c.Now()
 	c.mu.Unlock()
 	if f := c.unmapped(); ph == reducing && len(f) > 0 {
-		c.Fail(jobcheck.ReduceBeginsWhenMapIsDone,
+		c.FailCheck(jobcheck.ReduceBeginsWhenMapIsDone,
 			"%s calls Reduce for the key %q, but Map has not returned for %s",
 			p.Name(), what, f[0])
 	}
@@ -141,7 +141,7 @@ func (c *cluster) calledOnce(phases ...phase) {
 func (c *cluster) calledAtMost(p phase, n int) {
 	for _, call := range c.calls[p].log {
 		if k := c.calls[p].began[call.what]; k > n {
-			c.Fail(jobcheck.NoTaskIsRepeatedWithoutNeed,
+			c.FailCheck(jobcheck.NoTaskIsRepeatedWithoutNeed,
 				"%v was called %d times for %q; %d would do", p, k, call.what, n)
 			return
 		}

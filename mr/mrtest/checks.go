@@ -86,19 +86,19 @@ func (c *cluster) checkFile(name string, contents []byte) {
 	c.seen[name] = now
 	c.mu.Unlock()
 	if seen && now != before {
-		c.Fail(outputFilesAppearComplete,
+		c.FailCheck(outputFilesAppearComplete,
 			"%s had %d bytes when it appeared, and then it changed. Write to a temporary file "+
 				"and rename that.", name, len(before))
 	}
 	last := ""
 	for i, line := range lines {
 		if _, ok := slices.BinarySearch(c.lines, line); !ok {
-			c.Fail(outputLinesAreCorrect,
+			c.FailCheck(outputLinesAreCorrect,
 				"%s has the line %q, which a sequential run does not have", name, line)
 		}
 		key, _, _ := strings.Cut(line, " ")
 		if i > 0 && key <= last && c.suite.Has(Sorting) {
-			c.Fail(keysAreSorted, "%s has the key %q after %q", name, key, last)
+			c.FailCheck(keysAreSorted, "%s has the key %q after %q", name, key, last)
 		}
 		last = key
 	}
@@ -143,11 +143,11 @@ func (c *cluster) Done() bool {
 		return over
 	}
 	if f, ok := co.(interface{ Err() error }); ok && f.Err() != nil {
-		c.Fail(jobSucceeds, "the coordinator says that it failed: %v", f.Err())
+		c.FailCheck(jobSucceeds, "the coordinator says that it failed: %v", f.Err())
 		return true
 	}
 	if mismatch := c.difference(); !mismatch.IsZero() {
-		c.Fail(jobcheck.OutputIsSequential,
+		c.FailCheck(jobcheck.OutputIsSequential,
 			"the coordinator says that the job is over, but %v", mismatch)
 	}
 	if k, ok := co.(Counter); ok {
@@ -163,14 +163,14 @@ func (c *cluster) Done() bool {
 // checkOutputUnchanged requires that the output has not changed since the job was over.
 func (c *cluster) checkOutputUnchanged(check sim.Check) {
 	if now := c.output(); now != c.final {
-		c.Fail(check, "the output has changed since the job was over (-was +is):\n%s",
+		c.FailCheck(check, "the output has changed since the job was over (-was +is):\n%s",
 			cmp.Diff(c.final, now))
 	}
 }
 
 func (c *cluster) checkCounters(who contract.Message, counters map[string]int64) {
 	if n := counters[countWords]; n != c.words {
-		c.Fail(countersCountEachTaskOnce,
+		c.FailCheck(countersCountEachTaskOnce,
 			`%s says that the counter "words" is %d; in a sequential run it is %d`,
 			who, n, c.words)
 	}
@@ -183,7 +183,7 @@ func (c *cluster) checkResult(p *sim.Process, outputs []string, counters map[str
 		now = slices.DeleteFunc(c.share.allNames(""), func(s string) bool { return !isOutput(s) })
 	}
 	if !slices.Equal(slices.Sorted(slices.Values(outputs)), now) {
-		c.Fail(workersLearnResult, "%s was told that the outputs are %q; they are %q",
+		c.FailCheck(workersLearnResult, "%s was told that the outputs are %q; they are %q",
 			p.Name(), outputs, now)
 	}
 	c.checkCounters(contract.Verbatim(p.Name()), counters)
@@ -233,7 +233,7 @@ func (m *taskMonitor) onEvent(e sim.Event) {
 // checkAssignment checks that reduce tasks wait for the map tasks.
 func (m *taskMonitor) checkAssignment(id tasks.ID, attempt tasks.Attempt) {
 	if id.Phase == tasks.Reduce && len(m.runningMaps) > 0 {
-		m.cluster.Fail(jobcheck.ReduceBeginsWhenMapIsDone,
+		m.cluster.FailCheck(jobcheck.ReduceBeginsWhenMapIsDone,
 			"%v was handed out before %d of the map tasks had finished", id, len(m.runningMaps))
 	}
 	m.assigned[attempt] = id
@@ -245,18 +245,18 @@ func (m *taskMonitor) checkAssignment(id tasks.ID, attempt tasks.Attempt) {
 	}
 }
 
-// checkCompletion checks that an accepted attempt had been assigned, and that it is the task's only
-// accepted attempt unless the task was reassigned.
+// checkCompletion checks that an accepted attempt had been assigned, and that it is the task's
+// only accepted attempt unless the task was reassigned.
 func (m *taskMonitor) checkCompletion(id tasks.ID, attempt tasks.Attempt) {
 	m.cluster.Count(countFinishedTasks)
 	delete(m.runningMaps, id)
 	if assignedID, ok := m.assigned[attempt]; !ok || assignedID != id {
-		m.cluster.Fail(acceptedAttemptsWereAssigned,
+		m.cluster.FailCheck(acceptedAttemptsWereAssigned,
 			"attempt %v at %v was accepted, but never handed out", attempt, id)
 	}
 	previous, ok := m.accepted[id]
 	if ok && previous.attempt != attempt && !previous.wasReassigned {
-		m.cluster.Fail(oneAttemptPerTaskIsAccepted,
+		m.cluster.FailCheck(oneAttemptPerTaskIsAccepted,
 			"attempts %v and %v at %v were both accepted", previous.attempt, attempt, id)
 	}
 	m.accepted[id] = acceptance{attempt: attempt}

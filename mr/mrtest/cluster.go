@@ -182,7 +182,7 @@ func (c *cluster) bootWorker(i int, p *sim.Process) (stop func()) {
 	go func() {
 		defer func() {
 			if v := recover(); v != nil && p.Alive() {
-				c.Fail(sim.CheckNoPanic, "%s panicked: %v\n%s", p.Name(), v, debug.Stack())
+				c.FailCheck(sim.CheckNoPanic, "%s panicked: %v\n%s", p.Name(), v, debug.Stack())
 			}
 		}()
 		err := c.im.Worker(ctx, env)
@@ -201,7 +201,8 @@ func (c *cluster) workerReturned(i int, err error, hasResult bool) {
 	m := c.workers[i]
 	c.mu.Lock()
 	delete(c.working, i)
-	failed, over := c.failed[m.Name()] || c.Free(), c.over // a free run does not see calls fail
+	// A free run does not see calls fail.
+	failed, over := c.failed[m.Name()] || c.DetectsRaces(), c.over
 	c.mu.Unlock()
 	// The course suggests that a worker exits when a call fails.
 	if err == nil && failed && !hasResult && !over {
@@ -213,11 +214,11 @@ func (c *cluster) workerReturned(i int, err error, hasResult bool) {
 		c.Logf("%s gave up: %v", m.Name(), err)
 		c.restart(m, restartAfter)
 	case !c.difference().IsZero() && !over:
-		c.Fail(jobcheck.WorkersStayUntilJobIsOver,
+		c.FailCheck(jobcheck.WorkersStayUntilJobIsOver,
 			"%s has exited, but the output is incomplete: %v", m.Name(), c.difference())
 	case c.suite.Has(Results) && !hasResult:
 		c.Declare(sim.Kinds{contract.Scripted: {workersLearnResult.Name}})
-		c.Fail(workersLearnResult, "%s has exited without the job's result", m.Name())
+		c.FailCheck(workersLearnResult, "%s has exited without the job's result", m.Name())
 	default:
 		c.Count(countWorkersThatLeft)
 	}

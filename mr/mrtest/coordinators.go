@@ -96,7 +96,7 @@ func (c *cluster) surviveCrash() {
 func (c *cluster) keptWork() {
 	if n := len(c.calls[mapping].log); n > len(c.files)+len(c.workers) {
 		c.Declare(sim.Kinds{contract.Scripted: {completedTasksStayCompleted.Name}})
-		c.Fail(completedTasksStayCompleted,
+		c.FailCheck(completedTasksStayCompleted,
 			"Map was called %d times for %d files by %d workers, after a single crash",
 			n, len(c.files), len(c.workers))
 	}

@@ -80,7 +80,8 @@ func hungWorker(c *cluster) {
 func oneFullDisk(c *cluster) {
 	c.AtLeast(fault.HitCounter(fault.KindFailWrites), 2)
 	c.mapTime = func(worker int) time.Duration { return time.Duration(worker) * time.Minute }
-	fullDisk := fault.Fault{Kind: fault.KindFailWrites, N: -1, Nodes: []string{c.workers[0].Name()}}
+	fullDisk := fault.Fault{Kind: fault.KindFailWrites, N: -1,
+		Nodes: []string{c.workers[0].Name()}}
 	c.Inject(fault.Schedule{fullDisk})
 	c.Start()
 	c.AwaitDone()
@@ -105,7 +106,7 @@ func hungJournal(c *cluster) {
 	c.Inject(fault.Schedule{{Kind: fault.KindHangDisk, Nodes: []string{coordinator}}})
 	c.Sleep(2 * time.Minute)
 	if co, ok := c.running().(interface{ Err() error }); !ok || co.Err() == nil {
-		c.Fail(brokenDiskStopsCoordinator,
+		c.FailCheck(brokenDiskStopsCoordinator,
 			"its disk has hung for two minutes, and Err returns no reason")
 	}
 	c.main.Crash(disk.Lose)
@@ -119,7 +120,7 @@ func rottenJournal(c *cluster) {
 	c.main.Disk().Restore(rotten)
 	c.main.Start()
 	if c.running() != nil {
-		c.Fail(brokenDiskStopsCoordinator, "it starts with a damaged journal")
+		c.FailCheck(brokenDiskStopsCoordinator, "it starts with a damaged journal")
 	}
 	c.main.Crash(disk.Keep)
 	c.main.Disk().Restore(good)
@@ -138,7 +139,7 @@ func jobRestarted(c *cluster) {
 	c.main.Start()
 	c.AwaitDone()
 	if n := c.Counter(countWorkersThatGaveUp); n > 0 {
-		c.Fail(jobcheck.WorkersStayUntilJobIsOver, "%d left when it began again", n)
+		c.FailCheck(jobcheck.WorkersStayUntilJobIsOver, "%d left when it began again", n)
 	}
 }
 
@@ -148,7 +149,7 @@ func jobReplaced(c *cluster) {
 	c.main.Start()
 	c.AwaitDone()
 	if n := c.Counter(countWorkersThatGaveUp); n < int64(len(c.workers)) {
-		c.Fail(workerServesOneJob, "only %d of the %d workers of the first job left",
+		c.FailCheck(workerServesOneJob, "only %d of the %d workers of the first job left",
 			n, len(c.workers))
 	}
 }

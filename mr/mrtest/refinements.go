@@ -77,7 +77,7 @@ func straggler(c *cluster) {
 	equal := 6*time.Second + 2*time.Second
 	c.Add(countStragglerPercent, int64(100*took/equal))
 	if took > equal*3/2 {
-		c.Fail(stragglersGetBackups,
+		c.FailCheck(stragglersGetBackups,
 			"the job took %v; with equal workers it takes %v", took, equal)
 	}
 }
@@ -111,7 +111,7 @@ func badRecords(c *cluster) {
 		most = 6
 	}
 	if n := c.Counter(countPoisonedRecords); n > most {
-		c.Fail(badRecordsAreSkipped,
+		c.FailCheck(badRecordsAreSkipped,
 			"Map was called %d times with the same bad record; %d would do", n, most)
 	}
 }

@@ -82,7 +82,7 @@ func parallel(c *cluster, p phase) {
 	c.AwaitDone()
 	tasks := []int{len(c.files), c.setup.Reduces}[p]
 	if most := c.calls[p].most; most < min(2, len(c.workers), tasks) {
-		c.Fail(jobcheck.TasksRunInParallel,
+		c.FailCheck(jobcheck.TasksRunInParallel,
 			"there are %d workers, but never more than %d calls of %v at a time",
 			len(c.workers), most, p)
 	}

@@ -95,7 +95,7 @@ func (a *Adapted) Chain() (chain []Block) {
 		}
 		chain = a.last
 		if best := heaviest(c, c.At(0)); c.Err() == nil && best.Work.Cmp(c.Tip().Work) > 0 {
-			a.peer.net.Fail(chainWithMostWorkIsBest,
+			a.peer.net.FailCheck(chainWithMostWorkIsBest,
 				"%s has all blocks of a chain with height %d and work %v, but its tip has height "+
 					"%d and work %v",
 				a.peer.Name, best.Height, best.Work[0], c.Height(), c.Tip().Work[0])
@@ -151,7 +151,7 @@ func (n *network) checkedDraft(from string, c *ledger.Chain, p *ledger.Pool, to 
 		excess[out.Owner] += out.Value
 	}
 	if excess[payer.Key()] != 0 || excess[to] != 0 {
-		n.Fail(paymentMovesItsAmount,
+		n.FailCheck(paymentMovesItsAmount,
 			"%s pays %v with a fee of %v: it loses %v more than that, and the payee gets %v less",
 			from, amount, fee, -excess[payer.Key()], -excess[to])
 	}
@@ -225,7 +225,7 @@ func (n *network) SubmitTx(i int, t *ledger.Tx) error {
 	err := pow.ErrDead
 	var got error
 	if n.Self().Ask(func() { got = node.Submit(t) })[0] {
-		n.tellSubmitted(i, t, got)
+		n.logSubmitted(i, t, got)
 		err = got
 	}
 	return err

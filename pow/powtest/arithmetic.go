@@ -41,7 +41,8 @@ func vectors(n *network) {
 	equal := func(what contract.Message, got, want any) {
 		w.Count(countVectors)
 		if g, v := fmt.Sprint(got), fmt.Sprint(want); g != v {
-			w.Fail(bitcoinArithmetic, "%s%s: %s, not %s", contract.Difference(g, v), what, g, v)
+			w.FailCheck(bitcoinArithmetic, "%s%s: %s, not %s", contract.Difference(g, v), what, g,
+				v)
 		}
 	}
 	equal(contract.Say("genesis"), p.Genesis.Hash(),
@@ -100,7 +101,7 @@ func halvings(n *network) {
 			want += n.oracle.subsidy(h)
 		}
 		if !ok || int64(s.Supply) != want {
-			n.Fail(supplyFollowsSchedule,
+			n.FailCheck(supplyFollowsSchedule,
 				"%s has %d at height %d, the schedule says %d", n.names[i], s.Supply, s.Height,
 				want)
 		}

@@ -101,7 +101,7 @@ func deepReorg(n *network) {
 	l.serve(f.upTo(e, 0)...)
 	l.announce(f.chain.Block(e.Hash))
 	if !n.Eventually(n.settleBound(), func() bool { return n.tipIs(1, e) }) {
-		n.Fail(chainWithMostWorkIsBest,
+		n.FailCheck(chainWithMostWorkIsBest,
 			"%v with work %v is not the tip, though %v has only %v", e.Hash, e.Work, old.Tip,
 			old.Work)
 	}
@@ -109,7 +109,7 @@ func deepReorg(n *network) {
 	for i := range n.N {
 		n.View(i, func(_ *ledger.Chain, p *ledger.Pool) {
 			if p.Get(t.ID()) == nil {
-				n.Fail(paymentsReturnToPool, "%s has lost a payment", n.names[i])
+				n.FailCheck(paymentsReturnToPool, "%s has lost a payment", n.names[i])
 			}
 		})
 	}
@@ -155,7 +155,7 @@ func lessWork(n *network) {
 	}
 	for i := range n.N {
 		if now, _ := n.Tip(i); now.Hash != tip {
-			n.Fail(workCountsNotLength,
+			n.FailCheck(workCountsNotLength,
 				"%s went from height %d with work %v to height %d with work %d", n.names[i],
 				honest.Height, honest.Work, n.Height(i), now.Work)
 		}
@@ -177,7 +177,7 @@ func tieStays(n *network) {
 	}
 	for i := range n.N {
 		if now, _ := n.Tip(i); now.Hash != tip {
-			n.Fail(tieStaysWithBlockSeenFirst,
+			n.FailCheck(tieStaysWithBlockSeenFirst,
 				"%s has left %s for %s, which came later", n.names[i], short(tip), short(now.Hash))
 		}
 	}
@@ -187,7 +187,7 @@ func tieStays(n *network) {
 	l.announce(next[0])
 	if !n.Eventually(n.settleBound(),
 		func() bool { now, _ := n.Tip(2); return now.Hash == next[0].Hash() }) {
-		n.Fail(nextBlockBreaksTie, "%v is not adopted", next[0].Hash())
+		n.FailCheck(nextBlockBreaksTie, "%v is not adopted", next[0].Hash())
 	}
 	n.AtLeast(countReorgs, int64(n.N))
 }
@@ -262,7 +262,8 @@ func doublePay(n *network) {
 	n.SubmitTx(1, a)
 	n.exactlyOne(a, b)
 	if n.Confirmations(0, b.ID()) == 0 {
-		n.Fail(chainDecidesConflict, "the one on the chain with more work has no confirmations")
+		n.FailCheck(chainDecidesConflict,
+			"the one on the chain with more work has no confirmations")
 	}
 	n.AtLeast(countDecided, 1)
 	n.AtLeast(countReorgs, int64(n.N))
@@ -286,12 +287,12 @@ func eclipse(n *network) {
 	l.announce(lie[4], 0)
 	believes := func() bool { tip, _ := n.Tip(0); return tip.Hash == lie[4].Hash() }
 	if !n.Eventually(n.settleBound(), believes) {
-		n.Fail(eclipsedNodeBelievesPeers, "it does not, so the scenario tests nothing")
+		n.FailCheck(eclipsedNodeBelievesPeers, "it does not, so the scenario tests nothing")
 	}
 	n.Count(countEclipsed)
 	n.Grow(1, 5)
 	if !believes() {
-		n.Fail(eclipsedNodeHearsNobodyElse, "it is at height %d", n.Height(0))
+		n.FailCheck(eclipsedNodeHearsNobodyElse, "it is at height %d", n.Height(0))
 	}
 	n.mu.Lock()
 	n.extraPeers = []string{n.names[1]}
@@ -320,7 +321,7 @@ func staleRate(n *network) {
 	n.Logf("%v of %v blocks are stale, %.3f; the delay predicts %.3f ± %.3f", mined-height, mined,
 		stale, want, sigma)
 	if stale < want-5*sigma || stale > want+5*sigma {
-		n.Fail(staleRateFollowsFromDelay,
+		n.FailCheck(staleRateFollowsFromDelay,
 			"%.4f of %v blocks are stale, the formula predicts %.4f ± %.4f (1σ)", stale, mined,
 			want, sigma)
 	}

@@ -35,25 +35,25 @@ const (
 	amountRule
 )
 
-// A flaw is a rule that a block of a chain breaks.
-type flaw struct {
+// A violation is a rule that a block of a chain breaks.
+type violation struct {
 	rule   rule
 	height int
 	tx     wire.Tx          // for the rules about payments
 	what   contract.Message // a clause about the block
 }
 
-// books are the accounts after a chain's last block.
-type books struct {
+// balanceSheet are the accounts after a chain's last block.
+type balanceSheet struct {
 	balance map[string]int64
 	seq     map[string]int
 }
 
 // audit returns the flaws of a chain, the lowest first, and its books without invalid payments.
-func (a *auditor) audit(chain []wire.Block) (flaws []flaw, after books) {
-	after = books{map[string]int64{}, map[string]int{}}
+func (a *auditor) audit(chain []wire.Block) (flaws []violation, after balanceSheet) {
+	after = balanceSheet{map[string]int64{}, map[string]int{}}
 	if chain[0].Hash() != a.genesis.Hash() {
-		flaws = append(flaws, flaw{rule: genesisRule, what: contract.Say(
+		flaws = append(flaws, violation{rule: genesisRule, what: contract.Say(
 			"it is not wire.Genesis(%d)", a.genesis.Difficulty)})
 	}
 	for h := 1; h < len(chain); h++ {
@@ -71,8 +71,11 @@ func (a *auditor) audit(chain []wire.Block) (flaws []flaw, after books) {
 }
 
 // auditHeader returns the flaws of a block that follows a chain, apart from those of its payments.
-func (a *auditor) auditHeader(before []wire.Block, b wire.Block) (flaws []flaw) {
-	add := func(r rule, what contract.Message) { flaws = append(flaws, flaw{rule: r, what: what}) }
+func (a *auditor) auditHeader(before []wire.Block, b wire.Block) (flaws []violation) {
+	add := func(r rule,
+		what contract.Message) {
+		flaws = append(flaws, violation{rule: r, what: what})
+	}
 	height := len(before)
 	if parent := before[height-1].Hash(); b.Prev != parent {
 		add(parentRule, contract.Say("its Prev is %x…, but the block before it has the hash %x…",
@@ -97,9 +100,9 @@ func (a *auditor) auditHeader(before []wire.Block, b wire.Block) (flaws []flaw) 
 }
 
 // auditPayment returns the flaws of a payment. If there is none, it makes the payment.
-func (a *auditor) auditPayment(in books, t wire.Tx) (flaws []flaw) {
+func (a *auditor) auditPayment(in balanceSheet, t wire.Tx) (flaws []violation) {
 	add := func(r rule, what contract.Message) {
-		flaws = append(flaws, flaw{rule: r, tx: t, what: what})
+		flaws = append(flaws, violation{rule: r, tx: t, what: what})
 	}
 	if _, seen := a.genuine[t]; !seen {
 		a.genuine[t] = ed25519.Verify(wire.PublicKey(t.From), t.Signed(), t.Sig[:])

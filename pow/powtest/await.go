@@ -117,7 +117,7 @@ func (n *network) CommonPrefix(k int) {
 		for j := range i {
 			for h := range min(len(chains[i]), len(chains[j])) {
 				if chains[i][h] != chains[j][h] {
-					n.Fail(commonPrefixCheck,
+					n.FailCheck(commonPrefixCheck,
 						"%s and %s differ at height %d, more than %d blocks deep", n.names[i],
 						n.names[j], h, k)
 					return

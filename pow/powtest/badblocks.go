@@ -142,21 +142,21 @@ func (n *network) refuses(k *badKit, c badCase, l *puppet) bool {
 	}
 	l.announce(child)
 	if !n.Eventually(n.settleBound(), func() bool { return n.bans(l.name) == n.N }) {
-		n.Fail(invalidBlockIsPunished,
+		n.FailCheck(invalidBlockIsPunished,
 			"%d of %d nodes have refused a block with %q", n.bans(l.name), n.N, c.name)
 		return false
 	}
 	for by, why := range n.oracle.reasons(l.name) {
 		n.Add(countRefusedBlocks, 1)
 		if !strings.Contains(why, c.rule.Name) {
-			n.Fail(refusedByRightRule,
+			n.FailCheck(refusedByRightRule,
 				"%s refuses %q not by %s, but by: %s", by, c.name, c.rule.Name, why)
 			return false
 		}
 	}
 	for i := range n.N {
 		if !n.tipIs(i, held) {
-			n.Fail(invalidBlockLeavesTipAlone,
+			n.FailCheck(invalidBlockLeavesTipAlone,
 				"after %q, %s is at height %d and has left %v", c.name, n.names[i], n.Height(i),
 				held.Hash)
 			return false
@@ -192,7 +192,7 @@ func mutatedBody(n *network) {
 	mutant.Txs = append(append([]*ledger.Tx(nil), good.Txs...), good.Txs[2])
 	mutant.Seal()
 	if mutant.Hash() != good.Hash() {
-		n.Fail(mutatedBodyHasSameRoot, "%v, not %v",
+		n.FailCheck(mutatedBodyHasSameRoot, "%v, not %v",
 			mutant.Header.MerkleRoot, good.Header.MerkleRoot)
 	}
 	f.add(good)
@@ -204,7 +204,7 @@ func mutatedBody(n *network) {
 	n.handTo(0, f, good)
 	if !n.Eventually(n.settleBound(),
 		func() bool { tip, _ := n.Tip(2); return tip.Hash == good.Hash() }) {
-		n.Fail(mutatedBodySparesHeader, "the honest body of %v is not accepted", good.Hash())
+		n.FailCheck(mutatedBodySparesHeader, "the honest body of %v is not accepted", good.Hash())
 	}
 	n.Count(countHonestBodiesAccepted)
 }
@@ -258,7 +258,7 @@ func badBelow(n *network) {
 	n.expectBans("liar", n.N)
 	for i := range n.N {
 		if now, _ := n.Tip(i); now.Hash != tip {
-			n.Fail(failedReorgRollsBack,
+			n.FailCheck(failedReorgRollsBack,
 				"%s was at %s and is at %s, height %d", n.names[i], short(tip), short(now.Hash),
 				n.Height(i))
 		}

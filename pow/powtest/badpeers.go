@@ -127,7 +127,8 @@ func badTxs(n *network) {
 		n.Sleep(time.Second)
 	}
 	if asked := liars["late"].Asked(requestTxs); asked == 0 || asked > n.N {
-		n.Fail(refusedPaymentIsDropped, "%d nodes requested the same payment %d times", n.N, asked)
+		n.FailCheck(refusedPaymentIsDropped, "%d nodes requested the same payment %d times", n.N,
+			asked)
 	}
 	n.expectNoBans("late")
 	n.AtLeast(countBanned, int64(n.N*len(lies)))
@@ -158,7 +159,7 @@ func noBody(n *network) {
 	n.Grow(0, 15)
 	n.Agree()
 	if chain := n.Chain(0); chain[ghost.Txs[0].Height].Hash == ghost.Hash() {
-		n.Fail(chainPassesMissingBody, "%v is on the chain", ghost.Hash())
+		n.FailCheck(chainPassesMissingBody, "%v is on the chain", ghost.Hash())
 	}
 	n.AtLeast(requestBlocks.counter(), 1)
 }
@@ -214,7 +215,7 @@ func hugeMessages(n *network) {
 			(end.Call("Node.GetBlocks", &pow.GetBlocksArgs{Hashes: many}, &blocks) &&
 				len(blocks.Blocks) > 0) ||
 			(end.Call("Node.GetTxs", &pow.GetTxsArgs{IDs: many}, &txs) && len(txs.Txs) > 0) {
-			n.Fail(hugeRequestHasNoAnswer, "%s has answered one", n.names[i])
+			n.FailCheck(hugeRequestHasNoAnswer, "%s has answered one", n.names[i])
 		}
 		for _, b := range [][]byte{nil, {1}, bytes.Repeat([]byte{7}, 79),
 			bytes.Repeat([]byte{7}, 80), make([]byte, 200_000)} {
@@ -225,7 +226,7 @@ func hugeMessages(n *network) {
 		headers = pow.HeadersReply{}
 		if !end.Call("Node.GetHeaders", &pow.GetHeadersArgs{}, &headers) ||
 			len(headers.Headers) == 0 {
-			n.Fail(survivesBadRequests, "%s does not answer a valid one", n.names[i])
+			n.FailCheck(survivesBadRequests, "%s does not answer a valid one", n.names[i])
 		}
 		n.Count(countRequestsAnswered)
 	}
@@ -247,7 +248,7 @@ func sybilsTest(n *network) {
 	n.Grow(0, 3)
 	n.Agree()
 	if n.Chain(0)[1].Hash == fork[0].Hash() {
-		n.Fail(namesHaveNoVote, "the Sybils' chain has won")
+		n.FailCheck(namesHaveNoVote, "the Sybils' chain has won")
 	}
 	n.AtLeast(trace.KindSent, 16_000)
 }

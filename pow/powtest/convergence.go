@@ -116,7 +116,7 @@ func (n *network) expectSpacing(k int) {
 	mean := (n.Now() - t0) / time.Duration(k)
 	n.Logf("a block every %v", mean)
 	if spacing := n.spacing(); mean < spacing/3 || mean > 3*spacing {
-		n.Fail(difficultyFollowsHashRate,
+		n.FailCheck(difficultyFollowsHashRate,
 			"some time after the hash rate has changed, %d blocks take %v each instead of %v", k,
 			mean, spacing)
 	}
@@ -160,7 +160,7 @@ func partition(n *network) {
 	a, _ := n.Tip(0)
 	b, _ := n.Tip(2)
 	if a == b {
-		n.Fail(networkWasSplit, "both halves have block %x", a.Hash)
+		n.FailCheck(networkWasSplit, "both halves have block %x", a.Hash)
 	}
 	n.Net().Heal()
 	n.Agree()
@@ -196,7 +196,7 @@ func workNotLength(n *network) {
 	n.Agree()
 	height := len(best) - 1
 	if chain := n.Chain(0); len(chain) <= height || chain[height] != best[height] {
-		n.Fail(workCountsNotLength,
+		n.FailCheck(workCountsNotLength,
 			"a chain of one miner has replaced the chain that three miners had found in the "+
 				"same time")
 	}
@@ -263,7 +263,7 @@ func (n *network) checkKill() {
 	messages := func() int { return n.Net().GetSendCount() + n.Net().GetTotalCount() }
 	before := messages()
 	n.Sleep(n.settleBound() / 2)
-	n.Assert(messages() == before, nodeIsSilentAfterKill,
+	n.Ensure(messages() == before, nodeIsSilentAfterKill,
 		"%v after Kill, the nodes still send messages", n.settleBound())
 }
 

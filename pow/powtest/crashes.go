@@ -105,7 +105,7 @@ func crashInReorg(n *network) {
 		// No message has reached it yet. Only these two contracts say what it must have kept.
 		if now := n.Chain(0); (n.can(wireFormat) || n.can(Protocol)) && len(now) > 0 &&
 			len(had) > 3 {
-			n.Assert(now[len(now)-1].Work >= had[len(had)-1-3].Work, nodeKeepsChainOnDisk,
+			n.Ensure(now[len(now)-1].Work >= had[len(had)-1-3].Work, nodeKeepsChainOnDisk,
 				"%s had %d blocks; after a crash while it changed chains it has %d", n.names[0],
 				len(had)-1, len(now)-1)
 		}

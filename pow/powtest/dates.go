@@ -65,19 +65,19 @@ func timeTooNew(n *network) {
 	n.Sleep(20 * time.Second)
 	for i := range n.N {
 		if now, _ := n.Tip(i); now.Hash != tip {
-			n.Fail(blockFromFutureWaits,
+			n.FailCheck(blockFromFutureWaits,
 				"%s has accepted a block dated %d s beyond the limit", n.names[i], early)
 		}
 	}
 	if n.bans("liar") > 0 {
-		n.Fail(noBanForEarlyBlock, "%d nodes have banned the peer", n.bans("liar"))
+		n.FailCheck(noBanForEarlyBlock, "%d nodes have banned the peer", n.bans("liar"))
 	}
 	n.AtLeast(requestHeaders.counter(), 1)
 	n.Sleep(early * time.Second)
 	l.announce(b)
 	if !n.Eventually(n.settleBound(),
 		func() bool { tip, _ := n.Tip(1); return tip.Hash == b.Hash() }) {
-		n.Fail(earlyBlockIsAcceptedLater, "%v is not", b.Hash())
+		n.FailCheck(earlyBlockIsAcceptedLater, "%v is not", b.Hash())
 	}
 	n.Agree()
 }
@@ -108,7 +108,7 @@ func timeWarp(n *network) {
 	n.expectBans("liar", n.N)
 	for by, why := range n.oracle.reasons("liar") {
 		if !strings.Contains(why, consensus.ErrTimeWarp.Name) {
-			n.Fail(timeWarpIsRefusedAsOne, "%s: %s", by, why)
+			n.FailCheck(timeWarpIsRefusedAsOne, "%s: %s", by, why)
 		}
 	}
 	n.AtLeast(countBanned, int64(n.N))

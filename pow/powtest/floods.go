@@ -100,7 +100,7 @@ func locatorLoop(n *network) {
 	asked := l.Asked(requestHeaders) - before
 	// Each announcement may cause one request, and so may each poll.
 	if most := n.N * (10 + int((n.Now()-t0)/time.Second)); asked > most {
-		n.Fail(emptyAnswerEndsRequests,
+		n.FailCheck(emptyAnswerEndsRequests,
 			"the liar got %d requests for headers in %v", asked, n.Now()-t0)
 	}
 	n.AtLeast(requestHeaders.counter(), 10)
@@ -131,7 +131,7 @@ func orphanFlood(n *network) {
 	}
 	// Polls, and requests that were in flight, are allowed.
 	if more := l.Asked(requestHeaders) - asked; more > 10*n.N {
-		n.Fail(worklessHeaderIsIgnored, "%d requests followed fifty of them", more)
+		n.FailCheck(worklessHeaderIsIgnored, "%d requests followed fifty of them", more)
 	}
 	for k := range 1000 {
 		b := &ledger.Block{Header: consensus.Header{Version: 4,
@@ -148,12 +148,12 @@ func orphanFlood(n *network) {
 	n.Sleep(10 * time.Second)
 	for i := range n.N {
 		if n.known(i) > before+5 {
-			n.Fail(orphanedHeadersAreBounded,
+			n.FailCheck(orphanedHeadersAreBounded,
 				"%s stores %d headers, and %d before the flood", n.names[i], n.known(i), before)
 		}
 	}
 	if asked := l.Asked(requestHeaders); asked > 500 {
-		n.Fail(floodIsNotAmplified, "the flooder got %d requests", asked)
+		n.FailCheck(floodIsNotAmplified, "the flooder got %d requests", asked)
 	}
 	n.AtLeast(trace.KindDelivered, 2000)
 	n.Mining(true, n.All()...)
@@ -204,12 +204,12 @@ func lowWorkFlood(n *network) {
 	// A node gives up after three messages, which have less work than any first period, and then
 	// leaves the peer alone for a while.
 	if more := l.Asked(requestHeaders) - asked; more > 8*n.N {
-		n.Fail(weakChainIsGivenUp, "%d requests in a minute", more)
+		n.FailCheck(weakChainIsGivenUp, "%d requests in a minute", more)
 	}
 	n.expectNoBans("liar")
 	for i := range n.N {
 		if n.known(i) != before {
-			n.Fail(weakChainIsNotStored,
+			n.FailCheck(weakChainIsNotStored,
 				"%s stores %d headers, and %d before the flood", n.names[i], n.known(i), before)
 		}
 	}
@@ -249,12 +249,12 @@ func txFlood(n *network) {
 	}
 	paid := spend(150, 500, "shop")
 	if err := n.SubmitTx(1, paid); err != nil {
-		n.Fail(feeBeatsFlood, "%v", err)
+		n.FailCheck(feeBeatsFlood, "%v", err)
 	}
 	for i := range n.N {
 		n.View(i, func(_ *ledger.Chain, p *ledger.Pool) {
 			if p.Bytes() > n.setup.Pool.MaxBytes {
-				n.Fail(poolIsBounded, "%s holds %d bytes of at most %d", n.names[i],
+				n.FailCheck(poolIsBounded, "%s holds %d bytes of at most %d", n.names[i],
 					p.Bytes(), n.setup.Pool.MaxBytes)
 			}
 			if p.Bytes() > n.setup.Pool.MaxBytes*3/4 {
@@ -285,7 +285,7 @@ func falseInventory(n *network) {
 	// Nodes handle 200 announcements in ten seconds and ask at most once for each. The flood
 	// touches two such intervals.
 	if asked := l.Asked(requestTxs); asked > 410*n.N {
-		n.Fail(falseAnnouncementsAreCheap, "%d requests", asked)
+		n.FailCheck(falseAnnouncementsAreCheap, "%d requests", asked)
 	}
 	n.AtLeast(requestTxs.counter(), int64(n.N))
 }

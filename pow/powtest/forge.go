@@ -29,7 +29,7 @@ type forge struct {
 func (n *network) newForge(like int) *forge {
 	c, err := ledger.Open(ledger.Config{Params: n.Params, Sigs: n.sigs})
 	if err != nil {
-		n.Fail(scenarioOwnLedgerOpens, "%v", err)
+		n.FailCheck(scenarioOwnLedgerOpens, "%v", err)
 	}
 	f := &forge{n, c}
 	f.follow(like)
@@ -53,7 +53,7 @@ func (f *forge) follow(node int) {
 func (f *forge) add(b *ledger.Block) *headers.Entry {
 	if _, err := f.chain.AddBlock(b, math.MaxInt64/2); err != nil {
 		if class, ok := consensus.ClassOf(err); !ok || class != consensus.Known {
-			f.net.Fail(scenarioOwnBlocksAreValid, "%v", err)
+			f.net.FailCheck(scenarioOwnBlocksAreValid, "%v", err)
 		}
 	}
 	return f.chain.Tree().Get(b.Hash())

@@ -46,7 +46,8 @@ func fork(n *network) {
 		miner.announce(b, nodes...)
 		for _, i := range nodes {
 			if !n.await(n.settleBound(), func() bool { return n.tipIs(i, found) }) {
-				n.Fail(chainWithMostWorkIsBest, "%s does not adopt %v", n.names[i], found.Hash)
+				n.FailCheck(chainWithMostWorkIsBest, "%s does not adopt %v", n.names[i],
+					found.Hash)
 			}
 		}
 		return found
@@ -72,11 +73,11 @@ func fork(n *network) {
 		return known == n.N*n.N
 	}
 	if !n.await(n.settleBound(), allKnown) {
-		n.Fail(blocksReachAllNodes, "some nodes have not heard of all blocks at height 2")
+		n.FailCheck(blocksReachAllNodes, "some nodes have not heard of all blocks at height 2")
 	}
 	for i, own := range second {
 		if !n.tipIs(i, own) {
-			n.Fail(tieStaysWithBlockSeenFirst,
+			n.FailCheck(tieStaysWithBlockSeenFirst,
 				"%s has left %v for another block at height 2", n.names[i], own.Hash)
 		}
 	}
@@ -90,7 +91,7 @@ func fork(n *network) {
 			chain = append(chain, b.Hash)
 		}
 		if !slices.Equal(chain, want) {
-			n.Fail(oneChainRemains, "%s%s has the chain %x, not %x",
+			n.FailCheck(oneChainRemains, "%s%s has the chain %x, not %x",
 				contract.Difference(fmt.Sprintf("%x", chain), fmt.Sprintf("%x", want)), n.names[i],
 				chain, want)
 		}

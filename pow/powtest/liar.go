@@ -53,14 +53,14 @@ type liar struct {
 
 // newLiar starts node 0. told is nil if the scenario tells the truth.
 func newLiar(n *network, told *lie) *liar {
-	n.tells(told)
+	n.setLie(told)
 	n.Mining(false, 0)
 	return &liar{network: n, end: n.Self().Dial(n.names[0]),
 		held: []wire.Block{wire.Genesis(n.difficulty())}, pace: time.Second}
 }
 
-// tells says which lie the scenario tells from now on.
-func (n *network) tells(told *lie) {
+// setLie says which lie the scenario tells from now on.
+func (n *network) setLie(told *lie) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.audits.lie = told

@@ -89,21 +89,21 @@ func mineAlone(n *network) {
 	}
 	tip := tipOf(chain)
 	now := time.Now().UnixMilli()
-	n.Assert(halfway <= tip.Time && tip.Time <= now, minedBlockHasTimeOfMining,
+	n.Ensure(halfway <= tip.Time && tip.Time <= now, minedBlockHasTimeOfMining,
 		"%s has mined block %d between %d and %d, but its Time is %d", n.names[0],
 		tip.Height, halfway, now, tip.Time)
 
 	// A correct miner is off by a factor of two in less than one of ten million runs.
 	want := time.Duration(float64(tip.Difficulty) / n.rate() * float64(time.Second))
 	mean := (n.Now() / time.Duration(tip.Height)).Round(time.Millisecond)
-	n.Assert(want/2 <= mean && mean <= 2*want, minerKeepsToHashRate,
+	n.Ensure(want/2 <= mean && mean <= 2*want, minerKeepsToHashRate,
 		"%s finds a block every %v on average; difficulty %d and HashRate %v give %v", n.names[0],
 		mean, tip.Difficulty, n.rate(), want)
 	var gaps []int64
 	for h := 2; h < len(chain); h++ {
 		gaps = append(gaps, chain[h].Time-chain[h-1].Time)
 	}
-	n.Assert(slices.Max(gaps)-slices.Min(gaps) > want.Milliseconds()/10, minerKeepsToHashRate,
+	n.Ensure(slices.Max(gaps)-slices.Min(gaps) > want.Milliseconds()/10, minerKeepsToHashRate,
 		"%s finds a block every %v, and not at random times", n.names[0], mean)
 }
 
@@ -220,7 +220,7 @@ func greedyMiner(l *liar) {
 		l.grows(ann, height-len(l.held))
 		l.tryAfter(l.held, 0, rewardRule, takes(dueReward(height-1)))
 	}
-	l.tells(&lie{Check: smallRewardIsRefused,
+	l.setLie(&lie{Check: smallRewardIsRefused,
 		what: contract.Say("a miner who pays himself too little")})
 	l.tryAfter(l.held, 0, rewardRule, takes(dueReward(len(l.held))-1))
 	l.tryAfter(l.held, 0, rewardRule, takes(0))

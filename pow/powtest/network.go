@@ -219,10 +219,10 @@ func (n *network) boot(i int, p *sim.Process) (stop func()) {
 		p.Serve(&Node{})
 		return nil
 	case err != nil:
-		n.Fail(nodeStartsAfterCrash, "%s does not start: %v", p.Name(), err)
+		n.FailCheck(nodeStartsAfterCrash, "%s does not start: %v", p.Name(), err)
 		return nil
 	case !served:
-		n.Fail(implementationServesRPCs,
+		n.FailCheck(implementationServesRPCs,
 			"Implementation.Make has not called Peer.Serve, so nobody can reach %s", p.Name())
 	}
 	var killed atomic.Bool

@@ -84,14 +84,14 @@ func peersChange(n *network) {
 		n.generate(1-ahead, 3)
 		n.Sleep(time.Minute)
 		if n.Height(1-ahead) != before+3 {
-			n.Fail(nodeDoesWhatOperatorAsks,
+			n.FailCheck(nodeDoesWhatOperatorAsks,
 				"%s has got blocks from a node that is not its peer", n.names[1-ahead])
 		}
 		n.addPeer(0, n.names[1])
 		n.addPeer(1, n.names[0])
 		n.Sleep(n.spacing() / 10)
 		if _, ok := n.agreed(n.All()); !ok || n.Height(0) != before+5 {
-			n.Fail(catchesUpFromOnePeer,
+			n.FailCheck(catchesUpFromOnePeer,
 				"new peers are at heights %d and %d", n.Height(0), n.Height(1))
 		}
 		n.removePeer(0, n.names[1])
@@ -108,7 +108,7 @@ func peersChange(n *network) {
 	n.removePeer(0, peer.name)
 	n.Sleep(time.Minute)
 	n.AtLeast(requestHeaders.counter(), 1)
-	n.Assert(peer.Asked(requestBlocks) == 0, nodeDoesWhatOperatorAsks,
+	n.Ensure(peer.Asked(requestBlocks) == 0, nodeDoesWhatOperatorAsks,
 		"%s has got blocks from a node that is not its peer", n.names[0])
 }
 
@@ -123,7 +123,7 @@ func banOutlastsPeer(n *network) {
 	n.addPeer(0, liar.name)
 	n.Sleep(time.Minute)
 	if liar.Asked(requestHeaders) > asked {
-		n.Fail(peerThatLiesIsBanned, "it is asked again after it was added again")
+		n.FailCheck(peerThatLiesIsBanned, "it is asked again after it was added again")
 	}
 }
 
@@ -143,11 +143,11 @@ func blocksOnDisk(n *network) {
 		n.failPower(mode)
 	}
 	if n.Counter(countStoppedNodes) > 0 {
-		n.Fail(nodeKeepsChainOnDisk, "a node can't read what it wrote")
+		n.FailCheck(nodeKeepsChainOnDisk, "a node can't read what it wrote")
 	}
 	n.Confirmed(old, 10)
 	if n.submit(2, old) {
-		n.Fail(eachPaymentHappensOnce, "%s accepts one of long ago", n.names[2])
+		n.FailCheck(eachPaymentHappensOnce, "%s accepts one of long ago", n.names[2])
 	}
 	n.checkMoney()
 	n.AtLeast(countReorgs, 2)
@@ -160,7 +160,7 @@ func fastMiners(n *network) {
 	n.Sleep(expected * n.spacing())
 	n.Agree()
 	if got := n.Height(0); got < expected/4 || got > expected*5/2 {
-		n.Fail(chainGrowth, "%d blocks in the time for %d", got, expected)
+		n.FailCheck(chainGrowth, "%d blocks in the time for %d", got, expected)
 	}
 }
 

@@ -26,8 +26,8 @@ var (
 	})
 )
 
-// mishaps lists the scenarios with broken disks and operators' mistakes.
-func mishaps() []scenario {
+// operatorFaults lists the scenarios with broken disks and operators' mistakes.
+func operatorFaults() []scenario {
 	two := setup{Nodes: 2}
 	all := []scenario{
 		{Name: "TestOtherNetwork", Setup: two, Run: otherNetwork,
@@ -41,7 +41,7 @@ func mishaps() []scenario {
 			Doc: "a node's disk hangs: it stops with an error"},
 		{Name: "TestHugePayment", Setup: two, Run: hugePayment,
 			Doc: "a payment that fits into no block is refused"},
-		{Name: "TestMishaps", Seeds: 6, Setup: setup{Nodes: 5}, Run: mishapSwarm,
+		{Name: "TestMishaps", Seeds: 6, Setup: setup{Nodes: 5}, Run: operatorSwarm,
 			Doc: "a random mix of late messages, wrong addresses, and hung, rotten, wiped and " +
 				"swapped disks; then only three nodes are healed"},
 	}
@@ -74,7 +74,7 @@ func otherNetwork(n *network) {
 		other.InitialSubsidy++
 	}
 	if err := n.startOutsider("outsider", other, disk.Image{}); err != nil {
-		n.Fail(scenarioOwnLedgerOpens, "%v", err)
+		n.FailCheck(scenarioOwnLedgerOpens, "%v", err)
 	}
 	n.Inject(fault.Schedule{{Kind: fault.KindMisroute, From: n.names[:1], To: n.names[1:],
 		Nodes: []string{"outsider"}}})
@@ -92,7 +92,7 @@ func otherRules(n *network) {
 	other := small()
 	other.HalvingInterval++
 	if n.startOutsider("outsider", other, n.nodes[0].Disk().Image()) == nil {
-		n.Fail(wrongOrBrokenDiskStopsNode,
+		n.FailCheck(wrongOrBrokenDiskStopsNode,
 			"a node starts on the disk of a network with another halving interval")
 	}
 }
@@ -113,7 +113,7 @@ func peerLosesChain(n *network) {
 	n.Sleep(time.Second)
 	peer.serve(shorter...)
 	if !n.await(n.settleBound(), func() bool { return n.Height(0) == len(shorter) }) {
-		n.Fail(catchesUpFromOnePeer,
+		n.FailCheck(catchesUpFromOnePeer,
 			"%s still waits for the chain that its peer has lost", n.names[0])
 	}
 	n.AtLeast(requestBlocks.counter(), 2)
@@ -123,7 +123,7 @@ func hungDisk(n *network) {
 	n.Start()
 	n.Inject(fault.Schedule{{Kind: fault.KindHangDisk, Nodes: n.names[:1]}})
 	if !n.await(n.settleBound(), func() bool { return n.Counter(countStoppedNodes) > 0 }) {
-		n.Fail(wrongOrBrokenDiskStopsNode,
+		n.FailCheck(wrongOrBrokenDiskStopsNode,
 			"the disk of %s has hung for %v, and it reports nothing", n.names[0], n.settleBound())
 	}
 	n.nodes[0].Crash(disk.Lose)
@@ -145,13 +145,13 @@ func hugePayment(n *network) {
 	}
 	if err := errors.Join(n.wallet(0).Sign(t), n.SubmitTx(0, t)); !errors.Is(err,
 		ledger.ErrPoolSize) {
-		n.Fail(hopelessPaymentIsRefused,
+		n.FailCheck(hopelessPaymentIsRefused,
 			"Submit returns %v for %d bytes; blocks have %d", err, t.Size(),
 			n.Params.MaxBlockBytes)
 	}
 }
 
-func mishapSwarm(n *network) {
+func operatorSwarm(n *network) {
 	n.AtLeastInTen(trace.KindCrash, 5)
 	n.Permit(func(f fault.Fault, _ string) bool {
 		if f.Kind == fault.KindRot {

@@ -155,7 +155,7 @@ func (o *oracle) observer(p *sim.Process) func(pow.Event) {
 			p.Report(m.Kind, m)
 		}
 		if e.Kind == pow.Moved {
-			tellMoved(p, e.Change)
+			logTipChange(p, e.Change)
 		}
 	}
 }
@@ -257,7 +257,7 @@ func (o *oracle) compare(e sim.Event, m move) {
 }
 
 func (o *oracle) violate(e sim.Event, check sim.Check, text contract.Message) {
-	o.net.Fail(check, "%s: %s", e.Node, text)
+	o.net.FailCheck(check, "%s: %s", e.Node, text)
 }
 
 // connect appends blocks to a chain and returns why one of them is invalid, if one is.

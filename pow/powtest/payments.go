@@ -95,7 +95,7 @@ func (n *network) submit(i int, p Payment) bool {
 	var err error
 	answered := n.payer(i, func(node Payer) { err = node.Submit(p) })
 	if answered {
-		n.tellSubmitted(i, p, err)
+		n.logSubmitted(i, p, err)
 	}
 	return answered && err == nil
 }
@@ -172,7 +172,7 @@ func (n *network) checkMoney() {
 			got := owned[account]
 			total += got
 			if want := paid[account]; got != want && !slices.Contains(n.names, account) {
-				n.Fail(eachPaymentHappensOnce,
+				n.FailCheck(eachPaymentHappensOnce,
 					"at %s, the account %q owns %d; payments of %d have confirmed", n.names[i],
 					account, got, want)
 				return
@@ -180,7 +180,7 @@ func (n *network) checkMoney() {
 		}
 		if height := len(after) - 1; n.im.supply != nil &&
 			(total > n.im.supply(height) || (total < n.im.supply(height) && !n.strangers)) {
-			n.Fail(noMoneyIsMadeOrLost,
+			n.FailCheck(noMoneyIsMadeOrLost,
 				"at %s and height %d, all accounts together own %d; blocks have paid %d",
 				n.names[i], height, total, n.im.supply(height))
 			return
@@ -255,11 +255,11 @@ func (n *network) exactlyOne(a, b Payment) {
 		hasA := n.depth(i, a) > 0
 		hasB := n.depth(i, b) > 0
 		if hasA == hasB {
-			n.Fail(oneDoubleSpendConfirms,
+			n.FailCheck(oneDoubleSpendConfirms,
 				"at %s, both or none have: %t, %t", n.names[i], hasA, hasB)
 		}
 		if hasA != first {
-			n.Fail(nodesAgreeOnDoubleSpend, "%s and %s differ", n.names[0], n.names[i])
+			n.FailCheck(nodesAgreeOnDoubleSpend, "%s and %s differ", n.names[0], n.names[i])
 		}
 	}
 	n.checkPools(a, b)
@@ -292,7 +292,7 @@ func returnAfterReorg(n *network) {
 	n.submit(0, a)
 	n.submit(2, b)
 	if !n.submit(2, alone) || !n.confirmedAt(2, alone, 1) {
-		n.Fail(honestPaymentConfirms, "it does not in the smaller half")
+		n.FailCheck(honestPaymentConfirms, "it does not in the smaller half")
 	}
 	// Wait until the other half is clearly ahead.
 	n.await(10*n.settleBound(), func() bool {
@@ -316,7 +316,7 @@ func lostReward(n *network) {
 	n.Mining(true, 3)
 	p := n.Pay(3, "shop", 20)
 	if !n.confirmedAt(3, p, 1) {
-		n.Fail(honestPaymentConfirms, "it does not in the smaller half")
+		n.FailCheck(honestPaymentConfirms, "it does not in the smaller half")
 	}
 	n.Mining(false, 3) // so that it never earns the money again
 	n.await(10*n.settleBound(), func() bool { return n.Height(0) > n.Height(2)+2 })

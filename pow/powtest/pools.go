@@ -65,7 +65,7 @@ func (n *network) checkHistory(account string, total int64) {
 				received += m.Received - m.Spent
 			}
 			if int64(received) != total {
-				n.Fail(historyAddsUpToBalance,
+				n.FailCheck(historyAddsUpToBalance,
 					"at %s, the history of %s adds up to %d; it was paid %d", n.names[i], account,
 					received, total)
 			}
@@ -82,7 +82,7 @@ func (n *network) checkPools(decided ...Payment) {
 		n.View(i, func(_ *ledger.Chain, p *ledger.Pool) {
 			for _, t := range decided {
 				if p.Get(t.(*ledger.Tx).ID()) != nil {
-					n.Fail(conflictsLeavePool, "%s has kept it", n.names[i])
+					n.FailCheck(conflictsLeavePool, "%s has kept it", n.names[i])
 				}
 			}
 		})
@@ -202,7 +202,7 @@ func rush(n *network) {
 		return missing == 0 && n.Height(1) >= n.Height(0)
 	}
 	if !n.Eventually(5*time.Second, told) {
-		n.Fail(gossipReachesAll,
+		n.FailCheck(gossipReachesAll,
 			"%s has not heard of %d payments of %d, and is at height %d of %d", n.names[1],
 			missing, len(rest), n.Height(1), n.Height(0))
 	}
@@ -246,7 +246,7 @@ func noRoom(n *network) {
 	n.Sleep(5 * time.Second)
 	peer.offer([]*ledger.Tx{last})
 	if !n.Eventually(5*time.Second, func() bool { return waiting() == n.N }) {
-		n.Fail(poolWithRoomAccepts, "%d nodes of %d have it", waiting(), n.N)
+		n.FailCheck(poolWithRoomAccepts, "%d nodes of %d have it", waiting(), n.N)
 	}
 	n.AtLeast(countRefusedForLackOfRoom, int64(n.N))
 }

@@ -219,7 +219,8 @@ func (n *network) bans(name string) int {
 // has banned an honest node.
 func (n *network) expectBans(name string, count int) {
 	if !n.Eventually(n.settleBound(), func() bool { return n.bans(name) >= count }) {
-		n.Fail(peerThatLiesIsBanned, "%d nodes have banned %s, not %d", n.bans(name), name, count)
+		n.FailCheck(peerThatLiesIsBanned, "%d nodes have banned %s, not %d", n.bans(name), name,
+			count)
 	}
 	n.expectNoHonestBans()
 }
@@ -228,7 +229,7 @@ func (n *network) expectBans(name string, count int) {
 func (n *network) expectNoHonestBans() {
 	for _, name := range n.names {
 		if k := n.bans(name); k > 0 {
-			n.Fail(honestNodeIsNeverBanned, "%d nodes have banned %s", k, name)
+			n.FailCheck(honestNodeIsNeverBanned, "%d nodes have banned %s", k, name)
 		}
 	}
 }
@@ -236,6 +237,6 @@ func (n *network) expectNoHonestBans() {
 // expectNoBans checks that no honest node has banned a puppet that told the truth.
 func (n *network) expectNoBans(name string) {
 	if k := n.bans(name); k > 0 {
-		n.Fail(truthfulPeerIsNotBanned, "%d nodes have banned %s", k, name)
+		n.FailCheck(truthfulPeerIsNotBanned, "%d nodes have banned %s", k, name)
 	}
 }

@@ -229,7 +229,7 @@ func race(n *network) {
 	} {
 		if (v.strict > 0 && math.Abs(strict(v.q, v.z)-v.strict) > 6e-7) ||
 			math.Abs(Rosenfeld(v.q, v.z)-v.tied) > 6e-6 {
-			w.Fail(closedFormIsRight, "q=%v z=%d: %.7f and %.7f, not %v and %v",
+			w.FailCheck(closedFormIsRight, "q=%v z=%d: %.7f and %.7f, not %v and %v",
 				v.q, v.z, strict(v.q, v.z), Rosenfeld(v.q, v.z), v.strict, v.tied)
 		}
 		const trials = 200_000
@@ -267,7 +267,7 @@ func nakamotoTable(n *network) {
 	w := n.World
 	for z, want := range []float64{1, .2045873, .0509779, .0131722, .0034552, .0009137, .0002428} {
 		if got := Nakamoto(.1, z); math.Abs(got-want) > 6e-8 {
-			w.Fail(paperTableIsRight, "q=0.1 z=%d: %.7f, not %.7f", z, got, want)
+			w.FailCheck(paperTableIsRight, "q=0.1 z=%d: %.7f, not %.7f", z, got, want)
 		}
 		w.Count(countRows)
 	}

@@ -107,18 +107,19 @@ func selfishMining(n *network) {
 		{.5, .525581, .25}, {1, .567442, 0}} {
 		advanceClock(w)
 		if got := revenue(.4, v.g); math.Abs(got-v.at4) > 6e-7 {
-			w.Fail(closedFormIsRight, "α=0.4 γ=%v: %.7f", v.g, got)
+			w.FailCheck(closedFormIsRight, "α=0.4 γ=%v: %.7f", v.g, got)
 		}
 		const e = 1e-3
 		if a := v.threshold; (a > 0 && revenue(a-e, v.g) >= a-e) || revenue(a+e, v.g) <= a+e {
-			w.Fail(selfishThreshold, "γ=%v: selfish mining does not begin to pay at α=%v", v.g, a)
+			w.FailCheck(selfishThreshold, "γ=%v: selfish mining does not begin to pay at α=%v",
+				v.g, a)
 		}
 		r := w.Rand("selfish")
 		const runs, blocks = 20, 1500
 		share, sigma := mean(runs, func() float64 {
 			own, honest, found := selfish(r, .4, v.g, blocks)
 			if own+honest < found {
-				w.Fail(chainGrowth,
+				w.FailCheck(chainGrowth,
 					"honest miners found %d blocks, and the chain has %d", found, own+honest)
 			}
 			return float64(own) / float64(own+honest)
@@ -127,7 +128,7 @@ func selfishMining(n *network) {
 		w.Logf("γ=%v: revenue %.4f ± %.4f; the formula says %.4f", v.g, share, sigma, v.at4)
 		w.Add(countSelfishBlocks, runs*blocks)
 		if math.Abs(share-v.at4) > 5*sigma {
-			w.Fail(selfishMinerRevenue,
+			w.FailCheck(selfishMinerRevenue,
 				"α=0.4 γ=%v: %.4f ± %.4f (1σ); the formula says %.6f", v.g, share, sigma, v.at4)
 		}
 	}

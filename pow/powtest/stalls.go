@@ -28,7 +28,7 @@ func stalled(n *network) {
 	n.Start()
 	for range rounds {
 		n.Stall(span)
-		if n.Free() {
+		if n.DetectsRaces() {
 			n.Mining(true, n.rand.IntN(n.N)) // which restarts the node
 		}
 		for end := n.Now() + span; n.Now() < end; n.Sleep(span / 10) {

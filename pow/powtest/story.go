@@ -49,16 +49,16 @@ type payment struct {
 // heard is what the scenario does to a node, such as sending it a lie. It is only shown, too.
 type heard struct{ What contract.Message }
 
-// tellSubmitted shows what a node has said to a payment.
-func (n *network) tellSubmitted(i int, p Payment, err error) {
+// logSubmitted shows what a node has said to a payment.
+func (n *network) logSubmitted(i int, p Payment, err error) {
 	if t, ok := p.(*ledger.Tx); ok {
 		what := map[bool]string{true: "accepts", false: "refuses"}[err == nil]
 		n.nodes[i].Process().Show("payment", payment{what, t.ID()})
 	}
 }
 
-// tellMoved shows which payments a move of the tip takes back, and which it confirms.
-func tellMoved(p *sim.Process, c ledger.Change) {
+// logTipChange shows which payments a move of the tip takes back, and which it confirms.
+func logTipChange(p *sim.Process, c ledger.Change) {
 	if !p.Traced() {
 		return
 	}

@@ -97,7 +97,7 @@ func heldBack(n *network) {
 	}
 	n.Add(countLateBlocks, int64(late))
 	if late > blocks/2 {
-		n.Fail(blocksCannotBeWithheld, "%d blocks of %d were late", late, blocks)
+		n.FailCheck(blocksCannotBeWithheld, "%d blocks of %d were late", late, blocks)
 	}
 	n.AtLeast(countLateBlocks, 1)
 	n.AtLeast(countMoved, 2*blocks)
@@ -159,7 +159,7 @@ func silence(n *network) {
 			late += step
 		}
 		if late > 3*time.Second {
-			n.Fail(nobodyCanSilenceAnotherNode,
+			n.FailCheck(nobodyCanSilenceAnotherNode,
 				"for %v, %s has not heard of a block or payment that %s has", late, n.names[1],
 				n.names[0])
 			return
@@ -184,7 +184,7 @@ func falseWitness(n *network) {
 		n.Sleep(3 * time.Second)
 		for i := range n.N {
 			if tip, _ := n.Tip(i); tip.Hash != b.Hash() {
-				n.Fail(blockReachesAllWhoLackIt,
+				n.FailCheck(blockReachesAllWhoLackIt,
 					"%s has not heard of block %d", n.names[i], f.chain.Height())
 			}
 		}
@@ -212,7 +212,7 @@ func orphanShare(n *network) {
 	for i := range n.N {
 		s, _ := n.Status(i)
 		if s.Orphans > n.setup.Limits.Orphans {
-			n.Fail(orphanedPaymentsAreBounded, "%s holds %d of at most %d", n.names[i],
+			n.FailCheck(orphanedPaymentsAreBounded, "%s holds %d of at most %d", n.names[i],
 				s.Orphans, n.setup.Limits.Orphans)
 		}
 	}
@@ -223,7 +223,7 @@ func orphanShare(n *network) {
 		n.Confirmed(t, 1)
 	}
 	if more := peer.Asked(requestTxs) - asked; more > n.N {
-		n.Fail(orphansAreRequestedOnce, "%d requests for one payment", more)
+		n.FailCheck(orphansAreRequestedOnce, "%d requests for one payment", more)
 	}
 	n.AtLeast(countConfirmed, 4)
 }
@@ -239,7 +239,8 @@ func falseOffer(n *network) {
 	n.Sleep(100 * time.Millisecond)
 	peer.offer([]*ledger.Tx{t})
 	if !n.Eventually(10*time.Second, func() bool { return peer.Asked(requestTxs) >= n.N }) {
-		n.Fail(paymentRequestFailsOver, "%d nodes of %d have asked", peer.Asked(requestTxs), n.N)
+		n.FailCheck(paymentRequestFailsOver, "%d nodes of %d have asked", peer.Asked(requestTxs),
+			n.N)
 	}
 	n.Confirmed(t, 1)
 	n.AtLeast(countStalled, int64(n.N))

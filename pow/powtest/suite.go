@@ -132,7 +132,7 @@ func scenarios() []scenario {
 // protocolScenarios lists the scenarios for nodes that speak pow's protocol.
 func protocolScenarios() []scenario {
 	powOnly := slices.Concat(arithmetic(), forks(), pools(), badBlocks(), dates(), badPeers(),
-		floods(), syncing(), strangers(), attacks(), theory(), mishaps(), operation())
+		floods(), syncing(), strangers(), attacks(), theory(), operatorFaults(), operation())
 	for i := range powOnly {
 		powOnly[i].Needs = append(powOnly[i].Needs, Protocol)
 	}

@@ -112,7 +112,7 @@ func syncingPeer(n *network) {
 	peer.announce(next[0])
 	if !n.Eventually(n.settleBound(),
 		func() bool { tip, _ := n.Tip(1); return tip.Hash == next[0].Hash() }) {
-		n.Fail(caughtUpPeerIsFollowed, "they don't accept its block")
+		n.FailCheck(caughtUpPeerIsFollowed, "they don't accept its block")
 	}
 	n.AtLeast(countRequestsToPeerThatIsBehind, 5)
 }
@@ -181,7 +181,7 @@ func bait(n *network) {
 	}
 	for i := range n.N {
 		if n.known(i) != before {
-			n.Fail(storedHeadersHaveWork,
+			n.FailCheck(storedHeadersHaveWork,
 				"%s stores %d headers, and %d before", n.names[i], n.known(i), before)
 		}
 	}

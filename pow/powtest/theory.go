@@ -70,7 +70,7 @@ func within(w *sim.World, check sim.Check, hits, n int, p float64) {
 	w.Add(countTrials, int64(n))
 	advanceClock(w)
 	if math.Abs(got-p) > 5*sigma {
-		w.Fail(check, "%d of %d trials, %.6f; the formula says %.6f ± %.6f (1σ)", hits, n,
+		w.FailCheck(check, "%d of %d trials, %.6f; the formula says %.6f ± %.6f (1σ)", hits, n,
 			got, p, sigma)
 	}
 }
@@ -129,7 +129,7 @@ func forksAgainstDelay(n *network) {
 		w.Logf("D/T=%v: %.5f ± %.5f; the formula says %.5f", d, stale, sigma, want)
 		w.Count(countDelays)
 		if math.Abs(stale-want) > 5*sigma+1./blocks {
-			w.Fail(staleRateFollowsFromDelay,
+			w.FailCheck(staleRateFollowsFromDelay,
 				"D/T=%v: %.5f ± %.5f (1σ); the formula says %.5f", d, stale, sigma, want)
 		}
 	}
@@ -150,16 +150,16 @@ func backbone(n *network) {
 		w.Logf("α=%v: quality %.4f, at least %.4f; growth %d of %d", a, quality, bound, own+honest,
 			found)
 		if quality < bound-.02 {
-			w.Fail(chainQuality,
+			w.FailCheck(chainQuality,
 				"α=%v: %.4f of the blocks are honest, the bound is %.4f", a, quality, bound)
 		}
 		if own+honest < found {
-			w.Fail(chainGrowth, "α=%v: %d blocks of %d", a, own+honest, found)
+			w.FailCheck(chainGrowth, "α=%v: %d blocks of %d", a, own+honest, found)
 		}
 		w.Count(countQualities)
 	}
 	if own, honest, _ := selfish(r, .6, 1, 20_000); float64(honest)/float64(own+honest) > .05 {
-		w.Fail(majorityLeavesNoQuality, "%d of %d blocks are honest", honest, own+honest)
+		w.FailCheck(majorityLeavesNoQuality, "%d of %d blocks are honest", honest, own+honest)
 	}
 	w.AtLeast(countQualities, 3)
 	w.AtLeast(countTrials, 400_000)
@@ -174,7 +174,7 @@ func commonPrefix(w *sim.World, r *rand.Rand) {
 		hits := races(r, .3, k, 1, trials)
 		within(w, prefixOfDepthKIsUndone, hits, trials, strict(.3, k))
 		if got := float64(hits) / trials; got > last/2 {
-			w.Fail(commonPrefixCheck,
+			w.FailCheck(commonPrefixCheck,
 				"depth %d is undone with probability %.5f, half the depth with %.5f", k, got, last)
 		} else {
 			last = got
@@ -184,7 +184,7 @@ func commonPrefix(w *sim.World, r *rand.Rand) {
 	for _, k := range []int{6, 24} {
 		advanceClock(w)
 		if hits := races(r, .6, k, 1, 2000); hits < 1990 {
-			w.Fail(majorityUndoesAnyDepth, "%d of 2000 at depth %d", hits, k)
+			w.FailCheck(majorityUndoesAnyDepth, "%d of 2000 at depth %d", hits, k)
 		}
 	}
 }

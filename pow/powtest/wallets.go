@@ -94,7 +94,7 @@ func (l *liar) checkDraft(free int64, seq int) {
 
 // mustTake submits a payment that is new, and valid in the next block.
 func (l *liar) mustTake(i int, t wire.Tx) {
-	l.Assert(l.submit(i, t), validPaymentIsAccepted,
+	l.Ensure(l.submit(i, t), validPaymentIsAccepted,
 		"%s does not take a valid payment of %d from %q to %q at once", l.names[i], t.Amount,
 		t.From, t.To)
 }

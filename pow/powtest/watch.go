@@ -70,7 +70,7 @@ func (n *network) chains(a *sim.Actor, nodes ...int) [][]Block {
 			}
 			processes[k].Enter()
 			if n.can(wireFormat) { // the suite computes hashes and work itself
-				blocks[k] = node.(wired).Blocks()
+				blocks[k] = node.(wireNode).Blocks()
 			} else {
 				answers[k] = node.Chain()
 			}
@@ -94,7 +94,7 @@ func (n *network) chains(a *sim.Actor, nodes ...int) [][]Block {
 		if n.overtaken(i, asked[i], answers[k]) {
 			continue
 		}
-		if check, breach, ok := n.believesLighter(i, answers[k]); ok {
+		if check, breach, ok := n.adoptedLowerWorkChain(i, answers[k]); ok {
 			n.FailWith(check, breach)
 		} else if check, text := n.examine(i, processes[k], answers[k]); check != nil {
 			n.FailWith(*check, sim.Breach{Course: true, Server: n.names[i],
@@ -161,12 +161,13 @@ func (n *network) examine(i int, p *sim.Process, chain []Block) (*sim.Check, con
 			"it went from height %d with work %d to height %d with work %d", len(before)-1,
 			old.Work, len(chain)-1, tip.Work)
 	}
-	n.tellMove(p, before, chain)
+	n.recordMove(p, before, chain)
 	return nil, contract.Message{}
 }
 
-// tellMove counts a move that the node does not report, and shows it to those who look at the run.
-func (n *network) tellMove(p *sim.Process, before, after []Block) {
+// recordMove counts a move that the node does not report, and shows it to those who look at the
+// run.
+func (n *network) recordMove(p *sim.Process, before, after []Block) {
 	if n.can(Protocol) {
 		return
 	}

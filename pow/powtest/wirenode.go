@@ -55,8 +55,8 @@ var (
 	})
 )
 
-// wired is a node that speaks the format of package wire.
-type wired interface {
+// wireNode is a node that speaks the format of package wire.
+type wireNode interface {
 	Payer
 	Blocks() []wire.Block
 	Tell(*wire.News)
@@ -108,7 +108,7 @@ func (n *network) period() int {
 }
 
 // audit returns a chain's violations of the rules, and its balances.
-func (n *network) audit(chain []wire.Block) ([]flaw, books) {
+func (n *network) audit(chain []wire.Block) ([]violation, balanceSheet) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.audits.audit(chain)
@@ -185,7 +185,7 @@ func ownBlockCheck(broken rule) sim.Check {
 
 // blame describes the flaw of a block on a node's chain: the node has believed a lie, or a node
 // has made the block wrongly.
-func (n *network) blame(i int, b wire.Block, f flaw) (sim.Check, sim.Breach) {
+func (n *network) blame(i int, b wire.Block, f violation) (sim.Check, sim.Breach) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if a := &n.audits; a.lies[b.Hash()] || a.falseTxs[f.tx] {
@@ -202,8 +202,8 @@ func (n *network) blame(i int, b wire.Block, f flaw) (sim.Check, sim.Breach) {
 	return ownBlockCheck(f.rule), breach
 }
 
-// believesLighter reports whether a node has just left its chain for a lie with less work.
-func (n *network) believesLighter(i int, chain []Block) (sim.Check, sim.Breach, bool) {
+// adoptedLowerWorkChain reports whether a node has just left its chain for a lie with less work.
+func (n *network) adoptedLowerWorkChain(i int, chain []Block) (sim.Check, sim.Breach, bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	a := &n.audits
@@ -224,9 +224,9 @@ func (n *network) believesLighter(i int, chain []Block) (sim.Check, sim.Breach, 
 func (n *network) atChain(i int, f func(Payer, []wire.Block)) bool {
 	var before, after []wire.Block
 	return n.can(wireFormat) && n.payer(i, func(p Payer) {
-		before = p.(wired).Blocks()
+		before = p.(wireNode).Blocks()
 		f(p, before)
-		after = p.(wired).Blocks()
+		after = p.(wireNode).Blocks()
 	}) && len(before) > 0 && slices.EqualFunc(before, after, sameBlock) &&
 		n.auditNode(i, before) != nil
 }

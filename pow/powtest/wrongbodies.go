@@ -57,7 +57,7 @@ func (n *network) wrongKinds(payer *pow.Wallet, first *ledger.Tx, txs []*ledger.
 				right := b.Txs[1].ID()
 				t, err := ledger.DecodeTx(slices.Concat(left[:], right[:]))
 				if err != nil {
-					n.Fail(idsPassForTransaction, "%v", err)
+					n.FailCheck(idsPassForTransaction, "%v", err)
 				}
 				b.Txs = []*ledger.Tx{t}
 			}},
@@ -98,7 +98,7 @@ func wrongBodies(n *network) {
 		kind.spoil(&wrong)
 		wrong.Seal()
 		if kind.txs != nil && wrong.Hash() != good.Hash() {
-			n.Fail(wrongBodyHasSameRoot, "%s: %v, not %v",
+			n.FailCheck(wrongBodyHasSameRoot, "%s: %v, not %v",
 				contract.Term(kind.name), wrong.Header.MerkleRoot, good.Header.MerkleRoot)
 		}
 		wrong.Header = good.Header
@@ -115,7 +115,7 @@ func wrongBodies(n *network) {
 			tip, ok := n.agreed(n.All())
 			return ok && tip.Hash == good.Hash()
 		}) {
-			n.Fail(wrongBodySparesHeader,
+			n.FailCheck(wrongBodySparesHeader,
 				"after one with %s the honest body is not accepted", contract.Term(kind.name))
 			return
 		}

@@ -118,7 +118,7 @@ func agreement() []scenario {
 // expectIndex checks the index of a command.
 func (c *Cluster) expectIndex(got, want int) {
 	if got != want {
-		c.Fail(indicesCountCommands,
+		c.FailCheck(indicesCountCommands,
 			"A command got index %d, but it is command number %d of this log.", got, want)
 	}
 }
@@ -126,7 +126,7 @@ func (c *Cluster) expectIndex(got, want int) {
 // expectNobody checks that no server has applied index.
 func (c *Cluster) expectNobody(index int, why string) {
 	if n, command := c.Applied(index); n > 0 {
-		c.Fail(noCommitmentWithoutMajority,
+		c.FailCheck(noCommitmentWithoutMajority,
 			"%d servers have applied %v at index %d, though %s.",
 			n, command, index, contract.Term(why))
 	}
@@ -152,7 +152,7 @@ func rpcBytes(c *Cluster) {
 	}
 	took := c.Net().GetTotalBytes() - before
 	if bound := int64(c.N*sent + 50000); took > bound && !c.boundIsWaived() {
-		c.Fail(commandsAreSentOnce,
+		c.FailCheck(commandsAreSentOnce,
 			"Commands of %d bytes took %d bytes on the network, more than %d.", sent, took, bound)
 	}
 }
@@ -170,7 +170,7 @@ func followerFailure(c *Cluster) {
 	c.Disconnect(c.Others(second)...)
 	index, _, ok := c.Start(second, 104)
 	if !ok {
-		c.Fail(leaderTakesCommands,
+		c.FailCheck(leaderTakesCommands,
 			"%s led a moment ago but rejects a command.", c.Servers[second])
 	}
 	c.expectIndex(index, 4)
@@ -220,7 +220,8 @@ func failNoAgree(c *Cluster) {
 	c.Disconnect(away...)
 	index, _, ok := c.Start(first, 20)
 	if !ok {
-		c.Fail(leaderTakesCommands, "%s led a moment ago but rejects a command.", c.Servers[first])
+		c.FailCheck(leaderTakesCommands, "%s led a moment ago but rejects a command.",
+			c.Servers[first])
 	}
 	c.expectIndex(index, 2)
 	c.Sleep(2 * c.electionPause())
@@ -230,7 +231,7 @@ func failNoAgree(c *Cluster) {
 	second := c.Leader() // if one of the three isolated servers leads, index 2 is lost
 	index, _, ok = c.Start(second, 30)
 	if !ok || index < 2 || index > 3 {
-		c.Fail(indicesCountCommands,
+		c.FailCheck(indicesCountCommands,
 			"The command should have been accepted at index 2 or 3. Accepted: %v, index: %d.",
 			ok, index)
 	}
@@ -280,7 +281,7 @@ func concurrentStarts(c *Cluster) {
 		}
 		for i := range n {
 			if !slices.Contains(commands, any(100+i)) {
-				c.Fail(acceptedCommandsCommit,
+				c.FailCheck(acceptedCommandsCommit,
 					"The leader accepted commands 100 to 104 in one term, but %v were applied "+
 						"at their indices %v.", commands, indices)
 			}
@@ -294,11 +295,11 @@ func concurrentStarts(c *Cluster) {
 // reportNoStableLeader fails the run because no leader stayed long enough to take commands.
 func (c *Cluster) reportNoStableLeader() {
 	if c.Counter(countStarted) == 0 {
-		c.Fail(agreementIsReached,
+		c.FailCheck(agreementIsReached,
 			"GetState says that a server leads, but its Start takes no command.")
 		return
 	}
-	c.Fail(termsHold, "Nothing has failed, but the leader changed too often.")
+	c.FailCheck(termsHold, "Nothing has failed, but the leader changed too often.")
 }
 
 func rejoin(c *Cluster) {
@@ -370,11 +371,11 @@ func (c *Cluster) agreeOften(times, expected int) {
 
 func countCalls(c *Cluster) {
 	c.AtLeast(countChecked, 1)
-	c.countElection(c.Fail)
+	c.countElection(c.FailCheck)
 	if !c.countAgreement() {
 		c.reportNoStableLeader()
 	}
-	c.countIdle(c.Fail)
+	c.countIdle(c.FailCheck)
 }
 
 // allCalls returns the number of calls to all servers.
@@ -430,7 +431,7 @@ tries:
 				continue tries
 			case command:
 			default:
-				c.Fail(property.StateMachineSafety,
+				c.FailCheck(property.StateMachineSafety,
 					"Command %d got index %d, but %v was applied there in the same term.",
 					command, first+1+i, got)
 			}
@@ -441,7 +442,7 @@ tries:
 			}
 		}
 		if took := c.allCalls() - before; took > bound && !c.boundIsWaived() {
-			c.Fail(callsForAgreement,
+			c.FailCheck(callsForAgreement,
 				"Agreement on %d commands that were proposed at once took %d calls, more than %d.",
 				n+1, took, bound)
 		}

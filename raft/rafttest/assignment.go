@@ -31,6 +31,6 @@ func (c *Cluster) expectSilenceAfterKill() {
 	before := c.Net().GetTotalCount()
 	c.Sleep(2 * c.electionPause())
 	if c.Net().GetTotalCount() > before {
-		c.Fail(killEndsServer, "%v after Kill, the servers still make calls.", grace)
+		c.FailCheck(killEndsServer, "%v after Kill, the servers still make calls.", grace)
 	}
 }

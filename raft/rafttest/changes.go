@@ -60,7 +60,7 @@ func changeWithoutQuorum(c *Cluster) {
 		c.Crash(dead)
 		c.change(raft.Members{Voters: []int{leader, dead}}, 10*time.Second)
 		if _, ok := c.try(c.command(), 1, true, c.agreementBound()); !ok {
-			c.Fail(changeLeavesQuorum,
+			c.FailCheck(changeLeavesQuorum,
 				"Nothing is committed since a change that needs %s, which was down.",
 				c.Servers[dead])
 		}
@@ -76,7 +76,7 @@ func canceledChange(c *Cluster) {
 		c.Count(countChangesCanceled)
 	}
 	if !c.change(raft.Members{Voters: []int{0, 1, 2}}, answerBound) {
-		c.Fail(changeEnds,
+		c.FailCheck(changeEnds,
 			"The context of a change has ended while %s was catching up, but the change can't be "+
 				"taken back.", c.Servers[3])
 	}
@@ -98,7 +98,7 @@ func removedServerLearns(c *Cluster) {
 		for _, i := range removed {
 			m, _ := c.service(i).rf.(interface{ Members() (raft.Members, int) }).Members()
 			if slices.Contains(m.Voters, i) || slices.Contains(m.Learners, i) {
-				c.Fail(removedServerLearnsOfIt,
+				c.FailCheck(removedServerLearnsOfIt,
 					"%s still lists itself as a member, %v after its removal.",
 					c.Servers[i], c.electionBound())
 			}
@@ -125,7 +125,7 @@ func lostTail(c *Cluster) {
 		_, repaired := c.service(i).wait(index, 0, answerBound)
 		c.Sleep(time.Second)
 		if calls := c.Calls(i) - before; (!repaired && !c.service(i).failed()) || calls > 200 {
-			c.Fail(lostEntriesAreRepaired,
+			c.FailCheck(lostEntriesAreRepaired,
 				"%s has lost the end of its log, and was called %d times since. Repaired: %t.",
 				c.Servers[i], calls, repaired)
 		}

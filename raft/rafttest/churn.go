@@ -64,7 +64,7 @@ func churnServers(c *Cluster) {
 	stop := false
 	seen := make([][]int, 3)
 	rounds := 20
-	if c.Free() { // a long log is costly under the race detector
+	if c.DetectsRaces() { // a long log is costly under the race detector
 		rounds = 10
 	}
 	c.Go("churn", func(c *Cluster) {
@@ -106,8 +106,8 @@ func churnServers(c *Cluster) {
 	c.expectCommandsSurvived(seen)
 }
 
-// expectCommandsSurvived checks that the final log has each command that a client has seen applied.
-// seen lists these commands by client.
+// expectCommandsSurvived checks that the final log has each command that a client has seen
+// applied. seen lists these commands by client.
 func (c *Cluster) expectCommandsSurvived(seen [][]int) {
 	last := c.One(c.command(), c.N, true)
 	survived := map[any]bool{}
@@ -118,7 +118,7 @@ func (c *Cluster) expectCommandsSurvived(seen [][]int) {
 	for me := range seen {
 		for _, command := range seen[me] {
 			if !survived[command] {
-				c.Fail(property.AcknowledgedEntriesSurvive,
+				c.FailCheck(property.AcknowledgedEntriesSurvive,
 					"Client %d saw its command %d applied, but it is not among the %d commands "+
 						"that all servers have agreed on.", me, command, last)
 			}

@@ -99,7 +99,7 @@ func (t *tape) replayAsLeader(c *Cluster, term int) {
 		return cmp.Compare(fieldsSet(a.Body), fieldsSet(b.Body))
 	})
 	rules.FieldOf(m.Body, names.Term).SetNumber(term)
-	c.Steer(m.To, "hears from %s as the leader of term %d", m.From, term)
+	c.Annotate(m.To, "hears from %s as the leader of term %d", m.From, term)
 	c.World.Dial("client as "+m.From, m.To).Send(m.Method, m.Body)
 }
 

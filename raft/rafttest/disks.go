@@ -274,7 +274,7 @@ func failingDisk(c *Cluster) {
 			c.Sleep(broken.For)
 		}
 		if c.Counter(sim.CountOperations) == before {
-			c.Fail(twoOfThreeServersGoOn,
+			c.FailCheck(twoOfThreeServersGoOn,
 				"The disk of %s fails writes, and for %v no client had an answer. A server "+
 					"that can't write must fall silent, so that the others replace it.",
 				c.Servers[target], fails+broken.For)

@@ -200,7 +200,7 @@ func star(c *Cluster) {
 		if ok {
 			c.Count(countAgreedInStar)
 		} else if !excused {
-			c.Fail(candidateFollowsLeader,
+			c.FailCheck(candidateFollowsLeader,
 				"%s was isolated for %v. Since then all servers can reach the leader, %s, but "+
 					"not each other, and after %v not all of them have applied a new command.",
 				c.Servers[lost], c.electionPause(), c.Servers[leader], bound)
@@ -221,7 +221,7 @@ func deafLeader(c *Cluster) {
 			From: c.Names(c.Others(leader)...), To: c.Names(leader)})
 		began := c.Now()
 		if _, ok := c.try(c.command(), c.N-1, true, c.electionBound()); !ok {
-			c.Fail(isolatedLeaderStepsDown,
+			c.FailCheck(isolatedLeaderStepsDown,
 				"%s gets no messages, so it can't commit anything, but its heartbeats keep the "+
 					"others from an election. After %v there is still no progress.",
 				c.Servers[leader], c.electionBound())
@@ -242,7 +242,7 @@ func leaderWithoutMajority(c *Cluster) {
 		c.Sleep(2 * c.electionPause())
 		for _, s := range c.States() {
 			if s.server == leader && s.leads {
-				c.Fail(isolatedLeaderStepsDown,
+				c.FailCheck(isolatedLeaderStepsDown,
 					"%s has reached only one other server for %v and still believes that it "+
 						"leads.", c.Servers[leader], 2*c.electionPause())
 			}
@@ -271,7 +271,7 @@ func hopelessCandidate(c *Cluster) {
 		c.Connect(stale)
 		began := c.Now()
 		if _, ok := c.try(c.command(), 2, true, c.electionBound()); !ok {
-			c.Fail(property.LeaderIsElected,
+			c.FailCheck(property.LeaderIsElected,
 				"Only %s has a log that can win an election. %s keeps asking for votes and is "+
 					"refused. %s must not restart its election timer for that: only a granted "+
 					"vote restarts it.",
@@ -295,7 +295,7 @@ func refusedVotes(c *Cluster) {
 	c.expectLeadersVotes(b)
 	for i := range c.N {
 		c.One(c.command(), c.N, true)
-		if leader, _, _ := c.LeaderNow(); leader == i && c.Without(contract.Persistence) {
+		if leader, _, _ := c.LeaderNow(); leader == i && c.SkipIfMissing(contract.Persistence) {
 			continue // only a restart would end its leadership
 		}
 		c.Disconnect(i)
@@ -367,7 +367,7 @@ func deposedLeadersAppends(c *Cluster) {
 	pause := c.electionPause()
 	leads := 5 * time.Second / 2
 	late := 4 * pause
-	if c.Without(contract.Log) { // heartbeats alone take longer to make enough requests
+	if c.SkipIfMissing(contract.Log) { // heartbeats alone take longer to make enough requests
 		leads = 3 * late
 	}
 	stretch := float64(late) / float64(leads)
@@ -404,7 +404,7 @@ func deposedLeadersAppends(c *Cluster) {
 	crashed = c.Now()
 	c.Connect(old)
 	if _, ok := c.try(c.command(), c.N-2, true, 5*pause/2); !ok {
-		c.Fail(property.LeaderIsElected,
+		c.FailCheck(property.LeaderIsElected,
 			"The leader is dead, and three of five servers have elected no other within %v. A "+
 				"server must refuse what arrives from the leader of an earlier term, and must "+
 				"not restart its election timer for it.", 5*pause/2)
@@ -435,7 +435,7 @@ func leaderWithoutClients(c *Cluster) {
 		before := c.Counter(sim.CountOperations)
 		c.Sleep(c.electionPause())
 		if c.Counter(sim.CountOperations) == before {
-			c.Fail(clientsFindNewLeader,
+			c.FailCheck(clientsFindNewLeader,
 				"Leadership was transferred to a server that clients can reach, and for %v none "+
 					"had an answer.", c.electionPause())
 		}

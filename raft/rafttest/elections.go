@@ -47,7 +47,7 @@ func initialElection(c *Cluster) {
 	leader := c.Leader()
 	term := c.Term()
 	if term < c.firstTerm() {
-		c.Fail(termsCountFrom1, "A leader was elected in term %d.", term)
+		c.FailCheck(termsCountFrom1, "A leader was elected in term %d.", term)
 	}
 	c.Sleep(2 * c.electionPause())
 	if c.Term() != term || c.Leader() != leader {

@@ -114,7 +114,7 @@ func (c *Cluster) comeback(server int, deadline time.Duration) {
 // promote helps a server to become the leader, by restarting the others before their election
 // timeouts end, or by dropping their requests for votes if they would forget everything.
 func (c *Cluster) promote(server int, deadline time.Duration) {
-	if c.Without(contract.Persistence) {
+	if c.SkipIfMissing(contract.Persistence) {
 		c.elect(server, deadline-c.Now())
 		return
 	}

@@ -78,7 +78,7 @@ func (c *Cluster) throttle(rate int, drop float64, from int, to ...int) {
 // count had the value before.
 func (c *Cluster) expectBytes(before int64, needed int, why string) {
 	if sent := c.Net().GetTotalBytes() - before; float64(sent) > 1.2*float64(needed)+10_000 {
-		c.Fail(CheckNoNeedlessSends,
+		c.FailCheck(CheckNoNeedlessSends,
 			"%d bytes were sent where %d are enough: %s.", sent, needed, contract.Term(why))
 	}
 }
@@ -142,7 +142,7 @@ func thinLink(c *Cluster, commands, size, snapshot int) {
 	ideal := time.Duration(needed) * time.Second / rate
 	caughtUp := func() bool { return c.service(away).upTo() >= last }
 	if !c.until(ideal*13/10+300*time.Millisecond, caughtUp) {
-		c.Fail(linkIsUsed,
+		c.FailCheck(linkIsUsed,
 			"%s lacks %d bytes, which its link carries in %v, but it has not caught up after %v.",
 			c.Servers[away], needed, ideal, c.Now()-began)
 	}
@@ -167,7 +167,7 @@ func slowFollower(c *Cluster) {
 	c.Connect(away)
 	behind := func() int { return c.service(leader).upTo() - c.service(away).upTo() }
 	if !c.until(2*time.Second, func() bool { return behind() <= SnapshotInterval }) {
-		c.Fail(slowServerCatchesUp,
+		c.FailCheck(slowServerCatchesUp,
 			"The link to %s carries a snapshot in 250 ms, and what clients write meanwhile in "+
 				"far less. After 2 s the server is still %d commands behind: does the leader "+
 				"start over with each new snapshot?", c.Servers[away], behind())
@@ -193,7 +193,7 @@ func largeCommands(c *Cluster) {
 	applied := func() bool { n, _ := c.Applied(index); return n == c.N }
 	for began := c.Now(); !applied(); c.Sleep(20 * time.Millisecond) {
 		if took := c.Now() - began; took > 1300*time.Millisecond {
-			c.Fail(linkIsUsed,
+			c.FailCheck(linkIsUsed,
 				"A command of %d bytes has not been applied everywhere after %v, though each "+
 					"link carries it in a second.", size, took)
 		}
@@ -203,7 +203,7 @@ func largeCommands(c *Cluster) {
 		asked := c.Now()
 		_, err := c.service(leader).readIndex(answerBound)
 		if took := c.Now() - asked; err != nil || took > readBound {
-			c.Fail(heartbeatsDoNotQueue,
+			c.FailCheck(heartbeatsDoNotQueue,
 				"While a large command was in flight, a read waited %v for its round of "+
 					"heartbeats (error: %v).", took, err)
 		}

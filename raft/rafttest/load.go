@@ -86,7 +86,7 @@ func (c *Cluster) Load(l Load) *Load {
 	if !c.suite.Has(Reads) {
 		l.Reads = 0
 	}
-	if c.Without(contract.Log) {
+	if c.SkipIfMissing(contract.Log) {
 		l.Clients = 0
 	}
 	l.c = c

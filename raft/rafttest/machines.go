@@ -84,7 +84,7 @@ func clockSkew(c *Cluster) {
 	}
 	l.Stop()
 	if _, ok := c.try(c.command(), c.N, true, c.electionBound()); !ok {
-		c.Fail(livenessWithBadClocks,
+		c.FailCheck(livenessWithBadClocks,
 			"With clocks that are up to 25 %% fast or slow, the cluster has not agreed on a "+
 				"command for %v.", c.electionBound())
 	}
@@ -124,7 +124,7 @@ func slowService(c *Cluster) {
 			c.Count(countSlowServiceWasBehind)
 		}
 		if took := c.Now() - began; took > time.Second/2 {
-			c.Fail(slowServiceDelaysNobody,
+			c.FailCheck(slowServiceDelaysNobody,
 				"The leader's service takes a second for each command, and now agreement takes "+
 					"%v. Never send on applyCh while holding a lock.", took)
 		}
@@ -153,7 +153,7 @@ func slowDisk(c *Cluster) {
 		began := c.Now()
 		c.One(c.command(), c.N-1, true)
 		if took := c.Now() - began; took > bound {
-			c.Fail(slowFollowerDelaysNobody,
+			c.FailCheck(slowFollowerDelaysNobody,
 				"Agreement took %v because one disk of five is slow.", took)
 		}
 	}
@@ -190,7 +190,7 @@ func largeSnapshots(c *Cluster) {
 			began := c.Now()
 			c.One(c.command(), 1, true) // the service of the slow server waits for its snapshot
 			if took := c.Now() - began; took > 200*time.Millisecond {
-				c.Fail(logGrowsDuringSnapshot,
+				c.FailCheck(logGrowsDuringSnapshot,
 					"The disk of %s needs a second for a snapshot, and agreement has taken %v.",
 					c.Servers[slow], took)
 			}

@@ -186,7 +186,7 @@ func oneWayCuts(c *Cluster) {
 func deadPeers(c *Cluster) {
 	c.AtLeast(trace.KindDropped, 80)
 	c.One(c.command(), c.N, true)
-	if c.Without(contract.Log) {
+	if c.SkipIfMissing(contract.Log) {
 		c.Sleep(300 * time.Millisecond) // for elections that were just about to begin
 		c.Leader()
 		leader, term, _ := c.LeaderNow()
@@ -211,7 +211,7 @@ func deadPeers(c *Cluster) {
 		c.Sleep(50 * time.Millisecond)
 	}
 	if slowest > time.Second {
-		c.Fail(deadServersDelayNobody,
+		c.FailCheck(deadServersDelayNobody,
 			"Two of five servers are dead, calls to them hang for up to 7 s, and one of 40 "+
 				"commands took %v. A leader must send to all servers in parallel.", slowest)
 	}

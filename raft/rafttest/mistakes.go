@@ -122,7 +122,7 @@ func hungLeader(c *Cluster) {
 	c.Sleep(5 * time.Second)
 	index := c.One(c.command(), 2, true)
 	if leader := c.Leader(); c.service(leader).upTo() < index {
-		c.Fail(property.QuorumMakesProgress,
+		c.FailCheck(property.QuorumMakesProgress,
 			"%s still leads, but its service waits for the disk, and can answer no client.",
 			c.Servers[leader])
 	}

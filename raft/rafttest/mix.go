@@ -37,7 +37,7 @@ func (s setup) vary(w *sim.World, suite *labtest.Suite) setup {
 		s.Snapshots = n%2 == 1
 		s.Staggered = n == 3
 	}
-	s.Snapshots = s.Snapshots && !w.Without(contract.Snapshots) && suite.Has(Snapshots)
+	s.Snapshots = s.Snapshots && !w.SkipIfMissing(contract.Snapshots) && suite.Has(Snapshots)
 	return s
 }
 

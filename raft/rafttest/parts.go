@@ -7,7 +7,8 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// This file lets scenarios run on a Raft that is written only in part: see sim.World.Without.
+// This file lets scenarios run on a Raft that is written only in part: see
+// sim.World.SkipIfMissing.
 
 // The parts that scenarios declare. One that declares none is about the log, and about snapshots
 // if its setup has them.
@@ -54,7 +55,7 @@ func needsSnapshots(sc scenario, course bool) bool {
 
 // rebootIfSaved restarts servers, unless they would forget everything.
 func (c *Cluster) rebootIfSaved(servers ...int) {
-	if !c.Without(contract.Persistence) {
+	if !c.SkipIfMissing(contract.Persistence) {
 		c.Reboot(servers...)
 	}
 }
@@ -62,7 +63,7 @@ func (c *Cluster) rebootIfSaved(servers ...int) {
 // forgetLeader makes the servers hold an election: it restarts them all, or if they would forget
 // everything, isolates them until their election timeouts end.
 func (c *Cluster) forgetLeader() {
-	if !c.Without(contract.Persistence) {
+	if !c.SkipIfMissing(contract.Persistence) {
 		c.Reboot(c.All()...)
 		return
 	}
@@ -74,7 +75,7 @@ func (c *Cluster) forgetLeader() {
 
 // takeDown crashes a server, or isolates it if it would forget everything. back ends that.
 func (c *Cluster) takeDown(i int) (back func()) {
-	if c.Without(contract.Persistence) {
+	if c.SkipIfMissing(contract.Persistence) {
 		c.Disconnect(i)
 		return func() { c.Connect(i) }
 	}

@@ -54,7 +54,7 @@ func (c *Cluster) play(history *sim.History, client int, o sim.Operation) {
 	case "recover":
 		c.playRecover(o.Arg)
 	default:
-		c.Fail(sim.CheckValidCase,
+		c.FailCheck(sim.CheckValidCase,
 			"unknown operation %q: the operations of a Raft are start, read, transfer, change "+
 				"and recover", o.Op)
 	}

@@ -79,7 +79,7 @@ func rivalLogs(c *Cluster) {
 
 // repeatsCourse reports whether a search for races runs one of the course's scenarios. It has no
 // events, so the monitor knows no commands, and some counters stay at zero.
-func (c *Cluster) repeatsCourse() bool { return c.Free() && c.setup.course }
+func (c *Cluster) repeatsCourse() bool { return c.DetectsRaces() && c.setup.course }
 
 // AtLeast is [sim.World.AtLeast], except in a search for races that repeats the course's
 // scenarios.

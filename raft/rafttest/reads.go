@@ -112,7 +112,7 @@ func (c *Cluster) get(server, key int, within time.Duration) (value int, ok bool
 // expectRead checks that a read returns the value of a put that had been answered before it began.
 func (c *Cluster) expectRead(server, got, want int) {
 	if got != want {
-		c.Fail(readsAreLinearizable,
+		c.FailCheck(readsAreLinearizable,
 			"A put of %d was answered, and a read at %s that began after that returned %d.",
 			want, c.Servers[server], got)
 	}
@@ -234,7 +234,7 @@ func readAtNewLeader(c *Cluster) {
 			return ok
 		})
 		if successor < 0 {
-			c.Fail(property.LeaderIsElected,
+			c.FailCheck(property.LeaderIsElected,
 				"The leader is dead, and two of three servers have elected no other within %v.",
 				c.electionBound())
 		}

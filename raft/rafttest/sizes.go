@@ -127,7 +127,7 @@ func manyCandidates(c *Cluster) {
 		leader, term, _ := c.LeaderNow()
 		c.Sleep(c.electionPause())
 		if now, t, ok := c.LeaderNow(); !ok || now != leader || t != term {
-			c.Fail(noElectionWithoutNeed,
+			c.FailCheck(noElectionWithoutNeed,
 				"%s led in term %d, and nothing has failed, but now the leader is server %d "+
 					"(found: %v) in term %d. A candidate must follow a leader of its term.",
 				c.Servers[leader], term, now, ok, t)

@@ -115,7 +115,7 @@ func compactAndFail(c *Cluster, what failure) {
 	}
 	// The state of a Raft that saves no log is short without any compaction.
 	if c.suite.Has(courseCode) && !c.usesSnapshots() {
-		c.Fail(sim.CheckNotVacuous, "no server has saved or installed a snapshot")
+		c.FailCheck(sim.CheckNotVacuous, "no server has saved or installed a snapshot")
 	}
 }
 
@@ -131,8 +131,8 @@ func (c *Cluster) usesSnapshots() bool {
 
 // checkLogSize checks that snapshots keep the logs short.
 func (c *Cluster) checkLogSize() {
-	if size := c.LogSize(); !c.Without(contract.Persistence) && size >= MaxLogSize {
-		c.Fail(logIsCompacted,
+	if size := c.LogSize(); !c.SkipIfMissing(contract.Persistence) && size >= MaxLogSize {
+		c.FailCheck(logIsCompacted,
 			"A server's persistent state has %d bytes. With a snapshot every %d commands it "+
 				"should stay below %d.", size, SnapshotInterval, MaxLogSize)
 	}
@@ -148,7 +148,7 @@ func allCrash(c *Cluster) {
 		before := c.One(c.command(), c.N, true)
 		c.Reboot(c.All()...)
 		if after := c.One(c.command(), c.N, true); after <= before {
-			c.Fail(property.AcknowledgedEntriesSurvive,
+			c.FailCheck(property.AcknowledgedEntriesSurvive,
 				"The last command before all servers crashed was at index %d, the first after "+
 					"it at index %d: servers have lost entries.", before, after)
 		}

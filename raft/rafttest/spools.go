@@ -66,7 +66,7 @@ func slowSpool(c *Cluster) {
 	c.One(c.command(), c.N, true)
 	// The last chunk counts as lost until it is answered, once per heartbeat interval at most.
 	if repeats := int(c.setup.Spool / consensus.DefaultHeartbeat); sent > repeats*c.setup.Pad {
-		c.Fail(CheckNoNeedlessSends,
+		c.FailCheck(CheckNoNeedlessSends,
 			"The leader has sent %d bytes for a snapshot of %d.", sent, c.setup.Pad)
 	}
 	c.Recover(c.electionBound())

@@ -160,8 +160,8 @@ func (s *service) admitAfterOldSnapshot(index, applied int) bool {
 }
 
 // admitAfterGap is admitCommand for the first command of an incarnation, if Raft has skipped the
-// commands before it. Earlier incarnations have applied up to reached, and have had snapshots up to
-// covered.
+// commands before it. Earlier incarnations have applied up to reached, and have had snapshots up
+// to covered.
 func (s *service) admitAfterGap(m raft.ApplyMsg, applied, reached, covered int) bool {
 	c := s.c
 	index := m.CommandIndex
@@ -220,7 +220,7 @@ func (s *service) loadForeign(saved []byte) {
 			year = contract.Say(
 				" The course's tester does so since 2022; for code of 2021, pass -year 2021.")
 		}
-		c.Fail(snapshotsAreUnchanged,
+		c.FailCheck(snapshotsAreUnchanged,
 			"%s restarts with a saved snapshot of %d bytes that no service has taken. Raft must "+
 				"save exactly the bytes that it was given, and their index and term with its own "+
 				"state, because a service that restarts reads them with ReadSnapshot.%s",

@@ -85,7 +85,7 @@ func (c *Cluster) transfer(from, to int) bool {
 		return over
 	})
 	if !returned {
-		c.Fail(transferEnds,
+		c.FailCheck(transferEnds,
 			"TransferLeadership of %s has not returned after %v, though its context had ended.",
 			s.name, transferBound+100*time.Millisecond)
 	}
@@ -106,19 +106,19 @@ func transferUnderLoad(c *Cluster) {
 		leader := c.Leader()
 		successor := (leader + 1 + c.rand.IntN(c.N-1)) % c.N
 		if !c.transfer(leader, successor) {
-			c.Fail(healthyTransferSucceeds,
+			c.FailCheck(healthyTransferSucceeds,
 				"%s could not transfer its leadership to %s, though nothing has failed.",
 				c.Servers[leader], c.Servers[successor])
 		}
 		if now := c.Leader(); now != successor {
-			c.Fail(transferGoesToChosenServer,
+			c.FailCheck(transferGoesToChosenServer,
 				"%s reported a transfer of its leadership to %s, but %s leads.",
 				c.Servers[leader], c.Servers[successor], c.Servers[now])
 		}
 		c.Sleep(time.Duration(c.rand.IntN(150)) * time.Millisecond)
 	}
 	if worst := l.Worst(); worst > 250*time.Millisecond {
-		c.Fail(transferIsNoOutage,
+		c.FailCheck(transferIsNoOutage,
 			"During transfers of leadership no client had an answer for %v. That is as long as "+
 				"an election timeout, which a transfer avoids.", worst)
 	}
@@ -151,7 +151,7 @@ func transferToLaggard(c *Cluster) {
 			}
 		})
 		if c.tryTransfer(leader, successor) {
-			c.Fail(reportedTransferHasHappened,
+			c.FailCheck(reportedTransferHasHappened,
 				"%s reported a transfer of its leadership to %s, which is isolated.",
 				c.Servers[leader], c.Servers[successor])
 		}

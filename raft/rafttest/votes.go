@@ -88,7 +88,7 @@ func (c *Cluster) oneElection(candidate int, delay time.Duration, asked func(ter
 			asked(first)
 		}
 		if leader, term, ok := c.LeaderNow(); ok && term > first {
-			c.Fail(votesCountInTerm,
+			c.FailCheck(votesCountInTerm,
 				"%s leads in term %d, but no server got its requests for votes in that term: it "+
 					"has counted votes of term %d.", c.Servers[leader], term, first)
 		}

@@ -12,11 +12,15 @@ import (
 	"6.824/raft/rafttest/names"
 )
 
-// likelyKind returns the kind of RPC that a request or reply seems to belong to: see [rules.Guess].
+// likelyKind returns the kind of RPC that a request or reply seems to belong to: see
+// [rules.Guess].
 func likelyKind(m *labrpc.Message) names.RPC { return rules.Guess(m.Method, m.Body) }
 
 // isElectionRPC reports whether a kind of RPC asks for a vote or a pre-vote.
-func isElectionRPC(kind names.RPC) bool { return kind == names.VoteRPC || kind == names.PreVoteRPC }
+func isElectionRPC(kind names.RPC) bool {
+	return kind == names.VoteRPC ||
+		kind == names.PreVoteRPC
+}
 
 // isInstall reports whether a method seems to be InstallSnapshot.
 func isInstall(method string) bool { return rules.GuessByMethod(method) == names.SnapshotRPC }
@@ -84,7 +88,7 @@ func (c *Cluster) learnBallot() *ballot {
 	defer remove()
 	c.Leader()
 	if !b.args.IsValid() || !b.reply.IsValid() {
-		c.Fail(sim.CheckNotVacuous, "the suite could not read a request for a vote, or its "+
+		c.FailCheck(sim.CheckNotVacuous, "the suite could not read a request for a vote, or its "+
 			"reply. It knows their fields by the names of Figure 2: Term, CandidateId, "+
 			"LastLogIndex, LastLogTerm; Term, VoteGranted.")
 		return nil
@@ -117,7 +121,7 @@ func (b *ballot) ask(c *Cluster, voter int, r request) (granted bool) {
 		set(names.LastIndex, 1<<20)
 		set(names.LastTerm, r.term-1)
 	}
-	c.Steer(c.Servers[voter], "is asked for its vote in term %d, as %s would ask", r.term,
+	c.Annotate(c.Servers[voter], "is asked for its vote in term %d, as %s would ask", r.term,
 		c.Servers[r.candidate])
 	answered := false
 	end := c.World.Dial("client as "+c.Servers[r.candidate], c.Servers[voter])
@@ -170,7 +174,7 @@ func (t *tape) sample(r *rand.Rand) *tape {
 func (t *tape) replay(c *Cluster, n int) {
 	latest := t.requests[max(0, len(t.requests)-n):]
 	if len(latest) > 0 {
-		c.Steer(latest[0].To, "gets %d old requests again", len(latest))
+		c.Annotate(latest[0].To, "gets %d old requests again", len(latest))
 	}
 	for _, m := range slices.Backward(latest) {
 		c.World.Dial("client as "+m.From, m.To).Send(m.Method, m.Body)

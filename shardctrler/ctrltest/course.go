@@ -96,14 +96,14 @@ func (c *Controller) moveAll(ck Clerk[Config], lower, upper int) {
 		before := ck.Query(-1)
 		ck.Move(shard, want[shard])
 		after := ck.Query(-1)
-		c.Assert(before.Shards[shard] == want[shard] || after.Num > before.Num,
+		c.Ensure(before.Shards[shard] == want[shard] || after.Num > before.Num,
 			moveMakesConfiguration,
 			"Move(%d, %d) has returned, but %v is still the latest", shard, want[shard],
 			brief(after))
 	}
 	moved := ck.Query(-1)
 	for shard, gid := range moved.Shards {
-		c.Assert(gid == want[shard], shardIsWhereItWasMovedTo,
+		c.Ensure(gid == want[shard], shardIsWhereItWasMovedTo,
 			"Move(%d, %d) has returned, but shard %d is at group %d in %v", shard, want[shard],
 			shard, gid, brief(moved))
 	}

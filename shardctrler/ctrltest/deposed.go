@@ -51,7 +51,7 @@ func deposedLeader(c *Controller) {
 		c.Count(countDeposedLeaders)
 		c.Go(clientName(1), func(c *Controller) {
 			seen := reader.Query(-1)
-			c.Assert(seen.Groups[len(gids)] != nil, querySeesEarlierChanges,
+			c.Ensure(seen.Groups[len(gids)] != nil, querySeesEarlierChanges,
 				"group %d has joined, and then a client that knew the leader before is told %v",
 				len(gids), brief(seen))
 		})
@@ -60,7 +60,7 @@ func deposedLeader(c *Controller) {
 		c.Wait()
 		join(writer) // so a report can tell a lost join from an old answer: see joins
 		after := writer.Query(-1)
-		c.Assert(after.Groups[gid] != nil, answeredIsCarriedOut,
+		c.Ensure(after.Groups[gid] != nil, answeredIsCarriedOut,
 			"group %d has joined, by its client's account, and there is %v", gid, brief(after))
 		writer.Leave([]int{gid})
 		c.Sleep(500 * time.Millisecond)

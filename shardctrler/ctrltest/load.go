@@ -79,20 +79,20 @@ func (l *load) count(late time.Duration) (Clerk[Config], Config) {
 // numbered returns a configuration that exists.
 func (c *Controller) numbered(ck Clerk[Config], num int) Config {
 	config := ck.Query(num)
-	c.Assert(config.Num == num, configurationsAreNumbered, "number %d is %v", num, brief(config))
+	c.Ensure(config.Num == num, configurationsAreNumbered, "number %d is %v", num, brief(config))
 	return config
 }
 
 // madeAll checks the latest configuration after a number of changes.
 func (c *Controller) madeAll(changes int, latest Config) {
-	c.Assert(latest.Num == changes, oneConfigPerRequest,
+	c.Ensure(latest.Num == changes, oneConfigPerRequest,
 		"clients have made %d joins, leaves and moves, but the latest configuration has number %d",
 		changes, latest.Num)
 }
 
 // madeOne checks the latest configurations before and after one change.
 func (c *Controller) madeOne(before, after Config) {
-	c.Assert(after.Num == before.Num+1, oneConfigPerRequest,
+	c.Ensure(after.Num == before.Num+1, oneConfigPerRequest,
 		"one request has taken the number of the latest configuration from %d to %d", before.Num,
 		after.Num)
 }

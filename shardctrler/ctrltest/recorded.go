@@ -7,8 +7,8 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// asked is the argument of a request, as it is saved in a case.
-type asked struct {
+// requestArg is the argument of a request, as it is saved in a case.
+type requestArg struct {
 	Groups []int `json:"groups,omitempty"` // the groups that join, leave, or get the shard
 	Shard  int   `json:"shard,omitempty"`
 	Num    int   `json:"num,omitempty"` // the number of the configuration that is queried
@@ -23,7 +23,7 @@ type recorded struct {
 }
 
 // invoke records that a request begins, and returns a function to call with the answer.
-func (r *recorded) invoke(kind string, a asked) (answered func(any)) {
+func (r *recorded) invoke(kind string, a requestArg) (answered func(any)) {
 	r.c.Asks(kind, r.name, a)()
 	if r.c.history == nil || (kind == "query" && a.Num != -1) {
 		// the model has the latest configuration only
@@ -42,7 +42,7 @@ func (r *recorded) Join(servers map[int][]string) {
 		gids = append(gids, gid)
 	}
 	slices.Sort(gids)
-	done := r.invoke("join", asked{Groups: gids})
+	done := r.invoke("join", requestArg{Groups: gids})
 	finished := r.c.progress.join(servers)
 	answered := r.c.joins.begin(r.name, servers)
 	by := r.c.calls.Begin(r.name)
@@ -53,7 +53,7 @@ func (r *recorded) Join(servers map[int][]string) {
 }
 
 func (r *recorded) Leave(gids []int) {
-	done := r.invoke("leave", asked{Groups: slices.Clone(gids)})
+	done := r.invoke("leave", requestArg{Groups: slices.Clone(gids)})
 	finished := r.c.progress.leave(gids)
 	r.c.joins.forget(gids)
 	r.clerk.Leave(gids)
@@ -62,18 +62,18 @@ func (r *recorded) Leave(gids []int) {
 }
 
 func (r *recorded) Move(shard, gid int) {
-	done := r.invoke("move", asked{Shard: shard, Groups: []int{gid}})
+	done := r.invoke("move", requestArg{Shard: shard, Groups: []int{gid}})
 	r.clerk.Move(shard, gid)
 	done(nil)
 }
 
 func (r *recorded) Query(num int) Config {
-	done := r.invoke("query", asked{Num: num})
+	done := r.invoke("query", requestArg{Num: num})
 	known := r.c.progress.known()
 	by := r.c.calls.Begin(r.name)
 	config := r.clerk.Query(num)
 	done(latest{config.Num, setOf(config.GIDs())})
-	r.tell(config)
+	r.logConfig(config)
 	answer := by()
 	r.c.lastAnswer.Store(&answer)
 	r.c.complete(config)
@@ -114,7 +114,7 @@ func (c *Controller) player() func(*sim.Actor, sim.Operation) {
 	const usage = `join or leave, with {"groups":[1,…]}, move, with {"shard":…,"groups":[1]}, ` +
 		`or query, with {"num":-1}`
 	var members Members
-	play := func(_ *sim.Actor, ck Clerk[Config], op string, a asked) (valid bool) {
+	play := func(_ *sim.Actor, ck Clerk[Config], op string, a requestArg) (valid bool) {
 		if len(a.Groups) > 0 && !c.suite.Has(Refuses) {
 			a.Groups = members.Valid(op, a.Groups)
 			if len(a.Groups) == 0 {

@@ -114,16 +114,16 @@ func scenarios() []scenario {
 // same checks that past configurations have not changed, and that -1 and numbers that are too
 // large mean the latest.
 func (c *Controller) same(ck Clerk[Config], history []Config) {
-	c.Assert(history[0].Num == 0, firstConfigIsZero, "%v", history[0])
+	c.Ensure(history[0].Num == 0, firstConfigIsZero, "%v", history[0])
 	for num, was := range history {
 		is := ck.Query(num)
-		c.Assert(equal(is, was) && is.Num == num, rsmtest.CheckConfigurationsNeverChange,
+		c.Ensure(equal(is, was) && is.Num == num, rsmtest.CheckConfigurationsNeverChange,
 			"%snumber %d was %v and is now %v", difference(is, was), num, brief(was), brief(is))
 	}
 	latest := history[len(history)-1]
 	for _, num := range []int{-1, latest.Num + 1, latest.Num + 1000} {
 		is := ck.Query(num)
-		c.Assert(equal(is, latest), latestConfigIsDefault,
+		c.Ensure(equal(is, latest), latestConfigIsDefault,
 			"%sthe answer for %d is %v, and the latest is %v", difference(is, latest), num,
 			brief(is), brief(latest))
 	}
@@ -162,7 +162,7 @@ func (c *Controller) agree(ck Clerk[Config]) {
 		c.Crash(i)
 		c.Sleep(100 * time.Millisecond)
 		is := ck.Query(-1)
-		c.Assert(equal(is, want), serversAgreeOnConfigs,
+		c.Ensure(equal(is, want), serversAgreeOnConfigs,
 			"%swithout server %d the latest is %v, and with all it was %v",
 			difference(is, want), i, brief(is), brief(want))
 		c.Start(i)
@@ -242,7 +242,7 @@ func moveHolds(c *Controller) {
 		after := ck.Query(-1)
 		want := before.Shards
 		want[shard] = 20
-		c.Assert(after.Num == before.Num+1 && after.Shards == want, moveMovesOneShard,
+		c.Ensure(after.Num == before.Num+1 && after.Shards == want, moveMovesOneShard,
 			"moving shard %d to 20 made %v of %v", shard, brief(after), brief(before))
 		history = append(history, after)
 	}
@@ -261,7 +261,7 @@ func refusals(c *Controller) {
 	ck.Leave([]int{1})
 	ck.Join(groups(1, 2))
 	want := c.expect(ck, 1, 2)
-	c.Assert(want.Num == 1, invalidRequestHasNoEffect, "there is %v after one valid join", want)
+	c.Ensure(want.Num == 1, invalidRequestHasNoEffect, "there is %v after one valid join", want)
 	for _, request := range []func(){
 		func() { ck.Join(groups(2, 3)) },
 		func() { ck.Join(map[int][]string{}) },
@@ -277,7 +277,7 @@ func refusals(c *Controller) {
 	} {
 		request()
 		is := ck.Query(-1)
-		c.Assert(equal(is, want), invalidRequestHasNoEffect,
+		c.Ensure(equal(is, want), invalidRequestHasNoEffect,
 			"%sthere is %v after %v", difference(is, want), brief(is), brief(want))
 	}
 	ck.Join(groups(3))

@@ -77,7 +77,7 @@ func (c *Controller) move(moves int, gap, late time.Duration) {
 				case errors.Is(err, context.DeadlineExceeded): // it was never sent
 					continue
 				default:
-					c.Fail(validRequestSucceeds,
+					c.FailCheck(validRequestSucceeds,
 						"%s moves shard %d to group %d: %v", name, shard, a.gid, err)
 				}
 				attempts[shard] = append(attempts[shard], a)
@@ -101,13 +101,13 @@ func (c *Controller) trace(first, last Config, ck Clerk[Config], attempts [][]at
 				moved = shard
 			}
 		}
-		c.Assert(moved >= 0 && moved < len(attempts), oneConfigPerRequest,
+		c.Ensure(moved >= 0 && moved < len(attempts), oneConfigPerRequest,
 			"nobody requested %v, which follows %v", next, before)
 		left := attempts[moved]
 		for len(left) > 0 && left[0].gid != next.Shards[moved] && left[0].unclear {
 			left = left[1:] // never executed
 		}
-		c.Assert(len(left) > 0 && left[0].gid == next.Shards[moved], configsKeepClientOrder,
+		c.Ensure(len(left) > 0 && left[0].gid == next.Shards[moved], configsKeepClientOrder,
 			"%v follows %v, and these moves of shard %d were left: %v", next, before, moved,
 			attempts[moved])
 		attempts[moved] = left[1:]
@@ -115,7 +115,7 @@ func (c *Controller) trace(first, last Config, ck Clerk[Config], attempts [][]at
 	}
 	for shard, left := range attempts {
 		for _, a := range left {
-			c.Assert(a.unclear, answeredIsCarriedOut,
+			c.Ensure(a.unclear, answeredIsCarriedOut,
 				"shard %d never moved to group %d", shard, a.gid)
 		}
 	}
@@ -150,7 +150,7 @@ func forgotten(c *Controller) {
 			}
 		})
 	made := ck.Query(-1).Num - before
-	c.Assert(made >= answered && made <= answered+unclear, oneConfigPerRequest,
+	c.Ensure(made >= answered && made <= answered+unclear, oneConfigPerRequest,
 		"%d moves were answered and %d were not, and there are %d configurations", answered,
 		unclear, made)
 }

@@ -18,8 +18,8 @@ func storyteller() func(sim.Event) contract.Message {
 	}
 }
 
-// tell shows a client's answer to those who look at the run.
-func (r *recorded) tell(c Config) {
+// logConfig shows a client's answer to those who look at the run.
+func (r *recorded) logConfig(c Config) {
 	if r.c.Traced() {
 		r.c.Record(sim.Event{Kind: trace.Shown, Node: r.name, Text: "configuration", State: c})
 	}

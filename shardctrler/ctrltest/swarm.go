@@ -66,7 +66,7 @@ func (c *Controller) newUser(number int) rsmtest.User {
 // await waits until clients have ended. A majority is up and connected.
 func (c *Controller) await(clients *sim.Workload) {
 	const patience = 30 * time.Second
-	c.Assert(c.Eventually(patience, clients.Ended), everyRequestIsAnswered,
+	c.Ensure(c.Eventually(patience, clients.Ended), everyRequestIsAnswered,
 		"%v after the last fault, these clients still wait: %v", patience, clients.Running())
 }
 

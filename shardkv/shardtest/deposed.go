@@ -33,7 +33,7 @@ func deposedLeader(st *Store) {
 		stuck.Get(other)
 		config := st.Config()
 		group := slices.Index(gidsOf(st.all()), config.Shards[shardOf(key)])
-		st.Assert(group >= 0, shardsAreBalanced, "no group has key %q: %v", key, config)
+		st.Ensure(group >= 0, shardsAreBalanced, "no group has key %q: %v", key, config)
 		replicas := st.Groups[group]
 		old, _, ok := replicas.LeaderNow()
 		if !ok {

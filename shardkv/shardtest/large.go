@@ -68,10 +68,10 @@ func largeShard(st *Store) {
 		"%d kB over %d kB/s", large>>10, rate>>10)
 	took := st.Now() - began
 	sent := st.Counter(countBytesBetweenGroups)
-	st.Assert(sent <= large*5/4, largeShardIsSentOnce, "it has %d bytes, and %d were sent",
+	st.Ensure(sent <= large*5/4, largeShardIsSentOnce, "it has %d bytes, and %d were sent",
 		large, sent)
 	worst := l.Worst()
-	st.Assert(worst <= unmovedBound, unmovedShardsAreServed,
+	st.Ensure(worst <= unmovedBound, unmovedShardsAreServed,
 		"an operation on one of the keys %v took %v, while a large shard moved for %v", stay,
 		worst,
 		took)
@@ -88,12 +88,12 @@ func largeShard(st *Store) {
 	}
 	st.arrives(2*ideal+st.healthy(), largeShardResumes, "%d kB over %d kB/s", large>>10, rate>>10)
 	again := st.Counter(countBytesBetweenGroups) - sent
-	st.Assert(again <= large*3/2, largeShardResumes,
+	st.Ensure(again <= large*3/2, largeShardResumes,
 		"it has %d bytes, and %d were sent, with %d crashes", large, again, crashes)
 	l.Stop()
 	for i := range large / part {
 		key, want := content(i)
-		st.Assert(ck.Get(key) == want, rsmtest.CheckClientReadsWhatWasWritten,
+		st.Ensure(ck.Get(key) == want, rsmtest.CheckClientReadsWhatWasWritten,
 			"%q has another value after two moves", key)
 	}
 }
@@ -102,6 +102,6 @@ func largeShard(st *Store) {
 func (st *Store) arrives(within time.Duration, check sim.Check, format string, args ...any) {
 	config := st.Config()
 	arrived := st.Eventually(within, func() bool { return st.moves.settled(config) })
-	st.Assert(arrived, check, "%s: not there after %v: %s", contract.Say(format, args...),
+	st.Ensure(arrived, check, "%s: not there after %v: %s", contract.Say(format, args...),
 		within, st.moves)
 }

@@ -74,6 +74,6 @@ func (st *Store) replace(g, first int) {
 	ok := group.Change(func(ctx context.Context, leader Server) error {
 		return leader.(Changer).Change(ctx, to, group.Names(to.Voters...))
 	})
-	st.Assert(ok, rsmtest.CheckServersCanBeReplaced,
+	st.Ensure(ok, rsmtest.CheckServersCanBeReplaced,
 		"the servers of %s could not be changed to %v within a minute", group.Name, to.Voters)
 }

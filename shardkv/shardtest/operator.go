@@ -55,7 +55,7 @@ func operatorSwarm(st *Store) {
 		return l.workload.Stop
 	})
 	l.Stop()
-	st.Assert(st.Eventually(st.healthy(), moved), everyOperationIsAnswered,
+	st.Ensure(st.Eventually(st.healthy(), moved), everyOperationIsAnswered,
 		"after the last fault, the administrator still waits for the controller")
 }
 

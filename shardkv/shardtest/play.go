@@ -33,7 +33,7 @@ func (st *Store) player() func(*sim.Actor, sim.Operation) {
 				valid = st.playAdmin(members, o.Op, a)
 			}
 			if !valid {
-				st.Fail(sim.CheckValidCase, `%s %v: expected join or leave, with `+
+				st.FailCheck(sim.CheckValidCase, `%s %v: expected join or leave, with `+
 					`{"groups":[100,…]}, or move, with {"shard":…,"groups":[101]}`, o.Node, o)
 			}
 		})

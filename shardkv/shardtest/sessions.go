@@ -106,7 +106,7 @@ func fewSessions(st *Store) {
 				case errors.Is(err, context.DeadlineExceeded): // it was never sent
 					continue
 				default:
-					st.Fail(validOperationSucceeds, "%s appends: %v", name, err)
+					st.FailCheck(validOperationSucceeds, "%s appends: %v", name, err)
 				}
 				asked[i] = append(asked[i], w)
 			}
@@ -121,11 +121,11 @@ func fewSessions(st *Store) {
 		left := value
 		for _, w := range writes {
 			rest, done := strings.CutPrefix(left, w.text)
-			st.Assert(done || w.unclear, writesKeepClientOrder,
+			st.Ensure(done || w.unclear, writesKeepClientOrder,
 				"client %d appended %+v, and its key is %q", i, writes, value)
 			left = rest
 		}
-		st.Assert(left == "", writesKeepClientOrder,
+		st.Ensure(left == "", writesKeepClientOrder,
 			"client %d appended %+v, and its key is %q", i, writes, value)
 	}
 }
@@ -140,7 +140,7 @@ func regulars(st *Store) {
 		ctx, cancel := context.WithTimeout(context.Background(), st.healthy())
 		defer cancel()
 		_, err := client.Append(ctx, key, "x")
-		st.Assert(err == nil, rsmtest.CheckSessionInUseIsKept,
+		st.Ensure(err == nil, rsmtest.CheckSessionInUseIsKept,
 			"%d clients write to a shard once, and another one all the time; a write failed: %v",
 			visitors, err)
 	}
@@ -156,7 +156,7 @@ func regulars(st *Store) {
 		}
 	}
 	ck := st.Clerk().ck // without a history, which lacks the appends
-	st.Assert(len(ck.Get("0")) == visitors+1, rsmtest.CheckWriteHappensOnce,
+	st.Ensure(len(ck.Get("0")) == visitors+1, rsmtest.CheckWriteHappensOnce,
 		"x was appended %d times, and the value is %q", visitors+1, ck.Get("0"))
 }
 
@@ -189,7 +189,7 @@ func lateLocks(st *Store) {
 	ctx, cancel := context.WithTimeout(context.Background(), healthy)
 	defer cancel()
 	err := kvraft.NewLock(st.client("client/last"), "0 lock", "last").Acquire(ctx)
-	st.Assert(err == nil, releasedLockCanBeAcquired,
+	st.Ensure(err == nil, releasedLockCanBeAcquired,
 		"all clients have released it, and an attempt of %v failed: %v", healthy, err)
 }
 

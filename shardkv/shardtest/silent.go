@@ -41,7 +41,7 @@ func silentOwner(st *Store) {
 		st.Move(shardOf(key), 1-owner)
 		st.Count(countSilentOwners)
 		within := st.healthy()
-		st.Assert(st.Eventually(within, answered.Load), clientsFindOwnerOfShard,
+		st.Ensure(st.Eventually(within, answered.Load), clientsFindOwnerOfShard,
 			"%s does not reach the servers of %s, and %v after the shard of %q has moved to %s, "+
 				"it still waits for an answer", ck.name(), st.Groups[owner].Name, within, key,
 			st.Groups[1-owner].Name)

@@ -66,7 +66,7 @@ func (st *Store) checkStandstill() {
 	if lull <= standstill || !st.suite.Foreign || lull <= st.healthy() {
 		return
 	}
-	st.Fail(everyOperationIsAnswered, "%s", contract.Join("\n",
+	st.FailCheck(everyOperationIsAnswered, "%s", contract.Join("\n",
 		contract.Say("For %v no operation has been answered. %s waits for %.60v.",
 			lull.Truncate(time.Second), op.client, op.request),
 		st.owners.lastMove(shardOf(op.Key))))

@@ -32,7 +32,7 @@ func (st *Store) twoHalves() *keySet {
 	ks := st.newKeySet(2*half, 20)
 	ks.check()
 	config := st.Config()
-	st.Assert(len(ks.keysOf(config.Shards, 0)) == half, shardsAreBalanced, "%v", config)
+	st.Ensure(len(ks.keysOf(config.Shards, 0)) == half, shardsAreBalanced, "%v", config)
 	return ks
 }
 
@@ -57,7 +57,7 @@ func (st *Store) countAnswers(answers func() int64) (n int64, last time.Duration
 	lull := inCourse(st, 2*time.Second, st.within(2*time.Second))
 	more := func() bool { return answers() > n }
 	for st.Eventually(lull, more) ||
-		(n < half && st.badLuck() && st.Eventually(st.healthy(), more)) {
+		(n < half && st.allowsWiderBound() && st.Eventually(st.healthy(), more)) {
 		n, last = answers(), st.Now()
 	}
 	return n, last
@@ -107,7 +107,7 @@ func rejection(st *Store) {
 	n, _ := st.countAnswers(answers)
 	// A library, or code from before 2024, may refuse all clients with another configuration.
 	mayRefuse := inCourse(st, st.suite.Before(2024), st.suite.Foreign && !st.suite.Since(2024))
-	st.Assert(n == half || (n < half && mayRefuse), groupServesAnyClient,
+	st.Ensure(n == half || (n < half && mayRefuse), groupServesAnyClient,
 		"A second controller has sent the gets of all keys to one group. That group has %d of "+
 			"the keys, and %d gets were answered.", half, n)
 	if st.asCourse() {

@@ -25,12 +25,12 @@ func storyteller() func(sim.Event) contract.Message {
 			return contract.Message{}
 		}
 		latest[now.GID] = now
-		return tell(was, now)
+		return describeTransition(was, now)
 	}
 }
 
-// tell describes what has changed.
-func tell(was, now shardkv.Transition) contract.Message {
+// describeTransition describes what has changed.
+func describeTransition(was, now shardkv.Transition) contract.Message {
 	var news []contract.Message
 	if now.Num != was.Num {
 		news = append(news, contract.Say("group %d adopts configuration %d", now.GID, now.Num))

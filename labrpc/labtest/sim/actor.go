@@ -94,7 +94,7 @@ func (w *World) sleep(who string, d time.Duration) {
 		// which sleeper continues first. Such alarms have equal keys and so are adjacent in the
 		// queue, which is why a look at the previous alarm is enough.
 		if last := w.sched.lastAlarm; last.n > before && last.who == who && last.at.Equal(at) {
-			w.Fail(CheckOneHistory, "Two goroutines sleep as %q until the same instant, and "+
+			w.FailCheck(CheckOneHistory, "Two goroutines sleep as %q until the same instant, and "+
 				"the scheduler decides who goes on first. Start each with World.Go, and let it "+
 				"sleep by its own handle.", who)
 		}

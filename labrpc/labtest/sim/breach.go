@@ -45,9 +45,9 @@ type Breach struct {
 // Breach is [World.FailWith] for the check that b.Check and b.Paper name.
 func (w *World) Breach(b Breach) { w.FailWith(checkNamed(b.Check, b.Paper), b) }
 
-// FailWith is [World.FailBeyond], or with b.Course [World.Fail], and tells the report where to
-// look for lines to quote. These are known only in a traced run of code that lab has instrumented.
-// b.Check and b.Paper are ignored.
+// FailWith is [World.FailBeyond], or with b.Course [World.FailCheck], and tells the report where
+// to look for lines to quote. These are known only in a traced run of code that lab has
+// instrumented. b.Check and b.Paper are ignored.
 func (w *World) FailWith(check Check, b Breach) {
 	if b.What.IsZero() {
 		b.What = contract.Verbatim(b.Text)

@@ -12,7 +12,7 @@ import (
 )
 
 // A Check is a property that a suite tests, such as Raft's Election Safety. A suite declares each
-// check once, with [CheckSet.Add], and passes it to [World.Fail] or [World.Assert]:
+// check once, with [CheckSet.Add], and passes it to [World.FailCheck] or [World.Ensure]:
 //
 //	var checks = sim.NewCheckSet()
 //

@@ -13,7 +13,7 @@ import (
 func TestAFailureHasTheClassAndPaperOfItsCheck(t *testing.T) {
 	set := NewCheckSet()
 	fast := set.Add(Check{Name: "fast", Kind: contract.Cost, Paper: "§1"})
-	byValue := func(w *World) { w.Fail(fast, "slow") }
+	byValue := func(w *World) { w.FailCheck(fast, "slow") }
 	byName := func(w *World) { w.Violate("fast", "§1", "slow") }
 	for name, tc := range map[string]struct {
 		kinds Kinds
@@ -54,7 +54,7 @@ func TestACheckSaysWhetherItCountsUnderAddedFaults(t *testing.T) {
 		return names
 	}
 	want := []string{"safety", "cost under any faults"}
-	require.Equal(t, want, counted(nil, func(w *World, c Check) { w.Fail(c, "no") }))
+	require.Equal(t, want, counted(nil, func(w *World, c Check) { w.FailCheck(c, "no") }))
 	require.Equal(t, want,
 		counted(set.Kinds(), func(w *World, c Check) { w.Violate(c.Name, "", "no") }))
 }

@@ -31,7 +31,7 @@ type Config struct {
 	// Delay is the latency of healthy links; the zero Dist means that of [fault.Healthy].
 	Delay  labrpc.Dist
 	Stalls Stalls
-	// Unwritten are the parts that the code does not have yet: see World.Without.
+	// Unwritten are the parts that the code does not have yet: see World.SkipIfMissing.
 	Unwritten []contract.Part
 	Kinds     Kinds // see World.Declare
 

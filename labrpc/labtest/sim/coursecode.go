@@ -70,7 +70,7 @@ func (w *World) initialize() {
 	}
 	w.spawnAndWait(bubble.Initializer, func() {
 		if v := repeat.Initialize(); v != nil {
-			w.Fail(CheckModelled, "The code makes a channel, a timer or a goroutine "+
+			w.FailCheck(CheckModelled, "The code makes a channel, a timer or a goroutine "+
 				"during initialization, so lab initializes it again for each seed. That has "+
 				"panicked: %v. Make these in a constructor instead, such as Make.", v)
 		}

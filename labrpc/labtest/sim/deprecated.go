@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 )
 
 // Deprecated: Use [World.AddMachine].
@@ -53,3 +54,28 @@ func (m *Machine) GateOf(who string) { m.Process().GateOf(who) }
 
 // Deprecated: Use [Process.Pace].
 func (m *Machine) Pace() float64 { return m.Process().Pace() }
+
+// Steer is the former name of [World.Annotate].
+//
+// Deprecated: Use [World.Annotate].
+func (w *World) Steer(who, format string, args ...any) { w.Annotate(who, format, args...) }
+
+// Passed is the former name of [World.ExecutedLines].
+//
+// Deprecated: Use [World.ExecutedLines].
+func (w *World) Passed(machine string) []Passed { return w.ExecutedLines(machine) }
+
+// Without is the former name of [World.SkipIfMissing].
+//
+// Deprecated: Use [World.SkipIfMissing].
+func (w *World) Without(part contract.Part) bool { return w.SkipIfMissing(part) }
+
+// Free is the former name of [World.DetectsRaces].
+//
+// Deprecated: Use [World.DetectsRaces].
+func (w *World) Free() bool { return w.DetectsRaces() }
+
+// Free is the former name of [Process.DetectsRaces].
+//
+// Deprecated: Use [Process.DetectsRaces].
+func (p *Process) Free() bool { return p.DetectsRaces() }

@@ -22,7 +22,8 @@ func (w *World) isExcused(check Check, b Breach) bool {
 		return w.inScript() && isPanicOfSuite()
 	}
 	switch {
-	case w.scriptIsStopped() && w.inScript(): // Fail has returned to a scenario that can't go on
+	case w.scriptIsStopped() && w.inScript():
+		// FailCheck has returned to a scenario that can't go on.
 		return true
 	case check.UnderAnyFaults:
 		return false

@@ -12,16 +12,16 @@ import (
 // This file has the methods with which a scenario reports a failed check. Each method that takes
 // a [Check] has a twin that takes the check's name and paper, for tests that declare no checks.
 
-// Fail reports that a check does not hold. format and args say what was observed.
+// FailCheck reports that a check does not hold. format and args say what was observed.
 //
-// The first failure ends the run, but Fail returns, so that invariants and the code on a machine
-// may call it. The scenario and its actors end at their next Sleep. Code that can't go on until
-// then calls [World.FailAndExit] or [World.Assert] instead.
-func (w *World) Fail(check Check, format string, args ...any) {
+// The first failure ends the run, but FailCheck returns, so that invariants and the code on a
+// machine may call it. The scenario and its actors end at their next Sleep. Code that can't go on
+// until then calls [World.FailAndExit] or [World.Ensure] instead.
+func (w *World) FailCheck(check Check, format string, args ...any) {
 	w.fail(check, Breach{What: sayRounded(format, args...), Course: true})
 }
 
-// FailBeyond is [World.Fail] for a check that the course's tests do not make. In a run with
+// FailBeyond is [World.FailCheck] for a check that the course's tests do not make. In a run with
 // [Config.Course], it does not end the run, since the rest decides whether the code does what the
 // course asks. If nothing else fails, the run then fails this check, and has the counter
 // [contract.BeyondCourse].
@@ -29,25 +29,25 @@ func (w *World) FailBeyond(check Check, format string, args ...any) {
 	w.fail(check, Breach{What: sayRounded(format, args...)})
 }
 
-// FailAndExit is [World.Fail], and then ends the calling goroutine: it does not return, even if
-// [Live.Overlook] names the check. Only the scenario and its actors may call it, not a check of
+// FailAndExit is [World.FailCheck], and then ends the calling goroutine: it does not return, even
+// if [Live.Overlook] names the check. Only the scenario and its actors may call it, not a check of
 // [World.OnEvent].
 func (w *World) FailAndExit(check Check, format string, args ...any) {
-	w.Fail(check, format, args...)
+	w.FailCheck(check, format, args...)
 	runtime.Goexit()
 }
 
-// Assert calls [World.FailAndExit] unless ok is true.
-func (w *World) Assert(ok bool, check Check, format string, args ...any) {
+// Ensure calls [World.FailAndExit] unless ok is true.
+func (w *World) Ensure(ok bool, check Check, format string, args ...any) {
 	if !ok {
 		w.FailAndExit(check, format, args...)
 	}
 }
 
-// Violate is [World.Fail] for a check that is given by its name and by the paper's section that
-// states it. The check is about safety, unless [World.Declare] says otherwise.
+// Violate is [World.FailCheck] for a check that is given by its name and by the paper's section
+// that states it. The check is about safety, unless [World.Declare] says otherwise.
 func (w *World) Violate(check, paper, format string, args ...any) {
-	w.Fail(checkNamed(check, paper), format, args...)
+	w.FailCheck(checkNamed(check, paper), format, args...)
 }
 
 // ViolateBeyond is [World.FailBeyond] for a check that is given as in [World.Violate].
@@ -68,7 +68,7 @@ func (w *World) Require(ok bool, check, paper, format string, args ...any) {
 }
 
 // Errorf is for testify: a failed assertion is a violation of the scenario's own expectations.
-func (w *World) Errorf(format string, args ...any) { w.Fail(CheckAssertion, format, args...) }
+func (w *World) Errorf(format string, args ...any) { w.FailCheck(CheckAssertion, format, args...) }
 
 // FailNow is for testify. It ends the run and the calling goroutine.
 func (w *World) FailNow() { w.FailAndExit(CheckAssertion, "FailNow was called") }

@@ -15,11 +15,11 @@ import (
 // A free run has no steps. Time is still virtual, since sleeping orders nothing. But nobody waits
 // for the goroutines to come to rest, each message travels by itself, and nothing is recorded.
 
-// Free reports whether the run is a free one: see [FreeRun].
-func (w *World) Free() bool { return w.sched.free }
+// DetectsRaces reports whether the run looks for data races, and so has no steps: see [FreeRun].
+func (w *World) DetectsRaces() bool { return w.sched.free }
 
-// Free is [World.Free].
-func (p *Process) Free() bool { return p.machine.w.sched.free }
+// DetectsRaces is [World.DetectsRaces].
+func (p *Process) DetectsRaces() bool { return p.machine.w.sched.free }
 
 // jitter sleeps for a random time in a free run, so that the suite's own locks add no
 // happens-before edge that hides a data race.

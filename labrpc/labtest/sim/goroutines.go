@@ -47,8 +47,8 @@ func (p *Process) Enter() {
 // nil, they belong to the actor with the given name.
 func (w *World) newOwner(name string, p *Process) *stalls.Owner {
 	o := &stalls.Owner{Name: name, Director: w.sched.director, Print: w.printerOf(name),
-		NoteTime: w.bubble.NoteTime, Free: w.sched.free}
-	o.Sibling = func() *stalls.Owner { return w.newOwner(o.Name, nil) }
+		NoteTime: w.bubble.NoteTime, DetectsRaces: w.sched.free}
+	o.NewSibling = func() *stalls.Owner { return w.newOwner(o.Name, nil) }
 	o.NewServer = w.newServer
 	o.Panicked = func(value any) {
 		w.panicked(contract.Say("a goroutine of %s", o.Name), value, debug.Stack())

@@ -13,7 +13,7 @@ type grading struct {
 	// course does not make is then postponed: see [World.FailBeyond].
 	course    bool
 	postponed *Violation      // the first postponed failure, or nil
-	unwritten []contract.Part // the parts of the lab that the code lacks: see [World.Without]
+	unwritten []contract.Part // the parts of the lab that the code lacks: see [World.SkipIfMissing]
 }
 
 func newGrading(c *Config) grading {
@@ -21,13 +21,13 @@ func newGrading(c *Config) grading {
 	return grading{course: c.Course && c.Added.IsZero() && !isPlayed, unwritten: c.Unwritten}
 }
 
-// Without reports whether the code lacks a part, so that the caller must leave out what needs it.
-// The run then counts as one that has tested less: see [contract.Part.Missed].
+// SkipIfMissing reports whether the code lacks a part, so that the caller must leave out what
+// needs it. The run then counts as one that has tested less: see [contract.Part.Missed].
 //
 // Without persistence, a restart would break every promise. So the world isolates a machine in
 // place of an injected crash that ends by itself, and ends the run at any other restart. What has
 // happened until then is checked.
-func (w *World) Without(part contract.Part) bool {
+func (w *World) SkipIfMissing(part contract.Part) bool {
 	if !w.Lacks(part) {
 		return false
 	}
@@ -35,7 +35,7 @@ func (w *World) Without(part contract.Part) bool {
 	return true
 }
 
-// Lacks is [World.Without] for a caller that leaves out nothing.
+// Lacks is [World.SkipIfMissing] for a caller that leaves out nothing.
 func (w *World) Lacks(part contract.Part) bool {
 	return slices.Contains(w.grading.unwritten,
 		part)
@@ -51,7 +51,7 @@ func (w *World) skippedAPart() bool {
 // survivable returns a fault, or the one that takes its place if the code has no persistence.
 func (w *World) survivable(f fault.Fault) fault.Fault {
 	if (f.Kind == fault.KindCrash || f.Kind == fault.KindCrashAtWrite) && f.For > 0 &&
-		w.Without(contract.Persistence) {
+		w.SkipIfMissing(contract.Persistence) {
 		return fault.Fault{At: f.At, For: f.For, Kind: fault.KindIsolate, Nodes: f.Nodes}
 	}
 	return f

@@ -103,7 +103,7 @@ func (h *History) Invoke(client int, input any) (done func(output any)) {
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		if next := h.calls[client]; next != n+1 {
-			h.w.Fail(checkSequentialClient,
+			h.w.FailCheck(checkSequentialClient,
 				"%s has called its operation %d before operation %d (%+v) returned. Give each "+
 					"goroutine a client number of its own.", name, next-1, n, input)
 		}

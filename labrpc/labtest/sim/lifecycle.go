@@ -33,7 +33,7 @@ func (m *Machine) start() {
 		m.mu.Unlock()
 		return
 	}
-	if m.process.incarnation > 0 && m.w.Without(contract.Persistence) {
+	if m.process.incarnation > 0 && m.w.SkipIfMissing(contract.Persistence) {
 		m.mu.Unlock()
 		m.w.cutShort()
 		return
@@ -55,7 +55,7 @@ func (m *Machine) start() {
 	m.w.cluster.booting.Store(p, m.w.Now())
 	stop := p.boot()
 	m.w.cluster.booting.Delete(p)
-	p.owner.Load().Booted()
+	p.owner.Load().MarkBooted()
 	if stop == nil {
 		stop = func() {}
 	}

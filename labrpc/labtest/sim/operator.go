@@ -66,7 +66,7 @@ func (s stage) Permits(f fault.Fault, node string) bool {
 	s.w.mu.Unlock()
 	for _, may := range permits {
 		if !may(f, node) {
-			s.w.Steer(node, "is spared: the protocol need not survive %s now",
+			s.w.Annotate(node, "is spared: the protocol need not survive %s now",
 				contract.Term(f.Kind))
 			return false
 		}

@@ -21,27 +21,35 @@ type quoter struct {
 	onlyWaits bool                                      // see [World.QuoteOnlyWaits]
 }
 
-// DeclareActs gives acts, by name, to checks that have no [Check.Act]. The name "" stands for all
-// other checks.
+// DeclareActs gives checks their acts, by name, in place of [Check.Act]. The name "" stands for
+// all checks that have no act otherwise.
 func (w *World) DeclareActs(acts map[string]Act) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.quoter.acts = append(w.quoter.acts, acts)
 }
 
-// actOf returns the act that a check has in this run.
+// actOf returns the act that a check has in this run: the one that [World.DeclareActs] has given
+// its name, or else its own, or else the default.
 func (q *quoter) actOf(check Check) Act {
+	if act, ok := q.declaredAct(check.Name); ok {
+		return act
+	}
 	if check.Act != nil {
 		return *check.Act
 	}
-	for _, name := range []string{check.Name, ""} {
-		for _, acts := range q.acts {
-			if act, ok := acts[name]; ok {
-				return act
-			}
+	act, _ := q.declaredAct("")
+	return act
+}
+
+// declaredAct returns the first act that [World.DeclareActs] has given a name.
+func (q *quoter) declaredAct(name string) (Act, bool) {
+	for _, acts := range q.acts {
+		if act, ok := acts[name]; ok {
+			return act, true
 		}
 	}
-	return Act{}
+	return Act{}, false
 }
 
 // DeclareRoutine says which calls a healthy system repeats for ever, such as heartbeats. A report
@@ -88,19 +96,34 @@ var unquoted = []string{NoDeadlock, TimeGoesOn, NothingLeft}
 // addQuotes adds to a violation the lines behind it at a moment, if any are known. b has what else
 // is known about it. w.mu is held, or the run is over.
 func (w *World) addQuotes(v *Violation, check Check, m stalls.Mark, b Breach) {
-	c := &v.Failure
-	kind := c.Kind
+	v.Failure.Code = b.Quotes
 	panicked := v.Check == NoPanic
-	c.Code = b.Quotes
-	if w.sched.director == nil || (c.Code != nil && !panicked && !w.quoter.onlyWaits) ||
-		kind == contract.Setup || slices.Contains(unquoted, v.Check) {
+	suiteHasAllQuotes := b.Quotes != nil && !panicked && !w.quoter.onlyWaits
+	isQuotable := v.Failure.Kind != contract.Setup && !slices.Contains(unquoted, v.Check)
+	if w.sched.director == nil || suiteHasAllQuotes || !isQuotable {
 		return
 	}
+
 	steps, task := w.sched.director.Steps(m)
-	f := quote.Failure{Kind: kind, At: v.At, Task: task, Panic: panicked, Known: b.Quotes,
-		Server: b.Server, Method: b.Method, Sent: b.Sent, Act: quote.Act(w.quoter.actOf(check)),
-		Since: b.Since, Routine: w.quoter.routine, OnlyWaits: w.quoter.onlyWaits, What: c.What,
-		Shards: w.quoter.shards, Backlogs: w.quoter.backlogs, Item: b.Item, Until: b.Until}
+	f := quote.Failure{
+		Kind:      v.Failure.Kind,
+		What:      v.Failure.What,
+		At:        v.At,
+		Task:      task,
+		Panic:     panicked,
+		Act:       quote.Act(w.quoter.actOf(check)),
+		Known:     b.Quotes,
+		Server:    b.Server,
+		Method:    b.Method,
+		Sent:      b.Sent,
+		Since:     b.Since,
+		Until:     b.Until,
+		Item:      b.Item,
+		Routine:   w.quoter.routine,
+		OnlyWaits: w.quoter.onlyWaits,
+		Shards:    w.quoter.shards,
+		Backlogs:  w.quoter.backlogs,
+	}
 	f.Func = cmp.Or(b.Func, f.Func)
 	if b.Fields != nil {
 		f.Fields = b.Fields
@@ -114,7 +137,7 @@ func (w *World) addQuotes(v *Violation, check Check, m stalls.Mark, b Breach) {
 		}
 	}
 	if quote.Linked {
-		c.Code = quote.Lines(steps, f)
+		v.Failure.Code = quote.Lines(steps, f)
 	}
 }
 
@@ -134,7 +157,7 @@ func (w *World) explain(v *Violation) {
 	matters := func(node string) bool {
 		return f.Kind != contract.Liveness || quote.Reaches(f.Code, node)
 	}
-	if stuck := director.Stuck(v.At, matters); v.Check != NoDeadlock && !stuck.IsZero() {
+	if stuck := director.ExplainLockWait(v.At, matters); v.Check != NoDeadlock && !stuck.IsZero() {
 		f.Locks = stuck.Text
 		f.Code = quote.WithLocks(f.Code, stuck.Quote, f.Kind)
 		if f.Kind == contract.Liveness { // blame the node that is quoted first

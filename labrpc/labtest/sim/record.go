@@ -30,9 +30,9 @@ func (w *World) Logf(format string, args ...any) {
 	w.Record(Event{Kind: trace.KindNote}.Described(contract.Say(format, args...)))
 }
 
-// Steer says in the run's story what the scenario does with messages to or from a machine or
+// Annotate says in the run's story what the scenario does with messages to or from a machine or
 // client. It is no part of the history.
-func (w *World) Steer(who, format string, args ...any) {
+func (w *World) Annotate(who, format string, args ...any) {
 	words := contract.Say(format, args...)
 	w.Record(Event{Kind: trace.Shown, Node: who, Text: trace.Steered, State: words.String(),
 		Words: &words})
@@ -54,7 +54,7 @@ func (w *World) observe(e labrpc.Event) {
 		w.sched.director.Observe(&e)
 	}
 	if w.sched.director != nil && w.Traced() {
-		w.sched.director.Carry(&e)
+		w.sched.director.RecordMessage(&e)
 	}
 	for _, see := range w.observers.onMessage {
 		w.observers.message = e // taking &e would move e to the heap in every run

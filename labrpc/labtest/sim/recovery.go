@@ -116,7 +116,7 @@ func (w *World) stopScript(check string) {
 	}
 	if check != "" {
 		w.Count(contract.Unjudged + check)
-		w.Steer("", "the scenario stops, since added faults may break this check: %s",
+		w.Annotate("", "the scenario stops, since added faults may break this check: %s",
 			contract.Term(check))
 	}
 	// An instant of its own, so that the load never wakes with the scenario.
@@ -181,7 +181,7 @@ func (w *World) recovery(scriptIsComplete bool) {
 		m.disk.SetRate(0)
 	}
 	w.undoScript() // a client of the script may have gone on until its next sleep
-	w.Steer("", "all faults have ended")
+	w.Annotate("", "all faults have ended")
 	a.healthy.Store(true)
 	finish()
 	a.checkProgress()

@@ -75,5 +75,5 @@ func (s stage) Began(f fault.Fault) { s.w.recordEngineEvent(trace.KindBegan, f.M
 func (s stage) Ended(f fault.Fault) { s.w.recordEngineEvent(trace.KindEnded, f.Message()) }
 func (s stage) Count(c string)      { s.w.Count(c) }
 func (s stage) Complain(format string, args ...any) {
-	s.w.Fail(checkValidSchedule, format, args...)
+	s.w.FailCheck(checkValidSchedule, format, args...)
 }

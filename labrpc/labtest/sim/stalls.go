@@ -67,7 +67,7 @@ func (w *World) Stall(span time.Duration, nodes ...string) {
 	r := w.Rand("stalls")
 	w.AtLeast(fault.HitCounter(fault.Stall), 1)
 	if w.sched.stalling {
-		w.sched.director.Allow(w.Now() + span)
+		w.sched.director.SetStallDeadline(w.Now() + span)
 	}
 	// Many stalls slow a system down until little happens, and few rarely hit.
 	w.Inject(fault.Schedule{{At: 1, For: span - 1, Kind: fault.Stalls, N: 16 << r.IntN(3),
@@ -86,7 +86,7 @@ func (w *World) StallAtOneSite(span time.Duration, nodes ...string) {
 	if !w.sched.stalling {
 		return
 	}
-	w.sched.director.Allow(w.Now() + span)
+	w.sched.director.SetStallDeadline(w.Now() + span)
 	r := w.Rand("stalls at one site")
 	held := 1 + r.IntN(3)
 	site, ok := w.sched.director.NextSite()
@@ -129,7 +129,7 @@ func (w *World) setUpDirector(mode Stalls) {
 	}
 	if mode == LongStalls && (w.config.Plan == nil || !w.config.Plan.Played) {
 		// With other stalls the scenario's phases shift. None may fall where it expects progress.
-		w.sched.director.Allow(0)
+		w.sched.director.SetStallDeadline(0)
 	}
 	if brief {
 		w.Inject(fault.Schedule{{At: 1, Kind: fault.Stalls, N: 8, Longest: briefStall}})
@@ -144,7 +144,7 @@ func (w *World) addStall(f fault.Fault) {
 		stage{w}.Complain("fault %q: goroutines stall only in code that lab has instrumented, "+
 			"and in scenarios that set Stalls", f)
 	} else {
-		w.sched.director.Add(f)
+		w.sched.director.AddFault(f)
 	}
 }
 
@@ -179,7 +179,7 @@ func (w directed) Faulty() bool {
 }
 
 func (w directed) Overdue(op *stalls.Operation) {
-	w.Fail(CheckNoRequestWaits, "An operation has not returned within %v.",
+	w.FailCheck(CheckNoRequestWaits, "An operation has not returned within %v.",
 		w.Now()-op.At)
 }
 
@@ -189,7 +189,7 @@ func (w directed) Stalled(s *stalls.Stall) {
 	w.Record(Event{Kind: fault.Stall, Node: s.Node}.Described(
 		contract.Say("at %s for %v", s.Site.Key, s.For)))
 	if w.Traced() {
-		words := s.Brief()
+		words := s.Summary()
 		w.Record(Event{Kind: trace.Shown, Node: s.Node, Text: trace.Stalled, N: uint64(s.For),
 			State: words.String(), Words: &words})
 	}

@@ -58,7 +58,7 @@ func (w *World) awaitClients() {
 		}
 		return clients == nil
 	}) {
-		w.Fail(CheckNoRequestWaits, "%v after all faults have ended, %s still "+
+		w.FailCheck(CheckNoRequestWaits, "%v after all faults have ended, %s still "+
 			"waits for an answer.", patience, linear.ClientName(slices.Min(clients)))
 	}
 }

@@ -129,7 +129,7 @@ func PlayClients[C, A any](w *World, usage string, newClient func(number int) C,
 			valid = do(a, *c, o.Op, arg)
 		}
 		if !valid {
-			w.Fail(CheckValidCase, "%s %v: expected a request of a client/N: %s",
+			w.FailCheck(CheckValidCase, "%s %v: expected a request of a client/N: %s",
 				o.Node, o, usage)
 		}
 	})

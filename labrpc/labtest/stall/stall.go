@@ -1,7 +1,7 @@
 // Package stall, for adapters, is called by the code that the lab command instruments, and is
-// exported only for that. In a simulation, code takes no time, so nothing would ever happen between
-// a server's Unlock and its next Lock. The command therefore inserts sites, at which a goroutine
-// may stall (be descheduled for some virtual time). See main/docs/reference/stalls.md.
+// exported only for that. In a simulation, code takes no time, so nothing would ever happen
+// between a server's Unlock and its next Lock. The command therefore inserts sites, at which a
+// goroutine may stall (be descheduled for some virtual time). See main/docs/reference/stalls.md.
 package stall
 
 import (
@@ -25,8 +25,8 @@ func Enable() { stalls.Instrumented.Store(true) }
 
 // At may stall the calling goroutine at a site. In a crashed process, it may block for ever.
 func At(site *Site) {
-	stalls.Linger()
-	stalls.Proceed()
+	stalls.Jitter()
+	stalls.BlockIfStopped()
 	if o := stalls.CurrentIfDirected(); o != nil {
 		o.Visit(site)
 	}

@@ -58,7 +58,7 @@ func New(w *sim.World, clerk func(client string) Clerk) *Clients {
 	c := &Clients{World: w, clerk: clerk, history: sim.NewHistory(w, Model),
 		seen: map[string]seen{}, keys: map[string]*certain{}, retried: map[string]string{}}
 	w.Declare(checks.Kinds())
-	if w.Free() {
+	if w.DetectsRaces() {
 		return c
 	}
 	w.OnEvent(func(e sim.Event) {
@@ -239,7 +239,7 @@ func (k *Client) begin(o Op) (answered func(Answer)) {
 		now := c.seen[k.Name]
 		now.sent = now.sent - before.sent
 		now.puts = now.puts - before.puts
-		now.unknown = c.Free()
+		now.unknown = c.DetectsRaces()
 		rule, how := key.check(o, a, floor, now)
 		var differs contract.Message
 		if rule == &versionHasOneValue && o.Put {
@@ -288,7 +288,7 @@ func (c *Clients) CheckAllAcknowledged() {
 	defer c.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(c.keys)) {
 		if key := c.keys[name]; key.acknowledged != key.latest {
-			c.Fail(CheckPutMakesOneVersion,
+			c.FailCheck(CheckPutMakesOneVersion,
 				"%d puts to the key %q returned OK, and it has version %d.", key.acknowledged,
 				name, key.latest)
 		}

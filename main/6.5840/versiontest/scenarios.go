@@ -156,7 +156,7 @@ func race(c *Clients) {
 	k := c.Client()
 	c.Expect(Patience, Healthy, func() { k.Get("k") })
 	if v := k.Known("k"); v != clients*each {
-		c.Fail(CheckPutMakesOneVersion, "%d puts returned OK, and the key has version %d.",
+		c.FailCheck(CheckPutMakesOneVersion, "%d puts returned OK, and the key has version %d.",
 			clients*each, v)
 	}
 }

@@ -18,7 +18,7 @@ func (c *Clients) Stalls(keys []string, groups ...*rsmtest.Replicas) rsmtest.Sta
 			k := c.numbered(number)
 			return func(*sim.Actor) {
 				key := keys[r.IntN(len(keys))]
-				if c.Free() && r.IntN(8) == 0 {
+				if c.DetectsRaces() && r.IntN(8) == 0 {
 					k.Put("no such key", k.Value(), 1)
 				}
 				if r.IntN(3) > 0 {

@@ -85,7 +85,7 @@ func (c *Cluster) start(adjust func(*Peer)) {
 			}
 			if err != nil && process.Alive() && !errors.Is(err, disk.ErrDisk) &&
 				!c.mayRefuse(name, err) {
-				c.Fail(replicaRecoversFromDisk, "%s: %v", name, err)
+				c.FailCheck(replicaRecoversFromDisk, "%s: %v", name, err)
 			}
 			if err != nil {
 				serveNothing(process)

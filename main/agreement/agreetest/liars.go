@@ -62,7 +62,7 @@ func (d Decides) watch(c *Cluster) {
 		if f, known := first[position]; !known {
 			first[position] = decision{value, e.Node}
 		} else if f.value != value {
-			c.Fail(correctReplicasAgree, "%s decides %s at %d, and %s decides %s",
+			c.FailCheck(correctReplicasAgree, "%s decides %s at %d, and %s decides %s",
 				f.who, f.value, position, e.Node, value)
 		}
 	})

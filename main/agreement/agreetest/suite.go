@@ -37,7 +37,7 @@ type Implementation struct {
 type Protocol struct {
 	Name string
 	// Watch begins to check the protocol's invariants in a new world, by [sim.World.OnEvent] and
-	// [Cluster.Fail]. Events of kind "report" have what the replicas report in State.
+	// [Cluster.FailCheck]. Events of kind "report" have what the replicas report in State.
 	Watch func(*Cluster)
 	// Operations is how many operations ten runs of [Cluster.Endure] must complete together, so
 	// that they mean something. 0 means 300, which suits protocols that need a majority.

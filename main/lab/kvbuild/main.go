@@ -68,8 +68,8 @@ func build(ctx context.Context, repo *course.Repo, libraryRoot, executable strin
 	defer os.RemoveAll(buildDir)
 	tool = tool.InGeneratedModule(buildDir)
 
-	// The student's code imports the course's tester package, whose API differs between years. Try
-	// each version that may fit. The first is the likeliest, so its error is the one to report.
+	// Try the library's shared types first, and then the student's, which may have additions.
+	// Report the first error.
 	var firstErr error
 	for _, tester := range repo.StoreTesters() {
 		library := course.Kit{Path: suites.Module, Dir: libraryRoot, Tester: tester}

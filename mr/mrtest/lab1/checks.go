@@ -40,7 +40,7 @@ func (j *job) declareDone(event contract.Message) {
 	j.filesAtDone = out.files
 	j.doneAt = j.Now()
 	close(j.done)
-	j.Steer(j.coordinator.Name(), "%s", event) // adds a line to the report's timeline
+	j.Annotate(j.coordinator.Name(), "%s", event) // adds a line to the report's timeline
 
 	if !j.app.isNondeterministic {
 		j.checkOutput(out, beyondCourse, func(problem contract.Message) contract.Message {

@@ -28,11 +28,12 @@ func (j *job) traceCoordinator(rpcs rpcLog) coordinatorTrace {
 		}
 	}
 	for _, queue := range queues {
-		slices.SortFunc(queue, func(a, b *system.Call) int { return cmp.Compare(a.Began, b.Began) })
+		slices.SortFunc(queue,
+			func(a, b *system.Call) int { return cmp.Compare(a.Began, b.Began) })
 	}
 
 	var lines []executedLine
-	for _, passed := range j.Passed(j.coordinator.Name()) {
+	for _, passed := range j.ExecutedLines(j.coordinator.Name()) {
 		line := executedLine{Passed: passed}
 		queue := queues[line.Goroutine]
 		for len(queue) > 0 && queue[0].Answered > 0 && queue[0].Answered < line.At {

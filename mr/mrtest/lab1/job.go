@@ -45,7 +45,8 @@ type job struct {
 	*sim.Actor
 	// These fields shadow the actor's methods, so that calling one does not compile. Checks must
 	// fail through [job.reportFailure], which explains the failure.
-	Fail, FailBeyond, FailAndExit, Assert struct{}
+	FailCheck, FailBeyond, FailAndExit, Ensure struct{}
+	Violate, ViolateBeyond, Abort, Require     struct{}
 
 	setup
 	suite       *labtest.Suite
@@ -102,8 +103,9 @@ func (t *atomicTime) Store(at time.Duration) { t.nanos.Store(int64(at)) }
 
 // The speeds among which a job with hasRandomSpeeds chooses.
 var (
-	diskTimes = []time.Duration{100 * time.Microsecond, 2 * time.Millisecond, 10 * time.Millisecond}
-	mapTimes  = []time.Duration{5 * time.Millisecond, 300 * time.Millisecond, 2 * time.Second}
+	diskTimes = []time.Duration{100 * time.Microsecond, 2 * time.Millisecond,
+		10 * time.Millisecond}
+	mapTimes = []time.Duration{5 * time.Millisecond, 300 * time.Millisecond, 2 * time.Second}
 )
 
 // newJob creates the files and machines of a job. It does not start the machines.

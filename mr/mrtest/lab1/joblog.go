@@ -118,7 +118,7 @@ func (j *job) recordFault(event sim.Event) {
 	}
 	j.log.wokeSinceRPC[p.Name] = false
 	j.log.faults = append(j.log.faults, fault)
-	j.Steer(p.Name, "%s", j.shortenPaths(fault.text)) // adds a line to the report's timeline
+	j.Annotate(p.Name, "%s", j.shortenPaths(fault.text)) // adds a line to the report's timeline
 }
 
 // recordWakeUp records the end of a worker's freeze, unless that is already recorded. A worker
@@ -170,7 +170,8 @@ func (j *job) recordLateReport(event *labrpc.Event) {
 
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.log.lateReports = append(j.log.lateReports, lateReport{clue: report, callNumber: call.Number})
+	j.log.lateReports = append(j.log.lateReports,
+		lateReport{clue: report, callNumber: call.Number})
 	j.log.resetSinceRPC(worker)
 }
 
@@ -201,7 +202,7 @@ func (j *job) recordWorkerExit(exit clue, status int) {
 		exit.fact = contract.FactWorkerLeftEarly
 	} else {
 		exit.isInTimeline = true
-		j.Steer(exit.By.Name, "%s", j.shortenPaths(exit.textWithPlace()))
+		j.Annotate(exit.By.Name, "%s", j.shortenPaths(exit.textWithPlace()))
 	}
 	j.log.earlyExits = append(j.log.earlyExits, exit)
 }

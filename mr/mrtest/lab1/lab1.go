@@ -50,7 +50,10 @@ func RunCourse[C Finisher, KV KeyValue](t *testing.T,
 	t.Helper()
 	code := program{
 		coordinator: func(files []string, n int) Finisher { return coordinator(files, n) },
-		worker:      func(mapf mapFunc, reducef reduceFunc) { worker(adaptMap[KV](mapf), reducef) },
+		worker: func(mapf mapFunc,
+			reducef reduceFunc) {
+			worker(adaptMap[KV](mapf), reducef)
+		},
 	}
 	newSuite(code, opts...).Run(t)
 }
@@ -88,7 +91,7 @@ func newSuite(code program, opts ...labtest.Option) *labtest.Suite {
 		// Play only has to run the job.
 		Play: func(w *sim.World, config setup, nodes int) func(*sim.Actor, sim.Operation) {
 			machines := 1 + config.numWorkers
-			w.Assert(nodes == 0 || nodes == machines, sim.CheckValidCase,
+			w.Ensure(nodes == 0 || nodes == machines, sim.CheckValidCase,
 				"the scenario has %d machines, not %d", machines, nodes)
 			j := newJob(w, suite, code, config)
 			w.Go("the job", func(a *sim.Actor) {

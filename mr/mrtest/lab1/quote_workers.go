@@ -11,8 +11,8 @@ import (
 
 // The rules in this file choose the lines of a worker's code that a [quoter] shows.
 
-// quoteStep quotes the line at which a clue's action happened. For a file operation or an exit in a
-// helper function, it also quotes the helper's caller, unless that is the main loop in Worker.
+// quoteStep quotes the line at which a clue's action happened. For a file operation or an exit in
+// a helper function, it also quotes the helper's caller, unless that is the main loop in Worker.
 //
 // Example: "os.Rename(f.Name(), name)" in commit, and "commit(out, name)" in doReduce.
 func (q *quoter) quoteStep(c clue) {
@@ -34,7 +34,7 @@ func (q *quoter) quoteStep(c clue) {
 //
 // Example: "if err != nil {", with the remark "true, in doReduce".
 func (q *quoter) quoteLastCondition(worker *system.Process, at time.Duration) {
-	executed := q.job.Passed(worker.Name)
+	executed := q.job.ExecutedLines(worker.Name)
 	line := findLast(executed, func(line sim.Passed) bool { return line.Decides && line.At <= at })
 	if line == nil {
 		return

@@ -39,6 +39,8 @@ func (j *job) reportFailure(check sim.Check, scope failureScope, text contract.M
 	isFirstFailure := !j.hasFailed.Swap(true)
 	if scope == inCourse {
 		check = check.Citing("course lab 1")
+	} else {
+		check = check.Citing("MapReduce §3.3")
 	}
 	rpcs := j.rpcSnapshot()
 	description, taskRequests := describeFailure(text, clues, rpcs)
@@ -98,8 +100,8 @@ func describeFailure(text contract.Message, clues []clue, rpcs rpcLog) (
 // final states do not count toward the limit.
 const maxActionClues = 2
 
-// selectClues drops duplicates and the clues beyond maxActionClues. If no remaining clue is about a
-// worker, it adds the state of one worker.
+// selectClues drops duplicates and the clues beyond maxActionClues. If no remaining clue is about
+// a worker, it adds the state of one worker.
 func (j *job) selectClues(clues []clue) []clue {
 	var selected []clue
 	numActions := 0

@@ -35,7 +35,7 @@ func (o *Operator) watchQuorum(a *sim.Actor) {
 		over := func() bool { return len(o.w.Quorum()) == 0 }
 		for ; !over(); a.Sleep(5 * poll) {
 			if !o.serves(a, over) {
-				a.Fail(property.QuorumMakesProgress,
+				a.FailCheck(property.QuorumMakesProgress,
 					"%v are up and connected, but a client has waited for %v.%s",
 					quorum, timeLimit, o)
 			} else if !over() {
@@ -170,7 +170,7 @@ func (c *cluster) watchTraffic() {
 		}
 		p.calls++
 		if p.calls > limit {
-			c.w.Fail(noServerSpins,
+			c.w.FailCheck(noServerSpins,
 				"%s has called %s %d times in %v, and that log still ends at index %d.",
 				e.Node, e.To, p.calls, e.At-p.began, index)
 		}

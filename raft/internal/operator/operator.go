@@ -128,7 +128,7 @@ func (c *cluster) raft(id int) Raft {
 	given := c.Raft(id)
 	rf, ok := given.(Raft)
 	if !ok && given != nil {
-		c.w.Fail(sim.CheckValidCase,
+		c.w.FailCheck(sim.CheckValidCase,
 			"%s lacks a method that rafttest.Operators requires.", fmt.Sprintf("%T", given))
 	}
 	return rf

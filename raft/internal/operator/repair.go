@@ -52,7 +52,7 @@ func (c *cluster) checkWiped(id int) {
 	s := c.servers[id]
 	if s.Mistake() == fault.KindWipe && s.Incarnation() > s.loss.incarnation && c.runs(id) &&
 		s.status.LastIndex > 0 {
-		c.w.Fail(wipedVoterStops,
+		c.w.FailCheck(wipedVoterStops,
 			"%s has forgotten its votes and %d entries, and takes part again.",
 			s.Name(), s.loss.status.LastIndex)
 	}
@@ -61,7 +61,7 @@ func (c *cluster) checkWiped(id int) {
 // checkStop checks that a fault explains why a server has stopped.
 func (c *cluster) checkStop(s *server, rf Raft) {
 	c.w.Count(countStoppedWithReason)
-	c.w.Steer(s.Name(), "has stopped: %v", rf.Err())
+	c.w.Annotate(s.Name(), "has stopped: %v", rf.Err())
 	if l, now := s.loss, rf.Status(); l != nil {
 		if now.Term > l.status.Term || now.LastIndex > l.status.LastIndex {
 			l.disk = nil
@@ -80,7 +80,7 @@ func (c *cluster) checkStop(s *server, rf Raft) {
 		return false
 	}
 	if s.Mistake() == "" && !slices.ContainsFunc(c.w.Injected(), explains) {
-		c.w.Fail(soundServerKeepsRunning,
+		c.w.FailCheck(soundServerKeepsRunning,
 			"%s has its own disk and the right peers, but has stopped: %v", s.Name(), rf.Err())
 	}
 }

@@ -502,37 +502,40 @@ func TestRulesSayWhatTheyCouldNotSee(t *testing.T) {
 	}
 	first := &appendArgs{Term: 1, Entries: logOf(1)}
 	for _, test := range []struct {
-		spot   subject
+		spot   contract.BestEffort
 		script func(*cluster)
 	}{
-		{grantedVotes, func(c *cluster) {
+		{contract.GrantedVotes, func(c *cluster) {
 			c.call(0, 1, "RequestVotes", &voteArgs{Term: 1}, &flaggedReply{}, yes)
 		}},
-		{acceptedEntries, func(c *cluster) {
+		{contract.AcceptedEntries, func(c *cluster) {
 			c.elect(0, 1, 1).call(0, 1, "AppendEntry", first, &flaggedReply{}, yes)
 		}},
-		{acceptedEntries, func(c *cluster) {
+		{contract.AcceptedEntries, func(c *cluster) {
 			c.elect(0, 1, 1).call(0, 1, "AppendSome", first, &progressReply{}, yes)
 		}},
-		{diskWrites, func(c *cluster) { c.volatile = true; c.elect(0, 1, 1).replicate(1, 1) }},
-		{savedLogs, func(c *cluster) { c.elect(0, 1, 1).send(1, 0, 0, savesAndSaysYes, 1) }},
-		{savedSnapshots, func(c *cluster) { c.ask(0, 1, 1, saves([]byte{1}, []byte("zipped"))) }},
-		{savedSnapshots, func(c *cluster) { // which are a part of the state
+		{contract.DiskWrites,
+			func(c *cluster) { c.volatile = true; c.elect(0, 1, 1).replicate(1, 1) }},
+		{contract.SavedLogs,
+			func(c *cluster) { c.elect(0, 1, 1).send(1, 0, 0, savesAndSaysYes, 1) }},
+		{contract.SavedSnapshots,
+			func(c *cluster) { c.ask(0, 1, 1, saves([]byte{1}, []byte("zipped"))) }},
+		{contract.SavedSnapshots, func(c *cluster) { // which are a part of the state
 			c.elect(0, 1, 1).call(0, 1, "InstallSnapshot", &snapshotArgs{Term: 1}, &appendReply{},
 				savesAndSaysYes)
 		}},
 	} {
-		o := play(t, test.spot == savedSnapshots, test.script)
+		o := play(t, test.spot == contract.SavedSnapshots, test.script)
 		require.Nil(t, o.Violation, test.spot)
-		require.Contains(t, o.Counters, string(test.spot)+": can't tell")
-		require.NotContains(t, o.Counters, string(test.spot)+" checked")
+		require.Contains(t, o.Counters, test.spot.Skipped)
+		require.NotContains(t, o.Counters, test.spot.Checked)
 
 		o = play(t, true, func(c *cluster) {
 			l := c.elect(0, 1, 1)
 			c.servers[2].save(1)
 			l.replicate(1, 1)
 		})
-		require.Contains(t, o.Counters, string(test.spot)+" checked")
+		require.Contains(t, o.Counters, test.spot.Checked)
 	}
 }
 

@@ -82,7 +82,7 @@ func (r *Earlier) RepeatShuffled(random *rand.Rand, to func(server string) []str
 
 func (r *Earlier) steer() {
 	if len(r.latest) > 0 {
-		r.world.Steer("", "old requests arrive again")
+		r.world.Annotate("", "old requests arrive again")
 	}
 }
 

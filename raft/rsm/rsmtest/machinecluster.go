@@ -107,7 +107,7 @@ func (c *machineCluster) newClient() sim.Client {
 		}
 		done := c.history.Invoke(number, request)
 		reply, err := send(clerk.WithRetryUntilRepaired(context.Background()), request)
-		c.w.Assert(err == nil, sim.CheckLiveness, "%s has failed: %v", request.Call, err)
+		c.w.Ensure(err == nil, sim.CheckLiveness, "%s has failed: %v", request.Call, err)
 		done(reply)
 		c.referee.CheckReply(name, request, reply)
 	}
@@ -116,7 +116,7 @@ func (c *machineCluster) newClient() sim.Client {
 
 func (c *machineCluster) await(clients *sim.Workload) {
 	ended := c.w.Eventually(patienceAfterFaults, clients.Ended)
-	c.w.Assert(ended, sim.CheckLiveness, "%v after the faults, these clients have no answer: %v",
+	c.w.Ensure(ended, sim.CheckLiveness, "%v after the faults, these clients have no answer: %v",
 		patienceAfterFaults, clients.Running())
 }
 
@@ -129,7 +129,7 @@ func (c *machineCluster) checkProgress() {
 	c.await(last)
 	noneBehind := func() bool { return c.referee.Behind() == nil }
 	caughtUp := c.w.Eventually(patienceAfterFaults, noneBehind)
-	c.w.Assert(caughtUp, sim.CheckLiveness, "%v after the faults, these replicas are behind: %v",
+	c.w.Ensure(caughtUp, sim.CheckLiveness, "%v after the faults, these replicas are behind: %v",
 		patienceAfterFaults, c.referee.Behind())
 	c.referee.CompareReplicas()
 }

@@ -219,7 +219,7 @@ const largest = 8
 
 // CheckSizes checks that snapshots keep the servers' Raft state small, or that there are none if
 // limit, the maxraftstate, is -1.
-func (rs *Replicas) CheckSizes(limit int) { rs.checkSizes(rs.World.Fail, limit, largest) }
+func (rs *Replicas) CheckSizes(limit int) { rs.checkSizes(rs.World.FailCheck, limit, largest) }
 
 // CheckSizesBeyond is CheckSizes at a point where the course's test does not look.
 func (rs *Replicas) CheckSizesBeyond(limit int) {
@@ -232,7 +232,7 @@ func (rs *Replicas) CheckSizesOfYear(suite *labtest.Suite, limit int) {
 	if (suite.Before(2020) || suite.Has(adapt.ShortLogs)) && suite.OnlyCourse(rs.World) {
 		times = 2
 	}
-	rs.checkSizes(rs.World.Fail, limit, times)
+	rs.checkSizes(rs.World.FailCheck, limit, times)
 }
 
 func (rs *Replicas) checkSizes(violate func(check sim.Check, format string, args ...any), limit,
@@ -244,7 +244,7 @@ func (rs *Replicas) checkSizes(violate func(check sim.Check, format string, args
 		}
 		return
 	}
-	if rs.World.Without(contract.Persistence) || rs.World.Without(contract.Snapshots) {
+	if rs.World.SkipIfMissing(contract.Persistence) || rs.World.SkipIfMissing(contract.Snapshots) {
 		return
 	}
 	for i, size := range rs.StateSizes() {

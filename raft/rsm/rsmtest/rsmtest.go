@@ -99,7 +99,7 @@ func (p Peer) Simulated(c *rsm.Config) {
 	c.MaxSessions = p.MaxSessions
 	c.Logger = slog.New(slog.DiscardHandler)
 	c.Raft.Rand, c.Raft.Host = p.Rand(), p.Process
-	if p.Process.Free() && p.Me%2 == 1 { // the loop takes other paths on a real machine
+	if p.Process.DetectsRaces() && p.Me%2 == 1 { // the loop takes other paths on a real machine
 		c.Gate, c.Raft.Host = nil, nil
 	}
 	c.Raft.Join = p.Join

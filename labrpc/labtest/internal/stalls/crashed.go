@@ -39,10 +39,10 @@ func (o *Owner) Stop(grace int) {
 	s.stopping.Store(true)
 }
 
-// Proceed blocks as long as the process of the calling goroutine is stopped. It also reports the
-// virtual time to the watchdog, which would otherwise mistake an expensive loop that sleeps for a
-// loop that freezes the clock.
-func Proceed() {
+// BlockIfStopped blocks as long as the process of the calling goroutine is stopped. It also
+// reports the virtual time to the watchdog, which would otherwise mistake an expensive loop that
+// sleeps for a loop that freezes the clock.
+func BlockIfStopped() {
 	o := Current()
 	if o == nil {
 		return
@@ -107,7 +107,7 @@ func (o *Owner) Spawn(start func()) (stop func()) {
 		start()
 		return func() {}
 	}
-	child := o.Sibling()
+	child := o.NewSibling()
 	defer o.Group.Enter()
 	start()
 	return func() { child.Stop(Grace) }

@@ -70,8 +70,8 @@ func (d *Director) checkBlockedSends() {
 	}
 }
 
-// isStuckBehindSend reports whether t has waited for sendTimeout for a lock whose holder was in one
-// send all that time, and neither a lost message nor a stall explains the delay.
+// isStuckBehindSend reports whether t has waited for sendTimeout for a lock whose holder was in
+// one send all that time, and neither a lost message nor a stall explains the delay.
 func (d *Director) isStuckBehindSend(t *task) bool {
 	lock := t.lockWait.lock
 	start := d.world.Now() - sendTimeout
@@ -148,10 +148,11 @@ func explainWaitCycle(holders []holder) Explanation {
 	return e
 }
 
-// Stuck explains why a goroutine on a relevant, live node has waited for a lock for at least
-// lockTimeout. It describes a cycle of waits if there is one, and otherwise where the lock's holder
-// was last seen. It returns the zero Explanation if no goroutine has waited so long.
-func (d *Director) Stuck(now time.Duration, isRelevant func(node string) bool) Explanation {
+// ExplainLockWait explains why a goroutine on a relevant, live node has waited for a lock for at
+// least lockTimeout. It describes a cycle of waits if there is one, and otherwise where the lock's
+// holder was last seen. It returns the zero Explanation if no goroutine has waited so long.
+func (d *Director) ExplainLockWait(now time.Duration,
+	isRelevant func(node string) bool) Explanation {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	var e Explanation

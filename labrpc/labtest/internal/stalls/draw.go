@@ -38,10 +38,10 @@ func (d *Director) pointAt(node, site string) *point {
 	return p
 }
 
-// Add registers a valid fault of kind [fault.Stall] (one stall) or [fault.Stalls] (a period of
-// random stalls). Neither kind needs an event to begin or end. Replaying the random stalls of a
+// AddFault registers a valid fault of kind [fault.Stall] (one stall) or [fault.Stalls] (a period
+// of random stalls). Neither kind needs an event to begin or end. Replaying the random stalls of a
 // run as single stalls therefore gives the same history.
-func (d *Director) Add(f fault.Fault) {
+func (d *Director) AddFault(f fault.Fault) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if f.Kind == fault.Stalls {

@@ -7,11 +7,11 @@ import (
 	"6.824/labrpc/labtest/internal/race"
 )
 
-// Linger sometimes puts the calling goroutine to sleep, if its run looks for data races. Other
+// Jitter sometimes puts the calling goroutine to sleep, if its run looks for data races. Other
 // goroutines can then run between two of its critical sections.
 //
 // Such a run cannot use a [Director], whose mutex would add happens-before edges that hide races.
-func Linger() {
+func Jitter() {
 	const (
 		odds     = 4                    // one call in this many sleeps
 		maxSleep = 2 * time.Millisecond // about the latency of a message
@@ -21,7 +21,7 @@ func Linger() {
 		return
 	}
 	o := Current()
-	if o == nil || !o.Free {
+	if o == nil || !o.DetectsRaces {
 		return
 	}
 	if rand.N(odds) == 0 {

@@ -11,12 +11,12 @@ import (
 // An Owner is what a goroutine belongs to: either a simulated process, or an actor, which is a
 // part of the test such as a client. It is the value of the goroutine's [goroutine.Group].
 type Owner struct {
-	Name      string
-	Group     goroutine.Group
-	Director  *Director                 // nil if the run has no director
-	Process   interface{ Alive() bool } // nil for an actor
-	Free      bool                      // whether the run looks for data races; see [Linger]
-	Restarted bool                      // whether the machine has run a process before this one
+	Name         string
+	Group        goroutine.Group
+	Director     *Director                 // nil if the run has no director
+	Process      interface{ Alive() bool } // nil for an actor
+	DetectsRaces bool                      // whether the run looks for data races; see [Jitter]
+	Restarted    bool                      // whether the machine has run a process before this one
 
 	// Print records the owner's output in the trace. It is nil unless the run is traced.
 	Print func(text string)
@@ -24,8 +24,8 @@ type Owner struct {
 	Panicked func(value any)
 	// NoteTime shows the run's watchdog that virtual time is advancing.
 	NoteTime func()
-	// Sibling creates an actor with the owner's name, and moves the calling goroutine to it.
-	Sibling func() *Owner
+	// NewSibling creates an actor with the owner's name, and moves the calling goroutine to it.
+	NewSibling func() *Owner
 	// NewServer creates an actor that handles the named server's requests from now on, and moves
 	// the calling goroutine to it.
 	NewServer func(name string) *Owner
@@ -63,8 +63,8 @@ func (o *Owner) Enter() {
 	}
 }
 
-// Booted records that the process has been set up, and may get requests from now on.
-func (o *Owner) Booted() {
+// MarkBooted records that the process has been set up, and may get requests from now on.
+func (o *Owner) MarkBooted() {
 	if d := o.Director; d != nil {
 		d.mu.Lock()
 		defer d.mu.Unlock()

@@ -132,8 +132,8 @@ func withCurrentStep(f func(*task, *Step)) {
 var journaledEvents = []labrpc.EventKind{labrpc.Sent, labrpc.Delivered, labrpc.Replied,
 	labrpc.ReplyDropped, labrpc.Returned, labrpc.Failed}
 
-// Carry records an event of the network, if the run keeps a journal.
-func (d *Director) Carry(e *labrpc.Event) {
+// RecordMessage records an event of the network, if the run keeps a journal.
+func (d *Director) RecordMessage(e *labrpc.Event) {
 	if !slices.Contains(journaledEvents, e.Kind) {
 		return
 	}

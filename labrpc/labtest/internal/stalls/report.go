@@ -11,9 +11,9 @@ import (
 // maxStallsShown is the number of stalls that a failure report describes.
 const maxStallsShown = 3
 
-// Brief describes a stall in one line of a trace, such as "stalls in Start before Lock
+// Summary describes a stall in one line of a trace, such as "stalls in Start before Lock
 // (raft.go:12), for 3ms".
-func (s *Stall) Brief() contract.Message {
+func (s *Stall) Summary() contract.Message {
 	op := s.Site.Op.describe()
 	length := roundToThreeDigits(s.For)
 	if s.Site.After {
@@ -30,10 +30,10 @@ func roundToThreeDigits(d time.Duration) time.Duration {
 	return d.Round(unit)
 }
 
-// Report describes the last few stalls for a failure report: between which lines each lay, and what
-// its node did meanwhile. The latest stall comes first, since a short report has room for only
-// one. A source line is shown once, and not at all if quotes already contains it. If there were no
-// stalls, Report returns the zero message.
+// Report describes the last few stalls for a failure report: between which lines each lay, and
+// what its node did meanwhile. The latest stall comes first, since a short report has room for
+// only one. A source line is shown once, and not at all if quotes already contains it. If there
+// were no stalls, Report returns the zero message.
 func (d *Director) Report(now time.Duration, quotes []contract.Quote) contract.Message {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -74,7 +74,8 @@ func (d *Director) Report(now time.Duration, quotes []contract.Quote) contract.M
 
 // lastEndedStalls returns the last maxStallsShown stalls that have ended, ordered by their ends.
 func (d *Director) lastEndedStalls(now time.Duration) []*Stall {
-	ended := slices.DeleteFunc(slices.Clone(d.stalls), func(s *Stall) bool { return s.end() > now })
+	ended := slices.DeleteFunc(slices.Clone(d.stalls),
+		func(s *Stall) bool { return s.end() > now })
 	slices.SortStableFunc(ended, compareEnds)
 	return ended[max(0, len(ended)-maxStallsShown):]
 }

@@ -6,9 +6,9 @@ import (
 	"6.824/labrpc/labtest/internal/goroutine"
 )
 
-// A goroutine that spins on a lock would keep virtual time from advancing, so the simulator's locks
-// put it to sleep. This file remembers such a sleep, so that the goroutine's instrumented loop does
-// not add a second one.
+// A goroutine that spins on a lock would keep virtual time from advancing, so the simulator's
+// locks put it to sleep. This file remembers such a sleep, so that the goroutine's instrumented
+// loop does not add a second one.
 
 // A spinWakeup is the end of a spinning goroutine's sleep.
 type spinWakeup struct {
@@ -16,15 +16,16 @@ type spinWakeup struct {
 	unixNano    int64 // the virtual time
 }
 
-// Spun records that the calling goroutine has just woken from a sleep that a lock imposed on it for
-// spinning.
-func Spun() {
+// RecordSpin records that the calling goroutine has just woken from a sleep that a lock imposed on
+// it for spinning.
+func RecordSpin() {
 	if o := Current(); o != nil {
 		o.lastSpin.Store(&spinWakeup{goroutineID: goroutine.ID(), unixNano: time.Now().UnixNano()})
 	}
 }
 
-// HasJustSpun reports whether the calling goroutine has called [Spun] at the current virtual time.
+// HasJustSpun reports whether the calling goroutine has called [RecordSpin] at the current virtual
+// time.
 func HasJustSpun() bool {
 	o := Current()
 	if o == nil {

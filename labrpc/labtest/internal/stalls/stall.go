@@ -97,9 +97,9 @@ func (d *Director) scheduleEnd(s *Stall, at time.Duration) {
 	})
 }
 
-// Allow sets the time by which all future stalls must end. It overrides the lengths that the
-// faults ask for.
-func (d *Director) Allow(until time.Duration) {
+// SetStallDeadline sets the time by which all future stalls must end. It overrides the lengths
+// that the faults ask for.
+func (d *Director) SetStallDeadline(until time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.stallDeadline = until

@@ -11,13 +11,13 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// Late returns the duration to use in place of a sleep of d. The result is 0.1% longer, so that the
-// sleeper wakes late as in real time, and time.Since(start) > d holds. It is also at least a
+// Late returns the duration to use in place of a sleep of d. The result is 0.1% longer, so that
+// the sleeper wakes late as in real time, and time.Since(start) > d holds. It is also at least a
 // millisecond, so that polling stays cheap. A duration of 0 or less is returned unchanged.
 //
 // Late blocks forever if the caller's simulated process has been stopped after a crash.
 func Late(d time.Duration) time.Duration {
-	stalls.Proceed()
+	stalls.BlockIfStopped()
 	if d <= 0 {
 		return d
 	}

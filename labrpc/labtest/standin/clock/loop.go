@@ -40,7 +40,7 @@ func (l *Loop) Turn() {
 
 // sleepIfBusy sleeps briefly if the loop has run for many iterations without blocking.
 func (l *Loop) sleepIfBusy() {
-	stalls.Proceed() // This blocks forever if the simulated process has crashed.
+	stalls.BlockIfStopped() // This blocks forever if the simulated process has crashed.
 	now := time.Now().UnixNano()
 	if stalls.HasJustSpun() {
 		// Time has advanced only because a mutex detected the busy waiting first, and slept. Skip

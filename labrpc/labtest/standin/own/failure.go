@@ -19,7 +19,7 @@ func failRun(w *sim.World, text string) {
 			text += "\nat " + position
 		}
 	}
-	w.Fail(sim.CheckTestPasses, "%s", text)
+	w.FailCheck(sim.CheckTestPasses, "%s", text)
 }
 
 // callersInTests returns the "file:line" of each caller that is in a test file, innermost first.

@@ -21,15 +21,15 @@ type raceLock struct {
 	holder  atomic.Pointer[stalls.Owner] // simulated process that last acquired the lock
 }
 
-// isEnabled reports whether the mutex was first used in a run that looks for data races. The answer
-// never changes, so that Lock and Unlock always use the same implementation.
+// isEnabled reports whether the mutex was first used in a run that looks for data races. The
+// answer never changes, so that Lock and Unlock always use the same implementation.
 func (l *raceLock) isEnabled() bool {
 	if !race.Enabled {
 		return false
 	}
 	if l.enabled.Load() == nil {
 		owner := stalls.Current()
-		detectsRaces := owner != nil && owner.Free
+		detectsRaces := owner != nil && owner.DetectsRaces
 		l.enabled.CompareAndSwap(nil, &detectsRaces)
 	}
 	return *l.enabled.Load()
@@ -61,7 +61,7 @@ func (l *raceLock) backOff(waited time.Duration) {
 
 // tryLock makes one attempt to acquire l, and reports whether it succeeded.
 func (l *raceLock) tryLock(mode lockMode) bool {
-	stalls.Linger() // Occasionally pause, so that others run between two critical sections.
+	stalls.Jitter() // Occasionally pause, so that others run between two critical sections.
 	if mode == writeMode {
 		return l.TryLock()
 	}

@@ -18,9 +18,9 @@ const (
 	spinSleep = time.Millisecond
 )
 
-// A spinDetector detects a loop that acquires a lock over and over without blocking, for example to
-// wait until its server is the leader. Such a loop would stop virtual time, so the awaited event
-// could never happen.
+// A spinDetector detects a loop that acquires a lock over and over without blocking, for example
+// to wait until its server is the leader. Such a loop would stop virtual time, so the awaited
+// event could never happen.
 type spinDetector struct {
 	mu           sync.Mutex
 	lockCalls    int       // number of lock calls since the last check
@@ -35,7 +35,8 @@ func (s *spinDetector) sleepIfSpinning() {
 	isSpinning := s.countCall()
 	if isSpinning {
 		time.Sleep(spinSleep)
-		stalls.Spun() // Tell the detector of busy loops that this sleep was not the loop's own.
+		// Tell the detector of busy loops that this sleep was not the loop's own.
+		stalls.RecordSpin()
 	}
 }
 

@@ -27,7 +27,7 @@ func LocalLinks(s *labtest.Suite, w *sim.World) {
 func CheckPace(s *labtest.Suite, w *sim.World, operations int, average time.Duration) {
 	const limit = 2 * time.Minute
 	if s.AsCourse(w) && time.Duration(operations)*average > limit {
-		w.Fail(sim.CheckTimeLimit.Citing("the course's bound"),
+		w.FailCheck(sim.CheckTimeLimit.Citing("the course's bound"),
 			"An operation took %v on average, and the course allows %v for %d in a row.",
 			average.Truncate(time.Microsecond), limit, operations)
 	}

@@ -210,7 +210,7 @@ func speed(s *Store) {
 		k.Get("x")
 	})
 	if took > most && !(s.asCourse() && labtest.BadLuck(s.Clients.World)) {
-		s.Fail(rsmtest.CheckOperationsAreFast,
+		s.FailCheck(rsmtest.CheckOperationsAreFast,
 			"A put took %v on average, more than %v. Does the leader wait for its next heartbeat?",
 			took, most.Truncate(time.Millisecond))
 	}
@@ -247,7 +247,7 @@ func onePartition(s *Store) {
 	read := s.Go(get.Name, func(*sim.Actor) { get.Get("1") })
 	s.Sleep(time.Second)
 	if wrote() || read() {
-		s.Fail(rsmtest.CheckMinorityCompletesNothing,
+		s.FailCheck(rsmtest.CheckMinorityCompletesNothing,
 			"Two of five servers, cut off from the others, have answered: put %v, get %v.",
 			wrote(), read())
 	}
@@ -259,7 +259,7 @@ func onePartition(s *Store) {
 	healed := s.Now()
 	if !bound.Met(s.suite, s.Clients.World, 4*time.Second, wrote) ||
 		!s.Eventually(versiontest.Patience, func() bool { return wrote() && read() }) {
-		s.Fail(rsmtest.CheckCompletesAfterHealing,
+		s.FailCheck(rsmtest.CheckCompletesAfterHealing,
 			"%v after the partition ended, some have no answer: put %v, get %v.",
 			(s.Now() - healed).Round(time.Second), wrote(), read())
 	}
@@ -311,7 +311,7 @@ func snapshotSize(s *Store) {
 	})
 	s.CheckSizes(s.limit)
 	if size := slices.Max(s.SnapshotSizes()); size > most || size == 0 {
-		violate := s.Fail
+		violate := s.FailCheck
 		if size == 0 {
 			violate = s.FailBeyond
 		}

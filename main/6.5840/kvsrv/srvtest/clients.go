@@ -95,7 +95,7 @@ const patience = 5 * time.Minute
 
 // await checks that ended reports true within patience.
 func (c *clients) await(ended func() bool) {
-	c.Assert(c.Eventually(patience, ended), rsmtest.CheckOperationsAreAnswered,
+	c.Ensure(c.Eventually(patience, ended), rsmtest.CheckOperationsAreAnswered,
 		"Clients have waited for %v.", patience)
 }
 

@@ -109,7 +109,7 @@ func (c *clients) oneKey(n, each int) {
 		last := -1
 		for _, a := range all {
 			at := strings.Index(final, a.value)
-			c.Assert(at > last && strings.Count(final, a.value) == 1,
+			c.Ensure(at > last && strings.Count(final, a.value) == 1,
 				rsmtest.CheckWriteHappensOnce,
 				"%s must be in the value once, after its client's earlier appends: %s", a.value,
 				final)

@@ -59,7 +59,7 @@ func reliablePut(c *versiontest.Clients) {
 			if err := k.Put(key, k.Value(), version); err != want {
 				// With added faults, a lost reply makes the put return ErrMaybe.
 				c.Declare(sim.Kinds{contract.Scripted: {versiontest.CheckErrorsMatchCourse.Name}})
-				c.Fail(versiontest.CheckErrorsMatchCourse,
+				c.FailCheck(versiontest.CheckErrorsMatchCourse,
 					"A put at version %d to a key that %s returned %v.", version,
 					contract.Term(which), err)
 			}
@@ -86,12 +86,12 @@ func unreliableNet(c *versiontest.Clients) {
 					err = k.Put("k", k.Value(), version)
 				}
 				if err != rpc.ErrVersion {
-					c.Fail(soleMaybeWasExecuted,
+					c.FailCheck(soleMaybeWasExecuted,
 						"A second put at version %d returned %v.", version, err)
 				}
 			}
 			if _, now, _ := k.Get("k"); now != version+1 {
-				c.Fail(versiontest.CheckPutMakesOneVersion,
+				c.FailCheck(versiontest.CheckPutMakesOneVersion,
 					"After a put at version %d there is %d.",
 					version, now)
 			}

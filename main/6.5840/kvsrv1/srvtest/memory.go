@@ -72,7 +72,7 @@ func memory(suite *labtest.Suite, im Implementation) labtest.Scenario {
 						"bytes more for each of them.", clients, size, each)
 			}
 		}
-		grown(c.Fail, held, allowed)
+		grown(c.FailCheck, held, allowed)
 		grown(c.FailBeyond, empty+size, most)
 		bound.CheckPace(suite, w, puts, took/time.Duration(2*len(all)))
 	}

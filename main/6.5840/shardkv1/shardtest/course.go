@@ -293,7 +293,7 @@ func (ks *keySet) sharded(down ...int) {
 
 func initQuery(st *Store) {
 	config := st.admin.Query()
-	st.Assert(config.Num == 1 && config.Shards[0] == shardcfg.Gid1 && len(config.Groups) == 1,
+	st.Ensure(config.Num == 1 && config.Shards[0] == shardcfg.Gid1 && len(config.Groups) == 1,
 		configIsAsStored, "%v", config)
 }
 
@@ -301,7 +301,7 @@ func oneGroup(st *Store) {
 	ks := st.write(20)
 	ks.check()
 	leader, _, found := st.groups[1].LeaderNow()
-	st.Assert(found, groupHasLeader, "It has answered, and nobody leads.")
+	st.Ensure(found, groupHasLeader, "It has answered, and nobody leads.")
 	st.Inject(fault.Schedule{{Kind: fault.KindCrash, Nodes: st.groups[1].Names(leader)}})
 	ks.check()
 }
@@ -330,7 +330,7 @@ func deletes(st *Store) {
 		most = most + 2*perGroup*courseMaxRaftState
 		violate = st.FailBeyond
 		const growth = 10_000
-		st.Assert(snapshot(1)+snapshot(2) <= first+growth, movedShardsAreDeleted,
+		st.Ensure(snapshot(1)+snapshot(2) <= first+growth, movedShardsAreDeleted,
 			"The snapshot of one group had %d bytes, and now those of two have %d; the limit "+
 				"is %d.", first, snapshot(1)+snapshot(2), first+growth)
 		if first < len(ks.keys)*size/4 { // too few even if it is old and compressed
@@ -384,7 +384,7 @@ func progressShutdown(st *Store) {
 	st.crash(2, 3)
 	bound.LocalLinks(st.suite, st.World)
 	ended := st.Go(ks.client.Name, func(*sim.Actor) { served.read() })
-	st.Assert(bound.Met(st.suite, st.World, 2*time.Second, ended) &&
+	st.Ensure(bound.Met(st.suite, st.World, 2*time.Second, ended) &&
 		st.Eventually(patience, ended),
 		rsmtest.CheckOperationsAreAnswered.Citing("the course's bound"),
 		"Groups 2 and 3 are down. A client has not read %d keys of groups 4 and 5 within 2 s.",
@@ -424,7 +424,7 @@ func progressJoin(st *Store) {
 		reads += len(stable.keys)
 		took := st.Now() - began
 		inTime := func() bool { return took < span || (reads >= least && took < 2*span) }
-		st.Assert(bound.Met(st.suite, st.World, 0, inTime),
+		st.Ensure(bound.Met(st.suite, st.World, 0, inTime),
 			rsmtest.CheckOperationsAreAnswered.Citing("the course's bound"),
 			"While groups joined and left, %d reads of shards that don't "+
 				"move took %v. The course asks for %d in %v, and waits %v for the last one.",
@@ -457,15 +457,15 @@ func waitForGroups(st *Store) {
 		var next *shardcfg.ShardConfig
 		ended := st.Go("administrator", func(*sim.Actor) { next = change(of) })
 		st.Sleep(away)
-		st.Assert(!ended(), changeWaitsForAllGroups,
+		st.Ensure(!ended(), changeWaitsForAllGroups,
 			"It has ended, and group %d was down all the time.", group)
 		st.launch(group)
 		bound.LocalLinks(st.suite, st.World)
 		const late = "%v after group %d came back, it has not."
-		st.Assert(bound.Met(st.suite, st.World, limit, ended),
+		st.Ensure(bound.Met(st.suite, st.World, limit, ended),
 			changeEnds.Citing("the course's bound"), late, limit, group)
 		st.Net().SetDefault(fault.Healthy)
-		st.Assert(st.Eventually(patience, ended), changeEnds, late, patience, group)
+		st.Ensure(st.Eventually(patience, ended), changeEnds, late, patience, group)
 		st.inForce(next, st.admin.Query(), of)
 	}
 	away := 2 * time.Second
@@ -527,11 +527,11 @@ func (st *Store) partitionRecovery(rounds, clients int, comesBack bool) {
 		next := st.Controller()
 		st.within(patience, newControllerRecovers, next.Init)
 		config := next.Query()
-		st.Assert(config.Num > before && int64(config.Num) >= stored.Load(), newControllerRecovers,
+		st.Ensure(config.Num > before && int64(config.Num) >= stored.Load(), newControllerRecovers,
 			"Configuration %d was in force before, and is still.", config.Num)
 		// With many lost messages, a second may be too short for c to store its goal.
 		inTime := func() bool { return int64(config.Num) >= c.goal.Load() }
-		st.Assert(inTime() || (st.setup.Unreliable && bound.Met(st.suite, st.World, 0, inTime)),
+		st.Ensure(inTime() || (st.setup.Unreliable && bound.Met(st.suite, st.World, 0, inTime)),
 			newControllerRecovers,
 			"%s had not stored its goal, configuration %d, when it was cut off.", c.Name,
 			c.goal.Load())
@@ -600,7 +600,7 @@ func partitionedJoin(st *Store) {
 	next := st.Controller()
 	st.within(patience, newControllerRecovers, next.Init)
 	config := next.Query()
-	st.Assert(config.IsMember(2), newControllerRecovers, "Group 2 has no shard: %v.", config)
+	st.Ensure(config.IsMember(2), newControllerRecovers, "Group 2 has no shard: %v.", config)
 	st.Heal()
 	st.await(patience, ended, changeEnds, contract.Say("%s is connected again", c.Name))
 	st.Sleep(time.Second)

@@ -132,7 +132,7 @@ func (o *owners) sent(e *labrpc.Event, kind string, args reflect.Value) {
 			t.installed = max(t.installed, q.num)
 		}
 		if o.tells {
-			o.tellOnce(e.From, contract.Say("moves shards for configuration %d", q.num))
+			o.logOnce(e.From, contract.Say("moves shards for configuration %d", q.num))
 		}
 	default: // it may be a way to install a shard
 		o.unknown = true
@@ -152,7 +152,7 @@ func (o *owners) replied(e *labrpc.Event, reply reflect.Value) {
 		return
 	}
 	if err.String() == rpc.ErrWrongGroup && q.before.frozen > q.before.installed && o.tells {
-		o.tellOnce(e.From, contract.Say("gets ErrWrongGroup for %.40q: group %d has frozen shard "+
+		o.logOnce(e.From, contract.Say("gets ErrWrongGroup for %.40q: group %d has frozen shard "+
 			"%d for configuration %d", q.key, q.gid, q.shard, q.before.frozen))
 	}
 	if err.String() != rpc.OK {

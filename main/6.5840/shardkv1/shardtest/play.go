@@ -24,7 +24,7 @@ func (st *Store) player() func(*sim.Actor, sim.Operation) {
 			return
 		}
 		if json.Unmarshal(o.Arg, &group) != nil || (o.Op != "join" && o.Op != "leave") {
-			st.Fail(sim.CheckValidCase,
+			st.FailCheck(sim.CheckValidCase,
 				"%s %v: expected init, or join or leave with the number of a group", o.Node, o)
 		}
 		switch {

@@ -70,7 +70,7 @@ func newStore(w *sim.World, suite *labtest.Suite, im code, setup setup, servers 
 	// Our own store reports the states of its shards, which say more.
 	owners.tells = suite.Foreign && w.Traced()
 	if owners.tells {
-		tellStored(w)
+		logConfigWrites(w)
 	}
 	brakeRetries(w)
 	declareQuotes(w)
@@ -204,13 +204,13 @@ func (st *Store) settled() {
 	for i, key := range oneOfEach() {
 		for _, g := range st.all() {
 			if config.Shards[i] != tester.Tgid(g) {
-				st.Assert(!st.finds(g, key), oneGroupServesShard,
+				st.Ensure(!st.finds(g, key), oneGroupServesShard,
 					"Group %d still finds the key %q of shard %d, which belongs to group %d: %v",
 					g, key, i, config.Shards[i], config)
 			}
 		}
 	}
-	st.Assert(st.Eventually(patience, func() bool { return st.moves.settled(config) }),
+	st.Ensure(st.Eventually(patience, func() bool { return st.moves.settled(config) }),
 		movedShardsAreDeleted, "%v after the last change: %v; %v", patience, config, st.moves)
 }
 

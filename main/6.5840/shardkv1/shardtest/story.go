@@ -16,9 +16,9 @@ import (
 	"6.824/raft/rafttest"
 )
 
-// tellStored adds each successful Put to the configuration server to the story, with the
+// logConfigWrites adds each successful Put to the configuration server to the story, with the
 // configuration's number if the value is one.
-func tellStored(w *sim.World) {
+func logConfigWrites(w *sim.World) {
 	assign := w.DeclareShards(func(key string) int { return int(shardcfg.Key2Shard(key)) })
 	puts := map[call]reflect.Value{}
 	w.OnMessage(func(e *labrpc.Event) {
@@ -43,19 +43,19 @@ func tellStored(w *sim.World) {
 			value := field(args, "Value").String()
 			if json.Unmarshal([]byte(value), &config) == nil && config.Num > 0 {
 				assign(config.Num, config.Shards)
-				w.Steer(e.From, "stores configuration %d under the key %q", config.Num, key)
+				w.Annotate(e.From, "stores configuration %d under the key %q", config.Num, key)
 			} else {
-				w.Steer(e.From, "stores a value under the key %q", key)
+				w.Annotate(e.From, "stores a value under the key %q", key)
 			}
 		}
 	})
 }
 
-// tellOnce adds a line to the story, unless it has that line already.
-func (o *owners) tellOnce(who string, line contract.Message) {
+// logOnce adds a line to the story, unless it has that line already.
+func (o *owners) logOnce(who string, line contract.Message) {
 	if id := [2]string{who, line.String()}; !o.told[id] {
 		o.told[id] = true
-		o.w.Steer(who, "%s", line)
+		o.w.Annotate(who, "%s", line)
 	}
 }
 

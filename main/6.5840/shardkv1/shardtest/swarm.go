@@ -31,7 +31,7 @@ func reconfigurations(st *Store) {
 	controllers.Stop()
 	st.Heal()
 	st.start(st.all()...)
-	st.Assert(st.Eventually(2*patience, controllers.Ended), changeEnds,
+	st.Ensure(st.Eventually(2*patience, controllers.Ended), changeEnds,
 		"%v after the last fault, a controller has not ended.", 2*patience)
 	st.within(patience, newControllerRecovers, st.admin.Init)
 	l.Finish(patience, healthy)

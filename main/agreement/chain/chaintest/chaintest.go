@@ -83,7 +83,8 @@ func Return(c *agreetest.Cluster) {
 	all := c.Counter(progress.CountFinalized)
 	c.Heal()
 	if all == 0 || !c.Eventually(5*time.Second, func() bool { return final() > before }) {
-		c.Fail(progress.MissedBlocksAreFetched, "%s has finalized nothing since it is back", lost)
+		c.FailCheck(progress.MissedBlocksAreFetched, "%s has finalized nothing since it is back",
+			lost)
 	}
 	c.Recover(l)
 }

@@ -144,7 +144,7 @@ func (c *council) fight() (sent int64) {
 // loyal is a war without traitors. It takes exactly as many messages as the algorithms say.
 func (c *council) loyal() {
 	if got := c.fight(); got != int64(c.messages()*c.battles()) {
-		c.Fail(messagesPerDecision, "%d battles took %d messages, not %d each",
+		c.FailCheck(messagesPerDecision, "%d battles took %d messages, not %d each",
 			c.battles(), got, c.messages())
 	}
 }

@@ -101,6 +101,6 @@ func (c *council) ended() {
 // violate reports a violation. In a schedule by hand there may be too many traitors for one.
 func (c *council) violate(check sim.Check, format string, args ...any) {
 	if c.breaks || len(c.traitors) <= c.m {
-		c.Fail(check, format, args...)
+		c.FailCheck(check, format, args...)
 	}
 }

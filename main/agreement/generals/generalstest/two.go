@@ -55,12 +55,12 @@ func twoGenerals(w *sim.World, im Implementation) {
 		return obeyed
 	}
 	if got := war(); len(got) != 2 || got[0] != generals.Attack || got[1] != generals.Attack {
-		w.Fail(bothAttack, "All messengers arrive, and the generals choose %v.", got)
+		w.FailCheck(bothAttack, "All messengers arrive, and the generals choose %v.", got)
 	}
 	w.Inject(fault.Schedule{{At: round*time.Duration(k) - round/2*min(1, time.Duration(k)),
 		For:  round,
 		Kind: fault.KindCut, From: names[k%2 : k%2+1], To: names[(k+1)%2 : (k+1)%2+1]}})
 	if got := war(); len(got) != 2 || got[0] == got[1] {
-		w.Fail(lostMessageSplitsGenerals, "%d confirmations, and they choose %v.", k, got)
+		w.FailCheck(lostMessageSplitsGenerals, "%d confirmations, and they choose %v.", k, got)
 	}
 }

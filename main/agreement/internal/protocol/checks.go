@@ -48,7 +48,7 @@ func Eventually(w *sim.World, limit time.Duration, done func() bool) bool {
 // and does not return.
 func Await(w *sim.World, limit time.Duration, what string, done func() bool) {
 	if !Eventually(w, limit, done) {
-		w.Fail(sim.CheckLiveness, "no %s within %v", what, limit.Round(time.Second))
+		w.FailCheck(sim.CheckLiveness, "no %s within %v", what, limit.Round(time.Second))
 		w.FailNow()
 	}
 }

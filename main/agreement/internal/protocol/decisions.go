@@ -31,7 +31,7 @@ func (d *decisionLog) add(w *sim.World, client, decision, before string) {
 		if other == decision { // a version number, say
 			other = "another decision"
 		}
-		w.Fail(oneStory,
+		w.FailCheck(oneStory,
 			"%s is told that %s %s. Clients were told before that %s does.",
 			client, decision, place, other)
 	}

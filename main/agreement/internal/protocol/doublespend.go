@@ -29,7 +29,7 @@ func doubleSpend(w *sim.World, n, liars int) {
 		_, err = thief.Pay(secret, thief.Key(), 1, 1)
 	}
 	if err != nil {
-		w.Fail(sim.CheckLiveness, "the attacker can't pay: %v", err)
+		w.FailCheck(sim.CheckLiveness, "the attacker can't pay: %v", err)
 		return
 	}
 	w.Logf("%s pays %s, and on the secret chain itself", l.names[0], l.names[honest])

@@ -177,11 +177,11 @@ func (b *battle) finish() Work {
 	army := fmt.Sprintf("%d of %d generals are traitors.", len(b.traitors), len(b.names))
 	switch {
 	case len(obeyed) > 1:
-		b.w.Fail(sameOrder, "%s ATTACK is obeyed by %s, and RETREAT by %s.", army,
+		b.w.FailCheck(sameOrder, "%s ATTACK is obeyed by %s, and RETREAT by %s.", army,
 			who(generals.Attack), who(generals.Retreat))
 	case len(obeyed) == 1 && who(generals.Attack) == "" &&
 		!slices.Contains(b.traitors, b.names[0]):
-		b.w.Fail(loyalOrder, "%s No loyal lieutenant obeys the loyal commander.", army)
+		b.w.FailCheck(loyalOrder, "%s No loyal lieutenant obeys the loyal commander.", army)
 	}
 	return work
 }

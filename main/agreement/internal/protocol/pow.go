@@ -116,7 +116,7 @@ func (l *miners) Work() Work {
 // alive ends the run if a node has stopped by itself.
 func (l *miners) alive(err error) {
 	if err != nil {
-		l.w.Fail(sim.CheckLiveness, "%v", err)
+		l.w.FailCheck(sim.CheckLiveness, "%v", err)
 	}
 }
 

@@ -82,7 +82,7 @@ func (r race) finish(nodes racers, confirmations func() int) {
 	r.w.Heal()
 	r.await("common chain", nodes.Converged)
 	if confirmations() == 0 {
-		r.w.Fail(confirmedStays, "A request had %d confirmations, and "+
+		r.w.FailCheck(confirmedStays, "A request had %d confirmations, and "+
 			"is undone: %d of %d participants had a secret chain that led by %d blocks.",
 			k, r.liars, r.n, ahead)
 	}

@@ -32,12 +32,12 @@ func (l *log) ask(w *sim.World, limit time.Duration) time.Duration {
 	var decided atomic.Bool
 	w.Go(fmt.Sprint(l.name, " times request ", l.since(0)), func(a *sim.Actor) {
 		if a.Sleep(limit); !decided.Load() {
-			w.Fail(sim.CheckLiveness, "no decision within %v", limit)
+			w.FailCheck(sim.CheckLiveness, "no decision within %v", limit)
 		}
 	})
 	began := w.Now()
 	if !l.decide(w.Self()) {
-		w.Fail(sim.CheckLiveness, "a request of %s failed", l.name)
+		w.FailCheck(sim.CheckLiveness, "a request of %s failed", l.name)
 		w.FailNow()
 	}
 	decided.Store(true)

@@ -52,7 +52,7 @@ func MeasureCrashes(t *testing.T, c protocol.Protocol, n int, seed int64, show *
 			}
 			// The first answer may have been on its way.
 			if !protocol.Eventually(w, limit, func() bool { return client.since(crashed) >= 2 }) {
-				w.Fail(othersGoOn, "%d of %d replicas are down, and for %v no new request "+
+				w.FailCheck(othersGoOn, "%d of %d replicas are down, and for %v no new request "+
 					"has been decided.", down, n, limit.Round(time.Second))
 				return
 			}
@@ -93,7 +93,7 @@ func MeasureSplit(t *testing.T, c protocol.Protocol, n int, seed int64) (s Split
 		}
 		s.Left, s.Right = left.since(cut), right.since(cut)
 		if !c.Forks && s.Left+s.Right > 0 {
-			w.Fail(halfIsNoQuorum, "the halves made %d and %d decisions",
+			w.FailCheck(halfIsNoQuorum, "the halves made %d and %d decisions",
 				s.Left, s.Right)
 		}
 		w.Heal()
@@ -114,7 +114,7 @@ func undone(w *sim.World, c protocol.Protocol, cluster protocol.Cluster, forked 
 	}
 	k := cluster.Undone()
 	if (k > 0) != forked {
-		w.Fail(onlyForksUndo, "%d decisions were taken back", k)
+		w.FailCheck(onlyForksUndo, "%d decisions were taken back", k)
 	}
 	return k
 }

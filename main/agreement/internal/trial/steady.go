@@ -76,7 +76,7 @@ func MeasureSteady(t *testing.T, c protocol.Protocol, n, decisions int, seed int
 			s.Chain = max(s.Chain, count.chain(answered))
 			first, last := executed.after(began+protocol.Delta, n)
 			if math.IsNaN(last) && !c.Forks {
-				w.Fail(sim.CheckLiveness, "only %d of %d replicas have executed a request",
+				w.FailCheck(sim.CheckLiveness, "only %d of %d replicas have executed a request",
 					len(executed.at), n)
 			}
 			s.First += first / float64(decisions)

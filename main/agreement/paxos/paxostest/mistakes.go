@@ -23,7 +23,7 @@ func oldBackup(c *agreetest.Cluster) {
 	m.Disk().Restore(backup)
 	c.OnEvent(func(e sim.Event) {
 		if _, voted := e.State.(paxos.Voted); voted && e.Node == name {
-			c.Fail(votesSurviveCrashes, "%s votes with an outdated disk", name)
+			c.FailCheck(votesSurviveCrashes, "%s votes with an outdated disk", name)
 		}
 	})
 	m.Start()

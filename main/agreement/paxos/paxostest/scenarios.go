@@ -62,7 +62,7 @@ func duel(c *agreetest.Cluster) {
 	})
 	l := c.Load(agreetest.Load{Clients: 1, Operations: 2})
 	if !c.Eventually(5*time.Minute, func() bool { return c.Counter(countLeaders) >= rounds }) {
-		c.Fail(progress.LeaderEmerges, "%d ballots in 5 minutes", c.Counter(countBallots))
+		c.FailCheck(progress.LeaderEmerges, "%d ballots in 5 minutes", c.Counter(countBallots))
 	}
 	if c.Counter(countChosen) == 0 {
 		c.Add(countUndecidedBallots, c.Counter(countLeaders))
@@ -158,7 +158,7 @@ func laggard(c *agreetest.Cluster) {
 		return !slices.ContainsFunc(c.Replicas,
 			func(name string) bool { return executed[name] < all })
 	}) {
-		c.Fail(progress.AllLearnChosenValue,
+		c.FailCheck(progress.AllLearnChosenValue,
 			"%d values are chosen, and the servers have executed %v", all, executed)
 	}
 }
@@ -184,13 +184,13 @@ func half(c *agreetest.Cluster) {
 	before := c.Counter(countChosen)
 	c.Sleep(5 * time.Second)
 	if now := c.Counter(countChosen); now != before {
-		c.Fail(progress.HalfOfServersCannotDecide, "%d values were chosen", now-before)
+		c.FailCheck(progress.HalfOfServersCannotDecide, "%d values were chosen", now-before)
 	}
 	c.Count(countStalled)
 	if crash {
 		c.Machine(some[0]).Start()
 		if !c.Eventually(10*time.Second, func() bool { return c.Counter(countChosen) > before }) {
-			c.Fail(progress.MajorityDecides, "One more server is up, and nothing is chosen.")
+			c.FailCheck(progress.MajorityDecides, "One more server is up, and nothing is chosen.")
 		}
 	}
 	c.Recover(l)

@@ -31,7 +31,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := agreetest.Protocol{
 		Name: "paxos", Sizes: []int{3, 4, 5}, Scenarios: scenarios(), Quorum: quorum.Majority,
 		Watch: func(c *agreetest.Cluster) {
-			m := newMonitor(len(c.Replicas), c.Fail, c.Count)
+			m := newMonitor(len(c.Replicas), c.FailCheck, c.Count)
 			c.OnEvent(m.see)
 		},
 	}.Suite(im, opts...)

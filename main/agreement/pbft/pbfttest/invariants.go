@@ -94,7 +94,7 @@ func (k *checker) see(e sim.Event) {
 func once[K comparable](k *checker, seen map[K]auth.Digest, key K, d auth.Digest,
 	check sim.Check, node string) {
 	if was, ok := seen[key]; ok && was != d {
-		k.Fail(check, "At %s, %v has %s, but it was %s elsewhere.", node, key, d, was)
+		k.FailCheck(check, "At %s, %v has %s, but it was %s elsewhere.", node, key, d, was)
 	}
 	seen[key] = d
 }
@@ -104,7 +104,8 @@ func once[K comparable](k *checker, seen map[K]auth.Digest, key K, d auth.Digest
 func (k *checker) execute(node string, e pbft.Executed) {
 	last, running := k.executed[node]
 	if k.committed[e.Seq] != e.Digest || (running && e.Seq != last+1) {
-		k.Fail(sameExecutionOrder, "%s has executed request %d, %s, after %d. %s has committed.",
+		k.FailCheck(sameExecutionOrder,
+			"%s has executed request %d, %s, after %d. %s has committed.",
 			node, e.Seq, e.Digest, last, k.committed[e.Seq])
 	}
 	k.executed[node] = e.Seq
@@ -119,7 +120,7 @@ func (k *checker) checkpoint(node string, c *pbft.Certificate) {
 		}
 	}
 	if n := len(k.Replicas); signers.Len() < quorum.Byzantine(n) {
-		k.Fail(watermarkNeedsQuorum,
+		k.FailCheck(watermarkNeedsQuorum,
 			"%s takes checkpoint %d for stable, which %d of %d replicas have signed.",
 			node, c.Seq, signers.Len(), n)
 	}
@@ -137,7 +138,8 @@ func (k *checker) enter(node string, m *pbft.NewView) {
 		newViewFollowsFromProofs, node)
 	for i, p := range m.O {
 		if p.View != m.View || p.Seq != m.O[0].Seq+uint64(i) {
-			k.Fail(newViewLeavesNoGaps, "%s begins view %d with %d at %d.", node, m.View, p.Seq, i)
+			k.FailCheck(newViewLeavesNoGaps, "%s begins view %d with %d at %d.", node, m.View,
+				p.Seq, i)
 		}
 	}
 	k.Count(countNewViews)

@@ -142,7 +142,7 @@ func starvation(c *agreetest.Cluster) {
 		rest = c.Load(agreetest.Load{})
 	}
 	if !c.Eventually(5*time.Second, one.Ended) {
-		c.Fail(progress.NoClientStarves, "%s has had no answer for 5 s.", "client/0")
+		c.FailCheck(progress.NoClientStarves, "%s has had no answer for 5 s.", "client/0")
 	}
 	c.Recover(rest)
 }
@@ -261,7 +261,7 @@ func lateForView(c *agreetest.Cluster) {
 	late, other := c.Replicas[3], c.Replicas[1]
 	if !c.Eventually(5*time.Second,
 		func() bool { return views[late] > 0 && views[late] == views[other] }) {
-		c.Fail(progress.NewViewIsAccepted,
+		c.FailCheck(progress.NewViewIsAccepted,
 			"%s is in view %d, and %s in view %d.", late, views[late], other, views[other])
 	}
 	c.Recover(l)

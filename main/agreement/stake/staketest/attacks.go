@@ -94,7 +94,7 @@ func bouncingAttack(c *agreetest.Cluster) {
 		c.Sleep(span + time.Millisecond)
 	}
 	if more := c.Counter(progress.CountFinalized) - final; more < 5*4 {
-		c.Fail(progress.FinalityGoesOn, "only %d times", more)
+		c.FailCheck(progress.FinalityGoesOn, "only %d times", more)
 	}
 	c.Recover(nil)
 }
@@ -104,7 +104,7 @@ func awaitSlashing(c *agreetest.Cluster, id int) {
 	if !c.Eventually(10*time.Second, func() bool {
 		return c.Counter(countSlashed(int(id))) > 0
 	}) {
-		c.Fail(progress.LiarsLoseDeposits, "validator %d has not", id)
+		c.FailCheck(progress.LiarsLoseDeposits, "validator %d has not", id)
 	}
 }
 
@@ -181,7 +181,7 @@ func (im Implementation) longRange(c *agreetest.Cluster) {
 		case trusted == (stake.Checkpoint{}) && !known:
 			c.Count(countFooled)
 		case trusted != (stake.Checkpoint{}) && !known:
-			c.Fail(trustedCheckpointStays, "a newcomer that trusts %v finalizes %v",
+			c.FailCheck(trustedCheckpointStays, "a newcomer that trusts %v finalizes %v",
 				trusted, final)
 		}
 	}
@@ -217,7 +217,7 @@ func (im Implementation) grinding(c *agreetest.Cluster) {
 			first = leaders
 		}
 		if !slices.Equal(first, leaders) || len(leaders) == 0 {
-			c.Fail(leaderLotteryIsUnbiased, "%v and %v", first, leaders)
+			c.FailCheck(leaderLotteryIsUnbiased, "%v and %v", first, leaders)
 			return
 		}
 	}

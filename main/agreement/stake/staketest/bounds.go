@@ -87,10 +87,11 @@ func checkFinalityStalls(c *agreetest.Cluster, span time.Duration) {
 	blocks := c.Counter(countBlocks)
 	c.Sleep(span)
 	if more := c.Counter(progress.CountFinalized) - final; more > 0 {
-		c.Fail(progress.FinalityNeedsTwoThirds, "%d checkpoints were finalized without them", more)
+		c.FailCheck(progress.FinalityNeedsTwoThirds, "%d checkpoints were finalized without them",
+			more)
 	}
 	if made := int(c.Counter(countBlocks) - blocks); made < int(span/slot)/4 {
-		c.Fail(progress.ChainGrowsWithoutFinality, "%d blocks in %v", made, span)
+		c.FailCheck(progress.ChainGrowsWithoutFinality, "%d blocks in %v", made, span)
 	}
 }
 
@@ -112,7 +113,7 @@ func conflict(c *agreetest.Cluster, liars int) {
 		if !c.Eventually(5*time.Second, func() bool {
 			return int(c.Counter(countEvidencePrefix+name)) >= liars
 		}) {
-			c.World.Fail(progress.EvidencePoolsNameCulprits,
+			c.World.FailCheck(progress.EvidencePoolsNameCulprits,
 				"%s knows %d guilty validators, and %d have lied",
 				name, c.Counter(countEvidencePrefix+name), liars)
 		}
@@ -149,7 +150,8 @@ func returns(c *agreetest.Cluster) {
 	c.Heal()
 	c.Sleep(500 * time.Millisecond)
 	if lost := c.Counter(countLostBlocksPrefix + c.Replicas[0]); lost > deep {
-		c.Fail(progress.DeepBlocksStay, "%d blocks are lost, and %d were deep", lost, lost-deep)
+		c.FailCheck(progress.DeepBlocksStay, "%d blocks are lost, and %d were deep", lost,
+			lost-deep)
 	}
 	c.Recover(nil)
 }

@@ -138,7 +138,8 @@ func (m *monitor) reveals(b *stake.Block) {
 	for before := m.blocks[b.Parent]; before != nil; before = m.blocks[before.Parent] {
 		if before.Proposer == b.Proposer {
 			if sha256.Sum256(b.Reveal[:]) != before.Reveal && !m.renewed(b) {
-				m.c.Fail(leaderLotteryIsUnbiased, "%d has made up a number in %v", b.Proposer, b)
+				m.c.FailCheck(leaderLotteryIsUnbiased, "%d has made up a number in %v", b.Proposer,
+					b)
 			}
 			return
 		}
@@ -180,7 +181,8 @@ func (m *monitor) signed(v stake.Vote) (slashable bool) {
 func (m *monitor) voted(v stake.Vote, who string) {
 	m.c.Count(countVotes)
 	if m.signed(v) {
-		m.c.Fail(noSlashableVotes, "%s votes for %v, after %v", who, v.Link, m.votes[v.Validator])
+		m.c.FailCheck(noSlashableVotes, "%s votes for %v, after %v", who, v.Link,
+			m.votes[v.Validator])
 	}
 }
 
@@ -197,13 +199,13 @@ func (m *monitor) justifies(r stake.Justified, who string) {
 	m.c.Count(countJustified)
 	m.links[r.Link], m.justified[r.Link.Target] = true, true
 	if s := r.Link.Source; s.Epoch > 0 && !m.justified[s] {
-		m.c.Fail(sourceIsJustified, "%s: %v", who, r.Link)
+		m.c.FailCheck(sourceIsJustified, "%s: %v", who, r.Link)
 	}
 	var voters quorum.Set
 	for id := r.Block; id != r.Link.Target.Block; {
 		b := m.blocks[id]
 		if b == nil {
-			m.c.Fail(targetIsAncestor, "%s: %v", who, r.Link)
+			m.c.FailCheck(targetIsAncestor, "%s: %v", who, r.Link)
 			return
 		}
 		for _, v := range b.Votes {
@@ -239,7 +241,7 @@ func (m *monitor) majority(r stake.Justified, voters quorum.Set, set string,
 		}
 	}
 	if 3*voted < 2*total {
-		m.c.Fail(justifiedByTwoThirds, "%v is justified with %d of %d in the %s set",
+		m.c.FailCheck(justifiedByTwoThirds, "%v is justified with %d of %d in the %s set",
 			r.Link.Target, voted, total, contract.Term(set))
 	}
 }
@@ -248,7 +250,7 @@ func (m *monitor) majority(r stake.Justified, voters quorum.Set, set string,
 func (m *monitor) follows(r stake.Head, who string) {
 	if latest := m.latest[who]; !m.broken &&
 		(r.Justified.Epoch < latest.Epoch || m.bypasses(r.Block, r.Justified.Block)) {
-		m.c.Fail(forkChoiceRule,
+		m.c.FailCheck(forkChoiceRule,
 			"%s follows %v with %v, though it knows %v", who, r.Block, r.Justified, latest)
 	}
 	if lost := m.lost(m.heads[who], r.Block); lost > 0 {
@@ -310,7 +312,7 @@ func (m *monitor) finalizes(r stake.Finalized, who string) {
 		direct = direct || (l.Source == r.Checkpoint && l.Target.Epoch == r.Checkpoint.Epoch+1)
 	}
 	if !direct {
-		m.c.Fail(finalHasJustifiedChild, "%s: %v", who, r.Checkpoint)
+		m.c.FailCheck(finalHasJustifiedChild, "%s: %v", who, r.Checkpoint)
 	}
 	for i, id := range r.Blocks {
 		height := r.Height - len(r.Blocks) + 1 + i
@@ -321,11 +323,11 @@ func (m *monitor) finalizes(r stake.Finalized, who string) {
 		}
 		m.broken = true
 		if guilty, total := m.stakeOf(m.guilty); 3*guilty < total {
-			m.c.World.Fail(accountableSafety,
+			m.c.World.FailCheck(accountableSafety,
 				"%s finalizes block %v at height %d, others %v. Guilty are only %v.",
 				who, id, height, other, slices.Collect(m.guilty.All()))
 		}
-		m.c.Fail(noConflictingFinality,
+		m.c.FailCheck(noConflictingFinality,
 			"%s finalizes block %v at height %d, others %v.", who, id, height, other)
 	}
 }
@@ -335,7 +337,7 @@ func (m *monitor) accuses(e stake.Evidence, who string) {
 	m.signed(e.A)
 	m.signed(e.B)
 	if !m.guilty.Has(e.A.Validator) || e.A.Validator != e.B.Validator {
-		m.c.Fail(evidenceIsValid, "%s has %v", who, e)
+		m.c.FailCheck(evidenceIsValid, "%s has %v", who, e)
 	}
 	m.c.Count(countEvidencePrefix + who)
 }

@@ -49,7 +49,7 @@ func deposits(c *agreetest.Cluster) {
 		if m.Method == "Replica.Change" {
 			c.Count(countChanges)
 			if c.Counter(countChanges) > 100 {
-				c.Fail(progress.ChangeIsPassedOnOnce, "three changes make 100 messages")
+				c.FailCheck(progress.ChangeIsPassedOnOnce, "three changes make 100 messages")
 				pass.Drop = true
 			}
 		}
@@ -88,7 +88,7 @@ func onlyVotes(c *agreetest.Cluster) {
 	})
 	if !c.Eventually(3*time.Second,
 		func() bool { return c.Counter(progress.CountFinalizedBy(behind)) > 0 }) {
-		c.Fail(progress.MissedBlocksAreFetched,
+		c.FailCheck(progress.MissedBlocksAreFetched,
 			"%s hears the others' votes, but has finalized nothing", behind)
 	}
 	release()

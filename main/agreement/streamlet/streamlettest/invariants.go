@@ -63,10 +63,10 @@ func watch(c *agreetest.Cluster) {
 // notarized chains that it has seen, whatever crashes it has been through.
 func (m *monitor) votes(r streamlet.Voted, who string) {
 	if r.Epoch <= m.voted[who] {
-		m.c.Fail(oneVotePerEpoch, "%s votes in epoch %d after %d", who, r.Epoch, m.voted[who])
+		m.c.FailCheck(oneVotePerEpoch, "%s votes in epoch %d after %d", who, r.Epoch, m.voted[who])
 	}
 	if r.Length <= m.longest[who] {
-		m.c.Fail(votesExtendLongestChain,
+		m.c.FailCheck(votesExtendLongestChain,
 			"%s votes for a chain of %d blocks, and knows a notarized one of %d",
 			who, r.Length, m.longest[who])
 	}
@@ -77,7 +77,7 @@ func (m *monitor) votes(r streamlet.Voted, who string) {
 func (m *monitor) notarizes(r streamlet.Notarized, who string) {
 	m.longest[who] = max(m.longest[who], r.Length)
 	if 3*r.Voters.Len() < 2*len(m.c.Replicas) {
-		m.c.Fail(notarizationNeedsQuorum, "%s counts %d votes of %d",
+		m.c.FailCheck(notarizationNeedsQuorum, "%s counts %d votes of %d",
 			who, r.Voters.Len(), len(m.c.Replicas))
 	}
 	if _, known := m.notarized[r.Block]; known {
@@ -86,7 +86,7 @@ func (m *monitor) notarizes(r streamlet.Notarized, who string) {
 	m.c.Count(countNotarizedBlocks)
 	m.notarized[r.Block] = r
 	if other, taken := m.epochs[r.Epoch]; taken && other != r.Block {
-		m.c.Fail(oneNotarizedBlockPerEpoch, "epoch %d has %v and %v", r.Epoch, other, r.Block)
+		m.c.FailCheck(oneNotarizedBlockPerEpoch, "epoch %d has %v and %v", r.Epoch, other, r.Block)
 	}
 	m.epochs[r.Epoch] = r.Block
 }
@@ -100,12 +100,13 @@ func (m *monitor) finalizes(r streamlet.Finalized, who string) {
 	parent := m.notarized[m.notarized[last].Parent].Epoch // 0 for the first block
 	next, ok := m.notarized[m.epochs[r.Epoch+1]]
 	if parent != r.Epoch-1 || !ok || next.Parent != last {
-		m.c.Fail(threeEpochsFinalize, "%s finalizes %v of epoch %d", who, last, r.Epoch)
+		m.c.FailCheck(threeEpochsFinalize, "%s finalizes %v of epoch %d", who, last, r.Epoch)
 	}
 	for i, id := range r.Blocks {
 		length := r.Length - len(r.Blocks) + 1 + i
 		if other, known := m.final[length]; known && other != id {
-			m.c.Fail(consistency, "%s finalizes %v as block %d, others %v", who, id, length, other)
+			m.c.FailCheck(consistency, "%s finalizes %v as block %d, others %v", who, id, length,
+				other)
 		}
 		m.final[length] = id
 	}

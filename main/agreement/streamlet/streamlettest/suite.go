@@ -153,7 +153,7 @@ func clientsVote(c *agreetest.Cluster) {
 			Signature: chaintest.KeysOf(client).Sign(block)}})
 	c.Sleep(epoch)
 	if c.Counter(countNotarizedBlocks) > 0 {
-		c.Fail(notarizationNeedsQuorum, "two players and a client notarize one")
+		c.FailCheck(notarizationNeedsQuorum, "two players and a client notarize one")
 	}
 	c.Recover(nil)
 }
@@ -166,7 +166,8 @@ func restarts(c *agreetest.Cluster) {
 			epoch := p.Block.Epoch
 			id := p.Block.Digest()
 			if other, known := proposed[epoch]; known && other != id {
-				c.Fail(oneVotePerEpoch, "the leader of epoch %d signs %v and %v", epoch, other, id)
+				c.FailCheck(oneVotePerEpoch, "the leader of epoch %d signs %v and %v", epoch,
+					other, id)
 			}
 			proposed[epoch] = id
 		}

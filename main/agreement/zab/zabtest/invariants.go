@@ -109,7 +109,7 @@ func watch(c *agreetest.Cluster) {
 // violate counts which checks fail, for scenarios in which some must.
 func (k *checker) violate(check sim.Check, format string, args ...any) {
 	k.Count(countViolations(check))
-	k.Cluster.Fail(check, format, args...)
+	k.Cluster.FailCheck(check, format, args...)
 }
 
 func (k *checker) check(name string, r *replica, event any) {

@@ -57,7 +57,7 @@ func (p *deliveries) even(c *agreetest.Cluster) bool {
 // converge checks that nobody is left behind once clients are silent and all faults are over.
 func (p *deliveries) converge(c *agreetest.Cluster) {
 	if !c.Eventually(5*time.Second, func() bool { return p.even(c) }) {
-		c.Fail(progress.AllReplicasCatchUp,
+		c.FailCheck(progress.AllReplicasCatchUp,
 			"5 s after the last request they have delivered %v", p.delivered)
 	}
 }

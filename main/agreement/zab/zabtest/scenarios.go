@@ -118,7 +118,7 @@ func rejoin(c *agreetest.Cluster) {
 		c.Sleep(away + 500*time.Millisecond)
 	}
 	if n := c.Counter(countEstablishedLeaders); n != 1 {
-		c.Fail(progress.LeaderWithQuorumStays,
+		c.FailCheck(progress.LeaderWithQuorumStays,
 			"Only followers failed, and yet %d leaders were established.", n)
 	}
 	c.Recover(l)
@@ -141,14 +141,15 @@ func stall(c *agreetest.Cluster) {
 	before := c.Counter(sim.CountOperations)
 	c.Sleep(2 * time.Second)
 	if c.Counter(sim.CountOperations) == before {
-		c.Fail(progress.MajorityIsEnough, "%d of %d replicas have stopped, and nobody answers.",
+		c.FailCheck(progress.MajorityIsEnough,
+			"%d of %d replicas have stopped, and nobody answers.",
 			f, len(order))
 	}
 	stop(f)
 	before = c.Counter(sim.CountOperations)
 	c.Sleep(2 * time.Second)
 	if c.Counter(sim.CountOperations) != before {
-		c.Fail(progress.DecisionNeedsMajority,
+		c.FailCheck(progress.DecisionNeedsMajority,
 			"%d of %d replicas have stopped, and the others still answer.", f+1, len(order))
 	}
 	c.Recover(l)
@@ -182,7 +183,7 @@ func halfLinks(c *agreetest.Cluster) {
 		{Kind: fault.KindCut, From: c.Replicas[:1], To: c.Replicas[3:]}})
 	l := c.Load(agreetest.Load{Clients: 1, Operations: 1})
 	if !c.Eventually(time.Second, l.Ended) {
-		c.Fail(progress.MajorityIsEnough,
+		c.FailCheck(progress.MajorityIsEnough,
 			"%s has no quorum, and keeps three others from electing a leader", c.Replicas[0])
 	}
 	c.Recover(l)

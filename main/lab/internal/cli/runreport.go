@@ -47,6 +47,7 @@ func (r *runCommand) reportResults(ctx context.Context) error {
 // newVerdict collects the results of the run. groups holds the failures, grouped by cause.
 func (r *runCommand) newVerdict(ctx context.Context, groups []runner.Group,
 	processResult report.ProcessResult) *report.Verdict {
+	interrupted := ctx.Err() != nil // a later Ctrl-C does not make the run incomplete
 	isUnstarted := func(t *runner.Tally) bool { return t.Done == 0 }
 	verdict := &report.Verdict{
 		Tallies:   r.tallies,
@@ -59,7 +60,7 @@ func (r *runCommand) newVerdict(ctx context.Context, groups []runner.Group,
 		BrokenLabs: r.ws.Broken,
 		Unreached:  reach.Gaps(r.tallies),
 
-		Interrupted:       ctx.Err() != nil,
+		Interrupted:       interrupted,
 		StoppedByFailFast: r.shard.stoppedByFailFast,
 		StoppedByHangs:    r.shard.stoppedByHangs,
 		Partial:           r.timeLimit > 0 && slices.ContainsFunc(r.tallies, isUnstarted),

@@ -14,7 +14,7 @@ import (
 )
 
 // Some pages of the web site show real test runs or measurements. They are recorded from the
-// current code whenever the site is built.
+// current code, and then cached.
 
 // recordPage makes the recorded page at path, and adds a link back to the front page. The page is
 // either a lab's tour, or the table that compares the agreement protocols.

@@ -25,7 +25,7 @@ func (p *Process) Unmodelled(feature string) error {
 	use := findCallSite().place.appendTo(contract.Say("%.200s", feature))
 	err := fmt.Errorf("%s is not simulated", use)
 	if p.machine != nil {
-		p.system.world.Fail(sim.CheckModelled, "%v", err)
+		p.system.world.FailCheck(sim.CheckModelled, "%v", err)
 	}
 	return err
 }

@@ -70,7 +70,7 @@ type counter struct {
 func (c *counter) DoOp(req any) any {
 	r, ok := req.(request)
 	if !ok && c.process.Alive() {
-		c.history.Fail(requestsAreUnchanged, "%s is to execute a %s.",
+		c.history.FailCheck(requestsAreUnchanged, "%s is to execute a %s.",
 			c.process.Name(), fmt.Sprintf("%T", req))
 		return nil
 	}
@@ -91,7 +91,7 @@ func (c *counter) Snapshot() []byte { return binary.AppendUvarint(nil, uint64(c.
 func (c *counter) Restore(state []byte) {
 	n, size := binary.Uvarint(state)
 	if (size != len(state) || size <= 0) && c.process.Alive() {
-		c.history.Fail(snapshotIsUnchanged,
+		c.history.FailCheck(snapshotIsUnchanged,
 			"%s restores %d bytes: %x.", c.process.Name(), len(state), state)
 	}
 	c.mu.Lock()
@@ -126,21 +126,21 @@ func (h *history) executed(server string, n int, r request) {
 	before, known := h.at[id]
 	switch {
 	case n > len(h.order):
-		h.Fail(replicasExecuteSameRequests,
+		h.FailCheck(replicasExecuteSameRequests,
 			"%s executes request %d of client %d as number %d, and nobody has executed number %d.",
 			server, r.Seq, r.Client, n, len(h.order))
 	case n < len(h.order) && known && before < n:
-		h.Fail(replicasExecuteSameRequests,
+		h.FailCheck(replicasExecuteSameRequests,
 			"%s executes request %d of client %d a second time, as number %d: its state has it "+
 				"already, as number %d.", server, r.Seq, r.Client, n, before)
 	case n < len(h.order) && h.order[n] != r:
 		was := h.order[n]
-		h.Fail(replicasExecuteSameRequests,
+		h.FailCheck(replicasExecuteSameRequests,
 			"%s executes request %d of client %d as number %d, where another has "+
 				"executed request %d of client %d.",
 			server, r.Seq, r.Client, n, was.Seq, was.Client)
 	case known && before != n:
-		h.Fail(rsmtest.CheckRequestIsExecutedOnce,
+		h.FailCheck(rsmtest.CheckRequestIsExecutedOnce,
 			"%s executes request %d of client %d as number %d, and it was number %d before.",
 			server,
 			r.Seq, r.Client, n, before)
@@ -157,19 +157,19 @@ func (h *history) answered(r request, got any, seen int) (n int) {
 	defer h.mu.Unlock()
 	res, ok := got.(result)
 	if ok && (res.Client != r.Client || res.Seq != r.Seq) {
-		h.Fail(clientGetsOwnResult,
+		h.FailCheck(clientGetsOwnResult,
 			"Client %d submitted its request %d, and got OK and the result of request %d of "+
 				"client %d, which was executed as number %d.",
 			r.Client, r.Seq, res.Seq, res.Client, res.Position)
 		return res.Position
 	}
 	if at, executed := h.at[[2]int{r.Client, r.Seq}]; !ok || !executed || res.Position != at {
-		h.Fail(clientGetsOwnResult,
+		h.FailCheck(clientGetsOwnResult,
 			"Client %d submitted its request %d, and got OK and %+v.", r.Client, r.Seq, got)
 		return res.Position
 	}
 	if res.Position < seen {
-		h.Fail(requestsTakeEffectInOrder,
+		h.FailCheck(requestsTakeEffectInOrder,
 			"Client %d submitted its request %d when number %d had been answered, and it became "+
 				"number %d.", r.Client, r.Seq, seen-1, res.Position)
 	}

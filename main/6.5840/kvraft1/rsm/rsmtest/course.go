@@ -157,7 +157,7 @@ func leaderPartition(g *Group) {
 	g.cut(old)
 	submitters := g.start(requests, func(a *sim.Actor, c *client) {
 		if c.once(a, old) {
-			g.Fail(minorityExecutesNothing,
+			g.FailCheck(minorityExecutesNothing,
 				"One of three servers, cut off from the others, has answered a request with OK.")
 		}
 	})
@@ -166,7 +166,7 @@ func leaderPartition(g *Group) {
 	g.all(1, Patience, "two of three servers are connected", one)
 	g.Sleep(time.Second)
 	if submitters.Ended() {
-		g.Fail(submitWaitsWhenCutOff,
+		g.FailCheck(submitWaitsWhenCutOff,
 			"A leader that can't reach the others does not know whether its requests will be "+
 				"executed, and its clients could not ask anybody else. But Submit has returned.")
 	}

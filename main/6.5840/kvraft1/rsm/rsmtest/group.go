@@ -143,8 +143,8 @@ func (g *Group) client() *client {
 
 func (c *client) name() string { return fmt.Sprintf("client/%d", c.number) }
 
-// asked is the argument of a request in a case file.
-type asked struct {
+// requestArg is the argument of a request in a case file.
+type requestArg struct {
 	Server int  `json:"server"`         // the server that the client asks first
 	Size   int  `json:"size,omitempty"` // the size of the request, in bytes
 	Once   bool `json:"once,omitempty"` // the client asks nobody else
@@ -233,7 +233,7 @@ func (g *Group) submit(asked *replica, r request) (rpc.Err, any) {
 
 // once submits a request to one server.
 func (c *client) once(a *sim.Actor, server int) bool {
-	returned := c.calls(asked{Server: server, Once: true})
+	returned := c.calls(requestArg{Server: server, Once: true})
 	n, ok := c.submit(a, server, 0)
 	returned(n, ok)
 	return ok
@@ -241,7 +241,7 @@ func (c *client) once(a *sim.Actor, server int) bool {
 
 // do submits requests to one server after the other, until one is executed.
 func (c *client) do(a *sim.Actor, size int) {
-	returned := c.calls(asked{Server: c.server, Size: size})
+	returned := c.calls(requestArg{Server: c.server, Size: size})
 	for try, began := 1, a.Now(); ; try++ {
 		if c.g.reachable(c.server) {
 			if n, ok := c.submit(a, c.server, size); ok {
@@ -348,7 +348,7 @@ func (g *Group) player() func(*sim.Actor, sim.Operation) {
 }
 
 // play submits a request, and reports whether the operation is a valid one.
-func (g *Group) play(a *sim.Actor, c *client, op string, arg asked) (valid bool) {
+func (g *Group) play(a *sim.Actor, c *client, op string, arg requestArg) (valid bool) {
 	if op != "submit" {
 		return false
 	}

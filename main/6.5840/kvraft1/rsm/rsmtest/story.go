@@ -40,7 +40,7 @@ func storyteller() func(sim.Event) contract.Message {
 
 // calls records that the client asks for something. Call returned with the result of
 // [client.submit] when it has an answer.
-func (c *client) calls(what asked) (returned func(n int, ok bool)) {
+func (c *client) calls(what requestArg) (returned func(n int, ok bool)) {
 	c.g.Asks("submit", c.name(), what)()
 	id := uint64(c.seq)
 	c.g.Record(sim.Event{Kind: trace.KindInvoke, Node: c.name(), N: id, State: "Submit"})

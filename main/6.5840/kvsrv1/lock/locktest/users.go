@@ -111,12 +111,12 @@ func (u *user) acquire() {
 	u.holders[u.lock] = u.name
 	u.holds = true
 	u.mu.Unlock()
-	if !asked && !u.Free() { // a free run does not see requests
+	if !asked && !u.DetectsRaces() { // a free run does not see requests
 		u.FailBeyond(lockIsInStore,
 			"%s has acquired the lock %q without a request to the store.", u.name, u.lock)
 	}
 	if holder != "" && holder != u.name {
-		u.Fail(rsmtest.CheckLockHasOneHolder,
+		u.FailCheck(rsmtest.CheckLockHasOneHolder,
 			"%s has acquired the lock %q while %s held it.", u.name, u.lock, holder)
 	}
 	u.Count(countAcquired)
@@ -166,7 +166,7 @@ func (us *users) player() func(*sim.Actor, sim.Operation) {
 		func(_ *sim.Actor, mine map[string]*user, o sim.Operation) {
 			var a asked
 			if json.Unmarshal(o.Arg, &a) != nil || (o.Op != "acquire" && o.Op != "release") {
-				us.Fail(sim.CheckValidCase, `%s %v: expected acquire or release, with `+
+				us.FailCheck(sim.CheckValidCase, `%s %v: expected acquire or release, with `+
 					`{"lock":…}`, o.Node, o)
 				return
 			}

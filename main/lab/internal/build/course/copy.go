@@ -52,7 +52,7 @@ func (w *moduleWriter) copyPackage(dir string) (*parsedPackage, error) {
 	if !w.usesRepoTests() && w.lab.name != "mr" {
 		// If the package declares a Persister, make the Persister report every save.
 		repoFiles, _ := filepath.Glob(filepath.Join(w.repo.dir, "*", "*.go"))
-		instrument.TellSaves(texts, w.persisterHookPackage(), repoFiles...)
+		instrument.HookSaves(texts, w.persisterHookPackage(), repoFiles...)
 	}
 	if err := w.writeCopy(dir, texts); err != nil {
 		return nil, err

@@ -118,7 +118,7 @@ func (inst *instrumenter) instrumentPackage(pkg dependency) error {
 	if isUserCodeOrTiny(pkg.ImportPath) {
 		// Connect the package's own Persister, if it has one, to the simulated disk. The call also
 		// updates sources.
-		changed := instrument.TellSaves(sources, instrument.SimulatedDisk, inst.solutionFiles...)
+		changed := instrument.HookSaves(sources, instrument.SimulatedDisk, inst.solutionFiles...)
 		inst.addTexts(changed)
 	}
 

@@ -7,7 +7,7 @@ import (
 )
 
 // A persister is the analysis of a package's own Persister type, the course's stand-in for a disk.
-// Students may change that type freely. [TellSaves] needs to find every write to it, in order to
+// Students may change that type freely. [HookSaves] needs to find every write to it, in order to
 // insert a call of the hook Saved.
 type persister struct {
 	typeInfo
@@ -25,8 +25,9 @@ type persister struct {
 	hookInserted bool // whether any call of Saved has been inserted
 }
 
-// findPersister analyzes a package's Persister. It returns nil if the package has none that is like
-// the course's, if it calls the hook already, or if a file at otherPaths writes its stored fields.
+// findPersister analyzes a package's Persister. It returns nil if the package has none that is
+// like the course's, if it calls the hook already, or if a file at otherPaths writes its stored
+// fields.
 func findPersister(files []*file, otherPaths []string) *persister {
 	p := &persister{
 		typeInfo: checkTypes(files),
@@ -162,8 +163,8 @@ func receiverIdent(fn function) *ast.Ident {
 	return fn.Recv.List[0].Names[0]
 }
 
-// pointerSource returns the source of a *Persister expression for x, such as "&rf.disk". It returns
-// "" unless x is, points to, or embeds a Persister.
+// pointerSource returns the source of a *Persister expression for x, such as "&rf.disk". It
+// returns "" unless x is, points to, or embeds a Persister.
 func (p *persister) pointerSource(x ast.Expr) string {
 	typ := p.typeOf(x)
 	source := types.ExprString(x)

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// This file finds where code holds the lock of a Persister. The hook that [TellSaves] inserts takes
-// that lock, so a call of the hook in such a place would deadlock.
+// This file finds where code holds the lock of a Persister. The hook that [HookSaves] inserts
+// takes that lock, so a call of the hook in such a place would deadlock.
 
 // A lockOp is a call that takes or releases a Persister's lock.
 type lockOp struct {
@@ -87,8 +87,8 @@ func isBetweenSections(ops []lockOp, n ast.Node) bool {
 	return next > 0 && !ops[next].isUnlock
 }
 
-// mayLockIndirectly reports whether a function other than the Persister's methods may hold the lock
-// in a way that lockOpsIn does not see.
+// mayLockIndirectly reports whether a function other than the Persister's methods may hold the
+// lock in a way that lockOpsIn does not see.
 func (p *persister) mayLockIndirectly(fn function) bool {
 	if p.isMethod(fn) {
 		return false

@@ -12,19 +12,23 @@ import (
 // SimulatedDisk is the package whose function Saved copies a Persister to the simulator's disk.
 const SimulatedDisk = "6.824/raft/rafttest/adapt"
 
-// hookedMarker is the empty method by which the test suites recognize a Persister that calls Saved.
+// hookedMarker is the empty method by which the test suites recognize a Persister that calls
+// Saved.
 const hookedMarker = "TellsSaved"
 
-// TellSaves makes a package call a hook, the function Saved of hookPackage, after each write to its
-// own Persister type. The simulator then sees what is on the disk, and can crash a machine during a
-// save. TellSaves updates sources, and returns the files that have changed. otherPaths are the
-// files of the packages that may import this one.
+// HookSaves makes a package call a hook, the function Saved of hookPackage, after each write to
+// its own Persister type. The simulator then sees what is on the disk, and can crash a machine
+// during a save. TellSaves updates sources, and returns the files that have changed. otherPaths
+// are the files of the packages that may import this one.
 //
 // A write without the hook would be lost in a crash. So if TellSaves cannot cover every write, it
 // changes nothing. The suites then copy the Persister at a crash, as the course's tests do.
-func TellSaves(sources map[string][]byte, hookPackage string,
+func HookSaves(sources map[string][]byte, hookPackage string,
 	otherPaths ...string) map[string][]byte {
-	mentionsPersister := func(text []byte) bool { return bytes.Contains(text, []byte("Persister")) }
+	mentionsPersister := func(text []byte) bool {
+		return bytes.Contains(text,
+			[]byte("Persister"))
+	}
 	if !slices.ContainsFunc(slices.Collect(maps.Values(sources)), mentionsPersister) {
 		return nil
 	}

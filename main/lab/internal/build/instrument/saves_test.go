@@ -88,11 +88,11 @@ func TestEveryWriteToAPersisterIsTold(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			sources := withPersister(regexp.MustCompile("«.*?»").ReplaceAllString(source, ""))
-			require.Contains(t, string(TellSaves(sources, "hook")["a.go"]), "TellsSaved")
+			require.Contains(t, string(HookSaves(sources, "hook")["a.go"]), "TellsSaved")
 			_, got, _ := strings.Cut(string(sources["b.go"]), "\n")
 			want := strings.NewReplacer("«", "", "»", "", "Saved(", "labadapt.Saved(")
 			require.Equal(t, want.Replace(source), got)
-			require.Empty(t, TellSaves(sources, "hook"), "a second time")
+			require.Empty(t, HookSaves(sources, "hook"), "a second time")
 		})
 	}
 }
@@ -120,7 +120,7 @@ func TestPersisterWithHiddenWritesIsLeftAlone(t *testing.T) {
 			"func f(d interface{ put() }) { d.put() }",
 	} {
 		t.Run("", func(t *testing.T) {
-			require.Zero(t, len(TellSaves(withPersister(source), "hook")), source)
+			require.Zero(t, len(HookSaves(withPersister(source), "hook")), source)
 		})
 	}
 }
@@ -134,7 +134,7 @@ func TestSaveIsToldWhereverTheReadersAre(t *testing.T) {
 			"type Persister struct{ inner }" + save,
 	} {
 		source = strings.Replace(source, "inner) Save", "inner) Set", 1)
-		got := TellSaves(map[string][]byte{"a.go": []byte(source)}, "hook")["a.go"]
+		got := HookSaves(map[string][]byte{"a.go": []byte(source)}, "hook")["a.go"]
 		require.Contains(t, string(got), "Save(a, b []byte) { defer labadapt.Saved(p)", source)
 	}
 }
@@ -146,7 +146,7 @@ func TestExportedFieldIsFollowedUnlessAnotherPackageWritesIt(t *testing.T) {
 		"d.Snap = nil": false, "e := d; set(&e.Snap)": false} {
 		text := "package kv\nfunc f(d *raft.Persister) { " + use + " }"
 		require.NoError(t, os.WriteFile(other, []byte(text), 0o644))
-		changed := TellSaves(map[string][]byte{"a.go": exported}, "hook", other)
+		changed := HookSaves(map[string][]byte{"a.go": exported}, "hook", other)
 		require.Equal(t, followed, len(changed) > 0, use)
 	}
 }

@@ -15,8 +15,7 @@ import (
 // failures would also fail the course's tests, and which are "beyond the course".
 
 // printCourseResults lists the failures within and beyond the course, followed by the notes on the
-// user's code. Even if nothing failed, it prints the caveats: the reasons why a test of the course
-// may fail although our version of that test passes.
+// user's code. Even if nothing failed, it prints the caveats on the results.
 func (v *Verdict) printCourseResults(out screen.Screen) {
 	if v.isComparableToCourse() {
 		v.printCourseFailures(out)
