@@ -3,8 +3,9 @@ package disk
 // An Attachment is an in-memory object, such as the course's Persister, in which a process keeps
 // its persistent state instead of in files.
 type Attachment interface {
-	// Crash is called when the machine crashes, before its process is stopped. The attachment must
-	// discard anything that the process saves afterwards. Crash must not call methods of the disk.
+	// Crash is called when the simulated machine crashes, before its process is stopped. The
+	// attachment must discard anything that the process saves afterwards. Crash must not call
+	// methods of the disk.
 	Crash()
 }
 

@@ -44,7 +44,8 @@ type drive struct {
 	writesUntilCrash int       // countdown to a crash during a write; 0 means none
 	crashMode        CrashMode // mode of the scheduled crash
 
-	// Counters that serve as sequence numbers for randFor.
+	// Counters of hung writes, slow writes and crashes, which serve as sequence numbers for
+	// randFor.
 	hungWrites uint64
 	slowWrites uint64
 	crashes    uint64
@@ -54,7 +55,7 @@ type drive struct {
 type Events struct {
 	// Wrote is called when a write takes effect or fails, unless its volume is fenced off.
 	Wrote func(Write)
-	// Crashed is called during the write that [Disk.CrashAtWrite] has selected, and must call
+	// Crashed is called during the write that [Disk.CrashAtWrite] selected, and must call
 	// [Disk.Crash]. If Crashed is nil, the disk calls Crash itself.
 	Crashed func(CrashMode)
 	// Touched, if not nil, is called when a fault affects a write. The argument is the kind of the

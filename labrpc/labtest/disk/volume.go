@@ -69,8 +69,8 @@ func (v *Volume) Replace(files map[string][]byte) error {
 	return v.write(w, w.Bytes, apply)
 }
 
-// Rename renames the file from to the name to, and replaces files as [Volume.Replace] does, in one
-// atomic step. Unsynced appends to the renamed file become durable.
+// Rename changes a file's name, and replaces the files in the map files as [Volume.Replace] does,
+// in one atomic step. Unsynced appends to the renamed file become durable.
 func (v *Volume) Rename(from, to string, files map[string][]byte) error {
 	w, replace := v.prepareReplace(files)
 	w.File += " " + from + "→" + to

@@ -8,8 +8,8 @@ import (
 	"6.824/labrpc"
 )
 
-// A classifier sorts RPC messages into kinds without knowing the protocol. For example, it tells a
-// granted vote from a refused one, and a heartbeat from an append with entries.
+// A classifier sorts RPC messages into kinds without knowing the protocol. For example, it
+// distinguishes a granted vote from a refused one, and a heartbeat from an append with entries.
 type classifier struct {
 	pendingRequests map[callID]string // kind of each request that has no reply yet
 	lastExchange    map[string]string // for each server, the request and reply it handled last

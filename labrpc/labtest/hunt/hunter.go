@@ -16,13 +16,13 @@ import (
 // countStrikes names the counter of the faults that a Hunter has injected.
 const countStrikes = "hunted"
 
-// strikeDelay is the time between the decision to strike and the fault. It gives the fault an
-// instant of its own, so that it falls between the same events when the schedule is replayed.
+// strikeDelay is the time between the decision to strike and the fault. It gives the fault a
+// unique virtual time, so that it falls between the same events when the schedule is replayed.
 const strikeDelay = time.Microsecond
 
 // The timing of a Hunter.
 const (
-	minPollMillis, maxPollMillis            = 5, 30   // interval between checks of who leads
+	minPollMillis, maxPollMillis            = 5, 30   // interval between polls for the leader
 	maxNewLeaderMillis                      = 30      // wait before a new leader is struck
 	minCooldownMillis, cooldownSpreadMillis = 20, 600 // quiet time after a strike
 

@@ -161,7 +161,7 @@ const (
 	dropMessage
 	crashDuringWrite
 	crashOnArrival
-	cutIncoming // the group receives the victim's messages, but the victim never learns that
+	cutIncoming // drop the group's messages to the victim, but not the reverse
 	isolateVictim
 )
 

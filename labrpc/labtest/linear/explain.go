@@ -19,7 +19,8 @@ const (
 )
 
 // explainViolation explains why ops is not linearizable. It takes the smallest partition that is
-// not linearizable, and shows the first answer that fits no order and the calls before that answer.
+// not linearizable, and shows the first answer that no linearization explains, and the calls
+// before that answer.
 func (c *checker) explainViolation(ops []porcupine.Operation) Verdict {
 	c.deadline = time.Now().Add(explainTimeout)
 	parts := c.split(ops)
@@ -132,8 +133,8 @@ func (c *checker) describeLongestOrder(ops []porcupine.Operation) contract.Messa
 		len(longest), text)
 }
 
-// preferTranslatable returns a message that reads as text. It uses translatable if that has the
-// same English wording, because a verbatim message cannot be translated.
+// preferTranslatable returns a message whose English wording is text. It returns translatable if
+// that has this wording, because a verbatim message cannot be translated.
 func preferTranslatable(translatable contract.Message, text string) contract.Message {
 	if translatable.String() == text {
 		return translatable

@@ -38,7 +38,7 @@ type optionalOutput struct{}
 // A prunedState is a state of the pruned search.
 type prunedState struct {
 	state       any  // state of the user's model
-	isAfterOpen bool // whether the last step was an open operation, which the next step must need
+	isAfterOpen bool // whether the last step was an open operation
 	beforeOpen  any  // model state before that open operation; set only if isAfterOpen
 	isAfterEnd  bool // whether the end marker has been placed
 }
@@ -153,7 +153,8 @@ func removeEndMarker(order []porcupine.Operation) []porcupine.Operation {
 	if i := slices.IndexFunc(order, isMarker); i >= 0 {
 		order = slices.Delete(order, i, i+1)
 	} else {
-		// The order is partial. Open operations at its end were tried, but led nowhere.
+		// The order is partial. Open operations at its end were tried, but enabled no further
+		// step.
 		for len(order) > 0 && isOptional(order[len(order)-1]) {
 			order = order[:len(order)-1]
 		}

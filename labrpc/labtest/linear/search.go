@@ -25,7 +25,7 @@ type searchOutcome struct {
 	isPruned bool                        // whether the outcome comes from searchPruned
 }
 
-// orders returns the complete and partial linearizations that the search has found.
+// orders returns the complete and partial linearizations that the search found.
 func (s searchOutcome) orders() [][]porcupine.Operation {
 	var orders [][]porcupine.Operation
 	for _, order := range slices.Concat(s.info.PartialLinearizationsOperations()...) {
@@ -45,7 +45,7 @@ func (s searchOutcome) orders() [][]porcupine.Operation {
 	return orders
 }
 
-// longestOrder returns the longest linearization, complete or partial, that a search has found.
+// longestOrder returns the longest linearization, complete or partial, that a search found.
 func longestOrder(outcome searchOutcome) []porcupine.Operation {
 	var longest []porcupine.Operation
 	for _, order := range outcome.orders() {
@@ -66,10 +66,10 @@ func (c *checker) search(parts [][]porcupine.Operation, mode searchMode) searchO
 
 // The parameters of alternateSearches.
 const (
-	maxOpenForPlainSearch = 4
-	initialStepsPerOp     = 200
-	stepGrowthFactor      = 4
-	maxStepsPerRound      = 4_000_000
+	maxOpenForPlainSearch = 4         // with more open operations, the pruned search is tried too
+	initialStepsPerOp     = 200       // the first round's step limit, per operation
+	stepGrowthFactor      = 4         // multiplies the step limit after each round
+	maxStepsPerRound      = 4_000_000 // the step limit beyond which the rounds end
 )
 
 // alternateSearches chooses between porcupine's plain search and [checker.searchPruned].

@@ -86,7 +86,7 @@ func (c *checker) linearizesByWindows(model porcupine.Model, part []porcupine.Op
 
 	for len(remaining) > windowSize {
 		order := c.orderWindow(model, remaining[:windowSize])
-		// Give up unless the window makes at least as much progress as it has to repeat.
+		// Give up unless the window finalizes at least as many operations as it searches again.
 		if order == nil || order.length < 2*windowOverlap {
 			return false
 		}

@@ -54,6 +54,7 @@ func (s *shrinker) tryBatch(candidates []*Case) int {
 // adopt makes c the best case, given the failing outcome of its run.
 func (s *shrinker) adopt(c *Case, outcome *sim.Outcome) {
 	c.Digest = outcome.Digest
+	// A played case lists all its faults and operations, so those after the violation can go.
 	if c.Played {
 		c.removeAfter(outcome.Violation.At)
 	}
@@ -120,6 +121,7 @@ func (s *shrinker) reproduces(c *Case, outcome *sim.Outcome) bool {
 		return true
 	}
 	if c.Played {
+		// Code written for the course need not work in very small replica groups.
 		if s.original.Learners && c.Nodes != s.best.Nodes {
 			return groupsAreLargeEnough(s.original.Machines, outcome.Machines)
 		}
@@ -135,8 +137,8 @@ func (s *shrinker) reproduces(c *Case, outcome *sim.Outcome) bool {
 			return false
 		}
 	}
-	// The time means nothing if runs are not deterministic. Nor does it for linearizability, which
-	// is checked only when the clients have finished.
+	// The violation's time is not comparable if runs are nondeterministic, or if the check is
+	// linearizability, which is checked only when the clients have finished.
 	mayBeLater := s.retries > 0 || outcome.Violation.Check == checks.Linearizability
 	return mayBeLater || outcome.Violation.At <= s.bestOutcome.Violation.At
 }

@@ -36,8 +36,8 @@ type header struct {
 	Version int            `json:"version,omitempty"` // format version; omitted for version 1
 }
 
-// The formats of the comments that store Release, Without and Added. These are not header fields,
-// because earlier releases reject a header with unknown fields.
+// The formats of the comments that store the fields Release, Without and Added of a [Case]. These
+// are not header fields, because earlier releases reject a header with unknown fields.
 const (
 	releaseComment = "# saved by release %d of the library\n"
 	withoutComment = "# with -without %s\n"

@@ -8,7 +8,8 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// minGroupSize is the fewest servers with which the course's tests run a replicated service.
+// minGroupSize is the smallest number of servers with which the course's tests run a replicated
+// service.
 const minGroupSize = 3
 
 // reduceMachines removes machines from the best case, starting with the last, for as long as the
@@ -21,8 +22,8 @@ func (s *shrinker) reduceMachines() {
 
 // tryFewerMachines tries to remove the last few machines, and reports whether it succeeded.
 func (s *shrinker) tryFewerMachines() bool {
-	counts := []int{2, 1} // Removing two keeps the size of a cluster odd.
-	if s.original.Learners {
+	counts := []int{2, 1}    // Removing two keeps the size of a cluster odd.
+	if s.original.Learners { // Code for the course needs minGroupSize servers per group.
 		counts = append(counts, minGroupSize) // A minimal group can be removed only as a whole.
 	}
 	for _, count := range counts {
@@ -38,8 +39,8 @@ func (s *shrinker) tryFewerMachines() bool {
 	return false
 }
 
-// keepMachines limits c to the first n of machines. It removes the other machines, and their
-// Byzantine twins, from the faults and operations of c.
+// keepMachines limits c to the first n of machines. It removes the other machines, and their twins
+// (the duplicates that Byzantine faults create), from the faults and operations of c.
 func (c *Case) keepMachines(machines []string, n int) {
 	isRemoved := func(name string) bool {
 		return slices.ContainsFunc(machines[n:],

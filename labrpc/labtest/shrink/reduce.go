@@ -12,7 +12,7 @@ import (
 // reduce removes from the best case whatever the failure does not need. It first reduces the scale
 // of the run, and then the lists of faults and client operations.
 func (s *shrinker) reduce() {
-	if s.best.Played {
+	if s.best.Played { // Only a case that lists all its operations can run on fewer machines.
 		s.reduceMachines()
 	} else {
 		s.reduceSizes()

@@ -30,7 +30,8 @@ type Result struct {
 // buildResult compares the best case with the outcome before shrinking. It also sets the comments
 // and the release with which the case is saved.
 func (s *shrinker) buildResult(before *sim.Outcome) *Result {
-	const spreadApart = true // The exact times do not matter for counting.
+	// Script can spread simultaneous items apart in time, which does not affect the counts.
+	const spreadApart = true
 	scriptBefore := before.Script(spreadApart)
 	sizes := describeSizes(before.Sizes, s.best.Sizes)
 	r := &Result{

@@ -37,9 +37,10 @@ type Failure struct {
 }
 
 const (
-	// defaultMargin is the margin of a shrinker whose runs are deterministic.
+	// defaultMargin is the virtual time for which a deterministic case may run beyond its expected
+	// violation.
 	defaultMargin = 10 * time.Millisecond
-	// finishBudget is the real time beyond Failure.Budget that the final touches may take.
+	// finishBudget is the real time beyond Failure.Budget that [shrinker.finish] may take.
 	finishBudget = 2 * time.Second
 
 	// If runs are not deterministic, the initial case gets many retries. Smaller cases get only a

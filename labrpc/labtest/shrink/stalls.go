@@ -139,7 +139,7 @@ func (s *stallSearch) reproduceWith(stalls fault.Schedule) *sim.Outcome {
 }
 
 // tryStalls adopts the run with the given stall faults if it fails and has fewer stalls than
-// s.best. It reports whether it has adopted the run.
+// s.best. It reports whether it adopted the run.
 func (s *stallSearch) tryStalls(stalls fault.Schedule) bool {
 	outcome := s.reproduceWith(stalls)
 	if outcome == nil || len(outcome.Stalls) >= len(s.best.Stalls) {
@@ -161,7 +161,8 @@ func (s *stallSearch) trimTail() {
 }
 
 // findSingleSite looks for a run that fails with random stalls at the site of just one of the
-// suspects, and reports whether it has found one.
+// suspects, which are stalls or lock waits of the failing run. It adopts such a run, and reports
+// whether it found one.
 func (s *stallSearch) findSingleSite(suspects fault.Schedule) bool {
 	ranked := rankSites(suspects, s.lastStall())
 	for attempt := range min(maxSiteAttempts, attemptsPerSite*len(ranked)) {

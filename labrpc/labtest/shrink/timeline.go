@@ -24,17 +24,17 @@ func (s *shrinker) shortenIdlePeriods() {
 // tryHalvingIdlePeriod tries to halve the interval before the i-th start time of the best case, and
 // reports whether it succeeded.
 func (s *shrinker) tryHalvingIdlePeriod(i int) bool {
-	const minSaving = 50 * time.Millisecond
+	const minAmount = 50 * time.Millisecond
 	times := s.best.startTimes()
 	idle := times[i]
 	if i > 0 {
 		idle -= times[i-1]
 	}
-	saving := idle / 2
-	if saving < minSaving {
+	amount := idle / 2
+	if amount < minAmount {
 		return false
 	}
-	return s.tryChange(func(c *Case) { c.moveEarlier(times[i], saving) })
+	return s.tryChange(func(c *Case) { c.moveEarlier(times[i], amount) })
 }
 
 // shortenRun cuts ever smaller fractions off the end of the run. This helps with violations that
@@ -47,12 +47,12 @@ func (s *shrinker) shortenRun() {
 	}
 }
 
-// tryEndingEarlier tries to shorten the run by saving, and reports whether it succeeded. It skips
-// cuts that would not make the violation happen any sooner.
-func (s *shrinker) tryEndingEarlier(saving time.Duration) bool {
-	const minSaving = 10 * time.Millisecond
-	end := s.best.Until - saving
-	if saving < minSaving || s.bestOutcome.Violation.At <= end {
+// tryEndingEarlier tries to shorten the run by the given amount, and reports whether it succeeded.
+// It skips cuts that would not make the violation happen any sooner.
+func (s *shrinker) tryEndingEarlier(amount time.Duration) bool {
+	const minAmount = 10 * time.Millisecond
+	end := s.best.Until - amount
+	if amount < minAmount || s.bestOutcome.Violation.At <= end {
 		return false
 	}
 	return s.tryChange(func(c *Case) {

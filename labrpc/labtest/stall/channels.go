@@ -11,11 +11,11 @@ import (
 // that it can wrap an operand in place.
 
 // To records a send that may block: c <- v becomes To(0, c) <- v. If the send is a case of a
-// select, others is the number of the remaining cases, which must all be receives.
-func To[C any](others int, c C) C {
+// select, otherCases is the number of the remaining cases, which must all be receives.
+func To[C any](otherCases int, c C) C {
 	if v, ok := trackedChannel(c); ok {
 		isFull := v.Len() == v.Cap()
-		stalls.RecordSend(v, isFull, others)
+		stalls.RecordSend(v, isFull, otherCases)
 	}
 	return c
 }

@@ -47,7 +47,8 @@ func Go[F any](site *Site, f F) F {
 	if owner == nil {
 		return f
 	}
-	// A method named Go may be the user's own, which may want to recover from the panics of f.
+	// The command also wraps the argument of a method named Go, as in wg.Go(f). That method may be
+	// the user's own, and may recover from the panics of f itself.
 	catchesPanics := owner.CatchesPanics() && site.Op.What != "Go"
 	// A go statement passes the owner on to the new goroutine, but a timer does not.
 	inheritsOwner := site.Op.What != "AfterFunc"

@@ -14,8 +14,8 @@ func PerServer(path string, variables []any, initializers ...func()) {
 func Var[T any](shared *T) *T { return stalls.Current().Variable(shared).(*T) }
 
 // OwnVariables creates the copies of the variables for a server that [Daemon] is starting. server
-// is its name on the network. If the test calls the server's methods directly, it must do so
-// within call, so that they use the same copies.
-func OwnVariables(server string) (call func(func())) {
+// is its name on the network. The result runs a function with access to these copies. A test that
+// calls the server's methods directly must do so through the result.
+func OwnVariables(server string) (runAsServer func(func())) {
 	return stalls.Current().BecomeServer(server).WithVariables
 }

@@ -19,9 +19,9 @@ import (
 type Names struct {
 	// Test is the test function whose subtests are the scenarios, such as "TestRaft".
 	Test string
-	// Number is the lab's number in the assignment, and Was is its number in the names of the
-	// scenarios. With "3" and "2", -run 3A selects the scenarios of part 2A. Both are empty if the
-	// lab has not been renumbered.
+	// Number is the lab's current number in the assignment. Was is its former number, which the
+	// scenarios' names still use. If Number is "3" and Was is "2", -run 3A selects the scenarios
+	// of part 2A. Both are empty if the lab has not been renumbered.
 	Number, Was string
 	// Means defines aliases. It maps a name from the assignment to the -run pattern that selects
 	// the corresponding scenarios, such as "networks" to "^TestStar$".

@@ -20,12 +20,12 @@ var binaryFormats = []struct {
 	{magic: "\x7fELF", description: "a program"},
 }
 
-// Binary detects whether the file that begins with start has a common binary format. It returns a
-// description for an error message, such as "a zip archive: unpack it first", or "" if it
-// recognizes no format.
-func Binary(start []byte) string {
+// Binary detects whether the file whose first bytes are head has a common binary format. It
+// returns a description for an error message, such as "a zip archive: unpack it first", or "" if
+// it recognizes no format.
+func Binary(head []byte) string {
 	for _, f := range binaryFormats {
-		if f.offset <= len(start) && bytes.HasPrefix(start[f.offset:], []byte(f.magic)) {
+		if f.offset <= len(head) && bytes.HasPrefix(head[f.offset:], []byte(f.magic)) {
 			return f.description
 		}
 	}

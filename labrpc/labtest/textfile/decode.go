@@ -29,12 +29,12 @@ func Decode(r io.Reader) *bufio.Reader {
 	return in.Reader
 }
 
-// UTF16 returns the byte order of the file that begins with start, or nil if the file does not look
-// like UTF-16. To be recognized, the text must have a byte order mark or be mostly ASCII.
-func UTF16(start []byte) binary.ByteOrder {
-	start = start[:min(len(start), sniffSize)]
+// UTF16 returns the byte order of the file whose first bytes are head, or nil if the file does not
+// look like UTF-16. To be recognized, the text must have a byte order mark or be mostly ASCII.
+func UTF16(head []byte) binary.ByteOrder {
+	head = head[:min(len(head), sniffSize)]
 	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
-		if looksLikeUTF16(start, order) {
+		if looksLikeUTF16(head, order) {
 			return order
 		}
 	}

@@ -78,13 +78,13 @@ func fileSize(r io.Reader) int64 {
 	return info.Size()
 }
 
-// checkIsText returns an error if the file that begins with start is binary.
-func checkIsText(start []byte) error {
-	if description := Binary(start); description != "" {
+// checkIsText returns an error if the file whose first bytes are head is binary.
+func checkIsText(head []byte) error {
+	if description := Binary(head); description != "" {
 		return errors.New("this is " + description)
 	}
 	// Check only the first line, because a power failure may leave zeros at the end of a log.
-	firstLine, _, _ := bytes.Cut(start, []byte("\n"))
+	firstLine, _, _ := bytes.Cut(head, []byte("\n"))
 	if bytes.IndexByte(firstLine, 0) >= 0 {
 		return errors.New("this is not text in UTF-8 or UTF-16")
 	}

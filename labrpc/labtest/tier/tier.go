@@ -38,14 +38,14 @@ func Chosen(t testing.TB) (quick, long bool) {
 	}
 }
 
-// Long skips the test unless the long tier is selected. why gives the reason for the skip message,
-// such as "it builds six programs". With -v, the first skipped test also prints the command that
-// runs the long tier.
-func Long(t testing.TB, why string) {
+// Long skips the test unless the long tier is selected. reason appears in the skip message, such
+// as "it builds six programs". With -v, the first skipped test also prints the command that runs
+// the long tier.
+func Long(t testing.TB, reason string) {
 	t.Helper()
 	if _, long := Chosen(t); !long {
 		gotest.NoteLongTier(t)
-		t.Skipf("in the long tier, since %s", why)
+		t.Skipf("in the long tier, since %s", reason)
 	}
 }
 

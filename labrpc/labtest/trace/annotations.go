@@ -2,6 +2,7 @@ package trace
 
 // Shown is the [Event.Kind] of an annotation: an event that is recorded only to be shown to
 // readers, and does not affect the run's digest. [Event.Text] identifies the type of annotation.
+// Below, State and N refer to [Event.State] and [Event.N].
 const Shown = "shown"
 
 // Values of [Event.Text] for annotations about what the scenario or the simulator does.

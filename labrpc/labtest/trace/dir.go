@@ -100,7 +100,8 @@ func possibleInputs() []string {
 	return paths
 }
 
-// creatorIsRunning reports whether the process whose ID ends dirName may still be running.
+// creatorIsRunning reports whether the process whose PID is the suffix of dirName may still be
+// running.
 func creatorIsRunning(dirName string) bool {
 	pid, _ := strconv.Atoi(dirName[strings.LastIndexByte(dirName, '-')+1:])
 	process, err := os.FindProcess(pid)

@@ -74,7 +74,7 @@ func (t *Trace) parseHeader(line []byte) error {
 	return nil
 }
 
-// eventPrefix matches the beginning of a line that [AppendEvent] has written.
+// eventPrefix matches the beginning of a line written by [AppendEvent].
 var eventPrefix = regexp.MustCompile(`^\{"seq":\d+,"at":\d+,"kind":`)
 
 // parseRecord parses a line after the header. Each type of record except Event is recognized by a

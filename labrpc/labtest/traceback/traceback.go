@@ -27,15 +27,15 @@ var (
 
 // Parse parses two consecutive lines of a traceback: a function and its source position. ok is
 // false if the lines are not a frame.
-func Parse(first, second string) (f Frame, ok bool) {
-	file := fileLine.FindStringSubmatch(second)
+func Parse(functionLine, positionLine string) (f Frame, ok bool) {
+	file := fileLine.FindStringSubmatch(positionLine)
 	if file == nil {
 		return Frame{}, false
 	}
-	if creator := creatorLine.FindStringSubmatch(first); creator != nil {
+	if creator := creatorLine.FindStringSubmatch(functionLine); creator != nil {
 		return Frame{Function: creator[1], Place: file[1], Creates: true}, true
 	}
-	if call := callLine.FindStringSubmatch(first); call != nil {
+	if call := callLine.FindStringSubmatch(functionLine); call != nil {
 		return Frame{Function: call[1], Args: call[2], Place: file[1]}, true
 	}
 	return Frame{}, false

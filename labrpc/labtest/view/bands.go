@@ -89,8 +89,8 @@ func normalizeFault(e *trace.Event) (kind, text string) {
 	return trace.KindEnded, description
 }
 
-// lanesMentionedIn returns the indexes of the lanes whose names occur as words in text, as two do
-// in "cut raft/0→raft/1".
+// lanesMentionedIn returns the indexes of the lanes whose names occur as words in text, such as
+// raft/0 and raft/1 in "cut raft/0→raft/1".
 func (d *Diagram) lanesMentionedIn(text string) []int {
 	isSeparator := func(r rune) bool { return strings.ContainsRune(" ,;|()[]{}→", r) }
 	words := strings.FieldsFunc(text, isSeparator)

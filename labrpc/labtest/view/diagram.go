@@ -22,7 +22,7 @@ type Diagram struct {
 
 	// These three slices are parallel to Events.
 	Lane  []int  // index of the event's lane, or Nowhere
-	Cause []int  // if a message arrives or is lost, index of the sending event; else Nowhere
+	Cause []int  // for a message's arrival or loss, index of its send event; otherwise Nowhere
 	Reply []bool // whether the event's message is a reply
 
 	// Bands lists the periods during which faults were active.

@@ -25,6 +25,20 @@ type pageOptions struct {
 	isFrame bool
 }
 
+// templateData is the input of pageTemplate.
+type templateData struct {
+	Diagram        *Diagram
+	Data           template.JS // the [pageData], as JSON
+	Style          template.CSS
+	Script         template.JS
+	IsFrame        bool
+	Lang           words.Language
+	Notes          []template.HTML // notes on what the page omits
+	FallbackEvents []trace.Event   // listed if JavaScript is disabled
+	TotalEvents    int             // number of events in the run
+	ShownEvents    int             // number of events that are drawn
+}
+
 // writePage writes d as a self-contained web page.
 func writePage(w io.Writer, d *Diagram) error {
 	return d.writeHTML(w, pageOptions{style: template.CSS(Style()), script: template.JS(Program())})
@@ -37,17 +51,17 @@ func (d *Diagram) writeHTML(w io.Writer, options pageOptions) error {
 	if err != nil {
 		return err
 	}
-	return pageTemplate.Execute(w, map[string]any{
-		"D":      d,
-		"Data":   template.JS(dataJSON), // This is safe, because json.Marshal escapes HTML.
-		"Style":  options.style,
-		"Script": options.script,
-		"Frame":  options.isFrame,
-		"Lang":   d.lang,
-		"Notes":  d.omissionNotes(omittedPayloads, options.isFrame),
-		"Last":   d.fallbackEvents(),
-		"Events": d.totalEvents,
-		"Shown":  len(d.Events) - d.First,
+	return pageTemplate.Execute(w, templateData{
+		Diagram:        d,
+		Data:           template.JS(dataJSON), // Safe, because json.Marshal escapes HTML.
+		Style:          options.style,
+		Script:         options.script,
+		IsFrame:        options.isFrame,
+		Lang:           d.lang,
+		Notes:          d.omissionNotes(omittedPayloads, options.isFrame),
+		FallbackEvents: d.fallbackEvents(),
+		TotalEvents:    d.totalEvents,
+		ShownEvents:    len(d.Events) - d.First,
 	})
 }
 

@@ -30,14 +30,14 @@ type pageData struct {
 	Lane      []int    `json:"lane"`   // index into Lanes, or Nowhere
 	Peer      []int    `json:"peer"`   // lane at the message's other end, or Nowhere
 	Method    []int    `json:"method"` // index into Strings
-	N         []uint64 `json:"n"`
-	Copy      []int    `json:"copy"`
-	Bytes     []int    `json:"bytes"`
-	Text      []int    `json:"text"`  // index into Strings
-	Cause     []int    `json:"cause"` // row of the event that sent the message, or Nowhere
-	Reply     []int    `json:"reply"` // 1 if the message is a reply, otherwise 0
-	State     []int    `json:"state"` // index into Values
-	Payload   []int    `json:"says"`  // index into Values of the message's contents
+	Number    []uint64 `json:"n"`      // number of the call or operation
+	CopyIndex []int    `json:"copy"`   // index of a duplicated message; 0 for the original
+	Bytes     []int    `json:"bytes"`  // size of the message or disk write
+	Text      []int    `json:"text"`   // index into Strings
+	Cause     []int    `json:"cause"`  // row of the event that sent the message, or Nowhere
+	IsReply   []int    `json:"reply"`  // 1 if the message is a reply, otherwise 0
+	State     []int    `json:"state"`  // index into Values
+	Payload   []int    `json:"says"`   // index into Values of the message's contents
 }
 
 // maxValueBytes is the total size of states and payloads beyond which a page omits payloads.
@@ -104,7 +104,8 @@ func (b *pageBuilder) visibleRow(i int) int {
 	return b.rowOfEvent[i]
 }
 
-// addRow appends the event at index i to every column except Payload.
+// addRow appends the event at index i to every column except Payload. previous is the event of the
+// preceding row, from which the deltas are computed.
 func (b *pageBuilder) addRow(i int, previous *trace.Event) {
 	d := b.diagram
 	e := &d.Events[i]
@@ -114,8 +115,8 @@ func (b *pageBuilder) addRow(i int, previous *trace.Event) {
 	b.Lane = append(b.Lane, d.Lane[i])
 	b.Peer = append(b.Peer, d.peerLane(i))
 	b.Method = append(b.Method, b.internString(e.Method))
-	b.N = append(b.N, e.N)
-	b.Copy = append(b.Copy, e.Copy)
+	b.Number = append(b.Number, e.N)
+	b.CopyIndex = append(b.CopyIndex, e.Copy)
 	b.Bytes = append(b.Bytes, e.Bytes)
 	b.Text = append(b.Text, b.internString(e.Text))
 	b.Cause = append(b.Cause, b.visibleRow(d.Cause[i]))
@@ -124,7 +125,7 @@ func (b *pageBuilder) addRow(i int, previous *trace.Event) {
 	if d.Reply[i] {
 		reply = 1
 	}
-	b.Reply = append(b.Reply, reply)
+	b.IsReply = append(b.IsReply, reply)
 
 	state, addedBytes := b.internValue(e.State)
 	b.State = append(b.State, state)
@@ -166,7 +167,8 @@ func (b *pageBuilder) internString(s string) int {
 	return index
 }
 
-// internValue returns the index of value in b.Values, adding value if necessary.
+// internValue returns the index of value in b.Values, adding value if necessary. addedBytes is the
+// size of value if it was added, and otherwise 0.
 func (b *pageBuilder) internValue(value json.RawMessage) (index, addedBytes int) {
 	if index, ok := b.valueIndex[string(value)]; ok {
 		return index, 0

@@ -1,7 +1,7 @@
 // Package bubble runs a function in a testing/synctest bubble, where time is virtual, under a
 // watchdog that runs outside the bubble. The watchdog detects and explains freezes, in which
-// virtual time stops for good, and enforces limits on CPU time and memory. The package also reports
-// goroutines that leak from the bubble.
+// virtual time stops permanently, and enforces limits on CPU time and memory. The package also
+// reports goroutines that leak from the bubble.
 package bubble
 
 import (
@@ -28,9 +28,9 @@ type Bubble struct {
 	// Budget limits the resources of the whole run.
 	Budget Budget
 
-	id     atomic.Value // string that names the bubble in tracebacks; unset before Run
-	steps  atomic.Int64 // number of calls of Step
-	isHeld atomic.Bool  // whether a call of Hold is in progress
+	id          atomic.Value // string that names the bubble in tracebacks; unset before Run
+	steps       atomic.Int64 // number of calls of Step
+	isSuspended atomic.Bool  // whether the watchdog is suspended
 
 	// If pause is not nil, Step blocks until the channel is closed. The channel is created outside
 	// the bubble, so virtual time does not advance during that wait.
@@ -43,7 +43,7 @@ type Bubble struct {
 // Outcome describes what went wrong in a bubble. It is zero if nothing did. At most one of Frozen
 // and Leaked is set.
 type Outcome struct {
-	Frozen contract.Message // explanation of why virtual time stopped for good
+	Frozen contract.Message // explanation of why virtual time stopped permanently
 	Leaked string           // stacks of the goroutines that were still blocked at the end
 
 	// These fields classify the freeze.
@@ -75,8 +75,8 @@ func (b *Bubble) NoteTime() { b.virtualTime.Store(time.Now().UnixNano() - b.star
 
 // Hold suspends the watchdog while it calls f, so that f may wait for something outside the bubble.
 func (b *Bubble) Hold(f func()) {
-	b.isHeld.Store(true)
-	defer b.isHeld.Store(false)
+	b.isSuspended.Store(true)
+	defer b.isSuspended.Store(false)
 	defer b.Step()
 	f()
 }

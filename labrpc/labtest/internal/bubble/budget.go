@@ -30,9 +30,10 @@ type budgetTracker struct {
 	initialMemory int64 // bytes that the process used when the bubble started
 }
 
-// charge accounts for one period of the run. If the bubble has exceeded its budget, charge pauses
-// it forever and returns an explanation. Otherwise it returns an empty message.
-func (t *budgetTracker) charge(period tick, now usage) contract.Message {
+// charge accounts for one period of the run. current is the process's resource usage at the end of
+// the period. If the bubble has exceeded its budget, charge pauses it forever and returns an
+// explanation. Otherwise it returns an empty message.
+func (t *budgetTracker) charge(period tick, current usage) contract.Message {
 	b := t.bubble
 	numBubbles := max(1, len(stepsByBubble()))
 	virtualTime := time.Duration(b.virtualTime.Load()).Round(time.Millisecond)
@@ -47,21 +48,21 @@ func (t *budgetTracker) charge(period tick, now usage) contract.Message {
 	}
 
 	maxGrowth := b.Budget.Memory * int64(numBubbles)
-	if maxGrowth == 0 || now.memory-t.initialMemory <= maxGrowth {
+	if maxGrowth == 0 || current.memory-t.initialMemory <= maxGrowth {
 		return contract.Message{}
 	}
 
 	// Garbage does not count, so collect it and measure again.
 	resume := b.pauseAtNextStep()
 	runtime.GC()
-	now = readUsage()
-	if now.memory-t.initialMemory <= maxGrowth {
+	current = readUsage()
+	if current.memory-t.initialMemory <= maxGrowth {
 		resume()
 		return contract.Message{}
 	}
 	return contract.Say("the run was cut off: memory had grown by more than %d MB, "+
 		"in %v of virtual time.\n%s%s", maxGrowth/megabyte, virtualTime,
-		b.describeMemoryUse(now), b.describeHotSpot(dumpsAfterMemoryLimit))
+		b.describeMemoryUse(current), b.describeHotSpot(dumpsAfterMemoryLimit))
 }
 
 // pauseAtNextStep makes [Bubble.Step] block until resume is called.

@@ -2,7 +2,8 @@ package bubble
 
 import "strings"
 
-// A Culprit is a goroutine that keeps virtual time from advancing, and the line at which it does.
+// A Culprit is a goroutine that keeps virtual time from advancing, and the source line where it
+// spins or waits.
 type Culprit struct {
 	Line
 	Node string // name of the machine or client that runs the goroutine; empty if unknown
@@ -14,9 +15,9 @@ type Role int
 
 // The roles of culprits.
 const (
-	Spins Role = iota // the goroutine runs a busy loop
-	Wants             // the goroutine waits for a mutex
-	Holds             // the goroutine holds the mutex, and waits for something else
+	BusyLoop    Role = iota // the goroutine runs a busy loop
+	MutexWaiter             // the goroutine waits for a mutex
+	MutexHolder             // the goroutine holds the mutex, and waits for something else
 )
 
 // newCulprit returns the Culprit for g at the call f.
@@ -35,7 +36,7 @@ func loopCulprits(p *profile) []Culprit {
 	if s == nil {
 		return nil
 	}
-	return []Culprit{newCulprit(&s.latest, s.loopFrame(), Spins)}
+	return []Culprit{newCulprit(&s.latest, s.loopFrame(), BusyLoop)}
 }
 
 // mutexCulprits returns the culprits among the goroutines of a bubble that is frozen on a mutex:
@@ -54,8 +55,8 @@ func mutexCulprits(members []goroutine) []Culprit {
 	}
 	waiter := &groups.mutexWaiters[0]
 	if holders := likelyHolders(waiter, groups.durablyBlocked); len(holders) == 1 {
-		add(&holders[0], Holds)
+		add(&holders[0], MutexHolder)
 	}
-	add(waiter, Wants)
+	add(waiter, MutexWaiter)
 	return culprits
 }

@@ -33,7 +33,8 @@ func explainFreeze(members []goroutine) contract.Message {
 	var text explanation
 	groups := groupByState(members)
 	if len(groups.mutexWaiters) == 0 {
-		// This continues the caller's sentence, which says that every goroutine has to wait.
+		// The caller has just said that time moves only when every goroutine waits. "Never does"
+		// refers to that sentence.
 		text.addf("Some goroutine never does: it spins, " +
 			"or waits for something outside of the world.")
 		text.addStacks("These hold up time:", groups.active)

@@ -9,8 +9,9 @@ import (
 const (
 	// dumpsForProof is the number of matching goroutine dumps that prove a freeze.
 	dumpsForProof = 5
-	// dumpsAfterOutsideWork is the number of those dumps that must be taken after the last possible
-	// holder outside the bubbles has stopped working, since it may take time to release the mutex.
+	// dumpsAfterOutsideWork is how many of those dumps must be taken after the last busy goroutine
+	// outside the bubbles has blocked. That goroutine may have held the mutex, and its release may
+	// take time to show.
 	dumpsAfterOutsideWork = 3
 )
 
@@ -18,7 +19,7 @@ const (
 //
 // Virtual time advances only when every goroutine of a bubble is durably blocked: on a channel, a
 // condition variable or a timer, but not on a mutex. So if one goroutine sleeps while it holds a
-// mutex, and another waits for that mutex, time stops for good.
+// mutex, and another waits for that mutex, time stops permanently.
 //
 // The detector concludes that this has happened if, over several dumps,
 //
@@ -26,7 +27,8 @@ const (
 //   - no other bubble is busy in one long step, during which it might hold the mutex, and
 //   - no goroutine outside all bubbles is active in every dump.
 //
-// A goroutine that waits for a CPU is not blocked, so load delays the proof but never fakes one.
+// A goroutine that waits for a CPU is not blocked, so load delays the proof but never causes a
+// false one.
 type freezeDetector struct {
 	fingerprint string            // states of the bubble's goroutines; empty unless all are blocked
 	steps       map[*Bubble]int64 // step count of each bubble at the previous dump

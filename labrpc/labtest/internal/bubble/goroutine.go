@@ -19,14 +19,16 @@ type goroutine struct {
 	// advances when all goroutines of a bubble are durably blocked.
 	isDurablyBlocked bool
 
-	// The profiler labels that say whom the goroutine belongs to. Each may be empty.
+	// The profiler labels that identify the goroutine's owner. Each may be empty.
 	runLabel string // the [Bubble.Label] of the run
 	actor    string // name of a scenario's activity, such as a client
 	process  string // simulated process, as "machine.incarnation"
 }
 
-// isIn reports whether the stack of g has a call of the named function.
-func (g *goroutine) isIn(function string) bool { return strings.Contains(g.stack, function+"(") }
+// hasCallTo reports whether the stack of g has a call of the named function.
+func (g *goroutine) hasCallTo(function string) bool {
+	return strings.Contains(g.stack, function+"(")
+}
 
 // waitsForMutex reports whether g is blocked on a sync.Mutex or sync.RWMutex.
 func (g *goroutine) waitsForMutex() bool {
@@ -45,7 +47,7 @@ func (g *goroutine) isBlocked() bool {
 		}
 	}
 	// The signal receiver and the watchdogs look active, but never unblock the code under test.
-	return g.isIn("os/signal.signal_recv") || g.isIn("bubble.(*Bubble).watch")
+	return g.hasCallTo("os/signal.signal_recv") || g.hasCallTo("bubble.(*Bubble).watch")
 }
 
 // isWorking reports whether g is computing or printing, or is about to.
@@ -85,7 +87,7 @@ func (g *goroutine) describeOwner() contract.Message {
 	if g.actor != "" {
 		return contract.Say("%q", g.actor)
 	}
-	if g.isIn("6.824/labrpc.(*Network).serve") {
+	if g.hasCallTo("6.824/labrpc.(*Network).serve") {
 		return contract.Say("An RPC handler (goroutine %s)", g.id)
 	}
 	if g.process != "" {

@@ -52,7 +52,7 @@ func (h *hang) inspect(b *Bubble, hasAdvanced bool) bool {
 	}
 
 	// A dump stops the whole process, so pause for a multiple of its CPU cost. But while a freeze
-	// is suspected, take enough dumps to prove it within half of the patience.
+	// is suspected, take enough dumps to prove it within half of b.Patience.
 	const pauseFactor = 10
 	h.untilNextDump = pauseFactor * (cpuTime() - start)
 	if h.detector.suspectsFreeze() {
@@ -84,13 +84,13 @@ const (
 )
 
 // timeoutReason returns a sentence that says why the hang has lasted too long, or an empty message
-// if it has not.
-func (h *hang) timeoutReason(patience time.Duration, now usage) contract.Message {
+// if it has not. patience is [Bubble.Patience], and current is the process's resource usage.
+func (h *hang) timeoutReason(patience time.Duration, current usage) contract.Message {
 	if h.sinceAdvance >= patience {
 		return contract.Say("virtual time has stood still for more than %v. ", patience)
 	}
 
-	change := now.since(h.startUsage)
+	change := current.since(h.startUsage)
 	wakesOften := change.wakeUps >= int64(patience/maxCPUPerWakeUp)
 	if h.duration >= patience && wakesOften && !change.isPolling(len(h.members)) {
 		return contract.Say(

@@ -21,7 +21,8 @@ func (b *Bubble) members(dump []goroutine) []goroutine {
 		if g.bubble == "" || g.bubble != id {
 			continue
 		}
-		if !g.isIn("internal/synctest.Run") && !g.isIn("testing/synctest.testingSynctestTest") {
+		if !g.hasCallTo("internal/synctest.Run") &&
+			!g.hasCallTo("testing/synctest.testingSynctestTest") {
 			members = append(members, g)
 		}
 	}
@@ -75,7 +76,7 @@ func (b *Bubble) Actors() contract.Message {
 // these by looking for startFunc, the name of the function that starts a process, in the stacks.
 func (b *Bubble) Starting(startFunc string) contract.Message {
 	return b.describeMembers("\n%s is still starting, in %s",
-		func(g goroutine) bool { return g.isIn(startFunc) })
+		func(g goroutine) bool { return g.hasCallTo(startFunc) })
 }
 
 // describeMembers applies format to the owner and the position of each member that is in the code

@@ -10,13 +10,14 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// describeMemoryUse names the place in the code under test that is responsible for the most memory,
-// in either heap objects or goroutine stacks. The message is empty if no place stands out.
-func (b *Bubble) describeMemoryUse(now usage) contract.Message {
-	if now.stackBytes > now.memory/2 {
+// describeMemoryUse names the place in the code under test that is responsible for the most
+// memory, in either heap objects or goroutine stacks. The message is empty if no place accounts
+// for a significant share.
+func (b *Bubble) describeMemoryUse(current usage) contract.Message {
+	if current.stackBytes > current.memory/2 {
 		return b.describeGoroutinePileUp()
 	}
-	minBytes := now.memory / 10
+	minBytes := current.memory / 10
 	return describeTopAllocationSite(minBytes)
 }
 

@@ -63,7 +63,8 @@ func (p *profile) addDump(members []goroutine) {
 	p.numDumps++
 }
 
-// recordSample records the stack of g if g is in the code under test, and reports whether it is.
+// recordSample records the stack of g if g is in the code under test, and reports whether it did.
+// hasSpawned says whether g started a goroutine since the previous dump.
 func (p *profile) recordSample(g goroutine, hasSpawned bool) bool {
 	// The strings of g point into the whole dump. Copy them, so that the dump can be freed.
 	g, _ = parseGoroutine(strings.Clone(g.text))

@@ -13,7 +13,7 @@ var cpuTime = cputime.Used
 // A usage holds measurements of the whole process, or the difference between two such measurements.
 //
 // The runtime does not count wake-ups per bubble, so virtual time is summed over all bubbles too.
-// As a result, healthy bubbles can mask a creeping bubble until they have finished.
+// As a result, healthy bubbles can mask a bubble whose time barely advances, until they finish.
 type usage struct {
 	virtualTime time.Duration // total virtual time that all bubbles have reported
 	wakeUps     int64         // estimated number of times that a goroutine was scheduled
@@ -58,12 +58,12 @@ func (u usage) since(earlier usage) usage {
 	}
 }
 
-// isCreeping reports whether the difference u shows very little virtual time per wake-up.
+// barelyAdvances reports whether the difference u shows very little virtual time per wake-up.
 //
 // A loop that sleeps for a microsecond lets virtual time advance, but so slowly that the run would
-// take hours. Real speed cannot distinguish such a loop from code that is merely slow, as under the
-// race detector. Virtual time per wake-up can, and is the same on every machine.
-func (u usage) isCreeping() bool {
+// take hours. Wall-clock speed cannot distinguish such a loop from code that is merely slow, as
+// under the race detector. Virtual time per wake-up can, and is the same on every machine.
+func (u usage) barelyAdvances() bool {
 	const minTimePerWakeUp = 5 * time.Microsecond
 	return u.virtualTime < time.Duration(u.wakeUps)*minTimePerWakeUp
 }

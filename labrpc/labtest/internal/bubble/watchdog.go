@@ -2,6 +2,8 @@ package bubble
 
 import "time"
 
+// The watchdog ticks at least every maxTickInterval, and at least minTicksPerPatience times within
+// [Bubble.Patience].
 const (
 	maxTickInterval     = 200 * time.Millisecond
 	minTicksPerPatience = 100
@@ -62,26 +64,26 @@ func (w *watchdog) onTick(t tick) Outcome {
 	isFirstTick := w.progress < 0
 	hasAdvanced := progress != w.progress
 	w.progress = progress
-	now := readUsage()
+	current := readUsage()
 
-	if !b.isHeld.Load() {
-		reason := w.budget.charge(t, now)
+	if !b.isSuspended.Load() {
+		reason := w.budget.charge(t, current)
 		if !reason.IsZero() {
 			return Outcome{Frozen: reason, OverBudget: true}
 		}
 	}
 
-	isHealthy := hasAdvanced && !now.since(w.hang.startUsage).isCreeping()
-	if isHealthy || isFirstTick || b.isHeld.Load() {
-		w.hang = hang{startUsage: now}
+	isHealthy := hasAdvanced && !current.since(w.hang.startUsage).barelyAdvances()
+	if isHealthy || isFirstTick || b.isSuspended.Load() {
+		w.hang = hang{startUsage: current}
 		return Outcome{}
 	}
-	return w.onHangingTick(t, now, hasAdvanced)
+	return w.onHangingTick(t, current, hasAdvanced)
 }
 
 // onHangingTick handles a tick in which the bubble has made no progress or, if hasAdvanced is true,
 // negligible progress. It returns the zero Outcome if the run may continue.
-func (w *watchdog) onHangingTick(t tick, now usage, hasAdvanced bool) Outcome {
+func (w *watchdog) onHangingTick(t tick, current usage, hasAdvanced bool) Outcome {
 	h := &w.hang
 	if hasAdvanced {
 		h.noteAdvance()
@@ -110,7 +112,7 @@ func (w *watchdog) onHangingTick(t tick, now usage, hasAdvanced bool) Outcome {
 		h.sinceAdvance += cost
 	}
 
-	reason := h.timeoutReason(w.bubble.Patience, now)
+	reason := h.timeoutReason(w.bubble.Patience, current)
 	if reason.IsZero() {
 		return Outcome{}
 	}

@@ -14,16 +14,16 @@ const (
 	PeersUnused = "faults of an unused list of peers"
 )
 
-// These counters say how much a run has tested under the faults that the user has added with
-// -lab.inject. Exactly one of them is 1 in each such run that has not failed.
+// These counters classify how much of a run was completed under the faults added with -lab.inject.
+// Exactly one of them is 1 in each such run that has not failed.
 const (
 	// RanOwnSteps means that the scenario ran to its end.
 	RanOwnSteps = "runs with all their own steps"
-	// RanOnlyLoad means that the scenario stopped early, and at most the suite's standard clients
-	// continued.
+	// RanOnlyLoad means that the scenario stopped early, and only the suite's standard client
+	// workload, if any, continued.
 	RanOnlyLoad = "runs cut short for the standard load"
 	// RanNothing means that no work was completed during the faults.
 	RanNothing = "runs that did nothing under the added faults"
-	// RanUnproven means that no check of progress was completed after the faults.
+	// RanUnproven means that no liveness check was completed after the faults.
 	RanUnproven = "runs without a check of progress"
 )

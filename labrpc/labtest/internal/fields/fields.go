@@ -107,7 +107,7 @@ func appendMember(object []byte, f *field) []byte {
 	return append(object, f.lastJSON...)
 }
 
-// Size returns the number of bytes of JSON that the latest call of Changes has compared, which is a
+// Size returns the number of bytes of JSON that the latest call of Changes compared, which is a
 // measure of its cost.
 func (r *Reader) Size() int {
 	size := 0

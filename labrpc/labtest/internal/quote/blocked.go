@@ -9,7 +9,8 @@ import (
 )
 
 // This file finds goroutines that are blocked although they should have continued. Most goroutines
-// of a healthy server are blocked too, so a wait is only quoted with evidence against it.
+// of a healthy server are blocked too, so a wait is quoted only if there is evidence that it
+// should have ended.
 
 // blockedGoroutines returns a finding for each line at which a server's goroutine is wrongly
 // blocked. The oldest wait comes first, since the others may be its consequences.
@@ -50,8 +51,9 @@ func (q *quoter) examineWait(wait step) finding {
 	return q.missedWakeup(wait)
 }
 
-// isAbandonedReply reports whether a goroutine has made just one RPC before a channel send. Such a
-// send passes on the reply. It blocks harmlessly if the receiver has a majority or has given up.
+// isAbandonedReply reports whether a goroutine made exactly one RPC before a channel send. Such a
+// send forwards the RPC's reply. It blocks harmlessly if the receiver has stopped listening, for
+// example after collecting a majority of votes.
 func (j *journal) isAbandonedReply(send step) bool {
 	rpcs := 0
 	for s := range j.before(send) {
@@ -88,7 +90,7 @@ func (q *quoter) missedWakeup(wait step) finding {
 		if write.index > wait.index {
 			f := finding{step: wait, heading: contract.Say(
 				"%s has written %s since it began to wait here", wait.node(), write.What)}
-			f.relate(write, 0)
+			f.addRelated(write, 0)
 			return f
 		}
 	}
@@ -96,7 +98,8 @@ func (q *quoter) missedWakeup(wait step) finding {
 }
 
 // earlySignal returns the last signal for a wait, if it came after the goroutine had evaluated
-// guard, and before the goroutine began to wait. guard may be the zero step.
+// guard, and before the goroutine began to wait. guard is the condition that led to the wait, or
+// the zero step.
 func (j *journal) earlySignal(wait, guard step) step {
 	for _, channel := range wait.targets() {
 		signal := j.lastTargeting(channel, j.end(),
@@ -105,8 +108,8 @@ func (j *journal) earlySignal(wait, guard step) step {
 		if !isInGap || signal.Task == wait.Task {
 			continue
 		}
-		position := first(j.before(wait), func(s step) bool { return s.index < signal.index })
-		wasBusy := position.exists() && position.Note != wait.Note
+		stepAtSignal := first(j.before(wait), func(s step) bool { return s.index < signal.index })
+		wasBusy := stepAtSignal.exists() && stepAtSignal.Note != wait.Note
 		if wasBusy && j.countWaitsSince(wait, signal) == 1 {
 			return signal
 		}
@@ -114,7 +117,8 @@ func (j *journal) earlySignal(wait, guard step) step {
 	return step{}
 }
 
-// countWaitsSince returns how often a goroutine has reached the line of wait since another step.
+// countWaitsSince returns how many times the goroutine reached the line of wait after the step
+// since.
 func (j *journal) countWaitsSince(wait, since step) int {
 	count := 0
 	for s := range j.backFrom(wait) {
@@ -126,8 +130,8 @@ func (j *journal) countWaitsSince(wait, since step) int {
 	return count
 }
 
-// leadsToRPC reports whether any goroutine has sent an RPC after passing the line of a wait. Such a
-// goroutine works for one role, such as the leader's, and rightly waits for ever on other servers.
+// leadsToRPC reports whether any goroutine sent an RPC after executing the line of a wait. Such a
+// goroutine is typically active only on the leader, and correctly stays blocked on other servers.
 func (j *journal) leadsToRPC(wait step) bool {
 	hasPassed := make([]bool, j.end())
 	for i := range j.steps {
@@ -142,9 +146,9 @@ func (j *journal) leadsToRPC(wait step) bool {
 	return false
 }
 
-// blockedAfterKill applies if all servers have been killed, so that the check must be about calls
-// that never return. It returns the line at which most goroutines of one process wait, if several
-// do.
+// blockedAfterKill returns a finding for the line at which the most goroutines of one killed
+// process are blocked, if at least two are. The finding is empty unless all servers were killed,
+// in which case the failed check must be about calls that never return.
 func (j *journal) blockedAfterKill() finding {
 	type place struct {
 		owner *stalls.Owner
@@ -171,8 +175,8 @@ func (j *journal) blockedAfterKill() finding {
 		"%s was killed, and %d of its goroutines were last seen here", wait.node(), highest)}
 }
 
-// blockedInFunc returns the wait of a goroutine that has long been in the function which the check
-// names.
+// blockedInFunc returns the wait of a goroutine that entered q.Func, the function named by the
+// failed check, at least stuckAfter ago.
 func (q *quoter) blockedInFunc() finding {
 	if q.Func == "" {
 		return finding{}

@@ -11,8 +11,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// This file reads the bodies of a store's messages. Their types belong to the code under test, so
-// it finds fields by their usual names.
+// This file reads the bodies of a key/value store's RPC messages. Their types belong to the code
+// under test, so it finds fields by their usual names.
 
 var (
 	keyField   = regexp.MustCompile(`(?i)^k(ey)?$`)
@@ -28,9 +28,14 @@ func (j *journal) body(e *labrpc.Event) reflect.Value {
 	return j.bodies[e]
 }
 
-func (j *journal) keyOf(c *call) string        { return j.stringField(c.Event, keyField) }
+// keyOf returns the key in a call's request, or "".
+func (j *journal) keyOf(c *call) string { return j.stringField(c.Event, keyField) }
+
+// requestValue returns the value that a call's request writes, or "".
 func (j *journal) requestValue(c *call) string { return j.stringField(c.Event, valueField) }
-func (j *journal) replyValue(c *call) string   { return j.stringField(c.reply, valueField) }
+
+// replyValue returns the value in a call's reply, or "".
+func (j *journal) replyValue(c *call) string { return j.stringField(c.reply, valueField) }
 
 // stringField returns a message's first non-empty string field whose name matches, or "".
 func (j *journal) stringField(e *labrpc.Event, names *regexp.Regexp) string {
@@ -71,13 +76,14 @@ func (j *journal) isAppend(c *call) bool {
 		func(f bodyField) bool { return strings.EqualFold(f.value.String(), "Append") })
 }
 
-// isRejectedPut reports whether a versioned store has replied that it did not execute a Put.
+// isRejectedPut reports whether a versioned store replied that it did not execute a Put.
 func (j *journal) isRejectedPut(c *call) bool {
 	err := j.stringField(c.reply, errField)
 	return err == "ErrVersion" || err == "ErrNoKey"
 }
 
-// summarizeReply returns the error code of a call's reply or, without one, its first fields.
+// summarizeReply returns the error code of a call's reply or, if there is none, the beginning of
+// the formatted reply.
 func (j *journal) summarizeReply(c *call) contract.Message {
 	const maxRunes = 44
 	body := j.body(c.reply)

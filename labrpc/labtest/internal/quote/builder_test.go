@@ -72,7 +72,7 @@ func (r *run) restart(node, fn string) *goroutine {
 	r.owners[node].Process.(*process).crashed = true
 	r.owners[node] = &stalls.Owner{Name: node, Process: &process{}, Restarted: true}
 	g := r.start(node, fn)
-	g.next.Boot = true
+	g.next.InBoot = true
 	return g
 }
 
@@ -86,8 +86,8 @@ func channel(n int32) option    { return func(s *stalls.Step) { s.Channel = n } 
 func body(lines int) option     { return func(s *stalls.Step) { s.Until = s.Line + lines } }
 func isTrue(s *stalls.Step)     { s.True = true }
 func copies(s *stalls.Step)     { s.Helper = true }
-func saves(s *stalls.Step)      { s.Saves = true }
-func crashes(s *stalls.Step)    { s.Crashes = true }
+func saves(s *stalls.Step)      { s.WritesDisk = true }
+func crashes(s *stalls.Step)    { s.CrashedInWrite = true }
 
 func writes(vars string) option {
 	return func(s *stalls.Step) {

@@ -17,8 +17,9 @@ type call struct {
 	reply         *labrpc.Event // nil if the handler has not replied
 
 	// These are the journal indices of the call's events. 0 means that the event has not happened.
-	sent, delivered, replied, returned int
-	failed                             bool // whether the caller got an error instead of a reply
+	sentIndex, deliveredIndex, repliedIndex, returnedIndex int
+
+	failed bool // whether the caller got an error instead of a reply
 
 	handler step // the handler's first step
 	caller  step // the caller's first step after the reply or the failure
@@ -40,12 +41,13 @@ func (c *call) isBetweenPeers() bool { return !fault.IsClient(c.From) && sameGro
 
 // A callID identifies the call to which a network event belongs.
 type callID struct {
-	from, to string
-	number   uint64
-	copy     int
+	from, to  string
+	number    uint64 // the call's sequence number
+	copyIndex int    // index of a duplicate; 0 for the original
 }
 
-// findCalls fills j.calls and j.requests.
+// findCalls groups the journal's network events into calls, and stores these in j.calls and
+// j.requests.
 func (j *journal) findCalls() {
 	byID := map[callID]*call{}
 	for i, s := range j.steps {
@@ -53,13 +55,13 @@ func (j *journal) findCalls() {
 		if e == nil {
 			continue
 		}
-		id := callID{from: e.From, to: e.To, number: e.N, copy: e.Copy}
+		id := callID{from: e.From, to: e.To, number: e.N, copyIndex: e.Copy}
 		if e.Kind == labrpc.Returned && byID[id] == nil {
-			id.copy = 0 // the network has duplicated the reply, and not the request
+			id.copyIndex = 0 // the network duplicated the reply, and not the request
 		}
 		isDuplicate := e.Kind == labrpc.Delivered && byID[id] == nil
 		if e.Kind == labrpc.Sent || isDuplicate {
-			c := &call{Event: e, sent: i}
+			c := &call{Event: e, sentIndex: i}
 			byID[id] = c
 			if !c.isBetweenPeers() && !e.OneWay {
 				j.requests = append(j.requests, c)
@@ -81,7 +83,7 @@ func (j *journal) addEvent(c *call, i int) {
 	switch e := j.steps[i].Message; e.Kind {
 	case labrpc.Delivered:
 		c.Event = e
-		c.delivered = i
+		c.deliveredIndex = i
 		j.calls = append(j.calls, c)
 		if next.node() == e.To && next.isEntry() {
 			c.handler = next
@@ -89,12 +91,12 @@ func (j *journal) addEvent(c *call, i int) {
 	case labrpc.Replied, labrpc.ReplyDropped:
 		if c.reply == nil { // a reply may be dropped long after it was sent
 			c.reply = e
-			c.replied = i
+			c.repliedIndex = i
 		}
 	case labrpc.Returned, labrpc.Failed:
 		c.failed = e.Kind == labrpc.Failed
 		if !c.failed {
-			c.returned = i
+			c.returnedIndex = i
 		}
 		if j.mayBeCaller(next, c) {
 			c.caller = next
@@ -102,8 +104,9 @@ func (j *journal) addEvent(c *call, i int) {
 	}
 }
 
-// mayBeCaller reports whether s may be a step of the goroutine that made a call. The name of a
-// test's actor may differ from the name under which it sends.
+// mayBeCaller reports whether s may be a step of the goroutine that made a call. A step of a test
+// client, which has no process, qualifies under any name, because a client's name on the network
+// may differ from its name in the test.
 func (j *journal) mayBeCaller(s step, c *call) bool {
 	if !s.exists() {
 		return false
@@ -123,10 +126,11 @@ func lastCall(calls []*call, match func(*call) bool) *call {
 	return nil
 }
 
-// sendStep returns the step that sent a call's request, or that asked the library's clerk to.
+// sendStep returns the step that sent a call's request. If an uninstrumented clerk (client
+// library) sent the request, it returns the step that called the clerk.
 func (j *journal) sendStep(c *call) step {
 	if c.caller.exists() {
-		last := first(j.before(c.caller), func(s step) bool { return s.index < c.sent })
+		last := first(j.before(c.caller), func(s step) bool { return s.index < c.sentIndex })
 		send := first(j.backFrom(last), func(s step) bool { return s.isRPC() || s.At < last.At })
 		if send.isRPC() && send.At == last.At {
 			return send
@@ -135,10 +139,10 @@ func (j *journal) sendStep(c *call) step {
 	}
 
 	// The call has not returned, so look for a goroutine that is still blocked in it.
-	from, _ := j.instant(j.steps[c.sent].At)
+	from, _ := j.indexRangeAt(j.steps[c.sentIndex].At)
 	var byActor step
-	for s := range j.between(from, c.sent) {
-		if !s.maySend(c.Method) || j.finalStepOf[s.Task].index >= c.sent {
+	for s := range j.between(from, c.sentIndex) {
+		if !s.maySend(c.Method) || j.finalStepOf[s.Task].index >= c.sentIndex {
 			continue
 		}
 		if s.node() == c.From {
@@ -156,20 +160,21 @@ func (s step) maySend(method string) bool { return s.isRPC() && (s.What == metho
 
 // handlerWaited reports whether virtual time passed between a call's arrival and its reply.
 func (j *journal) handlerWaited(c *call) bool {
-	return c.replied > 0 && j.steps[c.replied].At > j.steps[c.delivered].At
+	return c.repliedIndex > 0 && j.steps[c.repliedIndex].At > j.steps[c.deliveredIndex].At
 }
 
 // sentDuring reports whether a call was sent after an operation began. op may be nil.
 func (j *journal) sentDuring(c *call, op *stalls.Operation) bool {
-	return op != nil && j.steps[c.sent].Seq > op.Begin
+	return op != nil && j.steps[c.sentIndex].Seq > op.BeginSeq
 }
 
 // hasReturned reports whether an operation had returned when the check failed.
 func (j *journal) hasReturned(op *stalls.Operation) bool {
-	return op.End > 0 && op.End <= j.steps[j.end()-1].Seq
+	return op.EndSeq > 0 && op.EndSeq <= j.steps[j.end()-1].Seq
 }
 
-// isHanging reports whether a call's handler has been running for long on a live server.
+// isHanging reports whether a call's handler has been running for at least stuckAfter on a live
+// server.
 func (q *quoter) isHanging(c *call) bool {
 	isRunning := c.reply == nil && c.handler.exists() && c.handler.Owner.Alive()
 	return isRunning && q.At-c.handler.At >= stuckAfter

@@ -6,8 +6,8 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// This file reconstructs who called a function or a closure. The journal has no stack frames. It
-// has an entry step for each call, and the names of the functions that each statement calls.
+// This file reconstructs the call stacks of steps. The journal has no stack frames. It has an
+// entry step for each call, and the names of the functions that each statement calls.
 
 // isEntryOf reports whether s begins a function or a closure that contains the line of inner.
 func (s step) isEntryOf(inner step) bool {
@@ -24,7 +24,7 @@ func (j *journal) entryOf(inner step) step {
 	return first(j.backFrom(inner), func(s step) bool { return s.isEntryOf(inner) })
 }
 
-// callSite returns the statement that led to an entry step. If a library has called a closure, as
+// callSite returns the statement that led to an entry step. If a library called the closure, as
 // after loop.Post(func() {...}), that is the statement which passed the closure to the library.
 func (j *journal) callSite(entry step) step {
 	if !entry.exists() {
@@ -81,7 +81,7 @@ func (j *journal) closureCreation(entry step) step {
 	if entry.Op != nil {
 		return first(j.before(entry), func(s step) bool { return s.Op == entry.Op && creates(s) })
 	}
-	from, _ := j.instant(entry.At)
+	from, _ := j.indexRangeAt(entry.At)
 	return first(j.between(from, entry.index), creates)
 }
 

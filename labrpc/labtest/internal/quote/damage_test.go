@@ -48,7 +48,7 @@ func damage(steps []stalls.Step, random *rand.Rand) []stalls.Step {
 		case choice == 5:
 			a.Dead = !a.Dead
 		default:
-			a.Boot = !a.Boot
+			a.InBoot = !a.InBoot
 		}
 	}
 	return steps

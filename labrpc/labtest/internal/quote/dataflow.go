@@ -8,66 +8,69 @@ import (
 
 // This file finds where the values that a step uses came from: local and captured variables,
 // arguments, results, and channels. state.go does the same for the fields of a server's state.
+//
+// The parameter consumer is always the step whose inputs are being traced.
 
-// valueDeps returns the steps that produced the values which user reads.
-func (j *journal) valueDeps(user step) []dep {
+// valueDeps returns the steps that produced the values which consumer reads.
+func (j *journal) valueDeps(consumer step) []dep {
 	var deps []dep
-	for _, v := range user.reads() {
+	for _, v := range consumer.reads() {
 		if isState(v) {
-			deps = append(deps, j.stateDeps(user, v)...)
+			deps = append(deps, j.stateDeps(consumer, v)...)
 		}
 	}
-	for _, source := range j.localSources(user) {
-		d := dep{step: source, distance: toLocal}
-		if source.Package != user.Package && !j.isService {
-			d.distance = toOtherPackage
+	for _, source := range j.localSources(consumer) {
+		d := dep{step: source, distance: localDistance}
+		if source.Package != consumer.Package && !j.isService {
+			d.distance = otherPackageDistance
 		}
 		// In "if kv.isDuplicate(op)", the predicate's return statement is the real decision.
-		isPredicate := user.isCondition() && source.isReturn() && user.calls(source.Func)
+		isPredicate := consumer.isCondition() && source.isReturn() && consumer.calls(source.Func)
 		decidesOnData := isPredicate && source.readsAny(j.dataFields)
-		// A value that changes goroutines through a variable cannot be found by reading the code.
-		crossesGoroutines := source.writesCaptured() && source.Task != user.Task
+		// Pin a value that is passed between goroutines in a captured variable, because that flow
+		// is hard to see in the source.
+		crossesGoroutines := source.writesCaptured() && source.Task != consumer.Task
 		d.pinned = decidesOnData || crossesGoroutines
 		deps = append(deps, d)
 	}
 	return deps
 }
 
-// localSources returns the steps that produced the values which user reads, except for writes to
-// the server's state.
-func (j *journal) localSources(user step) []step {
-	send := j.matchingSend(user)
+// localSources returns the steps that produced the values which consumer reads, except for writes
+// to the server's state.
+func (j *journal) localSources(consumer step) []step {
+	send := j.matchingSend(consumer)
 	if send.exists() && j.isService {
 		return []step{send}
 	}
 
-	sources := append(j.calleeResults(user), j.submitResult(user))
-	for _, v := range user.reads() {
+	sources := append(j.calleeResults(consumer), j.submitResult(consumer))
+	for _, v := range consumer.reads() {
 		switch v.Scope {
 		case stalls.CapturedScope:
-			sources = append(sources, j.lastWrite(user, v, user.index))
+			sources = append(sources, j.lastWrite(consumer, v, consumer.index))
 		case stalls.LocalScope:
-			sources = append(sources, j.assignments(user, v)...)
+			sources = append(sources, j.assignments(consumer, v)...)
 		}
 	}
-	if user.isEntry() {
-		sources = append(sources, j.callSite(user))
+	if consumer.isEntry() {
+		sources = append(sources, j.callSite(consumer))
 	}
 	sources = append(sources, send)
 
 	return slices.DeleteFunc(sources, func(s step) bool {
 		// The step before x := f() lists x among its reads, which leads to the previous iteration.
-		isPreviousIteration := user.is(stalls.Enter) && s.sameLine(user)
+		isPreviousIteration := consumer.is(stalls.Enter) && s.sameLine(consumer)
 		return !s.exists() || isPreviousIteration
 	})
 }
 
-// assignments returns the steps that gave a local variable the value that user reads. If user reads
-// a whole struct or map, these include the assignments to its parts.
-func (j *journal) assignments(user step, v stalls.Var) []step {
+// assignments returns the steps that gave a local variable the value that consumer reads. If
+// consumer reads a whole struct or map, these include the assignments to its parts.
+func (j *journal) assignments(consumer step, v stalls.Var) []step {
 	var found []step
 	seen := map[*stalls.Note]bool{}
-	for s := range j.inScope(user) {
+	for s := range j.inScope(consumer) {
 		if slices.Contains(s.targets(), v.Whole()) || s.target() == v {
 			return append(found, s)
 		}
@@ -80,39 +83,39 @@ func (j *journal) assignments(user step, v stalls.Var) []step {
 	return found
 }
 
-// calleeResults returns the last step of each function whose result user has used.
-func (j *journal) calleeResults(user step) []step {
-	isServiceRPC := j.isService && user.isRPC()
-	if !user.exists() || user.Calls == "" || user.is(stalls.Enter) || isServiceRPC {
+// calleeResults returns the last step of each function whose result consumer used.
+func (j *journal) calleeResults(consumer step) []step {
+	isServiceRPC := j.isService && consumer.isRPC()
+	if !consumer.exists() || consumer.Calls == "" || consumer.is(stalls.Enter) || isServiceRPC {
 		return nil
 	}
 	// A return statement is recorded before its calls, and so is the x := f() in the head of an if.
-	next := first(j.after(user), func(s step) bool { return !s.is(stalls.Local) })
-	isInitializer := user.is(stalls.Local) && next.sameLine(user)
-	if user.isReturn() || isInitializer {
-		return []step{j.laterResult(user)}
+	next := first(j.after(consumer), func(s step) bool { return !s.is(stalls.Local) })
+	isInitializer := consumer.is(stalls.Local) && next.sameLine(consumer)
+	if consumer.isReturn() || isInitializer {
+		return []step{j.laterResult(consumer)}
 	}
-	return j.earlierResults(user)
+	return j.earlierResults(consumer)
 }
 
-// laterResult returns the return from the function that user calls after its step.
-func (j *journal) laterResult(user step) step {
-	entry := first(j.after(user), func(s step) bool { return !s.sameLine(user) })
-	if !entry.isEntry() || !j.callSite(entry).sameLine(user) {
+// laterResult returns the return from the function that consumer calls after its step.
+func (j *journal) laterResult(consumer step) step {
+	entry := first(j.after(consumer), func(s step) bool { return !s.sameLine(consumer) })
+	if !entry.isEntry() || !j.callSite(entry).sameLine(consumer) {
 		return step{}
 	}
 	return first(j.after(entry), func(s step) bool { return s.isReturn() && entry.isEntryOf(s) })
 }
 
-// earlierResults returns the last steps of the functions that user called before its step.
-func (j *journal) earlierResults(user step) []step {
-	if previous := j.prev(user); previous.isReturn() && previous.sameFunc(user) {
+// earlierResults returns the last steps of the functions that consumer called before its step.
+func (j *journal) earlierResults(consumer step) []step {
+	if previous := j.prev(consumer); previous.isReturn() && previous.sameFunc(consumer) {
 		return []step{previous} // the callee is a closure of the same function
 	}
 	var results []step
-	for s := range j.before(user) {
-		if s.sameFunc(user) {
-			if s.Line != user.Line || s.is(stalls.Enter) {
+	for s := range j.before(consumer) {
+		if s.sameFunc(consumer) {
+			if s.Line != consumer.Line || s.is(stalls.Enter) {
 				break // the statement began here
 			}
 			continue
@@ -120,7 +123,7 @@ func (j *journal) earlierResults(user step) []step {
 		known := slices.IndexFunc(results, s.sameFunc)
 		if known < 0 {
 			// The very last function counts too: it computed the result of "return g()".
-			if results == nil || user.calls(s.Func) {
+			if results == nil || consumer.calls(s.Func) {
 				results = append(results, s)
 			}
 		} else if s.isReturn() && !results[known].isReturn() { // deferred code ran after s
@@ -130,12 +133,12 @@ func (j *journal) earlierResults(user step) []step {
 	return results
 }
 
-// matchingSend returns the send or close that ended the receive on the line of user. It returns the
-// zero step if several sends qualify, or if the sender is in another package.
-func (j *journal) matchingSend(user step) step {
-	resume := first(j.backFrom(user),
-		func(s step) bool { return s.isResume() || !s.sameLine(user) })
-	if !resume.sameLine(user) {
+// matchingSend returns the send or close that ended the receive on the line of consumer. It
+// returns the zero step if several sends qualify, or if the sender is in another package.
+func (j *journal) matchingSend(consumer step) step {
+	resume := first(j.backFrom(consumer),
+		func(s step) bool { return s.isResume() || !s.sameLine(consumer) })
+	if !resume.sameLine(consumer) {
 		return step{}
 	}
 	for wait := range j.before(resume) { // a select has one step for each of its channels
@@ -149,23 +152,24 @@ func (j *journal) matchingSend(user step) step {
 		if wait.isChannelSend() || !isUnambiguous {
 			continue
 		}
-		if send := j.at(sends[beforeResume-1]); send.Package == user.Package {
+		if send := j.at(sends[beforeResume-1]); send.Package == consumer.Package {
 			return send
 		}
 	}
 	return step{}
 }
 
-// submitResult returns the return from DoOp whose result user got by calling Submit. The library's
-// replicated state machine, which lies between the two, is not in the journal.
-func (j *journal) submitResult(user step) step {
-	submit := first(j.before(user),
-		func(s step) bool { return s.is(stalls.Enter) || !s.sameLine(user) })
-	if !j.isService || !submit.sameLine(user) || !submit.calls("Submit") {
+// submitResult returns the return from DoOp whose result consumer got by calling Submit. A service
+// passes a request to the replicated state machine's Submit, which later calls the service's DoOp.
+// The state machine itself is not instrumented, so the journal does not link the two calls.
+func (j *journal) submitResult(consumer step) step {
+	submit := first(j.before(consumer),
+		func(s step) bool { return s.is(stalls.Enter) || !s.sameLine(consumer) })
+	if !j.isService || !submit.sameLine(consumer) || !submit.calls("Submit") {
 		return step{}
 	}
-	return first(j.between(submit.index, user.index), func(s step) bool {
-		leavesDoOp := s.Owner == user.Owner && s.isReturn() && s.Func == "DoOp"
-		return leavesDoOp && maySameRequest(j.entryOf(s), submit)
+	return first(j.between(submit.index, consumer.index), func(s step) bool {
+		leavesDoOp := s.Owner == consumer.Owner && s.isReturn() && s.Func == "DoOp"
+		return leavesDoOp && mayBeSameRequest(j.entryOf(s), submit)
 	})
 }

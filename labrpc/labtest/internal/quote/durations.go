@@ -3,8 +3,9 @@ package quote
 import "time"
 
 const (
-	// simultaneous is the largest gap between two steps for which a report shows no timestamp.
-	simultaneous = 10 * time.Millisecond
+	// maxSimultaneousGap is the largest gap between two steps for which a report shows no
+	// timestamp.
+	maxSimultaneousGap = 10 * time.Millisecond
 	// stuckAfter is how long a goroutine must wait, or repeat a request, to count as stuck.
 	stuckAfter = time.Second
 	// recentSpan is the final part of a run whose calls show why it makes no progress. It covers a

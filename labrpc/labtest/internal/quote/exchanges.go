@@ -17,9 +17,10 @@ type exchange struct {
 	*call                    // the latest of the calls
 	count      int           // the number of calls, as far back as the journal goes
 	firstAt    time.Duration // when the first call arrived
-	isRepeated bool          // whether there were minRepeats calls, spread over stuckAfter
+	isRepeated bool          // whether at least minRepeats calls spanned at least stuckAfter
 }
 
+// minRepeats is the number of identical calls from which an exchange counts as repeated.
 const minRepeats = 3
 
 // A link is one method between two nodes.
@@ -33,12 +34,13 @@ type exchangeKey struct {
 	requestSum, replySum uint64
 }
 
-// stuckExchange returns the best exchange among the matching calls, or nil. It prefers one
-// that is repeated, then one that hangs, then one whose handler ran more lines, then the latest.
-// It ignores calls that are routine or that returned long ago.
+// stuckExchange returns the most suspicious exchange among the matching calls, or nil. It prefers
+// one that is repeated, then one that hangs, then one whose handler ran more lines, then the
+// latest. It ignores calls that are routine, such as heartbeats, or that returned more than
+// recentSpan ago.
 func (q *quoter) stuckExchange(match func(*call) bool) *exchange {
 	candidates := slices.DeleteFunc(q.findExchanges(match), func(e *exchange) bool {
-		isOld := e.reply != nil && q.At-q.steps[e.returned].At >= recentSpan
+		isOld := e.reply != nil && q.At-q.steps[e.returnedIndex].At >= recentSpan
 		return isOld || q.isRoutine(e.call)
 	})
 	if len(candidates) == 0 {
@@ -49,14 +51,14 @@ func (q *quoter) stuckExchange(match func(*call) bool) *exchange {
 			trueFirst(a.isRepeated, b.isRepeated),
 			trueFirst(a.reply == nil, b.reply == nil),
 			cmp.Compare(q.linesUntilReply(b.call), q.linesUntilReply(a.call)),
-			cmp.Compare(b.delivered, a.delivered))
+			cmp.Compare(b.deliveredIndex, a.deliveredIndex))
 	})
 }
 
 // linesUntilReply counts the distinct lines that a call's handler ran. It is 0 without a reply.
 func (j *journal) linesUntilReply(c *call) int {
 	lines := map[*stalls.Note]bool{}
-	for s := range j.between(c.delivered, c.replied) {
+	for s := range j.between(c.deliveredIndex, c.repliedIndex) {
 		if s.Task == c.handler.Task {
 			lines[s.Note] = true
 		}
@@ -76,11 +78,11 @@ func (q *quoter) findExchanges(match func(*call) bool) []*exchange {
 		if q.isHanging(c) {
 			lastOnLink[linkOf(c)] = &exchange{call: c}
 		}
-		if c.returned == 0 || c.reply == nil {
+		if c.returnedIndex == 0 || c.reply == nil {
 			continue
 		}
 		key := exchangeKey{link: linkOf(c), requestSum: c.Sum, replySum: c.reply.Sum}
-		at := q.steps[c.delivered].At
+		at := q.steps[c.deliveredIndex].At
 		e := byKey[key]
 		if e == nil {
 			e = &exchange{firstAt: at}
@@ -101,10 +103,11 @@ func (q *quoter) findExchanges(match func(*call) bool) []*exchange {
 	return exchanges
 }
 
-// bothSides returns two findings: the caller's and the handler's part in an exchange. The caller
-// comes first if it is known, because it is the one that has to change its request.
-func (q *quoter) bothSides(e *exchange) []finding {
-	sides := []finding{q.reaction(e.call), q.handling(e.call)}
+// explainExchange returns two findings: the caller's and the handler's part in an exchange. The
+// caller comes first if it is known, because the repetition ends only when the caller changes its
+// request.
+func (q *quoter) explainExchange(e *exchange) []finding {
+	sides := []finding{q.explainReaction(e.call), q.explainHandler(e.call)}
 	if !sides[0].exists() {
 		slices.Reverse(sides)
 	}

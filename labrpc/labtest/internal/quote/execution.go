@@ -10,24 +10,25 @@ import (
 // This file finds the line that decided a service's reply, among the steps of the RPC handler and
 // of the applier's execution of the operation. See [roles] for these terms.
 
-// An executionScan sorts the steps of one operation, which it must be given latest first.
+// An executionScan classifies the steps of one client operation, to choose which of them to quote.
+// The steps must be added latest first.
 type executionScan struct {
 	*journal
 	call   *call
 	key    string // the request's key, or ""
-	isRead bool   // whether the handler itself has read the key, for a request without a value
+	isRead bool   // whether the request has no value, and the handler itself accessed the key
 	result finding
 
-	// These are the candidates for the headline, the best first.
-	keyAccess    step // accesses the request's key
-	stateRead    step // reads state for the reply
-	stateWrite   step // writes state, for a request without a key
-	constant     step // puts a constant into the reply, such as an error
-	lastDecision step // is the applier's last condition
+	// The candidates for the headline (the quote's first line), in order of preference.
+	keyAccess    step // an access to the request's key
+	stateRead    step // a read of state for the reply
+	stateWrite   step // a write to state, for a request without a key
+	constant     step // the source of a constant in the reply, such as an error
+	lastDecision step // the applier's last condition
 }
 
-// execution returns a finding for what decided a service's reply. c may be nil.
-func (j *journal) execution(c *call) finding {
+// explainExecution returns a finding for what decided a service's reply. c may be nil.
+func (j *journal) explainExecution(c *call) finding {
 	if c == nil || !c.handler.exists() {
 		return finding{}
 	}
@@ -55,15 +56,16 @@ func (j *journal) execution(c *call) finding {
 	f.step = cmp.Or(scan.keyAccess, scan.stateRead, scan.stateWrite, scan.constant,
 		scan.lastDecision, lastRelated, replyWrite, c.handler)
 	f.heading = handledHeading(c)
-	if !j.handlerWaited(c) { // the handler has answered without the log
-		f.pin(replyWrite, toGuard)
-	} else if !handOff.exists() { // something else has ended the wait, such as a timer
+	if !j.handlerWaited(c) { // the handler replied without waiting for Raft
+		f.pin(replyWrite, guardDistance)
+	} else if !handOff.exists() { // something else ended the wait, such as a timer
 		f.pin(first(j.handlerSteps(c), step.isResume), 0)
 	}
 	return f
 }
 
-// add considers one step. isOrigin says whether the step produced a value of the reply.
+// add records s as a candidate for the headline, or as a related step of the result. isOrigin says
+// whether the step produced a value of the reply.
 func (e *executionScan) add(s step, isOrigin bool) {
 	if s.usesKey(e.key) {
 		if s.isWrite() && e.isRead {
@@ -77,9 +79,9 @@ func (e *executionScan) add(s step, isOrigin bool) {
 	}
 	switch {
 	case s.isWrite():
-		e.result.relate(s, toExecution)
+		e.result.addRelated(s, executionDistance)
 		if e.key == "" {
-			keepFirst(&e.stateWrite, s)
+			setIfEmpty(&e.stateWrite, s)
 		}
 	case isOrigin:
 		e.addOrigin(s)
@@ -88,40 +90,41 @@ func (e *executionScan) add(s step, isOrigin bool) {
 	}
 }
 
-// addOrigin considers a step that produced a value of the reply.
+// addOrigin implements add for a step that produced a value of the reply.
 func (e *executionScan) addOrigin(s step) {
 	if len(s.reads()) > 0 {
-		keepFirst(&e.stateRead, s)
-		e.result.relate(s, toGuard)
+		setIfEmpty(&e.stateRead, s)
+		e.result.addRelated(s, guardDistance)
 		return
 	}
 	previous := e.prev(s)
 	wasChosen := previous.guards(s) && previous.True
 	followsAllDecisions := e.key != "" && !e.lastDecision.exists()
 	if wasChosen || followsAllDecisions {
-		keepFirst(&e.constant, s)
+		setIfEmpty(&e.constant, s)
 	}
 }
 
-// addCondition keeps every condition of the handler, and the applier's conditions about data.
+// addCondition implements add for a condition. It keeps every condition of the handler, and those
+// of the applier that depend on the service's data.
 func (e *executionScan) addCondition(s step) {
 	if s.Task == e.call.handler.Task {
-		e.result.relate(s, toExecution)
+		e.result.addRelated(s, executionDistance)
 		return
 	}
 	if !e.dependsOnData(s) {
 		return
 	}
-	keepFirst(&e.lastDecision, s)
-	distance := toExecution
+	setIfEmpty(&e.lastDecision, s)
+	distance := executionDistance
 	if s.readsAny(e.dataFields) && s.stringKeys() == nil {
-		distance = toLocal // such as the test for a duplicate, or for the state of a shard
+		distance = localDistance // such as the test for a duplicate, or for the state of a shard
 	}
-	e.result.relate(s, distance)
+	e.result.addRelated(s, distance)
 }
 
-// keepFirst stores s in *slot, unless the slot already has a step.
-func keepFirst(slot *step, s step) {
+// setIfEmpty stores s in *slot, unless the slot already has a step.
+func setIfEmpty(slot *step, s step) {
 	if !slot.exists() {
 		*slot = s
 	}
@@ -137,7 +140,7 @@ func (j *journal) replyOrigins(c *call, steps []step) map[int]bool {
 	for len(queue) > 0 && len(visited) < maxVisited {
 		s := queue[0]
 		queue = queue[1:]
-		if visited[s.index] || j.inRaft(s) || s.index < c.delivered {
+		if visited[s.index] || j.inRaft(s) || s.index < c.deliveredIndex {
 			continue
 		}
 		visited[s.index] = true

@@ -17,7 +17,7 @@ import (
 // addQuote appends the quote of a finding with some of its dependencies.
 func (q *quoter) addQuote(f finding, deps []dep) {
 	heading := f.heading
-	if at := f.lastStep().At; q.At-at > simultaneous {
+	if at := f.lastStep().At; q.At-at > maxSimultaneousGap {
 		heading = contract.Say("%s, at %s", heading, fmt.Sprintf("%.3fs", at.Seconds()))
 	}
 	quote := contract.Quote{Node: f.node(), Heading: contract.Say("%s:", heading)}
@@ -44,7 +44,7 @@ func (q *quoter) addLines(quote *contract.Quote, f finding, deps []dep) {
 		if !continuesFunc && !declaresFunc {
 			remarks = append(remarks, contract.Say("in %s", d.Func))
 		}
-		if (shownTime - d.At).Abs() > simultaneous {
+		if (shownTime - d.At).Abs() > maxSimultaneousGap {
 			remarks = append(remarks, contract.Say("at %.3fs", d.At.Seconds()))
 			shownTime = d.At
 		}
@@ -54,7 +54,8 @@ func (q *quoter) addLines(quote *contract.Quote, f finding, deps []dep) {
 	}
 }
 
-// remarkOn says what a dependency contributed to a finding. It may return the zero message.
+// remarkOn returns the comment to print beside the line of d, such as "true" or "last write to
+// rows". It may return the zero message.
 func (j *journal) remarkOn(d dep, f finding) contract.Message {
 	switch {
 	case !d.remark.IsZero():

@@ -8,8 +8,9 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// This file finds the control dependencies of a step. A guard of a step is a condition that decided
-// whether the step runs. slice.go defines distances.
+// This file finds the control dependencies of a step. A guard of a step is a condition that
+// decided whether the step runs. Each dependency gets a distance, and a lower distance makes it
+// more likely to be quoted: see slice.go.
 
 const (
 	// exitNotTakenPenalty is added for a guard such as "if stale { return }" that was false.
@@ -28,9 +29,10 @@ type guardSearch struct {
 }
 
 // controlDeps returns the conditions on the way to a step, in its own function and in the callers.
-// A caller without a guard is represented by its call.
+// If no condition guards the call in some caller, the result has the call site instead.
 func (j *journal) controlDeps(target step) []dep {
-	g := guardSearch{journal: j, target: target, distance: toGuard, seen: map[*stalls.Note]bool{}}
+	g := guardSearch{journal: j, target: target, distance: guardDistance,
+		seen: map[*stalls.Note]bool{}}
 	if !target.hasEffect() {
 		g.distance += noEffectPenalty
 	}
@@ -43,7 +45,7 @@ func (j *journal) controlDeps(target step) []dep {
 			g.addUnguardedCall(inner)
 		}
 		inner = j.callSite(entry)
-		if inner.Boot && inner.Task != entry.Task { // the process's start created this goroutine
+		if inner.InBoot && inner.Task != entry.Task { // start-up code created this goroutine
 			break
 		}
 	}
@@ -58,15 +60,16 @@ func (s step) hasEffect() bool {
 
 // addUnguardedCall adds a call site, unless it only starts the process or a closure.
 func (g *guardSearch) addUnguardedCall(site step) {
-	if site.Boot || g.prev(site).Boot || strings.Contains(site.Code, "func(") {
+	if site.InBoot || g.prev(site).InBoot || strings.Contains(site.Code, "func(") {
 		return
 	}
 	g.deps = append(g.deps, dep{step: site, distance: g.distance, pinned: true})
-	g.distance += toOuterGuard
+	g.distance += outerGuardDistance
 }
 
-// scanFunction adds the conditions between inner and the entry step of its function. It returns
-// that entry step, or the zero step if the search is over, and whether it has found a guard.
+// scanFunction adds the conditions between inner and the entry step of its function. entry is that
+// step, or the zero step if the search should not continue in the caller. guarded reports whether
+// any of the conditions is a guard of inner.
 func (g *guardSearch) scanFunction(inner step) (entry step, guarded bool) {
 	for s := range g.withoutEarlierIterations(inner) {
 		if g.distance > maxDistance || s.inFirstBoot() {
@@ -90,8 +93,9 @@ func (g *guardSearch) scanFunction(inner step) (entry step, guarded bool) {
 	return step{}, guarded
 }
 
-// withoutEarlierIterations is like [journal.backFrom], but omits the steps of inner's function that
-// belong to an earlier iteration of a loop. It recognizes them by line numbers that rise again.
+// withoutEarlierIterations is like [journal.backFrom], but omits the steps of inner's function
+// that belong to an earlier iteration of a loop. Walking backwards within one iteration, line
+// numbers never increase, so it skips any step whose line number does.
 func (j *journal) withoutEarlierIterations(inner step) iter.Seq[step] {
 	return func(yield func(step) bool) {
 		line := inner.Line
@@ -110,22 +114,23 @@ func (j *journal) withoutEarlierIterations(inner step) iter.Seq[step] {
 	}
 }
 
+// addGuard adds a guard at the current distance, and increases the distance for the next one.
 func (g *guardSearch) addGuard(guard step) {
 	d := dep{step: guard, distance: g.distance}
 	if guard.is(stalls.Exit) && !guard.True {
 		d.distance += exitNotTakenPenalty
 	}
 	g.deps = append(g.deps, d)
-	g.distance += toOuterGuard
+	g.distance += outerGuardDistance
 }
 
-// addOtherBranch adds a branch that is no guard, if it is a loop over a map or a decision about the
-// server's state. Such a decision may have skipped a write that the target needed.
+// addOtherBranch adds a branch that is not a guard, if it is a loop over a map or a decision about
+// the server's state. Such a decision may have skipped a write that the target needed.
 func (g *guardSearch) addOtherBranch(s step) {
 	if s.is(stalls.Range) {
-		g.deps = append(g.deps, dep{step: s, distance: toLocal})
+		g.deps = append(g.deps, dep{step: s, distance: localDistance})
 	} else if s.isDecision() && slices.ContainsFunc(s.reads(), isState) {
-		distance := toOtherCondition + len(g.deps) // earlier conditions are slightly farther
+		distance := otherConditionDistance + len(g.deps) // earlier conditions are slightly farther
 		g.deps = append(g.deps, dep{step: s, distance: distance, isLeaf: true})
 	}
 }

@@ -17,7 +17,7 @@ import (
 func (j *journal) handlerSteps(c *call) iter.Seq[step] {
 	return func(yield func(step) bool) {
 		for s := range j.backFrom(j.finalStepOf[c.handler.Task]) {
-			if s.index < c.delivered {
+			if s.index < c.deliveredIndex {
 				return
 			}
 			if !j.inRaft(s) && !yield(s) {
@@ -27,13 +27,14 @@ func (j *journal) handlerSteps(c *call) iter.Seq[step] {
 	}
 }
 
-// handOff returns the hand-off of a call. That is a send on a channel or its close, a return from
-// DoOp, a write to a variable that the handler then read, or a write to the reply itself.
+// handOff returns the hand-off of a call. That is a channel send or close, a return from the
+// service's DoOp method, a write to a variable that the handler then read, or a write to the reply
+// itself.
 func (j *journal) handOff(c *call) step {
 	var write step
 	seen := map[*stalls.Note]bool{}
 	for s := range j.handlerSteps(c) {
-		if seen[s.Note] { // of a handler that polls, only the last iteration counts
+		if seen[s.Note] { // if the handler polls, only the last iteration counts
 			continue
 		}
 		seen[s.Note] = true
@@ -52,15 +53,16 @@ func (j *journal) handOff(c *call) step {
 	if write.exists() || first(j.handlerSteps(c), step.isReplyWrite).exists() {
 		return write
 	}
-	from, _ := j.instant(j.steps[c.replied].At)
+	from, _ := j.indexRangeAt(j.steps[c.repliedIndex].At)
 	return j.preferSameKey(c, func(match func(step) bool) step {
-		return first(j.between(from, c.replied),
+		return first(j.between(from, c.repliedIndex),
 			func(s step) bool { return s.isReplyWrite() && j.isApplierStepFor(s, c) && match(s) })
 	})
 }
 
 // preferSameKey searches for an applier's step that served a call. The applier may have executed
-// several entries at once, so it first tries only the entries that used the call's key.
+// several entries at once, so it first tries only the entries that used the call's key. search
+// must return a step that satisfies match, or the zero step.
 func (j *journal) preferSameKey(c *call, search func(match func(step) bool) step) step {
 	key := j.keyOf(c)
 	withKey := search(func(s step) bool {
@@ -75,11 +77,11 @@ func (j *journal) preferSameKey(c *call, search func(match func(step) bool) step
 
 // isApplierStepFor reports whether the applier of a call's server ran s after the call arrived.
 func (j *journal) isApplierStepFor(s step, c *call) bool {
-	return s.index > c.delivered && j.appliers[s.Task] && s.Owner == c.handler.Owner
+	return s.index > c.deliveredIndex && j.appliers[s.Task] && s.Owner == c.handler.Owner
 }
 
 // applierWriteSeenBy returns a write that the applier made during a call, to a field or a captured
-// variable that the handler's step read uses.
+// variable that is used by read, a step of the handler.
 func (j *journal) applierWriteSeenBy(read step, c *call) step {
 	for _, v := range read.reads() {
 		if v.Scope == stalls.LocalScope {
@@ -88,7 +90,7 @@ func (j *journal) applierWriteSeenBy(read step, c *call) step {
 		write := j.preferSameKey(c, func(match func(step) bool) step {
 			return j.lastTargeting(v, read.index, func(s step) bool {
 				isShared := s.isWrite() || s.writesCaptured()
-				return isShared && j.isApplierStepFor(s, c) && j.maySameElement(s, read, v) &&
+				return isShared && j.isApplierStepFor(s, c) && j.mayBeSameElement(s, read, v) &&
 					match(s)
 			})
 		})
@@ -99,8 +101,8 @@ func (j *journal) applierWriteSeenBy(read step, c *call) step {
 	return step{}
 }
 
-// applyIteration returns the applier's steps for the log entry during which it ran the given step,
-// the latest first. It omits steps in Raft.
+// applyIteration returns the steps of the iteration of the applier's loop that contains the step
+// during, the latest first. One iteration normally applies one log entry. It omits steps in Raft.
 func (j *journal) applyIteration(during step) []step {
 	startsIteration := func(s step) bool {
 		previous := j.prev(s)
@@ -127,8 +129,9 @@ func (j *journal) applyIteration(during step) []step {
 	return steps
 }
 
-// endOfWait returns a finding for how a handler stopped waiting, and accepted a result as its own.
-func (j *journal) endOfWait(c *call) finding {
+// explainWakeup returns a finding for the line at which a handler stopped waiting, with the
+// hand-off and the conditions under which the handler accepted the result.
+func (j *journal) explainWakeup(c *call) finding {
 	handOff := j.handOff(c)
 	f := finding{step: first(j.handlerSteps(c), step.isResume), heading: contract.Say(
 		"%s stopped waiting for %s of %s", c.To, shortMethod(c.Method), c.From)}
@@ -136,12 +139,12 @@ func (j *journal) endOfWait(c *call) finding {
 	for s := range j.handlerSteps(c) {
 		checksResult := s.index > f.index && s.isCondition()
 		if checksResult || s.isReplyWrite() {
-			f.pin(s, toGuard)
+			f.pin(s, guardDistance)
 		}
 	}
 	for _, s := range j.applyIteration(handOff) {
 		if s.guards(handOff) && !s.mentions(bookkeepingNames) {
-			f.pin(s, toGuard)
+			f.pin(s, guardDistance)
 		}
 	}
 	return f

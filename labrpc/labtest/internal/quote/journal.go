@@ -20,17 +20,17 @@ type journal struct {
 	operands []*operands // parallel to steps
 	next     []int32     // parallel to steps: the index of the same goroutine's next step, or 0
 
-	notes         []*stalls.Note // in the order of their first execution
-	parsed        map[*stalls.Note]*operands
-	executions    map[*stalls.Note][]int // the indices of each note's steps in live processes
-	notesByTarget map[stalls.Var][]*stalls.Note
-	channelSends  map[int32][]int // the indices of the sends on each channel
-	finalSteps    []step          // each goroutine's last step, the latest first
-	finalStepOf   map[int32]step  // the same steps, by goroutine
+	notes         []*stalls.Note                // the source lines, in order of first execution
+	parsed        map[*stalls.Note]*operands    // the cache of operandsOf
+	executions    map[*stalls.Note][]int        // indices of each note's steps in live processes
+	notesByTarget map[stalls.Var][]*stalls.Note // the notes that have each variable as a target
+	channelSends  map[int32][]int               // the indices of the sends on each channel
+	finalSteps    []step                        // each goroutine's last step, the latest first
+	finalStepOf   map[int32]step                // the same steps, by goroutine
 
-	calls    []*call // the delivered calls, in the order of their arrival
-	requests []*call // the calls from clients and between groups, in the order of their sending
-	bodies   map[*labrpc.Event]reflect.Value
+	calls    []*call                         // the delivered calls, in order of arrival
+	requests []*call                         // calls from clients or between groups, as sent
+	bodies   map[*labrpc.Event]reflect.Value // the cache of decoded messages
 
 	roles // zero until a rule calls findRoles
 }
@@ -60,7 +60,7 @@ func newJournal(steps []stalls.Step) *journal {
 
 func latestFirst(a, b step) int { return cmp.Compare(b.index, a.index) }
 
-// operandsOf parses the lists of a note, and caches the result.
+// operandsOf parses a note's lists of variables and called functions, and caches the result.
 func (j *journal) operandsOf(note *stalls.Note) *operands {
 	parsed := j.parsed[note]
 	if parsed == nil {
@@ -71,7 +71,7 @@ func (j *journal) operandsOf(note *stalls.Note) *operands {
 	return parsed
 }
 
-// addToTables must be called for the steps in their order.
+// addToTables adds s to the journal's lookup tables. Steps must be added in order.
 func (j *journal) addToTables(s step) {
 	if previous, ok := j.finalStepOf[s.Task]; ok && previous.Seq == s.Prev {
 		j.next[previous.index] = int32(s.index)
@@ -100,10 +100,11 @@ func (j *journal) at(i int) step {
 	return step{Step: j.steps[i], operands: j.operands[i], index: i}
 }
 
+// end returns the index just past the last step.
 func (j *journal) end() int { return len(j.steps) }
 
-// instant returns the range of indices [from, to) whose virtual time is at.
-func (j *journal) instant(at time.Duration) (from, to int) {
+// indexRangeAt returns the range of indices [from, to) whose virtual time is at.
+func (j *journal) indexRangeAt(at time.Duration) (from, to int) {
 	byTime := func(s stalls.Step, at time.Duration) int { return cmp.Compare(s.At, at) }
 	from, _ = slices.BinarySearchFunc(j.steps, at, byTime)
 	to, _ = slices.BinarySearchFunc(j.steps, at+1, byTime)

@@ -8,14 +8,15 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// This file decides which lines of the findings' slices fit into a report.
+// This file decides which lines fit into a report. The candidates are the findings and their
+// slices, that is, the earlier steps that they depend on (see slice.go).
 
 // A finding is a step that a rule wants to quote. The step becomes the quote's first line, its
 // headline. A finding without a step is ignored.
 type finding struct {
 	step
 	heading contract.Message // says what happened, such as "kv/1 handled Get of client/0"
-	related []dep            // further roots of the slice
+	related []dep            // further steps at which the slice starts
 	end     step             // the step that completed the action, if that is a later one
 	isBrief bool             // whether only the headline is quoted
 }
@@ -26,12 +27,12 @@ func (f finding) brief() finding {
 	return f
 }
 
-// relate adds a step to the roots of the finding's slice.
-func (f *finding) relate(s step, distance int) {
+// addRelated adds a step to the roots of the finding's slice.
+func (f *finding) addRelated(s step, distance int) {
 	f.related = append(f.related, dep{step: s, distance: distance})
 }
 
-// pin is like relate, and makes the step quotable even if it only passes a value on.
+// pin is like addRelated, and makes the step quotable even if it only passes a value on.
 func (f *finding) pin(s step, distance int) {
 	f.related = append(f.related, dep{step: s, distance: distance, pinned: true})
 }
@@ -40,8 +41,10 @@ const (
 	maxLines       = 7 // the usual number of source lines in a report
 	secondaryLines = 3 // how many of them are reserved for a second finding
 
+	// A report on a service built on Raft has up to maxServiceFindings headlines, and room for at
+	// least minServiceDeps further lines.
 	maxServiceFindings = 5
-	minServiceDeps     = 5 // a service's findings share at least this many further lines
+	minServiceDeps     = 5
 
 	// sameFuncPenalty is added for each quoted line of the same function, so that a report shows
 	// several functions.
@@ -88,17 +91,17 @@ func (q *quoter) quoteTogether(findings []finding) {
 			if isHeadline || !d.isQuotable() || !q.mattersInService(d, f) {
 				continue
 			}
-			d.finding = i
+			d.findingIndex = i
 			d.distance += i // earlier findings win ties
 			if d.is(stalls.Local) && d.selectsElement() {
-				d.distance += toExecution // the line only gives an element a name
+				d.distance += executionDistance // the line only gives an element a name
 			}
 			candidates = append(candidates, d)
 		}
 	}
 	picked := map[int][]dep{}
 	for _, d := range q.pickNearest(candidates, max(maxLines-len(findings), minServiceDeps)) {
-		picked[d.finding] = append(picked[d.finding], d)
+		picked[d.findingIndex] = append(picked[d.findingIndex], d)
 	}
 	for i, f := range findings {
 		q.addQuote(f, picked[i])
@@ -116,7 +119,7 @@ func (j *journal) sliceOf(f finding) []dep {
 
 // isQuotable reports whether the line of d does more than pass a value on.
 func (d dep) isQuotable() bool {
-	changesState := d.isWrite() && !d.Boot
+	changesState := d.isWrite() && !d.InBoot
 	computes := !d.Helper && !d.isResume()
 	return d.pinned || d.isCondition() || changesState || computes
 }
@@ -133,11 +136,11 @@ func (j *journal) mattersInService(d dep, f finding) bool {
 		return true
 	case d.isElementAlias(), strings.EqualFold(d.Func, "key2shard"):
 		return false
-	case d.Owner.Process == nil: // a client decides by replies, and not by replicated state
+	case d.Owner.Process == nil: // client code, which has no replicated state to depend on
 		return !d.Helper
 	}
-	// If the headline only sets a constant, such as an error, its guard has made the choice.
-	isInnermostGuard := d.guards(f.step) && d.distance <= toGuard && d.Task == f.Task
+	// If the headline only sets a constant, such as an error, its guard made the choice.
+	isInnermostGuard := d.guards(f.step) && d.distance <= guardDistance && d.Task == f.Task
 	choseConstant := isInnermostGuard && len(f.reads()) == 0
 	return choseConstant || j.dependsOnData(d.step)
 }
@@ -150,7 +153,7 @@ func (q *quoter) pickNearest(candidates []dep, limit int) []dep {
 	var picked []dep
 	for len(candidates) > 0 && len(picked) < limit {
 		best := slices.MinFunc(candidates, nearestFirst)
-		if q.isService && best.distance > maxDistance { // its headlines already fill the report
+		if q.isService && best.distance > maxDistance { // the headlines suffice
 			break
 		}
 		picked = append(picked, preferCondition(best, candidates))

@@ -7,19 +7,20 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// This file merges the rules' quotes with the quote that package stalls makes of goroutines that
-// have long been waiting for a lock.
+// This file merges a failure's quotes with the quote about a long wait for a lock, which comes
+// from [stalls.Director.ExplainLockWait].
 
 // WithLocks returns quotes with the quote about locks added, and without the quotes that repeat one
 // of its lines. The quote about locks comes first for a liveness failure, and otherwise last.
-func WithLocks(quotes []contract.Quote, locks contract.Quote, k contract.Kind) []contract.Quote {
+func WithLocks(quotes []contract.Quote, locks contract.Quote,
+	kind contract.Kind) []contract.Quote {
 	isRepeated := func(l contract.SourceLine) bool {
 		place := stalls.Place{File: l.File, Line: l.Line, Code: l.Code}
 		return stalls.ContainsPlace(locks.Lines, place)
 	}
 	quotes = slices.DeleteFunc(slices.Clone(quotes),
 		func(q contract.Quote) bool { return slices.ContainsFunc(q.Lines, isRepeated) })
-	if k == contract.Liveness {
+	if kind == contract.Liveness {
 		return slices.Insert(quotes, 0, locks)
 	}
 	return append(quotes, locks)

@@ -18,15 +18,15 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// A Failure describes a failed check. All fields but Kind, What and At are optional.
+// A Failure describes a failed check. Only the first three fields are required.
 type Failure struct {
 	Kind contract.Kind
 	What contract.Message // what the check observed
-	At   time.Duration
+	At   time.Duration    // the virtual time of the failure
 	Act
 
-	Task     int32         // the number of the goroutine that made the check
-	Blamed   time.Duration // when the client operation returned that the check blames
+	Task     int32         // the number of the goroutine that ran the check
+	Blamed   time.Duration // the return time of the client operation that is wrong
 	Reporter string        // the machine that reported its state at the time At
 	Panic    bool          // whether the failure is a panic
 	// OnlyWaits restricts the quotes to goroutines that are blocked.
@@ -34,40 +34,40 @@ type Failure struct {
 	// Known holds quotes that the caller already has. Their lines are not repeated.
 	Known []contract.Quote
 
-	Server       string         // the machine that broke the rule
+	Server       string         // the machine that violated the check
 	Method       string         // the RPC that Server was handling
-	Sent         *labrpc.Event  // the request that broke the rule
-	Since, Until time.Duration  // the span in which a write to Fields can have broken the rule
+	Sent         *labrpc.Event  // the request that violated the check
+	Since, Until time.Duration  // the period in which the offending write to Fields happened
 	Item         *regexp.Regexp // matches the source lines that should have prevented that write
 
 	// Routine recognizes the calls that a healthy system repeats for ever, such as heartbeats.
 	Routine []func(request, reply *labrpc.Event) bool
 	Shards  Shards
-	// Backlogs describe the entries that a server has logged but not committed.
+	// Each function in Backlogs describes the entries that a server has logged but not committed.
 	Backlogs []func(server string) contract.Message
 }
 
-// An Act says which action of the code a check judges. It mirrors sim.Act.
+// An Act identifies the action of the code under test that a check examines. It mirrors sim.Act.
 type Act struct {
-	Func    string           // a return from the function with this name
-	Channel bool             // a send on a channel from which the test receives
-	Request bool             // the sending of the most frequent request
-	Fields  []*regexp.Regexp // a write to the fields whose names match, the most important first
+	Func    string           // if set, the action is a return from this function
+	Channel bool             // whether the action is a channel send to the test
+	Request bool             // whether the action is sending the most frequent request
+	Fields  []*regexp.Regexp // patterns for the names of written fields, most important first
 }
 
 // A rule finds the lines behind one class of failures. Each rule has a file rule_NAME.go.
 type rule struct {
 	name    string
 	applies func(*quoter) bool
-	quote   func(*quoter) // adds to quoter.quotes, unless the journal shows nothing
-	// decides means that if the rule applies, no later rule replaces it, even if it quotes nothing.
-	decides bool
-	// supplements means that the rule also runs after another rule has explained the failure.
-	supplements bool
+	quote   func(*quoter) // appends what it finds, if anything, to quoter.quotes
+	// isFinal means that if the rule applies, no later rule replaces it, even if it quotes nothing.
+	isFinal bool
+	// isSupplement means that the rule also runs after another rule has explained the failure.
+	isSupplement bool
 }
 
-// rules returns the rules, ordered by how precisely the check has named what is wrong. The first
-// rule that applies and quotes something explains the failure.
+// rules returns the rules, from the most specific to the most general. The first rule that applies
+// and quotes something explains the failure.
 //
 // It is a function so that the linker can drop the rules: see [Linked].
 func rules() []rule {
@@ -103,12 +103,12 @@ func Lines(steps []stalls.Step, f Failure) []contract.Quote {
 	return q.quotes
 }
 
-// applyRules completes q.quotes, and returns the names of the rules that have quoted a line.
+// applyRules completes q.quotes, and returns the names of the rules that quoted a line.
 func (q *quoter) applyRules() []string {
 	var names []string
 	explained := false
 	for _, r := range rules() {
-		isNeeded := !explained || r.supplements
+		isNeeded := !explained || r.isSupplement
 		if !isNeeded || !r.applies(q) {
 			continue
 		}
@@ -117,7 +117,7 @@ func (q *quoter) applyRules() []string {
 		if len(q.quotedSteps) > before {
 			names = append(names, r.name)
 		}
-		explained = explained || r.decides || len(names) > 0
+		explained = explained || r.isFinal || len(names) > 0
 	}
 	if !q.preface.IsZero() {
 		q.quotes = slices.Insert(q.quotes, 0, contract.Quote{Heading: q.preface})

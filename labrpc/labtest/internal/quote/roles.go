@@ -10,7 +10,7 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// roles says which parts of the code under test play which role in a service on top of Raft. In
+// roles says which parts of the code under test play which role in a service built on Raft. In
 // such a service, an RPC handler submits an operation to Raft and waits. A goroutine called the
 // applier later executes the operation, and hands the result to the handler.
 type roles struct {
@@ -47,7 +47,8 @@ func (s step) appliesEntry() bool {
 
 func (j *journal) inRaft(s step) bool { return s.exists() && j.raftPackages[s.Package] }
 
-// findRoles infers the roles from the run. From then on, slices stay within the service.
+// findRoles infers the roles from the run. Afterwards, the search for a step's dependencies no
+// longer descends into Raft.
 func (j *journal) findRoles() {
 	j.roles = roles{
 		isService:    true,
@@ -82,8 +83,8 @@ func (j *journal) findRoles() {
 	slices.Reverse(j.snapshotSteps)
 }
 
-// findDataFields marks the fields that the service has written after its start, and the fields that
-// an applier would have written had a condition turned out differently.
+// findDataFields marks the fields that the service wrote after start-up, and the fields that an
+// applier would have written had a condition turned out differently.
 func (j *journal) findDataFields() {
 	for _, note := range j.notes {
 		s := j.lastExecution(note)
@@ -94,7 +95,7 @@ func (j *journal) findDataFields() {
 		}
 	}
 	for s := range j.serviceSteps(step.isWrite) {
-		if !s.Boot {
+		if !s.InBoot {
 			for _, field := range s.targets() {
 				j.dataFields[field] = true
 			}
@@ -136,7 +137,7 @@ func (j *journal) isSnapshotStep(s step) bool {
 		func(other step) bool { return other.Func == "Snapshot" || other.calls("Snapshot") })
 }
 
-// lastExecution returns the last step at a note from j.notes.
+// lastExecution returns the last execution of a note, which must be in j.notes.
 func (j *journal) lastExecution(note *stalls.Note) step {
 	indices := j.executions[note]
 	return j.at(indices[len(indices)-1])
@@ -178,7 +179,7 @@ func (j *journal) dependsOnData(s step) bool {
 	if cached || j.inRaft(s) || j.isPlumbing(s) {
 		return depends
 	}
-	j.dependsCache[s.index] = false // "return f()" and f depend on each other
+	j.dependsCache[s.index] = false // break the cycle between "return f()" and f
 	passesData := func(source step) bool {
 		computesIndex := s.isEntry() && source.selectsElement() // as in shards[shardOf(key)]
 		return source.Task == s.Task && !computesIndex && j.dependsOnData(source)

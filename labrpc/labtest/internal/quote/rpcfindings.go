@@ -11,8 +11,8 @@ import (
 // This file builds the findings for the stages of one RPC, which several rules use: its sending,
 // its handling, and the caller's reaction to the reply.
 
-// sending returns a finding for the line that sent a call from a client or to another group.
-func (j *journal) sending(c *call) finding {
+// explainSend returns a finding for the line that sent a call from a client or to another group.
+func (j *journal) explainSend(c *call) finding {
 	return finding{step: j.sendStep(c),
 		heading: contract.Say("%s sent %s", c.From, shortMethod(c.Method))}
 }
@@ -21,33 +21,33 @@ func handledHeading(c *call) contract.Message {
 	return contract.Say("%s handled %s of %s", c.To, shortMethod(c.Method), c.From)
 }
 
-// handling returns a finding for how a server dealt with a call, which may be nil. The headline is
-// the last write to the reply, or else to the state, or else the last decision. For a server with
-// an applier, see [journal.execution].
-func (q *quoter) handling(c *call) finding {
+// explainHandler returns a finding for how a server handled the call c, which may be nil. The
+// headline (the quote's first line) is the last write to the reply, or else to the state, or else
+// the last decision. For a server with an applier, see [journal.explainExecution].
+func (q *quoter) explainHandler(c *call) finding {
 	if c == nil || !c.handler.exists() {
 		return finding{}
 	}
 	steps, end := q.stepsServing(c)
 	f := finding{heading: handledHeading(c), end: end}
-	namesFields := q.Fields != nil // other writes and decisions then don't concern the check
+	checkNamesFields := q.Fields != nil // if so, other writes and decisions are irrelevant
 	var replyWrite, stateWrite, decision step
 	for _, s := range steps {
 		switch {
 		case s.isReplyWrite():
-			keepFirst(&replyWrite, s)
-			if !namesFields && q.Kind == contract.Safety {
+			setIfEmpty(&replyWrite, s)
+			if !checkNamesFields && q.Kind == contract.Safety {
 				f.related = append(f.related, dep{step: s, inReply: true})
 			} else {
-				f.relate(s, toLocal)
+				f.addRelated(s, localDistance)
 			}
-		case s.isWrite() && !namesFields:
-			keepFirst(&stateWrite, s)
-			f.relate(s, toInitialization)
+		case s.isWrite() && !checkNamesFields:
+			setIfEmpty(&stateWrite, s)
+			f.addRelated(s, initDistance)
 		case s.isDecision() && !decision.exists():
 			decision = s
-			if !namesFields {
-				f.relate(s, toGuard)
+			if !checkNamesFields {
+				f.addRelated(s, guardDistance)
 			}
 		}
 	}
@@ -59,16 +59,16 @@ func (q *quoter) handling(c *call) finding {
 // the handler's own last step. If the handler left the reply to another goroutine, the steps are
 // those of its whole package at the time of the reply.
 func (j *journal) stepsServing(c *call) (steps []step, end step) {
-	from, to := j.instant(j.steps[max(c.delivered, c.replied)].At)
-	from = max(from, c.delivered)
-	if c.replied > 0 {
-		to = c.replied
+	from, to := j.indexRangeAt(j.steps[max(c.deliveredIndex, c.repliedIndex)].At)
+	from = max(from, c.deliveredIndex)
+	if c.repliedIndex > 0 {
+		to = c.repliedIndex
 	}
 	inPackage := func(s step) bool {
 		return s.Owner == c.handler.Owner && s.Package == c.handler.Package
 	}
 	inHandler := func(s step) bool { return inPackage(s) && s.Task == c.handler.Task }
-	end = first(j.between(c.delivered, to), inHandler)
+	end = first(j.between(c.deliveredIndex, to), inHandler)
 
 	callbackWrite := first(j.between(from, to), func(s step) bool {
 		return inPackage(s) && s.isReplyWrite() && j.entryOf(s).isClosureEntry()
@@ -76,7 +76,7 @@ func (j *journal) stepsServing(c *call) (steps []step, end step) {
 	serves := inPackage
 	if first(j.backFrom(end), step.isReplyWrite).exists() && !callbackWrite.exists() {
 		serves = inHandler
-		from = c.delivered
+		from = c.deliveredIndex
 	}
 	seen := map[*stalls.Note]bool{}
 	for s := range j.between(from, to) {
@@ -93,21 +93,21 @@ func (j *journal) hangingHandler(c *call) finding {
 	last := first(j.handlerSteps(c), func(s step) bool { return !s.isReturn() })
 	f := finding{step: first(j.handlerSteps(c), step.isWait), heading: contract.Say(
 		"%s has not answered %s of %s, and got this far", c.To, shortMethod(c.Method), c.From)}
-	keepFirst(&f.step, last)
+	setIfEmpty(&f.step, last)
 	f.pin(last, 0)
 	return f
 }
 
-// reaction returns a finding for what the caller did with a call's reply or failure. The headline
-// is its last write, or else its last decision. A service's client only decides whether to retry,
-// so its writes are ignored.
-func (j *journal) reaction(c *call) finding {
+// explainReaction returns a finding for what the caller did with a call's reply or failure. The
+// headline is its last write, or else its last decision. A service's client only decides whether
+// to retry, so its writes are ignored.
+func (j *journal) explainReaction(c *call) finding {
 	if !c.caller.exists() {
 		return finding{}
 	}
 	method := shortMethod(c.Method)
 	f := finding{heading: contract.Say("%s took the reply of %s to %s", c.From, c.To, method)}
-	if c.returned == 0 {
+	if c.returnedIndex == 0 {
 		f.heading = contract.Say("%s got no reply from %s to %s", c.From, c.To, method)
 	}
 	ignoresWrites := j.isService && fault.IsClient(c.From)
@@ -115,14 +115,14 @@ func (j *journal) reaction(c *call) finding {
 	for _, s := range j.stepsAfterReply(c) {
 		if s.isWrite() && !ignoresWrites && len(f.related) < maxRoots {
 			f.step = s
-			f.relate(s, toField)
+			f.addRelated(s, fieldDistance)
 		} else if s.isDecision() {
 			decision = s
 		}
 	}
-	keepFirst(&f.step, decision)
-	f.relate(decision, toLocal)
-	f.relate(first(j.backFrom(c.caller), step.isRPC), toLocal)
+	setIfEmpty(&f.step, decision)
+	f.addRelated(decision, localDistance)
+	f.addRelated(first(j.backFrom(c.caller), step.isRPC), localDistance)
 	return f
 }
 
@@ -130,7 +130,7 @@ func (j *journal) reaction(c *call) finding {
 // order, up to its next request.
 func (j *journal) stepsAfterReply(c *call) []step {
 	var steps []step
-	_, to := j.instant(c.caller.At)
+	_, to := j.indexRangeAt(c.caller.At)
 	for i := c.caller.index; i < to; i++ {
 		s := j.at(i)
 		inPackage := s.Owner == c.caller.Owner && s.Package == c.caller.Package

@@ -9,9 +9,10 @@ import (
 	"6.824/labrpc/labtest/fault"
 )
 
-// answerRule explains a safety check that names nothing. Such a check judges the answer that a
-// client has just got. The rule begins at that reply, and follows its value back to the write that
-// stored it. If a Get returns a value that a snapshot has overwritten, for example:
+// answerRule explains a safety check that does not identify a faulty request, handler or field.
+// Such a check is assumed to be about the answer that a client just received. The rule begins at
+// that reply, and follows its value back to the write that stored it. If a Get returns a value
+// that a snapshot has overwritten, for example:
 //
 //	kv/0 wrote data:
 //	  kv.data = snapshot.Data            // in restore
@@ -22,7 +23,7 @@ import (
 var answerRule = rule{
 	name: "answer",
 	applies: func(q *quoter) bool {
-		if q.Fields != nil { // no server has written these fields, so they are those of a reply
+		if q.Fields != nil { // fieldRule found no write, so these are fields of a reply
 			return len(q.requests) > 0 && q.Kind != contract.Space
 		}
 		return q.Kind == contract.Safety
@@ -30,7 +31,7 @@ var answerRule = rule{
 	quote: (*quoter).quoteAnswer,
 }
 
-// An answer is what the failed check has judged.
+// An answer is the result of the client operation that the failed check rejected.
 type answer struct {
 	call   *call   // the RPC that brought the answer, or nil
 	result finding // how the client's code then returned to the test
@@ -38,6 +39,7 @@ type answer struct {
 	isEarlierWrite bool
 }
 
+// quoteAnswer implements [answerRule].
 func (q *quoter) quoteAnswer() {
 	a := q.findAnswer()
 	c := a.call
@@ -45,13 +47,13 @@ func (q *quoter) quoteAnswer() {
 	switch {
 	case fault.IsClient(q.Server): // the check blames the clerk
 		q.findRoles()
-		q.quoteFindings(a.result, q.execution(c).brief())
+		q.quoteFindings(a.result, q.explainExecution(c).brief())
 	case q.storingRequest(c) != nil:
 		store := q.storingRequest(c)
 		q.quoteFindings(finding{step: q.applicationSendStep(store), heading: contract.Say(
 			"%s stored the value that %s read", store.From, c.From)})
-	case hasHandler && !fault.IsClient(c.From): // a server has acted on the reply
-		q.quoteFindings(q.handling(c), a.result)
+	case hasHandler && !fault.IsClient(c.From): // a server acted on the reply
+		q.quoteFindings(q.explainHandler(c), a.result)
 	case hasHandler && a.isEarlierWrite:
 		q.quoteFindings(q.traceWrongValue(q.lastReadOfKey(c), c)...)
 	case hasHandler:
@@ -66,14 +68,14 @@ func (q *quoter) quoteAnswer() {
 	}
 }
 
-// quoteMissingAnswer treats the failure as one of liveness if a client still waits. A check counts
-// as one of safety unless its author declares otherwise.
+// quoteMissingAnswer handles a failure without any answer. If a client is still waiting, it treats
+// the failure as a liveness failure, since Safety is merely the default kind of a check.
 func (q *quoter) quoteMissingAnswer() {
 	q.quoteStuckClient()
 	clientHangs := slices.ContainsFunc(q.requests,
 		func(c *call) bool { return fault.IsClient(c.From) && q.isHanging(c) })
 	if len(q.quotedSteps) == 0 && clientHangs {
-		q.quoteFindings(q.findStandstill()...)
+		q.quoteFindings(q.explainNoProgress()...)
 	}
 }
 
@@ -86,7 +88,7 @@ func (q *quoter) findAnswer() answer {
 		a = answer{call: blamed, isEarlierWrite: true}
 		at = q.Blamed
 	}
-	last := first(q.between(q.instant(at)), func(s step) bool {
+	last := first(q.between(q.indexRangeAt(at)), func(s step) bool {
 		isByCaller := a.call != nil && s.Owner == a.call.caller.Owner
 		if s.Task != q.Task && !isByCaller {
 			return false
@@ -99,17 +101,17 @@ func (q *quoter) findAnswer() answer {
 	if entry := q.entryOf(last); a.call == nil && entry.exists() { // the clerk returned later
 		a.call = lastCall(q.calls, func(c *call) bool {
 			isSameClient := c.From == last.node() || c.caller.Task == last.Task
-			return isSameClient && fault.IsClient(c.From) && c.returned > entry.index
+			return isSameClient && fault.IsClient(c.From) && c.returnedIndex > entry.index
 		})
 	}
 	return a
 }
 
-// callReturningAt returns the last call that returned at a time to a client or to the goroutine of
-// the check, or nil.
+// callReturningAt returns the last call that returned at the given time, either to a client or to
+// the goroutine that ran the check, or nil.
 func (q *quoter) callReturningAt(at time.Duration) *call {
 	return lastCall(q.calls, func(c *call) bool {
-		if c.returned == 0 || q.steps[c.returned].At != at {
+		if c.returnedIndex == 0 || q.steps[c.returnedIndex].At != at {
 			return false
 		}
 		isByChecker := c.caller.exists() && c.caller.Task == q.Task
@@ -135,9 +137,9 @@ func (j *journal) returnToTest(last step) finding {
 	return f
 }
 
-// storingRequest returns the request that stored the value which read got from a server that only
-// serves as storage, such as the store of configurations. The code under test computed that value,
-// so the writer is at fault, and not the reader. read and the result may be nil.
+// storingRequest returns the request that stored the value returned by read, provided that the
+// server is mere storage, such as the store of configurations. The writer computed that value, so
+// the writer is at fault. read and the result may be nil.
 func (q *quoter) storingRequest(read *call) *call {
 	if read == nil || q.replyValue(read) == "" {
 		return nil
@@ -147,7 +149,7 @@ func (q *quoter) storingRequest(read *call) *call {
 		return nil
 	}
 	return lastCall(q.calls, func(c *call) bool {
-		if c.delivered > read.replied || !sameGroup(c.To, read.To) || c.isBetweenPeers() {
+		if c.deliveredIndex > read.repliedIndex || !sameGroup(c.To, read.To) || c.isBetweenPeers() {
 			return false
 		}
 		storesValue := q.keyOf(c) == q.keyOf(read) && q.requestValue(c) == q.replyValue(read)
@@ -170,7 +172,7 @@ func (j *journal) applicationSendStep(c *call) step {
 func (j *journal) lastReadOfKey(write *call) *call {
 	read := lastCall(j.requests, func(c *call) bool {
 		readsKey := j.keyOf(c) == j.keyOf(write) && j.requestValue(c) == ""
-		return readsKey && c.returned > 0 && j.isFinalTry(c)
+		return readsKey && c.returnedIndex > 0 && j.isFinalTry(c)
 	})
 	if read == nil {
 		return write
@@ -181,7 +183,7 @@ func (j *journal) lastReadOfKey(write *call) *call {
 // quoteLastWrites quotes what a node changed at the time of the failure. If the node changed
 // nothing then, its last steps are not the cause, and nothing is quoted.
 func (q *quoter) quoteLastWrites(node string) {
-	steps := slices.DeleteFunc(slices.Collect(q.between(q.instant(q.At))),
+	steps := slices.DeleteFunc(slices.Collect(q.between(q.indexRangeAt(q.At))),
 		func(s step) bool { return s.node() != node })
 	f := writesAmong(steps)
 	f.heading = contract.Say("%s ran", node)

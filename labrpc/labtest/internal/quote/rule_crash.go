@@ -10,8 +10,9 @@ import (
 )
 
 // crashRule quotes the disk write during which the simulator crashed a server, if that write was
-// one half of a save. The server then restarted from a disk that had only the first half, so the
-// code that restores is not at fault. If Raft saves its log and its snapshot separately:
+// one of two writes that together save the server's state (a torn save). The server then restarted
+// from a disk that had only the first half, so the recovery code is not at fault. If Raft saves
+// its log and its snapshot separately:
 //
 //	kv/2 was crashed while it saved in two steps, at 2.902s:
 //	  rf.persister.SaveSnapshot(snapshot)    // in trim
@@ -19,16 +20,17 @@ import (
 //
 // The rule adds to another rule's quotes, and only if those show a later restart of that server.
 var crashRule = rule{
-	name:        "crash",
-	applies:     func(q *quoter) bool { return Asked == nil && len(q.quotedSteps) > 0 },
-	quote:       (*quoter).quoteTornSave,
-	supplements: true,
+	name:         "crash",
+	applies:      func(q *quoter) bool { return Asked == nil && len(q.quotedSteps) > 0 },
+	quote:        (*quoter).quoteTornSave,
+	isSupplement: true,
 }
 
-// quoteTornSave puts the quote of the last relevant torn save first.
+// quoteTornSave finds the last torn save that precedes a quoted restart, and inserts its quote
+// before all others.
 func (q *quoter) quoteTornSave() {
 	for crash := range q.between(0, q.end()) {
-		if !crash.Crashes || !q.quotesRestartAfter(crash) {
+		if !crash.CrashedInWrite || !q.quotesRestartAfter(crash) {
 			continue
 		}
 		other := q.otherHalfOfSave(crash)
@@ -85,13 +87,13 @@ func areSeparateWrites(a, b step) bool {
 // the same line wrote to the disk at another time, or calls a method such as SaveSnapshot.
 func (j *journal) writesDisk(s step) bool {
 	if !s.Dead {
-		return s.Saves
+		return s.WritesDisk
 	}
 	next := first(j.after(s), step.exists)
-	callsOwnFunc := next.isEntry() && next.Func == s.What // whose own lines then decide
+	callsOwnFunc := next.isEntry() && next.Func == s.What // if so, its lines are examined instead
 	callsSave := s.is(stalls.Enter) && strings.HasPrefix(s.What, "Save") && !callsOwnFunc
 	return callsSave || slices.ContainsFunc(j.executions[s.Note],
-		func(i int) bool { return j.steps[i].Saves })
+		func(i int) bool { return j.steps[i].WritesDisk })
 }
 
 // savingStatement returns the statement that made the disk write after s. In Save(rf.encode()), the

@@ -9,19 +9,21 @@ import (
 )
 
 // fieldRule explains a check that names the fields whose values are wrong. It begins at the last
-// write to the first of them. If a server's term has fallen, for example:
+// write to the first of them, the primary field. If a server's term decreased, for example:
 //
 //	raft/0 wrote term:
 //	  rf.term = reply.Term
 //	  if reply.Term != rf.term {    // true
 //
-// In a check of space, the write is missing, so the rule quotes the decisions that skipped it.
+// If the stored data is too large ([contract.Space]), a write that shrinks it is missing, so the
+// rule quotes the conditions that skipped that write.
 var fieldRule = rule{
 	name:    "field",
 	applies: func(q *quoter) bool { return len(q.Fields) > 0 },
 	quote:   (*quoter).quoteFields,
 }
 
+// quoteFields implements [fieldRule].
 func (q *quoter) quoteFields() {
 	if q.Kind == contract.Space {
 		q.quoteFindings(q.skippedWrites()...)
@@ -66,7 +68,7 @@ func (q *quoter) withFieldWrites(f finding) finding {
 			skipped, _ := q.lastTargetingName(names, func(s step) bool {
 				return s.Task == f.Task && s.isCondition() && s.index > write.index
 			})
-			f.relate(skipped, toLocal)
+			f.addRelated(skipped, localDistance)
 		}
 		if isPrimary && write.At < q.Since {
 			break
@@ -75,14 +77,14 @@ func (q *quoter) withFieldWrites(f finding) finding {
 			continue
 		}
 
-		d := dep{step: write, distance: rank * toLocal, pinned: true}
+		d := dep{step: write, distance: rank * localDistance, pinned: true}
 		if !f.exists() && write.isWrite() && !write.inFirstBoot() {
 			f.step = write
 			f.heading = wroteHeading(write)
 		} else if isPrimary {
 			q.focusOnField(&f, &d, names)
 		}
-		f.related = append(f.related, q.acrossRestart(d, field)...)
+		f.related = append(f.related, q.depsAcrossRestart(d, field)...)
 	}
 	return f
 }
@@ -107,8 +109,8 @@ func (q *quoter) lastFieldWrite(f finding, names *regexp.Regexp,
 }
 
 // focusOnField moves the headline of a request's or a handler's finding to the line that set the
-// check's primary field, if the same goroutine ran that line. write is the field's last write, and
-// gets a remark if it came too late for the request.
+// check's primary field, if the same goroutine ran that line. write is the field's last write. If
+// that write came after the request was built, focusOnField adds a remark to *write.
 func (q *quoter) focusOnField(f *finding, write *dep, names *regexp.Regexp) {
 	setsArgument := first(q.backFrom(f.step), func(s step) bool {
 		return s.is(stalls.Local) && s.target().Part != "" && names.MatchString(s.What)
@@ -122,29 +124,30 @@ func (q *quoter) focusOnField(f *finding, write *dep, names *regexp.Regexp) {
 				contract.Say("changes %s after the request was built", write.What))
 		}
 	case q.Method != "" && write.Task == f.Task:
-		f.relate(f.step, toField)
+		f.addRelated(f.step, fieldDistance)
 		f.step = write.step
 	}
 }
 
-// acrossRestart returns the last write to a field. If the machine has restarted since, or wrote the
-// field while restarting, it returns the steps on both sides of the restart instead,
-// including the disk write through which the value had to pass.
-func (j *journal) acrossRestart(write dep, field stalls.Var) []dep {
+// depsAcrossRestart normally returns just write, the last write to field. If the machine restarted
+// after that write, or made it during a restart, acrossRestart instead returns the writes before
+// and after the restart, and the last disk write before it.
+func (j *journal) depsAcrossRestart(write dep, field stalls.Var) []dep {
 	latest := j.last(func(s step) bool { return s.node() == write.node() })
-	isCurrent := write.Owner == latest.Owner && !write.Boot
+	isCurrent := write.Owner == latest.Owner && !write.InBoot
 	if isCurrent || !latest.Owner.Restarted {
 		return []dep{write}
 	}
 	deps := j.writeDeps(latest, field, j.end())
 	for i := range deps {
-		deps[i].distance -= toField // the check is about the field itself, and not about a read
+		deps[i].distance -= fieldDistance // the slice starts at the field, and not at a read
 	}
 	save := j.last(func(s step) bool {
-		return s.Saves && s.node() == latest.node() && s.Owner != latest.Owner
+		return s.WritesDisk && s.node() == latest.node() && s.Owner != latest.Owner
 	})
 	return append(deps,
-		leaf(j.savingStatement(save), toField, contract.Say("the last save before the restart")))
+		leaf(j.savingStatement(save), fieldDistance,
+			contract.Say("the last save before the restart")))
 }
 
 // skippedWrites returns the last conditions, in up to two functions, that controlled a write to the
@@ -155,9 +158,9 @@ func (q *quoter) skippedWrites() []finding {
 	}
 	lastOutside := func(excluded step) finding {
 		condition, field := q.lastTargetingName(q.Fields[0], func(s step) bool {
-			// If a check of space fails, even the writes that happened were not enough.
+			// If the stored data is too large, even the writes that happened were not enough.
 			isSuspect := s.skipsWrite() || q.Kind == contract.Space
-			isCandidate := s.isCondition() && !s.Boot && !s.sameFunc(excluded)
+			isCandidate := s.isCondition() && !s.InBoot && !s.sameFunc(excluded)
 			return isSuspect && isCandidate && q.isOnServer(s)
 		})
 		return finding{step: condition,

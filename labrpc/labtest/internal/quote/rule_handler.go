@@ -10,23 +10,27 @@ import "6.824/labrpc/labtest/fault"
 //	  reply.Granted = true
 //	  if args.LastIndex >= len(rf.log) {    // true
 //
-// In a sharded store, it adds how the group executed the last moves of the request's shard.
+// In a sharded store, it also quotes how the replica group executed the last RPCs that moved the
+// request's shard.
 var handlerRule = rule{
 	name:    "handler",
 	applies: func(q *quoter) bool { return !q.OnlyWaits && q.Method != "" && q.Blamed == 0 },
 	quote:   (*quoter).quoteHandler,
-	decides: true,
+	isFinal: true,
 }
 
+// quoteHandler implements [handlerRule].
 func (q *quoter) quoteHandler() {
 	c := q.namedCall()
 	if c == nil || c.isBetweenPeers() || len(q.Fields) > 0 {
-		q.quoteFindings(q.withFieldWrites(q.handling(c)))
+		q.quoteFindings(q.withFieldWrites(q.explainHandler(c)))
 		return
 	}
 	q.findRoles()
-	if q.Fields != nil { // an empty list says that the state is right, and the handler is wrong
-		q.quoteFindings(q.execution(c), q.endOfWait(c))
+	// Fields is empty here. A check passes an empty but non-nil list to say that the server's state
+	// is correct, and only the handler is wrong.
+	if q.Fields != nil {
+		q.quoteFindings(q.explainExecution(c), q.explainWakeup(c))
 		return
 	}
 
@@ -36,23 +40,25 @@ func (q *quoter) quoteHandler() {
 	lastMove := lastCall(moves, isAnswered)
 	otherMove := lastCall(moves,
 		func(move *call) bool { return isAnswered(move) && move.Method != lastMove.Method })
-	q.quoteFindings(q.execution(c), q.execution(lastMove), q.execution(otherMove))
+	q.quoteFindings(q.explainExecution(c), q.explainExecution(lastMove),
+		q.explainExecution(otherMove))
 }
 
 // namedCall returns the call of q.Method that q.Server received or answered last, or nil. If the
-// check's text names clients, only a call whose reply has reached one of them counts.
+// check's text names clients, only a call whose reply reached one of them counts.
 func (q *quoter) namedCall() *call {
 	namesClient := hasArgument(q.What, fault.IsClient)
+	latestEvent := func(c *call) int { return max(c.deliveredIndex, c.repliedIndex) }
 	var last *call
 	for _, c := range q.calls {
 		if c.To != q.Server || c.Method != q.Method {
 			continue
 		}
-		reachedClient := c.returned > 0 && q.namesNode(c.From)
+		reachedClient := c.returnedIndex > 0 && q.namesNode(c.From)
 		if namesClient && !reachedClient {
 			continue
 		}
-		if last == nil || max(c.delivered, c.replied) > max(last.delivered, last.replied) {
+		if last == nil || latestEvent(c) > latestEvent(last) {
 			last = c
 		}
 	}

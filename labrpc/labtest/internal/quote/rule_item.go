@@ -8,23 +8,25 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// itemRule explains a write that accepted or lost an item which the check knows, such as a block's
-// falsified reward or a payment. It finds the write to the check's primary field, and quotes the
-// lines around it that dealt with the item. If a node accepts too high a reward, for example:
+// itemRule explains a write that wrongly accepted or lost a data item, such as a block's falsified
+// reward or a payment. The pattern Failure.Item matches the source lines that handle the item. The
+// rule finds the last write to the first of Failure.Fields, and quotes the matching lines that ran
+// at the same time. If a node accepts too high a reward, for example:
 //
 //	pow/0 ran this when it wrote chain:
 //	  if b.Reward < reward(height) {    // false, in valid
 //	pow/0 wrote chain:
 //	  n.chain = chain                   // in adopt
 //
-// If no line dealt with the item, a check is missing, and the rule shows only the way to the write.
+// If no line matches, the code lacks a validation, and the rule shows only the path to the write.
 var itemRule = rule{
 	name:    "item",
 	applies: func(q *quoter) bool { return q.Item != nil && len(q.Fields) > 0 },
 	quote:   (*quoter).quoteItem,
-	decides: true,
+	isFinal: true,
 }
 
+// quoteItem implements [itemRule].
 func (q *quoter) quoteItem() {
 	write, _ := q.lastTargetingName(q.Fields[0], func(s step) bool {
 		isTooLate := q.Until > 0 && s.At > q.Until
@@ -40,8 +42,8 @@ func (q *quoter) quoteItem() {
 			func(d dep) bool { return d.sameLine(f.step) })
 		q.addQuote(f, q.pickNearest(deps, maxLines-secondaryLines-1))
 	}
-	// In a liveness failure, the write was right and only lost the item. The checks on the way to
-	// the write are then innocent.
+	// In a liveness failure, the write was valid and merely lost the item, so the conditions that
+	// led to it are not worth quoting.
 	change := finding{step: write, heading: wroteHeading(write),
 		isBrief: q.Kind == contract.Liveness}
 	q.quoteFinding(change, q.linesLeft())
@@ -52,11 +54,12 @@ func (q *quoter) quoteItem() {
 func (j *journal) withInputs(uses []step) []dep {
 	var deps []dep
 	for rank, use := range uses {
-		distance := rank * toLocal
+		distance := rank * localDistance
 		deps = append(deps, dep{step: use, distance: distance, pinned: true})
 		for _, result := range j.calleeResults(use) {
 			if result.exists() {
-				deps = append(deps, dep{step: result, distance: distance + toLocal, pinned: true})
+				deps = append(deps,
+					dep{step: result, distance: distance + localDistance, pinned: true})
 			}
 		}
 	}
@@ -64,10 +67,11 @@ func (j *journal) withInputs(uses []step) []dep {
 }
 
 // itemUses returns the steps whose source matches q.Item, and which the goroutine of write ran at
-// the time of write. It has one step per line. Conditions come first, then the nearest to write.
+// the time of write. It has one step per line. Conditions that precede write come first. Within
+// both groups, steps nearer to write come first.
 func (q *quoter) itemUses(write step) []step {
 	var uses []step
-	for s := range q.between(q.instant(write.At)) {
+	for s := range q.between(q.indexRangeAt(write.At)) {
 		isUse := s.isCondition() || s.isWrite() || s.isReturn() || s.is(stalls.Local)
 		if isUse && s.Task == write.Task && q.Item.MatchString(s.Code) {
 			uses = append(uses, s)
@@ -76,16 +80,16 @@ func (q *quoter) itemUses(write step) []step {
 	gap := func(s step) int { return max(s.index-write.index, write.index-s.index) }
 	slices.SortStableFunc(uses, func(a, b step) int { return cmp.Compare(gap(a), gap(b)) })
 
-	var checks, others []step
+	var conditions, others []step
 	for _, s := range uses {
-		if slices.ContainsFunc(checks, s.sameLine) || slices.ContainsFunc(others, s.sameLine) {
+		if slices.ContainsFunc(conditions, s.sameLine) || slices.ContainsFunc(others, s.sameLine) {
 			continue
 		}
 		if s.isCondition() && s.index < write.index {
-			checks = append(checks, s)
+			conditions = append(conditions, s)
 		} else {
 			others = append(others, s)
 		}
 	}
-	return append(checks, others...)
+	return append(conditions, others...)
 }

@@ -7,11 +7,12 @@ import (
 	"6.824/labrpc/labtest/fault"
 )
 
-// Asked is the value of the flag -lab.quote, or nil. It is set before the tests begin.
+// Asked is the node and the virtual time requested with the flag -lab.quote, or nil. It is set
+// before the tests begin.
 var Asked *contract.Moment
 
 // momentRule quotes what one node did at the time that [Asked] names, instead of the failure. The
-// lab command reruns a seed with that flag when it has found an earlier symptom in the trace, which
+// lab command reruns a seed with that flag when it finds an earlier symptom in the trace, which
 // its report describes in the row "seen". If raft/1 voted twice at 2.5 s, for example:
 //
 //	raft/1 ran this in the step that "seen" describes:
@@ -21,7 +22,7 @@ var momentRule = rule{
 	name:    "moment",
 	applies: func(*quoter) bool { return Asked != nil },
 	quote:   func(q *quoter) { q.quoteMoment(*Asked) },
-	decides: true,
+	isFinal: true,
 }
 
 // quoteMoment quotes the request that the node answered at the moment, or else its last writes.
@@ -31,29 +32,31 @@ func (q *quoter) quoteMoment(m contract.Moment) {
 
 	answered := lastCall(q.calls, func(c *call) bool {
 		isRightLayer := m.Raft || !c.isBetweenPeers()
-		return isRightLayer && c.To == m.Node && c.replied > 0 && q.steps[c.replied].At == m.At
+		repliedAtMoment := c.repliedIndex > 0 && q.steps[c.repliedIndex].At == m.At
+		return isRightLayer && c.To == m.Node && repliedAtMoment
 	})
-	f := q.handling(answered)
+	f := q.explainHandler(answered)
 	if answered == nil {
 		steps := q.stepsAt(m)
 		f = writesAmong(steps)
-		keepFirst(&f.step, first(slices.Values(steps),
+		setIfEmpty(&f.step, first(slices.Values(steps),
 			func(s step) bool { return s.isCondition() || s.isRPC() }))
 	}
 	f.heading = contract.Say("%s ran this in the step that \"seen\" describes", m.Node)
 	q.quoteFinding(f, secondaryLines)
 }
 
-// stepsAt returns the steps of one package at a moment, the latest first. A message reaches Raft
-// before the service, so Raft is the package that ran first, and the service the one that ran last.
+// stepsAt returns the steps that m.Node ran at the time m.At, the latest first: those of Raft if
+// m.Raft is set, and otherwise those of the service above it. A message reaches Raft before the
+// service, so Raft is the package that ran first, and the service the one that ran last.
 func (j *journal) stepsAt(m contract.Moment) []step {
 	node := m.Node
 	sent := lastCall(j.calls, func(c *call) bool { return c.From == node && c.caller.exists() })
 	if sent != nil && fault.IsClient(node) {
-		node = sent.caller.node() // the test's actor may have another name than its client
+		node = sent.caller.node() // a client's name in the test may differ from its network name
 	}
-	steps := slices.DeleteFunc(slices.Collect(j.between(j.instant(m.At))),
-		func(s step) bool { return s.node() != node || s.Boot })
+	steps := slices.DeleteFunc(slices.Collect(j.between(j.indexRangeAt(m.At))),
+		func(s step) bool { return s.node() != node || s.InBoot })
 	if len(steps) == 0 {
 		return nil
 	}
@@ -70,8 +73,8 @@ func writesAmong(steps []step) finding {
 	var f finding
 	for _, s := range steps {
 		if s.isWrite() && len(f.related) < maxRoots {
-			keepFirst(&f.step, s)
-			f.relate(s, toField+len(f.related)) // earlier writes are slightly farther
+			setIfEmpty(&f.step, s)
+			f.addRelated(s, fieldDistance+len(f.related)) // earlier writes rank slightly lower
 		}
 	}
 	return f

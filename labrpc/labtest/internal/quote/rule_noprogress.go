@@ -7,8 +7,8 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// noProgressRule explains a liveness failure in which no clerk is stuck. It quotes goroutines that
-// should have woken up (blocked.go), and an RPC that hangs or repeats without effect
+// noProgressRule explains a liveness failure in which no client is stuck. It quotes goroutines
+// that should have woken up (blocked.go), and an RPC that hangs or repeats without effect
 // (exchanges.go). If a leader never lowers nextIndex, for example:
 //
 //	raft/0 has got the same reply from raft/1 to the same AppendEntries at least 29 times.
@@ -18,14 +18,16 @@ import (
 //	  reply.Success = false
 //
 // Without such an RPC, it quotes the decisions not to write the field that the check names. If
-// Failure.OnlyWaits is set, the rule takes every failure, and quotes only blocked goroutines.
+// Failure.OnlyWaits is set, the rule quotes only blocked goroutines. It then also applies to other
+// kinds of failures, for which it quotes nothing and suppresses the later rules.
 var noProgressRule = rule{
 	name:    "no progress",
 	applies: func(q *quoter) bool { return q.Kind == contract.Liveness || q.OnlyWaits },
 	quote:   (*quoter).quoteNoProgress,
-	decides: true,
+	isFinal: true,
 }
 
+// quoteNoProgress implements [noProgressRule].
 func (q *quoter) quoteNoProgress() {
 	if q.Kind != contract.Liveness {
 		return
@@ -33,12 +35,13 @@ func (q *quoter) quoteNoProgress() {
 	if q.OnlyWaits {
 		q.quoteFindings(q.blockedGoroutines()...)
 	} else {
-		q.quoteFindings(q.findStandstill()...)
+		q.quoteFindings(q.explainNoProgress()...)
 	}
 }
 
-// findStandstill returns the findings of [noProgressRule].
-func (q *quoter) findStandstill() []finding {
+// explainNoProgress returns findings for the blocked goroutines, followed by findings for the stuck
+// RPC or, if there is none, for the skipped writes.
+func (q *quoter) explainNoProgress() []finding {
 	findings := q.blockedGoroutines()
 	e := q.stuckExchange(
 		func(c *call) bool { return q.Server == "" || c.To == q.Server || c.From == q.Server })
@@ -48,7 +51,7 @@ func (q *quoter) findStandstill() []finding {
 	case e.reply == nil:
 		findings = append(findings, q.ignoredMessage(e.call), q.hangingHandler(e.call))
 	default:
-		sides := q.bothSides(e)
+		sides := q.explainExchange(e)
 		if e.isRepeated && sides[0].exists() { // goroutines of other layers only wait for this RPC
 			findings = slices.DeleteFunc(findings,
 				func(f finding) bool { return f.exists() && f.Package != sides[0].Package })
@@ -71,14 +74,14 @@ func (q *quoter) ignoredMessage(hanging *call) finding {
 	steps, _ := q.stepsServing(repeated)
 	for _, s := range slices.Backward(steps) {
 		if s.skipsWrite() {
-			keepFirst(&f.step, s)
-			f.relate(s, toGuard)
+			setIfEmpty(&f.step, s)
+			f.addRelated(s, guardDistance)
 		}
 	}
 	return f
 }
 
-// skipsWrite reports whether s is a decision that kept code from running which writes a field.
+// skipsWrite reports whether s is a condition whose outcome skipped a write to a field.
 func (s step) skipsWrite() bool {
 	skippedBranch := s.is(stalls.Condition) && !s.True
 	leftEarly := s.is(stalls.Exit) && s.True
@@ -87,13 +90,15 @@ func (s step) skipsWrite() bool {
 	return controlsWrite && (skippedBranch || leftEarly)
 }
 
-// repeatedOneWayMessage returns the largest one-way message that the server of a hanging call
-// has sent unchanged for long, and until recently, or nil. Smaller ones are likely heartbeats.
+// repeatedOneWayMessage returns the largest one-way message that the server of a hanging call kept
+// resending for at least stuckAfter, and was still resending recently. It returns nil if there is
+// none. Smaller ones are likely heartbeats.
 func (q *quoter) repeatedOneWayMessage(hanging *call) *call {
 	var largest *call
 	firstSent := map[exchangeKey]*call{}
 	for _, c := range q.calls {
-		if !c.OneWay || c.From != hanging.To || c.sent < hanging.delivered || !c.handler.exists() {
+		isLaterSend := c.From == hanging.To && c.sentIndex >= hanging.deliveredIndex
+		if !c.OneWay || !isLaterSend || !c.handler.exists() {
 			continue
 		}
 		key := exchangeKey{link: linkOf(c), requestSum: c.Sum}

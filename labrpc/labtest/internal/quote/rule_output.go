@@ -13,9 +13,10 @@ var outputRule = rule{
 	name:    "output",
 	applies: func(q *quoter) bool { return q.Func != "" || q.Channel },
 	quote:   (*quoter).quoteOutput,
-	decides: true,
+	isFinal: true,
 }
 
+// quoteOutput implements [outputRule].
 func (q *quoter) quoteOutput() {
 	switch {
 	case q.Func == "":
@@ -28,8 +29,9 @@ func (q *quoter) quoteOutput() {
 	}
 }
 
-// quoteResult quotes the last return from q.Func. If that call has moved shards, it quotes both
-// sides of the last move instead, since the move made the function return.
+// quoteResult quotes the last return from q.Func. If that call moved shards between groups, it
+// instead quotes the caller and the handler of the last such RPC, whose reply made the function
+// return.
 func (q *quoter) quoteResult() {
 	op := q.last(func(s step) bool { return s.Func == q.Func }).Op
 	move := lastCall(q.requests,
@@ -37,7 +39,7 @@ func (q *quoter) quoteResult() {
 	if move != nil {
 		q.findRoles()
 		q.addPreface(q.shardHistory(move))
-		q.quoteFindings(q.reaction(move), q.execution(move))
+		q.quoteFindings(q.explainReaction(move), q.explainExecution(move))
 		return
 	}
 	last := q.last(func(s step) bool {
@@ -58,7 +60,7 @@ func (q *quoter) quoteChannelOutput() {
 	send := q.last(isOutput)
 	f := finding{step: send, heading: contract.Say("%s sent on a channel", send.node())}
 
-	// If the goroutine is still blocked in that send, the test may have judged the previous one.
+	// If the goroutine is still blocked in that send, the test may have rejected the previous one.
 	previous := first(q.before(send), isOutput)
 	isBlocked := q.finalStepOf[send.Task] == send
 	if isBlocked && previous.exists() && previous.At == send.At && !previous.sameLine(send) {
@@ -71,7 +73,7 @@ func (q *quoter) quoteChannelOutput() {
 	var trigger finding
 	request := lastCall(q.calls, func(c *call) bool { return c.To == send.node() })
 	if request != nil && request.handler.At == send.At {
-		trigger = q.sendingOf(request.Event)
+		trigger = q.explainRequest(request.Event)
 	}
 	q.quoteFindings(q.withFieldWrites(f), trigger)
 }

@@ -12,10 +12,10 @@ var panicRule = rule{
 	name:    "panic",
 	applies: func(q *quoter) bool { return q.Panic },
 	quote:   (*quoter).extendTraceback,
-	decides: true,
+	isFinal: true,
 }
 
-// extendTraceback adds lines to the first quote, which [Panic] has made.
+// extendTraceback appends lines to the first quote, which is the traceback's quote from [Panic].
 func (q *quoter) extendTraceback() {
 	last := q.last(func(s step) bool { return s.Task == q.Task })
 	if !last.exists() || len(q.quotes) == 0 {

@@ -23,25 +23,27 @@ var requestRule = rule{
 		return !q.OnlyWaits && (q.Sent != nil || isTooFrequent)
 	},
 	quote:   (*quoter).quoteRequest,
-	decides: true,
+	isFinal: true,
 }
 
+// quoteRequest implements [requestRule].
 func (q *quoter) quoteRequest() {
 	request := q.Sent
 	if request == nil {
 		request = q.mostFrequentRequest()
 	}
 	if request != nil {
-		q.quoteFindings(q.withFieldWrites(q.sendingOf(request)))
+		q.quoteFindings(q.withFieldWrites(q.explainRequest(request)))
 	}
 }
 
-// mostFrequentRequest returns the last request of the method that was recently called most, or nil.
+// mostFrequentRequest returns the last request of the method called most often during the last
+// recentSpan, or nil.
 func (q *quoter) mostFrequentRequest() *labrpc.Event {
 	var request *labrpc.Event
 	count := map[string]int{}
 	for _, c := range q.calls {
-		if q.At-q.steps[c.delivered].At >= recentSpan {
+		if q.At-q.steps[c.deliveredIndex].At >= recentSpan {
 			continue
 		}
 		count[c.Method]++
@@ -52,9 +54,9 @@ func (q *quoter) mostFrequentRequest() *labrpc.Event {
 	return request
 }
 
-// sendingOf returns a finding for the line that sent a request. The finding is empty if several
-// lines may have sent it.
-func (j *journal) sendingOf(request *labrpc.Event) finding {
+// explainRequest returns a finding for the line that sent a request. The finding is empty if
+// several lines may have sent it.
+func (j *journal) explainRequest(request *labrpc.Event) finding {
 	sent, ok := j.indexOfSent(request)
 	if !ok {
 		return finding{}
@@ -63,7 +65,7 @@ func (j *journal) sendingOf(request *labrpc.Event) finding {
 	heading := contract.Say("%s sent %s", request.From, method)
 	var candidate finding
 	isAmbiguous := false
-	from, _ := j.instant(j.steps[sent].At)
+	from, _ := j.indexRangeAt(j.steps[sent].At)
 	for s := range j.between(from, sent) {
 		if s.node() != request.From || !s.maySend(request.Method) {
 			continue
@@ -87,8 +89,8 @@ func (j *journal) sendingOf(request *labrpc.Event) finding {
 	return candidate
 }
 
-// indexOfSent returns the index of the event at which a request was sent. A request without a
-// number stands for its sender's last request of the same method.
+// indexOfSent returns the index of the event at which a request was sent. If request.N is 0, it
+// matches its sender's last request of the same method.
 func (j *journal) indexOfSent(request *labrpc.Event) (index int, ok bool) {
 	for i, s := range slices.Backward(j.steps) {
 		e := s.Message

@@ -7,9 +7,10 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// stuckClientRule explains a liveness failure in which a clerk's operation has not returned. It
-// follows the chain of waits: whom the client asks, why that server refuses or hangs, and whom that
-// server asks in turn. It quotes no goroutine off that chain. If a shard stays frozen, for example:
+// stuckClientRule explains a liveness failure in which a client's operation has not returned. It
+// follows the chain of waits: which server the client calls, why that server refuses or hangs, and
+// which server that one calls in turn. It quotes only goroutines on that chain. If a shard stays
+// frozen, for example:
 //
 //	client/0, in Get for 4s, has sent Get at least 28 times, and last got
 //	  from g1/0: ErrWrongGroup
@@ -26,7 +27,8 @@ var stuckClientRule = rule{
 // maxWaitChain is the largest number of waiters that the rule follows.
 const maxWaitChain = 3
 
-// quoteStuckClient quotes the end of the chain of waits first. It does nothing if no client waits.
+// quoteStuckClient implements [stuckClientRule]. The last [waiter] of the chain is quoted first,
+// since it is nearest to the cause. It does nothing if no client waits.
 func (q *quoter) quoteStuckClient() {
 	waiters := q.findWaiters()
 	if len(waiters) == 0 || waiters[0].op == nil {
@@ -38,27 +40,28 @@ func (q *quoter) quoteStuckClient() {
 
 	last := chain[len(chain)-1]
 	c := q.furthestTry(last)
-	findings := append(q.whyNotServed(c), q.retryLoop(last, c))
+	findings := append(q.explainUnservedCall(c), q.retryLoop(last, c))
 	if len(chain) > 1 { // add the refusal that the previous waiter gets
-		findings = append(findings, q.refusal(q.furthestTry(chain[len(chain)-2])))
+		findings = append(findings, q.explainRefusal(q.furthestTry(chain[len(chain)-2])))
 	}
 	// A refusal may also follow from how a controller last moved the shard to the group.
 	move := q.lastTransfer(c, step{})
 	if move != nil && move.caller.Op != nil && move.From != c.From {
-		findings = append(findings, q.reaction(move), q.execution(move))
+		findings = append(findings, q.explainReaction(move), q.explainExecution(move))
 	}
-	const pollersRank = 2 // after the two sides of the stuck call
-	findings = slices.Insert(findings, min(pollersRank, len(findings)), q.pollers(c)...)
-	q.quoteFindings(append(q.whyRaftIsStuck(c), findings...)...)
+	// Background goroutines come after the findings for the stuck call's handler and caller.
+	const pollersRank = 2
+	findings = slices.Insert(findings, min(pollersRank, len(findings)), q.explainPollers(c)...)
+	q.quoteFindings(append(q.explainStuckRaft(c), findings...)...)
 }
 
-// waitChain returns the first waiter, then a waiter that holds it up, and so on.
+// waitChain returns the first waiter, then a waiter that may be blocking the first, and so on.
 func (q *quoter) waitChain(waiters []waiter) []waiter {
 	chain := []waiter{waiters[0]}
 	for len(chain) < maxWaitChain {
 		c := q.furthestTry(chain[len(chain)-1])
 		waiters = slices.DeleteFunc(waiters, func(w waiter) bool { return w.From == c.From })
-		next := slices.IndexFunc(waiters, func(w waiter) bool { return q.holdsUp(w, c) })
+		next := slices.IndexFunc(waiters, func(w waiter) bool { return q.mayBlockCall(w, c) })
 		if next < 0 {
 			break
 		}
@@ -67,18 +70,18 @@ func (q *quoter) waitChain(waiters []waiter) []waiter {
 	return chain
 }
 
-// holdsUp reports whether a waiter may be why a call to a sharded store is stuck: the waiter is a
-// server of the called group, or it is moving the shard of the call's key.
-func (q *quoter) holdsUp(w waiter, c *call) bool {
-	if !q.isSharded() || c.delivered == 0 {
+// mayBlockCall reports whether a waiter may be why a call to a sharded store is stuck: the waiter
+// is a server of the called group, or it is moving the shard of the call's key.
+func (q *quoter) mayBlockCall(w waiter, c *call) bool {
+	if !q.isSharded() || c.deliveredIndex == 0 {
 		return false
 	}
 	movesShard := q.keyOf(c) != "" && q.movesShardOf(w.call, c)
 	return movesShard || sameGroup(w.From, c.To)
 }
 
-// describeChain adds to the preface what each waiter has got, the history of the last shard on the
-// chain, and the uncommitted entries of the last group.
+// describeChain adds to the preface the replies that each waiter received, the history of the last
+// shard on the chain, and the uncommitted entries of the last group.
 func (q *quoter) describeChain(chain []waiter) {
 	aboutShard := chain[0].call
 	for _, w := range chain {
@@ -103,8 +106,8 @@ func (q *quoter) retryLoop(w waiter, c *call) finding {
 	if !c.caller.exists() && finished != nil {
 		c = finished
 	}
-	f := q.sending(c)
-	decision := q.reaction(c).step
+	f := q.explainSend(c)
+	decision := q.explainReaction(c).step
 	f.related = []dep{
 		{step: decision, pinned: true, isLeaf: decision.isCondition()},
 		leaf(q.outermostLoop(w, f.step), 0, contract.Say("the loop that retries")),
@@ -115,7 +118,7 @@ func (q *quoter) retryLoop(w waiter, c *call) finding {
 // outermostLoop returns the outermost loop around send that iterated during the recent tries.
 func (j *journal) outermostLoop(w waiter, send step) step {
 	var loop step
-	since := w.tries[max(0, len(w.tries)-recentTries)].sent
+	since := w.tries[max(0, len(w.tries)-recentTries)].sentIndex
 	for s := range j.backFrom(send) {
 		if s.index <= since || !s.is(stalls.Loop) {
 			continue

@@ -233,7 +233,7 @@ func TestAnswerRuleFollowsALostWriteToItsOverwrite(t *testing.T) {
 	applier := r.start("g1/0", "apply")
 	operate := func(method string, request message, execute func()) {
 		clerk := r.start("client/0", "Do")
-		op := &stalls.Operation{Begin: clerk.next.Prev}
+		op := &stalls.Operation{BeginSeq: clerk.next.Prev}
 		clerk.next.Op = op
 		c := r.deliver(labrpc.Event{From: "client/0", To: "g1/0", Method: method}, request)
 		h := r.start("g1/0", method)
@@ -248,7 +248,7 @@ func TestAnswerRuleFollowsALostWriteToItsOverwrite(t *testing.T) {
 		h.do(stalls.Fill, "*reply = <-done")
 		c.reply(message{})
 		clerk.do(stalls.Return, "return")
-		op.End = clerk.next.Prev
+		op.EndSeq = clerk.next.Prev
 	}
 	operate("Put", message{Key: "k", Value: "a"}, func() {
 		applier.do(stalls.Write, "kv.data[key] = op.Value", writes("data#1"), withKey("k"))

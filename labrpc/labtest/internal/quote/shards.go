@@ -11,7 +11,7 @@ import (
 )
 
 // This file finds the requests that moved a shard between replica groups. Such a request, called a
-// move, names a shard but no key.
+// move, names a shard but no key. The parameter subject is the call whose shard is of interest.
 
 // Shards describes a sharded store. It is zero for any other system.
 type Shards struct {
@@ -26,7 +26,7 @@ var shardField = regexp.MustCompile(`(?i)^(shard_?(id|idx|index|num|no|list)?|si
 
 // shardsOf returns the shard of a request's key or, for a move, the sorted shards that it names.
 func (q *quoter) shardsOf(c *call) []int {
-	isToGroup := strings.HasPrefix(c.To, "g") // as opposed to the controller
+	isToGroup := strings.HasPrefix(c.To, "g") // a replica, such as "g100/0", and not the controller
 	if !q.isSharded() || !isToGroup {
 		return nil
 	}
@@ -73,12 +73,12 @@ func (q *quoter) movesShardOf(c, subject *call) bool {
 	return shards != nil && q.keyOf(c) == "" && slices.Contains(q.shardsOf(c), shards[0])
 }
 
-// movesOf returns the moves of subject's shard that arrived up to an index, in order. Among
-// consecutive retries, it keeps the last one that got furthest.
+// movesOf returns the moves of subject's shard that arrived up to the journal index until, in
+// order. Among consecutive retries, it keeps the last one whose handler made the most progress.
 func (q *quoter) movesOf(subject *call, until int) []*call {
 	var moves []*call
 	for _, c := range q.calls {
-		if c.delivered > until || c.isBetweenPeers() || !q.movesShardOf(c, subject) {
+		if c.deliveredIndex > until || c.isBetweenPeers() || !q.movesShardOf(c, subject) {
 			continue
 		}
 		last := len(moves) - 1
@@ -97,10 +97,11 @@ func isRetry(a, b *call) bool {
 }
 
 // lastTransfer returns the move that last brought subject's shard to subject's group, or nil. The
-// group may have received that move, or have sent it to pull the shard. Only moves before write
-// count or, if write is the zero step, moves before the reply to subject.
+// group may have received that move, or have sent it to pull the shard. It considers only moves
+// that precede write. If write is the zero step, it considers the moves that precede the reply to
+// subject.
 func (q *quoter) lastTransfer(subject *call, write step) *call {
-	until := subject.replied
+	until := subject.repliedIndex
 	if write.exists() {
 		until = write.index
 	}
@@ -113,7 +114,7 @@ func (q *quoter) lastTransfer(subject *call, write step) *call {
 	if pull == nil {
 		return push
 	}
-	if write.exists() && push != nil && push.delivered > pull.delivered {
+	if write.exists() && push != nil && push.deliveredIndex > pull.deliveredIndex {
 		return push
 	}
 	return pull
@@ -169,7 +170,7 @@ func (q *quoter) describeLastMoves(subject *call) contract.Message {
 			reply = contract.Say("%s (lost)", reply)
 		}
 		rows = append(rows, contract.Say("  %.3fs  %s from %s to %s: %s",
-			q.steps[c.delivered].At.Seconds(), shortMethod(c.Method), c.From, c.To, reply))
+			q.steps[c.deliveredIndex].At.Seconds(), shortMethod(c.Method), c.From, c.To, reply))
 	}
 	slices.Reverse(rows)
 	return contract.Join("\n", rows...)

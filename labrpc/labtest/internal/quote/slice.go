@@ -13,19 +13,20 @@ import (
 // Slicing", 1988. A slice has hundreds of lines, so each dependency gets a distance, and a report
 // shows the nearest ones.
 
-// A dep is a step in a slice.
+// A dep (dependency) is a step in a dynamic slice.
 type dep struct {
 	step
-	distance int
+	distance int // the cost of the path from the slice's root; lower is more relevant
 	// pinned makes the step quotable even if it only passes a value on.
 	pinned bool
-	// inReply means that the step's value has flowed into the reply that the check judges.
+	// inReply means that the step's value flowed into the wrong reply.
 	inReply bool
 	// isLeaf keeps the slice from following the step's own dependencies.
 	isLeaf bool
 	remark contract.Message // if set, replaces the usual comment beside the line
-	// finding numbers the finding whose slice this is, when several findings share a report.
-	finding int
+	// findingIndex is the index of the finding that the dep belongs to, when several findings
+	// share a report.
+	findingIndex int
 }
 
 // leaf returns a pinned dep with a remark, at which the slice ends.
@@ -34,25 +35,25 @@ func leaf(s step, distance int, remark contract.Message) dep {
 }
 
 // These are the distances from a step to its direct dependencies. Values are nearer than
-// conditions. The numbers were tuned on the mutants of the small solutions.
+// conditions. The numbers were tuned on solutions with planted bugs.
 const (
-	toLocal          = 3  // the source of a local variable, a result, or a received value
-	toOtherPackage   = 12 // the same, if the source is in another package
-	toField          = 7  // the last write to a field
-	toInitialization = 20 // the same, if that write was a part of the process's start
-	toGuard          = 6  // the innermost condition that decided whether the step runs
-	toOuterGuard     = 4  // from one such condition to the next outer one
-	toOtherCondition = 24 // any other condition that the goroutine has just evaluated
-	toExecution      = 12 // a condition or a write in the execution of a client's operation
+	localDistance          = 3  // the source of a local variable, a result, or a received value
+	otherPackageDistance   = 12 // the same, if the source is in another package
+	fieldDistance          = 7  // the last write to a field
+	initDistance           = 20 // the same, if that write ran during start-up
+	guardDistance          = 6  // the innermost condition that decided whether the step runs
+	outerGuardDistance     = 4  // from one such condition to the next outer one
+	otherConditionDistance = 24 // any other condition that the goroutine has just evaluated
+	executionDistance      = 12 // a condition or a write in the execution of a client's operation
 )
 
 const (
 	// plumbingPenalty is added for a line that only manages waiting handlers or the log.
 	plumbingPenalty = 24
-	// earlierRequestPenalty is added beyond the write that stored a wrong reply's value. The lines
-	// there belong to an earlier request, and matter less than those of the wrong one.
+	// earlierRequestPenalty is added for the dependencies of the write that stored a wrong reply's
+	// value. They belong to an earlier request, and so matter less.
 	earlierRequestPenalty = 24
-	// replyDivisor shortens the distances along the way of a value into a wrong reply.
+	// replyDivisor divides the distances along the data flow into a wrong reply.
 	replyDivisor = 4
 	// maxDistance is the distance at which a slice ends, even if the report has room left.
 	maxDistance = 45
@@ -93,7 +94,7 @@ func (j *journal) slice(roots []dep) []dep {
 // slice of a service's step does not descend into Raft.
 func (j *journal) directDeps(d dep) []dep {
 	values := j.valueDeps(d.step)
-	if d.inReply && !d.isWrite() { // the way into the reply begins at the server's state
+	if d.inReply && !d.isWrite() { // the flow into the reply starts at a write to state
 		for i := range values {
 			values[i].distance /= replyDivisor
 			values[i].inReply = true

@@ -8,7 +8,8 @@ import (
 )
 
 // This file finds where the value in a field of a server's state came from: an ordinary write, a
-// restart, or a snapshot. slice.go defines deps and their distances.
+// restart, or a snapshot. The parameter read is the step that reads the field. slice.go defines
+// deps and their distances.
 
 // stateDeps returns the steps that gave a field the value which read sees.
 func (j *journal) stateDeps(read step, field stalls.Var) []dep {
@@ -25,7 +26,7 @@ func (j *journal) stateDeps(read step, field stalls.Var) []dep {
 	neverChanged := !write.exists() || write.inFirstBoot()
 	if neverChanged && !j.appliers[read.Task] {
 		skipped := j.lastSkippedWrite(read, field)
-		deps = append(deps, dep{step: skipped, distance: toField, pinned: true})
+		deps = append(deps, dep{step: skipped, distance: fieldDistance, pinned: true})
 	}
 	return deps
 }
@@ -35,7 +36,7 @@ func (j *journal) stateDeps(read step, field stalls.Var) []dep {
 func (j *journal) lastSkippedWrite(read step, field stalls.Var) step {
 	return j.lastTargeting(field, read.index, func(s step) bool {
 		byApplier := s.Owner == read.Owner && j.appliers[s.Task]
-		return byApplier && s.isCondition() && j.maySameElement(s, read, field)
+		return byApplier && s.isCondition() && j.mayBeSameElement(s, read, field)
 	})
 }
 
@@ -46,7 +47,7 @@ func (j *journal) lastWrite(read step, v stalls.Var, before int) step {
 		if s.Owner != read.Owner || s.isCondition() {
 			return false
 		}
-		return !j.isService || j.maySameElement(s, read, v)
+		return !j.isService || j.mayBeSameElement(s, read, v)
 	})
 }
 
@@ -69,18 +70,18 @@ func (j *journal) startOfUpdates(s step, field stalls.Var) int {
 // restart, it adds the last write before the crash, and the line that restores the state.
 func (j *journal) writeDeps(read step, field stalls.Var, before int) []dep {
 	write := j.lastWrite(read, field, before)
-	if write.exists() && !write.Boot {
-		return []dep{{step: write, distance: toField}}
+	if write.exists() && !write.InBoot {
+		return []dep{{step: write, distance: fieldDistance}}
 	}
 	var beforeCrash step
 	if read.Owner.Restarted && !field.Escapes {
 		beforeCrash = j.lastTargeting(field, before, func(s step) bool {
 			inEarlierProcess := s.Owner != read.Owner && s.node() == read.node()
-			return inEarlierProcess && s.isWrite() && !s.Boot
+			return inEarlierProcess && s.isWrite() && !s.InBoot
 		})
 	}
 	if !beforeCrash.exists() {
-		return []dep{{step: write, distance: toInitialization}}
+		return []dep{{step: write, distance: initDistance}}
 	}
 
 	atRestart := contract.Say("at the restart")
@@ -89,20 +90,21 @@ func (j *journal) writeDeps(read step, field stalls.Var, before int) []dep {
 		remark = contract.Say("%s had not been written since the restart", field.Name)
 	}
 	if j.restoresState(write) {
-		return []dep{leaf(write, toField, atRestart), leaf(beforeCrash, toInitialization, remark)}
+		return []dep{leaf(write, fieldDistance, atRestart), leaf(beforeCrash, initDistance, remark)}
 	}
-	// The field was not restored. Show where other fields are.
+	// The field was not restored. Show where the other fields are restored.
 	restore := first(j.between(beforeCrash.index, before), func(s step) bool {
 		return s.Owner == read.Owner && s.Package == beforeCrash.Package && j.restoresState(s)
 	})
 	return []dep{
-		leaf(beforeCrash, toField, remark),
-		leaf(write, toField, atRestart),
-		leaf(restore, toField, atRestart),
+		leaf(beforeCrash, fieldDistance, remark),
+		leaf(write, fieldDistance, atRestart),
+		leaf(restore, fieldDistance, atRestart),
 	}
 }
 
-// restoresState reports whether s is a write during a restart, on a line that no first start ran.
+// restoresState reports whether s is a write during a restart, on a line that never ran during a
+// first start.
 func (j *journal) restoresState(s step) bool {
 	return s.inRestart() && s.isWrite() && !slices.ContainsFunc(j.executions[s.Note],
 		func(i int) bool { return j.at(i).inFirstBoot() })
@@ -115,8 +117,9 @@ type snapshotTrail struct {
 	restore step // began to restore a snapshot
 }
 
-// lastSnapshot returns the last restore by the process of read, with the last making of a snapshot
-// before that restore. Without a restore, it returns the last making before read.
+// lastSnapshot returns the last snapshot restore in the process of read, together with the last
+// snapshot creation before that restore. If there was no restore, it returns only the last
+// creation before read.
 func (j *journal) lastSnapshot(read step) snapshotTrail {
 	var made, restored snapshotTrail
 	for _, s := range j.snapshotSteps {
@@ -139,8 +142,9 @@ func (j *journal) lastSnapshot(read step) snapshotTrail {
 	return made
 }
 
-// snapshotDeps returns how the snapshot that read depends on was restored and made, in that order.
-// write is the last write to what read sees. If it is newer than the restore, the result is nil.
+// snapshotDeps returns the steps that restored and created the snapshot from which read got its
+// value. write is the last write to that value. The result is nil if write came after the restore,
+// and was not part of a restart.
 func (j *journal) snapshotDeps(read, write step) []dep {
 	trail := j.lastSnapshot(read)
 	steps := j.applyIteration(trail.restore)
@@ -154,9 +158,9 @@ func (j *journal) snapshotDeps(read, write step) []dep {
 		return nil
 	}
 	return []dep{
-		{step: effect, distance: toField, pinned: true},
-		{step: trail.restore, distance: toExecution, pinned: true},
-		leaf(trail.take, toExecution, contract.Say("makes snapshots")),
-		leaf(trail.encode, toField, contract.Say("makes snapshots")),
+		{step: effect, distance: fieldDistance, pinned: true},
+		{step: trail.restore, distance: executionDistance, pinned: true},
+		leaf(trail.take, executionDistance, contract.Say("makes snapshots")),
+		leaf(trail.encode, fieldDistance, contract.Say("makes snapshots")),
 	}
 }

@@ -16,11 +16,12 @@ type step struct {
 	index    int
 }
 
-// operands holds the parsed lists of a [stalls.Note].
+// operands holds the variables and functions that a source line uses, parsed from its
+// [stalls.Note].
 type operands struct {
-	reads   []stalls.Var
-	targets []stalls.Var // from Note.On
-	calls   []string
+	reads   []stalls.Var // the variables that the line reads
+	targets []stalls.Var // see [step.targets]
+	calls   []string     // the names of the functions that the line calls
 }
 
 func (s step) exists() bool             { return s.Note != nil }
@@ -46,10 +47,10 @@ func (s step) writesCaptured() bool {
 }
 
 // inFirstBoot reports whether s ran while its machine started for the first time.
-func (s step) inFirstBoot() bool { return s.exists() && s.Boot && !s.Owner.Restarted }
+func (s step) inFirstBoot() bool { return s.exists() && s.InBoot && !s.Owner.Restarted }
 
 // inRestart reports whether s ran while its machine started after a crash.
-func (s step) inRestart() bool { return s.exists() && s.Boot && s.Owner.Restarted }
+func (s step) inRestart() bool { return s.exists() && s.InBoot && s.Owner.Restarted }
 
 // node returns the name of the machine or client that ran s.
 func (s step) node() string {
@@ -67,7 +68,9 @@ func (s step) reads() []stalls.Var {
 	return s.operands.reads
 }
 
-// targets returns the variables that s writes. See Note.On for conditions, waits and signals.
+// targets returns the variables that s writes. For a condition, it returns the variables that the
+// controlled code may write. For a wait or a signal, it returns the channels or condition
+// variables.
 func (s step) targets() []stalls.Var {
 	if !s.exists() {
 		return nil
@@ -113,4 +116,5 @@ func (s step) guards(other step) bool {
 	return s.isCondition() && s.spans(other) && s.Note != other.Note
 }
 
+// isState reports whether v belongs to a server's state, as opposed to being local.
 func isState(v stalls.Var) bool { return v.Scope == stalls.StateScope }

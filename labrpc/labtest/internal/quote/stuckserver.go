@@ -10,21 +10,22 @@ import (
 // This file finds out why a service's server does not serve a call, for [stuckClientRule]. It looks
 // at the handler, at the applier (see [roles]), at background goroutines, and at Raft.
 
-// refusal returns a finding for the line that chose a call's reply, or at which its handler hangs.
-func (q *quoter) refusal(c *call) finding {
+// explainRefusal returns a finding for the line that chose a call's reply, or at which its handler
+// hangs.
+func (q *quoter) explainRefusal(c *call) finding {
 	if q.isHanging(c) {
 		return q.hangingHandler(c)
 	}
-	return q.execution(c)
+	return q.explainExecution(c)
 }
 
-// whyNotServed returns the refusal of a call. If no result has reached the handler, it adds what
-// the applier did instead.
-func (q *quoter) whyNotServed(c *call) []finding {
+// explainUnservedCall returns findings that explain why a server did not serve a call: the
+// handler's refusal and, if no result reached the handler, what the applier did instead.
+func (q *quoter) explainUnservedCall(c *call) []finding {
 	if !c.handler.exists() {
 		return nil
 	}
-	refusal := q.refusal(c)
+	refusal := q.explainRefusal(c)
 	last := q.last(func(s step) bool {
 		return s.Owner == c.handler.Owner && q.appliers[s.Task] && !q.inRaft(s)
 	})
@@ -33,14 +34,14 @@ func (q *quoter) whyNotServed(c *call) []finding {
 		return []finding{refusal}
 	}
 
-	if q.At-last.At >= stuckAfter && q.isBlockedOrGone(last) {
+	if q.At-last.At >= stuckAfter && q.isBlockedOrExited(last) {
 		applier := decisionsAmong(q.applyIteration(last))
 		applier.step = last
 		applier.heading = contract.Say("the applier of %s has got no further", c.To)
 		return []finding{applier, refusal}
 	}
 	expectedResult := q.isHanging(c) || q.handlerWaited(c)
-	if expectedResult && last.index > c.delivered {
+	if expectedResult && last.index > c.deliveredIndex {
 		return []finding{refusal, q.firstEntryApplied(c, last)}
 	}
 	return []finding{refusal}
@@ -50,7 +51,7 @@ func (q *quoter) whyNotServed(c *call) []finding {
 // which is most likely the call's own. last is the applier's last step.
 func (j *journal) firstEntryApplied(c *call, last step) finding {
 	earliest := last
-	for s := range j.between(c.delivered, last.index) {
+	for s := range j.between(c.deliveredIndex, last.index) {
 		if j.isApplierStepFor(s, c) && !j.inRaft(s) && s.appliesEntry() {
 			earliest = s
 		}
@@ -60,9 +61,9 @@ func (j *journal) firstEntryApplied(c *call, last step) finding {
 	return f
 }
 
-// isBlockedOrGone reports whether an applier's last step shows that it is not simply waiting for
-// its next entry.
-func (j *journal) isBlockedOrGone(last step) bool {
+// isBlockedOrExited reports whether an applier's last step shows that it has exited, or is blocked
+// on something other than receiving its next entry.
+func (j *journal) isBlockedOrExited(last step) bool {
 	leftLoop := last.isReturn() && first(j.backFrom(last), step.isResume).sameFunc(last)
 	isSending := last.isChannelSend() && last.isWait()
 	return leftLoop || isSending || last.isRPC() || last.What == "Wait"
@@ -79,19 +80,20 @@ func decisionsAmong(steps []step) finding {
 		if !f.exists() || f.mentions(bookkeepingNames) {
 			f.step = s
 		}
-		f.related = append(f.related, dep{step: s, distance: toGuard + len(f.related),
+		f.related = append(f.related, dep{step: s, distance: guardDistance + len(f.related),
 			pinned: !s.mentions(bookkeepingNames)})
 	}
 	return f
 }
 
-// pollers returns the last decisions of the leader's background goroutines that could end a sharded
-// store's refusal of a call, such as the one that fetches configurations.
-func (q *quoter) pollers(c *call) []finding {
+// explainPollers applies to a sharded store that refused a call. It returns findings for the
+// leader's background goroutines whose work could end the refusal, such as the one that fetches
+// configurations.
+func (q *quoter) explainPollers(c *call) []finding {
 	if !q.isSharded() || c.reply == nil || !c.handler.exists() {
 		return nil
 	}
-	refusal := q.execution(c)
+	refusal := q.explainExecution(c)
 	fields := q.dataReadFor(c, refusal)
 	leader := q.leaderOf(c.To)
 	var findings []finding
@@ -126,7 +128,7 @@ func (j *journal) dataReadFor(c *call, refusal finding) map[stalls.Var]bool {
 	fields := map[stalls.Var]bool{}
 	for _, d := range append(j.sliceOf(refusal), dep{step: refusal.step}) {
 		for _, field := range d.reads() {
-			if j.dataFields[field] && d.index > c.delivered {
+			if j.dataFields[field] && d.index > c.deliveredIndex {
 				fields[field] = true
 			}
 		}
@@ -135,8 +137,8 @@ func (j *journal) dataReadFor(c *call, refusal finding) map[stalls.Var]bool {
 }
 
 // isPoller reports whether steps, ordered latest first, are those of a long-lived goroutine that
-// sends RPCs or reads one of the fields. A goroutine that could propose log entries, but has long
-// been blocked, also counts.
+// sends RPCs or reads one of the fields. A goroutine that could propose log entries, but has been
+// blocked for recentSpan, also counts.
 func (q *quoter) isPoller(steps []step, fields map[stalls.Var]bool) bool {
 	if len(steps) == 0 {
 		return false
@@ -145,7 +147,7 @@ func (q *quoter) isPoller(steps []step, fields map[stalls.Var]bool) bool {
 	if oldest.Handler {
 		return false
 	}
-	isLongLived := newest.At-oldest.At >= stuckAfter || q.prev(oldest).Boot
+	isLongLived := newest.At-oldest.At >= stuckAfter || q.prev(oldest).InBoot
 	isRelated := func(s step) bool { return s.isRPC() || s.readsAny(fields) }
 	if isLongLived && slices.ContainsFunc(steps, isRelated) {
 		return true
@@ -171,9 +173,9 @@ func (q *quoter) lastPoll(steps []step, c *call, refusal finding) finding {
 	return f
 }
 
-// whyRaftIsStuck returns findings for why Raft has not delivered a call's entry: a goroutine that
-// missed its wake-up, or an RPC that Raft repeats in vain.
-func (q *quoter) whyRaftIsStuck(c *call) []finding {
+// explainStuckRaft returns findings for why Raft has not delivered a call's entry: a goroutine that
+// missed its wake-up, or an RPC that Raft repeats without effect.
+func (q *quoter) explainStuckRaft(c *call) []finding {
 	if !c.handler.exists() || q.handOff(c).exists() {
 		return nil
 	}
@@ -187,7 +189,7 @@ func (q *quoter) whyRaftIsStuck(c *call) []finding {
 	e := q.stuckExchange(
 		func(other *call) bool { return other.isBetweenPeers() && sameGroup(other.To, c.To) })
 	if e != nil && e.isRepeated {
-		findings = append(findings, q.bothSides(e)...)
+		findings = append(findings, q.explainExchange(e)...)
 	}
 	return findings
 }

@@ -18,8 +18,8 @@ import (
 // assertionNames matches the names of functions that panic on behalf of their callers.
 var assertionNames = regexp.MustCompile(`(?i)assert|panic|fatal|^must|printf?$|debug|^d?logf?$`)
 
-// Panic returns the line of the code under test at which a goroutine has panicked, and the line
-// that called its function. node may be "".
+// Panic returns the line of the code under test at which a goroutine panicked, and the line that
+// called its function. node may be "".
 func Panic(node, stack string) []contract.Quote {
 	frames := slices.Compact(bubble.PanicLines(stack))
 	for len(frames) > 1 && assertionNames.MatchString(frames[0].Func) {
@@ -39,9 +39,9 @@ func Freeze(culprits []bubble.Culprit) []contract.Quote {
 		who := nodeOrGoroutine(c.Node)
 		heading := contract.Say("%s spins here", who)
 		switch c.Role {
-		case bubble.Holds:
+		case bubble.MutexHolder:
 			heading = contract.Say("%s waits here, and seems to hold the mutex", who)
-		case bubble.Wants:
+		case bubble.MutexWaiter:
 			heading = contract.Say("%s wants the mutex here", who)
 		}
 		quotes = append(quotes, quoteFrames(c.Node, heading, c.Line))
@@ -49,7 +49,7 @@ func Freeze(culprits []bubble.Culprit) []contract.Quote {
 	return quotes
 }
 
-// nodeOrGoroutine returns the subject of a heading.
+// nodeOrGoroutine returns the name of the node, or "a goroutine" if node is "".
 func nodeOrGoroutine(node string) contract.Message {
 	if node == "" {
 		return contract.Say("a goroutine")

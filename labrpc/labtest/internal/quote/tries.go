@@ -5,19 +5,20 @@ import (
 	"strings"
 )
 
-// This file relates the tries of a client's write, which are the calls that one operation makes
-// until it gets an answer.
+// This file analyzes the retries of clients' writes. A client operation repeats its RPC until it
+// gets an answer, and each of these calls is a try.
 
-// isEarlierTry reports whether the operation of c had sent other before c.
+// isEarlierTry reports whether other is an earlier try of the same operation as c.
 func (j *journal) isEarlierTry(other, c *call) bool {
 	isSameRequest := other.From == c.From && other.Method == c.Method
-	return isSameRequest && other.sent < c.sent && j.sentDuring(other, c.caller.Op)
+	return isSameRequest && other.sentIndex < c.sentIndex && j.sentDuring(other, c.caller.Op)
 }
 
-// firstTry returns the first try of c's operation that a server may have logged, or else c.
+// firstTry returns the first try of c's operation that a server may have appended to its Raft log,
+// or else c.
 func (j *journal) firstTry(c *call) *call {
 	for _, other := range j.requests {
-		outcomeUnknown := other.delivered > 0 && other.returned == 0
+		outcomeUnknown := other.deliveredIndex > 0 && other.returnedIndex == 0
 		mayBeLogged := outcomeUnknown || j.handlerWaited(other)
 		if mayBeLogged && j.isEarlierTry(other, c) {
 			return other
@@ -41,10 +42,11 @@ func (j *journal) isFinalTry(c *call) bool {
 func (j *journal) suspectWrite(read *call) *call {
 	key := j.keyOf(read)
 	got := j.replyValue(read)
-	settled := map[string]bool{"": true, j.requestValue(read): true}
+	// skipValue holds the values that need no further examination.
+	skipValue := map[string]bool{"": true, j.requestValue(read): true}
 	for _, write := range slices.Backward(j.requests) {
 		value := j.requestValue(write)
-		if j.keyOf(write) != key || settled[value] {
+		if j.keyOf(write) != key || skipValue[value] {
 			continue
 		}
 		switch strings.Count(got, value) {
@@ -52,14 +54,15 @@ func (j *journal) suspectWrite(read *call) *call {
 			if j.wasAcknowledgedBefore(write, read) {
 				return write
 			}
-			settled[value] = true
+			skipValue[value] = true
 		case 1:
 			if strings.HasPrefix(got, value) && !j.isAppend(write) {
-				return nil // this Put has rightly replaced all earlier writes
+				return nil // this Put correctly replaced all earlier writes
 			}
-			settled[value] = true
-		default:
-			if write.reply != nil && j.execution(write).isWrite() && j.firstTry(write) != write {
+			skipValue[value] = true
+		default: // the value is duplicated, so look for a retry that was executed
+			wasExecuted := write.reply != nil && j.explainExecution(write).isWrite()
+			if wasExecuted && j.firstTry(write) != write {
 				return write
 			}
 		}
@@ -69,5 +72,5 @@ func (j *journal) suspectWrite(read *call) *call {
 
 // wasAcknowledgedBefore reports whether a write had succeeded before the server answered read.
 func (j *journal) wasAcknowledgedBefore(write, read *call) bool {
-	return !j.isRejectedPut(write) && write.caller.index < read.replied && j.isFinalTry(write)
+	return !j.isRejectedPut(write) && write.caller.index < read.repliedIndex && j.isFinalTry(write)
 }

@@ -12,10 +12,12 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// This file finds who is still waiting at the end of a run, and describes the replies they got.
+// This file finds the clients and servers that are still waiting at the end of a run, and
+// describes the replies they received. A try is one of the calls with which they repeat a request.
 
 const (
-	// recentTries is how many tries show what a waiter is doing: two rounds of five servers.
+	// recentTries is the number of a waiter's latest tries that are examined. It covers two rounds
+	// over five servers.
 	recentTries = 10
 	// slowOperation is how long a client's operation must have run for the client to be a waiter.
 	slowOperation = 250 * time.Millisecond
@@ -57,7 +59,7 @@ func (q *quoter) findWaiters() []waiter {
 			trueFirst(a.op != nil, b.op != nil),
 			trueFirst(q.namesNode(a.From), q.namesNode(b.From)),
 			trueFirst(!q.isDown(a.To), !q.isDown(b.To)),
-			cmp.Compare(a.tries[0].sent, b.tries[0].sent))
+			cmp.Compare(a.tries[0].sentIndex, b.tries[0].sentIndex))
 	})
 	return waiters
 }
@@ -73,12 +75,13 @@ func trueFirst(a, b bool) int {
 	return 1
 }
 
-// pendingTries returns those of one sender's calls for whose success it still waits, and their
-// operation if the sender is a client. calls must not be empty.
+// pendingTries returns the tries, among one sender's calls, of a request that has not succeeded
+// yet. If the sender is a client, it also returns the operation in progress. calls must not be
+// empty.
 func (q *quoter) pendingTries(calls []*call) ([]*call, *stalls.Operation) {
 	last := calls[len(calls)-1]
 	send := q.sendStep(last)
-	if !send.exists() && len(calls) > 1 { // the library's clerk, which has no steps, may be sending
+	if !send.exists() && len(calls) > 1 { // the sending code may be uninstrumented
 		send = calls[len(calls)-2].caller
 	}
 	if !send.exists() || !send.Owner.Alive() {
@@ -103,13 +106,14 @@ func (q *quoter) triesOf(op *stalls.Operation, calls []*call) []*call {
 	if len(tries) == 0 {
 		return calls
 	}
-	if last := tries[len(tries)-1]; last.returned > 0 && q.age(last) > recentSpan {
+	if last := tries[len(tries)-1]; last.returnedIndex > 0 && q.age(last) > recentSpan {
 		return calls
 	}
 	return tries
 }
 
-// withoutPolling omits the calls to each group that got a routine call, except for hanging ones.
+// withoutPolling returns calls without those to groups that are merely being polled, that is,
+// groups that received a routine call. Hanging calls are always kept.
 func (q *quoter) withoutPolling(calls []*call) []*call {
 	isPolled := map[string]bool{}
 	for _, c := range calls {
@@ -122,7 +126,7 @@ func (q *quoter) withoutPolling(calls []*call) []*call {
 }
 
 // age returns how long before the failure a call was sent.
-func (q *quoter) age(c *call) time.Duration { return q.At - q.steps[c.sent].At }
+func (q *quoter) age(c *call) time.Duration { return q.At - q.steps[c.sentIndex].At }
 
 // isDown reports whether a server's latest process has crashed.
 func (j *journal) isDown(server string) bool {
@@ -145,16 +149,16 @@ func (j *journal) leaderOf(server string) string {
 // progressOf scores how far a server got with a call. A handler that still waits beats one that has
 // waited, which beats one that answered at once. Within a class, more executed lines win.
 func (q *quoter) progressOf(c *call) int {
-	const classSize = 1000 // more than a handler has lines
+	const classWeight = 1000 // exceeds the number of lines in any handler
 	if q.isHanging(c) {
-		return 2 * classSize
+		return 2 * classWeight
 	}
 	lines := map[*stalls.Note]bool{}
 	for s := range q.handlerSteps(c) {
 		lines[s.Note] = true
 	}
 	if q.handlerWaited(c) {
-		return classSize + len(lines)
+		return classWeight + len(lines)
 	}
 	return len(lines)
 }
@@ -171,7 +175,7 @@ func (q *quoter) lastTryPerServer(w waiter) []*call {
 	tries := w.currentTries()
 	latest := map[string]*call{}
 	for _, c := range tries[max(0, len(tries)-recentTries):] {
-		hasOutcome := c.failed || c.returned > 0 || q.age(c) >= stuckAfter
+		hasOutcome := c.failed || c.returnedIndex > 0 || q.age(c) >= stuckAfter
 		if latest[c.To] == nil || hasOutcome {
 			latest[c.To] = c
 		}
@@ -180,14 +184,15 @@ func (q *quoter) lastTryPerServer(w waiter) []*call {
 		func(a, b *call) int { return cmp.Compare(a.To, b.To) })
 }
 
-// furthestTry returns the recent try that got furthest. Ties go to the leader, then to the latest.
+// furthestTry returns the recent try whose handler made the most progress. Ties go to the leader,
+// then to the latest.
 func (q *quoter) furthestTry(w waiter) *call {
 	leader := q.leaderOf(w.To)
 	return slices.MinFunc(q.lastTryPerServer(w), func(a, b *call) int {
 		return cmp.Or(
 			cmp.Compare(q.progressOf(b), q.progressOf(a)),
 			trueFirst(a.To == leader, b.To == leader),
-			cmp.Compare(b.sent, a.sent))
+			cmp.Compare(b.sentIndex, a.sentIndex))
 	})
 }
 
@@ -229,7 +234,7 @@ func (q *quoter) describeWaiter(w waiter) {
 // describeOutcome summarizes a call's reply, or says why there is none.
 func (q *quoter) describeOutcome(c *call) contract.Message {
 	switch {
-	case c.returned > 0:
+	case c.returnedIndex > 0:
 		return q.summarizeReply(c)
 	case q.isDown(c.To):
 		return contract.Say("no reply (the server is down)")

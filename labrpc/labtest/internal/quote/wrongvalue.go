@@ -15,7 +15,7 @@ import (
 // A valueTrace holds what is known about a wrong reply.
 type valueTrace struct {
 	*quoter
-	key       string
+	key       string  // the key that was read, or ""
 	read      *call   // the call with the wrong reply
 	write     *call   // the write that the reply lacks or repeats, or nil
 	readExec  finding // the execution of read
@@ -28,33 +28,34 @@ func (q *quoter) traceWrongValue(read, blamed *call) []finding {
 	q.findRoles()
 	if len(q.appliers) == 0 { // the server is not built on Raft's apply channel
 		q.roles = roles{}
-		return []finding{q.handling(read), q.handling(blamed)}
+		return []finding{q.explainHandler(read), q.explainHandler(blamed)}
 	}
 	t := valueTrace{quoter: q, key: q.keyOf(read), read: read, write: blamed}
 	if blamed == nil {
 		t.write = q.suspectWrite(read)
 	}
-	t.readExec = q.execution(read)
-	t.writeExec = q.execution(t.write)
+	t.readExec = q.explainExecution(read)
+	t.writeExec = q.explainExecution(t.write)
 
 	submit := first(q.handlerSteps(read),
 		func(s step) bool { return s.Indices.Find(stalls.Request) != nil })
 	switch {
 	case q.isUntraceable(read):
-		return []finding{q.endOfTrail(read)}
-	case !maySameRequest(q.handOff(read), submit): // the handler took another request's result
-		return []finding{q.endOfWait(read), t.readExec.brief()}
+		return []finding{q.explainUntraceable(read)}
+	case !mayBeSameRequest(q.handOff(read), submit): // the handler took another request's result
+		return []finding{q.explainWakeup(read), t.readExec.brief()}
 	case t.key != "" && !t.readExec.usesKey(t.key): // the reply does not come from the stored value
-		return []finding{t.readExec, q.endOfWait(read), q.reaction(read).brief()}
+		return []finding{t.readExec, q.explainWakeup(read), q.explainReaction(read).brief()}
 	case t.write == nil:
 		origin := q.originOf(t.readExec, step{})
 		findings := []finding{origin, t.readExec}
 		if q.Fields == nil { // the check does not rule out that the clerk garbled a correct reply
-			findings = append(findings, q.reaction(read).brief())
+			findings = append(findings, q.explainReaction(read).brief())
 		}
 		return t.withTransfer(read, origin, findings...)
 	case !t.writeExec.usesKey(t.key) && q.firstTry(t.write) == t.write: // the write never ran
-		return []finding{t.writeExec, q.endOfWait(t.write), q.sending(t.write), t.readExec.brief()}
+		return []finding{t.writeExec, q.explainWakeup(t.write), q.explainSend(t.write),
+			t.readExec.brief()}
 	case strings.Contains(q.replyValue(read), q.requestValue(t.write)):
 		return t.repeatedWrite()
 	}
@@ -68,16 +69,16 @@ func (j *journal) isUntraceable(c *call) bool {
 	return j.handlerWaited(c) && !wroteReply && !j.handOff(c).exists()
 }
 
-// endOfTrail returns a finding that says where the search for a reply's origin had to stop.
-func (j *journal) endOfTrail(c *call) finding {
+// explainUntraceable returns a finding that says where the search for a reply's origin had to stop.
+func (j *journal) explainUntraceable(c *call) finding {
 	last := first(j.handlerSteps(c), func(s step) bool { return !s.isReturn() })
 	return finding{step: last, isBrief: true, heading: contract.Say(
 		"lab cannot tell which line made the reply of %s to %s. The trail ends here", c.To,
 		shortMethod(c.Method))}
 }
 
-// repeatedWrite returns the findings for a write that ran twice. What matters is the state that its
-// second execution found.
+// repeatedWrite returns the findings for a write that ran twice. They focus on the state that its
+// second execution read, which should have revealed the duplicate.
 func (t valueTrace) repeatedWrite() []finding {
 	origin := t.originOf(t.writeExec, t.writeExec.step)
 	if t.write == t.suspectWrite(t.read) { // the reply proves the repetition
@@ -85,7 +86,7 @@ func (t valueTrace) repeatedWrite() []finding {
 	}
 	findings := []finding{t.writeExec}
 	if t.firstTry(t.write).Sum != t.write.Sum { // the client changed its request
-		findings = append(findings, t.sending(t.write))
+		findings = append(findings, t.explainSend(t.write))
 	}
 	if !origin.sameFunc(t.writeExec.step) || t.isSharded() {
 		findings = append(findings, origin)
@@ -101,7 +102,7 @@ func (t valueTrace) changeBetweenTries(origin finding) contract.Message {
 		if !t.isEarlierTry(c, write) || sameGroup(c.To, write.To) {
 			return false
 		}
-		execution := t.execution(c)
+		execution := t.explainExecution(c)
 		return execution.isWrite() && execution.usesKey(t.keyOf(write))
 	})
 	firstTry := t.firstTry(write)
@@ -124,8 +125,8 @@ func (t valueTrace) lostWrite() []finding {
 	isSameGroup := sameGroup(t.read.To, t.write.To)
 	var findings []finding
 	switch {
-	case !t.writeExec.usesKey(t.key): // the last try was taken for a duplicate
-		findings = []finding{t.writeExec, t.endOfWait(t.write), t.sending(t.write), origin}
+	case !t.writeExec.usesKey(t.key): // the last try was mistaken for a duplicate
+		findings = []finding{t.writeExec, t.explainWakeup(t.write), t.explainSend(t.write), origin}
 	case origin.exists() && isSameGroup: // the value was overwritten
 		findings = []finding{origin, t.writeExec.brief(), t.readExec.brief()}
 		if t.isRestoreAfter(origin, t.write) {
@@ -136,7 +137,7 @@ func (t valueTrace) lostWrite() []finding {
 		findings = []finding{origin, t.writeExec, t.readExec.brief()}
 	default: // the value has not reached this replica
 		findings = []finding{t.incompleteRestore(), t.readExec, t.writeExec.brief(),
-			t.endOfWait(t.read)}
+			t.explainWakeup(t.read)}
 	}
 	return t.withTransfer(t.read, origin, findings...)
 }
@@ -148,27 +149,29 @@ func (t valueTrace) incompleteRestore() finding {
 		heading: contract.Say("%s ran", t.read.To)}
 	for _, d := range f.related {
 		if !d.isLeaf {
-			keepFirst(&f.step, d.step)
+			setIfEmpty(&f.step, d.step)
 		}
 	}
 	return f
 }
 
-// withTransfer appends a finding for the sender of the shard, if the shard reached the group of c
-// before origin, and after the write.
+// withTransfer returns findings, extended with the sender of c's shard if that shard moved to c's
+// group after t.write and before origin. In that case it also adds the shard's history to the
+// preface.
 func (t valueTrace) withTransfer(c *call, origin finding, findings ...finding) []finding {
 	move := t.lastTransfer(c, origin.step)
 	if move == nil {
 		return findings
 	}
-	if t.write != nil && sameGroup(c.To, t.write.To) && move.delivered <= t.firstTry(t.write).sent {
+	writeIsToGroup := t.write != nil && sameGroup(c.To, t.write.To)
+	if writeIsToGroup && move.deliveredIndex <= t.firstTry(t.write).sentIndex {
 		return findings
 	}
 	t.addPreface(t.shardHistory(c))
 	if sameGroup(move.From, c.To) { // the group pulled the shard, so the data was in the reply
-		return append(findings, t.execution(move))
+		return append(findings, t.explainExecution(move))
 	}
-	return append(findings, t.sending(move))
+	return append(findings, t.explainSend(move))
 }
 
 // originOf returns a finding for the write that produced the data which an execution read. If that
@@ -184,7 +187,8 @@ func (j *journal) originOf(execution finding, suspect step) finding {
 		}
 		last := j.lastTargeting(field, execution.index, func(s step) bool {
 			writesData := s.Owner == execution.Owner && s.isWrite() && !j.isPlumbing(s)
-			return writesData && !s.sameLine(suspect) && j.maySameElement(s, execution.step, field)
+			return writesData && !s.sameLine(suspect) &&
+				j.mayBeSameElement(s, execution.step, field)
 		})
 		if last.index > write.index {
 			write = last
@@ -202,11 +206,11 @@ func (j *journal) originOf(execution finding, suspect step) finding {
 // isRestoreAfter reports whether a result of originOf belongs to a restart or an InstallSnapshot
 // that came after a call.
 func (j *journal) isRestoreAfter(origin finding, c *call) bool {
-	if origin.related == nil || origin.index <= c.delivered {
+	if origin.related == nil || origin.index <= c.deliveredIndex {
 		return false
 	}
-	return origin.Boot || slices.ContainsFunc(j.calls, func(other *call) bool {
-		isBetween := c.delivered < other.delivered && other.delivered < origin.index
+	return origin.InBoot || slices.ContainsFunc(j.calls, func(other *call) bool {
+		isBetween := c.deliveredIndex < other.deliveredIndex && other.deliveredIndex < origin.index
 		return isBetween && other.To == origin.node() && strings.Contains(other.Method, "Snap")
 	})
 }

@@ -18,8 +18,8 @@ type initRuntime interface {
 // The patches add their entry points as methods of runtime.Frames, a type that every runtime has.
 var initHooks, _ = any(new(runtime.Frames)).(initRuntime)
 
-// reinitializedPackages returns the packages that each run initializes again. The first call, which
-// [Isolate] makes, also retires their original initialization.
+// reinitializedPackages returns the packages that each run initializes again. The first call,
+// which [Isolate] makes, also stops the goroutines and timers of their original initialization.
 var reinitializedPackages = sync.OnceValue(func() []string {
 	if initHooks == nil {
 		return nil

@@ -93,9 +93,9 @@ var restorableVariables = sync.OnceValue(func() map[string][]any {
 	return variables
 })
 
-// packagesWithGoroutines returns the keys of packages that have started a goroutine which is still
-// alive. It ignores goroutines started by test files, and HTTP servers, which many programs start
-// for pprof.
+// packagesWithGoroutines returns the import paths, among the keys of packages, of the packages
+// that started a goroutine which is still alive. It ignores goroutines started by test files, and
+// HTTP servers, which many programs start for pprof.
 func packagesWithGoroutines(packages map[string][]any) []string {
 	const panicFormat = 2 // the debug level that prints stacks as a panic does
 	var dump strings.Builder

@@ -26,15 +26,16 @@ const (
 	maxArrivalsShown = 3
 )
 
-// recordVisit records that another goroutine of the node has reached a site.
+// recordVisit records the function in which another goroutine of the node completed a
+// synchronizing operation. It ignores sites that precede their operation.
 func (a *nodeActivity) recordVisit(site *Site) {
 	if site.After && !slices.Contains(a.funcs, site.Func) {
 		a.funcs = append(a.funcs, site.Func)
 	}
 }
 
-// Observe adds an event of the network to the activity of the nodes that have a stalled goroutine.
-// It also keeps the time of the last lost message.
+// Observe adds a network event to the activity of the nodes that have a stalled goroutine. It also
+// records the time of the last lost message.
 func (d *Director) Observe(e *labrpc.Event) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

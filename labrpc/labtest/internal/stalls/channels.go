@@ -14,15 +14,15 @@ type channel struct {
 	hasManyReceivers         bool  // whether more than one goroutine has received
 	sendCount                int
 
-	// guards holds the locks that the receiver has taken between every two sends. Under such a
-	// lock, the receiver may announce that it is about to receive. A send under the same lock then
-	// never blocks for long.
+	// guards holds the locks that the receiver acquired between every pair of consecutive sends.
+	// The receiver may use such a lock to announce that it is about to receive, so a send under
+	// that lock is not reported as a possible deadlock.
 	guards []*Lock
 	// receiverLocks holds the locks that the receiver has taken since the last send began.
 	receiverLocks []*Lock
 }
 
-// sendsToKnowGuards is the number of sends after which channel.guards has a meaning.
+// sendsToKnowGuards is the number of sends after which channel.guards is valid.
 const sendsToKnowGuards = 2
 
 // channelFor returns the record of a Go channel, creating it if necessary.
@@ -37,8 +37,8 @@ func (p *prediction) channelFor(v reflect.Value) *channel {
 }
 
 // RecordSend records that the calling goroutine is about to send on the channel v, or to close it.
-// mayBlock says that the send needs a receiver. If the send is a case of a select, otherCases is
-// the number of the remaining cases.
+// mayBlock reports whether the channel's buffer is full, so that the send must wait for a
+// receiver. If the send is a case of a select, otherCases is the number of the remaining cases.
 func RecordSend(v reflect.Value, mayBlock bool, otherCases int) {
 	recordChannel(v, true)
 	withTask(func(d *Director, t *task) {
@@ -101,7 +101,8 @@ func RecordReceive(v reflect.Value, site *Site) {
 		ch.lastReceiver = t
 		t.syncClock()
 
-		// If a site receives from a new channel each time, the goroutine holds only the latest.
+		// In the lock graph, a receiver "holds" its channel. If a site receives from a new channel
+		// each time, keep only the claim on the latest channel.
 		t.claims = slices.DeleteFunc(t.claims, func(c claim) bool {
 			isFromThisSite := c.channel != nil && c.site == site
 			return c.channel == ch || isFromThisSite

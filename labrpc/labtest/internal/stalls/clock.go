@@ -1,8 +1,9 @@
 package stalls
 
 // A clock is a vector clock over the requests for locks and channels (see [request]). It has one
-// element per site instead of one per goroutine, because a run has too many goroutines. Each
-// element is the serial number of the site's latest request that is known to have happened before.
+// element per [Site] (position in the source) instead of one per goroutine, because a run has too
+// many goroutines. Each element is the serial number of the site's latest request that happens
+// before the event which the clock stamps.
 //
 // A clock is immutable.
 type clock []uint32

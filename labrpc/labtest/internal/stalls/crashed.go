@@ -13,8 +13,8 @@ import (
 // sleep or loop iteration. They do not exit, because that would run their deferred calls, which a
 // real crash does not.
 
-// Grace is the usual grace period in which the goroutines of a crashed process may end by
-// themselves. It counts the distinct virtual times (instants) at which any of them runs. A
+// Grace is the usual grace period in which the goroutines of a crashed process may exit
+// voluntarily. It counts the distinct virtual times (instants) at which any of them runs. A
 // duration would be expensive for code that polls quickly.
 const Grace = 100
 
@@ -22,15 +22,15 @@ const Grace = 100
 type stopper struct {
 	stopping atomic.Bool // whether Stop has been called
 
-	mu           sync.Mutex
-	instantsLeft int           // the rest of the grace period
-	lastInstant  int64         // the latest instant that was counted, in Unix nanoseconds
-	keepRunning  int           // the number of unfinished calls of KeepRunning
-	resume       chan struct{} // closed to wake the blocked goroutines; nil if there are none
+	mu               sync.Mutex
+	instantsLeft     int           // the rest of the grace period
+	lastInstant      int64         // the latest instant that was counted, in Unix nanoseconds
+	keepRunningCount int           // the number of KeepRunning calls not yet released
+	resume           chan struct{} // closed to wake the blocked goroutines; nil if there are none
 }
 
 // Stop makes o's goroutines block after a grace period of the given number of instants. Goroutines
-// that obey Kill return within that period, which frees their memory.
+// that honor the server's Kill method return within that period, which frees their memory.
 func (o *Owner) Stop(grace int) {
 	s := &o.stopper
 	s.mu.Lock()
@@ -66,7 +66,7 @@ func (s *stopper) admit() <-chan struct{} {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := time.Now().UnixNano()
-	if s.keepRunning > 0 || now == s.lastInstant {
+	if s.keepRunningCount > 0 || now == s.lastInstant {
 		return nil
 	}
 	if s.instantsLeft > 0 {
@@ -87,7 +87,7 @@ func (o *Owner) KeepRunning() (done func()) {
 	s := &o.stopper
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.keepRunning++
+	s.keepRunningCount++
 	if s.resume != nil {
 		close(s.resume)
 		s.resume = nil
@@ -95,13 +95,13 @@ func (o *Owner) KeepRunning() (done func()) {
 	return func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.keepRunning--
+		s.keepRunningCount--
 	}
 }
 
-// Spawn calls start, and returns a function that stops the goroutines that start has created. They
-// get a grace period, since a test may be waiting for their answer. Outside of a simulation o is
-// nil, and stop does nothing.
+// Spawn calls start, and returns a function that stops the goroutines that start created. They get
+// a grace period, since a test may be waiting for their answer. Outside of a simulation o is nil,
+// and stop does nothing.
 func (o *Owner) Spawn(start func()) (stop func()) {
 	if o == nil {
 		start()

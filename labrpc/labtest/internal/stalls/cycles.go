@@ -33,8 +33,8 @@ func (a dependency) mayCoincide(b dependency) bool {
 }
 
 // recentDependencies holds the last two dependencies of a pair of sites. The latest alone is not
-// enough: if A sends to B and B sends to C, then A's send of one message can coincide only with
-// what C does for an earlier message.
+// enough: in a pipeline of goroutines A, B and C, A's send of one message is concurrent only with
+// C's handling of an earlier message.
 type recentDependencies struct{ latest, previous dependency }
 
 // A lockGraph holds the recent dependencies of a process. The zero value is an empty graph.
@@ -43,6 +43,7 @@ type lockGraph struct {
 	byHeld  map[resource][]*dependency // the elements point into the values of bySites
 }
 
+// add makes dep the latest dependency of its pair of sites, and evicts the oldest.
 func (g *lockGraph) add(dep dependency) {
 	if g.bySites == nil {
 		g.bySites = map[sitePair]*recentDependencies{}
@@ -112,7 +113,8 @@ func (p *prediction) searchCycles(path cycle, g *lockGraph) {
 	}
 }
 
-// recordCycle keeps a cycle, unless its process already has one with the same sites.
+// recordCycle keeps a cycle, unless its process already has one with the same sites, or a
+// goroutine outside the cycle could break it.
 func (p *prediction) recordCycle(c cycle) {
 	// Sending while holding a lock is the usual mistake, so rotate such a dependency to the front.
 	first := slices.IndexFunc(c,
@@ -155,7 +157,7 @@ func (a dependency) isGuardedSend() bool {
 }
 
 // PossibleDeadlock describes goroutines that would wait for each other in another schedule of the
-// finished run. It returns the zero Explanation if it has found none.
+// finished run. It returns the zero Explanation if there are none.
 func (d *Director) PossibleDeadlock() Explanation {
 	d.mu.Lock()
 	defer d.mu.Unlock()

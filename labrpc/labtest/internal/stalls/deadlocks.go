@@ -70,8 +70,9 @@ func (d *Director) checkBlockedSends() {
 	}
 }
 
-// isStuckBehindSend reports whether t has waited for sendTimeout for a lock whose holder was in
-// one send all that time, and neither a lost message nor a stall explains the delay.
+// isStuckBehindSend reports whether t has waited for sendTimeout for a lock whose holder was
+// blocked in a single channel send throughout, and neither a lost message nor a stall explains the
+// delay.
 func (d *Director) isStuckBehindSend(t *task) bool {
 	lock := t.lockWait.lock
 	start := d.world.Now() - sendTimeout
@@ -91,7 +92,7 @@ func (d *Director) isStuckBehindSend(t *task) bool {
 		func(s *Stall) bool { return s.owner == t.owner && s.end() > start })
 }
 
-// explainBlockedSend describes the deadlock that isStuckBehindSend has found.
+// explainBlockedSend describes the deadlock that isStuckBehindSend found.
 func explainBlockedSend(waiter *task) Explanation {
 	sender := waiter.lockWait.lock.holders[0]
 	e := newExplanation(waiter.owner.Name)
@@ -150,7 +151,7 @@ func explainWaitCycle(holders []holder) Explanation {
 
 // ExplainLockWait explains why a goroutine on a relevant, live node has waited for a lock for at
 // least lockTimeout. It describes a cycle of waits if there is one, and otherwise where the lock's
-// holder was last seen. It returns the zero Explanation if no goroutine has waited so long.
+// holder was last seen. It returns the zero Explanation if no goroutine has waited that long.
 func (d *Director) ExplainLockWait(now time.Duration,
 	isRelevant func(node string) bool) Explanation {
 	d.mu.Lock()

@@ -9,7 +9,8 @@ import (
 	"6.824/labrpc/labtest/fault"
 )
 
-// This file draws, from the run's faults and seed, whether and how long a goroutine stalls.
+// This file decides whether a goroutine stalls, and for how long. The decision depends on the
+// run's faults, and on random draws derived from its seed.
 
 // A pointID names a [Site], by its key, on one node.
 type pointID struct{ node, site string }
@@ -39,8 +40,8 @@ func (d *Director) pointAt(node, site string) *point {
 }
 
 // AddFault registers a valid fault of kind [fault.Stall] (one stall) or [fault.Stalls] (a period
-// of random stalls). Neither kind needs an event to begin or end. Replaying the random stalls of a
-// run as single stalls therefore gives the same history.
+// of random stalls). Neither kind adds a start or end event to the simulation. A run's history
+// therefore stays the same if its random stalls are replaced by the equivalent single stalls.
 func (d *Director) AddFault(f fault.Fault) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -103,7 +104,7 @@ func (d *Director) drawRandomLength(f *fault.Fault, p *point, now time.Duration)
 	const (
 		mix         = 0x9e3779b97f4a7c15 // 2⁶⁴ divided by the golden ratio
 		initialOdds = 4                  // at first, one visit in this many stalls
-		maxHalvings = 10                 // the shortest stall is f.Longest halved this often
+		maxHalvings = 10                 // the shortest stall is f.Longest halved this many times
 	)
 	random := rand.NewPCG(p.hash+uint64(d.seed)*mix+uint64(p.visitsNow),
 		uint64(now)*mix+uint64(f.At))
@@ -116,7 +117,8 @@ func (d *Director) drawRandomLength(f *fault.Fault, p *point, now time.Duration)
 		return 0
 	}
 
-	// The length is log-uniform. It is computed in integers, so that all processors agree.
+	// The length is log-uniform. It is computed in integers, so that the result is the same on
+	// every CPU architecture.
 	shortest := max(f.Longest>>(1+random.Uint64()%maxHalvings), 1)
 	length := shortest + time.Duration(random.Uint64()%uint64(shortest))
 	if f.For > 0 {

@@ -20,8 +20,8 @@ func (e Explanation) IsZero() bool { return e.Text.IsZero() }
 // addRow appends a row to the text.
 func (e *Explanation) addRow(row contract.Message) { e.Text = contract.Join("\n", e.Text, row) }
 
-// cite adds the source line of a site to e.Quote, and returns the words that locate the site, such
-// as "in Start\n  raft.go:12  rf.mu.Lock()". The site may be nil.
+// cite adds the source line of a site to e.Quote, and returns a description of the site's
+// location, such as "in Start\n  raft.go:12  rf.mu.Lock()". The site may be nil.
 func (e *Explanation) cite(s *Site) contract.Message {
 	if s == nil {
 		return contract.Say("in code that is not instrumented")

@@ -18,12 +18,13 @@ type Index struct {
 	// Note is the place of the access. Note.What identifies the map or slice. Note.On lists the
 	// field that holds it, followed by the fields of its elements.
 	*Note
-	Value any // the key
-	Older *Index
+	Value any    // the key
+	Older *Index // the next entry of the list, or nil
 }
 
-// Request is the What of a special Index, whose Value is the argument of a call of Submit or DoOp,
-// formatted as a string. It lets a report match the two calls.
+// Request is the Note.What of a special Index that records a client request instead of a key. Its
+// Value is the formatted argument of a replicated state machine's Submit or DoOp. A report uses it
+// to match the submission of a request with its execution.
 const Request = "request"
 
 // Find returns the entry of the list x that has the given What, or nil.
@@ -55,7 +56,8 @@ func (x *Index) BelongsTo(n *Note) bool {
 	return x.Line == n.Line || continuesReturn
 }
 
-// RecordIndex records that the calling goroutine accesses the map or slice of a note with a key.
+// RecordIndex records that the calling goroutine uses key to access the map or slice described by
+// note.
 func (o *Owner) RecordIndex(note *Note, key any) {
 	if note.What == Request {
 		// Format the request now, because the server may later modify maps that it contains.

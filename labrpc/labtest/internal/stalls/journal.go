@@ -10,7 +10,7 @@ import (
 )
 
 // A Step is an entry of a run's journal. It is either one execution of a [Note] by a goroutine, or
-// an event of the network. For an event, only Message, At and Seq are set.
+// a network event. For an event, only Message, At and Seq are set.
 type Step struct {
 	*Note
 	Message *labrpc.Event
@@ -26,11 +26,11 @@ type Step struct {
 	Task    int32 // the number of the goroutine, from 1
 	Channel int32 // the number of the channel that the step uses, from 1; 0 if unknown
 
-	True    bool // the value of a condition; if Channel is set, whether the step sends or closes
-	Dead    bool // whether the process had already crashed
-	Boot    bool // whether the process was still starting
-	Saves   bool // whether the goroutine wrote to the disk before its next step
-	Crashes bool // whether the simulator crashed the process during that write
+	True           bool // a condition's value or, with Channel, whether the step sends or closes
+	Dead           bool // whether the process had already crashed
+	InBoot         bool // whether the process was still starting
+	WritesDisk     bool // whether the goroutine wrote to the disk before its next step
+	CrashedInWrite bool // whether the simulator crashed the process during that write
 }
 
 // A journal holds the steps of a traced run, in order. In a long run, it drops most old steps.
@@ -40,7 +40,7 @@ type journal struct {
 	compactedSeq int32 // steps up to this Seq may have been dropped
 	compactAt    int   // the length of steps that triggers the next compaction
 
-	channelNumbers map[unsafe.Pointer]int32
+	channelNumbers map[unsafe.Pointer]int32 // the Step.Channel of each channel
 }
 
 // maxSteps bounds the memory of a journal to about 72 MB, not counting messages and indices.
@@ -86,7 +86,8 @@ func (j *journal) lastStepOf(t *task) *Step {
 //   - the latest steps of each note and the latest events of each RPC method, so that something
 //     rare, such as the move of a shard, stays complete.
 //
-// A wait that has ended is always dropped, since it could be mistaken for a blocked goroutine.
+// A wait that ended within these n steps is dropped, since it could be mistaken for a blocked
+// goroutine.
 func (j *journal) compact(n int) {
 	const keepLatest = 256 // per note, and per method
 	type ownerNote struct {
@@ -126,7 +127,7 @@ func (j *journal) compact(n int) {
 	j.steps = append(kept, j.steps[n:]...)
 }
 
-// A Mark is a position in a journal, together with the goroutine that asked for it.
+// A Mark is a position in a journal, together with the goroutine that created the mark.
 type Mark struct{ seq, task int32 }
 
 // Mark returns the current end of the journal, for a later call of [Director.Steps].
@@ -144,8 +145,9 @@ func (d *Director) Mark() Mark {
 	return m
 }
 
-// Steps returns the steps up to a mark, and the number of the mark's goroutine, or 0. It returns no
-// steps if the journal has since been compacted beyond the mark.
+// Steps returns the steps up to a mark, and the number of the goroutine that created the mark, or
+// 0 if that is unknown. It returns no steps if the journal has since been compacted beyond the
+// mark.
 func (d *Director) Steps(m Mark) (steps []Step, task int32) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

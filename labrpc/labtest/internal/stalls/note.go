@@ -1,8 +1,8 @@
 package stalls
 
 // A Note is the static description of a source line that a report may quote. The lab command
-// generates a table of notes for each file that it instruments. Each execution of a noted line is
-// a [Step].
+// generates a table of notes for each file that it instruments. Each execution of such a line is a
+// [Step].
 //
 // The command and this package may be from different releases, so the fields and their formats
 // must not change.
@@ -18,7 +18,7 @@ type Note struct {
 	// Until is the last line of the statement or function literal. For a condition, it is the last
 	// line of the code that the condition controls.
 	Until int
-	// Origin is unused. Code that earlier releases have instrumented still sets it.
+	// Origin is unused. Code instrumented by earlier releases still sets it.
 	Origin string
 
 	// Reads lists the variables that the line reads, separated by spaces. See [ParseVars].
@@ -35,10 +35,10 @@ type Note struct {
 // note, and appears in Note.Calls for a call through a variable or a field.
 const FuncValue = "func"
 
-// A Kind says what a noted line does.
+// A Kind says what the line of a [Note] does.
 type Kind string
 
-// The kinds of notes.
+// The kinds of notes. "What" refers to the note's field Place.What.
 const (
 	Begin     Kind = "begin"  // the first line of a function, which writes the parameters
 	Condition Kind = "if"     // the condition of a branch or a loop

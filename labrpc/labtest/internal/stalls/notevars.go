@@ -8,7 +8,7 @@ import (
 // A Var identifies a variable that a [Note] reads or writes.
 type Var struct {
 	Name  string
-	Pos   int // the position of the declaration, which tells variables of the same name apart
+	Pos   int // the position of the declaration, which distinguishes variables of the same name
 	Scope Scope
 	// Part selects a part of a local variable: ".Term" for a field, "." for any element, and ""
 	// for the whole variable.
@@ -60,6 +60,7 @@ func ParseVars(list string) []Var {
 	return vars
 }
 
+// parseVar decodes one item of the list that [ParseVars] describes.
 func parseVar(item string) Var {
 	separator := strings.IndexAny(item, "#@&")
 	if separator < 0 {

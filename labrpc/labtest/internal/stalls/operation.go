@@ -9,18 +9,20 @@ import (
 
 // An Operation is one call from a test's client into the code under test, such as a clerk's Get.
 type Operation struct {
-	Func  string        // the name of the called method
-	At    time.Duration // when the call began
-	Begin int32         // the Seq of the journal's last step when the call began
-	End   int32         // the Seq of the journal's last step when the call returned; 0 until then
+	Func     string        // the name of the called method
+	At       time.Duration // when the call began
+	BeginSeq int32         // the journal's latest Step.Seq when the call began
+	EndSeq   int32         // the journal's latest Step.Seq when the call returned; 0 until then
 }
 
 // operationTimeout is how long an operation may take without any fault, if the environment
-// variable [contract.Impatient] is set. The course's network delays an RPC by up to 7 s.
+// variable [contract.Impatient] is set. It exceeds the 7 s by which the course's network may delay
+// an RPC.
 const operationTimeout = 8 * time.Second
 
 // BeginOperation records that the calling goroutine begins an operation, and returns the function
-// that ends it. A nested call is a part of the outer operation, and is not recorded.
+// that ends it. A nested call is a part of the outer operation, and is not recorded. If
+// [contract.Impatient] is set, an operation that exceeds operationTimeout fails the run.
 func (o *Owner) BeginOperation(name string) (end func()) {
 	d := o.Director
 	d.mu.Lock()
@@ -30,7 +32,7 @@ func (o *Owner) BeginOperation(name string) (end func()) {
 		d.mu.Unlock()
 		return func() {}
 	}
-	op := &Operation{Func: name, At: d.world.Now(), Begin: journal.lastSeq}
+	op := &Operation{Func: name, At: d.world.Now(), BeginSeq: journal.lastSeq}
 	t.operation = op
 	d.mu.Unlock()
 
@@ -40,7 +42,7 @@ func (o *Owner) BeginOperation(name string) (end func()) {
 	return func() {
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		op.End = journal.lastSeq
+		op.EndSeq = journal.lastSeq
 		t.operation = nil
 	}
 }
@@ -50,7 +52,7 @@ func (o *Owner) BeginOperation(name string) (end func()) {
 func (d *Director) watchOperation(op *Operation, remaining time.Duration) {
 	d.world.At(d.world.Now()+time.Second, "overdue", func() {
 		d.mu.Lock()
-		ended := op.End > 0
+		ended := op.EndSeq > 0
 		d.mu.Unlock()
 		if ended {
 			return

@@ -7,17 +7,17 @@ import (
 )
 
 // This file records the order in which goroutines take locks and use channels. From that record,
-// cycles.go predicts deadlocks that need a schedule which no seed draws. The method is that of lock
-// graphs (Havelund, "Using Runtime Analysis to Guide Model Checking of Java Programs", 2000),
-// extended to channels:
+// cycles.go predicts deadlocks that would occur only under a different interleaving. The method is
+// that of lock graphs (Havelund, "Using Runtime Analysis to Guide Model Checking of Java
+// Programs", 2000), extended to channels:
 //
 //   - A goroutine holds a lock that it has taken, and a channel of which it is the only receiver.
 //   - It requests a lock by calling Lock, and a channel by a send that must wait for the receiver.
 //
 // Two requests cannot deadlock if one happens before the other because of a go statement, a
 // channel, a sync.Cond, a sync.WaitGroup, or the end of the process's boot. Vector clocks track
-// that relation. In doubt, two requests count as ordered, which may hide a deadlock but never
-// invents one.
+// that relation. When in doubt, the analysis treats two requests as ordered, which may miss a
+// deadlock but never reports a false one.
 
 // A resource is a lock or a channel. Exactly one field is set.
 type resource struct {
@@ -42,14 +42,14 @@ func (c claim) excludes(other claim) bool {
 type request struct {
 	task      *task
 	wanted    claim
-	allHeld   []claim
-	siteIndex int    // the index of wanted.site in every clock
-	serial    uint32 // the number of the request in its run, from 1
-	clock     clock  // the requests that happened before this one
+	allHeld   []claim // the resources that the goroutine held at the time
+	siteIndex int     // the index of wanted.site in every clock
+	serial    uint32  // the number of the request in its run, from 1
+	clock     clock   // the requests that happened before this one
 
 	// These fields are set for a send in a select statement.
-	otherCases int
-	selection  *selection
+	otherCases int // the number of the select's other cases
+	selection  *selectExecution
 }
 
 func (r *request) happensBefore(other *request) bool {
@@ -60,14 +60,14 @@ func (r *request) happensBefore(other *request) bool {
 type prediction struct {
 	// channels is keyed by a pointer, which keeps the channel's address from being reused.
 	channels   map[unsafe.Pointer]*channel
-	siteIndex  map[*Site]int // nil once the director is closed
+	siteIndex  map[*Site]int // each site's index in the clocks; nil after Director.Close
 	lastSerial uint32
 	cycles     []cycle // the possible deadlocks, in the order of their discovery
 }
 
 // processOrder is the state of the analysis for one process.
 type processOrder struct {
-	allRequests  clock
+	allRequests  clock // all requests of the process so far
 	bootRequests clock // the requests during the boot, which happen before all later requests
 	graph        lockGraph
 }
@@ -75,12 +75,13 @@ type processOrder struct {
 // taskOrder is the state of the analysis for one goroutine.
 type taskOrder struct {
 	clock        clock
-	claims       []claim    // the resources that the goroutine holds
-	sendingOn    []*channel // the channels of its latest send, select or close
-	selection    *selection // nil unless its last site precedes a select
+	claims       []claim          // the resources that the goroutine holds
+	sendingOn    []*channel       // the channels of its latest send, select or close
+	selection    *selectExecution // nil unless its last site precedes a select
 	lastReleased *Lock
 
-	// noLockSinceSite means that the goroutine's last site may describe the next lock it takes.
+	// noLockSinceSite means that the goroutine has taken no lock since its last site, so the next
+	// acquisition can be attributed to that site.
 	noLockSinceSite bool
 	// inGroupWait means that the goroutine has called a method named Wait. That is taken to be a
 	// sync.WaitGroup's, unless the call takes a lock, as a sync.Cond's does.
@@ -94,7 +95,8 @@ func (d *Director) predictsFor(t *task) bool {
 	return isRunning && t.owner.Process != nil && t.owner.Alive()
 }
 
-// syncClock brings the goroutine's clock up to date, and returns it.
+// syncClock joins into the goroutine's clock the happens-before edges from the process's boot,
+// from a WaitGroup, and from the senders on its channels. It returns the updated clock.
 func (t *task) syncClock() clock {
 	t.clock = t.clock.join(t.owner.bootRequests)
 	if t.inGroupWait { // the members of a WaitGroup are unknown, so assume all goroutines
@@ -121,7 +123,7 @@ func (t *task) updateOrderAt(site *Site) {
 
 	switch site.Op.What {
 	case "select":
-		t.selection = &selection{}
+		t.selection = &selectExecution{}
 		t.sendingOn = nil
 	case "a send", "a case of select", "close":
 		t.sendingOn = nil

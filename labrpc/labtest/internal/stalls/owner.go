@@ -9,7 +9,8 @@ import (
 )
 
 // An Owner is what a goroutine belongs to: either a simulated process, or an actor, which is a
-// part of the test such as a client. It is the value of the goroutine's [goroutine.Group].
+// part of the test such as a client. It is stored in the goroutine's [goroutine.Group], and so is
+// inherited by new goroutines.
 type Owner struct {
 	Name         string
 	Group        goroutine.Group
@@ -20,7 +21,7 @@ type Owner struct {
 
 	// Print records the owner's output in the trace. It is nil unless the run is traced.
 	Print func(text string)
-	// Panicked fails the run because the calling goroutine has panicked.
+	// Panicked fails the run because the calling goroutine panicked.
 	Panicked func(value any)
 	// NoteTime shows the run's watchdog that virtual time is advancing.
 	NoteTime func()
@@ -33,13 +34,13 @@ type Owner struct {
 	// variables maps the address of each package-level variable to that of the owner's private
 	// copy. It is nil if the owner has no copies.
 	variables map[any]any
-	stopper   stopper
-	lastSpin  atomic.Pointer[spinWakeup]
+	stopper   stopper                    // blocks the goroutines after a crash
+	lastSpin  atomic.Pointer[spinWakeup] // see [RecordSpin]
 
 	// Director.mu guards the remaining fields.
 	hasVisitedSite bool
-	firstVisitAt   time.Duration
-	booted         bool
+	firstVisitAt   time.Duration // when one of the goroutines first reached a [Site]
+	booted         bool          // whether MarkBooted has been called
 	processOrder
 }
 
@@ -76,8 +77,8 @@ func (o *Owner) MarkBooted() {
 // CatchesPanics reports whether a panic on one of o's goroutines should become a failure of the
 // run, which can be explained and shrunk, instead of ending the test binary.
 //
-// Catching needs a call by reflection, whose synchronization could hide a data race. Under the
-// race detector, only runs with stalls therefore catch panics.
+// Catching needs a call by reflection, whose synchronization could hide a data race. So under the
+// race detector, only runs with stalls catch panics.
 func (o *Owner) CatchesPanics() bool { return !race.Enabled || o.mayStall() }
 
 func (o *Owner) mayStall() bool { return o.Director != nil && o.Director.stallsEnabled }

@@ -31,8 +31,8 @@ func CurrentIfTraced() *Owner {
 	return CurrentIfDirected()
 }
 
-// RecordStep records that the calling goroutine executes a note. If the note is a condition, value
-// is its result.
+// RecordStep records that the calling goroutine executes the line of a note. If the note is a
+// condition, value is its result.
 func (o *Owner) RecordStep(note *Note, value bool) {
 	d := o.Director
 	d.mu.Lock()
@@ -49,8 +49,8 @@ func (d *Director) record(t *task, s Step) {
 	s.At = d.world.Now()
 	s.Dead = !t.owner.Alive()
 
-	// A report asks two things about a crashed process: where its goroutines still wait, and which
-	// disk write the crash has prevented.
+	// After a crash, record only the steps that show where the process's goroutines are blocked,
+	// and which disk write the crash prevented.
 	isAboutWaiting := s.Kind == Wait || s.Kind == Resume
 	followsCrash := t.crashedInSave && t.crashedAt == s.At
 	if s.Dead && !isAboutWaiting && !followsCrash {
@@ -60,7 +60,7 @@ func (d *Director) record(t *task, s Step) {
 	s.Owner = t.owner
 	s.Task = t.number
 	s.Prev = t.lastSeq
-	s.Boot = t.owner.Process != nil && !t.owner.booted
+	s.InBoot = t.owner.Process != nil && !t.owner.booted
 	s.Indices = t.indicesAt(s.At)
 	s.Op = t.operation
 	d.journal.add(s)
@@ -99,14 +99,14 @@ func isTimerChannel(ch reflect.Value) bool {
 
 // RecordSave records that the calling goroutine writes to the disk.
 func RecordSave() {
-	withCurrentStep(func(_ *task, s *Step) { s.Saves = true })
+	withCurrentStep(func(_ *task, s *Step) { s.WritesDisk = true })
 }
 
-// RecordCrashInSave records that the calling goroutine's process is crashed during the disk write
+// RecordCrashInSave records that the calling goroutine's process crashed during the disk write
 // that [RecordSave] has just recorded.
 func RecordCrashInSave() {
 	withCurrentStep(func(t *task, s *Step) {
-		s.Crashes = true
+		s.CrashedInWrite = true
 		t.crashedInSave = true
 		t.crashedAt = s.At
 	})
@@ -132,7 +132,7 @@ func withCurrentStep(f func(*task, *Step)) {
 var journaledEvents = []labrpc.EventKind{labrpc.Sent, labrpc.Delivered, labrpc.Replied,
 	labrpc.ReplyDropped, labrpc.Returned, labrpc.Failed}
 
-// RecordMessage records an event of the network, if the run keeps a journal.
+// RecordMessage records a network event, if the run keeps a journal.
 func (d *Director) RecordMessage(e *labrpc.Event) {
 	if !slices.Contains(journaledEvents, e.Kind) {
 		return

@@ -30,10 +30,10 @@ func roundToThreeDigits(d time.Duration) time.Duration {
 	return d.Round(unit)
 }
 
-// Report describes the last few stalls for a failure report: between which lines each lay, and
-// what its node did meanwhile. The latest stall comes first, since a short report has room for
-// only one. A source line is shown once, and not at all if quotes already contains it. If there
-// were no stalls, Report returns the zero message.
+// Report describes the last few stalls for a failure report: the lines between which each
+// goroutine stalled, and what its node did meanwhile. The latest stall comes first, since a short
+// report has room for only one. A source line is shown once, and not at all if quotes already
+// contains it. If there were no stalls, Report returns the zero message.
 func (d *Director) Report(now time.Duration, quotes []contract.Quote) contract.Message {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -72,7 +72,7 @@ func (d *Director) Report(now time.Duration, quotes []contract.Quote) contract.M
 	return contract.Join("\n", rows...)
 }
 
-// lastEndedStalls returns the last maxStallsShown stalls that have ended, ordered by their ends.
+// lastEndedStalls returns the last maxStallsShown stalls that have ended, ordered by end time.
 func (d *Director) lastEndedStalls(now time.Duration) []*Stall {
 	ended := slices.DeleteFunc(slices.Clone(d.stalls),
 		func(s *Stall) bool { return s.end() > now })

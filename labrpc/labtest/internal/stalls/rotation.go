@@ -7,7 +7,7 @@ import (
 )
 
 // A siteRotation collects the sites at which a stall is likely to expose a bug, so that scenarios
-// can stall at one of them after another.
+// can target each site in turn.
 type siteRotation struct {
 	classes   map[string]siteClass // the highest class seen for each Site.Key
 	bootSites []string             // the result of BootSites, unsorted
@@ -26,7 +26,7 @@ const (
 	// again, or to send on a channel. What it read under the lock may be stale after a stall.
 	betweenSections
 	// immediateRelock means that a goroutine is about to take a lock, and no time has passed since
-	// its Lock at another site. Without a stall, nothing ever happens between the two.
+	// it called Lock at another site. Without a stall, nothing ever happens between the two.
 	immediateRelock
 )
 
@@ -50,7 +50,8 @@ func classifySite(t *task, site *Site, now time.Duration) siteClass {
 
 func (s *Site) isLock() bool { return s.Op.What == "Lock" || s.Op.What == "RLock" }
 
-// recordVisit adds the site that a goroutine has reached to the rotation, if it is of interest.
+// recordVisit adds the site that a goroutine has reached to the rotation, unless its class is
+// uninteresting. It also updates the boot sites and the goroutine's latest Lock site.
 func (r *siteRotation) recordVisit(t *task, site *Site, now time.Duration) {
 	class := classifySite(t, site, now)
 	if class != uninteresting && class > r.classes[site.Key] {
@@ -73,8 +74,8 @@ func (r *siteRotation) recordVisit(t *task, site *Site, now time.Duration) {
 	}
 }
 
-// BootSites returns the keys of the sites at which a goroutine has begun while its process was
-// starting.
+// BootSites returns the keys of the sites at the start of the goroutines that a process launched
+// during its start-up.
 func (d *Director) BootSites() []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -82,8 +83,8 @@ func (d *Director) BootSites() []string {
 }
 
 // turnsPerSeed is roughly how often a run calls [Director.NextSite], so that each seed continues
-// the rotation where the previous seed stopped. It is a prime, because suites vary their setup by
-// the remainder of the seed.
+// the rotation where the previous seed stopped. It is prime so that the rotation does not
+// correlate with setups that suites choose by seed modulo a small number.
 const turnsPerSeed = 7
 
 // classOrder is the order in which the classes take turns. Immediate relocks get every other turn.

@@ -13,11 +13,11 @@ import (
 //	case <-rf.killed:
 //	}
 //
-// A run counts as evidence if the other channels were never used, and the server's Kill method
-// then closed them. A case with a timer is always a way out.
+// The analysis assumes that this holds if the other channels were never used until the server's
+// Kill method closed them. A select with a timer case never deadlocks.
 
-// A selection is one execution of a select statement.
-type selection struct {
+// A selectExecution is one execution of a select statement.
+type selectExecution struct {
 	receives []reflect.Value // the channels of the cases that receive
 	// endsOnlyByKill means that none of these channels was ready until Kill closed them all.
 	endsOnlyByKill bool
@@ -34,14 +34,14 @@ func (r *request) mayTakeOtherCase() bool {
 }
 
 // Kill calls stop, which shuts down the code of o's crashed process, and records which selects
-// stop has released by closing their channels.
+// stop unblocked by closing their channels.
 func (o *Owner) Kill(stop func()) {
 	d := o.Director
 	if d == nil {
 		stop()
 		return
 	}
-	idle := d.idleSelections(o)
+	idle := d.idleSelects(o)
 	stop()
 
 	d.mu.Lock()
@@ -51,9 +51,9 @@ func (o *Owner) Kill(stop func()) {
 	}
 }
 
-// idleSelections returns the selects in o's possible deadlocks whose receiving cases have never
+// idleSelects returns the selects in o's possible deadlocks whose receiving cases have never
 // been ready.
-func (d *Director) idleSelections(o *Owner) []*selection {
+func (d *Director) idleSelects(o *Owner) []*selectExecution {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	mayHaveBeenReady := func(v reflect.Value) bool {
@@ -61,7 +61,7 @@ func (d *Director) idleSelections(o *Owner) []*selection {
 		isTimer := ch == nil // the channels of timers are not recorded
 		return isTimer || ch.sendCount > 0 || !isOpen(v)
 	}
-	var idle []*selection
+	var idle []*selectExecution
 	for _, c := range d.prediction.cycles {
 		for _, dep := range c {
 			if dep.task.owner != o || dep.selection == nil {

@@ -22,8 +22,9 @@ type Site struct {
 	Func  string // the enclosing function
 	Op    Place  // the synchronizing operation
 	After bool   // whether the site follows Op, instead of preceding it
-	// Other is the statement on the other side of the site. A report names it if the goroutine has
-	// visited no other site on that side.
+	// Other is the neighboring statement, so that the site lies between Op and Other. A report
+	// describes a stall by the two operations around it, and falls back to Other if the second
+	// operation is unknown.
 	Other Place
 }
 

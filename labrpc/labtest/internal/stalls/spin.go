@@ -7,8 +7,8 @@ import (
 )
 
 // A goroutine that spins on a lock would keep virtual time from advancing, so the simulator's
-// locks put it to sleep. This file remembers such a sleep, so that the goroutine's instrumented
-// loop does not add a second one.
+// locks put it to sleep. This file remembers such a sleep, so that the busy-loop detection in
+// package standin/clock does not mistake it for the loop's own blocking.
 
 // A spinWakeup is the end of a spinning goroutine's sleep.
 type spinWakeup struct {
@@ -24,7 +24,7 @@ func RecordSpin() {
 	}
 }
 
-// HasJustSpun reports whether the calling goroutine has called [RecordSpin] at the current virtual
+// HasJustSpun reports whether the calling goroutine called [RecordSpin] at the current virtual
 // time.
 func HasJustSpun() bool {
 	o := Current()

@@ -13,12 +13,12 @@ import (
 type Stall struct {
 	Node    string
 	Site    *Site
-	At, For time.Duration // the start and the length
+	At, For time.Duration // the start time and the duration
 
 	visit         int // which visit of the site at time At stalled, counted from 1
 	owner         *Owner
 	from, to      Place         // the operations between which the goroutine stalled
-	blockedOthers bool          // whether another goroutine waited for a lock of the stalled one
+	blockedOthers bool          // whether another goroutine waited for a lock held by this one
 	done          chan struct{} // closed when the stall ends
 	activity      nodeActivity
 }
@@ -141,9 +141,9 @@ func (d *Director) Faults() fault.Schedule {
 	return schedule
 }
 
-// Gaps returns, as stall faults, the spans in which one goroutine could be overtaken by others.
-// These are the stalls that blocked no other goroutine, and the waits for a lock by goroutines
-// that had already visited an earlier site.
+// Gaps returns, as stall faults, the spans in which one goroutine was delayed while others could
+// run. These are the stalls that blocked no other goroutine, and the waits for a lock by
+// goroutines that had already visited an earlier site.
 func (d *Director) Gaps() fault.Schedule {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -15,8 +15,8 @@ type task struct {
 	previousSite *Site         // the site that it visited before lastSite, or nil
 	lastSiteAt   time.Duration // when it reached lastSite; set only if stalls are enabled
 	stall        *Stall        // the stall at lastSite, or nil
-	// unresolvedStall is the goroutine's latest stall, as long as it is unknown which operation
-	// follows that stall.
+	// unresolvedStall is the goroutine's latest stall until the next synchronizing operation after
+	// it is known, and then nil.
 	unresolvedStall *Stall
 
 	lockWait     *lockWait     // nil unless the goroutine is waiting for a lock
@@ -40,8 +40,8 @@ func (d *Director) currentTask(o *Owner) *task {
 	return t
 }
 
-// withTask calls f with the calling goroutine's director, locked, and its task. It does nothing if
-// the run has no director.
+// withTask calls f with the calling goroutine's director and task, while holding Director.mu. It
+// does nothing if the run has no director.
 func withTask(f func(*Director, *task)) {
 	if o := CurrentIfDirected(); o != nil {
 		d := o.Director
@@ -51,8 +51,8 @@ func withTask(f func(*Director, *task)) {
 	}
 }
 
-// moveTo records that the goroutine has reached a site. The site may also show between which two
-// operations the goroutine's latest stall lay.
+// moveTo records that the goroutine has reached a site. It also fills in the operations before and
+// after t.unresolvedStall, if the site reveals them.
 func (t *task) moveTo(site *Site) {
 	t.previousSite = t.lastSite
 	t.lastSite = site
@@ -74,8 +74,9 @@ func (t *task) moveTo(site *Site) {
 	}
 }
 
-// Fork must be called before a go statement. The new goroutine calls inherit first, to take over
-// its parent's vector clock, position in the journal, and client operation.
+// Fork captures the state that a new goroutine inherits, and must be called before the go
+// statement. The new goroutine calls inherit first, to take over its parent's vector clock,
+// position in the journal, and client operation.
 func Fork() (inherit func()) {
 	var parentClock clock
 	var parentSeq int32

@@ -35,7 +35,8 @@ func (o *Owner) InitializeVariables() {
 	if packages == nil {
 		return
 	}
-	// Real processes start in different milliseconds, so the clock gives them different seeds.
+	// Code may derive a random seed from the clock. Sleep so that each server starts in a
+	// different millisecond, as real processes do.
 	time.Sleep(time.Millisecond)
 	// An init function may seed math/rand from the virtual clock, which is the same in every run.
 	// Reseed it afterwards, so that runs still differ.
@@ -78,9 +79,9 @@ func (o *Owner) WithVariables(f func()) {
 	f()
 }
 
-// BecomeServer creates the copies for a server that runs without a simulated machine. It returns a
-// new owner for the server's RPC handlers, which shares o's copies. It returns nil if o is nil or
-// no package is registered.
+// BecomeServer creates o's copies of the variables, for a server that runs without a simulated
+// machine. It returns a new owner for the server's RPC handlers, which shares o's copies. It
+// returns nil if o is nil or no package is registered.
 func (o *Owner) BecomeServer(name string) *Owner {
 	if o == nil || packages == nil {
 		return nil

@@ -25,7 +25,7 @@ const (
 type Loop struct {
 	lastCheck int64 // virtual time of the previous check, in Unix nanoseconds
 
-	// These counters are reset whenever the loop blocks by itself and time advances.
+	// These counters are reset whenever the loop blocks in its own code, so that time advances.
 	iterations int
 	sleeps     int
 }

@@ -61,8 +61,8 @@ func Fatalf(format string, args ...any) { Fatal(fmt.Sprintf(format, args...)) }
 // Fatalln replaces [log.Fatalln]. See [Fatal].
 func Fatalln(args ...any) { Fatal(fmt.Sprintln(args...)) }
 
-// Exit replaces [os.Exit]. During a run it acts like [Fatal], whatever the code. Outside of a run,
-// as in TestMain, it calls os.Exit.
+// Exit replaces [os.Exit]. During a run it acts like [Fatal], regardless of the exit code. Outside
+// of a run, as in TestMain, it calls os.Exit.
 func Exit(code int) {
 	if currentWorld.Load() == nil {
 		os.Exit(code)

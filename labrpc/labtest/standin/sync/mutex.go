@@ -32,7 +32,7 @@ type RWMutex struct {
 	queue         []request       // waiting goroutines, oldest first
 
 	spin    spinDetector
-	tracker stall.Lock // tells the simulator, which injects delays, who holds and awaits the lock
+	tracker stall.Lock // reports holders and waiters to the deadlock detection
 
 	// In runs that look for data races, raceLock does all the work and the other fields are unused.
 	raceLock raceLock

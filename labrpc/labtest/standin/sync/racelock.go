@@ -48,8 +48,8 @@ func (l *raceLock) lock(mode lockMode) {
 func (l *raceLock) backOff(waited time.Duration) {
 	const initialBound, growthDivisor = 200 * time.Microsecond, 8
 
-	// The holder's process may have crashed, so let it run on and release the lock. Do this only
-	// after a long wait, because loading l.holder adds a happens-before edge.
+	// The holder's process may have crashed, so keep it running until it can release the lock. Do
+	// this only after a long wait, because loading l.holder adds a happens-before edge.
 	if waited > time.Second {
 		if holder := l.holder.Load(); holder != nil && holder != stalls.Current() {
 			release := holder.KeepRunning()
