@@ -1,6 +1,7 @@
-// Command lab runs the suites of this module. It lists their scenarios, spreads seeds over all
-// cores and machines, shrinks and replays failures, shows and compares traces, explains the
-// labs by recorded runs, and tests the suites themselves on implementations with a known bug.
+// Command lab runs the test suites of this module. It lists their scenarios, distributes random
+// seeds across cores and machines, minimizes and replays failures, shows and compares traces,
+// generates tutorials from recorded runs, and tests the suites themselves against implementations
+// with known bugs.
 //
 //	go run ./main/lab list
 //	go run ./main/lab run raft
@@ -16,9 +17,9 @@
 //	go run ./main/lab mutants raft
 //	go run ./main/lab tour raft -o raft.html
 //
-// The exit status is 0 on success, 1 if a test failed, 2 if lab could not run it, and 130 after
-// Ctrl-C if nothing had failed by then. (go run itself always exits with 1 on failure, and prints
-// the status. go tool passes it on.)
+// The exit status is 0 on success, 1 if a test failed, 2 if lab could not run the tests, and 130
+// if lab was interrupted before any failure. ("go run" prints a nonzero status and exits with 1,
+// whereas "go tool" propagates the status.)
 package main
 
 import (

@@ -25,8 +25,8 @@ import (
 type options struct {
 	distDir   string   // directory for the release archives; "" installs on this machine
 	platforms []string // platforms of the archives
-	withTours bool
-	onlyLab   bool
+	withTours bool     // include the labs' tutorials in the archives' web site
+	onlyLab   bool     // install the lab command, but not the other commands
 }
 
 func main() {
@@ -45,6 +45,7 @@ func main() {
 	}
 }
 
+// run either installs the commands or writes the release archives, depending on opts.
 func run(ctx context.Context, opts options) error {
 	switch {
 	case opts.distDir == "" && len(opts.platforms) == 0:

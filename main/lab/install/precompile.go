@@ -12,7 +12,7 @@ import (
 	"6.824/main/lab/internal/build/home"
 )
 
-// precompiledPackages lists the packages that the tests of MapReduce and Raft import. The tests of
+// precompiledPackages lists the packages imported by the MapReduce and Raft tests. The tests of
 // the other labs need few packages beyond these.
 var precompiledPackages = []string{
 	"./labrpc/labtest",

@@ -68,8 +68,9 @@ func build(ctx context.Context, repo *course.Repo, libraryRoot, executable strin
 	defer os.RemoveAll(buildDir)
 	tool = tool.InGeneratedModule(buildDir)
 
-	// Try the library's shared types first, and then the student's, which may have additions.
-	// Report the first error.
+	// The course's support packages define types that the store uses. Each tester is a choice of
+	// where these types come from: first this library, then the student's copy, which may have
+	// additions. If no choice compiles, report the first error.
 	var firstErr error
 	for _, tester := range repo.StoreTesters() {
 		library := course.Kit{Path: suites.Module, Dir: libraryRoot, Tester: tester}

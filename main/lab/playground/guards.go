@@ -10,8 +10,8 @@ import (
 // instead. The playground's page recognizes the two panics by their messages.
 
 const (
-	// maxIterations is how often a loop may iterate while virtual time stands still, before it
-	// counts as endless. No Raft log in the playground has nearly this many entries.
+	// maxIterations is the number of iterations after which a loop is considered endless, if
+	// virtual time has not advanced. No Raft log in the playground has nearly this many entries.
 	maxIterations = 1 << 20
 
 	// clockCheckInterval is the number of iterations between two readings of the clock.
@@ -25,14 +25,15 @@ type Loop struct {
 	lastClock  int64 // the last reading of the clock, in Unix nanoseconds
 }
 
-// Turn counts one iteration. It panics if the loop has iterated too often without waiting.
+// Turn must be called once per iteration of the loop. It panics after maxIterations iterations
+// during which virtual time did not advance.
 func (l *Loop) Turn() {
 	l.iterations++
 	if l.iterations%clockCheckInterval != 0 {
 		return
 	}
 
-	// The simulator's clock advances only while all goroutines wait.
+	// The simulator's clock advances only while all goroutines are blocked.
 	now := time.Now().UnixNano()
 	if now != l.lastClock {
 		l.lastClock = now

@@ -15,7 +15,7 @@ import (
 	"6.824/raft/rafttest"
 )
 
-// Snapshots is the ability that an adapter declares if its Raft supports snapshots.
+// Snapshots is the capability that an adapter declares if the student's Raft supports snapshots.
 const Snapshots = rafttest.Snapshots
 
 // Roles tells the playground how the student's Raft represents a server's role. Each element pairs

@@ -61,7 +61,7 @@ func main() {
 	}
 }
 
-// run does the task that the flags and the file names select.
+// run dispatches to the task selected by the flags and the file names.
 func run(files []string) error {
 	switch {
 	case *putFlag:
@@ -179,7 +179,8 @@ func refreshAll() error {
 	return refreshFiles(append(shortTexts, documents...))
 }
 
-// refreshFiles makes the updates that need no translator. It continues after an error.
+// refreshFiles updates the checksums of short texts, and copies the code blocks of documents to
+// their translations. It continues after an error.
 func refreshFiles(files []string) error {
 	var errs []error
 	for _, file := range files {
@@ -217,7 +218,8 @@ func copyCodeBlocks(file string) error {
 		return nil
 	}
 
-	// Saving would drop the outdated passages, which the translator still needs to see.
+	// Do not save if Check finds problems: saving would drop the outdated passages, which the
+	// translator still needs to see.
 	if err := document.Check(); err != nil {
 		return err
 	}

@@ -32,8 +32,9 @@ func (c caseFile) isFromPlayground() bool {
 	return strings.HasPrefix(c.header.Case, play.CasePrefix) && c.header.Package == play.Package
 }
 
-// testBinary returns the binary that runs the case. That is the suite's binary, unless the case
-// names a mutant (a patch with a deliberate bug), which testBinary then builds.
+// testBinary returns the binary that runs the case. If the case names a mutant (a patch with a
+// deliberate bug), testBinary prints the mutant's name and builds a binary with the patch applied.
+// Otherwise it returns the suite's binary.
 func (c caseFile) testBinary(ctx context.Context, ws *workspace.Workspace,
 	suite *workspace.BuiltSuite) (testbin.Binary, error) {
 	if c.header.Mutant == "" {
@@ -58,8 +59,9 @@ func (c caseFile) testBinary(ctx context.Context, ws *workspace.Workspace,
 	return tester.Binary(ctx, mutant)
 }
 
-// replay runs the case, and writes its trace to traceDir. If the process started but did not run
-// the case, the result's Replayed field is empty, and [caseFile.notRunError] explains why.
+// replay runs the case, and writes its trace to traceDir. It returns the result of the case, and
+// the exit status and output of the test process. If the process started but did not run the case,
+// the result's Replayed field is empty, and [caseFile.notRunError] explains why.
 func (c caseFile) replay(ctx context.Context, binary testbin.Binary, traceDir string,
 	out screen.Screen) (testbin.Result, testbin.Outcome, error) {
 	meter := progress.StartTask(out, out.Say("replaying %s", c.header.Case))
@@ -67,7 +69,8 @@ func (c caseFile) replay(ctx context.Context, binary testbin.Binary, traceDir st
 	return binary.WithTracing(traceDir).Replay(ctx, c.header.Test, c.path)
 }
 
-// notRunError extracts from the output of a test process why the process did not run the case.
+// notRunError returns an error that explains why a test process did not run the case. output is
+// the output of that process.
 func (c caseFile) notRunError(output string) error {
 	// An error about the file's content begins with the file's path.
 	for line := range strings.Lines(output) {

@@ -1,8 +1,8 @@
 // Package cli implements the subcommands of lab.
 //
-// The table in commands.go lists the subcommands. Each one begins in the file of its name, and its
-// further files have that name as a prefix: run.go, runplan.go, and so on. main/docs/glossary.md
-// defines the terms suite, scenario, seed, case and mutant.
+// The table in commands.go lists the subcommands. Files are prefixed with the name of their
+// subcommand: "lab run" is defined in run.go, with helpers in runplan.go, runseeds.go, and so on.
+// main/docs/glossary.md defines the terms suite, scenario, seed, case and mutant.
 package cli
 
 import (
@@ -29,8 +29,9 @@ func Main(ctx context.Context, args []string, stdout, stderr screen.Screen) int 
 	writer := &errWriter{Writer: stdout.Writer}
 	stdout.Writer = writer
 
-	// The commands that lab suggests begin the way the user started lab, as in "./lab" or "go tool
-	// lab". Grades may be read on another machine, so they must not contain a local path.
+	// stdout.Lab is the program name in the commands that lab suggests to the user. It matches how
+	// lab was invoked, such as "./lab" or "go tool lab". The output of "lab grade" may be read on
+	// another machine, so it must not use a local path as the name.
 	invocation := program.Invocation("lab")
 	isPortable := strings.HasPrefix(invocation, "go ")
 	if len(args) > 0 && (args[0] != "grade" || isPortable) {

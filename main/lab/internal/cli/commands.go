@@ -20,8 +20,8 @@ type subcommand struct {
 	// complete lists the shell completions for the first operand. If it is nil, the shell
 	// completes file names.
 	complete completer
-	// rawArgs makes the action receive all arguments, including the flags.
-	rawArgs bool
+	// wantsRawArgs makes the action receive all arguments, including the flags.
+	wantsRawArgs bool
 }
 
 // A helpLine shows one way to call a subcommand.
@@ -146,11 +146,11 @@ var subcommands = []*subcommand{
 		},
 	},
 	{
-		name:        "torture",
-		synopsis:    tortureSynopsis,
-		maxOperands: 1,
-		define:      defineTorture,
-		rawArgs:     true,
+		name:         "torture",
+		synopsis:     tortureSynopsis,
+		maxOperands:  1,
+		define:       defineTorture,
+		wantsRawArgs: true,
 		help: []helpLine{
 			{
 				args: "kv|shards|pow [-for D]",

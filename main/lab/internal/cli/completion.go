@@ -20,7 +20,8 @@ import (
 var completionScripts embed.FS
 
 // defineCompletion defines "lab completion", which prints the completion script for a shell. The
-// script calls lab back for each completion, which ends up in [printCompletions].
+// script gets its candidates by running "lab completion -- WORD...", which [printCompletions]
+// handles.
 func defineCompletion(*flag.FlagSet) action {
 	return func(_ context.Context, args []string, out screen.Screen) error {
 		script, err := completionScripts.ReadFile("completion/" + optionalOperand(args))
@@ -101,6 +102,7 @@ func completeAssignment(context.Context, string) []string { return skeleton.Labs
 
 func completeNewModule(context.Context, string) []string { return skeleton.Choices() }
 
+// completeLab returns the names of the labs. The empty prefix excludes their tests.
 func completeLab(ctx context.Context, _ string) []string { return completeLabOrTest(ctx, "") }
 
 // completeLabOrTest returns the names of the labs. Once prefix contains a slash, it also returns

@@ -17,18 +17,19 @@ import (
 )
 
 const (
-	// sideBySideWidth is the terminal width from which two events are printed next to each other.
+	// sideBySideWidth is the minimum terminal width for a two-column diff.
 	sideBySideWidth = 140
 	// minPageContext is the minimum number of events around a difference on the HTML page.
 	minPageContext = 40
 )
 
-// diffCommand implements "lab diff", which shows where two traces, A and B, first differ.
+// diffCommand implements "lab diff", which shows where two traces, A and B, first differ. A level
+// ([tracediff.Level]) selects which events are compared, such as all events or only faults.
 type diffCommand struct {
 	flags       *flag.FlagSet
-	levelName   string
-	contextSize int
-	pageFile    string
+	levelName   string // -level: the level whose first difference is printed
+	contextSize int    // -context: number of events to print before and after it
+	pageFile    string // -o: path of the HTML page, or ""
 }
 
 // defineDiff defines the flags of "lab diff" and returns its action.
@@ -77,7 +78,7 @@ func (c *diffCommand) run(_ context.Context, args []string, out screen.Screen) e
 	return c.printComparison(out, a, b, level)
 }
 
-// savePage writes the comparison at all levels to the file of -o.
+// savePage writes an HTML page with the comparison at all levels to c.pageFile.
 func (c *diffCommand) savePage(a, b *trace.Trace) error {
 	var page bytes.Buffer
 	if err := tracediff.WritePage(&page, a, b, max(c.contextSize, minPageContext)); err != nil {
@@ -170,7 +171,7 @@ func printDivergence(out screen.Screen, divergence *tracediff.Divergence) {
 		printDiffRow(out, row, width)
 	}
 
-	if divergence.OneSided() {
+	if divergence.IsOneSided() {
 		shorter := "A"
 		if divergence.After[0].B == nil {
 			shorter = "B"
@@ -193,7 +194,7 @@ func printDiffRow(out screen.Screen, row tracediff.Row, width int) {
 	}
 
 	if width >= sideBySideWidth {
-		const reserved = 4 // for the mark, a space on each side of it, and the last column
+		const reserved = 4 // the mark, a space on each side of it, and a right margin
 		half := (width - reserved) / 2
 		left := screen.Truncate(formatEvent(row.A), half)
 		right := screen.Truncate(formatEvent(row.B), half)

@@ -19,7 +19,8 @@ type missingArgError string
 
 func (e missingArgError) Error() string { return "needs " + string(e) }
 
-// dispatch runs the subcommand that args[0] names. Without a subcommand, it prints a short help.
+// dispatch runs the subcommand named by args[0]. Without a subcommand, it prints a short help
+// text.
 func dispatch(ctx context.Context, args []string, out screen.Screen) error {
 	if len(args) == 0 || strings.HasPrefix(args[0], "-lang") {
 		return printShortHelp(args, out)
@@ -49,12 +50,13 @@ func (c *subcommand) run(ctx context.Context, args []string, out screen.Screen) 
 
 	operands, err := c.parse(flags, args, out)
 	if err != nil {
+		// "lab run" and "lab grade" can save their results with -result FILE.
 		if flags.Lookup("result") != nil && !errors.Is(err, flag.ErrHelp) {
 			markResultFileStale(ctx, args, err)
 		}
 		return err
 	}
-	if c.rawArgs {
+	if c.wantsRawArgs {
 		operands = args
 	}
 
@@ -83,8 +85,8 @@ func (c *subcommand) usage() string {
 }
 
 // markResultFileStale looks for "-result FILE" in a command line that could not be parsed, and
-// records parseErr next to FILE. Otherwise "lab merge" could mistake a FILE that is left over from
-// an earlier run for the result of this run.
+// writes parseErr to a marker file that flags FILE as stale. Otherwise "lab merge" could mistake a
+// FILE that is left over from an earlier run for the result of this run.
 func markResultFileStale(ctx context.Context, args []string, parseErr error) {
 	for i, arg := range args {
 		name, path, hasValue := strings.Cut(arg, "=")

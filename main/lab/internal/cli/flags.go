@@ -11,7 +11,7 @@ import (
 	"6.824/main/lab/internal/run/sweep"
 )
 
-// codeUsage is the help text of the -code flag, which several subcommands have.
+// codeUsage is the help text of the -code flag, which is shared by several subcommands.
 const codeUsage = "test the code in `DIR`, a repository of the course's labs " +
 	"such as ~/6.824/src; lab changes nothing in it"
 

@@ -27,8 +27,8 @@ type gradeCommand struct {
 	gradeOptions
 	grader grader.Grader
 
-	// task marks the file of -result as stale until this run has brought the file up to date.
-	task *sweep.Task
+	// resultMarker flags the -result file as stale until this run has updated it.
+	resultMarker *sweep.Task
 }
 
 // defineGrade defines the flags of "lab grade" and returns its action.
@@ -43,11 +43,11 @@ func defineGrade(flags *flag.FlagSet) action {
 			return err
 		}
 
-		c.task, err = sweep.Begin(c.resultFile)
+		c.resultMarker, err = sweep.Begin(c.resultFile)
 		if err != nil {
 			return fmt.Errorf("grade: -result: %w", err)
 		}
-		defer func() { c.task.End(ctx, err) }()
+		defer func() { c.resultMarker.End(ctx, err) }()
 
 		if err := c.parseOperands(args); err != nil {
 			return fmt.Errorf("grade: %w", err)
@@ -76,7 +76,7 @@ func (c *gradeCommand) run(ctx context.Context, out screen.Screen) error {
 	}
 
 	progressOut := out
-	if c.exporter.json {
+	if c.exporter.asJSON {
 		progressOut = screen.Of(os.Stderr) // Standard output must contain only JSON.
 	}
 	ws, err := workspace.InSourceTree(ctx, localize(progressOut, c.policy.hints.lang))
@@ -107,22 +107,25 @@ func (c *gradeCommand) run(ctx context.Context, out screen.Screen) error {
 // configureGrader sets up c.grader from the flags.
 func (c *gradeCommand) configureGrader() {
 	// These files may lie inside a submission's directory, but are not part of the submission.
-	ownFiles := append(c.exporter.outputFiles(),
+	excludedFiles := append(c.exporter.outputFiles(),
 		c.feedbackDir, c.resultFile, c.gradescopeFile, c.exporter.rosterFile, c.policy.rubricFile)
 	if c.resultFile != "" {
-		ownFiles = append(ownFiles, sweep.PendingFile(c.resultFile), sweep.TracesDir(c.resultFile))
+		excludedFiles = append(excludedFiles, sweep.PendingFile(c.resultFile),
+			sweep.TracesDir(c.resultFile))
 	}
 
 	c.grader = grader.Grader{
 		Settings:     c.policy.Settings,
 		Jobs:         c.jobs,
-		Sandboxed:    c.sandbox,
+		Sandboxed:    c.useSandbox,
 		Hints:        c.policy.hints.level,
 		FeedbackRoot: c.feedbackDir,
-		Outputs:      ownFiles,
+		Outputs:      excludedFiles,
 		Portable:     c.forGradescope(),
 
-		// For official grades, limit how far a student's files can choose the year of the tests.
+		// Tests differ between the years of the course, and the year is inferred from the
+		// submission. For official grades, restrict this inference so that students cannot choose
+		// their tests.
 		StrictYear:    c.gradesClass() || c.forGradescope(),
 		UseLatestYear: c.forGradescope(),
 	}
@@ -135,9 +138,9 @@ func (c *gradeCommand) configureGrader() {
 }
 
 // checkEnvironment checks that the sandbox works and that the grades can be saved. Grading a class
-// can take hours, so these errors must not wait until the end.
+// can take hours, so these errors must be detected before grading starts.
 func (c *gradeCommand) checkEnvironment() error {
-	if c.sandbox {
+	if c.useSandbox {
 		if err := testbin.CheckSandbox(); err != nil {
 			return fmt.Errorf("-contain: %w", err)
 		}
@@ -174,6 +177,7 @@ func (c *gradeCommand) checkFiles() error {
 		// The result file counts as an input, because it is resumed and never overwritten.
 		{Path: c.resultFile, Description: "the file of -result"},
 	}
+	// Mark identifies a file written by an earlier run, which is safe to overwrite.
 	outputs := []outfile.Output{{Path: c.gradescopeFile, Mark: `{"score":`}}
 	if !c.gradesClass() {
 		inputs = append(inputs,
@@ -185,8 +189,9 @@ func (c *gradeCommand) checkFiles() error {
 
 // listSubmissions returns the submissions that this process should grade, and the grades that
 // earlier runs have stored in the result file.
-func (c *gradeCommand) listSubmissions(ctx context.Context) ([]handin.Entry, *grade.ClassResults,
-	error) {
+func (c *gradeCommand) listSubmissions(
+	ctx context.Context,
+) ([]handin.Entry, *grade.ClassResults, error) {
 	if !c.gradesClass() {
 		submission := handin.NewEntry(c.codePath)
 		submission.Path = handin.EnclosingRoot(c.codePath)

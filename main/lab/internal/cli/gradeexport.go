@@ -19,7 +19,7 @@ import (
 // A gradeExporter writes grades in the formats that its flags select. "lab grade" and "lab merge"
 // share these flags.
 type gradeExporter struct {
-	json      bool
+	asJSON    bool
 	csvFile   string
 	junitFile string
 	htmlFile  string
@@ -33,7 +33,7 @@ type gradeExporter struct {
 }
 
 func (e *gradeExporter) define(flags *flag.FlagSet) {
-	flags.BoolVar(&e.json, "json", false, "print the results as JSON objects, a line each")
+	flags.BoolVar(&e.asJSON, "json", false, "print the results as JSON objects, a line each")
 	flags.StringVar(&e.csvFile, "csv", "", "write the points to `FILE`, for a gradebook")
 	flags.StringVar(&e.junitFile, "junit", "",
 		"write the graded tests to `FILE` as JUnit XML, for CI")
@@ -47,13 +47,15 @@ func (e *gradeExporter) define(flags *flag.FlagSet) {
 		"with -upload, put the points into the column `TITLE`")
 }
 
-// outputFiles returns the paths of the exports. The path of an export that is not wanted is "".
+// outputFiles returns the paths of the exports. The path of an export that was not requested is
+// "".
 func (e *gradeExporter) outputFiles() []string {
 	return []string{e.csvFile, e.junitFile, e.htmlFile, e.uploadFile}
 }
 
-// needsGrades reports whether a flag is set that applies only to grades, as all but -json do.
-func (e *gradeExporter) needsGrades() bool {
+// hasGradeOnlyFlag reports whether any flag other than -json is set. These flags do not apply to
+// the results of "lab run".
+func (e *gradeExporter) hasGradeOnlyFlag() bool {
 	values := append(e.outputFiles(), e.rosterFile, e.uploadColumn)
 	return slices.ContainsFunc(values, func(value string) bool { return value != "" })
 }
@@ -66,7 +68,8 @@ func (e *gradeExporter) prepare(inputs []outfile.Input, otherOutputs ...outfile.
 	}
 	inputs = append(inputs, outfile.Input{Path: e.rosterFile, Description: "the roster"})
 
-	// A mark is the text by which an earlier export is recognized, so that it may be replaced.
+	// Each output's Mark identifies a file written by an earlier export, which is safe to
+	// overwrite.
 	upload := outfile.Output{Path: e.uploadFile}
 	if e.roster != nil {
 		upload.Mark = e.roster.UploadMark()
@@ -80,7 +83,8 @@ func (e *gradeExporter) prepare(inputs []outfile.Input, otherOutputs ...outfile.
 	return outfile.CheckAgainst(inputs, outputs...)
 }
 
-// readRoster reads the file of -roster, and checks that -upload will find a column for the points.
+// readRoster validates -roster, -upload and -column, and loads the roster into e.roster. With
+// -upload, the roster must have a column for the points.
 func (e *gradeExporter) readRoster() error {
 	switch {
 	case e.uploadColumn != "" && e.uploadFile == "":
@@ -127,7 +131,7 @@ func (e *gradeExporter) writeFiles(book grade.Gradebook, out io.Writer) error {
 	)
 }
 
-// writeUpload writes the file of -upload, if it is requested, and prints a summary of its content.
+// writeUpload writes e.uploadFile, if it is set, and prints a summary of its content.
 func (e *gradeExporter) writeUpload(book grade.Gradebook, out io.Writer) error {
 	if e.uploadFile == "" {
 		return nil
@@ -140,7 +144,7 @@ func (e *gradeExporter) writeUpload(book grade.Gradebook, out io.Writer) error {
 		return fmt.Errorf("-upload: %w", err)
 	}
 
-	if e.json {
+	if e.asJSON {
 		out = os.Stderr // Standard output must contain only JSON.
 	}
 	fmt.Fprintf(out, "%s has %s.\n", e.uploadFile, upload.Summary)
@@ -149,7 +153,7 @@ func (e *gradeExporter) writeUpload(book grade.Gradebook, out io.Writer) error {
 
 // printGradebook prints all grades as a table, or as JSON with -json.
 func (e *gradeExporter) printGradebook(book grade.Gradebook, out screen.Screen) error {
-	if e.json {
+	if e.asJSON {
 		book.PrintUnmatched(os.Stderr)
 		return grade.WriteJSON(out, book.Reports)
 	}

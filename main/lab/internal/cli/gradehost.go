@@ -27,7 +27,7 @@ type gradeHost struct {
 	ws           *workspace.Workspace
 	builder      *workspace.Host
 	explainer    *triage.Explainer
-	shrinkBudget time.Duration // time for shrinking one failure; 0 disables shrinking
+	shrinkBudget time.Duration // time limit for minimizing a failing run; 0 disables that
 
 	// The grader's current activity. The goroutine that draws the progress line reads these
 	// fields. If none is set, the grader is building.
@@ -39,7 +39,7 @@ type gradeHost struct {
 // newGradeHost returns a host that builds in ws, and installs it as the host of g.
 func newGradeHost(ws *workspace.Workspace, g *grader.Grader, hints *hintFlags,
 	shrinkBudget time.Duration) *gradeHost {
-	// Students read their feedback on their own machines.
+	// Students read their feedback on their own machines, where our local paths do not exist.
 	explainer := hints.newExplainer(ws.Catalog)
 	explainer.OmitLocalPaths = g.FeedbackRoot != "" || g.Portable
 
@@ -54,8 +54,9 @@ func newGradeHost(ws *workspace.Workspace, g *grader.Grader, hints *hintFlags,
 	return host
 }
 
-// gradeAll grades the submissions that have no current grade in stored, and shows a progress line
-// meanwhile. After an interrupt, partial holds the results of the unfinished submission.
+// gradeAll grades the submissions while showing a progress line. It reuses the up-to-date grades
+// in stored, which come from earlier runs. After an interrupt, partial holds the results of the
+// unfinished submission.
 func (h *gradeHost) gradeAll(ctx context.Context, submissions []handin.Entry,
 	stored *grade.ClassResults) (book grade.Gradebook, partial []*grade.Report, err error) {
 	var current atomic.Int64 // index of the submission that is being graded
@@ -77,7 +78,7 @@ func (h *gradeHost) gradeAll(ctx context.Context, submissions []handin.Entry,
 	})
 }
 
-// describeActivity says what the grader is doing right now.
+// describeActivity returns the grader's current activity, for the progress line.
 func (h *gradeHost) describeActivity() string {
 	out := h.ws.Out
 	if failure := h.currentFailure.Load(); failure != nil {
@@ -101,12 +102,14 @@ func (h *gradeHost) resetActivity() {
 // Build builds the tests for one lab of a submission.
 func (h *gradeHost) Build(ctx context.Context, target grader.Target) (*grader.BuildResult, error) {
 	h.resetActivity()
+	// ProcessReason is set if the code cannot be simulated and must run as real processes.
 	built, err := h.builder.Build(ctx, target)
 	h.runsProcesses.Store(err == nil && built.ProcessReason != "")
 	return built, err
 }
 
-// Watch makes the progress line follow the jobs that test the named parts of a lab.
+// Watch adds callbacks to opts so that the progress line tracks jobs. parts names the parts of the
+// lab that the jobs test, such as "2A".
 func (h *gradeHost) Watch(parts []string, jobs []runner.Job, opts *runner.Options) {
 	out := h.ws.Out
 	seeds := newSeedProgress(jobs, out)

@@ -24,19 +24,19 @@ type gradeOptions struct {
 	// What to grade. Exactly one of codePath and classPath is set after parseOperands.
 	codePath  string // a single submission
 	classPath string // a directory or an archive with many submissions
-	shardSpec string
+	shardSpec string // the portion of the class to grade, such as "2/4"
 
 	// How to grade it.
 	policy       gradingPolicy
 	jobs         int
-	sandbox      bool
-	shrinkBudget time.Duration
-	deadline     time.Duration
+	useSandbox   bool
+	shrinkBudget time.Duration // time limit for minimizing one failing run
+	deadline     time.Duration // time limit for the whole command; 0 means none
 
 	// Where to write the results.
 	exporter       gradeExporter
-	feedbackDir    string
-	resultFile     string
+	feedbackDir    string // receives a report for each student
+	resultFile     string // stores a class's grades, for resuming and merging
 	gradescopeFile string
 }
 
@@ -52,7 +52,7 @@ func (o *gradeOptions) define(flags *flag.FlagSet) {
 	o.policy.define(flags, gradeMemoryMB)
 	flags.BoolVar(&o.policy.Race, "race", goenv.Read().Race(), "enable the race detector")
 	flags.IntVar(&o.jobs, "jobs", defaultJobs(), "run `N` processes at a time, on one core each")
-	flags.BoolVar(&o.sandbox, "contain", false,
+	flags.BoolVar(&o.useSandbox, "contain", false,
 		"run submissions without network and without your files, by bubblewrap")
 	flags.DurationVar(&o.shrinkBudget, "budget", 30*time.Second,
 		"spend at most this wall time on shrinking a failure, one per part; 0 shrinks none")

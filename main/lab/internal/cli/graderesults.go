@@ -19,13 +19,13 @@ import (
 // gradeResults holds the outcome of "lab grade".
 type gradeResults struct {
 	book    grade.Gradebook // the finished grades
-	partial []*grade.Report // results of the submission that an interrupt cut short, if any
+	partial []*grade.Report // results of the submission that was interrupted, if any
 	// stored is the content of the result file, including grades from earlier runs.
 	stored *grade.ClassResults
 }
 
 // publishGrades prints the grades, and saves them unless the run was interrupted. It returns
-// errFailed if grading worked, but not everybody earned all points.
+// errFailed if grading succeeded but [allHaveFullPoints] is false.
 func (c *gradeCommand) publishGrades(ctx context.Context, results gradeResults,
 	out screen.Screen) error {
 	// After an interrupt, the students who have not been graded yet would be listed as absent.
@@ -52,7 +52,7 @@ func (c *gradeCommand) publishGrades(ctx context.Context, results gradeResults,
 }
 
 // allHaveFullPoints reports whether every submission earned all points. With a roster, it also
-// requires that each submission has a known author, and that no student is absent.
+// requires that each submission has a known author, and that every student has a submission.
 func allHaveFullPoints(book grade.Gradebook) bool {
 	for _, result := range book.Reports {
 		if !result.HasFullMarks() || book.Authors[result.Submission].Unknown {
@@ -66,14 +66,13 @@ func allHaveFullPoints(book grade.Gradebook) bool {
 func (c *gradeCommand) saveGrades(results gradeResults, out screen.Screen) error {
 	var errs []error
 
-	// The result file stays marked as stale if it still holds an old grade for a submission that
-	// could not be graded this time.
-	hasOldGrade := func(
-		u grade.UngradedEntry) bool {
-		return results.stored.ReportsOf(u.Name) != nil
+	// Accept marks the result file as up to date. Skip that if the file still holds an old grade
+	// for a submission that could not be graded this time (one listed in book.Missing).
+	hasOldGrade := func(entry grade.UngradedEntry) bool {
+		return results.stored.ReportsOf(entry.Name) != nil
 	}
 	if !slices.ContainsFunc(results.book.Missing, hasOldGrade) {
-		errs = append(errs, c.task.Accept())
+		errs = append(errs, c.resultMarker.Accept())
 	}
 
 	errs = append(errs, c.exporter.writeFiles(results.book, out))
@@ -93,7 +92,7 @@ func (c *gradeCommand) saveGrades(results gradeResults, out screen.Screen) error
 // printGrades prints the detailed grade of a single submission, or else the whole gradebook.
 func (c *gradeCommand) printGrades(results gradeResults, out screen.Screen) error {
 	book := results.book
-	if c.exporter.json {
+	if c.exporter.asJSON {
 		// The gradebook's table includes this warning, but the JSON does not.
 		for _, sheet := range book.Sheets() {
 			if warning := sheet.MixedYearsWarning(); warning != "" {
@@ -102,7 +101,7 @@ func (c *gradeCommand) printGrades(results gradeResults, out screen.Screen) erro
 		}
 	}
 
-	if c.exporter.json || c.gradesClass() || book.Missing != nil {
+	if c.exporter.asJSON || c.gradesClass() || book.Missing != nil {
 		return c.exporter.printGradebook(book, out)
 	}
 	return printGradesChecked(localize(out, c.policy.hints.lang), func(out screen.Screen) {
@@ -110,13 +109,15 @@ func (c *gradeCommand) printGrades(results gradeResults, out screen.Screen) erro
 	})
 }
 
-// printSingleSubmission prints a submission's points for each lab, and the rules that applied.
+// printSingleSubmission prints a submission's points for each lab, and the resource limits under
+// which the tests ran.
 func (c *gradeCommand) printSingleSubmission(results gradeResults, out screen.Screen) {
 	for _, result := range results.book.Reports {
 		result.Print(out)
 	}
 	if results.partial != nil {
-		// Say this first, because the zeros of unfinished tests would look like failures.
+		// Print the notice first, so that unfinished tests with 0 points are not mistaken for
+		// failures.
 		fmt.Fprintf(out, "\n%s\n", out.Say("Interrupted: these are the results so far."))
 		for _, result := range results.partial {
 			result.Print(out)

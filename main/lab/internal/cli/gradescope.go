@@ -45,7 +45,7 @@ func defineGradescope(flags *flag.FlagSet) action {
 	return c.run
 }
 
-// run writes the autograder for the lab that args names.
+// run writes the autograder for the lab named by args[0].
 func (c *gradescopeCommand) run(ctx context.Context, args []string, out screen.Screen) error {
 	c.policy.Lab = course.NormalizeLabName(optionalOperand(args))
 	if err := c.validate(); err != nil {
@@ -115,6 +115,7 @@ func (c *gradescopeCommand) flagsToForward() []string {
 // builds the lab's starter code.
 func (c *gradescopeCommand) checkRubricTests(ctx context.Context, out screen.Screen) error {
 	lab := c.policy.Lab
+	// There is no starter code for the 2024 version of kvsrv, so its tests cannot be listed.
 	lacksStarterCode := lab == "kvsrv" && c.policy.Year == 2024
 	if c.policy.rubricFile == "" || lacksStarterCode {
 		return nil

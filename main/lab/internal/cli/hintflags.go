@@ -27,8 +27,8 @@ func defineHintFlags(flags *flag.FlagSet) *hintFlags {
 
 // validate checks the parsed flags, and sets h.lang.
 func (h *hintFlags) validate(flags *flag.FlagSet) error {
-	if h.level < 0 || h.level > hints.Steps {
-		return fmt.Errorf("%s: -hints must be between 0 and %d", flags.Name(), hints.Steps)
+	if h.level < 0 || h.level > hints.MaxLevel {
+		return fmt.Errorf("%s: -hints must be between 0 and %d", flags.Name(), hints.MaxLevel)
 	}
 	lang, err := h.resolveLang()
 	if err != nil {

@@ -24,7 +24,7 @@ func TestMutantThatTheHintsDoNotListFails(t *testing.T) {
 		r := &mutantReport{verdicts: []*mutants.Verdict{{Mutant: &mutants.Mutant{Name: name},
 			Killer: "TestFigure82C", Failure: &runner.Failure{Check: "agreement"}}}}
 		require.NoError(t, r.scoreHints(catalog, "raft"))
-		require.Equal(t, []string{name}, r.hints.none)
+		require.Equal(t, []string{name}, r.hints.noHint)
 		require.Equal(t, want, r.failed(), name)
 	}
 }

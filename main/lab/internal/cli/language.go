@@ -17,8 +17,8 @@ import (
 type languageResolver func() (words.Language, error)
 
 // defineLanguageFlag defines the -lang flag. The resolver tries the flag, then the environment,
-// and then the setting of the module that contains the working directory. A module that is only
-// named in an argument never determines the language.
+// and then the setting of the module that contains the working directory. The setting of a module
+// passed as an argument is ignored.
 func defineLanguageFlag(flags *flag.FlagSet) languageResolver {
 	fromFlagOrEnv := words.Flag(flags)
 	flags.Lookup("lang").Usage = "explain in `LANGUAGE`: en or zh (default: $" + words.Variable +
@@ -37,9 +37,9 @@ func defineLanguageFlag(flags *flag.FlagSet) languageResolver {
 	}
 }
 
-// currentModuleLanguage returns the language that "lab new" recorded in the module around the
-// working directory, or "". An invalid setting causes only a warning, because it is no reason to
-// refuse a test or a grade.
+// currentModuleLanguage returns the language that "lab new" recorded in the module containing the
+// working directory, or "". An invalid setting causes only a warning, so that it does not prevent
+// testing or grading.
 func currentModuleLanguage() words.Language {
 	module := course.FindModuleRoot(".")
 	if module == "" {
@@ -52,7 +52,8 @@ func currentModuleLanguage() words.Language {
 	return lang
 }
 
-// isTeacherCommand reports whether the subcommand or its flags are typical of a teacher.
+// isTeacherCommand reports whether the command line suggests that a teacher is grading other
+// people's code, rather than a student testing their own.
 func isTeacherCommand(flags *flag.FlagSet) bool {
 	switch flags.Name() {
 	case "gradescope":

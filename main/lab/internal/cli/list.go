@@ -80,7 +80,8 @@ func listLabsInRepo(ctx context.Context, dir string, out screen.Screen) error {
 
 	var labs []suites.Suite
 	for _, lab := range allLabs {
-		// Some labs exist in several versions, such as kvraft and kvraft1.
+		// Some labs exist in several versions, such as kvraft and kvraft1. List only the version
+		// that the repository implements.
 		isRepoVersion := repo.LibraryLabName(lab.Name) == lab.Name
 		if isRepoVersion && repo.Dir(lab.Name) != "" {
 			labs = append(labs, lab)
@@ -101,7 +102,7 @@ func printLabs(out screen.Screen, labs []suites.Suite) {
 	fmt.Fprintln(out, "\nlab list LAB lists the scenarios of one.")
 }
 
-// listScenarios builds the subject's suites, and prints their scenarios.
+// listScenarios builds the suites of the code selected by subject, and prints their scenarios.
 func listScenarios(ctx context.Context, subject *workspace.Subject, out screen.Screen) error {
 	if err := subject.Find(); err != nil {
 		return err
@@ -116,7 +117,7 @@ func listScenarios(ctx context.Context, subject *workspace.Subject, out screen.S
 		if i > 0 {
 			fmt.Fprintln(out)
 		}
-		suite.Renumber() // Use the test names of the user's year of the course.
+		suite.Renumber() // Number the tests as in the user's course year, such as 3B instead of 2B.
 		printScenarios(out, suite)
 	}
 	return nil

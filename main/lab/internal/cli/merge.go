@@ -13,8 +13,8 @@ import (
 	"6.824/main/lab/internal/run/sweep"
 )
 
-// defineMerge defines "lab merge". It combines the result files that the shards of a "lab run" or
-// a "lab grade" have written with -result.
+// defineMerge defines "lab merge". It combines the result files written with -result by the shards
+// of a "lab run" or "lab grade".
 func defineMerge(flags *flag.FlagSet) action {
 	exporter := &gradeExporter{}
 	exporter.define(flags)
@@ -39,11 +39,11 @@ func defineMerge(flags *flag.FlagSet) action {
 			}
 			return nil
 		}
-		if exporter.needsGrades() {
+		if exporter.hasGradeOnlyFlag() {
 			return errors.New("merge: -csv, -junit and -html need result files of lab grade, " +
 				"as does a roster")
 		}
-		return mergeRuns(paths, staleErr, exporter.json, out)
+		return mergeRuns(paths, staleErr, exporter.asJSON, out)
 	}
 }
 

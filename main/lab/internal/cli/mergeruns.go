@@ -17,8 +17,9 @@ import (
 	"6.824/main/lab/internal/run/sweep"
 )
 
-// mergeRuns prints the combined verdict of the result files of "lab run". staleErr is not nil if
-// some of the files are stale.
+// mergeRuns prints the combined verdict of a sharded "lab run", given the paths of the shards'
+// result files. staleErr is not nil if some files are stale, that is, left over from an earlier
+// run. It returns an error if a test failed, or if the results are stale or incomplete.
 func mergeRuns(paths []string, staleErr error, asJSON bool, out screen.Screen) error {
 	var shards []*sweep.Results
 	for _, path := range paths {
@@ -66,6 +67,7 @@ func newMergedVerdict(merged *sweep.MergeResult, isStale bool) *report.Verdict {
 		Race:       merged.Header.Race,
 		Partial:    len(merged.Missing) > 0 || len(merged.Partial) > 0,
 	}
+	// Gaps describes the labs and features that were not tested.
 	for _, gap := range merged.Header.Gaps {
 		verdict.Gaps = append(verdict.Gaps, contract.Verbatim(gap))
 	}
@@ -103,7 +105,7 @@ func describeProvenance(shards []*sweep.Results) string {
 
 // findFailureTraceDirs returns the existing trace directories of the shards that had a failure.
 func findFailureTraceDirs(shards []*sweep.Results) []string {
-	hasFailure := func(seeds runner.BatchResult) bool { return seeds.Failed > 0 }
+	hasFailure := func(batch runner.BatchResult) bool { return batch.Failed > 0 }
 
 	var dirs []string
 	for _, results := range shards {
@@ -118,8 +120,9 @@ func findFailureTraceDirs(shards []*sweep.Results) []string {
 	return dirs
 }
 
-// describeMissingShards lists the shards that are missing or unfinished. The missing shards have
-// the syntax of a job array, such as "1-3,7", so that the user can resubmit them.
+// describeMissingShards lists the shards that are missing or unfinished. The missing shards are
+// listed in a cluster scheduler's job array syntax, such as "1-3,7", so that the user can resubmit
+// them.
 func describeMissingShards(merged *sweep.MergeResult) string {
 	var clauses []string
 	if n := len(merged.Missing); n > 0 {
@@ -144,7 +147,7 @@ type scenarioRecord struct {
 	Verdict      string `json:"verdict"`
 	PlannedSeeds int    `json:"seeds"`
 	Checksum     string `json:"code"` // checksum of the source code that was tested
-	runner.Sums
+	runner.Sums         // embedded, so that its counters become top-level JSON fields
 }
 
 // writeScenariosJSON writes a [scenarioRecord] for each scenario. If the results are stale, every

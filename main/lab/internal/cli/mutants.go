@@ -30,20 +30,20 @@ type mutantsCommand struct {
 	flags *flag.FlagSet
 
 	// Which mutants to test.
-	codeDir  string
-	pattern  string
-	filter   *regexp.Regexp // the compiled pattern; set by validate
-	foreign  bool
-	generate generateFlags
+	codeDir         string
+	pattern         string
+	filter          *regexp.Regexp // the compiled pattern; set by validate
+	useAlternatives bool           // test the alternative implementations, not the references
+	generate        generateFlags
 
 	// How to test them.
 	seeds        int
 	jobs         int
-	shrink       bool
+	shrink       bool // minimize the failing run that killed each mutant
 	shrinkBudget time.Duration
-	checkHints   bool
-	checkGoTest  bool
-	saveSeeds    bool
+	checkHints   bool // check that the hints name each mutant's bug
+	checkGoTest  bool // check that a plain "go test" kills each mutant too
+	saveSeeds    bool // record the seeds that "go test" needs to do so
 	verbose      bool
 }
 
@@ -54,7 +54,7 @@ func defineMutants(flags *flag.FlagSet) action {
 	flags.StringVar(&c.codeDir, "code", "", codeUsage)
 	flags.StringVar(&c.pattern, "run", "",
 		"run only mutants whose file or name matches this `regexp`")
-	flags.BoolVar(&c.foreign, "foreign", false,
+	flags.BoolVar(&c.useAlternatives, "foreign", false,
 		"test the mutants of all implementations that are not the labs' own, by default with as "+
 			"many seeds as lab run")
 
@@ -76,7 +76,7 @@ func defineMutants(flags *flag.FlagSet) action {
 	return c.run
 }
 
-// run tests the mutants of the suite that args names, or of all suites if args is empty.
+// run tests the mutants of the suite named by args[0], or of all suites if args is empty.
 func (c *mutantsCommand) run(ctx context.Context, args []string, out screen.Screen) error {
 	if err := c.validate(); err != nil {
 		return err
@@ -89,13 +89,13 @@ func (c *mutantsCommand) run(ctx context.Context, args []string, out screen.Scre
 	switch {
 	case suiteIsNamed && strings.HasPrefix(path.Base(args[0]), "Test"):
 		return errors.New("mutants: needs a suite, not a scenario")
-	case suiteIsNamed && c.foreign:
+	case suiteIsNamed && c.useAlternatives:
 		return errors.New("mutants: -foreign takes no suite")
 	case !suiteIsNamed && c.codeDir != "":
 		return errors.New("mutants: -code needs a suite, such as mr")
 	}
 
-	if c.foreign {
+	if c.useAlternatives {
 		args = []string{workspace.AlternativesArg}
 	}
 	ws, built, err := workspace.OpenCode(ctx, c.codeDir, args, gotool.BuildOptions{}, out)
@@ -103,7 +103,8 @@ func (c *mutantsCommand) run(ctx context.Context, args []string, out screen.Scre
 		return err
 	}
 	defer ws.Close()
-	if c.foreign {
+	if c.useAlternatives {
+		// The MapReduce written against the course's API is built separately.
 		mapReduce, err := ws.OpenCourseMapReduce(ctx)
 		if err != nil {
 			return err
@@ -240,7 +241,7 @@ func (c *mutantsCommand) newTester(ws *workspace.Workspace,
 		suite.Binary.TraceDir = os.DevNull
 	}
 	seeds := c.seeds
-	if c.foreign && !isFlagSet(c.flags, "seeds") {
+	if c.useAlternatives && !isFlagSet(c.flags, "seeds") {
 		seeds = maxDefaultSeeds(suite)
 	}
 

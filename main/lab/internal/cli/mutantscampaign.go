@@ -24,25 +24,30 @@ import (
 	"6.824/main/lab/internal/workspace"
 )
 
-// A campaignReport collects and prints the results of "lab mutants -generate". A campaign tests
-// many generated mutants, and a trial is the result for one of them. A mutant is killed either by
-// a scenario of the suite or by a unit test.
+// A campaignReport collects and prints the results of "lab mutants -generate".
+//
+// A mutant is the code under test with one small mechanical change. A campaign tests many mutants,
+// and a trial is the result for one mutant. A mutant is "killed" if a test fails on it: either a
+// simulated scenario (Trial.Killer) or a unit test (Trial.FailedTest). Otherwise it "survives".
 type campaignReport struct {
-	options   *mutantsCommand
+	options   *mutantsCommand // the command-line flags
 	campaign  *mutants.Campaign
 	suite     *workspace.BuiltSuite
 	repo      *course.Repo // the user's course repository, or nil for other code
 	explainer *triage.Explainer
 
-	trials []*mutants.Trial // set by collect
+	trials []*mutants.Trial // the results in source order; set by runCampaign
 
-	mu       sync.Mutex                // guards failures while the campaign runs
-	failures map[*mutants.Trial]string // the failure text of each finished trial; may be ""
+	// failureTexts maps each finished trial to the result of explainFailure. mu guards it while
+	// the campaign runs.
+	mu           sync.Mutex
+	failureTexts map[*mutants.Trial]string
 }
 
-// collect runs the campaign, and prints a line as each mutant finishes.
-func (r *campaignReport) collect(ctx context.Context, out screen.Screen) error {
-	r.failures = map[*mutants.Trial]string{}
+// runCampaign tests the mutants and stores the results in r.trials, even if it returns an error.
+// It prints a line as each mutant finishes.
+func (r *campaignReport) runCampaign(ctx context.Context, out screen.Screen) error {
+	r.failureTexts = map[*mutants.Trial]string{}
 	meter := progress.Start(out, func(int) string { return r.progressLine() })
 	defer meter.Stop()
 
@@ -60,7 +65,7 @@ func (r *campaignReport) collect(ctx context.Context, out screen.Screen) error {
 
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		r.failures[trial] = failure
+		r.failureTexts[trial] = failure
 	}
 
 	trials, err := r.campaign.Run(ctx)
@@ -71,17 +76,21 @@ func (r *campaignReport) collect(ctx context.Context, out screen.Screen) error {
 	return err
 }
 
+// progressLine returns the number of finished trials and the CPU time used, as one line.
 func (r *campaignReport) progressLine() string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return fmt.Sprintf("%s: %d/%d mutants tried · %s of at most %s of CPU time",
-		r.suite.Name, len(r.failures), len(r.campaign.Program.Mutants),
+		r.suite.Name, len(r.failureTexts), len(r.campaign.Program.Mutants),
 		number.Clock(r.campaign.Spent()), number.Clock(r.campaign.TotalBudget))
 }
 
-// explainFailure returns the output of the unit test that killed a mutant, or the report of the
-// scenario that did. Reports need traces, which are recorded only with -v or -shrink. The time for
-// the report is added to the trial's CPU time.
+// explainFailure describes the test failure that killed a mutant. For a unit test, it returns the
+// test's output. For a scenario, it analyzes the failing run, minimizes the run if -shrink is set,
+// adds the time spent to trial.CPU, and returns the failure report.
+//
+// It returns "" if the mutant survived, or if the scenario's trace was not recorded. Traces are
+// recorded only with -v or -shrink.
 func (r *campaignReport) explainFailure(ctx context.Context, trial *mutants.Trial) string {
 	if trial.FailedTest != nil {
 		return trial.Output
@@ -90,6 +99,8 @@ func (r *campaignReport) explainFailure(ctx context.Context, trial *mutants.Tria
 		return ""
 	}
 
+	// FirstFailure is nil if no seed failed, and the scenario instead failed for testing too
+	// little.
 	if trial.Killer.FirstFailure != nil {
 		var opts triage.Options
 		if r.options.shrink {
@@ -101,12 +112,12 @@ func (r *campaignReport) explainFailure(ctx context.Context, trial *mutants.Tria
 		trial.CPU += time.Since(start)
 	}
 
-	// The report's repro commands would run the code without the mutant.
+	// Omit the commands for reproducing the failure, because they would run the unmutated code.
 	return report.WithoutCommands(trial.Killer)
 }
 
-// quotesMutatedFunction reports whether the failure report points to the function that was
-// mutated. A scenario must have killed the mutant.
+// quotesMutatedFunction reports whether the source excerpts in the trial's failure report include
+// a line of the mutated function. trial.Killer must not be nil.
 func quotesMutatedFunction(trial *mutants.Trial) bool {
 	failure := trial.Killer.FirstFailure
 	return failure != nil && trial.QuotedIn(failure.Report().Code)
@@ -138,6 +149,7 @@ func describeSurvivor(trial *mutants.Trial) string {
 	case trial.Outcome == mutants.Unreached:
 		return "not reached"
 	case trial.Outcome == mutants.TimedOut && trial.Seeds == plannedSeeds:
+		// All scenarios finished, so the time ran out during the unit tests.
 		return "cut short after " + number.Plural(trial.PassedTests, "other test")
 	case trial.Outcome == mutants.TimedOut:
 		return fmt.Sprintf("cut short at %s of %s",
@@ -179,7 +191,7 @@ func (r *campaignReport) printDetails(out screen.Screen, trials []*mutants.Trial
 		if trial.Killer != nil {
 			operand += "/" + trial.Killer.Job.Scenario.Name
 		}
-		fmt.Fprintf(out, "\n%s%s%s", trial.Diff(r.suite.Root), r.failures[trial],
+		fmt.Fprintf(out, "\n%s%s%s", trial.Diff(r.suite.Root), r.failureTexts[trial],
 			out.Command(contract.AgainField, r.reproCommand(operand, trial.Name)))
 	}
 }
@@ -215,7 +227,8 @@ func (r *campaignReport) printSurvivors(out screen.Screen, trials []*mutants.Tri
 		out.Command(contract.AgainField, r.reproCommand(r.suite.Name, "NAME")))
 }
 
-// printOperatorTable prints the number of mutants with each result, per kind of mutation.
+// printOperatorTable prints the number of trials with each outcome, in one row per mutation
+// operator (such as negating a condition). totals holds the counts for the last row, "all".
 func printOperatorTable(out screen.Screen, trials []*mutants.Trial,
 	totals map[mutants.Outcome]int) {
 	results := table.New(
@@ -267,16 +280,18 @@ func (r *campaignReport) printUnfinished(out screen.Screen, totals map[mutants.O
 	}
 }
 
-// printSummary prints how many of the finished trials killed their mutant, and with which tests.
+// printSummary prints the kill rate, and how the kills divide between scenarios and unit tests.
+// With -shrink, it also prints how many failure reports quote the mutated function. killed is the
+// number of killed mutants in finished.
 func (r *campaignReport) printSummary(out screen.Screen, finished []*mutants.Trial, killed int) {
-	var killedBySuite, quoted int
+	var killedBySuite, reportsQuotingMutation int
 	for _, trial := range finished {
 		if trial.Killer == nil {
 			continue
 		}
 		killedBySuite++
 		if quotesMutatedFunction(trial) {
-			quoted++
+			reportsQuotingMutation++
 		}
 	}
 
@@ -287,7 +302,7 @@ func (r *campaignReport) printSummary(out screen.Screen, finished []*mutants.Tri
 	if killedBySuite > 0 && r.options.shrink {
 		fmt.Fprintf(out,
 			"The report quotes a line of the changed function for %d of %d (%d %%).\n",
-			quoted, killedBySuite, 100*quoted/killedBySuite)
+			reportsQuotingMutation, killedBySuite, 100*reportsQuotingMutation/killedBySuite)
 	}
 	percentKilled := 100 * killed / max(1, len(finished))
 	fmt.Fprintf(out, "%s: %d of %s killed (%d %%) in %s of CPU time\n", r.suite.Name, killed,

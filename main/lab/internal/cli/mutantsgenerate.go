@@ -30,9 +30,9 @@ var errNeedsOneSuite = errors.New("mutants: -generate needs one suite, such as r
 // generateFlags holds -generate, and the flags that are valid only with it.
 type generateFlags struct {
 	enabled      bool
-	half         string // selects one of two fixed halves of the mutants; "" selects both
-	sampleSize   int
-	diffOnly     bool
+	half         string // "tune" or "test", each a fixed half of the mutants; "" for all
+	sampleSize   int    // maximum number of mutants; 0 means no limit
+	diffOnly     bool   // print the mutants as patches instead of testing them
 	cpuTotal     time.Duration
 	cpuPerMutant time.Duration
 }
@@ -73,7 +73,7 @@ func (g *generateFlags) validate(flags *flag.FlagSet) error {
 	return nil
 }
 
-// testGeneratedMutants generates mutants of the code that operand names, runs the code's tests
+// testGeneratedMutants generates mutants of the code named by operand, runs the code's tests
 // against them, and prints a report.
 func (c *mutantsCommand) testGeneratedMutants(ctx context.Context, operand string,
 	out screen.Screen) error {
@@ -114,7 +114,7 @@ func (c *mutantsCommand) testGeneratedMutants(ctx context.Context, operand strin
 		repo:      subject.Repo,
 		explainer: &triage.Explainer{Catalog: target.ws.Catalog, Lang: words.English},
 	}
-	if err := results.collect(ctx, out); err != nil && ctx.Err() == nil {
+	if err := results.runCampaign(ctx, out); err != nil && ctx.Err() == nil {
 		return err
 	}
 	results.print(out)
@@ -124,7 +124,7 @@ func (c *mutantsCommand) testGeneratedMutants(ctx context.Context, operand strin
 	return nil
 }
 
-// findCodeToMutate locates the code that the operand, -code and the working directory select.
+// findCodeToMutate locates the code under test from the operand, -code and the working directory.
 func (c *mutantsCommand) findCodeToMutate(operand string) (*workspace.Subject, error) {
 	subject := &workspace.Subject{Arg: operand, Code: c.codeDir, Quiet: c.generate.diffOnly}
 	if err := subject.Find(); err != nil {
@@ -140,7 +140,8 @@ func (c *mutantsCommand) findCodeToMutate(operand string) (*workspace.Subject, e
 	return subject, nil
 }
 
-// generateMutants returns the mutants that the flags select, in a fixed pseudo-random order.
+// generateMutants returns the mutants selected by -run, -half and -sample, in a fixed
+// pseudo-random order.
 func (c *mutantsCommand) generateMutants(target *mutationTarget) ([]*mutate.Mutant, error) {
 	all, err := mutate.Generate(target.packages, target.suite.Dir)
 	if err != nil {
@@ -200,7 +201,7 @@ func (c *mutantsCommand) newCampaign(ctx context.Context, target *mutationTarget
 		Plan:         plan,
 		UnitTests:    unitTests,
 		Jobs:         c.jobs,
-		TopUp:        seeds > 0,
+		TopUp:        seeds > 0, // add seeds if a scenario tested too little
 		MutantBudget: c.generate.cpuPerMutant,
 		TotalBudget:  c.generate.cpuTotal,
 	}
@@ -211,7 +212,8 @@ func (c *mutantsCommand) newCampaign(ctx context.Context, target *mutationTarget
 }
 
 // checkUnmutatedCode returns an error unless the original code passes all scenarios. A unit test
-// that fails on the original code is only dropped from the campaign.
+// that fails on the original code is dropped from the campaign, which is an error only if no tests
+// remain.
 func checkUnmutatedCode(ctx context.Context, campaign *mutants.Campaign, out screen.Screen) error {
 	tallies, droppedTests, err := runUnmutatedCode(ctx, campaign, out)
 	if errors.Is(err, mutants.ErrTooSlow) {

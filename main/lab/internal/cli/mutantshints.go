@@ -19,12 +19,12 @@ import (
 // hints. Each mutant contains a known mistake, so the first hint on its failure should name that
 // mistake. The fields hold the names of mutants.
 type hintScore struct {
-	right []string // mutants whose first hint names their mistake
-	wrong []string // mutants whose first hint names another mistake, with that mistake
-	none  []string // mutants that get no hint
+	rightHint []string // mutants whose first hint names their mistake
+	wrongHint []string // as "MUTANT (MISTAKE)", if the first hint names another mistake
+	noHint    []string // mutants that get no hint
 
-	// unlisted holds the mutants that no mistake in the suite's hints.txt refers to. No hint can
-	// be right for them, so they are also in wrong or none.
+	// unlisted holds the mutants that are not listed under any mistake in the suite's hints.txt.
+	// Each of them is also in wrongHint or noHint.
 	unlisted []string
 }
 
@@ -55,27 +55,28 @@ func (s *hintScore) addMutant(guide *triage.Guide, verdict *mutants.Verdict) {
 	guesses := guide.LikelyMistakes(&failure)
 	switch {
 	case len(guesses) == 0:
-		s.none = append(s.none, name)
+		s.noHint = append(s.noHint, name)
 	case listsMutant(guesses[0].Mistake):
-		s.right = append(s.right, name)
+		s.rightHint = append(s.rightHint, name)
 	default:
-		s.wrong = append(s.wrong, fmt.Sprintf("%s (%s)", name, guesses[0].Name))
+		s.wrongHint = append(s.wrongHint, fmt.Sprintf("%s (%s)", name, guesses[0].Name))
 	}
 }
 
 // add adds the score of another suite to s.
 func (s *hintScore) add(other hintScore) {
-	s.right = append(s.right, other.right...)
-	s.wrong = append(s.wrong, other.wrong...)
-	s.none = append(s.none, other.none...)
+	s.rightHint = append(s.rightHint, other.rightHint...)
+	s.wrongHint = append(s.wrongHint, other.wrongHint...)
+	s.noHint = append(s.noHint, other.noHint...)
 	s.unlisted = append(s.unlisted, other.unlisted...)
 }
 
-// print prints the counts, and names the mutants whose hints need work.
+// print prints the counts, and names the mutants that got a wrong hint or no hint, or are
+// unlisted.
 func (s *hintScore) print(out screen.Screen) {
 	s.printCounts(out, "Of")
-	printMutantNames(out, "Wrong: ", s.wrong)
-	printMutantNames(out, "None: ", s.none)
+	printMutantNames(out, "Wrong: ", s.wrongHint)
+	printMutantNames(out, "None: ", s.noHint)
 	for _, name := range s.unlisted {
 		fmt.Fprintf(out, "%s %s: no mistake in hints.txt lists this mutant\n",
 			out.Paint(screen.Bad, "MISLED"), name)
@@ -85,12 +86,13 @@ func (s *hintScore) print(out screen.Screen) {
 // printCounts prints the counts as a sentence that begins with prefix. It prints nothing if no
 // mutant was scored.
 func (s *hintScore) printCounts(out screen.Screen, prefix string) {
-	total := len(s.right) + len(s.wrong) + len(s.none)
+	total := len(s.rightHint) + len(s.wrongHint) + len(s.noHint)
 	if total == 0 {
 		return
 	}
 	fmt.Fprintf(out, "\n%s %s, the first hint is right for %d and wrong for %d; %d get none.\n",
-		prefix, number.Plural(total, "killed mutant"), len(s.right), len(s.wrong), len(s.none))
+		prefix, number.Plural(total, "killed mutant"), len(s.rightHint), len(s.wrongHint),
+		len(s.noHint))
 }
 
 // printMutantNames prints a heading and a wrapped list of names, unless the list is empty.

@@ -28,7 +28,7 @@ type mutantReport struct {
 	elapsed  time.Duration
 
 	hints     hintScore // set only with -hints
-	seedsFile string    // the file to which -save has added seeds, or ""
+	seedsFile string    // the file to which -save added seeds, or ""
 }
 
 // failed reports whether the report shows any problem with the suite.
@@ -42,7 +42,8 @@ func (r *mutantReport) failed() bool {
 	return hasUnsavedSeeds || len(r.referenceFailures()) > 0 || len(r.hints.unlisted) > 0
 }
 
-// missingSeeds returns the seeds that a plain "go test" would have to add to kill all mutants.
+// missingSeeds returns the seeds that are needed to kill a mutant, but are not among the seeds
+// that a plain "go test" runs.
 func (r *mutantReport) missingSeeds() []tier.Seed {
 	var seeds []tier.Seed
 	for _, verdict := range r.verdicts {
@@ -155,7 +156,8 @@ func printKilledMutant(out screen.Screen, verdict *mutants.Verdict) {
 		verdict.Mutant.File, verdict.Failure.Seed, report.Full(out, verdict.Failure))
 }
 
-// printLongTierKills lists the mutants that "go test" kills only if the slow tests are enabled.
+// printLongTierKills lists the mutants that "go test" kills only in the long tier (the optional
+// slow tests).
 func (r *mutantReport) printLongTierKills(out screen.Screen) {
 	var names []string
 	for _, verdict := range r.verdicts {
@@ -181,13 +183,15 @@ func (r *mutantReport) printMissingSeeds(out screen.Screen) {
 		return
 	}
 	for _, seed := range seeds {
+		// seed.Why is the name of the mutant that the seed kills.
 		fmt.Fprintf(out, "%s %s: a plain go test does not run seed %d of %s\n",
 			out.Paint(screen.Bad, "MISSED"), seed.Why, seed.Seed, seed.Test)
 	}
 	fmt.Fprint(out, out.Command("record", shell.Join("lab", "mutants", r.suite, "-save")))
 }
 
-// printSummary prints the last line, which says how many mutants were killed, and how quickly.
+// printSummary prints the last line, which says how many mutants were killed, and the median
+// number of seeds needed for a kill.
 func (r *mutantReport) printSummary(out screen.Screen) {
 	var seedsToKill []int // one entry per killed mutant
 	for _, verdict := range r.verdicts {

@@ -13,8 +13,8 @@ import (
 )
 
 // printShrinkStats prints the table for "lab mutants -shrink". It shows how many faults and client
-// operations each mutant's failing run had before and after shrinking. It prints nothing if no
-// failure was shrunk.
+// operations each mutant's failing run had before and after shrinking (test case minimization). It
+// prints nothing if no failure was shrunk.
 func printShrinkStats(out screen.Screen, verdicts []*mutants.Verdict) {
 	stats := table.New(
 		table.Column{Header: "shrunk", MinWidth: 16},
@@ -66,6 +66,7 @@ func describeShrunkCase(verdict *mutants.Verdict) table.Cell {
 	case verdict.ReplayDiffers:
 		return table.Cell{Text: "runs differ"}
 	case !verdict.Shrunk.Played:
+		// The case stores no client operations; the scenario generates them again on replay.
 		return table.Cell{Text: "faults only"}
 	}
 	return table.Cell{Text: "faults and operations"}

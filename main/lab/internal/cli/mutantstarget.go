@@ -30,8 +30,8 @@ type mutationTarget struct {
 	unitBinaries []testbin.Binary       // one test binary for each package with unit tests
 }
 
-// openMutationTarget builds the subject's suite, and finds its source code and its unit tests. The
-// caller must close the target's workspace.
+// openMutationTarget builds the suite of the code selected by subject, and finds its source code
+// and its unit tests. The caller must close the target's workspace.
 func openMutationTarget(ctx context.Context, subject *workspace.Subject,
 	out screen.Screen) (*mutationTarget, error) {
 	ws, suite, err := openSuiteToMutate(ctx, subject, out)
@@ -77,8 +77,9 @@ func openSuiteToMutate(ctx context.Context, subject *workspace.Subject,
 	return ws, built[0], nil
 }
 
-// resolvePlainPackage returns the package in dir, if its tests do not use the simulator. On an
-// error it returns false, because the caller then opens dir as a suite, which reports the error.
+// resolvePlainPackage returns the package in dir and true if the package has only unit tests, that
+// is, if it does not depend on the simulator (package labtest). Errors yield false: the caller
+// then opens dir as a suite, and gets the error from there.
 func resolvePlainPackage(ctx context.Context, ws *workspace.Workspace,
 	dir string) (suites.Suite, bool) {
 	pkg, scenario, err := ws.Catalog.Resolve(ctx, dir)
@@ -104,8 +105,8 @@ func (t *mutationTarget) goTool() gotool.Tool { return t.ws.ToolOf(t.suite.Suite
 
 // loadPackages loads the source code, and marks the packages to mutate as UnderTest.
 //
-// Normally these are the packages that the suite imports. For a reference solution, or a package
-// without scenarios, they also include the subpackages that the tests do not import.
+// Normally the packages to mutate are those that the suite imports. For one of our reference
+// solutions, or a package without scenarios, subpackages are mutated even if no test imports them.
 func (t *mutationTarget) loadPackages(ctx context.Context) error {
 	suite := t.suite
 	isOurSolution := suite.Repo == nil && isReference(suite)
@@ -139,12 +140,14 @@ func (t *mutationTarget) loadPackages(ctx context.Context) error {
 	return nil
 }
 
-// findUnitBinaries plans a test binary for each mutated package that has tests. It does not build
-// the binaries yet.
+// findUnitBinaries adds an entry to t.unitBinaries for each mutated package that has tests. It
+// does not build the binaries.
 func (t *mutationTarget) findUnitBinaries(ctx context.Context) error {
 	suite := t.suite
+	// Skip the unit tests of code written for the MIT course, which is built with an overlay. They
+	// would take minutes of real time per mutant.
 	if suite.Options.Overlay != "" || suite.Repo != nil {
-		return nil // The course's own tests would take minutes of real time per mutant.
+		return nil
 	}
 	if t.hasScenarios() {
 		allScenarios, err := suite.Binary.List(ctx, suite.TestFunctions())

@@ -27,8 +27,8 @@ import (
 // lab. The module gets the assignment, starter code, and a copy of the parts of this library that
 // its tests need.
 type newModuleCommand struct {
-	update      bool
-	baseModule  string // the module with the learner's earlier lab to build on, or ""
+	update      bool   // refresh an existing module instead of creating one
+	baseModule  string // -from: module with the learner's earlier lab to build on, or ""
 	resolveLang languageResolver
 
 	// Set by run.
@@ -121,7 +121,8 @@ func (c *newModuleCommand) writeModule(ctx context.Context, lab, dir string) err
 	out := c.out
 	translate := func(err error) error { return errors.New(out.Say("%v", err)) }
 
-	// Read the earlier labs first, so that nothing is written if they do not fit.
+	// Read the earlier labs first, so that nothing is written if they cannot serve as the base of
+	// this lab.
 	earlier, err := handout.ReadEarlier(c.baseModule, lab, dir)
 	if err != nil {
 		return translate(err)
@@ -141,6 +142,7 @@ func (c *newModuleCommand) writeModule(ctx context.Context, lab, dir string) err
 		fmt.Fprintln(out, out.Say("%s stays as it is.\nThe code in %s differs, and may be older. "+
 			"To take it, delete that folder first.", keptDir, c.baseModule))
 	}
+	// Update go.mod with the requirements of the copied code.
 	return handout.Require(ctx, dir)
 }
 
@@ -204,7 +206,8 @@ func (c *newModuleCommand) printModuleContents(lab, dir string) {
 
 // printFirstCommands prints the commands that run the tests of the new module in dir.
 func (c *newModuleCommand) printFirstCommands(dir string) {
-	// If the user started lab with a path or with "go run", that may not work inside the module.
+	// c.out.Lab is how the user invoked lab. A path or "go run" may not work from inside the new
+	// module, so suggest the module's own copy of lab in that case.
 	command := "lab run"
 	if c.out.Lab != "" && c.out.Lab != "lab" {
 		command = "go tool lab run"

@@ -22,8 +22,9 @@ import (
 // playCommand implements "lab play", which serves the playground: a web page on which the user
 // runs a simulated cluster, and injects faults by hand.
 //
-// The site's slow files are built by jobs. The job for the first lab starts at once, and each
-// other job starts when a browser asks for one of its files.
+// Files that are slow to produce, such as WebAssembly programs, are built by background jobs. The
+// job for the lab that opens first starts immediately. Every other job starts when a browser
+// requests one of its files.
 type playCommand struct {
 	port        int
 	codeDir     string // directory with the user's Raft, or "" for our reference solutions
@@ -42,7 +43,8 @@ func definePlay(flags *flag.FlagSet) action {
 	return c.run
 }
 
-// run prints the playground's URL, and serves the playground until ctx is done.
+// run prints the playground's URL, and serves the playground until ctx is done. With -build, it
+// only builds the first lab's program.
 func (c *playCommand) run(ctx context.Context, args []string, out screen.Screen) error {
 	lang, err := c.resolveLang()
 	if err != nil {
@@ -79,7 +81,7 @@ func (c *playCommand) run(ctx context.Context, args []string, out screen.Screen)
 }
 
 // serve serves the playground until ctx is done, and then waits for its jobs to end. cancel must
-// cancel ctx, which the jobs use too.
+// be the cancel function of ctx; serve calls it to stop the jobs.
 func (c *playCommand) serve(ctx context.Context, cancel context.CancelFunc, listener net.Listener,
 	playground *playSite, out screen.Screen) error {
 	// A browser that closes its connection raises SIGPIPE, which must not stop the server.

@@ -11,8 +11,7 @@ import (
 // A reference is our own full solution of a lab, such as package raft. A full installation of lab
 // includes all references. A handout, the copy of this library for students, leaves some out.
 
-// isReference reports whether suite tests a reference. Only a reference has the directory of its
-// conformance suite set.
+// isReference reports whether suite tests a reference. ConformanceDir is set only for references.
 func isReference(suite *workspace.BuiltSuite) bool {
 	return suite.ConformanceDir != ""
 }
@@ -36,6 +35,7 @@ func hasReferences() bool {
 // requireReferences returns an error if the source tree at root lacks the references that the
 // playground runs. For a Raft handout, the error suggests playing with the student's own Raft.
 func requireReferences(root string) error {
+	// A Raft handout never includes the references, so err is not nil for it.
 	err := home.RequireSolutions(root)
 	if lab := home.HandoutLab(root); lab == "raft" || lab == "raft1" {
 		return fmt.Errorf("%w; lab play -code . plays with your Raft", err)

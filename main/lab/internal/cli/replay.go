@@ -19,16 +19,16 @@ import (
 const stopAtFailure = -1
 
 // replayCommand implements "lab replay", which runs a case again. A case is a saved run: either a
-// failure that lab has shrunk, or a session of the playground.
+// failing test run that lab minimized, or a session of the playground.
 type replayCommand struct {
 	flags       *flag.FlagSet
 	hints       *hintFlags
-	codeDir     string
-	pageFile    string
+	codeDir     string // -code: overrides the code directory recorded in the case
+	pageFile    string // -o: path of the HTML page, or ""
 	race        bool
 	verbose     bool
 	debug       bool
-	stopAtEvent int
+	stopAtEvent int // -at: an event number, or stopAtFailure
 }
 
 // defineReplay defines the flags of "lab replay" and returns its action.
@@ -94,8 +94,8 @@ func (c *replayCommand) validate() error {
 	return nil
 }
 
-// checkPageFile returns an error if the file of -o cannot be written, or would overwrite the case
-// or the code.
+// checkPageFile returns an error if c.pageFile cannot be written, or would overwrite the case or
+// the code. casePath is "" if the case comes from a link.
 func (c *replayCommand) checkPageFile(casePath, codeDir string) error {
 	inputs := []outfile.Input{
 		{Path: casePath, Description: "the case"},
@@ -108,16 +108,16 @@ func (c *replayCommand) checkPageFile(casePath, codeDir string) error {
 	return nil
 }
 
-// replayTestCase builds the code that a test suite's case belongs to, runs the case, and prints
-// the result.
+// replayTestCase replays a case saved by a test suite. It builds the code under test, runs the
+// case, and prints the result.
 func (c *replayCommand) replayTestCase(ctx context.Context, saved caseFile,
 	out screen.Screen) error {
 	header := &saved.header
 	if c.codeDir != "" {
 		header.CodeDir = c.codeDir
 		header.Mutant = ""
-		// Build the code as "lab grade" does, which accepts any layout, unless the case needs the
-		// repository's own tests.
+		// Graded selects the build method of "lab grade", which accepts any directory layout. It
+		// cannot be used if the case comes from one of the repository's own tests.
 		header.Graded = !header.OwnTests
 	}
 	if c.debug && header.Mutant != "" {
@@ -141,6 +141,7 @@ func (c *replayCommand) replayTestCase(ctx context.Context, saved caseFile,
 	if err != nil {
 		return err
 	}
+	// Replayed is empty if the test process exited without running the case.
 	if result.Replayed == "" {
 		return fmt.Errorf("replay: %w", saved.notRunError(outcome.Output))
 	}
@@ -151,7 +152,7 @@ func (c *replayCommand) replayTestCase(ctx context.Context, saved caseFile,
 		ws:           ws,
 		explainer:    c.hints.newExplainer(ws.Catalog),
 		restorePaths: restorePaths,
-		saved:        saved,
+		savedCase:    saved,
 		binary:       binary,
 		result:       result,
 		traceDir:     traceDir,

@@ -29,15 +29,16 @@ func (r *replayReporter) startDebugger(ctx context.Context) error {
 	}
 	session := debugger.Session{
 		Binary: binary,
-		Test:   r.saved.header.Test,
-		Case:   r.saved.path,
+		Test:   r.savedCase.header.Test,
+		Case:   r.savedCase.path,
 		Stop:   stop,
 	}
 
 	out := r.ws.Out
 	printDebuggerInstructions(out, session)
 	if out.Live {
-		// Delve supports line editing only if it writes directly to the terminal.
+		// out is a terminal. Bypass its wrapper, because Delve supports line editing only if it
+		// writes directly to the terminal.
 		return session.Run(ctx, os.Stdin, os.Stdout)
 	}
 	return session.Run(ctx, os.Stdin, out)
@@ -57,7 +58,8 @@ func findDebuggerStop(traceDir string, event int) (debugger.Stop, error) {
 }
 
 // preserveBinary moves a test binary out of the scratch directory, which is deleted when lab
-// exits, so that an editor can still launch the binary later. It returns the moved binary.
+// exits, so that an editor can still launch the binary later. The destination is the trace
+// directory, which is kept. It returns binary with its paths updated.
 func preserveBinary(ws *workspace.Workspace, binary testbin.Binary) (testbin.Binary, error) {
 	if err := os.MkdirAll(ws.Traces, 0o755); err != nil {
 		return testbin.Binary{}, err
@@ -76,7 +78,8 @@ func preserveBinary(ws *workspace.Workspace, binary testbin.Binary) (testbin.Bin
 	return binary, nil
 }
 
-// printDebuggerInstructions says where the session stops, and how to continue from there.
+// printDebuggerInstructions prints a launch configuration for VS Code, the events at which the
+// session stops, and how to continue from there.
 func printDebuggerInstructions(out screen.Screen, session debugger.Session) {
 	const maxEvents = 6
 

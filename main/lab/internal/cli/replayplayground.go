@@ -52,7 +52,7 @@ func (c *replayCommand) replayPlaygroundCase(ctx context.Context, source string,
 		return fmt.Errorf("replay: %w", err)
 	}
 
-	out.Words = nil // The playground's verdict is in English, so print the labels in English too.
+	out.Words = nil // Disable translation of the labels, since the verdict is in English.
 	replay.print(out)
 	if c.pageFile != "" {
 		if err := atomicfile.Save(c.pageFile, []byte(replay.page)); err != nil {
@@ -88,7 +88,8 @@ func (c *replayCommand) runPlaygroundCase(ctx context.Context, source string,
 		return nil, err
 	}
 
-	// The playground sends one reply for each command, in order.
+	// The playground sends one reply for each command, in order. "open" runs the case, "export"
+	// returns the hash of the run's events, and "page" renders the run as HTML.
 	commands := []play.Command{{Cmd: "open", Case: caseText}, {Cmd: "export"}}
 	if c.pageFile != "" {
 		commands = append(commands, play.Command{Cmd: "page", Lang: c.hints.lang})
@@ -137,8 +138,8 @@ func readPlaygroundCase(source string) (string, error) {
 	return string(text), err
 }
 
-// findPlaygroundSetup returns the cluster setup that a case names. It checks that codeDir is set
-// exactly if the case was saved with the user's own Raft.
+// findPlaygroundSetup returns the cluster configuration named in a case. codeDir must be set if
+// and only if the case was saved with the user's own Raft.
 func findPlaygroundSetup(caseText, codeDir string) (*catalog.Setup, error) {
 	labs := append([]*catalog.Lab{catalog.StudentRaft}, catalog.Labs...)
 	setup, parseErr := play.SetupOf(labs, caseText)
@@ -146,7 +147,7 @@ func findPlaygroundSetup(caseText, codeDir string) (*catalog.Setup, error) {
 		return nil, parseErr
 	}
 
-	needsUserCode := setup == &catalog.StudentRaft.Setups[0]
+	needsUserCode := setup == &catalog.StudentRaft.Setups[0] // StudentRaft has only one setup.
 	if needsUserCode && codeDir == "" {
 		return nil, errors.New("the case is of your own Raft: -code DIR says where that is")
 	}

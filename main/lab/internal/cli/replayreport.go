@@ -16,7 +16,7 @@ import (
 	"6.824/main/lab/internal/workspace"
 )
 
-// A replayReporter presents the result of "lab replay" for a case of a test suite.
+// A replayReporter presents the result of "lab replay" for a case (a saved run) of a test suite.
 type replayReporter struct {
 	options   *replayCommand
 	out       screen.Screen
@@ -26,10 +26,10 @@ type replayReporter struct {
 	// restorePaths replaces the paths of lab's temporary copy of the code with the user's paths.
 	restorePaths func(text string) string
 
-	saved    caseFile       // the case that was replayed
-	binary   testbin.Binary // the test binary that ran the case
-	result   testbin.Result
-	traceDir string // directory that holds the trace of the replay
+	savedCase caseFile       // the case that was replayed
+	binary    testbin.Binary // the test binary that ran the case
+	result    testbin.Result
+	traceDir  string // directory that holds the trace of the replay
 }
 
 // report prints the result. Depending on the flags, it also saves an HTML page and starts the
@@ -66,7 +66,7 @@ func (r *replayReporter) report(ctx context.Context) error {
 }
 
 // newFailure returns the report of the replay, adjusted to the flags -v and -code. Package report
-// formats only values of type Failure, so the report of a passing case has that type too.
+// formats only values of type Failure, so a passing case is wrapped in a Failure too.
 func (r *replayReporter) newFailure() *runner.Failure {
 	verbose := r.options.verbose
 	failure := runner.FailureOf(r.result)
@@ -76,7 +76,7 @@ func (r *replayReporter) newFailure() *runner.Failure {
 		failure.Text = r.result.Unabridged
 	}
 
-	fields := failure.Report().More
+	fields := failure.Report().More // shares its elements with the report, which is edited in place
 	for i, field := range fields {
 		switch {
 		case field.Label == contract.StoryField && verbose && r.result.WholeStory != nil:
@@ -95,18 +95,23 @@ func (r *replayReporter) newFailure() *runner.Failure {
 func (r *replayReporter) investigate(ctx context.Context, failure *runner.Failure) {
 	failure.Report().Trace, _ = testbin.FindTrace(r.traceDir) // The trace is optional.
 
-	// Stopped means "possibly not minimal": the code may have changed since the case was shrunk.
-	failure.Shrunk = &contract.Shrunk{File: r.saved.path, Digest: r.result.Digest, Stopped: true}
+	// A saved case was already shrunk (minimized). Set Stopped, which means
+	// "possibly not minimal", because the code may have changed since then.
+	failure.Shrunk = &contract.Shrunk{
+		File:    r.savedCase.path,
+		Digest:  r.result.Digest,
+		Stopped: true,
+	}
 
 	job := runner.Job{
 		Binary: r.binary,
 		Scenario: testbin.Scenario{
 			Suite: r.result.Suite,
 			Name:  r.result.Scenario,
-			Test:  r.saved.header.Test,
+			Test:  r.savedCase.header.Test,
 		},
 	}
-	// A second build without -race would take too long for a replay.
+	// Prevent Investigate from rebuilding the binary without -race, which would take too long.
 	job.Binary.BuildWithoutRace = nil
 
 	failedSeed := runner.FailedSeed{Tally: runner.NewTally(job), Failure: failure}
@@ -124,7 +129,7 @@ func (r *replayReporter) saveLog(failure *runner.Failure) *trace.Trace {
 	return run
 }
 
-// printResult prints the report, and returns whether any of it was left out. Without -v, the
+// printResult prints the report, and reports whether any of it was left out. Without -v, the
 // report of a failed case is shortened to one screen.
 func (r *replayReporter) printResult(failure *runner.Failure) (truncated bool) {
 	out := r.out
@@ -161,7 +166,7 @@ func (r *replayReporter) savePage(ctx context.Context, failure *runner.Failure,
 		ScenarioName: r.binary.NameInYear(r.result.Scenario),
 	}
 	// A mutant is patched in at build time, so the files on disk would not be the code that ran.
-	if r.saved.header.Mutant == "" {
+	if r.savedCase.header.Mutant == "" {
 		page.SourceDir = r.binary.CodeDir
 	}
 	return r.explainer.SavePage(ctx, r.options.pageFile, page, r.out)

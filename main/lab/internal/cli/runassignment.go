@@ -62,8 +62,9 @@ func (r *runCommand) findAssignment() *assignment {
 	return &assignment{lab: lab, parts: parts}
 }
 
-// planAssignmentSteps adds the jobs that the assignment's steps need to the plan. If the module no
-// longer runs the lab's suite, the run continues without the assignment.
+// planAssignmentSteps adds the jobs that the assignment's steps need to the plan. If the learner
+// removed the lab's suite from the module, it sets r.assignment to nil, and the run continues as
+// an ordinary run.
 func (r *runCommand) planAssignmentSteps() {
 	suiteName := skeleton.SuiteOf(r.assignment.lab)
 	i := slices.IndexFunc(r.suites, func(suite *workspace.BuiltSuite) bool {
@@ -81,8 +82,9 @@ func (r *runCommand) planAssignmentSteps() {
 	r.shard.jobs = a.progress.Plan(r.shard.jobs, a.includes)
 }
 
-// printStepResults prints the state of the steps, to go above the verdict. A step also counts as
-// failed if it has a relapse: an earlier failure that came back when lab rechecked it.
+// printStepResults prints the state of the steps if the run failed. It first marks the steps that
+// have a relapse as failed. A relapse is a failure from an earlier run that recurred when lab
+// rechecked it.
 func (r *runCommand) printStepResults(verdict *report.Verdict) {
 	progress := r.assignment.progress
 	for _, relapse := range r.changes.Relapses {
@@ -98,8 +100,9 @@ func (r *runCommand) printStepResults(verdict *report.Verdict) {
 	}
 }
 
-// adaptVerdictToAssignment removes from the verdict what the overview of the steps already says.
-// Steps that the learner has not reached yet do not make the run incomplete.
+// adaptVerdictToAssignment removes the information that the overview of the steps already shows
+// from verdict. In particular, the steps that the learner has not reached are not listed as
+// untested (Gaps) or skipped.
 func (r *runCommand) adaptVerdictToAssignment(verdict *report.Verdict) {
 	progress := r.assignment.progress
 	verdict.SetGuided(progress.Finished())
@@ -138,11 +141,11 @@ func (r *runCommand) printNextStepAfterProcesses(testErr error) {
 // printNextStep prints the learner's progress, and the step to work on next.
 func (r *runCommand) printNextStep() {
 	r.assignment.progress.Print(r.out, steps.Module{
-		Lab:            r.assignment.lab,
-		AssignmentFile: r.assignmentFile(),
-		Race:           r.race,
-		Comparable:     supportsCompare(r.assignment.lab),
-		Installed:      hasReferences(),
+		Lab:             r.assignment.lab,
+		AssignmentFile:  r.assignmentFile(),
+		Race:            r.race,
+		SupportsCompare: supportsCompare(r.assignment.lab),
+		IsFullInstall:   hasReferences(),
 		CanBeBaseOf: func(nextLab string) bool {
 			_, err := handout.ReadEarlier(r.subject.Project.Root, nextLab, "")
 			return err == nil

@@ -25,15 +25,15 @@ func (r *runCommand) compareWithLastRun(ctx context.Context) lastrun.Changes {
 	return lastrun.Compare(ctx, r.tallies, r.recheckOptions(ctx))
 }
 
-// recheckOptions says how hard to look for the earlier failures that this run no longer shows. Any
-// edit can change what a seed does, so a passing seed does not prove a fix. It returns nil if
-// nothing more may run.
+// recheckOptions returns the budget for trying to reproduce earlier failures that did not occur in
+// this run. Any code change can alter a seed's schedule, so a passing seed does not prove a fix.
+// It returns nil, which disables the recheck, after an interrupt or with -shard or -result.
 func (r *runCommand) recheckOptions(ctx context.Context) *lastrun.Recheck {
 	switch {
 	case r.isMergeable() || ctx.Err() != nil:
 		return nil
 	case r.timeLimit > 0:
-		// The time of -for is used up, so there is none for additional seeds.
+		// The -for time limit has expired, so allow no CPU time for additional seeds.
 		return &lastrun.Recheck{Workers: r.jobs}
 	case runner.AnyFailed(r.tallies):
 		return &lastrun.Recheck{Workers: r.jobs, CPU: recheckTimeAfterFailure}
@@ -42,7 +42,8 @@ func (r *runCommand) recheckOptions(ctx context.Context) *lastrun.Recheck {
 	}
 }
 
-// describeChanges converts r.changes for printing, by replacing each check with its headline.
+// describeChanges converts r.changes for printing, by replacing each check with its headline (a
+// short description of its failure).
 func (r *runCommand) describeChanges(ctx context.Context) report.Changes {
 	changes := report.Changes{
 		Fixed:        r.headlinesOf(ctx, r.changes.Fixed),
@@ -52,16 +53,16 @@ func (r *runCommand) describeChanges(ctx context.Context) report.Changes {
 	}
 	for _, fix := range r.changes.Unconfirmed {
 		changes.UnconfirmedFixes = append(changes.UnconfirmedFixes, report.UnconfirmedFix{
-			Headline: r.headlineOf(ctx, fix.Rule) + " (" + fix.Scenario + ")",
-			Seeds:    fix.Seeds,
-			Before:   fix.Previous,
+			Headline:      r.headlineOf(ctx, fix.Rule) + " (" + fix.Scenario + ")",
+			PassedSeeds:   fix.Seeds,
+			PreviousStats: fix.Previous,
 		})
 	}
 	for _, relapse := range r.changes.Relapses {
 		changes.Relapses = append(changes.Relapses, report.Relapse{
 			Headline:     r.headlineOf(ctx, relapse.Rule),
 			ReproCommand: relapse.ReproCommand,
-			InSavedCase:  relapse.Seed == 0,
+			InSavedCase:  relapse.Seed == 0, // seeds start at 1
 		})
 	}
 	return changes

@@ -35,7 +35,8 @@ func supportsCompare(lab string) bool {
 }
 
 // compareWithSolutions implements "lab run -compare". It runs the same benchmark on the user's
-// code, on our small solution and on our full solution, and prints the figures side by side.
+// code, on our minimal solution and on our full reference solution, and prints the measurements in
+// a table.
 func (r *runCommand) compareWithSolutions(ctx context.Context) error {
 	if err := r.checkComparable(); err != nil {
 		return err
@@ -54,19 +55,21 @@ func (r *runCommand) compareWithSolutions(ctx context.Context) error {
 	if !ok {
 		return r.noBenchmarkError(labName)
 	}
+	// Unwritten lists the features that the user has not implemented yet.
 	if slices.Contains(userSuite.Unwritten, contract.Log) {
 		return r.localizedError(contract.Say("nothing to compare yet: Start accepts no command"))
 	}
 
 	r.setHangTimeouts()
-	userSuite.Renumber()
+	userSuite.Renumber() // Number the tests as in the user's course year.
 	if err := r.requireCourseTestsPass(ctx, userSuite); err != nil {
 		return err
 	}
 	return r.runBenchmark(ctx, lab, userSuite)
 }
 
-// checkComparable does the checks for -compare that are possible before the build.
+// checkComparable returns an error if -compare cannot be used on the selected code. It covers the
+// conditions that can be checked before the build.
 func (r *runCommand) checkComparable() error {
 	lab := r.moduleLab()
 	operand := r.subject.Arg
@@ -95,8 +98,8 @@ func (r *runCommand) localizedError(message contract.Message) error {
 }
 
 // requireCourseTestsPass runs one seed of each of the course's tests, and returns errFailed if one
-// fails. Incorrect code can easily be fast, so its figures would mislead. Failing one of our
-// additional checks, which the course does not have, causes only a note.
+// fails. Incorrect code can easily be fast, so its measurements would be misleading. Failing one
+// of our additional checks, which the course does not have, causes only a note.
 func (r *runCommand) requireCourseTestsPass(ctx context.Context,
 	suite *workspace.BuiltSuite) error {
 	jobs, _ := planJobs([]*workspace.BuiltSuite{suite}, seedRange{first: 1, count: 1})
@@ -130,7 +133,7 @@ func (r *runCommand) requireCourseTestsPass(ctx context.Context,
 	return errFailed
 }
 
-// runBenchmark measures the user's code and our two solutions, and prints the figures.
+// runBenchmark measures the user's code and our two solutions, and prints the results.
 func (r *runCommand) runBenchmark(ctx context.Context, lab compare.Lab,
 	userSuite *workspace.BuiltSuite) error {
 	ws, err := workspace.InSourceTree(ctx, r.out)
@@ -185,8 +188,12 @@ func newBenchmarkJob(lab string, suite *workspace.BuiltSuite, seeds seedRange) r
 	binary := suite.Binary
 	binary.Flags = append(slices.Clone(binary.Flags), "-lab.measure")
 	scenario := testbin.Scenario{Suite: lab, Name: "-compare", Test: suite.Scenarios[0].Test}
-	return runner.Job{Binary: binary, Scenario: scenario, FirstSeed: seeds.first,
-		Seeds: seeds.count}
+	return runner.Job{
+		Binary:    binary,
+		Scenario:  scenario,
+		FirstSeed: seeds.first,
+		Seeds:     seeds.count,
+	}
 }
 
 // printBenchmarkFailure reports that an implementation failed a check during the benchmark.
@@ -212,7 +219,7 @@ func (r *runCommand) runWithoutTraces(ctx context.Context,
 	opts := runner.Options{
 		Workers:     r.jobs,
 		MaxFailures: 1,
-		HangBudget:  newCPULimits(r.hangTimeout, race).allHangs,
+		HangBudget:  newCPULimits(r.hangTimeout, race).hangBudget,
 	}
 	status.subscribe(&opts)
 	return runner.Run(ctx, jobs, opts)

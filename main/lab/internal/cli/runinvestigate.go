@@ -13,11 +13,12 @@ import (
 )
 
 const (
-	// maxInvestigations is the number of causes of failure that are investigated with -v or -save.
-	// Without these flags, only the first cause is.
+	// maxInvestigations is the maximum number of failure causes to investigate with -v or -save.
+	// Without these flags, only the first cause is investigated.
 	maxInvestigations = 3
 
-	// briefShrinkBudget is the default time for shrinking a failure that gets only a brief report.
+	// briefShrinkBudget is the default time for shrinking (minimizing) a failing run that gets
+	// only a brief report.
 	briefShrinkBudget = 5 * time.Second
 	// slowCodeShrinkBudget is the default time for shrinking a failure of very slow code.
 	slowCodeShrinkBudget = 20 * time.Second
@@ -29,7 +30,8 @@ const (
 
 // investigationLimits returns the time for shrinking one failure, and the number of concurrent
 // processes for reruns. Unless the user has set -budget, both are reduced if the code was so slow
-// that the run had to be stopped.
+// that the run had to be stopped. The time is reduced further if only a brief report will be
+// printed, that is, without -v and -save.
 func (r *runCommand) investigationLimits() (shrinkBudget time.Duration, jobs int) {
 	if r.hasExplicitBudget {
 		return r.shrinkBudget, r.jobs
@@ -50,7 +52,9 @@ func (r *runCommand) investigationLimits() (shrinkBudget time.Duration, jobs int
 
 // investigateFailures returns the run's failures, grouped by cause, with the most important cause
 // first. The first failure of a group represents that cause. For the causes that the verdict will
-// show, it shrinks that failure and completes its report.
+// show, it shrinks that failure and completes its report. It also reruns the top causes, in up to
+// jobs processes, to confirm that they are reproducible, tests the Raft underneath a failed
+// service, and saves HTML pages.
 func (r *runCommand) investigateFailures(ctx context.Context, shrinkBudget time.Duration,
 	jobs int) []runner.Group {
 	groups := r.explainer.Diagnose(ctx, r.tallies)
@@ -83,7 +87,7 @@ func (r *runCommand) investigateFailures(ctx context.Context, shrinkBudget time.
 // saveFailurePages saves an HTML page for each investigated cause, and for as many of the other
 // causes as [maxExtraTraceBytes] allows.
 func (r *runCommand) saveFailurePages(ctx context.Context, investigated, others []runner.Group) {
-	const nameAfterTrace = ""
+	const nameAfterTrace = "" // makes AddPage derive the page's path from the trace's path
 
 	for i, group := range investigated {
 		basePath := nameAfterTrace

@@ -19,25 +19,25 @@ type runOptions struct {
 	// What to test, and in which mode.
 	subject      workspace.Subject
 	race         bool
-	stalls       bool
+	forceStalls  bool // inject goroutine delays even where they are off by default
 	useProcesses bool
-	compare      bool
+	compare      bool // benchmark the code against our solutions
 	listFaults   bool // set by "-inject help"
 
 	// Which seeds to run, and when to stop.
 	seeds       seedRange
-	timeLimit   time.Duration
+	timeLimit   time.Duration // -for
 	jobs        int
 	maxFailures int
 	failFast    bool
-	hangTimeout time.Duration
-	shardSpec   string
+	hangTimeout time.Duration // -patience
+	shardSpec   string        // -shard, such as "2/4"
 
 	// How to report the results.
 	resultFile   string
-	shrink       bool
+	shrink       bool // minimize the failing runs
 	shrinkBudget time.Duration
-	saveCases    bool
+	saveCases    bool // save the minimized runs as regression tests
 	verbose      bool
 	hints        *hintFlags
 
@@ -54,9 +54,9 @@ var (
 	// processFlags lists the flags that may be combined with -processes.
 	processFlags = []string{"processes", "code", "race", "v"}
 
-	// fallbackFlags lists the flags with which lab may switch to real processes on its own, if a
-	// MapReduce cannot be simulated. The additional flags only tune the simulation and its
-	// reports, so it is safe to ignore them.
+	// fallbackFlags lists the flags that still allow an automatic fallback to real processes when
+	// a MapReduce cannot be simulated. Those not in processFlags only tune the simulation and its
+	// reports, so the fallback can safely ignore them.
 	fallbackFlags = slices.Concat(processFlags, []string{
 		"jobs", "seeds", "failures", "failfast", "patience", "shrink", "budget", "hints", "lang",
 	})
@@ -77,7 +77,7 @@ func (o *runOptions) define(flags *flag.FlagSet) {
 		"swarm; help lists them", o.parseInject)
 	flags.BoolVar(&o.race, "race", goenv.Read().Race(),
 		"enable the race detector, and add the scenarios TestDataRaces*")
-	flags.BoolVar(&o.stalls, "stalls", false,
+	flags.BoolVar(&o.forceStalls, "stalls", false,
 		"let goroutines stall also in our references, and in the tests of -own")
 	flags.BoolVar(&o.useProcesses, "processes", false,
 		"run your MapReduce as real processes, not in the simulator")

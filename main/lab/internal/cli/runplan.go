@@ -15,8 +15,8 @@ import (
 	"6.824/main/lab/internal/workspace"
 )
 
-// plan decides which seeds to run, and opens the result file. It returns an error if the scenarios
-// that it had to skip leave nothing to judge.
+// plan decides which seeds to run, and opens the result file. It returns an error if no scenario
+// can run because tests, labs or features are missing.
 func (r *runCommand) plan(ctx context.Context) error {
 	if err := r.configureBinaries(); err != nil {
 		return err
@@ -39,14 +39,15 @@ func (r *runCommand) plan(ctx context.Context) error {
 
 	shard, err := r.openShard(ctx, jobs)
 	if errors.Is(err, sweep.ErrBusy) {
-		// Another process is writing the same results, so the result file is not stale.
-		return errors.Join(err, r.task.Accept())
+		// Another process is writing the same results, so the result file is not stale. Accept
+		// removes the file's stale marker.
+		return errors.Join(err, r.resultMarker.Accept())
 	}
 	if err != nil {
 		return err
 	}
 	r.shard = shard
-	if err := r.task.Accept(); err != nil {
+	if err := r.resultMarker.Accept(); err != nil {
 		return err
 	}
 
@@ -76,8 +77,9 @@ func (r *runCommand) configureBinaries() error {
 		}
 		suite.Renumber()
 
-		// A seed normally continues after failing a check that the course does not have, to find
-		// out whether the course's test fails too. For our own assignments, that does not matter.
+		// By default, a seed continues after failing a check that the MIT course's test lacks, to
+		// find out whether that test would fail too. This is irrelevant in a module created by
+		// "lab new", so stop at the first failed check.
 		if r.moduleLab() != "" && !hasResultFile {
 			suite.Binary.Env = append(slices.Clip(suite.Binary.Env), contract.FirstRule+"=1")
 		}
@@ -105,8 +107,8 @@ type seedRange struct {
 	count int
 }
 
-// withDefaults fills in the values that are not set. Seeds begin with 1. A first seed without a
-// count selects only that seed.
+// withDefaults fills in the values that are not set. first defaults to 1. count defaults to 1 if
+// first was set, and to defaultCount otherwise.
 func (s seedRange) withDefaults(defaultCount int) seedRange {
 	if s.first != 0 {
 		defaultCount = 1

@@ -16,9 +16,9 @@ import (
 
 // Some MapReduce implementations use features of the operating system that the simulator does not
 // model. This file tests them as the course does: as real processes, in real time. Such a run has
-// no seeds, and its failures cannot be shrunk or replayed.
+// no seeds, and its failures cannot be minimized or replayed.
 
-// fallBackToProcesses says why a MapReduce cannot be simulated, and tests it as real processes.
+// fallBackToProcesses prints why a MapReduce cannot be simulated, and tests it as real processes.
 func (r *runCommand) fallBackToProcesses(ctx context.Context,
 	reason *workspace.NeedsProcessesError) error {
 	fmt.Fprintln(r.out, "mr runs as real processes, without seeds:", reason.Reason)
@@ -65,7 +65,7 @@ func (r *runCommand) runAsProcesses(ctx context.Context, codeDir string) error {
 		return errInterrupted
 	}
 	if err != nil {
-		return errFailed // The output of the tests has shown the reason.
+		return errFailed // The test output already shows the reason.
 	}
 	if !suite.Binary.Race {
 		fmt.Fprintln(ws.Out, report.RaceReminder(r.out))
@@ -95,7 +95,8 @@ func streamProcessTests(ctx context.Context, suite *workspace.BuiltSuite,
 	}
 
 	meter.Say("%s", out.Say("a process was ended from outside, so the tests run again"))
-	const lastRetry = killed.Attempts - 1 // The last retry has the longest backoff.
+	// Wait before the rerun. Pause backs off by attempt number, so this is its longest delay.
+	const lastRetry = killed.Attempts - 1
 	if err := killed.Pause(ctx, lastRetry); err != nil {
 		return err
 	}

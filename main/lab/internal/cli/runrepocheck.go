@@ -9,7 +9,7 @@ import (
 	"6.824/main/lab/internal/workspace"
 )
 
-// inspectCourseRepo looks for things in the user's course repository that would make the tests
+// inspectCourseRepo looks for problems in the user's course repository that would make the tests
 // fail in a confusing way, and adds warnings to r.notes. It does nothing for other code.
 func (r *runCommand) inspectCourseRepo(ctx context.Context) error {
 	repo := r.subject.Repo
@@ -32,7 +32,8 @@ func (r *runCommand) inspectCourseRepo(ctx context.Context) error {
 
 // checkEditedLibraries warns if the user has edited the course's packages labrpc or labgob. lab
 // replaces both packages with its own, so code that depends on the edits fails every scenario in
-// the same way. In that case, only one scenario per lab runs.
+// the same way. To avoid that repetition, it tries one test of each lab, and skips the lab's other
+// scenarios if that test fails.
 func (r *runCommand) checkEditedLibraries(ctx context.Context) error {
 	affected := slices.DeleteFunc(slices.Clone(r.suites), func(suite *workspace.BuiltSuite) bool {
 		return suite.Name == "mr" // MapReduce uses neither package.
@@ -54,8 +55,9 @@ func (r *runCommand) checkEditedLibraries(ctx context.Context) error {
 	return nil
 }
 
-// skipRestIfFirstTestFails runs a few seeds of the suite's first course test. If all of these
-// seeds fail, it marks the suite's other scenarios as skipped.
+// skipRestIfFirstTestFails runs a few seeds of the suite's first scenario that corresponds to a
+// test of the MIT course. If all of these seeds fail, it marks the suite's other scenarios as
+// skipped.
 func skipRestIfFirstTestFails(ctx context.Context, suite *workspace.BuiltSuite) error {
 	const probeSeeds = 3
 
@@ -64,11 +66,15 @@ func skipRestIfFirstTestFails(ctx context.Context, suite *workspace.BuiltSuite) 
 		return sc.Course && sc.Skip == ""
 	})
 	if first < 0 || first == len(scenarios)-1 {
-		return nil
+		return nil // There is no such test, or no scenario follows it.
 	}
 
-	job := runner.Job{Binary: suite.Binary, Scenario: scenarios[first], FirstSeed: 1,
-		Seeds: probeSeeds}
+	job := runner.Job{
+		Binary:    suite.Binary,
+		Scenario:  scenarios[first],
+		FirstSeed: 1,
+		Seeds:     probeSeeds,
+	}
 	tallies, err := runner.Run(ctx, []runner.Job{job}, runner.Options{Workers: 1})
 	if err != nil {
 		return err

@@ -29,6 +29,7 @@ func (r *runCommand) reportResults(ctx context.Context) error {
 		r.printStepResults(verdict)
 		r.adaptVerdictToAssignment(verdict)
 	}
+	// Cross-check the failures against the original course tests in the user's repository.
 	r.runRecovering(func() {
 		verdict.SecondOpinions = triage.SecondOpinions(ctx, &r.subject, r.tallies, jobs, r.out)
 	})
@@ -47,7 +48,7 @@ func (r *runCommand) reportResults(ctx context.Context) error {
 // newVerdict collects the results of the run. groups holds the failures, grouped by cause.
 func (r *runCommand) newVerdict(ctx context.Context, groups []runner.Group,
 	processResult report.ProcessResult) *report.Verdict {
-	interrupted := ctx.Err() != nil // a later Ctrl-C does not make the run incomplete
+	interrupted := ctx.Err() != nil // read early: a Ctrl-C after this point loses no results
 	isUnstarted := func(t *runner.Tally) bool { return t.Done == 0 }
 	verdict := &report.Verdict{
 		Tallies:   r.tallies,
@@ -82,8 +83,8 @@ func (r *runCommand) newVerdict(ctx context.Context, groups []runner.Group,
 }
 
 // labsToSummarize returns the suites whose results are shown per part (2A, 2B, ...) instead of per
-// scenario. These are the suites that ran the regular tests of a whole lab, or of a whole part, on
-// the user's code.
+// scenario. These are the suites that ran all unmodified tests of a lab, or of one part, on the
+// user's code.
 func (r *runCommand) labsToSummarize() []report.Lab {
 	ranRegularTests := r.share.Count <= 1 && !r.subject.UseRepoTests && !r.altersScenarios()
 	if r.verbose || !ranRegularTests || r.subject.IsLibraryCode() {
@@ -104,15 +105,16 @@ func (r *runCommand) labsToSummarize() []report.Lab {
 	return labs
 }
 
-// belongsToRegularPart reports whether the grading rubric puts scenario in a part other than the
-// catch-all part "beyond". That is false for a user's own suite, even if it has the name of a lab.
+// belongsToRegularPart reports whether the grading rubric assigns scenario to a part such as 2A,
+// rather than to the catch-all part "beyond". The scenarios of a user-written suite belong to no
+// part, even if the suite is named after a lab.
 func belongsToRegularPart(scenario testbin.Scenario) bool {
 	part := grade.GradedPart(scenario)
 	return part != "" && part != "beyond"
 }
 
 // runRecovering runs an optional step that adds to the verdict. If the step panics, it prints a
-// note and returns, so that a bug in lab does not cost the user the test results.
+// note and returns, so that a bug in lab does not prevent the test results from being printed.
 func (r *runCommand) runRecovering(step func()) {
 	defer func() {
 		if value := recover(); value != nil {
@@ -124,7 +126,8 @@ func (r *runCommand) runRecovering(step func()) {
 }
 
 // printVerdictWithNote prints a verdict and a note, which is empty or ends with a newline. The
-// note normally comes last. But if the run was incomplete, the last line must say so.
+// note normally comes last. If the run was incomplete, the note comes first, so that the verdict's
+// warning remains the last line.
 func printVerdictWithNote(out screen.Screen, verdict *report.Verdict, note string) {
 	if verdict.Omissions() != nil {
 		fmt.Fprint(out, note)

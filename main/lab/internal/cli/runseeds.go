@@ -18,13 +18,16 @@ import (
 // prints a preview of that failure.
 const previewDelay = 5 * time.Second
 
-// runSeeds runs the planned seeds, and stores their results. An interrupt is not an error, because
-// the seeds that have finished still get a verdict.
+// runSeeds runs the planned seeds, stores their results in r, and compares them with the previous
+// run. An interrupt is not an error, because the seeds that have finished still get a verdict.
 func (r *runCommand) runSeeds(ctx context.Context) error {
 	status := newSeedProgress(r.shard.jobs, r.out)
 	status.timeLimit = r.timeLimit
-	search := &lastrun.Search{Duration: r.timeLimit, FirstSeed: r.seeds.first,
-		Seeds: r.seeds.count}
+	search := &lastrun.Search{
+		Duration:  r.timeLimit,
+		FirstSeed: r.seeds.first,
+		Seeds:     r.seeds.count,
+	}
 
 	err := r.runJobs(ctx, status, search)
 	if _, ok := errors.AsType[*workspace.NeedsProcessesError](err); ok {
@@ -41,8 +44,8 @@ func (r *runCommand) runSeeds(ctx context.Context) error {
 	r.changes = r.compareWithLastRun(ctx)
 
 	if r.timeLimit == 0 {
-		// Remember the failed seeds for a later run with -for. Only such a run depends on the
-		// cache, so only it reports errors.
+		// Cache the failed seeds, so that a later run with -for tries them first. The current run
+		// does not depend on the cache, so ignore errors.
 		_ = lastrun.RecordSeeds(r.tallies)
 		return nil
 	}
@@ -55,8 +58,8 @@ func (r *runCommand) runSeeds(ctx context.Context) error {
 	return nil
 }
 
-// runJobs runs the shard's jobs while it shows status, and sets r.tallies. With -for, search
-// chooses the seeds. If the code cannot be simulated, the error is a
+// runJobs runs this process's jobs, shows status as a progress line, and sets r.tallies. With
+// -for, search chooses the seeds. If the code cannot be simulated, the error is a
 // [workspace.NeedsProcessesError].
 func (r *runCommand) runJobs(ctx context.Context, status *seedProgress,
 	search *lastrun.Search) error {
@@ -90,8 +93,9 @@ func (r *runCommand) runJobs(ctx context.Context, status *seedProgress,
 		return err
 	}
 
-	// With seeds that the user chose, the situation that a scenario tests may never come up, so
-	// add seeds where necessary. The default seeds must be enough, as they are for "go test".
+	// With user-chosen seeds, the situation that a scenario tests may never occur, so TopUp runs
+	// extra seeds where necessary. The default seeds get no extra seeds, because "go test" relies
+	// on them alone.
 	if r.hasCustomSeeds() && !r.isMergeable() {
 		return runner.TopUp(ctx, r.tallies, opts)
 	}
@@ -126,17 +130,17 @@ func (r *runCommand) runnerOptions() runner.Options {
 		RaceFirstSeedOnly: r.canLimitRaceDetector(),
 	}
 	if r.maxFailures == 0 || r.timeLimit > 0 {
-		return opts // The user wants the run to go on, however slow its failures are.
+		return opts // -failures 0 and -for disable the CPU limits on failing code.
 	}
 
 	limits := newCPULimits(r.hangTimeout, r.race)
-	opts.HangBudget = limits.allHangs
+	opts.HangBudget = limits.hangBudget
 	if r.seeds.count > 0 {
-		return opts // Over many seeds, even rare slow failures would add up to the other limits.
+		return opts // With many seeds, even rare slow failures would exceed the limits below.
 	}
-	opts.SlowThreshold = limits.slowFailure
+	opts.SlowThreshold = limits.slowThreshold
 	if !r.isMergeable() {
-		opts.FailureBudget = limits.failingBinary
+		opts.FailureBudget = limits.failureBudget
 	}
 	return opts
 }
@@ -147,7 +151,8 @@ func (r *runCommand) canLimitRaceDetector() bool {
 	if !r.race || r.hasCustomSeeds() || r.isMergeable() {
 		return false
 	}
-	// All labs share one directory for their copied code, so only a single lab can be rebuilt.
+	// All labs share one directory for their copied code, so the second build is possible only in
+	// a run of a single lab.
 	if len(r.suites) != 1 || len(r.ws.Skipped) > 0 {
 		return false
 	}

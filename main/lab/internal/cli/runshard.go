@@ -18,7 +18,7 @@ import (
 // of the seeds. With -result, the shard saves its results as they arrive, so that an interrupted
 // run can resume, and "lab merge" can combine the shards.
 type shard struct {
-	share sweep.Share // which of how many shards this is
+	share sweep.Share // the shard's index, and the total number of shards
 	jobs  []runner.Job
 
 	path         string      // path of the result file, or "" without -result
@@ -57,8 +57,9 @@ func (r *runCommand) openShard(ctx context.Context, allJobs []runner.Job) (*shar
 }
 
 // newResultHeader returns the header of the result file, which describes the whole run.
-func (r *runCommand) newResultHeader(ctx context.Context, jobs []runner.Job) (sweep.Header,
-	error) {
+func (r *runCommand) newResultHeader(
+	ctx context.Context, jobs []runner.Job,
+) (sweep.Header, error) {
 	header := sweep.Header{
 		Share:      r.share,
 		Race:       r.race,
@@ -98,8 +99,9 @@ func (r *runCommand) newResultHeader(ctx context.Context, jobs []runner.Job) (sw
 
 // sourceChecksum returns the checksum of a suite's source code, with which "lab merge" verifies
 // that all shards tested the same code. Without -result, it returns "".
-func (r *runCommand) sourceChecksum(ctx context.Context, suite *workspace.BuiltSuite) (string,
-	error) {
+func (r *runCommand) sourceChecksum(
+	ctx context.Context, suite *workspace.BuiltSuite,
+) (string, error) {
 	if r.resultFile == "" {
 		return "", nil
 	}
@@ -124,7 +126,8 @@ func (s *shard) record(jobIndex int, results runner.BatchResult) error {
 	return s.file.Record(jobIndex, results)
 }
 
-// recordEarlyStop determines from the results whether the run ended early, and why.
+// recordEarlyStop sets s.stoppedByFailFast or s.stoppedByHangs if the run ended early. failFast is
+// the value of the -failfast flag.
 func (s *shard) recordEarlyStop(tallies []*runner.Tally, failFast bool) {
 	wasCanceled := func(t *runner.Tally) bool { return t.Aborted }
 	isIncomplete := func(t *runner.Tally) bool { return t.Aborted || t.Done < t.Job.Seeds }
@@ -142,7 +145,7 @@ func (s *shard) finish(tallies []*runner.Tally) error {
 		return nil
 	}
 
-	var stoppedJobs []int // indices of the jobs that ended because of their own failures
+	var stoppedJobs []int // indices of the jobs that stopped early because they failed
 	for i, tally := range tallies {
 		if tally.Stopped {
 			stoppedJobs = append(stoppedJobs, i)

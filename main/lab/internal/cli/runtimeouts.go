@@ -32,15 +32,17 @@ func (r *runCommand) setHangTimeouts() {
 	}
 }
 
-// cpuLimits bounds the CPU time that a run spends on code that is already known to fail.
+// cpuLimits bounds the CPU time that a run spends on code that is already known to fail. Each test
+// binary has its own budgets.
 type cpuLimits struct {
-	// slowFailure is the time after which a failing seed counts as hanging.
-	slowFailure time.Duration
-	// allHangs is the time that a test binary may spend on hanging seeds before it is stopped.
-	allHangs time.Duration
-	// failingBinary is the time after which a test binary that has a failure runs only the
-	// scenarios that have not had any seed yet.
-	failingBinary time.Duration
+	// slowThreshold is the CPU time above which a failing seed is treated like a hanging seed.
+	slowThreshold time.Duration
+	// hangBudget is the total CPU time for hanging seeds. When it is used up, the binary is
+	// stopped.
+	hangBudget time.Duration
+	// failureBudget is the CPU time for a binary with a failed seed. When it is used up, the
+	// binary runs only the scenarios that have not started yet.
+	failureBudget time.Duration
 }
 
 // newCPULimits returns limits that are proportional to hangTimeout, the value of -patience. With
@@ -53,8 +55,8 @@ func newCPULimits(hangTimeout time.Duration, race bool) cpuLimits {
 		hangTimeout *= raceSlowdown
 	}
 	return cpuLimits{
-		slowFailure:   hangTimeout / 5,
-		allHangs:      4 * hangTimeout,
-		failingBinary: 9 * hangTimeout,
+		slowThreshold: hangTimeout / 5,
+		hangBudget:    4 * hangTimeout,
+		failureBudget: 9 * hangTimeout,
 	}
 }

@@ -35,7 +35,7 @@ type seedProgress struct {
 	remaining    int
 	virtualTime  time.Duration
 	lostMessages int64
-	faultHits    int64 // number of messages, writes and processes that faults have affected
+	faultHits    int64 // number of messages, writes and processes affected by faults
 }
 
 // newSeedProgress returns the progress of a run of jobs that starts now.
@@ -53,7 +53,7 @@ func (p *seedProgress) subscribe(opts *runner.Options) {
 	opts.Notify = func(_ int, before, after runner.Snapshot) { p.update(before, after) }
 }
 
-// update counts a finished seed, given the totals of its job before and after the seed.
+// update counts a finished seed, given its job's counters from before and after the seed ran.
 func (p *seedProgress) update(before, after runner.Snapshot) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

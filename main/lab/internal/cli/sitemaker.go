@@ -54,8 +54,8 @@ func newSiteMaker(ctx context.Context, lang words.Language) (*siteMaker, error) 
 	return &siteMaker{lang: lang, store: site.Store{Root: root, Prebuilt: prebuilt}}, nil
 }
 
-// staticFiles returns the files that need no build, except for the manifest. withTours says
-// whether they may link to the recorded pages.
+// staticFiles returns the files that need no build. The caller must add the manifest, which lists
+// the programs. withTours controls whether the pages link to the recorded pages.
 func (m *siteMaker) staticFiles(ctx context.Context, withTours bool) (site.Files, error) {
 	files, err := site.PlaygroundFiles(m.store.Root, catalog.Labs, m.lang)
 	if err != nil {

@@ -27,7 +27,8 @@ func startJobMeter(out screen.Screen, name string, status *site.Progress) *progr
 // may run concurrently, but only one of them is shown at a time. After all jobs have ended, the
 // caller must call wait, which blocks until the remaining output has been printed.
 func reportJobProgress(ctx context.Context, jobs []*site.Job, out screen.Screen) (wait func()) {
-	// A script may read the server's URL from standard output, and then close the pipe.
+	// Prefer the log stream, because a script may close standard output once it has read the
+	// server's URL.
 	if out.Log != nil {
 		out.Writer = out.Log
 	}

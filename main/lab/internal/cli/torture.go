@@ -34,7 +34,7 @@ func defineTorture(flags *flag.FlagSet) action {
 	return runTorture
 }
 
-// runTorture runs the torture test of the system args[0], and passes its exit status on.
+// runTorture runs the torture test of the system named by args[0], and propagates its exit status.
 func runTorture(ctx context.Context, args []string, out screen.Screen) error {
 	name, ok := tortureCommands[optionalOperand(args)]
 	if !ok {
@@ -69,7 +69,7 @@ func runTorture(ctx context.Context, args []string, out screen.Screen) error {
 }
 
 // findOrBuildCommand returns the path of the command kv or pow. An installed lab uses the
-// executable next to itself, if there is one. Otherwise the command is built from source.
+// executable in its own directory, if there is one. Otherwise the command is built from source.
 func findOrBuildCommand(ctx context.Context, name string) (string, error) {
 	root, err := findTreeWithReferences(ctx)
 	if err != nil {

@@ -55,7 +55,7 @@ func defineTour(flags *flag.FlagSet) action {
 	}
 }
 
-// parseTourOperand returns the lab that args names, either as "raft" or as a path like "./raft/".
+// parseTourOperand returns the lab named by args[0], either as "raft" or as a path like "./raft/".
 func parseTourOperand(ctx context.Context, ws *workspace.Workspace,
 	args []string) (suites.Suite, error) {
 	if len(args) > 0 {
@@ -122,8 +122,11 @@ func listLabsWithTours(ctx context.Context, ws *workspace.Workspace) ([]suites.S
 	}
 
 	root := ws.Catalog.Root
-	agreement := suites.Suite{Name: "agreement", Root: root,
-		Dir: filepath.Join(root, agreementDir)}
+	agreement := suites.Suite{
+		Name: "agreement",
+		Root: root,
+		Dir:  filepath.Join(root, agreementDir),
+	}
 	labs := append(slices.Clone(ws.Catalog.Labs), agreement)
 	return slices.DeleteFunc(labs, func(lab suites.Suite) bool {
 		_, err := os.Stat(filepath.Join(lab.Dir, tour.File))

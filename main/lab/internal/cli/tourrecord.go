@@ -16,8 +16,8 @@ import (
 	"6.824/main/lab/internal/workspace"
 )
 
-// recordTour executes the example runs of a lab's tutorial, and stores their traces in labTour. It
-// reports its progress to status.
+// recordTour executes the example runs of a lab's tour (its tutorial), and stores their traces in
+// labTour. It reports its progress to status.
 func recordTour(ctx context.Context, ws *workspace.Workspace, lab suites.Suite,
 	labTour *tour.Tour, status *site.Progress) error {
 	if err := addExerciseHints(ws.Catalog, labTour); err != nil {
@@ -47,7 +47,7 @@ func recordTour(ctx context.Context, ws *workspace.Workspace, lab suites.Suite,
 
 // addExerciseHints gives each exercise of a tour a hint. An exercise shows the run of a mutant,
 // which is a solution with a deliberate bug, and asks the reader to find the bug. The hint says
-// what went wrong and which rule was violated, but does not give the bug away.
+// what went wrong and which rule was violated, but does not reveal the bug.
 func addExerciseHints(catalog *suites.Catalog, labTour *tour.Tour) error {
 	guides := map[string]*triage.Guide{} // keyed by suite name
 	for _, run := range labTour.Runs {
@@ -81,7 +81,7 @@ func addExerciseHints(catalog *suites.Catalog, labTour *tour.Tour) error {
 type tourRecorder struct {
 	ws         *workspace.Workspace
 	moduleRoot string
-	mutants    map[string][]string // the mutants that the tour uses
+	mutants    map[string][]string // names of the mutants that the tour uses
 
 	mu     sync.Mutex                       // guards suites
 	suites map[string]*workspace.BuiltSuite // the suites that have been built so far
@@ -117,6 +117,7 @@ func (r *tourRecorder) record(ctx context.Context, caseText []byte) (*trace.Trac
 	if err != nil {
 		return nil, err
 	}
+	// Replayed is empty if the test process exited without running the case.
 	if result.Replayed == "" {
 		return nil, saved.notRunError(outcome.Output)
 	}

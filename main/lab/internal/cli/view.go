@@ -22,7 +22,8 @@ import (
 // stdoutPath is the value of -o that selects standard output.
 const stdoutPath = "-"
 
-// htmlFormat is the default output format of "lab view".
+// htmlFormat is the default output format of "lab view". Package view documents that it is the
+// first element of Formats.
 var htmlFormat = view.Formats[0]
 
 // viewCommand implements "lab view", which converts the trace of a run to an HTML page or to
@@ -130,7 +131,7 @@ func (c *viewCommand) writeFailurePage(ctx context.Context, w io.Writer, run *tr
 
 	failure := &runner.Failure{
 		Check:        run.Footer.Failure.Check,
-		Command:      run.Header.Again,
+		Command:      run.Header.Again, // the command that reproduces the run
 		StoredReport: &contract.Report{Failure: *run.Footer.Failure},
 	}
 	page := triage.Page{Trace: run, Failure: failure, MaxEvents: c.maxEvents}

@@ -1,6 +1,6 @@
-// Package hints explains the failures of the suites in three steps: what broke, which rule says
-// so, and the likely mistake. Each suite keeps these texts in a file beside its checks, whose
-// format parse.go describes.
+// Package hints explains test failures at three levels of detail: what went wrong, which rule was
+// violated, and the likely mistake in the code. Each suite keeps these texts in its [File], whose
+// format is described in parse.go.
 package hints
 
 import (
@@ -19,37 +19,39 @@ import (
 // File is the name of the file with a suite's hints.
 const File = "hints.txt"
 
-// Steps is the number of steps in which a failure is explained. A user may ask for fewer.
-const Steps = 3
+// MaxLevel is the highest level of detail that a user can request with the -hints flag.
+const MaxLevel = 3
 
 //go:embed hints.words
 var wordsFile embed.FS
 
-// Texts has the headings and fixed phrases that are printed around hints, in each language.
+// Texts holds the headings and fixed phrases that are printed around hints, in each language.
 var Texts = words.MustLoad(wordsFile, "hints.words")
 
-// A Hint explains the failure of a check.
+// A Hint explains the failure of a check, which is a named assertion of a test suite.
 type Hint struct {
 	Check string // the name of the check
 	// Headline summarizes any failure of the check, in a lower-case clause of at most 55 columns.
 	// It may be empty.
-	Headline string
-	What     string   // what a failure of the check means
-	Harm     string   // what could go wrong for a user, in at most 85 columns; may be empty
-	Rule     string   // the rule that the code must follow, and its place in the paper
-	From     []string // the names of the mistakes that can make the check fail
+	Headline     string
+	What         string   // what a failure of the check means
+	Harm         string   // the possible impact on users, in at most 85 columns; optional
+	Rule         string   // the violated rule, with a reference to the paper
+	MistakeNames []string // names of the mistakes that can make the check fail
 }
 
 // A Mistake is a common bug in solutions of a lab.
 type Mistake struct {
 	Name string
-	// Text describes the mistake to the user. It may be empty if Evidence and Typical are empty,
-	// since no report can then name the mistake.
+	// Text describes the mistake to the user. It may be empty if FactNames and ReportPatterns are
+	// empty, because the mistake is then never suggested.
 	Text    string
-	Mutants []string // the names of the mutants that make this mistake
+	Mutants []string // names of the mutants (deliberately buggy solutions) with this mistake
 
-	Evidence []string        // the names of the facts in a trace that point to this mistake
-	Typical  []ReportPattern // a report that matches any of these points to this mistake
+	// The mistake may be suggested if the run's trace shows one of the facts in FactNames (see
+	// package evidence), or if the failure report matches one of ReportPatterns.
+	FactNames      []string
+	ReportPatterns []ReportPattern
 }
 
 // A Book holds the hints and the common mistakes of a suite, in one language.
@@ -61,7 +63,7 @@ type Book struct {
 }
 
 // Load reads the [File] of each directory that has one. If several files have a text for the same
-// check or mistake, the first text counts. A text without a translation stays in English.
+// check or mistake, the first one takes precedence. A text without a translation stays in English.
 func Load(lang words.Language, dirs ...string) (*Book, error) {
 	b := &Book{lang: lang}
 	for _, dir := range dirs {
@@ -92,22 +94,22 @@ func (b *Book) loadDir(dir string) error {
 	return b.parse(string(text), translations)
 }
 
-// AddLayer adds the book of a lower layer, such as the Raft under a key/value store, whose
-// checks also run in this suite. It prefixes the names of the mistakes with the layer's name, and
-// drops their report patterns, so that only facts in a trace can point to them.
+// AddLayer adds the book of a lower layer, such as the Raft under a key/value store, whose checks
+// also run in this suite. It prefixes the names of the mistakes with the layer's name, and drops
+// their report patterns, so that they are suggested only on evidence from the trace.
 func (b *Book) AddLayer(layer string, lower *Book) {
 	for _, m := range lower.Mistakes {
 		b.Mistakes = append(b.Mistakes, &Mistake{
-			Name:     layer + " " + m.Name,
-			Text:     Texts.Say(b.lang, "hint.below", "layer", layer, "mistake", m.Text),
-			Evidence: m.Evidence,
+			Name:      layer + " " + m.Name,
+			Text:      Texts.Say(b.lang, "hint.below", "layer", layer, "mistake", m.Text),
+			FactNames: m.FactNames,
 		})
 	}
 	for _, original := range lower.Hints {
 		hint := *original
-		hint.From = nil
-		for _, name := range original.From {
-			hint.From = append(hint.From, layer+" "+name)
+		hint.MistakeNames = nil
+		for _, name := range original.MistakeNames {
+			hint.MistakeNames = append(hint.MistakeNames, layer+" "+name)
 		}
 		b.Hints = append(b.Hints, &hint)
 	}

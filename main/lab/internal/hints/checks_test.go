@@ -111,7 +111,7 @@ func TestEveryCheckHasAHint(t *testing.T) {
 			require.NoError(t, err)
 			for _, h := range own.Hints {
 				assert.True(t, slices.Contains(names, h.Check), "%q is no check", h.Check)
-				for _, name := range h.From {
+				for _, name := range h.MistakeNames {
 					assert.NotNil(t, book.findMistake(name), "the mistake %s of %q", name, h.Check)
 				}
 			}

@@ -8,73 +8,81 @@ import (
 	"6.824/main/lab/internal/hints/evidence"
 )
 
-// maxGuesses is the highest number of mistakes that are suggested for one failure.
+// maxGuesses is the maximum number of mistakes suggested for one failure.
 const maxGuesses = 2
 
 // A Failure holds what is known about a failed run.
 type Failure struct {
 	Check string // the name of the first check that failed
-	// What is the text of the report: the observation, any warnings about misused RPCs, and the
-	// headings of the quoted code.
-	What     contract.Message
-	Findings []evidence.Finding // the facts in the run's trace, the earliest first
+	// ReportText is the text of the failure report: the description of the violation, any warnings
+	// about misused RPCs, and the headings of the source excerpts.
+	ReportText contract.Message
+	// Findings lists the suspicious behaviors found in the run's trace, the earliest first. Each
+	// is either a protocol violation, or a symptom that can also occur in correct code.
+	Findings []evidence.Finding
 }
 
 // A Guess is a mistake that may have caused a failure, with the evidence for it. At least one of
-// the two kinds of evidence is set.
+// Finding and Excerpt is set.
 type Guess struct {
 	*Mistake
-	Finding *evidence.Finding // the fact in the trace that points to the mistake, or nil
-	Excerpt contract.Message  // the part of the report that is typical of the mistake, or zero
+	Finding *evidence.Finding // the finding that indicates the mistake, or nil
+	Excerpt contract.Message  // the report text matching the mistake's patterns, or zero
 
-	basis        basis
+	rank         evidenceRank
 	findingIndex int // the position of the finding in Failure.Findings; 0 if there is no finding
 }
 
-// A basis is the kind of evidence on which a guess rests. Lower values are stronger.
-type basis int
+// An evidenceRank orders guesses by the strength of their evidence. Lower values are stronger.
+type evidenceRank int
 
 const (
-	basisBrokenRule    basis = iota // the trace shows that the code breaks a rule
-	basisSymptom                    // the trace shows a symptom, and the mistake fits the failure
-	basisTypicalReport              // only the report is typical of the mistake
+	// rankViolation means that the trace shows a protocol violation that indicates the mistake.
+	rankViolation evidenceRank = iota
+	// rankSymptom means that the trace shows a symptom of the mistake. In addition, either the
+	// failed check's hint lists the mistake, or the report matches one of the mistake's patterns.
+	rankSymptom
+	// rankReportOnly means that the report matches one of the mistake's patterns, but the trace
+	// shows no sign of the mistake.
+	rankReportOnly
 )
 
-// LikelyMistakes returns the mistakes for which a failure has evidence, the likeliest first. That
-// a mistake often fails the same check is not evidence by itself. Among findings of equal
-// strength, the earliest ranks highest, since the later findings may be its consequences.
+// LikelyMistakes returns up to maxGuesses mistakes that may have caused f, the likeliest first.
+// Each needs evidence in the trace or the report: a mistake is not suggested merely because the
+// failed check's hint lists it. Among guesses of equal rank, the one with the earliest finding
+// comes first, because later findings may be its consequences.
 func (b *Book) LikelyMistakes(f Failure) []Guess {
 	hint := b.HintFor(f.Check)
 	var guesses []Guess
 	for _, m := range b.Mistakes {
-		canFailCheck := hint != nil && slices.Contains(hint.From, m.Name)
-		if guess, ok := m.weighEvidence(f, canFailCheck); ok {
+		isListedInHint := hint != nil && slices.Contains(hint.MistakeNames, m.Name)
+		if guess, ok := m.weighEvidence(f, isListedInHint); ok {
 			guesses = append(guesses, guess)
 		}
 	}
 
 	slices.SortStableFunc(guesses, func(a, b Guess) int {
-		return cmp.Or(cmp.Compare(a.basis, b.basis), cmp.Compare(a.findingIndex, b.findingIndex))
+		return cmp.Or(cmp.Compare(a.rank, b.rank), cmp.Compare(a.findingIndex, b.findingIndex))
 	})
 	return guesses[:min(maxGuesses, len(guesses))]
 }
 
-// weighEvidence returns the guess that the mistake has caused a failure, or false if there is no
-// evidence for that. canFailCheck says whether the hint of the failed check lists the mistake.
-func (m *Mistake) weighEvidence(f Failure, canFailCheck bool) (Guess, bool) {
-	guess := Guess{Mistake: m, Excerpt: m.matchReport(f), basis: basisTypicalReport}
-	reportIsTypical := !guess.Excerpt.IsZero()
+// weighEvidence collects and ranks the evidence that m caused f. It returns false if the evidence
+// is insufficient. isListedInHint is true if the failed check's hint lists m as a possible cause.
+func (m *Mistake) weighEvidence(f Failure, isListedInHint bool) (Guess, bool) {
+	guess := Guess{Mistake: m, Excerpt: m.matchReport(f), rank: rankReportOnly}
+	reportMatches := !guess.Excerpt.IsZero()
 
 	i := m.strongestFinding(f.Findings)
 	if i < 0 {
-		return guess, reportIsTypical
+		return guess, reportMatches
 	}
 	switch {
 	case f.Findings[i].BreaksRule:
-		guess.basis = basisBrokenRule
-	case canFailCheck || reportIsTypical:
-		guess.basis = basisSymptom
-	default: // correct code may show a symptom, too
+		guess.rank = rankViolation
+	case isListedInHint || reportMatches:
+		guess.rank = rankSymptom
+	default: // a symptom alone is insufficient, since it can occur in correct code
 		return Guess{}, false
 	}
 	guess.Finding = &f.Findings[i]
@@ -82,10 +90,10 @@ func (m *Mistake) weighEvidence(f Failure, canFailCheck bool) (Guess, bool) {
 	return guess, true
 }
 
-// matchReport returns the part of a failure's report that is typical of the mistake, or the zero
-// message.
+// matchReport returns the excerpt of f's report for the first of m's patterns that matches, or the
+// zero Message if none matches.
 func (m *Mistake) matchReport(f Failure) contract.Message {
-	for _, pattern := range m.Typical {
+	for _, pattern := range m.ReportPatterns {
 		if excerpt := pattern.match(f); !excerpt.IsZero() {
 			return excerpt
 		}
@@ -93,12 +101,12 @@ func (m *Mistake) matchReport(f Failure) contract.Message {
 	return contract.Message{}
 }
 
-// strongestFinding returns the index of the first broken rule that points to the mistake, or else
-// the index of the first such symptom, or else -1.
+// strongestFinding returns the index of the best evidence for m in findings: the first protocol
+// violation that indicates m, or else the first symptom of m. It returns -1 if there is neither.
 func (m *Mistake) strongestFinding(findings []evidence.Finding) int {
 	firstSymptom := -1
 	for i, f := range findings {
-		if !slices.Contains(m.Evidence, f.Fact) {
+		if !slices.Contains(m.FactNames, f.Fact) {
 			continue
 		}
 		if f.BreaksRule {

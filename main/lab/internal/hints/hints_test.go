@@ -133,7 +133,7 @@ func TestEveryFactHasAMistake(t *testing.T) {
 	require.NoError(t, err)
 	var named []string
 	for _, m := range book.Mistakes {
-		named = append(named, m.Evidence...)
+		named = append(named, m.FactNames...)
 	}
 	slices.Sort(named)
 	var declared []string
@@ -152,7 +152,7 @@ func TestHintsNeedEvidence(t *testing.T) {
 			"@", name)))
 	}
 	likely := func(what string, seen ...evidence.Finding) (names []string) {
-		for _, g := range b.LikelyMistakes(Failure{Check: "c", What: contract.Term(what),
+		for _, g := range b.LikelyMistakes(Failure{Check: "c", ReportText: contract.Term(what),
 			Findings: seen}) {
 			require.True(t, g.Finding != nil || g.Excerpt.Key == "typical", g.Name)
 			names = append(names, g.Name)
@@ -176,7 +176,7 @@ func TestEverySignNamesWhatExists(t *testing.T) {
 	for _, dir := range conformance(t) {
 		book := load(t, dir)
 		for _, m := range book.Mistakes {
-			for _, s := range m.Typical {
+			for _, s := range m.ReportPatterns {
 				assert.Nil(t, s.legacy, "%s: use Typical, not Report", m.Name)
 				assert.True(t, s.Check == "" || book.HintFor(s.Check) != nil, "no check %q",
 					s.Check)
@@ -190,7 +190,8 @@ func TestEverySignNamesWhatExists(t *testing.T) {
 
 func TestSigns(t *testing.T) {
 	f := Failure{Check: "no panic",
-		What: contract.Say("%s panicked: %v", contract.Say("the boot of %s", "a"), "index [-1]")}
+		ReportText: contract.Say("%s panicked: %v", contract.Say("the boot of %s", "a"),
+			"index [-1]")}
 	for field, want := range map[string]string{
 		"Typical: check no panic":              "no panic",
 		"Typical: check no":                    "",
@@ -207,7 +208,7 @@ func TestSigns(t *testing.T) {
 	} {
 		b := &Book{}
 		require.NoError(t, b.add("Mistake: m\nText: t\nMutants:\n"+field))
-		assert.Equal(t, want, b.Mistakes[0].Typical[0].match(f).String(), field)
+		assert.Equal(t, want, b.Mistakes[0].ReportPatterns[0].match(f).String(), field)
 	}
 	for _, wrong := range []string{"", "key", "text a", "key a & key b"} {
 		assert.Error(t, new(Book).add("Mistake: m\nText: t\nMutants:\nTypical: "+wrong), wrong)

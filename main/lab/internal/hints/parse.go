@@ -7,8 +7,9 @@ import (
 	"6.824/main/lab/internal/lang/translation"
 )
 
-// parse adds the contents of a [File] to the book. The file consists of records that blank lines
-// separate. A record describes either a [Hint] or a [Mistake]:
+// parse adds the contents of a [File] to the book, using translations for the user-visible texts.
+// The file consists of records separated by blank lines. A record describes either a [Hint] or a
+// [Mistake]:
 //
 //	# A comment.
 //	Check: one vote per term | a server voted twice
@@ -24,8 +25,16 @@ import (
 //	Typical: check a vote is on disk before it is granted
 //	Mutants: vote-not-persisted
 //
-// An indented line continues the previous field. The headline after " | " is optional. A record
-// may repeat Check, for checks that share a hint, and Typical, whose value is a [ReportPattern].
+// An indented line continues the previous field.
+//
+// In a hint, Check is the name of a check, optionally followed by " | " and a headline. It may be
+// repeated for checks that share the hint. What explains the failure, the optional Harm gives its
+// impact, Rule states the violated rule, and From lists the mistakes that can cause it.
+//
+// In a mistake, Text describes the bug, and Mutants lists the deliberately buggy solutions that
+// contain it. Three optional fields say how to recognize it: Evidence lists facts to look for in
+// the trace, Typical is a [ReportPattern], and Report is the legacy form of Typical, a regular
+// expression. Typical and Report may be repeated.
 func (b *Book) parse(text string, translations translation.Passages) error {
 	for paragraph := range strings.SplitSeq(text, "\n\n") {
 		r, err := parseRecord(paragraph)
@@ -51,23 +60,24 @@ func (b *Book) parse(text string, translations translation.Passages) error {
 	return nil
 }
 
-// addHints adds a hint for each check of a record.
+// addHints adds one hint for each Check field in r.
 func (b *Book) addHints(r record, translations translation.Passages) {
 	for _, value := range r["Check"] {
 		check, headline, _ := strings.Cut(value, " | ")
 		b.Hints = append(b.Hints, &Hint{
-			Check:    check,
-			Headline: translations.Translate(headline),
-			What:     translations.Translate(r.text("What")),
-			Harm:     translations.Translate(r.text("Harm")),
-			Rule:     translations.Translate(r.text("Rule")),
-			From:     r.list("From"),
+			Check:        check,
+			Headline:     translations.Translate(headline),
+			What:         translations.Translate(r.text("What")),
+			Harm:         translations.Translate(r.text("Harm")),
+			Rule:         translations.Translate(r.text("Rule")),
+			MistakeNames: r.list("From"),
 		})
 	}
 }
 
-// addMistake adds the mistake of a record. If the book already has a mistake of that name, the
-// record adds to its mutants and its evidence, and supplies its text if that is missing.
+// addMistake adds the mistake described by r. If the book already has a mistake with that name, r
+// is merged into it: mutants and facts are appended, Text is used only if the mistake has none,
+// and r's report patterns are ignored.
 func (b *Book) addMistake(r record, translations translation.Passages) error {
 	name := r.text("Mistake")
 	m := b.findMistake(name)
@@ -76,7 +86,7 @@ func (b *Book) addMistake(r record, translations translation.Passages) error {
 		if err != nil {
 			return fmt.Errorf("the mistake %s: %w", name, err)
 		}
-		m = &Mistake{Name: name, Typical: patterns}
+		m = &Mistake{Name: name, ReportPatterns: patterns}
 		b.Mistakes = append(b.Mistakes, m)
 	}
 
@@ -84,14 +94,15 @@ func (b *Book) addMistake(r record, translations translation.Passages) error {
 		m.Text = translations.Translate(r.text("Text"))
 	}
 	m.Mutants = append(m.Mutants, r.list("Mutants")...)
-	m.Evidence = append(m.Evidence, r.list("Evidence")...)
+	m.FactNames = append(m.FactNames, r.list("Evidence")...)
 	return nil
 }
 
 // A record maps the name of each field to its values, one for each occurrence of the field.
 type record map[string][]string
 
-// parseRecord parses lines of the form "Name: value", with their continuation lines.
+// parseRecord parses lines of the form "Name: value", with their continuation lines. It skips
+// comments and blank lines.
 func parseRecord(paragraph string) (record, error) {
 	r := record{}
 	currentField := ""
@@ -120,7 +131,7 @@ func parseRecord(paragraph string) (record, error) {
 // text returns the values of a field, joined by spaces.
 func (r record) text(field string) string { return strings.Join(r[field], " ") }
 
-// list returns the names in a field, which commas or spaces separate.
+// list splits the value of a field at commas and spaces.
 func (r record) list(field string) []string {
 	return strings.FieldsFunc(r.text(field), func(c rune) bool { return c == ',' || c == ' ' })
 }
@@ -132,7 +143,8 @@ func (r record) isHint() bool {
 }
 
 // isMistake reports whether the record has all fields that a mistake requires. Text is required
-// only if a report can name the mistake.
+// only if the record has an Evidence, Typical or Report field, because otherwise the mistake is
+// never shown to a user.
 func (r record) isMistake() bool {
 	if r["Mistake"] == nil || r["Mutants"] == nil {
 		return false

@@ -8,21 +8,22 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// A ReportPattern matches the failure reports that are typical of a mistake. A report matches if it
-// meets all conditions that are not empty. In a [File], " & " joins the conditions:
+// A ReportPattern matches the failure reports that are typical of a mistake. A report matches if
+// it meets the conditions in all non-empty fields. In a [File], each condition is a keyword
+// (check, key, node or value) and an operand, and conditions are separated by " & ":
 //
 //	Typical: check no panic & value index out of range
 //	Typical: key %s has heard of no leader for
 //
 // Use a check as the sole condition only if no other mistake is likely to fail that check.
 type ReportPattern struct {
-	Check  string   // the name of the check that has failed
-	Key    string   // a prefix of the English format of one of the report's messages
+	Check  string   // the name of the failed check
+	Key    string   // a prefix of the English format string of a message in the report
 	Node   string   // the name of a node that is an argument of one of the messages
-	Values []string // substrings of arguments that are not translated, such as Go's errors
+	Values []string // substrings of untranslated arguments, such as Go's error texts
 
-	// legacy, if not nil, replaces the conditions above. It comes from a field "Report", which the
-	// files of earlier releases have, and is matched against the English text "CHECK: WHAT".
+	// legacy, if not nil, replaces the conditions above. It comes from the "Report" field used by
+	// earlier releases, and is matched against the English text "CHECK: REPORT TEXT".
 	legacy *regexp.Regexp
 }
 
@@ -46,7 +47,7 @@ func parseReportPatterns(r record) ([]ReportPattern, error) {
 	return patterns, nil
 }
 
-// parseReportPattern parses the value of a field "Typical".
+// parseReportPattern parses the value of a "Typical" field.
 func parseReportPattern(value string) (ReportPattern, error) {
 	errSyntax := fmt.Errorf("%q: want at most one check, key and node, and values", value)
 	var p ReportPattern
@@ -72,21 +73,22 @@ func parseReportPattern(value string) (ReportPattern, error) {
 }
 
 // match returns an excerpt of a failure's report that shows the user why the pattern matches, or
-// the zero message if it does not match. The excerpt is for the most specific condition.
+// the zero message if it does not match. The excerpt comes from the first condition that is set,
+// in the order Key, Values, Check, Node.
 func (p ReportPattern) match(f Failure) contract.Message {
 	if p.legacy != nil {
-		return contract.Verbatim(p.legacy.FindString(f.Check + ": " + f.What.String()))
+		return contract.Verbatim(p.legacy.FindString(f.Check + ": " + f.ReportText.String()))
 	}
 	if p.Check != "" && p.Check != f.Check {
 		return contract.Message{}
 	}
 	isNode := func(m contract.Message) bool { return m.Text == p.Node }
-	if p.Node != "" && findMessage(f.What, isNode).IsZero() {
+	if p.Node != "" && findMessage(f.ReportText, isNode).IsZero() {
 		return contract.Message{}
 	}
 	for _, value := range p.Values {
 		hasValue := func(m contract.Message) bool { return strings.Contains(m.Text, value) }
-		if findMessage(f.What, hasValue).IsZero() {
+		if findMessage(f.ReportText, hasValue).IsZero() {
 			return contract.Message{}
 		}
 	}
@@ -94,7 +96,7 @@ func (p ReportPattern) match(f Failure) contract.Message {
 	switch {
 	case p.Key != "":
 		hasKey := func(m contract.Message) bool { return strings.HasPrefix(m.Key, p.Key) }
-		return findMessage(f.What, hasKey)
+		return findMessage(f.ReportText, hasKey)
 	case len(p.Values) > 0:
 		return contract.Verbatim(p.Values[len(p.Values)-1])
 	case p.Check != "":

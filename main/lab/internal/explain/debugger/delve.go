@@ -55,8 +55,8 @@ func (s Session) Run(ctx context.Context, in io.Reader, out io.Writer) error {
 		return err
 	}
 
-	// Delve uses Ctrl-C to pause the program, so Ctrl-C must not end lab. This must come after
-	// Start, because a child process inherits ignored signals.
+	// Delve uses Ctrl-C to pause the program, so Ctrl-C must not terminate this process. This must
+	// come after Start, because a child process inherits ignored signals.
 	signal.Ignore(os.Interrupt)
 	defer signal.Reset(os.Interrupt)
 
@@ -95,12 +95,13 @@ func (s Session) testArgs() []string {
 	return append(args,
 		"-lab.replay="+s.Case,
 		fmt.Sprint("-lab.break=", breakAt),
-		// Virtual time stands still while the user steps, which must not count as a hang.
+		// Virtual time does not advance while the user steps, which must not count as a hang.
 		"-lab.patience=1000h",
 	)
 }
 
 // testEnv returns the environment variables that the test binary needs in addition to the user's.
+// ExactVariable declares that -test.run holds the test's Go name, not its name in an assignment.
 func (s Session) testEnv() []string {
 	return append([]string{"GOMAXPROCS=1", contract.ExactVariable + "=1"}, s.Binary.Env...)
 }

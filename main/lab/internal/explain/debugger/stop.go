@@ -12,7 +12,7 @@ import (
 )
 
 // A Stop is a point in the virtual time of a simulated run. The debugger stops just before that
-// time, when the message or timer that causes the next events has not been handled yet.
+// time, before any message or timer due at that time is handled.
 type Stop struct {
 	At     time.Duration
 	Events []trace.Event // the events that happen exactly at that time, if any
@@ -48,7 +48,7 @@ func AtFailure(run *trace.Trace) (Stop, error) {
 
 	switch failedCheck {
 	case sim.NoPanic:
-		// A panic is detected at the moment at which it happens.
+		// A panic is detected immediately, so failedAt is exact.
 		return newStop(events, failedAt), nil
 	case sim.CheckLinearizable.Name:
 		if reply, ok := findWrongReply(run, events); ok {
@@ -56,8 +56,8 @@ func AtFailure(run *trace.Trace) (Stop, error) {
 		}
 	}
 
-	// A check may detect a violation late, at a time when none of the user's code is running. Go
-	// back to the last event.
+	// A check may detect a violation late, at a time when none of the user's code is running. Stop
+	// at the last event up to that time instead.
 	for _, event := range slices.Backward(events) {
 		if event.At <= failedAt {
 			return newStop(events, event.At), nil
@@ -66,9 +66,10 @@ func AtFailure(run *trace.Trace) (Stop, error) {
 	return newStop(events, failedAt), nil
 }
 
-// firstViolation returns the name of the first check that failed, and the time of the failure.
-// A run can continue after a failed check, so it looks for the first line of the trace's timeline
-// that is marked "BROKEN". If there is none, it returns the check that ended the run.
+// firstViolation returns the name of the first check that failed, and the time of the failure. A
+// run can continue after a failed check, so firstViolation looks for the first line of the
+// timeline (run.Story) that is marked "BROKEN". If there is none, it returns the check that ended
+// the run.
 func firstViolation(run *trace.Trace) (name string, at time.Duration) {
 	for _, line := range run.Story {
 		if line.Who == "BROKEN" {

@@ -20,14 +20,14 @@ const noParent = -1
 
 // A Gap is a block that few or no seeds executed.
 type Gap struct {
-	instrument.Spot
-	Seeds int // upper bound on the number of seeds that executed the block
-	size  int // number of statements with an effect, including those in nested blocks
+	instrument.Spot     // the block's source position and kind
+	Seeds           int // upper bound on the number of seeds that executed the block
+	size            int // number of statements with an effect, including those in nested blocks
 }
 
-// Gaps returns the coverage gaps of a run, largest first. It omits the gaps inside other gaps, and
-// dead code that no executed function refers to. It returns nil if coverage data is missing for
-// any seed.
+// Gaps returns the coverage gaps of a run, largest first. tallies holds the results of each
+// scenario. It omits the gaps inside other gaps, and dead code that no executed function refers
+// to. It returns nil if coverage data is missing for any seed.
 func Gaps(tallies []*runner.Tally) []Gap {
 	if slices.ContainsFunc(tallies, lacksCoverageData) {
 		return nil
@@ -140,7 +140,8 @@ func (f *gapFinder) find() map[instrument.Spot]Gap {
 }
 
 // visit records the gaps in a block and in the functions that the block refers to. It returns the
-// size of the block, or 0 if the block is skipped.
+// block's statement count, including nested blocks, or 0 if the block is irrelevant or was already
+// visited.
 func (f *gapFinder) visit(index int) int {
 	block := f.blocks[index]
 	if f.visited[index] || f.isIrrelevant(block) {
@@ -169,7 +170,7 @@ func (f *gapFinder) isIrrelevant(block instrument.Block) bool {
 	if !f.scope.contains(block) {
 		return true
 	}
-	// A routine block only logs, asserts or gives up after an error.
+	// Routine is set for a block that only logs, asserts or handles a fatal error.
 	if block.Routine && !f.wasExecuted(block) {
 		return true
 	}
@@ -194,7 +195,7 @@ func (f *gapFinder) startsGap(block instrument.Block) bool {
 }
 
 // belongsToUntestedFeature reports whether the block's condition, or a function that the block
-// calls, is about a feature that the run did not test, such as snapshots.
+// calls, mentions a feature that the run did not test, such as snapshots.
 func (f *gapFinder) belongsToUntestedFeature(block instrument.Block) bool {
 	if f.scope.mentionsUntestedFeature(block.Guard) {
 		return true

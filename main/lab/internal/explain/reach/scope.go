@@ -21,11 +21,13 @@ type feature struct {
 	keywords *regexp.Regexp // matches identifiers that are typical of the feature
 }
 
+// features lists the features that a partial run may leave untested.
 var features = []feature{
 	{
 		name:   "log",
 		suites: []string{"raft"},
-		// "entr" must not match AppendEntries, which elections need for their heartbeats.
+		// "(^|[^d])entr" matches "entry" and "entries", but not AppendEntries, which elections
+		// need for their heartbeats.
 		keywords: regexp.MustCompile(`(?i)log|(^|[^d])entr|commit|appl|index|match|conflict`),
 	},
 	{
@@ -55,13 +57,13 @@ var features = []feature{
 	},
 }
 
-// isTestedBy reports whether the tally's scenario is about the feature.
+// isTestedBy reports whether tally is the result of a scenario that targets the feature.
 func (f feature) isTestedBy(tally *runner.Tally) bool {
 	scenario := tally.Job.Scenario
 	return scenario.About.Has(contract.Part(f.name)) || grade.GradedPart(scenario) == f.name
 }
 
-// courseSupportFile matches the files in a student's repository that the course provides, such as
+// courseSupportFile matches the course-provided files in a student's repository, such as
 // raft/persister.go.
 var courseSupportFile = regexp.MustCompile(
 	`/((config|persister|proxy)|(raft1|rsm)/server|shardcfg/\w+)\.go$`)
@@ -70,7 +72,7 @@ var courseSupportFile = regexp.MustCompile(
 // not reported: a user who tests only elections expects that the snapshot code does not run.
 type scope struct {
 	binary   testbin.Binary
-	untested []feature // the features of the suite that no scenario of the run was about
+	untested []feature // the suite's features that no scenario in the run targeted
 }
 
 // newScope returns the scope of the binary to which all the tallies belong.
@@ -78,7 +80,7 @@ func newScope(tallies []*runner.Tally) scope {
 	job := tallies[0].Job
 	s := scope{binary: job.Binary}
 	if job.Binary.OwnTests {
-		return s // A repository's own tests do not declare which features they are about.
+		return s // A repository's own tests do not declare which features they target.
 	}
 
 	for _, f := range features {

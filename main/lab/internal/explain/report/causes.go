@@ -14,7 +14,7 @@ import (
 type causeRow struct {
 	ordinal     string // the cause's number, set only in its first row
 	description string
-	position    string // the source line that is blamed, or "" if none is shown
+	position    string // the suspected source line, as "file:line"; may be ""
 }
 
 // printCauses prints a numbered list of the causes of failure, with their source positions aligned
@@ -36,8 +36,8 @@ func printCauses(out screen.Screen, groups []runner.Group) {
 	}
 }
 
-// causeRows returns a row for each check that fails in each group. A group's rows end with the
-// checks that failed only later in a run, after another check.
+// causeRows returns a row for each check that fails in each group. A run can continue after its
+// first failed check and fail a second check. These follow-up failures come last in each group.
 func causeRows(out screen.Screen, groups []runner.Group) []causeRow {
 	var rows []causeRow
 	for i, group := range groups {
@@ -56,7 +56,8 @@ func causeRows(out screen.Screen, groups []runner.Group) []causeRow {
 			name := out.Words.Of(failure.Symptom().SecondCheck)
 			row := causeRow{description: out.Say("later in a run, this check fails: %s", name)}
 
-			// After shrinking, the report may be of a shorter run without the second failure.
+			// Then describes the second failure. It can be nil if the run was minimized, because
+			// the shorter run may end before that failure.
 			if second := failure.Report().Then; second != nil {
 				row.position = runner.BlamedLocation(second)
 			}

@@ -20,7 +20,7 @@ type Changes struct {
 	Masked []string
 	// StillFailing lists the checks that fail again in the same scenario.
 	StillFailing []string
-	// NewlyFailing lists the checks that fail with a seed with which they passed before.
+	// NewlyFailing lists the checks that now fail on a seed that passed before.
 	NewlyFailing []string
 
 	UnconfirmedFixes []UnconfirmedFix
@@ -30,9 +30,9 @@ type Changes struct {
 // An UnconfirmedFix is a check that failed before and passes now, but in too few seeds to count as
 // fixed.
 type UnconfirmedFix struct {
-	Headline string
-	Seeds    int                    // number of seeds that pass now
-	Before   lastrun.ViolationStats // how often the check failed before
+	Headline      string
+	PassedSeeds   int                    // number of seeds that pass now
+	PreviousStats lastrun.ViolationStats // how often the check failed before
 }
 
 // A Relapse is a check that passed all seeds of the run, but failed again when lab replayed a
@@ -60,14 +60,15 @@ func (v *Verdict) printChanges(out screen.Screen) {
 
 // print prints how many seeds pass now, and how often the check failed before.
 func (fix UnconfirmedFix) print(out screen.Screen) {
-	before := out.Say("%d of %s", fix.Before.Failed, number.Count(fix.Before.Total))
+	before := out.Say("%d of %s", fix.PreviousStats.Failed, number.Count(fix.PreviousStats.Total))
 
-	// A seed above the number of seeds that ran was picked on purpose, so the failure rate of that
-	// run is meaningless.
-	if int64(fix.Before.Total) < fix.Before.Seed {
-		before = out.Say("seed %d", fix.Before.Seed)
+	// If the failing seed's number exceeds the number of seeds that ran, the user chose that seed.
+	// A failure rate would then be meaningless, so print the seed instead.
+	if int64(fix.PreviousStats.Total) < fix.PreviousStats.Seed {
+		before = out.Say("seed %d", fix.PreviousStats.Seed)
 	}
-	heading := out.Say("not seen in %s; before, it showed in %s:", number.Seeds(fix.Seeds), before)
+	heading := out.Say("not seen in %s; before, it showed in %s:", number.Seeds(fix.PassedSeeds),
+		before)
 	fmt.Fprintln(out, heading, fix.Headline)
 }
 

@@ -23,7 +23,8 @@ func compactFields(out screen.Screen, f *runner.Failure) []contract.Field {
 		case contract.StoryField, contract.EventsField:
 			field.Lines = wrapTimeline(out, field.Lines)
 		case contract.LaterField:
-			// This field quotes the code behind the run's second failure. One line is enough.
+			// This field quotes the source code for the run's second failure (Report.Then). Keep
+			// only its first line.
 			field.Lines = firstQuotedLine(out, f.Report().Then)
 		case contract.AgainField, contract.WholeField, contract.TraceField, contract.PageField,
 			logField, contract.FaultsField:
@@ -82,6 +83,7 @@ func firstQuotedLine(out screen.Screen, failure *contract.Failure) []contract.Li
 }
 
 // compactText shortens the stack traces in text, drops blank lines, and wraps the other lines.
+// quotes holds the report's source excerpts; see [compactStackTraces].
 func compactText(text string, quotes []contract.Quote) []contract.Line {
 	var lines []contract.Line
 	for _, line := range compactStackTraces(text, quotes) {
@@ -94,11 +96,13 @@ func compactText(text string, quotes []contract.Quote) []contract.Line {
 
 // compactStackTraces splits text into lines, and replaces the two lines of each Go stack frame
 // with one line, such as "raft.go:42  raft.(*Raft).Start". It drops the frames outside the code
-// under test, and the frames whose source line the report already shows in quotes.
+// under test, and the frames whose source line already appears in quotes, the report's source
+// excerpts.
 func compactStackTraces(text string, quotes []contract.Quote) []string {
 	isQuoted := map[string]bool{} // keyed by "file:line"
 	for _, quote := range quotes {
 		for _, line := range quote.Lines {
+			// An InText quote is not printed separately, so its frames must stay.
 			isQuoted[fmt.Sprint(line.File, ":", line.Line)] = !quote.InText
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// conclusiveSeeds returns the number of a scenario's finished seeds that tested something. The
-// other seeds passed only because the situation that the scenario tests never came up.
+// conclusiveSeeds returns the number of a scenario's finished seeds that were not vacuous. A seed
+// is vacuous if it passed only because the situation that the scenario tests never occurred.
 func conclusiveSeeds(tally *runner.Tally) int {
 	return tally.Done - tally.VacuousSeeds
 }
@@ -16,14 +16,14 @@ func hasPassed(tally *runner.Tally) bool {
 	return tally.OK() && conclusiveSeeds(tally) > 0
 }
 
-// isUndecided reports whether a scenario was stopped early, before any seed failed a check that
-// the MIT course has too.
+// isUndecided reports whether a scenario was stopped early without a failure that counts against
+// it. Only failures of checks that the MIT course's tests also make are counted.
 func isUndecided(tally *runner.Tally) bool {
 	stoppedEarly := tally.Aborted || tally.Done < tally.Job.Seeds
 	return stoppedEarly && tally.CountedFailures() == 0
 }
 
-// allInconclusive reports whether seeds have run, but none of them tested anything.
+// allInconclusive reports whether at least one seed ran, and all seeds were vacuous.
 func allInconclusive(sums runner.Sums) bool {
 	return sums.Done > 0 && sums.VacuousSeeds == sums.Done
 }

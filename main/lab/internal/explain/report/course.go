@@ -25,8 +25,7 @@ func (v *Verdict) printCourseResults(out screen.Screen) {
 	}
 }
 
-// isComparableToCourse reports whether the run says anything about how the code would do in the
-// course's tests.
+// isComparableToCourse reports whether the run's results can predict those of the course's tests.
 func (v *Verdict) isComparableToCourse() bool {
 	// The course's tests have none of the faults that -inject adds.
 	hasInjectedFaults := func(t *runner.Tally) bool { return t.Job.Binary.ExtraFaults != "" }
@@ -34,6 +33,7 @@ func (v *Verdict) isComparableToCourse() bool {
 		return false
 	}
 	return slices.ContainsFunc(v.Tallies, func(t *runner.Tally) bool {
+		// CodeDir is set if the code comes from a course repository.
 		return t.Job.Scenario.Course || t.Job.Binary.CodeDir != ""
 	})
 }
@@ -68,7 +68,7 @@ func (v *Verdict) printCourseFailures(out screen.Screen) {
 }
 
 // classifyFailure adds a failed scenario to the matching list in results. It does nothing for a
-// scenario that passed.
+// scenario that passed. opinion is the result of [Verdict.secondOpinion], or the zero value.
 func classifyFailure(results *grade.CourseSummary, tally *runner.Tally, opinion grade.Opinion) {
 	scenario := tally.Job.Scenario
 	if tally.HasRace() {
@@ -104,8 +104,8 @@ func countCourseTest(results *grade.CourseSummary, tally *runner.Tally) {
 	}
 }
 
-// secondOpinion returns what is known about whether the course's original test would fail like our
-// scenario did. It returns false if nothing is known.
+// secondOpinion returns evidence on whether the course's original test would also fail, given the
+// result of our version of that test. It returns false if there is no such evidence.
 func (v *Verdict) secondOpinion(out screen.Screen, tally *runner.Tally) (grade.Opinion, bool) {
 	if opinion, ok := estimateMapReduceOpinion(out, tally); ok {
 		return opinion, true

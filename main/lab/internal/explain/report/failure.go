@@ -11,7 +11,8 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// ScreenRows is the target height of a failure report that is printed by itself, without hints.
+// ScreenRows is the target height, in terminal rows, of a standalone failure report, excluding
+// hints.
 const ScreenRows = 40
 
 // Full formats a failure's complete report, without its [Notes].
@@ -25,8 +26,8 @@ func Notes(out screen.Screen, f *runner.Failure) string {
 }
 
 // WithoutCommands formats a scenario's first failure on one screen, in English, and leaves out the
-// commands that reproduce the failure. If no seed failed, it explains why the scenario tested too
-// little to pass.
+// commands that reproduce the failure. A scenario can also fail as vacuous, if the situation that
+// it tests occurred too rarely. The result then explains that instead.
 func WithoutCommands(tally *runner.Tally) string {
 	out := screen.Plain(nil)
 	if tally.FirstFailure == nil {
@@ -46,7 +47,7 @@ func WithoutCommands(tally *runner.Tally) string {
 }
 
 // ForGrade returns a failure's report and notes, translated, for storing in a grade. The report is
-// shortened to about maxRows rows, unless the failing run has been shrunk.
+// shortened to about maxRows rows, unless the failing run was minimized.
 func ForGrade(out screen.Screen, f *runner.Failure, maxRows int) *contract.Report {
 	fields := reportFields(out, f)
 	if f.Shrunk == nil && CountRows(Full(out, f)) > maxRows {
@@ -67,8 +68,8 @@ func (v *Verdict) printFullReports(out screen.Screen) {
 	for _, group := range groups {
 		subgroups := group.SplitByCheck()
 
-		// A check that failed only later in a run may have a cause of its own, so that run gets a
-		// report as well.
+		// A run can continue after its first failed check and fail a second check. The second
+		// failure may have a different cause, so report such a run as well.
 		for _, failure := range group.FollowUpFailures(groups) {
 			isReported := slices.ContainsFunc(subgroups, func(g runner.Group) bool {
 				return g[0] == failure
@@ -111,8 +112,8 @@ func formatSimilarFailures(out screen.Screen, group runner.Group) string {
 	return wrappedField(out, alsoField, text).In(out.Words)
 }
 
-// countFailedSeeds returns the number of failed seeds in group. Each stored failure also stands
-// for the seeds that failed with the same symptom.
+// countFailedSeeds returns the number of failed seeds in group. Each stored failure represents its
+// own seed, plus Duplicates other seeds with the same symptom.
 func countFailedSeeds(group runner.Group) int {
 	seeds := 0
 	for _, f := range group {

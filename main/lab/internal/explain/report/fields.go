@@ -11,11 +11,11 @@ import (
 
 // Labels of the fields that lab adds to the failure report of a test binary.
 const (
-	alsoField contract.Label = "also" // other seeds that fail the same check
-	harmField contract.Label = "harm" // what the bug could do to a user of the system
-	logField  contract.Label = "log"  // where to find the log output of the code under test
-	raftField contract.Label = "Raft" // whether the Raft below a service passes its own tests
-	seenField contract.Label = "seen" // evidence that lab found in the trace
+	alsoField     contract.Label = "also" // other seeds that fail the same check
+	harmField     contract.Label = "harm" // what the bug could do to a user of the system
+	logField      contract.Label = "log"  // where to find the log output of the code under test
+	raftField     contract.Label = "Raft" // whether a service's underlying Raft passes its tests
+	evidenceField contract.Label = "seen" // evidence that lab found in the trace
 )
 
 // reportFields returns the fields of a failure's report, including the fields that package triage
@@ -26,10 +26,12 @@ func reportFields(out screen.Screen, f *runner.Failure) []contract.Field {
 		evidence = contract.Message{} // The hints below the report show the same evidence.
 	}
 	triageFields := []contract.Field{
-		wrappedField(out, seenField, evidence),
+		wrappedField(out, evidenceField, evidence),
 		wrappedField(out, harmField, contract.Verbatim(f.Impact)),
 	}
 
+	// Edit a copy. More holds the report's additional fields, and AgainField labels the command
+	// that reproduces the failure.
 	report := *f.Report()
 	report.More = slices.Concat(triageFields, report.More)
 	if !slices.ContainsFunc(report.More, hasLabel(contract.AgainField)) {
@@ -64,6 +66,7 @@ func noteFields(out screen.Screen, f *runner.Failure) []contract.Field {
 	}
 
 	for _, hint := range f.Hints {
+		// SeeField holds a command that demonstrates the mistake, which must not be wrapped.
 		if hint.Label == runner.SeeField {
 			fields = append(fields, commandField(out, hint))
 			continue

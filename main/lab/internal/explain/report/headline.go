@@ -59,11 +59,11 @@ func failureTitle(out screen.Screen, f runner.FailedSeed) string {
 	return failLabel(out) + " " + out.Say("%s: %s", qualifiedName(f.Tally), description)
 }
 
-// describeFrequency says how many seeds of the scenario failed like f. The text begins with the
-// failure's headline, if there is one.
+// describeFrequency says how many seeds of the scenario failed in the same way as f. The text
+// begins with the failure's headline, if there is one.
 func describeFrequency(out screen.Screen, f runner.FailedSeed) string {
 	tally := f.Tally
-	recorded := 0  // failed seeds whose symptom is known
+	recorded := 0  // failed seeds whose details were stored
 	sameCheck := 0 // failed seeds that failed the same check as f
 	for _, other := range tally.Failures() {
 		recorded += 1 + other.Duplicates
@@ -72,7 +72,8 @@ func describeFrequency(out screen.Screen, f runner.FailedSeed) string {
 		}
 	}
 
-	// Failures with an unusual cluster size are ranked last, even if their seed is lower.
+	// f normally has the lowest failing seed. That is not guaranteed if some seeds used an unusual
+	// cluster size, because their failures are ranked last.
 	isLowestSeed := tally.Failed == 1 || tally.Counters[contract.UnusualSize] == 0
 	failed := number.Count(tally.Failed)
 	total := number.Seeds(tally.Done)

@@ -12,13 +12,14 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// This file reports what a run did not test, so that "ok" never claims too much.
+// This file reports what a run did not test, so that a passing verdict is not misleading.
 
 // Omissions describes the labs and features that the run left out. It returns nil if the run was
 // complete.
 func (v *Verdict) Omissions() []contract.Message {
 	omissions := slices.Clone(v.Gaps)
-	if missing := describeMissingFeatures(v.Tallies); !missing.IsZero() && !v.guided {
+	// A guided run follows the steps of an assignment, and disables later features on purpose.
+	if missing := describeMissingFeatures(v.Tallies); !missing.IsZero() && !v.isGuided {
 		omissions = append(omissions, missing)
 	}
 	return omissions
@@ -70,7 +71,7 @@ func (v *Verdict) printSkipped(out screen.Screen) {
 		}
 	}
 
-	// printMissingTests reports the scenarios that have no test function.
+	// Exclude the scenarios without a test function, which printMissingTests reports.
 	skipped := slices.DeleteFunc(slices.Clone(v.Skipped), isMissingTest)
 	for _, line := range SummarizeSkips(skipped) {
 		printFaint(out, out.Say("skipped %s", line))
@@ -154,7 +155,7 @@ func (v *Verdict) printMissingTests(out screen.Screen) {
 }
 
 // printVacuous reports the scenarios that count as failed although every seed passed, because the
-// situation that they test came up too rarely.
+// situation that they test occurred too rarely.
 func (v *Verdict) printVacuous(out screen.Screen) {
 	for _, tally := range v.Tallies {
 		if reason := tally.VacuityMessage(); !reason.IsZero() {

@@ -43,8 +43,10 @@ func pageFields(out screen.Screen, f runner.Failure) (primary, secondary []playp
 	f.ObservedInHints = false
 
 	// reportFields wraps these two fields for the terminal, but a browser wraps text itself.
-	unwrapped := map[contract.Label]string{seenField: f.Observations.In(out.Words),
-		harmField: f.Impact}
+	unwrapped := map[contract.Label]string{
+		evidenceField: f.Observations.In(out.Words),
+		harmField:     f.Impact,
+	}
 
 	for _, field := range reportFields(out, &f) {
 		converted := playpage.Field{
@@ -52,7 +54,7 @@ func pageFields(out screen.Screen, f runner.Failure) (primary, secondary []playp
 			Text:  cmp.Or(unwrapped[field.Label], field.Text(out.Words)),
 		}
 		switch field.Label {
-		case contract.WhatField, contract.ErrorField, seenField, harmField:
+		case contract.WhatField, contract.ErrorField, evidenceField, harmField:
 			primary = append(primary, converted)
 		case contract.CodeField, contract.StoryField, contract.EventsField, contract.PageField:
 			// The page has its own views of code and events, and needs no link to itself.
@@ -85,7 +87,7 @@ func findViolatingEvent(report *contract.Report, run *trace.Trace) int {
 		return noEvent
 	}
 	firstFailure := run.Footer.Failure
-	isSafety := report.Kind == "" || report.Kind == contract.Safety
+	isSafety := report.Kind == "" || report.Kind == contract.Safety // an empty Kind means safety
 	if firstFailure.Check != report.Check || !isSafety {
 		return noEvent
 	}
@@ -94,7 +96,7 @@ func findViolatingEvent(report *contract.Report, run *trace.Trace) int {
 	}
 
 	// A wrong reply to a client is detected either immediately, or at the end of the run by the
-	// linearizability checker.
+	// linearizability checker. Unexplained matches the events that return such a reply.
 	for _, event := range run.Events {
 		couldBeCause := event.At == run.Footer.At || report.Check == sim.CheckLinearizable.Name
 		if couldBeCause && run.Unexplained(event) {
@@ -108,6 +110,7 @@ func findViolatingEvent(report *contract.Report, run *trace.Trace) int {
 // if the check may have detected the effect of an older event.
 func findTriggeringEvent(report *contract.Report, run *trace.Trace) int {
 	for _, event := range slices.Backward(run.Events) {
+		// Skip the events after the failure, and display-only annotations.
 		if event.Seq > run.Footer.Failure.Event || event.Kind == trace.Shown {
 			continue
 		}
@@ -116,7 +119,7 @@ func findTriggeringEvent(report *contract.Report, run *trace.Trace) int {
 		if failedImmediately && blamesNodeOrReply {
 			return event.Seq
 		}
-		break
+		break // Only the last event is a candidate.
 	}
 	return noEvent
 }
@@ -124,9 +127,10 @@ func findTriggeringEvent(report *contract.Report, run *trace.Trace) int {
 // pageTimeline returns the last lines of the run's timeline, translated and sorted by time.
 func pageTimeline(out screen.Screen, report *contract.Report,
 	run *trace.Trace) []playpage.TimelineEntry {
-	// trace.Lines formats each event from three arguments: its time, its actor and its text.
+	// An event's line, as built by [trace.Lines], has three format arguments: the time, the node
+	// and the text. Other lines are skipped.
 	const (
-		actorArg  = 1
+		nodeArg   = 1
 		textArg   = 2
 		eventArgs = 3
 	)
@@ -138,7 +142,7 @@ func pageTimeline(out screen.Screen, report *contract.Report,
 		}
 		timeline = append(timeline, playpage.TimelineEntry{
 			At:    line.At,
-			Node:  strings.TrimSpace(line.Args[actorArg].In(out.Words)),
+			Node:  strings.TrimSpace(line.Args[nodeArg].In(out.Words)),
 			Text:  line.Args[textArg].In(out.Words),
 			Fault: line.Fault,
 		})
@@ -159,7 +163,8 @@ func timelineLines(report *contract.Report, run *trace.Trace) []contract.Line {
 		return report.More[i].Lines
 	}
 
-	// Leave out goroutine stalls: a run that was not shrunk has thousands of them.
+	// Omit the injected goroutine delays (stalls). A run that was not minimized has thousands of
+	// them.
 	isStall := map[string]bool{}
 	for _, event := range run.Events {
 		if event.Text == trace.Stalled && event.Words != nil {

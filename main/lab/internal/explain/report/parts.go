@@ -27,7 +27,7 @@ func (l Lab) Has(tally *runner.Tally) bool { return tally.Job.Binary.Path == l.B
 type partSummary struct {
 	scenarios int // number of scenarios that test the part
 	passed    int // number of scenarios that passed
-	seeds     int // number of seeds that tested something
+	seeds     int // number of seeds in which the tested situation occurred
 
 	courseTests     int // number of tests that the MIT course has in this part
 	coursePassed    int // number of course tests that passed
@@ -78,7 +78,7 @@ func (v *Verdict) printPartTable(out screen.Screen) {
 }
 
 // summarizePart adds up the results of a part. It counts the scenarios that are graded under this
-// part, and the scenarios that can run as soon as this part is implemented.
+// part, and the scenarios that first become runnable with this part.
 func (v *Verdict) summarizePart(lab Lab, part string) partSummary {
 	// A scenario may skip the features that later parts add, such as snapshots, but no others.
 	laterFeatures := grade.LaterFeatures(part, lab.Scenarios)
@@ -89,6 +89,7 @@ func (v *Verdict) summarizePart(lab Lab, part string) partSummary {
 	var summary partSummary
 	for _, scenario := range lab.Scenarios {
 		isGradedHere := grade.GradedPart(scenario) == part
+		// If the user selected a part, all of lab.Scenarios belong to it.
 		if lab.Part == "" && !isGradedHere && grade.FirstPart(scenario) != part {
 			continue
 		}
@@ -130,7 +131,7 @@ func (s *partSummary) addScenario(sc testbin.Scenario, tally *runner.Tally, lack
 }
 
 // addCourseTest counts a test of the course. The test also counts as passed if it failed only
-// checks that the course does not have.
+// checks that the course's original test lacks. lacksFeature is as in addScenario.
 func (s *partSummary) addCourseTest(tally *runner.Tally, lacksFeature bool) {
 	s.courseTests++
 	if isUndecided(tally) {

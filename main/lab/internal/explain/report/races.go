@@ -15,7 +15,7 @@ func RaceReminder(out screen.Screen) string {
 }
 
 // printRaceReminder warns that a passing run may have missed data races: either the race detector
-// was off, or none of the scenarios that provoke races was completed.
+// was off, or some suite did not complete a scenario designed to provoke races.
 func (v *Verdict) printRaceReminder(out screen.Screen) {
 	if !v.Race {
 		fmt.Fprintln(out, RaceReminder(out))

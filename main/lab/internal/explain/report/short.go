@@ -17,7 +17,8 @@ const shortReportRows = 16
 // printShort prints a failed run on one screen: the results per part, a line for each cause of
 // failure, and a brief report on the first cause.
 func (v *Verdict) printShort(out screen.Screen) {
-	if v.Labs != nil && !v.guided {
+	// A guided run (one that follows an assignment) prints its own overview instead.
+	if v.Labs != nil && !v.isGuided {
 		fmt.Fprintln(out)
 		v.printPartTable(out)
 	}
@@ -25,7 +26,7 @@ func (v *Verdict) printShort(out screen.Screen) {
 	v.printFirstFailure(out)
 	v.printVacuous(out)
 	v.printMissingTests(out)
-	v.printUnchecked(out)
+	v.printSkippedChecks(out)
 	v.printChanges(out)
 
 	fmt.Fprintln(out)
@@ -79,7 +80,8 @@ func (v *Verdict) describeOtherScenarios(out screen.Screen) string {
 }
 
 // SaveDetails writes the full reports, which a short verdict leaves out, to report.txt in dir.
-// [Verdict.Print] then names that file. SaveDetails does nothing unless v.Short is set.
+// [Verdict.Print] then names that file. SaveDetails does nothing unless v.Short is set. out
+// supplies only the language.
 func (v *Verdict) SaveDetails(out screen.Screen, dir string) {
 	if !v.Short {
 		return

@@ -18,6 +18,7 @@ func (v *Verdict) summary(out screen.Screen) string {
 	}
 
 	counts := v.describeCounts(totals)
+	// A relapse is an earlier failure that recurred in a recheck after all planned seeds passed.
 	if v.Changes.Relapses != nil && !v.Failed() {
 		counts = contract.Say("%s pass, but a saved case or a further seed fails", counts)
 	}
@@ -37,6 +38,7 @@ func (v *Verdict) summary(out screen.Screen) string {
 
 // status returns the first words of the summary, such as "ok" or "FAIL".
 func (v *Verdict) status(out screen.Screen, totals runner.Sums) string {
+	// NothingDone returns a warning if the faults added by -inject prevented all work.
 	faultsBlockedAllWork := !contract.NothingDone(totals.Counters).IsZero()
 	switch {
 	case v.hasAnyFailure():
@@ -50,7 +52,7 @@ func (v *Verdict) status(out screen.Screen, totals runner.Sums) string {
 	}
 }
 
-// withStopReason appends to status why the run ended early, if it did.
+// withStopReason returns status, followed by the reason if the run ended early.
 func (v *Verdict) withStopReason(status string) contract.Message {
 	switch {
 	case slices.ContainsFunc(v.Tallies, func(t *runner.Tally) bool { return t.OverBudget }):
@@ -77,8 +79,8 @@ func (v *Verdict) describeCounts(totals runner.Sums) contract.Message {
 			number.Seeds(totals.Done), failed, scenarios)
 	}
 
-	// The format is also the key of its translation. %v keeps it distinct from other formats with
-	// "of", which are translated differently.
+	// Translations are keyed by format string. Using %v rather than %s keeps this format distinct
+	// from other "X of Y" formats, which are translated differently.
 	text := contract.Say("%v of %v", number.Seeds(totals.Done-totals.VacuousSeeds), scenarios)
 	if totals.VacuousSeeds > 0 {
 		text = contract.Say("%s, and %s not tried", text, number.Count(totals.VacuousSeeds))
@@ -100,6 +102,7 @@ func (v *Verdict) describeTimes(totals runner.Sums) contract.Message {
 	}
 
 	virtual := number.Seconds(totals.Virtual)
+	// Elapsed is 0 for merged or resumed runs. Report the sum of the seeds' times instead.
 	if v.Elapsed == 0 {
 		return contract.Say("%s of virtual time in %s of one core%s",
 			virtual, number.Seconds(totals.Wall), raceSuffix)

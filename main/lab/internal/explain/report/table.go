@@ -36,9 +36,9 @@ func (v *Verdict) printScenarioTable(out screen.Screen) {
 		}
 
 		heading := tally.Job.Scenario.Suite
-		if v.guided {
+		if v.isGuided {
 			// A run that follows an assignment repeats a scenario with different features
-			// disabled. A heading such as "raft -without snapshots" tells the rows apart.
+			// disabled. A heading such as "raft -without snapshots" distinguishes the rows.
 			heading += testbin.WithoutFlag(tally.Job.Binary.DisabledFeatures)
 		}
 		if heading != lastHeading {
@@ -75,11 +75,13 @@ func scenarioCells(out screen.Screen, tally *runner.Tally) []any {
 
 // ScenarioVerdict returns the table cell with a scenario's overall result.
 func ScenarioVerdict(out screen.Screen, tally *runner.Tally) table.Cell {
+	// NothingDone returns a warning if the faults added by -inject prevented all work.
 	faultsBlockedAllWork := !contract.NothingDone(tally.Counters).IsZero()
 	switch {
 	case tally.Failed > 0:
 		return table.Cell{Text: out.Say("FAIL"), Style: screen.Bad}
 	case tally.VacuityText() != "":
+		// All seeds passed, but the situation that the scenario tests occurred too rarely.
 		return table.Cell{Text: out.Say("VACUOUS"), Style: screen.Bad}
 	case tally.Job.Seeds == 0:
 		// The run was split into more shards than the scenario has seeds.
@@ -99,7 +101,7 @@ func ScenarioVerdict(out screen.Screen, tally *runner.Tally) table.Cell {
 }
 
 // isPartlyTested reports whether some seeds skipped steps of the scenario, because a feature is
-// not implemented or because the faults of -inject got in the way.
+// not implemented or because the faults added by -inject prevented them.
 func isPartlyTested(tally *runner.Tally) bool {
 	lacksFeature := len(tally.MissingFeatures()) > 0
 	faultsBlockedWork := tally.Counters[contract.Idle] > 0

@@ -6,7 +6,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// minTimelineLines is the smallest number of lines with which a truncated timeline is useful.
+// minTimelineLines is the minimum useful length of a truncated timeline.
 const minTimelineLines = 6
 
 // truncateFields truncates each field of a report to the number of lines that limits gives for its
@@ -48,7 +48,8 @@ func truncateLines(field contract.Field, limit int) []contract.Line {
 }
 
 // truncateTimeline shortens a timeline to at most limit lines, where limit > 1. It keeps the last
-// lines. If there is room, it also keeps all earlier lines that the failure is blamed on:
+// lines. If there is room, it also keeps all earlier "blamed" lines, which describe the suspected
+// cause of the failure:
 //
 //	…
 //	blamed lines
@@ -56,7 +57,7 @@ func truncateLines(field contract.Field, limit int) []contract.Line {
 //	last lines
 func truncateTimeline(lines []contract.Line, limit int) []contract.Line {
 	// Begin with the longest possible tail, and shorten it until the blamed lines fit.
-	earliestStart := len(lines) - limit + 1
+	earliestStart := len(lines) - limit + 1 // one line is reserved for the ellipsis
 	for start := earliestStart; start < len(lines); start++ {
 		head := blamedLines(lines[:start])
 		if len(head) > 0 {
@@ -73,7 +74,7 @@ func truncateTimeline(lines []contract.Line, limit int) []contract.Line {
 // timelineEllipsis stands for the lines that were left out of a timeline.
 var timelineEllipsis = contract.Line{Message: contract.Verbatim("   …")}
 
-// blamedLines returns the lines about the operations that the failure is blamed on.
+// blamedLines returns the lines that describe the suspected cause of the failure.
 func blamedLines(lines []contract.Line) []contract.Line {
 	var blamed []contract.Line
 	for _, line := range lines {

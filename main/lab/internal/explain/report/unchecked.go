@@ -12,8 +12,8 @@ import (
 // code, which is not possible for every implementation. The suite counts how often it evaluated
 // the check, and how often it had to skip the check. Some skips are normal, even for correct code.
 type bestEffortCheck struct {
-	counters contract.BestEffort
-	warning  contract.Message // printed if the check was always skipped
+	counters contract.BestEffort // names of the two counters
+	warning  contract.Message    // printed if the check was always skipped
 }
 
 var bestEffortChecks = []bestEffortCheck{
@@ -54,9 +54,9 @@ var bestEffortChecks = []bestEffortCheck{
 	},
 }
 
-// printUnchecked warns about the data of the user's code that the suite could not interpret, and
-// about the best-effort checks that were never evaluated.
-func (v *Verdict) printUnchecked(out screen.Screen) {
+// printSkippedChecks prints a "not checked" warning for each kind of message or stored data that
+// the suite could not interpret, and for each best-effort check that was always skipped.
+func (v *Verdict) printSkippedChecks(out screen.Screen) {
 	counters := v.totals().Counters
 
 	// A suite reports data that it cannot interpret with a counter named "unread: DATA".

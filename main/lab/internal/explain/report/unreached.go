@@ -12,7 +12,7 @@ import (
 	"6.824/main/lab/internal/explain/reach"
 )
 
-// Maximum heights of the two lists of coverage gaps.
+// Maximum lengths, in lines, of the two lists of coverage gaps.
 const (
 	maxNeverRunLines  = 3
 	maxRarelyRunLines = 2
@@ -40,8 +40,8 @@ func (v *Verdict) printUnreached(out screen.Screen) {
 }
 
 // unreachedRoot returns the directory that the printed paths are relative to. It returns "" if all
-// gaps are in the tested package, so that base names are enough. Otherwise a name such as
-// server.go would be ambiguous.
+// gaps are in the tested package, so that base names are enough. With gaps in several packages, a
+// base name such as server.go would be ambiguous.
 func (v *Verdict) unreachedRoot() string {
 	for _, gap := range v.Unreached {
 		binary := v.Tallies[0].Job.Binary
@@ -103,7 +103,7 @@ func formatList(out screen.Screen, heading string, items []string, omitted int) 
 
 		if screen.Columns(line+" "+item) > Width {
 			lines = append(lines, line)
-			line = " "
+			line = " " // Together with the separator below, this indents by two spaces.
 		}
 		line += " " + item
 	}

@@ -25,8 +25,8 @@ type Verdict struct {
 	Groups []runner.Group
 	// Processes is the result of testing MapReduce outside the simulator.
 	Processes ProcessResult
-	// SecondOpinions says, for a failed scenario, whether the test of the same name in the user's
-	// repository fails too.
+	// SecondOpinions records, for a failed scenario, whether the MIT course's original test in the
+	// user's repository fails too.
 	SecondOpinions map[*runner.Tally]grade.Opinion
 	// Changes compares the run with earlier runs.
 	Changes Changes
@@ -52,12 +52,12 @@ type Verdict struct {
 
 	// How to print the verdict.
 	Short bool     // print the failures on a single screen
-	Labs  []Lab    // suites to summarize per part; used only with Short
+	Labs  []Lab    // suites to summarize per part (2A, 2B, ...); only with Short
 	Tip   string   // advice to print below the failures
 	Notes []string // warnings about the user's code, printed only after a failure
 
 	detailsFile string // file with the full reports; set by SaveDetails
-	guided      bool   // the run followed the steps of an assignment; set by SetGuided
+	isGuided    bool   // the run followed the steps of an assignment; set by SetGuided
 	stepsRemain bool   // some of those steps have not passed yet; set by SetGuided
 }
 
@@ -75,14 +75,13 @@ const (
 // through those steps, so a short verdict omits its own table. Until the assignment is finished,
 // the verdict also does not warn about checks that could never be evaluated.
 func (v *Verdict) SetGuided(finished bool) {
-	v.guided = true
+	v.isGuided = true
 	v.stepsRemain = !finished
 }
 
-// Failed reports whether a simulated scenario has failed.
+// Failed reports whether a simulated scenario failed.
 func (v *Verdict) Failed() bool {
-	return slices.ContainsFunc(v.Tallies,
-		(*runner.Tally).IsFailing)
+	return slices.ContainsFunc(v.Tallies, (*runner.Tally).IsFailing)
 }
 
 // hasAnyFailure reports whether the code failed a simulated scenario, a test with real processes,
@@ -114,7 +113,7 @@ func (v *Verdict) Err() error {
 		return errors.New("no seed could be tried")
 	}
 
-	// The faults of -inject can be so severe that the system does no work at all.
+	// The faults added by -inject can be so severe that the system does no work at all.
 	if reason := contract.NothingDone(totals.Counters); !reason.IsZero() {
 		return errors.New(reason.String())
 	}
@@ -139,7 +138,7 @@ func (v *Verdict) printLong(out screen.Screen) {
 	v.printTables(out)
 	v.printSkipped(out)
 	v.printMissingTests(out)
-	v.printUnchecked(out)
+	v.printSkippedChecks(out)
 
 	v.printFullReports(out)
 	v.printVacuous(out)
@@ -160,11 +159,12 @@ func (v *Verdict) printLong(out screen.Screen) {
 // printTables prints the results per part and per scenario.
 func (v *Verdict) printTables(out screen.Screen) {
 	nothingRan := len(v.unstartedScenarios()) == len(v.Tallies)
-	if nothingRan || (v.guided && v.Short) {
+	if nothingRan || (v.isGuided && v.Short) {
 		return
 	}
 
-	// The part table reflects only this run's seeds. It would say "ok" after any other failure.
+	// The part table reflects only this run's seeds. Omit it after a failure, because it would
+	// show "ok" even if a recheck or a test with real processes failed.
 	if !v.hasAnyFailure() {
 		v.printPartTable(out)
 	}
@@ -174,6 +174,7 @@ func (v *Verdict) printTables(out screen.Screen) {
 // printInjectedFaults prints statistics on the seeds that ran with -inject, if there were any.
 func (v *Verdict) printInjectedFaults(out screen.Screen) {
 	totals := v.totals()
+	// The counter Disturbed is the number of such seeds.
 	if totals.Counters[contract.Disturbed] > 0 {
 		line := contract.SumsOfAdded(totals.Counters, totals.Failed, len(v.Skipped))
 		fmt.Fprintln(out, screen.Wrap(line.In(out.Words), Width, "\n  "))

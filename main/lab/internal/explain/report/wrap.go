@@ -41,6 +41,7 @@ func wrapLine(line string, width int) string {
 func splitLongWord(word string, width int) []string {
 	var chunks []string
 	for screen.Columns(word) > width && !strings.Contains(word, ".go:") {
+		// Truncate cuts by display width, and appends an ellipsis that is not wanted here.
 		chunk := strings.TrimSuffix(screen.Truncate(word, width), "…")
 		rest, ok := strings.CutPrefix(word, chunk)
 		if !ok || chunk == "" {

@@ -39,33 +39,33 @@ func (p *Progress) lacksRequiredFeature(index int, tallies []*runner.Tally) bool
 	return false
 }
 
-// isInconclusive reports whether the step's tests prove too little, although none of them failed.
-// That is the case if a required scenario was skipped or idle, or if all scenarios were idle. A
-// scenario is idle if the situation that it tests never came up.
+// isInconclusive reports whether the step's tests passed without sufficiently exercising the code.
+// That is the case if a required scenario was skipped or vacuous, or if all scenarios were
+// vacuous. A scenario is vacuous if the situation that it tests never occurred.
 func (s *step) isInconclusive(tallies []*runner.Tally) bool {
 	if slices.ContainsFunc(s.scenarios, s.isRequiredButSkipped) {
 		return true
 	}
 
-	allIdle := true
+	allVacuous := true
 	for _, tally := range tallies {
 		if !tally.TestedNothing() {
-			allIdle = false
+			allVacuous = false
 		} else if s.requires(tally.Job.Scenario) {
 			return true
 		}
 	}
-	return allIdle
+	return allVacuous
 }
 
-// requires reports whether scenario is a test of the MIT course, or is named literally in the
-// step's text.
+// requires reports whether scenario is a test of the MIT course, or is listed in the step's tests
+// by its exact name rather than by a pattern.
 func (s *step) requires(scenario testbin.Scenario) bool {
 	return scenario.Course || slices.Contains(s.Tests, path.Base(scenario.Test))
 }
 
-// isRequiredButSkipped reports whether scenario is skipped although the step depends on it. A step
-// does not depend on the scenarios that need more than the assignment asks for.
+// isRequiredButSkipped reports whether scenario is skipped although the step depends on it.
+// Skipping a scenario that needs optional functionality, beyond the assignment, does not count.
 func (s *step) isRequiredButSkipped(scenario testbin.Scenario) bool {
 	return scenario.Skip != "" && (s.requires(scenario) || testbin.IsCoverageGap(scenario))
 }

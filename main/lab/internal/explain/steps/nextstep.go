@@ -17,11 +17,11 @@ type Module struct {
 	Lab            string // name of the lab, as passed to "lab new"
 	AssignmentFile string // path of the assignment's text, relative to the working directory
 
-	Comparable bool // whether "lab run -compare" supports the lab
-	Installed  bool // whether the running lab command includes our solutions and the other labs
-	Race       bool // whether the tests ran with the race detector
+	SupportsCompare bool // whether "lab run -compare" supports the lab
+	IsFullInstall   bool // whether this lab command includes all labs and our solutions
+	Race            bool // whether the tests ran with the race detector
 
-	// CanBeBaseOf reports whether the given lab can be built on this module. It may be nil.
+	// CanBeBaseOf reports whether the given lab can be built on this module. The field may be nil.
 	CanBeBaseOf func(lab string) bool
 }
 
@@ -139,9 +139,10 @@ func printWhatToRun(out screen.Screen, module Module, next *step) {
 }
 
 // printReadingReminder reminds a learner who is starting a new part to read the earlier steps.
-// Tests cannot verify everything that a step asks for, so a step may have passed unread.
+// Tests cannot verify everything that a step asks for, so a step can pass before the learner has
+// read it.
 func (p *Progress) printReadingReminder(out screen.Screen, next *step) {
-	const minEarlierSteps = 2 // Every learner has been pointed to the first step.
+	const minEarlierSteps = 2 // The learner was already told to read the first step.
 
 	index := slices.Index(p.steps, next)
 	if index < minEarlierSteps || next.Number > 1 {
@@ -158,12 +159,12 @@ func printFinished(out screen.Screen, module Module) {
 	fmt.Fprintln(out, out.Paint(screen.Bold, out.Say("All parts are green. Next:")))
 	fmt.Fprintln(out, out.Say("  your points: %s", out.Pasteable("lab grade")))
 
-	// The following commands need a full installation. If this program is not one, they must begin
-	// with a plain "lab" instead of this program's name.
-	if !module.Installed {
+	// The following commands need a full installation. If this program is a module's partial copy,
+	// clear its name from out, so that the commands begin with a plain "lab".
+	if !module.IsFullInstall {
 		out.Lab = ""
 	}
-	if module.Comparable {
+	if module.SupportsCompare {
 		command := out.Pasteable("lab run -compare")
 		fmt.Fprintln(out, out.Say("  your code beside our solutions: %s", command))
 	}
@@ -172,14 +173,14 @@ func printFinished(out screen.Screen, module Module) {
 		command := out.Pasteable(newLabCommand(module, next))
 		fmt.Fprintln(out, out.Say("  the next lab: %s", command))
 	}
-	if !module.Installed && (module.Comparable || hasNext) {
+	if !module.IsFullInstall && (module.SupportsCompare || hasNext) {
 		fmt.Fprintln(out, out.Say(
 			"A command that begins with plain lab needs one that make install has installed."))
 	}
 }
 
-// newLabCommand returns the command that starts lab in a directory next to module, such as "lab
-// new kvraft1 ../mykvraft -from .".
+// newLabCommand returns the command that creates the module for the named lab in a directory next
+// to module, such as "lab new kvraft1 ../mykvraft -from .".
 func newLabCommand(module Module, lab string) string {
 	root := path.Dir(module.AssignmentFile)
 	dir := path.Join(root, "../my"+strings.TrimSuffix(lab, "1"))

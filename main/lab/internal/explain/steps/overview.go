@@ -31,8 +31,9 @@ func (p *Progress) PrintOverview(out screen.Screen) {
 	printLine(out.Say("Still to come"), notRun, unimplemented)
 }
 
-// PrintFailedStep says which step the following failure report is about, if the step before it has
-// passed. Otherwise a learner who has just finished a step might think that this step has failed.
+// PrintFailedStep prints the title of the first failed step, and confirms that the preceding step
+// passed. Without this, a learner who just finished the preceding step might attribute the failure
+// report to it. It prints nothing unless there is a preceding step that passed.
 func (p *Progress) PrintFailedStep(out screen.Screen) {
 	current := p.firstStepIn(failed)
 	index := slices.Index(p.steps, current)
@@ -66,8 +67,8 @@ func (p *Progress) describeStepsIn(states ...state) []contract.Message {
 	return names
 }
 
-// describeSteps names some steps of a part, as in "3A (steps 1-2)". If they are all of the part's
-// steps, it names only the part.
+// describeSteps formats the given step numbers of a part, as in "3A (steps 1-2)". If numbers
+// includes every step, the result is only the part's name.
 func describeSteps(part *skeleton.Part, numbers []int) contract.Message {
 	name := contract.Verbatim(part.DisplayName)
 	if _, err := strconv.Atoi(part.DisplayName); err == nil {

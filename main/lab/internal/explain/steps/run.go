@@ -10,7 +10,7 @@ import (
 )
 
 // Plan returns the jobs to pass to [Progress.Run]: the given jobs, plus a copy of a job for each
-// step that must run it with later features disabled.
+// step that must run it with the features of later parts, such as snapshots, disabled.
 //
 // inAssignment reports whether a job belongs to the assignment's suite, rather than to a suite
 // that the learner has added to the module.
@@ -33,7 +33,8 @@ func (p *Progress) Plan(jobs []runner.Job, inAssignment func(runner.Job) bool) [
 	return plan
 }
 
-// needsJob reports whether job runs one of the step's scenarios with the right features disabled.
+// needsJob reports whether job runs one of the step's scenarios with exactly the features of later
+// parts disabled.
 func (s *step) needsJob(job runner.Job) bool {
 	return s.includes(job.Scenario) && slices.Equal(job.Binary.DisabledFeatures, s.laterFeatures)
 }
@@ -65,22 +66,24 @@ func (p *Progress) Run(ctx context.Context, plan []runner.Job, inAssignment func
 		s.tallies = tallies
 		s.state = p.evaluateStep(i, tallies)
 
-		// A busy loop is detected only by a long timeout, which each later part would hit again.
+		// Stop after a hang. Detecting one takes a long timeout, which each later part would hit
+		// again.
 		if err != nil || slices.ContainsFunc(tallies, hasFrozenSeed) {
-			return r.toReport, err
+			return r.reportedTallies, err
 		}
 		if s.state != passed && s.state != inconclusive {
 			blockedPart = s.part
 		}
 	}
 	if p.firstStepIn(failed) != nil {
-		return r.toReport, nil
+		return r.reportedTallies, nil
 	}
 
+	// Run the remaining jobs. If steps were skipped, run only the learner's additional suites.
 	_, err := r.run(ctx, func(job runner.Job) bool {
 		return blockedPart == nil || !inAssignment(job)
 	})
-	return r.toReport, err
+	return r.reportedTallies, err
 }
 
 // isStarted reports whether part introduces a feature that the learner has implemented. It returns
@@ -109,8 +112,8 @@ type planRunner struct {
 	plan     []runner.Job
 	opts     runner.Options
 
-	results  map[int]*runner.Tally // results of the jobs that have run, keyed by index in plan
-	toReport []*runner.Tally       // results up to and including the first failed step
+	results         map[int]*runner.Tally // results of finished jobs, keyed by index in plan
+	reportedTallies []*runner.Tally       // results up to and including the first failed step
 }
 
 // run returns the results of the selected jobs. It first runs the ones that have not run yet.
@@ -136,7 +139,7 @@ func (r *planRunner) run(ctx context.Context,
 		r.results[pending[i]] = tally
 	}
 	if !afterFailure {
-		r.toReport = append(r.toReport, tallies...)
+		r.reportedTallies = append(r.reportedTallies, tallies...)
 	}
 
 	var selected []*runner.Tally
@@ -163,8 +166,8 @@ func runSubset(ctx context.Context, plan []runner.Job, indices []int,
 		}
 	}
 	if record := opts.Record; record != nil {
-		opts.Record = func(i int, seeds runner.BatchResult) error {
-			return record(indices[i], seeds)
+		opts.Record = func(i int, batch runner.BatchResult) error {
+			return record(indices[i], batch)
 		}
 	}
 	return runner.Run(ctx, jobs, opts)

@@ -1,5 +1,5 @@
-// Package steps runs a learner's tests in the order of the assignment, and reports how far the
-// learner has come and what to do next.
+// Package steps runs a learner's tests in the order of the assignment, and reports the learner's
+// progress and what to do next.
 //
 // An assignment consists of parts, such as Raft's 2A. Each part consists of steps, and each step
 // ends with tests that must pass. A feature (type [contract.Part]) is functionality that a step
@@ -57,7 +57,7 @@ func (s *step) mentions(scenario testbin.Scenario) bool {
 	// the learner's year of the course.
 	name := path.Base(scenario.Test)
 	return slices.ContainsFunc(s.Tests, func(pattern string) bool {
-		matches, _ := path.Match(pattern, name) // A test of the assignments validates the patterns.
+		matches, _ := path.Match(pattern, name) // The patterns are validated by a unit test.
 		return matches
 	})
 }
@@ -104,8 +104,11 @@ func New(parts []skeleton.Part, scenarios []testbin.Scenario) *Progress {
 
 // newStep returns a step of part, and selects its tests from the scenarios of the whole suite.
 func newStep(definition skeleton.Step, part *skeleton.Part, scenarios []testbin.Scenario) *step {
-	s := &step{Step: definition, part: part,
-		laterFeatures: grade.LaterFeatures(part.Name, scenarios)}
+	s := &step{
+		Step:          definition,
+		part:          part,
+		laterFeatures: grade.LaterFeatures(part.Name, scenarios),
+	}
 	for _, scenario := range scenarios {
 		if s.includes(scenario) {
 			s.scenarios = append(s.scenarios, scenario)
@@ -114,8 +117,8 @@ func newStep(definition skeleton.Step, part *skeleton.Part, scenarios []testbin.
 	return s
 }
 
-// MarkFailed marks the steps that include the tally's scenario as failed. It is for a scenario
-// that passed its seeds, but failed when an earlier failure was rechecked.
+// MarkFailed marks the steps that include the tally's scenario as failed. It is called for a
+// scenario that passed its seeds, but failed when an earlier failure was rechecked.
 func (p *Progress) MarkFailed(tally *runner.Tally) {
 	for _, s := range p.steps {
 		if slices.Contains(s.tallies, tally) {
@@ -124,7 +127,7 @@ func (p *Progress) MarkFailed(tally *runner.Tally) {
 	}
 }
 
-// MarkPassedAsProcesses records that a MapReduce has passed as real processes, outside the
+// MarkPassedAsProcesses records that a MapReduce passed its tests as real processes, outside the
 // simulator. Real processes run all tests of the first part, and cannot test the other parts.
 func (p *Progress) MarkPassedAsProcesses() {
 	for _, s := range p.steps {

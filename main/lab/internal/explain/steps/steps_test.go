@@ -73,7 +73,7 @@ func follow(t *testing.T, change func(*testbin.Scenario),
 	var out strings.Builder
 	p.PrintFailedStep(screen.Plain(&out))
 	p.Print(screen.Screen{Writer: &out, Lab: "go tool lab"},
-		Module{Lab: "raft1", AssignmentFile: "README.md", Comparable: true})
+		Module{Lab: "raft1", AssignmentFile: "README.md", SupportsCompare: true})
 	return strings.TrimSpace(reported), out.String()
 }
 

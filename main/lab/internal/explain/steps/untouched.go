@@ -12,8 +12,8 @@ import (
 	"6.824/main/lab/internal/learn/skeleton"
 )
 
-// Untouched reports whether the module in dir still contains only the skeleton that "lab new"
-// wrote for lab. It ignores tests, comments and formatting.
+// Untouched reports whether the module in dir still contains only the skeleton (starter code) that
+// "lab new" wrote for lab. It ignores tests, comments and formatting.
 func Untouched(dir, lab string) bool {
 	module := os.DirFS(dir)
 	files := listSourceFiles(module)

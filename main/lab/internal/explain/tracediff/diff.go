@@ -23,20 +23,20 @@ type Divergence struct {
 
 	Index  int           // number of equal events in the lane before the difference
 	At     time.Duration // virtual time of the difference
-	Common []Row         // the last events before the difference
+	Common []Row         // the last equal events before the difference
 	After  []Row         // the first differing events, and the events that follow them
-	Fields []Field       // the fields in which the first differing events differ
+	Fields []FieldDiff   // the fields that differ in the first pair of unequal events
 }
 
-// OneSided reports whether one of the traces has no more events at the divergence.
-func (d *Divergence) OneSided() bool {
+// IsOneSided reports whether one of the traces has no more events at the divergence.
+func (d *Divergence) IsOneSided() bool {
 	continuesInA := slices.ContainsFunc(d.After, func(r Row) bool { return r.A != nil })
 	continuesInB := slices.ContainsFunc(d.After, func(r Row) bool { return r.B != nil })
 	return !continuesInA || !continuesInB
 }
 
-// A Field is a field of an event, with its value in each trace.
-type Field struct{ Name, A, B string }
+// A FieldDiff is an event field whose value differs: A and B are its values in the two traces.
+type FieldDiff struct{ Name, A, B string }
 
 // Diff returns the earliest difference between two traces at the given level, or nil if there is
 // none. The result includes up to contextSize events before and after the difference.
@@ -89,17 +89,17 @@ func diffLane(a, b []trace.Event, level Level, contextSize int) *Divergence {
 
 // diffFields returns the fields in which two events differ. It returns nil for unrelated events,
 // where a comparison field by field would not help.
-func diffFields(a, b trace.Event) []Field {
+func diffFields(a, b trace.Event) []FieldDiff {
 	if !sameAction(a, b) {
 		return nil
 	}
 
 	valuesA := fieldValues(a)
 	valuesB := fieldValues(b)
-	var fields []Field
+	var fields []FieldDiff
 	for _, name := range unionOfKeys(valuesA, valuesB) {
 		if valuesA[name] != valuesB[name] {
-			fields = append(fields, Field{Name: name, A: valuesA[name], B: valuesB[name]})
+			fields = append(fields, FieldDiff{Name: name, A: valuesA[name], B: valuesB[name]})
 		}
 	}
 	return fields
@@ -110,10 +110,10 @@ func diffFields(a, b trace.Event) []Field {
 func fieldValues(event trace.Event) map[string]string {
 	values := map[string]string{
 		"time":        event.At.String(),
-		"call":        fmt.Sprint(event.N),
-		"copy":        fmt.Sprint(event.Copy),
+		"call":        fmt.Sprint(event.N),    // the RPC's number on its link
+		"copy":        fmt.Sprint(event.Copy), // nonzero for a duplicate made by the network
 		"bytes":       fmt.Sprint(event.Bytes),
-		"fingerprint": fmt.Sprintf("%x", event.Sum),
+		"fingerprint": fmt.Sprintf("%x", event.Sum), // hash of the payload
 		"text":        trace.Printable(event.Text),
 	}
 

@@ -79,7 +79,7 @@ func TestAdditionalEventDoesNotCascade(t *testing.T) {
 		marks += r.Mark()
 	}
 	require.Equal(t, ">   ", marks, "what follows meets its like again")
-	require.False(t, p.OneSided())
+	require.False(t, p.IsOneSided())
 	for _, level := range []string{"faults", "ops", "state"} {
 		require.Nil(t, tracediff.Diff(a, b, at(level), 5), level)
 	}
@@ -88,7 +88,7 @@ func TestAdditionalEventDoesNotCascade(t *testing.T) {
 func TestFields(t *testing.T) {
 	p := tracediff.Diff(traceOf(t, start, leader), traceOf(t, start, other), at("state"), 5)
 	require.Equal(t, "raft/0", p.Lane)
-	require.Equal(t, []tracediff.Field{{Name: "state Term", A: "1", B: "2"}}, p.Fields)
+	require.Equal(t, []tracediff.FieldDiff{{Name: "state Term", A: "1", B: "2"}}, p.Fields)
 	require.Equal(t, "|", p.After[0].Mark())
 }
 
@@ -107,7 +107,7 @@ func TestClientsAreComparedSeparately(t *testing.T) {
 	require.NotNil(t, tracediff.Diff(a, b, at("all"), 5))
 	p := tracediff.Diff(a, traceOf(t, invoke), at("ops"), 5)
 	require.Equal(t, "client1", p.Lane)
-	require.True(t, p.OneSided())
+	require.True(t, p.IsOneSided())
 	require.Equal(t, "<", p.After[0].Mark())
 }
 
@@ -126,7 +126,7 @@ func TestIncompleteTrace(t *testing.T) {
 	require.Equal(t, "incomplete: the process died after 1 events", b.End())
 	p := tracediff.Diff(a, b, at("all"), 5)
 	require.Equal(t, 1, p.Index)
-	require.True(t, p.OneSided())
+	require.True(t, p.IsOneSided())
 }
 
 func TestMismatch(t *testing.T) {

@@ -62,8 +62,8 @@ func LevelNamed(name string) (Level, error) {
 		strings.Join(names, ", "))
 }
 
-// DescribeEmpty says which of two traces have no events at this level, as happens when an
-// implementation does not report its state. It returns "" if both traces have events.
+// DescribeEmpty returns a note such as "only A has any" if either trace has no events at this
+// level, as happens when an implementation does not report its state. Otherwise it returns "".
 func (l Level) DescribeEmpty(a, b *trace.Trace) string {
 	inA := slices.ContainsFunc(a.Events, l.includes)
 	inB := slices.ContainsFunc(b.Events, l.includes)
@@ -80,8 +80,8 @@ func (l Level) DescribeEmpty(a, b *trace.Trace) string {
 
 // includes reports whether the level compares event.
 func (l Level) includes(event trace.Event) bool {
-	// No level compares a server's struct fields or log output, because adding a field or a log
-	// statement does not change the server's behavior.
+	// Skip the events that show a server's internals (its struct fields and log output), because
+	// adding a field or a log statement does not change the server's behavior.
 	if event.Inside() {
 		return false
 	}
@@ -115,10 +115,11 @@ func (l Level) equal(a, b trace.Event) bool {
 // equalIgnoringTime reports whether two events are equal except for their times. It also ignores
 // their sequence numbers, which a single additional event would shift.
 func equalIgnoringTime(a, b trace.Event) bool {
+	// N is an RPC's number, Copy distinguishes its duplicates, and Sum is the hash of its payload.
 	sameCall := a.N == b.N && a.Copy == b.Copy
 	samePayload := a.Bytes == b.Bytes && a.Sum == b.Sum && bytes.Equal(a.State, b.State)
 
-	// The prefix only marks a node's state as inferred from a message.
+	// Ignore the prefix trace.Guessed, which only marks a state as inferred from a message.
 	textA := strings.TrimPrefix(a.Text, trace.Guessed)
 	textB := strings.TrimPrefix(b.Text, trace.Guessed)
 

@@ -16,7 +16,7 @@ import (
 )
 
 // Confirm checks that the first failure of each group is reproducible, in at most jobs concurrent
-// processes. It adds a warning to each failure that is not.
+// processes. It adds a warning to each failure that cannot be reproduced.
 //
 // It reruns only one frozen run (a run whose virtual time stopped advancing), because a freeze is
 // detected only after a long timeout.
@@ -36,22 +36,24 @@ func Confirm(ctx context.Context, groups []runner.Group, jobs int, out screen.Sc
 			if reranFrozen {
 				continue
 			}
-			reranFrozen = !failure.OverBudget() // confirm skips a run that exceeded its budget.
+			// An over-budget run does not count, because confirmFailure does not rerun it.
+			reranFrozen = !failure.OverBudget()
 		}
 		workers.Go(func() error {
-			confirm(ctx, failure)
+			confirmFailure(ctx, failure)
 			return nil
 		})
 	}
 	_ = workers.Wait() // The workers return no errors.
 }
 
-// confirm reruns a failed seed in a new process, and then its shrunk case if there is one. If a
-// rerun does not fail in the same way, confirm adds a warning to the report.
-func confirm(ctx context.Context, f runner.FailedSeed) {
+// confirmFailure reruns a failed seed in a new process, and then its shrunk (minimized) case if
+// there is one. If a rerun does not fail in the same way, it adds a warning to the report.
+func confirmFailure(ctx context.Context, f runner.FailedSeed) {
 	defer recoverIntoReport(f)
 
 	if f.Tally.Job.Scenario.Races {
+		// Scenarios that look for data races are not deterministic.
 		f.ReproWarning = contract.Unrepeatable
 		return
 	}
@@ -59,7 +61,7 @@ func confirm(ctx context.Context, f runner.FailedSeed) {
 		return // Running out of time or memory depends on the machine, not on the seed.
 	}
 
-	// A rerun that takes a different course might never end.
+	// A rerun that diverges from the original run might never end.
 	const (
 		baseTimeout = 2 * time.Minute
 		maxSlowdown = 10
@@ -75,8 +77,8 @@ func confirm(ctx context.Context, f runner.FailedSeed) {
 	}
 }
 
-// rerunAndCompare does the reruns for [confirm]. It returns a warning about the first rerun that
-// differs, or the zero Message if none differs.
+// rerunAndCompare does the reruns for [confirmFailure]. It returns a warning about the first rerun
+// that differs, or the zero Message if none differs.
 func rerunAndCompare(ctx context.Context, f runner.FailedSeed) (contract.Message, error) {
 	test := f.Tally.Job.Scenario.Test
 	binary := f.Tally.Job.Binary
@@ -103,6 +105,8 @@ func rerunAndCompare(ctx context.Context, f runner.FailedSeed) (contract.Message
 	return contract.Message{}, nil
 }
 
+// nondeterminismWarning returns the warning that rerunning subject (the seed or the shrunk case)
+// gave a different result.
 func nondeterminismWarning(subject, difference contract.Message) contract.Message {
 	return contract.Say("the history differs: in a new process, %s %s. "+
 		"See \"Limits\" in main/docs/reference/determinism.md", subject, difference)
@@ -110,7 +114,7 @@ func nondeterminismWarning(subject, difference contract.Message) contract.Messag
 
 // describeDifference says how a rerun differs from the original failure, or returns the zero
 // Message if it does not differ. wantDigest is the hash of the original run's events. It can be ""
-// in a stored result, and is then not compared.
+// in a stored result, and is then not compared. outcome describes how the rerun's process ended.
 func describeDifference(original *runner.Failure, wantDigest string, rerun testbin.Result,
 	outcome testbin.Outcome) contract.Message {
 	var noDifference contract.Message

@@ -19,7 +19,8 @@ import (
 const maxEvidenceTraceBytes = 64 << 20
 
 // addEvidence searches a failure's trace for a finding: a suspicious event, such as a server that
-// votes twice. It adds the most relevant finding that the report does not mention yet.
+// votes twice. It adds the most relevant finding that the report does not mention yet, with the
+// source lines involved. It may rerun the seed to record the trace and find those lines.
 func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
 	if f.Crashed() {
 		return
@@ -33,7 +34,7 @@ func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
 			continue
 		}
 		f.Observations = describeFinding(*finding)
-		f.ObservedInHints = e.HintLevel == hintLevelMistakes // These hints show the finding too.
+		f.ObservedInHints = e.HintLevel == hintLevelMistakes // avoids printing the finding twice
 		quoteFinding(ctx, f, *finding)
 		return
 	}
@@ -65,6 +66,7 @@ func readFindings(f *runner.Failure) []evidence.Finding {
 	if run.Footer != nil && run.Footer.Check != f.Check && run.Footer.Check != f.FirstCheck() {
 		return nil // The trace is of a different run.
 	}
+	// In a fully minimized run, every remaining fault is necessary, and so is evidence too.
 	isFullyShrunk := f.Shrunk != nil && !f.Shrunk.Stopped
 	if isFullyShrunk {
 		return evidence.FindInShrunk(run)
@@ -109,16 +111,17 @@ func quoteFinding(ctx context.Context, f runner.FailedSeed, finding evidence.Fin
 	}
 }
 
-// addFirstNewQuote adds to report the first candidate that begins with a source line that the
-// report does not show yet.
+// addFirstNewQuote adds at most one of the candidates (source excerpts) to report: the first whose
+// opening line is not in the report yet.
 func addFirstNewQuote(report *contract.Report, candidates []contract.Quote) {
 	isDuplicate := func(line contract.SourceLine) bool { return containsLine(report.Code, line) }
 	for _, quote := range candidates {
-		// The remark on a line refers to the line above. So a duplicate cannot be removed from the
-		// middle of a quote, and ends the quote instead.
+		// Truncate the quote at its first duplicate line. Removing only that line would break the
+		// next line's remark, which refers to the line above it.
 		if i := slices.IndexFunc(quote.Lines, isDuplicate); i >= 0 {
 			quote.Lines = quote.Lines[:i]
 		}
+		// An InText quote is already shown in another field of the report.
 		if !quote.InText && len(quote.Lines) > 0 {
 			report.Code = append(report.Code, quote)
 			return

@@ -23,7 +23,7 @@ type Explainer struct {
 	Lang words.Language
 	// HintLevel is the value of the -hints flag. A higher level reveals more, and 0 adds no hints.
 	HintLevel int
-	// OmitLocalPaths keeps this machine's directories out of hints that are read elsewhere.
+	// OmitLocalPaths omits local directories from the hints, for reports read on another machine.
 	OmitLocalPaths bool
 
 	mu     sync.Mutex        // guards guides, and the lazy loading of Catalog
@@ -40,8 +40,8 @@ func (e *Explainer) guideFor(ctx context.Context, suite string) (*Guide, error) 
 		return guide, nil
 	}
 
-	// The catalog loads the labs of the course's newer years on demand. If that fails, these labs
-	// simply get no hints of their own.
+	// The labs of the newer course years are in a nested module, which is loaded on demand. If
+	// loading fails, these labs get only the shared hints.
 	if !slices.ContainsFunc(e.Catalog.Labs, func(s suites.Suite) bool { return s.Name == suite }) {
 		_ = e.Catalog.LoadNestedModule(ctx)
 	}
@@ -77,7 +77,8 @@ func (e *Explainer) HasHints(ctx context.Context, groups []runner.Group) bool {
 	})
 }
 
-// Diagnose gives each failure its headline, and returns the failures grouped by cause.
+// Diagnose sets the headline (a short description) of each failure, and returns the failures
+// grouped by cause.
 func (e *Explainer) Diagnose(ctx context.Context, tallies []*runner.Tally) []runner.Group {
 	for _, f := range runner.RankFailures(tallies) {
 		runRecovering(f, func() { e.addHeadline(ctx, f.Tally.Job.Scenario.Suite, f.Failure) })

@@ -28,8 +28,8 @@ const (
 // A Guide holds the hints of one suite, and the mutants that illustrate them. A mutant is a patch
 // that puts one known mistake into our solution.
 type Guide struct {
-	Book             *hints.Book
-	referenceMutants []*mutants.Mutant
+	Book             *hints.Book       // the hints and the known mistakes
+	referenceMutants []*mutants.Mutant // mutants of our reference solution
 
 	// MapReduce has a second solution, which is written against the course's API.
 	courseDir     string            // directory of that solution
@@ -71,7 +71,7 @@ func LoadGuide(lang words.Language, catalog *suites.Catalog, suite string) (*Gui
 		return nil, err
 	}
 
-	// A service can also fail because of a mistake in the Raft below it.
+	// A service can also fail because of a mistake in its underlying Raft.
 	if suite != "raft" {
 		raftHints, err := hints.Load(lang, filepath.Join(catalog.Root, raftHintsDir))
 		if err != nil {
@@ -85,8 +85,8 @@ func LoadGuide(lang words.Language, catalog *suites.Catalog, suite string) (*Gui
 // hintDirs returns the directories with hints for the suite in suiteDir, which may be "". If
 // several directories explain the same check, the first one wins.
 func hintDirs(root, suiteDir string) []string {
-	// The hints of the newer labs are true only of those labs, so for any other suite they must
-	// not override the simulator's general hints.
+	// The hints of the newer labs (those in the nested module) are specific to those labs, so for
+	// any other suite they must not override the simulator's general hints.
 	shared := []string{agreementHintsDir, simulatorHintsDir, newerLabsHintsDir}
 	if strings.Contains(filepath.ToSlash(suiteDir), suites.NestedModuleDir) {
 		shared = []string{agreementHintsDir, newerLabsHintsDir, simulatorHintsDir}
@@ -106,17 +106,19 @@ func hintDirs(root, suiteDir string) []string {
 // the likeliest first.
 func (g *Guide) LikelyMistakes(f *runner.Failure) []hints.Guess {
 	report := f.Report()
+	// Match against the description, the warnings about misused RPCs, and the headings of the
+	// source excerpts.
 	text := contract.Join("\n", report.What, report.Mistaken())
 	for _, quote := range report.Code {
 		text = contract.Join("\n", text, quote.Heading)
 	}
-	return g.Book.LikelyMistakes(hints.Failure{Check: f.FirstCheck(), What: text,
+	return g.Book.LikelyMistakes(hints.Failure{Check: f.FirstCheck(), ReportText: text,
 		Findings: readFindings(f)})
 }
 
 // exampleCommand returns a command that runs a mutant with the given mistake, or "" if there is no
-// such mutant. It prefers the solution for the course, which resembles a user's code more closely
-// than the reference does.
+// such mutant. It prefers the mutants of the solution in g.courseDir, which resembles a user's
+// code more closely than the reference does.
 func (g *Guide) exampleCommand(mistake *hints.Mistake, scenario testbin.Scenario) string {
 	if mutant := findMutant(g.courseMutants, mistake, scenario.Name); mutant != nil {
 		return mutant.ReproCommand(scenario.Suite) + " -code " + shell.Path(g.courseDir)
@@ -127,7 +129,7 @@ func (g *Guide) exampleCommand(mistake *hints.Mistake, scenario testbin.Scenario
 	return ""
 }
 
-// findMutant returns a candidate that makes the given mistake, or nil. It prefers a mutant that
+// findMutant returns a candidate that contains the given mistake, or nil. It prefers a mutant that
 // the named scenario is known to detect.
 func findMutant(candidates []*mutants.Mutant, mistake *hints.Mistake,
 	scenario string) *mutants.Mutant {

@@ -52,7 +52,7 @@ func (e *Explainer) addHints(ctx context.Context, scenario testbin.Scenario, f *
 }
 
 // addLikelyMistakes adds the mistakes that could explain a failure. The likeliest mistake also
-// gets a command that demonstrates it in our own code.
+// gets a command that demonstrates it in a deliberately broken copy of our solution.
 func (e *Explainer) addLikelyMistakes(guide *Guide, scenario testbin.Scenario, f *runner.Failure) {
 	guesses := guide.LikelyMistakes(f)
 	if len(guesses) == 0 {
@@ -71,7 +71,7 @@ func (e *Explainer) addLikelyMistakes(guide *Guide, scenario testbin.Scenario, f
 }
 
 // addMistake adds a possible mistake and the evidence for it. The evidence is either an event in
-// the trace, or an excerpt from the failure's report.
+// the trace, or an excerpt from the failure's report. labelKey is as in addHintField.
 func (e *Explainer) addMistake(f *runner.Failure, labelKey string, guess hints.Guess) {
 	e.addHintField(f, labelKey, guess.Text)
 	if guess.Finding != nil {

@@ -20,8 +20,9 @@ type Options struct {
 	NoHints bool
 }
 
-// Investigate completes the report of a failure, and shows its progress on out. It may rerun the
-// failed seed several times. Once ctx is done, it skips the steps that need a rerun.
+// Investigate adds a headline, evidence from the trace, and hints to the report of a failure, and
+// runs the steps selected by opts. It shows its progress on out. It may rerun the failed seed
+// several times. Once ctx is done, it skips the steps that need a rerun.
 func (e *Explainer) Investigate(ctx context.Context, f runner.FailedSeed, opts Options,
 	out screen.Screen) {
 	defer recoverIntoReport(f)
@@ -29,6 +30,7 @@ func (e *Explainer) Investigate(ctx context.Context, f runner.FailedSeed, opts O
 	scenario := f.Tally.Job.Scenario
 	e.addHeadline(ctx, scenario.Suite, f.Failure)
 	if scenario.Races {
+		// Scenarios that look for data races are not deterministic.
 		f.ReproWarning = contract.Unrepeatable
 	}
 	if opts.Shrink != nil && canRerun(ctx, f) {
@@ -45,7 +47,7 @@ func (e *Explainer) Investigate(ctx context.Context, f runner.FailedSeed, opts O
 	}
 	addEarlierLabNote(f)
 	if opts.Confirm && canRerun(ctx, f) {
-		confirm(ctx, f)
+		confirmFailure(ctx, f)
 	}
 	if !opts.NoHints {
 		e.addHints(ctx, scenario, f.Failure)

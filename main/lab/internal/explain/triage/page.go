@@ -30,16 +30,16 @@ type Page struct {
 	SourceDir string
 	// RewritePaths, if not nil, replaces temporary paths in a text with the user's own paths.
 	RewritePaths func(string) string
-	// ScenarioName, if set, makes SavePage replace the name in the trace. The years of the course
-	// number their tests differently.
+	// ScenarioName, if set, overrides the scenario name in the trace when SavePage is called. It
+	// allows for the course years that number their tests differently, such as 3B instead of 2B.
 	ScenarioName string
 	// MaxEvents limits the page to the last events of the run. Zero selects a default limit.
 	MaxEvents int
 }
 
-// HasFailureReport reports whether a trace contains enough to make a failure's page from the trace
-// alone. It does not if the run passed, if the process died, or if an earlier release wrote the
-// trace.
+// HasFailureReport reports whether a trace contains events and a failure report, which are enough
+// to build a failure's page. The report is absent if the run passed, if the process died, or if an
+// earlier release wrote the trace.
 func HasFailureReport(run *trace.Trace) bool {
 	return run.Footer != nil && run.Footer.Failure != nil && len(run.Events) > 0
 }
@@ -86,8 +86,8 @@ func (e *Explainer) SavePage(ctx context.Context, path string, page Page,
 }
 
 // AddPage saves a failure's page as basePath.html, and the log output of the code under test as
-// basePath.log. It names both files in the report. If basePath is "", the files are named after
-// the trace.
+// basePath.log. It adds both paths to the report. If the failure has no trace, it first reruns the
+// seed to record one. If basePath is "", the files are named after the trace.
 func (e *Explainer) AddPage(ctx context.Context, f runner.FailedSeed, basePath string,
 	out screen.Screen) {
 	defer recoverIntoReport(f)
@@ -140,7 +140,7 @@ func (e *Explainer) savePageAndLog(ctx context.Context, f runner.FailedSeed, bas
 	return nil
 }
 
-// replacePage makes file the page of a failure, and lists it in the report after the trace. It
+// replacePage sets f.Page to file, and lists the file in the report after the trace file. It
 // deletes the simpler page that the test binary may have written.
 func replacePage(f *runner.Failure, file string) {
 	if f.Page != file {

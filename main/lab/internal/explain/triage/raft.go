@@ -18,11 +18,11 @@ import (
 	"6.824/main/lab/internal/workspace"
 )
 
-// When a service fails, the bug may be in the learner's Raft below the service. This file finds
-// out by running the Raft suite on that Raft.
+// When a service such as a key/value store fails, the bug may be in the learner's underlying Raft.
+// This file checks for that by running the Raft suite on that Raft.
 //
 // Running the service on our own Raft instead would prove less: each seed would produce different
-// events, and many services use more of their Raft than the course's API.
+// events, and many services call Raft methods that are not part of the course's API.
 
 // CPU time limits for testing the Raft. Building the tests does not count.
 const (
@@ -33,9 +33,9 @@ const (
 // raftServiceSuites lists the suites whose services run on a Raft.
 var raftServiceSuites = []string{"kvraft", "shardctrler", "shardkv", "rsm", "kvraft1", "shardkv1"}
 
-// CheckUnderlyingRaft adds a note to the failure of a service, which says whether the learner's
-// Raft passes the course's Raft tests. It uses the Raft results in tallies if there are any, and
-// otherwise runs the tests for a few seconds.
+// CheckUnderlyingRaft notes in the failure report of a service whether the learner's Raft passes
+// the course's Raft tests. It uses the Raft results in tallies if there are any, and otherwise
+// runs the tests for a few seconds.
 func CheckUnderlyingRaft(ctx context.Context, f runner.FailedSeed, tallies []*runner.Tally,
 	out screen.Screen) {
 	defer recoverIntoReport(f)
@@ -87,19 +87,19 @@ func addRaftNote(f *runner.Failure, raftTallies []*runner.Tally) {
 	}
 }
 
-// runRaftTests runs one seed of each of the course's Raft tests, until a test fails or the time is
-// up. It goes backward, because the last tests cover the most. It returns the results of the tests
-// that reached a verdict.
+// runRaftTests runs one seed of each of the course's Raft tests, until a test fails or
+// raftLimitTotal is used up. It runs them in reverse order, because the last tests exercise the
+// most code. It returns the results of the tests that reached a verdict.
 func runRaftTests(ctx context.Context, repoDir string) []*runner.Tally {
 	ws, built, err := workspace.OpenCode(ctx, repoDir, []string{"raft"}, gotool.BuildOptions{},
 		screen.Plain(io.Discard))
 	if err != nil {
-		return nil // The copy of this library in a service's module lacks the Raft suite.
+		return nil // The module of a service may lack the Raft suite.
 	}
 	defer ws.Close()
 
 	suite := built[0]
-	suite.Renumber()
+	suite.Renumber() // Number the tests as in the learner's course year.
 	binary := suite.Binary
 	binary.Env = append(binary.Env, contract.FirstRule+"=1") // Stop at the first failed check.
 

@@ -6,7 +6,8 @@ import (
 )
 
 // runRecovering runs one step of the investigation of f. If the step panics, the panic becomes a
-// note in the report of f. A bug in lab's analysis must not cost the user the test results.
+// note in the report of f. A bug in lab's analysis must not prevent the test results from being
+// printed.
 func runRecovering(f runner.FailedSeed, step func()) {
 	defer recoverIntoReport(f)
 	step()

@@ -16,8 +16,8 @@ import (
 // This file reruns a failed seed to record its trace, if the first run left no trace or an
 // incomplete one. All of it is best effort: if a rerun does not work, the report stays as it is.
 
-// retrace repeats the run that a failure's report describes, and writes the trace to dir. It
-// reports whether the rerun had exactly the same events as the original.
+// retrace reruns a failure (its minimized case if there is one, or else its seed), and writes the
+// trace to dir. It reports whether the rerun had exactly the same events as the original.
 func retrace(ctx context.Context, binary testbin.Binary, f runner.FailedSeed,
 	dir string) (testbin.Result, bool) {
 	binary = binary.WithTracing(dir)
@@ -36,7 +36,8 @@ func isSlowToRerun(f runner.FailedSeed) bool {
 	return f.Frozen() || f.Events > maxEvents
 }
 
-// retraceViolation records the trace of a failed check, if the first run had no space left for it.
+// retraceViolation records the trace of a run that failed a check, if the first run could not save
+// its trace for lack of space.
 func retraceViolation(ctx context.Context, f runner.FailedSeed) {
 	if f.Report().Trace != "" || f.Class != contract.Violation || isSlowToRerun(f) {
 		return
@@ -75,7 +76,8 @@ func retraceCrash(ctx context.Context, f runner.FailedSeed) {
 }
 
 // retraceBeginning records the first seconds of a failure that has no trace, usually because the
-// run hung or exceeded its CPU budget.
+// run hung or exceeded its CPU budget. If the rerun finds a stuck client, that diagnosis is added
+// to the report.
 func retraceBeginning(ctx context.Context, f runner.FailedSeed) {
 	const cpuLimit = 8 * time.Second
 
@@ -137,6 +139,7 @@ func retraceWithoutRaceDetector(ctx context.Context, f runner.FailedSeed) {
 
 	// If a file cannot be replaced, the version from the first run is still usable.
 	if f.Page != "" {
+		// Replaying a minimized case writes only a trace, so render the page from that trace.
 		if f.Shrunk != nil {
 			_ = SaveViewerPage(f.Page, tempDir, "")
 		} else {

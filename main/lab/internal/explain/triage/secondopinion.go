@@ -36,7 +36,8 @@ const (
 // most important failure, until one original test fails too. It uses at most jobs concurrent
 // processes.
 //
-// It returns nil if subject is not a course repository, or if the run used -own or -inject.
+// It returns nil if subject is not a course repository, or if the run used -own (which runs the
+// original tests anyway) or -inject (which adds faults that they lack).
 func SecondOpinions(ctx context.Context, subject *workspace.Subject, tallies []*runner.Tally,
 	jobs int, out screen.Screen) map[*runner.Tally]grade.Opinion {
 	if subject.Repo == nil || subject.UseRepoTests || !subject.InjectedFaults.IsZero() {
@@ -54,6 +55,7 @@ func SecondOpinions(ctx context.Context, subject *workspace.Subject, tallies []*
 	opinions := map[*runner.Tally]grade.Opinion{}
 	for _, f := range runner.RankFailures(tallies) {
 		tally := f.Tally
+		// Consider each scenario only once, at its first failure.
 		if f.Failure != tally.FirstFailure || !needsSecondOpinion(tally) {
 			continue
 		}
@@ -70,8 +72,8 @@ func SecondOpinions(ctx context.Context, subject *workspace.Subject, tallies []*
 	return opinions
 }
 
-// needsSecondOpinion reports whether lab would claim that a failed scenario fails the course's
-// test, and can verify the claim.
+// needsSecondOpinion reports whether a scenario's failure implies that the course's original test
+// fails too, and that test can run in the simulator.
 func needsSecondOpinion(tally *runner.Tally) bool {
 	if tally.Job.Scenario.Suite == "mr" {
 		return false // The original MapReduce tests start processes, which cannot be simulated.
@@ -120,7 +122,7 @@ type repoTester struct {
 	out     screen.Screen
 
 	timeLeft  time.Duration           // remaining CPU time for all tests
-	confirmed bool                    // whether an original test has failed too
+	confirmed bool                    // whether an original test failed too
 	builds    map[string]packageBuild // cache, keyed by package
 }
 
@@ -141,8 +143,9 @@ func (r *repoTester) close() {
 }
 
 // build returns the tests of pkg, and builds them on first use.
-func (r *repoTester) build(ctx context.Context, pkg string, race bool) (*workspace.BuiltSuite,
-	error) {
+func (r *repoTester) build(
+	ctx context.Context, pkg string, race bool,
+) (*workspace.BuiltSuite, error) {
 	build, ok := r.builds[pkg]
 	if !ok {
 		build.ws, build.suites, build.err = workspace.OpenRepoTests(ctx, r.repoDir, []string{pkg},
@@ -155,8 +158,8 @@ func (r *repoTester) build(ctx context.Context, pkg string, race bool) (*workspa
 	return build.suites[0], nil
 }
 
-// opinionOn runs the named original test of pkg if it can, and says whether that test confirms the
-// failure of our scenario.
+// opinionOn runs the named original test of pkg, and returns whether it confirms or contradicts
+// ours, the result of our failed scenario. If the test is not run, the opinion gives the reason.
 func (r *repoTester) opinionOn(ctx context.Context, ours *runner.Tally,
 	pkg, test string) grade.Opinion {
 	if r.confirmed {
@@ -188,26 +191,30 @@ func (r *repoTester) opinionOn(ctx context.Context, ours *runner.Tally,
 
 	original, runErr := r.run(ctx, suite.Binary, scenario, ours.FirstFailure)
 	if ctx.Err() != nil {
-		runErr = nil // After an interrupt, judge the seeds that have finished.
+		runErr = nil // After an interrupt, use the seeds that finished.
 	}
 	opinion := r.compareResults(ours, original, runErr)
 	r.confirmed = opinion.Kind == grade.Confirmed
 	return opinion
 }
 
-// run runs an original test, beginning with the seed of our failure, and deducts the time that it
-// takes. It returns a tally even with an error.
+// run runs an original test, beginning with the seed of our failure, and deducts its CPU time from
+// r.timeLeft. It returns a tally even with an error.
 func (r *repoTester) run(ctx context.Context, binary testbin.Binary, test testbin.Scenario,
 	ourFailure *runner.Failure) (*runner.Tally, error) {
 	binary.TraceDir = os.DevNull
 	if ourFailure.Frozen() {
-		// By default, detecting a hang would take longer than the test may run.
+		// The default hang timeout exceeds the test's time limit, so shorten it.
 		hangTimeout := fmt.Sprint("-lab.patience=", repoLimitPerTest/2)
 		binary.Flags = append(slices.Clip(binary.Flags), hangTimeout)
 	}
 
-	job := runner.Job{Binary: binary, Scenario: test, FirstSeed: ourFailure.Seed,
-		Seeds: repoTestSeeds}
+	job := runner.Job{
+		Binary:    binary,
+		Scenario:  test,
+		FirstSeed: ourFailure.Seed,
+		Seeds:     repoTestSeeds,
+	}
 	limit := min(repoLimitPerTest, r.timeLeft)
 	opts := runner.Options{Workers: r.jobs, FailFast: true, CPULimit: limit}
 	tallies, err := runner.Run(ctx, []runner.Job{job}, opts)
@@ -251,7 +258,7 @@ func (r *repoTester) compareResults(ours, original *runner.Tally, runErr error) 
 	return grade.Opinion{Kind: grade.Contradicted, Text: text}
 }
 
-// unconfirmed returns the opinion that the original test proves nothing, with the reason.
+// unconfirmed returns an inconclusive opinion, whose reason is given by format and args.
 func (r *repoTester) unconfirmed(format string, args ...any) grade.Opinion {
 	return grade.Opinion{Kind: grade.Unconfirmed, Text: r.out.Say(format, args...)}
 }

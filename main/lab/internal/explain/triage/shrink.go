@@ -15,8 +15,8 @@ import (
 )
 
 // shrinkGrace is how long the shrinking process may exceed its time budget before it is killed.
-// The process normally stops by itself, but it cannot interrupt a run that hangs, or a slow
-// linearizability check.
+// The process normally enforces the budget itself, but it cannot interrupt a run that hangs, or a
+// slow linearizability check.
 const shrinkGrace = 10 * time.Second
 
 // shrink removes faults and client operations from a failing run for as long as the run still
@@ -25,7 +25,7 @@ const shrinkGrace = 10 * time.Second
 func shrink(ctx context.Context, f runner.FailedSeed, opts testbin.ShrinkOptions,
 	out screen.Screen) {
 	if f.Frozen() || f.Report().Undecided || ctx.Err() != nil {
-		return
+		return // Every attempt would hang, or end without a verdict.
 	}
 	averageRunExceedsBudget := f.Tally.Wall > time.Duration(f.Tally.Done)*opts.Budget
 	if averageRunExceedsBudget && !f.Died() {
@@ -42,7 +42,8 @@ func shrink(ctx context.Context, f runner.FailedSeed, opts testbin.ShrinkOptions
 	})
 	defer meter.Stop()
 
-	// The process overwrites the trace, and may be killed while it does so. Keep a backup.
+	// The shrinking process overwrites the trace, and may be killed while it does so. Keep a
+	// backup.
 	traceFile := f.Report().Trace
 	backupFile := traceFile + ".whole"
 	if err := os.Rename(traceFile, backupFile); err == nil {
@@ -59,12 +60,12 @@ func shrink(ctx context.Context, f runner.FailedSeed, opts testbin.ShrinkOptions
 	f.Page = result.Page
 }
 
-// runShrinkProcess has the test binary shrink a failure. It reports whether the result can replace
-// the original report. If the process times out or fails, it adds a note to the report.
+// runShrinkProcess runs the test binary to shrink a failure. It reports whether the result can
+// replace the original report. If the process times out or fails, it adds a note to the report.
 func runShrinkProcess(ctx context.Context, f runner.FailedSeed,
 	opts testbin.ShrinkOptions) (testbin.Result, bool) {
 	// Code that was written for the course uses a global source of random numbers, so its runs are
-	// deterministic only one at a time.
+	// not deterministic if they execute concurrently.
 	binary := f.Tally.Job.Binary
 	isCourseCode := binary.CodeDir != ""
 	if !isCourseCode {
@@ -89,6 +90,8 @@ func runShrinkProcess(ctx context.Context, f runner.FailedSeed,
 		}
 	}
 
+	// The result is usable if it is a failure that was either shrunk, or failed the original
+	// check.
 	if err != nil || result.Failure == "" {
 		return result, false
 	}

@@ -13,7 +13,7 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// This file looks up the lines that a failure report quotes in the user's source files.
+// This file locates the source lines quoted by a failure report in the user's files.
 
 // A sourceFile is a file of the user's code.
 type sourceFile struct {
@@ -21,9 +21,9 @@ type sourceFile struct {
 	lines []string
 }
 
-// addEarlierLabNote adds a note if the line that a failure is blamed on belongs to one of the
-// learner's earlier labs. The module contains only a copy of that lab, so the note explains how to
-// bring a fix into the copy.
+// addEarlierLabNote adds a note if the source line suspected of causing a failure belongs to one
+// of the learner's earlier labs. The module contains only a copy of that lab, so the note explains
+// how to bring a fix into the copy.
 func addEarlierLabNote(f runner.FailedSeed) {
 	blamedLine, _ := runner.BlamedLine(&f.Report().Failure)
 	file, ok := findSourceFile(filepath.Join(f.Tally.Job.Binary.Dir, course.EarlierLabsDir),

@@ -40,7 +40,7 @@ func SaveViewerPage(path, traceDir string, lang words.Language) error {
 // writeViewerPage writes an HTML page with the last maxEvents events of a run. If maxEvents is 0,
 // a default limit applies.
 func writeViewerPage(w io.Writer, run *trace.Trace, lang words.Language, maxEvents int) error {
-	htmlFormat := view.Formats[0]
+	htmlFormat := view.Formats[0] // documented to be the web page
 	return htmlFormat.In(lang).Write(w, run, maxEvents)
 }
 

@@ -41,7 +41,7 @@ func TestUndecidedHistoryDoesNotRunAgain(t *testing.T) {
 		f.Tally.Wall = time.Second
 		shrink(t.Context(), f, testbin.ShrinkOptions{}, screen.Plain(nil))
 		require.Equal(t, undecided, len(f.Report().More) == 0)
-		confirm(t.Context(), f)
+		confirmFailure(t.Context(), f)
 		require.Equal(t, undecided, f.ReproWarning.IsZero())
 	}
 }

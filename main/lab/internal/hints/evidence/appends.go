@@ -2,8 +2,9 @@ package evidence
 
 import "6.824/raft/rafttest/names"
 
-// examineAppends looks for mistakes in the server's AppendEntries handler (Figure 2), by comparing
-// its states before and after each request that it accepted.
+// examineAppends looks for mistakes in the server's AppendEntries handler (Raft paper, Figure 2),
+// by comparing its states before and after each request that it accepted. In this file,
+// call.logIndex and call.logTerm are the request's PrevLogIndex and PrevLogTerm.
 func (s *serverHistory) examineAppends() {
 	for _, call := range s.incoming {
 		if call.kind != names.AppendRPC || !known(call.lastIndex) {
@@ -26,15 +27,16 @@ func (s *serverHistory) examineAppends() {
 	}
 }
 
-// isAcceptedWithoutReply reports whether the states show that a server has accepted a one-way
-// request: the request's previous entry matches the log, and the log has changed.
+// isAcceptedWithoutReply infers from the server's states whether it accepted a request that has no
+// reply: the request's previous entry matched the log, and the log's last index changed.
 func isAcceptedWithoutReply(call *rpc, before, after serverState) bool {
 	prevIsCompacted := call.logIndex <= before.snapshotIndex
 	prevMatches := prevIsCompacted || before.termAt(call.logIndex) == call.logTerm
 	return call.replyEvent == noEvent && prevMatches && after.lastIndex != before.lastIndex
 }
 
-// examineLogChange examines what an accepted AppendEntries has done to the log.
+// examineLogChange adds a finding if an accepted AppendEntries should have failed the consistency
+// check, or left the log in the wrong state.
 func (s *serverHistory) examineLogChange(call *rpc, before, after serverState) {
 	if call.logIndex < before.snapshotIndex {
 		s.examineOverlapWithSnapshot(call, before, after)
@@ -59,7 +61,7 @@ func (s *serverHistory) examineLogChange(call *rpc, before, after serverState) {
 }
 
 // examineOverlapWithSnapshot examines a request whose first entries are already in the server's
-// snapshot. A log that ends in the wrong place afterwards suggests a wrong offset into the log.
+// snapshot. An unexpected last index afterwards suggests a wrong offset into the log.
 func (s *serverHistory) examineOverlapWithSnapshot(call *rpc, before, after serverState) {
 	if after.lastIndex == before.lastIndex {
 		return // the server may ignore such a request
@@ -76,8 +78,8 @@ func (s *serverHistory) examineOverlapWithSnapshot(call *rpc, before, after serv
 		s, before.snapshotIndex, before.lastIndex, call.logIndex, call.lastIndex, after.lastIndex)
 }
 
-// examineConflictResolution examines the log after a request that conflicted with it. The server
-// must have deleted the conflicting entry and all that follow it (Figure 2, step 3).
+// examineConflictResolution adds a finding if a log conflict was not resolved. The server must
+// delete the conflicting entry and all that follow it (Figure 2, step 3).
 func (s *serverHistory) examineConflictResolution(call *rpc, after serverState) {
 	if after.lastIndex > call.lastIndex {
 		s.addFinding(factConflictKept, call.deliverEvent,
@@ -93,8 +95,8 @@ func (s *serverHistory) examineConflictResolution(call *rpc, after serverState) 
 	}
 }
 
-// firstConflict returns the first index at which a log is known to have another term than the
-// request's new entry, and whether there is such an index.
+// firstConflict returns the first index at which the log in state and the request's entries are
+// known to have different terms, and whether there is such an index.
 func firstConflict(call *rpc, state serverState) (int, bool) {
 	for i, sentTerm := range call.entryTerms {
 		index := call.logIndex + 1 + i
@@ -105,7 +107,8 @@ func firstConflict(call *rpc, state serverState) (int, bool) {
 	return 0, false
 }
 
-// hasUnreadableOverlap reports whether the request covers a log entry whose term the trace omits.
+// hasUnreadableOverlap reports whether the request covers a log entry whose term is not in the
+// trace.
 func hasUnreadableOverlap(call *rpc, state serverState) bool {
 	for index := call.logIndex + 1; index <= call.lastIndex; index++ {
 		isInLog := index > state.snapshotIndex && index <= state.lastIndex

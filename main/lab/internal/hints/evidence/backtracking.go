@@ -2,11 +2,12 @@ package evidence
 
 import "6.824/raft/rafttest/names"
 
-// stuckAfterRepeats is how often in a row a leader must repeat a refused request to count as stuck.
+// stuckAfterRepeats is the number of consecutive repeats of a refused request after which a leader
+// is considered stuck.
 const stuckAfterRepeats = 8
 
 // examineBacktracking looks for a leader that does not decrease nextIndex when a follower refuses
-// its AppendEntries (§5.3).
+// its AppendEntries (Raft paper, §5.3).
 func (s *serverHistory) examineBacktracking() {
 	// Both maps are keyed by follower.
 	previousCalls := map[*serverHistory]*rpc{}
@@ -18,7 +19,7 @@ func (s *serverHistory) examineBacktracking() {
 		}
 		previous := previousCalls[call.to]
 		if previous != nil && call.sendEvent < previous.returnEvent {
-			continue // the leader could not yet know the previous answer
+			continue // sent before the previous reply arrived
 		}
 		previousCalls[call.to] = call
 
@@ -33,8 +34,8 @@ func (s *serverHistory) examineBacktracking() {
 	}
 }
 
-// isRefusedRepeat reports whether call has the same term and PrevLogIndex as the previous call, and
-// was refused for another reason than an outdated term.
+// isRefusedRepeat reports whether call has the same term and PrevLogIndex as the previous call,
+// and was refused for a reason other than an outdated term.
 func isRefusedRepeat(call, previous *rpc) bool {
 	hasSameIndex := known(call.logIndex) && call.logIndex == previous.logIndex
 	isLogMismatch := call.isRefused && call.replyTerm <= call.term

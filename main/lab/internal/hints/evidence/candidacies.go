@@ -1,20 +1,22 @@
 package evidence
 
-// examineCandidacies looks for mistakes in how the server asks for votes and counts them (§5.2).
+// examineCandidacies looks for mistakes in how the server requests and counts votes (Raft paper,
+// §5.2).
 func (s *serverHistory) examineCandidacies() {
 	voteRequests := s.firstVoteRequests()
 	leaderRequests := indexByTerm(s.firstLeaderRequests())
 	for i, voteRequest := range voteRequests {
 		s.examineVoteRequest(voteRequest)
 
-		_, hasLed := leaderRequests[voteRequest.term]
-		if !hasLed && i+1 < len(voteRequests) {
+		_, becameLeader := leaderRequests[voteRequest.term]
+		if !becameLeader && i+1 < len(voteRequests) {
 			s.examineLostElection(voteRequest, voteRequests[i+1])
 		}
 	}
 }
 
-// examineVoteRequest compares a RequestVote with the state in which the server has sent it.
+// examineVoteRequest adds a finding if the server sent a RequestVote without voting for itself, or
+// with the wrong LastLogTerm.
 func (s *serverHistory) examineVoteRequest(call *rpc) {
 	state := s.stateAfter(call.sendEvent)
 	if state.term != call.term {
@@ -34,11 +36,12 @@ func (s *serverHistory) examineVoteRequest(call *rpc) {
 	}
 }
 
-// examineLostElection looks for a candidate that had a majority, and yet stood for election again
-// instead of leading. The arguments are its first requests of the two elections.
+// examineLostElection adds a finding if a candidate received a majority of the votes, but started
+// another election instead of becoming leader. voteRequest and nextVoteRequest are its first
+// requests in the two elections.
 func (s *serverHistory) examineLostElection(voteRequest, nextVoteRequest *rpc) {
 	if s.hasUnknownRPCs {
-		return // the server may have led, with heartbeats that were not recognized
+		return // an unrecognized RPC may have been this server's heartbeat as leader
 	}
 	end := nextVoteRequest.sendEvent
 	if nextVoteRequest.term != voteRequest.term+1 || !s.isUndisturbed(voteRequest.sendEvent, end) {
@@ -51,20 +54,21 @@ func (s *serverHistory) examineLostElection(voteRequest, nextVoteRequest *rpc) {
 	}
 }
 
-// countVotes counts the votes that have reached a candidate between its first request of a term and
-// an event, its own vote included. The upper bound adds the replies that can't be read for certain.
+// countVotes returns bounds on the number of votes, including its own, that the candidate received
+// between sending voteRequest and untilEvent. atLeast counts the replies known to grant a vote.
+// atMost also counts the replies whose outcome is uncertain.
 func (s *serverHistory) countVotes(voteRequest *rpc, untilEvent int) (atLeast, atMost int) {
 	certainVoters := map[*serverHistory]bool{s: true}
 	possibleVoters := map[*serverHistory]bool{s: true}
-	for _, a := range s.arrivalsBetween(voteRequest.sendEvent, untilEvent) {
-		if a.from != s || !a.isVoteRequest() || a.term != voteRequest.term {
+	for _, msg := range s.arrivalsBetween(voteRequest.sendEvent, untilEvent) {
+		if msg.from != s || !msg.isVoteRequest() || msg.term != voteRequest.term {
 			continue
 		}
-		if a.isAccepted {
-			certainVoters[a.to] = true
+		if msg.isAccepted {
+			certainVoters[msg.to] = true
 		}
-		if a.mayBeAccepted() {
-			possibleVoters[a.to] = true
+		if msg.mayBeAccepted() {
+			possibleVoters[msg.to] = true
 		}
 	}
 	return len(certainVoters), len(possibleVoters)

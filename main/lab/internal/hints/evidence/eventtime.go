@@ -7,8 +7,8 @@ import "time"
 // noEvent is the index of an event that did not happen, such as the delivery of a lost request.
 const noEvent = -1
 
-// gracePeriod is how long the run must have gone on before a finding may say that a server never
-// took a step that was due.
+// gracePeriod is the time that a server is given for a required action, such as committing an
+// entry. If the run ends sooner, the missing action is not reported.
 const gracePeriod = time.Second
 
 func (a *analysis) lastEvent() int { return len(a.Events) - 1 }
@@ -20,13 +20,13 @@ func (a *analysis) timeBetween(from, to int) time.Duration {
 	return (a.timeOf(to) - a.timeOf(from)).Round(time.Millisecond)
 }
 
-// gracePeriodHasPassed reports whether the run went on for more than gracePeriod after an event.
+// gracePeriodHasPassed reports whether the run continued for more than gracePeriod after an event.
 func (a *analysis) gracePeriodHasPassed(event int) bool {
 	return a.timeBetween(event, a.lastEvent()) > gracePeriod
 }
 
 // endOfInstant returns the last event with the same time as the given event. Computation takes no
-// virtual time, so by then the given event has had all its immediate consequences.
+// virtual time, so all immediate effects of the given event are complete by the returned event.
 func (a *analysis) endOfInstant(event int) int {
 	for event < a.lastEvent() && a.timeOf(event+1) == a.timeOf(event) {
 		event++

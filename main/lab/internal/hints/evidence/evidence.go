@@ -2,15 +2,15 @@
 // fact is a named kind of behavior, such as "voted-twice". Each suite's hints map facts to
 // mistakes.
 //
-// The package decides no verdict: the suites' checks do that during the run, and record their own
-// facts in the trace. [Find] collects those. For the Raft suite, it also reconstructs the history
-// of each server, and adds facts that distinguish the causes of one broken rule, or that explain a
-// lack of progress.
+// The package does not decide whether a run fails. The suites' checks do that during the run, and
+// record facts of their own in the trace, which [Find] collects. For the Raft suite, Find also
+// reconstructs the history of each server, and adds facts that narrow down the cause of a
+// violation or explain a lack of progress.
 //
-// It uses only what can be observed of any implementation: messages, crashes, and the servers'
-// fields. It finds fields by their usual names, and reports nothing about a field that it can't
-// read. A finding states what the trace shows. It never rests on a delay that the simulator has
-// caused, on a missing field, or on a field's initial value.
+// The analysis uses only what is observable in any implementation: messages, crashes, and the
+// servers' struct fields. It recognizes fields by their conventional names, and ignores those that
+// it cannot read. A finding is never based on a delay injected by the simulator, on a missing
+// field, or on a field's initial value.
 package evidence
 
 import (
@@ -28,11 +28,11 @@ type Finding struct {
 	Fact string           // the name of the fact
 	Text contract.Message // a sentence that says which server did what
 	At   time.Duration    // the virtual time of the occurrence
-	// BreaksRule says that the behavior breaks a rule. Otherwise it is only a symptom of a
-	// mistake, which correct code may show, too.
+	// BreaksRule is true if the behavior violates the protocol. Otherwise the behavior is only a
+	// symptom, which can also occur in correct code.
 	BreaksRule bool
-	// Moment is the step whose code a report should quote. It is zero if no single step shows the
-	// fact.
+	// Moment identifies the node and time whose executing code a report should quote. It is zero
+	// if the fact cannot be attributed to a single event.
 	Moment contract.Moment
 
 	event int // the index of the occurrence in the trace's events
@@ -70,28 +70,31 @@ type analysis struct {
 	// The remaining fields are set only for the Raft suite.
 	nodes       []*serverHistory // all servers and clients, in the order of their first events
 	clusterSize int
-	// firstSampledEvent is the event from which on a long trace omits some changes of fields.
+	// firstSampledEvent is the event at which a long trace switches from recording every change of
+	// the servers' fields to sampling them. It is len(Events) if the trace never switches.
 	firstSampledEvent int
-	// hasUnknownRPCs says that some request could not be classified. It may have been a vote, a
+	// hasUnknownRPCs is true if some request could not be classified. It may have been a vote, a
 	// heartbeat or an acknowledgment, so the absence of such a message proves nothing.
 	hasUnknownRPCs bool
 }
 
-// collectSuiteFindings adds the facts that the suite has recorded during the run.
+// collectSuiteFindings adds the facts that the suite recorded during the run. In such an event,
+// Finding is the fact's name and Words is its description.
 func (a *analysis) collectSuiteFindings() {
 	for i, e := range a.Events {
 		if e.Finding == "" || e.Words == nil {
 			continue
 		}
 		f := a.newFinding(lookupFact(e.Finding), i, *e.Words)
-		if e.N != 0 { // the suite has recorded the fact after it occurred, and N says when it did
+		// If the suite recorded the fact late, N holds the time at which it occurred.
+		if e.N != 0 {
 			f.At = time.Duration(e.N)
 		}
 		a.keepIfEarliest(f)
 	}
 }
 
-// addFinding records that an event shows a fact, which format and args describe.
+// addFinding records an occurrence of fact at event, with a description given by format and args.
 func (a *analysis) addFinding(fact contract.Fact, event int, format string, args ...any) {
 	a.keepIfEarliest(a.newFinding(fact, event, contract.Say(format, args...)))
 }
@@ -120,7 +123,8 @@ func (a *analysis) keepIfEarliest(f Finding) {
 }
 
 // momentOf returns the node whose code ran in an event, and the time. The result is zero for the
-// last event, which stands for the whole run, and for a stall, whose text names its line of code.
+// last event, which stands for the whole run, and for a stall (an injected goroutine delay), whose
+// description already includes its source line.
 func (a *analysis) momentOf(event int) contract.Moment {
 	e := &a.Events[event]
 	if event == a.lastEvent() || e.Text == trace.Stalled {

@@ -7,26 +7,26 @@ import (
 )
 
 // A fact is a named kind of behavior that a trace can show. The suites' hints refer to facts by
-// these names. This file declares the facts that only this package finds; package contract declares
-// those that the suites record during a run.
+// these names. This file declares the facts that only this package finds; package contract
+// declares those that the suites record during a run.
 
-// Broken rules: correct code never shows these facts.
+// Protocol violations: these facts never occur in correct code.
 var (
-	factAppendedWithoutLeading         = declareBrokenRule("appended-without-leading")
-	factConflictKept                   = declareBrokenRule("conflict-kept")
-	factEntriesLostInCrash             = declareBrokenRule("entries-lost-in-a-crash")
-	factEntriesMisplacedBehindSnapshot = declareBrokenRule("entries-misplaced-behind-a-snapshot")
-	factLastTermMisstated              = declareBrokenRule("last-term-misstated")
-	factMismatchAccepted               = declareBrokenRule("mismatch-accepted")
-	factNeedsStall                     = declareBrokenRule("needs-a-stall")
-	factOldReplyCounted                = declareBrokenRule("old-reply-counted")
-	factOlderSnapshotInstalled         = declareBrokenRule("older-snapshot-installed")
-	factStoodWithoutOwnVote            = declareBrokenRule("stood-without-its-own-vote")
-	factVoteKeptInNewTerm              = declareBrokenRule("vote-kept-in-a-new-term")
+	factAppendedWithoutLeading         = declareViolation("appended-without-leading")
+	factConflictKept                   = declareViolation("conflict-kept")
+	factEntriesLostInCrash             = declareViolation("entries-lost-in-a-crash")
+	factEntriesMisplacedBehindSnapshot = declareViolation("entries-misplaced-behind-a-snapshot")
+	factLastTermMisstated              = declareViolation("last-term-misstated")
+	factMismatchAccepted               = declareViolation("mismatch-accepted")
+	factNeedsStall                     = declareViolation("needs-a-stall")
+	factOldReplyCounted                = declareViolation("old-reply-counted")
+	factOlderSnapshotInstalled         = declareViolation("older-snapshot-installed")
+	factStoodWithoutOwnVote            = declareViolation("stood-without-its-own-vote")
+	factVoteKeptInNewTerm              = declareViolation("vote-kept-in-a-new-term")
 )
 
-// Symptoms: these facts suggest a mistake, but correct code may show them, too. A server "stood" if
-// it stood for election.
+// Symptoms: these facts suggest a mistake, but can also occur in correct code. In the names,
+// "stood" means "started an election".
 var (
 	factCommittedBeyondRequest  = declareSymptom("committed-beyond-the-request")
 	factEmptySnapshotSent       = declareSymptom("empty-snapshot-sent")
@@ -47,14 +47,14 @@ var (
 	factVoteClearedInTerm       = declareSymptom("vote-cleared-in-its-term")
 )
 
-// facts has the facts that suites record, and those that this file declares.
+// facts holds the facts recorded by the suites, followed by those declared in this file.
 var facts = contract.Facts()
 
-// Facts returns all facts that a [Finding] in a run of the library's suites can name.
+// Facts returns every fact that can appear in a [Finding] for one of this library's suites.
 func Facts() []contract.Fact { return slices.Clone(facts) }
 
-// lookupFact returns the fact with the given name. An undeclared name, which may come from a suite
-// that a user has written, counts as a symptom.
+// lookupFact returns the fact with the given name. An undeclared name, which may come from a
+// user-written suite, counts as a symptom.
 func lookupFact(name string) contract.Fact {
 	for _, fact := range facts {
 		if fact.Name == name {
@@ -64,7 +64,7 @@ func lookupFact(name string) contract.Fact {
 	return contract.Fact{Name: name}
 }
 
-func declareBrokenRule(name string) contract.Fact {
+func declareViolation(name string) contract.Fact {
 	return declare(contract.Fact{Name: name, BreaksRule: true})
 }
 

@@ -10,9 +10,11 @@ import (
 	"6.824/labrpc/labtest/fault"
 )
 
-// A serverHistory holds all that a trace shows of one Raft server. A scenario that sends requests
-// in a server's name, as "client as raft/1", has a history of its own, without starts or states.
-// Events are indices into the trace, and all lists are in the order of their events.
+// A serverHistory holds the RPCs, states and crashes of one Raft server, as read from a trace.
+// Events are identified by their index in the trace, and all lists are in event order.
+//
+// A test scenario can impersonate a server, under a name such as "client as raft/1". Such a client
+// has its own history, without starts or states.
 type serverHistory struct {
 	*analysis
 	name string
@@ -35,7 +37,7 @@ type arrival struct {
 	*rpc
 }
 
-// An interval is a span of virtual time that includes both its ends.
+// An interval is a closed interval of virtual time.
 type interval struct{ start, end time.Duration }
 
 func (s *serverHistory) String() string { return s.name }
@@ -49,8 +51,8 @@ func (s *serverHistory) id() int {
 // isMajority reports whether count servers are a majority of the cluster.
 func (s *serverHistory) isMajority(count int) bool { return count > s.clusterSize/2 }
 
-// epochAt returns how often the server has started or crashed, up to and including an event. So the
-// server's first incarnation is epoch 1, the downtime after its crash is epoch 2, and so on.
+// epochAt returns the number of the server's starts and crashes up to and including an event. The
+// server's first incarnation is epoch 1, the downtime after its first crash is epoch 2, and so on.
 func (s *serverHistory) epochAt(event int) int {
 	return sort.SearchInts(s.starts, event+1) + sort.SearchInts(s.crashes, event+1)
 }
@@ -75,12 +77,13 @@ func (s *serverHistory) isUndisturbedAt(event int) bool { return s.isUndisturbed
 // stateBefore returns the server's state just before an event, or unknownState.
 func (s *serverHistory) stateBefore(event int) serverState {
 	next := sort.Search(len(s.states), func(i int) bool { return s.states[i].event >= event })
+	// After firstSampledEvent, the trace no longer records every change of state.
 	if next == 0 || event > s.firstSampledEvent {
 		return unknownState
 	}
 	state := s.states[next-1]
 	if s.epochAt(state.event) != s.epochAt(event-1) {
-		return unknownState // the server has crashed since
+		return unknownState // the server crashed after that state was recorded
 	}
 	return state
 }
@@ -127,7 +130,7 @@ func (s *serverHistory) stateChanges() iter.Seq2[serverState, serverState] {
 	}
 }
 
-// arrivalsBetween returns the arrivals between two events, both included.
+// arrivalsBetween returns the arrivals between two events, inclusive.
 func (s *serverHistory) arrivalsBetween(from, to int) []arrival {
 	if to < from {
 		return nil
@@ -138,8 +141,8 @@ func (s *serverHistory) arrivalsBetween(from, to int) []arrival {
 }
 
 // isRequestFromLeader reports whether an arrival is a leader's request to this server.
-func (s *serverHistory) isRequestFromLeader(a arrival) bool {
-	return a.to == s && a.isLeaderRequest()
+func (s *serverHistory) isRequestFromLeader(msg arrival) bool {
+	return msg.to == s && msg.isLeaderRequest()
 }
 
 // firstVoteRequests returns the server's first request of each term in which it was a candidate.

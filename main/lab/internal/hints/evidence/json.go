@@ -15,8 +15,8 @@ import (
 // the code under test, so any field may be missing or have an unexpected type.
 type object map[string]any
 
-// unknown stands for a number that can't be read from the trace. It is less than every number that
-// can, so x > y implies that x is known.
+// unknown is the sentinel for a number that cannot be read from the trace. It is less than every
+// valid number, so x > y implies that x is known.
 const unknown = math.MinInt32
 
 // known reports whether none of the numbers is unknown.
@@ -75,9 +75,9 @@ func (o object) text(name *names.Pattern) string {
 	return fmt.Sprint(value)
 }
 
-// listSuffix returns the items of a list that the trace has kept, and the full length of the list.
-// The length is unknown if value is not a list. A trace shortens a long list to an object that has
-// the length and the last items, by their indices:
+// listSuffix returns the trailing items of a list that are present in the trace, and the list's
+// full length. The length is unknown if value is not a list. A trace abbreviates a long list as an
+// object with the length and the last items, keyed by index:
 //
 //	{"…": "40 in all", "38": "a", "39": "b"}
 func listSuffix(value any) (items []any, length int) {
@@ -90,7 +90,7 @@ func listSuffix(value any) (items []any, length int) {
 	if _, err := fmt.Sscanf(lengthNote, "%d in all", &length); err != nil {
 		return nil, unknown
 	}
-	kept := len(shortened) - 1
+	kept := len(shortened) - 1 // all keys except "…"
 	for i := length - kept; i < length; i++ {
 		items = append(items, shortened[strconv.Itoa(i)])
 	}

@@ -11,13 +11,14 @@ type leadership struct {
 	leader *serverHistory
 	term   int
 
-	confirmedIndex  map[int]int // for each follower's ID, the last index that it may have confirmed
-	hasUnclearReply bool        // confirmedIndex counts a reply that can't be read for certain
-	lastArrival     arrival     // the last message that has been replayed; its rpc may be nil
+	confirmedIndex  map[int]int // highest index that each follower, by ID, may have acknowledged
+	hasUnclearReply bool        // whether confirmedIndex includes a reply of uncertain outcome
+	lastArrival     arrival     // the last message replayed; the zero value before the first one
 }
 
-// examineLeaderships looks for mistakes in the terms in which the server stood for election: in how
-// it counts acknowledgments if it won, and in acting as the leader if it did not.
+// examineLeaderships looks for mistakes in each term in which the server was a candidate. If the
+// server won, it checks how the server counted acknowledgments. Otherwise it checks that the
+// server did not act as leader.
 func (s *serverHistory) examineLeaderships() {
 	voteRequests := indexByTerm(s.firstVoteRequests())
 	leaderships := map[int]*leadership{}
@@ -44,14 +45,16 @@ func (s *serverHistory) examineLeaderships() {
 	}
 }
 
-// examineCandidateAppend looks for an entry that a candidate has created without being elected.
+// examineCandidateAppend adds a finding if a candidate appended an entry of its own term without
+// being elected. voteRequest is its first RequestVote of that term.
 func (s *serverHistory) examineCandidateAppend(voteRequest *rpc, before, after serverState) {
-	hasNewEntry := after.lastIndex > before.lastIndex && after.termAt(after.lastIndex) == after.term
+	hasNewEntry := after.lastIndex > before.lastIndex &&
+		after.termAt(after.lastIndex) == after.term
 	if !hasNewEntry || s.hasUnknownRPCs {
 		return
 	}
-	for _, a := range s.arrivalsBetween(0, after.event) {
-		if s.isRequestFromLeader(a) && a.term == after.term {
+	for _, msg := range s.arrivalsBetween(0, after.event) {
+		if s.isRequestFromLeader(msg) && msg.term == after.term {
 			return // the entry may be from the term's real leader
 		}
 	}
@@ -62,44 +65,47 @@ func (s *serverHistory) examineCandidateAppend(voteRequest *rpc, before, after s
 	}
 }
 
-// examineChange examines a change of the leader's state. Changes must be passed in order.
+// examineChange checks matchIndex and commitIndex after a change of the leader's state. Changes
+// must be passed in order.
 func (l *leadership) examineChange(before, after serverState) {
 	l.replayRepliesUntil(after.event)
-	if l.canJudgeMatchIndex(before, after) {
+	if l.canCheckMatchIndex(before, after) {
 		isJustified := l.examineMatchIndex(before, after)
 		if !isJustified {
 			return
 		}
 	}
+	// If commitIndex did not advance, check whether it should have.
 	if after.commitIndex <= max(before.commitIndex, after.snapshotIndex) {
 		l.examineMissedCommit(after)
 	}
 }
 
-// replayRepliesUntil updates confirmedIndex with the replies that have arrived up to an event.
+// replayRepliesUntil updates confirmedIndex with the replies that arrived up to an event.
 func (l *leadership) replayRepliesUntil(event int) {
-	for _, a := range l.leader.arrivalsBetween(l.lastArrival.event+1, event) {
-		l.lastArrival = a
-		isReplyInTerm := a.from == l.leader && a.isLeaderRequest() && a.term == l.term
-		if !isReplyInTerm || !a.mayBeAccepted() {
+	for _, msg := range l.leader.arrivalsBetween(l.lastArrival.event+1, event) {
+		l.lastArrival = msg
+		isReplyInTerm := msg.from == l.leader && msg.isLeaderRequest() && msg.term == l.term
+		if !isReplyInTerm || !msg.mayBeAccepted() {
 			continue
 		}
 
-		if !a.isAccepted || !known(a.lastIndex) {
+		if !msg.isAccepted || !known(msg.lastIndex) {
 			l.hasUnclearReply = true
 		}
-		confirmed := a.lastIndex
+		confirmed := msg.lastIndex
 		if !known(confirmed) {
 			confirmed = math.MaxInt // the follower may have confirmed any index
 		}
-		follower := a.to.id()
+		follower := msg.to.id()
 		l.confirmedIndex[follower] = max(l.confirmedIndex[follower], confirmed)
 	}
 }
 
-// canJudgeMatchIndex reports whether the replayed replies must account for the new matchIndex. They
-// need not while the server is still being elected, or is initializing matchIndex.
-func (l *leadership) canJudgeMatchIndex(before, after serverState) bool {
+// canCheckMatchIndex reports whether the new matchIndex can be checked against the replayed
+// replies. It cannot if some RPCs were not recognized, or while the server is still being elected
+// or is initializing matchIndex.
+func (l *leadership) canCheckMatchIndex(before, after serverState) bool {
 	if l.leader.hasUnknownRPCs || len(after.matchIndex) != len(before.matchIndex) {
 		return false
 	}
@@ -108,7 +114,8 @@ func (l *leadership) canJudgeMatchIndex(before, after serverState) bool {
 	return hasMadeProgress || !followsVote
 }
 
-// examineMatchIndex adds a finding and returns false if the replies do not justify matchIndex.
+// examineMatchIndex reports whether matchIndex is consistent with the followers' replies. If not,
+// it also adds a finding.
 func (l *leadership) examineMatchIndex(before, after serverState) bool {
 	s := l.leader
 	for follower, match := range after.matchIndex {
@@ -116,7 +123,7 @@ func (l *leadership) examineMatchIndex(before, after serverState) bool {
 		if follower == s.id() || match <= confirmed {
 			continue
 		}
-		if match > before.matchIndex[follower] && l.justGotStaleReplyFrom(follower) {
+		if match > before.matchIndex[follower] && l.lastArrivalIsStaleReply(follower) {
 			s.addFinding(factOldReplyCounted, after.event,
 				"%s, leader of term %d, raised matchIndex[%d] to %d after a reply to its "+
 					"request of term %d", s, l.term, follower, match, l.lastArrival.term)
@@ -133,19 +140,19 @@ func (l *leadership) examineMatchIndex(before, after serverState) bool {
 	return true
 }
 
-// justGotStaleReplyFrom reports whether the last arrival is a follower's reply to a request that
+// lastArrivalIsStaleReply reports whether the last arrival is a follower's reply to a request that
 // the server sent as the leader of an earlier term.
-func (l *leadership) justGotStaleReplyFrom(follower int) bool {
+func (l *leadership) lastArrivalIsStaleReply(follower int) bool {
 	last := l.lastArrival
 	return last.rpc != nil && last.isLeaderRequest() && last.term < l.term &&
 		last.to.id() == follower
 }
 
-// examineMissedCommit adds a finding if the leader was entitled to commit the last entry of a
-// state, and had still not done so when the run ended.
+// examineMissedCommit adds a finding if the last log entry in state is from the leader's term and
+// was replicated on a majority, but was still uncommitted when the run ended.
 func (l *leadership) examineMissedCommit(state serverState) {
 	s := l.leader
-	copies := 1 // the leader's own
+	copies := 1 // the leader's own copy of the entry
 	for _, confirmed := range l.confirmedIndex {
 		if confirmed >= state.lastIndex {
 			copies++

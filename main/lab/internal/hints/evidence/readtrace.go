@@ -12,9 +12,10 @@ import (
 	"6.824/raft/rafttest/names"
 )
 
-// readRaftHistories sorts the events of a trace of the Raft suite into a history for each server.
-// It returns only the servers that seem to be written for the course. A Raft with leases,
-// pipelining or membership changes, such as this library's own, follows other rules.
+// readRaftHistories builds a history for each server in a trace of the Raft suite, and sets
+// a.clusterSize. It returns only the servers that appear to implement the basic Raft of the MIT
+// course. The analysis does not apply to a Raft with leases, pipelining or membership changes,
+// such as this library's.
 func (a *analysis) readRaftHistories() []*serverHistory {
 	if a.Header.Suite != "raft" || !a.hasMessageContents() {
 		return nil
@@ -31,7 +32,7 @@ func (a *analysis) readRaftHistories() []*serverHistory {
 			continue
 		}
 		a.clusterSize++
-		// Duplicates of a request were added when they arrived.
+		// Restore the send order, since duplicated requests were appended at their delivery.
 		slices.SortStableFunc(s.outgoing, func(x, y *rpc) int {
 			return cmp.Compare(x.sendEvent, y.sendEvent)
 		})
@@ -45,7 +46,8 @@ func (a *analysis) readRaftHistories() []*serverHistory {
 }
 
 // hasMessageContents reports whether the trace has the contents of its messages. The trace of a
-// very long run lacks those of the early messages.
+// very long run drops the contents of the earliest messages, so checking the first message is
+// enough.
 func (a *analysis) hasMessageContents() bool {
 	for _, e := range a.Events {
 		if e.Kind == trace.KindSent {
@@ -57,9 +59,9 @@ func (a *analysis) hasMessageContents() bool {
 
 // A callID identifies one copy of a request.
 type callID struct {
-	from, to string
-	number   uint64 // the number of the call on its link
-	copy     int    // 0 for the original, and higher for the network's duplicates
+	from, to  string
+	number    uint64 // the call's sequence number between these two nodes
+	copyIndex int    // 0 for the original, and higher for the network's duplicates
 }
 
 // readEvents adds each event to the histories of the nodes that it concerns.
@@ -73,6 +75,7 @@ func (a *analysis) readEvents() {
 		case e.Node != "":
 			a.readNodeEvent(i)
 		case e.Text == trace.Sampled:
+			// From here on, the trace records only some changes of the servers' fields.
 			a.firstSampledEvent = i
 		}
 	}
@@ -81,14 +84,14 @@ func (a *analysis) readEvents() {
 // readNetworkEvent records one stage of an RPC. calls holds the RPCs that have been sent so far.
 func (a *analysis) readNetworkEvent(event int, calls map[callID]*rpc) {
 	e := &a.Events[event]
-	id := callID{from: e.Node, to: e.To, number: e.N, copy: e.Copy}
+	id := callID{from: e.Node, to: e.To, number: e.N, copyIndex: e.Copy}
 	if e.Kind == trace.KindSent {
 		calls[id] = a.addRequest(event)
 		return
 	}
 	original := calls[callID{from: e.Node, to: e.To, number: e.N}]
 	if original == nil {
-		return
+		return // a pre-vote, or a request that is not in the trace
 	}
 
 	call := calls[id]
@@ -97,7 +100,7 @@ func (a *analysis) readNetworkEvent(event int, calls map[callID]*rpc) {
 		original.isDuplicated = true
 
 	case trace.KindDelivered:
-		if call == nil { // the network has duplicated the request
+		if call == nil { // the network duplicated the request
 			call = a.addRequest(original.sendEvent)
 			call.isDuplicated = true
 			calls[id] = call
@@ -113,7 +116,7 @@ func (a *analysis) readNetworkEvent(event int, calls map[callID]*rpc) {
 		}
 
 	case trace.KindReturned:
-		if call == nil || call.replyEvent == noEvent { // the network has duplicated the reply
+		if call == nil || call.replyEvent == noEvent { // the network duplicated the reply
 			call = original
 		}
 		call.returnEvent = event
@@ -121,8 +124,8 @@ func (a *analysis) readNetworkEvent(event int, calls map[callID]*rpc) {
 	}
 }
 
-// addRequest adds the request that an event sends to its sender's history, and returns it. It
-// returns nil for a pre-vote, which changes no server's state.
+// addRequest adds the request sent in an event to its sender's history, and returns it. It returns
+// nil for a pre-vote, which changes no server's state.
 func (a *analysis) addRequest(event int) *rpc {
 	e := &a.Events[event]
 	call := newRPC(e.Method, decodeObject(a.Contents[e.Seq]), event)
@@ -149,10 +152,10 @@ func (a *analysis) readNodeEvent(event int) {
 		s.starts = append(s.starts, event)
 	case trace.KindCrash:
 		s.crashes = append(s.crashes, event)
-	case trace.KindPause: // to be safe, a pause counts as lasting until the run ends
+	case trace.KindPause: // conservatively assume that a pause lasts until the run ends
 		s.delays = append(s.delays, interval{start: e.At, end: a.timeOf(a.lastEvent())})
-	case trace.Shown:
-		if e.Text == trace.Stalled {
+	case trace.Shown: // an annotation, whose type is given by Text
+		if e.Text == trace.Stalled { // an injected delay of one goroutine
 			length := time.Duration(e.N)
 			s.delays = append(s.delays, interval{start: e.At, end: e.At + length})
 		}
@@ -163,7 +166,7 @@ func (a *analysis) readNodeEvent(event int) {
 	}
 }
 
-// historyOf returns the history of the named node, which it creates if necessary.
+// historyOf returns the history of the named node, creating it if necessary.
 func (a *analysis) historyOf(name string) *serverHistory {
 	for _, s := range a.nodes {
 		if s.name == name {

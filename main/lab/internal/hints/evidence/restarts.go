@@ -5,7 +5,7 @@ import (
 	"sort"
 )
 
-// examineRestarts looks for persistent state that the server has lost in a crash.
+// examineRestarts looks for persistent state that the server lost in a crash.
 func (s *serverHistory) examineRestarts() {
 	for _, crashEvent := range s.crashes {
 		nextStart := sort.SearchInts(s.starts, crashEvent)
@@ -22,7 +22,7 @@ func (s *serverHistory) examineRestarts() {
 }
 
 // restoredState returns the state with which the server restarted after a crash. It returns false
-// if the trace does not show that state before a message or another crash may have changed it.
+// if the trace has no later state, or if a message or another crash preceded the first such state.
 func (s *serverHistory) restoredState(crashEvent int) (serverState, bool) {
 	i := slices.IndexFunc(s.states, func(state serverState) bool {
 		return state.event > crashEvent
@@ -36,9 +36,11 @@ func (s *serverHistory) restoredState(crashEvent int) (serverState, bool) {
 	return state, isNextIncarnation && !gotMessages
 }
 
-// compareAcrossRestart compares the server's state before a crash with its state after the restart.
+// compareAcrossRestart adds a finding if the server lost its term, its snapshot or committed
+// entries in a crash, or restarted with lastApplied behind its snapshot.
 func (s *serverHistory) compareAcrossRestart(before, after serverState, restartEvent int) {
-	// This is only a symptom: a server may forget a term in which it has promised nothing.
+	// This is not always a bug: a server need not persist a term in which it neither voted nor
+	// acknowledged entries.
 	if known(after.term) && after.term < before.term {
 		s.addFinding(factTermLostInCrash, restartEvent,
 			"%s crashed in term %d and restarted in term %d", s, before.term, after.term)
@@ -59,10 +61,11 @@ func (s *serverHistory) compareAcrossRestart(before, after serverState, restartE
 	}
 }
 
-// examineRestoredSnapshot looks for a gap between the snapshot that the service has loaded at a
-// restart and the beginning of the log that Raft has restored.
+// examineRestoredSnapshot looks for a gap between the snapshot that the service loaded at a
+// restart and the beginning of the log that Raft restored.
 func (s *serverHistory) examineRestoredSnapshot(restored serverState) {
-	// Search back to the crash, since the trace may list the loading before the restart.
+	// Search back to the crash, since the trace may record the snapshot load before the restart
+	// event.
 	downtimeEpoch := s.epochAt(restored.event) - 1
 	end := s.endOfInstant(restored.event)
 	loadedIndex := 0

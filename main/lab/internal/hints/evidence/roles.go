@@ -5,15 +5,18 @@ import (
 	"6.824/raft/rafttest/names"
 )
 
-// examineRoleChanges looks for a leader or candidate that does not become a follower when it learns
-// of a later term, or hears from the leader of its own term (Figure 2, Rules for Servers).
+// examineRoleChanges looks for a leader or candidate that does not become a follower when it
+// learns of a later term, or hears from the leader of its own term (Raft paper, Figure 2, Rules
+// for Servers).
 func (s *serverHistory) examineRoleChanges() {
 	roleNames := s.inferRoleNames()
 
+	// Case 1: the term increased, but the role did not change.
 	for before, changed := range s.stateChanges() {
 		after := s.stateAfter(changed.event) // the role may change just after the term
-		role, isNamed := roleNames[after.role]
-		if !isNamed || after.role != before.role || !known(before.term, after.votedFor) {
+		role, isLeaderOrCandidate := roleNames[after.role]
+		if !isLeaderOrCandidate || after.role != before.role ||
+			!known(before.term, after.votedFor) {
 			continue
 		}
 		startedElection := after.votedFor == s.id()
@@ -23,22 +26,24 @@ func (s *serverHistory) examineRoleChanges() {
 		}
 	}
 
+	// Case 2: the server accepted an AppendEntries of its own term, but the role did not change.
 	for _, call := range s.incoming {
 		if call.kind != names.AppendRPC || !call.isAccepted || call.from == s {
 			continue
 		}
 		before, after := s.statesAround(call)
-		role, isNamed := roleNames[after.role]
-		if isNamed && after.role == before.role && before.term == call.term {
+		role, isLeaderOrCandidate := roleNames[after.role]
+		if isLeaderOrCandidate && after.role == before.role && before.term == call.term {
 			s.addFinding(factRoleKept, call.replyEvent,
 				"%s heard the leader of term %d, and kept the role of a %s", s, call.term, role)
 		}
 	}
 }
 
-// inferRoleNames maps values of the server's role field, such as "2", to "candidate" or "leader",
-// by the requests that the server sent while the field had these values. Since the field may mean
-// something else, it omits a value that was seen in both roles, and the field's initial value.
+// inferRoleNames maps values of the server's role field, such as "2", to "candidate" or "leader".
+// It infers the role from the requests that the server sent while the field had each value.
+// Because the field may have been misidentified, it omits the field's initial value and any value
+// seen in both roles.
 func (s *serverHistory) inferRoleNames() map[string]contract.Message {
 	candidateValues := s.roleValuesWhenSending(s.firstVoteRequests())
 	leaderValues := s.roleValuesWhenSending(s.firstLeaderRequests())

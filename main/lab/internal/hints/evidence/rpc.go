@@ -2,13 +2,13 @@ package evidence
 
 import "6.824/raft/rafttest/names"
 
-// An rpc is one copy of a request in a trace, with its reply. A number that the trace does not show
-// has the value [unknown].
+// An rpc is a request in a trace, with its reply. Each duplicate made by the network is a separate
+// rpc. A number that the trace does not show has the value [unknown].
 type rpc struct {
 	method       string
 	kind         names.RPC // a separate heartbeat RPC counts as names.AppendRPC
 	from, to     *serverHistory
-	isDuplicated bool // the network has duplicated the request or its reply
+	isDuplicated bool // whether the network duplicated the request or its reply
 
 	// The indices of the call's events in the trace, or noEvent for a stage that it did not reach.
 	sendEvent    int // the request leaves the caller
@@ -19,7 +19,8 @@ type rpc struct {
 	args object
 	term int
 	// logIndex and logTerm identify the entry that the request refers to: the candidate's last
-	// entry, the entry before the new entries, or the last entry of the snapshot.
+	// entry (RequestVote), the entry before the new entries (AppendEntries), or the last included
+	// entry (InstallSnapshot).
 	logIndex, logTerm int
 	entryTerms        []int // the term of each new entry
 	lastIndex         int   // logIndex plus the number of new entries
@@ -28,7 +29,8 @@ type rpc struct {
 	isAccepted, isRefused bool // both are false if the reply is missing or can't be read
 }
 
-// newRPC returns a call that has just been sent.
+// newRPC decodes the arguments of a request that was sent at sendEvent. The caller sets from and
+// to.
 func newRPC(method string, args object, sendEvent int) *rpc {
 	call := &rpc{
 		method:       method,
@@ -56,6 +58,7 @@ func newRPC(method string, args object, sendEvent int) *rpc {
 		call.kind = names.AppendRPC
 		call.logIndex = args.number(names.PrevIndex)
 		call.logTerm = args.number(names.PrevTerm)
+		// The name of the entries field varies, so treat any list as the entries.
 		for _, field := range args {
 			if entries, isList := field.([]any); isList {
 				call.entryTerms = append(call.entryTerms, termsOf(entries)...)
@@ -72,8 +75,9 @@ func newRPC(method string, args object, sendEvent int) *rpc {
 // bytesField matches the usual names of the field with a snapshot's bytes.
 var bytesField = names.Of(`.*(data|bytes|chunk|payload|content|snap(shot)?)|state`)
 
-// classify calls [names.Classify], as the suite's checks do during a run. It first restores the
-// types that JSON has lost: a trace has integers as float64, and most byte slices as strings.
+// classify returns the kind of an RPC, using [names.Classify] like the suite's checks. It first
+// restores the types lost in JSON, which decodes integers as float64 and most byte slices as
+// strings.
 func classify(method string, args object) names.RPC {
 	fields := make(map[string]any, len(args))
 	for name, value := range args {
@@ -93,7 +97,8 @@ func classify(method string, args object) names.RPC {
 	return kind
 }
 
-// readReply records the contents of the call's reply, which is nil if the trace lacks them.
+// readReply records the term and the outcome of the call's reply. reply is nil if the trace lacks
+// its contents.
 func (call *rpc) readReply(reply object) {
 	answerField := names.Success
 	if call.kind == names.VoteRPC {
@@ -105,7 +110,7 @@ func (call *rpc) readReply(reply object) {
 	}
 	call.replyTerm = reply.number(names.Term)
 
-	if call.kind == names.SnapshotRPC { // the reply of Figure 13 has only a term
+	if call.kind == names.SnapshotRPC { // the Raft paper's reply has no success flag
 		call.isAccepted = reply != nil && !call.isRefused && call.replyTerm <= call.term
 	}
 }
@@ -118,8 +123,8 @@ func (call *rpc) isLeaderRequest() bool {
 	return call.kind == names.AppendRPC || call.kind == names.SnapshotRPC
 }
 
-// mayBeAccepted reports whether the caller may have got a yes. If the call was duplicated, the
-// caller may have got the reply to another copy.
+// mayBeAccepted reports whether the caller may have received a positive reply. If the call was
+// duplicated, the caller may have received the reply to another copy.
 func (call *rpc) mayBeAccepted() bool { return !call.isRefused || call.isDuplicated }
 
 // indexByTerm maps the term of each call to the call. The terms must be distinct.

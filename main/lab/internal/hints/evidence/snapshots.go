@@ -5,7 +5,8 @@ import (
 	"6.824/raft/rafttest/names"
 )
 
-// examineSnapshots looks for mistakes in how the server installs and sends snapshots (Figure 13).
+// examineSnapshots looks for mistakes in how the server installs and sends snapshots (Raft paper,
+// Figure 13).
 func (s *serverHistory) examineSnapshots() {
 	for _, call := range s.incoming {
 		if call.kind == names.SnapshotRPC && known(call.logIndex, call.logTerm) {
@@ -19,7 +20,8 @@ func (s *serverHistory) examineSnapshots() {
 	}
 }
 
-// examineSentSnapshot looks for a leader that has not read its snapshot back after a restart.
+// examineSentSnapshot adds a finding if a restarted leader sent an empty snapshot, which suggests
+// that it did not reload its snapshot from disk.
 func (s *serverHistory) examineSentSnapshot(call *rpc) {
 	data, hasDataField := call.args["Data"]
 	isEmpty := data == nil || data == ""
@@ -30,8 +32,8 @@ func (s *serverHistory) examineSentSnapshot(call *rpc) {
 	}
 }
 
-// examineReceivedSnapshot examines the effects of an InstallSnapshot, if the server has installed
-// the snapshot.
+// examineReceivedSnapshot adds a finding if the server installed an outdated snapshot, discarded
+// valid entries after the snapshot, or never delivered the snapshot to its service.
 func (s *serverHistory) examineReceivedSnapshot(call *rpc) {
 	index := call.logIndex
 	before, after := s.statesAround(call)
@@ -45,7 +47,7 @@ func (s *serverHistory) examineReceivedSnapshot(call *rpc) {
 		s.addFinding(factOlderSnapshotInstalled, call.deliverEvent,
 			"%s replaced its snapshot up to %d by one up to %d", s, before.snapshotIndex, index)
 	case before.termAt(index) == call.logTerm && after.lastIndex < before.lastIndex:
-		// The suite records this fact too, but notices only the loss of many entries.
+		// The suite also detects this fact during the run, but only if many entries are lost.
 		s.addFinding(contract.FactMatchingTailDropped, call.deliverEvent,
 			"%s installed a snapshot up to %d, which matched its log, and dropped the "+
 				"entries after it up to %d", s, index, before.lastIndex)
@@ -58,11 +60,12 @@ func (s *serverHistory) examineReceivedSnapshot(call *rpc) {
 	}
 }
 
-// isSnapshotWithheld reports whether the server has failed to pass an installed snapshot on to its
-// service: it has applied only later commands, or nothing for a long time.
+// isSnapshotWithheld reports whether the server failed to deliver an installed snapshot to its
+// service: afterwards, the service applied only later commands, or nothing for more than
+// [gracePeriod].
 func (s *serverHistory) isSnapshotWithheld(call *rpc) bool {
 	if s.epochAt(s.lastEvent()) != s.epochAt(call.deliverEvent) {
-		return false // the server has crashed since
+		return false // the server crashed later
 	}
 	appliedLaterCommand := false
 	for event := call.deliverEvent; event <= s.lastEvent(); event++ {
@@ -71,21 +74,21 @@ func (s *serverHistory) isSnapshotWithheld(call *rpc) bool {
 			continue
 		}
 		if msg.isSnapshot || msg.index <= call.logIndex {
-			return false // the service has got a snapshot, or is still busy with earlier commands
+			return false // the service received a snapshot, or is still applying earlier commands
 		}
 		appliedLaterCommand = true
 	}
 	return appliedLaterCommand || s.gracePeriodHasPassed(call.deliverEvent)
 }
 
-// An applyMsg is a command or a snapshot that the suite's service has applied.
+// An applyMsg is a command or a snapshot applied by the test service that runs on top of Raft.
 type applyMsg struct {
 	index      int
 	isSnapshot bool
 }
 
-// applyMsgAt returns what the server's service has applied in an event, or false if the event is
-// about something else.
+// applyMsgAt returns the message that the server's service applied in an event. It returns false
+// for any other kind of event.
 func (s *serverHistory) applyMsgAt(event int) (applyMsg, bool) {
 	e := &s.Events[event]
 	if e.Text != "applied" || e.Node != s.name+" service" {

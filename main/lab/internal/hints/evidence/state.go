@@ -6,10 +6,10 @@ import (
 	"6.824/raft/rafttest/names"
 )
 
-// A serverState holds a Raft server's variables of Figure 2, as read from its fields after an
-// event. A number that can't be read has the value [unknown].
+// A serverState holds a server's state variables (Raft paper, Figure 2), as read from its struct
+// fields after an event. A number that can't be read has the value [unknown].
 type serverState struct {
-	event int // the index of the event that shows the fields
+	event int // the index of the trace event that recorded the fields
 
 	term          int
 	votedFor      int // negative if the server has not voted
@@ -71,8 +71,8 @@ func readState(event int, serverFields object) serverState {
 	return state
 }
 
-// readLog reads a log that is either a list of entries, or a struct that wraps such a list, as in
-// {"Entries": [...], "Index0": 5}.
+// readLog sets lastTerms, lastIndex and possibly snapshotIndex from a log that is either a list of
+// entries, or a struct that wraps such a list, as in {"Entries": [...], "Index0": 5}.
 func (s *serverState) readLog(log any) {
 	entries, length := listSuffix(log)
 	if !known(length) {
@@ -88,8 +88,9 @@ func (s *serverState) readLog(log any) {
 		return
 	}
 
-	// No field has the snapshot's index. But entries may carry their own indices, and the first
-	// entry is then a dummy with the index of the snapshot.
+	// There is no field for the snapshot's index. If entries store their own indices, derive it
+	// from them: the first entry is then a dummy with the snapshot's index. lastIndex is left one
+	// too high, as for any log with a dummy entry.
 	indexOfLast := asObject(entries[len(entries)-1]).number(names.EntryIndex)
 	if len(entries) == 1 {
 		s.snapshotIndex = indexOfLast
@@ -110,7 +111,7 @@ func termsOf(entries []any) []int {
 }
 
 // calibrateLastIndices corrects lastIndex in all states if the logs begin with a dummy entry. If
-// that can't be decided, lastIndex becomes unknown.
+// the presence of a dummy entry cannot be determined, lastIndex becomes unknown.
 func calibrateLastIndices(servers []*serverHistory) {
 	dummyEntries := countDummyEntries(servers)
 	for _, s := range servers {
@@ -125,11 +126,11 @@ func calibrateLastIndices(servers []*serverHistory) {
 	}
 }
 
-// countDummyEntries returns how many dummy entries begin each log, by comparing the logs of the
-// candidates with the LastLogIndex that they send. It returns unknown unless all requests agree on
-// either 0 or 1.
+// countDummyEntries returns the number of dummy entries at the start of each log, by comparing the
+// logs of the candidates with the LastLogIndex that they send. It returns unknown unless all
+// requests agree on either 0 or 1.
 func countDummyEntries(servers []*serverHistory) int {
-	differences := map[int]bool{}
+	differences := map[int]bool{} // the observed values of lastIndex - LastLogIndex
 	for _, s := range servers {
 		for _, call := range s.outgoing {
 			state := s.stateAfter(call.sendEvent)

@@ -14,8 +14,8 @@ const (
 // timeoutSampleSize is how many election timeouts must be equal to rule out a coincidence.
 const timeoutSampleSize = 5
 
-// examineElectionTimeouts looks for election timeouts that are not random (§5.2), or that expire
-// although the server has a live leader.
+// examineElectionTimeouts looks for election timeouts that are not random (Raft paper, §5.2), or
+// that expire although the server has a live leader.
 func (s *serverHistory) examineElectionTimeouts() {
 	var timeouts []time.Duration // the times between candidacies in consecutive terms
 	var previous *rpc
@@ -33,23 +33,26 @@ func (s *serverHistory) examineElectionTimeouts() {
 			s.addFinding(factTimeoutsAllEqual, voteRequest.sendEvent,
 				"%s stood for election again after %v, %d times", s, timeouts[0], len(timeouts))
 		}
-		for _, a := range slices.Backward(s.arrivalsBetween(previousEvent, voteRequest.sendEvent)) {
-			if s.isRequestFromLeader(a) && a.term == voteRequest.term-1 {
-				s.examineTimeoutAfterHeartbeat(a.rpc, voteRequest)
+		// Find the last heartbeat of the previous term.
+		arrivals := s.arrivalsBetween(previousEvent, voteRequest.sendEvent)
+		for _, msg := range slices.Backward(arrivals) {
+			if s.isRequestFromLeader(msg) && msg.term == voteRequest.term-1 {
+				s.examineTimeoutAfterHeartbeat(msg.rpc, voteRequest)
 				break
 			}
 		}
 	}
 }
 
-// examineTimeoutAfterHeartbeat examines the time between the last heartbeat that the server got in
-// a term, and its first RequestVote in the next term.
+// examineTimeoutAfterHeartbeat adds a finding if the server started an election too soon after a
+// heartbeat, or because its leader sent heartbeats too rarely. heartbeat is the last one that the
+// server received in a term, and voteRequest is its first RequestVote in the next term.
 func (s *serverHistory) examineTimeoutAfterHeartbeat(heartbeat, voteRequest *rpc) {
 	if s.hasUnknownRPCs {
 		return // an RPC such as TimeoutNow may have started the election
 	}
 	leader := heartbeat.from
-	isFromScenario := len(leader.starts) == 0
+	isFromScenario := len(leader.starts) == 0 // the test impersonated a leader
 	if isFromScenario || !s.isUndisturbed(heartbeat.deliverEvent, voteRequest.sendEvent) {
 		return
 	}
@@ -65,21 +68,21 @@ func (s *serverHistory) examineTimeoutAfterHeartbeat(heartbeat, voteRequest *rpc
 	}
 }
 
-// isLeaderIdle reports whether the sender of a heartbeat sent that follower nothing more until an
-// event, although it was running, had got the reply, and had not heard of a later term.
-func isLeaderIdle(heartbeat *rpc, until int) bool {
+// isLeaderIdle reports whether a leader sent a follower no request between heartbeat and the event
+// untilEvent, although the leader was running, received the reply, and saw no later term.
+func isLeaderIdle(heartbeat *rpc, untilEvent int) bool {
 	leader := heartbeat.from
-	gotReply := heartbeat.returnEvent != noEvent && heartbeat.returnEvent < until
-	if !gotReply || !leader.isUndisturbed(heartbeat.sendEvent, until) {
+	gotReply := heartbeat.returnEvent != noEvent && heartbeat.returnEvent < untilEvent
+	if !gotReply || !leader.isUndisturbed(heartbeat.sendEvent, untilEvent) {
 		return false
 	}
-	for _, a := range leader.arrivalsBetween(heartbeat.sendEvent, until) {
-		if max(a.term, a.replyTerm) > heartbeat.term {
+	for _, msg := range leader.arrivalsBetween(heartbeat.sendEvent, untilEvent) {
+		if max(msg.term, msg.replyTerm) > heartbeat.term {
 			return false
 		}
 	}
 	for _, call := range leader.outgoing {
-		isInGap := call.sendEvent > heartbeat.sendEvent && call.sendEvent < until
+		isInGap := call.sendEvent > heartbeat.sendEvent && call.sendEvent < untilEvent
 		if isInGap && call.to == heartbeat.to {
 			return false
 		}
@@ -88,7 +91,8 @@ func isLeaderIdle(heartbeat *rpc, until int) bool {
 }
 
 // examineLastCandidacy looks for a candidate whose election timer never fires again: its last
-// request of the run is a RequestVote, and nothing has reset its timer for a long time since.
+// request of the run is a RequestVote, and the run then continued for at least maxElectionTimeout
+// without a reason to reset the timer.
 func (s *serverHistory) examineLastCandidacy() {
 	if len(s.outgoing) == 0 {
 		return
@@ -110,10 +114,11 @@ func (s *serverHistory) examineLastCandidacy() {
 	}
 }
 
-// mayResetTimer reports whether an arrival may rightly reset the server's election timer. Any
-// request may, unless its term is outdated or it asks for a vote that the server refuses.
-func (s *serverHistory) mayResetTimer(a arrival) bool {
-	isOutdated := known(a.term) && a.replyTerm > a.term
-	isRefusedVote := a.isVoteRequest() && a.isRefused
-	return a.to == s && !isOutdated && !isRefusedVote
+// mayResetTimer reports whether an incoming message may legitimately reset the server's election
+// timer. That is true of all requests except those with an outdated term and refused vote
+// requests.
+func (s *serverHistory) mayResetTimer(msg arrival) bool {
+	isOutdated := known(msg.term) && msg.replyTerm > msg.term
+	isRefusedVote := msg.isVoteRequest() && msg.isRefused
+	return msg.to == s && !isOutdated && !isRefusedVote
 }

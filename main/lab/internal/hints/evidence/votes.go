@@ -8,7 +8,7 @@ import (
 
 // examineVotes looks for mistakes in how the server grants, refuses and remembers votes.
 func (s *serverHistory) examineVotes() {
-	// firstVotes maps a term to the call that has used up the server's vote: its own RequestVote,
+	// firstVotes maps a term to the call in which the server cast its vote: its own RequestVote,
 	// or else the first request that it granted.
 	firstVotes := indexByTerm(s.firstVoteRequests())
 	for _, call := range s.incoming {
@@ -35,19 +35,20 @@ func (s *serverHistory) examineVotes() {
 	}
 }
 
-// examineSecondVote examines a request that the server has granted after firstVote, in the same
-// term. The value of votedFor shows whether the server has ignored its first vote, or lost it.
+// examineSecondVote adds a finding if the server granted call after voting for a different
+// candidate in firstVote, in the same term. The value of votedFor shows whether the server ignored
+// its first vote or lost it in a crash.
 func (s *serverHistory) examineSecondVote(call, firstVote *rpc) {
 	firstVoteEvent := firstVote.replyEvent
 	if firstVote.from == s {
 		firstVoteEvent = firstVote.sendEvent
 		if firstVoteEvent > call.deliverEvent {
-			return // the server stood for election only afterwards
+			return // the server became a candidate only afterwards
 		}
 	}
 	original := s.stateAfter(firstVoteEvent)
 	if original.term != call.term || original.votedFor < 0 {
-		return // the fields do not show the first vote
+		return // the recorded state does not show the first vote
 	}
 	before, after := s.statesAround(call)
 	if before.term != call.term || !known(before.votedFor) {
@@ -69,8 +70,9 @@ func (s *serverHistory) examineSecondVote(call, firstVote *rpc) {
 	}
 }
 
-// examineRefusedVote examines a refused request. If the request has moved the server to a new term,
-// the only valid reason for the refusal is that the candidate's log is behind.
+// examineRefusedVote adds a finding if the server refused a vote without a valid reason. It
+// considers only requests that moved the server to a new term, where the only valid reason is that
+// the candidate's log is behind.
 func (s *serverHistory) examineRefusedVote(call *rpc) {
 	before, after := s.statesAround(call)
 	enteredNewTerm := before.term < call.term && after.term == call.term
@@ -82,7 +84,7 @@ func (s *serverHistory) examineRefusedVote(call *rpc) {
 		return
 	}
 
-	// A scenario that asks in the name of raft/1 is called "client as raft/1".
+	// When a test impersonates the candidate raft/1, the sender is named "client as raft/1".
 	candidate := strings.TrimPrefix(call.from.name, "client as ")
 	switch {
 	case after.votedFor >= 0 && after.votedFor == before.votedFor:
@@ -97,7 +99,8 @@ func (s *serverHistory) examineRefusedVote(call *rpc) {
 }
 
 // isCandidateBehind reports whether the log in a RequestVote is less up to date than the voter's
-// (§5.4.1). Both results are false if the trace does not show enough of the logs.
+// (Raft paper, §5.4.1). If the trace lacks the data to compare the logs, both isBehind and ok are
+// false.
 func isCandidateBehind(call *rpc, voter serverState) (isBehind, ok bool) {
 	if voter.lastIndex == 0 {
 		return false, true
