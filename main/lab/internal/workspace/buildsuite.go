@@ -53,7 +53,8 @@ func (ws *Workspace) buildSuites(ctx context.Context, selected []suites.Suite,
 func isReference(suite suites.Suite) bool { return suite.ConformanceDir != "" }
 
 // buildSuite builds the test binary of suite, and lists its scenarios. The binary is named after
-// id, which must be unique among the workspace's builds.
+// id, which must be unique among the workspace's builds. In a module created by "lab new", it also
+// skips the scenarios for the parts of the lab that are not implemented yet.
 func (ws *Workspace) buildSuite(ctx context.Context, id int, suite suites.Suite,
 	opt gotool.BuildOptions) (*BuiltSuite, error) {
 	if isReference(suite) {
@@ -109,7 +110,9 @@ func (ws *Workspace) describeBinary(id int, suite suites.Suite,
 	return binary
 }
 
-// compile creates the binary that built describes, and stores the by-products in built.
+// compile builds the test binary that built describes. It also stores in built the checksum of the
+// sources, the coverage blocks, and a function that rebuilds without the race detector, where
+// these apply.
 func (ws *Workspace) compile(ctx context.Context, built *BuiltSuite) error {
 	tool := ws.ToolOf(built.Suite)
 	opt := built.Options
@@ -123,8 +126,9 @@ func (ws *Workspace) compile(ctx context.Context, built *BuiltSuite) error {
 		return err
 	}
 
-	// A second binary without the race detector runs seeds faster, and can inspect the servers'
-	// fields after a failure. References get none, because they report their state themselves.
+	// A second binary without the race detector runs faster, and can inspect the servers' fields
+	// after a failure. Reference implementations don't need that binary, because they report their
+	// state themselves.
 	if opt.Race && !isReference(built.Suite) {
 		built.Binary.BuildWithoutRace = lazyBuildWithoutRace(ctx, tool, built)
 	}
@@ -146,7 +150,8 @@ func lazyBuildWithoutRace(ctx context.Context, tool gotool.Tool,
 // completeOptions returns opt with the settings that depend on the suite.
 //
 // Most code needs the deterministic (seeded) runtime, and is instrumented so that the simulator
-// can pause its goroutines. References are deterministic by design, and get both only on request.
+// can pause its goroutines. Reference implementations are deterministic by design, so they get the
+// runtime and the instrumentation only if opt.StallReferences is set.
 func (ws *Workspace) completeOptions(suite suites.Suite,
 	opt gotool.BuildOptions) gotool.BuildOptions {
 	if !isReference(suite) {

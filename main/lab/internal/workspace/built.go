@@ -16,8 +16,8 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// BuiltSuite is a test suite whose binary has been built. The binary exists until its [Workspace]
-// is closed.
+// A BuiltSuite is a test suite whose binary has been built. The binary exists until its
+// [Workspace] is closed.
 type BuiltSuite struct {
 	suites.Suite
 	Binary    testbin.Binary
@@ -43,7 +43,7 @@ type BuiltSuite struct {
 }
 
 // skeletonLab returns the lab for which "lab new" created the suite's module, or "" if the module
-// has another origin.
+// was not created by "lab new".
 func (b *BuiltSuite) skeletonLab() string {
 	if b.Binary.ModuleDir == "" {
 		return ""
@@ -54,8 +54,8 @@ func (b *BuiltSuite) skeletonLab() string {
 // Renumber renames the scenarios for display, as the course named them in the student's year. For
 // example, TestBackup2B becomes TestBackup3B in 2024.
 //
-// Graded parts and mutants refer to the original names, which remain available as the last element
-// of each scenario's Test field.
+// The grading scheme and the patches that inject bugs refer to the original names, which remain
+// available as the last element of each scenario's Test field.
 func (b *BuiltSuite) Renumber() {
 	for i := range b.Scenarios {
 		b.Scenarios[i].Name = b.Binary.NameInYear(b.Scenarios[i].Name)
@@ -64,8 +64,8 @@ func (b *BuiltSuite) Renumber() {
 
 // SkipReason returns the reason to show the user for skipping scenario, or "" if it can run.
 func (b *BuiltSuite) SkipReason(scenario testbin.Scenario) string {
-	// The usual reason asks the user to declare an optional feature, which code written for the
-	// course has no way to do.
+	// If a scenario needs an optional feature, scenario.Skip tells the user to declare that
+	// feature. Code from a course repository (CodeDir is set) can't declare features.
 	if b.Binary.CodeDir != "" && scenario.Cause == contract.NoAbility {
 		return "beyond the course's API"
 	}

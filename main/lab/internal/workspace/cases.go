@@ -19,7 +19,8 @@ import (
 )
 
 // A case is a file that records a failed run, so that "lab replay" can repeat it. This file
-// rebuilds the code that a case was recorded with.
+// rebuilds the code that a case was recorded with. The record's field Case has the form
+// "suite/scenario".
 
 // OpenCase builds the code that a case was recorded with. It updates record.Test if the scenario
 // has a different test name in the new binary.
@@ -66,7 +67,7 @@ func openCaseInPlace(ctx context.Context, record *testbin.Case, opt gotool.Build
 	return openSuites(ctx, []string{caseSuiteArg(*record, root)}, opt, out)
 }
 
-// openGradedCase implements [OpenCase] for a case that "lab grade" has recorded. It builds the
+// openGradedCase implements [OpenCase] for a case that "lab grade" recorded. It builds the
 // submission as the grader did.
 func openGradedCase(ctx context.Context, record *testbin.Case, opt gotool.BuildOptions,
 	out screen.Screen) (*Workspace, []*BuiltSuite, func(string) string, error) {
@@ -81,8 +82,8 @@ func openGradedCase(ctx context.Context, record *testbin.Case, opt gotool.BuildO
 	host := ws.NewHost(
 		&grader.Grader{Settings: grader.Settings{Year: record.Year, Race: opt.Race}})
 	host.debug = opt.Debug
-	submission, restorePaths,
-		err := host.buildSubmission(ctx, record.CodeDir, path.Dir(record.Case))
+	lab := path.Dir(record.Case)
+	submission, restorePaths, err := host.buildSubmission(ctx, record.CodeDir, lab)
 	if err != nil {
 		ws.Close()
 		return nil, nil, nil,
@@ -133,10 +134,10 @@ func findCaseModule(ctx context.Context, record testbin.Case) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	place, _ := here.Find(cwd) // errors concern course repositories, which don't matter here
-	isInModule := place.Kind == here.UserModule || place.Kind == here.Library
-	if isInModule && home.IsDir(filepath.Join(place.Root, record.Package)) {
-		return place.Root, nil
+	project, _ := here.Find(cwd) // errors concern course repositories, which don't matter here
+	isInModule := project.Kind == here.UserModule || project.Kind == here.Library
+	if isInModule && home.IsDir(filepath.Join(project.Root, record.Package)) {
+		return project.Root, nil
 	}
 
 	isFromLibrary := record.ModuleDir == "" ||

@@ -17,7 +17,8 @@ import (
 // This file builds the library's suites against a student's repository for MIT's course.
 
 // OpenCode builds the suites that args name (see [Workspace.SelectSuites]) against the course
-// repository in codeDir. If codeDir is "", it builds the suites against their own packages.
+// repository in codeDir. If codeDir is "", it builds the suites against the packages that args
+// name, such as the library's reference implementations.
 func OpenCode(ctx context.Context, codeDir string, args []string, opt gotool.BuildOptions,
 	out screen.Screen) (*Workspace, []*BuiltSuite, error) {
 	if codeDir == "" {
@@ -73,7 +74,7 @@ func (ws *Workspace) buildCourseLabs(ctx context.Context, repo *course.Repo, arg
 	var failures labFailures
 	for i, lab := range labs {
 		if len(labs) > 1 && repo.LibraryLabName(lab.Name) != lab.Name {
-			continue // the repository's version of this lab is in the list under another name
+			continue // for example, skip kvsrv if the repository implements kvsrv2024
 		}
 		built, unattempted, err := ws.buildCourseLab(ctx, i, lab, repo, opt)
 		if err != nil {
@@ -155,7 +156,8 @@ func (ws *Workspace) buildCourseLab(ctx context.Context, id int, lab suites.Suit
 	built.Binary.ReproTemplate = codeRerunCommand(lab.Name, repo.String(), opt.Race)
 	built.Binary.LabNumber = grade.LabNumberIn(repo.Year(), built.Scenarios[0].Suite)
 
-	// Adjust the scenarios to the tests that the course had in the repository's year.
+	// Skip the performance tests that the course did not have in the repository's year, and don't
+	// label any test from another year as one of the course's tests.
 	for i := range built.Scenarios {
 		scenario := &built.Scenarios[i]
 		if scenario.Skip == "" {

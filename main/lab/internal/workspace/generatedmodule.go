@@ -24,8 +24,8 @@ type moduleGenerator struct {
 // buildGeneratedSuite generates a module, and builds its test in place of the suite's own package.
 // id makes the name of the binary unique.
 func (ws *Workspace) buildGeneratedSuite(ctx context.Context, id int, suite suites.Suite,
-	generator moduleGenerator, opt gotool.BuildOptions) (*BuiltSuite, *course.GeneratedTest,
-	error) {
+	generator moduleGenerator, opt gotool.BuildOptions,
+) (*BuiltSuite, *course.GeneratedTest, error) {
 	// The suite no longer describes a package of the library.
 	suite.ConformanceDir = ""
 	suite.BuildDir = ""

@@ -23,7 +23,8 @@ type Host struct {
 	forceProcesses bool // build a MapReduce as real processes, even if it could be simulated
 }
 
-// NewHost configures g to build and run in the workspace, and returns the host that it gives to g.
+// NewHost returns a host for g. It also sets g's host, go command and directories, so that g
+// builds and runs in the workspace.
 func (ws *Workspace) NewHost(g *grader.Grader) *Host {
 	host := &Host{workspace: ws, grader: g}
 	g.Host = host
@@ -43,7 +44,7 @@ func (*Host) Explain(context.Context, runner.FailedSeed, *grade.Failure) {}
 // Build implements [grader.Host]. It builds the tests of target for the simulator. A MapReduce
 // that can't be simulated is built to run as real processes instead.
 func (h *Host) Build(ctx context.Context, target grader.Target) (*grader.BuildResult, error) {
-	if target.ProcessReason != "" {
+	if target.ProcessReason != "" { // the grader already knows that simulation is impossible
 		return h.buildAsProcesses(ctx, target, target.ProcessReason)
 	}
 	if h.forceProcesses {
@@ -68,8 +69,8 @@ func (h *Host) Build(ctx context.Context, target grader.Target) (*grader.BuildRe
 	}, nil
 }
 
-// workspaceFor returns a silent copy of the host's workspace that uses the target's directories
-// and the grader's limits.
+// workspaceFor returns a copy of the host's workspace that prints nothing, bypasses the cache, and
+// uses the target's directories and the grader's limits.
 func (h *Host) workspaceFor(target grader.Target) *Workspace {
 	const bytesPerMB = 1 << 20
 
@@ -118,11 +119,14 @@ func (h *Host) buildAsProcesses(ctx context.Context, target grader.Target, reaso
 	binary.MemoryLimit = ws.memoryLimit
 	binary.Sandboxed = ws.useContainer
 	binary.Scratch = ws.Scratch
-	return &grader.BuildResult{Binary: binary, Scenarios: built.Scenarios, ProcessReason: reason},
-		nil
+	return &grader.BuildResult{
+		Binary:        binary,
+		Scenarios:     built.Scenarios,
+		ProcessReason: reason,
+	}, nil
 }
 
-// buildSubmission has the grader build a copy of the code at codePath for a lab, and shows the
+// buildSubmission asks the grader to build a copy of the code at codePath for a lab, and shows the
 // progress. The returned function replaces the copy's paths in a text with the original paths.
 func (h *Host) buildSubmission(ctx context.Context, codePath, lab string) (
 	*grader.BuildResult, func(string) string, error) {

@@ -93,8 +93,8 @@ func (r *libraryRedirector) needsRedirect(moduleDir string) bool {
 		home.CanReplaceHandout(r.libraryRoot, configuredDir)
 }
 
-// canUseModFileFlag reports whether -modfile is available. It is not if the user has already set
-// the flag, or uses a go.work file, with which the go command rejects it.
+// canUseModFileFlag reports whether -modfile is available. The flag is unavailable if the user has
+// already set it. The go command also rejects the flag if a go.work file is in use.
 func (r *libraryRedirector) canUseModFileFlag(ctx context.Context, moduleDir string) bool {
 	if goenv.Read().Flag("modfile") != "" {
 		return false

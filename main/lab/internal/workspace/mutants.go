@@ -18,7 +18,7 @@ import (
 // A mutant is a patch that injects a bug into an implementation, to check that the test suite
 // detects the bug. This file builds the binaries that package mutants runs.
 
-// MutantTester returns a tester for the suite's mutants, which builds them in ws.
+// MutantTester returns a [mutants.Tester] that builds the suite's mutants in ws.
 func (b *BuiltSuite) MutantTester(ws *Workspace) mutants.Tester {
 	return mutants.Tester{
 		Suite:     b.Suite,
@@ -46,8 +46,8 @@ func (ws *Workspace) buildMutant(ctx context.Context, original *BuiltSuite,
 	child := ws.withScratch(filepath.Dir(out))
 	child.Out = screen.Plain(io.Discard)
 	child.bypassCache = true
-	repo,
-		err := original.Repo.CopyWithOverlay(filepath.Join(child.Scratch, "patched"), overlayFile)
+	patchedDir := filepath.Join(child.Scratch, "patched")
+	repo, err := original.Repo.CopyWithOverlay(patchedDir, overlayFile)
 	if err != nil {
 		return err
 	}
@@ -60,7 +60,7 @@ func (ws *Workspace) buildMutant(ctx context.Context, original *BuiltSuite,
 
 // distinctScenarios returns each of the suite's scenarios once. A package may run a scenario under
 // several parent tests, each with a different variant of its implementation. Mutants are tested
-// only with the main variant, which is recognized by having the most seeds.
+// only with the main variant, which is the one that is configured to run the most random seeds.
 func (b *BuiltSuite) distinctScenarios() []testbin.Scenario {
 	seedsByParent := map[string]int{}
 	for _, scenario := range b.Scenarios {
@@ -88,7 +88,8 @@ func isBetterVariant(candidate, current testbin.Scenario, seedsByParent map[stri
 		return true
 	}
 
-	// For scenarios that stall goroutines, the totals of the variants count as well.
+	// For a scenario that pauses goroutines for a long time, also prefer the variant whose parent
+	// test has more seeds in total.
 	hasLargerTotal := seedsByParent[path.Dir(candidate.Test)] >
 		seedsByParent[path.Dir(current.Test)]
 	if candidate.LongStalls && hasLargerTotal {

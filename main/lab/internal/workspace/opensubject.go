@@ -15,7 +15,8 @@ import (
 )
 
 // Open prints which code will be tested, and builds its suites in a new workspace. The builds
-// contain only the scenarios that the subject's argument selects. Call [Subject.Find] first.
+// contain only the scenarios that the subject's argument selects. Open also applies the flags
+// -without and -inject to them. Call [Subject.Find] first.
 func (s *Subject) Open(ctx context.Context, opt gotool.BuildOptions,
 	out screen.Screen) (*Workspace, []*BuiltSuite, error) {
 	if err := s.checkWorkingDir(); err != nil {
@@ -42,8 +43,8 @@ func (s *Subject) Open(ctx context.Context, opt gotool.BuildOptions,
 }
 
 // OpenToList is like [Subject.Open], for a caller that only lists the scenarios.
-func (s *Subject) OpenToList(ctx context.Context, out screen.Screen) (*Workspace, []*BuiltSuite,
-	error) {
+func (s *Subject) OpenToList(ctx context.Context, out screen.Screen) (
+	*Workspace, []*BuiltSuite, error) {
 	if !s.MayBeUserCode() && s.part == nil {
 		return openSuites(ctx, s.suiteArgs(), gotool.BuildOptions{}, out)
 	}
@@ -54,9 +55,9 @@ func (s *Subject) OpenToList(ctx context.Context, out screen.Screen) (*Workspace
 	return ws, builds, err
 }
 
-// checkWorkingDir keeps a bare "lab run" from testing other code than the user expects. It returns
-// an error if the working directory contains a package for which there is no suite, or if the
-// user's code seems to be in a subdirectory.
+// checkWorkingDir prevents "lab run" without arguments from testing the wrong code. It returns an
+// error if the working directory contains a package for which there is no suite, or if the user's
+// code seems to be in a subdirectory.
 func (s *Subject) checkWorkingDir() error {
 	isExplicit := s.Arg != "" || s.part != nil || s.UseRepoTests || s.Reference
 	if isExplicit {
@@ -84,7 +85,7 @@ func (s *Subject) checkWorkingDir() error {
 	return nil
 }
 
-// build creates a workspace, and builds the suites in the way that fits the kind of code.
+// build creates a workspace, prints which code is tested, and builds its suites.
 func (s *Subject) build(ctx context.Context, opt gotool.BuildOptions,
 	out screen.Screen) (*Workspace, []*BuiltSuite, error) {
 	switch {

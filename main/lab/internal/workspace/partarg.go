@@ -104,6 +104,7 @@ func (s *Subject) extendPartToRepoTests() {
 		tests := s.Repo.TestNames(s.repoPackageOf(part.Lab))
 		if slices.ContainsFunc(tests, hasSuffix) {
 			extra := grade.PartName{Lab: part.Lab, CourseName: suffix}
+			// candidates[0] is the list that selector.selected returns.
 			selector.candidates[0] = append(selector.candidates[0], extra)
 		}
 	}

@@ -53,8 +53,8 @@ func (s *Subject) restrictToPart(built *BuiltSuite, lab string) {
 	}
 
 	// For MapReduce, the grading scheme lists only the scenarios for students' code. A
-	// repository's own tests and the reference's scenarios have other names, so they all count
-	// towards the part that contains the basic word-count test.
+	// repository's own tests and the reference's scenarios have other names, so all of them are
+	// assigned to the part that contains the word-count test TestWc.
 	usesStudentSuite := !s.UseRepoTests && built.Binary.CodeDir != ""
 	if lab == "mr" && !usesStudentSuite {
 		if !s.part.containsTest(lab, "TestWc", false) {
@@ -70,8 +70,8 @@ func (s *Subject) restrictToPart(built *BuiltSuite, lab string) {
 		}
 	}
 
-	// If no graded scenario can run, the part is not written yet. Adding other scenarios that pass
-	// would hide that.
+	// If no graded scenario can run, the part is not written yet. Keep only the graded scenarios
+	// in that case, because passing ungraded scenarios would make the part look complete.
 	canRun := func(scenario testbin.Scenario) bool { return scenario.Skip == "" }
 	if s.UseRepoTests || !labHasPart || !slices.ContainsFunc(graded, canRun) {
 		built.Scenarios = graded

@@ -21,7 +21,8 @@ type partSelector struct {
 
 	// candidates lists the possible interpretations of name, the most likely first. It is nil
 	// until resolve has been called. An interpretation has several entries if the part spans
-	// several labs.
+	// several labs. In each entry, Part is the name in the grading scheme, and CourseName is the
+	// name in the selected year.
 	candidates [][]grade.PartName
 }
 
@@ -57,9 +58,9 @@ func (p *partSelector) selectedIn(lab string) (grade.PartName, bool) {
 	return grade.PartName{}, false
 }
 
-// containsTest reports whether a test of lab belongs to the selected part. The grading scheme
-// usually decides. But for a test from the student's repository (isRepoTest), a suffix such as 2A
-// in the test's name takes precedence.
+// containsTest reports whether a test of lab belongs to the selected part. The test is normally
+// looked up in the grading scheme. But for a test from the student's repository (isRepoTest), a
+// suffix such as 2A in the test's name takes precedence.
 func (p *partSelector) containsTest(lab, test string, isRepoTest bool) bool {
 	suffix := course.PartOf(test)
 	partInScheme, _ := p.scheme.PartOf(lab, test)

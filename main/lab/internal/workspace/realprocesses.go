@@ -66,8 +66,9 @@ func (s *Subject) SelectsWholeLab() bool {
 }
 
 // CheckUnmodelled checks whether runErr, the error from running the tests, means that a MapReduce
-// used a feature that the simulator does not model. If so, it returns the reason, and tallies
-// without the MapReduce's results. Otherwise it returns nil and all tallies.
+// used a feature that the simulator does not model. tallies holds the results of each scenario. If
+// the feature is not modeled, it returns the reason and the tallies of the other labs. Otherwise
+// it returns nil and all tallies.
 func (s *Subject) CheckUnmodelled(runErr error, tallies []*runner.Tally) (
 	*NeedsProcessesError, []*runner.Tally) {
 	unmodelled, ok := errors.AsType[*runner.UnmodelledError](runErr)
@@ -104,8 +105,8 @@ func (ws *Workspace) diagnoseSimulatedBuild(ctx context.Context, repo *course.Re
 	return &NeedsProcessesError{Code: repo.String(), Reason: reason}
 }
 
-// describeStandInProblem describes how the stand-ins may have caused err, or returns "" if they
-// can't have.
+// describeStandInProblem describes how the stand-ins may have caused err. It returns "" if err is
+// unrelated to the stand-ins.
 func describeStandInProblem(err error) string {
 	if ioErr, ok := errors.AsType[*course.RealIOError](err); ok {
 		return ioErr.Error()

@@ -61,7 +61,8 @@ func selectRepoPackages(repo *course.Repo, args []string) (
 		return available, "", nil
 	}
 
-	// Several arguments come from a graded part that spans labs. Some of them may be absent.
+	// There are several arguments if the user selected a graded part, such as 5A, that spans
+	// several labs. The repository may lack some of those labs.
 	if len(args) > 1 {
 		for _, pkg := range available {
 			if slices.Contains(args, pkg) {

@@ -12,7 +12,7 @@ import (
 // for that command. The test framework fills in the placeholders {scenario} and {seed}.
 
 // suiteRerunCommand returns the template for a suite that was built with opt. It returns "" if the
-// framework's default, a "go test" command, is good enough.
+// framework's default, a "go test" command, reproduces the run.
 func suiteRerunCommand(suite suites.Suite, opt gotool.BuildOptions) string {
 	// "go test" does not use the deterministic runtime, and the default command works only at the
 	// root of the module.

@@ -14,8 +14,8 @@ import (
 
 // This file selects suites and scenarios according to command-line arguments.
 
-// AlternativesArg is a pseudo-argument for [Workspace.SelectSuites]. It selects the suites that
-// [suites.Catalog.AlternativesWithMutants] returns.
+// AlternativesArg is a special argument for [Workspace.SelectSuites]. It selects the library's
+// implementations, other than the references, that have mutants (patches that inject bugs).
 const AlternativesArg = "-foreign"
 
 // SelectSuites returns the suites that args name, without building them. If args is empty, it
@@ -118,15 +118,16 @@ func (b *BuiltSuite) filterScenarios(pattern string) error {
 	return nil
 }
 
-// acceptedNames returns all names by which a user may refer to scenario.
+// acceptedNames returns all names by which a user may refer to scenario, such as TestBackup2B,
+// Backup2B, TestCourse/TestBackup2B, TestBackup3B and Backup3B.
 func (b *BuiltSuite) acceptedNames(scenario testbin.Scenario) []string {
 	nameInYear := b.Binary.NameInYear(scenario.Name) // the course renumbers its labs in some years
 	return []string{
-		scenario.Name, // TestBackup2B
-		strings.TrimPrefix(scenario.Name, "Test"), // Backup2B
-		scenario.Test,                          // TestCourse/TestBackup2B
-		nameInYear,                             // TestBackup3B
-		strings.TrimPrefix(nameInYear, "Test"), // Backup3B
+		scenario.Name,
+		strings.TrimPrefix(scenario.Name, "Test"),
+		scenario.Test,
+		nameInYear,
+		strings.TrimPrefix(nameInYear, "Test"),
 	}
 }
 
@@ -134,7 +135,7 @@ func (b *BuiltSuite) acceptedNames(scenario testbin.Scenario) []string {
 // user meant.
 func (b *BuiltSuite) noMatchError(pattern string) error {
 	// A binary without the race detector does not list the scenarios that look for data races, so
-	// only the user's wording shows that one of them was meant.
+	// recognize a request for such a scenario from the pattern.
 	if strings.Contains(pattern, "DataRaces") && !b.Binary.Race {
 		return fmt.Errorf("%s needs -race", pattern)
 	}

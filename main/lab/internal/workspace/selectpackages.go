@@ -16,7 +16,7 @@ import (
 // user's module, the name of a lab refers to the user's packages that run that lab's suite.
 // Elsewhere it refers to the library's reference implementation.
 //
-// It updates the subject to reflect the choice, for [Subject.announce].
+// It may change s.Arg and s.Project, so that [Subject.announce] describes the selected packages.
 func (s *Subject) selectPackages(ctx context.Context, ws *Workspace) (
 	selected []suites.Suite, scenario string, err error) {
 	if s.Project.Kind != here.UserModule || suites.IsPathArg(s.Arg) {
@@ -62,9 +62,9 @@ func (s *Subject) selectPackages(ctx context.Context, ws *Workspace) (
 // selectPackagesForPart returns the packages of the user's module that implement the selected
 // graded part, if there are any.
 //
-// A name such as 3A refers to different labs in different years. This method settles on the first
+// A name such as 3A refers to different labs in different years. This method chooses the first
 // interpretation for which the module has code, but prefers code in or below the working
-// directory.
+// directory. It removes the other interpretations from s.part.
 func (s *Subject) selectPackagesForPart(ctx context.Context, ws *Workspace) (
 	[]suites.Suite, error) {
 	var best partImplementation

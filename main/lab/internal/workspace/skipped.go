@@ -14,8 +14,8 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// This file keeps track of the labs and scenarios that a run skips, so that a passing verdict can
-// say what it does not cover.
+// This file keeps track of the labs and scenarios that a run skips, so that the summary of a
+// successful run can say what was not tested.
 
 // Skip records that a lab can't be tested because of err. isStarted says whether the user has
 // written any of the lab.
@@ -24,7 +24,7 @@ func (ws *Workspace) Skip(lab string, err error, isStarted bool) {
 	ws.Skipped = append(ws.Skipped, testbin.Skip{Reason: skipReason(lab, err)})
 
 	if needsProcesses, ok := errors.AsType[*NeedsProcessesError](err); ok {
-		// The lab is not broken: it builds, only not for the simulator.
+		// The lab is not broken: it builds, but it must run as real processes.
 		ws.Unsimulated = needsProcesses
 		ws.unsimulatedName = lab
 		return
@@ -57,33 +57,33 @@ func skipReason(lab string, err error) string {
 }
 
 // isAborted reports whether a build failed with err because it was canceled or killed. Such a
-// failure says nothing about the code, so it is no reason to skip a lab.
+// failure says nothing about the code, so it is not a reason to skip a lab.
 func isAborted(ctx context.Context, err error) bool {
 	return ctx.Err() != nil || errors.Is(err, killed.Err)
 }
 
 // DescribeSkipped describes the important tests that a run skips, for the last line of its
-// verdict. An example is "skipped 5 scenarios of the course". untested names the labs that could
+// summary. An example is "skipped 5 scenarios of the course". untested names the labs that could
 // not be built.
 func DescribeSkipped(builds []*BuiltSuite, untested []string) []contract.Message {
 	counts := countSkippedScenarios(builds)
 
-	var gaps []contract.Message
+	var messages []contract.Message
 	if counts.course > 0 {
-		gaps = append(gaps, contract.Say("skipped %s of the course",
+		messages = append(messages, contract.Say("skipped %s of the course",
 			number.Scenarios(counts.course)))
 	} else if counts.unwritten > 0 {
-		gaps = append(gaps, contract.Say("skipped %s of unwritten parts",
+		messages = append(messages, contract.Say("skipped %s of unwritten parts",
 			number.Scenarios(counts.unwritten)))
 	}
 	if counts.byzantine > 0 {
-		gaps = append(gaps, contract.Say("skipped %s about proof of work and liars",
+		messages = append(messages, contract.Say("skipped %s about proof of work and liars",
 			number.Scenarios(counts.byzantine)))
 	}
 	if len(untested) > 0 {
-		gaps = append(gaps, contract.Say("skipped all of %s", strings.Join(untested, ", ")))
+		messages = append(messages, contract.Say("skipped all of %s", strings.Join(untested, ", ")))
 	}
-	return gaps
+	return messages
 }
 
 // skipCounts holds the number of skipped scenarios in each category.

@@ -75,15 +75,16 @@ func (s *Subject) Find() error {
 	return s.resolveCourseRepo()
 }
 
-// inferFromWorkingDir sets s.Place, and adjusts s.Code and s.Arg to that project.
+// inferFromWorkingDir sets s.Project to the project that contains the working directory, and
+// adjusts s.Code and s.Arg to that project.
 func (s *Subject) inferFromWorkingDir() error {
-	place, err := here.Find(s.cwd)
+	project, err := here.Find(s.cwd)
 	if err != nil {
 		return fmt.Errorf("%w; -code DIR says where your code is, -reference tests ours", err)
 	}
-	s.Project = place
-	if place.Kind == here.CourseRepo {
-		s.Code = place.Root
+	s.Project = project
+	if project.Kind == here.CourseRepo {
+		s.Code = project.Root
 	}
 
 	// In a subdirectory without tests, "." and "./TestX" refer to the root of the module.
@@ -129,7 +130,7 @@ func (s *Subject) resolveCourseRepo() error {
 		return fmt.Errorf("-own needs a repository of the course; in %s, use go test", s.Code)
 	}
 
-	// A user who points at a spare copy, such as raft-old, would not expect raft to be tested.
+	// A user who selects a backup copy, such as raft-old, would not expect raft to be tested.
 	isInsideRepo := s.Project.Kind == here.CourseRepo
 	intendedDir := s.Code
 	if isInsideRepo {
@@ -154,8 +155,8 @@ func (s *Subject) resolveCourseRepo() error {
 }
 
 // PathToRootPackage returns the relative path from the working directory to the root of the user's
-// module, if the root package is the obvious one to test. That is so if the user is at the root,
-// or if the root has tests and the working directory has none. Otherwise it returns "".
+// module, if the root package is the obvious one to test. That is the case if the user is at the
+// root, or if the root has tests and the working directory has none. Otherwise it returns "".
 func (s *Subject) PathToRootPackage() string {
 	if s.Project.Kind != here.UserModule {
 		return ""

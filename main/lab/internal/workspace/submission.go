@@ -72,8 +72,8 @@ func (s *Subject) buildSubmission(ctx context.Context, ws *Workspace, race bool)
 		Binary:    submission.Binary,
 		Scenarios: submission.Scenarios,
 	}
-	built.Binary.ReproTemplate = codeRerunCommand(lab, built.Binary.CodeDir,
-		race) + yearFlag(s.Year)
+	rerunCommand := codeRerunCommand(lab, built.Binary.CodeDir, race)
+	built.Binary.ReproTemplate = rerunCommand + yearFlag(s.Year)
 	return filterBuilds([]*BuiltSuite{built}, scenario, s.suiteArgs())
 }
 
@@ -82,8 +82,8 @@ func (s *Subject) newGraderHost(ws *Workspace, race bool) *Host {
 	return ws.NewHost(&grader.Grader{Settings: grader.Settings{Year: s.Year, Race: race}})
 }
 
-// buildWithGrader has the host's grader build a temporary copy of the submission. From then on,
-// the workspace's output shows the original paths in place of the copy's.
+// buildWithGrader asks the host's grader to build a temporary copy of the submission. From then
+// on, the workspace's output shows the original paths in place of the copy's.
 func (s *Subject) buildWithGrader(ctx context.Context, host *Host) (*grader.BuildResult, error) {
 	lab, _, _ := strings.Cut(s.Arg, "/")
 	submission, restorePaths, err := host.buildSubmission(ctx, s.Code, lab)

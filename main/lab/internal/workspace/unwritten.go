@@ -20,12 +20,12 @@ var unwrittenReasons = map[contract.Part]string{
 	contract.Snapshots:   "snapshots are not written yet: none is saved",
 }
 
-// skipUnwrittenParts marks the parts that the code does not implement.
+// skipUnwrittenParts skips the scenarios that require a part that the code does not implement.
 //
 // candidates lists the parts for which an analysis of the source has found no code. Each is
 // confirmed by a trial run, unless it is also in stubs, the parts that are certainly unwritten.
-func (b *BuiltSuite) skipUnwrittenParts(ctx context.Context, candidates,
-	stubs []contract.Part) error {
+func (b *BuiltSuite) skipUnwrittenParts(ctx context.Context,
+	candidates, stubs []contract.Part) error {
 	for _, part := range candidates {
 		requiresPart := func(scenario testbin.Scenario) bool { return scenario.About.Has(part) }
 		if !slices.ContainsFunc(b.Scenarios, requiresPart) {
@@ -54,6 +54,8 @@ func (b *BuiltSuite) markUnwritten(part contract.Part) {
 
 	for i := range b.Scenarios {
 		scenario := &b.Scenarios[i]
+		// For a skipped scenario, Ability names the missing feature. Keep a skip reason that
+		// concerns anything other than this part.
 		hasUnrelatedSkip := scenario.Skip != "" && scenario.Ability != string(part)
 		if scenario.About.Has(part) && !hasUnrelatedSkip {
 			scenario.Skip = unwrittenReasons[part]
@@ -82,7 +84,8 @@ func (b *BuiltSuite) runTrial(ctx context.Context, part contract.Part) (bool, er
 	if part == contract.Persistence && len(eventCounts) == 0 {
 		return true, nil // the run crashed before it reported anything, which proves nothing
 	}
-	return eventCounts[part.Seen()] > 0, nil
+	timesPartWasUsed := eventCounts[part.Seen()]
+	return timesPartWasUsed > 0, nil
 }
 
 // trialScenario returns the first runnable scenario that would show whether part is implemented.

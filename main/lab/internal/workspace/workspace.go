@@ -82,8 +82,9 @@ func New(ctx context.Context, dir string, out screen.Screen) (*Workspace, error)
 		return nil, fmt.Errorf("no temporary directory (see TMPDIR and GOTMPDIR): %w", err)
 	}
 	if dir == "" {
-		// Only in this case is a user's module built directly, and its go.mod may point to a
-		// missing library. All other callers build generated modules.
+		// The workspace may build the user's own module, whose go.mod may point to a missing copy
+		// of the library. Callers that pass a directory build generated modules, which don't have
+		// this problem.
 		redirector := newLibraryRedirector(tool, libraryRoot, scratch, printWarning)
 		tool = tool.WithModFiles(func(dir string) string { return redirector.modFile(ctx, dir) })
 		catalog.SetTool(tool)

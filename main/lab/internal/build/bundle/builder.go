@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// homePackageDir is the package that receives the archive of the sources.
+	// homePackageDir is the directory of package home, in which the source archive is embedded.
 	homePackageDir = "main/lab/internal/build/home"
 
 	// kvModuleDir is the separate module of the kv command. Its dependencies are too large to
@@ -97,7 +97,7 @@ func (b *builder) writeOverlay(archive []byte) error {
 		replacements[filepath.Join(b.root, homePackageDir, name)] = tempFile
 	}
 
-	overlay, err := json.Marshal(map[string]any{"Replace": replacements})
+	overlay, err := json.Marshal(struct{ Replace map[string]string }{Replace: replacements})
 	if err != nil {
 		return err
 	}
@@ -110,7 +110,7 @@ var commandNames = []string{
 }
 
 // commandPackages returns the main packages of the commands that exist in the source tree. A
-// student handout, for example, contains only lab.
+// handout (a reduced copy of the tree for students), for example, contains only lab.
 func (b *builder) commandPackages() []string {
 	var packages []string
 	for _, name := range commandNames {

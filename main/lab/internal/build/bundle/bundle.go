@@ -21,8 +21,9 @@ const labPackage = "./main/lab"
 type Target struct {
 	OS, Arch string // values for GOOS and GOARCH
 
-	// Native builds for this machine as "go install" does. That leaves cgo enabled, which Go
-	// plugins need. Other builds are statically linked and contain no local paths.
+	// Native, if true, builds for this machine as "go install" does, and ignores OS and Arch. That
+	// leaves cgo enabled, which Go plugins need. Other builds are statically linked and contain no
+	// local paths.
 	Native bool
 }
 

@@ -20,11 +20,11 @@ import (
 
 // DistOptions configures [Dist].
 type DistOptions struct {
-	Watch    Watcher
+	Watch    Watcher   // displays the progress of each build step
 	PathsOut io.Writer // receives the path of each finished archive, one per line
 
 	// GenerateSite runs the lab executable at labPath to generate the web site of "lab play" in
-	// dir. If Site is nil, the archives contain no site.
+	// dir. If GenerateSite is nil, the archives contain no site.
 	GenerateSite func(labPath, dir string) error
 }
 

@@ -43,7 +43,8 @@ func Read(ctx context.Context, root string) (Files, error) {
 	}
 	for _, module := range modules {
 		for _, file := range []string{module.Info, module.GoMod, module.Zip} {
-			// The module cache has the layout of a module proxy below cache/download.
+			// Keep the part of the path after cache/download, so that the bundled files have the
+			// layout of a module proxy.
 			parts := strings.Split(filepath.ToSlash(file), "/cache/download/")
 			name := path.Join(home.BundledModulesDir, parts[len(parts)-1])
 			files[name], err = os.ReadFile(file)

@@ -149,9 +149,9 @@ func calleeName(call *ast.CallExpr) string {
 	}
 }
 
-// splitQualifiedName returns the two identifiers of an expression such as os.Exit. For a node of
-// any other form, ok is false.
-func splitQualifiedName(node ast.Node) (qualifier, name string, ok bool) {
+// splitSelector splits an expression such as os.Exit into "os" and "Exit". For a node of any
+// other form, ok is false.
+func splitSelector(node ast.Node) (qualifier, name string, ok bool) {
 	selector, ok := node.(*ast.SelectorExpr)
 	if !ok {
 		return "", "", false

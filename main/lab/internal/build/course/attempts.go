@@ -12,15 +12,16 @@ import (
 )
 
 // Students write a lab in parts: the log, persistence, and snapshots. The tests of a part are
-// skipped if a trial run shows no activity of that part. But a bug can look the same, for example
-// a persist method that is never called. This file tells the two cases apart by searching the
-// source for any attempt at a part. The tests of an attempted part always run.
+// skipped if a trial run shows that the code never uses that feature. But a bug can have the same
+// symptom, for example a persist method that is never called. This file distinguishes the two
+// cases by searching the source. A part is attempted if the source contains any code for it, and
+// the tests of an attempted part always run.
 
-// FindUnattemptedParts returns the parts of a lab that the packages in and below dir make no
-// attempt at.
+// FindUnattemptedParts returns the parts of a lab for which the module in dir contains no code.
+// The caller should confirm each part with a trial run.
 //
-// stubs lists the parts that are certainly unwritten, and for which a trial run would be
-// misleading because this library does some of their work.
+// The result stubs lists the parts that need no confirmation, because their method is still the
+// skeleton's stub. A trial run would wrongly report those parts as implemented.
 func FindUnattemptedParts(lab, dir string) (parts, stubs []contract.Part) {
 	allFiles, labFiles := parseModule(dir)
 	parts = unattemptedParts(lab, allFiles)
@@ -33,7 +34,8 @@ func FindUnattemptedParts(lab, dir string) (parts, stubs []contract.Part) {
 
 	hasEncoder, isStub := findSnapshotEncoder(labFiles)
 	if isStub {
-		// The library's rsm adds a header to the empty snapshot, so a trial run would see one.
+		// The library's package rsm adds a header to the stub's empty snapshot, so a trial run
+		// would observe a non-empty snapshot.
 		return parts, []contract.Part{contract.Snapshots}
 	}
 	if hasEncoder && lab != "raft" {
@@ -88,8 +90,8 @@ func onlyReturnsNil(fn *ast.FuncDecl) bool {
 	return ok && len(stmt.Results) == 1 && types.ExprString(stmt.Results[0]) == "nil"
 }
 
-// unattemptedParts returns the parts of a lab that files make no attempt at. files should include
-// all of the student's packages that the lab is built from.
+// unattemptedParts returns the parts of a lab for which files contain no code. files should
+// include all of the student's packages that the lab is built from.
 func unattemptedParts(lab string, files []*ast.File) []contract.Part {
 	index := newDeclIndex(files)
 	startMethods := index.methods("Start", func(signature *ast.FuncType) bool {
@@ -125,14 +127,17 @@ func attemptsSnapshots(lab string, index *declIndex) bool {
 		return index.anyHasSideEffect(raftMethods)
 	}
 	if serviceHasNode(index, isRaftSnapshotCall) {
-		// The service has done its share, so the answer depends on the student's Raft, if any.
+		// The service calls Snapshot. If the student also wrote the Raft, its Snapshot method must
+		// be implemented too.
 		return len(raftMethods) == 0 || index.anyHasSideEffect(raftMethods)
 	}
-	// Until 2020, students chose their own name for Raft's Snapshot method.
+	// Until 2020, students chose their own name for Raft's Snapshot method, so look for the size
+	// check that triggers a snapshot.
 	return serviceHasNode(index, isStateSizeComparison)
 }
 
-// serviceHasNode reports whether a syntax node in the student's code outside package raft matches.
+// serviceHasNode reports whether a syntax node in the student's code outside package raft
+// satisfies match.
 func serviceHasNode(index *declIndex, match func(ast.Node) bool) bool {
 	return slices.ContainsFunc(index.studentFiles, func(file *ast.File) bool {
 		return file.Name.Name != "raft" && hasNode(file, match)

@@ -9,7 +9,8 @@ import (
 	"6.824/main/lab/internal/build/edit"
 )
 
-// busyWaitEdits lets virtual time advance in loops that wait without blocking, such as
+// busyWaitEdits returns the edits that let virtual time advance in loops that wait without
+// blocking, such as
 //
 //	for !kv.killed() {
 //		select {
@@ -21,7 +22,7 @@ import (
 // Such a loop would freeze the simulator, whose clock advances only while all goroutines are
 // blocked. Whether a loop busy-waits is known only at run time. So each candidate, and each goto,
 // gets a counter of type labclock.Loop (see package labrpc/labtest/standin/clock), whose Turn
-// method is called on every iteration.
+// method is called on every iteration. The caller must add the import of labclock.
 func busyWaitEdits(file *ast.File) []edit.Edit {
 	var edits []edit.Edit
 	counters := 0
@@ -65,8 +66,8 @@ func mayBusyWait(loop *ast.ForStmt) bool {
 		return len(loop.Body.List) > 0 // an empty "for {}" waits for nothing
 	}
 
-	// A loop that steps a variable of its own condition terminates without outside help. It must
-	// not consume virtual time, however long it runs.
+	// A loop that updates a variable in its own condition does not depend on other goroutines. It
+	// must not consume virtual time, however long it runs.
 	for _, stmt := range append([]ast.Stmt{loop.Post}, loop.Body.List...) {
 		variable := steppedVariable(stmt)
 		if variable != nil && containsExpr(loop.Cond, variable) {
@@ -76,8 +77,8 @@ func mayBusyWait(loop *ast.ForStmt) bool {
 	return true
 }
 
-// steppedVariable returns the variable that stmt updates from its previous value, as in "i++", "i
-// += 2" or "queue = queue[1:]". It returns nil for any other statement.
+// steppedVariable returns the variable that stmt updates from its previous value, as in "i++",
+// "i += 2" or "queue = queue[1:]". For any other statement, it returns nil.
 func steppedVariable(stmt ast.Stmt) ast.Expr {
 	switch stmt := stmt.(type) {
 	case *ast.IncDecStmt:

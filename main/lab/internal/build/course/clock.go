@@ -11,9 +11,10 @@ import (
 	"6.824/main/lab/internal/build/edit"
 )
 
-// clockEdits adapts code that assumes a real clock to the simulator. A real clock advances while
-// code computes, but the simulator's virtual clock advances only while all goroutines are blocked.
-// The inserted calls go to package labrpc/labtest/standin/clock, imported as labclock.
+// clockEdits returns the edits that adapt code that assumes a real clock to the simulator. A real
+// clock advances while code computes, but the simulator's virtual clock advances only while all
+// goroutines are blocked. The inserted calls go to package labrpc/labtest/standin/clock, imported
+// as labclock.
 func (w *moduleWriter) clockEdits(file *ast.File) []edit.Edit {
 	if w.runsInRealTime() {
 		return nil
@@ -50,7 +51,8 @@ func sleepEdits(file *ast.File) []edit.Edit {
 //
 //	time.Now().UnixMicro()   becomes   labclock.Distinct(1000, time.Now()).UnixMicro()
 //
-// A time counts as an ID if it is only ever converted to a number, or if it is read in the
+// The first argument of Distinct is the minimum gap between results, in nanoseconds. A timestamp
+// is treated as an ID if it is only ever converted to a number, or if it is read in the
 // constructor of a clerk or a lock.
 func timestampEdits(file *ast.File) []edit.Edit {
 	resolutions := findNumericConversions(file)
@@ -59,8 +61,8 @@ func timestampEdits(file *ast.File) []edit.Edit {
 	var edits []edit.Edit
 	for _, decl := range file.Decls {
 		for node := range ast.Preorder(decl) {
-			// In "now := time.Now()", the uses of the variable decide. The traversal reaches the
-			// assignment before the call.
+			// In "now := time.Now()", the resolution depends on how the variable is used. Record
+			// it here; the traversal visits the call itself later.
 			if assign, ok := node.(*ast.AssignStmt); ok && isTimeNow(assign.Rhs[0]) {
 				resolutions[assign.Rhs[0]] = variableResolution(decl, assign.Lhs[0], resolutions)
 			}

@@ -50,7 +50,8 @@ func (w *moduleWriter) copyPackage(dir string) (*parsedPackage, error) {
 	}
 
 	if !w.usesRepoTests() && w.lab.name != "mr" {
-		// If the package declares a Persister, make the Persister report every save.
+		// If the package declares a Persister (the course's in-memory disk), insert a hook that is
+		// called after every save.
 		repoFiles, _ := filepath.Glob(filepath.Join(w.repo.dir, "*", "*.go"))
 		instrument.HookSaves(texts, w.persisterHookPackage(), repoFiles...)
 	}
@@ -63,7 +64,8 @@ func (w *moduleWriter) copyPackage(dir string) (*parsedPackage, error) {
 // filesToCopy returns the Go files from which the copy of the package in dir is made.
 func (w *moduleWriter) filesToCopy(dir string) []string {
 	if w.usesRepoTests() && dir == w.repo.testerDir() && w.kit.Tester != RepoTester {
-		// The library's tester takes the place of the repository's.
+		// Copy the library's version of the test harness (the tester) instead of the repository's
+		// version.
 		return sourceFiles(filepath.Join(w.kit.nestedModuleDir(), testerPackage))
 	}
 	if dir == w.repoTestsDir {
@@ -86,7 +88,8 @@ func (w *moduleWriter) readFileToCopy(name string) ([]byte, error) {
 	return pkg.texts[name], nil
 }
 
-// codeEdits returns all edits for a file of the package in dir, except those of its import paths.
+// codeEdits returns all edits for a file of the package in dir, except for the edits to import
+// paths, which [moduleWriter.copyImports] returns.
 func (w *moduleWriter) codeEdits(dir string, file *ast.File) []edit.Edit {
 	return slices.Concat(
 		w.daemonEdits(dir, file),
@@ -101,7 +104,8 @@ func (w *moduleWriter) codeEdits(dir string, file *ast.File) []edit.Edit {
 }
 
 // writeCopy writes the copy of the package in dir. texts contains the edited Go files, keyed by
-// their original paths.
+// their original paths. It also copies the package's non-Go files and, for a package that runs in
+// simulated processes, writes the registration file.
 func (w *moduleWriter) writeCopy(dir string, texts map[string][]byte) error {
 	destDir := w.dirOfCopy(dir)
 	for name, text := range texts {

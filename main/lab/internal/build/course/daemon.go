@@ -13,7 +13,8 @@ import (
 )
 
 // In the course of 2026, the tests start each server as a separate program, called a daemon. This
-// file adapts such code to the library's tester, which runs all servers in the test's process.
+// file adapts such code to the library's tester (its version of the course's test harness), which
+// runs all servers in the test's process.
 
 // UsesDaemons reports whether the repository's tester starts servers as daemons.
 func (r *Repo) UsesDaemons() bool {
@@ -21,7 +22,7 @@ func (r *Repo) UsesDaemons() bool {
 }
 
 // A daemonStarter describes a function of the course's tester that starts daemons. In 2025 the
-// same function had other parameters, so the library offers the 2026 version under a new name.
+// same function had different parameters, so the library offers the 2026 version under a new name.
 type daemonStarter struct {
 	argCount   int    // the number of arguments in 2026
 	programArg int    // the index of the argument that names the daemon's program
@@ -35,6 +36,8 @@ var daemonStarters = map[string]daemonStarter{
 }
 
 // daemonEdits returns the edits that adapt a file of the package in dir to the library's tester.
+// The edits rename the calls that start daemons, add missing Kill methods, and drop an unsupported
+// field from TestClerk literals.
 func (w *moduleWriter) daemonEdits(dir string, file *ast.File) []edit.Edit {
 	if !w.repo.UsesDaemons() {
 		return nil
@@ -79,7 +82,8 @@ func (w *moduleWriter) renameDaemonStarter(call *ast.CallExpr) []edit.Edit {
 }
 
 // isServerWithoutKill reports whether spec declares a server type that has no Kill method. A
-// daemon needs none, but the library's tester calls it.
+// daemon is stopped by killing its process, but the library's tester stops a server by calling
+// Kill.
 func (w *moduleWriter) isServerWithoutKill(dir string, spec *ast.TypeSpec) bool {
 	name := spec.Name.Name
 	if name != "Raft" && name != "KVServer" {
@@ -103,7 +107,7 @@ func dropThirdClerkField(literal *ast.CompositeLit) []edit.Edit {
 // tester.InitDaemon(os.Args[1:], raft.NewRfsrv).
 type daemon struct {
 	Name        string // the name of the program, such as "raft1d"
-	ImportPath  string // the copy of the package that implements the server
+	ImportPath  string // the import path of the copied package that implements the server
 	Constructor string // the function that creates the server, such as "NewRfsrv"
 }
 
@@ -150,7 +154,7 @@ func findServerConstructor(file *ast.File) (pkgName, funcName string) {
 		if !ok || callee.Sel.Name != "InitDaemon" {
 			continue
 		}
-		if qualifier, name, ok := splitQualifiedName(call.Args[1]); ok {
+		if qualifier, name, ok := splitSelector(call.Args[1]); ok {
 			pkgName, funcName = qualifier, name
 		}
 	}

@@ -8,7 +8,7 @@ import (
 // A declIndex lists the declarations in a student's code by name. It has no type information, so
 // its users must assume that a call may refer to any function or method of that name.
 type declIndex struct {
-	studentFiles    []*ast.File                // all files but the course's test harness
+	studentFiles    []*ast.File                // all files except the course's test harness
 	funcs           map[string][]*ast.FuncDecl // functions and methods, keyed by unqualified name
 	globals         map[string]bool            // names of the package-level variables
 	persisterFields map[string]bool            // names of the fields of the type Persister

@@ -35,7 +35,8 @@ func Open(dir string) (*Repo, error) {
 	if isMapReduceWithLibraryTests(dir) {
 		return OpenAt(dir, "")
 	}
-	// A module such as "myraft" is not a package of any repository that happens to surround it.
+	// A standalone module in a directory such as "myraft" is a separate project. Don't open a
+	// repository that happens to enclose it.
 	lab := LabOf(dir)
 	if IsLab(lab) && IsStandaloneModule(dir, lab) && !strings.HasPrefix(filepath.Base(dir), lab) {
 		return nil, ErrNoRepo
@@ -84,8 +85,8 @@ func findLabsDir(dir string) (string, error) {
 	return found[0], nil
 }
 
-// likelyLabsDirs returns the usual locations of the lab packages for a user who names dir: dir
-// itself, dir/src and, if dir is a package, its parent.
+// likelyLabsDirs returns the usual locations of the lab packages relative to dir: dir itself,
+// dir/src and, if dir is a package, its parent.
 func likelyLabsDirs(dir string) []string {
 	dirs := []string{dir, filepath.Join(dir, "src")}
 	if hasSources(dir) {
@@ -133,8 +134,8 @@ func containsLab(dir string) bool {
 	})
 }
 
-// IsLabsDir reports whether dir contains the lab packages of a user whose working directory is
-// workDir. workDir must be dir, a directory below it, or "" if it does not matter.
+// IsLabsDir reports whether dir is the directory of a course repository that contains the lab
+// packages. workDir is the user's working directory, at or below dir, or "" if it is irrelevant.
 func IsLabsDir(dir, workDir string) bool {
 	if !containsLab(dir) {
 		return false
@@ -142,7 +143,8 @@ func IsLabsDir(dir, workDir string) bool {
 	if workDir == "" || workDir == dir {
 		return true
 	}
-	// An unrelated package named raft somewhere above the user is not enough.
+	// An ancestor of workDir may contain an unrelated package named raft. So also require that
+	// workDir is inside a lab, or that dir has the course's labrpc.
 	repo := &Repo{dir: dir}
 	return repo.LabAt(workDir) != "" || repo.hasPackage("labrpc")
 }

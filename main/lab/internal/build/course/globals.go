@@ -25,7 +25,7 @@ func globalVariableNames(files []*ast.File) []string {
 // omits variables that are effectively constants, such as "var debug = false".
 //
 // The analysis compares only names. An assignment to a local variable or a field therefore also
-// counts against a package-level variable of the same name.
+// marks a package-level variable of the same name as mutable.
 func mutableGlobals(files []*ast.File) []string {
 	isMutable := modifiedNames(files)
 	for _, spec := range valueSpecs(files, token.VAR) {

@@ -36,9 +36,9 @@ func (r *Repo) harnessBehaviors(lab string) []harnessBehavior {
 
 // raftHarnessBehaviors returns the behaviors of the repository's test harness for Raft.
 //
-// The year determines most of them. Two are read from raft/config.go, unless the user has chosen
-// the year: the course changed when applyCh is first read in the middle of 2021, and some students
-// add calls to CondInstallSnapshot.
+// The year determines most behaviors. Unless the user chose the year, two are detected from
+// raft/config.go instead: readsDuringMake, which the course changed in the middle of 2021, and
+// noCondInstall, because some students add calls to CondInstallSnapshot.
 func (r *Repo) raftHarnessBehaviors() []harnessBehavior {
 	behaviors := slices.Clone(editionOf(r.Year()).raftHarness)
 	if r.yearIsExplicit {
@@ -53,8 +53,8 @@ func (r *Repo) raftHarnessBehaviors() []harnessBehavior {
 		behaviors = append(behaviors, readsDuringMake)
 	}
 
-	// If config.go has been deleted, assume that it made the call. Since 2025, the course has no
-	// such file.
+	// If config.go has been deleted, assume that it called CondInstallSnapshot. Since 2025, the
+	// course has no such file.
 	configIsDeleted := len(config) == 0 && r.ApparentYear() < 2025
 	if configIsDeleted || anyFileHasIdent(config, "CondInstallSnapshot") {
 		behaviors = slices.DeleteFunc(behaviors,
@@ -100,7 +100,7 @@ func (r *Repo) requiresShortLogs(lab string) bool {
 }
 
 // CondInstallWarning returns a warning if the student's Raft implements CondInstallSnapshot, but
-// the tests that apply never call it. Otherwise it returns "".
+// the tests of the repository's year never call it. Otherwise it returns "".
 func (r *Repo) CondInstallWarning() string {
 	const method = "CondInstallSnapshot"
 	raft := parsePackage(r.Dir("raft"))

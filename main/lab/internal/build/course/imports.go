@@ -40,7 +40,7 @@ var standardImport = regexp.MustCompile(
 	`^(container|crypto|encoding|errors|hash|io|log|maps|math|` +
 		`net|os|path|runtime|slices|sort|strings|sync|text|time)(/|$)`)
 
-// An importSummary records what the imports of the copied files have revealed.
+// An importSummary records facts about the imports of the files copied so far.
 type importSummary struct {
 	usesLabrpc       bool // whether a file imports the library's labrpc
 	usesNestedModule bool // whether a file imports a package of the library's module 6.5840
@@ -104,7 +104,8 @@ func (w *moduleWriter) recordImport(spec *ast.ImportSpec, target importTarget) {
 	}
 }
 
-// resolveImport returns the target of importPath, which the package in fromDir imports.
+// resolveImport returns the target of importPath, which the package in fromDir imports. If the
+// import is a moved or renamed labrpc, it also records that in w.imports.
 func (w *moduleWriter) resolveImport(fromDir, importPath string) importTarget {
 	if standIn, ok := w.standInFor(importPath); ok {
 		return importTarget{path: standIn}

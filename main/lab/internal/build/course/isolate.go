@@ -42,7 +42,9 @@ func (w *moduleWriter) processRuntimePackage() string {
 }
 
 // isolatePackage rewrites the package in dir, and the packages of the repository that it imports.
-// It rewrites each package only once, and writes no files.
+// It rewrites each package only once, and writes no files. For a MapReduce, it also removes the
+// course's test harness, and returns a [RealIOError] if the code could bypass the simulated disk
+// or network.
 func (w *moduleWriter) isolatePackage(dir string) (*isolatedPackage, error) {
 	if pkg, ok := w.isolatedPackages[dir]; ok {
 		return pkg, nil
@@ -129,8 +131,9 @@ func (im *repoImporter) Import(importPath string) (*types.Package, error) {
 	return empty, nil
 }
 
-// startFileFormat is the source of the file that registers a package with the simulated processes.
-// Its arguments are the package name, the import path of labprocess, and the call to make.
+// startFileFormat is the source of a generated file that registers a package's initialization with
+// labprocess. Its arguments are the package name, the import path of labprocess, and the call to
+// make.
 const startFileFormat = `package %s
 
 import labprocess %q
@@ -138,8 +141,9 @@ import labprocess %q
 func init() { labprocess.%s }
 `
 
-// writeStartFile adds the registration to the copy of the package in dir, if the package is
-// isolated and has anything to register.
+// writeStartFile generates lab_start.go in the copy of the package in dir. That file registers the
+// package's initializers and variables, so that each simulated process gets freshly initialized
+// variables. If there is nothing to register, any old file is removed.
 func (w *moduleWriter) writeStartFile(dir string) error {
 	startFile := filepath.Join(w.dirOfCopy(dir), "lab_start.go")
 	pkg := w.isolatedPackages[dir]

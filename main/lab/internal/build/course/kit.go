@@ -7,17 +7,19 @@ import "path/filepath"
 // some of the course's packages.
 const module5840 = "6.5840"
 
-// A Kit says where this library is, and how a student's code is to be built against it.
+// A Kit holds the location of this library, and the options for building a student's code against
+// it.
 type Kit struct {
 	Path   string // the module path of the library, "6.824"
 	Dir    string // the root of the library's source tree
 	Tester Tester // which implementation of the course's test harness to use
 
-	// Playground builds a Raft for the interactive playground in the browser, instead of for its
-	// test suite.
+	// Playground, if true, builds a Raft for the interactive playground in the browser, instead of
+	// for its test suite.
 	Playground bool
 
-	// Processes builds a MapReduce to run as real processes, instead of in the simulator.
+	// Processes, if true, builds a MapReduce to run as real processes, instead of in the
+	// simulator.
 	Processes bool
 }
 

@@ -22,21 +22,21 @@ var knownChecksums string
 // version that the course has handed out, and otherwise "". The library replaces both packages, so
 // code that depends on a student's changes to them will fail.
 func (r *Repo) ModifiedLabrpcWarning() string {
-	finding := "is edited"
+	description := "is edited"
 	if r.mayBeFromOtherUniversity() {
-		finding = "is no version that lab knows"
+		description = "is no version that lab knows"
 	}
 
-	var findings []string
+	var clauses []string
 	for _, pkg := range []string{"labrpc", "labgob"} {
 		if names := changedDeclarations(filepath.Join(r.dir, pkg)); len(names) > 0 {
-			findings = append(findings, fmt.Sprintf("%s %s (%s)", pkg, finding, shortList(names)))
+			clauses = append(clauses, fmt.Sprintf("%s %s (%s)", pkg, description, shortList(names)))
 		}
 	}
-	if len(findings) == 0 {
+	if len(clauses) == 0 {
 		return ""
 	}
-	return "this repository's " + strings.Join(findings, " and ") + ". lab uses its own, which " +
+	return "this repository's " + strings.Join(clauses, " and ") + ". lab uses its own, which " +
 		"behaves as the course's does: code that depends on the change fails here."
 }
 
@@ -83,8 +83,9 @@ func declarationChecksums(dir string) map[string]string {
 }
 
 // significantTokens summarizes a declaration in a way that comments, logging and formatting don't
-// affect. It returns the names after dots, the literals other than strings, and the operators
-// whose right operand is a literal. For "rand.Int()%1000 < 100", the result is [< % Int 1000 100].
+// affect. It returns the selector names (the b in a.b), the literals other than strings, and the
+// operators whose right operand is a literal. For "rand.Int()%1000 < 100", the result is [< % Int
+// 1000 100].
 func significantTokens(decl ast.Node) []string {
 	var tokens []string
 	ast.Inspect(decl, func(node ast.Node) bool {

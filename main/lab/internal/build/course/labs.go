@@ -12,8 +12,8 @@ type labSpec struct {
 	// 6.5840 if since2024 is set, and otherwise the main module.
 	suitePackage string
 
-	// essentialMethod is a method that every test needs. While it is a stub, the lab counts as not
-	// started.
+	// essentialMethod is a method that every test needs. If the student has not implemented it,
+	// the lab is considered not started.
 	essentialMethod string
 
 	// constructors is Go source for the functions that are passed to the suite's RunCourse.
@@ -121,8 +121,8 @@ const mapReduceConstructors2026 = `func(files []string, n int) *mr.Coordinator {
 		mr.Worker(os.Getenv("MR_SOCKET"), mapf, reducef)
 	}`
 
-// alternativeDirs maps a lab to its directory in the years in which the directory was not named
-// after the lab.
+// alternativeDirs maps the name of a lab to the other directory name that the course used for the
+// lab in some years.
 var alternativeDirs = map[string]string{
 	"shardctrler": "shardmaster", // until 2020
 	kvsrv2024:     "kvsrv",

@@ -63,9 +63,9 @@ func useControllerAdapter(src string) string {
 
 // controllerAdapterTemplate generates the adapter for a [legacyController].
 //
-// The suite never calls ExitController. So that no controller keeps the lock, the adapter creates
-// a new controller for each operation and exits it afterwards, as the course's tests of part C
-// did.
+// The suite never calls ExitController. To release the controllers' lock anyway, the adapter
+// creates a new controller for each operation and then calls its ExitController, as the course's
+// tests of part C did.
 const controllerAdapterTemplate = `{{define "controllerAdapter"}}
 type ctrler struct {
 	*shardctrler.ShardCtrler

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// This file recognizes the variants in which a student's MapReduce may come.
+// This file detects how a student's MapReduce is packaged, and which year's API it implements.
 
 // IsStandaloneMapReduce reports whether the repository consists of a single MapReduce package,
 // such as "lab new" creates.

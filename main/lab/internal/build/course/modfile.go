@@ -107,8 +107,8 @@ func enableGenerics(goMod []byte) []byte {
 
 // PortableGoMod returns a portable version of the go.mod in dir. It keeps only the module path,
 // the Go version and the requirements, because other directives may depend on the author's
-// machine. It requires the library's dependencies instead of the library, so that the go command
-// has nothing to look up.
+// machine. The requirement on the library is replaced by the library's own requirements, so that
+// the go command need not resolve any versions. The Go version is raised to at least 1.18.
 func (k Kit) PortableGoMod(dir string) []byte {
 	libraryModules := k.modulePaths()
 

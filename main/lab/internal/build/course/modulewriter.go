@@ -42,7 +42,7 @@ type moduleWriter struct {
 	// Facts that are collected while packages are copied.
 	imports           importSummary
 	daemonNames       map[string]bool // the server programs that the copied tests start
-	writtenForModules bool            // whether the code evidently had a go.mod once
+	writtenForModules bool            // whether the code was written for Go modules
 }
 
 func newModuleWriter(repo *Repo, kit Kit, outDir string) *moduleWriter {

@@ -33,7 +33,7 @@ func (w *moduleWriter) socketEdits(file *ast.File) []edit.Edit {
 
 // logFileEdits disables the flag os.O_EXCL. Some students create their debug log with this flag,
 // which would fail in every process but the first. The flag becomes (0*os.O_EXCL), so that the
-// import stays in use.
+// import of os does not become unused.
 func (w *moduleWriter) logFileEdits(file *ast.File) []edit.Edit {
 	if w.lab.name == "mr" {
 		return nil // a MapReduce may rely on O_EXCL for its data files

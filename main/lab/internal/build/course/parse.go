@@ -88,7 +88,8 @@ func (w *moduleWriter) explainSyntaxError(err error) error {
 	if version.Compare(codeVersion, parserVersion) <= 0 {
 		return err
 	}
-	// The code may be valid, so don't wrap err. Callers blame a scanner.Error on the student.
+	// The code may be valid, so don't wrap err. Callers report a scanner.Error as a mistake in the
+	// student's code.
 	return fmt.Errorf("%v\nThis lab was built with %s. If the code is valid in %s, install "+
 		"lab again with that version", err, parserVersion, codeVersion)
 }

@@ -10,9 +10,9 @@ import (
 	"6.824/main/lab/internal/build/edit"
 )
 
-// Some students add methods to the Persister in the course's tester. If the library's tester
-// replaces the student's, the library's Persister needs those methods too. But their bodies use
-// the private fields of the student's type.
+// Some students add methods to the Persister (the in-memory disk) in the course's test harness,
+// the tester. If the library's tester replaces the student's, the library's Persister needs those
+// methods too. But their bodies use the private fields of the student's type.
 //
 // So this file generates an additional file for the library's package raft. It contains the
 // student's Persister, renamed to labPersister, and a wrapper for each added method. The wrapper

@@ -53,7 +53,8 @@ func exitGuardEdits(file *ast.File) []edit.Edit {
 }
 
 // loopGuardEdits gives each for loop a counter of type labplay.Loop, which panics if the loop
-// seems endless. It skips the loops that [busyWaitEdits] already handles.
+// seems endless. The counter's Turn method is called on every iteration. loopGuardEdits skips the
+// loops that [busyWaitEdits] already handles.
 func loopGuardEdits(file *ast.File) []edit.Edit {
 	var edits []edit.Edit
 	for body := range funcBodies(file) {

@@ -34,8 +34,8 @@ func (w *moduleWriter) processControlEdits(file *ast.File) []edit.Edit {
 	var edits []edit.Edit
 	replacedFuncs := map[string]bool{}
 	for node := range ast.Preorder(file) {
-		pkgName, funcName, ok := splitQualifiedName(node)
-		if !ok || !importsUnrenamed(file, pkgName) {
+		pkgName, funcName, ok := splitSelector(node)
+		if !ok || !importsWithDefaultName(file, pkgName) {
 			continue
 		}
 		fullName := pkgName + "." + funcName
@@ -58,9 +58,9 @@ func (w *moduleWriter) processControlEdits(file *ast.File) []edit.Edit {
 		edit.Insert(file.FileEnd, trailer))
 }
 
-// importsUnrenamed reports whether file has an import without an explicit name whose last path
-// element is pkgName.
-func importsUnrenamed(file *ast.File, pkgName string) bool {
+// importsWithDefaultName reports whether file imports a path whose last element is pkgName,
+// without renaming the package.
+func importsWithDefaultName(file *ast.File, pkgName string) bool {
 	return slices.ContainsFunc(file.Imports, func(spec *ast.ImportSpec) bool {
 		return spec.Name == nil && path.Base(importPathOf(spec)) == pkgName
 	})

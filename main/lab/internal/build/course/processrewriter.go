@@ -30,7 +30,7 @@ import (
 type processRewriter struct {
 	names          nameResolver
 	runtimePackage string // the import path of labprocess
-	variablesOnly  bool
+	variablesOnly  bool   // whether to make only the first group of edits
 
 	// keepStartupInit makes the package's init functions also run when the real process starts.
 	// That is necessary if another package imports this package, because Go then evaluates the
@@ -43,8 +43,8 @@ type processRewriter struct {
 	trailer string      // declarations to append to the current file
 }
 
-// perProcessStdVariables are the variables of the standard library of which each process needs its
-// own copy.
+// perProcessStdVariables are the variables of the standard library that must be separate for each
+// process.
 var perProcessStdVariables = []string{
 	"net/http.DefaultServeMux", "net/rpc.DefaultServer", "os.Stderr", "os.Stdout",
 }
@@ -146,8 +146,9 @@ func (r *processRewriter) renameInit(fn *ast.FuncDecl) {
 	}
 }
 
-// rewriteGoroutine wraps fn, which will run on a new goroutine. A function that can't be passed as
-// a value stays unwrapped, so a panic in it ends the whole test instead of one process.
+// rewriteGoroutine wraps fn, the function of a new goroutine, in labprocess.Go. A function that
+// can't be passed as a value stays unwrapped, so a panic in it ends the whole test instead of one
+// process.
 func (r *processRewriter) rewriteGoroutine(fn ast.Expr) {
 	if !r.variablesOnly && r.names.isFuncValue(fn) {
 		r.wrap(fn, "labprocess.Go(", ")")
@@ -173,7 +174,7 @@ func (r *processRewriter) rewriteCall(call *ast.CallExpr) {
 // sync.WaitGroup or an errgroup.Group.
 func (r *processRewriter) startsGoroutine(callee *ast.SelectorExpr, argCount int) bool {
 	if r.names.isResolved(callee.Sel) {
-		return false // the student's own function, which is rewritten itself
+		return false // the student's own function, whose body is rewritten instead
 	}
 	isAfterFunc := callee.Sel.Name == "AfterFunc" && argCount == 2
 	isGroupGo := callee.Sel.Name == "Go" && argCount == 1
@@ -189,7 +190,8 @@ func (r *processRewriter) isGobRegister(callee *ast.SelectorExpr) bool {
 	return pkg.Path() == "encoding/gob" || pkg.Name() == "labgob"
 }
 
-// rewriteSelector handles an expression x.name, in which x may be a package.
+// rewriteSelector rewrites an expression x.name that refers to another package's variable or to
+// time.Sleep. If x is not a package, it visits x instead.
 func (r *processRewriter) rewriteSelector(selector *ast.SelectorExpr) {
 	pkg := r.names.packageOf(selector)
 	if pkg == nil {

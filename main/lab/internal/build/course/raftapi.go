@@ -31,8 +31,8 @@ func checkRaftAPI(dir string, files []*ast.File, usesLabrpc bool) contract.Messa
 }
 
 // checkMake returns what is wrong with the package's Make, or the zero message. It accepts a Make
-// that is a variable. If files with different build tags each declare Make, one fitting
-// declaration is enough.
+// that is a variable. If files with different build tags each declare Make, one valid declaration
+// is enough.
 func checkMake(files []*ast.File, usesLabrpc bool) contract.Message {
 	if !declaredNames(files)["Make"] {
 		return contract.Say("it has no function Make")

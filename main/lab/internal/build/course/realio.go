@@ -42,7 +42,8 @@ var standardIOImport = regexp.MustCompile(
 		`text/template)(/|$)`)
 
 // allowedImportPatterns match the packages that are known not to open files or sockets, except
-// through [libraryIONames]. Subpackages, such as the syslog hook of logrus, are not implied.
+// through the APIs in [libraryIONames]. A pattern does not cover subpackages, such as the syslog
+// hook of logrus.
 var allowedImportPatterns = []string{
 	`net/(url|netip)`,
 	`golang\.org/x/exp/(constraints|maps|rand|slices|slog)`,
@@ -98,8 +99,8 @@ func (w *moduleWriter) checkNoRealIO(dir string, pkg *parsedPackage) error {
 	return nil
 }
 
-// importAllowsRealIO reports whether an import of the package in dir gives access to real files or
-// sockets. It assumes that every unknown third-party package does.
+// importAllowsRealIO reports whether importPath, imported by the package in dir, gives access to
+// real files or sockets. It assumes that every unknown third-party package does.
 func (w *moduleWriter) importAllowsRealIO(dir, importPath string) bool {
 	target := w.resolveImport(dir, importPath)
 	if target.sourceDir != "" {

@@ -13,8 +13,9 @@ const (
 	// module path.
 	kvHostPackage = "/main/internal/kvhost"
 
-	// serverHookPackage is a generated package through which the copied Persister reports its
-	// saves to kvhost. The copy can't import kvhost directly, because kvhost is internal.
+	// serverHookPackage is a generated package through which the student's Persister (the course's
+	// in-memory disk) notifies kvhost of each save. The student's code can't import kvhost
+	// directly, because kvhost is internal.
 	serverHookPackage = copyModule + "/labhook"
 )
 
@@ -51,7 +52,8 @@ func (r *Repo) storeDir() string {
 	return r.Dir("kvraft")
 }
 
-// StoreTesters returns the values of [Kit.Tester] to try with [Repo.WriteServer], in order.
+// StoreTesters returns the versions of the course's test harness with which the store may compile.
+// Callers try each in turn as the [Kit.Tester] of [Repo.WriteServer].
 func (r *Repo) StoreTesters() []Tester { return r.Testers("kvraft1") }
 
 // WriteServer generates a module in outDir whose main package runs one server of the repository's

@@ -7,8 +7,9 @@ import (
 
 // A Repo is a student's repository with the course's labs.
 type Repo struct {
-	// NewestGo builds the code with the newest language version in use, regardless of its go.mod.
-	// This matters because loop variables have been per-iteration only since Go 1.22.
+	// NewestGo, if true, raises the language version in the repository's go.mod to the version of
+	// the generated module. This matters because loop variables have been per-iteration only since
+	// Go 1.22.
 	NewestGo bool
 
 	dir      string // the directory that contains the lab packages, usually named src
@@ -27,8 +28,8 @@ type Repo struct {
 func (r *Repo) String() string { return r.dir }
 
 // LibraryLabName converts the course's name for a lab to the library's name. The two differ only
-// for the kvsrv of 2024, which is recognized by not using the tester that the course introduced in
-// 2025.
+// for the kvsrv of 2024, which shares its name with a later lab. The later lab is recognized by
+// its use of package tester1, the test harness that the course introduced in 2025.
 func (r *Repo) LibraryLabName(name string) string {
 	if name == "kvsrv" && !r.HasTester() && !r.LacksTester(name) {
 		return kvsrv2024
@@ -71,7 +72,7 @@ func (r *Repo) candidateDirs(lab string) []string {
 }
 
 // isSuperseded reports whether a directory such as raft is left over from an earlier year. That is
-// so if the repository is from 2025 or later, and the successor raft1 is no longer a stub.
+// the case if the repository is from 2025 or later, and the successor raft1 is no longer a stub.
 func (r *Repo) isSuperseded(lab string) bool {
 	successor := lab + "1"
 	if alternativeDirs[lab] != successor || !r.hasPackage(lab) || !r.HasTester() {
@@ -96,7 +97,7 @@ func (r *Repo) LabAt(dir string) string {
 	return bestLab
 }
 
-// DirTestedInsteadOf checks whether dir is a spare copy of a lab's package, such as src/raft-old.
+// DirTestedInsteadOf checks whether dir is a backup copy of a lab's package, such as src/raft-old.
 // If so, it returns the directory that the suites test instead. Otherwise it returns "".
 func (r *Repo) DirTestedInsteadOf(dir string) string {
 	dir, err := filepath.Abs(dir)

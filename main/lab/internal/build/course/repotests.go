@@ -44,7 +44,7 @@ func (r *Repo) PackagesWithTests() []string {
 	return packages
 }
 
-// TestNames returns the names of the test functions in pkg, which is a path as from
+// TestNames returns the names of the test functions in pkg, which is one of the paths returned by
 // [Repo.PackagesWithTests].
 func (r *Repo) TestNames(pkg string) []string {
 	var names []string
@@ -115,9 +115,10 @@ func internalTestFiles(dir string) []string {
 }
 
 // WriteRepoTests generates a module in outDir that runs the tests of pkg in the simulator. pkg is
-// a path as from [Repo.PackagesWithTests].
+// one of the paths returned by [Repo.PackagesWithTests].
 func (r *Repo) WriteRepoTests(outDir string, kit Kit, pkg string) (*GeneratedTest, error) {
-	// An earlier call may have left the files of a different tester.
+	// An earlier call may have left the files of a different version of the tester, the course's
+	// test harness.
 	if err := os.RemoveAll(filepath.Join(outDir, copyModule)); err != nil {
 		return nil, err
 	}

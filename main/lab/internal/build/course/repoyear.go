@@ -30,7 +30,7 @@ func (r *Repo) SetYear(year int) error {
 
 // ApparentYear infers the year of the course from the repository's files. It looks for packages
 // and tests that were introduced in each year, from the newest year to the oldest. If it finds
-// none, it goes by the API of the student's code.
+// none, it infers the year from the API of the student's code.
 func (r *Repo) ApparentYear() int {
 	raftTests := r.TestNames("raft")
 	var mapReduceFiles []*ast.File // considered only if there is no Raft
@@ -106,7 +106,7 @@ func (r *Repo) HasKnownYear() bool {
 }
 
 // GradedYear returns the year whose tests count towards a grade. If the year can't be determined,
-// it returns 2024, whose tests include those of the other candidates. A student therefore can't
+// it returns 2024, whose tests include the Raft tests of 2021 to 2023. A student therefore can't
 // avoid a test by deleting files.
 func (r *Repo) GradedYear() int {
 	if r.yearIsExplicit || r.HasKnownYear() {
@@ -149,8 +149,8 @@ func (r *Repo) hasProofOfYear() bool {
 	}
 }
 
-// mayBeFromOtherUniversity reports whether the repository's module or its Raft tests are named
-// differently than MIT has named them since 2017.
+// mayBeFromOtherUniversity reports whether the repository's module or its Raft tests deviate from
+// the names that MIT has used since 2017.
 func (r *Repo) mayBeFromOtherUniversity() bool {
 	if r.module != "" && r.module != "6.824" && r.module != module5840 {
 		return true

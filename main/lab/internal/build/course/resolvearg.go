@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// ResolveArg converts the command-line argument of a user who is in the directory cwd to the form
+// ResolveArg converts a command-line argument, given in the working directory cwd, to the form
 // "lab" or "lab/test". The result "" stands for all labs. For example:
 //
 //	cwd         arg                  result
@@ -45,8 +45,8 @@ func (r *Repo) ResolveArg(cwd, arg string, repoTests bool) string {
 	return arg
 }
 
-// findPackageDir returns the directory of the package that a user in cwd means by name, or "" if
-// there is none.
+// findPackageDir returns the directory of the package that name refers to, or "" if there is none.
+// name may be absolute, or relative to the repository or to cwd.
 func (r *Repo) findPackageDir(cwd, name string) string {
 	var candidates []string
 	switch {

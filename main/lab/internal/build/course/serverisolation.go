@@ -21,8 +21,8 @@ var harnessDirNames = []string{
 }
 
 var (
-	// initOnceImport matches the standard imports with which a package can't safely be initialized
-	// once per server. Its initialization may claim a port, register a global name, or get a
+	// initOnceImport matches the standard packages whose importers can't safely be initialized
+	// more than once. Such an importer may claim a port, register a global name, or get a
 	// variable's value from the compiler.
 	initOnceImport = regexp.MustCompile(
 		`^(C|embed|expvar|flag|net|net/http.*|net/rpc|os/signal|runtime/(pprof|trace))$`)
@@ -70,7 +70,8 @@ func (w *moduleWriter) planServerIsolation(dirs []string) contract.Message {
 }
 
 // expectsProcessPerServer reports whether the course would run each of the repository's servers as
-// a process. The tests of 2026 must apply, and the files must have the layout used since 2025.
+// a process. That is the case if the tests of 2026 or later apply, and the code is a full
+// repository with the layout used since 2025.
 func (r *Repo) expectsProcessPerServer() bool {
 	return r.Year() >= 2026 && r.ApparentYear() >= 2025 && r.standaloneLab == ""
 }

@@ -30,7 +30,7 @@ func (index *declIndex) anyHasSideEffect(funcs []*ast.FuncDecl) bool {
 	return index.searchSideEffect(funcs, map[*ast.FuncDecl]bool{})
 }
 
-// searchSideEffect is the depth-first search of the call graph behind anyHasSideEffect.
+// searchSideEffect implements anyHasSideEffect as a depth-first search of the call graph.
 func (index *declIndex) searchSideEffect(funcs []*ast.FuncDecl,
 	visited map[*ast.FuncDecl]bool) bool {
 	for _, fn := range funcs {
@@ -73,7 +73,7 @@ func (index *declIndex) isSideEffect(node ast.Node, visited map[*ast.FuncDecl]bo
 }
 
 // writesToPersister reports whether any of the student's code, apart from the Persister's own
-// methods, may write to a Persister.
+// methods, may write to a Persister, the course's in-memory disk.
 func (index *declIndex) writesToPersister() bool {
 	for _, file := range index.studentFiles {
 		for _, decl := range file.Decls {

@@ -8,8 +8,8 @@ import (
 )
 
 // A lab's package may be standalone, without a course repository around it: it may be a module
-// created by "lab new", or a set of loose files. Such code is built as if it were in a repository,
-// so that its packaging does not affect the test results.
+// created by "lab new", or a set of individually submitted files. Such code is built as if it were
+// in a repository, so that its packaging does not affect the test results.
 
 // EarlierLabsDir is the subdirectory in which a standalone module keeps copies of the student's
 // earlier labs.
@@ -27,8 +27,8 @@ func IsStandaloneModule(dir, lab string) bool {
 	return !isPartOfRepo && LabOf(dir) == lab
 }
 
-// OpenModule opens the standalone module in dir, for which [IsStandaloneModule] must be true. See
-// [OpenAt] for boundary.
+// OpenModule opens the standalone module in dir, for which [IsStandaloneModule] must be true.
+// Unless boundary is "", no file above that directory is read.
 func OpenModule(dir, boundary, lab string) (*Repo, error) {
 	repo, err := OpenAt(dir, boundary)
 	if err != nil {
@@ -40,7 +40,7 @@ func OpenModule(dir, boundary, lab string) (*Repo, error) {
 
 // LabOf returns the name of the lab that the package in dir would implement. That is the package
 // name, with one exception: the labs kvraft and kvraft1 both use the package name kvraft, and only
-// kvraft1 imports the course's tester.
+// kvraft1 imports the course's package tester1.
 func LabOf(dir string) string {
 	name := PackageName(dir)
 	if name == "kvraft" && importsTester(dir) {
@@ -49,8 +49,8 @@ func LabOf(dir string) string {
 	return name
 }
 
-// DeclareCommonName reports whether two Go files declare a common name. Among loose files, that
-// indicates two versions of the same file.
+// DeclareCommonName reports whether two Go files declare a common name. In a submission, that
+// indicates that they are two versions of the same file.
 func DeclareCommonName(pathA, pathB string) bool {
 	namesA := declaredNames(parseFiles([]string{pathA}))
 	namesB := declaredNames(parseFiles([]string{pathB}))

@@ -100,7 +100,7 @@ func unusedImports(file *ast.File, keptDecls []ast.Decl) []ast.Node {
 	usedNames := map[string]bool{"_": true, ".": true} // blank and dot imports always stay
 	for _, decl := range keptDecls {
 		for node := range ast.Preorder(decl) {
-			if qualifier, _, ok := splitQualifiedName(node); ok {
+			if qualifier, _, ok := splitSelector(node); ok {
 				usedNames[qualifier] = true
 			}
 		}
@@ -122,12 +122,12 @@ func unusedImports(file *ast.File, keptDecls []ast.Decl) []ast.Node {
 	return unused
 }
 
-// leadingSemicolon matches a semicolon at the start of a text, after any spaces and /* comments
-// */.
+// leadingSemicolon matches a semicolon at the start of a text, after any spaces and block
+// comments.
 var leadingSemicolon = regexp.MustCompile(`^([ \t]|/\*[^*]*\*/)*;`)
 
-// blankOut overwrites node, and an explicit semicolon after it, with spaces in text, the source of
-// file. It keeps newlines.
+// blankOut replaces the source of node with spaces, along with any semicolon that follows it. It
+// keeps newlines. text is the source of file, and is modified in place.
 func blankOut(text []byte, file *ast.File, node ast.Node) {
 	start := int(node.Pos() - file.FileStart)
 	end := int(node.End() - file.FileStart)

@@ -29,7 +29,8 @@ func (r *Repo) CheckStarted(lab string) error {
 	pkg := parsePackage(r.Dir(spec.name))
 	stubs := pkg.stubs()
 	if spec.since2024 {
-		// In these labs, the companion packages are part of the same assignment.
+		// In these labs, the other packages that the suite needs (the companions) are part of the
+		// same assignment.
 		for _, companion := range spec.companions {
 			maps.Copy(stubs, parsePackage(r.Dir(companion)).stubs())
 		}
@@ -62,7 +63,7 @@ func (p *parsedPackage) stubs() stubSet {
 	return stubs
 }
 
-// isServerMethod reports whether fn is a method of any type but the client type Clerk, whose
+// isServerMethod reports whether fn is a method of any type except the client type Clerk, whose
 // methods have the same names as the server's.
 func isServerMethod(fn *ast.FuncDecl) bool {
 	return fn.Recv.NumFields() > 0 && receiverTypeName(fn) != "Clerk"

@@ -32,7 +32,7 @@ type suiteTestData struct {
 	ExtraOption string            // Go source for one more option, or ""
 
 	RegistersOp  bool // whether the test registers the type rsm.Op with labgob
-	IsPlayground bool // whether the playground takes the place of the suite
+	IsPlayground bool // whether to run the interactive browser demo instead of the suite
 }
 
 var suiteTestTemplate = template.Must(template.New("").Parse(`//go:debug randseednop=0
@@ -140,8 +140,8 @@ func (w *moduleWriter) suiteImportPath() string {
 }
 
 // extraSuiteOption returns Go source for an option that adjusts what the suite requires of the
-// code, or "". The assignments of "lab new", which are standalone, require more than the course
-// does.
+// code, or "". Standalone modules created by "lab new" must meet stricter requirements than the
+// course's labs. labtest.Can enables a requirement, and labtest.Cannot disables one.
 func (w *moduleWriter) extraSuiteOption(predatesSnapshots bool) string {
 	repo := w.repo
 	switch {
@@ -204,8 +204,8 @@ func (w *moduleWriter) addLabImports(data *suiteTestData) {
 // opPointer is a regular expression for the start of an expression of type *Op.
 const opPointer = `(&Op\b|new\(Op\)|\(\*Op\))`
 
-// customOpRegistration matches calls such as labgob.Register(&Op{}) and labgob.RegisterName("op",
-// Op{}).
+// customOpRegistration matches the calls that register Op under a non-default name, such as
+// labgob.Register(&Op{}) and labgob.RegisterName("op", Op{}).
 var customOpRegistration = regexp.MustCompile(
 	`\.Register\(` + opPointer + `|\.RegisterName\(.*, (Op\b|` + opPointer + `)`)
 

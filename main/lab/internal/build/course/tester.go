@@ -29,8 +29,8 @@ func (r *Repo) Testers(lab string) []Tester {
 	case !r.HasTester():
 		return []Tester{LibraryTester}
 	case r.UsesDaemons() || IsLabSince2024(lab):
-		// The library's tester is required: either the repository's starts real processes, or the
-		// lab's suite is itself built on the library's tester.
+		// The library's tester is required: either the repository's tester starts real processes,
+		// or the lab's suite is itself built on the library's tester.
 		return []Tester{LibraryTester, RepoTypes}
 	case lab == "":
 		return []Tester{LibraryTester, RepoTypes, RepoTester}

@@ -45,7 +45,7 @@ func (w *moduleWriter) writeTypesOverlay() (string, error) {
 		replacements[filepath.Join(w.kit.Dir, "raft", "lab_persister.go")] = file
 	}
 
-	data, err := json.Marshal(map[string]any{"Replace": replacements})
+	data, err := json.Marshal(struct{ Replace map[string]string }{Replace: replacements})
 	if err != nil {
 		return "", err
 	}

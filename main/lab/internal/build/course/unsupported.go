@@ -23,8 +23,8 @@ func CheckSupportedLab(dir string) error {
 	return nil
 }
 
-// CheckNearbyLabs returns an error if there is an unsupported lab at or near dir. It checks dir,
-// the subdirectories of dir and dir/src and, if dir is a package, its siblings.
+// CheckNearbyLabs returns an error if there is an unsupported lab at or near dir. It checks dir
+// itself, dir/* and dir/src/*. If dir is a package, it also checks the sibling directories.
 func CheckNearbyLabs(dir string) error {
 	if err := CheckSupportedLab(dir); err != nil {
 		return err

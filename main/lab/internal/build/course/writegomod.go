@@ -86,7 +86,8 @@ func (w *moduleWriter) mainGoMod(goVersion string) ([]byte, error) {
 	return append(goMod, replacements...), nil
 }
 
-// goModForCopy returns the go.mod for the copy of the repository.
+// goModForCopy returns the go.mod for the copy of the repository. The copy keeps the repository's
+// Go version (at least 1.18), unless [Repo.NewestGo] is set or the original go.mod is missing.
 func (w *moduleWriter) goModForCopy(newestVersion string) []byte {
 	goMod, err := readText(effectiveModFile(w.repo.root, w.repo.boundary))
 	if w.repo.module == "" || err != nil {

@@ -10,7 +10,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// GeneratedTest describes a generated test that is ready to be built.
+// A GeneratedTest describes a generated test that is ready to be built.
 type GeneratedTest struct {
 	ImportPath string // the package that contains the generated test
 	Test       string // the name of the generated test function
@@ -38,13 +38,13 @@ type GeneratedTest struct {
 
 // ReplacementNotes returns advice to append to a compiler's output: one line for each replaced
 // package that the output mentions. Each line begins with a newline.
-func (w *GeneratedTest) ReplacementNotes(compilerOutput string) string {
+func (t *GeneratedTest) ReplacementNotes(compilerOutput string) string {
 	var notes strings.Builder
-	for _, pkgName := range slices.Sorted(maps.Keys(w.ReplacedImports)) {
+	for _, pkgName := range slices.Sorted(maps.Keys(t.ReplacedImports)) {
 		if strings.Contains(compilerOutput, pkgName+".") {
 			fmt.Fprintf(&notes, "\nnote: lab has its own package in place of %s, without what "+
 				"you may have added to that. Put additions into a package of yours.",
-				w.ReplacedImports[pkgName])
+				t.ReplacedImports[pkgName])
 		}
 	}
 	return notes.String()
@@ -90,7 +90,8 @@ func (r *Repo) Write(outDir string, kit Kit, lab string) (*GeneratedTest, error)
 	}
 	predatesSnapshots := false
 	if lab == "raft" {
-		// A missing import of labrpc is only a suspicion, so the first check disregards it.
+		// Code that does not import labrpc may still compile. So the check for a certain mismatch
+		// assumes that labrpc is imported, and only the second check uses the real imports.
 		result.APIMismatch = checkRaftAPI(result.Dir, labPkg.files, true)
 		result.SuspectedAPIMismatch = checkRaftAPI(result.Dir, labPkg.files,
 			writer.imports.usesLabrpc)
@@ -133,15 +134,15 @@ func (r *Repo) successorHint(lab string) string {
 	return fmt.Sprintf("; lab run %s tests its %s", successor, successor)
 }
 
-// copyLab copies the lab's package and its companions. It returns the lab's package, and the
-// methods of the assignment that are still stubs.
+// copyLab copies the lab's package and its companions, the other packages that the suite needs. It
+// returns the lab's package, and the methods of the assignment that are still stubs.
 func (w *moduleWriter) copyLab() (*parsedPackage, stubSet, error) {
 	labPkg, err := w.copyPackage(w.repo.Dir(w.lab.name))
 	if err != nil {
 		return nil, nil, err
 	}
 	if coordinatorTakesSocket(labPkg.files) {
-		w.writtenForModules = true // the API dates from 2026
+		w.writtenForModules = true // this API dates from 2026, long after Go modules
 	}
 
 	stubs := labPkg.stubs()

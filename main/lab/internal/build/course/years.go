@@ -10,7 +10,8 @@ type edition struct {
 	year        int
 	raftHarness []harnessBehavior // how the year's test harness for Raft behaves
 
-	// The changes from the previous edition. Tests have the form "lab/name"; see [baseTestName].
+	// The changes from the previous edition. Tests have the form "raft/RPCBytes", without the
+	// prefix "Test" or a suffix such as "2B".
 	addedTests   []string
 	removedTests []string
 }
@@ -119,8 +120,9 @@ func YearHasLab(year int, lab string) bool {
 	return IsLab(lab)
 }
 
-// YearHasTest reports whether a test of a lab was part of the course in the given year. The test
-// must have been part of the course in some year; for any other test, the result is true.
+// YearHasTest reports whether a test of a lab was part of the course in the given year. It returns
+// true for any test that [editions] does not list as added or removed, even if the course never
+// had that test.
 func YearHasTest(year int, lab, test string) bool {
 	key := lab + "/" + baseTestName(test)
 	for _, e := range editions {
@@ -136,7 +138,8 @@ func YearHasTest(year int, lab, test string) bool {
 // YearHasTest reports whether a test of a lab was part of the course in the repository's year.
 func (r *Repo) YearHasTest(lab, test string) bool { return YearHasTest(r.Year(), lab, test) }
 
-// performanceTests only set a limit on time, on bytes sent, or on work done.
+// performanceTests lists the tests that only enforce a limit on time, on bytes sent, or on work
+// done.
 var performanceTests = []string{"Speed", "RPCBytes", "JobCount"}
 
 // SkipReason returns the reason to skip a test for this repository, or "" if the test should run.

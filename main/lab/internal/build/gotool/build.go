@@ -45,8 +45,8 @@ func (e *BuildError) FirstMessage() string {
 func (t Tool) BuildTest(ctx context.Context, pkg, out string, opt BuildOptions) error {
 	opt.listDependencies = t.newDependencyLister(ctx, pkg, opt)
 	if opt.Instrumented || opt.Seeded {
-		// If "go list" fails, the steps below fall back to a plain build. That would be wrong if
-		// the command was merely killed.
+		// If "go list" fails, the steps below fall back to a plain build. But if it was killed,
+		// for example for lack of memory, the failure is transient, so report it instead.
 		if _, err := opt.listDependencies(); errors.Is(err, killed.Err) {
 			return err
 		}

@@ -23,13 +23,15 @@ type BuildOptions struct {
 	// Instrumented rewrites the code under test so that the simulator can stall (pause) its
 	// goroutines; see package instrument. If that is impossible, the code is built unchanged.
 	Instrumented bool
-	// StallReferences extends the instrumentation to this library's reference implementations.
+	// StallReferences, if true, extends the instrumentation to this library's reference
+	// implementations.
 	StallReferences bool
 	// OnInstrumentFailure, if not nil, is called with the reason why the code could not be
 	// instrumented.
 	OnInstrumentFailure func(reason error)
-	// OnBlocks, if not nil, requests coverage marks in an instrumented build. If the binary gets
-	// such marks, the function is called with the marked blocks of the user's code.
+	// OnBlocks, if not nil, enables coverage recording in an instrumented build. After the build,
+	// it is called with the blocks of the user's code whose execution is recorded, if there are
+	// any.
 	OnBlocks func([]instrument.Block)
 
 	// Debug keeps the debug information, and disables optimization for the code under test.
@@ -38,7 +40,8 @@ type BuildOptions struct {
 	// binary. Debug builds are never cached, because a debugger needs the source files at the
 	// paths recorded in the binary.
 	UseCache bool
-	// WantSourceSum asks package workspace to compute [Tool.SourceSum] before the build.
+	// WantSourceSum requests a checksum of the sources. BuildTest ignores this field; package
+	// workspace reads it, and calls [Tool.SourceSum] before the build.
 	WantSourceSum bool
 
 	// listDependencies returns the packages in the test binary. It runs "go list" only once per

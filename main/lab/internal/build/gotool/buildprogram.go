@@ -9,10 +9,11 @@ import (
 	"6.824/main/internal/goenv"
 )
 
-// Build builds ordinary programs, as opposed to test binaries. It runs "go build -o out", or "go
-// install" if out is "". args contains any further flags, followed by the packages.
+// Build builds ordinary programs, as opposed to test binaries. It runs "go build -o out", or
+// "go install" if out is empty. args contains any further flags, followed by the packages.
 //
-// The total that the tool's [Progress] reports excludes the packages in Go's build cache.
+// If the tool has a [Progress], its total counts only the packages that are not already in Go's
+// build cache.
 func (t Tool) Build(ctx context.Context, out string, args ...string) error {
 	tempDir, err := goenv.MkdirTemp("lab-go-")
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"6.824/main/internal/killed"
 )
 
-// A dependency is one of the packages that a binary is built from. The fields are those of "go
-// list -json".
+// A dependency is one of the packages that a binary is built from. The fields come from the output
+// of "go list -json".
 type dependency struct {
 	ImportPath     string
 	Dir            string

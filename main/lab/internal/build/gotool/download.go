@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// A Download describes a module in the module cache. The fields are those of "go mod download
-// -json".
+// A Download describes a module in the module cache. The fields come from the output of
+// "go mod download -json".
 type Download struct {
 	Path    string
 	Version string

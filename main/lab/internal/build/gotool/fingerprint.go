@@ -30,7 +30,8 @@ type fingerprint struct {
 // errUnknownInputs means that a build may read files that "go list" does not report.
 var errUnknownInputs = errors.New("not all inputs are known")
 
-// flagsWithUnknownInputs are the build flags that make the go command use such files.
+// flagsWithUnknownInputs are the build flags that make the go command read files that "go list"
+// does not report.
 var flagsWithUnknownInputs = []string{"toolexec", "pgo", "pkgdir", "linkshared", "compiler"}
 
 // fingerprint hashes the inputs of the test binary of pkg, including the standard library and the
@@ -51,6 +52,7 @@ func (t Tool) fingerprint(ctx context.Context, pkg string, opt BuildOptions, fla
 	if err != nil {
 		return fingerprint{}, err
 	}
+	// The list was made before the code was rewritten, so it may lack newly imported packages.
 	if overlay.addsDependencies(packages) {
 		packages, err = t.listTestDependencies(ctx, pkg, opt)
 		if err != nil {
@@ -130,7 +132,8 @@ func (t Tool) inputFiles(packages []dependency, overlay overlay) map[string]stri
 // generated files, because the copies of a user's files begin with a //line directive.
 func (t Tool) stablePath(path string) string {
 	const placeholder = "\x00" // can't occur in a real path
-	if t.moduleKind == goenv.Written && isWithin(t.dir, path) {
+	isTemporaryModule := t.moduleKind == goenv.Written
+	if isTemporaryModule && isWithin(t.dir, path) {
 		return placeholder + strings.TrimPrefix(path, t.dir)
 	}
 	return path

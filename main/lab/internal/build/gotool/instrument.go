@@ -42,7 +42,8 @@ func (t Tool) buildInstrumented(ctx context.Context, pkg, out string, opt BuildO
 }
 
 // buildUninstrumented builds the original code after instrumentation has failed for the given
-// reason. If the original code does not compile either, the user sees only its errors.
+// reason. If the original code does not compile either, only that error is reported, and reason is
+// dropped.
 func (t Tool) buildUninstrumented(ctx context.Context, pkg, out string, opt BuildOptions,
 	reason error) error {
 	if err := t.buildWithRuntime(ctx, pkg, out, opt); err != nil {
@@ -80,8 +81,9 @@ func (t Tool) writeInstrumentedOverlay(dir string, opt BuildOptions) (
 	return overlayFile, inst.blocks, err
 }
 
-// An instrumenter instruments the packages of one test binary. It distinguishes the three kinds of
-// implementation that classify.go defines: user code, tiny solutions and references.
+// An instrumenter instruments the packages of one test binary. It distinguishes three kinds of
+// implementation of a lab: the user's code, the library's minimal ("tiny") solutions, and the
+// library's full reference implementations.
 type instrumenter struct {
 	opt           BuildOptions
 	overlay       overlay
@@ -116,8 +118,8 @@ func (inst *instrumenter) instrumentPackage(pkg dependency) error {
 		return err
 	}
 	if isUserCodeOrTiny(pkg.ImportPath) {
-		// Connect the package's own Persister, if it has one, to the simulated disk. The call also
-		// updates sources.
+		// Connect the package's own Persister (the course's in-memory disk), if it has one, to the
+		// simulated disk. The call also updates sources.
 		changed := instrument.HookSaves(sources, instrument.SimulatedDisk, inst.solutionFiles...)
 		inst.addTexts(changed)
 	}
@@ -156,7 +158,8 @@ func (opt BuildOptions) wantsCoverage(importPath string) bool {
 }
 
 // supportedDetail returns the most detailed level of recording that is supported by the version of
-// this library in the test binary.
+// this library in the test binary. Newer versions are recognized by a source file that older
+// versions lack.
 func (opt BuildOptions) supportedDetail() instrument.Detail {
 	journal, ok := opt.findDependency(instrument.JournalPackage)
 	if ok && slices.Contains(journal.GoFiles, instrument.IndexFile) {

@@ -66,8 +66,8 @@ func (t Tool) run(ctx context.Context, extraEnv []string, args ...string) (
 	return stdout, stderr, err
 }
 
-// addModFileFlags adds the flags to args that select the file given by [Tool.WithModFiles], if
-// any.
+// addModFileFlags adds -modfile and -mod=mod to args if [Tool.WithModFiles] supplies an
+// alternative go.mod for the tool's directory.
 func (t Tool) addModFileFlags(args []string) []string {
 	subcommand := args[0]
 	loadsPackages := subcommand == "list" || subcommand == "build" || subcommand == "test"
@@ -107,6 +107,7 @@ func (t Tool) runOnce(ctx context.Context, extraEnv, args []string) (
 
 // environ returns the complete environment for the go command, including extraEnv.
 func (t Tool) environ(extraEnv []string) []string {
+	// The user's go.work, -mod and -modfile settings must not apply inside the library's tree.
 	kind := t.moduleKind
 	if kind == goenv.Users && isWithin(t.libraryRoot, t.dir) {
 		kind = goenv.Ours

@@ -85,16 +85,16 @@ func (t Tool) buildSeeded(ctx context.Context, pkg, out string, opt BuildOptions
 	}
 
 	err = tool.buildBinary(ctx, pkg, out, opt)
-	if buildErr, ok := errors.AsType[*BuildError](err); ok && buildErr.involves(runtimeFiles) {
+	if buildErr, ok := errors.AsType[*BuildError](err); ok && buildErr.isInRuntime(runtimeFiles) {
 		return fallbackError{fmt.Errorf("the seeded runtime does not build: %s",
 			buildErr.FirstMessage())}
 	}
 	return err
 }
 
-// involves reports whether a standard package that contains one of runtimeFiles failed to compile.
+// isInRuntime reports whether a standard package containing one of runtimeFiles failed to compile.
 // The go command prints a heading such as "# runtime" for each package with errors.
-func (e *BuildError) involves(runtimeFiles map[string]string) bool {
+func (e *BuildError) isInRuntime(runtimeFiles map[string]string) bool {
 	for line := range strings.Lines(e.Output) {
 		pkg, isHeading := strings.CutPrefix(strings.TrimSpace(line), "# ")
 		if !isHeading {

@@ -95,6 +95,6 @@ func TestToolchainInModuleCacheTakesTheOverlay(t *testing.T) {
 
 func TestOnlyErrorsOfTheLibraryMeanStock(t *testing.T) {
 	library := map[string]string{"/go/src/math/rand/rand.go": ""}
-	require.True(t, (&BuildError{Output: "# math/rand\nundefined: x"}).involves(library))
-	require.False(t, (&BuildError{Output: "# rand\nundefined: x"}).involves(library))
+	require.True(t, (&BuildError{Output: "# math/rand\nundefined: x"}).isInRuntime(library))
+	require.False(t, (&BuildError{Output: "# rand\nundefined: x"}).isInRuntime(library))
 }

@@ -16,8 +16,8 @@ type Code struct {
 // ReadCode returns the source code of the packages in the test binary of pkg, keyed by import
 // path. It omits the standard library and downloaded modules. Callers can modify the code and
 // build the result with [Tool.BuildTestWith].
-func (t Tool) ReadCode(ctx context.Context, pkg string, opt BuildOptions) (map[string]Code,
-	error) {
+func (t Tool) ReadCode(ctx context.Context, pkg string, opt BuildOptions) (
+	map[string]Code, error) {
 	overlay, err := t.readOverlay(opt.Overlay)
 	if err != nil {
 		return nil, err

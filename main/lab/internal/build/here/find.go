@@ -43,11 +43,11 @@ func Find(dir string) (Project, error) {
 			labsDir = labsDirAt(current, dir)
 		}
 		isProjectRoot := exists(current, "go.mod") || exists(current, ".git")
-		isLast := isProjectRoot || current == filepath.Dir(current)
+		isLastToSearch := isProjectRoot || current == filepath.Dir(current)
 		if labsDir != "" {
 			// Labs with their own labrpc are a course repository, whatever project encloses them.
 			isSelfContained := exists(labsDir, "labrpc") && !isLibraryRoot(labsDir)
-			if isSelfContained || isLast {
+			if isSelfContained || isLastToSearch {
 				return Project{Kind: CourseRepo, Root: labsDir}, nil
 			}
 		}
@@ -55,7 +55,7 @@ func Find(dir string) (Project, error) {
 		if isProjectRoot {
 			return searchDownwards(dir, current)
 		}
-		if isLast {
+		if isLastToSearch {
 			return Project{}, checkNoStrayLab(dir)
 		}
 	}
@@ -76,8 +76,8 @@ func moduleKind(dir, workDir string) Kind {
 	return UserModule
 }
 
-// labsDirAt returns dir if it contains the lab packages of a user who is in workDir. If dir is
-// workDir itself, it also tries dir/src. It returns "" if it finds no labs.
+// labsDirAt returns dir if it contains the course's lab packages. If dir is the user's working
+// directory workDir, it also tries dir/src. It returns "" if it finds no labs.
 func labsDirAt(dir, workDir string) string {
 	if course.IsLabsDir(dir, workDir) {
 		return dir

@@ -25,7 +25,7 @@ func InLibrary(dir string) bool {
 		return false
 	}
 
-	child := "" // the subdirectory of dir from which the search came
+	child := "" // the base name of the previously visited directory
 	for {
 		if exists(dir, "go.mod") && exists(dir, "labrpc/labtest") {
 			return child == "" || slices.Contains(gotool.LibraryDirs(), child)

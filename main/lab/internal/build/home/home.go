@@ -28,12 +28,13 @@ var archive, archiveID string
 // Find returns the root of the source tree that this program was built from, prepared for builds.
 // If that tree no longer exists, Find returns the tree that the current module depends on.
 func Find(ctx context.Context) (string, error) {
-	dir, _ := OwnTree() // if there is no other tree either, the call below returns this error
+	dir, _ := OwnTree() // FindForModule reports this error if it finds no other tree
 	return FindForModule(ctx, dir)
 }
 
 // FindForModule returns the root of the source tree to use for the module that contains dir. It
-// prepares the tree for builds, and checks that the installed Go is recent enough.
+// also prepares the tree for builds: it checks the Go version, copies the tree out of the module
+// cache if necessary, and adds the tree's bundled dependencies to that cache.
 func FindForModule(ctx context.Context, dir string) (string, error) {
 	tool, err := gotool.Find()
 	if err != nil {
@@ -113,8 +114,8 @@ func requiredTree(ctx context.Context, tool gotool.Tool, dir string) string {
 	return root
 }
 
-// isSourceTree reports whether dir is the root of this library. The module path can't answer that,
-// because students' repositories have the same module path.
+// isSourceTree reports whether dir is the root of this library. Checking the module path is not
+// enough, because students' repositories have the same module path.
 func isSourceTree(dir string) bool {
 	return exists(filepath.Join(dir, "go.mod")) && exists(filepath.Join(dir, "labrpc", "labtest"))
 }

@@ -42,7 +42,8 @@ func FindInstalledCommand(ctx context.Context, tool gotool.Tool, name string) st
 	// in the build information.
 	//
 	// Release builds use -trimpath, which omits the flags, so their commands are never found. That
-	// does no harm: a release already includes the web pages that the commands would record.
+	// is harmless: the commands are only needed to generate web pages, which a release already
+	// includes.
 	buildInfo, _ := tool.Output(ctx, "version", "-m", path) // empty if the command is missing
 	if !strings.Contains(buildInfo, archiveID) {
 		return ""

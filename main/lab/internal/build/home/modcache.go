@@ -44,7 +44,7 @@ func fillModuleCache(ctx context.Context, tool gotool.Tool, root string) error {
 // Otherwise it returns root.
 //
 // A tree in the module cache is unusable for two reasons: the go command refuses overlays for its
-// files, and it lacks the nested module with the labs since 2024.
+// files, and it lacks the nested module 6.5840, which contains the labs added since 2024.
 func copyOutOfModuleCache(ctx context.Context, tool gotool.Tool, root string) (string, error) {
 	if !strings.Contains(filepath.Base(root), "@") { // cached modules are named path@version
 		return root, nil
@@ -79,7 +79,8 @@ var downloadWarningOnce sync.Once
 // addNestedModule adds the nested module to copyDir, which is a copy of the module parent (given
 // as path@version). A failed download only prints a warning, because the older labs still work.
 func addNestedModule(ctx context.Context, tool gotool.Tool, parent, copyDir string) error {
-	// Looking up a commit needs the network, so this file records where the download is.
+	// Finding the nested module's version needs the network, so recordFile caches the directory of
+	// the downloaded module for later runs.
 	recordFile := copyDir + ".newer"
 	record, _ := os.ReadFile(recordFile) // missing on the first run
 	nestedDir := string(record)

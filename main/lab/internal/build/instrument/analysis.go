@@ -6,25 +6,27 @@ import (
 	"go/types"
 )
 
-// packageInfo holds the results of analyzing a whole package, which its files share.
+// packageInfo holds the results of analyzing a whole package. All files of the package share one
+// packageInfo.
 type packageInfo struct {
 	typeInfo
 	stateInfo
 
-	functions    map[string][]function // functions and methods, by their bare names
+	functions    map[string][]function // functions and methods, keyed by unqualified name
 	genericFuncs map[string]bool       // the names of the functions with type parameters
 	channelNames map[string]bool       // the names of the variables and fields that are channels
 	requestTypes map[string]bool       // the type names of the RPC handlers' arguments
 	replyTypes   map[string]bool       // the type names of the RPC handlers' replies
 
 	globalValues map[string]ast.Expr // the initializers of package-level constants and variables
-	fixedGlobals map[string]bool     // the package-level names that only initialization assigns to
+	fixedGlobals map[string]bool     // package-level names that never change after init
 
-	loggers      map[*ast.FuncDecl]bool // the functions that only serve logging or assertions
-	resultUnused map[ast.Node]bool      // the calls that are statements
-	unguarded    map[ast.Node]bool      // the nodes that a handler runs without synchronization
+	loggers      map[*ast.FuncDecl]bool // the functions that only log or assert
+	resultUnused map[ast.Node]bool      // the calls whose results are discarded
+	unguarded    map[ast.Node]bool      // the nodes of RPC handlers that never synchronize
 
-	// These maps cache the results of the methods of [function] with the same names.
+	// Cached results of [function.effect], [function.writesThrough] and
+	// [function.unconditionalWrites].
 	effectCache              map[*ast.FuncDecl]effect
 	writesThroughCache       map[ast.Expr]bool
 	unconditionalWritesCache map[function]varSet
@@ -90,16 +92,17 @@ func addTypeName(set map[string]bool, typ ast.Expr) {
 	}
 }
 
-// addGlobals records a file's package-level names, and assumes for now that they are fixed.
+// addGlobals records a file's package-level names and their initializers. It adds every name to
+// p.fixedGlobals; removeAssignedGlobals later removes the names that change.
 func (p *packageInfo) addGlobals(f *file) {
 	for _, decl := range f.Decls {
-		general, ok := decl.(*ast.GenDecl)
+		genDecl, ok := decl.(*ast.GenDecl)
 		if !ok {
 			continue
 		}
-		for name, value := range declaredIn(general) {
+		for name, value := range declaredIn(genDecl) {
 			p.fixedGlobals[name] = true
-			if general.Tok != token.TYPE {
+			if genDecl.Tok != token.TYPE {
 				p.globalValues[name] = value
 			}
 		}

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// This file inserts a coverage mark at the start of each block, so that a report can name the code
-// that no run has executed.
+// This file inserts a coverage mark, a call such as labcover.Mark(7), at the start of each block,
+// so that a report can name the code that no run has executed.
 
 // CoverPackage is the package that code with coverage marks imports.
 const CoverPackage = "6.824/labrpc/labtest/cover"
@@ -22,22 +22,22 @@ type Block struct {
 	Spot
 	Parent int      // the index of the enclosing or preceding block; -1 for a [Function]
 	Guard  string   // the source of the condition that decides whether the block runs
-	Size   int      // the number of its statements with side effects, without nested blocks
-	Uses   []string // the names that its statements mention, except for those that only log
+	Size   int      // the number of statements with side effects, excluding nested blocks
+	Uses   []string // the names that the block refers to outside of logging statements
 	// Routine marks a block that is not worth reporting if it never runs. Such a block only logs,
-	// asserts, gives up after an error, or shuts down a killed server.
+	// asserts, returns early after an error, or shuts down a killed server.
 	Routine bool
 }
 
-// A Spot is the place at which a block begins.
+// A Spot identifies a block by its kind and its source position.
 type Spot struct {
 	Kind BlockKind
 	Name string // the function's name, if Kind is Function
-	File string // the path of the author's file
+	File string // the path of the original source file
 	Line int
 }
 
-// A BlockKind says to which construct a block belongs.
+// A BlockKind is the kind of syntax that a block belongs to.
 type BlockKind int
 
 // The kinds of blocks.
@@ -53,11 +53,11 @@ var (
 	// generatedNames matches the functions that package course has added, and init, which runs
 	// before any test.
 	generatedNames = regexp.MustCompile(`^(lab(loop|Init|Variable)\d+|init)$`)
-	// shutdownCode matches synonyms of Kill, and receives such as <-ctx.Done() and <-rf.quit.
-	shutdownCode = regexp.MustCompile(`(?i)^(close|stop|shutdown)$|` +
+	// shutdownPattern matches synonyms of Kill, and receives such as <-ctx.Done() and <-rf.quit.
+	shutdownPattern = regexp.MustCompile(`(?i)^(close|stop|shutdown)$|` +
 		`^<-.*(done\(\)|quit|stop|shutdown|close|exit)`)
-	// errorTests matches conditions such as err != nil and d.Decode(&x) != nil.
-	errorTests = regexp.MustCompile(`(\be|[eE]rr\w*|code\(.*\)) [!=]= nil|os\.Is|errors\.Is`)
+	// errorCheckPattern matches conditions such as err != nil and d.Decode(&x) != nil.
+	errorCheckPattern = regexp.MustCompile(`(\be|[eE]rr\w*|code\(.*\)) [!=]= nil|os\.Is|errors\.Is`)
 )
 
 // A blockMarker marks the blocks of one file.
@@ -89,7 +89,7 @@ func (f *file) markBlocks(blocks *[]Block) {
 // shut its server down.
 func (fn function) needsCoverage() bool {
 	name := fn.Name.Name
-	shutsDown := killNames.MatchString(name) || shutdownCode.MatchString(name)
+	shutsDown := killNames.MatchString(name) || shutdownPattern.MatchString(name)
 	if shutsDown || generatedNames.MatchString(name) || isExempt(fn.FuncDecl) {
 		return false
 	}
@@ -97,8 +97,9 @@ func (fn function) needsCoverage() bool {
 	return !formats && !fn.file.loggers[fn.FuncDecl] && !fn.isHelper(fn.Body)
 }
 
-// markBody adds b as the block for the body of owner, and then the blocks within. opening is the
-// position of the brace or colon before the body.
+// markBody adds b as the block for body, and then adds the nested blocks. owner is the function,
+// statement or clause that contains body, and opening is the position of the brace or colon before
+// body.
 func (m *blockMarker) markBody(b Block, owner ast.Node, opening token.Pos, body []ast.Stmt) {
 	index := m.addBlock(b, owner.Pos(), opening+1, body)
 	m.addStatements(index, body)
@@ -143,7 +144,8 @@ func (m *blockMarker) addStatements(block int, list []ast.Stmt) {
 	}
 }
 
-// startsRest reports whether s begins a new line after a statement that may jump.
+// startsRest reports whether s begins a block of kind [Rest]: the previous statement may jump, and
+// ends on an earlier line.
 func (m *blockMarker) startsRest(previous, s ast.Stmt) bool {
 	if isClause(s) || is[*ast.LabeledStmt](s) { // a jump to s would skip a mark before it
 		return false
@@ -216,9 +218,9 @@ func (m *blockMarker) branchBlock(parent int, body []ast.Stmt, conditions ...ast
 	for _, cond := range conditions {
 		text := types.ExprString(cond)
 		b.Guard += text + " "
-		testsForTrouble := killNames.MatchString(text) || errorTests.MatchString(text)
-		onlyGivesUp := testsForTrouble && !m.changesState(body)
-		if onlyGivesUp || shutdownCode.MatchString(text) {
+		checksKillOrError := killNames.MatchString(text) || errorCheckPattern.MatchString(text)
+		isEarlyExit := checksKillOrError && !m.changesState(body)
+		if isEarlyExit || shutdownPattern.MatchString(text) {
 			b.Routine = true
 		}
 	}
@@ -259,7 +261,8 @@ func (m *blockMarker) namesIn(n ast.Node) []string {
 	return names
 }
 
-// hasOwnSideEffect reports whether a statement has a side effect, and is not a generated call.
+// hasOwnSideEffect reports whether a statement has a side effect, and was written by the user
+// rather than generated by package course.
 func (m *blockMarker) hasOwnSideEffect(s ast.Stmt) bool {
 	call := callOf(s)
 	isGenerated := call != nil && generatedNames.MatchString(rootName(call.Fun))

@@ -7,8 +7,9 @@ import (
 	"strings"
 )
 
-// This file inserts the notes (see [note]) that record a function's control flow: its entry, its
-// conditions, and the cases that it takes.
+// This file inserts the notes that record a function's control flow: its entry, its conditions,
+// and the cases that it takes. A [note] describes a source line; an inserted call records each
+// execution of that line, so that a failure report can quote it.
 
 // noteFunctionEntry inserts the notes at the beginning of the current function.
 func (f *file) noteFunctionEntry() {
@@ -18,13 +19,14 @@ func (f *file) noteFunctionEntry() {
 		n.kind = handlerNote
 	}
 	f.recordClientOperation()
-	f.insert(f.fn.Body.Lbrace+1, f.passCalls(n))
+	f.insert(f.fn.Body.Lbrace+1, f.emitNotes(n))
 	f.recordDoOpRequest()
 }
 
-// entryNote returns the note for the first line of a function, which writes the parameters.
+// entryNote returns the note for the first line of a function. The note lists the parameters as
+// written variables.
 func (f *file) entryNote(name string, pos token.Pos, params []ast.Expr) note {
-	n := note{kind: beginNote, what: name, pos: pos, isMinor: true}
+	n := note{kind: funcEntryNote, label: name, pos: pos, isMinor: true}
 	for _, param := range params {
 		n.targets.add(f.localKey(param))
 	}
@@ -37,8 +39,8 @@ func (f *file) noteControlFlow(node ast.Node) {
 	switch node := node.(type) {
 	case *ast.FuncLit:
 		entry := f.entryNote(funcValue, node.Pos(), parameters(node.Type.Params, node.Type.Results))
-		entry.until = node.End()
-		f.insert(node.Body.Lbrace+1, f.passCalls(entry))
+		entry.scopeEnd = node.End()
+		f.insert(node.Body.Lbrace+1, f.emitNotes(entry))
 	case *ast.IfStmt:
 		f.noteIf(node)
 	case *ast.ForStmt:
@@ -46,19 +48,19 @@ func (f *file) noteControlFlow(node ast.Node) {
 	case *ast.RangeStmt:
 		f.noteRetryLoop(node, node.Body)
 		if seemsToRangeOverChannel(node) {
-			received := note{kind: resumeNote, what: "a receive", pos: node.For}
-			f.insert(node.Body.Lbrace+1, f.passCalls(received))
+			received := note{kind: resumeNote, label: "a receive", pos: node.For}
+			f.insert(node.Body.Lbrace+1, f.emitNotes(received))
 		}
-		f.insert(node.Body.Lbrace+1, f.passCalls(f.writeNotes(node)...))
+		f.insert(node.Body.Lbrace+1, f.emitNotes(f.writeNotes(node)...))
 	case *ast.SwitchStmt:
 		f.noteSwitch(node.Body, node.Tag)
 	case *ast.TypeSwitchStmt:
 		f.noteSwitch(node.Body, node.Assign)
 	case *ast.CommClause:
-		chosen := note{kind: resumeNote, what: "a case of select", pos: node.Case,
-			until: node.End()}
-		f.insert(node.Colon+1, f.passCalls(chosen))
-		f.insert(node.Colon+1, f.passCalls(f.immediateWriteNotes(node.Comm)...))
+		chosen := note{kind: resumeNote, label: "a case of select", pos: node.Case,
+			scopeEnd: node.End()}
+		f.insert(node.Colon+1, f.emitNotes(chosen))
+		f.insert(node.Colon+1, f.emitNotes(f.immediateWriteNotes(node.Comm)...))
 	}
 }
 
@@ -67,7 +69,7 @@ func (f *file) noteIf(s *ast.IfStmt) {
 	// Notes that precede an "else if" need a block: else { notes; if ... }.
 	if elseIf, ok := s.Else.(*ast.IfStmt); ok {
 		if before, _ := f.statementNotes(elseIf); before != nil {
-			f.insert(elseIf.Pos(), "{ "+f.passCalls(before...))
+			f.insert(elseIf.Pos(), "{ "+f.emitNotes(before...))
 			f.insert(elseIf.End(), " }")
 		}
 	}
@@ -75,8 +77,8 @@ func (f *file) noteIf(s *ast.IfStmt) {
 	n := f.conditionNote(s.Cond, s)
 	n.calls.add(f.calleeNames(s.Init)...)
 	switch {
-	case checksUnexpectedError(s): // only an actual error can explain a failure
-		f.insert(s.Body.Lbrace+1, f.passCalls(n))
+	case checksUnexpectedError(s): // record the check only if the error occurs
+		f.insert(s.Body.Lbrace+1, f.emitNotes(n))
 	case f.isRecordedIf(s):
 		f.wrap(s.Cond, "If", f.addNote(n))
 	}
@@ -90,11 +92,12 @@ func (f *file) noteFor(loop *ast.ForStmt) {
 	}
 	if f.mayAssignState(loop.Post) { // a post statement must stay a single statement
 		f.insert(loop.Post.Pos(), "func() { ")
-		f.insert(loop.Post.End(), "; "+f.passCalls(f.immediateWriteNotes(loop.Post)...)+"}()")
+		f.insert(loop.Post.End(), "; "+f.emitNotes(f.immediateWriteNotes(loop.Post)...)+"}()")
 	}
 }
 
-// noteRetryLoop records each iteration of a loop that makes an RPC, or of a client's endless loop.
+// noteRetryLoop records each iteration of a loop that makes an RPC, or of an unconditional loop in
+// a client's method. It does nothing below the detail level [Indices].
 func (f *file) noteRetryLoop(loop ast.Stmt, body *ast.BlockStmt) {
 	if f.detail < Indices {
 		return
@@ -106,7 +109,7 @@ func (f *file) noteRetryLoop(loop ast.Stmt, body *ast.BlockStmt) {
 		return ok && lastName(call.Fun) == "Call"
 	})
 	if isClientLoop || makesRPC {
-		f.insert(body.Lbrace+1, f.passCalls(note{kind: loopNote, pos: loop.Pos(), isMinor: true}))
+		f.insert(body.Lbrace+1, f.emitNotes(note{kind: loopNote, pos: loop.Pos(), isMinor: true}))
 	}
 }
 
@@ -123,37 +126,38 @@ func (f *file) noteSwitch(body *ast.BlockStmt, tag ast.Node) {
 		}
 		if tag == nil && len(clause.List) == 1 && !types.IsInterface(f.typeOf(clause.List[0])) {
 			n := f.conditionNote(clause.List[0], clause)
-			n.until = max(n.until, body.End()) // the condition also controls the later cases
+			n.scopeEnd = max(n.scopeEnd, body.End()) // the condition also controls the later cases
 			f.wrap(clause.List[0], "If", f.addNote(n))
 			continue
 		}
-		n := note{kind: conditionNote, pos: clause.Pos(), end: clause.Colon, until: clause.End(),
-			reads: f.readsOf(clause.List...)}
+		n := note{kind: conditionNote, pos: clause.Pos(), quoteEnd: clause.Colon,
+			scopeEnd: clause.End(), reads: f.readsOf(clause.List...)}
 		if tag != nil {
 			f.addReads(&n.reads, tag, 0)
 		}
-		f.insert(clause.Colon+1, f.passCalls(n))
+		f.insert(clause.Colon+1, f.emitNotes(n))
 	}
 }
 
 // conditionNote returns the note for the condition of a statement. If the statement contains a
 // return or a jump, the condition controls the rest of the function.
 func (f *file) conditionNote(cond ast.Expr, s ast.Stmt) note {
-	n := note{kind: conditionNote, pos: cond.Pos(), end: cond.End(), until: s.End(),
+	n := note{kind: conditionNote, pos: cond.Pos(), quoteEnd: cond.End(), scopeEnd: s.End(),
 		reads: f.readsOf(cond), calls: f.calleeNames(cond), isMinor: f.inHelper}
 	if containsNode(s, isJump) {
 		n.kind = exitNote
-		n.until = f.body.End()
+		n.scopeEnd = f.body.End()
 	}
-	n.targets = f.possibleWrites(f.fn.Body, cond.End(), n.until)
+	n.targets = f.possibleWrites(f.fn.Body, cond.End(), n.scopeEnd)
 
-	// An older release of the library expects the names of the fields that are read in What.
+	// For compatibility with older releases of the library, the label lists the fields that the
+	// condition reads.
 	var fields []string
 	for _, key := range n.reads {
 		if key.scope == stateScope {
 			fields = append(fields, key.name)
 		}
 	}
-	n.what = strings.Join(fields, " ")
+	n.label = strings.Join(fields, " ")
 	return n
 }

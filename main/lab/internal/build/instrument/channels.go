@@ -11,11 +11,12 @@ import (
 // This file wraps the channel in each channel operation, so that the simulator learns which
 // goroutines send and receive. For example, c <- v becomes labstall.To(0, c) <- v.
 
-// nonBlockingWrapper begins the wrapper of an operation that does not depend on a receiver.
+// nonBlockingWrapper is the text to insert before the channel of an operation that can complete
+// without a receiver, such as a close.
 const nonBlockingWrapper = "labstall.Offer("
 
-// blockingWrapper begins the wrapper of a send that may wait for a receiver. otherCases is the
-// number of the remaining cases in its select, if any.
+// blockingWrapper returns the text to insert before the channel of a send that may block.
+// otherCases is the number of other cases in the enclosing select, or 0 outside a select.
 func blockingWrapper(otherCases int) string { return fmt.Sprintf("labstall.To(%d, ", otherCases) }
 
 // wrapChannels wraps the channel of a send, a receive, a range loop or a close. It must be called
@@ -48,8 +49,8 @@ func (f *file) wrapChannels(n ast.Node) {
 	}
 }
 
-// chooseSendWrappers adds the sends of a select to f.sendWrappers. Such a send depends on its
-// receiver only if the select has neither a default case nor another send.
+// chooseSendWrappers adds the sends of a select to f.sendWrappers. Such a send gets the blocking
+// wrapper only if the select has neither a default case nor another send.
 func (f *file) chooseSendWrappers(s *ast.SelectStmt) {
 	var sends []*ast.SendStmt
 	hasDefault := false
@@ -70,10 +71,11 @@ func (f *file) chooseSendWrappers(s *ast.SelectStmt) {
 	}
 }
 
-// wrapReceive wraps the channel of a receive. The stall.Site that describes the receive goes into a
-// separate table, because an entry in f.sites would renumber the sites at which goroutines stall.
+// wrapReceive rewrites <-c to <-labstall.From(site, c), where site describes the source position
+// pos. The description is stored in f.receives rather than f.sites, because saved test cases
+// depend on the numbering of f.sites.
 func (f *file) wrapReceive(channel ast.Expr, pos token.Pos) {
-	op := f.sitePlaceLiteral(place{what: "a receive", pos: pos})
+	op := f.sitePlaceLiteral(place{label: "a receive", pos: pos})
 	f.wrap(channel, "From", f.receives.add(fmt.Sprintf("{Func: %q, Op: %s}", f.fn.Name.Name, op)))
 }
 

@@ -8,10 +8,13 @@ import (
 	"strings"
 )
 
-// This file recognizes the conditions that cannot explain a failure, and so are not recorded.
+// Instrumented code records the outcome of its conditions, so that a failure report can quote
+// them. This file recognizes the conditions that are irrelevant to a failure, and so are not
+// recorded.
 
-// isTrivialCondition reports whether a condition is constant, tests a setting such as Debug, asks
-// whether the server was killed, or skips the server itself among its peers.
+// isTrivialCondition reports whether a condition is constant, tests a setting such as Debug,
+// checks whether the server was killed, or compares an index with the server's own, as in i !=
+// rf.me.
 func (f *file) isTrivialCondition(cond ast.Expr) bool {
 	switch x := ast.Unparen(cond).(type) {
 	case *ast.BasicLit:
@@ -23,7 +26,7 @@ func (f *file) isTrivialCondition(cond ast.Expr) bool {
 	case *ast.UnaryExpr:
 		return f.isTrivialCondition(x.X)
 	case *ast.BinaryExpr:
-		if isDisabled(x) || comparesWithSelf(x) {
+		if hasForcedResult(x) || comparesWithSelf(x) {
 			return true
 		}
 		return f.isTrivialCondition(x.X) && f.isTrivialCondition(x.Y)
@@ -37,7 +40,8 @@ func (f *file) isTrivialCondition(cond ast.Expr) bool {
 		strings.Contains(strings.ToLower(text), "debug")
 }
 
-// isConstantName reports whether a name in the current function has the same value during a run.
+// isConstantName reports whether name, as used in the current function, is true, false, nil, or a
+// package-level name whose value never changes.
 func (f *file) isConstantName(name string) bool {
 	if f.locals[name] != nil {
 		return false
@@ -45,8 +49,8 @@ func (f *file) isConstantName(name string) bool {
 	return f.fixedGlobals[name] || name == "true" || name == "false" || name == "nil"
 }
 
-// isDisabled reports whether x has the form "a && false" or "a || true".
-func isDisabled(x *ast.BinaryExpr) bool {
+// hasForcedResult reports whether x has the form "a && false" or "a || true".
+func hasForcedResult(x *ast.BinaryExpr) bool {
 	switch types.ExprString(x.Y) {
 	case "false":
 		return x.Op == token.LAND
@@ -79,7 +83,7 @@ func isCountingLoop(loop *ast.ForStmt) bool {
 // comes from saving or loading state, or the branch ends in a panic.
 func checksUnexpectedError(s *ast.IfStmt) bool {
 	test, ok := s.Cond.(*ast.BinaryExpr)
-	for ok && test.Op == token.LOR { // of several alternatives, examine the first
+	for ok && test.Op == token.LOR { // in a || b || c, examine only a
 		test, ok = test.X.(*ast.BinaryExpr)
 	}
 	testsNotNil := ok && test.Op == token.NEQ && lastName(test.Y) == "nil"
@@ -91,7 +95,8 @@ func checksUnexpectedError(s *ast.IfStmt) bool {
 		slices.ContainsFunc(immediateCalls(last), isFatalCall)
 }
 
-// isRecordedIf reports whether stmt is an if statement whose condition is worth recording.
+// isRecordedIf reports whether stmt is an if statement whose condition is recorded on every
+// evaluation. That requires a non-trivial condition, and a branch with side effects.
 func (f *file) isRecordedIf(stmt ast.Stmt) bool {
 	s, ok := stmt.(*ast.IfStmt)
 	if !ok || checksUnexpectedError(s) || f.isTrivialCondition(s.Cond) {

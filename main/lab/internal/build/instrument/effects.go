@@ -31,7 +31,7 @@ func isFatalCall(call *ast.CallExpr) bool { return fatalNames.MatchString(lastNa
 
 func isStorageCall(call *ast.CallExpr) bool {
 	name := fieldName(call.Fun)
-	return storageNames.MatchString(name) && name != "PersistBytes" // which only returns a size
+	return storageNames.MatchString(name) && name != "PersistBytes" // PersistBytes returns a size
 }
 
 // effect returns what a call of the function may do.
@@ -50,7 +50,8 @@ func (fn function) effect() effect {
 }
 
 // effectOf returns what a function declaration or a statement may do. For a statement, a jump or a
-// panic is a side effect. A function that panics is taken to assert something.
+// panic is a side effect. For a whole function, a panic is treated as a failed assertion, which
+// counts as logging.
 func (f *file) effectOf(root ast.Node) effect {
 	isStatement := !is[*ast.FuncDecl](root)
 	locals := declaredIn(root)
@@ -74,29 +75,34 @@ func (f *file) effectOf(root ast.Node) effect {
 		case *ast.UnaryExpr:
 			e.hasSideEffect = isReceive(n)
 		case *ast.CallExpr:
-			hasLocalReceiver := isFreshValue(locals[rootName(n.Fun)])
+			// A method call on a newly allocated local value, such as a buffer, has no effect
+			// outside root.
+			hasLocalReceiver := isAllocation(locals[rootName(n.Fun)])
 			e = f.effectOfCall(n, resultUnused[n] && !hasLocalReceiver)
 			if isFatalCall(n) {
 				e = effect{logs: true, hasSideEffect: isStatement}
 			}
 		}
 		total.merge(e)
-		return e != effect{logs: true} // skip the arguments of a call that only logs
+		onlyLogs := e == effect{logs: true}
+		return !onlyLogs // skip the arguments of a logging call
 	})
 	return total
 }
 
-// isLocalTarget reports whether an assignment to target changes only one of the local variables, or
-// memory that such a variable has allocated.
+// isLocalTarget reports whether an assignment to target changes only one of the local variables,
+// or newly allocated memory that such a variable refers to. locals maps the variables' names to
+// their initial values.
 func isLocalTarget(target ast.Expr, locals map[string]ast.Expr) bool {
 	if id, ok := target.(*ast.Ident); ok {
 		return id.Name == "_" || locals[id.Name] != nil
 	}
-	return isFreshValue(locals[rootName(target)])
+	return isAllocation(locals[rootName(target)])
 }
 
-// effectOfCall returns what a call may do. Taking or releasing a lock is no effect. An unknown
-// function whose result is unused is assumed to have a side effect, unless it seems to log.
+// effectOfCall returns what a call may do. Taking or releasing a lock does not count as an effect.
+// An unknown function whose result is unused is assumed to have a side effect, unless it seems to
+// log.
 func (f *file) effectOfCall(call *ast.CallExpr, resultUnused bool) effect {
 	name := lastName(call.Fun)
 	if isLockMethod(name) {

@@ -5,10 +5,11 @@ import (
 	"go/token"
 )
 
-// This file has helpers that take expressions apart by their syntax. They all accept nil.
+// This file has purely syntactic helpers that extract the parts of an expression. They all accept
+// nil.
 
-// baseOf removes the outermost selection from x. It returns a for a.b, a[i], a[i:j], *a, &a and
-// (a), and nil for any other expression.
+// baseOf returns the operand v of the expressions v.f, v[i], v[i:j], *v, &v and (v). It returns
+// nil for any other expression.
 func baseOf(x ast.Expr) ast.Expr {
 	switch x := x.(type) {
 	case *ast.ParenExpr:
@@ -25,7 +26,8 @@ func baseOf(x ast.Expr) ast.Expr {
 	return addressOperand(x)
 }
 
-// rootOf removes all selections from x. For &rf.log[i].Term, it returns rf.
+// rootOf applies [baseOf] repeatedly, and returns the innermost operand. For &rf.log[i].Term, it
+// returns rf.
 func rootOf(x ast.Expr) ast.Expr {
 	for baseOf(x) != nil {
 		x = baseOf(x)
@@ -97,9 +99,9 @@ func isReceive(n ast.Node) bool {
 	return ok && unary.Op == token.ARROW
 }
 
-// isFreshValue reports whether x allocates new memory: it is a composite literal, or a call of make
+// isAllocation reports whether x allocates new memory: it is a composite literal, or a call of make
 // or Clone.
-func isFreshValue(x ast.Expr) bool {
+func isAllocation(x ast.Expr) bool {
 	switch x := x.(type) {
 	case *ast.CompositeLit:
 		return true

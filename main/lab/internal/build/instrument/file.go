@@ -16,7 +16,7 @@ import (
 type file struct {
 	*ast.File
 	*packageInfo
-	cursor
+	funcContext
 
 	fset    *token.FileSet
 	path    string
@@ -29,19 +29,23 @@ type file struct {
 	originalLines []string
 	isCopy        bool
 
-	edits                  []edit.Edit
-	sites, notes, receives table
-	sendWrappers           map[*ast.SendStmt]string // the wrapper chosen for each send in a select
+	edits    []edit.Edit
+	sites    table // the points at which the simulator may pause a goroutine
+	notes    table // the lines whose execution is recorded for failure reports
+	receives table // the channel receives
+
+	// sendWrappers holds the text to insert before the channel of each send in a select.
+	sendWrappers map[*ast.SendStmt]string
 }
 
-// A cursor describes the function that is currently being instrumented.
-type cursor struct {
+// A funcContext describes the function that is currently being instrumented.
+type funcContext struct {
 	fn         *ast.FuncDecl
-	body       *ast.BlockStmt      // one of the results of mergedBodies(fn)
-	locals     map[string]ast.Expr // the result of declaredIn(fn)
+	body       *ast.BlockStmt      // fn's body, or a patched version; see [mergedBodies]
+	locals     map[string]ast.Expr // the initial value or type of each name declared in fn
 	firstSite  int                 // the index of the body's first site in file.sites
 	wantsNotes bool                // whether reports may quote the function
-	inHelper   bool                // the result of function.isHelper for the body
+	inHelper   bool                // whether body is short and only computes a value
 
 	lastCallEnd  token.Pos // the end of the last call or receive in the statements visited so far
 	lastConstEnd token.Pos // the end of the last constant declaration visited so far
@@ -69,7 +73,7 @@ func (f *file) insert(at token.Pos, text string) {
 	}
 }
 
-// replace replaces the text old, which begins at a position.
+// replace replaces old, the source text that begins at the given position, with text.
 func (f *file) replace(at token.Pos, old, text string) {
 	f.edits = append(f.edits, edit.Replace(at, len(old), text))
 }
@@ -91,7 +95,8 @@ func (f *file) enclose(x ast.Expr, opening string) {
 		opening = " " + opening
 	}
 	f.insert(x.Pos(), opening)
-	// x may end where its statement does, so the parenthesis must precede earlier insertions there.
+	// Put this edit first. If x ends its statement, the parenthesis must come before any code that
+	// was already inserted after the statement.
 	f.edits = slices.Insert(f.edits, 0, edit.Insert(x.End(), ")"))
 }
 

@@ -67,44 +67,46 @@ func isExempt(fn *ast.FuncDecl) bool {
 		return true
 	}
 	name := fn.Name.Name
-	// Package fmt may call these only in a traced run, which must not differ from an untraced one.
+	// Tracing calls these methods through package fmt. If they were instrumented, enabling tracing
+	// would change the behavior of a run.
 	isFormatter := name == "String" || name == "Error"
 	// The call of a wrapper such as rf.lock() is instrumented instead, which is more informative.
 	isLockWrapper := fn.Recv != nil && fn.Type.Results == nil && isLockMethod(name)
 	return isFormatter || isLockWrapper
 }
 
-// killNames matches the names with which code asks whether its server was killed.
+// killNames matches names such as killed and isDead, which indicate whether a server was killed.
 var killNames = regexp.MustCompile(`(?i)kill|\b(is)?dead\b`)
 
-// isAboutKill reports whether fn is Kill, or a predicate such as killed.
-func isAboutKill(fn *ast.FuncDecl) bool {
+// isKillRelated reports whether fn is Kill, or a predicate such as killed.
+func isKillRelated(fn *ast.FuncDecl) bool {
 	if fn.Name.Name == "Kill" {
 		return true
 	}
 	return returnsOnly(fn, "bool") && killNames.MatchString(fn.Name.Name)
 }
 
-// isHelper reports whether fn, with the given body, only computes a value in a few statements, not
-// counting those that log. Its conditions matter to a report only as a part of its caller's.
+// isHelper reports whether fn is a short function that returns a value and has no side effects,
+// such as lastLogIndex. Failure reports give the lines of such functions a low priority. body is
+// analyzed in place of fn.Body, and logging statements don't count towards its length.
 func (fn function) isHelper(body *ast.BlockStmt) bool {
 	const maxStatements = 6
-	statements := 0
-	locks := false
+	statementCount := 0
+	usesLock := false
 	ast.Inspect(body, func(n ast.Node) bool {
 		if call, ok := n.(*ast.CallExpr); ok && isLockMethod(lastName(call.Fun)) {
-			locks = true
+			usesLock = true
 		}
 		if s, ok := n.(ast.Stmt); ok && !is[*ast.BlockStmt](s) {
 			if fn.file.onlyLogs(s) {
 				return false
 			}
-			statements++
+			statementCount++
 		}
 		return true
 	})
-	isEntryPoint := locks && fn.Name.IsExported() // such as Raft's GetState
-	if fn.Type.Results == nil || statements > maxStatements || isEntryPoint {
+	isEntryPoint := usesLock && fn.Name.IsExported() // such as Raft's GetState
+	if fn.Type.Results == nil || statementCount > maxStatements || isEntryPoint {
 		return false
 	}
 	variant := *fn.FuncDecl

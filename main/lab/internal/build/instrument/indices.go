@@ -8,15 +8,16 @@ import (
 	"slices"
 )
 
-// This file inserts the calls for the detail [Indices], with which a report can follow one client
-// operation through a store. They record:
+// This file inserts the calls for the detail level [Indices], which let a failure report follow
+// one client operation through a key/value store. They record:
 //
 //   - which element of a map or slice a line uses: m[k] becomes m[labstall.Index(note, k)];
 //   - the argument of Submit and of DoOp, because the library between the two is not instrumented;
 //   - when a client's operation begins and ends.
 
 // noteIndices records the index of an element, the key of a delete, or the request of a Submit. It
-// must be called for the nodes of a function in preorder.
+// must be called for the nodes of a function in preorder, because it also tracks the positions
+// that canWrapIndex needs.
 func (f *file) noteIndices(n ast.Node) {
 	if f.detail < Indices {
 		return
@@ -39,7 +40,7 @@ func (f *file) noteIndices(n ast.Node) {
 			f.recordElement(n.Args[0], n.Args[1])
 		}
 		if lastName(n.Fun) == "Submit" && len(n.Args) == 1 && f.hasFixedType(n.Args[0]) {
-			f.wrap(n.Args[0], "Index", f.addNote(note{what: "request", pos: n.Pos()}))
+			f.wrap(n.Args[0], "Index", f.addNote(note{label: "request", pos: n.Pos()}))
 		}
 	}
 }
@@ -51,14 +52,14 @@ func (f *file) recordDoOpRequest() {
 	}
 	params := parameters(f.fn.Type.Params)
 	if len(params) == 1 && f.hasFixedType(params[0]) {
-		request := f.addNote(note{what: "request", pos: f.fn.Pos()})
+		request := f.addNote(note{label: "request", pos: f.fn.Pos()})
 		f.insert(f.fn.Body.Lbrace+1,
 			fmt.Sprintf("labstall.Index(%s, %s); ", request, rootName(params[0])))
 	}
 }
 
-// recordClientOperation records the calls of the current function, if it may be an operation of a
-// clerk or a controller.
+// recordClientOperation records the start and end of each call to the current function, if the
+// function is an exported method of a client, such as Clerk.Get.
 func (f *file) recordClientOperation() {
 	if f.detail == Indices && f.inClientMethod() && f.fn.Name.IsExported() {
 		f.insert(f.fn.Body.Lbrace+1, fmt.Sprintf("defer labstall.Operation(%q)(); ", f.fn.Name))
@@ -77,8 +78,8 @@ func (f *file) inClientMethod() bool {
 	return !f.serverTypes[receiver]
 }
 
-// recordElement records an index into a container of the state. It skips slices that grow by
-// append, such as a log, whose indices shift when it is trimmed.
+// recordElement records an index into a map, slice or array that is part of a server's state. It
+// skips slices that grow by append, such as a log, whose indices shift when it is trimmed.
 func (f *file) recordElement(container, index ast.Expr) {
 	field := f.stateOf(container, true)
 	if field == nil || f.appendedTo[field] || !f.canWrapIndex(index) {
@@ -86,8 +87,8 @@ func (f *file) recordElement(container, index ast.Expr) {
 	}
 	key := f.stateKey(field)
 	containerType := f.typeOf(container)
-	// The type tells the levels of a map of maps apart.
-	n := note{what: key.String() + containerType.String(), pos: index.Pos(), targets: varSet{key}}
+	// Include the type in the label, to distinguish the two indices in m[a][b].
+	n := note{label: key.String() + containerType.String(), pos: index.Pos(), targets: varSet{key}}
 	f.addReachableFields(&n.targets, containerType, 0)
 	f.wrap(index, "Index", f.addNote(n))
 }
@@ -115,8 +116,8 @@ func (f *file) hasFixedType(x ast.Expr) bool {
 	return f.variableOf(root) != nil || is[*ast.CompositeLit](root)
 }
 
-// addReachableFields adds the fields that a value of type t holds, also through pointers and
-// containers. It does not follow a pointer back to a server.
+// addReachableFields adds to keys the fields that are reachable from a value of type t, including
+// through pointers and containers. It does not follow a pointer back to a server.
 func (f *file) addReachableFields(keys *varSet, t types.Type, depth int) {
 	const maxDepth = 5 // types may be recursive
 	if depth > maxDepth || f.serverTypes[t] {

@@ -1,15 +1,15 @@
 // Package instrument rewrites the source of the code under test, so that the simulator can control
 // and observe it. It inserts:
 //
-//   - sites, at which the simulator may stall a goroutine (sites.go);
+//   - sites, at which the simulator may stall (pause) a goroutine (sites.go);
 //   - notes, which record the executed lines that a failure report may quote (notes.go);
 //   - coverage marks, which record the blocks that a run has executed (blocks.go);
 //   - wrappers that copy printed text into the trace (print.go).
 //
-// Sites and notes call package labrpc/labtest/stall. No line changes its number.
+// Sites and notes call package labrpc/labtest/stall. The rewriting preserves line numbers.
 //
-// The analysis does not load imports, so it often goes by names. An unnecessary site does no harm,
-// since a real goroutine can be descheduled anywhere.
+// The analysis does not load imports, so it often classifies calls by name. An unnecessary site
+// does no harm, since a real goroutine can be descheduled anywhere.
 package instrument
 
 import (
@@ -19,8 +19,9 @@ import (
 	"strings"
 )
 
-// The user's module may depend on an older release of the library. That release supports the detail
-// [Indices] if its package JournalPackage contains the file IndexFile.
+// The user's module may depend on an older release of the library. To find out whether a release
+// supports the detail level [Indices], check whether its JournalPackage, which records executed
+// lines, contains a file named IndexFile.
 const (
 	JournalPackage = "6.824/labrpc/labtest/internal/stalls"
 	IndexFile      = "index.go"
@@ -41,8 +42,8 @@ const (
 // Package instruments the files of a package, and returns those that have changed. Both maps are
 // keyed by path. If blocks is not nil, Package also inserts coverage marks, and appends the
 // package's blocks to *blocks, which must hold the blocks of the binary's earlier packages.
-func Package(sources map[string][]byte, blocks *[]Block, detail Detail) (map[string][]byte,
-	error) {
+func Package(sources map[string][]byte, blocks *[]Block, detail Detail) (
+	map[string][]byte, error) {
 	files, err := parseFiles(sources)
 	if err != nil {
 		return nil, err
@@ -101,11 +102,12 @@ func (f *file) instrument(prefix string, blocks *[]Block) {
 func (f *file) instrumentFunction(fn function) {
 	f.fn = fn.FuncDecl
 	f.locals = declaredIn(fn.FuncDecl)
-	f.wantsNotes = f.detail != NoNotes && !f.loggers[fn.FuncDecl] && !isAboutKill(fn.FuncDecl)
+	f.wantsNotes = f.detail != NoNotes && !f.loggers[fn.FuncDecl] && !isKillRelated(fn.FuncDecl)
 	if f.wantsNotes {
 		f.noteFunctionEntry()
 	}
-	// Each body numbers its sites from 1, so a mutant's sites have the same keys in any binary.
+	// A function has several bodies if patches that inject bugs were merged into it. The sites of
+	// each body are numbered from 1, so that the numbers don't depend on the other patches.
 	for _, body := range mergedBodies(fn.FuncDecl) {
 		f.body = body
 		f.firstSite = len(f.sites.elements)

@@ -9,7 +9,7 @@ import (
 )
 
 // This file recognizes code that only logs or asserts, which a failure report never quotes. It
-// mostly goes by what the code does, since logging helpers can have any name.
+// relies mostly on the code's effects, since logging helpers can have any name.
 
 var (
 	// loggerNames matches the usual names of functions that log, such as DPrintf and Infof.
@@ -72,7 +72,8 @@ func (fn function) looksLikeLogger() bool {
 	return fn.hasLoggerResults() && (loggerNames.MatchString(fn.Name.Name) || fn.hasPrintfParams())
 }
 
-// hasLoggerResults reports whether the function has no results, or those of fmt.Printf.
+// hasLoggerResults reports whether the function has no results, or returns (int, error) as
+// fmt.Printf does.
 func (fn function) hasLoggerResults() bool {
 	if fn.Type.Results == nil {
 		return true
@@ -82,7 +83,8 @@ func (fn function) hasLoggerResults() bool {
 		typeName(results[1].Type) == "error"
 }
 
-// hasPrintfParams reports whether the function's last parameters are a string and a variadic one.
+// hasPrintfParams reports whether the function's last parameters are a string and a variadic
+// parameter, as in fmt.Printf.
 func (fn function) hasPrintfParams() bool {
 	params := fn.Type.Params.List
 	if len(params) < 2 {
@@ -93,7 +95,7 @@ func (fn function) hasPrintfParams() bool {
 }
 
 // loggingEffect returns the effect of a call into another package if that call logs, and otherwise
-// the zero effect.
+// the zero effect. resultUnused says whether the caller discards the call's results.
 func (f *file) loggingEffect(call *ast.CallExpr, resultUnused bool) effect {
 	name := lastName(call.Fun)
 	pkg := ""

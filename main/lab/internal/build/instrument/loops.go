@@ -2,8 +2,9 @@ package instrument
 
 import "go/ast"
 
-// fillEmptyLoops inserts a call into each "for {}". The compiler attributes a loop without code to
-// some other line, so the report on a run that spins there would quote the wrong line.
+// fillEmptyLoops inserts a call to runtime.Gosched into each empty "for {}". The compiler
+// attributes an empty loop to a different source line, so the report for a test that hangs in the
+// loop would otherwise quote the wrong line.
 func (f *file) fillEmptyLoops() {
 	found := false
 	for n := range ast.Preorder(f.File) {

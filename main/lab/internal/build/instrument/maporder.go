@@ -7,12 +7,13 @@ import (
 	"slices"
 )
 
-// dependsOnOrder reports whether the result of a loop over a map may depend on the order of its
-// iterations, which would make replicas diverge. That is so if the loop returns a value of one
-// iteration, or stores such a value in an outer variable that is not sorted afterwards:
+// dependsOnMapOrder reports whether the result of a loop over a map may depend on the order of its
+// iterations, which would make replicas diverge. That is the case if the loop returns a value
+// computed from its own variables, or stores such a value in an outer variable that is not sorted
+// afterwards:
 //
 //	for gid := range groups { gids = append(gids, gid) }
-func (f *file) dependsOnOrder(loop *ast.RangeStmt) bool {
+func (f *file) dependsOnMapOrder(loop *ast.RangeStmt) bool {
 	loopLocals := declaredIn(loop)
 	sorted := f.sortedAfter(loop.End())
 	usesLoopLocal := func(x ast.Expr) bool {
@@ -28,8 +29,8 @@ func (f *file) dependsOnOrder(loop *ast.RangeStmt) bool {
 		case *ast.AssignStmt:
 			target := s.Lhs[0]
 			setsOuter := s.Tok == token.ASSIGN && loopLocals[rootName(target)] == nil
-			isOrderFree := isIndexedByKey(target, loop) || sorted[rootName(target)]
-			return setsOuter && !isOrderFree && slices.ContainsFunc(s.Rhs, usesLoopLocal)
+			isOrderIndependent := isIndexedByKey(target, loop) || sorted[rootName(target)]
+			return setsOuter && !isOrderIndependent && slices.ContainsFunc(s.Rhs, usesLoopLocal)
 		}
 		return false
 	})
@@ -41,9 +42,9 @@ func isIndexedByKey(x ast.Expr, loop *ast.RangeStmt) bool {
 	return ok && loop.Key != nil && rootName(element.Index) == rootName(loop.Key)
 }
 
-// totalSorts lists the functions whose result does not depend on the order of their input. A sort
+// deterministicSorts lists the functions whose result does not depend on the input order. A sort
 // with a custom comparison may leave ties in their original order.
-var totalSorts = []string{"sort.Ints", "sort.Strings", "slices.Sort"}
+var deterministicSorts = []string{"sort.Ints", "sort.Strings", "slices.Sort"}
 
 // sortedAfter returns the names of the variables that the current function sorts after a position.
 func (f *file) sortedAfter(pos token.Pos) map[string]bool {
@@ -53,7 +54,7 @@ func (f *file) sortedAfter(pos token.Pos) map[string]bool {
 		if !ok || call.Pos() <= pos || len(call.Args) != 1 {
 			continue
 		}
-		if slices.Contains(totalSorts, types.ExprString(call.Fun)) {
+		if slices.Contains(deterministicSorts, types.ExprString(call.Fun)) {
 			sorted[rootName(call.Args[0])] = true
 		}
 	}

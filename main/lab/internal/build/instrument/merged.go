@@ -6,8 +6,9 @@ import (
 	"strings"
 )
 
-// mergedBodies returns the alternative bodies of a function, with the original body last. To build
-// many mutants into one binary, patch.Merge puts each mutant's body before the original one:
+// mergedBodies returns the alternative bodies of a function, with the original body last. A mutant
+// is a patch that injects a bug. To build many mutants into one binary, patch.Merge puts each
+// mutant's body before the original one:
 //
 //	func f() {
 //		if labPatch == 1 { ...the body in mutant 1... }

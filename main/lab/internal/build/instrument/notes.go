@@ -11,37 +11,38 @@ import (
 //
 //	rf.term++; labstall.Pass(&labSites0Notes[7])
 type note struct {
-	kind  noteKind
-	what  string // a name whose meaning depends on kind, such as that of the written field
-	pos   token.Pos
-	end   token.Pos // the end of the text to quote; token.NoPos quotes only the line of pos
-	until token.Pos // the end of the statement, or of the code that a condition controls
+	kind     noteKind
+	label    string // a name whose meaning depends on kind, such as that of the written field
+	pos      token.Pos
+	quoteEnd token.Pos // the end of the text to quote; token.NoPos quotes only the line of pos
+	scopeEnd token.Pos // the end of the statement, or of the code that a condition controls
 
 	reads varSet
 	// targets holds the variables that the line writes. For a condition, it holds those that the
 	// controlled code may write. For a wait or a signal, it holds channels or condition variables.
 	targets varSet
 	calls   orderedSet[string] // the names of the called functions
-	// isMinor marks a line that explains little by itself, such as one that only copies a value.
+	// isMinor gives the line a low priority in reports. An example is a line that only copies a
+	// value.
 	isMinor bool
 }
 
-// A noteKind says what a line does. The values are those of stall.Note.Kind.
+// A noteKind classifies the line that a note describes. The values are those of stall.Note.Kind.
 type noteKind string
 
 const (
 	handlerNote   noteKind = ""       // the first line of an RPC handler
-	beginNote     noteKind = "begin"  // the first line of any other function
+	funcEntryNote noteKind = "begin"  // the first line of any other function
 	conditionNote noteKind = "if"     // a condition
 	exitNote      noteKind = "exit"   // a condition whose branch contains a return or a jump
 	writeNote     noteKind = "write"  // a write to a server's state
 	localNote     noteKind = "local"  // a write to a local variable
-	fillNote      noteKind = "fill"   // a write to an RPC reply
-	enterNote     noteKind = "enter"  // the start of a statement that calls a function or may panic
+	replyNote     noteKind = "fill"   // a write to an RPC reply
+	statementNote noteKind = "enter"  // the start of a statement that calls a function or may panic
 	returnNote    noteKind = "return" // the start of a return statement
 	rangeNote     noteKind = "range"  // a loop whose result may depend on the order of a map
 	loopNote      noteKind = "loop"   // an iteration of a loop that may retry a request
-	signalNote    noteKind = "signal" // a wake-up that never blocks
+	signalNote    noteKind = "signal" // a Signal, a Broadcast or a non-blocking select
 	waitNote      noteKind = "wait"   // the start of an operation that may block
 	rpcNote       noteKind = "send"   // the start of an RPC
 	resumeNote    noteKind = "resume" // the end of a wait or an RPC
@@ -57,14 +58,14 @@ func (f *file) addNote(n note) string {
 	return f.notes.add(fmt.Sprintf(
 		"{Place: %s, Package: %q, Func: %q, Handler: %t, Kind: %q, Helper: %t, Until: %d, "+
 			"Reads: %q, Calls: %q, On: %q}",
-		f.placeLiteral(place{what: n.what, pos: n.pos}, n.end, maxCodeRunes), f.Name.Name,
-		f.fn.Name.Name, n.kind == handlerNote, n.kind, n.isMinor, f.fset.Position(n.until).Line,
+		f.placeLiteral(place{label: n.label, pos: n.pos}, n.quoteEnd, maxCodeRunes), f.Name.Name,
+		f.fn.Name.Name, n.kind == handlerNote, n.kind, n.isMinor, f.fset.Position(n.scopeEnd).Line,
 		n.reads, n.calls, n.targets))
 }
 
-// passCalls adds notes to the file's table, and returns the statements that record their execution.
+// emitNotes adds notes to the file's table, and returns the statements that record their execution.
 // Each statement ends in "; ".
-func (f *file) passCalls(notes ...note) string {
+func (f *file) emitNotes(notes ...note) string {
 	var text strings.Builder
 	for _, n := range notes {
 		fmt.Fprintf(&text, "labstall.Pass(%s); ", f.addNote(n))

@@ -6,9 +6,9 @@ import (
 	"slices"
 )
 
-// A persister is the analysis of a package's own Persister type, the course's stand-in for a disk.
-// Students may change that type freely. [HookSaves] needs to find every write to it, in order to
-// insert a call of the hook Saved.
+// A persister holds the analysis of a package's Persister type, the course's in-memory disk, which
+// students may change freely. [HookSaves] uses the analysis to find every write to a Persister,
+// and inserts a call to the function Saved (the hook) after each write.
 type persister struct {
 	typeInfo
 	typ   types.Type                // the type Persister
@@ -16,7 +16,8 @@ type persister struct {
 
 	// readers holds ReadRaftState, ReadSnapshot and their callees. The hook calls them.
 	readers map[function]bool
-	// stored holds the fields that the readers use, and the aliases of these fields.
+	// stored holds the fields that contain the persisted data, which are the fields that the
+	// readers use. It also holds their aliases.
 	stored map[types.Object]bool
 	// helpers holds the functions that may run under the Persister's lock, or do only a part of a
 	// save. The hook takes that lock, so it is called by the helpers' callers instead.
@@ -25,9 +26,9 @@ type persister struct {
 	hookInserted bool // whether any call of Saved has been inserted
 }
 
-// findPersister analyzes a package's Persister. It returns nil if the package has none that is
-// like the course's, if it calls the hook already, or if a file at otherPaths writes its stored
-// fields.
+// findPersister analyzes a package's Persister. otherPaths lists the files of other packages. It
+// returns nil if there is no Persister with the course's read methods, if the hook was already
+// inserted, or if another package writes the persisted data directly.
 func findPersister(files []*file, otherPaths []string) *persister {
 	p := &persister{
 		typeInfo: checkTypes(files),
@@ -55,7 +56,7 @@ func findPersister(files []*file, otherPaths []string) *persister {
 			p.readers[reader] = true
 			p.addCallees(p.readers, reader, func(ast.Node, function) bool { return true })
 		} else if !slices.ContainsFunc(nestedFields(p.typ), (*types.Var).Embedded) {
-			return nil // the method cannot be promoted from an imported type, either
+			return nil // the method is missing, and no embedded field could provide it
 		}
 	}
 	p.findStoredFields()
@@ -83,8 +84,9 @@ func (p *persister) findStoredFields() {
 	}
 }
 
-// findHelpers fills p.helpers. entryPoints holds the members that other packages use. findHelpers
-// adds the functions that this package uses outside of the Persister's methods.
+// findHelpers fills p.helpers. entryPoints initially holds the Persister's members that other
+// packages use. findHelpers extends entryPoints with the functions that this package uses outside
+// of the Persister's methods.
 func (p *persister) findHelpers(entryPoints map[types.Object]bool) {
 	for _, fn := range p.funcs {
 		for n := range ast.Preorder(fn.Body) {
@@ -100,7 +102,7 @@ func (p *persister) findHelpers(entryPoints map[types.Object]bool) {
 			if p.isMethod(fn) && callee != fn && isInternal {
 				return true
 			}
-			if p.lockOpsIn(callee) != nil { // its caller cannot be holding the lock
+			if p.lockOpsIn(callee) != nil { // the callee locks, so its caller can't hold the lock
 				return false
 			}
 			isPublicMethod := p.isMethod(callee) && callee.Name.IsExported()
@@ -110,8 +112,8 @@ func (p *persister) findHelpers(entryPoints map[types.Object]bool) {
 	}
 }
 
-// addCallees adds to set the direct and indirect callees of fn that match. The first argument of
-// match is the place in fn at which the chain of calls begins.
+// addCallees adds to set the direct and indirect callees of fn for which match returns true. The
+// first argument of match is the place in fn at which the chain of calls begins.
 func (p *persister) addCallees(set map[function]bool, fn function,
 	match func(call ast.Node, callee function) bool) {
 	for n := range ast.Preorder(fn.Body) {
@@ -130,7 +132,7 @@ func (p *persister) member(name string) types.Object {
 }
 
 // functionNamed returns the package's function to which the identifier n refers. An interface's
-// method is taken to be the Persister's method of the same name.
+// method is assumed to be the Persister's method of the same name.
 func (p *persister) functionNamed(n ast.Node) (function, bool) {
 	id, _ := n.(*ast.Ident)
 	used, isFunc := p.info.Uses[id].(*types.Func)

@@ -6,8 +6,9 @@ import (
 	"slices"
 )
 
-// This file finds the aliases of a Persister's stored fields: the variables, parameters and results
-// through which code can change the stored data without naming the field. See [persister].
+// This file finds the aliases of the data that a Persister (the course's in-memory disk) stores.
+// An alias is a variable, parameter or result through which code can change the data without
+// naming the Persister's field. The set p.stored holds both the fields and their aliases.
 
 // isStored reports whether x is a part of a stored field or of an alias, or is a whole Persister.
 func (p *persister) isStored(x ast.Expr) bool {
@@ -24,7 +25,7 @@ func (p *persister) isStored(x ast.Expr) bool {
 			return true
 		}
 	case *ast.SelectorExpr:
-		// The same field in a copy of a nested struct is not stored.
+		// If x.X is a struct value, it may be a copy, whose fields are not the stored data.
 		isOriginal := p.isReference(x.X) || p.isPersister(x.X)
 		if isOriginal && p.isStored(x.Sel) {
 			return true
@@ -33,8 +34,8 @@ func (p *persister) isStored(x ast.Expr) bool {
 	return p.isStored(baseOf(x))
 }
 
-// createsAlias reports whether a copy of x could change the stored data. A []byte is assumed to be
-// only read.
+// createsAlias reports whether assigning x to a variable would let code change the stored data
+// through that variable. It assumes that code never modifies a []byte in this way.
 func (p *persister) createsAlias(x ast.Expr) bool {
 	typ := p.typeOf(x).Underlying()
 	if !p.isStored(x) || types.Identical(typ, types.NewSlice(types.Typ[types.Byte])) {
@@ -53,9 +54,9 @@ func (p *persister) aliasesAmong(exprs []ast.Expr) []ast.Expr {
 // addAliases adds the aliases to p.stored, and the functions that return one. An alias can have
 // aliases itself, so the search repeats until it finds no more.
 func (p *persister) addAliases() {
-	known := 0
-	for known < len(p.stored) {
-		known = len(p.stored)
+	previousCount := 0
+	for previousCount < len(p.stored) {
+		previousCount = len(p.stored)
 		for _, fn := range p.funcs {
 			for n := range ast.Preorder(fn.Body) {
 				p.addAliasesOf(p.copiesIn(fn, n))
@@ -64,7 +65,7 @@ func (p *persister) addAliases() {
 	}
 }
 
-// addAliasesOf adds each target whose corresponding value creates an alias.
+// addAliasesOf adds targets[i] to p.stored if assigning values[i] to it creates an alias.
 func (p *persister) addAliasesOf(targets, values []ast.Expr) {
 	for i := range min(len(targets), len(values)) {
 		object := p.info.ObjectOf(lastIdent(targets[i]))
@@ -95,7 +96,7 @@ func (p *persister) copiesIn(fn function, n ast.Node) (targets, values []ast.Exp
 }
 
 // bindArguments returns a callee's receiver and parameters, and the values that a call passes for
-// them. It omits a variadic parameter, which usually serves logging.
+// them. It omits a variadic parameter, which is usually used only for logging.
 func bindArguments(callee function, call *ast.CallExpr) (params, args []ast.Expr) {
 	if receiver := receiverIdent(callee); receiver != nil {
 		params = append(params, receiver)

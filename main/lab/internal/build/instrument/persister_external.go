@@ -9,8 +9,9 @@ import (
 	"6.824/main/lab/internal/build/edit"
 )
 
-// An externalScan collects how other packages use a package's Persister (see [persister]). Those
-// packages are not type-checked, so it recognizes a Persister by the names declared for one.
+// An externalScan collects the uses of a Persister (the course's in-memory disk) outside the
+// package that declares it. The other packages are not type-checked, so the scan tracks the names
+// of the variables and fields that hold a Persister.
 type externalScan struct {
 	persisterNames map[string]bool // the variables, fields and parameters that hold a Persister
 	selectors      []ast.Expr      // all expressions of the form a.b

@@ -6,8 +6,9 @@ import (
 	"strings"
 )
 
-// This file finds where code holds the lock of a Persister. The hook that [HookSaves] inserts
-// takes that lock, so a call of the hook in such a place would deadlock.
+// This file finds where code holds the lock of a Persister, the course's in-memory disk.
+// [HookSaves] inserts a call to a hook after each save. The hook takes that lock, so a call of the
+// hook in such a place would deadlock.
 
 // A lockOp is a call that takes or releases a Persister's lock.
 type lockOp struct {
@@ -26,7 +27,7 @@ func (p *persister) lockOpsIn(fn function) []lockOp {
 			return true
 		}
 		if !p.isMethod(fn) && p.enclosingPersister(call.Fun) == nil {
-			return true // the lock is another one
+			return true // not the Persister's lock
 		}
 		op := lockOp{Node: call, method: call.Fun,
 			isUnlock: strings.EqualFold(p.lockMethodOf(call), "Unlock")}
@@ -81,8 +82,9 @@ func mayHoldLock(ops []lockOp, n ast.Node) bool {
 		func(op lockOp) bool { return op.isDeferred || n.Pos() < op.Pos() })
 }
 
-// isBetweenSections reports whether n follows a lock operation, and the next one is no Unlock.
-func isBetweenSections(ops []lockOp, n ast.Node) bool {
+// isBetweenCriticalSections reports whether n lies between two critical sections: a lock operation
+// precedes n, and the next one after n is not an Unlock.
+func isBetweenCriticalSections(ops []lockOp, n ast.Node) bool {
 	next := slices.IndexFunc(ops, func(op lockOp) bool { return op.Pos() > n.Pos() })
 	return next > 0 && !ops[next].isUnlock
 }

@@ -6,11 +6,14 @@ import (
 	"strings"
 )
 
-// This file finds the code that may change the data in a Persister. See [persister] for the terms
-// stored, reader and helper.
+// This file finds the code that may change the data stored in a Persister, the course's in-memory
+// disk. [HookSaves] inserts a call to a hook after each such write.
+//
+// Two kinds of function can't call the hook. A reader is ReadRaftState, ReadSnapshot or one of
+// their callees. A helper runs under the Persister's lock, or performs only part of a save.
 
-// persisterWrites maps each node that may write stored data to the expression for the Persister
-// that it writes, or to nil if that is unknown.
+// persisterWrites is a set of nodes that may write stored data. Each node maps to the Persister
+// that it writes, such as rf.persister, or to nil if that Persister is unknown.
 type persisterWrites map[ast.Node]ast.Expr
 
 // writesIn returns the writes of a function, including its calls of helpers that write. callers
@@ -37,7 +40,8 @@ func (p *persister) writesIn(fn function, callers []function) persisterWrites {
 	return writes
 }
 
-// callStatementOf returns the expression statement that closely encloses n, or else n itself.
+// callStatementOf returns the expression statement among the three nearest ancestors of n. If
+// there is none, it returns n.
 func callStatementOf(n ast.Node, ancestors []ast.Node) ast.Node {
 	const maxLevels = 3 // in ps.set(x), the name set lies in a selector, a call and a statement
 	for _, ancestor := range slices.Backward(ancestors[max(0, len(ancestors)-maxLevels):]) {
@@ -48,7 +52,8 @@ func callStatementOf(n ast.Node, ancestors []ast.Node) ast.Node {
 	return n
 }
 
-// possibleTargets returns the expressions whose memory a node may write.
+// possibleTargets returns the expressions whose memory a node may write. inCallStatement says
+// whether the node is part of a call whose result is discarded.
 func (p *persister) possibleTargets(n ast.Node, inCallStatement bool) []ast.Expr {
 	switch n := n.(type) {
 	case *ast.CallExpr:
@@ -56,7 +61,7 @@ func (p *persister) possibleTargets(n ast.Node, inCallStatement bool) []ast.Expr
 	case *ast.CompositeLit: // an unkeyed element is an alias that the analysis cannot follow
 		return p.aliasesAmong(n.Elts)
 	}
-	// An assignment to a plain variable at most redirects an alias.
+	// Assigning to a plain variable does not change the data that the variable referred to.
 	return slices.DeleteFunc(slices.Clone(targetsOf(n)),
 		func(x ast.Expr) bool { return p.variableOf(x) != nil })
 }
@@ -85,8 +90,9 @@ func neverSaves(name string) bool {
 	return formats || name == "len" || isLockMethod(name)
 }
 
-// writesForCaller reports whether a function's writes count as writes of its callers. What a reader
-// writes to compute its result is not a save, and neither is what a constructor writes.
+// writesForCaller reports whether a function's writes count as writes of its callers. That is true
+// of helpers and readers, with two exceptions whose writes are not saves: constructors, and
+// readers that return a result.
 func (p *persister) writesForCaller(fn function) bool {
 	if p.readers[fn] {
 		return fn.Type.Results == nil
@@ -104,10 +110,11 @@ func (p *persister) isConstructor(fn function) bool {
 		!slices.ContainsFunc(fn.Type.Params.List, isPersister)
 }
 
-// mayWrite reports whether a method of the Persister does more than read fields, and call methods
-// that get a hook of their own.
+// mayWrite reports whether a method of the Persister may change stored data. It conservatively
+// counts every assignment, send and call, except for calls that are known not to write and calls
+// to methods that invoke the hook themselves.
 func (p *persister) mayWrite(fn function) bool {
-	if fn.Name.Name == "String" { // package fmt may call it under the lock, so it must get no hook
+	if fn.Name.Name == "String" { // may be called under the lock, where a hook would deadlock
 		return false
 	}
 	return containsNode(fn.Body, func(n ast.Node) bool {

@@ -10,16 +10,18 @@ import (
 
 const printedPackage = "6.824/labrpc/labtest/standin/printed"
 
-// loggerSetups maps each function whose first argument is a logger's destination to its number of
-// arguments. The simulator itself redirects the standard logger's default destination.
-var loggerSetups = map[string]int{
+// loggerSetupArgCounts lists the functions that take a logger's io.Writer as their first argument.
+// The value is the function's number of arguments. The default logger needs no rewriting, because
+// the simulator redirects its output.
+var loggerSetupArgCounts = map[string]int{
 	"log.New":                 3,
 	"log.SetOutput":           1,
 	"log/slog.NewTextHandler": 2,
 	"log/slog.NewJSONHandler": 2,
 }
 
-// redirectPrints rewrites the file's printing calls. shadowed is the result of shadowedPrints.
+// redirectPrints rewrites the file's printing calls. shadowed contains "print" or "println" if the
+// package redeclares that built-in function.
 func (f *file) redirectPrints(shadowed map[string]bool) {
 	editsBefore := len(f.edits)
 	fmtName := ""
@@ -57,7 +59,7 @@ func (f *file) redirectWriter(call *ast.CallExpr) {
 	name := fun.Sel.Name
 	qualifiedName := f.importNamed(fun.X) + "." + name
 	switch {
-	case loggerSetups[qualifiedName] == len(call.Args),
+	case loggerSetupArgCounts[qualifiedName] == len(call.Args),
 		qualifiedName == "io.WriteString" && f.isStandardStream(call.Args[0]):
 		f.wrapWriter(call.Args[0])
 	case name == "Write" && f.isStandardStream(fun.X):

@@ -2,11 +2,11 @@ package instrument
 
 import "go/ast"
 
-// maxReadDepth is the number of nested calls through which readsOf looks.
+// maxReadDepth is the maximum depth of nested calls that readsOf follows.
 const maxReadDepth = 3
 
-// readsOf returns the variables that expressions read. That includes the state which is read by
-// called functions without side effects, so rf.lastIndex() reads rf.log. An expression may be nil.
+// readsOf returns the variables that exprs read, and ignores nil expressions. It follows calls to
+// functions without side effects, so the result for rf.lastIndex() includes rf.log.
 func (f *file) readsOf(exprs ...ast.Expr) varSet {
 	var reads varSet
 	for _, x := range exprs {
@@ -17,8 +17,9 @@ func (f *file) readsOf(exprs ...ast.Expr) varSet {
 	return reads
 }
 
-// addReads adds the variables that root reads. depth is the number of calls that led to root. The
-// local variables of a callee are omitted.
+// addReads adds to reads the local variables and the server state (fields and package-level
+// variables) that root reads. depth is the number of calls that led to root. The local variables
+// of a callee are omitted.
 func (f *file) addReads(reads *varSet, root ast.Node, depth int) {
 	isCallee := map[ast.Node]bool{}
 	onlyFieldIsRead := map[ast.Node]bool{} // holds the x of x.field, but not of x.method()
@@ -49,8 +50,8 @@ func (f *file) addReads(reads *varSet, root ast.Node, depth int) {
 	})
 }
 
-// addCalleeReads adds the state that a call's function reads, unless that function has side effects
-// or only asks whether the server was killed.
+// addCalleeReads adds to reads the server state that the called function reads. It skips functions
+// with side effects, and functions such as killed.
 func (f *file) addCalleeReads(reads *varSet, call *ast.CallExpr, depth int) {
 	if depth >= maxReadDepth {
 		return

@@ -12,22 +12,21 @@ import (
 // SimulatedDisk is the package whose function Saved copies a Persister to the simulator's disk.
 const SimulatedDisk = "6.824/raft/rafttest/adapt"
 
-// hookedMarker is the empty method by which the test suites recognize a Persister that calls
-// Saved.
+// hookedMarker is the name of an empty method that HookSaves adds to the Persister. The test
+// suites check for the method to learn that the Persister calls Saved.
 const hookedMarker = "TellsSaved"
 
 // HookSaves makes a package call a hook, the function Saved of hookPackage, after each write to
-// its own Persister type. The simulator then sees what is on the disk, and can crash a machine
-// during a save. TellSaves updates sources, and returns the files that have changed. otherPaths
-// are the files of the packages that may import this one.
+// its own Persister type, the course's in-memory disk. The simulator then sees what is on the
+// disk, and can crash a machine during a save. HookSaves updates sources, and returns the files
+// that have changed. otherPaths are the files of the packages that may import this one.
 //
-// A write without the hook would be lost in a crash. So if TellSaves cannot cover every write, it
+// A write without the hook would be lost in a crash. So if HookSaves cannot cover every write, it
 // changes nothing. The suites then copy the Persister at a crash, as the course's tests do.
 func HookSaves(sources map[string][]byte, hookPackage string,
 	otherPaths ...string) map[string][]byte {
 	mentionsPersister := func(text []byte) bool {
-		return bytes.Contains(text,
-			[]byte("Persister"))
+		return bytes.Contains(text, []byte("Persister"))
 	}
 	if !slices.ContainsFunc(slices.Collect(maps.Values(sources)), mentionsPersister) {
 		return nil
@@ -51,7 +50,7 @@ func HookSaves(sources map[string][]byte, hookPackage string,
 			continue
 		}
 		f.addImport("labadapt", hookPackage)
-		if len(changed) == 0 {
+		if len(changed) == 0 { // declare the marker method in only one file
 			f.insert(f.FileEnd, "\nfunc (*Persister) "+hookedMarker+"() {}\n")
 		}
 		changed[f.path] = f.editedText()
@@ -92,7 +91,8 @@ func (p *persister) insertHook(f *file, pos token.Pos, template string, x ast.Ex
 }
 
 // hookMethod makes a method of the Persister call the hook when it returns. If it is uncertain
-// whether the method saves, it gets Saving instead, which calls the hook only if the data changed.
+// whether the method saves, it defers labadapt.Saving instead, which calls the hook only if the
+// data changed.
 func (p *persister) hookMethod(fn function) {
 	ops := p.lockOpsIn(fn)
 	isLockWrapper := len(ops) == 1 && !ops[0].isDeferred && soleLockMethod(fn) != ""
@@ -127,7 +127,7 @@ func (p *persister) hookWrites(fn function) bool {
 	ops := p.lockOpsIn(fn)
 	unlocked := persisterWrites{}
 	for n, target := range writes {
-		if isBetweenSections(ops, n) {
+		if isBetweenCriticalSections(ops, n) {
 			return false
 		}
 		if !mayHoldLock(ops, n) {
@@ -148,7 +148,7 @@ func (p *persister) hookUnlocks(fn function, ops []lockOp) {
 		if !op.isUnlock || target == nil {
 			continue
 		}
-		if op.isDeferred { // an earlier defer runs later
+		if op.isDeferred { // deferred calls run in reverse order, so insert before the Unlock
 			p.insertHook(fn.file, op.Pos(), "defer %s; ", target)
 		} else {
 			p.insertHook(fn.file, op.End(), "; %s", target)
@@ -157,7 +157,8 @@ func (p *persister) hookUnlocks(fn function, ops []lockOp) {
 }
 
 // hookStatements inserts the hook after the writes that are whole statements on a known Persister,
-// and returns their number. Adjacent writes, such as of the state and the snapshot, are one save.
+// and returns their number. Consecutive writes, for example to the state and the snapshot, form
+// one save and share one call.
 func (p *persister) hookStatements(fn function, writes persisterWrites) int {
 	covered := 0
 	for n := range ast.Preorder(fn.Body) {

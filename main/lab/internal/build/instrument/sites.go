@@ -9,7 +9,7 @@ import (
 )
 
 // This file inserts sites: points next to a synchronizing operation at which the simulator may
-// stall a goroutine. For example:
+// stall (pause) a goroutine. For example:
 //
 //	labstall.At(&labSites0[3]); rf.mu.Lock()
 //
@@ -24,8 +24,8 @@ const (
 	afterOp
 )
 
-// addSite adds a site to the file's table, and returns an expression for its address. neighbor is
-// the code on the other side of the site from op.
+// addSite adds a site to the file's table, and returns an expression for its address. The site
+// lies between the operation op and neighbor, which is usually the previous or next statement.
 func (f *file) addSite(op place, side side, neighbor place) string {
 	funcName := f.fn.Name.Name
 	qualifier := f.Name.Name
@@ -49,20 +49,21 @@ func (f *file) insertSiteAfter(op place, pos token.Pos, next place) {
 	f.insert(pos, "; labstall.At("+f.addSite(op, afterOp, next)+"); ")
 }
 
-// insertSiteInBody inserts a site at the start of a body, whose statement has op in its header.
+// insertSiteInBody inserts a site at the start of the body of an if or for statement whose header
+// contains op.
 func (f *file) insertSiteInBody(op place, body *ast.BlockStmt) {
 	f.insertSiteAfter(op, body.Lbrace+1, firstPlace(body.List, body.Rbrace))
 }
 
-// firstPlace returns the place of the first statement or, without one, of the block's end.
+// firstPlace returns the place of the first statement, or of blockEnd if there are no statements.
 func firstPlace(statements []ast.Stmt, blockEnd token.Pos) place {
 	if len(statements) == 0 {
-		return place{what: "the end of the block", pos: blockEnd}
+		return place{label: "the end of the block", pos: blockEnd}
 	}
-	return place{what: "the next statement", pos: statements[0].Pos()}
+	return place{label: "the next statement", pos: statements[0].Pos()}
 }
 
-// addSites inserts the sites that belong to one node, without those of nested blocks.
+// addSites inserts the sites that belong to one node, excluding nested blocks.
 func (f *file) addSites(n ast.Node) {
 	switch n := n.(type) {
 	case *ast.BlockStmt:
@@ -71,7 +72,7 @@ func (f *file) addSites(n ast.Node) {
 		f.instrumentStatements(n.Body, n.Colon, n.End())
 	case *ast.CommClause:
 		if len(n.Body) > 0 {
-			op := place{what: "a case of select", pos: n.Case}
+			op := place{label: "a case of select", pos: n.Case}
 			f.insertSiteAfter(op, n.Colon+1, firstPlace(n.Body, n.End()))
 		}
 		f.instrumentStatements(n.Body, n.Colon, n.End())
@@ -85,37 +86,39 @@ func (f *file) addSites(n ast.Node) {
 		}
 	case *ast.RangeStmt:
 		if seemsToRangeOverChannel(n) {
-			f.insertSiteInBody(place{what: "a receive", pos: n.For}, n.Body)
+			f.insertSiteInBody(place{label: "a receive", pos: n.For}, n.Body)
 		}
 	case *ast.BinaryExpr: // n.Store(n.Load() + 1) needs a site within the expression
-		if op, ok := f.syncOpOf(n.X); ok && strings.Contains(op.what, "Load") {
-			f.wrap(n.X, "After", f.addSite(op.place, afterOp, place{what: "its use", pos: n.OpPos}))
+		if op, ok := f.syncOpOf(n.X); ok && strings.Contains(op.label, "Load") {
+			use := place{label: "its use", pos: n.OpPos}
+			f.wrap(n.X, "After", f.addSite(op.place, afterOp, use))
 		}
 	case *ast.CallExpr:
 		f.addSiteToCallback(n)
 	}
 }
 
-// instrumentStatements inserts the sites and the notes around the statements of a block. The notes
-// go inside the sites, so that no stall separates a statement from its record in the journal.
+// instrumentStatements inserts the sites and the notes around the statements of a block. A note
+// records that a statement was executed. Notes are placed between a statement and its sites, so
+// that a goroutine can't stall between executing a statement and recording it.
 func (f *file) instrumentStatements(list []ast.Stmt, blockStart, blockEnd token.Pos) {
-	previous := place{what: "the start of the block", pos: blockStart}
+	previous := place{label: "the start of the block", pos: blockStart}
 	for i, s := range list {
 		before, after := f.statementNotes(s)
 		switch {
 		case is[*ast.DeferStmt](s) && before != nil: // record the call when it runs
-			f.insert(s.End(), "; defer func() { "+f.passCalls(before...)+"}()")
+			f.insert(s.End(), "; defer func() { "+f.emitNotes(before...)+"}()")
 			before = nil
 		case is[*ast.ReturnStmt](s) && after != nil:
-			f.insert(s.Pos(), "defer "+f.passCalls(after...))
+			f.insert(s.Pos(), "defer "+f.emitNotes(after...))
 		case after != nil:
-			f.insert(s.End(), "; "+strings.TrimSuffix(f.passCalls(after...), "; "))
+			f.insert(s.End(), "; "+strings.TrimSuffix(f.emitNotes(after...), "; "))
 		}
 		if !isClause(s) {
 			f.addSitesAround(s, previous, firstPlace(list[i+1:], blockEnd))
 		}
-		f.insert(s.Pos(), f.passCalls(before...))
-		previous = place{what: "the statement before", pos: s.Pos()}
+		f.insert(s.Pos(), f.emitNotes(before...))
+		previous = place{label: "the statement before", pos: s.Pos()}
 	}
 }
 
@@ -123,19 +126,19 @@ func (f *file) instrumentStatements(list []ast.Stmt, blockStart, blockEnd token.
 func (f *file) addSitesAround(s ast.Stmt, previous, next place) {
 	switch s := s.(type) {
 	case *ast.GoStmt:
-		op := place{what: "go", pos: s.Go}
+		op := place{label: "go", pos: s.Go}
 		f.addSiteToGoroutine(op, s.Call.Fun)
 		f.insertSiteAfter(op, s.End(), next)
-	case *ast.DeferStmt: // an earlier defer runs after this one
+	case *ast.DeferStmt: // deferred calls run in reverse order, so insert the site first
 		if op, _ := f.syncOpOf(s.Call); op.siteAfter {
-			op.what = "the deferred " + op.what
-			site := f.addSite(op.place, afterOp, place{what: "the return", pos: f.body.Rbrace})
+			op.label = "the deferred " + op.label
+			site := f.addSite(op.place, afterOp, place{label: "the return", pos: f.body.Rbrace})
 			f.insert(s.Pos(), "defer labstall.At("+site+"); ")
 		}
 	default:
 		op, _ := f.firstSyncOp(s)
 		if f.isUnguardedWrite(s) {
-			op = syncOp{place: place{what: "a write", pos: s.Pos()}, siteBefore: true}
+			op = syncOp{place: place{label: "a write", pos: s.Pos()}, siteBefore: true}
 		}
 		if op.siteBefore {
 			f.insert(s.Pos(), "labstall.At("+f.addSite(op.place, beforeOp, previous)+"); ")
@@ -153,11 +156,11 @@ func (f *file) addSiteToCallback(call *ast.CallExpr) {
 	if !ok {
 		return
 	}
-	op := place{what: fun.Sel.Name, pos: call.Pos()}
+	op := place{label: fun.Sel.Name, pos: call.Pos()}
 	switch {
-	case op.what == "AfterFunc" && f.importNamed(fun.X) == "time" && len(call.Args) == 2:
+	case op.label == "AfterFunc" && f.importNamed(fun.X) == "time" && len(call.Args) == 2:
 		f.addSiteToGoroutine(op, call.Args[1])
-	case op.what == "Go" && len(call.Args) == 1 && is[*ast.FuncLit](call.Args[0]):
+	case op.label == "Go" && len(call.Args) == 1 && is[*ast.FuncLit](call.Args[0]):
 		f.addSiteToGoroutine(op, call.Args[0])
 	}
 }
@@ -167,7 +170,7 @@ func (f *file) addSiteToGoroutine(op place, fn ast.Expr) {
 	if !f.isUsableAsValue(fn) {
 		return
 	}
-	start := place{what: "the start of the goroutine", pos: fn.Pos()}
+	start := place{label: "the start of the goroutine", pos: fn.Pos()}
 	if literal, ok := ast.Unparen(fn).(*ast.FuncLit); ok {
 		start = firstPlace(literal.Body.List, literal.Body.Rbrace)
 	}

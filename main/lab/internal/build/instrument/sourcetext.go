@@ -14,16 +14,17 @@ import (
 
 // A place is a position in the source, with a label for what happens there, such as "Lock".
 type place struct {
-	what string
-	pos  token.Pos
+	label string
+	pos   token.Pos
 }
 
-// placeLiteral returns the source of a stall.Place. Its Code has the lines from p up to end, cut
-// after maxRunes. If end is token.NoPos, it has only the line of p.
+// placeLiteral returns Go source for a stall.Place literal. The literal contains p's label, file
+// and line, and the source lines from p to end, truncated to maxRunes. If end is token.NoPos, it
+// quotes only the line of p.
 func (f *file) placeLiteral(p place, end token.Pos, maxRunes int) string {
 	position := f.fset.Position(p.pos)
 	code := f.joinLines(p.pos, max(p.pos, end))
-	return fmt.Sprintf("labstall.Place{What: %q, File: %q, Line: %d, Code: %.*q}", p.what,
+	return fmt.Sprintf("labstall.Place{What: %q, File: %q, Line: %d, Code: %.*q}", p.label,
 		filepath.Base(position.Filename), position.Line, maxRunes, code)
 }
 
@@ -40,7 +41,7 @@ func (f *file) loadOriginalLines() {
 	f.originalLines = strings.Split(string(original), "\n")
 }
 
-// lineOf returns the number of a position's line in f.originalLines, from 1.
+// lineOf returns the 1-based line number of pos in f.originalLines.
 func (f *file) lineOf(pos token.Pos) int { return f.fset.PositionFor(pos, f.isCopy).Line }
 
 // quotableEnd returns the end of a node that is short enough to be quoted whole, and contains no
@@ -66,7 +67,7 @@ func (f *file) joinLines(from, to token.Pos) string {
 	return strings.Join(parts, " ")
 }
 
-// withoutComment removes a trailing line comment. Two slashes within a string are no comment.
+// withoutComment removes a trailing line comment. It ignores "//" inside a string literal.
 func withoutComment(line string) string {
 	if !strings.Contains(line, "//") {
 		return line

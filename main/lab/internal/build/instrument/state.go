@@ -8,8 +8,9 @@ import (
 	"strings"
 )
 
-// This file tells a server's state apart from local variables and messages. The state consists of
-// the package-level variables, and of all that can be reached from a method's pointer receiver.
+// This file distinguishes a server's state from local variables and RPC messages. The state
+// consists of the package-level variables, and everything that is reachable from a method's
+// pointer receiver.
 
 // stateInfo classifies the types and variables of a package.
 type stateInfo struct {
@@ -108,8 +109,8 @@ func (p *packageInfo) holdsState(x ast.Expr) bool {
 // stateOf returns the innermost field of the state, or the package-level variable, that contains x.
 // For rf.log[i], that is the field log. It returns nil if x is not a part of the state.
 //
-// If indirect is set, the question is about the memory that x refers to. After m := kv.data, the
-// variable m is not state, but its map is.
+// If indirect is true, stateOf examines the memory that x refers to instead of x itself. After m
+// := kv.data, the variable m is not state, but its map is.
 func (p *packageInfo) stateOf(x ast.Expr, indirect bool) *types.Var {
 	if v := p.variableOf(x); v != nil {
 		if p.isGlobal(v) {
@@ -134,15 +135,16 @@ func (p *packageInfo) stateOf(x ast.Expr, indirect bool) *types.Var {
 	return nil
 }
 
-// fieldsAreState extends holdsState to a value receiver. That is a copy of a state struct, but the
-// memory that its fields refer to is still shared.
+// fieldsAreState is like holdsState, but if indirect is true, it also accepts a value receiver.
+// Such a receiver is a copy of a state struct, but the memory that its fields refer to is shared.
 func (p *packageInfo) fieldsAreState(x ast.Expr, indirect bool) bool {
 	sharesMemory := indirect && p.isReceiver(x) && p.stateTypes[p.typeOf(x)]
 	return sharesMemory || p.holdsState(x)
 }
 
-// aliasedBy returns the expression for which a local variable is another name, or nil. The variable
-// must be assigned exactly once, from a part of a global or of an earlier variable.
+// aliasedBy returns the expression that the local variable v aliases, such as kv.data after v :=
+// kv.data, or nil. The variable must be assigned exactly once, from a part of a global or of an
+// earlier variable.
 func (p *packageInfo) aliasedBy(v *types.Var) ast.Expr {
 	values := p.assignedValues[v]
 	if v.Kind() != types.LocalVar || len(values) != 1 {
@@ -158,12 +160,12 @@ func (p *packageInfo) aliasedBy(v *types.Var) ast.Expr {
 	return nil
 }
 
-// knownPointerUsers matches the functions of which we know whether they write through a pointer:
-// the codecs, and package atomic except for CompareAndSwap.
+// knownPointerUsers matches the functions whose effect on a pointer argument is known: encoders,
+// decoders, and package atomic except for CompareAndSwap.
 var knownPointerUsers = regexp.MustCompile(`^atomic\.[^C]|\.(Encode|Decode|Marshal|Unmarshal)$`)
 
-// markEscaping marks the fields whose writes instrumentation may get wrong, because fn passes their
-// address to unknown code, or uses a compare-and-swap, which may or may not write.
+// markEscaping adds to p.escaping the fields whose writes can't be tracked reliably, because fn
+// passes their address to unknown code, or uses a compare-and-swap, which may or may not write.
 func (p *packageInfo) markEscaping(fn function) {
 	ast.PreorderStack(fn.Body, nil, func(n ast.Node, ancestors []ast.Node) bool {
 		var escaped ast.Expr

@@ -7,7 +7,9 @@ import (
 	"slices"
 )
 
-// This file chooses the notes (see [note]) that surround a statement.
+// This file chooses the notes that surround a statement. A [note] describes a source line; an
+// inserted call records each execution of that line, so that a failure report can quote it. A
+// statement's start note is recorded just before the statement runs.
 
 // statementNotes returns the notes to record before and after a statement. The notes within its
 // blocks and conditions are not included.
@@ -27,21 +29,22 @@ func (f *file) statementNotes(s ast.Stmt) (before, after []note) {
 	resumesAfter := mayBlock && canAppendTo(s)
 	resumesInDefer := start.kind == waitNote && is[*ast.ReturnStmt](s)
 	if resumesAfter || resumesInDefer {
-		after = append(after, note{kind: resumeNote, what: start.what, pos: start.pos})
+		after = append(after, note{kind: resumeNote, label: start.label, pos: start.pos})
 	}
 
 	writes := f.immediateWriteNotes(s)
-	if isSimple(s) {
+	if isSimpleStmt(s) {
 		return before, append(after, writes...)
 	}
-	// No code can follow the x := f() of an if statement, so its write is recorded early.
+	// In "if x := f(); cond", no statement can be inserted after the assignment, so the write is
+	// recorded before the if statement.
 	return append(writes, before...), after
 }
 
 // isWorthRecording reports whether a statement with the given start note communicates, returns,
 // calls a function, or may panic.
 func isWorthRecording(start note, s ast.Stmt) bool {
-	if start.kind != enterNote || start.calls != nil || start.what == "close" {
+	if start.kind != statementNote || start.calls != nil || start.label == "close" {
 		return true
 	}
 	return slices.ContainsFunc(immediateNodes(s), mayPanic)
@@ -60,20 +63,20 @@ func mayPanic(n ast.Node) bool {
 
 // startNote returns the note that describes what a statement is about to do.
 func (f *file) startNote(s ast.Stmt) note {
-	n := note{kind: enterNote, pos: s.Pos(), end: f.quotableEnd(s), calls: f.calleeNames(s),
-		isMinor: true}
+	n := note{kind: statementNote, pos: s.Pos(), quoteEnd: f.quotableEnd(s),
+		calls: f.calleeNames(s), isMinor: true}
 	f.describeExpressions(&n, s)
 	switch s := s.(type) {
 	case *ast.ReturnStmt:
 		f.describeReturn(&n, s)
 	case *ast.SendStmt:
 		n.kind = waitNote
-		n.what = "a send"
+		n.label = "a send"
 		n.reads = f.readsOf(s.Value)
 	case *ast.SelectStmt:
 		f.describeSelect(&n, s)
 	case *ast.RangeStmt:
-		if _, isMap := f.typeOf(s.X).Underlying().(*types.Map); isMap && f.dependsOnOrder(s) {
+		if _, isMap := f.typeOf(s.X).Underlying().(*types.Map); isMap && f.dependsOnMapOrder(s) {
 			n.kind = rangeNote
 			n.isMinor = false
 		}
@@ -83,12 +86,12 @@ func (f *file) startNote(s ast.Stmt) note {
 
 // describeExpressions adds to a start note what the statement's expressions read, call and receive.
 func (f *file) describeExpressions(n *note, s ast.Stmt) {
-	isCovered := map[ast.Node]bool{} // the parts of the outermost expressions so far
+	isCovered := map[ast.Node]bool{} // subexpressions of expressions already handled
 	for _, node := range immediateNodes(s) {
 		if x, ok := node.(ast.Expr); ok && !isCovered[x] {
 			n.reads.add(f.readsOf(x)...)
 			n.isMinor = n.isMinor && onlyCopies(x)
-			n.until = max(n.until, x.End())
+			n.scopeEnd = max(n.scopeEnd, x.End())
 			for part := range ast.Preorder(x) {
 				isCovered[part] = true
 			}
@@ -99,7 +102,7 @@ func (f *file) describeExpressions(n *note, s ast.Stmt) {
 		case *ast.UnaryExpr:
 			if isReceive(x) && f.canRecordEndOf(s) {
 				n.kind = waitNote
-				n.what = "a receive"
+				n.label = "a receive"
 				n.targets = varSet{nameKey(x.X)}
 			}
 		}
@@ -107,18 +110,19 @@ func (f *file) describeExpressions(n *note, s ast.Stmt) {
 }
 
 // canRecordEndOf reports whether a later note shows that a wait in s is over. Without such a note,
-// a report would take the goroutine to be blocked for ever.
+// a report would wrongly show the goroutine as still blocked.
 func (f *file) canRecordEndOf(s ast.Stmt) bool {
 	return canAppendTo(s) || is[*ast.ReturnStmt](s) || f.isRecordedIf(s)
 }
 
 // describeReturn completes the start note of a return statement.
 func (f *file) describeReturn(n *note, s *ast.ReturnStmt) {
-	if n.kind == enterNote {
+	if n.kind == statementNote {
 		n.kind = returnNote
 	}
-	// An accessor such as lastIndex would appear in every report. But a predicate makes a decision,
-	// and a returned slice, map or pointer may be aliased.
+	// Give accessors such as lastIndex a low priority, or they would appear in every report.
+	// Predicates are exempt because they affect control flow, and so are functions that return a
+	// slice, map or pointer, which can cause aliasing bugs.
 	if f.inHelper && !returnsOnly(f.fn, "bool") && !slices.ContainsFunc(s.Results, f.isReference) {
 		n.isMinor = true
 	}
@@ -132,25 +136,25 @@ func (f *file) describeCall(n *note, call *ast.CallExpr) {
 	name := lastName(call.Fun)
 	receiver := baseOf(call.Fun)
 	_, isInPackage := f.staticCallee(call)
-	isForeignMethod := !isInPackage && receiver != nil && f.packageOf(receiver) == ""
-	mayBeCond := isForeignMethod && call.Args == nil
+	isExternalMethod := !isInPackage && receiver != nil && f.packageOf(receiver) == ""
+	mayBeCondVar := isExternalMethod && call.Args == nil
 	isBuiltin := !isInPackage && receiver == nil
 
 	switch {
-	case isForeignMethod && rpcArguments(call) != nil:
+	case isExternalMethod && rpcArguments(call) != nil:
 		f.describeRPC(n, call)
-	case mayBeCond && f.isCondOperation(call):
+	case mayBeCondVar && f.isCondOperation(call):
 		n.kind = signalNote
 		if name == "Wait" {
 			n.kind = waitNote
-			n.what = name
+			n.label = name
 		}
 		n.targets = varSet{nameKey(receiver)}
 	case isBuiltin && name == "close":
-		n.what = name
-	case n.kind == enterNote && f.callHasSideEffect(call):
-		if n.what == "" {
-			n.what = name
+		n.label = name
+	case n.kind == statementNote && f.callHasSideEffect(call):
+		if n.label == "" {
+			n.label = name
 		}
 		n.targets.add(functionKey(name))
 	}
@@ -183,15 +187,16 @@ func rpcArguments(call *ast.CallExpr) []ast.Expr {
 	return nil
 }
 
-// describeRPC turns a start note into that of an RPC.
+// describeRPC fills in a start note for an RPC, with the RPC's method name and the variables that
+// its request reads.
 func (f *file) describeRPC(n *note, call *ast.CallExpr) {
 	args := rpcArguments(call)
 	method, request := args[0], args[1]
 	n.kind = rpcNote
 	n.reads = f.readsOf(request)
-	n.what = ""
+	n.label = ""
 	if value := f.info.Types[method].Value; value != nil && value.Kind() == constant.String {
-		n.what = constant.StringVal(value)
+		n.label = constant.StringVal(value)
 	}
 	// If the request is a parameter, the function is a wrapper such as sendRequestVote.
 	v := f.variableOf(rootOf(request))
@@ -202,7 +207,7 @@ func (f *file) describeRPC(n *note, call *ast.CallExpr) {
 // and counts as a signal on the channels to which it sends.
 func (f *file) describeSelect(n *note, s *ast.SelectStmt) {
 	n.kind = waitNote
-	n.what = "select"
+	n.label = "select"
 	var sendChannels varSet
 	for _, clause := range s.Body.List {
 		switch comm := clause.(*ast.CommClause).Comm.(type) {

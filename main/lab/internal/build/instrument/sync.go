@@ -10,12 +10,13 @@ const simulatedSync = "6.824/labrpc/labtest/standin/sync"
 
 // isSyncPackage reports whether an import path is that of package sync or of a replacement.
 func isSyncPackage(path string) bool {
-	const forwarder = "6.824/raft/rafttest/adapt/sync"
-	return path == "sync" || path == forwarder || path == simulatedSync
+	const aliasPackage = "6.824/raft/rafttest/adapt/sync"
+	return path == "sync" || path == aliasPackage || path == simulatedSync
 }
 
 // replaceSync makes the file use the simulator's locks. A goroutine that waits for a lock of the
-// real package sync keeps virtual time from advancing, so a stalled holder would never resume.
+// real package sync keeps virtual time from advancing, so a goroutine that the simulator paused
+// while it held the lock would never resume.
 func (f *file) replaceSync() {
 	for _, spec := range f.Imports {
 		if path := importPath(spec); isSyncPackage(path) && path != simulatedSync {
@@ -23,7 +24,8 @@ func (f *file) replaceSync() {
 		}
 	}
 
-	// sync.Once becomes sync.DurableOnce, except as an embedded field, whose name would change.
+	// Replace sync.Once with DurableOnce, the simulator's version. Skip embedded fields, because
+	// changing the type would also change the field's name.
 	isEmbedded := map[ast.Node]bool{}
 	ast.Inspect(f.File, func(n ast.Node) bool {
 		if isEmbedded[n] {

@@ -7,14 +7,15 @@ import (
 	"strings"
 )
 
-// A syncOp is an operation through which goroutines affect each other, such as a call of Lock. It
-// says on which of its sides a goroutine should be able to stall.
+// A syncOp is an operation through which goroutines affect each other, such as a call of Lock. The
+// simulator can pause a goroutine at a site, which is a call inserted next to such an operation.
 type syncOp struct {
-	place
-	siteBefore, siteAfter bool
+	place           // the operation's name and position
+	siteBefore bool // whether to insert a site before the operation
+	siteAfter  bool // whether to insert a site after the operation
 }
 
-// firstSyncOp returns the first synchronizing operation in the given nodes, outside of their
+// firstSyncOp returns the first synchronizing operation in the given nodes, ignoring nested
 // blocks. A node may be nil. If there is no such operation, op is zero.
 func (f *file) firstSyncOp(nodes ...ast.Node) (op syncOp, found bool) {
 	for _, root := range nodes {
@@ -32,7 +33,7 @@ func (f *file) firstSyncOp(nodes ...ast.Node) (op syncOp, found bool) {
 	return op, found
 }
 
-// syncOpOf returns the synchronizing operation that a node is. If it is none, op is zero.
+// syncOpOf reports whether n is a synchronizing operation, and returns the operation if so.
 func (f *file) syncOpOf(n ast.Node) (op syncOp, ok bool) {
 	switch n := n.(type) {
 	case *ast.SendStmt:
@@ -53,16 +54,16 @@ func (f *file) syncOpOf(n ast.Node) (op syncOp, ok bool) {
 	return op, true
 }
 
-func withSiteBefore(what string) syncOp {
-	return syncOp{place: place{what: what}, siteBefore: true}
+func withSiteBefore(label string) syncOp {
+	return syncOp{place: place{label: label}, siteBefore: true}
 }
 
-func withSiteAfter(what string) syncOp {
-	return syncOp{place: place{what: what}, siteAfter: true}
+func withSiteAfter(label string) syncOp {
+	return syncOp{place: place{label: label}, siteAfter: true}
 }
 
-func withBothSites(what string) syncOp {
-	return syncOp{place: place{what: what}, siteBefore: true, siteAfter: true}
+func withBothSites(label string) syncOp {
+	return syncOp{place: place{label: label}, siteBefore: true, siteAfter: true}
 }
 
 // syncOpOfCall classifies a call by its name. The result has no position, and may be zero.
@@ -96,7 +97,7 @@ func syncOpOfMethod(name string, args []ast.Expr) syncOp {
 		return withSiteBefore(name)
 	case "Call", "Get", "Put": // an RPC, made directly or through a clerk
 		return withSiteBefore(name)
-	case "Start", "GetState", "Submit", "Query", "Snapshot": // a lower layer has released its lock
+	case "Start", "GetState", "Submit", "Query", "Snapshot": // the callee has just unlocked
 		return withSiteAfter(name)
 	case "Load", "Store", "Swap", "CompareAndSwap", "LoadOrStore", "LoadAndDelete", "Delete":
 		return withBothSites(name)

@@ -78,7 +78,8 @@ func isJump(n ast.Node) bool { return is[*ast.ReturnStmt](n) || is[*ast.BranchSt
 func isClause(s ast.Stmt) bool { return is[*ast.CaseClause](s) || is[*ast.CommClause](s) }
 
 // canAppendTo reports whether s is a call, receive, assignment, send or declaration after which
-// code may be inserted. A panic may have to remain the last statement of its function.
+// code may be inserted. It excludes calls to panic, because code after a final panic would cause a
+// "missing return" error.
 func canAppendTo(s ast.Stmt) bool {
 	switch s := s.(type) {
 	case *ast.ExprStmt:
@@ -89,8 +90,8 @@ func canAppendTo(s ast.Stmt) bool {
 	return false
 }
 
-// isSimple is like canAppendTo, but also accepts x++ and x--.
-func isSimple(s ast.Stmt) bool { return canAppendTo(s) || is[*ast.IncDecStmt](s) }
+// isSimpleStmt is like canAppendTo, but also accepts x++ and x--.
+func isSimpleStmt(s ast.Stmt) bool { return canAppendTo(s) || is[*ast.IncDecStmt](s) }
 
 // callOf returns the call that a statement consists of, or nil.
 func callOf(n ast.Node) *ast.CallExpr {
@@ -115,8 +116,8 @@ func statementsOf(n ast.Node) []ast.Stmt {
 	return nil
 }
 
-// targetsOf returns the expressions that a statement assigns to. For delete(m, k), it returns an
-// element of m without an index.
+// targetsOf returns the expressions that a statement assigns to. It treats delete(m, k) as an
+// assignment to an element of m, and returns an IndexExpr whose Index is nil.
 func targetsOf(n ast.Node) []ast.Expr {
 	switch s := n.(type) {
 	case *ast.AssignStmt:
@@ -140,8 +141,8 @@ func valueAt(values []ast.Expr, i int) ast.Expr {
 	return values[min(i, len(values)-1)]
 }
 
-// declaredIn maps each name that is declared within root to the expression that says most about it:
-// its initial value, or else its type, or else the name itself. It ignores scopes, so the first
+// declaredIn maps each name that is declared within root to its initial value if it has one,
+// otherwise to its type, and otherwise to the identifier itself. It ignores scopes, so the first
 // declaration of a name wins.
 func declaredIn(root ast.Node) map[string]ast.Expr {
 	declared := map[string]ast.Expr{}

@@ -5,9 +5,10 @@ import (
 	"slices"
 )
 
-// Goroutines normally stall only next to locks and other synchronizing operations. An RPC handler
-// that has none would run atomically in the simulator, and its missing lock would go unnoticed.
-// This file finds such unguarded handlers, so that they can stall before each write.
+// The simulator normally stalls (pauses) goroutines only next to locks and other synchronizing
+// operations. An RPC handler without such operations would run atomically in the simulator, and
+// its missing lock would go unnoticed. This file finds such unguarded handlers, so that they can
+// stall before each write.
 
 // findUnguarded adds to p.unguarded the syntax nodes of the unguarded handlers and their callees.
 func (p *packageInfo) findUnguarded(funcs []function) {
@@ -61,7 +62,8 @@ func (f *file) synchronizes(body *ast.BlockStmt, visited map[*ast.BlockStmt]bool
 	})
 }
 
-// isUnguardedWrite reports whether a statement may change state on behalf of an unguarded handler.
+// isUnguardedWrite reports whether a statement may change a server's state, and belongs to an
+// unguarded handler or one of its callees.
 func (f *file) isUnguardedWrite(s ast.Stmt) bool {
 	return f.unguarded[s] && !f.loggers[f.fn] && f.mayAssignState(s)
 }

@@ -9,15 +9,17 @@ import (
 	"strings"
 )
 
-// A varKey identifies a variable in a [note]. The zero key stands for no variable.
+// A varKey identifies a variable that a source line reads or writes. Failure reports use the keys
+// to link a read to earlier writes. The zero key stands for no variable.
 type varKey struct {
 	name  string
-	pos   token.Pos // the declaration, which tells variables of the same name apart
+	pos   token.Pos // the declaration, which distinguishes variables with the same name
 	scope scope
 	// part selects a part of a local variable: ".Term" for a field, "." for any element, and "" for
 	// the whole variable.
 	part string
-	// escapes means that notes may miss writes to the variable. See markEscaping.
+	// escapes reports whether some writes may go unrecorded, for example because the variable's
+	// address is passed to unknown code.
 	escapes bool
 }
 
@@ -27,15 +29,23 @@ type scope int
 const (
 	nameOnly      scope = iota // a channel or a condition variable, known only by its name
 	stateScope                 // a field of a server's state, or a package-level variable
-	functionScope              // a function with side effects, which each call is said to write
+	functionScope              // a function with side effects; a call counts as a write
 	localScope                 // a local variable or a parameter
 	capturedScope              // a local variable that a closure assigns to
 )
 
 func (k varKey) isZero() bool { return k == varKey{} }
 
-// String encodes the key for a stall.Note, as in "term#12" or "args@34.Term". Every release of the
-// library must be able to parse the result, so the format cannot change.
+// String encodes the key for a stall.Note, in one of these forms. The number is k.pos.
+//
+//	term#12        server state
+//	term#12?       server state that escapes
+//	persist#       a function
+//	args@34.Term   a local variable, followed by k.part
+//	votes&56       a captured variable, followed by k.part
+//	applyCh        a channel or a condition variable
+//
+// Every release of the library must be able to parse the result, so the format cannot change.
 func (k varKey) String() string {
 	switch k.scope {
 	case stateScope:
@@ -64,7 +74,7 @@ func (p *packageInfo) stateKey(v *types.Var) varKey {
 }
 
 // localKey returns the key of the local variable of which x is a part, or else the zero key. Only
-// the first selection counts, so the part of args.Entries[0].Term is ".Entries".
+// the first selector or index is kept, so the part of args.Entries[0].Term is ".Entries".
 func (p *packageInfo) localKey(x ast.Expr) varKey {
 	part := ""
 	for ; baseOf(x) != nil; x = baseOf(x) {

@@ -6,10 +6,12 @@ import (
 	"slices"
 )
 
-// This file builds the notes (see [note]) that record writes to state, replies and local variables.
+// This file builds the notes for writes to a server's state, to RPC replies and to local
+// variables. A [note] describes a source line; an inserted call records each execution of that
+// line, so that a failure report can quote it.
 
-// immediateWriteNotes returns the notes for what a statement writes outside of its blocks. The
-// variables of a range loop are left out, since each iteration records them.
+// immediateWriteNotes returns the notes for a statement's writes, excluding its nested blocks. It
+// omits the variables of a range loop, which are recorded inside the loop's body.
 func (f *file) immediateWriteNotes(s ast.Stmt) []note {
 	var notes []note
 	for _, node := range immediateNodes(s) {
@@ -24,7 +26,7 @@ func (f *file) immediateWriteNotes(s ast.Stmt) []note {
 	return notes
 }
 
-// writeNotes returns the notes for the writes of one node, without those of its children. A struct
+// writeNotes returns the notes for the writes of one node, excluding its children. A struct
 // literal counts as a write to each field that it sets.
 func (f *file) writeNotes(node ast.Node) []note {
 	var notes []note
@@ -47,20 +49,26 @@ func (f *file) writeNotes(node ast.Node) []note {
 // noteForWrite returns the note for one write of a node. If the written variable is unknown, the
 // note has no targets.
 func (f *file) noteForWrite(w write, node ast.Node) note {
-	n := note{kind: localNote, what: fieldName(w.target), pos: node.Pos(), end: f.quotableEnd(node),
-		reads: f.readsOfWrite(w), isMinor: !w.readsOldValue && onlyCopies(w.value)}
-	if n.what == "" {
-		n.what = rootName(w.target)
+	n := note{
+		kind:     localNote,
+		label:    fieldName(w.target),
+		pos:      node.Pos(),
+		quoteEnd: f.quotableEnd(node),
+		reads:    f.readsOfWrite(w),
+		isMinor:  !w.readsOldValue && onlyCopies(w.value),
+	}
+	if n.label == "" {
+		n.label = rootName(w.target)
 	}
 
 	state := f.stateOf(w.target, w.isIndirect)
 	switch {
 	case f.isPartOfReply(w.target):
-		n.kind = fillNote
+		n.kind = replyNote
 		n.targets = varSet{f.localKey(w.target)}
 	case state != nil:
 		n.kind = writeNote
-		n.what = state.Name()
+		n.label = state.Name()
 		n.targets.add(f.stateKey(state))
 	default:
 		n.targets.add(f.localKey(w.target))
@@ -83,7 +91,7 @@ func (f *file) noteForWrite(w write, node ast.Node) note {
 }
 
 // readsOfWrite returns the variables on which the result of a write depends. For m[k] = v, these
-// are v, k, and m, whose other elements remain.
+// are v, k, and m itself, because m keeps its other elements.
 func (f *file) readsOfWrite(w write) varSet {
 	reads := f.readsOf(w.value)
 	for x := w.target; x != nil; x = baseOf(x) {
@@ -115,7 +123,7 @@ func (f *file) literalNotes(x ast.Expr, local varKey) []note {
 		if field == nil {
 			continue
 		}
-		n := note{kind: writeNote, what: field.Name(), pos: value.Pos(), reads: f.readsOf(value),
+		n := note{kind: writeNote, label: field.Name(), pos: value.Pos(), reads: f.readsOf(value),
 			targets: varSet{f.stateKey(field)}, isMinor: onlyCopies(value)}
 		if !local.isZero() {
 			local.part = "." + field.Name()

@@ -10,7 +10,7 @@ import (
 
 // This file finds the variables that a piece of code writes.
 
-// A write gives a value to a variable, or to a part of one.
+// A write is an assignment to, or a modification of, a variable or a part of a variable.
 type write struct {
 	target        ast.Expr
 	value         ast.Expr // nil if there is no such expression, as in x++
@@ -18,7 +18,7 @@ type write struct {
 	isIndirect    bool     // whether the memory that target refers to changes, as in clear(m)
 }
 
-// writesOf returns the writes of one node, without those of its children.
+// writesOf returns the writes of one node, excluding its children.
 func (f *file) writesOf(n ast.Node) []write {
 	call, ok := n.(*ast.CallExpr)
 	if !ok {
@@ -89,8 +89,9 @@ func (f *file) modifiedOperands(call *ast.CallExpr) []ast.Expr {
 	return nil
 }
 
-// operandsModifiedBy implements modifiedOperands for a function of the package. It omits state
-// whose fields the callee writes by name, since the callee records those writes itself.
+// operandsModifiedBy implements modifiedOperands for a function of the package. It omits a pointer
+// to a struct of the server's state, because the instrumented callee records the writes to that
+// struct's fields.
 func (f *file) operandsModifiedBy(callee function, call *ast.CallExpr) []ast.Expr {
 	operands := call.Args
 	if callee.Recv != nil {
@@ -113,8 +114,8 @@ func (f *file) operandsModifiedBy(callee function, call *ast.CallExpr) []ast.Exp
 func (fn function) writesThrough(param ast.Expr) bool {
 	f := fn.file
 	variable := f.variableOf(param)
-	result, cached := f.writesThroughCache[param]
-	if cached || variable == nil || !f.isReference(param) {
+	result, isCached := f.writesThroughCache[param]
+	if isCached || variable == nil || !f.isReference(param) {
 		return result
 	}
 	f.writesThroughCache[param] = false // the assumption for a recursive call
@@ -129,9 +130,9 @@ func (fn function) writesThrough(param ast.Expr) bool {
 	return f.writesThroughCache[param]
 }
 
-// mayAssignState reports whether a node may assign to state, or delete from it. The placement of
-// stalls depends on the answer, so it errs towards true: any field or element counts, except in a
-// message or in a newly allocated local value.
+// mayAssignState reports whether a node may assign to state, or delete from it. The result
+// determines where the simulator can pause a goroutine, so it is conservative: every field or
+// element counts as server state, except in an RPC message or in a newly allocated local value.
 func (f *file) mayAssignState(n ast.Node) bool {
 	return slices.ContainsFunc(targetsOf(n), func(target ast.Expr) bool {
 		if !is[*ast.IndexExpr](target) && fieldName(target) == "" {
@@ -139,7 +140,7 @@ func (f *file) mayAssignState(n ast.Node) bool {
 		}
 		declaration := f.locals[rootName(target)]
 		inMessage := f.isPartOfReply(target) || f.requestTypes[typeName(declaration)]
-		return !inMessage && !isFreshValue(declaration)
+		return !inMessage && !isAllocation(declaration)
 	})
 }
 
@@ -174,13 +175,13 @@ func (f *file) possibleWrites(body *ast.BlockStmt, from, to token.Pos) varSet {
 // outside of any branch or loop.
 func (fn function) unconditionalWrites() varSet {
 	cache := fn.file.unconditionalWritesCache
-	keys, cached := cache[fn]
-	if cached {
+	keys, isCached := cache[fn]
+	if isCached {
 		return keys
 	}
 	cache[fn] = nil // the assumption for a recursive call
 	for _, s := range fn.Body.List {
-		if isSimple(s) {
+		if isSimpleStmt(s) {
 			keys.add(fn.file.possibleWrites(fn.Body, s.Pos(), s.End())...)
 		}
 	}

@@ -67,9 +67,9 @@ func (t targetFile) resolveHunks(hunks []*gitdiff.TextFragment) ([]lineEdit, err
 // located at match.
 func hunkEdits(hunk *gitdiff.TextFragment, match lineMatch) []lineEdit {
 	var edits []lineEdit
-	indexes := match.indexes
-	next := match.start // the line of the file before which an added line goes
-	inRun := false      // whether the previous line was added or deleted
+	indexes := match.indexes // where the hunk's remaining old lines are in the file
+	next := match.start      // the line of the file before which an added line goes
+	inRun := false           // whether the previous line was added or deleted
 	for _, line := range hunk.Lines {
 		var edit lineEdit
 		if line.Op == gitdiff.OpAdd {

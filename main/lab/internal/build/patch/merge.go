@@ -36,8 +36,9 @@ var labPatch, _ = strconv.Atoi(os.Getenv(%q))
 //	}
 //
 // merged[i] reports whether patches[i] is included. A patch is left out if it does not apply, or
-// if it changes anything but function bodies and imports. See [Patch.Overlay] for root, outDir and
-// overlay.
+// if it changes anything but function bodies and imports. File names in the patches are relative
+// to root. The merged files are written into outDir, and overlay is the path of the JSON file for
+// "go build -overlay".
 func Merge(root, outDir string, patches []*Patch) (overlay string, merged []bool, err error) {
 	originals := map[string]string{}
 	versions := make([]map[string]string, len(patches))

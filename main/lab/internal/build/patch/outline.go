@@ -8,7 +8,7 @@ import (
 )
 
 // An outline is a Go file, divided into its imports, its function bodies and everything else.
-// [Merge] can combine versions of a file that differ only in the first two.
+// [Merge] can combine versions of a file that differ only in imports and function bodies.
 type outline struct {
 	text         string // the complete source
 	pkgName      string

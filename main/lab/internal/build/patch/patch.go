@@ -92,7 +92,7 @@ func (p *Patch) forEachFile(root string, visit func(*gitdiff.File, targetFile) e
 
 		target := targetFile{path: filepath.Join(root, name)}
 		if !diff.IsNew && !diff.IsDelete {
-			text, err := textfile.ReadFile(target.path) // converts CRLF to LF, as patches use
+			text, err := textfile.ReadFile(target.path) // converts CRLF to LF, to match the patch
 			if err != nil {
 				return fmt.Errorf("%s: %w", name, err)
 			}
@@ -126,7 +126,7 @@ func writeOverlay(texts map[string]string, outDir string) (string, error) {
 		replacements[path] = replacement
 	}
 
-	data, err := json.Marshal(map[string]any{"Replace": replacements})
+	data, err := json.Marshal(struct{ Replace map[string]string }{Replace: replacements})
 	if err != nil {
 		return "", err
 	}

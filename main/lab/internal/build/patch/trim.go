@@ -80,7 +80,8 @@ func (m matcher) hasExcessContext(hunk *gitdiff.TextFragment, match lineMatch) b
 		return true
 	}
 
-	// Tolerate context on only one side, which an unrelated edit can make unnecessary.
+	// Always accept a hunk with context on only one side. An unrelated edit to the file can make
+	// that context unnecessary, and should not force the patch to be trimmed again.
 	if !hasLeading || !hasTrailing {
 		return false
 	}

@@ -15,8 +15,8 @@ type declaration struct {
 	receiver *types.TypeName // nil unless the declaration is a method
 }
 
-// A reachability is the analysis of which declarations are reachable from the roots that the
-// [Rules] select.
+// A reachability holds the state of the analysis that determines which declarations are reachable
+// from the roots that the [Rules] select.
 type reachability struct {
 	prog  *Program
 	rules Rules

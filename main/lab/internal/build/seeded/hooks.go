@@ -51,7 +51,7 @@ var commonHooks = []hook{
 	prependTo("runtime/debug.go", "SetDefaultGOMAXPROCS", "return"),
 
 	// Start goroutines with 8 KB stacks. Most goroutines serve one RPC, and would outgrow the
-	// default of 2 KB twice while encoding it, at a cost of a tenth of the run time.
+	// default of 2 KB twice while encoding it, which costs a tenth of the execution time.
 	prependTo("runtime/stack.go", "gcComputeStartingStackSize",
 		"startingStackSize = max(fixedStack, 8<<10); return"),
 

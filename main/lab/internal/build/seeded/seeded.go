@@ -26,8 +26,8 @@ import (
 var addedFiles embed.FS
 
 // RuntimeFiles returns the contents of the changed and added files for the standard library in
-// goroot, keyed by absolute path. goVersion is the output of "go env GOVERSION". Runtime returns
-// an error if the release is not supported, or if a hook does not fit the source.
+// goroot, keyed by absolute path. goVersion is the output of "go env GOVERSION". RuntimeFiles
+// returns an error if the release is not supported, or if a hook can't be applied to the source.
 func RuntimeFiles(goroot, goVersion string) (map[string]string, error) {
 	release, _, _ := strings.Cut(goVersion, " ") // drop a suffix such as "X:jsonv2"
 	releaseHooks, ok := hooksByRelease[version.Lang(release)]

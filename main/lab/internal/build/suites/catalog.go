@@ -79,8 +79,8 @@ func (c *Catalog) LoadNestedModule(ctx context.Context) error {
 // SetTool sets the go command with which the catalog lists packages from now on.
 func (c *Catalog) SetTool(tool gotool.Tool) { c.tool = tool }
 
-// AlternativesWithMutants returns the implementations that have mutants (see [Suite.MutantsDir]),
-// other than the reference implementations.
+// AlternativesWithMutants returns the implementations that have mutants (patches that inject
+// bugs), other than the reference implementations.
 func (c *Catalog) AlternativesWithMutants() []Suite {
 	var withMutants []Suite
 	for _, suite := range c.Alternatives {
@@ -109,6 +109,8 @@ func (c *Catalog) addPackages(packages []gotool.Package) {
 		if strings.Contains(pkg.ImportPath, "/internal/") && !suite.hasMutants() {
 			continue // a helper package, not an implementation
 		}
+		// A reference implementation is the parent package of its conformance suite, as raft is of
+		// raft/rafttest.
 		if path.Dir(conformancePath) != pkg.ImportPath {
 			c.Alternatives = append(c.Alternatives, suite)
 			continue

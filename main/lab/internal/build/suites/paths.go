@@ -11,7 +11,7 @@ import (
 func IsPattern(name string) bool { return strings.ContainsAny(name, "*?[") }
 
 // IsPathArg reports whether a command-line argument is a directory path rather than the name of a
-// lab. As for the go command, a path is absolute or has "." or ".." as its first element.
+// lab. As in the go command, a path is absolute or has "." or ".." as its first element.
 func IsPathArg(arg string) bool {
 	arg = filepath.ToSlash(arg)
 	first, _, _ := strings.Cut(arg, "/")

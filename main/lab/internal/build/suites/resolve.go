@@ -45,8 +45,8 @@ func (c *Catalog) Match(ctx context.Context, arg string) (
 	return matches, scenario, nil
 }
 
-// Resolve returns the suite and the scenario that a command-line argument names. It accepts these
-// forms:
+// Resolve returns the suite and the scenario (test case) that a command-line argument names. It
+// accepts these forms:
 //
 //	raft                    a lab
 //	raft/TestFigure82C      a scenario of a lab
@@ -142,6 +142,7 @@ func splitDirArg(arg string) (dir, scenario string, err error) {
 	}
 
 	parent, last := filepath.Split(arg)
+	// Distinguish the name of a scenario from a mistyped directory.
 	mayBeScenario := strings.HasPrefix(last, "Test") || IsPattern(last) ||
 		len(testFileNames(parent)) > 0
 	if !dirExists(filepath.Clean(parent)) || !mayBeScenario {

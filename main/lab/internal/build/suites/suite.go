@@ -30,7 +30,8 @@ type Suite struct {
 	// reference implementation. It is "" for all other packages.
 	ConformanceDir string
 
-	// Tests, if not nil, overrides the result of [Suite.TestFunctions].
+	// Tests names the test functions that run the scenarios. If it is nil, [Suite.TestFunctions]
+	// finds them in the source.
 	Tests []string
 
 	testFiles []string // names of the _test.go files in Dir
@@ -61,8 +62,8 @@ func (s Suite) MutantsDir() string {
 
 func (s Suite) hasMutants() bool { return dirExists(s.MutantsDir()) }
 
-// docPrefix matches the opening words of a package comment, such as "Package raft is " or "Package
-// pbft, for study, is ".
+// docPrefix matches the first words of a package comment, such as "Package raft is " or
+// "Package pbft, for study, is ".
 var docPrefix = regexp.MustCompile(`^Package \w+(, [^,]+,)? (is )?`)
 
 // shortDescription shortens the first sentence of a package comment. For example, "Package kv is a

@@ -14,9 +14,10 @@ import (
 // ResolveInUserModule resolves a command-line argument against the user's module at root. It
 // returns the matching packages, of which there may be none, and the scenario that arg names.
 //
-// If arg is "lab" or "lab/scenario", the packages whose tests run that lab's conformance suite
-// match. Otherwise arg is taken as a scenario, and the packages that run any suite match. If some
-// of the matches are in or below the working directory cwd, only those are returned.
+// If arg is "lab" or "lab/scenario", it selects the packages whose tests run that lab's
+// conformance suite. Otherwise arg is the name of a scenario (a test case), and selects the
+// packages that run any suite. If some of the matches are in or below the working directory cwd,
+// only those are returned.
 func (c *Catalog) ResolveInUserModule(ctx context.Context, root, cwd, arg string) (
 	matches []Suite, scenario string, err error) {
 	if err := c.LoadNestedModule(ctx); err != nil {

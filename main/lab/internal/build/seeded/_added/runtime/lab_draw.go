@@ -2,31 +2,34 @@ package runtime
 
 import _ "unsafe" // for go:linkname
 
-// A draw is a function of the goroutine, the instant, the purpose, and the number of such draws
-// before it. So a goroutine that draws more, as one that traces may, changes no draw of another
-// goroutine and none of a later instant.
+// This file derives the random choices of a test run from the run's seed. Each random number,
+// called a draw, is a hash of the goroutine's key, the virtual time, the purpose, and a counter.
+// An extra draw, for example by tracing code, therefore affects neither other goroutines nor later
+// virtual times.
+
+// A labPurpose says what a draw is used for. Each purpose has its own counter.
 type labPurpose uint64
 
 const (
-	labForTurn labPurpose = iota
-	labForGo
-	labForSelect
-	labForTimer
-	labForNumber
-	labPurposes
+	labForTurn   labPurpose = iota // the scheduling order
+	labForGo                       // the key of a new goroutine
+	labForSelect                   // the order of select cases
+	labForTimer                    // the order of simultaneous timers
+	labForNumber                   // a random number requested by the program
+	labPurposes                    // the number of purposes
 )
 
 // labG is the state of a goroutine in a run.
 type labG struct {
-	key   uint64 // drawn by its parent
-	at    int64
-	draws [labPurposes]uint64 // at that instant
+	key   uint64              // the goroutine's own seed, drawn by its parent
+	at    int64               // the virtual time of the latest draw
+	draws [labPurposes]uint64 // the number of draws at that time, by purpose
 
-	due         uint64   // its place in the ready queue
-	left, right guintptr // its children there
-	yields      bool     // it has called Gosched
-	collects    bool     // it is in GC, whose calls of Gosched depend on the heap
-	ofInit      bool     // it stems from an initialization that each run repeats
+	due         uint64   // the priority in the heap of runnable goroutines; lowest first
+	left, right guintptr // the children in that heap
+	yields      bool     // whether the goroutine is yielding in Gosched
+	collects    bool     // whether it is in runtime.GC, which yields unpredictably
+	ofInit      bool     // whether it was started by an initializer that each run repeats
 }
 
 // labMix hashes two numbers with the finalizer of SplitMix64.
@@ -39,6 +42,7 @@ func labMix(a, b uint64) uint64 {
 	return x ^ x>>31
 }
 
+// labDraw returns gp's next random number for the given purpose.
 func labDraw(gp *g, purpose labPurpose) uint64 {
 	l := &gp.lab
 	if b := gp.bubble; b != nil && l.at != b.now {
@@ -53,7 +57,8 @@ func labDraw(gp *g, purpose labPurpose) uint64 {
 //go:nosplit
 func LabSeeded() bool { return labRunOf(getg()) != nil || LabInitializing() }
 
-// LabNumber returns a random number for the program.
+// LabNumber returns a random number for packages such as math/rand. The number is reproducible if
+// [LabSeeded] is true.
 //
 //go:linkname LabNumber
 func LabNumber() uint64 {
@@ -63,8 +68,8 @@ func LabNumber() uint64 {
 	return rand()
 }
 
-// labSalt returns the seed for a hash table. It counts no draw: how many tables a goroutine makes
-// depends on caches, on tracing and on escape analysis.
+// labSalt returns the seed for a hash table. It does not advance a draw counter, because the
+// number of tables that a goroutine creates depends on caches, on tracing and on escape analysis.
 //
 //go:nosplit
 func labSalt() uint64 {
@@ -87,13 +92,15 @@ func labSelect(n uint32) uint32 {
 	return cheaprandn(n)
 }
 
-// labNewTimer draws a timer's rank. That can't wait until the timer enters the heap: a select adds
-// its timers in the order of their addresses.
+// labNewTimer draws the number that breaks ties between t and simultaneous timers. The draw
+// happens when t is created rather than when it enters the timer heap, because a select adds its
+// timers in address order, which is not reproducible.
 func labNewTimer(t *timer) {
 	if gp := getg(); labRunOf(gp) != nil {
 		t.rand = uint32(labDraw(gp, labForTimer))
 	}
 }
 
-// labRank orders timers of one instant, differently at each instant.
+// labRank returns the sort key for timers that fire at the same time. The key includes that time,
+// so that periodic timers don't always fire in the same order.
 func (tw timerWhen) labRank() uint64 { return labMix(uint64(tw.timer.rand), uint64(tw.when)) }

@@ -6,35 +6,38 @@ import (
 	"unsafe"
 )
 
-// A channel, a timer, a context or a goroutine belongs to the bubble in which it was made, and
-// packages are initialized outside of all bubbles. So if a package under test makes one of these,
-// all of them are initialized again in each run.
+// Each test run executes in its own synctest bubble. A channel, timer, context or goroutine
+// belongs to the bubble in which it was created, but packages are initialized outside of any
+// bubble. So if a package under test creates such an object during initialization, this file
+// initializes all packages under test again in each run. The goroutines and timers from the first
+// initialization are retired, which means that they never run again.
 
 // labInit is the state of package initialization, during which the clock and random numbers are
 // the same in every process.
 var labInit struct {
-	g     guintptr // nil before and after
-	looks int64    // at the clock
+	g     guintptr // the initializing goroutine, or 0 outside of initialization
+	looks int64    // the number of times that initializers have read the clock
 
-	now     *labPackage   // that is being initialized, if it can be again
-	again   []*labPackage // in their order
-	timers  []*timer      // that those have made
-	once    bool          // a package under test can't be initialized again
-	bound   bool          // one has made something that belongs to a bubble
-	started bool          // one has started a goroutine
-	retired bool          // their first goroutines and timers run no more
-	running bool          // a run is initializing them
+	now     *labPackage   // the package being initialized, if it can be reinitialized
+	again   []*labPackage // the packages to reinitialize, in initialization order
+	timers  []*timer      // the timers that those packages created
+	once    bool          // whether any package under test can't be reinitialized
+	bound   bool          // whether an initializer created an object tied to a bubble
+	started bool          // whether an initializer started a goroutine
+	retired bool          // whether the original goroutines and timers are retired
+	running bool          // whether a run is currently reinitializing the packages
 }
 
 // A labPackage is a package under test that can be initialized again.
 type labPackage struct {
 	path      string
-	functions []func()
-	before    []labCopy // of its variables, and of what the compiler lets them point to
-	after     []labCopy // of its variables, once all packages are initialized
+	functions []func()  // the package's initialization functions
+	before    []labCopy // the variables and their static data before initialization
+	after     []labCopy // the variables after all packages were first initialized
 }
 
-// A labCopy is the value that some memory has had.
+// A labCopy is a snapshot of a variable. The field at points to the variable, and value points to
+// the saved contents.
 type labCopy struct {
 	typ       *abi.Type
 	at, value unsafe.Pointer
@@ -48,15 +51,17 @@ func labCopyOf(typ *abi.Type, at unsafe.Pointer) labCopy {
 
 func (c labCopy) differs() bool { return !memequal(c.at, c.value, c.typ.Size_) }
 
+// labRestore writes each snapshot back to its variable.
 func labRestore(copies []labCopy) {
 	for _, c := range copies {
-		if c.differs() { // what has not changed may be read-only
+		if c.differs() { // unchanged memory may be read-only
 			typedmemmove(c.typ, c.at, c.value)
 		}
 	}
 }
 
-// save copies what the pointers in a value lead to, up to a depth: they may form a cycle.
+// save appends to p.before snapshots of the static (non-heap) data that is reachable from the
+// value at the given address. It follows at most depth pointers, because they may form a cycle.
 func (p *labPackage) save(typ *abi.Type, at unsafe.Pointer, depth int) {
 	follow := func(elem *abi.Type, to unsafe.Pointer) {
 		if to != nil && depth > 0 && spanOfHeap(uintptr(to)) == nil {
@@ -68,7 +73,7 @@ func (p *labPackage) save(typ *abi.Type, at unsafe.Pointer, depth int) {
 	case abi.Pointer:
 		follow(typ.Elem(), *(*unsafe.Pointer)(at))
 	case abi.Slice:
-		const most = 1 << 14 // a longer one is an embedded file
+		const most = 1 << 14 // a longer slice is assumed to be an embedded file
 		for s, i := (*slice)(at), 0; i < min(s.len, most); i++ {
 			follow(typ.Elem(), add(s.array, uintptr(i)*typ.Elem().Size_))
 		}
@@ -91,8 +96,11 @@ func (p *labPackage) save(typ *abi.Type, at unsafe.Pointer, depth int) {
 	}
 }
 
-// labInitialize initializes packages. A process without flags of the kit runs no seeds. It may be
-// one of several workers, whose random ids must differ.
+// labInitialize replaces doInit. It initializes the packages, and records what is needed to
+// initialize them again.
+//
+// Initialization is deterministic only if the process has a -lab.* flag. A process without such a
+// flag may be one of several worker processes, whose random IDs must differ.
 func labInitialize(tasks []*initTask) {
 	for _, arg := range argslice {
 		if stringslite.HasPrefix(arg, "-lab.") {
@@ -110,7 +118,7 @@ func labInitialize(tasks []*initTask) {
 			f, pc := *(*func())(unsafe.Pointer(&at)), *(*uintptr)(at)
 			file, _ := funcline(findfunc(pc), pc)
 			if stringslite.HasSuffix(file, "/lab_seeded_variables.go") {
-				f() // ahead of its turn, while the variables are untouched
+				f() // register the variables early, before they are initialized
 			} else {
 				functions = append(functions, f)
 			}
@@ -122,7 +130,7 @@ func labInitialize(tasks []*initTask) {
 		labInit.now = nil
 	}
 	labInit.g = 0
-	if !labInit.bound || labInit.once { // all or none: they may rely on each other
+	if !labInit.bound || labInit.once { // packages may share state, so repeat all or none
 		labInit.again, labInit.timers = nil, nil
 	}
 	for _, p := range labInit.again {
@@ -132,7 +140,9 @@ func labInitialize(tasks []*initTask) {
 	}
 }
 
-// LabRepeatable says whether a package which has called LabRegister can be initialized again.
+// LabRepeatable records whether the package with the given import path can be initialized again.
+// If it can, LabRepeatable takes a snapshot of the variables that the package passed to
+// LabRegister.
 func LabRepeatable(path string, can bool) {
 	labInit.once = labInit.once || !can
 	if labInit.once || labInit.now != nil || !LabInitializing() {
@@ -144,8 +154,8 @@ func LabRepeatable(path string, can bool) {
 	}
 }
 
-// LabBind notes that the caller makes something that belongs to a bubble. It reports whether that
-// is part of an initialization that will be repeated.
+// LabBind records that the caller is creating an object that belongs to a bubble. It reports
+// whether the call is part of an initialization that will be repeated.
 func LabBind() bool {
 	if labInit.now == nil || !LabInitializing() {
 		return false
@@ -154,13 +164,14 @@ func LabBind() bool {
 	return true
 }
 
-// labBindAt is LabBind unless pc is in the runtime, whose collector may start at any time.
+// labBindAt is like LabBind, but ignores a call site pc in the runtime, because the garbage
+// collector may start at any time.
 func labBindAt(pc uintptr) bool {
 	return labInit.now != nil && funcpkgpath(findfunc(pc)) != "runtime" && LabBind()
 }
 
-// labOfInit reports whether the goroutine that the caller starts at pc is one to retire. Those of
-// the runtime and of os/signal serve the whole process.
+// labOfInit reports whether the goroutine started by the go statement at pc must be retired later.
+// Goroutines of the runtime and of os/signal are exempt, because the whole process needs them.
 func labOfInit(pc uintptr) bool {
 	if !getg().lab.ofInit && !labBindAt(pc) {
 		return false
@@ -171,7 +182,7 @@ func labOfInit(pc uintptr) bool {
 	return retire
 }
 
-// labBindTimer is LabBind for a timer.
+// labBindTimer records t for retirement, if an initializer or one of its goroutines created t.
 func labBindTimer(t *timer) {
 	if getg().lab.ofInit || LabBind() {
 		labInit.timers = append(labInit.timers, t)
@@ -185,8 +196,9 @@ func labPrecedesRuns(gp *g) {
 	}
 }
 
-// LabRetire returns the packages that each run initializes again. The goroutines of their first
-// initialization never wake again, and its timers stop.
+// LabRetire retires the goroutines and timers of the first initialization. It waits up to about a
+// second for those goroutines to block. It returns the import paths of the packages that each run
+// initializes again.
 func (*Frames) LabRetire() (paths []string) {
 	for _, p := range labInit.again {
 		paths = append(paths, p.path)
@@ -209,13 +221,15 @@ func (*Frames) LabRetire() (paths []string) {
 	return paths
 }
 
-// LabInitializeAgain initializes the packages of LabRetire in the caller's run. A setting that a
-// test has changed since the first initialization keeps its value.
+// LabInitializeAgain initializes the packages returned by LabRetire again, in the caller's run. A
+// variable of a basic or function type that a test has changed since the first initialization
+// keeps its value.
 func (*Frames) LabInitializeAgain() {
 	var set []labCopy
 	for _, p := range labInit.again {
 		for _, c := range p.after {
-			// Only plain settings, and none that a retired goroutine may have changed.
+			// If an initializer started a goroutine, keep no values, because that goroutine rather
+			// than the test may have changed them.
 			kind := c.typ.Kind()
 			if !labInit.started && c.differs() &&
 				(kind <= abi.Complex128 || kind == abi.String || kind == abi.Func) {
@@ -225,7 +239,7 @@ func (*Frames) LabInitializeAgain() {
 	}
 	labInit.running = true
 	defer func() { labInit.running = false }()
-	for i := range labInit.again { // the earliest copy of shared memory counts
+	for i := range labInit.again { // in reverse, so that the earliest snapshot wins
 		labRestore(labInit.again[len(labInit.again)-1-i].before)
 	}
 	for _, p := range labInit.again {
@@ -239,13 +253,15 @@ func (*Frames) LabInitializeAgain() {
 // LabInInit reports whether packages are being initialized, for the first time or again.
 func LabInInit() bool { return LabInitializing() || labInit.running }
 
-// LabInitializing reports whether the caller initializes a package.
+// LabInitializing reports whether the calling goroutine is performing the first, deterministic
+// initialization of packages.
 //
 //go:nosplit
 func LabInitializing() bool { return labInit.g.ptr() == getg() }
 
-// labInitNow returns a time shortly before the one at which bubbles begin. It advances with each
-// call, so that seeds taken from it differ and a loop that waits for it ends.
+// labInitNow implements time.Now during initialization. The clock starts shortly before the
+// initial time of a bubble, and advances with each call, so that seeds derived from it differ and
+// loops that poll it terminate.
 func labInitNow() (sec int64, nsec int32, mono int64) {
 	const year2000, microsecond = 946684800e9, 1000
 	labInit.looks++

@@ -6,8 +6,12 @@ import (
 	"unsafe"
 )
 
-// labRange returns where a range loop over a map begins. Loops are counted per map type, and
-// reflection is not counted, so that one who only looks at a server's state changes nothing.
+// This file makes the iteration order of maps reproducible within a seeded test run.
+
+// labRange returns the random starting position for a range loop over a map of type typ. The
+// position depends on the number of loops that the goroutine has started over maps of that type at
+// the current virtual time. Iteration by reflection is not counted, so inspecting a server's state
+// does not change the run.
 func labRange(typ *abi.MapType) uint64 {
 	gp := getg()
 	r := labRunOf(gp)
@@ -25,8 +29,8 @@ func labRange(typ *abi.MapType) uint64 {
 	return labMix(labSalt(), *loops)
 }
 
-// labAssigned returns the number of the last assignment to a map key in this run, 0 if there was
-// none. With now, it first counts one.
+// labAssigned returns the sequence number of this run's latest assignment to the map key with the
+// given hash, or 0 if there was none. If now is true, it first records a new assignment.
 //
 //go:linkname labAssigned internal/runtime/maps.labAssigned
 func labAssigned(hash uintptr, now bool) uint64 {
@@ -44,22 +48,25 @@ func labAssigned(hash uintptr, now bool) uint64 {
 	return *last
 }
 
+// labCopyMap overwrites the map that to points to with a clone of the map from.
 func labCopyMap(to unsafe.Pointer, from any) {
 	clone := mapclone(from)
 	*(*maps.Map)(to) = *(*maps.Map)(efaceOf(&clone).data)
 }
 
-// A labTable maps hashes to numbers. A Go map would show its accesses to the race detector.
+// A labTable is a hash table with linear probing that maps hashes to counters. It is used instead
+// of a Go map, whose accesses the race detector would report.
 type labTable struct {
-	slots []labSlot // a power of two, at most half of them used
+	slots []labSlot // the length is a power of two; at most half are in use
 	used  int
 }
 
 type labSlot struct{ hash, value uint64 }
 
+// labFewSlots is the initial number of slots in a labTable.
 const labFewSlots = 16
 
-// at returns the number for a hash, which is 0 at first.
+// at returns a pointer to the counter for hash. It inserts a zero counter if there is none.
 func (t *labTable) at(hash uint64) *uint64 {
 	if old := t.slots; 2*t.used >= len(old) {
 		*t = labTable{slots: make([]labSlot, max(labFewSlots, 2*len(old)))}
@@ -82,6 +89,7 @@ func (t *labTable) at(hash uint64) *uint64 {
 	}
 }
 
+// reset empties the table, and frees its slots if the table has grown.
 func (t *labTable) reset() {
 	if t.used = 0; len(t.slots) > labFewSlots {
 		t.slots = nil

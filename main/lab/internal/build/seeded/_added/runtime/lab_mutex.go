@@ -5,12 +5,16 @@ import (
 	"unsafe"
 )
 
-// labMutexWait returns the reason for which a goroutine waits for the mutex with the semaphore
-// sema. The code under test may use the locks of a library, in which lab does not replace package
-// sync. Their holder may be stalled or wait for the simulated disk, so virtual time must go on.
+// labMutexWait returns the wait reason for a goroutine that blocks on the mutex whose semaphore is
+// sema. reason is the runtime's usual wait reason, which keeps virtual time from advancing.
 //
-// It must not go on while a goroutine outside of the run holds the mutex. Those share locks with a
-// run in the standard library, in the kit, and in package variables.
+// The code under test may use a third-party library, whose mutexes the simulator does not replace.
+// The holder of such a mutex may be waiting for virtual time to pass. So for these mutexes,
+// labMutexWait returns a reason that synctest treats as durably blocked, which lets time advance.
+//
+// Time must not advance if a goroutine outside the test run may hold the mutex. The usual reason
+// is therefore kept for mutexes in package-level variables, in the standard library and in the
+// test framework.
 func labMutexWait(sema *uint32, reason waitReason) waitReason {
 	if LabRun() != 0 && spanOfHeap(uintptr(unsafe.Pointer(sema))) != nil && labOthersLock() {
 		return waitReasonSynctestWaitGroupWait // the only durable wait for a semaphore
@@ -18,8 +22,9 @@ func labMutexWait(sema *uint32, reason waitReason) waitReason {
 	return reason
 }
 
-// labOthersLock reports whether the caller of package sync is neither the standard library nor the
-// kit. It needs the files' full paths, so package gotool never builds with -trimpath.
+// labOthersLock reports whether the mutex is being locked by a logger, or by code outside the
+// standard library and the test framework. It examines the full file paths on the call stack, so
+// package gotool never builds with -trimpath.
 func labOthersLock() bool {
 	var pcs [12]uintptr
 	standard := "" // the standard library's directory
@@ -33,6 +38,7 @@ func labOthersLock() bool {
 		switch {
 		case stringslite.HasPrefix(name, "runtime."), stringslite.HasPrefix(name, "sync."),
 			stringslite.HasPrefix(name, "internal/sync."):
+			// Skip the frames of the mutex's implementation.
 		case stringslite.HasPrefix(name, "log."), stringslite.HasPrefix(name, "log/slog."):
 			return true // a logger holds its lock while it calls the user's writer
 		case stringslite.HasPrefix(name, "6.824/"), stringslite.HasPrefix(name, "6.5840/"):

@@ -2,16 +2,18 @@ package runtime
 
 import "unsafe"
 
-// A labRun is the state of a seeded bubble. The process has one P, so it needs no lock.
+// A labRun is the state of a run: one execution of a test in a synctest bubble, in which a seed
+// determines all random choices. The process has only one P, so the state needs no lock.
 type labRun struct {
-	seeded bool
+	seeded bool // whether LabSeed was called in this bubble
 	seed   uint64
-	turns  labTurns
+	turns  labTurns // the run's scheduler
 
-	assigned    labTable // per map key with an address in it, the number of its last assignment
-	assignments uint64
-	ranges      labTable // per goroutine and map type, the range loops at the instant rangesAt
-	rangesAt    int64
+	// These fields make the iteration order of maps reproducible.
+	assigned    labTable // sequence number of the last assignment to each pointer-containing key
+	assignments uint64   // the latest sequence number
+	ranges      labTable // the number of range loops, by goroutine and map type
+	rangesAt    int64    // the virtual time to which the counts in ranges apply
 }
 
 // labRunOf returns the run that gp belongs to, or nil.
@@ -24,7 +26,7 @@ func labRunOf(gp *g) *labRun {
 	return nil
 }
 
-// LabRun returns the number of the caller's run, or 0 outside of runs.
+// LabRun returns the ID of the caller's run, or 0 outside of runs.
 func LabRun() uint64 {
 	if gp := getg(); labRunOf(gp) != nil {
 		return gp.bubble.id
@@ -33,8 +35,8 @@ func LabRun() uint64 {
 }
 
 var (
-	labVariables map[string][]any // pointers, by package
-	labResets    []func()
+	labVariables map[string][]any // pointers to package-level variables, keyed by import path
+	labResets    []func()         // called at the start of each run
 )
 
 // LabRegister registers pointers to the variables of a package under test.
@@ -48,10 +50,11 @@ func LabRegister(pkg string, variables ...any) {
 // LabBeforeRun registers a function that resets state of the standard library.
 func LabBeforeRun(reset func()) { labResets = append(labResets, reset) }
 
-// The kit must also compile with the stock runtime. So its entry points are methods of a type that
-// both runtimes have, and it finds them by a type assertion.
+// The test framework must also compile with the unmodified runtime. So the entry points below are
+// methods of an existing type, Frames, and the framework detects them with a type assertion.
 
-// LabSeed makes the caller's bubble a run. All other goroutines in it must be blocked.
+// LabSeed starts a run with the given seed in the caller's bubble, after calling the functions
+// registered with LabBeforeRun. All other goroutines in the bubble must be blocked.
 func (*Frames) LabSeed(seed uint64) {
 	for _, reset := range labResets {
 		reset()
@@ -65,9 +68,9 @@ func (*Frames) LabSeed(seed uint64) {
 	b.lab.seed, b.lab.seeded = seed, true
 }
 
-// LabVariables returns what LabRegister was given.
+// LabVariables returns the pointers registered with LabRegister, keyed by import path.
 func (*Frames) LabVariables() map[string][]any { return labVariables }
 
-// LabCopyMap overwrites a map with a clone of another one. Unlike assignments, that reproduces the
-// layout, on which the order of iteration depends.
+// LabCopyMap overwrites a map with a clone of another one. Unlike copying the entries one by one,
+// cloning reproduces the internal layout, on which the order of iteration depends.
 func (*Frames) LabCopyMap(to unsafe.Pointer, from any) { labCopyMap(to, from) }

@@ -2,37 +2,41 @@ package runtime
 
 import "internal/runtime/atomic"
 
-// The goroutines of a run take turns. Go's scheduler knows only the one that holds the turn; other
-// runnable ones wait here. The holder keeps the turn while it is preempted, makes a system call or
-// waits for the collector, so none of these changes the order.
+// labTurns is the deterministic scheduler of one seeded test run. Only one goroutine of the run,
+// the holder of the turn, is visible to Go's scheduler. The other runnable goroutines wait in a
+// priority queue. The holder keeps the turn while it is preempted, makes a system call or waits
+// for the garbage collector, so none of these events changes the order.
 type labTurns struct {
 	holder guintptr
 	ready  guintptr // a skew heap, ordered by labG.due
-	clock  uint64   // when the holder was due
+	clock  uint64   // logical time: the holder's labG.due when it got the turn
 	slices int      // time slices that the holder has used up
-	spun   bool     // a goroutine of this run has lost its turn by force
+	spun   bool     // whether a goroutine of this run lost its turn for busy-waiting
 }
 
 const (
-	// A goroutine becomes due up to labSpread after the holder. So any order is possible, and
-	// nobody starves.
+	// labSpread bounds the random delay, in logical time, of a goroutine that becomes runnable.
+	// The delay makes any order possible, and the bound prevents starvation.
 	labSpread = 1 << 24
-	// One that is woken from outside, in real time, comes after all that the run still has to do.
+	// labLate is the extra delay of a goroutine that is woken from outside the run, in real time.
+	// Such a goroutine runs after the run's other pending work.
 	labLate = labSpread << 12
 
-	// A holder that uses up so many time slices of 10 to 20 ms is taken to spin. A run that has
-	// spun once will do it again, and gets less patience.
+	// A holder that uses labFirstSpin time slices of 10 to 20 ms is assumed to be busy-waiting,
+	// and loses its turn. From then on, the run uses the lower limit labNextSpin.
 	labFirstSpin, labNextSpin = 50, 3
 )
 
-// labSliceOver tells the end of a time slice from a preemption by the collector. Sysmon sets it.
+// labSliceOver distinguishes the end of a time slice from a preemption by the collector. Sysmon
+// sets it.
 var labSliceOver atomic.Bool
 
-// labDebugged says that a debugger steps through the process. A time slice is then over at each
-// step, which is no sign of a spin.
+// labDebugged reports whether a debugger is stepping through the process. Every step then exhausts
+// a time slice, which must not be mistaken for busy-waiting.
 var labDebugged bool
 
-// add queues a runnable goroutine.
+// add queues a runnable goroutine, due after delay plus a random amount. If there is no holder, it
+// also assigns the turn.
 func (t *labTurns) add(gp *g, delay uint64) {
 	gp.lab.due = t.clock + delay + labDraw(gp, labForTurn)%labSpread
 	gp.lab.left, gp.lab.right = 0, 0
@@ -49,11 +53,13 @@ func (t *labTurns) pass() {
 		t.clock = gp.lab.due
 		t.merge(gp.lab.left.ptr(), gp.lab.right.ptr())
 		if !labSliceOver.Load() {
-			// In the same time slice, or a busy goroutine outside would get one every few turns.
+			// Let gp inherit the current time slice. Otherwise a busy goroutine outside the run
+			// would get a whole slice every few turns.
 			runqput(getg().m.p.ptr(), gp, true)
 			return
 		}
-		// As after a preemption, which goroutines that yield to each other would always escape.
+		// The time slice is over, so use the global queue, as a preemption does. Otherwise
+		// goroutines that yield to each other would starve those outside the run.
 		labSliceOver.Store(false)
 		lock(&sched.lock)
 		globrunqput(gp)
@@ -61,7 +67,7 @@ func (t *labTurns) pass() {
 	}
 }
 
-// merge makes the union of two heaps the ready queue.
+// merge merges the heaps rooted at a and b, and stores the result in t.ready.
 func (t *labTurns) merge(a, b *g) {
 	link := &t.ready
 	for a != nil && b != nil {
@@ -79,7 +85,7 @@ func (t *labTurns) merge(a, b *g) {
 	link.set(a)
 }
 
-// labHeld returns the turns of gp's run if gp is the holder, or else nil.
+// labHeld returns the scheduler of gp's run if gp is the holder, or else nil.
 func labHeld(gp *g) *labTurns {
 	if r := labRunOf(gp); r != nil && r.turns.holder.ptr() == gp {
 		return &r.turns
@@ -87,7 +93,8 @@ func labHeld(gp *g) *labTurns {
 	return nil
 }
 
-// labStart queues a new goroutine.
+// labStart replaces runqput for the new goroutine gp. If gp belongs to a run, labStart derives
+// gp's random key from parent, and adds gp to the run's queue.
 func labStart(parent *g, pp *p, gp *g, next bool) {
 	r := labRunOf(gp)
 	if r == nil {
@@ -101,7 +108,8 @@ func labStart(parent *g, pp *p, gp *g, next bool) {
 	r.turns.add(gp, 0)
 }
 
-// labWake queues a goroutine that was blocked.
+// labWake replaces runqput for a goroutine that was blocked. A goroutine that is left over from
+// the first initialization of a reinitialized package stays blocked.
 func labWake(pp *p, gp *g, next bool) {
 	switch r, waker := labRunOf(gp), getg().m.curg; {
 	case gp.lab.ofInit && labInit.retired && labWaitsForOthers(gp):
@@ -115,27 +123,30 @@ func labWake(pp *p, gp *g, next bool) {
 	}
 }
 
-// labPark ends the turn of a goroutine that has blocked, unless it waits for the runtime. One that
-// waits for a socket or a pipe is woken by the poller, and then runs out of turn.
+// labPark ends the turn of a goroutine that has blocked, unless it waits for the runtime. A
+// goroutine that waits for a socket or a pipe is woken by the poller, and then runs out of turn.
 func labPark(gp *g) {
 	if labPrecedesRuns(gp); labWaitsForOthers(gp) {
 		labEndTurn(gp)
 	}
 }
 
+// labWaitsForOthers reports whether gp is blocked on another goroutine, a timer or I/O, rather
+// than on the runtime itself.
 func labWaitsForOthers(gp *g) bool {
 	w := gp.waitreason
 	return w.isIdleInSynctest() || w.isChanWait() || w.isSyncWait() || w == waitReasonIOWait
 }
 
+// labEndTurn passes the turn to the next goroutine if gp is the holder.
 func labEndTurn(gp *g) {
 	if t := labHeld(gp); t != nil {
 		t.pass()
 	}
 }
 
-// labYield ends the turn of a runnable goroutine if it has called Gosched, or spins. It reports
-// whether it did.
+// labYield ends the turn of a runnable goroutine if it has called Gosched, or is busy-waiting. It
+// reports whether the turn ended.
 func labYield(gp *g, preempted bool) bool {
 	asked, over := !preempted && gp.lab.yields, labSliceOver.Load()
 	if asked {
@@ -155,13 +166,14 @@ func labYield(gp *g, preempted bool) bool {
 		}
 		t.spun = true
 	}
-	t.add(gp, labSpread) // after all that are ready now
+	t.add(gp, labSpread) // behind all goroutines that are runnable now
 	labSliceOver.Store(over)
 	t.pass()
 	return true
 }
 
-// labSwitch hands the turn to a coroutine, which draws as if it were its caller.
+// labSwitch transfers the turn during a coroutine switch. The target inherits the caller's random
+// state, so the two behave like one goroutine.
 func labSwitch(from, to *g) {
 	if r := labRunOf(to); r != nil && r.turns.holder.ptr() == from {
 		to.lab = from.lab

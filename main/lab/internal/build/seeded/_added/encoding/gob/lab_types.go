@@ -2,6 +2,7 @@ package gob
 
 import "runtime"
 
-// Types are numbered in the order in which a process first encodes them, and the numbers are part
-// of the encoding. So a run must not leave its types to the next one.
+// init registers gob's type tables, so that the test framework resets them between test runs. Gob
+// numbers types in the order of their first use, and the numbers are part of the encoding. Without
+// the reset, the bytes encoded in one run would depend on earlier runs.
 func init() { runtime.LabRegister("", &types, &idToTypeSlice, &typeInfoMap) }

@@ -2,7 +2,9 @@ package sysrand
 
 import "runtime"
 
-// labRead fills b from the run's seed. It reports false if there is none.
+// labRead fills b with deterministic pseudo-random bytes and returns true, if the calling
+// goroutine is part of a seeded test run or of package initialization. Otherwise it returns false,
+// and Read uses the operating system's generator.
 func labRead(b []byte) bool {
 	if !runtime.LabSeeded() {
 		return false

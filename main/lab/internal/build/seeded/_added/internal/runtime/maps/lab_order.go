@@ -5,9 +5,14 @@ import (
 	"unsafe"
 )
 
-// A map of more than one group is ordered by hashes, and the hash of a pointer differs from run to
-// run. An iterator over such a map copies the keys and orders them by when they were assigned.
+// This file makes the iteration order of maps reproducible. A map with more than one group of
+// slots is iterated in hash order, and the hash of a pointer differs between test runs. So if the
+// keys contain pointers, the iterator copies the keys and sorts them by when they were last
+// assigned.
 
+// labAssigned returns the sequence number of the latest assignment to the key with the given hash.
+// If now is true, it first records a new assignment. Package runtime implements it.
+//
 //go:linkname labAssigned
 func labAssigned(hash uintptr, now bool) uint64
 
@@ -20,7 +25,8 @@ func LabFixHash(key *[4]uintptr) {
 	}
 }
 
-// LabBeginAt sets where an iterator begins, before the first call of Next.
+// LabBeginAt derives the iterator's starting position from the random number x. It must be called
+// before the first call to Next.
 func (it *Iter) LabBeginAt(x uint64) { it.entryOffset, it.dirOffset = x, x>>32 }
 
 // labHasAddress reports whether the hash of a value may depend on an address.
@@ -44,27 +50,30 @@ func labHasAddress(t *abi.Type) bool {
 	return true
 }
 
+// labHash hashes key with a seed that depends only on the map's type.
 func labHash(typ *abi.MapType, key unsafe.Pointer) uintptr {
 	return typ.Hasher(abi.NoEscape(key), uintptr(unsafe.Pointer(typ)))
 }
 
-// labAssign notes an assignment to a key.
+// labAssign records an assignment to key, if the key's hash may depend on an address.
 func labAssign(typ *abi.MapType, key unsafe.Pointer) {
 	if labHasAddress(typ.Key) {
 		labAssigned(labHash(typ, key), true)
 	}
 }
 
+// A labKey is a copy of a map key, with the sequence number of its latest assignment.
 type labKey struct {
 	key      unsafe.Pointer
 	assigned uint64
 }
 
-// labOrdered, as Iter.dirIdx, says that Iter.group points to a []labKey. The compiler knows the
-// layout of Iter, so it can't get another field.
+// labOrdered is a special value of Iter.dirIdx, which means that Iter.group points to a sorted
+// []labKey. Existing fields are reused because the compiler depends on the layout of Iter.
 const labOrdered = -2
 
-// labOrder makes a new iterator independent of addresses.
+// labOrder switches a new iterator to assignment order, if its order would otherwise depend on
+// addresses.
 func (it *Iter) labOrder() {
 	if it.dirIdx < 0 || !labHasAddress(it.typ.Key) {
 		return
@@ -86,7 +95,8 @@ func (it *Iter) labOrder() {
 	it.dirIdx, it.group.data = labOrdered, unsafe.Pointer(list)
 }
 
-// labSort is a Shell sort: package slices depends on this one.
+// labSort sorts keys by sequence number, using Shell sort. Importing package slices would create
+// an import cycle.
 func labSort(keys []labKey) {
 	for gap := len(keys); gap > 1; {
 		gap = gap/3 + 1
