@@ -61,8 +61,8 @@ func (sc Scenario) addedFaultsSkipReason() string {
 	return ""
 }
 
-// countAddedFaults sets the counters of a run with added faults. A run that has neither failed nor
-// completed a check of progress is classed as inconclusive.
+// countAddedFaults sets the counters of a run with added faults. If the run did not fail, but
+// never verified that the system recovers from the faults, it is marked as inconclusive.
 func (res *result) countAddedFaults() {
 	res.markAddedFaults()
 	if res.endedCleanly() && res.Counters[contract.Recovered] == 0 {

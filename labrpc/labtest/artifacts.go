@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 
@@ -39,8 +40,9 @@ func (r *runner) tracePath(dir string) string {
 	return tracePath(dir, r.suite.Name, r.t.Name(), r.scenario.Name, r.seed)
 }
 
-// runName returns the prefix of a scenario's file names, such as "raft-TestBackup2B". For a subtest
-// it includes the parent's name, because several tests of a package may run the same suite.
+// runName returns the prefix of a scenario's file names, such as "raft-TestBackup2B". For a
+// subtest it includes the parent's name, because several tests of a package may run the same
+// suite.
 func runName(suite, test, scenario string) string {
 	if parent, isSubtest := strings.CutSuffix(test, "/"+scenario); isSubtest {
 		scenario = parent + "-" + scenario
@@ -83,7 +85,8 @@ func writePage(pagePath, tracePath string) error {
 	if err != nil {
 		return err
 	}
-	htmlFormat := view.Formats[0]
+	isHTML := func(format view.Format) bool { return format.Name == "html" }
+	htmlFormat := view.Formats[slices.IndexFunc(view.Formats, isHTML)]
 	writeErr := htmlFormat.Write(file, recorded, maxEvents)
 	return errors.Join(writeErr, file.Close())
 }

@@ -45,7 +45,8 @@ type batch struct {
 	stopped        atomic.Bool // set when no more seeds are needed
 	postponeNotice sync.Once
 
-	// postponed has, by index in trials, the first result of each seed whose check timed out.
+	// postponed holds the first result of each seed whose linearizability check timed out. It is
+	// indexed like trials.
 	postponed []*result
 
 	mu      sync.Mutex // guards the fields below
@@ -54,7 +55,8 @@ type batch struct {
 	printed bool       // whether a failure has been printed
 }
 
-// runTrials runs the given seeds and returns their results in order. It omits seeds in three cases:
+// runTrials runs the given seeds and returns their results in order. It omits seeds in three
+// cases:
 //
 //   - After a run hangs, no other seed starts, since other seeds would usually hang too.
 //   - Soon after a failure, no default seed starts, and no postponed seed is run again.
@@ -202,7 +204,7 @@ func (b *batch) finish(index int, res *result) {
 		b.shrinkIfFirst(index, res)
 	}
 	if violatedAsExpected && res.Failure != "" {
-		// Shrinking has reported the expected violation as a failure.
+		// Shrinking produced a failure report, but the violation is expected, so only log it.
 		b.t.Log("as it must be: " + res.Failure)
 		res.OK = true
 		res.Failure = ""
@@ -227,7 +229,8 @@ func (b *batch) shrinkIfFirst(index int, res *result) {
 	r.shrinkAndReport(res)
 }
 
-// store keeps a result. The first failure starts the timers that print a report and stop the batch.
+// store keeps a result. The first failure starts the timers that print a report and stop the
+// batch.
 func (b *batch) store(index int, res *result) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -18,9 +18,9 @@ import (
 // childVariable is the environment variable that marks the child process.
 const childVariable = "LAB_HELD_BACK"
 
-// fastRaceOptions are options for GORACE. They keep the race detector from sleeping for a second at
-// exit, and from mapping new shadow memory for each allocation of more than 64 KiB. The user's own
-// options are appended, and so override them.
+// fastRaceOptions are options for GORACE. They keep the race detector from sleeping for a second
+// at exit, and from mapping new shadow memory for each allocation of more than 64 KiB. The user's
+// own options are appended, and so override them.
 const fastRaceOptions = "atexit_sleep_ms=0 clear_shadow_mmap_threshold=16777216 "
 
 // reportWriter is the child's original standard output. It is nil in other processes.
@@ -29,7 +29,7 @@ var reportWriter io.Writer
 // setUpChild reads the parent's settings, and redirects the output. The child calls it at startup.
 func setUpChild() {
 	claimsDir = os.Getenv(claimsVariable)
-	// A test may start this binary again, and that process must not take itself for the child.
+	// A test may start this binary again, and that process must not act as the child.
 	_ = os.Unsetenv(childVariable)
 	_ = os.Unsetenv(claimsVariable)
 
@@ -79,7 +79,7 @@ func runChild(args []string, extraEnv ...string) (*childRun, error) {
 		_ = cmd.Process.Signal(sig)
 	}()
 
-	_ = cmd.Wait() // ProcessState says how the child has ended.
+	_ = cmd.Wait() // ProcessState has the exit status.
 	child.state = cmd.ProcessState
 	child.reported = reports.Len() > 0
 	return &child, nil

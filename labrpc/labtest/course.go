@@ -65,9 +65,10 @@ func LocalLinks(w *sim.World) {
 		Delay: labrpc.Uniform(20*time.Microsecond, 100*time.Microsecond)})
 }
 
-// decidesCourse reports whether the run's verdict stands for that of the course's own test: the
-// scenario is the course's, the code is not the reference, and the user has changed no faults.
-func (r *runner) decidesCourse() bool {
+// isCourseTest reports whether the run predicts the result of the course's own test: the scenario
+// reproduces that test, the code is not the reference implementation, and the faults are
+// unmodified.
+func (r *runner) isCourseTest() bool {
 	isUnmodified := r.plan == nil && r.faults == nil && r.addedFaults.IsZero()
 	return r.scenario.Course && r.suite.Foreign && isUnmodified
 }
@@ -85,7 +86,7 @@ func (res *result) passesCourse() bool {
 // original's inputs and speeds ([Scenario.Confirm]).
 func (r *runner) markIfBeyondCourse(failed *result) {
 	isMarked := failed.Counters[contract.BeyondCourse] > 0
-	if !r.decidesCourse() || isMarked || failed.Unmodelled != "" {
+	if !r.isCourseTest() || isMarked || failed.Unmodelled != "" {
 		return
 	}
 	rerun := func(body func(*sim.World)) *result {

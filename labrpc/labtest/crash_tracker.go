@@ -10,8 +10,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// A crashTracker finds the crashes that may have lost disk appends, because no Sync had followed
-// the appends. A node that acknowledges an unsynced append is a common cause of a wrong answer.
+// A crashTracker finds the crashes that may have lost unsynced disk appends. Acknowledging an
+// append before syncing it is a common cause of wrong answers.
 type crashTracker struct {
 	unsyncedAppends map[string]int // number of appends since the last Sync, by machine
 	lossyCrashes    []int          // event numbers of the crashes that may have lost appends
@@ -50,8 +50,9 @@ func (c *crashTracker) recordCrash(e sim.Event) int {
 	return unsynced
 }
 
-// markLastCrash highlights one crash in a report's timeline, no later than until: the last crash
-// that may have lost appends or, if there is none, the last other crash.
+// markLastCrash highlights one crash in a report's timeline, at or before the time until. It
+// prefers the last crash that may have lost appends, and reports whether there is one. Otherwise
+// it highlights the last other crash.
 func (c *crashTracker) markLastCrash(lines []trace.Told, until time.Duration) (lostAppends bool) {
 	if markLast(lines, c.lossyCrashes, until) {
 		return true

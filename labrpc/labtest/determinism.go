@@ -13,7 +13,7 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// determinismCheckInterval is the number of seeds for each seed that is run twice.
+// One in every determinismCheckInterval seeds is run twice, to check that it is deterministic.
 const determinismCheckInterval = 10
 
 // runsTwice reports whether the seed with the given index among the seeds of sc is checked for
@@ -35,8 +35,8 @@ func (s *Suite) runsTwice(sc Scenario, index int) bool {
 	return index%determinismCheckInterval == 0
 }
 
-// checkDeterminism runs a seed that has passed a second time. It marks res as failed unless the
-// second run passes with the same events.
+// checkDeterminism reruns a seed that passed with the given events. It marks res as failed unless
+// the second run also passes, with the same events.
 func (r *runner) checkDeterminism(res *result, events *eventLog) {
 	comparison := &runComparison{firstRun: events}
 	rerun := r.runOnce("", comparison.compareNext)
@@ -106,7 +106,7 @@ type divergence struct {
 // runEnded takes the place of an event in the shorter of two runs.
 var runEnded = contract.Say("(it had ended)")
 
-// compareNext takes the next event of the second run.
+// compareNext compares the next event of the second run with its counterpart in the first.
 func (c *runComparison) compareNext(second sim.Event) {
 	if c.divergence != nil {
 		return
@@ -146,7 +146,8 @@ func newDivergence(first, second sim.Event) *divergence {
 	return d
 }
 
-// asJSONValue converts a state of any type to the maps, slices and scalars that a trace would show.
+// asJSONValue converts a state of any type to the maps, slices and scalars that a trace would
+// show.
 func asJSONValue(state any) any {
 	const maxItems = 1 << 20 // practically unlimited
 	var value any

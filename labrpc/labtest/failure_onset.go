@@ -18,12 +18,12 @@ import (
 // after waiting ten seconds for clients that hang.
 type onset struct {
 	at time.Duration
-	// slack is how long after at a cause may still have occurred. A hang is dated from the client's
-	// request, but its cause may strike at any time until the answer is due.
+	// slack is the period after the onset in which its cause may still lie. A hang is dated from
+	// the client's request, but may be caused at any time until the answer is due.
 	slack time.Duration
 }
 
-// minHang is how long a client must have tried in vain to count as hanging.
+// minHang is how long a client must go without an answer to count as hanging.
 const minHang = time.Second
 
 // An onsetTracker records the progress of a run, in order to find the onset of its failure.
@@ -32,7 +32,7 @@ type onsetTracker struct {
 	calls      []clientStep // steps of the clients' RPCs; used only if there are no operations
 
 	changeTimes []time.Duration // times at which a node wrote to disk or reported a new state
-	lastReport  map[string]any  // the state that each node has reported last
+	lastReport  map[string]any  // the latest state reported by each node
 }
 
 // A clientStep is the beginning or the end of a client's request.

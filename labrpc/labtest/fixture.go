@@ -14,15 +14,16 @@ import (
 type Spec[S, C any] struct {
 	Name, Doc, Paper string
 
-	Course    bool
-	Needs     []Ability
-	Parts     []contract.Part
-	Seeds     int           // 0 means [Fixture.Seeds]
-	Limit     time.Duration // 0 means [Fixture.Limit]
-	Skip      string
-	SkipCause contract.Cause
-	Stalls    sim.Stalls
+	Course    bool            // whether the scenario reproduces a test of the MIT course
+	Needs     []Ability       // the optional features that the implementation must have
+	Parts     []contract.Part // the parts of the lab that the scenario tests
+	Seeds     int             // 0 means [Fixture.Seeds]
+	Limit     time.Duration   // 0 means [Fixture.Limit]
+	Skip      string          // if not empty, the reason for skipping the scenario
+	SkipCause contract.Cause  // classifies Skip
+	Stalls    sim.Stalls      // how goroutines are delayed
 
+	// NoAddedFaults, if not empty, is the reason for skipping the scenario under -lab.inject.
 	NoAddedFaults string
 
 	// ForeignSeeds, if not 0, replaces Seeds for implementations other than the reference. Use it

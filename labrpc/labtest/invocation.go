@@ -11,8 +11,9 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// An invocation holds the state that all scenarios of one test process share, and prints the totals
-// when the last test ends. Scenarios are parallel tests, so all have begun before the first ends.
+// An invocation holds the state that all scenarios of one test process share, and prints the
+// totals when the last test ends. Scenarios are parallel tests, so all have begun before the first
+// ends.
 type invocation struct {
 	hasViolation          atomic.Bool  // whether a run has failed a check
 	hasUnexplainedFailure atomic.Bool  // whether a test has failed without a failed run
@@ -28,8 +29,8 @@ type invocation struct {
 // thisInvocation is the invocation of the current process.
 var thisInvocation = invocation{counterSums: map[string]int64{}}
 
-// register keeps the invocation open until t ends. If t is the last test to end, and [Main] is not
-// used, t fails when the invocation as a whole does.
+// register delays the totals until t ends. If t is the last test to end and [Main] is not used, a
+// false result of [invocation.end] fails t.
 func (in *invocation) register(t *testing.T) {
 	in.begin()
 	t.Cleanup(func() {
@@ -40,7 +41,7 @@ func (in *invocation) register(t *testing.T) {
 	})
 }
 
-// begin keeps the invocation open until a matching call of end.
+// begin delays the totals until a matching call of end.
 func (in *invocation) begin() {
 	in.mu.Lock()
 	defer in.mu.Unlock()

@@ -14,13 +14,13 @@ import (
 // cause.
 
 // manyReplies is the number of replies to clients after which a late message is no longer recent.
-// An older message is an unlikely cause, although it may have damaged a key or a replica that
-// nobody has read since.
+// An older message is an unlikely cause, although it may have damaged a key or a replica that has
+// not been read since.
 const manyReplies = 20
 
 // causeOfAnswer returns the late message that most likely led to a wrong answer, which a server
-// sent at repliedAt. It considers only messages that their own sender has overtaken. The suspects
-// are, in order of preference:
+// sent at repliedAt. It considers only messages overtaken by a newer one from the same sender. The
+// suspects are, in order of preference:
 //
 //  1. a recent message that contains the answer;
 //  2. a recent message that changed its receiver;
@@ -57,15 +57,15 @@ func (l *lateTracker) causeOfAnswer(
 }
 
 const (
-	// lateFactor is how many times the median transit time a message must take to be much too late.
+	// lateFactor is the multiple of the median transit time from which a delay is abnormal.
 	lateFactor = 10
 	// maxCauseAge is the longest time by which a suspect may precede the onset of a failure.
 	maxCauseAge = 2 * time.Second
 )
 
 // causeOfFailure returns the late message that most likely led to v, a failure other than a wrong
-// answer. The message must have arrived much too late, and must have changed its receiver shortly
-// before the [onset] of the failure. If there is no such message, the result is nil.
+// answer. The message must have had an abnormal delay, and must have changed its receiver's state
+// shortly before the [onset] of the failure. If there is no such message, the result is nil.
 func (l *lateTracker) causeOfFailure(v *sim.Violation) *lateMessage {
 	if len(l.messages) == 0 || v.Failure.Undecided {
 		return nil
@@ -86,9 +86,9 @@ func (l *lateTracker) causeOfFailure(v *sim.Violation) *lateMessage {
 // suspectsBefore returns the late messages that took at least minTransit, and changed their
 // receivers shortly before start.
 //
-// On a network that reorders all the time, some harmless message would always qualify. So a method
-// counts as tolerant once the run has survived a late message for it, and its messages are then
-// suspects only after a [longTransit], or if they arrive at the very onset.
+// On a network that reorders constantly, some harmless message would always qualify. An RPC method
+// therefore counts as tolerant of delays once the run has survived one of its late messages. Its
+// messages are then suspects only after a [longTransit], or if they arrive exactly at the onset.
 func (l *lateTracker) suspectsBefore(start onset, minTransit time.Duration) []*lateMessage {
 	var suspects []*lateMessage
 	isTolerant := map[string]bool{}
@@ -112,7 +112,8 @@ func (l *lateTracker) suspectsBefore(start onset, minTransit time.Duration) []*l
 	return suspects
 }
 
-// arrivedShortlyBefore reports whether little time and few replies separate message from start.
+// arrivedShortlyBefore reports whether message arrived at most maxCauseAge, and fewer than
+// manyReplies replies, before start. An arrival up to start.slack after start also counts.
 func (l *lateTracker) arrivedShortlyBefore(message *lateMessage, start onset) bool {
 	if message.arrived > start.at {
 		return message.arrived <= start.at+start.slack
@@ -154,5 +155,6 @@ func (m *lateMessage) storyLine(repliesSince int, isSuspect bool) trace.Told {
 		text = contract.Say("gets a late message, a possible cause: %s, which %s sent at %s",
 			content, m.sender, trace.Stamp(m.sent))
 	}
-	return withText(trace.Told{At: m.arrived, Who: m.receiver, Seq: m.seq, Blamed: isSuspect}, text)
+	return withText(trace.Told{At: m.arrived, Who: m.receiver, Seq: m.seq, Blamed: isSuspect},
+		text)
 }

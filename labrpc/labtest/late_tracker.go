@@ -13,8 +13,8 @@ import (
 
 // A lateTracker finds the late messages of a run. A message is late if a newer message from the
 // same sender has reached the receiver first. After a [longTransit] between two servers, a newer
-// message from any other server suffices. Protocols often fail because they treat a late message as
-// current. Messages to clients are not tracked.
+// message from any other server suffices. Protocols often fail because they treat a late message
+// as current. Messages to clients are not tracked.
 type lateTracker struct {
 	sentAt     map[messageID]time.Duration
 	newest     map[route]time.Duration    // send time of the newest message that has arrived
@@ -22,7 +22,7 @@ type lateTracker struct {
 	messages   []*lateMessage             // the late messages, in order of arrival
 
 	transitTimes []time.Duration // how long each message took to arrive
-	progress     onsetTracker
+	progress     onsetTracker    // finds the time at which the run began to go wrong
 }
 
 // longTransit is a transit time that is abnormal on any simulated network.
@@ -39,7 +39,7 @@ type messageID struct {
 	callNumber uint64
 }
 
-// A lateMessage is a message that a newer one has overtaken.
+// A lateMessage is a message that was overtaken by a newer one.
 type lateMessage struct {
 	labrpc.Event // the network's event for the arrival
 	route
@@ -109,8 +109,8 @@ func (l *lateTracker) recordArrival(e *labrpc.Event, id messageID, now time.Dura
 	})
 }
 
-// hasNewerFromServer reports whether receiver has got a message that a server sent after the given
-// time.
+// hasNewerFromServer reports whether receiver has already received a message that any server sent
+// after the given time.
 func (l *lateTracker) hasNewerFromServer(receiver string, sent time.Duration) bool {
 	for direction, newest := range l.newest {
 		if direction.receiver == receiver && !fault.IsClient(direction.sender) && newest > sent {

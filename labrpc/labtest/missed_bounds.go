@@ -7,10 +7,10 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// The MIT course's tests set bounds on time and on the number of RPCs. Even correct code misses one
-// occasionally, for example after several split votes. Such a miss is forgiven if it is rare, which
-// the runner measures on a sample of other seeds, the control seeds. They are fixed, so that the
-// verdict on a seed does not depend on which other seeds the user has chosen.
+// The MIT course's tests set bounds on time and on the number of RPCs. Even correct code misses
+// one occasionally, for example after several split votes. Such a miss is forgiven if it is rare,
+// which the runner measures on a sample of other seeds, the control seeds. They are fixed, so that
+// the verdict on a seed does not depend on which other seeds the user has chosen.
 const (
 	firstControlSeed = 1001
 	minControlSeeds  = 10 // the sample size if no control seed misses a bound
@@ -33,11 +33,13 @@ func BadLuck(w *sim.World) bool {
 	return w.Counter(countBoundsWaived) > 0
 }
 
-// rerunIfRareMiss decides whether a run has failed only through a rare miss of a bound. If so, it
-// returns the result of running the seed with the bounds waived. Otherwise it returns nil.
+// rerunIfRareMiss decides whether a run failed only through a rare miss of a bound. If so, it
+// returns the result of running the seed with the bounds waived. Otherwise it returns nil. twice
+// requests a check of determinism, as in [runner.run].
 func (r *runner) rerunIfRareMiss(failed *result, twice bool) *result {
-	missedBound := failed.Counters[countBoundsMissed] > 0 && failed.Counters[countBoundsWaived] == 0
-	if failed.violation == nil || !missedBound || !r.decidesCourse() {
+	missedBound := failed.Counters[countBoundsMissed] > 0 &&
+		failed.Counters[countBoundsWaived] == 0
+	if failed.violation == nil || !missedBound || !r.isCourseTest() {
 		return nil
 	}
 	if len(failed.outcome.Stalls) > 0 {
@@ -62,7 +64,7 @@ func (r *runner) rerunIfRareMiss(failed *result, twice bool) *result {
 	}
 
 	res := lenient.run(twice)
-	if res.passesCourse() { // Nondeterministic code may fail although the probe has passed.
+	if res.passesCourse() { // Nondeterministic code may fail although the probe passed.
 		res.Counters[contract.Unlucky] = 1
 		res.Counters[contract.ControlSeeds] = sample.runs
 		res.Counters[contract.FailedControls] = sample.misses

@@ -9,8 +9,9 @@ import (
 // A quota keeps a scenario from passing vacuously. It is a minimum for the sum of a counter over
 // all default seeds, such as 20 elections in 10 seeds.
 
-// unmetQuotas returns a message for each quota that results miss. If only a fraction of the default
-// seeds has run, the same fraction of each quota applies, rounded up. Other seeds don't count.
+// unmetQuotas returns a message for each quota that the results fail to meet. If only some of the
+// default seeds ran, each quota is scaled down in proportion, and rounded up. Seeds beyond the
+// default ones are ignored.
 func unmetQuotas(sc Scenario, results []*result) []string {
 	defaultSeeds := int64(max(sc.Seeds, 1))
 	var defaultRuns []*result
@@ -39,8 +40,8 @@ func unmetQuotas(sc Scenario, results []*result) []string {
 	return unmet
 }
 
-// needsMoreSeeds reports whether results allow no verdict yet: no run has failed, but all runs were
-// inconclusive or a quota is unmet.
+// needsMoreSeeds reports whether results allow no verdict yet: no run has failed, but all runs
+// were inconclusive or a quota is unmet.
 func needsMoreSeeds(sc Scenario, results []*result) bool {
 	if anyFailed(results) {
 		return false

@@ -8,9 +8,9 @@ import (
 	"6.824/labrpc/labtest/fault"
 )
 
-// runForRaces runs one seed of a scenario that looks for data races (see sim.FreeRun). The order of
-// its goroutines is not controlled, so the run has no trace and no digest, and ignores faults from
-// the command line. The race detector itself reports a race and fails the test.
+// runForRaces runs one seed of a scenario that looks for data races (see sim.FreeRun). The order
+// of its goroutines is not controlled, so the run has no trace and no digest, and ignores faults
+// from the command line. The race detector itself reports a race and fails the test.
 func (r *runner) runForRaces() *result {
 	r.addedFaults = fault.Added{}
 	r.faults = nil
@@ -20,7 +20,7 @@ func (r *runner) runForRaces() *result {
 	res := r.runOnce("", nil)
 	res.WallNS = time.Since(began).Nanoseconds()
 	res.Digest = ""
-	res.Overall = nil
+	res.Overall = nil // Quotas on counters do not apply.
 
 	violation := res.violation
 	if res.isFrozen() {
@@ -46,7 +46,8 @@ func (r *runner) runForRaces() *result {
 	return res
 }
 
-// skipWithoutRace replaces a scenario that looks for data races, in a binary built without -race.
+// skipWithoutRace is run in place of a scenario that looks for data races, if the binary was built
+// without -race.
 func skipWithoutRace(t *testing.T) {
 	// A skip under -lab.list would make the lab command list the scenario as untested every time.
 	if !*flags.list {

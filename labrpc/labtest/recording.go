@@ -97,7 +97,7 @@ func (t *traceFile) Event(e *sim.Event, message *labrpc.Event) {
 		t.stateBuf = trace.AppendValue(t.stateBuf[:0], e.State, maxStateItems)
 		line.State = t.stateBuf
 	}
-	// Reports may cite stalls and findings, so these keep their translatable text.
+	// Reports may cite goroutine delays and detected misbehavior, so keep their translatable text.
 	isStall := e.Kind == trace.Shown && e.Text == trace.Stalled
 	if isStall || e.Finding != "" {
 		line.Words = e.Words

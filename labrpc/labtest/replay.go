@@ -11,8 +11,8 @@ import (
 
 // This file replays a case, which is a file that reproduces one failure: see [shrink.Case].
 
-// replay runs the case at path and reports the result to t. It skips t if the case belongs to
-// another scenario than sc.
+// replay runs the case at path and reports the result to t. It skips t if the case does not belong
+// to sc.
 func (s *Suite) replay(t *testing.T, sc Scenario, path string) {
 	t.Helper()
 	c, err := shrink.LoadFile(path)
@@ -132,8 +132,9 @@ func (r *runner) reportCase(c *shrink.Case, res *result) {
 // reportText returns report in English, without the final newline.
 func reportText(report *contract.Report) string { return strings.TrimSuffix(report.In(nil), "\n") }
 
-// rerunForStory runs a failed case again, and returns its story in two lengths. It also copies the
-// details that only the second run collects to the violation of failed.
+// rerunForStory runs a failed case again, and returns an abridged and a complete version of its
+// story. It also adds details that only the second run collects, such as quoted code, to
+// failed.violation.
 func (r *runner) rerunForStory(c *shrink.Case, failed *result) (short, whole contract.Field) {
 	timeline, rerun := r.runWithStory(c, "")
 	short = timeline.screenful(rerun)
@@ -149,7 +150,7 @@ func (r *runner) rerunForStory(c *shrink.Case, failed *result) (short, whole con
 	return short, whole
 }
 
-// runWithStory runs c, and returns its concluded story and its result. It writes a trace to
+// runWithStory runs c, and returns its finished story and its result. It writes a trace to
 // traceDir, unless that is empty.
 func (r *runner) runWithStory(c *shrink.Case, traceDir string) (*story, *result) {
 	var timeline *story
@@ -162,7 +163,7 @@ func (r *runner) runWithStory(c *shrink.Case, traceDir string) (*story, *result)
 
 		replayer := *r
 		replayer.plan = &c.Plan
-		replayer.shownSink = timeline.addEvent
+		replayer.displaySink = timeline.addEvent
 		return replayer.runOnce(traceDir, timeline.addEvent)
 	})
 	timeline.conclude(res)
@@ -170,7 +171,7 @@ func (r *runner) runWithStory(c *shrink.Case, traceDir string) (*story, *result)
 }
 
 // compareDigests returns a message that compares a replay's digest (the hash of its events) with
-// the digest that is saved in c.
+// the digest saved in c. failed says whether the replay failed a check.
 func compareDigests(c *shrink.Case, digest string, failed bool) contract.Message {
 	switch {
 	case c.Digest == "":

@@ -22,8 +22,8 @@ type evidence struct {
 	faults          string // path of the fault schedule, for -lab.faults
 }
 
-// newReport returns a report on the first violation of the run that ended with v. If v is a later
-// violation, it is reported as a consequence.
+// newReport returns the report for a run that ended with v. If the run had continued past an
+// earlier violation, the report is about that one, and lists v as a consequence.
 func newReport(title contract.Message, v *sim.Violation) *contract.Report {
 	report := &contract.Report{Title: title, Failure: firstViolation(v).Failure}
 	if v.Earlier == nil {

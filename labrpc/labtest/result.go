@@ -12,7 +12,8 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// A result is the result of one run. The embedded part is what -lab.results writes.
+// A result holds the verdict, statistics and report of one run. The embedded part is what
+// -lab.results writes.
 type result struct {
 	contract.Result
 	outcome   *sim.Outcome   // the simulator's record; dropped when the seed is finished
@@ -29,7 +30,8 @@ type result struct {
 	servers     int            // number of servers
 	bytes       int64          // number of bytes that the network has carried
 
-	// lateMessages is set only in a traced run of a suite that does not describe its own events.
+	// lateMessages tracks overtaken messages as possible causes of a failure. It is set only in a
+	// traced run of a suite without [Suite.Tell] and [Suite.TellsFaults].
 	lateMessages *lateTracker
 
 	// story is the timeline for the report. It may be empty: see [runner.finishTrace].
@@ -101,7 +103,7 @@ func (res *result) fail(r *runner, v *sim.Violation, ev evidence) {
 	res.OK = false
 	res.violation = v
 	res.evidence = ev
-	delete(res.Counters, res.coverageCounter())
+	delete(res.Counters, res.coverageCounter()) // Failed runs are totaled separately.
 	res.Class = classOf(v.Check)
 	res.Check = v.Check
 	res.Page = ev.page
@@ -115,7 +117,8 @@ func (res *result) addFields(fields ...contract.Field) {
 	res.Failure = res.Report.In(nil)
 }
 
-// replaceEventsWithStory replaces the list of last events in the report by res.story, if it is set.
+// replaceEventsWithStory replaces the list of last events in the report by res.story, if it is
+// set.
 func (res *result) replaceEventsWithStory() {
 	if res.story.Lines == nil {
 		return
@@ -145,7 +148,7 @@ func (res *result) firstFailedCheck() string {
 }
 
 // wrongAnswer returns the operation whose answer is not linearizable. It returns nil for any other
-// failure, and for a run without lateMessages, whose story does not look for causes.
+// failure, and if the run did not track possible causes (res.lateMessages is nil).
 func (res *result) wrongAnswer() *linear.Operation {
 	v := firstViolation(res.violation)
 	if res.lateMessages == nil || v == nil {

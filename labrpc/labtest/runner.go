@@ -25,11 +25,12 @@ type runner struct {
 
 	// reproOverride, if not empty, replaces the command that reports give for reproducing the run.
 	reproOverride string
-	// shownSink, if not nil, receives the events that are recorded only for readers.
-	shownSink func(sim.Event)
+	// displaySink, if not nil, receives the display-only events, which checks don't see.
+	displaySink func(sim.Event)
 	// checkTime, if not zero, shortens the time limit of the linearizability check.
 	checkTime time.Duration
-	// stopAtFirstViolation overrides [runner.continuesAfterViolation].
+	// stopAtFirstViolation ends the run at any failed check, even one that the MIT course's test
+	// does not make.
 	stopAtFirstViolation bool
 }
 
@@ -41,8 +42,8 @@ func (r *runner) label() string {
 	return fmt.Sprintf("%s/%s seed=%d", r.suite.Name, displayName(r.scenario.Name), r.seed)
 }
 
-// run runs the seed and judges the outcome. A failing seed is run again to record a trace. If twice
-// is true, a passing seed is run again to check that it is deterministic.
+// run runs the seed and judges the outcome. A failing seed is run again to record a trace. If
+// twice is true, a passing seed is run again to check that it is deterministic.
 func (r *runner) run(twice bool) *result {
 	began := time.Now()
 	var events eventLog
@@ -134,7 +135,7 @@ func (r *runner) runOnce(traceDir string, sink func(sim.Event)) *result {
 	// Late messages are tracked only for a report's timeline, and not if the suite writes its own.
 	sc := r.scenario
 	var lateMessages *lateTracker
-	hasStory := isTraced || r.shownSink != nil
+	hasStory := isTraced || r.displaySink != nil
 	if hasStory && r.suite.Tell == nil && !r.suite.TellsFaults {
 		lateMessages = &lateTracker{}
 		sc = withSetup(sc, lateMessages.watch)

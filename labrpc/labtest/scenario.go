@@ -51,7 +51,8 @@ type Scenario struct {
 	// [Suite.Stages].
 	Parts []contract.Part
 
-	// body is the function to which reports point if Run is only a wrapper. It may be nil.
+	// body is the function whose source position reports show, if Run only wraps it. It may be
+	// nil.
 	body any
 }
 

@@ -14,7 +14,7 @@ import (
 )
 
 // shrinkGracePeriod is how long runs may continue after -lab.budget is used up, so that the
-// shrinker can still tidy its best case.
+// shrinker can finish simplifying the smallest failing run (the "case") that it has found.
 const shrinkGracePeriod = 2 * time.Second
 
 // shrinkAndReport looks for a smaller run with the same failure. If it finds one, it replaces the
@@ -34,7 +34,7 @@ func (r *runner) shrinkAndReport(res *result) {
 	}
 }
 
-// reportShrinkError tells the user why shrinking has failed.
+// reportShrinkError tells the user why shrinking failed.
 func (res *result) reportShrinkError(r *runner, err error) {
 	if res.Report == nil { // An expected violation (see [Scenario.Breaks]) has no report.
 		r.t.Errorf("-lab.shrink: %v", err)

@@ -40,7 +40,7 @@ func (r *runner) simConfig(isTraced bool) sim.Config {
 		Span:   r.suite.Span,
 		Swarm:  r.suite.swarmGenerators(),
 
-		Shown:   r.shownSink,
+		Shown:   r.displaySink,
 		Inspect: r.suite.isInspectable(),
 	}
 	config.MaxCPU, config.MaxMemory = r.budget(isTraced)
@@ -100,8 +100,9 @@ func (s *Suite) isInspectable() bool {
 	if race.Enabled {
 		return false // The detector can't see that the reads precede the next wake-up.
 	}
-	// Concurrent runs may share data, so runs must be sequential, as those of course code always
-	// are. A worker of [ParallelMain] does not count, since using workers must change no verdict.
+	// Concurrent runs may share data, so reading is safe only if runs are sequential: for course
+	// code, or with a single thread. The single-threaded workers of [ParallelMain] are excluded,
+	// so that a test gets the same verdict with and without workers.
 	isWorker := claimsDir != ""
 	return s.isCourseCode || (runtime.GOMAXPROCS(0) == 1 && !isWorker)
 }

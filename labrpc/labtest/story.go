@@ -23,15 +23,16 @@ type story struct {
 
 	// replayed is true if the clients' requests come from a saved case, not from the scenario.
 	replayed bool
-	// scenarioTellsFaults is the value of [Suite.TellsFaults].
+	// scenarioTellsFaults is true if the scenario writes its own lines about faults.
 	scenarioTellsFaults bool
 
 	clients    clientIndex
-	crashes    *crashTracker // nil if the suite has its own storyteller
+	crashes    *crashTracker // nil if the suite describes events itself: see [Suite.Tell]
 	stallCount int           // number of goroutine stalls so far
-	showsCause bool          // whether [lateTracker.causeOfFailure] has contributed a line
+	showsCause bool          // whether a line shows a late message as a possible cause
 
-	// backdated identifies, by their field Words, the lines that insertBackdated has added.
+	// backdated is the set of lines added by insertBackdated. The key is a line's Words pointer,
+	// which, unlike its index, survives insertions.
 	backdated map[*contract.Message]bool
 }
 
@@ -42,11 +43,13 @@ const (
 	labelViolation  = "BROKEN"
 )
 
-// maxMajorStalls is the number of goroutine stalls whose lines are not minor. A shrunk run has no
-// more stalls than this.
+// maxMajorStalls is the number of goroutine stalls that get a regular line. The lines of further
+// stalls are minor, which means that a long story drops them first. A shrunk run has no more
+// stalls than this.
 const maxMajorStalls = 5
 
-// newStory returns an empty story. tell is the suite's storyteller (see [Suite.Tell]), or nil.
+// newStory returns an empty story. tell describes events in the suite's terms (see [Suite.Tell]),
+// and may be nil. replayed says whether the clients' requests come from a saved case.
 func newStory(tell func(sim.Event) string, replayed bool) *story {
 	s := &story{
 		storyteller: storyteller{tell: tell},
@@ -116,8 +119,8 @@ func (s *story) addCrash(e sim.Event) {
 	s.addLine(crashLine(e, appendsAtRisk))
 }
 
-// addAnnotation adds an event of the kind [trace.Shown], which is recorded only for readers. The
-// Text of such an event is its subtype, and its State is the content.
+// addAnnotation adds a display-only event, of the kind [trace.Shown]. The Text of such an event is
+// its subtype, and its State is the content.
 func (s *story) addAnnotation(e sim.Event) {
 	switch e.Text {
 	case trace.Fields, trace.Sampled:

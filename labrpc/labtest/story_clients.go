@@ -23,7 +23,7 @@ type operationID struct {
 type clientIndex struct {
 	pending     map[string]operationID        // the operation that awaits its answer
 	repliers    map[string][]string           // the servers that replied to the pending operation
-	queued      map[string][]contract.Message // replayed requests behind the pending operation
+	queued      map[string][]contract.Message // replayed requests that have yet to begin
 	requestLine map[string]int                // the index of the latest replayed request's line
 
 	// operationLines has the indexes of the lines with each operation's call, its latest failed

@@ -56,14 +56,15 @@ func (s *story) markWrongAnswer(answer *linear.Operation, late *lateTracker) {
 		lostAppends = s.crashes.markLastCrash(s.lines, repliedAt)
 	}
 
-	// Lost appends are the likelier cause, so beside them a message must have changed its receiver.
+	// Lost disk appends are the likelier cause. If there are any, show a late message only if it
+	// changed its receiver's state.
 	message, isSuspect := late.causeOfAnswer(answer.Output, repliedAt, lostAppends)
 	if message != nil {
 		s.insertInEventOrder(message.storyLine(late.repliesBetween(message, repliedAt), isSuspect))
 	}
 }
 
-// insertInEventOrder inserts line at the position that the number of its event gives.
+// insertInEventOrder inserts line so that the lines stay sorted by event number.
 func (s *story) insertInEventOrder(line trace.Told) {
 	i := sort.Search(len(s.lines), func(i int) bool { return s.lines[i].Seq >= line.Seq })
 	s.lines = slices.Insert(s.lines, i, line)
@@ -88,8 +89,8 @@ func violationLine(v *sim.Violation, text contract.Message) trace.Told {
 	return withText(trace.Told{At: v.At, Who: labelViolation, Seq: v.Seq}, text)
 }
 
-// triggeringEvent returns the last event at the instant of v, ignoring state reports. There is
-// none if the check failed at a quiet moment, as after a timeout.
+// triggeringEvent returns the last event at the instant of v, ignoring state reports. It returns
+// false if nothing happened at that instant, as when a timeout expired.
 func triggeringEvent(v *sim.Violation) (sim.Event, bool) {
 	for _, e := range slices.Backward(v.Last) {
 		if e.At < v.At {
@@ -130,7 +131,8 @@ func (s *story) tail(res *result) contract.Field {
 	return unranked.field(res, storyTailLines)
 }
 
-// field returns at most maxLines lines of a concluded story, as a field of a report.
+// field returns at most maxLines lines of a concluded story, as a field of a report. If the run
+// did not reproduce the failure, it appends a line that says so.
 func (s *story) field(res *result, maxLines int) contract.Field {
 	field := contract.Field{Label: contract.StoryField, Lines: trace.Lines(s.lines, maxLines)}
 	if res.violation == nil {

@@ -117,8 +117,8 @@ func describeFaultText(faultText string) contract.Message {
 // annotationText returns the content of an event of the kind [trace.Shown].
 func annotationText(e sim.Event) contract.Message { return translatable(e, fmt.Sprint(e.State)) }
 
-// translatable returns the translatable message that e carries, if it reads as text in English.
-// Otherwise it returns text verbatim.
+// translatable returns e.Words, the event's translatable message, if its English form equals text.
+// Otherwise it returns text as an untranslatable message.
 func translatable(e sim.Event, text string) contract.Message {
 	if e.Words != nil && e.Words.String() == text {
 		return *e.Words

@@ -46,7 +46,7 @@ func (s *Suite) Run(t *testing.T) {
 func (s *Suite) Test(t *testing.T) {
 	t.Helper()
 	beginTest(t)
-	claimed := claim(t.Name())
+	claimed := claim(t.Name()) // Under [ParallelMain], only one process may run each test.
 	if !claimed {
 		t.Skip("another process runs it")
 	}
@@ -161,7 +161,8 @@ func (s *Suite) runAndReportSeeds(t *testing.T, sc Scenario, faults fault.Schedu
 	s.reportResults(t, sc, results)
 }
 
-// runSeeds runs the selected seeds of sc, and then spare seeds until the results are conclusive.
+// runSeeds runs the selected seeds of sc. While their results are inconclusive, it runs the
+// remaining default seeds, one at a time. faults, if not nil, replaces the scenario's faults.
 func (s *Suite) runSeeds(t *testing.T, sc Scenario, faults fault.Schedule) []*result {
 	selected, spare := s.selectTrials(t, sc)
 	results := s.runTrials(t, sc, faults, selected)

@@ -27,8 +27,11 @@ func (r *runner) startTrace(dir string) (*traceFile, error) {
 }
 
 // finishTrace completes and closes a run's trace. After a violation it also sets res.story, the
-// timeline for the report: a screenful if the story is concise or leads up to a wrong answer.
-// Otherwise the report gets the end of the story, under go test or if the story shows a cause.
+// timeline for the report.
+//
+// The report gets a full screen of the timeline if the suite writes its own ([Suite.TellsFaults]),
+// or if the failure is a wrong answer. Otherwise it gets only the last lines, and with
+// -lab.results only if they show a possible cause.
 func (r *runner) finishTrace(recording *traceFile, res *result) error {
 	recording.story.conclude(res)
 	failed := res.violation != nil
@@ -89,8 +92,9 @@ func (r *runner) collectEvidence(failed *result) evidence {
 	return files
 }
 
-// maxEventsAfterViolation is the number of events after a run's first violation above which the
-// trace ends at that violation. A bug may set off a storm of retries that takes minutes to trace.
+// maxEventsAfterViolation limits the tracing of a run that continues after its first violation. If
+// more events than this follow, the trace stops at the violation. A bug may set off a storm of
+// retries that would take minutes to trace.
 const maxEventsAfterViolation = 100_000
 
 // traceFailure runs a failed seed again to write its trace to dir, and adds the details from that
@@ -99,7 +103,7 @@ func (r *runner) traceFailure(dir string, failed *result) contract.Message {
 	tracer := *r
 	tracer.checkTime = 0
 	if failed.isUndecided() {
-		tracer.checkTime = timing.firstCheck // The full time would only run out again.
+		tracer.checkTime = timing.firstCheck // The linearizability check would time out again.
 	}
 
 	first := firstViolation(failed.violation)

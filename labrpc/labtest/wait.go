@@ -6,9 +6,9 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// A Wait times a scenario's wait for a condition on which the suite sets a deadline, although the
-// MIT course's own test sets none. Missing the deadline fails the run, but counts against the
-// course's test only if the wait seems endless.
+// A Wait tracks how long a scenario has been waiting for a condition. It is for deadlines that the
+// suite sets but the MIT course's original test does not. Missing such a deadline fails the run,
+// but counts as a failure of the course's test only if the wait seems endless.
 type Wait struct {
 	w           *sim.World
 	began       time.Duration
@@ -16,8 +16,9 @@ type Wait struct {
 }
 
 // maxOverdueCalls is the number of RPCs after which an overdue [Wait] is considered endless.
-// Servers that merely wait for a long timeout make few calls. Clients that retry in vain make many,
-// and since each retry lengthens the log, two minutes of retries can take hours to simulate.
+// Servers that merely wait for a long timeout make few calls. Clients stuck in a retry loop make
+// many, and since each retry lengthens the Raft log, two minutes of retries can take hours to
+// simulate.
 const maxOverdueCalls = 5000
 
 // BeginWait returns a wait that begins now.
@@ -29,9 +30,9 @@ func BeginWait(w *sim.World) Wait {
 func (t Wait) Lasted() time.Duration { return t.w.Now() - t.began }
 
 // Fail reports, with [sim.World.FailBeyond], that the wait has missed the suite's deadline. The
-// caller must continue to wait, and call Fail again periodically. Once the run exceeds the course's
-// time limit, or thousands of RPCs have not ended the wait, the course's test counts as failed too,
-// and Fail does not return.
+// caller must continue to wait, and call Fail again periodically. Once the run exceeds the
+// course's time limit, or thousands of RPCs have not ended the wait, the course's test counts as
+// failed too, and Fail does not return.
 func (t Wait) Fail(check sim.Check, format string, args ...any) {
 	if t.failsCourse() {
 		t.w.FailAndExit(check, format, args...)

@@ -31,7 +31,8 @@ const maxWorkers = 8
 // claimsVariable is the environment variable that passes claimsDir to the processes.
 const claimsVariable = "LAB_CLAIMS"
 
-// claimsDir is the directory in which the processes claim work, or "" if there is only one process.
+// claimsDir is the directory in which the processes claim work, or "" if there is only one
+// process.
 var claimsDir string
 
 // claim reports whether this process is the first to claim the named work. A claim is the atomic
@@ -115,7 +116,7 @@ func runWorkers(suite *Suite) (*childRun, error) {
 
 // mergeRuns returns a run with the output of all runs, and with the most severe exit status.
 func mergeRuns(runs []*childRun) *childRun {
-	// These lines of package testing are true only of the process that printed them.
+	// Drop each child's own verdict, which does not apply to the merged run.
 	verdicts := []string{"PASS\n", "FAIL\n", "testing: warning: no tests to run\n"}
 
 	merged := &childRun{state: runs[0].state}

@@ -8,12 +8,12 @@ import (
 	"6.824/labrpc/labtest/internal/checks"
 )
 
-// Added faults are the faults that a user adds to every scenario with -lab.inject. The functions in
-// this file summarize runs with such faults. Each takes the runs' counters, summed by name.
+// Added faults are the faults that a user adds to every scenario with -lab.inject. The functions
+// in this file summarize runs with such faults. Each takes the runs' counters, summed by name.
 
 // Keys of [Result.Counters] in a run with added faults.
 const (
-	// Disturbed is 1 in every such run.
+	// Disturbed is 1 in every run with added faults, so its sum is the number of such runs.
 	Disturbed = "runs with added faults"
 	// Work counts the operations that were answered during the faults. If the scenario records no
 	// operations, it counts the messages that arrived.
@@ -37,8 +37,9 @@ func NothingDone(sums map[string]int64) Message {
 		"They are too severe or too brief, or none of them applies to this lab.")
 }
 
-// SumsOfAdded returns a line that says how much of their scenarios the runs have completed. failed
-// is the number of failed runs, and skipped is the number of scenarios that refuse added faults.
+// SumsOfAdded returns a summary line with the numbers of runs that completed their scenario,
+// stopped early, did no work or failed. failed is the number of failed runs, and skipped is the
+// number of scenarios that do not support added faults.
 func SumsOfAdded(sums map[string]int64, failed, skipped int) Message {
 	parts := []Message{Say("added faults: of %d runs, %d ran all their own steps, %d were cut "+
 		"short and had at most the standard load, %d did nothing under the faults, and %d "+

@@ -1,20 +1,21 @@
 package contract
 
-// A BestEffort names the two counters of a check that must interpret the messages or the stored
-// data of a user's code, which is not always possible. The lab command warns about a check that
-// was skipped in some runs, and made in none.
+// A BestEffort names the two counters of a best-effort check. Such a check has to decode the
+// messages or stored data of a user's code, and is skipped when it can't. The lab command warns
+// about a check that was always skipped.
 type BestEffort struct {
 	Checked string // counts the times that the check was made
 	Skipped string // counts the times that the check lacked the information that it needs
 }
 
-// These belong to the checks of the sharded stores.
+// The best-effort checks of the sharded key/value stores: each shard has one owner, and former
+// owners delete their copies.
 var (
 	ShardOwners    = BestEffort{Checked: "owners checked", Skipped: "one owner: can't tell"}
 	ShardLeftovers = BestEffort{Checked: "leftovers looked for", Skipped: "leftovers: can't tell"}
 )
 
-// These belong to the rules of Raft.
+// The best-effort checks of Raft, named after the data that they inspect.
 var (
 	GrantedVotes    = bestEffortOn("granted votes")
 	AcceptedEntries = bestEffortOn("accepted entries")
@@ -23,6 +24,7 @@ var (
 	SavedSnapshots  = bestEffortOn("saved snapshots")
 )
 
+// bestEffortOn derives the names of both counters from the subject of a check.
 func bestEffortOn(subject string) BestEffort {
 	return BestEffort{Checked: subject + " checked", Skipped: subject + ": can't tell"}
 }

@@ -11,7 +11,8 @@ const (
 	ControlSeeds = "control seeds"
 	// FailedControls is the number of control seeds that also missed a bound.
 	FailedControls = "control seeds failed"
-	// Timed is 1 if the run measures in virtual time a speed that the course measures in real time.
+	// Timed is 1 if the run checks a speed in virtual time, which excludes CPU time. The course's
+	// own test uses real time.
 	Timed = "timed without CPU time"
 )
 
@@ -40,10 +41,10 @@ func Caveats(test string, seeds int, sums map[string]int64) []Message {
 	return caveats
 }
 
-// unusedFacilities has advice for each facility of a simulated machine, such as its clock, that
-// faults may target although the code does not use it. The counter marks the runs where they did.
+// unusedFacilities lists the warnings about faults that had no effect, because the code does not
+// use the targeted facility of its simulated machine, such as the clock or the disk.
 var unusedFacilities = []struct {
-	counter string
+	counter string // the key in [Result.Counters] that triggers the warning
 	advice  Message
 }{
 	{

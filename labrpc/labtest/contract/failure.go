@@ -14,11 +14,13 @@ const (
 	Space    Kind = "space"    // the stored data is too large
 	Setup    Kind = "setup"    // the run itself is invalid, so it says little about the code
 
-	// Scripted is not a kind, but an additional key in a suite's table of kinds (sim.Kinds). It
-	// lists the checks that hold only if every step of the scenario goes as planned, which the
-	// faults of -lab.inject may prevent. An empty name in that list stands for all checks that the
-	// scenario and its actors make directly. A check that the table also lists under Safety counts
-	// under any faults, whatever its kind.
+	// Scripted is never the kind of a check. It is an extra key in sim.Kinds, the map from kinds
+	// to names of checks. The checks listed under it hold only if every step of the scenario goes
+	// as planned, so their failures are ignored under the faults of -lab.inject. The name ""
+	// stands for all checks made directly by the scenario and its actors.
+	//
+	// Conversely, listing a check under Safety in that map makes its failure count under any
+	// faults, even if the check has another kind.
 	Scripted Kind = "scripted"
 )
 
@@ -27,9 +29,9 @@ type Failure struct {
 	Check string  `json:"check,omitempty"` // the name of the check
 	Kind  Kind    `json:"kind,omitempty"`
 	Paper string  `json:"paper,omitempty"` // the section of a paper that states the property
-	What  Message `json:"what,omitzero"`   // the observation, with its values as arguments
+	What  Message `json:"what,omitzero"`   // a description of what was observed
 
-	// Undecided is true if the check ran out of real time, which is no evidence of a bug.
+	// Undecided is true if the check timed out without a verdict, which does not imply a bug.
 	Undecided bool `json:"undecided,omitempty"`
 
 	Nodes   []string `json:"nodes,omitempty"`   // the responsible nodes, if they are known

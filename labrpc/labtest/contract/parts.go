@@ -1,7 +1,7 @@
 package contract
 
-// A Part is a piece of a lab that a student may not have written yet. The flag -lab.unwritten names
-// the parts that scenarios must not use.
+// A Part is a piece of a lab that a student may not have written yet. The flag -lab.unwritten
+// names the parts that scenarios must not use.
 type Part string
 
 // The parts of Raft, in the order in which students write them. The services on top of Raft have
@@ -15,10 +15,12 @@ const (
 // Parts returns all parts.
 func Parts() []Part { return []Part{Log, Persistence, Snapshots} }
 
-// Seen returns the name of the counter of the times that the code was observed to implement p.
+// Seen returns the name of the counter that is incremented when the code is observed to implement
+// p.
 func (p Part) Seen() string { return "seen: " + string(p) }
 
-// Missed returns the name of the counter of the steps that a run omitted because p is unwritten.
+// Missed returns the name of the counter that is incremented when a run skips a step because p is
+// not written yet.
 func (p Part) Missed() string { return "without: " + string(p) }
 
 // A PartSet is a set of parts. It is a struct, not a slice, so that a [Scenario] is comparable.

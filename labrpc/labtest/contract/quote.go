@@ -17,21 +17,22 @@ type Quote struct {
 	InText bool `json:"in_text,omitempty"`
 }
 
-// A Moment selects the code to quote: the lines that one node executed at one instant of a run. The
-// flag -lab.quote takes a Moment in JSON.
+// A Moment selects the code to quote: the lines that one node executed at one instant of a run.
+// The flag -lab.quote takes a Moment in JSON.
 type Moment struct {
 	Node string        `json:"node"`
 	At   time.Duration `json:"at"`
-	Raft bool          `json:"raft,omitempty"` // whether to quote Raft instead of the service on it
+	// Raft selects the node's Raft code, instead of the service built on top of it.
+	Raft bool `json:"raft,omitempty"`
 }
 
 // A SourceLine is a line of the code under test, or a condition that spans several lines.
 type SourceLine struct {
 	File   string  `json:"file"`
 	Line   int     `json:"line"`
-	Func   string  `json:"func,omitempty"`
-	Code   string  `json:"code"`
-	Remark Message `json:"remark,omitzero"`
+	Func   string  `json:"func,omitempty"`  // the name of the enclosing function
+	Code   string  `json:"code"`            // the source text
+	Remark Message `json:"remark,omitzero"` // a note shown as a comment after the code
 }
 
 // rows formats the heading and the lines of q as rows of a report.

@@ -24,7 +24,7 @@ type Report struct {
 // A Label is the name of a field of a report. It also serves as a key in a [Translation].
 type Label string
 
-// The labels, each with the content of its field.
+// The labels of a report's fields. Each comment says what the field contains.
 const (
 	CheckField  Label = "check"  // the name of the failed check
 	WhatField   Label = "what"   // what was observed
@@ -58,7 +58,7 @@ type Field struct {
 }
 
 // A Line is one entry of a [Field]. Its text may contain newlines. The fields other than Message
-// apply only to the lines of a story.
+// apply only to the run's timeline, the [StoryField].
 type Line struct {
 	Message
 	Blamed bool `json:"blamed,omitempty"` // whether the line is marked as relevant to the failure

@@ -33,8 +33,8 @@ type Result struct {
 	Page string `json:"page,omitempty"`
 	// Repro is the command that reproduces the run.
 	Repro string `json:"repro"`
-	// Unmodelled, if not empty, describes something that the code did and the simulator can't
-	// simulate. OK is then false.
+	// Unmodelled, if not empty, describes an action of the code that the simulator does not
+	// support. OK is then false.
 	Unmodelled string `json:"unmodelled,omitempty"`
 
 	// Shrunk describes the smaller failing run that -lab.shrink has found.
@@ -49,8 +49,8 @@ type Result struct {
 	// WholeStory is the structured form of the story in Unabridged.
 	WholeStory []Line `json:"whole_story,omitempty"`
 
-	// Ran lists the numbers of the blocks of instrumented code that the run has executed. It is nil
-	// if they are unknown.
+	// Ran is the run's code coverage: the numbers of the instrumented blocks that it executed. It
+	// is nil if coverage was not recorded.
 	Ran []int `json:"ran,omitzero"`
 }
 
@@ -69,8 +69,8 @@ const (
 
 // Values of [Result.Check] that tools treat specially.
 const (
-	// Modelled names the check that fails if the code does something that the simulator can't
-	// simulate. Such a failure is no evidence of a bug: see [Result.Unmodelled].
+	// Modelled names the check that fails if the code does something that the simulator does not
+	// support. Such a failure does not imply a bug: see [Result.Unmodelled].
 	Modelled = "the simulator models what the code does"
 	// WithinBudget names the check that fails if a run uses too much CPU time or memory. The run's
 	// class is then [Freeze].
@@ -88,8 +88,8 @@ const (
 	// UnusualSize is not 0 if a cluster had one server, or an even number of servers. The course
 	// rarely tests such sizes, so a failure that depends on them is reported last.
 	UnusualSize = "unusual cluster sizes"
-	// Unread is a prefix of keys. The rest of the key names a part of the code under test that some
-	// checks could not interpret, so that those checks were not made.
+	// Unread is a prefix of keys. The rest of the key names a part of the code under test that
+	// some checks could not interpret, so that those checks were not made.
 	Unread = "unread: "
 )
 

@@ -14,7 +14,8 @@ type Scenario struct {
 	Skip string `json:"skip,omitempty"`
 	// Cause classifies the reason in Skip. It is empty if no [Cause] applies.
 	Cause Cause `json:"cause,omitempty"`
-	// Ability names the missing ability if Cause is [NoAbility] and only one is missing.
+	// Ability names the optional feature that the implementation lacks, such as "machines". It is
+	// set if Cause is [NoAbility] and only one feature is missing.
 	Ability string `json:"ability,omitempty"`
 
 	// About holds the parts of the lab that must be written before the scenario can run.
@@ -42,7 +43,7 @@ const (
 	Excluded  Cause = "excluded"  // the suite refuses a fault of -lab.inject
 	Unwritten Cause = "unwritten" // a part of the lab that the scenario needs is not written yet
 
-	// NotInCourse means that the scenario asks for something that the course never does.
+	// NotInCourse means that the scenario tests behavior that the course does not require.
 	NotInCourse Cause = "not in course"
 )
 

@@ -8,10 +8,10 @@ import (
 	"6.824/labrpc/labtest/disk"
 )
 
-// Active is the set of faults that are currently in effect on a [Stage]. Whenever a fault begins or
-// ends, the state of links, clocks and disks is recomputed from the whole set, and a machine stays
-// down or paused as long as any fault requires it. Faults may therefore overlap and end in any
-// order.
+// Active is the set of faults that are currently in effect on a [Stage]. Whenever a fault begins
+// or ends, the state of links, clocks and disks is recomputed from the whole set, and a machine
+// stays down or paused as long as any fault requires it. Faults may therefore overlap and end in
+// any order.
 //
 // A fault of [KindQuorum] is special: it shields its machines from all other faults, except for
 // those with [Fault.Added].
@@ -25,7 +25,7 @@ type Active struct {
 	faults      []*activeFault // in the order in which they began
 	nodes       map[string]*nodeState
 	sentByLiars map[messageClass][]any // recent truthful messages, as material for [Active.Lie]
-	mistakes    map[string]*mistake    // the operator's current mistake, by machine
+	mistakes    map[string]*mistake    // each machine's current wrong disk or peer list
 	backups     map[string]disk.Image  // the latest backup, by machine
 }
 
@@ -148,14 +148,15 @@ func (a *Active) apply(f *Fault, updateMachine func(a *Active, f *Fault, node st
 	}
 }
 
-// updateNetwork recomputes the settings of the network on which f has an influence.
+// updateNetwork recomputes the network settings that depend on f. hasQuorum says whether a fault
+// of [KindQuorum] is active, which turns the network-wide faults off.
 func (a *Active) updateNetwork(f *Fault, hasQuorum bool) {
 	spec := kinds[f.Kind]
 	quorumChanged := f.Kind == KindQuorum
-	if spec.link != nil || quorumChanged {
+	if spec.applyToLink != nil || quorumChanged {
 		a.stage.SetConditions(a.conditions())
 	}
-	if spec.courseSwitch || quorumChanged {
+	if spec.networkWide || quorumChanged {
 		unreliable := !hasQuorum && a.hasKind(KindUnreliable)
 		longReordering := !hasQuorum && a.hasKind(KindLongReordering)
 		a.stage.SetCourse(unreliable, longReordering)

@@ -208,7 +208,7 @@ func (a Added) DrawNamed(
 		}
 		generator, err := findGenerator(name)
 		if err != nil {
-			continue // Set has rejected unknown names, unless the caller has bypassed it.
+			continue // Only a caller that bypasses Set can supply an unknown name.
 		}
 		faults = append(faults, generator.Draw(r, nodes, span)...)
 	}

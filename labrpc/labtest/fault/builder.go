@@ -31,8 +31,8 @@ func (b *builder) atRandomTimes(meanInterval time.Duration, addFaults func(at ti
 	}
 }
 
-// withoutOverlap is like atRandomTimes, but addFaults returns a duration during which it is not
-// called again.
+// withoutOverlap is like atRandomTimes, but addFaults returns how long its faults last. Times
+// within that period are skipped.
 func (b *builder) withoutOverlap(
 	meanInterval time.Duration, addFaults func(at time.Duration) time.Duration,
 ) {
@@ -81,7 +81,8 @@ func oneOf[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choi
 // sample returns n distinct elements of names, in random order.
 func sample(r *rand.Rand, names []string, n int) []string {
 	shuffled := slices.Clone(names)
-	r.Shuffle(len(shuffled), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
+	r.Shuffle(len(shuffled),
+		func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
 	return shuffled[:n:n]
 }
 

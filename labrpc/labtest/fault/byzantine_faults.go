@@ -12,8 +12,9 @@ import (
 //
 // A lie changes only one value in a message, because protocols ignore nonsense but are fooled by
 // messages that are almost right (Winter et al., "Randomized Testing of Byzantine Fault Tolerant
-// Algorithms", OOPSLA 2023). A twin is a second machine with the same identity, so that the
-// identity contradicts itself (Bano et al., "Twins: BFT Systems Made Robust", OPODIS 2021).
+// Algorithms", OOPSLA 2023). A twin is a second machine with the same identity, so that one node
+// appears to send conflicting messages (Bano et al., "Twins: BFT Systems Made Robust", OPODIS
+// 2021).
 var byzantineKinds = map[string]*kind{
 	KindLie: {
 		doc:       "what these tell those is a little wrong; n chooses what, and how",

@@ -5,19 +5,20 @@ import "6.824/labrpc"
 // A hit is a message, write or process that a fault has actually affected. Scenarios count hits to
 // make sure that their faults have tested something.
 
-// BegunCounter returns the name of the counter of the injected faults of a kind that have begun.
+// BegunCounter returns the name of the counter that is incremented when an injected fault of the
+// given kind begins.
 func BegunCounter(kind string) string { return "fault:" + kind }
 
-// HitCounter returns the name of the counter of the messages, writes and processes that injected
-// faults of a kind have actually affected.
+// HitCounter returns the name of the counter that is incremented for each message, write or
+// process affected by an injected fault of the given kind.
 func HitCounter(kind string) string { return "hit:" + kind }
 
-// OwnCounter returns the name of the counter of the crashes or pauses that a scenario has caused
-// directly, through the methods of a machine.
+// OwnCounter returns the name of the counter that is incremented when a scenario crashes or pauses
+// a machine directly, without injecting a fault.
 func OwnCounter(kind string) string { return "own:" + kind }
 
-// countHit counts a hit of f on a machine. A stage with a method Hit decides for itself: a
-// simulated world counts only the faults that the machine's code can notice.
+// countHit counts a hit of f on a machine. If the stage has a Hit method, counting is left to that
+// method, so that the stage can ignore faults such as the skew of a clock that is never read.
 func (a *Active) countHit(f *Fault, node string) {
 	if world, ok := a.stage.(interface{ Hit(kind, node string) }); ok {
 		world.Hit(f.Kind, node)
@@ -34,8 +35,8 @@ func (a *Active) countHitIfUp(f *Fault, node string) {
 }
 
 // Observe takes an event of the network, and increments "hit:KIND" for each active fault that may
-// have affected the message. For a fault of [KindLink] it also counts the effect, as in "hit:drop",
-// "hit:duplicate", "hit:reorder", "hit:delay" or "hit:queue".
+// have affected the message. For a fault of [KindLink] it also counts the effect, as in
+// "hit:drop", "hit:duplicate", "hit:reorder", "hit:delay" or "hit:queue".
 func (a *Active) Observe(e *labrpc.Event) {
 	if !a.hasFaults.Load() {
 		return
@@ -64,12 +65,12 @@ func (a *Active) networkHits(e *labrpc.Event) []string {
 		if isHitBySwitchOrRoute(f.Fault, e) {
 			hits = append(hits, f.Kind)
 		}
-		if f.spec.link == nil || shielded {
+		if f.spec.applyToLink == nil || shielded {
 			continue
 		}
 
 		var conditions labrpc.Conditions // the conditions that this fault alone causes
-		f.spec.link(f.Fault, from, to, &conditions)
+		f.spec.applyToLink(f.Fault, from, to, &conditions)
 		effects := possibleEffects(&conditions, e)
 		if len(effects) > 0 {
 			hits = append(hits, f.Kind)
@@ -90,7 +91,7 @@ func isHitBySwitchOrRoute(f *Fault, e *labrpc.Event) bool {
 	case KindLongReordering:
 		return e.Why == "long reordering"
 	case KindMisroute:
-		// Events lack the intended address, so this includes requests meant for f.Nodes[0].
+		// The event lacks the dialed address, so requests meant for f.Nodes[0] are counted too.
 		return e.Kind == labrpc.Sent && e.To == f.Nodes[0] && Among(f.From, e.From)
 	}
 	return false

@@ -62,8 +62,8 @@ var diskKinds = map[string]*kind{
 	},
 }
 
-// updateDiskSpeed applies the most recent active slowdisk fault to a machine's disk. Without such a
-// fault, it restores full speed.
+// updateDiskSpeed applies the most recent active slowdisk fault to a machine's disk. Without such
+// a fault, it restores full speed.
 func (a *Active) updateDiskSpeed(_ *Fault, node string) {
 	var latest Fault
 	for _, f := range a.faultsOn(node, KindSlowDisk) {
@@ -98,18 +98,19 @@ func (a *Active) repairDisk(_ *Fault, node string) {
 	}
 }
 
-// watchedDisk returns a machine's disk, which from now on reports affected writes to recordDiskHit.
+// watchedDisk returns a machine's disk, which from now on reports affected writes to
+// recordDiskHit.
 func (a *Active) watchedDisk(node string) *disk.Disk {
 	d := a.stage.Disk(node)
 	d.OnTouched(func(kind string) { a.recordDiskHit(node, kind) })
 	return d
 }
 
-// recordDiskHit records that a disk fault of the given kind has affected a write. It runs on the
-// writing goroutine, before the write crashes the machine.
+// recordDiskHit records that a disk fault of the given kind affected a write. It runs on the
+// writing goroutine, before any crash that the fault causes.
 func (a *Active) recordDiskHit(node, kind string) {
 	if !a.hasFault(node, kind) {
-		return // The scenario has manipulated the disk directly.
+		return // The scenario caused this through the disk's own methods, not with a fault.
 	}
 	a.stage.Count(HitCounter(kind))
 	a.updateNode(node, func(state *nodeState) {

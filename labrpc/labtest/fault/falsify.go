@@ -8,19 +8,22 @@ import (
 	"strings"
 )
 
-// The ways in which [falsify] can change an integer.
+// A mutationKind is a way in which [falsify] can change an integer.
+type mutationKind int
+
 const (
-	addOne = iota
+	addOne mutationKind = iota
 	subtractOne
 	useEarlierValue
-	mutationCount
+
+	mutationCount = 3
 )
 
 // falsify changes one part of the message that body points to, and returns a description such as
 // "Term is 4, not 3". It returns "" if it can't make the change.
 //
-// n selects the change: 1 to 3 change the first part, 4 to 6 the second, and so on, cyclically. The
-// three changes of an integer are listed above. A boolean is always negated, and a part of any
+// n selects the change: 1 to 3 change the first part, 4 to 6 the second, and so on, cyclically.
+// The three changes of an integer are listed above. A boolean is always negated, and a part of any
 // other type always gets the value that it had in one of the earlier messages.
 func falsify(body any, n int, earlier []any) string {
 	parts := partsOf(body)
@@ -28,7 +31,7 @@ func falsify(body any, n int, earlier []any) string {
 		return ""
 	}
 	part := parts[(n-1)/mutationCount%len(parts)]
-	mutation := (n - 1) % mutationCount
+	mutation := mutationKind((n - 1) % mutationCount)
 	delta := int64(1)
 	if mutation == subtractOne {
 		delta = -1

@@ -48,7 +48,7 @@ func mostDown(s Schedule, nodes []string) (most int) {
 			if f.Kind == "backup" || f.Kind == "misroute" {
 				continue
 			}
-			if f.At > at.At || over || f.Kind == "slowdisk" || kinds[f.Kind].link != nil ||
+			if f.At > at.At || over || f.Kind == "slowdisk" || kinds[f.Kind].applyToLink != nil ||
 				f.Kind == "skew" {
 				continue
 			}

@@ -15,8 +15,8 @@ const (
 	leaderInMinority                     // the leader keeps too few followers to commit
 	leaderReceivesNothing                // the leader can send to its followers, but not receive
 	leaderReachesOneFollower             // new entries get to at most one follower
-	leaderMessagesHeld                   // the leader's messages arrive after it may be deposed
-	leaderLosesClients                   // the leader stays in office, but no client can reach it
+	leaderMessagesHeld                   // the leader's messages are delayed until the fault ends
+	leaderLosesClients                   // the leader keeps its followers, but loses its clients
 )
 
 // leaderFaults lists the choices of [Strike]. A crash is twice as likely as each other choice.
@@ -25,8 +25,8 @@ var leaderFaults = []leaderFault{
 	leaderReceivesNothing, leaderReachesOneFollower, leaderMessagesHeld, leaderLosesClients,
 }
 
-// Strike returns a random fault that disrupts the leader of nodes: a crash, a pause, or the loss of
-// some of its links. The fault begins at once, and lasts from 0.1 to 1.5 seconds.
+// Strike returns a random fault that disrupts the leader of nodes: a crash, a pause, or the loss
+// of some of its links. The fault begins at once, and lasts from 0.1 to 1.5 seconds.
 func Strike(r *rand.Rand, nodes []string, leader string) Fault {
 	b := builder{random: r}
 	duration := b.millis(100, 1500)

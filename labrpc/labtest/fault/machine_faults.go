@@ -43,7 +43,7 @@ var machineKinds = map[string]*kind{
 	},
 }
 
-// nodeState records what faults have done to a machine since they last restarted it.
+// nodeState records the effects of faults on a machine since its last restart by a fault.
 type nodeState struct {
 	restartedAt    time.Duration // time of the last restart, which may still be pending
 	crashedByFault bool          // the machine must restart once no fault keeps it down
@@ -99,7 +99,8 @@ func (a *Active) crash(f *Fault, node string) {
 	}
 }
 
-// restartIfReleased restarts a machine that a fault has crashed, unless another keeps it down.
+// restartIfReleased restarts a machine that was crashed by a fault, unless another active fault
+// keeps it down.
 func (a *Active) restartIfReleased(node string) {
 	hasCrash := a.hasFault(node, KindCrash)
 	hasCrashAtWrite := a.hasFault(node, KindCrashAtWrite)

@@ -52,7 +52,7 @@ func (o outages) countWith(f Fault, nodes []string) int {
 	return count
 }
 
-// add records that f disables those of nodes that it names.
+// add extends the outage of each machine in nodes that f affects, until the end of f.
 func (o outages) add(f Fault, nodes []string) {
 	end := f.At + f.For
 	if f.For == 0 && !f.Instant() {

@@ -18,28 +18,28 @@ var networkKinds = map[string]*kind{
 	KindPartition: {
 		doc: "names of different groups don't hear each other; one that is in several " +
 			"groups hears all of them, and one that is in none hears everybody",
-		fields: []fieldUse{required(fieldGroups)},
-		link:   cutBetweenGroups,
+		fields:      []fieldUse{required(fieldGroups)},
+		applyToLink: cutBetweenGroups,
 	},
 	KindCut: {
-		doc:    "nothing gets from these to those: one way",
-		fields: []fieldUse{required(fieldFrom), required(fieldTo)},
-		link:   cutLink,
+		doc:         "nothing gets from these to those: one way",
+		fields:      []fieldUse{required(fieldFrom), required(fieldTo)},
+		applyToLink: cutLink,
 	},
 	KindIsolate: {
-		doc:    "these nodes hear nobody, and nobody hears them",
-		fields: []fieldUse{required(fieldNodes)},
-		link:   cutLink,
+		doc:         "these nodes hear nobody, and nobody hears them",
+		fields:      []fieldUse{required(fieldNodes)},
+		applyToLink: cutLink,
 	},
 	KindClients: {
-		doc:    "these nodes and the clients don't hear each other",
-		fields: []fieldUse{required(fieldNodes)},
-		link:   cutClientLink,
+		doc:         "these nodes and the clients don't hear each other",
+		fields:      []fieldUse{required(fieldNodes)},
+		applyToLink: cutClientLink,
 	},
 	KindHold: {
 		doc:          "what goes this way waits until the end, and then goes on in its order",
 		selectsLinks: true,
-		link:         holdLink,
+		applyToLink:  holdLink,
 	},
 	KindLink: {
 		doc: "what goes this way is lost, duplicated, delayed, reordered, " +
@@ -47,16 +47,16 @@ var networkKinds = map[string]*kind{
 		selectsLinks: true,
 		fields:       []fieldUse{required(fieldConditions)},
 		check:        checkConditions,
-		link:         degradeLink,
+		applyToLink:  degradeLink,
 	},
 	KindUnreliable: {
 		doc: "the network is the course's unreliable one: messages are lost, " +
 			"and requests come late",
-		courseSwitch: true,
+		networkWide: true,
 	},
 	KindLongReordering: {
-		doc:          "two of three replies come late, as in the course's network",
-		courseSwitch: true,
+		doc:         "two of three replies come late, as in the course's network",
+		networkWide: true,
 	},
 }
 
@@ -161,14 +161,14 @@ func checkConditions(f *Fault) error {
 	return nil
 }
 
-// conditions returns a function that computes the conditions of any link, by applying the currently
-// active faults to [Healthy].
+// conditions returns a function that computes the conditions of any link, by applying the
+// currently active faults to [Healthy].
 func (a *Active) conditions() func(from, to string) labrpc.Conditions {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	var linkFaults []*activeFault
 	for _, f := range a.faults {
-		if f.spec.link != nil {
+		if f.spec.applyToLink != nil {
 			linkFaults = append(linkFaults, f)
 		}
 	}
@@ -179,7 +179,7 @@ func (a *Active) conditions() func(from, to string) labrpc.Conditions {
 		shielded := isShielded(quorum, from, to)
 		for _, f := range linkFaults {
 			if !shielded || f.Added {
-				f.spec.link(f.Fault, from, to, &conditions)
+				f.spec.applyToLink(f.Fault, from, to, &conditions)
 			}
 		}
 		return conditions

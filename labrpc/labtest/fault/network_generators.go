@@ -18,8 +18,8 @@ const meanFaultInterval = 1500 * time.Millisecond
 // recoveryTime returns a random pause of up to a second between one fault and the next.
 func (b *builder) recoveryTime() time.Duration { return b.millis(0, 1000) }
 
-// randomPartitions repeatedly splits and heals the network, as failing switches do. Most partitions
-// have two groups, some have three, and a few isolate every machine.
+// randomPartitions repeatedly splits and heals the network, as failing switches do. Most
+// partitions have two groups, some have three, and a few isolate every machine.
 func randomPartitions(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	b := builder{random: r, span: span}
 	b.withoutOverlap(meanFaultInterval, func(at time.Duration) time.Duration {
@@ -42,7 +42,7 @@ func randomPartitions(r *rand.Rand, nodes []string, span time.Duration) Schedule
 	return b.schedule
 }
 
-// bridge splits the machines into two halves, and one machine that can reach both (Jepsen's
+// bridge splits the machines into two halves, plus one machine that can reach both (Jepsen's
 // "bridge"). One half can then learn of a leader in the other half, but can't follow it.
 func bridge(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	b := builder{random: r, span: span}
@@ -106,8 +106,8 @@ func OneWayCuts(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	return b.schedule
 }
 
-// flakyLinks makes some links lose and delay messages, independently in each direction. It imitates
-// a bad cable or an overloaded network.
+// flakyLinks makes some links lose and delay messages, independently in each direction. It
+// imitates a bad cable or an overloaded network.
 func flakyLinks(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	if len(nodes) < 2 {
 		return nil
@@ -189,7 +189,8 @@ func duplicates(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	return b.schedule
 }
 
-// reorder delays some messages on all links so that later ones overtake them, as if routes changed.
+// reorder delays some messages on all links so that later ones overtake them, as if routes
+// changed.
 func reorder(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	b := builder{random: r, span: span}
 	b.withoutOverlap(meanFaultInterval, func(at time.Duration) time.Duration {

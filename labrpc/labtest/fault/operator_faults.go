@@ -70,7 +70,8 @@ var operatorKinds = map[string]*kind{
 	},
 }
 
-// checkOneMachine returns an error unless names, the value of the field key, is a single machine.
+// checkOneMachine returns an error unless names consists of one machine. key identifies the field
+// in the error.
 func checkOneMachine(key field, names []string) error {
 	if len(names) != 1 {
 		return fmt.Errorf("%q must name one machine, not %d", key, len(names))
@@ -78,7 +79,8 @@ func checkOneMachine(key field, names []string) error {
 	return checkMachineNames(key, names)
 }
 
-// checkMachineNames returns an error if names, the value of the field key, has a pattern or client.
+// checkMachineNames returns an error if names contains a wildcard or a client. key identifies the
+// field in the error.
 func checkMachineNames(key field, names []string) error {
 	for _, name := range names {
 		if isPattern(name) || IsClient(name) {
@@ -88,13 +90,13 @@ func checkMachineNames(key field, names []string) error {
 	return nil
 }
 
-// A mistake records that a machine has a wrong disk or a wrong list of peers. A machine has at most
-// one mistake at a time.
+// A mistake records that a machine has a wrong disk or a wrong list of peers. A machine has at
+// most one mistake at a time.
 type mistake struct {
 	fault       *Fault
 	original    disk.Image // the machine's disk before the mistake; nil unless it was replaced
 	replacement disk.Image // the disk that the machine got instead
-	ending      bool       // whether undoMistake has been called
+	undoStarted bool       // whether undoMistake has been called
 }
 
 // wipe restarts a machine on an empty disk.
@@ -230,15 +232,15 @@ func (a *Active) replaceDisk(f *Fault, node string, change diskChange) {
 	})
 }
 
-// undoMistake restarts a machine with its original disk and its right peers. But a machine that has
-// written to its own damaged disk keeps that disk, since the writes may back new promises.
+// undoMistake restarts a machine with its original disk and its correct peers. A machine that has
+// written to its own damaged disk keeps that disk, because it may have acknowledged those writes.
 func (a *Active) undoMistake(f *Fault, node string) {
 	current := a.mistakeOn(node)
 	nodeDisk := a.stage.Disk(node)
-	if current == nil || current.fault != f || current.ending {
+	if current == nil || current.fault != f || current.undoStarted {
 		return
 	}
-	current.ending = true
+	current.undoStarted = true
 
 	mustKeepDisk := func() bool {
 		return f.Kind != KindWrongDisk && !nodeDisk.Image().Equal(current.replacement)
@@ -252,6 +254,7 @@ func (a *Active) undoMistake(f *Fault, node string) {
 		// instant may start the machine before this reboot.
 		a.clearMistake(node)
 		a.operatedStage.SetPeers(node, nil)
+		// Check again, since the disk may have changed between the call of Reboot and the crash.
 		if current.original == nil || mustKeepDisk() {
 			return ""
 		}
@@ -268,7 +271,8 @@ func (a *Active) routes() func(from, address string) string {
 	})
 	quorum := a.Quorum()
 	return func(from, address string) string {
-		// Addresses are part of the sender's configuration, so only the sender must be shielded.
+		// Addresses are part of the sender's configuration, so a sender that [KindQuorum] protects
+		// is never misrouted, whatever the destination.
 		if isShielded(quorum, from, from) {
 			return address
 		}

@@ -42,10 +42,11 @@ func lostDisks(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 // machines swap their disks, an address leads to the wrong machine, or a list of peers is wrong.
 //
 // strangers, which may be empty, lists the machines of another cluster of the same service, in the
-// same order as nodes. Machines are confused with these too.
+// same order as nodes. The wrong disk or destination may also be one of theirs.
 func MixUps(r *rand.Rand, nodes, strangers []string, span time.Duration) Schedule {
+	type mixUp int
 	const (
-		swapDisks = iota
+		swapDisks mixUp = iota
 		copyDisk
 		misroute
 		wrongPeers
@@ -62,7 +63,7 @@ func MixUps(r *rand.Rand, nodes, strangers []string, span time.Duration) Schedul
 		peers := without(nodes, victim...)
 		other := sample(r, peers, 1)
 		if len(strangers) > 0 && r.IntN(2) == 0 {
-			// The stranger with the victim's own index is the hardest to notice.
+			// A mix-up with the same index in the other cluster is the hardest to detect.
 			other = []string{strangers[index%len(strangers)]}
 		}
 

@@ -121,7 +121,8 @@ func TestScheduleReadsAsLines(t *testing.T) {
 
 func TestLoadSkipsCommentsAndSaysWhatIsWrongWhere(t *testing.T) {
 	s,
-		err := Load(strings.NewReader("# by hand\n\n  {\"at\":\"1s\",\"kind\":\"pause\",\"nodes\":[\"a\"]}  \n"))
+		err := Load(strings.NewReader(
+		"# by hand\n\n  {\"at\":\"1s\",\"kind\":\"pause\",\"nodes\":[\"a\"]}  \n"))
 	require.NoError(t, err)
 	require.Equal(t, Schedule{{At: time.Second, Kind: "pause", Nodes: []string{"a"}}}, s)
 	s, err = Load(strings.NewReader(""))
@@ -208,9 +209,9 @@ func TestEveryKindIsDocumented(t *testing.T) {
 	for _, name := range Kinds() {
 		require.NotEmpty(t, kinds[name].doc, name)
 		require.NotContains(t, KindDoc(name), "\n", name)
-		require.True(t, kinds[name].link != nil || kinds[name].begin != nil ||
+		require.True(t, kinds[name].applyToLink != nil || kinds[name].begin != nil ||
 			kinds[name].changesRoutes ||
-			kinds[name].courseSwitch || kinds[name].byzantine || IsStall(Fault{Kind: name}), name)
+			kinds[name].networkWide || kinds[name].byzantine || IsStall(Fault{Kind: name}), name)
 	}
 	require.Empty(t, KindDoc("meteor"))
 	require.Contains(t, KindDoc("hold"), "(nodes, or from to)")

@@ -36,7 +36,8 @@ type Stage interface {
 
 	// SetConditions sets the conditions of every link until the next call.
 	SetConditions(func(from, to string) labrpc.Conditions)
-	// SetCourse sets the two network-wide switches that the MIT course's tests use.
+	// SetCourse sets the two network-wide modes of the MIT course's tests: unreliable drops and
+	// delays messages, and longReordering delays most replies for a long time.
 	SetCourse(unreliable, longReordering bool)
 
 	// Began records the beginning of a fault.
@@ -45,7 +46,7 @@ type Stage interface {
 	Ended(Fault)
 	// Count increments a counter of the run.
 	Count(counter string)
-	// Complain reports a fault that is invalid on this stage.
+	// Complain reports an error in a fault, such as the name of an unknown machine.
 	Complain(format string, args ...any)
 }
 

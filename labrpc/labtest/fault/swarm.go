@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// minKeptShare is the smallest share of an enabled generator's faults that [Swarm] aims to keep.
+// minKeptShare is the lowest probability with which [Swarm] keeps each fault of an enabled
+// generator.
 const minKeptShare = 0.2
 
 // Swarm returns a random mix of faults from the named generators, or from all default [Generators]
@@ -63,11 +64,11 @@ func mustFindGenerators(names []string) []Generator {
 	return generators
 }
 
-// VariedSwarm is like [Swarm], but also varies how the faults are spread. It draws them for a span
-// that is longer by a random factor from 1 to sparsest, and keeps those that begin within span.
-func VariedSwarm(r *rand.Rand, nodes []string, span time.Duration, sparsest int,
+// VariedSwarm is like [Swarm], but also varies how the faults are spread. It draws them for span
+// multiplied by a random factor from 1 to maxStretch, and keeps those that begin within span.
+func VariedSwarm(r *rand.Rand, nodes []string, span time.Duration, maxStretch int,
 	generators ...string) Schedule {
-	longerSpan := time.Duration(1+r.IntN(sparsest)) * span
+	longerSpan := time.Duration(1+r.IntN(maxStretch)) * span
 	schedule := Swarm(r, nodes, longerSpan, generators...)
 	return slices.DeleteFunc(schedule, func(f Fault) bool { return f.At >= span })
 }

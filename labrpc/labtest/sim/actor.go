@@ -10,38 +10,37 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// An Actor is a named participant of a run that is no machine: the scenario itself, or a client.
-// Calls through an Actor are attributed to its name, whatever goroutine makes them. Actors that
-// wake at one instant continue one after the other, in the order of their names.
+// An Actor is a named participant of a run other than a machine: the scenario itself, or a client.
+// Calls through an Actor are attributed to its name, whichever goroutine makes them. Actors that
+// wake at the same instant continue one at a time, in the order of their names.
 type Actor struct {
 	*World
 	name string
 }
 
-// Self returns the scenario's own handle.
-func (w *World) Self() *Actor { return &Actor{w, theScenario} }
+// Self returns the actor that represents the scenario itself.
+func (w *World) Self() *Actor { return &Actor{World: w, name: scenarioActor} }
 
-// theScenario is the name under which the scenario itself acts.
-const theScenario = "the scenario"
+// scenarioActor is the name of the actor that runs the scenario's function.
+const scenarioActor = "the scenario"
 
-// Go starts an actor, and returns a function that reports whether f has returned. The names of
-// clients begin with "client". A panic in f is a violation.
+// Go runs f as a new actor, and returns a function that reports whether f has returned. A client's
+// name must begin with "client". A panic in f fails the run.
 func (w *World) Go(name string, f func(*Actor)) (ended func() bool) {
 	w.mu.Lock()
 	w.sched.actors++
 	w.mu.Unlock()
 	var returned atomic.Bool
-	f = w.scripted(f)
+	f = w.wrapActor(f)
 	w.spawn(name, func() {
 		defer w.actorDone()
 		defer returned.Store(true)
-		f(&Actor{w, name})
+		f(&Actor{World: w, name: name})
 	})
 	return returned.Load
 }
 
-// Ended takes functions that [World.Go] has returned, and reports whether all their actors have
-// ended.
+// Ended reports whether all the given actors have ended. Each element is a result of [World.Go].
 func Ended(actors []func() bool) bool {
 	return !slices.ContainsFunc(actors, func(ended func() bool) bool { return !ended() })
 }
@@ -49,64 +48,65 @@ func Ended(actors []func() bool) bool {
 // Name returns the actor's name.
 func (a *Actor) Name() string { return a.name }
 
-// Dial returns a new end for the actor's calls to a machine.
+// Dial returns a new RPC endpoint for the actor's calls to the named machine.
 func (a *Actor) Dial(to string) *labrpc.ClientEnd { return a.World.Dial(a.name, to) }
 
-// Sleep lets d of virtual time pass. When it returns, everything that happened until then has come
-// to rest. After the run it does not return.
+// Sleep blocks for d of virtual time. When it returns, all earlier events have been fully
+// processed. If the run has ended, Sleep exits the calling goroutine instead of returning.
 func (a *Actor) Sleep(d time.Duration) { a.sleep(a.name, d) }
 
 // Sleep is [Actor.Sleep] for the scenario itself.
-func (w *World) Sleep(d time.Duration) { w.sleep(theScenario, d) }
+func (w *World) Sleep(d time.Duration) { w.sleep(scenarioActor, d) }
 
-// Yield waits, without letting virtual time pass, until the events that are due now have had their
-// consequences. The actor then continues in an event of its own. So actors that were answered in
-// one step continue in the order of their names, not in an order that the Go scheduler picks.
-// After the run, Yield does not return.
+// Yield blocks, without advancing virtual time, until the events that are due now have been
+// processed. The actor then resumes in a separate event. Actors that were unblocked together thus
+// continue in the order of their names, not in an order chosen by the Go scheduler. If the run has
+// ended, Yield exits the calling goroutine.
 func (a *Actor) Yield() { a.sleep(a.name, 0) }
 
 // Yield is [Actor.Yield] for the scenario itself.
-func (w *World) Yield() { w.sleep(theScenario, 0) }
+func (w *World) Yield() { w.sleep(scenarioActor, 0) }
 
-// An alarm records that a sleeping actor was woken.
-type alarm struct {
-	who string
-	at  time.Time
-	n   int // the number of alarms so far, with this one
+// A wakeUp records the end of an actor's sleep.
+type wakeUp struct {
+	actor  string
+	at     time.Time
+	number int // position among all wake-ups of the run, from 1
 }
 
 // sleep blocks the actor with the given name for d of virtual time.
-func (w *World) sleep(who string, d time.Duration) {
+func (w *World) sleep(actor string, d time.Duration) {
 	w.exitIfEnded()
-	if w.sched.free {
-		time.Sleep(w.toTick(d))
+	if w.sched.freeRun { // A run that looks for data races does not order its wake-ups.
+		time.Sleep(w.alignToMillisecond(d))
 		w.bubble.Step()
 		w.exitIfEnded()
 		return
 	}
 	w.mu.Lock()
 	at := time.Now().Add(d)
-	before := w.sched.lastAlarm.n
+	wakeUpsBefore := w.sched.lastWakeUp.number
 	w.mu.Unlock()
 	woken := make(chan struct{})
-	w.net.At(at, "wake "+who, func() {
-		// Two alarms with one name must not go off at one instant: the Go scheduler would decide
-		// which sleeper continues first. Such alarms have equal keys and so are adjacent in the
-		// queue, which is why a look at the previous alarm is enough.
-		if last := w.sched.lastAlarm; last.n > before && last.who == who && last.at.Equal(at) {
+	w.net.At(at, "wake "+actor, func() {
+		// Two goroutines must not wake under the same name at the same instant, or the Go
+		// scheduler would decide which continues first. Such wake-ups have equal keys, and so are
+		// adjacent in the event queue. It therefore suffices to check the previous one.
+		last := w.sched.lastWakeUp
+		if last.number > wakeUpsBefore && last.actor == actor && last.at.Equal(at) {
 			w.FailCheck(CheckOneHistory, "Two goroutines sleep as %q until the same instant, and "+
 				"the scheduler decides who goes on first. Start each with World.Go, and let it "+
-				"sleep by its own handle.", who)
+				"sleep by its own handle.", actor)
 		}
 		w.mu.Lock()
-		w.sched.lastAlarm = alarm{who, at, w.sched.lastAlarm.n + 1}
+		w.sched.lastWakeUp = wakeUp{actor: actor, at: at, number: w.sched.lastWakeUp.number + 1}
 		w.mu.Unlock()
 		close(woken)
 	})
 	w.await(woken)
 }
 
-// await blocks until c is closed. After the run it does not return.
+// await blocks until c is closed. If the run ends, it exits the calling goroutine.
 func (w *World) await(c <-chan struct{}) {
 	select {
 	case <-c:
@@ -115,8 +115,8 @@ func (w *World) await(c <-chan struct{}) {
 	w.exitIfEnded()
 }
 
-// exitIfEnded ends the calling goroutine if the run has ended, or if the goroutine belongs to a
-// script that added faults have stopped.
+// exitIfEnded exits the calling goroutine if the run has ended, or if the goroutine belongs to a
+// scenario that was stopped early because of the faults of [Config.Added].
 func (w *World) exitIfEnded() {
 	select {
 	case <-w.ending.done:
@@ -128,16 +128,16 @@ func (w *World) exitIfEnded() {
 	}
 }
 
-// ExitIfOver ends the calling goroutine if the run is over. A client calls it when a call returns,
-// because the call may have returned only since the network was closed, without a real answer.
+// ExitIfOver exits the calling goroutine if the run is over. A client should call it after each
+// RPC, because the shutdown of the network makes pending RPCs return without a real answer.
 func (w *World) ExitIfOver() {
 	if w.rec.isClosed() || (w.scriptIsStopped() && w.inScript()) {
 		runtime.Goexit()
 	}
 }
 
-// pollEvery is how often Eventually looks.
-const pollEvery = 10 * time.Millisecond
+// pollInterval is the time between two evaluations of the condition in [Actor.Eventually].
+const pollInterval = 10 * time.Millisecond
 
 // Eventually reports whether cond holds now or within the next d. It calls cond every 10 ms of
 // virtual time.
@@ -149,7 +149,7 @@ func (a *Actor) Eventually(d time.Duration, cond func() bool) bool {
 		if a.Now() >= deadline {
 			return false
 		}
-		a.Sleep(min(pollEvery, deadline-a.Now()))
+		a.Sleep(min(pollInterval, deadline-a.Now()))
 	}
 }
 
@@ -158,10 +158,12 @@ func (w *World) Eventually(d time.Duration, cond func() bool) bool {
 	return w.Self().Eventually(d, cond)
 }
 
-// Ask runs functions at once, each of which calls a method of another node, and reports which have
-// returned. A node that is paused or waits for its disk may not answer, so an answer counts only
-// if it takes no virtual time, brief stalls aside. A function that has not returned may still be
-// running, so don't read the variables that it sets. A panic is a violation.
+// Ask runs calls concurrently, and reports which of them have returned. Each should call a method
+// of a different node. A node that is paused or waiting for its disk may block, so a call counts
+// as answered only if it takes no virtual time, apart from [BriefStalls].
+//
+// An unanswered call may still be running, so don't read the variables that it sets. A panic in a
+// call fails the run.
 func (a *Actor) Ask(calls ...func()) (answered []bool) {
 	returned := make([]atomic.Bool, len(calls))
 	for i, call := range calls {
@@ -173,7 +175,7 @@ func (a *Actor) Ask(calls ...func()) (answered []bool) {
 		}()
 	}
 	a.Yield()
-	a.Yield() // a node passes its gate in an event of its own
+	a.Yield() // A node needs one more event to get through [Process.Gate].
 	answered = make([]bool, len(calls))
 	a.waitOutStalls(func() bool {
 		for i := range calls {
@@ -199,6 +201,7 @@ func (w *World) Wait() {
 	w.await(idle)
 }
 
+// actorDone records that an actor has returned. The last one unblocks [World.Wait].
 func (w *World) actorDone() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -209,7 +212,8 @@ func (w *World) actorDone() {
 	}
 }
 
-// spawn runs f on a goroutine of its own, as the consequence of an event.
+// spawn schedules an event for the current instant that starts f on a new goroutine. The goroutine
+// is attributed to name.
 func (w *World) spawn(name string, f func()) {
 	w.net.At(time.Now(), "go "+name, func() {
 		go func() {
@@ -220,9 +224,8 @@ func (w *World) spawn(name string, f func()) {
 	})
 }
 
-// spawnAndWait runs f, which may block, as the consequence of an event, and waits for it. What
-// several actors do to different machines at one instant happens in the order of the machines'
-// names.
+// spawnAndWait is like spawn, but waits for f to return. If several actors operate on different
+// machines at the same instant, the operations run in the order of the machines' names.
 func (w *World) spawnAndWait(machine string, f func()) {
 	w.exitIfEnded()
 	done := make(chan struct{})
@@ -233,13 +236,13 @@ func (w *World) spawnAndWait(machine string, f func()) {
 	w.await(done)
 }
 
-// actorName returns the name of an actor as a message. Only the kit's own names are translated.
+// actorName returns an actor's name for use in a report. Only the built-in names are translated.
 func actorName(actor string) contract.Message {
 	switch actor {
-	case theScenario:
-		return contract.Term(theScenario)
-	case theFaults:
-		return contract.Term(theFaults)
+	case scenarioActor:
+		return contract.Term(scenarioActor)
+	case faultsActor:
+		return contract.Term(faultsActor)
 	}
 	return contract.Verbatim(actor)
 }

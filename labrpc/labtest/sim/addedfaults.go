@@ -14,27 +14,27 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// addedFaults is the state of a run in which the user adds faults to those of the scenario: see
-// [Config.Added]. recovery.go describes the phases of such a run. World.mu guards the fields that
-// are not atomic.
+// addedFaults tracks the faults that the user adds to a scenario with [Config.Added]. Such a run
+// executes the scenario's own steps (the "script"), then a standard client load, and finally
+// checks that the system recovers: see recovery.go. World.mu guards the non-atomic fields.
 type addedFaults struct {
 	fault.Added
-	span       time.Duration // see [Config.Span]
-	hasOwnSpan bool          // the suite has set Config.Span
-	swarm      []string      // see [Config.Swarm]
-	limit      time.Duration // the time limit of the script, and again of the recovery
+	span       time.Duration // how long the load runs
+	hasOwnSpan bool          // whether span comes from [Config.Span], not from the default
+	swarm      []string      // the fault generators that "swarm" mixes
+	limit      time.Duration // the time limit; it applies to script and recovery separately
 
-	held     atomic.Bool // the added faults wait for [World.OnRecovery]
-	begun    atomic.Bool // an added fault has begun
-	ended    atomic.Bool // the added faults are over
-	stopped  atomic.Bool // the scenario's script has been stopped
-	inHook   atomic.Bool // a hook of the stopped script is running
-	healthy  atomic.Bool // all faults have ended, so checks of liveness count
-	unproven atomic.Bool // a failure within the check of progress has been excused
+	held             atomic.Bool // the faults must not begin before [World.OnRecovery]
+	begun            atomic.Bool // an added fault has begun
+	ended            atomic.Bool // the added faults are over
+	stopped          atomic.Bool // the scenario's script has been stopped
+	inHook           atomic.Bool // a hook installed by the stopped script is running
+	healthy          atomic.Bool // all faults have ended, so liveness checks apply
+	progressUnproven atomic.Bool // a failure during the load or the recovery was ignored
 
 	faults          []*fault.Fault      // the added faults so far
-	targets         []*Machine          // the machines that they may hit; nil means all
-	spared          map[string][]string // machines by kind of fault: see [World.SpareFrom]
+	targets         []*Machine          // the machines that may get faults; nil means all
+	spared          map[string][]string // exempt machines, by kind of fault
 	countersAtStart map[string]int64    // the run's counters when the added faults began
 
 	startLoad      func() (finish func())       // see [World.OnLoad]; may be nil
@@ -42,13 +42,13 @@ type addedFaults struct {
 	restoreNetwork func()                       // undoes the scenario's settings of the network
 	recoveryActor  atomic.Pointer[stalls.Owner] // the actor that calls these three functions
 
-	// actors has the scenario and its actors. The value is true for an actor that was started
-	// before OnRecovery, and so belongs to the system and not to the script.
+	// actors holds the scenario and its actors. The value is true if the actor was started before
+	// OnRecovery, which makes it part of the system instead of the script.
 	actors map[*stalls.Owner]bool
 	// waiting maps an actor of the script to the operation whose answer it is waiting for.
 	waiting map[*stalls.Owner]*linear.Operation
-	// open has the script's unanswered operations, including those that their clients gave up.
-	open []*linear.Operation
+	// unanswered lists the script's operations without an answer, including abandoned ones.
+	unanswered []*linear.Operation
 }
 
 // allKinds stands for all kinds of faults in [World.SpareFrom].
@@ -62,15 +62,16 @@ func (w *World) HoldAddedFaults() {
 	}
 }
 
-// Spare keeps added faults from crashing a machine whose code need not survive that. It
-// returns m.
+// Spare exempts the machine from added crashes, and returns m. Use it for a machine whose code is
+// not required to survive a crash.
 func (m *Machine) Spare() *Machine {
 	m.spared.Store(true)
 	return m
 }
 
-// SpareFrom keeps added faults of one kind away from machines, or of all kinds if kind is "*".
-// That is for a cluster that only helps the scenario, or for a setting that rules a fault out.
+// SpareFrom exempts machines from added faults of one kind, or of all kinds if kind is "*". Use it
+// for an auxiliary cluster that is not under test, or for a configuration that can't tolerate the
+// fault.
 func (w *World) SpareFrom(kind string, machines ...string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -79,8 +80,8 @@ func (w *World) SpareFrom(kind string, machines ...string) {
 	}
 }
 
-// spares reports whether added faults of a kind must leave a machine alone.
-func (w *World) spares(kind, machine string) bool {
+// isSpared reports whether a machine is exempt from added faults of the given kind.
+func (w *World) isSpared(kind, machine string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	m := w.cluster.machines[machine]
@@ -88,15 +89,15 @@ func (w *World) spares(kind, machine string) bool {
 		(kind == fault.KindCrash && m != nil && m.spared.Load())
 }
 
-// newAdded returns nil if a run has no added faults.
-func newAdded(c *Config) *addedFaults {
+// newAddedFaults returns the initial state for c.Added, or nil if c adds no faults.
+func newAddedFaults(c *Config) *addedFaults {
 	if c.Added.IsZero() {
 		return nil
 	}
 	a := &addedFaults{Added: c.Added, span: cmp.Or(c.Span, 10*time.Second), swarm: c.Swarm,
 		hasOwnSpan: c.Span != 0, limit: c.Limit, spared: map[string][]string{},
 		actors: map[*stalls.Owner]bool{}, waiting: map[*stalls.Owner]*linear.Operation{}}
-	a.begun.Store(c.Plan != nil)
+	a.begun.Store(c.Plan != nil) // A replayed plan already contains the added faults.
 	return a
 }
 
@@ -104,7 +105,7 @@ func newAdded(c *Config) *addedFaults {
 // unless the scenario calls [World.HoldAddedFaults].
 func (w *World) scheduleAddedFaults() {
 	if a := w.added; a != nil {
-		w.enterScript(false)
+		w.registerActor(false)
 		w.scheduleAt(time.Microsecond, "added faults", func() {
 			if !a.held.Load() {
 				w.startAddedFaults()
@@ -113,7 +114,9 @@ func (w *World) scheduleAddedFaults() {
 	}
 }
 
-// startAddedFaults starts the added faults. Their times count from now.
+// startAddedFaults schedules the added faults, with times relative to now, and their end. If the
+// user gave no duration and the suite has a load, it schedules a stop of the script instead of
+// that end, so that the load still runs under the faults.
 func (w *World) startAddedFaults() {
 	a := w.added
 	w.mu.Lock()
@@ -122,33 +125,34 @@ func (w *World) startAddedFaults() {
 	if w.config.Plan != nil && w.config.Plan.Played {
 		return
 	}
-	w.scheduleAt(w.Now()+cmp.Or(a.For, scriptSpans*a.span), "added faults over", func() {
+	w.scheduleAt(w.Now()+cmp.Or(a.For, maxScriptSpans*a.span), "added faults over", func() {
 		if a.For == 0 && a.checkProgress != nil && a.hasLoad() {
 			w.stopScript(TimeLimit)
 		} else {
-			w.endAdded()
+			w.endAddedFaults()
 		}
 	})
-	if w.config.Plan != nil { // a plan lists the added faults among its own
+	if w.config.Plan != nil { // The plan's schedule already contains the added faults.
 		return
 	}
 	for _, f := range a.OnLinks() {
-		w.beginAdded(f)
+		w.beginAddedFault(f)
 	}
-	w.addEvery(fault.KindPartition, a.Partition, a.DrawPartition)
-	w.addEvery(fault.KindCrash, a.Crash, a.DrawCrash)
+	w.addPeriodically(fault.KindPartition, a.Partition, a.DrawPartition)
+	w.addPeriodically(fault.KindCrash, a.Crash, a.DrawCrash)
 	w.addFromGenerators()
 }
 
-// hasLoad reports whether the suite has set a load or a span for the time after its script.
-// Without either, the added faults end after a minute, and a longer script goes on without them.
+// hasLoad reports whether the suite has configured a load, or its duration, to follow the script.
+// If not, the added faults end after a minute, and a longer script continues without them.
 func (a *addedFaults) hasLoad() bool { return a.startLoad != nil || a.hasOwnSpan }
 
-// targets returns the machines that an added fault of a kind may hit now.
-func (w *World) targets(kind string) (names []string) {
+// addedFaultTargets returns the machines that may now get an added fault of the given kind.
+func (w *World) addedFaultTargets(kind string) (names []string) {
 	for _, m := range w.Machines() {
 		isTarget := w.added.targets == nil || slices.Contains(w.added.targets, m)
-		isSpared := fault.IsClient(m.name) || w.spares(allKinds, m.name) || w.spares(kind, m.name)
+		isSpared := fault.IsClient(m.name) || w.isSpared(allKinds, m.name) ||
+			w.isSpared(kind, m.name)
 		alreadyDown := kind == fault.KindCrash && !m.Up()
 		if isTarget && !isSpared && !alreadyDown {
 			names = append(names, m.name)
@@ -157,8 +161,9 @@ func (w *World) targets(kind string) (names []string) {
 	return names
 }
 
-// addEvery draws a fault of a kind once in each period.
-func (w *World) addEvery(kind string, period time.Duration,
+// addPeriodically calls draw once per period, starting at a random offset, and begins the fault
+// that it returns. A period of 0 disables the fault.
+func (w *World) addPeriodically(kind string, period time.Duration,
 	draw func(*rand.Rand, []string) fault.Fault) {
 	if period == 0 {
 		return
@@ -168,8 +173,8 @@ func (w *World) addEvery(kind string, period time.Duration,
 	r := w.Rand(name)
 	var next func()
 	next = func() {
-		if nodes := w.targets(kind); nodes != nil {
-			w.beginAdded(draw(r, nodes))
+		if nodes := w.addedFaultTargets(kind); nodes != nil {
+			w.beginAddedFault(draw(r, nodes))
 		}
 		if !a.ended.Load() {
 			w.scheduleAt(w.Now()+period, name, next)
@@ -188,35 +193,36 @@ func (w *World) addFromGenerators() {
 		return
 	}
 	span := min(a.span, cmp.Or(a.For, a.span))
-	if nodes := w.targets(allKinds); nodes != nil {
+	if nodes := w.addedFaultTargets(allKinds); nodes != nil {
 		for _, f := range a.DrawNamed(w.Rand(name), nodes, span, a.swarm) {
-			w.scheduleAt(w.Now()+f.At, name, func() { w.beginAdded(f) })
+			w.scheduleAt(w.Now()+f.At, name, func() { w.beginAddedFault(f) })
 		}
 	}
 	w.scheduleAt(w.Now()+span, name, w.addFromGenerators)
 }
 
-// beginAdded begins an added fault now, unless their time is over or its machine is spared.
-func (w *World) beginAdded(f fault.Fault) {
+// beginAddedFault begins f now, unless the added faults have ended or f targets an exempt machine.
+func (w *World) beginAddedFault(f fault.Fault) {
 	a := w.added
 	if a.ended.Load() || w.rec.isClosed() || len(w.Machines()) == 0 ||
-		slices.ContainsFunc(f.Nodes, func(node string) bool { return w.spares(f.Kind, node) }) {
+		slices.ContainsFunc(f.Nodes, func(node string) bool { return w.isSpared(f.Kind, node) }) {
 		return
 	}
 	// A fault on all links must leave out the links of the machines that are spared.
 	if a.spared[allKinds] != nil && slices.Contains(slices.Concat(f.Nodes, f.From), "*") {
-		f.Nodes = w.targets(allKinds)
+		f.Nodes = w.addedFaultTargets(allKinds)
 		f.From = nil
 		f.To = nil
 	}
-	f = w.survivable(f)
+	f = w.makeSurvivable(f)
 	f.At = w.Now()
 	f.Added = true
 	a.begun.Store(true)
-	w.schedule(fault.Schedule{f}, "the user", moment{At: -1})
+	w.schedule(fault.Schedule{f}, "the user", beforeRun)
 }
 
-// mayBegin reports whether a fault that is due still happens.
+// mayBegin reports whether the scheduled fault f is still wanted. Added faults are canceled when
+// their period is over, and the scenario's faults when its script has stopped.
 func (w *World) mayBegin(f *fault.Fault) bool {
 	if f.Added && w.added != nil {
 		return !w.added.ended.Load()
@@ -224,14 +230,15 @@ func (w *World) mayBegin(f *fault.Fault) bool {
 	return !w.scriptIsStopped()
 }
 
-// endAdded ends the added faults, unless they have ended. Only an event may call it.
-func (w *World) endAdded() {
+// endAddedFaults ends all added faults. It is idempotent, and must be called from a scheduled
+// event.
+func (w *World) endAddedFaults() {
 	if w.added.ended.Swap(true) {
 		return
 	}
 	w.countWork()
 	w.mu.Lock()
-	w.replay.endAdded(w.Now())
+	w.replay.endAddedFaults(w.Now())
 	w.mu.Unlock()
 	for _, f := range w.added.faults {
 		w.faults.active.End(f)
@@ -249,6 +256,6 @@ func (w *World) countWork() {
 		w.Add(contract.Work, w.Counter(CountOperations)-before[CountOperations])
 		return
 	}
-	// Messages that were on their way when the faults began do not count.
+	// Messages that were already in transit when the faults began do not count.
 	w.Add(contract.Work, max(0, w.Counter(trace.KindDelivered)-before[trace.KindSent]))
 }

@@ -9,45 +9,56 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// A Breach is a rule that one server has broken, at the moment when it does so. Since the server
-// and its part of the work are known, the report can quote the lines that did it.
+// A Breach describes a server's violation of a rule, at the moment when it happens. It identifies
+// the server and what the server was doing, so that the report can quote the responsible source
+// lines.
 type Breach struct {
-	Check, Paper, Text string // as in [Violation]
+	Check string // the name of the failed check
+	Paper string // the section of a paper that states the rule, or ""
+	Text  string // what was observed, in English
 
 	// Finding is the name of the [contract.Fact] that the failure shows. It may be empty.
 	Finding string
 
-	Course bool // the course's tests make this check, too
+	Course bool // whether the MIT course's own tests also make this check
 
-	Server string           // the machine
-	Method string           // the RPC that the server was handling, or ""
-	Fields []*regexp.Regexp // as in [Act], whose Fields they replace
-	Func   string           // as in [Act], whose Func it replaces
-	// Sent is an event of the request that the server has sent, if that breaks the rule.
+	Server string // the name of the machine that broke the rule
+	Method string // the RPC that the server was handling, or ""
+
+	// Fields, if not nil, overrides the check's [Act.Fields]. It matches the names of the server's
+	// fields whose last writes the report quotes.
+	Fields []*regexp.Regexp
+	// Func, if not empty, overrides the check's [Act.Func]. It names the function whose return the
+	// report quotes.
+	Func string
+	// Sent identifies the offending request, if the server broke the rule by sending one.
 	Sent *labrpc.Event
 	// Since is the earliest time at which a write to Fields can have broken the rule.
 	Since time.Duration
-	// Item matches the source lines that deal with what is wrong, such as `\bReward\b` for a block
-	// with a false reward. The report then begins at the matching lines that ran together with the
-	// last write to the first of Fields. If Until is set, later writes are ignored.
-	Item  *regexp.Regexp
+	// Item, if not nil, matches the source lines that handle the incorrect value, such as
+	// `\bReward\b` for a block with a wrong reward. The quote then begins at the matching lines
+	// that ran together with the last write to Fields[0].
+	Item *regexp.Regexp
+	// Until, if not zero, is the time after which the search for Item ignores writes.
 	Until time.Duration
 
-	// Code has the lines to quote, if the suite knows them itself.
+	// Code is the text to quote, if the suite has already selected the source lines.
 	Code string
 
-	// What and Quotes are Text and Code as values, which can be translated. They take the place of
-	// those unless they are empty.
-	What   contract.Message
+	// What is the translatable form of Text. If it is not empty, Text is ignored.
+	What contract.Message
+	// Quotes is the structured form of Code. If it is not nil, Code is ignored.
 	Quotes []contract.Quote
 }
 
-// Breach is [World.FailWith] for the check that b.Check and b.Paper name.
+// Breach is like [World.FailWith], but identifies the check by b.Check and b.Paper.
 func (w *World) Breach(b Breach) { w.FailWith(checkNamed(b.Check, b.Paper), b) }
 
-// FailWith is [World.FailBeyond], or with b.Course [World.FailCheck], and tells the report where
-// to look for lines to quote. These are known only in a traced run of code that lab has
-// instrumented. b.Check and b.Paper are ignored.
+// FailWith reports that check has failed as b describes. It behaves like [World.FailCheck] if
+// b.Course is set, and like [World.FailBeyond] otherwise. It ignores b.Check and b.Paper.
+//
+// Source lines can be found only in a traced run of code instrumented by the lab command. A traced
+// run also records b.Finding in the trace.
 func (w *World) FailWith(check Check, b Breach) {
 	if b.What.IsZero() {
 		b.What = contract.Verbatim(b.Text)

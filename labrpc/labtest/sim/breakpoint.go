@@ -6,22 +6,24 @@ import (
 	"6.824/labrpc/labtest/internal/bubble"
 )
 
-// awaitBreak arranges the call of c.Break, until cancel is called.
+// scheduleBreak arranges for c.Break to be called just before the virtual time c.BreakAt, with the
+// simulation suspended. The returned function cancels the call.
 //
-// An event of the engine would come too late, since the timers of the code under test fire without
-// it. So a goroutine sleeps until the nanosecond before. It must start before the runtime is
-// seeded, or it would change what later goroutines draw.
-func (c *Config) awaitBreak(b *bubble.Bubble) (cancel func()) {
+// An event scheduled for c.BreakAt would be too late, because the timers of the code under test
+// fire independently of the event queue. A goroutine therefore sleeps until a nanosecond earlier.
+// Call scheduleBreak before seeding the Go runtime, or starting that goroutine would change the
+// random choices of later ones.
+func (c *Config) scheduleBreak(b *bubble.Bubble) (cancel func()) {
 	if c.Break == nil {
 		return func() {}
 	}
-	over := make(chan struct{})
+	canceled := make(chan struct{})
 	go func() {
 		select {
-		case <-time.After(c.BreakAt - 1):
+		case <-time.After(c.BreakAt - time.Nanosecond):
 			b.Hold(c.Break)
-		case <-over:
+		case <-canceled:
 		}
 	}()
-	return func() { close(over) }
+	return func() { close(canceled) }
 }

@@ -24,11 +24,11 @@ import (
 type Check struct {
 	// Name identifies the check in reports, hints and stored cases, so it must never change.
 	Name string
-	// Kind is the check's class: safety, liveness, cost, space or setup.
+	// Kind is the check's category: safety, liveness, cost, space or setup.
 	Kind contract.Kind
 	// Paper cites the section that states the property. It is empty if no paper does.
 	Paper string
-	// Facts lists the facts that a failure of the check may report as its [Breach.Finding].
+	// Facts lists the specific misbehaviors that a failure may name in [Breach.Finding].
 	Facts []contract.Fact
 
 	// Scripted marks a safety check that holds only if each step of its scenario goes as planned.
@@ -49,16 +49,21 @@ func (c Check) Citing(paper string) Check {
 	return c
 }
 
-// An Act is the step of the code under test that a check judges, such as a send on the apply
-// channel. A report quotes the line that took the step, the conditions on the way there, and the
-// last writes to what those lines read. For a liveness check, it is the step that is overdue.
+// An Act identifies the action of the code under test that a check is about, such as a send on the
+// apply channel. A report quotes the line that performed the action, the conditions that led to
+// it, and the last writes to the variables that those lines read. For a liveness check, the Act is
+// the action that failed to happen.
 //
-// A check without an act judges what its goroutine has just got from the code under test: a reply,
-// or the result of a function.
+// With an empty Act, the report quotes the code behind the RPC reply or function result that the
+// checking goroutine received last.
 type Act struct {
-	Func    string // a return from the function of this name; in a check of space, its call
-	Channel bool   // a send on a channel from which the suite receives
-	Request bool   // the sending of the request that has lately been sent most
+	// Func, if not empty, selects a return from the named function. For a check of the kind
+	// [contract.Space], it selects a call of the function instead.
+	Func string
+	// Channel selects a send on a channel from which the suite receives.
+	Channel bool
+	// Request selects the sending of the most frequent recent request.
+	Request bool
 	// Fields match the names of the fields that the check is about, or of functions that must be
 	// called, the most important first. The report quotes the last write or call for each.
 	Fields []*regexp.Regexp
@@ -81,8 +86,8 @@ var allSets struct {
 	list []*CheckSet
 }
 
-// NewCheckSet returns a set for the calling package. shared are checks that the package reports,
-// but that another package declares.
+// NewCheckSet creates and registers a set for the calling package. shared lists checks that this
+// package reports but another package declares.
 func NewCheckSet(shared ...Check) *CheckSet {
 	s := &CheckSet{Package: callingPackage()}
 	for _, c := range shared {
@@ -94,7 +99,7 @@ func NewCheckSet(shared ...Check) *CheckSet {
 	return s
 }
 
-// callingPackage returns the import path of the package that has called NewCheckSet.
+// callingPackage returns the import path of the caller of NewCheckSet.
 func callingPackage() string {
 	pc, _, _, _ := runtime.Caller(2)
 	function := runtime.FuncForPC(pc).Name() // such as "6.824/raft/rafttest.init"
@@ -111,16 +116,17 @@ func CheckSets() []*CheckSet {
 	return slices.Clone(allSets.list)
 }
 
-// classes are the values that a [Check.Kind] may have.
-var classes = []contract.Kind{
+// validKinds lists the values allowed in [Check.Kind].
+var validKinds = []contract.Kind{
 	contract.Safety, contract.Liveness, contract.Cost, contract.Space, contract.Setup,
 }
 
 // Add adds a check to the set, and returns it. It panics if the check lacks a name or a valid
 // kind, or if the set has a check of that name already.
 func (s *CheckSet) Add(c Check) Check {
-	if c.Name == "" || !slices.Contains(classes, c.Kind) {
-		panic(fmt.Sprintf("sim: the check %q needs a Name, and a Kind out of %v", c.Name, classes))
+	if c.Name == "" || !slices.Contains(validKinds, c.Kind) {
+		panic(fmt.Sprintf("sim: the check %q needs a Name, and a Kind out of %v", c.Name,
+			validKinds))
 	}
 	if _, exists := s.Lookup(c.Name); exists {
 		panic(fmt.Sprintf("sim: the check %q is declared twice", c.Name))
@@ -139,8 +145,9 @@ func (s *CheckSet) Lookup(name string) (Check, bool) {
 	return Check{}, false
 }
 
-// Kinds returns the classes of the set's checks. A suite passes them on in [Config.Kinds], so that
-// a scenario which reports one of the checks by its name gets the same class.
+// Kinds returns the names of the set's checks by kind. A suite passes the result in
+// [Config.Kinds], so that a check is classified the same way when a scenario reports it by name.
+// Safety is the default kind, so that key lists only the checks with [Check.UnderAnyFaults].
 func (s *CheckSet) Kinds() Kinds {
 	kinds := Kinds{}
 	for _, c := range s.List {

@@ -11,29 +11,29 @@ import (
 // A checker is the part of a [World] that classifies failed checks and keeps the first one.
 type checker struct {
 	declared []Kinds    // the arguments of [World.Declare], in order
-	failure  *Violation // the failure that has ended the run, or nil
+	failure  *Violation // the failure that ended the run, or nil
 
-	histories   []*History
-	finalChecks []func() *Violation // see [World.addFinalCheck]
+	histories   []*History          // checked for linearizability after the run
+	finalChecks []func() *Violation // called after the run
 
 	// blamed has the operations that the next failure is about: see [World.Blame].
 	blamed []*linear.Operation
-	// overlooked has the checks of [Live.Overlook]. The value is true once the check has failed.
+	// overlooked holds the names of the checks that must not end the run: see [Live.Overlook]. The
+	// value is true once the check has failed.
 	overlooked map[string]bool
 }
 
-// Declare classifies checks by name, for this run. It is needed for checks that are reported by
-// name and are not about safety. It can also give a declared [Check] another class than safety,
-// or, under [contract.Safety], make it count under any faults. Call it before one of these checks
-// can fail.
+// Declare sets the kinds of the named checks for this run. Without it, a check reported by name is
+// a safety check. Declare also overrides the kind of a [Check] value, except that the key
+// [contract.Safety] only sets [Check.UnderAnyFaults]. Call it before any of the checks can fail.
 func (w *World) Declare(kinds Kinds) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.checker.declared = append(w.checker.declared, kinds)
 }
 
-// classify returns the check with the class that it has in this run. If several calls of
-// [World.Declare] give it a kind, the first one wins.
+// classify returns check with this run's calls of [World.Declare] applied. If several calls give
+// it a kind, the first one wins.
 func (c *checker) classify(check Check) Check {
 	if check.Kind == "" {
 		check.Kind = contract.Safety
@@ -63,19 +63,21 @@ func (w *World) classify(check Check) Check {
 	return w.checker.classify(check)
 }
 
-// Failed reports whether there is a violation.
+// Failed reports whether a failed check has ended the run.
 func (w *World) Failed() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.checker.failure != nil
 }
 
-// fail handles a failed check. Usually that ends the run. But the failure is dropped if the check
-// is overlooked, if added faults can cause it in correct code, or if the run has already ended.
-// And the run goes on if it decides about a test of the course that does not make this check.
+// fail records a failed check and ends the run, with these exceptions. The failure is ignored if
+// [Live.Overlook] names the check, if the faults of [Config.Added] can cause it in correct code,
+// or if the run has already ended. It is postponed until the end if the run reproduces a test of
+// the MIT course that does not make this check. In a [FreeRun], a failure of anything but a safety
+// or setup check only makes the run inconclusive.
 func (w *World) fail(check Check, b Breach) {
 	check = w.classify(check)
-	if w.sched.free && !countsInFreeRun(check) {
+	if w.sched.freeRun && !countsInFreeRun(check) {
 		check = CheckNotVacuous
 		b = Breach{
 			What:   contract.Say("the search for data races ended early: %s", b.What),
@@ -83,7 +85,7 @@ func (w *World) fail(check Check, b Breach) {
 		}
 	}
 	blamed := w.takeBlamed()
-	if w.overlooks(check.Name, b.What.String()) || w.excuse(check, b) {
+	if w.tryOverlook(check.Name, b.What.String()) || w.tryExcuse(check, b) {
 		return
 	}
 	v := w.violationNow(check, b)
@@ -91,12 +93,12 @@ func (w *World) fail(check Check, b Breach) {
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	postpone := w.grading.course && !b.Course
+	postpone := w.grading.isCourseTest && !b.Course
 	if w.ending.ended || (postpone && w.grading.postponed != nil) {
 		return
 	}
-	w.addQuotes(v, check, w.mark(), b)
-	w.explain(v)
+	w.addQuotes(v, check, w.journalMark(), b)
+	w.addLocksAndStalls(v)
 	if postpone {
 		w.grading.postponed = v
 		return
@@ -105,16 +107,17 @@ func (w *World) fail(check Check, b Breach) {
 	w.ending.end()
 }
 
-// violationNow returns the violation for a check that has just failed, without its quotes.
+// violationNow returns the violation for a check that has just failed, without quoted source
+// lines.
 func (w *World) violationNow(check Check, b Breach) *Violation {
-	v := w.newViolation(check, contract.Join("", b.What, w.stuckBoots()))
+	v := w.newViolation(check, contract.Join("", b.What, w.describeStuckBoots()))
 	v.At = w.Now()
 	v.Failure.Finding = b.Finding
-	v.Failure.Mistakes = w.mistakesBehind(check.Name)
+	v.Failure.Mistakes = w.relevantMistakes(check.Name)
 	if b.Server != "" {
 		v.Failure.Nodes = []string{b.Server}
 	}
-	if !w.sched.free { // a free run records no events
+	if !w.sched.freeRun { // A [FreeRun] records no events.
 		v.Last = w.rec.last()
 		v.Under = w.faults.active.List()
 	}
@@ -124,20 +127,20 @@ func (w *World) violationNow(check Check, b Breach) *Violation {
 	return v
 }
 
-// stuckBoots returns a line for each process that has been booting for a long time, with the place
-// in the code where the process waits.
-func (w *World) stuckBoots() contract.Message {
-	const long = 10 * time.Second
+// describeStuckBoots says where in the code each booting process is waiting. The message is empty
+// unless some process has been booting for a long time.
+func (w *World) describeStuckBoots() contract.Message {
+	const maxBootTime = 10 * time.Second
 	for p, began := range w.cluster.booting.Range {
-		if p.(*Process).Alive() && w.Now()-began.(time.Duration) >= long {
+		if p.(*Process).Alive() && w.Now()-began.(time.Duration) >= maxBootTime {
 			return w.bubble.Starting("sim.(*Machine).start")
 		}
 	}
 	return contract.Message{}
 }
 
-// addFinalCheck registers a check that runs after the bubble has ended, and so can use real
-// goroutines and timeouts. It returns nil if all is well.
+// addFinalCheck registers a check that runs after the simulation, outside of its synctest bubble,
+// and so can use real timeouts. check returns nil if it passes.
 func (w *World) addFinalCheck(check func() *Violation) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -166,7 +169,7 @@ func (w *World) judge(leaked string) *Violation {
 	if name := w.unknownSize(); name != "" {
 		return w.violationAtEnd(CheckValidCase, "the scenario has no size %q", name)
 	}
-	if leaked != "" && !w.ending.cutShort { // a run that is cut short stops goroutines anywhere
+	if leaked != "" && !w.ending.cutShort { // A run that was cut short is expected to leak.
 		return w.violationAtEnd(checkNothingLeft,
 			"%v after every process was stopped these goroutines still wait. Let them end, or "+
 				"use the option labtest.MayLeak().%s", shutdownTime, leaked)
@@ -174,12 +177,12 @@ func (w *World) judge(leaked string) *Violation {
 	return w.checkQuotas()
 }
 
-// checkQuotas returns a violation if a counter has stayed below its [World.AtLeast], or nil. The
-// quotas apply only to the scenario as it is written, with its own faults and all its steps.
+// checkQuotas returns a violation if a counter is below the minimum set by [World.AtLeast], or
+// nil. The minimums apply only to the unmodified scenario, with its own faults and all its steps.
 func (w *World) checkQuotas() *Violation {
 	counts := w.counters.all()
 	quota, unmet := w.counters.unmetQuota()
-	if !unmet || w.faults.override != nil || w.skippedAPart() || w.addedFaultsBegun() {
+	if !unmet || w.faults.override != nil || w.hasSkippedSteps() || w.addedFaultsBegun() {
 		return nil
 	}
 	return w.violationAtEnd(CheckNotVacuous,
@@ -192,12 +195,12 @@ func (w *World) violationAtEnd(check Check, format string, args ...any) *Violati
 	return w.placeAtEnd(w.newViolation(check, contract.Say(format, args...)))
 }
 
-// placeAtEnd gives a violation the time at which the run has ended, and completes it.
+// placeAtEnd dates v to the end of the run, adds the likely causes, and returns v.
 func (w *World) placeAtEnd(v *Violation) *Violation {
 	v.At = w.ending.at
 	v.Seq = w.rec.seq - 1
 	v.Earlier = w.grading.postponed
-	v.Failure.Mistakes = w.mistakesBehind(v.Check)
-	w.explain(v)
+	v.Failure.Mistakes = w.relevantMistakes(v.Check)
+	w.addLocksAndStalls(v)
 	return v
 }

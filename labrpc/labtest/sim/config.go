@@ -10,51 +10,67 @@ import (
 
 // Config describes a run.
 type Config struct {
-	Label    string // names the run in tracebacks
-	Scenario string
-	Seed     int64
-	Seeds    int           // the default number of seeds: see World.AtLeastInTen
+	Label    string        // identifies the run in stack traces
+	Scenario string        // the name of the scenario
+	Seed     int64         // determines all random choices of the run
+	Seeds    int           // the scenario's default number of seeds: see [World.AtLeastInTen]
 	Limit    time.Duration // the virtual time after which a run fails; 0 means 10 minutes
-	// Patience is the CPU time after which an unfinished step counts as frozen; 0 means 30 s.
+	// Patience is the CPU time that one event may take before the run is abandoned as frozen. Zero
+	// means 30 seconds.
 	Patience time.Duration
-	// MaxCPU and MaxMemory, in bytes, bound what the whole run may use; 0 means no bound.
-	MaxCPU    time.Duration
+	// MaxCPU limits the CPU time of the whole run. Zero means no limit.
+	MaxCPU time.Duration
+	// MaxMemory limits the memory of the run, in bytes. Zero means no limit.
 	MaxMemory int64
-	// CheckTime is the real time after which the check of a [History] is undecided; 0 means a
+	// CheckTime limits the real time for checking that a [History] is linearizable. Zero means one
 	// minute.
 	CheckTime time.Duration
 
-	MayLeak  bool // goroutines that are left blocked at the end are no violation
-	Learners bool // the code on the machines is the course's: see coursecode.go
-	Daemons  bool // with Learners: the code has no Kill, so a crash stops its goroutines at once
-	Course   bool // the run decides about one of the course's tests: see World.ViolateBeyond
-	// Delay is the latency of healthy links; the zero Dist means that of [fault.Healthy].
-	Delay  labrpc.Dist
+	// MayLeak allows goroutines to remain blocked after the run.
+	MayLeak bool
+	// Learners is true if the code under test was written for the MIT course. Such code does not
+	// use a [Process], and draws from the global source of math/rand, which the run then seeds.
+	Learners bool
+	// Daemons, together with Learners, means that the servers have no Kill method. A crash then
+	// stops their goroutines immediately.
+	Daemons bool
+	// Course is true if the run must determine whether one of the MIT course's tests would pass.
+	// It then continues after failing a check that the course does not make: see
+	// [World.FailBeyond].
+	Course bool
+	// Delay is the latency of links without faults. The zero value means the delay of
+	// [fault.Healthy].
+	Delay labrpc.Dist
+	// Stalls selects how the goroutines of instrumented code are delayed.
 	Stalls Stalls
-	// Unwritten are the parts that the code does not have yet: see World.SkipIfMissing.
+	// Unwritten lists the parts of the lab that are not implemented yet: see
+	// [World.SkipIfMissing].
 	Unwritten []contract.Part
-	Kinds     Kinds // see World.Declare
+	// Kinds classifies checks by name, as [World.Declare] does.
+	Kinds Kinds
 
 	Faults fault.Schedule // replaces the faults that the scenario injects, unless nil
 	Plan   *Plan          // replaces the scenario's faults, sizes and length, unless nil
 	Play   Player         // runs in place of the scenario if Plan.Played is set
-	// Added are faults beside the scenario's own. Under them only safety is judged. Any other
-	// check that fails stops the scenario: see [World.OnRecovery].
+	// Added holds faults to inject in addition to the scenario's own. While they last, only safety
+	// checks can fail the run. Any other failure just stops the scenario early: see
+	// [World.OnRecovery].
 	Added fault.Added
 	Span  time.Duration // how long the load of [World.OnLoad] runs; 0 means 10 s
-	Swarm []string      // the generators that an added swarm mixes; nil means [fault.Generators]
+	Swarm []string      // the generators that "swarm" in Added mixes; nil means the default ones
 
-	Sink      func(Event) // gets every event; may be nil
-	Shown     func(Event) // gets what processes show outside of the history; may be nil
-	Recording Recording   // may be nil
-	// Inspect lets checks read the fields of the servers, and adds them to the Recording. They are
-	// read between two steps without a lock, which the race detector would report.
+	Sink      func(Event) // receives every event, except display-only ones; may be nil
+	Shown     func(Event) // receives display-only events, as from [Process.Show]; may be nil
+	Recording Recording   // stores all events, for example in a trace file; may be nil
+	// Inspect lets checks read the servers' fields, and adds their values to the Recording. The
+	// fields are read between events without locking, so don't use it with the race detector.
 	Inspect bool
 
-	// Last, unless nil, is called as by [Live.Hold] at the end, before the machines halt.
+	// Last, if not nil, is called at the end of the run, before the machines are stopped. The
+	// simulation is suspended during the call: see [Live.Hold].
 	Last func()
-	// Break, unless nil, is called as by [Live.Hold] just before the virtual time BreakAt: nothing
-	// of that instant has happened yet. It does not change the history.
+	// Break, if not nil, is called in the same way just before the virtual time BreakAt, when no
+	// event of that instant has happened yet. Setting it does not change the run's events.
 	Break   func()
 	BreakAt time.Duration
 }

@@ -8,34 +8,40 @@ import (
 	"6.824/labrpc/labtest/fault"
 )
 
-// counters are a run's counters and the conditions on them, guarded by World.mu.
+// counters holds a run's named counters and their required minimums. World.mu guards it.
 type counters struct {
 	values map[string]int64
 	// network counts the network's events by kind. They are frequent and rarely read, so they are
 	// moved into values only on demand.
 	network [labrpc.Failed + 1]int64
 
-	atLeast []Quota          // see [World.AtLeast]
-	overall map[string]int64 // see [World.AtLeastOverall]
+	quotas        []Quota          // minimums for this run
+	overallQuotas map[string]int64 // minimums for the sums over the scenario's default seeds
 
-	unnoticed []hit // faults that count as hits only if the code turns out to notice them
+	// pendingHits lists faults that have had no effect so far, such as the skew of a clock that
+	// was never read. They are counted if the code is affected later.
+	pendingHits []hit
 }
 
 func newCounters() counters {
-	return counters{values: map[string]int64{}, overall: map[string]int64{}}
+	return counters{values: map[string]int64{}, overallQuotas: map[string]int64{}}
 }
 
-// A Quota is the least value that a counter must reach, or else the run is vacuous: it has not
-// tested what it claims to.
+// A Quota is the minimum that a counter must reach. A run that misses it is vacuous: it has not
+// exercised what its scenario is meant to test.
 type Quota struct {
-	Counter string
-	N       int64
+	Counter string // the name of the counter
+	N       int64  // the minimum value
 }
 
-// Count adds one to a counter. The kit counts network events by their kind, "start", "crash",
-// "restart", "pause", and per kind of fault "fault:KIND" (begun) and "hit:KIND" (messages and
-// writes that it really affected). "own:crash" and "own:pause" count [Machine.Crash] and
-// [Machine.Pause] of a machine that is up.
+// Count adds one to the named counter. The simulator maintains these counters itself:
+//
+//   - one for each kind of network event, such as "sent";
+//   - "start", "crash", "restart" and "pause", for the machines;
+//   - "fault:KIND", the number of faults of that kind that began;
+//   - "hit:KIND", the number of messages and writes that those faults affected;
+//   - "own:crash" and "own:pause", the calls of [Machine.Crash] and [Machine.Pause] on a
+//     running machine.
 func (w *World) Count(name string) { w.Add(name, 1) }
 
 // Add adds n to a counter.
@@ -45,16 +51,16 @@ func (w *World) Add(name string, n int64) {
 	w.mu.Unlock()
 }
 
-// Counter returns the present value of a counter.
+// Counter returns the current value of the named counter.
 func (w *World) Counter(name string) int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.countLateHits()
+	w.countPendingHits()
 	return w.counters.all()[name]
 }
 
-// all returns the counters, including the latest network events. It is safe to read those, because
-// the engine that counts them waits while any other goroutine runs.
+// all moves c.network into c.values, and returns c.values. The network updates c.network without a
+// lock, but only while all other goroutines are blocked.
 func (c *counters) all() map[string]int64 {
 	for kind, n := range c.network {
 		if n > 0 {
@@ -65,33 +71,34 @@ func (c *counters) all() map[string]int64 {
 	return c.values
 }
 
-// AtLeast states a vacuity condition: a run whose counter ends below n has not tested what it
-// claims to, and fails.
+// AtLeast sets a [Quota]: the run fails as vacuous if the counter is below n at its end.
 func (w *World) AtLeast(counter string, n int64) {
 	w.mu.Lock()
-	w.counters.atLeast = append(w.counters.atLeast, Quota{counter, n})
+	w.counters.quotas = append(w.counters.quotas, Quota{Counter: counter, N: n})
 	w.mu.Unlock()
 }
 
-// AtLeastOverall is AtLeast for the sum over the scenario's default seeds: for what need not
-// happen in each of them.
+// AtLeastOverall is like [World.AtLeast], but applies to the counter's sum over the scenario's
+// default seeds. Use it for events that need not happen in every run.
 func (w *World) AtLeastOverall(counter string, n int64) {
 	w.mu.Lock()
-	w.counters.overall[counter] = max(w.counters.overall[counter], n)
+	w.counters.overallQuotas[counter] = max(w.counters.overallQuotas[counter], n)
 	w.mu.Unlock()
 }
 
-// AtLeastInTen is AtLeastOverall for n per ten default seeds, however many there are.
+// AtLeastInTen is like [World.AtLeastOverall], but scales the minimum to n for every ten default
+// seeds.
 func (w *World) AtLeastInTen(counter string, n int) {
 	w.AtLeastOverall(counter, int64(n*w.config.Seeds/10))
 }
 
-// Rounds yields 0 to n-1, and goes on, to at most four times as many, until the run has its share
-// of what [World.AtLeastOverall] asks for. A scenario that repeats its steps this way does not
-// depend on lucky seeds. The counters must rise during the rounds.
+// Rounds yields the round numbers 0 to n-1. It then yields further rounds, up to 4*n in all, while
+// any counter is below the per-seed average that [World.AtLeastOverall] requires. A scenario that
+// loops this way does not depend on lucky seeds to meet its quotas. The loop's body must increase
+// those counters.
 func (w *World) Rounds(n int) iter.Seq[int] {
 	return func(yield func(int) bool) {
-		for i := 0; i < n || (i < 4*n && w.lacksShare()); i++ {
+		for i := 0; i < n || (i < 4*n && w.isBelowOverallQuota()); i++ {
 			if !yield(i) {
 				return
 			}
@@ -99,12 +106,12 @@ func (w *World) Rounds(n int) iter.Seq[int] {
 	}
 }
 
-// lacksShare reports whether a counter is below the average that each seed needs for
+// isBelowOverallQuota reports whether a counter is below the average that each seed needs for
 // [World.AtLeastOverall].
-func (w *World) lacksShare() bool {
+func (w *World) isBelowOverallQuota() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for name, need := range w.counters.overall {
+	for name, need := range w.counters.overallQuotas {
 		if w.counters.all()[name]*int64(max(w.config.Seeds, 1)) < need {
 			return true
 		}
@@ -112,7 +119,7 @@ func (w *World) lacksShare() bool {
 	return false
 }
 
-// hits returns per kind of fault how many messages, writes and processes it affected.
+// hits returns the number of affected messages, writes and processes for each kind of fault.
 func (c *counters) hits() map[string]int64 {
 	hits := map[string]int64{}
 	for _, kind := range fault.Kinds() {
@@ -125,7 +132,7 @@ func (c *counters) hits() map[string]int64 {
 
 // unmetQuota returns the first quota of a finished run that is not met.
 func (c *counters) unmetQuota() (Quota, bool) {
-	for _, q := range c.atLeast {
+	for _, q := range c.quotas {
 		if c.values[q.Counter] < q.N {
 			return q, true
 		}

@@ -11,60 +11,62 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// Code of the course knows no [Process]: it draws random numbers from package math/rand, and
-// sleeps for whole milliseconds. This file lets its runs follow from their seeds, too.
+// Code written for the MIT course does not use a [Process]. It draws from the global source of
+// math/rand, and sleeps for whole milliseconds. This file makes runs of such code reproducible.
 
-var current atomic.Pointer[World]
+// currentWorld holds the result of [Current].
+var currentWorld atomic.Pointer[World]
 
-// Current returns the world of the latest run with [Config.Learners], nil before the first. It is
-// for the stand-ins in such code, which has no handle on its world.
-func Current() *World { return current.Load() }
+// Current returns the world of the latest run with [Config.Learners], or nil if there has been
+// none. Replacement packages linked into such code use it, since they are not passed a World.
+func Current() *World { return currentWorld.Load() }
 
-// seedGlobal makes the numbers of math/rand follow from the run's seed, as long as this process
-// has one run at a time. It has an effect only with the setting randseednop=0: see go doc
-// math/rand.Seed.
-func (w *World) seedGlobal() {
-	current.Store(w)
+// seedGlobalRand makes w the [Current] world, and seeds the global source of math/rand from the
+// run's seed. This requires that runs do not overlap, and the GODEBUG setting randseednop=0: see
+// [rand.Seed].
+func (w *World) seedGlobalRand() {
+	currentWorld.Store(w)
 	//lint:ignore SA1019 the code under test uses this source
 	rand.Seed(w.Rand("math/rand").Int64())
 }
 
-// staggerStart delays the machine's start by less than 10 µs, to an offset that is a hash of its
-// name. Otherwise servers that begin at one instant would wake at one instant, again and again,
-// and the Go scheduler would decide who draws the next random number.
+// staggerStart delays the machine's start by less than 10 µs, to an offset derived from its name.
+// Otherwise, servers that start together would keep waking at the same instants, and the Go
+// scheduler would decide which one draws the next random number.
 func (m *Machine) staggerStart() {
-	const slots = 10_000 // nanoseconds, a part of each millisecond
-	name := fnv.New32a()
-	name.Write([]byte(m.name))
-	own := int64(name.Sum32() % slots)
-	now := time.Now().UnixNano() % slots
-	time.Sleep(time.Duration((own - now + slots) % slots))
+	const period = 10_000 // in nanoseconds; it divides a millisecond, so sleeps keep the offset
+	hash := fnv.New32a()
+	hash.Write([]byte(m.name))
+	wantedOffset := int64(hash.Sum32() % period)
+	currentOffset := time.Now().UnixNano() % period
+	time.Sleep(time.Duration((wantedOffset - currentOffset + period) % period))
 }
 
-// withGoroutineStop wraps the stop function of a process. In the course's code, goroutines that
-// ignore Kill are then ended at the next instrumented line that they reach: see package stall.
+// withGoroutineStop returns a function that calls stop, the shutdown function of p. For course
+// code, it then also stops any goroutines that ignore Kill, at the next instrumented line that
+// they reach. They get a grace period, unless the code has no Kill ([Config.Daemons]).
 func (w *World) withGoroutineStop(p *Process, stop func()) func() {
 	return func() {
-		o := p.owner.Load()
-		o.WithVariables(func() { o.Kill(stop) })
+		owner := p.owner.Load()
+		owner.WithVariables(func() { owner.Kill(stop) })
 		if !w.config.Learners || w.cluster.observesKilled.Load() {
 			return
 		}
 		if w.config.Daemons {
-			o.Stop(0)
+			owner.Stop(0)
 		} else {
-			o.Stop(stalls.Grace)
+			owner.Stop(stalls.Grace)
 		}
 	}
 }
 
-// ObserveKilled lets the goroutines of the course's code run on after Kill for as long as they
-// want, for a scenario that checks what they do then.
+// ObserveKilled lets the goroutines of course code keep running after Kill, instead of stopping
+// them by force. It is for scenarios that check how a killed server behaves.
 func (w *World) ObserveKilled() { w.cluster.observesKilled.Store(true) }
 
-// initialize runs the package initializers of the code under test again, if they create channels,
-// timers or goroutines. These must belong to the run's bubble.
-func (w *World) initialize() {
+// reinitializePackages reruns the package initializers of the code under test if they create
+// channels, timers or goroutines, because those must belong to this run's synctest bubble.
+func (w *World) reinitializePackages() {
 	if !repeat.MustInitialize() {
 		return
 	}
@@ -75,7 +77,7 @@ func (w *World) initialize() {
 				"panicked: %v. Make these in a constructor instead, such as Make.", v)
 		}
 	})
-	if w.config.Learners { // the code may have seeded it from the clock
-		w.seedGlobal()
+	if w.config.Learners { // An initializer may have reseeded math/rand from the clock.
+		w.seedGlobalRand()
 	}
 }

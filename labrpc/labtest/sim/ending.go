@@ -6,14 +6,14 @@ import "time"
 // its scenario returns, when a check fails, or when it is cut short.
 type ending struct {
 	done     chan struct{} // closed when the run ends
-	ended    bool          // done is closed
-	cutShort bool          // the run was stopped before its scenario had finished
+	ended    bool          // whether done is closed
+	cutShort bool          // whether the run was stopped before its scenario finished
 
 	at    time.Duration // the virtual time of the end
 	bytes int64         // the number of bytes that the network had carried by then
 }
 
-// end ends the run, unless it has ended. World.mu is held.
+// end ends the run. It is idempotent. The caller must hold World.mu.
 func (e *ending) end() {
 	if !e.ended {
 		e.ended = true
@@ -21,14 +21,14 @@ func (e *ending) end() {
 	}
 }
 
-// end ends the run, unless it has ended.
+// end is like [ending.end], but acquires w.mu itself.
 func (w *World) end() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.ending.end()
 }
 
-// cutShort ends the run wherever its scenario is, so goroutines may be left behind.
+// cutShort ends the run without waiting for the scenario to finish, so goroutines may leak.
 func (w *World) cutShort() {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -11,45 +11,45 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// Event is one thing that happened in a world. Which fields are set depends on Kind. Package trace
-// has the same type for files, and the kinds as constants, such as [trace.KindSent].
+// An Event is something that happened in a run, such as a sent message or a crash. Which fields
+// are set depends on Kind. [trace.Event] is the form stored in trace files.
 type Event struct {
 	Seq    int           // position in the run's total order, from 0
 	At     time.Duration // virtual time since the world began
-	Kind   string
-	Node   string // where it happened; a message's sender; an operation's client
-	To     string // a message's receiver
-	Method string // a message's Service.Method
-	N      uint64 // a call's number on its link; an operation's number at its client
-	Copy   int    // which copy of a duplicated message
-	Bytes  int    // encoded size
-	Sum    uint64 // fingerprint of the message, write or state
-	Text   string // the cause, or a description
-	State  any    // what was reported; an operation's input or output
+	Kind   string        // a constant of package trace, such as [trace.KindSent]
+	Node   string        // the machine or client concerned; for an RPC, the caller
+	To     string        // the server of an RPC
+	Method string        // the method of an RPC, as "Service.Method"
+	N      uint64        // the sequence number of an RPC on its link, or of a client's operation
+	Copy   int           // the index among the copies of a duplicated message, from 0
+	Bytes  int           // the size of the message or disk write
+	Sum    uint64        // a hash of the message, write or state
+	Text   string        // a description; for a network event, its cause, such as "cut"
+	State  any           // the state that a process reported, or an operation's input or output
 
-	// Words is the description in a form that can be translated, or nil. In English it reads as
-	// Text, or as State if Text only says what sort of event this is. It is not part of the
-	// history.
+	// Words, if not nil, is the translatable form of Text. If Text only names a subtype of the
+	// event, such as [trace.Printed], Words is the translatable form of State instead.
 	Words *contract.Message
 
-	// Finding is as in [trace.Event], and not part of the history either.
+	// Finding names the misbehavior that the event reports, such as "voted-twice", if any.
 	Finding string
-	// Lost is as in [labrpc.Event]. The history has it only in Text.
+	// Lost is [labrpc.Dropped] or [labrpc.ReplyDropped] if the event is an RPC that failed because
+	// its request or its reply was lost.
 	Lost labrpc.EventKind
 }
 
-// Described returns the event with a description as its Text and Words.
+// Described returns a copy of e with Text and Words set to the given description.
 func (e Event) Described(words contract.Message) Event {
 	e.Text = words.String()
 	e.Words = &words
 	return e
 }
 
-// IsExit reports whether a process has ended of its own accord: see [Process.Exit].
+// IsExit reports whether e records a call of [Process.Exit], as opposed to a crash.
 func (e Event) IsExit() bool { return e.Words != nil && e.Words.Key == trace.Exits+"%s" }
 
-// machine returns the name of the machine at which e has happened. That is the first word of
-// e.Node, since a process may report under several names, such as "kv/0 raft".
+// machine returns the name of the machine on which e happened. That is the first word of e.Node,
+// since a process may report under several names, such as "kv/0 raft".
 func (e *Event) machine() string {
 	name, _, _ := strings.Cut(e.Node, " ")
 	return name
@@ -60,15 +60,15 @@ func (e Event) String() string { return e.Message().String() }
 
 // Message is [Event.String] in a form that can be translated.
 func (e Event) Message() contract.Message {
-	return e.describe(contract.Say("%6d %12s  %-10s", e.Seq, trace.Stamp(e.At),
-		contract.Term(e.Kind)),
-		"  ")
+	prefix := contract.Say("%6d %12s  %-10s", e.Seq, trace.Stamp(e.At), contract.Term(e.Kind))
+	return e.describe(prefix, "  ")
 }
 
-// Brief returns e without its number and time.
+// Brief is like [Event.String], but omits the sequence number, the time and the padding.
 func (e Event) Brief() string { return strings.Join(strings.Fields(e.String())[2:], " ") }
 
-// BriefMessage is [Event.Brief] in a form that can be translated.
+// BriefMessage returns the text of [Event.Brief] as a message. The message is translatable unless
+// Brief had to collapse white space within a field of e.
 func (e Event) BriefMessage() contract.Message {
 	if m := e.describe(contract.Term(e.Kind), " "); m.String() == e.Brief() {
 		return m
@@ -76,30 +76,31 @@ func (e Event) BriefMessage() contract.Message {
 	return contract.Verbatim(e.Brief())
 }
 
-// describe returns beginning, followed by the place, the text and the state of e. gap separates
-// these three.
-func (e *Event) describe(beginning contract.Message, gap string) contract.Message {
+// describe returns prefix, followed by the location, the text and the state of e, with separator
+// between these three. An RPC's location looks like "a→b Raft.RequestVote #3 42B".
+func (e *Event) describe(prefix contract.Message, separator string) contract.Message {
 	where := contract.Verbatim(e.Node)
 	text := contract.Verbatim(e.Text)
 	if e.To != "" {
-		var copied contract.Message
+		var copyLabel contract.Message
 		if e.Copy > 0 {
-			copied = contract.Say(" copy %d", e.Copy)
+			copyLabel = contract.Say(" copy %d", e.Copy)
 		}
-		where = contract.Say("%s→%s %s #%d%s %dB", e.Node, e.To, e.Method, e.N, copied, e.Bytes)
-		text = contract.Term(e.Text) // the network has few causes
+		where = contract.Say("%s→%s %s #%d%s %dB", e.Node, e.To, e.Method, e.N, copyLabel, e.Bytes)
+		text = contract.Term(e.Text) // The causes of network events are fixed phrases.
 	}
 	if e.Words != nil && e.Words.String() == e.Text {
 		text = *e.Words
 	}
-	m := contract.Join(gap, contract.Join(" ", beginning, where), text)
+	m := contract.Join(separator, contract.Join(" ", prefix, where), text)
 	if e.State != nil {
-		m = contract.Say("%s%s%+v", m, gap, e.State)
+		m = contract.Say("%s%s%+v", m, separator, e.State)
 	}
 	return m
 }
 
-// AppendDigest appends everything that the run's digest covers of e to b.
+// AppendDigest appends an encoding of e to b, as input to the hash that identifies the run. The
+// encoding covers all fields except Words, Finding and Lost.
 func (e *Event) AppendDigest(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(e.Seq))
 	b = binary.AppendVarint(b, int64(e.At))
@@ -118,6 +119,7 @@ func (e *Event) AppendDigest(b []byte) []byte {
 	return b
 }
 
+// appendString appends the length of s, and then s.
 func appendString(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }

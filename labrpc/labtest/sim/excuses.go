@@ -10,10 +10,11 @@ import (
 	"6.824/labrpc/labtest/traceback"
 )
 
-// This file decides which failures added faults excuse: see recovery.go.
+// A scenario's script (its own steps) does not expect the faults that a user adds with
+// [Config.Added], so even correct code may fail some checks under them. This file decides which
+// failures are "excused": they stop the script, but do not fail the run. See also recovery.go.
 
-// isExcused reports whether added faults may make correct code fail a check in the way that b
-// says.
+// isExcused reports whether added faults could make correct code fail check as b describes.
 func (w *World) isExcused(check Check, b Breach) bool {
 	switch check.Name {
 	case NoDeadlock, NoPossibleDeadlock, TimeGoesOn:
@@ -23,7 +24,7 @@ func (w *World) isExcused(check Check, b Breach) bool {
 	}
 	switch {
 	case w.scriptIsStopped() && w.inScript():
-		// FailCheck has returned to a scenario that can't go on.
+		// The script is still running after an excused failure, so its assumptions no longer hold.
 		return true
 	case check.UnderAnyFaults:
 		return false
@@ -33,7 +34,7 @@ func (w *World) isExcused(check Check, b Breach) bool {
 		return check.Name == NotVacuous
 	case check.Kind != contract.Safety:
 		return true
-	case b.Server != "":
+	case b.Server != "": // A specific server broke a safety rule.
 		return false
 	case check.Scripted:
 		return true
@@ -43,25 +44,28 @@ func (w *World) isExcused(check Check, b Breach) bool {
 	return w.inScript() && (allAreScripted || check.Name == CheckAssertion.Name)
 }
 
-// suiteCode matches the functions of the kit and of a package such as rafttest or raft_test.
-var suiteCode = regexp.MustCompile(`^6\.824/labrpc/labtest/sim\.|test\.[^/]*$`)
+// suiteFunctionPattern matches the names of functions in this package, and in test packages such
+// as rafttest or raft_test.
+var suiteFunctionPattern = regexp.MustCompile(`^6\.824/labrpc/labtest/sim\.|test\.[^/]*$`)
 
-// isPanicOfSuite reports whether the calling goroutine panics outside of the code under test, as a
-// scenario may when it turns to a server that has crashed.
+// isPanicOfSuite reports whether the stack of the calling goroutine, which is panicking, contains
+// no code under test. A scenario may panic like this when it uses a server that an added fault has
+// crashed.
 func isPanicOfSuite() bool {
 	lines := strings.Split(string(debug.Stack()), "\n")
 	for i := range len(lines) - 1 {
 		if f, ok := traceback.Parse(lines[i], lines[i+1]); ok && !f.InDependency() &&
-			!suiteCode.MatchString(f.Function) {
+			!suiteFunctionPattern.MatchString(f.Function) {
 			return false
 		}
 	}
 	return true
 }
 
-// excuse reports whether added faults excuse a failure, which then says nothing about the code.
-// The first excused failure stops the scenario's script.
-func (w *World) excuse(check Check, b Breach) bool {
+// tryExcuse reports whether a failure is excused, and if so stops the script. If the failure comes
+// from the load or the recovery that follow the script, it also records that the run has not shown
+// progress.
+func (w *World) tryExcuse(check Check, b Breach) bool {
 	if !w.addedFaultsBegun() || w.Failed() || w.rec.isClosed() || !w.isExcused(check, b) {
 		return false
 	}
@@ -72,7 +76,7 @@ func (w *World) excuse(check Check, b Breach) bool {
 	caller := stalls.Current()
 	inRecovery := caller != nil && caller == a.recoveryActor.Load()
 	if inRecovery || (a.healthy.Load() && !w.inScript()) {
-		a.unproven.Store(true)
+		a.progressUnproven.Store(true)
 	}
 	w.stopScript(check.Name)
 	return true

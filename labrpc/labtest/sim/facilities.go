@@ -9,21 +9,24 @@ import (
 	"6.824/labrpc/labtest/internal/checks"
 )
 
-// Some faults reach code only through its [Process]: a skewed clock does not change time.Now, for
-// example. This file notes what the code on a machine uses. A fault that it could not notice is no
-// hit, and the run says what to write instead.
+// Some faults affect only code that uses the corresponding facility of its [Process]. For example,
+// clock skew does not change time.Now. This file tracks which facilities each machine's code uses,
+// so that a fault counts as a "hit" only if it could have had an effect, and so that the user can
+// be warned about faults that had none.
 
-// facilities is a set of things that a machine offers to its code.
+// facilities is a bit set of the simulated services that a machine's code has used.
 type facilities uint32
 
 const (
-	usesClock facilities = 1 << iota // the code reads the machine's clock, as by Node.Now
-	usesTimers
-	usesGate
-	usesDisk
-	usesPeers
+	usesClock  facilities = 1 << iota // reading the clock: [Process.Pace]
+	usesTimers                        // setting a timer: [Process.AfterFunc]
+	usesGate                          // honoring pauses: [Process.Gate]
+	usesDisk                          // opening or writing the disk
+	usesPeers                         // reading the list of peers: [Process.Peers]
 )
 
+// init installs the hooks through which package loop reads a clock's rate without counting as a
+// user of the clock, and reports that it has set a timer.
 func init() {
 	simulated.QuietPace = func(host any) func() float64 {
 		if p, ok := host.(*Process); ok {
@@ -33,15 +36,17 @@ func init() {
 	}
 	simulated.SetsTimer = func(host any) {
 		if p, ok := host.(*Process); ok {
-			p.machine.use(usesTimers)
+			p.machine.markUsed(usesTimers)
 		}
 	}
 }
 
+// currentPace returns the rate of the machine's clock, without recording a use of the clock.
 func (m *Machine) currentPace() float64 { return math.Float64frombits(m.pace.Load()) }
 
-// use notes a use of the machine. It writes only once, so that it hides no data race.
-func (m *Machine) use(f facilities) {
+// markUsed records that the machine's code has used f. It avoids repeated atomic writes, whose
+// happens-before edges could hide a data race.
+func (m *Machine) markUsed(f facilities) {
 	if !m.hasUsed(f) {
 		m.used.Or(uint32(f))
 	}
@@ -56,24 +61,30 @@ type hit struct {
 	machine *Machine
 }
 
-// Hit counts a hit on a machine, now or when the run has shown that its code could notice it.
+// Hit counts a fault of the given kind as a hit on a machine. If the machine's code has not used
+// the affected facility yet, counting is deferred until it has.
 func (s stage) Hit(kind, node string) {
-	h := hit{kind, s.w.Machine(node)}
+	h := hit{kind: kind, machine: s.w.Machine(node)}
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
 	if !s.w.countIfNoticed(h) {
-		s.w.counters.unnoticed = append(s.w.counters.unnoticed, h)
+		s.w.counters.pendingHits = append(s.w.counters.pendingHits, h)
 	}
 }
 
-// countIfNoticed counts a hit if the code could notice it. w.mu is held.
+// countIfNoticed counts h if the machine's code uses a facility that the fault affects, and
+// reports whether it does. The caller must hold w.mu.
 func (w *World) countIfNoticed(h hit) (noticed bool) {
 	switch h.kind {
 	case fault.KindSkew:
 		noticed = h.machine.hasUsed(usesClock | usesTimers)
-	case fault.KindPause: // which also holds its messages
-		isOwn := func(l link) bool { return l.from == h.machine.name || l.to == h.machine.name }
-		noticed = h.machine.hasUsed(usesGate) || slices.ContainsFunc(w.cluster.links.known, isOwn)
+	case fault.KindPause: // A pause also delays the messages on the machine's links.
+		touchesMachine := func(l link) bool {
+			return l.from == h.machine.name ||
+				l.to == h.machine.name
+		}
+		noticed = h.machine.hasUsed(usesGate) ||
+			slices.ContainsFunc(w.cluster.links.known, touchesMachine)
 	case fault.KindWrongPeers:
 		noticed = h.machine.hasUsed(usesPeers)
 	default:
@@ -85,15 +96,17 @@ func (w *World) countIfNoticed(h hit) (noticed bool) {
 	return noticed
 }
 
-// countLateHits counts the hits that the code has come to notice. w.mu is held.
-func (w *World) countLateHits() {
-	w.counters.unnoticed = slices.DeleteFunc(w.counters.unnoticed, w.countIfNoticed)
+// countPendingHits counts the deferred hits whose facilities are now in use. The caller must hold
+// w.mu.
+func (w *World) countPendingHits() {
+	w.counters.pendingHits = slices.DeleteFunc(w.counters.pendingHits, w.countIfNoticed)
 }
 
-// reachedBy says which facility code must use for kinds of faults to have their whole effect.
-var reachedBy = []struct {
+// requiredFacilities lists the facility that code must use for each kind of fault to have its full
+// effect.
+var requiredFacilities = []struct {
 	facility facilities
-	counter  string
+	counter  string // incremented if such a fault occurred, but the facility was never used
 	kinds    []string
 }{
 	{usesClock, checks.ClockUnused, []string{fault.KindSkew}},
@@ -104,15 +117,17 @@ var reachedBy = []struct {
 		fault.KindWipe, fault.KindOldDisk, fault.KindRot, fault.KindWrongDisk}},
 }
 
-// countUnreached notes the faults of a finished run whose facility no machine has used.
-func (w *World) countUnreached() {
+// countUnusedFacilities increments the warning counter of each facility that a fault targeted but
+// no machine used. It is called after the run.
+func (w *World) countUnusedFacilities() {
 	happened := func(kind string) bool {
 		return w.Counter(fault.BegunCounter(kind))+w.Counter(fault.OwnCounter(kind)) > 0
 	}
-	for _, r := range reachedBy {
-		uses := func(m *Machine) bool { return m.hasUsed(r.facility) }
-		if slices.ContainsFunc(r.kinds, happened) && !slices.ContainsFunc(w.Machines(), uses) {
-			w.Count(r.counter)
+	for _, required := range requiredFacilities {
+		uses := func(m *Machine) bool { return m.hasUsed(required.facility) }
+		if slices.ContainsFunc(required.kinds, happened) &&
+			!slices.ContainsFunc(w.Machines(), uses) {
+			w.Count(required.counter)
 		}
 	}
 }

@@ -9,29 +9,30 @@ import (
 	"6.824/labrpc/labtest/internal/quote"
 )
 
-// This file has the methods with which a scenario reports a failed check. Each method that takes
-// a [Check] has a twin that takes the check's name and paper, for tests that declare no checks.
+// This file has the methods with which a scenario reports a failed check. Each method that takes a
+// [Check] has a variant that takes a name and a citation instead, for tests that declare no
+// checks.
 
 // FailCheck reports that a check does not hold. format and args say what was observed.
 //
-// The first failure ends the run, but FailCheck returns, so that invariants and the code on a
-// machine may call it. The scenario and its actors end at their next Sleep. Code that can't go on
-// until then calls [World.FailAndExit] or [World.Ensure] instead.
+// The first failure ends the run, but FailCheck returns, so it is safe to call from event
+// callbacks and from the code on a machine. The scenario and its actors exit at their next Sleep.
+// A caller that must not continue should use [World.FailAndExit] or [World.Ensure] instead.
 func (w *World) FailCheck(check Check, format string, args ...any) {
 	w.fail(check, Breach{What: sayRounded(format, args...), Course: true})
 }
 
-// FailBeyond is [World.FailCheck] for a check that the course's tests do not make. In a run with
-// [Config.Course], it does not end the run, since the rest decides whether the code does what the
-// course asks. If nothing else fails, the run then fails this check, and has the counter
-// [contract.BeyondCourse].
+// FailBeyond is like [World.FailCheck], for a check that goes beyond the MIT course's own tests.
+// With [Config.Course], the run continues, to find out whether the course's test would pass. If
+// nothing else fails, the failure is reported at the end, and the counter [contract.BeyondCourse]
+// is set.
 func (w *World) FailBeyond(check Check, format string, args ...any) {
 	w.fail(check, Breach{What: sayRounded(format, args...)})
 }
 
-// FailAndExit is [World.FailCheck], and then ends the calling goroutine: it does not return, even
-// if [Live.Overlook] names the check. Only the scenario and its actors may call it, not a check of
-// [World.OnEvent].
+// FailAndExit calls [World.FailCheck], and then exits the calling goroutine, even if
+// [Live.Overlook] lets the run continue. Only the scenario and its actors may call it; a callback
+// of [World.OnEvent] must not.
 func (w *World) FailAndExit(check Check, format string, args ...any) {
 	w.FailCheck(check, format, args...)
 	runtime.Goexit()
@@ -44,18 +45,18 @@ func (w *World) Ensure(ok bool, check Check, format string, args ...any) {
 	}
 }
 
-// Violate is [World.FailCheck] for a check that is given by its name and by the paper's section
-// that states it. The check is about safety, unless [World.Declare] says otherwise.
+// Violate is like [World.FailCheck], but takes the check's name and a citation of the paper that
+// states it. The check is a safety check, unless [World.Declare] says otherwise.
 func (w *World) Violate(check, paper, format string, args ...any) {
 	w.FailCheck(checkNamed(check, paper), format, args...)
 }
 
-// ViolateBeyond is [World.FailBeyond] for a check that is given as in [World.Violate].
+// ViolateBeyond is like [World.FailBeyond], but takes the check's name and citation.
 func (w *World) ViolateBeyond(check, paper, format string, args ...any) {
 	w.FailBeyond(checkNamed(check, paper), format, args...)
 }
 
-// Abort is [World.FailAndExit] for a check that is given as in [World.Violate].
+// Abort is like [World.FailAndExit], but takes the check's name and citation.
 func (w *World) Abort(check, paper, format string, args ...any) {
 	w.FailAndExit(checkNamed(check, paper), format, args...)
 }
@@ -67,13 +68,14 @@ func (w *World) Require(ok bool, check, paper, format string, args ...any) {
 	}
 }
 
-// Errorf is for testify: a failed assertion is a violation of the scenario's own expectations.
+// Errorf fails [CheckAssertion]. It lets testify's assertions take a World in place of a
+// testing.T.
 func (w *World) Errorf(format string, args ...any) { w.FailCheck(CheckAssertion, format, args...) }
 
-// FailNow is for testify. It ends the run and the calling goroutine.
+// FailNow fails the run and exits the calling goroutine. Testify's package require calls it.
 func (w *World) FailNow() { w.FailAndExit(CheckAssertion, "FailNow was called") }
 
-// Helper is for testify.
+// Helper does nothing. It mirrors the method of testing.T that testify calls.
 func (w *World) Helper() {}
 
 // sayRounded is [contract.Say], but rounds durations to three significant digits.

@@ -13,8 +13,8 @@ import (
 type injector struct {
 	active   *fault.Active                    // the faults that have begun and not yet ended
 	override fault.Schedule                   // replaces the scenario's faults, unless nil
-	permits  []func(fault.Fault, string) bool // see [World.Permit]
-	liars    liars
+	permits  []func(fault.Fault, string) bool // can veto a fault on a machine: see [World.Permit]
+	liars    liars                            // the Byzantine machines
 }
 
 // overridingFaults returns the faults that replace those of the scenario, or nil if the scenario
@@ -23,45 +23,49 @@ func overridingFaults(c *Config) fault.Schedule {
 	if c.Plan == nil {
 		return afterSetup(c.Faults)
 	}
-	// The faults are sorted, as they would be in a case file.
+	// Sort the faults as saving the plan would, so that a saved plan replays identically.
 	return append(fault.Schedule{}, afterSetup(c.Plan.Faults.Sorted())...)
 }
 
-// Inject makes the faults of s happen; their times count from now. All faults that a run injects
-// make up its schedule, which a failure report saves in absolute times: given back with
-// -lab.faults it replaces everything that the scenario would inject.
+// Inject schedules the faults of s, with times relative to now. A failure report saves all
+// injected faults of the run in a file, with absolute times. If such a file is passed to
+// -lab.faults, its faults are used instead, and Inject does nothing.
 func (a *Actor) Inject(s fault.Schedule) { a.inject(a.name, s) }
 
 // Inject is [Actor.Inject] for the scenario itself.
-func (w *World) Inject(s fault.Schedule) { w.inject(theScenario, s) }
+func (w *World) Inject(s fault.Schedule) { w.inject(scenarioActor, s) }
 
-func (w *World) inject(by string, s fault.Schedule) {
+// inject implements [Actor.Inject] for the named actor.
+func (w *World) inject(actor string, s fault.Schedule) {
 	if w.faults.override != nil || w.scriptIsStopped() {
 		return
 	}
 	s = slices.Clone(s)
 	for i := range s {
 		s[i].At += w.Now()
-		s[i] = w.survivable(s[i])
+		s[i] = w.makeSurvivable(s[i])
 	}
-	w.schedule(s, by, w.moment())
+	w.schedule(s, actor, w.moment())
 }
 
-// schedule makes the faults of s happen at their times since the world began. Faults of one
-// instant happen in the order in which their injector injected them; those of different injectors,
-// which may run in one step, are sorted by the injectors' names.
-func (w *World) schedule(s fault.Schedule, by string, now moment) {
+// beforeRun is the moment of injection of the faults that do not come from the scenario.
+var beforeRun = moment{At: -1}
+
+// schedule logs the faults of s for replay, and queues the events that begin and end them. The
+// times in s are absolute. Faults due at the same instant begin in order of their actors' names,
+// and then in the order in which each actor injected them.
+func (w *World) schedule(s fault.Schedule, actor string, injectedAt moment) {
 	w.mu.Lock()
 	for i := range s {
-		w.replay.injectedAt = append(w.replay.injectedAt, now)
+		w.replay.injectedAt = append(w.replay.injectedAt, injectedAt)
 		if s[i].Added && w.added != nil {
 			w.added.faults = append(w.added.faults, &s[i])
 		}
 	}
 	w.replay.injected = append(w.replay.injected, s...)
-	w.watchLiars(s)
-	first := w.replay.injectors[by]
-	w.replay.injectors[by] += len(s)
+	w.registerLiars(s)
+	first := w.replay.injectors[actor]
+	w.replay.injectors[actor] += len(s)
 	w.mu.Unlock()
 	for i := range s {
 		if fault.IsStall(s[i]) {
@@ -69,7 +73,7 @@ func (w *World) schedule(s fault.Schedule, by string, now moment) {
 			continue
 		}
 		f := &s[i]
-		key := fmt.Sprintf("fault %s %06d", by, first+i)
+		key := fmt.Sprintf("fault %s %06d", actor, first+i)
 		w.scheduleAt(f.At, key, func() {
 			if w.mayBegin(f) {
 				w.faults.active.Begin(f)
@@ -81,41 +85,42 @@ func (w *World) schedule(s fault.Schedule, by string, now moment) {
 	}
 }
 
-// afterSetup moves faults that would begin with the world itself to just after the scenario has
-// added its machines.
+// afterSetup returns a copy of s in which faults at time 0 begin a nanosecond later, when the
+// scenario has added its machines.
 func afterSetup(s fault.Schedule) fault.Schedule {
 	later := slices.Clone(s)
 	for i := range later {
-		later[i].At = max(later[i].At, 1)
+		later[i].At = max(later[i].At, time.Nanosecond)
 	}
 	return later
 }
 
-// scheduleAt runs f as an event of the engine at a time since the world began, or at once if that
-// has passed. f must not block.
+// scheduleAt queues f as an event at the given time since the start of the run, or now if that
+// time has passed. Events of the same instant run in order of key. f must not block.
 func (w *World) scheduleAt(at time.Duration, key string, f func()) {
 	w.net.At(w.start.Add(max(at, w.Now())), key, f)
 }
 
-// Heal ends every injected fault, and machines that are down or paused run again. Faults that are
-// scheduled for later still happen. For added faults, see [World.OnRecovery].
+// Heal ends every active injected fault, restarts crashed machines and resumes paused ones. Faults
+// scheduled for later still happen. For the faults of [Config.Added], see [World.OnRecovery].
 //
-// Settings stay, so that a scenario can heal one partition after another on a lossy network. End
-// [World.Unreliable], and what you have set on [World.Net] or [Machine.Disk], in the same way in
-// which you began it.
+// Heal does not undo [World.Unreliable], or settings made directly on [World.Net] or
+// [Machine.Disk], so a scenario can heal several partitions on a network that stays lossy. Undo
+// such a setting with the method that made it.
 func (w *World) Heal() {
 	if w.healEndsAddedFaults() {
-		w.spawnAndWait(theScenario, w.endAdded)
+		w.spawnAndWait(scenarioActor, w.endAddedFaults)
 		w.added.healthy.Store(true)
 	}
-	w.noteHealed()
+	w.logHeal()
 	if w.sched.stalling {
 		w.sched.director.Heal()
 	}
-	w.spawnAndWait(theScenario, w.faults.active.Heal)
+	w.spawnAndWait(scenarioActor, w.faults.active.Heal)
 	for _, m := range w.Machines() {
 		m.Resume()
-		// After the script, a spared machine stays down: it would restart without its state.
+		// Once the scenario has been stopped, don't restart a machine marked with [Machine.Spare]:
+		// it would come back without its state.
 		if !w.scriptIsStopped() || !m.spared.Load() {
 			m.Start()
 		}
@@ -131,20 +136,20 @@ func (w *World) healEndsAddedFaults() bool {
 	return w.added != nil && w.added.checkProgress == nil && !w.added.held.Load()
 }
 
-// Unreliable makes the network the course's unreliable one, or ends that. [World.Heal] does not
-// end it, but does end an injected fault of the kind "unreliable".
-func (w *World) Unreliable(yes bool) {
-	w.net.Reliable(!yes)
-	w.NoteFault(yes, fault.Fault{Kind: fault.KindUnreliable})
+// Unreliable turns the MIT course's unreliable mode, which drops and delays messages, on or off.
+// Unlike an injected fault of [fault.KindUnreliable], this setting survives [World.Heal].
+func (w *World) Unreliable(enabled bool) {
+	w.net.Reliable(!enabled)
+	w.NoteFault(enabled, fault.Fault{Kind: fault.KindUnreliable})
 }
 
-// showFault adds the begin or end of a fault that the scenario causes directly to the trace. Both
-// have the same description, so that a viewer can pair them. Crashes and pauses have events of
-// their own.
-func (w *World) showFault(what string, f fault.Fault) {
+// traceOwnFault adds a fault that the scenario causes directly to the trace. transition is
+// [trace.FaultBegan] or [trace.FaultEnded]. Both events get the same description, so that a viewer
+// can pair them. Crashes and pauses are skipped, since the machine records them.
+func (w *World) traceOwnFault(transition string, f fault.Fault) {
 	if w.Traced() && f.Kind != fault.KindCrash && f.Kind != fault.KindPause {
 		words := fault.Fault{Kind: f.Kind, Nodes: f.Nodes}.Message()
-		w.Record(Event{Kind: trace.Shown, Text: what, State: words.String(), Words: &words})
+		w.Record(Event{Kind: trace.Shown, Text: transition, State: words.String(), Words: &words})
 	}
 }
 

@@ -9,83 +9,87 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// A scheduler is the part of a [World] that keeps track of the run's goroutines.
+// A scheduler is the part of a [World] that keeps track of the run's goroutines. Each goroutine
+// has a [stalls.Owner], which identifies the process or actor that it belongs to.
 type scheduler struct {
-	free     bool             // the goroutines run in no fixed order: see [FreeRun]
-	stalling bool             // goroutines may stall: see [Stalls]
-	director *stalls.Director // nil unless goroutines stall or the run is traced
+	freeRun  bool             // whether goroutines run in no fixed order: see [FreeRun]
+	stalling bool             // whether goroutines may be delayed: see [Stalls]
+	director *stalls.Director // delays and traces goroutines; nil if neither is needed
 
 	servers syncMap           // maps a server's name to the *stalls.Owner of its handlers
 	groups  []goroutine.Group // one for each process and each actor
 
-	actors    int           // the number of actors that have not returned
-	idle      chan struct{} // closed when the last actor has returned; nil while nobody waits
-	lastAlarm alarm         // only the engine writes it, with World.mu held
+	actors     int           // the number of actors that have not returned
+	idle       chan struct{} // closed when the last actor returns; nil unless Wait is blocked
+	lastWakeUp wakeUp        // the latest end of a sleep; written by events, with World.mu held
 }
 
-// Calling returns the process that the calling goroutine belongs to, or nil. A goroutine belongs
-// to the process that it boots or whose request it handles, or else to that of the goroutine that
-// started it.
+// Calling returns the process that the calling goroutine belongs to, or nil. A goroutine that runs
+// a process's boot function or one of its RPC handlers belongs to that process. Any other
+// goroutine inherits the process of the goroutine that started it.
 func Calling() *Process {
-	o := stalls.Current()
-	if o == nil {
+	owner := stalls.Current()
+	if owner == nil {
 		return nil
 	}
-	p, _ := o.Process.(*Process)
+	p, _ := owner.Process.(*Process)
 	return p
 }
 
-// Enter makes the calling goroutine one of the process's: see [Calling]. A suite calls it on a new
-// goroutine, before that calls a method of the code on the machine.
+// Enter assigns the calling goroutine to the process: see [Calling]. A suite calls it on a new
+// goroutine before using that goroutine to call the code under test.
 func (p *Process) Enter() {
-	if o := p.owner.Load(); o != nil {
-		o.Enter()
+	if owner := p.owner.Load(); owner != nil {
+		owner.Enter()
 	}
 }
 
-// newOwner makes the calling goroutine, and those that it starts, belong to the process p. If p is
-// nil, they belong to the actor with the given name.
+// newOwner creates an owner for the process p or, if p is nil, for the named actor. It assigns the
+// calling goroutine, and all goroutines started from it, to the new owner.
 func (w *World) newOwner(name string, p *Process) *stalls.Owner {
-	o := &stalls.Owner{Name: name, Director: w.sched.director, Print: w.printerOf(name),
-		NoteTime: w.bubble.NoteTime, DetectsRaces: w.sched.free}
-	o.NewSibling = func() *stalls.Owner { return w.newOwner(o.Name, nil) }
-	o.NewServer = w.newServer
-	o.Panicked = func(value any) {
-		w.panicked(contract.Say("a goroutine of %s", o.Name), value, debug.Stack())
+	owner := &stalls.Owner{Name: name, Director: w.sched.director, Print: w.printerOf(name),
+		NoteTime: w.bubble.NoteTime, DetectsRaces: w.sched.freeRun}
+	owner.NewSibling = func() *stalls.Owner { return w.newOwner(owner.Name, nil) }
+	owner.NewServer = w.newServerOwner
+	owner.Panicked = func(value any) {
+		w.reportPanic(contract.Say("a goroutine of %s", owner.Name), value, debug.Stack())
 	}
 	kind := "actor"
 	if p != nil {
-		o.Process = p
+		owner.Process = p
 		kind = "process"
 		name = fmt.Sprintf("%s.%d", name, p.incarnation)
-		o.Restarted = p.incarnation > 1
+		owner.Restarted = p.incarnation > 1
 	}
-	o.Group = goroutine.NewGroup(o, "lab", w.bubble.Label, kind, name)
+	owner.Group = goroutine.NewGroup(owner, "lab", w.bubble.Label, kind, name)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.sched.groups = append(w.sched.groups, o.Group)
-	return o
+	w.sched.groups = append(w.sched.groups, owner.Group)
+	return owner
 }
 
-// enterHandler gives the goroutine of a handler to the process of its server.
+// enterHandler assigns the calling goroutine, which is about to run an RPC handler, to the owner
+// of the named server.
 func (w *World) enterHandler(server string) {
-	if o, ok := w.sched.servers.Load(server); ok {
-		o.(*stalls.Owner).Enter()
-	} else { // the scenario has added it to the network by itself
-		w.newServer(server)
+	if owner, ok := w.sched.servers.Load(server); ok {
+		owner.(*stalls.Owner).Enter()
+	} else { // The scenario added the server directly to the network, without a machine.
+		w.newServerOwner(server)
 	}
 }
 
-// newServer makes the calling goroutine the first of an actor that handles a server's requests.
-func (w *World) newServer(name string) *stalls.Owner {
-	o := w.newOwner(name, nil)
-	w.sched.servers.Store(name, o)
-	return o
+// newServerOwner creates the owner of the RPC handlers of a server that has no machine, and
+// assigns the calling goroutine to it.
+func (w *World) newServerOwner(name string) *stalls.Owner {
+	owner := w.newOwner(name, nil)
+	w.sched.servers.Store(name, owner)
+	return owner
 }
 
-// callback runs the callback of an asynchronous call. It may need a lock whose holder stalls, and
-// the engine, which ends stalls, must not wait for that.
-func (w *World) callback(done func(error), err error) {
+// runCallback calls done(err) to complete an asynchronous RPC. If goroutines may stall, it uses a
+// new goroutine: done may need a lock held by a stalled goroutine, and blocking the event loop
+// would keep that stall from ever ending.
+func (w *World) runCallback(done func(error), err error) {
 	if w.sched.stalling {
 		go func() {
 			defer w.catch(contract.Term("a callback of the network"))

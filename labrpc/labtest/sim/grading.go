@@ -7,26 +7,27 @@ import (
 	"6.824/labrpc/labtest/fault"
 )
 
-// grading is the part of a [World] that judges a student's code by what the course asks of it.
+// grading is the part of a [World] that adapts a run to a student's solution. It separates the MIT
+// course's checks from additional ones, and skips the parts of a lab that are not written yet.
 type grading struct {
-	// course is true if the run decides about one of the course's tests. A failed check that the
-	// course does not make is then postponed: see [World.FailBeyond].
-	course    bool
-	postponed *Violation      // the first postponed failure, or nil
-	unwritten []contract.Part // the parts of the lab that the code lacks: see [World.SkipIfMissing]
+	// isCourseTest is true if the run must determine whether one of the course's tests would pass.
+	// The failure of an additional check is then postponed: see [World.FailBeyond].
+	isCourseTest bool
+	postponed    *Violation      // the first postponed failure, or nil
+	unwritten    []contract.Part // the parts of the lab that are not implemented yet
 }
 
 func newGrading(c *Config) grading {
-	isPlayed := c.Plan != nil && c.Plan.Played
-	return grading{course: c.Course && c.Added.IsZero() && !isPlayed, unwritten: c.Unwritten}
+	isReplay := c.Plan != nil && c.Plan.Played
+	return grading{isCourseTest: c.Course && c.Added.IsZero() && !isReplay, unwritten: c.Unwritten}
 }
 
-// SkipIfMissing reports whether the code lacks a part, so that the caller must leave out what
-// needs it. The run then counts as one that has tested less: see [contract.Part.Missed].
+// SkipIfMissing reports whether a part of the lab is not implemented yet. If so, it increments the
+// counter [contract.Part.Missed], and the caller must skip the steps that need the part.
 //
-// Without persistence, a restart would break every promise. So the world isolates a machine in
-// place of an injected crash that ends by itself, and ends the run at any other restart. What has
-// happened until then is checked.
+// The simulator handles missing persistence itself, since a restart would lose acknowledged state.
+// It replaces an injected crash of limited duration by a network isolation, and ends the run at
+// any other restart. The events up to that point are still checked.
 func (w *World) SkipIfMissing(part contract.Part) bool {
 	if !w.Lacks(part) {
 		return false
@@ -35,21 +36,21 @@ func (w *World) SkipIfMissing(part contract.Part) bool {
 	return true
 }
 
-// Lacks is [World.SkipIfMissing] for a caller that leaves out nothing.
+// Lacks reports whether a part of the lab is not implemented yet. Unlike [World.SkipIfMissing], it
+// does not count a skipped step.
 func (w *World) Lacks(part contract.Part) bool {
-	return slices.Contains(w.grading.unwritten,
-		part)
+	return slices.Contains(w.grading.unwritten, part)
 }
 
-// skippedAPart reports whether the run has left out steps for an unwritten part. Its quotas do not
-// apply then.
-func (w *World) skippedAPart() bool {
+// hasSkippedSteps reports whether [World.SkipIfMissing] has returned true in this run.
+func (w *World) hasSkippedSteps() bool {
 	return slices.ContainsFunc(w.grading.unwritten,
 		func(part contract.Part) bool { return w.Counter(part.Missed()) > 0 })
 }
 
-// survivable returns a fault, or the one that takes its place if the code has no persistence.
-func (w *World) survivable(f fault.Fault) fault.Fault {
+// makeSurvivable replaces a crash of limited duration by an isolation of the same machines if the
+// code has no persistence. Otherwise it returns f unchanged.
+func (w *World) makeSurvivable(f fault.Fault) fault.Fault {
 	if (f.Kind == fault.KindCrash || f.Kind == fault.KindCrashAtWrite) && f.For > 0 &&
 		w.SkipIfMissing(contract.Persistence) {
 		return fault.Fault{At: f.At, For: f.For, Kind: fault.KindIsolate, Nodes: f.Nodes}

@@ -19,66 +19,69 @@ import (
 // CountOperations names the counter of the clients' operations that were answered.
 const CountOperations = "operations"
 
-// History records what concurrent clients called and were answered, in virtual time. When the run
-// is over, porcupine decides whether it is linearizable: whether each operation can be given an
-// instant between its call and its return at which it takes effect. Not to decide in time is a
-// failure.
+// A History records the calls and answers of concurrent clients, in virtual time. After the run,
+// porcupine checks that it is linearizable: that each operation can be assigned an instant between
+// its call and its return at which it takes effect. The run also fails if this check times out.
 type History struct {
-	w        *World
-	model    porcupine.Model
-	patience time.Duration // real time for the check
+	w       *World
+	model   porcupine.Model
+	timeout time.Duration // the real time that the check may take
 
 	mu     sync.Mutex
 	ops    []*linear.Operation
-	calls  map[int]uint64 // per client, how many it has made
+	calls  map[int]uint64 // the number of operations that each client has invoked
 	closed bool
 
-	undecided bool // the check has run out of time
+	undecided bool // whether the check timed out
 
-	returns map[*linear.Operation]stalls.Mark // where each answer lies in a traced run's journal
+	// answerMarks holds the position of each answer in the log of executed source lines, so that a
+	// report can quote the code behind a wrong answer. It is filled only in a traced run.
+	answerMarks map[*linear.Operation]stalls.Mark
 }
 
-// A moment is a point of the run.
+// A moment is a point in a run: a virtual time, and an event number that breaks ties.
 type moment = linear.Moment
 
-// moment returns the present point of the run.
+// moment returns the current moment.
 func (w *World) moment() moment {
 	w.rec.mu.Lock()
 	defer w.rec.mu.Unlock()
-	if w.sched.free { // no event tells the moments of one instant apart
+	if w.sched.freeRun { // A [FreeRun] records no events, so advance the number here.
 		w.rec.seq++
 	}
 	return moment{At: w.Now(), Seq: w.rec.seq}
 }
 
-// historyPatience is the real time that the check of a history may take by default.
-const historyPatience = time.Minute
+// defaultCheckTime is the real time that the check of a history may take by default.
+const defaultCheckTime = time.Minute
 
-// NewHistory begins a history, to be checked against model after the run. The check takes time
-// exponential in the number of concurrent operations per partition. So use [linear.Registers] for
-// independent keys, and let the inputs of reads implement [linear.ReadOnly].
+// NewHistory returns an empty history, which is checked against model after the run. The check
+// takes time exponential in the number of concurrent operations in each partition of the model. To
+// keep it fast, use [linear.Registers] for independent keys, and let the inputs of reads implement
+// [linear.ReadOnly].
 //
-// A history without an answer proves nothing. That is fine in one run of many; in all of them it
-// makes the scenario vacuous.
+// A history without any answered operation proves nothing, so at least one of the scenario's
+// default seeds must produce an answer.
 func NewHistory(w *World, model porcupine.Model) *History {
-	h := &History{w: w, model: model, patience: cmp.Or(w.config.CheckTime, historyPatience),
-		calls: map[int]uint64{}, returns: map[*linear.Operation]stalls.Mark{}}
-	w.addFinalCheck(h.failure)
+	h := &History{w: w, model: model, timeout: cmp.Or(w.config.CheckTime, defaultCheckTime),
+		calls: map[int]uint64{}, answerMarks: map[*linear.Operation]stalls.Mark{}}
+	w.addFinalCheck(h.checkLinearizable)
 	w.checker.histories = append(w.checker.histories, h)
 	w.AtLeastOverall(CountOperations, 1)
 	return h
 }
 
-// Invoke notes that a client (a number from 0; one operation at a time) calls an operation. Call
-// done with the answer when it comes. A client that gives up calls done(linear.Unknown{}), as in
-// the example: then, or if done is never called, the operation stays open. After the run done does
-// not return: see [World.ExitIfOver]. Call and answer are in the record as events "invoke" and
-// "return", and [CountOperations] counts answers. Input and output must not be modified
-// afterwards.
+// Invoke records that a client begins an operation. Clients are numbered from 0, and each may have
+// only one operation in progress. Call done with the answer, or with linear.Unknown{} if the
+// client gives up. In that case, or if done is never called, the operation stays open: it may or
+// may not take effect. If the run has ended, done exits the calling goroutine.
+//
+// The call and the answer are recorded as the events "invoke" and "return", and [CountOperations]
+// counts the answers. Neither input nor output may be modified afterwards.
 func (h *History) Invoke(client int, input any) (done func(output any)) {
 	op := &linear.Operation{Client: client, Input: input, Call: h.w.moment()}
 	h.mu.Lock()
-	n := h.calls[client] // per client: in one step clients call in any order
+	n := h.calls[client] // A number shared by all clients would depend on the Go scheduler.
 	op.N = n
 	h.calls[client]++
 	if !h.closed {
@@ -87,13 +90,13 @@ func (h *History) Invoke(client int, input any) (done func(output any)) {
 	h.mu.Unlock()
 	name := linear.ClientName(client)
 	h.w.Record(Event{Kind: trace.KindInvoke, Node: name, N: n, State: input})
-	h.w.noteWait(op)
+	h.w.setPendingOperation(op)
 	return func(output any) {
-		h.w.noteWait(nil)
+		h.w.setPendingOperation(nil)
 		if h.w.rec.isClosed() {
 			runtime.Goexit()
 		}
-		if h.w.scriptIsStopped() { // the answer counts, but a client of the script ends here
+		if h.w.scriptIsStopped() { // Record the answer before stopping the client.
 			defer h.w.ExitIfOver()
 		}
 		h.w.Record(Event{Kind: trace.KindReturn, Node: name, N: n, State: output})
@@ -113,26 +116,26 @@ func (h *History) Invoke(client int, input any) (done func(output any)) {
 			op.Return = h.w.moment()
 			h.w.Count(CountOperations)
 			if h.w.Traced() {
-				h.returns[op] = h.w.mark()
+				h.answerMarks[op] = h.w.journalMark()
 			}
 		}
 	}
 }
 
-// Close ends the history here: open operations stay open, and later ones don't count. Otherwise
-// the history ends with the run, as it always does if the load of [World.OnLoad] is to follow.
+// Close ends the history early: open operations stay open, and later ones are ignored. It has no
+// effect if the clients of [World.OnLoad] will run after the scenario.
 func (h *History) Close() {
 	h.mu.Lock()
 	h.closed = h.w.added == nil || h.w.added.startLoad == nil
 	h.mu.Unlock()
 }
 
-// failure returns why the history is not linearizable, nil if it is. It must be called
-// outside of the bubble.
-func (h *History) failure() *Violation {
+// checkLinearizable returns a violation if the history is not linearizable or the check times out,
+// and otherwise nil. It needs real time, so it must be called outside of the synctest bubble.
+func (h *History) checkLinearizable() *Violation {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	verdict := linear.Judge(h.model, h.ops, h.patience)
+	verdict := linear.Judge(h.model, h.ops, h.timeout)
 	if verdict.What.IsZero() {
 		return nil
 	}
@@ -141,19 +144,19 @@ func (h *History) failure() *Violation {
 	if verdict.Wrong != nil {
 		v.Blamed = []*linear.Operation{verdict.Wrong}
 	}
-	if returned, traced := h.returns[verdict.Wrong]; traced {
+	if returned, traced := h.answerMarks[verdict.Wrong]; traced {
 		v.At = verdict.Wrong.Return.At
 		h.w.addQuotes(v, CheckLinearizable, returned, Breach{})
 	}
 	return v
 }
 
-// Blame says that the violation which the caller is about to report concerns the write of a value
-// that is unique in the run. The report's story then keeps the call and the answer of the latest
-// operation whose input has that value.
+// Blame links the next reported violation to the latest operation whose input contains value,
+// which should be unique in the run. The timeline in the report then always includes that
+// operation's call and answer.
 func (w *World) Blame(value string) {
 	for _, h := range w.checker.histories {
-		if op := h.lastWith(value); op != nil {
+		if op := h.lastContaining(value); op != nil {
 			w.mu.Lock()
 			w.checker.blamed = append(w.checker.blamed, op)
 			w.mu.Unlock()
@@ -161,7 +164,7 @@ func (w *World) Blame(value string) {
 	}
 }
 
-// takeBlamed returns the operations that were blamed since the last violation.
+// takeBlamed returns and clears the operations selected by [World.Blame].
 func (w *World) takeBlamed() (ops []*linear.Operation) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -169,8 +172,9 @@ func (w *World) takeBlamed() (ops []*linear.Operation) {
 	return ops
 }
 
-// lastWith returns the latest operation whose input prints with a text in it, or nil.
-func (h *History) lastWith(text string) *linear.Operation {
+// lastContaining returns the latest operation whose input, formatted with %+v, contains text. It
+// returns nil if there is none, or if text is empty.
+func (h *History) lastContaining(text string) *linear.Operation {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, op := range slices.Backward(h.ops) {

@@ -160,7 +160,7 @@ func TestHistoryWithoutAnswersIsVacuousOverall(t *testing.T) {
 	require.Nil(t, historyOf(t, registers, func(w *World, h *History) {
 		h.Invoke(0, regOp{1, 1})
 		w.Sleep(time.Second)
-		require.EqualValues(w, 1, w.counters.overall["operations"])
+		require.EqualValues(w, 1, w.counters.overallQuotas["operations"])
 		require.Zero(w, w.Counter("operations"))
 	}))
 }
@@ -168,7 +168,7 @@ func TestHistoryWithoutAnswersIsVacuousOverall(t *testing.T) {
 func TestUndecidedIsAFailure(t *testing.T) {
 	began := time.Now()
 	v := historyOf(t, registers, func(w *World, h *History) {
-		h.patience = 300 * time.Millisecond
+		h.timeout = 300 * time.Millisecond
 		for i := range 60 { // all at once, and a read that none of them explains
 			w.Go(fmt.Sprint(i), func(a *Actor) {
 				done := h.Invoke(i, regOp{1, i + 1})
@@ -192,7 +192,7 @@ func TestModelMayTakeRealTime(t *testing.T) {
 		return registers.Step(state, input, output)
 	}
 	v := historyOf(t, slow, func(w *World, h *History) {
-		h.patience = 10 * time.Millisecond
+		h.timeout = 10 * time.Millisecond
 		for i := range 100 {
 			do(w, h, 0, regOp{1, i + 1}, nil)
 		}
@@ -382,7 +382,7 @@ func TestCheckAgreesWithBruteForce(t *testing.T) {
 			}
 			return open // what got no answer need not happen
 		}
-		h := &History{w: new(World), model: registers, patience: time.Minute}
+		h := &History{w: new(World), model: registers, timeout: time.Minute}
 		answered := false
 		for _, c := range calls {
 			op := &linear.Operation{Input: c.op, Call: moment{At: time.Duration(c.from)}}
@@ -396,7 +396,7 @@ func TestCheckAgreesWithBruteForce(t *testing.T) {
 			continue
 		}
 		text := ""
-		if v := h.failure(); v != nil {
+		if v := h.checkLinearizable(); v != nil {
 			text = v.Failure.What.String()
 		}
 		want := fits(calls, 0)

@@ -9,34 +9,36 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// An inspector records the fields of servers: see [Config.Inspect]. World.mu guards it.
+// An inspector records the values of the servers' struct fields in the trace: see
+// [Config.Inspect]. World.mu guards it.
 type inspector struct {
-	on       bool
-	servers  []*inspectedServer
-	read     int // the bytes of JSON that have been read from the servers
-	recorded int // the bytes of JSON that have been recorded as changes
+	enabled       bool
+	servers       []*inspectedServer
+	bytesRead     int // total size of the fields read, as JSON
+	bytesRecorded int // total size of the changes recorded, as JSON
 }
 
 // An inspectedServer is a process whose fields are recorded.
 type inspectedServer struct {
 	fields.Reader
 	process *Process
-	due     time.Duration // when to read it even without an event
+	due     time.Duration // the time of the next read, unless an event causes an earlier one
 }
 
 const (
-	// idleInspection is the interval at which a server without events is read.
-	idleInspection = 100 * time.Millisecond
-	// Beyond these numbers of bytes, servers are read at growing intervals, and at the end.
-	maxRead     = 32 << 20
-	maxRecorded = 8 << 20
+	// idleReadInterval is the interval at which a server without events is read.
+	idleReadInterval = 100 * time.Millisecond
+	// Once either limit is exceeded, servers are only sampled: they are read at growing intervals,
+	// and at the end of the run.
+	maxBytesRead     = 32 << 20
+	maxBytesRecorded = 8 << 20
 )
 
 // Inspect shows the fields of the struct that server points to in the trace, if the run is
 // configured for that: see [Config.Inspect]. [Process.Serve] calls it for each receiver.
 func (p *Process) Inspect(server any) {
 	w := p.machine.w
-	if !w.observers.inspector.on {
+	if !w.observers.inspector.enabled {
 		return
 	}
 	w.mu.Lock()
@@ -51,10 +53,11 @@ func (p *Process) Inspect(server any) {
 	in.servers[i].due = 0
 }
 
-// inspect records the fields that have changed in a step. All other goroutines are at rest.
-func (w *World) inspect() {
+// recordChangedFields records the fields that have changed since they were last read. It is called
+// between two events, while all other goroutines are blocked.
+func (w *World) recordChangedFields() {
 	in := &w.observers.inspector
-	if !in.on || w.rec.isClosed() {
+	if !in.enabled || w.rec.isClosed() {
 		return
 	}
 	w.mu.Lock()
@@ -62,38 +65,41 @@ func (w *World) inspect() {
 	in.servers = slices.DeleteFunc(in.servers,
 		func(s *inspectedServer) bool { return !s.process.Alive() })
 	now := w.Now()
-	sparse := in.sparse()
+	sampleOnly := in.isOverBudget()
 	for _, s := range in.servers {
 		name := s.process.Name()
 		isDue := now >= s.due || w.ending.ended
-		if !isDue && (sparse || !w.rec.pendingAt(name)) {
+		if !isDue && (sampleOnly || !w.rec.hasPendingAt(name)) {
 			continue
 		}
-		s.due = now + idleInspection
-		if sparse {
-			s.due += now / 16 // so the number of samples grows only with the logarithm of time
+		s.due = now + idleReadInterval
+		if sampleOnly {
+			s.due += now / 16 // The number of samples then grows logarithmically with time.
 		}
 		changes := s.Changes(w.start)
-		in.read += s.Size()
-		in.recorded += len(changes)
-		if changes != nil && !sparse {
-			s.due = now + 1 // another of its goroutines may follow up without an event
+		in.bytesRead += s.Size()
+		in.bytesRecorded += len(changes)
+		if changes != nil && !sampleOnly {
+			// Read again soon: another goroutine may react to the change without causing an event.
+			s.due = now + time.Nanosecond
 		}
 		if changes != nil {
 			w.Record(Event{Kind: trace.Shown, Node: name, Text: trace.Fields,
 				State: json.RawMessage(changes)})
 		}
 	}
-	if !sparse && in.sparse() {
+	if !sampleOnly && in.isOverBudget() { // This call exceeded the budget, so tell the viewer.
 		w.Record(Event{Kind: trace.Shown, Text: trace.Sampled})
 	}
 }
 
-// sparse reports whether the run has used up its budget, so that servers are only sampled.
-func (in *inspector) sparse() bool { return in.read > maxRead || in.recorded > maxRecorded }
+// isOverBudget reports whether maxBytesRead or maxBytesRecorded is exceeded.
+func (in *inspector) isOverBudget() bool {
+	return in.bytesRead > maxBytesRead || in.bytesRecorded > maxBytesRecorded
+}
 
-// pendingAt reports whether an event of the present step happened at a machine.
-func (r *recorder) pendingAt(machine string) bool {
+// hasPendingAt reports whether any event that is not yet published happened on the machine.
+func (r *recorder) hasPendingAt(machine string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for i := range r.pending {

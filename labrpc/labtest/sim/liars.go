@@ -10,58 +10,62 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// liars keeps track of a world's Byzantine machines. World.mu guards it.
+// liars keeps track of a world's Byzantine machines. Such a machine either lies, which means that
+// its outgoing messages are falsified, or has a twin, which is a second machine with the same
+// identity. World.mu guards the fields.
 type liars struct {
-	faults  fault.Schedule                     // the injected faults of the kinds lie and twin
-	known   map[string]bool                    // caches the results of [World.Lies]
-	watched bool                               // [World.lie] is a hook of the network
+	faults  fault.Schedule                     // the injected lie and twin faults
+	isLiar  map[string]bool                    // caches the results of [World.Lies]
+	hasHook bool                               // whether the network calls falsifyMessage
 	forge   func(from, to string, message any) // see [World.OnLie]; may be nil
 }
 
-// Lies reports whether a machine, or the twin of one, is Byzantine: a fault that was injected into
-// this run, though it may be over or still to come, makes it lie or gives it a twin. Checks of
-// what correct machines do leave it out.
+// Lies reports whether the named machine, or the original of the named twin, is Byzantine. That is
+// true from the moment a lie or twin fault is injected for it, even before the fault begins and
+// after it ends. Checks of correct behavior should skip such machines.
 func (w *World) Lies(name string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if len(w.faults.liars.faults) == 0 {
 		return false
 	}
-	lies, ok := w.faults.liars.known[name]
+	lies, ok := w.faults.liars.isLiar[name]
 	if !ok {
 		lies = slices.ContainsFunc(w.faults.liars.faults,
 			func(f fault.Fault) bool { return f.Liar(name) })
-		w.faults.liars.known[name] = lies
+		w.faults.liars.isLiar[name] = lies
 	}
 	return lies
 }
 
-// OnLie makes the world call forge with each message that a lie has changed, before it is sent.
-// Forge makes it look genuine as far as the liar can: with its own signature, say.
+// OnLie registers forge, which is called with each falsified message before it is sent. forge
+// should make the message look as genuine as its sender could, for example by signing it again.
 func (w *World) OnLie(forge func(from, to string, message any)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.faults.liars.forge = forge
 }
 
-// watchLiars registers the Byzantine faults of a schedule. The hook is installed at once, before
-// these faults begin, because a lie may replay an earlier message. w.mu is held.
-func (w *World) watchLiars(s fault.Schedule) {
+// registerLiars records the Byzantine faults of s. It installs the network hook before these
+// faults begin, because a lie may reuse values from earlier messages. The caller must hold w.mu.
+func (w *World) registerLiars(s fault.Schedule) {
 	for _, f := range s {
 		if f.Kind != fault.KindLie && f.Kind != fault.KindTwin {
 			continue
 		}
 		w.faults.liars.faults = append(w.faults.liars.faults, f)
-		w.faults.liars.known = map[string]bool{}
-		if f.Kind == fault.KindLie && !w.faults.liars.watched {
-			w.faults.liars.watched = true
-			w.net.Hook(w.lie)
+		w.faults.liars.isLiar = map[string]bool{}
+		if f.Kind == fault.KindLie && !w.faults.liars.hasHook {
+			w.faults.liars.hasHook = true
+			w.net.Hook(w.falsifyMessage)
 		}
 	}
 }
 
-// lie is the hook of the network that changes the messages of liars. It never drops or delays one.
-func (w *World) lie(m *labrpc.Message) (pass labrpc.Verdict) {
+// falsifyMessage is the network hook that applies active lies to m, and records any change as an
+// event.
+func (w *World) falsifyMessage(m *labrpc.Message) labrpc.Verdict {
+	var pass labrpc.Verdict // The zero verdict neither drops nor delays the message.
 	from, to := m.From, m.To
 	if m.Reply {
 		from, to = to, from
@@ -69,8 +73,8 @@ func (w *World) lie(m *labrpc.Message) (pass labrpc.Verdict) {
 	if !w.Lies(from) {
 		return pass
 	}
-	changed := w.faults.active.Lie(m)
-	if changed == "" {
+	change := w.faults.active.Lie(m)
+	if change == "" {
 		return pass
 	}
 	w.Count(fault.HitCounter(fault.KindLie))
@@ -81,12 +85,13 @@ func (w *World) lie(m *labrpc.Message) (pass labrpc.Verdict) {
 		forge(from, to, m.Body)
 	}
 	e := Event{At: w.Now(), Kind: trace.KindLie, Node: from}.Described(
-		contract.Say("to %s, %s: %s", to, m.Method, changed))
+		contract.Say("to %s, %s: %s", to, m.Method, change))
 	w.rec.addCause(&e, nil)
 	return pass
 }
 
-// setTwin starts the machine's twin, or crashes it. Scenarios don't see it among the machines.
+// setTwin starts the machine's twin if up is true, and crashes it otherwise. The twin is created
+// on first use, and is not listed by [World.Machines].
 func (m *Machine) setTwin(up bool) {
 	w := m.w
 	w.mu.Lock()
@@ -99,8 +104,8 @@ func (m *Machine) setTwin(up bool) {
 	}
 	w.mu.Unlock()
 	if up {
-		w.spawn(theFaults, m.twin.start)
+		w.spawn(faultsActor, m.twin.start)
 	} else {
-		w.spawn(theFaults, func() { m.twin.crash(disk.Keep) })
+		w.spawn(faultsActor, func() { m.twin.crash(disk.Keep) })
 	}
 }

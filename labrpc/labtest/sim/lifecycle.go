@@ -14,9 +14,9 @@ import (
 // This file starts, crashes and pauses the processes of a [Machine], for the scenario and for
 // injected faults alike.
 
-// startAsAllowed starts the machine unless the scenario keeps it down, and pauses it if the
-// scenario or an added fault says so.
-func (m *Machine) startAsAllowed() {
+// startIfAllowed starts the machine, unless the scenario is keeping it down. The new process is
+// paused at once if the scenario or a fault of [Config.Added] is keeping the machine paused.
+func (m *Machine) startIfAllowed() {
 	if m.keptDown.Load() {
 		return
 	}
@@ -26,7 +26,8 @@ func (m *Machine) startAsAllowed() {
 	}
 }
 
-// start boots a new process, unless the machine is up.
+// start boots a new process, unless the machine is up. If the code has no persistence yet, a
+// restart ends the run instead.
 func (m *Machine) start() {
 	m.mu.Lock()
 	if m.process.Alive() {
@@ -49,7 +50,7 @@ func (m *Machine) start() {
 	m.recordEvent(kind, contract.Say("incarnation %d", p.incarnation))
 	p.owner.Store(m.w.newOwner(m.name, p))
 	m.w.sched.servers.Store(m.name, p.owner.Load())
-	if m.w.config.Learners && !m.w.sched.free {
+	if m.w.config.Learners && !m.w.sched.freeRun {
 		m.staggerStart()
 	}
 	m.w.cluster.booting.Store(p, m.w.Now())
@@ -69,7 +70,7 @@ func (m *Machine) start() {
 		m.w.net.AddServer(m.name, p.server)
 	}
 	m.mu.Unlock()
-	if !alive { // it crashed while booting
+	if !alive { // The process crashed while booting.
 		m.callStop(stop)
 	}
 }
@@ -93,25 +94,25 @@ func (m *Machine) crash(mode disk.CrashMode) {
 	<-stopped
 }
 
-// releaseDead lets the goroutines of a process that died while paused run to their end, which its
-// stop function may wait for. It does so once that function has come to rest: before, they would
-// handle events as if the process were alive.
+// releaseDead unblocks the goroutines of a process that died while paused, because its stop
+// function may wait for them. It does so in a later event, when the stop function has returned or
+// blocked. If released earlier, the goroutines would handle events as if the process were alive.
 func (m *Machine) releaseDead(p *Process) {
 	if p.Paused() {
 		m.w.net.At(time.Now(), "release "+m.name, func() { m.release(p) })
 	}
 }
 
-// crashInWrite is crash called by a goroutine of the process, in the middle of a write.
+// crashInWrite crashes the process during a disk write. It is called on the writing goroutine.
 func (m *Machine) crashInWrite(mode disk.CrashMode) {
 	stalls.RecordCrashInSave()
 	m.endFromWithin(mode,
 		contract.Say("%s, in the middle of a write", contract.Term(string(mode))))
 }
 
-// endFromWithin ends the process on one of its own goroutines. That goroutine, and those that it
-// wakes, run until they rest before the process is stopped. Otherwise the scheduler would decide
-// how far they get.
+// endFromWithin ends the process when called on one of the process's own goroutines, and records a
+// crash with the given text. The stop function runs in a later event, when all goroutines have
+// blocked. Otherwise the Go scheduler would decide how far they get before it.
 func (m *Machine) endFromWithin(mode disk.CrashMode, text contract.Message) {
 	p, stop := m.kill()
 	if stop == nil {
@@ -121,20 +122,19 @@ func (m *Machine) endFromWithin(mode disk.CrashMode, text contract.Message) {
 	m.recordEvent(trace.KindCrash, text)
 	close(p.done)
 	m.mu.Lock()
-	m.dying = stop
+	m.pendingStop = stop
 	m.mu.Unlock()
 	m.w.net.At(time.Now(), "stop "+m.name, func() {
-		go m.stopDying()
+		go m.callPendingStop()
 		m.releaseDead(p)
 	})
 }
 
-// stopDying calls the stop function of a process that [Machine.endFromWithin] has ended, unless
-// that has been called.
-func (m *Machine) stopDying() {
+// callPendingStop calls the stop function that [Machine.endFromWithin] deferred, if there is one.
+func (m *Machine) callPendingStop() {
 	m.mu.Lock()
-	stop := m.dying
-	m.dying = nil
+	stop := m.pendingStop
+	m.pendingStop = nil
 	m.mu.Unlock()
 	if stop != nil {
 		m.callStop(stop)
@@ -147,6 +147,7 @@ func (m *Machine) callStop(stop func()) {
 		if v := testexit.Or(recover()); v != nil {
 			check, b := panicBreach(contract.Say("the stop of %s", m.name), v, debug.Stack())
 			m.w.fail(check, b)
+			// w.fail does nothing once the run has ended, so also report the panic afterwards.
 			m.w.addFinalCheck(func() *Violation {
 				late := m.w.newViolation(check, b.What)
 				late.Failure.Code = b.Quotes
@@ -157,9 +158,10 @@ func (m *Machine) callStop(stop func()) {
 	stop()
 }
 
-// kill takes the process off the network and hangs up its calls. It returns the function that
-// stops its goroutines, nil if it was dead already. The caller closes done only after the disk is
-// fenced off, too: once it is closed, nothing that the process held must work.
+// kill marks the current process as dead, removes it from the network, and fails its outgoing
+// calls. It returns the process and its stop function, which is nil if the process was already
+// dead. The caller must revoke the process's disk access before closing p.done, because none of
+// its resources may work once p.done is closed.
 func (m *Machine) kill() (p *Process, stop func()) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -168,7 +170,7 @@ func (m *Machine) kill() (p *Process, stop func()) {
 		return p, nil
 	}
 	stop = p.stop
-	if stop == nil { // still booting: start will stop it
+	if stop == nil { // The process is still booting, so start will call its stop function.
 		stop = func() {}
 	}
 	p.dead.Store(true)
@@ -185,8 +187,8 @@ func (m *Machine) halt() {
 	if m.twin != nil {
 		m.twin.halt()
 	}
-	m.disk.Hang(false) // or the process could not be stopped
-	m.stopDying()
+	m.disk.Hang(false) // A process that is blocked on its disk could not stop.
+	m.callPendingStop()
 	if p, stop := m.kill(); stop != nil {
 		close(p.done)
 		m.release(p)
@@ -194,7 +196,7 @@ func (m *Machine) halt() {
 	}
 }
 
-// pause closes the gate of a running process, and holds its messages.
+// pause makes a running process block in [Process.Gate], and holds back its messages.
 func (m *Machine) pause() {
 	m.mu.Lock()
 	p := m.process
@@ -209,15 +211,16 @@ func (m *Machine) pause() {
 	m.w.updateLinks()
 }
 
+// resume ends the pause of the current process, if any, and records that as an event.
 func (m *Machine) resume() {
 	if p := m.Process(); p.Paused() {
-		// before the gate opens, so that it precedes what the process does
+		// Record the event first, so that it precedes the events of the resumed process.
 		m.recordEvent(trace.KindResume, contract.Message{})
 		m.release(p)
 	}
 }
 
-// release ends a process's pause, if there is one.
+// release unblocks the goroutines and messages of p, if it is paused. It records no event.
 func (m *Machine) release(p *Process) {
 	if gate := p.gate.Swap(nil); gate != nil {
 		close(*gate)

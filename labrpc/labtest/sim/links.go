@@ -5,20 +5,21 @@ import (
 	"6.824/labrpc/labtest/fault"
 )
 
-// link is one direction between two names.
+// A link is a one-way connection between two named machines or clients.
 type link struct{ from, to string }
 
-// links holds the conditions of all links in use. They are recomputed from the active faults
-// whenever one begins or ends, a machine is paused or resumed, or a new link comes into use. So
-// faults may overlap and end in any order.
+// links holds the conditions, such as loss and delay, of all links in use. They are recomputed
+// from the active faults whenever a fault begins or ends, a machine is paused or resumed, or a
+// link is first used. Faults may therefore overlap and end in any order.
 type links struct {
-	known        []link // in the order of first use
-	current      map[link]labrpc.Conditions
+	known        []link                                  // all links, in order of first use
+	current      map[link]labrpc.Conditions              // the conditions last set on the network
 	conditionsOf func(from, to string) labrpc.Conditions // applies the active faults to a link
-	delay        labrpc.Dist                             // see Config.Delay
+	delay        labrpc.Dist                             // if not zero, the delay of healthy links
 }
 
-// registerLink applies the active faults to a link and its reverse, unless they are known already.
+// registerLink starts tracking both links between a and b, and applies the active faults to them.
+// It skips links that are already known.
 func (w *World) registerLink(a, b string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -26,30 +27,32 @@ func (w *World) registerLink(a, b string) {
 		if _, ok := w.cluster.links.current[l]; !ok {
 			w.cluster.links.known = append(w.cluster.links.known, l)
 			w.cluster.links.current[l] = fault.Healthy
-			w.setLink(l)
+			w.updateLink(l)
 		}
 	}
 }
 
-// setConditions makes fold decide the conditions of all links from now on.
-func (w *World) setConditions(fold func(from, to string) labrpc.Conditions) {
+// setConditions replaces the function that computes a link's conditions, and applies it to all
+// links.
+func (w *World) setConditions(conditionsOf func(from, to string) labrpc.Conditions) {
 	w.mu.Lock()
-	w.cluster.links.conditionsOf = fold
+	w.cluster.links.conditionsOf = conditionsOf
 	w.mu.Unlock()
 	w.updateLinks()
 }
 
-// updateLinks updates all links.
+// updateLinks recomputes the conditions of every known link.
 func (w *World) updateLinks() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, l := range w.cluster.links.known {
-		w.setLink(l)
+		w.updateLink(l)
 	}
 }
 
-// setLink updates one link; w.mu is held.
-func (w *World) setLink(l link) {
+// updateLink recomputes the conditions of l, and passes any change to the network. A link to or
+// from a paused machine holds back its messages. The caller must hold w.mu.
+func (w *World) updateLink(l link) {
 	c := fault.Healthy
 	if w.cluster.links.conditionsOf != nil {
 		c = w.cluster.links.conditionsOf(l.from, l.to)
@@ -68,7 +71,7 @@ func (w *World) setLink(l link) {
 	}
 }
 
-// resetLinks undoes what a scenario has done to links by [labrpc.Network.SetLink].
+// resetLinks undoes the scenario's direct calls of [labrpc.Network.SetLink].
 func (w *World) resetLinks() {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -10,34 +10,36 @@ import (
 	"6.824/labrpc/loop"
 )
 
-// Live controls a run while it goes on, as the playground does: it can hold the run, look at it,
-// and inject faults.
+// Live controls a run interactively, as the browser playground does. It can suspend the run,
+// inspect it, and inject faults.
 type Live struct{ w *World }
 
-// Steer returns the Live of a world. Call it before anything happens.
+// Steer enables interactive control of w, and returns the controller. Call it before the run's
+// first event.
 //
-// From then on, a message is checked in the instant in which it is sent. Otherwise it would be
-// checked in the next step, and the time of a failure would depend on the calls of [Live.Hold].
+// From then on, checks see each message at the instant it is sent, instead of at the next event.
+// Otherwise the time of a failure would depend on the calls of [Live.Hold].
 func Steer(w *World) Live {
-	w.observers.steered = true
+	w.observers.isLive = true
 	return Live{w}
 }
 
-// Hold stops the world at a time since it began, before the events of that instant, and calls f.
-// The world stands still until f returns, which may take any real time: f may wait for a channel
-// that was made outside of the bubble, but for nothing in it. A hold is no part of the history.
+// Hold schedules a call of f at the given time since the start of the run, before the other events
+// of that instant. The simulation is suspended until f returns, which may take any amount of real
+// time. f may block on a channel created outside of the run's synctest bubble, but on nothing
+// inside it. Hold records no event.
 func (l Live) Hold(at time.Duration, f func()) {
 	w := l.w
 	w.scheduleAt(at, "", func() { w.bubble.Hold(f) })
 }
 
-// Stop ends the run in the middle of everything.
+// Stop ends the run without waiting for the scenario to finish.
 func (l Live) Stop() { l.w.cutShort() }
 
-// Digest returns the hash of the history so far. Call it only during a hold.
+// Digest returns the hash of the events so far. Call it only while [Live.Hold] suspends the run.
 func (l Live) Digest() string { return l.w.rec.digest() }
 
-// Violation returns the check that has ended the run, nil if none has.
+// Violation returns the failure that ended the run, or nil.
 func (l Live) Violation() *Violation {
 	w := l.w
 	w.mu.Lock()
@@ -45,15 +47,16 @@ func (l Live) Violation() *Violation {
 	return w.checker.failure
 }
 
-// Linearize checks the histories so far, as the end of the run would, but with the given patience.
-// It returns the failure, "" if there is none, and the orders of the operations. Call it during a
-// hold, from outside of the bubble.
-func (l Live) Linearize(patience time.Duration) (failure string, orders []trace.Order) {
+// Linearize checks that the clients' operations so far are linearizable, spending at most timeout
+// of real time on each [History]. It returns a description of the first failure, or "", and the
+// linearizations that it found. Call it while [Live.Hold] suspends the run, from outside of the
+// synctest bubble.
+func (l Live) Linearize(timeout time.Duration) (failure string, orders []trace.Order) {
 	w := l.w
 	for _, h := range w.checker.histories {
 		h.mu.Lock()
 		if failure == "" {
-			failure = linear.Check(h.model, h.ops, patience)
+			failure = linear.Check(h.model, h.ops, timeout)
 		}
 		orders = append(orders, linear.Orders(h.model, h.ops)...)
 		h.mu.Unlock()
@@ -61,8 +64,9 @@ func (l Live) Linearize(patience time.Duration) (failure string, orders []trace.
 	return failure, orders
 }
 
-// Overlook lets the run go on when one of these checks fails, so that the consequences show. Its
-// first failure is a note in the history. Call Overlook before anything happens.
+// Overlook lets the run continue when one of the named checks fails, so that the user can watch
+// the consequences. The first failure of each check is recorded as an [Overlooked] event. Call
+// Overlook before the run's first event.
 func (l Live) Overlook(checks ...string) {
 	w := l.w
 	w.checker.overlooked = map[string]bool{}
@@ -71,33 +75,35 @@ func (l Live) Overlook(checks ...string) {
 	}
 }
 
-// overlooks reports whether a check that has failed is overlooked.
-func (w *World) overlooks(check, text string) bool {
+// tryOverlook reports whether a failed check was passed to [Live.Overlook]. If so, and this is its
+// first failure, it records an event with the given text.
+func (w *World) tryOverlook(check, text string) bool {
 	w.mu.Lock()
-	noted, yes := w.checker.overlooked[check]
-	if yes {
+	failedBefore, isOverlooked := w.checker.overlooked[check]
+	if isOverlooked {
 		w.checker.overlooked[check] = true
 	}
 	w.mu.Unlock()
-	if yes && !noted {
+	if isOverlooked && !failedBefore {
 		w.Record(Event{Kind: Overlooked, Text: check, State: text})
 	}
-	return yes
+	return isOverlooked
 }
 
 // Overlooked is the kind of the event for a failed check that does not end the run. Its Text is
 // the check, and its State says what was observed.
 const Overlooked = "overlooked"
 
-// Begin begins a fault now, which lasts until end is called. Neither blocks.
+// Begin starts the fault f now. It lasts until end is called. Neither Begin nor end blocks.
 func (l Live) Begin(f fault.Fault) (end func()) {
 	w := l.w
 	f.At = w.Now()
 	w.scheduleAt(0, "fault begun", func() { w.faults.active.Begin(&f) })
+	// Both events have the same key, so they keep their order within one instant.
 	return func() { w.scheduleAt(0, "fault begun", func() { w.faults.active.End(&f) }) }
 }
 
-// Cut reports whether a fault cuts the link between two names, in this direction.
+// Cut reports whether an active fault drops all messages on the link from one node to another.
 func (l Live) Cut(from, to string) bool {
 	w := l.w
 	w.mu.Lock()
@@ -105,7 +111,7 @@ func (l Live) Cut(from, to string) bool {
 	return w.cluster.links.conditionsOf != nil && w.cluster.links.conditionsOf(from, to).Cut
 }
 
-// Names returns the sorted names at the ends of all links that were dialled.
+// Names returns the sorted names of all machines and clients that have dialed or been dialed.
 func (l Live) Names() (names []string) {
 	w := l.w
 	w.mu.Lock()
@@ -117,17 +123,18 @@ func (l Live) Names() (names []string) {
 	return slices.Compact(names)
 }
 
-// Time returns t as a time since the world began.
+// Time converts t to the time since the start of the run.
 func (l Live) Time(t time.Time) time.Duration { return t.Sub(l.w.start) }
 
-// WatchAlarm makes the process a [loop.Watcher].
+// WatchAlarm registers a timer of the process's event loop, for [Live.Alarms]. It implements
+// [loop.Watcher].
 func (p *Process) WatchAlarm(a loop.Alarm) {
 	p.machine.mu.Lock()
 	defer p.machine.mu.Unlock()
 	p.alarms = append(p.alarms, a)
 }
 
-// Alarms returns the alarms of a process's loops, in the order in which they were made.
+// Alarms returns the timers of the event loops of p, in order of creation.
 func (Live) Alarms(p *Process) []loop.Alarm {
 	p.machine.mu.Lock()
 	defer p.machine.mu.Unlock()

@@ -20,9 +20,9 @@ type cluster struct {
 	links    links
 	routes   routes
 
-	// booting maps each *Process whose boot function is running to the time when that began.
+	// booting maps each *Process whose boot function is running to the time at which it started.
 	booting        syncMap
-	observesKilled atomic.Bool // see [World.ObserveKilled]
+	observesKilled atomic.Bool // whether goroutines may outlive Kill: see [World.ObserveKilled]
 }
 
 func newCluster(c *Config) cluster {
@@ -33,33 +33,35 @@ func newCluster(c *Config) cluster {
 	}
 }
 
-// Machine is a machine as the scenario sees it: it has a name on the network, a disk, a clock that
-// may run fast or slow, and a life cycle. What runs on it is a [Process], a new one after each
-// crash.
+// A Machine is a simulated computer, which the scenario can start, crash and pause. It has a name
+// on the network, a disk, and a clock that may run fast or slow. Each start runs a new [Process]
+// on it.
 type Machine struct {
 	w    *World
 	name string
 	boot func(*Process) (stop func())
 	disk *disk.Disk
 	pace atomic.Uint64 // math.Float64bits of the clock's rate
-	used atomic.Uint32 // the facilities that its processes have used
+	used atomic.Uint32 // the set of [facilities] that the machine's processes have used
 
-	spared atomic.Bool // see Spare
-	// In a run with added faults, a machine runs only if both they and the scenario let it.
-	// These two say that the scenario has crashed or paused it.
+	spared atomic.Bool // whether the machine is exempt from the crashes of [Config.Added]
+	// keptDown and keptPaused record that the scenario has crashed or paused the machine, so that
+	// the end of a fault does not undo that. They are set only in runs with [Config.Added].
 	keptDown, keptPaused atomic.Bool
 
-	mu      sync.Mutex // also guards its processes
-	process *Process   // the latest process; a dead one before the first start
-	twin    *Machine   // the copy that a fault of the kind twin runs, or nil
-	peers   []string   // the list from a fault of the kind wrongpeers, or nil
-	dying   func()     // stops a process that crashed during its own write; nil once called
+	mu          sync.Mutex // guards the fields below, and some fields of each Process
+	process     *Process   // the latest process; a dead one before the first start
+	twin        *Machine   // the duplicate started by [fault.KindTwin], or nil
+	wrongPeers  []string   // the peer list set by [fault.KindWrongPeers], or nil
+	pendingStop func()     // the stop function of a process that ended itself; nil once called
 }
 
-// AddMachine adds a machine, which [Machine.Start] starts. boot runs at each start, on a goroutine
-// of its own: it dials peers, reads the disk, registers services and starts goroutines. The stop
-// function that it returns must end them all (a lab's Kill); when it is called, the process is
-// dead already. It may be nil if there is nothing to end.
+// AddMachine adds a machine, which is down until [Machine.Start]. It panics if the name is taken.
+//
+// Each start calls boot on a new goroutine. boot typically dials peers, reads the disk, registers
+// services and starts goroutines. It returns a function that ends these goroutines, like a lab's
+// Kill, or nil if there are none. That function is called after the process has lost its network
+// and disk.
 func (w *World) AddMachine(name string, boot func(*Process) (stop func())) *Machine {
 	m := w.newMachine(name, boot)
 	w.mu.Lock()
@@ -72,6 +74,7 @@ func (w *World) AddMachine(name string, boot func(*Process) (stop func())) *Mach
 	return m
 }
 
+// newMachine returns a machine that is down, without adding it to the cluster.
 func (w *World) newMachine(name string, boot func(*Process) (stop func())) *Machine {
 	m := &Machine{w: w, name: name, boot: boot}
 	m.setPace(1)
@@ -83,14 +86,14 @@ func (w *World) newMachine(name string, boot func(*Process) (stop func())) *Mach
 	return m
 }
 
-// Machine returns the machine called name, nil if there is none.
+// Machine returns the named machine, or nil if there is none.
 func (w *World) Machine(name string) *Machine {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.cluster.machines[name]
 }
 
-// Machines returns all machines, as they were added.
+// Machines returns all machines, in the order in which they were added.
 func (w *World) Machines() []*Machine {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -107,8 +110,8 @@ func (m *Machine) Name() string { return m.name }
 // Disk returns the machine's disk, which outlives crashes.
 func (m *Machine) Disk() *disk.Disk { return m.disk }
 
-// Process returns the machine's latest process, dead or alive. Before the first start that is a
-// dead one, incarnation 0.
+// Process returns the machine's latest process, which may be dead. Before the first start, it
+// returns a dead placeholder with incarnation 0.
 func (m *Machine) Process() *Process {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -121,28 +124,29 @@ func (m *Machine) Up() bool { return m.Process().Alive() }
 // Paused reports whether the machine is paused.
 func (m *Machine) Paused() bool { return m.Process().Paused() }
 
-// Incarnation returns how often the machine was started.
+// Incarnation returns the number of times that the machine has been started.
 func (m *Machine) Incarnation() int { return m.Process().incarnation }
 
-// Start boots the machine. It does nothing if the machine is up.
+// Start boots the machine. It does nothing if the machine is up. If a fault of [Config.Added] is
+// keeping the machine down, the boot is deferred until that fault ends.
 func (m *Machine) Start() {
 	if !m.Up() {
-		m.noteFault(false, fault.KindCrash, "")
-		m.noteFault(false, fault.KindCrashAtWrite, "") // in case that was the cause
+		m.logOwnFault(false, fault.KindCrash, "")
+		m.logOwnFault(false, fault.KindCrashAtWrite, "") // Either kind of crash may be ending.
 	}
 	m.w.spawnAndWait(m.name, func() {
 		m.keptDown.Store(false)
 		if m.w.added == nil || !m.w.faults.active.KeepsDown(m.name) {
-			m.startAsAllowed()
+			m.startIfAllowed()
 		}
 	})
 }
 
-// Crash cuts the machine's process off from network and disk, decides which unsynced writes
-// survive, and then stops the process's goroutines.
+// Crash disconnects the machine's process from the network and the disk, and then stops its
+// goroutines. mode determines which unsynced writes survive.
 func (m *Machine) Crash(mode disk.CrashMode) {
 	if m.Up() || m.w.added != nil {
-		m.noteFault(true, fault.KindCrash, mode)
+		m.logOwnFault(true, fault.KindCrash, mode)
 	}
 	m.w.spawnAndWait(m.name, func() {
 		m.keptDown.Store(m.w.added != nil)
@@ -155,7 +159,7 @@ func (m *Machine) Crash(mode disk.CrashMode) {
 // keeps its state but handles no events (see [Process.Gate]), and messages to and from it wait.
 func (m *Machine) Pause() {
 	if m.Up() {
-		m.noteFault(true, fault.KindPause, "")
+		m.logOwnFault(true, fault.KindPause, "")
 	}
 	m.w.spawnAndWait(m.name, func() {
 		m.keptPaused.Store(m.w.added != nil)
@@ -165,7 +169,7 @@ func (m *Machine) Pause() {
 
 // Resume ends a pause.
 func (m *Machine) Resume() {
-	m.noteFault(false, fault.KindPause, "")
+	m.logOwnFault(false, fault.KindPause, "")
 	m.w.spawnAndWait(m.name, func() {
 		m.keptPaused.Store(false)
 		if !m.w.faults.active.KeepsPaused(m.name) {
@@ -174,29 +178,30 @@ func (m *Machine) Resume() {
 	})
 }
 
-// noteFault notes what the scenario does to the machine.
-func (m *Machine) noteFault(on bool, kind string, mode disk.CrashMode) {
-	if on {
+// logOwnFault logs that the scenario begins (active is true) or ends a crash or pause of the
+// machine, so that a replay can repeat it. It also counts each beginning.
+func (m *Machine) logOwnFault(active bool, kind string, mode disk.CrashMode) {
+	if active {
 		m.w.Count(fault.OwnCounter(kind))
 	}
-	m.w.NoteFault(on, fault.Fault{Kind: kind, Nodes: []string{m.name}, Mode: mode})
+	m.w.NoteFault(active, fault.Fault{Kind: kind, Nodes: []string{m.name}, Mode: mode})
 }
 
 func (m *Machine) setPace(pace float64) { m.pace.Store(math.Float64bits(pace)) }
 
 // recordWrite records a write of the machine's disk.
-func (m *Machine) recordWrite(dw disk.Write) {
+func (m *Machine) recordWrite(write disk.Write) {
 	stalls.RecordSave()
-	m.use(usesDisk)
-	if m.w.sched.free {
+	m.markUsed(usesDisk)
+	if m.w.sched.freeRun {
 		return
 	}
-	text := dw.File
-	if dw.Err != nil {
-		text += " " + dw.Err.Error()
+	text := write.File
+	if write.Err != nil {
+		text += " " + write.Err.Error()
 	}
-	m.w.Count(dw.Op)
-	m.w.Record(Event{Kind: dw.Op, Node: m.name, Bytes: dw.Bytes, Sum: dw.Sum, Text: text})
+	m.w.Count(write.Op)
+	m.w.Record(Event{Kind: write.Op, Node: m.name, Bytes: write.Bytes, Sum: write.Sum, Text: text})
 }
 
 // recordEvent counts and records a change in the machine's life cycle.

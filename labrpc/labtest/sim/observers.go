@@ -6,52 +6,55 @@ import (
 	"6.824/labrpc"
 )
 
-// observers is the part of a [World] that shows each step to checks and traces.
+// observers is the part of a [World] that passes the run's events to checks and traces. It works
+// in steps: a step is one scheduled event, plus everything that goroutines do until all are
+// blocked again.
 type observers struct {
 	onMessage []func(*labrpc.Event) // see [World.OnMessage]
 	message   labrpc.Event          // reused for each call of onMessage
 	inspector inspector             // copies the servers' fields into the trace
 	printer   printer               // copies what the code under test prints into the trace
-	steered   bool                  // somebody steers the run while it goes on: see [Steer]
+	isLive    bool                  // whether the run is controlled interactively: see [Steer]
 }
 
-// OnMessage calls see for each event of the network as it happens, and so before the handler runs
-// for a request that is delivered. Unlike a hook of the network it can't change the message, and
-// decodes it only on demand. Only the scenario and its actors may call OnMessage. see must not
-// block, nor keep the event.
-func (w *World) OnMessage(see func(*labrpc.Event)) {
-	w.observers.onMessage = append(w.observers.onMessage, see)
+// OnMessage registers a callback for each network event. It is called immediately, so it sees the
+// delivery of a request before the handler runs. Unlike a [labrpc.Network.Hook], it can't change
+// the message, and the message is decoded only on demand. The callback must not block or retain
+// the event. Only the scenario and its actors may call OnMessage.
+func (w *World) OnMessage(callback func(*labrpc.Event)) {
+	w.observers.onMessage = append(w.observers.onMessage, callback)
 }
 
 // Inspectable reports whether the checks of [World.OnEvent] may read the fields of the servers
 // without a lock: see [Config.Inspect].
 func (w *World) Inspectable() bool { return w.config.Inspect }
 
-// Traced reports whether the run is recorded for display. Events that only a reader needs are
-// recorded only then.
-func (w *World) Traced() bool { return w.rec.recording != nil || w.rec.shown != nil }
+// Traced reports whether the run is recorded for display. Display-only events are recorded only in
+// such a run.
+func (w *World) Traced() bool { return w.rec.recording != nil || w.rec.displaySink != nil }
 
-// settle waits until the last event has had all its consequences, and publishes them. Only the
-// engine calls it, so all events get into a single order.
-func (w *World) settle() {
+// finishStep waits until all goroutines are blocked, and then publishes the events of the step.
+// Only the network's event loop calls it, so the events get a single total order.
+func (w *World) finishStep() {
 	synctest.Wait()
 	w.bubble.Step()
 	w.observers.printer.endStep(w)
-	w.inspect()
+	w.recordChangedFields()
 	if w.rec.hasPending() {
 		w.publish()
 	}
 }
 
-// beforeIdle is called before the engine lets time pass. It publishes the messages that were just
-// sent, so that a check on them fails in the instant of the send, and not at the next event.
+// beforeIdle is called before virtual time advances. In interactive runs and for students' code,
+// it publishes the messages that were just sent, so that a check on them fails at the time of the
+// send instead of at the next event.
 func (w *World) beforeIdle() {
-	if (w.observers.steered || w.config.Learners) && w.rec.hasPending() {
+	if (w.observers.isLive || w.config.Learners) && w.rec.hasPending() {
 		w.publish()
 	}
 }
 
-// publish publishes the events of a step.
+// publish passes the pending events to the trace and the checks. A panic in a check fails the run.
 func (w *World) publish() {
 	defer w.catchInCheck()
 	w.rec.flush()

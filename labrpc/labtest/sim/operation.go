@@ -11,15 +11,16 @@ import (
 	"6.824/labrpc/labtest/internal/jsonl"
 )
 
-// Operation is one thing that a client asked of a machine. The suite defines what Op and Arg mean.
+// An Operation is a client's request, in a form that can be saved and replayed. The suite defines
+// what Op and Arg mean.
 type Operation struct {
-	At   time.Duration   // since the world began
-	Op   string          // the request
-	Node string          // the machine or the client, "" if it does not matter
+	At   time.Duration   // the time of the request, from the start of the run
+	Op   string          // the name of the operation, such as "put"
+	Node string          // the requesting client or the target machine; "" if irrelevant
 	Arg  json.RawMessage // the argument, nil if there is none
 }
 
-// operationJSON is an Operation as written.
+// operationJSON is the JSON form of an [Operation].
 type operationJSON struct {
 	At   string          `json:"at"`
 	Op   string          `json:"op"`
@@ -27,36 +28,38 @@ type operationJSON struct {
 	Arg  json.RawMessage `json:"arg,omitempty"`
 }
 
-// MarshalJSON writes o as one object, its time as Go formats durations.
+// MarshalJSON encodes o as in {"at":"1.5s","op":"put","node":"client/0","arg":7}.
 func (o Operation) MarshalJSON() ([]byte, error) {
-	return jsonl.Marshal(operationJSON{o.At.String(), o.Op, o.Node, o.Arg})
+	return jsonl.Marshal(operationJSON{At: o.At.String(), Op: o.Op, Node: o.Node, Arg: o.Arg})
 }
 
-// UnmarshalJSON reads what MarshalJSON writes. Unknown and missing fields are errors.
+// UnmarshalJSON decodes the format of [Operation.MarshalJSON]. It rejects unknown fields, and
+// requires "at" and "op".
 func (o *Operation) UnmarshalJSON(b []byte) error {
-	var j operationJSON
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.DisallowUnknownFields()
-	if err := d.Decode(&j); err != nil {
+	var encoded operationJSON
+	decoder := json.NewDecoder(bytes.NewReader(b))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(&encoded); err != nil {
 		return err
 	}
-	at, err := time.ParseDuration(j.At)
+	at, err := time.ParseDuration(encoded.At)
 	if err != nil || at < 0 {
-		return fmt.Errorf(`"at" must be a time such as "1.5s", not %q`, j.At)
+		return fmt.Errorf(`"at" must be a time such as "1.5s", not %q`, encoded.At)
 	}
-	if j.Op == "" {
+	if encoded.Op == "" {
 		return fmt.Errorf(`an operation needs "op"`)
 	}
-	*o = Operation{at, j.Op, j.Node, j.Arg}
+	*o = Operation{At: at, Op: encoded.Op, Node: encoded.Node, Arg: encoded.Arg}
 	return nil
 }
 
-// String returns o as one readable line, without its time.
+// String returns the operation's name and argument, as in "put 7". A long argument is truncated.
 func (o Operation) String() string {
 	text := o.Op
 	if len(o.Arg) > 0 {
 		arg := string(o.Arg)
-		if len(arg) > 60 {
+		const maxArgBytes = 60
+		if len(arg) > maxArgBytes {
 			arg = fmt.Sprintf("%.57s… (%d bytes)", arg, len(o.Arg))
 		}
 		text += " " + arg
@@ -64,8 +67,8 @@ func (o Operation) String() string {
 	return text
 }
 
-// InOrder sorts operations by time, and those of one instant by content: the scheduler decides
-// which of them was noted first.
+// InOrder returns a copy of ops sorted by time. Ties are broken by content, because the order in
+// which simultaneous operations were logged depends on the Go scheduler.
 func InOrder(ops []Operation) []Operation {
 	return slices.SortedStableFunc(slices.Values(ops), func(a, b Operation) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Node, b.Node),

@@ -9,63 +9,64 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// This file has the faults that stand for an operator's mistakes, such as starting a machine with
-// the wrong disk or the wrong list of peers.
+// This file supports the faults that simulate an operator's mistakes, such as starting a machine
+// with the wrong disk or the wrong list of peers.
 
-// Permit registers a function that can veto faults which give a machine a wrong disk or wrong
-// peers: wipe, olddisk, rot, wrongdisk and wrongpeers. If may returns false, the machine is
-// spared. So a suite stays within what its protocol can survive, in shrunk and edited cases too.
-// may is called between two events and must not block.
-func (w *World) Permit(may func(f fault.Fault, node string) bool) {
+// Permit registers a function that can veto the faults that give a machine a wrong disk or wrong
+// peers: wipe, olddisk, rot, wrongdisk and wrongpeers. If allows returns false, the fault skips
+// that machine. A suite can thus exclude faults that its protocol can't survive, even from
+// minimized or edited schedules. allows is called between two events, and must not block.
+func (w *World) Permit(allows func(f fault.Fault, node string) bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.faults.permits = append(w.faults.permits, may)
+	w.faults.permits = append(w.faults.permits, allows)
 }
 
-// Quorum returns the machines that a fault of the kind "quorum" keeps healthy now.
+// Quorum returns the machines that an active [fault.KindQuorum] shields from other faults.
 func (w *World) Quorum() []string {
 	names := w.faults.active.Quorum()
 	return slices.DeleteFunc(stage{w}.Nodes(),
 		func(node string) bool { return !fault.Among(names, node) })
 }
 
-// Peers returns the list of peers that the process is started with: the given list, or a wrong one
-// during a fault of the kind wrongpeers. Call it in the boot function.
-func (p *Process) Peers(right []string) []string {
+// Peers returns the list of peers that the process should use: correctPeers, unless an active
+// [fault.KindWrongPeers] substitutes another list. Call it in the boot function.
+func (p *Process) Peers(correctPeers []string) []string {
 	m := p.machine
-	m.use(usesPeers)
+	m.markUsed(usesPeers)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.peers != nil {
-		return slices.Clone(m.peers)
+	if m.wrongPeers != nil {
+		return slices.Clone(m.wrongPeers)
 	}
-	return right
+	return correctPeers
 }
 
 // Mistake returns the kind of the active fault that has given the machine a wrong disk or wrong
 // peers, "" if there is none.
 func (m *Machine) Mistake() string { return m.w.faults.active.Mistake(m.name) }
 
-// Repair restarts the machine, and first restores its disk from the image own, unless that is nil.
-// It does not wait. A repair is no fault, so a case does not record it: a [Player] has to repair,
-// too.
-func (m *Machine) Repair(own disk.Image) {
+// Repair schedules a restart of the machine, and returns immediately. If original is not nil, the
+// disk is first restored from it. A repair is not a fault and is not saved for replay, so a
+// [Player] must call Repair itself.
+func (m *Machine) Repair(original disk.Image) {
 	stage{m.w}.Reboot(m.name, func() string {
-		if own == nil {
+		if original == nil {
 			return ""
 		}
-		m.disk.Restore(own)
+		m.disk.Restore(original)
 		return "gets its own disk back"
 	})
 }
 
-// Permits reports whether all functions of [World.Permit] allow a fault on a machine.
+// Permits reports whether all functions registered with [World.Permit] allow f on a machine. A
+// veto is noted in the report's timeline.
 func (s stage) Permits(f fault.Fault, node string) bool {
 	s.w.mu.Lock()
 	permits := s.w.faults.permits
 	s.w.mu.Unlock()
-	for _, may := range permits {
-		if !may(f, node) {
+	for _, allows := range permits {
+		if !allows(f, node) {
 			s.w.Annotate(node, "is spared: the protocol need not survive %s now",
 				contract.Term(f.Kind))
 			return false
@@ -78,33 +79,34 @@ func (s stage) Permits(f fault.Fault, node string) bool {
 // running or paused. change returns a description of what it did to the disk, or "".
 func (s stage) Reboot(node string, change func() string) {
 	m := s.w.Machine(node)
-	var up, paused bool
-	s.w.spawn(theFaults, func() {
-		up, paused = m.Up(), m.Paused()
+	var wasUp, wasPaused bool
+	s.w.spawn(faultsActor, func() {
+		wasUp, wasPaused = m.Up(), m.Paused()
 		m.crash(disk.Lose)
 	})
-	s.w.spawn(theFaults, func() {
-		if m.Up() { // the scenario has started it at this instant
+	s.w.spawn(faultsActor, func() {
+		if m.Up() { // The scenario restarted the machine after the crash above, so try again.
 			s.Reboot(node, change)
 			return
 		}
 		if text := change(); text != "" {
 			m.recordEvent(trace.KindDisk, contract.Term(text))
 		}
-		if up {
+		if wasUp {
 			m.start()
 		}
 	})
-	s.w.spawn(theFaults, func() {
-		if paused {
+	s.w.spawn(faultsActor, func() {
+		if wasPaused {
 			m.pause()
 		}
 	})
 }
 
+// SetPeers overrides the result of [Process.Peers] on a machine. Nil removes the override.
 func (s stage) SetPeers(node string, peers []string) {
 	m := s.w.Machine(node)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.peers = peers
+	m.wrongPeers = peers
 }

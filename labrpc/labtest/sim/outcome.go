@@ -12,54 +12,57 @@ import (
 
 // Outcome is the result of a run.
 type Outcome struct {
-	// Frozen says why virtual time stopped for good. If it is set, only the next four fields
-	// may be, too.
+	// Frozen, if not empty, says why the run was abandoned, usually because virtual time stopped
+	// advancing. All fields from Violation on are then unset.
 	Frozen string
 	// FrozenBy is Frozen in a form that can be translated.
 	FrozenBy contract.Message
-	// FrozenAt has the lines that Frozen blames, such as an endless loop.
+	// FrozenAt quotes the source lines that caused the freeze, such as an endless loop.
 	FrozenAt []contract.Quote
-	// OverBudget says that the run was stopped at [Config.MaxCPU] or [Config.MaxMemory].
+	// OverBudget is true if the run was abandoned for exceeding [Config.MaxCPU] or
+	// [Config.MaxMemory].
 	OverBudget bool
-	// Unmodelled says that Frozen is a limit of the simulator: see [contract.Modelled].
+	// Unmodelled is true if the run was abandoned because the code did something that the
+	// simulator does not support.
 	Unmodelled bool
 
-	Violation *Violation // nil if all is well
+	Violation *Violation // the failure, or nil if the run passed
 
-	Digest   string // the hash of the whole history
-	Events   int
+	Digest   string           // a hash of all events
+	Events   int              // the number of events
 	Bytes    int64            // the total size of all requests and delivered replies
-	Ended    time.Duration    // the virtual time at which the run has ended
-	Counters map[string]int64 // see World.Count
-	Hits     map[string]int64 // per kind of fault, the messages and writes that it affected
-	Quotas   []Quota          // conditions on the counters
-	Overall  map[string]int64 // conditions on their sums over the default seeds
+	Ended    time.Duration    // the virtual time at which the run ended
+	Counters map[string]int64 // the final values of the counters: see [World.Count]
+	Hits     map[string]int64 // the number of affected messages and writes, by kind of fault
+	Quotas   []Quota          // the required minimums of counters in this run
+	Overall  map[string]int64 // the required minimums of counters, summed over the default seeds
 	Machines []string         // the machines' names, without clients
-	Sizes    map[string]int   // see World.Size
-	Varied   bool             // the seed decided the setup: see World.Varies
+	Sizes    map[string]int   // the results of [World.Size], by name
+	Varied   bool             // whether the seed chose the setup: see [World.Varies]
 	Injected fault.Schedule   // the injected faults, in absolute times
-	Stalls   fault.Schedule   // each stall that happened, as a fault that causes only it
-	Gaps     fault.Schedule   // where a goroutine stalled or waited while others could go on
+	Stalls   fault.Schedule   // one fault for each goroutine delay, which reproduces that delay
+	Gaps     fault.Schedule   // the delays and lock waits in which a goroutine could be overtaken
 
 	replay    replayLog
 	histories []*History
 }
 
-// Script returns the run's faults and its clients' requests. With apart, things that
-// happened one after the other at one instant are a nanosecond apart.
-func (o *Outcome) Script(apart bool) Script { return o.replay.toScript(apart) }
+// Script returns the run's faults and its clients' requests. If spread is true, consecutive
+// actions at the same instant get times a nanosecond apart, which preserves their order.
+func (o *Outcome) Script(spread bool) Script { return o.replay.toScript(spread) }
 
-// Orders returns linearizations of the run's histories: see [linear.Orders].
+// Orders returns linearizations of the clients' operations: see [linear.Orders].
 func (o *Outcome) Orders() (orders []trace.Order) {
 	for _, h := range o.histories {
-		if !h.undecided { // a second search would run out of time, too
+		if !h.undecided { // If the check timed out, this search would too.
 			orders = append(orders, linear.Orders(h.model, h.ops)...)
 		}
 	}
 	return orders
 }
 
-// outcome judges a run that has ended. leaked describes the goroutines that are still blocked.
+// outcome makes the final checks of a run that has ended, and collects its results. leaked
+// describes the goroutines that are still blocked.
 func (w *World) outcome(leaked string) *Outcome {
 	if !w.Failed() {
 		w.logMistakes()
@@ -69,18 +72,19 @@ func (w *World) outcome(leaked string) *Outcome {
 		stalled, gaps = w.sched.director.Faults(), w.sched.director.Gaps()
 	}
 	if len(w.grading.unwritten) > 0 || w.added != nil {
-		// The quotas apply only to the scenario as it is written.
-		clear(w.counters.overall)
+		// The minimums do not apply if steps may have been skipped or faults were added.
+		clear(w.counters.overallQuotas)
 	}
-	w.countLateHits()
+	w.countPendingHits()
 	violation := w.judge(leaked)
-	// The course's code has no Process, so it can't be asked to use a machine's facilities.
+	// Warn about faults that had no effect because the code ignores the simulated clock or disk.
+	// Code written for the MIT course is exempt, since it has no access to a Process.
 	foundNoBug := violation == nil || violation.Check == NotVacuous
 	if foundNoBug && !w.config.Learners {
-		w.countUnreached()
+		w.countUnusedFacilities()
 	}
 	if w.added != nil {
-		w.countAdded(violation)
+		w.countRecovery(violation)
 	}
 	return &Outcome{
 		Violation: violation,
@@ -90,8 +94,8 @@ func (w *World) outcome(leaked string) *Outcome {
 		Bytes:     w.ending.bytes,
 		Counters:  w.counters.clone(),
 		Hits:      w.counters.hits(),
-		Quotas:    w.counters.atLeast,
-		Overall:   w.counters.overall,
+		Quotas:    w.counters.quotas,
+		Overall:   w.counters.overallQuotas,
 		Machines:  slices.DeleteFunc(slices.Clone(w.cluster.order), fault.IsClient),
 		Sizes:     w.replay.sizes,
 		Injected:  w.replay.injected,

@@ -13,74 +13,81 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// This file reports code that does not return: it panics, or a method of the test ends its
-// goroutine.
+// This file turns the abnormal end of a goroutine into a failed check. The goroutine has either
+// panicked, or called a method of testing.T that exits it, such as FailNow (a [testexit.Cause]).
 
 func init() { simulated.RunLoop = runLoop }
 
 // runLoop runs an event loop, and reports a panic to the world that its goroutine belongs to.
 func runLoop(run func()) {
-	if o := stalls.Current(); o != nil {
+	if owner := stalls.Current(); owner != nil {
 		defer func() {
-			if cause := testexit.Or(recover()); cause != nil && o.Alive() {
-				o.Panicked(cause)
+			if cause := testexit.Or(recover()); cause != nil && owner.Alive() {
+				owner.Panicked(cause)
 			}
 		}()
 	}
 	run()
 }
 
-// catch, deferred, turns a panic or a [testexit.Cause] into a violation.
+// catch recovers from a panic or detects a [testexit.Cause], and fails the run. It must be
+// deferred. where names the running code in the report, as in "the scenario".
 func (w *World) catch(where contract.Message) {
 	if cause := testexit.Or(recover()); cause != nil {
-		w.panicked(where, cause, debug.Stack())
+		w.reportPanic(where, cause, debug.Stack())
 	}
 }
 
-// catchInCheck is a cheaper catch for the engine, which reports a [testexit.Cause] by itself.
+// catchInCheck is a cheaper [World.catch] that handles only panics. It guards the checks called by
+// the network's event loop, which detects a [testexit.Cause] itself.
 func (w *World) catchInCheck() {
 	if p := recover(); p != nil {
-		w.panicked(contract.Term("a check"), p, debug.Stack())
+		w.reportPanic(contract.Term("a check"), p, debug.Stack())
 	}
 }
 
-// catch is [World.catch] for the process's code. It ignores a dead process: a real one would be
-// gone, and this one may have tripped over what was taken from it.
+// catch is like [World.catch], for the code of a process. format names that code, with %s for the
+// machine. A panic in a crashed process is ignored: a real process would no longer be running, and
+// the loss of its disk or network may have caused the panic.
 func (p *Process) catch(format string) {
 	if cause := testexit.Or(recover()); cause != nil && p.Alive() {
-		p.machine.w.panicked(contract.Say(format, p.machine.name), cause, debug.Stack())
+		p.machine.w.reportPanic(contract.Say(format, p.machine.name), cause, debug.Stack())
 	}
 }
 
-// networkPanicked is [labrpc.Options].Panicked, which names a handler as "METHOD at SERVER".
-func (w *World) networkPanicked(where string, value any, stack []byte) {
+// reportNetworkPanic reports a panic that the network recovered. For an RPC handler, where has the
+// form "METHOD at SERVER".
+func (w *World) reportNetworkPanic(where string, value any, stack []byte) {
 	words := contract.Term(where)
 	if method, server, ok := strings.Cut(where, " at "); ok {
 		words = contract.Say("%s at %v", method, server)
 	}
-	w.panicked(words, value, stack)
+	w.reportPanic(words, value, stack)
 }
 
-func (w *World) panicked(where contract.Message, value any, stack []byte) {
+// reportPanic fails the run because the code named by where panicked with value.
+func (w *World) reportPanic(where contract.Message, value any, stack []byte) {
 	w.fail(panicBreach(where, value, stack))
 }
 
-// panicBreach describes why the calling goroutine ends. stack was taken in a deferred function.
+// panicBreach returns the failed check and the description for a panic or a [testexit.Cause] on
+// the calling goroutine. stack must have been captured in a deferred function.
 func panicBreach(where contract.Message, value any, stack []byte) (Check, Breach) {
-	if advice := adviceOnT(value); !advice.IsZero() {
+	if advice := adviceOnTestingT(value); !advice.IsZero() {
 		return CheckUsesWorld, Breach{Course: true, What: advice}
 	}
 	b := Breach{Course: true,
 		What: contract.Say("%s panicked: %v\n%s", where, value, bubble.Panicked(string(stack)))}
-	if o := stalls.Current(); o != nil && o.Process != nil {
-		b.Server = o.Name
+	if owner := stalls.Current(); owner != nil && owner.Process != nil {
+		b.Server = owner.Name
 	}
 	b.Quotes = quote.Panic(b.Server, string(stack))
 	return CheckNoPanic, b
 }
 
-// adviceOnT says what to write instead, if a method of the test has ended a goroutine or panicked.
-func adviceOnT(value any) (none contract.Message) {
+// adviceOnTestingT returns advice for the scenario's author if value, the cause of a goroutine's
+// end, comes from a method of testing.T. Otherwise it returns an empty message.
+func adviceOnTestingT(value any) contract.Message {
 	switch text := fmt.Sprint(value); {
 	case value == testexit.FailNow:
 		return contract.Say("The run has called t.Fatal, t.FailNow or require on t; go test " +
@@ -93,5 +100,5 @@ func adviceOnT(value any) (none contract.Message) {
 		return contract.Say("The run has called t.Parallel, t.Setenv or t.Chdir, but all seeds " +
 			"share t. Call these before Suite.Test.")
 	}
-	return none
+	return contract.Message{}
 }

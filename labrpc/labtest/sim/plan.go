@@ -9,68 +9,68 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// A Plan describes a run as data. Shrinking edits plans, and case files store them. With
-// [Config.Plan], it overrides the choices that the scenario would make.
+// A Plan describes a run as data, so that a failure can be saved, replayed and shrunk (reduced to
+// a smaller run). In [Config.Plan], it overrides the choices that the scenario would make.
 type Plan struct {
-	Nodes  int            // how many machines there are; 0 means as many as the scenario has
-	Sizes  map[string]int // replace those of the scenario: see World.Size
-	Until  time.Duration  // when the run ends; 0 means when the scenario does
-	Faults fault.Schedule // replace those that the scenario injects
-	Varied bool           // the seed decides the setup: see World.Varies
+	Nodes  int            // the number of machines; 0 means the scenario's default
+	Sizes  map[string]int // overrides the results of [World.Size], by name
+	Until  time.Duration  // the time at which the run ends; 0 lets the scenario finish
+	Faults fault.Schedule // replaces the faults that the scenario injects
+	Varied bool           // whether the seed chooses the setup: see [World.Varies]
 
-	// Played says that clients ask for Ops, by the scenario's [Player]. Otherwise the scenario
-	// drives its clients and causes its own faults, and there are no Ops.
+	// Played is true if a [Player] replays Ops in place of the scenario. Otherwise the scenario
+	// runs, drives its own clients and causes its own faults.
 	Played bool
-	Ops    []Operation
+	// Ops lists the clients' requests. It is empty unless Played is true.
+	Ops []Operation
 }
 
-// Player sets up a scenario's world with the given number of machines, or as many as the scenario
-// has if nodes is 0, and starts them. It returns a function that performs one operation that a
-// client asked for, as [World.Asks] noted it. That function runs at the operation's time, on an
-// actor of its own.
+// A Player replays the requests logged by [World.Asks]. It creates and starts the given number of
+// machines, or the scenario's default number if nodes is 0. It returns a function that performs
+// one operation, which is called on a new actor at the time of each operation.
 //
-// Parts of the faults and operations may be missing. So a Player checks only what holds in any
-// world, such as invariants and linearizability.
+// Shrinking may remove any fault or operation, so a Player must check only properties that hold in
+// every run, such as invariants and linearizability.
 type Player func(w *World, nodes int) (do func(a *Actor, op Operation))
 
-// InTurn returns the function of a [Player] whose clients do one operation at a time, in the order
-// in which they asked for them. An operation's client is its Node; client makes it when its first
-// operation comes.
-func InTurn[C any](client func(name string) C,
+// InTurn returns an operation function for a [Player] that performs each client's operations one
+// at a time, in order, by calling do. [Operation.Node] names the client, and newClient creates it
+// before its first operation.
+func InTurn[C any](newClient func(name string) C,
 	do func(a *Actor, c C, op Operation)) func(*Actor, Operation) {
-	type turn struct {
+	type clientQueue struct {
 		client  C
-		waiting []Operation // the first of them is in progress
+		waiting []Operation // waiting[0] is in progress
 	}
 	var mu sync.Mutex
-	turns := map[string]*turn{}
+	queues := map[string]*clientQueue{}
 	return func(a *Actor, op Operation) {
 		if a != nil {
-			a.newOwner(op.Node, nil) // stalls name the client
+			a.newOwner(op.Node, nil) // Attribute this goroutine and its delays to the client.
 		}
 		mu.Lock()
-		t := turns[op.Node]
-		if t == nil {
-			t = &turn{client: client(op.Node)}
-			turns[op.Node] = t
+		queue := queues[op.Node]
+		if queue == nil {
+			queue = &clientQueue{client: newClient(op.Node)}
+			queues[op.Node] = queue
 		}
-		t.waiting = append(t.waiting, op)
-		if len(t.waiting) > 1 { // the actor of the first waiting operation will do this one, too
+		queue.waiting = append(queue.waiting, op)
+		if len(queue.waiting) > 1 { // The actor that is performing waiting[0] will also perform op.
 			mu.Unlock()
 			return
 		}
-		for len(t.waiting) > 0 {
-			next := t.waiting[0]
+		for len(queue.waiting) > 0 {
+			next := queue.waiting[0]
 			mu.Unlock()
-			do(a, t.client, next)
+			do(a, queue.client, next)
 			mu.Lock()
-			t.waiting = t.waiting[1:]
+			queue.waiting = queue.waiting[1:]
 		}
 		mu.Unlock()
 	}
 }
 
-// play is a scenario that plays the plan.
+// play replays the operations of the run's plan. It runs in place of the scenario.
 func (w *World) play(player Player) {
 	do := player(w, w.config.Plan.Nodes)
 	for i, op := range InOrder(w.config.Plan.Ops) {
@@ -80,12 +80,12 @@ func (w *World) play(player Player) {
 			do(a, op)
 		})
 	}
-	w.Sleep(max(0, w.config.Plan.Until-w.Now()) + time.Second) // the plan ends it
+	w.Sleep(max(0, w.config.Plan.Until-w.Now()) + time.Second) // Outlast Until, which ends the run.
 }
 
-// Size returns how large something in the scenario is, normally n: the number of machines, say, or
-// the amount of work. Shrinking may replace it by a smaller number, at least 1, so everything that
-// the scenario checks must hold for that, too.
+// Size declares a named size parameter of the scenario, such as the number of machines or files,
+// and returns its value. The value is n, unless the run's plan overrides it. Shrinking may reduce
+// it to as little as 1, and the scenario's checks must still hold then.
 func (w *World) Size(name string, n int) int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -96,9 +96,10 @@ func (w *World) Size(name string, n int) int {
 	return n
 }
 
-// Varies reports whether the seed may decide the scenario's setup, such as whether servers take
-// snapshots. It is false only in a plan that is not [Plan.Varied]. So a case that was saved before
-// its scenario had several setups keeps the one in which it failed.
+// Varies reports whether the scenario may choose its setup at random, such as whether servers take
+// snapshots. It is false only when replaying a plan without [Plan.Varied]. A plan saved before its
+// scenario had several setups thus keeps the original one. The result is logged for plans made
+// from this run.
 func (w *World) Varies() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -17,9 +17,9 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// Printing returns a writer that writes to out and, in a traced run, also shows each line in the
-// lane of the goroutine that wrote it. The lines are no part of the history. What goes to
-// [io.Discard] is not shown.
+// Printing returns a writer that writes to out. In a traced run, it also adds each line to the
+// trace, under the machine or client that wrote it. The lines are only for display, and do not
+// affect the run's digest. If out is [io.Discard], nothing is traced.
 func Printing(out io.Writer) io.Writer {
 	if _, already := out.(tracingWriter); already || out == io.Discard {
 		return out
@@ -27,26 +27,29 @@ func Printing(out io.Writer) io.Writer {
 	return tracingWriter{out}
 }
 
+// A tracingWriter is the writer that [Printing] returns.
 type tracingWriter struct{ out io.Writer }
 
 func (p tracingWriter) Write(text []byte) (int, error) {
-	o, _ := goroutine.Value().(*stalls.Owner)
-	if o != nil && o.Print != nil && (o.Process == nil || o.Process.Alive()) {
-		o.Print(string(text))
+	owner, _ := goroutine.Value().(*stalls.Owner)
+	if owner != nil && owner.Print != nil && (owner.Process == nil || owner.Process.Alive()) {
+		owner.Print(string(text))
 	}
 	return p.out.Write(text)
 }
 
-// showLog makes traces show the standard logger's lines, and so those of slog's default handler.
-var showLog = sync.OnceFunc(func() {
-	// After slog.SetDefault the lines go through a handler, and its writer would show them again.
+// traceStandardLog adds the output of package log, and thus of slog's default handler, to traces.
+var traceStandardLog = sync.OnceFunc(func() {
+	// After slog.SetDefault, package log writes to a slog handler. That handler's writer traces
+	// the lines, so wrapping this writer too would duplicate them.
 	if out := log.Writer(); !strings.HasPrefix(fmt.Sprintf("%T", out), "*slog.") {
 		log.SetOutput(Printing(out))
 	}
 })
 
-// Bounds on the printed lines of a run. There is room for a burst, and more comes with virtual
-// time, so that a flood at the beginning does not hide the lines before a failure.
+// Limits on the printed lines in a trace. A run may record lineBurst lines, plus one for each
+// lineInterval of virtual time, so that an early flood does not crowd out the lines before a
+// failure.
 const (
 	maxLineBytes = 400
 	lineBurst    = 20_000
@@ -57,7 +60,7 @@ const (
 type printer struct {
 	mu       sync.Mutex
 	line     string        // the text since the last newline
-	lane     string        // the machine or client that has printed line; "" for the scenario
+	node     string        // the machine or client that printed line; "" for the scenario
 	at       time.Duration // when line was printed
 	recorded int           // the number of lines recorded
 	dropped  int           // the number of lines dropped since the last recorded one
@@ -70,18 +73,18 @@ func (w *World) printerOf(name string) func(text string) {
 		return nil
 	}
 	return func(text string) {
-		lane := name
+		node := name
 		_, isServer := w.sched.servers.Load(name)
 		isClient := fault.IsClient(name) && !strings.Contains(name, " ")
 		if !isServer && !isClient && Calling() == nil {
-			lane = ""
+			node = ""
 		}
 		p := &w.observers.printer
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		if now := w.Now(); lane != p.lane || now != p.at {
+		if now := w.Now(); node != p.node || now != p.at {
 			p.endLine(w)
-			p.lane, p.at = lane, now
+			p.node, p.at = node, now
 		}
 		for part := range strings.Lines(text) {
 			p.line += part[:min(len(part), maxLineBytes+1-len(p.line))]
@@ -92,7 +95,7 @@ func (w *World) printerOf(name string) func(text string) {
 	}
 }
 
-// endStep records a line that a step has left without its newline.
+// endStep records any line that still lacks its newline. It is called after each event.
 func (p *printer) endStep(w *World) {
 	if w.Traced() {
 		p.mu.Lock()
@@ -101,12 +104,13 @@ func (p *printer) endStep(w *World) {
 	}
 }
 
-// decoration matches the time stamp of log or slog, which the event has anyway, and colors.
-var decoration = regexp.MustCompile(
+// decorationPattern matches the text to strip from a line: ANSI escape sequences, and a leading
+// timestamp of log or slog, such as "2009/01/23 01:23:23 ". The event has its own time.
+var decorationPattern = regexp.MustCompile(
 	`^(\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(\.\d+)?|time=\d{4}-\S+) |\x1b\[[0-9;]*[a-zA-Z]`)
 
-// endLine records the present line, unless it is blank or the run has printed too much. p.mu is
-// held.
+// endLine records and clears p.line. The line is dropped if it is blank or exceeds the rate limit.
+// The caller must hold p.mu.
 func (p *printer) endLine(w *World) {
 	line := strings.TrimRightFunc(p.line, unicode.IsSpace)
 	p.line = ""
@@ -120,8 +124,9 @@ func (p *printer) endLine(w *World) {
 	if len(line) > maxLineBytes {
 		line = strings.ToValidUTF8(line[:maxLineBytes], "") + "…"
 	}
-	line = trace.Printable(strings.ToValidUTF8(decoration.ReplaceAllString(line, ""), "\uFFFD"))
-	e := Event{At: p.at, Kind: trace.Shown, Node: p.lane, Text: trace.Printed, State: line}
+	line = trace.Printable(strings.ToValidUTF8(decorationPattern.ReplaceAllString(line, ""),
+		"\uFFFD"))
+	e := Event{At: p.at, Kind: trace.Shown, Node: p.node, Text: trace.Printed, State: line}
 	if p.dropped > 0 {
 		words := contract.Say("(%d left out) %s", p.dropped, line)
 		e.State = words.String()

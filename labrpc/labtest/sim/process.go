@@ -16,28 +16,28 @@ import (
 	"6.824/labrpc/loop"
 )
 
-// Process is one incarnation of the code on a [Machine]. Everything it holds dies with it, even if
-// some of its goroutines go on: calls through its ends fail and reach nobody, its server and its
-// volume are fenced off, its reports are dropped, and its timers don't fire. Nothing it does
-// affects its successor.
+// A Process is one incarnation of the code on a [Machine], from a start to the next crash. Its
+// goroutines may outlive the crash, but can no longer affect anything, including the next
+// incarnation: their RPCs fail without being delivered, the server and the disk volume are
+// disconnected, reports are dropped, and timers don't fire.
 type Process struct {
 	machine     *Machine
 	incarnation int
 	server      *labrpc.Server
-	done        chan struct{} // closed when it has died
+	done        chan struct{} // closed when the process dies
 
 	owner atomic.Pointer[stalls.Owner] // labels the process's goroutines; nil until it boots
 
 	dead atomic.Bool // set with machine.mu held
 	// gate is closed when the pause ends. It is nil while the process is not paused.
 	gate     atomic.Pointer[chan struct{}]
-	gateName string // the prefix of the keys under which GateOf queues events
+	gateName string // the prefix of the keys that order the events of GateOf
 
 	// Guarded by machine.mu.
-	ends   []*labrpc.ClientEnd
-	stop   func() // ends its goroutines; nil until it has booted
-	timers int    // the number of calls of AfterFunc
-	alarms []loop.Alarm
+	ends       []*labrpc.ClientEnd // the results of Dial
+	stop       func()              // ends the goroutines; nil until the process has booted
+	timerCount int                 // the number of calls of AfterFunc
+	alarms     []loop.Alarm        // the timers of the process's event loops
 }
 
 func newProcess(m *Machine, incarnation int) *Process {
@@ -48,6 +48,8 @@ func newProcess(m *Machine, incarnation int) *Process {
 	}
 }
 
+// boot runs the machine's boot function, and returns its result. A server first initializes its
+// package variables.
 func (p *Process) boot() (stop func()) {
 	defer p.catch("the boot of %s")
 	if !fault.IsClient(p.Name()) {
@@ -68,9 +70,9 @@ func (p *Process) Done() <-chan struct{} { return p.done }
 // Alive reports whether the process has not died yet.
 func (p *Process) Alive() bool { return !p.dead.Load() }
 
-// Exit ends the process of its own accord, and returns. That is no fault, so a replay does not
-// cause it. Only a goroutine of the process may call Exit.
-func (p *Process) Exit(why string) { p.Exitf("%s", why) }
+// Exit ends the process voluntarily, for the given reason. Unlike os.Exit, it returns. An exit is
+// not a fault, so it is not saved for replay. Only a goroutine of the process may call Exit.
+func (p *Process) Exit(reason string) { p.Exitf("%s", reason) }
 
 // Exitf is [Process.Exit] with a reason that can be translated.
 func (p *Process) Exitf(format string, args ...any) {
@@ -83,8 +85,8 @@ func (p *Process) Exitf(format string, args ...any) {
 // Paused reports whether the process is paused.
 func (p *Process) Paused() bool { return p.gate.Load() != nil }
 
-// Dial returns a new end for calls to a machine. Once the process is dead, calls through it fail
-// after a while with [labrpc.ErrClosed].
+// Dial returns a new RPC endpoint for calls to the named machine. Once the process is dead, these
+// calls fail with [labrpc.ErrClosed] after a delay.
 func (p *Process) Dial(to string) *labrpc.ClientEnd {
 	m := p.machine
 	end := m.w.Dial(m.name, to)
@@ -114,20 +116,20 @@ func (p *Process) Serve(receivers ...any) {
 	}
 }
 
-// Open returns a volume on the machine's disk and fences off the one before. That of a dead
-// process is fenced off from the start.
+// Open returns a new volume on the machine's disk, and invalidates the previous volume. If the
+// process is dead, the new volume is invalid from the start.
 func (p *Process) Open() *disk.Volume {
-	p.machine.use(usesDisk)
+	p.machine.markUsed(usesDisk)
 	return p.machine.disk.HeldBy(p).Open()
 }
 
-// Rand returns the process's own stream of random numbers called name.
+// Rand returns the named stream of random numbers. Each process has its own streams.
 func (p *Process) Rand(name string) *rand.Rand {
 	return p.machine.w.Rand(fmt.Sprintf("%s.%d %s", p.machine.name, p.incarnation, name))
 }
 
-// Report records a change of the process's state: kind says what happened, state is the new state.
-// Checks see the very value, so it must not be modified afterwards.
+// Report records a change of the process's state: kind says what happened, and state is the new
+// state. Checks receive state without a copy being made, so it must not be modified afterwards.
 func (p *Process) Report(kind string, state any) {
 	if p.Alive() {
 		p.machine.w.Record(Event{Kind: trace.KindReport, Node: p.machine.name, Text: kind,
@@ -135,12 +137,12 @@ func (p *Process) Report(kind string, state any) {
 	}
 }
 
-// Show records something for those who look at the run, such as a state that no check needs. It
-// goes into the trace only, if there is one, and is no part of the history.
-func (p *Process) Show(what string, state any) {
+// Show adds a labeled value to the trace, if the run has one. The value is only for display:
+// checks don't see it, and it does not affect the run's digest.
+func (p *Process) Show(label string, state any) {
 	if p.Traced() && p.Alive() {
 		m := p.machine
-		m.w.Record(Event{Kind: trace.Shown, Node: m.name, Text: what, State: state})
+		m.w.Record(Event{Kind: trace.Shown, Node: m.name, Text: label, State: state})
 	}
 }
 
@@ -150,26 +152,27 @@ func (p *Process) Traced() bool { return p.machine.w.Traced() }
 // Gate blocks while the process is paused. The goroutine that handles the process's events calls
 // it before each batch.
 //
-// Gate also makes each batch an event of its own, after everything else has come to rest.
-// Otherwise a process that finds its mailbox full, after a pause or a slow write, would go on
-// while its service still works on what came before, and the scheduler would decide whether the
-// results make it into this batch.
+// Gate also waits until all other goroutines are blocked, which keeps runs deterministic. Without
+// that, a process with a backlog, as after a pause or a slow write, would start a batch while its
+// service was still handling the previous one. The Go scheduler would then decide whether the
+// service's results are part of the new batch.
 func (p *Process) Gate() { p.GateOf("") }
 
-// GateOf is Gate for another goroutine of the process, called who. Those that come in one step
-// pass in the order of their names.
-func (p *Process) GateOf(who string) {
-	p.machine.use(usesGate)
+// GateOf is like [Process.Gate], for additional goroutines of the process, each with its own name.
+// Goroutines that arrive together continue in the order of their names.
+func (p *Process) GateOf(name string) {
+	p.machine.markUsed(usesGate)
 	w := p.machine.w
-	if w.sched.free {
+	if w.sched.freeRun {
 		runtime.Gosched()
 		return
 	}
-	for { // once more after a pause, which ends for all in one step
-		rested := make(chan struct{})
-		w.net.At(time.Now(), p.gateName+who, func() { close(rested) })
+	// The end of a pause wakes all goroutines at once, so loop to put them in order again.
+	for {
+		myTurn := make(chan struct{})
+		w.net.At(time.Now(), p.gateName+name, func() { close(myTurn) })
 		select {
-		case <-rested:
+		case <-myTurn:
 		case <-w.ending.done:
 			return
 		}
@@ -185,23 +188,24 @@ func (p *Process) GateOf(who string) {
 	}
 }
 
-// Pace returns the rate of the machine's clock: 1.1 means 10 % fast. That clock is behind
-// [Process.AfterFunc], [loop.Node.Now] and the timers of a loop. Package time is never skewed.
+// Pace returns the rate of the machine's clock: 1.1 means 10% fast. This clock drives
+// [Process.AfterFunc], [loop.Node.Now] and the timers of an event loop. Package time is never
+// skewed.
 func (p *Process) Pace() float64 {
-	p.machine.use(usesClock)
+	p.machine.markUsed(usesClock)
 	return p.machine.currentPace()
 }
 
-// AfterFunc calls f on a goroutine of its own when the machine's clock, at its present pace, has
-// advanced by d, or, if the machine is paused then, when the pause ends. It does not if the
-// process has died or called cancel. Timers fire one at a time, in the order in which they are due
-// and then in which they were set, even after a pause.
+// AfterFunc calls f on a new goroutine after d has passed on the machine's clock, at the clock's
+// current rate. If the machine is paused then, the call waits until it resumes. f is not called if
+// the process has died or cancel was called. Timers fire one at a time, in order of deadline and
+// then of creation, even after a pause.
 func (p *Process) AfterFunc(d time.Duration, f func()) (cancel func()) {
 	m := p.machine
-	m.use(usesTimers)
+	m.markUsed(usesTimers)
 	m.mu.Lock()
-	p.timers++
-	n := p.timers
+	p.timerCount++
+	n := p.timerCount
 	m.mu.Unlock()
 	due := time.Now().Add(time.Duration(float64(d) / m.currentPace()))
 	order := fmt.Sprintf("%020d %09d", due.Sub(m.w.start), n)

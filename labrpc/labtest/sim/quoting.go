@@ -11,8 +11,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// A quoter is the part of a [World] that holds what the suite has declared for package quote,
-// which picks the lines of the code under test that a report shows.
+// A quoter is the part of a [World] that holds the suite's hints for package quote, which selects
+// the source lines that a failure report shows.
 type quoter struct {
 	acts      []map[string]Act                          // see [World.DeclareActs]
 	routine   []func(request, reply *labrpc.Event) bool // see [World.DeclareRoutine]
@@ -21,16 +21,16 @@ type quoter struct {
 	onlyWaits bool                                      // see [World.QuoteOnlyWaits]
 }
 
-// DeclareActs gives checks their acts, by name, in place of [Check.Act]. The name "" stands for
-// all checks that have no act otherwise.
+// DeclareActs overrides [Check.Act], the action whose code a report quotes, for the named checks.
+// The entry for "" is the default for checks without an Act.
 func (w *World) DeclareActs(acts map[string]Act) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.quoter.acts = append(w.quoter.acts, acts)
 }
 
-// actOf returns the act that a check has in this run: the one that [World.DeclareActs] has given
-// its name, or else its own, or else the default.
+// actOf returns the [Act] of check in this run. In order of preference, that is the one set by
+// [World.DeclareActs], check.Act, or the default.
 func (q *quoter) actOf(check Check) Act {
 	if act, ok := q.declaredAct(check.Name); ok {
 		return act
@@ -42,7 +42,8 @@ func (q *quoter) actOf(check Check) Act {
 	return act
 }
 
-// declaredAct returns the first act that [World.DeclareActs] has given a name.
+// declaredAct looks up a check's name in the arguments of [World.DeclareActs]. The earliest call
+// wins.
 func (q *quoter) declaredAct(name string) (Act, bool) {
 	for _, acts := range q.acts {
 		if act, ok := acts[name]; ok {
@@ -52,20 +53,21 @@ func (q *quoter) declaredAct(name string) (Act, bool) {
 	return Act{}, false
 }
 
-// DeclareRoutine says which calls a healthy system repeats for ever, such as heartbeats. A report
-// on a lack of progress does not quote them. is must not call the world's methods.
-func (w *World) DeclareRoutine(is func(request, reply *labrpc.Event) bool) {
+// DeclareRoutine identifies the RPCs that a healthy system repeats forever, such as heartbeats. A
+// report on a lack of progress does not quote them. isRoutine must not call the world's methods.
+func (w *World) DeclareRoutine(isRoutine func(request, reply *labrpc.Event) bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.quoter.routine = append(w.quoter.routine, is)
+	w.quoter.routine = append(w.quoter.routine, isRoutine)
 }
 
-// DeclareShards lets a report on an operation say what has happened to the shard of its key. Call
-// assign for each configuration that becomes known, with the group of each shard.
-func (w *World) DeclareShards(of func(key string) int) (assign func(num int, groups []int)) {
+// DeclareShards lets the report on a failed operation include the moves of its key's shard.
+// shardOf maps a key to its shard. Call assign for each new configuration, with its number and the
+// group that owns each shard.
+func (w *World) DeclareShards(shardOf func(key string) int) (assign func(num int, groups []int)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.quoter.shards = quote.Shards{Of: of, Configs: map[int][]int{}}
+	w.quoter.shards = quote.Shards{Of: shardOf, Configs: map[int][]int{}}
 	return func(num int, groups []int) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
@@ -73,39 +75,41 @@ func (w *World) DeclareShards(of func(key string) int) (assign func(num int, gro
 	}
 }
 
-// DeclareBacklog lets a report on a standstill name the entries that a server has logged but not
-// committed. of returns the zero message if it knows none. It must not block, nor call a method
-// of the world other than Now.
-func (w *World) DeclareBacklog(of func(server string) contract.Message) {
+// DeclareBacklog lets a report on a lack of progress list the entries that a server has logged but
+// not committed. describe returns that list, or an empty message if there are none. It must not
+// block, or call any method of the world but Now.
+func (w *World) DeclareBacklog(describe func(server string) contract.Message) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.quoter.backlogs = append(w.quoter.backlogs, of)
+	w.quoter.backlogs = append(w.quoter.backlogs, describe)
 }
 
-// mark returns the present moment of the run's journal, as the calling goroutine sees it.
-func (w *World) mark() (m stalls.Mark) {
+// journalMark returns the calling goroutine's current position in the journal, which is the log of
+// executed source lines. It returns the zero mark if the run keeps no journal.
+func (w *World) journalMark() (m stalls.Mark) {
 	if w.sched.director != nil && w.Traced() {
 		m = w.sched.director.Mark()
 	}
 	return m
 }
 
-// unquoted are the checks about which the last steps of the code say nothing.
-var unquoted = []string{NoDeadlock, TimeGoesOn, NothingLeft}
+// unquotedChecks lists the checks whose failures are not explained by the most recently executed
+// lines.
+var unquotedChecks = []string{NoDeadlock, TimeGoesOn, NothingLeft}
 
-// addQuotes adds to a violation the lines behind it at a moment, if any are known. b has what else
-// is known about it. w.mu is held, or the run is over.
+// addQuotes sets v.Failure.Code to the source lines that led to v, if they are known. It searches
+// the journal up to the mark m, guided by b. The caller must hold w.mu, unless the run is over.
 func (w *World) addQuotes(v *Violation, check Check, m stalls.Mark, b Breach) {
 	v.Failure.Code = b.Quotes
 	panicked := v.Check == NoPanic
 	suiteHasAllQuotes := b.Quotes != nil && !panicked && !w.quoter.onlyWaits
-	isQuotable := v.Failure.Kind != contract.Setup && !slices.Contains(unquoted, v.Check)
+	isQuotable := v.Failure.Kind != contract.Setup && !slices.Contains(unquotedChecks, v.Check)
 	if w.sched.director == nil || suiteHasAllQuotes || !isQuotable {
 		return
 	}
 
 	steps, task := w.sched.director.Steps(m)
-	f := quote.Failure{
+	failure := quote.Failure{
 		Kind:      v.Failure.Kind,
 		What:      v.Failure.What,
 		At:        v.At,
@@ -124,46 +128,48 @@ func (w *World) addQuotes(v *Violation, check Check, m stalls.Mark, b Breach) {
 		Shards:    w.quoter.shards,
 		Backlogs:  w.quoter.backlogs,
 	}
-	f.Func = cmp.Or(b.Func, f.Func)
+	failure.Func = cmp.Or(b.Func, failure.Func)
 	if b.Fields != nil {
-		f.Fields = b.Fields
+		failure.Fields = b.Fields
 	}
 	if len(v.Blamed) > 0 && v.Blamed[0].Answered {
-		f.Blamed = v.Blamed[0].Return.At
+		failure.Blamed = v.Blamed[0].Return.At
 	}
 	for _, e := range v.Last {
 		if e.Kind == trace.KindReport && e.At == v.At {
-			f.Reporter = e.machine()
+			failure.Reporter = e.machine()
 		}
 	}
-	if quote.Linked {
-		v.Failure.Code = quote.Lines(steps, f)
+	if quote.Linked { // Some builds omit the code that selects the lines.
+		v.Failure.Code = quote.Lines(steps, failure)
 	}
 }
 
-// QuoteOnlyWaits is for code that is no replicated service, so that its last decisions say nothing
-// about a failure. Unless a [Breach] has Code, reports then quote only goroutines that are stuck.
-// Call it before any machine starts.
+// QuoteOnlyWaits restricts reports to quoting blocked goroutines, and the lines that a [Breach]
+// supplies. Use it for code other than a replicated service, whose most recent branches say little
+// about a failure. Call it before any machine starts.
 func (w *World) QuoteOnlyWaits() { w.quoter.onlyWaits = true }
 
-// explain adds to a violation the locks and stalls that have to do with it, and completes it.
-func (w *World) explain(v *Violation) {
-	defer v.complete()
+// addLocksAndStalls adds the relevant lock waits and goroutine delays to v, and then fills in the
+// English texts of v.
+func (w *World) addLocksAndStalls(v *Violation) {
+	defer v.syncWithFailure()
 	director := w.sched.director
 	if director == nil {
 		return
 	}
-	f := &v.Failure
-	matters := func(node string) bool {
-		return f.Kind != contract.Liveness || quote.Reaches(f.Code, node)
+	failure := &v.Failure
+	isRelevant := func(node string) bool {
+		return failure.Kind != contract.Liveness || quote.Reaches(failure.Code, node)
 	}
-	if stuck := director.ExplainLockWait(v.At, matters); v.Check != NoDeadlock && !stuck.IsZero() {
-		f.Locks = stuck.Text
-		f.Code = quote.WithLocks(f.Code, stuck.Quote, f.Kind)
-		if f.Kind == contract.Liveness { // blame the node that is quoted first
-			f.Nodes = []string{stuck.Quote.Node}
+	if stuck := director.ExplainLockWait(v.At, isRelevant); v.Check != NoDeadlock &&
+		!stuck.IsZero() {
+		failure.Locks = stuck.Text
+		failure.Code = quote.WithLocks(failure.Code, stuck.Quote, failure.Kind)
+		if failure.Kind == contract.Liveness { // Blame the node that is quoted first.
+			failure.Nodes = []string{stuck.Quote.Node}
 		}
 	}
-	f.Stalled = len(director.Faults())
-	f.Stalls = director.Report(v.At, f.Code)
+	failure.Stalled = len(director.Faults())
+	failure.Stalls = director.Report(v.At, failure.Code)
 }

@@ -8,18 +8,18 @@ import (
 
 // LogUniform draws a duration between two positive bounds, with each order of magnitude equally
 // likely. It uses only integers, since the last bit of [math.Pow] depends on the processor.
-func LogUniform(r *rand.Rand, least, most time.Duration) time.Duration {
+func LogUniform(r *rand.Rand, lower, upper time.Duration) time.Duration {
 	// Each random bit chooses one half of what remains of the range, on a logarithmic scale.
 	const precision = 53
 	choices := r.Uint64N(1 << precision)
-	for bit := precision - 1; bit >= 0 && least != most; bit-- {
-		if middle := geometricMean(least, most); choices>>bit&1 == 1 {
-			least = middle
+	for bit := precision - 1; bit >= 0 && lower != upper; bit-- {
+		if middle := geometricMean(lower, upper); choices>>bit&1 == 1 {
+			lower = middle
 		} else {
-			most = middle
+			upper = middle
 		}
 	}
-	return least
+	return lower
 }
 
 // geometricMean returns the square root of a·b, rounded down, by Newton's method.

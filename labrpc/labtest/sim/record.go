@@ -6,11 +6,12 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// This file has the methods that add events to the record of a run, or subscribe to them.
+// This file has the methods that record the events of a run, or subscribe to them.
 
-// Record adds an event to the record. At defaults to now; Seq is set at the end of the step.
+// Record adds an event to the run. If e.At is zero, it is set to the current time. e.Seq is
+// assigned later, when the event is published. A [FreeRun] records nothing.
 func (w *World) Record(e Event) {
-	if w.sched.free {
+	if w.sched.freeRun {
 		return
 	}
 	if e.At == 0 {
@@ -19,36 +20,39 @@ func (w *World) Record(e Event) {
 	w.rec.add(&e)
 }
 
-// recordEngineEvent records an event of the engine.
-func (w *World) recordEngineEvent(kind string, words contract.Message) {
-	e := Event{At: w.Now(), Kind: kind}.Described(words)
+// recordEngineEvent records an event caused by the simulator itself, such as the start of a fault.
+// It is ordered before the nodes' reactions to it.
+func (w *World) recordEngineEvent(kind string, description contract.Message) {
+	e := Event{At: w.Now(), Kind: kind}.Described(description)
 	w.rec.addCause(&e, nil)
 }
 
-// Logf records a note, which shows in the trace and in failure reports.
+// Logf records a note, which appears in the trace and in failure reports.
 func (w *World) Logf(format string, args ...any) {
 	w.Record(Event{Kind: trace.KindNote}.Described(contract.Say(format, args...)))
 }
 
-// Annotate says in the run's story what the scenario does with messages to or from a machine or
-// client. It is no part of the history.
-func (w *World) Annotate(who, format string, args ...any) {
-	words := contract.Say(format, args...)
-	w.Record(Event{Kind: trace.Shown, Node: who, Text: trace.Steered, State: words.String(),
-		Words: &words})
+// Annotate adds a line about the named machine or client to the timeline in a failure report, for
+// example to say that the scenario is delaying its messages. The line is only for display: checks
+// don't see it, and it does not affect the run's digest.
+func (w *World) Annotate(node, format string, args ...any) {
+	description := contract.Say(format, args...)
+	w.Record(Event{Kind: trace.Shown, Node: node, Text: trace.Steered, State: description.String(),
+		Words: &description})
 }
 
-// OnEvent calls check with every event from now on, in the run's total order, at the end of the
-// event's step. Checks run one at a time and must not block.
+// OnEvent registers check, which is called with every later event, in order. Events are published
+// in batches, whenever all goroutines have blocked. Checks run one at a time, and must not block.
 func (w *World) OnEvent(check func(Event)) {
-	check = scriptedHook(w, check)
+	check = wrapHook(w, check)
 	w.rec.mu.Lock()
 	defer w.rec.mu.Unlock()
 	w.rec.sinks = append(w.rec.sinks, check)
 }
 
-// observe records a network event.
-func (w *World) observe(e labrpc.Event) {
+// recordNetworkEvent counts and records e. It first passes e to the active faults, the director of
+// goroutine stalls, and the callbacks of [World.OnMessage].
+func (w *World) recordNetworkEvent(e labrpc.Event) {
 	w.faults.active.Observe(&e)
 	if w.sched.stalling {
 		w.sched.director.Observe(&e)
@@ -56,12 +60,12 @@ func (w *World) observe(e labrpc.Event) {
 	if w.sched.director != nil && w.Traced() {
 		w.sched.director.RecordMessage(&e)
 	}
-	for _, see := range w.observers.onMessage {
-		w.observers.message = e // taking &e would move e to the heap in every run
-		see(&w.observers.message)
+	for _, callback := range w.observers.onMessage {
+		w.observers.message = e // Taking &e would move e to the heap, even without callbacks.
+		callback(&w.observers.message)
 	}
 	w.counters.network[e.Kind]++
-	var message *labrpc.Event
+	var message *labrpc.Event // set only if the trace needs the message's body
 	if w.Traced() && (e.Kind == labrpc.Sent || e.Kind == labrpc.Replied ||
 		e.Kind == labrpc.Tampered) {
 		message = new(labrpc.Event)

@@ -18,45 +18,45 @@ const recentEvents = 25
 
 // A Recording stores the events of a run, as a trace file does.
 type Recording interface {
-	// Event takes an event and the message that it is about, or nil.
+	// Event stores e. message is the network message that e refers to, or nil.
 	Event(e *Event, message *labrpc.Event)
-	// Step says that a step of the world is complete.
+	// Step is called after each batch of events.
 	Step()
 }
 
-// A recorder collects the events of a run, puts them into the run's total order, and hands each to
-// the digest, the recording and the checks.
+// A recorder collects the events of a run and puts them into a total order. It passes each event
+// to the digest (the hash of the whole run), the recording and the checks.
 //
-// Events come from any goroutine. They wait until the engine calls flush at the end of the step,
-// because only then are all events of that step known. Events of one step are sorted by (time,
-// lane); each lane keeps its own order. The engine's events (messages and faults), which cause the
-// others, have the lane "" and so come first.
+// Any goroutine may add events. They are queued until all goroutines have blocked, which ends a
+// step of the simulation and triggers flush. To be independent of the Go scheduler, flush sorts
+// the step's events stably by time and then by lane. A lane is the name of the node that added the
+// event. Messages and faults, which cause the other events, have the lane "" and so come first.
 type recorder struct {
 	mu      sync.Mutex
 	pending []pendingEvent
-	closed  bool // events are dropped from now on
-	seq     int
-	recent  [recentEvents]Event
-	sinks   []func(Event)
+	closed  bool                // whether new events are dropped
+	seq     int                 // the sequence number of the next event
+	recent  [recentEvents]Event // a ring buffer of the latest events
+	sinks   []func(Event)       // the checks, and [Config.Sink]
 
-	// The rest belongs to the goroutine that flushes, of which there is one at a time.
-	hash      hash.Hash
-	unhashed  []byte         // encoded events that have not been written to hash yet
-	flushed   []pendingEvent // an empty slice that pending reuses
-	recording Recording      // nil if there is none
-	shown     func(Event)    // gets events outside of the history; may be nil
+	// Only the goroutine that calls flush uses the fields below.
+	hash        hash.Hash
+	unhashed    []byte         // encoded events that have not been written to hash yet
+	spareBuffer []pendingEvent // an empty buffer to reuse for pending
+	recording   Recording      // nil if there is none
+	displaySink func(Event)    // receives display-only events; may be nil
 }
 
-// A pendingEvent waits for the end of its step.
+// A pendingEvent is an event that is queued until the end of its step.
 type pendingEvent struct {
 	Event
 	lane string
-	// message is the message that the event has sent, for the recording. It may be nil.
+	// message is the network message that the event refers to, for the recording. It may be nil.
 	message *labrpc.Event
 }
 
 func newRecorder(c *Config) *recorder {
-	r := &recorder{hash: sha256.New(), recording: c.Recording, shown: c.Shown}
+	r := &recorder{hash: sha256.New(), recording: c.Recording, displaySink: c.Shown}
 	if c.Sink != nil {
 		r.sinks = append(r.sinks, c.Sink)
 	}
@@ -66,52 +66,52 @@ func newRecorder(c *Config) *recorder {
 // add queues e in the lane of e.Node. e.At must be set. It does not block.
 func (r *recorder) add(e *Event) { r.put(e, e.Node, nil) }
 
-// addCause queues an event of the engine, perhaps about a message.
+// addCause queues a network or fault event in the lane "". message may be nil.
 func (r *recorder) addCause(e *Event, message *labrpc.Event) { r.put(e, "", message) }
 
 func (r *recorder) put(e *Event, lane string, message *labrpc.Event) {
 	r.mu.Lock()
 	if !r.closed {
-		r.pending = append(r.pending, pendingEvent{*e, lane, message})
+		r.pending = append(r.pending, pendingEvent{Event: *e, lane: lane, message: message})
 	}
 	r.mu.Unlock()
 }
 
-// close ends the record: the shutdown of the processes is no part of the history.
+// close makes the recorder drop all further events, such as those of the final shutdown.
 func (r *recorder) close() {
 	r.mu.Lock()
 	r.closed = true
 	r.mu.Unlock()
 }
 
-// isClosed reports whether the record is closed.
+// isClosed reports whether close has been called.
 func (r *recorder) isClosed() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.closed
 }
 
-// hasPending reports whether events wait to be published.
+// hasPending reports whether any events are queued.
 func (r *recorder) hasPending() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return len(r.pending) > 0
 }
 
-// flush numbers and publishes the waiting events. A sink may add more: these are published in the
-// same flush, after those that caused them.
+// flush numbers and publishes the queued events. If a sink adds more events, the same call
+// publishes them afterwards.
 func (r *recorder) flush() {
 	for r.hasPending() {
 		r.mu.Lock()
 		events := r.pending
-		r.pending, r.flushed = r.flushed, nil
+		r.pending, r.spareBuffer = r.spareBuffer, nil
 		r.mu.Unlock()
 		sortEvents(events)
 		for i := range events {
 			r.publish(&events[i].Event, events[i].message)
 		}
 		clear(events)
-		r.flushed = events[:0]
+		r.spareBuffer = events[:0]
 		if r.recording != nil {
 			r.recording.Step()
 		}
@@ -126,17 +126,17 @@ func (r *recorder) publish(e *Event, message *labrpc.Event) {
 		if r.recording != nil {
 			r.recording.Event(e, nil)
 		}
-		if r.shown != nil {
-			r.shown(*e)
+		if r.displaySink != nil {
+			r.displaySink(*e)
 		}
 		return
 	}
-	sinks := r.number(e)
+	sinks := r.assignSeq(e)
 	if r.recording != nil {
 		r.recording.Event(e, message)
 	}
 	r.unhashed = e.AppendDigest(r.unhashed)
-	if len(r.unhashed) >= hashAtOnce {
+	if len(r.unhashed) >= hashBatchSize {
 		r.hash.Write(r.unhashed)
 		r.unhashed = r.unhashed[:0]
 	}
@@ -145,14 +145,14 @@ func (r *recorder) publish(e *Event, message *labrpc.Event) {
 	}
 }
 
-// hashAtOnce is how many bytes are worth a call to the hash.
-const hashAtOnce = 4096
+// hashBatchSize is the number of bytes to buffer before writing them to the hash.
+const hashBatchSize = 4096
 
-// sortEvents sorts the events of a step, stably. Usually they are few, large and in order, so it
-// copies as little as possible.
+// sortEvents sorts the events of a step stably. A step usually has only a few events, which are
+// already in order and expensive to copy, so insertion sort is fastest.
 func sortEvents(events []pendingEvent) {
 	const maxForInsertionSort = 64
-	if len(events) > maxForInsertionSort { // in a world with many machines
+	if len(events) > maxForInsertionSort { // This happens only with many machines.
 		slices.SortStableFunc(events, func(a, b pendingEvent) int {
 			return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.lane, b.lane))
 		})
@@ -173,8 +173,8 @@ func (a *pendingEvent) before(b *pendingEvent) bool {
 	return a.At < b.At || (a.At == b.At && a.lane < b.lane)
 }
 
-// number gives e its position in the run's total order, and returns the sinks that are to get it.
-func (r *recorder) number(e *Event) []func(Event) {
+// assignSeq sets e.Seq, adds e to the recent events, and returns the sinks that must receive it.
+func (r *recorder) assignSeq(e *Event) []func(Event) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	e.Seq = r.seq

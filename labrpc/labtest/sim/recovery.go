@@ -12,32 +12,36 @@ import (
 // A run with the faults of [Config.Added] has two phases, as in the simulators of FoundationDB and
 // TigerBeetle.
 //
-// The script is the scenario's function, with the actors and hooks that it starts after its setup.
+// The "script" is the scenario's function, together with the actors and hooks (event callbacks)
+// that it starts after its setup. The "load" is the suite's standard set of clients: see
+// [World.OnLoad].
 //
-// In the first phase, only safety is judged. The script does not expect these faults, so a
-// bound on time or cost may fail with correct code, and so may a check that relies on the script's
-// steps. Such a failure is excused, and stops the script. After the script, the suite's load
-// runs under the added faults for [Config.Span].
+// In the first phase, only safety is checked. The script does not expect the added faults, so
+// correct code may miss a bound on time or cost, or fail a check that relies on the script's
+// steps. Such a failure is "excused": it stops the script, but does not fail the run. After the
+// script, the load runs under the added faults for [Config.Span].
 //
-// In the second phase, all faults have ended. The system must make progress, and have all data
-// that it has acknowledged.
+// In the second phase, all faults have ended. The system must make progress, and must still have
+// all acknowledged data.
 
-// scriptSpans is how many times [Config.Span] a script may take, unless the user has said when the
-// faults end.
-const scriptSpans = 6
+// maxScriptSpans limits the duration of the script, in multiples of [Config.Span]. It applies only
+// if the user gave no duration for the added faults.
+const maxScriptSpans = 6
 
-// OnRecovery says how to check progress after the faults of [Config.Added]. check takes the
-// scenario's place, when all faults have ended and all machines are up. It must fail unless the
-// system does new work in time. Without [World.OnLoad], it runs only if the scenario was stopped.
+// OnRecovery registers the check of progress that follows the faults of [Config.Added]. check runs
+// as the scenario's actor, when all faults have ended and all machines are up. It must fail unless
+// the system completes new work in time. Without [World.OnLoad], it runs only if the scenario was
+// stopped early.
 //
-// The scenario calls OnRecovery once it has set up the system. Machines that it adds later don't
-// crash and are not partitioned by added faults. Later actors and hooks end with the scenario.
-// Without OnRecovery, added faults end at [World.Heal], and checks of liveness count from then on.
+// Call OnRecovery once the system is set up. Machines added later are exempt from added crashes
+// and partitions. Actors and hooks started later are stopped with the scenario. Without
+// OnRecovery, added faults end at [World.Heal], and liveness checks apply from then on.
 func (w *World) OnRecovery(check func()) {
 	if a := w.added; a != nil {
 		targets := w.Machines()
 		w.mu.Lock()
 		defer w.mu.Unlock()
+		// On the first call, start the added faults, unless they have already started.
 		if a.countersAtStart == nil && a.checkProgress == nil {
 			a.held.Store(true)
 			w.scheduleAt(w.Now()+time.Microsecond, "added faults", w.startAddedFaults)
@@ -48,10 +52,11 @@ func (w *World) OnRecovery(check func()) {
 	}
 }
 
-// OnLoad says which clients go on under the faults of [Config.Added] when the scenario has ended
-// or was stopped, wherever that was. start must not wait for the system. finish is called when all
-// faults have ended: it stops the clients, waits for their answers, and reads all data back. The
-// check of [World.OnRecovery] follows, and is required.
+// OnLoad registers clients that run under the faults of [Config.Added] after the scenario has
+// returned or was stopped. start starts them. It must work in any state of the system, and must
+// not wait for the system. finish is called when all faults have ended: it stops the clients,
+// waits for their answers, and reads all data back. The scenario must also call
+// [World.OnRecovery], whose check runs last.
 func (w *World) OnLoad(start func() (finish func())) {
 	if w.added != nil {
 		w.added.startLoad = start
@@ -61,7 +66,7 @@ func (w *World) OnLoad(start func() (finish func())) {
 // addedFaultsBegun reports whether an added fault has begun.
 func (w *World) addedFaultsBegun() bool { return w.added != nil && w.added.begun.Load() }
 
-// scriptIsStopped reports whether added faults have stopped the scenario.
+// scriptIsStopped reports whether [World.stopScript] has been called.
 func (w *World) scriptIsStopped() bool { return w.added != nil && w.added.stopped.Load() }
 
 // inScript reports whether the calling goroutine belongs to the script, and so stops with it.
@@ -72,32 +77,32 @@ func (w *World) inScript() bool {
 	return (isActor && (!isSystem || w.added.checkProgress == nil)) || w.added.inHook.Load()
 }
 
-// enterScript registers the calling actor for [World.inScript]. isSystem says that it was started
-// during the setup, before [World.OnRecovery].
-func (w *World) enterScript(isSystem bool) {
+// registerActor registers the calling actor for [World.inScript]. isSystem is true if the actor
+// was started during the setup, before [World.OnRecovery].
+func (w *World) registerActor(isSystem bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.added.actors[stalls.Current()] = isSystem
 }
 
-// scripted wraps the function of a new actor, so that the actor stops with the script if it
+// wrapActor wraps the function of a new actor, so that the actor stops with the script if it
 // belongs to the script.
-func (w *World) scripted(f func(*Actor)) func(*Actor) {
+func (w *World) wrapActor(f func(*Actor)) func(*Actor) {
 	if w.added == nil || (w.scriptIsStopped() && !w.inScript()) {
 		return f
 	}
 	isSystem := w.added.checkProgress == nil
 	return func(a *Actor) {
-		w.enterScript(isSystem)
-		defer w.noteWait(nil)
+		w.registerActor(isSystem)
+		defer w.setPendingOperation(nil)
 		w.exitIfEnded()
 		f(a)
 	}
 }
 
-// scriptedHook wraps a hook that the script installs. Once the script has stopped, the failures
+// wrapHook wraps a hook that the script installs. Once the script has stopped, the failures
 // that the hook reports are excused, and the actors that it starts do not run.
-func scriptedHook[E any](w *World, hook func(E)) func(E) {
+func wrapHook[E any](w *World, hook func(E)) func(E) {
 	if w.added == nil || w.added.checkProgress == nil || !w.inScript() {
 		return hook
 	}
@@ -108,8 +113,8 @@ func scriptedHook[E any](w *World, hook func(E)) func(E) {
 	}
 }
 
-// stopScript stops the script and begins the recovery. check names the excused failure that is the
-// reason. It is empty if the script has reached its end.
+// stopScript stops the script, and schedules the load and the recovery. check names the check
+// whose failure was excused. It is empty if the script finished normally.
 func (w *World) stopScript(check string) {
 	if w.added.stopped.Swap(true) {
 		return
@@ -119,9 +124,9 @@ func (w *World) stopScript(check string) {
 		w.Annotate("", "the scenario stops, since added faults may break this check: %s",
 			contract.Term(check))
 	}
-	// An instant of its own, so that the load never wakes with the scenario.
-	w.scheduleAt(w.Now()+1, "recovery", func() {
-		w.spawn(theScenario, func() { w.recovery(check == "") })
+	// Start a nanosecond later, so that the load never wakes at the same instant as the script.
+	w.scheduleAt(w.Now()+time.Nanosecond, "recovery", func() {
+		w.spawn(scenarioActor, func() { w.runRecovery(check == "") })
 	})
 }
 
@@ -137,10 +142,12 @@ func (w *World) endScript() {
 	w.afterThisStep(w.end)
 }
 
-// afterThisStep calls end once the checks, and a goroutine that is panicking, have had their turn.
+// afterThisStep calls end once all goroutines have blocked, so that pending checks and panics are
+// reported first.
 func (w *World) afterThisStep(end func()) {
-	if w.sched.free {
-		// A free run has no steps, but time passes only when all goroutines are at rest.
+	if w.sched.freeRun {
+		// A [FreeRun] has no ordered events, but time advances only when all goroutines are
+		// blocked.
 		time.Sleep(time.Nanosecond)
 		end()
 		return
@@ -148,11 +155,12 @@ func (w *World) afterThisStep(end func()) {
 	w.net.At(time.Now(), "", end)
 }
 
-// recovery is the rest of a run whose scenario has stopped: the load, and then the second phase.
-func (w *World) recovery(scriptIsComplete bool) {
+// runRecovery runs the load and the second phase, and then ends the run. scriptIsComplete is true
+// if the script finished normally.
+func (w *World) runRecovery(scriptIsComplete bool) {
 	endRun := w.cutShort
 	defer func() { w.afterThisStep(endRun) }()
-	defer w.catch(actorName(theScenario)) // before the run ends
+	defer w.catch(actorName(scenarioActor)) // Report a panic before the run ends.
 	a := w.added
 	if a.checkProgress == nil {
 		return
@@ -172,7 +180,7 @@ func (w *World) recovery(scriptIsComplete bool) {
 		w.Sleep(a.span / 10)
 	}
 
-	w.spawnAndWait(theScenario, w.endAdded)
+	w.spawnAndWait(scenarioActor, w.endAddedFaults)
 	for _, m := range w.Machines() {
 		m.disk.CrashAtWrite(0, disk.Keep)
 		m.disk.FailWrites(0)
@@ -180,15 +188,15 @@ func (w *World) recovery(scriptIsComplete bool) {
 		m.disk.SetLatency(labrpc.Dist{})
 		m.disk.SetRate(0)
 	}
-	w.undoScript() // a client of the script may have gone on until its next sleep
+	w.undoScript() // Repeat this, since an actor of the script runs on until its next sleep.
 	w.Annotate("", "all faults have ended")
 	a.healthy.Store(true)
 	finish()
 	a.checkProgress()
 	w.awaitClients()
-	if !a.unproven.Load() {
+	if !a.progressUnproven.Load() {
 		w.Count(contract.Recovered)
-		if scriptIsComplete { // so no goroutine may be left
+		if scriptIsComplete { // Unlike cutShort, end enables the check for leaked goroutines.
 			endRun = w.end
 		}
 	}
@@ -200,12 +208,13 @@ func (w *World) undoScript() {
 	w.resetLinks()
 	w.Unreliable(false)
 	w.net.LongReordering(false)
-	w.noteUndone()
+	w.logScenarioStop()
 	w.Heal()
 }
 
-// countAdded completes the counters of a run with added faults, which has ended with v.
-func (w *World) countAdded(v *Violation) {
+// countRecovery sets the counters that say whether the system did work under the added faults, and
+// whether it recovered. v is the run's violation, or nil.
+func (w *World) countRecovery(v *Violation) {
 	if !w.added.ended.Load() {
 		w.countWork()
 	}
@@ -214,7 +223,7 @@ func (w *World) countAdded(v *Violation) {
 	}
 	if v != nil {
 		delete(w.counters.values, contract.Recovered)
-	} else if !w.scriptIsStopped() && !w.ending.cutShort { // the scenario has made all its checks
+	} else if !w.scriptIsStopped() && !w.ending.cutShort { // The scenario passed all its checks.
 		w.Count(contract.Recovered)
 	}
 }

@@ -17,87 +17,87 @@ type replayLog struct {
 	injectedAt []moment       // for each of these, the moment of the call of Inject
 	injectors  map[string]int // the number of faults that each actor has injected
 	own        []ownFault     // the faults that the scenario has caused directly
-	healed     []moment       // the calls of [World.Heal]
-	requests   []request
+	heals      []moment       // the calls of [World.Heal]
+	requests   []request      // the clients' requests: see [World.Asks]
 	sizes      map[string]int // the results of [World.Size], by name
-	varied     bool           // see [World.Varies]
-	stoppedAt  time.Duration  // when added faults have stopped the scenario, or 0
+	varied     bool           // the result of [World.Varies]
+	stoppedAt  time.Duration  // when the faults of [Config.Added] stopped the scenario, or 0
 }
 
-// ownFault is a fault that the scenario causes itself, with the moments of its begin and end.
+// An ownFault is a fault that the scenario causes directly, as with [Machine.Crash].
 type ownFault struct {
 	fault.Fault
 	began, ended moment
-	over         bool
+	hasEnded     bool // whether ended is set
 }
 
-// request is an operation with the moment at which a client asked for it.
+// A request is a client's operation, with the moment at which it was made.
 type request struct {
-	Operation // its Arg is filled in from arg only when a Script is made
-	arg       any
+	Operation     // Operation.Arg is not set
+	arg       any // the argument; encoded only when a [Script] is needed
 	when      moment
 }
 
-// NoteFault notes that the scenario causes a fault, or ends it, by other means than
-// [World.Inject], so that the run can be repeated from data. At and For are ignored. on is false
-// when the fault of that kind and these nodes ends. The methods of [Machine] note what they do
-// themselves.
-func (w *World) NoteFault(on bool, f fault.Fault) {
+// NoteFault logs a fault that the scenario causes without [World.Inject], so that a replay can
+// repeat it. If active is true, f begins now. Otherwise the fault with the same Kind and Nodes
+// ends now. f.At and f.For are ignored. The methods of [Machine] call NoteFault themselves.
+func (w *World) NoteFault(active bool, f fault.Fault) {
 	now := w.moment()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	own := w.replay.own
 	i := slices.IndexFunc(own, func(o ownFault) bool {
-		return !o.over && o.Kind == f.Kind && slices.Equal(o.Nodes, f.Nodes)
+		return !o.hasEnded && o.Kind == f.Kind && slices.Equal(o.Nodes, f.Nodes)
 	})
 	switch {
-	case on && i < 0:
+	case active && i < 0:
 		f.At = now.At
 		w.replay.own = append(own, ownFault{Fault: f, began: now})
-		w.showFault(trace.FaultBegan, f)
-	case !on && i >= 0:
+		w.traceOwnFault(trace.FaultBegan, f)
+	case !active && i >= 0:
 		own[i].end(now)
-		w.showFault(trace.FaultEnded, f)
+		w.traceOwnFault(trace.FaultEnded, f)
 	}
 }
 
-// end ends the fault. A crash that takes no time is a restart.
+// end marks the fault as ended. A crash that ends at the instant it began becomes a restart.
 func (f *ownFault) end(now moment) {
-	f.ended, f.over = now, true
+	f.ended, f.hasEnded = now, true
 	if f.Kind == fault.KindCrash && now.At == f.At {
 		f.Kind = fault.KindRestart
 	}
 }
 
-// noteHealed notes that all faults end.
-func (w *World) noteHealed() {
+// logHeal logs a call of [World.Heal], which also ends the scenario's own crashes and pauses.
+func (w *World) logHeal() {
 	now := w.moment()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.replay.healed = append(w.replay.healed, now)
+	w.replay.heals = append(w.replay.heals, now)
 	for i := range w.replay.own {
-		if f := &w.replay.own[i]; !f.over &&
+		if f := &w.replay.own[i]; !f.hasEnded &&
 			(f.Kind == fault.KindCrash || f.Kind == fault.KindPause) {
 			f.end(now)
 		}
 	}
 }
 
-// noteUndone notes that the scenario's own faults end, and that no more of them begin.
-func (w *World) noteUndone() {
+// logScenarioStop logs that the scenario was stopped. Its own faults end now, and the faults that
+// it scheduled for later never begin.
+func (w *World) logScenarioStop() {
 	w.mu.Lock()
 	own := slices.Clone(w.replay.own)
 	w.replay.stoppedAt = cmp.Or(w.replay.stoppedAt, w.Now())
 	w.mu.Unlock()
 	for _, f := range own {
-		if !f.over {
+		if !f.hasEnded {
 			w.NoteFault(false, f.Fault)
 		}
 	}
 }
 
-// endAdded notes that the added faults end.
-func (l *replayLog) endAdded(now time.Duration) {
+// endAddedFaults shortens the active faults of [Config.Added] in the log, so that they end now.
+func (l *replayLog) endAddedFaults(now time.Duration) {
 	for i, f := range l.injected {
 		if f.Added && isActiveAt(f, now) {
 			l.injected[i].For = now - f.At
@@ -105,12 +105,13 @@ func (l *replayLog) endAdded(now time.Duration) {
 	}
 }
 
-// Asks logs that a client makes a request, for scenarios with a [Player]. arg is anything that
-// JSON can express, or nil. It must not be modified afterwards.
+// Asks logs a client's request, so that a [Player] can replay it. op, node and arg become the
+// fields of an [Operation]. arg must be nil or encodable as JSON, and must not be modified
+// afterwards.
 //
-// The request enters the log, with the present time, only when the returned function is called. So
-// a client can leave out a request that turns out to have had no effect.
-func (w *World) Asks(op, node string, arg any) (matters func()) {
+// The request gets the current time, but enters the log only when commit is called. A client can
+// thus omit a request that turns out to have had no effect.
+func (w *World) Asks(op, node string, arg any) (commit func()) {
 	if w.config.Plan != nil && w.config.Plan.Played {
 		return func() {}
 	}
@@ -119,11 +120,12 @@ func (w *World) Asks(op, node string, arg any) (matters func()) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		w.replay.requests = append(w.replay.requests,
-			request{Operation{At: when.At, Op: op, Node: node}, arg, when})
+			request{Operation: Operation{At: when.At, Op: op, Node: node}, arg: arg, when: when})
 	}
 }
 
-// unknownSize returns a size of the plan that the scenario has not asked for, "" if there is none.
+// unknownSize returns a name in [Plan.Sizes] that the scenario never passed to [World.Size], or ""
+// if there is none.
 func (w *World) unknownSize() string {
 	if w.config.Plan == nil {
 		return ""

@@ -4,45 +4,47 @@ import (
 	"6.824/labrpc"
 )
 
-// routes says which machine is reached at an address. Usually that is the machine of that name,
-// but a fault of the kind misroute changes it. World.mu guards the fields.
+// routes tracks which machine each address leads to. Normally that is the machine of the same
+// name, but a [fault.KindMisroute] redirects it. World.mu guards the fields.
 type routes struct {
-	reach func(from, address string) string // nil until a fault has changed a route
-	ends  []dialledEnd
+	// resolve returns the machine that a sender reaches at an address. It is nil until a fault
+	// changes a route.
+	resolve func(from, address string) string
+	ends    []dialledEnd // all RPC endpoints created so far
 }
 
-// dialledEnd is an end with the address that it was made for.
+// A dialledEnd is an RPC endpoint, with its owner (link.from) and the address dialed (link.to).
 type dialledEnd struct {
 	link
 	end *labrpc.ClientEnd
 }
 
-// SetRoutes makes reach decide which machine each end leads to, for present and future ends.
-func (s stage) SetRoutes(reach func(from, address string) string) {
+// SetRoutes redirects all existing and future endpoints to the machines that resolve returns.
+func (s stage) SetRoutes(resolve func(from, address string) string) {
 	w := s.w
 	w.mu.Lock()
-	w.cluster.routes.reach = reach
+	w.cluster.routes.resolve = resolve
 	ends := w.cluster.routes.ends
 	w.mu.Unlock()
 	for _, d := range ends {
-		w.route(d, reach)
+		w.redirect(d, resolve)
 	}
 }
 
-// addEnd makes a new end follow the routes.
-func (w *World) addEnd(d dialledEnd) {
+// registerEnd records a new endpoint, and applies the current routes to it.
+func (w *World) registerEnd(d dialledEnd) {
 	w.mu.Lock()
 	w.cluster.routes.ends = append(w.cluster.routes.ends, d)
-	reach := w.cluster.routes.reach
+	resolve := w.cluster.routes.resolve
 	w.mu.Unlock()
-	if reach != nil {
-		w.route(d, reach)
+	if resolve != nil {
+		w.redirect(d, resolve)
 	}
 }
 
-// route points an end at the machine that reach chooses for its address.
-func (w *World) route(d dialledEnd, reach func(from, address string) string) {
-	to := reach(d.from, d.to)
+// redirect connects an endpoint to the machine that resolve returns for its address.
+func (w *World) redirect(d dialledEnd, resolve func(from, address string) string) {
+	to := resolve(d.from, d.to)
 	w.registerLink(d.from, to)
 	w.net.Redirect(d.end, to)
 }

@@ -15,78 +15,81 @@ import (
 
 // rpcMistakes is the part of a [World] that collects mistakes in the use of RPCs.
 type rpcMistakes struct {
-	failedCalls  []contract.Message // calls that can never succeed, such as those of no method
+	failedCalls  []contract.Message // calls that can never succeed, as to an unknown method
 	staleReplies []contract.Message // reused replies in which a field has kept its old value
 }
 
-// maxMistakes is how many mistakes a run notes. One is usually enough.
+// maxMistakes limits the length of each list in [rpcMistakes]. One example is usually enough.
 const maxMistakes = 3
 
-// Mistaken records a mistake in the use of RPCs, such as a call that can never succeed. It fails
-// no check, but the report of a later failure names it: see [Violation].
+// Mistaken records a mistake in the use of RPCs, such as a call that can never succeed. This does
+// not fail the run, but a later failure lists it in [Violation.Mistakes].
 func (w *World) Mistaken(err error) {
-	m := contract.Say("%s", err)
-	all := &w.mistakes.failedCalls
-	if c := (*labrpc.CallError)(nil); errors.As(err, &c) {
-		m = contract.Say("%s: %v", c.Method, c.Err)
+	message := contract.Say("%s", err)
+	mistakes := &w.mistakes.failedCalls
+	if callErr := (*labrpc.CallError)(nil); errors.As(err, &callErr) {
+		message = contract.Say("%s: %v", callErr.Method, callErr.Err)
 		if field, ok := errors.AsType[stale.Field](err); ok {
-			m = contract.Say("%s: the caller has reused its reply, and %s has kept an old "+
-				"value, since zero values are not sent", c.Method, string(field))
-			all = &w.mistakes.staleReplies
+			message = contract.Say("%s: the caller has reused its reply, and %s has kept an old "+
+				"value, since zero values are not sent", callErr.Method, string(field))
+			mistakes = &w.mistakes.staleReplies
 		}
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(*all) < maxMistakes && !slices.Contains(inEnglish(*all), m.String()) {
-		*all = append(*all, m)
+	if len(*mistakes) < maxMistakes && !slices.Contains(inEnglish(*mistakes), message.String()) {
+		*mistakes = append(*mistakes, message)
 	}
 }
 
-// undeliverable fails the run because of a one-way message that no handler can take.
-func (w *World) undeliverable(err error) {
+// failUndeliverable fails the run because a one-way message has no matching handler.
+func (w *World) failUndeliverable(err error) {
 	b := Breach{Course: true, What: contract.Say("%v", err)}
-	if c := (*labrpc.CallError)(nil); errors.As(err, &c) {
-		b.Server = c.From
-		b.Sent = &labrpc.Event{From: c.From, Method: c.Method}
+	if callErr := (*labrpc.CallError)(nil); errors.As(err, &callErr) {
+		b.Server = callErr.From
+		b.Sent = &labrpc.Event{From: callErr.From, Method: callErr.Method}
 	}
 	w.fail(checkHandlerExists, b)
 }
 
-// mistakesBehind returns the mistakes that can make a check fail.
-func (w *World) mistakesBehind(check string) []contract.Message {
+// relevantMistakes returns the recorded mistakes, and labgob's warnings about types, that could
+// explain a failure of the named check.
+func (w *World) relevantMistakes(check string) []contract.Message {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	warnings := slices.Clone(w.mistakes.staleReplies)
-	for _, x := range labgob.Warned() {
-		if x.OfType() {
-			warnings = append(warnings, contract.Say("%s: %s", x.Name, contract.Term(x.Text)))
+	for _, warning := range labgob.Warned() {
+		if warning.OfType() {
+			warnings = append(warnings,
+				contract.Say("%s: %s", warning.Name, contract.Term(warning.Text)))
 		}
 	}
 	switch check {
 	case NothingLeft, CheckValidCase.Name, checkValidSchedule.Name, checkSequentialClient.Name:
-		return nil // these checks do not depend on any message
-	case checks.Linearizability: // a failed call is a lost message, and excuses no wrong answer
+		return nil // These checks do not depend on any message.
+	case checks.Linearizability: // A failed call, like a lost message, can't cause a wrong answer.
 		return warnings
 	}
 	return slices.Concat(w.mistakes.failedCalls, warnings)
 }
 
-func inEnglish(all []contract.Message) (texts []string) {
-	for _, m := range all {
-		texts = append(texts, m.String())
+func inEnglish(mistakes []contract.Message) (texts []string) {
+	for _, message := range mistakes {
+		texts = append(texts, message.String())
 	}
 	return texts
 }
 
-var logged sync.Map // the mistakes of all runs
+// loggedMistakes is the set of texts that logMistakes has logged in this process.
+var loggedMistakes sync.Map
 
-// logMistakes logs the mistakes of a run that has not failed, unless an earlier run made them,
-// too.
+// logMistakes logs the calls that could never succeed, each only once per process. It is for runs
+// that pass, and so have no report.
 func (w *World) logMistakes() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, text := range inEnglish(w.mistakes.failedCalls) {
-		if _, known := logged.LoadOrStore(text, true); !known {
+		if _, known := loggedMistakes.LoadOrStore(text, true); !known {
 			slog.Error(text)
 		}
 	}

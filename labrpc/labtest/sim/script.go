@@ -9,27 +9,28 @@ import (
 	"6.824/labrpc/labtest/internal/jsonl"
 )
 
-// A Script lists the faults of a finished run and the requests of its clients, in absolute times.
-// Shrinking makes a [Plan] from it.
+// A Script lists the faults of a finished run and the requests of its clients, with times from the
+// start of the run. It is the starting point for a [Plan] that reproduces a failure in a smaller
+// run.
 type Script struct {
-	Own   fault.Schedule // caused by the scenario itself
-	Now   fault.Schedule // injected at once: the scenario may rely on them
-	Later fault.Schedule // injected ahead of time, as drawn schedules are
-	Ops   []Operation
+	Own   fault.Schedule // faults that the scenario caused directly, as with [Machine.Crash]
+	Now   fault.Schedule // faults injected to begin immediately; the scenario may rely on them
+	Later fault.Schedule // faults injected to begin later, as in a random schedule
+	Ops   []Operation    // the clients' requests
 }
 
 // Faults returns all faults, in order of time.
 func (s Script) Faults() fault.Schedule { return slices.Concat(s.Own, s.Now, s.Later).Sorted() }
 
-// toScript converts the log to a Script. With apart, things that happened one after the other at
-// one instant are a nanosecond apart, which keeps their order. Otherwise they keep their times,
-// and a replay runs the faults of an instant before its requests.
-func (l *replayLog) toScript(apart bool) Script {
-	var line timeline
-	if apart {
-		line = l.timeline()
+// toScript converts the log to a Script. If spread is true, consecutive entries of the same
+// instant get times a nanosecond apart, which preserves their order. Otherwise they keep their
+// times, and a replay runs the faults of an instant before its requests.
+func (l *replayLog) toScript(spread bool) Script {
+	var times timeline
+	if spread {
+		times = l.timeline()
 	}
-	s := Script{Own: l.ownFaults(line), Ops: l.operations(line)}
+	s := Script{Own: l.ownFaults(times), Ops: l.operations(times)}
 	for i, f := range l.injected {
 		neverBegan := l.stoppedAt > 0 && f.At >= l.stoppedAt && !f.Added
 		if neverBegan {
@@ -39,15 +40,15 @@ func (l *replayLog) toScript(apart bool) Script {
 			s.Later = append(s.Later, l.endedByHeal(f))
 			continue
 		}
-		if apart {
-			f.At = line.timeOf(l.injectedAt[i]) + time.Nanosecond
+		if spread {
+			f.At = times.timeOf(l.injectedAt[i]) + time.Nanosecond
 		}
 		s.Now = append(s.Now, l.endedByHeal(f))
 	}
 	return s
 }
 
-// A timeline maps an instant to the sorted sequence numbers at which the log has entries then.
+// A timeline maps a virtual time to the sorted event numbers of the log's entries at that time.
 type timeline map[time.Duration][]int
 
 // timeOf returns the time of m, plus a nanosecond for each earlier entry of the same instant. A
@@ -59,8 +60,8 @@ func (t timeline) timeOf(m moment) time.Duration {
 
 // timeline returns the moments of all entries, except faults that were injected ahead of time.
 func (l *replayLog) timeline() timeline {
-	line := timeline{}
-	add := func(m moment) { line[m.At] = append(line[m.At], m.Seq) }
+	times := timeline{}
+	add := func(m moment) { times[m.At] = append(times[m.At], m.Seq) }
 	for i, m := range l.injectedAt {
 		if l.injected[i].At == m.At {
 			add(m)
@@ -68,23 +69,24 @@ func (l *replayLog) timeline() timeline {
 	}
 	for _, f := range l.own {
 		add(f.began)
-		if f.over {
+		if f.hasEnded {
 			add(f.ended)
 		}
 	}
 	for _, r := range l.requests {
 		add(r.when)
 	}
-	for at, seqs := range line {
+	for at, seqs := range times {
 		slices.Sort(seqs)
-		line[at] = slices.Compact(seqs)
+		times[at] = slices.Compact(seqs)
 	}
-	return line
+	return times
 }
 
-// endedByHeal shortens a fault to end at the first [World.Heal] during it. Added faults go on.
+// endedByHeal returns f, shortened to end at the first call of [World.Heal] while it was active.
+// Faults with [fault.Fault.Added] are unchanged, since Heal does not end them.
 func (l *replayLog) endedByHeal(f fault.Fault) fault.Fault {
-	for _, heal := range l.healed {
+	for _, heal := range l.heals {
 		if !f.Added && isActiveAt(f, heal.At) {
 			f.For = heal.At - f.At
 		}
@@ -98,18 +100,20 @@ func isActiveAt(f fault.Fault, at time.Duration) bool {
 	return f.At < at && endsLater && !f.Instant()
 }
 
-// ownFaults returns the faults that the scenario has caused directly, except those of no duration.
-func (l *replayLog) ownFaults(line timeline) fault.Schedule {
-	// The Go scheduler decides in which order the faults of one step were logged, so sort them.
+// ownFaults returns the faults that the scenario caused directly. It omits those that were undone
+// at the time they began.
+func (l *replayLog) ownFaults(times timeline) fault.Schedule {
+	// The order in which simultaneous faults were logged depends on the Go scheduler, so sort
+	// them.
 	sorted := slices.SortedStableFunc(slices.Values(l.own), func(a, b ownFault) int {
 		return cmp.Or(a.began.Compare(b.began), cmp.Compare(a.Kind, b.Kind),
 			slices.Compare(a.Nodes, b.Nodes))
 	})
 	var faults fault.Schedule
 	for _, f := range sorted {
-		f.At = line.timeOf(f.began)
-		if f.over && !f.Instant() {
-			f.For = line.timeOf(f.ended) - f.At
+		f.At = times.timeOf(f.began)
+		if f.hasEnded && !f.Instant() {
+			f.For = times.timeOf(f.ended) - f.At
 			if f.For <= 0 {
 				continue
 			}
@@ -120,14 +124,14 @@ func (l *replayLog) ownFaults(line timeline) fault.Schedule {
 }
 
 // operations returns the clients' requests, with their arguments as JSON.
-func (l *replayLog) operations(line timeline) []Operation {
+func (l *replayLog) operations(times timeline) []Operation {
 	var ops []Operation
 	for _, r := range l.requests {
-		r.At = line.timeOf(r.when)
+		r.At = times.timeOf(r.when)
 		if r.arg != nil {
 			text, err := jsonl.Marshal(r.arg)
 			if err != nil {
-				continue // the replay then lacks this request, which shrinking will notice
+				continue // Omitting it is safe: a plan is used only if it reproduces the failure.
 			}
 			r.Arg = text
 		}

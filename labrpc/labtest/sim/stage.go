@@ -10,8 +10,9 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// stage implements [fault.Stage], through which package fault acts on a world. Its methods are
-// called by the engine, which must not block. So they change machines on goroutines of their own.
+// stage implements [fault.Stage], through which package fault acts on a world. That interface
+// documents the methods. They are called from the network's event loop and must not block, so they
+// crash, start and pause machines on new goroutines.
 type stage struct{ w *World }
 
 func (s stage) Now() time.Duration { return s.w.Now() }
@@ -28,30 +29,31 @@ func (s stage) Knows(name string) bool {
 	}
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
-	return slices.ContainsFunc(s.w.cluster.order, func(n string) bool {
-		return fault.Matches(name, n) || name == fault.TwinOf(n)
-	}) ||
-		slices.ContainsFunc(s.w.cluster.links.known,
-			func(l link) bool { return fault.Matches(name, l.from) })
+	matchesMachine := func(machine string) bool {
+		return fault.Matches(name, machine) || name == fault.TwinOf(machine)
+	}
+	matchesSender := func(l link) bool { return fault.Matches(name, l.from) }
+	return slices.ContainsFunc(s.w.cluster.order, matchesMachine) ||
+		slices.ContainsFunc(s.w.cluster.links.known, matchesSender)
 }
 
 func (s stage) Up(node string) bool { return s.w.Machine(node).Up() }
 
-// theFaults is the name under which injected faults act.
-const theFaults = "the faults"
+// faultsActor is the name to which the goroutines that apply injected faults are attributed.
+const faultsActor = "the faults"
 
 func (s stage) Crash(node string, mode disk.CrashMode) {
 	m := s.w.Machine(node)
-	s.w.spawn(theFaults, func() { m.crash(mode) })
+	s.w.spawn(faultsActor, func() { m.crash(mode) })
 }
 
-func (s stage) Pause(node string)   { s.w.spawn(theFaults, s.w.Machine(node).pause) }
-func (s stage) Restart(node string) { s.w.spawn(theFaults, s.w.Machine(node).startAsAllowed) }
+func (s stage) Pause(node string)   { s.w.spawn(faultsActor, s.w.Machine(node).pause) }
+func (s stage) Restart(node string) { s.w.spawn(faultsActor, s.w.Machine(node).startIfAllowed) }
 
 func (s stage) Resume(node string) {
 	m := s.w.Machine(node)
-	s.w.spawn(theFaults, func() {
-		if !m.keptPaused.Load() {
+	s.w.spawn(faultsActor, func() {
+		if !m.keptPaused.Load() { // The end of a fault must not undo the scenario's own pause.
 			m.resume()
 		}
 	})
@@ -62,8 +64,8 @@ func (s stage) Disk(node string) *disk.Disk       { return s.w.Machine(node).dis
 
 func (s stage) SetTwin(node string, up bool) { s.w.Machine(node).setTwin(up) }
 
-func (s stage) SetConditions(fold func(from, to string) labrpc.Conditions) {
-	s.w.setConditions(fold)
+func (s stage) SetConditions(conditionsOf func(from, to string) labrpc.Conditions) {
+	s.w.setConditions(conditionsOf)
 }
 
 func (s stage) SetCourse(unreliable, longReordering bool) {
@@ -71,9 +73,9 @@ func (s stage) SetCourse(unreliable, longReordering bool) {
 	s.w.net.LongReordering(longReordering)
 }
 
-func (s stage) Began(f fault.Fault) { s.w.recordEngineEvent(trace.KindBegan, f.Message()) }
-func (s stage) Ended(f fault.Fault) { s.w.recordEngineEvent(trace.KindEnded, f.Message()) }
-func (s stage) Count(c string)      { s.w.Count(c) }
+func (s stage) Began(f fault.Fault)  { s.w.recordEngineEvent(trace.KindBegan, f.Message()) }
+func (s stage) Ended(f fault.Fault)  { s.w.recordEngineEvent(trace.KindEnded, f.Message()) }
+func (s stage) Count(counter string) { s.w.Count(counter) }
 func (s stage) Complain(format string, args ...any) {
 	s.w.FailCheck(checkValidSchedule, format, args...)
 }

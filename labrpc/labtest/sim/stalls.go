@@ -10,34 +10,38 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// Stalls says how the goroutines of instrumented code stall in a scenario.
+// Stalls selects how a run delays goroutines to expose concurrency bugs. A stall suspends one
+// goroutine for some virtual time at a site, which is a place in the source code, such as a call
+// of Lock. Stalls require code instrumented by the lab command.
 type Stalls int
 
 const (
-	// NoStalls means that code takes no time.
+	// NoStalls delays no goroutines, so executing code takes no virtual time.
 	NoStalls Stalls = iota
-	// BriefStalls make calls overlap, but are too short to matter to a timeout. They last until
-	// [World.Heal]. Only odd seeds have them: the bookkeeping synchronizes goroutines, and the
-	// race detector must also see them without it.
+	// BriefStalls are long enough to make calls overlap, but too short to trigger timeouts. They
+	// occur until [World.Heal], and only with odd seeds: their bookkeeping synchronizes
+	// goroutines, which could hide data races.
 	BriefStalls
 	// LongStalls happen when the scenario calls [World.Stall].
 	LongStalls
 	// FreeRun is for finding data races. Goroutines run in no fixed order, and stall briefly if
-	// the code is instrumented. A seed may therefore have many histories, and the scenario's own
-	// data needs locks. There are no events, so [World.OnEvent] and [World.OnMessage] see nothing,
-	// [Actor.Sleep] does not wait for rest, and pauses don't stop a process. Of the scenario's
-	// checks, only those of safety count. Any other one ends the run as vacuous.
+	// the code is instrumented. Runs of one seed may therefore differ, and the scenario must lock
+	// its own data. No events are recorded, so the callbacks of [World.OnEvent] and
+	// [World.OnMessage] are never called. [Actor.Sleep] does not wait for other goroutines to
+	// block, and pauses don't stop a process. Only the scenario's safety checks count; any other
+	// failure ends the run as vacuous.
 	FreeRun
 )
 
-// The longest stalls. A long one outlasts most election timeouts.
+// The maximum durations of stalls. A long stall can outlast most election timeouts.
 const (
-	briefStall = time.Millisecond
-	longStall  = 820 * time.Millisecond
+	maxBriefStall = time.Millisecond
+	maxLongStall  = 820 * time.Millisecond
 )
 
-// possibleDeadlock returns the violation of [NoPossibleDeadlock] in a run that has ended, or nil.
-// The course's tests don't ask for it.
+// possibleDeadlock returns a violation if the finished run could have deadlocked under another
+// interleaving, or nil. The MIT course's tests don't check this, so it counts as
+// [contract.BeyondCourse].
 func (w *World) possibleDeadlock() *Violation {
 	if !w.sched.stalling {
 		return nil
@@ -46,22 +50,22 @@ func (w *World) possibleDeadlock() *Violation {
 	if e.IsZero() {
 		return nil
 	}
-	if w.grading.course {
+	if w.grading.isCourseTest {
 		w.Count(contract.BeyondCourse)
 	}
 	v := w.newViolation(checkNoPossibleDeadlock, e.Text)
 	v.Failure.Code, v.Failure.Nodes = []contract.Quote{e.Quote}, []string{e.Quote.Node}
 	v.At = w.ending.at
 	v.Seq = w.rec.seq - 1
-	v.complete()
+	v.syncWithFailure()
 	return v
 }
 
-// Stall lets goroutines stall during the next span of time, and returns at once. All stalls are
-// over by its end. Until then, only safety can be judged: no call need return. With nodes, only
-// these stall, and the others get ahead at full speed.
+// Stall enables random stalls for the duration span, and returns immediately. All stalls end
+// within span. Until then any call may block, so only safety can be checked. If nodes are given,
+// only their goroutines stall.
 func (w *World) Stall(span time.Duration, nodes ...string) {
-	if w.sched.free {
+	if w.sched.freeRun {
 		return
 	}
 	r := w.Rand("stalls")
@@ -69,74 +73,79 @@ func (w *World) Stall(span time.Duration, nodes ...string) {
 	if w.sched.stalling {
 		w.sched.director.SetStallDeadline(w.Now() + span)
 	}
-	// Many stalls slow a system down until little happens, and few rarely hit.
-	w.Inject(fault.Schedule{{At: 1, For: span - 1, Kind: fault.Stalls, N: 16 << r.IntN(3),
-		Nodes: nodes, Longest: longStall >> []int{0, 0, 2, 4}[r.IntN(4)]}})
+	// Vary the rate and the length: frequent stalls prevent progress, and rare ones miss bugs.
+	visitsPerStall := 16 << r.IntN(3)
+	longest := maxLongStall >> []int{0, 0, 2, 4}[r.IntN(4)] // the maximum, 1/4 or 1/16 of it
+	w.Inject(fault.Schedule{{At: 1, For: span - 1, Kind: fault.Stalls, N: visitsPerStall,
+		Nodes: nodes, Longest: longest}})
 }
 
-// StallAtOneSite is like [World.Stall], but chooses one site. On each of the nodes, the next few
-// goroutines that come there stand still until the span is over. All else runs at full speed, so
-// much can change meanwhile.
+// StallAtOneSite is like [World.Stall], but uses a single site. On each of the nodes, the next one
+// to three goroutines that reach the site are suspended until span has passed. All other
+// goroutines run normally, so the state can change a lot in the meantime.
 //
-// Successive calls and seeds take the sites that the run has passed so far in turn. Most turns go
-// to those between two critical sections, and the rest to others, such as a goroutine's first
-// Lock. But if all the nodes are down, the site is the start of a goroutine that their boot will
-// start.
+// Successive calls and seeds rotate through the sites that the run has visited. Sites between two
+// critical sections are chosen more often than others, such as a goroutine's first Lock. If all
+// the nodes are down, the site is instead the beginning of a goroutine that they start while
+// booting.
 func (w *World) StallAtOneSite(span time.Duration, nodes ...string) {
 	if !w.sched.stalling {
 		return
 	}
 	w.sched.director.SetStallDeadline(w.Now() + span)
 	r := w.Rand("stalls at one site")
-	held := 1 + r.IntN(3)
+	stallCount := 1 + r.IntN(3)
 	site, ok := w.sched.director.NextSite()
-	up := func(node string) bool { m := w.Machine(node); return m == nil || m.Up() }
-	if sites := w.sched.director.BootSites(); len(sites) > 0 && !slices.ContainsFunc(nodes, up) {
+	isUp := func(node string) bool { m := w.Machine(node); return m == nil || m.Up() }
+	if sites := w.sched.director.BootSites(); len(sites) > 0 && !slices.ContainsFunc(nodes, isUp) {
 		site = sites[r.IntN(len(sites))]
 	}
 	if ok {
 		f := fault.Fault{At: 1, For: span - 1, Kind: fault.Stall, Nodes: nodes, Site: site}
-		w.Inject(slices.Repeat(fault.Schedule{f}, held))
+		w.Inject(slices.Repeat(fault.Schedule{f}, stallCount))
 	}
 }
 
 // Stalling reports whether goroutines may stall in this run, so that a call may take time.
 func (w *World) Stalling() bool { return w.sched.stalling }
 
-// Stalled reports whether a goroutine stands still right now, perhaps in the middle of a change.
+// Stalled reports whether any goroutine is currently stalled, possibly in the middle of an update.
 func (w *World) Stalled() bool {
 	if !w.sched.stalling {
 		return false
 	}
-	_, some := w.sched.director.NextEnd()
-	return some
+	_, anyStalled := w.sched.director.NextEnd()
+	return anyStalled
 }
 
-// setUpDirector prepares a new world for stalls. A traced run follows the locks in any case, and
-// keeps a journal of the lines that it passes.
+// setUpDirector creates the [stalls.Director], which carries out stalls, and starts any brief
+// stalls. A traced run gets a director even without stalls, to track locks and log the executed
+// lines.
 func (w *World) setUpDirector(mode Stalls) {
-	if !stalls.Instrumented.Load() || w.sched.free {
+	if !stalls.Instrumented.Load() || w.sched.freeRun {
 		return
 	}
 	brief := mode == BriefStalls && w.config.Seed%2 == 1
 	w.sched.stalling = brief || mode == LongStalls ||
 		slices.ContainsFunc(w.faults.override, fault.IsStall)
 	if w.sched.stalling || w.Traced() {
-		w.sched.director = stalls.NewDirector(directed{w}, w.config.Seed, w.sched.stalling)
+		w.sched.director = stalls.NewDirector(directorHost{w}, w.config.Seed, w.sched.stalling)
 	}
 	if w.Traced() {
 		w.sched.director.KeepJournal()
 	}
 	if mode == LongStalls && (w.config.Plan == nil || !w.config.Plan.Played) {
-		// With other stalls the scenario's phases shift. None may fall where it expects progress.
+		// Forbid stalls until the scenario asks for them. An edited schedule shifts the scenario's
+		// timing, and could otherwise stall a goroutine while the scenario expects progress.
 		w.sched.director.SetStallDeadline(0)
 	}
 	if brief {
-		w.Inject(fault.Schedule{{At: 1, Kind: fault.Stalls, N: 8, Longest: briefStall}})
+		w.Inject(fault.Schedule{{At: 1, Kind: fault.Stalls, N: 8, Longest: maxBriefStall}})
 	}
 }
 
-// addStall hands a fault of goroutines to the director.
+// addStall passes the stall fault f to the director. It fails the run if f is invalid or stalls
+// are disabled.
 func (w *World) addStall(f fault.Fault) {
 	if err := f.Check(); err != nil {
 		stage{w}.Complain("fault %q: %v", f, err)
@@ -148,44 +157,51 @@ func (w *World) addStall(f fault.Fault) {
 	}
 }
 
-// waitOutStalls sleeps until done reports true, as long as brief stalls may be why it does not.
+// waitOutStalls sleeps until done returns true. It gives up once brief stalls can no longer
+// explain the delay.
 func (a *Actor) waitOutStalls(done func() bool) {
-	for limit := a.Now() + time.Second; a.sched.free && !done() && a.Now() < limit; {
-		a.Sleep(2 * briefStall)
+	// A free run does not track its stalls, so poll.
+	for limit := a.Now() + time.Second; a.sched.freeRun && !done() && a.Now() < limit; {
+		a.Sleep(2 * maxBriefStall)
 	}
-	for limit := a.Now() + 20*briefStall; !done() && a.sched.stalling; {
+	for limit := a.Now() + 20*maxBriefStall; !done() && a.sched.stalling; {
 		end, ok := a.sched.director.NextEnd()
-		if !ok || end > min(limit, a.Now()+briefStall) {
+		if !ok || end > min(limit, a.Now()+maxBriefStall) {
 			return
 		}
 		a.Sleep(end - a.Now())
 	}
 }
 
-// directed is the World as its director sees it.
-type directed struct{ *World }
+// directorHost adapts a World to the interface that a [stalls.Director] needs.
+type directorHost struct{ *World }
 
-func (w directed) At(at time.Duration, key string, f func()) { w.scheduleAt(at, key, f) }
-func (w directed) Done() <-chan struct{}                     { return w.ending.done }
+func (w directorHost) At(at time.Duration, key string, f func()) { w.scheduleAt(at, key, f) }
+func (w directorHost) Done() <-chan struct{}                     { return w.ending.done }
 
-func (w directed) Deadlocked(e stalls.Explanation) {
+// Deadlocked fails the run with the deadlock that e describes.
+func (w directorHost) Deadlocked(e stalls.Explanation) {
 	w.fail(checkNoDeadlock, Breach{Course: true, What: e.Text, Server: e.Quote.Node,
 		Quotes: []contract.Quote{e.Quote}})
 }
 
-func (w directed) Faulty() bool {
+// Faulty reports whether a fault is active or a machine is down.
+func (w directorHost) Faulty() bool {
 	return len(w.faults.active.List()) > 0 ||
 		slices.ContainsFunc(w.Machines(), func(m *Machine) bool { return !m.Up() })
 }
 
-func (w directed) Overdue(op *stalls.Operation) {
+// Overdue fails the run because a client has waited too long for op.
+func (w directorHost) Overdue(op *stalls.Operation) {
 	w.FailCheck(CheckNoRequestWaits, "An operation has not returned within %v.",
 		w.Now()-op.At)
 }
 
-func (w directed) Stalled(s *stalls.Stall) {
+// Stalled counts and records a stall.
+func (w directorHost) Stalled(s *stalls.Stall) {
 	w.Count(fault.HitCounter(fault.Stall))
-	// The history has no line numbers: see stalls.Site.
+	// Record the site's key instead of its line number, so that moving code keeps the run's
+	// digest.
 	w.Record(Event{Kind: fault.Stall, Node: s.Node}.Described(
 		contract.Say("at %s for %v", s.Site.Key, s.For)))
 	if w.Traced() {

@@ -9,49 +9,52 @@ import (
 	"6.824/labrpc/labtest/linear"
 )
 
-// Violation is the first thing that went wrong in a run. The rest would be its consequences.
+// A Violation describes the failed check that ended a run. Later failures are not recorded, since
+// they are usually its consequences.
 type Violation struct {
-	Check string        // the invariant or condition that does not hold
-	Paper string        // the section that states the check, "" if none does
+	Check string        // the name of the failed check
+	Paper string        // the section of a paper that states the property, or ""
 	Text  string        // what was observed
-	At    time.Duration // virtual time
+	At    time.Duration // the virtual time of the failure
 	Seq   int           // the number of the last event before the violation
 	Last  []Event       // the last events before the violation
-	Under []fault.Fault // the faults that were active
+	Under []fault.Fault // the faults that were active at the time
 
-	// Mistakes are a likely cause: calls that could never succeed, such as those of an unknown
+	// Mistakes lists likely causes: RPCs that could never succeed, such as calls of an unknown
 	// method, and labgob's warnings.
 	Mistakes []string
 
 	Blamed []*linear.Operation // the clients' operations that Text is about, if they are known
 
-	Stalls string // between which lines goroutines stalled, "" if none did
-	Locks  string // why a goroutine has long been waiting for a lock, "" if none is known to
-	Code   string // the lines of the code under test that led there, "" if none are known
+	Stalls string // where in the code the simulator delayed goroutines, or ""
+	Locks  string // why a goroutine was blocked on a lock for a long time, or ""
+	Code   string // the source lines that led to the failure, or "" if they are unknown
 
-	// Earlier is a check beyond the course that failed before this one, or nil: see
-	// [World.ViolateBeyond]. This violation probably follows from that one.
+	// Earlier, if not nil, is a previous failure after which the run continued: see
+	// [World.FailBeyond]. It is the probable cause of this violation.
 	Earlier *Violation
 
-	// Failure is the violation as a value. Text, Stalls, Locks and Code are its parts in English.
+	// Failure is the structured, translatable form of the violation. Text, Stalls, Locks and Code
+	// are English renderings of its fields.
 	Failure contract.Failure
 }
 
 func (v *Violation) Error() string { return fmt.Sprintf("%s: %s", v.Check, v.Text) }
 
-// newViolation returns a violation that has only its check and what was observed.
-func (w *World) newViolation(check Check, what contract.Message) *Violation {
+// newViolation returns a violation of check with the given description, and no other details yet.
+func (w *World) newViolation(check Check, description contract.Message) *Violation {
 	failure := contract.Failure{
 		Check: check.Name,
 		Kind:  w.classify(check).Kind,
 		Paper: check.Paper,
-		What:  what,
+		What:  description,
 	}
 	return &Violation{Check: check.Name, Paper: check.Paper, Failure: failure}
 }
 
-// complete fills in the fields that v and v.Failure have in common, such as the English texts.
-func (v *Violation) complete() {
+// syncWithFailure renders the messages of v.Failure into the English fields of v, and copies the
+// mistakes and the event number back to v.Failure.
+func (v *Violation) syncWithFailure() {
 	f := &v.Failure
 	v.Text = f.What.String()
 	v.Code = f.CodeIn(nil)

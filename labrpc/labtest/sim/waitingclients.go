@@ -8,12 +8,12 @@ import (
 	"6.824/labrpc/labtest/linear"
 )
 
-// This file keeps track of the operations that the script's clients wait for in a run with added
-// faults: see recovery.go.
+// The faults of [Config.Added] may leave the clients of a scenario's script (its own steps, see
+// recovery.go) waiting for a long time. This file tracks their unanswered operations.
 
-// noteWait records the operation that the calling actor waits for. nil means that it waits no
-// more.
-func (w *World) noteWait(op *linear.Operation) {
+// setPendingOperation records that the calling actor is waiting for op, or has stopped waiting if
+// op is nil. For a new operation, it schedules a check of the backlog a second later.
+func (w *World) setPendingOperation(op *linear.Operation) {
 	if w.added == nil || !w.inScript() {
 		return
 	}
@@ -22,24 +22,26 @@ func (w *World) noteWait(op *linear.Operation) {
 	if op == nil {
 		delete(w.added.waiting, stalls.Current())
 	} else {
-		w.added.open = append(w.added.open, op)
+		w.added.unanswered = append(w.added.unanswered, op)
 	}
 	w.mu.Unlock()
 	if op != nil && w.added.checkProgress != nil {
-		w.scheduleAt(w.Now()+time.Second, "waiting clients", w.checkWaiting)
+		w.scheduleAt(w.Now()+time.Second, "waiting clients", w.stopIfBacklogged)
 	}
 }
 
-// checkWaiting stops a script that would pile up operations without an answer. The check of a
-// history takes time exponential in their number.
-func (w *World) checkWaiting() {
-	const maxOpen = 12
+// stopIfBacklogged stops the script if too many operations have been unanswered for a second or
+// more. Checking linearizability takes time exponential in their number.
+func (w *World) stopIfBacklogged() {
+	const maxUnanswered = 12
 	w.mu.Lock()
 	a := w.added
-	a.open = slices.DeleteFunc(a.open, func(op *linear.Operation) bool { return op.Answered })
-	piledUp := len(a.open) > maxOpen && w.Now()-a.open[maxOpen].Call.At >= time.Second
+	a.unanswered = slices.DeleteFunc(a.unanswered,
+		func(op *linear.Operation) bool { return op.Answered })
+	backlogged := len(a.unanswered) > maxUnanswered &&
+		w.Now()-a.unanswered[maxUnanswered].Call.At >= time.Second
 	w.mu.Unlock()
-	if piledUp && !a.ended.Load() {
+	if backlogged && !a.ended.Load() {
 		w.stopScript(CheckNoRequestWaits.Name)
 	}
 }
@@ -47,9 +49,9 @@ func (w *World) checkWaiting() {
 // awaitClients fails the run unless the operations that were in progress when the script stopped
 // are answered in time.
 func (w *World) awaitClients() {
-	const patience = time.Minute
+	const timeout = time.Minute
 	var clients []int
-	if !w.Eventually(patience, func() bool {
+	allAnswered := w.Eventually(timeout, func() bool {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		clients = nil
@@ -57,8 +59,9 @@ func (w *World) awaitClients() {
 			clients = append(clients, op.Client)
 		}
 		return clients == nil
-	}) {
+	})
+	if !allAnswered {
 		w.FailCheck(CheckNoRequestWaits, "%v after all faults have ended, %s still "+
-			"waits for an answer.", patience, linear.ClientName(slices.Min(clients)))
+			"waits for an answer.", timeout, linear.ClientName(slices.Min(clients)))
 	}
 }

@@ -17,7 +17,7 @@ type Workload struct {
 
 	mu      sync.Mutex
 	started int      // how many clients have been started
-	running []string // the names of the clients that have not ended, in the order of their starts
+	running []string // the names of the clients that have not ended, oldest first
 	stopped bool
 }
 
@@ -38,8 +38,8 @@ func RandomPause(r *rand.Rand, mean time.Duration) func() time.Duration {
 // NewWorkload returns a workload without clients.
 func NewWorkload(w *World) *Workload { return &Workload{w: w} }
 
-// Start adds n clients. It calls newClient with the number of each, which counts from 0 over all
-// clients of the workload, so more clients can be added later in the run.
+// Start starts n more clients, and calls newClient to describe each. Clients are numbered from 0,
+// and the numbering continues across calls.
 func (l *Workload) Start(n int, newClient func(number int) Client) {
 	l.mu.Lock()
 	first := l.started
@@ -96,7 +96,7 @@ func (l *Workload) Stopped() bool {
 	return l.stopped
 }
 
-// Running returns the names of the clients that have not ended, in the order of their starts.
+// Running returns the names of the clients that have not ended, oldest first.
 func (l *Workload) Running() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -106,12 +106,13 @@ func (l *Workload) Running() []string {
 // Ended reports whether all clients have ended.
 func (l *Workload) Ended() bool { return len(l.Running()) == 0 }
 
-// PlayClients is [InTurn] for clients that are called client/0, client/1 and so on, and whose
-// operations have an argument of type A in JSON. newClient makes a client before its first
-// operation. do performs an operation, and reports whether the operation is a valid one.
+// PlayClients returns a function for a [Player] that replays saved operations, one at a time for
+// each client. The clients must be named client/0, client/1 and so on, and each argument must be
+// the JSON encoding of an A. newClient creates a client before its first operation. do performs an
+// operation, and reports whether it is valid.
 //
-// Cases can be edited by hand, so a wrong name, argument or operation is a violation. Its text
-// includes usage, which should list the valid operations.
+// Users can edit saved operations, so an invalid client name, argument or operation fails the run.
+// The failure's text includes usage, which should list the valid operations.
 func PlayClients[C, A any](w *World, usage string, newClient func(number int) C,
 	do func(a *Actor, c C, op string, arg A) (valid bool)) func(*Actor, Operation) {
 	byName := func(name string) *C {

@@ -1,34 +1,33 @@
 // Package sim runs a distributed system in a simulated world: virtual time, a network that delays
 // and loses messages, machines that crash and restart, and a record of all that happens.
 //
-// Three handles say who does something:
+// Code interacts with a [World] through three kinds of handles:
 //
-//   - [Machine], from [World.AddMachine], belongs to the scenario: it starts, crashes and pauses
-//     the machine, and breaks its disk.
-//   - [Process] belongs to the code that runs on the machine. It is one incarnation: the boot
-//     function gets a new one after each crash, and dials, serves, writes, sets timers, draws
-//     random numbers and reports through it. When the machine crashes, everything it holds is
-//     dead.
-//   - [Actor], from [World.Go], belongs to everything else that acts, such as a client.
+//   - A [Machine], from [World.AddMachine], is used by the scenario to start, crash and pause a
+//     simulated computer, and to make its disk fail.
+//   - A [Process] is used by the code on a machine to make and serve RPCs, write files, set
+//     timers, draw random numbers and report its state. A crash invalidates the Process and all
+//     its resources, and the next boot gets a new one.
+//   - An [Actor], from [World.Go], is used by any other participant, such as a client.
 //
 // # One seed, one history
 //
-// The same seed gives the same history, event for event, with and without -race, at any
-// GOMAXPROCS, on a busy machine or an idle one. This is how:
+// A seed always produces the same sequence of events, called the run's history, regardless of
+// -race, GOMAXPROCS and the load of the host. Four rules ensure this:
 //
-//   - The network's engine is the only clock. Deliveries, faults, timers and the waking of
-//     sleepers are events in one queue, ordered by (time, key, sequence number).
-//   - Before each event the engine waits until every goroutine has come to rest (synctest.Wait).
-//     So each event has all its consequences before the next one, whatever the Go scheduler does.
-//   - What different goroutines do within one such step must commute. The network sorts messages
-//     of one step before it draws their fates, and the recorder sorts reports of one step before
-//     it numbers, checks and hashes them.
-//   - Every random choice comes from a stream named by its owner: see [World.Rand].
+//   - The network's event loop, the engine, drives the whole run. Deliveries, faults, timers and
+//     wake-ups are events in one queue, ordered by (time, key, sequence number).
+//   - After each event, the engine waits until every goroutine is blocked (synctest.Wait). The
+//     event and all the work that it triggers form a step, and steps never overlap.
+//   - The actions of different goroutines within a step must commute. The network sorts a step's
+//     messages before it draws their delays and losses, and the recorder sorts a step's reports
+//     before it numbers, checks and hashes them.
+//   - Every random choice comes from a named stream with a single owner: see [World.Rand].
 //
-// The rest is up to the code on the machines: it handles one event at a time, draws random numbers
-// from its own stream, lets no map order reach a message, a log or a snapshot, and holds no
-// sync.Mutex while time passes, which would stop the clock for good. Package 6.824/labrpc/loop
-// helps with all of that.
+// The code on the machines must be deterministic too. It must handle one event at a time, draw
+// random numbers from its own stream, and keep map iteration order out of messages, logs and
+// snapshots. It must not hold a sync.Mutex while waiting for time to pass, which can stop virtual
+// time forever. Package 6.824/labrpc/loop helps to follow these rules.
 package sim
 
 import (
@@ -53,7 +52,7 @@ type World struct {
 	// otherwise.
 	mu sync.Mutex
 
-	// These parts simulate.
+	// The state of the simulation.
 	start   time.Time // the virtual time at which the run began
 	net     *labrpc.Network
 	bubble  *bubble.Bubble
@@ -64,23 +63,23 @@ type World struct {
 	added   *addedFaults // nil without [Config.Added]
 	ending  ending
 
-	// These parts record what happens.
+	// The record of what has happened.
 	rec       *recorder
 	observers observers
 	counters  counters
 	replay    replayLog
 
-	// These parts judge the run.
+	// The verdict.
 	checker checker
 	grading grading
 
-	// These parts explain a failure.
+	// Material for explaining a failure.
 	quoter   quoter
 	mistakes rpcMistakes
 }
 
-// syncMap is a *sync.Map. With a field of that type itself, each package that uses a World would
-// compile the map's generic code again.
+// syncMap is the subset of the methods of *sync.Map that this package uses. If World contained the
+// concrete type, every importing package would compile the map's generic code again.
 type syncMap interface {
 	Load(key any) (value any, ok bool)
 	Store(key, value any)
@@ -96,43 +95,43 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		bubble:   b,
 		streams:  map[string]*rand.Rand{},
 		cluster:  newCluster(c),
-		sched:    scheduler{free: c.Stalls == FreeRun, servers: new(sync.Map)},
+		sched:    scheduler{freeRun: c.Stalls == FreeRun, servers: new(sync.Map)},
 		faults:   injector{override: overridingFaults(c)},
-		added:    newAdded(c),
+		added:    newAddedFaults(c),
 		ending:   ending{done: make(chan struct{})},
 		rec:      newRecorder(c),
 		counters: newCounters(),
 		replay:   replayLog{injectors: map[string]int{}, sizes: map[string]int{}},
 		grading:  newGrading(c),
 	}
-	w.observers.inspector.on = c.Inspect && c.Recording != nil
+	w.observers.inspector.enabled = c.Inspect && c.Recording != nil
 	w.startNetwork()
 	w.faults.active = fault.NewActive(stage{w})
 	w.setUpDirector(c.Stalls)
 	return w
 }
 
-// startNetwork creates the world's network, whose engine is also the world's clock.
+// startNetwork creates the world's network, whose engine runs all events of the simulation.
 func (w *World) startNetwork() {
 	options := labrpc.Options{
 		Seed:          w.config.Seed,
-		Settle:        w.settle,
-		Panicked:      w.networkPanicked,
+		Settle:        w.finishStep,
+		Panicked:      w.reportNetworkPanic,
 		Serving:       w.enterHandler,
-		Callback:      w.callback,
+		Callback:      w.runCallback,
 		Mistaken:      w.Mistaken,
 		Idle:          w.beforeIdle,
-		Undeliverable: w.undeliverable,
+		Undeliverable: w.failUndeliverable,
 	}
-	if w.sched.free {
+	if w.sched.freeRun {
 		options.Settle = nil
 		options.Unordered = true
 	}
 	w.net = labrpc.NewNetwork(options)
 	stale.Watch(w.net, w.Mistaken)
 	w.net.SetDefault(fault.Healthy)
-	if !w.sched.free {
-		w.net.Observe(w.observe)
+	if !w.sched.freeRun {
+		w.net.Observe(w.recordNetworkEvent)
 	}
 }
 
@@ -147,13 +146,13 @@ func (w *World) Net() *labrpc.Network { return w.net }
 
 // Now returns the virtual time since the world began.
 func (w *World) Now() time.Duration {
-	// A bubble has no monotonic clock, and without one time.Since is slow.
+	// time.Since is slow without a monotonic clock, which a synctest bubble lacks.
 	return time.Duration(time.Now().UnixNano() - w.start.UnixNano())
 }
 
-// Rand returns the stream of random numbers called name: the same seed and name give the same
-// numbers. All callers with one name share the stream, so each stream should have one owner. It is
-// not safe for concurrent use.
+// Rand returns the named stream of random numbers, which is determined by the seed and the name.
+// Calls with the same name return the same stream. A stream is not safe for concurrent use, so it
+// should have a single owner.
 func (w *World) Rand(name string) *rand.Rand {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -167,10 +166,11 @@ func (w *World) Rand(name string) *rand.Rand {
 	return r
 }
 
-// Dial returns a new end for calls from one name to another. Names of clients begin with "client".
+// Dial returns a new RPC endpoint for calls from one named node to another. A client's name must
+// begin with "client".
 func (w *World) Dial(from, to string) *labrpc.ClientEnd {
 	w.registerLink(from, to)
 	end := w.net.Dial(from, to)
-	w.addEnd(dialledEnd{link{from, to}, end})
+	w.registerEnd(dialledEnd{link: link{from: from, to: to}, end: end})
 	return end
 }
