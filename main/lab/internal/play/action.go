@@ -19,32 +19,32 @@ type Action struct {
 	Op      string         `json:"op"`                // name of the control
 	Node    string         `json:"node,omitempty"`    // the target, for a control on nodes
 	Message string         `json:"message,omitempty"` // the target's ID, for a control on messages
-	Arg     map[string]any `json:"arg,omitempty"`     // arguments by name: int, string or []string
+	Args    map[string]any `json:"arg,omitempty"`     // arguments by name: int, string or []string
 }
 
 // Int returns the named integer argument, or 0 if there is none.
 func (a Action) Int(field string) int {
-	n, _ := a.Arg[field].(int)
+	n, _ := a.Args[field].(int)
 	return n
 }
 
 // Text returns the named string argument (a text, a choice or a node), or "" if there is none.
 func (a Action) Text(field string) string {
-	s, _ := a.Arg[field].(string)
+	s, _ := a.Args[field].(string)
 	return s
 }
 
 // Nodes returns the named list of nodes, or nil if there is none.
 func (a Action) Nodes(field string) []string {
-	names, _ := a.Arg[field].([]string)
+	names, _ := a.Args[field].([]string)
 	return names
 }
 
-// toOperation converts the action to the form that is stored in case files. That form has no field
-// for a message ID, so the ID becomes the argument "message".
+// toOperation converts the action to the form that is stored in case files (saved sessions). That
+// form has no field for a message ID, so the ID becomes the argument "message".
 func (a Action) toOperation() sim.Operation {
 	args := map[string]any{}
-	maps.Copy(args, a.Arg)
+	maps.Copy(args, a.Args)
 	if a.Message != "" {
 		args["message"] = a.Message
 	}
@@ -56,24 +56,26 @@ func (a Action) toOperation() sim.Operation {
 	return op
 }
 
-// actionFromOperation is the inverse of [Action.toOperation]. The result is not normalized.
+// actionFromOperation is the inverse of [Action.toOperation]. The caller must still validate the
+// result with [Action.normalize].
 func actionFromOperation(op sim.Operation) (Action, *Text) {
 	action := Action{At: op.At, Op: op.Op, Node: op.Node}
 	if op.Arg == nil {
 		return action, nil
 	}
-	if err := json.Unmarshal(op.Arg, &action.Arg); err != nil {
+	if err := json.Unmarshal(op.Arg, &action.Args); err != nil {
 		return action, errBadField(op.Op, "arg")
 	}
-	if id, ok := action.Arg["message"].(string); ok {
+	if id, ok := action.Args["message"].(string); ok {
 		action.Message = id
-		delete(action.Arg, "message")
+		delete(action.Args, "message")
 	}
 	return action, nil
 }
 
 // normalize checks that the action is a well-formed use of one of the controls, and returns that
-// control. It converts the arguments to their Go types, and fills in default values.
+// control. It converts the arguments to their Go types, and fills in default values. Like all
+// errors in this package, its error is a localizable [Text].
 func (a *Action) normalize(controls []catalog.Control) (*catalog.Control, *Text) {
 	i := slices.IndexFunc(controls, func(c catalog.Control) bool { return c.Op == a.Op })
 	if i < 0 {
@@ -92,7 +94,7 @@ func (a *Action) normalize(controls []catalog.Control) (*catalog.Control, *Text)
 
 	args := map[string]any{}
 	for _, field := range control.Fields {
-		value, ok := a.Arg[field.Name]
+		value, ok := a.Args[field.Name]
 		if !ok {
 			value = field.Default
 		}
@@ -102,12 +104,12 @@ func (a *Action) normalize(controls []catalog.Control) (*catalog.Control, *Text)
 		}
 		args[field.Name] = value
 	}
-	for _, name := range slices.Sorted(maps.Keys(a.Arg)) {
+	for _, name := range slices.Sorted(maps.Keys(a.Args)) {
 		if _, isKnown := args[name]; !isKnown {
 			return nil, errBadField(a.Op, name)
 		}
 	}
-	a.Arg = args
+	a.Args = args
 	return control, nil
 }
 
@@ -157,12 +159,13 @@ func isValidValue(field catalog.Field, value any) bool {
 
 func errUnknownOp(op string) *Text { return NewText("play.error.op", "op", excerpt(op)) }
 
+// errBadField returns the error for a field of an action that is missing, unexpected or malformed.
 func errBadField(op, field string) *Text {
 	return NewText("play.error.field", "op", excerpt(op), "field", excerpt(field))
 }
 
 // errBadValue returns the error for an invalid argument, with the permitted range if there is one.
-// The page needs op to look up the field's label.
+// The web page needs op to look up the field's label.
 func errBadValue(op string, field catalog.Field) *Text {
 	args := []any{"op", op, "field", field.Name, "min", field.Min, "max", field.Max}
 	switch field.Kind {

@@ -24,7 +24,8 @@ func BenchmarkPlay(b *testing.B) {
 			e.Serve([]byte(`{"cmd":"run","for":333334000}`))
 		}
 		ran := time.Now()
-		if r := e.Do(play.Command{Cmd: "rewind", To: new(time.Minute)}); r.Now != time.Minute {
+		if r := e.Do(play.Command{Cmd: "rewind",
+			TargetTime: new(time.Minute)}); r.Now != time.Minute {
 			b.Fatalf("rewound to %v: %+v", r.Now, r.Verdict)
 		}
 		running, rewinding = running+ran.Sub(start), rewinding+time.Since(ran)

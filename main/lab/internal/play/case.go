@@ -29,8 +29,9 @@ const (
 	// the format, and does not name an existing directory.
 	Package = "./main/internal/play"
 
-	// delayKey is the key in [shrink.Case.Sizes] that stores a reduced message delay. Only cases
-	// of the user's own Raft may have it.
+	// delayKey is the key under which a case stores a reduced message delay, in its map of integer
+	// settings, [shrink.Case.Sizes]. It is only valid for a student's Raft, which may need a
+	// faster network than the default.
 	delayKey = "delay_ms"
 )
 
@@ -43,8 +44,8 @@ type script struct {
 	actions []Action      // sorted by time
 }
 
-// newScript returns a script without actions. It uses the setup's own seed if seed is 0 or the
-// setup is a challenge.
+// newScript returns a script without actions for the given lab and setup. If seed is 0 or the
+// setup is a challenge, the script uses the setup's own seed.
 func newScript(labs []*catalog.Lab, labID, setupID string, seed int64) (script, *Text) {
 	for _, lab := range labs {
 		setup := lab.Setup(setupID)
@@ -77,7 +78,8 @@ func (r *run) save() savedCase {
 	}
 	saved.actions = r.actions[:r.numPerformed]
 	if r.isFinalPause || r.hasExited() {
-		// A replay stops before the events at endTime, but one of these events has ended the run.
+		// An event at r.now ended the run. A replay stops just before the events at endTime, so
+		// endTime must be later than r.now to include that event.
 		saved.endTime = nextTick(r.now)
 	}
 	return saved
@@ -125,6 +127,8 @@ func parseCase(labs []*catalog.Lab, text string) (savedCase, *Text) {
 		return savedCase{}, NewText("play.error.case", "why", reason)
 	}
 	labID, hasPrefix := strings.CutPrefix(file.Suite, CasePrefix)
+	// A session consists only of operations (file.Played). Fault schedules and cluster sizes occur
+	// only in the cases of test runs.
 	usesTestFeatures := !file.Played || len(file.Faults) > 0 || file.Nodes != 0
 	if !hasPrefix || usesTestFeatures {
 		return savedCase{}, errNotPlaygroundCase()

@@ -108,12 +108,12 @@ func FuzzServe(f *testing.F) {
 	for _, c := range []play.Command{{Cmd: "open", Case: header + crash}, {Cmd: "step"},
 		{Cmd: "open", Link: play.EncodeLink(header)}, {Cmd: "rewind"}, {Cmd: "query"},
 		{Cmd: "act", Action: play.Action{Op: "partition",
-			Arg: map[string]any{"side": []any{1}}}}} {
+			Args: map[string]any{"side": []any{1}}}}} {
 		text, _ := json.Marshal(c)
 		f.Add(text)
 	}
 	short := *catalog.Raft
-	short.Limit = 2000 * ms
+	short.TimeLimit = 2000 * ms
 	f.Fuzz(func(t *testing.T, command []byte) {
 		e := &play.Engine{T: t, Labs: []*catalog.Lab{&short}, Playgrounds: playgrounds.All}
 		defer e.Close()
@@ -121,7 +121,7 @@ func FuzzServe(f *testing.F) {
 		var reply play.Reply
 		require.NoError(t, json.Unmarshal(e.Serve(command), &reply))
 		if reply.Frame != nil {
-			require.NotEqual(t, "broken", reply.Verdict.State, reply.Verdict.Text)
+			require.NotEqual(t, "broken", string(reply.Verdict.State), reply.Verdict.Text)
 		}
 	})
 }

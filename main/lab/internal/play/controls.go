@@ -11,8 +11,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// selfRecordingOps are the controls for which the simulator records an event by itself. For all
-// other controls, the engine records that the user has invoked them.
+// selfRecordingOps are the controls for which the simulator already records an event. For all
+// other controls, the engine records that the user invoked them.
 var selfRecordingOps = []string{
 	"crash", "restart", "pause", "resume", "isolate", "rejoin", "cut", "partition", "heal",
 }
@@ -69,7 +69,8 @@ func (p *Playground) perform(actor *sim.Actor, action Action) {
 	}
 }
 
-// fireTimer makes a machine time out by advancing the machine's own clock.
+// fireTimer makes a machine time out by advancing the machine's own clock. The lab may choose the
+// amount. By default, the clock advances to the deadline of the pending timer.
 func (p *Playground) fireTimer(actor *sim.Actor, machine *sim.Machine) {
 	var jump time.Duration
 	if p.lab.TimeoutJump != nil {
@@ -77,22 +78,23 @@ func (p *Playground) fireTimer(actor *sim.Actor, machine *sim.Machine) {
 	}
 	if timer := p.pendingTimer(machine); jump == 0 && timer != nil {
 		clockRate := machine.Process().Pace()
-		jump = time.Duration(float64(timer.Due-p.Now()) * clockRate)
+		jump = time.Duration(float64(timer.DueAt-p.Now()) * clockRate)
 	}
 
-	// Each event loop of the machine has its own alarm. Wake the loops one at a time.
-	for _, alarm := range p.live.Alarms(machine.Process()) {
+	// Each event loop of the machine has its own timer, called an alarm. Yield after advancing
+	// each alarm, so that the loops run one at a time.
+	for _, alarm := range p.simControl.Alarms(machine.Process()) {
 		alarm.Leap(jump)
 		actor.Yield()
 	}
 }
 
-// pendingTimer returns the first of the machine's timers that is set. It returns nil if there is
-// none, or if the machine is down.
+// pendingTimer returns the machine's first pending timer. It returns nil if there is none, or if
+// the machine is down.
 func (p *Playground) pendingTimer(machine *sim.Machine) *Timer {
-	for _, alarm := range p.live.Alarms(machine.Process()) {
+	for _, alarm := range p.simControl.Alarms(machine.Process()) {
 		if setAt, due, isSet := alarm.Set(); isSet && machine.Up() {
-			return &Timer{From: p.live.Time(setAt), Due: p.live.Time(due)}
+			return &Timer{SetAt: p.simControl.Time(setAt), DueAt: p.simControl.Time(due)}
 		}
 	}
 	return nil
@@ -108,8 +110,9 @@ func (p *Playground) interceptMessage(id string, verdict labrpc.Verdict) {
 	}
 }
 
-// messageID returns the ID by which actions refer to a message. It contains the call's number, the
-// caller and the server, as in "request 12 raft/0 raft/1".
+// messageID returns the ID by which actions refer to a message. It consists of the direction, the
+// call's number, the caller and the server, as in "request 12 raft/0 raft/1". The ID of a
+// duplicate has a suffix such as " copy 1".
 func messageID(message labrpc.Event) string {
 	direction := "request"
 	if message.Reply {

@@ -7,13 +7,16 @@ import (
 )
 
 // A Cue is a breakpoint: a pattern for the events at which the simulation should pause. It is
-// matched against the JSON form of an event, as the page receives it:
+// matched against the JSON form of an event, as the web page receives it:
 //
 //	{"kind": "replied", "node": "client/*", "says": {"Result": {}}}
 //
+// This cue matches any reply to a client whose body ("says") has an object in the field Result.
+//
 // An object matches if each field of the pattern matches. An array matches if each element of the
-// pattern matches some element. Strings are patterns for [path.Match]. In all events of an RPC,
-// including the reply, "node" is the caller and "to" is the server.
+// pattern matches some element. Strings are glob patterns for [path.Match], and other values must
+// be equal. In all events of an RPC, including the reply, "node" is the caller and "to" is the
+// server.
 type Cue map[string]any
 
 // matchesAny reports whether the event matches at least one of the cues.

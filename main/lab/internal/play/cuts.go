@@ -7,14 +7,14 @@ import (
 	"6.824/labrpc/labtest/fault"
 )
 
-// A cut is a network fault that the user has started and can end again.
+// A cut is a loss of connectivity injected by the user. It lasts until the user heals it.
 type cut struct {
 	kind  cutKind
 	nodes []string // the isolated node, or the two ends of the link; nil for a partition
 	end   func()   // ends the fault
 }
 
-// A cutKind identifies the control that has started a cut.
+// A cutKind says which connections a cut blocks.
 type cutKind int
 
 const (
@@ -28,7 +28,9 @@ func (c cut) targets(node string) bool { return slices.Contains(c.nodes, node) }
 
 func (c cut) isolates(node string) bool { return c.kind == isolationCut && c.targets(node) }
 
-func (c cut) cutsLink(a, b string) bool { return c.kind == linkCut && c.targets(a) && c.targets(b) }
+func (c cut) cutsLink(a, b string) bool {
+	return c.kind == linkCut && c.targets(a) && c.targets(b)
+}
 
 // isolate disconnects node from all other nodes.
 func (p *Playground) isolate(node string) {
@@ -57,7 +59,7 @@ func (p *Playground) partition(side []string) {
 func (p *Playground) startCut(c cut, f fault.Fault) {
 	p.cuts.mu.Lock()
 	defer p.cuts.mu.Unlock()
-	c.end = p.live.Begin(f)
+	c.end = p.simControl.Begin(f)
 	p.cuts.active = append(p.cuts.active, c)
 }
 

@@ -12,9 +12,9 @@ import (
 // An Engine executes the commands of the playground's page. It has at most one open run, and is
 // not safe for concurrent use.
 type Engine struct {
-	T           *testing.T       // required by testing/synctest
-	Labs        []*catalog.Lab   // the labs that can be opened
-	Playgrounds map[string]Start // the start function of each lab, keyed by lab ID
+	T           *testing.T           // required by testing/synctest
+	Labs        []*catalog.Lab       // the labs that can be opened
+	Playgrounds map[string]StartFunc // the start function of each lab, keyed by lab ID
 
 	// IsStudentCode is true if the engine runs a student's code instead of a reference solution.
 	IsStudentCode bool
@@ -32,7 +32,8 @@ type Engine struct {
 
 	run *run // the open run, or nil
 
-	// firstEventInPage is the index of the recorded event from which on the page has all events.
+	// firstEventInPage is the index of a recorded event. The page holds that event and all later
+	// events, but may lack earlier ones.
 	firstEventInPage int
 }
 
@@ -50,11 +51,11 @@ func (e *Engine) Do(command Command) Reply {
 
 	switch command.Cmd {
 	case "run":
-		duration := min(max(command.For, 0), run.lab.EndTime()).Truncate(tick)
+		duration := min(max(command.Duration, 0), run.lab.EndTime()).Truncate(tick)
 		err := run.advance(run.now+duration, untilDeadline)
 		return e.frameReply(err)
 	case "step":
-		// In an idle world, one step must not use up the whole run.
+		// If no event occurs, stop after a tenth of the run's time limit instead of using it all.
 		maxWait := run.lab.EndTime() / 10
 		err := run.advance(run.now+maxWait, untilNextEvent)
 		return e.frameReply(err)
@@ -63,8 +64,8 @@ func (e *Engine) Do(command Command) Reply {
 	case "query":
 		return e.query(command.Action)
 	case "rewind":
-		if command.To != nil {
-			return e.rewind(*command.To, command.Keep)
+		if command.TargetTime != nil {
+			return e.rewind(*command.TargetTime, command.KeepLaterActions)
 		}
 	case "export":
 		saved := run.save()
@@ -84,15 +85,18 @@ func (e *Engine) Close() {
 	}
 }
 
-// replay replaces the open run with a new run of the script, and advances it to the given time. It
-// returns an error if one of the script's actions is impossible.
+// replay replaces the open run with a new run of the script, and advances it to the given time.
+// policy selects the events that are kept. It returns an error if one of the script's actions is
+// impossible.
 func (e *Engine) replay(s script, until time.Duration, policy retention) *Text {
 	e.Close()
 	e.run = e.startRun(s, policy)
 	return e.run.advance(until, untilDeadline)
 }
 
-// open starts the run that an "open" command describes.
+// open starts the run that an "open" command describes. If this process has the wrong mutant
+// enabled or lacks the lab, the reply asks the page to start another process. If a saved session
+// replays differently than it was recorded, the reply has a warning.
 func (e *Engine) open(command Command) Reply {
 	saved, err := e.loadCase(command)
 	if err != nil {
@@ -100,25 +104,25 @@ func (e *Engine) open(command Command) Reply {
 	}
 
 	env := saved.lab.Env(saved.setup)
-	if command.Reference {
+	if command.DisableMutant {
 		delete(env, catalog.MutantEnvVar)
 	}
 	if env[catalog.MutantEnvVar] != e.Mutant || e.Playgrounds[saved.lab.ID] == nil {
-		return Reply{Restart: env}
+		return Reply{RestartEnv: env}
 	}
 
-	hasHistory := saved.digest != ""
-	if !hasHistory && saved.delay == 0 {
+	hasDigest := saved.digest != ""
+	if !hasDigest && saved.delay == 0 {
 		saved.delay = e.Delay
 	}
 	until := saved.endTime
-	if command.To != nil {
-		until = min(until, *command.To)
+	if command.TargetTime != nil {
+		until = min(until, *command.TargetTime)
 	}
 	err = e.replay(saved.script, until, keepRecentMessages)
 	reply := e.resetReply(err)
 
-	hasDiverged := hasHistory && until == saved.endTime && saved.digest != e.run.digest()
+	hasDiverged := hasDigest && until == saved.endTime && saved.digest != e.run.digest()
 	if hasDiverged {
 		reply.Notice = NewText("play.notice.digest")
 		if saved.release != contract.Release {
@@ -128,7 +132,8 @@ func (e *Engine) open(command Command) Reply {
 	return reply
 }
 
-// loadCase returns the case that an "open" command asks for. A new run is a case without actions.
+// loadCase returns the case (saved session) that an "open" command specifies by link, by lab or as
+// text. Opening a lab yields a case without actions.
 func (e *Engine) loadCase(command Command) (savedCase, *Text) {
 	if command.Link != "" {
 		text, err := DecodeLink(command.Link)
@@ -173,7 +178,7 @@ func (e *Engine) performAction(action Action) Reply {
 	}
 
 	run.actions = saved.actions
-	run.reportedActions = nil
+	run.reportedActions = nil // makes the next frame resend the actions
 	err = run.advance(nextTick(run.now), untilDeadline)
 	return e.frameReply(err)
 }
@@ -199,7 +204,8 @@ func (e *Engine) query(action Action) Reply {
 	return reply
 }
 
-// rewind goes back to an earlier time by replaying the run from the start.
+// rewind goes back to an earlier time by replaying the run from the start. If keepLaterActions is
+// set, the actions after that time are performed again as the run advances.
 func (e *Engine) rewind(to time.Duration, keepLaterActions bool) Reply {
 	script := e.run.script
 	to = min(to, e.run.now)
@@ -209,7 +215,8 @@ func (e *Engine) rewind(to time.Duration, keepLaterActions bool) Reply {
 	}
 	err := e.replay(script, to, keepRecentMessages)
 
-	// A student's code may be nondeterministic, so the events that the page has may be wrong now.
+	// A student's code may be nondeterministic, so the replay may differ from the events already
+	// sent to the page. Resend everything in that case, and also if the replay hung.
 	if e.IsStudentCode || e.run.hasExited() {
 		return e.resetReply(err)
 	}
@@ -219,10 +226,11 @@ func (e *Engine) rewind(to time.Duration, keepLaterActions bool) Reply {
 		return e.resetReply(err)
 	}
 
-	// The page already has the replayed events. Only the timeline's state needs to catch up.
+	// The page already has the replayed events, so discard them. They must still pass through
+	// describeEvents, because later descriptions depend on them.
 	e.run.describeEvents(recorder.takeEvents())
 	recorder.completeFrom = e.firstEventInPage
 	reply := e.frameReply(err)
-	reply.Rewound = true
+	reply.IsRewind = true
 	return reply
 }

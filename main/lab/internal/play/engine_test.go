@@ -54,23 +54,23 @@ func events(t *testing.T, f *play.Frame) (all []event) {
 }
 
 func rewind(s *playtest.Session, to time.Duration, keep bool) {
-	s.Must(play.Command{Cmd: "rewind", To: &to, Keep: keep})
+	s.Must(play.Command{Cmd: "rewind", TargetTime: &to, KeepLaterActions: keep})
 }
 
 func TestCuesStopTimeAndLeaveTheHistory(t *testing.T) {
 	s, leader, follower := raft(t)
 	until := func(cue string) *int {
-		c := play.Command{Cmd: "run", For: time.Second}
+		c := play.Command{Cmd: "run", Duration: time.Second}
 		require.NoError(t, json.Unmarshal([]byte("["+cue+"]"), &c.Until))
 		return s.Must(c).CueSeq
 	}
 	s.Act("put", leader, map[string]any{"value": 7})
 	met := until(`{"kind": "replied", "to": "` + follower + `", "says": {"Match": 1}}`)
 	require.NotNil(t, met)
-	i := slices.IndexFunc(s.Messages, func(m play.Message) bool { return m.Seq == *met })
+	i := slices.IndexFunc(s.Messages, func(m play.Message) bool { return m.SendSeq == *met })
 	require.GreaterOrEqual(t, i, 0, "the reply is in flight")
 	require.Equal(t, follower, s.Messages[i].From)
-	require.InDelta(t, s.Messages[i].Sent, s.Now, float64(time.Microsecond))
+	require.InDelta(t, s.Messages[i].SentAt, s.Now, float64(time.Microsecond))
 
 	s.Act("put", leader, map[string]any{"value": 8})
 	require.NotNil(t, until(`{"node": "raft/*", "state": {"Log": [{"Term": 1}]}}`))
@@ -87,40 +87,40 @@ func TestCuesStopTimeAndLeaveTheHistory(t *testing.T) {
 func TestNodeControls(t *testing.T) {
 	s, leader, follower := raft(t)
 	timer := node(s, follower).Timer
-	require.True(t, timer.From < s.Now && s.Now+200*ms < timer.Due, "%+v", timer)
+	require.True(t, timer.SetAt < s.Now && s.Now+200*ms < timer.DueAt, "%+v", timer)
 	s.Act("timeout", follower, nil)
-	require.Equal(t, "play.raft.pre-candidate", node(s, follower).Role)
+	require.Equal(t, "play.raft.pre-candidate", node(s, follower).RoleKey)
 
 	s.Act("pause", follower, nil)
 	s.Run(300 * ms)
-	require.Equal(t, "paused", node(s, follower).State)
-	require.True(t, slices.ContainsFunc(s.Messages, func(m play.Message) bool { return m.Held }))
+	require.Equal(t, "paused", string(node(s, follower).State))
+	require.True(t, slices.ContainsFunc(s.Messages, func(m play.Message) bool { return m.IsHeld }))
 	s.Act("resume", follower, nil)
 	s.Run(300 * ms)
-	require.Equal(t, "play.raft.follower", node(s, follower).Role)
+	require.Equal(t, "play.raft.follower", node(s, follower).RoleKey)
 
 	s.Act("crash", leader, nil)
 	require.Equal(t, []string{"restart", "isolate", "cut"}, node(s, leader).Controls)
 	require.Nil(t, node(s, leader).Timer)
 	s.Act("restart", leader, nil)
-	require.Equal(t, "play.raft.follower", node(s, leader).Role)
+	require.Equal(t, "play.raft.follower", node(s, leader).RoleKey)
 }
 
 func TestNetworkControls(t *testing.T) {
 	s, leader, follower := raft(t)
 	s.Act("cut", leader, map[string]any{"to": follower})
-	require.ElementsMatch(t, [][2]string{{leader, follower}, {follower, leader}}, s.Cuts)
+	require.ElementsMatch(t, [][2]string{{leader, follower}, {follower, leader}}, s.BlockedLinks)
 	s.Act("isolate", leader, nil)
-	require.Len(t, s.Cuts, 2*4)
+	require.Len(t, s.BlockedLinks, 2*4)
 	s.Run(2 * time.Second)
-	require.NotEqual(t, "lead", node(s, leader).Tone)
+	require.NotEqual(t, "lead", string(node(s, leader).Tone))
 	s.Act("rejoin", leader, nil)
-	require.Empty(t, s.Cuts)
+	require.Empty(t, s.BlockedLinks)
 	s.Act("partition", "", map[string]any{"side": []string{leader}})
 	s.Act("partition", "", map[string]any{"side": []string{leader, follower}})
-	require.Len(t, s.Cuts, 2*2*3, "it replaces the other")
+	require.Len(t, s.BlockedLinks, 2*2*3, "it replaces the other")
 	s.Act("heal", "", nil)
-	require.Empty(t, s.Cuts)
+	require.Empty(t, s.BlockedLinks)
 }
 
 func TestMessageControls(t *testing.T) {
@@ -140,10 +140,10 @@ func TestMessageControls(t *testing.T) {
 		all := events(t, s.Frame)
 		s.Run(time.Second)
 		all = slices.DeleteFunc(append(all, events(t, s.Frame)...),
-			func(e event) bool { return e.Cause == nil || *e.Cause != m.Seq })
+			func(e event) bool { return e.Cause == nil || *e.Cause != m.SendSeq })
 		require.Len(t, all, 1, op)
 		if require.Equal(t, want.kind, all[0].Kind); op != "drop" {
-			require.Equal(t, m.Due+want.later, all[0].At, op)
+			require.Equal(t, m.DueAt+want.later, all[0].At, op)
 		}
 	}
 }
@@ -164,10 +164,10 @@ func TestRefusalsChangeNothing(t *testing.T) {
 	before := s.Export()
 	for key, a := range map[string]play.Action{
 		"play.error.op":        {Op: "explode"},
-		"play.error.field":     {Op: "crash", Node: leader, Arg: map[string]any{"x": 1}},
-		"play.error.node":      {Op: "cut", Node: leader, Arg: map[string]any{"to": "raft/9"}},
+		"play.error.field":     {Op: "crash", Node: leader, Args: map[string]any{"x": 1}},
+		"play.error.node":      {Op: "cut", Node: leader, Args: map[string]any{"to": "raft/9"}},
 		"play.error.now":       {Op: "restart", Node: leader},
-		"play.error.range":     {Op: "put", Node: leader, Arg: map[string]any{"value": 1e30}},
+		"play.error.range":     {Op: "put", Node: leader, Args: map[string]any{"value": 1e30}},
 		"play.error.message":   {Op: "drop", Message: "request 1 a b"},
 		"play.raft.not-leader": {Op: "put", Node: follower},
 	} {
@@ -186,7 +186,7 @@ func TestRewind(t *testing.T) {
 
 	require.Contains(t, after.Case, `"op":"crash"`)
 	rewind(s, end-time.Second-time.Microsecond, true)
-	require.True(t, s.Rewound)
+	require.True(t, s.IsRewind)
 	require.Empty(t, events(t, s.Frame))
 	require.Equal(t, seq, s.Seq)
 	require.Equal(t, before, s.Export())
@@ -195,7 +195,7 @@ func TestRewind(t *testing.T) {
 
 	rewind(s, 500*ms, false)
 	s.Run(end - s.Now)
-	require.Equal(t, "up", node(s, leader).State)
+	require.Equal(t, "up", string(node(s, leader).State))
 	require.NotEqual(t, after.Digest, s.Export().Digest)
 }
 
@@ -204,12 +204,12 @@ func TestRewindSendsWhatThePageLacks(t *testing.T) {
 	early := s.Do(play.Command{Cmd: "open", Link: s.Export().Link}).Frame
 	s.Run(time.Minute) // in one frame, which has only the latest messages
 	rewind(s, s.Now, true)
-	require.True(t, s.Rewound)
+	require.True(t, s.IsRewind)
 	rewind(s, early.Now, true)
-	require.True(t, s.Reset)
+	require.True(t, s.IsReset)
 	require.Equal(t, events(t, early), events(t, s.Frame))
 	rewind(s, early.Now/2, true)
-	require.True(t, s.Rewound)
+	require.True(t, s.IsRewind)
 }
 
 // TestHistoryFollowsFromTheActions lets a monkey use every playground. It stops, steps and rewinds
@@ -227,7 +227,7 @@ func TestHistoryFollowsFromTheActions(t *testing.T) {
 				case n < 10:
 					s.Do(play.Command{Cmd: "step"})
 				case n < 22:
-					s.Do(play.Command{Cmd: "run", For: time.Duration(r.Int64N(2 * second))})
+					s.Do(play.Command{Cmd: "run", Duration: time.Duration(r.Int64N(2 * second))})
 				default:
 					s.Do(play.Command{Cmd: "act", Action: anyAction(r, lab, s.Scene)})
 				}
@@ -246,7 +246,7 @@ func TestHistoryFollowsFromTheActions(t *testing.T) {
 func anyAction(r *rand.Rand, lab *catalog.Lab, s *play.Scene) play.Action {
 	controls := lab.ControlsFor(&lab.Setups[0])
 	c := controls[r.IntN(len(controls))]
-	a := play.Action{Op: c.Op, Arg: map[string]any{}}
+	a := play.Action{Op: c.Op, Args: map[string]any{}}
 	anyNode := func() string { return s.Nodes[r.IntN(len(s.Nodes))].ID }
 	if c.Target == catalog.Node {
 		a.Node = anyNode()
@@ -256,11 +256,11 @@ func anyAction(r *rand.Rand, lab *catalog.Lab, s *play.Scene) play.Action {
 	for _, f := range c.Fields {
 		switch f.Kind {
 		case catalog.OneNode:
-			a.Arg[f.Name] = anyNode()
+			a.Args[f.Name] = anyNode()
 		case catalog.Nodes:
-			a.Arg[f.Name] = []string{anyNode(), anyNode()}
+			a.Args[f.Name] = []string{anyNode(), anyNode()}
 		case catalog.Choice:
-			a.Arg[f.Name] = f.Options[r.IntN(len(f.Options))]
+			a.Args[f.Name] = f.Options[r.IntN(len(f.Options))]
 		}
 	}
 	return a
@@ -269,10 +269,11 @@ func anyAction(r *rand.Rand, lab *catalog.Lab, s *play.Scene) play.Action {
 // toy opens a playground without machines, whose control "do" calls do.
 func toy(t *testing.T, setup catalog.Setup, lab play.Lab) *play.Engine {
 	setup.ID = "free"
-	e := &play.Engine{T: t, Labs: []*catalog.Lab{{ID: "toy", Limit: time.Minute,
+	e := &play.Engine{T: t, Labs: []*catalog.Lab{{ID: "toy", TimeLimit: time.Minute,
 		Controls: []catalog.Control{{Op: "do", Target: catalog.World}},
 		Setups:   []catalog.Setup{setup}}},
-		Playgrounds: map[string]play.Start{"toy": func(*play.Playground) play.Lab { return lab }}}
+		Playgrounds: map[string]play.StartFunc{
+			"toy": func(*play.Playground) play.Lab { return lab }}}
 	t.Cleanup(e.Close)
 	require.Nil(t, e.Do(play.Command{Cmd: "open", Lab: "toy"}).Error)
 	return e
@@ -302,12 +303,13 @@ func TestVerdicts(t *testing.T) {
 	} {
 		over := e.Do(do)
 		require.Equal(t, want, fmt.Sprint(over.Verdict.State, " ", over.Verdict.Check))
-		require.Equal(t, over.Now, e.Do(play.Command{Cmd: "run", For: time.Second}).Now)
+		require.Equal(t, over.Now, e.Do(play.Command{Cmd: "run", Duration: time.Second}).Now)
 		require.Equal(t, "play.error.over", e.Do(do).Error.Key)
 		require.Contains(t, e.Do(play.Command{Cmd: "page"}).Page, "<html")
 		if done = false; want != "won " {
-			require.Equal(t, "ok", e.Do(play.Command{Cmd: "rewind", To: new(time.Duration)}).
-				Verdict.State)
+			require.Equal(t, "ok",
+				string(e.Do(play.Command{Cmd: "rewind",
+					TargetTime: new(time.Duration)}).Verdict.State))
 		}
 	}
 }
@@ -327,9 +329,9 @@ func TestGoalIsReachedAtAnySpeed(t *testing.T) {
 		r := e.Do(do)
 		want := r.Now + 100*ms
 		for r.Verdict.State == "ok" {
-			r = e.Do(play.Command{Cmd: "run", For: stride})
+			r = e.Do(play.Command{Cmd: "run", Duration: stride})
 		}
-		require.Equal(t, "won", r.Verdict.State, stride)
+		require.Equal(t, "won", string(r.Verdict.State), stride)
 		require.Equal(t, want, r.Verdict.At, stride)
 	}
 }
@@ -340,9 +342,9 @@ func TestLimits(t *testing.T) {
 		require.Nil(t, e.Do(do).Error)
 	}
 	require.Equal(t, "play.error.many", e.Do(do).Error.Key)
-	end := e.Do(play.Command{Cmd: "run", For: 1<<63 - 1})
+	end := e.Do(play.Command{Cmd: "run", Duration: 1<<63 - 1})
 	require.Equal(t, time.Minute, end.Now)
-	require.Equal(t, "full", end.Verdict.State)
+	require.Equal(t, "full", string(end.Verdict.State))
 	again := e.Do(play.Command{Cmd: "open", Link: e.Do(play.Command{Cmd: "export"}).Link})
 	require.Nil(t, again.Error)
 	require.Equal(t, end.Verdict, again.Verdict)

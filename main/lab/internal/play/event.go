@@ -19,7 +19,7 @@ const (
 type recordedEvent struct {
 	sim.Event
 	message *labrpc.Event // the message that this event sends, or nil
-	index   int           // position among all events of the run, including display-only events
+	index   int           // position in the order in which events were recorded
 	isReply bool          // whether the event is about a reply rather than a request
 	sendSeq int           // sequence number of the earlier event that sent the message, or -1
 }
@@ -42,8 +42,9 @@ func (e *recordedEvent) traceEvent() trace.Event {
 		Sum:    e.Sum,
 		Text:   e.Text,
 	}
+	// Events from inside the code under test, such as field changes, have a pre-encoded state.
 	if encoded, ok := e.State.(json.RawMessage); ok && event.Inside() {
-		event.State = encoded // the simulator has already encoded the node's internal state
+		event.State = encoded
 	} else if e.State != nil {
 		event.State = trace.AppendValue(nil, e.State, maxStateItems)
 	}
@@ -51,7 +52,8 @@ func (e *recordedEvent) traceEvent() trace.Event {
 }
 
 // appendJSON appends the event as a JSON object. The object has the fields of a trace file's line,
-// and the optional fields "reply", "cause" (the send event) and "says" (the message body).
+// and the optional fields "reply", "cause" (the sequence number of the send event) and "says" (the
+// message body).
 func (e *recordedEvent) appendJSON(buf []byte) []byte {
 	event := e.traceEvent()
 	buf = trace.AppendEvent(buf, &event)
@@ -83,12 +85,13 @@ func encodeEvents(events []recordedEvent) Events {
 	return append(buf, ']')
 }
 
-// messageBody returns the body of a message as JSON. It returns nil if m is nil or has no body.
-func messageBody(m *labrpc.Event) json.RawMessage {
-	if m == nil {
+// messageBody returns the body of a message as JSON. It returns nil if message is nil or has no
+// body.
+func messageBody(message *labrpc.Event) json.RawMessage {
+	if message == nil {
 		return nil
 	}
-	if body := m.Body(); body != nil {
+	if body := message.Body(); body != nil {
 		return trace.AppendValue(nil, body, maxMessageItems)
 	}
 	return nil

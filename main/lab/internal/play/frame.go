@@ -11,30 +11,33 @@ type actionCounts struct {
 	total, performed int
 }
 
-// frameReply returns a reply with the next [Frame] of the open run, and with err, which may be
-// nil.
+// frameReply returns a reply with a new [Frame]: the current state of the open run, and the events
+// since the previous frame. err becomes the reply's error, and may be nil.
 func (e *Engine) frameReply(err *Text) Reply {
 	run := e.run
 	run.callInWorld(func() { run.scene = run.world.captureScene(run.controls) })
 	frame := &Frame{
-		Lab:     run.lab.ID,
-		Setup:   run.setup.ID,
-		Now:     run.now,
-		Limit:   run.lab.EndTime(),
-		Orders:  run.unreportedOrders,
-		Scene:   run.scene,
-		Verdict: run.verdict,
-		CueSeq:  run.cueSeq,
+		Lab:            run.lab.ID,
+		Setup:          run.setup.ID,
+		Now:            run.now,
+		EndTime:        run.lab.EndTime(),
+		Linearizations: run.newLinearizations,
+		Scene:          run.scene,
+		Verdict:        run.verdict,
+		CueSeq:         run.cueSeq,
 	}
-	run.unreportedOrders = nil
+	run.newLinearizations = nil
 
-	// If the simulator has given up on a hung world, that world may still write to the recorder.
+	// The simulator exits early only if the simulated code hangs. That code may still be writing
+	// to the recorder, so reading the recorder would be a data race.
 	if !run.hasExited() {
 		recorder := run.recorder
 		events := recorder.takeEvents()
 		frame.Events = encodeEvents(events)
 		frame.Timeline = run.describeEvents(events)
 		frame.Seq = recorder.historyLen
+		// Track the oldest event from which the page's record has no gaps. Both the recorder and
+		// the page drop old events.
 		e.firstEventInPage = max(e.firstEventInPage,
 			recorder.completeFrom, recorder.numRecorded-maxEventsInPage)
 	}
@@ -43,7 +46,7 @@ func (e *Engine) frameReply(err *Text) Reply {
 	if run.reportedActions == nil || *run.reportedActions != counts {
 		run.reportedActions = &counts
 		frame.Actions = append([]Action{}, run.actions...) // nil would mean "unchanged"
-		frame.Done = &counts.performed
+		frame.NumPerformed = &counts.performed
 	}
 	return Reply{Error: err, Frame: frame, Panels: run.scene.Panels}
 }
@@ -52,7 +55,7 @@ func (e *Engine) frameReply(err *Text) Reply {
 func (e *Engine) resetReply(err *Text) Reply {
 	e.firstEventInPage = 0
 	reply := e.frameReply(err)
-	reply.Reset = true
+	reply.IsReset = true
 	reply.Header = new(e.run.traceHeader())
 	return reply
 }

@@ -9,7 +9,8 @@ import (
 	"strings"
 )
 
-// MaxLinkLength is the maximum number of characters in a link.
+// MaxLinkLength is the maximum number of characters in a link. Here, a link is an encoded session,
+// without the URL around it.
 const MaxLinkLength = 16 << 10
 
 // linkVersion is the first character of a link. Higher digits are reserved for future formats.

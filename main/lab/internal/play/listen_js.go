@@ -8,15 +8,15 @@ import (
 )
 
 // Listen serves the commands of the web worker that hosts this program, and never returns. It
-// passes a function to the worker's labPlayReady. The worker calls that function with a command in
-// JSON and a callback for the reply.
+// registers a handler by calling the worker's JavaScript function labPlayReady. The worker calls
+// the handler with a command in JSON and a callback for the reply.
 func (e *Engine) Listen() {
 	// Collect garbage less often. The heap is small, and the collector shares the only thread.
 	debug.SetGCPercent(400)
 
 	// In a browser, writing to a file involves a callback from JavaScript, which panics inside a
-	// synctest bubble. Closing these files loses nothing: the timeline records what the labs print,
-	// and the runtime still reports panics.
+	// synctest bubble. Close standard output and standard error to prevent such writes. No output
+	// is lost: the timeline records what the labs print, and the runtime still reports panics.
 	os.Stdout.Close()
 	os.Stderr.Close()
 	log.SetOutput(consoleWriter{})
@@ -41,8 +41,8 @@ func (e *Engine) Listen() {
 	}
 }
 
-// consoleWriter writes with the built-in print, which needs no callback from JavaScript. The worker
-// saves this output, so that the page can show the message of a log.Fatal.
+// consoleWriter writes with the built-in print, which needs no callback from JavaScript. The
+// worker saves this output, so that the page can show the message of a log.Fatal.
 type consoleWriter struct{}
 
 func (consoleWriter) Write(text []byte) (int, error) {

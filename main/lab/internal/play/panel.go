@@ -15,13 +15,13 @@ type Panel struct {
 type Cell struct {
 	Literal string `json:"text,omitempty"` // content that is shown as is
 	*Text          // content that is translated
-	Tone    string `json:"tone,omitempty"` // ToneGood, ToneBad, or "" for no color
+	Tone    Tone   `json:"tone,omitempty"` // ToneGood, ToneBad, or "" for no color
 }
 
-// A Chart is a line chart. X and Y are the labels of its axes.
+// A Chart is a line chart.
 type Chart struct {
-	X      *Text    `json:"x"`
-	Y      *Text    `json:"y"`
+	XLabel *Text    `json:"x"`
+	YLabel *Text    `json:"y"`
 	Series []Series `json:"series"`
 }
 
@@ -31,8 +31,8 @@ type Series struct {
 	Points [][2]float64 `json:"points"`
 }
 
-// NewTable returns a panel with an empty table. The keys of its title, its note and its column
-// headers are keyPrefix followed by ".title", ".note", and "." plus the column's name.
+// NewTable returns a panel with an empty table. Its title, note and column headers are the
+// localized texts with the keys keyPrefix+".title", keyPrefix+".note" and keyPrefix+"."+column.
 func NewTable(keyPrefix string, columns ...string) Panel {
 	panel := Panel{Title: NewText(keyPrefix + ".title"), Note: NewText(keyPrefix + ".note")}
 	for _, column := range columns {

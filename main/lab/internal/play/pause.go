@@ -8,9 +8,10 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// This file implements how the engine and the simulated world take turns. A paused world waits in
-// [run.pause]. The engine sends it functions with [run.callInWorld], because the world's state may
-// only be touched from inside its synctest bubble, and lets it continue with [run.resume].
+// This file implements the handoff between the engine and the simulated world, which never run
+// concurrently. A paused world blocks in [run.pause]. The world's state may only be accessed from
+// inside its synctest bubble, so the engine sends functions to the world with [run.callInWorld].
+// [run.resume] ends the pause.
 
 // nextTick returns the first multiple of [tick] that is later than t.
 func nextTick(t time.Duration) time.Duration { return t.Truncate(tick) + tick }
@@ -18,7 +19,7 @@ func nextTick(t time.Duration) time.Duration { return t.Truncate(tick) + tick }
 // schedulePause makes the world pause at the given time. Any earlier pause cancels this request.
 func (r *run) schedulePause(at time.Duration) {
 	numPauses := r.numPauses
-	r.world.live.Hold(at, func() {
+	r.world.simControl.Hold(at, func() {
 		if r.numPauses == numPauses && !r.world.Failed() {
 			r.pause()
 		}
@@ -26,9 +27,10 @@ func (r *run) schedulePause(at time.Duration) {
 }
 
 // pauseIfNeeded is called for each event of the history. It schedules a pause right after the
-// event if the user has asked for one, or if the engine must update the verdict.
+// event if the user is single-stepping, if the event matches a cue (a breakpoint), or if the event
+// may change the verdict. It also updates r.goalReached and r.cueSeq.
 func (r *run) pauseIfNeeded(event *recordedEvent) {
-	userHasControl := r.numPauses > 0
+	userHasControl := r.numPauses > 0 // the first pause ends the automatic start-up
 	if userHasControl && r.setup.HasGoal && !r.goalReached {
 		r.goalReached = r.world.lab.GoalReached()
 	}
@@ -45,8 +47,8 @@ func (r *run) pauseIfNeeded(event *recordedEvent) {
 	}
 }
 
-// pauseBeforeExit keeps a world that has ended by itself, for example after a failed check,
-// available for inspection.
+// pauseBeforeExit pauses the world one last time when the simulation ends, for example after a
+// failed check, so that the user can still inspect the final state.
 func (r *run) pauseBeforeExit() {
 	if !r.isFinalPause {
 		r.isFinalPause = true
@@ -54,7 +56,8 @@ func (r *run) pauseBeforeExit() {
 	}
 }
 
-// pause serves the engine's requests until the engine resumes the world. It runs in the world.
+// pause serves the engine's requests until the engine resumes the world. It runs inside the
+// synctest bubble.
 func (r *run) pause() {
 	r.numPauses++
 	r.now = r.world.Now()
@@ -62,7 +65,7 @@ func (r *run) pause() {
 	for {
 		r.paused <- struct{}{}
 		request := <-r.requests
-		if request == nil {
+		if request == nil { // sent by resume
 			return
 		}
 		r.serveRequest(request)

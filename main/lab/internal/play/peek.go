@@ -3,11 +3,11 @@ package play
 import "reflect"
 
 // Peek reads a nested, possibly unexported field by reflection. For example,
-// Peek[int](server, "config", "Num") returns server.config.Num. The result is the zero value if the
-// path leads through a nil pointer.
+// Peek[int](server, "config", "Num") returns server.config.Num. The result is the zero value if
+// the path leads through a nil pointer.
 //
 // Peek lets the page show a server's real state without adding accessors to the reference
-// implementations. It takes no locks, so a server may only be read while the world is paused.
+// implementations. It takes no locks, so a server may only be read while the simulation is paused.
 func Peek[T any](root any, path ...string) T {
 	value := reflect.ValueOf(root)
 	for _, name := range path {
@@ -21,7 +21,8 @@ func Peek[T any](root any, path ...string) T {
 
 		value = value.FieldByName(name)
 		if value.CanAddr() {
-			// Going through the address lifts reflect's ban on reading unexported fields.
+			// Package reflect refuses to return unexported fields. A Value rebuilt from the
+			// field's address has no such restriction.
 			value = reflect.NewAt(value.Type(), value.Addr().UnsafePointer()).Elem()
 		}
 	}

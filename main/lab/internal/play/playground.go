@@ -14,13 +14,13 @@ import (
 // A Playground is the simulated world in which a lab runs, extended with hooks for the display.
 type Playground struct {
 	*sim.World
-	Setup *catalog.Setup // the initial configuration that the user has chosen
+	Setup *catalog.Setup // the initial configuration that the user chose
 	Delay time.Duration  // the message delay, or 0 if it is the lab's default
 
-	lab      Lab
-	live     sim.Live // controls the world from outside
-	cuts     cutSet   // the network faults that the user has started
-	recorder *recorder
+	lab        Lab      // the callbacks of the running lab
+	simControl sim.Live // pauses and inspects the simulation, and injects faults
+	cuts       cutSet   // the network faults that the user injected
+	recorder   *recorder
 }
 
 // OnAnyEvent is like [sim.World.OnEvent], but observer also receives display-only events. Such
@@ -43,7 +43,7 @@ func (p *Playground) Intercept(consume func(sim.Event) bool) { p.recorder.interc
 // [Playground.OnAnyEvent] and [Playground.Intercept].
 func (p *Playground) Show(node, text string, state any) {
 	event := sim.Event{
-		Seq:   max(0, p.recorder.historyLen-1), // shares the number of the latest real event
+		Seq:   max(0, p.recorder.historyLen-1), // same as the latest event of the history
 		At:    p.Now(),
 		Kind:  trace.Shown,
 		Node:  node,
@@ -54,7 +54,7 @@ func (p *Playground) Show(node, text string, state any) {
 }
 
 // IsCut reports whether a fault blocks all messages from one node to another.
-func (p *Playground) IsCut(from, to string) bool { return p.live.Cut(from, to) }
+func (p *Playground) IsCut(from, to string) bool { return p.simControl.Cut(from, to) }
 
 // IsRunning reports whether the named machine exists, is up, and is not paused.
 func (p *Playground) IsRunning(name string) bool {

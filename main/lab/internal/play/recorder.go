@@ -9,8 +9,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// maxMessageEvents limits the number of events about messages in one frame. Other events are never
-// dropped, because the page needs them to track the states of the nodes.
+// maxMessageEvents limits the number of events about messages in one update of the web page. Other
+// events are never dropped, because the page needs them to track the states of the nodes.
 const maxMessageEvents = 4000
 
 // A retention is a recorder's policy for events about messages.
@@ -24,8 +24,8 @@ const (
 // A recorder buffers the events of a run until they are sent to the page. It does not encode them
 // in advance, because most events of a replay are never sent.
 //
-// There are two kinds of events. Most belong to the deterministic history of the run. Events of the
-// kind [trace.Shown] are display-only.
+// There are two kinds of events. Most belong to the deterministic history of the run. Events of
+// the kind [trace.Shown] are display-only.
 type recorder struct {
 	retention           retention
 	buffer              []recordedEvent
@@ -38,10 +38,10 @@ type recorder struct {
 
 	inFlight map[callID][]sentMessage // the undelivered messages of each RPC
 
-	onHistoryEvent   func(*recordedEvent)
-	eventObservers   []func(sim.Event)     // see [Playground.OnAnyEvent]
-	messageObservers []func(*labrpc.Event) // see [Playground.OnSent]
-	intercept        func(sim.Event) bool  // see [Playground.Intercept]; may be nil
+	onHistoryEvent   func(*recordedEvent)  // called for each event that is not display-only
+	eventObservers   []func(sim.Event)     // called for each event
+	messageObservers []func(*labrpc.Event) // called for each message sent
+	intercept        func(sim.Event) bool  // optional; returns true to drop a display-only event
 }
 
 // A callID identifies an RPC.
@@ -66,7 +66,7 @@ func newRecorder(policy retention, onHistoryEvent func(*recordedEvent)) *recorde
 	}
 }
 
-// Event implements [sim.Recording].
+// Event implements [sim.Recording]. It records the event, unless r.intercept consumes it.
 func (r *recorder) Event(event *sim.Event, message *labrpc.Event) {
 	if event.Kind == trace.Shown && r.intercept != nil {
 		consumed := r.intercept(*event)
@@ -77,7 +77,7 @@ func (r *recorder) Event(event *sim.Event, message *labrpc.Event) {
 	r.add(event, message)
 }
 
-// Step implements [sim.Recording].
+// Step implements [sim.Recording]. The recorder has nothing to do between simulation steps.
 func (r *recorder) Step() {}
 
 // add buffers an event and notifies the observers. message is nil unless the event sends one.
@@ -119,6 +119,7 @@ func (r *recorder) trackMessage(event *recordedEvent) {
 	switch event.Kind {
 	case trace.KindSent, trace.KindReplied, trace.KindDuplicated:
 		event.isReply = event.Kind == trace.KindReplied
+		// A duplicate has the same direction as the call's most recent message.
 		if event.Kind == trace.KindDuplicated && len(messages) > 0 {
 			event.isReply = messages[len(messages)-1].isReply
 		}
@@ -164,7 +165,8 @@ func indexOfCopy(messages []sentMessage, copyNumber int) int {
 	})
 }
 
-// dropOldMessages applies the retention policy to the buffer.
+// dropOldMessages removes all but the latest maxMessageEvents message events from the buffer,
+// unless the policy is keepAllMessages.
 func (r *recorder) dropOldMessages() {
 	if r.retention == keepAllMessages {
 		return

@@ -23,10 +23,10 @@ const (
 	realTimeLimit = 10 * time.Second
 )
 
-// A run is one execution of a script in a simulated world.
+// A run is one execution of a script (a lab's setup and the user's actions) in a simulated world.
 //
-// The world runs on its own goroutines, inside a synctest bubble. It takes turns with the engine,
-// so the fields need no lock: the engine runs only while the world is paused. See pause.go.
+// The world runs on its own goroutines, inside a synctest bubble. The engine runs only while the
+// world is paused, so the fields need no lock. See pause.go.
 type run struct {
 	script
 	controls      []catalog.Control // the controls that the setup offers
@@ -54,10 +54,10 @@ type run struct {
 	hangReport        string // the simulator's explanation, if the world has hung
 	verdict           Verdict
 
-	// State for building frames.
-	scene            *Scene        // the most recently captured scene
-	unreportedOrders []trace.Order // linearizations that the next frame must contain
-	reportedActions  *actionCounts // as of the latest frame; nil forces resending the actions
+	// State for building frames, the updates sent to the web page.
+	scene             *Scene        // the most recently captured scene
+	newLinearizations []trace.Order // linearizations that the next frame must contain
+	reportedActions   *actionCounts // as of the latest frame; nil forces resending the actions
 }
 
 // startRun starts a run of the script. It returns at the first pause, when the user takes over.
@@ -89,14 +89,14 @@ func (r *run) simConfig(isStudentCode bool) sim.Config {
 		Limit:     r.lab.EndTime() + time.Second,
 		Patience:  realTimeLimit,
 		MayLeak:   true,
-		Learners:  isStudentCode,
-		Inspect:   isStudentCode,
+		Learners:  isStudentCode, // the code is written against the course's API
+		Inspect:   isStudentCode, // checks may read the servers' fields
 		Recording: r.recorder,
-		Last:      r.pauseBeforeExit,
+		Last:      r.pauseBeforeExit, // called when the simulation ends
 	}
 	if isStudentCode {
-		// Only in this mode does the simulator report deadlocks and survive a panic on any
-		// goroutine. No goroutine is actually stalled, because the lab requests no stalls.
+		// The simulator reports deadlocks and recovers from panics on any goroutine only if stalls
+		// (injected goroutine delays) are enabled. The playground never requests a stall.
 		config.Stalls = sim.LongStalls
 	}
 	if delay := cmp.Or(r.delay, r.lab.Delay); delay > 0 {
@@ -107,17 +107,17 @@ func (r *run) simConfig(isStudentCode bool) sim.Config {
 }
 
 // simulate runs the world until it ends or hangs.
-func (r *run) simulate(t *testing.T, config sim.Config, start Start) {
+func (r *run) simulate(t *testing.T, config sim.Config, start StartFunc) {
 	defer close(r.exited)
 	result := sim.Run(t, config, func(w *sim.World) {
 		r.world = &Playground{
-			World:    w,
-			Setup:    r.setup,
-			Delay:    r.delay,
-			live:     sim.Steer(w),
-			recorder: r.recorder,
+			World:      w,
+			Setup:      r.setup,
+			Delay:      r.delay,
+			simControl: sim.Steer(w),
+			recorder:   r.recorder,
 		}
-		r.world.live.Overlook(r.setup.IgnoredChecks...)
+		r.world.simControl.Overlook(r.setup.IgnoredChecks...)
 		r.world.lab = start(r.world)
 		r.schedulePause(max(r.setup.StartTime, nextTick(w.Now())))
 		w.Sleep(config.Limit)
@@ -129,13 +129,13 @@ func (r *run) simulate(t *testing.T, config sim.Config, start Start) {
 func (r *run) close() {
 	r.callInWorld(func() {
 		r.isFinalPause = true
-		r.world.live.Stop()
+		r.world.simControl.Stop()
 	})
 	r.resume()
 	<-r.exited
 }
 
-// An advanceMode tells [run.advance] whether to stop before its deadline.
+// An advanceMode tells [run.advance] whether to stop at the next event or only at the deadline.
 type advanceMode int
 
 const (
@@ -196,7 +196,8 @@ func (r *run) nextAction() *Action {
 	return &r.actions[r.numPerformed]
 }
 
-// performDueActions performs the actions whose time has come. It must be called in the world.
+// performDueActions performs the pending actions scheduled at or before r.now. It must be called
+// through [run.callInWorld].
 func (r *run) performDueActions() *Text {
 	for _, action := range r.actions[r.numPerformed:] {
 		if action.At > r.now {
@@ -213,7 +214,7 @@ func (r *run) performDueActions() *Text {
 }
 
 // validate normalizes the action, and returns the reason why it is impossible right now, or nil.
-// It must be called in the world.
+// It must be called through [run.callInWorld].
 func (r *run) validate(action *Action) *Text {
 	control, err := action.normalize(r.controls)
 	if err != nil {
@@ -225,6 +226,6 @@ func (r *run) validate(action *Action) *Text {
 // digest returns a hash of the history so far, or "" if the world has exited.
 func (r *run) digest() string {
 	var digest string
-	r.callInWorld(func() { digest = r.world.live.Digest() })
+	r.callInWorld(func() { digest = r.world.simControl.Digest() })
 	return digest
 }

@@ -12,11 +12,12 @@ import (
 // Standard output is not always usable, because the user's code may write to it.
 const ReplyFileEnv = "LAB_PLAY_REPLIES"
 
-// maxRequestBytes leaves room for the largest case file, although JSON escaping can turn one byte
-// into six.
+// maxRequestBytes limits the size of a command. The largest saved session must fit even if JSON
+// escaping turns each of its bytes into six.
 const maxRequestBytes = 8 * MaxCaseBytes
 
-// Main serves commands from the web page or from standard input. It does not return.
+// Main is the entry point of a playground program. It serves commands from the web page or from
+// standard input. It does not return.
 func Main(engine Engine) {
 	engine.Mutant = os.Getenv(catalog.MutantEnvVar)
 
@@ -41,14 +42,15 @@ func (e *Engine) Serve(request []byte) []byte {
 
 	reply := e.Do(command)
 	encoded, err := json.Marshal(reply)
-	if err != nil { // Lab.Extra may return a value that cannot be encoded
+	if err != nil { // Lab.DrawingData may return a value that cannot be encoded
 		return encodeError(errBadCommand(err.Error()))
 	}
 	if reply.Frame == nil || reply.Events == nil {
 		return encoded
 	}
 
-	// Splice the events in by hand. As a json.RawMessage, Marshal would parse them all again.
+	// The events are already encoded, so append them to the object directly. If they were a
+	// json.RawMessage field, json.Marshal would waste time validating them.
 	encoded = encoded[:len(encoded)-len("}")]
 	encoded = append(encoded, `,"events":`...)
 	encoded = append(encoded, reply.Events...)

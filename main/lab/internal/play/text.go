@@ -29,7 +29,7 @@ func NewText(key string, args ...any) *Text {
 	return t
 }
 
-// Error returns the text in English.
+// Error returns the text in English, the default language.
 func (t *Text) Error() string { return t.In("") }
 
 // In returns the text in lang, with the placeholders filled in.
@@ -41,16 +41,17 @@ func (t *Text) In(lang words.Language) string {
 	return catalog.Texts().Say(lang, t.Key, args...)
 }
 
-// The maximum number of characters of untrusted text that an error message repeats.
+// The maximum number of characters of untrusted text that an error message quotes.
 const (
-	maxInputExcerpt = 60  // for a name that the user has supplied
+	maxInputExcerpt = 60  // for a name that the user supplied
 	maxErrorExcerpt = 200 // for the error message of a parser
 )
 
-// excerpt makes user input safe to repeat in an error message.
+// excerpt truncates user input and makes it printable, for use in an error message.
 func excerpt(input string) string { return truncate(input, maxInputExcerpt) }
 
-// truncate shortens text to maxRunes characters and an ellipsis, and makes it printable.
+// truncate shortens text to maxRunes characters, adding an ellipsis if it was longer. It also
+// replaces unprintable characters.
 func truncate(text string, maxRunes int) string {
 	if runes := []rune(text); len(runes) > maxRunes {
 		text = string(runes[:maxRunes]) + "…"

@@ -13,7 +13,7 @@ type validator struct {
 	world      *Playground
 	nodes      []string        // names of all nodes
 	messages   []labrpc.Event  // all messages in flight
-	isInFlight map[string]bool // the set of the IDs of messages
+	isInFlight map[string]bool // keyed by message ID
 }
 
 func (p *Playground) newValidator() *validator {
@@ -30,8 +30,9 @@ func (p *Playground) newValidator() *validator {
 	}
 }
 
-// allowedOps returns the names of the controls that can currently be applied to one node or
-// message. target selects between the two, and action identifies the node or message.
+// allowedOps returns the names of the controls (operations such as "crash") that can currently be
+// applied to one node or message. target is [catalog.Node] or [catalog.Message], and action.Node
+// or action.Message identifies the object. action.Op is ignored.
 func (v *validator) allowedOps(controls []catalog.Control, target catalog.Target,
 	action Action) []string {
 	ops := []string{} // encoded as [] rather than null
@@ -46,7 +47,7 @@ func (v *validator) allowedOps(controls []catalog.Control, target catalog.Target
 }
 
 // validate returns the reason why an action of the given control is impossible, or nil. If
-// action.Arg is nil, the arguments are not checked.
+// action.Args is nil, the arguments are not checked.
 func (v *validator) validate(control *catalog.Control, action Action) *Text {
 	for _, name := range referencedNodes(control, action) {
 		if !slices.Contains(v.nodes, name) {
@@ -72,7 +73,7 @@ func referencedNodes(control *catalog.Control, action Action) []string {
 		names = append(names, action.Node)
 	}
 	for _, field := range control.Fields {
-		if field.Kind == catalog.OneNode && action.Arg != nil {
+		if field.Kind == catalog.OneNode && action.Args != nil {
 			names = append(names, action.Text(field.Name))
 		}
 		names = append(names, action.Nodes(field.Name)...)
@@ -85,7 +86,7 @@ func referencedNodes(control *catalog.Control, action Action) []string {
 func (v *validator) hasEffect(action Action) bool {
 	machine := v.world.Machine(action.Node) // nil if the node is not a machine
 	isUp := machine != nil && machine.Up()
-	cuts := &v.world.cuts
+	cuts := &v.world.cuts // the active network faults
 
 	switch action.Op {
 	case "crash":

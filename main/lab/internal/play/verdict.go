@@ -8,28 +8,32 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// The values of [Verdict.State]. Any state other than VerdictOK ends the run.
+// A VerdictState classifies the outcome of a run.
+type VerdictState string
+
+// The states of a verdict. Any state other than VerdictOK ends the run.
 const (
-	VerdictOK      = "ok"     // no check has failed so far
-	VerdictBroken  = "broken" // a check has failed
-	VerdictWon     = "won"    // the user has solved the challenge
-	VerdictAtLimit = "full"   // the run has become too long to continue or to check
+	VerdictOK      VerdictState = "ok"     // no check has failed so far
+	VerdictBroken  VerdictState = "broken" // a check has failed
+	VerdictWon     VerdictState = "won"    // the user has solved the challenge
+	VerdictAtLimit VerdictState = "full"   // the run has become too long to continue or to check
 )
 
 // A Verdict is the outcome of a run so far.
 type Verdict struct {
-	State string        `json:"state"`
+	State VerdictState  `json:"state"`
 	Check string        `json:"check,omitempty"` // name of the failed check
 	Paper string        `json:"paper,omitempty"` // the section of a paper that states the rule
 	Text  string        `json:"text,omitempty"`  // description of the failure
-	Code  string        `json:"code,omitempty"`  // the lines of the user's code that caused it
+	Code  string        `json:"code,omitempty"`  // the source lines that caused the failure
 	At    time.Duration `json:"at,omitempty"`    // virtual time of the decision
 	Seq   int           `json:"seq,omitempty"`   // sequence number of the deciding event
 }
 
-// updateVerdict evaluates the checks, the goal and the limits. The world must not be running.
+// updateVerdict ends the run if a check failed, the challenge's goal was reached, or the run hit
+// its limit on time or events. The simulation must be paused or have exited.
 func (r *run) updateVerdict() {
-	if r.hasExited() { // the world only exits on its own if it hangs
+	if r.hasExited() { // the simulator exits early only if the simulated code hangs
 		r.setVerdict(Verdict{State: VerdictBroken, Check: sim.TimeGoesOn, Text: r.hangReport})
 		return
 	}
@@ -37,7 +41,7 @@ func (r *run) updateVerdict() {
 		r.checkLinearizability()
 	}
 	r.callInWorld(func() {
-		if violation := r.world.live.Violation(); violation != nil {
+		if violation := r.world.simControl.Violation(); violation != nil {
 			r.setVerdict(verdictFor(violation))
 		} else if r.goalReached {
 			r.setVerdict(Verdict{State: VerdictWon})
@@ -52,14 +56,16 @@ func (r *run) updateVerdict() {
 // linearizability check.
 func (r *run) hasUncheckedReturns() bool { return r.numReturnsChecked < r.recorder.numReturns }
 
-// checkLinearizability checks the clients' operations so far, and sets the verdict on failure.
+// checkLinearizability checks the clients' operations so far, and saves their linearizations for
+// the web page. A failure sets the verdict, unless the simulation already ended for another
+// reason.
 func (r *run) checkLinearizability() {
 	r.numReturnsChecked = r.recorder.numReturns
-	failure, orders := r.world.live.Linearize(realTimeLimit)
-	r.unreportedOrders = orders
+	failure, orders := r.world.simControl.Linearize(realTimeLimit)
+	r.newLinearizations = orders
 
 	if strings.HasPrefix(failure, "undecided") {
-		// The checker has timed out on too many concurrent operations, which is not a bug.
+		// The checker timed out on too many concurrent operations, which is not a bug.
 		r.setVerdict(Verdict{State: VerdictAtLimit, Text: failure})
 	} else if failure != "" && !r.isFinalPause {
 		r.setVerdict(Verdict{State: VerdictBroken, Check: sim.CheckLinearizable.Name,
@@ -79,10 +85,11 @@ func verdictFor(violation *sim.Violation) Verdict {
 		Seq:   violation.Seq,
 	}
 
-	// A client that receives a wrong answer fails its check before the answer's arrival is
-	// recorded. The violation then points at an older event, so let setVerdict choose the latest.
-	events := violation.Last
-	if len(events) > 0 && events[len(events)-1].At < violation.At {
+	// A client checks a reply before the reply's arrival is recorded. If that check fails,
+	// violation.Seq refers to an older, unrelated event. Clear Seq, so that setVerdict uses the
+	// latest event.
+	recentEvents := violation.Last
+	if len(recentEvents) > 0 && recentEvents[len(recentEvents)-1].At < violation.At {
 		verdict.Seq = 0
 	}
 	return verdict

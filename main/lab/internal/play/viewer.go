@@ -9,8 +9,8 @@ import (
 	"6.824/labrpc/labtest/words"
 )
 
-// renderViewer returns the trace viewer's HTML page for the open run. The recorder does not keep
-// events that it has sent to the page, so the run is replayed first.
+// renderViewer returns the trace viewer's HTML page for the open run. The recorder discards events
+// once they are sent to the browser, so renderViewer replays the run to record them all again.
 func (e *Engine) renderViewer(lang words.Language) Reply {
 	endTime := e.run.save().endTime
 	err := e.replay(e.run.script, endTime, keepAllMessages)
@@ -21,8 +21,9 @@ func (e *Engine) renderViewer(lang words.Language) Reply {
 	e.run.recorder.retention = keepRecentMessages
 
 	var page strings.Builder
-	htmlFormat := viewer.Formats[0]
-	if err := htmlFormat.In(lang).Write(&page, recording, 0); err != nil {
+	htmlFormat, _ := viewer.FormatNamed("html") // this format always exists
+	const defaultEventLimit = 0
+	if err := htmlFormat.In(lang).Write(&page, recording, defaultEventLimit); err != nil {
 		return Reply{Error: errBadCommand(err.Error())}
 	}
 	return Reply{Page: page.String()}
@@ -33,9 +34,9 @@ func (r *run) takeTrace() *trace.Trace {
 	events := r.recorder.takeEvents()
 	recording := &trace.Trace{
 		Header:   r.traceHeader(),
-		Contents: map[int]json.RawMessage{},
+		Contents: map[int]json.RawMessage{}, // message bodies by sequence number
 		Story:    r.describeEvents(events),
-		Orders:   r.unreportedOrders,
+		Orders:   r.newLinearizations,
 		Footer: &trace.Footer{
 			Digest: r.digest(),
 			OK:     r.verdict.Check == "",
@@ -47,7 +48,8 @@ func (r *run) takeTrace() *trace.Trace {
 		},
 	}
 
-	firstVisible := len(events) - viewer.MostEvents // the viewer shows only the latest events
+	// The viewer shows only the latest events, so older message bodies need not be encoded.
+	firstVisible := len(events) - viewer.MostEvents
 	for i := range events {
 		event := &events[i]
 		recording.Events = append(recording.Events, event.traceEvent())
@@ -63,5 +65,10 @@ func (r *run) takeTrace() *trace.Trace {
 
 // traceHeader identifies the run for the trace viewer.
 func (r *run) traceHeader() trace.Header {
-	return trace.Header{Version: trace.Version, Suite: r.lab.ID, Scenario: r.setup.ID, Seed: r.seed}
+	return trace.Header{
+		Version:  trace.Version,
+		Suite:    r.lab.ID,
+		Scenario: r.setup.ID,
+		Seed:     r.seed,
+	}
 }

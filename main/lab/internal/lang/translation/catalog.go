@@ -40,12 +40,14 @@ func findFiles(tree fs.FS, ext string) ([]string, error) {
 }
 
 // StampCatalog takes the contents of a catalog file and returns them with up-to-date stamps. A
-// stamp stands next to the key of each text, and consists of a hash of the English followed by a
-// hash of the Chinese. The old stamp therefore reveals which language has been edited.
+// stamp follows the key of each text on the same line, and consists of a hash of the English
+// followed by a hash of the Chinese. The old stamp therefore reveals which language has been
+// edited.
 //
 // If only the English of a text has changed, StampCatalog rejects the text unless
-// translationStillValid is set. It also rejects a text that lacks a language, or whose languages
-// have different placeholders. Rejected texts keep their old stamps, and the error lists them all.
+// translationStillValid is set. It also rejects a text that is missing in one language, or whose
+// two versions have different placeholders. Rejected texts keep their old stamps, and the error
+// lists them all.
 func StampCatalog(contents string, translationStillValid bool) (string, error) {
 	catalog := words.Catalog{}
 	if err := catalog.Add(contents); err != nil {

@@ -36,8 +36,8 @@ var englishProse = regexp.MustCompile(`\b[a-z]+ [a-z]+ [a-z]+\b`)
 func (d *Document) checkTranslation(english passage, chinese string) error {
 	var want, got []string
 	if d.isPlainText {
-		// Translations of plain text are stored in a Markdown file, too. Each must be a single
-		// paragraph, or Load would not read it back whole.
+		// The translation file is parsed as Markdown even if the English is plain text. Load reads
+		// one block per passage, so the translation must be a single paragraph.
 		want = []string{ast.KindParagraph.String()}
 		for _, block := range Split([]byte(chinese)) {
 			got = append(got, block.Node.Kind().String())
@@ -47,7 +47,8 @@ func (d *Document) checkTranslation(english passage, chinese string) error {
 		got = structureOf(chinese)
 	}
 
-	subject := fmt.Sprintf("%s:%d: the translation of %s", d.name, english.line, hash(english.text))
+	subject := fmt.Sprintf("%s:%d: the translation of %s", d.name, english.line,
+		hash(english.text))
 	if !slices.Equal(want, got) {
 		return fmt.Errorf("%s lacks %q, and adds %q",
 			subject, subtract(want, got), subtract(got, want))
@@ -58,6 +59,7 @@ func (d *Document) checkTranslation(english passage, chinese string) error {
 	return nil
 }
 
+// isHan reports whether r is a Chinese character.
 func isHan(r rune) bool { return unicode.Is(unicode.Han, r) }
 
 // subtract returns the multiset difference of a and b: each item of b cancels one equal item of a.

@@ -37,8 +37,8 @@ func (c comment) isDirectlyBelow(previous comment, code string) bool {
 	return code[previous.end:c.start] == "\n"+c.linePrefix
 }
 
-// wrap breaks text into lines that fit in the place of the comment. It starts every line but the
-// first with indentation and slashes.
+// wrap word-wraps text, which will replace the comment's text. Every line but the first starts
+// with the comment's indentation and "//". A comment that follows code stays on one line.
 func (c comment) wrap(text string) string {
 	const lineWidth, tabWidth = 100, 4
 	if c.followsCode() {

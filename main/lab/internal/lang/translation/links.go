@@ -23,7 +23,7 @@ func mapLinks(markdown string, replace func(target string) string) string {
 //
 //   - run.md becomes run.zh.md, if that file exists in tree.
 //   - #install becomes README.md#install, because translated headings have different anchors.
-//   - README.md stays, because the translation would otherwise link to itself.
+//   - README.md is unchanged, because the translation would otherwise link to itself.
 func chineseLinks(markdown, document string, tree fs.FS) string {
 	dir, base := path.Split(document)
 	return mapLinks(markdown, func(target string) string {
@@ -41,7 +41,8 @@ func chineseLinks(markdown, document string, tree fs.FS) string {
 	})
 }
 
-// englishLinks is the inverse of [chineseLinks].
+// englishLinks is the inverse of [chineseLinks]: it restores the link targets of the named English
+// document.
 func englishLinks(markdown, document string) string {
 	return mapLinks(markdown, func(target string) string {
 		if heading, ok := strings.CutPrefix(target, path.Base(document)+"#"); ok {

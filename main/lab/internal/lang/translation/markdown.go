@@ -68,8 +68,8 @@ func (b Block) isProse() bool {
 }
 
 // structureOf returns a sorted list of the Markdown elements that a translation must preserve:
-// blocks, list items, table cells, code, links and bold text. For "Run `lab`, see [here](a.md)."
-// the list is "Paragraph", "`lab`", "link to a.md".
+// blocks, list items, table cells, code, links, images, HTML tags and bold text. For "Run `lab`,
+// see [here](a.md)." the list is "Paragraph", "`lab`", "link to a.md".
 func structureOf(markdown string) []string {
 	source := []byte(markdown)
 	var elements []string
@@ -85,8 +85,8 @@ func structureOf(markdown string) []string {
 	return elements
 }
 
-// describeNode returns the entries that a single node contributes to [structureOf]. Translators see
-// these entries in error messages.
+// describeNode returns the entries that a single node contributes to [structureOf]. Translators
+// see these entries in error messages.
 func describeNode(node ast.Node, source []byte) []string {
 	switch node := node.(type) {
 	case *ast.Document, *ast.Text, *ast.TextBlock, *ast.String:
@@ -115,7 +115,7 @@ func describeNode(node ast.Node, source []byte) []string {
 	case *ast.HTMLBlock:
 		var tags []string
 		for _, tag := range htmlTag.FindAllString(string(node.Lines().Value(source)), -1) {
-			tags = append(tags, strings.Fields(tag)[0]) // attributes may be translated
+			tags = append(tags, strings.Fields(tag)[0]) // drop attributes, which may be translated
 		}
 		return tags
 	default:

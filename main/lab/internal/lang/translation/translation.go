@@ -1,9 +1,9 @@
 // Package translation keeps the project's Chinese texts in sync with the English originals. It
 // handles two kinds of files: catalogs of short texts (see package words), and documents.
 //
-// A document is a Markdown file, a hints file, or the comments of a skeleton's Go file. Its
-// translation is stored in the same directory, for example as README.zh.md, hints.zh.txt or
-// raft.zh.go.txt.
+// A document is a Markdown file, a hints.txt file (explanations of failed checks), or the comments
+// in a lab's starter code. Its translation is stored in the same directory, for example as
+// README.zh.md, hints.zh.txt or raft.zh.go.txt.
 //
 // The unit of translation is a passage, such as a paragraph or a heading. In the translated file,
 // each passage follows an HTML comment with the hash of the English passage. Editing the English

@@ -62,7 +62,8 @@ func (d *Document) Import(sheet string) error {
 	return errors.Join(errs...)
 }
 
-// addTranslation validates and stores the translation of the passage with the given hash.
+// addTranslation validates and stores the translation of the passage with the given hash. It first
+// restores the link targets that the worksheet replaced by numbers.
 func (d *Document) addTranslation(passageHash, chinese string) error {
 	i := slices.IndexFunc(d.passages, func(p passage) bool {
 		return p.isProse && hash(p.text) == passageHash

@@ -9,10 +9,11 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// Check verifies that every message key in the source code has exactly one valid translation, and
-// that the catalogs have no unused entries. The error lists all problems.
+// Check verifies that every message key (an English format string or label) in the source code has
+// exactly one valid translation, and that the catalogs have no unused entries. The error lists all
+// problems.
 func (p *Project) Check() error {
-	errs := p.checkSourceKeys(nil)
+	errs := p.checkSourceKeys(nil) // source files that no catalog covers
 	for _, c := range p.catalogs {
 		errs = append(errs, p.checkCatalog(c))
 	}
@@ -35,7 +36,7 @@ func (p *Project) checkCatalog(c *catalog) error {
 func (p *Project) checkSourceKeys(owner *catalog) []error {
 	var errs []error
 	for _, key := range p.keys {
-		isConstant := key.Text != ""
+		isConstant := key.Text != "" // the text of a non-constant format is unknown
 		if isConstant && !p.needsTranslation(key.Text) {
 			continue
 		}
@@ -57,7 +58,7 @@ func (p *Project) checkSourceKeys(owner *catalog) []error {
 // checkEntry returns an error if the entry conflicts with another entry, is unused, or has the
 // wrong format arguments.
 func (p *Project) checkEntry(e entry) error {
-	if other := p.chinese[e.key]; other != e.chinese {
+	if other := p.translations[e.key]; other != e.chinese {
 		return fmt.Errorf("has two translations, %q and %q", e.chinese, other)
 	}
 	if !p.isUsed[e.key] && !e.isComputed() {
@@ -71,8 +72,8 @@ func (p *Project) checkEntry(e entry) error {
 func checkArguments(e entry) error {
 	message := sampleMessage(e.key)
 
-	// Arguments are stored as values of package contract. So %T would print the wrong type, and a
-	// width given as * would not find its integer.
+	// A message wraps each of its arguments in a type of package contract. The verb %T would print
+	// that wrapper type, and a "*" width would fail because its argument is no longer an int.
 	english := message.String()
 	printsType := strings.Contains(english, "contract.") && !strings.Contains(e.key, "contract.")
 	if hasFormatError(english) || printsType {

@@ -18,25 +18,27 @@ const Dir = "main/lab/internal/lang/zh"
 
 // Special comments in a catalog.
 const (
-	// sourcesPrefix starts a header line that lists the source directories that the catalog covers.
+	// sourcesPrefix starts a header line that lists the source directories that the catalog
+	// covers.
 	sourcesPrefix = "# Sources: "
 	// locationPrefix starts a comment that gives the file and line in which a key is used.
 	locationPrefix = "#:"
-	// computedFlag marks an entry whose key is computed at run time. Such an entry is kept although
-	// a search of the source code does not find its key.
+	// computedFlag marks an entry whose key is computed at run time. Such an entry is kept
+	// although a search of the source code does not find its key.
 	computedFlag = "#, computed"
 )
 
 // A Project holds the translation catalogs of a repository and the message keys (English texts)
 // that its source code uses. Its methods help to keep the two in sync.
 type Project struct {
-	catalogs []*catalog
-	chinese  contract.Translation // the entries of all catalogs
-	keys     []keys.Key           // every use of a key, in source order
-	isUsed   map[string]bool      // the set of texts in keys
+	catalogs     []*catalog
+	translations contract.Translation // the entries of all catalogs
+	keys         []keys.Key           // every use of a key, in source order
+	isUsed       map[string]bool      // whether a key's text occurs in the source code
 }
 
-// Open reads the catalogs of the repository in tree, and searches its source code for message keys.
+// Open reads the catalogs of the repository in tree, and searches its source code for message
+// keys.
 func Open(tree fs.FS) (*Project, error) {
 	dir, err := fs.Sub(tree, Dir)
 	if err != nil {
@@ -56,15 +58,16 @@ func Open(tree fs.FS) (*Project, error) {
 		isUsed[key.Text] = true
 	}
 	return &Project{
-		catalogs: catalogs,
-		chinese:  mergeCatalogs(catalogs),
-		keys:     sourceKeys,
-		isUsed:   isUsed,
+		catalogs:     catalogs,
+		translations: mergeCatalogs(catalogs),
+		keys:         sourceKeys,
+		isUsed:       isUsed,
 	}, nil
 }
 
-// catalogForSource returns the catalog that lists the closest parent directory of a source file, or
-// nil if no catalog covers the file.
+// catalogForSource returns the catalog responsible for a source file, or nil if there is none. If
+// the headers of several catalogs list an ancestor directory of the file, the deepest directory
+// wins.
 func (p *Project) catalogForSource(file string) *catalog {
 	for dir := path.Dir(file); dir != "."; dir = path.Dir(dir) {
 		for _, c := range p.catalogs {
@@ -96,13 +99,14 @@ func (p *Project) findCatalog(file string) (*catalog, error) {
 
 var (
 	formatVerb  = regexp.MustCompile(`%[-+# 0-9.*\[\]]*[a-zA-Z%]`) // such as %v or %-8.2f
-	englishWord = regexp.MustCompile(`[a-zA-Z]{2}`)
+	englishWord = regexp.MustCompile(`[a-zA-Z]{2}`)                // two consecutive letters
 )
 
 // needsTranslation reports whether key contains words and no catalog translates it. A key such as
 // "%s: %d" needs no translation.
 func (p *Project) needsTranslation(key string) bool {
-	return p.chinese[key] == "" && englishWord.MatchString(formatVerb.ReplaceAllString(key, " "))
+	return p.translations[key] == "" &&
+		englishWord.MatchString(formatVerb.ReplaceAllString(key, " "))
 }
 
 // Missing returns, in PO format, the entries that must be added to the named catalog. Each entry
@@ -167,4 +171,5 @@ func (p *Project) Tidy(file string) (string, error) {
 
 func isLocationComment(comment string) bool { return strings.HasPrefix(comment, locationPrefix) }
 
+// isComputed reports whether the entry is marked with [computedFlag].
 func (e entry) isComputed() bool { return slices.Contains(e.comments, computedFlag) }

@@ -43,7 +43,8 @@ var loadChinese = sync.OnceValue(func() contract.Translation {
 var fullWidthSeparators = map[string]string{", ": "，", "; ": "；", ": ": "：", ";\n": "；\n"}
 
 // addListFormats adds translations for the formats that [contract.Join] generates at run time, so
-// that Chinese lists get full-width punctuation. Each separator and list length has its own format.
+// that Chinese lists get full-width punctuation. Join generates a different format for each
+// separator and number of items, so all combinations are added.
 func addListFormats(table contract.Translation) {
 	const maxItems = 12 // longer lists keep the English separator
 	for english, chinese := range fullWidthSeparators {
@@ -77,13 +78,13 @@ func readCatalogs(dir fs.FS) ([]*catalog, error) {
 
 // mergeCatalogs combines catalogs into one table. It skips entries with an empty translation.
 func mergeCatalogs(catalogs []*catalog) contract.Translation {
-	t := contract.Translation{}
+	table := contract.Translation{}
 	for _, c := range catalogs {
 		for _, e := range c.entries {
 			if e.chinese != "" {
-				t[e.key] = e.chinese
+				table[e.key] = e.chinese
 			}
 		}
 	}
-	return t
+	return table
 }

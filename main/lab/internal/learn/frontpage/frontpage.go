@@ -20,6 +20,7 @@ import (
 //go:embed page
 var files embed.FS
 
+// texts holds the English and Chinese texts of both pages.
 var texts = words.MustLoad(files, "page/*.words")
 
 // pageData is the input of the templates in page/page.html.
@@ -43,8 +44,8 @@ func RenderPlaceholder(lang words.Language, status site.Status) ([]byte, error) 
 }
 
 // render executes the named template. Texts are written directly into the HTML, so the page is
-// readable without JavaScript. The script at the end of the page receives the same texts in both
-// languages, so that the reader can switch.
+// readable without JavaScript. The script at the end of the page receives every text that the
+// template used, in both languages, so that the reader can switch languages.
 func render(name string, data pageData) ([]byte, error) {
 	allTexts := catalog.Texts()
 	maps.Copy(allTexts, texts)
@@ -59,7 +60,7 @@ func render(name string, data pageData) ([]byte, error) {
 
 	funcs := template.FuncMap{
 		"text":    localize,
-		"model":   words.ModelMade,
+		"model":   words.ModelMade, // the notice that a text is machine-translated
 		"tour":    tourPath,
 		"name":    func() string { return playpage.SiteName },
 		"table":   func() string { return TablePath },

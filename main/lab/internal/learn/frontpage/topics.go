@@ -16,7 +16,8 @@ type topic struct {
 	HasTable bool           // whether to link to the table of protocols
 }
 
-// topics is ordered by decreasing trust: from a single trusted coordinator to untrusted peers.
+// topics is the learning path. It goes from systems with one trusted coordinator to systems whose
+// nodes do not trust each other.
 var topics = []topic{
 	{
 		ID:      "mr",
@@ -70,7 +71,8 @@ var topics = []topic{
 	},
 }
 
-// otherTours belong to no topic. The website includes them because assignments link to them.
+// otherTours lists the tours that are not part of any topic. The website includes them because
+// assignments link to them.
 var otherTours = []string{"kvsrv", "lock", "rsm", "kvraft1", "shardkv1"}
 
 // TablePath is the path of the page that compares the agreement protocols.

@@ -14,8 +14,8 @@ import (
 
 // requireEmpty returns an error unless dir is an empty directory or does not exist.
 func requireEmpty(dir string) error {
-	// Files are written with filepath.Join, which resolves "" and "missing/.." to the working
-	// directory. Clean makes this check look at the same directory.
+	// The caller later builds paths with filepath.Join, which resolves "" and "missing/.." to the
+	// working directory. Clean the path here too, so that the same directory is checked.
 	dir = filepath.Clean(dir)
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -41,8 +41,8 @@ func writeFiles(dir string, files bundle.Files) error {
 	return nil
 }
 
-// updateFiles applies the difference between oldFiles and newFiles to dir. It does not touch files
-// that are unchanged or that are in neither set.
+// updateFiles changes dir from oldFiles to newFiles: it writes new and changed files, and deletes
+// removed files. It does not touch files that are unchanged or that are in neither set.
 func updateFiles(dir string, oldFiles, newFiles bundle.Files) error {
 	changed := maps.Clone(newFiles)
 	for name, oldText := range oldFiles {

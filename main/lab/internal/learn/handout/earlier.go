@@ -104,8 +104,9 @@ func (e *EarlierSolutions) readPrerequisites(lab, targetDir string) error {
 }
 
 // CopyTo copies the solutions into the module at targetDir, and makes that module import them
-// instead of our reference solutions. If this would overwrite edits that the student made to an
-// existing copy, CopyTo returns an error and changes nothing.
+// instead of our reference solutions. It also adds the source's requirements to the target's
+// go.mod. If this would overwrite edits that the student made to an existing copy, CopyTo returns
+// an error and changes nothing.
 func (e *EarlierSolutions) CopyTo(targetDir string) error {
 	importPrefix := course.ModulePath(targetDir) + "/" + course.EarlierLabsDir + "/"
 
@@ -164,9 +165,10 @@ func (e *EarlierSolutions) relocate(lab, importPrefix string) bundle.Files {
 	})
 }
 
-// resolveConflict decides what happens if the target already has different code for lab. An edited
-// copy is an error. A copy that may be newer than the incoming code is added to e.Kept, and lab is
-// removed from the solutions to copy.
+// resolveConflict handles the case that the target's existing copy of lab differs from the
+// incoming code. It returns an error if the student edited the copy. If the copy may be newer than
+// the incoming code, it adds the copy's directory to e.SkippedDirs and removes lab from
+// e.solutions.
 func (e *EarlierSolutions) resolveConflict(lab string, existing *solutionCopy,
 	incoming bundle.Files) error {
 	if len(existing.files) == 0 || isSameCode(existing.files, incoming) {
@@ -177,6 +179,8 @@ func (e *EarlierSolutions) resolveConflict(lab string, existing *solutionCopy,
 			"the original too, or delete that folder", existing.dir)
 	}
 
+	// Overwriting is safe if the copy came from the same source. It is also safe if the source is
+	// the module in which the lab was solved, unless the copy has edits from a third module.
 	previous := existing.readOrigin()
 	isSameSource := previous.modulePath == e.sourcePath
 	isUpToDateOriginal := lab == e.sourceLab && !previous.hasEdits
@@ -206,9 +210,10 @@ func redirectModuleImports(moduleDir string, redirects []string, hasOwnControlle
 	}
 	newFiles := replaceInGoFiles(oldFiles, redirects)
 
-	// The shardkv test also starts a shard controller. Our controller always runs on our Raft, so
-	// the test's imports change only if the controller is the student's. RunCourseMixed allows the
-	// controller and the store to use different Rafts.
+	// readCode omits tests, but the shardkv test needs changes too, because it starts a shard
+	// controller. The reference controller always runs on the reference Raft, so the test's
+	// imports change only if the controller is the student's. The test must call RunCourseMixed,
+	// which allows the controller and the store to use different Rafts.
 	const shardTest = "shardkv_test.go"
 	if code, err := os.ReadFile(filepath.Join(moduleDir, shardTest)); err == nil {
 		replacements := []string{".RunCourse(", ".RunCourseMixed("}

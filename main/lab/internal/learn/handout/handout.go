@@ -1,6 +1,6 @@
-// Package handout writes the files that a teacher gives to students: the skeleton of one lab, and
-// a reduced copy of this module, called the library, that tests and grades the lab but does not
-// contain its solution.
+// Package handout writes the files that a teacher gives to students: the skeleton (starter code)
+// of one lab, and a reduced copy of this module, called the library, that tests and grades the lab
+// but does not contain its solution.
 //
 // The library contains the lab command, the simulator and the hints. From all other packages it
 // takes only the declarations that the test suite and the skeleton need. Copying whole packages or
@@ -33,6 +33,8 @@ const studentDir = "work"
 
 // Write writes the handout for one of [Labs] to dir, which must be new or empty. root is the
 // source tree to copy from, and lang is the language of the student's module.
+//
+// The handout consists of the library, the student's module, READMEs and Git configuration files.
 func Write(ctx context.Context, root, lab, dir string, lang words.Language) (err error) {
 	if err := requireEmpty(dir); err != nil {
 		return err
@@ -60,6 +62,7 @@ func Write(ctx context.Context, root, lab, dir string, lang words.Language) (err
 	if err := skeleton.WriteIn(lang, lab, moduleDir, libraryDir, SolvedLabs(lab)...); err != nil {
 		return err
 	}
+	// The student's module gets its own copy of the library, so that it works outside the handout.
 	if err := installLibrary(moduleDir, library); err != nil {
 		return err
 	}

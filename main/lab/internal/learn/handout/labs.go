@@ -28,6 +28,7 @@ type labSpec struct {
 	playgroundDirs []string
 }
 
+// raftSpec is shared by the 2022 and 2025 versions of the Raft lab, "raft" and "raft1".
 var raftSpec = labSpec{
 	suite:          "6.824/raft/rafttest",
 	playgroundDirs: []string{"main/lab/playground", "main/lab/internal/play/raftplay"},

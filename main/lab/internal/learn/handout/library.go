@@ -70,9 +70,10 @@ func loadSourceTree(ctx context.Context, root string) (*sourceTree, error) {
 		patterns = append(patterns, spec.suite)
 		patterns = append(patterns, findLibraryImports(skeleton.Code(lab))...)
 	}
-	// List from within module 6.5840, which can see the packages of both modules.
-	packages,
-		err := prune.List(ctx, tool.In(filepath.Join(root, suites.NestedModuleDir)), patterns...)
+	// The nested module 6.5840 requires the root module, so "go list" finds the packages of both
+	// there.
+	nestedModuleTool := tool.In(filepath.Join(root, suites.NestedModuleDir))
+	packages, err := prune.List(ctx, nestedModuleTool, patterns...)
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +84,8 @@ func loadSourceTree(ctx context.Context, root string) (*sourceTree, error) {
 	return &sourceTree{root: root, files: files, commands: commands, labs: labs}, nil
 }
 
-// buildLibrary returns the files of the library for lab.
+// buildLibrary returns the files of the library for lab: the files common to all labs, the pruned
+// packages with their hints, any playground code, and files that record the version and the lab.
 func (t *sourceTree) buildLibrary(lab string) (bundle.Files, error) {
 	spec := labSpecs[lab]
 	prunedFiles, err := t.labs.Prune(spec.pruneRules(skeleton.Code(lab)))
@@ -127,7 +129,8 @@ func (t *sourceTree) addHints(library bundle.Files, dir string) {
 // addDiscoveryStubs adds the files that package suites needs to discover the lab in a pruned
 // library. suite is the import path of the lab's test suite.
 func addDiscoveryStubs(library bundle.Files, suite string) {
-	// A suite is recognized by its import of labtest. Pruning removes that import from mrtest.
+	// A suite is recognized by its import of labtest. Pruning can remove that import, as it does
+	// for MapReduce, so add a file that restores it.
 	library[packageDir(suite)+"/handout.go"] = fmt.Appendf(nil,
 		"package %s\n\nimport _ \"6.824/labrpc/labtest\"\n", path.Base(suite))
 
@@ -141,7 +144,7 @@ func addDiscoveryStubs(library bundle.Files, suite string) {
 }
 
 // commonFiles returns the files that the libraries of all labs contain: the module files, the
-// bundled dependencies, and those [toolPackages] that are in use.
+// bundled dependencies, and every package below [toolPackages] that a command or a suite needs.
 func (t *sourceTree) commonFiles() bundle.Files {
 	dataFiles := []string{
 		"LICENSE", "go.mod", "go.sum", suites.NestedModuleDir + "/go.mod",

@@ -25,7 +25,8 @@ const (
 
 // NewModule creates a self-contained student module for lab in dir, which must satisfy
 // [skeleton.RequireFresh]. The go command cannot download our module, because its path is not a
-// URL. So the new module gets its own copy of the library, built from the source tree at root.
+// URL. So the new module gets its own copy of the library (our module without the lab's solution),
+// built from the source tree at root.
 func NewModule(ctx context.Context, root, lab, dir string, lang words.Language) error {
 	if err := skeleton.RequireFresh(dir); err != nil {
 		return err
@@ -93,7 +94,7 @@ func installLibrary(moduleDir string, library bundle.Files) error {
 	if err != nil {
 		return err
 	}
-	isGraded := home.HandoutLab(libraryDir) != skeleton.Protocol
+	isGraded := home.HandoutLab(libraryDir) != skeleton.Protocol // only labs are graded
 	return errors.Join(
 		atomicfile.Save(filepath.Join(moduleDir, "go.sum"), goSum),
 		atomicfile.Save(filepath.Join(moduleDir, "go.mod"), goMod),

@@ -14,6 +14,7 @@ import (
 // toolPackages are the package trees that contain no part of any solution. They are never pruned.
 var toolPackages = []string{"6.824/labgob", "6.824/labrpc", "6.824/main"}
 
+// raftAdapterPackage adapts a student's Raft to the interfaces of the test suite.
 const raftAdapterPackage = "6.824/raft/rafttest/adapt"
 
 // compatPackages support code that was written against the course's own API. The lab command
@@ -39,8 +40,8 @@ var rpcServerPackages = map[string]*regexp.Regexp{
 	"kvsrv":       regexp.MustCompile(`^6.5840/kvsrv1(/srvtest/tinysrv)?$`),
 }
 
-// suiteEntryPoints are the declarations of a suite that are used by the tests that package course
-// generates.
+// suiteEntryPoints lists the names in a suite that must be kept because generated tests use them.
+// Package course generates those tests.
 var suiteEntryPoints = []string{"RunCourse", "RunCourseMixed", "Snapshots", "Stops"}
 
 // isPrunable reports whether a package may contain solution code, so that a handout must omit its
@@ -49,7 +50,9 @@ func isPrunable(pkg string) bool {
 	return isUnder(pkg, suites.Module, suites.NestedModule) && !isUnder(pkg, toolPackages...)
 }
 
-// pruneRules returns the rules that decide which declarations the lab's handout keeps.
+// pruneRules returns the rules that decide which declarations the lab's handout keeps. The pruner
+// keeps the root declarations and everything reachable from them. skeletonCode is the Go source of
+// the lab's starter code.
 func (s labSpec) pruneRules(skeletonCode string) prune.Rules {
 	imports := findLibraryImports(skeletonCode)
 	if slices.Contains(s.solvedLabs, "raft") {
@@ -67,8 +70,11 @@ func (s labSpec) pruneRules(skeletonCode string) prune.Rules {
 		}
 		return slices.Contains(imports, pkg) && token.IsExported(name)
 	}
-	return prune.Rules{IsRoot: isRoot, IsCalledByReflection: s.keepsUncalledMethod,
-		ShouldStub: s.isStubbed}
+	return prune.Rules{
+		IsRoot:               isRoot,
+		IsCalledByReflection: s.keepsUncalledMethod,
+		ShouldStub:           s.isStubbed,
+	}
 }
 
 // keepsUncalledMethod reports whether an exported method, given as "Type.Method", must be kept

@@ -57,9 +57,10 @@ func (c *solutionCopy) isEdited() bool {
 	}
 	contents, err := os.ReadFile(filepath.Join(c.dir, checksumFile))
 	if err != nil {
-		return true // without a checksum, assume that the code must not be lost
+		return true // without a checksum, assume edits so that none are overwritten
 	}
-	// Earlier releases stored the checksum of the unformatted files.
+	// The stored checksum is normally that of the formatted files, but earlier releases computed
+	// it without formatting. Accept either.
 	stored := string(contents)
 	return stored != checksum(formatFiles(c.files)) && stored != checksum(c.files)
 }

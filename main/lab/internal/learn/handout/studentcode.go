@@ -58,8 +58,9 @@ func replaceInGoFiles(files bundle.Files, oldNew []string) bundle.Files {
 	return mapGoFiles(files, func(code []byte) []byte { return replaceInGoCode(code, oldNew) })
 }
 
-// replaceInGoCode replaces strings in code. oldNew has pairs as for [strings.NewReplacer]. Code
-// that was formatted is formatted again, because new import paths may sort differently.
+// replaceInGoCode replaces strings, usually import paths, in code. oldNew lists alternating old
+// and new strings, as for [strings.NewReplacer]. If code was gofmt-formatted, the result is
+// formatted too, because the new imports may sort differently.
 func replaceInGoCode(code []byte, oldNew []string) []byte {
 	result := []byte(strings.NewReplacer(oldNew...).Replace(string(code)))
 	wasFormatted := bytes.Equal(code, gofmt(code))

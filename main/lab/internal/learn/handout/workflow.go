@@ -27,6 +27,7 @@ var workflowTemplate string
 // to the root of the repository.
 func labWorkflow(moduleDir string) []byte {
 	placeholders := strings.NewReplacer(
+		// The first pair yields "go.sum" rather than "./go.sum" if moduleDir is ".".
 		"MODULE/go.sum", path.Join(moduleDir, "go.sum"),
 		"MODULE", moduleDir,
 		"VERSION", strings.TrimPrefix(gotool.MinVersion, "go"),
@@ -34,8 +35,9 @@ func labWorkflow(moduleDir string) []byte {
 	return []byte(placeholders.Replace(workflowTemplate))
 }
 
-// addWorkflow writes [workflowFile] to a module that is the root of its repository. It keeps an
-// existing workflow. Unless isGraded is set, the workflow omits the final grading step.
+// addWorkflow writes [workflowFile] to a module that is the root of its repository. It does
+// nothing if the file already exists. Unless isGraded is set, the workflow omits the final grading
+// step.
 func addWorkflow(moduleDir string, isGraded bool) error {
 	_, err := os.Stat(filepath.Join(moduleDir, workflowFile))
 	if !errors.Is(err, fs.ErrNotExist) {

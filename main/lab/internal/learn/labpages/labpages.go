@@ -38,8 +38,8 @@ func pageNames() []string { return append(skeleton.Labs(), indexPage) }
 func pagePath(name string) string { return "labs/" + name + ".html" }
 
 // CheckDir returns an error if writing the pages to dir would overwrite a file that this package
-// did not generate. This can happen even if dir holds a generated website, because the website of
-// earlier releases had no labs directory.
+// did not generate. This can happen even if dir holds a generated website, because earlier
+// releases generated no labs directory and a teacher may have added one.
 func CheckDir(dir string) error {
 	for _, name := range pageNames() {
 		page, err := os.ReadFile(filepath.Join(dir, pagePath(name)))
@@ -114,7 +114,7 @@ func readIndexBlocks(root string, lang words.Language) ([]string, error) {
 	var blocks []string
 	for _, block := range translation.Split(source) {
 		if strings.HasPrefix(block.Text, "[中文]") {
-			continue // the website has a language button instead of this link
+			continue // skip the link to the Chinese version: the website has a language button
 		}
 		text := strings.TrimRight(translations.Translate(block.Text), "\n")
 		blocks = append(blocks, markdownLink.ReplaceAllStringFunc(text, rewriteLink))

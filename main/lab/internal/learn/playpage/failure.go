@@ -20,10 +20,10 @@ var failureFiles embed.FS
 // in the reader's language.
 type Failure struct {
 	Headline string          `json:"headline"`
-	Fields   []Field         `json:"fields"`  // paragraphs shown below the headline
-	Details  []Field         `json:"further"` // paragraphs shown below the quoted code
+	Fields   []Field         `json:"fields"`  // describes the failure, below the headline
+	Details  []Field         `json:"further"` // further information, below the quoted code
 	Nodes    []string        `json:"nodes"`   // the nodes that caused the failure
-	Event    int             `json:"event"`   // sequence number of the violating event, or -1
+	Event    int             `json:"event"`   // number of the event that failed the check, or -1
 	Code     []Quote         `json:"code"`    // the code that led to the failure
 	Timeline []TimelineEntry `json:"story"`   // the main events of the run, in order
 }
@@ -41,14 +41,15 @@ type Quote struct {
 	Lines   []Line `json:"lines"`
 }
 
-// A Line is one quoted line of source code. Before and After hold the surrounding lines, if the
-// source file is available.
+// A Line is one quoted line of source code.
 type Line struct {
-	File   string   `json:"file"`
-	Number int      `json:"number"`
-	Func   string   `json:"func"`
-	Code   string   `json:"code"`
-	Remark string   `json:"remark"`
+	File   string `json:"file"`
+	Number int    `json:"number"`
+	Func   string `json:"func"`   // name of the enclosing function
+	Code   string `json:"code"`   // source text of the line
+	Remark string `json:"remark"` // annotation shown next to the line
+
+	// Before and After hold the surrounding lines, if the source file is available.
 	Before []string `json:"before,omitempty"`
 	After  []string `json:"after,omitempty"`
 }
@@ -61,6 +62,31 @@ type TimelineEntry struct {
 	Fault bool          `json:"fault"` // whether an injected fault starts here
 }
 
+// failureTemplateData is the input of the template failure/failure.html.
+type failureTemplateData struct {
+	Lang       words.Language
+	Header     trace.Header // identifies the test and the seed
+	Headline   string
+	Script     template.JS
+	Style      template.CSS
+	ScriptData failureScriptData
+}
+
+// failureScriptData is the JSON that the page's script reads.
+type failureScriptData struct {
+	Failure    *Failure          `json:"failure"`
+	RaftFields raftFieldPatterns `json:"names"`
+	ViewerHTML string            `json:"viewer"`
+}
+
+// raftFieldPatterns holds patterns for the field names that students commonly use in their Raft.
+// The script tries them to find the log in a server's recorded state.
+type raftFieldPatterns struct {
+	Log           []string `json:"log"`
+	SnapshotIndex []string `json:"snapshot"`
+	EntryTerm     []string `json:"term"`
+}
+
 // The failure page reuses these files of the playground to draw the cluster.
 var (
 	sharedStyles = []string{"colors.css", "page.css", "stage.css", "labs/lockers.css",
@@ -69,15 +95,19 @@ var (
 		"traffic.js", "labs/lockers.js", "labs/raft.js"}
 )
 
-// Write writes the failure page as one self-contained HTML file. The page embeds the trace viewer,
-// and draws the cluster from the viewer's data. maxEvents limits the viewer to the last events of
-// the run; see [view.Format.Write]. The default language is English.
+// Write writes the failure page as one self-contained HTML file. The page embeds the trace viewer
+// (package view) for run, and draws the cluster from the same events. The viewer shows at most
+// maxEvents events, where 0 selects a default; see [view.Format.Write]. If lang is "", the page is
+// in English.
 func (f *Failure) Write(w io.Writer, run *trace.Trace, lang words.Language, maxEvents int) error {
 	if lang == "" {
 		lang = words.English
 	}
 	var viewerPage strings.Builder
-	htmlFormat := view.Formats[0]
+	htmlFormat, err := view.FormatNamed("html")
+	if err != nil {
+		return err
+	}
 	if err := htmlFormat.In(lang).Write(&viewerPage, run, maxEvents); err != nil {
 		return err
 	}
@@ -87,20 +117,21 @@ func (f *Failure) Write(w io.Writer, run *trace.Trace, lang words.Language, maxE
 		return err
 	}
 
-	// The page tries these field names to find the log in the state of a student's Raft.
-	raftFieldNames := map[string][]string{
-		"log":      names.Log.Choices(),
-		"term":     names.EntryTerm.Choices(),
-		"snapshot": names.SnapshotIndex.Choices(),
-	}
-	data := map[string]any{"failure": f, "viewer": viewerPage.String(), "names": raftFieldNames}
-	return page.Execute(w, map[string]any{
-		"Lang":     lang,
-		"Header":   run.Header,
-		"Headline": f.Headline,
-		"Script":   template.JS(failureScript()),
-		"Style":    template.CSS(failureStyle()),
-		"Data":     data,
+	return page.Execute(w, failureTemplateData{
+		Lang:     lang,
+		Header:   run.Header,
+		Headline: f.Headline,
+		Script:   template.JS(failureScript()),
+		Style:    template.CSS(failureStyle()),
+		ScriptData: failureScriptData{
+			Failure:    f,
+			ViewerHTML: viewerPage.String(),
+			RaftFields: raftFieldPatterns{
+				Log:           names.Log.Choices(),
+				EntryTerm:     names.EntryTerm.Choices(),
+				SnapshotIndex: names.SnapshotIndex.Choices(),
+			},
+		},
 	})
 }
 
@@ -111,13 +142,13 @@ func failureScript() string {
 		words.MustLoad(failureFiles, "failure/*.words").Script() +
 		view.Panels() +
 		concatFiles(failureFiles, "failure", "recorded.js") +
-		concatFiles(files, "page", sharedScripts...) +
+		concatFiles(playgroundFiles, "page", sharedScripts...) +
 		concatFiles(failureFiles, "failure", "team.js", "main.js")
 }
 
 // failureStyle returns the style sheet of the failure page.
 func failureStyle() string {
 	return view.Style() +
-		concatFiles(files, "page", sharedStyles...) +
+		concatFiles(playgroundFiles, "page", sharedStyles...) +
 		concatFiles(failureFiles, "failure", "failure.css")
 }

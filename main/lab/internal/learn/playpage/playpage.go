@@ -20,8 +20,10 @@ import (
 	"6.824/main/lab/internal/play/catalog"
 )
 
+// playgroundFiles holds the HTML, scripts, style sheets and texts of the playground's page.
+//
 //go:embed page
-var files embed.FS
+var playgroundFiles embed.FS
 
 // programFiles lists the JavaScript files that are concatenated, in this order, to form play.js.
 // They share one top-level scope.
@@ -31,7 +33,8 @@ var programFiles = []string{"dom.js", "notice.js", "download.js", "engine.js", "
 	"own.js", "guide.js", "share.js", "keys.js", "labs/*.js", "main.js"}
 
 // Files returns the static files of the page, keyed by name. The caller must serve them together
-// with labs.json, the WebAssembly programs, Go's wasm_exec.js, and the solutions of the challenges.
+// with labs.json, the WebAssembly programs, Go's wasm_exec.js, and the solutions of the
+// challenges.
 //
 // checkTexts has the explanations of failed checks, under the keys play.what.CHECK and
 // play.rule.CHECK.
@@ -45,13 +48,13 @@ func Files(checkTexts words.Catalog) (map[string][]byte, error) {
 		return nil, err
 	}
 
-	style := view.Style() + concatFiles(files, "page", "*.css", "labs/*.css")
+	style := view.Style() + concatFiles(playgroundFiles, "page", "*.css", "labs/*.css")
 	program := view.Texts() + loadTexts().Script() + checkTexts.Script() + view.Panels()
 	program += "const labScripts = " + string(labScriptsJSON) + ";\n"
-	program += concatFiles(files, "page", programFiles...)
+	program += concatFiles(playgroundFiles, "page", programFiles...)
 	return map[string][]byte{
-		"index.html": []byte(concatFiles(files, "page", "index.html")),
-		"worker.js":  []byte(concatFiles(files, "page", "worker.js")),
+		"index.html": []byte(concatFiles(playgroundFiles, "page", "index.html")),
+		"worker.js":  []byte(concatFiles(playgroundFiles, "page", "worker.js")),
 		"play.css":   []byte(style),
 		"play.js":    []byte(program),
 	}, nil
@@ -60,8 +63,8 @@ func Files(checkTexts words.Catalog) (map[string][]byte, error) {
 // loadTexts returns the localized texts of the page and of all labs.
 func loadTexts() words.Catalog {
 	all := catalog.Texts()
-	maps.Copy(all, words.MustLoad(files, "page/*.words"))
-	maps.Copy(all, words.MustLoad(files, "page/labs/*.words"))
+	maps.Copy(all, words.MustLoad(playgroundFiles, "page/*.words"))
+	maps.Copy(all, words.MustLoad(playgroundFiles, "page/labs/*.words"))
 	return all
 }
 

@@ -19,20 +19,21 @@ func TestEveryFileIsUsed(t *testing.T) {
 	page, err := Files(words.Catalog{})
 	require.NoError(t, err)
 	all := string(slices.Concat(page["play.js"], page["play.css"], page["worker.js"]))
-	require.NoError(t, fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, err error) error {
-		if ext := path.Ext(name); err == nil && (ext == ".js" || ext == ".css") {
-			text, err := files.ReadFile(name)
-			require.NoError(t, err)
-			require.Equal(t, 1, strings.Count(all, string(text)), name)
-		}
-		return err
-	}))
+	require.NoError(t,
+		fs.WalkDir(playgroundFiles, ".", func(name string, _ fs.DirEntry, err error) error {
+			if ext := path.Ext(name); err == nil && (ext == ".js" || ext == ".css") {
+				text, err := playgroundFiles.ReadFile(name)
+				require.NoError(t, err)
+				require.Equal(t, 1, strings.Count(all, string(text)), name)
+			}
+			return err
+		}))
 }
 
 // TestEveryKeyHasAText also finds the keys of notices, which reach say later. A key that ends in a
 // dot is completed by the script.
 func TestEveryKeyHasAText(t *testing.T) {
-	program := concatFiles(files, "page", programFiles...)
+	program := concatFiles(playgroundFiles, "page", programFiles...)
 	keys := regexp.MustCompile(`'(play\.page\.[\w.]*\w)'`).FindAllStringSubmatch(program, -1)
 	require.NotEmpty(t, keys)
 	known := loadTexts()
@@ -42,7 +43,7 @@ func TestEveryKeyHasAText(t *testing.T) {
 }
 
 func TestEveryLabHasAPicture(t *testing.T) {
-	program := concatFiles(files, "page", programFiles...)
+	program := concatFiles(playgroundFiles, "page", programFiles...)
 	for _, lab := range catalog.Labs {
 		require.True(t, strings.Contains(program, "pictures."+lab.ID+" = {"), lab.ID)
 	}
@@ -58,7 +59,7 @@ func TestScriptsHaveTheirTexts(t *testing.T) {
 		for key := range script.Pauses {
 			require.True(t, known.Has(key), key)
 		}
-		for _, setup := range script.Switch {
+		for _, setup := range script.ToggleSetups {
 			require.NotNil(t, lab.Setup(setup), setup)
 			require.True(t, known.Has("play."+id+".switch"), id)
 		}
@@ -67,7 +68,8 @@ func TestScriptsHaveTheirTexts(t *testing.T) {
 			require.NotNil(t, lab.Setup(scene.Setup), scene.Setup)
 			require.True(t, known.Has(area+"title"), area)
 			last := scene.Steps[len(scene.Steps)-1]
-			require.Equal(t, Step{ID: last.ID, Select: last.Select, Highlight: last.Highlight},
+			require.Equal(t,
+				Step{ID: last.ID, SelectedNode: last.SelectedNode, Highlight: last.Highlight},
 				last,
 				"it has no button")
 			for _, step := range scene.Steps {

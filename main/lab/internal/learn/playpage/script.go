@@ -12,18 +12,20 @@ import (
 )
 
 // A Script describes the guided tutorial of one lab's playground. It is read from the file
-// page/labs/LAB.json.
+// page/labs/LAB.json. The tutorial's sentences are stored separately in both languages, and are
+// looked up by text keys.
 type Script struct {
 	// Scenes lists the guided scenes. The playground opens with the first scene.
 	Scenes []Scene `json:"scenes,omitempty"`
 
-	// Pauses maps the key of a hint or suggestion to event patterns. While the page shows that
-	// text, the simulation pauses at each matching event.
+	// Pauses maps the text key of a hint or suggestion to event patterns. While the page shows
+	// that text, the simulation pauses at each matching event.
 	Pauses map[string][]play.Cue `json:"pauses,omitempty"`
 
-	// Switch optionally names two setups that the page presents as a single setup with a toggle:
-	// the first for off, the second for on. The toggle's label has the text key play.LAB.switch.
-	Switch []string `json:"switch,omitempty"`
+	// ToggleSetups optionally names two setups that the page presents as a single setup with a
+	// toggle: the first for off, the second for on. The toggle's label has the text key
+	// play.LAB.switch.
+	ToggleSetups []string `json:"switch,omitempty"`
 }
 
 // A Scene walks the user through a simulation step by step. Setup is the ID of the initial
@@ -40,9 +42,9 @@ type Scene struct {
 type Step struct {
 	ID string `json:"id"`
 
-	// Select is the node to select while the sentence is shown. The default is the action's node,
-	// or else the message at which the previous step paused.
-	Select string `json:"select,omitempty"`
+	// SelectedNode is the node that the page selects while the sentence is shown. By default, the
+	// page selects the action's node, or else the message at which the previous step paused.
+	SelectedNode string `json:"select,omitempty"`
 
 	// Highlight lists CSS selectors for the elements to highlight. The browser test fails if a
 	// selector matches nothing.
@@ -58,15 +60,16 @@ type Step struct {
 	// Until is a pattern for the event at which the simulation pauses again.
 	Until play.Cue `json:"until,omitempty"`
 
-	// Times is the number of events that must match Until. The default is 1.
-	Times int `json:"times,omitempty"`
+	// NumMatches is the number of events that must match Until before the simulation pauses. The
+	// default is 1.
+	NumMatches int `json:"times,omitempty"`
 
-	// ExtraMillis is how many milliseconds the simulation continues after those events.
+	// ExtraMillis is how many milliseconds the simulation continues after the last matching event.
 	ExtraMillis int `json:"ms,omitempty"`
 
-	// UntilVerdict, if set, runs the simulation until its verdict has this state: "broken" or
-	// "won".
-	UntilVerdict string `json:"ends,omitempty"`
+	// UntilVerdict, if set, runs the simulation until its verdict has this state:
+	// [play.VerdictBroken] or [play.VerdictWon].
+	UntilVerdict play.VerdictState `json:"ends,omitempty"`
 
 	// Speed overrides the lab's default playback speed.
 	Speed float64 `json:"speed,omitempty"`
@@ -77,19 +80,19 @@ type Step struct {
 type Action struct {
 	Op   string         `json:"op"`             // name of the control
 	Node string         `json:"node,omitempty"` // target node, if the control needs one
-	Arg  map[string]any `json:"arg,omitempty"`  // arguments, keyed by name
+	Args map[string]any `json:"arg,omitempty"`  // arguments, keyed by name
 }
 
 // Scripts returns the scripts of all labs, keyed by lab ID.
 func Scripts() (map[string]Script, error) {
-	names, err := fs.Glob(files, "page/labs/*.json")
+	names, err := fs.Glob(playgroundFiles, "page/labs/*.json")
 	if err != nil {
 		return nil, err
 	}
 
 	scripts := map[string]Script{}
 	for _, name := range names {
-		text, err := files.ReadFile(name)
+		text, err := playgroundFiles.ReadFile(name)
 		if err != nil {
 			return nil, err
 		}

@@ -46,10 +46,12 @@ func (b Builder) BuildNative(ctx context.Context) (string, error) {
 	return path, atomicfile.Write(path, program, atomicfile.Options{Mode: 0o755})
 }
 
-// BuildWasm builds the program for the browser, with only the labs of one of the
+// BuildWasm builds the program for the browser, with only the labs listed under the key part in
 // [catalog.Programs]. The result contains no file paths of this machine. It is compressed with
 // gzip, because many web hosts would serve it uncompressed.
 func (b Builder) BuildWasm(ctx context.Context, part string, progress *Progress) ([]byte, error) {
+	// The tag lab_noquotes omits the code that quotes source lines in failure reports. The tags
+	// part and part_NAME select the labs.
 	flags := []string{"-trimpath", "-tags=lab_noquotes,part,part_" + part}
 	for _, pattern := range noInlinePackages {
 		flags = append(flags, "-gcflags="+pattern+"=-l")
@@ -59,7 +61,7 @@ func (b Builder) BuildWasm(ctx context.Context, part string, progress *Progress)
 		return nil, err
 	}
 
-	progress.Set(Step{Activity: Linking})
+	progress.Set(Step{Activity: Linking}) // compression is reported as part of linking
 	var compressed bytes.Buffer
 	writer, err := gzip.NewWriterLevel(&compressed, gzip.BestCompression)
 	if err != nil {
@@ -73,7 +75,7 @@ func (b Builder) BuildWasm(ctx context.Context, part string, progress *Progress)
 }
 
 // noInlinePackages are compiled without inlining, which makes a download about 4% smaller. The
-// network, Raft and the ledger are compiled as usual.
+// simulated network, Raft and the ledger keep inlining.
 var noInlinePackages = []string{
 	"6.824/labrpc/labtest/...", "6.824/...test", "6.824/raft/rafttest/...",
 	"6.824/raft/internal/rules", "6.824/main/lab/internal/play/...", "6.824/raft/rsm/...",

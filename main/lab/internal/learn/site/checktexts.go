@@ -30,11 +30,11 @@ func loadCheckTexts(root string) (words.Catalog, error) {
 		return nil, err
 	}
 	texts := words.Catalog{}
-	for _, h := range english.Hints {
-		en := english.HintFor(h.Check)
-		zh := chinese.HintFor(h.Check)
-		texts["play.what."+h.Check] = words.Text{English: en.What, Chinese: zh.What}
-		texts["play.rule."+h.Check] = words.Text{English: en.Rule, Chinese: zh.Rule}
+	for _, hint := range english.Hints {
+		en := english.HintFor(hint.Check)
+		zh := chinese.HintFor(hint.Check)
+		texts["play.what."+hint.Check] = words.Text{English: en.What, Chinese: zh.What}
+		texts["play.rule."+hint.Check] = words.Text{English: en.Rule, Chinese: zh.Rule}
 	}
 	return texts, nil
 }

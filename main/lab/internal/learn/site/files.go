@@ -20,7 +20,7 @@ import (
 type Files map[string][]byte
 
 // CheckDir returns an error if writing a website to dir would overwrite the user's own pages. A
-// directory that contains a [Manifest] holds a generated website, which may be overwritten.
+// directory that contains the file [Manifest] holds a generated website, which may be overwritten.
 func CheckDir(dir string) error {
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
 		return fmt.Errorf("%s is not a directory", dir)
@@ -38,7 +38,7 @@ func CheckDir(dir string) error {
 }
 
 // Write writes the website to dir. It overwrites a previously generated website and removes that
-// website's outdated programs. Other files in dir are left alone.
+// website's outdated WebAssembly programs. Other files in dir are left alone.
 func (f Files) Write(dir string) error {
 	oldPrograms, err := fs.Glob(os.DirFS(dir), Program("*"))
 	if err != nil {
@@ -69,7 +69,8 @@ func (f Files) Write(dir string) error {
 	return nil
 }
 
-// ServeHTTP serves the files like a static web host. A directory is served by its index.html.
+// ServeHTTP serves the files like a static web host. A request for a directory gets its
+// index.html, after a redirect if the trailing slash is missing.
 func (f Files) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	name := strings.TrimPrefix(r.URL.Path, "/")
 	if name == "" || strings.HasSuffix(name, "/") {
@@ -78,7 +79,7 @@ func (f Files) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	content, ok := f[name]
 	switch {
 	case ok:
-		w.Header().Set("Cache-Control", "no-cache") // the next lab play may serve other code
+		w.Header().Set("Cache-Control", "no-cache") // a restarted server may serve other files
 		http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(content))
 	case f[path.Join(name, "index.html")] != nil:
 		http.Redirect(w, r, path.Base(name)+"/", http.StatusFound)

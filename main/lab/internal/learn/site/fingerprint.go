@@ -35,7 +35,7 @@ func (s Store) fingerprint(ctx context.Context, name string) (fingerprint, bool)
 	if mayUseExternalSources(s.Root) {
 		return fingerprint{}, false
 	}
-	labHash, err := hashExecutable()
+	executableHash, err := hashExecutable()
 	if err != nil {
 		return fingerprint{}, false
 	}
@@ -51,9 +51,10 @@ func (s Store) fingerprint(ctx context.Context, name string) (fingerprint, bool)
 
 	contents := sha256.New()
 	modTimes := sha256.New()
-	fmt.Fprintf(contents, "%q %x %q\n", name, labHash, goSettings)
+	fmt.Fprintf(contents, "%q %x %q\n", name, executableHash, goSettings)
 	if home.IsCached(s.Root) {
-		// The name of a source tree in lab's cache already contains a hash of the tree.
+		// The lab command unpacked this tree into its cache, under a directory name that contains
+		// a hash of the tree. There is no need to hash the files again.
 		fmt.Fprintln(contents, filepath.Base(s.Root))
 	} else if err := hashTree(os.DirFS(s.Root), contents, modTimes); err != nil {
 		return fingerprint{}, false
@@ -88,8 +89,7 @@ var hashExecutable = sync.OnceValues(func() ([sha256.Size]byte, error) {
 })
 
 // hashTree writes the name and hash of each source file to contents, and its modification time to
-// modTimes. It skips hidden files, and anything that a user has added at the top level of the
-// tree.
+// modTimes. It skips hidden files, and top-level entries that are not part of the project.
 func hashTree(tree fs.FS, contents, modTimes io.Writer) error {
 	projectEntries := append(gotool.LibraryDirs(), "go.mod", "go.sum")
 	return fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {

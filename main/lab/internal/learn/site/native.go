@@ -25,7 +25,7 @@ func RunCommands(ctx context.Context, program string, setup *catalog.Setup,
 		}
 	}
 
-	// Replies go to a file, because the user's code may write to standard output.
+	// Replies go to a file, because the simulated code may write to standard output.
 	replyFile, err := os.CreateTemp("", "lab-replies-")
 	if err != nil {
 		return nil, err

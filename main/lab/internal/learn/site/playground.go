@@ -23,7 +23,7 @@ const (
 
 const wasmSuffix = ".wasm.gz"
 
-// Program returns the path of the WebAssembly program for one of the [catalog.Programs].
+// Program returns the path of the WebAssembly program for part, a key of [catalog.Programs].
 func Program(part string) string { return "play/labs-" + part + wasmSuffix }
 
 // VersionedProgram is like [Program], but adds a hash of the program to the path. This keeps
@@ -67,8 +67,8 @@ func PlaygroundFiles(root string, labs []*catalog.Lab, lang words.Language) (Fil
 }
 
 // solutionPath returns the path in the source tree of the saved session that solves a challenge.
-func solutionPath(root string, l *catalog.Lab, s *catalog.Setup) string {
-	return filepath.Join(root, "main/lab/internal/play/playgrounds", l.SolutionFile(s))
+func solutionPath(root string, lab *catalog.Lab, setup *catalog.Setup) string {
+	return filepath.Join(root, "main/lab/internal/play/playgrounds", lab.SolutionFile(setup))
 }
 
 // WithLanguage sets the language that a bilingual HTML page shows initially. If lang is "",
@@ -80,23 +80,23 @@ func WithLanguage(page []byte, lang words.Language) []byte {
 	return bytes.Replace(page, []byte("<html"), fmt.Appendf(nil, "<html data-lang=%q", lang), 1)
 }
 
-// ReferenceManifest returns the [Manifest] for the reference implementations. programs maps
-// each of the [catalog.Programs] to the path of its program.
+// ReferenceManifest returns the contents of labs.json for the reference implementations. programs
+// maps each key of [catalog.Programs] to the path of its program.
 func ReferenceManifest(programs map[string]string) ([]byte, error) {
-	m := catalog.NewManifest(catalog.Labs)
-	m.Programs = map[string]string{}
+	manifest := catalog.NewManifest(catalog.Labs)
+	manifest.ProgramFiles = map[string]string{}
 	for part, file := range programs {
-		m.Programs[part] = path.Base(file)
+		manifest.ProgramFiles[part] = path.Base(file)
 	}
-	return json.Marshal(m)
+	return json.Marshal(manifest)
 }
 
-// StudentManifest returns the [Manifest] for the user's own Raft. code maps the paths of the
-// user's source files to their contents, so that the page can quote from them.
+// StudentManifest returns the contents of labs.json for the user's own Raft. code maps the paths
+// of the user's source files to their contents, so that the page can quote from them.
 func StudentManifest(code map[string]string) ([]byte, error) {
-	m := catalog.NewManifest([]*catalog.Lab{catalog.StudentRaft})
-	m.Wasm = path.Base(OwnProgram)
-	m.Own = true
-	m.Code = code
-	return json.Marshal(m)
+	manifest := catalog.NewManifest([]*catalog.Lab{catalog.StudentRaft})
+	manifest.WasmFile = path.Base(OwnProgram)
+	manifest.IsStudentCode = true
+	manifest.SourceFiles = code
+	return json.Marshal(manifest)
 }

@@ -8,13 +8,14 @@ import (
 	"os"
 )
 
-// stampFile records from which sources a website was built. A lab command with the same sources
-// can serve the website's programs and tours instead of generating them again.
+// stampFile identifies the sources of a website, and lists the website's reusable files. A lab
+// command with the same sources can serve the website's programs and tours instead of generating
+// them again.
 const stampFile = "play/built.json"
 
 // A stamp is the content of [stampFile].
 type stamp struct {
-	SourceID string                `json:"sources"` // see [home.SourceID]
+	SourceID string                `json:"sources"` // identifies the source tree's contents
 	Files    map[string]stampEntry `json:"files"`   // keyed by the file's name in a [Store]
 }
 
@@ -37,11 +38,11 @@ func (f Files) Stamp(sourceID string, paths map[string]string) {
 }
 
 // ReadPrebuilt returns the reusable files of the prebuilt website in dir, keyed by their names in
-// a [Store]. It returns nil if the website was built from other sources.
+// a [Store]. It returns nil unless the website was built from the sources identified by sourceID.
 //
 // It also returns nil if any one file is missing or damaged. Prebuilt and new files must not be
-// mixed, because a WebAssembly program only runs with the [Loader] of the Go version that built
-// it.
+// mixed, because a WebAssembly program only runs with the loader script (wasm_exec.js) of the Go
+// version that built it.
 func ReadPrebuilt(dir, sourceID string) Files {
 	if dir == "" || sourceID == "" {
 		return nil

@@ -15,11 +15,11 @@ type Activity string
 // The phases of a job.
 const (
 	Preparing Activity = "play.progress.preparing"
-	Waiting   Activity = "play.progress.waiting" // the counts refer to the job that runs first
+	Waiting   Activity = "play.progress.waiting" // queued behind another job
 	Compiling Activity = "play.progress.compiling"
 	Linking   Activity = "play.progress.linking"
-	Recording Activity = "play.progress.recording"
-	Measuring Activity = "play.progress.measuring"
+	Recording Activity = "play.progress.recording" // running the simulations of a tour
+	Measuring Activity = "play.progress.measuring" // running the comparison of protocols
 )
 
 // A Step is a snapshot of a job's progress. Done and Total count units of work, such as packages.

@@ -12,8 +12,8 @@ type Queue struct {
 	activeJob atomic.Pointer[Progress] // progress of the running job, or nil
 }
 
-// Enter blocks until no other job is running. Meanwhile, progress reports the activity [Waiting].
-// The caller must call leave when its job has finished.
+// Enter blocks until no other job is running. progress belongs to the caller's job, and reports
+// the activity [Waiting] while Enter blocks. The caller must call leave when its job has finished.
 func (q *Queue) Enter(progress *Progress) (leave func()) {
 	progress.queue.Store(q)
 	q.mu.Lock()

@@ -74,7 +74,7 @@ func (r *rehearsal) do(c play.Command) (met bool) {
 		r.t.Logf("    %v %s %s", line.At, line.Who, line.Text)
 	}
 	for _, m := range reply.Messages {
-		if reply.CueSeq != nil && m.Seq == *reply.CueSeq {
+		if reply.CueSeq != nil && m.SendSeq == *reply.CueSeq {
 			r.message = m.ID
 		}
 	}
@@ -90,14 +90,14 @@ func (r *rehearsal) play(s playpage.Step) {
 	r.message = ""
 	left, cues := 0, []play.Cue(nil)
 	if s.Until != nil {
-		left, cues = cmp.Or(s.Times, 1), []play.Cue{s.Until}
+		left, cues = cmp.Or(s.NumMatches, 1), []play.Cue{s.Until}
 	}
-	if s.Select != "" {
+	if s.SelectedNode != "" {
 		require.True(r.t, slices.ContainsFunc(r.frame.Nodes,
-			func(n play.Node) bool { return n.ID == s.Select }), "%s selects nobody", s.ID)
+			func(n play.Node) bool { return n.ID == s.SelectedNode }), "%s selects nobody", s.ID)
 	}
 	if s.Action != nil {
-		a := play.Action{Op: s.Action.Op, Node: s.Action.Node, Arg: s.Action.Arg}
+		a := play.Action{Op: s.Action.Op, Node: s.Action.Node, Args: s.Action.Args}
 		if slices.ContainsFunc(r.lab.ControlsFor(r.lab.Setup(r.frame.Setup)),
 			func(c catalog.Control) bool { return c.Op == a.Op && c.Target == catalog.Message }) {
 			a.Message = message
@@ -107,14 +107,15 @@ func (r *rehearsal) play(s playpage.Step) {
 		}
 	}
 	for ; left > 0; left-- {
-		require.True(r.t, r.do(play.Command{Cmd: "run", For: deadline - r.frame.Now, Until: cues}),
+		require.True(r.t,
+			r.do(play.Command{Cmd: "run", Duration: deadline - r.frame.Now, Until: cues}),
 			"%s waits in vain for %v; the verdict is %+v", s.ID, s.Until, r.frame.Verdict)
 	}
 	rest := time.Duration(s.ExtraMillis) * time.Millisecond
 	if s.UntilVerdict != "" {
 		rest = deadline - r.frame.Now
 	}
-	r.do(play.Command{Cmd: "run", For: rest})
+	r.do(play.Command{Cmd: "run", Duration: rest})
 	require.Equal(r.t, cmp.Or(s.UntilVerdict, before), r.frame.Verdict.State, "%s: %+v", s.ID,
 		r.frame.Verdict)
 	require.LessOrEqual(r.t, r.frame.Now, deadline, "%s takes too long to watch", s.ID)

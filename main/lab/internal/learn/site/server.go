@@ -25,7 +25,7 @@ type Job struct {
 
 // A Status is the reply to a request for a file whose job is unfinished or has failed.
 type Status struct {
-	Step
+	Step           // the job's current progress
 	Seconds int    `json:"seconds"`           // time since the job started
 	Failure string `json:"failure,omitempty"` // the error message, if the job has failed
 }
@@ -60,7 +60,7 @@ type jobRun struct {
 }
 
 // Start starts job in the background, unless it is already started or the server is closed.
-func (s *Server) Start(job *Job) { s.findRun(job, true) }
+func (s *Server) Start(job *Job) { s.findOrStartRun(job, true) }
 
 // Close prevents further jobs from starting, and waits for the running jobs to end.
 func (s *Server) Close() {
@@ -70,9 +70,9 @@ func (s *Server) Close() {
 	s.activeRuns.Wait()
 }
 
-// findRun returns the current run of job. If there is none, it starts one if mayStart is set and
-// the server is open, and returns nil otherwise.
-func (s *Server) findRun(job *Job, mayStart bool) *jobRun {
+// findOrStartRun returns the current run of job, and starts a run if there is none. It returns nil
+// instead of starting a run if mayStart is false or the server is closed.
+func (s *Server) findOrStartRun(job *Job, mayStart bool) *jobRun {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if run := s.runs[job]; run != nil {
@@ -119,8 +119,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (s *Server) serveJobFile(w http.ResponseWriter, r *http.Request, job *Job) {
 	isGet := r.Method == http.MethodGet
 	isPage := path.Ext(r.URL.Path) == ".html"
-	run := s.findRun(job, isGet)
-	if run == nil {
+	run := s.findOrStartRun(job, isGet)
+	if run == nil { // the job has not started, and this request cannot start it
 		s.writeStatus(w, Status{Step: Step{Activity: Preparing}}, isPage)
 		return
 	}
@@ -140,7 +140,7 @@ func (s *Server) serveJobFile(w http.ResponseWriter, r *http.Request, job *Job) 
 	}
 
 	if run.err != nil {
-		if isGet {
+		if isGet { // a HEAD request must not consume the error before a GET can show it
 			s.discardRun(job, run)
 		}
 		s.writeStatus(w, Status{Failure: FormatError(run.err)}, isPage)

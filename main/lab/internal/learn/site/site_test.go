@@ -47,7 +47,7 @@ func TestChallenges(t *testing.T) {
 				require.NoError(t, err)
 				won := replies[0]
 				require.Nil(t, won.Error)
-				require.Equal(t, "won", won.Verdict.State, "%+v", won.Verdict)
+				require.Equal(t, "won", string(won.Verdict.State), "%+v", won.Verdict)
 
 				more := time.Duration(lab.Speed * float64(time.Minute)) // of watching
 				survive(t, program, &s, play.Command{Cmd: "open", Lab: lab.ID, Setup: s.ID},
@@ -55,7 +55,7 @@ func TestChallenges(t *testing.T) {
 				if s.Mutant == "" {
 					return
 				}
-				open.Reference = true
+				open.DisableMutant = true
 				story, last := survive(t, program, &catalog.Setup{}, open, more)
 				require.Greater(t, last.Now, won.Now)
 				for _, line := range story {
@@ -71,14 +71,15 @@ func TestChallenges(t *testing.T) {
 func survive(t *testing.T, program string, s *catalog.Setup, open play.Command,
 	d time.Duration) ([]trace.Told, *play.Frame) {
 	t.Helper()
-	replies, err := RunCommands(t.Context(), program, s, open, play.Command{Cmd: "run", For: d})
+	replies, err := RunCommands(t.Context(), program, s, open,
+		play.Command{Cmd: "run", Duration: d})
 	require.NoError(t, err)
 	for _, r := range replies {
 		require.Nil(t, r.Error, "%v", r.Error)
-		require.Equal(t, "ok", r.Verdict.State, "%+v", r.Verdict)
+		require.Equal(t, "ok", string(r.Verdict.State), "%+v", r.Verdict)
 	}
 	opened, last := replies[0].Frame, replies[1].Frame
-	require.Len(t, opened.Actions, *opened.Done, "all actions have happened")
+	require.Len(t, opened.Actions, *opened.NumPerformed, "all actions have happened")
 	require.Equal(t, opened.Now+d.Truncate(time.Microsecond), last.Now)
 	return append(opened.Timeline, last.Timeline...), last
 }

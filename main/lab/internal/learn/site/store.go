@@ -20,8 +20,8 @@ type Store struct {
 // Get returns the named file. It tries the prebuilt files first, and then the disk cache. If
 // neither has the file, Get calls build and caches the result. A cached file is only used while
 // the sources, the lab executable and the Go toolchain are unchanged.
-func (s Store) Get(ctx context.Context, name string, build func() ([]byte, error)) ([]byte,
-	error) {
+func (s Store) Get(ctx context.Context, name string,
+	build func() ([]byte, error)) ([]byte, error) {
 	if data, ok := s.Prebuilt[name]; ok {
 		return data, nil
 	}
@@ -43,7 +43,7 @@ func (s Store) Get(ctx context.Context, name string, build func() ([]byte, error
 		return nil, err
 	}
 
-	// If a source file changed during the build, it is unknown which version the build has read.
+	// If a source file changed during the build, it is unknown which version the build read.
 	after, isCacheable := s.fingerprint(ctx, name)
 	if isCacheable && after == before {
 		_ = diskCache.Put(before.key, data) // a failure only makes the next call slower

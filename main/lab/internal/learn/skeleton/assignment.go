@@ -11,7 +11,7 @@ import (
 // of its own, outside any list, such as "<!-- only: raft1 -->". Links in an assignment may point
 // to an https URL, to a file of the skeleton, or to another assignment, as in "lab:kvsrv".
 const (
-	// "check: NAME" shows the headline that a report has when the named check fails.
+	// "check: NAME" shows the headline of the failure report for the named check.
 	checkDirective = "check"
 	// "see: scene LAB/ID" and "see: challenge LAB/ID" refer the reader to the playground.
 	// "see: run TOUR/HEADING" refers to the recorded run below that heading of a tour.
@@ -39,9 +39,10 @@ func readAssignment(tree fs.FS, lab string) ([]block, error) {
 	return expander{tree: tree, lab: lab}.expand(blocks)
 }
 
-// Text returns a lab's assignment as English Markdown without directives. It does not apply
-// [Renumber], so parts and tests have the same names as in the grading rubric.
-func Text(lab string) (string, error) {
+// AssignmentText returns a lab's assignment as English Markdown without directives. Parts and
+// tests have the names used in the grading rubric, even if the lab's students see other numbers;
+// see [Renumber].
+func AssignmentText(lab string) (string, error) {
 	blocks, err := readAssignment(files, lab)
 	if err != nil {
 		return "", err
@@ -138,7 +139,8 @@ func (e expander) expandInclude(include block) ([]block, error) {
 	return nested.expand(body)
 }
 
-// cutRegion splits the blocks that follow opener around the "end" directive that matches opener.
+// cutRegion finds the "end" directive that closes the region started by opener. blocks must start
+// just after opener. It returns the blocks before and after that directive.
 func cutRegion(opener block, blocks []block) (body, rest []block, err error) {
 	depth := 1
 	for i, b := range blocks {

@@ -18,10 +18,11 @@ func LabOf(moduleDir string) string {
 	return ""
 }
 
-// ChoiceOf returns the name of the skeleton from which the module in moduleDir was created: a lab
-// or [Protocol]. It returns "" if the skeleton cannot be determined.
+// ChoiceOf returns the name of the skeleton (starter code) from which the module in moduleDir was
+// created: a lab's name, or [Protocol] for a protocol of the user's own design. It returns "" if
+// the skeleton cannot be determined.
 func ChoiceOf(moduleDir string) string {
-	// Most modules contain a copy of our library, and the copy records the name.
+	// Most modules contain a copy of our library, and the copy records the skeleton's name.
 	if lab := home.HandoutLab(filepath.Join(moduleDir, home.EmbeddedHandoutDir)); lab != "" {
 		return lab
 	}
@@ -43,13 +44,13 @@ func ChoiceOf(moduleDir string) string {
 // test files have the same name.
 func detectRaftVersion(moduleDir string) string {
 	code, err := os.ReadFile(filepath.Join(moduleDir, "raft.go"))
-	if err == nil && importsNewerLabs(code) {
+	if err == nil && imports2025Labs(code) {
 		return raft2025
 	}
 	return raft2022
 }
 
-// importsNewerLabs reports whether Go code imports from module 6.5840, which has the labs of 2025.
-func importsNewerLabs(code []byte) bool {
+// imports2025Labs reports whether Go code imports from module 6.5840, which has the labs of 2025.
+func imports2025Labs(code []byte) bool {
 	return bytes.Contains(code, []byte(`"`+suites.NestedModule+`/`))
 }

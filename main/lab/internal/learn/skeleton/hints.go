@@ -23,8 +23,9 @@ func loadHints(lab, libraryDir string, lang words.Language) (*hints.Book, error)
 	return hints.Load(lang, dirs...)
 }
 
-// suiteDir returns the directory of a lab's test suite, such as "raft/rafttest". It returns "" for
-// an unknown lab.
+// suiteDir returns the directory of a lab's test suite, such as "raft/rafttest". It finds the
+// suite among the imports of the test file in the lab's starter code. It returns "" for an unknown
+// lab.
 func suiteDir(lab string) string {
 	testCode, err := Test(SuiteOf(lab))
 	if err != nil {

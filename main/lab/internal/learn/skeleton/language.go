@@ -10,8 +10,9 @@ import (
 	"6.824/main/lab/internal/lang/translation"
 )
 
-// LanguageFile is the file in a student's module that records the module's language. It is only
-// written for Chinese. It is kept outside the .lab directory, which an update replaces completely.
+// LanguageFile is the file in a student's module that records the natural language of the module's
+// README and comments. It is only written for Chinese. It is kept outside the module's copy of our
+// library (.lab), because updating the library replaces that whole directory.
 const LanguageFile = ".lab-lang"
 
 // LanguageOf returns the language that is recorded in the module in moduleDir, or "" if the module
@@ -42,16 +43,16 @@ func LanguageOf(moduleDir string) (words.Language, error) {
 // README.md for the module's own language, and README.en.md or README.zh.md for the other
 // language.
 func ReadmeIn(moduleDir string, lang words.Language) string {
-	name := secondaryPage(lang)
+	name := secondaryReadme(lang)
 	if _, err := os.Stat(filepath.Join(moduleDir, name)); err != nil {
 		return Readme
 	}
 	return name
 }
 
-// secondaryPage returns the file name of the assignment in lang, for a module whose README.md is
+// secondaryReadme returns the file name of the assignment in lang, for a module whose README.md is
 // in the other language.
-func secondaryPage(lang words.Language) string {
+func secondaryReadme(lang words.Language) string {
 	if lang == words.Chinese {
 		return translation.ChineseName(Readme)
 	}

@@ -50,16 +50,17 @@ func RenderForSite(lab, libraryDir string, hasTours bool, lang words.Language) (
 		return nil, err
 	}
 	howToStart := Texts.Say(lang, "skeleton.begin", "lab", lab)
-	return slices.Insert(blocks, 1, howToStart), nil
+	return slices.Insert(blocks, 1, howToStart), nil // directly below the title
 }
 
 // addReadmes adds the assignment in both languages to contents, the files of a new module. The
-// version in moduleLang gets the name README.md.
+// version in moduleLang gets the name README.md. Each version ends with the [LibraryNote] for
+// solvedLabs.
 func addReadmes(contents map[string][]byte, lab, libraryDir string, moduleLang words.Language,
 	solvedLabs []string) error {
 	fileNames := map[words.Language]string{
-		words.English: secondaryPage(words.English),
-		words.Chinese: secondaryPage(words.Chinese),
+		words.English: secondaryReadme(words.English),
+		words.Chinese: secondaryReadme(words.Chinese),
 	}
 	if moduleLang == "" {
 		moduleLang = words.English
@@ -67,7 +68,7 @@ func addReadmes(contents map[string][]byte, lab, libraryDir string, moduleLang w
 	fileNames[moduleLang] = Readme
 
 	for lang, name := range fileNames {
-		blocks, err := renderPage(lab, libraryDir, destination{}, lang)
+		blocks, err := renderPage(lab, libraryDir, destination{isSite: false}, lang)
 		if err != nil {
 			return err
 		}
@@ -81,7 +82,8 @@ func addReadmes(contents map[string][]byte, lab, libraryDir string, moduleLang w
 }
 
 // readmeIntro returns the blocks that follow the title of a README: a link to the README in the
-// other language, and instructions for typing the commands.
+// other language, and a note on how to invoke the lab command. fileNames holds the README's name
+// in each language.
 func readmeIntro(lang words.Language, fileNames map[words.Language]string) []string {
 	instructions := Texts.Say(lang, "skeleton.typing")
 	if lang == words.Chinese {

@@ -21,7 +21,7 @@ type Part struct {
 type Step struct {
 	Number         int // position within the part, starting at 1
 	Title          string
-	Tests          []string // test names or [path.Match] patterns, in the rubric's numbering
+	Tests          []string // test names as in the grading rubric, or glob patterns
 	NeedsWholePart bool     // whether all other tests of the part must pass, too
 	Commands       []string // the commands that run the tests, as the student sees them
 }
@@ -39,8 +39,8 @@ var (
 	// headingTitle captures the text after the first English or Chinese colon of a heading.
 	headingTitle = regexp.MustCompile(`^#+ .*?(?:: |：)(.+)`)
 
-	// testCommand captures the test in "lab run ./TestBasic" or the pattern in "lab run
-	// './Test*'".
+	// testCommand matches a command that runs individual tests. It captures either a name, as in
+	// "lab run ./TestBasic", or a glob pattern, as in "lab run './Test*'".
 	testCommand = regexp.MustCompile(`^lab run (?:\./(\w+)|'\./([\w*?\[\]-]+)')$`)
 
 	// partCommand matches a command that tests a whole part: "lab run 2A" or "lab grade -part 2A".
@@ -72,7 +72,8 @@ func Parts(lab string, lang words.Language) []Part {
 	return parts
 }
 
-// parseSteps returns the steps that the blocks of one part describe.
+// parseSteps returns the steps of one part, given the part's Markdown blocks. A step's tests are
+// taken from the commands at the end of its section.
 func parseSteps(part []block, lab string, lang words.Language) []Step {
 	var steps []Step
 	for _, section := range splitSections(part, stepLevel) {
@@ -84,7 +85,7 @@ func parseSteps(part []block, lab string, lang words.Language) []Step {
 		step := Step{Number: len(steps) + 1, Title: parseTitle(heading, lab, lang)}
 		for _, command := range stepCommands(section) {
 			if match := testCommand.FindStringSubmatch(command); match != nil {
-				step.Tests = append(step.Tests, match[1]+match[2]) // one of the two is empty
+				step.Tests = append(step.Tests, match[1]+match[2]) // exactly one group matches
 			}
 			if partCommand.MatchString(command) {
 				step.NeedsWholePart = true

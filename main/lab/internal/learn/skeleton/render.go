@@ -19,7 +19,8 @@ type destination struct {
 }
 
 // A renderer turns the blocks of an assignment into ordinary Markdown, for one destination and
-// language. It replaces the directives "check" and "see", which assignment.go describes.
+// language. It expands two directives: "check" describes a check of the test suite, and "see"
+// refers to a playground or a tour.
 type renderer struct {
 	destination
 	lab   string
@@ -123,7 +124,7 @@ func (r renderer) renderReference(arg string) string {
 	case "challenge":
 		label = r.localize("skeleton.challenge")
 		href = playgroundURL + "&setup=" + url.QueryEscape(name)
-	default:
+	default: // "scene"
 		label = r.localize("skeleton.scene")
 		href = playgroundURL + "&scene=" + url.QueryEscape(name)
 	}

@@ -1,6 +1,7 @@
 // Package skeleton creates the Go module in which a student solves a lab. The module contains the
 // skeleton (the types and function signatures that the tests need, without a solution) and the
-// assignment (the instructions, as a README). The package also renders assignments for the website.
+// assignment (the instructions, as a README). The package also renders assignments for the
+// website.
 package skeleton
 
 import (
@@ -43,7 +44,8 @@ func Test(lab string) ([]byte, error) {
 	return fs.ReadFile(files, path.Join("labs", lab, lab+"_test.go.txt"))
 }
 
-// File returns the contents of the named file in a lab's skeleton, or nil if there is no such file.
+// File returns the contents of the named file in a lab's skeleton, or nil if there is no such
+// file.
 func File(lab, name string) []byte {
 	text, _ := fs.ReadFile(files, path.Join("labs", lab, name+".txt"))
 	return text
@@ -65,7 +67,8 @@ func Code(lab string) string {
 }
 
 // readCodeFiles returns all files of a skeleton except the assignment, keyed by their names in the
-// student's module. The comments in Go files are in lang.
+// student's module. The comments in Go files are in lang. For a lab, the result includes the
+// generated file names_test.go.
 func readCodeFiles(lab string, lang words.Language) (map[string][]byte, error) {
 	dir := path.Join("labs", lab)
 	if lab == Protocol {

@@ -41,17 +41,17 @@ func WriteIn(lang words.Language, lab, dir, libraryDir string, solvedLabs ...str
 	if err != nil {
 		return err
 	}
-	needsNewerLabs := slices.ContainsFunc(slices.Collect(maps.Values(contents)), importsNewerLabs)
+	needs2025Labs := slices.ContainsFunc(slices.Collect(maps.Values(contents)), imports2025Labs)
 	if lang == words.Chinese {
 		contents[LanguageFile] = []byte(lang + "\n")
 	}
-	if lab != Protocol {
+	if lab != Protocol { // the skeleton for a user's own protocol has no assignment
 		if err := addReadmes(contents, lab, libraryDir, lang, solvedLabs); err != nil {
 			return err
 		}
 	}
 
-	contents["go.mod"], err = generateGoMod(lab, libraryDir, needsNewerLabs)
+	contents["go.mod"], err = generateGoMod(lab, libraryDir, needs2025Labs)
 	if err != nil {
 		return err
 	}
@@ -62,7 +62,8 @@ func WriteIn(lang words.Language, lab, dir, libraryDir string, solvedLabs ...str
 	return writeModule(dir, contents)
 }
 
-// writeModule writes files to dir. A README.md that would be overwritten is moved to [OldReadme].
+// writeModule writes contents, keyed by file name, to dir. A README.md that would be overwritten
+// is moved to [OldReadme].
 func writeModule(dir string, contents map[string][]byte) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
@@ -90,8 +91,8 @@ var boilerplateFile = regexp.MustCompile(
 // RequireFresh returns an error if dir exists and contains anything other than the boilerplate of
 // a new repository, such as .git or LICENSE.
 func RequireFresh(dir string) error {
-	// Files are written with filepath.Join, which resolves "" and "missing/.." to the working
-	// directory. Clean makes this check look at the same directory.
+	// writeModule builds paths with filepath.Join, which resolves "" and "missing/.." to the
+	// working directory. Clean the path here too, so that the same directory is checked.
 	dir = filepath.Clean(dir)
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {

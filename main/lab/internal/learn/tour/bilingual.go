@@ -9,9 +9,13 @@ import (
 	"6.824/main/lab/internal/lang/translation"
 )
 
-// addBlock appends an English Markdown block and its Chinese translation to the page. source is the
-// text from which block was parsed. If chinese equals the block's text, as for code and runs, both
-// languages share one element, which keeps its state when the reader switches the language.
+// addBlock appends an English Markdown block and its Chinese translation to the page. source is
+// the text from which block was parsed. If chinese equals the block's text, as for code and
+// simulator runs, both languages share one element, which keeps its state when the reader switches
+// the language.
+//
+// A level-1 heading also becomes the page's title, and a level-2 heading is added to the table of
+// contents.
 func (p *page) addBlock(block translation.Block, source []byte, chinese string) error {
 	heading, isHeading := block.Node.(*ast.Heading)
 	var id string
@@ -44,7 +48,8 @@ func (p *page) addBlock(block translation.Block, source []byte, chinese string) 
 	return nil
 }
 
-// mergeLanguages combines the HTML of a block in both languages.
+// mergeLanguages combines the HTML of a block in both languages. A [titleElement] appears once and
+// contains both texts. Any other block appears once per language.
 func mergeLanguages(english, chinese string) string {
 	englishTitle, englishOK := parseTitleElement(english)
 	chineseTitle, chineseOK := parseTitleElement(chinese)

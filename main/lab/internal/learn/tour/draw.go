@@ -12,8 +12,10 @@ import (
 //	    1  2
 //	S1  1  2|  leader, term 2
 //
-// If the transcript uses the command "states", the picture is a single panel that covers the whole
-// run. Otherwise it has one panel for each "logs" or "tree" command.
+// Three commands are drawn: "states" prints the successive states of each replica, "logs" prints
+// Raft logs, and "tree" prints a forked blockchain. If the transcript uses "states", the picture
+// is a single panel that covers the whole run. Otherwise it has one panel for each "logs" or
+// "tree" command.
 func Draw(transcript string) ([]byte, error) {
 	commands := parseTranscript(transcript)
 	if states, ok := drawStates(commands); ok {
@@ -41,8 +43,8 @@ type transcriptCommand struct {
 	output []string // the lines that the command printed
 }
 
-// parseTranscript splits a transcript into commands. A blank line or a comment ends the output of a
-// command.
+// parseTranscript splits a transcript into commands. A blank line or a comment ends the output of
+// a command.
 func parseTranscript(transcript string) []transcriptCommand {
 	var commands []transcriptCommand
 	inOutput := false
@@ -62,7 +64,7 @@ func parseTranscript(transcript string) []transcriptCommand {
 	return commands
 }
 
-// cutServerName splits a line of output after the name of the server at its start, such as "S1".
+// cutServerName splits a line of output into its leading server name, such as "S1", and the rest.
 func cutServerName(line string) (server, rest string) {
 	const nameLength = len("S1")
 	return line[:nameLength], line[nameLength:]

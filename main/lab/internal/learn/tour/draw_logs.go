@@ -5,9 +5,10 @@ import (
 	"strings"
 )
 
-// drawLogs draws the logs of a Raft cluster in the style of Figures 7 and 8 of the Raft paper. Each
-// server has a row, and each entry is a cell that shows the entry's term. Entries that the server
-// knows to be committed have a bold border.
+// drawLogs draws the logs of a Raft cluster in the style of Figures 7 and 8 of the Raft paper.
+// Each server has a row, and each entry is a cell that shows the entry's term. Entries that the
+// server knows to be committed have a bold border. The name of a leader is green, and the name of
+// a crashed server is crossed out.
 //
 // lines is the output of the command "logs". It starts with a header of log indexes. A "|" follows
 // the last committed entry, and "·" is an entry that a snapshot has replaced:
@@ -52,8 +53,9 @@ func drawLogs(lines []string) panel {
 	return panel{width: width, height: y, shapes: picture.String()}
 }
 
-// parseLog parses the fixed-width columns of one server's log. It stops at the first column that
-// holds anything other than a number or "·".
+// parseLog parses the fixed-width columns of one server's log. It returns the term of each entry,
+// and the number of entries before the commit marker "|". It stops at the first column that holds
+// anything other than a number or "·".
 func parseLog(log string) (terms []string, numCommitted int) {
 	const columnWidth = 3
 	rest := []rune(log)

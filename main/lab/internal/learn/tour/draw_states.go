@@ -44,7 +44,7 @@ func drawStates(commands []transcriptCommand) (panel, bool) {
 	mathSymbols := strings.NewReplacer("*", "×", "-", "−")
 	for i := range len(operations) {
 		x := replicaNameWidth + i*columnWidth + (stateWidth+columnWidth)/2 // between two states
-		label := mathSymbols.Replace(operations[i+1])
+		label := mathSymbols.Replace(operations[i+1])                      // log indexes start at 1
 		picture.drawText(x, statesHeaderBaseline, centeredText, label)
 	}
 

@@ -195,7 +195,7 @@ func requote(page, text string) (string, error) {
 			}
 			continue
 		}
-		if i+1 == len(blocks) || blocks[i+1].opening != "```go\n" {
+		if i+1 == len(blocks) || blocks[i+1].openingFence != "```go\n" {
 			return "", fmt.Errorf("line %d: an excerpt needs a ```go block", b.line)
 		}
 		code, err := e.quote()

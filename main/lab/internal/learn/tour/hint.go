@@ -11,8 +11,8 @@ import (
 const hintOpening = "<details>\n<summary>Hint</summary>\n"
 
 // InsertHints inserts a collapsed hint above the answer of each exercise, and replaces any hint
-// that is already there. An exercise is a run of code with a deliberate bug, and its answer is the
-// next <details> element.
+// that is already there. An exercise is a simulator run of code with a deliberate bug, and its
+// answer is the next <details> element.
 //
 // hintFor returns the text of the hint for a run. If several exercises would get the same text,
 // only the first gets a hint.
@@ -21,7 +21,7 @@ func (t *Tour) InsertHints(hintFor func(*Run) string) {
 	seen := map[string]bool{}
 	for i := 0; i < len(t.blocks); i++ { // the loop body changes the number of blocks
 		run := t.blocks[i].run
-		if run == nil || run.Mutant == "" {
+		if run == nil || run.Mutant == "" { // not an exercise
 			continue
 		}
 		text := screen.Wrap(hintFor(run), lineWidth, "\n") + "\n"
@@ -46,6 +46,7 @@ func (t *Tour) InsertHints(hintFor func(*Run) string) {
 	}
 }
 
+// opensDetails reports whether b starts a <details> element.
 func opensDetails(b block) bool {
 	return b.kind == htmlBlock && strings.HasPrefix(b.text, "<details>")
 }

@@ -18,9 +18,9 @@ import (
 
 // A sourceFile is a file that a tour links to. The tour's page contains a full copy of it.
 type sourceFile struct {
-	Path string // slash-separated and relative to the root of the repository
-	ID   string // HTML id of the copy
-	Text template.HTML
+	Path string        // slash-separated and relative to the root of the repository
+	ID   string        // HTML id of the copy
+	Text template.HTML // the contents, escaped and highlighted
 }
 
 // embedLinks rewrites the links and images in a Markdown syntax tree so that the page is
@@ -55,7 +55,8 @@ func (p *page) embedImage(image *ast.Image) error {
 	return nil
 }
 
-// embedLink points link at the page's copy of the linked file.
+// embedLink points link at the page's copy of the linked file. A link to a website, to another
+// tour or to a directory is replaced by its text.
 func (p *page) embedLink(link *ast.Link) error {
 	target := string(link.Destination)
 	if strings.HasPrefix(target, "#") {

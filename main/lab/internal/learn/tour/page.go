@@ -34,8 +34,9 @@ type page struct {
 	Style          template.CSS
 	Script         template.JS
 
-	// FrameAssets maps placeholders to the CSS and JavaScript of the trace viewer. Each run is
-	// shown in a frame that contains only the placeholders, so the page stores these assets once.
+	// FrameAssets maps placeholders to the CSS and JavaScript of the trace viewer. Each simulator
+	// run is shown in its own iframe. To store the assets only once, the iframes contain
+	// placeholders, which the page's script replaces.
 	FrameAssets map[string]string
 
 	tour        *Tour          // nil for a page made by [TextPage]
@@ -50,7 +51,7 @@ type chapter struct {
 }
 
 // Page renders the tour as one self-contained HTML file, with interactive diagrams of the runs and
-// copies of the linked source files. [Tour.Play] must be called first.
+// copies of the linked source files. [Tour.Play] must be called first to record the runs.
 func (t *Tour) Page() ([]byte, error) {
 	page := newPage(t.Lang)
 	page.tour = t
@@ -64,8 +65,8 @@ func (t *Tour) Page() ([]byte, error) {
 	source := t.Markdown()
 	var errs []error
 	for _, block := range translation.Split(source) {
-		// Readers of the page need neither the command that generates it, nor the sentence that
-		// introduces this command.
+		// TOUR.md shows the command that generates this page. Omit that command, and the preceding
+		// block, which introduces it.
 		next := block.Node.NextSibling()
 		if t.isPageCommand(block.Node, source) || t.isPageCommand(next, source) {
 			continue

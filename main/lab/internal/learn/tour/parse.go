@@ -28,8 +28,8 @@ type block struct {
 	line int    // number of the block's first line
 	text string // the source text; for a codeBlock, only the lines between the fences
 
-	opening, closing string // the two fence lines of a codeBlock
-	run              *Run   // the run that a commentBlock defines, if any
+	openingFence, closingFence string // the two fence lines of a codeBlock
+	run                        *Run   // the simulator run defined by a commentBlock, or nil
 }
 
 // recipePrefix starts an HTML comment that defines a [Run].
@@ -67,9 +67,9 @@ func (b *block) parseCode(node *ast.FencedCodeBlock) error {
 		return errUnterminated
 	}
 	b.kind = codeBlock
-	b.opening = lines[0]
+	b.openingFence = lines[0]
 	b.text = strings.Join(lines[1:closingIndex], "")
-	b.closing = lines[closingIndex]
+	b.closingFence = lines[closingIndex]
 	return nil
 }
 

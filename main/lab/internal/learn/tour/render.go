@@ -25,7 +25,8 @@ var markdown = goldmark.New(
 	goldmark.WithRendererOptions(gmhtml.WithUnsafe()),
 )
 
-// renderBlocks converts Markdown blocks, which were parsed from source, to HTML.
+// renderBlocks converts Markdown blocks, which were parsed from source, to HTML. On a tour's page,
+// it also embeds the images and files that the blocks link to.
 func (p *page) renderBlocks(source []byte, blocks ...translation.Block) (string, error) {
 	var out strings.Builder
 	var errs []error
@@ -38,7 +39,8 @@ func (p *page) renderBlocks(source []byte, blocks ...translation.Block) (string,
 	return out.String(), errors.Join(errs...)
 }
 
-// renderNode writes the HTML for one top-level block. It omits comments.
+// renderNode writes the HTML for one top-level block. It omits HTML comments, and makes images and
+// tables scroll horizontally.
 func (p *page) renderNode(out *strings.Builder, node ast.Node, source []byte) error {
 	switch node := node.(type) {
 	case *ast.HTMLBlock:
@@ -87,10 +89,10 @@ func renderScrollable(out *strings.Builder, tag string, node ast.Node, source []
 }
 
 // renderRun writes a figure with the interactive diagram of a run, which the page's script loads
-// into a frame. The figure also has the timeline as text, for readers without JavaScript.
+// into an iframe. The figure also has the timeline as text, for readers without JavaScript.
 func renderRun(out *strings.Builder, run *Run, timeline string) error {
 	var frame bytes.Buffer
-	lanes, err := view.WriteFrame(&frame, run.Trace, run.Part)
+	numLanes, err := view.WriteFrame(&frame, run.Trace, run.Part) // a lane is one node's timeline
 	if err != nil {
 		return err
 	}
@@ -100,9 +102,10 @@ func renderRun(out *strings.Builder, run *Run, timeline string) error {
 		return err
 	}
 
-	fmt.Fprintf(out, `<figure class=run style="--lanes: %d">`, lanes)
+	fmt.Fprintf(out, `<figure class=run style="--lanes: %d">`, numLanes)
 	fmt.Fprintf(out, `<script type="application/json">%s</script>`+"\n", frameJSON)
-	out.WriteString(`<details open><summary data-say="tour.as-text">The same run as text</summary>`)
+	out.WriteString(
+		`<details open><summary data-say="tour.as-text">The same run as text</summary>`)
 	fmt.Fprintf(out, "<pre>%s</pre></details></figure>\n", html.EscapeString(timeline))
 	return nil
 }

@@ -14,25 +14,29 @@ import (
 	"6.824/main/internal/screen"
 )
 
-// A Run is a simulator run that a tour shows. Normally it runs the reference implementation and
-// must pass all checks. If Mutant or Breaks is set, it must instead fail the check named by Check.
+// A Run is a simulator run shown in a tour. Normally it runs the reference implementation and must
+// pass all checks. If Mutant or ExceedsFaultTolerance is set, it must instead fail the check named
+// by Check.
 type Run struct {
-	Recipe    []byte       // a case file that reproduces the run; see [shrink.Load]
-	view.Part              // the time range to show
-	MaxLines  int          // maximum length of the timeline
+	Recipe    []byte       // the test, seed and faults, in the format of [shrink.Load]
+	view.Part              // the time range to show, and other display options
+	MaxLines  int          // maximum number of lines in the timeline
 	Trace     *trace.Trace // the recording; nil until [Tour.Play] is called
 
-	// Mutant is the patch file that adds a deliberate bug to the reference, or "" for none.
+	// Mutant is the patch file that adds a deliberate bug to the implementation, or "" for none.
 	Mutant string
-	// MustFail is true if the run injects more faults than the protocol tolerates.
-	MustFail bool
+	// ExceedsFaultTolerance is true if the run injects more faults than the protocol tolerates.
+	ExceedsFaultTolerance bool
 
 	// These fields are copied from the header of Recipe.
-	Suite, Package, Check string
+	Suite   string // name of the test suite
+	Package string // the Go package under test
+	Check   string // name of the check that is expected to fail, if any
 }
 
-// parseRun parses the text between "<!-- run" and "-->". The first line has options, such as
-// "from=300ms lines=12 details". The remaining lines are the recipe.
+// parseRun parses a run's definition in TOUR.md, which is the text between "<!-- run" and "-->".
+// The first line has options, such as "from=300ms lines=12 details". The remaining lines are the
+// recipe.
 func parseRun(definition string) (*Run, error) {
 	options, recipe, _ := strings.Cut(definition, "\n")
 	run := &Run{Recipe: []byte(recipe), MaxLines: trace.Screenful, Mutant: mutantOf(recipe)}
@@ -52,7 +56,13 @@ func parseRun(definition string) (*Run, error) {
 	return run, nil
 }
 
-// setOption applies one option of the form "name" or "name=value".
+// setOption applies one option of the form "name" or "name=value":
+//
+//	from=TIME, to=TIME  the range of virtual time to show
+//	select=TIME         the time of the event that is selected initially
+//	lines=N             the maximum number of lines in the timeline
+//	details             also show the message of the failed check
+//	breaks              the run injects more faults than the protocol tolerates
 func (r *Run) setOption(option string) error {
 	name, value, _ := strings.Cut(option, "=")
 	var err error
@@ -68,14 +78,14 @@ func (r *Run) setOption(option string) error {
 	case "details":
 		r.Details = true
 	case "breaks":
-		r.MustFail = true
+		r.ExceedsFaultTolerance = true
 	default:
 		err = errors.New("unknown option; known: from, to, select, lines, details, breaks")
 	}
 	return err
 }
 
-// mutantOf returns the file name in a recipe's line "# mutant FILE", or "" without such a line.
+// mutantOf returns FILE from a recipe's line "# mutant FILE", or "" if there is no such line.
 func mutantOf(recipe string) string {
 	_, rest, _ := strings.Cut(recipe, "# mutant ")
 	name, _, _ := strings.Cut(rest, "\n")
@@ -90,13 +100,13 @@ func (r *Run) execute(record func(recipe []byte) (*trace.Trace, error)) error {
 	}
 
 	outcome := recording.Footer
-	mustPass := r.Mutant == "" && !r.MustFail
+	mustPass := r.Mutant == "" && !r.ExceedsFaultTolerance
 	switch {
 	case outcome == nil:
 		return errors.New("the run did not end")
 	case mustPass && !outcome.OK:
 		return fmt.Errorf("the run fails: %s: %s", outcome.Check, outcome.Text)
-	case r.MustFail && outcome.Check != r.Check:
+	case r.ExceedsFaultTolerance && outcome.Check != r.Check:
 		return fmt.Errorf("the faults must break the check %q, not %q", r.Check, outcome.Check)
 	case r.Mutant != "" && outcome.Check != r.Check:
 		return fmt.Errorf("the mutant must fail the check %q, not %q", r.Check, outcome.Check)

@@ -12,8 +12,9 @@
 //	   0.327804s  raft/2   leads term 1
 //	```
 //
-// A recipe has the format of the case files that "lab replay" runs. [Tour.Play] runs all recipes
-// and regenerates the timelines, and a test compares the result with TOUR.md.
+// A recipe specifies the test, the seed and the faults, in the file format of "lab replay".
+// [Tour.Play] runs all recipes and regenerates the timelines, and a test compares the result with
+// TOUR.md.
 //
 // [Draw] generates each picture X.svg from the transcript X.txt next to it. Quoted source code is
 // kept up to date by excerpt_test.go. The HTML page also contains the translation, TOUR.zh.md.
@@ -80,12 +81,13 @@ func Read(root, dir, lab string) (*Tour, error) {
 }
 
 // Play executes each recipe by calling record, and updates the timelines. At most parallelism
-// calls run at once. Play returns an error if a run has an unexpected outcome; see [Run].
+// calls run concurrently. Play returns an error if a run has an unexpected outcome; see [Run].
 func (t *Tour) Play(parallelism int, record func(recipe []byte) (*trace.Trace, error)) error {
 	var group errgroup.Group
 	group.SetLimit(parallelism)
 	for i := range t.blocks {
-		// Copying the block would race with the goroutines that update the timelines.
+		// Use a pointer: this block may be a timeline that an earlier goroutine is writing, so
+		// copying the whole struct would be a data race.
 		recipe := &t.blocks[i]
 		if recipe.run == nil {
 			continue
@@ -121,13 +123,14 @@ func (t *Tour) Markdown() []byte {
 	var out bytes.Buffer
 	for i, block := range t.blocks {
 		// A blank line separates blocks, except for a comment and the code that it describes.
-		isCodeAfterComment := i > 0 && block.kind == codeBlock && t.blocks[i-1].kind == commentBlock
+		isCodeAfterComment := i > 0 && block.kind == codeBlock &&
+			t.blocks[i-1].kind == commentBlock
 		if i > 0 && !isCodeAfterComment {
 			out.WriteByte('\n')
 		}
 
 		if block.kind == codeBlock {
-			out.WriteString(block.opening + block.text + block.closing)
+			out.WriteString(block.openingFence + block.text + block.closingFence)
 		} else {
 			out.WriteString(strings.TrimRight(block.text, "\n") + "\n")
 		}

@@ -73,7 +73,7 @@ func readAssignment(t *testing.T, lab string) *assignment {
 	var editions []string
 	for _, edition := range skeleton.Labs() {
 		if skeleton.SuiteOf(edition) == lab {
-			text, err := skeleton.Text(edition)
+			text, err := skeleton.AssignmentText(edition)
 			require.NoError(t, err)
 			editions = append(editions, text)
 		}

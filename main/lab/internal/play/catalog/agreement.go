@@ -2,8 +2,9 @@ package catalog
 
 import "time"
 
-// lieControl returns the control with which the user makes a node Byzantine. The user chooses a
-// receiver, and what the node sends to it from now on: one of the lies, nothing, or the truth.
+// lieControl returns the control that makes a node Byzantine. The user chooses a receiver and a
+// strategy for all further messages to that receiver: one of the protocol-specific lies, "silence"
+// to drop the messages, or "truth" to send them unchanged.
 func lieControl(lies ...string) Control {
 	return Control{Op: "tell", Target: Node, Fields: []Field{
 		{Name: "to", Kind: OneNode},

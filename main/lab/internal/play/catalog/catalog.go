@@ -28,12 +28,12 @@ const defaultTimeLimit = 10 * time.Minute
 
 // A Lab describes the playground of one protocol or service.
 type Lab struct {
-	ID       string
-	Speed    float64       // initial playback speed, in virtual seconds per real second
-	Delay    time.Duration // mean message delay, varied by ±25%; 0 for the simulator's default
-	Limit    time.Duration // maximum virtual time of a run; 0 for defaultTimeLimit
-	Controls []Control     // the lab's own controls, in addition to [BuiltIn]
-	Setups   []Setup       // the first is the default, and is normally named "free"
+	ID        string
+	Speed     float64       // initial playback speed, in virtual seconds per real second
+	Delay     time.Duration // mean message delay, varied by ±25%; 0 for the simulator's default
+	TimeLimit time.Duration // maximum virtual time of a run; 0 for defaultTimeLimit
+	Controls  []Control     // the lab's own controls, in addition to [BuiltInControls]
+	Setups    []Setup       // the first is the default, and is usually free play without a goal
 }
 
 // A Setup is an initial configuration of a playground. A setup that the user can win is called a
@@ -48,14 +48,14 @@ type Setup struct {
 	// path is relative to the module's root. The patch may change only the bodies of functions.
 	Mutant string
 
-	// TargetChecks lists the checks that the user must try to break. Breaking any of them wins.
+	// TargetChecks lists the checks to attack. The user wins by making any of them fail.
 	TargetChecks []string
 
 	// HasGoal is true if the lab itself decides when the user has won; see play.Lab.GoalReached.
 	HasGoal bool
 
-	// IgnoredChecks lists the checks that fail on the way to the goal. Their failure is noted in
-	// the history, but does not end the run.
+	// IgnoredChecks lists the checks that are expected to fail before the user wins. Their failure
+	// is noted in the history, but does not end the run.
 	IgnoredChecks []string
 
 	// NumHints is the number of hints. Their text keys are play.LAB.SETUP.hint1 and so on.
@@ -91,12 +91,12 @@ func (l *Lab) Setup(id string) *Setup {
 
 // ControlsFor returns the built-in and lab-specific controls that are available in a setup.
 func (l *Lab) ControlsFor(s *Setup) []Control {
-	return slices.DeleteFunc(slices.Concat(BuiltIn, l.Controls),
+	return slices.DeleteFunc(slices.Concat(BuiltInControls, l.Controls),
 		func(c Control) bool { return slices.Contains(s.DisabledOps, c.Op) })
 }
 
 // EndTime returns the virtual time at which a run of the lab ends.
-func (l *Lab) EndTime() time.Duration { return cmp.Or(l.Limit, defaultTimeLimit) }
+func (l *Lab) EndTime() time.Duration { return cmp.Or(l.TimeLimit, defaultTimeLimit) }
 
 // SolutionFile returns the path of the saved session that wins a challenge. The path is relative
 // to package playgrounds in the source tree, and to the playground's page on the website.

@@ -20,7 +20,7 @@ const (
 
 // A Field is a parameter of a control.
 type Field struct {
-	Name     string // must not be "message", which case files use for the target message
+	Name     string // must not be "message", which saved sessions reserve for a message ID
 	Kind     Kind
 	Min, Max int      // inclusive bounds on an integer, or on the length of a text in bytes
 	Default  any      // an int or a string; nil if the field is required
@@ -40,8 +40,8 @@ const (
 	Nodes    Kind = "nodes"    // a non-empty list of node names
 )
 
-// BuiltIn lists the controls that the engine implements for every playground.
-var BuiltIn = []Control{
+// BuiltInControls lists the controls that the engine implements for every playground.
+var BuiltInControls = []Control{
 	// Machine faults.
 	{Op: "crash", Target: Node},
 	{Op: "restart", Target: Node},
@@ -67,7 +67,7 @@ var BuiltIn = []Control{
 // builtInOps returns the names of all built-in controls.
 func builtInOps() []string {
 	var ops []string
-	for _, control := range BuiltIn {
+	for _, control := range BuiltInControls {
 		ops = append(ops, control.Op)
 	}
 	return ops

@@ -2,6 +2,7 @@ package catalog
 
 import "time"
 
+// Fields shared by several controls: the height of a block, and a free text stored in a block.
 var (
 	heightField = Field{Name: "height", Kind: Int, Min: 1, Max: 100_000}
 	noteField   = Field{Name: "note", Kind: Text, Max: 90}
@@ -10,10 +11,10 @@ var (
 // Ledger is the playground of the proof-of-work ledger. Package ledgerplay implements its
 // controls.
 var Ledger = &Lab{
-	ID:    "ledger",
-	Speed: 2,
-	Delay: 100 * time.Millisecond,
-	Limit: time.Hour,
+	ID:        "ledger",
+	Speed:     2,
+	Delay:     100 * time.Millisecond,
+	TimeLimit: time.Hour,
 	Controls: []Control{
 		// Pay one of the user's coins to a shop.
 		{Op: "pay", Target: World, Fields: []Field{
@@ -62,7 +63,7 @@ var Ledger = &Lab{
 	Setups: []Setup{
 		{ID: "free", StartTime: 2 * time.Second, DisabledOps: []string{"amend"}},
 		{
-			ID: "zeros",
+			ID: "zeros", // the introduction, in which a valid hash starts with two zeros
 			// With this seed, other miners find the next two blocks before the user does.
 			Seed:      8,
 			StartTime: 2 * time.Second,

@@ -19,7 +19,8 @@ var Programs = map[string][]string{
 // reference implementation. A program is built with all mutants, and runs at most one of them.
 const MutantEnvVar = "LAB_PATCH"
 
-// programEnvVar tells the page which of the [Programs] to load.
+// programEnvVar is the variable in the result of [Lab.Env] that tells the web page which of the
+// [Programs] to load.
 const programEnvVar = "LAB_PROGRAM"
 
 // Mutants returns the patch files of all setups, without duplicates.

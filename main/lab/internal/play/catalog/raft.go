@@ -46,13 +46,15 @@ var Raft = &Lab{
 			TargetChecks:  []string{"Leader Completeness"},
 			NumHints:      4,
 		},
-		// This patch adds no bug. It turns off extensions of Figure 2, such as pre-vote.
+		// This patch adds no bug. It turns off features beyond Figure 2 of the Raft paper, such as
+		// pre-vote.
 		{ID: "plain", Mutant: "main/lab/internal/play/playgrounds/plain.patch"},
 	},
 }
 
-// StudentRaft is the playground of a student's Raft. It lacks two controls, because the simulator
-// cannot see the timers of such code, and the course's API has no leadership transfer.
+// StudentRaft is the playground of a student's Raft. It disables "timeout" because the simulator
+// cannot see the student's timers, and "transfer" because the course's API has no leadership
+// transfer.
 var StudentRaft = &Lab{
 	ID:       Raft.ID,
 	Speed:    Raft.Speed,

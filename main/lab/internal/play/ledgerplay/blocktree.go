@@ -7,8 +7,9 @@ import (
 	"6.824/pow/ledger"
 )
 
-// addBlock adds a valid block to the tree of public blocks, unless it is there already, and returns
-// the block's entry. The parent must have been added before.
+// addBlock adds a valid block to the tree of public blocks, unless it is there already, and
+// returns the block's entry. It also notifies the user's miner and the shops of a new block. The
+// block's parent must already be in the tree.
 func (n *network) addBlock(block *ledger.Block) *headers.Entry {
 	if entry := n.tree.Get(block.Hash()); entry != nil {
 		return entry
@@ -37,7 +38,8 @@ func (n *network) chainTo(tip *headers.Entry) []*ledger.Block {
 	return chain
 }
 
-// tipOf returns the tip that a node has last reported, or the genesis block if it has not started.
+// tipOf returns the tip that a node last reported, or the genesis block if the node has not
+// started.
 func (n *network) tipOf(node string) *headers.Entry {
 	if tip := n.tips[node]; tip != nil {
 		return tip

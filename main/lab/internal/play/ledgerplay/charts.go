@@ -27,14 +27,15 @@ func halvingChart(params *consensus.Params) play.Panel {
 		millionCoins := float64(supply) / consensus.Coin / 1e6
 		curve.Points = append(curve.Points, [2]float64{math.Round(years), millionCoins})
 		panel.Rows = append(panel.Rows,
-			play.LiteralCells(eraStart, formatCoins(params.Subsidy(eraStart)), formatCoins(supply)))
+			play.LiteralCells(eraStart, formatCoins(params.Subsidy(eraStart)),
+				formatCoins(supply)))
 	}
 
 	panel.Note = play.NewText("play.ledger.halving.note",
 		"eras", len(panel.Rows), "sum", formatCoins(supply))
 	panel.Chart = &play.Chart{
-		X:      play.NewText("play.ledger.halving.years"),
-		Y:      play.NewText("play.ledger.halving.millions"),
+		XLabel: play.NewText("play.ledger.halving.years"),
+		YLabel: play.NewText("play.ledger.halving.millions"),
 		Series: []play.Series{curve},
 	}
 	return panel
@@ -51,7 +52,7 @@ func retargetingChart(params *consensus.Params, powerFactor float64) play.Panel 
 	const (
 		numPeriods   = 8          // a period is the time between two adjustments
 		changePeriod = 2          // the period in which the hash power changes
-		initialBits  = 0x1b0404cb // a target hard enough that the difficulty can also fall
+		initialBits  = 0x1b0404cb // compact target, chosen so that difficulty can also fall
 	)
 	panel := play.NewTable("play.ledger.retargeting", "period", "power", "difficulty", "minutes")
 	curve := play.Series{Name: play.NewText("play.ledger.retargeting.minutes")}
@@ -66,9 +67,9 @@ func retargetingChart(params *consensus.Params, powerFactor float64) play.Panel 
 		secondsPerBlock := float64(params.Spacing()) * difficulty / power
 
 		// Draw each period as a horizontal step, rounded to tenths of a minute.
-		const secondsPerTenth = 6
+		const secondsPerTenthMinute = 6
 		x := float64(period)
-		minutes := math.Round(secondsPerBlock/secondsPerTenth) / 10
+		minutes := math.Round(secondsPerBlock/secondsPerTenthMinute) / 10
 		curve.Points = append(curve.Points, [2]float64{x, minutes}, [2]float64{x + 1, minutes})
 		panel.Rows = append(panel.Rows, play.LiteralCells(
 			period,
@@ -83,8 +84,8 @@ func retargetingChart(params *consensus.Params, powerFactor float64) play.Panel 
 	}
 
 	panel.Chart = &play.Chart{
-		X:      play.NewText("play.ledger.retargeting.period"),
-		Y:      curve.Name,
+		XLabel: play.NewText("play.ledger.retargeting.period"),
+		YLabel: curve.Name,
 		Series: []play.Series{curve},
 	}
 	return panel

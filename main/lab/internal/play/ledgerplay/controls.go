@@ -21,6 +21,8 @@ func (n *network) validate(action play.Action) *play.Text {
 	if height > len(blocks) {
 		return play.NewText("play.ledger.no-block", "height", height)
 	}
+	// Only actions that edit a payment have an amount, and they always have a height of at least
+	// 1.
 	if action.Int("amount") > 0 && n.findEditablePayment(blocks[height-1]) < 0 {
 		return play.NewText("play.ledger.no-payment", "height", height)
 	}
@@ -55,8 +57,9 @@ func (n *network) validateExtension(numBlocks int) *play.Text {
 
 // validatePublish checks that the private chain may be offered to the nodes.
 func (n *network) validatePublish() *play.Text {
-	// The challenge without mining is won by publishing a chain with less work. A node remembers
-	// only the heaviest chain that a peer has offered, so a heavier one would spoil later attempts.
+	// Mining is disabled only in the challenge "most-work", where the user must make buggy nodes
+	// adopt a chain with less work. A node remembers only the heaviest chain offered by each peer,
+	// so publishing a heavier chain would make later attempts fail.
 	hasLessWork := n.workbench.ledger.Tip().Work.Cmp(n.bestTip().Work) < 0
 	if !n.isMiningEnabled() && !hasLessWork {
 		return play.NewText("play.ledger.most-work.too-much")
@@ -80,7 +83,7 @@ func (n *network) requireRunning(machine string) *play.Text {
 	return nil
 }
 
-// perform executes an action.
+// perform executes an action that changes the playground's state.
 func (n *network) perform(actor *sim.Actor, action play.Action) {
 	// Another action at the same instant may have made this one impossible since it was validated.
 	if n.validate(action) != nil {
@@ -122,7 +125,8 @@ func (n *network) query(action play.Action) []play.Panel {
 	var panel play.Panel
 	switch action.Op {
 	case "preview":
-		panel = n.workbench.preview(action.Int("height"), action.Text("note"), action.Int("amount"))
+		panel = n.workbench.preview(action.Int("height"), action.Text("note"),
+			action.Int("amount"))
 	case "halving":
 		panel = halvingChart(consensus.MainNet())
 	case "retargeting":

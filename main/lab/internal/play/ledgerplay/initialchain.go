@@ -10,11 +10,11 @@ const (
 	// initialHeight is the length of the chain at the start of a run.
 	initialHeight = 14
 
-	// numUserCoins is the number of coins that the user can spend. The coins are the rewards of the
-	// first blocks.
+	// numUserCoins is the number of coins that the user can spend. The coins are the rewards of
+	// the first blocks.
 	numUserCoins = 5
 
-	// spentCoinHeight is the height of one more block that the user has mined in the introductory
+	// spentCoinHeight is the height of an additional block mined by the user in the introductory
 	// setup. Its reward is already spent, which gives the user an old payment to tamper with.
 	spentCoinHeight = numUserCoins + 1
 )
@@ -38,12 +38,12 @@ var introPayments = []initialPayment{
 func (n *network) mineInitialChain() *headers.Entry {
 	tip := n.tree.Genesis()
 	for height := 1; height <= initialHeight; height++ {
-		miner := nodeName(height % numNodes)
+		minerName := nodeName(height % numNodes)
 		if height <= numUserCoins || (n.isIntro() && height == spentCoinHeight) {
-			miner = userNode
+			minerName = userNode
 		}
 		position := n.tree.Next(tip, int64(tip.Header.Time)+blockSeconds)
-		minerKey := n.wallet(miner).Key()
+		minerKey := n.wallet(minerName).Key()
 		block := ledger.NewBlock(n.params, position, minerKey, n.initialTxs(tip), noFees, nil)
 		findNonce(&block.Header)
 		tip = n.addBlock(block)

@@ -32,10 +32,11 @@ type network struct {
 
 	// The state of the full nodes, keyed by name.
 	nodes      map[string]*pow.Node      // the latest incarnation of each node
-	tips       map[string]*headers.Entry // the tip that each node has last reported
-	banReasons map[string]string         // the broken rule for which a node has banned the user
+	tips       map[string]*headers.Entry // the tip that each node last reported
+	banReasons map[string]string         // why each node banned the user, if it did
 
-	// All public blocks: those that were ever on a node's chain, or that the user's computer mined.
+	// All public blocks: those that were ever on a node's chain, or that the user's computer
+	// mined.
 	tree      *headers.Tree
 	entries   []*headers.Entry                 // the entries of tree, in order of arrival
 	blocks    map[consensus.Hash]*ledger.Block // keyed by block hash
@@ -46,10 +47,10 @@ type network struct {
 	peer      *userPeer  // connects the user to the nodes
 	miner     *userMiner // mines for the user in the background
 	workbench *workbench // holds the user's private copy of the chain
-	shops     *shops     // accept the user's payments
+	shops     *shops     // the merchants that the user can pay
 }
 
-// Start starts the ledger's playground.
+// Start mines the initial chain, starts all participants, and returns the playground's callbacks.
 func Start(world *play.Playground) play.Lab {
 	net := &network{
 		Playground: world,
@@ -66,10 +67,13 @@ func Start(world *play.Playground) play.Lab {
 	net.shops = newShops(net)
 
 	tip := net.mineInitialChain()
-	net.miner.numIdentities = 1 // set only now, to keep the initial blocks out of the statistics
+	// Mining statistics are grouped by numIdentities. It was 0 so far, which excludes the initial
+	// blocks from the statistics.
+	net.miner.numIdentities = 1
 	net.peer = newUserPeer(net, tip)
 	net.workbench = newWorkbench(net, tip)
 
+	// Start the full nodes under the suite's checks, with the user's machine as an extra peer.
 	powtest.ByHand(world.World, powtest.Adapt(net.startNode), net.params, numNodes, userNode)
 	if net.isMiningEnabled() {
 		world.Go("rig", net.miner.run)
@@ -81,13 +85,13 @@ func Start(world *play.Playground) play.Lab {
 		DescribeNode:  net.describeNode,
 		DescribeEvent: powtest.Suite(powtest.Adapt(pow.Make)).Tell(),
 		Panels:        net.panels,
-		Extra:         net.view,
+		DrawingData:   net.view,
 		GoalReached:   func() bool { return net.shops.wasDefrauded },
 	}
 }
 
-// startNode starts or restarts a full node, and subscribes to its events. On its first start, a
-// node finds the initial chain on its disk.
+// startNode starts or restarts a full node, and subscribes to its events. Before a node's first
+// start, it writes the initial chain to the node's disk.
 func (n *network) startNode(config pow.Config) (*pow.Node, error) {
 	config.Limits.Ban = 2 * blockSeconds * time.Second // short, so that the user can try again
 	config.HashRate = 0

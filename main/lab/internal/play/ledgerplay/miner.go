@@ -18,16 +18,16 @@ import (
 // A userMiner is the user's computer, which mines as fast as one full node.
 //
 // It demonstrates that a Sybil attack is useless against proof of work. The user may create many
-// identities, but these are only keys that take turns on the same computer. So the user's share of
-// the blocks stays the same.
+// identities, but these are only keys that share the hash power of one computer, so the user's
+// share of the blocks stays the same.
 type userMiner struct {
 	net           *network
 	numIdentities int
 	keys          map[int]ledger.Key // caches the key of each identity
 
-	attempts          map[int]int             // nonces tried, keyed by numIdentities at the time
-	identitiesAtBlock map[consensus.Hash]int  // numIdentities when any miner found the block
-	isOwnBlock        map[consensus.Hash]bool // the set of blocks that this miner has found
+	attempts          map[int]int             // maps numIdentities to nonces tried with it
+	identitiesAtBlock map[consensus.Hash]int  // value of numIdentities when each block was found
+	isOwnBlock        map[consensus.Hash]bool // the set of blocks that this miner found
 }
 
 // identitySeparator separates the machine from the identity in a wallet name such as "pow/you#7".
@@ -57,8 +57,8 @@ func (m *userMiner) run(actor *sim.Actor) {
 
 		position := net.tree.Next(net.peer.bestTip, net.unixTime())
 		owner := m.keyOf(attempt % m.numIdentities)
-		extra := binary.AppendVarint([]byte("rig"), net.Seed()) // makes hashes depend on the seed
-		block := ledger.NewBlock(net.params, position, owner, nil, noFees, extra)
+		salt := binary.AppendVarint([]byte("rig"), net.Seed()) // makes hashes depend on the seed
+		block := ledger.NewBlock(net.params, position, owner, nil, noFees, salt)
 		block.Header.Nonce = uint32(attempt)
 		if net.meetsTarget(&block.Header) {
 			m.isOwnBlock[block.Hash()] = true
@@ -78,16 +78,17 @@ func (m *userMiner) keyOf(identity int) ledger.Key {
 	return key
 }
 
-// recordBlock adds a new public block to the statistics. Blocks that the user has made by hand are
-// left out, because nobody competed for them. They pay the wallet without an identity number.
+// recordBlock adds a new public block to the statistics. It skips blocks that the user created
+// manually, because they were not mined in competition with the nodes. Their reward goes to the
+// wallet named userNode, without an identity number.
 func (m *userMiner) recordBlock(entry *headers.Entry, block *ledger.Block) {
 	if m.net.recipientOf(block.Txs[0]) != userNode {
 		m.identitiesAtBlock[entry.Hash] = m.numIdentities
 	}
 }
 
-// panel compares the user's share of all identities with the user's share of the blocks on the best
-// chain. It has one row for each number of identities that the user has tried.
+// panel compares the user's share of all identities with the user's share of the blocks on the
+// best chain. It has one row for each number of identities that the user has tried.
 func (m *userMiner) panel() play.Panel {
 	allBlocks := map[int]int{}
 	ownBlocks := map[int]int{}

@@ -2,12 +2,14 @@ package ledgerplay
 
 import "6.824/pow/consensus"
 
-// Proof-of-work targets, in Bitcoin's compact encoding. Both are easy enough to mine by hand.
+// Proof-of-work targets, in Bitcoin's compact encoding. Both are easy enough for the user to find
+// a nonce manually.
 const (
 	defaultBits           = 0x2007ffff
 	defaultHashesPerBlock = 32.0 // expected number of attempts with defaultBits
 
-	// A hash meets this target if its hex form starts with 00, which is easy to see.
+	// The target of the introductory setup. A hash meets it if its hex form starts with 00, which
+	// the user can check at a glance.
 	introBits           = 0x20010000
 	introHashesPerBlock = 256
 )
@@ -26,10 +28,11 @@ const (
 func (n *network) isIntro() bool { return n.Setup.ID == "zeros" }
 
 // isMiningEnabled reports whether the nodes and the user's computer mine automatically. In the
-// challenge "most-work" they do not, so that the chain that the user must beat does not grow.
+// challenge "most-work" they do not, because the user competes against a chain of fixed length.
 func (n *network) isMiningEnabled() bool { return n.Setup.ID != "most-work" }
 
-// hashRateFactor returns the multiple of baseHashRate that the setup's target calls for.
+// hashRateFactor returns the factor by which baseHashRate is multiplied, so that a harder target
+// still yields one block every blockSeconds.
 func (n *network) hashRateFactor() int {
 	if n.isIntro() {
 		return introHashesPerBlock / defaultHashesPerBlock
@@ -47,11 +50,12 @@ func (n *network) consensusParams() *consensus.Params {
 	params.RetargetInterval = 10 // short, so that the user sees the difficulty change
 	if n.isIntro() {
 		bits = introBits
-		params.RetargetInterval = 2016 // as in Bitcoin; a run never gets this far
+		params.RetargetInterval = 2016 // as in Bitcoin; no run reaches this height
 	}
 	params.TargetTimespan = int64(params.RetargetInterval) * blockSeconds
 
-	// Date the genesis block so that the initial chain ends just before the run starts.
+	// Choose the genesis block's timestamp so that the initial chain ends just before the run
+	// starts.
 	const genesisTime = consensus.LabEpoch - (initialHeight+1)*blockSeconds
 	return params.WithGenesis(genesisTime, bits)
 }

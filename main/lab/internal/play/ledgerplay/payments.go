@@ -46,8 +46,9 @@ func (n *network) spentCoinbase(payment *ledger.Tx) *ledger.Tx {
 	return n.coinbases[payment.Inputs[0].Prev.Tx]
 }
 
-// findEditablePayment returns the index in block.Txs of the one payment whose amount the user may
-// change (see [spentCoinHeight]). It returns -1 if the block does not contain that payment.
+// findEditablePayment returns the index in block.Txs of the only payment whose amount the user may
+// change: the user's own payment in the initial chain, which spends the reward of the block at
+// [spentCoinHeight]. It returns -1 if block does not contain that payment.
 func (n *network) findEditablePayment(block *ledger.Block) int {
 	coinbase := block.Txs[0]
 	return slices.IndexFunc(block.Txs, func(tx *ledger.Tx) bool {

@@ -16,9 +16,9 @@ import (
 type userPeer struct {
 	net     *network
 	ends    []*labrpc.ClientEnd              // connections to the full nodes
-	bestTip *headers.Entry                   // the valid tip with the most work that it knows of
-	chain   []*ledger.Block                  // the chain that it offers, starting at height 1
-	blocks  map[consensus.Hash]*ledger.Block // every block that it has ever offered
+	bestTip *headers.Entry                   // the known valid tip with the most work
+	chain   []*ledger.Block                  // the published chain, starting at height 1
+	blocks  map[consensus.Hash]*ledger.Block // every block ever published
 }
 
 // newUserPeer adds the user's machine to the network and starts it.
@@ -29,7 +29,8 @@ func newUserPeer(net *network, tip *headers.Entry) *userPeer {
 		for i := range numNodes {
 			peer.ends = append(peer.ends, process.Dial(nodeName(i)))
 		}
-		// labrpc names a service after its type, and the full nodes call "Node.Method".
+		// labrpc names a service after its type, and the full nodes call methods such as
+		// "Node.Announce". So wrap the peer in a type named Node.
 		type Node struct{ *userPeer }
 		process.Serve(labrpc.MakeService(&Node{userPeer: peer}))
 		return nil
@@ -38,7 +39,7 @@ func newUserPeer(net *network, tip *headers.Entry) *userPeer {
 	return peer
 }
 
-// publish starts to offer chain, and announces the chain's last block to all nodes.
+// publish makes chain available for download, and announces its last block to all nodes.
 func (p *userPeer) publish(chain []*ledger.Block) {
 	p.chain = slices.Clone(chain)
 	for _, block := range chain {
@@ -48,7 +49,8 @@ func (p *userPeer) publish(chain []*ledger.Block) {
 	tip := chain[len(chain)-1]
 	p.updateBestTip(tip.Hash())
 	for _, end := range p.ends {
-		end.Send("Node.Announce", &pow.AnnounceArgs{From: userNode, Header: tip.Header.Append(nil)})
+		end.Send("Node.Announce",
+			&pow.AnnounceArgs{From: userNode, Header: tip.Header.Append(nil)})
 	}
 }
 

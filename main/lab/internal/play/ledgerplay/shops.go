@@ -44,7 +44,7 @@ func newShops(net *network) *shops {
 
 // recordBlock indexes the transactions of a new public block.
 func (s *shops) recordBlock(entry *headers.Entry, block *ledger.Block) {
-	if len(s.userCoins) < numUserCoins { // the user has mined the first blocks
+	if len(s.userCoins) < numUserCoins { // the rewards of the first blocks belong to the user
 		s.userCoins = append(s.userCoins, block.Txs[0])
 	}
 	for _, tx := range block.Txs[1:] {
@@ -63,10 +63,11 @@ func (s *shops) pay(actor *sim.Actor, coin int, shop string) {
 	}
 
 	node := s.net.nodes[shopNodes[shop]]
+	// Ask calls the node without blocking the actor if the node is unresponsive.
 	actor.Ask(func() {
 		err := node.Submit(tx)
 		if class, _ := consensus.ClassOf(err); class == consensus.Known {
-			err = nil
+			err = nil // the node already has this transaction
 		}
 		record.rejectionReason = brokenRule(err)
 	})
@@ -94,7 +95,8 @@ func (s *shops) confirmations(p *payment, shop string) int {
 	return 0
 }
 
-// isDoubleSpent reports whether the chain that p's shop trusts gives p's coin to the other shop.
+// isDoubleSpent reports whether the recipient of p sees a confirmed payment of the same coin to
+// the other shop.
 func (s *shops) isDoubleSpent(p *payment) bool {
 	for _, other := range s.payments {
 		if other != p && other.coin == p.coin {

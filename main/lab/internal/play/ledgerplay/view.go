@@ -14,8 +14,8 @@ type ledgerView struct {
 	// The workbench, which holds the user's private copy of the chain.
 	Blocks         []blockView   `json:"blocks"`
 	PrivateTip     tipView       `json:"yours"` // the last valid block
-	TotalAttempts  uint64        `json:"tried"` // number of nonces that the user has tried
-	ActionAttempts uint64        `json:"last"`  // the same, for the latest action only
+	TotalAttempts  uint64        `json:"tried"` // nonces tried by the user so far
+	ActionAttempts uint64        `json:"last"`  // nonces tried by the latest action
 	RecentAttempts []attemptView `json:"guesses,omitempty"`
 
 	// The network.
@@ -30,20 +30,21 @@ type tipView struct {
 	Height    int    `json:"height"`
 	Work      uint64 `json:"work"`
 	Hash      string `json:"hash"`
-	BanReason string `json:"ban"` // the broken rule for which this node has banned the user
+	BanReason string `json:"ban"` // why this node banned the user, or ""
 
-	// IgnoresUserChain is true if this node has seen the user's chain, but it has too little work.
+	// IgnoresUserChain is true if this node received the user's chain, but kept its own chain
+	// because that has at least as much work.
 	IgnoresUserChain bool `json:"declines,omitempty"`
 }
 
 // A treeBlockView describes a valid block in the picture of all branches.
 type treeBlockView struct {
-	Height    int           `json:"height"`
-	Miner     string        `json:"miner"`
-	Payments  []paymentView `json:"payments,omitempty"`
-	Prev      string        `json:"prev"`
-	Hash      string        `json:"hash"`
-	IsPrivate bool          `json:"private,omitempty"` // the block exists only on the workbench
+	Height     int           `json:"height"`
+	Miner      string        `json:"miner"`
+	Payments   []paymentView `json:"payments,omitempty"`
+	ParentHash string        `json:"prev"`
+	Hash       string        `json:"hash"`
+	IsPrivate  bool          `json:"private,omitempty"` // the block exists only on the workbench
 }
 
 // A paymentView describes a transaction other than a coinbase.
@@ -137,15 +138,15 @@ func (n *network) describeTree() []treeBlockView {
 
 func (n *network) describeTreeBlock(entry *headers.Entry, block *ledger.Block) treeBlockView {
 	return treeBlockView{
-		Height:   entry.Height,
-		Miner:    n.minerName(block),
-		Payments: n.describePayments(block),
-		Prev:     block.Header.Prev.String(),
-		Hash:     entry.Hash.String(),
+		Height:     entry.Height,
+		Miner:      n.minerName(block),
+		Payments:   n.describePayments(block),
+		ParentHash: block.Header.Prev.String(),
+		Hash:       entry.Hash.String(),
 	}
 }
 
-// minerName returns the machine that has mined a block, regardless of the identity that it used.
+// minerName returns the machine that mined a block, regardless of the identity that it used.
 func (n *network) minerName(block *ledger.Block) string {
 	machine, _, _ := strings.Cut(n.recipientOf(block.Txs[0]), identitySeparator)
 	return machine
@@ -170,21 +171,22 @@ func (n *network) describePayments(block *ledger.Block) []paymentView {
 
 // describeNode sets the role and the captions of a participant.
 func (n *network) describeNode(node *play.Node) {
-	node.Role = "play.ledger.miner"
+	node.RoleKey = "play.ledger.miner"
 	if node.ID == userNode {
 		identities := play.NewText("play.ledger.identities", "n", n.miner.numIdentities)
-		node.Lines = []*play.Text{identities}
+		node.Captions = []*play.Text{identities}
 		return
 	}
 
 	tip := n.tipOf(node.ID)
-	node.Lines = []*play.Text{
+	node.Captions = []*play.Text{
 		play.NewText("play.ledger.tip", "height", tip.Height),
 		play.NewText("play.ledger.work", "work", chainWork(tip)),
 	}
+	// Label the node that a shop trusts with the shop's name.
 	for shop, shopNode := range shopNodes {
 		if shopNode == node.ID && n.isMiningEnabled() { // without mining, shops cannot be paid
-			node.Role = "play.ledger.op.pay.shop." + shop
+			node.RoleKey = "play.ledger.op.pay.shop." + shop
 		}
 	}
 }

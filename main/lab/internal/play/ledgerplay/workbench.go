@@ -17,7 +17,7 @@ type workbench struct {
 	// blocks[i] has the height i+1. The blocks are shared with the network, so they are replaced
 	// instead of being modified.
 	blocks []*ledger.Block
-	notes  map[int]string // the text that the user has written into a coinbase, keyed by height
+	notes  map[int]string // the text that the user wrote into a coinbase, keyed by height
 
 	// The result of validating the blocks.
 	ledger      *ledger.Chain // contains the valid prefix of blocks
@@ -26,7 +26,7 @@ type workbench struct {
 	// Mining statistics for the page.
 	totalAttempts  uint64        // number of nonces tried so far
 	actionAttempts uint64        // number of nonces tried by the latest action
-	recentAttempts []attemptView // the last nonces of that action's last search
+	recentAttempts []attemptView // the last nonces tried in the latest action's search
 }
 
 func newWorkbench(net *network, tip *headers.Entry) *workbench {
@@ -66,7 +66,8 @@ func (w *workbench) truncate(height int) {
 	w.revalidate()
 }
 
-// editBlock replaces the block at height with a shallow copy that edit has modified.
+// editBlock replaces the block at height with a shallow copy modified by edit, and validates the
+// chain again.
 func (w *workbench) editBlock(height int, edit func(*ledger.Block)) {
 	block := *w.blocks[height-1]
 	edit(&block)
@@ -76,7 +77,7 @@ func (w *workbench) editBlock(height int, edit func(*ledger.Block)) {
 
 // setNote writes a text into the coinbase of a block, which changes the block's hash.
 func (w *workbench) setNote(height int, note string) {
-	const forbiddenTxSize = 64 // see ledger.ErrTxSize64
+	const forbiddenTxSize = 64 // such a transaction could be mistaken for a Merkle tree node
 	w.notes[height] = note
 	w.editBlock(height, func(block *ledger.Block) {
 		coinbase := *block.Txs[0]
@@ -86,7 +87,7 @@ func (w *workbench) setNote(height int, note string) {
 		}
 		block.Txs = slices.Clone(block.Txs)
 		block.Txs[0] = &coinbase
-		block.Seal()
+		block.Seal() // recomputes the Merkle root
 	})
 }
 
@@ -98,7 +99,7 @@ func (w *workbench) setPaymentAmount(height, coins int) {
 		amount := ledger.Amount(coins) * consensus.Coin
 		block.Txs = slices.Clone(block.Txs)
 		block.Txs[i] = w.net.spendReward(w.net.spentCoinbase(old), w.net.recipientOf(old), amount)
-		block.Seal()
+		block.Seal() // recomputes the Merkle root
 	})
 }
 
@@ -119,7 +120,8 @@ func (w *workbench) remine(height int) {
 	})
 }
 
-// addUnminedBlock extends a valid chain by a block with the nonce 0, which is probably invalid.
+// addUnminedBlock extends a valid chain by one block without searching for a nonce. The block has
+// the nonce 0, so it probably misses the target.
 func (w *workbench) addUnminedBlock() {
 	w.countAttempts(1)
 	w.appendBlock(w.newBlock())
@@ -137,7 +139,8 @@ func (w *workbench) mineBlocks(count int) {
 	}
 }
 
-// newBlock returns a block that follows the last valid one, has the current time and pays the user.
+// newBlock returns a block that follows the last valid one, has the current time and pays the
+// user.
 func (w *workbench) newBlock() *ledger.Block {
 	position := w.ledger.Tree().Next(w.ledger.Tip(), w.net.unixTime())
 	owner := w.net.wallet(userNode).Key()

@@ -24,12 +24,12 @@ type blockView struct {
 	Note        string        `json:"note"`
 	Payments    []paymentView `json:"payments,omitempty"`
 	Nonce       uint32        `json:"nonce"`
-	Prev        string        `json:"prev"`
+	ParentHash  string        `json:"prev"`
 	Hash        string        `json:"hash"`
 	Target      string        `json:"target"`
 	Work        uint64        `json:"work"`
 	MeetsTarget bool          `json:"fits"`
-	IsLinked    bool          `json:"linked"` // whether Prev is the hash of the preceding block
+	IsLinked    bool          `json:"linked"` // whether ParentHash matches the preceding block
 	BrokenRule  string        `json:"rule"`   // "" if the block is valid
 }
 
@@ -57,7 +57,7 @@ func (w *workbench) describeBlocks() []blockView {
 			Note:        w.notes[height],
 			Payments:    w.net.describePayments(block),
 			Nonce:       block.Header.Nonce,
-			Prev:        block.Header.Prev.String(),
+			ParentHash:  block.Header.Prev.String(),
 			Hash:        block.Hash().String(),
 			Target:      formatTarget(decodeTarget(block.Header.Bits)),
 			Work:        blockWork(block.Header.Bits),
@@ -69,7 +69,8 @@ func (w *workbench) describeBlocks() []blockView {
 	return views
 }
 
-// describeAttempts describes the end of a search that has tried the nonces 0 to numAttempts-1.
+// describeAttempts describes the last attempts of a search that tried the nonces 0 to
+// numAttempts-1.
 func (w *workbench) describeAttempts(header consensus.Header, numAttempts uint64) []attemptView {
 	const hashDigits = 4
 	var views []attemptView
@@ -86,8 +87,9 @@ func (w *workbench) describeAttempts(header consensus.Header, numAttempts uint64
 }
 
 // preview shows the effect of an edit without applying it, so that the page can update the hashes
-// on each keystroke without recording an action. If amount is positive, the edit changes the user's
-// payment in the block at height. Otherwise it changes the block's note.
+// on each keystroke without recording an action. If amount is positive, the edit changes the
+// user's payment in the block at height. Otherwise it changes the block's note. The result has one
+// row per visible block, with the block's new hash and validity.
 func (w *workbench) preview(height int, note string, amount int) play.Panel {
 	scratch := workbench{net: w.net, blocks: slices.Clone(w.blocks), notes: maps.Clone(w.notes)}
 	if amount > 0 {

@@ -16,7 +16,8 @@ import (
 // lieOp is the control with which the user sets a traitor's strategy toward another replica.
 const lieOp = "tell"
 
-// Every lab offers these strategies. All other strategies are specific to one protocol.
+// A strategy determines what a traitor does with its messages to one replica. Every lab offers
+// these two. All other strategies are specific to one protocol.
 const (
 	honestStrategy = "truth"   // send messages unchanged
 	silentStrategy = "silence" // send nothing
@@ -35,10 +36,11 @@ type adversary struct {
 	traitors   []string
 	strategies map[link]string // a link without an entry is honest
 
-	// The network records a send event some time after the call of Send, but in the same order. So
-	// pendingSends has a queue for each link that says whether each unrecorded message is forged.
+	// pendingSends has one queue per link, with an element for each message whose send event is
+	// not recorded yet. The element is true if the message is forged. The network records send
+	// events after Send is called, but in the same order.
 	pendingSends map[link][]bool
-	forgedSeqs   []int // sequence numbers of the events that have sent a forged message
+	forgedSeqs   []int // sequence numbers of the send events of forged messages
 }
 
 // A link is the one-way connection between two replicas.
@@ -51,7 +53,7 @@ type forgeFunc func(from, to step.ID, strategy string, original any) (forgery an
 
 // An adversaryView is the extra JSON that the page needs to draw a playground with traitors.
 type adversaryView struct {
-	ForgedSeqs []int `json:"lies"`   // the latest events that have sent a forged message
+	ForgedSeqs []int `json:"lies"`   // the latest send events of forged messages
 	Battle     int   `json:"battle"` // the round to show; only used for the Byzantine generals
 }
 
@@ -111,7 +113,8 @@ func (a *adversary) interceptSends(config step.Config) step.Config {
 	return config
 }
 
-// matchSendEvent pairs a send event with the oldest pending message on its link.
+// matchSendEvent pairs a send event with the oldest pending message on its link. If that message
+// is forged, it adds the event to a.forgedSeqs.
 func (a *adversary) matchSendEvent(event sim.Event) {
 	route := link{from: event.Node, to: event.To}
 	queue := a.pendingSends[route]
@@ -140,14 +143,15 @@ func (a *adversary) corrupt(actor *sim.Actor, name string) {
 	}
 	a.traitors = append(a.traitors, name)
 
-	// The suites recognize a traitor by a fault of this kind. The receiver does not exist, so the
-	// fault itself changes no message.
+	// The test suites treat the sender in a KindLie fault as a traitor. This fault only serves as
+	// a marker: its receiver does not exist, so it changes no message.
 	actor.Inject(fault.Schedule{
 		{Kind: fault.KindLie, From: []string{name}, To: []string{"client/none"}, N: 1},
 	})
 }
 
-// perform executes an action of the control [lieOp].
+// perform executes a [lieOp] action: it makes the node a traitor, and sets its strategy toward one
+// receiver.
 func (a *adversary) perform(actor *sim.Actor, action play.Action) {
 	a.corrupt(actor, action.Node)
 	a.strategies[link{from: action.Node, to: action.Text("to")}] = action.Text("says")
@@ -164,7 +168,7 @@ func (a *adversary) validate(action play.Action) *play.Text {
 	}
 	receiver := action.Text("to")
 	isValidReceiver := receiver != action.Node && slices.Contains(a.replicas, receiver)
-	if action.Arg != nil && !isValidReceiver {
+	if action.Args != nil && !isValidReceiver { // Args is nil until the user chooses a receiver
 		return play.NewText("play.traitors.whom")
 	}
 	if len(a.traitors) >= a.maxTraitors && !a.isTraitor(action.Node) {
@@ -173,11 +177,11 @@ func (a *adversary) validate(action play.Action) *play.Text {
 	return nil
 }
 
-// describeNode marks a traitor.
+// describeNode highlights and labels node if it is a traitor.
 func (a *adversary) describeNode(node *play.Node) {
 	if a.isTraitor(node.ID) {
 		node.Tone = play.ToneBad
-		node.Lines = append([]*play.Text{play.NewText("play.traitors.you")}, node.Lines...)
+		node.Captions = append([]*play.Text{play.NewText("play.traitors.you")}, node.Captions...)
 	}
 }
 

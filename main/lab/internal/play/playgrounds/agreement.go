@@ -20,23 +20,26 @@ type agreementLab struct {
 	describeReplica func(*play.Node) // sets the protocol-specific role of a running replica
 }
 
-// startAgreementLab sends an initial write and read through player, and returns the playground's
-// callbacks. The caller must add DescribeEvent.
-func startAgreementLab(adv *adversary, player play.Player,
+// startAgreementLab sends an initial write and read through player, which executes client requests
+// under the suite's checks. It returns the playground's callbacks. The caller must add
+// DescribeEvent.
+func startAgreementLab(adversary *adversary, player play.Player,
 	describeReplica func(*play.Node)) play.Lab {
-	clients := newClientPool(adv.world, player, plainValue)
-	adv.world.Go("opening", func(actor *sim.Actor) {
+	clients := newClientPool(adversary.world, player, plainValue)
+	adversary.world.Go("opening", func(actor *sim.Actor) {
 		clients.send(actor, clientNames[0], "write", map[string]any{"key": "x", "value": "a"})
 		clients.send(actor, clientNames[1], "read", map[string]any{"key": "x"})
 	})
 
-	lab := &agreementLab{adversary: adv, clients: clients, describeReplica: describeReplica}
+	lab := &agreementLab{adversary: adversary, clients: clients, describeReplica: describeReplica}
 	return play.Lab{
 		Perform:      lab.perform,
 		Validate:     lab.validate,
 		DescribeNode: lab.describeNode,
-		Panels:       func() []play.Panel { return []play.Panel{clients.panel(), adv.panel()} },
-		Extra:        func() any { return adv.view() },
+		Panels: func() []play.Panel {
+			return []play.Panel{clients.panel(), adversary.panel()}
+		},
+		DrawingData: func() any { return adversary.view() },
 	}
 }
 
@@ -65,19 +68,20 @@ func (l *agreementLab) validate(action play.Action) *play.Text {
 	return l.adversary.validate(action)
 }
 
+// describeNode sets the role and the captions of a client or replica.
 func (l *agreementLab) describeNode(node *play.Node) {
 	l.clients.describeNode(node)
-	if !node.Client && node.State != play.NodeDown {
+	if !node.IsClient && node.State != play.NodeDown {
 		l.describeReplica(node)
 	}
 	l.adversary.describeNode(node)
 }
 
-// withAdversary returns a copy of impl whose replicas send their messages through adv.
-func withAdversary(impl agreetest.Implementation, adv *adversary) agreetest.Implementation {
+// withAdversary returns a copy of impl whose replicas send their messages through adversary.
+func withAdversary(impl agreetest.Implementation, adversary *adversary) agreetest.Implementation {
 	start := impl.Start
 	impl.Start = func(peer agreetest.Peer) (stop func(), err error) {
-		peer.Config = adv.interceptSends(peer.Config)
+		peer.Config = adversary.interceptSends(peer.Config)
 		return start(peer)
 	}
 	return impl

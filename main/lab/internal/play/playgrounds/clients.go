@@ -63,7 +63,7 @@ func (p *clientPool) recordEvent(event sim.Event) {
 			isRead:      operation.ReadOnly(),
 			result:      play.Cell{Text: play.NewText("play.requests.waits")},
 		}
-		if req.isRead { // a read has no value, so omit the empty string
+		if req.isRead { // a read prints its unused value argument as ""
 			req.description = strings.TrimSuffix(req.description, ` ""`)
 		}
 		p.history = append(p.history, req)
@@ -82,7 +82,7 @@ func (p *clientPool) recordEvent(event sim.Event) {
 // send makes a client send a request, and waits for the result.
 func (p *clientPool) send(actor *sim.Actor, client, op string, args map[string]any) {
 	if p.isBusy[client] {
-		return // another action at the same instant has taken this client
+		return // another action at the same instant is already using this client
 	}
 	p.isBusy[client] = true
 	encodedArgs, _ := json.Marshal(args) // marshaling strings and integers cannot fail
@@ -92,7 +92,7 @@ func (p *clientPool) send(actor *sim.Actor, client, op string, args map[string]a
 
 // perform sends the request that a user's action describes.
 func (p *clientPool) perform(actor *sim.Actor, action play.Action) {
-	p.send(actor, action.Node, action.Op, action.Arg)
+	p.send(actor, action.Node, action.Op, action.Args)
 }
 
 // validate rejects a request unless its node is an idle client. It accepts all other actions.
@@ -112,7 +112,7 @@ func (p *clientPool) validate(action play.Action) *play.Text {
 // describeNode marks a client that is waiting for a result.
 func (p *clientPool) describeNode(node *play.Node) {
 	if p.isBusy[node.ID] {
-		node.Role = "play.requests.waits"
+		node.RoleKey = "play.requests.waits"
 		node.Tone = play.ToneBusy
 	}
 }

@@ -16,16 +16,18 @@ import (
 
 func init() { All["generals"] = startGenerals }
 
-// A generalsLab is a running playground of the Byzantine generals problem. The algorithm runs over
-// and over, and each instance is called a battle. The user controls the last general, the traitor.
+// A generalsLab is a running playground of the Byzantine generals problem. The algorithm runs
+// repeatedly, and each instance is called a battle. The user controls the last general, the
+// traitor.
 type generalsLab struct {
 	names     []string
 	adversary *adversary
 
-	// sign makes a forged message look genuine, as far as the traitor's own key allows.
+	// sign re-signs a forged message with the traitor's key. It cannot forge the signatures of
+	// loyal generals.
 	sign func(from, to string, message any)
 
-	orders         []map[string]generals.Order // per battle, what each general ordered or obeyed
+	orders         []map[string]generals.Order // orders[battle][general]: given or obeyed
 	numDecided     int                         // number of battles that have been decided
 	lastDecisionAt time.Duration
 }
@@ -38,7 +40,7 @@ func startGenerals(world *play.Playground) play.Lab {
 		roundDuration = time.Second
 	)
 	numGenerals := 3
-	if world.Setup.ID == "free" {
+	if world.Setup.ID == "free" { // the default setup
 		numGenerals = 4
 	}
 	lab := &generalsLab{names: replicaNames("general", numGenerals)}
@@ -56,11 +58,12 @@ func startGenerals(world *play.Playground) play.Lab {
 		DescribeNode:  lab.describeNode,
 		DescribeEvent: generalstest.Suite(impl).Tell(),
 		Panels:        lab.panels,
-		Extra:         lab.view,
+		DrawingData:   lab.view,
 	}
 }
 
-// startGeneral starts the reference implementation, with its messages routed through the adversary.
+// startGeneral starts the reference implementation, with its messages routed through the
+// adversary.
 func (l *generalsLab) startGeneral(process *sim.Process, machine step.Config,
 	config generals.Config) (stop func(), err error) {
 	general, err := generals.Start(l.adversary.interceptSends(machine), config)
@@ -71,7 +74,8 @@ func (l *generalsLab) startGeneral(process *sim.Process, machine step.Config,
 	return general.Close, nil
 }
 
-// forgeOrder is the [forgeFunc] for the generals. The strategy is the order that the traitor sends.
+// forgeOrder is the [forgeFunc] for the generals. The strategy is the order that the traitor
+// sends.
 func (l *generalsLab) forgeOrder(from, to step.ID, strategy string, original any) (any, string) {
 	falseOrder := generals.Retreat
 	if strategy == "attack" {
@@ -141,9 +145,9 @@ func (l *generalsLab) commanderOf(battle int) string {
 
 // describeNode labels a general as the commander or as a lieutenant.
 func (l *generalsLab) describeNode(node *play.Node) {
-	node.Role = "play.generals.lieutenant"
+	node.RoleKey = "play.generals.lieutenant"
 	if node.ID == l.commanderOf(l.visibleBattle()) {
-		node.Role = "play.generals.commander"
+		node.RoleKey = "play.generals.commander"
 		node.Tone = play.ToneLeader
 	}
 	l.adversary.describeNode(node)

@@ -15,8 +15,8 @@ import (
 	"6.824/raft/rsm"
 )
 
-// This file builds the JSON that the pictures of the plain and the sharded key/value store have in
-// common. The page draws it in labs/lockers.js.
+// This file builds the JSON shared by the playgrounds of the unsharded and the sharded key/value
+// store. The web page draws it in labs/lockers.js.
 
 // A requestView describes a client's request.
 type requestView struct {
@@ -25,7 +25,7 @@ type requestView struct {
 	Op       string `json:"op,omitempty"`
 	Key      string `json:"key,omitempty"`
 	Value    string `json:"value,omitempty"` // the value to write, or the value that was read
-	NumSends int    `json:"sent,omitempty"`  // how often the client has sent this write
+	NumSends int    `json:"sent,omitempty"`  // number of times the client sent this write
 	IsDone   bool   `json:"done,omitempty"`
 }
 
@@ -65,7 +65,8 @@ func trackRequests(world *play.Playground, writeMethod string,
 func (t *requestTracker) recordEvent(event sim.Event) {
 	switch event.Kind {
 	case trace.KindInvoke:
-		// The two stores' suites use different types for an operation, with the same field names.
+		// The two stores' suites use different types for an operation, with the same field names,
+		// so read the fields by reflection.
 		t.latest[event.Node] = &requestView{
 			Op:    fmt.Sprint(play.Peek[any](event.State, "Kind")),
 			Key:   play.Peek[string](event.State, "Key"),
@@ -106,8 +107,8 @@ func (t *requestTracker) describeData(pairs iter.Seq[store.Pair],
 			view.NumOmitted++
 		}
 	}
-	for session := range sessions.Since(0) {
-		if session.Seq > 0 {
+	for session := range sessions.Since(0) { // all sessions
+		if session.Seq > 0 { // skip sessions without a write
 			write := requestView{Client: t.sessionOwners[session.ID], Seq: session.Seq}
 			view.LastWrites = append(view.LastWrites, write)
 		}

@@ -44,10 +44,10 @@ func (u *user) wait(d time.Duration) {
 		u.rows(u.Panels[i])
 	}
 	for _, n := range u.Nodes {
-		if n.Role != "" {
-			u.read(play.NewText(n.Role))
+		if n.RoleKey != "" {
+			u.read(play.NewText(n.RoleKey))
 		}
-		for _, line := range n.Lines {
+		for _, line := range n.Captions {
 			u.read(line)
 		}
 	}
@@ -56,7 +56,7 @@ func (u *user) wait(d time.Duration) {
 // refused returns why the lab refuses an action.
 func (u *user) refused(op, node string, arg args) string {
 	u.t.Helper()
-	r := u.Do(play.Command{Cmd: "act", Action: play.Action{Op: op, Node: node, Arg: arg}})
+	r := u.Do(play.Command{Cmd: "act", Action: play.Action{Op: op, Node: node, Args: arg}})
 	require.NotNil(u.t, r.Error, "%s %v was accepted", op, arg)
 	return u.read(r.Error)
 }
@@ -108,7 +108,7 @@ func (u *user) answer() string { return u.table("Requests")[0] }
 func (u *user) with(role string) play.Node {
 	u.t.Helper()
 	i := slices.IndexFunc(u.Nodes,
-		func(n play.Node) bool { return strings.HasSuffix(n.Role, role) })
+		func(n play.Node) bool { return strings.HasSuffix(n.RoleKey, role) })
 	require.GreaterOrEqual(u.t, i, 0, "no node is a %s", role)
 	return u.Nodes[i]
 }
@@ -147,8 +147,8 @@ func TestStoreRetriesAndTakesSnapshots(t *testing.T) {
 	u.do("crash", follower, nil, 0)
 	u.do("fill", "client/0", nil, 4*time.Second)
 	u.do("restart", follower, nil, 2*time.Second)
-	require.Equal(t, u.with("leader").Lines, u.with("follower").Lines)
-	require.NotEqual(t, "snapshot up to 0", u.read(u.with("follower").Lines[1]))
+	require.Equal(t, u.with("leader").Captions, u.with("follower").Captions)
+	require.NotEqual(t, "snapshot up to 0", u.read(u.with("follower").Captions[1]))
 
 	u.do("put", "client/1", args{"key": "<b>", "value": "东京"}, 0)
 	u.do("crash", u.with("leader").ID, nil, 3*time.Second)
@@ -206,7 +206,7 @@ func (u *user) mrPicture() (lines []string) {
 			Parts       []int
 		}
 	}
-	b, err := json.Marshal(u.Extra)
+	b, err := json.Marshal(u.DrawingData)
 	require.NoError(u.t, err)
 	require.NoError(u.t, json.Unmarshal(b, &job))
 	for _, task := range slices.Concat(job["pages"], job["piles"]) {
@@ -270,7 +270,7 @@ func TestAWinShowsItsBattle(t *testing.T) {
 	u := visit(t, "generals", "three")
 	u.do("tell", "general/2", args{"to": "general/1", "says": "retreat"}, 0)
 	u.Run(5 * time.Second)
-	require.Equal(t, "won", u.Verdict.State)
+	require.Equal(t, "won", string(u.Verdict.State))
 	require.Equal(t, "general/0", u.with("commander").ID)
 	var events []struct {
 		Seq  int
@@ -293,7 +293,7 @@ func TestPaxosSurvivesSilenceButNoLie(t *testing.T) {
 	// If all are told the same lie they agree, but on a value that nobody has written.
 	u = visit(t, "paxos", "free")
 	for _, n := range u.Nodes {
-		if n.ID != leader && !n.Client {
+		if n.ID != leader && !n.IsClient {
 			u.do("tell", leader, args{"to": n.ID}, 0)
 		}
 	}
@@ -334,7 +334,7 @@ func TestSimultaneousActionsAreHarmless(t *testing.T) {
 			text += "\n{\"at\":\"4s\"," + a + "}"
 		}
 		u.Must(play.Command{Cmd: "open", Case: text})
-		require.Equal(t, 2, *u.Done, lab)
+		require.Equal(t, 2, *u.NumPerformed, lab)
 		u.wait(0)
 	}
 }

@@ -44,7 +44,7 @@ type benchTip struct {
 
 func (u *user) bench() (b bench) {
 	u.t.Helper()
-	text, err := json.Marshal(u.Extra)
+	text, err := json.Marshal(u.DrawingData)
 	require.NoError(u.t, err)
 	require.NoError(u.t, json.Unmarshal(text, &b))
 	return b
@@ -107,7 +107,7 @@ func TestPreviewIsAnEditThatChangesNothing(t *testing.T) {
 	note := args{"height": 12, "note": "假账"}
 	before, digest := u.bench(), u.Export().Digest
 	rows := u.Must(play.Command{Cmd: "query",
-		Action: play.Action{Op: "preview", Arg: note}}).Panels[0].Rows
+		Action: play.Action{Op: "preview", Args: note}}).Panels[0].Rows
 	u.wait(0)
 	require.Equal(t, before, u.bench())
 	require.Equal(t, digest, u.Export().Digest)
@@ -240,7 +240,7 @@ func TestLedgerPictures(t *testing.T) {
 	u := visit(t, "ledger", "free")
 	query := func(op string) []string {
 		p := u.Must(play.Command{Cmd: "query", Action: play.Action{Op: op}}).Panels[0]
-		for _, text := range []*play.Text{p.Chart.X, p.Chart.Y, p.Chart.Series[0].Name} {
+		for _, text := range []*play.Text{p.Chart.XLabel, p.Chart.YLabel, p.Chart.Series[0].Name} {
 			u.read(text)
 		}
 		return u.rows(p)

@@ -31,11 +31,13 @@ type mapReduceLab struct {
 	// before the first job.
 	readOutput func() (lines []string, isFinished bool)
 
-	// picture tracks the current job. Before the first job, it has no tasks.
+	// picture tracks the progress of the current job for display. Before the first job, it has no
+	// tasks.
 	picture atomic.Pointer[jobPicture]
 }
 
-// startMapReduce starts a coordinator and its workers. They are idle until the user submits a text.
+// startMapReduce starts a coordinator and its workers. They are idle until the user submits a
+// text.
 func startMapReduce(world *play.Playground) play.Lab {
 	lab := &mapReduceLab{}
 	lab.picture.Store(&jobPicture{})
@@ -50,7 +52,7 @@ func startMapReduce(world *play.Playground) play.Lab {
 		DescribeNode:  lab.describeNode,
 		DescribeEvent: mrtest.Suite(impl).Tell(),
 		Panels:        lab.panels,
-		Extra:         lab.view,
+		DrawingData:   lab.view,
 	}
 }
 
@@ -68,7 +70,7 @@ func startCoordinator(env mrtest.CoordinatorEnv) (mrtest.Coordinator, error) {
 	})
 }
 
-// runWorker runs a reference worker, and gives the picture a copy of the files that it writes.
+// runWorker runs a reference worker, and keeps a copy of each file that it writes, for display.
 func (l *mapReduceLab) runWorker(ctx context.Context, env mrtest.WorkerEnv) error {
 	name := fmt.Sprintf("%s.%d", env.Process.Name(), env.Process.Incarnation())
 	return mr.RunWorker(ctx, mr.WorkerConfig{
@@ -108,18 +110,19 @@ func (l *mapReduceLab) describeNode(node *play.Node) {
 	attempt := l.picture.Load().runningAttempt(node.ID)
 	switch {
 	case strings.HasSuffix(node.ID, "coordinator"):
-		node.Role = "play.mr.coordinator"
+		node.RoleKey = "play.mr.coordinator"
 		node.Tone = play.ToneLeader
 	case attempt != nil:
-		node.Role = "play.mr.works"
+		node.RoleKey = "play.mr.works"
 		node.Tone = play.ToneBusy
+		// The user interface calls a map task a page, and a reduce task a pile.
 		key := "play.mr.page"
 		if attempt.task.Phase == tasks.Reduce {
 			key = "play.mr.pile"
 		}
-		node.Lines = []*play.Text{play.NewText(key, "n", attempt.task.N+1)}
+		node.Captions = []*play.Text{play.NewText(key, "n", attempt.task.N+1)}
 	case node.State != play.NodeDown:
-		node.Role = "play.mr.idle"
+		node.RoleKey = "play.mr.idle"
 	}
 }
 

@@ -12,15 +12,15 @@ import (
 	"6.824/mr/store"
 )
 
-// fileCopies keeps an in-memory copy of the last file that each MapReduce worker has created. The
-// page shows the intermediate data from these copies, because reading the simulated disk would add
+// fileCopies keeps an in-memory copy of the last file created by each MapReduce worker. The page
+// shows the intermediate data from these copies, because reading the simulated disk would add
 // events to the history of the run.
 type fileCopies struct {
 	byWorker sync.Map // maps a worker's name to a *bytes.Buffer
 }
 
-// countWords returns the words in one partition of the intermediate file that worker has just
-// finished. The coordinator must have accepted that file.
+// countWords counts the occurrences of each word in one partition of worker's latest intermediate
+// file. The file must be complete, so call it only after the coordinator accepts the map task.
 func (c *fileCopies) countWords(worker string, partition int) []wordCount {
 	contents, _ := c.byWorker.Load(worker)
 	source := singleFileStore{contents: contents.(*bytes.Buffer).Bytes()}
@@ -38,7 +38,8 @@ func (c *fileCopies) countWords(worker string, partition int) []wordCount {
 	return counts
 }
 
-// A teeStore wraps a worker's store, and duplicates everything that the worker writes into copies.
+// A teeStore wraps a worker's store, and also saves each file that the worker writes in a
+// [fileCopies].
 type teeStore struct {
 	store.Store
 	copies *fileCopies
@@ -64,7 +65,7 @@ type teeFile struct {
 
 // A singleFileStore lets package shuffle read a byte slice. It supports only Open.
 type singleFileStore struct {
-	store.Store // always nil
+	store.Store // nil; embedded only to satisfy the interface
 	contents    []byte
 }
 

@@ -14,14 +14,14 @@ import (
 	"6.824/mr/tasks"
 )
 
-// Limits on how much of a job is sent to the page.
+// Limits on how much of a job is sent to the browser.
 const (
 	maxTopWords   = 5  // number of words per task
 	maxLabelRunes = 40 // length of a word, or of the excerpt from a map task's input
 )
 
 // A jobPicture tracks the progress of a word count job. Its exported fields are the JSON for the
-// page's labs/mr.js, which draws map tasks as pages of text and reduce tasks as piles of words.
+// script labs/mr.js, which calls map tasks "pages" and reduce tasks "piles".
 type jobPicture struct {
 	MapTasks    []*taskView `json:"pages"`
 	ReduceTasks []*taskView `json:"piles"`
@@ -29,8 +29,8 @@ type jobPicture struct {
 	files fileCopies // the workers' intermediate files
 }
 
-// A taskView describes a map or reduce task. The words of a map task are known once it is done, and
-// the words of a reduce task once it is assigned.
+// A taskView describes a map or reduce task. The words of a map task are known once it is done,
+// and the words of a reduce task once it is assigned.
 type taskView struct {
 	Excerpt     string         `json:"text,omitempty"` // the start of a map task's input
 	Attempts    []*attemptView `json:"attempts,omitempty"`
@@ -52,14 +52,14 @@ type attemptView struct {
 	id   tasks.Attempt
 }
 
-// An attemptState says whether an attempt is running, or how it has ended.
+// An attemptState says whether an attempt is running, or how it ended.
 type attemptState string
 
 const (
 	attemptRunning   attemptState = "busy"
 	attemptSucceeded attemptState = "done"
 	attemptCrashed   attemptState = "lost"
-	attemptAbandoned attemptState = "void" // the worker has moved on without an accepted result
+	attemptAbandoned attemptState = "void" // the worker left the task with no result accepted
 )
 
 // A wordView describes the occurrences of one word within a task.
@@ -104,7 +104,7 @@ func (p *jobPicture) handleEvent(event sim.Event) {
 	}
 }
 
-// applyChange applies a change of a task's state that the coordinator has reported.
+// applyChange applies a change of a task's state reported by the coordinator.
 func (p *jobPicture) applyChange(change mr.Change, now time.Duration) {
 	isMap := change.ID.Phase == tasks.Map
 	phaseTasks := p.ReduceTasks
@@ -134,7 +134,7 @@ func (p *jobPicture) applyChange(change mr.Change, now time.Duration) {
 	}
 }
 
-// startAttempt records that the coordinator has assigned task to a worker.
+// startAttempt records that the coordinator assigned task to a worker.
 func (p *jobPicture) startAttempt(task *taskView, change mr.Change, now time.Duration) {
 	if attempt := task.findAttempt(change.Attempt); attempt != nil {
 		attempt.State = attemptRunning // the assignment is repeated because its reply was lost
@@ -176,7 +176,7 @@ func (p *jobPicture) runningAttempt(node string) *attemptView {
 	return nil
 }
 
-// readMapOutput returns the words in the intermediate file that worker has just finished.
+// readMapOutput returns the words in worker's latest intermediate file.
 func (p *jobPicture) readMapOutput(worker string) []wordView {
 	var words []wordView
 	for partition := range p.ReduceTasks {
@@ -192,7 +192,8 @@ func (p *jobPicture) readMapOutput(worker string) []wordView {
 	return words
 }
 
-// collectReduceInput merges one partition of all map outputs, just as the reduce task does.
+// collectReduceInput merges one partition of all map outputs, and stores the result in that
+// partition's reduce task.
 func (p *jobPicture) collectReduceInput(partition int) {
 	var merged []wordView
 	var sources []int

@@ -27,8 +27,8 @@ var wordCountApp = mr.App{
 	},
 }
 
-// splitInput divides the words of text evenly into inputs for the map tasks. Within each input, the
-// words are separated by spaces.
+// splitInput divides the words of text evenly into inputs for the map tasks. Within each input,
+// the words are separated by spaces.
 func splitInput(text string) []string {
 	const maxMapTasks = 6
 	words := splitWords(text)
@@ -72,11 +72,12 @@ func parseCounts(output []string) []wordCount {
 		count, _ := strconv.Atoi(number) // the test suite has already validated the output
 		counts = append(counts, wordCount{word: word, count: count})
 	}
-	slices.SortStableFunc(counts, func(a, b wordCount) int { return cmp.Compare(b.count, a.count) })
+	slices.SortStableFunc(counts,
+		func(a, b wordCount) int { return cmp.Compare(b.count, a.count) })
 	return counts
 }
 
-// lookUpCount returns the count that the sorted output lines give for word, or "" if they lack it.
+// lookUpCount returns the count of word in the sorted output lines, or "" if word is not in them.
 func lookUpCount(output []string, word string) string {
 	prefix := word + " "
 	i, _ := slices.BinarySearch(output, prefix)

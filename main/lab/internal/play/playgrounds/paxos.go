@@ -34,15 +34,19 @@ func startPaxos(world *play.Playground) play.Lab {
 
 // byzantinePaxosScenario returns the scenario that supplies the playground's checks. The usual
 // invariants of Paxos count the votes of all servers, so they are meaningless if one server lies.
-// This scenario checks only that the correct servers agree, and that clients see linearizability.
+// This scenario checks only that the correct servers agree, and that the clients' operations are
+// linearizable.
 func byzantinePaxosScenario() agreetest.Scenario {
 	toleratedLiars := func(numServers int) int { return 0 }
 	parseDecision := func(report any) (slot int, value string, ok bool) {
 		learned, ok := report.(paxos.Learned)
 		return learned.Slot, learned.Value.Op.String(), ok
 	}
+
+	// For a protocol that tolerates no Byzantine server, Liars returns exactly one scenario.
 	scenario := agreetest.Liars(toleratedLiars, parseDecision)[0]
-	scenario.Breaks = false // a scenario that is expected to break skips the linearizability check
+	// That scenario is marked as expected to fail, which would disable the linearizability check.
+	scenario.Breaks = false
 	return scenario
 }
 
@@ -69,7 +73,7 @@ type paxosRoles struct {
 	isLeader map[string]bool
 }
 
-// update applies a state change that a server has reported.
+// update applies a state change reported by a server.
 func (r paxosRoles) update(event sim.Event) {
 	switch report := event.State.(type) {
 	case paxos.Started:
@@ -85,10 +89,10 @@ func (r paxosRoles) update(event sim.Event) {
 
 // describeNode labels a server with its role and its ballot.
 func (r paxosRoles) describeNode(node *play.Node) {
-	node.Role = "play.paxos.acceptor"
+	node.RoleKey = "play.paxos.acceptor"
 	if r.isLeader[node.ID] {
-		node.Role = "play.paxos.proposer"
+		node.RoleKey = "play.paxos.proposer"
 		node.Tone = play.ToneLeader
 	}
-	node.Lines = []*play.Text{play.NewText("play.paxos.ballot", "ballot", r.ballots[node.ID])}
+	node.Captions = []*play.Text{play.NewText("play.paxos.ballot", "ballot", r.ballots[node.ID])}
 }

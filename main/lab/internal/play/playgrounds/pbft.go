@@ -37,7 +37,9 @@ func startPBFT(world *play.Playground) play.Lab {
 	return lab
 }
 
-// forgePBFT is the [forgeFunc] for PBFT. The forgery is authenticated with the sender's own keys.
+// forgePBFT returns the message that a Byzantine replica sends instead of original, and a
+// description of the change, which is "" if the strategy does not affect the message. The forgery
+// is authenticated with the sender's own keys.
 func forgePBFT(from, to step.ID, strategy string, original any) (forgery any, change string) {
 	switch strategy {
 	case "forged":
@@ -51,7 +53,7 @@ func forgePBFT(from, to step.ID, strategy string, original any) (forgery any, ch
 	return forgery, change
 }
 
-// forgePrePrepare makes a primary propose a write with a value that the client has not signed.
+// forgePrePrepare makes a primary propose a write with a value that the client did not sign.
 func forgePrePrepare(original any) (any, string) {
 	prePrepare, ok := original.(*pbft.PrePrepare)
 	if !ok {
@@ -90,13 +92,13 @@ type pbftRoles struct {
 	isChangingView map[string]bool
 }
 
-// update applies a state change that a replica has reported.
+// update applies a state change reported by a replica.
 func (r pbftRoles) update(event sim.Event) {
 	switch report := event.State.(type) {
-	case pbft.Suspected:
+	case pbft.Suspected: // the replica started a view change
 		r.views[event.Node] = report.View
 		r.isChangingView[event.Node] = true
-	case pbft.Entered:
+	case pbft.Entered: // the replica completed a view change
 		r.views[event.Node] = report.NewView.View
 		r.isChangingView[event.Node] = false
 	}
@@ -108,13 +110,13 @@ func (r pbftRoles) describeNode(node *play.Node) {
 	primary := r.replicas[view%numPBFTReplicas]
 	switch {
 	case r.isChangingView[node.ID]:
-		node.Role = "play.pbft.suspects"
+		node.RoleKey = "play.pbft.suspects"
 		node.Tone = play.ToneBusy
 	case node.ID == primary:
-		node.Role = "play.pbft.primary"
+		node.RoleKey = "play.pbft.primary"
 		node.Tone = play.ToneLeader
 	default:
-		node.Role = "play.pbft.backup"
+		node.RoleKey = "play.pbft.backup"
 	}
-	node.Lines = []*play.Text{play.NewText("play.pbft.view", "view", view)}
+	node.Captions = []*play.Text{play.NewText("play.pbft.view", "view", view)}
 }

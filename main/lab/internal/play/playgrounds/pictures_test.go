@@ -12,7 +12,7 @@ import (
 // drawn returns a part of what the lab tells its picture, as JSON.
 func (u *user) drawn(path ...any) string {
 	u.t.Helper()
-	text, err := json.Marshal(u.Extra)
+	text, err := json.Marshal(u.DrawingData)
 	require.NoError(u.t, err)
 	var part any
 	require.NoError(u.t, json.Unmarshal(text, &part))

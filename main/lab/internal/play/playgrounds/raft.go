@@ -19,6 +19,7 @@ func startRaft(world *play.Playground) play.Lab {
 			return raft.Make(peer.Ends, peer.Me, peer.Persister, peer.ApplyCh, peer.Simulated)
 		},
 	}
+	// Declare the optional features of the reference implementation to the suite.
 	features := labtest.Can(labtest.Machines, rafttest.PreVotes)
 	return raftplay.Start(world, rafttest.Suite(reference, features, labtest.Strict()))
 }

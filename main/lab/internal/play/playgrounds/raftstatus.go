@@ -30,12 +30,12 @@ func (s raftStatuses) describeNode(node *play.Node) {
 	}
 	switch status.Role {
 	case raft.Leader:
-		node.Role = "play.raft.leader"
+		node.RoleKey = "play.raft.leader"
 		node.Tone = play.ToneLeader
 	case raft.Follower:
-		node.Role = "play.raft.follower"
+		node.RoleKey = "play.raft.follower"
 	default:
-		node.Role = "play.raft.candidate"
+		node.RoleKey = "play.raft.candidate"
 		node.Tone = play.ToneBusy
 	}
 }

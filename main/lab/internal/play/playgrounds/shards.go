@@ -30,7 +30,7 @@ type shardsLab struct {
 
 	// These maps are keyed by group ID.
 	hasJoined   map[int]bool               // membership as requested, even if not yet applied
-	groupStates map[int]shardkv.Transition // the most advanced state that a server has reported
+	groupStates map[int]shardkv.Transition // the newest state reported by any server of a group
 }
 
 // startShards starts the controller and all groups. Only the first group joins initially.
@@ -66,7 +66,7 @@ func startShards(world *play.Playground) play.Lab {
 		DescribeEvent: suite.Tell(),
 		Clients:       func() []string { return append([]string{adminClient}, clientNames...) },
 		Panels:        lab.panels,
-		Extra:         lab.picture.view,
+		DrawingData:   lab.picture.view,
 	}
 }
 
@@ -83,7 +83,8 @@ func (l *shardsLab) startServer(peer shardtest.Peer) shardtest.Server {
 	return kv
 }
 
-// recordGroupState updates l.groupStates. It ignores the reports of servers that lag behind.
+// recordGroupState updates l.groupStates. A server counts its state changes in Moves, so a report
+// that does not raise the count is outdated and is ignored.
 func (l *shardsLab) recordGroupState(event sim.Event) {
 	state, ok := event.State.(shardkv.Transition)
 	if ok && state.Moves > l.groupStates[state.GID].Moves {
@@ -104,7 +105,8 @@ func (l *shardsLab) perform(actor *sim.Actor, action play.Action) {
 		l.clients.perform(actor, action)
 		return
 	}
-	// Validate again, because another action at the same instant may have come first.
+	// Validate again, because another action at the same instant may have changed the
+	// configuration.
 	if l.validate(action) == nil {
 		l.reconfigure(actor, action.Op, gid, action.Int("shard"))
 	}
@@ -112,7 +114,7 @@ func (l *shardsLab) perform(actor *sim.Actor, action play.Action) {
 
 // reconfigure sends a join, leave or move to the controller. Only a move uses shard.
 func (l *shardsLab) reconfigure(actor *sim.Actor, op string, gid, shard int) {
-	l.hasJoined[gid] = op != "leave"
+	l.hasJoined[gid] = op != "leave" // the target of a move is always a member
 	l.clients.send(actor, adminClient, op, map[string]any{"groups": []int{gid}, "shard": shard})
 }
 

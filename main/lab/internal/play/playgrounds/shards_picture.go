@@ -23,7 +23,7 @@ type shardsPicture struct {
 	statuses raftStatuses
 	servers  map[string]*shardkv.ShardKV // the latest incarnation of each server
 
-	latestConfig  configView     // the newest configuration that the controller has sent out
+	latestConfig  configView     // the newest configuration sent by the controller
 	sentConfigs   map[callID]int // the configuration number in each reply to a client
 	clientConfigs map[string]int // the highest configuration number that each client has received
 }
@@ -32,6 +32,14 @@ type shardsPicture struct {
 type callID struct {
 	client, server string
 	number         uint64
+}
+
+// A shardedStoreView is the JSON sent to the page.
+type shardedStoreView struct {
+	ClientConfigs map[string]int          `json:"known"` // configuration number by client
+	LatestConfig  configView              `json:"plan"`
+	Requests      map[string]*requestView `json:"slips"` // latest request by client
+	Groups        map[int]groupView       `json:"teams"` // keyed by group ID
 }
 
 // A configView describes a configuration: the ID of the group that owns each shard.
@@ -96,21 +104,22 @@ func (p *shardsPicture) recordReceivedConfig(event sim.Event) {
 	}
 }
 
-// view returns the JSON for the page. The keys are the names that the page's drawing uses.
+// view returns the current [shardedStoreView].
 func (p *shardsPicture) view() any {
 	groups := map[int]groupView{}
 	for gid := firstGID; gid < firstGID+numGroups; gid++ {
 		groups[gid] = p.describeGroup(gid)
 	}
-	return map[string]any{
-		"plan":  p.latestConfig,
-		"teams": groups,
-		"known": p.clientConfigs,
-		"slips": p.requests.latest,
+	return shardedStoreView{
+		LatestConfig:  p.latestConfig,
+		Groups:        groups,
+		ClientConfigs: p.clientConfigs,
+		Requests:      p.requests.latest,
 	}
 }
 
-// describeGroup reads the state machine of the group's most up-to-date server.
+// describeGroup reads the state machine of the group's most up-to-date server. It uses reflection,
+// because the fields are unexported.
 func (p *shardsPicture) describeGroup(gid int) groupView {
 	machine := play.Peek[any](p.mostUpToDateServer(gid), "machine")
 	states := play.Peek[[shardctrler.NShards]shardkv.State](machine, "states")
@@ -123,7 +132,7 @@ func (p *shardsPicture) describeGroup(gid int) groupView {
 			continue
 		}
 		shard := shards.Index(i).Interface()
-		pairs := play.Peek[*store.Map](shard, "pairs").From("")
+		pairs := play.Peek[*store.Map](shard, "pairs").From("") // all pairs, in key order
 		sessions := play.Peek[*rsm.Sessions[store.Result]](shard, "sessions")
 		view.Shards[i].dataView = p.requests.describeData(pairs, sessions)
 	}

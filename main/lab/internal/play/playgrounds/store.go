@@ -21,7 +21,7 @@ const (
 	// user to see snapshots happen.
 	maxRaftState = 1000
 
-	// numFillWrites is the number of writes that the control "fill" sends.
+	// numFillWrites is the number of writes that the control "fill" sends to trigger a snapshot.
 	numFillWrites = 20
 )
 
@@ -54,7 +54,7 @@ func startStore(world *play.Playground) play.Lab {
 		DescribeEvent: rafttest.TellLeaders(),
 		Clients:       func() []string { return clientNames },
 		Panels:        func() []play.Panel { return []play.Panel{lab.clients.panel()} },
-		Extra:         lab.picture.view,
+		DrawingData:   lab.picture.view,
 	}
 }
 
@@ -63,7 +63,7 @@ func storeValue(result any) string { return result.(kvtest.Answer).Value }
 
 // startServer starts or restarts one server of the reference implementation.
 func (l *storeLab) startServer(peer kvtest.Peer) kvtest.Server {
-	peer.FollowerReads = false // the suite would enable them for some seeds
+	peer.FollowerReads = false // the suite enables follower reads for some seeds
 	kv := kvraft.StartKVServer(
 		peer.Ends, peer.Me, peer.Persister, peer.MaxRaftState, peer.Simulated)
 	peer.Serve(kv, kv.Raft())
@@ -88,7 +88,7 @@ func (l *storeLab) describeNode(node *play.Node) {
 	l.clients.describeNode(node)
 	l.statuses.describeNode(node)
 	if status, isServer := l.statuses[node.ID]; isServer {
-		node.Lines = []*play.Text{
+		node.Captions = []*play.Text{
 			play.NewText("play.raft.log", "last", status.LastIndex, "commit", status.CommitIndex),
 			play.NewText("play.store.snapshot", "index", status.SnapshotIndex),
 		}

@@ -20,7 +20,7 @@ import (
 
 // A storePicture collects the data from which the page's labs/store.js draws the key/value store.
 //
-// Servers report only the terms of their log entries. The picture learns the commands from
+// Servers report only the terms of their log entries. The storePicture extracts the commands from
 // AppendEntries messages, and matches them to the entries by index and term.
 type storePicture struct {
 	requests   *requestTracker
@@ -29,6 +29,12 @@ type storePicture struct {
 	logTerms   map[string]map[int]int      // logTerms[server][index] is the term of that entry
 	entries    map[entryID]entryView       // every entry that a leader has sent
 	firstIndex map[rsm.Request]int         // the lowest log index at which each write has appeared
+}
+
+// A storeView is the JSON sent to the page.
+type storeView struct {
+	Servers  map[string]serverView   `json:"desks"` // keyed by server name
+	Requests map[string]*requestView `json:"slips"` // the latest request of each client
 }
 
 // An entryID identifies a Raft log entry.
@@ -100,7 +106,7 @@ var writeOpNames = map[store.Kind]string{store.Put: "put", store.Append: "append
 // recordCommand decodes the command of one log entry, and adds the entry to p.entries.
 func (p *storePicture) recordCommand(id entryID, data []byte) {
 	request, op := decodeCommand(data)
-	if request.Session == 0 {
+	if request.Session == 0 { // the command opens a session
 		p.entries[id] = entryView{requestView: requestView{Op: "open"}}
 		return
 	}
@@ -148,23 +154,24 @@ func decodeCommand(data []byte) (rsm.Request, store.Op) {
 	return request, op
 }
 
-// view returns the JSON for the page, which draws servers as desks and requests as paper slips.
+// view returns the current [storeView].
 func (p *storePicture) view() any {
 	servers := map[string]serverView{}
 	for name := range p.servers {
 		servers[name] = p.describeServer(name)
 	}
-	return map[string]any{"desks": servers, "slips": p.requests.latest}
+	return storeView{Servers: servers, Requests: p.requests.latest}
 }
 
-// describeServer reads the named server's state machine, and adds the end of its log.
+// describeServer reads the named server's state machine by reflection, and adds the last entries
+// of its log.
 func (p *storePicture) describeServer(name string) serverView {
 	const maxEntries = 6
 	type stateMachine interface {
 		From(key string) iter.Seq[store.Pair]
 	}
 	server := p.servers[name].Server
-	pairs := play.Peek[stateMachine](server, "machine").From("")
+	pairs := play.Peek[stateMachine](server, "machine").From("") // all pairs, in key order
 	sessions := play.Peek[*rsm.Sessions[store.Result]](server, "rsm", "sessions")
 
 	status := p.statuses[name]

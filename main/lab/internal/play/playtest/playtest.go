@@ -14,20 +14,21 @@ import (
 // A Session is an open playground. It always runs the unmodified reference implementation, even if
 // the setup asks for a mutant (a variant with a deliberate bug).
 type Session struct {
-	play.Reply // the most recent reply that contained a frame
+	play.Reply // the most recent reply that described the simulation's state
 
 	t      *testing.T
 	engine *play.Engine
 }
 
 // Open starts the given setup of a lab. The session is closed when the test ends.
-func Open(t *testing.T, playgrounds map[string]play.Start, lab, setup string) *Session {
+func Open(t *testing.T, playgrounds map[string]play.StartFunc, lab, setup string) *Session {
 	t.Helper()
 	engine := &play.Engine{
 		T:           t,
 		Labs:        catalog.Labs,
 		Playgrounds: playgrounds,
-		// Pretend that the mutant is enabled, so that the engine does not ask for a restart.
+		// The engine refuses to open a setup unless this field names the setup's mutant. Setting
+		// the field does not enable the mutant.
 		Mutant: catalog.Find(lab).Setup(setup).MutantNumber(),
 	}
 	t.Cleanup(engine.Close)
@@ -51,23 +52,24 @@ func (s *Session) Must(command play.Command) play.Reply {
 	s.t.Helper()
 	reply := s.Do(command)
 	require.Nil(s.t, reply.Error, "%+v: %v", command, reply.Error)
-	require.Nil(s.t, reply.Restart, "%+v", command)
+	require.Nil(s.t, reply.RestartEnv, "%+v", command)
 	return reply
 }
 
 // Run advances virtual time by d.
 func (s *Session) Run(d time.Duration) {
 	s.t.Helper()
-	s.Must(play.Command{Cmd: "run", For: d})
+	s.Must(play.Command{Cmd: "run", Duration: d})
 }
 
 // Act invokes the control op on a node, or on the whole simulation if node is "".
 func (s *Session) Act(op, node string, arg map[string]any) {
 	s.t.Helper()
-	s.Must(play.Command{Cmd: "act", Action: play.Action{Op: op, Node: node, Arg: arg}})
+	s.Must(play.Command{Cmd: "act", Action: play.Action{Op: op, Node: node, Args: arg}})
 }
 
-// Export saves the session so far. The reply has the case file, its link and the history's digest.
+// Export saves the session so far. The reply has the session as a file and as a link, and a hash
+// of its events.
 func (s *Session) Export() play.Reply {
 	s.t.Helper()
 	return s.Must(play.Command{Cmd: "export"})

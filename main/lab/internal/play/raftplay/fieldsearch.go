@@ -6,14 +6,14 @@ import (
 	"6.824/raft/rafttest/names"
 )
 
-// This file searches a Raft struct of unknown type for the variables in Figure 2 of the Raft paper.
-// It recognizes a variable by its name and type, and also looks into nested structs.
+// This file searches a Raft struct of unknown type for the variables in Figure 2 of the Raft
+// paper. It recognizes a variable by its name and type, and also looks into nested structs.
 
 // maxDepth is the deepest level of nested structs that is searched.
 const maxDepth = 3
 
 var (
-	logStructName = names.Of(`.*log.*`) // the name of a field whose struct wraps the log
+	logStructName = names.Of(`.*log.*`) // matches fields that may wrap the log, like raftLog
 	anyName       = names.Of(`.*`)
 )
 
@@ -68,7 +68,8 @@ func isSearchable(v reflect.Value, raftType reflect.Type) bool {
 	return isAnonymous || v.Type().PkgPath() == raftType.PkgPath()
 }
 
-// childFields returns the fields of the struct in parent, and the columns of its slices.
+// childFields returns the fields of the struct in parent. For each slice of structs other than the
+// log, it also returns the slice's [columnFields].
 func childFields(parent field, raftType reflect.Type) []field {
 	inLogStruct := parent.inLogStruct || logStructName.Matches(parent.name)
 	var children []field
@@ -137,8 +138,9 @@ func findField[T any](fields fieldsByDepth, name *names.Pattern,
 	return zero, false
 }
 
-// findLog returns the terms of the log entries. It looks for a slice of entries that is named like
-// the log, such as rf.log, and then for the only such slice in a wrapper, such as rf.raftLog.data.
+// findLog returns the terms of the log entries. It first looks for a slice of entries with a
+// typical name, such as rf.log. Failing that, it accepts a slice of entries with any name, if it
+// is the only one inside a log wrapper, such as rf.raftLog.data.
 func findLog(fields fieldsByDepth) ([]int, bool) {
 	if terms, ok := findField(fields, names.Log, field.asLogTerms); ok {
 		return terms, true

@@ -14,7 +14,7 @@ import (
 // nil pointer or interface, it returns the zero Value.
 func unwrap(v reflect.Value) reflect.Value {
 	if v.Kind() == reflect.Struct && v.Type().PkgPath() == "sync/atomic" {
-		v = v.FieldByName("v")
+		v = v.FieldByName("v") // the atomic types store their value in this field
 	}
 	if v.Kind() == reflect.Interface {
 		v = v.Elem()
@@ -45,7 +45,7 @@ func (f field) asInt() (int, bool) { return intValue(f.value) }
 
 func (f field) asIntOrString() (any, bool) { return intOrString(f.value) }
 
-// asVote is like asInt, but decodes a nil pointer as noServer.
+// asVote decodes votedFor. It is like asInt, but decodes a nil pointer as noServer.
 func (f field) asVote() (int, bool) {
 	isNil := !f.value.IsValid() && f.column == nil
 	if isNil {
@@ -74,8 +74,9 @@ func (f field) asIntPerPeer(numPeers int) ([]int, bool) {
 	return numbers, true
 }
 
-// valuePerPeer returns the elements of a collection that is indexed by peer ID: a column (see
-// [field]), a slice, an array or a map. A missing element is the zero Value.
+// valuePerPeer returns the elements of a collection that is indexed by peer ID: a slice, an array,
+// a map, or f.column, which holds one field of each struct in a slice. A missing element is the
+// zero Value.
 func (f field) valuePerPeer(numPeers int) ([]reflect.Value, bool) {
 	values := make([]reflect.Value, numPeers)
 	if f.column != nil {

@@ -29,8 +29,8 @@ const (
 	// progressTimeout is how long an election or a commit may take before a warning appears.
 	progressTimeout = 3 * time.Second
 
-	// maxCallsPerPoll is the number of RPCs from one server in one poll interval that ends the
-	// run. The page could not keep up with more.
+	// maxCallsPerPoll limits the RPCs from one server in one poll interval. A server that reaches
+	// the limit fails the run, because the web page cannot draw that many messages.
 	maxCallsPerPoll = 2000
 )
 
@@ -59,7 +59,7 @@ func (m *monitor) pollServers(actor *sim.Actor) {
 				server.probeStart = actor.Now() // a paused server is not expected to answer
 			}
 		}
-		actor.Ask(probes...)
+		actor.Ask(probes...) // runs the probes concurrently, without waiting for blocked ones
 		m.recordProgress(actor.Now())
 		actor.Sleep(pollInterval)
 	}
@@ -73,7 +73,7 @@ func (s *server) newProbe(now time.Duration) func() {
 	s.probedProcess = process
 	s.probeStart = now
 	return func() {
-		process.Enter()
+		process.Enter() // attributes this goroutine to the server's process
 		rf.GetState()
 		if process.Alive() {
 			s.probedProcess = nil
@@ -88,8 +88,8 @@ func (s *server) isStuck(now time.Duration) bool {
 	return s.isAlive() && s.hasPendingProbe() && now-s.probeStart >= getStateTimeout
 }
 
-// recordProgress checks whether the well-connected servers have a leader, and whether that leader
-// commits its entries.
+// recordProgress updates m.liveness. It checks whether the servers that can reach a majority have
+// a leader, and whether that leader commits its entries.
 func (m *monitor) recordProgress(now time.Duration) {
 	var leader *State
 	numConnected := 0
@@ -104,7 +104,8 @@ func (m *monitor) recordProgress(now time.Duration) {
 		}
 	}
 
-	// If only a minority is well connected, all its logs may be too old to win an election.
+	// If only a minority of the servers can reach a majority, all of them may have logs that are
+	// too outdated to win an election.
 	expectLeader := numConnected > len(m.names)/2
 	if leader != nil || !expectLeader {
 		m.liveness.leaderOKAt = now
@@ -116,10 +117,10 @@ func (m *monitor) recordProgress(now time.Duration) {
 
 	// A leader need not commit entries of earlier terms until it has an entry of its own term.
 	lastIndex := len(leader.Log)
-	expectCommit := leader.Commit < lastIndex && leader.Log[lastIndex-1] == leader.Term
-	if !expectCommit || leader.Commit != m.liveness.commitIndex {
+	expectCommit := leader.CommitIndex < lastIndex && leader.Log[lastIndex-1] == leader.Term
+	if !expectCommit || leader.CommitIndex != m.liveness.commitIndex {
 		m.liveness.commitOKAt = now
-		m.liveness.commitIndex = leader.Commit
+		m.liveness.commitIndex = leader.CommitIndex
 	}
 }
 
@@ -147,12 +148,12 @@ func (m *monitor) countCall(message *labrpc.Event) {
 		return
 	}
 	sender.callsSincePoll++
-	if sender.callsSincePoll != maxCallsPerPoll {
+	if sender.callsSincePoll != maxCallsPerPoll { // fail only once, on reaching the limit
 		return
 	}
 	m.world.FailWith(rafttest.CheckNoNeedlessSends, sim.Breach{
 		Server: message.From,
-		Fields: []*regexp.Regexp{}, // empty but not nil, so that the report quotes the sending code
+		Fields: []*regexp.Regexp{}, // non-nil, which makes the report quote the sending code
 		Text: fmt.Sprintf("%s has made %d calls within %v, the last of them %s.",
 			message.From, maxCallsPerPoll, pollInterval, message.Method),
 	})
@@ -178,7 +179,7 @@ func (l *liveness) recordCallError(reply sim.Event) {
 	}
 }
 
-// listWarnings implements [play.Lab.Warnings].
+// listWarnings returns a warning for each current sign that the Raft is not making progress.
 func (m *monitor) listWarnings() []*play.Text {
 	var warnings []*play.Text
 	warn := func(key string, args ...any) {

@@ -16,8 +16,8 @@ import (
 
 // A monitor displays the state of a student's Raft servers, which do not report their own state.
 //
-// It has two sources. It reads each server's fields by reflection, and the test suite guesses each
-// server's state from the messages. The monitor intercepts the guesses, and uses them only for the
+// The monitor reads each server's fields by reflection. In addition, the test suite guesses each
+// server's state from its messages. The monitor intercepts these guesses, and uses them only for
 // values that it cannot find in a field.
 type monitor struct {
 	world    *play.Playground
@@ -26,7 +26,7 @@ type monitor struct {
 	servers  map[string]*server // keyed by name
 	liveness liveness
 
-	unreadableData []string // the data that the checks could not decode; see [contract.Unread]
+	unreadableData []string // describes messages or disk state the suite could not decode
 	hasSeenLeader  bool
 	hasSeenPersist bool // whether any server has written to its disk
 }
@@ -35,7 +35,7 @@ type monitor struct {
 type server struct {
 	process        *sim.Process  // the latest incarnation, or nil before the first Make returns
 	instance       reflect.Value // the Raft object that Make returned to that process
-	guessedState   State         // the state that the suite has inferred from messages
+	guessedState   State         // the state that the suite inferred from messages
 	displayedState State         // the state that was last sent to the page
 
 	// The liveness checks use these fields.
@@ -66,7 +66,7 @@ func newMonitor(world *play.Playground, roles Roles) *monitor {
 	return m
 }
 
-// register records the Raft object that a process has just created.
+// register records the Raft object that a process just created.
 func (m *monitor) register(process *sim.Process, rf any) {
 	if process == nil || !process.Alive() {
 		return
@@ -77,7 +77,8 @@ func (m *monitor) register(process *sim.Process, rf any) {
 	server.guessedState.Role = raft.Follower
 }
 
-// interceptGuess consumes the event if it carries the suite's guess of a server's state.
+// interceptGuess reports whether the event carries the suite's guess of a server's state. If so,
+// it stores the guess and publishes the server's state in place of the event.
 func (m *monitor) interceptGuess(event sim.Event) bool {
 	transition, ok := event.State.(raft.Transition)
 	server := m.servers[event.Node]
@@ -89,8 +90,9 @@ func (m *monitor) interceptGuess(event sim.Event) bool {
 	return true
 }
 
-// handleEvent is called at the end of a simulation step. All server goroutines are blocked at that
-// point, so their fields can be read safely.
+// handleEvent publishes a server's state after any event that may have changed it, and collects
+// the observations needed for warnings. It is called at the end of a simulation step. All server
+// goroutines are blocked at that point, so their fields can be read safely.
 func (m *monitor) handleEvent(event sim.Event) {
 	switch event.Kind {
 	case trace.KindReplace: // a file was replaced on disk
@@ -103,7 +105,7 @@ func (m *monitor) handleEvent(event sim.Event) {
 	case trace.Shown: // a display-only note from the suite or the simulator
 		if data, ok := strings.CutPrefix(event.Text, contract.Unread); ok {
 			m.unreadableData = append(m.unreadableData, data)
-		} else if event.Text == trace.Fields {
+		} else if event.Text == trace.Fields { // the server's fields changed
 			m.publishState(event.Node)
 		} else {
 			m.liveness.recordBusyLoop(event)
@@ -143,7 +145,7 @@ func (m *monitor) publishState(name string) {
 	m.world.Show(name, source, transition)
 }
 
-// describeNode implements [play.Lab.DescribeNode].
+// describeNode fills in a server's role, captions and Raft variables for the page.
 func (m *monitor) describeNode(node *play.Node) {
 	server := m.servers[node.ID]
 	if server == nil {
@@ -154,6 +156,6 @@ func (m *monitor) describeNode(node *play.Node) {
 	node.Details = state
 	describeServer(node, state.status(slices.Index(m.names, node.ID)), state.Guessed)
 	if server.isStuck(m.world.Now()) {
-		node.Role = "play.raft.stuck"
+		node.RoleKey = "play.raft.stuck"
 	}
 }

@@ -41,7 +41,7 @@ func TestOwnRaftIsShownAsItIs(t *testing.T) {
 		t.Helper()
 		r := e.Do(c)
 		require.Nil(t, r.Error)
-		require.Equal(t, "ok", r.Verdict.State, r.Verdict.Text)
+		require.Equal(t, "ok", string(r.Verdict.State), r.Verdict.Text)
 		frame = r.Frame
 		for _, line := range frame.Timeline {
 			story += fmt.Sprintln(line.Who, line.Text)
@@ -50,15 +50,15 @@ func TestOwnRaftIsShownAsItIs(t *testing.T) {
 	}
 	act := func(op, node string, arg map[string]any) {
 		t.Helper()
-		do(play.Command{Cmd: "act", Action: play.Action{Op: op, Node: node, Arg: arg}})
-		do(play.Command{Cmd: "run", For: 3 * time.Second})
+		do(play.Command{Cmd: "act", Action: play.Action{Op: op, Node: node, Args: arg}})
+		do(play.Command{Cmd: "run", Duration: 3 * time.Second})
 	}
 	state := func(i int) State { return frame.Nodes[i].Details.(State) }
 	do(play.Command{Cmd: "open", Lab: "raft"})
 	require.NotEmpty(t, frame.Unchecked)
-	do(play.Command{Cmd: "run", For: 3 * time.Second})
+	do(play.Command{Cmd: "run", Duration: 3 * time.Second})
 	i := slices.IndexFunc(frame.Nodes,
-		func(n play.Node) bool { return n.Role == "play.raft.leader" })
+		func(n play.Node) bool { return n.RoleKey == "play.raft.leader" })
 	leader, term, other := frame.Nodes[i].ID, state(i).Term, (i+1)%5
 
 	act("put", leader, map[string]any{"value": 1})
@@ -67,12 +67,12 @@ func TestOwnRaftIsShownAsItIs(t *testing.T) {
 	require.Equal(t, []int{term, term}, state(i).Log)
 	require.Equal(t, []int{term}, state(other).Log)
 	require.Equal(t, []int{1, 1, 2},
-		[]int{state(i).Commit, state(i).Match[other], state(i).Next[other]})
+		[]int{state(i).CommitIndex, state(i).MatchIndex[other], state(i).NextIndex[other]})
 	require.Contains(t, story, fmt.Sprintf("%s has a log up to 2, of term %d\n", leader, term))
 
 	act("heal", "", nil)
-	require.Equal(t, "play.raft.follower", frame.Nodes[i].Role)
-	require.Nil(t, state(i).Match)
+	require.Equal(t, "play.raft.follower", frame.Nodes[i].RoleKey)
+	require.Nil(t, state(i).MatchIndex)
 	for _, text := range frame.Unchecked {
 		require.True(t, catalog.Texts().Has(text.Key), text.Key)
 		require.NotContains(t, text.Key, "unread")
@@ -86,7 +86,7 @@ func TestACaseKeepsItsDelay(t *testing.T) {
 	save := func(delay time.Duration) play.Reply {
 		e.Delay = delay
 		e.Do(play.Command{Cmd: "open", Lab: "raft"})
-		e.Do(play.Command{Cmd: "run", For: time.Second})
+		e.Do(play.Command{Cmd: "run", Duration: time.Second})
 		return e.Do(play.Command{Cmd: "export"})
 	}
 	usual, fast := save(0), save(5*time.Millisecond)

@@ -108,6 +108,7 @@ func (c *cluster) validate(action play.Action) *play.Text {
 	if machine == nil || !machine.Up() {
 		return play.NewText("play.error.now", "op", action.Op)
 	}
+	// A paused server cannot transfer leadership, and no server can transfer it to itself.
 	if action.Op == "transfer" && (machine.Paused() || action.Text("to") == action.Node) {
 		return play.NewText("play.error.now", "op", action.Op)
 	}
@@ -120,8 +121,9 @@ func (c *cluster) validate(action play.Action) *play.Text {
 	return play.NewText("play.raft.not-leader", "node", action.Node)
 }
 
-// timeoutJump advances a candidate's clock far enough to start a new election. At its next
-// deadline, the candidate would only resend its vote requests.
+// timeoutJump returns how far the "timeout" control advances a server's clock, or 0 to advance it
+// to the next timer deadline. A candidate needs a full election timeout, because at its next
+// deadline it would only resend its vote requests.
 func (c *cluster) timeoutJump(node string) time.Duration {
 	if role := c.statuses[node].Role; role == raft.Candidate || role == raft.PreCandidate {
 		return maxElectionTimeout
@@ -129,8 +131,8 @@ func (c *cluster) timeoutJump(node string) time.Duration {
 	return 0
 }
 
-// describeServer sets the role and the captions of node. The values that are listed in guessed get
-// a question mark; see [State.Guessed].
+// describeServer sets the role and the captions of node. guessed names the values that were
+// inferred from messages rather than read from the server. They are shown with a question mark.
 func describeServer(node *play.Node, status raft.Status, guessed []string) {
 	formatValue := func(name string, value int) string {
 		if slices.Contains(guessed, name) {
@@ -138,7 +140,7 @@ func describeServer(node *play.Node, status raft.Status, guessed []string) {
 		}
 		return fmt.Sprint(value)
 	}
-	node.Lines = []*play.Text{
+	node.Captions = []*play.Text{
 		play.NewText("play.raft.term", "term", formatValue(guessedTerm, status.Term)),
 		play.NewText("play.raft.log",
 			"last", formatValue(guessedLog, status.LastIndex),
@@ -150,18 +152,18 @@ func describeServer(node *play.Node, status raft.Status, guessed []string) {
 
 	switch status.Role {
 	case raft.Leader:
-		node.Role = "play.raft.leader"
+		node.RoleKey = "play.raft.leader"
 		node.Tone = play.ToneLeader
 	case raft.Candidate:
-		node.Role = "play.raft.candidate"
+		node.RoleKey = "play.raft.candidate"
 		node.Tone = play.ToneBusy
 	case raft.PreCandidate:
-		node.Role = "play.raft.pre-candidate"
+		node.RoleKey = "play.raft.pre-candidate"
 		node.Tone = play.ToneBusy
 	default:
-		node.Role = "play.raft.follower"
+		node.RoleKey = "play.raft.follower"
 	}
 	if slices.Contains(guessed, guessedRole) {
-		node.Role += ".guessed"
+		node.RoleKey += ".guessed"
 	}
 }

@@ -7,9 +7,10 @@ import (
 	"6.824/raft"
 )
 
-// Roles lists the constants that a student's code declares for Raft's roles. Each element is a pair
-// of a lowercase role name and the constant's value, such as {"leader", 2}. Reflection cannot see
-// constants, so this list is the only way to know what a number in a server's role field means.
+// Roles lists the constants that a student's code declares for Raft's roles. Each element is a
+// pair of a lowercase role name and the constant's value, such as {"leader", 2}. Reflection cannot
+// see constants, so this list is the only way to know what a number in a server's role field
+// means.
 type Roles [][2]any
 
 var rolesByName = map[string]raft.Role{
@@ -19,8 +20,8 @@ var rolesByName = map[string]raft.Role{
 	"leader":       raft.Leader,
 }
 
-// decode returns the role that value, an int or a string, stands for. The value must be a constant
-// of exactly one role, or else spell out a role's name in any case, such as "Leader".
+// decode returns the role represented by value, an int or a string. It reports false unless value
+// equals the constant of exactly one role, or is a role's name, such as "Leader" (ignoring case).
 func (r Roles) decode(value any) (raft.Role, bool) {
 	name := ""
 	for _, pair := range r {

@@ -12,15 +12,16 @@ const noServer = -1
 // State is the state of a student's Raft server, as the page displays it. Log indexes start at 1,
 // even if the student's code counts from 0.
 type State struct {
-	Role     raft.Role `json:"-"` // the page gets the role from play.Node
-	Term     int       `json:"term"`
-	VotedFor int       `json:"votedFor"` // a server ID, or noServer
-	Log      []int     `json:"log"`      // the term of each entry
-	Commit   int       `json:"commit"`   // the commit index
+	Role        raft.Role `json:"-"` // the page gets the role from play.Node
+	Term        int       `json:"term"`
+	VotedFor    int       `json:"votedFor"` // a server ID, or noServer
+	Log         []int     `json:"log"`      // the term of each entry
+	CommitIndex int       `json:"commit"`
 
-	// Next and Match are a leader's nextIndex and matchIndex, or nil if they are unknown.
-	Next  []int `json:"next,omitempty"`
-	Match []int `json:"match,omitempty"`
+	// NextIndex and MatchIndex have one element per peer. They are nil unless the server is a
+	// leader and the fields were found in the student's code.
+	NextIndex  []int `json:"next,omitempty"`
+	MatchIndex []int `json:"match,omitempty"`
 
 	// Guessed names the values that were inferred from messages, because no matching field was
 	// found in the student's code.
@@ -45,7 +46,7 @@ func (s State) status(id int) raft.Status {
 		VotedFor:    s.VotedFor,
 		Leader:      noServer,
 		LastIndex:   len(s.Log),
-		CommitIndex: s.Commit,
+		CommitIndex: s.CommitIndex,
 	}
 	if len(s.Log) > 0 {
 		status.LastTerm = s.Log[len(s.Log)-1]
@@ -61,7 +62,7 @@ func (s State) apply(transition raft.Transition) State {
 	s.Role = transition.Role
 	s.Term = transition.Term
 	s.VotedFor = transition.VotedFor
-	s.Commit = transition.CommitIndex
+	s.CommitIndex = transition.CommitIndex
 	if transition.Log == nil {
 		return s
 	}

@@ -22,12 +22,12 @@ func leading(rf any, lead func()) State {
 	r.calibrate(reflect.ValueOf(rf))
 	lead()
 	return r.read(reflect.ValueOf(rf),
-		State{Role: raft.Leader, Term: 9, VotedFor: 2, Log: []int{9}, Commit: 9})
+		State{Role: raft.Leader, Term: 9, VotedFor: 2, Log: []int{9}, CommitIndex: 9})
 }
 
 func TestFieldsOfManyShapes(t *testing.T) {
-	want := State{Role: raft.Leader, Term: 2, VotedFor: 1, Log: []int{1, 2}, Commit: 1,
-		Next: []int{3, 3, 1}, Match: []int{2, 2, 0}}
+	want := State{Role: raft.Leader, Term: 2, VotedFor: 1, Log: []int{1, 2}, CommitIndex: 1,
+		NextIndex: []int{3, 3, 1}, MatchIndex: []int{2, 2, 0}}
 	t.Run("as in Figure 2", func(t *testing.T) {
 		rf := &struct {
 			state, currentTerm, votedFor, commitIndex int
@@ -56,7 +56,7 @@ func TestFieldsOfManyShapes(t *testing.T) {
 	})
 	t.Run("with a commit index behind the last entry", func(t *testing.T) {
 		rf := &struct{ commitIndex int }{1}
-		require.Equal(t, 2, leading(rf, func() { rf.commitIndex = 3 }).Commit)
+		require.Equal(t, 2, leading(rf, func() { rf.commitIndex = 3 }).CommitIndex)
 	})
 	t.Run("in a struct that is named after the log", func(t *testing.T) {
 		type message struct{ CommandTerm, SnapshotTerm int }
@@ -102,7 +102,8 @@ func TestWhatFieldsDontTellIsMarkedAsGuessed(t *testing.T) {
 		"no constant":   &struct{ state int }{},
 		"two constants": &struct{ state int }{7},
 	} {
-		require.Equal(t, State{Role: raft.Leader, Term: 9, VotedFor: 2, Log: []int{9}, Commit: 9,
-			Guessed: all}, leading(rf, func() {}), name)
+		require.Equal(t,
+			State{Role: raft.Leader, Term: 9, VotedFor: 2, Log: []int{9}, CommitIndex: 9,
+				Guessed: all}, leading(rf, func() {}), name)
 	}
 }

@@ -13,15 +13,15 @@ type stateReader struct {
 	numServers int
 	roles      Roles
 
-	// Implementations differ in how they number log entries. These values from a newly created
-	// Raft reveal the convention.
+	// Implementations differ in how they number log entries. calibrate infers the convention from
+	// the initial values in a newly created Raft.
 	isCalibrated  bool
 	initialLogLen int // 1 if the log starts with a dummy entry
 	initialCommit int // for example, -1 if the first entry has the index 0
 }
 
-// calibrate learns the implementation's conventions. Only the first call has an effect, and it must
-// pass a Raft that has just been created with an empty disk.
+// calibrate learns the implementation's conventions. Only the first call has an effect, and it
+// must pass a Raft that has just been created with an empty disk.
 func (r *stateReader) calibrate(rf reflect.Value) {
 	if r.isCalibrated {
 		return
@@ -33,8 +33,8 @@ func (r *stateReader) calibrate(rf reflect.Value) {
 	r.isCalibrated = true
 }
 
-// read returns the state of the server rf. Each value that cannot be found in a field is taken from
-// guess, and is listed in [State.Guessed].
+// read returns the state of the server rf. Each value that cannot be found in a field is taken
+// from guess, and is listed in [State.Guessed].
 func (r *stateReader) read(rf reflect.Value, guess State) State {
 	fields := collectFields(rf)
 	state := guess
@@ -65,26 +65,29 @@ func (r *stateReader) read(rf reflect.Value, guess State) State {
 		state.Guessed = append(state.Guessed, guessedCommit)
 		return state
 	}
-	state.Commit = r.normalizeIndex(commit)
+	state.CommitIndex = r.normalizeIndex(commit)
 
 	// If the commit index starts above 0, it is unclear how the other indexes are counted.
 	if state.Role == raft.Leader && r.initialCommit <= 0 {
-		state.Next = r.readPeerIndexes(fields, names.NextIndex)
-		state.Match = r.readPeerIndexes(fields, names.MatchIndex)
+		state.NextIndex = r.readPeerIndexes(fields, names.NextIndex)
+		state.MatchIndex = r.readPeerIndexes(fields, names.MatchIndex)
 	}
 	return state
 }
 
 // readRole finds the role field, and reports whether its value could be interpreted.
 func (r *stateReader) readRole(fields fieldsByDepth) (raft.Role, bool) {
-	value, _ := findField(fields, names.Role, field.asIntOrString) // in a tie, try the first field
+	// If several fields match, findField reports false but returns the first. Try that value
+	// anyway.
+	value, _ := findField(fields, names.Role, field.asIntOrString)
 	if value == nil {
 		return raft.Follower, false
 	}
 	return r.roles.decode(value)
 }
 
-// readVote finds votedFor, and converts the various ways to express "no vote" to noServer.
+// readVote finds votedFor, and converts the various ways to express "no vote" to noServer. No
+// server votes in term 0, so the field's initial value is ignored.
 func (r *stateReader) readVote(fields fieldsByDepth, term int) (int, bool) {
 	vote, ok := findField(fields, names.VotedFor, field.asVote)
 	isServerID := 0 <= vote && vote < r.numServers
@@ -103,6 +106,7 @@ func (r *stateReader) readLog(fields fieldsByDepth) ([]int, bool) {
 	if !ok {
 		return nil, false
 	}
+	// A real entry always has a positive term.
 	hasDummyEntry := len(terms) > 0 && (r.initialLogLen == 1 || terms[0] <= 0)
 	if hasDummyEntry {
 		terms = terms[1:]

@@ -12,18 +12,19 @@ import (
 )
 
 // NewStudentLab returns the start function of a playground for a student's Raft, to be passed to
-// [NewStudentEngine]. makeRaft is the student's Make function. The playground applies the same
-// checks as [rafttest.RunCourse].
+// [NewStudentEngine]. makeRaft is the student's Make function, whose Persister, ApplyMsg and Raft
+// types are P, M and R. roles lists the student's constants for follower, candidate and leader.
+// The playground applies the same checks as [rafttest.RunCourse].
 func NewStudentLab[P, M any, R rafttest.Raft](
 	makeRaft func(peers []*labrpc.ClientEnd, me int, persister *P, applyCh chan M) R,
 	roles Roles, opts ...labtest.Option,
-) (play.Start, error) {
-	var current *monitor // the monitor of the latest run
+) (play.StartFunc, error) {
+	var current *monitor // reads the servers' state in the latest run
 
 	makeAndRegister := func(peers []*labrpc.ClientEnd, me int, persister *P, applyCh chan M) R {
-		owner := current // if makeRaft blocks, another run may start before it returns
+		runMonitor := current // if makeRaft blocks, another run may start before it returns
 		rf := makeRaft(peers, me, persister, applyCh)
-		owner.register(sim.Calling(), rf)
+		runMonitor.register(sim.Calling(), rf)
 		return rf
 	}
 	suite, err := rafttest.CourseSuite(makeAndRegister, opts...)
@@ -33,7 +34,7 @@ func NewStudentLab[P, M any, R rafttest.Raft](
 		lab := Start(world, suite)
 		lab.DescribeNode = current.describeNode
 		lab.DescribeEvent = withGuessNotes(lab.DescribeEvent)
-		lab.Unchecked = current.listUnchecked
+		lab.UncheckedProperties = current.listUnchecked
 		lab.Warnings = current.listWarnings
 		world.Go("progress", current.pollServers)
 		return lab

@@ -22,7 +22,7 @@ func (m *monitor) listUnchecked() []*play.Text {
 	for _, data := range m.unreadableData {
 		notices = append(notices, unreadableNotice(data))
 	}
-	if m.hasSeenLeader && !m.hasSeenPersist { // persistence is not implemented yet
+	if m.hasSeenLeader && !m.hasSeenPersist { // the student has not implemented persistence
 		notices = append(notices, play.NewText(uncheckedKeyPrefix+"saving"))
 	}
 	for _, neverChecked := range []string{"stalls", "races", "snapshots", "progress"} {
@@ -31,8 +31,9 @@ func (m *monitor) listUnchecked() []*play.Text {
 	return notices
 }
 
-// The suite skips some checks if it cannot decode a student's messages or persisted state, and
-// describes that data in English. unreadableKeys maps the start of a description to a text key.
+// unreadableKeys selects the localized notice for data that the test suite could not decode, such
+// as a student's messages or persisted state. The suite describes the data in English, and each
+// entry maps the start of such a description to a text key.
 var unreadableKeys = []struct{ prefix, key string }{
 	{prefix: "requests for votes", key: "unread.votes"},
 	{prefix: "candidates' logs", key: "unread.candidates"},

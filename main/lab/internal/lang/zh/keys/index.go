@@ -7,17 +7,18 @@ import (
 	"strings"
 )
 
-// A symbol is a name in a package. Without type information, methods and fields can't be attributed
-// to their types, so all of a package's members with the same name share one symbol.
+// A symbol is a name in a package. Without type information, methods and fields can't be
+// attributed to their types, so all of a package's members with the same name share one symbol.
 type symbol struct {
 	dir      string // the package's directory, or its import path if it is outside the module
 	name     string
 	isMember bool // true for a method or field, false for a package-level name
 }
 
+// memberOf returns the symbol for a method or field in the package in dir.
 func memberOf(dir, name string) symbol { return symbol{dir: dir, name: name, isMember: true} }
 
-// An index records what the parsed packages declare, as far as their syntax shows.
+// An index records what the parsed packages declare, using syntax only.
 type index struct {
 	fileSet         *token.FileSet
 	declarations    []*declaration          // in source order
@@ -27,10 +28,11 @@ type index struct {
 	memberTypes     map[symbol][]symbol     // named types of fields and parameters
 }
 
-// A declaration is a top-level declaration. It is treated as one scope, regardless of its blocks.
+// A declaration is a top-level declaration. All names within it share one scope, even if they are
+// declared in different blocks.
 type declaration struct {
-	dir         string
-	imports     map[string]string       // the file's imports: symbol.dir by package name
+	dir         string                  // the directory of the package
+	imports     map[string]string       // maps imported package names to directories
 	keySites    []ast.Node              // the nodes that may contain translatable strings
 	assignments map[string][]assignment // all values of each variable or constant
 	paramTypes  map[string]ast.Expr     // the types of parameters and fields, by name
@@ -49,7 +51,7 @@ type function struct {
 	stringParams []string       // the name of each parameter, or "" if it is not a string
 	resultType   symbol         // the type of a declared function's first result, if it is named
 	isVariadic   bool           // whether the last parameter takes any number of arguments
-	takesCheck   bool           // whether there is a parameter named check
+	takesCheck   bool           // whether a parameter is named "check", as in a failure reporter
 	body         *ast.BlockStmt // nil if only the type is known
 }
 
@@ -188,7 +190,8 @@ func (idx *index) addField(decl *declaration, field *ast.Field) {
 	}
 }
 
-// addClosure indexes a function literal. Its enclosing assignment, if any, is indexed already.
+// addClosure indexes a function literal. Nodes are visited in preorder, so if the literal is
+// assigned to a variable, it is the last value recorded for that variable.
 func (d *declaration) addClosure(literal *ast.FuncLit) {
 	fn := newFunction(literal.Type, literal.Body)
 	for name, values := range d.assignments {

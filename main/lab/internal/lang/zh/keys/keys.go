@@ -20,13 +20,13 @@ import (
 // A Role says how a key is used.
 type Role int
 
-// The roles correspond to the list in the package documentation.
+// The roles of a key.
 const (
 	noRole Role = iota // the string is not translated
-	Format
-	Check
-	Paper
-	Label
+	Format             // the format string of a message
+	Check              // the name of a check
+	Paper              // a citation of a paper
+	Label              // a short text without arguments
 )
 
 // A Key is a translatable string, with the position at which it is used.
@@ -48,7 +48,8 @@ func Find(tree fs.FS) ([]Key, error) {
 	s.setFirstParamRole(symbol{dir: contractDir, name: "Term"}, Label)
 	s.setFirstParamRole(memberOf(contractDir, "Of"), Label)
 
-	// Each pass may discover more functions that forward a key. Repeat until none is new.
+	// Each pass may discover more functions that forward a key. Repeat until a pass discovers
+	// none.
 	for {
 		knownParams := len(s.paramRoles)
 		s.found = nil
@@ -128,7 +129,9 @@ func (s *search) visitCall(decl *declaration, call *ast.CallExpr) {
 				continue
 			}
 			isConstant := s.collect(decl, call.Args[i], role)
-			// The actual callee may be a method of the same name that takes no format here.
+			// Report a non-constant format as a key without text. Callees are matched by name
+			// only, so report nothing if one of the candidates has a non-string parameter at this
+			// position.
 			if role == Format && !isConstant && !anyTakesNonString(callees, i) {
 				s.addKey("", Format, call.Args[i])
 			}
@@ -154,7 +157,8 @@ func (s *search) roleOfParam(fn *function, position int) Role {
 	case "paper":
 		return Paper
 	case "format":
-		// A callback's code is unknown. If it takes a check, assume that it reports a failure.
+		// A function type has no body to analyze. If it also has a parameter named "check", assume
+		// that it reports a failed check, whose message is translated.
 		if fn.body == nil && fn.takesCheck {
 			return Format
 		}
@@ -198,6 +202,8 @@ func (s *search) collect(decl *declaration, expr ast.Expr, role Role) (isConstan
 		return isConstant
 	}
 	s.paramRoles[forwarded] = role
+	// A parameter that is never reassigned counts as constant here: its callers are checked
+	// instead.
 	return isConstant || !decl.assigns(ident.Name)
 }
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// modulePrefix turns a directory of the repository into an import path.
+// modulePrefix is prepended to a directory of the repository to form its import path.
 const modulePrefix = "6.824/"
 
 // Directories in the repository.
@@ -18,7 +18,8 @@ const (
 	contractDir = labtestDir + "/contract"
 	simDir      = labtestDir + "/sim"
 
-	// mrStandInDir has packages that report failures without importing labtest directly.
+	// mrStandInDir holds the packages that replace standard packages in a student's MapReduce.
+	// They report failures without importing labtest directly.
 	mrStandInDir = "mr/mrtest/standin"
 )
 

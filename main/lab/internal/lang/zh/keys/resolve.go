@@ -7,8 +7,8 @@ import (
 	"strconv"
 )
 
-// This file resolves expressions to the symbols, functions and strings that they may denote. It has
-// no type information, so where a name is ambiguous, it returns all candidates.
+// This file resolves expressions to the symbols, functions and strings that they may denote. It
+// has no type information, so where a name is ambiguous, it returns all candidates.
 
 // assigns reports whether the declaration gives a value to a variable or constant with this name.
 func (d *declaration) assigns(name string) bool { return d.assignments[name] != nil }
@@ -58,7 +58,8 @@ func (idx *index) callees(decl *declaration, expr ast.Expr) []*function {
 	return nil
 }
 
-// identCallees resolves f, which is a parameter, a local variable, or a function of the package.
+// identCallees returns the possible targets of a call f(...), where f is a parameter, a local
+// variable, or a function of the package.
 func (idx *index) identCallees(decl *declaration, ident *ast.Ident) []*function {
 	if typ, isParam := decl.paramTypes[ident.Name]; isParam {
 		if signature, ok := typ.(*ast.FuncType); ok {
@@ -82,8 +83,9 @@ func (idx *index) identCallees(decl *declaration, ident *ast.Ident) []*function 
 	return append(candidates, idx.functions[decl.resolve(ident)]...)
 }
 
-// selectorCallees resolves x.f. Unless x is a package, it looks for a method or field f in the
-// package of x's type, then in the current package, and finally among all exported methods.
+// selectorCallees returns the possible targets of a call x.f(...). Unless x is a package, it looks
+// for a method or field f in the package of x's type, then in the current package, and finally
+// among all exported methods.
 func (idx *index) selectorCallees(decl *declaration, selector *ast.SelectorExpr) []*function {
 	if imported := decl.resolve(selector); imported != (symbol{}) {
 		return idx.functions[imported]
@@ -92,7 +94,7 @@ func (idx *index) selectorCallees(decl *declaration, selector *ast.SelectorExpr)
 	name := selector.Sel.Name
 	receiver := idx.receiverType(decl, selector.X)
 	if receiver.dir == testingT.dir {
-		return nil // Don't mistake t.Errorf for World.Errorf, whose format is translated.
+		return nil // unlike sim.World.Errorf, testing.T.Errorf does not translate its format
 	}
 	if methods := idx.functions[memberOf(receiver.dir, name)]; methods != nil {
 		return methods
@@ -109,7 +111,8 @@ func (idx *index) selectorCallees(decl *declaration, selector *ast.SelectorExpr)
 	return idx.exportedMethods[name]
 }
 
-// returnedCallees resolves x.f(), where the result of f has a named function type.
+// returnedCallees returns the possible targets of a call x.f()(...), where x.f returns a value of
+// a named function type.
 func (idx *index) returnedCallees(decl *declaration, call *ast.CallExpr) []*function {
 	selector, ok := call.Fun.(*ast.SelectorExpr)
 	if !ok {
@@ -141,7 +144,8 @@ func (idx *index) receiverType(decl *declaration, expr ast.Expr) symbol {
 	return symbol{}
 }
 
-// maxDepth ends the recursion of stringValues for a variable that depends on itself, as in s = s+x.
+// maxDepth limits the recursion of stringValues for a variable that depends on itself, as in s =
+// s+x.
 const maxDepth = 20
 
 // stringValues returns the constant strings that expr may evaluate to, and whether it can have no
