@@ -12,7 +12,8 @@ import (
 // their checksums are equal.
 //
 // One checksum covers all labs, so any change to the default scheme would invalidate all files of
-// earlier releases. To prevent that, Checksum undoes those changes before it hashes the scheme.
+// earlier releases. To prevent that, Checksum hashes the scheme as those releases had it: without
+// the parts and test patterns that were added later.
 func (s Scheme) Checksum() uint32 {
 	legacy := s.withoutUngradedMapReducePart().withLegacyPowParts()
 	legacy = legacy.withoutPattern("shardkv", "Rejection")
@@ -32,7 +33,7 @@ func (s Scheme) withoutUngradedMapReducePart() Scheme {
 	return s.withParts("mr", parts)
 }
 
-// withoutPattern returns the scheme without a test pattern in the first part of lab.
+// withoutPattern returns the scheme with pattern removed from the tests of lab's first part.
 func (s Scheme) withoutPattern(lab, pattern string) Scheme {
 	parts := slices.Clone(s[lab])
 	if len(parts) == 0 {
@@ -44,7 +45,8 @@ func (s Scheme) withoutPattern(lab, pattern string) Scheme {
 	return s.withParts(lab, parts)
 }
 
-// legacyPowParts are the default parts of the proof-of-work lab up to release 599c6425.
+// legacyPowParts are the default parts of the proof-of-work lab, pow, in releases up to commit
+// 599c6425.
 var legacyPowParts = []Part{
 	{Name: "chain", Description: "one chain for all", Points: 50, Seeds: 10,
 		Tests: []string{"Converge", "Partition", "Ties", "LateJoiner", "Ring", "Lossy", "Crash"}},
@@ -61,8 +63,9 @@ var legacyPowParts = []Part{
 }
 
 // withLegacyPowParts returns the scheme with [legacyPowParts] in place of the current default
-// parts of pow. It returns s unchanged if a teacher has edited those parts, or has selected one of
-// the two parts that the legacy scheme lacks, since the checksum must reflect both.
+// parts of pow. It returns s unchanged if a teacher edited those parts, or selected "work" or
+// "theft", the two parts that the legacy scheme lacks. In either case the checksum must differ
+// from the legacy one.
 func (s Scheme) withLegacyPowParts() Scheme {
 	current := slices.Clone(s["pow"])
 	deselected := map[string]bool{}
@@ -71,6 +74,7 @@ func (s Scheme) withLegacyPowParts() Scheme {
 		current[i].deselected = false
 	}
 	isEdited := !reflect.DeepEqual(current, defaultScheme()["pow"])
+	// The two flags differ only if grading is restricted to one of these parts.
 	selectsNewPart := deselected["work"] != deselected["theft"]
 	if isEdited || selectsNewPart {
 		return s

@@ -23,7 +23,7 @@ func (s Sheet) CommonFailures() []*CommonFailure {
 	var failures []*CommonFailure
 	byRequirement := map[string]*CommonFailure{}
 	for _, report := range s.Graded() {
-		hasStudent := map[*CommonFailure]bool{}
+		isStudentListed := map[*CommonFailure]bool{}
 		for _, unmet := range report.unmetRequirements() {
 			failure := byRequirement[unmet.name]
 			if failure == nil {
@@ -31,8 +31,8 @@ func (s Sheet) CommonFailures() []*CommonFailure {
 				byRequirement[unmet.name] = failure
 				failures = append(failures, failure)
 			}
-			if !hasStudent[failure] {
-				hasStudent[failure] = true
+			if !isStudentListed[failure] {
+				isStudentListed[failure] = true
 				failure.Students = append(failure.Students, s.book.Student(report.Submission))
 			}
 			if unmet.test != "" && !slices.Contains(failure.Tests, unmet.test) {
@@ -52,7 +52,8 @@ type requirement struct {
 	test string // test that enforces the requirement, or "" if all tests depend on it
 }
 
-// unmetRequirements returns the requirements for which the report lost points.
+// unmetRequirements returns the requirements that the submission failed to meet, and so lost
+// points for.
 func (r *Report) unmetRequirements() []requirement {
 	var unmet []requirement
 	if r.Problem != "" {

@@ -16,7 +16,7 @@ import (
 type CourseSummary struct {
 	// CourseTests is the number of course tests that ran.
 	CourseTests int `json:"course_tests,omitempty"`
-	// FailsCourse lists the tests that fail a check which the course makes too.
+	// FailsCourse lists the tests that fail a check that the course's original test also makes.
 	FailsCourse []string `json:"fails_course,omitempty"`
 	// FailsBeyond lists the tests whose failures are all beyond the course.
 	FailsBeyond []string `json:"fails_beyond,omitempty"`
@@ -29,7 +29,8 @@ type CourseSummary struct {
 	StoppedEarly []string `json:"-"`
 	// FailsAddedChecks lists the course tests among [CourseSummary.FailsBeyond].
 	FailsAddedChecks []string `json:"-"`
-	// HasUnlisted is true if some failures are not listed, because the simulator may be at fault.
+	// HasUnlisted is true if some failed tests were left out of the lists above, because the
+	// simulator itself may have caused their failures.
 	HasUnlisted bool `json:"-"`
 	// HasRace is true if any test found a data race.
 	HasRace bool `json:"raced,omitempty"`
@@ -76,8 +77,8 @@ func (s CourseSummary) hasIncompleteTests() bool {
 	return len(s.OverBudget) > 0 || len(s.PartlyRun) > 0
 }
 
-// Opinion is the outcome of running the original course test in the student's repository after
-// our version of that test has failed.
+// An Opinion is a second opinion on a test that failed in our suite: the outcome of running the
+// course's original version of that test in the student's repository.
 type Opinion struct {
 	Test string
 	Kind OpinionKind
@@ -87,7 +88,7 @@ type Opinion struct {
 // OpinionKind says whether the original test agrees with our version.
 type OpinionKind string
 
-// The possible outcomes of a cross-check.
+// The possible kinds of second opinion.
 const (
 	Confirmed    OpinionKind = "confirmed"    // The original test fails too.
 	Contradicted OpinionKind = "contradicted" // The original test passes.
@@ -95,23 +96,24 @@ const (
 )
 
 // Print prints whether the code passes the course, followed by a line for each other category of
-// failure. A failure that one of crossChecks contradicts does not count as failing the course.
-func (s CourseSummary) Print(out screen.Screen, crossChecks ...Opinion) {
+// failure. A failure that is contradicted by a second opinion does not count as failing the
+// course.
+func (s CourseSummary) Print(out screen.Screen, opinions ...Opinion) {
 	failed := slices.Clone(s.FailsCourse)
 	var contradicted []Opinion
-	for _, crossCheck := range crossChecks {
-		i := slices.Index(failed, crossCheck.Test)
-		if i >= 0 && crossCheck.Kind == Contradicted {
+	for _, opinion := range opinions {
+		i := slices.Index(failed, opinion.Test)
+		if i >= 0 && opinion.Kind == Contradicted {
 			failed = slices.Delete(failed, i, i+1)
-			contradicted = append(contradicted, crossCheck)
+			contradicted = append(contradicted, opinion)
 		}
 	}
 
 	fmt.Fprintln(out)
 	if len(failed) > 0 {
 		printFailedTests(out, out.Say("fails what the course asks"), failed)
-		printCrossChecks(out, crossChecks, Confirmed)
-		printCrossChecks(out, crossChecks, Unconfirmed)
+		printOpinions(out, opinions, Confirmed)
+		printOpinions(out, opinions, Unconfirmed)
 	} else {
 		s.printPassVerdict(out)
 	}
@@ -120,9 +122,9 @@ func (s CourseSummary) Print(out screen.Screen, crossChecks ...Opinion) {
 		fmt.Fprintln(out, out.Paint(screen.Bad,
 			out.Say("has a data race, so the course's tests can fail under go test -race")))
 	}
-	for _, crossCheck := range contradicted {
+	for _, opinion := range contradicted {
 		heading := out.Paint(screen.Bad, out.Say("fails our version of the course's test"))
-		detail := contract.Say("%s (%s)", crossCheck.Test, crossCheck.Text)
+		detail := contract.Say("%s (%s)", opinion.Test, opinion.Text)
 		fmt.Fprintln(out, out.Say("%s: %s", heading, detail))
 	}
 	if len(s.PartlyRun) > 0 {
@@ -139,7 +141,8 @@ func (s CourseSummary) Print(out screen.Screen, crossChecks ...Opinion) {
 }
 
 // printPassVerdict prints that the code passes the course, or which tests were stopped too early
-// to tell. It prints nothing if there is any other reason for doubt.
+// to tell. It prints nothing if no course test ran, or if a data race, a failure or an incomplete
+// test leaves the verdict in doubt.
 func (s CourseSummary) printPassVerdict(out screen.Screen) {
 	if s.HasRace || s.HasUnlisted {
 		return
@@ -162,18 +165,18 @@ func printFailedTests(out screen.Screen, heading string, tests []string) {
 	}
 }
 
-// printCrossChecks prints the cross-checks of one kind. Tests with the same text share a line.
-func printCrossChecks(out screen.Screen, crossChecks []Opinion, kind OpinionKind) {
+// printOpinions prints the second opinions of one kind. Tests with the same text share a line.
+func printOpinions(out screen.Screen, opinions []Opinion, kind OpinionKind) {
 	var texts []string
 	testsByText := map[string][]string{}
-	for _, crossCheck := range crossChecks {
-		if crossCheck.Kind != kind {
+	for _, opinion := range opinions {
+		if opinion.Kind != kind {
 			continue
 		}
-		if testsByText[crossCheck.Text] == nil {
-			texts = append(texts, crossCheck.Text)
+		if testsByText[opinion.Text] == nil {
+			texts = append(texts, opinion.Text)
 		}
-		testsByText[crossCheck.Text] = append(testsByText[crossCheck.Text], crossCheck.Test)
+		testsByText[opinion.Text] = append(testsByText[opinion.Text], opinion.Test)
 	}
 	for _, text := range texts {
 		tests := abbreviateList(testsByText[text])

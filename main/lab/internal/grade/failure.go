@@ -13,7 +13,7 @@ import (
 type Failure struct {
 	Test string `json:"test"`
 	Seed int64  `json:"seed"`
-	// Class is a class of package contract, or one that package runner adds, such as "race".
+	// Class is the category of the failure, such as "violation", "panic" or "race".
 	Class contract.Class `json:"class"`
 	// Check is the name of the check that failed.
 	Check string `json:"check,omitempty"`
@@ -26,12 +26,13 @@ type Failure struct {
 	// Commands lists the shell commands that occur in Text. Printing adapts them to the way in
 	// which lab was invoked, so that the user can paste them.
 	Commands []string `json:"commands,omitempty"`
-	// Report is the structured form of Text. All its fields are in Report.More, and are already
-	// translated. It is nil for tests outside the simulator, and in grades of earlier releases.
+	// Report is the structured form of Text. It uses only Title and More, the list of labeled
+	// fields, whose texts are already translated. Report is nil for tests outside the simulator,
+	// and in grades of earlier releases.
 	Report *contract.Report `json:"report,omitempty"`
 }
 
-// SetReport stores report, and renders it into Text in lang.
+// SetReport stores report, and sets Text to its rendering in the language lang.
 func (f *Failure) SetReport(report *contract.Report, lang contract.Translation) {
 	f.Report = report
 	f.Text = strings.TrimRight(report.In(lang), "\n")

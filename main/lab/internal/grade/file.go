@@ -28,7 +28,8 @@ const fileVersion = 1
 // Header is the first line of a result file.
 type Header struct {
 	Version int `json:"grades"`
-	// Share is the share of Submissions that this file covers.
+	// Share identifies the portion of Submissions that this file covers, such as the second of
+	// four.
 	sweep.Share
 	// Submissions lists the submissions of the whole class.
 	Submissions []string `json:"submissions"`
@@ -43,7 +44,8 @@ type Header struct {
 
 // OwnSubmissions returns the submissions that belong to the header's share.
 func (h Header) OwnSubmissions() []string {
-	first, count := h.Share.Portion(0, len(h.Submissions), 0)
+	const firstIndex, noRotation = 0, 0
+	first, count := h.Share.Portion(firstIndex, len(h.Submissions), noRotation)
 	return h.Submissions[first:][:count]
 }
 
@@ -76,7 +78,7 @@ func (c *ClassResults) ReportsOf(submission string) []*Report {
 // IsResultFile reports whether the file at path begins like a result file, even a truncated one.
 func IsResultFile(path string) bool {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
-		return false // Looking into a pipe would consume its data.
+		return false // Reading from a pipe would consume its data.
 	}
 	file, err := os.Open(path)
 	if err != nil {
@@ -91,6 +93,7 @@ func IsResultFile(path string) bool {
 	if bytes.HasPrefix(lines.Bytes(), []byte(`{"grades":`)) {
 		return true
 	}
+	// Another tool may have reformatted the header, so decode its version field, "grades".
 	var header struct{ Grades int }
 	err = json.Unmarshal(lines.Bytes(), &header)
 	return err == nil && header.Grades != 0

@@ -20,7 +20,8 @@ func (r *Report) FormatTotal() string {
 }
 
 // FormatPart formats the points of one of the report's parts. It returns "" if the submission was
-// refused, or if a teacher still has to decide on some of the part's points.
+// refused (see [Report.Refused]), or if a teacher still has to decide on some of the part's
+// points.
 func (r *Report) FormatPart(part PartReport) string {
 	if r.Refused || part.UndecidedPoints > 0 {
 		return ""
@@ -28,8 +29,9 @@ func (r *Report) FormatPart(part PartReport) string {
 	return FormatPoints(part.Points)
 }
 
-// FormatRange returns a sentence with the lowest and the highest possible grade of a report in
-// which a teacher still has to decide on some points.
+// FormatRange returns a sentence, in the language lang, that gives the lowest and the highest
+// possible grade. It is for reports with [Report.UndecidedPoints], which a teacher may award or
+// not.
 func (r *Report) FormatRange(lang contract.Translation) string {
 	lowest := FormatPoints(r.Points)
 	highest := FormatPoints(min(r.Points+r.UndecidedPoints, r.MaxPoints))

@@ -30,7 +30,7 @@ type UngradedEntry struct {
 type Author struct {
 	ID, Name string
 	Remark   string // note for the teacher, such as "matches nobody on the roster"
-	Unknown  bool   // whether the roster fails to identify the author; Remark has the reason
+	Unknown  bool   // whether the author could not be identified; Remark says why
 }
 
 // Submissions returns the sorted names of all submissions, graded or not.

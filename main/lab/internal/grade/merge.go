@@ -6,8 +6,9 @@ import (
 	"slices"
 )
 
-// Merge combines the result files of a class that was graded in several shares. Submissions that
-// have no report yet are listed as missing. The argument must not be empty.
+// Merge combines the result files of a class whose grading was split among several machines. Each
+// file covers one portion of the submissions, called a share. Submissions that have no report yet
+// are listed as missing. The argument must not be empty.
 func Merge(shares []*ClassResults) (Gradebook, error) {
 	if err := checkMergeable(shares); err != nil {
 		return Gradebook{}, err
@@ -42,7 +43,8 @@ func checkMergeable(shares []*ClassResults) error {
 		if err := checkSameRun(first.Header, share.Header); err != nil {
 			return fmt.Errorf("%s and %s are from different runs: %w", first.Path, share.Path, err)
 		}
-		// The headers do not reveal which parts the proof-of-work lab was graded with.
+		// The parts of the proof-of-work lab changed between releases without changing the header,
+		// so compare the points per part in the reports.
 		if consistent := share.mergePowPoints(powPoints); !consistent {
 			return fmt.Errorf("%s has grades of pow by other parts; run each share again",
 				share.Path)

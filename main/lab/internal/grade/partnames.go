@@ -33,8 +33,8 @@ var newPartNumbers = map[string]string{
 	"4A": "5A", "4B": "5B",
 }
 
-// partNameInYear returns the name that a part of lab has in year. Labs that were added in or after
-// the renumbering have only ever had the new numbers.
+// partNameInYear returns the name that a part of lab has in year. Labs introduced with or after
+// the renumbering already have the new numbers in the scheme.
 func partNameInYear(year int, lab, part string) string {
 	newNumber, ok := newPartNumbers[part]
 	if ok && year >= course.RenumberingYear && !course.IsLabSince2024(lab) {
@@ -77,9 +77,10 @@ func (s Scheme) PartNames(lab string, year int) []PartName {
 	return names
 }
 
-// Resolve returns the interpretations of name among [Scheme.PartNames], the most likely first.
-// Parts that have the name in year come before parts that have it only in other years. If the year
-// is unknown, older labs come before newer ones.
+// Resolve returns the possible interpretations of a part name such as "3A", the most likely first.
+// The arguments lab and year limit the candidates, as in [Scheme.PartNames]. Parts that have the
+// name in year come before parts that have it only in other years. If the year is unknown, older
+// labs come before newer ones.
 //
 // An interpretation is a list, because one number can span several labs, as 4C does since 2025.
 func (s Scheme) Resolve(name, lab string, year int) [][]PartName {
@@ -104,15 +105,15 @@ func (s Scheme) Resolve(name, lab string, year int) [][]PartName {
 		byRank[rank] = append(byRank[rank], part)
 	}
 
-	var meanings [][]PartName
+	var interpretations [][]PartName
 	for _, rank := range slices.Sorted(maps.Keys(byRank)) {
-		meanings = append(meanings, byRank[rank])
+		interpretations = append(interpretations, byRank[rank])
 	}
-	return meanings
+	return interpretations
 }
 
-// Title returns the name to display for a part of lab in year. A part that a teacher has defined
-// keeps its name, and so does a part whose new number is already taken in the scheme.
+// Title returns the name to display for a part of lab in year. A part defined by a teacher keeps
+// its name, and so does a part whose new number is already taken in the scheme.
 func (s Scheme) Title(lab, part string, year int) string {
 	title := partNameInYear(year, lab, part)
 	if defaultScheme().hasPart(lab, part) && !s.hasPart(lab, title) {

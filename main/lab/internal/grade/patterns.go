@@ -47,9 +47,10 @@ func (s Scheme) indexOfPart(lab, test string) int {
 		})
 	})
 
-	// The course forbids data races, so race tests do not belong in the part "beyond", except in
-	// pow, which is not a lab of the course. The scheme cannot list these tests, because they
-	// exist only with -race.
+	// Data race tests are an exception. The scheme cannot list them, because they exist only with
+	// -race, so they match the catch-all part "beyond", which is for tests that go beyond the MIT
+	// course. But the course forbids data races, so they are moved to a regular part. This does
+	// not apply to the proof-of-work lab, pow, which the course does not have.
 	suffix, isRaceTest := strings.CutPrefix(test, "TestDataRaces")
 	isInBeyond := index > 0 && parts[index].Name == beyondPart
 	if !isRaceTest || !isInBeyond || lab == "pow" {
@@ -62,7 +63,8 @@ func (s Scheme) indexOfPart(lab, test string) int {
 		return index
 	}
 
-	// TestDataRacesUnreliable goes to the part "unreliable", or failing that to the first part.
+	// Use the part named by the suffix, such as "unreliable" for TestDataRacesUnreliable. If there
+	// is none, use the first part.
 	for i, part := range parts {
 		if strings.EqualFold(part.Name, suffix) {
 			return i

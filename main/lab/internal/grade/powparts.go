@@ -2,9 +2,10 @@ package grade
 
 import "fmt"
 
-// CheckPowParts returns an error if the class has reports of the proof-of-work lab whose parts are
-// worth different points than in scheme. Comparing checksums does not detect this, because
-// [Scheme.Checksum] treats the current and the legacy parts of that lab as equal.
+// CheckPowParts returns an error if the stored reports of the proof-of-work lab, pow, disagree
+// with scheme on the maximum points of a part. Comparing checksums does not detect this, because
+// [Scheme.Checksum] is deliberately the same for that lab's current parts and for those of earlier
+// releases.
 func (c *ClassResults) CheckPowParts(scheme Scheme) error {
 	maxPoints := map[string]float64{}
 	for _, part := range scheme["pow"] {
@@ -17,15 +18,16 @@ func (c *ClassResults) CheckPowParts(scheme Scheme) error {
 	return nil
 }
 
-// mergePowPoints records in maxPoints, by part name, what each part is worth in the class's
-// proof-of-work reports. It returns false if a part is already recorded with a different value.
+// mergePowPoints adds the maximum points of each part in the proof-of-work reports to maxPoints,
+// which is keyed by part name. It returns false if a part is already recorded with a different
+// value.
 func (c *ClassResults) mergePowPoints(maxPoints map[string]float64) (consistent bool) {
 	for _, report := range c.Reports {
 		if report.Lab != "pow" {
 			continue
 		}
 		for _, part := range report.Parts {
-			if part.MaxPoints == 0 { // None of the part's tests counted.
+			if part.MaxPoints == 0 { // All tests of the part were skipped.
 				continue
 			}
 			if recorded, ok := maxPoints[part.Part]; ok && recorded != part.MaxPoints {

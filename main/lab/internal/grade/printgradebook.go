@@ -39,7 +39,8 @@ func (b Gradebook) PrintUnmatched(out io.Writer) {
 	}
 }
 
-// print prints a table with one row per submission and one column per part, and the average.
+// print prints a table with one row per submission and one column per part, followed by the
+// average and by any note on which year's tests were used.
 func (s Sheet) print(out screen.Screen) {
 	columns := []table.Column{{Header: s.Lab, MinWidth: 20}, {Header: "points", AlignRight: true}}
 	for _, name := range s.PartNames() {

@@ -78,8 +78,8 @@ func (r *Report) printPoints(out screen.Screen) {
 // Describe returns the part's description in the language of out. A description that a teacher
 // wrote has no translation, and is returned unchanged.
 func (p *PartReport) Describe(out screen.Screen) string {
-	if description, ok := strings.CutSuffix(p.Description, notThisYear); ok {
-		return out.Say("%s"+notThisYear, out.Words.Of(description))
+	if description, ok := strings.CutSuffix(p.Description, otherYearSuffix); ok {
+		return out.Say("%s"+otherYearSuffix, out.Words.Of(description))
 	}
 	return out.Words.Of(p.Description)
 }
@@ -92,21 +92,21 @@ func (r *Report) printCourseSummary(out screen.Screen) {
 	summary.FailsBeyond = r.testNamesInYear(summary.FailsBeyond)
 	summary.PartlyRun = r.testNamesInYear(summary.PartlyRun)
 	summary.FailsAddedChecks = r.testNamesInYear(summary.FailsAddedChecks)
-	summary.Print(out, r.skippedCrossChecks(out)...)
+	summary.Print(out, r.unconfirmedOpinions(out)...)
 }
 
-// skippedCrossChecks notes for each failed course test that it was not confirmed with the
-// original test in the student's repository. "lab run" does that for all labs but MapReduce.
-// Grading never does, because a student can edit those tests.
-func (r *Report) skippedCrossChecks(out screen.Screen) []Opinion {
+// unconfirmedOpinions returns an [Unconfirmed] opinion for each failed course test. For all labs
+// but MapReduce, "lab run" confirms such a failure by running the original test in the student's
+// repository. Grading never does, because a student can edit those tests.
+func (r *Report) unconfirmedOpinions(out screen.Screen) []Opinion {
 	if r.Year == 0 || r.Lab == "mr" {
 		return nil
 	}
-	var crossChecks []Opinion
+	var opinions []Opinion
 	for _, part := range r.Parts {
 		for _, test := range part.Tests {
 			if test.InCourse && test.Failed > 0 && !test.BeyondCourse {
-				crossChecks = append(crossChecks, Opinion{
+				opinions = append(opinions, Opinion{
 					Test: part.testNameInYear(test.Name),
 					Kind: Unconfirmed,
 					Text: out.Say("lab grade never runs a repository's own tests; lab run does"),
@@ -114,7 +114,7 @@ func (r *Report) skippedCrossChecks(out screen.Screen) []Opinion {
 			}
 		}
 	}
-	return crossChecks
+	return opinions
 }
 
 // PrintFailures prints the tests of the part that failed or earned no points, grouped by reason,

@@ -85,8 +85,9 @@ func (r *Report) SkippedNote(lang contract.Translation) string {
 	return strings.Join(phrases, "; ")
 }
 
-// skippedNoteForStudent is like [Report.SkippedNote]. For this project's own assignments it omits
-// the tests that need a larger API, because the student has never heard of them.
+// skippedNoteForStudent is like [Report.SkippedNote]. If the assignment is one of this project's
+// rather than MIT's, it omits the tests skipped as [BeyondAPI], because the assignment does not
+// mention them.
 func (r *Report) skippedNoteForStudent(lang contract.Translation) string {
 	var filtered Report
 	for _, part := range r.Parts {
@@ -133,8 +134,9 @@ func (r *Report) groupByReason(lang contract.Translation, results ...Result) []*
 	return groups
 }
 
-// describe fills format with the group's tests and its reason. A long list of tests is summarized,
-// as in "9 tests of 2C, 2D".
+// describe formats the group in the language lang, or in English if lang is nil. The format has
+// two %s verbs, for the tests and the reason. A long list of tests is summarized, as in "9 tests
+// of 2C, 2D".
 func (g *reasonGroup) describe(lang contract.Translation, format string) string {
 	tests := strings.Join(g.tests, ", ")
 	if len(g.tests) > maxListedTests {

@@ -10,7 +10,7 @@ import (
 // Report is the result of one submission in one lab. Teachers' scripts read its JSON, so fields
 // may be added, but existing JSON names must not change.
 type Report struct {
-	// Submission is the path of the submission, as it was given.
+	// Submission is the path of the submission, as given on the command line.
 	Submission string `json:"submission"`
 	// Lab is the name of the lab, or "" if the submission contains none.
 	Lab string `json:"lab"`
@@ -38,12 +38,13 @@ type Report struct {
 	Digest string `json:"digest,omitempty"`
 	// ApparentYear is the year that the submitted files suggest, if it differs from Year.
 	ApparentYear int `json:"looks_like,omitempty"`
-	// Hints is the value of the flag -hints.
+	// Hints is the number of hints requested for each failure with the flag -hints.
 	Hints int `json:"hints,omitempty"`
 	// Lang is the language of the failure texts, or "" for English.
 	Lang string `json:"lang,omitempty"`
-	// UndecidedPoints is the value of the [Unchecked] tests, which is not included in Points.
-	// Unless it is zero, the submission has no grade until a teacher has decided.
+	// UndecidedPoints is the number of points that the [Unchecked] tests are worth. They are not
+	// included in Points. Unless it is zero, the submission has no grade until a teacher decides
+	// whether to award them.
 	UndecidedPoints float64 `json:"undecided,omitempty"`
 	// Remarks explain which files were graded, where that is not obvious.
 	Remarks []string `json:"remarks,omitempty"`
@@ -120,7 +121,7 @@ type Test struct {
 	Seeds int `json:"seeds"`
 	// Failed is the number of seeds that failed.
 	Failed int `json:"failed"`
-	// Class is the class of the first failure.
+	// Class is the category of the first failure, such as "panic" or "race".
 	Class contract.Class `json:"class,omitempty"`
 	// Check is the name of the check that the first failure violated.
 	Check string `json:"check,omitempty"`
@@ -136,7 +137,8 @@ type Test struct {
 	// OtherYear is true if the test was skipped because the submission's year did not have it.
 	OtherYear bool `json:"-"`
 
-	// translatableReason is the message behind [Test.Reason]. It is not stored, and may be nil.
+	// translatableReason is [Test.Reason] in a form that can be translated. It is not stored, and
+	// may be nil.
 	translatableReason *contract.Message
 }
 
@@ -150,6 +152,7 @@ func (t *Test) SetResult(result Result, format string, args ...any) {
 
 // reasonIn returns [Test.Reason] in lang, or in English if there is no translation.
 func (t *Test) reasonIn(lang contract.Translation) string {
+	// The message is stale if Reason was changed after SetResult.
 	if t.translatableReason != nil && t.translatableReason.String() == t.Reason {
 		return t.translatableReason.In(lang)
 	}

@@ -8,10 +8,12 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// This file decides which scenarios "lab run" uses to test a part of the default scheme.
+// This file decides which scenarios (simulated tests) "lab run" uses to test a part of a lab, such
+// as 2A, in the default grading scheme.
 //
-// A scenario earns points in exactly one part, but it can often run earlier. For example,
-// TestLateVotes is graded under "networks", yet needs only leader election, so it also tests 2A.
+// A scenario earns points in exactly one part, but can often test an earlier part too. For
+// example, TestLateVotes is graded under "networks", yet needs only leader election, so it also
+// tests 2A.
 
 // LabOf returns the lab whose parts apply to a suite, such as "kvsrv" for the suite "kvsrv2024".
 func LabOf(suite string) string { return strings.TrimSuffix(suite, "2024") }
@@ -35,6 +37,7 @@ func GradedPart(scenario contract.Scenario) string {
 // FirstPart returns the earliest part that the scenario tests, or "" if it tests none.
 func FirstPart(scenario contract.Scenario) string {
 	gradedPart := GradedPart(scenario)
+	// scenario.Enough names the first part after which the scenario can pass.
 	firstRunnable := partIndex(scenario, scenario.Enough)
 	if firstRunnable >= 0 && firstRunnable < partIndex(scenario, gradedPart) {
 		return scenario.Enough
@@ -60,9 +63,10 @@ func IsTestedWith(part string, scenario contract.Scenario) bool {
 	return first >= 0 && first <= partIndex(scenario, part)
 }
 
-// LaterFeatures returns the features, such as snapshots, that are introduced only after part,
-// given all scenarios of the lab. The tests of part must run without these features, or a bug in a
-// later part would fail them.
+// LaterFeatures returns the features, such as snapshots, that are introduced only after part.
+// (Package contract calls a feature a Part.) The argument scenarios must list all scenarios of the
+// lab. The tests of part must run without these features, or a bug in a later part would fail
+// them.
 func LaterFeatures(part string, scenarios []contract.Scenario) []contract.Part {
 	return slices.DeleteFunc(contract.Parts(), func(feature contract.Part) bool {
 		return !isIntroducedAfter(feature, part, scenarios)
@@ -75,6 +79,7 @@ func isIntroducedAfter(feature contract.Part, part string, scenarios []contract.
 	neededLater := false
 	for _, scenario := range scenarios {
 		first := FirstPart(scenario)
+		// scenario.About is the set of features that the scenario needs.
 		if !scenario.About.Has(feature) || !requiresNewCode(first) {
 			continue
 		}

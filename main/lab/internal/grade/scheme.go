@@ -39,19 +39,20 @@ type Part struct {
 	Points       float64  `yaml:"points"`
 	Tests        []string `yaml:"tests"` // test names, or patterns for [path.Match]
 	Seeds        int      `yaml:"seeds"` // number of seeds per test
-	Prerequisite string   `yaml:"needs"` // earlier part without which all tests of this part fail
+	Prerequisite string   `yaml:"needs"` // earlier part that must work for this one to pass
 
 	deselected bool // whether [Scheme.SelectPart] has excluded the part from grading
 }
 
-// These parts of the default scheme ask for no new code. They test the earlier parts harder.
+// These parts of the default scheme require no new code. They test the code of earlier parts under
+// harsher conditions.
 const (
 	networksPart = "networks" // tests with slow and one-way links
 	beyondPart   = "beyond"   // all remaining tests that the course does not have
 )
 
-// defaultSeeds is the number of seeds per test if a part gives none. With 50 seeds, a bug that
-// fails one seed in 20 is missed in about one submission in 13.
+// defaultSeeds is the number of seeds per test if a part does not specify one. With 50 seeds, a
+// bug that fails one seed in 20 is missed in about one submission in 13.
 const defaultSeeds = 50
 
 // defaultScheme returns [DefaultYAML] in parsed form. Callers must not modify the result.

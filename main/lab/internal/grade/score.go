@@ -5,8 +5,9 @@ import (
 	"slices"
 )
 
-// notThisYear is appended to the description of a part that has no tests in the submission's year.
-const notThisYear = " (not in this year's labs)"
+// otherYearSuffix is appended to the description of a part that has no tests in the submission's
+// year.
+const otherYearSuffix = " (not in this year's labs)"
 
 // Score computes the report of a submission from the results of its tests. The map failures holds
 // the failure to show for each part, by part name.
@@ -44,8 +45,8 @@ func (s Scheme) Score(submission, lab string, tests []Test, failures map[string]
 	return report
 }
 
-// score divides the part's points evenly among its tests that were not skipped. A part that the
-// submission's year did not have is worth nothing.
+// score divides the part's points evenly among its tests that were not skipped. A part that did
+// not exist in the submission's year of the course is worth no points.
 func (p Part) score(tests []Test) PartReport {
 	result := PartReport{
 		Part:        p.Name,
@@ -61,12 +62,12 @@ func (p Part) score(tests []Test) PartReport {
 	}
 	if slices.ContainsFunc(tests, func(test Test) bool { return test.OtherYear }) {
 		result.MaxPoints = 0
-		result.Description += notThisYear
+		result.Description += otherYearSuffix
 	}
 	return result
 }
 
-// pointsFor returns what n of the part's total tests are worth, rounded to two decimals.
+// pointsFor returns the fraction n/total of the part's points, rounded to two decimals.
 func (p Part) pointsFor(n, total int) float64 {
 	hundredths := 100 * p.Points * float64(n) / float64(total)
 	return math.Round(hundredths) / 100

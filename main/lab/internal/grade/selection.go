@@ -9,18 +9,18 @@ import (
 // SelectPart restricts grading to the parts with the given name, as the flag -part does. It
 // returns an error if no part has that name.
 //
-// A part number such as 3A has stood for different parts in different years of the course. The
-// optional lab and year resolve the ambiguity, as described at [Scheme.Resolve].
+// A part number such as 3A refers to different parts in different years of the course. The lab and
+// the year, which may be "" and 0, resolve the ambiguity, as described at [Scheme.Resolve].
 func (s Scheme) SelectPart(name, lab string, year int) error {
 	var knownNames []string
 	found := false
-	for partsLab, parts := range s {
-		meanings := s.numberMeanings(name, partsLab, lab, year)
+	for currentLab, parts := range s {
+		interpretations := s.resolvePartNumber(name, currentLab, lab, year)
 		for i, part := range parts {
 			selected := part.hasName(name)
-			if len(meanings) > 0 {
-				selected = slices.ContainsFunc(meanings[0], func(meant PartName) bool {
-					return meant.Lab == partsLab && meant.Part == part.Name
+			if len(interpretations) > 0 {
+				selected = slices.ContainsFunc(interpretations[0], func(candidate PartName) bool {
+					return candidate.Lab == currentLab && candidate.Part == part.Name
 				})
 			}
 			parts[i].deselected = !selected
@@ -36,10 +36,11 @@ func (s Scheme) SelectPart(name, lab string, year int) error {
 	return nil
 }
 
-// numberMeanings returns the interpretations of a part number by which the parts of lab are
-// selected, the most likely first. It returns nil if name is not a part number, or if the user has
-// requested a different lab.
-func (s Scheme) numberMeanings(name, lab, requestedLab string, year int) [][]PartName {
+// resolvePartNumber returns the interpretations of the part number name, the most likely first,
+// for use in selecting the parts of lab. The argument requestedLab is the lab that the user asked
+// for, or "". The result is nil if name is not a part number, or if the user asked for a different
+// lab.
+func (s Scheme) resolvePartNumber(name, lab, requestedLab string, year int) [][]PartName {
 	if !IsPartNumber(name) {
 		return nil
 	}

@@ -39,11 +39,11 @@ func newSheet(book Gradebook, lab string, reports []*Report) Sheet {
 // padParts gives all reports the same parts. A report from an earlier release may lack the last
 // part, and is then replaced by a copy in which that part is empty.
 func (s Sheet) padParts() {
-	longest := slices.MaxFunc(s.Reports, func(a, b *Report) int {
+	mostParts := slices.MaxFunc(s.Reports, func(a, b *Report) int {
 		return cmp.Compare(len(a.Parts), len(b.Parts))
 	})
 	for i, report := range s.Reports {
-		missing := longest.Parts[len(report.Parts):]
+		missing := mostParts.Parts[len(report.Parts):]
 		if len(missing) == 0 {
 			continue
 		}
@@ -128,7 +128,8 @@ func (s Sheet) MixedYearsWarning() string {
 }
 
 // YearNote returns a note if the choice of the year may have affected grades, and otherwise "".
-// That is so if the years are mixed, or if code that lost points seems written for another year.
+// That is the case if submissions were graded with different years' tests, or if code that lost
+// points appears to be written for another year.
 func (s Sheet) YearNote() string {
 	if warning := s.MixedYearsWarning(); warning != "" {
 		return warning
@@ -165,8 +166,8 @@ func (s Sheet) Graded() []*Report {
 }
 
 // MaxPoints returns the number of points that can be earned in the lab. It takes the minimum over
-// the reports, because the report of code that does not build also counts parts that its year
-// lacks.
+// the reports, because the report of code that does not build also counts parts that did not exist
+// in the graded year.
 func (s Sheet) MaxPoints() float64 {
 	points := s.Reports[0].MaxPoints
 	for _, report := range s.Reports {

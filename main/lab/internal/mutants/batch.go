@@ -7,7 +7,7 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// A batch is a range of seeds that one process runs for each of some scenarios.
+// A batch is a range of seeds that one process runs for one or more scenarios.
 type batch struct {
 	scenarios []testbin.Scenario
 	firstSeed int64
@@ -22,7 +22,7 @@ type failure struct {
 
 // A batchResult is the outcome of running a batch up to its first failure.
 type batchResult struct {
-	failure   *failure // nil if no seed has failed
+	failure   *failure // nil if no seed failed
 	seedsRun  int
 	remaining []batch // seeds that still have to run
 }
@@ -35,7 +35,8 @@ func (b batch) run(ctx context.Context, binary testbin.Binary) (batchResult, err
 	return b.runManyScenarios(ctx, binary)
 }
 
-// runOneScenario uses package runner, which also turns a crash into the failure of a seed.
+// runOneScenario runs a batch that has a single scenario. If the process crashes, the seed that
+// was running counts as failed.
 func (b batch) runOneScenario(ctx context.Context, binary testbin.Binary) (batchResult, error) {
 	scenario := b.scenarios[0]
 	job := runner.Job{Binary: binary, Scenario: scenario, FirstSeed: b.firstSeed, Seeds: b.seeds}
@@ -54,8 +55,9 @@ func (b batch) runOneScenario(ctx context.Context, binary testbin.Binary) (batch
 	}, nil
 }
 
-// runManyScenarios runs all scenarios in one process. It cannot attribute a crash to a seed. The
-// remaining batches have one scenario each, so the crash is attributed when they run.
+// runManyScenarios runs all scenarios in one process. If that process crashes, the responsible
+// seed is unknown, so no failure is returned. Instead, the unfinished seeds are returned as
+// single-scenario batches, which identify the seed when they run.
 func (b batch) runManyScenarios(ctx context.Context, binary testbin.Binary) (batchResult, error) {
 	request := testbin.Batch{FirstSeed: b.firstSeed, Seeds: b.seeds}
 	for _, scenario := range b.scenarios {
@@ -85,7 +87,7 @@ func (b batch) runManyScenarios(ctx context.Context, binary testbin.Binary) (bat
 
 	allSeedsPassed := result.failure == nil && outcome.Reported == b.seeds*len(b.scenarios)
 	if allSeedsPassed && outcome.Exit != nil {
-		clear(done) // Some test has failed outside its seeds. Run each again to find out which.
+		clear(done) // All seeds passed but a test failed. Rerun each test alone to find it.
 	}
 	result.remaining = b.remainder(done)
 	return result, ctx.Err()

@@ -13,7 +13,7 @@ import (
 
 // A Bundle is a test binary that contains many mutants. An environment variable selects one of
 // them at run time; without it, the binary runs the reference implementation. Bundling saves time,
-// because building a mutant takes much longer than killing it.
+// because building a mutant takes much longer than running the tests that detect it.
 type Bundle struct {
 	Path string
 	// selectors maps [Mutant.File] to the "NAME=value" setting that activates the mutant. Mutants

@@ -19,7 +19,7 @@ import (
 // short, because many generated mutants loop forever.
 const progressTimeout = 3 * time.Second
 
-// ErrTooSlow means that testing the unmutated code has used up the campaign's whole CPU budget.
+// ErrTooSlow means that testing the unmutated code used up the campaign's whole CPU budget.
 var ErrTooSlow = errors.New("the unmutated code alone needs more processor time")
 
 // A Campaign runs a suite against the generated mutants of a program, within a CPU budget. Call
@@ -30,7 +30,7 @@ type Campaign struct {
 	Plan      []runner.Job // scenarios and seeds to run, with the binary of Program
 	UnitTests []*UnitTest  // ordinary Go tests, which run against mutants that survive the plan
 	Jobs      int          // number of concurrent processes
-	TopUp     bool         // whether vacuous scenarios get extra seeds; see [runner.TopUp]
+	TopUp     bool         // whether scenarios that tested too little get extra seeds
 	Traces    string       // directory for the traces of failures, or "" for none
 
 	// MutantBudget is the CPU budget for one mutant. If it is 0, [Campaign.RunBaseline] chooses a
@@ -48,12 +48,13 @@ type Campaign struct {
 	spent time.Duration // CPU time used so far
 }
 
-// A baseline holds what is known about one job of the plan.
+// A baseline holds the results and the coverage of one job of the plan on the unmutated code, and
+// counts the mutants that the job later kills.
 type baseline struct {
-	job     runner.Job
-	tally   *runner.Tally  // results with the unmutated code
-	reaches []bool         // whether the job executes the mutated statement, by index of the mutant
-	kills   map[string]int // number of mutants that the job has killed, by operator
+	job           runner.Job
+	tally         *runner.Tally  // results with the unmutated code
+	reachesMutant []bool         // by mutant index: whether the job executes its statement
+	kills         map[string]int // number of mutants that the job has killed, by operator
 }
 
 // RunBaseline runs the plan on the unmutated code, up to the first failure, and records which jobs
@@ -92,10 +93,10 @@ func (c *Campaign) RunBaseline(ctx context.Context) ([]*runner.Tally, error) {
 			return nil, err
 		}
 		c.baselines = append(c.baselines, baseline{
-			job:     c.Plan[i],
-			tally:   tally,
-			reaches: reaches,
-			kills:   map[string]int{},
+			job:           c.Plan[i],
+			tally:         tally,
+			reachesMutant: reaches,
+			kills:         map[string]int{},
 		})
 	}
 	if c.MutantBudget == 0 {
@@ -106,7 +107,8 @@ func (c *Campaign) RunBaseline(ctx context.Context) ([]*runner.Tally, error) {
 }
 
 // withVariant returns job with the environment env, which selects a mutant or the unmutated code.
-// Both get the same timeout, so that one slow step in the original code cannot kill every mutant.
+// Both variants get the same [progressTimeout]. A step that is too slow in the original code thus
+// fails the baseline, instead of appearing to kill every mutant.
 func withVariant(job runner.Job, env []string) runner.Job {
 	timeoutFlag := "-lab.patience=" + progressTimeout.String()
 	job.Binary.Env = env
@@ -135,8 +137,9 @@ func (c *Campaign) Run(ctx context.Context) ([]*Trial, error) {
 	return trials, err
 }
 
-// runExtraSeeds tops up a vacuous scenario if c.TopUp is set. It returns the CPU time that this
-// took, which it has already charged.
+// runExtraSeeds runs more seeds of a scenario that passed without producing the events that it is
+// meant to test, provided that c.TopUp is set. It charges their CPU time to the budget, and also
+// returns that time.
 func (c *Campaign) runExtraSeeds(ctx context.Context, tally *runner.Tally) (time.Duration, error) {
 	if !c.TopUp {
 		return 0, nil

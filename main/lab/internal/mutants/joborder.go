@@ -11,18 +11,20 @@ import (
 const (
 	// killWeight is what each earlier kill adds to a job's score.
 	killWeight = 2
-	// sameOperatorWeight is added to that if the same mutation operator made the killed mutant.
+	// sameOperatorWeight is the extra score for each earlier kill of a mutant that has the same
+	// mutation operator as the current one.
 	sameOperatorWeight = 8
-	// processStartCost is the cost of starting a process. Costs are measured in simulated messages,
-	// because unlike times, their numbers are reproducible.
+	// processStartCost is the cost of starting a process. Costs are measured in simulated
+	// messages, because message counts are reproducible and running times are not.
 	processStartCost = 500
 )
 
-// rankJobs returns the baselines of the jobs that reach the trial's mutant, the best first.
+// rankJobs returns the jobs that execute the trial's mutated statement, by decreasing priority.
+// Each job is represented by its [baseline], which holds its coverage, cost and kills.
 func (c *Campaign) rankJobs(trial *Trial) []baseline {
 	var reaching []baseline
 	for _, base := range c.baselines {
-		if base.reaches[trial.index] {
+		if base.reachesMutant[trial.index] {
 			reaching = append(reaching, base)
 		}
 	}
@@ -35,8 +37,8 @@ func (c *Campaign) rankJobs(trial *Trial) []baseline {
 	return reaching
 }
 
-// priority returns the job's score for a mutant of operator, divided by the cost of one seed. The
-// caller holds Campaign.mu.
+// priority returns the job's score for a mutant made by the given operator, divided by the cost of
+// one seed. The caller holds Campaign.mu.
 func (b baseline) priority(operator string) float64 {
 	score := 1 + sameOperatorWeight*b.kills[operator]
 	for _, kills := range b.kills {
@@ -46,7 +48,7 @@ func (b baseline) priority(operator string) float64 {
 	return float64(score) / float64(processStartCost+messagesPerSeed)
 }
 
-// countKill records that the job of base has killed a mutant of operator.
+// countKill records that base.job killed a mutant made by the given operator.
 func (c *Campaign) countKill(base baseline, operator string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

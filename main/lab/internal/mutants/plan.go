@@ -8,8 +8,8 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// plan returns the batches to run against mutant. The scenarios that are expected to kill it come
-// first, with all their seeds, and then the rest of the suite.
+// plan returns the batches to run against mutant. The scenarios that are expected to kill (detect)
+// it come first, with all their seeds, and then the rest of the suite.
 func (t *Tester) plan(mutant *Mutant) ([]batch, error) {
 	var expected, others []testbin.Scenario
 	for _, name := range mutant.KilledBy {
@@ -27,6 +27,8 @@ func (t *Tester) plan(mutant *Mutant) ([]batch, error) {
 	}
 
 	expectedSeeds := t.KillerSeeds
+	// A scenario that pauses goroutines for long periods finds a bug in only a few of its seeds,
+	// so it needs at least its default number of seeds.
 	hasLongStalls := func(s testbin.Scenario) bool { return s.LongStalls }
 	if i := slices.IndexFunc(expected, hasLongStalls); i >= 0 {
 		expectedSeeds = max(expectedSeeds, expected[i].Seeds)
@@ -34,9 +36,9 @@ func (t *Tester) plan(mutant *Mutant) ([]batch, error) {
 
 	// Within a process, scenarios run in no fixed order. Each expected scenario gets a process of
 	// its own, so that the mutant is always killed by the same one.
-	separately := slices.Collect(slices.Chunk(expected, 1))
+	singleScenarioGroups := slices.Collect(slices.Chunk(expected, 1))
 	return slices.Concat(
-		growingBatches(separately, expectedSeeds),
+		growingBatches(singleScenarioGroups, expectedSeeds),
 		growingBatches(groupByParentTest(others), t.OtherSeeds),
 	), nil
 }

@@ -11,8 +11,8 @@ import (
 	"6.824/labrpc/labtest/tier"
 )
 
-// seedsHeader is the comment at the top of a [tier.SeedsFile]. That file lists the extra seeds that
-// "go test" must run in order to kill all mutants.
+// seedsHeader is the comment at the top of a [tier.SeedsFile]. That file lists the extra seeds
+// that "go test" must run in order to detect all mutants.
 const seedsHeader = `# Seeds that mutants need: in the quick tier, or the long one for a bulky test.
 # Each line has a test, a seed and the mutant. lab mutants -save writes this file.
 `
@@ -26,8 +26,9 @@ func readSeeds(path string) ([]tier.Seed, error) {
 	return seeds, err
 }
 
-// SaveSeeds adds seeds to the file at path, and keeps it sorted. Each seed names its mutant in
-// [tier.Seed.Why], and replaces any earlier seed for that mutant.
+// SaveSeeds adds seeds to the file at path, and keeps it sorted. The field [tier.Seed.Why] holds
+// the name of the mutant that a seed detects. A new seed replaces any earlier seed for the same
+// mutant.
 func SaveSeeds(path string, seeds []tier.Seed) error {
 	kept, err := readSeeds(path)
 	if err != nil {

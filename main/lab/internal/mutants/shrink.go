@@ -9,8 +9,9 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// shrinkFailure minimizes the failure that has killed a mutant, and saves it as a case file. It
-// records in verdict whether the case replays identically, and whether the reference passes it.
+// shrinkFailure minimizes the failure that killed a mutant, and saves it as a replayable case
+// file. It records in verdict whether the case replays identically, and whether the unmutated
+// reference implementation passes it.
 func (t *Tester) shrinkFailure(
 	ctx context.Context, binary testbin.Binary, test string, verdict *Verdict,
 ) error {
@@ -47,7 +48,7 @@ func replayCase(
 	if err != nil {
 		return result, err
 	}
-	if result.Digest == "" {
+	if result.Digest == "" { // Every run has a digest, so the case did not run.
 		return result, fmt.Errorf("%s: %s", caseFile, strings.TrimSpace(outcome.Output))
 	}
 	return result, nil

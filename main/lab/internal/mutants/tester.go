@@ -18,7 +18,8 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// DefaultKillerSeeds is the value of [Tester.KillerSeeds] when "lab mutants" has no flag -seeds.
+// DefaultKillerSeeds is the value of [Tester.KillerSeeds] when "lab mutants" is run without
+// -seeds.
 const DefaultKillerSeeds = 200
 
 // A Tester runs a suite against the mutants that are stored as patch files.
@@ -27,7 +28,8 @@ type Tester struct {
 	Scenarios []testbin.Scenario
 	Reference testbin.Binary // test binary of the unmutated code
 
-	// Build builds the suite's test binary at the path out, with a file for "go build -overlay".
+	// Build builds the suite's test binary at the path out, passing the file overlay to "go build
+	// -overlay".
 	Build func(ctx context.Context, overlay, out string) error
 	// Prebuilt, if not nil, holds mutants that need no separate build.
 	Prebuilt *Bundle
@@ -44,7 +46,7 @@ type Tester struct {
 	// OnVerdict, if not nil, is called with each verdict. Calls do not overlap.
 	OnVerdict func(*Verdict)
 
-	// These maps cache the results of the reference.
+	// These maps cache the results of the reference, which is the unmutated code.
 	referenceSeeds sync.Map // maps a testSeed to whether the reference passes it
 	referenceTiers sync.Map // holds each tierRun that the reference passes
 }
@@ -66,7 +68,7 @@ type Verdict struct {
 	// These fields are set if the mutant was killed.
 	Killer   string // name of the scenario that failed
 	Failure  *runner.Failure
-	Seeds    int  // number of seeds that Killer needed
+	Seeds    int  // number of seeds that Killer ran, including the failing one
 	Expected bool // whether [Mutant.KilledBy] is empty or includes Killer
 
 	// These fields are set only with [Tester.Shrink].
@@ -159,7 +161,8 @@ func (t *Tester) testMutant(ctx context.Context, verdict *Verdict) error {
 }
 
 // runUntilKilled runs the batches in queue, and returns the first failure in a seed that the
-// reference passes. It returns nil if the mutant survives.
+// reference passes. It returns nil if the mutant survives. It also updates verdict.Runs and
+// verdict.FalseAlarms.
 func (t *Tester) runUntilKilled(
 	ctx context.Context, binary testbin.Binary, queue []batch, verdict *Verdict,
 ) (*failure, error) {

@@ -26,16 +26,18 @@ const (
 // A tierRun identifies one test in one tier.
 type tierRun struct{ tier, test string }
 
-// checkTiers checks that "go test" also kills a mutant that the suite has killed with kill. If
-// neither tier does, it stores the seed that must be added in verdict.
+// checkTiers checks that "go test" also kills a mutant, given the failure with which the full
+// suite killed it. If neither tier does, it sets verdict.MissingSeed to the seed of that failure.
+// If only the long tier does, it sets verdict.LongTierOnly.
 func (t *Tester) checkTiers(
-	ctx context.Context, binary testbin.Binary, kill *failure, verdict *Verdict,
+	ctx context.Context, binary testbin.Binary, failed *failure, verdict *Verdict,
 ) error {
-	// "go test" skips the scenarios with long stalls, so it cannot kill their mutants.
-	if t.GoTestScenarios == nil || kill.scenario.LongStalls {
+	// "go test" skips the scenarios that pause goroutines for long periods, so it cannot kill
+	// their mutants.
+	if t.GoTestScenarios == nil || failed.scenario.LongStalls {
 		return nil
 	}
-	for _, test := range t.likelyKillers(verdict.Mutant, kill.scenario) {
+	for _, test := range t.likelyKillers(verdict.Mutant, failed.scenario) {
 		killed, err := t.tierKills(ctx, binary, tierRun{tier: quickTier, test: test})
 		if killed || err != nil {
 			return err
@@ -51,16 +53,16 @@ func (t *Tester) checkTiers(
 		return nil
 	}
 	verdict.MissingSeed = &tier.Seed{
-		Test:  kill.scenario.Test,
-		Seed:  kill.Seed,
+		Test:  failed.scenario.Test,
+		Seed:  failed.Seed,
 		Why:   verdict.Mutant.Name,
-		Twice: kill.Class == contract.Differs, // It takes two runs to detect nondeterminism.
+		Twice: failed.Class == contract.Differs, // It takes two runs to detect nondeterminism.
 	}
 	return nil
 }
 
-// likelyKillers returns the tests that run the scenario killer, followed by those that run the
-// mutant's other expected killers.
+// likelyKillers returns the tests that run killer, the scenario that killed mutant, followed by
+// those that run the mutant's other expected killers.
 func (t *Tester) likelyKillers(mutant *Mutant, killer testbin.Scenario) []string {
 	var first, others []string
 	for _, scenario := range t.GoTestScenarios {
@@ -83,6 +85,7 @@ func (t *Tester) longTierKills(
 		return false, err
 	}
 	for _, seed := range recorded {
+		// A seed's Why is the name of the mutant that it was recorded for.
 		if seed.Why != mutant.Name {
 			continue
 		}
@@ -101,8 +104,8 @@ func (t *Tester) longTierKills(
 	return false, nil
 }
 
-// tierKills reports whether the mutant's binary fails run. It returns an error if the reference
-// implementation fails too, since the failure then says nothing about the mutant.
+// tierKills reports whether the mutant's binary fails the given test and tier. It returns an error
+// if the reference implementation fails too, since the failure then says nothing about the mutant.
 func (t *Tester) tierKills(ctx context.Context, mutant testbin.Binary, run tierRun) (bool, error) {
 	mutantFailed, _, err := runTier(ctx, mutant, run)
 	if err != nil || !mutantFailed {

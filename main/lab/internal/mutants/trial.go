@@ -54,6 +54,7 @@ func (c *Campaign) runTrial(ctx context.Context, trial *Trial) error {
 	}
 	trial.Outcome = outcome
 
+	// OnTrial may do further work and add its CPU time to the trial.
 	cpuBefore := trial.CPU
 	c.OnTrial(trial)
 	c.charge(trial.CPU - cpuBefore)
@@ -61,7 +62,7 @@ func (c *Campaign) runTrial(ctx context.Context, trial *Trial) error {
 }
 
 // roundFractions gives the fraction of its seeds that each scenario has run after each round. The
-// first round runs a single seed, which is enough to kill most mutants.
+// fraction 0 means a single seed, which is enough to kill most mutants.
 var roundFractions = []float64{0, 1.0 / 8, 1}
 
 // runScenarios runs the jobs that reach the mutant, in rounds, until one of them fails.
@@ -110,7 +111,8 @@ func (c *Campaign) mutantJob(job runner.Job, trial *Trial) runner.Job {
 }
 
 // runSeeds continues the job of tally until a fraction of its seeds are done, a seed fails, or the
-// time runs out. It adds the results to tally.
+// time runs out. It adds the results to tally. A seed that crashes the process is retried once if
+// the crash may be spurious.
 func (c *Campaign) runSeeds(
 	ctx context.Context, trial *Trial, tally *runner.Tally, base baseline, fraction float64,
 ) error {
@@ -142,7 +144,7 @@ func (c *Campaign) runSeeds(
 			shouldRetry = mayBeSpuriousCrash(failed) && failed.Seed != retriedSeed
 			retriedSeed = failed.Seed
 			if shouldRetry || sums.TimedOut || failed.Undecided() {
-				// The seed has neither passed nor failed, so count only the seeds before it.
+				// The seed neither passed nor failed, so count only the seeds before it.
 				sums.Done = int(failed.Seed - job.FirstSeed)
 				sums.Failed = 0
 				sums.FirstFailure = nil
@@ -157,8 +159,9 @@ func (c *Campaign) runSeeds(
 	}
 }
 
-// earlyRoundLimit returns the CPU time that some seeds may take before the last round. A scenario
-// that the mutant has made slow is postponed, since another scenario may fail at once.
+// earlyRoundLimit returns the CPU limit for the given number of seeds in any round but the last.
+// The limit postpones a scenario that the mutant slows down, since another scenario may kill the
+// mutant sooner.
 func (c *Campaign) earlyRoundLimit(base baseline, seeds int) time.Duration {
 	const (
 		allowedSlowdown    = 4

@@ -17,21 +17,22 @@ import (
 
 const (
 	goTestTimeout = 10 * time.Minute // same as the default of "go test"
-	unitTestCores = 2
+	unitTestCores = 2                // GOMAXPROCS of each test process
 	// maxTestSlowdown is how many times longer a test may take with a mutant than without.
 	maxTestSlowdown = 10
-	// failuresToKill is how often in a row a test must fail to kill a mutant. These tests run in
-	// real time, so a single failure may be due to a busy machine.
+	// failuresToKill is the number of consecutive failures of a test that are needed to kill a
+	// mutant. These tests run in real time, so a single failure may be due to a busy machine.
 	failuresToKill = 2
 )
 
-// A UnitTest is an ordinary top-level Go test of the mutated code, as opposed to a scenario.
+// A UnitTest is an ordinary top-level Go test of the mutated code, as opposed to a scenario, which
+// runs in the simulator.
 type UnitTest struct {
 	Binary testbin.Binary // test binary that contains the program's mutants
 	Name   string
 
-	unmutated testbin.Outcome // outcome with the unmutated code
-	reaches   []bool          // whether the test executes the mutated statement, by mutant
+	baselineOutcome testbin.Outcome // outcome with the unmutated code
+	reachesMutant   []bool          // whether the test executes the mutated statement, by mutant
 }
 
 // RunUnitBaseline runs [Campaign.UnitTests] on the unmutated code, and records which mutants each
@@ -50,14 +51,14 @@ func (c *Campaign) RunUnitBaseline(ctx context.Context) ([]*UnitTest, error) {
 
 	var passed, failed []*UnitTest
 	for _, test := range c.UnitTests {
-		if test.unmutated.Exit == nil {
+		if test.baselineOutcome.Exit == nil {
 			passed = append(passed, test)
 		} else {
 			failed = append(failed, test)
 		}
 	}
 	slices.SortStableFunc(passed, func(a, b *UnitTest) int {
-		return cmp.Compare(a.unmutated.CPU, b.unmutated.CPU)
+		return cmp.Compare(a.baselineOutcome.CPU, b.baselineOutcome.CPU)
 	})
 	c.UnitTests = passed
 	return failed, nil
@@ -74,17 +75,18 @@ func (c *Campaign) runUnmutated(ctx context.Context, test *UnitTest, coverageFil
 	if c.remainingCPU() <= 0 {
 		return ErrTooSlow
 	}
-	test.unmutated = outcome
-	test.reaches, err = c.Program.ReadCoverage(coverageFile)
+	test.baselineOutcome = outcome
+	test.reachesMutant, err = c.Program.ReadCoverage(coverageFile)
 	return err
 }
 
 // runUnitTests runs the tests that reach the trial's mutant, the cheapest first. Given the outcome
 // of the scenarios, it returns the final outcome.
-func (c *Campaign) runUnitTests(ctx context.Context, trial *Trial, outcome Outcome) (Outcome,
-	error) {
+func (c *Campaign) runUnitTests(
+	ctx context.Context, trial *Trial, outcome Outcome,
+) (Outcome, error) {
 	for _, test := range c.UnitTests {
-		if !test.reaches[trial.index] {
+		if !test.reachesMutant[trial.index] {
 			continue
 		}
 		if c.remainingCPU() <= 0 {
@@ -112,8 +114,8 @@ func (c *Campaign) runUnitTests(ctx context.Context, trial *Trial, outcome Outco
 func (c *Campaign) runMutated(
 	ctx context.Context, test *UnitTest, trial *Trial,
 ) (killed bool, err error) {
-	cpuLimit := maxTestSlowdown*test.unmutated.CPU + progressTimeout
-	timeout := maxTestSlowdown * (test.unmutated.Wall + progressTimeout)
+	cpuLimit := maxTestSlowdown*test.baselineOutcome.CPU + progressTimeout
+	timeout := maxTestSlowdown * (test.baselineOutcome.Wall + progressTimeout)
 	for range failuresToKill {
 		outcome, err := test.run(ctx, c.Program.Env(trial.index), cpuLimit, timeout)
 		trial.CPU += outcome.CPU
@@ -142,12 +144,12 @@ func (t *UnitTest) run(
 
 	binary := t.Binary
 	binary.Env = env
-	binary.ReproTemplate = "" // This would add a flag that a binary without labtest rejects.
+	binary.ReproTemplate = "" // A template adds a flag that ordinary test binaries reject.
 	binary.TraceDir = traceDir
 	binary.Cores = unitTestCores
 	binary.Flags = []string{
 		"-test.failfast", "-test.paniconexit0", "-test.timeout=" + timeout.String(),
 	}
-	request := testbin.Batch{Tests: []string{t.Name}, CPULimit: cpuLimit, Plain: true}
+	request := testbin.Batch{Tests: []string{t.Name}, CPULimit: cpuLimit, IsPlainGoTest: true}
 	return binary.Run(ctx, request, func(testbin.Result) {})
 }

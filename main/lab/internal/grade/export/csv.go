@@ -23,7 +23,8 @@ type csvRow struct {
 // A csvLayout describes the columns that depend on the gradebook.
 type csvLayout struct {
 	// parts holds the escaped heading of each part's column. Scripts look columns up by heading,
-	// so these are the names in the grading scheme, which are the same in every year.
+	// so the headings are the names in the grading scheme. Unlike the course's names (2A later
+	// became 3A), these are the same in every year.
 	parts []string
 	// hasAuthors adds the columns "id" and "name".
 	hasAuthors bool
@@ -49,7 +50,8 @@ func CSV(w io.Writer, book grade.Gradebook) error {
 	return out.WriteAll(records)
 }
 
-// csvRows returns the rows for the reports, the ungraded submissions and the absent students.
+// csvRows returns the rows for the reports, the ungraded submissions and the students without a
+// submission.
 func csvRows(book grade.Gradebook) []csvRow {
 	var rows []csvRow
 	for _, sheet := range book.Sheets() {

@@ -30,24 +30,25 @@ type testSuite struct {
 
 // A testCase is the result of one test. The test passed if Failure, Error and Skipped are all nil.
 type testCase struct {
-	// Class repeats the suite's name, because GitLab displays only this attribute.
-	Class   string  `xml:"classname,attr"`
-	Name    string  `xml:"name,attr"`
-	Failure *detail `xml:"failure"`
-	Error   *detail `xml:"error"`
-	Skipped *detail `xml:"skipped"`
+	// ClassName is the suite's name, followed by the part's name if there is one. It repeats the
+	// suite's name because GitLab does not display the enclosing suite.
+	ClassName string        `xml:"classname,attr"`
+	Name      string        `xml:"name,attr"`
+	Failure   *resultDetail `xml:"failure"`
+	Error     *resultDetail `xml:"error"`
+	Skipped   *resultDetail `xml:"skipped"`
 }
 
-// A detail explains why a test case did not pass.
-type detail struct {
+// A resultDetail explains why a test case did not pass.
+type resultDetail struct {
 	Message string `xml:"message,attr"`
 	Text    string `xml:",chardata"`
 }
 
 // newDetail returns a detail whose message is the first line of text.
-func newDetail(text string) *detail {
+func newDetail(text string) *resultDetail {
 	firstLine, _, _ := strings.Cut(text, "\n")
-	return &detail{Message: firstLine, Text: text}
+	return &resultDetail{Message: firstLine, Text: text}
 }
 
 // JUnit writes the gradebook as JUnit XML, with one test suite per submission and lab. A test that
@@ -77,16 +78,16 @@ func newTestSuite(report *grade.Report) testSuite {
 		Time: report.Seconds,
 	}
 	if report.Problem != "" {
-		suite.add(testCase{Class: suite.Name, Name: "submission",
+		suite.add(testCase{ClassName: suite.Name, Name: "submission",
 			Error: newDetail(report.Problem)})
 	}
 	for _, part := range report.Parts {
 		class := suite.Name + "." + part.Part
 		hasFailure := false
 		for _, test := range part.Tests {
-			result := testCase{Class: class, Name: test.Name}
+			result := testCase{ClassName: class, Name: test.Name}
 			if test.Result == grade.Skipped {
-				result.Skipped = &detail{Message: test.Reason}
+				result.Skipped = &resultDetail{Message: test.Reason}
 			} else if test.Result != grade.Passed {
 				result.Failure = newDetail(describeFailure(test, part.Failure))
 				hasFailure = true
@@ -97,7 +98,7 @@ func newTestSuite(report *grade.Report) testSuite {
 		// Lost points must be visible even if no single test accounts for them.
 		if part.Points < part.MaxPoints && !hasFailure && report.Problem == "" {
 			failure := newDetail("none of its tests could run")
-			suite.add(testCase{Class: class, Name: "part", Failure: failure})
+			suite.add(testCase{ClassName: class, Name: "part", Failure: failure})
 		}
 	}
 	return suite
@@ -117,8 +118,9 @@ func (s *testSuite) add(result testCase) {
 	}
 }
 
-// describeFailure explains why test earned no points. Each part keeps at most one detailed
-// failure, partFailure, whose text is included if it belongs to this test.
+// describeFailure explains why test earned no points. A report stores the details of only one
+// failure per part, which is partFailure, or nil. Those details are included if they belong to
+// test.
 func describeFailure(test grade.Test, partFailure *grade.Failure) string {
 	text := test.Reason
 	if text == "" {

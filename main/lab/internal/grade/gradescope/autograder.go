@@ -20,8 +20,8 @@ var (
 	runScript []byte
 )
 
-// MinTimeout is the shortest useful [Autograder.Timeout]. The scripts keep one minute in reserve,
-// and the tests get the rest.
+// MinTimeout is the shortest useful [Autograder.Timeout]. The autograder's scripts reserve one
+// minute of the timeout, and leave the rest for the tests.
 const MinTimeout = 90 * time.Second
 
 // An Autograder describes the zip file that a teacher uploads to Gradescope to grade one lab.
@@ -29,8 +29,8 @@ type Autograder struct {
 	Lab       string
 	Flags     []string      // additional flags for "lab grade"
 	Parts     []byte        // grading scheme, in the format of the flag -parts
-	Timeout   time.Duration // time limit that the assignment has in Gradescope
-	Program   []byte        // Linux executable of lab, with the library's source embedded
+	Timeout   time.Duration // the assignment's time limit in Gradescope
+	Program   []byte        // Linux build of the lab command, with this library embedded
 	GoVersion string        // Go version to install, as printed by "go env GOVERSION"
 }
 
@@ -53,7 +53,7 @@ func (a Autograder) Write(w io.Writer) error {
 	settings := fmt.Appendf(nil, "lab=%s\nflags=(%s)\ntimeout=%.0f\ngo_version=%s\n",
 		shell.Quote(a.Lab), shell.Join(a.Flags...), a.Timeout.Seconds(), version)
 
-	// Gradescope shows these results if lab ends without writing any.
+	// Gradescope shows these results if the lab command exits without writing its own.
 	var fallback bytes.Buffer
 	if err := ungradedResults(autograderFailed, nil).Write(&fallback); err != nil {
 		return err

@@ -19,9 +19,10 @@ type Results struct {
 	Score   float64 `json:"score"`
 	Seconds int     `json:"execution_time,omitempty"`
 	Output  string  `json:"output"`
-	// Format is always "text". By default, Gradescope would render a student's output as HTML.
-	Format string `json:"output_format"`
-	Tests  []Test `json:"tests,omitempty"`
+	// OutputFormat is always "text". By default, Gradescope would render a student's output as
+	// HTML.
+	OutputFormat string `json:"output_format"`
+	Tests        []Test `json:"tests,omitempty"`
 	// Visibility is the default for [Test.Visibility].
 	Visibility string `json:"visibility,omitempty"`
 	Extra      struct {
@@ -48,9 +49,9 @@ const visible = "visible"
 var autograderFailed = contract.Say(
 	"The autograder could not finish. Submit again, or tell the course staff.")
 
-// ResultsOf converts a gradebook with one submission and one lab. The visibility is one of
-// [Visibilities], or "" for Gradescope's default. If the code cannot be tested at all, the reason
-// is always visible, so that the student can resubmit in time.
+// ResultsOf converts a gradebook with one submission and one lab to Gradescope's format. The
+// visibility is one of [Visibilities], or "" for Gradescope's default. If the code cannot be
+// tested at all, the reason is always visible, so that the student can resubmit in time.
 func ResultsOf(book grade.Gradebook, visibility string, lang contract.Translation) Results {
 	if len(book.Reports) == 0 {
 		// The course staff can find the cause in the autograder's standard output.
@@ -63,11 +64,11 @@ func ResultsOf(book grade.Gradebook, visibility string, lang contract.Translatio
 	}
 
 	results := Results{
-		Score:      report.Points,
-		Seconds:    int(math.Ceil(report.Seconds)),
-		Output:     summarize(report, lang),
-		Format:     "text",
-		Visibility: visibility,
+		Score:        report.Points,
+		Seconds:      int(math.Ceil(report.Seconds)),
+		Output:       summarize(report, lang),
+		OutputFormat: "text",
+		Visibility:   visibility,
 	}
 	for _, part := range report.Parts {
 		results.Tests = append(results.Tests, newTest(part, visibility, lang))
@@ -101,7 +102,7 @@ func ResultsOf(book grade.Gradebook, visibility string, lang contract.Translatio
 // score, so the output explains that the zero is a placeholder.
 func ungradedResults(reason contract.Message, lang contract.Translation) Results {
 	output := contract.Say("NOT GRADED: the score 0 is only a placeholder.\n%s", reason)
-	return Results{Format: "text", Output: output.In(lang)}
+	return Results{OutputFormat: "text", Output: output.In(lang)}
 }
 
 // summarize returns the text about the submission as a whole: its points and all notes.
@@ -114,7 +115,7 @@ func summarize(report *grade.Report, lang contract.Translation) string {
 	return strings.TrimSpace(summary.In(lang))
 }
 
-// newTest converts the result of one part.
+// newTest converts the result of one part of the lab to a Gradescope test.
 func newTest(part grade.PartReport, visibility string, lang contract.Translation) Test {
 	if part.Failure != nil {
 		// Students cannot download files from the autograder.

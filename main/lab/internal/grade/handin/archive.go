@@ -29,7 +29,7 @@ const (
 
 // addArchive unpacks the archive at archivePath into the copy's directory destDir.
 func (c *Copy) addArchive(ctx context.Context, archivePath, destDir string) error {
-	c.Moved = true
+	c.Moved = true // Paths in the copy no longer correspond to paths in the original.
 	file, err := os.Open(archivePath)
 	if err != nil {
 		return err
@@ -68,8 +68,8 @@ func (c *Copy) extract(ctx context.Context, file *os.File, destDir string) error
 	}
 }
 
-// refuseIfBadArchive turns an error from unpacking into a [Refusal]. Cancellation and errors of the
-// local file system are not the student's fault, and are returned unchanged.
+// refuseIfBadArchive turns an error from unpacking into a [Refusal]. Cancellation and local file
+// system errors are not the student's fault, and are returned unchanged.
 func refuseIfBadArchive(ctx context.Context, archivePath string, err error) error {
 	if err == nil || ctx.Err() != nil {
 		return err
@@ -79,11 +79,12 @@ func refuseIfBadArchive(ctx context.Context, archivePath string, err error) erro
 	if isFileSystemError || isRefusal {
 		return err
 	}
-	name := printable(filepath.Base(archivePath))
-	return &Refusal{reason: contract.Say("%s can't be unpacked: %v", name, err), isBadArchive: true}
+	name := printableName(filepath.Base(archivePath))
+	return &Refusal{reason: contract.Say("%s can't be unpacked: %v", name, err),
+		isBadArchive: true}
 }
 
-// admitMember validates the name of an archive member, and counts the member against the limit.
+// admitMember validates the name of an archive member, and counts the member against [maxEntries].
 // It returns the member's name in the copy, or "" for a hidden file, which must be skipped.
 func (c *Copy) admitMember(ctx context.Context, destDir, rawName string) (string, error) {
 	name, nameErr := localName(rawName)

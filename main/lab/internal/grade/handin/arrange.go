@@ -8,9 +8,10 @@ import (
 	"6.824/main/lab/internal/build/course"
 )
 
-// arrangeLoosePackages makes a submission testable that has only the package of one of labs, as
-// loose files or in a folder of any name. A lab of the course is moved to its place in the
-// course's repository, such as src/raft. Any other lab gets a go.mod.
+// arrangeLoosePackages makes a submission buildable if it contains just a lab's package, without
+// the surrounding repository or module. It considers only the given labs. The package of an MIT
+// course lab is moved to its usual path, such as src/raft. The package of any other lab gets a
+// go.mod.
 func (c *Copy) arrangeLoosePackages(labs []string) error {
 	for _, dir := range c.codeDirs() {
 		lab := course.LabOf(c.diskPath(dir))
@@ -32,32 +33,32 @@ func (c *Copy) arrangeLoosePackages(labs []string) error {
 	return nil
 }
 
-// belongsToNewerLab reports whether the package in dir merely shares its name with lab. The newer
-// labs of the course reuse the package names of older ones.
+// belongsToNewerLab reports whether the package in dir is named like lab but is part of a newer
+// lab. The course's newer labs reuse the package names of older ones.
 func belongsToNewerLab(dir, lab string) bool {
 	// For example, the package in the folder shardkv1 is called shardkv.
 	if strings.Contains(dir+"/", lab+"1/") {
 		return true
 	}
-	// An older lab in a folder of its own name needs no arranging. If it has not been recognized,
-	// it is a subpackage such as shardkv1/shardctrler.
+	// A genuine older lab in a folder named after it would have been found without rearranging. So
+	// such a folder must be a subpackage of a newer lab, such as shardkv1/shardctrler.
 	return path.Base(dir) == lab && course.IsLab(lab) && !course.IsLabSince2024(lab)
 }
 
-// movePackage moves the files of the directory from, except archives, to the directory to.
-// Subdirectories are duplicated, because the package may embed them or import them by either path.
-func (c *Copy) movePackage(from, to string) error {
+// movePackage moves all files except archives from srcDir to destDir. Files in subdirectories are
+// copied instead of moved, because the package may embed them or import them by either path.
+func (c *Copy) movePackage(srcDir, destDir string) error {
 	for _, name := range c.fileNames() {
-		relative, ok := relativeTo(from, name)
+		relative, ok := relativeTo(srcDir, name)
 		if !ok || IsArchive(name) {
 			continue
 		}
 
 		var err error
-		if path.Dir(name) == from {
-			err = c.moveFile(name, path.Join(to, relative))
+		if path.Dir(name) == srcDir {
+			err = c.moveFile(name, path.Join(destDir, relative))
 		} else {
-			err = c.duplicateFile(name, path.Join(to, relative))
+			err = c.duplicateFile(name, path.Join(destDir, relative))
 		}
 		if err != nil {
 			return refuseIfBadName(name, err)

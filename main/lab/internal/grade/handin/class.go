@@ -14,8 +14,8 @@ import (
 	"golang.org/x/text/encoding"
 )
 
-// A Roster reports how strongly the class list identifies the author of a submission. It is used
-// to choose between the interpretations of an ambiguous file name.
+// A Roster looks up the author of a submission in the list of students, and reports the strength
+// of the match. It is used to choose between the interpretations of an ambiguous file name.
 type Roster func(submission string, sender Sender) Evidence
 
 // Evidence says what links a submission to a student on the roster.
@@ -31,9 +31,10 @@ const (
 // A readDirFunc lists a directory of a class, either on disk or inside a zip file.
 type readDirFunc func(dir string) ([]fs.DirEntry, error)
 
-// List returns all entries of a class, sorted by file name. The class is a folder or a zip file;
-// a zip file needs the temporary directory scratch. Entries among outputs, the paths that lab
-// itself writes or reads, are marked as ignored. The roster may be nil.
+// List returns all entries of a class, sorted by file name. The class is a folder or a zip file; a
+// zip file needs the temporary directory scratch. Hidden entries are marked as ignored, and so are
+// those in outputs, which lists the lab command's own output and input files. The roster may be
+// nil.
 func List(
 	ctx context.Context, class, scratch string, outputs []string, roster Roster,
 ) ([]Entry, error) {
@@ -80,7 +81,7 @@ func readEntries(class string, classZip *zippedClass, roster Roster) ([]Entry, e
 	}
 
 	// The names in a zipped class are already decoded. A folder may come from an unzip program
-	// that has left the names in a legacy encoding.
+	// that left the names in a legacy encoding.
 	var codePage encoding.Encoding
 	if classZip == nil {
 		var names []string
@@ -112,6 +113,7 @@ func findWrapperDir(root, class string, readDir readDirFunc) string {
 	}
 
 	name := files[0].Name()
+	// root differs from class only if the class is a zip file.
 	isNamedLikeZip := root != class && name == BaseName(class)
 	children, _ := readDir(filepath.Join(root, name))
 	if isNamedLikeZip || slices.ContainsFunc(children, isUpload) {
@@ -136,8 +138,9 @@ func reasonToIgnore(path string, outputs []string) string {
 
 // nameSubmissions gives each submission a unique name and a unique feedback folder.
 //
-// Uploads from Canvas or Moodle are listed under their sender. As an exception for existing
-// scripts, a student's only archive in a folder keeps its file name unless there is a roster.
+// Uploads from Canvas or Moodle are listed under the sender's name. There is one exception, on
+// which existing scripts rely: without a roster, a submission that is a single archive or folder
+// on disk is listed under its file name. The function also sets [Entry.Transient].
 func nameSubmissions(entries []Entry, roster Roster) {
 	takenNames := map[string]bool{}
 	takenFolders := map[string]bool{}

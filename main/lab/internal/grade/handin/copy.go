@@ -32,7 +32,8 @@ type Copy struct {
 	Dir string
 	// Moved is true if the layout differs from the original, as after unpacking an archive.
 	Moved bool
-	// Omitted lists omitted files that the code may need, each with the reason.
+	// Omitted lists the files that were not copied although the code may need them, each with the
+	// reason.
 	Omitted []string
 	// ArchiveErrors holds an error message for each nested archive that could not be unpacked.
 	ArchiveErrors []string
@@ -77,7 +78,8 @@ func (c *Copy) digestDir(dir string, include func(name string) bool) string {
 	return fmt.Sprintf("%.16x", hash.Sum(nil))
 }
 
-// reserveEntries counts n more files or directories, and refuses to exceed [maxEntries].
+// reserveEntries counts n more files or directories, and returns a [Refusal] if the total exceeds
+// [maxEntries].
 func (c *Copy) reserveEntries(n int) error {
 	c.entryCount += n
 	if c.entryCount > maxEntries {
@@ -86,7 +88,8 @@ func (c *Copy) reserveEntries(n int) error {
 	return nil
 }
 
-// reserveBytes counts size more bytes, and refuses to exceed [maxTotalBytes].
+// reserveBytes counts size more bytes, or returns a [Refusal] if the total would exceed
+// [maxTotalBytes].
 func (c *Copy) reserveBytes(size int64) error {
 	if size < 0 || size > maxTotalBytes-c.totalBytes {
 		return errTooLarge
@@ -95,8 +98,9 @@ func (c *Copy) reserveBytes(size int64) error {
 	return nil
 }
 
-// add creates a directory or a regular file, within the size limits. It ignores other types of
-// file, and calls open only if it needs the content.
+// add creates a directory or a regular file, within the size limits. An oversized Go file is
+// refused, and any other oversized file except an archive is listed in c.Omitted. The method
+// ignores other types of file, and calls open only if it needs the content.
 func (c *Copy) add(name string, info fs.FileInfo, open func() (io.ReadCloser, error)) error {
 	const maxFileMB = maxFileBytes >> 20
 	switch {

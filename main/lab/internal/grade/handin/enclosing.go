@@ -8,7 +8,7 @@ import (
 
 // EnclosingRoot returns the folder that must be copied to test the code in dir. A lab depends on
 // its sibling packages, so for a package such as repo/src/raft the result is repo/src, or repo if
-// the go.mod is there. The root of a module is returned unchanged.
+// the go.mod is there. If dir is already the root of a module, it is returned unchanged.
 func EnclosingRoot(dir string) string {
 	absDir, err := filepath.Abs(dir)
 	if err != nil || isModuleRoot(absDir) {
@@ -46,6 +46,8 @@ func sourceRoot(dir string) string {
 	if repo.LabAt(dir) != "" {
 		return root
 	}
+	// dir is not part of a lab. It is either a helper package, such as src/labrpc, or a spare
+	// copy.
 	isSpareCopy := repo.DirTestedInsteadOf(dir) != ""
 	if root == parent && !isSpareCopy {
 		return root

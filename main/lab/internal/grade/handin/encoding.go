@@ -22,14 +22,15 @@ var (
 	gbk             = simplifiedchinese.GB18030
 	westernEuropean = charmap.CodePage850
 
-	// candidateCodePages are the encodings that are tried if a roster can confirm the result.
+	// candidateCodePages are the encodings to try when a roster is available to check the decoded
+	// names against.
 	candidateCodePages = []encoding.Encoding{
 		nil, gbk, westernEuropean, charmap.Windows1252, charmap.CodePage852, charmap.CodePage866,
 	}
 )
 
-// detectCodePage returns the encoding of the paths in one archive or folder. With a roster, that is
-// the encoding in which the most names match students. If roster is nil, it is only a guess.
+// detectCodePage returns the encoding of the paths in one archive or folder. With a roster, that
+// is the encoding in which the most names match students. If roster is nil, it is only a guess.
 func detectCodePage(paths []string, roster Roster) encoding.Encoding {
 	const sampleSize = 20 // Searching the roster is slow, and a few names suffice.
 
@@ -78,11 +79,12 @@ func nonASCIINames(paths []string) []string {
 
 func isNonASCII(r rune) bool { return r >= utf8.RuneSelf }
 
-// countRosterMatches returns how many of names contain a student's name when decoded with codePage.
+// countRosterMatches returns how many of names contain a student's name when decoded with
+// codePage.
 func countRosterMatches(names []string, codePage encoding.Encoding, roster Roster) int {
 	count := 0
 	for _, name := range names {
-		name = printable(decodePath(name, codePage))
+		name = printableName(decodePath(name, codePage))
 		upload, _ := parseUploadName(name, nil) // The sender is zero if this is not an upload.
 		if roster(name, upload.sender) == ByName {
 			count++
@@ -94,32 +96,32 @@ func countRosterMatches(names []string, codePage encoding.Encoding, roster Roste
 // guessCodePage returns the most likely encoding of names, judging by their bytes alone.
 func guessCodePage(names []string) encoding.Encoding {
 	var (
-		western int // names that are neither UTF-8 nor GBK
-		chinese int // names that are GBK, and not UTF-8
-		garbled int // names that are GBK, and also valid but implausible UTF-8
+		westernCount int // names that are neither UTF-8 nor GBK
+		chineseCount int // names that are GBK, and not UTF-8
+		garbledCount int // names that are GBK, and also valid but implausible UTF-8
 	)
 	for _, name := range names {
 		isUTF8 := utf8.ValidString(name)
 		switch {
 		case !isUTF8 && IsGBK(name):
-			chinese++
+			chineseCount++
 		case !isUTF8:
-			western++
+			westernCount++
 		case mixesAlphabets(name) && IsGBK(name):
-			garbled++
+			garbledCount++
 		}
 	}
-	if western > chinese {
+	if westernCount > chineseCount {
 		return westernEuropean
 	}
-	if chinese > 0 || 2*garbled > len(names) {
+	if chineseCount > 0 || 2*garbledCount > len(names) {
 		return gbk
 	}
 	return nil
 }
 
 // IsGBK reports whether text in a legacy encoding is Chinese rather than Western. Most Chinese
-// characters are two non-ASCII bytes, while most accented letters stand between ASCII letters. So
+// characters are two non-ASCII bytes, while most accented letters occur between ASCII letters. So
 // in Chinese text, more than a third of the non-ASCII bytes directly follow another one.
 func IsGBK(text string) bool {
 	var nonASCII, adjacent int
@@ -141,7 +143,7 @@ func isValidGBK(text string) bool {
 }
 
 // twoByteAlphabets are the scripts whose letters take two bytes in UTF-8. A GBK character that is
-// misread as UTF-8 usually lands in one of them.
+// misread as UTF-8 usually decodes to a letter of one of these scripts.
 var twoByteAlphabets = []*unicode.RangeTable{
 	unicode.Latin, unicode.Greek, unicode.Cyrillic, unicode.Armenian, unicode.Hebrew,
 	unicode.Arabic, unicode.Syriac, unicode.Thaana, unicode.Nko,
@@ -149,7 +151,7 @@ var twoByteAlphabets = []*unicode.RangeTable{
 
 // mixesAlphabets reports whether two adjacent non-ASCII letters belong to different alphabets.
 func mixesAlphabets(name string) bool {
-	previous := -1
+	previous := -1 // index in twoByteAlphabets of the previous character's script, or -1
 	for _, r := range name {
 		current := slices.IndexFunc(twoByteAlphabets, func(alphabet *unicode.RangeTable) bool {
 			return isNonASCII(r) && unicode.Is(alphabet, r)

@@ -3,10 +3,10 @@ package handin
 // An Entry is one item in a class's folder that may be a submission. It is either a single file or
 // folder, or the set of files that one student has uploaded to Canvas or Moodle.
 type Entry struct {
-	// Path is the location of the file or folder. It is "" if the entry consists of Files.
+	// Path is the location of the file or folder. It is "" if Files is set.
 	Path string
-	// Name identifies the entry in reports. It is a printable form of Path or, for Files, a path
-	// that ends in the sender's name and ID.
+	// Name identifies the entry in reports. It is normally a printable form of Path. If Files is
+	// set, it is a synthetic path that ends in the sender's name and ID.
 	Name string
 	// FeedbackDir is the name of the entry's feedback folder. It is unique within the class, even
 	// on a case-insensitive file system.
@@ -18,10 +18,10 @@ type Entry struct {
 	Files []File
 	// Sender is the uploader. It is zero unless the entry was exported from Canvas or Moodle.
 	Sender Sender
-	// Remarks name the uploads that were dropped in favor of newer ones.
+	// Remarks holds a note for the report about each upload that was superseded by a newer one.
 	Remarks []string
-	// Transient is true if the submission has no path that a later command could refer to,
-	// because it consists of Files or lies inside a zipped class.
+	// Transient is true if the submission has no path that a later command could refer to, because
+	// it was assembled from separate uploads or is inside the zip file of a whole class.
 	Transient bool
 
 	isDir    bool
@@ -36,7 +36,7 @@ type File struct {
 
 // NewEntry returns the entry for a standalone submission at path.
 func NewEntry(path string) Entry {
-	name := printable(path)
+	name := printableName(path)
 	folder := BaseName(name)
 	if folder == ".." { // Feedback must not be written outside the feedback directory.
 		folder = "."

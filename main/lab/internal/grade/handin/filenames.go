@@ -24,11 +24,12 @@ func BaseName(submission string) string {
 	return archiveSuffix.ReplaceAllString(filepath.Base(filepath.Clean(submission)), "")
 }
 
-// FoldName returns the same string for all file names that macOS or Windows treat as equal.
+// FoldName normalizes the case and the Unicode form of name, so that file names that are
+// equivalent on macOS or Windows compare equal.
 func FoldName(name string) string { return strings.ToLower(norm.NFC.String(name)) }
 
-// printable converts name to UTF-8, and replaces control characters with underscores.
-func printable(name string) string {
+// printableName converts name to UTF-8, and replaces control characters with underscores.
+func printableName(name string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || r == '\uFEFF' {
 			return '_'
@@ -41,7 +42,7 @@ func printable(name string) string {
 // that points outside the submission, such as "../x".
 func localName(raw string) (string, error) {
 	// Decode first, because the second byte of a Chinese character may look like a backslash.
-	name := path.Clean(strings.ReplaceAll(printable(raw), `\`, "/"))
+	name := path.Clean(strings.ReplaceAll(printableName(raw), `\`, "/"))
 	if name == "/" { // Some zip files have an entry for their root.
 		return ".", nil
 	}
@@ -78,8 +79,9 @@ func isHiddenPath(name string) bool {
 	return slices.ContainsFunc(strings.Split(name, "/"), isHidden)
 }
 
-// isHiddenEntry is like [isHidden] for the top level of a class. There, a leading dot may belong
-// to the name of a Moodle group, as in ".NET_7_assignsubmission_file".
+// isHiddenEntry is like [isHidden] for the top level of the folder that holds a class's
+// submissions. There, a leading dot may belong to the name of a Moodle group, as in
+// ".NET_7_assignsubmission_file".
 func isHiddenEntry(name string) bool {
 	if strings.HasPrefix(name, "._") { // macOS stores the attributes of any file under this prefix.
 		return true

@@ -70,7 +70,7 @@ func (c *Copy) findVersions(lab string) []Code {
 			versions = append(versions, Code{Dir: dir, IsModule: true})
 			continue
 		}
-		if path.Base(dir) == "shardkv1" { // Its subpackage shardctrler is not the lab of that name.
+		if path.Base(dir) == "shardkv1" { // shardkv1/shardctrler is not the shardctrler lab.
 			continue
 		}
 		packageDir := course.PackageDir(c.diskPath(dir), lab)
@@ -89,9 +89,9 @@ func (c *Copy) hasAnyLab(labs []string) bool {
 // HasCode reports whether the copy contains Go code that the student may have written.
 func (c *Copy) HasCode() bool { return len(c.codeDirs()) > 0 }
 
-// CheckPackaging decides whether a copy in which [Copy.Find] has found none of labs deserves a
-// second look. It returns a [Refusal] if a package is named like one of labs, or if there are only
-// files other than Go code, such as a link to a repository. Otherwise it returns nil.
+// CheckPackaging is called when [Copy.Find] found none of labs. It returns a [Refusal] if the
+// student may just have packaged the work wrongly: the copy has a package named like one of labs,
+// or it has files but no Go code, as when a link was handed in. Otherwise it returns nil.
 func (c *Copy) CheckPackaging(labs []string) error {
 	if len(c.fileHashes) > 0 && !c.HasCode() {
 		return Refuse("it has no Go code, only %.200s", strings.Join(c.fileNames(), ", "))
@@ -107,12 +107,13 @@ func (c *Copy) CheckPackaging(labs []string) error {
 	return nil
 }
 
-// codeDirs returns, in sorted order, the directories in or below which there is Go code. It omits
+// codeDirs returns, in sorted order, the directories that contain Go code at any depth. It omits
 // dependencies, test data and copies of this library.
 func (c *Copy) codeDirs() []string {
 	dirs := map[string]bool{}
 	libraryRoots := map[string]bool{}
 	for name := range c.fileHashes {
+		// A copy of this library is recognized by its directory labrpc/labtest.
 		if root, _, ok := strings.Cut("/"+name, "/labrpc/labtest/"); ok {
 			libraryRoots[path.Join(".", root)] = true
 		}
@@ -146,7 +147,7 @@ func (c *Copy) isSupportDir(dir string) bool {
 }
 
 // isLibraryDir reports whether dir belongs to the copy of this library at root. A nested module
-// belongs to the student, except below main, where the library has modules of its own.
+// belongs to the student, except in the directory main/, where the library has modules of its own.
 func (c *Copy) isLibraryDir(root, dir string) bool {
 	relative, ok := relativeTo(root, dir)
 	if !ok {

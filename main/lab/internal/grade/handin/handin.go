@@ -7,8 +7,9 @@ package handin
 
 import "6.824/labrpc/labtest/contract"
 
-// A Refusal is an error that is caused by a submission, but does not justify zero points. The
-// submission gets no grade until a teacher has looked at it.
+// A Refusal is an error for a submission that cannot be graded as it is, such as a damaged
+// archive, but that may not deserve zero points. The submission gets no grade until a teacher has
+// looked at it.
 type Refusal struct {
 	reason       contract.Message
 	isBadArchive bool // whether the cause is a damaged archive, or one in an unsupported format

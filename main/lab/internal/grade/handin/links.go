@@ -18,13 +18,13 @@ const (
 // addSymlink records a symbolic link from an archive.
 func (c *Copy) addSymlink(name, target string) {
 	if !path.IsAbs(target) {
-		target = path.Join(path.Dir(name), printable(target))
+		target = path.Join(path.Dir(name), printableName(target))
 	}
 	c.pendingLinks[name] = target
 }
 
-// diskLinkTarget returns the name that the target of a symbolic link gets when the folder root is
-// copied to destDir. It returns "" if the link is broken.
+// diskLinkTarget resolves a symbolic link on disk, and returns the path that its target will have
+// within the Copy once the folder root is copied to destDir. It returns "" if the link is broken.
 func diskLinkTarget(link, root, destDir string) string {
 	target, err := filepath.EvalSymlinks(link)
 	if err != nil {
@@ -34,7 +34,7 @@ func diskLinkTarget(link, root, destDir string) string {
 	if err != nil {
 		return ""
 	}
-	return path.Join(destDir, printable(filepath.ToSlash(relative)))
+	return path.Join(destDir, printableName(filepath.ToSlash(relative)))
 }
 
 // resolveLinks replaces the pending links by copies of their targets. Links whose target is not in
@@ -60,8 +60,9 @@ func (c *Copy) resolveLinks() error {
 	return nil
 }
 
-// resolveLink copies each of files that lies at or below target to the corresponding name below
-// link. The link stays pending if there is no such file.
+// resolveLink replaces link by a copy of target, which is a file or a directory. The argument
+// files lists the names of all files in the Copy. The link stays pending if none of them is at or
+// below target.
 func (c *Copy) resolveLink(link, target string, files []string) error {
 	if isWithin(target, link) { // A link to its own ancestor is a cycle, and is dropped.
 		delete(c.pendingLinks, link)

@@ -43,7 +43,8 @@ func mergeUploads(entries []Entry, roster Roster) []Entry {
 	}
 
 	// Names such as lab_1_2024_ann.zip and lab_1_2024_bob.zip only look like Canvas uploads of one
-	// sender. In doubt, keep them apart: a teacher notices an extra row, but not a missing one.
+	// sender. When in doubt, keep them as separate submissions: a teacher notices an extra row,
+	// but not a missing one.
 	isOnlySender := len(bySender) == 1
 	for key, uploads := range bySender {
 		if key.system != Canvas {
@@ -93,7 +94,8 @@ var duplicateSuffix = regexp.MustCompile(
 		`(?P<extension>(\.[A-Za-z][A-Za-z0-9]*)+)$`)
 
 // areSeparateSubmissions reports whether uploads hold too many versions of the code to be from one
-// student. Two versions are accepted if one is marked as late or renamed, as a resubmission is.
+// student. Each archive or folder counts as a version. One student may have two versions only if
+// an upload looks like a resubmission, because it is late or has a [duplicateSuffix].
 func areSeparateSubmissions(uploads []upload) bool {
 	versions := 0
 	looksResubmitted := false
@@ -102,7 +104,8 @@ func areSeparateSubmissions(uploads []upload) bool {
 		if u.entry.isDirOrArchive() {
 			versions++
 		} else if seen[u.originalName] {
-			// Canvas would have renamed the second file. With the first, there are at least two.
+			// Canvas renames a student's duplicate files, so a repeated name implies two or more
+			// versions.
 			versions = max(versions+1, 2)
 		}
 		seen[u.originalName] = true
@@ -147,14 +150,15 @@ func (e *Entry) addFile(u upload) {
 		name = duplicateSuffix.ReplaceAllString(name, "${extension}")
 	}
 
-	sameName := slices.IndexFunc(e.Files, func(file File) bool {
+	existingIndex := slices.IndexFunc(e.Files, func(file File) bool {
 		return FoldName(file.Name) == FoldName(name)
 	})
-	if sameName >= 0 && u.isSupersededBy(e.Files[sameName]) {
+	if existingIndex >= 0 && u.isSupersededBy(e.Files[existingIndex]) {
 		e.Remarks = append(e.Remarks, "a newer upload replaces "+u.originalName)
 		return
 	}
-	if sameName >= 0 || name == "" || isHidden(name) {
+	// A numeric prefix keeps the file from replacing another one or being skipped as hidden.
+	if existingIndex >= 0 || name == "" || isHidden(name) {
 		name = fmt.Sprintf("%d-%s", len(e.Files), name)
 	}
 	e.Files = append(e.Files, File{Path: u.entry.Path, Name: name})

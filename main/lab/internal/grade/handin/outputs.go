@@ -8,10 +8,12 @@ import (
 	"slices"
 )
 
-// A teacher may let lab write its outputs into the class's folder. This file keeps those outputs
-// and the submissions apart.
+// A teacher may direct the outputs of "lab grade", such as feedback, into the folder that holds
+// the class's submissions. This file ensures that outputs neither overwrite submissions nor are
+// mistaken for them.
 
-// CheckFeedback returns an error if writing to feedbackDir would modify a submission in class.
+// CheckFeedback returns an error if writing to feedbackDir would modify a submission. The argument
+// class is the folder or zip file that holds all submissions.
 func CheckFeedback(class, feedbackDir string) error {
 	if isSameFileAsAny(class, []string{feedbackDir}) {
 		return fmt.Errorf("%s has the submissions; choose another folder", feedbackDir)

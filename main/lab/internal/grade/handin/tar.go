@@ -9,7 +9,7 @@ import (
 )
 
 // maxTarBytes limits the uncompressed size of all tar files in a submission together. Unlike
-// [maxTotalBytes] it includes headers and padding, which could otherwise be endless.
+// [maxTotalBytes] it includes headers and padding, which would otherwise be unbounded.
 const maxTarBytes = 2 * maxTotalBytes
 
 // addTar unpacks an uncompressed tar stream into the copy's directory destDir.
@@ -39,7 +39,8 @@ func (c *Copy) addTarMembers(ctx context.Context, stream io.Reader, destDir stri
 		if err := c.addTarMember(ctx, header, archive, destDir); err != nil {
 			return err
 		}
-		// A skipped member counts too, because it must be decompressed all the same.
+		// A skipped member also counts toward the size limit, because it still has to be
+		// decompressed.
 		if wasSkipped := c.totalBytes == bytesBefore; wasSkipped {
 			if err := c.reserveBytes(header.Size); err != nil {
 				return err
@@ -65,7 +66,7 @@ func (c *Copy) addTarMember(
 		c.addSymlink(name, header.Linkname)
 		return nil
 	case tar.TypeLink: // The target of a hard link is relative to the root of the archive.
-		c.pendingLinks[name] = path.Join(destDir, printable(header.Linkname))
+		c.pendingLinks[name] = path.Join(destDir, printableName(header.Linkname))
 		return nil
 	default:
 		open := func() (io.ReadCloser, error) { return io.NopCloser(content), nil }
@@ -73,7 +74,7 @@ func (c *Copy) addTarMember(
 	}
 }
 
-// drain reads stream to its end, where a decompressor verifies its checksum.
+// drain reads stream to EOF, because a decompressor verifies its checksum only then.
 func drain(stream io.Reader) error {
 	_, err := io.Copy(io.Discard, stream)
 	if err == gzip.ErrHeader { // Some programs append padding after the gzip data.

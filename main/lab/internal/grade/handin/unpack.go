@@ -17,8 +17,8 @@ const (
 )
 
 // Unpack copies entry into dir, which must be an absolute path, and skips the paths in outputs. It
-// unpacks nested archives only as long as it has found none of labs. If the submission is at
-// fault, the error is a [Refusal].
+// stops unpacking nested archives as soon as the code of one of labs is found. If the submission
+// is at fault, the error is a [Refusal].
 func Unpack(ctx context.Context, entry Entry, dir string, labs, outputs []string) (*Copy, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err
@@ -32,6 +32,7 @@ func Unpack(ctx context.Context, entry Entry, dir string, labs, outputs []string
 
 	files := entry.Files
 	if files == nil {
+		// The name "." marks a file or folder that is the whole submission.
 		files = []File{{Path: entry.Path, Name: "."}}
 	}
 	excluded := append(slices.Clone(outputs), dir)
@@ -59,7 +60,8 @@ func Unpack(ctx context.Context, entry Entry, dir string, labs, outputs []string
 }
 
 // unpackUntilLabFound unpacks nested archives level by level, until the copy contains one of labs
-// or no archive is left.
+// or no archive is left. At each level it also resolves links, and moves bare packages to their
+// usual paths.
 func (c *Copy) unpackUntilLabFound(ctx context.Context, labs []string) error {
 	for depth := 0; ; depth++ {
 		if err := c.resolveLinks(); err != nil {
@@ -74,7 +76,7 @@ func (c *Copy) unpackUntilLabFound(ctx context.Context, labs []string) error {
 
 		archives := c.archiveNames()
 		switch {
-		case c.hasAnyLab(labs):
+		case c.hasAnyLab(labs): // Arranging the packages may have revealed a lab.
 			return nil
 		case len(archives) == 0 && len(c.ArchiveErrors) > 0:
 			return Refuse("%s", c.ArchiveErrors[0]) // The code may be in that archive.
@@ -136,15 +138,16 @@ func (c *Copy) addUpload(ctx context.Context, file File, excluded []string) erro
 	return c.addFromDisk(name, info, file.Path)
 }
 
-// placeSingleFile returns the name in the copy for a file that is added as it is. If that file is
-// the whole submission, such as a bare raft.go, it also records that other files may be missing.
+// placeSingleFile returns the name within the copy of an uploaded file that is not unpacked. If
+// that file is the whole submission, such as a bare raft.go, it also records that other files may
+// be missing.
 func (c *Copy) placeSingleFile(file File) string {
 	if file.Name != "." {
 		return file.Name
 	}
 	c.Moved = true
 	c.Omitted = append(c.Omitted, "its author's other files, if there are any")
-	return printable(filepath.Base(file.Path))
+	return printableName(filepath.Base(file.Path))
 }
 
 // addFolder copies the tree at root into destDir, without hidden files and the paths in excluded.
@@ -181,7 +184,7 @@ func (c *Copy) addFolder(ctx context.Context, root, destDir string, excluded []s
 
 		// Even names on disk need cleaning, because some programs unzip a\b as a single name.
 		relative, _ := filepath.Rel(root, file)
-		name, err := localName(destDir + "/" + printable(relative))
+		name, err := localName(destDir + "/" + printableName(relative))
 		if err != nil {
 			return err
 		}

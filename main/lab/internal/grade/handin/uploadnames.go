@@ -19,7 +19,7 @@ const (
 	Moodle = "Moodle"
 )
 
-// A Sender is the student or the group that has uploaded a file.
+// A Sender is the student or the group that uploaded a file.
 type Sender struct {
 	System string `json:"system"` // [Canvas] or [Moodle]
 	ID     string `json:"id"`     // ID in that system; in Moodle, valid for one assignment only
@@ -47,7 +47,7 @@ type uploadName struct {
 
 // isUpload reports whether file is named like an export from Canvas or Moodle.
 func isUpload(file fs.DirEntry) bool {
-	_, ok := parseUploadName(printable(file.Name()), nil)
+	_, ok := parseUploadName(printableName(file.Name()), nil)
 	return ok
 }
 
@@ -75,9 +75,9 @@ func parseUploadName(path string, roster Roster) (uploadName, bool) {
 // moodlePattern matches names such as "Jane Doe_7_assignsubmission_file_raft.go".
 var moodlePattern = regexp.MustCompile(
 	`^(.*?)` + // 1: sender's name
-		`(?:_(\d+))?` + // 2: sender's ID, which the default group lacks
+		`(?:_(\d+))?` + // 2: sender's ID; absent for Moodle's default group
 		`_assignsubmission_([a-z0-9]+)` + // 3: type of submission, such as "file"
-		`(?:_(.*))?$`) // 4: original name, which a folder lacks
+		`(?:_(.*))?$`) // 4: original file name; absent for a folder
 
 // parseMoodleName parses name, and reports whether it is in Moodle's format.
 func parseMoodleName(name string) (uploadName, bool) {
@@ -115,7 +115,8 @@ func parseCanvasName(name string) []uploadName {
 		if r != '_' {
 			continue
 		}
-		// If a later split yields the same file, it has taken LATE for a part of the sender's name.
+		// Skip a split that yields the same file as an earlier one. It mistakes the marker LATE
+		// for a part of the sender's name.
 		parsed, ok := parseCanvasParts(name[:i], name[i+1:])
 		if ok && !slices.ContainsFunc(candidates, parsed.isSameFile) {
 			candidates = append(candidates, parsed)
@@ -131,7 +132,8 @@ func parseCanvasName(name string) []uploadName {
 	return candidates
 }
 
-// parseCanvasParts parses a name that has been split in two, and reports whether both are valid.
+// parseCanvasParts parses a Canvas file name that was split into the sender's name and the suffix,
+// and reports whether both parts are valid.
 func parseCanvasParts(senderName, suffix string) (uploadName, bool) {
 	groups := canvasSuffixPattern.FindStringSubmatch(suffix)
 	if groups == nil || !canvasSenderPattern.MatchString(senderName) {

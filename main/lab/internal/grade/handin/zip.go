@@ -35,11 +35,11 @@ func (c *Copy) addZip(ctx context.Context, file *os.File, destDir string) error 
 	return c.addZipMembers(ctx, archive.File, destDir)
 }
 
-// addZipMembers adds members, whose names must already be UTF-8. If they obviously exceed the
-// limits of a submission, it fails before it writes anything.
+// addZipMembers adds members, whose names must already be UTF-8. If their number or their declared
+// sizes exceed the limits on a submission, it fails before it writes anything.
 func (c *Copy) addZipMembers(ctx context.Context, members []*zip.File, destDir string) error {
 	if len(members) > maxEntries {
-		return c.reserveEntries(len(members)) // This returns the refusal.
+		return c.reserveEntries(len(members)) // This fails with the error for too many files.
 	}
 	if c.totalBytes+unpackedSize(members) > maxTotalBytes {
 		return errTooLarge
@@ -144,7 +144,8 @@ func unicodePath(member *zip.File) string {
 		if tag != unicodePathTag || len(data) <= nameOffset || data[0] != version {
 			continue
 		}
-		isCurrent := binary.LittleEndian.Uint32(data[1:]) == crc32.ChecksumIEEE([]byte(member.Name))
+		storedCRC := binary.LittleEndian.Uint32(data[1:])
+		isCurrent := storedCRC == crc32.ChecksumIEEE([]byte(member.Name))
 		if name := data[nameOffset:]; isCurrent && utf8.Valid(name) {
 			return string(name)
 		}

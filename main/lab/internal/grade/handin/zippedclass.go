@@ -24,7 +24,8 @@ type zippedClass struct {
 }
 
 // verifiedSizeFactor bounds the data that is verified when a class is opened, as a multiple of the
-// zip file's size. That covers any source code. Members beyond it are verified only when used.
+// zip file's size. Source code does not compress by more than this factor. Members that exceed the
+// bound are verified only when they are extracted.
 const verifiedSizeFactor = 20
 
 // openZippedClass opens the zip file at zipPath and verifies its checksums, so that a damaged
@@ -52,7 +53,7 @@ func openZippedClass(
 		if err := errors.Join(ctx.Err(), err); err != nil {
 			archive.Close()
 			return nil, fmt.Errorf("%s: %s: %w; download it again, or unpack it yourself",
-				zipPath, printable(member.Name), err)
+				zipPath, printableName(member.Name), err)
 		}
 		member.Name = name
 		if isDir {
@@ -73,8 +74,8 @@ func verifyMember(member *zip.File) error {
 	return err
 }
 
-// withoutRedundantDirs drops the root directory and directories that are listed again, because
-// package zip cannot list an archive that has them.
+// withoutRedundantDirs drops the root directory and duplicate directory entries, because package
+// zip cannot list an archive that has them.
 func withoutRedundantDirs(members []*zip.File) []*zip.File {
 	var kept []*zip.File
 	seenDirs := map[string]bool{"./": true}
@@ -168,8 +169,9 @@ func (c *Copy) addZippedUpload(ctx context.Context, class *zippedClass, file Fil
 	return c.addArchive(ctx, file.Path, ".")
 }
 
-// shareDeclaration reports whether two Go files of the class declare a common name. It returns
-// false if one cannot be extracted. Both files are then kept, and [Unpack] reports the error.
+// shareDeclaration reports whether two Go files of the class both declare some identifier. It
+// returns false if one cannot be extracted. Both files are then kept, and [Unpack] reports the
+// error.
 func (z *zippedClass) shareDeclaration(pathA, pathB string) bool {
 	defer os.Remove(pathA)
 	defer os.Remove(pathB)

@@ -16,7 +16,7 @@ func (r *Roster) Assign(book *grade.Gradebook) {
 	for submission, found := range r.matchAll(*book) {
 		book.Authors[submission] = found.author()
 		for _, s := range found.students {
-			if found.certain {
+			if found.isCertain {
 				isAuthor[s] = true
 			} else {
 				isCandidate[s] = true
@@ -59,10 +59,10 @@ func (r *Roster) matchAll(book grade.Gradebook) map[string]match {
 		switch {
 		case len(names) == 0:
 			found.remark = "matches nobody on the roster"
-		case !found.certain:
+		case !found.isCertain:
 			found.remark = "may be from " + strings.Join(names, " or ")
 		case slices.ContainsFunc(found.students, hasSeveralSubmissions):
-			found.certain = false
+			found.isCertain = false
 			found.remark = "another submission may also be from " + strings.Join(names, ", ")
 		}
 		matches[submission] = found
@@ -70,9 +70,10 @@ func (r *Roster) matchAll(book grade.Gradebook) map[string]match {
 	return matches
 }
 
-// author converts the match for the gradebook. The members of a group are joined with slashes.
+// author returns the matched students as a gradebook author. The IDs and the names of a group's
+// members are joined with slashes.
 func (m match) author() grade.Author {
-	if !m.certain {
+	if !m.isCertain {
 		return grade.Author{Unknown: true, Remark: m.remark}
 	}
 	var ids, names []string

@@ -121,8 +121,9 @@ func (d dialect) parse(text string) ([]row, error) {
 	}
 }
 
-// untrimmedCells parses one record again, and keeps the leading spaces of its cells. That fails
-// if a space precedes a quoted cell, as in `1, "Doe, Jane"`. The result is then a copy of trimmed.
+// untrimmedCells returns the cells of record with their leading spaces, given the same cells
+// without them in trimmed. Parsing without trimming fails if a space precedes a quoted cell, as in
+// `1, "Doe, Jane"`. The result is then a copy of trimmed.
 func (d dialect) untrimmedCells(record string, trimmed []string) []string {
 	equalExceptSpace := func(a, b string) bool {
 		return strings.TrimSpace(a) == strings.TrimSpace(b)

@@ -16,8 +16,8 @@ var canvasAssignmentID = regexp.MustCompile(` \(\d+\)$`)
 
 // GradeColumn returns the index of the column that is to receive the grades, or -1 if a new column
 // must be added. An empty title selects the grade column of a Moodle worksheet, and a new column
-// in other rosters. An unknown title is allowed only in a plain table, where it names a new
-// column.
+// in other rosters. An unknown title is allowed only in a plain table (one not exported by Canvas
+// or Moodle), where it names a new column.
 func (r *Roster) GradeColumn(title string) (int, error) {
 	if r.system == handin.Moodle && r.worksheet.grade == noColumn {
 		return 0, errors.New("it is Moodle's worksheet, but no column of grades is followed by " +
@@ -37,8 +37,8 @@ func (r *Roster) GradeColumn(title string) (int, error) {
 	return column, nil
 }
 
-// findGradeColumn returns the only column that has title and can hold grades. It returns
-// [noColumn] if a plain table has no column with that title.
+// findGradeColumn returns the index of the one column that has the given title and can hold
+// grades. It returns [noColumn] if a plain table has no column with that title.
 func (r *Roster) findGradeColumn(title string) (int, error) {
 	var usable []int
 	var unusableErr error

@@ -11,33 +11,33 @@ import (
 // A match is the result of looking up the author of a submission on the roster.
 type match struct {
 	// students holds the authors if the match is certain, and otherwise the candidates, if any.
-	students []*student
-	certain  bool
-	remark   string // note for the teacher, or ""
+	students  []*student
+	isCertain bool   // whether the authors were identified unambiguously
+	remark    string // note for the teacher, or ""
 }
 
-// Identify reports how strongly the roster identifies the author of a submission. It implements
-// [handin.Roster].
+// Identify looks up the author of a submission, and reports whether a student matches by name,
+// only by ID, or not at all. It implements [handin.Roster].
 func (r *Roster) Identify(submission string, sender handin.Sender) handin.Evidence {
 	found := r.matchSubmission(submission, sender, moodleAssignment{})
 	if len(found.students) == 0 {
 		return handin.Unknown
 	}
 	if sender.System == handin.Moodle && r.system == handin.Moodle {
-		return handin.ByName // Such a match always requires the name.
+		return handin.ByName // Moodle uploads are never matched by ID alone here.
 	}
 	name := cmp.Or(sender.Name, handin.BaseName(submission))
 	if found.students[0].isNamedIn(name) {
 		return handin.ByName
 	}
-	if found.certain {
+	if found.isCertain {
 		return handin.ByID
 	}
 	return handin.Unknown
 }
 
 // matchSubmission looks up the author of a submission. The sender is zero unless the submission
-// was exported from Canvas or Moodle. Its ID is meaningful only within that system.
+// was exported from Canvas or Moodle. The sender's ID is meaningful only within that system.
 func (r *Roster) matchSubmission(
 	submission string, sender handin.Sender, assignment moodleAssignment,
 ) match {
@@ -62,7 +62,7 @@ func (r *Roster) matchCanvasID(sender handin.Sender) match {
 	if len(students) == 0 {
 		return match{}
 	}
-	found := match{students: students, certain: true}
+	found := match{students: students, isCertain: true}
 	if !students[0].isNamedIn(sender.Name) {
 		found.remark = "taken for " + students[0].String() + " by its ID, not its name"
 	}
@@ -80,7 +80,7 @@ func (r *Roster) matchCanvasFileName(fileName string, sender handin.Sender) matc
 			return s.name == "" || s.isNamedIn(sender.Name)
 		})
 		if len(students) == 1 {
-			return match{students: students, certain: true}
+			return match{students: students, isCertain: true}
 		}
 	}
 	if found := r.matchText(sender.Name); len(found.students) > 0 {
@@ -90,10 +90,10 @@ func (r *Roster) matchCanvasFileName(fileName string, sender handin.Sender) matc
 	// The file may only look like a Canvas upload: li_2021001_2_raft.zip contains a student ID.
 	// But the numbers in a real upload can equal a student ID by chance, so the name must agree.
 	found := r.matchText(fileName)
-	if found.certain {
+	if found.isCertain {
 		author := found.students[0]
 		isPartOfName := phrasesIn(author.name)[normalize(sender.Name)]
-		found.certain = isPartOfName || author.isNamedIn(fileName)
+		found.isCertain = isPartOfName || author.isNamedIn(fileName)
 	}
 	return found
 }
@@ -105,10 +105,10 @@ func (r *Roster) matchText(text string) match {
 	byName := r.studentsNamedIn(text)
 
 	if len(byID) == 1 && (len(byName) == 0 || slices.Contains(byName, byID[0])) {
-		return match{students: byID, certain: true}
+		return match{students: byID, isCertain: true}
 	}
 	if len(byID) == 0 && len(byName) == 1 {
-		found := match{students: byName, certain: true}
+		found := match{students: byName, isCertain: true}
 		if !slices.Contains(byName[0].nameRotations(), normalizeID(text)) {
 			found.remark = "taken for " + byName[0].String() + " by a part of its name"
 		}

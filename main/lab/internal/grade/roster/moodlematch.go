@@ -14,7 +14,7 @@ import (
 // This file matches uploads from Moodle to the students in Moodle's grading worksheet. Each upload
 // carries the name and the number of either a student or a group.
 
-// A moodleAssignment holds the settings of an assignment, as far as its uploads reveal them.
+// A moodleAssignment holds the settings of an assignment, as inferred from its uploads.
 type moodleAssignment struct {
 	// isAnonymous is true if all uploads carry the same placeholder name, such as "Participant".
 	// The worksheet may use a different translation of that word.
@@ -38,7 +38,7 @@ func (r *Roster) inferMoodleAssignment(senders map[string]handin.Sender) moodleA
 		}
 		names[sender.Name] = true
 		uploads++
-		if r.matchParticipant(sender, moodleAssignment{}).certain {
+		if r.matchParticipant(sender, moodleAssignment{}).isCertain {
 			individualUploads++
 		}
 	}
@@ -65,8 +65,8 @@ func (r *Roster) groupColumns(assignment moodleAssignment) []int {
 	if len(columns) > 0 || assignment.isIndividual {
 		return columns
 	}
-	// The header is in an unknown language. The group precedes the grade, possibly with the
-	// column "Marker" in between.
+	// The header is in an unknown language. The group column precedes the grade column, possibly
+	// with the column "Marker" in between.
 	for _, column := range []int{r.worksheet.grade - 1, r.worksheet.grade - 2} {
 		if column >= minColumnAfterStatus {
 			columns = append(columns, column)
@@ -75,8 +75,9 @@ func (r *Roster) groupColumns(assignment moodleAssignment) []int {
 	return columns
 }
 
-// matchGroup finds the students whose cell in column names group. It first compares names as
-// Moodle exports them, which distinguishes "C++" from "C#", and then ignores case and punctuation.
+// matchGroup finds the members of the named group, assuming that column holds each student's
+// group. It first compares names as Moodle exports them, which distinguishes "C++" from "C#", and
+// then ignores case and punctuation.
 func (r *Roster) matchGroup(column int, group string) match {
 	for _, simplify := range []func(string) string{exportedGroupName, normalize} {
 		name := simplify(group)
@@ -86,16 +87,17 @@ func (r *Roster) matchGroup(column int, group string) match {
 		if name == "" || len(members) == 0 {
 			continue
 		}
+		// The match is ambiguous if different group names simplify to the same string.
 		spansGroups := slices.ContainsFunc(members, func(s *student) bool {
 			return s.cell(column) != members[0].cell(column)
 		})
-		return match{students: members, certain: !spansGroups}
+		return match{students: members, isCertain: !spansGroups}
 	}
 	return match{}
 }
 
 // strippedByMoodle matches the characters that Moodle removes from file names, and the "amp;" that
-// this leaves behind of an HTML-escaped ampersand.
+// remains of "&amp;" once the ampersand is removed.
 var strippedByMoodle = regexp.MustCompile("amp;|[&<>\"`|':\\\\/\\pC]")
 
 // exportedGroupName returns the name of a group as it appears in exported file names. For example,
@@ -117,5 +119,5 @@ func (r *Roster) matchParticipant(sender handin.Sender, assignment moodleAssignm
 		hasIdentifier := strings.HasSuffix(normalize(sender.Name+sender.ID), identifier)
 		return assignment.isAnonymous || hasIdentifier || s.isNamedIn(sender.Name)
 	})
-	return match{students: students, certain: len(students) > 0}
+	return match{students: students, isCertain: len(students) > 0}
 }

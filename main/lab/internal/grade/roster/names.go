@@ -35,8 +35,8 @@ func normalize(text string) string { return strings.Join(splitWords(text), "") }
 // normalizeID is like [normalize], but also removes leading zeros, which spreadsheets drop.
 func normalizeID(id string) string { return strings.TrimLeft(normalize(id), "0") }
 
-// nameRotations returns the student's normalized name once with each of its words first, since
-// the family name may come first or last. "Doe, Jane" yields "doejane" and "janedoe".
+// nameRotations returns every rotation of the words of the student's name, in normalized form,
+// since the family name may come first or last. "Doe, Jane" yields "doejane" and "janedoe".
 func (s *student) nameRotations() []string {
 	isSeparator := func(r rune) bool { return r == ',' || unicode.IsSpace(r) }
 	words := strings.FieldsFunc(s.name, isSeparator)

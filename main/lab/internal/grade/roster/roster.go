@@ -83,8 +83,8 @@ func findTable(text string) ([]row, error) {
 	return best, bestErr
 }
 
-// scoreHeader counts the recognized headers in the first row of table. A Moodle worksheet gets an
-// extra point, because all its headers may be in a language that is not recognized.
+// scoreHeader counts the recognized headers in the first row of table. It adds one for a Moodle
+// worksheet, because all its headers may be in a language that is not recognized.
 func scoreHeader(table []row) int {
 	score := len(table[0].columns(identityHeaders...))
 	if detectSystem(table) == handin.Moodle {
@@ -107,11 +107,11 @@ func detectSystem(table []row) string {
 // isCanvasExport reports whether table is a Canvas gradebook, whose headers are always English.
 func isCanvasExport(table []row) bool {
 	header := table[0]
-	if !header.has("student", "lastname") || !header.has("id") || !header.has("section") {
+	if !header.hasAny("student", "lastname") || !header.hasAny("id") || !header.hasAny("section") {
 		return false
 	}
-	return header.has("sisloginid") || slices.ContainsFunc(table, isPointsPossibleRow)
+	return header.hasAny("sisloginid") || slices.ContainsFunc(table, isPointsPossibleRow)
 }
 
 // isPointsPossibleRow reports whether r is the row in which Canvas gives the maximum points.
-func isPointsPossibleRow(r row) bool { return r.has("pointspossible") }
+func isPointsPossibleRow(r row) bool { return r.hasAny("pointspossible") }

@@ -25,7 +25,8 @@ func cellAt(cells []string, column int) string {
 	return cells[column]
 }
 
-// columns returns the indexes of the cells that equal one of headers after [normalize]. The result
+// columns treats r as a header row, and returns the indexes of the columns with any of the given
+// headers. Cells are compared after [normalize], so headers must be in that form too. The result
 // follows the order of headers.
 func (r row) columns(headers ...string) []int {
 	var columns []int
@@ -48,10 +49,11 @@ func (r row) column(headers ...string) int {
 	return columns[0]
 }
 
-// has reports whether the row contains one of headers.
-func (r row) has(headers ...string) bool { return r.column(headers...) != noColumn }
+// hasAny reports whether the row contains one of headers.
+func (r row) hasAny(headers ...string) bool { return r.column(headers...) != noColumn }
 
-// withCell returns a copy of the raw cells, padded or cut to width, with text in column.
+// withCell returns a copy of the raw cells, padded or truncated to width cells, in which the given
+// column is set to text.
 func (r row) withCell(width, column int, text string) []string {
 	cells := make([]string, width)
 	copy(cells, r.rawCells)

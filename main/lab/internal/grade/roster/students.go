@@ -12,7 +12,7 @@ import (
 	"6.824/main/lab/internal/grade/handin"
 )
 
-// A student is a person on the roster, with the first row that lists them.
+// A student is a person on the roster. The embedded row is the first one that lists the student.
 type student struct {
 	row
 	id, name       string   // ID and name to display; one of them may be ""
@@ -55,7 +55,8 @@ func (r *Roster) parseStudents() error {
 		id := cmp.Or(s.systemID, normalizeID(s.id))
 		if earlier := byID[id]; earlier != nil {
 			if earlier.name != s.name {
-				return fmt.Errorf("lines %d and %d have the same ID %s", earlier.line, s.line, s.id)
+				return fmt.Errorf("lines %d and %d have the same ID %s", earlier.line, s.line,
+					s.id)
 			}
 			// A student who is enrolled in two sections is listed twice.
 			earlier.duplicateLines = append(earlier.duplicateLines, s.line)
@@ -153,8 +154,9 @@ func (r *Roster) newStudent(row row) *student {
 	return s
 }
 
-// addMoodleFields completes a student of a Moodle worksheet. The headers may be in any language,
-// so it finds the name by its position, and e-mail addresses by their form.
+// addMoodleFields fills in the IDs and the name of a student from a Moodle worksheet. The headers
+// may be in any language, so it finds the name by its position, and e-mail addresses by their
+// form.
 func (r *Roster) addMoodleFields(s *student) {
 	identifier := r.moodleIdentifier(s.row)
 	_, s.systemID = splitIdentifier(identifier)
@@ -174,7 +176,7 @@ func (r *Roster) addMoodleFields(s *student) {
 // fullName returns the student's name in row, which may be spread over two columns.
 func (r *Roster) fullName(row row) string {
 	lastName := r.cellUnder(row, lastNameHeaders...)
-	if !r.header.has(firstNameHeaders...) {
+	if !r.header.hasAny(firstNameHeaders...) {
 		return cmp.Or(r.cellUnder(row, nameHeaders...), lastName)
 	}
 	if lastName == "" { // Next to a column of first names, "Name" means the last name.

@@ -29,8 +29,9 @@ type gradeColumn struct {
 	points map[*student]string // formatted points of the students who have a grade
 }
 
-// Upload fills the column that [Roster.GradeColumn] selects for title with the points of book. If
-// the roster states a maximum for that column, the points are scaled to it.
+// Upload returns the roster with the points from book filled in. The title selects the column for
+// the points, as described at [Roster.GradeColumn]. If the roster states a maximum for that
+// column, the points are scaled to it.
 func (r *Roster) Upload(book grade.Gradebook, title string) (*Upload, error) {
 	index, err := r.GradeColumn(title)
 	if err != nil {
@@ -88,7 +89,8 @@ func singleSheet(book grade.Gradebook) (grade.Sheet, error) {
 	return sheets[0], nil
 }
 
-// fill sets the scaled points of each student who is certainly an author of a graded submission.
+// fill sets the scaled points of each student who was unambiguously identified as an author of a
+// graded submission.
 func (c *gradeColumn) fill(sheet grade.Sheet, matches map[string]match, scale float64) {
 	const excused = "EX" // Canvas's mark for an excused student must not be overwritten.
 
@@ -96,7 +98,7 @@ func (c *gradeColumn) fill(sheet grade.Sheet, matches map[string]match, scale fl
 	labMax := sheet.MaxPoints()
 	for _, report := range sheet.Graded() {
 		authors := matches[report.Submission]
-		if !authors.certain {
+		if !authors.isCertain {
 			continue
 		}
 		for _, s := range authors.students {

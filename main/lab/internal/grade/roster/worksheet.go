@@ -12,7 +12,7 @@ import (
 // order and the content of the columns are reliable. Columns in brackets depend on settings:
 //
 //	identifier [name, e-mail, …] status [three dates] [group] [marker] grade [maximum or scale]
-//	[workflow] can-be-changed [time-submitted [online text]] time-graded [feedback]
+//	[workflow] grade-can-be-changed [time-submitted [online text]] time-graded [feedback]
 
 const (
 	minWorksheetColumns  = 7
@@ -61,7 +61,7 @@ func detectWorksheet(table []row) (worksheetLayout, bool) {
 		grade:      header.column("grade"),
 		timeGraded: header.column("lastmodifiedgrade"),
 	}
-	if header.has("identifier") {
+	if header.hasAny("identifier") {
 		layout.identifier = header.column("identifier")
 		if layout.grade != noColumn {
 			return layout, true
@@ -101,7 +101,8 @@ func (l *worksheetLayout) inferColumns(students []row, width int) bool {
 		l.timeGraded = timeColumns[len(timeColumns)-1]
 	}
 
-	// With anonymous grading, the status takes the place of the name. Unlike names, it repeats.
+	// With anonymous grading, the status takes the place of the name. Unlike names, statuses
+	// repeat.
 	isMostlyUnique := 2*countDistinct(students, worksheetNameColumn) > len(students)
 	if isMostlyUnique && l.grade != minColumnAfterStatus {
 		l.name = worksheetNameColumn
@@ -109,8 +110,9 @@ func (l *worksheetLayout) inferColumns(students []row, width int) bool {
 	return hasBothTimes || (l.grade != noColumn && len(timeColumns) > 0)
 }
 
-// looksLikeGradeColumn reports whether column holds numbers or blanks, and is followed by a
-// repeating maximum, then by a word such as "Yes", and eventually by a timestamp.
+// looksLikeGradeColumn reports whether column holds numbers or blanks, and is followed by the
+// columns that Moodle puts after the grade: the maximum grade, which repeats from row to row, then
+// a word such as "Yes", and eventually a timestamp.
 func looksLikeGradeColumn(students []row, column int) bool {
 	isGrade := func(cell string) bool { return cell == "" || decimalPattern.MatchString(cell) }
 	isMaximum := func(cell string) bool {
@@ -129,8 +131,8 @@ func looksLikeGradeColumn(students []row, column int) bool {
 	return column < len(cells) && slices.ContainsFunc(cells[column:], timestampPattern.MatchString)
 }
 
-// mostCellsMatch reports whether more than half of the cells in column satisfy matches. It does
-// not require all, because a teacher may have typed into some.
+// mostCellsMatch reports whether more than half of the cells in column satisfy matches. A majority
+// is enough, because a teacher may have edited some cells.
 func mostCellsMatch(rows []row, column int, matches func(string) bool) bool {
 	count := 0
 	for _, row := range rows {
@@ -141,7 +143,8 @@ func mostCellsMatch(rows []row, column int, matches func(string) bool) bool {
 	return 2*count > len(rows)
 }
 
-// participantRows returns the rows whose identifier in column has the most frequent label.
+// participantRows returns the rows whose identifier in column has the most frequent label, such as
+// "Participant".
 func participantRows(rows []row, column int) []row {
 	const minLabelLength = 3 // This excludes ordinary student IDs such as S1001.
 

@@ -26,7 +26,7 @@ func Generate(packages map[string]gotool.Code, dir string) ([]*Mutant, error) {
 		}
 		var functions []*function
 		for _, file := range pkg.files {
-			if err := file.readAuthorFile(dir); err != nil {
+			if err := file.readOriginal(dir); err != nil {
 				return nil, err
 			}
 			functions = append(functions, file.functions()...)
@@ -50,19 +50,20 @@ func Generate(packages map[string]gotool.Code, dir string) ([]*Mutant, error) {
 	return all, nil
 }
 
-// exemptName matches the qualified names of functions that get no mutants.
-var exemptName = regexp.MustCompile(`(?i)` +
+// exemptNamePattern matches the qualified names, such as "Raft.String", of functions that are not
+// mutated.
+var exemptNamePattern = regexp.MustCompile(`(?i)` +
 	`^(Persister|rfsrv|Rfproxy|TesterProxy)\.|^newRfsrv` + // code that the course hands out
 	`|\.(String|Error)$` + // methods that only format a value
 	`|^(init|_)$`) // names that are not unique within a file
 
-// isExempt reports whether fn gets no mutants. Besides [exemptName], that applies to helpers for
-// logging and locking, and to test code in files such as the course's config.go.
+// isExempt reports whether fn must not be mutated: it matches [exemptNamePattern], is a logging or
+// locking helper, or is in a file that imports package testing, such as the course's config.go.
 func isExempt(fn *function) bool {
 	name := fn.decl.Name.Name
-	isHelper := diagnosticName.MatchString(name) || lockMethodName.MatchString(name)
+	isHelper := diagnosticNamePattern.MatchString(name) || lockMethodPattern.MatchString(name)
 	isTestCode := slices.ContainsFunc(fn.tree.Imports, func(spec *ast.ImportSpec) bool {
 		return spec.Path.Value == `"testing"`
 	})
-	return isHelper || isTestCode || exemptName.MatchString(fn.qualifiedName())
+	return isHelper || isTestCode || exemptNamePattern.MatchString(fn.qualifiedName())
 }

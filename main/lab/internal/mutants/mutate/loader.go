@@ -68,8 +68,9 @@ func (l *loader) load(importPath string) (*loadedPackage, error) {
 			info: pkg.info,
 			path: path,
 			text: source.Texts[path],
-			// If the file is a copy, a line directive makes its positions refer to the original.
-			authorPath: l.fset.Position(tree.Package).Filename,
+			// The file may be an instrumented copy of the student's file. A //line directive then
+			// makes its positions refer to the original.
+			originalPath: l.fset.Position(tree.Package).Filename,
 		})
 	}
 

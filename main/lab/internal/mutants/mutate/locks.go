@@ -10,10 +10,11 @@ import (
 )
 
 // This file finds the points at which a critical section can be split in two, by unlocking the
-// mutex and locking it again. The analysis is syntactic. In doubt, it assumes that no lock is held.
+// mutex and locking it again. The analysis is syntactic. When in doubt, it assumes that no lock is
+// held.
 
-// lockMethodName matches Lock, Unlock, RLock and RUnlock, and wrappers such as rf.lock.
-var lockMethodName = regexp.MustCompile(`^(?i:r?(un)?lock)$`)
+// lockMethodPattern matches Lock, Unlock, RLock and RUnlock, and wrappers such as rf.lock.
+var lockMethodPattern = regexp.MustCompile(`^(?i:r?(un)?lock)$`)
 
 // A heldLock describes a locked mutex by its source text. The zero value means that none is held.
 type heldLock struct {
@@ -28,16 +29,17 @@ type lockState struct {
 	ownerUsed bool // whether the section has already mentioned the lock's owner
 }
 
-// findSplitPoints returns the statements before which a split is interesting, with the lock held
-// there. Such a statement uses the lock's owner, and so does an earlier one in the same section.
+// findSplitPoints returns the statements before which releasing the lock could introduce a bug,
+// each with the lock that is held there. Such a statement uses the lock's owner, and so does an
+// earlier one in the same section.
 func findSplitPoints(info *types.Info, functions []*function) map[ast.Stmt]heldLock {
 	references := map[types.Object]int{}
 	for _, object := range info.Uses {
 		references[object]++
 	}
 
-	// A method holds a lock on entry if all its callers hold that lock. Each such method may reveal
-	// further ones, so repeat the analysis until no more are found.
+	// A method holds a lock on entry if all its callers hold that lock. Its callees may then hold
+	// the lock on entry too, so repeat the analysis until it reaches a fixed point.
 	heldOnEntry := map[*function]heldLock{}
 	for {
 		tracker := lockTracker{
@@ -67,19 +69,19 @@ func findSplitPoints(info *types.Info, functions []*function) map[ast.Stmt]heldL
 	}
 }
 
-// A lockTracker follows the held lock through the statements of a package.
+// A lockTracker tracks which lock is held at each statement of a package.
 type lockTracker struct {
 	fn          *function // function that is being analyzed
 	splitPoints map[ast.Stmt]heldLock
-	// lockedCalls has, for each method, an entry for every call that holds the receiver's lock. The
-	// owner is left blank, because each caller may have a different name for it.
+	// lockedCalls has, for each method, an entry for every call that holds the receiver's lock.
+	// The owner is left blank, because each caller may have a different name for it.
 	lockedCalls map[types.Object][]heldLock
 }
 
 // walkBlock records the split points in stmts, and returns the state after the last statement.
 func (t *lockTracker) walkBlock(stmts []ast.Stmt, state lockState) lockState {
 	for _, stmt := range stmts {
-		if call, ok := t.fn.asCall(stmt); ok && lockMethodName.MatchString(call.name) {
+		if call, ok := t.fn.asCall(stmt); ok && lockMethodPattern.MatchString(call.name) {
 			state = lockState{lock: t.lockHeldAfter(call)}
 			continue
 		}
@@ -112,7 +114,7 @@ func (t *lockTracker) walkStmt(stmt ast.Stmt, state lockState) (after lockState,
 		}
 
 		switch node := node.(type) {
-		case *ast.FuncLit: // It may run at any time.
+		case *ast.FuncLit: // A closure may run later, without the lock.
 			t.walkBlock(node.Body.List, lockState{})
 			return false
 		case *ast.Ident:

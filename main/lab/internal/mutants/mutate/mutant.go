@@ -1,6 +1,6 @@
 // Package mutate generates mutants of Go code. A mutant is a small change that probably adds a
 // bug, and that a good test suite should therefore detect. The changes follow fixed rules, the
-// [Operators], so that nobody can pick convenient ones.
+// [Operators], which avoids a bias toward bugs that a suite is known to find.
 //
 // No change adds a line or leaves an identifier unused. So mutants compile, and failure reports
 // show the line numbers of the original code.
@@ -31,11 +31,12 @@ type Mutant struct {
 
 	fn       *function
 	edits    []edit.Edit
-	probePos token.Pos // position for a probe that detects whether a run reaches the change
+	probePos token.Pos // where to insert the call that records coverage of the change
 }
 
-// All mutants are split at random into a tuning set and a held-out test set. Whoever improves a
-// suite looks only at the survivors of the first, so that the second remains a fair measure.
+// All mutants are split at random into a tuning set and a held-out test set. Suites are improved
+// using only the undetected mutants of the tuning set, so that the test set remains an unbiased
+// measure.
 const (
 	TuningSet = "tune"
 	TestSet   = "test"
@@ -73,20 +74,20 @@ func Compare(a, b *Mutant) int {
 }
 
 // Source returns the original text of the mutated line.
-func (m *Mutant) Source() string { return strings.TrimSpace(m.fn.authorLines[m.Line-1]) }
+func (m *Mutant) Source() string { return strings.TrimSpace(m.fn.originalLines[m.Line-1]) }
 
 // Diff returns the mutant as a patch file, in the format that package mutants loads. The path in
 // the patch is relative to root.
 func (m *Mutant) Diff(root string) string {
 	const contextLines = 3
 
-	path, err := filepath.Rel(root, m.fn.authorPath)
+	path, err := filepath.Rel(root, m.fn.originalPath)
 	if err != nil {
-		path = m.fn.authorPath
+		path = m.fn.originalPath
 	}
 	path = filepath.ToSlash(path)
 
-	original := m.fn.authorLines
+	original := m.fn.originalLines
 	mutated, firstChanged, lastChanged := m.mutatedLines()
 	start := max(0, firstChanged-contextLines)
 	end := min(len(mutated), lastChanged+1+contextLines)
@@ -106,14 +107,14 @@ func (m *Mutant) Diff(root string) string {
 	return diff.String()
 }
 
-// mutatedLines applies the change to the lines of the author's file. It also returns the indexes
-// of the first and the last changed line.
+// mutatedLines applies the change to the lines of the original source file. It also returns the
+// indexes of the first and the last changed line.
 func (m *Mutant) mutatedLines() (lines []string, first, last int) {
-	lines = slices.Clone(m.fn.authorLines)
+	lines = slices.Clone(m.fn.originalLines)
 	first = len(lines)
 	// Going backward keeps the columns of the remaining edits valid.
 	for _, change := range slices.Backward(edit.Sorted(m.edits)) {
-		i, start := m.fn.authorPosition(change.At)
+		i, start := m.fn.originalPosition(change.At)
 		end := min(start+change.Length, len(lines[i]))
 		lines[i] = lines[i][:start] + change.Text + lines[i][end:]
 		first = min(first, i)
@@ -122,7 +123,8 @@ func (m *Mutant) mutatedLines() (lines []string, first, last int) {
 	return lines, first, last
 }
 
-// QuotedIn reports whether the quotes of a failure report include a line of the mutated function.
+// QuotedIn reports whether quotes, the source excerpts in a failure report, include a line of the
+// mutated function.
 func (m *Mutant) QuotedIn(quotes []contract.Quote) bool {
 	for _, quote := range quotes {
 		for _, quoted := range quote.Lines {

@@ -79,8 +79,9 @@ func (m *mutator) visit(node ast.Node, ancestors []ast.Node) bool {
 	return true
 }
 
-// findProbePos returns the closest position before node at which a statement can be inserted that
-// runs whenever node does.
+// findProbePos returns the position for node's coverage probe, a statement that records that node
+// was reached. That is the start of the innermost enclosing statement in a block or, failing that,
+// the start of the function's body.
 func (m *mutator) findProbePos(node ast.Node, ancestors []ast.Node) token.Pos {
 	for _, parent := range slices.Backward(ancestors) {
 		if _, ok := node.(*ast.LabeledStmt); ok {
@@ -94,7 +95,7 @@ func (m *mutator) findProbePos(node ast.Node, ancestors []ast.Node) token.Pos {
 	return m.fn.decl.Body.Lbrace + 1
 }
 
-// add adds a mutant that consists of edits. The change describes it for the user.
+// add adds a mutant that consists of edits. The argument change is its description for the user.
 func (m *mutator) add(operator, change string, edits ...edit.Edit) {
 	m.counts[operator]++
 	path := filepath.ToSlash(m.fn.relativePath)
@@ -124,7 +125,8 @@ func (m *mutator) addSkip(operator, change string, stmt ast.Stmt) {
 func (m *mutator) mutateStatement(stmt ast.Stmt) {
 	if lock, ok := m.splitPoints[stmt]; ok {
 		relock := lock.owner + lock.release + "; " + lock.owner + lock.acquire + "; "
-		m.add(splitLock, "unlocks and locks again before the line", edit.Insert(stmt.Pos(), relock))
+		m.add(splitLock, "unlocks and locks again before the line",
+			edit.Insert(stmt.Pos(), relock))
 	}
 
 	switch stmt := stmt.(type) {
@@ -144,16 +146,16 @@ func (m *mutator) mutateStatement(stmt ast.Stmt) {
 	}
 }
 
-// saveName matches the names of functions that write state to disk.
-var saveName = regexp.MustCompile(`^(?i:persist|save)`)
+// saveNamePattern matches the names of functions that write state to disk.
+var saveNamePattern = regexp.MustCompile(`^(?i:persist|save)`)
 
 // mutateCall adds the mutants of a call statement.
 func (m *mutator) mutateCall(stmt *ast.ExprStmt) {
 	call, ok := m.fn.asCall(stmt)
-	if !ok || lockMethodName.MatchString(call.name) { // An unpaired Unlock is too obvious a bug.
+	if !ok || lockMethodPattern.MatchString(call.name) { // An unpaired Unlock is a trivial bug.
 		return
 	}
-	if saveName.MatchString(call.name) {
+	if saveNamePattern.MatchString(call.name) {
 		m.addSkip(dropSave, "drops the save", stmt)
 	} else {
 		m.addSkip(dropCall, "drops the call", stmt)
@@ -181,7 +183,7 @@ func (m *mutator) mutateAssignment(stmt *ast.AssignStmt) {
 				edit.Replace(stmt.TokPos, len(stmt.Tok.String()), "}; _ ="))
 		case len(stmt.Lhs) == 1:
 			m.addSkip(dropWrite, change, stmt)
-		case isOneLine: // Repeating a longer statement could shift the line numbers.
+		case isOneLine: // Duplicating a multi-line statement could shift the line numbers.
 			// "r.x, y = 1, 2" becomes "if false { r.x, y = 1, 2 } else { y = 2 }".
 			rest := m.assignmentWithout(stmt, i)
 			m.add(dropWrite, change, wrap(stmt, "if false { ", " } else { "+rest+" }")...)
@@ -255,7 +257,8 @@ var similarComparisons = map[token.Token][]token.Token{
 
 // mutateComparison adds the mutants that replace the operator of expr, if expr is a comparison.
 func (m *mutator) mutateComparison(expr *ast.BinaryExpr) {
-	// Terms and indexes have a meaningful order, but a constant such as Leader does not.
+	// Replace == and != by an inequality only between non-constant integers, such as Raft terms.
+	// For an enumeration constant such as Leader, the order is meaningless.
 	isOrdered := m.fn.isVariableInteger(expr.X) && m.fn.isVariableInteger(expr.Y)
 	replacements := similarComparisons[expr.Op]
 	switch {

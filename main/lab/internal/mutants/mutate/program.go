@@ -25,12 +25,12 @@ type Program struct {
 // coverageVariable is the environment variable that names the file to which the probes write.
 const coverageVariable = "LAB_REACHED"
 
-// probeSource is the format of a file that is added to each mutated package. Its arguments are the
-// package's name, [coverageVariable], and the number of mutants. The probe labReach(i) sets byte i
-// of the coverage file.
+// probeSource is the format string for a Go file that is added to each mutated package. Its
+// arguments are the package's name, [coverageVariable], and the number of mutants. The probe
+// labReach(i) sets byte i of the coverage file.
 //
-// The probe is a closure in a variable so that lab's instrumentation leaves it alone: no stalls
-// are inserted into it, and its state is not reset between seeds.
+// The probe is a closure in a variable so that the simulator's source instrumentation skips it.
+// Otherwise, delays would be inserted into it, and its state would be reset between seeds.
 const probeSource = `package %s
 
 import "os"

@@ -11,9 +11,9 @@ import (
 	"6.824/main/lab/internal/build/edit"
 )
 
-// A file is a parsed source file, as the compiler sees it. For a student's repository, that is a
-// copy of the author's file. The copy has the same line numbers, but lab has inserted code into
-// some lines.
+// A file is a parsed source file, as the compiler sees it. For a student's repository, that is an
+// instrumented copy of the original file. The copy has the same line numbers, but some lines
+// contain inserted code.
 type file struct {
 	tree *ast.File
 	fset *token.FileSet
@@ -21,19 +21,19 @@ type file struct {
 	path string
 	text string
 
-	authorPath   string   // path of the author's file
-	relativePath string   // authorPath relative to the directory passed to [Generate]
-	authorLines  []string // content of the author's file
+	originalPath  string   // path of the original file
+	relativePath  string   // originalPath relative to the directory passed to [Generate]
+	originalLines []string // content of the original file
 }
 
-// readAuthorFile sets f.authorLines, and sets f.relativePath relative to dir.
-func (f *file) readAuthorFile(dir string) error {
-	text, err := textfile.ReadFile(f.authorPath)
+// readOriginal sets f.originalLines, and sets f.relativePath relative to dir.
+func (f *file) readOriginal(dir string) error {
+	text, err := textfile.ReadFile(f.originalPath)
 	if err != nil {
 		return err
 	}
-	f.authorLines = strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
-	f.relativePath, err = filepath.Rel(dir, f.authorPath)
+	f.originalLines = strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
+	f.relativePath, err = filepath.Rel(dir, f.originalPath)
 	return err
 }
 
@@ -50,20 +50,20 @@ func (f *file) editedText(edits []edit.Edit) string {
 	return string(edit.Apply(edits, f.tree, []byte(f.text)))
 }
 
-// authorPosition returns the zero-based line and column that pos has in the author's file.
-func (f *file) authorPosition(pos token.Pos) (line, column int) {
+// originalPosition returns the zero-based line and column that pos has in the original file.
+func (f *file) originalPosition(pos token.Pos) (line, column int) {
 	line = f.line(pos) - 1
 	offset := f.offset(pos)
 	lineStart := strings.LastIndexByte(f.text[:offset], '\n') + 1
 	before := f.text[lineStart:offset]
-	if strings.HasPrefix(f.authorLines[line], before) {
+	if strings.HasPrefix(f.originalLines[line], before) {
 		return line, len(before)
 	}
 
 	// Code was inserted before pos, so count from the end of the line.
 	after, _, _ := strings.Cut(f.text[offset:], "\n")
 	after = strings.TrimSuffix(after, "\r")
-	return line, max(0, len(f.authorLines[line])-len(after))
+	return line, max(0, len(f.originalLines[line])-len(after))
 }
 
 // A function is a declared function or method, including the function literals inside it.
@@ -83,7 +83,8 @@ func (f *file) functions() []*function {
 	return functions
 }
 
-// qualifiedName returns the function's name. For a method it includes the type, as in "Raft.Start".
+// qualifiedName returns the function's name. For a method it includes the type, as in
+// "Raft.Start".
 func (fn *function) qualifiedName() string {
 	if fn.decl.Recv == nil {
 		return fn.decl.Name.Name
@@ -100,7 +101,8 @@ func (fn *function) receiverName() string {
 	return fn.decl.Recv.List[0].Names[0].Name
 }
 
-// A sourceLine refers to a line of the author's code, as a compiler error or a failure report does.
+// A sourceLine refers to a line of the original code, as a compiler error or a failure report
+// does.
 type sourceLine struct {
 	dir    string // base name of the directory, or "" if it is not known
 	file   string // base name of the file
@@ -109,10 +111,10 @@ type sourceLine struct {
 
 // containsLine reports whether line lies within the function.
 func (fn *function) containsLine(line sourceLine) bool {
-	if line.file != filepath.Base(fn.authorPath) {
+	if line.file != filepath.Base(fn.originalPath) {
 		return false
 	}
-	if line.dir != "" && line.dir != filepath.Base(filepath.Dir(fn.authorPath)) {
+	if line.dir != "" && line.dir != filepath.Base(filepath.Dir(fn.originalPath)) {
 		return false
 	}
 	return fn.line(fn.decl.Pos()) <= line.number && line.number <= fn.line(fn.decl.End())

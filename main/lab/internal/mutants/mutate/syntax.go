@@ -84,12 +84,14 @@ func (f *file) asCall(stmt ast.Stmt) (callStmt, bool) {
 	return call, true
 }
 
-// diagnosticName matches the names of functions that log or abort, such as DPrintf and Fatalf.
-var diagnosticName = regexp.MustCompile(
+// diagnosticNamePattern matches the names of functions that log or abort, such as DPrintf and
+// Fatalf.
+var diagnosticNamePattern = regexp.MustCompile(
 	`(?i)print|debug|^(panic|fatal|assert|annotate)|^d?(log|trace|info|warn)(f|ln|ger)?$`)
 
 // isDiagnostic reports whether stmt is not part of the program's logic, because it only logs or
-// aborts, or because lab has inserted it.
+// aborts, or because it was inserted by the loop instrumentation, whose calls begin with
+// "labloop".
 func (f *file) isDiagnostic(stmt ast.Stmt) bool {
 	call, ok := f.asCall(stmt)
 	if !ok {
@@ -97,8 +99,8 @@ func (f *file) isDiagnostic(stmt ast.Stmt) bool {
 	}
 	isLogging := call.pkg == "log" || call.pkg == "slog"
 	isExit := call.pkg == "os" && call.name == "Exit"
-	isInsertedByLab := strings.HasPrefix(f.source(call.expr), "labloop")
-	return isLogging || isExit || isInsertedByLab || diagnosticName.MatchString(call.name)
+	isInstrumentation := strings.HasPrefix(f.source(call.expr), "labloop")
+	return isLogging || isExit || isInstrumentation || diagnosticNamePattern.MatchString(call.name)
 }
 
 // isAssertion reports whether the body of stmt only logs or aborts. In correct code, the condition

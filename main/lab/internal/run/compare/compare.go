@@ -25,12 +25,14 @@ type Result struct {
 	Full    Counters // our reference implementation
 }
 
-// A gap is the student's figure divided by the worse of our two figures.
+// A figure is a performance metric, such as the time to elect a leader; lower is better. Its gap
+// is the student's value divided by the value of the worse of our two solutions.
 const (
-	// largeGap is the gap from which a figure gets a remark. It is above 2, so that twice our
-	// election timeout, or a second round of messages per command, is still acceptable.
+	// largeGap is the smallest gap that is pointed out to the student. It is above 2, so that
+	// twice our election timeout, or a second round of messages per command, is still acceptable.
 	largeGap = 2.5
-	// sameCauseFactor limits how far a gap may exceed a related one and still be explained by it.
+	// sameCauseFactor decides whether two large gaps have one cause. They do if the gap of a
+	// dependent figure is at most this multiple of the gap of the figure that it depends on.
 	sameCauseFactor = 1.5
 )
 

@@ -8,8 +8,9 @@ import (
 	"6.824/labrpc/labtest/figure"
 )
 
-// A Lab describes what is compared in one lab. The lab's suite has a scenario that measures the
-// figures, and its reference implementation serves as the full solution.
+// A Lab describes what is compared in one lab. The lab's suite has a scenario that measures
+// performance figures. The student's figures are compared with those of a small solution written
+// for study, and with those of the full reference implementation.
 type Lab struct {
 	Name         string
 	SmallPackage string // import path of the small solution
@@ -24,7 +25,8 @@ type row struct {
 	// cause is the usual reason for a much worse figure than ours. Nothing checks that it applies
 	// to the student's code, so it must not be worded as a finding.
 	cause contract.Message
-	// dependsOn, if set, is the figure of an earlier row that usually drives this one.
+	// dependsOn, if set, is the figure of an earlier row that usually determines this row's
+	// figure.
 	dependsOn figure.Figure
 }
 

@@ -21,7 +21,8 @@ import (
 const cacheNameBytes = 12
 
 // cachePath returns the cache file for the suite and the code of job. The key distinguishes
-// several files for the same code. The path depends on where the code is, so it survives edits.
+// several files for the same code. The path depends on the code's directory and not on its
+// content, so it stays the same when the code is edited.
 func cachePath(job runner.Job, key any) (string, error) {
 	dir, err := gotool.CacheDir()
 	if err != nil {

@@ -14,14 +14,14 @@ type Rule struct{ Suite, Check string }
 // Changes describes how the violated rules of a run differ from those of earlier runs.
 //
 // A rule is listed as fixed or masked only once all scenarios that violated it have run again. A
-// rule that is violated only by seeds that never ran before is in no list.
+// new violation is not listed if it occurs only in seeds that the previous run did not include.
 type Changes struct {
-	Fixed       []Rule // rules that now hold in enough seeds
-	Masked      []Rule // rules whose scenarios now fail in another way, which may hide the old bug
-	Persisting  []Rule // rules that are violated as before
-	New         []Rule // rules that are violated by a seed that did not violate them last time
-	Unconfirmed []UnconfirmedFix
-	Relapses    []Relapse
+	Fixed       []Rule           // rules that now hold in enough seeds
+	Masked      []Rule           // rules whose violation may be hidden by a different failure
+	Persisting  []Rule           // rules that are violated as before
+	New         []Rule           // rules violated by a seed that did not violate them last time
+	Unconfirmed []UnconfirmedFix // rules that now hold, but in too few seeds
+	Relapses    []Relapse        // failures that only a [Recheck] found
 }
 
 // UnconfirmedFix describes a rule that now holds, but in too few seeds to be sure that it is
@@ -33,9 +33,10 @@ type UnconfirmedFix struct {
 	Scenario string         // scenario to which these numbers refer
 }
 
-// Compare returns what has changed since the earlier runs, and records the current run. If recheck
-// is nil, rules that are no longer violated stay on record, and appear in no list. Without a cache
-// directory, every run counts as the first.
+// Compare returns what has changed since the earlier runs, and records the current run. It uses
+// recheck to confirm that rules which are no longer violated are really fixed. If recheck is nil,
+// such rules stay in the history and are not listed. Without a cache directory, every run counts
+// as the first.
 func Compare(ctx context.Context, tallies []*runner.Tally, recheck *Recheck) Changes {
 	if recheck != nil {
 		recheck.extraSeeds = map[*runner.Tally]seedCounts{}
@@ -57,7 +58,8 @@ func Compare(ctx context.Context, tallies []*runner.Tally, recheck *Recheck) Cha
 	return changes
 }
 
-// addViolations lists the rules that the tallies of one suite violate as persisting or as new.
+// addViolations adds each rule that is violated in tallies to c.Persisting or c.New. The tallies
+// belong to one suite, whose history is h.
 func (c *Changes) addViolations(h history, tallies []*runner.Tally) {
 	candidates := c.New
 	for _, failed := range runner.RankFailures(tallies) {
@@ -122,8 +124,8 @@ func (c *Changes) addRechecked(
 	}
 	allRechecked := result.recheckedTests == violatingTests
 
-	if result.recurrence != nil {
-		c.Relapses = appendUnique(c.Relapses, *result.recurrence)
+	if result.relapse != nil {
+		c.Relapses = appendUnique(c.Relapses, *result.relapse)
 		return
 	}
 	if result.isMasked {
@@ -148,8 +150,8 @@ func (c *Changes) addRechecked(
 // because a scenario has a separate history for each part of the lab that runs it.
 func (c *Changes) keepWorstVerdicts(tallies []*runner.Tally) {
 	seen := violatedRules(tallies)
-	for _, recurrence := range c.Relapses {
-		seen[recurrence.Rule] = true
+	for _, relapse := range c.Relapses {
+		seen[relapse.Rule] = true
 	}
 	markSeen := func(rule Rule) (wasSeen bool) {
 		wasSeen = seen[rule]

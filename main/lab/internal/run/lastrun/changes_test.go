@@ -144,7 +144,7 @@ func TestFixedNeedsEvidence(t *testing.T) {
 		require.Len(t, run(1, 5, time.Minute, 600).Relapses, 1, "after a change of a timer")
 		require.Len(t, run(1, 5, 0, 600).Relapses, 1, "with no time for a search")
 		require.Equal(t, Changes{Unconfirmed: []UnconfirmedFix{{rule, 5,
-			ViolationStats{Seed: 130, Failed: 1, Total: 1, RecurrenceSeed: 600}, test}}},
+			ViolationStats{Seed: 130, Failed: 1, Total: 1, RelapseSeed: 600}, test}}},
 			run(1, 5, 0))
 	})
 	t.Run("a frequent bug in late seeds", func(t *testing.T) {
@@ -200,7 +200,7 @@ func TestCaseThatWasNotReplayedIsNoEvidence(t *testing.T) {
 		other.FirstFailure.Shrunk = &contract.Shrunk{File: "another.case"}
 		run(other)
 		RecordCases([]*runner.Tally{other})
-		require.Equal(t, lost, run(passed("A")).Unconfirmed[1].Previous.Case)
+		require.Equal(t, lost, run(passed("A")).Unconfirmed[1].Previous.CaseFile)
 	})
 	t.Run("it outlasts runs of some scenarios", func(t *testing.T) {
 		t.Setenv("LAB_CACHE", t.TempDir())
@@ -222,6 +222,6 @@ func TestCaseThatWasNotReplayedIsNoEvidence(t *testing.T) {
 		c := run(early(passed("A")), passed("A"))
 		require.Empty(t, c.Fixed)
 		require.Equal(t, []UnconfirmedFix{{Rule{Check: "rule"}, 5,
-			ViolationStats{Seed: 1, Failed: 5, Total: 5, Case: lost}, ""}}, c.Unconfirmed)
+			ViolationStats{Seed: 1, Failed: 5, Total: 5, CaseFile: lost}, ""}}, c.Unconfirmed)
 	})
 }

@@ -6,7 +6,7 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// A history holds the unresolved failures of one suite on one body of code, by test name.
+// A history holds the unresolved failures of one suite for one code directory, by test name.
 type history map[string]testHistory
 
 // A testHistory holds the unresolved failures of one test. Its maps are keyed by check name.
@@ -29,12 +29,13 @@ type ViolationStats struct {
 	Failed int `json:"failed"`
 	// Total is the number of seeds that ran, or 0 in a record from an earlier release.
 	Total int `json:"of"`
-	// RecurrenceSeed is the seed of the latest [Relapse], or 0.
-	RecurrenceSeed int64 `json:"late"`
-	// Case is the file with the minimized failure, or "".
-	Case string `json:"case"`
-	// Masked is true if a run has already noted that another failure now hides this one.
-	Masked bool `json:"masked"`
+	// RelapseSeed is the seed of the latest [Relapse], or 0.
+	RelapseSeed int64 `json:"late"`
+	// CaseFile is the file with the minimized failure, or "".
+	CaseFile string `json:"case"`
+	// IsMasked is true if an earlier run already found this violation to be hidden by a different
+	// failure.
+	IsMasked bool `json:"masked"`
 }
 
 // loadHistory reads the history at path. A missing or damaged file counts as an empty history.
@@ -74,8 +75,9 @@ func updateHistories(tallies []*runner.Tally, update func(history, []*runner.Tal
 	}
 }
 
-// HasUnresolvedRace reports whether an ordinary scenario has an unresolved data race. If so, all
-// its seeds need the race detector to show that the race is gone.
+// HasUnresolvedRace reports whether an earlier run of job's scenario found a data race that is not
+// known to be fixed. If so, all its seeds need the race detector. The result is false for
+// scenarios dedicated to finding races, which always use the detector.
 func HasUnresolvedRace(job runner.Job) bool {
 	const withRaceDetector = true
 	path, err := cachePath(job, withRaceDetector)
@@ -110,7 +112,7 @@ func (t testHistory) addCaseFile(failure *runner.Failure) {
 	for check, stats := range t.Stats {
 		isOriginalCheck := checkChanged && t.FailedSeeds[check] == failure.Seed
 		if check == failure.FirstCheck() || isOriginalCheck {
-			stats.Case = failure.Shrunk.File
+			stats.CaseFile = failure.Shrunk.File
 			t.Stats[check] = stats
 		}
 	}
@@ -164,28 +166,30 @@ func (h history) record(tally *runner.Tally) {
 	}
 	past.Stats = stats
 
-	if coversSeed(tally, job.FirstSeed) {
+	if coversSeed(tally, job.FirstSeed) { // The job ran its whole range of seeds.
 		past.FirstSeed = job.FirstSeed
 		past.EndSeed = job.FirstSeed + int64(job.Seeds)
 	}
 	h[job.Scenario.Test] = past
 }
 
-// afterRun returns the record after a run in which failed of total seeds violated the check. A
-// smaller run does not replace the counts: repeating one failed seed says nothing about the rate.
-func (s ViolationStats) afterRun(failed, total int) ViolationStats {
-	if failed == 0 {
+// afterRun returns the statistics updated for a run of totalSeeds seeds, of which failedSeeds
+// violated the check. A run with fewer seeds than the recorded one does not replace the counts,
+// because repeating one failed seed says nothing about the failure rate.
+func (s ViolationStats) afterRun(failedSeeds, totalSeeds int) ViolationStats {
+	if failedSeeds == 0 {
 		return s
 	}
-	s.Masked = false
-	if total >= s.Total {
-		s.Failed = failed
-		s.Total = total
+	s.IsMasked = false
+	if totalSeeds >= s.Total {
+		s.Failed = failedSeeds
+		s.Total = totalSeeds
 	}
 	return s
 }
 
-// dependsOnMachine reports whether failure may come and go while the code stays the same.
+// dependsOnMachine reports whether failure depends on the machine's speed or load, and so may not
+// recur with the same code.
 func dependsOnMachine(failure *runner.Failure) bool {
 	return failure.OverBudget() || failure.Undecided() || failure.Class == runner.Timeout
 }

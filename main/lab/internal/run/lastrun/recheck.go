@@ -15,45 +15,47 @@ const (
 	// confidenceFactor determines when a bug counts as fixed. If it took n seeds to find the bug,
 	// then confidenceFactor*n seeds must pass.
 	confidenceFactor = 5
-	// maxSeedsToFind caps the estimate of n.
+	// maxSeedsToFind caps the estimated number of seeds that it took to find a bug.
 	maxSeedsToFind = 100_000
 	// replayTimeout limits the replay of a saved failure, since the edited code may hang.
 	replayTimeout = time.Minute
 )
 
-// A Recheck looks harder for bugs that a run no longer shows. Any edit can change what happens in
-// a seed, so it means little for a rare bug that its seed now passes.
+// A Recheck runs additional tests to confirm that a bug which no longer appears is really fixed.
+// Any edit can change the schedule that a seed produces, so a rare bug may remain even though the
+// seed that exposed it now passes.
 type Recheck struct {
 	Workers int           // number of concurrent processes
 	CPU     time.Duration // remaining budget for extra seeds
 
-	// extraSeeds counts the extra seeds of each scenario. They count for all its rules.
+	// extraSeeds counts the extra seeds of each scenario. They serve as evidence for every rule of
+	// that scenario.
 	extraSeeds map[*runner.Tally]seedCounts
 }
 
 // seedCounts counts the seeds that passed, and those among them that tested nothing.
 type seedCounts struct{ passed, vacuous int }
 
-// A Relapse is a failure that the run itself has missed, but a [Recheck] has found.
+// A Relapse is a failure that the main run missed but a [Recheck] found.
 type Relapse struct {
 	Rule
 	ReproCommand string        // shell command that reproduces the failure
-	Seed         int64         // failed seed, or 0 if a saved case file has failed
-	Tally        *runner.Tally // the scenario's results in the run itself
+	Seed         int64         // failed seed, or 0 if a saved case file failed
+	Tally        *runner.Tally // the scenario's results in the main run
 }
 
 // A ruleResult is the outcome of rechecking one rule in all scenarios that used to violate it.
 type ruleResult struct {
 	recheckedTests int
-	recurrence     *Relapse        // failure that was found, or nil
+	relapse        *Relapse        // failure that was found, or nil
 	unconfirmed    *UnconfirmedFix // first scenario with too little evidence for a fix, or nil
 	// isMasked is true if some scenario fails in another way, which may hide the bug.
 	isMasked      bool
-	isNewlyMasked bool // whether that is so for the first time
+	isNewlyMasked bool // whether such a scenario was not masked in the previous run
 }
 
 // recheckRule rechecks rule in each scenario that used to violate it and has run again. It updates
-// h, and stops at the first recurrence. The only possible error is that of ctx.
+// h, and stops at the first relapse. The only possible error is that of ctx.
 func (r *Recheck) recheckRule(
 	ctx context.Context, h history, tallies []*runner.Tally, rule Rule,
 ) (ruleResult, error) {
@@ -67,21 +69,21 @@ func (r *Recheck) recheckRule(
 		}
 		result.recheckedTests++
 
-		recurrence, isFixed := r.recheckScenario(ctx, tally, rule, stats)
+		relapse, isFixed := r.recheckScenario(ctx, tally, rule, stats)
 		switch {
 		case ctx.Err() != nil:
 			return ruleResult{}, ctx.Err()
-		case recurrence != nil:
-			if recurrence.Seed != 0 {
-				stats.RecurrenceSeed = recurrence.Seed
+		case relapse != nil:
+			if relapse.Seed != 0 {
+				stats.RelapseSeed = relapse.Seed
 			}
-			stats.Masked = false
+			stats.IsMasked = false
 			past.Stats[rule.Check] = stats
-			return ruleResult{recurrence: recurrence}, nil
+			return ruleResult{relapse: relapse}, nil
 		case tally.Failed > 0:
 			result.isMasked = true
-			result.isNewlyMasked = result.isNewlyMasked || !stats.Masked
-			stats.Masked = true
+			result.isNewlyMasked = result.isNewlyMasked || !stats.IsMasked
+			stats.IsMasked = true
 			past.Stats[rule.Check] = stats
 		case isFixed:
 			delete(past.FailedSeeds, rule.Check)
@@ -97,8 +99,9 @@ func (r *Recheck) recheckRule(
 	return result, nil
 }
 
-// hasRetested reports whether tally had a fair chance to find a bug that once showed in seed. It
-// must include that seed, or have passed a timed search or the scenario's default number of seeds.
+// hasRetested reports whether tally tested enough to find a bug that seed once exposed. The tally
+// must include that seed, or must have passed either a timed search or the scenario's default
+// number of seeds.
 func hasRetested(tally *runner.Tally, seed int64) bool {
 	if coversSeed(tally, seed) {
 		return true
@@ -107,36 +110,36 @@ func hasRetested(tally *runner.Tally, seed int64) bool {
 	return isThorough && tally.OK() && tally.VacuousSeeds < tally.Done
 }
 
-// recheckScenario replays the saved case of an old failure. If the scenario has passed, it also
-// runs the seeds that used to fail, and then new ones. It returns the first failure that it finds.
-// Without a failure, isFixed reports whether the evidence for a fix is sufficient.
+// recheckScenario replays the saved case of an old failure. If the scenario passed in the main
+// run, it also runs the seeds that used to fail, and then new ones. It returns the first failure
+// that it finds. Without a failure, isFixed reports whether the evidence for a fix is sufficient.
 func (r *Recheck) recheckScenario(
 	ctx context.Context, tally *runner.Tally, rule Rule, stats ViolationStats,
-) (recurrence *Relapse, isFixed bool) {
-	recurrence, oldFailuresPass := replayCase(ctx, tally, rule, stats.Case)
+) (relapse *Relapse, isFixed bool) {
+	relapse, oldFailuresPass := replayCase(ctx, tally, rule, stats.CaseFile)
 	// If the scenario fails anyway, a violation of some other rule is nothing new.
-	if recurrence != nil && (tally.Failed == 0 || recurrence.Rule == rule) {
-		return recurrence, false
+	if relapse != nil && (tally.Failed == 0 || relapse.Rule == rule) {
+		return relapse, false
 	}
 	if tally.Failed > 0 {
 		return nil, false
 	}
 
-	for _, seed := range []int64{stats.Seed, stats.RecurrenceSeed} {
+	for _, seed := range []int64{stats.Seed, stats.RelapseSeed} {
 		if seed == 0 || coversSeed(tally, seed) {
 			continue
 		}
 		const noCPULimit = 0
-		rerun, recurrence := r.runSeeds(ctx, tally, seed, 1, noCPULimit)
-		if recurrence != nil {
-			return recurrence, false
+		rerun, relapse := r.runSeeds(ctx, tally, seed, 1, noCPULimit)
+		if relapse != nil {
+			return relapse, false
 		}
 		oldFailuresPass = oldFailuresPass && rerun.OK()
 	}
 
 	required := max(confidenceFactor*stats.seedsToFind(), tally.Job.Scenario.Seeds)
-	if recurrence := r.runExtraSeeds(ctx, tally, required); recurrence != nil {
-		return recurrence, false
+	if relapse := r.runExtraSeeds(ctx, tally, required); relapse != nil {
+		return relapse, false
 	}
 	return nil, oldFailuresPass && r.meaningfulSeeds(tally) >= required
 }
@@ -144,9 +147,9 @@ func (r *Recheck) recheckScenario(
 // seedsToFind estimates how many seeds it took to find the bug.
 func (s ViolationStats) seedsToFind() int {
 	seedsPerFailure := int64(s.Total / max(s.Failed, 1))
-	estimate := max(seedsPerFailure, s.RecurrenceSeed)
+	estimate := max(seedsPerFailure, s.RelapseSeed)
 	if s.Failed <= 1 {
-		// A user who runs only seed 500 has probably found it by searching 500 seeds.
+		// A user who runs only seed 500 probably found it by searching 500 seeds.
 		estimate = max(estimate, s.Seed)
 	}
 	return int(min(estimate, maxSeedsToFind))
@@ -167,9 +170,9 @@ func (r *Recheck) runExtraSeeds(ctx context.Context, tally *runner.Tally, requir
 		return nil
 	}
 	first := tally.Job.FirstSeed + int64(tally.Job.Seeds+extra.passed)
-	results, recurrence := r.runSeeds(ctx, tally, first, missing, r.CPU)
-	if recurrence != nil {
-		return recurrence
+	results, relapse := r.runSeeds(ctx, tally, first, missing, r.CPU)
+	if relapse != nil {
+		return relapse
 	}
 	extra.passed += results.Done - results.Failed
 	extra.vacuous += results.VacuousSeeds
@@ -216,7 +219,7 @@ func (r *Recheck) runSeeds(
 // no case counts as a pass. A case that is lost or no longer runs neither passes nor fails.
 func replayCase(
 	ctx context.Context, tally *runner.Tally, rule Rule, caseFile string,
-) (recurrence *Relapse, passed bool) {
+) (relapse *Relapse, passed bool) {
 	if caseFile == "" {
 		return nil, true
 	}

@@ -9,8 +9,8 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// unlimitedFactor turns a scenario's default number of seeds into one that would take weeks. A
-// common factor makes the runner keep the usual proportions between the scenarios.
+// unlimitedFactor multiplies a scenario's default number of seeds to get a practically unlimited
+// number. Using the same factor for all scenarios preserves their relative shares of the seeds.
 const unlimitedFactor = 100_000
 
 // A Search looks for failures for a fixed time, with seeds that have not been tried before.
@@ -26,8 +26,8 @@ type Search struct {
 }
 
 // Run is like [runner.Run], but chooses the seeds itself. It first retries the seeds that failed
-// last time, however long they take. Then it runs new seeds until the time is over. It overrides
-// options.Record.
+// last time, however long they take. Then it runs new seeds until s.Duration has elapsed. It
+// overrides options.Record.
 func (s *Search) Run(
 	ctx context.Context, jobs []runner.Job, options runner.Options,
 ) ([]*runner.Tally, error) {
@@ -76,15 +76,15 @@ func (s *Search) plan(jobs []runner.Job) (retryJobs, newJobs []runner.Job) {
 		record := loadSeedRecord(job)
 
 		retry := job
-		retry.FirstSeed = record.Failed
+		retry.FirstSeed = record.FailedSeed
 		retry.Seeds = 0
-		if record.Failed > 0 {
+		if record.FailedSeed > 0 {
 			retry.Seeds = 1
 			s.OnRetry(retry)
 		}
 		retryJobs = append(retryJobs, retry)
 
-		firstUntried := max(record.Next, record.Failed+1, 1)
+		firstUntried := max(record.NextSeed, record.FailedSeed+1, 1)
 		unlimited := unlimitedFactor * max(job.Scenario.Seeds, 1)
 		job.FirstSeed = cmp.Or(s.FirstSeed, firstUntried)
 		job.Seeds = cmp.Or(s.Seeds, unlimited)
@@ -93,19 +93,20 @@ func (s *Search) plan(jobs []runner.Job) (retryJobs, newJobs []runner.Job) {
 	return retryJobs, newJobs
 }
 
-// finishJob adds the retried seed to the tally of the new seeds, and saves the progress.
+// finishJob adds the retried seed to the tally of the new seeds, and saves the progress for the
+// next search. The argument nextSeed is the seed after the job's last finished batch.
 func (s *Search) finishJob(tally, retried *runner.Tally, nextSeed int64) {
 	record := loadSeedRecord(tally.Job)
-	record.Next = max(record.Next, nextSeed, tally.Job.FirstSeed+int64(tally.Done))
+	record.NextSeed = max(record.NextSeed, nextSeed, tally.Job.FirstSeed+int64(tally.Done))
 
 	tally.Add(retried.Sums)
 	tally.Job.Seeds = max(tally.Done, 1) // A job without any seed must not count as complete.
 	tally.IsTimedSearch = true
 
 	if tally.FirstFailure != nil {
-		record.Failed = tally.FirstFailure.Seed
+		record.FailedSeed = tally.FirstFailure.Seed
 	} else if retried.Done > 0 {
-		record.Failed = 0
+		record.FailedSeed = 0
 	}
 	err := saveSeedRecord(tally.Job, record)
 	if s.SaveErr == nil {

@@ -40,7 +40,7 @@ func TestEndOfTheTimeDoesNotHideUnmodelledCode(t *testing.T) {
 
 func TestSearchGoesOnAfterARetryThatIsNotModelled(t *testing.T) {
 	plan := twoLabs(t)
-	require.NoError(t, saveSeedRecord(plan[0], seedRecord{Failed: 1}))
+	require.NoError(t, saveSeedRecord(plan[0], seedRecord{FailedSeed: 1}))
 	search := Search{Duration: time.Hour, Seeds: 2, OnRetry: func(runner.Job) {}}
 	tallies, err := search.Run(t.Context(), plan, runner.Options{})
 	require.ErrorAs(t, err, new(*runner.UnmodelledError))

@@ -2,21 +2,21 @@ package lastrun
 
 import "6.824/main/lab/internal/run/runner"
 
-// A seedRecord tells the next [Search] where to begin, for one scenario on one body of code.
+// A seedRecord tells the next [Search] where to begin, for one scenario and one code directory.
 type seedRecord struct {
-	Failed int64 `json:"failed,omitempty"` // a seed that failed when it last ran, or 0
-	Next   int64 `json:"next,omitempty"`   // the first seed that no search has tried
+	FailedSeed int64 `json:"failed,omitempty"` // a seed that failed when it last ran, or 0
+	NextSeed   int64 `json:"next,omitempty"`   // the first seed that no search has tried
 }
 
-// RecordSeeds records a failed seed of each tally, and forgets a recorded seed that has now
-// passed.
+// RecordSeeds saves the seed of each tally's first failure, for the next [Search] to retry. If a
+// tally has no failure and includes the saved seed, that seed is cleared.
 func RecordSeeds(tallies []*runner.Tally) error {
 	for _, tally := range tallies {
 		record := loadSeedRecord(tally.Job)
 		if tally.FirstFailure != nil {
-			record.Failed = tally.FirstFailure.Seed
-		} else if coversSeed(tally, record.Failed) {
-			record.Failed = 0
+			record.FailedSeed = tally.FirstFailure.Seed
+		} else if coversSeed(tally, record.FailedSeed) {
+			record.FailedSeed = 0
 		}
 		if err := saveSeedRecord(tally.Job, record); err != nil {
 			return err
@@ -25,7 +25,8 @@ func RecordSeeds(tallies []*runner.Tally) error {
 	return nil
 }
 
-// coversSeed reports whether tally certainly includes seed, and has tested something.
+// coversSeed reports whether tally ran a complete range of seeds that includes seed. It is false
+// if all those seeds were vacuous, that is, passed without reaching the situation to be tested.
 func coversSeed(tally *runner.Tally, seed int64) bool {
 	job := tally.Job
 	ranWholeRange := !tally.IsTimedSearch && tally.Done >= job.Seeds

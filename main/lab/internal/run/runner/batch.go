@@ -13,7 +13,7 @@ import (
 // maxSlowdown is the factor by which a job's wall time may exceed its CPU limit on a busy machine.
 const maxSlowdown = 20
 
-// errAbandoned is the cause with which a process is canceled after a seed has hung.
+// errAbandoned is the cause with which a process is canceled after a seed froze or failed slowly.
 var errAbandoned = errors.New("a run of the process is frozen, or has failed slowly")
 
 // A batch is a range of one job's seeds that runs in a single process.
@@ -21,10 +21,11 @@ type batch struct {
 	state       *jobState
 	job         Job
 	seeds       seedRange
-	isRaceProbe bool          // see [scheduler.planRaceProbes]
+	isRaceProbe bool          // whether this seed decides if the job keeps the race detector
 	cpuLimit    time.Duration // CPU time that the process may use, or 0 for no limit
 
-	// The process is ended when processCtx ends: if the job is stopped, or its wall time is over.
+	// Canceling processCtx kills the process. That happens when the job is stopped or the
+	// wall-time limit expires.
 	processCtx context.Context
 	cancel     context.CancelFunc
 
@@ -33,7 +34,7 @@ type batch struct {
 	outcome      testbin.Outcome
 	froze        bool // Virtual time stopped advancing in some seed.
 	failedSlowly bool // Some seed failed after more wall time than [Options.SlowThreshold].
-	abandoned    bool // The process was ended for one of these two reasons.
+	abandoned    bool // The process was killed after such a frozen or slow seed.
 }
 
 // newBatch returns a batch that may use whatever is left of the job's CPU limit, if that limit is
@@ -61,8 +62,8 @@ func newBatch(ctx context.Context, state *jobState, seeds seedRange, limit time.
 	return b
 }
 
-// runBatch runs b and records its results. If the process ends early, the seeds that it has not
-// reached go back to the job's queue. The context ctx is that of the whole run.
+// runBatch runs b and records its results. If the process ends early, the seeds that it did not
+// reach go back to the job's queue. The context ctx is that of the whole run.
 func (s *scheduler) runBatch(ctx context.Context, b *batch) error {
 	err := s.runProcess(b)
 	jobStopped := s.accountForTime(b)
@@ -80,8 +81,8 @@ func (s *scheduler) runBatch(ctx context.Context, b *batch) error {
 		s.addTimeout(b, unfinished.first)
 	case err != nil:
 		return err
-	case unfinished.count > 0: // The process has died in the first unfinished seed.
-		s.noteUnmodelled(b.job, explainUnmodelledCrash(b.outcome.Output))
+	case unfinished.count > 0: // The process died in the first unfinished seed.
+		s.recordUnmodelled(b.job, explainUnmodelledCrash(b.outcome.Output))
 		if s.isInvalidated(b.state) {
 			return nil
 		}
@@ -101,11 +102,11 @@ func (s *scheduler) runProcess(b *batch) error {
 	defer abandon(nil)
 
 	request := testbin.Batch{
-		Tests:     []string{b.job.Scenario.Test},
-		FirstSeed: b.seeds.first,
-		Seeds:     b.seeds.count,
-		CPULimit:  b.cpuLimit,
-		NoPauses:  b.state.killsItself.Load(),
+		Tests:          []string{b.job.Scenario.Test},
+		FirstSeed:      b.seeds.first,
+		Seeds:          b.seeds.count,
+		CPULimit:       b.cpuLimit,
+		NoRestartDelay: b.state.killsItself.Load(),
 	}
 	outcome, err := b.job.Binary.Run(ctx, request, func(result testbin.Result) {
 		s.options.Clock.nextSeed(b)
@@ -127,7 +128,7 @@ func (s *scheduler) runProcess(b *batch) error {
 
 // addResult adds the result of one seed to the batch and to its job's tally.
 func (s *scheduler) addResult(b *batch, result testbin.Result) {
-	s.noteUnmodelled(b.job, result.Unmodelled)
+	s.recordUnmodelled(b.job, result.Unmodelled)
 	if s.isInvalidated(b.state) {
 		return
 	}
@@ -143,8 +144,9 @@ func (s *scheduler) addResult(b *batch, result testbin.Result) {
 	}
 }
 
-// accountForTime charges the time of the ended process to its job, and enforces the time budgets.
-// It reports whether the job has been stopped in a way that explains the end of the process.
+// accountForTime charges the time of the exited process to its job, and enforces the time budgets.
+// It reports whether the job was stopped, in which case an early exit of the process is not a
+// crash.
 func (s *scheduler) accountForTime(b *batch) (jobStopped bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -166,7 +168,8 @@ func (s *scheduler) accountForTime(b *batch) (jobStopped bool) {
 		s.chargeHangTime(b.job, cpu)
 	}
 
-	// If the next call stops the job, a crash of this process must still be recorded.
+	// Read Stopped before enforcing the failure budget, so that a crash of this process is still
+	// recorded if that budget stops the job.
 	jobStopped = b.state.tally.Stopped
 	s.stopIfOverFailureBudget(b.job)
 	return jobStopped

@@ -19,8 +19,9 @@ type causeKey struct {
 
 // GroupByCause sorts the failures of all tallies into groups, in the order of [RankFailures].
 //
-// Failures belong together if they blame the same location, and their checks have the same kind or
-// the same headline. A failure without a location joins the first group that fails the same check.
+// Failures belong together if their reports blame the same source location, and the violated
+// checks have the same kind (such as safety) or the same headline (the one-line summary shown to
+// the student). A failure without a location joins the first group that violates the same check.
 func GroupByCause(tallies []*Tally) []Group {
 	var groups []Group
 	groupIndex := map[causeKey]int{}
@@ -46,8 +47,8 @@ func GroupByCause(tallies []*Tally) []Group {
 	return groups
 }
 
-// pinSymptom stores the current symptom and location, so that they stay the same if shrinking
-// later replaces the report.
+// pinSymptom stores the current symptom and location, so that they stay the same if the report is
+// later replaced by that of a minimized run.
 func (f *Failure) pinSymptom() {
 	symptom := f.Symptom()
 	f.pinnedSymptom = &symptom
@@ -101,9 +102,9 @@ func (g Group) SplitByCheck() []Group {
 	return subgroups
 }
 
-// FollowUpFailures returns the failures of g whose run went on to violate a second check that is
-// not the first check of any failure in groups. Such a violation may have a cause of its own. The
-// result has one failure for each of these checks.
+// FollowUpFailures returns the failures in g whose runs went on to violate a second check, which
+// may point to a separate bug. It returns one failure per second check, and omits checks that are
+// already the first check of a failure in groups.
 func (g Group) FollowUpFailures(groups []Group) Group {
 	isListed := map[string]bool{}
 	for _, failed := range slices.Concat(groups...) {

@@ -6,8 +6,8 @@ import (
 )
 
 // A Clock tracks how long the current seed of each process has been running, so that a progress
-// display can point out a slow one. The zero value is ready for use, and a nil Clock records
-// nothing.
+// display can point out a slow one. The zero value is ready for use, and the recording methods do
+// nothing on a nil Clock.
 type Clock struct {
 	mu      sync.Mutex
 	running map[*batch]runningSeed

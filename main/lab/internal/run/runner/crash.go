@@ -18,7 +18,7 @@ const (
 	Timeout contract.Class = "late"   // The process exceeded its time limit.
 )
 
-// A crashMarker is a text with which the Go runtime announces that it ends a process.
+// A crashMarker is a string that the Go runtime prints when it terminates a process.
 type crashMarker struct {
 	text  string
 	class contract.Class
@@ -50,7 +50,7 @@ func crashFailure(job Job, seed int64, outcome testbin.Outcome) Failure {
 		class = marker.class
 	}
 	var status contract.Message
-	if class != Race { // The race detector's report speaks for itself.
+	if class != Race { // The exit status adds nothing to a race report.
 		status = describeExit(outcome)
 	}
 
@@ -74,8 +74,8 @@ func describeExit(outcome testbin.Outcome) contract.Message {
 	}
 }
 
-// crashExcerpt returns the part of a dead process's output that explains its death, with the
-// reason first. It omits the debug output that students' code usually prints before.
+// crashExcerpt returns the part of a process's output that explains its crash, with the reason
+// first. It omits the debug output that students' code usually prints before the crash.
 func crashExcerpt(output string) contract.Message {
 	const maxLines = 60
 

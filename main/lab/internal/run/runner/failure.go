@@ -45,8 +45,8 @@ type Failure struct {
 	Diagnosis `json:"-"`
 }
 
-// Diagnosis holds what lab finds out about a failure after all seeds have run. Any field may be
-// zero.
+// Diagnosis holds the results of investigating a failure after all seeds have run. Any field may
+// be zero.
 type Diagnosis struct {
 	Shrunk       *contract.Shrunk // minimized form of the failure
 	Page         string           // path of an HTML page that visualizes the run
@@ -55,14 +55,15 @@ type Diagnosis struct {
 	MissingNote  contract.Message // note on the parts of the report that could not be produced
 	OriginNote   contract.Message // note that the faulty line belongs to an earlier lab
 
-	// If a service on top of Raft fails, that Raft is also tested on its own.
-	RaftResult  contract.Message // result of the Raft's own tests
+	// If a service built on Raft fails, the underlying Raft implementation is also tested on its
+	// own.
+	RaftResult  contract.Message // result of the Raft tests
 	RaftCommand string           // command that reproduces a failure of these tests
 
 	Headline     string           // short description of what went wrong
 	Impact       string           // consequence that the bug could have for a user
 	Observations contract.Message // observations from the trace that the report lacks
-	Hints        []contract.Field // hints that the flag -hints has requested
+	Hints        []contract.Field // hints requested with the flag -hints
 	// ObservedInHints is true if Hints already include [Diagnosis.Observations].
 	ObservedInHints bool
 
@@ -117,8 +118,8 @@ func (f *Failure) Report() *contract.Report {
 	return f.legacyReport
 }
 
-// ReplaceReport takes over the report from another run of the same failure, such as a minimized
-// run.
+// ReplaceReport replaces the report with that of another run of the same failure, such as a
+// minimized run.
 func (f *Failure) ReplaceReport(result testbin.Result) {
 	f.Text = result.Failure
 	f.StoredReport = result.Report
@@ -126,10 +127,10 @@ func (f *Failure) ReplaceReport(result testbin.Result) {
 }
 
 // FirstCheck returns the name of the first check that the run violated. That differs from Check if
-// the run continued after failing one of our additional checks. If the process died, the name
-// describes the class of the crash.
+// the run continued after failing a check that the MIT course's test does not make. If the process
+// died, the name describes the class of the crash.
 func (f *Failure) FirstCheck() string {
-	if report := f.Report(); report.Then != nil {
+	if report := f.Report(); report.Then != nil { // Then is the run's second failure.
 		return report.Check
 	}
 	if !f.Died() {
@@ -190,8 +191,8 @@ func (f *Failure) Hangs() bool { return f.Frozen() || f.Check == sim.TimeLimit }
 // on the machine, so another run may be aborted at a different point, or not at all.
 func (f *Failure) OverBudget() bool { return f.Check == contract.WithinBudget }
 
-// Undecided reports whether the checker of the run's history timed out, as it may on a busy
-// machine. Such a failure is no evidence of a bug.
+// Undecided reports whether the linearizability checker timed out, as it may on a busy machine.
+// Such a failure is not evidence of a bug.
 func (f *Failure) Undecided() bool {
 	report := f.Report()
 	return report.Undecided || (report.Then != nil && report.Then.Undecided)

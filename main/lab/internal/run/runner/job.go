@@ -11,15 +11,15 @@ import (
 type Job struct {
 	Binary       testbin.Binary
 	Scenario     testbin.Scenario
-	FirstSeed    int64         // first seed
+	FirstSeed    int64
 	Seeds        int           // number of seeds
 	PriorResults []BatchResult // results of an earlier run, whose seeds do not run again
 }
 
-// BatchResult is the result of one batch of a job. It covers Done consecutive seeds, beginning
-// with From.
+// BatchResult is the result of one batch of a job. It covers a range of consecutive seeds, whose
+// length is [Sums.Done].
 type BatchResult struct {
-	From int64 `json:"from"`
+	From int64 `json:"from"` // start of the range
 	Sums
 }
 

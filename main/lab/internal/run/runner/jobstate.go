@@ -11,8 +11,9 @@ import (
 // of starting negligible, and short enough that no core idles for long at the end of a run.
 const targetBatchTime = 1500 * time.Millisecond
 
-// maxUnsplitSeeds is the size up to which a job runs as a single batch. Splitting it would not pay:
-// each process takes time to start, and runs its first seed twice to check determinism.
+// maxUnsplitSeeds is the size up to which a job runs as a single batch. Splitting such a job would
+// not save time: each process takes time to start, and runs its first seed twice to check
+// determinism.
 const maxUnsplitSeeds = 3
 
 // A jobState is the scheduler's bookkeeping for one job. Its mutable fields, except killsItself,
@@ -25,10 +26,12 @@ type jobState struct {
 	batchSize    int                          // preferred number of seeds for the next batch
 	cancels      map[int64]context.CancelFunc // cancels each running batch, by its first seed
 
-	// awaitsRaceProbe holds back all other seeds until the first has run with the race detector.
+	// awaitsRaceProbe is true until the job's first seed, the race probe, has run with the race
+	// detector. No other seed may start before then.
 	awaitsRaceProbe bool
-	// killsItself is set once a seed has been killed in every attempt. The code then probably
-	// kills its own process, so later retries do not wait for the machine to recover.
+	// killsItself is set once a signal has killed the process in every attempt to run some seed.
+	// The code then probably kills its own process, so later retries do not wait for the machine
+	// to recover.
 	killsItself atomic.Bool
 }
 
@@ -91,10 +94,11 @@ func (j *jobState) stop() {
 }
 
 // adaptBatchSize moves the batch size toward [targetBatchTime], given the size and the duration of
-// a finished batch. It grows the size by the largest of a few factors that stays below the target.
+// a finished batch. It grows the size by the largest of a few factors that keeps a batch below the
+// target, and halves the size if the batch took more than twice the target.
 func (j *jobState) adaptBatchSize(seeds int, elapsed time.Duration) {
 	if seeds < j.batchSize {
-		return // The batch was cut to a worker's fair share, or the size has grown since it began.
+		return // A smaller batch does not show how long the current size takes.
 	}
 	switch {
 	case elapsed < targetBatchTime/12:

@@ -8,8 +8,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// Releases up to 599c6425 stored a failure report only as text, and test binaries built with them
-// still write nothing else. This file recovers the structure from such a text:
+// Releases up to commit 599c6425 stored a failure report only as text, and test binaries built
+// with them still do. This file recovers the structure from such a text:
 //
 //	TestBackup2B seed=7 failed
 //	  check   one vote per term
@@ -28,8 +28,8 @@ func parseLegacyReport(text string, class contract.Class) *contract.Report {
 	report.Undecided = strings.Contains(text, "undecided after")
 	fields := splitFields(body)
 
-	// If the process died or was ended, the title has the form "run: reason", and the output of
-	// the process may follow without a label.
+	// If the process crashed or timed out, the title has the form "<test and seed>: <reason>", and
+	// the output of the process may follow without a label.
 	startsWithOutput := len(fields) > 0 && fields[0].Label == ""
 	isProcessFailure := startsWithOutput || class == Exit || class == Timeout
 	if run, reason, ok := strings.Cut(title, ": "); ok && isProcessFailure {

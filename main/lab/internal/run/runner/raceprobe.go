@@ -1,28 +1,28 @@
 package runner
 
-// The race detector makes a seed several times slower, yet an ordinary scenario hides nearly all
-// data races from it. With [Options.RaceFirstSeedOnly], only the first seed of such a job runs
-// with the detector. That seed is called the race probe.
+// The race detector makes a seed several times slower, yet finds very few races unless the
+// scenario is designed to expose them (Scenario.Races). With [Options.RaceFirstSeedOnly], each
+// other scenario runs only its first seed with the detector. That seed is called the race probe.
 //
 // If the probe passes, the other seeds use a second build without the detector. If it fails, they
 // keep the detector, so that all failures of a job come from the same build.
 
-// secondBuildCost is the number of seeds up to which a second build costs more than it saves.
-const secondBuildCost = 20
+// breakEvenSeeds is the number of seeds up to which a second build costs more than it saves.
+const breakEvenSeeds = 20
 
 // planRaceProbes chooses the jobs that begin with a race probe. It runs before the workers start.
 func (s *scheduler) planRaceProbes() {
 	var eligible []*jobState
-	fasterSeeds := 0
+	seedsWithoutDetector := 0
 	for _, state := range s.jobs {
 		job := state.tally.Job
 		canDropDetector := job.Binary.BuildWithoutRace != nil && !job.Scenario.Races
 		if canDropDetector && job.Seeds > 1 && state.startedSeeds == 0 {
 			eligible = append(eligible, state)
-			fasterSeeds += job.Seeds - 1
+			seedsWithoutDetector += job.Seeds - 1
 		}
 	}
-	if fasterSeeds <= secondBuildCost {
+	if seedsWithoutDetector <= breakEvenSeeds {
 		return
 	}
 	for _, state := range eligible {

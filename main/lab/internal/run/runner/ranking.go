@@ -14,8 +14,8 @@ type FailedSeed struct {
 }
 
 // IsBeyondCourse reports whether the tests of the MIT course would not detect the failure. That is
-// so if the scenario or the failed check is our own addition. A data race always counts for the
-// course.
+// the case if the scenario or the failed check is our own addition. A data race is never beyond
+// the course, which forbids races.
 func (f FailedSeed) IsBeyondCourse() bool {
 	return f.Class != Race && (!f.Tally.Job.Scenario.Course || f.PassesCourse)
 }
@@ -47,8 +47,8 @@ func (f FailedSeed) rank() []int {
 		slices.Index(kindsByUrgency, f.kind()),
 		int(f.evidence()),
 		lastIf(f.Tally.Job.Scenario.Races), // Runs that look for races cannot be reproduced.
-		f.Report().Stalled,                 // A run with fewer stalls is easier to follow.
-		f.Events,                           // So is a shorter run.
+		f.Report().Stalled,                 // Prefer runs with fewer delayed goroutines.
+		f.Events,                           // Prefer shorter runs.
 	}
 }
 
@@ -89,12 +89,12 @@ type evidenceLevel int
 
 const (
 	showsFailingLine evidenceLevel = iota // The code crashes or hangs at a known line.
-	quotesFaultyNode                      // The report quotes code, and knows the node at fault.
+	quotesFaultyNode                      // The report quotes code and names the faulty node.
 	quotesCode
 	quotesNothing
 )
 
-// evidence rates the failure's report.
+// evidence returns how directly the failure's report points to the bug.
 func (f *Failure) evidence() evidenceLevel {
 	report := f.Report()
 	symptom := f.Symptom()

@@ -27,14 +27,15 @@ type Options struct {
 	// long in wall time, ends with a failure of class [Timeout].
 	CPULimit time.Duration
 	// HangBudget bounds the CPU time that one binary spends on seeds that hang. Once it is used
-	// up, all jobs of that binary stop, since most of them would hang too. A seed in which virtual
-	// time stops advancing counts double.
+	// up, all jobs of that binary stop, since most of them would hang too. The CPU time is counted
+	// twice if a seed's virtual time stops advancing.
 	HangBudget time.Duration
 	// SlowThreshold is the CPU time above which a failed seed counts as hanging, as when a client
 	// retries forever. Its job stops, and the time counts toward [Options.HangBudget].
 	SlowThreshold time.Duration
-	// FailureBudget is the CPU time after which a binary with a failure runs only the scenarios
-	// that have not had a seed yet. A binary without failures always gets all its seeds.
+	// FailureBudget bounds the CPU time of a binary that has a failed seed. Once it is used up,
+	// the binary's jobs are stopped, except those that have not finished any seed yet. The budget
+	// does not apply to a binary without failures.
 	FailureBudget time.Duration
 
 	// RaceFirstSeedOnly saves time by running only the first seed of most jobs with the race

@@ -16,7 +16,7 @@ type scheduler struct {
 	runningBatches int
 	hangTime       map[string]time.Duration // CPU time spent on hanging seeds, by binary path
 	traces         traceUsage
-	unmodelled     *UnmodelledError // first such error of any seed, or nil
+	unmodelled     *UnmodelledError // first behavior that could not be simulated, or nil
 }
 
 func newScheduler(jobs []Job, options Options) *scheduler {
@@ -27,7 +27,7 @@ func newScheduler(jobs []Job, options Options) *scheduler {
 	}
 	for i, job := range jobs {
 		state := newJobState(i, job, options)
-		state.tally.Stopped = s.hasFailedEnough(state.tally) // A resumed job may have failures.
+		state.tally.Stopped = s.reachedFailureLimit(state.tally) // Resumed jobs can have failures.
 		s.jobs = append(s.jobs, state)
 	}
 	return s
@@ -127,8 +127,8 @@ func (s *scheduler) nextBatchSize(state *jobState) int {
 	return max(1, min(state.batchSize, fairShare))
 }
 
-// updateTally applies change to the job's tally, stops jobs if the failures call for it, and
-// reports the progress to [Options.Notify].
+// updateTally applies change to the job's tally, enforces the options FailFast and MaxFailures,
+// and reports the progress to [Options.Notify].
 func (s *scheduler) updateTally(state *jobState, change func(*Tally)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -137,7 +137,7 @@ func (s *scheduler) updateTally(state *jobState, change func(*Tally)) {
 
 	if s.options.FailFast && state.tally.Failed > 0 {
 		s.stopAll()
-	} else if s.hasFailedEnough(state.tally) {
+	} else if s.reachedFailureLimit(state.tally) {
 		state.stop()
 	}
 	if s.options.Notify != nil {

@@ -3,7 +3,7 @@ package runner
 import "time"
 
 // This file implements the [Options] that stop jobs before their last seed. While workers are
-// running, all its methods require scheduler.mu.
+// running, the caller of any method in this file must hold scheduler.mu.
 
 // stopAll stops every job.
 func (s *scheduler) stopAll() {
@@ -12,8 +12,8 @@ func (s *scheduler) stopAll() {
 	}
 }
 
-// hasFailedEnough reports whether a job should stop because of its own failures.
-func (s *scheduler) hasFailedEnough(tally *Tally) bool {
+// reachedFailureLimit reports whether a job should stop because of its own failures.
+func (s *scheduler) reachedFailureLimit(tally *Tally) bool {
 	if tally.TimedOut {
 		return true
 	}
@@ -31,8 +31,8 @@ func (s *scheduler) isOverHangBudget(job Job) bool {
 	return budget > 0 && s.hangTime[job.Binary.Path] >= budget
 }
 
-// chargeHangTime counts cpu toward [Options.HangBudget] for the binary of job. If that exhausts
-// the budget, it stops all jobs of the binary.
+// chargeHangTime counts cpu toward [Options.HangBudget] for the job's test binary. If that
+// exhausts the budget, it stops all jobs of the binary.
 func (s *scheduler) chargeHangTime(job Job, cpu time.Duration) {
 	s.hangTime[job.Binary.Path] += cpu
 	for _, state := range s.jobs {
@@ -42,7 +42,9 @@ func (s *scheduler) chargeHangTime(job Job, cpu time.Duration) {
 	}
 }
 
-// stopIfOverFailureBudget enforces [Options.FailureBudget] for the binary of job.
+// stopIfOverFailureBudget enforces [Options.FailureBudget]. If the job's test binary has a failure
+// and has used up that much CPU time, all its jobs that have finished at least one seed are
+// stopped.
 func (s *scheduler) stopIfOverFailureBudget(job Job) {
 	budget := s.options.FailureBudget
 	if budget <= 0 {
@@ -77,7 +79,7 @@ func (s *scheduler) markAbortedJobs(tallies []*Tally) {
 	failedFast := s.options.FailFast && AnyFailed(tallies)
 	for _, tally := range tallies {
 		binaryHangs := s.isOverHangBudget(tally.Job)
-		if binaryHangs { // Hanging is the more specific reason.
+		if binaryHangs { // Report the hang, not the failure budget, as the reason for stopping.
 			tally.OverBudget = false
 		}
 		if failedFast || binaryHangs || tally.OverBudget {

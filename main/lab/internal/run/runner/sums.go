@@ -9,7 +9,7 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// Sums holds the totals over some seeds of one job. Result files store it as JSON.
+// Sums holds the totals over a set of seeds of one job. Result files store it as JSON.
 type Sums struct {
 	// Done is the number of seeds that finished, whether they passed or failed.
 	Done int `json:"done"`
@@ -62,8 +62,8 @@ func newSums() Sums {
 
 // addResult adds the result of one seed of job.
 func (s *Sums) addResult(job Job, result testbin.Result) {
-	seed := newSums()
-	seed.Add(Sums{
+	seedSums := newSums()
+	seedSums.Add(Sums{
 		Done:          1,
 		VacuousReason: result.Untried,
 		Virtual:       result.Virtual(),
@@ -74,16 +74,18 @@ func (s *Sums) addResult(job Job, result testbin.Result) {
 		Counters:      result.Counters,
 		MinCounters:   result.Overall,
 	})
+	// result.Untried is the reason why the seed was vacuous, if it was.
 	if result.Untried != "" {
-		seed.VacuousSeeds = 1
+		seedSums.VacuousSeeds = 1
 	}
 	if !result.OK {
 		failure := FailureOf(result)
 		failure.PassesCourse = result.Counters[contract.BeyondCourse] > 0
-		seed.addFailure(job, *failure)
+		seedSums.addFailure(job, *failure)
 	}
-	s.Add(seed)
+	s.Add(seedSums)
 
+	// result.Ran lists the blocks of code that the seed executed.
 	if result.Ran != nil {
 		s.CoverageSeeds++
 	}
@@ -92,7 +94,7 @@ func (s *Sums) addResult(job Job, result testbin.Result) {
 	}
 }
 
-// addAbortedSeed adds a seed that has no result, because its process died or was ended.
+// addAbortedSeed adds a seed that has no result, because its process crashed or timed out.
 func (s *Sums) addAbortedSeed(job Job, failure Failure) {
 	s.Done++
 	s.addFailure(job, failure)
@@ -108,7 +110,7 @@ func (s *Sums) addFailure(job Job, failure Failure) {
 func (s *Sums) Add(other Sums) {
 	for _, original := range other.Failures() {
 		failure := *original
-		if other.CountedFailures() == 0 { // Earlier releases stored only a counter, not this flag.
+		if other.CountedFailures() == 0 { // Earlier releases did not store PassesCourse.
 			failure.PassesCourse = true
 		}
 		s.mergeFailure(&failure)
@@ -148,8 +150,8 @@ func (s *Sums) CountedFailures() int {
 	return s.Failed - int(s.Counters[contract.BeyondCourse])
 }
 
-// TestedNothing reports whether no passing seed has tested anything, because the situation that
-// the scenario is about never arose.
+// TestedNothing reports whether the situation that the scenario is meant to test never arose:
+// either a required counter is zero, or every seed failed or was vacuous.
 func (s *Sums) TestedNothing() bool {
 	for name, minimum := range s.MinCounters {
 		if minimum > 0 && s.Counters[name] == 0 {

@@ -86,8 +86,8 @@ func BlamedLine(failure *contract.Failure) (contract.SourceLine, bool) {
 	return contract.SourceLine{}, false
 }
 
-// BlamedLocation formats the result of [BlamedLine] as in "raft.go:120 RequestVote", or returns
-// "".
+// BlamedLocation returns the file, line and function of the [BlamedLine], as in "raft.go:120
+// RequestVote". It returns "" if the failure quotes no code.
 func BlamedLocation(failure *contract.Failure) string {
 	if line, ok := BlamedLine(failure); ok {
 		return fmt.Sprintf("%s:%d %s", line.File, line.Line, line.Func)

@@ -11,7 +11,7 @@ import (
 // A Tally holds the results of a job so far.
 type Tally struct {
 	Job Job
-	// Stopped is true if the job was told to stop, whether for its own failures or for others'.
+	// Stopped is true if the job was stopped, because of its own failures or those of other jobs.
 	Stopped bool
 	// Aborted is true if the job has no verdict, because it was stopped for another job's failure.
 	Aborted bool
@@ -58,16 +58,15 @@ func Caveats(tallies []*Tally, lang contract.Translation) []string {
 
 func (t *Tally) ranAllSeeds() bool { return t.Done >= t.Job.Seeds }
 
-// OK reports whether all seeds have run, have passed, and have tested enough.
+// OK reports whether all seeds ran and passed, and the pass was not vacuous.
 func (t *Tally) OK() bool { return !t.Aborted && t.ranAllSeeds() && !t.IsFailing() }
 
-// IsFailing reports whether a seed has failed, or the job has passed only vacuously.
+// IsFailing reports whether a seed failed or the job passed vacuously; see [Tally.VacuityMessage].
 func (t *Tally) IsFailing() bool { return t.Failed > 0 || t.VacuityText() != "" }
 
 // VacuityMessage explains why a passed job proves nothing: some event, such as an election, was
 // rarer than the scenario requires. It returns the zero message if all events were frequent
-// enough. It does so too if the counts are incomplete, because a seed has failed or too few seeds
-// have run.
+// enough, or if the counts are incomplete because a seed failed or too few seeds ran.
 func (t *Tally) VacuityMessage() contract.Message {
 	hasEnoughSeeds := t.ranAllSeeds() && t.Done >= t.Job.Scenario.Seeds
 	if t.Failed > 0 || t.Aborted || !hasEnoughSeeds {
@@ -95,7 +94,8 @@ func (t *Tally) MissingFeatures() []contract.Part {
 }
 
 // MayBeSpurious reports whether the job has failures that the simulator may have caused. That is
-// possible if the code's servers share global variables here, but not in the course's tests.
+// possible if the code's servers share global variables in the simulator, but not in the course's
+// tests.
 func (t *Tally) MayBeSpurious() bool {
 	return t.Failed > 0 && !t.Job.Binary.SharedVarsNote.IsZero()
 }
@@ -106,7 +106,7 @@ func (t *Tally) HasRace() bool {
 }
 
 // IsBeyondCourse reports whether the job has failures, but none that the course's tests would
-// detect. A data race always counts for the course.
+// detect. A data race is never beyond the course, which forbids races.
 func (t *Tally) IsBeyondCourse() bool {
 	if t.Failed == 0 || t.HasRace() {
 		return false

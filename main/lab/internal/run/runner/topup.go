@@ -12,23 +12,24 @@ const defaultTopUpRounds = 10
 // the options Workers and FailFast.
 func TopUp(ctx context.Context, tallies []*Tally, options Options) error {
 	policy := TopUpPolicy{
-		Needed: func(tally *Tally) bool { return tally.VacuityText() != "" },
-		Rounds: defaultTopUpRounds,
+		NeedsMoreSeeds: func(tally *Tally) bool { return tally.VacuityText() != "" },
+		MaxRounds:      defaultTopUpRounds,
 	}
 	return policy.Run(ctx, tallies, Options{Workers: options.Workers, FailFast: options.FailFast})
 }
 
 // A TopUpPolicy decides which scenarios get extra seeds, and how many.
 type TopUpPolicy struct {
-	Needed func(*Tally) bool // reports whether the scenario needs another round
-	Rounds int               // maximum number of rounds per scenario
-	Seeds  int               // seeds per round, or 0 for the scenario's default number
+	NeedsMoreSeeds func(*Tally) bool // reports whether the scenario needs another round
+	MaxRounds      int               // maximum number of rounds per scenario
+	SeedsPerRound  int               // seeds per round, or 0 for the scenario's default number
 }
 
 // Run runs extra seeds according to the policy, and adds the results to tallies.
 func (p TopUpPolicy) Run(ctx context.Context, tallies []*Tally, options Options) error {
 	for _, tally := range tallies {
-		for round := 0; round < p.Rounds && p.Needed(tally); round++ {
+		for round := 0; round < p.MaxRounds && p.NeedsMoreSeeds(tally); round++ {
+			// With FailFast, a failure in any scenario leaves this one without a verdict.
 			tally.Aborted = options.FailFast && AnyFailed(tallies)
 			if tally.Aborted {
 				break
@@ -48,7 +49,7 @@ func (p TopUpPolicy) Run(ctx context.Context, tallies []*Tally, options Options)
 
 // nextJob returns the job for one round, whose seeds directly follow those of previous.
 func (p TopUpPolicy) nextJob(previous Job) Job {
-	seeds := p.Seeds
+	seeds := p.SeedsPerRound
 	if seeds == 0 {
 		seeds = max(previous.Scenario.Seeds, 1)
 	}

@@ -19,8 +19,9 @@ type traceUsage struct {
 	symptoms []Symptom // symptoms that have at least one trace
 }
 
-// limitTraces enforces [maxTraceBytes] for the trace of a failed seed. It touches only files in
-// the job's own trace directory.
+// limitTraces adds the trace file of a failed seed to s.traces. It deletes the file instead if the
+// total would exceed [maxTraceBytes] and the same symptom already has a trace. It ignores files
+// outside the job's trace directory.
 func (s *scheduler) limitTraces(job Job, result *testbin.Result) {
 	if result.OK || result.Report == nil {
 		return

@@ -17,9 +17,9 @@ func (e *UnmodelledError) Invalidates(tally *Tally) bool {
 	return tally.Job.Binary.Path == e.Binary
 }
 
-// noteUnmodelled records unmodelled behavior in job, and stops all jobs of the same binary. It
+// recordUnmodelled records unmodelled behavior in job, and stops all jobs of the same binary. It
 // does nothing if description is "", or if the run already has such an error.
-func (s *scheduler) noteUnmodelled(job Job, description string) {
+func (s *scheduler) recordUnmodelled(job Job, description string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if description == "" || s.unmodelled != nil {

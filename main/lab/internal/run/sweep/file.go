@@ -14,16 +14,16 @@ import (
 )
 
 // A File is a result file that is open for writing. Until it is complete, its name on disk is Path
-// followed by [UnfinishedSuffix], and a lock keeps other tasks from writing it.
+// followed by [UnfinishedSuffix], and a lock keeps other processes from writing it.
 type File struct {
 	Results
 	file *os.File // nil if the file was already complete when it was opened
 }
 
-// ErrBusy means that another task is running the same share of the same run.
+// ErrBusy means that another process is running the same [Share] of the same run.
 var ErrBusy = errors.New("another process is writing it")
 
-// Open creates the result file of a share, or resumes the file that an earlier task has left. Any
+// Open creates the result file of a share, or resumes the file left by an earlier process. Any
 // finished batches are then in its Results. Open never overwrites the results of a different run.
 func Open(path string, header Header) (*File, error) {
 	header.Version = fileVersion
@@ -46,7 +46,7 @@ func Open(path string, header Header) (*File, error) {
 	f := &File{file: file}
 	if err := f.prepare(header); err != nil {
 		file.Close()
-		// Another task may have completed the same share in the meantime.
+		// Another process may have completed the same share in the meantime.
 		finished, readErr := Read(path)
 		if readErr == nil && finished.Complete && finished.checkResumable(header) == nil {
 			return &File{Results: *finished}, nil
@@ -57,7 +57,8 @@ func Open(path string, header Header) (*File, error) {
 	return f, nil
 }
 
-// prepare locks the unfinished file and loads its results. If it has none, it writes header.
+// prepare locks the unfinished file and loads its results. If the file cannot be parsed, prepare
+// empties it and writes header.
 func (f *File) prepare(header Header) error {
 	if err := f.acquireLock(header); err != nil {
 		return err
@@ -80,8 +81,9 @@ func (f *File) prepare(header Header) error {
 	return f.normalize()
 }
 
-// acquireLock locks the unfinished file. If another task holds the lock, the error is [ErrBusy],
-// unless that task belongs to a different run than header.
+// acquireLock locks the unfinished file. If another process holds the lock, the error is
+// [ErrBusy], or describes the mismatch if the file belongs to a different run than the one in
+// header.
 func (f *File) acquireLock(header Header) error {
 	path := f.file.Name()
 	if lockErr := lock(f.file); lockErr != nil {
@@ -104,9 +106,9 @@ func (f *File) acquireLock(header Header) error {
 	return nil
 }
 
-// normalize makes the file ready for appending. It removes an end marker or an incomplete last
-// line, and undoes any change of encoding by an editor. It rewrites the file only from the first
-// byte that differs.
+// normalize makes the file ready for appending. It replaces the content with f.canonicalText, the
+// parsed lines in UTF-8. That removes an end marker or an incomplete last line, and undoes any
+// change of encoding by an editor. It rewrites the file only from the first byte that differs.
 func (f *File) normalize() error {
 	stored := make([]byte, len(f.canonicalText))
 	n, err := f.file.ReadAt(stored, 0)

@@ -38,16 +38,17 @@ type Suite struct {
 	Package  string `json:"package"`          // import path
 	CodeHash string `json:"code"`             // hash of the source code
 	Dir      string `json:"dir,omitempty"`    // directory of the code under test
-	Stalls   bool   `json:"stalls,omitempty"` // whether the flag -stalls was given
+	Stalls   bool   `json:"stalls,omitempty"` // whether goroutines may be delayed (flag -stalls)
 }
 
-// A Scenario describes one scenario of the run, with the seeds of all shares together.
+// A Scenario describes one scenario of the run. Its range of seeds is that of the whole run, not
+// of one share.
 type Scenario struct {
 	testbin.Scenario
 	Without []contract.Part `json:"without,omitempty"` // features disabled by the flag -without
 	Added   string          `json:"inject,omitempty"`  // extra faults from the flag -inject
 	Package string          `json:"package"`           // import path of the suite
-	First   int64           `json:"first"`             // first seed
+	First   int64           `json:"first"`             // start of the range of seeds
 	Total   int             `json:"total"`             // number of seeds
 }
 
@@ -60,8 +61,8 @@ func (s Scenario) MarshalJSON() ([]byte, error) {
 	}{fields: fields(s), Skip: s.Skip})
 }
 
-// Jobs returns a job with the share's seeds for each scenario. The map binaries holds the test
-// binary of each suite, by import path.
+// Jobs returns one job per scenario, restricted to the seeds that belong to this share. The map
+// binaries holds the test binary of each suite, by import path.
 func (h Header) Jobs(binaries map[string]testbin.Binary) []runner.Job {
 	var jobs []runner.Job
 	for i, scenario := range h.Scenarios {
@@ -72,8 +73,8 @@ func (h Header) Jobs(binaries map[string]testbin.Binary) []runner.Job {
 	return jobs
 }
 
-// job returns the job with the share's seeds of the scenario at index. Its binary cannot be run,
-// and has only the fields that a report needs.
+// job returns this share's job for h.Scenarios[index]. Its binary cannot be run, and has only the
+// fields that a report needs.
 func (h Header) job(index int) runner.Job {
 	scenario := h.Scenarios[index]
 	first, count := h.Share.Portion(scenario.First, scenario.Total, index)

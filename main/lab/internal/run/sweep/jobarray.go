@@ -6,9 +6,9 @@ import (
 	"strconv"
 )
 
-// CountVariable is the environment variable that gives the number of shares. Some schedulers do
-// not provide that number. The variable also overrides those that do, so that a few tasks of an
-// array can be run again on their own.
+// CountVariable is the environment variable that gives the number of shares. It is required with
+// schedulers that do not provide the number of tasks. With other schedulers it overrides that
+// number, so that a few tasks of an array can be rerun on their own.
 const CountVariable = "LAB_SHARDS"
 
 // A scheduler is a system that runs job arrays. Its fields name the environment variables that
@@ -97,8 +97,9 @@ func (s scheduler) share(env *envReader) (Share, error) {
 	return Share{Index: position + 1, Count: tasks.count}, nil
 }
 
-// customRange reads a range that the user has chosen, such as Slurm's --array=10-50:10. It rejects
-// an irregular list such as 1,2,7. The range is empty if its step is not positive.
+// customRange reads a user-defined range of task indexes, such as Slurm's --array=10-50:10. It
+// rejects an irregular list such as 1,2,7, which it detects from the number of tasks or from
+// index, the index of this task. The range is empty if its step is not positive.
 func (s scheduler) customRange(env *envReader, index int) (indexRange, error) {
 	tasks := indexRange{first: env.number(s.minVar), step: env.number(s.stepVar)}
 	if env.err != nil || tasks.step < 1 {

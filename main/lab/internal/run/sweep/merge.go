@@ -7,7 +7,8 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// MergeResult is the combined result of all shares of a run.
+// MergeResult is the combined result of a run that was split into shares, each with its own result
+// file; see [Share].
 type MergeResult struct {
 	Tallies []*runner.Tally // one tally per scenario
 	Header  Header          // header of the first file; the others describe the same run

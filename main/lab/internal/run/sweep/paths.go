@@ -11,19 +11,21 @@ import (
 
 // These suffixes are appended to the final name of a result file.
 const (
-	// UnfinishedSuffix marks the result file itself while its share is still running.
+	// UnfinishedSuffix marks the result file itself while it is still being written.
 	UnfinishedSuffix = ".part"
 
 	pendingSuffix = ".pending"
 	tracesSuffix  = ".traces"
 )
 
-// PendingFile returns the path of the marker with which a [Task] flags a result file as stale.
+// PendingFile returns the path of the marker file whose presence means that the results at
+// resultPath may be stale. See [Task].
 func PendingFile(resultPath string) string {
 	return strings.TrimSuffix(resultPath, UnfinishedSuffix) + pendingSuffix
 }
 
-// TracesDir returns the directory for the traces, cases and pages of a result file's failures.
+// TracesDir returns the directory for the traces, replay files and HTML pages of the failures in a
+// result file.
 func TracesDir(resultPath string) string {
 	return strings.TrimSuffix(resultPath, UnfinishedSuffix) + tracesSuffix
 }
@@ -46,7 +48,7 @@ func FindFiles(args []string) ([]string, error) {
 			}
 			return nil, fmt.Errorf("%s: %w", arg, err)
 		}
-		if isCompanionPath(arg) && len(args) > 1 { // The shell has probably expanded results/*.
+		if isCompanionPath(arg) && len(args) > 1 { // It probably came from a glob like results/*.
 			continue
 		}
 		if !info.IsDir() {

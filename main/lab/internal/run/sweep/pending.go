@@ -19,7 +19,7 @@ import (
 // creates a marker, the [PendingFile]. It removes the marker once it has verified that the result
 // file belongs to the current run.
 type Task struct {
-	resultPath string // "" if the task has no result file, or has accepted it
+	resultPath string // "" if the task has no result file, and after [Task.Accept]
 }
 
 // stillRunning is the text of a marker until its task reports a failure.
@@ -45,11 +45,11 @@ func (t *Task) Accept() error {
 	return nil
 }
 
-// End records failure in the marker. It does nothing if the task has succeeded, was interrupted,
-// or has already accepted the file.
-func (t *Task) End(ctx context.Context, failure error) {
-	if failure != nil && ctx.Err() == nil {
-		_ = t.writeMarker(failure.Error()) // If this fails, the original marker still exists.
+// End writes taskErr, the error with which the task ended, to the marker. It does nothing if
+// taskErr is nil, if ctx was canceled, or after [Task.Accept].
+func (t *Task) End(ctx context.Context, taskErr error) {
+	if taskErr != nil && ctx.Err() == nil {
+		_ = t.writeMarker(taskErr.Error()) // If this fails, the original marker still exists.
 	}
 }
 
@@ -79,6 +79,7 @@ func isResultFile(path string) bool {
 	if !lines.Scan() {
 		return false
 	}
+	// A header stores its format version under the key "sweep" (lab run) or "grades" (lab grade).
 	var versions struct{ Sweep, Grades int }
 	if err := json.Unmarshal(lines.Bytes(), &versions); err != nil {
 		return false
@@ -107,7 +108,8 @@ func CheckCurrent(resultPaths []string) error {
 		len(pending), len(resultPaths), pending[0], readReason(marker), allMarkers)
 }
 
-// readReason returns the reason that is recorded in marker, or else why that cannot be read.
+// readReason returns the reason that is recorded in marker, or the error message if the marker
+// cannot be read.
 func readReason(marker string) string {
 	text, err := os.ReadFile(marker)
 	if err != nil {

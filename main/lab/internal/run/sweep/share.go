@@ -35,8 +35,9 @@ func ParseShare(text string) (Share, error) {
 	return Share{Index: index, Count: count}, nil
 }
 
-// Portion returns the share's portion of the total seeds that begin with first. The portions of
-// all shares cover the range without overlap, and their sizes differ by at most one.
+// Portion divides the seeds in [first, first+total) among the shares, and returns this share's
+// range. The portions of all shares cover the range without overlap, and their sizes differ by at
+// most one.
 //
 // The rotation shifts which share gets which portion. With a different rotation for each scenario,
 // the larger portions are spread evenly.

@@ -12,8 +12,8 @@ import (
 )
 
 // CheckWritable returns an error if a result file cannot be written to path, or would replace an
-// unrelated file. It lets a run fail before it has spent hours. It creates the directory if
-// necessary.
+// unrelated file. Calling it early avoids losing the results of a long run. It creates the parent
+// directory if necessary.
 func CheckWritable(path string) error {
 	for _, name := range []string{path, path + UnfinishedSuffix} {
 		if err := checkReplaceable(name); err != nil {

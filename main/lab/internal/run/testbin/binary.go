@@ -35,28 +35,29 @@ type Binary struct {
 	CodeDir   string // directory of the code under test, if that is outside this module
 	ModuleDir string // directory of the user's module
 	OwnTests  bool   // whether the tests are those in the student's repository (flag -own)
-	Stalls    bool   // whether the flag -stalls was given, which lets goroutines stall
-	Year      int    // value of the flag -year
-	Graded    bool   // whether the code is a submission that "lab grade" has built from a copy
+	Stalls    bool   // whether the simulator may delay goroutines (flag -stalls)
+	Year      int    // year of the MIT course whose tests are used (flag -year), or 0
+	Graded    bool   // whether the code is a submission that "lab grade" built from a copy
 
-	// DisabledFeatures lists the features, such as snapshots, that runs are told not to use.
+	// DisabledFeatures lists the features, such as snapshots, that the tests must not use.
 	DisabledFeatures []contract.Part
-	// SuppressedFeatures lists the disabled features that the code implements. Only these change
-	// the runs.
+	// SuppressedFeatures is the subset of DisabledFeatures that the code implements. Disabling any
+	// other feature does not affect a run.
 	SuppressedFeatures []contract.Part
 	// ExtraFaults describes extra faults for every run, in the syntax of the flag -inject.
 	ExtraFaults string
 	// LabNumber is the lab's number in the student's year. See [contract.NumberVariable].
 	LabNumber string
 
-	// MemoryLimit, if positive, is the number of bytes that a process may allocate where
-	// [LimitsMemory] is true. It also turns on a limit for file sizes. It is ignored with the race
-	// detector, which needs too much memory.
+	// MemoryLimit, if positive, is the number of bytes that a process may allocate, on systems for
+	// which [LimitsMemory] is true. It also turns on a limit for file sizes. It is ignored with
+	// the race detector, which needs too much memory.
 	MemoryLimit int64
 	// Sandboxed runs each process in a sandbox. See [CheckSandbox].
 	Sandboxed bool
 
-	// Blocks lists the instrumented blocks of the user's code. [contract.Result.Ran] refers to it.
+	// Blocks lists the instrumented blocks of the user's code. The coverage data in
+	// [contract.Result.Ran] identifies blocks of this list.
 	Blocks []instrument.Block
 	// SharedVarsNote, if not zero, warns of global variables that the code's servers share in the
 	// simulator, but not in the course's tests.
@@ -72,7 +73,8 @@ type Binary struct {
 // [Binary.WithoutDetector] has since removed the detector.
 func (b Binary) IsRaceRun() bool { return b.Race || b.noRacePath != "" }
 
-// WithoutDetector returns a copy that runs the build from [Binary.BuildWithoutRace].
+// WithoutDetector calls [Binary.BuildWithoutRace], and returns a copy that runs the resulting
+// executable, without the race detector.
 func (b Binary) WithoutDetector() (Binary, error) {
 	path, err := b.BuildWithoutRace()
 	b.noRacePath = path

@@ -29,13 +29,13 @@ type Case struct {
 	// Mutant is the patch file of the deliberate bug that caused the failure. See [SetCaseMutant].
 	Mutant string `json:"-"`
 
-	// The remaining fields have the same meaning as in [Binary].
-	CodeDir   string `json:"-"`
-	ModuleDir string `json:"-"`
-	OwnTests  bool   `json:"-"`
-	Stalls    bool   `json:"-"`
-	Graded    bool   `json:"-"`
-	Year      int    `json:"-"`
+	// The remaining fields record how the test binary was built, as in [Binary].
+	CodeDir   string `json:"-"` // directory of the code under test
+	ModuleDir string `json:"-"` // directory of the user's module
+	OwnTests  bool   `json:"-"` // whether the tests come from the student's repository
+	Stalls    bool   `json:"-"` // whether the simulator may delay goroutines
+	Graded    bool   `json:"-"` // whether "lab grade" built the binary
+	Year      int    `json:"-"` // year of the MIT course whose tests are used, or 0
 }
 
 // The comments in a case file. Each prefix is followed by a value.
@@ -150,9 +150,9 @@ func (b Binary) caseComments() []string {
 	return comments
 }
 
-// SetCaseMutant records in the case file at path that the failure needs the mutant in patchFile.
-func SetCaseMutant(path,
-	patchFile string) error {
+// SetCaseMutant records in the case file at path that reproducing the failure requires applying
+// the mutant in patchFile.
+func SetCaseMutant(path, patchFile string) error {
 	return prependLines(path, mutantPrefix+patchFile)
 }
 

@@ -5,8 +5,8 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// These checks are about a test process as a whole. A process that fails one writes no report, so
-// the lab command makes them from outside.
+// These checks apply to a test process as a whole. A process that violates one cannot report the
+// violation itself, so the lab command, its parent process, detects it.
 var (
 	// CheckTestsBegin fails if the process gets stuck before its first test.
 	CheckTestsBegin = sim.Check{Name: "the tests begin", Kind: contract.Liveness}

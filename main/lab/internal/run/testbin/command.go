@@ -36,7 +36,7 @@ func (b Binary) newCommand(ctx context.Context, args ...string) *exec.Cmd {
 }
 
 // newGroupCommand is like [Binary.newCommand], but the process gets a process group of its own.
-// Ctrl-C then reaches only lab, which stops the whole group by canceling ctx.
+// Ctrl-C then reaches only the lab command, which stops the whole group by canceling ctx.
 func (b Binary) newGroupCommand(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := b.newCommand(ctx, args...)
 	cmd.Cancel = func() error { return procgroup.Stop(cmd.Process) }
@@ -62,9 +62,9 @@ func (b Binary) environ(extra ...string) []string {
 	}
 
 	overrides := []string{
-		contract.NumberVariable + "=" + b.LabNumber,
-		contract.ExactVariable + "=1",
-		contract.FirstRule + "=",
+		contract.NumberVariable + "=" + b.LabNumber, // the lab's number in the student's year
+		contract.ExactVariable + "=1",               // -test.run holds actual test names
+		contract.FirstRule + "=",                    // do not force a stop at the first violation
 		// Crash reports are parsed from stack traces in the default format.
 		"GOTRACEBACK=single",
 		// The limits on a seed's memory and CPU time assume the default garbage collector.

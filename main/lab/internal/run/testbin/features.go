@@ -7,14 +7,16 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// A student implements a lab one feature at a time: the log, then persistence, then snapshots.
-// Runs can be told not to use a feature, because it is missing or to keep its bugs out of the way.
+// A student implements a lab one feature at a time: the log, then persistence, then snapshots. A
+// feature can be disabled in the tests, either because it is not implemented or so that its bugs
+// do not fail the tests of other features. The type [contract.Part] names a feature.
 
 // DisableFlag returns the flag that tells a test binary not to use feature.
 func DisableFlag(feature contract.Part) string { return "-lab.unwritten=" + string(feature) }
 
-// WithoutFeatures returns a copy whose runs do not use features, whether the code implements them
-// or not. [Binary.ReproTemplate] must be a "lab run" command, because a flag is appended to it.
+// WithoutFeatures returns a copy of b in which the given features are disabled, whether the code
+// implements them or not. [Binary.ReproTemplate] must be a "lab run" command, because a flag is
+// appended to it.
 func (b Binary) WithoutFeatures(features []contract.Part) Binary {
 	var newlyDisabled []contract.Part
 	for _, feature := range features {
@@ -30,8 +32,8 @@ func (b Binary) WithoutFeatures(features []contract.Part) Binary {
 	return b
 }
 
-// WithoutFlag returns the suffix for a "lab run" command that disables features, such as
-// " -without persistence,snapshots". It returns "" if features is empty.
+// WithoutFlag formats the -without flag of "lab run" for the given features, with a leading space,
+// such as " -without persistence,snapshots". It returns "" if features is empty.
 func WithoutFlag(features []contract.Part) string {
 	if len(features) == 0 {
 		return ""

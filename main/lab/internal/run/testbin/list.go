@@ -41,8 +41,8 @@ func (b Binary) Tests(ctx context.Context) ([]string, error) {
 	return strings.Fields(string(stdout)), nil
 }
 
-// List returns the scenarios of the named top-level tests, or of all tests if none is named. At
-// the end come the scenarios that the suite declares but no test runs. These are skipped with
+// List returns the scenarios of the named top-level tests, or of all tests if none is named.
+// Scenarios that the suite declares but no test runs are appended last, with the skip reason
 // [NoTest].
 func (b Binary) List(ctx context.Context, tests []string) ([]Scenario, error) {
 	run := b.runListing(ctx, b.listArgs(tests))
@@ -93,7 +93,7 @@ func (b Binary) listArgs(tests []string) []string {
 		args = append(args, "-lab.inject="+b.ExtraFaults)
 	}
 	// Verbose output reveals tests that call t.Skip. That matters only in a user's module, since
-	// our own tests skip only to leave slow runs to the long tier.
+	// our own tests skip only slow runs, which the long test tier covers.
 	if b.ModuleDir != "" && len(tests) > 0 {
 		args = append(args, "-test.v")
 	}
@@ -104,7 +104,7 @@ func (b Binary) listArgs(tests []string) []string {
 type listingRun struct {
 	stdout, stderr string
 	err            error
-	wasKilled      bool // whether something other than lab has ended the process
+	wasKilled      bool // whether the process was killed externally
 }
 
 // runListing runs the binary with args, and retries a few times if the process is killed.
@@ -154,14 +154,14 @@ func parseList(output string) ([]Scenario, error) {
 		}
 	}
 
-	// Guess from the names only if the suite marks no scenario as a course test. Some of our own
-	// scenarios have such names too.
+	// If the suite marks no scenario as a course test, infer that from the names. This is only a
+	// fallback, because some of our additional scenarios have such names too.
 	if !slices.ContainsFunc(scenarios, func(s Scenario) bool { return s.Course }) {
 		for i, scenario := range scenarios {
 			scenarios[i].Course = courseTestName.MatchString(scenario.Name)
 		}
 	}
-	// A module that was made with an earlier release has a library that does not list this field.
+	// Binaries built with earlier releases do not report LongStalls, so infer it from the names.
 	if !slices.ContainsFunc(scenarios, func(s Scenario) bool { return s.LongStalls }) {
 		for i, scenario := range scenarios {
 			scenarios[i].LongStalls = strings.HasPrefix(scenario.Name, "TestStalls")

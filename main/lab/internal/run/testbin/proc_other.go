@@ -9,7 +9,8 @@ func withResourceLimits(program string, args []string, _ int64) (string, []strin
 	return program, args
 }
 
-// LimitsMemory reports whether [Binary.Memory] can be enforced, which it cannot on this system.
+// LimitsMemory reports whether [Binary.MemoryLimit] can be enforced, which it cannot on this
+// system.
 func LimitsMemory(int64) bool { return false }
 
 // quitProcess kills a process. Unlike on Unix, the process cannot be made to print its stacks.

@@ -28,7 +28,7 @@ func withResourceLimits(program string, args []string, memoryBytes int64) (strin
 	return "/bin/sh", append([]string{"-c", script, program}, args...)
 }
 
-// LimitsMemory reports whether this value of [Binary.MemoryLimit] can be enforced.
+// LimitsMemory reports whether this system can enforce a [Binary.MemoryLimit] of memoryBytes.
 func LimitsMemory(memoryBytes int64) bool {
 	if runtime.GOOS != "linux" { // Only Linux counts Go's heap toward the data segment.
 		return false

@@ -15,7 +15,8 @@ import (
 	"6.824/main/internal/procgroup"
 )
 
-// Options for the race detector. The user's GORACE can override the defaults, but not the rest.
+// Options for the race detector. The user's GORACE can override the default options, but not the
+// required ones.
 const (
 	// Do not sleep for a second at exit, and do not map new shadow memory for each large
 	// allocation, such as a saved log.
@@ -94,7 +95,7 @@ func isWaitFailure(err error) bool {
 // batchCommand returns the command that runs batch and writes its results to resultPath.
 func (b Binary) batchCommand(ctx context.Context, batch Batch, resultPath string) *exec.Cmd {
 	args := []string{"-test.run", RunPattern(batch.Tests...)}
-	if !batch.Plain {
+	if !batch.IsPlainGoTest {
 		args = append(args, "-lab.results="+resultPath)
 	}
 	if batch.Seeds > 0 {
@@ -145,7 +146,9 @@ func (p *process) monitor(ctx context.Context) error {
 	}
 }
 
-// killIfStuckAtStartup kills a process that cannot reach its tests, and fails its first seed.
+// killIfStuckAtStartup checks a process that has reported no result yet, by starting the same
+// binary again without tests. If that hangs during initialization, it kills the process and
+// reports its first seed as failed.
 func (p *process) killIfStuckAtStartup(ctx context.Context) {
 	if p.outcome.Reported > 0 {
 		return

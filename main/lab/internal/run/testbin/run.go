@@ -10,20 +10,24 @@ import (
 // A Batch is a range of seeds for one process to run.
 type Batch struct {
 	Tests     []string // full names of the tests, which must have the same parent test
-	FirstSeed int64    // first seed
-	Seeds     int      // number of seeds per test, or 0 for the seeds that "go test" would run
+	FirstSeed int64
+	Seeds     int // number of seeds per test, or 0 for the seeds that "go test" would run
 
-	// CPULimit, if positive, limits the CPU time of the process. It needs [MeasuresCPU].
+	// CPULimit, if positive, limits the CPU time of the process. It is enforced only if
+	// [MeasuresCPU] is true.
 	CPULimit time.Duration
-	// Plain is true for ordinary Go tests, which need not use labtest and report no results.
-	Plain bool
-	// NoPauses restarts a killed process immediately. It is for code that is known to kill itself.
-	NoPauses bool
+	// IsPlainGoTest is true for ordinary Go tests, which need not use labtest and report no
+	// results.
+	IsPlainGoTest bool
+	// NoRestartDelay restarts a killed process immediately, without waiting for the machine to
+	// recover. It is for code that is known to kill itself.
+	NoRestartDelay bool
 }
 
 // An Outcome describes how the process of a batch ended.
 type Outcome struct {
-	// Reported is the number of results. A single test reports its seeds in ascending order.
+	// Reported is the number of seeds whose result was reported. A single test reports its seeds
+	// in ascending order.
 	Reported int
 	Exit     error  // result of waiting for the process; nil for exit status 0
 	Output   string // standard output and standard error
@@ -47,7 +51,8 @@ type resultKey struct {
 //
 // If the process is killed from outside, a new one continues the batch, and no result is reported
 // twice. Run gives up once [killed.Attempts] processes in a row are killed in the same seed. The
-// outcome has the exit status and output of the last process. Its times exclude the lost work.
+// outcome has the exit status and output of the last process. Its CPU and wall times exclude the
+// seeds that were interrupted and run again.
 func (b Binary) Run(ctx context.Context, batch Batch, onResult func(Result)) (Outcome, error) {
 	var (
 		reportingAttempt      = map[resultKey]int{} // attempt in which each result first arrived
@@ -80,7 +85,7 @@ func (b Binary) Run(ctx context.Context, batch Batch, onResult func(Result)) (Ou
 			total.KilledEachTime = true
 			return total, nil
 		}
-		if !batch.NoPauses {
+		if !batch.NoRestartDelay {
 			_ = killed.Pause(ctx, killsSinceResult) // It fails only if ctx ends.
 		}
 		if err := ctx.Err(); err != nil {
@@ -94,9 +99,10 @@ func (b Binary) Run(ctx context.Context, batch Batch, onResult func(Result)) (Ou
 	}
 }
 
-// remainder returns the part of the batch that must still run after some results have arrived. It
-// always includes the last seed, because the exit status is part of the verdict. A batch with
-// several tests or with default seeds cannot be resumed, and runs again in full.
+// remainder returns the part of the batch that must still run after the given number of results
+// arrived, with usedCPU deducted from its CPU limit. It always includes the last seed, because the
+// exit status is part of the verdict. A batch with several tests or with default seeds cannot be
+// resumed, and runs again in full.
 func (b Batch) remainder(results int, usedCPU time.Duration) Batch {
 	if b.CPULimit > 0 {
 		b.CPULimit = max(b.CPULimit-usedCPU, time.Millisecond)

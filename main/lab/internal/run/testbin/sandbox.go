@@ -41,7 +41,7 @@ func (b Binary) withSandbox(program string, args []string) (string, []string) {
 		"--bind", b.Scratch, b.Scratch,
 		"--ro-bind", b.Path, b.Path)
 	if b.TraceDir != "" {
-		// This fails for os.DevNull, which needs no mount.
+		// MkdirAll fails if TraceDir is os.DevNull, which needs no mount.
 		if err := os.MkdirAll(b.TraceDir, 0o755); err == nil {
 			options = append(options, "--bind", b.TraceDir, b.TraceDir)
 		}

@@ -4,13 +4,14 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// WireFormat is the [contract.Scenario.Ability] that the proof-of-work scenarios with dishonest
-// nodes need. Code that was started from the skeleton of an earlier release lacks it.
+// WireFormat names the ability of a proof-of-work node to use the standard message format; see
+// [contract.Scenario.Ability]. Scenarios with dishonest nodes require it. Solutions based on the
+// starter code of earlier releases lack it.
 const WireFormat = "wire format"
 
 // IsCoverageGap reports whether scenario is skipped although a complete solution of the assignment
-// would run it. That happens if its test is missing, if the code could not be instrumented for
-// stalls, or if the code lacks [WireFormat].
+// would run it. That happens if its test is missing, if the code could not be instrumented to
+// delay its goroutines, or if the code lacks [WireFormat].
 func IsCoverageGap(scenario Scenario) bool {
 	return scenario.Skip == NoTest ||
 		scenario.Cause == contract.NoStalls ||

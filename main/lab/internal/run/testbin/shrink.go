@@ -19,7 +19,8 @@ type ShrinkOptions struct {
 }
 
 // Shrink runs a failing seed, removes as many faults and operations as it can while the run still
-// fails, and writes the rest to a case file. The result's Shrunk is nil if that did not succeed.
+// fails, and writes the minimized run to a case file for [Binary.Replay]. The field Shrunk of the
+// result is nil if shrinking failed.
 func (b Binary) Shrink(
 	ctx context.Context, test string, seed int64, options ShrinkOptions,
 ) (Result, error) {
@@ -32,7 +33,7 @@ func (b Binary) Shrink(
 	}
 	if options.Save {
 		b = b.withFlag("-lab.save")
-		b.ModuleDir = "" // A saved case is committed, so it must not record the module's location.
+		b.ModuleDir = "" // A saved case goes into version control, so omit this local path.
 	}
 
 	result, _, err := b.RunSeed(ctx, test, seed)
@@ -56,13 +57,14 @@ func isRegularFileIn(dir, file string) bool {
 	return err == nil && info.Mode().IsRegular()
 }
 
-// Replay runs a case file that [Binary.Shrink] has written. If the case cannot be run, the result
-// has no digest, and the outcome's output gives the reason.
+// Replay runs a case file written by [Binary.Shrink]. If the case cannot be run, the result has no
+// digest, and the outcome's output gives the reason.
 func (b Binary) Replay(ctx context.Context, test, caseFile string) (Result, Outcome, error) {
 	const anySeed = 1 // The case determines the run.
 	result, outcome, err := b.withFlag("-lab.replay="+caseFile).RunSeed(ctx, test, anySeed)
 
-	// A case from an earlier release may name a scenario that has since been renamed.
+	// A case from an earlier release may name a scenario that has since been renamed. The run then
+	// produces no replay report, so retry with the new name.
 	parent, name := path.Split(test)
 	if newName := contract.Renamed(name); newName != name && result.Replayed == "" {
 		return b.Replay(ctx, parent+newName, caseFile)

@@ -25,7 +25,7 @@ const (
 	stackDumpTimeout       = 5 * stopTimeout  // time that a stuck process gets to print its stacks
 )
 
-// errStuck means that a process was ended because it exceeded a limit during startup.
+// errStuck means that a process was killed because it exceeded a limit during startup.
 var errStuck = errors.New("does not get to its tests")
 
 // progressTimeout returns the CPU time that a process may use without making progress.
@@ -42,13 +42,14 @@ func (b Binary) progressTimeout() time.Duration {
 }
 
 // probeStartup starts the binary without running any test. The error wraps [errStuck] if the
-// binary does not get through its initialization.
+// binary does not finish initializing.
 func (b Binary) probeStartup(ctx context.Context) error {
 	cmd := b.newCommand(ctx, "-test.run", "^$", "-lab.list")
 	return b.runWithStartupLimits(cmd, new(outputBuffer))
 }
 
-// startupFailure returns the result for the first seed of a batch whose process is stuck with err.
+// startupFailure returns a failed result for the first seed of a batch whose process hung during
+// startup. The error says where it hung.
 func startupFailure(batch Batch, err error) Result {
 	scenario := path.Base(batch.Tests[0])
 	seed := max(batch.FirstSeed, 1)

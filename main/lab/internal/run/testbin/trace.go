@@ -50,7 +50,7 @@ func (b Binary) makeTraceDir() (string, error) {
 	return os.MkdirTemp(parent, "again-*")
 }
 
-// FindTrace returns the path of the trace file in dir, to which a single run has written.
+// FindTrace returns the path of the trace file in dir, which must hold the output of a single run.
 func FindTrace(dir string) (string, error) {
 	names, err := fs.Glob(os.DirFS(dir), "*.jsonl")
 	if err != nil || len(names) == 0 {

@@ -31,7 +31,8 @@ func findUntested(output string, tested []Scenario) []Scenario {
 		}
 	}
 
-	// A test that is skipped before it names any scenario is listed in place of its scenarios.
+	// If a test is skipped before it lists its scenarios, they are unknown, so list the test
+	// itself.
 	for _, test := range skippedTests(output) {
 		belongsToTest := func(scenario Scenario) bool {
 			return scenario.Test == test || strings.HasPrefix(scenario.Test, test+"/")
@@ -43,7 +44,8 @@ func findUntested(output string, tested []Scenario) []Scenario {
 	return untested
 }
 
-// declaredScenarios parses the lines of output that consist of [contract.Declared] and JSON.
+// declaredScenarios parses the lines of output that consist of the prefix [contract.Declared]
+// followed by a scenario in JSON.
 func declaredScenarios(output string) []Scenario {
 	var scenarios []Scenario
 	for line := range strings.Lines(output) {

@@ -23,8 +23,8 @@ var ErrKilledExternally = errors.New("a process of the tests was ended from outs
 var killedPattern = regexp.MustCompile(`a process may have been ended from outside|^SIGQUIT: `)
 
 // RunVerbose runs one ordinary Go test with -test.v, and calls onLine with each line of its
-// output. It returns an error if the test fails. Any processes that the test leaves behind are
-// killed.
+// output. It returns an error if the test fails, which wraps [ErrKilledExternally] if a process
+// was killed from outside. Any processes that the test leaves behind are killed.
 func (b Binary) RunVerbose(ctx context.Context, test string, onLine func(line string)) error {
 	args := append([]string{"-test.v", "-test.run", "^" + test + "$"}, b.Flags...)
 	cmd := b.newGroupCommand(ctx, args...)

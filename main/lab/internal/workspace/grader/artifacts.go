@@ -14,8 +14,8 @@ import (
 )
 
 // Artifacts are the files that failed tests leave behind: traces, replay files and HTML pages.
-// Tests write them to a temporary directory, from which they move to the student's feedback
-// folder.
+// Tests write them to a temporary directory, from which the grader moves them to the student's
+// feedback folder.
 
 // artifactPattern matches the names of artifacts, such as "TestBackup2B-seed7.html" or "died-123".
 var artifactPattern = regexp.MustCompile(`-seed\d+\.(case|html|jsonl|faults\.jsonl)$|^died-\d+$`)

@@ -24,7 +24,8 @@ type attempt struct {
 	lab       string
 	isGrading bool // false if [Grader.Open] only builds the code
 
-	// processReason, if not "", explains why this MapReduce cannot run in the simulator.
+	// processReason, if not "", explains why a MapReduce submission must run as real processes
+	// instead of in the simulator.
 	processReason string
 
 	// These fields are set by the build.
@@ -83,7 +84,8 @@ func (s *submission) gradeLab(ctx context.Context, lab string) (*grade.Report, e
 	return report.ReplacePaths(a.localizePaths), nil
 }
 
-// buildAndTest builds the lab and runs its tests, within the grader's deadline.
+// buildAndTest builds the lab and runs its tests, within the grader's deadline. If a MapReduce
+// submission turns out not to work in the simulator, it starts over with real processes.
 func (a *attempt) buildAndTest(ctx context.Context) error {
 	if !a.Deadline.IsZero() {
 		var cancel context.CancelFunc
@@ -141,7 +143,8 @@ func (a *attempt) newReport() *grade.Report {
 }
 
 // notePossibleCauses records peculiarities of the repository that may explain failed tests: edits
-// to labrpc or labgob, which lab replaces, and a Raft method that the tests never call.
+// to the packages labrpc or labgob, which grading replaces with our versions, and reliance on
+// Raft's CondInstallSnapshot, which the tests never call.
 func (a *attempt) notePossibleCauses() {
 	if a.lab != "mr" { // MapReduce uses neither labrpc nor labgob.
 		a.notes = append(a.notes, a.repo.ModifiedLabrpcWarning())
@@ -151,8 +154,9 @@ func (a *attempt) notePossibleCauses() {
 	}
 }
 
-// setProblem records in report that err has prevented all testing. If files were omitted from the
-// copy, they may be the real cause, so a grade of zero becomes a refusal.
+// setProblem records in report that err prevented all testing. If files were omitted from the
+// copy, they may be the real cause, so the submission is referred to the teacher (refused) instead
+// of getting zero points.
 func (a *attempt) setProblem(report *grade.Report, err error) {
 	problem := contract.Say("%v", err)
 	if isError[studentError](err) && len(a.files.Omitted) > 0 {
@@ -174,6 +178,7 @@ func (a *attempt) translation() contract.Translation { return zh.For(words.Langu
 func (a *attempt) namingYear() int {
 	switch {
 	case a.imposedYear() != 0:
+		// This is 0 if the latest year was imposed by default, without -year.
 		return a.Year
 	case a.repo != nil && a.repo.HasKnownYear():
 		return a.year

@@ -15,25 +15,27 @@ import (
 // A Target describes the code for which a [Host] builds a test binary.
 type Target struct {
 	Lab string
-	// Repo is the code of a lab of the MIT course. For any other lab it is nil, and Dir holds the
-	// student's module.
+	// Repo is the student's repository if the lab belongs to the MIT course. For any other lab it
+	// is nil, and Dir holds the student's module.
 	Repo    *course.Repo
 	Dir     string // directory in which the go command runs; the Host creates it for a Repo
 	Scratch string // directory for temporary files
 	Traces  string // directory for the traces of failures
-	// ProcessReason, if not "", forces a MapReduce to run as real processes and gives the reason.
+	// ProcessReason, if not "", forces a MapReduce submission to run as real processes and gives
+	// the reason.
 	ProcessReason string
 }
 
 // BuildResult is the result of building a [Target].
 type BuildResult struct {
 	Binary testbin.Binary
-	// Scenarios lists the tests in the binary. For real processes, it holds only their parent
-	// test.
+	// Scenarios lists the tests in the binary. If MapReduce runs as real processes, it holds only
+	// the top-level test that contains all others.
 	Scenarios []testbin.Scenario
 	// Note is a remark about the build for the report, or "".
 	Note string
-	// ProcessReason explains why a MapReduce runs as real processes. It is "" for the simulator.
+	// ProcessReason explains why a MapReduce submission runs as real processes. It is "" for the
+	// simulator.
 	ProcessReason string
 }
 
@@ -132,8 +134,9 @@ func (a *attempt) locateCode() error {
 	return nil
 }
 
-// missingCodeError returns the error for a submission that lacks the lab. That is a refusal if the
-// code may only be packaged wrongly, and otherwise a [studentError].
+// missingCodeError returns the error for a submission that lacks the lab. If the code may just be
+// packaged wrongly, that is a [handin.Refusal], which leaves the grade to the teacher. Otherwise
+// it is a [studentError], which means zero points.
 func (a *attempt) missingCodeError() error {
 	if a.lab == noLab {
 		if refusal := a.files.CheckPackaging(a.Labs()); refusal != nil {
@@ -163,10 +166,12 @@ func (a *attempt) openRepo() error {
 	}
 	a.year = a.repo.GradedYear()
 
-	// A grade must not depend on the Go version in go.mod, which loose files do not have.
+	// A grade must not depend on the Go version in go.mod, because some submissions have no
+	// go.mod.
 	a.repo.NewestGo = a.isGrading
 
-	// After 2024, a different lab took over the name kvsrv.
+	// After 2024, a different lab took over the name kvsrv. The 2024 lab is the only one that this
+	// library names differently from the course.
 	isLabOf2024 := a.repo.LibraryLabName(a.lab) != a.lab
 	if isLabOf2024 && a.StrictYear && a.Year > 2024 {
 		return studentErrorf("it has the %s of 2024, not of %d", a.lab, a.Year)
@@ -174,7 +179,7 @@ func (a *attempt) openRepo() error {
 	return nil
 }
 
-// configureBinary tells the binary how its failures can be reproduced.
+// configureBinary sets the fields of built.Binary that are needed to reproduce its failures.
 func (a *attempt) configureBinary(built *BuildResult) {
 	binary := &built.Binary
 	binary.Graded = true

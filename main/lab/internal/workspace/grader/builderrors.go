@@ -15,7 +15,9 @@ import (
 )
 
 // This file decides who is responsible for a failed build. A [studentError] means zero points, so
-// it is returned only if the student is clearly at fault.
+// it is returned only if the student is clearly at fault. A doubtful case is a [handin.Refusal],
+// which leaves the grade to the teacher. Any other error means that the grader or the machine
+// failed.
 
 // maxCompilerLines limits how much of the go command's output a report quotes.
 const maxCompilerLines = 10
@@ -39,7 +41,8 @@ var (
 )
 
 // diagnoseBuildError converts the error of a build in dir into a [studentError], a refusal, or an
-// ordinary error. Unlike [attempt.classifyBuildError], it also inspects the submission.
+// ordinary error. In addition to calling [attempt.classifyBuildError], it checks for missing
+// starter files, and for compile errors that our own edits caused.
 func (a *attempt) diagnoseBuildError(ctx context.Context, buildErr error, dir string) error {
 	if refusal := a.checkSharedDeclarations(buildErr, dir); refusal != nil {
 		return refusal
@@ -52,7 +55,9 @@ func (a *attempt) diagnoseBuildError(ctx context.Context, buildErr error, dir st
 	return classified
 }
 
-// classifyBuildError converts the error of a build in dir by its type and its text.
+// classifyBuildError converts the error of a build in dir into a [studentError] or a refusal,
+// based on the error's type and text. Errors that are not the student's fault remain ordinary
+// errors.
 func (a *attempt) classifyBuildError(err error, dir string) error {
 	if compileErr, ok := errors.AsType[*gotool.BuildError](err); ok {
 		return a.classifyCompilerOutput(compileErr.Output, dir)
@@ -62,7 +67,7 @@ func (a *attempt) classifyBuildError(err error, dir string) error {
 	}
 	if errors.Is(err, course.ErrMissing) {
 		if a.repo != nil && a.repo.CheckStarted(a.lab) == nil {
-			// The student has worked on this lab. The missing code belongs to something else.
+			// The student did start this lab, so the missing code is in some other package.
 			return handin.Refuse("%v", err)
 		}
 		return studentErrorf("%v", err)
@@ -134,7 +139,8 @@ func (a *attempt) confirmStudentError(ctx context.Context, studentErr error, out
 		return handin.Refuse("it may need its tester1: hand in the course's whole src\n%v",
 			studentErr)
 	}
-	// An error in the generated lab_test.go means that the code does not fit the tests' calls.
+	// An error in the generated lab_test.go means that the code does not have the API that the
+	// tests call.
 	changedCourseAPI := a.repo.ModifiedLabrpcWarning() != "" ||
 		strings.Contains(output, "lab_test.go:")
 	if changedCourseAPI {

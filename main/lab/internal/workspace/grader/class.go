@@ -13,8 +13,9 @@ import (
 )
 
 // OpenClass lists the submissions in class, which is a folder or a zip file, and returns those
-// that belong to share. It also opens or creates the result file, which may hold the reports of an
-// earlier run. If resultPath is "", results are kept only in memory.
+// that belong to share, the portion of the class that this process grades. It also opens or
+// creates the result file, which may hold the reports of an earlier run. If resultPath is "",
+// results are kept only in memory. OpenClass also sets g.OrphanedFeedback.
 func (g *Grader) OpenClass(
 	ctx context.Context, class string, share sweep.Share, resultPath string,
 ) ([]handin.Entry, *grade.ClassResults, error) {
@@ -73,7 +74,8 @@ func (g *Grader) openResults(path string, header grade.Header) (*grade.ClassResu
 // GradeClass grades entries and stores their reports in results. It reuses the stored reports of
 // unchanged submissions. Before each entry, it calls onStart with the entry's index.
 //
-// If ctx ends, err is nil, and partial holds the results so far of the interrupted entry.
+// Cancellation of ctx is not an error. In that case, partial holds the incomplete reports of the
+// entry that was being graded.
 func (g *Grader) GradeClass(
 	ctx context.Context, entries []handin.Entry, results *grade.ClassResults,
 	onStart func(index int),
@@ -107,7 +109,8 @@ func (g *Grader) gradeEntry(
 	}
 	defer os.RemoveAll(s.scratch)
 
-	// Without a digest, it is not known which files the stored reports are about.
+	// Reuse the stored reports if the submission is unchanged. That cannot be verified for reports
+	// without a digest of the submitted files.
 	if stored := results.ReportsOf(entry.Name); len(stored) > 0 && stored[0].Digest != "" {
 		isUnchanged := stored[0].Digest == s.digest
 		hasSameWording := stored[0].Hints == g.Hints && stored[0].Lang == g.Lang

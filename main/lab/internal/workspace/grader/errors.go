@@ -13,7 +13,7 @@ import (
 //   - a [studentError] earns the submission zero points;
 //   - a handin.Refusal leaves the decision to the teacher;
 //   - a [fatalError] stops the grading of the whole class;
-//   - any other error is the fault of lab or the machine, and leaves one submission ungraded.
+//   - any other error is the fault of the grader or the machine, and leaves a submission ungraded.
 
 // A studentError is a mistake that prevents all tests from running, such as a compile error.
 type studentError struct{ reason contract.Message }

@@ -34,8 +34,9 @@ func (s *submission) reportPath(lab, extension string) string {
 	return filepath.Join(s.feedbackDir(), lab+extension)
 }
 
-// ReportFiles returns the report files that grading entry may overwrite. There are none if the
-// entry has no feedback folder yet.
+// ReportFiles returns the report files that grading entry may overwrite. Each has a Mark, a string
+// by which an existing file is recognized as a report. There are none if the entry has no feedback
+// folder yet.
 func (g *Grader) ReportFiles(entry handin.Entry) []outfile.Output {
 	s := submission{Grader: g, entry: entry}
 	if g.FeedbackRoot == "" || !pathExists(s.feedbackDir()) {
@@ -67,7 +68,8 @@ func (s *submission) savedReport(lab string) *grade.Report {
 	return &report
 }
 
-// otherSavedReports returns the saved reports of the selected labs that are not among reports.
+// otherSavedReports returns the reports in the feedback folder for the labs that are selected for
+// grading but have no entry in reports.
 func (s *submission) otherSavedReports(reports []*grade.Report) []*grade.Report {
 	var others []*grade.Report
 	for _, lab := range append(s.Labs(), noLab) {
@@ -81,7 +83,8 @@ func (s *submission) otherSavedReports(reports []*grade.Report) []*grade.Report 
 	return others
 }
 
-// isFeedbackCurrent reports whether the feedback matches reports, or is not wanted at all.
+// isFeedbackCurrent reports whether the saved feedback matches reports. It returns true if
+// feedback is disabled.
 func (s *submission) isFeedbackCurrent(reports []*grade.Report) bool {
 	if s.FeedbackRoot == "" {
 		return true
@@ -115,7 +118,7 @@ func (s *submission) checkFeedbackOverwrite(lab string) error {
 
 // checkReportPrefix returns an error if the file has content that does not begin with prefix.
 func checkReportPrefix(path, prefix string) error {
-	data, _ := os.ReadFile(path) // A missing file is as good as an empty one.
+	data, _ := os.ReadFile(path) // A missing file is treated as empty.
 	if len(data) > 0 && !bytes.HasPrefix(data, []byte(prefix)) {
 		return fmt.Errorf("won't overwrite %s: it is no report", path)
 	}
@@ -191,7 +194,8 @@ func (a *attempt) writeFeedback(report *grade.Report) error {
 	return a.removeArtifacts(obsolete)
 }
 
-// feedbackText renders report in its language, and explains the placeholder DIR if it occurs.
+// feedbackText renders report in its language, and explains the placeholder DIR, which stands for
+// the student's code directory, if a command uses it.
 func feedbackText(report *grade.Report) []byte {
 	var text bytes.Buffer
 	out := screen.Plain(&text)

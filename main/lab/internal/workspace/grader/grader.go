@@ -1,7 +1,7 @@
 // Package grader builds and tests the submissions of students.
 //
-// It never gives a grade that may be wrong. Whatever a submission does wrong goes into its report.
-// Anything else, such as a full disk, is returned as an error, and leaves the submission ungraded.
+// Only problems caused by the submission affect its report. Any other problem, such as a full
+// disk, is returned as an error and leaves the submission ungraded.
 package grader
 
 import (
@@ -33,7 +33,8 @@ type Grader struct {
 	// UseLatestYear selects the tests of the latest year if Year is 0, so that students cannot
 	// influence the choice. Otherwise the year is inferred from the submitted files.
 	UseLatestYear bool
-	// StrictYear rejects the 2024 version of a lab if Year has a different lab of the same name.
+	// StrictYear rejects a solution to the kvsrv lab of 2024 if Year is later. In later years,
+	// that name refers to a different lab.
 	StrictYear bool
 	// Deadline, if not zero, is the time after which unfinished tests earn no points.
 	Deadline time.Time
@@ -43,12 +44,13 @@ type Grader struct {
 	Jobs      int    // number of concurrent test processes
 	Sandboxed bool   // whether test processes run in a sandbox
 
-	// FeedbackRoot is the directory that gets a folder of reports for each student, or "" for
-	// none.
+	// FeedbackRoot is the directory in which each student's feedback folder is created. If it is
+	// "", no feedback is written.
 	FeedbackRoot string
 	// Portable removes this machine's paths from the returned reports, as in the feedback.
 	Portable bool
-	// Outputs lists the paths that lab writes. They are never treated as part of a submission.
+	// Outputs lists the paths that the lab command writes to. They are never treated as part of a
+	// submission.
 	Outputs []string
 	// Roster helps to interpret the names of submissions. It may be nil.
 	Roster handin.Roster
@@ -56,14 +58,15 @@ type Grader struct {
 	// gone.
 	OrphanedFeedback []string
 
-	// HasSuite reports whether the test suite of lab is installed. A student handout has only one.
+	// HasSuite reports whether the test suite of lab is installed. The copy of the library that is
+	// handed out to students has only one suite.
 	HasSuite func(lab string) bool
 
 	Host       Host
-	Tool       gotool.Tool
-	LibraryDir string // directory with the source of this library
-	Scratch    string // directory for temporary files
-	Traces     string // directory for the traces of failures, if no feedback is written
+	Tool       gotool.Tool // runs the go command
+	LibraryDir string      // directory with the source of this library
+	Scratch    string      // directory for temporary files
+	Traces     string      // directory for the traces of failures, if no feedback is written
 
 	goRoot, goModCache string // set by [Grader.loadGoDirs]
 }
@@ -77,8 +80,8 @@ func (g *Grader) imposedYear() int {
 }
 
 // Open builds the tests of lab for the code in a folder or archive, exactly as grading would, but
-// does not run them. The build uses a temporary copy of the code. The function localize rewrites
-// the paths of that copy in a text to those of the original.
+// does not run them. The build uses a temporary copy of the code. The returned function localize
+// replaces the paths of that copy in a text with the original paths.
 func (g *Grader) Open(
 	ctx context.Context, code, lab string,
 ) (built *BuildResult, localize func(string) string, err error) {

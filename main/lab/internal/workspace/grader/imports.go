@@ -49,16 +49,16 @@ var allowedPackages = []string{
 // that package shares code with a forbidden one.
 var allowedPrerequisite = map[string]string{"kvraft1": "6.5840/kvraft1/rsm"}
 
-// checkImports returns a refusal if the target depends on forbidden code. Otherwise it returns
-// buildErr, which may be nil. It also runs after a failed build, because a bad import may explain
-// the failure.
+// checkImports returns a [handin.Refusal] if the target depends on forbidden code. Otherwise it
+// returns buildErr, the error of the preceding build, which may be nil. A bad import may explain a
+// failed build, so the check is skipped only if buildErr already blames the student.
 func (a *attempt) checkImports(ctx context.Context, target Target, buildErr error) error {
 	if isError[studentError](buildErr) {
 		return buildErr
 	}
 	pattern := "."
 	if target.Repo != nil {
-		pattern = course.CopiesPattern
+		pattern = course.CopiesPattern // matches the build's copies of the student's packages
 	}
 	goTool := a.Tool.InGeneratedModule(target.Dir, "GOPROXY=off")
 	packages, err := goTool.List(ctx, fmt.Sprintf("-race=%t", a.Race), "-deps", pattern)

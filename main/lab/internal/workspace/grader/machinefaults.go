@@ -38,16 +38,16 @@ func mayBeMachineFault(err error) bool {
 	return machineFaultPattern.MatchString(text) || startupFaultPattern.MatchString(text)
 }
 
-// checkFairness returns an error if the machine may have caused the failure of a test. It looks
-// only at the first failure, because one genuine failure is enough to lose the points.
-func (a *attempt) checkFairness(tally *runner.Tally) error {
+// checkFailureIsGenuine returns an error if the machine may have caused the failure of a test. It
+// looks only at the first failure, because one genuine failure is enough to lose the points.
+func (a *attempt) checkFailureIsGenuine(tally *runner.Tally) error {
 	test := tally.Job.Scenario.Name
 	failure := tally.FirstFailure
 	if failure == nil || !failure.KilledEachTime {
 		return a.checkMachineFault(test, tally.Sums)
 	}
 
-	// The process was killed in every attempt. The student is responsible only if the code has
+	// The process was killed in every attempt. The student is responsible only if the code
 	// exceeded our memory limit, or may have sent the signal itself.
 	exceededMemoryLimit := failure.OutOfResources && failure.Class == runner.Memory &&
 		a.limitsMemory()
@@ -60,16 +60,16 @@ func (a *attempt) checkFairness(tally *runner.Tally) error {
 }
 
 // checkMachineFault returns an error if the first failure of test mentions a fault of the machine,
-// or if the test has run out of wall time while it was waiting for a CPU.
-func (t Settings) checkMachineFault(test string, sums runner.Sums) error {
+// or if the test or its linearizability checker timed out because it got too little CPU time.
+func (s Settings) checkMachineFault(test string, sums runner.Sums) error {
 	if sums.FirstFailure == nil {
 		return nil
 	}
-	if line := machineFaultPattern.FindString(observedText(sums.FirstFailure)); line != "" {
+	if line := machineFaultPattern.FindString(failureMessages(sums.FirstFailure)); line != "" {
 		return fmt.Errorf("the machine failed in %s: %s", test, strings.TrimSpace(line))
 	}
 
-	mostOfLimit := t.CPULimit * 9 / 10
+	mostOfLimit := s.CPULimit * 9 / 10
 	timedOutWithCPULeft := sums.TimedOut && sums.CPU < mostOfLimit
 	checkerLackedCPU := sums.FirstFailure.Undecided() && sums.CPU < sums.Wall/maxSlowdown
 	if timedOutWithCPULeft || checkerLackedCPU {
@@ -79,9 +79,9 @@ func (t Settings) checkMachineFault(test string, sums runner.Sums) error {
 	return nil
 }
 
-// observedText returns what a failed test has observed. It omits the source code that the report
+// failureMessages returns the failure messages of a test. It omits the source code that the report
 // quotes, because code that handles an error such as a full disk may contain its message.
-func observedText(failure *runner.Failure) string {
+func failureMessages(failure *runner.Failure) string {
 	report := failure.StoredReport
 	if report == nil { // Binaries from earlier releases report only text.
 		return failure.Text

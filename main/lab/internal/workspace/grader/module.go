@@ -40,13 +40,15 @@ func (a *attempt) prepareModule(dir string) error {
 	)
 }
 
-// rewriteGoMod returns a go.mod for the module in dir that has no paths of the student's machine.
+// rewriteGoMod returns the content of a new go.mod for the module in dir. It refers to this
+// machine's copy of the library instead of paths on the student's machine.
 func (a *attempt) rewriteGoMod(dir string) ([]byte, error) {
 	library := course.Kit{Path: suites.Module, Dir: a.LibraryDir}
 	replacements, err := library.Replacements(dir, a.copyDir(), a.scratch)
 	if err != nil {
 		return nil, err
 	}
+	// The course's newer labs are in a nested module, which not every installation includes.
 	hasNewerLabs := pathExists(filepath.Join(a.LibraryDir, suites.NestedModuleDir, "go.mod"))
 	requirements := skeleton.Requirements(a.LibraryDir, hasNewerLabs)
 	return fmt.Append(library.PortableGoMod(dir), requirements, replacements), nil

@@ -27,7 +27,8 @@ func (g *Grader) loadGoDirs(ctx context.Context) error {
 }
 
 // originalPath returns the absolute path of the folder or archive that was handed in. A submission
-// that has no path of its own, such as one in a zipped class, is represented by its name.
+// that has no path of its own, such as one inside the zip file of a whole class, is represented by
+// its name.
 func (s *submission) originalPath() string {
 	if s.entry.Transient {
 		return absolutePath(s.entry.Name)
@@ -46,8 +47,9 @@ func (s *submission) feedbackDir() string {
 	return absolutePath(filepath.Join(s.FeedbackRoot, s.entry.FeedbackDir))
 }
 
-// artifactDir returns the directory to which failed tests write traces, replay files and pages.
-// If there is a feedback folder, this directory is temporary, and the files move there later.
+// artifactDir returns the directory to which failed tests write traces, replay files and pages. If
+// there is a feedback folder, this directory is temporary, and the files are later moved to the
+// feedback folder.
 func (s *submission) artifactDir() string {
 	if s.FeedbackRoot == "" {
 		return filepath.Join(s.Traces, s.entry.FeedbackDir)

@@ -9,8 +9,9 @@ import (
 )
 
 // planPart returns a job for each test of part that can run, and a result for each that cannot.
-func (a *attempt) planPart(built *BuildResult, part grade.Part) (jobs []runner.Job,
-	notRun []grade.Test) {
+func (a *attempt) planPart(
+	built *BuildResult, part grade.Part,
+) (jobs []runner.Job, notRun []grade.Test) {
 	for _, scenario := range built.Scenarios {
 		if a.partOfTest(scenario.Name) != part.Name {
 			continue
@@ -20,7 +21,8 @@ func (a *attempt) planPart(built *BuildResult, part grade.Part) (jobs []runner.J
 			continue
 		}
 		if a.repo != nil && !a.repo.YearHasTest(a.lab, scenario.Name) {
-			// This is a course test from a year other than the repository's, but it is required.
+			// The repository's year did not have this test, but the graded year or the teacher
+			// requires it, so count it as a course test.
 			scenario.Course = true
 		}
 		if scenario.Skip != "" {
@@ -43,12 +45,12 @@ func (a *attempt) partOfTest(test string) string {
 	return part.Name
 }
 
-// seedCount returns the number of seeds to run of a scenario in part.
+// seedCount returns the number of seeds to run for a scenario in part.
 func (a *attempt) seedCount(scenario testbin.Scenario, part grade.Part) int {
 	switch {
-	case a.Seeds > 0:
+	case a.Seeds > 0: // The flag -seeds overrides all defaults.
 		return a.Seeds
-	case scenario.Races:
+	case scenario.Races: // A search for data races keeps its own default.
 		return scenario.Seeds
 	case scenario.LongStalls: // Only a few of its seeds expose a given bug.
 		return max(part.Seeds, scenario.Seeds)
@@ -99,13 +101,13 @@ func (a *attempt) unrunnableResult(scenario testbin.Scenario) grade.Test {
 	case missing == powWireFormat:
 		result.SetResult(grade.Unwritten, "not tested for proof of work or against liars: "+
 			"the node lacks the wire format of today's lab new pow")
-	case missing == rsmShutdown:
+	case missing == rsmShutdown: // The test is required, so the result stays Unwritten.
 		return result
 	case scenario.Cause == contract.NoStalls:
 		result.SetResult(grade.Unchecked, "lab can't make the code's goroutines stall")
 	case !testbin.NeedsUnsupportedFeature(scenario):
 		result.Result = grade.Unchecked
-	case scenario.Course: // The course requires the feature.
+	case scenario.Course: // The course requires the feature, so the result stays Unwritten.
 		return result
 	case isRequested:
 		result.SetResult(grade.Unwritten,
@@ -116,7 +118,7 @@ func (a *attempt) unrunnableResult(scenario testbin.Scenario) grade.Test {
 	return result
 }
 
-// An ability is a feature that some scenarios of a lab need. Its name is that in
+// An ability is a feature that some scenarios of a lab need. Its name is the value of
 // [contract.Scenario.Ability].
 type ability struct{ lab, name string }
 

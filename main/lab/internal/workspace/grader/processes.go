@@ -17,8 +17,8 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// A MapReduce that the simulator cannot run is tested with real processes, in real time and
-// without seeds. The results are read from the output of "go test -v".
+// A MapReduce submission that the simulator cannot run is tested with real processes, in real time
+// and without seeds. The results are read from the output of "go test -v".
 
 // runAsProcesses runs the course's MapReduce tests, and records their results in a.tests.
 func (a *attempt) runAsProcesses(ctx context.Context, built *BuildResult) error {
@@ -30,7 +30,7 @@ func (a *attempt) runAsProcesses(ctx context.Context, built *BuildResult) error 
 
 	run := a.runProcessTests(ctx, built)
 	if errors.Is(run.err, testbin.ErrKilledExternally) && ctx.Err() == nil {
-		// Something has killed a process. Give the machine time to recover, and retry once.
+		// A process was killed externally. Wait for the machine to recover, and retry once.
 		if err := killed.Pause(ctx, killed.Attempts-1); err != nil {
 			return err
 		}
@@ -80,13 +80,13 @@ var (
 	outOfMemoryPattern = regexp.MustCompile(`^fatal error: .*(of|allocate) memory`)
 )
 
-// runProcessTests runs the test binary once, within the time limit.
+// runProcessTests runs the test binary once, with a.CPULimit as the limit on its wall time.
 func (a *attempt) runProcessTests(ctx context.Context, built *BuildResult) *processRun {
 	ctx, cancel := context.WithTimeout(ctx, a.CPULimit)
 	defer cancel()
 
-	// The tests mostly wait. They all run at once, so that their own timeouts expire before our
-	// limit even if every test hangs.
+	// The tests are mostly idle. Run them all in parallel, so that their own timeouts expire
+	// before our limit even if every test hangs.
 	binary := built.Binary
 	binary.Flags = []string{"-test.parallel=8"}
 
@@ -108,7 +108,7 @@ func (a *attempt) runProcessTests(ctx context.Context, built *BuildResult) *proc
 
 // parseLine looks for a test's verdict or a fault of the machine in one line of output.
 func (r *processRun) parseLine(line string) {
-	// A signal is no sign of a faulty machine here, because the tests kill workers on purpose.
+	// A signal does not indicate a faulty machine here, because the tests kill workers on purpose.
 	if r.machineFault == "" && !strings.Contains(line, "signal: ") {
 		r.machineFault = machineFaultPattern.FindString(line)
 	}
@@ -162,15 +162,15 @@ func (a *attempt) checkProcessRun(run *processRun) error {
 		return studentErrorf("its tests took longer than %v", a.CPULimit)
 	case mayBeMachineFault(run.err):
 		return fmt.Errorf("the machine failed: %w", run.err)
-	case !slices.ContainsFunc(run.tests, isFailed): // The binary has failed outside of any test.
+	case !slices.ContainsFunc(run.tests, isFailed): // The binary failed outside of any test.
 		return studentErrorf("%v\n%s", run.err, run.output())
 	}
 	return nil
 }
 
 // completeProcessResults returns tests with a result for each of the course's MapReduce tests. A
-// result is missing if the code has ended the test binary early. Tests that the graded year did
-// not have are marked as skipped.
+// result is missing if the student's code made the test binary exit early. Tests that the graded
+// year did not have are marked as skipped.
 func (a *attempt) completeProcessResults(tests []grade.Test) []grade.Test {
 	for _, simulatorName := range grade.ProcessTests() {
 		name := grade.GradedName("mr", simulatorName)

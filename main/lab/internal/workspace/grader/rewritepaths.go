@@ -11,9 +11,9 @@ import (
 	"6.824/main/lab/internal/build/suites"
 )
 
-// Tests run in a temporary copy of a submission, so their output is full of paths that will soon
-// be gone. This file rewrites those paths, either for the teacher's machine or for the student's.
-// In commands, the placeholder DIR stands for the directory of the student's code.
+// Tests run in a temporary copy of a submission, so their output contains paths that no longer
+// exist after grading. This file rewrites those paths, either for the teacher's machine or for the
+// student's. In commands, the placeholder DIR stands for the directory of the student's code.
 
 const separator = string(filepath.Separator)
 
@@ -74,7 +74,7 @@ func (a *attempt) portablePaths() *strings.Replacer {
 	replace(a.LibraryDir+separator, suites.Module+"/")
 	replace("replaced by "+a.LibraryDir, "replaced by lab's own")
 
-	// A build may reach GOROOT through a link in lab's cache.
+	// A build may reach GOROOT through a link in the lab command's cache directory.
 	if cache, err := gotool.CacheDir(); err == nil {
 		replace(cache+separator, "")
 	}

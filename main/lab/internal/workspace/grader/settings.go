@@ -11,7 +11,7 @@ import (
 	"6.824/main/lab/internal/run/testbin"
 )
 
-// Settings holds the settings that can affect a grade.
+// Settings holds the options that can affect a grade.
 type Settings struct {
 	Scheme grade.Scheme
 	Lab    string // lab to grade, or "" for every lab in a submission
@@ -25,52 +25,53 @@ type Settings struct {
 }
 
 // String encodes the settings for the header of a result file, without revealing the secret. A
-// file can be resumed or merged only if this text is equal.
-func (t Settings) String() string {
+// file can be resumed or merged only if its header has the same text.
+func (s Settings) String() string {
 	text := fmt.Sprintf("lab=%s parts=%08x seeds=%d limit=%v memory=%d race=%v",
-		t.Lab, t.Scheme.Checksum(), t.Seeds, t.CPULimit, t.MemoryMB, t.Race)
-	if t.Year != 0 {
-		text += fmt.Sprintf(" year=%d", t.Year)
+		s.Lab, s.Scheme.Checksum(), s.Seeds, s.CPULimit, s.MemoryMB, s.Race)
+	if s.Year != 0 {
+		text += fmt.Sprintf(" year=%d", s.Year)
 	}
-	if t.Lab == "pow" {
-		// Earlier releases did not test against dishonest nodes, but have the same checksum.
+	if s.Lab == "pow" {
+		// Earlier releases did not test the proof-of-work lab against dishonest nodes, yet their
+		// scheme has the same checksum. This marker keeps their results from being reused.
 		text += " liars=true"
 	}
-	if t.Secret != "" {
-		text += fmt.Sprintf(" seed=#%08x", uint32(t.hashSecret("terms")))
+	if s.Secret != "" {
+		text += fmt.Sprintf(" seed=#%08x", uint32(s.hashSecret("terms")))
 	}
 	return text
 }
 
 // Labs returns the labs that are selected for grading.
-func (t Settings) Labs() []string {
+func (s Settings) Labs() []string {
 	return slices.DeleteFunc(grade.Labs(), func(lab string) bool {
-		isOtherLab := t.Lab != "" && lab != t.Lab
-		return isOtherLab || !t.Scheme.IsSelected(lab)
+		isOtherLab := s.Lab != "" && lab != s.Lab
+		return isOtherLab || !s.Scheme.IsSelected(lab)
 	})
 }
 
 // limitsMemory reports whether the memory limit is enforced on this machine.
-func (t Settings) limitsMemory() bool {
+func (s Settings) limitsMemory() bool {
 	const megabyte = 1 << 20
-	return t.MemoryMB > 0 && !t.Race && testbin.LimitsMemory(t.MemoryMB*megabyte)
+	return s.MemoryMB > 0 && !s.Race && testbin.LimitsMemory(s.MemoryMB*megabyte)
 }
 
 // firstSeed returns the first of the consecutive seeds that test runs. With a secret, each test
 // has its own range, because a failure report reveals one seed and thereby its neighbors.
-func (t Settings) firstSeed(lab, test string) int64 {
+func (s Settings) firstSeed(lab, test string) int64 {
 	const (
-		minSecretSeed   = 1_000_000 // Students' own runs never get this far.
+		minSecretSeed   = 1_000_000 // above the seeds that students run themselves
 		secretSeedRange = 2_000_000_000
 	)
-	if t.Secret == "" {
+	if s.Secret == "" {
 		return 1
 	}
-	return minSecretSeed + int64(t.hashSecret("first seed", lab, test)%secretSeedRange)
+	return minSecretSeed + int64(s.hashSecret("first seed", lab, test)%secretSeedRange)
 }
 
 // hashSecret derives a number from the secret. Different purposes yield unrelated numbers.
-func (t Settings) hashSecret(purpose ...string) uint64 {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q", t.Secret, purpose))
+func (s Settings) hashSecret(purpose ...string) uint64 {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q", s.Secret, purpose))
 	return binary.BigEndian.Uint64(sum[:])
 }

@@ -12,19 +12,20 @@ import (
 )
 
 var (
-	// killingCall matches the calls with which code can signal its own process. It includes exit
-	// statuses such as 137, which look like death by a signal.
-	killingCall = regexp.MustCompile(
+	// killCallPattern matches the calls with which code can signal its own process. It includes
+	// exit statuses such as 137, which look like termination by a signal.
+	killCallPattern = regexp.MustCompile(
 		`^((syscall|unix)\.(Kill|Tgkill)\(|os\.FindProcess\(|os\.Exit\(1[234]\d\))`)
 
-	// signalZero matches the end of a call such as syscall.Kill(pid, 0), which sends no signal and
-	// only tests whether the process exists.
-	signalZero = regexp.MustCompile(`, (0|\w+\.Signal\(0\))\)$`)
+	// signalZeroPattern matches the end of a call such as syscall.Kill(pid, 0), which sends no
+	// signal and only tests whether the process exists.
+	signalZeroPattern = regexp.MustCompile(`, (0|\w+\.Signal\(0\))\)$`)
 )
 
-// canKillItself reports whether the lab's package contains a call that can kill its process. If
-// not, death by a signal is never the student's fault: the machine may be short of memory, for
-// example. Files that cannot be read count in the student's favor.
+// canKillItself reports whether the lab's package contains a call that can kill its process.
+// Without such a call, termination by a signal is attributed to the machine, for example to its
+// out-of-memory killer, and not to the student. Unreadable files are assumed to contain no such
+// call.
 func (a *attempt) canKillItself() bool {
 	dir := a.codeDir()
 	if a.repo != nil {
@@ -52,7 +53,7 @@ func sendsSignal(source []byte) bool {
 	for node := range ast.Preorder(file) {
 		if call, ok := node.(*ast.CallExpr); ok {
 			text := types.ExprString(call)
-			if killingCall.MatchString(text) && !signalZero.MatchString(text) {
+			if killCallPattern.MatchString(text) && !signalZeroPattern.MatchString(text) {
 				return true
 			}
 		}

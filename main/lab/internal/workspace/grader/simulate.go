@@ -15,12 +15,12 @@ import (
 // known well enough.
 const maxFailures = 10
 
-// extraSeeds gives more seeds to a test that has passed without ever reaching the situation that
+// extraSeedsPolicy gives more seeds to a test that passed without ever reaching the situation that
 // it is meant to test.
-var extraSeeds = runner.TopUpPolicy{
-	Rounds: 5,
-	Seeds:  10,
-	Needed: func(tally *runner.Tally) bool {
+var extraSeedsPolicy = runner.TopUpPolicy{
+	MaxRounds:     5,
+	SeedsPerRound: 10,
+	NeedsMoreSeeds: func(tally *runner.Tally) bool {
 		isFinished := tally.Done >= tally.Job.Seeds
 		return isFinished && tally.CountedFailures() == 0 && tally.TestedNothing()
 	},
@@ -35,7 +35,7 @@ func (a *attempt) runInSimulator(ctx context.Context, built *BuildResult) error 
 	}
 
 	rounds := a.Scheme.Rounds(a.lab)
-	brokenParts := map[string]bool{} // parts in which nothing works
+	brokenParts := map[string]bool{} // parts with failures and no meaningful pass
 	for _, parts := range rounds {
 		jobs, err := a.planRound(built, parts, brokenParts)
 		if err != nil {
@@ -45,7 +45,7 @@ func (a *attempt) runInSimulator(ctx context.Context, built *BuildResult) error 
 			return err
 		}
 		for _, part := range parts {
-			results := a.correctResults(testResults(ctx, a.talliesOf(part.Name)))
+			results := a.downgradeResults(testResults(ctx, a.talliesOf(part.Name)))
 			a.tests = append(a.tests, results...)
 			if ctx.Err() == nil && nothingWorks(results) {
 				brokenParts[part.Name] = true
@@ -53,7 +53,7 @@ func (a *attempt) runInSimulator(ctx context.Context, built *BuildResult) error 
 		}
 	}
 
-	// Investigating failures takes time and earns no points, so it comes after all tests.
+	// Investigating failures is slow and does not affect the grade, so it comes after all tests.
 	for _, part := range slices.Concat(rounds...) {
 		a.explainFailure(ctx, part.Name)
 	}
@@ -90,16 +90,17 @@ func (a *attempt) planRound(
 		} else {
 			roundJobs = append(roundJobs, jobs...)
 		}
-		a.tests = append(a.tests, a.correctResults(notRun)...)
+		a.tests = append(a.tests, a.downgradeResults(notRun)...)
 	}
 	return roundJobs, nil
 }
 
-// runRound runs jobs and adds their tallies to a.tallies. The end of ctx is not an error.
+// runRound runs jobs and adds their tallies to a.tallies. It runs extra seeds where needed, and
+// returns an error if the machine may have caused a failure. Cancellation of ctx is not an error.
 func (a *attempt) runRound(ctx context.Context, jobs []runner.Job) error {
 	tallies, err := a.runJobs(ctx, jobs)
 	if err == nil {
-		err = extraSeeds.Run(ctx, tallies, a.runnerOptions())
+		err = extraSeedsPolicy.Run(ctx, tallies, a.runnerOptions())
 	}
 	if err != nil && ctx.Err() == nil {
 		return err
@@ -107,17 +108,18 @@ func (a *attempt) runRound(ctx context.Context, jobs []runner.Job) error {
 
 	a.tallies = append(a.tallies, tallies...)
 	for _, tally := range tallies {
-		if err := a.checkFairness(tally); err != nil {
+		if err := a.checkFailureIsGenuine(tally); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// runJobs runs the first seed of every job, and then the others. It returns a tally for each job,
-// even after an error.
+// runJobs runs the first seed of every job, and then the remaining seeds. It returns a tally for
+// each job, even after an error.
 func (a *attempt) runJobs(ctx context.Context, jobs []runner.Job) ([]*runner.Tally, error) {
-	// The jobs remember the result of their first seed, so that it does not run twice.
+	// Store the result of each first seed in its job, so that the seed does not run twice, and
+	// note the parts in which a first seed passed.
 	partHasPass := map[string]bool{}
 	options := a.runnerOptions()
 	options.Record = func(i int, result runner.BatchResult) error {
@@ -142,7 +144,7 @@ func (a *attempt) runJobs(ctx context.Context, jobs []runner.Job) ([]*runner.Tal
 		return tallies, err
 	}
 
-	// In a part where no first seed has passed, further seeds of the failed tests are pointless.
+	// In a part where no first seed passed, further seeds of the failed tests are pointless.
 	for i, job := range jobs {
 		hasFailed := runner.NewTally(job).CountedFailures() > 0
 		if hasFailed && !partHasPass[a.partOfTest(job.Scenario.Name)] {

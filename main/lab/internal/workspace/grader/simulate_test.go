@@ -104,7 +104,7 @@ func TestRunsThatCheckedTooLittle(t *testing.T) {
 
 func TestNothingHappensBecauseNothingWorks(t *testing.T) {
 	settled := func(other grade.Result) grade.Result {
-		return (&attempt{}).correctResults([]grade.Test{{Result: other},
+		return (&attempt{}).downgradeResults([]grade.Test{{Result: other},
 			{Result: grade.Unchecked, Class: contract.Untried}})[1].Result
 	}
 	require.Equal(t, grade.Unchecked, settled(grade.Passed))

@@ -15,16 +15,16 @@ import (
 	"6.824/main/lab/internal/learn/skeleton"
 )
 
-// Students often hand in only the files that they have edited. This file recognizes builds that
-// fail for lack of a lab's starter files, and supplies substitutes where that is possible.
+// Students often hand in only the files that they edited. This file recognizes builds that fail
+// for lack of a lab's starter files, and supplies substitutes where that is possible.
 
 // A substitute provides declarations from a starter file.
 type substitute struct {
 	pkg             string   // name of the package
 	file            string   // name of the starter file
 	names           []string // undefined identifiers that show that the file is missing
-	source          string
-	extendsSkeleton bool // whether source is appended to our own skeleton's file of that name
+	source          string   // Go source of the declarations
+	extendsSkeleton bool     // whether source is appended to our own starter file of that name
 }
 
 var substitutes = []substitute{
@@ -58,7 +58,8 @@ var substitutes = []substitute{
 	},
 }
 
-// persisterMethods are the methods that the course's Persister has in addition to our skeleton's.
+// persisterMethods are the methods that the course's Persister has but the one in our starter code
+// lacks.
 const persisterMethods = `
 func (p *Persister) SaveRaftState(state []byte) {
 	p.mu.Lock()
@@ -91,7 +92,8 @@ type Payment struct {
 const Reward = 50
 func Supply(height int) int64 { return Reward * int64(height) }`
 
-// buildWithStarterFiles builds target, and retries for as long as it can add more substitutes.
+// buildWithStarterFiles builds target. If the build fails on undefined names that have
+// substitutes, it adds those substitutes and builds again.
 func (a *attempt) buildWithStarterFiles(ctx context.Context, target Target) (*BuildResult, error) {
 	for {
 		built, buildErr := a.Host.Build(ctx, target)
@@ -146,8 +148,8 @@ func (a *attempt) addSubstitute(sub substitute, dir string) error {
 // sharedNamePattern matches the names that a lab's client and server share, such as PutArgs.
 var sharedNamePattern = regexp.MustCompile(`^(Err\w*|OK|Config|NShards|\w+Args|\w+Reply)$`)
 
-// checkSharedDeclarations returns a refusal if a build in buildDir has failed because the starter
-// file with the shared RPC types is missing. Students extend that file, so it has no substitute.
+// checkSharedDeclarations returns a refusal if a build in buildDir failed because the starter file
+// with the shared RPC types is missing. Students extend that file, so it has no substitute.
 func (a *attempt) checkSharedDeclarations(buildErr error, buildDir string) error {
 	if a.code.IsModule {
 		return nil
@@ -174,7 +176,7 @@ type undefinedName struct{ dir, name string }
 // undefinedPattern matches "raft.go:12:5: undefined: DPrintf", and captures the file and the name.
 var undefinedPattern = regexp.MustCompile(`(?m)^(\S.*?\.go):\d+(?::\d+)?: undefined: (\w+)`)
 
-// undefinedNames returns the identifiers that a build in buildDir has reported as undefined in the
+// undefinedNames returns the identifiers that a build in buildDir reported as undefined in the
 // student's code. It returns nil if buildErr is not a compile error.
 func (a *attempt) undefinedNames(buildErr error, buildDir string) []undefinedName {
 	compileErr, ok := errors.AsType[*gotool.BuildError](buildErr)

@@ -22,8 +22,9 @@ type submission struct {
 	refusal error        // reason why unpacking was refused, or nil
 }
 
-// unpack copies entry into a new temporary directory, which the caller must remove. A refusal is
-// not returned as an error but stored in the submission, since it belongs in the report.
+// unpack copies entry into a new temporary directory, which the caller must remove. The argument
+// labs lists the labs to look for. A [handin.Refusal], such as for a damaged archive, is stored in
+// the submission instead of being returned, since it belongs in the report.
 func (g *Grader) unpack(
 	ctx context.Context, entry handin.Entry, labs []string,
 ) (*submission, error) {
@@ -51,7 +52,8 @@ func (g *Grader) unpack(
 }
 
 // makeScratchDir creates a directory in parent, and returns its path as child processes report it.
-// That requires resolving symbolic links, since the temporary directory of macOS is behind one.
+// That requires resolving symbolic links, since the path of the temporary directory on macOS
+// contains one.
 func makeScratchDir(parent string) (string, error) {
 	dir, err := os.MkdirTemp(parent, "submission-")
 	if err != nil {

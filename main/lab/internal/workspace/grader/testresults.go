@@ -12,7 +12,8 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// testResults converts the tallies of a run with the context ctx into test results.
+// testResults converts the tallies of a run into test results. The run's context, ctx, determines
+// whether unfinished tests are reported as interrupted or as past the deadline.
 func testResults(ctx context.Context, tallies []*runner.Tally) []grade.Test {
 	stopReason := contract.Say("interrupted")
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
@@ -26,7 +27,7 @@ func testResults(ctx context.Context, tallies []*runner.Tally) []grade.Test {
 }
 
 // testResult returns the verdict on one test, given the tally of its seeds. It reports stopReason
-// if the test has not failed, but has not run all its seeds either.
+// if the test stopped before its last seed without failing.
 func testResult(tally *runner.Tally, stopReason contract.Message) grade.Test {
 	scenario := tally.Job.Scenario
 	test := grade.Test{Name: scenario.Name, Seeds: tally.Done, InCourse: scenario.Course}
@@ -49,7 +50,7 @@ func testResult(tally *runner.Tally, stopReason contract.Message) grade.Test {
 	case tally.Done < tally.Job.Seeds:
 		test.SetResult(grade.Unfinished, "%s", stopReason)
 	default:
-		judgeCoverage(&test, tally)
+		setResultByCoverage(&test, tally)
 	}
 
 	if first := tally.FirstFailure; first != nil {
@@ -60,7 +61,7 @@ func testResult(tally *runner.Tally, stopReason contract.Message) grade.Test {
 	return test
 }
 
-// describeRaceSearch explains why a search for data races has ended without finding one.
+// describeRaceSearch explains why a search for data races ended without finding one.
 func describeRaceSearch(tally *runner.Tally, stopReason contract.Message) contract.Message {
 	if tally.Failed == 0 && tally.Done < tally.Job.Seeds {
 		return stopReason
@@ -71,9 +72,10 @@ func describeRaceSearch(tally *runner.Tally, stopReason contract.Message) contra
 	return contract.Say("no data race was found")
 }
 
-// judgeCoverage sets the result of a test whose seeds have all passed. The test itself passes only
-// if those seeds have checked what they should.
-func judgeCoverage(test *grade.Test, tally *runner.Tally) {
+// setResultByCoverage sets the result of a test whose seeds all passed. The test passes only if
+// the seeds skipped no feature, reached the situation to be tested, and could make the required
+// checks.
+func setResultByCoverage(test *grade.Test, tally *runner.Tally) {
 	if missing := tally.MissingFeatures(); len(missing) > 0 {
 		// If this counted as a pass, a student could gain points by deleting a faulty feature.
 		test.SetResult(grade.Unwritten,
@@ -85,8 +87,8 @@ func judgeCoverage(test *grade.Test, tally *runner.Tally) {
 	if testedNothing {
 		test.Class = contract.Untried
 	}
-	// In a course test, our protocol rules cost no points, so it is fine if they cannot be
-	// checked.
+	// The protocol rules are our additional checks on messages and saved state. They do not affect
+	// the points of a course test, which can therefore pass even if they could not be checked.
 	rulesMatter := testedNothing || !test.InCourse
 	unreadable := describeUnreadable(tally)
 	switch {
@@ -137,10 +139,10 @@ func blockedResults(prerequisite string, jobs []runner.Job, notRun []grade.Test)
 	return tests
 }
 
-// correctResults withdraws the benefit of the doubt from the tests of one part, in place.
-// Untouched starter code earns nothing, even if it happens to pass a test. And if nothing in the
-// part works, the code is to blame for a test that found nothing to check.
-func (a *attempt) correctResults(tests []grade.Test) []grade.Test {
+// downgradeResults marks undeserved results among the tests of one part as [grade.Unwritten], in
+// place. If the code is the unmodified starter code, that applies to every passed or unchecked
+// test. If nothing in the part works, it applies to the tests that found nothing to check.
+func (a *attempt) downgradeResults(tests []grade.Test) []grade.Test {
 	isStarterCode := a.repo != nil && a.repo.CheckStarted(a.lab) != nil
 	for i, test := range tests {
 		mayEarnPoints := test.Result == grade.Passed || test.Result == grade.Unchecked
@@ -153,7 +155,7 @@ func (a *attempt) correctResults(tests []grade.Test) []grade.Test {
 	return tests
 }
 
-// nothingWorks reports whether some test has failed, and none has passed a meaningful seed.
+// nothingWorks reports whether some test failed and none passed a meaningful seed.
 func nothingWorks(tests []grade.Test) bool {
 	anyFailed := false
 	for _, test := range tests {

@@ -24,8 +24,9 @@ const (
 	exitCrashed    = 2 // also used for invalid flags
 )
 
-// A fake that spins must stay on the main thread, as a spinning init function does. SIGQUIT is
-// delivered to that thread, and its stack dump omits goroutines that are running on other threads.
+// With [Plan.Spin], a fake imitates an init function that loops forever, so it must stay on the
+// main thread. SIGQUIT is delivered to that thread, and its stack dump omits goroutines that are
+// running on other threads.
 func init() {
 	if os.Getenv(planVariable) != "" {
 		runtime.LockOSThread()
@@ -59,10 +60,10 @@ func parseFlags(args []string) (options, error) {
 
 // execute carries out the plan, and returns the exit status.
 func (p Plan) execute() int {
-	// This loop must not yield. A signal that arrives inside the scheduler would produce a stack
-	// dump without this function.
-	for turns := 0; p.Spin; {
-		turns++
+	// Loop forever if p.Spin is set. The loop must not yield. A signal that arrives inside the
+	// scheduler would produce a stack dump without this function.
+	for iterations := 0; p.Spin; {
+		iterations++
 	}
 
 	opts, err := parseFlags(os.Args[1:])
@@ -92,7 +93,7 @@ func (p Plan) execute() int {
 	return status
 }
 
-// runScenario reports a result for each seed of scenario, and returns true if all have passed.
+// runScenario reports a result for each seed of scenario, and returns true if all passed.
 func (p Plan) runScenario(scenario testbin.Scenario, opts options) bool {
 	first := opts.firstSeed
 	switch os.Getenv(tier.Variable) {
@@ -160,8 +161,9 @@ func (p Plan) result(scenario testbin.Scenario, seed int64) testbin.Result {
 	return result
 }
 
-// dieIfPlanned kills the process if a [Death] for seed has not yet happened often enough. To count
-// across processes, each death creates a numbered directory in the working directory.
+// dieIfPlanned kills the process if the plan has a [Death] at seed that has occurred fewer than
+// [Death.Times] times. To count across processes, each death creates a numbered directory in the
+// working directory.
 func (p Plan) dieIfPlanned(seed int64) {
 	for _, death := range p.Deaths {
 		if death.Seed != seed {
@@ -169,7 +171,7 @@ func (p Plan) dieIfPlanned(seed int64) {
 		}
 		for n := range death.Times {
 			if err := os.Mkdir(fmt.Sprint("death ", seed, n), 0o755); err != nil {
-				continue // An earlier process has taken this number.
+				continue // An earlier process took this number.
 			}
 			self, _ := os.FindProcess(os.Getpid()) // Finding our own process cannot fail.
 			_ = self.Signal(death.Signal)

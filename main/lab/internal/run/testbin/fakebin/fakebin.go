@@ -30,9 +30,10 @@ type Plan struct {
 	Unmodelled map[string][]int64 // seeds that report behavior which the simulator cannot model
 	Deaths     []Death            // signals that the process sends to itself
 
+	// "go test" runs either the quick or the long tier of seeds; see package tier.
 	LongTierSeed map[string]int64 // seed for the long tier; the quick tier uses seed 1
 	LongTierOnly []string         // tests that run no seed in the quick tier
-	MinElections map[string]int64 // number of elections that a test requires; each seed has one
+	MinElections map[string]int64 // elections that a test requires in total; each seed reports one
 
 	Spin         bool          // whether the process loops forever before it parses its flags
 	NoResults    bool          // whether the process reports no results at all
@@ -82,7 +83,8 @@ func Binary(t *testing.T, plan Plan) testbin.Binary {
 	}
 }
 
-// Link creates a second fake at path, as a symbolic link to fake that follows a different plan.
+// Link creates a second fake that follows a different plan. The new fake is a symbolic link at
+// path to the executable of fake.
 func Link(fake testbin.Binary, path string, plan Plan) error {
 	data, err := json.Marshal(plan)
 	if err != nil {
