@@ -91,26 +91,34 @@ func (o *onsetTracker) observeHistory(e sim.Event) {
 	case trace.KindAppend, trace.KindReplace:
 		o.changeTimes = append(o.changeTimes, e.At)
 	case trace.KindReport:
-		if !reflect.DeepEqual(o.lastReport[e.Node], e.State) {
+		if !o.repeatsReport(e) {
 			o.changeTimes = append(o.changeTimes, e.At)
 		}
 		o.lastReport[e.Node] = e.State
 	}
 }
 
+// repeatsReport reports whether e is a report of the same state that its node reported last.
+func (o *onsetTracker) repeatsReport(e sim.Event) bool {
+	if e.Kind != trace.KindReport || e.State == nil {
+		return false
+	}
+	return reflect.DeepEqual(o.lastReport[e.Node], e.State)
+}
+
 // onsetsOf returns the possible onsets of the failure v, earliest first. It does not rely on the
 // check's kind alone, because a check whose kind is not declared counts as a safety check.
 func (o *onsetTracker) onsetsOf(v *sim.Violation) []onset {
+	if v.Failure.Kind == contract.Setup {
+		return nil // The test is at fault, not the state of a node.
+	}
 	lastChange := o.lastChangeUntil(v.At)
 	brokenByChange := lastChange == v.At && v.Failure.Kind == contract.Safety
-	if brokenByChange {
+	if brokenByChange || v.Check == sim.NoPanic {
 		return []onset{{at: v.At}}
 	}
 	if hangs := o.hangsAt(v.At); len(hangs) > 0 {
 		return hangs
-	}
-	if v.Failure.Kind == contract.Setup {
-		return nil // The test is at fault, not the state of a node.
 	}
 	// The check has found a bad state, which has existed at least since the last change.
 	return []onset{{at: lastChange}}
@@ -144,7 +152,9 @@ func (o *onsetTracker) hangsAt(end time.Duration) []onset {
 		since, isTrying := tryingSince[step.client]
 		switch step.kind {
 		case requestBegan:
-			if !isTrying {
+			// A client that gave up and then paused makes a new request, not a retry.
+			wasIdle := step.at-tryingUntil[step.client] >= minHang
+			if !isTrying || wasIdle {
 				tryingSince[step.client] = step.at
 			}
 			tryingUntil[step.client] = end

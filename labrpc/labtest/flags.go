@@ -78,9 +78,13 @@ var addedFaults fault.Added
 const exitUsage = 2
 
 func init() {
-	flag.Func("lab.inject", "add these `faults` to each scenario; help lists them", parseInjectFlag)
+	flag.Func("lab.inject", "add these `faults` to each scenario; help lists them",
+		parseInjectFlag)
 	flag.Func("lab.quote", "let a report quote what a node ran at this `moment`, given as JSON",
-		func(moment string) error { return json.Unmarshal([]byte(moment), &quote.Asked) })
+		func(moment string) error {
+			return json.Unmarshal([]byte(moment),
+				&quote.RequestedMoment)
+		})
 	flag.Func("lab.unwritten", "do without this `part` of the lab, which is not written yet",
 		parseUnwrittenFlag)
 }

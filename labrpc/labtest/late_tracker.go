@@ -25,7 +25,7 @@ type lateTracker struct {
 	progress     onsetTracker    // finds the time at which the run began to go wrong
 }
 
-// longTransit is a transit time that is abnormal on any simulated network.
+// longTransit is a transit time that is abnormal unless the network reorders on purpose.
 const longTransit = 100 * time.Millisecond
 
 // A route is one direction between two nodes.
@@ -61,7 +61,7 @@ func (l *lateTracker) watch(w *sim.World) {
 	l.replyTimes = map[string][]time.Duration{}
 	w.OnMessage(func(e *labrpc.Event) { l.observeNetwork(e, w.Now()) })
 	w.OnEvent(l.observeHistory)
-	l.progress.watch(w)
+	l.progress.watch(w) // second, so that observeHistory can compare a report with the previous one
 }
 
 // observeNetwork records that a message is sent or arrives.
@@ -134,7 +134,7 @@ func (l *lateTracker) observeHistory(e sim.Event) {
 				message.seq = e.Seq
 			}
 		case trace.KindAppend, trace.KindReplace, trace.KindReport:
-			if machineOf(e) == message.receiver {
+			if machineOf(e) == message.receiver && !l.progress.repeatsReport(e) {
 				message.changedReceiver = true
 			}
 		}

@@ -42,8 +42,8 @@ func freezeViolation(res *result) *sim.Violation {
 	return v
 }
 
-// firstViolation returns the first violation of the run that ended with v. That is v itself, unless
-// the run continued after an earlier violation. It returns nil if v is nil.
+// firstViolation returns the first violation of the run that ended with v. That is v itself,
+// unless the run continued after an earlier violation. It returns nil if v is nil.
 func firstViolation(v *sim.Violation) *sim.Violation {
 	if v != nil && v.Earlier != nil {
 		return v.Earlier
@@ -64,6 +64,12 @@ func copyTracedDetails(v, traced *sim.Violation) {
 	}
 	if !traced.Failure.Locks.IsZero() {
 		v.Failure.Locks = traced.Failure.Locks
+	}
+	if traced.Failure.Finding != v.Failure.Finding {
+		// The executed lines have ruled out a suspect that the first description names.
+		v.Text = traced.Text
+		v.Failure.What = traced.Failure.What
+		v.Failure.Finding = traced.Failure.Finding
 	}
 	if traced.Failure.Code != nil {
 		v.Failure.Code = traced.Failure.Code

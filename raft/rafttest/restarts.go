@@ -299,7 +299,7 @@ const answerToVote = 100 * time.Millisecond
 // leaderReturns makes a follower drop entries that it has acknowledged to a leader, and then
 // elects that leader again. Half of the acknowledgements arrive only then.
 func leaderReturns(c *Cluster) {
-	c.AtLeast(countReturned, 1)
+	c.AtLeast(countReturned, 1) // a correct Raft may elect another server in one of the rounds
 	for range 2 {
 		c.One(c.command(), c.N, true)
 		first := c.Leader()

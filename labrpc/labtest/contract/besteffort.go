@@ -4,8 +4,8 @@ package contract
 // messages or stored data of a user's code, and is skipped when it can't. The lab command warns
 // about a check that was always skipped.
 type BestEffort struct {
-	Checked string // counts the times that the check was made
-	Skipped string // counts the times that the check lacked the information that it needs
+	Checked string // is raised in a run in which the check was made
+	Skipped string // is raised in a run in which the check lacked information
 }
 
 // The best-effort checks of the sharded key/value stores: each shard has one owner, and former

@@ -27,7 +27,7 @@ type Scenario struct {
 	Races bool `json:"races,omitempty"`
 	// LongStalls is true if the scenario pauses goroutines for a long time between their critical
 	// sections. It exposes a bug in only some of its seeds, so it needs many.
-	LongStalls bool `json:"longStalls,omitempty"`
+	LongStalls bool `json:"long_stalls,omitempty"`
 }
 
 // Unrepeatable is the note that accompanies a failure of a scenario with [Scenario.Races].

@@ -453,3 +453,11 @@ func TestAttachedOutlivesCrashes(t *testing.T) {
 	dead.Attach(&attachment{})
 	require.Same(t, a, v.Attached(), "the other is of a dead process")
 }
+
+func TestRenamingAFileToItsOwnNameKeepsIt(t *testing.T) {
+	d, _ := testDisk(1)
+	v := d.Open()
+	require.NoError(t, v.Append("a", []byte("data")))
+	require.NoError(t, v.Rename("a", "a", nil))
+	require.Equal(t, "data", contents(v, "a"))
+}

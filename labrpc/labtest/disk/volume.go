@@ -18,8 +18,8 @@ type Volume struct {
 	consecutiveFailures atomic.Int64 // number of failed writes since the last successful write
 }
 
-// Append appends a copy of b to the named file, creating the file if necessary. The data is durable
-// only after [Volume.Sync]. The cost is O(len(b)), regardless of the size of the file.
+// Append appends a copy of b to the named file, creating the file if necessary. The data is
+// durable only after [Volume.Sync]. The cost is O(len(b)), regardless of the size of the file.
 func (v *Volume) Append(name string, b []byte) error {
 	w := Write{Op: opAppend, File: name, Bytes: len(b), Sum: updateHash(initialHash, b)}
 	return v.write(w, 0, func(*Write) {
@@ -62,8 +62,8 @@ func (v *Volume) Sync() error {
 }
 
 // Replace atomically sets each named file to a copy of the given contents. Nil contents remove the
-// file. After a crash, either all the files are replaced or none. The new contents are durable when
-// Replace returns. Unsynced appends to other files stay unsynced.
+// file. After a crash, either all the files are replaced or none. The new contents are durable
+// when Replace returns. Unsynced appends to other files stay unsynced.
 func (v *Volume) Replace(files map[string][]byte) error {
 	w, apply := v.prepareReplace(files)
 	return v.write(w, w.Bytes, apply)
@@ -79,8 +79,8 @@ func (v *Volume) Rename(from, to string, files map[string][]byte) error {
 		replace(w)
 		if f := d.files[from]; f != nil {
 			f.sync(f.size)
-			d.files[to] = f
 			delete(d.files, from)
+			d.files[to] = f
 		}
 	})
 }

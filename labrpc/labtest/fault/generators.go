@@ -11,7 +11,7 @@ type Generator struct {
 	Name string
 	Doc  string // a one-line description of the failure
 	// Draw returns a schedule for the given machines, using r as its only source of randomness.
-	// Every fault ends within span, and a majority of the machines always stays up.
+	// Every fault ends within span, and a majority stays up if there are at least three machines.
 	Draw func(r *rand.Rand, nodes []string, span time.Duration) Schedule
 }
 

@@ -12,7 +12,8 @@ import (
 const minKeptShare = 0.2
 
 // Swarm returns a random mix of faults from the named generators, or from all default [Generators]
-// if none is named. It panics on an unknown name. A majority of the machines always stays up.
+// if none is named. It panics on an unknown name. A majority stays up if there are at least three
+// machines.
 //
 // Each call disables about half of the generators, and drops a random share of the others' faults.
 // This is swarm testing (Groce et al., ISSTA 2012): a constant mix of everything would hide the

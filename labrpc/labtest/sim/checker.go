@@ -133,7 +133,7 @@ func (w *World) describeStuckBoots() contract.Message {
 	const maxBootTime = 10 * time.Second
 	for p, began := range w.cluster.booting.Range {
 		if p.(*Process).Alive() && w.Now()-began.(time.Duration) >= maxBootTime {
-			return w.bubble.Starting("sim.(*Machine).start")
+			return w.bubble.DescribeStarting("sim.(*Machine).start")
 		}
 	}
 	return contract.Message{}

@@ -49,7 +49,7 @@ func (w *World) ExecutedLines(machine string) (lines []Passed) {
 // isWorthQuoting reports whether a step is a source line of a live process that can explain a
 // failure. Assignments to local variables, and most entries and exits of functions, can't.
 func isWorthQuoting(step stalls.Step) bool {
-	if step.Note == nil || step.Dead {
+	if step.Note == nil || step.AfterCrash {
 		return false
 	}
 	switch step.Kind {

@@ -77,7 +77,8 @@ func panicBreach(where contract.Message, value any, stack []byte) (Check, Breach
 		return CheckUsesWorld, Breach{Course: true, What: advice}
 	}
 	b := Breach{Course: true,
-		What: contract.Say("%s panicked: %v\n%s", where, value, bubble.Panicked(string(stack)))}
+		What: contract.Say("%s panicked: %v\n%s", where, value,
+			bubble.TrimPanicStack(string(stack)))}
 	if owner := stalls.Current(); owner != nil && owner.Process != nil {
 		b.Server = owner.Name
 	}

@@ -67,7 +67,7 @@ func (w *World) DeclareRoutine(isRoutine func(request, reply *labrpc.Event) bool
 func (w *World) DeclareShards(shardOf func(key string) int) (assign func(num int, groups []int)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.quoter.shards = quote.Shards{Of: shardOf, Configs: map[int][]int{}}
+	w.quoter.shards = quote.Shards{ShardOfKey: shardOf, Configs: map[int][]int{}}
 	return func(num int, groups []int) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
@@ -110,30 +110,30 @@ func (w *World) addQuotes(v *Violation, check Check, m stalls.Mark, b Breach) {
 
 	steps, task := w.sched.director.Steps(m)
 	failure := quote.Failure{
-		Kind:      v.Failure.Kind,
-		What:      v.Failure.What,
-		At:        v.At,
-		Task:      task,
-		Panic:     panicked,
-		Act:       quote.Act(w.quoter.actOf(check)),
-		Known:     b.Quotes,
-		Server:    b.Server,
-		Method:    b.Method,
-		Sent:      b.Sent,
-		Since:     b.Since,
-		Until:     b.Until,
-		Item:      b.Item,
-		Routine:   w.quoter.routine,
-		OnlyWaits: w.quoter.onlyWaits,
-		Shards:    w.quoter.shards,
-		Backlogs:  w.quoter.backlogs,
+		Kind:        v.Failure.Kind,
+		Description: v.Failure.What,
+		At:          v.At,
+		Task:        task,
+		IsPanic:     panicked,
+		Act:         quote.Act(w.quoter.actOf(check)),
+		KnownQuotes: b.Quotes,
+		Server:      b.Server,
+		Method:      b.Method,
+		SentRequest: b.Sent,
+		Since:       b.Since,
+		Until:       b.Until,
+		Item:        b.Item,
+		Routine:     w.quoter.routine,
+		OnlyWaits:   w.quoter.onlyWaits,
+		Shards:      w.quoter.shards,
+		Backlogs:    w.quoter.backlogs,
 	}
 	failure.Func = cmp.Or(b.Func, failure.Func)
 	if b.Fields != nil {
 		failure.Fields = b.Fields
 	}
 	if len(v.Blamed) > 0 && v.Blamed[0].Answered {
-		failure.Blamed = v.Blamed[0].Return.At
+		failure.BlamedReturnAt = v.Blamed[0].Return.At
 	}
 	for _, e := range v.Last {
 		if e.Kind == trace.KindReport && e.At == v.At {
@@ -160,7 +160,7 @@ func (w *World) addLocksAndStalls(v *Violation) {
 	}
 	failure := &v.Failure
 	isRelevant := func(node string) bool {
-		return failure.Kind != contract.Liveness || quote.Reaches(failure.Code, node)
+		return failure.Kind != contract.Liveness || quote.LocksMatterOn(failure.Code, node)
 	}
 	if stuck := director.ExplainLockWait(v.At, isRelevant); v.Check != NoDeadlock &&
 		!stuck.IsZero() {

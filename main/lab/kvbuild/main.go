@@ -73,7 +73,7 @@ func build(ctx context.Context, repo *course.Repo, libraryRoot, executable strin
 	// additions. If no choice compiles, report the first error.
 	var firstErr error
 	for _, tester := range repo.StoreTesters() {
-		library := course.Kit{Path: suites.Module, Dir: libraryRoot, Tester: tester}
+		library := course.Kit{ModulePath: suites.Module, Dir: libraryRoot, Tester: tester}
 		overlay, err := repo.WriteServer(buildDir, library)
 		if err != nil {
 			return err

@@ -134,10 +134,10 @@ func importPassages(file string) error {
 		return err
 	}
 
-	before := document.File()
+	before := document.TranslationFile()
 	importErr := document.Import(string(worksheet))
 	var saveErr error
-	if after := document.File(); after != before {
+	if after := document.TranslationFile(); after != before {
 		saveErr = atomicfile.Save(translation.ChineseName(file), []byte(after))
 	}
 	return errors.Join(importErr, saveErr, document.Check())
@@ -223,5 +223,5 @@ func copyCodeBlocks(file string) error {
 	if err := document.Check(); err != nil {
 		return err
 	}
-	return atomicfile.Save(translation.ChineseName(file), []byte(document.File()))
+	return atomicfile.Save(translation.ChineseName(file), []byte(document.TranslationFile()))
 }

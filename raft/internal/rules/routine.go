@@ -2,6 +2,7 @@ package rules
 
 import (
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rafttest/names"
 )
@@ -22,6 +23,8 @@ func isRoutine(request, reply *labrpc.Event) bool {
 	switch r.kind {
 	case names.VoteRPC, names.SnapshotRPC:
 		return false
+	case names.UnknownRPC:
+		return !fault.IsClient(request.From) // a clerk may call a service such as RaftKV
 	case names.AppendRPC:
 		return !r.hasEntries() && readReply(r.kind, reply.Body()).answer != answerNo
 	}

@@ -10,7 +10,7 @@ import (
 
 // storageKnowledge is what the monitor has learned during the run about how the implementation
 // stores its state. All servers run the same code, so the flags are per cluster. Each flag begins
-// false, is never cleared, and enables more checks.
+// false, and is never cleared.
 type storageKnowledge struct {
 	// sawSave is set once a server saves any state. From then on, a server must write to its disk
 	// before it grants a vote or acknowledges a new entry.
@@ -34,7 +34,7 @@ type diskState struct {
 
 	snapshotIndex        int  // the service's index of the saved snapshot; 0 if there is none
 	highestSnapshotIndex int  // the highest snapshotIndex so far
-	snapshotIsUnknown    bool // the snapshot is not the service's, or a write has failed
+	snapshotIsUnknown    bool // the monitor could not read the latest snapshot
 }
 
 // largeStateBytes is the size above which a state that only grows is not decoded. Decoding would
@@ -44,8 +44,8 @@ const largeStateBytes = 1024
 // largeStateGrew reports whether the state is large, and its latest change has made it larger.
 func (d *diskState) largeStateGrew() bool { return d.stateGrew && len(d.state) > largeStateBytes }
 
-// Storage wraps a storage of package rafttest, so that the monitor sees what a process writes. Call
-// it once for each process, as the process starts.
+// Storage wraps a storage of package rafttest, so that the monitor sees what a process writes.
+// Call it once for each process, as the process starts.
 func (m *Monitor) Storage(p *sim.Process, storage raft.Storage) raft.Storage {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -83,8 +83,9 @@ func (ms monitoredStorage) Replace(state, snapshot []byte) error {
 	})
 }
 
-// observeWrite calls write, and tells the monitor what the disk holds afterwards. A nil state means
-// that the contents are unknown. A nil snapshot means that the write keeps the saved snapshot.
+// observeWrite calls write, and tells the monitor what the disk holds afterwards. A nil state
+// means that the contents are unknown. A nil snapshot means that the write keeps the saved
+// snapshot.
 func (ms monitoredStorage) observeWrite(state, snapshot []byte, write func() error) error {
 	m := ms.monitor
 	m.world.Count(contract.Persistence.Seen())

@@ -7,8 +7,8 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// This file lists and describes the members of a bubble: the goroutines that run in it. An actor is
-// a named activity of a scenario, such as a client. Its goroutines carry its name as a label.
+// This file lists and describes the members of a bubble: the goroutines that run in it. An actor
+// is a named activity of a scenario, such as a client. Its goroutines carry its name as a label.
 
 // Initializer is the name of the actor that initializes packages. Its goroutines may run forever.
 const Initializer = "package initialization"
@@ -67,14 +67,16 @@ func (b *Bubble) leakedStacks() string {
 	return stacks.String()
 }
 
-// Actors describes the current position of each actor in the code under test, one per line.
-func (b *Bubble) Actors() contract.Message {
+// DescribeActors describes the current position of each actor in the code under test, one per
+// line.
+func (b *Bubble) DescribeActors() contract.Message {
 	return b.describeMembers("\n%s is in %s", func(g goroutine) bool { return g.actor != "" })
 }
 
-// Starting describes the position of each process that is still starting, one per line. It finds
-// these by looking for startFunc, the name of the function that starts a process, in the stacks.
-func (b *Bubble) Starting(startFunc string) contract.Message {
+// DescribeStarting describes the position of each process that is still starting, one per line. It
+// finds these by looking for startFunc, the name of the function that starts a process, in the
+// stacks.
+func (b *Bubble) DescribeStarting(startFunc string) contract.Message {
 	return b.describeMembers("\n%s is still starting, in %s",
 		func(g goroutine) bool { return g.hasCallTo(startFunc) })
 }

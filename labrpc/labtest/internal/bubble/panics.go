@@ -6,10 +6,10 @@ import (
 	"strings"
 )
 
-// Panicked trims a stack trace that was taken while recovering from a panic. It removes the calls
-// that handle the panic, and the calls by which the test harness entered the code under test. If
-// the trace shows no panic in the code under test, it is returned unchanged.
-func Panicked(stack string) string {
+// TrimPanicStack trims a stack trace that was taken while recovering from a panic. It removes the
+// calls that handle the panic, and the calls by which the test harness entered the code under
+// test. If the trace shows no panic in the code under test, it is returned unchanged.
+func TrimPanicStack(stack string) string {
 	lines, _ := framesOfPanic(stack)
 	if lines == nil {
 		return stack
@@ -53,9 +53,9 @@ func framesOfPanic(stack string) ([]string, []frame) {
 // suiteFunc matches the functions of this module's test suites, such as "6.824/kvraft/kvtest.Run".
 var suiteFunc = regexp.MustCompile(`^6\.(824|5840)/[\w/]*[a-z]test\.`)
 
-// endOfUserCalls returns the index of the first frame after start that belongs to the caller of the
-// code under test: the harness or a test suite. If the frame at start is itself in a suite, the
-// suite counts as code under test.
+// endOfUserCalls returns the index of the first frame after start that belongs to the caller of
+// the code under test: the harness or a test suite. If the frame at start is itself in a suite,
+// the suite counts as code under test.
 func endOfUserCalls(frames []frame, start int) int {
 	startsInSuite := suiteFunc.MatchString(frames[start].function)
 	isCaller := func(f frame) bool {

@@ -28,12 +28,12 @@ func TestPanickedShowsTheCodeUnderTest(t *testing.T) {
 		"sort.Slice(0x1)\n\t/go/sort.go:3 +0x5e\nlab.code/lock.F()\n\t/lab/lock.go:80 +0x5e"
 	const called = "\n6.824/labrpc/labtest/sim.(*World).Go.func1()\n\t/kit/actor.go:38 +0xd6\n" +
 		"created by 6.824/labrpc/labtest/sim.(*World).act in goroutine 5\n\t/kit/actor.go:1 +0xa5"
-	require.Equal(t, code, Panicked(caught+code+called))
-	require.Equal(t, code, Panicked(caught+code))
+	require.Equal(t, code, TrimPanicStack(caught+code+called))
+	require.Equal(t, code, TrimPanicStack(caught+code))
 	const suite = "6.824/kvraft/kvtest.(*clerk).Get(0x1)\n\t/kit/client.go:145 +0x5e"
-	require.Equal(t, code, Panicked(caught+code+"\n"+suite+called))
-	require.Equal(t, suite, Panicked(caught+suite+called))
+	require.Equal(t, code, TrimPanicStack(caught+code+"\n"+suite+called))
+	require.Equal(t, suite, TrimPanicStack(caught+suite+called))
 	for _, other := range []string{"", "no traceback", caught, caught + called[1:]} {
-		require.Equal(t, other, Panicked(other))
+		require.Equal(t, other, TrimPanicStack(other))
 	}
 }

@@ -182,7 +182,7 @@ func (c rpc) reply(m message) {
 // explain applies the rules to some steps of the run, for a failure at the run's end.
 func (r *run) explain(steps []stalls.Step, f Failure) (q *quoter, ruleNames []string) {
 	f.At = r.now
-	q = &quoter{journal: newJournal(steps), Failure: f, quotes: slices.Clone(f.Known)}
+	q = &quoter{journal: newJournal(steps), Failure: f, quotes: slices.Clone(f.KnownQuotes)}
 	q.bodies = r.bodies
 	return q, q.applyRules()
 }

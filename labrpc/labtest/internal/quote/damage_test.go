@@ -12,9 +12,9 @@ import (
 
 var damageRounds = flag.Int("damage", 300, "how many damaged copies of each journal to explain")
 
-// explainDamaged explains every prefix and suffix of the run's journal, and randomly damaged copies
-// of it, also for other failures than f. Nothing recovers from a panic in a rule, so the rules must
-// cope with any journal.
+// explainDamaged explains every prefix and suffix of the run's journal, and randomly damaged
+// copies of it, also for other failures than f. Nothing recovers from a panic in a rule, so the
+// rules must cope with any journal.
 func (r *run) explainDamaged(f Failure) {
 	for i := range r.steps {
 		r.explain(r.steps[:i], f)
@@ -46,7 +46,7 @@ func damage(steps []stalls.Step, random *rand.Rand) []stalls.Step {
 		case choice == 4:
 			a.Task, a.Owner = b.Task, b.Owner
 		case choice == 5:
-			a.Dead = !a.Dead
+			a.AfterCrash = !a.AfterCrash
 		default:
 			a.InBoot = !a.InBoot
 		}
@@ -68,14 +68,14 @@ func randomFailure(steps []stalls.Step, random *rand.Rand) Failure {
 		f.Item = regexp.MustCompile(".")
 	}
 	if sometimes() {
-		f.Shards.Of = func(string) int { return 0 }
+		f.Shards.ShardOfKey = func(string) int { return 0 }
 	}
 	if sometimes() {
-		f.Blamed = s.At
+		f.BlamedReturnAt = s.At
 	}
 	switch {
 	case s.Message != nil && sometimes():
-		f.Sent = s.Message
+		f.SentRequest = s.Message
 	case s.Message != nil:
 		f.Server, f.Method = s.Message.To, s.Message.Method
 	case sometimes():

@@ -77,7 +77,7 @@ func (j *journal) addToTables(s step) {
 		j.next[previous.index] = int32(s.index)
 	}
 	j.finalStepOf[s.Task] = s
-	if s.Dead {
+	if s.AfterCrash {
 		return
 	}
 	if j.executions[s.Note] == nil {
@@ -115,7 +115,7 @@ func (j *journal) indexRangeAt(at time.Duration) (from, to int) {
 func (j *journal) between(from, to int) iter.Seq[step] {
 	return func(yield func(step) bool) {
 		for i := to - 1; i >= from; i-- {
-			if s := j.at(i); s.exists() && !s.Dead && !yield(s) {
+			if s := j.at(i); s.exists() && !s.AfterCrash && !yield(s) {
 				return
 			}
 		}
@@ -142,7 +142,8 @@ func (j *journal) prev(s step) step {
 	return step{}
 }
 
-// backFrom yields s, and then the earlier steps of its goroutine and of that goroutine's ancestors.
+// backFrom yields s, and then the earlier steps of its goroutine and of that goroutine's
+// ancestors.
 func (j *journal) backFrom(s step) iter.Seq[step] {
 	const maxSteps = 20_000 // bounds the cost of one search
 	return func(yield func(step) bool) {

@@ -10,8 +10,8 @@ import (
 // This file merges a failure's quotes with the quote about a long wait for a lock, which comes
 // from [stalls.Director.ExplainLockWait].
 
-// WithLocks returns quotes with the quote about locks added, and without the quotes that repeat one
-// of its lines. The quote about locks comes first for a liveness failure, and otherwise last.
+// WithLocks returns quotes with the quote about locks added, and without the quotes that repeat
+// one of its lines. The quote about locks comes first for a liveness failure, and otherwise last.
 func WithLocks(quotes []contract.Quote, locks contract.Quote,
 	kind contract.Kind) []contract.Quote {
 	isRepeated := func(l contract.SourceLine) bool {
@@ -26,10 +26,10 @@ func WithLocks(quotes []contract.Quote, locks contract.Quote,
 	return append(quotes, locks)
 }
 
-// Reaches reports whether a node's locks can matter to the liveness failure that quotes explain.
-// If the quotes begin with a preface that says who waits for whom, only the replica groups that it
-// names matter. Otherwise every node does.
-func Reaches(quotes []contract.Quote, node string) bool {
+// LocksMatterOn reports whether a node's locks can matter to the liveness failure that quotes
+// explain. If the quotes begin with a preface that says who waits for whom, only the replica
+// groups that it names matter. Otherwise every node does.
+func LocksMatterOn(quotes []contract.Quote, node string) bool {
 	hasPreface := len(quotes) > 0 && quotes[0].Lines == nil
 	if !hasPreface || groupOf(node) == noGroup {
 		return true

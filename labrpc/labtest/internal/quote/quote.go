@@ -20,23 +20,23 @@ import (
 
 // A Failure describes a failed check. Only the first three fields are required.
 type Failure struct {
-	Kind contract.Kind
-	What contract.Message // what the check observed
-	At   time.Duration    // the virtual time of the failure
+	Kind        contract.Kind
+	Description contract.Message // what the check observed
+	At          time.Duration    // the virtual time of the failure
 	Act
 
-	Task     int32         // the number of the goroutine that ran the check
-	Blamed   time.Duration // the return time of the client operation that is wrong
-	Reporter string        // the machine that reported its state at the time At
-	Panic    bool          // whether the failure is a panic
+	Task           int32         // the number of the goroutine that ran the check
+	BlamedReturnAt time.Duration // the return time of the client operation that is wrong
+	Reporter       string        // the machine that reported its state at the time At
+	IsPanic        bool          // whether the failure is a panic
 	// OnlyWaits restricts the quotes to goroutines that are blocked.
 	OnlyWaits bool
-	// Known holds quotes that the caller already has. Their lines are not repeated.
-	Known []contract.Quote
+	// KnownQuotes holds quotes that the caller already has. Their lines are not repeated.
+	KnownQuotes []contract.Quote
 
 	Server       string         // the machine that violated the check
 	Method       string         // the RPC that Server was handling
-	Sent         *labrpc.Event  // the request that violated the check
+	SentRequest  *labrpc.Event  // the request that violated the check
 	Since, Until time.Duration  // the period in which the offending write to Fields happened
 	Item         *regexp.Regexp // matches the source lines that should have prevented that write
 
@@ -60,7 +60,8 @@ type rule struct {
 	name    string
 	applies func(*quoter) bool
 	quote   func(*quoter) // appends what it finds, if anything, to quoter.quotes
-	// isFinal means that if the rule applies, no later rule replaces it, even if it quotes nothing.
+	// isFinal means that if the rule applies, no later rule replaces it, even if it quotes
+	// nothing.
 	isFinal bool
 	// isSupplement means that the rule also runs after another rule has explained the failure.
 	isSupplement bool
@@ -98,7 +99,7 @@ type quoter struct {
 // Lines returns the quotes for a failure. steps is the run's journal up to the failure. Each quote
 // begins with its most important line, and continues backwards in time.
 func Lines(steps []stalls.Step, f Failure) []contract.Quote {
-	q := &quoter{journal: newJournal(steps), Failure: f, quotes: slices.Clone(f.Known)}
+	q := &quoter{journal: newJournal(steps), Failure: f, quotes: slices.Clone(f.KnownQuotes)}
 	q.applyRules()
 	return q.quotes
 }

@@ -84,9 +84,9 @@ func (q *quoter) quoteMissingAnswer() {
 func (q *quoter) findAnswer() answer {
 	a := answer{call: q.callReturningAt(q.At)}
 	at := q.At
-	if blamed := q.callReturningAt(q.Blamed); blamed != nil && blamed != a.call {
+	if blamed := q.callReturningAt(q.BlamedReturnAt); blamed != nil && blamed != a.call {
 		a = answer{call: blamed, isEarlierWrite: true}
-		at = q.Blamed
+		at = q.BlamedReturnAt
 	}
 	last := first(q.between(q.indexRangeAt(at)), func(s step) bool {
 		isByCaller := a.call != nil && s.Owner == a.call.caller.Owner
@@ -149,7 +149,8 @@ func (q *quoter) storingRequest(read *call) *call {
 		return nil
 	}
 	return lastCall(q.calls, func(c *call) bool {
-		if c.deliveredIndex > read.repliedIndex || !sameGroup(c.To, read.To) || c.isBetweenPeers() {
+		if c.deliveredIndex > read.repliedIndex || !sameGroup(c.To, read.To) ||
+			c.isBetweenPeers() {
 			return false
 		}
 		storesValue := q.keyOf(c) == q.keyOf(read) && q.requestValue(c) == q.replyValue(read)

@@ -21,7 +21,7 @@ import (
 // The rule adds to another rule's quotes, and only if those show a later restart of that server.
 var crashRule = rule{
 	name:         "crash",
-	applies:      func(q *quoter) bool { return Asked == nil && len(q.quotedSteps) > 0 },
+	applies:      func(q *quoter) bool { return RequestedMoment == nil && len(q.quotedSteps) > 0 },
 	quote:        (*quoter).quoteTornSave,
 	isSupplement: true,
 }
@@ -77,8 +77,8 @@ func (j *journal) otherHalfOfSave(crash step) step {
 	return step{}
 }
 
-// areSeparateWrites reports whether two statements may each save a part of the state. One line that
-// runs twice saves a complete state each time, and a Sync only finishes the write before it.
+// areSeparateWrites reports whether two statements may each save a part of the state. One line
+// that runs twice saves a complete state each time, and a Sync only finishes the write before it.
 func areSeparateWrites(a, b step) bool {
 	return !a.sameLine(b) && !a.calls("Sync") && !b.calls("Sync")
 }
@@ -86,7 +86,7 @@ func areSeparateWrites(a, b step) bool {
 // writesDisk reports whether s wrote to the disk. A crashed process cannot, so its step counts if
 // the same line wrote to the disk at another time, or calls a method such as SaveSnapshot.
 func (j *journal) writesDisk(s step) bool {
-	if !s.Dead {
+	if !s.AfterCrash {
 		return s.WritesDisk
 	}
 	next := first(j.after(s), step.exists)
@@ -96,8 +96,8 @@ func (j *journal) writesDisk(s step) bool {
 		func(i int) bool { return j.steps[i].WritesDisk })
 }
 
-// savingStatement returns the statement that made the disk write after s. In Save(rf.encode()), the
-// last step before the write is the return from encode.
+// savingStatement returns the statement that made the disk write after s. In Save(rf.encode()),
+// the last step before the write is the return from encode.
 func (j *journal) savingStatement(s step) step {
 	if site := j.callSite(j.entryOf(s)); s.isReturn() && site.exists() {
 		return site

@@ -99,7 +99,7 @@ func (q *quoter) lastFieldWrite(f finding, names *regexp.Regexp,
 	isPrimary bool) (step, stalls.Var) {
 	return q.lastTargetingName(names, func(s step) bool {
 		isOnOtherNode := f.exists() && s.node() != f.node()
-		isAfterRequest := q.Sent != nil && f.exists() && s.index >= f.end.index
+		isAfterRequest := q.SentRequest != nil && f.exists() && s.index >= f.end.index
 		if !q.isOnServer(s) || isOnOtherNode || isAfterRequest {
 			return false
 		}
@@ -116,7 +116,7 @@ func (q *quoter) focusOnField(f *finding, write *dep, names *regexp.Regexp) {
 		return s.is(stalls.Local) && s.target().Part != "" && names.MatchString(s.What)
 	})
 	switch {
-	case q.Sent != nil && setsArgument.exists():
+	case q.SentRequest != nil && setsArgument.exists():
 		f.pin(f.step, 0)
 		f.step = setsArgument
 		if write.index > setsArgument.index {
@@ -150,8 +150,8 @@ func (j *journal) depsAcrossRestart(write dep, field stalls.Var) []dep {
 			contract.Say("the last save before the restart")))
 }
 
-// skippedWrites returns the last conditions, in up to two functions, that controlled a write to the
-// check's primary field.
+// skippedWrites returns the last conditions, in up to two functions, that controlled a write to
+// the check's primary field.
 func (q *quoter) skippedWrites() []finding {
 	if len(q.Fields) == 0 {
 		return nil

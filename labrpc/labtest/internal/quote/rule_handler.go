@@ -3,8 +3,8 @@ package quote
 import "6.824/labrpc/labtest/fault"
 
 // handlerRule explains a check that names the server and the RPC whose handling was wrong. It
-// begins at the reply of the server's last such call. If a server grants a vote that it should have
-// refused, for example:
+// begins at the reply of the server's last such call. If a server grants a vote that it should
+// have refused, for example:
 //
 //	raft/1 handled RequestVote of raft/0:
 //	  reply.Granted = true
@@ -13,8 +13,11 @@ import "6.824/labrpc/labtest/fault"
 // In a sharded store, it also quotes how the replica group executed the last RPCs that moved the
 // request's shard.
 var handlerRule = rule{
-	name:    "handler",
-	applies: func(q *quoter) bool { return !q.OnlyWaits && q.Method != "" && q.Blamed == 0 },
+	name: "handler",
+	applies: func(q *quoter) bool {
+		return !q.OnlyWaits && q.Method != "" &&
+			q.BlamedReturnAt == 0
+	},
 	quote:   (*quoter).quoteHandler,
 	isFinal: true,
 }
@@ -27,8 +30,8 @@ func (q *quoter) quoteHandler() {
 		return
 	}
 	q.findRoles()
-	// Fields is empty here. A check passes an empty but non-nil list to say that the server's state
-	// is correct, and only the handler is wrong.
+	// Fields is empty here. A check passes an empty but non-nil list to say that the server's
+	// state is correct, and only the handler is wrong.
 	if q.Fields != nil {
 		q.quoteFindings(q.explainExecution(c), q.explainWakeup(c))
 		return
@@ -47,7 +50,7 @@ func (q *quoter) quoteHandler() {
 // namedCall returns the call of q.Method that q.Server received or answered last, or nil. If the
 // check's text names clients, only a call whose reply reached one of them counts.
 func (q *quoter) namedCall() *call {
-	namesClient := hasArgument(q.What, fault.IsClient)
+	namesClient := hasArgument(q.Description, fault.IsClient)
 	latestEvent := func(c *call) int { return max(c.deliveredIndex, c.repliedIndex) }
 	var last *call
 	for _, c := range q.calls {
@@ -67,5 +70,5 @@ func (q *quoter) namedCall() *call {
 
 // namesNode reports whether the check's text mentions a node.
 func (q *quoter) namesNode(node string) bool {
-	return hasArgument(q.What, func(text string) bool { return text == node })
+	return hasArgument(q.Description, func(text string) bool { return text == node })
 }

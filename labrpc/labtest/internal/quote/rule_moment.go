@@ -7,21 +7,22 @@ import (
 	"6.824/labrpc/labtest/fault"
 )
 
-// Asked is the node and the virtual time requested with the flag -lab.quote, or nil. It is set
-// before the tests begin.
-var Asked *contract.Moment
+// RequestedMoment is the node and the virtual time requested with the flag -lab.quote, or nil. It
+// is set before the tests begin.
+var RequestedMoment *contract.Moment
 
-// momentRule quotes what one node did at the time that [Asked] names, instead of the failure. The
-// lab command reruns a seed with that flag when it finds an earlier symptom in the trace, which
-// its report describes in the row "seen". If raft/1 voted twice at 2.5 s, for example:
+// momentRule quotes what one node did at the time that [RequestedMoment] names, instead of the
+// failure. The lab command reruns a seed with that flag when it finds an earlier symptom in the
+// trace, which its report describes in the row "seen". If raft/1 voted twice at 2.5 s, for
+// example:
 //
 //	raft/1 ran this in the step that "seen" describes:
 //	  rf.votedFor = args.Candidate
 //	  if args.Term >= rf.term {       // true
 var momentRule = rule{
 	name:    "moment",
-	applies: func(*quoter) bool { return Asked != nil },
-	quote:   func(q *quoter) { q.quoteMoment(*Asked) },
+	applies: func(*quoter) bool { return RequestedMoment != nil },
+	quote:   func(q *quoter) { q.quoteMoment(*RequestedMoment) },
 	isFinal: true,
 }
 

@@ -10,7 +10,7 @@ import "slices"
 //	  rf.log = rf.log[:prev]         // last write to log, in truncate
 var panicRule = rule{
 	name:    "panic",
-	applies: func(q *quoter) bool { return q.Panic },
+	applies: func(q *quoter) bool { return q.IsPanic },
 	quote:   (*quoter).extendTraceback,
 	isFinal: true,
 }

@@ -20,7 +20,7 @@ var requestRule = rule{
 	name: "request",
 	applies: func(q *quoter) bool {
 		isTooFrequent := q.Request && q.Kind != contract.Liveness
-		return !q.OnlyWaits && (q.Sent != nil || isTooFrequent)
+		return !q.OnlyWaits && (q.SentRequest != nil || isTooFrequent)
 	},
 	quote:   (*quoter).quoteRequest,
 	isFinal: true,
@@ -28,7 +28,7 @@ var requestRule = rule{
 
 // quoteRequest implements [requestRule].
 func (q *quoter) quoteRequest() {
-	request := q.Sent
+	request := q.SentRequest
 	if request == nil {
 		request = q.mostFrequentRequest()
 	}

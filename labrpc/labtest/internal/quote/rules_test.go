@@ -20,8 +20,8 @@ func TestMomentRule(t *testing.T) {
 	g := r.start("raft/1", "vote")
 	g.test("if args.Term >= rf.term {", true)
 	g.do(stalls.Write, "rf.votedFor = id", writes("votedFor#1"))
-	Asked = &contract.Moment{Node: "raft/1", At: r.now}
-	defer func() { Asked = nil }()
+	RequestedMoment = &contract.Moment{Node: "raft/1", At: r.now}
+	defer func() { RequestedMoment = nil }()
 	r.sleep(time.Second)
 	g.do(stalls.Write, "rf.term++", writes("term#2"))
 
@@ -41,7 +41,8 @@ func TestPanicRule(t *testing.T) {
 		Lines: []contract.SourceLine{{File: "p.go", Line: r.lines[code],
 			Func: "apply", Code: code}}}
 
-	r.expect(t, Failure{Panic: true, Task: g.next.Task, Known: []contract.Quote{traceback}},
+	r.expect(t,
+		Failure{IsPanic: true, Task: g.next.Task, KnownQuotes: []contract.Quote{traceback}},
 		"panic", `
 		panic:
 		  entry := rf.log[i]
@@ -56,7 +57,7 @@ func TestRequestRule(t *testing.T) {
 	g.do(stalls.Send, "peer.Call(args)", what("Append"), reads("args@2"))
 	c, _ := r.call("raft/0", "raft/1", "Append")
 
-	r.expect(t, Failure{Sent: &c.event, Act: fields("(?i)term")}, "request", `
+	r.expect(t, Failure{SentRequest: &c.event, Act: fields("(?i)term")}, "request", `
 		raft/0 sent Append:
 		  args.Term = rf.term // in replicate
 		  peer.Call(args)
@@ -199,7 +200,7 @@ func TestFieldRuleQuotesTheServerThatTheCheckNames(t *testing.T) {
 	g.do(stalls.Write, "rf.role = follower", writes("role#2"))
 	r.start("raft/1", "campaign").do(stalls.Write, "rf.term++", writes("term#1"))
 
-	r.expect(t, Failure{Act: fields("term"), What: contract.Say("%s", "raft/0")}, "field", `
+	r.expect(t, Failure{Act: fields("term"), Description: contract.Say("%s", "raft/0")}, "field", `
 		raft/0 wrote term:
 		  rf.term = reply.Term // in onReply
 		  if reply.Term != rf.term { // true`)
@@ -254,7 +255,8 @@ func TestAnswerRuleFollowsALostWriteToItsOverwrite(t *testing.T) {
 		applier.do(stalls.Write, "kv.data[key] = op.Value", writes("data#1"), withKey("k"))
 	})
 	r.start("g1/0", "restore").do(stalls.Write, "kv.data = old", writes("data#1"))
-	r.start("g1/0", "drop").do(stalls.Write, "delete(kv.data, key)", writes("data#1"), withKey("x"))
+	r.start("g1/0", "drop").do(stalls.Write, "delete(kv.data, key)", writes("data#1"),
+		withKey("x"))
 	operate("Get", message{Key: "k"}, func() {
 		applier.do(stalls.Local, "value = kv.data[key]", writes("value@3"), reads("data#1"),
 			withKey("k"))

@@ -15,11 +15,11 @@ import (
 
 // Shards describes a sharded store. It is zero for any other system.
 type Shards struct {
-	Of      func(key string) int // returns the shard of a key
-	Configs map[int][]int        // for each configuration's number, the group of each shard
+	ShardOfKey func(key string) int // returns the shard of a key
+	Configs    map[int][]int        // for each configuration's number, the group of each shard
 }
 
-func (q *quoter) isSharded() bool { return q.Shards.Of != nil }
+func (q *quoter) isSharded() bool { return q.Shards.ShardOfKey != nil }
 
 // shardField matches field names such as Shard, ShardIDs and sid.
 var shardField = regexp.MustCompile(`(?i)^(shard_?(id|idx|index|num|no|list)?|sid)s?$`)
@@ -31,7 +31,7 @@ func (q *quoter) shardsOf(c *call) []int {
 		return nil
 	}
 	if key := q.keyOf(c); key != "" {
-		return []int{q.Shards.Of(key)}
+		return []int{q.Shards.ShardOfKey(key)}
 	}
 	for _, f := range fieldsOf(q.body(c.Event)) {
 		if !shardField.MatchString(f.name) {

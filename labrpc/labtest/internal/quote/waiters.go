@@ -23,16 +23,16 @@ const (
 	slowOperation = 250 * time.Millisecond
 )
 
-// A waiter is a client whose operation has not returned, or a server that keeps repeating a request
-// to another group.
+// A waiter is a client whose operation has not returned, or a server that keeps repeating a
+// request to another group.
 type waiter struct {
 	*call                   // the last try
 	tries []*call           // all tries, in order
 	op    *stalls.Operation // nil for a server
 }
 
-// findWaiters returns the waiters, the most relevant first: clients before servers, then those that
-// the check names, then those whose server is up, then those that began earliest.
+// findWaiters returns the waiters, the most relevant first: clients before servers, then those
+// that the check names, then those whose server is up, then those that began earliest.
 func (q *quoter) findWaiters() []waiter {
 	// A client does one thing at a time. A server may repeat several requests in parallel.
 	type stream struct {
@@ -131,7 +131,7 @@ func (q *quoter) age(c *call) time.Duration { return q.At - q.steps[c.sentIndex]
 // isDown reports whether a server's latest process has crashed.
 func (j *journal) isDown(server string) bool {
 	last := first(slices.Values(j.finalSteps),
-		func(s step) bool { return s.node() == server && !s.Dead })
+		func(s step) bool { return s.node() == server && !s.AfterCrash })
 	return last.exists() && !last.Owner.Alive()
 }
 
@@ -146,8 +146,8 @@ func (j *journal) leaderOf(server string) string {
 	return c.From
 }
 
-// progressOf scores how far a server got with a call. A handler that still waits beats one that has
-// waited, which beats one that answered at once. Within a class, more executed lines win.
+// progressOf scores how far a server got with a call. A handler that still waits beats one that
+// has waited, which beats one that answered at once. Within a class, more executed lines win.
 func (q *quoter) progressOf(c *call) int {
 	const classWeight = 1000 // exceeds the number of lines in any handler
 	if q.isHanging(c) {

@@ -20,14 +20,14 @@ type Step struct {
 	At      time.Duration
 
 	Seq int32 // the number of the step, from 1
-	// Prev is the Seq of the goroutine's previous step. For a goroutine's first step, it is the Seq
-	// of the parent's last step before the go statement, or 0.
+	// Prev is the Seq of the goroutine's previous step. For a goroutine's first step, it is the
+	// Seq of the parent's last step before the go statement, or 0.
 	Prev    int32
 	Task    int32 // the number of the goroutine, from 1
 	Channel int32 // the number of the channel that the step uses, from 1; 0 if unknown
 
 	True           bool // a condition's value or, with Channel, whether the step sends or closes
-	Dead           bool // whether the process had already crashed
+	AfterCrash     bool // whether the process had already crashed
 	InBoot         bool // whether the process was still starting
 	WritesDisk     bool // whether the goroutine wrote to the disk before its next step
 	CrashedInWrite bool // whether the simulator crashed the process during that write

@@ -47,13 +47,13 @@ func (d *Director) record(t *task, s Step) {
 		return
 	}
 	s.At = d.world.Now()
-	s.Dead = !t.owner.Alive()
+	s.AfterCrash = !t.owner.Alive()
 
 	// After a crash, record only the steps that show where the process's goroutines are blocked,
 	// and which disk write the crash prevented.
 	isAboutWaiting := s.Kind == Wait || s.Kind == Resume
 	followsCrash := t.crashedInSave && t.crashedAt == s.At
-	if s.Dead && !isAboutWaiting && !followsCrash {
+	if s.AfterCrash && !isAboutWaiting && !followsCrash {
 		return
 	}
 

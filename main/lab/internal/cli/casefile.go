@@ -29,7 +29,8 @@ func readCaseFile(path string) (caseFile, error) {
 
 // isFromPlayground reports whether the case was saved in the playground, not by a test suite.
 func (c caseFile) isFromPlayground() bool {
-	return strings.HasPrefix(c.header.Case, play.CasePrefix) && c.header.Package == play.Package
+	return strings.HasPrefix(c.header.Name, play.CasePrefix) &&
+		c.header.Package == play.CasePackage
 }
 
 // testBinary returns the binary that runs the case. If the case names a mutant (a patch with a
@@ -64,7 +65,7 @@ func (c caseFile) testBinary(ctx context.Context, ws *workspace.Workspace,
 // the result's Replayed field is empty, and [caseFile.notRunError] explains why.
 func (c caseFile) replay(ctx context.Context, binary testbin.Binary, traceDir string,
 	out screen.Screen) (testbin.Result, testbin.Outcome, error) {
-	meter := progress.StartTask(out, out.Say("replaying %s", c.header.Case))
+	meter := progress.StartTask(out, out.Say("replaying %s", c.header.Name))
 	defer meter.Stop()
 	return binary.WithTracing(traceDir).Replay(ctx, c.header.Test, c.path)
 }

@@ -84,7 +84,7 @@ func rate(t *testing.T, ws *workspace.Workspace, suite *workspace.BuiltSuite,
 	all []*mutants.Mutant) (rows []string) {
 	ctx, out, tester := t.Context(), screen.Plain(io.Discard), suite.MutantTester(ws)
 	tester.Reference.TraceDir = t.TempDir()
-	tester.KillerSeeds, tester.Jobs = maxDefaultSeeds(suite), defaultJobs()
+	tester.KillerSeeds, tester.Workers = maxDefaultSeeds(suite), defaultJobs()
 	tester.OtherSeeds = (tester.KillerSeeds + 9) / 10
 	verdicts, err := tester.Test(ctx, all)
 	require.NoError(t, err)

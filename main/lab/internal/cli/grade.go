@@ -116,7 +116,7 @@ func (c *gradeCommand) configureGrader() {
 
 	c.grader = grader.Grader{
 		Settings:     c.policy.Settings,
-		Jobs:         c.jobs,
+		Workers:      c.jobs,
 		Sandboxed:    c.useSandbox,
 		Hints:        c.policy.hints.level,
 		FeedbackRoot: c.feedbackDir,

@@ -55,7 +55,7 @@ func (c *gradeCommand) publishGrades(ctx context.Context, results gradeResults,
 // requires that each submission has a known author, and that every student has a submission.
 func allHaveFullPoints(book grade.Gradebook) bool {
 	for _, result := range book.Reports {
-		if !result.HasFullMarks() || book.Authors[result.Submission].Unknown {
+		if !result.HasFullMarks() || book.Authors[result.Submission].IsUnknown {
 			return false
 		}
 	}

@@ -62,12 +62,12 @@ func (c *gradescopeCommand) run(ctx context.Context, args []string, out screen.S
 	}
 
 	autograder := gradescope.Autograder{
-		Lab:       c.policy.Lab,
-		Parts:     c.policy.rubricText,
-		Timeout:   c.timeout,
-		Flags:     c.flagsToForward(),
-		Program:   executable,
-		GoVersion: goVersion,
+		Lab:        c.policy.Lab,
+		SchemeYAML: c.policy.rubricText,
+		Timeout:    c.timeout,
+		Flags:      c.flagsToForward(),
+		Program:    executable,
+		GoVersion:  goVersion,
 	}
 	if err := atomicfile.Replace(c.outputFile, autograder.Write); err != nil {
 		return fmt.Errorf("gradescope: -o: %w", err)

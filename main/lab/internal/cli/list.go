@@ -20,7 +20,7 @@ import (
 // operand, it lists the labs.
 func defineList(flags *flag.FlagSet) action {
 	subject := &workspace.Subject{Quiet: true}
-	flags.StringVar(&subject.Code, "code", "", codeUsage)
+	flags.StringVar(&subject.CodePath, "code", "", codeUsage)
 	flags.BoolVar(&subject.Reference, "reference", false,
 		"list ours, even from a folder of your code")
 
@@ -29,8 +29,8 @@ func defineList(flags *flag.FlagSet) action {
 		case len(args) > 0:
 			subject.Arg = args[0]
 			return listScenarios(ctx, subject, out)
-		case subject.Code != "":
-			return listLabsInRepo(ctx, subject.Code, out)
+		case subject.CodePath != "":
+			return listLabsInRepo(ctx, subject.CodePath, out)
 		case !subject.Reference && inProtocolModule("."):
 			// A module with the user's own protocol has scenarios, but no labs.
 			return listScenarios(ctx, subject, out)

@@ -249,7 +249,7 @@ func (c *mutantsCommand) newTester(ws *workspace.Workspace,
 	tester := suite.MutantTester(ws)
 	tester.KillerSeeds = seeds
 	tester.OtherSeeds = (seeds + 9) / 10
-	tester.Jobs = c.jobs
+	tester.Workers = c.jobs
 	if c.shrink {
 		tester.Shrink = &testbin.ShrinkOptions{Budget: c.shrinkBudget, Dir: suite.Binary.TraceDir}
 	}

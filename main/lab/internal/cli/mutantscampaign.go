@@ -95,7 +95,7 @@ func (r *campaignReport) explainFailure(ctx context.Context, trial *mutants.Tria
 	if trial.FailedTest != nil {
 		return trial.Output
 	}
-	if trial.Killer == nil || r.campaign.Traces == "" {
+	if trial.Killer == nil || r.campaign.TraceDir == "" {
 		return ""
 	}
 

@@ -126,7 +126,7 @@ func (c *mutantsCommand) testGeneratedMutants(ctx context.Context, operand strin
 
 // findCodeToMutate locates the code under test from the operand, -code and the working directory.
 func (c *mutantsCommand) findCodeToMutate(operand string) (*workspace.Subject, error) {
-	subject := &workspace.Subject{Arg: operand, Code: c.codeDir, Quiet: c.generate.diffOnly}
+	subject := &workspace.Subject{Arg: operand, CodePath: c.codeDir, Quiet: c.generate.diffOnly}
 	if err := subject.Find(); err != nil {
 		return nil, err
 	}
@@ -200,13 +200,13 @@ func (c *mutantsCommand) newCampaign(ctx context.Context, target *mutationTarget
 		Program:      program,
 		Plan:         plan,
 		UnitTests:    unitTests,
-		Jobs:         c.jobs,
+		Workers:      c.jobs,
 		TopUp:        seeds > 0, // add seeds if a scenario tested too little
 		MutantBudget: c.generate.cpuPerMutant,
 		TotalBudget:  c.generate.cpuTotal,
 	}
 	if c.verbose || c.shrink {
-		campaign.Traces = target.suite.Binary.TraceDir
+		campaign.TraceDir = target.suite.Binary.TraceDir
 	}
 	return campaign, nil
 }

@@ -231,7 +231,7 @@ func formatMutantVerdict(out screen.Screen, verdict *mutants.Verdict) string {
 	default:
 		status = out.Paint(screen.Good, "killed")
 		detail = fmt.Sprintf("by %s, seed %d", verdict.Killer, verdict.Seeds)
-		if !verdict.Expected {
+		if !verdict.KilledAsExpected {
 			detail += fmt.Sprintf(" (not by %s)", strings.Join(verdict.Mutant.KilledBy, ", "))
 		}
 	}

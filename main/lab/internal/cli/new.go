@@ -99,7 +99,7 @@ func (c *newModuleCommand) updateModule(ctx context.Context, args []string) erro
 	module := course.FindModuleRoot(dir)
 	lab := ""
 	if module != "" && home.IsDir(dir) {
-		lab = skeleton.ChoiceOf(module)
+		lab = skeleton.Detect(module)
 	}
 	if lab == "" {
 		return fmt.Errorf("new: %s is not in a module that lab new has begun", dir)
@@ -143,7 +143,7 @@ func (c *newModuleCommand) writeModule(ctx context.Context, lab, dir string) err
 			"To take it, delete that folder first.", keptDir, c.baseModule))
 	}
 	// Update go.mod with the requirements of the copied code.
-	return handout.Require(ctx, dir)
+	return handout.AddRequirements(ctx, dir)
 }
 
 // copyLibrary copies the library into the module in dir. Without -update, it also writes the
@@ -218,5 +218,5 @@ func (c *newModuleCommand) printFirstCommands(dir string) {
 // inProtocolModule reports whether dir is inside a module that "lab new protocol" created.
 func inProtocolModule(dir string) bool {
 	module := course.FindModuleRoot(dir)
-	return module != "" && skeleton.ChoiceOf(module) == skeleton.Protocol
+	return module != "" && skeleton.Detect(module) == skeleton.Protocol
 }

@@ -145,7 +145,7 @@ func resolveStartPage(args []string, hasUserCode bool) (*catalog.Lab, string, er
 		return nil, "", errors.New("play: scenes and challenges run our solution: leave out -code")
 	}
 
-	page := site.Page + "#lab=" + lab.ID
+	page := site.PagePath + "#lab=" + lab.ID
 	if scene == "" {
 		return lab, page, nil
 	}

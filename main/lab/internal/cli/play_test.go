@@ -151,7 +151,7 @@ func TestOwnRaftInTrouble(t *testing.T) {
 }
 
 func TestPlainPlayOpensTheFrontPage(t *testing.T) {
-	for want, own := range map[string]bool{"": false, site.Page + "#lab=raft": true} {
+	for want, own := range map[string]bool{"": false, site.PagePath + "#lab=raft": true} {
 		_, page, err := resolveStartPage(nil, own)
 		require.NoError(t, err)
 		require.Equal(t, want, page)

@@ -36,7 +36,7 @@ func (r *playgroundReplay) print(out screen.Screen) {
 	printSanitizedField(out, "mutant", r.mutant)
 	printSanitizedField(out, contract.CheckField, frame.Verdict.Check)
 	printSanitizedField(out, contract.WhatField, frame.Verdict.Text)
-	printSanitizedField(out, contract.PaperField, frame.Verdict.Paper)
+	printSanitizedField(out, contract.PaperField, frame.Verdict.Citation)
 	printSanitizedField(out, contract.CodeField, frame.Verdict.Code)
 	// A challenge is a puzzle in which the user has to provoke a bug.
 	if frame.Verdict.State == "won" {
@@ -52,7 +52,7 @@ func (r *playgroundReplay) print(out screen.Screen) {
 		printSanitizedField(out, "warning", warning.Error()+"\n"+warning.Args["text"])
 	}
 	// Unchecked lists the checks that could not be applied to this code.
-	for _, unchecked := range frame.Unchecked {
+	for _, unchecked := range frame.UncheckedProperties {
 		fmt.Fprintln(out, out.Paint(screen.Faint, "not checked: "+unchecked.Error()))
 	}
 }

@@ -107,11 +107,11 @@ func (r *runCommand) adaptVerdictToAssignment(verdict *report.Verdict) {
 	progress := r.assignment.progress
 	verdict.SetGuided(progress.Finished())
 	if !progress.HasInconclusiveStep() {
-		verdict.Gaps = workspace.DescribeSkipped(r.assignment.extraSuites, r.ws.Untested)
+		verdict.Gaps = workspace.DescribeSkipped(r.assignment.extraSuites, r.ws.SkippedLabs)
 	}
 	if verdict.Short {
 		_, skipped := planJobs(r.assignment.extraSuites, seedRange{})
-		verdict.Skipped = slices.Concat(skipped, r.ws.Skipped)
+		verdict.Skipped = slices.Concat(skipped, r.ws.SkipReasons)
 	}
 }
 

@@ -36,9 +36,9 @@ func (r *runCommand) recheckOptions(ctx context.Context) *lastrun.Recheck {
 		// The -for time limit has expired, so allow no CPU time for additional seeds.
 		return &lastrun.Recheck{Workers: r.jobs}
 	case runner.AnyFailed(r.tallies):
-		return &lastrun.Recheck{Workers: r.jobs, CPU: recheckTimeAfterFailure}
+		return &lastrun.Recheck{Workers: r.jobs, CPUBudget: recheckTimeAfterFailure}
 	default:
-		return &lastrun.Recheck{Workers: r.jobs, CPU: recheckTimeAfterPass}
+		return &lastrun.Recheck{Workers: r.jobs, CPUBudget: recheckTimeAfterPass}
 	}
 }
 

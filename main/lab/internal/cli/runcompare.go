@@ -56,7 +56,7 @@ func (r *runCommand) compareWithSolutions(ctx context.Context) error {
 		return r.noBenchmarkError(labName)
 	}
 	// Unwritten lists the features that the user has not implemented yet.
-	if slices.Contains(userSuite.Unwritten, contract.Log) {
+	if slices.Contains(userSuite.UnwrittenParts, contract.Log) {
 		return r.localizedError(contract.Say("nothing to compare yet: Start accepts no command"))
 	}
 
@@ -163,7 +163,7 @@ func (r *runCommand) runBenchmark(ctx context.Context, lab compare.Lab,
 		}
 	}
 
-	if slices.Contains(userSuite.Unwritten, contract.Persistence) {
+	if slices.Contains(userSuite.UnwrittenParts, contract.Persistence) {
 		printParagraph(r.out, contract.Say(
 			"Persistence is not written yet, so your figures lack its cost."))
 	}

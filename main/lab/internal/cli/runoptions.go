@@ -64,7 +64,7 @@ var (
 
 // define defines the flags of "lab run".
 func (o *runOptions) define(flags *flag.FlagSet) {
-	flags.StringVar(&o.subject.Code, "code", "", codeUsage)
+	flags.StringVar(&o.subject.CodePath, "code", "", codeUsage)
 	flags.IntVar(&o.subject.Year, "year", 0,
 		"use the tests and parts of the course's `YEAR` (default: the code's own)")
 	flags.BoolVar(&o.subject.UseRepoTests, "own", false,

@@ -89,13 +89,13 @@ func (r *runCommand) configureBinaries() error {
 
 // allSkipped returns the skipped scenarios, followed by the labs that were skipped entirely.
 func (r *runCommand) allSkipped() []testbin.Skip {
-	return slices.Concat(r.skipped, r.ws.Skipped)
+	return slices.Concat(r.skipped, r.ws.SkipReasons)
 }
 
 // describeUntested describes the labs and features of the course that the run leaves out.
 func (r *runCommand) describeUntested() []contract.Message {
-	untested := workspace.DescribeSkipped(r.suites, r.ws.Untested)
-	if withoutFlag := testbin.WithoutFlag(r.subject.DisabledParts); withoutFlag != "" {
+	untested := workspace.DescribeSkipped(r.suites, r.ws.SkippedLabs)
+	if withoutFlag := testbin.FormatWithoutFlag(r.subject.DisabledParts); withoutFlag != "" {
 		untested = append(untested, contract.Verbatim(strings.TrimSpace(withoutFlag)))
 	}
 	return untested

@@ -22,18 +22,18 @@ import (
 func (r *runCommand) fallBackToProcesses(ctx context.Context,
 	reason *workspace.NeedsProcessesError) error {
 	fmt.Fprintln(r.out, "mr runs as real processes, without seeds:", reason.Reason)
-	return r.runAsProcesses(ctx, reason.Code)
+	return r.runAsProcesses(ctx, reason.CodePath)
 }
 
 // runSkippedMapReduce tests MapReduce as real processes, if a run of several labs had to skip it.
 // If the processes cannot run either, MapReduce remains skipped.
 func (r *runCommand) runSkippedMapReduce(ctx context.Context) report.ProcessResult {
 	runWasStopped := r.shard.stoppedByFailFast || ctx.Err() != nil
-	if r.ws.Unsimulated == nil || !r.allowsFallback || runWasStopped {
+	if r.ws.NeedsProcessesErr == nil || !r.allowsFallback || runWasStopped {
 		return report.ProcessesNotRun
 	}
 
-	err := r.fallBackToProcesses(ctx, r.ws.Unsimulated)
+	err := r.fallBackToProcesses(ctx, r.ws.NeedsProcessesErr)
 	testsFailed := errors.Is(err, errFailed)
 	if err != nil && !testsFailed {
 		fmt.Fprintln(r.out, "mr:", err)

@@ -58,7 +58,7 @@ func (r *runCommand) newVerdict(ctx context.Context, groups []runner.Group,
 
 		Skipped:    r.allSkipped(),
 		Gaps:       r.describeUntested(),
-		BrokenLabs: r.ws.Broken,
+		BrokenLabs: r.ws.BrokenLabs,
 		Unreached:  reach.Gaps(r.tallies),
 
 		Interrupted:       interrupted,

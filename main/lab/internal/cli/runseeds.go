@@ -153,7 +153,7 @@ func (r *runCommand) canLimitRaceDetector() bool {
 	}
 	// All labs share one directory for their copied code, so the second build is possible only in
 	// a run of a single lab.
-	if len(r.suites) != 1 || len(r.ws.Skipped) > 0 {
+	if len(r.suites) != 1 || len(r.ws.SkipReasons) > 0 {
 		return false
 	}
 	// Only the detector can show that a race from an earlier run has been fixed.

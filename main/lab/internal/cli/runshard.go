@@ -64,7 +64,7 @@ func (r *runCommand) newResultHeader(
 		Share:      r.share,
 		Race:       r.race,
 		Skipped:    r.allSkipped(),
-		BrokenLabs: r.ws.Broken,
+		BrokenLabs: r.ws.BrokenLabs,
 		StartTime:  time.Now().UTC().Truncate(time.Second),
 	}
 	for _, untested := range r.describeUntested() {

@@ -79,7 +79,7 @@ func buildSite(ctx context.Context, withTours bool, lang words.Language,
 
 	var recordedPages []string
 	if withTours {
-		recordedPages = slices.Sorted(maps.Keys(frontpage.RecordedPages()))
+		recordedPages = slices.Sorted(maps.Keys(frontpage.SimulationPages()))
 	}
 	var jobs []*site.Job
 	for _, name := range slices.Sorted(maps.Keys(catalog.Programs)) {
@@ -98,10 +98,10 @@ func buildSite(ctx context.Context, withTours bool, lang words.Language,
 	// the IDs match. (An installed lab is recognized by having its sources in the cache.)
 	sourceID := home.SourceID()
 	if sourceID != "" && home.IsCached(maker.store.Root) && lang == "" {
-		files.Stamp(sourceID, listReusableFiles(programPaths, recordedPages))
+		files.AddStamp(sourceID, listReusableFiles(programPaths, recordedPages))
 	}
 
-	files[site.Manifest], err = site.ReferenceManifest(programPaths)
+	files[site.ManifestPath], err = site.ReferenceManifest(programPaths)
 	return files, err
 }
 
@@ -112,7 +112,7 @@ func runSiteJobs(jobs []*site.Job, files site.Files, out screen.Screen) error {
 	meter := progress.Timed(out, func() []string {
 		i := current.Load()
 		title := fmt.Sprintf("%s (%d of %d)", jobs[i].Name, i+1, len(jobs))
-		return []string{title, statuses[i].Step().Say(words.English)}
+		return []string{title, statuses[i].Step().Describe(words.English)}
 	})
 	defer meter.Stop()
 
@@ -133,8 +133,8 @@ func runSiteJobs(jobs []*site.Job, files site.Files, out screen.Screen) error {
 func addHashesToProgramPaths(files site.Files) map[string]string {
 	paths := map[string]string{}
 	for name := range catalog.Programs {
-		oldPath := site.Program(name)
-		newPath := site.VersionedProgram(name, files[oldPath])
+		oldPath := site.ProgramPath(name)
+		newPath := site.VersionedProgramPath(name, files[oldPath])
 		files[newPath] = files[oldPath]
 		delete(files, oldPath)
 		paths[name] = newPath
@@ -145,9 +145,9 @@ func addHashesToProgramPaths(files site.Files) map[string]string {
 // listReusableFiles returns the files that "lab play" can take from a prebuilt site. It maps the
 // path under which "lab play" looks for each file to the file's path in the site.
 func listReusableFiles(programPaths map[string]string, recordedPages []string) map[string]string {
-	paths := map[string]string{site.Loader: site.Loader}
+	paths := map[string]string{site.LoaderPath: site.LoaderPath}
 	for name, hashedPath := range programPaths {
-		paths[site.Program(name)] = hashedPath
+		paths[site.ProgramPath(name)] = hashedPath
 	}
 	for _, path := range recordedPages {
 		paths[path] = path

@@ -61,7 +61,7 @@ func (m *siteMaker) staticFiles(ctx context.Context, withTours bool) (site.Files
 	if err != nil {
 		return nil, err
 	}
-	files[site.Loader], err = m.readWasmLoader(ctx)
+	files[site.LoaderPath], err = m.readWasmLoader(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func (m *siteMaker) staticFiles(ctx context.Context, withTours bool) (site.Files
 // readWasmLoader returns wasm_exec.js, which must come from the Go version that built the
 // programs.
 func (m *siteMaker) readWasmLoader(ctx context.Context) ([]byte, error) {
-	if prebuilt := m.store.Prebuilt[site.Loader]; prebuilt != nil {
+	if prebuilt := m.store.Prebuilt[site.LoaderPath]; prebuilt != nil {
 		return prebuilt, nil
 	}
 	return site.ReadLoader(ctx, m.store.Root)
@@ -87,7 +87,7 @@ func (m *siteMaker) readWasmLoader(ctx context.Context) ([]byte, error) {
 
 // programJob returns the job that builds a program. name is a key of [catalog.Programs].
 func (m *siteMaker) programJob(ctx context.Context, name string) *site.Job {
-	path := site.Program(name)
+	path := site.ProgramPath(name)
 	run := func(status *site.Progress) (site.Files, error) {
 		compile := func(ws *workspace.Workspace) ([]byte, error) {
 			return newPlaygroundBuilder(ws).BuildWasm(ctx, name, status)

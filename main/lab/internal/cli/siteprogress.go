@@ -19,7 +19,7 @@ import (
 // startJobMeter shows the progress of the named job on out, until the caller stops the meter.
 func startJobMeter(out screen.Screen, name string, status *site.Progress) *progress.Meter {
 	return progress.Timed(out, func() []string {
-		return []string{name, status.Step().Say(words.English)}
+		return []string{name, status.Step().Describe(words.English)}
 	})
 }
 

@@ -29,7 +29,7 @@ func recordPage(ctx context.Context, ws *workspace.Workspace, path string,
 		return frontpage.AddHomeLink(page)
 	}
 
-	lab, err := findLabWithTour(ctx, ws, frontpage.RecordedPages()[path])
+	lab, err := findLabWithTour(ctx, ws, frontpage.SimulationPages()[path])
 	if err != nil {
 		return nil, err
 	}

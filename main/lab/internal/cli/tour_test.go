@@ -82,7 +82,7 @@ func TestTours(t *testing.T) {
 		})
 	}
 	require.Equal(t, 12, len(labs), "labs with a tour")
-	for path, name := range frontpage.RecordedPages() {
+	for path, name := range frontpage.SimulationPages() {
 		if path != frontpage.TablePath {
 			require.Contains(t, suiteNames(labs), name, "the front page links to it")
 		}

@@ -37,7 +37,7 @@ func recordTour(ctx context.Context, ws *workspace.Workspace, lab suites.Suite,
 	var finished atomic.Int64
 	total := len(labTour.Runs)
 	status.Set(site.Step{Activity: site.Recording, Total: total})
-	return labTour.Play(defaultJobs(), func(caseText []byte) (*trace.Trace, error) {
+	return labTour.RecordRuns(defaultJobs(), func(caseText []byte) (*trace.Trace, error) {
 		run, err := recorder.record(ctx, caseText)
 		done := int(finished.Add(1))
 		status.Set(site.Step{Activity: site.Recording, Done: done, Total: total})
@@ -71,7 +71,7 @@ func addExerciseHints(catalog *suites.Catalog, labTour *tour.Tour) error {
 		if hint == nil {
 			return "The check is: " + run.Check + "."
 		}
-		return hint.What + " " + hint.Rule
+		return hint.Explanation + " " + hint.Rule
 	})
 	return nil
 }

@@ -32,7 +32,7 @@ func TestLedgersAreNotMixed(t *testing.T) {
 	earlier := today.withLegacyPowParts()
 	share := func(i int, lab string, s Scheme) *ClassResults {
 		h := Header{Share: sweep.Share{Index: i, Count: 2}, Submissions: []string{"ann", "ben"}}
-		r := &Report{Submission: h.OwnSubmissions()[0], Lab: lab}
+		r := &Report{Submission: h.SubmissionsInShare()[0], Lab: lab}
 		for _, p := range s[lab] {
 			r.Parts = append(r.Parts, PartReport{Part: p.Name, MaxPoints: p.Points})
 		}

@@ -42,8 +42,8 @@ type Header struct {
 	Senders map[string]handin.Sender `json:"senders,omitempty"`
 }
 
-// OwnSubmissions returns the submissions that belong to the header's share.
-func (h Header) OwnSubmissions() []string {
+// SubmissionsInShare returns the submissions that belong to the header's share.
+func (h Header) SubmissionsInShare() []string {
 	const firstIndex, noRotation = 0, 0
 	first, count := h.Share.Portion(firstIndex, len(h.Submissions), noRotation)
 	return h.Submissions[first:][:count]

@@ -28,9 +28,9 @@ type UngradedEntry struct {
 
 // An Author is the student, or the group of students, who wrote a submission.
 type Author struct {
-	ID, Name string
-	Remark   string // note for the teacher, such as "matches nobody on the roster"
-	Unknown  bool   // whether the author could not be identified; Remark says why
+	ID, Name  string
+	Remark    string // note for the teacher, such as "matches nobody on the roster"
+	IsUnknown bool   // whether the author could not be identified; Remark says why
 }
 
 // Submissions returns the sorted names of all submissions, graded or not.
@@ -54,7 +54,7 @@ func (b Gradebook) AuthorOf(submission string) Author {
 	if !ok {
 		author = Author{ID: sender.ID, Name: sender.Name}
 	}
-	if sender.Late {
+	if sender.IsLate {
 		if author.Remark != "" {
 			author.Remark += "; "
 		}

@@ -18,7 +18,7 @@ func Merge(shares []*ClassResults) (Gradebook, error) {
 	// the old file. Only the reports of the share that now owns a submission count.
 	reports := map[string][]*Report{}
 	for _, share := range shares {
-		for _, name := range share.Header.OwnSubmissions() {
+		for _, name := range share.Header.SubmissionsInShare() {
 			reports[name] = share.ReportsOf(name)
 		}
 	}

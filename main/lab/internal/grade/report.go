@@ -134,8 +134,9 @@ type Test struct {
 	// BeyondCourse is true if the test has failures, but none that the course's tests would
 	// detect.
 	BeyondCourse bool `json:"beyond,omitempty"`
-	// OtherYear is true if the test was skipped because the submission's year did not have it.
-	OtherYear bool `json:"-"`
+	// IsFromOtherYear is true if the test was skipped because the submission's year did not have
+	// it.
+	IsFromOtherYear bool `json:"-"`
 
 	// translatableReason is [Test.Reason] in a form that can be translated. It is not stored, and
 	// may be nil.

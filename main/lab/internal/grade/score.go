@@ -60,7 +60,7 @@ func (p Part) score(tests []Test) PartReport {
 		result.UndecidedPoints = p.pointsFor(countResults(tests, Unchecked), counted)
 		return result
 	}
-	if slices.ContainsFunc(tests, func(test Test) bool { return test.OtherYear }) {
+	if slices.ContainsFunc(tests, func(test Test) bool { return test.IsFromOtherYear }) {
 		result.MaxPoints = 0
 		result.Description += otherYearSuffix
 	}

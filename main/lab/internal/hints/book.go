@@ -34,8 +34,8 @@ type Hint struct {
 	// Headline summarizes any failure of the check, in a lower-case clause of at most 55 columns.
 	// It may be empty.
 	Headline     string
-	What         string   // what a failure of the check means
-	Harm         string   // the possible impact on users, in at most 85 columns; optional
+	Explanation  string   // what a failure of the check means
+	Impact       string   // the possible impact on users, in at most 85 columns; optional
 	Rule         string   // the violated rule, with a reference to the paper
 	MistakeNames []string // names of the mistakes that can make the check fail
 }

@@ -70,9 +70,10 @@ func TestEveryCheckHasAHeadlineAndAHarm(t *testing.T) {
 	require.NoError(t, err)
 	for i, h := range english.Hints {
 		zh := chinese.Hints[i]
-		assert.Regexp(t, `^[A-Z].* (can|could) .*\.$`, h.Harm, "the harm of %q", h.Check)
-		assert.NotEqual(t, h.Harm, zh.Harm)
-		assert.LessOrEqual(t, max(screen.Columns(h.Harm), screen.Columns(zh.Harm)), 85, h.Harm)
+		assert.Regexp(t, `^[A-Z].* (can|could) .*\.$`, h.Impact, "the harm of %q", h.Check)
+		assert.NotEqual(t, h.Impact, zh.Impact)
+		assert.LessOrEqual(t, max(screen.Columns(h.Impact), screen.Columns(zh.Impact)), 85,
+			h.Impact)
 		assert.Regexp(t, `[^.]$`, h.Headline, "the headline of %q", h.Check)
 		assert.NotEqual(t, h.Headline, zh.Headline)
 		widest := max(screen.Columns(h.Headline), screen.Columns(zh.Headline))
@@ -88,7 +89,8 @@ func TestHeadlineAndHarm(t *testing.T) {
 	b.AddLayer("Raft", below)
 	for check, want := range map[string][2]string{"a": {"no a", "It can hurt."},
 		"b": {"no b", "It can hurt."}, "old": {}} {
-		require.Equal(t, want, [2]string{b.HintFor(check).Headline, b.HintFor(check).Harm}, check)
+		require.Equal(t, want, [2]string{b.HintFor(check).Headline, b.HintFor(check).Impact},
+			check)
 	}
 	require.Nil(t, b.HintFor("unknown"))
 }

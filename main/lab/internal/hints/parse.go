@@ -67,8 +67,8 @@ func (b *Book) addHints(r record, translations translation.Passages) {
 		b.Hints = append(b.Hints, &Hint{
 			Check:        check,
 			Headline:     translations.Translate(headline),
-			What:         translations.Translate(r.text("What")),
-			Harm:         translations.Translate(r.text("Harm")),
+			Explanation:  translations.Translate(r.text("What")),
+			Impact:       translations.Translate(r.text("Harm")),
 			Rule:         translations.Translate(r.text("Rule")),
 			MistakeNames: r.list("From"),
 		})

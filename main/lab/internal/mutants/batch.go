@@ -86,7 +86,7 @@ func (b batch) runManyScenarios(ctx context.Context, binary testbin.Binary) (bat
 	}
 
 	allSeedsPassed := result.failure == nil && outcome.Reported == b.seeds*len(b.scenarios)
-	if allSeedsPassed && outcome.Exit != nil {
+	if allSeedsPassed && outcome.ExitErr != nil {
 		clear(done) // All seeds passed but a test failed. Rerun each test alone to find it.
 	}
 	result.remaining = b.remainder(done)

@@ -29,9 +29,9 @@ type Campaign struct {
 	Program   *mutate.Program
 	Plan      []runner.Job // scenarios and seeds to run, with the binary of Program
 	UnitTests []*UnitTest  // ordinary Go tests, which run against mutants that survive the plan
-	Jobs      int          // number of concurrent processes
+	Workers   int          // number of concurrent processes
 	TopUp     bool         // whether scenarios that tested too little get extra seeds
-	Traces    string       // directory for the traces of failures, or "" for none
+	TraceDir  string       // directory for the traces of failures, or "" for none
 
 	// MutantBudget is the CPU budget for one mutant. If it is 0, [Campaign.RunBaseline] chooses a
 	// value.
@@ -69,7 +69,7 @@ func (c *Campaign) RunBaseline(ctx context.Context) ([]*runner.Tally, error) {
 	}
 
 	tallies, err := runner.Run(ctx, jobs, runner.Options{
-		Workers:  c.Jobs,
+		Workers:  c.Workers,
 		FailFast: true,
 		CPULimit: c.TotalBudget,
 		Record: func(_ int, batch runner.BatchResult) error {
@@ -120,7 +120,7 @@ func withVariant(job runner.Job, env []string) runner.Job {
 // every mutant, even after an error.
 func (c *Campaign) Run(ctx context.Context) ([]*Trial, error) {
 	workers, ctx := errgroup.WithContext(ctx)
-	workers.SetLimit(max(1, c.Jobs))
+	workers.SetLimit(max(1, c.Workers))
 
 	var trials []*Trial
 	for i, mutant := range c.Program.Mutants {

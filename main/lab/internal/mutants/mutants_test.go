@@ -88,7 +88,7 @@ func newTester(t *testing.T, reference fakebin.Plan,
 	b := fakebin.Binary(t, reference)
 	return &mutants.Tester{
 		Suite: suites.Suite{Name: "fake", Root: root}, Scenarios: scenarios, Reference: b,
-		KillerSeeds: 50, OtherSeeds: 20, Jobs: 2,
+		KillerSeeds: 50, OtherSeeds: 20, Workers: 2,
 		Build: func(_ context.Context, overlay, out string) error {
 			text, err := os.ReadFile(filepath.Join(filepath.Dir(overlay), "0-p.go"))
 			if err != nil {
@@ -149,14 +149,14 @@ func TestVerdicts(t *testing.T) {
 
 	v := by["expected"]
 	require.True(t, v.Killed())
-	require.True(t, v.Expected)
+	require.True(t, v.KilledAsExpected)
 	require.Equal(t, "TestTwo", v.Killer)
 	require.Equal(t, 20, v.Seeds)
 	require.Equal(t, 20, v.Runs, "no other scenario ran")
 
 	v = by["elsewhere"]
 	require.True(t, v.Killed())
-	require.False(t, v.Expected)
+	require.False(t, v.KilledAsExpected)
 	require.Equal(t, "TestOne", v.Killer)
 	require.Equal(t, 5, v.Seeds)
 	require.Equal(t, 50+2+4, v.Runs,
@@ -217,7 +217,7 @@ func TestBundle(t *testing.T) {
 		return fakebin.Link(mt.Reference, out, fakebin.Plan{Scenarios: scenarios,
 			Fail: map[string][]int64{"TestOne": {1}}})
 	}
-	mt.Jobs = 1
+	mt.Workers = 1
 	verdicts, err := mt.Test(t.Context(), all)
 	require.NoError(t, err)
 	require.Equal(t, 1, builds)

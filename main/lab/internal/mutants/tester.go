@@ -36,7 +36,7 @@ type Tester struct {
 
 	KillerSeeds int // seeds for each scenario in [Mutant.KilledBy]
 	OtherSeeds  int // seeds for each other scenario
-	Jobs        int // number of mutants that are tested concurrently
+	Workers     int // number of mutants that are tested concurrently
 
 	// Shrink, if not nil, turns on the minimization of each failure.
 	Shrink *testbin.ShrinkOptions
@@ -66,10 +66,10 @@ type Verdict struct {
 	FalseAlarms []string      // commands for seeds that fail even without the mutant
 
 	// These fields are set if the mutant was killed.
-	Killer   string // name of the scenario that failed
-	Failure  *runner.Failure
-	Seeds    int  // number of seeds that Killer ran, including the failing one
-	Expected bool // whether [Mutant.KilledBy] is empty or includes Killer
+	Killer           string // name of the scenario that failed
+	Failure          *runner.Failure
+	Seeds            int  // number of seeds that Killer ran, including the failing one
+	KilledAsExpected bool // whether [Mutant.KilledBy] is empty or includes Killer
 
 	// These fields are set only with [Tester.Shrink].
 	Shrunk         *testbin.Shrunk // minimized failure, or nil
@@ -97,7 +97,7 @@ func (t *Tester) Test(ctx context.Context, mutants []*Mutant) ([]*Verdict, error
 
 	var callbackMu sync.Mutex
 	var workers errgroup.Group
-	workers.SetLimit(max(1, t.Jobs))
+	workers.SetLimit(max(1, t.Workers))
 	for i, mutant := range mutants {
 		workers.Go(func() error {
 			if ctx.Err() != nil {
@@ -148,7 +148,7 @@ func (t *Tester) testMutant(ctx context.Context, verdict *Verdict) error {
 	verdict.Killer = kill.scenario.Name
 	verdict.Failure = kill.Failure
 	verdict.Seeds = int(kill.Seed) // Seeds run in order, beginning with 1.
-	verdict.Expected = len(mutant.KilledBy) == 0 ||
+	verdict.KilledAsExpected = len(mutant.KilledBy) == 0 ||
 		slices.Contains(mutant.KilledBy, verdict.Killer)
 
 	if err := t.checkTiers(ctx, binary, kill, verdict); err != nil {

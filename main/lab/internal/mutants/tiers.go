@@ -147,5 +147,5 @@ func runTier(
 	if failed {
 		return true, seeds, nil // Any error comes from stopping the process.
 	}
-	return outcome.Exit != nil, seeds, err
+	return outcome.ExitErr != nil, seeds, err
 }

@@ -104,8 +104,8 @@ func (c *Campaign) runScenarios(ctx context.Context, trial *Trial) (Outcome, err
 func (c *Campaign) mutantJob(job runner.Job, trial *Trial) runner.Job {
 	job = withVariant(job, c.Program.Env(trial.index))
 	job.Binary.TraceDir = os.DevNull
-	if c.Traces != "" {
-		job.Binary.TraceDir = filepath.Join(c.Traces, strconv.Itoa(trial.index+1))
+	if c.TraceDir != "" {
+		job.Binary.TraceDir = filepath.Join(c.TraceDir, strconv.Itoa(trial.index+1))
 	}
 	return job
 }

@@ -40,7 +40,7 @@ type UnitTest struct {
 // The remaining tests are sorted by their CPU time.
 func (c *Campaign) RunUnitBaseline(ctx context.Context) ([]*UnitTest, error) {
 	workers, ctx := errgroup.WithContext(ctx)
-	workers.SetLimit(max(1, c.Jobs))
+	workers.SetLimit(max(1, c.Workers))
 	for i, test := range c.UnitTests {
 		coverageFile := filepath.Join(test.Binary.Scratch, fmt.Sprintf("reached-test-%d", i))
 		workers.Go(func() error { return c.runUnmutated(ctx, test, coverageFile) })
@@ -51,7 +51,7 @@ func (c *Campaign) RunUnitBaseline(ctx context.Context) ([]*UnitTest, error) {
 
 	var passed, failed []*UnitTest
 	for _, test := range c.UnitTests {
-		if test.baselineOutcome.Exit == nil {
+		if test.baselineOutcome.ExitErr == nil {
 			passed = append(passed, test)
 		} else {
 			failed = append(failed, test)
@@ -123,7 +123,7 @@ func (c *Campaign) runMutated(
 		if errors.Is(err, testbin.ErrCPULimit) {
 			return true, nil
 		}
-		if err != nil || outcome.Exit == nil {
+		if err != nil || outcome.ExitErr == nil {
 			return false, err
 		}
 		trial.Output = outcome.Output

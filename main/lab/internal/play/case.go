@@ -25,9 +25,9 @@ const (
 	// CasePrefix starts the name of every playground case, which is play/LAB/SETUP.
 	CasePrefix = "play/"
 
-	// Package is stored in the "package" field of every playground case. It is a fixed part of
+	// CasePackage is stored in the "package" field of every playground case. It is a fixed part of
 	// the format, and does not name an existing directory.
-	Package = "./main/internal/play"
+	CasePackage = "./main/internal/play"
 
 	// delayKey is the key under which a case stores a reduced message delay, in its map of integer
 	// settings, [shrink.Case.Sizes]. It is only valid for a student's Raft, which may need a
@@ -91,7 +91,7 @@ func (s savedCase) encode(check string) string {
 		Suite:    CasePrefix + s.lab.ID,
 		Scenario: s.setup.ID,
 		Seed:     s.seed,
-		Package:  Package,
+		Package:  CasePackage,
 		Test:     "play",
 		Check:    cmp.Or(check, "all"),
 		Digest:   s.digest,

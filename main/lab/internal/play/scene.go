@@ -26,9 +26,9 @@ type Scene struct {
 	// DrawingData is lab-specific data for the lab's own drawing code.
 	DrawingData any `json:"extra,omitempty"`
 
-	// Unchecked lists the correctness properties that the playground does not check. If there are
-	// any, the page must not present a passing run as fully correct.
-	Unchecked []*Text `json:"unchecked,omitempty"`
+	// UncheckedProperties lists the correctness properties that the playground does not check. If
+	// there are any, the page must not present a passing run as fully correct.
+	UncheckedProperties []*Text `json:"unchecked,omitempty"`
 
 	// Warnings lists suspicious conditions that are not failed checks.
 	Warnings []*Text `json:"warnings,omitempty"`
@@ -129,7 +129,7 @@ func (p *Playground) captureScene(controls []catalog.Control) *Scene {
 		scene.DrawingData = p.lab.DrawingData()
 	}
 	if p.lab.UncheckedProperties != nil {
-		scene.Unchecked = p.lab.UncheckedProperties()
+		scene.UncheckedProperties = p.lab.UncheckedProperties()
 	}
 	if p.lab.Warnings != nil {
 		scene.Warnings = p.lab.Warnings()

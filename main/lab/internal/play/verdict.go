@@ -21,13 +21,13 @@ const (
 
 // A Verdict is the outcome of a run so far.
 type Verdict struct {
-	State VerdictState  `json:"state"`
-	Check string        `json:"check,omitempty"` // name of the failed check
-	Paper string        `json:"paper,omitempty"` // the section of a paper that states the rule
-	Text  string        `json:"text,omitempty"`  // description of the failure
-	Code  string        `json:"code,omitempty"`  // the source lines that caused the failure
-	At    time.Duration `json:"at,omitempty"`    // virtual time of the decision
-	Seq   int           `json:"seq,omitempty"`   // sequence number of the deciding event
+	State    VerdictState  `json:"state"`
+	Check    string        `json:"check,omitempty"` // name of the failed check
+	Citation string        `json:"paper,omitempty"` // the section of a paper that states the rule
+	Text     string        `json:"text,omitempty"`  // description of the failure
+	Code     string        `json:"code,omitempty"`  // the source lines that caused the failure
+	At       time.Duration `json:"at,omitempty"`    // virtual time of the decision
+	Seq      int           `json:"seq,omitempty"`   // sequence number of the deciding event
 }
 
 // updateVerdict ends the run if a check failed, the challenge's goal was reached, or the run hit
@@ -77,12 +77,12 @@ func (r *run) checkLinearizability() {
 func verdictFor(violation *sim.Violation) Verdict {
 	lines := append([]string{violation.Text, violation.Locks}, violation.Mistakes...)
 	verdict := Verdict{
-		State: VerdictBroken,
-		Check: violation.Check,
-		Paper: violation.Paper,
-		Text:  strings.TrimSpace(strings.Join(lines, "\n")),
-		Code:  violation.Code,
-		Seq:   violation.Seq,
+		State:    VerdictBroken,
+		Check:    violation.Check,
+		Citation: violation.Paper,
+		Text:     strings.TrimSpace(strings.Join(lines, "\n")),
+		Code:     violation.Code,
+		Seq:      violation.Seq,
 	}
 
 	// A client checks a reply before the reply's arrival is recorded. If that check fails,

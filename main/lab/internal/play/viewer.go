@@ -41,7 +41,7 @@ func (r *run) takeTrace() *trace.Trace {
 			Digest: r.digest(),
 			OK:     r.verdict.Check == "",
 			Check:  r.verdict.Check,
-			Paper:  r.verdict.Paper,
+			Paper:  r.verdict.Citation,
 			Text:   r.verdict.Text,
 			At:     r.verdict.At,
 			Seq:    r.verdict.Seq,

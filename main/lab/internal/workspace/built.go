@@ -27,8 +27,9 @@ type BuiltSuite struct {
 	// Repo is the course repository that one of the library's suites tests, or nil.
 	Repo *course.Repo
 
-	// Unwritten lists the parts of the lab, such as snapshots, that the code does not implement.
-	Unwritten []contract.Part
+	// UnwrittenParts lists the parts of the lab, such as snapshots, that the code does not
+	// implement.
+	UnwrittenParts []contract.Part
 
 	// Part is the graded part, such as "2A", to which Scenarios is restricted, or "".
 	Part string

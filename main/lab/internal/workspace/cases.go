@@ -53,10 +53,10 @@ func OpenCase(ctx context.Context, record *testbin.Case, opt gotool.BuildOptions
 func openCaseInPlace(ctx context.Context, record *testbin.Case, opt gotool.BuildOptions,
 	out screen.Screen) (*Workspace, []*BuiltSuite, error) {
 	if record.OwnTests && !record.Graded {
-		return OpenRepoTests(ctx, record.CodeDir, []string{path.Dir(record.Case)}, opt, out)
+		return OpenRepoTests(ctx, record.CodeDir, []string{path.Dir(record.Name)}, opt, out)
 	}
 	if record.CodeDir != "" || record.Graded {
-		lab, _, _ := strings.Cut(record.Case, "/")
+		lab, _, _ := strings.Cut(record.Name, "/")
 		return openCourseRepo(ctx, record.CodeDir, record.Year, []string{lab}, opt, out)
 	}
 
@@ -82,7 +82,7 @@ func openGradedCase(ctx context.Context, record *testbin.Case, opt gotool.BuildO
 	host := ws.NewHost(
 		&grader.Grader{Settings: grader.Settings{Year: record.Year, Race: opt.Race}})
 	host.debug = opt.Debug
-	lab := path.Dir(record.Case)
+	lab := path.Dir(record.Name)
 	submission, restorePaths, err := host.buildSubmission(ctx, record.CodeDir, lab)
 	if err != nil {
 		ws.Close()
@@ -92,7 +92,7 @@ func openGradedCase(ctx context.Context, record *testbin.Case, opt gotool.BuildO
 	if submission.ProcessReason != "" {
 		ws.Close()
 		return nil, nil, nil,
-			&NeedsProcessesError{Code: record.CodeDir, Reason: submission.ProcessReason}
+			&NeedsProcessesError{CodePath: record.CodeDir, Reason: submission.ProcessReason}
 	}
 
 	updateTestName(record, submission.Scenarios)
@@ -114,7 +114,7 @@ func caseSuiteArg(record testbin.Case, root string) string {
 			return dir
 		}
 	}
-	lab, _, _ := strings.Cut(record.Case, "/")
+	lab, _, _ := strings.Cut(record.Name, "/")
 	return lab
 }
 

@@ -50,10 +50,10 @@ func (s *Subject) announcement(out screen.Screen) string {
 	isStandalone := s.IsSubmission || (s.Repo != nil && s.Repo.IsStandaloneMapReduce())
 
 	switch {
-	case s.Code != "" && here.InLibrary(s.Code):
-		return out.Say("testing the library's code in %s: %s", s.Code, selection)
+	case s.CodePath != "" && here.InLibrary(s.CodePath):
+		return out.Say("testing the library's code in %s: %s", s.CodePath, selection)
 	case isStandalone:
-		return out.Say("testing your code in %s: %s", s.Code, selection)
+		return out.Say("testing your code in %s: %s", s.CodePath, selection)
 	case s.Repo != nil:
 		return out.Say("testing your code in %s (%s): %s", s.Repo, s.Repo.DescribeYear(),
 			selection)

@@ -167,7 +167,7 @@ func (ws *Workspace) buildCourseLab(ctx context.Context, id int, lab suites.Suit
 			scenario.Course = false
 		}
 	}
-	return built, generated.Unattempted, nil
+	return built, generated.UnattemptedParts, nil
 }
 
 // canonicalScenarioName converts a test name from any year to the name that the suites use, such

@@ -56,7 +56,7 @@ func (ws *Workspace) generateAndBuild(ctx context.Context, generator moduleGener
 	build func(*course.GeneratedTest) error) (*course.GeneratedTest, error) {
 	var bestErr error
 	for _, tester := range generator.testers {
-		kit := course.Kit{Path: suites.Module, Dir: ws.Catalog.Root, Tester: tester}
+		kit := course.Kit{ModulePath: suites.Module, Dir: ws.Catalog.Root, Tester: tester}
 		test, err := generator.generate(kit)
 		if err != nil {
 			return nil, err

@@ -31,7 +31,7 @@ func (ws *Workspace) NewHost(g *grader.Grader) *Host {
 	g.Tool = ws.Tool
 	g.LibraryDir = ws.Catalog.Root
 	g.Scratch = ws.Scratch
-	g.Traces = ws.Traces
+	g.TraceDir = ws.Traces
 	return host
 }
 
@@ -75,7 +75,7 @@ func (h *Host) workspaceFor(target grader.Target) *Workspace {
 	const bytesPerMB = 1 << 20
 
 	ws := h.workspace.withScratch(target.Scratch)
-	ws.Traces = target.Traces
+	ws.Traces = target.TraceDir
 	ws.Tool = ws.Tool.InGeneratedModule(target.Dir)
 	ws.Out = screen.Plain(io.Discard)
 	ws.bypassCache = true

@@ -121,7 +121,7 @@ func (r *libraryRedirector) writeModFile(ctx context.Context, moduleDir string) 
 
 	// The module's vendor directory does not contain the redirected library, so the build can't
 	// use it. Point to copies of the other vendored modules instead.
-	kit := course.Kit{Path: suites.Module, Dir: r.libraryRoot}
+	kit := course.Kit{ModulePath: suites.Module, Dir: r.libraryRoot}
 	vendorCopies, err := kit.CopyVendored(moduleDir, "", base)
 	if err != nil {
 		return "", err
@@ -156,7 +156,7 @@ func (r *libraryRedirector) warnIfGoTestDiffers(moduleDir string) {
 
 // fixCommand returns a shell command that makes the module use this program's library permanently.
 func (r *libraryRedirector) fixCommand(moduleDir string) string {
-	lab := skeleton.ChoiceOf(moduleDir) // "" unless "lab new" created the module
+	lab := skeleton.Detect(moduleDir) // "" unless "lab new" created the module
 	if lab != "" && home.RequireLab(r.libraryRoot, lab) == nil {
 		return "lab new -update " + shell.Path(moduleDir)
 	}

@@ -69,7 +69,7 @@ func (s *Subject) checkWorkingDir() error {
 		}
 		return nil
 	}
-	if s.Code != "" || s.Project.Kind != here.NoProject {
+	if s.CodePath != "" || s.Project.Kind != here.NoProject {
 		return nil
 	}
 
@@ -91,10 +91,10 @@ func (s *Subject) build(ctx context.Context, opt gotool.BuildOptions,
 	switch {
 	case s.Repo != nil && s.UseRepoTests:
 		s.announce(out)
-		return OpenRepoTests(ctx, s.Code, s.suiteArgs(), opt, out)
+		return OpenRepoTests(ctx, s.CodePath, s.suiteArgs(), opt, out)
 	case s.Repo != nil:
 		s.announce(out)
-		ws, builds, err := openCourseRepo(ctx, s.Code, s.Year, s.suiteArgs(), opt, out)
+		ws, builds, err := openCourseRepo(ctx, s.CodePath, s.Year, s.suiteArgs(), opt, out)
 		return ws, builds, s.addRepoTestHint(err)
 	case s.IsSubmission:
 		return buildInNewWorkspace(ctx, sourceTree(), out,
@@ -119,7 +119,7 @@ func (s *Subject) addRepoTestHint(err error) error {
 	testName := "Test" + strings.TrimPrefix(unknown.Name, "Test")
 	for _, arg := range findRepoTest(s.Repo, testName) {
 		err = fmt.Errorf("%w\nyour repository has that test: lab run -own %s -code %s",
-			err, shell.Quote(arg), shell.Path(s.Code))
+			err, shell.Quote(arg), shell.Path(s.CodePath))
 	}
 	return err
 }

@@ -101,7 +101,7 @@ func TestPartsOfOwnTests(t *testing.T) {
 		{2025, "raft/2A", "raft1/TestElection3A"},
 		{2025, "4C", "kvraft1/TestSnapshot4C kvraft1/rsm/TestSnapshot4C"},
 	} {
-		s := Subject{Arg: c.arg, Code: repos[c.year], UseRepoTests: true}
+		s := Subject{Arg: c.arg, CodePath: repos[c.year], UseRepoTests: true}
 		require.NoError(t, s.Find(), c)
 		packages, _, err := selectRepoPackages(s.Repo, s.suiteArgs())
 		require.NoError(t, err, c)

@@ -27,7 +27,7 @@ func (ws *Workspace) BuildPlayground(ctx context.Context, codeDir string, env ..
 		repo:    repo,
 		testers: repo.Testers("raft"),
 		generate: func(kit course.Kit) (*course.GeneratedTest, error) {
-			kit.Playground = true
+			kit.ForPlayground = true
 			return repo.Write(moduleDir, kit, "raft")
 		},
 	}

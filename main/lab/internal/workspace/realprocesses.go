@@ -27,23 +27,23 @@ import (
 
 // A NeedsProcessesError reports that a MapReduce compiles, but can't run in the simulator.
 type NeedsProcessesError struct {
-	Code   string // the path of the code
-	Reason string // what prevents the simulation
+	CodePath string // the path of the code
+	Reason   string // what prevents the simulation
 }
 
 func (e *NeedsProcessesError) Error() string {
 	return fmt.Sprintf("mr: %s; so it has no seeds, and runs only with lab run mr -processes "+
-		"-code %s", e.Reason, shell.Path(e.Code))
+		"-code %s", e.Reason, shell.Path(e.CodePath))
 }
 
 // ChooseProcesses prepares the subject for "lab run -processes". It checks that the subject is a
 // student's MapReduce, and prints which code will be tested.
 func (s *Subject) ChooseProcesses(out screen.Screen) error {
 	switch {
-	case s.Code == "" && s.Project.Kind == here.UserModule:
+	case s.CodePath == "" && s.Project.Kind == here.UserModule:
 		return errors.New("run: -processes is for a repository of the course; here, go test " +
 			"runs your MapReduce as real processes")
-	case s.Code == "":
+	case s.CodePath == "":
 		return errors.New("run: -processes needs your code: -code DIR says where it is")
 	case strings.HasPrefix(s.Arg, "mr/"):
 		return errors.New("run: -processes runs all tests of mr, and takes no scenario")
@@ -78,12 +78,12 @@ func (s *Subject) CheckUnmodelled(runErr error, tallies []*runner.Tally) (
 	isMapReduceTally := unmodelled.Invalidates
 
 	// The binary records where its code is. For a submission, use the path that the user gave.
-	codePath := s.Code
+	codePath := s.CodePath
 	if i := slices.IndexFunc(tallies, isMapReduceTally); i >= 0 && !s.IsSubmission {
 		codePath = tallies[i].Job.Binary.CodeDir
 	}
 	otherTallies := slices.DeleteFunc(slices.Clone(tallies), isMapReduceTally)
-	return &NeedsProcessesError{Code: codePath, Reason: unmodelled.Description}, otherTallies
+	return &NeedsProcessesError{CodePath: codePath, Reason: unmodelled.Description}, otherTallies
 }
 
 // diagnoseSimulatedBuild returns the error to report after building a MapReduce for the simulator
@@ -102,7 +102,7 @@ func (ws *Workspace) diagnoseSimulatedBuild(ctx context.Context, repo *course.Re
 	if _, err := ws.buildProcesses(ctx, repo, moduleDir, race); err != nil {
 		return err
 	}
-	return &NeedsProcessesError{Code: repo.String(), Reason: reason}
+	return &NeedsProcessesError{CodePath: repo.String(), Reason: reason}
 }
 
 // describeStandInProblem describes how the stand-ins may have caused err. It returns "" if err is
@@ -177,7 +177,7 @@ func (ws *Workspace) buildProcesses(ctx context.Context, repo *course.Repo, modu
 	if err := os.RemoveAll(moduleDir); err != nil {
 		return nil, err
 	}
-	kit := course.Kit{Path: suites.Module, Dir: suite.Root, Processes: true}
+	kit := course.Kit{ModulePath: suites.Module, Dir: suite.Root, UseRealProcesses: true}
 	test, err := repo.Write(moduleDir, kit, "mr")
 	if err != nil {
 		return nil, err

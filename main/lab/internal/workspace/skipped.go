@@ -20,26 +20,26 @@ import (
 // Skip records that a lab can't be tested because of err. isStarted says whether the user has
 // written any of the lab.
 func (ws *Workspace) Skip(lab string, err error, isStarted bool) {
-	ws.Untested = append(ws.Untested, lab)
-	ws.Skipped = append(ws.Skipped, testbin.Skip{Reason: skipReason(lab, err)})
+	ws.SkippedLabs = append(ws.SkippedLabs, lab)
+	ws.SkipReasons = append(ws.SkipReasons, testbin.Skip{Reason: skipReason(lab, err)})
 
 	if needsProcesses, ok := errors.AsType[*NeedsProcessesError](err); ok {
 		// The lab is not broken: it builds, but it must run as real processes.
-		ws.Unsimulated = needsProcesses
+		ws.NeedsProcessesErr = needsProcesses
 		ws.unsimulatedName = lab
 		return
 	}
 	if isStarted {
-		ws.Broken = append(ws.Broken, lab)
+		ws.BrokenLabs = append(ws.BrokenLabs, lab)
 	}
 }
 
 // UnskipMapReduce removes the MapReduce that could not be simulated from the skipped labs. Call it
 // after the MapReduce has been tested as real processes.
 func (ws *Workspace) UnskipMapReduce() {
-	i := slices.Index(ws.Untested, ws.unsimulatedName)
-	ws.Untested = slices.Delete(ws.Untested, i, i+1)
-	ws.Skipped = slices.Delete(ws.Skipped, i, i+1)
+	i := slices.Index(ws.SkippedLabs, ws.unsimulatedName)
+	ws.SkippedLabs = slices.Delete(ws.SkippedLabs, i, i+1)
+	ws.SkipReasons = slices.Delete(ws.SkipReasons, i, i+1)
 }
 
 // skipReason describes in one line why a lab can't be tested.
@@ -81,7 +81,8 @@ func DescribeSkipped(builds []*BuiltSuite, untested []string) []contract.Message
 			number.Scenarios(counts.byzantine)))
 	}
 	if len(untested) > 0 {
-		messages = append(messages, contract.Say("skipped all of %s", strings.Join(untested, ", ")))
+		messages = append(messages,
+			contract.Say("skipped all of %s", strings.Join(untested, ", ")))
 	}
 	return messages
 }

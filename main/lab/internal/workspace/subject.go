@@ -22,7 +22,7 @@ import (
 // build it.
 type Subject struct {
 	Arg            string          // the positional argument: a lab, scenario, part or directory
-	Code           string          // -code: the path of the student's code
+	CodePath       string          // -code: the path of the student's code
 	Year           int             // -year: the year whose tests apply, or 0 to detect it
 	UseRepoTests   bool            // -own: run the repository's tests instead of the library's
 	Reference      bool            // -reference: test the library's reference implementation
@@ -33,7 +33,7 @@ type Subject struct {
 	// These fields are set by Find.
 	Project      here.Project  // the project that contains the working directory
 	Repo         *course.Repo  // nil unless the code is a repository for MIT's course
-	IsSubmission bool          // whether Code is an archive, loose files or a standalone module
+	IsSubmission bool          // whether CodePath is an archive, loose files or a standalone module
 	cwd          string        // the working directory
 	part         *partSelector // nil unless Arg selects a graded part, such as 2A
 
@@ -46,7 +46,7 @@ var errMisplacedYear = errors.New(
 // Find validates the flags and locates the code. It infers from the working directory whatever the
 // command line leaves unspecified. It builds nothing.
 func (s *Subject) Find() error {
-	namesOtherCode := s.Code != "" || s.UseRepoTests || suites.IsPathArg(s.Arg)
+	namesOtherCode := s.CodePath != "" || s.UseRepoTests || suites.IsPathArg(s.Arg)
 	if s.Reference && namesOtherCode {
 		return errors.New("-reference goes with neither -code, -own nor a directory")
 	}
@@ -56,19 +56,19 @@ func (s *Subject) Find() error {
 	}
 	s.cwd = cwd
 
-	if s.Code == "" && !s.Reference {
+	if s.CodePath == "" && !s.Reference {
 		if err := s.inferFromWorkingDir(); err != nil {
 			return err
 		}
 	}
-	if s.Code == "" {
+	if s.CodePath == "" {
 		return s.resolvePackages()
 	}
 
 	if s.Year != 0 && s.UseRepoTests {
 		return errMisplacedYear
 	}
-	s.Repo, err = course.Open(s.Code)
+	s.Repo, err = course.Open(s.CodePath)
 	if err != nil {
 		return s.resolveSubmission(err)
 	}
@@ -76,7 +76,7 @@ func (s *Subject) Find() error {
 }
 
 // inferFromWorkingDir sets s.Project to the project that contains the working directory, and
-// adjusts s.Code and s.Arg to that project.
+// adjusts s.CodePath and s.Arg to that project.
 func (s *Subject) inferFromWorkingDir() error {
 	project, err := here.Find(s.cwd)
 	if err != nil {
@@ -84,7 +84,7 @@ func (s *Subject) inferFromWorkingDir() error {
 	}
 	s.Project = project
 	if project.Kind == here.CourseRepo {
-		s.Code = project.Root
+		s.CodePath = project.Root
 	}
 
 	// In a subdirectory without tests, "." and "./TestX" refer to the root of the module.
@@ -127,12 +127,12 @@ func (s *Subject) resolvePackages() error {
 // resolveCourseRepo completes [Subject.Find] for a course repository.
 func (s *Subject) resolveCourseRepo() error {
 	if s.UseRepoTests && s.Repo.IsStandaloneMapReduce() {
-		return fmt.Errorf("-own needs a repository of the course; in %s, use go test", s.Code)
+		return fmt.Errorf("-own needs a repository of the course; in %s, use go test", s.CodePath)
 	}
 
 	// A user who selects a backup copy, such as raft-old, would not expect raft to be tested.
 	isInsideRepo := s.Project.Kind == here.CourseRepo
-	intendedDir := s.Code
+	intendedDir := s.CodePath
 	if isInsideRepo {
 		intendedDir = s.cwd
 	}
@@ -178,7 +178,7 @@ func hasTestFiles(dir string) bool {
 
 // MayBeUserCode reports whether the subject may be the user's code rather than the library's.
 func (s *Subject) MayBeUserCode() bool {
-	return s.Code != "" || s.Project.Kind == here.UserModule
+	return s.CodePath != "" || s.Project.Kind == here.UserModule
 }
 
 // WantsReference reports whether the user has asked for the library's reference implementations,

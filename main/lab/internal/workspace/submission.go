@@ -18,12 +18,12 @@ import (
 // an archive, loose files, or a standalone module. This file lets other commands test a
 // submission, by having the grader unpack and build it.
 
-// resolveSubmission completes [Subject.Find] after s.Code could not be opened as a course
+// resolveSubmission completes [Subject.Find] after s.CodePath could not be opened as a course
 // repository. repoErr is the error from that attempt.
 func (s *Subject) resolveSubmission(repoErr error) error {
-	mayBeSubmission := isArchive(s.Code) || errors.Is(repoErr, course.ErrNoRepo)
+	mayBeSubmission := isArchive(s.CodePath) || errors.Is(repoErr, course.ErrNoRepo)
 	if s.UseRepoTests || !mayBeSubmission {
-		return codeFlagError(s.Code, repoErr)
+		return codeFlagError(s.CodePath, repoErr)
 	}
 
 	// The grader builds one lab at a time, so the argument must identify exactly one.
@@ -35,13 +35,13 @@ func (s *Subject) resolveSubmission(repoErr error) error {
 		dependsOnYear := s.Year == 0 && len(s.part.candidates) > 1
 		if spansLabs || dependsOnYear {
 			return fmt.Errorf("-code %s: several labs have a part %s; name one: %s/%[2]s, say",
-				s.Code, s.part.name, s.Arg)
+				s.CodePath, s.part.name, s.Arg)
 		}
 	}
 	s.Arg = course.NormalizeLabName(s.Arg)
 	if lab, _, _ := strings.Cut(s.Arg, "/"); !course.IsLab(lab) {
 		return fmt.Errorf("-code %s: %w; for an archive or loose files, name the lab: raft, say",
-			s.Code, repoErr)
+			s.CodePath, repoErr)
 	}
 
 	s.IsSubmission = true
@@ -63,7 +63,7 @@ func (s *Subject) buildSubmission(ctx context.Context, ws *Workspace, race bool)
 		return nil, err
 	}
 	if submission.ProcessReason != "" {
-		return nil, &NeedsProcessesError{Code: s.Code, Reason: submission.ProcessReason}
+		return nil, &NeedsProcessesError{CodePath: s.CodePath, Reason: submission.ProcessReason}
 	}
 
 	lab, scenario, _ := strings.Cut(s.Arg, "/")
@@ -86,9 +86,9 @@ func (s *Subject) newGraderHost(ws *Workspace, race bool) *Host {
 // on, the workspace's output shows the original paths in place of the copy's.
 func (s *Subject) buildWithGrader(ctx context.Context, host *Host) (*grader.BuildResult, error) {
 	lab, _, _ := strings.Cut(s.Arg, "/")
-	submission, restorePaths, err := host.buildSubmission(ctx, s.Code, lab)
+	submission, restorePaths, err := host.buildSubmission(ctx, s.CodePath, lab)
 	if err != nil {
-		return nil, codeFlagError(s.Code, err)
+		return nil, codeFlagError(s.CodePath, err)
 	}
 	out := &host.workspace.Out
 	out.Writer = screen.Rewriter(out.Writer, restorePaths)

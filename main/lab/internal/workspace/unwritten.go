@@ -49,7 +49,7 @@ func (b *BuiltSuite) skipUnwrittenParts(ctx context.Context,
 
 // markUnwritten skips the scenarios that require part, and makes the other scenarios avoid it.
 func (b *BuiltSuite) markUnwritten(part contract.Part) {
-	b.Unwritten = append(b.Unwritten, part)
+	b.UnwrittenParts = append(b.UnwrittenParts, part)
 	b.Binary.Flags = append(b.Binary.Flags, testbin.DisableFlag(part))
 
 	for i := range b.Scenarios {

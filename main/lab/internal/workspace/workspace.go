@@ -33,11 +33,11 @@ type Workspace struct {
 	Out     screen.Screen // where the progress of builds is shown
 
 	// When several labs are tested, those that can't be built are skipped; see [Workspace.Skip].
-	Untested        []string             // names of the skipped labs
-	Skipped         []testbin.Skip       // Skipped[i] is the reason for Untested[i]
-	Broken          []string             // names of the skipped labs that the user has started
-	Unsimulated     *NeedsProcessesError // set if a skipped MapReduce can't be simulated
-	unsimulatedName string               // the entry of that MapReduce in Untested
+	SkippedLabs       []string             // names of the skipped labs
+	SkipReasons       []testbin.Skip       // the reason for each of SkippedLabs
+	BrokenLabs        []string             // names of the skipped labs that the user has started
+	NeedsProcessesErr *NeedsProcessesError // set if a skipped MapReduce can't be simulated
+	unsimulatedName   string               // the entry of that MapReduce in SkippedLabs
 
 	// These fields are set only for grading.
 	memoryLimit    int64             // bytes per test process, or 0 for no limit

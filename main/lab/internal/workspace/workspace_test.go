@@ -47,10 +47,10 @@ func TestModuleOfAnotherMachineGetsALibrary(t *testing.T) {
 func TestSuiteOfACase(t *testing.T) {
 	root, err := home.Find(t.Context())
 	require.NoError(t, err)
-	c := testbin.Case{Case: "raft/TestFigure82C", Package: "./raft"}
+	c := testbin.Case{Name: "raft/TestFigure82C", Package: "./raft"}
 	require.Equal(t, filepath.Join(root, "raft"), caseSuiteArg(c, root))
 	require.Equal(t, "raft", caseSuiteArg(c, t.TempDir()))
-	c = testbin.Case{Case: "lock/TestTwoLocks", Package: "./kvsrv1/lock/locktest/tinylock"}
+	c = testbin.Case{Name: "lock/TestTwoLocks", Package: "./kvsrv1/lock/locktest/tinylock"}
 	require.Equal(t, filepath.Join(root, suites.NestedModuleDir, c.Package), caseSuiteArg(c, root))
 }
 
@@ -74,6 +74,6 @@ func TestAMapReduceIsUnskippedUnderAnyName(t *testing.T) {
 	ws.Skip("my/raft", errors.New("no"), true)
 	ws.Skip("my/mr", &NeedsProcessesError{Reason: "exec"}, true)
 	ws.UnskipMapReduce()
-	require.Equal(t, []string{"my/raft"}, ws.Untested)
-	require.Len(t, ws.Skipped, 1)
+	require.Equal(t, []string{"my/raft"}, ws.SkippedLabs)
+	require.Len(t, ws.SkipReasons, 1)
 }

@@ -23,7 +23,8 @@ func (w *moduleWriter) clockEdits(file *ast.File) []edit.Edit {
 	if len(edits) == 0 {
 		return nil
 	}
-	return append(edits, addImport(file, "labclock", w.kit.Path+"/labrpc/labtest/standin/clock"))
+	return append(edits,
+		addImport(file, "labclock", w.kit.ModulePath+"/labrpc/labtest/standin/clock"))
 }
 
 // sleepEdits makes sleeps last slightly longer than requested, as real sleeps do:

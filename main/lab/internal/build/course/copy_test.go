@@ -21,7 +21,8 @@ func write(t *testing.T, files map[string]string, lab string) (dir string, err e
 	r, err := Open(src)
 	require.NoError(t, err)
 	dir = t.TempDir()
-	_, err = r.Write(dir, Kit{Path: "6.824", Dir: filepath.Join(src, "..", filepath.Base(kit))},
+	_, err = r.Write(dir,
+		Kit{ModulePath: "6.824", Dir: filepath.Join(src, "..", filepath.Base(kit))},
 		lab)
 	return dir, err
 }

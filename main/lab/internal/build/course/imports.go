@@ -87,7 +87,7 @@ func (w *moduleWriter) copyImports(dir string, file *ast.File) ([]edit.Edit, err
 
 // recordImport adds a resolved import to w.imports.
 func (w *moduleWriter) recordImport(spec *ast.ImportSpec, target importTarget) {
-	if target.path == w.kit.Path+"/labrpc" || target.path == module5840+"/labrpc" {
+	if target.path == w.kit.ModulePath+"/labrpc" || target.path == module5840+"/labrpc" {
 		w.imports.usesLabrpc = true
 	}
 	if isInModule(target.path, module5840) {
@@ -119,11 +119,11 @@ func (w *moduleWriter) resolveImport(fromDir, importPath string) importTarget {
 	case dir == "":
 		return importTarget{path: importPath}
 	case w.isLabrpcOrLabgob(dir):
-		return importTarget{path: path.Join(w.kit.Path, filepath.Base(dir))}
+		return importTarget{path: path.Join(w.kit.ModulePath, filepath.Base(dir))}
 	case !w.usesRepoTests() && looksLikeLabrpc(dir):
 		w.imports.movedLabrpcPath = importPath
 		w.imports.movedLabrpcName = PackageName(dir)
-		return importTarget{path: w.kit.Path + "/labrpc"}
+		return importTarget{path: w.kit.ModulePath + "/labrpc"}
 	case w.sharesTypesWithSuite() && slices.Contains(sharedTypePackages, w.repo.packagePath(dir)):
 		return importTarget{path: module5840 + "/" + w.repo.packagePath(dir)}
 	case hasSources(dir):
@@ -136,16 +136,16 @@ func (w *moduleWriter) resolveImport(fromDir, importPath string) importTarget {
 // standInFor returns the import path of the stand-in that replaces importPath in this build.
 func (w *moduleWriter) standInFor(importPath string) (string, bool) {
 	if standIn, ok := simulatorStandIns[importPath]; ok && !w.runsInRealTime() {
-		return w.kit.Path + standIn, true
+		return w.kit.ModulePath + standIn, true
 	}
 	if w.simulatesMapReduce() && slices.Contains(simulatedIOPackages, importPath) {
-		return w.kit.Path + mapReduceStandInDir + path.Base(importPath), true
+		return w.kit.ModulePath + mapReduceStandInDir + path.Base(importPath), true
 	}
 	if w.usesRepoTests() {
 		switch importPath {
 		case "testing", "github.com/anishathalye/porcupine",
 			w.repo.module + "/labrpc", module5840 + "/labrpc":
-			return w.kit.Path + repoTestsPackage + "/" + path.Base(importPath), true
+			return w.kit.ModulePath + repoTestsPackage + "/" + path.Base(importPath), true
 		}
 	}
 	return "", false
@@ -182,7 +182,7 @@ func (w *moduleWriter) findImportedDir(fromDir, importPath string) string {
 	if standardImport.MatchString(importPath) {
 		return ""
 	}
-	if isInModule(importPath, w.kit.Path) || isInModule(importPath, module5840) {
+	if isInModule(importPath, w.kit.ModulePath) || isInModule(importPath, module5840) {
 		w.writtenForModules = true
 	}
 	// The path may be "raft" or "github.com/me/6.824/src/raft", so try each of its suffixes.

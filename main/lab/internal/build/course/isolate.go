@@ -36,9 +36,9 @@ func (w *moduleWriter) needsIsolation(dir string) bool {
 // processes. Rewritten code imports it as labprocess.
 func (w *moduleWriter) processRuntimePackage() string {
 	if w.simulatesMapReduce() {
-		return w.kit.Path + mapReduceStandInDir + "process"
+		return w.kit.ModulePath + mapReduceStandInDir + "process"
 	}
-	return w.kit.Path + "/labrpc/labtest/stall"
+	return w.kit.ModulePath + "/labrpc/labtest/stall"
 }
 
 // isolatePackage rewrites the package in dir, and the packages of the repository that it imports.

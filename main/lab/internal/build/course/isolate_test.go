@@ -79,7 +79,7 @@ func TestRewrittenCodeMeansTheSame(t *testing.T) {
 	require.NoError(t, err)
 	repo, err := Open(src)
 	require.NoError(t, err)
-	_, err = repo.Write(dir, Kit{Path: "6.824", Dir: kit}, "mr")
+	_, err = repo.Write(dir, Kit{ModulePath: "6.824", Dir: kit}, "mr")
 	require.NoError(t, err)
 	// With this path, the module may import package system.
 	mod := moduleLine.ReplaceAllString(readFile(t, dir, "go.mod"), "module 6.824/mr/mrtest/lab")

@@ -11,7 +11,8 @@ func TestRealProcessesGetSocketsOfTheirOwn(t *testing.T) {
 	r := repoWith(t, "mr/rpc.go", `func masterSock() string { return "" }`)
 	for _, real := range []bool{true, false} {
 		dir := t.TempDir()
-		_, err := r.Write(dir, Kit{Path: "6.824", Dir: "../../../../..", Processes: real}, "mr")
+		_, err := r.Write(dir,
+			Kit{ModulePath: "6.824", Dir: "../../../../..", UseRealProcesses: real}, "mr")
 		require.NoError(t, err)
 		if text := readFile(t, dir, copyModule, "mr/rpc.go"); real {
 			require.Regexp(t, `import labos "os"(?s:.*)MR_SOCKET`, text)

@@ -62,12 +62,12 @@ func (w *moduleWriter) usesRepoTests() bool { return w.repoTestsDir != "" }
 
 // runsInRealTime reports whether the code runs outside the simulator.
 func (w *moduleWriter) runsInRealTime() bool {
-	return w.isRealServer || (w.lab.name == "mr" && w.kit.Processes)
+	return w.isRealServer || (w.lab.name == "mr" && w.kit.UseRealProcesses)
 }
 
 // simulatesMapReduce reports whether the module runs a MapReduce in the simulator.
 func (w *moduleWriter) simulatesMapReduce() bool {
-	return w.lab.name == "mr" && !w.kit.Processes
+	return w.lab.name == "mr" && !w.kit.UseRealProcesses
 }
 
 // sharesTypesWithSuite reports whether the copied code must use the library's versions of the
@@ -82,7 +82,7 @@ func (w *moduleWriter) persisterHookPackage() string {
 	if w.isRealServer {
 		return serverHookPackage
 	}
-	return w.kit.Path + "/raft/rafttest/adapt"
+	return w.kit.ModulePath + "/raft/rafttest/adapt"
 }
 
 // relativeDir returns the path of the package in dir relative to the repository's module. A

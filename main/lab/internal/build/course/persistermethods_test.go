@@ -44,7 +44,7 @@ func TestOwnTestsGetOneTesterAtATime(t *testing.T) {
 	repo, dir := repoWith(t, "tester1/mine.go", ""), t.TempDir()
 	require.Equal(t, []Tester{LibraryTester, RepoTypes, RepoTester}, repo.Testers(""))
 	for _, which := range repo.Testers("") {
-		kit := Kit{Path: "6.824", Dir: root, Tester: which}
+		kit := Kit{ModulePath: "6.824", Dir: root, Tester: which}
 		ready, err := repo.WriteRepoTests(dir, kit, testerPackage)
 		require.NoError(t, err)
 		require.Equal(t, which == RepoTypes, ready.Overlay != "")

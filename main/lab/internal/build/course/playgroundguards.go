@@ -18,7 +18,7 @@ const playgroundPackage = "/main/lab/playground"
 // shows with their source lines. Without the guards, an exit would end the whole playground, and
 // an endless loop would hang it, because a browser can't preempt a goroutine.
 func (w *moduleWriter) playgroundGuardEdits(file *ast.File) []edit.Edit {
-	if !w.kit.Playground {
+	if !w.kit.ForPlayground {
 		return nil
 	}
 	edits := slices.Concat(loopGuardEdits(file), exitGuardEdits(file))
@@ -26,7 +26,7 @@ func (w *moduleWriter) playgroundGuardEdits(file *ast.File) []edit.Edit {
 		return nil
 	}
 	return append(edits,
-		addImport(file, "labplay", w.kit.Path+playgroundPackage),
+		addImport(file, "labplay", w.kit.ModulePath+playgroundPackage),
 		edit.Insert(file.FileEnd, "\nvar _ labplay.Loop\n")) // avoids an unused import
 }
 

@@ -54,7 +54,7 @@ func (w *moduleWriter) processControlEdits(file *ast.File) []edit.Edit {
 		trailer += "var _ = " + name + "\n"
 	}
 	return append(edits,
-		addImport(file, "labown", w.kit.Path+repoTestsPackage),
+		addImport(file, "labown", w.kit.ModulePath+repoTestsPackage),
 		edit.Insert(file.FileEnd, trailer))
 }
 

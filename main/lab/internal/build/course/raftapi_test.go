@@ -20,7 +20,7 @@ func TestRaftWithAnotherAPI(t *testing.T) {
 		"var Make = NewPeer":                                           "",
 	} {
 		r := repoWith(t, "raft/more.go", code)
-		ready, err := r.Write(t.TempDir(), Kit{Path: "6.824", Dir: "../../../../.."}, "raft")
+		ready, err := r.Write(t.TempDir(), Kit{ModulePath: "6.824", Dir: "../../../../.."}, "raft")
 		require.NoError(t, err, code)
 		if want == "" {
 			require.Zero(t, ready.APIMismatch, code)
@@ -32,7 +32,7 @@ func TestRaftWithAnotherAPI(t *testing.T) {
 
 func TestOnlyRaftNeedsMake(t *testing.T) {
 	r := repoWith(t, "kvraft/server.go", "")
-	ready, err := r.Write(t.TempDir(), Kit{Path: "6.824", Dir: "../../../../.."}, "kvraft")
+	ready, err := r.Write(t.TempDir(), Kit{ModulePath: "6.824", Dir: "../../../../.."}, "kvraft")
 	require.NoError(t, err)
 	require.Zero(t, ready.APIMismatch)
 }

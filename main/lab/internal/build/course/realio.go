@@ -107,7 +107,8 @@ func (w *moduleWriter) importAllowsRealIO(dir, importPath string) bool {
 		return false // another of the student's packages, which is checked separately
 	}
 	_, hasStandIn := w.standInFor(importPath)
-	isFromLibrary := target.path == w.kit.Path+"/labgob" || target.path == w.kit.Path+"/labrpc"
+	isFromLibrary := target.path == w.kit.ModulePath+"/labgob" ||
+		target.path == w.kit.ModulePath+"/labrpc"
 	if hasStandIn || isFromLibrary || allowedImport.MatchString(importPath) {
 		return false
 	}

@@ -83,8 +83,8 @@ func (r *Repo) WriteServer(outDir string, kit Kit) (overlayFile string, err erro
 		return "", err
 	}
 	err = writeTemplate(filepath.Join(outDir, "main.go"), serverMainTemplate, serverMainData{
-		LibraryModule: kit.Path,
-		HostImport:    kit.Path + kvHostPackage,
+		LibraryModule: kit.ModulePath,
+		HostImport:    kit.ModulePath + kvHostPackage,
 		HookImport:    serverHookPackage,
 		StoreImport:   writer.importPathOfCopy(storeDir),
 		Since2025:     writer.imports.usesNestedModule,

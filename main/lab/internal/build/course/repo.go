@@ -7,10 +7,10 @@ import (
 
 // A Repo is a student's repository with the course's labs.
 type Repo struct {
-	// NewestGo, if true, raises the language version in the repository's go.mod to the version of
-	// the generated module. This matters because loop variables have been per-iteration only since
-	// Go 1.22.
-	NewestGo bool
+	// UseNewestGo, if true, raises the language version in the repository's go.mod to the version
+	// of the generated module. This matters because loop variables have been per-iteration only
+	// since Go 1.22.
+	UseNewestGo bool
 
 	dir      string // the directory that contains the lab packages, usually named src
 	root     string // the directory of go.mod, or dir if there is no go.mod

@@ -143,7 +143,7 @@ func (r *Repo) WriteRepoTests(outDir string, kit Kit, pkg string) (*GeneratedTes
 	testFile := filepath.Join(outDir, testPackage, generatedTestFile)
 	err = writeTemplate(testFile, repoTestsTemplate, repoTestsData{
 		SuiteName:     pkg,
-		RunnerImport:  kit.Path + repoTestsPackage,
+		RunnerImport:  kit.ModulePath + repoTestsPackage,
 		PackageImport: writer.importPathOfCopy(pkgDir),
 		TesterImport:  writer.importPathOfCopy(r.testerDir()),
 		Daemons:       daemons,

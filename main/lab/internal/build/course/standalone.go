@@ -74,5 +74,5 @@ func (w *moduleWriter) usesLibraryImplementation(pkg string) bool {
 		return true
 	}
 	labFiles := parseDir(w.repo.Dir(w.lab.name))
-	return slices.Contains(importPaths(labFiles), w.kit.Path+"/"+pkg)
+	return slices.Contains(importPaths(labFiles), w.kit.ModulePath+"/"+pkg)
 }

@@ -85,7 +85,7 @@ func TestCourse(t *testing.T) {
 func (w *moduleWriter) writeSuiteTest(labPkg *parsedPackage, stubs stubSet,
 	predatesSnapshots bool) error {
 	data := &suiteTestData{
-		LibraryModule: w.kit.Path,
+		LibraryModule: w.kit.ModulePath,
 		SuiteImport:   w.suiteImportPath(),
 		RunFunc:       "RunCourse",
 		Constructors:  w.lab.constructors,
@@ -94,7 +94,7 @@ func (w *moduleWriter) writeSuiteTest(labPkg *parsedPackage, stubs stubSet,
 		Year:          w.repo.Year(),
 		Behaviors:     w.repo.harnessBehaviors(w.lab.name),
 		ExtraOption:   w.extraSuiteOption(predatesSnapshots),
-		IsPlayground:  w.kit.Playground,
+		IsPlayground:  w.kit.ForPlayground,
 	}
 
 	if w.lab.name == "mr" {
@@ -116,7 +116,7 @@ func (w *moduleWriter) writeSuiteTest(labPkg *parsedPackage, stubs stubSet,
 	}
 	w.addLabImports(data)
 
-	if w.kit.Playground {
+	if w.kit.ForPlayground {
 		if err := w.writeRoleTable(w.repo.Dir(w.lab.name), labPkg); err != nil {
 			return err
 		}
@@ -130,12 +130,12 @@ func (w *moduleWriter) suiteImportPath() string {
 	switch {
 	case w.lab.since2024:
 		return module5840 + "/" + w.lab.suitePackage
-	case w.kit.Playground:
-		return w.kit.Path + playgroundPackage
+	case w.kit.ForPlayground:
+		return w.kit.ModulePath + playgroundPackage
 	case w.simulatesMapReduce():
-		return w.kit.Path + "/" + w.lab.suitePackage + "/lab1"
+		return w.kit.ModulePath + "/" + w.lab.suitePackage + "/lab1"
 	default:
-		return w.kit.Path + "/" + w.lab.suitePackage
+		return w.kit.ModulePath + "/" + w.lab.suitePackage
 	}
 }
 
@@ -189,7 +189,7 @@ func (w *moduleWriter) addLabImports(data *suiteTestData) {
 		importPath := w.importPathOfCopy(dir)
 		pkg := w.copiedPackages[dir]
 		if w.usesLibraryImplementation(name) {
-			importPath = w.kit.Path + "/" + name
+			importPath = w.kit.ModulePath + "/" + name
 			pkg = parsePackage(filepath.Join(w.kit.Dir, name))
 		}
 		localName := strings.TrimSuffix(path.Base(name), "1") // kvraft1 is imported as kvraft

@@ -26,7 +26,7 @@ func TestTheirTypes(t *testing.T) {
 	}
 	r, err := Open(src)
 	require.NoError(t, err)
-	ready, err := r.Write(dir, Kit{Path: "6.824", Dir: kit, Tester: RepoTypes}, "raft")
+	ready, err := r.Write(dir, Kit{ModulePath: "6.824", Dir: kit, Tester: RepoTypes}, "raft")
 	require.NoError(t, err)
 
 	text, err := os.ReadFile(ready.Overlay)

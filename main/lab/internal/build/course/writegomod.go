@@ -66,12 +66,12 @@ func (w *moduleWriter) mainGoMod(goVersion string) ([]byte, error) {
 
 	modulePath := generatedModule
 	if w.isRealServer {
-		modulePath = w.kit.Path + "/main/hosted" // allows importing main/internal/kvhost
+		modulePath = w.kit.ModulePath + "/main/hosted" // allows importing main/internal/kvhost
 	}
 	goMod = setModulePath(goMod, modulePath)
 	goMod = setGoVersion(goMod, goVersion)
 	goMod = append(goMod, w.toolchainDirectives()...)
-	goMod = fmt.Appendf(goMod, requirementsFormat, w.kit.Path, copyModule, w.kit.Dir)
+	goMod = fmt.Appendf(goMod, requirementsFormat, w.kit.ModulePath, copyModule, w.kit.Dir)
 
 	replacesTester := w.kit.Tester != RepoTester && w.repo.HasTester()
 	if w.lab.since2024 || w.imports.usesNestedModule || replacesTester {
@@ -87,7 +87,7 @@ func (w *moduleWriter) mainGoMod(goVersion string) ([]byte, error) {
 }
 
 // goModForCopy returns the go.mod for the copy of the repository. The copy keeps the repository's
-// Go version (at least 1.18), unless [Repo.NewestGo] is set or the original go.mod is missing.
+// Go version (at least 1.18), unless [Repo.UseNewestGo] is set or the original go.mod is missing.
 func (w *moduleWriter) goModForCopy(newestVersion string) []byte {
 	goMod, err := readText(effectiveModFile(w.repo.root, w.repo.boundary))
 	if w.repo.module == "" || err != nil {
@@ -100,7 +100,7 @@ func (w *moduleWriter) goModForCopy(newestVersion string) []byte {
 		goMod = fmt.Appendf(nil, "module %s\n\ngo %s\n", copyModule, goVersion)
 	}
 
-	if w.repo.NewestGo {
+	if w.repo.UseNewestGo {
 		goMod = setGoVersion(goMod, newestVersion)
 	}
 	goMod = setModulePath(goMod, copyModule)

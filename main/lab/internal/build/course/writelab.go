@@ -17,8 +17,8 @@ type GeneratedTest struct {
 	Dir        string // the original directory of the student's package
 	Overlay    string // the file to pass to "go build -overlay", or ""
 
-	// Unattempted lists the parts of the lab for which the source contains no code.
-	Unattempted []contract.Part
+	// UnattemptedParts lists the parts of the lab for which the source contains no code.
+	UnattemptedParts []contract.Part
 
 	// APIMismatch, if not zero, explains why the test can't compile; see [APIError].
 	APIMismatch contract.Message
@@ -84,7 +84,7 @@ func (r *Repo) Write(outDir string, kit Kit, lab string) (*GeneratedTest, error)
 		ImportPath:             generatedModule + "/" + lab,
 		Test:                   generatedTestFunc,
 		Dir:                    r.Dir(lab),
-		Unattempted:            unattemptedParts(lab, writer.copiedFiles()),
+		UnattemptedParts:       unattemptedParts(lab, writer.copiedFiles()),
 		SharedVariablesWarning: sharingWarning,
 		ReplacedImports:        writer.imports.replacedPaths,
 	}
@@ -95,11 +95,11 @@ func (r *Repo) Write(outDir string, kit Kit, lab string) (*GeneratedTest, error)
 		result.APIMismatch = checkRaftAPI(result.Dir, labPkg.files, true)
 		result.SuspectedAPIMismatch = checkRaftAPI(result.Dir, labPkg.files,
 			writer.imports.usesLabrpc)
-		predatesSnapshots = slices.Contains(result.Unattempted, contract.Snapshots) &&
+		predatesSnapshots = slices.Contains(result.UnattemptedParts, contract.Snapshots) &&
 			!r.YearHasTest("raft", "SnapshotBasic")
 	}
 	if predatesSnapshots { // snapshots were not part of the assignment, so nothing is missing
-		result.Unattempted = withoutPart(result.Unattempted, contract.Snapshots)
+		result.UnattemptedParts = withoutPart(result.UnattemptedParts, contract.Snapshots)
 	}
 
 	result.Overlay, err = writer.finishModule()

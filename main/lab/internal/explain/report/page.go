@@ -24,21 +24,21 @@ const maxPageTimelineLines = 400
 func ForPage(out screen.Screen, f *runner.Failure, run *trace.Trace) *playpage.Failure {
 	report := f.Report()
 	page := &playpage.Failure{
-		Headline: cmp.Or(f.Headline, out.Words.Of(f.FirstCheck())),
-		Nodes:    report.Nodes,
-		Event:    findViolatingEvent(report, run),
-		Timeline: pageTimeline(out, report, run),
+		Headline:    cmp.Or(f.Headline, out.Words.Of(f.FirstCheck())),
+		BlamedNodes: report.Nodes,
+		EventSeq:    findViolatingEvent(report, run),
+		Timeline:    pageTimeline(out, report, run),
 	}
-	page.Fields, page.Details = pageFields(out, *f)
+	page.Summary, page.Details = pageFields(out, *f)
 	for _, quote := range report.Code {
-		page.Code = append(page.Code, pageQuote(out, quote))
+		page.Quotes = append(page.Quotes, pageQuote(out, quote))
 	}
 	return page
 }
 
 // pageFields splits the report's text fields into the primary fields, which describe the failure,
 // and the secondary fields with further details.
-func pageFields(out screen.Screen, f runner.Failure) (primary, secondary []playpage.Field) {
+func pageFields(out screen.Screen, f runner.Failure) (primary, secondary []playpage.Paragraph) {
 	// The page shows no hints, so the report itself must show the evidence from the trace.
 	f.ObservedInHints = false
 
@@ -49,7 +49,7 @@ func pageFields(out screen.Screen, f runner.Failure) (primary, secondary []playp
 	}
 
 	for _, field := range reportFields(out, &f) {
-		converted := playpage.Field{
+		converted := playpage.Paragraph{
 			Label: out.Words.Of(string(field.Label)),
 			Text:  cmp.Or(unwrapped[field.Label], field.Text(out.Words)),
 		}
@@ -66,10 +66,10 @@ func pageFields(out screen.Screen, f runner.Failure) (primary, secondary []playp
 }
 
 // pageQuote converts quoted source lines for the page.
-func pageQuote(out screen.Screen, quote contract.Quote) playpage.Quote {
-	lines := make([]playpage.Line, len(quote.Lines))
+func pageQuote(out screen.Screen, quote contract.Quote) playpage.CodeQuote {
+	lines := make([]playpage.SourceLine, len(quote.Lines))
 	for i, line := range quote.Lines {
-		lines[i] = playpage.Line{
+		lines[i] = playpage.SourceLine{
 			File:   line.File,
 			Number: line.Line,
 			Func:   line.Func,
@@ -77,7 +77,7 @@ func pageQuote(out screen.Screen, quote contract.Quote) playpage.Quote {
 			Remark: line.Remark.In(out.Words),
 		}
 	}
-	return playpage.Quote{Node: quote.Node, Heading: quote.Heading.In(out.Words), Lines: lines}
+	return playpage.CodeQuote{Node: quote.Node, Heading: quote.Heading.In(out.Words), Lines: lines}
 }
 
 // findViolatingEvent returns the number of the event that violated the report's check, or
@@ -141,10 +141,10 @@ func pageTimeline(out screen.Screen, report *contract.Report,
 			continue
 		}
 		timeline = append(timeline, playpage.TimelineEntry{
-			At:    line.At,
-			Node:  strings.TrimSpace(line.Args[nodeArg].In(out.Words)),
-			Text:  line.Args[textArg].In(out.Words),
-			Fault: line.Fault,
+			At:          line.At,
+			Node:        strings.TrimSpace(line.Args[nodeArg].In(out.Words)),
+			Text:        line.Args[textArg].In(out.Words),
+			StartsFault: line.Fault,
 		})
 	}
 	slices.SortStableFunc(timeline, func(a, b playpage.TimelineEntry) int {

@@ -39,7 +39,7 @@ func (v *Verdict) printScenarioTable(out screen.Screen) {
 		if v.isGuided {
 			// A run that follows an assignment repeats a scenario with different features
 			// disabled. A heading such as "raft -without snapshots" distinguishes the rows.
-			heading += testbin.WithoutFlag(tally.Job.Binary.DisabledFeatures)
+			heading += testbin.FormatWithoutFlag(tally.Job.Binary.DisabledFeatures)
 		}
 		if heading != lastHeading {
 			results.AddRow(table.Cell{Text: heading, Style: screen.Bold})

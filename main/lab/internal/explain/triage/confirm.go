@@ -128,7 +128,7 @@ func describeDifference(original *runner.Failure, wantDigest string, rerun testb
 	}
 
 	if rerun.OK {
-		if original.Class == runner.Exit && outcome.Exit != nil {
+		if original.Class == runner.Exit && outcome.ExitErr != nil {
 			return noDifference // Both times, the process failed after the seed had passed.
 		}
 		return contract.Say("passed")

@@ -73,7 +73,7 @@ func (e *Explainer) Hint(ctx context.Context, suite, checkName string) *hints.Hi
 // for checks that the user has written.
 func (e *Explainer) HasHints(ctx context.Context, groups []runner.Group) bool {
 	return slices.ContainsFunc(slices.Concat(groups...), func(f runner.FailedSeed) bool {
-		return e.Hint(ctx, f.Tally.Job.Scenario.Suite, f.FirstCheck()).What != ""
+		return e.Hint(ctx, f.Tally.Job.Scenario.Suite, f.FirstCheck()).Explanation != ""
 	})
 }
 
@@ -91,5 +91,5 @@ func (e *Explainer) Diagnose(ctx context.Context, tallies []*runner.Tally) []run
 func (e *Explainer) addHeadline(ctx context.Context, suite string, f *runner.Failure) {
 	hint := e.Hint(ctx, suite, f.FirstCheck())
 	f.Headline = hint.Headline
-	f.Impact = hint.Harm
+	f.Impact = hint.Impact
 }

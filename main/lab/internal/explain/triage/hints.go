@@ -37,7 +37,7 @@ func (e *Explainer) addHints(ctx context.Context, scenario testbin.Scenario, f *
 	}
 
 	if e.HintLevel >= hintLevelSymptom {
-		e.addHintField(f, "hint.broke", hint.What)
+		e.addHintField(f, "hint.broke", hint.Explanation)
 	}
 	if e.HintLevel >= hintLevelRule {
 		e.addHintField(f, "hint.rule", hint.Rule)

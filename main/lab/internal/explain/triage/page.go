@@ -59,16 +59,16 @@ func (e *Explainer) WritePage(ctx context.Context, w io.Writer, page Page,
 
 	content := report.ForPage(out, &failure, page.Trace)
 	if page.RewritePaths != nil {
-		rewriteFields(content.Fields, page.RewritePaths)
+		rewriteFields(content.Summary, page.RewritePaths)
 		rewriteFields(content.Details, page.RewritePaths)
 	}
 	if page.SourceDir != "" {
-		addSurroundingLines(content.Code, page.SourceDir)
+		addSurroundingLines(content.Quotes, page.SourceDir)
 	}
 	return content.Write(w, page.Trace, e.Lang, page.MaxEvents)
 }
 
-func rewriteFields(fields []playpage.Field, rewrite func(string) string) {
+func rewriteFields(fields []playpage.Paragraph, rewrite func(string) string) {
 	for i := range fields {
 		fields[i].Text = rewrite(fields[i].Text)
 	}

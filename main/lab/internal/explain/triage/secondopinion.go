@@ -44,7 +44,7 @@ func SecondOpinions(ctx context.Context, subject *workspace.Subject, tallies []*
 		return nil
 	}
 	tester := repoTester{
-		repoDir:  subject.Code,
+		repoDir:  subject.CodePath,
 		jobs:     jobs,
 		out:      out,
 		timeLeft: repoLimitTotal,

@@ -40,7 +40,7 @@ func addEarlierLabNote(f runner.FailedSeed) {
 
 // addSurroundingLines adds the previous and the next source line to each quoted line. It reads the
 // source files below dir.
-func addSurroundingLines(quotes []playpage.Quote, dir string) {
+func addSurroundingLines(quotes []playpage.CodeQuote, dir string) {
 	for _, quote := range quotes {
 		for i := range quote.Lines {
 			line := &quote.Lines[i]

@@ -20,7 +20,7 @@ import (
 
 func TestDifference(t *testing.T) {
 	failed, died := &runner.Failure{Check: "a"}, &runner.Failure{Class: runner.Exit}
-	reported, silent := testbin.Outcome{Reported: 1}, testbin.Outcome{Exit: &exec.ExitError{}}
+	reported, silent := testbin.Outcome{Reported: 1}, testbin.Outcome{ExitErr: &exec.ExitError{}}
 	require.Empty(t, describeDifference(died, "", testbin.Result{}, silent).String())
 	require.Empty(t, describeDifference(failed, "", testbin.Result{Check: "a", Digest: "1"},
 		reported).String())

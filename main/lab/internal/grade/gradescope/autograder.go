@@ -26,12 +26,12 @@ const MinTimeout = 90 * time.Second
 
 // An Autograder describes the zip file that a teacher uploads to Gradescope to grade one lab.
 type Autograder struct {
-	Lab       string
-	Flags     []string      // additional flags for "lab grade"
-	Parts     []byte        // grading scheme, in the format of the flag -parts
-	Timeout   time.Duration // the assignment's time limit in Gradescope
-	Program   []byte        // Linux build of the lab command, with this library embedded
-	GoVersion string        // Go version to install, as printed by "go env GOVERSION"
+	Lab        string
+	Flags      []string      // additional flags for "lab grade"
+	SchemeYAML []byte        // grading scheme, in the format of the flag -parts
+	Timeout    time.Duration // the assignment's time limit in Gradescope
+	Program    []byte        // Linux build of the lab command, with this library embedded
+	GoVersion  string        // Go version to install, as printed by "go env GOVERSION"
 }
 
 // goRelease matches the name of a downloadable Go release, such as go1.26.2 or go1.27rc1.
@@ -63,7 +63,7 @@ func (a Autograder) Write(w io.Writer) error {
 		{name: "setup.sh", mode: 0o755, data: withUnixNewlines(setupScript)},
 		{name: "run_autograder", mode: 0o755, data: withUnixNewlines(runScript)},
 		{name: "settings.sh", mode: 0o644, data: settings},
-		{name: "parts.yaml", mode: 0o644, data: a.Parts},
+		{name: "parts.yaml", mode: 0o644, data: a.SchemeYAML},
 		{name: "not-graded.json", mode: 0o644, data: fallback.Bytes()},
 		{name: "lab", mode: 0o755, data: a.Program},
 	})

@@ -29,7 +29,7 @@ const (
 
 // addArchive unpacks the archive at archivePath into the copy's directory destDir.
 func (c *Copy) addArchive(ctx context.Context, archivePath, destDir string) error {
-	c.Moved = true // Paths in the copy no longer correspond to paths in the original.
+	c.LayoutChanged = true // Paths in the copy no longer correspond to paths in the original.
 	file, err := os.Open(archivePath)
 	if err != nil {
 		return err

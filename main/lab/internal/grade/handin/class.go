@@ -140,7 +140,7 @@ func reasonToIgnore(path string, outputs []string) string {
 //
 // Uploads from Canvas or Moodle are listed under the sender's name. There is one exception, on
 // which existing scripts rely: without a roster, a submission that is a single archive or folder
-// on disk is listed under its file name. The function also sets [Entry.Transient].
+// on disk is listed under its file name. The function also sets [Entry.IsTransient].
 func nameSubmissions(entries []Entry, roster Roster) {
 	takenNames := map[string]bool{}
 	takenFolders := map[string]bool{}
@@ -149,8 +149,8 @@ func nameSubmissions(entries []Entry, roster Roster) {
 		if entry.IgnoreReason != "" {
 			continue
 		}
-		entry.Transient = entry.Files != nil || entry.classZip != nil
-		if entry.Transient || roster != nil {
+		entry.IsTransient = entry.Files != nil || entry.classZip != nil
+		if entry.IsTransient || roster != nil {
 			entry.Sender.Student = entry.Sender.label()
 		}
 

@@ -30,8 +30,9 @@ var errTooLarge = Refuse("it has more than %d MB", maxTotalBytes>>20)
 // The methods of Copy refer to files by name, which is a slash-separated path relative to Dir.
 type Copy struct {
 	Dir string
-	// Moved is true if the layout differs from the original, as after unpacking an archive.
-	Moved bool
+	// LayoutChanged is true if the layout differs from the original, as after unpacking an
+	// archive.
+	LayoutChanged bool
 	// Omitted lists the files that were not copied although the code may need them, each with the
 	// reason.
 	Omitted []string
@@ -172,7 +173,7 @@ func (c *Copy) moveFile(from, to string) error {
 	if err := os.MkdirAll(c.diskPath(path.Dir(to)), 0o755); err != nil {
 		return err
 	}
-	c.Moved = true
+	c.LayoutChanged = true
 	c.fileHashes[to] = c.fileHashes[from]
 	delete(c.fileHashes, from)
 	return os.Rename(c.diskPath(from), c.diskPath(to))

@@ -20,9 +20,9 @@ type Entry struct {
 	Sender Sender
 	// Remarks holds a note for the report about each upload that was superseded by a newer one.
 	Remarks []string
-	// Transient is true if the submission has no path that a later command could refer to, because
-	// it was assembled from separate uploads or is inside the zip file of a whole class.
-	Transient bool
+	// IsTransient is true if the submission has no path that a later command could refer to,
+	// because it was assembled from separate uploads or is inside the zip file of a whole class.
+	IsTransient bool
 
 	isDir    bool
 	classZip *zippedClass // zip file that contains the entry, or nil if the class is a folder

@@ -109,7 +109,7 @@ func areSeparateSubmissions(uploads []upload) bool {
 			versions = max(versions+1, 2)
 		}
 		seen[u.originalName] = true
-		if u.sender.Late || duplicateSuffix.MatchString(u.originalName) {
+		if u.sender.IsLate || duplicateSuffix.MatchString(u.originalName) {
 			looksResubmitted = true
 		}
 	}

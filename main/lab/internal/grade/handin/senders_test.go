@@ -28,7 +28,7 @@ func describe(t *testing.T, class string) (lines []string) {
 		s := e.Sender
 		lines = append(lines, fmt.Sprintf("%s {%s %s %s %v} %s%v", e.FeedbackDir, s.System, s.ID,
 			s.Name,
-			s.Late, has, e.Remarks))
+			s.IsLate, has, e.Remarks))
 	}
 	return lines
 }

@@ -24,10 +24,10 @@ func Unpack(ctx context.Context, entry Entry, dir string, labs, outputs []string
 		return nil, err
 	}
 	c := &Copy{
-		Dir:          dir,
-		Moved:        entry.Files != nil,
-		fileHashes:   map[string][sha256.Size]byte{},
-		pendingLinks: map[string]string{},
+		Dir:           dir,
+		LayoutChanged: entry.Files != nil,
+		fileHashes:    map[string][sha256.Size]byte{},
+		pendingLinks:  map[string]string{},
 	}
 
 	files := entry.Files
@@ -145,7 +145,7 @@ func (c *Copy) placeSingleFile(file File) string {
 	if file.Name != "." {
 		return file.Name
 	}
-	c.Moved = true
+	c.LayoutChanged = true
 	c.Omitted = append(c.Omitted, "its author's other files, if there are any")
 	return printableName(filepath.Base(file.Path))
 }

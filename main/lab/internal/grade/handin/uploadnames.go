@@ -24,7 +24,7 @@ type Sender struct {
 	System string `json:"system"` // [Canvas] or [Moodle]
 	ID     string `json:"id"`     // ID in that system; in Moodle, valid for one assignment only
 	Name   string `json:"name"`
-	Late   bool   `json:"late,omitempty"` // whether the upload was after the due date
+	IsLate bool   `json:"late,omitempty"` // whether the upload was after the due date
 	// Student is the name used in grades and for the feedback folder, and is the same for every
 	// upload of the sender. If it is "", the submission's file name is used instead.
 	Student string `json:"student,omitempty"`
@@ -141,7 +141,7 @@ func parseCanvasParts(senderName, suffix string) (uploadName, bool) {
 	}
 	isLate := groups[1] != ""
 	return uploadName{
-		sender:       Sender{System: Canvas, Name: senderName, ID: groups[2], Late: isLate},
+		sender:       Sender{System: Canvas, Name: senderName, ID: groups[2], IsLate: isLate},
 		fileID:       groups[3],
 		originalName: cmp.Or(groups[4], groups[5]),
 	}, true

@@ -74,7 +74,7 @@ func (r *Roster) matchAll(book grade.Gradebook) map[string]match {
 // members are joined with slashes.
 func (m match) author() grade.Author {
 	if !m.isCertain {
-		return grade.Author{Unknown: true, Remark: m.remark}
+		return grade.Author{IsUnknown: true, Remark: m.remark}
 	}
 	var ids, names []string
 	for _, s := range m.students {

@@ -104,7 +104,7 @@ func TestNobodyIsMatchedInDoubt(t *testing.T) {
 		r.Assign(&b)
 		author := b.Authors[name]
 		require.Equal(t, want, author.ID+author.Remark, name)
-		require.Equal(t, author.ID == "", author.Unknown)
+		require.Equal(t, author.ID == "", author.IsUnknown)
 	}
 
 	b := book(map[string]handin.Sender{"2021004": {}, "张三.zip": {},
@@ -129,7 +129,7 @@ func TestNumbersOfCanvasAreNoStudentIDs(t *testing.T) {
 		b := book(map[string]handin.Sender{
 			name: {System: handin.Canvas, Name: parts[0], ID: parts[1]}})
 		r.Assign(&b)
-		require.Equal(t, known, !b.Authors[name].Unknown, name)
+		require.Equal(t, known, !b.Authors[name].IsUnknown, name)
 	}
 }
 
@@ -158,7 +158,7 @@ Li, Wei;103;009;lw2;B;;80,00;
 	require.Contains(t, uploaded(t, r, b, ""), "Section,raft\nPoints Possible,,,20\n")
 	r.Assign(&b)
 	require.Contains(t, b.Authors["a"].Remark, "by its ID, not its name")
-	require.True(t, b.Authors["c"].Unknown)
+	require.True(t, b.Authors["c"].IsUnknown)
 	_, err := r.GradeColumn("Lab 4")
 	require.ErrorContains(t, err, `0 columns of the roster are called "Lab 4"`)
 

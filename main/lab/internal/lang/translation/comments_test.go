@@ -35,8 +35,8 @@ func TestCommentsAreTranslatedByParagraph(t *testing.T) {
 	d, err := translate(t, tree, "p.go.txt", "F 干活：", long+"项。", "调用：",
 		"2A：一。", "2B：二。", "旁边", "下面。")
 	require.NoError(t, err)
-	require.NotContains(t, d.File(), "func F", "the code exists once")
-	tree["p.zh.go.txt"] = &fstest.MapFile{Data: []byte(d.File())}
+	require.NotContains(t, d.TranslationFile(), "func F", "the code exists once")
+	tree["p.zh.go.txt"] = &fstest.MapFile{Data: []byte(d.TranslationFile())}
 	tree["p.go.txt"].Data = []byte(strings.Replace(commented, "Below", "Changed", 1))
 	code, err := ChineseCode(tree, "p.go.txt")
 	require.NoError(t, err)

@@ -110,13 +110,13 @@ func (d *Document) untranslatedPassages() []passage {
 	return untranslated
 }
 
-// File returns the contents of the document's translation file, in the format that [Load] reads: a
-// notice that the text is machine-translated, then each translation below an HTML comment with the
-// hash of its English passage.
+// TranslationFile returns the contents of the document's translation file, in the format that
+// [Load] reads: a notice that the text is machine-translated, then each translation below an HTML
+// comment with the hash of its English passage.
 //
 // People read translated Markdown directly, so its untranslated passages are included in English.
 // For plain text, untranslated and repeated passages are omitted.
-func (d *Document) File() string {
+func (d *Document) TranslationFile() string {
 	notice := "> " + words.ModelMade(words.Chinese) + " [English](" + path.Base(d.name) + ")"
 	blocks := []string{notice}
 	seen := map[string]bool{}

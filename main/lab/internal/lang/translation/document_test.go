@@ -25,7 +25,7 @@ func TestDocumentsAreTranslated(t *testing.T) {
 			continue
 		}
 		if assert.NoError(t, d.Check()) {
-			assert.True(t, file == d.File(),
+			assert.True(t, file == d.TranslationFile(),
 				"%s is out of step with the English: go run ./main/lab/translate",
 				ChineseName(name))
 		}
@@ -60,7 +60,7 @@ func TestTranslationFollowsItsSource(t *testing.T) {
 	tree := fstest.MapFS{"TOUR.md": {Data: []byte(english)}, "b/TOUR.zh.md": {}}
 	d, err := translate(t, tree, "TOUR.md", heading, paragraph, list)
 	require.NoError(t, err)
-	file := d.File()
+	file := d.TranslationFile()
 	for _, want := range []string{"由模型生成", "**现在**先读 [下一篇](b/TOUR.zh.md)和[代码](a.go)。",
 		"\n```text\n0.3s leads\n```\n", "[二](TOUR.md#a-tour)"} {
 		require.Contains(t, file, want)
@@ -77,10 +77,10 @@ func TestTranslationFollowsItsSource(t *testing.T) {
 	}
 	d = change("and\n", "and ")
 	require.NoError(t, d.Check(), "line breaks don't count")
-	require.Equal(t, file, d.File())
+	require.Equal(t, file, d.TranslationFile())
 	d = change("0.3s", "0.4s")
 	require.NoError(t, d.Check(), "output needs no translator")
-	require.Contains(t, d.File(), "0.4s leads")
+	require.Contains(t, d.TranslationFile(), "0.4s leads")
 	d = change("Read", "Skip")
 	require.ErrorContains(t, d.Check(), "TOUR.md:3: 1 new or changed passages")
 	require.Regexp(t, `^@@ \w{8}\nSkip \[the code\]\(@1\)[^#]*\*\*\.\n$`, d.Worksheet())
@@ -111,7 +111,7 @@ func TestHintsAreTranslatedByField(t *testing.T) {
 	require.ErrorContains(t, err, "has no Chinese")
 	d, err := translate(t, tree, "hints.txt", "两个\n领导者。", "一票。")
 	require.NoError(t, err)
-	tree["hints.zh.txt"] = &fstest.MapFile{Data: []byte(d.File())}
+	tree["hints.zh.txt"] = &fstest.MapFile{Data: []byte(d.TranslationFile())}
 	p, err := Load(tree, "hints.txt")
 	require.NoError(t, err)
 	require.Equal(t, "两个领导者。", p.Translate("Two servers lead in one term."))

@@ -27,7 +27,7 @@ func TestFrontLinksOnlyToPagesThatExist(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, string(whole), ">比特币没有老板")
 	require.Contains(t, string(whole), "const faces =")
-	for path, name := range RecordedPages() {
+	for path, name := range SimulationPages() {
 		if !slices.Contains(otherTours, name) {
 			require.Contains(t, string(whole), `href="`+path+`"`)
 		}

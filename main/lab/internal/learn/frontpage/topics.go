@@ -80,9 +80,9 @@ const TablePath = "tours/table.html"
 
 func tourPath(name string) string { return "tours/" + name + ".html" }
 
-// RecordedPages returns the pages that are slow to generate because they run simulations. It maps
-// the path of each tour to the tour's name, and the path of the table of protocols to "".
-func RecordedPages() map[string]string {
+// SimulationPages returns the pages that are slow to generate because they run simulations. It
+// maps the path of each tour to the tour's name, and the path of the table of protocols to "".
+func SimulationPages() map[string]string {
 	pages := map[string]string{TablePath: ""}
 	for _, name := range otherTours {
 		pages[tourPath(name)] = name

@@ -60,12 +60,12 @@ func Update(ctx context.Context, root, lab, moduleDir string) error {
 	if err := installLibrary(moduleDir, library); err != nil {
 		return err
 	}
-	return Require(ctx, moduleDir)
+	return AddRequirements(ctx, moduleDir)
 }
 
-// Require adds any missing requirements to the go.mod file in moduleDir. Unlike "go mod tidy", it
-// works on unfinished code.
-func Require(ctx context.Context, moduleDir string) error {
+// AddRequirements adds any missing requirements to the go.mod file in moduleDir. Unlike "go mod
+// tidy", it works on unfinished code.
+func AddRequirements(ctx context.Context, moduleDir string) error {
 	tool, err := gotool.Find()
 	if err != nil {
 		return err

@@ -35,9 +35,9 @@ func TestLinksLeadToPagesOfTheSite(t *testing.T) {
 				to, err := url.Parse(html.UnescapeString(string(m[1])))
 				require.NoError(t, err)
 				file := path.Join("labs", to.Path)
-				_, recorded := frontpage.RecordedPages()[file]
+				_, recorded := frontpage.SimulationPages()[file]
 				assert.True(t, to.Scheme == "https" || to.Path == "" && ids[to.Fragment] ||
-					pages[file] != nil || file == "index.html" || file == site.Page ||
+					pages[file] != nil || file == "index.html" || file == site.PagePath ||
 					tours && recorded, "%s links to %s", name, to)
 			}
 		}

@@ -19,30 +19,30 @@ var failureFiles embed.FS
 // A Failure is the content of the web page that explains a failed test run. All texts are already
 // in the reader's language.
 type Failure struct {
-	Headline string          `json:"headline"`
-	Fields   []Field         `json:"fields"`  // describes the failure, below the headline
-	Details  []Field         `json:"further"` // further information, below the quoted code
-	Nodes    []string        `json:"nodes"`   // the nodes that caused the failure
-	Event    int             `json:"event"`   // number of the event that failed the check, or -1
-	Code     []Quote         `json:"code"`    // the code that led to the failure
-	Timeline []TimelineEntry `json:"story"`   // the main events of the run, in order
+	Headline    string          `json:"headline"`
+	Summary     []Paragraph     `json:"fields"`  // describes the failure, below the headline
+	Details     []Paragraph     `json:"further"` // further information, below the quoted code
+	BlamedNodes []string        `json:"nodes"`   // the nodes that caused the failure
+	EventSeq    int             `json:"event"`   // number of the event that failed the check, or -1
+	Quotes      []CodeQuote     `json:"code"`    // the code that led to the failure
+	Timeline    []TimelineEntry `json:"story"`   // the main events of the run, in order
 }
 
-// A Field is a labeled paragraph of the failure report.
-type Field struct {
+// A Paragraph is a labeled paragraph of the failure report.
+type Paragraph struct {
 	Label string `json:"label"`
 	Text  string `json:"text"`
 }
 
-// A Quote is a group of related lines from the code under test.
-type Quote struct {
-	Node    string `json:"node"` // the node that executed the lines
-	Heading string `json:"heading"`
-	Lines   []Line `json:"lines"`
+// A CodeQuote is a group of related lines from the code under test.
+type CodeQuote struct {
+	Node    string       `json:"node"` // the node that executed the lines
+	Heading string       `json:"heading"`
+	Lines   []SourceLine `json:"lines"`
 }
 
-// A Line is one quoted line of source code.
-type Line struct {
+// A SourceLine is one quoted line of source code.
+type SourceLine struct {
 	File   string `json:"file"`
 	Number int    `json:"number"`
 	Func   string `json:"func"`   // name of the enclosing function
@@ -56,10 +56,10 @@ type Line struct {
 
 // A TimelineEntry is one line in the timeline of the run.
 type TimelineEntry struct {
-	At    time.Duration `json:"at"`  // virtual time since the start of the run
-	Node  string        `json:"who"` // the node that the line is about
-	Text  string        `json:"text"`
-	Fault bool          `json:"fault"` // whether an injected fault starts here
+	At          time.Duration `json:"at"`  // virtual time since the start of the run
+	Node        string        `json:"who"` // the node that the line is about
+	Text        string        `json:"text"`
+	StartsFault bool          `json:"fault"` // whether an injected fault starts here
 }
 
 // failureTemplateData is the input of the template failure/failure.html.

@@ -33,7 +33,8 @@ func loadCheckTexts(root string) (words.Catalog, error) {
 	for _, hint := range english.Hints {
 		en := english.HintFor(hint.Check)
 		zh := chinese.HintFor(hint.Check)
-		texts["play.what."+hint.Check] = words.Text{English: en.What, Chinese: zh.What}
+		texts["play.what."+hint.Check] = words.Text{English: en.Explanation,
+			Chinese: zh.Explanation}
 		texts["play.rule."+hint.Check] = words.Text{English: en.Rule, Chinese: zh.Rule}
 	}
 	return texts, nil

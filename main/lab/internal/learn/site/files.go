@@ -20,12 +20,13 @@ import (
 type Files map[string][]byte
 
 // CheckDir returns an error if writing a website to dir would overwrite the user's own pages. A
-// directory that contains the file [Manifest] holds a generated website, which may be overwritten.
+// directory that contains the file [ManifestPath] holds a generated website, which may be
+// overwritten.
 func CheckDir(dir string) error {
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
 		return fmt.Errorf("%s is not a directory", dir)
 	}
-	if _, err := os.Stat(filepath.Join(dir, Manifest)); err == nil {
+	if _, err := os.Stat(filepath.Join(dir, ManifestPath)); err == nil {
 		return nil
 	}
 	for _, name := range []string{"index.html", "play", "tours"} {
@@ -40,14 +41,14 @@ func CheckDir(dir string) error {
 // Write writes the website to dir. It overwrites a previously generated website and removes that
 // website's outdated WebAssembly programs. Other files in dir are left alone.
 func (f Files) Write(dir string) error {
-	oldPrograms, err := fs.Glob(os.DirFS(dir), Program("*"))
+	oldPrograms, err := fs.Glob(os.DirFS(dir), ProgramPath("*"))
 	if err != nil {
 		return err
 	}
 
 	// Write the manifest first. If writing is interrupted, CheckDir then still recognizes the
 	// directory as generated, and allows another attempt.
-	names := append([]string{Manifest}, slices.Sorted(maps.Keys(f))...)
+	names := append([]string{ManifestPath}, slices.Sorted(maps.Keys(f))...)
 	for _, name := range names {
 		file := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {

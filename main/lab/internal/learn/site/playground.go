@@ -15,22 +15,22 @@ import (
 
 // Paths of the playground's files within the website.
 const (
-	Page       = "play/index.html"
-	Manifest   = "play/labs.json"     // describes the labs and names their programs
-	Loader     = "play/wasm_exec.js"  // Go's script for running WebAssembly programs
-	OwnProgram = "play/labs-own.wasm" // the program that contains the user's own Raft
+	PagePath           = "play/index.html"
+	ManifestPath       = "play/labs.json"     // describes the labs and names their programs
+	LoaderPath         = "play/wasm_exec.js"  // Go's script for running WebAssembly programs
+	StudentProgramPath = "play/labs-own.wasm" // the program that contains the user's own Raft
 )
 
 const wasmSuffix = ".wasm.gz"
 
-// Program returns the path of the WebAssembly program for part, a key of [catalog.Programs].
-func Program(part string) string { return "play/labs-" + part + wasmSuffix }
+// ProgramPath returns the path of the WebAssembly program for part, a key of [catalog.Programs].
+func ProgramPath(part string) string { return "play/labs-" + part + wasmSuffix }
 
-// VersionedProgram is like [Program], but adds a hash of the program to the path. This keeps
-// browsers from using an outdated copy from their cache.
-func VersionedProgram(part string, program []byte) string {
+// VersionedProgramPath is like [ProgramPath], but adds a hash of the program to the path. This
+// keeps browsers from using an outdated copy from their cache.
+func VersionedProgramPath(part string, program []byte) string {
 	const hashDigits = 12
-	return Program(part + "-" + sha256Hex(program)[:hashDigits])
+	return ProgramPath(part + "-" + sha256Hex(program)[:hashDigits])
 }
 
 // PlaygroundFiles returns the playground's page and the solutions of the labs' challenges, read
@@ -49,7 +49,7 @@ func PlaygroundFiles(root string, labs []*catalog.Lab, lang words.Language) (Fil
 	for name, content := range pageFiles {
 		files["play/"+name] = content
 	}
-	files[Page] = WithLanguage(files[Page], lang)
+	files[PagePath] = WithLanguage(files[PagePath], lang)
 
 	for _, lab := range labs {
 		for _, setup := range lab.Setups {
@@ -95,7 +95,7 @@ func ReferenceManifest(programs map[string]string) ([]byte, error) {
 // of the user's source files to their contents, so that the page can quote from them.
 func StudentManifest(code map[string]string) ([]byte, error) {
 	manifest := catalog.NewManifest([]*catalog.Lab{catalog.StudentRaft})
-	manifest.WasmFile = path.Base(OwnProgram)
+	manifest.WasmFile = path.Base(StudentProgramPath)
 	manifest.IsStudentCode = true
 	manifest.SourceFiles = code
 	return json.Marshal(manifest)

@@ -27,9 +27,9 @@ type stampEntry struct {
 
 func sha256Hex(data []byte) string { return fmt.Sprintf("%x", sha256.Sum256(data)) }
 
-// Stamp adds [stampFile] to the website. paths lists the reusable files: it maps the name that
+// AddStamp adds [stampFile] to the website. paths lists the reusable files: it maps the name that
 // each file has in a [Store] to the file's path in the website.
-func (f Files) Stamp(sourceID string, paths map[string]string) {
+func (f Files) AddStamp(sourceID string, paths map[string]string) {
 	s := stamp{SourceID: sourceID, Files: map[string]stampEntry{}}
 	for name, path := range paths {
 		s.Files[name] = stampEntry{Path: path, SHA256: sha256Hex(f[path])}

@@ -30,8 +30,8 @@ type Step struct {
 	Total    int      `json:"total"`
 }
 
-// Say describes the step as a sentence in lang.
-func (s Step) Say(lang words.Language) string {
+// Describe describes the step as a sentence in lang.
+func (s Step) Describe(lang words.Language) string {
 	return catalog.Texts().Say(lang, string(s.Activity), "done", s.Done, "total", s.Total)
 }
 

@@ -26,7 +26,10 @@ func TestServerRunsAJobOnceAndAgainAfterAFailure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		outcome, calls := make(chan error), 0
 		s := &Server{StaticFiles: Files{"index.html": []byte("front")},
-			RenderPlaceholder: func(s Status) ([]byte, error) { return []byte(s.Say("")), nil },
+			RenderPlaceholder: func(s Status) ([]byte, error) {
+				return []byte(s.Describe("")),
+					nil
+			},
 			Jobs: []*Job{{Paths: []string{"a.wasm", "b.html"},
 				Make: func(p *Progress) (Files, error) {
 					calls++

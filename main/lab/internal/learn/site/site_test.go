@@ -87,22 +87,22 @@ func survive(t *testing.T, program string, s *catalog.Setup, open play.Command,
 func TestWrite(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "my site")
 	require.NoError(t, CheckDir(dir))
-	require.NoError(t, Files{Manifest: nil, "play/labs-1.wasm.gz": {1}}.Write(dir))
+	require.NoError(t, Files{ManifestPath: nil, "play/labs-1.wasm.gz": {1}}.Write(dir))
 	mine := filepath.Join(dir, "notes.txt")
 	require.NoError(t, os.WriteFile(mine, nil, 0o644))
 	require.NoError(t, CheckDir(dir))
-	require.NoError(t, Files{Manifest: nil, "play/labs-2.wasm.gz": {2}}.Write(dir))
+	require.NoError(t, Files{ManifestPath: nil, "play/labs-2.wasm.gz": {2}}.Write(dir))
 	require.NoFileExists(t, filepath.Join(dir, "play/labs-1.wasm.gz"))
 	require.FileExists(t, filepath.Join(dir, "play/labs-2.wasm.gz"))
 	require.FileExists(t, mine)
 
 	require.ErrorContains(t, CheckDir(mine), "not a directory")
-	require.NoError(t, os.Remove(filepath.Join(dir, Manifest)))
+	require.NoError(t, os.Remove(filepath.Join(dir, ManifestPath)))
 	require.ErrorContains(t, CheckDir(dir), "did not write")
 }
 
 func TestServe(t *testing.T) {
-	files := Files{"index.html": []byte("front"), Page: []byte("page")}
+	files := Files{"index.html": []byte("front"), PagePath: []byte("page")}
 	for path, want := range map[string]int{"/": http.StatusOK, "/play/": http.StatusOK,
 		"/play/index.html": http.StatusOK, "/play": http.StatusFound,
 		"/play/other": http.StatusNotFound} {

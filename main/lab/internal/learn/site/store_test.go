@@ -68,16 +68,16 @@ func TestStoreBuildsOnceForTheSameInputs(t *testing.T) {
 }
 
 func TestCarriedSiteCountsOnlyIfAllOfItMatches(t *testing.T) {
-	dir, path := t.TempDir(), VersionedProgram("raft", []byte("program"))
-	files := Files{Manifest: nil, Loader: []byte("loader"), path: []byte("program")}
-	files.Stamp("ours", map[string]string{Loader: Loader, Program("raft"): path})
+	dir, path := t.TempDir(), VersionedProgramPath("raft", []byte("program"))
+	files := Files{ManifestPath: nil, LoaderPath: []byte("loader"), path: []byte("program")}
+	files.AddStamp("ours", map[string]string{LoaderPath: LoaderPath, ProgramPath("raft"): path})
 	require.NoError(t, files.Write(dir))
-	require.Equal(t, Files{Loader: []byte("loader"), Program("raft"): []byte("program")},
+	require.Equal(t, Files{LoaderPath: []byte("loader"), ProgramPath("raft"): []byte("program")},
 		ReadPrebuilt(dir, "ours"))
 	require.Nil(t, ReadPrebuilt(dir, "others"))
 	require.Nil(t, ReadPrebuilt(t.TempDir(), "ours"))
 
-	write(t, dir, Loader, "that of another Go")
+	write(t, dir, LoaderPath, "that of another Go")
 	require.Nil(t, ReadPrebuilt(dir, "ours"))
 	require.NoError(t, files.Write(dir))
 	require.NoError(t, os.Remove(filepath.Join(dir, path)))

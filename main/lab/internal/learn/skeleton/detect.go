@@ -12,16 +12,16 @@ import (
 // LabOf returns the lab for which the module in moduleDir was created. It returns "" if the lab
 // cannot be determined, or if the module was created from the [Protocol] skeleton.
 func LabOf(moduleDir string) string {
-	if lab := ChoiceOf(moduleDir); lab != Protocol {
+	if lab := Detect(moduleDir); lab != Protocol {
 		return lab
 	}
 	return ""
 }
 
-// ChoiceOf returns the name of the skeleton (starter code) from which the module in moduleDir was
+// Detect returns the name of the skeleton (starter code) from which the module in moduleDir was
 // created: a lab's name, or [Protocol] for a protocol of the user's own design. It returns "" if
 // the skeleton cannot be determined.
-func ChoiceOf(moduleDir string) string {
+func Detect(moduleDir string) string {
 	// Most modules contain a copy of our library, and the copy records the skeleton's name.
 	if lab := home.HandoutLab(filepath.Join(moduleDir, home.EmbeddedHandoutDir)); lab != "" {
 		return lab

@@ -27,7 +27,7 @@ func loadHints(lab, libraryDir string, lang words.Language) (*hints.Book, error)
 // suite among the imports of the test file in the lab's starter code. It returns "" for an unknown
 // lab.
 func suiteDir(lab string) string {
-	testCode, err := Test(SuiteOf(lab))
+	testCode, err := TestSource(SuiteOf(lab))
 	if err != nil {
 		return ""
 	}

@@ -99,7 +99,7 @@ func (r renderer) renderCheckDetails(check string) []string {
 	summary = codeSpan.ReplaceAllString(summary, "<code>$1</code>")
 	blocks := []string{"<details>\n<summary>" + summary + "</summary>"}
 	if hint := r.hints.HintFor(check); hint != nil {
-		explanation := words.Join(words.Join(hint.What, hint.Harm), hint.Rule)
+		explanation := words.Join(words.Join(hint.Explanation, hint.Impact), hint.Rule)
 		blocks = append(blocks, "<p>"+html.EscapeString(explanation)+"</p>")
 	}
 	return append(blocks, "</details>")

@@ -39,8 +39,8 @@ func Labs() []string {
 	return names
 }
 
-// Test returns the source of the test file in a lab's skeleton.
-func Test(lab string) ([]byte, error) {
+// TestSource returns the source of the test file in a lab's skeleton.
+func TestSource(lab string) ([]byte, error) {
 	return fs.ReadFile(files, path.Join("labs", lab, lab+"_test.go.txt"))
 }
 

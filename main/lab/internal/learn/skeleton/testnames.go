@@ -46,7 +46,7 @@ var packageAndTest = regexp.MustCompile(`(?ms)^package (\w+).*^func (Test\w+)\(`
 
 // generateNamesFile returns the contents of [namesFile] for a lab.
 func generateNamesFile(lab string) ([]byte, error) {
-	testCode, err := Test(SuiteOf(lab))
+	testCode, err := TestSource(SuiteOf(lab))
 	if err != nil {
 		return nil, err
 	}

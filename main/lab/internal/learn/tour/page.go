@@ -51,7 +51,7 @@ type chapter struct {
 }
 
 // Page renders the tour as one self-contained HTML file, with interactive diagrams of the runs and
-// copies of the linked source files. [Tour.Play] must be called first to record the runs.
+// copies of the linked source files. [Tour.RecordRuns] must be called first to record the runs.
 func (t *Tour) Page() ([]byte, error) {
 	page := newPage(t.Lang)
 	page.tour = t

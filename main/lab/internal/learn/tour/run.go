@@ -21,7 +21,7 @@ type Run struct {
 	Recipe    []byte       // the test, seed and faults, in the format of [shrink.Load]
 	view.Part              // the time range to show, and other display options
 	MaxLines  int          // maximum number of lines in the timeline
-	Trace     *trace.Trace // the recording; nil until [Tour.Play] is called
+	Trace     *trace.Trace // the recording; nil until [Tour.RecordRuns] is called
 
 	// Mutant is the patch file that adds a deliberate bug to the implementation, or "" for none.
 	Mutant string

@@ -13,8 +13,8 @@
 //	```
 //
 // A recipe specifies the test, the seed and the faults, in the file format of "lab replay".
-// [Tour.Play] runs all recipes and regenerates the timelines, and a test compares the result with
-// TOUR.md.
+// [Tour.RecordRuns] runs all recipes and regenerates the timelines, and a test compares the result
+// with TOUR.md.
 //
 // [Draw] generates each picture X.svg from the transcript X.txt next to it. Quoted source code is
 // kept up to date by excerpt_test.go. The HTML page also contains the translation, TOUR.zh.md.
@@ -80,9 +80,11 @@ func Read(root, dir, lab string) (*Tour, error) {
 	return tour, nil
 }
 
-// Play executes each recipe by calling record, and updates the timelines. At most parallelism
-// calls run concurrently. Play returns an error if a run has an unexpected outcome; see [Run].
-func (t *Tour) Play(parallelism int, record func(recipe []byte) (*trace.Trace, error)) error {
+// RecordRuns executes each recipe by calling record, and updates the timelines. At most
+// parallelism calls run concurrently. Play returns an error if a run has an unexpected outcome;
+// see [Run].
+func (t *Tour) RecordRuns(parallelism int,
+	record func(recipe []byte) (*trace.Trace, error)) error {
 	var group errgroup.Group
 	group.SetLimit(parallelism)
 	for i := range t.blocks {

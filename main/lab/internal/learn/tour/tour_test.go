@@ -57,7 +57,7 @@ func TestPageHasBothLanguages(t *testing.T) {
 	require.NoError(t, d.Import(strings.NewReplacer("A tour", "导览", "Part", "一节", "See", "请看",
 		"Answer", "答案").Replace(d.Worksheet())))
 	file := filepath.Join(root, "toy", translation.ChineseName(File))
-	require.NoError(t, os.WriteFile(file, []byte(d.File()), 0o644))
+	require.NoError(t, os.WriteFile(file, []byte(d.TranslationFile()), 0o644))
 	tour, err := Read(root, "toy", "toy")
 	require.NoError(t, err)
 	tour.Lang = words.Chinese
@@ -79,7 +79,7 @@ func TestTour(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, text, string(tour.Markdown()), "reading changes nothing")
 
-	require.NoError(t, tour.Play(1, func(recipe []byte) (*trace.Trace, error) {
+	require.NoError(t, tour.RecordRuns(1, func(recipe []byte) (*trace.Trace, error) {
 		require.Contains(t, string(recipe), `"case":"toy/TestX"`)
 		return recorded(1500*time.Millisecond, trace.Footer{OK: true}), nil
 	}))
@@ -167,7 +167,7 @@ func TestARunMustEndAsItsRecipeSays(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			tour, err := Read(write(t, c.text), "toy", "toy")
 			require.NoError(t, err)
-			require.EqualError(t, tour.Play(1, func([]byte) (*trace.Trace, error) {
+			require.EqualError(t, tour.RecordRuns(1, func([]byte) (*trace.Trace, error) {
 				return recorded(time.Second, c.footer), nil
 			}), c.err)
 		})

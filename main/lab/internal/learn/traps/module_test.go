@@ -178,7 +178,7 @@ func (m module) leadIn(t *testing.T, output string) (l lead) {
 func (m module) leadOf(t *testing.T, failing int) lead {
 	plan := m.plan()
 	for i, job := range plan {
-		result := runner.BatchResult{From: 1, Sums: runner.Sums{Done: job.Seeds}}
+		result := runner.BatchResult{FirstSeed: 1, Sums: runner.Sums{Done: job.Seeds}}
 		if i == failing {
 			result.Failed, result.FirstFailure = 1, &runner.Failure{Seed: 1, Check: "any"}
 		}

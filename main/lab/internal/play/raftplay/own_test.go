@@ -55,7 +55,7 @@ func TestOwnRaftIsShownAsItIs(t *testing.T) {
 	}
 	state := func(i int) State { return frame.Nodes[i].Details.(State) }
 	do(play.Command{Cmd: "open", Lab: "raft"})
-	require.NotEmpty(t, frame.Unchecked)
+	require.NotEmpty(t, frame.UncheckedProperties)
 	do(play.Command{Cmd: "run", Duration: 3 * time.Second})
 	i := slices.IndexFunc(frame.Nodes,
 		func(n play.Node) bool { return n.RoleKey == "play.raft.leader" })
@@ -73,7 +73,7 @@ func TestOwnRaftIsShownAsItIs(t *testing.T) {
 	act("heal", "", nil)
 	require.Equal(t, "play.raft.follower", frame.Nodes[i].RoleKey)
 	require.Nil(t, state(i).MatchIndex)
-	for _, text := range frame.Unchecked {
+	for _, text := range frame.UncheckedProperties {
 		require.True(t, catalog.Texts().Has(text.Key), text.Key)
 		require.NotContains(t, text.Key, "unread")
 		require.NotContains(t, text.Key, "saving")

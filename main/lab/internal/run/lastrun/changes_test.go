@@ -109,7 +109,7 @@ func TestFixedNeedsEvidence(t *testing.T) {
 				[]runner.Job{{Binary: b, Scenario: scenario, FirstSeed: first, Seeds: seeds}},
 				runner.Options{})
 			require.NoError(t, err)
-			return Compare(t.Context(), tallies, &Recheck{CPU: cpu})
+			return Compare(t.Context(), tallies, &Recheck{CPUBudget: cpu})
 		}
 	}
 	t.Run("the bug has moved to another seed", func(t *testing.T) {

@@ -25,8 +25,8 @@ const (
 // Any edit can change the schedule that a seed produces, so a rare bug may remain even though the
 // seed that exposed it now passes.
 type Recheck struct {
-	Workers int           // number of concurrent processes
-	CPU     time.Duration // remaining budget for extra seeds
+	Workers   int           // number of concurrent processes
+	CPUBudget time.Duration // remaining budget for extra seeds
 
 	// extraSeeds counts the extra seeds of each scenario. They serve as evidence for every rule of
 	// that scenario.
@@ -166,11 +166,11 @@ func (r *Recheck) meaningfulSeeds(tally *runner.Tally) int {
 func (r *Recheck) runExtraSeeds(ctx context.Context, tally *runner.Tally, required int) *Relapse {
 	extra := r.extraSeeds[tally]
 	missing := required - tally.Done - extra.passed
-	if missing <= 0 || r.CPU <= 0 {
+	if missing <= 0 || r.CPUBudget <= 0 {
 		return nil
 	}
 	first := tally.Job.FirstSeed + int64(tally.Job.Seeds+extra.passed)
-	results, relapse := r.runSeeds(ctx, tally, first, missing, r.CPU)
+	results, relapse := r.runSeeds(ctx, tally, first, missing, r.CPUBudget)
 	if relapse != nil {
 		return relapse
 	}
@@ -196,7 +196,7 @@ func (r *Recheck) runSeeds(
 	// An error needs no handling, because it leaves too few passed seeds to confirm a fix.
 	tallies, _ := runner.Run(ctx, []runner.Job{job}, options)
 	results := tallies[0]
-	r.CPU -= results.CPU
+	r.CPUBudget -= results.CPU
 
 	for _, failure := range results.Failures() {
 		if !dependsOnMachine(failure) {
@@ -236,7 +236,7 @@ func replayCase(
 		return nil, false
 	}
 
-	exitErr, isExitStatus := errors.AsType[*exec.ExitError](outcome.Exit)
+	exitErr, isExitStatus := errors.AsType[*exec.ExitError](outcome.ExitErr)
 	crashed := isExitStatus && exitErr.ExitCode() > 1 // Status 1 is an ordinary test failure.
 	hasReport := result.Replayed != ""
 	failure := runner.FailureOf(result)

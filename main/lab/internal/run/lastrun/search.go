@@ -49,7 +49,7 @@ func (s *Search) Run(
 
 	nextSeeds := make([]int64, len(jobs)) // for each job, the seed after its last finished batch
 	options.Record = func(i int, result runner.BatchResult) error {
-		nextSeeds[i] = max(nextSeeds[i], result.From+int64(result.Done))
+		nextSeeds[i] = max(nextSeeds[i], result.FirstSeed+int64(result.Done))
 		return nil
 	}
 	tallies, err := runner.Run(searchCtx, newJobs, options)

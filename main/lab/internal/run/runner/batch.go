@@ -45,7 +45,7 @@ func newBatch(ctx context.Context, state *jobState, seeds seedRange, limit time.
 		job:         state.tally.Job,
 		seeds:       seeds,
 		isRaceProbe: state.awaitsRaceProbe,
-		result:      BatchResult{From: seeds.first, Sums: newSums()},
+		result:      BatchResult{FirstSeed: seeds.first, Sums: newSums()},
 	}
 	if limit <= 0 {
 		b.processCtx, b.cancel = context.WithCancel(ctx)
@@ -88,7 +88,7 @@ func (s *scheduler) runBatch(ctx context.Context, b *batch) error {
 		}
 		s.addCrash(b, unfinished.first)
 		s.requeue(b.state, unfinished.skip(1))
-	case b.outcome.Exit != nil && b.result.Failed == 0:
+	case b.outcome.ExitErr != nil && b.result.Failed == 0:
 		s.addBadExit(b)
 	}
 	return s.record(b)
@@ -196,7 +196,7 @@ func (s *scheduler) addCrash(b *batch, seed int64) {
 func (s *scheduler) addBadExit(b *batch) {
 	failure := processFailure(b.job, b.seeds.end()-1, Exit, testbin.CheckExitStatus.Name,
 		contract.Say("every run passed, but the test failed (%v)\n%s",
-			b.outcome.Exit, crashExcerpt(b.outcome.Output)))
+			b.outcome.ExitErr, crashExcerpt(b.outcome.Output)))
 	s.updateSums(b, func(sums *Sums) { sums.addFailure(b.job, failure) })
 }
 

@@ -66,9 +66,9 @@ func describeExit(outcome testbin.Outcome) contract.Message {
 	switch {
 	case outcome.KilledEachTime:
 		return contract.Say("the process died (%v), in each of %d attempts at this seed",
-			outcome.Exit, killed.Attempts)
-	case outcome.Exit != nil:
-		return contract.Say("the process died (%v)", outcome.Exit)
+			outcome.ExitErr, killed.Attempts)
+	case outcome.ExitErr != nil:
+		return contract.Say("the process died (%v)", outcome.ExitErr)
 	default:
 		return contract.Say("the process exited without a result for this seed")
 	}

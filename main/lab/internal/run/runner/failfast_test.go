@@ -27,7 +27,8 @@ func TestFailFastEndsRunningProcesses(t *testing.T) {
 func TestFailFastStopsAtEarlierFailure(t *testing.T) {
 	plan := jobs(fakebin.Binary(t, fakebin.Plan{Scenarios: both}), 20)
 	plan[1].PriorResults = []runner.BatchResult{
-		{From: 1, Sums: runner.Sums{Done: 1, Failed: 1, FirstFailure: &runner.Failure{Seed: 1}}}}
+		{FirstSeed: 1,
+			Sums: runner.Sums{Done: 1, Failed: 1, FirstFailure: &runner.Failure{Seed: 1}}}}
 	tallies, err := runner.Run(t.Context(), plan, runner.Options{FailFast: true})
 	require.NoError(t, err)
 	require.Zero(t, tallies[0].Done)

@@ -19,7 +19,7 @@ type Job struct {
 // BatchResult is the result of one batch of a job. It covers a range of consecutive seeds, whose
 // length is [Sums.Done].
 type BatchResult struct {
-	From int64 `json:"from"` // start of the range
+	FirstSeed int64 `json:"from"` // start of the range
 	Sums
 }
 
@@ -29,15 +29,16 @@ func (j Job) RemainingSeeds() int { return countSeeds(j.remainingRanges()) }
 // remainingRanges returns the gaps between the ranges in [Job.PriorResults], in ascending order.
 func (j Job) remainingRanges() []seedRange {
 	finished := slices.Clone(j.PriorResults)
-	slices.SortFunc(finished, func(a, b BatchResult) int { return cmp.Compare(a.From, b.From) })
+	slices.SortFunc(finished,
+		func(a, b BatchResult) int { return cmp.Compare(a.FirstSeed, b.FirstSeed) })
 
 	var gaps []seedRange
 	next := j.FirstSeed
 	for _, result := range finished {
-		if result.From > next {
-			gaps = append(gaps, seedRange{first: next, count: int(result.From - next)})
+		if result.FirstSeed > next {
+			gaps = append(gaps, seedRange{first: next, count: int(result.FirstSeed - next)})
 		}
-		next = result.From + int64(result.Done)
+		next = result.FirstSeed + int64(result.Done)
 	}
 	if count := j.Seeds - int(next-j.FirstSeed); count > 0 {
 		gaps = append(gaps, seedRange{first: next, count: count})

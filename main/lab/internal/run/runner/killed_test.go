@@ -37,7 +37,7 @@ func TestAKilledSeedRunsAgainAndCountsOnce(t *testing.T) {
 }
 
 func TestASignalHidesNoExitStatus(t *testing.T) {
-	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, Exit: 1,
+	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, ExitStatus: 1,
 		Deaths: []fakebin.Death{{Seed: fakebin.AtExit, Signal: syscall.SIGKILL, Times: 1}}})
 	tallies, err := runner.Run(t.Context(), jobs(b, 2)[:1], runner.Options{})
 	require.NoError(t, err)

@@ -96,7 +96,7 @@ func TestMissingResultIsAFailure(t *testing.T) {
 }
 
 func TestExitStatusCounts(t *testing.T) {
-	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, Exit: 1})
+	b := fakebin.Binary(t, fakebin.Plan{Scenarios: both, ExitStatus: 1})
 	tallies, err := runner.Run(t.Context(), jobs(b, 1), runner.Options{Workers: 1})
 	require.NoError(t, err)
 	require.Equal(t, 1, tallies[0].Failed)

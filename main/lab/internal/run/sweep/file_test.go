@@ -35,7 +35,7 @@ func complete(t *testing.T, path string, h sweep.Header) {
 		for s := 0; s < job.Seeds; s += 3 {
 			n := min(3, job.Seeds-s)
 			require.NoError(t, f.Record(i,
-				runner.BatchResult{From: job.FirstSeed + int64(s),
+				runner.BatchResult{FirstSeed: job.FirstSeed + int64(s),
 					Sums: runner.Sums{Done: n, Messages: int64(10 * n)}}))
 		}
 	}
@@ -122,7 +122,7 @@ func TestKilledTaskResumes(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "deep", "1.jsonl")
 	f, err := sweep.Open(path, header(1, 1))
 	require.NoError(t, err)
-	require.NoError(t, f.Record(0, runner.BatchResult{From: 11, Sums: runner.Sums{Done: 20}}))
+	require.NoError(t, f.Record(0, runner.BatchResult{FirstSeed: 11, Sums: runner.Sums{Done: 20}}))
 	_, err = sweep.Open(path, header(1, 1))
 	require.ErrorContains(t, err, "another process is writing it")
 	require.ErrorIs(t, err, sweep.ErrBusy)
@@ -138,13 +138,14 @@ func TestKilledTaskResumes(t *testing.T) {
 	f, err = sweep.Open(path, header(1, 1))
 	require.NoError(t, err)
 	require.Equal(t, 80, f.Jobs(nil)[0].RemainingSeeds())
-	require.ErrorContains(t, f.Record(0, runner.BatchResult{From: 30, Sums: runner.Sums{Done: 5}}),
+	require.ErrorContains(t,
+		f.Record(0, runner.BatchResult{FirstSeed: 30, Sums: runner.Sums{Done: 5}}),
 		"duplicate seeds")
 	require.ErrorContains(t,
-		f.Record(0, runner.BatchResult{From: 100, Sums: runner.Sums{Done: 5}}),
+		f.Record(0, runner.BatchResult{FirstSeed: 100, Sums: runner.Sums{Done: 5}}),
 		"not in this share")
-	require.NoError(t, f.Record(0, runner.BatchResult{From: 31, Sums: runner.Sums{Done: 70}}))
-	require.NoError(t, f.Record(0, runner.BatchResult{From: 1, Sums: runner.Sums{Done: 10}}))
+	require.NoError(t, f.Record(0, runner.BatchResult{FirstSeed: 31, Sums: runner.Sums{Done: 70}}))
+	require.NoError(t, f.Record(0, runner.BatchResult{FirstSeed: 1, Sums: runner.Sums{Done: 10}}))
 	require.NoError(t, f.Finish([]int{1}))
 	require.NoFileExists(t, path+sweep.UnfinishedSuffix)
 	m, err := sweep.Merge(read(t, path))

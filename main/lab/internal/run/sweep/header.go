@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/main/lab/internal/run/runner"
@@ -112,7 +113,9 @@ func checkSameRun(a, b Header) error {
 			return errors.New("one ran with -stalls, the other without")
 		}
 	}
-	if diff := cmp.Diff(a.Scenarios, b.Scenarios); diff != "" {
+	// Earlier releases did not store LongStalls.
+	newField := cmpopts.IgnoreFields(contract.Scenario{}, "LongStalls")
+	if diff := cmp.Diff(a.Scenarios, b.Scenarios, newField); diff != "" {
 		return fmt.Errorf("different scenarios or seeds:\n%s", diff)
 	}
 	return nil

@@ -130,14 +130,14 @@ func (r *Results) keepLine(line []byte) {
 // outside the share, or overlap those of another batch.
 func (r *Results) addBatch(scenario int, batch runner.BatchResult) error {
 	job := r.Header.job(scenario)
-	end := batch.From + int64(batch.Done)
-	if batch.Done < 1 || batch.From < job.FirstSeed || end > job.FirstSeed+int64(job.Seeds) {
-		return fmt.Errorf("seeds %d to %d are not in this share", batch.From, end-1)
+	end := batch.FirstSeed + int64(batch.Done)
+	if batch.Done < 1 || batch.FirstSeed < job.FirstSeed || end > job.FirstSeed+int64(job.Seeds) {
+		return fmt.Errorf("seeds %d to %d are not in this share", batch.FirstSeed, end-1)
 	}
 	for _, other := range r.Batches[scenario] {
-		otherEnd := other.From + int64(other.Done)
-		if batch.From < otherEnd && other.From < end {
-			return fmt.Errorf("duplicate seeds, from %d on", max(batch.From, other.From))
+		otherEnd := other.FirstSeed + int64(other.Done)
+		if batch.FirstSeed < otherEnd && other.FirstSeed < end {
+			return fmt.Errorf("duplicate seeds, from %d on", max(batch.FirstSeed, other.FirstSeed))
 		}
 	}
 	r.Batches[scenario] = append(r.Batches[scenario], batch)

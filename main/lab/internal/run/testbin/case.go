@@ -22,7 +22,7 @@ import (
 //
 // The rest of the file is read only by the test binary.
 type Case struct {
-	Case    string `json:"case"`    // name in the form "suite/scenario"
+	Name    string `json:"case"`    // name in the form "suite/scenario"
 	Package string `json:"package"` // directory of the tests, relative to the module's root
 	Test    string `json:"test"`    // full name of the test
 
@@ -119,7 +119,7 @@ func (c *Case) parseJSON(line []byte, lineNumber int) error {
 	if err := json.Unmarshal(line, c); err != nil {
 		return fmt.Errorf("line %d: not JSON: %w", lineNumber, err)
 	}
-	if c.Case == "" || c.Package == "" || c.Test == "" {
+	if c.Name == "" || c.Package == "" || c.Test == "" {
 		return fmt.Errorf(`line %d: the first line must identify the case: `+
 			`{"case":"suite/scenario","package":"./dir","test":"TestName",…}`, lineNumber)
 	}

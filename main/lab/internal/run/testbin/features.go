@@ -28,13 +28,13 @@ func (b Binary) WithoutFeatures(features []contract.Part) Binary {
 	}
 	b.DisabledFeatures = slices.Concat(b.DisabledFeatures, features)
 	b.SuppressedFeatures = slices.Concat(b.SuppressedFeatures, newlyDisabled)
-	b.ReproTemplate += WithoutFlag(newlyDisabled)
+	b.ReproTemplate += FormatWithoutFlag(newlyDisabled)
 	return b
 }
 
-// WithoutFlag formats the -without flag of "lab run" for the given features, with a leading space,
-// such as " -without persistence,snapshots". It returns "" if features is empty.
-func WithoutFlag(features []contract.Part) string {
+// FormatWithoutFlag formats the -without flag of "lab run" for the given features, with a leading
+// space, such as " -without persistence,snapshots". It returns "" if features is empty.
+func FormatWithoutFlag(features []contract.Part) string {
 	if len(features) == 0 {
 		return ""
 	}

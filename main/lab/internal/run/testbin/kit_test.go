@@ -54,7 +54,7 @@ func TestContract(t *testing.T) {
 		return results, out
 	}
 	results, out := run()
-	require.NoError(t, out.Exit, out.Output)
+	require.NoError(t, out.ExitErr, out.Output)
 	require.Equal(t, 3, out.Reported)
 	for i, r := range results {
 		require.True(t, r.OK)
@@ -66,7 +66,7 @@ func TestContract(t *testing.T) {
 
 	t.Setenv("LAB_KIT_FAILS", "yes")
 	results, out = run()
-	require.Error(t, out.Exit)
+	require.Error(t, out.ExitErr)
 	require.Len(t, results, 3)
 	require.True(t, results[0].OK)
 	require.False(t, results[1].OK)
@@ -88,7 +88,7 @@ func TestShrinkAndReplay(t *testing.T) {
 
 	c, err := testbin.ReadCase(res.Shrunk.File)
 	require.NoError(t, err)
-	require.Equal(t, testbin.Case{Case: "kit/TestOfTheKit",
+	require.Equal(t, testbin.Case{Name: "kit/TestOfTheKit",
 		Package: "./main/lab/internal/run/testbin",
 		Test:    "TestOfTheKit"}, c)
 	again, _, err := b.Replay(t.Context(), c.Test, res.Shrunk.File)

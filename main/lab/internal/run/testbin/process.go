@@ -79,8 +79,8 @@ func (b Binary) runProcess(
 		return outcome, ctx.Err()
 	case p.exceededCPU:
 		return outcome, ErrCPULimit
-	case isWaitFailure(outcome.Exit):
-		return outcome, fmt.Errorf("%s: %w", b.Package, outcome.Exit)
+	case isWaitFailure(outcome.ExitErr):
+		return outcome, fmt.Errorf("%s: %w", b.Package, outcome.ExitErr)
 	}
 	return outcome, nil
 }
@@ -129,7 +129,7 @@ func (p *process) monitor(ctx context.Context) error {
 
 	for {
 		select {
-		case p.outcome.Exit = <-exited:
+		case p.outcome.ExitErr = <-exited:
 			err := p.readResults()
 			p.killGroup() // The process may have left children behind.
 			return err

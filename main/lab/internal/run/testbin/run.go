@@ -29,7 +29,7 @@ type Outcome struct {
 	// Reported is the number of seeds whose result was reported. A single test reports its seeds
 	// in ascending order.
 	Reported int
-	Exit     error  // result of waiting for the process; nil for exit status 0
+	ExitErr  error  // result of waiting for the process; nil for exit status 0
 	Output   string // standard output and standard error
 	Wall     time.Duration
 	CPU      time.Duration
@@ -76,7 +76,7 @@ func (b Binary) Run(ctx context.Context, batch Batch, onResult func(Result)) (Ou
 		total.Reported = reported
 		total.CPU += usefulCPU
 		total.Wall += usefulWall
-		if err != nil || last.stuckAtStartup || !killed.FromOutside(last.Exit, last.Output) {
+		if err != nil || last.stuckAtStartup || !killed.FromOutside(last.ExitErr, last.Output) {
 			return total, err
 		}
 

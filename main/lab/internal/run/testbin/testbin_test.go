@@ -48,7 +48,7 @@ func TestRunReportsEachSeed(t *testing.T) {
 		testbin.Batch{Tests: []string{"TestElection2A"}, FirstSeed: 3, Seeds: 3},
 		func(r testbin.Result) { got = append(got, r) })
 	require.NoError(t, err)
-	require.Error(t, out.Exit)
+	require.Error(t, out.ExitErr)
 	require.Equal(t, 3, out.Reported)
 	require.Len(t, got, 3)
 	for i, r := range got {
@@ -70,7 +70,7 @@ func TestRunDistinguishesCrashes(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, 3, out.Reported, "three seeds were reported before the fourth crashed")
 	var exit *exec.ExitError
-	require.ErrorAs(t, out.Exit, &exit)
+	require.ErrorAs(t, out.ExitErr, &exit)
 	require.Contains(t, out.Output, "told to crash")
 }
 

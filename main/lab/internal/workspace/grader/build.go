@@ -17,10 +17,10 @@ type Target struct {
 	Lab string
 	// Repo is the student's repository if the lab belongs to the MIT course. For any other lab it
 	// is nil, and Dir holds the student's module.
-	Repo    *course.Repo
-	Dir     string // directory in which the go command runs; the Host creates it for a Repo
-	Scratch string // directory for temporary files
-	Traces  string // directory for the traces of failures
+	Repo     *course.Repo
+	Dir      string // directory in which the go command runs; the Host creates it for a Repo
+	Scratch  string // directory for temporary files
+	TraceDir string // directory for the traces of failures
 	// ProcessReason, if not "", forces a MapReduce submission to run as real processes and gives
 	// the reason.
 	ProcessReason string
@@ -97,7 +97,7 @@ func (a *attempt) prepareTarget() (Target, error) {
 		Lab:           a.lab,
 		Dir:           a.codeDir(),
 		Scratch:       a.scratch,
-		Traces:        a.artifactDir(),
+		TraceDir:      a.artifactDir(),
 		ProcessReason: a.processReason,
 	}
 	if !course.IsLab(a.lab) {
@@ -168,7 +168,7 @@ func (a *attempt) openRepo() error {
 
 	// A grade must not depend on the Go version in go.mod, because some submissions have no
 	// go.mod.
-	a.repo.NewestGo = a.isGrading
+	a.repo.UseNewestGo = a.isGrading
 
 	// After 2024, a different lab took over the name kvsrv. The 2024 lab is the only one that this
 	// library names differently from the course.

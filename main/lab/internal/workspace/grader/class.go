@@ -33,7 +33,8 @@ func (g *Grader) OpenClass(
 	}
 
 	entries = slices.DeleteFunc(entries, func(entry handin.Entry) bool {
-		return entry.IgnoreReason != "" || !slices.Contains(header.OwnSubmissions(), entry.Name)
+		return entry.IgnoreReason != "" ||
+			!slices.Contains(header.SubmissionsInShare(), entry.Name)
 	})
 	return entries, results, nil
 }

@@ -41,7 +41,7 @@ type Grader struct {
 
 	Hints     int    // number of hints that the Host adds to a failure
 	Lang      string // language of failures and feedback, or "" for English
-	Jobs      int    // number of concurrent test processes
+	Workers   int    // number of concurrent test processes
 	Sandboxed bool   // whether test processes run in a sandbox
 
 	// FeedbackRoot is the directory in which each student's feedback folder is created. If it is
@@ -66,7 +66,7 @@ type Grader struct {
 	Tool       gotool.Tool // runs the go command
 	LibraryDir string      // directory with the source of this library
 	Scratch    string      // directory for temporary files
-	Traces     string      // directory for the traces of failures, if no feedback is written
+	TraceDir   string      // directory for the traces of failures, if no feedback is written
 
 	goRoot, goModCache string // set by [Grader.loadGoDirs]
 }

@@ -47,7 +47,7 @@ func newClassroom(t *testing.T) *classroom {
 	c.plan.Scenarios = []testbin.Scenario{{Suite: "raft", Name: "TestA", Test: "TestA"}}
 	c.Grader = Grader{Settings: Settings{Lab: "raft", CPULimit: time.Minute}, Host: c,
 		Tool: tool, LibraryDir: absolutePath("../../../../.."), Scratch: t.TempDir(),
-		Traces: t.TempDir()}
+		TraceDir: t.TempDir()}
 	c.useParts(`"*"`)
 	return c
 }
@@ -64,7 +64,7 @@ func (c *classroom) Build(_ context.Context, t Target) (*BuildResult, error) {
 		return nil, &gotool.BuildError{Output: c.broken}
 	}
 	// The grader looks at the imports of this copy.
-	_, err := t.Repo.Write(t.Dir, course.Kit{Path: suites.Module, Dir: c.LibraryDir}, t.Lab)
+	_, err := t.Repo.Write(t.Dir, course.Kit{ModulePath: suites.Module, Dir: c.LibraryDir}, t.Lab)
 	if err != nil {
 		return nil, err
 	}

@@ -16,7 +16,7 @@ import (
 // prepareModule makes the copy of a student's standalone module in dir ready for grading. The
 // module gets our tests in place of its own, and depends on this machine's copy of the library.
 func (a *attempt) prepareModule(dir string) error {
-	tests, err := skeleton.Test(a.lab)
+	tests, err := skeleton.TestSource(a.lab)
 	if err != nil {
 		return err
 	}
@@ -43,7 +43,7 @@ func (a *attempt) prepareModule(dir string) error {
 // rewriteGoMod returns the content of a new go.mod for the module in dir. It refers to this
 // machine's copy of the library instead of paths on the student's machine.
 func (a *attempt) rewriteGoMod(dir string) ([]byte, error) {
-	library := course.Kit{Path: suites.Module, Dir: a.LibraryDir}
+	library := course.Kit{ModulePath: suites.Module, Dir: a.LibraryDir}
 	replacements, err := library.Replacements(dir, a.copyDir(), a.scratch)
 	if err != nil {
 		return nil, err

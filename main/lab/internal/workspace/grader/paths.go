@@ -30,7 +30,7 @@ func (g *Grader) loadGoDirs(ctx context.Context) error {
 // that has no path of its own, such as one inside the zip file of a whole class, is represented by
 // its name.
 func (s *submission) originalPath() string {
-	if s.entry.Transient {
+	if s.entry.IsTransient {
 		return absolutePath(s.entry.Name)
 	}
 	return absolutePath(s.entry.Path)
@@ -52,7 +52,7 @@ func (s *submission) feedbackDir() string {
 // feedback folder.
 func (s *submission) artifactDir() string {
 	if s.FeedbackRoot == "" {
-		return filepath.Join(s.Traces, s.entry.FeedbackDir)
+		return filepath.Join(s.TraceDir, s.entry.FeedbackDir)
 	}
 	return filepath.Join(s.scratch, "evidence")
 }

@@ -69,7 +69,7 @@ func (a *attempt) isRequired(test string) bool {
 
 // otherYearResult returns the result of a test that the graded year did not have.
 func otherYearResult(test string) grade.Test {
-	result := grade.Test{Name: test, OtherYear: true}
+	result := grade.Test{Name: test, IsFromOtherYear: true}
 	result.SetResult(grade.Skipped, "the labs of the code's year did not have this test")
 	return result
 }

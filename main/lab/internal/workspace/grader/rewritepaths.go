@@ -24,7 +24,7 @@ func (a *attempt) localizePaths(text string) string {
 	replace := func(from, to string) { pairs = append(pairs, from, to) }
 
 	submissionArg := shell.Path(a.originalPath())
-	if a.entry.Transient { // The submission has no path that a command could refer to.
+	if a.entry.IsTransient { // The submission has no path that a command could refer to.
 		submissionArg = "DIR"
 	}
 	if a.FeedbackRoot != "" {
@@ -35,7 +35,7 @@ func (a *attempt) localizePaths(text string) string {
 		replace(a.artifactDir(), a.feedbackDir())
 	}
 
-	hasOriginalLayout := a.files != nil && !a.files.Moved && !a.entry.Transient
+	hasOriginalLayout := a.files != nil && !a.files.LayoutChanged && !a.entry.IsTransient
 	if hasOriginalLayout {
 		codeArg := shell.Path(filepath.Join(a.originalPath(), a.code.Dir))
 		replace(" -code DIR", " -code "+codeArg)

@@ -181,7 +181,7 @@ func runCheapestFirst(
 }
 
 func (a *attempt) runnerOptions() runner.Options {
-	return runner.Options{Workers: a.Jobs, MaxFailures: maxFailures, CPULimit: a.CPULimit}
+	return runner.Options{Workers: a.Workers, MaxFailures: maxFailures, CPULimit: a.CPULimit}
 }
 
 // explainFailure investigates the most informative failure of part, and keeps it for the report.

@@ -37,7 +37,7 @@ func (g *Grader) unpack(
 	}
 
 	s := &submission{Grader: g, entry: entry, scratch: scratch}
-	excluded := append([]string{g.Scratch, g.Traces}, g.Outputs...)
+	excluded := append([]string{g.Scratch, g.TraceDir}, g.Outputs...)
 	s.files, err = handin.Unpack(ctx, entry, s.copyDir(), labs, excluded)
 	if isError[*handin.Refusal](err) {
 		s.refusal = err

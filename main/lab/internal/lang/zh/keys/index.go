@@ -138,7 +138,6 @@ func (idx *index) addNode(decl *declaration, node ast.Node) {
 	switch node := node.(type) {
 	case *ast.FuncDecl:
 		idx.addFuncDecl(decl, node)
-		decl.keySites = append(decl.keySites, node)
 	case *ast.FuncLit:
 		decl.addClosure(node)
 	case *ast.TypeSpec:

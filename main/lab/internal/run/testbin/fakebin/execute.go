@@ -83,7 +83,7 @@ func (p Plan) execute() int {
 	}
 
 	appendToFile(p.StartLog, fmt.Sprintln(opts.runPattern, opts.firstSeed, opts.seeds))
-	status := p.Exit
+	status := p.ExitStatus
 	for _, scenario := range selected {
 		if passed := p.runScenario(scenario, opts); !passed {
 			status = exitTestFailed

@@ -37,7 +37,7 @@ type Plan struct {
 
 	Spin         bool          // whether the process loops forever before it parses its flags
 	NoResults    bool          // whether the process reports no results at all
-	Exit         int           // exit status if no seed fails
+	ExitStatus   int           // exit status if no seed fails
 	SeedDuration time.Duration // wall time of each seed
 
 	// StartLog is a file to which each process appends its -test.run, first seed and seed count.
