@@ -84,6 +84,7 @@ var (
 		Kind:           contract.Safety,
 		Paper:          "§6",
 		UnderAnyFaults: true,
+		Act:            &sim.Act{Fields: []*regexp.Regexp{balanceNames}},
 	})
 	honestPaymentConfirms = checks.Add(sim.Check{
 		Name:  "an honest payment confirms",

@@ -12,10 +12,11 @@ import (
 // This file tells a report which item is wrong, such as a block's reward or a lost payment, so that
 // it quotes the lines that dealt with that item. See [sim.Breach].
 
-// These patterns match the usual names of a node's chain, and of its waiting payments.
+// These patterns match the usual names of a node's chain, its waiting payments and its balances.
 var (
-	chainNames = regexp.MustCompile(`(?i)chain|tip|blocks`)
-	poolNames  = regexp.MustCompile(`(?i)pool|pending`)
+	chainNames   = regexp.MustCompile(`(?i)chain|tip|blocks`)
+	poolNames    = regexp.MustCompile(`(?i)pool|pending`)
+	balanceNames = regexp.MustCompile(`(?i)balance|^bal$|money|funds|account|coins`)
 )
 
 // linesAboutRule matches, for each rule of a valid chain, the source lines that deal with it.

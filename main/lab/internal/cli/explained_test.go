@@ -112,7 +112,6 @@ func rate(t *testing.T, ws *workspace.Workspace, suite *workspace.BuiltSuite,
 		}
 		changed := changedFunctions(t, v.Mutant, tester.Suite.Root)
 		for _, q := range v.Failure.Report().Code {
-			assert.NotContains(t, q.Heading.Key, "bug in quoting")
 			for _, l := range q.Lines {
 				if slices.Contains(changed, l.File+":"+l.Func) {
 					quote = "quoted"

@@ -106,7 +106,8 @@ var long = inParts([]step{
 	command("explained", 390, "make test PKG=./main/lab/internal/cli "+
 		"TESTFLAGS='-count=1 -run=TestExplained -explained'", "labrpc/labtest/internal/quote",
 		"main/lab/internal/explain", "main/lab/internal/build/instrument", "raft/internal/rules",
-		"main/lab/internal/cli/testdata/explained", "hints.txt"),
+		"main/lab/internal/cli/testdata/explained", "main/lab/internal/hints", "mr/mrtest/lab1",
+		"raft/internal/property", "hints.txt"),
 
 	command("tiers", 150,
 		"go test -count=1 -timeout 60m ./main/verify/internal/checks -run=Tier -tiers",
