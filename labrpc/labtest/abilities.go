@@ -13,21 +13,23 @@ import (
 // if it needs an ability that the implementation lacks. Each suite declares its own abilities.
 type Ability string
 
-// Machines is the ability to run on a simulated machine. It has three requirements, of which
-// package labrpc/loop meets the first two:
+// Machines is the ability to run on a simulated machine. An implementation must meet three
+// requirements to have this ability. Code that is built on package labrpc/loop meets the first two
+// automatically.
 //
 //   - The implementation's timers follow the machine's clock.
 //   - The implementation does no work while the machine is paused: see sim.Process.Gate.
 //   - The implementation holds no contended mutex while it waits for its disk.
 const Machines Ability = "machines"
 
-// Can declares abilities of the implementation that the suite can't detect.
+// Can declares that the implementation has the given abilities. Use it for abilities that the
+// suite can't detect by itself.
 func Can(abilities ...Ability) Option {
 	return func(s *Suite) { s.abilities = append(s.abilities, abilities...) }
 }
 
-// Cannot withdraws abilities that the suite has inferred from the implementation's methods, for
-// example because a method is only a stub.
+// Cannot declares that the implementation lacks the given abilities. A suite may infer an ability
+// from the presence of a method, so use Cannot if such a method is only a stub.
 func Cannot(abilities ...Ability) Option {
 	return func(s *Suite) {
 		s.abilities = slices.DeleteFunc(s.abilities,
@@ -39,7 +41,7 @@ func Cannot(abilities ...Ability) Option {
 func (s *Suite) Has(a Ability) bool { return slices.Contains(s.abilities, a) }
 
 // Generators returns the names of the default fault generators that apply to the implementation.
-// Disk faults, pauses and clock skew apply only if it has the ability [Machines].
+// Disk faults, pauses and clock skew apply only if the implementation has the ability [Machines].
 func (s *Suite) Generators() []string {
 	names := fault.GeneratorNames()
 	if s.Has(Machines) {

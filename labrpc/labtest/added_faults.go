@@ -13,7 +13,7 @@ import (
 // decides which of them a suite accepts, and records how much a run has tested under them.
 
 // exclusionReason returns why the faults of the named generator can't be added to the suite, or ""
-// if they can.
+// if they can. A generator produces one type of fault, such as "pauses".
 func (s *Suite) exclusionReason(generator string) string {
 	switch generator {
 	case "bit-rot", "lost-disks", "mix-ups":
@@ -29,7 +29,8 @@ func (s *Suite) exclusionReason(generator string) string {
 	return s.Excludes[generator]
 }
 
-// swarmGenerators returns the names of the generators that -lab.inject=swarm mixes.
+// swarmGenerators returns the names of the generators from which -lab.inject=swarm draws a random
+// mix of faults.
 func (s *Suite) swarmGenerators() []string {
 	return slices.DeleteFunc(s.Generators(),
 		func(name string) bool { return s.exclusionReason(name) != "" })
@@ -61,8 +62,9 @@ func (sc Scenario) addedFaultsSkipReason() string {
 	return ""
 }
 
-// countAddedFaults sets the counters of a run with added faults. If the run did not fail, but
-// never verified that the system recovers from the faults, it is marked as inconclusive.
+// countAddedFaults sets the counters of a run that had added faults. If the run did not fail, but
+// never verified that the system recovers from the faults, the run is marked as inconclusive
+// ([contract.Untried]).
 func (res *result) countAddedFaults() {
 	res.markAddedFaults()
 	if res.endedCleanly() && res.Counters[contract.Recovered] == 0 {
@@ -73,7 +75,8 @@ func (res *result) countAddedFaults() {
 	res.Counters[res.coverageCounter()] = 1
 }
 
-// markAddedFaults records that the seed was run with added faults.
+// markAddedFaults records in the counter [contract.Disturbed] that the seed was run with added
+// faults.
 func (res *result) markAddedFaults() {
 	if res.Counters == nil { // a run in which virtual time stopped has no counters
 		res.Counters = map[string]int64{}
@@ -81,20 +84,23 @@ func (res *result) markAddedFaults() {
 	res.Counters[contract.Disturbed] = 1
 }
 
-// coverageCounter returns the name of the counter that says how much of its scenario the run has
-// covered under the added faults.
+// coverageCounter classifies how much the run tested under the added faults, and returns the name
+// of the counter for that class.
 func (res *result) coverageCounter() string {
 	switch {
 	case res.Counters[contract.Idle] > 0:
-		return checks.RanNothing
+		return checks.RanNothing // No work was completed during the faults.
 	case res.Counters[contract.Recovered] == 0:
-		return checks.RanUnproven
+		return checks.RanUnproven // Progress after the faults was never verified.
 	case res.wasCutShort():
-		return checks.RanOnlyLoad
+		return checks.RanOnlyLoad // The scenario stopped early; only the standard workload ran on.
 	}
-	return checks.RanOwnSteps
+	return checks.RanOwnSteps // The scenario ran to its end.
 }
 
 // wasCutShort reports whether the scenario stopped early, at a check that even correct code can
 // fail under added faults.
-func (res *result) wasCutShort() bool { return !contract.SetAside(res.Counters).IsZero() }
+func (res *result) wasCutShort() bool {
+	earlyStopNotice := contract.SetAside(res.Counters)
+	return !earlyStopNotice.IsZero()
+}

@@ -13,13 +13,13 @@ import (
 	"6.824/labrpc/labtest/view"
 )
 
-// This file names and writes the files that a run leaves behind: its trace, a web page that shows
-// the trace, and its schedule of faults.
+// This file names and writes the files that a run leaves behind: its trace (the log of its
+// events), a web page that shows the trace, and its schedule of faults.
 
 // traceDir returns the directory for the traces of failures, or [os.DevNull] if none are wanted.
 func traceDir() string {
-	if *flags.trace != "" {
-		return *flags.trace
+	if *flags.traceDir != "" {
+		return *flags.traceDir
 	}
 	if dir := os.Getenv("LAB_TRACES"); dir != "" { // The lab command sets this for each package.
 		return dir
@@ -56,8 +56,8 @@ func runName(suite, test, scenario string) string {
 	}, suite+"-"+displayName(scenario))
 }
 
-// renderPage writes a web page beside a trace. It returns the text for a report's field "page":
-// the page's path, or "none: " and the reason.
+// renderPage writes a web page beside a trace. It returns the page's path, for display in a
+// failure report. If the page can't be written, it returns "none: " followed by the error.
 func renderPage(tracePath string) string {
 	pagePath := strings.TrimSuffix(tracePath, ".jsonl") + ".html"
 	var writeErr error
@@ -75,7 +75,7 @@ func writePage(pagePath, tracePath string) error {
 		return err
 	}
 	maxEvents := view.MostEvents
-	if *flags.page != "" {
+	if *flags.pageDir != "" {
 		// A user of -lab.page wants to see the whole run, not only the events before a failure.
 		const wholeRunFactor = 5
 		maxEvents *= wholeRunFactor

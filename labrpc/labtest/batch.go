@@ -16,23 +16,25 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// timing holds the wall-clock limits that keep a failing go test short. They don't apply with
-// -lab.results, where the calling program counts the seeds and prints the failures.
+// timing holds the wall-clock limits that keep a failing go test short. The limits don't apply
+// with -lab.results. With that flag, another program reads the results of all seeds and prints the
+// failures.
 var timing = struct {
-	// firstCheck limits the first attempt to check a run for linearizability. A seed that needs
-	// longer is postponed until all others have run, since another seed may fail quickly.
-	firstCheck time.Duration
-	// lowerSeeds is how long a failure's report is delayed, in case a lower seed fails too.
-	lowerSeeds time.Duration
-	// afterFailure is how long default seeds continue to start after the first failure.
-	afterFailure time.Duration
+	// firstCheckTimeout limits the first attempt to check a run for linearizability. A seed that
+	// needs longer is postponed until all others have run, since another seed may fail quickly.
+	firstCheckTimeout time.Duration
+	// reportDelay is how long a failure's report is delayed, in case a lower seed fails too.
+	reportDelay time.Duration
+	// stopDelay is the time from the first failure until the batch stops starting seeds. It does
+	// not apply if the user chose the seeds with flags.
+	stopDelay time.Duration
 }{
-	firstCheck:   2 * time.Second,
-	lowerSeeds:   300 * time.Millisecond,
-	afterFailure: 3 * time.Second,
+	firstCheckTimeout: 2 * time.Second,
+	reportDelay:       300 * time.Millisecond,
+	stopDelay:         3 * time.Second,
 }
 
-// A batch runs seeds of one scenario in parallel.
+// A batch runs seeds of one scenario in parallel. Each seed to be run is called a trial.
 type batch struct {
 	t        *testing.T
 	suite    *Suite
@@ -59,8 +61,10 @@ type batch struct {
 // cases:
 //
 //   - After a run hangs, no other seed starts, since other seeds would usually hang too.
-//   - Soon after a failure, no default seed starts, and no postponed seed is run again.
-//   - After the violation that [Scenario.Breaks] demands, no default seed starts.
+//   - Soon after a failure, no other seed starts, unless the user chose the seeds with flags.
+//     In either case, the postponed seeds are not run again.
+//   - A scenario with [Scenario.Breaks] is expected to violate a check. Once it has done so, no
+//     other seed starts, unless the user chose the seeds with flags.
 func (s *Suite) runTrials(
 	t *testing.T, sc Scenario, faults fault.Schedule, trials []trial,
 ) []*result {
@@ -106,14 +110,14 @@ func (b *batch) runOrPostpone(index int) {
 	// A postponed seed runs twice, so it must be deterministic and have no debugger breakpoint.
 	canRerun := !b.suite.MayDiffer && *flags.breakAt == 0
 	if canRerun && printsReports() && !b.scenario.Breaks {
-		r.checkTime = timing.firstCheck
+		r.linearizabilityTimeout = timing.firstCheckTimeout
 	}
 
 	res := b.run(r, index)
 	if res == nil {
 		return
 	}
-	if !r.needsMoreCheckTime(res) {
+	if !r.hitShortenedTimeout(res) {
 		b.finish(index, res)
 		return
 	}
@@ -138,7 +142,8 @@ func (b *batch) runPostponed(index int) {
 		return
 	}
 	if res.OK && res.Digest != first.Digest {
-		// The second run had different events, so the first run remains undecided.
+		// The second run had different events, so its success says nothing about the first run.
+		// Report the first run's timeout. finish needs an outcome, and the first one was freed.
 		first.outcome = res.outcome
 		res = first
 	}
@@ -165,16 +170,18 @@ func (b *batch) run(r *runner, index int) *result {
 		}
 		testHasFailed := watchForFailure(b.t)
 		if b.scenario.Stalls == sim.FreeRun {
-			res = r.runForRaces()
+			res = r.runRaceScenario()
 		} else {
-			res = r.run(b.trials[index].twice)
+			res = r.run(b.trials[index].runsTwice)
 		}
 
+		// A run that passed its checks but failed b.t must have used b.t directly. That is a
+		// mistake, because all seeds share b.t.
 		if res.OK && b.canAttributeTestFailure() && testHasFailed() {
 			res.fail(r, newViolation(sim.CheckUsesWorld, sharedTAdvice), evidence{})
 		}
 		// Record a failure before releasing the core, so that -failfast stops the next seed.
-		if !res.OK && !r.needsMoreCheckTime(res) {
+		if !res.OK && !r.hitShortenedTimeout(res) {
 			thisInvocation.recordFailure(res)
 		}
 	})
@@ -215,7 +222,9 @@ func (b *batch) finish(index int, res *result) {
 	b.store(index, res)
 }
 
-// shrinkIfFirst shrinks the batch's first violation, if -lab.shrink is set.
+// shrinkIfFirst searches for a smaller run with the same violation as res. It does so only with
+// -lab.shrink, and only for the batch's first violation. Scenarios that look for data races
+// ([sim.FreeRun]) are not reproducible, so they are never shrunk.
 func (b *batch) shrinkIfFirst(index int, res *result) {
 	if !*flags.shrink || b.scenario.Stalls == sim.FreeRun {
 		return
@@ -240,9 +249,9 @@ func (b *batch) store(index int, res *result) {
 	}
 
 	b.failed = true
-	time.AfterFunc(timing.lowerSeeds, b.printFailure)
+	time.AfterFunc(timing.reportDelay, b.printFailure)
 	if !userChoseSeeds() {
-		time.AfterFunc(timing.afterFailure, func() { b.stopped.Store(true) })
+		time.AfterFunc(timing.stopDelay, func() { b.stopped.Store(true) })
 	}
 }
 

@@ -15,11 +15,11 @@ import (
 // hurried shortens the real times of a batch, and turns traces off.
 func hurried(t *testing.T, afterFailure time.Duration) {
 	t.Setenv("LAB_TRACES", os.DevNull)
-	printedIn.Clear()
+	firstPrintingTest.Clear()
 	usual := timing
 	t.Cleanup(func() { timing = usual })
-	timing.firstCheck, timing.lowerSeeds = time.Millisecond, 0 // a busy machine gets 20 ms
-	timing.afterFailure = afterFailure
+	timing.firstCheckTimeout, timing.reportDelay = time.Millisecond, 0 // a busy machine gets 20 ms
+	timing.stopDelay = afterFailure
 }
 
 // slowHistory records a history whose check takes longer than a hurried first one.

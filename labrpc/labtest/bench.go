@@ -42,8 +42,8 @@ func (s *Suite) BenchRecording(b *testing.B, scenario string) {
 	b.ReportMetric(100*(traced.Seconds()/untraced.Seconds()-1), "%recording")
 }
 
-// scenarioToBench returns the named scenario. It fails b if there is none, and skips b if the
-// scenario can't run.
+// scenarioToBench returns the named scenario. It fails b if the suite has no such scenario, and
+// skips b if the scenario can't run.
 func (s *Suite) scenarioToBench(b *testing.B, name string) Scenario {
 	b.Helper()
 	i := s.indexOf(name)
@@ -57,7 +57,8 @@ func (s *Suite) scenarioToBench(b *testing.B, name string) Scenario {
 	return sc.withDefaultLimit()
 }
 
-// benchSeed runs one seed, which must pass. It writes a trace to traceDir, unless that is empty.
+// benchSeed runs one seed, which must pass. It writes a trace to traceDir, unless traceDir is
+// empty.
 func (s *Suite) benchSeed(b *testing.B, sc Scenario, seed int64, traceDir string) *result {
 	b.Helper()
 	// The simulator requires a testing.T for package synctest, but reports nothing to it.

@@ -12,8 +12,8 @@ import (
 )
 
 // [Main] runs the tests in a child process. The child writes failure reports to its standard
-// output, which the parent forwards at once, and all other output to its standard error, which the
-// parent buffers.
+// output, and the parent forwards them at once. The child writes everything else to its standard
+// error, which the parent buffers.
 
 // childVariable is the environment variable that marks the child process.
 const childVariable = "LAB_HELD_BACK"
@@ -26,7 +26,9 @@ const fastRaceOptions = "atexit_sleep_ms=0 clear_shadow_mmap_threshold=16777216 
 // reportWriter is the child's original standard output. It is nil in other processes.
 var reportWriter io.Writer
 
-// setUpChild reads the parent's settings, and redirects the output. The child calls it at startup.
+// setUpChild runs at the start of the child process. It reads claimsDir, the directory through
+// which several children divide the tests among themselves. It also reserves the standard output
+// for failure reports, by redirecting os.Stdout to the standard error.
 func setUpChild() {
 	claimsDir = os.Getenv(claimsVariable)
 	// A test may start this binary again, and that process must not act as the child.
@@ -39,20 +41,21 @@ func setUpChild() {
 
 // A childRun is the outcome of a child process.
 type childRun struct {
-	state       *os.ProcessState
-	output      bytes.Buffer // all output except for failure reports
-	reported    bool         // whether the child has printed a failure report
-	interrupted atomic.Bool  // whether the parent has forwarded a signal
+	state         *os.ProcessState
+	output        bytes.Buffer // all output except for failure reports
+	printedReport bool         // whether the child has printed a failure report
+	interrupted   atomic.Bool  // whether the parent has forwarded a signal
 }
 
 // panickedWithoutReport reports whether a panic ended the child before any failure report.
 func (c *childRun) panickedWithoutReport() bool {
 	const panicExitCode = 2
-	return c.state.ExitCode() == panicExitCode && !c.reported && !c.interrupted.Load()
+	return c.state.ExitCode() == panicExitCode && !c.printedReport && !c.interrupted.Load()
 }
 
-// runChild runs this binary as a child process, and waits for it. It returns an error only if the
-// child could not be started.
+// runChild runs this binary as a child process, and waits for the child to exit. It forwards the
+// first termination signal to the child. It returns an error only if the child could not be
+// started.
 func runChild(args []string, extraEnv ...string) (*childRun, error) {
 	self, err := os.Executable()
 	if err != nil {
@@ -81,6 +84,6 @@ func runChild(args []string, extraEnv ...string) (*childRun, error) {
 
 	_ = cmd.Wait() // ProcessState has the exit status.
 	child.state = cmd.ProcessState
-	child.reported = reports.Len() > 0
+	child.printedReport = reports.Len() > 0
 	return &child, nil
 }

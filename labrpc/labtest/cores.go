@@ -11,9 +11,9 @@ import (
 // coreCount is the number of cores that the process may use.
 var coreCount = int64(runtime.GOMAXPROCS(0))
 
-// cores limits the number of simulated worlds that run at once, across all parallel scenarios.
-// More worlds than cores evict each other from the CPU caches: eight worlds on two cores take a
-// third longer under -race.
+// cores limits the number of simulated worlds that run at once, across all parallel scenarios. If
+// there are more worlds than cores, the worlds evict each other's data from the CPU caches. For
+// example, eight worlds on two cores take a third longer under -race.
 var cores = semaphore.NewWeighted(coreCount)
 
 // allocateBallast allocates memory that stays live but is never touched, so that the garbage
@@ -24,10 +24,12 @@ var allocateBallast = sync.OnceValue(func() []byte { return make([]byte, 64<<20)
 // withOneCore waits for a free core, and holds it while calling f.
 func withOneCore(f func()) { withCores(1, f) }
 
-// withWorldSlot waits until another of the suite's worlds may run, and then calls runWorld.
+// withWorldSlot reserves the cores that one simulated world needs, and holds them while calling
+// runWorld. A world normally needs one core.
 func (s *Suite) withWorldSlot(runWorld func()) {
 	if s.isCourseCode {
-		// Students' code uses the global source of math/rand, so its worlds must run one at a time.
+		// Students' code uses the global source of math/rand, so only one world may run at a time.
+		// Reserving all cores ensures that.
 		withCores(coreCount, runWorld)
 		return
 	}

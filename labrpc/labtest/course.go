@@ -11,8 +11,10 @@ import (
 
 // A scenario with [Scenario.Course] reproduces a test of the MIT course, but may check more than
 // the original does. This file helps to separate the course's requirements from those extra
-// checks. A failure of only an extra check is called "beyond the course": see
-// [sim.World.FailBeyond].
+// checks. If a run fails only an extra check, its failure is called "beyond the course".
+//
+// The distinction matters only if [Suite.Foreign] is true, which means that the code under test is
+// not this project's reference implementation.
 
 // Year declares the year of the course for which the implementation was written.
 func Year(year int) Option { return func(s *Suite) { s.year = year } }
@@ -31,16 +33,18 @@ func (s *Suite) OnlyCourse(w *sim.World) bool {
 	})
 }
 
-// AsCourse reports whether [Suite.OnlyCourse] is true and the code was written for the course (see
-// [Learners]). If so, the scenario must also use the faults, pauses and bounds of the original
-// test. Other code is exempt, since its timeouts may be longer than the course allows.
+// AsCourse reports whether [Suite.OnlyCourse] is true and the option [Learners] has declared the
+// code to be a student's solution. If so, the scenario must also use the faults, pauses and bounds
+// of the original test. Other code is exempt, since its timeouts may be longer than the course
+// allows.
 func (s *Suite) AsCourse(w *sim.World) bool { return s.isCourseCode && s.OnlyCourse(w) }
 
 // courseLimit is how long a test of the course may take. Most tests have no other time limit.
 const courseLimit = 2 * time.Minute
 
-// LimitCourse applies the course's limit of two minutes to all scenarios added so far, in runs for
-// which [Suite.AsCourse] is true. As in the course, the time is checked when the test has ended.
+// LimitCourse applies the course's limit of two minutes to all scenarios added so far. The limit
+// affects only the runs for which [Suite.AsCourse] is true. As in the course, the time is checked
+// when the test has ended.
 func (s *Suite) LimitCourse() {
 	for i, sc := range s.Scenarios {
 		s.Scenarios[i].Run = func(w *sim.World) {
@@ -48,6 +52,8 @@ func (s *Suite) LimitCourse() {
 			if !s.AsCourse(w) || w.Now() <= courseLimit {
 				return
 			}
+			// BadLuck records the missed limit. The runner waives the limit if other seeds rarely
+			// miss it.
 			waived := BadLuck(w)
 			if !waived {
 				w.FailCheck(sim.CheckTimeLimit.Citing("the course's bound"),
@@ -82,15 +88,18 @@ func (res *result) passesCourse() bool {
 }
 
 // markIfBeyondCourse marks a failure as beyond the course if it depends on something that the
-// original test lacks. To find out, it reruns the seed without goroutine stalls, and then with the
-// original's inputs and speeds ([Scenario.Confirm]).
+// original test lacks. To find out, it first reruns the seed without stalls, which are delays that
+// the simulator injects into goroutines. It then runs [Scenario.Confirm], which has the original
+// test's inputs and speeds. The failure is marked if either rerun passes.
 func (r *runner) markIfBeyondCourse(failed *result) {
 	isMarked := failed.Counters[contract.BeyondCourse] > 0
-	if !r.isCourseTest() || isMarked || failed.Unmodelled != "" {
+	cannotBeSimulated := failed.Unmodelled != ""
+	if !r.isCourseTest() || isMarked || cannotBeSimulated {
 		return
 	}
 	rerun := func(body func(*sim.World)) *result {
 		res := r.runWithoutStalls(body)
+		// If the rerun did something that the simulator does not support, report that too.
 		if failed.Unmodelled == "" {
 			failed.Unmodelled = res.Unmodelled
 		}
@@ -108,6 +117,7 @@ func (r *runner) markIfBeyondCourse(failed *result) {
 		original := rerun(r.scenario.Confirm)
 		if original.passesCourse() {
 			failed.Counters[contract.BeyondCourse] = 1
+			// Record that only this project's version of the test fails.
 			failed.Counters[contract.OurVersion] = 1
 		}
 	}

@@ -25,7 +25,7 @@ func (c *crashTracker) recordDiskEvent(e sim.Event) {
 	case trace.KindAppend:
 		c.unsyncedAppends[machine]++
 	case trace.KindSync:
-		succeeded := e.Text == ""
+		succeeded := e.Text == "" // The text of a sync event is its error.
 		if succeeded {
 			delete(c.unsyncedAppends, machine)
 		}
@@ -41,6 +41,8 @@ func (c *crashTracker) recordCrash(e sim.Event) int {
 	unsynced := c.unsyncedAppends[machine]
 	delete(c.unsyncedAppends, machine)
 
+	// The text of a crash event begins with the crash mode. Unsynced writes survive a crash in the
+	// mode disk.Keep, and also survive if the process merely exits.
 	keepsWrites := strings.HasPrefix(e.Text, string(disk.Keep)) || e.IsExit()
 	if unsynced == 0 || keepsWrites {
 		c.otherCrashes = append(c.otherCrashes, e.Seq)
@@ -50,23 +52,24 @@ func (c *crashTracker) recordCrash(e sim.Event) int {
 	return unsynced
 }
 
-// markLastCrash highlights one crash in a report's timeline, at or before the time until. It
-// prefers the last crash that may have lost appends, and reports whether there is one. Otherwise
-// it highlights the last other crash.
-func (c *crashTracker) markLastCrash(lines []trace.Told, until time.Duration) (lostAppends bool) {
-	if markLast(lines, c.lossyCrashes, until) {
+// markLastCrash highlights one crash among the lines of a failure report's timeline. Crashes later
+// than cutoff are ignored. If any crash may have lost appends, markLastCrash highlights the last
+// such crash and returns true. Otherwise it highlights the last crash of any kind, and returns
+// false.
+func (c *crashTracker) markLastCrash(lines []trace.Told, cutoff time.Duration) (lostAppends bool) {
+	if markLast(lines, c.lossyCrashes, cutoff) {
 		return true
 	}
-	markLast(lines, c.otherCrashes, until)
+	markLast(lines, c.otherCrashes, cutoff)
 	return false
 }
 
 // markLast highlights the last line that describes one of the given events and is no later than
-// until. It reports whether there is such a line.
-func markLast(lines []trace.Told, eventNumbers []int, until time.Duration) bool {
+// cutoff. It reports whether there is such a line.
+func markLast(lines []trace.Told, eventNumbers []int, cutoff time.Duration) bool {
 	for i, line := range slices.Backward(lines) {
-		if line.At <= until && slices.Contains(eventNumbers, line.Seq) {
-			lines[i].Blamed = true
+		if line.At <= cutoff && slices.Contains(eventNumbers, line.Seq) {
+			lines[i].Blamed = true // Reports highlight blamed lines.
 			return true
 		}
 	}

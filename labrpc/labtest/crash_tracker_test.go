@@ -50,5 +50,5 @@ func TestStoryTellsOfACrashBeforeSync(t *testing.T) {
 	require.True(t, s.crashes.markLastCrash(s.lines, time.Hour))
 	require.Regexp(t, `(?m)^ .* unlucky +crashes, and can lose .*appends: 1\)\n`+
 		`> .* hasty +crashes, and can lose .*appends: 1\)\n`+
-		` .* careful +crashes\n .* lucky +crashes\n`, s.field(res, 10).Text(nil))
+		` .* careful +crashes\n .* lucky +crashes\n`, s.reportField(res, 10).Text(nil))
 }

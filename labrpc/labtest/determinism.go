@@ -16,38 +16,47 @@ import (
 // One in every determinismCheckInterval seeds is run twice, to check that it is deterministic.
 const determinismCheckInterval = 10
 
-// runsTwice reports whether the seed with the given index among the seeds of sc is checked for
-// determinism. Default seeds are counted across the whole suite, since each scenario may have only
-// a few. Other seeds are counted per scenario, so the first one is always checked.
-func (s *Suite) runsTwice(sc Scenario, index int) bool {
+// needsDeterminismCheck reports whether a seed of sc must run twice. seedIndex is the seed's
+// zero-based position in the list of seeds to run for sc.
+//
+// By default, a scenario runs the seeds 1 to sc.Seeds, which may be far fewer than
+// determinismCheckInterval. The seeds of all scenarios are therefore numbered consecutively, and
+// the interval applies to that numbering. If flags select other seeds, the numbering restarts in
+// each scenario, so each scenario's first seed is checked.
+func (s *Suite) needsDeterminismCheck(sc Scenario, seedIndex int) bool {
 	if s.MayDiffer {
-		return false
+		return false // The implementation is allowed to be nondeterministic.
 	}
-	flagsMatchDefault := !userChoseOneSeed() && *flags.seed <= 1 && *flags.seeds == sc.Seeds
+
+	position := seedIndex
+	startsAtSeedOne := *flags.seed <= 1 // The flag is 0 if it is not set.
+	flagsMatchDefault := !userChoseOneSeed() && startsAtSeedOne && *flags.seeds == sc.Seeds
 	if !userChoseSeeds() || flagsMatchDefault {
 		for _, earlier := range s.Scenarios {
 			if earlier.Name == sc.Name {
 				break
 			}
-			index += max(earlier.Seeds, 1)
+			position += max(earlier.Seeds, 1)
 		}
 	}
-	return index%determinismCheckInterval == 0
+	return position%determinismCheckInterval == 0
 }
 
-// checkDeterminism reruns a seed that passed with the given events. It marks res as failed unless
-// the second run also passes, with the same events.
-func (r *runner) checkDeterminism(res *result, events *eventLog) {
-	comparison := &runComparison{firstRun: events}
+// checkDeterminism runs a passing seed a second time. res is the result of the first run, and
+// firstEvents holds that run's events. If the second run fails or produces different events,
+// checkDeterminism marks res as failed.
+func (r *runner) checkDeterminism(res *result, firstEvents *eventLog) {
+	comparison := &runComparison{firstRun: firstEvents}
 	rerun := r.runOnce("", comparison.compareNext)
-	if rerun.isFrozen() {
+	if rerun.isFrozen() { // The simulator had to abandon the second run.
 		res.outcome = rerun.outcome
 		res.fail(r, freezeViolation(rerun), evidence{})
 		return
 	}
 	comparison.finish()
 
-	// A check that times out proves nothing, since that depends on the load of the machine.
+	// A run is undecided if its linearizability check timed out. A timeout depends on the load of
+	// the host, so it is not evidence of nondeterminism.
 	rerunFailed := rerun.violation != nil && !rerun.isUndecided()
 	switch {
 	case rerunFailed:
@@ -60,7 +69,7 @@ func (r *runner) checkDeterminism(res *result, events *eventLog) {
 		res.fail(r, newViolation(sim.CheckOneHistory, text), evidence{})
 	case comparison.divergence != nil:
 		res.fail(r, comparison.violation(), evidence{})
-	case rerun.Digest != res.Digest:
+	case rerun.Digest != res.Digest: // A digest is the hash of all events of a run.
 		text := contract.Say("the digests of two runs differ, though no event does: %s and %s",
 			res.Digest, rerun.Digest)
 		res.fail(r, newViolation(sim.CheckOneHistory, text), evidence{})
@@ -68,12 +77,14 @@ func (r *runner) checkDeterminism(res *result, events *eventLog) {
 }
 
 // An eventLog keeps all events of a run. It grows in chunks, because repeatedly copying one large
-// slice would cost more than the comparison itself. It is not safe for concurrent use.
+// slice would cost more than comparing the two runs does. An eventLog is not safe for concurrent
+// use.
 type eventLog struct {
 	chunks [][]sim.Event // every chunk but the last has chunkSize events
 	count  int
 }
 
+// chunkSize is the number of events in a full chunk of an eventLog.
 const chunkSize = 256
 
 func (l *eventLog) add(e sim.Event) {
@@ -89,9 +100,9 @@ func (l *eventLog) at(i int) *sim.Event { return &l.chunks[i/chunkSize][i%chunkS
 
 // A runComparison compares the events of a second run, as they happen, with those of the first.
 type runComparison struct {
-	firstRun   *eventLog
-	compared   int         // number of events of firstRun that have been compared
-	divergence *divergence // the first difference, or nil
+	firstRun      *eventLog
+	comparedCount int         // number of events of firstRun that have been compared
+	divergence    *divergence // the first difference, or nil
 
 	firstBuf, secondBuf []byte // reused to encode the two events
 }
@@ -103,7 +114,7 @@ type divergence struct {
 	stateDiff     string           // a diff of the events' states, if both have one
 }
 
-// runEnded takes the place of an event in the shorter of two runs.
+// runEnded is the placeholder that a divergence shows for a run that had no more events.
 var runEnded = contract.Say("(it had ended)")
 
 // compareNext compares the next event of the second run with its counterpart in the first.
@@ -111,13 +122,13 @@ func (c *runComparison) compareNext(second sim.Event) {
 	if c.divergence != nil {
 		return
 	}
-	if c.compared >= c.firstRun.count {
+	if c.comparedCount >= c.firstRun.count {
 		c.divergence = &divergence{at: second.At, first: runEnded, second: second.Message()}
 		return
 	}
 
-	first := c.firstRun.at(c.compared)
-	c.compared++
+	first := c.firstRun.at(c.comparedCount)
+	c.comparedCount++
 	c.firstBuf = first.AppendDigest(c.firstBuf[:0])
 	c.secondBuf = second.AppendDigest(c.secondBuf[:0])
 	if !bytes.Equal(c.firstBuf, c.secondBuf) {
@@ -127,8 +138,8 @@ func (c *runComparison) compareNext(second sim.Event) {
 
 // finish records a divergence if the second run has ended with fewer events than the first.
 func (c *runComparison) finish() {
-	if c.divergence == nil && c.compared < c.firstRun.count {
-		next := c.firstRun.at(c.compared)
+	if c.divergence == nil && c.comparedCount < c.firstRun.count {
+		next := c.firstRun.at(c.comparedCount)
 		c.divergence = &divergence{at: next.At, first: next.Message(), second: runEnded}
 	}
 }
@@ -146,8 +157,9 @@ func newDivergence(first, second sim.Event) *divergence {
 	return d
 }
 
-// asJSONValue converts a state of any type to the maps, slices and scalars that a trace would
-// show.
+// asJSONValue encodes a state as JSON, as a trace file does, and decodes it into generic maps,
+// slices and scalars that cmp.Diff can compare. If decoding fails, it returns the state formatted
+// as a string.
 func asJSONValue(state any) any {
 	const maxItems = 1 << 20 // practically unlimited
 	var value any
@@ -157,10 +169,11 @@ func asJSONValue(state any) any {
 	return value
 }
 
-// identicalCallsHint looks before the divergence for two identical calls at one instant, a common
-// source of nondeterminism. It returns advice on them, or an empty message if there are none.
+// identicalCallsHint searches the events up to the divergence for two identical RPCs sent at the
+// same instant. Such RPCs are a common source of nondeterminism. It returns advice on avoiding
+// them, or an empty message if there are none.
 func (c *runComparison) identicalCallsHint() contract.Message {
-	for i := c.compared - 1; i > 0; i-- {
+	for i := c.comparedCount - 1; i > 0; i-- {
 		call := c.firstRun.at(i)
 		if areIdenticalCalls(c.firstRun.at(i-1), call) {
 			return contract.Say(`
@@ -197,7 +210,7 @@ may not come back.%s`,
 
 	v := newViolation(sim.CheckOneHistory, text)
 	v.At = c.divergence.at
-	v.Seq = c.compared
-	v.Failure.Event = c.compared
+	v.Seq = c.comparedCount // the number of the event at which the runs diverged
+	v.Failure.Event = c.comparedCount
 	return v
 }

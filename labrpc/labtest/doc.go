@@ -12,27 +12,30 @@
 //
 //	func TestEcho(t *testing.T) { suite.Test(t) }
 //
-// GUIDE.md, beside this file, builds a lab from an empty folder. Larger suites also use a
-// [Fixture] to start the system for each scenario, a [sim.Workload] to run the clients, and
-// [sim.World.Require] to end a scenario whose expectation is not met. The flags of test binaries,
-// such as -lab.seed, are declared in flags.go.
+// GUIDE.md, in this directory, is a tutorial that builds a lab (a system and its test suite) from
+// scratch. Larger suites also use a [Fixture] to start the system for each scenario, a
+// [sim.Workload] to run the clients, and [sim.World.Require] to end a scenario whose expectation
+// is not met. The flags of test binaries, such as -lab.seed, are declared in flags.go.
 //
 // # Terms
 //
 //   - A run is one execution of a scenario with one seed. Its history is the sequence of its
 //     events, and its digest is a hash of the history. A trace is a file with the events.
 //   - A story is the timeline in a failure report: a line for each noteworthy event.
-//   - A case is a file that reproduces a failure, usually after shrinking.
+//   - A case is a file that reproduces a failure, usually after shrinking. Shrinking
+//     removes the faults and requests that are not needed for the failure.
 //   - Added faults are those that the user adds to all scenarios with -lab.inject.
+//   - The reference is this project's own implementation of a lab.
 //   - The course is MIT 6.824, whose tests some scenarios reproduce.
 //
 // # Testing other people's code
 //
 // Each scenario lists the abilities that it needs, and is skipped if the implementation lacks one.
 // The options [Can] and [Cannot] declare an implementation's abilities, [MayDiffer] and [MayLeak]
-// relax checks, and [Learners] marks code that was written for the course. A run in which too
-// little happened to test anything, perhaps because the implementation is slower than the
-// reference, is reported as "could not be tried". It fails only if the suite is [Strict].
+// relax checks, and [Learners] marks code that was written for the course. Sometimes too little
+// happens in a run to test anything, perhaps because the implementation is slower than the
+// reference. Such a run is reported as "could not be tried", and fails only if the suite is
+// [Strict].
 //
 // # Packages
 //

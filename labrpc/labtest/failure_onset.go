@@ -18,8 +18,9 @@ import (
 // after waiting ten seconds for clients that hang.
 type onset struct {
 	at time.Duration
-	// slack is the period after the onset in which its cause may still lie. A hang is dated from
-	// the client's request, but may be caused at any time until the answer is due.
+	// slack is the uncertainty of the onset: the cause may have occurred as late as at+slack. For
+	// example, the onset of a hang is the time of the client's request, but the cause may occur at
+	// any time until the answer is due.
 	slack time.Duration
 }
 
@@ -42,6 +43,7 @@ type clientStep struct {
 	kind   stepKind
 }
 
+// A stepKind says whether a clientStep begins a request or, if not, how the request ended.
 type stepKind int
 
 const (
@@ -98,7 +100,8 @@ func (o *onsetTracker) observeHistory(e sim.Event) {
 	}
 }
 
-// repeatsReport reports whether e is a report of the same state that its node reported last.
+// repeatsReport returns true if e is a state report, and the state equals the node's previously
+// reported state.
 func (o *onsetTracker) repeatsReport(e sim.Event) bool {
 	if e.Kind != trace.KindReport || e.State == nil {
 		return false
@@ -106,13 +109,14 @@ func (o *onsetTracker) repeatsReport(e sim.Event) bool {
 	return reflect.DeepEqual(o.lastReport[e.Node], e.State)
 }
 
-// onsetsOf returns the possible onsets of the failure v, earliest first. It does not rely on the
-// check's kind alone, because a check whose kind is not declared counts as a safety check.
+// onsetsOf returns the possible onsets of the failure v, earliest first.
 func (o *onsetTracker) onsetsOf(v *sim.Violation) []onset {
 	if v.Failure.Kind == contract.Setup {
 		return nil // The test is at fault, not the state of a node.
 	}
 	lastChange := o.lastChangeUntil(v.At)
+	// A safety check normally fails at the instant of the change that violates it. The times must
+	// be compared too, because a check with no declared kind is also labeled as a safety check.
 	brokenByChange := lastChange == v.At && v.Failure.Kind == contract.Safety
 	if brokenByChange || v.Check == sim.NoPanic {
 		return []onset{{at: v.At}}
@@ -124,7 +128,8 @@ func (o *onsetTracker) onsetsOf(v *sim.Violation) []onset {
 	return []onset{{at: lastChange}}
 }
 
-// lastChangeUntil returns the time of the last change of any node up to end, or 0.
+// lastChangeUntil returns the latest time in o.changeTimes that is not after end, or 0 if there is
+// none.
 func (o *onsetTracker) lastChangeUntil(end time.Duration) time.Duration {
 	for _, at := range slices.Backward(o.changeTimes) {
 		if at <= end {
@@ -142,7 +147,9 @@ func (o *onsetTracker) hangsAt(end time.Duration) []onset {
 		steps = o.calls
 	}
 
-	tryingSince := map[string]time.Duration{} // only for the clients that lack an answer
+	// These maps hold the start and the end of each client's wait for an answer. A client is
+	// removed from tryingSince when it gets an answer.
+	tryingSince := map[string]time.Duration{}
 	tryingUntil := map[string]time.Duration{}
 	var longestWait time.Duration // among the waits that ended with an answer
 	for _, step := range steps {

@@ -10,24 +10,28 @@ import (
 
 // A Spec is a scenario that starts from a running system, such as a cluster of servers, instead of
 // an empty world. S describes how to set the system up, and C is the suite's handle on the running
-// system. A [Fixture] turns a Spec into a [Scenario], which documents the fields that they share.
+// system. A [Fixture] turns a Spec into a [Scenario].
 type Spec[S, C any] struct {
-	Name, Doc, Paper string
+	Name  string // the name of the Go test, such as "TestBackup2B"
+	Doc   string // a one-line description of what is tested
+	Paper string // the section of a paper that states the tested property, if any
 
 	Course    bool            // whether the scenario reproduces a test of the MIT course
 	Needs     []Ability       // the optional features that the implementation must have
 	Parts     []contract.Part // the parts of the lab that the scenario tests
-	Seeds     int             // 0 means [Fixture.Seeds]
-	Limit     time.Duration   // 0 means [Fixture.Limit]
+	Seeds     int             // the number of seeds to run; 0 means [Fixture.Seeds]
+	Limit     time.Duration   // the limit on a run's virtual time; 0 means [Fixture.Limit]
 	Skip      string          // if not empty, the reason for skipping the scenario
-	SkipCause contract.Cause  // classifies Skip
+	SkipCause contract.Cause  // the machine-readable category of Skip
 	Stalls    sim.Stalls      // how goroutines are delayed
 
-	// NoAddedFaults, if not empty, is the reason for skipping the scenario under -lab.inject.
+	// NoAddedFaults, if not empty, is the reason for skipping the scenario when the user adds
+	// faults with -lab.inject.
 	NoAddedFaults string
 
-	// ForeignSeeds, if not 0, replaces Seeds for implementations other than the reference. Use it
-	// to save their authors time if the scenario rarely finds a bug after its first seeds.
+	// ForeignSeeds, if not 0, replaces Seeds when the code under test is foreign, that is, not the
+	// suite's reference implementation. A smaller number saves users time if additional seeds
+	// rarely find a bug.
 	ForeignSeeds int
 
 	// Setup is passed to [Fixture.Start].
@@ -47,12 +51,13 @@ type Fixture[S, C any] struct {
 	// Finish checks the state of the system after [Spec.Run] has returned. It is not called after
 	// an abort, nor when Play replays a run.
 	Finish func(C)
-	// Recover checks that the system makes progress after the faults of -lab.inject have ended:
-	// see [sim.World.OnRecovery].
+	// Recover checks that the system makes progress after the faults of -lab.inject have ended.
 	Recover func(C)
-	// Load starts clients that run during the faults of -lab.inject: see [sim.World.OnLoad].
+	// Load starts a client workload that runs during the faults of -lab.inject. The returned
+	// function is called when the faults have ended, and must stop the clients.
 	Load func(C) (finish func())
-	// Play starts the system in order to replay recorded client requests, as a [sim.Player] does.
+	// Play starts the system with the given number of nodes, in order to replay recorded client
+	// requests. It returns a function that performs one request.
 	Play func(w *sim.World, setup S, nodes int) func(*sim.Actor, sim.Operation)
 }
 
@@ -90,6 +95,8 @@ func (f Fixture[S, C]) Add(s *Suite, specs ...Spec[S, C]) {
 // run starts the system in w, runs spec on it, and checks the final state.
 func (f Fixture[S, C]) run(w *sim.World, spec Spec[S, C]) {
 	if f.Recover != nil {
+		// Delay the faults of -lab.inject while the system starts. OnRecovery, below, releases
+		// them.
 		w.HoldAddedFaults()
 	}
 	system := f.Start(w, spec.Setup)

@@ -14,25 +14,25 @@ import (
 	"6.824/labrpc/labtest/internal/quote"
 )
 
-// flags holds the flags of every test binary that imports this package. The go command passes them
-// on if they follow the package: go test ./raft -run TestFigure82C -lab.seed=7.
+// flags holds the flags of every test binary that imports this package. On the command line of go
+// test, they must come after the package: go test ./raft -run TestFigure82C -lab.seed=7.
 var flags = struct {
-	seed     *int64
-	seeds    *int
-	digest   *bool
-	trace    *string
-	page     *string
-	faults   *string
-	results  *string
-	list     *bool
-	patience *time.Duration
-	shrink   *bool
-	budget   *time.Duration
-	save     *bool
-	replay   *string
-	breakAt  *time.Duration
-	again    *string
-	apart    *bool
+	seed          *int64
+	seeds         *int
+	digest        *bool
+	traceDir      *string
+	pageDir       *string
+	faults        *string
+	results       *string
+	list          *bool
+	freezeTimeout *time.Duration
+	shrink        *bool
+	shrinkBudget  *time.Duration
+	save          *bool
+	replay        *string
+	breakAt       *time.Duration
+	reproCommand  *string
+	isolate       *bool
 }{
 	seed: flag.Int64("lab.seed", 0,
 		"run this seed (with -lab.seeds: the first of them) instead of the default ones"),
@@ -40,19 +40,19 @@ var flags = struct {
 		"run this many seeds per scenario, side by side on all cores"),
 	digest: flag.Bool("lab.digest", false,
 		"print a line `digest <TestName> seed=<N> <hex>` per run"),
-	trace: flag.String("lab.trace", "",
+	traceDir: flag.String("lab.trace", "",
 		"record each run as a JSON-lines trace file in this `directory`"),
-	page: flag.String("lab.page", "",
+	pageDir: flag.String("lab.page", "",
 		"write each run's page, with its plot of latencies, and its trace to this `directory`"),
 	faults: flag.String("lab.faults", "",
 		"inject the fault schedule of this `file` instead of the drawn ones"),
 	results: flag.String("lab.results", "", "append one JSON line per run to this `file`"),
 	list:    flag.Bool("lab.list", false, "print one JSON line per scenario and run nothing"),
-	patience: flag.Duration("lab.patience", 30*time.Second,
+	freezeTimeout: flag.Duration("lab.patience", 30*time.Second,
 		"processor time without virtual progress after which a run counts as frozen; "+
 			"the bound on a whole run is a multiple of it"),
 	shrink: flag.Bool("lab.shrink", false, "shrink the first failure of each scenario"),
-	budget: flag.Duration("lab.budget", time.Minute,
+	shrinkBudget: flag.Duration("lab.budget", time.Minute,
 		"wall time that -lab.shrink may take for a failure"),
 	save: flag.Bool("lab.save", false,
 		"with -lab.shrink: save the case below testdata/regressions, "+
@@ -61,17 +61,18 @@ var flags = struct {
 		"run only the case in this `file`, which -lab.shrink has made"),
 	breakAt: flag.Duration("lab.break", 0,
 		"stop in the debugger just before this virtual `time`; without one, the process dies"),
-	apart: flag.Bool("lab.apart", false, "run each scenario in a process of its own, "+
+	isolate: flag.Bool("lab.apart", false, "run each scenario in a process of its own, "+
 		"so that a panic on any goroutine ends only that one"),
-	again: flag.String("lab.again", "",
+	reproCommand: flag.String("lab.again", "",
 		"`command` that reports and traces show for running it again, instead of go test; "+
 			"{scenario} and {seed} stand for the run's"),
 }
 
-// unwrittenParts holds the values of -lab.unwritten.
+// unwrittenParts holds the values of -lab.unwritten: the parts of the lab that the user has not
+// implemented yet.
 var unwrittenParts []contract.Part
 
-// addedFaults holds the value of -lab.inject.
+// addedFaults holds the value of -lab.inject: the faults to add to every scenario.
 var addedFaults fault.Added
 
 // exitUsage is the exit code with which package flag rejects a command line.
@@ -82,13 +83,13 @@ func init() {
 		parseInjectFlag)
 	flag.Func("lab.quote", "let a report quote what a node ran at this `moment`, given as JSON",
 		func(moment string) error {
-			return json.Unmarshal([]byte(moment),
-				&quote.RequestedMoment)
+			return json.Unmarshal([]byte(moment), &quote.RequestedMoment)
 		})
 	flag.Func("lab.unwritten", "do without this `part` of the lab, which is not written yet",
 		parseUnwrittenFlag)
 }
 
+// parseUnwrittenFlag validates one value of -lab.unwritten, and adds it to unwrittenParts.
 func parseUnwrittenFlag(name string) error {
 	part := contract.Part(name)
 	if !slices.Contains(contract.Parts(), part) {
@@ -115,9 +116,10 @@ func parseInjectFlag(faults string) error {
 // flagDefaultsOnce ensures that applyFlagDefaults changes the flags only once.
 var flagDefaultsOnce sync.Once
 
-// applyFlagDefaults lets -lab.page imply -lab.trace, and fills in missing flags from LAB_SEED,
-// LAB_SEEDS and LAB_INJECT. Unlike the flags, these variables work with go test ./..., where
-// packages that don't import labtest would reject the flags.
+// applyFlagDefaults copies the directory of -lab.page, if any, to -lab.trace. It also fills in
+// missing flags from the environment variables LAB_SEED, LAB_SEEDS and LAB_INJECT. Unlike the
+// flags, these variables work with go test ./..., where packages that don't import labtest would
+// reject the flags.
 func applyFlagDefaults() {
 	// Read the variables on every call: go test's cache tracks only reads made during a test.
 	seed := os.Getenv("LAB_SEED")
@@ -125,8 +127,8 @@ func applyFlagDefaults() {
 	faults := os.Getenv("LAB_INJECT")
 
 	flagDefaultsOnce.Do(func() {
-		if *flags.page != "" {
-			*flags.trace = *flags.page
+		if *flags.pageDir != "" {
+			*flags.traceDir = *flags.pageDir
 		}
 		if !printsReports() || *flags.list || *flags.replay != "" {
 			return // The calling program or the replayed file determines the seeds and faults.
@@ -188,7 +190,7 @@ func validateSeedFlags() error {
 // userChoseOneSeed reports whether the flags select a single seed, presumably to inspect its run.
 func userChoseOneSeed() bool { return *flags.seed != 0 && *flags.seeds <= 1 }
 
-// userChoseSeeds reports whether the flags override the scenarios' default seeds.
+// userChoseSeeds reports whether -lab.seed or -lab.seeds is set.
 func userChoseSeeds() bool { return *flags.seed != 0 || *flags.seeds > 0 }
 
 // printsReports reports whether this process prints failure reports for a person. With

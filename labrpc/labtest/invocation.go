@@ -12,8 +12,8 @@ import (
 )
 
 // An invocation holds the state that all scenarios of one test process share, and prints the
-// totals when the last test ends. Scenarios are parallel tests, so all have begun before the first
-// ends.
+// totals when the last test ends. Scenarios are parallel tests, so all of them register before any
+// of them ends.
 type invocation struct {
 	hasViolation          atomic.Bool  // whether a run has failed a check
 	hasUnexplainedFailure atomic.Bool  // whether a test has failed without a failed run
@@ -29,8 +29,8 @@ type invocation struct {
 // thisInvocation is the invocation of the current process.
 var thisInvocation = invocation{counterSums: map[string]int64{}}
 
-// register delays the totals until t ends. If t is the last test to end and [Main] is not used, a
-// false result of [invocation.end] fails t.
+// register calls begin now, and calls end when t finishes, so the totals are not printed while t
+// is running. If that call of end returns false, t fails.
 func (in *invocation) register(t *testing.T) {
 	in.begin()
 	t.Cleanup(func() {
@@ -41,15 +41,19 @@ func (in *invocation) register(t *testing.T) {
 	})
 }
 
-// begin delays the totals until a matching call of end.
+// begin records the start of a test, or of [Main]. The totals are not printed until every call of
+// begin has been matched by a call of end.
 func (in *invocation) begin() {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.pending++
 }
 
-// end matches a call of begin. The last call prints the deferred reports and the totals, and
-// returns false if the faults of -lab.inject have prevented all work. Other calls return true.
+// end records the end of a test, or of [Main]. The last call prints the deferred reports and the
+// totals.
+//
+// A result of false means that the test binary must fail: the faults added with -lab.inject kept
+// the system from completing any work, so nothing was tested. Only the last call can return false.
 func (in *invocation) end() bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -68,7 +72,8 @@ func (in *invocation) end() bool {
 		fmt.Println(noWorkWarning)
 	}
 	skipped := int(in.skippedScenarios.Load())
-	hadAddedFaults := in.counterSums[contract.Disturbed] > 0 || skipped > 0
+	runsWithAddedFaults := in.counterSums[contract.Disturbed]
+	hadAddedFaults := runsWithAddedFaults > 0 || skipped > 0
 	if hadAddedFaults {
 		fmt.Println(contract.SumsOfAdded(in.counterSums, in.failedRuns, skipped))
 		if in.hasUnexplainedFailure.Load() {
@@ -99,16 +104,17 @@ func (in *invocation) deferReport(report string) {
 	in.deferredReports = append(in.deferredReports, report)
 }
 
-// recordFailure records a failed run for -failfast. It ignores a run that failed only because too
-// little happened in it, since a later run may reveal the reason.
+// recordFailure records a failed run for -failfast. It ignores a vacuous run, in which too little
+// happened to test anything. Testing should continue after such a run, because a later run may
+// reveal the underlying bug.
 func (in *invocation) recordFailure(res *result) {
 	if res.Check != sim.NotVacuous {
 		in.hasViolation.Store(true)
 	}
 }
 
-// shouldFailFast reports whether -failfast forbids further seeds. Package testing does not stop
-// parallel tests that have already begun.
+// shouldFailFast reports whether -failfast forbids further seeds. The runner must check this
+// itself, because package testing does not stop parallel tests that have already begun.
 func (in *invocation) shouldFailFast() bool {
 	return in.hasViolation.Load() && flag.Lookup("test.failfast").Value.String() == "true"
 }

@@ -14,9 +14,9 @@ import (
 	"6.824/labrpc/labtest/internal/gotest"
 )
 
-// A panic on a goroutine that the code under test has started can't be recovered. It ends the
-// process, and with it all remaining scenarios. The flag -lab.apart prevents that by isolating
-// each scenario in a child process.
+// The code under test may start its own goroutines, and the runner can't recover from a panic on
+// one of them. Such a panic ends the process, so the remaining scenarios never run. The flag
+// -lab.apart prevents that by isolating each scenario in a child process.
 
 // isolatedVariable is the environment variable that marks such a child process.
 const isolatedVariable = "LAB_APART"
@@ -26,7 +26,8 @@ const isolatedVariable = "LAB_APART"
 var runLabelPattern = regexp.MustCompile(`"lab": "([^"]+)/([^"/]+) seed=(\d+)"`)
 
 // runIsolated runs a test in a child process. It returns a description of the failure, or "" if
-// the test passes.
+// the test passes. If the child dies during a simulation, runIsolated reruns that seed to record a
+// trace.
 func runIsolated(ctx context.Context, test string) string {
 	output, err := runTestProcess(ctx, test)
 	forwardOutput(output, err == nil)
@@ -35,7 +36,8 @@ func runIsolated(ctx context.Context, test string) string {
 	}
 
 	label := runLabelPattern.FindStringSubmatch(output)
-	diedInRun := label != nil && !strings.Contains(output, "--- FAIL: ")
+	failedNormally := strings.Contains(output, "--- FAIL: ")
+	diedInRun := label != nil && !failedNormally
 	if !diedInRun {
 		return fmt.Sprintf("%s\n(%v)", strings.TrimSpace(output), err)
 	}
@@ -67,7 +69,8 @@ func forwardOutput(output string, passed bool) {
 	hasSummary := passed && !addedFaults.IsZero()
 	for line := range strings.Lines(output) {
 		isSummary := hasSummary && line != "PASS\n"
-		if isSummary || strings.HasPrefix(line, "digest ") {
+		isDigest := strings.HasPrefix(line, "digest ")
+		if isSummary || isDigest {
 			fmt.Print(line)
 		}
 	}
@@ -101,6 +104,7 @@ func runTestProcess(ctx context.Context, test string, extraArgs ...string) (stri
 func isInheritedFlag(name string) bool {
 	switch name {
 	case "lab.apart", "lab.inject":
+		// The child is already isolated, and runTestProcess passes -lab.inject separately.
 		return false
 	case "test.timeout", "test.short":
 		return true

@@ -26,7 +26,7 @@ func writeResult(t *testing.T, res *contract.Result) {
 	if *flags.results == "" {
 		return
 	}
-	res.Ran = cover.Take()
+	res.Ran = cover.Take() // the blocks of code that were executed
 	if err := appendResult(*flags.results, res); err != nil {
 		t.Errorf("-lab.results: %v", err)
 	}
@@ -54,8 +54,10 @@ func appendResult(path string, res *contract.Result) error {
 // test may build its own copy of a suite.
 var printedDeclarations sync.Map
 
-// listDeclared prints a [contract.Declared] line for each scenario of s, once per process. It
-// omits the scenarios that look for data races, which need no test function.
+// listDeclared prints each scenario of s as JSON, after the prefix [contract.Declared]. From these
+// lines, the lab command detects scenarios that lack a test function. Each line is printed once
+// per process. Scenarios that look for data races ([sim.FreeRun]) need no test function, and are
+// omitted.
 func listDeclared(s *Suite) {
 	for _, sc := range s.Scenarios {
 		if sc.Stalls == sim.FreeRun {
@@ -69,7 +71,8 @@ func listDeclared(s *Suite) {
 	}
 }
 
-// scenarioJSON returns the line of -lab.list for sc, which the named test runs.
+// scenarioJSON returns the line of -lab.list for sc. test is the name of the Go test that runs sc,
+// and may be empty.
 func scenarioJSON(s *Suite, sc Scenario, test string) string {
 	cause, ability := s.skipCause(sc)
 	line, err := json.Marshal(contract.Scenario{
@@ -88,7 +91,7 @@ func scenarioJSON(s *Suite, sc Scenario, test string) string {
 			Persistence: slices.Contains(sc.Parts, contract.Persistence),
 			Snapshots:   slices.Contains(sc.Parts, contract.Snapshots),
 		},
-		Enough: s.firstSufficientStage(sc),
+		Enough: s.firstSufficientStage(sc), // the earliest stage of the lab that can pass sc
 		Races:  sc.Stalls == sim.FreeRun,
 
 		LongStalls: sc.Stalls == sim.LongStalls,

@@ -12,17 +12,19 @@ import (
 )
 
 // A lateTracker finds the late messages of a run. A message is late if a newer message from the
-// same sender has reached the receiver first. After a [longTransit] between two servers, a newer
-// message from any other server suffices. Protocols often fail because they treat a late message
-// as current. Messages to clients are not tracked.
+// same sender has reached the receiver first. A message between two servers is also late if it
+// took at least [longTransit], and a newer message from any other server arrived first. Protocols
+// often fail because they treat a late message as current. Messages to clients are not tracked.
 type lateTracker struct {
-	sentAt     map[messageID]time.Duration
-	newest     map[route]time.Duration    // send time of the newest message that has arrived
-	replyTimes map[string][]time.Duration // times at which servers sent replies, by client
-	messages   []*lateMessage             // the late messages, in order of arrival
+	sentAt map[messageID]time.Duration
+	// newestSendTime holds, for each route, the latest send time among the messages that have
+	// arrived.
+	newestSendTime map[route]time.Duration
+	replyTimes     map[string][]time.Duration // times at which servers sent replies, by client
+	messages       []*lateMessage             // the late messages, in order of arrival
 
 	transitTimes []time.Duration // how long each message took to arrive
-	progress     onsetTracker    // finds the time at which the run began to go wrong
+	onsets       onsetTracker    // finds the time at which the run began to go wrong
 }
 
 // longTransit is a transit time that is abnormal unless the network reorders on purpose.
@@ -43,12 +45,13 @@ type messageID struct {
 type lateMessage struct {
 	labrpc.Event // the network's event for the arrival
 	route
-	sent, arrived time.Duration
+	sentAt, arrivedAt time.Duration
 
-	// seq is the number of the arrival among the run's events, or 0 until its step has ended.
+	// seq is the sequence number of the arrival in the run's history of events. It is 0 until
+	// observeHistory has seen that event.
 	seq int
-	// changedReceiver is true if the receiver wrote to its disk or reported a state at the instant
-	// of the arrival.
+	// changedReceiver is true if the receiver wrote to its disk or reported a new state at the
+	// instant of the arrival.
 	changedReceiver bool
 	// inSenderOrder is true if only messages from other senders have overtaken this one.
 	inSenderOrder bool
@@ -57,11 +60,13 @@ type lateMessage struct {
 // watch starts to track the messages of w. The scenario must not have sent any yet.
 func (l *lateTracker) watch(w *sim.World) {
 	l.sentAt = map[messageID]time.Duration{}
-	l.newest = map[route]time.Duration{}
+	l.newestSendTime = map[route]time.Duration{}
 	l.replyTimes = map[string][]time.Duration{}
 	w.OnMessage(func(e *labrpc.Event) { l.observeNetwork(e, w.Now()) })
 	w.OnEvent(l.observeHistory)
-	l.progress.watch(w) // second, so that observeHistory can compare a report with the previous one
+	// The order matters. l.observeHistory compares a node's state report with the previous report,
+	// which l.onsets stores. So l.observeHistory must run before l.onsets overwrites that report.
+	l.onsets.watch(w)
 }
 
 // observeNetwork records that a message is sent or arrives.
@@ -92,9 +97,9 @@ func (l *lateTracker) recordArrival(e *labrpc.Event, id messageID, now time.Dura
 	transit := now - sent
 	l.transitTimes = append(l.transitTimes, transit)
 
-	inSenderOrder := sent >= l.newest[id.route]
+	inSenderOrder := sent >= l.newestSendTime[id.route]
 	if inSenderOrder {
-		l.newest[id.route] = sent
+		l.newestSendTime[id.route] = sent
 		isSlowServerMessage := transit >= longTransit && !fault.IsClient(id.sender)
 		if !isSlowServerMessage || !l.hasNewerFromServer(id.receiver, sent) {
 			return
@@ -103,8 +108,8 @@ func (l *lateTracker) recordArrival(e *labrpc.Event, id messageID, now time.Dura
 	l.messages = append(l.messages, &lateMessage{
 		Event:         *e,
 		route:         id.route,
-		sent:          sent,
-		arrived:       now,
+		sentAt:        sent,
+		arrivedAt:     now,
 		inSenderOrder: inSenderOrder,
 	})
 }
@@ -112,7 +117,7 @@ func (l *lateTracker) recordArrival(e *labrpc.Event, id messageID, now time.Dura
 // hasNewerFromServer reports whether receiver has already received a message that any server sent
 // after the given time.
 func (l *lateTracker) hasNewerFromServer(receiver string, sent time.Duration) bool {
-	for direction, newest := range l.newest {
+	for direction, newest := range l.newestSendTime {
 		if direction.receiver == receiver && !fault.IsClient(direction.sender) && newest > sent {
 			return true
 		}
@@ -121,20 +126,21 @@ func (l *lateTracker) hasNewerFromServer(receiver string, sent time.Duration) bo
 }
 
 // observeHistory sets seq and changedReceiver in the messages that arrived at the instant of e.
-// The simulator publishes e at the end of its step, after observeNetwork has seen the arrival.
+// Those messages are already in l.messages, because the simulator calls observeNetwork
+// immediately, but delivers history events only at the end of each simulation step.
 func (l *lateTracker) observeHistory(e sim.Event) {
 	for _, message := range slices.Backward(l.messages) {
-		if message.arrived != e.At {
+		if message.arrivedAt != e.At {
 			return
 		}
 		switch e.Kind {
-		case message.Kind.String():
+		case message.Kind.String(): // e may be the arrival of this message.
 			isSameCall := e.Node == message.From && e.To == message.To && e.N == message.N
 			if isSameCall && message.seq == 0 {
 				message.seq = e.Seq
 			}
 		case trace.KindAppend, trace.KindReplace, trace.KindReport:
-			if machineOf(e) == message.receiver && !l.progress.repeatsReport(e) {
+			if machineOf(e) == message.receiver && !l.onsets.repeatsReport(e) {
 				message.changedReceiver = true
 			}
 		}
@@ -156,7 +162,7 @@ func (l *lateTracker) replyTime(op *linear.Operation) time.Duration {
 func (l *lateTracker) repliesBetween(message *lateMessage, until time.Duration) int {
 	count := 0
 	for _, times := range l.replyTimes {
-		first, _ := slices.BinarySearch(times, message.arrived)
+		first, _ := slices.BinarySearch(times, message.arrivedAt)
 		end, _ := slices.BinarySearch(times, until)
 		count += end - first
 	}

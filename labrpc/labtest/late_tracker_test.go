@@ -25,8 +25,9 @@ func TestLateMessageLongBeforeTheWrongAnswerIsNotCalledItsCause(t *testing.T) {
 		30: "a late message (20 answers before the wrong answer):",
 		31: "a late message, a possible cause:",
 	} {
-		m := &lateMessage{arrived: arrived}
-		require.Contains(t, m.storyLine(l.repliesBetween(m, l.replyTime(&wrong)), true).Text, want)
+		m := &lateMessage{arrivedAt: arrived}
+		require.Contains(t, m.timelineLine(l.repliesBetween(m, l.replyTime(&wrong)), true).Text,
+			want)
 	}
 }
 
@@ -35,13 +36,13 @@ func TestLateMessageIsMarkedOnlyWithASignOfHarm(t *testing.T) {
 	l := &lateTracker{messages: []*lateMessage{acted, ignored}}
 	m, suspect := l.causeOfAnswer(nil, 1, false)
 	require.Same(t, acted, m)
-	require.True(t, m.storyLine(0, suspect).Blamed)
+	require.True(t, m.timelineLine(0, suspect).Blamed)
 
-	l.replyTimes = map[string][]time.Duration{"client/1": make([]time.Duration, manyReplies)}
+	l.replyTimes = map[string][]time.Duration{"client/1": make([]time.Duration, recentReplyLimit)}
 	m, suspect = l.causeOfAnswer(nil, 1, false)
 	require.Same(t, ignored, m)
-	require.False(t, m.storyLine(0, suspect).Blamed)
-	require.Contains(t, m.storyLine(0, suspect).Text, "perhaps harmless")
+	require.False(t, m.timelineLine(0, suspect).Blamed)
+	require.Contains(t, m.timelineLine(0, suspect).Text, "perhaps harmless")
 }
 
 // requestWith returns the event of a request that carries a number.
@@ -63,20 +64,20 @@ func TestRecentSignsOfHarmComeFirst(t *testing.T) {
 	const answer, replies, given = 7, 10, 20 // what arrives up to the time of the replies is old
 	same, other := requestWith(t, answer), requestWith(t, answer+1)
 	ranked := []*lateMessage{
-		{Event: same, arrived: replies + 1},
-		{Event: other, arrived: replies + 2, changedReceiver: true},
-		{Event: same, arrived: 1},
-		{Event: other, arrived: replies + 3},
-		{Event: other, arrived: 2, changedReceiver: true},
+		{Event: same, arrivedAt: replies + 1},
+		{Event: other, arrivedAt: replies + 2, changedReceiver: true},
+		{Event: same, arrivedAt: 1},
+		{Event: other, arrivedAt: replies + 3},
+		{Event: other, arrivedAt: 2, changedReceiver: true},
 	}
 	const suspects = 3
 	l := &lateTracker{replyTimes: map[string][]time.Duration{
-		"client/1": slices.Repeat([]time.Duration{replies}, manyReplies)}}
+		"client/1": slices.Repeat([]time.Duration{replies}, recentReplyLimit)}}
 	for rank, want := range ranked {
 		l.messages = slices.SortedFunc(slices.Values(ranked[rank:]),
-			func(a, b *lateMessage) int { return cmp.Compare(a.arrived, b.arrived) })
+			func(a, b *lateMessage) int { return cmp.Compare(a.arrivedAt, b.arrivedAt) })
 		l.messages = append(l.messages,
-			&lateMessage{Event: same, arrived: given + 1, changedReceiver: true})
+			&lateMessage{Event: same, arrivedAt: given + 1, changedReceiver: true})
 		m, suspect := l.causeOfAnswer(answer, given, false)
 		require.Same(t, want, m, "rank %d", rank)
 		require.Equal(t, rank < suspects, suspect, "rank %d", rank)
@@ -99,7 +100,8 @@ func TestCrashWhileTheWrongAnswerTravelsIsNotMarked(t *testing.T) {
 }
 
 func TestReplyThatARequestOvertakesIsLate(t *testing.T) {
-	l := &lateTracker{sentAt: map[messageID]time.Duration{}, newest: map[route]time.Duration{}}
+	l := &lateTracker{sentAt: map[messageID]time.Duration{},
+		newestSendTime: map[route]time.Duration{}}
 	for at, e := range []labrpc.Event{
 		{Kind: labrpc.Replied, From: "cache", To: "home", Method: "Fetch", Reply: true},
 		{Kind: labrpc.Sent, From: "home", To: "cache", Method: "Invalidate"},

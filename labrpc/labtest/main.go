@@ -7,21 +7,26 @@ import (
 	"testing"
 )
 
-// Main replaces m.Run in the TestMain of a package that has unit tests beside a suite. The unit
-// tests run first, and their output would bury the suite's failure reports. Main therefore runs all
-// tests in a child process, prints the reports at once, and prints the other output afterwards,
-// shortened. The child runs TestMain too.
+// Main replaces m.Run in the TestMain of a package that has both unit tests and a suite. The unit
+// tests run first, and their output would bury the suite's failure reports. Main therefore runs
+// all tests in a child process, prints the reports at once, and prints a shortened version of the
+// other output afterwards. The child runs TestMain too.
 //
 // If a panic ends the child before any report, the suite's scenarios run again without the unit
 // tests. With -v, -run, or a flag that asks for special output, Main starts no child.
 func Main(m *testing.M, suite *Suite) (code int) { return runMain(m, suite, false) }
 
-// ParallelMain is a faster [Main]. If no flags are given, it distributes the tests that are named
-// after the suite's scenarios over one process per core. Every process runs TestMain, and runs each
-// of those tests up to its call of [Suite.Test], so that code must use no fixed file or port.
+// ParallelMain is a faster [Main]. If no flags are given, it starts one worker process per core,
+// and divides the suite's scenarios among the workers. This applies to the test functions that
+// have the same name as a scenario.
+//
+// Every worker runs TestMain, and also any code that precedes the call of [Suite.Test] in those
+// test functions. Because such code runs in several processes at once, it must not use a fixed
+// file name or port.
 func ParallelMain(m *testing.M, suite *Suite) (code int) { return runMain(m, suite, true) }
 
-// runMain implements [Main] and [ParallelMain], in both the parent and the child.
+// runMain implements [Main] and [ParallelMain], in both the parent and the child. parallel is true
+// for ParallelMain. The result is the exit code.
 func runMain(m *testing.M, suite *Suite, parallel bool) int {
 	flag.Parse()
 	applyFlagDefaults()
@@ -77,6 +82,8 @@ func flagsNeedDirectOutput() bool {
 func runInProcess(m *testing.M) int {
 	thisInvocation.begin()
 	code := m.Run()
+	// end prints the totals. It returns false if the faults of -lab.inject prevented all work, in
+	// which case the passing tests prove nothing.
 	ok := thisInvocation.end()
 	if !ok && code == 0 {
 		return 1
@@ -89,7 +96,7 @@ func runInProcess(m *testing.M) int {
 func rerunScenarios(suite *Suite) {
 	args := append([]string{"-test.run=" + suite.simulatedTestsPattern()}, os.Args[1:]...)
 	child, err := runChild(args)
-	if err == nil && child.reported {
+	if err == nil && child.printedReport {
 		fmt.Print(shortenTestOutput(child.output.String()))
 	}
 }

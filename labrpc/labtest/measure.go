@@ -5,23 +5,24 @@ import "flag"
 var measureFlag = flag.Bool("lab.measure", false,
 	"in place of each scenario, run the one that measures the figures of lab run -compare")
 
-// Measure sets the scenario that measures an implementation's performance: see package figure.
-// This scenario is not one of the suite's tests, and runs only with -lab.measure.
+// Measure sets the scenario that measures an implementation's performance. The fixture starts the
+// system with setup, and then calls run, which takes the measurements with package figure. This
+// scenario is not one of the suite's tests, and runs only with -lab.measure.
 func (f Fixture[S, C]) Measure(s *Suite, setup S, run func(C)) {
 	scratch := &Suite{} // keeps the scenario out of s.Scenarios
 	f.Add(scratch, Spec[S, C]{Name: "Measure", Setup: setup, Run: run})
-	s.measure = &scratch.Scenarios[0]
+	s.performanceScenario = &scratch.Scenarios[0]
 }
 
-// scenarioToRun returns sc or, with -lab.measure, the suite's measuring scenario. If the suite has
-// no measuring scenario, the flag causes sc to be skipped.
+// scenarioToRun normally returns sc. With -lab.measure, it returns the suite's performance
+// scenario instead or, if the suite has none, a copy of sc that is marked as skipped.
 func (s *Suite) scenarioToRun(sc Scenario) Scenario {
 	if !*measureFlag {
 		return sc
 	}
-	if s.measure == nil {
+	if s.performanceScenario == nil {
 		sc.Skip = "the suite measures nothing"
 		return sc
 	}
-	return *s.measure
+	return *s.performanceScenario
 }

@@ -8,9 +8,10 @@ import (
 )
 
 // The MIT course's tests set bounds on time and on the number of RPCs. Even correct code misses
-// one occasionally, for example after several split votes. Such a miss is forgiven if it is rare,
-// which the runner measures on a sample of other seeds, the control seeds. They are fixed, so that
-// the verdict on a seed does not depend on which other seeds the user has chosen.
+// one occasionally, for example after several split votes. Such a miss is forgiven if it is rare.
+// To measure how rare it is, the runner runs a sample of other seeds, called the control seeds.
+// The control seeds are fixed, so that the verdict on a seed does not depend on which other seeds
+// the user has chosen.
 const (
 	firstControlSeed = 1001
 	minControlSeeds  = 10 // the sample size if no control seed misses a bound
@@ -34,9 +35,10 @@ func BadLuck(w *sim.World) bool {
 }
 
 // rerunIfRareMiss decides whether a run failed only through a rare miss of a bound. If so, it
-// returns the result of running the seed with the bounds waived. Otherwise it returns nil. twice
-// requests a check of determinism, as in [runner.run].
-func (r *runner) rerunIfRareMiss(failed *result, twice bool) *result {
+// returns the result of running the seed with the bounds waived. Otherwise it returns nil. If
+// verifyDeterminism is true, the run with waived bounds is repeated to check that it is
+// deterministic.
+func (r *runner) rerunIfRareMiss(failed *result, verifyDeterminism bool) *result {
 	missedBound := failed.Counters[countBoundsMissed] > 0 &&
 		failed.Counters[countBoundsWaived] == 0
 	if failed.violation == nil || !missedBound || !r.isCourseTest() {
@@ -45,7 +47,9 @@ func (r *runner) rerunIfRareMiss(failed *result, twice bool) *result {
 	if len(failed.outcome.Stalls) > 0 {
 		unstalled := r.runWithoutStalls(r.scenario.Run)
 		if unstalled.passesCourse() {
-			return nil // Injected stalls caused the miss, which markIfBeyondCourse handles.
+			// The miss was caused by stalls, the delays that the simulator injects into
+			// goroutines. markIfBeyondCourse handles that case.
+			return nil
 		}
 	}
 
@@ -54,6 +58,8 @@ func (r *runner) rerunIfRareMiss(failed *result, twice bool) *result {
 		w.Count(countBoundsWaived)
 		r.scenario.Run(w)
 	}
+	// Before paying for the control seeds, check that the bound was the only reason for the
+	// failure.
 	probe := lenient.runOnce("", nil)
 	if !probe.passesCourse() {
 		return nil
@@ -63,8 +69,9 @@ func (r *runner) rerunIfRareMiss(failed *result, twice bool) *result {
 		return nil
 	}
 
-	res := lenient.run(twice)
+	res := lenient.run(verifyDeterminism)
 	if res.passesCourse() { // Nondeterministic code may fail although the probe passed.
+		// Record that the miss was forgiven, and the sample that justified forgiving it.
 		res.Counters[contract.Unlucky] = 1
 		res.Counters[contract.ControlSeeds] = sample.runs
 		res.Counters[contract.FailedControls] = sample.misses
@@ -100,7 +107,7 @@ func (r *runner) cachedControlSample() controlSample {
 func (r *runner) runControlSeeds() controlSample {
 	control := *r
 	control.scenario.Stalls = sim.NoStalls
-	control.checkTime = 0
+	control.linearizabilityTimeout = 0 // Use the simulator's default.
 
 	var sample controlSample
 	size := int64(minControlSeeds)

@@ -14,14 +14,15 @@ import (
 // This file prints the results of scenarios under go test: one full report for each failed check,
 // and one line for each test in which the check has failed.
 
-// maxListedSeeds is the number of failed seeds that such a line lists.
+// maxListedSeeds is the maximum number of failed seeds listed in a test's one-line summary.
 const maxListedSeeds = 5
 
-// printedIn prevents repeated output. It maps a reportKey, or the text of a notice, to the name of
-// the test that printed it.
-var printedIn sync.Map
+// firstPrintingTest prevents repeated output. It maps a reportKey, or the text of a notice, to the
+// name of the test that printed it.
+var firstPrintingTest sync.Map
 
-// A reportKey identifies the failures that share one printed report.
+// A reportKey identifies the failures that share one printed report. A run may continue after
+// failing a check, so the key has both the first and the last failed check.
 type reportKey struct{ suite, firstCheck, lastCheck string }
 
 // reportResults prints the results of a scenario's seeds, and fails or skips t accordingly.
@@ -33,17 +34,18 @@ func (s *Suite) reportResults(t *testing.T, sc Scenario, results []*result) {
 	}
 
 	for _, res := range results {
-		if *flags.digest && res.Digest != "" { // A frozen run has no digest.
+		if *flags.digest && res.Digest != "" { // An abandoned run has no digest.
 			printDigest(t, res)
 		}
 	}
 	reportFailures(t, results)
 	if printsReports() {
-		printNotes(t, sc, results)
+		printCaveatsAndSummary(t, sc, results)
 	}
 	reportInconclusive(t, results)
 
-	// The scenario's quotas apply only if its default seeds have all run unchanged and passed.
+	// A quota is a minimum for a counter's sum over all seeds, such as 20 elections. Quotas apply
+	// only if the user chose no seeds, added no faults, and every seed passed.
 	isDefaultRun := addedFaults.IsZero() && !userChoseSeeds()
 	if isDefaultRun && !anyFailed(results) && !thisInvocation.shouldFailFast() {
 		for _, message := range unmetQuotas(sc, results) {
@@ -52,13 +54,13 @@ func (s *Suite) reportResults(t *testing.T, sc Scenario, results []*result) {
 	}
 }
 
-// printDigest prints the line of -lab.digest.
+// printDigest prints the run's digest, the hash of its events, for -lab.digest.
 func printDigest(t *testing.T, res *result) {
 	fmt.Printf("digest %s seed=%d %s\n", t.Name(), res.Seed, res.Digest)
 }
 
-// printNotes prints the caveats on a scenario's verdict and, with -v, its statistics.
-func printNotes(t *testing.T, sc Scenario, results []*result) {
+// printCaveatsAndSummary prints the caveats on a scenario's verdict and, with -v, its statistics.
+func printCaveatsAndSummary(t *testing.T, sc Scenario, results []*result) {
 	if testing.Verbose() && len(results) > 0 {
 		fmt.Fprintln(t.Output(), summarize(sc, results))
 	}
@@ -72,20 +74,21 @@ func printNotes(t *testing.T, sc Scenario, results []*result) {
 		fmt.Fprintln(t.Output(), cutShortNote)
 	}
 	for _, caveat := range contract.Caveats(t.Name(), len(results), sums) {
-		_, isRepeat := printedIn.LoadOrStore(caveat.String(), t.Name())
+		_, isRepeat := firstPrintingTest.LoadOrStore(caveat.String(), t.Name())
 		if !isRepeat || testing.Verbose() {
 			fmt.Println(caveat)
 		}
 	}
 }
 
-// reportInconclusive logs the seeds that have tested nothing, and skips t if there are no others.
+// reportInconclusive logs the inconclusive runs, in which too little happened to test anything. It
+// skips t if all runs were inconclusive.
 func reportInconclusive(t *testing.T, results []*result) {
 	t.Helper()
 	var reasons []string
 	for _, res := range results {
-		if res.Untried != "" {
-			reasons = append(reasons, fmt.Sprintf("seed %d: %s", res.Seed, res.Untried))
+		if reason := res.Untried; reason != "" {
+			reasons = append(reasons, fmt.Sprintf("seed %d: %s", res.Seed, reason))
 		}
 	}
 	if len(reasons) == 0 {
@@ -152,11 +155,12 @@ func describeFailedRuns(seeds []string, results []*result) string {
 	return fmt.Sprintf("%d of %d seeds (%s)", len(seeds), len(results), list)
 }
 
-// printOnce prints the report of a failed run, unless the same checks have been reported already. A
-// shrunk failure is printed even then. It returns the name of the test with the first report.
+// printOnce prints the report of a failed run, unless the same checks have been reported already.
+// A failure that -lab.shrink has minimized is printed even then. printOnce returns the name of the
+// first test that reported these checks.
 func (res *result) printOnce(t *testing.T) string {
 	key := reportKey{suite: res.Suite, firstCheck: res.firstFailedCheck(), lastCheck: res.Check}
-	firstTest, isRepeat := printedIn.LoadOrStore(key, t.Name())
+	firstTest, isRepeat := firstPrintingTest.LoadOrStore(key, t.Name())
 	if !isRepeat {
 		// Another worker process may have printed the report.
 		isRepeat = !claim(fmt.Sprint("the report of ", key))
@@ -165,7 +169,8 @@ func (res *result) printOnce(t *testing.T) string {
 	isNewlyShrunk := res.Shrunk != nil && !res.printed
 	switch {
 	case !isRepeat && key.firstCheck == sim.NotVacuous:
-		// A run often does too little because of a bug that another report explains better.
+		// Too little happened in this run. The cause is often a bug that another report explains
+		// better, so print this report last.
 		thisInvocation.deferReport(res.plainReport())
 	case !isRepeat || isNewlyShrunk:
 		printNow(t, res.plainReport())
@@ -212,7 +217,7 @@ func (res *result) plainReport() string {
 // plainFields selects and orders the fields of plainReport.
 func (res *result) plainFields() []contract.Field {
 	report := *res.Report
-	report.More = nil
+	report.More = nil // More holds the fields that follow the description of the failure.
 	for _, field := range res.Report.More {
 		if field.Label == contract.DigestField && res.isSavedCase {
 			continue // A regression test must pass whatever its digest is.

@@ -7,7 +7,8 @@ import (
 )
 
 // A quota keeps a scenario from passing vacuously. It is a minimum for the sum of a counter over
-// all default seeds, such as 20 elections in 10 seeds.
+// all default seeds, such as 20 elections in 10 seeds. The default seeds are those that run when
+// no flag selects others: 1 to [Scenario.Seeds].
 
 // unmetQuotas returns a message for each quota that the results fail to meet. If only some of the
 // default seeds ran, each quota is scaled down in proportion, and rounded up. Seeds beyond the
@@ -21,7 +22,8 @@ func unmetQuotas(sc Scenario, results []*result) []string {
 			continue
 		}
 		defaultRuns = append(defaultRuns, res)
-		for counter, quota := range res.Overall {
+		declaredQuotas := res.Overall
+		for counter, quota := range declaredQuotas {
 			quotas[counter] = max(quotas[counter], quota)
 		}
 	}
@@ -40,12 +42,14 @@ func unmetQuotas(sc Scenario, results []*result) []string {
 	return unmet
 }
 
-// needsMoreSeeds reports whether results allow no verdict yet: no run has failed, but all runs
-// were inconclusive or a quota is unmet.
+// needsMoreSeeds reports whether more seeds must run before the scenario can pass. That is the
+// case if a quota is unmet, or if every run was inconclusive because too little happened in it.
+// After a failed run, no more seeds are needed.
 func needsMoreSeeds(sc Scenario, results []*result) bool {
 	if anyFailed(results) {
 		return false
 	}
+	// Untried holds the reason why a run was inconclusive.
 	anyConclusive := slices.ContainsFunc(results, func(r *result) bool { return r.Untried == "" })
 	return !anyConclusive || len(unmetQuotas(sc, results)) > 0
 }

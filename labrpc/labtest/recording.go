@@ -19,9 +19,10 @@ type traceFile struct {
 	buf  []byte // lines that have not been written yet
 	err  error  // any error of encoding or writing, which close returns
 
-	// flushThreshold is the size of buf above which the end of a step writes it. It is 0 if the
-	// user chose a single seed, so that the file is complete even if the run crashes the process.
-	// With many seeds, writing after each step would double the cost of recording.
+	// flushThreshold is a size in bytes. After each simulation step, buf is written to the file if
+	// it is larger than this size. The threshold is 0 if the user chose a single seed, so that the
+	// file is complete even if the run crashes the process. With many seeds, writing after each
+	// step would double the cost of recording.
 	flushThreshold int
 
 	messages []sentMessage
@@ -29,8 +30,8 @@ type traceFile struct {
 	story    *story // the timeline for the report, built from the same events
 }
 
-// A sentMessage is kept until the run ends. Its body is decoded only if someone is likely to view
-// the trace.
+// A sentMessage is a network message that is kept in memory until the run ends. Decoding its body
+// is left to writeDetails, which is called only for traces that a user is likely to view.
 type sentMessage struct {
 	seq   int // number of the event in the run
 	event *labrpc.Event
@@ -44,7 +45,8 @@ const (
 )
 
 // Record runs a scenario outside of any suite, as [sim.Run] does, and writes its trace to path.
-// tell describes events in the scenario's own terms (see [Suite.Tell]), and may be nil.
+// tell returns the text for an event in the trace's timeline, such as "leads term 2", or "" to
+// omit the event. tell may be nil.
 func Record(t *testing.T, path string, h trace.Header, tell func(sim.Event) string, c sim.Config,
 	scenario func(*sim.World)) (*sim.Outcome, error) {
 	recording, err := newTrace(path, h, newStory(tell, false))
@@ -54,7 +56,9 @@ func Record(t *testing.T, path string, h trace.Header, tell func(sim.Event) stri
 	c.Recording = recording
 	outcome := sim.Run(t, c, scenario)
 	if outcome.Frozen != "" {
-		return outcome, nil // A frozen run may still write to the file, so leave it open.
+		// The simulator abandoned the run. Its goroutines may still write to the file, so leave
+		// the file open.
+		return outcome, nil
 	}
 
 	if outcome.Violation != nil {
@@ -64,7 +68,8 @@ func Record(t *testing.T, path string, h trace.Header, tell func(sim.Event) stri
 	return outcome, recording.close(newFooter(outcome.Digest, outcome.Violation))
 }
 
-// newTrace creates a trace file with the given header. Recorded events are also added to s.
+// newTrace creates a trace file with the given header. Recorded events are also added to the
+// timeline s.
 func newTrace(path string, header trace.Header, s *story) (*traceFile, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return nil, err
@@ -83,7 +88,8 @@ func newTrace(path string, header trace.Header, s *story) (*traceFile, error) {
 	return t, nil
 }
 
-// Event records e. If e is about a message, message is that message, and otherwise nil.
+// Event records e. For a network event, message is the request or reply concerned. For other
+// events, message is nil.
 func (t *traceFile) Event(e *sim.Event, message *labrpc.Event) {
 	t.story.addEvent(*e)
 
@@ -91,13 +97,16 @@ func (t *traceFile) Event(e *sim.Event, message *labrpc.Event) {
 		Seq: e.Seq, At: e.At, Kind: e.Kind, Node: e.Node, To: e.To, Method: e.Method,
 		N: e.N, Copy: e.Copy, Bytes: e.Bytes, Sum: e.Sum, Text: e.Text, Finding: e.Finding,
 	}
-	if raw, ok := e.State.(json.RawMessage); ok && line.Inside() {
+	isFromTestedCode := line.Inside()
+	if raw, ok := e.State.(json.RawMessage); ok && isFromTestedCode {
 		line.State = raw // A dump of a server's fields is encoded already.
 	} else if e.State != nil {
 		t.stateBuf = trace.AppendValue(t.stateBuf[:0], e.State, maxStateItems)
 		line.State = t.stateBuf
 	}
-	// Reports may cite goroutine delays and detected misbehavior, so keep their translatable text.
+	// Failure reports may quote two types of event: a stall (an injected goroutine delay) and a
+	// finding (detected misbehavior). For these, also store Words, the translatable form of the
+	// text.
 	isStall := e.Kind == trace.Shown && e.Text == trace.Stalled
 	if isStall || e.Finding != "" {
 		line.Words = e.Words
@@ -138,7 +147,7 @@ func (t *traceFile) flush() {
 	t.buf = t.buf[:0]
 }
 
-// writeDetails appends what the viewer shows besides the events: the story, the bodies of
+// writeDetails appends what the viewer shows besides the events: the timeline, the bodies of
 // messages, and the linearizations of the clients' operations.
 func (t *traceFile) writeDetails(linearizations []trace.Order) {
 	for _, line := range t.story.lines {

@@ -34,9 +34,9 @@ func spoken(fails bool) func(*sim.World) {
 
 // withTrace sets -lab.trace for a test.
 func withTrace(t *testing.T) (dir string) {
-	dir, before := t.TempDir(), *flags.trace
-	*flags.trace = dir
-	t.Cleanup(func() { *flags.trace = before })
+	dir, before := t.TempDir(), *flags.traceDir
+	*flags.traceDir = dir
+	t.Cleanup(func() { *flags.traceDir = before })
 	return dir
 }
 

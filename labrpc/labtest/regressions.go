@@ -16,8 +16,9 @@ import (
 	"6.824/labrpc/labtest/shrink"
 )
 
-// A case is a file that reproduces one failure: see [shrink.Case]. With -lab.save, a case becomes a
-// regression test, which go test runs before the seeds of its scenario.
+// A case is a file that reproduces one failure: it holds the seed, the faults and the client
+// requests of a run. With -lab.save, a case becomes a regression test, which go test runs before
+// the seeds of its scenario.
 const (
 	regressionsDir = "testdata/regressions" // relative to the directory of the tests
 	caseSuffix     = ".case"
@@ -87,8 +88,9 @@ func loadRegressions(dir string) ([]regression, error) {
 	return cases, errors.Join(errs...)
 }
 
-// runRegressions runs the saved cases of sc, unless the user has chosen seeds or faults. Each case
-// must pass or, if sc has [Scenario.Breaks], must still violate its check.
+// runRegressions runs the saved cases of sc, unless the user has chosen seeds or faults. Normally,
+// each case must pass. If sc is expected to fail ([Scenario.Breaks]), each case must instead still
+// violate the check named in its file.
 func (s *Suite) runRegressions(t *testing.T, sc Scenario) {
 	t.Helper()
 	if userChoseSeeds() || *flags.faults != "" || thisInvocation.shouldFailFast() {
@@ -124,6 +126,8 @@ func (s *Suite) runSavedCases(t *testing.T, sc Scenario, cases []regression) ([]
 		if s.currentName(saved.Scenario) != sc.Name {
 			continue
 		}
+		// A stall is an injected goroutine delay. It works only in code that the lab command has
+		// instrumented.
 		if slices.ContainsFunc(saved.Faults, fault.IsStall) && !stalls.Instrumented.Load() {
 			t.Logf("%s has stalls, so only lab replay can run it", saved.path)
 			continue

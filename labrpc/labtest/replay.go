@@ -9,7 +9,8 @@ import (
 	"6.824/labrpc/labtest/shrink"
 )
 
-// This file replays a case, which is a file that reproduces one failure: see [shrink.Case].
+// This file replays a case, which is a file that reproduces one failure. A case holds the seed,
+// the faults and the client requests of a run, and the name of the check that failed.
 
 // replay runs the case at path and reports the result to t. It skips t if the case does not belong
 // to sc.
@@ -47,6 +48,7 @@ func (s *Suite) validateCase(c *shrink.Case) error {
 	if i < 0 {
 		return c.Errorf("the suite %s has no scenario %q (any more)", s.Name, c.Scenario)
 	}
+	// A "played" case lists client requests, and replaying them requires Scenario.Play.
 	if c.Played && s.Scenarios[i].Play == nil {
 		return c.Errorf(`clients of %s can't be played, so the case can't be "played"`, c.Scenario)
 	}
@@ -67,11 +69,12 @@ func (s *Suite) runCase(t *testing.T, sc Scenario, c *shrink.Case, path string) 
 	}
 	var res *result
 	s.withWorldSlot(func() {
-		res = r.retryUntilFailure(c.Check, func() *result { return r.runOnce(*flags.trace, nil) })
+		res = r.retryUntilFailure(c.Check,
+			func() *result { return r.runOnce(*flags.traceDir, nil) })
 	})
 	r.reportCase(c, res)
 
-	if sc.Breaks {
+	if sc.Breaks { // The scenario is expected to violate the check.
 		res.OK = r.isExpectedViolation(res.violation) && res.violation.Check == c.Check
 	} else {
 		res.OK = res.endedCleanly()
@@ -91,8 +94,10 @@ func (s *Suite) runCase(t *testing.T, sc Scenario, c *shrink.Case, path string) 
 	return res
 }
 
-// reportCase sets res.Report and res.Replayed for a run of c. If the report's story (its timeline)
-// is abridged, it also sets res.WholeStory and res.Unabridged.
+// reportCase builds the report for a run of c. It stores the report in res.Report, and its text in
+// res.Replayed. The report of a failure includes a timeline of events. If that timeline is
+// abridged, reportCase also stores the complete timeline in res.WholeStory, and the text of the
+// complete report in res.Unabridged.
 func (r *runner) reportCase(c *shrink.Case, res *result) {
 	title := contract.Say("%s seed=%d: %s", c.Name(), c.Seed, c.Summary())
 	res.Report = &contract.Report{Title: title}
@@ -103,13 +108,13 @@ func (r *runner) reportCase(c *shrink.Case, res *result) {
 		return
 	}
 
-	var shortStory, wholeStory contract.Field
+	var shortTimeline, wholeTimeline contract.Field
 	if res.violation == nil {
 		res.Report.Check = c.Check
 		res.Report.Remark = contract.Say("holds")
 	} else {
 		if *flags.breakAt == 0 { // A second run would stop at the debugger's breakpoints again.
-			shortStory, wholeStory = r.rerunForStory(c, res)
+			shortTimeline, wholeTimeline = r.rerunForTimeline(c, res)
 		}
 		res.Report = newReport(title, res.violation)
 		if !failedCheck(res.violation, c.Check) {
@@ -119,26 +124,26 @@ func (r *runner) reportCase(c *shrink.Case, res *result) {
 	res.Report.Add(contract.DigestField, compareDigests(c, res.Digest, res.violation != nil))
 
 	command := contract.NewField(contract.AgainField, contract.Verbatim(r.reproOverride))
-	if wholeStory.Text(nil) != shortStory.Text(nil) {
+	if wholeTimeline.Text(nil) != shortTimeline.Text(nil) {
 		unabridged := *res.Report
-		unabridged.More = append(slices.Clone(unabridged.More), wholeStory, command)
+		unabridged.More = append(slices.Clone(unabridged.More), wholeTimeline, command)
 		res.Unabridged = reportText(&unabridged)
-		res.WholeStory = wholeStory.Lines
+		res.WholeStory = wholeTimeline.Lines
 	}
-	res.Report.More = append(res.Report.More, shortStory, command)
+	res.Report.More = append(res.Report.More, shortTimeline, command)
 	res.Replayed = reportText(res.Report)
 }
 
 // reportText returns report in English, without the final newline.
 func reportText(report *contract.Report) string { return strings.TrimSuffix(report.In(nil), "\n") }
 
-// rerunForStory runs a failed case again, and returns an abridged and a complete version of its
-// story. It also adds details that only the second run collects, such as quoted code, to
-// failed.violation.
-func (r *runner) rerunForStory(c *shrink.Case, failed *result) (short, whole contract.Field) {
-	timeline, rerun := r.runWithStory(c, "")
+// rerunForTimeline runs a failed case again, and returns an abridged and a complete version of its
+// timeline. The second run collects extra details, such as quoted code. If both runs had the same
+// events, these details are copied to failed.violation.
+func (r *runner) rerunForTimeline(c *shrink.Case, failed *result) (short, whole contract.Field) {
+	timeline, rerun := r.runWithTimeline(c, "")
 	short = timeline.screenful(rerun)
-	whole = timeline.field(rerun, len(timeline.lines))
+	whole = timeline.reportField(rerun, len(timeline.lines))
 
 	isRegressionTest := *flags.replay == ""
 	if isRegressionTest && printsReports() {
@@ -150,15 +155,16 @@ func (r *runner) rerunForStory(c *shrink.Case, failed *result) (short, whole con
 	return short, whole
 }
 
-// runWithStory runs c, and returns its finished story and its result. It writes a trace to
-// traceDir, unless that is empty.
-func (r *runner) runWithStory(c *shrink.Case, traceDir string) (*story, *result) {
+// runWithTimeline runs c, and returns its finished timeline and its result. It writes a trace to
+// traceDir, unless traceDir is empty.
+func (r *runner) runWithTimeline(c *shrink.Case, traceDir string) (*story, *result) {
 	var timeline *story
 	res := r.retryUntilFailure(c.Check, func() *result {
-		// Unlike the story in a trace file, which is in English, this one can be translated.
+		// Build a separate timeline that can be translated. The timeline in a trace file is only
+		// in English.
 		timeline = r.newStory(c.Played)
-		if r.suite.tellMessages != nil {
-			timeline.tellMessage = r.suite.tellMessages()
+		if r.suite.newTranslatableTeller != nil {
+			timeline.describeTranslatably = r.suite.newTranslatableTeller()
 		}
 
 		replayer := *r

@@ -16,14 +16,14 @@ import (
 // the fields that are empty.
 type evidence struct {
 	command         string // the command that reproduces the run
-	unshrunkCommand string // the command that reproduces the run as it was before shrinking
-	trace           string // path of the trace
-	page            string // path of the web page that shows the trace
-	faults          string // path of the fault schedule, for -lab.faults
+	unshrunkCommand string // the command that reproduces the run before it was minimized
+	tracePath       string // path of the trace
+	pagePath        string // path of the web page that shows the trace
+	schedulePath    string // path of the fault schedule, for -lab.faults
 }
 
 // newReport returns the report for a run that ended with v. If the run had continued past an
-// earlier violation, the report is about that one, and lists v as a consequence.
+// earlier violation, the report is about the earlier violation, and lists v as a consequence.
 func newReport(title contract.Message, v *sim.Violation) *contract.Report {
 	report := &contract.Report{Title: title, Failure: firstViolation(v).Failure}
 	if v.Earlier == nil {
@@ -38,6 +38,8 @@ func newReport(title contract.Message, v *sim.Violation) *contract.Report {
 		Nodes:     v.Failure.Nodes,
 		Code:      v.Failure.Code,
 	}
+	// Errors lists misuses of RPC and encoding, and Mistakes is the same list in translatable
+	// form. Locks describes long waits for locks. Take these diagnostics from the end of the run.
 	report.Errors = v.Failure.Errors
 	report.Mistakes = v.Failure.Mistakes
 	if report.Locks.IsZero() {
@@ -55,20 +57,22 @@ func newFullReport(runLabel string, v *sim.Violation, ev evidence) *contract.Rep
 		report.Add(contract.WhenField, contract.Say("%s of virtual time, after event %d",
 			trace.Stamp(first.At), first.Seq))
 	}
-	report.Add(contract.UnderField, messagesOf(first.Under)...)
-	report.Add(contract.EventsField, messagesOf(first.Last)...)
+	activeFaults := messagesOf(first.Under)
+	lastEvents := messagesOf(first.Last)
+	report.Add(contract.UnderField, activeFaults...)
+	report.Add(contract.EventsField, lastEvents...)
 	report.Add(contract.AgainField, contract.Verbatim(ev.command))
 	report.Add(contract.WholeField, contract.Verbatim(ev.unshrunkCommand))
-	report.Trace = ev.trace
-	if ev.trace != "" && ev.page == "" {
-		report.Add(contract.TraceField, contract.Say("%s  (lab view shows it)", ev.trace))
+	report.Trace = ev.tracePath
+	if ev.tracePath != "" && ev.pagePath == "" {
+		report.Add(contract.TraceField, contract.Say("%s  (lab view shows it)", ev.tracePath))
 	} else {
-		report.Add(contract.TraceField, contract.Verbatim(ev.trace))
+		report.Add(contract.TraceField, contract.Verbatim(ev.tracePath))
 	}
-	report.Add(contract.PageField, contract.Verbatim(ev.page))
-	if ev.faults != "" {
+	report.Add(contract.PageField, contract.Verbatim(ev.pagePath))
+	if ev.schedulePath != "" {
 		report.Add(contract.FaultsField,
-			contract.Say("%s  (edit it, and give it back with -lab.faults=FILE)", ev.faults))
+			contract.Say("%s  (edit it, and give it back with -lab.faults=FILE)", ev.schedulePath))
 	}
 	return report
 }
@@ -82,14 +86,15 @@ func messagesOf[T interface{ Message() contract.Message }](items []T) []contract
 	return messages
 }
 
-// reproCommand returns the command that reproduces the runner's run from the module's root.
+// reproCommand returns the command that reproduces the run of r. The command must be run in the
+// module's root directory.
 func reproCommand(r *runner) string {
 	if r.reproOverride != "" {
 		return r.reproOverride
 	}
-	if *flags.again != "" {
+	if *flags.reproCommand != "" {
 		return strings.NewReplacer("{scenario}", shell.Quote(displayName(r.scenario.Name)),
-			"{seed}", fmt.Sprint(r.seed)).Replace(*flags.again)
+			"{seed}", fmt.Sprint(r.seed)).Replace(*flags.reproCommand)
 	}
 	args := []string{"-run", gotest.Only(r.t.Name()), fmt.Sprint("-lab.seed=", r.seed)}
 	if *flags.faults != "" {
@@ -101,10 +106,11 @@ func reproCommand(r *runner) string {
 	return gotest.Command(args...)
 }
 
-// replayCommand returns the command that replays the case file at path from the module's root. A
-// relative path is relative to the directory of the package under test.
+// replayCommand returns the command that replays the failure saved in the file at path. The
+// command must be run in the module's root directory. A relative path is relative to the directory
+// of the package under test.
 func replayCommand(test, path string) string {
-	if printsReports() {
+	if printsReports() { // The user ran go test directly, not through the lab command.
 		return gotest.Command("-run", gotest.Only(test), "-lab.replay="+filepath.ToSlash(path))
 	}
 	if !filepath.IsAbs(path) {

@@ -133,8 +133,8 @@ func TestReportQuotesTheLinesThatATracedRunKnows(t *testing.T) {
 }
 
 func TestAgainIsOfTheRun(t *testing.T) {
-	defer func(before string) { *flags.again = before }(*flags.again)
-	*flags.again = "lab run x/{scenario} -seed {seed}"
+	defer func(before string) { *flags.reproCommand = before }(*flags.reproCommand)
+	*flags.reproCommand = "lab run x/{scenario} -seed {seed}"
 	r := &runner{t: t, scenario: Scenario{Name: "TestSometimes"}, seed: 7}
 	require.Equal(t, "lab run x/TestSometimes -seed 7", reproCommand(r))
 }
@@ -203,7 +203,7 @@ func TestStoryKeepsTheBlamedOperation(t *testing.T) {
 		require.Regexp(t, `^ +\(6 lines left out\)\n`+
 			`>  3.000000s  client/1 \S+ put 3\n>  3.000000s  client/1 is answered 3\n`+
 			` +\(63 lines left out\)\n[^>]+$`, endStory(s, res).Text(nil))
-		require.NotContains(t, s.field(res, len(s.lines)).Text(nil), "left out")
+		require.NotContains(t, s.reportField(res, len(s.lines)).Text(nil), "left out")
 	}
 }
 
@@ -224,6 +224,6 @@ func TestReplayHasAnUnabridgedStory(t *testing.T) {
 
 // story runs a case, and returns its story and its result.
 func (r *runner) story(c *shrink.Case, traceDir string) (string, *result) {
-	s, res := r.runWithStory(c, traceDir)
+	s, res := r.runWithTimeline(c, traceDir)
 	return s.screenful(res).Text(nil), res
 }

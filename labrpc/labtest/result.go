@@ -25,21 +25,24 @@ type result struct {
 	printed     bool          // whether the report has been printed
 	isSavedCase bool          // whether the run is a regression test
 
-	addedFaults fault.Added    // the faults of -lab.inject
-	ownFaults   fault.Schedule // the faults that the scenario's code has caused; set only with -v
-	servers     int            // number of servers
-	bytes       int64          // number of bytes that the network has carried
+	addedFaults    fault.Added    // the faults of -lab.inject
+	scenarioFaults fault.Schedule // the faults caused by the scenario's code; set only with -v
+	serverCount    int            // number of servers
+	networkBytes   int64          // number of bytes that the network has carried
 
-	// lateMessages tracks overtaken messages as possible causes of a failure. It is set only in a
-	// traced run of a suite without [Suite.Tell] and [Suite.TellsFaults].
+	// lateMessages tracks overtaken messages as possible causes of a failure. It is set only if
+	// the run builds a timeline of events, and the suite does not supply its own text for that
+	// timeline.
 	lateMessages *lateTracker
 
-	// story is the timeline for the report. It may be empty: see [runner.finishTrace].
-	story contract.Field
+	// timeline lists the noteworthy events of a failed run, for the report. It is empty if the run
+	// was not traced, or if the report shows only the raw last events.
+	timeline contract.Field
 }
 
-// newResult returns the result of a run that has just ended. Its field OK is true, even after a
-// violation, until the caller has judged the run and called [result.fail].
+// newResult returns the result of a run that has just ended. The result's field OK starts as true,
+// even after a violation. The caller decides whether the run failed, and if so calls
+// [result.fail].
 func newResult(r *runner, outcome *sim.Outcome) *result {
 	res := &result{
 		Result: contract.Result{
@@ -55,20 +58,23 @@ func newResult(r *runner, outcome *sim.Outcome) *result {
 			Overall:   outcome.Overall,
 			Repro:     reproCommand(r),
 		},
-		outcome:     outcome,
-		violation:   outcome.Violation,
-		servers:     len(outcome.Machines),
-		bytes:       outcome.Bytes,
-		addedFaults: r.addedFaults,
+		outcome:      outcome,
+		violation:    outcome.Violation,
+		serverCount:  len(outcome.Machines),
+		networkBytes: outcome.Bytes,
+		addedFaults:  r.addedFaults,
 	}
 	if printsReports() && testing.Verbose() {
-		res.ownFaults = outcome.Script(false).Own
+		res.scenarioFaults = outcome.Script(false).Own
 	}
 	if r.scenario.Breaks {
-		// These runs end at the expected violation, so the scenario's other quotas can't apply.
+		// Overall holds quotas: minimums for the sums of counters over all seeds. This scenario is
+		// expected to violate a check, which ends a run early. Its only quota is therefore one
+		// such violation.
 		res.Overall = map[string]int64{countExpectedViolations: 1}
 	}
 
+	// If the code did something that the simulator does not support, describe that in Unmodelled.
 	violation := outcome.Violation
 	if violation != nil && violation.Check == contract.Modelled {
 		res.Unmodelled = violation.Text
@@ -79,7 +85,8 @@ func newResult(r *runner, outcome *sim.Outcome) *result {
 		res.countAddedFaults()
 	}
 	if r.suite.Foreign {
-		// Only the reference implementation has to meet the scenario's quotas.
+		// The code under test is not the reference implementation, for which the quotas were
+		// tuned. A run in which too little happened is then inconclusive instead of failed.
 		res.Overall = nil
 		if violation != nil && violation.Check == sim.NotVacuous {
 			res.markInconclusive(violation.Text)
@@ -103,10 +110,12 @@ func (res *result) fail(r *runner, v *sim.Violation, ev evidence) {
 	res.OK = false
 	res.violation = v
 	res.evidence = ev
-	delete(res.Counters, res.coverageCounter()) // Failed runs are totaled separately.
+	// The totals of -lab.inject classify passing runs by how much they tested. Remove this run
+	// from its class.
+	delete(res.Counters, res.coverageCounter())
 	res.Class = classOf(v.Check)
 	res.Check = v.Check
-	res.Page = ev.page
+	res.Page = ev.pagePath
 	res.Report = newFullReport(r.label(), v, ev)
 	res.addFields(contract.NewField(contract.TestField, contract.Verbatim(r.scenario.source())))
 }
@@ -117,18 +126,19 @@ func (res *result) addFields(fields ...contract.Field) {
 	res.Failure = res.Report.In(nil)
 }
 
-// replaceEventsWithStory replaces the list of last events in the report by res.story, if it is
-// set.
-func (res *result) replaceEventsWithStory() {
-	if res.story.Lines == nil {
+// replaceEventsWithTimeline replaces the list of last events in the report by res.timeline. It
+// does nothing if the timeline is empty.
+func (res *result) replaceEventsWithTimeline() {
+	if res.timeline.Lines == nil {
 		return
 	}
 	res.Report.More = slices.DeleteFunc(res.Report.More,
 		func(f contract.Field) bool { return f.Label == contract.EventsField })
-	res.addFields(res.story)
+	res.addFields(res.timeline)
 }
 
-// isFrozen reports whether the simulator had to abandon the run: see [sim.Outcome.Frozen].
+// isFrozen reports whether the simulator had to abandon the run, for example because virtual time
+// stopped advancing.
 func (res *result) isFrozen() bool { return res.outcome.Frozen != "" }
 
 // endedCleanly reports whether the run has ended without a violation and without freezing.
@@ -157,7 +167,7 @@ func (res *result) wrongAnswer() *linear.Operation {
 	if v.Check != checks.Linearizability || len(v.Blamed) == 0 {
 		return nil
 	}
-	return v.Blamed[0]
+	return v.Blamed[0] // This check blames only the operation with the wrong answer.
 }
 
 // anyFailed reports whether at least one of the runs has failed.

@@ -20,21 +20,23 @@ type runner struct {
 
 	faults         fault.Schedule  // if not nil, replaces the faults that the scenario injects
 	plan           *sim.Plan       // if not nil, the saved faults and requests to replay
-	addedFaults    fault.Added     // faults in addition to the scenario's: see -lab.inject
+	addedFaults    fault.Added     // the extra faults requested with -lab.inject
 	unwrittenParts []contract.Part // parts of the lab to omit, besides those of -lab.unwritten
 
 	// reproOverride, if not empty, replaces the command that reports give for reproducing the run.
 	reproOverride string
 	// displaySink, if not nil, receives the display-only events, which checks don't see.
 	displaySink func(sim.Event)
-	// checkTime, if not zero, shortens the time limit of the linearizability check.
-	checkTime time.Duration
-	// stopAtFirstViolation ends the run at any failed check, even one that the MIT course's test
-	// does not make.
+	// linearizabilityTimeout, if not zero, shortens the time limit of the linearizability check.
+	linearizabilityTimeout time.Duration
+	// stopAtFirstViolation ends the run at the first failed check. Without it, a scenario that
+	// reproduces a test of the MIT course may continue past checks that the original test does not
+	// make.
 	stopAtFirstViolation bool
 }
 
-// countExpectedViolations names the counter of the violations that [Scenario.Breaks] demands.
+// countExpectedViolations names the counter of violations in a scenario that is expected to fail
+// ([Scenario.Breaks]).
 const countExpectedViolations = "broken"
 
 // label returns the name of the run, such as "raft/TestBackup2B seed=7".
@@ -43,51 +45,53 @@ func (r *runner) label() string {
 }
 
 // run runs the seed and judges the outcome. A failing seed is run again to record a trace. If
-// twice is true, a passing seed is run again to check that it is deterministic.
-func (r *runner) run(twice bool) *result {
+// verifyDeterminism is true, a passing seed is run again to check that it is deterministic.
+func (r *runner) run(verifyDeterminism bool) *result {
 	began := time.Now()
 	var events eventLog
 	var sink func(sim.Event)
-	if twice {
+	if verifyDeterminism {
 		sink = events.add
 	}
-	res := r.runOnce(*flags.trace, sink)
+	res := r.runOnce(*flags.traceDir, sink)
 	res.WallNS = time.Since(began).Nanoseconds()
 
-	forgiven := r.rerunIfRareMiss(res, twice)
+	// A run that only missed a bound on time or RPCs is forgiven if other seeds rarely miss it.
+	forgiven := r.rerunIfRareMiss(res, verifyDeterminism)
 	if forgiven != nil {
 		return forgiven
 	}
 	if r.addedFaultsHideFailure(res) {
+		// Report the failure that occurs without the added faults.
 		r.addedFaults = fault.Added{}
-		res = r.run(twice)
+		res = r.run(verifyDeterminism)
 		res.markAddedFaults()
 		return res
 	}
 
 	switch {
-	case res.isFrozen():
+	case res.isFrozen(): // The simulator had to abandon the run.
 		res.fail(r, freezeViolation(res), evidence{})
-	case r.needsMoreCheckTime(res):
+	case r.hitShortenedTimeout(res): // The caller may retry with more time, so record no trace.
 		res.fail(r, res.violation, evidence{})
 	case r.isExpectedViolation(res.violation):
 		res.Counters[countExpectedViolations]++
 	case res.violation != nil:
 		r.failWithTrace(res)
 		r.markIfBeyondCourse(res)
-	case twice:
+	case verifyDeterminism:
 		r.checkDeterminism(res, &events)
 	}
 
-	if res.OK && *flags.page != "" {
-		res.Page = renderPage(r.tracePath(*flags.trace))
+	if res.OK && *flags.pageDir != "" {
+		res.Page = renderPage(r.tracePath(*flags.traceDir))
 		printNow(r.t, r.label()+": "+res.Page)
 	}
 	return res
 }
 
-// addedFaultsHideFailure reports whether added faults have stopped the scenario before it could
-// fail. To find out, it runs the seed without them.
+// addedFaultsHideFailure reports whether the faults of -lab.inject stopped the scenario early, and
+// so hid a failure. To find out, it runs the seed without those faults.
 func (r *runner) addedFaultsHideFailure(res *result) bool {
 	if res.violation != nil || !res.wasCutShort() {
 		return false
@@ -97,13 +101,14 @@ func (r *runner) addedFaultsHideFailure(res *result) bool {
 	return !baseline.runOnce("", nil).endedCleanly()
 }
 
-// needsMoreCheckTime reports whether the linearizability check has hit a shortened time limit.
-func (r *runner) needsMoreCheckTime(res *result) bool {
-	return r.checkTime > 0 && res.isUndecided()
+// hitShortenedTimeout reports whether the linearizability check has hit a shortened time limit.
+func (r *runner) hitShortenedTimeout(res *result) bool {
+	return r.linearizabilityTimeout > 0 && res.isUndecided()
 }
 
-// isExpectedViolation reports whether v is a violation that [Scenario.Breaks] demands. A panic, or
-// a problem of the test itself, does not count.
+// isExpectedViolation reports whether the scenario is meant to violate a check
+// ([Scenario.Breaks]), and v is such a violation. A panic, or a problem of the test itself, does
+// not count.
 func (r *runner) isExpectedViolation(v *sim.Violation) bool {
 	return r.scenario.Breaks && v != nil && v.Check != sim.NoPanic && sim.Shrinkable(v.Check)
 }
@@ -127,16 +132,18 @@ func (r *runner) retryUntilFailure(check string, run func() *result) *result {
 	return res
 }
 
-// runOnce simulates the seed once, and does not judge the outcome. It writes a trace to traceDir,
-// unless that is empty, and passes each event to sink, unless that is nil.
+// runOnce simulates the seed once, and does not judge the outcome. If traceDir is not empty, it
+// writes a trace to that directory. If sink is not nil, it passes each event to sink.
 func (r *runner) runOnce(traceDir string, sink func(sim.Event)) *result {
 	isTraced := traceDir != ""
 
-	// Late messages are tracked only for a report's timeline, and not if the suite writes its own.
+	// The timeline in a failure report shows late (overtaken) messages as possible causes. Track
+	// them only if this run builds a timeline, and the suite does not supply its own text for it.
 	sc := r.scenario
 	var lateMessages *lateTracker
-	hasStory := isTraced || r.displaySink != nil
-	if hasStory && r.suite.Tell == nil && !r.suite.TellsFaults {
+	buildsTimeline := isTraced || r.displaySink != nil
+	suiteDescribesEvents := r.suite.Tell != nil || r.suite.TellsFaults
+	if buildsTimeline && !suiteDescribesEvents {
 		lateMessages = &lateTracker{}
 		sc = withSetup(sc, lateMessages.watch)
 	}

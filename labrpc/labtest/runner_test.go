@@ -116,9 +116,9 @@ func TestEachTestHasItsTraces(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Run(sc.Name, func(t *testing.T) {
 				res := (&runner{t: t, suite: s, scenario: sc, seed: 1}).run(false)
-				require.FileExists(t, res.evidence.trace)
-				require.Contains(t, res.evidence.trace, fmt.Sprintf("-%d/kit-", os.Getpid()))
-				traces[res.evidence.trace] = true
+				require.FileExists(t, res.evidence.tracePath)
+				require.Contains(t, res.evidence.tracePath, fmt.Sprintf("-%d/kit-", os.Getpid()))
+				traces[res.evidence.tracePath] = true
 			})
 		})
 	}

@@ -26,33 +26,37 @@ type Scenario struct {
 
 	// Run is the body of the scenario.
 	Run func(*sim.World)
-	// Play, if not nil, replays recorded client requests, so that shrinking can drop requests too.
+	// Play, if not nil, replays recorded client requests. With Play, -lab.shrink can minimize a
+	// failing run by removing requests as well as faults.
 	Play sim.Player
 
 	// Skip, if not empty, is the reason why the scenario can't run with this implementation.
 	Skip string
-	// SkipCause classifies Skip for programs that read the listing. It may be empty.
+	// SkipCause is the machine-readable category of Skip, which -lab.list prints. It may be empty.
 	SkipCause contract.Cause
-	// NoAddedFaults, if not empty, is the reason why the scenario is skipped under -lab.inject.
+	// NoAddedFaults, if not empty, is the reason why the scenario is skipped when the user adds
+	// faults with -lab.inject.
 	NoAddedFaults string
 
 	// Breaks marks a scenario that injects one fault more than the system tolerates. At least one
-	// seed must then violate a check, which shows that the bound is tight and that the check
-	// works. With -lab.shrink, the test prints the smallest violating run that it finds.
+	// seed must then violate a check, which shows that the stated fault tolerance is exact and
+	// that the check works. With -lab.shrink, the test prints the smallest violating run that it
+	// finds.
 	Breaks bool
 	// Stalls selects how goroutines are delayed in code that the lab command has instrumented.
 	Stalls sim.Stalls
 	// Confirm, if not nil, is a slower version of Run with the inputs and speeds of the course's
 	// own test. A failed seed counts as a failure of the course's test only if Confirm fails too.
 	Confirm func(*sim.World)
-	// Parts lists the parts of the lab that the scenario tests. The lab command skips the scenario
-	// while one of them is unwritten. If any other part is unwritten, the scenario omits the steps
-	// that need it: see [sim.World.SkipIfMissing]. A suite may define further parts for
-	// [Suite.Stages].
+	// Parts lists the parts of the lab that the scenario tests, such as persistence. The lab
+	// command skips the scenario until the user has implemented all of these parts. Individual
+	// steps may need a part that is not listed; the scenario guards such steps with
+	// [sim.World.SkipIfMissing]. Besides the predefined parts, a suite may define its own, for use
+	// in [Suite.Stages].
 	Parts []contract.Part
 
-	// body is the function whose source position reports show, if Run only wraps it. It may be
-	// nil.
+	// body is the function that Run wraps, or nil if Run is not a wrapper. Failure reports show
+	// the source position of body instead of the wrapper's.
 	body any
 }
 
@@ -82,7 +86,8 @@ func (sc Scenario) source() string {
 	return fmt.Sprintf("%s:%d", gotest.FromRoot(file), line)
 }
 
-// cannotStall reports whether the scenario needs instrumented code, which this binary lacks.
+// cannotStall reports whether the scenario needs to delay goroutines, but this binary was built
+// without the necessary instrumentation.
 func (sc Scenario) cannotStall() bool {
 	return sc.Stalls == sim.LongStalls && !stalls.Instrumented.Load()
 }

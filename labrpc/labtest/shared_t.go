@@ -11,12 +11,15 @@ import (
 // All seeds of a scenario share one testing.T. This file copes with tests that use that T as an
 // ordinary test would, by calling t.Parallel or t.Errorf.
 
-// tryParallel calls t.Parallel if that is allowed. It is not allowed after t.Parallel, t.Setenv or
-// t.Chdir, which package testing reveals only by panicking.
+// tryParallel calls t.Parallel if that is allowed. The call panics if the test has already called
+// t.Parallel, t.Setenv or t.Chdir. Package testing offers no way to ask beforehand, so tryParallel
+// recovers from the panic. The call also panics inside synctest.Test. A suite can't run there, so
+// in that case tryParallel fails t.
 func tryParallel(t *testing.T) {
 	defer func() {
 		p := recover()
-		if p != nil && strings.Contains(fmt.Sprint(p), "synctest") {
+		isInsideSynctest := p != nil && strings.Contains(fmt.Sprint(p), "synctest")
+		if isInsideSynctest {
 			t.Fatal("a suite gives each run its own bubble: call it outside of synctest.Test")
 		}
 	}()
@@ -30,8 +33,9 @@ func watchForFailure(t *testing.T) (hasFailed func() bool) {
 	return func() bool { return !failedBefore && t.Failed() }
 }
 
-// printSharedTAdvice suggests a cause for a failure of t that no report explains. The suggestion is
-// a guess: the cause may also be a data race, or another subtest.
+// printSharedTAdvice is called when t has failed, but no failure report explains why. It records
+// that fact for the final totals, and suggests that the scenario used t directly. The suggestion
+// is a guess: the cause may also be a data race, or another subtest.
 func printSharedTAdvice(t *testing.T) {
 	thisInvocation.hasUnexplainedFailure.Store(true)
 	fmt.Fprintln(t.Output(), "A run may have failed t itself.", sharedTAdvice)

@@ -187,7 +187,7 @@ func TestEvidenceOfAShrunkFailure(t *testing.T) {
 	res.useShrunkReport(r, shrunk)
 	saved, err := shrink.LoadFile(res.Shrunk.File)
 	require.NoError(t, err)
-	traced, err := trace.Read(res.evidence.trace)
+	traced, err := trace.Read(res.evidence.tracePath)
 	require.NoError(t, err)
 	require.Equal(t, saved.Digest, traced.Footer.Digest)
 	require.Contains(t, traced.Header.Again, " -lab.replay="+res.Shrunk.File)
@@ -479,9 +479,9 @@ func TestHangingScenarioIsNotShrunk(t *testing.T) {
 }
 
 func TestShrinkStopsWhenTheTimeIsUp(t *testing.T) {
-	before := *flags.budget
-	*flags.budget = 0
-	defer func() { *flags.budget = before }()
+	before := *flags.shrinkBudget
+	*flags.shrinkBudget = 0
+	defer func() { *flags.shrinkBudget = before }()
 	_, shrunk := shrunkToy(t)
 	require.True(t, shrunk.Stopped)
 	require.LessOrEqual(t, shrunk.Faults, 7)
@@ -490,8 +490,8 @@ func TestShrinkStopsWhenTheTimeIsUp(t *testing.T) {
 
 // Only the first run of this scenario fails. The others would go on for a day of virtual time.
 func TestShrinkAbandonsASlowRun(t *testing.T) {
-	defer func(before time.Duration) { *flags.budget = before }(*flags.budget)
-	*flags.budget = time.Millisecond
+	defer func(before time.Duration) { *flags.shrinkBudget = before }(*flags.shrinkBudget)
+	*flags.shrinkBudget = time.Millisecond
 	t.Setenv("LAB_TRACES", os.DevNull)
 	runs := 0
 	sc := Scenario{Name: "TestSlow", Limit: 24 * time.Hour, Run: func(w *sim.World) {
@@ -522,7 +522,8 @@ func TestShrinkKeepsThreeServersOfCourseCode(t *testing.T) {
 }
 
 func TestAStoryFitsOnAScreen(t *testing.T) {
-	s := &story{storyteller: storyteller{tell: func(sim.Event) string { return "does something" }}}
+	s := &story{storyteller: storyteller{
+		describeInEnglish: func(sim.Event) string { return "does something" }}}
 	for i := range 100 {
 		s.addEvent(sim.Event{At: time.Duration(i), Kind: "report", Node: "n"})
 		if i%10 == 0 {

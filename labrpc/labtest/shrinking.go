@@ -13,8 +13,11 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// shrinkGracePeriod is how long runs may continue after -lab.budget is used up, so that the
-// shrinker can finish simplifying the smallest failing run (the "case") that it has found.
+// Shrinking minimizes a failing run by removing faults and client requests. A case describes one
+// such reduced run, and can be saved to a file and replayed.
+
+// shrinkGracePeriod is how long runs may continue after the time limit of -lab.budget has passed.
+// The shrinker uses this period to finish simplifying its best case.
 const shrinkGracePeriod = 2 * time.Second
 
 // shrinkAndReport looks for a smaller run with the same failure. If it finds one, it replaces the
@@ -36,7 +39,7 @@ func (r *runner) shrinkAndReport(res *result) {
 
 // reportShrinkError tells the user why shrinking failed.
 func (res *result) reportShrinkError(r *runner, err error) {
-	if res.Report == nil { // An expected violation (see [Scenario.Breaks]) has no report.
+	if res.Report == nil { // A violation that the scenario expects has no report.
 		r.t.Errorf("-lab.shrink: %v", err)
 		return
 	}
@@ -46,8 +49,9 @@ func (res *result) reportShrinkError(r *runner, err error) {
 // shrink searches for a smaller run whose first violation is of the same check as in res. It
 // returns nil if it finds none. If the reason is a lack of time, it says so in the report.
 func (r *runner) shrink(res *result) *shrink.Result {
-	// -lab.budget also covers the failed run and two traces: the original and the shrunk one.
-	budget := max(0, *flags.budget-time.Duration(res.WallNS)-2*res.traceTime)
+	// -lab.budget limits the total time spent on a failure. Subtract the time of the failed run,
+	// and the time to record two traces: one of the original run and one of the shrunk run.
+	budget := max(0, *flags.shrinkBudget-time.Duration(res.WallNS)-2*res.traceTime)
 	var timedOut atomic.Bool
 	timer := time.AfterFunc(budget+shrinkGracePeriod, func() { timedOut.Store(true) })
 	defer timer.Stop()
@@ -72,7 +76,7 @@ func (r *runner) shrink(res *result) *shrink.Result {
 	})
 	if shrunk == nil && timedOut.Load() && res.Failure != "" {
 		res.addFields(contract.NewField(contract.ShrunkField,
-			contract.Say("no: the time ran out (a budget of %v)", *flags.budget)))
+			contract.Say("no: the time ran out (a budget of %v)", *flags.shrinkBudget)))
 	}
 	return shrunk
 }
@@ -114,7 +118,8 @@ func withCancellation(sc Scenario, canceled *atomic.Bool) Scenario {
 	return withSetup(sc, func(w *sim.World) {
 		w.OnEvent(func(sim.Event) {
 			if canceled.Load() {
-				// This check is never shrunk, so it can't be mistaken for the original failure.
+				// Failures of this check are never shrunk, so the original failure was of another
+				// check. The shrinker will therefore reject this run.
 				w.FailCheck(sim.CheckTimeGoesOn, "the time ran out")
 			}
 		})
@@ -133,10 +138,10 @@ func (res *result) useShrunkReport(r *runner, shrunk *shrink.Result) {
 
 	replayer := *r
 	replayer.reproOverride = replayCommand(r.t.Name(), casePath)
-	timeline, traced := replayer.runWithStory(shrunk.Case, dir)
-	storyField := timeline.screenful(traced)
+	timeline, traced := replayer.runWithTimeline(shrunk.Case, dir)
+	timelineField := timeline.screenful(traced)
 	res.Shrunk = &contract.Shrunk{
-		Story:        storyField.Text(nil),
+		Story:        timelineField.Text(nil),
 		What:         shrunk.Outcome.Violation.Text,
 		File:         casePath,
 		Digest:       shrunk.Case.Digest,
@@ -154,17 +159,19 @@ func (res *result) useShrunkReport(r *runner, shrunk *shrink.Result) {
 	ev := evidence{
 		command:         replayer.reproOverride,
 		unshrunkCommand: res.evidence.command,
-		trace:           res.evidence.trace, // The shrunk run has overwritten this file.
+		tracePath:       res.evidence.tracePath, // The shrunk run has overwritten this file.
 	}
-	if res.evidence.page != "" {
-		ev.page = renderPage(ev.trace)
+	if res.evidence.pagePath != "" {
+		ev.pagePath = renderPage(ev.tracePath)
 	}
 	res.fail(r, shrunkViolation(*res.violation, shrunk, traced), ev)
-	res.addFields(contract.NewField(contract.ShrunkField, contract.Say("%s", shrunk)), storyField)
+	res.addFields(contract.NewField(contract.ShrunkField, contract.Say("%s", shrunk)),
+		timelineField)
 }
 
 // shrunkViolation returns the violation to report after shrinking. traced is a traced run of the
-// shrunk case. If the original run continued to a second violation, that one is kept.
+// shrunk case. If the original run continued to a second violation, the result is that second
+// violation, with the shrunk violation in its field Earlier.
 func shrunkViolation(original sim.Violation, shrunk *shrink.Result,
 	traced *result) *sim.Violation {
 	// Omit the time, the last events and the active faults, which the report's timeline shows.
@@ -173,6 +180,7 @@ func shrunkViolation(original sim.Violation, shrunk *shrink.Result,
 	first.Last = nil
 	first.Under = nil
 
+	// Keep the original run's diagnostics on misused RPCs and on long waits for locks.
 	first.Failure.Errors = original.Failure.Errors
 	first.Failure.Mistakes = original.Failure.Mistakes
 	if first.Failure.Locks.IsZero() {

@@ -14,7 +14,8 @@ import (
 // firstYearWithoutKill is the year from which the MIT course's servers have no method Kill.
 const firstYearWithoutKill = 2026
 
-// simConfig translates the settings of the runner, its suite and the flags for the simulator.
+// simConfig builds the simulator's configuration from the runner, its suite and the flags.
+// isTraced says whether the run records a trace.
 func (r *runner) simConfig(isTraced bool) sim.Config {
 	config := sim.Config{
 		Label:    r.label(),
@@ -24,8 +25,8 @@ func (r *runner) simConfig(isTraced bool) sim.Config {
 		Stalls:   r.scenario.Stalls,
 
 		Limit:     r.scenario.Limit,
-		Patience:  *flags.patience,
-		CheckTime: r.checkTime,
+		Patience:  *flags.freezeTimeout,
+		CheckTime: r.linearizabilityTimeout,
 
 		MayLeak:   r.suite.MayLeak,
 		Learners:  r.suite.isCourseCode,
@@ -54,15 +55,21 @@ func (r *runner) simConfig(isTraced bool) sim.Config {
 // continuesAfterViolation reports whether the run continues after failing a check that the course
 // does not make, in order to learn whether the course's own test would pass.
 func (r *runner) continuesAfterViolation() bool {
-	if !r.scenario.Course || !r.suite.Foreign || r.stopAtFirstViolation {
+	isReference := !r.suite.Foreign
+	if !r.scenario.Course || isReference || r.stopAtFirstViolation {
 		return false
 	}
 	isReplay := r.plan != nil // A replay must not depend on the environment.
-	return isReplay || os.Getenv(contract.FirstRule) == ""
+	return isReplay || !userWantsEarlyStop()
 }
 
+// userWantsEarlyStop reports whether the environment asks for runs to end at their first
+// violation.
+func userWantsEarlyStop() bool { return os.Getenv(contract.FirstRule) != "" }
+
 // The resources that one run may use. The course's labs are known to need little, but other suites
-// may simulate anything. CPU time is given in multiples of -lab.patience.
+// may simulate anything. CPU time is given in multiples of -lab.patience, which is the CPU time
+// allowed for a single event. Memory is in bytes.
 const (
 	defaultCPUFactor = 20
 	defaultMemory    = 4 << 30
@@ -75,7 +82,7 @@ const (
 
 // budget returns the CPU time and the bytes of memory that the run may use.
 func (r *runner) budget(isTraced bool) (cpu time.Duration, memory int64) {
-	patience := *flags.patience
+	patience := *flags.freezeTimeout
 	cpu = defaultCPUFactor * patience
 	memory = defaultMemory
 	if r.suite.isCourseCode {
@@ -91,18 +98,21 @@ func (r *runner) budget(isTraced bool) (cpu time.Duration, memory int64) {
 	return cpu, memory
 }
 
-// isInspectable reports whether the simulator may read the servers' fields between two steps,
-// without a lock, for checks and traces.
+// isInspectable reports whether the simulator may read the servers' fields for use in checks and
+// traces. The simulator reads them without locking, while all of the run's goroutines are blocked.
 func (s *Suite) isInspectable() bool {
-	if !s.Foreign {
+	isReference := !s.Foreign
+	if isReference {
 		return false // The reference implementations report their state themselves.
 	}
 	if race.Enabled {
-		return false // The detector can't see that the reads precede the next wake-up.
+		// The race detector sees no happens-before edge from these reads to the servers' later
+		// writes, and would report a race.
+		return false
 	}
-	// Concurrent runs may share data, so reading is safe only if runs are sequential: for course
-	// code, or with a single thread. The single-threaded workers of [ParallelMain] are excluded,
-	// so that a test gets the same verdict with and without workers.
+	// Concurrent runs may share data, so reading is safe only if runs are sequential. Runs are
+	// sequential for students' code, and when GOMAXPROCS is 1. The single-threaded workers of
+	// [ParallelMain] are excluded, so that a test gets the same verdict with and without workers.
 	isWorker := claimsDir != ""
 	return s.isCourseCode || (runtime.GOMAXPROCS(0) == 1 && !isWorker)
 }

@@ -6,12 +6,12 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// A Stage is one step of a lab's assignment, such as part 2B of Raft. The lab command tests a stage
-// with every scenario whose requirements are met by that stage and the earlier ones.
+// A Stage is one step of a lab's assignment, such as part 2B of Raft. The lab command tests a
+// stage with every scenario whose requirements are met by that stage and the earlier ones.
 type Stage struct {
 	Name string          // the stage's name in the grading rubric, such as "2B"
-	Adds []contract.Part // the parts that the stage implements: see [Scenario.Parts]
-	Can  []Ability       // the abilities that the stage provides: see [Scenario.Needs]
+	Adds []contract.Part // the parts of the lab, such as persistence, that this stage adds
+	Can  []Ability       // the optional features that an implementation gains in this stage
 }
 
 // firstSufficientStage returns the name of the earliest stage after which all requirements of sc

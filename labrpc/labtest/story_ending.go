@@ -22,14 +22,15 @@ func (s *story) conclude(res *result) {
 		s.markCauses(res)
 		s.addViolation(res.violation)
 	}
-	if s.tellErr != nil {
+	if s.panicErr != nil {
 		text := contract.Say("(The story is incomplete, since Suite.Tell has failed: %v)",
-			s.tellErr)
+			s.panicErr)
 		s.addLine(withText(trace.Told{At: res.Virtual(), Seq: res.Events - 1}, text))
 	}
 }
 
-// markCauses highlights the possible causes of the failure, if the run has tracked them.
+// markCauses highlights the possible causes of the failure, such as a late message (one that a
+// newer message overtook). It does nothing if the run did not track late messages.
 func (s *story) markCauses(res *result) {
 	if res.lateMessages == nil {
 		return
@@ -40,7 +41,9 @@ func (s *story) markCauses(res *result) {
 	}
 	message := res.lateMessages.causeOfFailure(firstViolation(res.violation))
 	if message != nil {
-		s.insertInEventOrder(message.storyLine(0, true))
+		const repliesSince = 0 // Replies are counted only for a wrong answer.
+		const isSuspect = true
+		s.insertInEventOrder(message.timelineLine(repliesSince, isSuspect))
 		s.showsCause = true
 	}
 }
@@ -60,7 +63,8 @@ func (s *story) markWrongAnswer(answer *linear.Operation, late *lateTracker) {
 	// changed its receiver's state.
 	message, isSuspect := late.causeOfAnswer(answer.Output, repliedAt, lostAppends)
 	if message != nil {
-		s.insertInEventOrder(message.storyLine(late.repliesBetween(message, repliedAt), isSuspect))
+		repliesSince := late.repliesBetween(message, repliedAt)
+		s.insertInEventOrder(message.timelineLine(repliesSince, isSuspect))
 	}
 }
 
@@ -70,8 +74,9 @@ func (s *story) insertInEventOrder(line trace.Told) {
 	s.lines = slices.Insert(s.lines, i, line)
 }
 
-// addViolation appends the step in which the check failed, and then the check's name. If the run
-// continued after an earlier violation, that violation gets a line at its own time.
+// addViolation appends a line for the event that triggered v, if there is one, and a line with the
+// name of the failed check. If the run continued after an earlier violation, that violation gets a
+// line at its own time.
 func (s *story) addViolation(v *sim.Violation) {
 	if earlier := v.Earlier; earlier != nil {
 		text := contract.Say("%s, but the run goes on", contract.Term(earlier.Check))
@@ -106,7 +111,9 @@ func triggeringEvent(v *sim.Violation) (sim.Event, bool) {
 // screenful removes irrelevant lines from a concluded story, and returns as much of the rest as
 // fits on a screen.
 func (s *story) screenful(res *result) contract.Field {
-	if s.scenarioTellsFaults {
+	if s.scenarioDescribesFaults {
+		// The scenario writes its own account of the run, so omit what the code under test
+		// printed.
 		s.lines = slices.DeleteFunc(s.lines, func(line trace.Told) bool { return line.Printed })
 	}
 	if answer := res.wrongAnswer(); answer != nil {
@@ -115,25 +122,26 @@ func (s *story) screenful(res *result) contract.Field {
 			return line.At > answer.Return.At && line.Who != labelViolation
 		})
 	}
-	return s.field(res, trace.Screenful)
+	return s.reportField(res, trace.Screenful)
 }
 
 // storyTailLines is the number of lines that [story.tail] keeps.
 const storyTailLines = 10
 
-// tail returns the highlighted lines and the last lines of a concluded story. Unlike screenful, it
-// does not prefer faults to minor lines: the faults of an unshrunk run would take all the room.
+// tail returns the highlighted lines and the last lines of a concluded story. It clears the flag
+// Minor, which would make routine lines give way to lines about faults. A run that has not been
+// minimized has so many faults that they would take all the room.
 func (s *story) tail(res *result) contract.Field {
 	unranked := story{lines: slices.Clone(s.lines)}
 	for i := range unranked.lines {
 		unranked.lines[i].Minor = false
 	}
-	return unranked.field(res, storyTailLines)
+	return unranked.reportField(res, storyTailLines)
 }
 
-// field returns at most maxLines lines of a concluded story, as a field of a report. If the run
-// did not reproduce the failure, it appends a line that says so.
-func (s *story) field(res *result, maxLines int) contract.Field {
+// reportField returns at most maxLines lines of a concluded story, as a field of a report. If the
+// run did not reproduce the failure, it appends a line that says so.
+func (s *story) reportField(res *result, maxLines int) contract.Field {
 	field := contract.Field{Label: contract.StoryField, Lines: trace.Lines(s.lines, maxLines)}
 	if res.violation == nil {
 		field.Lines = append(field.Lines, contract.Line{Message: contract.Say(

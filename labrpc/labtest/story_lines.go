@@ -9,7 +9,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// This file formats single events as lines of a [story], the timeline in a failure report.
+// This file formats single events as lines of a [story], the timeline in a failure report. Each
+// line is a [trace.Told].
 
 // eventLine returns a line with the given text, at the time and the machine of e.
 func eventLine(e sim.Event, text contract.Message) trace.Told {
@@ -48,11 +49,11 @@ func standardLine(e sim.Event) trace.Told {
 		return eventLine(e, contract.Say("is paused"))
 	case trace.KindResume:
 		return minorLine(e, contract.Say("resumes"))
-	case trace.KindLie:
+	case trace.KindLie: // A Byzantine fault falsified a message.
 		return eventLine(e, contract.Say("lies %s", translatable(e, e.Text)))
 	case trace.KindDisk:
 		return eventLine(e, translatable(e, e.Text))
-	case sim.Overlooked:
+	case sim.Overlooked: // A check failed without ending the run.
 		text := contract.Say("%s, but the run goes on: %s", contract.Term(e.Text), e.State)
 		line := eventLine(e, text)
 		line.Who = labelViolation
@@ -73,22 +74,24 @@ func crashLine(e sim.Event, appendsAtRisk int) trace.Told {
 	return eventLine(e, contract.Say("crashes"))
 }
 
-// faultBeganLine returns the line for the beginning of the fault that prints as faultText.
+// faultBeganLine returns the line for the beginning of a fault. faultText is the fault formatted
+// as a string.
 func faultBeganLine(e sim.Event, faultText string) trace.Told {
 	line := eventLine(e, describeFault(e, faultText))
 	line.Who = labelFaultBegan
 	return line
 }
 
-// faultEndedLine returns the line for the end of the fault that prints as faultText.
+// faultEndedLine returns the line for the end of a fault. faultText is the fault formatted as a
+// string.
 func faultEndedLine(e sim.Event, faultText string) trace.Told {
 	line := minorLine(e, describeFault(e, faultText))
 	line.Who = labelFaultEnded
 	return line
 }
 
-// describeFault rewords a printed fault without its start time. For example,
-// "2.000000s for 1s isolate a" becomes "isolate a, for 1s".
+// describeFault removes the start time from faultText, and moves the duration to the end. For
+// example, "2.000000s for 1s isolate a" becomes "isolate a, for 1s".
 func describeFault(e sim.Event, faultText string) contract.Message {
 	// The arguments of a fault's message are its start, an optional duration, and its effect.
 	args := translatable(e, faultText).Args
@@ -114,7 +117,7 @@ func describeFaultText(faultText string) contract.Message {
 	return contract.Say("%s, for %s", effect, duration)
 }
 
-// annotationText returns the content of an event of the kind [trace.Shown].
+// annotationText returns the content of an annotation, an event that is recorded only for display.
 func annotationText(e sim.Event) contract.Message { return translatable(e, fmt.Sprint(e.State)) }
 
 // translatable returns e.Words, the event's translatable message, if its English form equals text.
@@ -126,8 +129,8 @@ func translatable(e sim.Event, text string) contract.Message {
 	return contract.Verbatim(text)
 }
 
-// machineOf returns the machine on which e happened. A process may report under several names,
-// each of which is the machine's name, a space and a suffix.
+// machineOf returns the machine on which e happened. e.Node is the machine's name, optionally
+// followed by a space and a suffix that identifies a component of the process.
 func machineOf(e sim.Event) string {
 	name, _, _ := strings.Cut(e.Node, " ")
 	return name

@@ -25,7 +25,7 @@ func TestAStoryCanBeTranslated(t *testing.T) {
 		}
 		return tell(e)
 	}, false)
-	s.tellMessage = suite.tellMessages()
+	s.describeTranslatably = suite.newTranslatableTeller()
 	cut := fault.Fault{For: time.Second, Kind: "isolate", Nodes: []string{"a"}}
 	s.addEvent(sim.Event{Kind: "began"}.Described(cut.Message()))
 	s.addEvent(sim.Event{Kind: "report", Node: "a", State: 2})

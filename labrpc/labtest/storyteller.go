@@ -9,30 +9,34 @@ import (
 // A storyteller describes events in a suite's own terms, such as "leads term 2". The descriptions
 // become lines of a [story], the timeline in a failure report.
 type storyteller struct {
-	tell        func(sim.Event) string           // describes an event in English; may be nil
-	tellMessage func(sim.Event) contract.Message // the translatable form of tell; may be nil
-	tellErr     error                            // the panic that has disabled the storyteller
+	// describeInEnglish returns the English text for an event. It may be nil.
+	describeInEnglish func(sim.Event) string
+	// describeTranslatably returns the same text as a translatable message. It may be nil.
+	describeTranslatably func(sim.Event) contract.Message
+	// panicErr is set if the suite's code has panicked. Neither function is called after that.
+	panicErr error
 }
 
 // narrate returns the suite's description of e, which may be empty. Once the suite's code has
 // panicked, it is not called again.
 func (s *storyteller) narrate(e sim.Event) contract.Message {
 	var description contract.Message
-	if s.tellErr == nil {
-		s.tellErr = catchPanic(func() { description = s.describe(e) })
+	if s.panicErr == nil {
+		s.panicErr = catchPanic(func() { description = s.describe(e) })
 	}
 	return description
 }
 
-// describe calls the suite's code. It prefers the translatable description, but only if that
-// agrees with the English one, because a user may have replaced [Suite.Tell].
+// describe returns the suite's description of e, in translatable form if possible. A user may have
+// replaced [Suite.Tell], which changes only the English description. The translatable description
+// is therefore used only if its text equals the English one.
 func (s *storyteller) describe(e sim.Event) contract.Message {
-	if s.tell == nil {
+	if s.describeInEnglish == nil {
 		return contract.Message{}
 	}
-	english := s.tell(e)
-	if s.tellMessage != nil {
-		message := s.tellMessage(e)
+	english := s.describeInEnglish(e)
+	if s.describeTranslatably != nil {
+		message := s.describeTranslatably(e)
 		if message.String() == english {
 			return message
 		}
@@ -40,21 +44,25 @@ func (s *storyteller) describe(e sim.Event) contract.Message {
 	return translatable(e, english)
 }
 
-// Narrate sets [Suite.Tell] to a storyteller whose descriptions can be translated. If Tell is
-// replaced afterwards, the descriptions that the replacement changes are shown untranslated.
-func (s *Suite) Narrate(storyteller func() func(sim.Event) contract.Message) {
-	s.tellMessages = storyteller
-	s.Tell = func() func(sim.Event) string { return InEnglish(storyteller()) }
+// Narrate sets [Suite.Tell], the source of event descriptions, so that the descriptions can be
+// translated. newDescriber is called for each run, and returns a function that describes one
+// event. If Tell is replaced afterwards, any description that differs from the original is shown
+// untranslated.
+func (s *Suite) Narrate(newDescriber func() func(sim.Event) contract.Message) {
+	s.newTranslatableTeller = newDescriber
+	s.Tell = func() func(sim.Event) string { return InEnglish(newDescriber()) }
 }
 
-// InEnglish converts a storyteller that returns translatable messages to one that returns English.
+// InEnglish wraps a function that describes events as translatable messages. The returned function
+// yields the English text of each message.
 func InEnglish(say func(sim.Event) contract.Message) func(sim.Event) string {
 	return func(e sim.Event) string { return say(e).String() }
 }
 
-// Narrator builds a story incrementally, for a run whose requests come from outside the scenario,
-// as in the playground. The returned function takes the run's events in order, and returns the
-// lines that each event adds. tell is a storyteller (see [Suite.Tell]), or nil.
+// Narrator builds a timeline incrementally, for a run whose requests come from outside the
+// scenario, such as from a user of the interactive playground. The returned function takes the
+// run's events in order, and returns the lines that each event adds. tell returns the suite's
+// description of an event, and may be nil.
 func Narrator(tell func(sim.Event) string) func(sim.Event) []trace.Told {
 	s := newStory(tell, true)
 	return func(e sim.Event) []trace.Told {

@@ -15,6 +15,8 @@ import (
 func (s *Suite) Run(t *testing.T) {
 	testHasFailed := watchForFailure(t)
 	var subtests []*testing.T
+	// If t fails although no subtest and no run has failed, a scenario has probably called
+	// t.Errorf on this parent test. Explain that mistake to the user.
 	t.Cleanup(func() {
 		if !testHasFailed() {
 			return
@@ -36,8 +38,8 @@ func (s *Suite) Run(t *testing.T) {
 			s.runScenario(t, sc)
 		})
 	}
-	for _, name := range s.raceScenarios {
-		t.Run(name, skipWithoutRace)
+	for _, name := range s.omittedRaceScenarios {
+		t.Run(name, skipRaceScenario)
 	}
 }
 
@@ -59,15 +61,16 @@ func (s *Suite) Test(t *testing.T) {
 		s.runScenario(t, s.Scenarios[i])
 		return
 	}
-	if slices.Contains(s.raceScenarios, name) {
-		skipWithoutRace(t)
+	if slices.Contains(s.omittedRaceScenarios, name) {
+		skipRaceScenario(t)
 		return
 	}
 	t.Fatalf("suite %s has no scenario %s", s.Name, name)
 }
 
-// beginTest registers t and makes it parallel, so that other scenarios can use the cores that its
-// last seeds leave idle. It does nothing under -lab.list, whose output must stay in order.
+// beginTest applies the defaults of the flags, and registers t so that the process prints its
+// totals only after t has ended. It also makes t parallel, so that other scenarios can use any
+// idle cores. It does nothing under -lab.list, whose output must stay in order.
 func beginTest(t *testing.T) {
 	if *flags.list {
 		return
@@ -96,7 +99,7 @@ func (s *Suite) runScenario(t *testing.T, sc Scenario) {
 	if sc.Run == nil && *flags.replay == "" {
 		t.Fatalf("the scenario %s has no function Run", sc.Name)
 	}
-	if *flags.apart && os.Getenv(isolatedVariable) == "" {
+	if *flags.isolate && os.Getenv(isolatedVariable) == "" {
 		failure := runIsolated(t.Context(), t.Name())
 		if failure != "" {
 			t.Error(failure)
@@ -119,12 +122,13 @@ func (s *Suite) runScenario(t *testing.T, sc Scenario) {
 // notInstrumented is the reason for skipping a scenario that needs to delay goroutines.
 const notInstrumented = "goroutines stall only in instrumented code: lab run LAB/SCENARIO -stalls"
 
-// decideSkip returns the reason for skipping sc, or "" if sc can run. If the suite refuses a fault
-// of -lab.inject, the first test to notice fails, and the others are skipped.
+// decideSkip returns the reason for skipping sc, or "" if sc can run. If -lab.inject names a fault
+// that the suite does not support, decideSkip fails the first test that calls it. Later tests are
+// skipped, so that the error appears only once.
 func (s *Suite) decideSkip(t *testing.T, sc Scenario) string {
 	t.Helper()
 	if refusal := s.addedFaultsRefusal(); refusal != "" {
-		_, isRepeat := printedIn.LoadOrStore(refusal, t.Name())
+		_, isRepeat := firstPrintingTest.LoadOrStore(refusal, t.Name())
 		if !isRepeat && !*flags.list {
 			t.Fatal(refusal)
 		}
@@ -151,7 +155,9 @@ func (s *Suite) runAndReportSeeds(t *testing.T, sc Scenario, faults fault.Schedu
 	results := s.runSeeds(t, sc, faults)
 
 	// No result has been reported yet. If t has failed, the scenario has probably used t directly,
-	// unless the scenario looks for data races.
+	// so print advice against that. There are two exceptions: a failure report may already contain
+	// the advice, and in a scenario that looks for data races, the race detector may have failed
+	// t.
 	reportHasAdvice := slices.ContainsFunc(results, func(res *result) bool {
 		return res.Check == sim.CheckUsesWorld.Name
 	})
@@ -161,8 +167,9 @@ func (s *Suite) runAndReportSeeds(t *testing.T, sc Scenario, faults fault.Schedu
 	s.reportResults(t, sc, results)
 }
 
-// runSeeds runs the selected seeds of sc. While their results are inconclusive, it runs the
-// remaining default seeds, one at a time. faults, if not nil, replaces the scenario's faults.
+// runSeeds runs the seeds of sc that the flags and the test tier (quick or long) select. If too
+// little happened in those runs for a verdict, it runs the scenario's other seeds, one at a time,
+// until a verdict is possible. faults, if not nil, replaces the scenario's faults.
 func (s *Suite) runSeeds(t *testing.T, sc Scenario, faults fault.Schedule) []*result {
 	selected, spare := s.selectTrials(t, sc)
 	results := s.runTrials(t, sc, faults, selected)

@@ -11,12 +11,12 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// workUnits are the units in which suites count useful work. The name of each counter is the
-// plural of its unit.
+// workUnits are the units in which suites count useful work. A run counts each unit in a counter
+// that is named with the plural, such as "operations".
 var workUnits = []string{"agreement", "operation", "block", "map call"}
 
 // summarize returns the line that go test -v prints for a scenario: its description, followed by
-// totals over results, which must not be empty. The totals look like this:
+// totals over all runs. There must be at least one result. The totals look like this:
 //
 //	2 seeds, 3 servers, 90 RPCs, 4100 bytes, 8s of virtual time; faults that hit: crash 2
 func summarize(sc Scenario, results []*result) string {
@@ -24,7 +24,7 @@ func summarize(sc Scenario, results []*result) string {
 	var bytes int64
 	for _, res := range results {
 		virtualTime += res.Virtual()
-		bytes += res.bytes
+		bytes += res.networkBytes
 	}
 
 	sums := sumCounters(results)
@@ -53,7 +53,7 @@ func summarize(sc Scenario, results []*result) string {
 func describeClusterSizes(results []*result) string {
 	var sizes []int64
 	for _, res := range results {
-		sizes = append(sizes, int64(res.servers))
+		sizes = append(sizes, int64(res.serverCount))
 	}
 	smallest, largest := slices.Min(sizes), slices.Max(sizes)
 	if smallest == largest {
@@ -70,8 +70,9 @@ func describeFaultHits(results []*result, lostMessages int64) string {
 		for kind, n := range res.Faults {
 			hits[kind] += n
 		}
-		for _, f := range res.ownFaults {
-			// A restart has been counted as a crash.
+		for _, f := range res.scenarioFaults {
+			// Add the faults that the scenario's own code caused, unless res.Faults already covers
+			// their kind. Skip restarts, because each one belongs to a crash that is counted.
 			isCounted := res.Faults[f.Kind] != 0 || f.Kind == fault.KindRestart
 			if !isCounted {
 				hits[f.Kind]++

@@ -9,8 +9,9 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// Recording a trace is slow, so a seed normally runs without one, and runs a second time with a
-// trace if it has failed. With -lab.trace, the first run is traced already.
+// A trace is a file with all events of a run. Recording it is slow, so a seed normally runs
+// without a trace. If the seed fails, it runs a second time with tracing on. With -lab.trace, the
+// first run is traced already.
 
 // startTrace creates the run's trace file in dir.
 func (r *runner) startTrace(dir string) (*traceFile, error) {
@@ -26,41 +27,45 @@ func (r *runner) startTrace(dir string) (*traceFile, error) {
 	return newTrace(r.tracePath(dir), header, r.newStory(replaysRequests))
 }
 
-// finishTrace completes and closes a run's trace. After a violation it also sets res.story, the
-// timeline for the report.
+// finishTrace completes and closes a run's trace. After a violation it also sets res.timeline, the
+// list of noteworthy events for the failure report.
 //
-// The report gets a full screen of the timeline if the suite writes its own ([Suite.TellsFaults]),
-// or if the failure is a wrong answer. Otherwise it gets only the last lines, and with
-// -lab.results only if they show a possible cause.
+// The report gets a full screen of the timeline if the suite writes its own entries about faults,
+// or if a client got a wrong answer. Otherwise the report gets only the last lines. When results
+// go to another program (-lab.results), even those lines are omitted unless they show a possible
+// cause.
 func (r *runner) finishTrace(recording *traceFile, res *result) error {
 	recording.story.conclude(res)
 	failed := res.violation != nil
-	if failed || userChoseOneSeed() || *flags.page != "" {
+	likelyToBeViewed := failed || userChoseOneSeed() || *flags.pageDir != ""
+	if likelyToBeViewed {
 		recording.writeDetails(res.outcome.Orders())
 	}
 
 	if failed {
 		if r.suite.TellsFaults || res.wrongAnswer() != nil {
-			res.story = recording.story.screenful(res)
+			res.timeline = recording.story.screenful(res)
 		} else if printsReports() || recording.story.showsCause {
-			res.story = recording.story.tail(res)
+			res.timeline = recording.story.tail(res)
 		}
 	}
 	return recording.close(newFooter(res.Digest, res.violation))
 }
 
-// failWithTrace marks a run with a violation as failed, with a report that refers to a trace.
+// failWithTrace records a trace of a run that violated a check, and marks the run as failed. The
+// failure report includes the trace's path.
 func (r *runner) failWithTrace(res *result) {
 	began := time.Now()
 	files := r.collectEvidence(res)
 	res.traceTime = time.Since(began)
 
 	res.fail(r, res.violation, files)
-	res.replaceEventsWithStory()
+	res.replaceEventsWithTimeline()
 }
 
-// collectEvidence writes the trace of a failed run and the files beside it, unless traces are
-// turned off. Any problem with the trace is appended to the description of the violation.
+// collectEvidence writes the trace of a failed run and, where applicable, its fault schedule and
+// web page. It writes nothing if traces are turned off. Any problem with the trace is appended to
+// the description of the violation.
 func (r *runner) collectEvidence(failed *result) evidence {
 	dir := traceDir()
 	if dir == os.DevNull {
@@ -68,7 +73,7 @@ func (r *runner) collectEvidence(failed *result) evidence {
 	}
 
 	failure := &failed.violation.Failure
-	wasTraced := *flags.trace != ""
+	wasTraced := *flags.traceDir != ""
 	if !wasTraced {
 		remark := r.traceFailure(dir, failed)
 		failure.What = contract.Join("\n", failure.What, remark)
@@ -81,13 +86,13 @@ func (r *runner) collectEvidence(failed *result) evidence {
 		return evidence{}
 	}
 
-	files := evidence{trace: r.tracePath(dir)}
+	files := evidence{tracePath: r.tracePath(dir)}
 	// A saved schedule would include the faults of -lab.inject, which a rerun would add again.
 	if r.addedFaults.IsZero() {
-		files.faults = failed.saveSchedule(files.trace)
+		files.schedulePath = failed.saveSchedule(files.tracePath)
 	}
 	if wasTraced {
-		files.page = renderPage(files.trace)
+		files.pagePath = renderPage(files.tracePath)
 	}
 	return files
 }
@@ -97,13 +102,15 @@ func (r *runner) collectEvidence(failed *result) evidence {
 // retries that would take minutes to trace.
 const maxEventsAfterViolation = 100_000
 
-// traceFailure runs a failed seed again to write its trace to dir, and adds the details from that
-// run to failed. It returns a remark for the report if the trace differs from the first run.
+// traceFailure runs a failed seed again to write its trace to dir. Details that only a traced run
+// collects, such as the timeline, are copied into the result of the failed run. It returns a
+// remark for the report if the trace differs from the first run.
 func (r *runner) traceFailure(dir string, failed *result) contract.Message {
 	tracer := *r
-	tracer.checkTime = 0
+	tracer.linearizabilityTimeout = 0 // Use the simulator's default.
 	if failed.isUndecided() {
-		tracer.checkTime = timing.firstCheck // The linearizability check would time out again.
+		// The linearizability check timed out and would do so again, so give it little time.
+		tracer.linearizabilityTimeout = timing.firstCheckTimeout
 	}
 
 	first := firstViolation(failed.violation)
@@ -111,7 +118,9 @@ func (r *runner) traceFailure(dir string, failed *result) contract.Message {
 		shortTracer := tracer
 		shortTracer.stopAtFirstViolation = true
 		rerun := shortTracer.runOnce(dir, nil)
-		if v := rerun.violation; v != nil && v.Check == first.Check && v.Seq == first.Seq {
+		v := rerun.violation
+		isSameViolation := v != nil && v.Check == first.Check && v.Seq == first.Seq
+		if isSameViolation {
 			copyTracedDetails(first, v)
 			failed.traceErr = rerun.traceErr
 			return contract.Say("(The trace ends with the first rule that broke.)")
@@ -124,7 +133,7 @@ func (r *runner) traceFailure(dir string, failed *result) contract.Message {
 	failed.traceErr = rerun.traceErr
 	if rerun.Digest == failed.Digest {
 		copyTracedDetails(failed.violation, rerun.violation)
-		failed.story = rerun.story
+		failed.timeline = rerun.timeline
 	}
 	if rerun.traceErr != nil {
 		return contract.Message{}
@@ -135,6 +144,8 @@ func (r *runner) traceFailure(dir string, failed *result) contract.Message {
 // describeRerun says how the traced rerun differs from the failed run. The message is empty if
 // there is no difference worth mentioning.
 func (r *runner) describeRerun(failed, rerun *result) contract.Message {
+	// Even nondeterministic code repeats exactly if the binary was built with the patched, seeded
+	// Go runtime.
 	shouldBeIdentical := !r.suite.MayDiffer || repeat.Seeded()
 	switch {
 	case rerun.outcome.OverBudget:

@@ -13,14 +13,15 @@ import (
 const (
 	maxFieldLines = 40  // lines per field of a report, such as a stack trace
 	maxColumns    = 400 // characters per line
-	maxLogLines   = 8   // lines per test's log, and lines from package log
+	maxLogLines   = 8   // lines per test's log; also the total of lines from package log
 )
 
 // truncate drops the end of a text that has too many lines, and the middle of each long line.
 func truncate(text string) string {
 	lines := slices.Collect(strings.Lines(text))
 	excess := len(lines) - maxFieldLines
-	if excess > 1 { // The notice takes a line itself.
+	// Replacing a single line with a one-line notice would save nothing.
+	if excess > 1 {
 		notice := fmt.Sprintf("%*s(%d more lines)\n", contract.Margin, "", excess)
 		lines = append(lines[:maxFieldLines], notice)
 	}
@@ -36,9 +37,10 @@ func truncate(text string) string {
 // logLinePattern matches the date with which package log begins a line, such as "2009/01/23 ".
 var logLinePattern = regexp.MustCompile(`^\d{4}/\d\d/\d\d `)
 
-// shortenTestOutput shortens the output of a test binary. It keeps the first lines of each test's
-// log, which is the indented text below a header such as "--- FAIL: TestX", and the first lines
-// from package log. Other output, such as a panic or a data race, keeps all its lines.
+// shortenTestOutput shortens the output of a test binary. It keeps the first maxLogLines lines of
+// each test's log. A test's log is the indented text below a header such as "--- FAIL: TestX". The
+// same limit applies to the lines written by the standard package log. Other output, such as a
+// panic or a data race, keeps all its lines.
 func shortenTestOutput(output string) string {
 	var short strings.Builder
 	writeLogLine := func(line string, number int) {
@@ -53,11 +55,12 @@ func shortenTestOutput(output string) string {
 	inTestLog := false
 	for line := range strings.Lines(output) {
 		isHeader := strings.HasPrefix(strings.TrimLeft(line, " "), "--- ")
+		isIndented := strings.HasPrefix(line, " ")
 		switch {
 		case logLinePattern.MatchString(line):
 			processLogLines++
 			writeLogLine(line, processLogLines)
-		case inTestLog && !isHeader && strings.HasPrefix(line, " "):
+		case inTestLog && !isHeader && isIndented:
 			testLogLines++
 			writeLogLine(line, testLogLines)
 		default:

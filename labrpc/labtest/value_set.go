@@ -10,8 +10,9 @@ import (
 // to recognize a client's answer inside a message of a different type.
 type valueSet map[string]bool
 
-// valuesOf returns the numbers and strings in x. It ignores booleans and zero values, because most
-// messages have some. For example, Reply{OK: true, Key: "x", Value: 7} yields `"x"` and `7`.
+// valuesOf returns the numbers and strings in x. It ignores booleans and zero values, because they
+// occur in most messages and would cause false matches. For example, Reply{OK: true, Key: "x",
+// Value: 7} yields `"x"` and `7`.
 func valuesOf(x any) valueSet {
 	const maxDepth = 8 // x may be cyclic
 	values := valueSet{}
@@ -59,7 +60,8 @@ func (s valueSet) collect(v reflect.Value, depth int) {
 	}
 }
 
-// formatScalar prints a number, or quotes a string or byte slice. It returns false for other types.
+// formatScalar formats a number, or quotes a string or byte slice. It returns false for other
+// types.
 func formatScalar(v reflect.Value) (string, bool) {
 	switch {
 	case v.CanInt():

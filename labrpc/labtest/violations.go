@@ -56,8 +56,9 @@ func failedCheck(v *sim.Violation, check string) bool {
 	return v != nil && (v.Check == check || firstViolation(v).Check == check)
 }
 
-// copyTracedDetails copies the details that only a traced run collects, such as quoted lines of
-// code, from traced to v. Both violations must come from runs with the same events.
+// copyTracedDetails copies details from traced to v. traced comes from a rerun that recorded a
+// trace, and only such a run collects details like quoted lines of code. Both violations must come
+// from runs with the same events.
 func copyTracedDetails(v, traced *sim.Violation) {
 	if v == nil || traced == nil || v.Check != traced.Check {
 		return
@@ -66,7 +67,8 @@ func copyTracedDetails(v, traced *sim.Violation) {
 		v.Failure.Locks = traced.Failure.Locks
 	}
 	if traced.Failure.Finding != v.Failure.Finding {
-		// The executed lines have ruled out a suspect that the first description names.
+		// A finding is the diagnosed cause of a failure. The traced run knows which lines of code
+		// were executed, and has ruled out the original diagnosis. Use its description instead.
 		v.Text = traced.Text
 		v.Failure.What = traced.Failure.What
 		v.Failure.Finding = traced.Failure.Finding
@@ -74,12 +76,14 @@ func copyTracedDetails(v, traced *sim.Violation) {
 	if traced.Failure.Code != nil {
 		v.Failure.Code = traced.Failure.Code
 		v.Failure.Nodes = traced.Failure.Nodes
-		v.Failure.Stalls = traced.Failure.Stalls // This version does not repeat the lines in Code.
+		// Stalls describes where goroutines were delayed. The traced run's description omits the
+		// source lines that Code already quotes.
+		v.Failure.Stalls = traced.Failure.Stalls
 	}
 	copyTracedDetails(v.Earlier, traced.Earlier)
 }
 
-// classOf returns the class of a run that has failed the named check.
+// classOf returns the category of failure, such as a panic or a leak, for the named check.
 func classOf(check string) contract.Class {
 	switch check {
 	case sim.NoPanic:

@@ -10,7 +10,7 @@ import (
 // suite sets but the MIT course's original test does not. Missing such a deadline fails the run,
 // but counts as a failure of the course's test only if the wait seems endless.
 type Wait struct {
-	w           *sim.World
+	world       *sim.World
 	began       time.Duration
 	callsBefore int // number of RPCs that the run had made when the wait began
 }
@@ -23,33 +23,35 @@ const maxOverdueCalls = 5000
 
 // BeginWait returns a wait that begins now.
 func BeginWait(w *sim.World) Wait {
-	return Wait{w: w, began: w.Now(), callsBefore: w.Net().GetTotalCount()}
+	return Wait{world: w, began: w.Now(), callsBefore: w.Net().GetTotalCount()}
 }
 
 // Lasted returns the virtual time since the wait began.
-func (t Wait) Lasted() time.Duration { return t.w.Now() - t.began }
+func (w Wait) Lasted() time.Duration { return w.world.Now() - w.began }
 
-// Fail reports, with [sim.World.FailBeyond], that the wait has missed the suite's deadline. The
-// caller must continue to wait, and call Fail again periodically. Once the run exceeds the
-// course's time limit, or thousands of RPCs have not ended the wait, the course's test counts as
-// failed too, and Fail does not return.
-func (t Wait) Fail(check sim.Check, format string, args ...any) {
-	if t.failsCourse() {
-		t.w.FailAndExit(check, format, args...)
+// Fail records that the wait has missed the suite's deadline. At first, this does not count as a
+// failure of the course's test, and the run may continue. The caller must continue to wait, and
+// call Fail again periodically. Once the run exceeds the course's time limit, or more than 5000
+// RPCs have been made during the wait, the course's test counts as failed too, and Fail does not
+// return.
+func (w Wait) Fail(check sim.Check, format string, args ...any) {
+	if w.failsCourse() {
+		w.world.FailAndExit(check, format, args...)
 	}
-	t.w.FailBeyond(check, format, args...)
+	w.world.FailBeyond(check, format, args...)
 }
 
-// Overdue is like [Wait.Fail], but takes the check's name and citation as strings.
-func (t Wait) Overdue(check, paper, format string, args ...any) {
-	if t.failsCourse() {
-		t.w.Abort(check, paper, format, args...)
+// Overdue is like [Wait.Fail], but takes two strings in place of a [sim.Check]. check is the name
+// of the check, and paper is the section of a paper that states the checked property.
+func (w Wait) Overdue(check, paper, format string, args ...any) {
+	if w.failsCourse() {
+		w.world.Abort(check, paper, format, args...)
 	}
-	t.w.ViolateBeyond(check, paper, format, args...)
+	w.world.ViolateBeyond(check, paper, format, args...)
 }
 
 // failsCourse reports whether the wait has lasted so long that the course's test would fail too.
-func (t Wait) failsCourse() bool {
-	calls := t.w.Net().GetTotalCount() - t.callsBefore
-	return t.w.Now() >= courseLimit || calls > maxOverdueCalls
+func (w Wait) failsCourse() bool {
+	calls := w.world.Net().GetTotalCount() - w.callsBefore
+	return w.world.Now() >= courseLimit || calls > maxOverdueCalls
 }

@@ -21,9 +21,9 @@ import (
 )
 
 // A simulated world does one thing at a time, so it is fastest on one thread: with more threads,
-// each wake-up may move it to another core. [ParallelMain] therefore runs the scenarios in
-// single-threaded worker processes, one per core. Unit tests and searches for data races need real
-// parallelism, so they run in one additional process that may use all cores.
+// each goroutine wake-up may move the work to another core. [ParallelMain] therefore runs the
+// scenarios in single-threaded worker processes, one per core. Unit tests and searches for data
+// races need real parallelism, so they run in one additional process that may use all cores.
 
 // maxWorkers limits the number of workers, each of which takes hundreds of MB under -race.
 const maxWorkers = 8
@@ -31,8 +31,8 @@ const maxWorkers = 8
 // claimsVariable is the environment variable that passes claimsDir to the processes.
 const claimsVariable = "LAB_CLAIMS"
 
-// claimsDir is the directory in which the processes claim work, or "" if there is only one
-// process.
+// claimsDir is the directory through which the processes agree on which of them runs each test or
+// prints each report. It is "" if there is only one process.
 var claimsDir string
 
 // claim reports whether this process is the first to claim the named work. A claim is the atomic
@@ -58,8 +58,9 @@ func (s *Suite) simulatedTestsPattern() string {
 	return "^(" + strings.Join(names, "|") + ")$"
 }
 
-// flagsAllowWorkers reports whether the command line means the same for several processes as for
-// one.
+// flagsAllowWorkers reports whether the tests can be split over several processes without changing
+// the meaning of the command line. Only -test.count=1 and the flags that go test passes by default
+// are known to be safe.
 func flagsAllowWorkers() bool {
 	allowed := flag.NArg() == 0
 	flag.Visit(func(f *flag.Flag) {
@@ -147,8 +148,8 @@ func exitSeverity(state *os.ProcessState) int {
 	return state.ExitCode()
 }
 
-// mergeTestLogs concatenates the children's test logs into the file of -test.testlogfile. From it,
-// go test learns which files and environment variables a cached result depends on.
+// mergeTestLogs concatenates the children's test logs into the file of -test.testlogfile. From
+// that file, go test learns which files and environment variables a cached result depends on.
 func mergeTestLogs(logs []string) error {
 	file := flag.Lookup("test.testlogfile").Value.String()
 	if file == "" {
