@@ -9,21 +9,23 @@ import (
 )
 
 // Added faults are the faults that a user adds to every scenario with -lab.inject. The functions
-// in this file summarize runs with such faults. Each takes the runs' counters, summed by name.
+// in this file summarize runs with such faults. Their parameter sums maps the name of each counter
+// to its total over those runs.
 
 // Keys of [Result.Counters] in a run with added faults.
 const (
 	// Disturbed is 1 in every run with added faults, so its sum is the number of such runs.
 	Disturbed = "runs with added faults"
-	// Work counts the operations that were answered during the faults. If the scenario records no
-	// operations, it counts the messages that arrived.
+	// Work counts the clients' operations that were answered while the added faults were active.
+	// If the scenario records no operations, Work counts the delivered messages instead.
 	Work = "work under the added faults"
-	// Idle is 1 if the run did no Work.
+	// Idle is 1 if the run's Work counter is 0.
 	Idle = "runs without work under the added faults"
-	// Unjudged is a prefix of keys. The rest of the key names the check at which the scenario was
-	// stopped, because even correct code can fail that check under added faults.
+	// Unjudged is a prefix of keys. Under added faults, even correct code can fail some checks,
+	// such as a time limit. Such a failure stops the scenario early, but does not fail the run.
+	// The rest of the key is the name of the failed check.
 	Unjudged = "not judged: "
-	// Recovered is not 0 if the run has passed the final check of progress after the faults.
+	// Recovered is positive if the system made progress again after the faults ended.
 	Recovered = "progress after the added faults"
 )
 
@@ -37,9 +39,10 @@ func NothingDone(sums map[string]int64) Message {
 		"They are too severe or too brief, or none of them applies to this lab.")
 }
 
-// SumsOfAdded returns a summary line with the numbers of runs that completed their scenario,
-// stopped early, did no work or failed. failed is the number of failed runs, and skipped is the
-// number of scenarios that do not support added faults.
+// SumsOfAdded returns a line that counts the runs with added faults by outcome. A run completed
+// its scenario, stopped early, did no work, ended without a check of progress, or failed. failed
+// is the number of failed runs, and skipped is the number of scenarios that do not support added
+// faults.
 func SumsOfAdded(sums map[string]int64, failed, skipped int) Message {
 	parts := []Message{Say("added faults: of %d runs, %d ran all their own steps, %d were cut "+
 		"short and had at most the standard load, %d did nothing under the faults, and %d "+
@@ -54,8 +57,9 @@ func SumsOfAdded(sums map[string]int64, failed, skipped int) Message {
 	return Join("; ", parts...)
 }
 
-// SetAside returns a note that lists the checks at which scenarios were stopped (see [Unjudged]).
-// It returns an empty message if no scenario was stopped.
+// SetAside returns a message that lists the checks whose failures were not counted, because added
+// faults can cause them in correct code. Each such failure stopped a scenario early. It returns an
+// empty message if no scenario was stopped.
 func SetAside(sums map[string]int64) Message {
 	var checkNames []Message
 	var stoppedRuns int64

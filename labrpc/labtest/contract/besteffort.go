@@ -1,15 +1,15 @@
 package contract
 
 // A BestEffort names the two counters of a best-effort check. Such a check has to decode the
-// messages or stored data of a user's code, and is skipped when it can't. The lab command warns
-// about a check that was always skipped.
+// messages or stored data of the code under test. The check is skipped if the format is not
+// recognized. The lab command warns about a check that was always skipped.
 type BestEffort struct {
-	Checked string // is raised in a run in which the check was made
-	Skipped string // is raised in a run in which the check lacked information
+	Checked string // the counter that is incremented when the check is made
+	Skipped string // the counter that is incremented when the check is skipped
 }
 
-// The best-effort checks of the sharded key/value stores: each shard has one owner, and former
-// owners delete their copies.
+// The best-effort checks of the sharded key/value stores. ShardOwners checks that each shard has
+// one owner. ShardLeftovers checks that a shard's former owners delete their copies.
 var (
 	ShardOwners    = BestEffort{Checked: "owners checked", Skipped: "one owner: can't tell"}
 	ShardLeftovers = BestEffort{Checked: "leftovers looked for", Skipped: "leftovers: can't tell"}

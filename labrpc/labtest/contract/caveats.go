@@ -4,15 +4,16 @@ import "6.824/labrpc/labtest/internal/checks"
 
 // Keys of [Result.Counters] from which [Caveats] are derived.
 const (
-	// Unlucky is 1 if the run missed one of the MIT course's bounds on time or RPCs, and was
-	// forgiven because a sample of other seeds, the control seeds, showed such misses to be rare.
+	// Unlucky is 1 if the run missed one of the MIT course's bounds on time or RPCs, but was
+	// forgiven. After such a miss, the test is run with additional seeds, called control seeds.
+	// The miss is forgiven if misses are rare among the control seeds.
 	Unlucky = "bad luck"
-	// ControlSeeds is the size of that sample.
+	// ControlSeeds is the number of control seeds that were run.
 	ControlSeeds = "control seeds"
 	// FailedControls is the number of control seeds that also missed a bound.
 	FailedControls = "control seeds failed"
-	// Timed is 1 if the run checks a speed in virtual time, which excludes CPU time. The course's
-	// own test uses real time.
+	// Timed is 1 if the run measures the code's speed. The measurement uses virtual time, which
+	// excludes CPU time. The course's own test uses real time.
 	Timed = "timed without CPU time"
 )
 

@@ -10,8 +10,9 @@ import (
 //
 //	First difference (offset 52): "…x 0 4 yx 0 6 y" instead of "…x 0 4 yx 0 5 y".
 //
-// Put the line before any text that contains both values, since a short report truncates such a
-// text. The message is empty if the values are equal, or short enough to compare at a glance.
+// In a failure's description, put this line before the complete values, because a report may cut
+// off the end of a long description. The returned message is empty if the values are equal, or
+// short enough to compare at a glance.
 func Difference(got, want any) Message {
 	const maxShortLength = 40
 	gotText := fmt.Sprint(got)

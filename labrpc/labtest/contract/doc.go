@@ -2,6 +2,6 @@
 // and the programs that run them, such as the lab command.
 //
 // With the flag -lab.list, a test binary prints one [Scenario] per line, in JSON. With
-// -lab.results, it writes one [Result] per run. The result of a failed run includes a [Report],
-// whose texts are of the type [Message], so that they can be translated when they are shown.
+// -lab.results, it writes one [Result] per run. The result of a failed run includes a [Report].
+// Each text in a report is a [Message], which can be translated when it is shown.
 package contract

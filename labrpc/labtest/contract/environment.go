@@ -4,26 +4,30 @@ import "regexp"
 
 // This file names the environment variables with which a tool configures a test binary.
 
-// FirstRule names an environment variable. If it is not empty, every run ends at its first
-// violation. By default, a run of one of the MIT course's tests continues after failing a check
-// that the original test does not make.
+// FirstRule names the environment variable that, if not empty, ends every run at its first failed
+// check. By default, a run of one of the MIT course's tests continues after failing a check that
+// the original test does not make.
 const FirstRule = "LAB_FIRST_RULE"
 
-// Impatient names an environment variable. If it is not empty, a traced run of instrumented code
-// ends once a client has waited for several seconds without any fault, so that the report can show
-// what the client is waiting for.
+// Impatient names the environment variable that, if not empty, ends a run early when a client has
+// waited for several seconds while no fault was active. The failure report can then show what the
+// client is waiting for. The variable applies only if the run records a trace and the lab command
+// has instrumented the code.
 const Impatient = "LAB_IMPATIENT"
 
-// ExactVariable names an environment variable. It is set if -test.run contains the actual names of
-// the tests, rather than their names in an assignment.
+// ExactVariable names the environment variable that, if not empty, makes the test binary use
+// -test.run exactly as given. By default, the binary translates the test names used in a course
+// assignment to the names of its own test functions.
 const ExactVariable = "LAB_EXACT_NAMES"
 
-// NumberVariable names an environment variable that holds the lab's number in the student's year of
-// the course, if that differs from the number in the tests' names. Reports, commands and file names
-// then use [Renumbered] names. Results, traces and saved cases keep the original names.
+// NumberVariable names the environment variable that overrides the lab's number. The course
+// numbers its labs differently in different years: Raft may be lab 2 or lab 3. If the variable is
+// set, reports, commands and file names show test names with that number. JSON results, traces and
+// saved failures keep the original names.
 const NumberVariable = "LAB_NUMBER"
 
-// labSuffix matches the lab's number and the part's letter at the end of a test's name, as in "2B".
+// labSuffix matches the lab's number and the part's letter at the end of a test's name, as in
+// "2B".
 var labSuffix = regexp.MustCompile(`\d([A-D])$`)
 
 // Renumbered replaces the lab's number in a test's name. For example, "TestBackup2B" and "3" give

@@ -3,13 +3,13 @@ package contract
 import "slices"
 
 // A Fact is a behavior of the code under test that points to a particular mistake, such as a
-// server that votes twice in one term. A suite records its name in the trace and in
+// server that votes twice in one term. A suite records the fact's name in the trace and in
 // [Failure.Finding], and the lab command picks its hints by that name.
 type Fact struct {
 	// Name identifies the fact in traces, results and hints, so it must never change.
 	Name string
-	// BreaksRule is true if the behavior proves the mistake. Otherwise it is only a symptom, which
-	// correct code or code with another mistake may show, too.
+	// BreaksRule is true if the behavior proves the mistake. Otherwise the behavior is only a
+	// symptom. It may also appear in correct code, or result from a different mistake.
 	BreaksRule bool
 }
 
@@ -55,7 +55,8 @@ var (
 	FactWorkerLeftEarly          = symptom("worker-left-early")
 )
 
-// FactServedWithoutShard is recorded when a group answers for a shard that it does not own.
+// FactServedWithoutShard is recorded when a replica group serves a request for a shard that it
+// does not own.
 var FactServedWithoutShard = symptom("served-without-the-shard")
 
 // facts lists all facts that are declared above.

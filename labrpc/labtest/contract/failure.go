@@ -14,13 +14,14 @@ const (
 	Space    Kind = "space"    // the stored data is too large
 	Setup    Kind = "setup"    // the run itself is invalid, so it says little about the code
 
-	// Scripted is never the kind of a check. It is an extra key in sim.Kinds, the map from kinds
-	// to names of checks. The checks listed under it hold only if every step of the scenario goes
-	// as planned, so their failures are ignored under the faults of -lab.inject. The name ""
-	// stands for all checks made directly by the scenario and its actors.
+	// Scripted is not the kind of any check. It is used only as a key in sim.Kinds, a map from
+	// kinds to names of checks. The checks listed under this key hold only if every step of the
+	// scenario goes as planned. Their failures are therefore ignored when the user adds faults
+	// with -lab.inject. In that list, the name "" stands for all checks that the scenario or its
+	// clients make directly.
 	//
-	// Conversely, listing a check under Safety in that map makes its failure count under any
-	// faults, even if the check has another kind.
+	// The key Safety has the opposite effect in that map. A check listed under Safety fails the
+	// run even when the user adds faults, regardless of the check's own kind.
 	Scripted Kind = "scripted"
 )
 
@@ -41,19 +42,20 @@ type Failure struct {
 
 	// Locks explains why a goroutine has been waiting for a lock for a long time.
 	Locks Message `json:"locks,omitzero"`
-	// Stalls says between which lines of code the simulator has delayed goroutines.
+	// Stalls describes where in the code the simulator delayed goroutines.
 	Stalls Message `json:"stalls,omitzero"`
-	// Stalled is the number of goroutines that the simulator has delayed.
+	// Stalled is the number of goroutines that the simulator delayed.
 	Stalled int `json:"stalled,omitempty"`
 
 	// Errors lists RPCs that can never succeed and warnings from package labgob, in English.
 	Errors []string `json:"errors,omitempty"`
-	// Mistakes is Errors in translatable form. Earlier releases do not write it.
+	// Mistakes holds the same entries as Errors, in translatable form. It is empty in results
+	// written by earlier releases of the library.
 	Mistakes []Message `json:"mistakes,omitempty"`
 }
 
 // Mistaken returns f.Errors as one message with a line for each error. The message is translatable
-// if f.Mistakes is complete.
+// if f.Mistakes has an entry for each error, and is in English otherwise.
 func (f *Failure) Mistaken() Message {
 	if len(f.Mistakes) != len(f.Errors) {
 		return Verbatim(strings.Join(f.Errors, "\n"))

@@ -15,8 +15,9 @@ type Message struct {
 	Text string    `json:"text,omitempty"` // a literal text, such as a name or a line of code
 }
 
-// A Translation maps English formats to formats in another language, which refer to the arguments
-// by number, as in %[2]s. Missing formats stay in English, so a nil Translation means English.
+// A Translation maps English formats to formats in another language. A translated format refers to
+// its arguments by number, as in %[2]s. A format that is not in the map stays in English, so a nil
+// Translation means English.
 type Translation map[string]string
 
 // Of returns the translation of key, or key itself if there is none.
@@ -27,8 +28,8 @@ func (t Translation) Of(key string) string {
 	return key
 }
 
-// Say is like [fmt.Sprintf], but returns a translatable message. An argument is translatable too if
-// it is a Message, or has a method Message that returns one. Other arguments are formatted
+// Say is like [fmt.Sprintf], but returns a translatable message. An argument is translatable too
+// if it is a Message, or has a method Message that returns one. Other arguments are formatted
 // immediately, so the caller may change them afterwards.
 func Say(format string, args ...any) Message {
 	english := fmt.Sprintf(format, args...)
@@ -121,8 +122,8 @@ func (m Message) In(t Translation) string {
 	return fmt.Sprintf(t.Of(m.Key), args...)
 }
 
-// A formattedArg is an argument that has been formatted already, and so ignores its verb. It only
-// honors a width, which it measures in terminal columns.
+// A formattedArg is an argument that has been formatted already. Its Format method ignores the
+// verb, and only pads the text to the requested width in terminal columns.
 type formattedArg string
 
 func (a formattedArg) Format(f fmt.State, _ rune) {

@@ -15,8 +15,8 @@ const (
 // Parts returns all parts.
 func Parts() []Part { return []Part{Log, Persistence, Snapshots} }
 
-// Seen returns the name of the counter that is incremented when the code is observed to implement
-// p.
+// Seen returns the name of the counter that is incremented when a run finds evidence that the code
+// under test implements p.
 func (p Part) Seen() string { return "seen: " + string(p) }
 
 // Missed returns the name of the counter that is incremented when a run skips a step because p is

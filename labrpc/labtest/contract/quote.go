@@ -12,8 +12,8 @@ type Quote struct {
 	Heading Message      `json:"heading"`        // a description of what the lines did
 	Lines   []SourceLine `json:"lines,omitempty"`
 
-	// InText is true if another field of the report shows these lines, as the description of a
-	// deadlock does. The report's field "code" then omits them.
+	// InText is true if these lines already appear elsewhere in the report, for example in the
+	// description of a deadlock. They are then left out of the report's section "code".
 	InText bool `json:"in_text,omitempty"`
 }
 
@@ -22,7 +22,7 @@ type Quote struct {
 type Moment struct {
 	Node string        `json:"node"`
 	At   time.Duration `json:"at"`
-	// Raft selects the node's Raft code, instead of the service built on top of it.
+	// Raft is true to quote the node's Raft code, and false to quote the service built on Raft.
 	Raft bool `json:"raft,omitempty"`
 }
 
@@ -35,7 +35,8 @@ type SourceLine struct {
 	Remark Message `json:"remark,omitzero"` // a note shown as a comment after the code
 }
 
-// rows formats the heading and the lines of q as rows of a report.
+// rows formats the heading and the lines of q as rows of a report, in the language of t. It
+// returns nil if the report already shows the lines elsewhere.
 func (q Quote) rows(t Translation) []string {
 	if q.InText {
 		return nil
@@ -48,8 +49,8 @@ func (q Quote) rows(t Translation) []string {
 }
 
 const (
-	reportWidth = 100                  // the columns of a short report
-	codeWidth   = reportWidth - Margin // the columns that remain for a row of code
+	reportWidth = 100                  // the maximum width of a report, in columns
+	codeWidth   = reportWidth - Margin // the width to the right of the report's labels
 	wrapIndent  = "      "             // the indentation of a continuation row
 )
 
@@ -117,4 +118,5 @@ func (w *rowWrapper) endRow() {
 	w.current = wrapIndent
 }
 
+// fitsInOneRow reports whether text fits in an empty continuation row.
 func fitsInOneRow(text string) bool { return columns(wrapIndent+text) <= codeWidth }

@@ -18,7 +18,7 @@ type Report struct {
 	Remark  Message  `json:"remark,omitzero"` // a note that is shown after the name of that check
 	Then    *Failure `json:"then,omitempty"`  // a second failure, if the run continued
 	Trace   string   `json:"trace,omitempty"` // the path of the file with the run's events
-	More    []Field  `json:"more,omitempty"`  // further fields, such as commands and the story
+	More    []Field  `json:"more,omitempty"`  // other fields, such as commands and the timeline
 }
 
 // A Label is the name of a field of a report. It also serves as a key in a [Translation].
@@ -39,12 +39,12 @@ const (
 	UnderField  Label = "under"  // the faults that were active
 	EventsField Label = "events" // the last events before the failure
 	AgainField  Label = "again"  // the command that reproduces the run
-	WholeField  Label = "whole"  // the command that reproduces the run before shrinking
+	WholeField  Label = "whole"  // the command that reproduces the original, unreduced run
 	TestField   Label = "test"   // the source position of the scenario
 	TraceField  Label = "trace"  // the path of the trace
 	PageField   Label = "page"   // the path of the web page that shows the trace
 	FaultsField Label = "faults" // the path of the fault schedule
-	ShrunkField Label = "shrunk" // the outcome of shrinking
+	ShrunkField Label = "shrunk" // the outcome of shrinking the run to a smaller failing one
 	StoryField  Label = "story"  // the timeline of the run
 	FrozenField Label = "frozen" // why virtual time has stopped
 	DigestField Label = "digest" // whether a replay had the same events as the saved run
@@ -62,7 +62,7 @@ type Field struct {
 type Line struct {
 	Message
 	Blamed bool `json:"blamed,omitempty"` // whether the line is marked as relevant to the failure
-	Gap    bool `json:"gap,omitempty"`    // whether the line stands for omitted lines
+	Gap    bool `json:"gap,omitempty"`    // whether the line is a placeholder for omitted events
 
 	At    time.Duration `json:"at,omitempty"`    // the virtual time of the event
 	Fault bool          `json:"fault,omitempty"` // whether the event is the beginning of a fault

@@ -9,23 +9,26 @@ type Result struct {
 	Scenario  string `json:"scenario"`
 	Seed      int64  `json:"seed"`
 	Digest    string `json:"digest"`     // a hash of all events of the run
-	OK        bool   `json:"ok"`         // false if the run has failed
+	OK        bool   `json:"ok"`         // false if the run failed
 	VirtualNS int64  `json:"virtual_ns"` // the simulated duration, in nanoseconds
 	WallNS    int64  `json:"wall_ns"`    // the real duration, in nanoseconds
 	Events    int    `json:"events"`     // the number of events
 
 	// Faults counts, for each kind of fault, the messages, writes and processes that it affected.
 	Faults map[string]int64 `json:"faults"`
-	// Counters holds the run's counters by name. There is one for each kind of network event.
+	// Counters holds the run's counters by name. They include a counter for each kind of network
+	// event.
 	Counters map[string]int64 `json:"counters"`
-	// Overall maps counters to the minimum that their sums over all default seeds must reach.
+	// Overall maps the name of a counter to a required minimum. The minimum applies to the
+	// counter's total over all the seeds that the scenario runs by default.
 	Overall map[string]int64 `json:"overall"`
 
-	// Untried, if not empty, says why a run that has not failed is inconclusive.
+	// Untried, if not empty, explains why the run is inconclusive: it found no bug, but did not
+	// exercise what the scenario is meant to test.
 	Untried string `json:"untried,omitempty"`
-	// Class classifies a run that has failed or is inconclusive.
+	// Class is the category of a failed or inconclusive run, such as [Panic].
 	Class Class `json:"class,omitempty"`
-	// Check is the name of the check that has failed.
+	// Check is the name of the check that failed.
 	Check string `json:"check,omitempty"`
 	// Failure is the report of a failed run, in English.
 	Failure string `json:"failure,omitempty"`
@@ -37,16 +40,17 @@ type Result struct {
 	// support. OK is then false.
 	Unmodelled string `json:"unmodelled,omitempty"`
 
-	// Shrunk describes the smaller failing run that -lab.shrink has found.
+	// Shrunk describes the smaller failing run that -lab.shrink found.
 	Shrunk *Shrunk `json:"shrunk,omitempty"`
-	// Replayed is the report of a run with -lab.replay, in English, even if the run has passed.
+	// Replayed is the English report of a saved run that was repeated with -lab.replay. It is set
+	// even if the run passed.
 	Replayed string `json:"replayed,omitempty"`
-	// Unabridged is Replayed with the complete story (the run's timeline). It is empty if Replayed
-	// omits nothing.
+	// Unabridged is the same report as Replayed, but with the run's complete timeline. It is empty
+	// if the timeline in Replayed is already complete.
 	Unabridged string `json:"unabridged,omitempty"`
 	// Report is the structured form of Failure or Replayed. Earlier releases do not write it.
 	Report *Report `json:"report,omitempty"`
-	// WholeStory is the structured form of the story in Unabridged.
+	// WholeStory is the structured form of the complete timeline in Unabridged.
 	WholeStory []Line `json:"whole_story,omitempty"`
 
 	// Ran is the run's code coverage: the numbers of the instrumented blocks that it executed. It
@@ -70,7 +74,8 @@ const (
 // Values of [Result.Check] that tools treat specially.
 const (
 	// Modelled names the check that fails if the code does something that the simulator does not
-	// support. Such a failure does not imply a bug: see [Result.Unmodelled].
+	// support. Such a failure does not imply a bug. [Result.Unmodelled] describes the unsupported
+	// action.
 	Modelled = "the simulator models what the code does"
 	// WithinBudget names the check that fails if a run uses too much CPU time or memory. The run's
 	// class is then [Freeze].
@@ -79,17 +84,17 @@ const (
 
 // Keys of [Result.Counters] that qualify a run's verdict.
 const (
-	// BeyondCourse is 1 if a run of one of the MIT course's tests has passed all of the original
-	// test's checks, and has failed only an additional check.
+	// BeyondCourse is 1 if a run of one of the MIT course's tests passed all of the original
+	// test's checks, and failed only a check that this library adds.
 	BeyondCourse = "beyond the course"
-	// OurVersion is 1, together with [BeyondCourse], if the failed check is one of the course's,
-	// but fails only with inputs or speeds that the original test does not use.
+	// OurVersion is 1 if the run failed one of the course's checks, but only with inputs or speeds
+	// that the original test does not use. [BeyondCourse] is then 1 too.
 	OurVersion = "only our version of the test"
 	// UnusualSize is not 0 if a cluster had one server, or an even number of servers. The course
 	// rarely tests such sizes, so a failure that depends on them is reported last.
 	UnusualSize = "unusual cluster sizes"
 	// Unread is a prefix of keys. The rest of the key names a part of the code under test that
-	// some checks could not interpret, so that those checks were not made.
+	// some checks could not interpret. Those checks were skipped.
 	Unread = "unread: "
 )
 

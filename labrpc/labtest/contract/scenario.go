@@ -18,7 +18,8 @@ type Scenario struct {
 	// set if Cause is [NoAbility] and only one feature is missing.
 	Ability string `json:"ability,omitempty"`
 
-	// About holds the parts of the lab that must be written before the scenario can run.
+	// About holds the scenario's prerequisites: the parts of the lab, such as persistence, that
+	// must be implemented before the scenario can run.
 	About PartSet `json:"about,omitzero"`
 	// Enough names the first stage of the assignment, such as "2B", after which the scenario can
 	// pass. It is empty if no such stage is known.
@@ -26,11 +27,11 @@ type Scenario struct {
 	// Races is true if the scenario looks for data races. Such runs can't be traced or shrunk.
 	Races bool `json:"races,omitempty"`
 	// LongStalls is true if the scenario pauses goroutines for a long time between their critical
-	// sections. It exposes a bug in only some of its seeds, so it needs many.
+	// sections. Only a fraction of such runs expose a given bug, so the scenario needs many seeds.
 	LongStalls bool `json:"long_stalls,omitempty"`
 }
 
-// Unrepeatable is the note that accompanies a failure of a scenario with [Scenario.Races].
+// Unrepeatable is the warning shown when a scenario that looks for data races fails.
 var Unrepeatable = Say("goroutines ran in no fixed order, so no seed is sure to repeat this")
 
 // A Cause classifies the reason why a scenario is skipped.
@@ -40,16 +41,16 @@ type Cause string
 const (
 	NoAbility Cause = "ability"   // the implementation lacks an ability that the scenario needs
 	NoStalls  Cause = "stalls"    // the code is not instrumented, so goroutines can't be delayed
-	Excluded  Cause = "excluded"  // the suite refuses a fault of -lab.inject
+	Excluded  Cause = "excluded"  // the suite does not support a fault given in -lab.inject
 	Unwritten Cause = "unwritten" // a part of the lab that the scenario needs is not written yet
 
 	// NotInCourse means that the scenario tests behavior that the course does not require.
 	NotInCourse Cause = "not in course"
 )
 
-// Declared is the prefix of additional lines of -lab.list, each followed by a [Scenario] whose
-// Test is empty. A suite that uses one test function per scenario prints such a line for every
-// scenario, so that a tool can detect a missing test function.
+// Declared is the prefix of additional lines in the output of -lab.list. The rest of such a line
+// is a [Scenario] in JSON, with an empty Test. A suite that needs one test function per scenario
+// lists its scenarios this way, so that a tool can find those that lack a test function.
 const Declared = "declared: "
 
 // Lacks is the prefix of [Scenario.Skip] if the implementation lacks a required ability.

@@ -14,10 +14,10 @@ import (
 // any order.
 //
 // A fault of [KindQuorum] is special: it shields its machines from all other faults, except for
-// those with [Fault.Added].
+// the faults that the user added on the command line ([Fault.Added]).
 type Active struct {
 	stage         Stage
-	operatedStage OperatedStage // stage, or nil if stage does not implement this interface
+	operatedStage OperatedStage // the same value as stage, or nil if it is not an OperatedStage
 
 	hasFaults atomic.Bool // whether faults is not empty; lets Observe skip the lock
 
@@ -90,7 +90,8 @@ func (a *Active) Begin(f *Fault) {
 }
 
 // End ends f, unless it has ended already or never began. While a fault of [KindQuorum] is active,
-// other faults without [Fault.Added] don't end on their own: they all end with the quorum fault.
+// End ignores the scenario's other faults, which all end together with the quorum fault. A fault
+// added by the user always ends immediately.
 func (a *Active) End(f *Fault) {
 	if a.Quorum() == nil || f.Added {
 		a.end(f)
@@ -101,7 +102,7 @@ func (a *Active) End(f *Fault) {
 	}
 }
 
-// Heal ends all active faults, except for those with [Fault.Added].
+// Heal ends all active faults, except for those added by the user.
 func (a *Active) Heal() {
 	for _, f := range a.snapshot() {
 		if !f.Added {
@@ -126,6 +127,7 @@ func (a *Active) end(f *Fault) {
 	a.apply(f, kinds[f.Kind].end)
 }
 
+// indexOfFault returns the index of f in faults, or -1. It compares pointers.
 func indexOfFault(faults []*activeFault, f *Fault) int {
 	return slices.IndexFunc(faults, func(active *activeFault) bool { return active.Fault == f })
 }
@@ -149,7 +151,7 @@ func (a *Active) apply(f *Fault, updateMachine func(a *Active, f *Fault, node st
 }
 
 // updateNetwork recomputes the network settings that depend on f. hasQuorum says whether a fault
-// of [KindQuorum] is active, which turns the network-wide faults off.
+// of [KindQuorum] is active. Such a fault turns the network-wide faults off.
 func (a *Active) updateNetwork(f *Fault, hasQuorum bool) {
 	spec := kinds[f.Kind]
 	quorumChanged := f.Kind == KindQuorum
@@ -198,7 +200,7 @@ func (a *Active) faultsOn(node, kind string) []*Fault {
 // hasFault reports whether a fault of the given kind affects a machine.
 func (a *Active) hasFault(node, kind string) bool { return len(a.faultsOn(node, kind)) > 0 }
 
-// hasAddedFault is like hasFault, but considers only faults with [Fault.Added].
+// hasAddedFault is like hasFault, but considers only faults added by the user.
 func (a *Active) hasAddedFault(node, kind string) bool {
 	return slices.ContainsFunc(a.faultsOn(node, kind), func(f *Fault) bool { return f.Added })
 }

@@ -22,7 +22,8 @@ type Added struct {
 	Partition time.Duration // the time from one partition to the next
 	Crash     time.Duration // the time from one crash to the next
 	For       time.Duration // the time by which all added faults end; 0 lets the suite decide
-	// Generators is a comma-separated list of names of generators. It may include "swarm".
+	// Generators is a comma-separated list of [Generator] names. It may include "swarm", which
+	// stands for a random mix of generators.
 	Generators string
 }
 
@@ -69,6 +70,7 @@ type timeSetting struct {
 	minimum time.Duration
 }
 
+// timeSettings returns the settings whose values are durations. They point into a.
 func (a *Added) timeSettings() []timeSetting {
 	return []timeSetting{
 		{name: "delay", value: &a.Delay, minimum: time.Millisecond},
@@ -106,7 +108,7 @@ func (a *Added) set(name, value string) error {
 	return a.addGenerator(name, value)
 }
 
-// setDrop parses a percentage such as "30%".
+// setDrop parses a percentage such as "30%", and stores it in a.Drop.
 func (a *Added) setDrop(value string) error {
 	number, hasPercentSign := strings.CutSuffix(value, "%")
 	percent, err := strconv.ParseFloat(number, 64)
@@ -121,7 +123,7 @@ func (a *Added) setDrop(value string) error {
 	return nil
 }
 
-// set parses a duration such as "50ms".
+// set parses a duration such as "50ms", and stores it. A setting may be given only once.
 func (s timeSetting) set(value string) error {
 	duration, err := time.ParseDuration(value)
 	if err != nil || duration < s.minimum || duration > time.Hour {
@@ -195,8 +197,8 @@ func (a Added) DrawCrash(r *rand.Rand, nodes []string) Fault {
 	return Fault{For: a.Crash / 2, Kind: KindCrash, Nodes: sample(r, nodes, 1), Mode: disk.Lose}
 }
 
-// DrawNamed returns random faults within span from each of a.Generators. For the name "swarm", it
-// calls [Swarm] with the generators in swarm.
+// DrawNamed draws faults from each generator in a.Generators. All faults end within span. If
+// a.Generators includes "swarm", the parameter swarm names the generators that [Swarm] mixes.
 func (a Added) DrawNamed(
 	r *rand.Rand, nodes []string, span time.Duration, swarm []string,
 ) Schedule {

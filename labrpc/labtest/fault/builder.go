@@ -31,8 +31,8 @@ func (b *builder) atRandomTimes(meanInterval time.Duration, addFaults func(at ti
 	}
 }
 
-// withoutOverlap is like atRandomTimes, but addFaults returns how long its faults last. Times
-// within that period are skipped.
+// withoutOverlap is like atRandomTimes, but addFaults returns how long its faults last. addFaults
+// is not called again until that time has passed.
 func (b *builder) withoutOverlap(
 	meanInterval time.Duration, addFaults func(at time.Duration) time.Duration,
 ) {
@@ -75,7 +75,7 @@ func (b *builder) crashMode() disk.CrashMode {
 	return oneOf(b.random, disk.Keep, disk.Lose, disk.Torn)
 }
 
-// oneOf returns a random one of choices. Repeat a choice to make it more likely.
+// oneOf returns a random element of choices. Repeat a choice to make it more likely.
 func oneOf[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }
 
 // sample returns n distinct elements of names, in random order.

@@ -47,7 +47,8 @@ const twinSuffix = "'"
 // TwinOf returns the name of a machine's twin, such as "pbft/0'" for "pbft/0".
 func TwinOf(name string) string { return name + twinSuffix }
 
-// Liar reports whether f makes the named machine Byzantine. A twin counts as its original.
+// Liar reports whether f makes the named machine Byzantine. The name of a twin is treated like the
+// name of the machine that it duplicates.
 func (f *Fault) Liar(name string) bool {
 	spec := kinds[f.Kind]
 	if spec == nil || !spec.byzantine {
@@ -64,14 +65,16 @@ type messageClass struct {
 	isReply bool
 }
 
-// maxRememberedMessages is the number of messages per class from which a lie can take old values.
+// maxRememberedMessages is the number of recent messages that are kept for each class. A lie can
+// replace a value with the corresponding value from one of these messages.
 const maxRememberedMessages = 8
 
-// Lie changes m, a message in transit, according to the first active lie that has an effect on it.
-// It returns a description of the change, such as "Term is 4, not 3", or "" if m is unchanged.
+// Lie falsifies m, a message in transit. It tries the active lie faults in order, and stops at the
+// first one that changes m. It returns a description of the change, such as "Term is 4, not 3", or
+// "" if m is unchanged.
 func (a *Active) Lie(m *labrpc.Message) (changed string) {
 	from, to := m.From, m.To
-	if m.Reply {
+	if m.Reply { // From and To name the caller and the server, even in a reply.
 		from, to = to, from
 	}
 	class := messageClass{sender: from, method: m.Method, isReply: m.Reply}

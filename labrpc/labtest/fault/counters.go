@@ -53,16 +53,17 @@ func (a *Active) Observe(e *labrpc.Event) {
 // networkHits returns the kinds of faults, and the effects, that [Active.Observe] counts for e.
 func (a *Active) networkHits(e *labrpc.Event) []string {
 	from, to := e.From, e.To
-	if e.Reply {
+	if e.Reply { // From and To name the caller and the server, even in a reply.
 		from, to = to, from
 	}
 
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	// A fault of [KindQuorum] exempts some links from other faults.
 	shielded := isShielded(a.quorumLocked(), from, to)
 	var hits []string
 	for _, f := range a.faults {
-		if isHitBySwitchOrRoute(f.Fault, e) {
+		if isHitByModeOrRoute(f.Fault, e) {
 			hits = append(hits, f.Kind)
 		}
 		if f.spec.applyToLink == nil || shielded {
@@ -82,16 +83,18 @@ func (a *Active) networkHits(e *labrpc.Event) []string {
 	return hits
 }
 
-// isHitBySwitchOrRoute reports whether f has affected the message of e through a network-wide
-// switch or a wrong route, rather than through the conditions of a link.
-func isHitBySwitchOrRoute(f *Fault, e *labrpc.Event) bool {
+// isHitByModeOrRoute reports whether f has affected the message of e through a network-wide mode
+// or a wrong route, rather than through the conditions of a link. e.Why is the network's reason
+// for dropping or delaying the message.
+func isHitByModeOrRoute(f *Fault, e *labrpc.Event) bool {
 	switch f.Kind {
 	case KindUnreliable:
 		return e.Why == "unreliable"
 	case KindLongReordering:
 		return e.Why == "long reordering"
 	case KindMisroute:
-		// The event lacks the dialed address, so requests meant for f.Nodes[0] are counted too.
+		// f.Nodes[0] is the machine that receives the misrouted requests. The event lacks the
+		// dialed address, so requests that were meant for that machine are counted too.
 		return e.Kind == labrpc.Sent && e.To == f.Nodes[0] && Among(f.From, e.From)
 	}
 	return false

@@ -57,7 +57,7 @@ var diskKinds = map[string]*kind{
 			if !a.hasFault(node, KindCrashAtWrite) {
 				a.watchedDisk(node).CrashAtWrite(0, disk.Keep) // Cancel a pending crash.
 			}
-			a.restartIfReleased(node)
+			a.restartUnlessKeptDown(node)
 		},
 	},
 }
@@ -73,19 +73,20 @@ func (a *Active) updateDiskSpeed(_ *Fault, node string) {
 	a.watchedDisk(node).SetRate(latest.Rate)
 }
 
-// updateDiskHang makes a machine's disk hang if a hangdisk fault is active, and resume otherwise.
+// updateDiskHang makes a machine's disk hang if a hangdisk fault is active. Otherwise it lets the
+// disk continue.
 func (a *Active) updateDiskHang(_ *Fault, node string) {
 	a.watchedDisk(node).Hang(a.hasFault(node, KindHangDisk))
 }
 
 // repairDisk lets a machine's writes succeed again, unless another failwrites fault is active.
-// After a failed write the process has stopped or can't be trusted, so it is restarted, as an
-// operator would do.
+// After a failed write the process has stopped or can't be trusted, so repairDisk also restarts
+// the machine, as an operator would.
 func (a *Active) repairDisk(_ *Fault, node string) {
 	if a.hasFault(node, KindFailWrites) {
 		return
 	}
-	a.watchedDisk(node).FailWrites(0)
+	a.watchedDisk(node).FailWrites(0) // Let no further writes fail.
 
 	var writeFailed bool
 	a.updateNode(node, func(state *nodeState) {
@@ -98,8 +99,8 @@ func (a *Active) repairDisk(_ *Fault, node string) {
 	}
 }
 
-// watchedDisk returns a machine's disk, which from now on reports affected writes to
-// recordDiskHit.
+// watchedDisk returns a machine's disk. It also installs recordDiskHit as the disk's callback for
+// writes that a fault affects.
 func (a *Active) watchedDisk(node string) *disk.Disk {
 	d := a.stage.Disk(node)
 	d.OnTouched(func(kind string) { a.recordDiskHit(node, kind) })

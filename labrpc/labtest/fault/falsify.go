@@ -23,8 +23,9 @@ const (
 // "Term is 4, not 3". It returns "" if it can't make the change.
 //
 // n selects the change: 1 to 3 change the first part, 4 to 6 the second, and so on, cyclically.
-// The three changes of an integer are listed above. A boolean is always negated, and a part of any
-// other type always gets the value that it had in one of the earlier messages.
+// The three changes of an integer add one, subtract one, or reuse a value from an earlier message.
+// A boolean is always negated, and a part of any other type always gets the value that it had in
+// one of the earlier messages.
 func falsify(body any, n int, earlier []any) string {
 	parts := partsOf(body)
 	if len(parts) == 0 {
@@ -63,7 +64,8 @@ type messagePart struct {
 	value reflect.Value
 }
 
-// earlierValue returns the most recent different value that the part had in the earlier messages.
+// earlierValue searches the earlier messages, newest first, for a value of this part that differs
+// from the current value. It returns that value, and whether it found one.
 func (p messagePart) earlierValue(earlier []any) (reflect.Value, bool) {
 	for _, body := range slices.Backward(earlier) {
 		for _, old := range partsOf(body) {
@@ -80,7 +82,8 @@ func (p messagePart) earlierValue(earlier []any) (reflect.Value, bool) {
 func partsOf(body any) []messagePart { return appendParts(nil, "", reflect.ValueOf(body)) }
 
 // appendParts appends the parts of v, which is found at path. A struct contributes its exported
-// fields. A list contributes its elements, and then itself.
+// fields. A slice or an array contributes its elements, and then counts as one more part as a
+// whole.
 func appendParts(parts []messagePart, path string, v reflect.Value) []messagePart {
 	switch v.Kind() {
 	case reflect.Pointer:

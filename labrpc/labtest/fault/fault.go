@@ -14,8 +14,8 @@ import (
 )
 
 // A Fault is one thing that goes wrong for a period of virtual time, such as a crash or a
-// partition. Each kind of fault uses only some of the fields: see [KindDoc]. In a list of names, a
-// name that ends in * matches every name with that prefix.
+// partition. Each kind of fault uses only some of the fields, which [KindDoc] lists. In a list of
+// names, a name that ends in * matches every name with that prefix.
 type Fault struct {
 	// At is the start time, measured from the start of the world. World.Inject measures it from
 	// the time of the call.
@@ -39,7 +39,7 @@ type Fault struct {
 	//   - crashatwrite: which write crashes, counting from 1; 0 means 1.
 	//   - lie: which change is made to a message, counting from 1.
 	//   - rot: which bit is flipped.
-	//   - stall: which of the goroutines that reach Site at the time At stalls.
+	//   - stall: which goroutine is delayed, if several reach Site exactly at the time At.
 	//   - stalls: a goroutine stalls at one in N visits of a site.
 	N int
 
@@ -49,8 +49,9 @@ type Fault struct {
 	Site    string        // the place in the code where goroutines stall: "raft.Raft.Start#2"
 	Longest time.Duration // the upper bound of random stalls, whose lengths are log-uniform
 
-	// Added marks a fault that the user has added to the scenario: see [Added]. Neither healing nor
-	// a fault of [KindQuorum] lifts it.
+	// Added marks a fault that the user added to the scenario on the command line. Such a fault
+	// stays in effect after [Active.Heal], and also affects the machines that [KindQuorum]
+	// shields.
 	Added bool
 }
 
@@ -114,7 +115,8 @@ func Matches(pattern, name string) bool {
 	return pattern == name
 }
 
-// Among reports whether name matches at least one of the patterns: see [Matches].
+// Among reports whether name matches at least one of the patterns. A pattern is a name, or a
+// prefix followed by *.
 func Among(patterns []string, name string) bool {
 	for _, p := range patterns {
 		if Matches(p, name) {
@@ -124,7 +126,7 @@ func Among(patterns []string, name string) bool {
 	return false
 }
 
-// isPattern reports whether name has the wildcard of [Matches].
+// isPattern reports whether name ends in the wildcard *.
 func isPattern(name string) bool { return strings.HasSuffix(name, "*") }
 
 // IsClient reports whether name is the name of a client, such as "client/0".

@@ -114,7 +114,7 @@ func optional(name field) fieldUse { return fieldUse{name: name, isOptional: tru
 // requiredFields returns the fields that f, a fault of the kind k, must set.
 func (k *kind) requiredFields(f *Fault) []field {
 	var names []field
-	if k.selectsLinks {
+	if k.selectsLinks { // Links are selected either by Nodes, or by From and To.
 		if f.isSet(fieldNodes) {
 			names = append(names, fieldNodes)
 		} else {
@@ -137,6 +137,7 @@ func (f *Fault) unusedFields() []field {
 	}
 	requiredFields := spec.requiredFields(f)
 	return slices.DeleteFunc(slices.Clone(allFields), func(name field) bool {
-		return slices.Contains(requiredFields, name) || slices.Contains(spec.fields, optional(name))
+		return slices.Contains(requiredFields, name) ||
+			slices.Contains(spec.fields, optional(name))
 	})
 }

@@ -59,12 +59,15 @@ type description struct {
 	tail string           // the verbatim parts after head, each preceded by a space
 }
 
+// addText adds text that is never translated.
 func (d *description) addText(text string) { d.tail += " " + text }
 
+// addSetting adds "name=value", which is never translated.
 func (d *description) addSetting(name string, value any) {
 	d.addText(fmt.Sprintf("%s=%v", name, value))
 }
 
+// addMessage adds a translatable part, and moves the text before it from tail to head.
 func (d *description) addMessage(m contract.Message) {
 	d.head = contract.Say("%s%s %s", d.head, d.tail, m)
 	d.tail = ""
@@ -73,7 +76,7 @@ func (d *description) addMessage(m contract.Message) {
 // addTargets adds the nodes, groups or links that f affects, as in "a b", "a | b c" or "a → b,c".
 func (d *description) addTargets(f *Fault) {
 	nodes := strings.Join(f.Nodes, " ")
-	if len(f.Nodes) > 0 && f.Kind != KindMisroute {
+	if len(f.Nodes) > 0 && f.Kind != KindMisroute { // A misroute lists its nodes last, below.
 		d.addText(nodes)
 	}
 	for i, group := range f.Groups {

@@ -95,8 +95,8 @@ func Generators() []Generator {
 	}
 }
 
-// OptionalGenerators returns the generators that [Swarm] uses only if they are named, because most
-// implementations do not claim to survive their faults.
+// OptionalGenerators returns the generators that [Swarm] uses only on request. Most
+// implementations do not claim to survive the faults that these generators make.
 func OptionalGenerators() []Generator {
 	return []Generator{
 		{

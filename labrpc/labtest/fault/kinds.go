@@ -72,15 +72,15 @@ type kind struct {
 	check func(*Fault) error
 
 	// applyToLink, if not nil, applies a fault to the conditions of the link between two nodes. It
-	// is called for every link whenever a fault begins or ends, and for each message to count the
-	// affected messages.
+	// is called for every link whenever a fault begins or ends. It is also called for each
+	// message, to find out whether the fault affected that message.
 	applyToLink func(f *Fault, from, to string, c *labrpc.Conditions)
 	// begin and end, if not nil, are called for each machine in Fault.Nodes, after the fault has
 	// been added to or removed from the active faults.
 	begin, end func(a *Active, f *Fault, node string)
 
 	instant       bool // the fault has no duration
-	networkWide   bool // the fault sets a mode of the whole network: see [Stage.SetCourse]
+	networkWide   bool // the fault sets a mode of the whole network, not of single links
 	byzantine     bool // the affected machines can't be trusted for the rest of the run
 	needsOperator bool // the fault requires an [OperatedStage]
 	changesRoutes bool // the fault changes which machine an address reaches

@@ -8,7 +8,7 @@ var machineKinds = map[string]*kind{
 		doc:    "these nodes crash, and start again at the end",
 		fields: []fieldUse{required(fieldNodes), optional(fieldMode)},
 		begin:  (*Active).crash,
-		end:    func(a *Active, _ *Fault, node string) { a.restartIfReleased(node) },
+		end:    func(a *Active, _ *Fault, node string) { a.restartUnlessKeptDown(node) },
 	},
 	KindRestart: {
 		doc:     "these nodes crash, if they are up, and start at once, whatever keeps them down",
@@ -64,8 +64,8 @@ func (a *Active) updateNode(node string, update func(*nodeState)) {
 	update(a.nodes[node])
 }
 
-// KeepsDown reports whether a fault with [Fault.Added] keeps a machine down. If so, it also
-// arranges for the machine to start when that fault ends, even if something else has crashed it.
+// KeepsDown reports whether a fault added by the user keeps a machine down. If so, KeepsDown also
+// arranges for the machine to start when that fault ends, regardless of what caused the crash.
 func (a *Active) KeepsDown(node string) bool {
 	hasCrash := a.hasAddedFault(node, KindCrash)
 	hasCrashAtWrite := a.hasAddedFault(node, KindCrashAtWrite)
@@ -79,7 +79,7 @@ func (a *Active) KeepsDown(node string) bool {
 	return keptDown
 }
 
-// KeepsPaused reports whether a fault with [Fault.Added] keeps a machine paused.
+// KeepsPaused reports whether a fault added by the user keeps a machine paused.
 func (a *Active) KeepsPaused(node string) bool { return a.hasAddedFault(node, KindPause) }
 
 // crash crashes a machine that is up or about to start. If the scenario itself has crashed the
@@ -88,7 +88,8 @@ func (a *Active) crash(f *Fault, node string) {
 	isUp := a.stage.Up(node)
 	now := a.stage.Now()
 	a.updateNode(node, func(state *nodeState) {
-		isUp = isUp || state.restartedAt == now
+		isAboutToStart := state.restartedAt == now
+		isUp = isUp || isAboutToStart
 		if isUp {
 			state.crashedByFault = true
 		}
@@ -99,9 +100,9 @@ func (a *Active) crash(f *Fault, node string) {
 	}
 }
 
-// restartIfReleased restarts a machine that was crashed by a fault, unless another active fault
-// keeps it down.
-func (a *Active) restartIfReleased(node string) {
+// restartUnlessKeptDown restarts a machine that was crashed by a fault, unless another active
+// fault keeps it down.
+func (a *Active) restartUnlessKeptDown(node string) {
 	hasCrash := a.hasFault(node, KindCrash)
 	hasCrashAtWrite := a.hasFault(node, KindCrashAtWrite)
 	var released bool

@@ -9,9 +9,10 @@ import (
 	"6.824/labrpc/labtest/disk"
 )
 
-// This file has the generators (see [Generator.Draw]) of faults in machines, clocks and disks. In
-// each, the first argument of atRandomTimes is the mean time between faults, and millis draws a
-// duration from a range of milliseconds.
+// This file has the generators of faults in machines, clocks and disks. A generator uses r to draw
+// a random schedule for nodes, in which all faults end within span. In each generator, the first
+// argument of atRandomTimes is the mean time between faults, and millis draws a duration from a
+// range of milliseconds.
 
 // Churn crashes and restarts random machines, a minority at a time, as happens constantly in a
 // large fleet. Each crash keeps, loses or tears the unsynced writes.
@@ -48,8 +49,9 @@ func pauses(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	return b.schedule.withinMinority(nodes)
 }
 
-// clockSkew makes clocks run too fast or too slow by a factor of up to 1.4, or up to 2 in a quarter
-// of the faults. Real clocks are far more accurate, but they drift for years, not for seconds.
+// clockSkew makes clocks run too fast or too slow by a factor of up to 1.4, or up to 2 in a
+// quarter of the faults. Real clocks are far more accurate, but they drift for years, not for
+// seconds.
 func clockSkew(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	b := builder{random: r, span: span}
 	b.atRandomTimes(1200*time.Millisecond, func(at time.Duration) {
@@ -62,8 +64,8 @@ func clockSkew(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	return b.schedule
 }
 
-// DiskFaults slows disks down, makes writes fail, and crashes machines in the middle of a write. It
-// disables at most a minority of the machines at a time.
+// DiskFaults slows disks down, makes writes fail, and crashes machines in the middle of a write.
+// It disables at most a minority of the machines at a time.
 func DiskFaults(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	const (
 		maxFailedWrites     = 3

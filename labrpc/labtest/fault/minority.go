@@ -28,7 +28,7 @@ func (s Schedule) withinMinority(nodes []string) Schedule {
 	kept := sorted[:0]
 	for _, f := range sorted {
 		if f.disablesMachines() {
-			if disabled.countWith(f, nodes) > minority(len(nodes)) {
+			if disabled.countDisabledWith(f, nodes) > minority(len(nodes)) {
 				continue
 			}
 			disabled.add(f, nodes)
@@ -41,8 +41,8 @@ func (s Schedule) withinMinority(nodes []string) Schedule {
 // outages maps a machine to the time until which it is disabled.
 type outages map[string]time.Duration
 
-// countWith returns how many of nodes would be disabled just after f begins.
-func (o outages) countWith(f Fault, nodes []string) int {
+// countDisabledWith returns how many of nodes would be disabled just after f begins.
+func (o outages) countDisabledWith(f Fault, nodes []string) int {
 	count := 0
 	for _, node := range nodes {
 		if Among(f.Nodes, node) || o[node] > f.At {

@@ -8,9 +8,10 @@ import (
 	"6.824/labrpc"
 )
 
-// This file has the generators (see [Generator.Draw]) of network faults. In each, the first
-// argument of atRandomTimes or withoutOverlap is the mean time between faults, and millis draws a
-// duration from a range of milliseconds.
+// This file has the generators of network faults. A generator uses r to draw a random schedule for
+// nodes, in which all faults end within span. In each generator, the first argument of
+// atRandomTimes or withoutOverlap is the mean time between faults, and millis draws a duration
+// from a range of milliseconds.
 
 // meanFaultInterval is the mean time between faults for most of these generators.
 const meanFaultInterval = 1500 * time.Millisecond
@@ -43,7 +44,8 @@ func randomPartitions(r *rand.Rand, nodes []string, span time.Duration) Schedule
 }
 
 // bridge splits the machines into two halves, plus one machine that can reach both (Jepsen's
-// "bridge"). One half can then learn of a leader in the other half, but can't follow it.
+// "bridge"). One half can then learn of a leader in the other half, but can't receive that
+// leader's messages.
 func bridge(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	b := builder{random: r, span: span}
 	b.withoutOverlap(meanFaultInterval, func(at time.Duration) time.Duration {
@@ -128,9 +130,9 @@ func flakyLinks(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	return b.schedule
 }
 
-// swizzleClog blocks the links of several machines, one machine after the other, and then releases
-// them in random order, with all messages that were sent meanwhile. This is FoundationDB's
-// "swizzle", which found more bugs there than any other network fault.
+// swizzleClog blocks the links of several machines, one machine after the other, and then unblocks
+// them in random order. The messages that were sent in the meantime are then delivered. This is
+// FoundationDB's "swizzle", which found more bugs there than any other network fault.
 func swizzleClog(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 	b := builder{random: r, span: span}
 	b.withoutOverlap(time.Second, func(at time.Duration) time.Duration {

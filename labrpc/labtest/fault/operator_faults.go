@@ -165,7 +165,8 @@ func (a *Active) mixUpPeers(f *Fault, node string) {
 	})
 }
 
-// ownDisk returns the contents of a machine's own disk, even while it runs on another's.
+// ownDisk returns the contents of a machine's own disk, even while the machine is running on a
+// copy of another machine's disk.
 func (a *Active) ownDisk(node string) disk.Image {
 	if m := a.mistakeOn(node); m != nil && m.original != nil && m.fault.Kind == KindWrongDisk {
 		return m.original
@@ -182,6 +183,7 @@ func (a *Active) Mistake(node string) string {
 	return ""
 }
 
+// mistakeOn returns the current mistake on a machine, or nil.
 func (a *Active) mistakeOn(node string) *mistake {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -200,7 +202,7 @@ func (a *Active) registerMistake(f *Fault, node string) *mistake {
 	return a.mistakes[node]
 }
 
-// clearMistake allows the next mistake on a machine.
+// clearMistake removes a machine's mistake from the record, so that another can be registered.
 func (a *Active) clearMistake(node string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -210,7 +212,8 @@ func (a *Active) clearMistake(node string) {
 // A diskChange returns the disk that replaces original, and a description for reports.
 type diskChange func(original disk.Image) (replacement disk.Image, description string)
 
-// replaceDisk restarts a machine on a changed disk, if the mistake f can be registered.
+// replaceDisk restarts a machine on a changed disk. It does nothing if the machine already has a
+// mistake, or if the stage does not permit f.
 func (a *Active) replaceDisk(f *Fault, node string, change diskChange) {
 	registered := a.registerMistake(f, node)
 	nodeDisk := a.stage.Disk(node)
@@ -263,8 +266,9 @@ func (a *Active) undoMistake(f *Fault, node string) {
 	})
 }
 
-// routes returns a function that gives the machine that a sender reaches at an address, under the
-// currently active faults. If several faults apply, the most recent one wins.
+// routes returns a function that resolves addresses under the currently active faults. Given a
+// sender and the address that it dials, the function returns the machine that is reached. If
+// several faults apply, the most recent one wins.
 func (a *Active) routes() func(from, address string) string {
 	misroutes := slices.DeleteFunc(a.List(), func(f Fault) bool {
 		return !kinds[f.Kind].changesRoutes
@@ -278,7 +282,7 @@ func (a *Active) routes() func(from, address string) string {
 		}
 		for _, f := range slices.Backward(misroutes) {
 			if Among(f.From, from) && Among(f.To, address) {
-				return f.Nodes[0]
+				return f.Nodes[0] // A misroute has exactly one node: the wrong destination.
 			}
 		}
 		return address

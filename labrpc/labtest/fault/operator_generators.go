@@ -6,12 +6,13 @@ import (
 	"time"
 )
 
-// This file has the generators (see [Generator.Draw]) of an operator's mistakes and of damage to
-// disks at rest. Each draws about one fault per second.
+// This file has the generators of an operator's mistakes and of damage to disks at rest. A
+// generator uses r to draw a random schedule for nodes, with about one fault per second. All
+// faults end within span.
 
 // bitRot restarts machines after flipping a random bit on their disks.
 func bitRot(r *rand.Rand, nodes []string, span time.Duration) Schedule {
-	const bitChoices = 1000
+	const bitChoices = 1000 // the number of values of Fault.N, which seeds the choice of the bit
 	b := builder{random: r, span: span}
 	b.atRandomTimes(time.Second, func(at time.Duration) {
 		duration := b.millis(100, 1000)
@@ -29,6 +30,7 @@ func lostDisks(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 		loss := Fault{Kind: oneOf(r, KindOldDisk, KindWipe), Nodes: victim}
 		if loss.Kind == KindOldDisk {
 			backupAge := b.millis(50, 2000)
+			// The lower bound keeps the backup from preceding the start of the schedule.
 			backupAt := truncateToMillis(max(at/2, at-backupAge))
 			b.schedule = append(b.schedule, Fault{At: backupAt, Kind: KindBackup, Nodes: victim})
 		}
@@ -42,7 +44,7 @@ func lostDisks(r *rand.Rand, nodes []string, span time.Duration) Schedule {
 // machines swap their disks, an address leads to the wrong machine, or a list of peers is wrong.
 //
 // strangers, which may be empty, lists the machines of another cluster of the same service, in the
-// same order as nodes. The wrong disk or destination may also be one of theirs.
+// same order as nodes. The wrong disk or destination may then also belong to that other cluster.
 func MixUps(r *rand.Rand, nodes, strangers []string, span time.Duration) Schedule {
 	type mixUp int
 	const (
@@ -88,7 +90,7 @@ func MixUps(r *rand.Rand, nodes, strangers []string, span time.Duration) Schedul
 // nodes[self].
 func wrongPeerList(r *rand.Rand, nodes []string, self int) []string {
 	length := self + 1 + r.IntN(len(nodes)-self)
-	if length == len(nodes) {
+	if length == len(nodes) { // Nothing would be cut off, so shuffle instead.
 		return sample(r, nodes, len(nodes))
 	}
 	return slices.Clone(nodes[:length])

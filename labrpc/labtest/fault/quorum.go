@@ -5,9 +5,10 @@ import (
 	"slices"
 )
 
-// quorumKind defines the fault that heals only a quorum of the machines, and shields it from other
-// faults, like the liveness phase of TigerBeetle's simulator. Healing all machines would hide bugs
-// in which a faulty minority keeps a healthy majority from making progress.
+// quorumKind defines the fault that heals only a quorum of the machines, and shields those
+// machines from other faults. It imitates the liveness phase of TigerBeetle's simulator. Healing
+// all machines would hide bugs in which a faulty minority keeps a healthy majority from making
+// progress.
 var quorumKind = &kind{
 	doc: "these nodes, the links among them and all links of clients are healed, while other " +
 		"faults outlast their time; at the end all faults end",
@@ -43,8 +44,9 @@ func (a *Active) quorumLocked() []string {
 	return names
 }
 
-// isShielded reports whether a link is exempt from faults. While there is a quorum, that is true of
-// the links within the quorum and of all clients' links.
+// isShielded reports whether a link is exempt from faults. quorum lists the shielded machines, and
+// is nil if no quorum fault is active. During such a fault, the links within the quorum and all
+// clients' links are exempt.
 func isShielded(quorum []string, from, to string) bool {
 	if quorum == nil {
 		return false
@@ -55,9 +57,9 @@ func isShielded(quorum []string, from, to string) bool {
 	return Among(quorum, from) && Among(quorum, to)
 }
 
-// OnlyQuorum returns a random schedule for testing liveness, which begins at once and lasts until
-// World.Heal. It heals the machines in quorum. The other nodes keep their faults, and most of them
-// also crash, or lose their links in one direction or both.
+// OnlyQuorum returns a random schedule for testing liveness. The schedule begins at once and lasts
+// until World.Heal. It heals the machines in quorum. The other nodes keep their faults, and most
+// of them also crash, or lose their links in one direction or both.
 func OnlyQuorum(r *rand.Rand, nodes, quorum []string) Schedule {
 	schedule := Schedule{{Kind: KindQuorum, Nodes: slices.Clone(quorum)}}
 	for _, node := range without(nodes, quorum...) {

@@ -6,11 +6,11 @@ import (
 	"slices"
 )
 
-// These kinds of faults stall goroutines: they delay a goroutine at a site, which is a place in the
-// source code. They work only in code that the lab command has instrumented.
+// These kinds of faults stall goroutines: they delay a goroutine at a site, which is a place in
+// the source code. They work only in code that the lab command has instrumented.
 const (
 	Stall  = "stall"  // delays one goroutine, at a given site
-	Stalls = "stalls" // delays goroutines at random, as the seed determines
+	Stalls = "stalls" // delays goroutines at random sites and times
 )
 
 // IsStall reports whether f is of the kind [Stall] or [Stalls].

@@ -15,9 +15,9 @@ const minKeptShare = 0.2
 // if none is named. It panics on an unknown name. A majority stays up if there are at least three
 // machines.
 //
-// Each call disables about half of the generators, and drops a random share of the others' faults.
-// This is swarm testing (Groce et al., ISSTA 2012): a constant mix of everything would hide the
-// bugs that appear only when some kind of fault is absent.
+// Each call disables about half of the generators, and drops a random share of the faults from the
+// remaining generators. This is swarm testing (Groce et al., ISSTA 2012): a constant mix of
+// everything would hide the bugs that appear only when some kind of fault is absent.
 func Swarm(r *rand.Rand, nodes []string, span time.Duration, generators ...string) Schedule {
 	candidates := mustFindGenerators(generators)
 
@@ -49,7 +49,8 @@ func Swarm(r *rand.Rand, nodes []string, span time.Duration, generators ...strin
 	return schedule.withinMinority(nodes)
 }
 
-// mustFindGenerators returns the named generators, or the default ones if names is empty.
+// mustFindGenerators returns the named generators, or the default ones if names is empty. It
+// panics on an unknown name.
 func mustFindGenerators(names []string) []Generator {
 	if len(names) == 0 {
 		return Generators()
@@ -65,8 +66,9 @@ func mustFindGenerators(names []string) []Generator {
 	return generators
 }
 
-// VariedSwarm is like [Swarm], but also varies how the faults are spread. It draws them for span
-// multiplied by a random factor from 1 to maxStretch, and keeps those that begin within span.
+// VariedSwarm is like [Swarm], but also varies how the faults are spread. It draws a schedule for
+// a longer period, which is span times a random factor from 1 to maxStretch. It then keeps only
+// the faults that begin within span.
 func VariedSwarm(r *rand.Rand, nodes []string, span time.Duration, maxStretch int,
 	generators ...string) Schedule {
 	longerSpan := time.Duration(1+r.IntN(maxStretch)) * span

@@ -10,9 +10,9 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// An Actor is a named participant of a run other than a machine: the scenario itself, or a client.
-// Calls through an Actor are attributed to its name, whichever goroutine makes them. Actors that
-// wake at the same instant continue one at a time, in the order of their names.
+// An Actor is a named participant of a run that is not a machine: the scenario itself, or a
+// client. Calls through an Actor are attributed to its name, whichever goroutine makes them.
+// Actors that wake at the same instant continue one at a time, in the order of their names.
 type Actor struct {
 	*World
 	name string
@@ -31,7 +31,7 @@ func (w *World) Go(name string, f func(*Actor)) (ended func() bool) {
 	w.sched.actors++
 	w.mu.Unlock()
 	var returned atomic.Bool
-	f = w.wrapActor(f)
+	f = w.bindActorToScript(f)
 	w.spawn(name, func() {
 		defer w.actorDone()
 		defer returned.Store(true)
@@ -93,7 +93,8 @@ func (w *World) sleep(actor string, d time.Duration) {
 		// scheduler would decide which continues first. Such wake-ups have equal keys, and so are
 		// adjacent in the event queue. It therefore suffices to check the previous one.
 		last := w.sched.lastWakeUp
-		if last.number > wakeUpsBefore && last.actor == actor && last.at.Equal(at) {
+		anotherWokeMeanwhile := last.number > wakeUpsBefore
+		if anotherWokeMeanwhile && last.actor == actor && last.at.Equal(at) {
 			w.FailCheck(CheckOneHistory, "Two goroutines sleep as %q until the same instant, and "+
 				"the scheduler decides who goes on first. Start each with World.Go, and let it "+
 				"sleep by its own handle.", actor)
@@ -115,8 +116,9 @@ func (w *World) await(c <-chan struct{}) {
 	w.exitIfEnded()
 }
 
-// exitIfEnded exits the calling goroutine if the run has ended, or if the goroutine belongs to a
-// scenario that was stopped early because of the faults of [Config.Added].
+// exitIfEnded exits the calling goroutine if the run has ended. Faults added by the user can also
+// stop the scenario's own steps (its "script") while the run continues. In that case, only the
+// goroutines of the script exit.
 func (w *World) exitIfEnded() {
 	select {
 	case <-w.ending.done:
@@ -128,8 +130,9 @@ func (w *World) exitIfEnded() {
 	}
 }
 
-// ExitIfOver exits the calling goroutine if the run is over. A client should call it after each
-// RPC, because the shutdown of the network makes pending RPCs return without a real answer.
+// ExitIfOver exits the calling goroutine if the run is over, or if the goroutine belongs to a
+// scenario that was stopped early. A client should call ExitIfOver after each RPC, because the
+// shutdown of the network makes pending RPCs return without a real answer.
 func (w *World) ExitIfOver() {
 	if w.rec.isClosed() || (w.scriptIsStopped() && w.inScript()) {
 		runtime.Goexit()
@@ -158,9 +161,10 @@ func (w *World) Eventually(d time.Duration, cond func() bool) bool {
 	return w.Self().Eventually(d, cond)
 }
 
-// Ask runs calls concurrently, and reports which of them have returned. Each should call a method
-// of a different node. A node that is paused or waiting for its disk may block, so a call counts
-// as answered only if it takes no virtual time, apart from [BriefStalls].
+// Ask runs calls concurrently, and reports which of them have returned. Each function should call
+// a method of a different node. A node that is paused or waiting for its disk may block, so a call
+// counts as answered only if it takes no virtual time, apart from the simulator's brief delays of
+// goroutines ([BriefStalls]).
 //
 // An unanswered call may still be running, so don't read the variables that it sets. A panic in a
 // call fails the run.

@@ -19,16 +19,16 @@ import (
 // checks that the system recovers: see recovery.go. World.mu guards the non-atomic fields.
 type addedFaults struct {
 	fault.Added
-	span       time.Duration // how long the load runs
-	hasOwnSpan bool          // whether span comes from [Config.Span], not from the default
-	swarm      []string      // the fault generators that "swarm" mixes
-	limit      time.Duration // the time limit; it applies to script and recovery separately
+	span          time.Duration // how long the load runs
+	hasCustomSpan bool          // whether span comes from [Config.Span], not from the default
+	swarm         []string      // the generators to mix if the user asks for "swarm"
+	limit         time.Duration // the time limit; it applies to script and recovery separately
 
 	held             atomic.Bool // the faults must not begin before [World.OnRecovery]
 	begun            atomic.Bool // an added fault has begun
 	ended            atomic.Bool // the added faults are over
 	stopped          atomic.Bool // the scenario's script has been stopped
-	inHook           atomic.Bool // a hook installed by the stopped script is running
+	inHook           atomic.Bool // an event callback of the stopped script is running
 	healthy          atomic.Bool // all faults have ended, so liveness checks apply
 	progressUnproven atomic.Bool // a failure during the load or the recovery was ignored
 
@@ -37,13 +37,13 @@ type addedFaults struct {
 	spared          map[string][]string // exempt machines, by kind of fault
 	countersAtStart map[string]int64    // the run's counters when the added faults began
 
-	startLoad      func() (finish func())       // see [World.OnLoad]; may be nil
-	checkProgress  func()                       // see [World.OnRecovery]; may be nil
+	startLoad      func() (finish func())       // starts the load's clients; may be nil
+	checkProgress  func()                       // checks that the system recovered; may be nil
 	restoreNetwork func()                       // undoes the scenario's settings of the network
 	recoveryActor  atomic.Pointer[stalls.Owner] // the actor that calls these three functions
 
-	// actors holds the scenario and its actors. The value is true if the actor was started before
-	// OnRecovery, which makes it part of the system instead of the script.
+	// actors holds the scenario and its actors. The value is true if the actor was started during
+	// the setup, before [World.OnRecovery]. Such an actor keeps running when the script stops.
 	actors map[*stalls.Owner]bool
 	// waiting maps an actor of the script to the operation whose answer it is waiting for.
 	waiting map[*stalls.Owner]*linear.Operation
@@ -95,7 +95,7 @@ func newAddedFaults(c *Config) *addedFaults {
 		return nil
 	}
 	a := &addedFaults{Added: c.Added, span: cmp.Or(c.Span, 10*time.Second), swarm: c.Swarm,
-		hasOwnSpan: c.Span != 0, limit: c.Limit, spared: map[string][]string{},
+		hasCustomSpan: c.Span != 0, limit: c.Limit, spared: map[string][]string{},
 		actors: map[*stalls.Owner]bool{}, waiting: map[*stalls.Owner]*linear.Operation{}}
 	a.begun.Store(c.Plan != nil) // A replayed plan already contains the added faults.
 	return a
@@ -114,15 +114,15 @@ func (w *World) scheduleAddedFaults() {
 	}
 }
 
-// startAddedFaults schedules the added faults, with times relative to now, and their end. If the
-// user gave no duration and the suite has a load, it schedules a stop of the script instead of
-// that end, so that the load still runs under the faults.
+// startAddedFaults schedules the added faults, with times relative to now. It also schedules a
+// deadline, at which the faults normally end. If the user gave no duration and the suite has a
+// load, the deadline stops the script instead, so that the load still runs under the faults.
 func (w *World) startAddedFaults() {
 	a := w.added
 	w.mu.Lock()
 	a.countersAtStart = w.counters.clone()
 	w.mu.Unlock()
-	if w.config.Plan != nil && w.config.Plan.Played {
+	if w.config.Plan != nil && w.config.Plan.Played { // A replay of saved requests has no script.
 		return
 	}
 	w.scheduleAt(w.Now()+cmp.Or(a.For, maxScriptSpans*a.span), "added faults over", func() {
@@ -143,9 +143,10 @@ func (w *World) startAddedFaults() {
 	w.addFromGenerators()
 }
 
-// hasLoad reports whether the suite has configured a load, or its duration, to follow the script.
-// If not, the added faults end after a minute, and a longer script continues without them.
-func (a *addedFaults) hasLoad() bool { return a.startLoad != nil || a.hasOwnSpan }
+// hasLoad reports whether the suite has configured a load to follow the script, or at least a
+// duration for that phase. With neither, the added faults end after a minute, and a longer script
+// continues without them.
+func (a *addedFaults) hasLoad() bool { return a.startLoad != nil || a.hasCustomSpan }
 
 // addedFaultTargets returns the machines that may now get an added fault of the given kind.
 func (w *World) addedFaultTargets(kind string) (names []string) {
@@ -162,7 +163,7 @@ func (w *World) addedFaultTargets(kind string) (names []string) {
 }
 
 // addPeriodically calls draw once per period, starting at a random offset, and begins the fault
-// that it returns. A period of 0 disables the fault.
+// that draw returns. A period of 0 disables the fault.
 func (w *World) addPeriodically(kind string, period time.Duration,
 	draw func(*rand.Rand, []string) fault.Fault) {
 	if period == 0 {
@@ -184,8 +185,8 @@ func (w *World) addPeriodically(kind string, period time.Duration,
 	w.scheduleAt(w.Now()+time.Duration(first), name, next)
 }
 
-// addFromGenerators draws the next span's faults from the generators that the user has named, and
-// schedules itself for the span after that.
+// addFromGenerators draws faults from the generators that the user named. Each call covers one
+// period, which is at most as long as the load, and schedules another call for the next period.
 func (w *World) addFromGenerators() {
 	const name = "added generators"
 	a := w.added
@@ -204,8 +205,11 @@ func (w *World) addFromGenerators() {
 // beginAddedFault begins f now, unless the added faults have ended or f targets an exempt machine.
 func (w *World) beginAddedFault(f fault.Fault) {
 	a := w.added
-	if a.ended.Load() || w.rec.isClosed() || len(w.Machines()) == 0 ||
-		slices.ContainsFunc(f.Nodes, func(node string) bool { return w.isSpared(f.Kind, node) }) {
+	if a.ended.Load() || w.rec.isClosed() || len(w.Machines()) == 0 {
+		return
+	}
+	isExempt := func(node string) bool { return w.isSpared(f.Kind, node) }
+	if slices.ContainsFunc(f.Nodes, isExempt) {
 		return
 	}
 	// A fault on all links must leave out the links of the machines that are spared.
@@ -222,7 +226,7 @@ func (w *World) beginAddedFault(f fault.Fault) {
 }
 
 // mayBegin reports whether the scheduled fault f is still wanted. Added faults are canceled when
-// their period is over, and the scenario's faults when its script has stopped.
+// their period is over. The scenario's faults are canceled when its script stops.
 func (w *World) mayBegin(f *fault.Fault) bool {
 	if f.Added && w.added != nil {
 		return !w.added.ended.Load()
@@ -245,8 +249,9 @@ func (w *World) endAddedFaults() {
 	}
 }
 
-// countWork counts the work that the system has done under the added faults: the operations that
-// it has answered or, if the run keeps no history, the messages that were delivered.
+// countWork counts the work that the system has done under the added faults. The work is the
+// number of answered operations. If the run records no operations, it is the number of delivered
+// messages.
 func (w *World) countWork() {
 	if !w.addedFaultsBegun() {
 		return

@@ -17,7 +17,8 @@ type Breach struct {
 	Paper string // the section of a paper that states the rule, or ""
 	Text  string // what was observed, in English
 
-	// Finding is the name of the [contract.Fact] that the failure shows. It may be empty.
+	// Finding names the specific misbehavior (a [contract.Fact]), such as "voted-twice". It may be
+	// empty.
 	Finding string
 
 	Course bool // whether the MIT course's own tests also make this check
@@ -25,21 +26,22 @@ type Breach struct {
 	Server string // the name of the machine that broke the rule
 	Method string // the RPC that the server was handling, or ""
 
-	// Fields, if not nil, overrides the check's [Act.Fields]. It matches the names of the server's
-	// fields whose last writes the report quotes.
+	// Fields holds patterns for names of the server's struct fields. The report quotes the last
+	// write to the matching fields. If Fields is nil, the check's [Act.Fields] applies.
 	Fields []*regexp.Regexp
-	// Func, if not empty, overrides the check's [Act.Func]. It names the function whose return the
-	// report quotes.
+	// Func names a function. The report quotes the line at which that function returned. If Func
+	// is empty, the check's [Act.Func] applies.
 	Func string
 	// Sent identifies the offending request, if the server broke the rule by sending one.
 	Sent *labrpc.Event
-	// Since is the earliest time at which a write to Fields can have broken the rule.
+	// Since excludes old writes: a write to Fields before this time did not break the rule.
 	Since time.Duration
 	// Item, if not nil, matches the source lines that handle the incorrect value, such as
-	// `\bReward\b` for a block with a wrong reward. The quote then begins at the matching lines
-	// that ran together with the last write to Fields[0].
+	// `\bReward\b` for a block with a wrong reward. The quote then begins at the matching lines.
+	// Only lines that ran in the same goroutine and at the same instant as the last write to
+	// Fields[0] are considered.
 	Item *regexp.Regexp
-	// Until, if not zero, is the time after which the search for Item ignores writes.
+	// Until, if not zero, excludes later writes when that last write is looked up for Item.
 	Until time.Duration
 
 	// Code is the text to quote, if the suite has already selected the source lines.
@@ -54,8 +56,9 @@ type Breach struct {
 // Breach is like [World.FailWith], but identifies the check by b.Check and b.Paper.
 func (w *World) Breach(b Breach) { w.FailWith(checkNamed(b.Check, b.Paper), b) }
 
-// FailWith reports that check has failed as b describes. It behaves like [World.FailCheck] if
-// b.Course is set, and like [World.FailBeyond] otherwise. It ignores b.Check and b.Paper.
+// FailWith reports that check has failed as b describes. Normally this ends the run. If the run
+// reproduces one of the course's tests and b.Course is false, the run continues, and the failure
+// is reported at the end. FailWith ignores b.Check and b.Paper.
 //
 // Source lines can be found only in a traced run of code instrumented by the lab command. A traced
 // run also records b.Finding in the trace.

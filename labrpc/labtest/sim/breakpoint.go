@@ -11,8 +11,9 @@ import (
 //
 // An event scheduled for c.BreakAt would be too late, because the timers of the code under test
 // fire independently of the event queue. A goroutine therefore sleeps until a nanosecond earlier.
-// Call scheduleBreak before seeding the Go runtime, or starting that goroutine would change the
-// random choices of later ones.
+//
+// Call scheduleBreak before seeding the Go runtime's random choices. Otherwise the extra goroutine
+// would change the choices made for later goroutines, and with them the run.
 func (c *Config) scheduleBreak(b *bubble.Bubble) (cancel func()) {
 	if c.Break == nil {
 		return func() {}

@@ -32,13 +32,13 @@ type Check struct {
 	Facts []contract.Fact
 
 	// Scripted marks a safety check that holds only if each step of its scenario goes as planned.
-	// Its failure does not count once a fault of [Config.Added] has begun.
+	// Its failure is ignored once a fault added by the user ([Config.Added]) has begun.
 	Scripted bool
 	// UnderAnyFaults marks a check whose failure counts under added faults, whatever its Kind.
 	UnderAnyFaults bool
 
-	// Act tells a report where to look for lines to quote. If it is nil, the suite's default
-	// applies: see [World.DeclareActs].
+	// Act identifies the action whose source lines a failure report quotes. If Act is nil, the
+	// report uses the default that the suite passed to [World.DeclareActs].
 	Act *Act
 }
 
@@ -54,18 +54,20 @@ func (c Check) Citing(paper string) Check {
 // it, and the last writes to the variables that those lines read. For a liveness check, the Act is
 // the action that failed to happen.
 //
-// With an empty Act, the report quotes the code behind the RPC reply or function result that the
-// checking goroutine received last.
+// With an empty Act, the report starts from the last RPC reply or function result that the
+// checking goroutine received. It quotes the code that produced that value.
 type Act struct {
 	// Func, if not empty, selects a return from the named function. For a check of the kind
 	// [contract.Space], it selects a call of the function instead.
 	Func string
 	// Channel selects a send on a channel from which the suite receives.
 	Channel bool
-	// Request selects the sending of the most frequent recent request.
+	// Request selects the line that sent an RPC request. The report picks the request that was
+	// sent most often shortly before the failure.
 	Request bool
-	// Fields match the names of the fields that the check is about, or of functions that must be
-	// called, the most important first. The report quotes the last write or call for each.
+	// Fields holds patterns for names, the most important first. A pattern matches a struct field
+	// that the check is about, or a function that the code must call. The report quotes the last
+	// write or call for each.
 	Fields []*regexp.Regexp
 }
 
@@ -147,7 +149,8 @@ func (s *CheckSet) Lookup(name string) (Check, bool) {
 
 // Kinds returns the names of the set's checks by kind. A suite passes the result in
 // [Config.Kinds], so that a check is classified the same way when a scenario reports it by name.
-// Safety is the default kind, so that key lists only the checks with [Check.UnderAnyFaults].
+// Safety is the default kind and need not be declared. The entry for Safety therefore lists only
+// the checks with [Check.UnderAnyFaults].
 func (s *CheckSet) Kinds() Kinds {
 	kinds := Kinds{}
 	for _, c := range s.List {

@@ -16,24 +16,25 @@ type checker struct {
 	histories   []*History          // checked for linearizability after the run
 	finalChecks []func() *Violation // called after the run
 
-	// blamed has the operations that the next failure is about: see [World.Blame].
+	// blamed holds the clients' operations that the report on the next failure must show.
 	blamed []*linear.Operation
-	// overlooked holds the names of the checks that must not end the run: see [Live.Overlook]. The
-	// value is true once the check has failed.
+	// overlooked holds the names of the checks that may fail without ending an interactive run.
+	// The value is true once the check has failed.
 	overlooked map[string]bool
 }
 
 // Declare sets the kinds of the named checks for this run. Without it, a check reported by name is
-// a safety check. Declare also overrides the kind of a [Check] value, except that the key
-// [contract.Safety] only sets [Check.UnderAnyFaults]. Call it before any of the checks can fail.
+// a safety check. Declare also overrides the kind of a [Check] value. Two keys leave the kind
+// unchanged and set a flag instead: [contract.Safety] sets [Check.UnderAnyFaults], and
+// [contract.Scripted] sets [Check.Scripted]. Call Declare before any of the checks can fail.
 func (w *World) Declare(kinds Kinds) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.checker.declared = append(w.checker.declared, kinds)
 }
 
-// classify returns check with this run's calls of [World.Declare] applied. If several calls give
-// it a kind, the first one wins.
+// classify returns a copy of check with the kind and flags that [World.Declare] gave it. If
+// several calls declared a kind for the check, the first call wins.
 func (c *checker) classify(check Check) Check {
 	if check.Kind == "" {
 		check.Kind = contract.Safety
@@ -70,11 +71,14 @@ func (w *World) Failed() bool {
 	return w.checker.failure != nil
 }
 
-// fail records a failed check and ends the run, with these exceptions. The failure is ignored if
-// [Live.Overlook] names the check, if the faults of [Config.Added] can cause it in correct code,
-// or if the run has already ended. It is postponed until the end if the run reproduces a test of
-// the MIT course that does not make this check. In a [FreeRun], a failure of anything but a safety
-// or setup check only makes the run inconclusive.
+// fail records a failed check and ends the run, with these exceptions:
+//
+//   - The failure is ignored if the run has already ended, or if [Live.Overlook] names the check.
+//   - If faults added by the user can cause the failure in correct code, only the scenario stops.
+//   - If the run reproduces a test of the MIT course, and the original test does not make this
+//     check, the failure is postponed until the end of the run.
+//   - In a search for data races ([FreeRun]), only safety and setup checks count. Any other
+//     failure makes the run inconclusive.
 func (w *World) fail(check Check, b Breach) {
 	check = w.classify(check)
 	if w.sched.freeRun && !countsInFreeRun(check) {
@@ -147,16 +151,16 @@ func (w *World) addFinalCheck(check func() *Violation) {
 	w.checker.finalChecks = append(w.checker.finalChecks, check)
 }
 
-// judge returns the violation of a run that has ended, or nil if it has passed. leaked describes
-// the goroutines that are still blocked.
-func (w *World) judge(leaked string) *Violation {
+// finalVerdict makes the final checks of a run that has ended. It returns the violation to report,
+// or nil if the run passed. leaked describes the goroutines that are still blocked.
+func (w *World) finalVerdict(leaked string) *Violation {
 	if v := w.checker.failure; v != nil {
 		v.Earlier = w.grading.postponed
 		return v
 	}
 	for _, check := range w.checker.finalChecks {
 		if v := check(); v != nil {
-			return w.placeAtEnd(v)
+			return w.completeFinalViolation(v)
 		}
 	}
 	if w.grading.postponed != nil {
@@ -182,7 +186,11 @@ func (w *World) judge(leaked string) *Violation {
 func (w *World) checkQuotas() *Violation {
 	counts := w.counters.all()
 	quota, unmet := w.counters.unmetQuota()
-	if !unmet || w.faults.override != nil || w.hasSkippedSteps() || w.addedFaultsBegun() {
+	if !unmet {
+		return nil
+	}
+	scenarioWasModified := w.faults.override != nil || w.hasSkippedSteps() || w.addedFaultsBegun()
+	if scenarioWasModified {
 		return nil
 	}
 	return w.violationAtEnd(CheckNotVacuous,
@@ -192,11 +200,12 @@ func (w *World) checkQuotas() *Violation {
 
 // violationAtEnd returns the violation of a check that is made after the run.
 func (w *World) violationAtEnd(check Check, format string, args ...any) *Violation {
-	return w.placeAtEnd(w.newViolation(check, contract.Say(format, args...)))
+	return w.completeFinalViolation(w.newViolation(check, contract.Say(format, args...)))
 }
 
-// placeAtEnd dates v to the end of the run, adds the likely causes, and returns v.
-func (w *World) placeAtEnd(v *Violation) *Violation {
+// completeFinalViolation sets the time of v to the end of the run, and returns v. It also adds the
+// likely causes: a postponed failure, misused RPCs, lock waits and goroutine delays.
+func (w *World) completeFinalViolation(v *Violation) *Violation {
 	v.At = w.ending.at
 	v.Seq = w.rec.seq - 1
 	v.Earlier = w.grading.postponed

@@ -13,7 +13,7 @@ type Config struct {
 	Label    string        // identifies the run in stack traces
 	Scenario string        // the name of the scenario
 	Seed     int64         // determines all random choices of the run
-	Seeds    int           // the scenario's default number of seeds: see [World.AtLeastInTen]
+	Seeds    int           // the number of seeds with which the scenario runs by default
 	Limit    time.Duration // the virtual time after which a run fails; 0 means 10 minutes
 	// Patience is the CPU time that one event may take before the run is abandoned as frozen. Zero
 	// means 30 seconds.
@@ -31,46 +31,48 @@ type Config struct {
 	// Learners is true if the code under test was written for the MIT course. Such code does not
 	// use a [Process], and draws from the global source of math/rand, which the run then seeds.
 	Learners bool
-	// Daemons, together with Learners, means that the servers have no Kill method. A crash then
-	// stops their goroutines immediately.
+	// Daemons is true if the servers have no Kill method. It applies only if Learners is set. A
+	// crash then stops their goroutines immediately.
 	Daemons bool
 	// Course is true if the run must determine whether one of the MIT course's tests would pass.
-	// It then continues after failing a check that the course does not make: see
-	// [World.FailBeyond].
+	// If a check that the course does not make fails, the run then continues, and reports that
+	// failure at the end.
 	Course bool
 	// Delay is the latency of links without faults. The zero value means the delay of
 	// [fault.Healthy].
 	Delay labrpc.Dist
 	// Stalls selects how the goroutines of instrumented code are delayed.
 	Stalls Stalls
-	// Unwritten lists the parts of the lab that are not implemented yet: see
-	// [World.SkipIfMissing].
+	// Unwritten lists the parts of the lab that are not implemented yet. Scenarios skip the steps
+	// that need these parts.
 	Unwritten []contract.Part
-	// Kinds classifies checks by name, as [World.Declare] does.
+	// Kinds assigns a kind, such as liveness, to the names of checks. The default kind is safety.
 	Kinds Kinds
 
 	Faults fault.Schedule // replaces the faults that the scenario injects, unless nil
 	Plan   *Plan          // replaces the scenario's faults, sizes and length, unless nil
 	Play   Player         // runs in place of the scenario if Plan.Played is set
 	// Added holds faults to inject in addition to the scenario's own. While they last, only safety
-	// checks can fail the run. Any other failure just stops the scenario early: see
-	// [World.OnRecovery].
+	// checks can fail the run. Any other failure just stops the scenario early. After the
+	// scenario, the suite's standard clients run under these faults.
 	Added fault.Added
-	Span  time.Duration // how long the load of [World.OnLoad] runs; 0 means 10 s
-	Swarm []string      // the generators that "swarm" in Added mixes; nil means the default ones
+	Span  time.Duration // how long the standard clients run under Added; 0 means 10 s
+	Swarm []string      // the generators to mix if Added names "swarm"; nil means the default ones
 
 	Sink      func(Event) // receives every event, except display-only ones; may be nil
 	Shown     func(Event) // receives display-only events, as from [Process.Show]; may be nil
 	Recording Recording   // stores all events, for example in a trace file; may be nil
 	// Inspect lets checks read the servers' fields, and adds their values to the Recording. The
-	// fields are read between events without locking, so don't use it with the race detector.
+	// fields are read between events without locking, so don't set Inspect together with the race
+	// detector.
 	Inspect bool
 
 	// Last, if not nil, is called at the end of the run, before the machines are stopped. The
-	// simulation is suspended during the call: see [Live.Hold].
+	// simulation is suspended during the call, which may take any amount of real time.
 	Last func()
-	// Break, if not nil, is called in the same way just before the virtual time BreakAt, when no
-	// event of that instant has happened yet. Setting it does not change the run's events.
+	// Break, if not nil, is a breakpoint. It is called just before the virtual time BreakAt, also
+	// with the simulation suspended. No event of that instant has happened yet. Setting Break does
+	// not change the run's events.
 	Break   func()
 	BreakAt time.Duration
 }

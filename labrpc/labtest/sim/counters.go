@@ -11,15 +11,15 @@ import (
 // counters holds a run's named counters and their required minimums. World.mu guards it.
 type counters struct {
 	values map[string]int64
-	// network counts the network's events by kind. They are frequent and rarely read, so they are
-	// moved into values only on demand.
+	// network counts the network's events by kind. These counts change often and are rarely read,
+	// so they are moved into values only on demand.
 	network [labrpc.Failed + 1]int64
 
 	quotas        []Quota          // minimums for this run
-	overallQuotas map[string]int64 // minimums for the sums over the scenario's default seeds
+	overallQuotas map[string]int64 // minimums for the totals over all runs of the scenario
 
 	// pendingHits lists faults that have had no effect so far, such as the skew of a clock that
-	// was never read. They are counted if the code is affected later.
+	// was never read. Such a fault is counted later if it comes to affect the code.
 	pendingHits []hit
 }
 
@@ -78,8 +78,9 @@ func (w *World) AtLeast(counter string, n int64) {
 	w.mu.Unlock()
 }
 
-// AtLeastOverall is like [World.AtLeast], but applies to the counter's sum over the scenario's
-// default seeds. Use it for events that need not happen in every run.
+// AtLeastOverall is like [World.AtLeast], but applies to the counter's total over the default
+// seeds, which are the seeds that the scenario runs unless the user chooses others. Use it for
+// events that need not happen in every run.
 func (w *World) AtLeastOverall(counter string, n int64) {
 	w.mu.Lock()
 	w.counters.overallQuotas[counter] = max(w.counters.overallQuotas[counter], n)
@@ -98,7 +99,8 @@ func (w *World) AtLeastInTen(counter string, n int) {
 // those counters.
 func (w *World) Rounds(n int) iter.Seq[int] {
 	return func(yield func(int) bool) {
-		for i := 0; i < n || (i < 4*n && w.isBelowOverallQuota()); i++ {
+		maxRounds := 4 * n
+		for i := 0; i < n || (i < maxRounds && w.isBelowOverallQuota()); i++ {
 			if !yield(i) {
 				return
 			}
@@ -130,7 +132,7 @@ func (c *counters) hits() map[string]int64 {
 	return hits
 }
 
-// unmetQuota returns the first quota of a finished run that is not met.
+// unmetQuota returns the first quota that a finished run missed, and whether there is one.
 func (c *counters) unmetQuota() (Quota, bool) {
 	for _, q := range c.quotas {
 		if c.values[q.Counter] < q.N {
@@ -140,4 +142,5 @@ func (c *counters) unmetQuota() (Quota, bool) {
 	return Quota{}, false
 }
 
+// clone returns a copy of the current values of all counters.
 func (c *counters) clone() map[string]int64 { return maps.Clone(c.all()) }

@@ -17,13 +17,14 @@ import (
 // currentWorld holds the result of [Current].
 var currentWorld atomic.Pointer[World]
 
-// Current returns the world of the latest run with [Config.Learners], or nil if there has been
-// none. Replacement packages linked into such code use it, since they are not passed a World.
+// Current returns the world of the latest run of course code ([Config.Learners]), or nil if there
+// has been none. The simulated versions of packages that such code imports call Current, since
+// they are not passed a World.
 func Current() *World { return currentWorld.Load() }
 
 // seedGlobalRand makes w the [Current] world, and seeds the global source of math/rand from the
-// run's seed. This requires that runs do not overlap, and the GODEBUG setting randseednop=0: see
-// [rand.Seed].
+// run's seed. This requires that runs do not overlap, and that GODEBUG contains randseednop=0,
+// without which [rand.Seed] does nothing.
 func (w *World) seedGlobalRand() {
 	currentWorld.Store(w)
 	//lint:ignore SA1019 the code under test uses this source
@@ -42,9 +43,10 @@ func (m *Machine) staggerStart() {
 	time.Sleep(time.Duration((wantedOffset - currentOffset + period) % period))
 }
 
-// withGoroutineStop returns a function that calls stop, the shutdown function of p. For course
-// code, it then also stops any goroutines that ignore Kill, at the next instrumented line that
-// they reach. They get a grace period, unless the code has no Kill ([Config.Daemons]).
+// withGoroutineStop returns a function that calls stop, the shutdown function of p. In course
+// code, stop calls the server's Kill method, which some goroutines may ignore. The returned
+// function forces these goroutines to stop at their next instrumented line. They first get a grace
+// period, unless the server has no Kill method ([Config.Daemons]).
 func (w *World) withGoroutineStop(p *Process, stop func()) func() {
 	return func() {
 		owner := p.owner.Load()
@@ -53,7 +55,7 @@ func (w *World) withGoroutineStop(p *Process, stop func()) func() {
 			return
 		}
 		if w.config.Daemons {
-			owner.Stop(0)
+			owner.Stop(0) // no grace period
 		} else {
 			owner.Stop(stalls.Grace)
 		}

@@ -27,8 +27,9 @@ type Event struct {
 	Text   string        // a description; for a network event, its cause, such as "cut"
 	State  any           // the state that a process reported, or an operation's input or output
 
-	// Words, if not nil, is the translatable form of Text. If Text only names a subtype of the
-	// event, such as [trace.Printed], Words is the translatable form of State instead.
+	// Words, if not nil, is the event's description in translatable form. The English description
+	// is normally in Text. Some events use Text for a subtype, such as [trace.Printed], and keep
+	// the English description in State.
 	Words *contract.Message
 
 	// Finding names the misbehavior that the event reports, such as "voted-twice", if any.
@@ -67,8 +68,9 @@ func (e Event) Message() contract.Message {
 // Brief is like [Event.String], but omits the sequence number, the time and the padding.
 func (e Event) Brief() string { return strings.Join(strings.Fields(e.String())[2:], " ") }
 
-// BriefMessage returns the text of [Event.Brief] as a message. The message is translatable unless
-// Brief had to collapse white space within a field of e.
+// BriefMessage returns the text of [Event.Brief] as a message. The message is normally
+// translatable. If a field of e has extra white space, which Brief removes, the message is fixed
+// English text.
 func (e Event) BriefMessage() contract.Message {
 	if m := e.describe(contract.Term(e.Kind), " "); m.String() == e.Brief() {
 		return m
@@ -81,7 +83,7 @@ func (e Event) BriefMessage() contract.Message {
 func (e *Event) describe(prefix contract.Message, separator string) contract.Message {
 	where := contract.Verbatim(e.Node)
 	text := contract.Verbatim(e.Text)
-	if e.To != "" {
+	if e.To != "" { // The event is about an RPC.
 		var copyLabel contract.Message
 		if e.Copy > 0 {
 			copyLabel = contract.Say(" copy %d", e.Copy)

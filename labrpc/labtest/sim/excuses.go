@@ -17,7 +17,7 @@ import (
 // isExcused reports whether added faults could make correct code fail check as b describes.
 func (w *World) isExcused(check Check, b Breach) bool {
 	switch check.Name {
-	case NoDeadlock, NoPossibleDeadlock, TimeGoesOn:
+	case NoDeadlock, NoPossibleDeadlock, TimeGoesOn: // No fault makes correct code deadlock.
 		return false
 	case NoPanic:
 		return w.inScript() && isPanicOfSuite()
@@ -28,18 +28,18 @@ func (w *World) isExcused(check Check, b Breach) bool {
 		return true
 	case check.UnderAnyFaults:
 		return false
-	case check.Kind == contract.Liveness:
+	case check.Kind == contract.Liveness: // Progress is required only after all faults end.
 		return !w.added.healthy.Load()
-	case check.Kind == contract.Setup:
+	case check.Kind == contract.Setup: // Faults may keep a scenario from testing anything.
 		return check.Name == NotVacuous
-	case check.Kind != contract.Safety:
+	case check.Kind != contract.Safety: // Faults raise the cost in messages, time and space.
 		return true
 	case b.Server != "": // A specific server broke a safety rule.
 		return false
-	case check.Scripted:
+	case check.Scripted: // The check relies on each step of the script going as planned.
 		return true
 	}
-	// The empty name stands for all checks that the script makes: see [contract.Scripted].
+	// A suite can mark all checks of its script as Scripted at once, by declaring the name "".
 	allAreScripted := w.classify(Check{Name: ""}).Scripted
 	return w.inScript() && (allAreScripted || check.Name == CheckAssertion.Name)
 }
@@ -62,15 +62,16 @@ func isPanicOfSuite() bool {
 	return true
 }
 
-// tryExcuse reports whether a failure is excused, and if so stops the script. If the failure comes
-// from the load or the recovery that follow the script, it also records that the run has not shown
-// progress.
+// tryExcuse reports whether a failure is excused, and if so stops the script. After the script,
+// the run starts standard clients and then checks that the system recovers. If the excused failure
+// comes from these later phases, tryExcuse also records that progress is unproven.
 func (w *World) tryExcuse(check Check, b Breach) bool {
-	if !w.addedFaultsBegun() || w.Failed() || w.rec.isClosed() || !w.isExcused(check, b) {
+	isRunningUnderFaults := w.addedFaultsBegun() && !w.Failed() && !w.rec.isClosed()
+	if !isRunningUnderFaults || !w.isExcused(check, b) {
 		return false
 	}
 	a := w.added
-	if check.Name == NoPanic {
+	if check.Name == NoPanic { // The suite panicked, so don't suggest that the tested code did.
 		check = CheckAssertion
 	}
 	caller := stalls.Current()

@@ -9,12 +9,12 @@ import (
 )
 
 // A Passed records one execution of a source line of the code under test. (The goroutine "passed"
-// the line; the name is unrelated to passing a test.) A suite can select the [Breach.Quotes] for a
-// failure from these records.
+// the line; the name is unrelated to passing a test.) A suite can use these records to choose the
+// lines that a failure report quotes.
 type Passed struct {
 	contract.SourceLine
 	At        time.Duration // the virtual time of the execution
-	Goroutine int           // the goroutine's number: see [World.Goroutine]
+	Goroutine int           // the number of the goroutine that executed the line
 
 	Decides bool   // whether the line is a branch condition outside of a small helper function
 	True    bool   // whether the condition evaluated to true
@@ -23,7 +23,8 @@ type Passed struct {
 
 // ExecutedLines returns the noteworthy lines that a machine has executed, such as conditions,
 // assignments and waits, in order. They are available only in a traced run of code instrumented by
-// the lab command. To limit memory use, it returns only the most recent lines of a long run.
+// the lab command. To limit memory use, ExecutedLines returns only the most recent lines of a long
+// run.
 func (w *World) ExecutedLines(machine string) (lines []Passed) {
 	if w.sched.director == nil {
 		return nil
@@ -34,29 +35,38 @@ func (w *World) ExecutedLines(machine string) (lines []Passed) {
 		if !isWorthQuoting(step) || step.Owner.Name != machine {
 			continue
 		}
-		line := Passed{At: step.At, Goroutine: int(step.Task), True: step.True,
-			Decides: !step.Helper && (step.Kind == stalls.Condition || step.Kind == stalls.Exit),
-			SourceLine: contract.SourceLine{File: step.File, Line: step.Line, Func: step.Func,
-				Code: step.Code}}
+		// A step of the kind Exit is a condition that guards a return or a jump.
+		isCondition := step.Kind == stalls.Condition || step.Kind == stalls.Exit
+		line := Passed{
+			SourceLine: contract.SourceLine{
+				File: step.File, Line: step.Line, Func: step.Func, Code: step.Code,
+			},
+			At:        step.At,
+			Goroutine: int(step.Task),
+			Decides:   isCondition && !step.Helper,
+			True:      step.True,
+		}
 		if step.Kind == stalls.Write {
-			line.Writes = step.What
+			line.Writes = step.What // For a write, What is the name of the field.
 		}
 		lines = append(lines, line)
 	}
 	return lines
 }
 
-// isWorthQuoting reports whether a step is a source line of a live process that can explain a
-// failure. Assignments to local variables, and most entries and exits of functions, can't.
+// isWorthQuoting reports whether a step can help to explain a failure. The step must be a source
+// line that ran before its process crashed. Assignments to local variables are excluded, as are
+// most entries into and returns from functions.
 func isWorthQuoting(step stalls.Step) bool {
-	if step.Note == nil || step.AfterCrash {
+	isSourceLine := step.Note != nil
+	if !isSourceLine || step.AfterCrash {
 		return false
 	}
 	switch step.Kind {
 	case stalls.Begin, stalls.Local:
 		return false
 	case stalls.Enter:
-		return step.On != "" // The line is known to write or signal a variable.
+		return step.On != "" // On lists the variables that the line writes or signals.
 	case stalls.Return:
 		return !step.Helper || token.IsExported(step.Func)
 	}

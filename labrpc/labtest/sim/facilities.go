@@ -25,8 +25,8 @@ const (
 	usesPeers                         // reading the list of peers: [Process.Peers]
 )
 
-// init installs the hooks through which package loop reads a clock's rate without counting as a
-// user of the clock, and reports that it has set a timer.
+// init installs two hooks for package loop. QuietPace lets an event loop read the clock's rate
+// without marking the clock as used. SetsTimer marks the machine as a user of timers.
 func init() {
 	simulated.QuietPace = func(host any) func() float64 {
 		if p, ok := host.(*Process); ok {
@@ -55,51 +55,51 @@ func (m *Machine) markUsed(f facilities) {
 // hasUsed reports whether a process of the machine has used one of the facilities.
 func (m *Machine) hasUsed(f facilities) bool { return facilities(m.used.Load())&f != 0 }
 
-// A hit is a fault of some kind that has begun on a machine.
+// A hit identifies a fault that began on a machine. It is counted once it can affect the code.
 type hit struct {
 	kind    string
 	machine *Machine
 }
 
 // Hit counts a fault of the given kind as a hit on a machine. If the machine's code has not used
-// the affected facility yet, counting is deferred until it has.
+// the affected facility yet, counting is deferred until the first use.
 func (s stage) Hit(kind, node string) {
 	h := hit{kind: kind, machine: s.w.Machine(node)}
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
-	if !s.w.countIfNoticed(h) {
+	if !s.w.countIfEffective(h) {
 		s.w.counters.pendingHits = append(s.w.counters.pendingHits, h)
 	}
 }
 
-// countIfNoticed counts h if the machine's code uses a facility that the fault affects, and
-// reports whether it does. The caller must hold w.mu.
-func (w *World) countIfNoticed(h hit) (noticed bool) {
+// countIfEffective counts h if the machine's code uses a facility that the fault affects, and
+// reports whether h was counted. The caller must hold w.mu.
+func (w *World) countIfEffective(h hit) (isEffective bool) {
 	switch h.kind {
 	case fault.KindSkew:
-		noticed = h.machine.hasUsed(usesClock | usesTimers)
+		isEffective = h.machine.hasUsed(usesClock | usesTimers)
 	case fault.KindPause: // A pause also delays the messages on the machine's links.
 		touchesMachine := func(l link) bool {
 			return l.from == h.machine.name ||
 				l.to == h.machine.name
 		}
-		noticed = h.machine.hasUsed(usesGate) ||
+		isEffective = h.machine.hasUsed(usesGate) ||
 			slices.ContainsFunc(w.cluster.links.known, touchesMachine)
 	case fault.KindWrongPeers:
-		noticed = h.machine.hasUsed(usesPeers)
+		isEffective = h.machine.hasUsed(usesPeers)
 	default:
-		noticed = true
+		isEffective = true
 	}
-	if noticed {
+	if isEffective {
 		w.counters.values[fault.HitCounter(h.kind)]++
 	}
-	return noticed
+	return isEffective
 }
 
 // countPendingHits counts the deferred hits whose facilities are now in use. The caller must hold
 // w.mu.
 func (w *World) countPendingHits() {
-	w.counters.pendingHits = slices.DeleteFunc(w.counters.pendingHits, w.countIfNoticed)
+	w.counters.pendingHits = slices.DeleteFunc(w.counters.pendingHits, w.countIfEffective)
 }
 
 // requiredFacilities lists the facility that code must use for each kind of fault to have its full

@@ -30,9 +30,9 @@ func (w *World) FailBeyond(check Check, format string, args ...any) {
 	w.fail(check, Breach{What: sayRounded(format, args...)})
 }
 
-// FailAndExit calls [World.FailCheck], and then exits the calling goroutine, even if
-// [Live.Overlook] lets the run continue. Only the scenario and its actors may call it; a callback
-// of [World.OnEvent] must not.
+// FailAndExit calls [World.FailCheck], and then exits the calling goroutine, even if the run
+// itself continues, as an interactive run may. Only the scenario and its actors may call it; a
+// callback of [World.OnEvent] must not.
 func (w *World) FailAndExit(check Check, format string, args ...any) {
 	w.FailCheck(check, format, args...)
 	runtime.Goexit()
@@ -91,7 +91,8 @@ func sayRounded(format string, args ...any) contract.Message {
 	if changed {
 		return contract.Say(format, rounded...)
 	}
-	// Passing args on unchanged tells go vet to check the formats of this function's callers.
+	// Here rounded equals args. This separate call exists for go vet, which checks the formats of
+	// a function's callers only if the function forwards its arguments unchanged.
 	return contract.Say(format, args...)
 }
 

@@ -13,18 +13,19 @@ import (
 type injector struct {
 	active   *fault.Active                    // the faults that have begun and not yet ended
 	override fault.Schedule                   // replaces the scenario's faults, unless nil
-	permits  []func(fault.Fault, string) bool // can veto a fault on a machine: see [World.Permit]
+	permits  []func(fault.Fault, string) bool // each can veto a fault on the named machine
 	liars    liars                            // the Byzantine machines
 }
 
 // overridingFaults returns the faults that replace those of the scenario, or nil if the scenario
-// injects its own. A plan always replaces them, even if it has no faults.
+// injects its own. A plan (a saved run) always replaces the scenario's faults, even if the plan
+// has none.
 func overridingFaults(c *Config) fault.Schedule {
 	if c.Plan == nil {
-		return afterSetup(c.Faults)
+		return delayUntilAfterSetup(c.Faults)
 	}
 	// Sort the faults as saving the plan would, so that a saved plan replays identically.
-	return append(fault.Schedule{}, afterSetup(c.Plan.Faults.Sorted())...)
+	return append(fault.Schedule{}, delayUntilAfterSetup(c.Plan.Faults.Sorted())...)
 }
 
 // Inject schedules the faults of s, with times relative to now. A failure report saves all
@@ -48,12 +49,14 @@ func (w *World) inject(actor string, s fault.Schedule) {
 	w.schedule(s, actor, w.moment())
 }
 
-// beforeRun is the moment of injection of the faults that do not come from the scenario.
+// beforeRun is a moment earlier than any event. It is logged as the injection time of faults that
+// come from the user or a saved run, rather than from the scenario.
 var beforeRun = moment{At: -1}
 
 // schedule logs the faults of s for replay, and queues the events that begin and end them. The
-// times in s are absolute. Faults due at the same instant begin in order of their actors' names,
-// and then in the order in which each actor injected them.
+// times in s count from the start of the run. actor and injectedAt say who injected s, and when.
+// Faults due at the same instant begin in order of their actors' names, and then in the order in
+// which each actor injected them.
 func (w *World) schedule(s fault.Schedule, actor string, injectedAt moment) {
 	w.mu.Lock()
 	for i := range s {
@@ -64,8 +67,8 @@ func (w *World) schedule(s fault.Schedule, actor string, injectedAt moment) {
 	}
 	w.replay.injected = append(w.replay.injected, s...)
 	w.registerLiars(s)
-	first := w.replay.injectors[actor]
-	w.replay.injectors[actor] += len(s)
+	first := w.replay.countByActor[actor]
+	w.replay.countByActor[actor] += len(s)
 	w.mu.Unlock()
 	for i := range s {
 		if fault.IsStall(s[i]) {
@@ -85,9 +88,9 @@ func (w *World) schedule(s fault.Schedule, actor string, injectedAt moment) {
 	}
 }
 
-// afterSetup returns a copy of s in which faults at time 0 begin a nanosecond later, when the
-// scenario has added its machines.
-func afterSetup(s fault.Schedule) fault.Schedule {
+// delayUntilAfterSetup returns a copy of s in which faults at time 0 begin a nanosecond later,
+// when the scenario has added its machines.
+func delayUntilAfterSetup(s fault.Schedule) fault.Schedule {
 	later := slices.Clone(s)
 	for i := range later {
 		later[i].At = max(later[i].At, time.Nanosecond)
@@ -102,7 +105,8 @@ func (w *World) scheduleAt(at time.Duration, key string, f func()) {
 }
 
 // Heal ends every active injected fault, restarts crashed machines and resumes paused ones. Faults
-// scheduled for later still happen. For the faults of [Config.Added], see [World.OnRecovery].
+// scheduled for later still happen. Heal ends the faults added by the user ([Config.Added]) only
+// in a scenario that does not call [World.OnRecovery].
 //
 // Heal does not undo [World.Unreliable], or settings made directly on [World.Net] or
 // [Machine.Disk], so a scenario can heal several partitions on a network that stays lossy. Undo
@@ -119,18 +123,18 @@ func (w *World) Heal() {
 	w.spawnAndWait(scenarioActor, w.faults.active.Heal)
 	for _, m := range w.Machines() {
 		m.Resume()
-		// Once the scenario has been stopped, don't restart a machine marked with [Machine.Spare]:
-		// it would come back without its state.
+		// A spared machine is not required to survive a crash, and would restart without its
+		// state. Leave it down during the recovery that follows a scenario with added faults.
 		if !w.scriptIsStopped() || !m.spared.Load() {
 			m.Start()
 		}
 	}
 }
 
-// healEndsAddedFaults reports whether the run has added faults that end at [World.Heal], because
-// its scenario does not call [World.OnRecovery].
+// healEndsAddedFaults reports whether [World.Heal] must also end the faults added by the user.
+// That is the case if the scenario has no separate recovery phase ([World.OnRecovery]).
 func (w *World) healEndsAddedFaults() bool {
-	if plan := w.config.Plan; plan != nil && plan.Played {
+	if plan := w.config.Plan; plan != nil && plan.Played { // Saved faults have their own end times.
 		return false
 	}
 	return w.added != nil && w.added.checkProgress == nil && !w.added.held.Load()
@@ -143,9 +147,10 @@ func (w *World) Unreliable(enabled bool) {
 	w.NoteFault(enabled, fault.Fault{Kind: fault.KindUnreliable})
 }
 
-// traceOwnFault adds a fault that the scenario causes directly to the trace. transition is
-// [trace.FaultBegan] or [trace.FaultEnded]. Both events get the same description, so that a viewer
-// can pair them. Crashes and pauses are skipped, since the machine records them.
+// traceOwnFault adds f to the trace. f is a fault that the scenario causes directly, without
+// Inject. transition is [trace.FaultBegan] or [trace.FaultEnded]. Both events get the same
+// description, so that a viewer can pair them. Crashes and pauses are skipped, since the machine
+// records them.
 func (w *World) traceOwnFault(transition string, f fault.Fault) {
 	if w.Traced() && f.Kind != fault.KindCrash && f.Kind != fault.KindPause {
 		words := fault.Fault{Kind: f.Kind, Nodes: f.Nodes}.Message()

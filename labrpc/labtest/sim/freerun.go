@@ -23,8 +23,8 @@ func (w *World) DetectsRaces() bool { return w.sched.freeRun }
 // DetectsRaces reports whether the process is part of a [FreeRun].
 func (p *Process) DetectsRaces() bool { return p.machine.w.sched.freeRun }
 
-// jitter sleeps for a random time in a free run, so that the suite's own locks add no
-// happens-before edge that hides a data race.
+// jitter sleeps for a random time in a free run. This varies the order in which goroutines take
+// the suite's own locks, whose happens-before edges could otherwise hide a data race.
 func (w *World) jitter() {
 	if w.sched.freeRun {
 		time.Sleep(rand.N(3*time.Millisecond).Truncate(time.Millisecond) + w.alignToMillisecond(0))

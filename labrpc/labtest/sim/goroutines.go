@@ -12,16 +12,16 @@ import (
 // A scheduler is the part of a [World] that keeps track of the run's goroutines. Each goroutine
 // has a [stalls.Owner], which identifies the process or actor that it belongs to.
 type scheduler struct {
-	freeRun  bool             // whether goroutines run in no fixed order: see [FreeRun]
-	stalling bool             // whether goroutines may be delayed: see [Stalls]
+	freeRun  bool             // whether goroutines run in no fixed order, to expose races
+	stalling bool             // whether goroutines may be stalled (delayed on purpose)
 	director *stalls.Director // delays and traces goroutines; nil if neither is needed
 
 	servers syncMap           // maps a server's name to the *stalls.Owner of its handlers
-	groups  []goroutine.Group // one for each process and each actor
+	groups  []goroutine.Group // the goroutines of each process and of each actor
 
 	actors     int           // the number of actors that have not returned
 	idle       chan struct{} // closed when the last actor returns; nil unless Wait is blocked
-	lastWakeUp wakeUp        // the latest end of a sleep; written by events, with World.mu held
+	lastWakeUp wakeUp        // the most recent wake-up of an actor; written under World.mu
 }
 
 // Calling returns the process that the calling goroutine belongs to, or nil. A goroutine that runs
@@ -36,8 +36,8 @@ func Calling() *Process {
 	return p
 }
 
-// Enter assigns the calling goroutine to the process: see [Calling]. A suite calls it on a new
-// goroutine before using that goroutine to call the code under test.
+// Enter assigns the calling goroutine to the process, so that [Calling] returns p. A suite calls
+// Enter on a new goroutine before using that goroutine to call the code under test.
 func (p *Process) Enter() {
 	if owner := p.owner.Load(); owner != nil {
 		owner.Enter()
@@ -86,9 +86,9 @@ func (w *World) newServerOwner(name string) *stalls.Owner {
 	return owner
 }
 
-// runCallback calls done(err) to complete an asynchronous RPC. If goroutines may stall, it uses a
-// new goroutine: done may need a lock held by a stalled goroutine, and blocking the event loop
-// would keep that stall from ever ending.
+// runCallback calls done(err) to complete an asynchronous RPC. If goroutines may stall, done runs
+// on a new goroutine, because it may need a lock held by a stalled goroutine. If the event loop
+// itself waited for that lock, the stall would never end.
 func (w *World) runCallback(done func(error), err error) {
 	if w.sched.stalling {
 		go func() {

@@ -11,12 +11,14 @@ import (
 // course's checks from additional ones, and skips the parts of a lab that are not written yet.
 type grading struct {
 	// isCourseTest is true if the run must determine whether one of the course's tests would pass.
-	// The failure of an additional check is then postponed: see [World.FailBeyond].
+	// The failure of an additional check is then postponed until the end of the run.
 	isCourseTest bool
 	postponed    *Violation      // the first postponed failure, or nil
 	unwritten    []contract.Part // the parts of the lab that are not implemented yet
 }
 
+// newGrading returns the initial state for a run. A run does not count as one of the course's
+// tests if the user adds faults, or if saved requests are replayed in place of the scenario.
 func newGrading(c *Config) grading {
 	isReplay := c.Plan != nil && c.Plan.Played
 	return grading{isCourseTest: c.Course && c.Added.IsZero() && !isReplay, unwritten: c.Unwritten}
@@ -51,8 +53,9 @@ func (w *World) hasSkippedSteps() bool {
 // makeSurvivable replaces a crash of limited duration by an isolation of the same machines if the
 // code has no persistence. Otherwise it returns f unchanged.
 func (w *World) makeSurvivable(f fault.Fault) fault.Fault {
-	if (f.Kind == fault.KindCrash || f.Kind == fault.KindCrashAtWrite) && f.For > 0 &&
-		w.SkipIfMissing(contract.Persistence) {
+	isCrash := f.Kind == fault.KindCrash || f.Kind == fault.KindCrashAtWrite
+	endsWithRestart := isCrash && f.For > 0
+	if endsWithRestart && w.SkipIfMissing(contract.Persistence) {
 		return fault.Fault{At: f.At, For: f.For, Kind: fault.KindIsolate, Nodes: f.Nodes}
 	}
 	return f

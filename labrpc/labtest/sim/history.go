@@ -20,8 +20,9 @@ import (
 const CountOperations = "operations"
 
 // A History records the calls and answers of concurrent clients, in virtual time. After the run,
-// porcupine checks that it is linearizable: that each operation can be assigned an instant between
-// its call and its return at which it takes effect. The run also fails if this check times out.
+// the library porcupine checks that the history is linearizable. That means that each operation
+// appears to take effect at a single instant between its call and its return. The run also fails
+// if this check times out.
 type History struct {
 	w       *World
 	model   porcupine.Model
@@ -60,8 +61,8 @@ const defaultCheckTime = time.Minute
 // keep it fast, use [linear.Registers] for independent keys, and let the inputs of reads implement
 // [linear.ReadOnly].
 //
-// A history without any answered operation proves nothing, so at least one of the scenario's
-// default seeds must produce an answer.
+// A history without any answered operation proves nothing, so at least one of the seeds that the
+// scenario runs by default must produce an answer.
 func NewHistory(w *World, model porcupine.Model) *History {
 	h := &History{w: w, model: model, timeout: cmp.Or(w.config.CheckTime, defaultCheckTime),
 		calls: map[int]uint64{}, answerMarks: map[*linear.Operation]stalls.Mark{}}
@@ -122,11 +123,13 @@ func (h *History) Invoke(client int, input any) (done func(output any)) {
 	}
 }
 
-// Close ends the history early: open operations stay open, and later ones are ignored. It has no
-// effect if the clients of [World.OnLoad] will run after the scenario.
+// Close ends the history early: open operations stay open, and later ones are ignored. Close has
+// no effect if the user added faults and the suite's standard clients ([World.OnLoad]) will run
+// after the scenario, since their operations must be checked too.
 func (h *History) Close() {
 	h.mu.Lock()
-	h.closed = h.w.added == nil || h.w.added.startLoad == nil
+	moreClientsFollow := h.w.added != nil && h.w.added.startLoad != nil
+	h.closed = !moreClientsFollow
 	h.mu.Unlock()
 }
 
@@ -136,12 +139,13 @@ func (h *History) checkLinearizable() *Violation {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	verdict := linear.Judge(h.model, h.ops, h.timeout)
-	if verdict.What.IsZero() {
+	if verdict.What.IsZero() { // What describes the failure, if there is one.
 		return nil
 	}
 	v := h.w.newViolation(CheckLinearizable, verdict.What)
-	v.Failure.Undecided, h.undecided = verdict.Undecided, verdict.Undecided
-	if verdict.Wrong != nil {
+	v.Failure.Undecided = verdict.Undecided
+	h.undecided = verdict.Undecided
+	if verdict.Wrong != nil { // Wrong is the operation with the impossible answer.
 		v.Blamed = []*linear.Operation{verdict.Wrong}
 	}
 	if returned, traced := h.answerMarks[verdict.Wrong]; traced {
@@ -151,8 +155,8 @@ func (h *History) checkLinearizable() *Violation {
 	return v
 }
 
-// Blame links the next reported violation to the latest operation whose input contains value,
-// which should be unique in the run. The timeline in the report then always includes that
+// Blame links the next reported violation to the latest operation whose input contains value. The
+// value should be unique in the run. The timeline in the report then always includes that
 // operation's call and answer.
 func (w *World) Blame(value string) {
 	for _, h := range w.checker.histories {

@@ -9,8 +9,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// An inspector records the values of the servers' struct fields in the trace: see
-// [Config.Inspect]. World.mu guards it.
+// An inspector records the values of the servers' struct fields in the trace, if [Config.Inspect]
+// is set. World.mu guards the inspector.
 type inspector struct {
 	enabled       bool
 	servers       []*inspectedServer
@@ -34,8 +34,9 @@ const (
 	maxBytesRecorded = 8 << 20
 )
 
-// Inspect shows the fields of the struct that server points to in the trace, if the run is
-// configured for that: see [Config.Inspect]. [Process.Serve] calls it for each receiver.
+// Inspect registers server, a pointer to a struct, so that the trace shows the values of its
+// fields. It does nothing unless the run is recorded and [Config.Inspect] is set. [Process.Serve]
+// calls Inspect for each RPC receiver.
 func (p *Process) Inspect(server any) {
 	w := p.machine.w
 	if !w.observers.inspector.enabled {
@@ -50,7 +51,7 @@ func (p *Process) Inspect(server any) {
 		in.servers = append(in.servers, &inspectedServer{process: p})
 	}
 	in.servers[i].Add(server)
-	in.servers[i].due = 0
+	in.servers[i].due = 0 // Read the fields after the current event.
 }
 
 // recordChangedFields records the fields that have changed since they were last read. It is called
@@ -69,7 +70,9 @@ func (w *World) recordChangedFields() {
 	for _, s := range in.servers {
 		name := s.process.Name()
 		isDue := now >= s.due || w.ending.ended
-		if !isDue && (sampleOnly || !w.rec.hasPendingAt(name)) {
+		// Within the budget, a server is also read after each of its events.
+		mustRead := isDue || (!sampleOnly && w.rec.hasPendingEventOn(name))
+		if !mustRead {
 			continue
 		}
 		s.due = now + idleReadInterval
@@ -88,7 +91,7 @@ func (w *World) recordChangedFields() {
 				State: json.RawMessage(changes)})
 		}
 	}
-	if !sampleOnly && in.isOverBudget() { // This call exceeded the budget, so tell the viewer.
+	if !sampleOnly && in.isOverBudget() { // Mark the point in the trace where sampling begins.
 		w.Record(Event{Kind: trace.Shown, Text: trace.Sampled})
 	}
 }
@@ -98,15 +101,15 @@ func (in *inspector) isOverBudget() bool {
 	return in.bytesRead > maxBytesRead || in.bytesRecorded > maxBytesRecorded
 }
 
-// hasPendingAt reports whether any event that is not yet published happened on the machine.
-func (r *recorder) hasPendingAt(machine string) bool {
+// hasPendingEventOn reports whether any event that is not yet published happened on the machine.
+func (r *recorder) hasPendingEventOn(machine string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for i := range r.pending {
 		e := &r.pending[i]
 		at := e.machine()
 		if e.Kind == trace.KindDelivered || e.Kind == trace.KindReplied {
-			at = e.To
+			at = e.To // These events happen on the RPC's server, not on the caller.
 		}
 		if at == machine {
 			return true

@@ -35,7 +35,8 @@ var (
 	CheckAssertion = builtinChecks.Add(Check{Name: "the scenario's assertion",
 		Kind: contract.Safety})
 
-	// CheckTestPasses fails when an ordinary Go test, run in a world by the lab command, fails.
+	// CheckTestPasses fails when the lab command runs an ordinary Go test in the simulator, and
+	// that test fails.
 	CheckTestPasses = builtinChecks.Add(Check{Name: "the test passes", Kind: contract.Safety})
 
 	// CheckLiveness is for a lack of progress that has no more specific check.
@@ -53,15 +54,15 @@ var (
 	// CheckTimeGoesOn fails when virtual time stops, as when a mutex is held across a wait.
 	CheckTimeGoesOn = builtinChecks.Add(Check{Name: TimeGoesOn, Kind: contract.Liveness})
 
-	// CheckNotVacuous fails when a run has not exercised what its scenario is meant to test: see
-	// [World.AtLeast].
+	// CheckNotVacuous fails when a run has not exercised what its scenario is meant to test, for
+	// example when a counter stays below the minimum set with [World.AtLeast].
 	CheckNotVacuous = builtinChecks.Add(Check{Name: NotVacuous, Kind: contract.Setup})
 
 	// CheckOneHistory fails when two runs of one seed differ, or could differ.
 	CheckOneHistory = builtinChecks.Add(Check{Name: OneHistory, Kind: contract.Setup})
 
 	// CheckValidCase fails when a replayed case (a saved run) refers to an operation or a size
-	// that the scenario does not have.
+	// parameter that the scenario does not have.
 	CheckValidCase = builtinChecks.Add(Check{Name: "the case makes sense", Kind: contract.Setup})
 
 	// CheckModelled fails when the code under test does something that can't be simulated.
@@ -80,7 +81,8 @@ var (
 	checkNoDeadlock = builtinChecks.Add(Check{Name: NoDeadlock, Kind: contract.Liveness})
 
 	// checkNoPossibleDeadlock fails when goroutines use locks and channels in an order that would
-	// deadlock under a different interleaving. It applies only to runs with [Stalls].
+	// deadlock under a different interleaving. It applies only to runs in which the simulator
+	// delays goroutines.
 	checkNoPossibleDeadlock = builtinChecks.Add(Check{
 		Name: NoPossibleDeadlock,
 		Kind: contract.Liveness,
@@ -116,7 +118,7 @@ func checkNamed(name, paper string) Check {
 }
 
 // Shrinkable reports whether it makes sense to search for a smaller run that fails the named
-// check.
+// check. It returns false for the empty name, which means that no check failed.
 func Shrinkable(check string) bool {
 	unshrinkable := []string{
 		"", NotVacuous, OneHistory, TimeGoesOn, contract.WithinBudget, checks.TraceWritten,

@@ -17,12 +17,13 @@ type liars struct {
 	faults  fault.Schedule                     // the injected lie and twin faults
 	isLiar  map[string]bool                    // caches the results of [World.Lies]
 	hasHook bool                               // whether the network calls falsifyMessage
-	forge   func(from, to string, message any) // see [World.OnLie]; may be nil
+	forge   func(from, to string, message any) // re-signs a falsified message; may be nil
 }
 
-// Lies reports whether the named machine, or the original of the named twin, is Byzantine. That is
-// true from the moment a lie or twin fault is injected for it, even before the fault begins and
-// after it ends. Checks of correct behavior should skip such machines.
+// Lies reports whether the named machine is Byzantine. A twin counts as the machine that it
+// duplicates. A machine is Byzantine from the moment a lie or twin fault is scheduled for it, even
+// before the fault begins and after the fault ends. Checks of correct behavior should skip such
+// machines.
 func (w *World) Lies(name string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -54,7 +55,7 @@ func (w *World) registerLiars(s fault.Schedule) {
 			continue
 		}
 		w.faults.liars.faults = append(w.faults.liars.faults, f)
-		w.faults.liars.isLiar = map[string]bool{}
+		w.faults.liars.isLiar = map[string]bool{} // Invalidate the cache.
 		if f.Kind == fault.KindLie && !w.faults.liars.hasHook {
 			w.faults.liars.hasHook = true
 			w.net.Hook(w.falsifyMessage)
@@ -67,7 +68,7 @@ func (w *World) registerLiars(s fault.Schedule) {
 func (w *World) falsifyMessage(m *labrpc.Message) labrpc.Verdict {
 	var pass labrpc.Verdict // The zero verdict neither drops nor delays the message.
 	from, to := m.From, m.To
-	if m.Reply {
+	if m.Reply { // From and To name the caller and the server, even in a reply.
 		from, to = to, from
 	}
 	if !w.Lies(from) {

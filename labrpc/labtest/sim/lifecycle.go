@@ -12,10 +12,11 @@ import (
 )
 
 // This file starts, crashes and pauses the processes of a [Machine], for the scenario and for
-// injected faults alike.
+// injected faults alike. A process's "stop function" is the function that its boot function
+// returned. Like a lab's Kill method, it ends the process's goroutines.
 
 // startIfAllowed starts the machine, unless the scenario is keeping it down. The new process is
-// paused at once if the scenario or a fault of [Config.Added] is keeping the machine paused.
+// paused at once if the scenario or a fault added by the user is keeping the machine paused.
 func (m *Machine) startIfAllowed() {
 	if m.keptDown.Load() {
 		return
@@ -90,14 +91,15 @@ func (m *Machine) crash(mode disk.CrashMode) {
 		defer close(stopped)
 		m.callStop(stop)
 	}()
-	m.releaseDead(p)
+	m.unblockDeadProcess(p)
 	<-stopped
 }
 
-// releaseDead unblocks the goroutines of a process that died while paused, because its stop
-// function may wait for them. It does so in a later event, when the stop function has returned or
-// blocked. If released earlier, the goroutines would handle events as if the process were alive.
-func (m *Machine) releaseDead(p *Process) {
+// unblockDeadProcess unblocks the goroutines of a process that died while paused. This is
+// necessary because the process's stop function may wait for these goroutines. They are released
+// in a later event, once the stop function has returned or blocked. If released earlier, the
+// goroutines would handle events as if the process were alive.
+func (m *Machine) unblockDeadProcess(p *Process) {
 	if p.Paused() {
 		m.w.net.At(time.Now(), "release "+m.name, func() { m.release(p) })
 	}
@@ -106,14 +108,15 @@ func (m *Machine) releaseDead(p *Process) {
 // crashInWrite crashes the process during a disk write. It is called on the writing goroutine.
 func (m *Machine) crashInWrite(mode disk.CrashMode) {
 	stalls.RecordCrashInSave()
-	m.endFromWithin(mode,
+	m.endFromOwnGoroutine(mode,
 		contract.Say("%s, in the middle of a write", contract.Term(string(mode))))
 }
 
-// endFromWithin ends the process when called on one of the process's own goroutines, and records a
-// crash with the given text. The stop function runs in a later event, when all goroutines have
-// blocked. Otherwise the Go scheduler would decide how far they get before it.
-func (m *Machine) endFromWithin(mode disk.CrashMode, text contract.Message) {
+// endFromOwnGoroutine ends the process, and records a crash with the given text. It is called on
+// one of the process's own goroutines. The stop function runs in a later event, when all
+// goroutines have blocked. Otherwise the Go scheduler would decide how much work they do before
+// being stopped.
+func (m *Machine) endFromOwnGoroutine(mode disk.CrashMode, text contract.Message) {
 	p, stop := m.kill()
 	if stop == nil {
 		return
@@ -126,11 +129,12 @@ func (m *Machine) endFromWithin(mode disk.CrashMode, text contract.Message) {
 	m.mu.Unlock()
 	m.w.net.At(time.Now(), "stop "+m.name, func() {
 		go m.callPendingStop()
-		m.releaseDead(p)
+		m.unblockDeadProcess(p)
 	})
 }
 
-// callPendingStop calls the stop function that [Machine.endFromWithin] deferred, if there is one.
+// callPendingStop calls the stop function that [Machine.endFromOwnGoroutine] deferred, if there is
+// one.
 func (m *Machine) callPendingStop() {
 	m.mu.Lock()
 	stop := m.pendingStop
@@ -161,7 +165,7 @@ func (m *Machine) callStop(stop func()) {
 // kill marks the current process as dead, removes it from the network, and fails its outgoing
 // calls. It returns the process and its stop function, which is nil if the process was already
 // dead. The caller must revoke the process's disk access before closing p.done, because none of
-// its resources may work once p.done is closed.
+// the process's resources may work once p.done is closed.
 func (m *Machine) kill() (p *Process, stop func()) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

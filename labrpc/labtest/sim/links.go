@@ -57,7 +57,8 @@ func (w *World) updateLink(l link) {
 	if w.cluster.links.conditionsOf != nil {
 		c = w.cluster.links.conditionsOf(l.from, l.to)
 	}
-	if w.cluster.links.delay != (labrpc.Dist{}) && c.Delay == fault.Healthy.Delay {
+	hasCustomDelay := w.cluster.links.delay != (labrpc.Dist{})
+	if hasCustomDelay && c.Delay == fault.Healthy.Delay {
 		c.Delay = w.cluster.links.delay
 	}
 	for _, end := range []string{l.from, l.to} {

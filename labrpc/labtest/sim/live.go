@@ -49,8 +49,8 @@ func (l Live) Violation() *Violation {
 
 // Linearize checks that the clients' operations so far are linearizable, spending at most timeout
 // of real time on each [History]. It returns a description of the first failure, or "", and the
-// linearizations that it found. Call it while [Live.Hold] suspends the run, from outside of the
-// synctest bubble.
+// linearizations that it found. Call Linearize only while [Live.Hold] suspends the run. The
+// calling goroutine must be outside of the run's synctest bubble.
 func (l Live) Linearize(timeout time.Duration) (failure string, orders []trace.Order) {
 	w := l.w
 	for _, h := range w.checker.histories {
@@ -71,12 +71,12 @@ func (l Live) Overlook(checks ...string) {
 	w := l.w
 	w.checker.overlooked = map[string]bool{}
 	for _, check := range checks {
-		w.checker.overlooked[check] = false
+		w.checker.overlooked[check] = false // The check has not failed yet.
 	}
 }
 
-// tryOverlook reports whether a failed check was passed to [Live.Overlook]. If so, and this is its
-// first failure, it records an event with the given text.
+// tryOverlook reports whether a failed check was passed to [Live.Overlook]. On the first failure
+// of such a check, it also records an event with the given text.
 func (w *World) tryOverlook(check, text string) bool {
 	w.mu.Lock()
 	failedBefore, isOverlooked := w.checker.overlooked[check]
@@ -98,6 +98,7 @@ const Overlooked = "overlooked"
 func (l Live) Begin(f fault.Fault) (end func()) {
 	w := l.w
 	f.At = w.Now()
+	// The time 0 is never in the future, so these events are scheduled for the current instant.
 	w.scheduleAt(0, "fault begun", func() { w.faults.active.Begin(&f) })
 	// Both events have the same key, so they keep their order within one instant.
 	return func() { w.scheduleAt(0, "fault begun", func() { w.faults.active.End(&f) }) }
@@ -116,8 +117,8 @@ func (l Live) Names() (names []string) {
 	w := l.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, l := range w.cluster.links.known {
-		names = append(names, l.from)
+	for _, known := range w.cluster.links.known { // Each link is listed in both directions.
+		names = append(names, known.from)
 	}
 	slices.Sort(names)
 	return slices.Compact(names)

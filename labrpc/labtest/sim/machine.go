@@ -22,7 +22,7 @@ type cluster struct {
 
 	// booting maps each *Process whose boot function is running to the time at which it started.
 	booting        syncMap
-	observesKilled atomic.Bool // whether goroutines may outlive Kill: see [World.ObserveKilled]
+	observesKilled atomic.Bool // whether goroutines may keep running after their server's Kill
 }
 
 func newCluster(c *Config) cluster {
@@ -44,9 +44,10 @@ type Machine struct {
 	pace atomic.Uint64 // math.Float64bits of the clock's rate
 	used atomic.Uint32 // the set of [facilities] that the machine's processes have used
 
-	spared atomic.Bool // whether the machine is exempt from the crashes of [Config.Added]
+	spared atomic.Bool // whether the machine is exempt from crashes added by the user
 	// keptDown and keptPaused record that the scenario has crashed or paused the machine, so that
-	// the end of a fault does not undo that. They are set only in runs with [Config.Added].
+	// the end of a fault does not undo that. They are set only if the user added faults
+	// ([Config.Added]).
 	keptDown, keptPaused atomic.Bool
 
 	mu          sync.Mutex // guards the fields below, and some fields of each Process
@@ -127,7 +128,7 @@ func (m *Machine) Paused() bool { return m.Process().Paused() }
 // Incarnation returns the number of times that the machine has been started.
 func (m *Machine) Incarnation() int { return m.Process().incarnation }
 
-// Start boots the machine. It does nothing if the machine is up. If a fault of [Config.Added] is
+// Start boots the machine. It does nothing if the machine is up. If a fault added by the user is
 // keeping the machine down, the boot is deferred until that fault ends.
 func (m *Machine) Start() {
 	if !m.Up() {
@@ -145,6 +146,8 @@ func (m *Machine) Start() {
 // Crash disconnects the machine's process from the network and the disk, and then stops its
 // goroutines. mode determines which unsynced writes survive.
 func (m *Machine) Crash(mode disk.CrashMode) {
+	// If a fault added by the user has already crashed the machine, this call keeps it down after
+	// that fault ends. The call must then be logged too.
 	if m.Up() || m.w.added != nil {
 		m.logOwnFault(true, fault.KindCrash, mode)
 	}
@@ -178,8 +181,9 @@ func (m *Machine) Resume() {
 	})
 }
 
-// logOwnFault logs that the scenario begins (active is true) or ends a crash or pause of the
-// machine, so that a replay can repeat it. It also counts each beginning.
+// logOwnFault logs a crash or pause that the scenario causes directly, so that a replay can repeat
+// it. active is true when the fault begins, and false when it ends. mode matters only at the
+// beginning of a crash. Each beginning also increments a counter.
 func (m *Machine) logOwnFault(active bool, kind string, mode disk.CrashMode) {
 	if active {
 		m.w.Count(fault.OwnCounter(kind))
@@ -187,13 +191,14 @@ func (m *Machine) logOwnFault(active bool, kind string, mode disk.CrashMode) {
 	m.w.NoteFault(active, fault.Fault{Kind: kind, Nodes: []string{m.name}, Mode: mode})
 }
 
+// setPace sets the rate of the machine's clock, where 1 is the normal rate.
 func (m *Machine) setPace(pace float64) { m.pace.Store(math.Float64bits(pace)) }
 
 // recordWrite records a write of the machine's disk.
 func (m *Machine) recordWrite(write disk.Write) {
 	stalls.RecordSave()
 	m.markUsed(usesDisk)
-	if m.w.sched.freeRun {
+	if m.w.sched.freeRun { // A search for data races records no events.
 		return
 	}
 	text := write.File

@@ -43,12 +43,12 @@ func (p *Process) Peers(correctPeers []string) []string {
 }
 
 // Mistake returns the kind of the active fault that has given the machine a wrong disk or wrong
-// peers, "" if there is none.
+// peers, or "" if there is none.
 func (m *Machine) Mistake() string { return m.w.faults.active.Mistake(m.name) }
 
 // Repair schedules a restart of the machine, and returns immediately. If original is not nil, the
-// disk is first restored from it. A repair is not a fault and is not saved for replay, so a
-// [Player] must call Repair itself.
+// disk is first restored from it. A repair is not a fault and is not saved for replay, so the code
+// that replays a saved run (a [Player]) must call Repair itself.
 func (m *Machine) Repair(original disk.Image) {
 	stage{m.w}.Reboot(m.name, func() string {
 		if original == nil {
@@ -80,6 +80,7 @@ func (s stage) Permits(f fault.Fault, node string) bool {
 func (s stage) Reboot(node string, change func() string) {
 	m := s.w.Machine(node)
 	var wasUp, wasPaused bool
+	// The crash, the start and the pause are consecutive events, since the first two may block.
 	s.w.spawn(faultsActor, func() {
 		wasUp, wasPaused = m.Up(), m.Paused()
 		m.crash(disk.Lose)

@@ -13,7 +13,7 @@ import (
 // Outcome is the result of a run.
 type Outcome struct {
 	// Frozen, if not empty, says why the run was abandoned, usually because virtual time stopped
-	// advancing. All fields from Violation on are then unset.
+	// advancing. Violation and all fields below it are then unset.
 	Frozen string
 	// FrozenBy is Frozen in a form that can be translated.
 	FrozenBy contract.Message
@@ -32,16 +32,16 @@ type Outcome struct {
 	Events   int              // the number of events
 	Bytes    int64            // the total size of all requests and delivered replies
 	Ended    time.Duration    // the virtual time at which the run ended
-	Counters map[string]int64 // the final values of the counters: see [World.Count]
+	Counters map[string]int64 // the final values of the counters, by name
 	Hits     map[string]int64 // the number of affected messages and writes, by kind of fault
 	Quotas   []Quota          // the required minimums of counters in this run
-	Overall  map[string]int64 // the required minimums of counters, summed over the default seeds
+	Overall  map[string]int64 // the required minimums of counters' totals over all seeds
 	Machines []string         // the machines' names, without clients
-	Sizes    map[string]int   // the results of [World.Size], by name
-	Varied   bool             // whether the seed chose the setup: see [World.Varies]
+	Sizes    map[string]int   // the scenario's size parameters, such as the number of files
+	Varied   bool             // whether the scenario chose its setup at random
 	Injected fault.Schedule   // the injected faults, in absolute times
-	Stalls   fault.Schedule   // one fault for each goroutine delay, which reproduces that delay
-	Gaps     fault.Schedule   // the delays and lock waits in which a goroutine could be overtaken
+	Stalls   fault.Schedule   // the simulator's delays of goroutines, as replayable faults
+	Gaps     fault.Schedule   // the periods in which a goroutine waited while others could run
 
 	replay    replayLog
 	histories []*History
@@ -51,10 +51,11 @@ type Outcome struct {
 // actions at the same instant get times a nanosecond apart, which preserves their order.
 func (o *Outcome) Script(spread bool) Script { return o.replay.toScript(spread) }
 
-// Orders returns linearizations of the clients' operations: see [linear.Orders].
+// Orders returns linearizations of the clients' operations. A linearization is a sequential order
+// of the operations that explains their answers.
 func (o *Outcome) Orders() (orders []trace.Order) {
 	for _, h := range o.histories {
-		if !h.undecided { // If the check timed out, this search would too.
+		if !h.undecided { // If checking linearizability timed out, this search would too.
 			orders = append(orders, linear.Orders(h.model, h.ops)...)
 		}
 	}
@@ -76,7 +77,7 @@ func (w *World) outcome(leaked string) *Outcome {
 		clear(w.counters.overallQuotas)
 	}
 	w.countPendingHits()
-	violation := w.judge(leaked)
+	violation := w.finalVerdict(leaked)
 	// Warn about faults that had no effect because the code ignores the simulated clock or disk.
 	// Code written for the MIT course is exempt, since it has no access to a Process.
 	foundNoBug := violation == nil || violation.Check == NotVacuous

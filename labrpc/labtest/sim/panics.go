@@ -38,8 +38,8 @@ func (w *World) catch(where contract.Message) {
 	}
 }
 
-// catchInCheck is a cheaper [World.catch] that handles only panics. It guards the checks called by
-// the network's event loop, which detects a [testexit.Cause] itself.
+// catchInCheck is a cheaper [World.catch] that handles only panics. It guards the checks that the
+// network's event loop calls. That loop has its own detection of a [testexit.Cause].
 func (w *World) catchInCheck() {
 	if p := recover(); p != nil {
 		w.reportPanic(contract.Term("a check"), p, debug.Stack())
@@ -71,7 +71,8 @@ func (w *World) reportPanic(where contract.Message, value any, stack []byte) {
 }
 
 // panicBreach returns the failed check and the description for a panic or a [testexit.Cause] on
-// the calling goroutine. stack must have been captured in a deferred function.
+// the calling goroutine. stack must have been captured in a deferred function. The result has
+// Course set, because the MIT course's own tests would fail too.
 func panicBreach(where contract.Message, value any, stack []byte) (Check, Breach) {
 	if advice := adviceOnTestingT(value); !advice.IsZero() {
 		return CheckUsesWorld, Breach{Course: true, What: advice}
@@ -86,8 +87,15 @@ func panicBreach(where contract.Message, value any, stack []byte) (Check, Breach
 	return CheckNoPanic, b
 }
 
-// adviceOnTestingT returns advice for the scenario's author if value, the cause of a goroutine's
-// end, comes from a method of testing.T. Otherwise it returns an empty message.
+// isParallelMisuse reports whether text is the message with which package testing panics when
+// t.Parallel is called twice, or is combined with t.Setenv or t.Chdir.
+func isParallelMisuse(text string) bool {
+	return strings.HasPrefix(text, "testing: ") && strings.Contains(text, "t.Parallel")
+}
+
+// adviceOnTestingT returns advice for the scenario's author if a method of testing.T ended the
+// goroutine. Otherwise it returns an empty message. value is a panic's value or a
+// [testexit.Cause].
 func adviceOnTestingT(value any) contract.Message {
 	switch text := fmt.Sprint(value); {
 	case value == testexit.FailNow:
@@ -97,7 +105,7 @@ func adviceOnTestingT(value any) contract.Message {
 	case value == testexit.SkipNow:
 		return contract.Say("The run has called t.Skip, but all seeds share t. Return from the " +
 			"scenario to end one seed, or set Scenario.Skip to skip all.")
-	case strings.HasPrefix(text, "testing: ") && strings.Contains(text, "t.Parallel"):
+	case isParallelMisuse(text):
 		return contract.Say("The run has called t.Parallel, t.Setenv or t.Chdir, but all seeds " +
 			"share t. Call these before Suite.Test.")
 	}

@@ -13,10 +13,10 @@ import (
 // a smaller run). In [Config.Plan], it overrides the choices that the scenario would make.
 type Plan struct {
 	Nodes  int            // the number of machines; 0 means the scenario's default
-	Sizes  map[string]int // overrides the results of [World.Size], by name
+	Sizes  map[string]int // overrides size parameters, such as the number of files
 	Until  time.Duration  // the time at which the run ends; 0 lets the scenario finish
 	Faults fault.Schedule // replaces the faults that the scenario injects
-	Varied bool           // whether the seed chooses the setup: see [World.Varies]
+	Varied bool           // whether the scenario may choose its setup at random
 
 	// Played is true if a [Player] replays Ops in place of the scenario. Otherwise the scenario
 	// runs, drives its own clients and causes its own faults.
@@ -25,17 +25,17 @@ type Plan struct {
 	Ops []Operation
 }
 
-// A Player replays the requests logged by [World.Asks]. It creates and starts the given number of
+// A Player replays the clients' requests of a saved run. It creates and starts the given number of
 // machines, or the scenario's default number if nodes is 0. It returns a function that performs
-// one operation, which is called on a new actor at the time of each operation.
+// one operation. That function is called on a new actor at the time of each operation.
 //
 // Shrinking may remove any fault or operation, so a Player must check only properties that hold in
 // every run, such as invariants and linearizability.
 type Player func(w *World, nodes int) (do func(a *Actor, op Operation))
 
-// InTurn returns an operation function for a [Player] that performs each client's operations one
-// at a time, in order, by calling do. [Operation.Node] names the client, and newClient creates it
-// before its first operation.
+// InTurn builds the function that a [Player] returns. That function queues the operations of each
+// client, and passes them to do one at a time, in order. [Operation.Node] names the client.
+// newClient is called once for each client, before the client's first operation.
 func InTurn[C any](newClient func(name string) C,
 	do func(a *Actor, c C, op Operation)) func(*Actor, Operation) {
 	type clientQueue struct {
@@ -85,7 +85,7 @@ func (w *World) play(player Player) {
 
 // Size declares a named size parameter of the scenario, such as the number of machines or files,
 // and returns its value. The value is n, unless the run's plan overrides it. Shrinking may reduce
-// it to as little as 1, and the scenario's checks must still hold then.
+// the value to as little as 1, and the scenario's checks must still hold then.
 func (w *World) Size(name string, n int) int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -97,9 +97,9 @@ func (w *World) Size(name string, n int) int {
 }
 
 // Varies reports whether the scenario may choose its setup at random, such as whether servers take
-// snapshots. It is false only when replaying a plan without [Plan.Varied]. A plan saved before its
-// scenario had several setups thus keeps the original one. The result is logged for plans made
-// from this run.
+// snapshots. It is false only when replaying a plan without [Plan.Varied]. Such a plan may date
+// from a release in which the scenario had only one setup, and must be replayed with that setup.
+// The result is stored in any plan that is saved from this run.
 func (w *World) Varies() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

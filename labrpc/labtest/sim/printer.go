@@ -18,8 +18,8 @@ import (
 )
 
 // Printing returns a writer that writes to out. In a traced run, it also adds each line to the
-// trace, under the machine or client that wrote it. The lines are only for display, and do not
-// affect the run's digest. If out is [io.Discard], nothing is traced.
+// trace, under the machine or client that wrote it. The traced lines are only for display, and do
+// not affect the hash of the run's events. If out is [io.Discard], nothing is traced.
 func Printing(out io.Writer) io.Writer {
 	if _, already := out.(tracingWriter); already || out == io.Discard {
 		return out
@@ -32,7 +32,9 @@ type tracingWriter struct{ out io.Writer }
 
 func (p tracingWriter) Write(text []byte) (int, error) {
 	owner, _ := goroutine.Value().(*stalls.Owner)
-	if owner != nil && owner.Print != nil && (owner.Process == nil || owner.Process.Alive()) {
+	isTraced := owner != nil && owner.Print != nil
+	// An actor has no process. The output of a crashed process is left out of the trace.
+	if isTraced && (owner.Process == nil || owner.Process.Alive()) {
 		owner.Print(string(text))
 	}
 	return p.out.Write(text)
@@ -42,7 +44,9 @@ func (p tracingWriter) Write(text []byte) (int, error) {
 var traceStandardLog = sync.OnceFunc(func() {
 	// After slog.SetDefault, package log writes to a slog handler. That handler's writer traces
 	// the lines, so wrapping this writer too would duplicate them.
-	if out := log.Writer(); !strings.HasPrefix(fmt.Sprintf("%T", out), "*slog.") {
+	out := log.Writer()
+	writesToSlog := strings.HasPrefix(fmt.Sprintf("%T", out), "*slog.")
+	if !writesToSlog {
 		log.SetOutput(Printing(out))
 	}
 })
@@ -77,7 +81,7 @@ func (w *World) printerOf(name string) func(text string) {
 		_, isServer := w.sched.servers.Load(name)
 		isClient := fault.IsClient(name) && !strings.Contains(name, " ")
 		if !isServer && !isClient && Calling() == nil {
-			node = ""
+			node = "" // Attribute the output of any other actor to the scenario.
 		}
 		p := &w.observers.printer
 		p.mu.Lock()
@@ -87,6 +91,7 @@ func (w *World) printerOf(name string) func(text string) {
 			p.node, p.at = node, now
 		}
 		for part := range strings.Lines(text) {
+			// Keep one byte beyond the limit, so that endLine can detect an overlong line.
 			p.line += part[:min(len(part), maxLineBytes+1-len(p.line))]
 			if strings.HasSuffix(part, "\n") {
 				p.endLine(w)

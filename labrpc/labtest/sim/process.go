@@ -34,7 +34,7 @@ type Process struct {
 	gateName string // the prefix of the keys that order the events of GateOf
 
 	// Guarded by machine.mu.
-	ends       []*labrpc.ClientEnd // the results of Dial
+	ends       []*labrpc.ClientEnd // the RPC endpoints that the process has dialed
 	stop       func()              // ends the goroutines; nil until the process has booted
 	timerCount int                 // the number of calls of AfterFunc
 	alarms     []loop.Alarm        // the timers of the process's event loops
@@ -48,8 +48,8 @@ func newProcess(m *Machine, incarnation int) *Process {
 	}
 }
 
-// boot runs the machine's boot function, and returns its result. A server first initializes its
-// package variables.
+// boot runs the machine's boot function, and returns its result. Unless the machine is a client,
+// boot first initializes the process's own copies of the tested code's package-level variables.
 func (p *Process) boot() (stop func()) {
 	defer p.catch("the boot of %s")
 	if !fault.IsClient(p.Name()) {
@@ -77,7 +77,7 @@ func (p *Process) Exit(reason string) { p.Exitf("%s", reason) }
 // Exitf is [Process.Exit] with a reason that can be translated.
 func (p *Process) Exitf(format string, args ...any) {
 	if p.Alive() {
-		p.machine.endFromWithin(disk.Keep,
+		p.machine.endFromOwnGoroutine(disk.Keep,
 			contract.Say(trace.Exits+"%s", contract.Say(format, args...)))
 	}
 }
@@ -138,7 +138,7 @@ func (p *Process) Report(kind string, state any) {
 }
 
 // Show adds a labeled value to the trace, if the run has one. The value is only for display:
-// checks don't see it, and it does not affect the run's digest.
+// checks don't see it, and it does not affect the hash of the run's events.
 func (p *Process) Show(label string, state any) {
 	if p.Traced() && p.Alive() {
 		m := p.machine
@@ -150,12 +150,13 @@ func (p *Process) Show(label string, state any) {
 func (p *Process) Traced() bool { return p.machine.w.Traced() }
 
 // Gate blocks while the process is paused. The goroutine that handles the process's events calls
-// it before each batch.
+// Gate before each batch of events.
 //
-// Gate also waits until all other goroutines are blocked, which keeps runs deterministic. Without
-// that, a process with a backlog, as after a pause or a slow write, would start a batch while its
-// service was still handling the previous one. The Go scheduler would then decide whether the
-// service's results are part of the new batch.
+// Gate also waits until all other goroutines are blocked, which keeps runs deterministic. A
+// process may have a backlog of events, as after a pause or a slow write. Without the wait, the
+// process would start a new batch while the service built on it was still handling the previous
+// batch. The Go scheduler would then decide whether the service's results are part of the new
+// batch.
 func (p *Process) Gate() { p.GateOf("") }
 
 // GateOf is like [Process.Gate], for additional goroutines of the process, each with its own name.
@@ -163,7 +164,7 @@ func (p *Process) Gate() { p.GateOf("") }
 func (p *Process) GateOf(name string) {
 	p.machine.markUsed(usesGate)
 	w := p.machine.w
-	if w.sched.freeRun {
+	if w.sched.freeRun { // A search for data races neither orders nor pauses goroutines.
 		runtime.Gosched()
 		return
 	}
@@ -197,9 +198,9 @@ func (p *Process) Pace() float64 {
 }
 
 // AfterFunc calls f on a new goroutine after d has passed on the machine's clock, at the clock's
-// current rate. If the machine is paused then, the call waits until it resumes. f is not called if
-// the process has died or cancel was called. Timers fire one at a time, in order of deadline and
-// then of creation, even after a pause.
+// current rate. If the machine is paused then, the call waits until the machine resumes. f is not
+// called if the process has died or cancel was called. Timers fire one at a time, in order of
+// deadline and then of creation, even after a pause.
 func (p *Process) AfterFunc(d time.Duration, f func()) (cancel func()) {
 	m := p.machine
 	m.markUsed(usesTimers)
@@ -208,6 +209,7 @@ func (p *Process) AfterFunc(d time.Duration, f func()) (cancel func()) {
 	n := p.timerCount
 	m.mu.Unlock()
 	due := time.Now().Add(time.Duration(float64(d) / m.currentPace()))
+	// The zero padding makes the keys sort by deadline, and then by order of creation.
 	order := fmt.Sprintf("%020d %09d", due.Sub(m.w.start), n)
 	var cancelled atomic.Bool
 	m.w.net.At(due, "timer "+m.name+" "+order, func() {

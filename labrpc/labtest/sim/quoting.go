@@ -14,15 +14,16 @@ import (
 // A quoter is the part of a [World] that holds the suite's hints for package quote, which selects
 // the source lines that a failure report shows.
 type quoter struct {
-	acts      []map[string]Act                          // see [World.DeclareActs]
-	routine   []func(request, reply *labrpc.Event) bool // see [World.DeclareRoutine]
-	shards    quote.Shards                              // see [World.DeclareShards]
-	backlogs  []func(server string) contract.Message    // see [World.DeclareBacklog]
-	onlyWaits bool                                      // see [World.QuoteOnlyWaits]
+	acts      []map[string]Act                          // the actions to quote, by check name
+	routine   []func(request, reply *labrpc.Event) bool // each recognizes RPCs like heartbeats
+	shards    quote.Shards                              // keys' shards, and shards' owners
+	backlogs  []func(server string) contract.Message    // each lists uncommitted log entries
+	onlyWaits bool                                      // whether to quote only blocked code
 }
 
-// DeclareActs overrides [Check.Act], the action whose code a report quotes, for the named checks.
-// The entry for "" is the default for checks without an Act.
+// DeclareActs overrides [Check.Act] for the named checks. An [Act] identifies the action of the
+// code under test, such as a channel send, that a failure report quotes. The entry for "" is the
+// default for checks without an Act.
 func (w *World) DeclareActs(acts map[string]Act) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -61,9 +62,9 @@ func (w *World) DeclareRoutine(isRoutine func(request, reply *labrpc.Event) bool
 	w.quoter.routine = append(w.quoter.routine, isRoutine)
 }
 
-// DeclareShards lets the report on a failed operation include the moves of its key's shard.
-// shardOf maps a key to its shard. Call assign for each new configuration, with its number and the
-// group that owns each shard.
+// DeclareShards lets the report on a failed operation show how the shard of the operation's key
+// moved between replica groups. shardOf maps a key to its shard. Call assign for each new
+// configuration, with its number and the group that owns each shard.
 func (w *World) DeclareShards(shardOf func(key string) int) (assign func(num int, groups []int)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -76,8 +77,8 @@ func (w *World) DeclareShards(shardOf func(key string) int) (assign func(num int
 }
 
 // DeclareBacklog lets a report on a lack of progress list the entries that a server has logged but
-// not committed. describe returns that list, or an empty message if there are none. It must not
-// block, or call any method of the world but Now.
+// not committed. describe returns that list, or an empty message if there are none. describe must
+// not block, or call any method of the world except Now.
 func (w *World) DeclareBacklog(describe func(server string) contract.Message) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -98,7 +99,8 @@ func (w *World) journalMark() (m stalls.Mark) {
 var unquotedChecks = []string{NoDeadlock, TimeGoesOn, NothingLeft}
 
 // addQuotes sets v.Failure.Code to the source lines that led to v, if they are known. It searches
-// the journal up to the mark m, guided by b. The caller must hold w.mu, unless the run is over.
+// the journal up to the position m. b narrows the search, for example to one server. The caller
+// must hold w.mu, unless the run is over.
 func (w *World) addQuotes(v *Violation, check Check, m stalls.Mark, b Breach) {
 	v.Failure.Code = b.Quotes
 	panicked := v.Check == NoPanic
@@ -135,6 +137,7 @@ func (w *World) addQuotes(v *Violation, check Check, m stalls.Mark, b Breach) {
 	if len(v.Blamed) > 0 && v.Blamed[0].Answered {
 		failure.BlamedReturnAt = v.Blamed[0].Return.At
 	}
+	// Find the last machine that reported its state at the instant of the failure.
 	for _, e := range v.Last {
 		if e.Kind == trace.KindReport && e.At == v.At {
 			failure.Reporter = e.machine()
@@ -146,8 +149,8 @@ func (w *World) addQuotes(v *Violation, check Check, m stalls.Mark, b Breach) {
 }
 
 // QuoteOnlyWaits restricts reports to quoting blocked goroutines, and the lines that a [Breach]
-// supplies. Use it for code other than a replicated service, whose most recent branches say little
-// about a failure. Call it before any machine starts.
+// supplies. Use it if the code under test is not a replicated service, because the most recent
+// branches of such code say little about a failure. Call it before any machine starts.
 func (w *World) QuoteOnlyWaits() { w.quoter.onlyWaits = true }
 
 // addLocksAndStalls adds the relevant lock waits and goroutine delays to v, and then fills in the
@@ -162,8 +165,9 @@ func (w *World) addLocksAndStalls(v *Violation) {
 	isRelevant := func(node string) bool {
 		return failure.Kind != contract.Liveness || quote.LocksMatterOn(failure.Code, node)
 	}
-	if stuck := director.ExplainLockWait(v.At, isRelevant); v.Check != NoDeadlock &&
-		!stuck.IsZero() {
+	stuck := director.ExplainLockWait(v.At, isRelevant)
+	// The description of a deadlock already explains its lock waits.
+	if v.Check != NoDeadlock && !stuck.IsZero() {
 		failure.Locks = stuck.Text
 		failure.Code = quote.WithLocks(failure.Code, stuck.Quote, failure.Kind)
 		if failure.Kind == contract.Liveness { // Blame the node that is quoted first.

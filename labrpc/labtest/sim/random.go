@@ -10,7 +10,7 @@ import (
 // likely. It uses only integers, since the last bit of [math.Pow] depends on the processor.
 func LogUniform(r *rand.Rand, lower, upper time.Duration) time.Duration {
 	// Each random bit chooses one half of what remains of the range, on a logarithmic scale.
-	const precision = 53
+	const precision = 53 // the number of random bits, as in the mantissa of a float64
 	choices := r.Uint64N(1 << precision)
 	for bit := precision - 1; bit >= 0 && lower != upper; bit-- {
 		if middle := geometricMean(lower, upper); choices>>bit&1 == 1 {

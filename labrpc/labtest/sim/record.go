@@ -9,7 +9,8 @@ import (
 // This file has the methods that record the events of a run, or subscribe to them.
 
 // Record adds an event to the run. If e.At is zero, it is set to the current time. e.Seq is
-// assigned later, when the event is published. A [FreeRun] records nothing.
+// assigned later, when the event is published. A search for data races ([FreeRun]) records
+// nothing.
 func (w *World) Record(e Event) {
 	if w.sched.freeRun {
 		return
@@ -27,14 +28,14 @@ func (w *World) recordEngineEvent(kind string, description contract.Message) {
 	w.rec.addCause(&e, nil)
 }
 
-// Logf records a note, which appears in the trace and in failure reports.
+// Logf records a formatted message, which appears in the trace and in failure reports.
 func (w *World) Logf(format string, args ...any) {
 	w.Record(Event{Kind: trace.KindNote}.Described(contract.Say(format, args...)))
 }
 
 // Annotate adds a line about the named machine or client to the timeline in a failure report, for
 // example to say that the scenario is delaying its messages. The line is only for display: checks
-// don't see it, and it does not affect the run's digest.
+// don't see it, and it does not affect the hash of the run's events.
 func (w *World) Annotate(node, format string, args ...any) {
 	description := contract.Say(format, args...)
 	w.Record(Event{Kind: trace.Shown, Node: node, Text: trace.Steered, State: description.String(),
@@ -50,8 +51,9 @@ func (w *World) OnEvent(check func(Event)) {
 	w.rec.sinks = append(w.rec.sinks, check)
 }
 
-// recordNetworkEvent counts and records e. It first passes e to the active faults, the director of
-// goroutine stalls, and the callbacks of [World.OnMessage].
+// recordNetworkEvent counts and records e. It first passes e to three observers: the active
+// faults, the director (which delays goroutines and logs executed lines), and the callbacks of
+// [World.OnMessage].
 func (w *World) recordNetworkEvent(e labrpc.Event) {
 	w.faults.active.Observe(&e)
 	if w.sched.stalling {
@@ -66,8 +68,8 @@ func (w *World) recordNetworkEvent(e labrpc.Event) {
 	}
 	w.counters.network[e.Kind]++
 	var message *labrpc.Event // set only if the trace needs the message's body
-	if w.Traced() && (e.Kind == labrpc.Sent || e.Kind == labrpc.Replied ||
-		e.Kind == labrpc.Tampered) {
+	hasNewBody := e.Kind == labrpc.Sent || e.Kind == labrpc.Replied || e.Kind == labrpc.Tampered
+	if w.Traced() && hasNewBody {
 		message = new(labrpc.Event)
 		*message = e
 	}

@@ -13,8 +13,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// recentEvents is how many of the last events a violation shows.
-const recentEvents = 25
+// maxRecentEvents is how many of the last events a violation shows.
+const maxRecentEvents = 25
 
 // A Recording stores the events of a run, as a trace file does.
 type Recording interface {
@@ -34,10 +34,10 @@ type Recording interface {
 type recorder struct {
 	mu      sync.Mutex
 	pending []pendingEvent
-	closed  bool                // whether new events are dropped
-	seq     int                 // the sequence number of the next event
-	recent  [recentEvents]Event // a ring buffer of the latest events
-	sinks   []func(Event)       // the checks, and [Config.Sink]
+	closed  bool                   // whether new events are dropped
+	seq     int                    // the sequence number of the next event
+	recent  [maxRecentEvents]Event // a ring buffer of the latest events
+	sinks   []func(Event)          // the callbacks that receive each event, such as checks
 
 	// Only the goroutine that calls flush uses the fields below.
 	hash        hash.Hash
@@ -69,6 +69,7 @@ func (r *recorder) add(e *Event) { r.put(e, e.Node, nil) }
 // addCause queues a network or fault event in the lane "". message may be nil.
 func (r *recorder) addCause(e *Event, message *labrpc.Event) { r.put(e, "", message) }
 
+// put queues a copy of e in the given lane, unless the recorder is closed.
 func (r *recorder) put(e *Event, lane string, message *labrpc.Event) {
 	r.mu.Lock()
 	if !r.closed {
@@ -122,7 +123,7 @@ func (r *recorder) flush() {
 // it gets no number of its own, and reaches neither the digest nor the checks.
 func (r *recorder) publish(e *Event, message *labrpc.Event) {
 	if e.Kind == trace.Shown {
-		e.Seq = max(0, r.seq-1)
+		e.Seq = max(0, r.seq-1) // Share the number of the preceding event.
 		if r.recording != nil {
 			r.recording.Event(e, nil)
 		}
@@ -169,6 +170,7 @@ func sortEvents(events []pendingEvent) {
 	}
 }
 
+// before reports whether a sorts before b, by time and then by lane.
 func (a *pendingEvent) before(b *pendingEvent) bool {
 	return a.At < b.At || (a.At == b.At && a.lane < b.lane)
 }
@@ -179,7 +181,7 @@ func (r *recorder) assignSeq(e *Event) []func(Event) {
 	defer r.mu.Unlock()
 	e.Seq = r.seq
 	r.seq++
-	r.recent[e.Seq%recentEvents] = *e
+	r.recent[e.Seq%maxRecentEvents] = *e
 	return r.sinks
 }
 
@@ -194,10 +196,10 @@ func (r *recorder) digest() string {
 func (r *recorder) last() []Event {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	n := min(r.seq, recentEvents)
+	n := min(r.seq, maxRecentEvents)
 	events := make([]Event, 0, n)
 	for i := r.seq - n; i < r.seq; i++ {
-		events = append(events, r.recent[i%recentEvents])
+		events = append(events, r.recent[i%maxRecentEvents])
 	}
 	return events
 }

@@ -9,12 +9,12 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// A run with the faults of [Config.Added] has two phases, as in the simulators of FoundationDB and
-// TigerBeetle.
+// A run to which the user adds faults ([Config.Added]) has two phases, as in the simulators of
+// FoundationDB and TigerBeetle.
 //
 // The "script" is the scenario's function, together with the actors and hooks (event callbacks)
-// that it starts after its setup. The "load" is the suite's standard set of clients: see
-// [World.OnLoad].
+// that it starts after its setup. The "load" is the suite's standard set of clients, which make
+// requests after the script.
 //
 // In the first phase, only safety is checked. The script does not expect the added faults, so
 // correct code may miss a bound on time or cost, or fail a check that relies on the script's
@@ -30,8 +30,8 @@ const maxScriptSpans = 6
 
 // OnRecovery registers the check of progress that follows the faults of [Config.Added]. check runs
 // as the scenario's actor, when all faults have ended and all machines are up. It must fail unless
-// the system completes new work in time. Without [World.OnLoad], it runs only if the scenario was
-// stopped early.
+// the system completes new work in time. If the suite has no load, check runs only if the scenario
+// was stopped early.
 //
 // Call OnRecovery once the system is set up. Machines added later are exempt from added crashes
 // and partitions. Actors and hooks started later are stopped with the scenario. Without
@@ -53,9 +53,9 @@ func (w *World) OnRecovery(check func()) {
 }
 
 // OnLoad registers clients that run under the faults of [Config.Added] after the scenario has
-// returned or was stopped. start starts them. It must work in any state of the system, and must
-// not wait for the system. finish is called when all faults have ended: it stops the clients,
-// waits for their answers, and reads all data back. The scenario must also call
+// returned or was stopped. The function start launches these clients. It must work in any state of
+// the system, and must not wait for the system. finish is called when all faults have ended: it
+// stops the clients, waits for their answers, and reads all data back. The scenario must also call
 // [World.OnRecovery], whose check runs last.
 func (w *World) OnLoad(start func() (finish func())) {
 	if w.added != nil {
@@ -74,7 +74,9 @@ func (w *World) inScript() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	isSystem, isActor := w.added.actors[stalls.Current()]
-	return (isActor && (!isSystem || w.added.checkProgress == nil)) || w.added.inHook.Load()
+	// Without a check of recovery, nothing follows the script, so all actors stop with it.
+	outlivesScript := isSystem && w.added.checkProgress != nil
+	return (isActor && !outlivesScript) || w.added.inHook.Load()
 }
 
 // registerActor registers the calling actor for [World.inScript]. isSystem is true if the actor
@@ -85,13 +87,13 @@ func (w *World) registerActor(isSystem bool) {
 	w.added.actors[stalls.Current()] = isSystem
 }
 
-// wrapActor wraps the function of a new actor, so that the actor stops with the script if it
-// belongs to the script.
-func (w *World) wrapActor(f func(*Actor)) func(*Actor) {
+// bindActorToScript wraps the function of a new actor, so that the actor stops with the script if
+// it belongs to the script.
+func (w *World) bindActorToScript(f func(*Actor)) func(*Actor) {
 	if w.added == nil || (w.scriptIsStopped() && !w.inScript()) {
 		return f
 	}
-	isSystem := w.added.checkProgress == nil
+	isSystem := w.added.checkProgress == nil // OnRecovery has not been called yet.
 	return func(a *Actor) {
 		w.registerActor(isSystem)
 		defer w.setPendingOperation(nil)
@@ -101,7 +103,7 @@ func (w *World) wrapActor(f func(*Actor)) func(*Actor) {
 }
 
 // wrapHook wraps a hook that the script installs. Once the script has stopped, the failures
-// that the hook reports are excused, and the actors that it starts do not run.
+// that the hook reports are excused, and the actors that the hook starts do not run.
 func wrapHook[E any](w *World, hook func(E)) func(E) {
 	if w.added == nil || w.added.checkProgress == nil || !w.inScript() {
 		return hook
@@ -177,11 +179,11 @@ func (w *World) runRecovery(scriptIsComplete bool) {
 		finish = a.startLoad()
 	}
 	for w.Now() < end && !a.ended.Load() {
-		w.Sleep(a.span / 10)
+		w.Sleep(a.span / 10) // Poll, since the added faults may end early.
 	}
 
 	w.spawnAndWait(scenarioActor, w.endAddedFaults)
-	for _, m := range w.Machines() {
+	for _, m := range w.Machines() { // Clear all disk faults; a zero value disables each.
 		m.disk.CrashAtWrite(0, disk.Keep)
 		m.disk.FailWrites(0)
 		m.disk.Hang(false)

@@ -13,15 +13,15 @@ import (
 // A replayLog is the part of a [World] that lists the run's faults and its clients' requests. That
 // is what a [Plan] needs to repeat the run.
 type replayLog struct {
-	injected   fault.Schedule // the faults of [World.Inject], in absolute times
-	injectedAt []moment       // for each of these, the moment of the call of Inject
-	injectors  map[string]int // the number of faults that each actor has injected
-	own        []ownFault     // the faults that the scenario has caused directly
-	heals      []moment       // the calls of [World.Heal]
-	requests   []request      // the clients' requests: see [World.Asks]
-	sizes      map[string]int // the results of [World.Size], by name
-	varied     bool           // the result of [World.Varies]
-	stoppedAt  time.Duration  // when the faults of [Config.Added] stopped the scenario, or 0
+	injected     fault.Schedule // the injected faults, with times from the start of the run
+	injectedAt   []moment       // for each of these, the moment of the call of Inject
+	countByActor map[string]int // the number of faults that each actor has injected
+	own          []ownFault     // the faults that the scenario has caused directly
+	heals        []moment       // the calls of [World.Heal]
+	requests     []request      // the clients' requests
+	sizes        map[string]int // the scenario's size parameters, such as the number of files
+	varied       bool           // whether the scenario chose its setup at random
+	stoppedAt    time.Duration  // when faults added by the user stopped the scenario, or 0
 }
 
 // An ownFault is a fault that the scenario causes directly, as with [Machine.Crash].
@@ -49,12 +49,13 @@ func (w *World) NoteFault(active bool, f fault.Fault) {
 	i := slices.IndexFunc(own, func(o ownFault) bool {
 		return !o.hasEnded && o.Kind == f.Kind && slices.Equal(o.Nodes, f.Nodes)
 	})
+	wasActive := i >= 0
 	switch {
-	case active && i < 0:
+	case active && !wasActive:
 		f.At = now.At
 		w.replay.own = append(own, ownFault{Fault: f, began: now})
 		w.traceOwnFault(trace.FaultBegan, f)
-	case !active && i >= 0:
+	case !active && wasActive:
 		own[i].end(now)
 		w.traceOwnFault(trace.FaultEnded, f)
 	}
@@ -75,8 +76,9 @@ func (w *World) logHeal() {
 	defer w.mu.Unlock()
 	w.replay.heals = append(w.replay.heals, now)
 	for i := range w.replay.own {
-		if f := &w.replay.own[i]; !f.hasEnded &&
-			(f.Kind == fault.KindCrash || f.Kind == fault.KindPause) {
+		f := &w.replay.own[i]
+		isCrashOrPause := f.Kind == fault.KindCrash || f.Kind == fault.KindPause
+		if isCrashOrPause && !f.hasEnded {
 			f.end(now)
 		}
 	}
@@ -96,7 +98,8 @@ func (w *World) logScenarioStop() {
 	}
 }
 
-// endAddedFaults shortens the active faults of [Config.Added] in the log, so that they end now.
+// endAddedFaults logs that the faults added by the user end now, by shortening those that are
+// still active.
 func (l *replayLog) endAddedFaults(now time.Duration) {
 	for i, f := range l.injected {
 		if f.Added && isActiveAt(f, now) {
@@ -112,7 +115,7 @@ func (l *replayLog) endAddedFaults(now time.Duration) {
 // The request gets the current time, but enters the log only when commit is called. A client can
 // thus omit a request that turns out to have had no effect.
 func (w *World) Asks(op, node string, arg any) (commit func()) {
-	if w.config.Plan != nil && w.config.Plan.Played {
+	if w.config.Plan != nil && w.config.Plan.Played { // This run is itself a replay of requests.
 		return func() {}
 	}
 	when := w.moment()

@@ -5,7 +5,8 @@ import (
 )
 
 // routes tracks which machine each address leads to. Normally that is the machine of the same
-// name, but a [fault.KindMisroute] redirects it. World.mu guards the fields.
+// name, but a [fault.KindMisroute] fault redirects the address to another machine. World.mu guards
+// the fields.
 type routes struct {
 	// resolve returns the machine that a sender reaches at an address. It is nil until a fault
 	// changes a route.

@@ -15,15 +15,16 @@ import (
 
 // rpcMistakes is the part of a [World] that collects mistakes in the use of RPCs.
 type rpcMistakes struct {
-	failedCalls  []contract.Message // calls that can never succeed, as to an unknown method
+	failedCalls  []contract.Message // calls that can never succeed, such as of unknown methods
 	staleReplies []contract.Message // reused replies in which a field has kept its old value
 }
 
 // maxMistakes limits the length of each list in [rpcMistakes]. One example is usually enough.
 const maxMistakes = 3
 
-// Mistaken records a mistake in the use of RPCs, such as a call that can never succeed. This does
-// not fail the run, but a later failure lists it in [Violation.Mistakes].
+// Mistaken records a mistake in the use of RPCs, such as a call that can never succeed. The
+// mistake does not fail the run. If the run fails later, the report lists the mistake as a likely
+// cause.
 func (w *World) Mistaken(err error) {
 	message := contract.Say("%s", err)
 	mistakes := &w.mistakes.failedCalls
@@ -44,6 +45,7 @@ func (w *World) Mistaken(err error) {
 
 // failUndeliverable fails the run because a one-way message has no matching handler.
 func (w *World) failUndeliverable(err error) {
+	// With Course set, the failure ends the run at once, even in one of the MIT course's tests.
 	b := Breach{Course: true, What: contract.Say("%v", err)}
 	if callErr := (*labrpc.CallError)(nil); errors.As(err, &callErr) {
 		b.Server = callErr.From
@@ -59,7 +61,7 @@ func (w *World) relevantMistakes(check string) []contract.Message {
 	defer w.mu.Unlock()
 	warnings := slices.Clone(w.mistakes.staleReplies)
 	for _, warning := range labgob.Warned() {
-		if warning.OfType() {
+		if warning.OfType() { // The warning is about a type that always loses a field.
 			warnings = append(warnings,
 				contract.Say("%s: %s", warning.Name, contract.Term(warning.Text)))
 		}
@@ -73,6 +75,7 @@ func (w *World) relevantMistakes(check string) []contract.Message {
 	return slices.Concat(w.mistakes.failedCalls, warnings)
 }
 
+// inEnglish returns the English text of each message.
 func inEnglish(mistakes []contract.Message) (texts []string) {
 	for _, message := range mistakes {
 		texts = append(texts, message.String())

@@ -32,11 +32,13 @@ func (l *replayLog) toScript(spread bool) Script {
 	}
 	s := Script{Own: l.ownFaults(times), Ops: l.operations(times)}
 	for i, f := range l.injected {
+		// Stopping a scenario early cancels its later faults, but not those added by the user.
 		neverBegan := l.stoppedAt > 0 && f.At >= l.stoppedAt && !f.Added
 		if neverBegan {
 			continue
 		}
-		if f.At != l.injectedAt[i].At {
+		injectedAhead := f.At != l.injectedAt[i].At
+		if injectedAhead {
 			s.Later = append(s.Later, l.endedByHeal(f))
 			continue
 		}
@@ -84,7 +86,7 @@ func (l *replayLog) timeline() timeline {
 }
 
 // endedByHeal returns f, shortened to end at the first call of [World.Heal] while it was active.
-// Faults with [fault.Fault.Added] are unchanged, since Heal does not end them.
+// Faults added by the user are unchanged, since Heal does not end them.
 func (l *replayLog) endedByHeal(f fault.Fault) fault.Fault {
 	for _, heal := range l.heals {
 		if !f.Added && isActiveAt(f, heal.At) {
@@ -96,12 +98,12 @@ func (l *replayLog) endedByHeal(f fault.Fault) fault.Fault {
 
 // isActiveAt reports whether a fault has begun before the given time, and ends after it.
 func isActiveAt(f fault.Fault, at time.Duration) bool {
-	endsLater := f.For == 0 || f.At+f.For > at
+	endsLater := f.For == 0 || f.At+f.For > at // A duration of 0 means "until healed".
 	return f.At < at && endsLater && !f.Instant()
 }
 
-// ownFaults returns the faults that the scenario caused directly. It omits those that were undone
-// at the time they began.
+// ownFaults returns the faults that the scenario caused directly. It omits any fault that ended at
+// the instant it began.
 func (l *replayLog) ownFaults(times timeline) fault.Schedule {
 	// The order in which simultaneous faults were logged depends on the Go scheduler, so sort
 	// them.
@@ -131,7 +133,7 @@ func (l *replayLog) operations(times timeline) []Operation {
 		if r.arg != nil {
 			text, err := jsonl.Marshal(r.arg)
 			if err != nil {
-				continue // Omitting it is safe: a plan is used only if it reproduces the failure.
+				continue // This is safe, since a plan is used only if it reproduces the failure.
 			}
 			r.Arg = text
 		}

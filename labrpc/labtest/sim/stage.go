@@ -11,8 +11,8 @@ import (
 )
 
 // stage implements [fault.Stage], through which package fault acts on a world. That interface
-// documents the methods. They are called from the network's event loop and must not block, so they
-// crash, start and pause machines on new goroutines.
+// documents the methods. The methods are called from the network's event loop and must not block,
+// so they crash, start and pause machines on new goroutines.
 type stage struct{ w *World }
 
 func (s stage) Now() time.Duration { return s.w.Now() }
@@ -23,6 +23,8 @@ func (s stage) Nodes() []string {
 	return slices.Clone(s.w.cluster.order)
 }
 
+// Knows reports whether name, which may end in *, matches a client, a machine, a machine's twin
+// (its Byzantine duplicate), or any other sender on the network.
 func (s stage) Knows(name string) bool {
 	if fault.IsClient(name) {
 		return true
@@ -68,6 +70,7 @@ func (s stage) SetConditions(conditionsOf func(from, to string) labrpc.Condition
 	s.w.setConditions(conditionsOf)
 }
 
+// SetCourse sets the two network-wide fault modes of the MIT course's tests.
 func (s stage) SetCourse(unreliable, longReordering bool) {
 	s.w.net.Reliable(!unreliable)
 	s.w.net.LongReordering(longReordering)
@@ -76,6 +79,8 @@ func (s stage) SetCourse(unreliable, longReordering bool) {
 func (s stage) Began(f fault.Fault)  { s.w.recordEngineEvent(trace.KindBegan, f.Message()) }
 func (s stage) Ended(f fault.Fault)  { s.w.recordEngineEvent(trace.KindEnded, f.Message()) }
 func (s stage) Count(counter string) { s.w.Count(counter) }
+
+// Complain fails the run because a fault is invalid.
 func (s stage) Complain(format string, args ...any) {
 	s.w.FailCheck(checkValidSchedule, format, args...)
 }

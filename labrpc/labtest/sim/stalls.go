@@ -19,8 +19,8 @@ const (
 	// NoStalls delays no goroutines, so executing code takes no virtual time.
 	NoStalls Stalls = iota
 	// BriefStalls are long enough to make calls overlap, but too short to trigger timeouts. They
-	// occur until [World.Heal], and only with odd seeds: their bookkeeping synchronizes
-	// goroutines, which could hide data races.
+	// occur until [World.Heal], and only with odd seeds. Tracking stalls synchronizes goroutines,
+	// which could hide data races, so the even seeds run without stalls.
 	BriefStalls
 	// LongStalls happen when the scenario calls [World.Stall].
 	LongStalls
@@ -29,7 +29,7 @@ const (
 	// its own data. No events are recorded, so the callbacks of [World.OnEvent] and
 	// [World.OnMessage] are never called. [Actor.Sleep] does not wait for other goroutines to
 	// block, and pauses don't stop a process. Only the scenario's safety checks count; any other
-	// failure ends the run as vacuous.
+	// failure ends the run as inconclusive.
 	FreeRun
 )
 
@@ -40,8 +40,8 @@ const (
 )
 
 // possibleDeadlock returns a violation if the finished run could have deadlocked under another
-// interleaving, or nil. The MIT course's tests don't check this, so it counts as
-// [contract.BeyondCourse].
+// interleaving, or nil. The MIT course's tests don't check this, so in one of those tests the
+// violation also sets the counter [contract.BeyondCourse].
 func (w *World) possibleDeadlock() *Violation {
 	if !w.sched.stalling {
 		return nil
@@ -74,10 +74,10 @@ func (w *World) Stall(span time.Duration, nodes ...string) {
 		w.sched.director.SetStallDeadline(w.Now() + span)
 	}
 	// Vary the rate and the length: frequent stalls prevent progress, and rare ones miss bugs.
-	visitsPerStall := 16 << r.IntN(3)
+	visitsPerStall := 16 << r.IntN(3)                       // 16, 32 or 64
 	longest := maxLongStall >> []int{0, 0, 2, 4}[r.IntN(4)] // the maximum, 1/4 or 1/16 of it
-	w.Inject(fault.Schedule{{At: 1, For: span - 1, Kind: fault.Stalls, N: visitsPerStall,
-		Nodes: nodes, Longest: longest}})
+	w.Inject(fault.Schedule{{At: time.Nanosecond, For: span - time.Nanosecond, Kind: fault.Stalls,
+		N: visitsPerStall, Nodes: nodes, Longest: longest}})
 }
 
 // StallAtOneSite is like [World.Stall], but uses a single site. On each of the nodes, the next one
@@ -85,9 +85,9 @@ func (w *World) Stall(span time.Duration, nodes ...string) {
 // goroutines run normally, so the state can change a lot in the meantime.
 //
 // Successive calls and seeds rotate through the sites that the run has visited. Sites between two
-// critical sections are chosen more often than others, such as a goroutine's first Lock. If all
-// the nodes are down, the site is instead the beginning of a goroutine that they start while
-// booting.
+// critical sections are chosen more often than the other sites. If all the given nodes are down,
+// the stall targets their next boot instead: the site is the first line of a goroutine that is
+// started during the boot.
 func (w *World) StallAtOneSite(span time.Duration, nodes ...string) {
 	if !w.sched.stalling {
 		return
@@ -101,7 +101,8 @@ func (w *World) StallAtOneSite(span time.Duration, nodes ...string) {
 		site = sites[r.IntN(len(sites))]
 	}
 	if ok {
-		f := fault.Fault{At: 1, For: span - 1, Kind: fault.Stall, Nodes: nodes, Site: site}
+		f := fault.Fault{At: time.Nanosecond, For: span - time.Nanosecond, Kind: fault.Stall,
+			Nodes: nodes, Site: site}
 		w.Inject(slices.Repeat(fault.Schedule{f}, stallCount))
 	}
 }
@@ -134,13 +135,16 @@ func (w *World) setUpDirector(mode Stalls) {
 	if w.Traced() {
 		w.sched.director.KeepJournal()
 	}
-	if mode == LongStalls && (w.config.Plan == nil || !w.config.Plan.Played) {
+	replaysRequests := w.config.Plan != nil && w.config.Plan.Played
+	if mode == LongStalls && !replaysRequests {
 		// Forbid stalls until the scenario asks for them. An edited schedule shifts the scenario's
 		// timing, and could otherwise stall a goroutine while the scenario expects progress.
 		w.sched.director.SetStallDeadline(0)
 	}
 	if brief {
-		w.Inject(fault.Schedule{{At: 1, Kind: fault.Stalls, N: 8, Longest: maxBriefStall}})
+		const visitsPerStall = 8
+		w.Inject(fault.Schedule{{At: time.Nanosecond, Kind: fault.Stalls, N: visitsPerStall,
+			Longest: maxBriefStall}})
 	}
 }
 
@@ -164,6 +168,8 @@ func (a *Actor) waitOutStalls(done func() bool) {
 	for limit := a.Now() + time.Second; a.sched.freeRun && !done() && a.Now() < limit; {
 		a.Sleep(2 * maxBriefStall)
 	}
+	// Sleep through consecutive brief stalls. Stop if no stall is in progress, if the next one to
+	// end is not brief, or if the total wait would exceed the limit.
 	for limit := a.Now() + 20*maxBriefStall; !done() && a.sched.stalling; {
 		end, ok := a.sched.director.NextEnd()
 		if !ok || end > min(limit, a.Now()+maxBriefStall) {
@@ -200,8 +206,8 @@ func (w directorHost) Overdue(op *stalls.Operation) {
 // Stalled counts and records a stall.
 func (w directorHost) Stalled(s *stalls.Stall) {
 	w.Count(fault.HitCounter(fault.Stall))
-	// Record the site's key instead of its line number, so that moving code keeps the run's
-	// digest.
+	// Record the site's key instead of its line number, so that moving code does not change the
+	// hash of the run's events.
 	w.Record(Event{Kind: fault.Stall, Node: s.Node}.Described(
 		contract.Say("at %s for %v", s.Site.Key, s.For)))
 	if w.Traced() {

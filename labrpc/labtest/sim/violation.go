@@ -30,8 +30,9 @@ type Violation struct {
 	Locks  string // why a goroutine was blocked on a lock for a long time, or ""
 	Code   string // the source lines that led to the failure, or "" if they are unknown
 
-	// Earlier, if not nil, is a previous failure after which the run continued: see
-	// [World.FailBeyond]. It is the probable cause of this violation.
+	// Earlier, if not nil, is a previous failure after which the run continued, because the MIT
+	// course's own test does not make that check. The earlier failure is the probable cause of
+	// this violation.
 	Earlier *Violation
 
 	// Failure is the structured, translatable form of the violation. Text, Stalls, Locks and Code

@@ -8,8 +8,9 @@ import (
 	"6.824/labrpc/labtest/linear"
 )
 
-// The faults of [Config.Added] may leave the clients of a scenario's script (its own steps, see
-// recovery.go) waiting for a long time. This file tracks their unanswered operations.
+// Faults added by the user ([Config.Added]) may leave a scenario's clients waiting for a long
+// time. This file tracks the unanswered operations of these clients. The "script" is the
+// scenario's own sequence of steps, which can be stopped early without failing the run.
 
 // setPendingOperation records that the calling actor is waiting for op, or has stopped waiting if
 // op is nil. For a new operation, it schedules a check of the backlog a second later.
@@ -25,19 +26,21 @@ func (w *World) setPendingOperation(op *linear.Operation) {
 		w.added.unanswered = append(w.added.unanswered, op)
 	}
 	w.mu.Unlock()
+	// Stopping the script is useful only if the suite has a check of recovery to run afterwards.
 	if op != nil && w.added.checkProgress != nil {
 		w.scheduleAt(w.Now()+time.Second, "waiting clients", w.stopIfBacklogged)
 	}
 }
 
 // stopIfBacklogged stops the script if too many operations have been unanswered for a second or
-// more. Checking linearizability takes time exponential in their number.
+// more. Checking linearizability takes time exponential in the number of unanswered operations.
 func (w *World) stopIfBacklogged() {
 	const maxUnanswered = 12
 	w.mu.Lock()
 	a := w.added
 	a.unanswered = slices.DeleteFunc(a.unanswered,
 		func(op *linear.Operation) bool { return op.Answered })
+	// The list is in order of calls, so the operations before this index are at least as old.
 	backlogged := len(a.unanswered) > maxUnanswered &&
 		w.Now()-a.unanswered[maxUnanswered].Call.At >= time.Second
 	w.mu.Unlock()

@@ -23,7 +23,7 @@ type Workload struct {
 
 // Client describes a client of a [Workload], which makes one request after the other.
 type Client struct {
-	Name     string               // the name of the client's actor: see [World.Go]
+	Name     string               // the name of the client's actor; must begin with "client"
 	Requests int                  // how many requests it makes; 0 means until [Workload.Stop]
 	Pause    func() time.Duration // how long it sleeps before each request; nil means not at all
 	Request  func(*Actor)         // makes one request and checks the answer
@@ -82,7 +82,7 @@ func (l *Workload) Go(name string, f func(*Actor)) {
 }
 
 // Stop tells the clients to begin no more requests. It does not wait for the requests in progress,
-// which may be answered only after the faults have ended: see [Workload.Ended].
+// which may be answered only after the faults have ended. Poll [Workload.Ended] to wait for them.
 func (l *Workload) Stop() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -106,15 +106,16 @@ func (l *Workload) Running() []string {
 // Ended reports whether all clients have ended.
 func (l *Workload) Ended() bool { return len(l.Running()) == 0 }
 
-// PlayClients returns a function for a [Player] that replays saved operations, one at a time for
-// each client. The clients must be named client/0, client/1 and so on, and each argument must be
-// the JSON encoding of an A. newClient creates a client before its first operation. do performs an
-// operation, and reports whether it is valid.
+// PlayClients builds the function with which a [Player] replays saved operations. Each client
+// performs its operations one at a time. The clients must be named client/0, client/1 and so on,
+// and each argument must be the JSON encoding of an A. newClient creates a client before its first
+// operation. do performs an operation, and reports whether the operation is valid.
 //
 // Users can edit saved operations, so an invalid client name, argument or operation fails the run.
 // The failure's text includes usage, which should list the valid operations.
 func PlayClients[C, A any](w *World, usage string, newClient func(number int) C,
 	do func(a *Actor, c C, op string, arg A) (valid bool)) func(*Actor, Operation) {
+	// byName creates the named client. It returns nil if the name is invalid.
 	byName := func(name string) *C {
 		var number int
 		if _, err := fmt.Sscanf(name, "client/%d", &number); err != nil {

@@ -15,14 +15,17 @@
 // A seed always produces the same sequence of events, called the run's history, regardless of
 // -race, GOMAXPROCS and the load of the host. Four rules ensure this:
 //
-//   - The network's event loop, the engine, drives the whole run. Deliveries, faults, timers and
-//     wake-ups are events in one queue, ordered by (time, key, sequence number).
-//   - After each event, the engine waits until every goroutine is blocked (synctest.Wait). The
-//     event and all the work that it triggers form a step, and steps never overlap.
-//   - The actions of different goroutines within a step must commute. The network sorts a step's
-//     messages before it draws their delays and losses, and the recorder sorts a step's reports
-//     before it numbers, checks and hashes them.
-//   - Every random choice comes from a named stream with a single owner: see [World.Rand].
+//   - The network's event loop, called the engine, drives the whole run. Deliveries, faults,
+//
+// timers and
+//
+//	  wake-ups are events in one queue, ordered by (time, key, sequence number).
+//	- After each event, the engine waits until every goroutine is blocked (synctest.Wait). The
+//	  event and all the work that it triggers form a step, and steps never overlap.
+//	- The actions of different goroutines within a step must commute. The network sorts a step's
+//	  messages before it draws their delays and losses, and the recorder sorts a step's reports
+//	  before it numbers, checks and hashes them.
+//	- Every random choice comes from a named stream with a single owner ([World.Rand]).
 //
 // The code on the machines must be deterministic too. It must handle one event at a time, draw
 // random numbers from its own stream, and keep map iteration order out of messages, logs and
@@ -48,19 +51,19 @@ import (
 type World struct {
 	config Config // never changes
 
-	// mu guards the fields of the parts below that change during the run, unless a part says
-	// otherwise.
+	// mu guards the mutable state in the fields below, unless the documentation of a field's type
+	// says otherwise.
 	mu sync.Mutex
 
 	// The state of the simulation.
 	start   time.Time // the virtual time at which the run began
 	net     *labrpc.Network
 	bubble  *bubble.Bubble
-	streams map[string]*rand.Rand // see [World.Rand]
+	streams map[string]*rand.Rand // the streams of random numbers, by name
 	cluster cluster
 	sched   scheduler
 	faults  injector
-	added   *addedFaults // nil without [Config.Added]
+	added   *addedFaults // the faults added by the user; nil if there are none
 	ending  ending
 
 	// The record of what has happened.
@@ -101,7 +104,7 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		ending:   ending{done: make(chan struct{})},
 		rec:      newRecorder(c),
 		counters: newCounters(),
-		replay:   replayLog{injectors: map[string]int{}, sizes: map[string]int{}},
+		replay:   replayLog{countByActor: map[string]int{}, sizes: map[string]int{}},
 		grading:  newGrading(c),
 	}
 	w.observers.inspector.enabled = c.Inspect && c.Recording != nil
@@ -123,12 +126,12 @@ func (w *World) startNetwork() {
 		Idle:          w.beforeIdle,
 		Undeliverable: w.failUndeliverable,
 	}
-	if w.sched.freeRun {
+	if w.sched.freeRun { // A search for data races must not synchronize goroutines.
 		options.Settle = nil
 		options.Unordered = true
 	}
 	w.net = labrpc.NewNetwork(options)
-	stale.Watch(w.net, w.Mistaken)
+	stale.Watch(w.net, w.Mistaken) // Detect reused replies that keep an old value.
 	w.net.SetDefault(fault.Healthy)
 	if !w.sched.freeRun {
 		w.net.Observe(w.recordNetworkEvent)
