@@ -2,8 +2,8 @@
 // command numbers the blocks and inserts a call of [Mark] into each one. The package is exported
 // only so that the instrumented code can import it.
 //
-// Go's own coverage counts per process. This package reports coverage per seed, that is, for each
-// of the many simulated runs in a process.
+// Go's own coverage counts per process. A test process performs many simulated runs, one per
+// random seed, and this package reports the coverage of each run separately.
 package cover
 
 import (
@@ -36,8 +36,8 @@ func Mark(block uint) {
 }
 
 // Take returns the numbers of the blocks executed since the previous call, in ascending order, and
-// resets the record. It returns nil if the binary is not instrumented, or if GOMAXPROCS allows
-// several seeds to run at once, since their blocks would be mixed.
+// resets the record. It returns nil if the binary is not instrumented. It also returns nil if
+// GOMAXPROCS is above 1, because the blocks of concurrent runs could then be mixed.
 func Take() []int {
 	if !enabled.Load() || runtime.GOMAXPROCS(0) > 1 {
 		return nil

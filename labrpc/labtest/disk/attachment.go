@@ -1,7 +1,7 @@
 package disk
 
-// An Attachment is an in-memory object, such as the course's Persister, in which a process keeps
-// its persistent state instead of in files.
+// An Attachment is an in-memory object that holds the persistent state of a simulated process. It
+// serves code that does not use files, such as code that uses the course's Persister.
 type Attachment interface {
 	// Crash is called when the simulated machine crashes, before its process is stopped. The
 	// attachment must discard anything that the process saves afterwards. Crash must not call
@@ -9,8 +9,9 @@ type Attachment interface {
 	Crash()
 }
 
-// Attach stores attachment with the disk, where it outlives crashes as files do. Disk faults do not
-// affect an attachment. Attach does nothing if v is no longer the disk's current volume.
+// Attach stores attachment with the disk. Like a file, the attachment is still there after a
+// crash. Disk faults do not affect an attachment. Attach does nothing if v is stale, as it is
+// after a crash or after the disk is opened again.
 func (v *Volume) Attach(attachment Attachment) {
 	v.disk.mu.Lock()
 	defer v.disk.mu.Unlock()

@@ -19,15 +19,16 @@ const (
 	Zeros CrashMode = "zeros"
 )
 
-// Crash simulates a crash of the machine. It fences off the current [Volume], so that further
-// writes through it fail, and discards unsynced data according to mode.
+// Crash simulates a crash of the machine. All later writes through the current [Volume] fail. mode
+// determines how much of the unsynced data survives. Crash also notifies the disk's [Attachment],
+// and cancels any crash that was scheduled for a later write.
 func (d *Disk) Crash(mode CrashMode) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.attachment != nil {
 		d.attachment.Crash()
 	}
-	d.epoch++
+	d.epoch++ // This invalidates the current Volume.
 	d.crashes++
 	d.writesUntilCrash = 0
 	d.busyUntil = time.Time{}
@@ -46,6 +47,7 @@ func (d *Disk) Crash(mode CrashMode) {
 			delete(d.files, name)
 			continue
 		}
+		// Whatever survived the crash is now durable.
 		f.sync(f.size)
 	}
 }

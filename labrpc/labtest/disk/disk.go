@@ -21,12 +21,13 @@ type Disk struct {
 	holder Holder // the process that owns this handle; nil for the handle that New returns
 }
 
-// A Holder is a simulated process that owns a handle on a disk. See [Disk.HeldBy].
+// A Holder is a simulated process that owns a handle on a disk. A dead holder cannot obtain write
+// access through its handle.
 type Holder interface{ Alive() bool }
 
 // A drive is the state that all handles on one disk share.
 type drive struct {
-	seed uint64 // determines all random decisions; see randFor
+	seed uint64 // seed for all random decisions of the disk
 
 	mu         sync.Mutex // guards the fields below
 	events     Events
@@ -44,8 +45,8 @@ type drive struct {
 	writesUntilCrash int       // countdown to a crash during a write; 0 means none
 	crashMode        CrashMode // mode of the scheduled crash
 
-	// Counters of hung writes, slow writes and crashes, which serve as sequence numbers for
-	// randFor.
+	// The numbers of hung writes, slow writes and crashes so far. Each count is passed to randFor,
+	// so that every occurrence gets different random numbers.
 	hungWrites uint64
 	slowWrites uint64
 	crashes    uint64
@@ -55,8 +56,8 @@ type drive struct {
 type Events struct {
 	// Wrote is called when a write takes effect or fails, unless its volume is fenced off.
 	Wrote func(Write)
-	// Crashed is called during the write that [Disk.CrashAtWrite] selected, and must call
-	// [Disk.Crash]. If Crashed is nil, the disk calls Crash itself.
+	// Crashed is called when a crash scheduled with [Disk.CrashAtWrite] interrupts a write. The
+	// callback must call [Disk.Crash]. If Crashed is nil, the disk calls Crash itself.
 	Crashed func(CrashMode)
 	// Touched, if not nil, is called when a fault affects a write. The argument is the kind of the
 	// fault: "slowdisk", "hangdisk", "failwrites" or "crashatwrite".
@@ -76,7 +77,8 @@ func New(r *rand.Rand, events Events) *Disk {
 // volume opened through that handle is fenced off from the start.
 func (d *Disk) HeldBy(h Holder) *Disk { return &Disk{drive: d.drive, holder: h} }
 
-// fencedEpoch is the epoch of a volume that is fenced off from the start. No disk reaches it.
+// fencedEpoch is the epoch of a volume that is fenced off from the start. A disk's own epoch is
+// never negative, so the two never match.
 const fencedEpoch = -1
 
 // Open returns a new volume on the disk and fences off the previous volume.
@@ -91,7 +93,8 @@ func (d *Disk) Open() *Volume {
 	return &Volume{disk: d, epoch: d.epoch}
 }
 
-// OnTouched sets the callback [Events.Touched] to f.
+// OnTouched registers f to be called whenever a fault affects a write. It replaces
+// [Events.Touched].
 func (d *Disk) OnTouched(f func(kind string)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -12,8 +12,9 @@ type file struct {
 
 // Chunks grow with the file, so that small files stay small and large files have few chunks.
 const (
-	minChunk = 256
-	maxChunk = 64 << 10 // the race detector maps shadow memory for larger allocations, slowly
+	minChunkBytes = 256
+	// Larger allocations are slow under the race detector, which maps shadow memory for each.
+	maxChunkBytes = 64 << 10
 )
 
 // newDurableFile returns a synced file that contains a copy of data.
@@ -35,7 +36,7 @@ func (f *file) append(data []byte) {
 		data = data[room:]
 	}
 	for len(data) > 0 {
-		chunk := make([]byte, 0, min(max(f.size, minChunk), maxChunk))
+		chunk := make([]byte, 0, min(max(f.size, minChunkBytes), maxChunkBytes))
 		n := min(cap(chunk), len(data))
 		f.chunks = append(f.chunks, append(chunk, data[:n]...))
 		data = data[n:]

@@ -29,7 +29,7 @@ func (d *Disk) Image() Image {
 func (d *Disk) Restore(im Image) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.epoch++
+	d.epoch++ // This invalidates the current Volume.
 	clear(d.files)
 	for name, data := range im {
 		d.files[name] = newDurableFile(data)
@@ -39,9 +39,9 @@ func (d *Disk) Restore(im Image) {
 // Equal reports whether two images have the same files with the same contents.
 func (im Image) Equal(other Image) bool { return maps.EqualFunc(im, other, bytes.Equal) }
 
-// Flip returns a copy of im in which one pseudorandom bit, determined by seed, is inverted. It also
-// returns the file name and byte offset of that bit. If all files are empty, Flip returns im itself
-// and an empty name.
+// Flip returns a copy of im in which one pseudorandom bit, determined by seed, is inverted. It
+// also returns the file name and byte offset of that bit. If all files are empty, Flip returns im
+// itself and an empty name.
 func (im Image) Flip(seed int) (corrupted Image, name string, offset int) {
 	names := slices.Sorted(maps.Keys(im))
 	names = slices.DeleteFunc(names, func(name string) bool { return len(im[name]) == 0 })
@@ -52,7 +52,8 @@ func (im Image) Flip(seed int) (corrupted Image, name string, offset int) {
 	name = names[r.IntN(len(names))]
 	data := bytes.Clone(im[name])
 
-	// One time in four, aim at the file's tail, where damage can be mistaken for a torn write.
+	// One time in four, choose a byte near the end of the file. Recovery code can mistake damage
+	// there for a write that a crash left incomplete.
 	const tailSize = 16
 	targetSize := len(data)
 	if r.IntN(4) == 0 {

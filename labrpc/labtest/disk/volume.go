@@ -22,7 +22,8 @@ type Volume struct {
 // durable only after [Volume.Sync]. The cost is O(len(b)), regardless of the size of the file.
 func (v *Volume) Append(name string, b []byte) error {
 	w := Write{Op: opAppend, File: name, Bytes: len(b), Sum: updateHash(initialHash, b)}
-	return v.write(w, 0, func(*Write) {
+	const flushBytes = 0 // An append is only buffered.
+	return v.write(w, flushBytes, func(*Write) {
 		f := v.disk.files[name]
 		if f == nil {
 			f = &file{}
@@ -69,8 +70,9 @@ func (v *Volume) Replace(files map[string][]byte) error {
 	return v.write(w, w.Bytes, apply)
 }
 
-// Rename changes a file's name, and replaces the files in the map files as [Volume.Replace] does,
-// in one atomic step. Unsynced appends to the renamed file become durable.
+// Rename does two things in one atomic step: it sets the contents of the given files, as
+// [Volume.Replace] does, and it renames one file. from is the old name, and to is the new name.
+// Unsynced appends to the renamed file become durable.
 func (v *Volume) Rename(from, to string, files map[string][]byte) error {
 	w, replace := v.prepareReplace(files)
 	w.File += " " + from + "→" + to
@@ -85,8 +87,9 @@ func (v *Volume) Rename(from, to string, files map[string][]byte) error {
 	})
 }
 
-// prepareReplace copies files. It returns the description of the write, and a function that
-// installs the copies. That function must be called with the disk's mutex held.
+// prepareReplace copies the new contents of the given files, without changing the disk yet. It
+// returns the description of the write, and a function that installs the copies. That function
+// must be called with the disk's mutex held.
 func (v *Volume) prepareReplace(files map[string][]byte) (Write, func(*Write)) {
 	names := slices.Sorted(maps.Keys(files))
 	w := Write{Op: opReplace, File: strings.Join(names, " "), Sum: initialHash}

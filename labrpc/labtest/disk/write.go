@@ -70,8 +70,9 @@ func (v *Volume) write(w Write, flushBytes int, apply func(*Write)) error {
 	return nil
 }
 
-// waitWhileHung blocks until the disk no longer hangs or v is fenced off. Each write polls at a
-// slightly different interval, so that no two writes resume at the same virtual instant.
+// waitWhileHung blocks until the disk no longer hangs or v is fenced off, that is, invalidated by
+// a crash or by a newer volume. Each write polls at a slightly different interval, so that no two
+// writes resume at the same virtual instant.
 func (v *Volume) waitWhileHung() {
 	const baseInterval, maxJitter = 10 * time.Millisecond, time.Millisecond
 	if !v.isHung() {
@@ -101,8 +102,9 @@ func (v *Volume) isHung() bool {
 	return v.disk.hung && v.epoch == v.disk.epoch
 }
 
-// scheduleFlush queues size bytes behind the disk's rate limit, and returns the time until they
-// are written, including latency.
+// scheduleFlush returns how long a write of size bytes takes. That time consists of the disk's
+// latency and, if its throughput is limited, the time to transfer this write and all earlier ones.
+// The transfer time is reserved, so that later writes queue behind this one.
 func (v *Volume) scheduleFlush(size int) time.Duration {
 	d := v.disk
 	d.mu.Lock()
@@ -130,8 +132,9 @@ func (v *Volume) scheduleFlush(size int) time.Duration {
 	return delay + jitter
 }
 
-// finishWrite decides whether w succeeds, applies it, and calls the disk's callbacks. It runs after
-// any delay, so a fault that ended while w was waiting does not affect w.
+// finishWrite decides whether w succeeds, applies it, and calls the disk's callbacks. It runs
+// after any delay, so a fault that ended while w was waiting does not affect w. wasDelayed says
+// whether a slow disk made w wait.
 func (v *Volume) finishWrite(w Write, wasDelayed bool, apply func(*Write)) error {
 	d := v.disk
 	d.mu.Lock()
@@ -193,11 +196,12 @@ func (d *Disk) appliesBeforeCrash(op string, mode CrashMode) bool {
 	case mode == Keep:
 		return true
 	default:
+		// A replacement is atomic. In the modes Torn and Zeros, it happens half of the time.
 		return d.randFor("replace", d.crashes).IntN(2) == 0
 	}
 }
 
-// reportFault calls e.Touched, if it is set.
+// reportFault notifies the callback e.Touched, if any, that a fault affected a write.
 func (e Events) reportFault(kind string) {
 	if e.Touched != nil {
 		e.Touched(kind)

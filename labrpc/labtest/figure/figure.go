@@ -1,5 +1,6 @@
 // Package figure, for suites, measures the performance of an implementation in a simulation.
-// Samples are added to the counters of the run, from which "lab run -compare" computes their means.
+// Samples are added to the counters of the run, from which "lab run -compare" computes their
+// means.
 package figure
 
 import (
@@ -19,7 +20,7 @@ const (
 	Commit  Figure = "commit"  // time from the submission of a command until it completes
 	Recover Figure = "recover" // time from the leader's crash until the next command completes
 	Repair  Figure = "repair"  // time a leader takes to replace a follower's conflicting entries
-	Move    Figure = "move"    // time from a group's joining until all shards have been read
+	Move    Figure = "move"    // time to read all shards after a replica group joins
 )
 
 // The figures that are amounts per command, summed over all machines.
@@ -52,9 +53,10 @@ func (f Figure) Time(w *sim.World, action func()) {
 	w.Count(f.samplesCounter())
 }
 
-// Commands measures [Commit], [Messages], [Sent] and [Written] over 50 sequential commands. It
-// calls execute with a random 100-byte value for each, and execute must block until the command
-// completes. The amounts include background activity during that time, such as heartbeats.
+// Commands measures [Commit], [Messages], [Sent] and [Written] over 50 sequential commands. For
+// each command, it calls execute with a random 100-byte value. execute must block until the
+// command completes. The counts of messages and bytes include background activity during that
+// time, such as heartbeats.
 func Commands(w *sim.World, execute func(value string)) {
 	const commands, valueSize = 50, 100
 	var finished atomic.Bool
@@ -87,8 +89,8 @@ func Commands(w *sim.World, execute func(value string)) {
 }
 
 // Await waits up to limit for cond to become true, and reports whether it did. Use it instead of
-// [sim.World.Eventually] when the wait is being measured: Await overshoots by at most 0.1 ms or 2%,
-// whichever is more.
+// [sim.World.Eventually] when the wait is being measured: Await overshoots by at most 0.1 ms or
+// 2%, whichever is more.
 func Await(w *sim.World, limit time.Duration, cond func() bool) bool {
 	const minInterval, maxErrorPercent = 100 * time.Microsecond, 2
 	start := w.Now()

@@ -3,9 +3,10 @@
 // package, and can listen on port 0.
 //
 // The ports that the system assigns for port 0 are ephemeral: while the server is down, any
-// outgoing connection may take its port. This package therefore chooses ports outside the ephemeral
-// range. To keep two processes from choosing the same TCP port, a process holds the UDP port with
-// the same number as a lock until it exits.
+// outgoing connection may take its port. This package therefore chooses ports outside the
+// ephemeral range. To keep two processes from choosing the same TCP port, each process also binds
+// the UDP port with the same number. That UDP socket acts as a lock, and stays open until the
+// process exits.
 package freeport
 
 import (
@@ -79,11 +80,11 @@ func rangeStart(ephemeral string) int {
 		return defaultStart
 	}
 	switch {
-	case first >= defaultStart+rangeSize || last < defaultStart:
+	case first >= defaultStart+rangeSize || last < defaultStart: // The ranges do not overlap.
 		return defaultStart
-	case last+rangeSize <= maxPort:
+	case last+rangeSize <= maxPort: // There is room above the ephemeral range.
 		return last + 1
-	case first-rangeSize >= minPort:
+	case first-rangeSize >= minPort: // There is room below the ephemeral range.
 		return first - rangeSize
 	}
 	return defaultStart // Nearly all ports are ephemeral, so an overlap is unavoidable.
@@ -108,8 +109,9 @@ func Claim(addr string) error {
 
 // Check returns an error unless a server can listen on addr now.
 func Check(addr string) error {
-	// Block forks, because a child process would keep the listener open until it calls exec. This
-	// is safe only on Linux: on other systems, package net may acquire ForkLock itself.
+	// Block forks while the listener is open. A forked child would inherit the listener, and would
+	// occupy the port until it calls exec. Holding ForkLock is safe only on Linux: on other
+	// systems, package net may acquire ForkLock itself.
 	if runtime.GOOS == "linux" {
 		syscall.ForkLock.RLock()
 		defer syscall.ForkLock.RUnlock()

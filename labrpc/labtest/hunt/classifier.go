@@ -25,9 +25,10 @@ func newClassifier() *classifier {
 	return &classifier{pendingRequests: map[callID]string{}, lastExchange: map[string]string{}}
 }
 
-// classify returns an opaque key for the kind of the message that e sends. The key of a reply also
-// covers its request and the server's previous exchange, so that unusual sequences count as rare.
-// Messages must be classified in the order in which they are sent.
+// classify returns an opaque key for the kind of the message in the send event e. The key of a
+// reply includes the kind of its request, and the kinds of the server's previous request and
+// reply. A common reply in an unusual sequence thus gets a key of its own. Messages must be
+// classified in the order in which they are sent.
 func (c *classifier) classify(e *labrpc.Event) string {
 	shape := string(appendShape([]byte(e.Method), reflect.ValueOf(e.Body())))
 	call := callID{caller: e.From, callee: e.To, number: e.N}
@@ -48,9 +49,9 @@ func (c *classifier) classify(e *labrpc.Event) string {
 // enumFieldNames lists the usual names of plain string fields that are used as enumerations.
 var enumFieldNames = []string{"Err", "Kind", "Op", "Type"}
 
-// appendShape appends the features of v that have few possible values: booleans, whether each slice
-// or map is empty, and strings that look like enumerations. For example, it appends "true OK" for
-// {Term: 7, Success: true, Err: "OK"}.
+// appendShape appends the shape of v to shape. The shape consists of the features that have few
+// possible values: booleans, whether each slice or map is empty, and strings that look like
+// enumerations. For example, it appends "true OK" for {Term: 7, Success: true, Err: "OK"}.
 func appendShape(shape []byte, v reflect.Value) []byte {
 	v = reflect.Indirect(v)
 	switch v.Kind() {

@@ -16,27 +16,30 @@ import (
 // countStrikes names the counter of the faults that a Hunter has injected.
 const countStrikes = "hunted"
 
-// strikeDelay is the time between the decision to strike and the fault. It gives the fault a
-// unique virtual time, so that it falls between the same events when the schedule is replayed.
+// strikeDelay is the time between the decision to strike and the fault. The delay keeps the fault
+// from coinciding with another event. A replay of the run's faults then injects the fault between
+// the same two events.
 const strikeDelay = time.Microsecond
 
 // The timing of a Hunter.
 const (
 	minPollMillis, maxPollMillis            = 5, 30   // interval between polls for the leader
-	maxNewLeaderMillis                      = 30      // wait before a new leader is struck
+	maxNewLeaderMillis                      = 30      // longest wait to strike a new leader
 	minCooldownMillis, cooldownSpreadMillis = 20, 600 // quiet time after a strike
 
-	pollsPerStrike   = 40 // an established leader is struck at one in this many polls
-	momentsPerStrike = 3  // one in this many events selected by Hunter.Moment causes a strike
+	pollsPerStrike   = 40 // average number of polls per strike at an unchanged leader
+	momentsPerStrike = 3  // average number of events selected by Hunter.Moment per strike
 )
 
 // Hunter crashes, pauses or partitions the leader: just after its election, at random times during
-// its term, and after events that the suite selects. Its strikes are ordinary faults, so passing
-// the run's fault schedule to -lab.faults reproduces them without a Hunter.
+// its term, and after events that the suite selects. Each strike is recorded in the run's fault
+// schedule. Replaying that schedule with the flag -lab.faults reproduces the strikes without a
+// Hunter.
 type Hunter struct {
 	// Nodes lists the machines of the cluster. Nil means all machines.
 	Nodes []string
-	// Leader returns the current leader. If it has to wait, it must sleep through the given actor.
+	// Leader returns the current leader. If the function has to wait, it must use the Sleep method
+	// of the given actor, which represents the calling goroutine.
 	Leader func(*sim.Actor) (node string, ok bool)
 	// Moment reports whether an event is a good moment to strike, such as a proposal, or an append
 	// that has reached only one follower. It is called for every event and must not block. It may
@@ -55,8 +58,8 @@ type leaderHunt struct {
 	nextStrike time.Duration // earliest virtual time for the next strike
 }
 
-// Hunt injects faults for the duration span, during which it blocks actor. It adds the number of
-// strikes to the run's counter "hunted".
+// Hunt injects faults for the duration span, and returns when that time is over. actor represents
+// the calling goroutine. It adds the number of strikes to the run's counter "hunted".
 func (h Hunter) Hunt(actor *sim.Actor, span time.Duration) {
 	world := actor.World
 	if h.Nodes == nil {
@@ -136,8 +139,8 @@ func (h *leaderHunt) randomInt(n int) int {
 	return h.rand.IntN(n)
 }
 
-// strike injects a random fault at leader, unless the hunt is over or the previous strike or its
-// cooldown is still in progress.
+// strike injects a random fault at leader. It does nothing if the hunt is over, if the previous
+// fault is still active, or during the cooldown period after that fault.
 func (h *leaderHunt) strike(actor *sim.Actor, leader string) {
 	h.mu.Lock()
 	now := h.world.Now()

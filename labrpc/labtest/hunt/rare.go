@@ -14,17 +14,18 @@ import (
 // CountRareStrikes names the counter of the faults that were injected at a rare message.
 const CountRareStrikes = "struck at a rare message"
 
-// Rare injects faults, called strikes, around rare kinds of messages. Most messages are heartbeats,
-// so a fault at a random time seldom coincides with a granted vote or the last step of a hand-over.
-// Rare strikes a rare kind almost as often as a common one.
+// Rare injects faults, called strikes, around rare kinds of messages. Most messages are
+// heartbeats, so a fault at a random time seldom coincides with a granted vote or the last step of
+// a shard migration. Rare strikes a rare kind almost as often as a common one.
 //
 // It needs no knowledge of the protocol. A message's kind consists of its method, its flags and
-// error codes, and which of its lists are empty. The kind of a reply also includes the kinds of the
-// request and of the server's previous reply.
+// error codes, and which of its lists are empty. The kind of a reply also includes the kinds of
+// the request and of the server's previous reply.
 //
-// A strike delays or drops the message, or hits its sender or receiver with a crash, a crash during
-// a disk write, or isolation from its group. Strikes do not overlap. They are ordinary faults, so
-// the run's fault schedule reproduces them.
+// A strike either affects the message, by delaying or dropping it, or affects the machine that
+// sends or receives the message. That machine crashes, possibly during a disk write, or is
+// isolated from its replica group. Strikes do not overlap. They are ordinary faults, so the run's
+// fault schedule reproduces them.
 type Rare struct {
 	// Groups lists the machines that may be struck, by replica group. Nil means that all machines
 	// form one group.
@@ -34,8 +35,8 @@ type Rare struct {
 	Wanted func(*labrpc.Event) bool
 }
 
-// A rareHunt is the state of one call of [Rare.Hunt]. It needs no lock, because the simulator calls
-// onMessage sequentially.
+// A rareHunt is the state of one call of [Rare.Hunt]. It needs no lock, because the simulator
+// calls onMessage sequentially.
 type rareHunt struct {
 	Rare
 	actor       *sim.Actor
@@ -46,8 +47,9 @@ type rareHunt struct {
 	classifier  *classifier
 }
 
-// Hunt injects faults for the duration span, during which it blocks actor. All faults end within
-// the span. It adds the number of strikes to the run's counter [CountRareStrikes].
+// Hunt injects faults for the duration span, and returns when that time is over. actor represents
+// the calling goroutine. All faults end within the span. It adds the number of strikes to the
+// run's counter [CountRareStrikes].
 func (r Rare) Hunt(actor *sim.Actor, span time.Duration) {
 	if r.Groups == nil {
 		r.Groups = [][]string{machineNames(actor.World)}
@@ -120,8 +122,8 @@ func (h *rareHunt) strike(e *labrpc.Event) {
 	h.actor.Inject(fault.Schedule{f})
 }
 
-// chooseTarget picks a random end of the message as the victim, or the other end if the first is
-// not in h.Groups.
+// chooseTarget picks either the sender or the receiver of the message as the victim, at random. If
+// the chosen machine is not in h.Groups, the other machine becomes the victim.
 func (h *rareHunt) chooseTarget(e *labrpc.Event) strikeTarget {
 	sender, receiver := e.From, e.To
 	if e.Reply { // From is always the caller, even in a reply.
@@ -189,8 +191,8 @@ func (h *rareHunt) chooseFault(t strikeTarget) fault.Fault {
 		return fault.Fault{At: strikeDelay, Kind: fault.KindCut, From: from, To: to}
 	case crashDuringWrite:
 		nthWrite := pick(h.rand, 1, 2, 3)
-		return fault.Fault{At: strikeDelay, Kind: fault.KindCrashAtWrite, Nodes: victim, Mode: mode,
-			N: nthWrite}
+		return fault.Fault{At: strikeDelay, Kind: fault.KindCrashAtWrite, Nodes: victim,
+			Mode: mode, N: nthWrite}
 	case crashOnArrival:
 		return fault.Fault{At: t.afterArrival, Kind: fault.KindCrash, Nodes: victim, Mode: mode}
 	case cutIncoming:

@@ -10,9 +10,10 @@ import (
 
 // A checker checks histories against one model, with a deadline.
 type checker struct {
-	// model is the user's model without its Partition, wrapped by guardModel to catch panics.
+	// model is the user's model, with its functions wrapped to catch panics. Its Partition
+	// function is removed, because the checker partitions histories itself.
 	model porcupine.Model
-	// partition is the Partition of the user's model, or nil.
+	// partition is the user's function that splits a history into independent parts, or nil.
 	partition func([]porcupine.Operation) [][]porcupine.Operation
 	// unguardedEqual compares two states. Unlike model.Equal, it may panic.
 	unguardedEqual func(a, b any) bool
@@ -20,8 +21,8 @@ type checker struct {
 	deadline   time.Time    // real time at which searches give up
 	firstPanic atomic.Value // contract.Message that describes the model's first panic
 
-	// abortCtx is canceled if the model's Step calls runtime.Goexit, after which porcupine would
-	// wait forever for the exited goroutine.
+	// abortCtx is canceled if the model's Step calls runtime.Goexit. The search must then be
+	// abandoned, because porcupine would wait forever for the goroutine that exited.
 	abortCtx context.Context
 	abort    context.CancelFunc
 }
@@ -55,8 +56,8 @@ func withDefaults(model porcupine.Model) porcupine.Model {
 	return model
 }
 
-// checkHistory checks whether ops is linearizable. It searches each partition separately, and then
-// any partitions that may constrain each other together.
+// checkHistory checks whether ops is linearizable. It first checks each partition separately. If
+// all pass, it runs one combined search over the partitions whose orders may depend on each other.
 func (c *checker) checkHistory(ops []porcupine.Operation) porcupine.CheckResult {
 	parts := c.split(ops)
 	if result := c.search(parts, resultOnly).result; result != porcupine.Ok {

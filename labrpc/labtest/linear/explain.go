@@ -13,14 +13,19 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
+// This file explains a failed linearizability check. A partition is a part of the history that can
+// be checked independently, such as all operations on one key. An operation is open if it has no
+// answer.
+
 const (
 	explainTimeout = 20 * time.Second // real time allowed for the searches of an explanation
 	maxListedOps   = 16               // number of recent calls that an explanation lists
 )
 
-// explainViolation explains why ops is not linearizable. It takes the smallest partition that is
-// not linearizable, and shows the first answer that no linearization explains, and the calls
-// before that answer.
+// explainViolation explains why ops is not linearizable. The explanation covers the smallest
+// partition that is not linearizable. It shows the first impossible answer and the calls that
+// preceded that answer. In the result, What is the explanation, and Wrong is the operation with
+// that answer.
 func (c *checker) explainViolation(ops []porcupine.Operation) Verdict {
 	c.deadline = time.Now().Add(explainTimeout)
 	parts := c.split(ops)
@@ -64,10 +69,11 @@ func (c *checker) explainViolation(ops []porcupine.Operation) Verdict {
 	return verdict
 }
 
-// originalOps returns the elements of ops that belong to the partition part. A model's Partition
-// may rewrite operations using knowledge from later answers, which would make an operation look
-// wrong before any client could have noticed. If Partition has dropped the Metadata that identifies
-// the operations, originalOps returns all of ops.
+// originalOps returns the elements of ops that belong to the partition part. The elements of part
+// are unsuitable for an explanation, because the model's Partition function may have rewritten
+// them using later answers. A rewritten operation can look wrong earlier than any client could
+// have noticed. If Partition has dropped the Metadata that identifies the operations, originalOps
+// returns all of ops.
 func originalOps(part, ops []porcupine.Operation) []porcupine.Operation {
 	inPart := map[any]bool{}
 	for _, op := range part {
@@ -133,8 +139,9 @@ func (c *checker) describeLongestOrder(ops []porcupine.Operation) contract.Messa
 		len(longest), text)
 }
 
-// preferTranslatable returns a message whose English wording is text. It returns translatable if
-// that has this wording, because a verbatim message cannot be translated.
+// preferTranslatable converts text to a message. If the message translatable reads the same as
+// text in English, that message is returned. Otherwise the result holds text verbatim, and cannot
+// be translated.
 func preferTranslatable(translatable contract.Message, text string) contract.Message {
 	if translatable.String() == text {
 		return translatable

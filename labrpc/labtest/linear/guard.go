@@ -9,11 +9,13 @@ import (
 )
 
 // stepExited is recorded in place of a panic if the model's Step calls runtime.Goexit.
-var stepExited = contract.Say("Step has ended its goroutine, as t.Fatal does. Let it return false.")
+var stepExited = contract.Say(
+	"Step has ended its goroutine, as t.Fatal does. Let it return false.")
 
-// guardModel returns a copy of model whose functions record a panic in c.firstPanic. porcupine
-// calls them on its own goroutines, where an unrecovered panic would end the process. A step that
-// panics counts as illegal.
+// guardModel returns a copy of model whose functions recover from panics, and record the first
+// panic in c.firstPanic. This is needed because porcupine calls the functions on its own
+// goroutines, where an unrecovered panic would end the process. A step that panics counts as
+// illegal.
 func (c *checker) guardModel(model porcupine.Model) porcupine.Model {
 	guarded := model
 	guarded.Init = func() any {
@@ -45,15 +47,16 @@ func (c *checker) guardModel(model porcupine.Model) porcupine.Model {
 		return model.Hash(state)
 	}
 	guarded.Equal = func(a, b any) (equal bool) {
-		equal = true // This is the result after a panic, since equal states end the search sooner.
+		// If Equal panics, report the states as equal, because that ends the search sooner.
+		equal = true
 		defer c.recordPanic("Equal of %+v and %+v", a, b)
 		return model.Equal(a, b)
 	}
 	return guarded
 }
 
-// recordPanic must be deferred. It recovers from a panic and stores it in c.firstPanic, unless that
-// is already set. format and args describe the call of the model that panicked.
+// recordPanic must be deferred. It recovers from a panic and stores it in c.firstPanic, unless
+// that is already set. format and args describe the call of the model that panicked.
 func (c *checker) recordPanic(format string, args ...any) {
 	if p := recover(); p != nil {
 		call := contract.Say(format, args...)
@@ -61,9 +64,9 @@ func (c *checker) recordPanic(format string, args ...any) {
 	}
 }
 
-// knownEqual reports whether two states are equal, and returns false if the comparison panics. It
-// is meant for optimizations: a model whose states cannot be compared should fail only if porcupine
-// itself needs to compare them.
+// knownEqual reports whether two states are equal, and returns false if the comparison panics. The
+// panic is not recorded, because only optional optimizations call knownEqual. They must not fail a
+// model that would work without them.
 func (c *checker) knownEqual(a, b any) bool {
 	defer func() { _ = recover() }()
 	return c.unguardedEqual(a, b)

@@ -80,10 +80,14 @@ func toPorcupine(history []*Operation) []porcupine.Operation {
 			converted.Output = op.Output
 			converted.Return = timestamp(op.Return)
 		}
-		// A client's call comes after its previous return, even within one moment. Timestamps can
-		// express that only if no other operation returns then. ties.go handles the other cases.
+		// If a client makes a call at the moment at which its previous call returns, the new call
+		// must still be ordered second. Advancing the call's timestamp achieves that, but is
+		// correct only if no other operation returns at that moment. Otherwise [tieModel] enforces
+		// the order during the search.
 		returns := returnsAt[op.Call]
-		if len(returns) == 1 && returns[0].Client == op.Client && returns[0].N < op.N {
+		followsOnlyOwnReturn := len(returns) == 1 &&
+			returns[0].Client == op.Client && returns[0].N < op.N
+		if followsOnlyOwnReturn {
 			converted.Call++
 		}
 		ops = append(ops, converted)
@@ -112,7 +116,8 @@ func countOpen(ops []porcupine.Operation) int {
 }
 
 // historyUpTo returns the history as it was at the timestamp end. Operations called later are
-// omitted. Operations that returned later become open, or are omitted if they only read.
+// omitted. Operations that returned later lose their answer. Read-only operations without an
+// answer are omitted.
 func historyUpTo(ops []porcupine.Operation, end int64) []porcupine.Operation {
 	var prefix []porcupine.Operation
 	for _, op := range ops {

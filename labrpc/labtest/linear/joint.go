@@ -7,15 +7,18 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// This file searches several partitions of a history together.
+// This file searches several partitions of a history together. A partition is a part of the
+// history that is normally checked by itself, such as all operations on one key.
 //
-// Normally a history is linearizable if each of its partitions is. That fails when there are ties,
-// where a client makes its next call at the very moment at which its previous call returns. For
-// example, two clients write different keys and are answered at the same moment. Each immediately
-// reads the other's key and misses the write. Either key alone is linearizable, but the history is
-// not. Such a cycle needs at least two clients that switch partitions at the same moment.
+// Normally a history is linearizable if each of its partitions is. That rule does not hold if
+// there are ties. In a tie, a client makes its next call at the very moment at which its previous
+// call returns. For example, two clients write different keys and are answered at the same moment.
+// Each immediately reads the other's key and misses the write. Either key alone is linearizable,
+// but the history is not. Such a cycle needs at least two clients that switch partitions at the
+// same moment.
 
-// maxJointSteps limits the joint search, whose cost can be exponential in the number of partitions.
+// maxJointSteps limits the joint search, whose cost can be exponential in the number of
+// partitions.
 const maxJointSteps = 200_000
 
 // A jointInput wraps the input of an operation with the index of the operation's partition.
@@ -25,7 +28,8 @@ type jointInput struct {
 }
 
 // searchJointly checks whether partitions that are linearizable separately are also linearizable
-// together. If the search exceeds maxJointSteps, it returns Ok.
+// together. If the search exceeds maxJointSteps, searchJointly accepts the separate results and
+// returns Ok.
 func (c *checker) searchJointly(parts [][]porcupine.Operation) porcupine.CheckResult {
 	linked := linkedParts(parts)
 	if linked == nil {

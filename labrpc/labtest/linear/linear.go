@@ -11,28 +11,29 @@ import (
 	"6.824/labrpc/labtest/internal/cputime"
 )
 
-// Unknown is the output of an open operation, that is, an operation that never got an answer. It
-// may have taken effect at any time since its call, or not at all. A model's Step must accept
-// Unknown as the output of any input in any state, and return the state after the operation. (The
-// checker covers the case of no effect by ordering the operation after all others.)
+// Unknown is the output of an open operation, that is, an operation that never got an answer. Such
+// an operation may have taken effect at any time since its call, or not at all. A model's Step
+// must accept Unknown as the output of any input in any state, and return the state after the
+// operation. (The checker covers the case of no effect by ordering the operation after all
+// others.)
 type Unknown struct{}
 
-// ReadOnly is an optional interface for inputs. Its method reports whether the operation leaves the
-// state unchanged. A read without an answer constrains nothing, so the checker omits it, which
+// ReadOnly is an optional interface for inputs. Its method reports whether the operation leaves
+// the state unchanged. A read without an answer constrains nothing, so the checker omits it, which
 // saves work. See the example of [Registers].
 type ReadOnly interface{ ReadOnly() bool }
 
 // Check returns "" if history is linearizable with respect to model, and an explanation otherwise.
-// A history that is still undecided after timeout counts as a failure. The timeout is extended on a
-// busy machine. Check needs real time, so it must not be called in a testing/synctest bubble.
+// A history that is still undecided after timeout counts as a failure. The timeout is extended on
+// a busy machine. Check needs real time, so it must not be called in a testing/synctest bubble.
 //
-// An operation is ordered after every operation that returned at an earlier [Moment], and after the
-// earlier answered operations of its own client. For the second rule, the model's Partition must
-// preserve the Metadata of the operations.
+// An operation is ordered after every operation that returned at an earlier [Moment], and after
+// the earlier answered operations of its own client. For the second rule, the model's Partition
+// must preserve the Metadata of the operations.
 //
 // Partitions are checked separately. If several clients switch between partitions at the same
-// moment, those partitions are also checked together. That joint search has a step limit, beyond
-// which the separate results apply.
+// moment, those partitions are also checked together. If that joint search exceeds its step limit,
+// Check relies on the results for the separate partitions.
 func Check(model porcupine.Model, history []*Operation, timeout time.Duration) (failure string) {
 	failure, _ = Blame(model, history, timeout)
 	return failure

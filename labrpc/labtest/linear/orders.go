@@ -13,7 +13,7 @@ import (
 // linearization. Partitions whose search times out are omitted.
 func Orders(model porcupine.Model, history []*Operation) (orders []trace.Order) {
 	defer func() {
-		// The model's Partition may panic. Reporting that is left to Check.
+		// The model's Partition may panic. Ignore the panic here, since [Check] reports it.
 		if recover() != nil {
 			orders = nil
 		}
@@ -31,8 +31,9 @@ func Orders(model porcupine.Model, history []*Operation) (orders []trace.Order) 
 	return orders
 }
 
-// findOrder finds the longest order of part, which is a partition of ops. It returns false if the
-// search times out, or if the model's Partition has dropped the Metadata of the operations.
+// findOrder finds the longest linearization, complete or partial, of part. part is one partition
+// of the history ops. It returns false if the search times out, or if the model's Partition has
+// dropped the Metadata of the operations.
 func (c *checker) findOrder(part, ops []porcupine.Operation) (trace.Order, bool) {
 	outcome := c.search([][]porcupine.Operation{part}, withOrders)
 	if outcome.result == porcupine.Unknown {
@@ -49,6 +50,7 @@ func (c *checker) findOrder(part, ops []porcupine.Operation) (trace.Order, bool)
 		covered[original] = true
 		order.Order = append(order.Order, original.traceID())
 	}
+	// order.Left lists the answered operations that the linearization leaves out.
 	for _, op := range answeredOps(part) {
 		if !covered[op] {
 			order.Left = append(order.Left, op.traceID())
@@ -58,6 +60,8 @@ func (c *checker) findOrder(part, ops []porcupine.Operation) (trace.Order, bool)
 		return order, true
 	}
 
+	// There is no complete linearization. order.Breaks lists the operations with the earliest
+	// impossible answers, and order.Partial lists other partial linearizations.
 	originals := originalOps(part, ops)
 	firstWrong := opsReturningAt(originals, c.firstViolationTime(originals))
 	for _, op := range answeredOps(firstWrong) {
@@ -82,7 +86,8 @@ func answeredOps(ops []porcupine.Operation) []*Operation {
 // each one that contains an operation not yet in covered. It adds these operations to covered.
 func alternativeOrders(partials [][]porcupine.Operation,
 	covered map[*Operation]bool) [][]trace.Operation {
-	slices.SortStableFunc(partials, func(a, b []porcupine.Operation) int { return len(b) - len(a) })
+	slices.SortStableFunc(partials,
+		func(a, b []porcupine.Operation) int { return len(b) - len(a) })
 	var alternatives [][]trace.Operation
 	for _, partial := range partials {
 		hasNewOp := false

@@ -20,13 +20,14 @@ import (
 //
 // All other open operations are placed after the marker.
 //
-// The search is sound, because the plain search accepts every order that it finds. It is also
-// complete: an open operation that breaks the rules above can be moved to the end of a
-// linearization, and all steps stay legal, provided that the model accepts [Unknown] in any state.
+// The pruned search is sound: any order that it finds is also legal in the plain search. The
+// pruned search is also complete: an open operation that breaks the rules above can be moved to
+// the end of a linearization, and all steps stay legal, provided that the model accepts [Unknown]
+// in any state.
 
-// prunedIllegalPerStep is the number of illegal steps that count as one step of the pruned search.
-// The search rejects every pair of open writes at every point of a history, but such a rejection is
-// fast and uses no memory.
+// prunedIllegalPerStep discounts rejected steps: this many of them count as one step towards the
+// search's limit. The pruned search rejects a great many steps, since it tries every pair of open
+// writes at every point of a history. But a rejection is fast and uses no memory.
 const prunedIllegalPerStep = 16
 
 // endMarker is the input of the artificial operation that follows all answered operations.
@@ -89,8 +90,8 @@ func (c *checker) equalPruned(a, b prunedState) bool {
 	return !a.isAfterOpen || c.model.Equal(a.beforeOpen, b.beforeOpen)
 }
 
-// stepPruned applies one operation to the state from. The step is legal if the model accepts it and
-// it obeys the two rules at the top of this file.
+// stepPruned applies one operation to the state from. The step is legal if the model accepts the
+// operation and the step obeys the two rules at the top of this file.
 func (c *checker) stepPruned(ctx context.Context, from prunedState,
 	input, output any) (to prunedState, legal bool) {
 	if input == (endMarker{}) {
@@ -124,8 +125,9 @@ func (c *checker) stepPruned(ctx context.Context, from prunedState,
 	return prunedState{state: next}, true
 }
 
-// addEndMarker returns a copy of part with the end marker appended, and with the open operations
-// extended beyond the marker. The ordering constraints among the original operations are unchanged.
+// addEndMarker returns a copy of part with the end marker appended. The return times of the open
+// operations are moved past the marker, so that these operations can be placed on either side of
+// it. The ordering constraints among the original operations are unchanged.
 func addEndMarker(part []porcupine.Operation) []porcupine.Operation {
 	const endTime = math.MaxInt64 - 1
 	lastCall := int64(math.MinInt64)
@@ -135,7 +137,8 @@ func addEndMarker(part []porcupine.Operation) []porcupine.Operation {
 
 	part = slices.Clone(part)
 	for i, op := range part {
-		// If the model's Partition has given an open operation an earlier return, keep that.
+		// An open operation normally returns after the last call. If the model's Partition
+		// function gave it an earlier return time, leave the operation unchanged.
 		if isOpen(op) && op.Return >= lastCall {
 			part[i].Output = optionalOutput{}
 			part[i].Return = endTime + 1

@@ -22,7 +22,7 @@ const (
 type searchOutcome struct {
 	result   porcupine.CheckResult
 	info     porcupine.LinearizationInfo // set only in the mode withOrders
-	isPruned bool                        // whether the outcome comes from searchPruned
+	isPruned bool                        // whether the search skipped redundant orders
 }
 
 // orders returns the complete and partial linearizations that the search found.
@@ -58,6 +58,8 @@ func longestOrder(outcome searchOutcome) []porcupine.Operation {
 
 // search looks for a linearization of each partition in parts.
 func (c *checker) search(parts [][]porcupine.Operation, mode searchMode) searchOutcome {
+	// In a tie, a client's call has the same timestamp as its previous return. Keeping the two
+	// operations in order requires a wrapped model.
 	if marked, hasTies := markTies(parts); hasTies {
 		return c.tieChecker().alternateSearches(marked, mode)
 	}
@@ -72,7 +74,8 @@ const (
 	maxStepsPerRound      = 4_000_000 // the step limit beyond which the rounds end
 )
 
-// alternateSearches chooses between porcupine's plain search and [checker.searchPruned].
+// alternateSearches runs porcupine's plain search, the pruned search, or both. The pruned search,
+// [checker.searchPruned], skips orders in which an unanswered operation has no visible effect.
 //
 // If many operations are open (unanswered), either search can be far faster than the other. So the
 // two take turns, with a step limit that grows in each round. Limiting steps instead of time makes
@@ -101,13 +104,14 @@ func (c *checker) alternateSearches(parts [][]porcupine.Operation, mode searchMo
 // A stepLimit limits the work of a search.
 type stepLimit struct {
 	steps          int64 // maximum number of model steps and state comparisons
-	illegalPerStep int64 // number of illegal steps that count as one step; 0 means 1
+	illegalPerStep int64 // this many rejected steps count as one step; 0 is treated as 1
 }
 
 // searchWithLimit looks for a linearization of each partition under model. If the search exceeds
 // limit, finished is false and the outcome is not reliable.
 func (c *checker) searchWithLimit(limit stepLimit, model porcupine.Model,
 	parts [][]porcupine.Operation, mode searchMode) (outcome searchOutcome, finished bool) {
+	// The budget is measured in rejected steps. An accepted step or a comparison costs fullCost.
 	const illegalCost = 1
 	fullCost := max(limit.illegalPerStep, 1)
 	var budget atomic.Int64
@@ -143,7 +147,8 @@ func (c *checker) runPorcupine(model porcupine.Model, parts [][]porcupine.Operat
 		return searchOutcome{result: porcupine.Unknown}
 	}
 
-	// The history is already partitioned, so it reaches porcupine through Partition.
+	// porcupine has no parameter for a history that is already partitioned. So pass a nil history,
+	// and a Partition function that returns parts.
 	model.Partition = func([]porcupine.Operation) [][]porcupine.Operation { return parts }
 	done := make(chan searchOutcome, 1)
 	go func() {

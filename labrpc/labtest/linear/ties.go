@@ -14,7 +14,8 @@ import (
 //
 // The two operations must be linearized in that order, but porcupine treats them as concurrent.
 // Shifting a timestamp could wrongly order the operations of other clients as well. So this file
-// wraps the model in one that rejects the second operation until the first has been placed.
+// wraps the model. The wrapper rejects the second operation until the first has been placed in the
+// linearization.
 type tie struct {
 	first, second int // indexes into a partition of the history
 }
@@ -55,8 +56,8 @@ type tieInput struct {
 	endsTie   int // the tie in which this operation comes second
 }
 
-// markTies returns the partitions with the input of each operation in a tie wrapped in a
-// [tieInput]. It does not modify parts.
+// markTies returns a copy of the partitions in which the ties are marked: both operations of each
+// tie have their input wrapped in a [tieInput]. It does not modify parts.
 func markTies(parts [][]porcupine.Operation) (marked [][]porcupine.Operation, hasTies bool) {
 	for _, part := range parts {
 		ties := findTies(part)
@@ -73,7 +74,8 @@ func markTies(parts [][]porcupine.Operation) (marked [][]porcupine.Operation, ha
 	return marked, hasTies
 }
 
-// wrapInput wraps the input of op in a tieInput, unless it already is one, and returns the wrapper.
+// wrapInput wraps the input of op in a tieInput, unless it already is one, and returns the
+// wrapper.
 func wrapInput(op *porcupine.Operation) *tieInput {
 	wrapper, ok := op.Input.(*tieInput)
 	if !ok {
@@ -95,8 +97,9 @@ func unmarkTies(ops []porcupine.Operation) {
 // A tieState is a state of the model that [tieModel] returns.
 type tieState struct {
 	state any // state of the wrapped model
-	// latestTie maps a client to its latest tie whose first operation has been placed. Equal and
-	// Hash ignore the map: it follows from the set of placed operations, which porcupine compares.
+	// latestTie holds, for each client, the number of the latest tie that has begun. A tie begins
+	// when its first operation is placed. Equal and Hash can ignore this map, because it is
+	// determined by the set of placed operations, and porcupine already compares those sets.
 	latestTie map[int]int
 }
 

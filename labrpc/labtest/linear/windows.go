@@ -10,22 +10,25 @@ import (
 )
 
 // At each step, porcupine stores one bit per operation, so its memory use is quadratic in the
-// length of a history. This file first tries to linearize a long partition one window of operations
-// at a time, and falls back to the full search if that fails.
+// length of a history. This file first tries to linearize a long partition one window of
+// operations at a time, and falls back to the full search if that fails.
 
 const (
 	// windowSize is the number of operations in a window.
 	windowSize = 1024
-	// windowOverlap is the number of operations at the end of a window's order that are searched
-	// again with the next window, because later answers may require them in a different order.
+	// windowOverlap is the number of operations that consecutive windows share. The last
+	// operations of a window's order are not final, because later answers may require a different
+	// order. They are searched again as part of the next window.
 	windowOverlap = 128
-	// maxWindowSteps limits the search of one window, whose work is wasted if a later window fails.
+	// maxWindowSteps limits the search of one window. The limit is needed because the work is
+	// wasted if a later window fails.
 	maxWindowSteps = 500 * windowSize
 )
 
 // searchWindowsFirst looks for a linearization of each partition. As in porcupine, the partitions
-// are searched concurrently until one fails. The windows use windowModel and the full search uses
-// fullModel, so that the windows do not count against a step limit that is built into fullModel.
+// are searched concurrently until one fails. A long partition is first searched window by window,
+// with windowModel. If that fails, the whole partition is searched with fullModel. There are two
+// models because fullModel may enforce a step limit, which the windows must not use up.
 func (c *checker) searchWindowsFirst(windowModel, fullModel porcupine.Model,
 	parts [][]porcupine.Operation, mode searchMode) searchOutcome {
 	isLong := func(part []porcupine.Operation) bool { return len(part) > windowSize }
@@ -69,7 +72,8 @@ func cancelableModel(ctx context.Context, model porcupine.Model) porcupine.Model
 	return model
 }
 
-// A path is a legal order of some of a window's operations, as a list that is linked backwards.
+// A path is a legal order of some of a window's operations. It is a linked list that starts at the
+// last operation.
 type path struct {
 	state    any   // model state after the last operation
 	lastOp   int   // index of the last operation in the window
@@ -100,8 +104,8 @@ func (c *checker) linearizesByWindows(model porcupine.Model, part []porcupine.Op
 	return c.linearizesWindow(model, remaining)
 }
 
-// removePlaced removes the operations of order from the first window of ops. It shifts the window's
-// other operations to the right, so that the long remainder of ops is not copied.
+// removePlaced removes the operations of order from the first window of ops. It shifts the
+// window's other operations to the right, so that the long remainder of ops is not copied.
 func removePlaced(ops []porcupine.Operation, order *path) []porcupine.Operation {
 	var isPlaced [windowSize]bool
 	for p := order; p.length > 0; p = p.previous {
@@ -117,8 +121,9 @@ func removePlaced(ops []porcupine.Operation, order *path) []porcupine.Operation 
 	return ops[start:]
 }
 
-// orderWindow returns a legal order that contains at least the operations that return before the
-// window's last operation is called. It returns nil if it finds no such order.
+// orderWindow returns a legal order of part of window, which must be sorted by call time. The
+// order includes every operation that returned before the window's last call. It returns nil if it
+// finds no such order.
 func (c *checker) orderWindow(model porcupine.Model, window []porcupine.Operation) *path {
 	// Replace each input by its index, so that the model below can record the order.
 	indexed := slices.Clone(window)
@@ -134,8 +139,9 @@ func (c *checker) orderWindow(model porcupine.Model, window []porcupine.Operatio
 		StepContext: func(ctx context.Context, state, input, output any) (bool, any) {
 			from := state.(*path)
 			i := input.(int)
-			// Once porcupine tries the last operation, the goal is reached. Accept all further
-			// steps, so that the search ends.
+			// porcupine tries the last operation only after placing all operations that returned
+			// before its call. The current path is then the result. Accept all further steps, so
+			// that the search ends.
 			if i == len(window)-1 || found != nil {
 				found = from
 				return true, from

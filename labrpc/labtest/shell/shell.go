@@ -55,8 +55,8 @@ func Join(words ...string) string {
 	return strings.Join(quoted, " ")
 }
 
-// isBareWord reports whether text needs no quotes. A leading "=" needs them, because zsh expands
-// =name to the path of the command name.
+// isBareWord reports whether text needs no quotes. Text that begins with "=" needs quotes, because
+// zsh expands a word such as =ls to /bin/ls.
 func isBareWord(text string) bool {
 	return text != "" && text[0] != '=' && !strings.ContainsFunc(text, isSpecial)
 }

@@ -7,7 +7,7 @@ import (
 
 // This file quotes words for the three shells that are common on Windows: cmd, PowerShell and Git
 // Bash. Double quotes are the only quotes that cmd understands, but each of the shells still
-// interprets some characters between them.
+// interprets some characters inside double quotes.
 
 // unsafeInQuotes matches text that at least one of the shells changes between double quotes.
 var unsafeInQuotes = regexp.MustCompile(strings.Join([]string{
@@ -18,7 +18,7 @@ var unsafeInQuotes = regexp.MustCompile(strings.Join([]string{
 	`\\([\\$]|$)`,            // a backslash that escapes a backslash, a $ or the closing quote
 }, "|"))
 
-// specialRun matches consecutive characters for which [isSpecial] is true.
+// specialRun matches consecutive characters that may have a special meaning to a shell.
 var specialRun = regexp.MustCompile(`[^\pL\p{Nd}+\-./:=_]+`)
 
 // quoteWindows quotes text so that all three shells read it as one literal word. If that is
@@ -37,10 +37,11 @@ func quoteWindows(text string) string {
 
 // quoteSpecialRuns quotes only the special characters of text, as in C:/Program" "Files/a"$"b. The
 // quotes separate $, % and ! from the name that follows, which prevents their expansion. This form
-// also works as the first word of a command, where PowerShell treats a leading quote as the start
-// of a string expression.
+// also works as the first word of a command. A fully quoted word does not, because PowerShell
+// would treat it as a string expression.
 //
-// If text begins with a special character, or would still be expanded, it gets single quotes.
+// If text begins with a special character, or would still be expanded, the whole text is put in
+// single quotes instead.
 func quoteSpecialRuns(text string) string {
 	for _, match := range specialRun.FindAllStringIndex(text, -1) {
 		start, end := match[0], match[1]

@@ -10,8 +10,10 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// This file runs candidate cases, and adopts a candidate as the shrinker's best case if it still
-// reproduces the original failure.
+// This file runs candidates: simplified variants of the best case, which is the smallest failing
+// [Case] so far. If a candidate still reproduces the original failure, it is adopted as the new
+// best case. A case is "played" if it lists all faults and client operations. Otherwise the
+// scenario's own code drives the run.
 
 // tryChange applies change to a copy of the best case, and reports whether the copy was adopted.
 func (s *shrinker) tryChange(change func(*Case)) bool {
@@ -21,11 +23,15 @@ func (s *shrinker) tryChange(change func(*Case)) bool {
 }
 
 // tryCase runs one candidate, and reports whether it was adopted.
-func (s *shrinker) tryCase(candidate *Case) bool { return s.tryBatch([]*Case{candidate}) == 0 }
+func (s *shrinker) tryCase(candidate *Case) bool {
+	adoptedIndex := s.tryBatch([]*Case{candidate})
+	return adoptedIndex == 0
+}
 
 // tryBatch runs the candidates in parallel, adopts the first that reproduces the failure, and
-// returns its index or noneFailed. If the batch is not expected to finish by the deadline, tryBatch
-// runs nothing and returns outOfTime. The search for the initial case ignores the deadline.
+// returns its index or noneFailed. If the batch is not expected to finish by the deadline,
+// tryBatch runs nothing and returns outOfTime. The deadline applies only once a first case has
+// been adopted.
 func (s *shrinker) tryBatch(candidates []*Case) int {
 	start := time.Now()
 	if s.best != nil && start.Add(s.lastBatchTime).After(s.deadline) {
@@ -54,7 +60,8 @@ func (s *shrinker) tryBatch(candidates []*Case) int {
 // adopt makes c the best case, given the failing outcome of its run.
 func (s *shrinker) adopt(c *Case, outcome *sim.Outcome) {
 	c.Digest = outcome.Digest
-	// A played case lists all its faults and operations, so those after the violation can go.
+	// A played case lists all its faults and operations, so those after the violation can be
+	// removed.
 	if c.Played {
 		c.removeAfter(outcome.Violation.At)
 	}
@@ -117,35 +124,39 @@ func (s *shrinker) reproduces(c *Case, outcome *sim.Outcome) bool {
 	if !isSameViolation(outcome.Violation, s.original.Violation) {
 		return false
 	}
+	// The remaining conditions compare c with the best case, so they do not apply to the first.
 	if s.best == nil {
 		return true
 	}
 	if c.Played {
 		// Code written for the course need not work in very small replica groups.
-		if s.original.Learners && c.Nodes != s.best.Nodes {
+		isCourseCode := s.original.Learners
+		if isCourseCode && c.Nodes != s.best.Nodes {
 			return groupsAreLargeEnough(s.original.Machines, outcome.Machines)
 		}
 		return true
 	}
 
 	// Here the scenario's code drives the run, and could fail merely because it expects something
-	// that was removed. To rule that out, each event that the scenario requires must happen often
-	// enough, or as often as originally, and the violation must come no later than before.
+	// that was removed. Two conditions rule that out. First, the run must meet the scenario's
+	// quotas, which are minimum counts of events such as crashes. If the original run missed a
+	// quota too, matching the original count is enough.
 	for _, quota := range outcome.Quotas {
 		required := min(quota.N, s.original.Counters[quota.Counter])
 		if outcome.Counters[quota.Counter] < required {
 			return false
 		}
 	}
-	// The violation's time is not comparable if runs are nondeterministic, or if the check is
-	// linearizability, which is checked only when the clients have finished.
+	// Second, the violation must come no later than in the best case. This condition is waived if
+	// runs are nondeterministic. It is also waived for linearizability, which is checked only when
+	// the clients have finished.
 	mayBeLater := s.retries > 0 || outcome.Violation.Check == checks.Linearizability
 	return mayBeLater || outcome.Violation.At <= s.bestOutcome.Violation.At
 }
 
-// isSameViolation reports whether v, which may be nil, violates the same check as original. A panic
-// must also come from the same line. Other details may differ: one bug can have several symptoms,
-// and the symptom in a smaller run is often closer to the cause.
+// isSameViolation reports whether v, which may be nil, violates the same check as original. A
+// panic must also come from the same line. Other details may differ: one bug can have several
+// symptoms, and the symptom in a smaller run is often closer to the cause.
 func isSameViolation(v, original *sim.Violation) bool {
 	if v == nil || v.Check != original.Check {
 		return false
@@ -158,9 +169,9 @@ func isSameViolation(v, original *sim.Violation) bool {
 
 // panicLine returns the "file:line" of the panic that v reports, or "" if there is none.
 func panicLine(v *sim.Violation) string {
-	code := v.Failure.Code
-	if v.Check != sim.NoPanic || len(code) == 0 || len(code[0].Lines) == 0 {
+	excerpts := v.Failure.Code // the source code that the failure report quotes
+	if v.Check != sim.NoPanic || len(excerpts) == 0 || len(excerpts[0].Lines) == 0 {
 		return ""
 	}
-	return fmt.Sprint(code[0].Lines[0].File, ":", code[0].Lines[0].Line)
+	return fmt.Sprint(excerpts[0].Lines[0].File, ":", excerpts[0].Lines[0].Line)
 }

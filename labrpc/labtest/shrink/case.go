@@ -22,13 +22,13 @@ type Case struct {
 	Seed            int64
 	Check           string // name of the check that failed
 	Digest          string // hash of the failing run's events; empty if unknown
-	Release         int    // the [contract.Release] that computed Digest; 0 before release 4
+	Release         int    // library release that computed Digest; 0 if older than release 4
 	sim.Plan
 
 	// Without lists the parts of the lab that were disabled with the flag -without.
 	Without []contract.Part
-	// Added holds the extra faults that the user requested with the flag -inject. Any of them that
-	// the failure needs are also in Faults.
+	// Added holds the extra faults that the user requested with the flag -inject. If such a fault
+	// is needed to reproduce the failure, it is also listed in Plan.Faults.
 	Added fault.Added
 	// Comments holds the lines to write at the top of the case's file, without the leading "#".
 	Comments []string
@@ -45,13 +45,13 @@ func (c *Case) Errorf(format string, args ...any) error {
 func (c *Case) Name() string { return c.Suite + "/" + c.Scenario }
 
 // Contents describes the size of the case, as in "2 faults, 1 operation". If the case is not
-// played, the text adds that the scenario does more than is listed.
+// played, the text also mentions that the scenario's code contributes to the run.
 func (c *Case) Contents() string { return c.Summary().String() }
 
 // Summary is like [Case.Contents], but returns a translatable message.
 func (c *Case) Summary() contract.Message {
-	faults := countFaults(len(c.Faults))
-	operations := countOperations(len(c.Ops))
+	faults := formatFaultCount(len(c.Faults))
+	operations := formatOperationCount(len(c.Ops))
 	switch {
 	case c.Played:
 		return contract.Say("%s, %s", faults, operations)
@@ -62,9 +62,9 @@ func (c *Case) Summary() contract.Message {
 	}
 }
 
-func countFaults(n int) contract.Message { return pluralize(n, "%d fault", "%d faults") }
+func formatFaultCount(n int) contract.Message { return pluralize(n, "%d fault", "%d faults") }
 
-func countOperations(n int) contract.Message {
+func formatOperationCount(n int) contract.Message {
 	return pluralize(n, "%d operation", "%d operations")
 }
 
@@ -77,7 +77,7 @@ func pluralize(n int, singular, plural string) contract.Message {
 }
 
 // Clone returns a copy of c whose Faults, Ops and Sizes can be modified without affecting c. The
-// elements of these are copied shallowly.
+// individual faults and operations are copied shallowly.
 func (c *Case) Clone() *Case {
 	clone := *c
 	clone.Faults = slices.Clone(c.Faults)

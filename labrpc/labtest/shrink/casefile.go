@@ -22,22 +22,24 @@ import (
 
 // A header is the first JSON line of a case file. Its fields correspond to those of [Case].
 type header struct {
-	Case    string         `json:"case"`
+	Case    string         `json:"case"` // "suite/scenario"
 	Package string         `json:"package"`
 	Test    string         `json:"test"`
 	Seed    int64          `json:"seed"`
-	Check   string         `json:"check"`
-	Played  bool           `json:"played,omitempty"`
-	Nodes   int            `json:"nodes,omitempty"`
-	Sizes   map[string]int `json:"sizes,omitempty"`
-	Varied  bool           `json:"varied,omitempty"`
-	Until   string         `json:"until,omitempty"`
-	Digest  string         `json:"digest,omitempty"`
+	Check   string         `json:"check"`             // name of the check that failed
+	Played  bool           `json:"played,omitempty"`  // whether the file lists all operations
+	Nodes   int            `json:"nodes,omitempty"`   // number of machines
+	Sizes   map[string]int `json:"sizes,omitempty"`   // size parameters of the scenario
+	Varied  bool           `json:"varied,omitempty"`  // whether the seed chooses the setup
+	Until   string         `json:"until,omitempty"`   // end of the run, such as "2.5s"
+	Digest  string         `json:"digest,omitempty"`  // hash of the failing run's events
 	Version int            `json:"version,omitempty"` // format version; omitted for version 1
 }
 
-// The formats of the comments that store the fields Release, Without and Added of a [Case]. These
-// are not header fields, because earlier releases reject a header with unknown fields.
+// The formats of three special comments in a case file. They store the library release that saved
+// the case, the parts of the lab that were disabled, and the extra faults that the user requested.
+// These settings are not in the header, because earlier releases reject a header with unknown
+// fields.
 const (
 	releaseComment = "# saved by release %d of the library\n"
 	withoutComment = "# with -without %s\n"
@@ -155,9 +157,9 @@ func Load(r io.Reader) (*Case, error) {
 		return nil, fmt.Errorf(`line %d: there is no line {"case":"suite/scenario",…}`, endLine)
 	}
 
-	if p.added != "" {
-		if err := c.Added.Set(p.added); err != nil {
-			return nil, c.Errorf("a comment has -inject %s, but %v", p.added, err)
+	if p.injectSpec != "" {
+		if err := c.Added.Set(p.injectSpec); err != nil {
+			return nil, c.Errorf("a comment has -inject %s, but %v", p.injectSpec, err)
 		}
 	}
 	for _, part := range c.Without {
@@ -174,19 +176,20 @@ type caseParser struct {
 	result *Case // nil until the header has been parsed
 
 	// The settings that were found in comments.
-	release int
-	added   string
-	without []contract.Part
+	release       int
+	injectSpec    string          // value of the flag -inject
+	disabledParts []contract.Part // values of the flag -without
 }
 
-// parseComment stores the setting in a comment. Most comments match no format, and are ignored.
+// parseComment extracts the setting from one of the three special comments, and stores it in p.
+// All other comments are ignored.
 func (p *caseParser) parseComment(line []byte) {
 	comment := string(line)
 	_, _ = fmt.Sscanf(comment, releaseComment, &p.release)
-	_, _ = fmt.Sscanf(comment, addedComment, &p.added)
+	_, _ = fmt.Sscanf(comment, addedComment, &p.injectSpec)
 	var part contract.Part
 	if _, err := fmt.Sscanf(comment, withoutComment, &part); err == nil {
-		p.without = append(p.without, part)
+		p.disabledParts = append(p.disabledParts, part)
 	}
 }
 
@@ -201,7 +204,7 @@ func (p *caseParser) parseLine(lineNumber int, line []byte) error {
 	}
 	c.headerLine = lineNumber
 	c.Release = p.release
-	c.Without = p.without
+	c.Without = p.disabledParts
 	p.result = c
 	return nil
 }
@@ -222,7 +225,8 @@ func parseHeader(line []byte) (*Case, error) {
 	suite, scenario := path.Split(h.Case)
 	suite = strings.TrimSuffix(suite, "/")
 	if suite == "" || scenario == "" {
-		return nil, fmt.Errorf(`the first line must be {"case":"suite/scenario",…}, not %q`, h.Case)
+		return nil, fmt.Errorf(
+			`the first line must be {"case":"suite/scenario",…}, not %q`, h.Case)
 	}
 	if h.Check == "" {
 		return nil, errors.New(`"check" is missing`)
@@ -274,12 +278,12 @@ func (h *header) plan() (sim.Plan, error) {
 	return plan, nil
 }
 
-// parseFaultOrOperation adds a line after the header to c. A line with the key "op" is a client
-// operation, and any other line is a fault.
+// parseFaultOrOperation parses one of the lines that follow the header, and adds the result to c.
+// A line with the key "op" is a client operation, and any other line is a fault.
 func (c *Case) parseFaultOrOperation(line []byte) error {
 	var keys struct {
 		Op   *string `json:"op"`
-		Case *string `json:"case"`
+		Case *string `json:"case"` // "suite/scenario"
 	}
 	if err := json.Unmarshal(line, &keys); err != nil {
 		return err

@@ -2,10 +2,11 @@ package shrink
 
 import "slices"
 
-// The results of testing a batch of candidates, other than the index of a failing candidate.
+// Testing a batch of candidates yields the index of the first failing candidate, or one of these
+// values.
 const (
-	noneFailed = -1
-	outOfTime  = -2
+	noneFailed = -1 // all candidates passed
+	outOfTime  = -2 // the time budget is used up, so nothing was tested
 )
 
 // minimize returns a sublist of items that still makes a test fail. It uses delta debugging (the

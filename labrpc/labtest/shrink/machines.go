@@ -12,8 +12,8 @@ import (
 // service.
 const minGroupSize = 3
 
-// reduceMachines removes machines from the best case, starting with the last, for as long as the
-// case still fails.
+// reduceMachines removes machines from s.best, the smallest failing case so far. It removes the
+// last machines first, and continues for as long as the case still fails.
 func (s *shrinker) reduceMachines() {
 	for adopted := true; adopted; {
 		adopted = s.tryFewerMachines()
@@ -22,9 +22,12 @@ func (s *shrinker) reduceMachines() {
 
 // tryFewerMachines tries to remove the last few machines, and reports whether it succeeded.
 func (s *shrinker) tryFewerMachines() bool {
-	counts := []int{2, 1}    // Removing two keeps the size of a cluster odd.
-	if s.original.Learners { // Code for the course needs minGroupSize servers per group.
-		counts = append(counts, minGroupSize) // A minimal group can be removed only as a whole.
+	counts := []int{2, 1} // Removing two keeps the size of a cluster odd.
+	isCourseCode := s.original.Learners
+	if isCourseCode {
+		// Code written for the course needs minGroupSize servers per replica group. A group of
+		// that size can be removed only as a whole.
+		counts = append(counts, minGroupSize)
 	}
 	for _, count := range counts {
 		remaining := s.best.Nodes - count
@@ -39,8 +42,9 @@ func (s *shrinker) tryFewerMachines() bool {
 	return false
 }
 
-// keepMachines limits c to the first n of machines. It removes the other machines, and their twins
-// (the duplicates that Byzantine faults create), from the faults and operations of c.
+// keepMachines limits c to the first n of machines. It removes the other machines from the faults
+// and operations of c. It also removes their twins. A twin is a duplicate of a machine, created by
+// a Byzantine fault.
 func (c *Case) keepMachines(machines []string, n int) {
 	isRemoved := func(name string) bool {
 		return slices.ContainsFunc(machines[n:],
@@ -76,8 +80,8 @@ func removeFromFaults(faults fault.Schedule, isRemoved func(name string) bool) f
 	return kept
 }
 
-// hasLostEffect reports whether removing machines has left a fault without any target, or a
-// partition with fewer than two sides.
+// hasLostEffect compares a fault before and after machines were removed from it. It reports
+// whether the fault has no target left, or is a network partition with fewer than two sides.
 func hasLostEffect(before, after fault.Fault) bool {
 	lostNodes := len(before.Nodes) > 0 && len(after.Nodes) == 0
 	lostSenders := len(before.From) > 0 && len(after.From) == 0

@@ -9,14 +9,16 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// reduce removes from the best case whatever the failure does not need. It first reduces the scale
-// of the run, and then the lists of faults and client operations.
+// reduce removes whatever the failure does not need from the best case, which is the smallest
+// failing case so far. It first reduces the scale of the run, and then the lists of faults and
+// client operations.
 func (s *shrinker) reduce() {
 	if s.best.Played { // Only a case that lists all its operations can run on fewer machines.
 		s.reduceMachines()
 	} else {
 		s.reduceSizes()
 	}
+	// The list begins with the faults on which the scenario's code relies. Those must stay.
 	removableFaults := s.best.Faults[len(s.requiredFaults):]
 	reduceList(s, removableFaults, func(c *Case, faults []fault.Fault) {
 		c.Faults = append(slices.Clip(s.requiredFaults), faults...)
@@ -24,7 +26,8 @@ func (s *shrinker) reduce() {
 	reduceList(s, s.best.Ops, func(c *Case, ops []sim.Operation) { c.Ops = ops })
 }
 
-// reduceList minimizes one list of the best case. setList stores a shorter list in a candidate.
+// reduceList removes as many elements as possible from items, which are the faults or the
+// operations of the best case. setList must store a shortened list in the given copy of that case.
 func reduceList[T any](s *shrinker, items []T, setList func(*Case, []T)) {
 	// The result of minimize is not needed, because tryBatch updates s.best along the way.
 	minimize(items, runtime.GOMAXPROCS(0), func(lists [][]T) int {

@@ -27,10 +27,12 @@ type Result struct {
 	sizesMessage *contract.Message
 }
 
-// buildResult compares the best case with the outcome before shrinking. It also sets the comments
-// and the release with which the case is saved.
+// buildResult returns the Result for s.best, the smallest failing case. before is the outcome of
+// the original run. buildResult also fills in the case's Comments and Release, which are written
+// to the case's file.
 func (s *shrinker) buildResult(before *sim.Outcome) *Result {
-	// Script can spread simultaneous items apart in time, which does not affect the counts.
+	// A script lists the faults and client operations of a run. Only their numbers matter here, so
+	// it makes no difference whether simultaneous items are spread apart in time.
 	const spreadApart = true
 	scriptBefore := before.Script(spreadApart)
 	sizes := describeSizes(before.Sizes, s.best.Sizes)
@@ -47,11 +49,12 @@ func (s *shrinker) buildResult(before *sim.Outcome) *Result {
 	}
 	unlistedFaults := 0
 	if !s.best.Played {
-		// The scenario's code adds faults and operations, so count what happened in the run.
+		// The case does not list everything, because the scenario's code adds faults and
+		// operations of its own. So count what happened in the run.
 		script := s.bestOutcome.Script(spreadApart)
 		r.Faults = len(script.Faults())
 		r.Ops = len(script.Ops)
-		unlistedFaults = len(script.Own)
+		unlistedFaults = len(script.Own) // the faults that the scenario's code caused
 	}
 
 	s.best.Release = contract.Release
@@ -59,7 +62,7 @@ func (s *shrinker) buildResult(before *sim.Outcome) *Result {
 		s.best.Name(), s.best.Seed, r.describeCounts())}
 	if unlistedFaults > 0 {
 		s.best.Comments = append(s.best.Comments, fmt.Sprintf(
-			"Not listed: %s that the scenario's code causes.", countFaults(unlistedFaults)))
+			"Not listed: %s that the scenario's code causes.", formatFaultCount(unlistedFaults)))
 	}
 	return r
 }
@@ -77,7 +80,7 @@ func describeSizes(before, after map[string]int) contract.Message {
 // describeCounts returns a phrase such as "9 faults and 40 operations to 2 and 1".
 func (r *Result) describeCounts() contract.Message {
 	return contract.Say("%s and %s to %d and %d",
-		countFaults(r.FaultsBefore), countOperations(r.OpsBefore), r.Faults, r.Ops)
+		formatFaultCount(r.FaultsBefore), formatOperationCount(r.OpsBefore), r.Faults, r.Ops)
 }
 
 // describeReduction says how many faults and operations were removed.
@@ -85,8 +88,8 @@ func (r *Result) describeReduction() contract.Message {
 	if r.Faults != r.FaultsBefore || r.Ops != r.OpsBefore {
 		return contract.Say("from %s", r.describeCounts())
 	}
-	// Claim that nothing could be removed only if everything was tried. That requires a played
-	// case, in which all faults and operations are data and not part of the scenario's code.
+	// Claim that nothing could be removed only if everything was tried. The shrinker can try
+	// everything only in a played case, that is, a case that lists all its faults and operations.
 	isEmpty := r.Faults == 0 && r.Ops == 0
 	triedEverything := !r.Stopped && (isEmpty || r.Case.Played)
 	if triedEverything {

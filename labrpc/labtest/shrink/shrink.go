@@ -17,14 +17,16 @@ type Failure struct {
 	*sim.Outcome
 	// Case identifies the run. Its Plan is ignored.
 	Case Case
-	// Playable reports whether the scenario can replay client operations from a list, as a played
-	// [Case] requires. See [sim.Player].
+	// Playable reports whether the scenario can replay client operations from a list. If it can,
+	// Shrink tries to produce a played case: a [Case] that lists all faults and operations, and
+	// does not run the scenario's own code.
 	Playable bool
 	// MayDiffer reports that two runs of one seed may behave differently. A candidate case is then
 	// run several times before it counts as passing.
 	MayDiffer bool
 	// Learners reports that the code was written for the course, which never requires a cluster of
-	// fewer than three servers. Each replica group then keeps three servers or is removed entirely.
+	// fewer than three servers. Each replica group then keeps three servers or is removed
+	// entirely.
 	Learners bool
 
 	// Run runs a case. It is called concurrently.
@@ -37,10 +39,11 @@ type Failure struct {
 }
 
 const (
-	// defaultMargin is the virtual time for which a deterministic case may run beyond its expected
-	// violation.
+	// defaultMargin is the virtual time between a case's expected violation and the end of its
+	// run, if runs are deterministic.
 	defaultMargin = 10 * time.Millisecond
-	// finishBudget is the real time beyond Failure.Budget that [shrinker.finish] may take.
+	// finishBudget is the extra real time, on top of Failure.Budget, for the final cleanup of the
+	// case.
 	finishBudget = 2 * time.Second
 
 	// If runs are not deterministic, the initial case gets many retries. Smaller cases get only a
@@ -54,8 +57,9 @@ type shrinker struct {
 	original *Failure
 	deadline time.Time // real time at which the budget ends
 
-	// requiredFaults is the prefix of best.Faults on which the scenario's code relies, and which is
-	// therefore never removed. It is empty for a played case, which does not run that code.
+	// requiredFaults holds the faults on which the scenario's code relies. They come first in
+	// best.Faults, and are never removed. A played case has none, because it does not run the
+	// scenario's code.
 	requiredFaults fault.Schedule
 
 	retries int           // number of extra runs for a candidate that passes
@@ -68,9 +72,9 @@ type shrinker struct {
 	isOutOfTime   bool
 }
 
-// Shrink minimizes a failure within f.Budget. It returns nil if the failed check is not
-// [sim.Shrinkable], if the failure cannot be reproduced, or if the run hit its time limit and has
-// nothing that could be removed.
+// Shrink minimizes a failure within f.Budget. It returns nil if the failed check is unsuitable for
+// shrinking according to [sim.Shrinkable], if the failure cannot be reproduced, or if the run hit
+// its time limit and has nothing that could be removed.
 func Shrink(f *Failure) *Result {
 	if f.Violation == nil || !sim.Shrinkable(f.Violation.Check) {
 		return nil
@@ -79,6 +83,7 @@ func Shrink(f *Failure) *Result {
 	original := *f // Work on a copy, because reduceStalls replaces the Outcome.
 	s := &shrinker{original: &original, deadline: start.Add(f.Budget), margin: defaultMargin}
 
+	// Stalls, which are injected delays of single goroutines, need a separate search.
 	stallSearchFinished := s.reduceStalls()
 	if f.MayDiffer {
 		s.retries = initialRetries
@@ -123,6 +128,9 @@ func (s *shrinker) findInitialCase() bool {
 	}
 
 	for _, script := range s.originalScripts() {
+		// Fall back to a case that runs the scenario's code. That code may rely on the faults in
+		// script.Now, which began as soon as it injected them. Only the faults in script.Later,
+		// which were scheduled in advance, can be removed.
 		canShrink := len(script.Later) > 0 || len(s.original.Sizes) > 0
 		if hitTimeLimit && !canShrink {
 			return false // Running up to the time limit is slow, and would gain nothing.
@@ -158,8 +166,9 @@ func (s *shrinker) newCase() *Case {
 	return c
 }
 
-// probeDeterminism reruns the initial case. Runs that may differ are often identical in practice,
-// and then need neither retries nor a large margin.
+// probeDeterminism reruns the initial case to find out whether its runs really differ, and sets
+// s.retries accordingly. Code that is allowed to be nondeterministic is often deterministic in
+// practice. It then needs no retries, and its runs can end soon after the violation.
 func (s *shrinker) probeDeterminism() {
 	rerun := s.runOnce(s.best)
 	if rerun.Digest != s.bestOutcome.Digest {
@@ -185,7 +194,7 @@ func (s *shrinker) shrinkToFixedPoint() {
 	}
 }
 
-// finish rounds the times of the best case, and makes it end just after its violation.
+// finish rounds the times of the best case, and makes the case end just after its violation.
 func (s *shrinker) finish() {
 	s.isOutOfTime = false
 	s.deadline = s.deadline.Add(finishBudget)
@@ -196,7 +205,8 @@ func (s *shrinker) finish() {
 		c.Until = (s.bestOutcome.Violation.At + s.margin).Round(time.Millisecond)
 	})
 
-	// If the case now ends before its latest run did, the digest of that run no longer applies.
+	// The case stores a digest, which is a hash of the events of its latest run. If the case now
+	// ends earlier than that run did, the digest must be computed again.
 	if s.best.Until > 0 && s.bestOutcome.Ended > s.best.Until {
 		rerun := s.runOnce(s.best)
 		if isSameViolation(rerun.Violation, s.original.Violation) {

@@ -14,8 +14,9 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// simplify replaces the faults and client operations of the best case by simpler variants, and
-// compresses its timeline, as long as the case still fails. The case must be played: see [Case].
+// simplify works on the best case, which is the smallest failing case so far. It replaces faults
+// and client operations by simpler variants, and shortens the run. Each change is kept only if the
+// case still fails. The case must list all its faults and operations (Played must be true).
 func (s *shrinker) simplify() {
 	simplifyItems(s, func(c *Case) []fault.Fault { return c.Faults }, faultVariants)
 	simplifyItems(s, func(c *Case) []sim.Operation { return c.Ops }, operationVariants)
@@ -23,8 +24,9 @@ func (s *shrinker) simplify() {
 	s.shortenRun()
 }
 
-// simplifyItems repeatedly replaces each item in one list of the best case by the first of its
-// variants with which the case still fails. listOf selects the list.
+// simplifyItems simplifies each item in a list of the best case. listOf selects the list, and
+// variantsOf returns the simpler variants of an item. The first variant with which the case still
+// fails replaces the item, and is then simplified in turn.
 func simplifyItems[T any](s *shrinker, listOf func(*Case) []T, variantsOf func(T) []T) {
 	for i := 0; i < len(listOf(s.best)); {
 		adopted := false
@@ -143,7 +145,9 @@ func faultVariants(f fault.Fault) []fault.Fault {
 			add(func(v *fault.Fault) { v.Link = &link })
 		}
 	}
-	if f.Kind != fault.KindRot { // For bit rot, N selects a bit, so a smaller N is no simpler.
+	// N is usually a count, such as the number of failed writes. But in a fault that corrupts a
+	// bit on disk, N selects the bit, so a smaller N is not simpler.
+	if f.Kind != fault.KindRot {
 		for _, n := range smallerCounts(f.N) {
 			add(func(v *fault.Fault) { v.N = n })
 		}
@@ -152,7 +156,8 @@ func faultVariants(f fault.Fault) []fault.Fault {
 		add(func(v *fault.Fault) { v.Mode = mode })
 	}
 
-	// Try only the first half of the fault's duration, and only the second half.
+	// Add two variants of half the duration. One covers the first half of the original period, and
+	// the other covers the second half.
 	const minDurationToSplit = 20 * time.Millisecond
 	if f.For >= minDurationToSplit {
 		half := (f.For / 2).Round(time.Millisecond)

@@ -24,7 +24,8 @@ const (
 	maxMutationAttempts = 150 // for mutateStalls
 )
 
-// replaceStalls returns a copy of schedule in which all stall faults are replaced by stalls.
+// replaceStalls returns a copy of schedule without its own stall faults, and with the given stalls
+// appended.
 func replaceStalls(schedule, stalls fault.Schedule) fault.Schedule {
 	return append(slices.DeleteFunc(slices.Clone(schedule), fault.IsStall), stalls...)
 }
@@ -73,6 +74,7 @@ func (s *stallSearch) run() bool {
 		return true
 	}
 
+	// A deadlock is exempt, since it may need a stall that blocks other goroutines.
 	if s.best.Violation.Check != sim.NoDeadlock {
 		s.preferNonBlockingStalls()
 	}
@@ -83,16 +85,18 @@ func (s *stallSearch) run() bool {
 	return time.Now().Before(s.deadline)
 }
 
-// preferNonBlockingStalls looks for a failing run in which no stall blocks another goroutine. If it
-// finds one, it restricts the rest of the search to such runs.
+// preferNonBlockingStalls looks for a failing run in which no stall blocks another goroutine. If
+// it finds one, it restricts the rest of the search to such runs.
 //
 // A goroutine that stalls while it holds a lock makes others wait for the lock. The bug is then
-// usually where one of those others was waiting, and that is the site to show to the user.
+// usually at the site where another goroutine was waiting. A stall at that site is more useful to
+// the user.
 func (s *stallSearch) preferNonBlockingStalls() {
 	s.nonBlockingOnly = true
 	if len(s.best.Stalls) == 1 && !hasBlockingStall(s.best) {
 		return
 	}
+	// Gaps lists the stalls and lock waits during which other goroutines could overtake.
 	found := s.findSingleSite(s.best.Gaps)
 	if !found {
 		s.nonBlockingOnly = false
@@ -100,7 +104,8 @@ func (s *stallSearch) preferNonBlockingStalls() {
 }
 
 // hasBlockingStall reports whether a stall in the run has blocked another goroutine. Such a stall
-// is missing from outcome.Gaps, which lists the delays during which other goroutines could proceed.
+// is missing from outcome.Gaps, which lists the delays during which other goroutines could
+// proceed.
 func hasBlockingStall(outcome *sim.Outcome) bool {
 	for _, stall := range outcome.Stalls {
 		isGap := slices.ContainsFunc(outcome.Gaps, func(gap fault.Fault) bool {
@@ -120,8 +125,8 @@ func (s *stallSearch) canImprove() bool {
 
 func (s *stallSearch) lastStall() fault.Fault { return s.best.Stalls[len(s.best.Stalls)-1] }
 
-// reproduceWith runs the scenario with the given stall faults. It returns the outcome if that is an
-// acceptable reproduction of the failure, and nil if it is not or if time has run out.
+// reproduceWith runs the scenario with the given stall faults. It returns the outcome if that is
+// an acceptable reproduction of the failure, and nil if it is not or if time has run out.
 func (s *stallSearch) reproduceWith(stalls fault.Schedule) *sim.Outcome {
 	if time.Now().After(s.deadline) {
 		return nil
@@ -138,8 +143,8 @@ func (s *stallSearch) reproduceWith(stalls fault.Schedule) *sim.Outcome {
 	return outcome
 }
 
-// tryStalls adopts the run with the given stall faults if it fails and has fewer stalls than
-// s.best. It reports whether it adopted the run.
+// tryStalls runs the scenario with the given stall faults. If that run fails and has fewer stalls
+// than s.best, it is adopted as the new s.best. tryStalls reports whether the run was adopted.
 func (s *stallSearch) tryStalls(stalls fault.Schedule) bool {
 	outcome := s.reproduceWith(stalls)
 	if outcome == nil || len(outcome.Stalls) >= len(s.best.Stalls) {
@@ -160,9 +165,9 @@ func (s *stallSearch) trimTail() {
 	}
 }
 
-// findSingleSite looks for a run that fails with random stalls at the site of just one of the
-// suspects, which are stalls or lock waits of the failing run. It adopts such a run, and reports
-// whether it found one.
+// findSingleSite looks for a failing run in which all stalls are at one site. It takes the sites
+// from suspects, which are stalls or lock waits of the current failing run. If it finds such a
+// run, it stores the run in s.best and returns true.
 func (s *stallSearch) findSingleSite(suspects fault.Schedule) bool {
 	ranked := rankSites(suspects, s.lastStall())
 	for attempt := range min(maxSiteAttempts, attemptsPerSite*len(ranked)) {
@@ -171,7 +176,8 @@ func (s *stallSearch) findSingleSite(suspects fault.Schedule) bool {
 		maxRank := s.rand.IntN(numAdmitted)
 		suspect := ranked[s.rand.IntN(maxRank+1)]
 
-		outcome := s.reproduceWith(s.randomStallsLike(suspect, 0, 0))
+		const startOfRun, untilEndOfRun = 0, 0
+		outcome := s.reproduceWith(s.randomStallsLike(suspect, startOfRun, untilEndOfRun))
 		if outcome != nil && len(outcome.Stalls) > 0 {
 			s.best = outcome
 			s.trimTail()
@@ -181,8 +187,8 @@ func (s *stallSearch) findSingleSite(suspects fault.Schedule) bool {
 	return false
 }
 
-// rankSites returns one of the suspects for each site, sorted by how close in time its end is to
-// the end of reference.
+// rankSites sorts the suspects by the distance between their end time and the end time of
+// reference, closest first. It returns only the first suspect for each site.
 func rankSites(suspects fault.Schedule, reference fault.Fault) fault.Schedule {
 	end := reference.At + reference.For
 	distance := func(f fault.Fault) time.Duration { return (f.At + f.For - end).Abs() }
@@ -201,7 +207,8 @@ func rankSites(suspects fault.Schedule, reference fault.Fault) fault.Schedule {
 	return ranked
 }
 
-// mutateStalls tries random changes to the stalls until they stop yielding improvements.
+// mutateStalls tries random changes to the stalls until many changes in a row fail to reduce the
+// number of stalls.
 func (s *stallSearch) mutateStalls() {
 	for attempts := 0; attempts < maxMutationAttempts && s.canImprove(); attempts++ {
 		adopted := s.tryStalls(s.randomMutation())

@@ -8,10 +8,11 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// This file simplifies the timing of the shrinker's best case. Each change is kept only if the case
-// still fails.
+// This file simplifies the timing of the shrinker's best case, which is the smallest failing case
+// so far. Each change is kept only if the case still fails.
 
-// shortenIdlePeriods repeatedly halves each long interval between consecutive faults or operations.
+// shortenIdlePeriods repeatedly halves each long interval between consecutive faults or
+// operations.
 func (s *shrinker) shortenIdlePeriods() {
 	for i := 0; i < len(s.best.startTimes()); {
 		adopted := s.tryHalvingIdlePeriod(i)
@@ -21,8 +22,8 @@ func (s *shrinker) shortenIdlePeriods() {
 	}
 }
 
-// tryHalvingIdlePeriod tries to halve the interval before the i-th start time of the best case, and
-// reports whether it succeeded.
+// tryHalvingIdlePeriod tries to halve the interval before the i-th start time of the best case,
+// and reports whether it succeeded.
 func (s *shrinker) tryHalvingIdlePeriod(i int) bool {
 	const minAmount = 50 * time.Millisecond
 	times := s.best.startTimes()
@@ -37,8 +38,9 @@ func (s *shrinker) tryHalvingIdlePeriod(i int) bool {
 	return s.tryChange(func(c *Case) { c.moveEarlier(times[i], amount) })
 }
 
-// shortenRun cuts ever smaller fractions off the end of the run. This helps with violations that
-// are detected only when the run ends, such as those of linearizability.
+// shortenRun tries to cut off the last half of the run, then the last quarter, and so on. This
+// helps with violations that are detected only when the run ends, such as those of
+// linearizability.
 func (s *shrinker) shortenRun() {
 	for _, divisor := range []int{2, 4, 8, 16} {
 		for adopted := true; adopted; {
@@ -61,7 +63,8 @@ func (s *shrinker) tryEndingEarlier(amount time.Duration) bool {
 	})
 }
 
-// roundTimes rounds all times in the best case to the coarsest unit with which it still fails.
+// roundTimes rounds all times in the best case to make them easier to read. It uses the coarsest
+// unit with which the case still fails.
 func (s *shrinker) roundTimes() {
 	units := []time.Duration{time.Millisecond, 10 * time.Microsecond, time.Microsecond}
 	for _, unit := range units {

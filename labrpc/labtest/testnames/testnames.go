@@ -1,6 +1,6 @@
-// Package testnames is for suites in a learner's module. It lets "go test -run" select scenarios by
-// the names that the assignment uses. Scenarios are subtests of one test function, so without this
-// package "-run 3A" would select nothing, and pass.
+// Package testnames is for suites in a learner's module. It lets "go test -run" select scenarios
+// by the names that the assignment uses. Scenarios are subtests of one test function, so without
+// this package "-run 3A" would select no test, and go test would report success.
 package testnames
 
 import (
@@ -19,12 +19,12 @@ import (
 type Names struct {
 	// Test is the test function whose subtests are the scenarios, such as "TestRaft".
 	Test string
-	// Number is the lab's current number in the assignment. Was is its former number, which the
-	// scenarios' names still use. If Number is "3" and Was is "2", -run 3A selects the scenarios
-	// of part 2A. Both are empty if the lab has not been renumbered.
+	// Number is the lab's number in the current assignment. The field Was holds the lab's former
+	// number, which still appears in the names of the scenarios. If Number is "3" and Was is "2",
+	// -run 3A selects the scenarios of part 2A. Both are empty if the lab has not been renumbered.
 	Number, Was string
-	// Means defines aliases. It maps a name from the assignment to the -run pattern that selects
-	// the corresponding scenarios, such as "networks" to "^TestStar$".
+	// The field Means is a table of aliases. It maps a name from the assignment to the -run
+	// pattern that selects the corresponding scenarios, such as "networks" to "^TestStar$".
 	Means map[string]string
 	// OnlyLab lists the tests that only "lab run" can run, as patterns for [path.Match].
 	OnlyLab []string
@@ -58,7 +58,8 @@ func (n Names) rewriteRunFlag() error {
 		// Make reports use the assignment's numbering.
 		_ = os.Setenv(contract.NumberVariable, n.Number)
 	}
-	// Keep child processes, which the flag -lab.apart starts, from translating their -run again.
+	// The flag -lab.apart runs tests in child processes. Their -run patterns already contain the
+	// actual test names, so tell them not to translate.
 	_ = os.Setenv(contract.ExactVariable, "1")
 	return nil
 }
@@ -70,6 +71,7 @@ func (n Names) translate(pattern string) (string, error) {
 	if !hasSlash {
 		subtests = pattern
 	}
+	// A pattern that is empty or has only anchors contains no name to translate.
 	if strings.Trim(subtests, "^$") == "" {
 		return pattern, nil
 	}
@@ -97,8 +99,8 @@ var (
 	lowercasePart = regexp.MustCompile(`^\d[a-d]$`)
 )
 
-// expandAliases replaces each name in pattern that is a key of n.Means, and fails if a name is in
-// n.OnlyLab. Names may omit the prefix "Test".
+// expandAliases replaces each alias in pattern by its expansion from n.Means. It returns an error
+// if pattern names a test that only "lab run" can run. Names may omit the prefix "Test".
 func (n Names) expandAliases(pattern string) (string, error) {
 	var err error
 	expanded := alternative.ReplaceAllStringFunc(pattern, func(name string) string {

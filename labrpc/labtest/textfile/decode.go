@@ -15,8 +15,8 @@ const byteOrderMark = '\ufeff'
 // sniffSize is the number of bytes at the start of a file that are used to detect its format.
 const sniffSize = 512
 
-// Decode returns a reader for the text of r in UTF-8, without a leading byte order mark. It
-// converts input that [UTF16] recognizes, and passes any other input through.
+// Decode returns a reader for the text of r in UTF-8, without a leading byte order mark. Input
+// that looks like UTF-16 is converted. Any other input is assumed to be UTF-8 already.
 func Decode(r io.Reader) *bufio.Reader {
 	in := peeker{Reader: bufio.NewReader(r)}
 	if order := UTF16(in.peek(sniffSize)); order != nil {

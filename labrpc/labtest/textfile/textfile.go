@@ -143,8 +143,9 @@ func (s *Scanner) Scan() bool {
 	return false
 }
 
-// ScanRecord is like Scan, for a log with one JSON value per line. It skips the last line if that
-// is both unterminated and invalid JSON, as when the writer was killed in the middle of a record.
+// ScanRecord is like Scan, for a log with one JSON value per line. It skips a last line that has
+// no line ending and is not valid JSON. A writer leaves such a line if it is killed in the middle
+// of a record.
 func (s *Scanner) ScanRecord() bool {
 	for s.Scan() {
 		if s.hasLineEnding || json.Valid(s.Bytes()) {
@@ -154,7 +155,8 @@ func (s *Scanner) ScanRecord() bool {
 	return false
 }
 
-// Bytes returns the current line without white space around it. The next scan overwrites it.
+// Bytes returns the current line without white space around it. The result is valid only until the
+// next scan.
 func (s *Scanner) Bytes() []byte { return bytes.TrimSpace(s.lines.Bytes()) }
 
 // Line returns the 1-based number of the current line in the file.

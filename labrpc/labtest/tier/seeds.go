@@ -9,8 +9,8 @@ import (
 )
 
 // SeedsFile is the path, relative to a package's directory, of the file that lists regression
-// seeds: random seeds that are known to expose a bug. These seeds run in the quick tier, unless
-// their whole test is in the long tier. The command "lab mutants -save" writes the file.
+// seeds: random seeds that are known to expose a bug. A plain "go test" runs these seeds, unless
+// it skips their whole test as too slow. The command "lab mutants -save" writes the file.
 const SeedsFile = "testdata/seeds.txt"
 
 // A Seed is one line of [SeedsFile]: a test, a seed and an optional reason, as in
@@ -22,7 +22,9 @@ type Seed struct {
 	// Twice requests two runs of the seed, for a bug that shows only as a difference between the
 	// runs. In the file, such a seed is followed by an asterisk: "17*".
 	Twice bool
-	Why   string // free text; usually the name of the mutant (planted bug) that the seed exposes
+	// The field Why holds the reason for keeping the seed, as free text. It is usually the name of
+	// the mutant (a deliberately planted bug) that the seed exposes.
+	Why string
 }
 
 // String formats s as a line of [SeedsFile], without a newline.
@@ -66,5 +68,6 @@ func parseSeed(fields []string) (Seed, bool) {
 	if err != nil || seed < 1 {
 		return Seed{}, false
 	}
-	return Seed{Test: fields[0], Seed: seed, Twice: twice, Why: strings.Join(fields[2:], " ")}, true
+	reason := strings.Join(fields[2:], " ")
+	return Seed{Test: fields[0], Seed: seed, Twice: twice, Why: reason}, true
 }

@@ -1,5 +1,6 @@
 // Package tier, for suites, divides tests into a quick tier, which a plain "go test" runs, and a
-// long tier. The environment variable LAB_TIER selects what runs:
+// long tier of slower tests. A simulated test runs once for each of many random seeds, so its
+// seeds can be divided between the tiers too. The environment variable LAB_TIER selects what runs:
 //
 //	quick  the quick tier (the default)
 //	full   both tiers
@@ -24,7 +25,7 @@ const Variable = gotest.TierVariable
 func Chosen(t testing.TB) (quick, long bool) {
 	t.Helper()
 	// Read the variable here and not at start-up. The cache of go test takes a variable into
-	// account only if it is read while the tests are running.
+	// account only if the variable is read while the tests are running.
 	switch value := os.Getenv(Variable); value {
 	case "", "quick":
 		return true, false

@@ -1,8 +1,8 @@
 package trace
 
 // Shown is the [Event.Kind] of an annotation: an event that is recorded only to be shown to
-// readers, and does not affect the run's digest. [Event.Text] identifies the type of annotation.
-// Below, State and N refer to [Event.State] and [Event.N].
+// readers, and does not affect the hash by which runs are compared. [Event.Text] identifies the
+// type of annotation. Below, State and N refer to [Event.State] and [Event.N].
 const Shown = "shown"
 
 // Values of [Event.Text] for annotations about what the scenario or the simulator does.
@@ -13,7 +13,8 @@ const (
 	FaultEnded = "fault ended"
 
 	// Steered marks an intervention by the scenario, such as holding back a message. State
-	// describes the intervention. If it is recorded after the fact, N is its virtual time.
+	// describes the intervention. If the annotation is recorded later than the intervention, N is
+	// the virtual time of the intervention.
 	Steered = "steered"
 
 	// Stalled marks the start of an injected delay of a goroutine. State describes the source
@@ -28,24 +29,27 @@ const (
 	Fields = "fields"
 	// Printed marks a line that the code has logged or printed. State is the line.
 	Printed = "printed"
-	// Sampled marks the point from which Fields annotations are no longer recorded at every step.
+	// Sampled marks the point from which Fields annotations are no longer recorded at every step
+	// of the simulation, but only at some steps.
 	Sampled = "fields are sampled from here on"
 )
 
 // Prefixes of [Event.Text] in annotations.
 const (
-	// Guessed marks a State that was inferred from a message, and not reported by the server.
+	// Guessed marks an annotation whose State holds a server's state as inferred from a message.
+	// The server did not report that state itself.
 	Guessed = "guessed from "
 	// Found marks a rule that a server has broken, as in "found voted-twice". State describes the
-	// misbehavior. If it is recorded after the fact, N is its virtual time.
+	// misbehavior. If the annotation is recorded later than the misbehavior, N is the virtual time
+	// of the misbehavior.
 	Found = "found "
 )
 
 // BusyLoop is the [Event.Finding] for a loop that has run for a long time without blocking.
 const BusyLoop = "busy-loop"
 
-// Inside reports whether e is an annotation from inside the code under test: [Fields], [Printed] or
-// [Sampled].
+// Inside reports whether e is an annotation from inside the code under test: [Fields], [Printed]
+// or [Sampled].
 func (e *Event) Inside() bool {
 	return e.Kind == Shown && (e.Text == Fields || e.Text == Printed || e.Text == Sampled)
 }

@@ -35,8 +35,8 @@ var processDirName = regexp.MustCompile(`^\d{4}-\d{6}-\d+$`)
 // is unique to the process, and lies below lab.trace-UID in [os.TempDir].
 //
 // NewDir also cleans up after earlier processes. It removes directories that are a week old, and
-// the oldest traces beyond a total of 256 MB. It spares directories that this process may read
-// from, judging by its arguments and working directory.
+// the oldest traces beyond a total of 256 MB. It keeps any directory that appears in this
+// process's arguments or working directory, because the process may be about to read from there.
 func NewDir() string {
 	root := userDir(os.Getuid())
 	cleanUp(root)
@@ -88,8 +88,8 @@ func cleanUp(root string) {
 	enforceSizeLimit(root, inactive)
 }
 
-// possibleInputs returns the working directory and the arguments of this process as absolute paths,
-// both with and without symbolic links resolved.
+// possibleInputs returns the working directory and the arguments of this process as absolute
+// paths, both with and without symbolic links resolved.
 func possibleInputs() []string {
 	var paths []string
 	for _, arg := range append([]string{"."}, os.Args...) {

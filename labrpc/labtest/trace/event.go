@@ -12,8 +12,8 @@ import (
 
 // Event is one thing that happened in a run. Which fields are set depends on its Kind.
 //
-// An event of the kind [Shown] is only an annotation. It does not affect the run's digest, and it
-// shares the sequence number of the preceding event.
+// An event of the kind [Shown] is only an annotation. It is left out of the hash by which runs are
+// compared, and it shares the sequence number of the preceding event.
 type Event struct {
 	Seq    int             `json:"seq"`              // sequence number
 	At     time.Duration   `json:"at"`               // virtual time since the start of the run
@@ -28,13 +28,14 @@ type Event struct {
 	Text   string          `json:"text,omitempty"`   // details, such as why a message was dropped
 	State  json.RawMessage `json:"state,omitempty"`  // attached value, encoded by [AppendValue]
 
-	// Words is a translatable form of State, for [Stalled] and [Found] annotations. It may be nil.
+	// Words holds the description in State as a translatable message, or is nil. It is used by
+	// annotations about a delayed goroutine ([Stalled]) or a broken rule ([Found]).
 	Words *contract.Message `json:"words,omitempty"`
 	// Finding names the misbehavior that a [Found] annotation reports, such as "voted-twice".
 	Finding string `json:"finding,omitempty"`
 }
 
-// What describes the event in one line, without its sequence number and time, as in
+// What returns a description of the event in one line, without its sequence number and time, as in
 // "sent raft/0→raft/1 Raft.RequestVote #3 42B".
 func (e *Event) What() string {
 	var b strings.Builder
@@ -58,7 +59,7 @@ func (e *Event) What() string {
 	return Printable(b.String())
 }
 
-// Stamp returns the event's virtual time, formatted by the function [Stamp].
+// Stamp returns the event's virtual time in seconds, as in "1.250000s".
 func (e *Event) Stamp() string { return Stamp(e.At) }
 
 // Stamp formats a virtual time with six decimals, as in "1.250000s", so that columns line up.

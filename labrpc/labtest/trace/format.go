@@ -3,9 +3,9 @@
 //
 // A trace file has one JSON object per line. It begins with a [Header], followed by an [Event] for
 // everything that happened. If the run completed, the file also has the linearizability checker's
-// results, each an [Order], and ends with a [Footer]. The trace of a failed run, or of a single
-// requested seed, also has the [Content] of messages and a story: a short timeline for human
-// readers, whose lines have the type [Told].
+// results, each an [Order], and ends with a [Footer]. If the run failed, or the user asked for
+// only this run, the trace has two more types of records. A [Content] holds the payload of a
+// message. A [Told] is one line of a short timeline for human readers.
 package trace
 
 import (
@@ -45,10 +45,11 @@ type Order struct {
 	// Left lists the answered operations that are left out of Order.
 	Left []Operation `json:"left,omitempty"`
 	// Partial lists alternative partial linearizations. For each operation that is missing from
-	// Order, it has the longest one that contains the operation, if any does.
+	// Order, the list has the longest partial linearization that includes that operation, if there
+	// is one.
 	Partial [][]Operation `json:"partial,omitempty"`
 	// Breaks lists the earliest operations whose answers break linearizability. Later operations
-	// may be in Left merely as a consequence.
+	// in Left may be correct, and be left out only because of these answers.
 	Breaks []Operation `json:"breaks,omitempty"`
 }
 
@@ -76,7 +77,8 @@ type Footer struct {
 	// Locks explains why a goroutine had been waiting for a lock for a long time.
 	Locks string `json:"locks,omitempty"`
 
-	// Failure describes the first rule that was broken, which may precede the violation above. It
-	// may be nil, and always is in traces from earlier releases.
+	// Failure describes the first rule that the run broke. A run can continue after that, so the
+	// fields above may describe a later violation. Failure may be nil. Traces from earlier
+	// releases never have it.
 	Failure *contract.Failure `json:"failure,omitempty"`
 }

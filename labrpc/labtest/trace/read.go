@@ -38,15 +38,18 @@ func Read(path string) (*Trace, error) {
 		}
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	if t.Header.Version == 0 {
+	if !t.hasHeader() {
 		return nil, fmt.Errorf("%s: not a trace of labtest", path)
 	}
 	return t, nil
 }
 
+// hasHeader reports whether the header has been parsed. A valid header has a nonzero version.
+func (t *Trace) hasHeader() bool { return t.Header.Version != 0 }
+
 // parseLine adds one line of the file to t.
 func (t *Trace) parseLine(lineNumber int, line []byte) error {
-	if t.Header.Version == 0 {
+	if !t.hasHeader() {
 		return t.parseHeader(line)
 	}
 	if t.Footer != nil {
@@ -77,8 +80,8 @@ func (t *Trace) parseHeader(line []byte) error {
 // eventPrefix matches the beginning of a line written by [AppendEvent].
 var eventPrefix = regexp.MustCompile(`^\{"seq":\d+,"at":\d+,"kind":`)
 
-// parseRecord parses a line after the header. Each type of record except Event is recognized by a
-// JSON field that only it has.
+// parseRecord parses a line after the header. The line's type is recognized by a JSON field that
+// is unique to that type. A line without any such field is an event.
 func (t *Trace) parseRecord(line []byte) error {
 	// Most lines can be recognized by their prefix, which avoids decoding them twice.
 	if bytes.HasPrefix(line, []byte(`{"of":`)) {
@@ -97,11 +100,11 @@ func (t *Trace) parseRecord(line []byte) error {
 	case fields["digest"] != nil:
 		t.Footer = &Footer{}
 		return json.Unmarshal(line, t.Footer)
-	case fields["of"] != nil:
+	case fields["of"] != nil: // the payload of a message
 		return t.parseContent(line)
-	case fields["told"] != nil:
+	case fields["told"] != nil: // a line of the timeline
 		return decodeAndAppend(line, &t.Story)
-	case fields["order"] != nil:
+	case fields["order"] != nil: // a result of the linearizability checker
 		return decodeAndAppend(line, &t.Orders)
 	default:
 		return t.parseEvent(line)
@@ -118,6 +121,8 @@ func decodeAndAppend[T any](line []byte, list *[]T) error {
 	return nil
 }
 
+// parseContent parses a message's payload, and stores it under the sequence number of the event
+// that sent the message.
 func (t *Trace) parseContent(line []byte) error {
 	var c Content
 	if err := json.Unmarshal(line, &c); err != nil {
@@ -127,6 +132,7 @@ func (t *Trace) parseContent(line []byte) error {
 	return nil
 }
 
+// parseEvent parses an event and appends it to t.Events.
 func (t *Trace) parseEvent(line []byte) error {
 	var e Event
 	if err := json.Unmarshal(line, &e); err != nil {
@@ -135,14 +141,15 @@ func (t *Trace) parseEvent(line []byte) error {
 	if e.Kind == "" {
 		return errors.New("not an event")
 	}
-	e.upgrade()
+	e.upgradeAnnotation()
 	t.Events = append(t.Events, e)
 	return nil
 }
 
-// upgrade fills in Finding and Words for an annotation written by an earlier release, which stored
-// that information only in Text and State.
-func (e *Event) upgrade() {
+// upgradeAnnotation fills in two fields that earlier releases did not write. It derives e.Finding,
+// the name of a broken rule, from e.Text. It derives e.Words, the description as a message, from
+// e.State. Only annotations, which are events of the kind [Shown], have these fields.
+func (e *Event) upgradeAnnotation() {
 	if e.Kind != Shown {
 		return
 	}
@@ -150,8 +157,8 @@ func (e *Event) upgrade() {
 		e.Finding = name
 	}
 
-	needsWords := e.Finding != "" || e.Text == Stalled
-	if !needsWords || e.Words != nil {
+	needsDescription := e.Finding != "" || e.Text == Stalled
+	if !needsDescription || e.Words != nil {
 		return
 	}
 	var text string

@@ -11,12 +11,12 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// Told is one line of a run's story. The story is a short timeline for human readers, which
+// A Told is one line of a run's timeline. The timeline is a short summary for human readers. It
 // describes the important events in the terms of the protocol under test.
 type Told struct {
 	At time.Duration `json:"told"` // virtual time
-	// Who is the subject of the line: the name of a node or client, or one of the labels "FAULT" (a
-	// fault began), "over" (a fault ended) and "BROKEN" (a rule was broken).
+	// The field Who is the subject of the line: the name of a node or client, or one of the labels
+	// "FAULT" (a fault began), "over" (a fault ended) and "BROKEN" (a rule was broken).
 	Who  string `json:"who"`
 	Text string `json:"text"`
 	// Minor marks a line that is among the first to be omitted when space is short.
@@ -41,40 +41,41 @@ const (
 // BlameMark is printed at the start of each line that has [Told.Blamed] set.
 const BlameMark = ">"
 
-// Screenful is the usual line limit for the story of a whole run.
+// Screenful is the usual line limit for the timeline of a whole run.
 const Screenful = 32
 
-// Tell writes the result of [Lines] to w.
-func Tell(w io.Writer, story []Told, maxLines int) {
-	for _, line := range Lines(story, maxLines) {
+// Tell prints up to maxLines lines of timeline to w, formatted by [Lines].
+func Tell(w io.Writer, timeline []Told, maxLines int) {
+	for _, line := range Lines(timeline, maxLines) {
 		fmt.Fprintln(w, line.Message)
 	}
 }
 
-// Lines formats up to maxLines lines of story in three columns: time, subject and text. It adds a
-// note wherever it omits lines.
+// Lines formats up to maxLines lines of timeline in three columns: time, subject and text. It adds
+// a note wherever it omits lines.
 //
-// Blamed lines have priority, then ordinary lines, then minor lines. Output from the code under
-// test is limited to a third of maxLines, unless the other lines leave more room.
-func Lines(story []Told, maxLines int) []contract.Line {
+// If the timeline is too long, the lines about the failed operation (Blamed) are kept first, then
+// ordinary lines, and then lines marked Minor. Output from the code under test is limited to a
+// third of maxLines, unless the other lines leave more room.
+func Lines(timeline []Told, maxLines int) []contract.Line {
 	var out []contract.Line
-	story, dropped := limitPrintedLines(story, maxLines)
+	timeline, dropped := limitPrintedLines(timeline, maxLines)
 	if dropped > 0 {
 		note := contract.Say("%12s  (earlier printed lines are in the trace: %d)", "", dropped)
 		out = append(out, contract.Line{Message: note})
 	}
 
 	const minSubjectWidth = 8
-	isSelected := selectLines(story, maxLines)
+	isSelected := selectLines(timeline, maxLines)
 	subjectWidth := minSubjectWidth
-	for i, line := range story {
+	for i, line := range timeline {
 		if isSelected[i] {
 			subjectWidth = max(subjectWidth, utf8.RuneCountInString(line.Who))
 		}
 	}
 
 	omitted := 0
-	for i, line := range story {
+	for i, line := range timeline {
 		if !isSelected[i] {
 			omitted++
 			continue
@@ -86,21 +87,22 @@ func Lines(story []Told, maxLines int) []contract.Line {
 	return appendGap(out, omitted)
 }
 
-// limitPrintedLines drops the oldest output of the code under test that exceeds its share of
-// maxLines. It clears Minor in the remaining output.
-func limitPrintedLines(story []Told, maxLines int) (kept []Told, dropped int) {
+// limitPrintedLines limits the lines printed by the code under test to their share of maxLines, by
+// dropping the oldest. The printed lines that remain lose their Minor flag, so that they compete
+// equally with ordinary lines.
+func limitPrintedLines(timeline []Told, maxLines int) (kept []Told, dropped int) {
 	numPrinted := 0
-	for _, line := range story {
+	for _, line := range timeline {
 		if line.Printed {
 			numPrinted++
 		}
 	}
-	numOthers := len(story) - numPrinted
+	numOthers := len(timeline) - numPrinted
 	maxPrinted := max(maxLines/3, maxLines-numOthers)
 	dropped = max(0, numPrinted-maxPrinted)
 
 	toSkip := dropped
-	for _, line := range story {
+	for _, line := range timeline {
 		if line.Printed {
 			if toSkip > 0 {
 				toSkip--
@@ -113,10 +115,10 @@ func limitPrintedLines(story []Told, maxLines int) (kept []Told, dropped int) {
 	return kept, dropped
 }
 
-// selectLines reports, for each line of story, whether it is among the maxLines most important.
+// selectLines reports, for each line of timeline, whether it is among the maxLines most important.
 // Among ordinary lines and among minor lines, it prefers the latest.
-func selectLines(story []Told, maxLines int) []bool {
-	isSelected := make([]bool, len(story))
+func selectLines(timeline []Told, maxLines int) []bool {
+	isSelected := make([]bool, len(timeline))
 	count := 0
 	add := func(i int) {
 		if count < maxLines && !isSelected[i] {
@@ -124,17 +126,17 @@ func selectLines(story []Told, maxLines int) []bool {
 			count++
 		}
 	}
-	for i, line := range story {
+	for i, line := range timeline {
 		if line.Blamed {
 			add(i)
 		}
 	}
-	for i, line := range slices.Backward(story) {
+	for i, line := range slices.Backward(timeline) {
 		if !line.Minor {
 			add(i)
 		}
 	}
-	for i := range slices.Backward(story) {
+	for i := range slices.Backward(timeline) {
 		add(i)
 	}
 	return isSelected
@@ -208,8 +210,8 @@ func (t *Told) shortText() contract.Message {
 	return contract.Verbatim(short)
 }
 
-// elideMiddle replaces the middle of a long text by "…". It keeps the end, because in a large value
-// that a client reads, the end is often the most recently written part.
+// elideMiddle replaces the middle of a long text by "…". It keeps the end, because in a large
+// value that a client reads, the end is often the most recently written part.
 func elideMiddle(text string) string {
 	const head, tail = 160, 80
 	if runes := []rune(text); len(runes) > head+tail+1 {

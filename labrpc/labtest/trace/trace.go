@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// Trace is the parsed contents of a trace file. See [Read].
+// Trace is the parsed contents of a trace file. [Read] returns one.
 type Trace struct {
 	Path     string // file from which the trace was read
 	Header   Header
@@ -17,8 +17,8 @@ type Trace struct {
 	Footer   *Footer                 // nil if the process died during the run
 }
 
-// Unexplained reports whether e is the return of an operation whose answer no linearization
-// explains. See [Order.Breaks].
+// Unexplained reports whether e is the event at which a client received an answer that violates
+// linearizability. Only the earliest such answers in each of t.Orders count.
 func (t *Trace) Unexplained(e Event) bool {
 	if e.Kind != KindReturn {
 		return false

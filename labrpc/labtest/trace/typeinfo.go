@@ -16,8 +16,9 @@ type typeInfo struct {
 type fieldInfo struct {
 	index      []int  // argument for reflect.Value.FieldByIndex
 	jsonPrefix string // quoted name and colon, such as `"Term":`
-	// scalarInfo describes the field's type if that is a boolean, number or string. Other types may
-	// be recursive, and are looked up only when needed.
+	// scalarInfo describes the field's type if that is a boolean, number or string. For other
+	// types it is nil. They may be recursive, so their typeInfo is looked up only when a value is
+	// encoded.
 	scalarInfo *typeInfo
 }
 
@@ -36,8 +37,8 @@ func typeInfoOf(t reflect.Type) *typeInfo {
 	return info
 }
 
-// shouldUseStringer reports whether values of type t are shown by their String method. For a struct
-// or a pointer to one, that is the case only if all fields are unexported, as in time.Time.
+// shouldUseStringer reports whether values of type t are shown by their String method. For a
+// struct or a pointer to one, that is the case only if all fields are unexported, as in time.Time.
 func shouldUseStringer(t reflect.Type) bool {
 	if t.Kind() == reflect.Interface || !t.Implements(reflect.TypeFor[fmt.Stringer]()) {
 		return false
@@ -51,8 +52,8 @@ func shouldUseStringer(t reflect.Type) bool {
 	return t.NumField() > 0 && len(exportedFields(t)) == 0
 }
 
-// exportedFields lists the exported fields of the struct type t. The fields of embedded structs are
-// promoted, as in encoding/json.
+// exportedFields lists the exported fields of the struct type t. The fields of embedded structs
+// are promoted, as in encoding/json.
 func exportedFields(t reflect.Type) []fieldInfo {
 	var fields []fieldInfo
 	for _, field := range reflect.VisibleFields(t) {

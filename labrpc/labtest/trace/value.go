@@ -14,9 +14,11 @@ import (
 //
 //   - A struct is shown by its exported fields. Other values use their String method, if any.
 //   - A struct inside an interface also gets the field "_", with the name of its type.
-//   - Bytes are shown as the value that labgob encoded in them, as text, or in hexadecimal.
+//   - Bytes that hold a labgob-encoded command are shown decoded. Other bytes are shown as text
+//     or in hexadecimal.
 //   - A number that JavaScript cannot represent exactly becomes a string.
-//   - Lists, maps, strings and bytes are truncated after maxItems elements, with a note.
+//   - Lists, maps, strings and bytes are truncated after maxItems elements. A suffix then gives
+//     the full length.
 func AppendValue(dst []byte, v any, maxItems int) []byte {
 	e := valueEncoder{maxItems: maxItems}
 	return e.appendValue(dst, reflect.ValueOf(v), 0)

@@ -11,8 +11,8 @@ import (
 	"6.824/labgob"
 )
 
-// appendBytes appends a slice or array of bytes as JSON. If the bytes are an encoded command, it
-// appends the decoded command. Otherwise it appends them as a string.
+// appendBytes appends a slice or array of bytes as JSON. If the bytes are the encoded command of a
+// Raft log entry, it appends the decoded command. Otherwise it appends them as a string.
 func (e *valueEncoder) appendBytes(dst []byte, v reflect.Value, depth int) []byte {
 	var data []byte
 	if v.Kind() == reflect.Slice {
@@ -29,8 +29,9 @@ func (e *valueEncoder) appendBytes(dst []byte, v reflect.Value, depth int) []byt
 	return appendString(dst, formatBinary(prefix)+note)
 }
 
-// formatBinary returns data unchanged if it is printable, with escape sequences if at least half of
-// it is printable, and in hexadecimal otherwise.
+// formatBinary makes data readable. Printable data is returned unchanged. If at least half of the
+// bytes are printable, the others are escaped as in a Go string. Any other data is shown in
+// hexadecimal.
 func formatBinary(data string) string {
 	printableBytes := 0
 	for _, r := range data {

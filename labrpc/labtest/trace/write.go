@@ -45,7 +45,8 @@ func AppendLine(dst []byte, v any) ([]byte, error) {
 	return append(dst, '\n'), nil
 }
 
-// appendStringField appends prefix, such as `,"node":`, and value, unless value is empty.
+// appendStringField appends one member of a JSON object, or nothing if value is empty. prefix
+// holds the comma and the key, as in `,"node":`.
 func appendStringField(dst []byte, prefix, value string) []byte {
 	if value == "" {
 		return dst
@@ -53,7 +54,8 @@ func appendStringField(dst []byte, prefix, value string) []byte {
 	return appendString(append(dst, prefix...), value)
 }
 
-// appendUintField appends prefix, such as `,"bytes":`, and value, unless value is 0.
+// appendUintField appends one member of a JSON object, or nothing if value is 0. prefix holds the
+// comma and the key, as in `,"bytes":`.
 func appendUintField(dst []byte, prefix string, value uint64) []byte {
 	if value == 0 {
 		return dst

@@ -18,7 +18,8 @@ var pageFiles embed.FS
 var texts = words.MustLoad(pageFiles, "page/*.words")
 
 // panelScripts lists, in load order, the scripts for the panels that show the state of the nodes.
-// Loading them does not touch the document, so other pages can reuse them through [Panels].
+// These scripts do not modify the DOM when they load, so other pages can reuse them through
+// [Panels].
 var panelScripts = []string{"model.js", "lens.js", "raft.js", "shards.js", "owners.js", "tasks.js",
 	"ledger.js", "agreement.js", "locks.js", "operations.js", "reports.js", "fields.js",
 	"printed.js", "stalls.js", "panels.js"}
@@ -28,15 +29,18 @@ var pageScripts = slices.Concat([]string{"data.js", "element.js"}, panelScripts,
 	[]string{"plane.js", "ink.js", "paint.js", "overview.js", "latency.js", "diagram.js",
 		"story.js", "legend.js", "filter.js", "main.js"})
 
-// Style returns the viewer's style sheet. It replaces [StyleHere] in the output of [WriteFrame].
+// Style returns the viewer's style sheet. Callers of [WriteFrame] must substitute it for the
+// placeholder [StyleHere].
 func Style() string { return readAssets("page.css", "chat.css") }
 
-// Program returns the viewer's JavaScript. It replaces [ProgramHere] in the output of [WriteFrame].
+// Program returns the viewer's JavaScript. Callers of [WriteFrame] must substitute it for the
+// placeholder [ProgramHere].
 func Program() string { return Texts() + readAssets(pageScripts...) }
 
-// Texts returns the JavaScript that provides the viewer's translated texts. It includes
-// [words.Program], and declares the object chat, which presents a run as conversations between
-// nodes. A page must load it once, before [Panels]. [Program] already includes it.
+// Texts returns the JavaScript that provides the viewer's translated texts. The script includes
+// the translation functions of package words. It also declares an object named "chat", which
+// presents a run as conversations between nodes. A page that uses [Panels] must first load this
+// script, once. The result of [Program] already contains it.
 func Texts() string {
 	phrases, _ := json.Marshal(readAssets("phrases.txt")) // Encoding a string cannot fail.
 	return words.Program() +
@@ -47,13 +51,13 @@ func Texts() string {
 }
 
 // Panels returns JavaScript for pages that display a run while it is in progress. The script
-// declares the DOM helper element and the function
+// declares a DOM helper function named "element", and the function
 //
 //	viewerOf(data, choose)
 //
-// which builds the viewer's panels for the events in data. When the user clicks a link to an event,
-// the panels call choose. The page must include [Style], and must put the panels inside an element
-// with the id "lens".
+// which builds the viewer's panels for the events in data. When the user clicks a link to an
+// event, the panels call choose. The page must include [Style], and must put the panels inside an
+// element with the id "lens".
 func Panels() string {
 	return "'use strict';\n" +
 		readAssets("element.js") +

@@ -9,7 +9,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// A Band is a shaded period in a diagram, during which a fault was active or a node was stopped.
+// A Band is a shaded period in a diagram, during which a fault was active or a node was stopped. A
+// band covers some or all lanes. A lane is the part of the diagram that shows one node or client.
 type Band struct {
 	From, To time.Duration // virtual time
 	Text     string        // description of the fault, or "down" or "paused"
@@ -23,7 +24,8 @@ func (d *Diagram) findBands() {
 	for i := range d.Events {
 		endOfRun = max(endOfRun, d.Events[i].At)
 	}
-	// begin adds a band and returns its index. The band lasts until an event ends it earlier.
+	// begin adds a band and returns its index. The band initially extends to the end of the run,
+	// and is shortened if a later event ends it.
 	begin := func(band Band) int {
 		band.To = endOfRun
 		d.Bands = append(d.Bands, band)
@@ -59,7 +61,7 @@ func (d *Diagram) findBands() {
 	}
 }
 
-// outageBand returns a band for the crash or pause that the event at index i begins.
+// outageBand returns a band that starts at event i, which is the crash or pause of a node.
 func (d *Diagram) outageBand(i int, text string) Band {
 	return Band{From: d.Events[i].At, Text: text, Lanes: []int{d.Lane[i]}, Down: true}
 }
@@ -72,8 +74,9 @@ func (d *Diagram) endOutage(bandByNode map[string]int, node string, end time.Dur
 	}
 }
 
-// normalizeFault returns the kind and text of e. A fault that a scenario implements itself is
-// recorded as an annotation, which normalizeFault converts to KindBegan or KindEnded.
+// normalizeFault returns the kind and text of e. Faults are recorded in two ways: as KindBegan and
+// KindEnded events if the simulator injects them, and as annotations (trace.Shown) if the scenario
+// implements them itself. normalizeFault converts the second form to the first.
 func normalizeFault(e *trace.Event) (kind, text string) {
 	isFault := e.Text == trace.FaultBegan || e.Text == trace.FaultEnded
 	if e.Kind != trace.Shown || !isFault {

@@ -25,8 +25,8 @@ type chromeEvent struct {
 	Args         map[string]any `json:"args,omitempty"`
 }
 
-// Field values that the Trace Event Format defines. A slice is a bar on the timeline, and a flow is
-// an arrow between two slices.
+// Field values that the Trace Event Format defines. A slice is a bar on the timeline, and a flow
+// is an arrow between two slices.
 const (
 	phaseMetadata   = "M"
 	phaseSlice      = "X"
@@ -40,7 +40,8 @@ const (
 	scopeGlobal          = "g"
 )
 
-// The output has two pseudo-processes: one with a thread per fault, and one with a thread per lane.
+// The output has two pseudo-processes: one with a thread per fault, and one with a thread per
+// lane. A lane holds the events of one node or client.
 const (
 	faultsPID = 1
 	lanesPID  = 2
@@ -61,7 +62,7 @@ type operationID struct {
 type chromeWriter struct {
 	diagram    *Diagram
 	out        *bufio.Writer               // write errors are reported by Flush
-	pendingOps map[operationID]chromeEvent // begin records of operations in progress
+	pendingOps map[operationID]chromeEvent // the opening record of each operation in progress
 	needsComma bool                        // whether a record has been written
 	encodeErr  error                       // first error from encoding JSON
 }
@@ -94,7 +95,7 @@ func writeChrome(w io.Writer, d *Diagram) error {
 		c.writeFlows(i, layout[i].start)
 		c.writeOperation(i, layout[i].start)
 	}
-	if d.Break != Nowhere {
+	if d.Break != Nowhere { // Mark the event at which the run violated a check.
 		c.writeRecord(chromeEvent{
 			Name:  "BROKEN: " + d.Footer.Check,
 			Phase: phaseInstant,
@@ -114,7 +115,8 @@ func writeChrome(w io.Writer, d *Diagram) error {
 // writeMetadata names the processes, and names and orders the threads of the lanes.
 func (c *chromeWriter) writeMetadata() {
 	write := func(name string, pid, tid int, args map[string]any) {
-		c.writeRecord(chromeEvent{Name: name, Phase: phaseMetadata, PID: pid, TID: tid, Args: args})
+		c.writeRecord(chromeEvent{Name: name, Phase: phaseMetadata, PID: pid, TID: tid,
+			Args: args})
 	}
 	write("process_name", lanesPID, 0, map[string]any{"name": c.diagram.Header.Scenario})
 	write("process_name", faultsPID, 0, map[string]any{"name": "faults"})
@@ -128,7 +130,8 @@ func (c *chromeWriter) writeMetadata() {
 // fault gets a thread of its own.
 func (c *chromeWriter) writeBands() {
 	for i, band := range c.diagram.Bands {
-		if !band.Down || len(band.Lanes) != 1 {
+		isNodeOutage := band.Down && len(band.Lanes) == 1
+		if !isNodeOutage {
 			c.writeRecord(chromeEvent{
 				Name:     band.Text,
 				Category: "fault",
@@ -164,6 +167,7 @@ func (c *chromeWriter) writeSlice(i int, slice chromeSlice) {
 	}
 
 	record.Args = map[string]any{"seq": e.Seq, "at": e.At.String(), "text": e.What()}
+	// An annotation (trace.Shown) shares the preceding event's Seq, but not its payload.
 	if content, ok := d.Contents[e.Seq]; ok && e.Kind != trace.Shown {
 		record.Args["content"] = content
 	}
@@ -186,6 +190,7 @@ func (c *chromeWriter) writeFlows(i int, at time.Duration) {
 	if d.sendsMessage(i) {
 		c.writeRecord(flow(phaseFlowStart, i))
 	}
+	// End an arrow only if the event that sent the message is part of the output.
 	if sendIndex := d.Cause[i]; sendIndex >= d.First {
 		end := flow(phaseFlowEnd, sendIndex)
 		end.BindingPoint = bindToEnclosingSlice
@@ -221,7 +226,8 @@ func laneRecord(phase string, lane int, at time.Duration) chromeEvent {
 	return chromeEvent{Phase: phase, Time: microseconds(at), PID: lanesPID, TID: chromeID(lane)}
 }
 
-// asyncEnd returns the record that ends an async slice. It must repeat the name and ID of begin.
+// asyncEnd returns the record that ends an async slice. The format requires that record to have
+// the same name and ID as the opening record, begin.
 func asyncEnd(begin chromeEvent, at time.Duration) chromeEvent {
 	end := begin
 	end.Phase = phaseAsyncEnd
@@ -238,6 +244,7 @@ func (c *chromeWriter) writeRecord(record chromeEvent) {
 	c.writeJSON(record)
 }
 
+// writeJSON writes v as JSON. It saves the first encoding error in c.encodeErr.
 func (c *chromeWriter) writeJSON(v any) {
 	data, err := json.Marshal(v)
 	if err != nil && c.encodeErr == nil {

@@ -11,11 +11,13 @@ const (
 	nominalSliceLength = time.Microsecond
 	// minSliceOffset is the minimum time between the starts of two slices.
 	minSliceOffset = 4 * time.Nanosecond
-	// minSliceGap is the minimum space between two slices in a lane. It absorbs rounding errors.
+	// minSliceGap is the minimum space between two slices in a lane, which is the track of one
+	// node or client. It absorbs rounding errors.
 	minSliceGap = 2 * time.Nanosecond
 )
 
-// layOutChromeSlices returns a slice for each visible event, indexed like d.Events.
+// layOutChromeSlices computes the chromeSlice of each visible event, that is, each event from
+// index d.First on. The result is indexed like d.Events.
 //
 // Slices on one track must not overlap (perfetto.dev/docs/faq), and an arrow attaches to the slice
 // that encloses its timestamp. So simultaneous events are shifted slightly apart, and a slice is

@@ -7,10 +7,16 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// maxContextEvents is the number of context events beyond which only essential ones are kept.
+// The web page of a long run draws only the events from index Diagram.First on. To reconstruct the
+// state of the nodes at that point, the page also needs some earlier events. This file selects
+// those context events.
+
+// maxContextEvents is a soft limit on the number of context events. It is half of the default
+// limit on drawn events.
 const maxContextEvents = MostEvents / 2
 
-// shardOwnersText is the Text of the annotations that record which group owns each shard.
+// shardOwnersText is the Text of the annotations (events of the kind trace.Shown) that record
+// which group owns each shard.
 const shardOwnersText = "owners"
 
 // An eventSeries identifies the events of one type at one node.
@@ -19,8 +25,7 @@ type eventSeries struct {
 	eventType string // the event's Kind or, for an annotation, its Text
 }
 
-// contextEvents returns the indexes, in ascending order, of the events before d.First that the web
-// page needs in order to reconstruct the state of the nodes. The page does not draw these events.
+// contextEvents returns the indexes of the context events, in ascending order.
 //
 // Recent events have priority. Beyond maxContextEvents, the result includes only the latest event
 // of each series, and all changes of shard ownership.
@@ -32,7 +37,8 @@ func (d *Diagram) contextEvents() []int {
 		e := &d.Events[i]
 		isFieldUpdate := e.Kind == trace.Shown && e.Text == trace.Fields
 		if isFieldUpdate {
-			// One in every FullEvery updates lists all fields, which makes older ones redundant.
+			// A field update lists the struct fields of a server that changed. One in every
+			// FullEvery updates lists all fields, so the latest FullEvery updates are enough.
 			fieldUpdatesByNode[e.Node]++
 			if fieldUpdatesByNode[e.Node] > fields.FullEvery {
 				continue
@@ -62,6 +68,8 @@ func affectsState(e *trace.Event) bool {
 	case trace.KindReturn, trace.KindStart, trace.KindCrash, trace.KindRestart:
 		return true
 	}
+	// Inside is true for output of the code under test, such as a printed line. The Sampled
+	// annotation tells the page that later field updates are incomplete.
 	isStateReport := len(e.State) > 0 && !e.Inside()
 	return isStateReport || e.Text == trace.Sampled
 }

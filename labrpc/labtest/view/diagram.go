@@ -14,7 +14,8 @@ import (
 // loss of a message happens in no lane.
 const Nowhere = -1
 
-// Diagram is the space-time diagram of a run. It has one lane for each node and client.
+// Diagram is the space-time diagram of a run. The events of each node and each client are drawn
+// along a separate time axis, called a lane.
 type Diagram struct {
 	*trace.Trace
 	Lanes []string // names of the lanes, with nodes before clients
@@ -27,7 +28,8 @@ type Diagram struct {
 
 	// Bands lists the periods during which faults were active.
 	Bands []Band
-	// Told is the timeline that the web page shows. If it is empty, the page generates one.
+	// The field Told holds the lines of the textual timeline that the web page shows. If there are
+	// none, the page generates a timeline from the events.
 	Told []trace.Told
 	// Brief makes the web page omit the details of the violation.
 	Brief bool
@@ -35,7 +37,8 @@ type Diagram struct {
 	// page chooses an event.
 	Select time.Duration
 	// Break is the index of the event at which the violation is drawn: the last event before the
-	// violation, or the first answer that is not linearizable. It is Nowhere if none is drawn.
+	// violation, or the first answer that is not linearizable. It is Nowhere if the run did not
+	// fail, or if that event is not among the drawn events.
 	Break int
 
 	lang        words.Language // initial language of the web page
@@ -60,6 +63,7 @@ func newDiagram(t *trace.Trace, maxEvents int) *Diagram {
 	if i := eventIndex(t, t.Footer.Seq); i >= d.First {
 		d.Break = i
 	}
+	// Linearizability is checked at the end of the run, so prefer the wrong answer itself.
 	if i := wrongAnswerIndex(t, t.Footer.Check); i >= d.First {
 		d.Break = i
 	}
@@ -72,14 +76,16 @@ func newDiagramAroundFailure(t *trace.Trace, maxEvents int) *Diagram {
 	margin := maxEvents / 10 // number of events to keep as context next to the violation
 	numOmitted := len(t.Events) - maxEvents
 	violation := firstViolationIndex(t)
-	if violation == Nowhere || numOmitted <= 0 || violation >= numOmitted+margin {
+	isAlreadyVisible := numOmitted <= 0 || violation >= numOmitted+margin
+	if violation == Nowhere || isAlreadyVisible {
 		return newDiagram(t, maxEvents)
 	}
 
 	truncated := *t
 	truncated.Events = t.Events[:max(maxEvents, violation+margin+1)]
 	if first := t.Footer.Failure; first != nil && first.Event != t.Footer.Seq {
-		// The footer describes a later violation. Make it describe the visible one.
+		// The footer, which holds the run's result, describes a later violation. Replace it with a
+		// copy that describes the first violation.
 		footer := *t.Footer
 		footer.Check = first.Check
 		footer.Paper = first.Paper

@@ -12,10 +12,11 @@ import (
 type Part struct {
 	// From and To delimit the period. A To of 0 means the end of the run.
 	From, To time.Duration
-	// Select makes the page initially select the last event at or before this time. If it is 0, the
-	// page chooses an event.
+	// Select makes the page initially select the last event at or before this time. If it is 0,
+	// the page chooses an event.
 	Select time.Duration
-	// Details includes the description of the violation. Otherwise only the check is named.
+	// If Details is true, the page of a failed run describes the violation in full. Otherwise the
+	// page gives only the name of the failed check.
 	Details bool
 }
 
@@ -38,9 +39,10 @@ func (p Part) Story(t *trace.Trace) []trace.Told {
 	return lines
 }
 
-// WriteFrame writes a web page for part of a run, to be embedded in another page as a frame. It has
-// the diagram, the timeline, the nodes' states and a full-screen button. WriteFrame returns the
-// number of lanes in the diagram, from which the caller can compute the height of the frame.
+// WriteFrame writes a web page for part of a run, to be embedded in another page as a frame. The
+// page has the space-time diagram, the timeline, the nodes' states and a full-screen button.
+// WriteFrame returns the number of lanes in the diagram, which is one per node and client. The
+// caller can use that number to compute the height of the frame.
 func WriteFrame(w io.Writer, t *trace.Trace, p Part) (lanes int, err error) {
 	truncated := *t
 	if p.To > 0 {
@@ -55,7 +57,7 @@ func WriteFrame(w io.Writer, t *trace.Trace, p Part) (lanes int, err error) {
 
 	d := newDiagram(&truncated, min(numShown, MostEvents))
 	d.Select = p.Select
-	d.Told = p.Story(t)
+	d.Told = p.Story(t) // the lines of the timeline
 	d.Brief = !p.Details
 	err = d.writeHTML(w, pageOptions{style: StyleHere, script: ProgramHere, isFrame: true})
 	return len(d.Lanes), err

@@ -9,6 +9,9 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
+// A lane is the part of a diagram that shows the events of one node or client. This file finds the
+// lanes, sorts them, and assigns each event to a lane.
+
 // findLanes sets d.Lanes to the sorted names of all nodes and clients, and d.Lane to the lane in
 // which each event is drawn.
 func (d *Diagram) findLanes() {

@@ -27,8 +27,10 @@ func (m messageID) sender() string {
 	return m.call.caller
 }
 
-// findCauses sets d.Cause and d.Reply, by matching each arrival or loss of a message with the event
-// that sent it. It also corrects d.Lane for messages that are duplicated, tampered with or held.
+// findCauses matches each arrival or loss of a message with the event that sent the message, and
+// stores the index of that event in d.Cause. It records in d.Reply which events concern a reply.
+// It also corrects d.Lane, which says at which node each event is drawn. Duplication and tampering
+// are drawn at the sender, and a message held in the network is drawn at no node.
 func (d *Diagram) findCauses() {
 	d.Cause = slices.Repeat([]int{Nowhere}, len(d.Events))
 	d.Reply = make([]bool, len(d.Events))
@@ -51,7 +53,7 @@ func (d *Diagram) findCauses() {
 
 	for i := range d.Events {
 		e := &d.Events[i]
-		if e.To == "" {
+		if e.To == "" { // The event does not concern a message.
 			continue
 		}
 		call := callID{caller: e.Node, callee: e.To, number: e.N}
@@ -93,11 +95,12 @@ func (d *Diagram) sendsMessage(i int) bool {
 	return false
 }
 
-// peerLane returns the lane at the other end of the message of event i. For a message that is lost
-// or held in the network, that is the destination. It returns Nowhere if the event has no message.
+// peerLane returns the lane of the other node involved in event i: the receiver if the event sends
+// a message, and the sender if it receives one. For a message that is lost or held in the network,
+// it returns the receiver's lane. It returns Nowhere if the event has no message.
 func (d *Diagram) peerLane(i int) int {
 	e := &d.Events[i]
-	if e.To == "" {
+	if e.To == "" { // The event does not concern a message.
 		return Nowhere
 	}
 	caller := d.laneIndex(e.Node)

@@ -41,7 +41,8 @@ type templateData struct {
 
 // writePage writes d as a self-contained web page.
 func writePage(w io.Writer, d *Diagram) error {
-	return d.writeHTML(w, pageOptions{style: template.CSS(Style()), script: template.JS(Program())})
+	return d.writeHTML(w,
+		pageOptions{style: template.CSS(Style()), script: template.JS(Program())})
 }
 
 // writeHTML executes the page template for d.
@@ -70,10 +71,10 @@ func (d *Diagram) writeHTML(w io.Writer, options pageOptions) error {
 func (d *Diagram) omissionNotes(omittedPayloads int, isFrame bool) []template.HTML {
 	var notes []template.HTML
 	numShown := len(d.Events) - d.First
-	if len(d.Events) < d.totalEvents {
+	if len(d.Events) < d.totalEvents { // The end of the run is omitted.
 		notes = append(notes, textElement("view.note.around",
 			"shown", numShown, "all", d.totalEvents, "time", d.Events[d.First].Stamp()))
-	} else if d.First > 0 && !isFrame {
+	} else if d.First > 0 && !isFrame { // Only the beginning is omitted.
 		notes = append(notes, textElement("view.note.last",
 			"shown", numShown, "all", len(d.Events), "time", d.Events[d.First].Stamp()))
 	}
@@ -85,7 +86,7 @@ func (d *Diagram) omissionNotes(omittedPayloads int, isFrame bool) []template.HT
 	if len(d.Contents) == 0 && slices.ContainsFunc(d.Events, isSend) {
 		notes = append(notes, textElement("view.note.no-contents"))
 	}
-	if d.Footer == nil {
+	if d.Footer == nil { // The process died before it could record a result.
 		notes = append(notes, textElement("view.note.died"))
 	}
 	return notes
@@ -96,14 +97,15 @@ func (d *Diagram) omissionNotes(omittedPayloads int, isFrame bool) []template.HT
 func (d *Diagram) fallbackEvents() []trace.Event {
 	const maxRows = 25
 	end := len(d.Events)
-	if d.Break != Nowhere {
+	if d.Break != Nowhere { // d.Break is the index of the event at which a check failed.
 		end = d.Break + 1
 	}
 	return d.Events[max(d.First, end-maxRows):end]
 }
 
-// textElement returns a span with the English text for key. Its attributes let the page's script
-// translate the text. pairs alternates placeholder names and values, as for [words.Catalog.Say].
+// textElement returns an HTML span with the English text for key. The span's attributes let the
+// page's script translate the text. pairs alternates placeholder names and values, as for
+// [words.Catalog.Say].
 func textElement(key string, pairs ...any) template.HTML {
 	attributes := fmt.Sprintf("data-say=%q", key)
 	if len(pairs) > 0 {

@@ -9,12 +9,12 @@ import (
 // pageData is the JSON form of a [Diagram] that the web page's script reads. To keep it small,
 // events are stored in columns, and strings and JSON values are interned in two tables.
 type pageData struct {
-	Header trace.Header  `json:"header"`
-	Footer *trace.Footer `json:"footer"`
-	Orders []trace.Order `json:"orders"`
-	Story  []trace.Told  `json:"told"`
-	Bands  []Band        `json:"bands"`
-	Lanes  []string      `json:"lanes"`
+	Header   trace.Header  `json:"header"`
+	Footer   *trace.Footer `json:"footer"`
+	Orders   []trace.Order `json:"orders"` // results of the linearizability checker
+	Timeline []trace.Told  `json:"told"`   // summary of the run for human readers
+	Bands    []Band        `json:"bands"`  // periods during which faults were active
+	Lanes    []string      `json:"lanes"`  // names of the nodes and clients
 
 	FirstRow     int `json:"first"`  // first event to draw
 	ViolationRow int `json:"break"`  // event at which the violation is drawn, or Nowhere
@@ -23,8 +23,9 @@ type pageData struct {
 	Strings []string          `json:"strings"` // interned strings; index 0 is ""
 	Values  []json.RawMessage `json:"values"`  // interned JSON values; index 0 is null
 
-	// The columns, with one row per event. See [trace.Event] for the meaning of the values.
-	SeqDelta  []int    `json:"seq"`    // difference from the previous row
+	// The columns, with one row per event. Most columns hold the field of [trace.Event] with the
+	// same name.
+	SeqDelta  []int    `json:"seq"`    // sequence number minus that of the previous row
 	TimeDelta []int64  `json:"at"`     // nanoseconds since the previous row
 	Kind      []int    `json:"kind"`   // index into Strings
 	Lane      []int    `json:"lane"`   // index into Lanes, or Nowhere
@@ -37,7 +38,7 @@ type pageData struct {
 	Cause     []int    `json:"cause"`  // row of the event that sent the message, or Nowhere
 	IsReply   []int    `json:"reply"`  // 1 if the message is a reply, otherwise 0
 	State     []int    `json:"state"`  // index into Values
-	Payload   []int    `json:"says"`   // index into Values of the message's contents
+	Payload   []int    `json:"says"`   // the message's contents, as an index into Values
 }
 
 // maxValueBytes is the total size of states and payloads beyond which a page omits payloads.
@@ -59,7 +60,7 @@ func (d *Diagram) buildPageData() (data *pageData, omittedPayloads int) {
 		Header:      d.Header,
 		Footer:      d.Footer,
 		Orders:      d.Orders,
-		Story:       d.Told,
+		Timeline:    d.Told,
 		Bands:       d.Bands,
 		Lanes:       d.Lanes,
 		SelectedRow: Nowhere,
@@ -74,6 +75,7 @@ func (d *Diagram) buildPageData() (data *pageData, omittedPayloads int) {
 		valueIndex:  map[string]int{"null": 0, "": 0},
 	}
 
+	// The first rows hold earlier events that are not drawn, but determine the nodes' states.
 	eventOfRow := d.contextEvents()
 	data.FirstRow = len(eventOfRow)
 	for i := d.First; i < len(d.Events); i++ {
@@ -87,6 +89,7 @@ func (d *Diagram) buildPageData() (data *pageData, omittedPayloads int) {
 	}
 
 	data.ViolationRow = b.visibleRow(d.Break)
+	// Select the last event at or before the requested time, if a time was requested.
 	if d.Select > 0 {
 		for i := d.First; i < len(d.Events) && d.Events[i].At <= d.Select; i++ {
 			data.SelectedRow = b.rowOfEvent[i]
@@ -129,7 +132,9 @@ func (b *pageBuilder) addRow(i int, previous *trace.Event) {
 
 	state, addedBytes := b.internValue(e.State)
 	b.State = append(b.State, state)
-	if !e.Inside() { // Server fields and printed lines were already limited during recording.
+	// Inside is true for a server's struct fields and printed lines. They do not count against the
+	// limit, because their size was already limited during recording.
+	if !e.Inside() {
 		b.valueBytes += addedBytes
 	}
 }

@@ -8,10 +8,11 @@ import (
 	"maps"
 )
 
-// shivizParser is the regular expression with which ShiViz parses the log.
-const shivizParser = `(?<host>\S*) (?<clock>{.*})\n(?<event>.*)`
+// shivizPattern is the regular expression with which ShiViz parses the log.
+const shivizPattern = `(?<host>\S*) (?<clock>{.*})\n(?<event>.*)`
 
-// A vectorClock maps the name of each lane to the number of its events that have happened so far.
+// A vectorClock holds a count of events for each lane, by name. A lane is one node or client,
+// which ShiViz calls a host.
 type vectorClock map[string]int
 
 // merge raises each entry of c to at least its value in other.
@@ -21,8 +22,9 @@ func (c vectorClock) merge(other vectorClock) {
 	}
 }
 
-// writeShiViz writes d as a log for the visualizer ShiViz. The log begins with shivizParser and a
-// blank line, which means that it holds a single execution. Each event then takes two lines:
+// writeShiViz writes d as a log for the visualizer ShiViz. The log begins with shivizPattern and a
+// blank line. The blank line tells ShiViz that the log holds a single execution. Each event then
+// takes two lines:
 //
 //	raft/1 {"raft/0":3,"raft/1":2}
 //	0.150000s delivered raft/0→raft/1 Raft.RequestVote #1 42B
@@ -31,7 +33,7 @@ func (c vectorClock) merge(other vectorClock) {
 // omitted.
 func writeShiViz(w io.Writer, d *Diagram) error {
 	out := bufio.NewWriter(w)
-	fmt.Fprintf(out, "%s\n\n", shivizParser)
+	fmt.Fprintf(out, "%s\n\n", shivizPattern)
 
 	laneClocks := make([]vectorClock, len(d.Lanes))
 	for i := range laneClocks {
@@ -43,8 +45,10 @@ func writeShiViz(w io.Writer, d *Diagram) error {
 		lane := d.Lane[i]
 		sendIndex := d.Cause[i]
 		if lane != Nowhere {
+			// If the event receives no message, the lookup yields nil and nothing is merged.
 			laneClocks[lane].merge(messageClocks[sendIndex])
 		} else if sendIndex >= d.First {
+			// The message was lost or held in the network. Show that at its sender.
 			lane = d.Lane[sendIndex]
 		}
 		if lane == Nowhere {

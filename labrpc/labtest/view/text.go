@@ -21,7 +21,8 @@ func writeText(w io.Writer, d *Diagram) error {
 
 	for i := d.First; i < len(d.Events); i++ {
 		e := &d.Events[i]
-		// An annotation has no sequence number of its own, and repeats the preceding event's.
+		// An annotation is an event that is recorded only for display. It has the same sequence
+		// number as the preceding event.
 		isAnnotation := i > 0 && d.Events[i-1].Seq == e.Seq
 		seq := ""
 		if !isAnnotation {
@@ -31,7 +32,7 @@ func writeText(w io.Writer, d *Diagram) error {
 		if content, ok := d.Contents[e.Seq]; ok && !isAnnotation {
 			fmt.Fprintf(out, "%22s %s\n", "", content)
 		}
-		if i == d.Break {
+		if i == d.Break { // The run failed at this event.
 			fmt.Fprintln(out, d.verdict())
 		}
 	}
@@ -42,8 +43,9 @@ func writeText(w io.Writer, d *Diagram) error {
 	return out.Flush()
 }
 
-// writeStory writes only the run's story: a plain-text timeline that fits on one screen.
-func writeStory(w io.Writer, d *Diagram) error {
+// writeTimeline writes only the run's timeline (d.Story): a plain-text summary that fits on one
+// screen.
+func writeTimeline(w io.Writer, d *Diagram) error {
 	trace.Tell(w, d.Story, trace.Screenful)
 	return nil
 }
@@ -58,13 +60,13 @@ func (d *Diagram) describeRange() string {
 		len(d.Events), d.Events[d.First].Stamp())
 }
 
-// verdict describes the result of the run. For a failure, it gives the violated check, the details,
-// the relevant section of the paper, and the command that reproduces the run.
+// verdict describes the result of the run. For a failure, it gives the violated check, the
+// details, the relevant section of the paper, and the command that reproduces the run.
 func (d *Diagram) verdict() string {
 	const indent = "        "
 	footer := d.Footer
 	if footer == nil || footer.OK {
-		return d.End()
+		return d.End() // a one-line summary of a passed or incomplete run
 	}
 
 	lines := []string{"BROKEN  " + footer.Check}
@@ -72,8 +74,8 @@ func (d *Diagram) verdict() string {
 	if footer.Paper != "" {
 		lines = append(lines, footer.Paper)
 	}
-	if d.Header.Again != "" {
-		lines = append(lines, "again: "+d.Header.Again)
+	if rerunCommand := d.Header.Again; rerunCommand != "" {
+		lines = append(lines, "again: "+rerunCommand)
 	}
 	return strings.TrimRight(strings.Join(lines, "\n"+indent), "\n")
 }

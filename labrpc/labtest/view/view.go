@@ -2,8 +2,8 @@
 // formats of ShiViz and Chrome's trace viewer.
 //
 // All formats are based on the run's space-time diagram (Lamport, "Time, Clocks, and the Ordering
-// of Events"), which has a lane with the events of each node and client, and arrows for the
-// messages between lanes. See [Diagram].
+// of Events"). In that [Diagram], each node and client has a time axis, called a lane, and each
+// message is an arrow between two lanes.
 package view
 
 import (
@@ -43,7 +43,7 @@ var Formats = []Format{
 		Name:  "story",
 		Ext:   ".story.txt",
 		Doc:   "what happened, in a screenful",
-		write: writeStory,
+		write: writeTimeline,
 	},
 	{
 		Name:  "shiviz",
@@ -81,9 +81,9 @@ func (f Format) In(lang words.Language) Format {
 // MostEvents is the default maximum number of events that [Format.Write] renders.
 const MostEvents = 50_000
 
-// Write renders the last maxEvents events of t to w. If the run's first violation precedes these,
-// it renders the events around that violation instead. The output notes any omission. A maxEvents
-// of 0 means [MostEvents].
+// Write renders the last maxEvents events of t to w. If the run's first violation precedes those
+// events, Write renders the events around that violation instead. If events are omitted, the
+// output says so. A maxEvents of 0 means [MostEvents].
 func (f Format) Write(w io.Writer, t *trace.Trace, maxEvents int) error {
 	if maxEvents <= 0 {
 		maxEvents = MostEvents

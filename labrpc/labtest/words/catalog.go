@@ -25,8 +25,8 @@ func (c Catalog) Has(key string) bool {
 	return ok
 }
 
-// placeholder matches "{name}" and "{name|singular|plural}", and captures the three parts. Keep it
-// in sync with its copy in words.js.
+// placeholder matches "{name}" and "{name|singular|plural}", and captures the three parts. The
+// same expression appears in words.js, and the two must be kept in sync.
 var placeholder = regexp.MustCompile(`\{(\w+)(?:\|([^|{}]*)\|([^|{}]*))?\}`)
 
 // Placeholders returns the names of the placeholders in text, sorted and without duplicates.
@@ -62,8 +62,9 @@ func (c Catalog) Say(lang Language, key string, pairs ...any) string {
 	return expandPlaceholders(text, values)
 }
 
-// expandPlaceholders substitutes values into text. Placeholders without a value are left
-// unchanged.
+// expandPlaceholders replaces each "{name}" in text by values[name]. It replaces
+// "{name|singular|plural}" by the singular if the value is "1", and by the plural otherwise.
+// Placeholders without a value are left unchanged.
 func expandPlaceholders(text string, values map[any]string) string {
 	return placeholder.ReplaceAllStringFunc(text, func(original string) string {
 		match := placeholder.FindStringSubmatch(original)

@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 )
 
-// MustLoad parses the embedded .words files that match the glob pattern into one catalog. It panics
-// if no file matches or a file is malformed.
+// MustLoad parses the embedded .words files that match the glob pattern into one catalog. It
+// panics if no file matches or a file is malformed.
 func MustLoad(files fs.FS, pattern string) Catalog {
 	names, err := fs.Glob(files, pattern)
 	if err != nil || len(names) == 0 {
@@ -29,8 +29,9 @@ func MustLoad(files fs.FS, pattern string) Catalog {
 	return catalog
 }
 
-// Add parses the contents of a .words file and adds its texts to c. The package comment describes
-// the format. A key that is already in c is an error.
+// Add parses the contents of a .words file and adds its texts to c. Each entry consists of an
+// unindented key, followed by indented lines that begin with "en:" and "zh:". A line that is
+// indented further continues the preceding text. A key that is already in c is an error.
 func (c Catalog) Add(contents string) error {
 	const byteOrderMark = "\ufeff"
 	contents = strings.TrimPrefix(contents, byteOrderMark)
@@ -59,10 +60,11 @@ type parser struct {
 	catalog   Catalog // the entries parsed so far
 	key       string  // empty before the first entry
 	text      Text
-	openField *string // the field of text that a continuation line extends, or nil
+	openField *string // &text.English or &text.Chinese, whichever was begun last; or nil
 }
 
-// keyLine matches a key and its optional stamp, as in "play.waiting 5f0c11d2a9e3".
+// keyLine matches a key and its optional stamp, as in "play.waiting 5f0c11d2a9e3". The stamp
+// identifies the version of the English text that was translated.
 var keyLine = regexp.MustCompile(`^([a-z]\w*(?:\.[\w-]+)+)(?: +([0-9a-f]+))?$`)
 
 // parseKeyLine parses an unindented line, which begins a new entry.

@@ -32,8 +32,9 @@ type Bubble struct {
 	steps       atomic.Int64 // number of calls of Step
 	isSuspended atomic.Bool  // whether the watchdog is suspended
 
-	// If pause is not nil, Step blocks until the channel is closed. The channel is created outside
-	// the bubble, so virtual time does not advance during that wait.
+	// pause lets the watchdog stop the run. If pause is not nil, Step blocks until the channel is
+	// closed. The channel is created outside the bubble, so virtual time does not advance during
+	// that wait.
 	pause atomic.Pointer[chan struct{}]
 
 	start       int64        // virtual time at the start of the run, in Unix nanoseconds
@@ -59,8 +60,8 @@ var (
 	finishedVirtualTime atomic.Int64
 )
 
-// Step reports progress to the watchdog. Code in the bubble must call it regularly. Once the bubble
-// has exceeded its budget, Step blocks forever.
+// Step reports progress to the watchdog. Code in the bubble must call it regularly. Once the
+// bubble has exceeded its budget, Step blocks forever.
 func (b *Bubble) Step() {
 	if pause := b.pause.Load(); pause != nil {
 		<-*pause
@@ -73,7 +74,8 @@ func (b *Bubble) Step() {
 // a call of Step, as it does while goroutines sleep.
 func (b *Bubble) NoteTime() { b.virtualTime.Store(time.Now().UnixNano() - b.start) }
 
-// Hold suspends the watchdog while it calls f, so that f may wait for something outside the bubble.
+// Hold suspends the watchdog while it calls f, so that f may wait for something outside the
+// bubble.
 func (b *Bubble) Hold(f func()) {
 	b.isSuspended.Store(true)
 	defer b.isSuspended.Store(false)
@@ -128,8 +130,8 @@ func (b *Bubble) Run(t *testing.T, f func()) Outcome {
 	return b.watch(finished)
 }
 
-// labelTracebacks makes the runtime include the labels of goroutines in tracebacks, so that a fatal
-// panic shows in which run it happened.
+// labelTracebacks makes the runtime include the labels of goroutines in tracebacks. The output of
+// a fatal panic then identifies the run that panicked.
 var labelTracebacks = sync.OnceFunc(func() {
 	settings := os.Getenv("GODEBUG")
 	if settings != "" {

@@ -16,23 +16,25 @@ type Budget struct {
 	Memory int64 // growth of the live heap and stacks since the start of the run, in bytes
 }
 
-// The number of goroutine dumps that are taken to find the hot spot of a run that is over budget.
+// When a run exceeds its budget, goroutine dumps are sampled to find its hot spot: the code in
+// which it spends the most time. These constants are the numbers of dumps.
 const (
 	dumpsAfterCPULimit    = 40
 	dumpsAfterMemoryLimit = 3 // few, because the run may keep allocating meanwhile
 )
 
-// A budgetTracker enforces the [Budget] of a bubble. Go measures only the whole process, so bubbles
-// that run at the same time are charged equal shares.
+// A budgetTracker enforces the [Budget] of a bubble. Go measures only the whole process, so
+// bubbles that run at the same time are charged equal shares.
 type budgetTracker struct {
 	bubble        *Bubble
 	cpuUsed       time.Duration
 	initialMemory int64 // bytes that the process used when the bubble started
 }
 
-// charge accounts for one period of the run. current is the process's resource usage at the end of
-// the period. If the bubble has exceeded its budget, charge pauses it forever and returns an
-// explanation. Otherwise it returns an empty message.
+// charge adds the CPU time of one period to the bubble's total, and checks both limits. current is
+// the process's resource usage at the end of the period. If the bubble has exceeded its budget,
+// charge pauses the bubble forever and returns an explanation. Otherwise it returns an empty
+// message.
 func (t *budgetTracker) charge(period tick, current usage) contract.Message {
 	b := t.bubble
 	numBubbles := max(1, len(stepsByBubble()))

@@ -20,17 +20,19 @@ const (
 	MutexHolder             // the goroutine holds the mutex, and waits for something else
 )
 
-// newCulprit returns the Culprit for g at the call f.
+// newCulprit returns a Culprit that blames g, at the source line of its stack frame f.
 func newCulprit(g *goroutine, f frame, role Role) Culprit {
 	node := g.actor
-	// A process is named "machine.incarnation".
+	// A client's goroutine has an actor name. A server's goroutine has a process name such as
+	// "raft/0.2", in which the part before the dot names the machine.
 	if dot := strings.LastIndexByte(g.process, '.'); node == "" && dot >= 0 {
 		node = g.process[:dot]
 	}
 	return Culprit{Line: f.sourceLine(), Node: node, Role: role}
 }
 
-// loopCulprits returns the goroutine that runs a busy loop according to p, or nil if there is none.
+// loopCulprits returns the goroutine that most likely runs a busy loop, judging by the stack
+// samples in p. The result has one element, or is nil if the samples show no busy loop.
 func loopCulprits(p *profile) []Culprit {
 	s := p.topSuspect()
 	if s == nil {

@@ -10,8 +10,8 @@ import (
 var maxDumpBytes = 64 << 20
 
 // dumpGoroutines returns all goroutines of the process, beginning with the caller. isComplete is
-// false if the dump was truncated, which takes tens of thousands of goroutines. The runtime stops
-// the whole process while it writes the dump.
+// false if the dump was truncated, which happens only with tens of thousands of goroutines. The
+// runtime stops the whole process while it writes the dump.
 func dumpGoroutines() (dump []goroutine, isComplete bool) {
 	const minBytes, typicalEntryBytes = 1 << 20, 2 << 10
 	estimate := max(minBytes, runtime.NumGoroutine()*typicalEntryBytes)
@@ -42,8 +42,8 @@ func currentBubble() string {
 //
 //	goroutine 7 [sleep (durable), 2 minutes, synctest bubble 1 labels:{"actor": "client"}]:
 //
-// The watchdog parses thousands of entries repeatedly, and a regular expression would be a hundred
-// times slower.
+// It returns false if the header is malformed. The function avoids regular expressions, which
+// would be a hundred times slower, because the watchdog repeatedly parses thousands of entries.
 func parseGoroutine(entry string) (goroutine, bool) {
 	header, stack, _ := strings.Cut(entry, "\n")
 	header, hasPrefix := strings.CutPrefix(header, "goroutine ")

@@ -7,11 +7,12 @@ const maxListedGoroutines = 5
 
 // stateGroups holds the goroutines of a bubble, grouped by their effect on virtual time.
 type stateGroups struct {
-	durablyBlocked []goroutine // these allow time to advance
-	mutexWaiters   []goroutine // these stop time until they get a mutex
-	active         []goroutine // these stop time by running, or by waiting for the outside world
+	durablyBlocked []goroutine // waiting for a channel, condition or timer; time can advance
+	mutexWaiters   []goroutine // waiting for a mutex, which stops time
+	active         []goroutine // running or waiting for the outside world, which stops time
 }
 
+// groupByState groups the goroutines of a bubble by their effect on virtual time.
 func groupByState(members []goroutine) stateGroups {
 	var groups stateGroups
 	for _, g := range members {
@@ -33,8 +34,8 @@ func explainFreeze(members []goroutine) contract.Message {
 	var text explanation
 	groups := groupByState(members)
 	if len(groups.mutexWaiters) == 0 {
-		// The caller has just said that time moves only when every goroutine waits. "Never does"
-		// refers to that sentence.
+		// In this case the caller begins the explanation with a sentence that says that time moves
+		// only when every goroutine waits. The text below continues from there.
 		text.addf("Some goroutine never does: it spins, " +
 			"or waits for something outside of the world.")
 		text.addStacks("These hold up time:", groups.active)

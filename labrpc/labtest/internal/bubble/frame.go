@@ -22,13 +22,14 @@ const linesPerFrame = 2
 // pointerArg matches an argument that is large enough to be an address, such as "0xc000012345".
 var pointerArg = regexp.MustCompile(`0x[0-9a-f]{8,}`)
 
-// parseFrames returns the calls in a stack trace without a header line, innermost first.
+// parseFrames returns the calls in one goroutine's stack trace, innermost first. stack must not
+// include the "goroutine N" header line.
 func parseFrames(stack string) []frame {
 	var frames []frame
 	lines := strings.Split(stack, "\n")
 	for i := 0; i+1 < len(lines); i += linesPerFrame {
 		parsed, ok := traceback.Parse(lines[i], lines[i+1])
-		if !ok || parsed.Creates {
+		if !ok || parsed.Creates { // A "created by" entry follows the last call.
 			break
 		}
 		frames = append(frames, frame{

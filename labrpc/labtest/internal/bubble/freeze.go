@@ -9,9 +9,9 @@ import (
 const (
 	// dumpsForProof is the number of matching goroutine dumps that prove a freeze.
 	dumpsForProof = 5
-	// dumpsAfterOutsideWork is how many of those dumps must be taken after the last busy goroutine
-	// outside the bubbles has blocked. That goroutine may have held the mutex, and its release may
-	// take time to show.
+	// A busy goroutine outside all bubbles may hold the mutex. After it unlocks the mutex, the
+	// waiter may take a while to wake up. So a proof needs at least dumpsAfterOutsideWork dumps
+	// from after the last such goroutine blocked.
 	dumpsAfterOutsideWork = 3
 )
 
@@ -19,7 +19,8 @@ const (
 //
 // Virtual time advances only when every goroutine of a bubble is durably blocked: on a channel, a
 // condition variable or a timer, but not on a mutex. So if one goroutine sleeps while it holds a
-// mutex, and another waits for that mutex, time stops permanently.
+// mutex, and another waits for that mutex, time stops permanently. A healthy bubble reports its
+// progress by calling [Bubble.Step], and a step is the period between two such calls.
 //
 // The detector concludes that this has happened if, over several dumps,
 //
@@ -27,8 +28,8 @@ const (
 //   - no other bubble is busy in one long step, during which it might hold the mutex, and
 //   - no goroutine outside all bubbles is active in every dump.
 //
-// A goroutine that waits for a CPU is not blocked, so load delays the proof but never causes a
-// false one.
+// A goroutine that waits for a CPU is not blocked, so a busy machine can delay the proof, but
+// cannot cause a false alarm.
 type freezeDetector struct {
 	fingerprint string            // states of the bubble's goroutines; empty unless all are blocked
 	steps       map[*Bubble]int64 // step count of each bubble at the previous dump
@@ -109,8 +110,8 @@ func (d *freezeDetector) otherBubbleMayHoldMutex(b *Bubble, dump []goroutine,
 	})
 }
 
-// updateOutsideWorkers narrows d.outsideWorkers to the goroutines that are still active. This rules
-// out goroutines that are active only occasionally, such as those that start other bubbles.
+// updateOutsideWorkers narrows d.outsideWorkers to the goroutines that are still active. This
+// rules out goroutines that are active only occasionally, such as those that start other bubbles.
 func (d *freezeDetector) updateOutsideWorkers(dump []goroutine) {
 	workers := map[string]bool{}
 	for _, g := range dump[1:] { // The first goroutine is the one that took the dump.

@@ -15,14 +15,15 @@ type goroutine struct {
 	stack  string // the calls, innermost first
 	text   string // the whole entry: header and stack
 
-	// isDurablyBlocked reports that only the goroutine's own bubble can unblock it. Virtual time
-	// advances when all goroutines of a bubble are durably blocked.
+	// isDurablyBlocked is true if this goroutine is blocked, and only a goroutine or timer of the
+	// same bubble can wake it. Virtual time advances when all goroutines of a bubble are durably
+	// blocked.
 	isDurablyBlocked bool
 
 	// The profiler labels that identify the goroutine's owner. Each may be empty.
 	runLabel string // the [Bubble.Label] of the run
 	actor    string // name of a scenario's activity, such as a client
-	process  string // simulated process, as "machine.incarnation"
+	process  string // simulated process, as "machine.N", where N counts its starts
 }
 
 // hasCallTo reports whether the stack of g has a call of the named function.
@@ -50,7 +51,8 @@ func (g *goroutine) isBlocked() bool {
 	return g.hasCallTo("os/signal.signal_recv") || g.hasCallTo("bubble.(*Bubble).watch")
 }
 
-// isWorking reports whether g is computing or printing, or is about to.
+// isWorking reports whether g is doing work, as opposed to waiting. A goroutine that is ready to
+// run counts as working. A goroutine in a system call counts only if it is writing to a file.
 func (g *goroutine) isWorking() bool {
 	if g.state == "syscall" || g.state == "IO wait" {
 		return strings.Contains(g.stack, "os.(*File).Write")
@@ -81,8 +83,8 @@ func (g *goroutine) innermostUserFrame() (frame, bool) {
 	return frames[0], true
 }
 
-// describeOwner names the actor, RPC handler or process that g belongs to, in a form that can begin
-// a sentence.
+// describeOwner names the actor, RPC handler or process that g belongs to, in a form that can
+// begin a sentence.
 func (g *goroutine) describeOwner() contract.Message {
 	if g.actor != "" {
 		return contract.Say("%q", g.actor)
@@ -96,7 +98,8 @@ func (g *goroutine) describeOwner() contract.Message {
 	return contract.Say("Goroutine %s", g.id)
 }
 
-// location describes the current position of g in the code under test.
+// location describes the current position of g in the code under test. If g is not in that code,
+// the result names the test kit.
 func (g *goroutine) location() contract.Message {
 	f, ok := g.innermostUserFrame()
 	if !ok {
@@ -105,7 +108,9 @@ func (g *goroutine) location() contract.Message {
 	return contract.Verbatim(f.location())
 }
 
-// blockingCall names the library function, called by the code under test, in which g is waiting.
+// blockingCall names the library function in which g is waiting, such as time.Sleep. This is the
+// function that the code under test called directly. If the code blocks in one of its own
+// statements, such as a channel receive, the result says so.
 func (g *goroutine) blockingCall() contract.Message {
 	call := contract.Say("a statement of its own")
 	for _, f := range parseFrames(g.stack) {

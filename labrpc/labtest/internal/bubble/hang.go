@@ -9,9 +9,10 @@ import (
 
 // A hang is a period in which a bubble's virtual time stands still or barely advances.
 //
-// A freeze on a mutex can be proven: see [freezeDetector]. Other causes, such as a busy loop,
-// cannot. They count as a freeze once the hang has lasted for [Bubble.Patience]. Durations are
-// measured in the bubble's share of CPU time, so that a busy machine causes no false alarm.
+// A hang that will never end is a freeze. If the cause is a mutex, a [freezeDetector] can prove
+// the freeze from goroutine dumps. No such proof exists for other causes, such as a busy loop.
+// Those hangs count as freezes once they have lasted for [Bubble.Patience]. Durations are measured
+// in the bubble's share of CPU time, so that a busy machine causes no false alarm.
 type hang struct {
 	startUsage   usage         // measurements at the start of the hang
 	ticks        int           // number of watchdog ticks since the start
@@ -22,7 +23,7 @@ type hang struct {
 	members       []goroutine   // the bubble's goroutines in the latest dump
 	activeBubbles int           // number of bubbles that competed for the CPU in the latest dump
 	detector      freezeDetector
-	profile       profile
+	profile       profile // stack samples, for finding a busy loop
 }
 
 // noteAdvance records that the bubble has advanced, though too little to end the hang.
@@ -36,7 +37,8 @@ func (h *hang) noteAdvance() {
 // hasAdvanced says whether b has advanced since the previous tick.
 func (h *hang) inspect(b *Bubble, hasAdvanced bool) bool {
 	start := cpuTime()
-	// Read the steps first, so that any bubble that appears only in the dump has just started.
+	// Read the bubbles' progress counters before taking the dump. A bubble that is in the dump but
+	// has no counter is then known to have just started.
 	steps := stepsByBubble()
 	dump, isComplete := dumpGoroutines()
 	h.members = b.members(dump)
@@ -51,8 +53,9 @@ func (h *hang) inspect(b *Bubble, hasAdvanced bool) bool {
 		isFrozen = h.detector.addDump(b, dump, steps)
 	}
 
-	// A dump stops the whole process, so pause for a multiple of its CPU cost. But while a freeze
-	// is suspected, take enough dumps to prove it within half of b.Patience.
+	// A dump stops the whole process, so delay the next dump by a multiple of this dump's CPU
+	// cost. But while a freeze is suspected, take enough dumps to prove the freeze within half of
+	// b.Patience.
 	const pauseFactor = 10
 	h.untilNextDump = pauseFactor * (cpuTime() - start)
 	if h.detector.suspectsFreeze() {
@@ -91,6 +94,7 @@ func (h *hang) timeoutReason(patience time.Duration, current usage) contract.Mes
 	}
 
 	change := current.since(h.startUsage)
+	// Detect a loop of tiny sleeps, which wakes up far more often than ordinary polling does.
 	wakesOften := change.wakeUps >= int64(patience/maxCPUPerWakeUp)
 	if h.duration >= patience && wakesOften && !change.isPolling(len(h.members)) {
 		return contract.Say(

@@ -15,7 +15,7 @@ const (
 	unrelated        similarity = iota
 	sameReceiverType            // both are methods of the same type
 	sameFunction                // both are in the same function or its closures
-	sameReceiver                // the other call also gets the waiter's first pointer argument
+	sameReceiver                // both have the same object, probably the receiver, as argument
 )
 
 // likelyHolders returns the candidates that most likely hold the mutex for which waiter waits. If
@@ -43,7 +43,8 @@ func likelyHolders(waiter *goroutine, candidates []goroutine) []goroutine {
 	return holders
 }
 
-// findRecursiveLock returns an outer call in waiter's own stack that may already hold the mutex.
+// findRecursiveLock checks whether waiter may be locking a mutex that it already holds. It returns
+// the call, further out in waiter's stack, that may have locked the mutex first.
 func findRecursiveLock(waiter *goroutine) (frame, bool) {
 	frames := waiter.userFrames()
 	for i := 1; i < len(frames); i++ {

@@ -6,9 +6,9 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// describeHotSpot takes about numDumps goroutine dumps, and describes the loop in the code under
-// test in which the bubble was most often working. The message is empty if no dump showed any work
-// in that code.
+// describeHotSpot describes the loop in which the code under test spends the most time. It finds
+// the loop by sampling about numDumps goroutine dumps. The message is empty if no dump showed any
+// work in that code.
 func (b *Bubble) describeHotSpot(numDumps int) contract.Message {
 	suspects := b.sampleByEntryFunction(numDumps)
 	if len(suspects) == 0 {
@@ -27,14 +27,16 @@ func (b *Bubble) describeHotSpot(numDumps int) contract.Message {
 		hottest.loopFrame().location(), hottest.numSamples, total, hottest.latest.text)
 }
 
-// sampleByEntryFunction samples the stacks of the bubble's working goroutines. It groups them by
-// their outermost function in the code under test, so that many short-lived goroutines that do the
-// same job count as one suspect.
+// sampleByEntryFunction samples the stacks of the bubble's working goroutines. It groups the
+// samples by entry function, which is a goroutine's outermost function in the code under test.
+// Many short-lived goroutines that do the same job thus form one group. Each group is returned as
+// a suspect: a candidate for the hot spot.
 func (b *Bubble) sampleByEntryFunction(numDumps int) map[string]*suspect {
 	const (
 		interval   = 5 * time.Millisecond
 		maxCPUTime = 2 * time.Second
-		// With the race detector's scheduler, most dumps show no working goroutine.
+		// With the race detector's scheduler, most dumps show no working goroutine. Such dumps are
+		// retried, up to this many times on average.
 		retriesPerDump = 4
 	)
 	suspects := map[string]*suspect{}

@@ -8,7 +8,8 @@ import (
 )
 
 // This file lists and describes the members of a bubble: the goroutines that run in it. An actor
-// is a named activity of a scenario, such as a client. Its goroutines carry its name as a label.
+// is a named activity of a scenario, such as a client. Each goroutine of an actor has the actor's
+// name as a profiler label.
 
 // Initializer is the name of the actor that initializes packages. Its goroutines may run forever.
 const Initializer = "package initialization"
@@ -29,10 +30,11 @@ func (b *Bubble) members(dump []goroutine) []goroutine {
 	return members
 }
 
-// membersInGC returns the goroutines in dump that have temporarily left b to start or assist a
-// garbage collection. A loop that allocates is often caught in this state, because taking the dump
-// allocates too. The result may include goroutines of another run with the same label, so use it
-// only for explanations.
+// membersInGC returns the goroutines of b that are starting or assisting a garbage collection. The
+// runtime removes a goroutine from its bubble during that work, so they are recognized by their
+// label. Dumps often show an allocating loop in this state, because taking a dump can itself
+// trigger a collection. The result may include goroutines of another run with the same label, so
+// use it only for explanations.
 func (b *Bubble) membersInGC(dump []goroutine) []goroutine {
 	var members []goroutine
 	for _, g := range dump {
@@ -47,7 +49,8 @@ func (b *Bubble) membersInGC(dump []goroutine) []goroutine {
 // ended, or "" if there are none.
 //
 // It ignores any actor that has a sleeping goroutine. Clients written for the course retry until
-// they succeed, so once virtual time ends, they sleep between two attempts forever.
+// they succeed, and sleep between attempts. Virtual time stops at the end of the run, so the last
+// of those sleeps never returns.
 func (b *Bubble) leakedStacks() string {
 	dump, _ := dumpGoroutines()
 	members := b.members(dump)
@@ -73,16 +76,17 @@ func (b *Bubble) DescribeActors() contract.Message {
 	return b.describeMembers("\n%s is in %s", func(g goroutine) bool { return g.actor != "" })
 }
 
-// DescribeStarting describes the position of each process that is still starting, one per line. It
-// finds these by looking for startFunc, the name of the function that starts a process, in the
-// stacks.
+// DescribeStarting describes the position of each process that is still starting, one per line.
+// startFunc is the name of the function that starts a process. A process is still starting if a
+// goroutine has that function on its stack.
 func (b *Bubble) DescribeStarting(startFunc string) contract.Message {
 	return b.describeMembers("\n%s is still starting, in %s",
 		func(g goroutine) bool { return g.hasCallTo(startFunc) })
 }
 
-// describeMembers applies format to the owner and the position of each member that is in the code
-// under test and satisfies include. It returns the results sorted and without duplicates.
+// describeMembers describes each member that satisfies include and is executing the code under
+// test. format must have two verbs: one for the member's owner, such as its actor, and one for its
+// source position. It returns the results sorted and without duplicates.
 func (b *Bubble) describeMembers(format string, include func(goroutine) bool) contract.Message {
 	dump, _ := dumpGoroutines()
 	var lines []contract.Message

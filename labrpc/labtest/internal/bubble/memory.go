@@ -22,7 +22,7 @@ func (b *Bubble) describeMemoryUse(current usage) contract.Message {
 }
 
 // describeTopAllocationSite names the calls that have allocated the most live heap memory. The
-// message is empty if that is less than minBytes.
+// message is empty if those calls account for less than minBytes.
 func describeTopAllocationSite(minBytes int64) contract.Message {
 	count, _ := runtime.MemProfile(nil, false)
 	records := make([]runtime.MemProfileRecord, 2*count) // The profile may grow between the calls.
@@ -54,8 +54,8 @@ func describeTopAllocationSite(minBytes int64) contract.Message {
 		bytesBySite[top]/megabyte, descriptions[top])
 }
 
-// describeUserCalls describes the innermost few calls of stack that are in the code under test. The
-// message is empty if there are none.
+// describeUserCalls describes the innermost few calls of stack that are in the code under test.
+// The message is empty if there are none.
 func describeUserCalls(stack []uintptr) contract.Message {
 	const maxCalls = 3
 	var locations []string
@@ -81,7 +81,8 @@ func describeUserCalls(stack []uintptr) contract.Message {
 	return description
 }
 
-// describeGoroutinePileUp names the most common location among the bubble's goroutines.
+// describeGoroutinePileUp gives the number of goroutines, and names the source position at which
+// the most goroutines of the bubble are found.
 func (b *Bubble) describeGoroutinePileUp() contract.Message {
 	const sampleSize = 2000 // Parsing every stack could take minutes.
 	dump, _ := dumpGoroutines()
@@ -94,8 +95,8 @@ func (b *Bubble) describeGoroutinePileUp() contract.Message {
 		runtime.NumGoroutine(), keyOfMax(countByLocation))
 }
 
-// keyOfMax returns the key with the greatest value, or "" if m is empty. In a tie, the smallest key
-// wins.
+// keyOfMax returns the key with the greatest value, or "" if m is empty. In a tie, the smallest
+// key wins.
 func keyOfMax(m map[string]int64) string {
 	if len(m) == 0 {
 		return ""

@@ -30,8 +30,10 @@ func PanicLines(stack string) []Line {
 	return lines
 }
 
-// framesOfPanic returns the calls from the one that panicked out to the entry into the code under
-// test, both as lines of text and parsed. It returns nil if no code under test was involved.
+// framesOfPanic extracts the relevant calls from the stack trace of a panic. They begin with the
+// call that panicked, and end with the outermost call in the code under test. The first result
+// holds the calls as lines of text, and the second holds the same calls as parsed frames. It
+// returns nil if no code under test was involved.
 func framesOfPanic(stack string) ([]string, []frame) {
 	lines := strings.Split(strings.TrimSpace(stack), "\n")
 	panicLine := slices.IndexFunc(lines,

@@ -23,13 +23,15 @@ func (p *profile) takeDump(b *Bubble) {
 	p.addDump(slices.Concat(b.members(dump), b.membersInGC(dump)))
 }
 
-// addDump samples the working goroutines among members. A goroutine that has started another since
-// the previous dump also counts as working.
+// addDump records the stacks of the working (not waiting) goroutines among members, which are the
+// bubble's goroutines in one dump. A goroutine also counts as working if it started a new
+// goroutine since the previous dump.
 func (p *profile) addDump(members []goroutine) {
 	const (
-		// Only the first goroutines are sampled, which in a dump are the oldest.
+		// A dump lists the oldest goroutines first, so this limit omits the newest.
 		maxSamplesPerDump = 20
-		// A goroutine with this many children is suspicious even in the first dump.
+		// In the first dump, all goroutines appear to be new. A parent then counts as working only
+		// if it has at least this many children.
 		runawayChildren = 1000
 	)
 	newChildren := map[string]int{} // keyed by the parent's ID
@@ -99,16 +101,18 @@ func (p *profile) ensureEnoughDumps(b *Bubble) {
 	}
 }
 
-// yieldFor lets other goroutines run for the duration d between two dumps. Sleeping would bias the
-// profile: on one processor, a sleeper resumes just when the busy goroutine blocks, so no dump
-// would show it working. A yielding goroutine resumes when the busy one is preempted.
+// yieldFor lets other goroutines run for the duration d between two dumps. It yields, because
+// sleeping would bias the profile. On one processor, a sleeping caller would resume only when the
+// busy goroutine blocks, so no dump would show the busy goroutine at work. A yielding caller
+// resumes when the busy goroutine is preempted.
 func yieldFor(d time.Duration) {
 	for start := time.Now(); time.Since(start) < d; {
 		runtime.Gosched()
 	}
 }
 
-// topSuspect returns the suspect with the highest score, or nil if all were only rarely working.
+// topSuspect returns the goroutine that most likely runs the busy loop. It ignores goroutines that
+// were working in very few dumps, and returns nil if no other goroutine remains.
 func (p *profile) topSuspect() *suspect {
 	const noisePercent = 2
 	var top *suspect
@@ -123,8 +127,9 @@ func (p *profile) topSuspect() *suspect {
 	return top
 }
 
-// explain names the busy loop and any equally frequent ones, and shows the stack of the goroutine
-// that runs it. The message is empty if the profile shows no busy loop.
+// explain names the busy loop, and shows the stack of the goroutine that runs the loop. It also
+// lists other loops that were sampled at least as often. The message is empty if the profile shows
+// no busy loop.
 func (p *profile) explain() contract.Message {
 	top := p.topSuspect()
 	if top == nil {

@@ -14,8 +14,9 @@ type suspect struct {
 	numSamples   int       // number of times that it was seen working
 	recentStacks [][]frame // sampled stacks: only the code under test, outermost call first
 
-	// hasRun reports that the goroutine has visibly executed between samples. Otherwise it may only
-	// be waiting for a CPU that the real loop occupies.
+	// hasRun is true if the goroutine is known to have executed between two samples, because its
+	// stack changed or it started a goroutine. If hasRun is false, the goroutine may merely be
+	// waiting for a CPU.
 	hasRun bool
 }
 
@@ -31,8 +32,11 @@ func (s *suspect) addSample(stack []frame) {
 // score rates how likely it is that s runs the busy loop.
 func (s *suspect) score() int {
 	const (
-		starvedWeight = 1 // always at the end of a sleep, so probably waiting for a CPU
+		// The goroutine woke from a sleep but never ran, so it is probably waiting for a CPU.
+		starvedWeight = 1
+		// The samples do not show whether the goroutine ran.
 		unknownWeight = 2
+		// The goroutine is known to have run.
 		runningWeight = 3
 	)
 	switch {
@@ -45,9 +49,10 @@ func (s *suspect) score() int {
 	}
 }
 
-// loopFrame guesses where the loop is. Samples of a loop agree on the calls that lead to it, and
-// differ in the calls that it makes. So loopFrame descends from the outermost call for as long as
-// nearly all stacks agree, and returns the last common function at its earliest sampled line.
+// loopFrame guesses where the loop is. The sampled stacks share the outer calls that lead to the
+// loop, and differ in the inner calls that the loop's body makes. So loopFrame finds the innermost
+// function that nearly all stacks share. Among the samples of that function, it returns the frame
+// with the lowest line number.
 func (s *suspect) loopFrame() frame {
 	const minAgreementPercent = 90
 	stacks := largestGroup(s.recentStacks, 0)

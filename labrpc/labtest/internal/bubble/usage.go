@@ -10,10 +10,12 @@ import (
 // cpuTime returns the CPU time that this process has used. Tests replace it.
 var cpuTime = cputime.Used
 
-// A usage holds measurements of the whole process, or the difference between two such measurements.
+// A usage holds measurements of the whole process, or the difference between two such
+// measurements.
 //
 // The runtime does not count wake-ups per bubble, so virtual time is summed over all bubbles too.
-// As a result, healthy bubbles can mask a bubble whose time barely advances, until they finish.
+// As a result, a bubble whose time barely advances may go undetected while healthy bubbles are
+// running too.
 type usage struct {
 	virtualTime time.Duration // total virtual time that all bubbles have reported
 	wakeUps     int64         // estimated number of times that a goroutine was scheduled
@@ -62,7 +64,8 @@ func (u usage) since(earlier usage) usage {
 //
 // A loop that sleeps for a microsecond lets virtual time advance, but so slowly that the run would
 // take hours. Wall-clock speed cannot distinguish such a loop from code that is merely slow, as
-// under the race detector. Virtual time per wake-up can, and is the same on every machine.
+// under the race detector. The virtual time per wake-up does distinguish the two, and is the same
+// on every machine.
 func (u usage) barelyAdvances() bool {
 	const minTimePerWakeUp = 5 * time.Microsecond
 	return u.virtualTime < time.Duration(u.wakeUps)*minTimePerWakeUp

@@ -14,7 +14,7 @@ type watchdog struct {
 	bubble   *Bubble
 	interval time.Duration // real time between ticks
 	budget   budgetTracker
-	progress int64 // sum of the bubble's steps and virtual time at the last tick; -1 at first
+	progress int64 // step count plus virtual time at the last tick; -1 before the first tick
 	hang     hang  // the period since the bubble last made real progress
 }
 
@@ -30,8 +30,9 @@ func (t tick) cpuShare(numBubbles int) time.Duration {
 	return min(t.realTime, t.cpuTime/time.Duration(numBubbles))
 }
 
-// watch blocks until the bubble sends its outcome on finished, freezes, or exceeds its budget.
-// [goroutine.isBlocked] recognizes this function by its name.
+// watch blocks until the bubble sends its outcome on finished, freezes, or exceeds its budget. Do
+// not rename watch without updating [goroutine.isBlocked], which looks for the name in stack
+// traces.
 func (b *Bubble) watch(finished <-chan Outcome) Outcome {
 	w := watchdog{
 		bubble:   b,
@@ -81,8 +82,8 @@ func (w *watchdog) onTick(t tick) Outcome {
 	return w.onHangingTick(t, current, hasAdvanced)
 }
 
-// onHangingTick handles a tick in which the bubble has made no progress or, if hasAdvanced is true,
-// negligible progress. It returns the zero Outcome if the run may continue.
+// onHangingTick handles a tick in which the bubble has made no progress or, if hasAdvanced is
+// true, negligible progress. It returns the zero Outcome if the run may continue.
 func (w *watchdog) onHangingTick(t tick, current usage, hasAdvanced bool) Outcome {
 	h := &w.hang
 	if hasAdvanced {
@@ -101,8 +102,9 @@ func (w *watchdog) onHangingTick(t tick, current usage, hasAdvanced bool) Outcom
 		}
 	}
 
-	// If no bubble is running, charge the nominal interval. Real time would count against a process
-	// that was merely suspended.
+	// Add this tick to the duration of the hang. If a bubble is using the CPU, count CPU time.
+	// Otherwise count the nominal tick interval. The elapsed real time is unsuitable, because it
+	// includes any time for which the operating system suspended the process.
 	cost := w.interval
 	if h.activeBubbles > 0 {
 		cost = t.cpuShare(h.activeBubbles)

@@ -1,7 +1,8 @@
 package checks
 
-// Each of these counters is 1 in a run in which a fault could not have its full effect, because it
-// targeted a facility of the simulated machines that the code under test never used.
+// Names of counters that flag ineffective faults. A fault cannot have its full effect if it
+// targets a facility, such as the disk, that the code under test never uses. The corresponding
+// counter is then 1 for that run.
 const (
 	// ClockUnused means that clocks were skewed, but no code used its machine's clock.
 	ClockUnused = "faults of an unused clock"
@@ -10,12 +11,14 @@ const (
 	GateUnused = "pauses without a gate"
 	// DiskUnused means that disks had faults, but no code used its machine's disk.
 	DiskUnused = "faults of an unused disk"
-	// PeersUnused means that a list of peers was falsified, but no code called Process.Peers.
+	// PeersUnused means that a fault gave a machine a wrong list of peers, but no code called
+	// Process.Peers.
 	PeersUnused = "faults of an unused list of peers"
 )
 
-// These counters classify how much of a run was completed under the faults added with -lab.inject.
-// Exactly one of them is 1 in each such run that has not failed.
+// Names of counters for runs with extra faults, which the user adds with the flag -lab.inject. The
+// counters classify how much work a run completed despite those faults. In a run that passes,
+// exactly one of them is 1.
 const (
 	// RanOwnSteps means that the scenario ran to its end.
 	RanOwnSteps = "runs with all their own steps"
@@ -24,6 +27,7 @@ const (
 	RanOnlyLoad = "runs cut short for the standard load"
 	// RanNothing means that no work was completed during the faults.
 	RanNothing = "runs that did nothing under the added faults"
-	// RanUnproven means that no liveness check was completed after the faults.
+	// RanUnproven means that the run ended without verifying that the system makes progress again
+	// after the faults.
 	RanUnproven = "runs without a check of progress"
 )

@@ -5,15 +5,17 @@ package cputime
 import "time"
 
 const (
-	// minCPUShare is the fraction of a processor below which the machine counts as busy.
+	// minCPUShare is a fraction of one processor. If this process gets less than that, the machine
+	// counts as busy.
 	minCPUShare = 0.8
 	// maxStretch is the largest factor by which Allow extends a timeout.
 	maxStretch = 20
 )
 
-// Allow gives about budget of CPU time to a computation that supports only real-time timeouts. It
-// calls try with budget as the timeout. If try does not finish and the machine was busy, Allow
-// calls try once more, with a timeout that is extended to compensate for the load.
+// Allow runs a computation with a limit on its CPU time, although the computation supports only a
+// real-time timeout. budget is the approximate CPU time to allow. It calls try with budget as the
+// timeout. If try does not finish and the machine was busy, Allow calls try once more, with a
+// timeout that is extended to compensate for the load.
 func Allow(budget time.Duration, try func(timeout time.Duration) (finished bool)) {
 	start := Used()
 	finished := try(budget)

@@ -15,18 +15,18 @@ import (
 
 // Limits on the JSON for one field of a server.
 const (
-	maxDepth  = 8   // levels of nesting
-	maxValues = 600 // values in total, including nested ones
-	maxItems  = 32  // elements shown per list or map, taken from the end
-	maxSorted = 512 // size of the largest map whose entries are sorted and shown
-	maxText   = 96  // length of the longest string that is shown in full, in bytes
+	maxDepth       = 8   // levels of nesting
+	maxValues      = 600 // values in total, including nested ones
+	maxItems       = 32  // elements shown per list or map, taken from the end
+	maxMapSize     = 512 // size of the largest map whose entries are sorted and shown
+	maxStringBytes = 96  // length of the longest string that is shown in full, in bytes
 )
 
 // An encoder writes one field of a server as abbreviated JSON.
 type encoder struct {
 	out        []byte
 	serverPkg  string         // import path of the server's package
-	rootTypes  []reflect.Type // structs that are shown separately, and not through pointers
+	rootTypes  []reflect.Type // the server's top-level structs; pointers to them are not followed
 	start      time.Time      // times are written relative to start
 	valuesLeft int            // number of values to write before the rest is elided
 }
@@ -48,9 +48,9 @@ func (e *encoder) writeValue(v reflect.Value, depth int) {
 	case v.CanInt():
 		e.writeInt(v.Int())
 	case v.CanUint():
-		e.out = trace.AppendValue(e.out, v.Uint(), maxText)
+		e.out = trace.AppendValue(e.out, v.Uint(), maxStringBytes)
 	case v.CanFloat():
-		e.out = trace.AppendValue(e.out, v.Float(), maxText)
+		e.out = trace.AppendValue(e.out, v.Float(), maxStringBytes)
 	case v.Kind() == reflect.String:
 		e.writeString(v.String())
 	default:
@@ -58,21 +58,21 @@ func (e *encoder) writeValue(v reflect.Value, depth int) {
 	}
 }
 
-// writeInt writes n. Small numbers take a fast path. Large ones may need quotes for JavaScript,
-// which trace.AppendValue adds.
+// writeInt writes n. Small numbers take a fast path. Large numbers go through trace.AppendValue,
+// which quotes them if JavaScript could not represent them exactly.
 func (e *encoder) writeInt(n int64) {
 	if math.MinInt32 <= n && n <= math.MaxInt32 {
 		e.out = strconv.AppendInt(e.out, n, 10)
 		return
 	}
-	e.out = trace.AppendValue(e.out, n, maxText)
+	e.out = trace.AppendValue(e.out, n, maxStringBytes)
 }
 
 // writeString writes s. It elides the middle of a long string and keeps the end, because stored
 // values often grow by appending.
 func (e *encoder) writeString(s string) {
-	const headBytes, tailBytes = maxText / 3, maxText / 2
-	if len(s) > maxText {
+	const headBytes, tailBytes = maxStringBytes / 3, maxStringBytes / 2
+	if len(s) > maxStringBytes {
 		s = fmt.Sprintf("%s…%s (%d bytes)", s[:headBytes], s[len(s)-tailBytes:], len(s))
 		s = strings.ToValidUTF8(s, "") // The cuts may have split characters.
 	}
@@ -91,8 +91,9 @@ func (e *encoder) writeKey(name string) {
 	e.out = append(e.out, ':')
 }
 
-// writeComposite writes the contents of v, or only the name of its type if the contents are not to
-// be shown.
+// writeComposite writes a pointer, interface, struct, map or list. For some values it writes only
+// the name of the type: values that are not server state, such as locks and channels, pointers to
+// the server's top-level structs, and complex numbers.
 func (e *encoder) writeComposite(v reflect.Value, depth int) {
 	t := v.Type()
 	pointsToRoot := t.Kind() == reflect.Pointer && slices.Contains(e.rootTypes, t.Elem())
@@ -172,7 +173,7 @@ func (e *encoder) writeList(v reflect.Value, depth int) {
 // writeBytes writes a short byte array, which is probably a hash, in hexadecimal. For byte slices
 // and long arrays it writes only the length.
 func (e *encoder) writeBytes(v reflect.Value) {
-	if v.Kind() != reflect.Array || v.Len() > maxText {
+	if v.Kind() != reflect.Array || v.Len() > maxStringBytes {
 		e.writeString(fmt.Sprintf("%d bytes", v.Len()))
 		return
 	}
@@ -189,7 +190,7 @@ func (e *encoder) writeMap(v reflect.Value, depth int) {
 		value reflect.Value
 	}
 	var entries []entry
-	if v.Len() <= maxSorted && depth < maxDepth {
+	if v.Len() <= maxMapSize && depth < maxDepth {
 		for it := v.MapRange(); it.Next(); {
 			entries = append(entries, entry{key: e.formatMapKey(it.Key()), value: it.Value()})
 		}

@@ -50,8 +50,9 @@ func (r *Reader) Add(server any) {
 	}
 }
 
-// FullEvery is the interval, in updates, at which [Reader.Changes] includes unchanged fields too.
-// This lets a viewer reconstruct the state from only the end of a run.
+// FullEvery is the interval between full updates: one in every FullEvery results of
+// [Reader.Changes] lists all fields, whether or not they changed. A viewer can therefore
+// reconstruct a server's state without reading the run from its start.
 const FullEvery = 100
 
 // Changes returns an update: a JSON object with the fields that have changed since the previous
@@ -107,8 +108,8 @@ func appendMember(object []byte, f *field) []byte {
 	return append(object, f.lastJSON...)
 }
 
-// Size returns the number of bytes of JSON that the latest call of Changes compared, which is a
-// measure of its cost.
+// Size returns the total size, in bytes, of the JSON of all tracked fields. It indicates how
+// expensive the latest call of Changes was.
 func (r *Reader) Size() int {
 	size := 0
 	for _, f := range r.fields {

@@ -10,9 +10,10 @@ import (
 // isServerState reports whether values of type t should be shown as state of a server that is
 // declared in the package serverPkg.
 //
-// Locks, channels, functions and objects of the test harness are excluded. So are pointers to
-// opaque structs of other packages, such as a logger, because goroutines outside the simulation may
-// be using them. Pointers, slices and arrays are judged by their element type.
+// Locks, channels, functions and objects of the test harness are excluded. A pointer to another
+// package's struct, such as a logger, is excluded if the struct has unexported fields. Goroutines
+// outside the simulation may be using such a struct. Pointers, slices and arrays are judged by
+// their element type.
 func isServerState(t reflect.Type, serverPkg string) bool {
 	isBehindPointer := false
 	for range maxDepth { // The limit handles recursive types such as "type T []T".
@@ -29,7 +30,9 @@ func isServerState(t reflect.Type, serverPkg string) bool {
 			if info.isHidden {
 				return false
 			}
-			return !isBehindPointer || !info.isOpaque || strings.HasPrefix(t.PkgPath(), serverPkg)
+			pointsToOpaque := isBehindPointer && info.isOpaque
+			isServerType := strings.HasPrefix(t.PkgPath(), serverPkg)
+			return !pointsToOpaque || isServerType
 		default:
 			return true
 		}

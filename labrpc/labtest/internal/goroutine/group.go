@@ -10,15 +10,16 @@ import (
 	"unsafe"
 )
 
-// A Group is a set of goroutines that share an associated value. It consists of the goroutines that
-// have entered it and their descendants. Groups are implemented with profiler labels, which new
-// goroutines inherit and tracebacks show.
+// A Group is a set of goroutines that share an associated value. A goroutine joins a group by
+// calling Enter, and any goroutine that a member starts is a member too. Groups are implemented
+// with profiler labels, because a new goroutine inherits its parent's labels. The labels also
+// appear in tracebacks.
 type Group struct {
 	labels context.Context // carries the group's profiler labels
 	key    unsafe.Pointer  // address of the runtime's label set, which identifies the group
 }
 
-// groupValues maps the key of each group that is not closed to the group's value.
+// groupValues maps the key of a group to the group's value. Close removes the entry.
 var groupValues sync.Map
 
 // NewGroup creates a group with the associated value, and moves the calling goroutine into it.

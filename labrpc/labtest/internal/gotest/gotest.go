@@ -16,7 +16,8 @@ import (
 // change the working directory.
 var packageDir, _ = os.Getwd()
 
-// Package returns the path of the package under test relative to its module's root, as in "./raft".
+// Package returns the path of the package under test relative to its module's root, as in
+// "./raft".
 func Package() string {
 	rel, err := filepath.Rel(moduleRoot(packageDir), packageDir)
 	if err != nil || rel == "." {
@@ -28,15 +29,17 @@ func Package() string {
 // FromRoot returns the path of file relative to the module's root. A file outside the module is
 // returned unchanged.
 func FromRoot(file string) string {
-	if rel, err := filepath.Rel(moduleRoot(packageDir), file); err == nil && filepath.IsLocal(rel) {
+	rel, err := filepath.Rel(moduleRoot(packageDir), file)
+	if err == nil && filepath.IsLocal(rel) {
 		return filepath.ToSlash(rel)
 	}
 	return file
 }
 
 // Command returns a shell command that runs go test with args on the package under test. It adds
-// -race if the current binary has the race detector. The command must be run in the module's root,
-// except that the command for a nested module uses -C and works in any directory.
+// -race if the current binary has the race detector. Normally the command must be run in the
+// module's root. If the module is nested in another module, the command includes the flag -C, and
+// works in any directory.
 func Command(args ...string) string {
 	command := "go test "
 	root := moduleRoot(packageDir)

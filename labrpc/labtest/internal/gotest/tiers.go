@@ -8,12 +8,13 @@ import (
 	"testing"
 )
 
-// TierVariable is the environment variable that selects the quick tests, the long tests or both.
-// See package [6.824/labrpc/labtest/tier].
+// TierVariable is the environment variable that selects which tiers of tests run. The quick tier
+// consists of the tests that a plain "go test" runs. The long tier has the slower tests. The
+// variable's value is "quick", "long", or "full" for both tiers.
 const TierVariable = "LAB_TIER"
 
-// BothTiers is like [Command], but the command runs both the quick and the long tier. On Windows,
-// where each shell sets variables differently, the result is an instruction in words.
+// BothTiers returns a shell command that runs go test with args, with both tiers enabled. On
+// Windows, where each shell sets variables differently, the result is an instruction in words.
 func BothTiers(args ...string) string {
 	if runtime.GOOS == "windows" {
 		return "set the variable " + TierVariable + " to full, and run " + Command(args...)

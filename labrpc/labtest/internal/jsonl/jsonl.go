@@ -23,8 +23,9 @@ const maxFile = 256 << 20
 type LineFunc func(lineNumber int, line []byte) error
 
 // Each calls onLine for every line of r that is neither blank nor a comment. It stops at the first
-// error, and rewords that error for the file's author. It returns the number of the line at which
-// it stopped, which after a success is the number of lines plus one.
+// error, and returns that error with the line number and without the names of Go types. stopLine
+// is the number of the line at which reading stopped. If there was no error, stopLine is one past
+// the last line.
 func Each(r io.Reader, onLine LineFunc) (stopLine int, err error) {
 	return EachWithComments(r, func([]byte) {}, onLine)
 }
@@ -51,6 +52,7 @@ func EachWithComments(r io.Reader, onComment func(line []byte),
 	return scanner.Line() + 1, scanner.Err()
 }
 
+// lineError rewords err and prefixes it with the line number.
 func lineError(lineNumber int, err error) error {
 	return fmt.Errorf("line %d: %w", lineNumber, rewordError(err))
 }

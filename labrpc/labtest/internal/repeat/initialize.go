@@ -5,7 +5,8 @@ import (
 	"sync"
 )
 
-// initRuntime has the entry points with which the patched runtime repeats package initialization.
+// initRuntime lists the functions for repeating package initialization. They exist only in the
+// patched Go runtime with which the lab command builds tests.
 type initRuntime interface {
 	// LabRetire stops the goroutines and timers of the original initialization, and returns the
 	// import paths of the packages that each run must initialize again.
@@ -14,8 +15,9 @@ type initRuntime interface {
 	LabInitializeAgain()
 }
 
-// initHooks is nil with the stock runtime, and with the patched runtime of older releases of lab.
-// The patches add their entry points as methods of runtime.Frames, a type that every runtime has.
+// initHooks gives access to those functions. The patch declares them as methods of runtime.Frames,
+// so that a type assertion can detect them. initHooks is nil if the runtime is unpatched, or was
+// patched by an older release of the lab command.
 var initHooks, _ = any(new(runtime.Frames)).(initRuntime)
 
 // reinitializedPackages returns the packages that each run initializes again. The first call,
@@ -28,7 +30,7 @@ var reinitializedPackages = sync.OnceValue(func() []string {
 })
 
 // MustInitialize reports whether each run must call [Initialize]. That is the case if package
-// initialization in the code under test creates a channel, timer or goroutine, because these work
+// initialization in the code under test creates a channel, timer or goroutine. Such objects work
 // in virtual time only if they are created inside the run's synctest bubble.
 func MustInitialize() bool { return reinitializedPackages() != nil }
 

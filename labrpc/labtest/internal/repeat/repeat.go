@@ -1,7 +1,7 @@
 // Package repeat makes runs of arbitrary code repeatable. It seeds the runtime's random choices,
-// and resets package-level variables between runs. Both need the patched ("seeded") Go runtime with
-// which the lab command builds tests: see main/lab/internal/build/seeded. With the stock runtime,
-// this package does nothing.
+// and resets package-level variables between runs. Both need the patched ("seeded") Go runtime
+// with which the lab command builds tests: see main/lab/internal/build/seeded. With the stock
+// runtime, this package does nothing.
 package repeat
 
 import (
@@ -19,7 +19,8 @@ import (
 
 // seededRuntime has the entry points of the patched runtime.
 type seededRuntime interface {
-	// LabSeed seeds the caller's synctest bubble. All its other goroutines must be blocked.
+	// LabSeed seeds the caller's synctest bubble. All other goroutines of the bubble must be
+	// blocked.
 	LabSeed(seed uint64)
 	// LabVariables returns pointers to the package-level variables under test, by import path.
 	LabVariables() map[string][]any
@@ -69,20 +70,22 @@ func Isolate() (end func()) {
 }
 
 // restorableVariables returns pointers to the variables that Isolate restores, by import path. It
-// omits packages with a background goroutine outside the runs, which could use the variables at any
-// time.
+// omits any package that has a background goroutine outside the simulation. That goroutine could
+// access the variables while they are being restored.
 var restorableVariables = sync.OnceValue(func() map[string][]any {
 	const settleTime = 100 * time.Millisecond
 	variables := maps.Clone(hooks.LabVariables())
 
-	// The background goroutines of reinitialized packages have been stopped, and do no harm.
+	// Some packages are initialized again in each run. Their original background goroutines were
+	// stopped, so these packages need no check.
 	candidates := maps.Clone(variables)
 	for _, pkg := range reinitializedPackages() {
 		delete(candidates, pkg)
 	}
 	active := packagesWithGoroutines(candidates)
 	if len(active) > 0 {
-		// The goroutines may be about to exit or to start an HTTP server, so check again.
+		// Wait and check again. A goroutine may be about to exit, or about to become an HTTP
+		// server, which packagesWithGoroutines ignores.
 		time.Sleep(settleTime)
 		active = packagesWithGoroutines(candidates)
 	}
@@ -93,9 +96,9 @@ var restorableVariables = sync.OnceValue(func() map[string][]any {
 	return variables
 })
 
-// packagesWithGoroutines returns the import paths, among the keys of packages, of the packages
-// that started a goroutine which is still alive. It ignores goroutines started by test files, and
-// HTTP servers, which many programs start for pprof.
+// packagesWithGoroutines returns the import path of each given package that started a goroutine
+// which is still alive. Only the keys of packages are used. It ignores goroutines started by test
+// files, and HTTP servers, which many programs start for pprof.
 func packagesWithGoroutines(packages map[string][]any) []string {
 	const panicFormat = 2 // the debug level that prints stacks as a panic does
 	var dump strings.Builder
@@ -104,7 +107,9 @@ func packagesWithGoroutines(packages map[string][]any) []string {
 	var active []string
 	for stack := range strings.SplitSeq(dump.String(), "\n\n") {
 		calls, creator, _ := strings.Cut(stack, "\ncreated by ")
-		if strings.Contains(calls, "\nnet/http.") || strings.Contains(creator, "_test.go:") {
+		isHTTPServer := strings.Contains(calls, "\nnet/http.")
+		isStartedByTest := strings.Contains(creator, "_test.go:")
+		if isHTTPServer || isStartedByTest {
 			continue
 		}
 		for pkg := range packages {

@@ -10,8 +10,9 @@ import (
 	"unsafe"
 )
 
-// A snapshot holds copies of variables and of the objects that are reachable from them. It restores
-// each object in place, so pointers keep their identity: a sentinel error stays equal to itself.
+// A snapshot holds copies of variables and of the objects that are reachable from them. It
+// restores each object in place, so pointers keep their identity: a sentinel error stays equal to
+// itself.
 type snapshot struct {
 	packages map[string][]any  // variables of the packages under test, by import path
 	seen     map[objectID]bool // objects that have been saved
@@ -24,8 +25,9 @@ type objectID struct {
 	typ     reflect.Type
 }
 
-// plainDataPackages lists the standard packages whose structs are plain memory, and so can be
-// restored, unlike a file, a timer or a logger. The empty path stands for unnamed struct types.
+// plainDataPackages lists the standard packages whose structs can be restored by copying memory.
+// That is not true of a file, a timer or a logger, for example. The empty path stands for unnamed
+// struct types.
 var plainDataPackages = []string{
 	"", "bytes", "container/list", "container/ring", "math/big", "math/rand", "math/rand/v2",
 	"strings", "sync/atomic",
@@ -104,7 +106,8 @@ func (s *snapshot) saveStructReferents(v reflect.Value) {
 			s.saveSyncMap(v.Addr().Interface().(*sync.Map))
 		}
 	case t.PkgPath() == "sync/atomic" && strings.HasPrefix(t.Name(), "Pointer["):
-		// An atomic.Pointer[T] stores an untyped pointer. Its first field, a [0]*T, has the type.
+		// An atomic.Pointer[T] stores an untyped pointer. The type *T can be recovered from the
+		// struct's first field, which is declared as [0]*T.
 		pointerType := t.Field(0).Type.Elem()
 		s.saveReferents(valueAt(pointerType, v.Addr().UnsafePointer()))
 	default:
@@ -115,8 +118,8 @@ func (s *snapshot) saveStructReferents(v reflect.Value) {
 	}
 }
 
-// saveMap saves the entries of m and everything that is reachable from them. It copies the map with
-// the patched runtime, which also preserves the iteration order.
+// saveMap saves the entries of m and everything that is reachable from them. It copies the map
+// with the patched runtime, which also preserves the iteration order.
 func (s *snapshot) saveMap(m reflect.Value) {
 	id := objectID{address: m.UnsafePointer(), typ: m.Type()}
 	if m.IsNil() || s.seen[id] {
@@ -164,7 +167,8 @@ func shallowCopy(v reflect.Value) reflect.Value {
 	return clone
 }
 
-// valueAt returns the value of type t at address. It is writable even if it is an unexported field.
+// valueAt returns the value of type t at address. The result is writable, even if address points
+// to an unexported field.
 func valueAt(t reflect.Type, address unsafe.Pointer) reflect.Value {
 	return reflect.NewAt(t, address).Elem()
 }

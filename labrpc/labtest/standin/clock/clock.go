@@ -11,9 +11,10 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// Late returns the duration to use in place of a sleep of d. The result is 0.1% longer, so that
-// the sleeper wakes late as in real time, and time.Since(start) > d holds. It is also at least a
-// millisecond, so that polling stays cheap. A duration of 0 or less is returned unchanged.
+// Late returns the duration to use in place of a sleep of d. A real sleep always lasts slightly
+// longer than requested, and code may rely on time.Since(start) > d afterwards. Late therefore
+// adds 0.1%. It also lengthens very short sleeps to a millisecond, so that polling loops are cheap
+// to simulate. A duration of 0 or less is returned unchanged.
 //
 // Late blocks forever if the caller's simulated process has been stopped after a crash.
 func Late(d time.Duration) time.Duration {
@@ -29,15 +30,17 @@ func Late(d time.Duration) time.Duration {
 	return extended
 }
 
-// lastDistinct holds the latest result of Distinct, and the simulated world in which it was read.
+// lastDistinct holds the latest result of Distinct, and the simulated world in which that call was
+// made.
 var lastDistinct struct {
 	sync.Mutex
 	world *sim.World
 	time  time.Time
 }
 
-// Distinct returns now, increased if necessary to be at least unit after every earlier result in
-// the current run. This keeps IDs and random seeds that are derived from the clock unique.
+// Distinct makes the clock reading now unique within the current run. If now is less than unit
+// after the previous result, Distinct returns the previous result plus unit. Otherwise it returns
+// now. Without this, IDs and random seeds derived from the clock would collide.
 func Distinct(unit time.Duration, now time.Time) time.Time {
 	world := sim.Current()
 	if world == nil {

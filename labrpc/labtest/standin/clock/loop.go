@@ -12,25 +12,35 @@ import (
 )
 
 const (
-	iterationsPerCheck = 8    // how often a Loop reads the clock
-	busyIterations     = 4096 // iterations at one virtual instant that count as busy waiting
+	// iterationsPerCheck is the number of iterations between two readings of the virtual clock.
+	iterationsPerCheck = 8
+	// busyIterations is the number of iterations without blocking after which a loop counts as
+	// busy-waiting.
+	busyIterations = 4096
 
-	busySleep          = time.Millisecond // sleep per check of a busy loop
+	// busySleep is the length of each sleep that is inserted into a busy-waiting loop.
+	busySleep = time.Millisecond
+	// sleepsBeforeReport is the number of inserted sleeps after which the loop is reported in the
+	// trace. These sleeps add up to one second.
 	sleepsBeforeReport = int(time.Second / busySleep)
 )
 
-// A Loop inserts sleeps into a loop that busy-waits. Without them, virtual time would stand still
-// until the loop ends, and the loop would run until time advances. Each call of an instrumented
-// function has its own Loop. The zero value is ready to use.
+// A Loop detects that a loop in the code under test is busy-waiting, and inserts sleeps into that
+// loop. Virtual time advances only while all goroutines are blocked. Without the sleeps, a loop
+// that waits for a later event would therefore never end. The lab command adds the calls of Turn
+// to the code under test. Each call of an instrumented function has its own Loop. The zero value
+// is ready to use.
 type Loop struct {
-	lastCheck int64 // virtual time of the previous check, in Unix nanoseconds
+	lastCheck int64 // virtual time of the previous clock reading, in Unix nanoseconds
 
-	// These counters are reset whenever the loop blocks in its own code, so that time advances.
-	iterations int
-	sleeps     int
+	// The two counters cover the period since the loop last blocked by itself. The sleeps that
+	// Turn inserts do not reset them.
+	iterations int // number of calls of Turn
+	sleeps     int // number of inserted sleeps
 }
 
-// Turn must be called in each iteration of the loop. It may sleep.
+// Turn must be called in each iteration of the loop. It sleeps briefly if the loop is
+// busy-waiting.
 func (l *Loop) Turn() {
 	l.iterations++
 	if l.iterations%iterationsPerCheck == 0 {
@@ -38,15 +48,18 @@ func (l *Loop) Turn() {
 	}
 }
 
-// sleepIfBusy sleeps briefly if the loop has run for many iterations without blocking.
+// sleepIfBusy sleeps briefly if the loop has run for many iterations without blocking. After a
+// second of such sleeps, it also reports the loop.
 func (l *Loop) sleepIfBusy() {
 	stalls.BlockIfStopped() // This blocks forever if the simulated process has crashed.
 	now := time.Now().UnixNano()
 	if stalls.HasJustSpun() {
-		// Time has advanced only because a mutex detected the busy waiting first, and slept. Skip
-		// the remaining iterations up to the threshold, since each of them costs real time.
+		// The simulator's mutexes detect busy waiting too, and one of them just put this goroutine
+		// to sleep. Treat the loop as busy immediately, because counting up to the threshold would
+		// waste real time.
 		l.iterations = max(l.iterations, busyIterations)
 	} else if now != l.lastCheck {
+		// Virtual time advanced, so the loop must have blocked by itself. Restart the counts.
 		*l = Loop{lastCheck: now}
 		return
 	}
@@ -62,8 +75,8 @@ func (l *Loop) sleepIfBusy() {
 	l.lastCheck = time.Now().UnixNano()
 }
 
-// reportBusyLoop records the loop's position in the trace. The loop may be endless by mistake, and
-// a failure report can then point to it.
+// reportBusyLoop records the loop's source position as an annotation in the run's trace. If a bug
+// makes the loop endless, the failure report can then show where the loop is.
 func reportBusyLoop() {
 	world := sim.Current()
 	if world == nil || !world.Traced() {

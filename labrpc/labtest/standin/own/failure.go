@@ -10,11 +10,12 @@ import (
 	"6.824/labrpc/labtest/sim"
 )
 
-// failRun ends the run in w with a violation. It appends the callers in test files to text.
+// failRun ends the simulated run in w as failed. The failure message consists of text, followed by
+// the source positions of the callers that are in test files.
 func failRun(w *sim.World, text string) {
 	text = strings.TrimSpace(text)
 	for _, position := range callersInTests() {
-		// The lab's tester package already puts these positions in its messages.
+		// Do not repeat a position. Messages from the course's tester package already list them.
 		if !strings.Contains(text, position) {
 			text += "\nat " + position
 		}
@@ -45,8 +46,8 @@ func callersInTests() []string {
 	}
 }
 
-// Fatal replaces [log.Fatal]. It fails the current run and ends the calling goroutine instead of
-// the process. Outside of a run, as in TestMain, it calls log.Fatal.
+// Fatal replaces [log.Fatal]. It fails the current simulated run and ends the calling goroutine.
+// The process keeps running. Outside of a run, as in TestMain, it calls log.Fatal.
 func Fatal(args ...any) {
 	if currentWorld.Load() == nil {
 		log.Fatal(args...)
@@ -55,10 +56,10 @@ func Fatal(args ...any) {
 	runtime.Goexit()
 }
 
-// Fatalf replaces [log.Fatalf]. See [Fatal].
+// Fatalf replaces [log.Fatalf]. It formats its arguments and calls [Fatal].
 func Fatalf(format string, args ...any) { Fatal(fmt.Sprintf(format, args...)) }
 
-// Fatalln replaces [log.Fatalln]. See [Fatal].
+// Fatalln replaces [log.Fatalln]. It formats its arguments and calls [Fatal].
 func Fatalln(args ...any) { Fatal(fmt.Sprintln(args...)) }
 
 // Exit replaces [os.Exit]. During a run it acts like [Fatal], regardless of the exit code. Outside

@@ -6,8 +6,9 @@ import (
 	"6.824/labrpc"
 )
 
-// A Network is one test's view of the simulator's network. It remembers the client ends and servers
-// that were added through it, so that Cleanup can remove them without shutting down the network.
+// A Network is one test's view of the simulator's network. It records the names of the client ends
+// and servers that the test adds. Cleanup can then remove just those, and leave the simulator's
+// network running.
 type Network struct {
 	*labrpc.Network
 

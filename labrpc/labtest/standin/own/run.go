@@ -1,10 +1,10 @@
-// Package own, for adapters, runs a course repository's own tests in the simulator, as requested by
-// "lab run -own". In virtual time, tests that take minutes finish in seconds, and a failure can be
-// reproduced from its seed.
+// Package own, for adapters, runs a course repository's own tests in the simulator, as requested
+// by "lab run -own". In virtual time, tests that take minutes finish in seconds, and a failure can
+// be reproduced from its seed.
 //
 // The tests need no changes. The lab command redirects their imports of testing, labrpc and
 // porcupine to the subpackages of this package. [Run] then runs each test as a scenario on the
-// simulated network, and reports a test failure as a violation.
+// simulated network, and reports a test failure as a failure of the simulated run.
 package own
 
 import (
@@ -32,19 +32,21 @@ var currentWorld atomic.Pointer[sim.World]
 func Run(t *testing.T, suiteName string, tests []Test) {
 	// "lab run -stalls" sets this variable to request random delays of goroutines. Only brief
 	// delays are used, because long ones would break the tests' timing assumptions.
-	stalls := sim.NoStalls
+	stallMode := sim.NoStalls
 	if os.Getenv("LAB_STALLS") != "" {
-		stalls = sim.BriefStalls
+		stallMode = sim.BriefStalls
 	}
 
+	// The option Learners declares that the code was written for the course. Such code may leak
+	// goroutines, and its runs need not be deterministic.
 	suite := labtest.NewSuite(suiteName, nil, labtest.Learners())
 	for _, test := range tests {
 		suite.Add(labtest.Scenario{
 			Name:   test.Name,
 			Doc:    test.Doc,
 			Skip:   test.Skip,
-			Course: true,
-			Stalls: stalls,
+			Course: true, // The scenario is one of the course's tests.
+			Stalls: stallMode,
 			Run:    test.run,
 		})
 	}

@@ -86,7 +86,8 @@ func (t *T) Run(name string, f func(*T)) bool {
 	return !t.Failed()
 }
 
-// Cleanup registers f to be called when the test ends. The last registered is called first.
+// Cleanup registers f to be called when the test ends. The functions are called in reverse order
+// of registration.
 func (t *T) Cleanup(f func()) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -1,6 +1,6 @@
 // Package printed, for adapters, replaces the printing functions in the lab command's copy of the
 // code under test. The output still reaches its original destination, and is also recorded in the
-// trace of the run. See [sim.Printing].
+// trace of the run. Reports can then show each printed line next to the events that surrounded it.
 package printed
 
 import (
@@ -51,8 +51,8 @@ func BuiltinPrint(a ...any) { fmt.Fprint(traceIfFile(os.Stderr), formatLikeBuilt
 // BuiltinPrintln replaces the built-in function println.
 func BuiltinPrintln(a ...any) { fmt.Fprintln(traceIfFile(os.Stderr), formatLikeBuiltin(a, " ")) }
 
-// formatLikeBuiltin formats values and joins them with separator. Like the built-in print, it never
-// calls a method of a value or follows a pointer.
+// formatLikeBuiltin formats values and joins them with separator. Like the built-in print, it
+// never calls a method of a value or follows a pointer.
 func formatLikeBuiltin(values []any, separator string) string {
 	texts := make([]string, len(values))
 	for i, value := range values {

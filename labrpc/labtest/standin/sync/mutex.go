@@ -20,21 +20,22 @@ func (m *Mutex) TryLock() bool { return m.rw.TryLock() }
 // Unlock unlocks m.
 func (m *Mutex) Unlock() { m.rw.Unlock() }
 
-// A RWMutex replaces [sync.RWMutex]. Goroutines wait for it on a channel, which lets virtual time
-// advance, and acquire it in FIFO order.
+// A RWMutex replaces [sync.RWMutex]. A waiting goroutine blocks on a channel, because blocking on
+// a standard mutex would stop virtual time. The lock is granted in FIFO order.
 type RWMutex struct {
-	mu            sync.Mutex      // guards the fields up to queue; never held while blocking
+	mu            sync.Mutex      // guards this group of fields; never held while blocking
 	readers       int             // number of readers that hold the lock
 	hasWriter     bool            // whether a writer holds the lock
 	holderSite    callSite        // where the lock was most recently acquired
 	holders       []*stalls.Owner // processes that have acquired the lock since it was last free
-	reportedStuck bool            // whether the current hold has been reported; see OnStuck
+	reportedStuck bool            // whether a long wait for the current holder was reported
 	queue         []request       // waiting goroutines, oldest first
 
-	spin    spinDetector
-	tracker stall.Lock // reports holders and waiters to the deadlock detection
+	spin    spinDetector // detects loops that take the lock repeatedly without blocking
+	tracker stall.Lock   // reports holders and waiters to the deadlock detection
 
-	// In runs that look for data races, raceLock does all the work and the other fields are unused.
+	// In runs that look for data races, raceLock does all the work and the other fields are
+	// unused.
 	raceLock raceLock
 }
 
@@ -87,9 +88,11 @@ func (m *RWMutex) lock(mode lockMode) {
 	m.tracker.Taken()
 }
 
-// keepBlockersRunning lets the other processes that hold m or wait for it keep running, even after
-// a simulated crash, until release is called. All simulated processes share package-level locks, so
-// a crashed process could otherwise block req forever. The caller must hold m.mu.
+// keepBlockersRunning ensures that req can eventually be granted. A simulated crash normally stops
+// the goroutines of a process. But a package-level lock is shared by all simulated processes, so a
+// crashed holder would block the others forever. keepBlockersRunning therefore exempts the other
+// processes that hold m or wait for m from being stopped. Calling release ends the exemption. The
+// caller must hold m.mu.
 func (m *RWMutex) keepBlockersRunning(req request) (release func()) {
 	var releases []func()
 	keepRunning := func(blocker *stalls.Owner) {

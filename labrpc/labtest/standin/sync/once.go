@@ -2,11 +2,14 @@ package sync
 
 import "sync"
 
-// A DurableOnce is like [sync.Once], but goroutines that wait in Do are durably blocked, in the
-// sense of testing/synctest, so virtual time can advance. It replaces Once in runs in which the
-// simulator may delay the goroutine that executes the function.
+// A DurableOnce is like [sync.Once], but lets virtual time advance while goroutines wait in Do.
+// (Package testing/synctest calls such goroutines durably blocked.) It replaces Once in runs in
+// which the simulator injects delays. With a standard Once, a delay inside Do would never end if a
+// second caller were waiting.
 type DurableOnce struct {
-	mu   Mutex // callers wait for this lock, and so never for the standard mutex inside once
+	// mu serializes the callers. They therefore never wait for the standard mutex inside once,
+	// which would stop virtual time.
+	mu   Mutex
 	once Once
 }
 
@@ -37,7 +40,8 @@ func OnceValue[T any](f func() T) func() T {
 
 // OnceValues is like [sync.OnceValues], but lets virtual time advance while callers wait.
 func OnceValues[T, U any](f func() (T, U)) func() (T, U) {
-	var mu Mutex // see DurableOnce
+	// Callers wait for mu, and not for the standard mutex inside sync.OnceValues.
+	var mu Mutex
 	once := sync.OnceValues(f)
 	return func() (T, U) {
 		mu.Lock()

@@ -10,7 +10,7 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// A raceLock implements [RWMutex] in runs that look for data races (see sim.FreeRun).
+// A raceLock implements [RWMutex] in runs that look for data races with the race detector.
 //
 // The internal mutex of the normal implementation adds happens-before edges, for example between
 // two readers, and these would hide races. A raceLock is a standard RWMutex, so it adds only the
@@ -21,8 +21,9 @@ type raceLock struct {
 	holder  atomic.Pointer[stalls.Owner] // simulated process that last acquired the lock
 }
 
-// isEnabled reports whether the mutex was first used in a run that looks for data races. The
-// answer never changes, so that Lock and Unlock always use the same implementation.
+// isEnabled reports whether the enclosing [RWMutex] must delegate to l. That is the case if the
+// mutex was first used in a run that looks for data races. The answer never changes, so that Lock
+// and Unlock always use the same implementation.
 func (l *raceLock) isEnabled() bool {
 	if !race.Enabled {
 		return false
@@ -48,8 +49,9 @@ func (l *raceLock) lock(mode lockMode) {
 func (l *raceLock) backOff(waited time.Duration) {
 	const initialBound, growthDivisor = 200 * time.Microsecond, 8
 
-	// The holder's process may have crashed, so keep it running until it can release the lock. Do
-	// this only after a long wait, because loading l.holder adds a happens-before edge.
+	// A simulated crash may have stopped the process that holds the lock. Let that process run
+	// during this sleep, so that it can release the lock. Do this only after a long wait, because
+	// loading l.holder adds a happens-before edge.
 	if waited > time.Second {
 		if holder := l.holder.Load(); holder != nil && holder != stalls.Current() {
 			release := holder.KeepRunning()

@@ -11,8 +11,8 @@ const (
 	// callsPerCheck is the number of lock calls at one virtual instant that count as spinning. It
 	// is high because a correct server may need its lock hundreds of times at one instant.
 	callsPerCheck = 1000
-	// callsPerCheckAfterSpin replaces callsPerCheck once spinning has been detected. It is lower
-	// because each call costs real time.
+	// callsPerCheckAfterSpin replaces callsPerCheck once spinning has been detected. The lower
+	// limit makes the loop sleep sooner, which saves real time.
 	callsPerCheckAfterSpin = 50
 	// spinSleep is the virtual time for which a spinning goroutine is put to sleep.
 	spinSleep = time.Millisecond
@@ -24,18 +24,19 @@ const (
 type spinDetector struct {
 	mu           sync.Mutex
 	lockCalls    int       // number of lock calls since the last check
-	countStart   time.Time // virtual time from which lockCalls counts
+	countStart   time.Time // virtual time at which the current batch of calls began
 	recentlySpun bool      // whether the last check was within spinSleep of lastSpin
 	lastSpin     time.Time // virtual time at which spinning was last detected
 }
 
 // sleepIfSpinning must be called before each attempt to acquire the lock. If the caller is
-// spinning, it sleeps so that virtual time advances.
+// spinning, sleepIfSpinning sleeps briefly, so that virtual time advances.
 func (s *spinDetector) sleepIfSpinning() {
 	isSpinning := s.countCall()
 	if isSpinning {
 		time.Sleep(spinSleep)
-		// Tell the detector of busy loops that this sleep was not the loop's own.
+		// Package clock also detects busy loops. Record the sleep, so that package clock does not
+		// conclude that the loop blocked by itself.
 		stalls.RecordSpin()
 	}
 }

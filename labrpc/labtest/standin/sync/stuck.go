@@ -16,8 +16,8 @@ const stuckTimeout = time.Second
 var stuckHandler atomic.Pointer[func(waiterSite, holderSite string)]
 
 // OnStuck registers handler to be called when a goroutine has waited a second for a lock. The
-// arguments describe where that goroutine requested the lock, and where the lock was last acquired.
-// A nil handler removes the registration.
+// arguments describe where that goroutine requested the lock, and where the lock was last
+// acquired. A nil handler removes the registration.
 func OnStuck(handler func(waiterSite, holderSite string)) {
 	if handler == nil {
 		stuckHandler.Store(nil)
@@ -26,10 +26,12 @@ func OnStuck(handler func(waiterSite, holderSite string)) {
 	stuckHandler.Store(&handler)
 }
 
-// awaitGrant blocks until req has been granted the lock, and reports the wait if it gets stuck.
+// awaitGrant blocks until req has been granted the lock. If the wait lasts for stuckTimeout,
+// awaitGrant calls the handler registered with [OnStuck], and then continues to wait.
 func (m *RWMutex) awaitGrant(req request) {
 	handler := stuckHandler.Load()
-	// Start the timer even without a handler, so that registering one does not change the schedule.
+	// Start the timer even without a handler, so that registering a handler does not change the
+	// order in which goroutines run.
 	select {
 	case <-req.granted:
 		return
@@ -48,8 +50,8 @@ func (m *RWMutex) awaitGrant(req request) {
 	<-req.granted
 }
 
-// A callSite holds the program counters of the innermost calls that requested a lock. It is long
-// enough to reach past this package's own methods.
+// A callSite holds the program counters of the innermost calls that requested a lock. The array
+// has room for this package's own methods and for the code that called them.
 type callSite [6]uintptr
 
 // currentCallSite returns the caller's callSite. Capturing it is slow, so the result is empty

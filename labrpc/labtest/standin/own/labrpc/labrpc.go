@@ -1,6 +1,6 @@
 // Package labrpc, for adapters, replaces 6.824/labrpc in a course repository's tests, when
-// [own.Run] runs them in the simulator. The networks that these tests create are views of the
-// simulator's network.
+// [own.Run] runs them in the simulator. A test that calls MakeNetwork gets a handle on the
+// simulator's existing network instead of a new network.
 package labrpc
 
 import (
@@ -8,7 +8,8 @@ import (
 	"6.824/labrpc/labtest/standin/own"
 )
 
-// Network is replaced. The other types are aliases for the original ones.
+// Network is a wrapper around the simulator's network. The other types are unchanged from package
+// 6.824/labrpc.
 type (
 	Network   = own.Network
 	ClientEnd = labrpc.ClientEnd
@@ -16,7 +17,7 @@ type (
 	Service   = labrpc.Service
 )
 
-// MakeNetwork returns a new view of the current run's simulated network.
+// MakeNetwork returns a new handle on the current run's simulated network.
 func MakeNetwork() *Network { return own.MakeNetwork() }
 
 // MakeServer returns a server without services.
