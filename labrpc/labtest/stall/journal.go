@@ -2,16 +2,17 @@ package stall
 
 import "6.824/labrpc/labtest/internal/stalls"
 
-// The functions in this file add to the journal of executed lines, from which a failure report
-// quotes. They record nothing unless the calling goroutine's run is traced.
+// The functions in this file append to the journal, which is a log of the source lines that a run
+// executed. A failure report quotes lines from the journal. They record nothing unless the calling
+// goroutine's run is traced.
 
 // A Note describes a source line that a report may quote.
 type Note = stalls.Note
 
-// Pass records that the calling goroutine executes the line of a note.
+// Pass records that the calling goroutine executes the source line described by note.
 func Pass(note *Note) {
 	if o := stalls.CurrentIfTraced(); o != nil {
-		o.RecordStep(note, true)
+		o.RecordStep(note, true) // the value matters only for a condition
 	}
 }
 
@@ -32,8 +33,10 @@ func Index[K any](note *Note, key K) K {
 	return key
 }
 
-// Operation records the start of a client's method, and returns the function that records its end.
-// A clerk's Get, for example, begins with defer Operation("Get")(). Calls by servers are ignored.
+// Operation records the start of a client's method, and returns the function that records the
+// method's end. For example, the Get method of a key/value client begins with defer
+// Operation("Get")(). Operation records nothing if the caller runs in a simulated process, as a
+// server does.
 func Operation(name string) (end func()) {
 	if o := stalls.CurrentIfTraced(); o != nil && o.Process == nil {
 		return o.BeginOperation(name)

@@ -1,7 +1,8 @@
-// Package stall, for adapters, is called by the code that the lab command instruments, and is
-// exported only for that. In a simulation, code takes no time, so nothing would ever happen
-// between a server's Unlock and its next Lock. The command therefore inserts sites, at which a
-// goroutine may stall (be descheduled for some virtual time). See main/docs/reference/stalls.md.
+// Package stall, for adapters, is called by the code that the lab command instruments. It is
+// public only so that such code can import it. In a simulation, code takes no time, so nothing
+// would ever happen between a server's Unlock and its next Lock. The command therefore inserts
+// sites, at which a goroutine may stall (be descheduled for some virtual time). See
+// main/docs/reference/stalls.md.
 package stall
 
 import (
@@ -23,7 +24,8 @@ type (
 // need stalls are skipped, and reports quote no executed lines.
 func Enable() { stalls.Instrumented.Store(true) }
 
-// At may stall the calling goroutine at a site. In a crashed process, it may block for ever.
+// At marks a site, at which the calling goroutine may stall. If the goroutine's simulated process
+// has crashed, At may block forever.
 func At(site *Site) {
 	stalls.Jitter()
 	stalls.BlockIfStopped()
@@ -39,20 +41,24 @@ func After[T any](site *Site, v T) T {
 	return v
 }
 
-// Go wraps the function of a new goroutine, so that the goroutine may stall before it begins, and
-// its panic fails the run. The statement go f(x) becomes go Go(site, f)(x), which still evaluates
-// f and x on the parent goroutine.
+// Go wraps f, the function of a new goroutine. The wrapper lets the goroutine stall before f
+// begins, and turns a panic in f into a failure of the run. The statement go f(x) becomes go
+// Go(site, f)(x), which still evaluates f and x on the parent goroutine.
 func Go[F any](site *Site, f F) F {
+	// The owner is the simulated process or test client to which this goroutine belongs.
 	owner := stalls.Current()
 	if owner == nil {
 		return f
 	}
-	// The command also wraps the argument of a method named Go, as in wg.Go(f). That method may be
-	// the user's own, and may recover from the panics of f itself.
-	catchesPanics := owner.CatchesPanics() && site.Op.What != "Go"
+	startedBy := site.Op.What // the statement or function that starts the goroutine
+	// The lab command also wraps the argument of a method named Go, as in wg.Go(f). That method
+	// may be the user's own, and may recover from the panics of f itself.
+	catchesPanics := owner.CatchesPanics() && startedBy != "Go"
 	// A go statement passes the owner on to the new goroutine, but a timer does not.
-	inheritsOwner := site.Op.What != "AfterFunc"
-	if owner.Director == nil && !catchesPanics && inheritsOwner {
+	inheritsOwner := startedBy != "AfterFunc"
+	tracksGoroutines := owner.Director != nil
+	needsWrapper := tracksGoroutines || catchesPanics || !inheritsOwner
+	if !needsWrapper {
 		return f
 	}
 
@@ -64,7 +70,9 @@ func Go[F any](site *Site, f F) F {
 			results = append(results, reflect.Zero(fn.Type().Out(i)))
 		}
 		owner.Enter()
-		defer owner.Enter() // discards the goroutine's record, since its ID may be reused
+		// Enter also discards the state recorded under the goroutine's ID. Call it again on exit,
+		// because a later goroutine may get the same ID.
+		defer owner.Enter()
 		if catchesPanics {
 			defer owner.CatchPanic()
 		}

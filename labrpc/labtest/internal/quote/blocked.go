@@ -13,10 +13,14 @@ import (
 // should have ended.
 
 // blockedGoroutines returns a finding for each line at which a server's goroutine is wrongly
-// blocked. The oldest wait comes first, since the others may be its consequences.
+// blocked. The oldest wait comes first, since the others may be its consequences. The last two
+// findings, which may be empty, cover killed servers and the function named by the failed check.
 func (q *quoter) blockedGoroutines() []finding {
-	if !q.last(func(s step) bool { return s.is(stalls.Begin) }).exists() {
-		return nil // an earlier release instrumented the code, and did not record the ends of waits
+	// Code instrumented by an earlier release records neither function entries nor the ends of
+	// waits, so a finished wait would look like a blocked goroutine.
+	recordsEntries := q.last(func(s step) bool { return s.is(stalls.Begin) }).exists()
+	if !recordsEntries {
+		return nil
 	}
 	// Each goroutine costs a search of the journal, and thousands may have leaked.
 	const maxExaminedPerLine = 16
@@ -24,7 +28,7 @@ func (q *quoter) blockedGoroutines() []finding {
 	reported := map[*stalls.Note]bool{}
 	var findings []finding
 	for _, s := range slices.Backward(q.finalSteps) {
-		isLongWait := s.isWait() && q.At-s.At >= stuckAfter
+		isLongWait := s.isWait() && q.At-s.At >= stuckThreshold
 		isOnLiveServer := s.Owner.Alive() && !fault.IsClient(s.node())
 		isLineDone := reported[s.Note] || examined[s.Note] == maxExaminedPerLine
 		if !isLongWait || !isOnLiveServer || isLineDone {
@@ -41,7 +45,7 @@ func (q *quoter) blockedGoroutines() []finding {
 
 // examineWait returns a finding if a long wait is a send without a receiver, or a missed wake-up.
 func (q *quoter) examineWait(wait step) finding {
-	if wait.What == "a send" && !q.isAbandonedReply(wait) {
+	if wait.opName() == "a send" && !q.isAbandonedReply(wait) {
 		return finding{step: wait,
 			heading: contract.Say("nobody has received what %s began to send", wait.node())}
 	}
@@ -51,9 +55,10 @@ func (q *quoter) examineWait(wait step) finding {
 	return q.missedWakeup(wait)
 }
 
-// isAbandonedReply reports whether a goroutine made exactly one RPC before a channel send. Such a
-// send forwards the RPC's reply. It blocks harmlessly if the receiver has stopped listening, for
-// example after collecting a majority of votes.
+// isAbandonedReply reports whether a blocked channel send only forwards the reply to an RPC. That
+// is assumed if the goroutine is not a handler, made exactly one RPC, and waited nowhere else.
+// Such a send blocks harmlessly once the receiver stops listening, for example after collecting a
+// majority of votes.
 func (j *journal) isAbandonedReply(send step) bool {
 	rpcs := 0
 	for s := range j.before(send) {
@@ -70,27 +75,29 @@ func (j *journal) isAbandonedReply(send step) bool {
 	return rpcs == 1
 }
 
-// missedWakeup returns a finding if a wait's signal came too early, or if a field in its condition
-// was written long ago and no signal followed.
+// missedWakeup returns a finding if the goroutine blocked at wait should have been woken. It
+// recognizes two cases. In the first, the signal came just before the goroutine began to wait. In
+// the second, the goroutine waits on a condition variable, and is still blocked long after a write
+// to a field that its condition reads.
 func (q *quoter) missedWakeup(wait step) finding {
 	guard := first(q.before(wait), func(s step) bool { return s.guards(wait) })
 	if signal := q.earlySignal(wait, guard); signal.exists() {
 		f := finding{step: wait, heading: contract.Say(
 			"%s still waits here, and was last signalled before the wait", wait.node())}
-		f.pin(signal, 0)
+		f.pin(signal, rootDistance)
 		return f
 	}
-	if !guard.exists() || wait.What != "Wait" || q.leadsToRPC(wait) {
+	if !guard.exists() || wait.opName() != "Wait" || q.leadsToRPC(wait) {
 		return finding{}
 	}
 	for _, field := range guard.reads() {
 		write := q.lastTargeting(field, q.end(), func(s step) bool {
-			return s.Owner == wait.Owner && s.isWrite() && q.At-s.At > stuckAfter
+			return s.Owner == wait.Owner && s.isWrite() && q.At-s.At > stuckThreshold
 		})
 		if write.index > wait.index {
 			f := finding{step: wait, heading: contract.Say(
-				"%s has written %s since it began to wait here", wait.node(), write.What)}
-			f.addRelated(write, 0)
+				"%s has written %s since it began to wait here", wait.node(), write.writtenName())}
+			f.addRelated(write, rootDistance)
 			return f
 		}
 	}
@@ -122,7 +129,7 @@ func (j *journal) earlySignal(wait, guard step) step {
 func (j *journal) countWaitsSince(wait, since step) int {
 	count := 0
 	for s := range j.backFrom(wait) {
-		// A wait has an additional step for each of its channels.
+		// A wait has an additional step for each of its channels. Do not count those steps.
 		if s.index > since.index && s.Note == wait.Note && s.Channel == 0 {
 			count++
 		}
@@ -146,9 +153,9 @@ func (j *journal) leadsToRPC(wait step) bool {
 	return false
 }
 
-// blockedAfterKill returns a finding for the line at which the most goroutines of one killed
-// process are blocked, if at least two are. The finding is empty unless all servers were killed,
-// in which case the failed check must be about calls that never return.
+// blockedAfterKill explains calls that never return after all servers were killed. It counts the
+// blocked goroutines per process and line, and returns a finding for the line with the highest
+// count. The finding is empty if that count is below two, or if any server is still alive.
 func (j *journal) blockedAfterKill() finding {
 	type place struct {
 		owner *stalls.Owner
@@ -175,8 +182,9 @@ func (j *journal) blockedAfterKill() finding {
 		"%s was killed, and %d of its goroutines were last seen here", wait.node(), highest)}
 }
 
-// blockedInFunc returns the wait of a goroutine that entered q.Func, the function named by the
-// failed check, at least stuckAfter ago.
+// blockedInFunc returns a finding for a goroutine that is blocked inside q.Func, the function
+// named by the failed check. The goroutine must have entered that function at least stuckThreshold
+// before the failure.
 func (q *quoter) blockedInFunc() finding {
 	if q.Func == "" {
 		return finding{}
@@ -186,10 +194,10 @@ func (q *quoter) blockedInFunc() finding {
 			continue
 		}
 		entry := q.entryOf(s)
-		for entry.exists() && entry.What != q.Func {
+		for entry.exists() && entry.opName() != q.Func {
 			entry = q.entryOf(q.callSite(entry))
 		}
-		if entry.exists() && entry.Task == s.Task && q.At-entry.At >= stuckAfter {
+		if entry.exists() && entry.Task == s.Task && q.At-entry.At >= stuckThreshold {
 			return finding{step: s, heading: contract.Say("%s waits in %s", s.node(), q.Func)}
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// This file reads the bodies of a key/value store's RPC messages. Their types belong to the code
-// under test, so it finds fields by their usual names.
+// This file reads the bodies of a key/value store's RPC messages. The message types are defined by
+// the code under test, so fields are found by reflection, using the names that they usually have.
 
 var (
 	keyField   = regexp.MustCompile(`(?i)^k(ey)?$`)
@@ -70,7 +70,8 @@ func fieldsOf(v reflect.Value) []bodyField {
 	return fields
 }
 
-// isAppend reports whether a request's method or one of its fields is "Append".
+// isAppend reports whether c requests an Append: either the RPC method is named Append, or a field
+// of the request has the value "Append".
 func (j *journal) isAppend(c *call) bool {
 	return shortMethod(c.Method) == "Append" || slices.ContainsFunc(fieldsOf(j.body(c.Event)),
 		func(f bodyField) bool { return strings.EqualFold(f.value.String(), "Append") })

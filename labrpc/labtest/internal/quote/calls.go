@@ -16,7 +16,8 @@ type call struct {
 	*labrpc.Event               // the request
 	reply         *labrpc.Event // nil if the handler has not replied
 
-	// These are the journal indices of the call's events. 0 means that the event has not happened.
+	// These are the journal indices of the call's events. An index of 0 means that the event has
+	// not happened.
 	sentIndex, deliveredIndex, repliedIndex, returnedIndex int
 
 	failed bool // whether the caller got an error instead of a reply
@@ -46,8 +47,9 @@ type callID struct {
 	copyIndex int    // index of a duplicate; 0 for the original
 }
 
-// findCalls groups the journal's network events into calls, and stores these in j.calls and
-// j.requests.
+// findCalls groups the journal's network events into calls. It stores every delivered call in
+// j.calls. It stores in j.requests the calls that expect a reply and come from a client or another
+// group, whether or not they were delivered.
 func (j *journal) findCalls() {
 	byID := map[callID]*call{}
 	for i, s := range j.steps {
@@ -73,12 +75,15 @@ func (j *journal) findCalls() {
 	}
 }
 
-// addEvent adds the network event at index i to its call. The simulator processes one event at a
-// time, so the step right after a message is that of its handler or of its caller.
+// addEvent records in c the network event at journal index i. If the event is the request's
+// delivery, addEvent also appends c to j.calls.
+//
+// The simulator processes one event at a time. So the step right after a request's delivery
+// belongs to the handler, and the step right after a reply's delivery belongs to the caller.
 func (j *journal) addEvent(c *call, i int) {
 	next := j.at(i + 1)
 	if next.At != j.steps[i].At || next.Seq != j.steps[i].Seq+1 {
-		next = step{}
+		next = step{} // time passed or steps were dropped, so next is unrelated to the event
 	}
 	switch e := j.steps[i].Message; e.Kind {
 	case labrpc.Delivered:
@@ -104,15 +109,15 @@ func (j *journal) addEvent(c *call, i int) {
 	}
 }
 
-// mayBeCaller reports whether s may be a step of the goroutine that made a call. A step of a test
-// client, which has no process, qualifies under any name, because a client's name on the network
-// may differ from its name in the test.
+// mayBeCaller reports whether s may be a step of the goroutine that made the call c. Normally s
+// must have run on the sending node. The node is not compared for a test client (an owner without
+// a process), because a client's name on the network may differ from its name in the test.
 func (j *journal) mayBeCaller(s step, c *call) bool {
 	if !s.exists() {
 		return false
 	}
 	isOnSender := s.node() == c.From || s.Owner.Process == nil
-	inLaterOperation := s.Op != nil && !j.sentDuring(c, s.Op)
+	inLaterOperation := s.Op != nil && !j.sentAfterStartOf(c, s.Op)
 	return isOnSender && !inLaterOperation
 }
 
@@ -130,6 +135,8 @@ func lastCall(calls []*call, match func(*call) bool) *call {
 // library) sent the request, it returns the step that called the clerk.
 func (j *journal) sendStep(c *call) step {
 	if c.caller.exists() {
+		// Find the caller's last step before the request left, and then an RPC statement at the
+		// same virtual time.
 		last := first(j.before(c.caller), func(s step) bool { return s.index < c.sentIndex })
 		send := first(j.backFrom(last), func(s step) bool { return s.isRPC() || s.At < last.At })
 		if send.isRPC() && send.At == last.At {
@@ -140,7 +147,7 @@ func (j *journal) sendStep(c *call) step {
 
 	// The call has not returned, so look for a goroutine that is still blocked in it.
 	from, _ := j.indexRangeAt(j.steps[c.sentIndex].At)
-	var byActor step
+	var testClientSend step
 	for s := range j.between(from, c.sentIndex) {
 		if !s.maySend(c.Method) || j.finalStepOf[s.Task].index >= c.sentIndex {
 			continue
@@ -148,23 +155,26 @@ func (j *journal) sendStep(c *call) step {
 		if s.node() == c.From {
 			return s
 		}
-		if !byActor.exists() && s.Owner.Process == nil && fault.IsClient(c.From) {
-			byActor = s
+		if !testClientSend.exists() && s.Owner.Process == nil && fault.IsClient(c.From) {
+			testClientSend = s
 		}
 	}
-	return byActor
+	return testClientSend
 }
 
-// maySend reports whether s sends an RPC whose method is the given one, or is not a constant.
-func (s step) maySend(method string) bool { return s.isRPC() && (s.What == method || s.What == "") }
+// maySend reports whether s may send an RPC to the given method. If the source line computes the
+// method's name at run time, the recorded name is "", and any method matches.
+func (s step) maySend(method string) bool {
+	return s.isRPC() && (s.opName() == method || s.opName() == "")
+}
 
 // handlerWaited reports whether virtual time passed between a call's arrival and its reply.
 func (j *journal) handlerWaited(c *call) bool {
 	return c.repliedIndex > 0 && j.steps[c.repliedIndex].At > j.steps[c.deliveredIndex].At
 }
 
-// sentDuring reports whether a call was sent after an operation began. op may be nil.
-func (j *journal) sentDuring(c *call, op *stalls.Operation) bool {
+// sentAfterStartOf reports whether a call was sent after an operation began. op may be nil.
+func (j *journal) sentAfterStartOf(c *call, op *stalls.Operation) bool {
 	return op != nil && j.steps[c.sentIndex].Seq > op.BeginSeq
 }
 
@@ -173,14 +183,14 @@ func (j *journal) hasReturned(op *stalls.Operation) bool {
 	return op.EndSeq > 0 && op.EndSeq <= j.steps[j.end()-1].Seq
 }
 
-// isHanging reports whether a call's handler has been running for at least stuckAfter on a live
-// server.
+// isHanging reports whether a call's handler has been running for at least stuckThreshold on a
+// live server.
 func (q *quoter) isHanging(c *call) bool {
 	isRunning := c.reply == nil && c.handler.exists() && c.handler.Owner.Alive()
-	return isRunning && q.At-c.handler.At >= stuckAfter
+	return isRunning && q.At-c.handler.At >= stuckThreshold
 }
 
-// isRoutine reports whether a healthy system would repeat the call for ever, like a heartbeat.
+// isRoutine reports whether a healthy system would repeat the call forever, like a heartbeat.
 func (q *quoter) isRoutine(c *call) bool {
 	return c.reply != nil && slices.ContainsFunc(q.Routine,
 		func(isRoutine func(_, _ *labrpc.Event) bool) bool { return isRoutine(c.Event, c.reply) })

@@ -6,16 +6,19 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// This file reconstructs the call stacks of steps. The journal has no stack frames. It has an
-// entry step for each call, and the names of the functions that each statement calls.
+// This file reconstructs the call stack of a step (an executed line). The journal of steps has no
+// stack frames. Instead, it has an entry step at the start of each function call, and it lists the
+// names of the functions that each statement calls.
 
 // isEntryOf reports whether s begins a function or a closure that contains the line of inner.
 func (s step) isEntryOf(inner step) bool {
 	if !s.isClosureEntry() {
 		return s.isEntry() && s.sameFunc(inner)
 	}
-	// Other steps on the first line of a longer closure belong to the enclosing statement.
-	isEnclosing := s.sameLine(inner) && s.Until > s.Line && s.Note != inner.Note
+	// The first line of a multi-line closure, such as "go func() {", also holds the enclosing
+	// statement. A step of that statement is not inside the closure.
+	isMultiLine := s.Until > s.Line
+	isEnclosing := s.sameLine(inner) && isMultiLine && s.Note != inner.Note
 	return s.spans(inner) && !isEnclosing
 }
 
@@ -24,8 +27,9 @@ func (j *journal) entryOf(inner step) step {
 	return first(j.backFrom(inner), func(s step) bool { return s.isEntryOf(inner) })
 }
 
-// callSite returns the statement that led to an entry step. If a library called the closure, as
-// after loop.Post(func() {...}), that is the statement which passed the closure to the library.
+// callSite returns the statement that called the function whose entry step is given, or the zero
+// step if the caller is unknown. A closure may be called by a library, as in loop.Post(func()
+// {...}). In that case, callSite returns the statement that passed the closure to the library.
 func (j *journal) callSite(entry step) step {
 	if !entry.exists() {
 		return step{}
@@ -38,6 +42,7 @@ func (j *journal) callSite(entry step) step {
 		if !s.isCondition() && s.calls(entry.Func) {
 			return s
 		}
+		// Give up at an earlier virtual time, or at an earlier call of the same function.
 		if s.At != previous.At || s.Note == entry.Note {
 			break
 		}
@@ -71,8 +76,8 @@ func (s step) startsFuncValueCall() bool {
 }
 
 // closureCreation returns the statement that created the closure with the given entry step. It
-// searches only the same instant or client operation, because an older execution of that statement
-// may belong to another request.
+// searches only the entry's client operation or, if there is none, the entry's virtual time. An
+// older execution of the statement may belong to another request.
 func (j *journal) closureCreation(entry step) step {
 	creates := func(s step) bool {
 		isStatement := s.is(stalls.Enter) || s.isRPC() || s.isWait()

@@ -11,7 +11,9 @@ import (
 //
 // The parameter consumer is always the step whose inputs are being traced.
 
-// valueDeps returns the steps that produced the values which consumer reads.
+// valueDeps returns the steps that produced the values read by consumer. Each result has a
+// distance, which is lower for a more relevant step. A pinned result may be quoted even if its
+// line only passes a value on.
 func (j *journal) valueDeps(consumer step) []dep {
 	var deps []dep
 	for _, v := range consumer.reads() {
@@ -21,7 +23,7 @@ func (j *journal) valueDeps(consumer step) []dep {
 	}
 	for _, source := range j.localSources(consumer) {
 		d := dep{step: source, distance: localDistance}
-		if source.Package != consumer.Package && !j.isService {
+		if source.Package != consumer.Package && !j.analyzesService {
 			d.distance = otherPackageDistance
 		}
 		// In "if kv.isDuplicate(op)", the predicate's return statement is the real decision.
@@ -40,7 +42,7 @@ func (j *journal) valueDeps(consumer step) []dep {
 // to the server's state.
 func (j *journal) localSources(consumer step) []step {
 	send := j.matchingSend(consumer)
-	if send.exists() && j.isService {
+	if send.exists() && j.analyzesService {
 		return []step{send}
 	}
 
@@ -59,7 +61,8 @@ func (j *journal) localSources(consumer step) []step {
 	sources = append(sources, send)
 
 	return slices.DeleteFunc(sources, func(s step) bool {
-		// The step before x := f() lists x among its reads, which leads to the previous iteration.
+		// The step that starts the statement x := f() lists x among its reads. In a loop, that
+		// would make the statement depend on its own previous iteration.
 		isPreviousIteration := consumer.is(stalls.Enter) && s.sameLine(consumer)
 		return !s.exists() || isPreviousIteration
 	})
@@ -85,11 +88,13 @@ func (j *journal) assignments(consumer step, v stalls.Var) []step {
 
 // calleeResults returns the last step of each function whose result consumer used.
 func (j *journal) calleeResults(consumer step) []step {
-	isServiceRPC := j.isService && consumer.isRPC()
-	if !consumer.exists() || consumer.Calls == "" || consumer.is(stalls.Enter) || isServiceRPC {
+	isServiceRPC := j.analyzesService && consumer.isRPC()
+	usesResults := consumer.exists() && consumer.Calls != "" && !consumer.is(stalls.Enter)
+	if !usesResults || isServiceRPC {
 		return nil
 	}
-	// A return statement is recorded before its calls, and so is the x := f() in the head of an if.
+	// Most statements are recorded after the functions that they call. The exceptions are a return
+	// statement and the initializer in "if x := f(); ...".
 	next := first(j.after(consumer), func(s step) bool { return !s.is(stalls.Local) })
 	isInitializer := consumer.is(stalls.Local) && next.sameLine(consumer)
 	if consumer.isReturn() || isInitializer {
@@ -98,7 +103,8 @@ func (j *journal) calleeResults(consumer step) []step {
 	return j.earlierResults(consumer)
 }
 
-// laterResult returns the return from the function that consumer calls after its step.
+// laterResult returns the return step of the function that consumer calls. It handles a consumer
+// that was recorded before the call.
 func (j *journal) laterResult(consumer step) step {
 	entry := first(j.after(consumer), func(s step) bool { return !s.sameLine(consumer) })
 	if !entry.isEntry() || !j.callSite(entry).sameLine(consumer) {
@@ -107,7 +113,8 @@ func (j *journal) laterResult(consumer step) step {
 	return first(j.after(entry), func(s step) bool { return s.isReturn() && entry.isEntryOf(s) })
 }
 
-// earlierResults returns the last steps of the functions that consumer called before its step.
+// earlierResults returns the last step of each function that consumer called. It handles a
+// consumer that was recorded after the calls.
 func (j *journal) earlierResults(consumer step) []step {
 	if previous := j.prev(consumer); previous.isReturn() && previous.sameFunc(consumer) {
 		return []step{previous} // the callee is a closure of the same function
@@ -122,7 +129,8 @@ func (j *journal) earlierResults(consumer step) []step {
 		}
 		known := slices.IndexFunc(results, s.sameFunc)
 		if known < 0 {
-			// The very last function counts too: it computed the result of "return g()".
+			// The function that ran last counts even if consumer did not call it directly. If the
+			// callee ended with "return g()", then g computed the result.
 			if results == nil || consumer.calls(s.Func) {
 				results = append(results, s)
 			}
@@ -148,6 +156,8 @@ func (j *journal) matchingSend(consumer step) step {
 		sends := j.channelSends[wait.Channel]
 		beforeWait, _ := slices.BinarySearch(sends, wait.index)
 		beforeResume, _ := slices.BinarySearch(sends, resume.index)
+		// The sender is known if exactly one send happened during the wait, or if the channel had
+		// only one send so far.
 		isUnambiguous := beforeResume-beforeWait == 1 || beforeResume == 1
 		if wait.isChannelSend() || !isUnambiguous {
 			continue
@@ -159,13 +169,14 @@ func (j *journal) matchingSend(consumer step) step {
 	return step{}
 }
 
-// submitResult returns the return from DoOp whose result consumer got by calling Submit. A service
-// passes a request to the replicated state machine's Submit, which later calls the service's DoOp.
-// The state machine itself is not instrumented, so the journal does not link the two calls.
+// submitResult applies if consumer calls Submit. It finds the return step of DoOp that produced
+// Submit's result. A service passes a request to the replicated state machine's Submit, which
+// later calls the service's DoOp. The state machine itself is not instrumented, so the journal
+// does not link the two calls.
 func (j *journal) submitResult(consumer step) step {
 	submit := first(j.before(consumer),
 		func(s step) bool { return s.is(stalls.Enter) || !s.sameLine(consumer) })
-	if !j.isService || !submit.sameLine(consumer) || !submit.calls("Submit") {
+	if !j.analyzesService || !submit.sameLine(consumer) || !submit.calls("Submit") {
 		return step{}
 	}
 	return first(j.between(submit.index, consumer.index), func(s step) bool {

@@ -3,13 +3,13 @@ package quote
 import "time"
 
 const (
-	// maxSimultaneousGap is the largest gap between two steps for which a report shows no
-	// timestamp.
+	// maxSimultaneousGap is the longest time between two executed lines that a report treats as
+	// simultaneous. After a longer gap, the report prints a timestamp.
 	maxSimultaneousGap = 10 * time.Millisecond
-	// stuckAfter is how long a goroutine must wait, or repeat a request, to count as stuck.
-	stuckAfter = time.Second
-	// recentSpan is the final part of a run whose calls show why it makes no progress. It covers a
-	// few election timeouts.
+	// stuckThreshold is how long a goroutine must wait, or repeat a request, to count as stuck.
+	stuckThreshold = time.Second
+	// recentSpan is how far before a failure an RPC still counts as recent. Only recent RPCs are
+	// used to explain a lack of progress. The span covers a few election timeouts.
 	recentSpan = 2 * time.Second
 )
 

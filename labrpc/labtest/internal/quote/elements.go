@@ -9,7 +9,10 @@ import (
 )
 
 // This file distinguishes the elements of a map or a slice, so that a read of data["a"] is not
-// traced to a write of data["b"]. It uses the keys that the journal records: see [stalls.Index].
+// traced to a write of data["b"]. Each step (executed line) has a linked list, Indices, with the
+// key that its goroutine last used for each map or slice. An entry's field What identifies the map
+// or slice. One special entry, [stalls.Request], holds the current client request instead of a
+// key.
 
 // stringKeys returns the strings that the line of s used as map keys.
 func (s step) stringKeys() []string {
@@ -34,22 +37,25 @@ func (s step) isElementAlias() bool {
 	return s.is(stalls.Local) && s.selectsElement() && strings.Contains(s.Code, "= &")
 }
 
-// mayBeSameElement reports whether a write to a field, or a condition that controls such a write,
-// may concern the element used by the step read. It is true unless their keys are known to differ.
+// mayBeSameElement reports whether the steps write and read may access the same element of field.
+// The result is true unless their keys are known to differ. write is either a write to field, or a
+// condition that controls such a write.
 func (j *journal) mayBeSameElement(write, read step, field stalls.Var) bool {
 	for index := write.Indices; index != nil; index = index.Older {
 		other := read.Indices.Find(index.What)
 		if other == nil || sameKey(index.Value, other.Value) {
 			continue
 		}
-		// The keys differ. That proves that the elements differ if the key selects the struct
-		// which contains the field, as i does for s.data after s := &shards[i]. A key into the
-		// field itself counts only for a condition or on the line of the write, because a write on
-		// another line might replace the whole map.
+		// The keys differ. fields[0] is the indexed map or slice, and the rest are the fields of
+		// its elements.
 		fields := j.operandsOf(index.Note).targets
 		if !slices.Contains(fields, field) {
 			continue
 		}
+		// If field belongs to an element, as data does in shards[i].data, different keys prove
+		// that the elements differ. If field is the indexed map itself, a write on another line
+		// than the index might replace the whole map. The key then counts only if it is on the
+		// line of the write, or if write is a condition.
 		indexesContainer := fields[0] != field
 		if indexesContainer || index.BelongsTo(write.Note) || write.isCondition() {
 			return false
@@ -67,8 +73,9 @@ func sameKey(a, b any) bool {
 	return reflect.ValueOf(a).Comparable() && a == b
 }
 
-// mayBeSameRequest reports whether two steps may be processing the same client request. It compares
-// the recorded arguments of the state machine's Submit and DoOp, and is true if either is unknown.
+// mayBeSameRequest reports whether two steps may be processing the same client request. It
+// compares the recorded arguments of the state machine's Submit and DoOp, and is true if either is
+// unknown.
 func mayBeSameRequest(a, b step) bool {
 	x := a.Indices.Find(stalls.Request)
 	y := b.Indices.Find(stalls.Request)

@@ -17,13 +17,13 @@ type exchange struct {
 	*call                    // the latest of the calls
 	count      int           // the number of calls, as far back as the journal goes
 	firstAt    time.Duration // when the first call arrived
-	isRepeated bool          // whether at least minRepeats calls spanned at least stuckAfter
+	isRepeated bool          // whether at least minRepeats calls spanned at least stuckThreshold
 }
 
-// minRepeats is the number of identical calls from which an exchange counts as repeated.
+// minRepeats is the smallest number of identical calls for which an exchange counts as repeated.
 const minRepeats = 3
 
-// A link is one method between two nodes.
+// A link identifies a sender, a receiver and an RPC method.
 type link struct{ from, to, method string }
 
 func linkOf(c *call) link { return link{from: c.From, to: c.To, method: c.Method} }
@@ -66,7 +66,9 @@ func (j *journal) linesUntilReply(c *call) int {
 	return len(lines)
 }
 
-// findExchanges returns the repeated exchanges, and each link's last hanging or completed one.
+// findExchanges groups the matching calls into exchanges. It returns all repeated exchanges. For
+// each link, it also returns the exchange of the last call that either completed or is hanging. An
+// exchange may appear twice.
 func (q *quoter) findExchanges(match func(*call) bool) []*exchange {
 	lastOnLink := map[link]*exchange{}
 	byKey := map[exchangeKey]*exchange{}
@@ -78,6 +80,7 @@ func (q *quoter) findExchanges(match func(*call) bool) []*exchange {
 		if q.isHanging(c) {
 			lastOnLink[linkOf(c)] = &exchange{call: c}
 		}
+		// Skip a call whose reply never reached the caller.
 		if c.returnedIndex == 0 || c.reply == nil {
 			continue
 		}
@@ -90,7 +93,7 @@ func (q *quoter) findExchanges(match func(*call) bool) []*exchange {
 		}
 		e.call = c
 		e.count++
-		e.isRepeated = e.count >= minRepeats && at-e.firstAt >= stuckAfter
+		e.isRepeated = e.count >= minRepeats && at-e.firstAt >= stuckThreshold
 		lastOnLink[key.link] = e
 	}
 

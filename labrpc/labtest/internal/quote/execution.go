@@ -7,8 +7,9 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// This file finds the line that decided a service's reply, among the steps of the RPC handler and
-// of the applier's execution of the operation. See [roles] for these terms.
+// This file finds the line that decided the reply of a service built on Raft. Two goroutines serve
+// each operation: the RPC handler submits the operation to Raft, and the applier executes it once
+// it is committed. The deciding line may be a step (an executed line) of either goroutine.
 
 // An executionScan classifies the steps of one client operation, to choose which of them to quote.
 // The steps must be added latest first.
@@ -27,7 +28,9 @@ type executionScan struct {
 	lastDecision step // the applier's last condition
 }
 
-// explainExecution returns a finding for what decided a service's reply. c may be nil.
+// explainExecution returns a finding for the step that decided the reply to c, with the
+// operation's other relevant steps attached. The finding is empty if c is nil or its handler is
+// unknown.
 func (j *journal) explainExecution(c *call) finding {
 	if c == nil || !c.handler.exists() {
 		return finding{}
@@ -36,12 +39,12 @@ func (j *journal) explainExecution(c *call) finding {
 	scan.isRead = j.requestValue(c) == "" &&
 		first(j.handlerSteps(c), func(s step) bool { return s.usesKey(scan.key) }).exists()
 
-	handOff := j.handOff(c)
+	handOff := j.handOff(c) // the step at which the applier passed the result to the handler
 	steps := slices.AppendSeq(j.applyIteration(handOff), j.handlerSteps(c))
 	origins := j.replyOrigins(c, steps)
 	seen := map[*stalls.Note]bool{}
 	for _, s := range steps {
-		if !seen[s.Note] && !j.isPlumbing(s) && !s.is(stalls.Enter) {
+		if !seen[s.Note] && !j.isBookkeeping(s) && !s.is(stalls.Enter) {
 			scan.add(s, origins[s.index])
 		}
 		seen[s.Note] = true
@@ -59,7 +62,7 @@ func (j *journal) explainExecution(c *call) finding {
 	if !j.handlerWaited(c) { // the handler replied without waiting for Raft
 		f.pin(replyWrite, guardDistance)
 	} else if !handOff.exists() { // something else ended the wait, such as a timer
-		f.pin(first(j.handlerSteps(c), step.isResume), 0)
+		f.pin(first(j.handlerSteps(c), step.isResume), rootDistance)
 	}
 	return f
 }
@@ -71,6 +74,7 @@ func (e *executionScan) add(s step, isOrigin bool) {
 		if s.isWrite() && e.isRead {
 			return // the write belongs to another entry of the same batch
 		}
+		// Prefer the first write that is added. Without a write, prefer the latest access.
 		isBetter := s.isWrite() || s.index > e.keyAccess.index
 		if isBetter && !e.keyAccess.isWrite() {
 			e.keyAccess = s
@@ -90,13 +94,16 @@ func (e *executionScan) add(s step, isOrigin bool) {
 	}
 }
 
-// addOrigin implements add for a step that produced a value of the reply.
+// addOrigin records a step that produced a value of the reply, either by reading state or from a
+// constant.
 func (e *executionScan) addOrigin(s step) {
 	if len(s.reads()) > 0 {
 		setIfEmpty(&e.stateRead, s)
 		e.result.addRelated(s, guardDistance)
 		return
 	}
+	// A constant may be just a default value. It is a candidate only if a condition selected it,
+	// or if the request has a key and the applier made no decision afterwards.
 	previous := e.prev(s)
 	wasChosen := previous.guards(s) && previous.True
 	followsAllDecisions := e.key != "" && !e.lastDecision.exists()
@@ -105,8 +112,8 @@ func (e *executionScan) addOrigin(s step) {
 	}
 }
 
-// addCondition implements add for a condition. It keeps every condition of the handler, and those
-// of the applier that depend on the service's data.
+// addCondition records a step that is a condition. It keeps every condition of the handler, but
+// keeps a condition of the applier only if it depends on the service's data.
 func (e *executionScan) addCondition(s step) {
 	if s.Task == e.call.handler.Task {
 		e.result.addRelated(s, executionDistance)
@@ -130,8 +137,9 @@ func setIfEmpty(slot *step, s step) {
 	}
 }
 
-// replyOrigins returns the indices of the steps that produced the values of a call's reply. It
-// searches backwards from the writes to the reply among steps, which are those of the operation.
+// replyOrigins returns the set of journal indices of the steps that produced the values in the
+// reply to c. steps holds the steps of c's operation. The search starts at those that write the
+// reply, and follows the data flow backwards.
 func (j *journal) replyOrigins(c *call, steps []step) map[int]bool {
 	const maxVisited = 256
 	origins := map[int]bool{}
@@ -153,7 +161,9 @@ func (j *journal) replyOrigins(c *call, steps []step) map[int]bool {
 				sources = append(sources, other)
 			}
 		}
-		origins[s.index] = j.producesValue(s, sources)
+		if j.producesValue(s, sources) {
+			origins[s.index] = true
+		}
 		queue = append(queue, sources...)
 	}
 	return origins

@@ -7,14 +7,16 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// This file formats the chosen steps as a quote:
+// This file formats a finding (the executed line at which a failure became visible) and its deps
+// (the earlier lines that it depends on) as a quote:
 //
 //	kv/1 handled Add of client/0, at 2.500s:
 //	  reply.Err = ErrFull               // in Add
 //	  if len(kv.rows) >= kv.limit {     // true
 //	  kv.rows = append(kv.rows, row)    // last write to rows, in insert, at 1.200s
 
-// addQuote appends the quote of a finding with some of its dependencies.
+// addQuote appends to q.quotes a quote that shows the line of f, followed by the lines of deps.
+// The heading includes the time, unless f happened just before the failure.
 func (q *quoter) addQuote(f finding, deps []dep) {
 	heading := f.heading
 	if at := f.lastStep().At; q.At-at > maxSimultaneousGap {
@@ -33,8 +35,9 @@ func (f finding) lastStep() step {
 	return f.step
 }
 
-// addLines appends a line for each dep to the quote of a finding. A line names its function and its
-// time only if they differ from those of the line above.
+// addLines appends a source line to quote for each of deps, and records the steps in
+// q.quotedSteps. f is the finding that the quote explains. The remark beside a line names the
+// function and the time only if they differ from those of the line above.
 func (q *quoter) addLines(quote *contract.Quote, f finding, deps []dep) {
 	shownTime := f.lastStep().At
 	for _, d := range deps {
@@ -61,15 +64,15 @@ func (j *journal) remarkOn(d dep, f finding) contract.Message {
 	case !d.remark.IsZero():
 		return d.remark
 	case d.isCondition():
-		return contract.Say("%t", d.True)
+		return contract.Say("%t", d.True) // the result of the condition
 	case d.is(stalls.Range):
 		return contract.Say("a map has no order")
 	case !d.isWrite(), d.step == f.step:
 		return contract.Message{}
 	case f.isWrite() && f.target() == d.target() && j.isLastWriteBefore(d.step, f.step):
-		return contract.Say("previous write to %s", d.What)
+		return contract.Say("previous write to %s", d.writtenName())
 	case j.isLastWriteBefore(d.step, f.lastStep()):
-		return contract.Say("last write to %s", d.What)
+		return contract.Say("last write to %s", d.writtenName())
 	}
 	return contract.Message{}
 }
@@ -77,7 +80,7 @@ func (j *journal) remarkOn(d dep, f finding) contract.Message {
 // isLastWriteBefore reports whether it is certain that no other write to the same field lies
 // between write and later.
 func (j *journal) isLastWriteBefore(write, later step) bool {
-	later.Indices = nil // a write to any element counts
+	later.Indices = nil // forget the map keys in this copy, so that a write to any element counts
 	field := write.target()
 	return !field.Escapes && j.lastWrite(later, field, later.index) == write
 }

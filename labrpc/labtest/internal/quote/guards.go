@@ -9,8 +9,8 @@ import (
 )
 
 // This file finds the control dependencies of a step. A guard of a step is a condition that
-// decided whether the step runs. Each dependency gets a distance, and a lower distance makes it
-// more likely to be quoted: see slice.go.
+// decided whether the step runs. A step is one execution of a source line. Each dependency gets a
+// distance, and a report quotes the dependencies with the lowest distances.
 
 const (
 	// exitNotTakenPenalty is added for a guard such as "if stale { return }" that was false.
@@ -28,8 +28,9 @@ type guardSearch struct {
 	deps     []dep
 }
 
-// controlDeps returns the conditions on the way to a step, in its own function and in the callers.
-// If no condition guards the call in some caller, the result has the call site instead.
+// controlDeps returns the conditions that were evaluated on the way to target, both in target's
+// function and in its callers. If a caller made its call unconditionally, the result contains the
+// call site in place of a condition.
 func (j *journal) controlDeps(target step) []dep {
 	g := guardSearch{journal: j, target: target, distance: guardDistance,
 		seen: map[*stalls.Note]bool{}}
@@ -58,9 +59,12 @@ func (s step) hasEffect() bool {
 	return writesShared || s.isReturn() || s.isRPC()
 }
 
-// addUnguardedCall adds a call site, unless it only starts the process or a closure.
+// addUnguardedCall adds a call site as a dependency. It skips calls made during the start-up of
+// the process, and lines that contain a function literal.
 func (g *guardSearch) addUnguardedCall(site step) {
-	if site.InBoot || g.prev(site).InBoot || strings.Contains(site.Code, "func(") {
+	inStartup := site.InBoot || g.prev(site).InBoot
+	hasFuncLiteral := strings.Contains(site.Code, "func(")
+	if inStartup || hasFuncLiteral {
 		return
 	}
 	g.deps = append(g.deps, dep{step: site, distance: g.distance, pinned: true})
@@ -93,9 +97,10 @@ func (g *guardSearch) scanFunction(inner step) (entry step, guarded bool) {
 	return step{}, guarded
 }
 
-// withoutEarlierIterations is like [journal.backFrom], but omits the steps of inner's function
-// that belong to an earlier iteration of a loop. Walking backwards within one iteration, line
-// numbers never increase, so it skips any step whose line number does.
+// withoutEarlierIterations yields the steps of inner's goroutine backwards from inner, but omits
+// the steps of inner's function that belong to an earlier iteration of a loop. Within one
+// iteration, line numbers never increase on a backward walk. A step with a higher line number is
+// therefore from an earlier iteration. A condition on inner's own line is also omitted.
 func (j *journal) withoutEarlierIterations(inner step) iter.Seq[step] {
 	return func(yield func(step) bool) {
 		line := inner.Line

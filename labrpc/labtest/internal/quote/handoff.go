@@ -9,9 +9,10 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// This file links a service's RPC handler to the applier's execution of the same operation. The
-// link is the hand-off: the step by which the applier passes the result to the handler. See [roles]
-// for these terms.
+// In a service built on Raft, an RPC handler submits an operation and waits. Another goroutine,
+// the applier, executes the operation once it is committed. This file links the two goroutines by
+// finding the hand-off: the step (executed line) at which the applier passes the result to the
+// handler.
 
 // handlerSteps yields the steps of a call's handler outside of Raft, the latest first.
 func (j *journal) handlerSteps(c *call) iter.Seq[step] {
@@ -53,6 +54,7 @@ func (j *journal) handOff(c *call) step {
 	if write.exists() || first(j.handlerSteps(c), step.isReplyWrite).exists() {
 		return write
 	}
+	// The handler never wrote the reply, so look for the applier's write to the reply.
 	from, _ := j.indexRangeAt(j.steps[c.repliedIndex].At)
 	return j.preferSameKey(c, func(match func(step) bool) step {
 		return first(j.between(from, c.repliedIndex),
@@ -60,9 +62,10 @@ func (j *journal) handOff(c *call) step {
 	})
 }
 
-// preferSameKey searches for an applier's step that served a call. The applier may have executed
-// several entries at once, so it first tries only the entries that used the call's key. search
-// must return a step that satisfies match, or the zero step.
+// preferSameKey calls search up to twice to find a step of the applier that served c. The applier
+// may have executed several log entries at once, so the first search accepts only steps of an
+// entry that used c's key. If that fails, the second search accepts any step. search must return a
+// step that satisfies match, or the zero step.
 func (j *journal) preferSameKey(c *call, search func(match func(step) bool) step) step {
 	key := j.keyOf(c)
 	withKey := search(func(s step) bool {
@@ -80,8 +83,8 @@ func (j *journal) isApplierStepFor(s step, c *call) bool {
 	return s.index > c.deliveredIndex && j.appliers[s.Task] && s.Owner == c.handler.Owner
 }
 
-// applierWriteSeenBy returns a write that the applier made during a call, to a field or a captured
-// variable that is used by read, a step of the handler.
+// applierWriteSeenBy returns a write by the applier whose value was seen by read, a step of c's
+// handler. It considers only writes to fields and captured variables, made after c arrived.
 func (j *journal) applierWriteSeenBy(read step, c *call) step {
 	for _, v := range read.reads() {
 		if v.Scope == stalls.LocalScope {
@@ -101,17 +104,19 @@ func (j *journal) applierWriteSeenBy(read step, c *call) step {
 	return step{}
 }
 
-// applyIteration returns the steps of the iteration of the applier's loop that contains the step
-// during, the latest first. One iteration normally applies one log entry. It omits steps in Raft.
-func (j *journal) applyIteration(during step) []step {
+// applyIteration returns the steps of one iteration of the applier's loop, the latest first,
+// without the steps inside Raft. member is any step of that iteration. An iteration normally
+// applies one log entry. It starts when the applier finishes a receive, or when a library calls
+// into the service.
+func (j *journal) applyIteration(member step) []step {
 	startsIteration := func(s step) bool {
 		previous := j.prev(s)
-		endsSend := previous.isChannelSend() && previous.What != "close"
+		endsSend := previous.isChannelSend() && previous.opName() != "close"
 		endsReceive := s.isResume() && !endsSend
 		return !j.inRaft(s) && (endsReceive || j.isExternalEntry(s))
 	}
-	last := during
-	for s := range j.after(during) {
+	last := member
+	for s := range j.after(member) {
 		if startsIteration(s) {
 			break
 		}
@@ -135,7 +140,7 @@ func (j *journal) explainWakeup(c *call) finding {
 	handOff := j.handOff(c)
 	f := finding{step: first(j.handlerSteps(c), step.isResume), heading: contract.Say(
 		"%s stopped waiting for %s of %s", c.To, shortMethod(c.Method), c.From)}
-	f.pin(handOff, 0)
+	f.pin(handOff, rootDistance)
 	for s := range j.handlerSteps(c) {
 		checksResult := s.index > f.index && s.isCondition()
 		if checksResult || s.isReplyWrite() {

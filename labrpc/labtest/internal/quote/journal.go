@@ -15,6 +15,9 @@ import (
 
 // A journal holds the steps of a run, with the tables that make searching them fast. An index is a
 // position in steps. Old steps of a long run may be missing, so any search may find nothing.
+//
+// A step is one execution of a source line, or a network event. A note describes a source line.
+// The targets of a line are the variables that it writes, controls, waits on or signals.
 type journal struct {
 	steps    []stalls.Step
 	operands []*operands // parallel to steps
@@ -29,10 +32,10 @@ type journal struct {
 	finalStepOf   map[int32]step                // the same steps, by goroutine
 
 	calls    []*call                         // the delivered calls, in order of arrival
-	requests []*call                         // calls from clients or between groups, as sent
+	requests []*call                         // client and cross-group calls, in sending order
 	bodies   map[*labrpc.Event]reflect.Value // the cache of decoded messages
 
-	roles // zero until a rule calls findRoles
+	roles // the structure of a service built on Raft; zero until findRoles is called
 }
 
 func newJournal(steps []stalls.Step) *journal {
@@ -58,7 +61,8 @@ func newJournal(steps []stalls.Step) *journal {
 	return j
 }
 
-func latestFirst(a, b step) int { return cmp.Compare(b.index, a.index) }
+func earliestFirst(a, b step) int { return cmp.Compare(a.index, b.index) }
+func latestFirst(a, b step) int   { return cmp.Compare(b.index, a.index) }
 
 // operandsOf parses a note's lists of variables and called functions, and caches the result.
 func (j *journal) operandsOf(note *stalls.Note) *operands {
@@ -122,7 +126,9 @@ func (j *journal) between(from, to int) iter.Seq[step] {
 	}
 }
 
-// prev returns the goroutine's step before s, or the parent's step that started the goroutine.
+// prev returns the previous step of the goroutine that ran s. If s is the goroutine's first step,
+// prev returns the step of the parent that started the goroutine. It returns the zero step if the
+// journal does not have that step.
 func (j *journal) prev(s step) step {
 	if s.Prev == 0 || s.Prev >= s.Seq {
 		return step{}
@@ -135,7 +141,8 @@ func (j *journal) prev(s step) step {
 	if found {
 		return j.at(i)
 	}
-	// A select has one step per channel, of which a compacted journal keeps only the last.
+	// The previous step was dropped to save memory. A select has one step per channel, of which
+	// only the last may remain. In that case, continue at the step before the select.
 	if earlier := j.at(i - 1); s.isWait() && earlier.Task == s.Task && earlier.At == s.At {
 		return earlier
 	}
@@ -187,7 +194,8 @@ func first(steps iter.Seq[step], match func(step) bool) step {
 // last returns the last step of the run that matches.
 func (j *journal) last(match func(step) bool) step { return first(j.between(0, j.end()), match) }
 
-// lastTargeting returns the last matching step before an index that has v among its targets.
+// lastTargeting returns the last step that has v among its targets and satisfies match. It
+// considers only steps whose index is less than before.
 func (j *journal) lastTargeting(v stalls.Var, before int, match func(step) bool) step {
 	var last step
 	for _, note := range j.notesByTarget[v] {

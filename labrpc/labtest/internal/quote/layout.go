@@ -9,7 +9,8 @@ import (
 )
 
 // This file decides which lines fit into a report. The candidates are the findings and their
-// slices, that is, the earlier steps that they depend on (see slice.go).
+// slices. The slice of a finding is the set of earlier steps (executed lines) that it depends on.
+// Each of these steps is a dep, and has a distance. The nearest deps are the most relevant.
 
 // A finding is a step that a rule wants to quote. The step becomes the quote's first line, its
 // headline. A finding without a step is ignored.
@@ -27,12 +28,12 @@ func (f finding) brief() finding {
 	return f
 }
 
-// addRelated adds a step to the roots of the finding's slice.
+// addRelated makes s an additional starting point of the finding's slice, at the given distance.
 func (f *finding) addRelated(s step, distance int) {
 	f.related = append(f.related, dep{step: s, distance: distance})
 }
 
-// pin is like addRelated, and makes the step quotable even if it only passes a value on.
+// pin is like addRelated, but s may be quoted even if its line only passes a value on.
 func (f *finding) pin(s step, distance int) {
 	f.related = append(f.related, dep{step: s, distance: distance, pinned: true})
 }
@@ -51,9 +52,10 @@ const (
 	sameFuncPenalty = 10
 )
 
-// quoteFindings quotes findings, which are ordered by importance. A service's operation passes
-// through several servers and goroutines, so its report has room for more findings than the usual
-// two.
+// quoteFindings quotes the first few findings, which must be ordered by importance. It skips empty
+// findings and repeated lines. A report normally has room for two findings. A report on a service
+// built on Raft has room for more, because an operation passes through several servers and
+// goroutines.
 func (q *quoter) quoteFindings(findings ...finding) {
 	var distinct []finding
 	for _, f := range findings {
@@ -64,7 +66,7 @@ func (q *quoter) quoteFindings(findings ...finding) {
 		}
 	}
 	switch {
-	case q.isService:
+	case q.analyzesService:
 		q.quoteTogether(distinct[:min(len(distinct), maxServiceFindings)])
 	case len(distinct) > 1:
 		q.quoteFinding(distinct[0], q.linesLeft()-secondaryLines)
@@ -108,7 +110,8 @@ func (q *quoter) quoteTogether(findings []finding) {
 	}
 }
 
-// sliceOf returns the dependencies of a finding, without those on its headline.
+// sliceOf returns the dependencies of f, except those on the same source line as f itself. A brief
+// finding has none.
 func (j *journal) sliceOf(f finding) []dep {
 	if f.isBrief {
 		return nil
@@ -131,10 +134,12 @@ func (j *journal) mattersInService(d dep, f finding) bool {
 	case !d.remark.IsZero(), j.inRaft(d.step), d.is(stalls.Range):
 		return true
 	case d.isEntry(), d.is(stalls.Enter):
+		// A function entry or a call matters only if it restores a snapshot.
 		return d.pinned && d.mentions(restoreNames)
 	case d.pinned:
 		return true
 	case d.isElementAlias(), strings.EqualFold(d.Func, "key2shard"):
+		// These lines only select an element or a shard. key2shard is the course's hash function.
 		return false
 	case d.Owner.Process == nil: // client code, which has no replicated state to depend on
 		return !d.Helper
@@ -153,14 +158,14 @@ func (q *quoter) pickNearest(candidates []dep, limit int) []dep {
 	var picked []dep
 	for len(candidates) > 0 && len(picked) < limit {
 		best := slices.MinFunc(candidates, nearestFirst)
-		if q.isService && best.distance > maxDistance { // the headlines suffice
+		if q.analyzesService && best.distance > maxDistance { // the headlines suffice
 			break
 		}
 		picked = append(picked, preferCondition(best, candidates))
 		candidates = slices.DeleteFunc(candidates,
 			func(d dep) bool { return d.sameLine(best.step) })
 		for i, d := range candidates {
-			madeReplyValue := d.inReply && d.isWrite()
+			madeReplyValue := d.flowsIntoReply && d.isWrite()
 			if d.sameFunc(best.step) && !madeReplyValue {
 				candidates[i].distance += sameFuncPenalty
 			}
@@ -170,8 +175,8 @@ func (q *quoter) pickNearest(candidates []dep, limit int) []dep {
 	return picked
 }
 
-// preferCondition returns d, unless d is the initializer in "if x := f(); x {". It then returns the
-// condition among the candidates, so that the report shows the condition's value.
+// preferCondition returns d, unless d is the initializer in "if x := f(); x {". It then returns
+// the condition among the candidates, so that the report shows the condition's value.
 func preferCondition(d dep, candidates []dep) dep {
 	if d.isWrite() || d.isCondition() {
 		return d

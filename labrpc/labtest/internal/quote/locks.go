@@ -10,8 +10,9 @@ import (
 // This file merges a failure's quotes with the quote about a long wait for a lock, which comes
 // from [stalls.Director.ExplainLockWait].
 
-// WithLocks returns quotes with the quote about locks added, and without the quotes that repeat
-// one of its lines. The quote about locks comes first for a liveness failure, and otherwise last.
+// WithLocks returns a copy of quotes to which locks, the quote about the lock wait, is added. Any
+// quote that shares a source line with locks is removed. locks comes first if kind is
+// [contract.Liveness], and otherwise last.
 func WithLocks(quotes []contract.Quote, locks contract.Quote,
 	kind contract.Kind) []contract.Quote {
 	isRepeated := func(l contract.SourceLine) bool {
@@ -26,9 +27,10 @@ func WithLocks(quotes []contract.Quote, locks contract.Quote,
 	return append(quotes, locks)
 }
 
-// LocksMatterOn reports whether a node's locks can matter to the liveness failure that quotes
-// explain. If the quotes begin with a preface that says who waits for whom, only the replica
-// groups that it names matter. Otherwise every node does.
+// LocksMatterOn reports whether a wait for a lock on node can be relevant to a liveness failure.
+// quotes holds the failure's quotes. They may begin with a preface: a quote without source lines,
+// whose heading says which nodes wait for which. If so, a member of a replica group is relevant
+// only if the preface names a node of that group. In all other cases, the node is relevant.
 func LocksMatterOn(quotes []contract.Quote, node string) bool {
 	hasPreface := len(quotes) > 0 && quotes[0].Lines == nil
 	if !hasPreface || groupOf(node) == noGroup {
@@ -38,7 +40,8 @@ func LocksMatterOn(quotes []contract.Quote, node string) bool {
 		func(name string) bool { return groupOf(name) == groupOf(node) })
 }
 
-// hasArgument reports whether a message has an argument, at any depth, whose text matches.
+// hasArgument reports whether match accepts the text of m, or the text of any argument nested in
+// m.
 func hasArgument(m contract.Message, match func(string) bool) bool {
 	return match(m.Text) || slices.ContainsFunc(m.Args,
 		func(arg contract.Message) bool { return hasArgument(arg, match) })

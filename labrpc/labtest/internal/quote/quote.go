@@ -3,7 +3,20 @@
 //
 // It works in three stages. A [rule] finds the steps at which the failure became visible, called
 // findings. A dynamic slice then follows each finding back to the steps that it depends on
-// (slice.go). Last, the nearest of these are formatted as quotes (layout.go).
+// (slice.go). Last, the most relevant steps are chosen (layout.go) and formatted as quotes
+// (format.go).
+//
+// The package uses these terms:
+//
+//   - A note ([stalls.Note]) describes a source line. A step is one execution of that line.
+//   - A task is a goroutine. Its owner is the simulated process or test client that runs it.
+//   - A quote is a heading followed by source lines. Its first line is the headline.
+//   - A dep is a step in a dynamic slice. The lower its distance, the sooner it is quoted.
+//   - A service is a server built on Raft, such as a key/value store. Its applier is the
+//     goroutine that executes committed log entries. Its clerk is its client library.
+//
+// A search that finds nothing returns the zero step or the zero finding, and later stages
+// ignore those values.
 //
 // main/docs/dev/quotes.md states the principles, and says how to change a rule.
 package quote
@@ -34,13 +47,15 @@ type Failure struct {
 	// KnownQuotes holds quotes that the caller already has. Their lines are not repeated.
 	KnownQuotes []contract.Quote
 
-	Server       string         // the machine that violated the check
-	Method       string         // the RPC that Server was handling
-	SentRequest  *labrpc.Event  // the request that violated the check
-	Since, Until time.Duration  // the period in which the offending write to Fields happened
-	Item         *regexp.Regexp // matches the source lines that should have prevented that write
+	Server       string        // the machine that violated the check
+	Method       string        // the RPC that Server was handling
+	SentRequest  *labrpc.Event // the request that violated the check
+	Since, Until time.Duration // the period in which one of Act.Fields was wrongly written
+	// Item is set if that write wrongly accepted or lost a data item, such as a payment. It
+	// matches the source lines that handle the item.
+	Item *regexp.Regexp
 
-	// Routine recognizes the calls that a healthy system repeats for ever, such as heartbeats.
+	// Routine recognizes the calls that a healthy system repeats forever, such as heartbeats.
 	Routine []func(request, reply *labrpc.Event) bool
 	Shards  Shards
 	// Each function in Backlogs describes the entries that a server has logged but not committed.
@@ -60,8 +75,8 @@ type rule struct {
 	name    string
 	applies func(*quoter) bool
 	quote   func(*quoter) // appends what it finds, if anything, to quoter.quotes
-	// isFinal means that if the rule applies, no later rule replaces it, even if it quotes
-	// nothing.
+	// isFinal means that once this rule applies, the failure counts as explained, even if the rule
+	// quotes nothing. Only supplements run after it.
 	isFinal bool
 	// isSupplement means that the rule also runs after another rule has explained the failure.
 	isSupplement bool
@@ -70,7 +85,8 @@ type rule struct {
 // rules returns the rules, from the most specific to the most general. The first rule that applies
 // and quotes something explains the failure.
 //
-// It is a function so that the linker can drop the rules: see [Linked].
+// rules is a function rather than a variable, so that the linker can drop the rules from a program
+// that never calls [Lines].
 func rules() []rule {
 	return []rule{
 		momentRule,
@@ -104,7 +120,9 @@ func Lines(steps []stalls.Step, f Failure) []contract.Quote {
 	return q.quotes
 }
 
-// applyRules completes q.quotes, and returns the names of the rules that quoted a line.
+// applyRules runs the rules that apply to the failure, which append to q.quotes. It then inserts
+// the preface, if there is one, as the first quote. It returns the names of the rules that quoted
+// a line.
 func (q *quoter) applyRules() []string {
 	var names []string
 	explained := false

@@ -2,7 +2,6 @@ package quote
 
 import (
 	"iter"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,84 +12,115 @@ import (
 // roles says which parts of the code under test play which role in a service built on Raft. In
 // such a service, an RPC handler submits an operation to Raft and waits. A goroutine called the
 // applier later executes the operation, and hands the result to the handler.
+//
+// The roles are inferred from the journal, in which a step is one execution of a source line.
 type roles struct {
-	isService    bool            // whether findRoles has set the other fields
-	raftPackages map[string]bool // the packages that handle only requests from their own group
-	appliers     map[int32]bool  // keyed by the number of the goroutine
+	// analyzesService is true once findRoles has filled in the other fields. It makes the rest of
+	// the package analyze the code under test as a service built on Raft.
+	analyzesService bool
+	// raftPackages is the set of packages that implement Raft.
+	raftPackages map[string]bool
+	// appliers is the set of applier goroutines, identified by their numbers (Step.Task).
+	appliers map[int32]bool
 
-	waiterFields map[stalls.Var]bool // the fields in which handlers register to get their results
-	dataFields   map[stalls.Var]bool // the other fields that can change after the server's start
+	// waiterFields is the set of fields in which handlers register to receive their results, such
+	// as a map from log indices to channels.
+	waiterFields map[stalls.Var]bool
+	// dataFields is the set of all other fields that can change after start-up, such as the
+	// key/value map.
+	dataFields map[stalls.Var]bool
 
 	snapshotSteps []step       // the steps that make or restore a snapshot, in order
 	dependsCache  map[int]bool // the results of dependsOnData, by the step's index
 }
 
-// These patterns recognize lines by the names of the course's API.
-var (
-	applyNames       = regexp.MustCompile(`\.Command(Valid|Index)`)
-	restoreNames     = regexp.MustCompile(`\.Snapshot\b|ReadSnapshot`)
-	encodingNames    = regexp.MustCompile(`(?i)\b(encode|marshal)\b`)
-	bookkeepingNames = regexp.MustCompile(
-		`\.(Command|Snapshot)(Index|Valid)|(?i)maxraftstate|StateSize|PersistBytes`)
-)
-
-// mentions reports whether s reads a variable or calls a function whose name matches.
-func (s step) mentions(names *regexp.Regexp) bool {
-	return s.exists() && (names.MatchString(s.Reads) || names.MatchString(s.Calls))
-}
-
-// appliesEntry reports whether s examines a committed log entry.
-func (s step) appliesEntry() bool {
-	entersDoOp := s.isEntry() && s.Func == "DoOp"
-	return entersDoOp || s.mentions(applyNames)
-}
-
+// inRaft reports whether s ran in a package that implements Raft.
 func (j *journal) inRaft(s step) bool { return s.exists() && j.raftPackages[s.Package] }
 
 // findRoles infers the roles from the run. Afterwards, the search for a step's dependencies no
 // longer descends into Raft.
 func (j *journal) findRoles() {
 	j.roles = roles{
-		isService:    true,
-		raftPackages: map[string]bool{},
-		appliers:     map[int32]bool{},
-		waiterFields: map[stalls.Var]bool{},
-		dataFields:   map[stalls.Var]bool{},
-		dependsCache: map[int]bool{},
+		analyzesService: true,
+		raftPackages:    map[string]bool{},
+		appliers:        map[int32]bool{},
+		waiterFields:    map[stalls.Var]bool{},
+		dataFields:      map[stalls.Var]bool{},
+		dependsCache:    map[int]bool{},
 	}
-	servesOthers := map[string]bool{}
-	clientHandlers := map[int32]bool{}
-	for _, c := range j.calls {
-		isReplay := strings.Contains(c.From, " ") // scenarios resend old messages under such names
-		if !c.handler.exists() || isReplay {
-			continue
-		}
-		pkg := c.handler.Package
-		if !c.isBetweenPeers() {
-			servesOthers[pkg] = true
-		}
-		j.raftPackages[pkg] = !servesOthers[pkg]
-		clientHandlers[c.handler.Task] = fault.IsClient(c.From)
-	}
-	for s := range j.serviceSteps(step.appliesEntry) {
-		j.appliers[s.Task] = !clientHandlers[s.Task]
-	}
+	handled := j.handledCalls()
+	j.findRaftPackages(handled)
+	clientHandlers := findClientHandlers(handled)
+	j.findAppliers(clientHandlers)
 	j.findDataFields()
-	if len(j.appliers) > 0 {
+	if len(j.appliers) > 0 { // without an applier, handlers have no results to wait for
 		j.findWaiterFields(clientHandlers)
 	}
-	j.snapshotSteps = slices.SortedFunc(j.serviceSteps(j.isSnapshotStep), latestFirst)
-	slices.Reverse(j.snapshotSteps)
+	j.snapshotSteps = slices.SortedFunc(j.serviceSteps(j.isSnapshotStep), earliestFirst)
 }
 
-// findDataFields marks the fields that the service wrote after start-up, and the fields that an
-// applier would have written had a condition turned out differently.
+// handledCalls returns the calls whose handlers appear in the journal, except for old messages
+// that a test scenario replayed.
+func (j *journal) handledCalls() []*call {
+	var handled []*call
+	for _, c := range j.calls {
+		// A scenario replays a message under a sender name that contains a space.
+		isReplay := strings.Contains(c.From, " ")
+		if c.handler.exists() && !isReplay {
+			handled = append(handled, c)
+		}
+	}
+	return handled
+}
+
+// findRaftPackages fills in j.raftPackages. A package counts as Raft if it handled calls, and all
+// of those calls came from servers of the same replica group.
+func (j *journal) findRaftPackages(handled []*call) {
+	for _, c := range handled {
+		j.raftPackages[c.handler.Package] = true
+	}
+	for _, c := range handled {
+		if !c.isBetweenPeers() {
+			delete(j.raftPackages, c.handler.Package)
+		}
+	}
+}
+
+// findClientHandlers returns the set of goroutines that handle clients' calls. If a goroutine
+// handled several calls, the last call decides.
+func findClientHandlers(handled []*call) map[int32]bool {
+	handlers := map[int32]bool{}
+	for _, c := range handled {
+		if fault.IsClient(c.From) {
+			handlers[c.handler.Task] = true
+		} else {
+			delete(handlers, c.handler.Task)
+		}
+	}
+	return handlers
+}
+
+// findAppliers fills in j.appliers with the goroutines that examine committed log entries. It
+// excludes clientHandlers, because a handler may examine an entry that the applier passed to it.
+func (j *journal) findAppliers(clientHandlers map[int32]bool) {
+	for s := range j.serviceSteps(step.appliesEntry) {
+		if !clientHandlers[s.Task] {
+			j.appliers[s.Task] = true
+		}
+	}
+}
+
+// findDataFields fills in j.dataFields. It adds the fields that the service wrote after start-up.
+// It also adds the fields that an applier writes only under a condition, even if the write never
+// ran.
 func (j *journal) findDataFields() {
 	for _, note := range j.notes {
 		s := j.lastExecution(note)
 		if s.isCondition() && j.appliers[s.Task] && !j.inRaft(s) {
 			for _, field := range s.targets() {
-				j.dataFields[field] = !field.Escapes
+				if !field.Escapes { // writes to an escaping field may go unrecorded
+					j.dataFields[field] = true
+				}
 			}
 		}
 	}
@@ -103,8 +133,9 @@ func (j *journal) findDataFields() {
 	}
 }
 
-// findWaiterFields moves a field from dataFields to waiterFields if clients' handlers write it, and
-// it holds channels or its entries get deleted.
+// findWaiterFields fills in j.waiterFields, and removes those fields from j.dataFields. A waiter
+// field meets two conditions. First, one of the goroutines in clientHandlers writes the field.
+// Second, the field's entries are transient: they are channels, or the service deletes them.
 func (j *journal) findWaiterFields(clientHandlers map[int32]bool) {
 	writtenByHandler := map[stalls.Var]bool{}
 	isTransient := map[stalls.Var]bool{}
@@ -112,8 +143,7 @@ func (j *journal) findWaiterFields(clientHandlers map[int32]bool) {
 		if clientHandlers[s.Task] {
 			writtenByHandler[s.target()] = true
 		}
-		storesChannel := s.selectsElement() && strings.Contains(s.Indices.What, "chan ")
-		if storesChannel || strings.Contains(s.Code, "delete(") {
+		if s.accessesChannelElement() || s.deletesMapEntry() {
 			isTransient[s.target()] = true
 		}
 	}
@@ -131,13 +161,17 @@ func (j *journal) isSnapshotStep(s step) bool {
 	if entersRestore || s.mentions(restoreNames) || s.calls("Snapshot") {
 		return true
 	}
-	// The caller of a helper named encode shows which fields are encoded. The helper does not.
+	// Ignore the lines inside a helper named encode, because only the helper's caller shows which
+	// fields are encoded.
 	encodes := s.mentions(encodingNames) && s.Func != "encode"
+	// A service also encodes other data. The encoding is for a snapshot only if the same iteration
+	// of the applier's loop runs a function named Snapshot.
 	return encodes && slices.ContainsFunc(j.applyIteration(s),
 		func(other step) bool { return other.Func == "Snapshot" || other.calls("Snapshot") })
 }
 
-// lastExecution returns the last execution of a note, which must be in j.notes.
+// lastExecution returns the last execution of the source line described by note. The line must
+// have run at least once in a live process.
 func (j *journal) lastExecution(note *stalls.Note) step {
 	indices := j.executions[note]
 	return j.at(indices[len(indices)-1])
@@ -158,34 +192,4 @@ func (j *journal) serviceSteps(match func(step) bool) iter.Seq[step] {
 			}
 		}
 	}
-}
-
-// isPlumbing reports whether s only manages the waiting handlers or the position in the log.
-func (j *journal) isPlumbing(s step) bool {
-	if s.isWrite() && j.waiterFields[s.target()] {
-		return true
-	}
-	if s.stringKeys() != nil { // the line uses a key of the store
-		return false
-	}
-	tracksLog := j.appliers[s.Task] && s.mentions(bookkeepingNames)
-	return tracksLog || s.readsAny(j.waiterFields)
-}
-
-// dependsOnData reports whether s writes state, or its value derives from a data field on the same
-// goroutine. A switch on the kind of a request, for example, does neither.
-func (j *journal) dependsOnData(s step) bool {
-	depends, cached := j.dependsCache[s.index]
-	if cached || j.inRaft(s) || j.isPlumbing(s) {
-		return depends
-	}
-	j.dependsCache[s.index] = false // break the cycle between "return f()" and f
-	passesData := func(source step) bool {
-		computesIndex := s.isEntry() && source.selectsElement() // as in shards[shardOf(key)]
-		return source.Task == s.Task && !computesIndex && j.dependsOnData(source)
-	}
-	depends = s.isWrite() || s.readsAny(j.dataFields) ||
-		slices.ContainsFunc(j.localSources(s), passesData)
-	j.dependsCache[s.index] = depends
-	return depends
 }

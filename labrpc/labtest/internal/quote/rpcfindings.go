@@ -8,8 +8,10 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// This file builds the findings for the stages of one RPC, which several rules use: its sending,
-// its handling, and the caller's reaction to the reply.
+// This file builds findings for the three stages of an RPC: the sending, the handling, and the
+// caller's reaction to the reply. A finding is a step (an executed line) that a report should
+// quote, together with related steps. A related step with a lower distance is more likely to be
+// quoted.
 
 // explainSend returns a finding for the line that sent a call from a client or to another group.
 func (j *journal) explainSend(c *call) finding {
@@ -23,7 +25,8 @@ func handledHeading(c *call) contract.Message {
 
 // explainHandler returns a finding for how a server handled the call c, which may be nil. The
 // headline (the quote's first line) is the last write to the reply, or else to the state, or else
-// the last decision. For a server with an applier, see [journal.explainExecution].
+// the last condition. If the server executes its requests through Raft, use
+// [journal.explainExecution] instead.
 func (q *quoter) explainHandler(c *call) finding {
 	if c == nil || !c.handler.exists() {
 		return finding{}
@@ -37,7 +40,7 @@ func (q *quoter) explainHandler(c *call) finding {
 		case s.isReplyWrite():
 			setIfEmpty(&replyWrite, s)
 			if !checkNamesFields && q.Kind == contract.Safety {
-				f.related = append(f.related, dep{step: s, inReply: true})
+				f.related = append(f.related, dep{step: s, flowsIntoReply: true})
 			} else {
 				f.addRelated(s, localDistance)
 			}
@@ -55,9 +58,10 @@ func (q *quoter) explainHandler(c *call) finding {
 	return f
 }
 
-// stepsServing returns the last execution of each line that served a call, the latest first, and
-// the handler's own last step. If the handler left the reply to another goroutine, the steps are
-// those of its whole package at the time of the reply.
+// stepsServing returns the steps that served the call c, the latest first, with only the last
+// execution of each line. These are normally the handler's steps. If another goroutine or a
+// callback wrote the reply, they are instead all steps that the server ran in the handler's
+// package at the time of the reply. end is always the handler's own last step.
 func (j *journal) stepsServing(c *call) (steps []step, end step) {
 	from, to := j.indexRangeAt(j.steps[max(c.deliveredIndex, c.repliedIndex)].At)
 	from = max(from, c.deliveredIndex)
@@ -94,7 +98,7 @@ func (j *journal) hangingHandler(c *call) finding {
 	f := finding{step: first(j.handlerSteps(c), step.isWait), heading: contract.Say(
 		"%s has not answered %s of %s, and got this far", c.To, shortMethod(c.Method), c.From)}
 	setIfEmpty(&f.step, last)
-	f.pin(last, 0)
+	f.pin(last, rootDistance)
 	return f
 }
 
@@ -110,7 +114,7 @@ func (j *journal) explainReaction(c *call) finding {
 	if c.returnedIndex == 0 {
 		f.heading = contract.Say("%s got no reply from %s to %s", c.From, c.To, method)
 	}
-	ignoresWrites := j.isService && fault.IsClient(c.From)
+	ignoresWrites := j.analyzesService && fault.IsClient(c.From)
 	decision := c.caller
 	for _, s := range j.stepsAfterReply(c) {
 		if s.isWrite() && !ignoresWrites && len(f.related) < maxRoots {
@@ -126,8 +130,8 @@ func (j *journal) explainReaction(c *call) finding {
 	return f
 }
 
-// stepsAfterReply returns the steps that the caller's package ran at the time of a call's reply, in
-// order, up to its next request.
+// stepsAfterReply returns, in order, the steps that the calling node ran in the caller's package
+// at the virtual time when c returned. The list ends before the next RPC or retry.
 func (j *journal) stepsAfterReply(c *call) []step {
 	var steps []step
 	_, to := j.indexRangeAt(c.caller.At)
@@ -138,7 +142,7 @@ func (j *journal) stepsAfterReply(c *call) []step {
 		if !inPackage || servesOtherPeer {
 			continue
 		}
-		startsNextTry := j.isService && (s.is(stalls.Loop) || j.isExternalEntry(s))
+		startsNextTry := j.analyzesService && (s.is(stalls.Loop) || j.isExternalEntry(s))
 		if s.isRPC() || startsNextTry {
 			break
 		}

@@ -19,11 +19,13 @@ import (
 //	kv/0 handled Get of client/0:
 //	  reply.Value = kv.data[args.Key]
 //
-// wrongvalue.go has the cases of a replicated store.
+// For a replicated store, wrongvalue.go also looks for a lost or repeated write.
 var answerRule = rule{
 	name: "answer",
 	applies: func(q *quoter) bool {
-		if q.Fields != nil { // fieldRule found no write, so these are fields of a reply
+		// The check names fields, but fieldRule, which runs earlier, found no write to them in a
+		// server's state. So they must be fields of a reply.
+		if q.Fields != nil {
 			return len(q.requests) > 0 && q.Kind != contract.Space
 		}
 		return q.Kind == contract.Safety
@@ -35,7 +37,8 @@ var answerRule = rule{
 type answer struct {
 	call   *call   // the RPC that brought the answer, or nil
 	result finding // how the client's code then returned to the test
-	// isEarlierWrite means that call is a write which the check blames for what a later read saw.
+	// isEarlierWrite means that call is not the latest operation, but an earlier write. The check
+	// blames that write for the wrong result of a later read.
 	isEarlierWrite bool
 }
 
@@ -45,7 +48,7 @@ func (q *quoter) quoteAnswer() {
 	c := a.call
 	hasHandler := c != nil && c.handler.exists()
 	switch {
-	case fault.IsClient(q.Server): // the check blames the clerk
+	case fault.IsClient(q.Server): // the check blames the clerk (the client library)
 		q.findRoles()
 		q.quoteFindings(a.result, q.explainExecution(c).brief())
 	case q.storingRequest(c) != nil:
@@ -98,7 +101,9 @@ func (q *quoter) findAnswer() answer {
 	})
 	a.result = q.returnToTest(last)
 
-	if entry := q.entryOf(last); a.call == nil && entry.exists() { // the clerk returned later
+	// If no RPC returned at that time, the clerk may have returned some time after its last reply.
+	// Use that reply.
+	if entry := q.entryOf(last); a.call == nil && entry.exists() {
 		a.call = lastCall(q.calls, func(c *call) bool {
 			isSameClient := c.From == last.node() || c.caller.Task == last.Task
 			return isSameClient && fault.IsClient(c.From) && c.returnedIndex > entry.index
@@ -119,8 +124,9 @@ func (q *quoter) callReturningAt(at time.Duration) *call {
 	})
 }
 
-// returnToTest returns a finding for the last step that a client's code ran. If that step returns
-// through all its callers, the heading names the outermost function.
+// returnToTest returns a finding for last, the final step of a client's code. If last is a return
+// statement, and every caller on the stack is also in a return statement, the heading says that
+// the outermost function returned.
 func (j *journal) returnToTest(last step) finding {
 	f := finding{step: last, heading: contract.Say("%s ran", last.node())}
 	if !last.isReturn() || last.Calls != "" { // a return that makes a call may not have finished
@@ -137,13 +143,16 @@ func (j *journal) returnToTest(last step) finding {
 	return f
 }
 
-// storingRequest returns the request that stored the value returned by read, provided that the
-// server is mere storage, such as the store of configurations. The writer computed that value, so
-// the writer is at fault. read and the result may be nil.
+// storingRequest returns the request that stored the value returned by read. It applies only if
+// the server merely stores values for others, as the store of shard configurations does. A wrong
+// value is then the fault of the writer. storingRequest returns nil for other servers, if read is
+// nil, or if no such request is found.
 func (q *quoter) storingRequest(read *call) *call {
 	if read == nil || q.replyValue(read) == "" {
 		return nil
 	}
+	// A server counts as mere storage if its code is not instrumented, or if it is routinely
+	// polled.
 	isOnlyStorage := !read.handler.exists() || q.isRoutine(read)
 	if !isOnlyStorage {
 		return nil
@@ -158,8 +167,8 @@ func (q *quoter) storingRequest(read *call) *call {
 	})
 }
 
-// applicationSendStep is like [journal.sendStep], but if a clerk in another package sent the call,
-// it returns the line that called that clerk.
+// applicationSendStep returns the step that sent the request of c. If that step is in a clerk
+// called from another package, it returns the step that called the clerk instead.
 func (j *journal) applicationSendStep(c *call) step {
 	send := j.sendStep(c)
 	site := first(j.callers(send), func(s step) bool { return s.Package != send.Package })

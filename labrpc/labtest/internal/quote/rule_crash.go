@@ -9,16 +9,17 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// crashRule quotes the disk write during which the simulator crashed a server, if that write was
-// one of two writes that together save the server's state (a torn save). The server then restarted
-// from a disk that had only the first half, so the recovery code is not at fault. If Raft saves
-// its log and its snapshot separately:
+// crashRule explains a torn save: a server saved its state in two disk writes, and the simulator
+// crashed the server before both were complete. The rule quotes the two writes. The server then
+// restarted from a disk that had only the first half, so the recovery code is not at fault. If
+// Raft saves its log and its snapshot separately:
 //
 //	kv/2 was crashed while it saved in two steps, at 2.902s:
 //	  rf.persister.SaveSnapshot(snapshot)    // in trim
 //	  rf.persister.SaveRaftState(state)      // the write before, in persist
 //
-// The rule adds to another rule's quotes, and only if those show a later restart of that server.
+// The rule only supplements the quotes of another rule. It adds its quote if those quotes include
+// a line that the server ran while restarting after the crash.
 var crashRule = rule{
 	name:         "crash",
 	applies:      func(q *quoter) bool { return RequestedMoment == nil && len(q.quotedSteps) > 0 },
@@ -46,7 +47,7 @@ func (q *quoter) quoteTornSave() {
 
 		earlierQuotes := q.quotes
 		q.quotes = nil
-		q.addQuote(f, []dep{leaf(q.savingStatement(other), 0, remark)})
+		q.addQuote(f, []dep{leaf(q.savingStatement(other), rootDistance, remark)})
 		q.quotes = append(q.quotes, earlierQuotes...)
 		return
 	}
@@ -60,8 +61,9 @@ func (q *quoter) quotesRestartAfter(crash step) bool {
 	})
 }
 
-// otherHalfOfSave returns the disk write on another line that the crashed goroutine made just
-// before the crash, or would have made just after it.
+// otherHalfOfSave returns the other disk write of a torn save, or the zero step. crash is the
+// write during which the server crashed. The other write must be on a different line, and the same
+// goroutine must reach it just before or after crash, without blocking in between.
 func (j *journal) otherHalfOfSave(crash step) step {
 	statement := j.savingStatement(crash)
 	for _, steps := range []iter.Seq[step]{j.before(crash), j.after(crash)} {
@@ -83,21 +85,24 @@ func areSeparateWrites(a, b step) bool {
 	return !a.sameLine(b) && !a.calls("Sync") && !b.calls("Sync")
 }
 
-// writesDisk reports whether s wrote to the disk. A crashed process cannot, so its step counts if
-// the same line wrote to the disk at another time, or calls a method such as SaveSnapshot.
+// writesDisk reports whether s wrote to the disk or, for a step after a crash, would have written
+// to it. Writes after a crash are not recorded. So such a step counts if its line wrote to the
+// disk at another time, or if it calls a method whose name begins with "Save".
 func (j *journal) writesDisk(s step) bool {
 	if !s.AfterCrash {
 		return s.WritesDisk
 	}
 	next := first(j.after(s), step.exists)
-	callsOwnFunc := next.isEntry() && next.Func == s.What // if so, its lines are examined instead
-	callsSave := s.is(stalls.Enter) && strings.HasPrefix(s.What, "Save") && !callsOwnFunc
+	// If the called function is instrumented, its own steps show whether it writes to the disk.
+	callsInstrumented := next.isEntry() && next.Func == s.opName()
+	callsSave := s.is(stalls.Enter) && strings.HasPrefix(s.opName(), "Save") && !callsInstrumented
 	return callsSave || slices.ContainsFunc(j.executions[s.Note],
 		func(i int) bool { return j.steps[i].WritesDisk })
 }
 
-// savingStatement returns the statement that made the disk write after s. In Save(rf.encode()),
-// the last step before the write is the return from encode.
+// savingStatement returns the statement that made a disk write, given s, the last step recorded
+// before the write. That statement is usually s itself. But in Save(rf.encode()), s is the return
+// from encode, and the result is the line that calls Save.
 func (j *journal) savingStatement(s step) step {
 	if site := j.callSite(j.entryOf(s)); s.isReturn() && site.exists() {
 		return site

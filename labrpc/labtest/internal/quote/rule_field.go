@@ -37,8 +37,10 @@ func (q *quoter) quoteFields() {
 	q.quoteFindings(q.withFieldWrites(finding{}))
 }
 
-// lastTargetingName returns the last matching step that targets a field, or calls a function,
-// whose name matches. It also returns that field or function.
+// lastTargetingName returns the last step that satisfies match and has a target whose name matches
+// names. It also returns that target. A target is a field that the step writes, or a function with
+// side effects that the step calls. The targets of a condition are those of the code that it
+// controls.
 func (j *journal) lastTargetingName(names *regexp.Regexp,
 	match func(step) bool) (step, stalls.Var) {
 	isNamed := func(v stalls.Var) bool { return isState(v) && names.MatchString(v.Name) }
@@ -58,7 +60,7 @@ func (j *journal) lastTargetingName(names *regexp.Regexp,
 }
 
 // withFieldWrites adds to a finding the last write to each field that the check names. If the
-// finding is empty, the first such write becomes its headline.
+// finding is empty, the first such write becomes its headline (the first quoted line).
 func (q *quoter) withFieldWrites(f finding) finding {
 	f.end = f.lastStep()
 	for rank, names := range q.Fields {
@@ -70,6 +72,7 @@ func (q *quoter) withFieldWrites(f finding) finding {
 			})
 			f.addRelated(skipped, localDistance)
 		}
+		// A write before the period that the check examined cannot be the cause.
 		if isPrimary && write.At < q.Since {
 			break
 		}
@@ -90,11 +93,12 @@ func (q *quoter) withFieldWrites(f finding) finding {
 }
 
 func wroteHeading(write step) contract.Message {
-	return contract.Say("%s wrote %s", write.node(), write.What)
+	return contract.Say("%s wrote %s", write.node(), write.writtenName())
 }
 
-// lastFieldWrite returns the last write on the finding's node to a field whose name matches. Names
-// other than the primary one may also match a function, such as persist, whose last call counts.
+// lastFieldWrite returns the last write to a field whose name matches names, and that field. The
+// write must be on the same node as f. Unless isPrimary is set, names may also match a function,
+// such as persist. A call of that function then counts as a write.
 func (q *quoter) lastFieldWrite(f finding, names *regexp.Regexp,
 	isPrimary bool) (step, stalls.Var) {
 	return q.lastTargetingName(names, func(s step) bool {
@@ -108,20 +112,21 @@ func (q *quoter) lastFieldWrite(f finding, names *regexp.Regexp,
 	})
 }
 
-// focusOnField moves the headline of a request's or a handler's finding to the line that set the
-// check's primary field, if the same goroutine ran that line. write is the field's last write. If
-// that write came after the request was built, focusOnField adds a remark to *write.
+// focusOnField changes the headline of f to the line that set the primary field, provided that f's
+// goroutine ran that line. f describes the sending or the handling of a request. names matches the
+// primary field, and write is the last write to that field. If the write came after the request
+// was built, focusOnField adds a remark to *write.
 func (q *quoter) focusOnField(f *finding, write *dep, names *regexp.Regexp) {
 	setsArgument := first(q.backFrom(f.step), func(s step) bool {
-		return s.is(stalls.Local) && s.target().Part != "" && names.MatchString(s.What)
+		return s.is(stalls.Local) && s.target().Part != "" && names.MatchString(s.writtenName())
 	})
 	switch {
 	case q.SentRequest != nil && setsArgument.exists():
-		f.pin(f.step, 0)
+		f.pin(f.step, rootDistance)
 		f.step = setsArgument
 		if write.index > setsArgument.index {
 			*write = leaf(write.step, write.distance,
-				contract.Say("changes %s after the request was built", write.What))
+				contract.Say("changes %s after the request was built", write.writtenName()))
 		}
 	case q.Method != "" && write.Task == f.Task:
 		f.addRelated(f.step, fieldDistance)
@@ -130,8 +135,8 @@ func (q *quoter) focusOnField(f *finding, write *dep, names *regexp.Regexp) {
 }
 
 // depsAcrossRestart normally returns just write, the last write to field. If the machine restarted
-// after that write, or made it during a restart, acrossRestart instead returns the writes before
-// and after the restart, and the last disk write before it.
+// after that write, or made it during a restart, the result instead has the writes before and
+// after the restart, and the last disk write before the restart.
 func (j *journal) depsAcrossRestart(write dep, field stalls.Var) []dep {
 	latest := j.last(func(s step) bool { return s.node() == write.node() })
 	isCurrent := write.Owner == latest.Owner && !write.InBoot
@@ -140,7 +145,9 @@ func (j *journal) depsAcrossRestart(write dep, field stalls.Var) []dep {
 	}
 	deps := j.writeDeps(latest, field, j.end())
 	for i := range deps {
-		deps[i].distance -= fieldDistance // the slice starts at the field, and not at a read
+		// writeDeps measures distances from a read of the field. There is no read here, so remove
+		// that part of the distance.
+		deps[i].distance -= fieldDistance
 	}
 	save := j.last(func(s step) bool {
 		return s.WritesDisk && s.node() == latest.node() && s.Owner != latest.Owner
@@ -150,8 +157,9 @@ func (j *journal) depsAcrossRestart(write dep, field stalls.Var) []dep {
 			contract.Say("the last save before the restart")))
 }
 
-// skippedWrites returns the last conditions, in up to two functions, that controlled a write to
-// the check's primary field.
+// skippedWrites returns two findings, either of which may be empty. The first is the last
+// condition that skipped a write to the primary field. The second is the last such condition in a
+// different function. The result is nil if the check names no fields.
 func (q *quoter) skippedWrites() []finding {
 	if len(q.Fields) == 0 {
 		return nil

@@ -15,8 +15,8 @@ import "6.824/labrpc/labtest/fault"
 var handlerRule = rule{
 	name: "handler",
 	applies: func(q *quoter) bool {
-		return !q.OnlyWaits && q.Method != "" &&
-			q.BlamedReturnAt == 0
+		blamesClientOperation := q.BlamedReturnAt != 0 // a later rule explains such a failure
+		return !q.OnlyWaits && q.Method != "" && !blamesClientOperation
 	},
 	quote:   (*quoter).quoteHandler,
 	isFinal: true,
@@ -29,6 +29,8 @@ func (q *quoter) quoteHandler() {
 		q.quoteFindings(q.withFieldWrites(q.explainHandler(c)))
 		return
 	}
+	// The call came from a client or another group, so analyze the server as a service built on
+	// Raft.
 	q.findRoles()
 	// Fields is empty here. A check passes an empty but non-nil list to say that the server's
 	// state is correct, and only the handler is wrong.
@@ -37,6 +39,8 @@ func (q *quoter) quoteHandler() {
 		return
 	}
 
+	// A move is an RPC that transfers a shard. Quote the last move that the group answered, and
+	// the last one with a different method. Without shards, both are nil.
 	q.addPreface(q.shardHistory(c))
 	moves := q.movesOf(c, q.end())
 	isAnswered := func(move *call) bool { return sameGroup(move.To, c.To) && move.reply != nil }

@@ -37,9 +37,11 @@ func (q *quoter) quoteItem() {
 	}
 	if uses := q.itemUses(write); len(uses) > 0 {
 		f := finding{step: uses[0],
-			heading: contract.Say("%s ran this when it wrote %s", write.node(), write.What)}
+			heading: contract.Say("%s ran this when it wrote %s", write.node(),
+				write.writtenName())}
 		deps := slices.DeleteFunc(q.withInputs(uses),
 			func(d dep) bool { return d.sameLine(f.step) })
+		// Reserve secondaryLines for the quote of the write, and one line for f itself.
 		q.addQuote(f, q.pickNearest(deps, maxLines-secondaryLines-1))
 	}
 	// In a liveness failure, the write was valid and merely lost the item, so the conditions that
@@ -49,8 +51,9 @@ func (q *quoter) quoteItem() {
 	q.quoteFinding(change, q.linesLeft())
 }
 
-// withInputs returns the uses of an item, and the results of the functions they call. It does not
-// follow their conditions, which are about other items.
+// withInputs returns a dependency for each step in uses, and for the return of each function that
+// those steps call. Steps earlier in uses get a lower distance, so they are quoted first. The
+// conditions that led to the steps are left out, because they concern other items.
 func (j *journal) withInputs(uses []step) []dep {
 	var deps []dep
 	for rank, use := range uses {
@@ -66,9 +69,10 @@ func (j *journal) withInputs(uses []step) []dep {
 	return deps
 }
 
-// itemUses returns the steps whose source matches q.Item, and which the goroutine of write ran at
-// the time of write. It has one step per line. Conditions that precede write come first. Within
-// both groups, steps nearer to write come first.
+// itemUses returns the steps (executed lines) whose source text matches q.Item. It considers only
+// steps on the same goroutine and at the same virtual time as write, and returns one step per
+// line. The result lists first the conditions that precede write, and then all other steps. Each
+// of the two parts is sorted by proximity to write in the journal.
 func (q *quoter) itemUses(write step) []step {
 	var uses []step
 	for s := range q.between(q.indexRangeAt(write.At)) {

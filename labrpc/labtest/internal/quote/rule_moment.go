@@ -12,9 +12,9 @@ import (
 var RequestedMoment *contract.Moment
 
 // momentRule quotes what one node did at the time that [RequestedMoment] names, instead of the
-// failure. The lab command reruns a seed with that flag when it finds an earlier symptom in the
-// trace, which its report describes in the row "seen". If raft/1 voted twice at 2.5 s, for
-// example:
+// failure. The lab command may find a symptom in the trace that precedes the failure. It describes
+// the symptom in the report's row labeled "seen", and repeats the run with -lab.quote to get the
+// code for that row. If raft/1 voted twice at 2.5 s, for example:
 //
 //	raft/1 ran this in the step that "seen" describes:
 //	  rf.votedFor = args.Candidate
@@ -26,12 +26,15 @@ var momentRule = rule{
 	isFinal: true,
 }
 
-// quoteMoment quotes the request that the node answered at the moment, or else its last writes.
+// quoteMoment discards the failure and its quotes, and quotes how m.Node handled the request that
+// it answered at m.At. If the node answered no request then, quoteMoment quotes the node's writes
+// at that time or, failing that, its last condition or RPC.
 func (q *quoter) quoteMoment(m contract.Moment) {
 	q.quotes = nil
 	q.Failure = Failure{At: m.At, Server: m.Node}
 
 	answered := lastCall(q.calls, func(c *call) bool {
+		// Calls between peers belong to Raft, so they count only if m selects Raft's code.
 		isRightLayer := m.Raft || !c.isBetweenPeers()
 		repliedAtMoment := c.repliedIndex > 0 && q.steps[c.repliedIndex].At == m.At
 		return isRightLayer && c.To == m.Node && repliedAtMoment
@@ -69,7 +72,7 @@ func (j *journal) stepsAt(m contract.Moment) []step {
 }
 
 // writesAmong returns a finding, without a heading, for the writes among steps. The steps must be
-// ordered latest first, and the latest write becomes the headline.
+// ordered latest first, and the latest write becomes the first quoted line.
 func writesAmong(steps []step) finding {
 	var f finding
 	for _, s := range steps {

@@ -18,8 +18,9 @@ import (
 //	  reply.Success = false
 //
 // Without such an RPC, it quotes the decisions not to write the field that the check names. If
-// Failure.OnlyWaits is set, the rule quotes only blocked goroutines. It then also applies to other
-// kinds of failures, for which it quotes nothing and suppresses the later rules.
+// Failure.OnlyWaits is set, the rule quotes only blocked goroutines. With OnlyWaits, the rule also
+// applies to failures that are not about liveness. It quotes nothing for them, and serves only to
+// keep the later rules from running.
 var noProgressRule = rule{
 	name:    "no progress",
 	applies: func(q *quoter) bool { return q.Kind == contract.Liveness || q.OnlyWaits },
@@ -39,8 +40,8 @@ func (q *quoter) quoteNoProgress() {
 	}
 }
 
-// explainNoProgress returns findings for the blocked goroutines, followed by findings for the stuck
-// RPC or, if there is none, for the skipped writes.
+// explainNoProgress returns findings for the blocked goroutines, followed by findings for the
+// stuck RPC or, if there is none, for the skipped writes.
 func (q *quoter) explainNoProgress() []finding {
 	findings := q.blockedGoroutines()
 	e := q.stuckExchange(
@@ -52,7 +53,9 @@ func (q *quoter) explainNoProgress() []finding {
 		findings = append(findings, q.ignoredMessage(e.call), q.hangingHandler(e.call))
 	default:
 		sides := q.explainExchange(e)
-		if e.isRepeated && sides[0].exists() { // goroutines of other layers only wait for this RPC
+		// A repeated RPC is the likely cause. Goroutines blocked in other packages are merely
+		// waiting for that RPC to succeed, so drop their findings.
+		if e.isRepeated && sides[0].exists() {
 			findings = slices.DeleteFunc(findings,
 				func(f finding) bool { return f.exists() && f.Package != sides[0].Package })
 		}
@@ -61,9 +64,10 @@ func (q *quoter) explainNoProgress() []finding {
 	return findings
 }
 
-// ignoredMessage explains a hanging call in a protocol of one-way messages, which has no replies to
-// compare. It looks for a peer to which the call's server keeps sending the same message, and
-// returns the peer's decisions not to change its state for that message.
+// ignoredMessage explains a hanging call when the servers talk to each other in one-way messages,
+// so that there are no replies to examine. It looks for a peer to which the call's server keeps
+// sending the same message. The finding shows the conditions that kept the peer from changing its
+// state in response.
 func (q *quoter) ignoredMessage(hanging *call) finding {
 	repeated := q.repeatedOneWayMessage(hanging)
 	if repeated == nil {
@@ -85,14 +89,16 @@ func (q *quoter) ignoredMessage(hanging *call) finding {
 func (s step) skipsWrite() bool {
 	skippedBranch := s.is(stalls.Condition) && !s.True
 	leftEarly := s.is(stalls.Exit) && s.True
-	isField := func(v stalls.Var) bool { return v.Pos != 0 } // as opposed to a function
+	// A target is a field or a function. Only a field has a declaration position.
+	isField := func(v stalls.Var) bool { return v.Pos != 0 }
 	controlsWrite := s.isDecision() && slices.ContainsFunc(s.targets(), isField)
 	return controlsWrite && (skippedBranch || leftEarly)
 }
 
 // repeatedOneWayMessage returns the largest one-way message that the server of a hanging call kept
-// resending for at least stuckAfter, and was still resending recently. It returns nil if there is
-// none. Smaller ones are likely heartbeats.
+// resending for at least stuckThreshold, and was still resending recently. It returns nil if there
+// is none. The largest message is chosen because smaller repeated messages are probably
+// heartbeats.
 func (q *quoter) repeatedOneWayMessage(hanging *call) *call {
 	var largest *call
 	firstSent := map[exchangeKey]*call{}
@@ -105,7 +111,7 @@ func (q *quoter) repeatedOneWayMessage(hanging *call) *call {
 		if firstSent[key] == nil {
 			firstSent[key] = c
 		}
-		isRepeated := q.age(firstSent[key])-q.age(c) >= stuckAfter && q.age(c) < recentSpan
+		isRepeated := q.age(firstSent[key])-q.age(c) >= stuckThreshold && q.age(c) < recentSpan
 		isLargest := largest == nil || c.Bytes >= largest.Bytes
 		if isRepeated && isLargest {
 			largest = c

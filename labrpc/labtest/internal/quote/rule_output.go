@@ -3,8 +3,8 @@ package quote
 import "6.824/labrpc/labtest/contract"
 
 // outputRule explains a wrong value that the code handed directly to the test: the result of the
-// function that the check names, or a message on a channel. It begins at the return or the send. If
-// Raft applies an entry twice, for example:
+// function that the check names, or a message on a channel. It begins at the return or the send.
+// If Raft applies an entry twice, for example:
 //
 //	raft/0 sent on a channel:
 //	  applyCh <- rf.log[rf.applied]
@@ -21,7 +21,9 @@ func (q *quoter) quoteOutput() {
 	switch {
 	case q.Func == "":
 		q.quoteChannelOutput()
-	case q.Kind == contract.Space: // the function should not have been called at all
+	case q.Kind == contract.Space:
+		// The check is about the use of storage, and the function should not have been called at
+		// all. Quote the call.
 		site := q.last(func(s step) bool { return s.calls(q.Func) })
 		q.quoteFindings(finding{step: site, heading: contract.Say("%s ran", site.node())})
 	default:
@@ -29,9 +31,11 @@ func (q *quoter) quoteOutput() {
 	}
 }
 
-// quoteResult quotes the last return from q.Func. If that call moved shards between groups, it
-// instead quotes the caller and the handler of the last such RPC, whose reply made the function
-// return.
+// quoteResult quotes the last return from q.Func, the function that the check names.
+//
+// If that function sent RPCs about a shard, the reply to the last of them made it return. In that
+// case, quoteResult instead quotes how the function reacted to that reply, and how the server
+// produced the reply.
 func (q *quoter) quoteResult() {
 	op := q.last(func(s step) bool { return s.Func == q.Func }).Op
 	move := lastCall(q.requests,
@@ -63,7 +67,8 @@ func (q *quoter) quoteChannelOutput() {
 	// If the goroutine is still blocked in that send, the test may have rejected the previous one.
 	previous := first(q.before(send), isOutput)
 	isBlocked := q.finalStepOf[send.Task] == send
-	if isBlocked && previous.exists() && previous.At == send.At && !previous.sameLine(send) {
+	followsOtherSend := previous.exists() && previous.At == send.At && !previous.sameLine(send)
+	if isBlocked && followsOtherSend {
 		f.step = previous
 		blocked := finding{step: send, heading: contract.Say("%s ran", send.node())}
 		q.quoteFindings(q.withFieldWrites(f), blocked)

@@ -15,7 +15,9 @@ var panicRule = rule{
 	isFinal: true,
 }
 
-// extendTraceback appends lines to the first quote, which is the traceback's quote from [Panic].
+// extendTraceback appends lines to the first quote, which holds the traceback. For each stack
+// frame, it finds the statement that the panicking goroutine was executing. It then appends the
+// most relevant of the earlier lines on which those statements depend.
 func (q *quoter) extendTraceback() {
 	last := q.last(func(s step) bool { return s.Task == q.Task })
 	if !last.exists() || len(q.quotes) == 0 {
@@ -29,6 +31,6 @@ func (q *quoter) extendTraceback() {
 		})
 		roots = append(roots, dep{step: statement})
 	}
-	traceback.Lines = slices.Clone(traceback.Lines) // the caller of Lines owns the original
+	traceback.Lines = slices.Clone(traceback.Lines) // do not modify Failure.KnownQuotes
 	q.addLines(traceback, finding{end: last}, q.pickNearest(q.slice(roots), q.linesLeft()))
 }

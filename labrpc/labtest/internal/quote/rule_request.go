@@ -19,7 +19,8 @@ import (
 var requestRule = rule{
 	name: "request",
 	applies: func(q *quoter) bool {
-		isTooFrequent := q.Request && q.Kind != contract.Liveness
+		checksRequestCount := q.Act.Request
+		isTooFrequent := checksRequestCount && q.Kind != contract.Liveness
 		return !q.OnlyWaits && (q.SentRequest != nil || isTooFrequent)
 	},
 	quote:   (*quoter).quoteRequest,
@@ -37,8 +38,8 @@ func (q *quoter) quoteRequest() {
 	}
 }
 
-// mostFrequentRequest returns the last request of the method called most often during the last
-// recentSpan, or nil.
+// mostFrequentRequest finds the RPC method that was called most often within recentSpan of the
+// failure, and returns the last request to that method. It returns nil if there were no calls.
 func (q *quoter) mostFrequentRequest() *labrpc.Event {
 	var request *labrpc.Event
 	count := map[string]int{}
@@ -74,7 +75,9 @@ func (j *journal) explainRequest(request *labrpc.Event) finding {
 		if site := j.callSite(j.entryOf(s)); s.Helper && site.exists() {
 			f.step = site // s is in a wrapper, whose caller built the request
 		}
-		if s.What == request.Method || strings.Contains(f.Code, method+`"`) {
+		// A line that names the method, as in call("Raft.AppendEntries", ...), is the sender.
+		namesMethod := s.opName() == request.Method || strings.Contains(f.Code, method+`"`)
+		if namesMethod {
 			return f
 		}
 		if !candidate.exists() {
@@ -89,8 +92,9 @@ func (j *journal) explainRequest(request *labrpc.Event) finding {
 	return candidate
 }
 
-// indexOfSent returns the index of the event at which a request was sent. If request.N is 0, it
-// matches its sender's last request of the same method.
+// indexOfSent returns the journal index of the event at which request was sent. request.N is the
+// call's sequence number, or 0 if the number is unknown. In that case, indexOfSent uses the last
+// request with the same sender and method.
 func (j *journal) indexOfSent(request *labrpc.Event) (index int, ok bool) {
 	for i, s := range slices.Backward(j.steps) {
 		e := s.Message

@@ -24,11 +24,13 @@ var stuckClientRule = rule{
 	quote:   (*quoter).quoteStuckClient,
 }
 
-// maxWaitChain is the largest number of waiters that the rule follows.
+// maxWaitChain is the largest number of waiters that the rule follows. A waiter is a client or a
+// server that is still trying to get a request served. Each RPC that it sends for the request is a
+// try.
 const maxWaitChain = 3
 
 // quoteStuckClient implements [stuckClientRule]. The last [waiter] of the chain is quoted first,
-// since it is nearest to the cause. It does nothing if no client waits.
+// since it is nearest to the cause. If no client is waiting, nothing is quoted.
 func (q *quoter) quoteStuckClient() {
 	waiters := q.findWaiters()
 	if len(waiters) == 0 || waiters[0].op == nil {
@@ -80,24 +82,26 @@ func (q *quoter) mayBlockCall(w waiter, c *call) bool {
 	return movesShard || sameGroup(w.From, c.To)
 }
 
-// describeChain adds to the preface the replies that each waiter received, the history of the last
-// shard on the chain, and the uncommitted entries of the last group.
+// describeChain adds three things to the preface, the prose that precedes the quotes: the replies
+// that each waiter received, the history of the last shard requested on the chain, and the
+// uncommitted log entries of the group that the last waiter calls.
 func (q *quoter) describeChain(chain []waiter) {
-	aboutShard := chain[0].call
+	lastShardCall := chain[0].call
 	for _, w := range chain {
 		q.describeWaiter(w)
 		if c := q.furthestTry(w); q.shardsOf(c) != nil {
-			aboutShard = c
+			lastShardCall = c
 		}
 	}
-	q.addPreface(q.shardHistory(aboutShard))
+	q.addPreface(q.shardHistory(lastShardCall))
 	leader := q.leaderOf(q.furthestTry(chain[len(chain)-1]).To)
 	for _, backlog := range q.Backlogs {
 		q.addPreface(backlog(leader))
 	}
 }
 
-// retryLoop returns a finding for the loop in which a waiter repeats the call c.
+// retryLoop returns a finding for the loop in which w repeats the call c. The finding is empty if
+// c hangs and w made only a few tries, because w is then blocked rather than looping.
 func (q *quoter) retryLoop(w waiter, c *call) finding {
 	if q.isHanging(c) && len(w.tries) < recentTries {
 		return finding{}
@@ -110,7 +114,7 @@ func (q *quoter) retryLoop(w waiter, c *call) finding {
 	decision := q.explainReaction(c).step
 	f.related = []dep{
 		{step: decision, pinned: true, isLeaf: decision.isCondition()},
-		leaf(q.outermostLoop(w, f.step), 0, contract.Say("the loop that retries")),
+		leaf(q.outermostLoop(w, f.step), rootDistance, contract.Say("the loop that retries")),
 	}
 	return f
 }

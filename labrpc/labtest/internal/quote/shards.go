@@ -73,8 +73,9 @@ func (q *quoter) movesShardOf(c, subject *call) bool {
 	return shards != nil && q.keyOf(c) == "" && slices.Contains(q.shardsOf(c), shards[0])
 }
 
-// movesOf returns the moves of subject's shard that arrived up to the journal index until, in
-// order. Among consecutive retries, it keeps the last one whose handler made the most progress.
+// movesOf returns the moves of subject's shard, in order of arrival. It ignores moves that arrived
+// after the journal index until. Consecutive retries of one move are reduced to the retry whose
+// handler made the most progress, or the latest of these in a tie.
 func (q *quoter) movesOf(subject *call, until int) []*call {
 	var moves []*call
 	for _, c := range q.calls {
@@ -96,10 +97,13 @@ func isRetry(a, b *call) bool {
 	return a.Method == b.Method && a.Sum == b.Sum && sameGroup(a.To, b.To)
 }
 
-// lastTransfer returns the move that last brought subject's shard to subject's group, or nil. The
-// group may have received that move, or have sent it to pull the shard. It considers only moves
-// that precede write. If write is the zero step, it considers the moves that precede the reply to
-// subject.
+// lastTransfer returns the move that last brought subject's shard to the group that received
+// subject, or nil. The move is either a push, which the group received, or a pull, which the group
+// sent and whose reply carried the data.
+//
+// write is the executed line that stored the data of interest, and only moves before write count.
+// If write is the zero step, the moves before the reply to subject count, and a pull is preferred
+// to any push.
 func (q *quoter) lastTransfer(subject *call, write step) *call {
 	until := subject.repliedIndex
 	if write.exists() {
@@ -138,7 +142,7 @@ func (q *quoter) shardHistory(subject *call) contract.Message {
 	}
 	shard := shards[0]
 	var owners []contract.Message
-	owner := 0
+	owner := 0 // group 0 means that the shard is unassigned
 	numbers := slices.Sorted(maps.Keys(q.Shards.Configs))
 	for _, number := range numbers {
 		groups := q.Shards.Configs[number]
@@ -156,7 +160,8 @@ func (q *quoter) shardHistory(subject *call) contract.Message {
 	return contract.Join("\n", summary, q.describeLastMoves(subject))
 }
 
-// describeLastMoves returns a row for the last move of subject's shard that each group received.
+// describeLastMoves returns one row for each of the last maxHistory groups that received a move of
+// subject's shard. The row describes the last such move to the group.
 func (q *quoter) describeLastMoves(subject *call) contract.Message {
 	var rows []contract.Message
 	seen := map[string]bool{}

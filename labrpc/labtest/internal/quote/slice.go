@@ -8,19 +8,21 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// This file computes the dynamic slice of a step: the earlier steps that it depends on, through
-// values (dataflow.go) and through conditions (guards.go). See Korel and Laski, "Dynamic Program
-// Slicing", 1988. A slice has hundreds of lines, so each dependency gets a distance, and a report
-// shows the nearest ones.
+// This file computes the dynamic slice of a step (one execution of a source line): the earlier
+// steps that it depends on, through values (dataflow.go) and through conditions (guards.go). See
+// Korel and Laski, "Dynamic Program Slicing", 1988. A slice has hundreds of lines, so each
+// dependency gets a distance, and a report shows the nearest ones.
 
 // A dep (dependency) is a step in a dynamic slice.
 type dep struct {
 	step
 	distance int // the cost of the path from the slice's root; lower is more relevant
-	// pinned makes the step quotable even if it only passes a value on.
+	// pinned allows the step to be quoted even if its line only copies a value. Such lines are
+	// normally omitted.
 	pinned bool
-	// inReply means that the step's value flowed into the wrong reply.
-	inReply bool
+	// flowsIntoReply means that the step's value flowed into the RPC reply that the failed check
+	// rejected.
+	flowsIntoReply bool
 	// isLeaf keeps the slice from following the step's own dependencies.
 	isLeaf bool
 	remark contract.Message // if set, replaces the usual comment beside the line
@@ -29,7 +31,8 @@ type dep struct {
 	findingIndex int
 }
 
-// leaf returns a pinned dep with a remark, at which the slice ends.
+// leaf returns a pinned dep with the given remark. The slice does not follow the dependencies of a
+// leaf.
 func leaf(s step, distance int, remark contract.Message) dep {
 	return dep{step: s, distance: distance, pinned: true, isLeaf: true, remark: remark}
 }
@@ -37,6 +40,7 @@ func leaf(s step, distance int, remark contract.Message) dep {
 // These are the distances from a step to its direct dependencies. Values are nearer than
 // conditions. The numbers were tuned on solutions with planted bugs.
 const (
+	rootDistance           = 0  // a step that is as relevant as the slice's root
 	localDistance          = 3  // the source of a local variable, a result, or a received value
 	otherPackageDistance   = 12 // the same, if the source is in another package
 	fieldDistance          = 7  // the last write to a field
@@ -48,10 +52,12 @@ const (
 )
 
 const (
-	// plumbingPenalty is added for a line that only manages waiting handlers or the log.
-	plumbingPenalty = 24
-	// earlierRequestPenalty is added for the dependencies of the write that stored a wrong reply's
-	// value. They belong to an earlier request, and so matter less.
+	// bookkeepingPenalty is added for a line that only keeps track of waiting RPC handlers or of
+	// the position in the Raft log.
+	bookkeepingPenalty = 24
+	// earlierRequestPenalty applies once the slice has reached the write that stored a wrong
+	// reply's value. It is added for that write's dependencies, which belong to an earlier request
+	// and so matter less.
 	earlierRequestPenalty = 24
 	// replyDivisor divides the distances along the data flow into a wrong reply.
 	replyDivisor = 4
@@ -90,14 +96,15 @@ func (j *journal) slice(roots []dep) []dep {
 	return found
 }
 
-// directDeps returns the direct dependencies of d, with their distances from the slice's root. The
-// slice of a service's step does not descend into Raft.
+// directDeps returns the direct dependencies of d, with their distances from the slice's root. If
+// d belongs to a service built on Raft, dependencies inside Raft are omitted.
 func (j *journal) directDeps(d dep) []dep {
 	values := j.valueDeps(d.step)
-	if d.inReply && !d.isWrite() { // the flow into the reply starts at a write to state
+	// Favor the data flow into a wrong reply, back to the write that stored the value.
+	if d.flowsIntoReply && !d.isWrite() {
 		for i := range values {
 			values[i].distance /= replyDivisor
-			values[i].inReply = true
+			values[i].flowsIntoReply = true
 		}
 	}
 
@@ -107,10 +114,10 @@ func (j *journal) directDeps(d dep) []dep {
 		if !next.exists() || entersRaft {
 			continue
 		}
-		if j.isPlumbing(next.step) {
-			next.distance += plumbingPenalty
+		if j.isBookkeeping(next.step) {
+			next.distance += bookkeepingPenalty
 		}
-		if d.isWrite() && d.inReply && !j.isService {
+		if d.isWrite() && d.flowsIntoReply && !j.analyzesService {
 			next.distance += earlierRequestPenalty
 		}
 		next.distance += d.distance

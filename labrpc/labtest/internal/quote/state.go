@@ -8,16 +8,22 @@ import (
 )
 
 // This file finds where the value in a field of a server's state came from: an ordinary write, a
-// restart, or a snapshot. The parameter read is the step that reads the field. slice.go defines
-// deps and their distances.
+// restart, or a snapshot. The parameter read is always the step (executed line) that reads the
+// field. The results are deps: steps with a distance, which is lower for a more relevant step.
+//
+// A service is a server built on Raft. Its applier is the goroutine that executes committed log
+// entries.
 
-// stateDeps returns the steps that gave a field the value which read sees.
+// stateDeps returns the steps that produced the value of field seen by read. If a service's field
+// never changed, the result also has the condition that last skipped a write to the field.
 func (j *journal) stateDeps(read step, field stalls.Var) []dep {
 	write := j.lastWrite(read, field, read.index)
-	if j.isService && read.isElementAlias() && write.stringKeys() != nil {
-		return nil // the alias is not tied to a key yet, so the write may be to an unrelated one
+	if j.analyzesService && read.isElementAlias() && write.stringKeys() != nil {
+		// read only takes an address, as in s := &kv.shards[i], and uses no key yet. The last
+		// write may therefore concern an unrelated key.
+		return nil
 	}
-	deps := j.writeDeps(read, field, j.startOfUpdates(read, field))
+	deps := j.writeDeps(read, field, j.writeSearchStart(read, field))
 	if !j.dataFields[field] || read.isWrite() {
 		return deps
 	}
@@ -31,8 +37,8 @@ func (j *journal) stateDeps(read step, field stalls.Var) []dep {
 	return deps
 }
 
-// lastSkippedWrite returns the applier's last condition that could have led to a write of the field
-// which read sees.
+// lastSkippedWrite returns the last condition before read at which the applier decided whether to
+// write field.
 func (j *journal) lastSkippedWrite(read step, field stalls.Var) step {
 	return j.lastTargeting(field, read.index, func(s step) bool {
 		byApplier := s.Owner == read.Owner && j.appliers[s.Task]
@@ -47,14 +53,15 @@ func (j *journal) lastWrite(read step, v stalls.Var, before int) step {
 		if s.Owner != read.Owner || s.isCondition() {
 			return false
 		}
-		return !j.isService || j.mayBeSameElement(s, read, v)
+		return !j.analyzesService || j.mayBeSameElement(s, read, v)
 	})
 }
 
-// startOfUpdates returns the index before which to look for the source of a field that s reads.
-// That is s.index, unless s updates the field, as in log = append(log, e). Earlier updates by the
-// same function would tell the reader nothing new, so they are skipped.
-func (j *journal) startOfUpdates(s step, field stalls.Var) int {
+// writeSearchStart returns the journal index at which to start the backward search for the value
+// of field that s reads. The result is normally s.index. But if s itself updates the field, as in
+// log = append(log, e), earlier updates by the same function would tell the reader nothing new.
+// The search then starts at the last write by another function.
+func (j *journal) writeSearchStart(s step, field stalls.Var) int {
 	if !s.isWrite() || !slices.Equal(s.targets(), []stalls.Var{field}) {
 		return s.index
 	}
@@ -66,8 +73,8 @@ func (j *journal) startOfUpdates(s step, field stalls.Var) int {
 	return other.index + 1
 }
 
-// writeDeps returns the last write to a field before an index. If the field has not changed since a
-// restart, it adds the last write before the crash, and the line that restores the state.
+// writeDeps returns the last write to a field before an index. If the field has not changed since
+// a restart, it adds the last write before the crash, and the line that restores the state.
 func (j *journal) writeDeps(read step, field stalls.Var, before int) []dep {
 	write := j.lastWrite(read, field, before)
 	if write.exists() && !write.InBoot {
@@ -90,7 +97,8 @@ func (j *journal) writeDeps(read step, field stalls.Var, before int) []dep {
 		remark = contract.Say("%s had not been written since the restart", field.Name)
 	}
 	if j.restoresState(write) {
-		return []dep{leaf(write, fieldDistance, atRestart), leaf(beforeCrash, initDistance, remark)}
+		return []dep{leaf(write, fieldDistance, atRestart),
+			leaf(beforeCrash, initDistance, remark)}
 	}
 	// The field was not restored. Show where the other fields are restored.
 	restore := first(j.between(beforeCrash.index, before), func(s step) bool {
@@ -143,13 +151,14 @@ func (j *journal) lastSnapshot(read step) snapshotTrail {
 }
 
 // snapshotDeps returns the steps that restored and created the snapshot from which read got its
-// value. write is the last write to that value. The result is nil if write came after the restore,
-// and was not part of a restart.
+// value. write is the last write to that value. The result is nil if the value did not come from a
+// snapshot, that is, if write is newer than any restore and did not run during a restart.
 func (j *journal) snapshotDeps(read, write step) []dep {
 	trail := j.lastSnapshot(read)
 	steps := j.applyIteration(trail.restore)
-	effect := first(slices.Values(steps),
-		func(s step) bool { return s.isWrite() && j.dataFields[s.target()] && !j.isPlumbing(s) })
+	effect := first(slices.Values(steps), func(s step) bool {
+		return s.isWrite() && j.dataFields[s.target()] && !j.isBookkeeping(s)
+	})
 	if !effect.exists() { // the applier decided to ignore the snapshot
 		effect = decisionsAmong(steps).step
 	}

@@ -8,8 +8,8 @@ import (
 
 // A step is one execution of a source line by a goroutine, with its position in the journal.
 //
-// The zero step is the result of a search that has found nothing. All methods accept it, but its
-// Note and Owner are nil.
+// The zero step is the result of a search that has found nothing. Its Note and Owner are nil.
+// Methods accept the zero step unless they say otherwise.
 type step struct {
 	stalls.Step
 	operands *operands
@@ -20,23 +20,40 @@ type step struct {
 // [stalls.Note].
 type operands struct {
 	reads   []stalls.Var // the variables that the line reads
-	targets []stalls.Var // see [step.targets]
+	targets []stalls.Var // the variables that the line writes, controls, waits on or signals
 	calls   []string     // the names of the functions that the line calls
 }
 
 func (s step) exists() bool             { return s.Note != nil }
 func (s step) is(kind stalls.Kind) bool { return s.exists() && s.Kind == kind }
 
-func (s step) isCondition() bool    { return s.is(stalls.Condition) || s.is(stalls.Exit) }
-func (s step) isWrite() bool        { return s.is(stalls.Write) }
-func (s step) isReplyWrite() bool   { return s.is(stalls.Fill) }
-func (s step) isReturn() bool       { return s.is(stalls.Return) }
-func (s step) isWait() bool         { return s.is(stalls.Wait) }
-func (s step) isResume() bool       { return s.is(stalls.Resume) }
-func (s step) isRPC() bool          { return s.is(stalls.Send) }
-func (s step) isChannelSend() bool  { return s.Channel != 0 && s.True }
-func (s step) isEntry() bool        { return s.exists() && (s.Kind == stalls.Begin || s.Handler) }
+func (s step) isCondition() bool  { return s.is(stalls.Condition) || s.is(stalls.Exit) }
+func (s step) isWrite() bool      { return s.is(stalls.Write) }
+func (s step) isReplyWrite() bool { return s.is(stalls.Fill) }
+func (s step) isReturn() bool     { return s.is(stalls.Return) }
+func (s step) isWait() bool       { return s.is(stalls.Wait) }
+func (s step) isResume() bool     { return s.is(stalls.Resume) }
+func (s step) isRPC() bool        { return s.is(stalls.Send) }
+
+// isChannelSend reports whether s sends on a channel or closes it. In a channel operation, the
+// field True holds the direction.
+func (s step) isChannelSend() bool { return s.Channel != 0 && s.True }
+
+// isEntry reports whether s is the first step of a function, a closure or an RPC handler.
+func (s step) isEntry() bool { return s.exists() && (s.Kind == stalls.Begin || s.Handler) }
+
+// isClosureEntry reports whether s is the first step of a closure.
 func (s step) isClosureEntry() bool { return s.is(stalls.Begin) && s.What == stalls.FuncValue }
+
+// The meaning of the field What depends on the kind of the step. The next two methods name its
+// main meanings. Both require that s exists.
+
+// writtenName returns the name of the field or variable that s writes.
+func (s step) writtenName() string { return s.What }
+
+// opName returns the name of the function or operation that s begins, such as "Wait", "a send" or,
+// for an RPC, "Raft.AppendEntries".
+func (s step) opName() string { return s.What }
 
 // isDecision reports whether s is a condition outside of a small helper function.
 func (s step) isDecision() bool { return s.isCondition() && !s.Helper }
@@ -78,7 +95,8 @@ func (s step) targets() []stalls.Var {
 	return s.operands.targets
 }
 
-// target returns the first target. For a write of a struct, that is the struct and not a field.
+// target returns the first of s.targets(), or the zero Var. If s writes a whole struct, the first
+// target is the struct itself rather than one of its fields.
 func (s step) target() stalls.Var {
 	if len(s.targets()) == 0 {
 		return stalls.Var{}

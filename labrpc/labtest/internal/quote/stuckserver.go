@@ -7,8 +7,10 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// This file finds out why a service's server does not serve a call, for [stuckClientRule]. It looks
-// at the handler, at the applier (see [roles]), at background goroutines, and at Raft.
+// This file finds out why a server built on Raft does not serve a call, for [stuckClientRule]. It
+// examines four parts of the server: the RPC handler, the applier (the goroutine that executes
+// committed log entries), the pollers (long-lived background goroutines), and Raft itself. Each
+// result is a finding, whose step becomes the headline (first line) of a quote.
 
 // explainRefusal returns a finding for the line that chose a call's reply, or at which its handler
 // hangs.
@@ -34,7 +36,7 @@ func (q *quoter) explainUnservedCall(c *call) []finding {
 		return []finding{refusal}
 	}
 
-	if q.At-last.At >= stuckAfter && q.isBlockedOrExited(last) {
+	if q.At-last.At >= stuckThreshold && q.isBlockedOrExited(last) {
 		applier := decisionsAmong(q.applyIteration(last))
 		applier.step = last
 		applier.heading = contract.Say("the applier of %s has got no further", c.To)
@@ -47,8 +49,9 @@ func (q *quoter) explainUnservedCall(c *call) []finding {
 	return []finding{refusal}
 }
 
-// firstEntryApplied returns the applier's decisions about its first entry after a call arrived,
-// which is most likely the call's own. last is the applier's last step.
+// firstEntryApplied returns a finding for the conditions that the applier evaluated for the first
+// log entry after c arrived. That entry most likely holds c's operation. last is the applier's
+// last step.
 func (j *journal) firstEntryApplied(c *call, last step) finding {
 	earliest := last
 	for s := range j.between(c.deliveredIndex, last.index) {
@@ -66,11 +69,14 @@ func (j *journal) firstEntryApplied(c *call, last step) finding {
 func (j *journal) isBlockedOrExited(last step) bool {
 	leftLoop := last.isReturn() && first(j.backFrom(last), step.isResume).sameFunc(last)
 	isSending := last.isChannelSend() && last.isWait()
-	return leftLoop || isSending || last.isRPC() || last.What == "Wait"
+	isBlocked := isSending || last.isRPC() || last.opName() == "Wait"
+	return leftLoop || isBlocked
 }
 
-// decisionsAmong returns a finding, without a heading, for the decisions among steps, which must be
-// ordered latest first. The headline is the latest one that is not about the log's bookkeeping.
+// decisionsAmong returns a finding, without a heading, for the decisions among steps. A decision
+// is a condition outside of a small helper function. steps must be ordered latest first. The
+// headline is the latest decision that does not merely check a log index, a message's type or the
+// log's size.
 func decisionsAmong(steps []step) finding {
 	var f finding
 	for _, s := range steps {
@@ -136,9 +142,11 @@ func (j *journal) dataReadFor(c *call, refusal finding) map[stalls.Var]bool {
 	return fields
 }
 
-// isPoller reports whether steps, ordered latest first, are those of a long-lived goroutine that
-// sends RPCs or reads one of the fields. A goroutine that could propose log entries, but has been
-// blocked for recentSpan, also counts.
+// isPoller reports whether a goroutine is a poller that could end a refusal. steps holds the
+// goroutine's steps, the latest first, and fields holds the fields on which the refusal depended.
+// A long-lived goroutine qualifies if it sends RPCs or reads one of those fields. A goroutine also
+// qualifies if it could propose log entries, but has been blocked for recentSpan. An RPC handler
+// never qualifies.
 func (q *quoter) isPoller(steps []step, fields map[stalls.Var]bool) bool {
 	if len(steps) == 0 {
 		return false
@@ -147,14 +155,15 @@ func (q *quoter) isPoller(steps []step, fields map[stalls.Var]bool) bool {
 	if oldest.Handler {
 		return false
 	}
-	isLongLived := newest.At-oldest.At >= stuckAfter || q.prev(oldest).InBoot
+	isLongLived := newest.At-oldest.At >= stuckThreshold || q.prev(oldest).InBoot
 	isRelated := func(s step) bool { return s.isRPC() || s.readsAny(fields) }
 	if isLongLived && slices.ContainsFunc(steps, isRelated) {
 		return true
 	}
 	raftStart := stalls.Var{Name: "Start", Scope: stalls.StateScope}
 	mayPropose := func(s step) bool { return slices.Contains(s.targets(), raftStart) }
-	return newest.isWait() && q.At-newest.At >= recentSpan && slices.ContainsFunc(steps, mayPropose)
+	return newest.isWait() && q.At-newest.At >= recentSpan &&
+		slices.ContainsFunc(steps, mayPropose)
 }
 
 // lastPoll returns a finding for a poller's last decisions in the package that refused c. If the
@@ -163,8 +172,8 @@ func (q *quoter) lastPoll(steps []step, c *call, refusal finding) finding {
 	inPackage := func(s step) bool { return s.Package == c.handler.Package }
 	newest := first(slices.Values(steps), inPackage)
 	f := decisionsAmong(slices.DeleteFunc(steps, func(s step) bool {
-		isOld := newest.At-s.At >= stuckAfter
-		return isOld || !inPackage(s) || s.sameFunc(refusal.step) || q.isPlumbing(s)
+		isOld := newest.At-s.At >= stuckThreshold
+		return isOld || !inPackage(s) || s.sameFunc(refusal.step) || q.isBookkeeping(s)
 	}))
 	if q.At-newest.At >= recentSpan {
 		f.step = newest
@@ -173,15 +182,15 @@ func (q *quoter) lastPoll(steps []step, c *call, refusal finding) finding {
 	return f
 }
 
-// explainStuckRaft returns findings for why Raft has not delivered a call's entry: a goroutine that
-// missed its wake-up, or an RPC that Raft repeats without effect.
+// explainStuckRaft returns findings for why Raft has not delivered a call's entry: a goroutine
+// that missed its wake-up, or an RPC that Raft repeats without effect.
 func (q *quoter) explainStuckRaft(c *call) []finding {
 	if !c.handler.exists() || q.handOff(c).exists() {
 		return nil
 	}
 	var findings []finding
 	for _, s := range q.finalSteps {
-		sleepsOnCond := s.isWait() && s.What == "Wait" && q.At-s.At >= stuckAfter
+		sleepsOnCond := s.isWait() && s.opName() == "Wait" && q.At-s.At >= stuckThreshold
 		if sleepsOnCond && s.Owner == c.handler.Owner && q.inRaft(s) {
 			findings = append(findings, q.missedWakeup(s))
 		}

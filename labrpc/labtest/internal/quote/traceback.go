@@ -13,13 +13,15 @@ import (
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
-// This file makes quotes from Go's tracebacks. They need no journal.
+// This file makes quotes (source lines for a failure report) from Go's tracebacks. Unlike the rest
+// of the package, it does not need a record of the executed lines.
 
 // assertionNames matches the names of functions that panic on behalf of their callers.
 var assertionNames = regexp.MustCompile(`(?i)assert|panic|fatal|^must|printf?$|debug|^d?logf?$`)
 
-// Panic returns the line of the code under test at which a goroutine panicked, and the line that
-// called its function. node may be "".
+// Panic returns a quote of up to two lines from the traceback in stack: the line of the code under
+// test that panicked, and the line of its caller. Assertion and logging helpers are skipped. node
+// is the machine that panicked, or "" if that is unknown.
 func Panic(node, stack string) []contract.Quote {
 	frames := slices.Compact(bubble.PanicLines(stack))
 	for len(frames) > 1 && assertionNames.MatchString(frames[0].Func) {
@@ -58,8 +60,8 @@ func nodeOrGoroutine(node string) contract.Message {
 }
 
 // quoteFrames returns a quote of stack frames. It includes their source text only in a binary that
-// the lab command has instrumented. Another binary, such as a mutant's, may not match the files on
-// the disk.
+// the lab command has instrumented. Any other binary may have been built from modified source, as
+// in mutation testing, and so may not match the files on the disk.
 func quoteFrames(node string, heading contract.Message, frames ...bubble.Line) contract.Quote {
 	quote := contract.Quote{Node: node, Heading: contract.Say("%s:", heading)}
 	for _, frame := range frames {
@@ -69,7 +71,8 @@ func quoteFrames(node string, heading contract.Message, frames ...bubble.Line) c
 			line.Code = readSourceLine(frame)
 		}
 		if line.Code == "" {
-			quote.InText = true // the quote adds nothing to the traceback
+			// Without source text, the quote only repeats the traceback. Mark it as already shown.
+			quote.InText = true
 		}
 		quote.Lines = append(quote.Lines, line)
 	}
@@ -79,8 +82,8 @@ func quoteFrames(node string, heading contract.Message, frames ...bubble.Line) c
 // readSourceLine returns the text of a frame's line, or "" if it cannot be read.
 func readSourceLine(frame bubble.Line) string {
 	if runtime.GOOS == "js" {
-		// A browser has no files. The error would arrive from outside the simulation's synctest
-		// bubble, which is fatal.
+		// A browser has no files. Even trying to read one would crash the program, because the
+		// error would be delivered from outside the simulation's synctest bubble.
 		return ""
 	}
 	text, err := os.ReadFile(frame.Path)

@@ -11,11 +11,11 @@ import (
 // isEarlierTry reports whether other is an earlier try of the same operation as c.
 func (j *journal) isEarlierTry(other, c *call) bool {
 	isSameRequest := other.From == c.From && other.Method == c.Method
-	return isSameRequest && other.sentIndex < c.sentIndex && j.sentDuring(other, c.caller.Op)
+	return isSameRequest && other.sentIndex < c.sentIndex && j.sentAfterStartOf(other, c.caller.Op)
 }
 
-// firstTry returns the first try of c's operation that a server may have appended to its Raft log,
-// or else c.
+// firstTry returns the earliest try that belongs to the same operation as c and may have reached a
+// server's Raft log. If no earlier try qualifies, it returns c.
 func (j *journal) firstTry(c *call) *call {
 	for _, other := range j.requests {
 		outcomeUnknown := other.deliveredIndex > 0 && other.returnedIndex == 0
@@ -37,8 +37,9 @@ func (j *journal) isFinalTry(c *call) bool {
 		func(other *call) bool { return other.caller.Op == op && other.Method == c.Method })
 }
 
-// suspectWrite returns the last try of the last write whose value is missing from the reply to
-// read, or appears in it twice. It returns nil if there is none. The tests write unique values.
+// suspectWrite looks for a write that was lost or executed twice. The tests write unique values,
+// so the value of such a write is either missing from the reply to read, or appears there more
+// than once. suspectWrite returns the last try of the latest such write, or nil.
 func (j *journal) suspectWrite(read *call) *call {
 	key := j.keyOf(read)
 	got := j.replyValue(read)
@@ -50,12 +51,12 @@ func (j *journal) suspectWrite(read *call) *call {
 			continue
 		}
 		switch strings.Count(got, value) {
-		case 0:
+		case 0: // the value is missing, which is wrong only if the write had succeeded
 			if j.wasAcknowledgedBefore(write, read) {
 				return write
 			}
 			skipValue[value] = true
-		case 1:
+		case 1: // the value appears once, as it should
 			if strings.HasPrefix(got, value) && !j.isAppend(write) {
 				return nil // this Put correctly replaced all earlier writes
 			}

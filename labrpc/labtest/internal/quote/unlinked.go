@@ -3,5 +3,5 @@
 package quote
 
 // Linked reports whether callers may use [Lines]. It is false in this build, so that the linker
-// drops the rules from a program that must be small, such as the playground.
+// drops most of this package from a program that must be small, such as the playground.
 const Linked = false

@@ -13,7 +13,8 @@ import (
 )
 
 // This file finds the clients and servers that are still waiting at the end of a run, and
-// describes the replies they received. A try is one of the calls with which they repeat a request.
+// describes the replies they received. A sender repeats a request until it succeeds, and each of
+// these RPCs is called a try.
 
 const (
 	// recentTries is the number of a waiter's latest tries that are examined. It covers two rounds
@@ -75,9 +76,9 @@ func trueFirst(a, b bool) int {
 	return 1
 }
 
-// pendingTries returns the tries, among one sender's calls, of a request that has not succeeded
-// yet. If the sender is a client, it also returns the operation in progress. calls must not be
-// empty.
+// pendingTries examines calls, a non-empty list of calls from one sender. If the sender is still
+// waiting for a request to succeed, pendingTries returns the tries of that request. If the sender
+// is a client, it also returns the operation in progress.
 func (q *quoter) pendingTries(calls []*call) ([]*call, *stalls.Operation) {
 	last := calls[len(calls)-1]
 	send := q.sendStep(last)
@@ -90,7 +91,7 @@ func (q *quoter) pendingTries(calls []*call) ([]*call, *stalls.Operation) {
 	if op := send.Op; op != nil && !q.hasReturned(op) && q.At-op.At >= slowOperation {
 		return q.triesOf(op, calls), op
 	}
-	keepsRepeating := q.age(last) < recentSpan && q.age(calls[0])-q.age(last) >= stuckAfter
+	keepsRepeating := q.age(last) < recentSpan && q.age(calls[0])-q.age(last) >= stuckThreshold
 	isStuck := keepsRepeating || q.isHanging(last)
 	if isStuck && !fault.IsClient(last.From) {
 		return q.withoutPolling(calls), nil
@@ -101,7 +102,7 @@ func (q *quoter) pendingTries(calls []*call) ([]*call, *stalls.Operation) {
 // triesOf returns the calls of an operation. It omits routine polling, such as for the current
 // configuration, unless the client has recently done nothing else.
 func (q *quoter) triesOf(op *stalls.Operation, calls []*call) []*call {
-	calls = slices.DeleteFunc(calls, func(c *call) bool { return !q.sentDuring(c, op) })
+	calls = slices.DeleteFunc(calls, func(c *call) bool { return !q.sentAfterStartOf(c, op) })
 	tries := q.withoutPolling(calls)
 	if len(tries) == 0 {
 		return calls
@@ -112,13 +113,14 @@ func (q *quoter) triesOf(op *stalls.Operation, calls []*call) []*call {
 	return tries
 }
 
-// withoutPolling returns calls without those to groups that are merely being polled, that is,
-// groups that received a routine call. Hanging calls are always kept.
+// withoutPolling returns a copy of calls without the calls to polled groups. A group counts as
+// polled if any of the calls to it is routine, that is, a call that a healthy system repeats
+// forever. Hanging calls are always kept.
 func (q *quoter) withoutPolling(calls []*call) []*call {
 	isPolled := map[string]bool{}
 	for _, c := range calls {
-		if group := groupOf(c.To); !isPolled[group] {
-			isPolled[group] = q.isRoutine(c)
+		if group := groupOf(c.To); !isPolled[group] && q.isRoutine(c) {
+			isPolled[group] = true
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(calls),
@@ -135,10 +137,12 @@ func (j *journal) isDown(server string) bool {
 	return last.exists() && !last.Owner.Alive()
 }
 
-// leaderOf returns the member of a server's group that last acted as its leader, or else server.
+// leaderOf returns the latest leader of the group to which server belongs. Only a leader sends its
+// peers RPCs other than vote requests. If there was no such RPC, leaderOf returns server.
 func (j *journal) leaderOf(server string) string {
 	c := lastCall(j.calls, func(c *call) bool {
-		return c.isBetweenPeers() && sameGroup(c.To, server) && !strings.Contains(c.Method, "Vote")
+		isVoteRequest := strings.Contains(c.Method, "Vote")
+		return c.isBetweenPeers() && sameGroup(c.To, server) && !isVoteRequest
 	})
 	if c == nil {
 		return server
@@ -146,8 +150,10 @@ func (j *journal) leaderOf(server string) string {
 	return c.From
 }
 
-// progressOf scores how far a server got with a call. A handler that still waits beats one that
-// has waited, which beats one that answered at once. Within a class, more executed lines win.
+// progressOf scores how far a server got with a call. There are three classes of handlers, from
+// the highest score to the lowest: those that are still blocked, those that replied after waiting,
+// and those that replied at once. In the last two classes, each distinct executed line adds one
+// point.
 func (q *quoter) progressOf(c *call) int {
 	const classWeight = 1000 // exceeds the number of lines in any handler
 	if q.isHanging(c) {
@@ -163,7 +169,8 @@ func (q *quoter) progressOf(c *call) int {
 	return len(lines)
 }
 
-// currentTries returns the waiter's tries that have the method and the group of its last one.
+// currentTries returns the tries of w that have the same method and destination group as w's last
+// try.
 func (w waiter) currentTries() []*call {
 	return slices.DeleteFunc(slices.Clone(w.tries),
 		func(c *call) bool { return c.Method != w.Method || !sameGroup(c.To, w.To) })
@@ -175,7 +182,7 @@ func (q *quoter) lastTryPerServer(w waiter) []*call {
 	tries := w.currentTries()
 	latest := map[string]*call{}
 	for _, c := range tries[max(0, len(tries)-recentTries):] {
-		hasOutcome := c.failed || c.returnedIndex > 0 || q.age(c) >= stuckAfter
+		hasOutcome := c.failed || c.returnedIndex > 0 || q.age(c) >= stuckThreshold
 		if latest[c.To] == nil || hasOutcome {
 			latest[c.To] = c
 		}
@@ -207,7 +214,8 @@ func (q *quoter) describeWaiter(w waiter) {
 		who = contract.Say("%s, in %s for %v,", w.From, w.op.Func, Round(q.At-w.op.At))
 	}
 	method := shortMethod(w.Method)
-	originals := slices.DeleteFunc(w.currentTries(), func(c *call) bool { return c.Copy > 0 })
+	isNetworkDuplicate := func(c *call) bool { return c.Copy > 0 }
+	originals := slices.DeleteFunc(w.currentTries(), isNetworkDuplicate)
 	if len(originals) <= 1 {
 		q.addPreface(contract.Say("%s has sent %s, and got", who, method))
 	} else {

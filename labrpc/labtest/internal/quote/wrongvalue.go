@@ -11,6 +11,9 @@ import (
 // This file follows the wrong value in a replicated store's reply back to its origin, for
 // [answerRule]. It compares the value with the clients' earlier writes, to learn whether one of
 // them is missing or was executed twice.
+//
+// A client may send a request several times, and each of these RPCs is a try. A finding is an
+// executed line that the report should quote. The preface is the prose before the quotes.
 
 // A valueTrace holds what is known about a wrong reply.
 type valueTrace struct {
@@ -46,10 +49,12 @@ func (q *quoter) traceWrongValue(read, blamed *call) []finding {
 		return []finding{q.explainWakeup(read), t.readExec.brief()}
 	case t.key != "" && !t.readExec.usesKey(t.key): // the reply does not come from the stored value
 		return []finding{t.readExec, q.explainWakeup(read), q.explainReaction(read).brief()}
-	case t.write == nil:
+	case t.write == nil: // no write is known to be lost or repeated
 		origin := q.originOf(t.readExec, step{})
 		findings := []finding{origin, t.readExec}
-		if q.Fields == nil { // the check does not rule out that the clerk garbled a correct reply
+		// Unless the check names fields of the reply, the client library may have corrupted a
+		// correct reply.
+		if q.Fields == nil {
 			findings = append(findings, q.explainReaction(read).brief())
 		}
 		return t.withTransfer(read, origin, findings...)
@@ -57,6 +62,8 @@ func (q *quoter) traceWrongValue(read, blamed *call) []finding {
 		return []finding{t.writeExec, q.explainWakeup(t.write), q.explainSend(t.write),
 			t.readExec.brief()}
 	case strings.Contains(q.replyValue(read), q.requestValue(t.write)):
+		// The suspect write's value is present in the reply, so the write was repeated rather than
+		// lost.
 		return t.repeatedWrite()
 	}
 	return t.lostWrite()
@@ -69,7 +76,8 @@ func (j *journal) isUntraceable(c *call) bool {
 	return j.handlerWaited(c) && !wroteReply && !j.handOff(c).exists()
 }
 
-// explainUntraceable returns a finding that says where the search for a reply's origin had to stop.
+// explainUntraceable returns a finding that says where the search for a reply's origin had to
+// stop.
 func (j *journal) explainUntraceable(c *call) finding {
 	last := first(j.handlerSteps(c), func(s step) bool { return !s.isReturn() })
 	return finding{step: last, isBrief: true, heading: contract.Say(
@@ -94,8 +102,9 @@ func (t valueTrace) repeatedWrite() []finding {
 	return t.withTransfer(t.write, origin, findings...)
 }
 
-// changeBetweenTries says what changed between the tries of a write that ran twice, if that is
-// known. origin produced the state that the second execution found.
+// changeBetweenTries describes what changed between the tries of a write that ran twice. It
+// returns the zero message if no change is known. origin is the write that produced the state read
+// by the second execution.
 func (t valueTrace) changeBetweenTries(origin finding) contract.Message {
 	write := t.write
 	elsewhere := lastCall(t.requests, func(c *call) bool {
@@ -142,8 +151,9 @@ func (t valueTrace) lostWrite() []finding {
 	return t.withTransfer(t.read, origin, findings...)
 }
 
-// incompleteRestore returns a finding for a snapshot that the reading server got after the write,
-// and that should therefore have brought the value.
+// incompleteRestore returns a finding for the restore of a snapshot on the server that answered
+// t.read. It considers only a restore after the lost write, because that snapshot should have
+// contained the written value.
 func (t valueTrace) incompleteRestore() finding {
 	f := finding{related: t.snapshotDeps(t.readExec.step, t.writeExec.step),
 		heading: contract.Say("%s ran", t.read.To)}
@@ -155,9 +165,9 @@ func (t valueTrace) incompleteRestore() finding {
 	return f
 }
 
-// withTransfer returns findings, extended with the sender of c's shard if that shard moved to c's
-// group after t.write and before origin. In that case it also adds the shard's history to the
-// preface.
+// withTransfer checks whether the shard of c's key moved to c's group between t.write and origin,
+// the write that produced the data. If so, it appends to findings the code that sent the shard,
+// and adds the shard's history to the preface. Otherwise it returns findings unchanged.
 func (t valueTrace) withTransfer(c *call, origin finding, findings ...finding) []finding {
 	move := t.lastTransfer(c, origin.step)
 	if move == nil {
@@ -186,7 +196,7 @@ func (j *journal) originOf(execution finding, suspect step) finding {
 			continue
 		}
 		last := j.lastTargeting(field, execution.index, func(s step) bool {
-			writesData := s.Owner == execution.Owner && s.isWrite() && !j.isPlumbing(s)
+			writesData := s.Owner == execution.Owner && s.isWrite() && !j.isBookkeeping(s)
 			return writesData && !s.sameLine(suspect) &&
 				j.mayBeSameElement(s, execution.step, field)
 		})
@@ -203,14 +213,16 @@ func (j *journal) originOf(execution finding, suspect step) finding {
 		related: j.snapshotDeps(execution.step, write)}
 }
 
-// isRestoreAfter reports whether a result of originOf belongs to a restart or an InstallSnapshot
-// that came after a call.
+// isRestoreAfter reports whether the write origin restored a snapshot after the call c arrived,
+// either during a restart or because of an InstallSnapshot RPC. origin must be a result of
+// originOf.
 func (j *journal) isRestoreAfter(origin finding, c *call) bool {
 	if origin.related == nil || origin.index <= c.deliveredIndex {
 		return false
 	}
 	return origin.InBoot || slices.ContainsFunc(j.calls, func(other *call) bool {
 		isBetween := c.deliveredIndex < other.deliveredIndex && other.deliveredIndex < origin.index
-		return isBetween && other.To == origin.node() && strings.Contains(other.Method, "Snap")
+		installsSnapshot := strings.Contains(other.Method, "Snap")
+		return isBetween && other.To == origin.node() && installsSnapshot
 	})
 }

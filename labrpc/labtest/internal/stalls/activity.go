@@ -22,14 +22,16 @@ type arrival struct {
 }
 
 const (
-	maxArrivalsKept  = 64
-	maxArrivalsShown = 3
+	maxArrivalsKept  = 64 // the most arrivals recorded for one stall
+	maxArrivalsShown = 3  // the number of arrivals listed when a report abbreviates the list
 )
 
-// recordVisit records the function in which another goroutine of the node completed a
-// synchronizing operation. It ignores sites that precede their operation.
+// recordVisit is called when another goroutine of the node reaches a site, which is a point in the
+// source just before or after a synchronizing operation. If the operation has completed,
+// recordVisit records the name of the enclosing function.
 func (a *nodeActivity) recordVisit(site *Site) {
-	if site.After && !slices.Contains(a.funcs, site.Func) {
+	opCompleted := site.After
+	if opCompleted && !slices.Contains(a.funcs, site.Func) {
 		a.funcs = append(a.funcs, site.Func)
 	}
 }
@@ -50,7 +52,8 @@ func (d *Director) Observe(e *labrpc.Event) {
 	}
 }
 
-// recordEvent records e if it is an arrival at the node, or the node's reply to an arrival.
+// recordEvent adds an arrival if the event e delivers a request or a reply to node. If e is node's
+// reply to a recorded request, recordEvent marks that request as handled.
 func (a *nodeActivity) recordEvent(node string, e *labrpc.Event) {
 	switch {
 	case e.Kind == labrpc.Delivered && e.To == node, e.Kind == labrpc.Returned && e.From == node:
@@ -60,7 +63,8 @@ func (a *nodeActivity) recordEvent(node string, e *labrpc.Event) {
 	case e.Kind == labrpc.Replied && e.To == node:
 		for i := range a.arrivals {
 			request := &a.arrivals[i]
-			if !request.Reply && request.From == e.From && request.N == e.N {
+			isSameCall := request.From == e.From && request.N == e.N
+			if !request.Reply && isSameCall {
 				request.handled = true
 			}
 		}
@@ -69,20 +73,20 @@ func (a *nodeActivity) recordEvent(node string, e *labrpc.Event) {
 
 // describe returns a phrase such as "handled RequestVote of term 3".
 func (a *arrival) describe() contract.Message {
-	what := contract.Verbatim(a.Method[strings.LastIndexByte(a.Method, '.')+1:])
+	rpcName := contract.Verbatim(a.Method[strings.LastIndexByte(a.Method, '.')+1:])
 	if term, ok := a.term(); ok {
 		if a.Reply {
-			return contract.Say("got a reply of term %v to %s", term, what)
+			return contract.Say("got a reply of term %v to %s", term, rpcName)
 		}
-		what = contract.Say("%s of term %v", what, term)
+		rpcName = contract.Say("%s of term %v", rpcName, term)
 	}
 	switch {
 	case a.handled:
-		return contract.Say("handled %s", what)
+		return contract.Say("handled %s", rpcName)
 	case a.Reply:
-		return contract.Say("got a reply to %s", what)
+		return contract.Say("got a reply to %s", rpcName)
 	}
-	return contract.Say("received %s", what)
+	return contract.Say("received %s", rpcName)
 }
 
 // term returns the message's field Term, if it has one.
@@ -99,7 +103,8 @@ func (a *arrival) term() (reflect.Value, bool) {
 	return term, err == nil
 }
 
-// describe returns a clause that begins with "meanwhile", or the zero message if the node was idle.
+// describe returns a clause that begins with "meanwhile", or the zero message if the node was
+// idle.
 func (a *nodeActivity) describe() contract.Message {
 	var phrases []contract.Message
 	seen := map[string]bool{}
@@ -110,6 +115,7 @@ func (a *nodeActivity) describe() contract.Message {
 			phrases = append(phrases, phrase)
 		}
 	}
+	// Replace the oldest phrases with a count. Replacing a single phrase would save nothing.
 	if excess := len(phrases) - maxArrivalsShown; excess > 1 {
 		phrases = slices.Replace(phrases, 0, excess,
 			contract.Say("got at least %d earlier messages", excess))

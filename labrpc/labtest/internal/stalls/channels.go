@@ -5,12 +5,14 @@ import (
 	"slices"
 )
 
-// A channel records how goroutines have used a Go channel. It serves the prediction of deadlocks,
-// which order.go explains.
+// A channel records how goroutines have used a Go channel. The record is used to predict deadlocks
+// (see order.go). The prediction treats a channel like a lock: the only receiver holds the
+// channel, and a blocking send requests it. A [claim] is a lock or channel that is held or
+// requested.
 type channel struct {
 	lastSender, lastReceiver *task
-	sendersClock             clock // the joined clocks of the senders before lastSender
-	receiversClock           clock // the joined clocks of the receivers before lastReceiver
+	sendersClock             clock // the merged vector clocks of senders before lastSender
+	receiversClock           clock // the merged vector clocks of receivers before lastReceiver
 	hasManyReceivers         bool  // whether more than one goroutine has received
 	sendCount                int
 
@@ -46,8 +48,9 @@ func RecordSend(v reflect.Value, mayBlock bool, otherCases int) {
 			return
 		}
 		ch := d.prediction.channelFor(v)
-		hasSite := t.lastSite != nil && !t.lastSite.After
-		if mayBlock && hasSite && len(t.claims) > 0 {
+		// If the goroutine's last site precedes an operation, that operation is this send.
+		isSendSiteKnown := t.lastSite != nil && !t.lastSite.After
+		if mayBlock && isSendSiteKnown && len(t.claims) > 0 {
 			d.prediction.addRequest(&request{
 				task:       t,
 				wanted:     claim{resource: resource{channel: ch}, site: t.lastSite},
@@ -66,8 +69,9 @@ func RecordSend(v reflect.Value, mayBlock bool, otherCases int) {
 	})
 }
 
-// countSend counts a send, and keeps only the guards that the receiver has taken since the
-// previous send.
+// countSend counts a send and updates ch.guards. The second send initializes the guards to the
+// locks that the receiver took since the first send. Each later send removes the guards that the
+// receiver did not take again.
 func (ch *channel) countSend() {
 	ch.sendCount++
 	if ch.sendCount == sendsToKnowGuards {

@@ -10,12 +10,13 @@ import (
 //
 // Go cannot end a goroutine from outside, so code that has no Kill method, or ignores it, would
 // keep running after every crash. Instead, such goroutines block for ever at their next [Site],
-// sleep or loop iteration. They do not exit, because that would run their deferred calls, which a
-// real crash does not.
+// sleep or loop iteration. They must not exit, because exiting would run their deferred calls, and
+// a real crash runs no deferred calls.
 
 // Grace is the usual grace period in which the goroutines of a crashed process may exit
-// voluntarily. It counts the distinct virtual times (instants) at which any of them runs. A
-// duration would be expensive for code that polls quickly.
+// voluntarily. Its unit is the instant: a distinct virtual time at which any of these goroutines
+// runs. The period is not a duration, because simulating a fixed duration is expensive if the code
+// polls at short intervals.
 const Grace = 100
 
 // A stopper decides when the goroutines of one process must block.
@@ -39,9 +40,11 @@ func (o *Owner) Stop(grace int) {
 	s.stopping.Store(true)
 }
 
-// BlockIfStopped blocks as long as the process of the calling goroutine is stopped. It also
-// reports the virtual time to the watchdog, which would otherwise mistake an expensive loop that
-// sleeps for a loop that freezes the clock.
+// BlockIfStopped blocks as long as the process of the calling goroutine is stopped.
+//
+// It also reports the virtual time to the watchdog, which aborts runs whose virtual time stops
+// advancing. Without the report, the watchdog could mistake a slow loop that does sleep for a busy
+// loop.
 func BlockIfStopped() {
 	o := Current()
 	if o == nil {
@@ -99,14 +102,16 @@ func (o *Owner) KeepRunning() (done func()) {
 	}
 }
 
-// Spawn calls start, and returns a function that stops the goroutines that start created. They get
-// a grace period, since a test may be waiting for their answer. Outside of a simulation o is nil,
-// and stop does nothing.
+// Spawn calls start, and returns a function that stops all goroutines created by start. The
+// goroutines get a grace period, since a test may be waiting for their answer. Outside of a
+// simulation o is nil, and stop does nothing.
 func (o *Owner) Spawn(start func()) (stop func()) {
 	if o == nil {
 		start()
 		return func() {}
 	}
+	// NewSibling moves this goroutine to the new owner, which start's goroutines then inherit. The
+	// deferred call moves this goroutine back to o.
 	child := o.NewSibling()
 	defer o.Group.Enter()
 	start()

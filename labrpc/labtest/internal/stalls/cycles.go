@@ -6,8 +6,11 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// This file searches a process's lock graph for cycles, each of which is a possible deadlock.
-// order.go explains the method, and defines resources, claims and requests.
+// This file searches a process's lock graph for cycles, each of which is a possible deadlock. The
+// graph's vertices are resources, that is, locks and channels. A goroutine holds a channel if it
+// is the only receiver, and requests a channel by a blocking send. A claim is a resource together
+// with the site (source position) at which it was taken or requested. order.go builds the
+// requests.
 
 // A dependency is an edge of the lock graph: a goroutine requested one resource while it held
 // another.
@@ -113,8 +116,8 @@ func (p *prediction) searchCycles(path cycle, g *lockGraph) {
 	}
 }
 
-// recordCycle keeps a cycle, unless its process already has one with the same sites, or a
-// goroutine outside the cycle could break it.
+// recordCycle adds c to p.cycles. It ignores c if a cycle with the same sites was already recorded
+// for the same process, or if a goroutine outside c could end one of the waits.
 func (p *prediction) recordCycle(c cycle) {
 	// Sending while holding a lock is the usual mistake, so rotate such a dependency to the front.
 	first := slices.IndexFunc(c,
@@ -143,8 +146,9 @@ func (a dependency) othersMayUnblock() bool {
 	return a.wanted.channel.hasManyReceivers
 }
 
-// isGuardedSend reports whether the request is a send that may happen only after the receiver has
-// announced that it is ready. See channel.guards.
+// isGuardedSend reports whether the request is a send made under one of the channel's guards. A
+// guard is a lock that the receiver took between every two sends, perhaps to announce that it is
+// ready, so such a send may never block. Until the guards are known, every lock counts as one.
 func (a dependency) isGuardedSend() bool {
 	ch := a.wanted.channel
 	if ch == nil {

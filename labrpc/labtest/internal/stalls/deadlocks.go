@@ -49,8 +49,8 @@ func (d *Director) watchSends() {
 }
 
 // checkBlockedSends fails the run if a goroutine waits for a lock whose holder is stuck in a
-// channel send. The receiver is then probably among the waiters, though a channel does not reveal
-// its receiver. The check repeats as long as any goroutine waits for a lock.
+// channel send. The channel's receiver is then probably waiting for that lock, although this
+// cannot be verified. The check repeats as long as any goroutine waits for a lock.
 func (d *Director) checkBlockedSends() {
 	var e Explanation
 	d.mu.Lock()
@@ -70,9 +70,9 @@ func (d *Director) checkBlockedSends() {
 	}
 }
 
-// isStuckBehindSend reports whether t has waited for sendTimeout for a lock whose holder was
-// blocked in a single channel send throughout, and neither a lost message nor a stall explains the
-// delay.
+// isStuckBehindSend reports whether all of the following were true throughout the last
+// sendTimeout: t waited for a lock, the lock's holder was blocked in a single channel send, no
+// message was lost, and no goroutine of t's process was stalled.
 func (d *Director) isStuckBehindSend(t *task) bool {
 	lock := t.lockWait.lock
 	start := d.world.Now() - sendTimeout
@@ -84,7 +84,7 @@ func (d *Director) isStuckBehindSend(t *task) bool {
 	}
 	sender := lock.holders[0]
 	site := sender.lastSite
-	isSending := site != nil && !site.After && site.Op.What == "a send"
+	isSending := site != nil && site.precedesSend()
 	if !isSending || sender.lastSiteAt > start {
 		return false
 	}
@@ -187,7 +187,8 @@ func explainLongWait(waiter *task, h holder, waited time.Duration) Explanation {
 	// its last known operation has finished, its call of Lock.
 	lines := e.Quote.Lines
 	slices.Reverse(lines)
-	if len(lines) > 2 && h.lastSite.After {
+	citesLastOp := len(lines) > 2 // the order is now: last operation, holder's Lock, waiter's Lock
+	if citesLastOp && h.lastSite.After {
 		lines[0], lines[1] = lines[1], lines[0]
 	}
 	return e

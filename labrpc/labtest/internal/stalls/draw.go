@@ -55,8 +55,9 @@ func (d *Director) AddFault(f fault.Fault) {
 	}
 }
 
-// drawStallLength counts a visit of a point, and returns how long the visit stalls, or 0. d.mu
-// must be held.
+// drawStallLength records that a goroutine has reached the point p, and returns how long the
+// goroutine must stall there, or 0. A single stall scheduled for p takes precedence over random
+// stalls, and is used only once. d.mu must be held.
 func (d *Director) drawStallLength(p *point, now time.Duration) time.Duration {
 	if p.lastVisitAt != now {
 		p.lastVisitAt = now
@@ -66,7 +67,9 @@ func (d *Director) drawStallLength(p *point, now time.Duration) time.Duration {
 
 	for i := range p.pending {
 		f := &p.pending[i]
-		isDue := now > f.At || p.visitsNow >= f.N // N selects among the visits at the time At
+		// If the point is visited several times at the fault's start time, f.N is the number of
+		// the visit that stalls. After the start time, the first visit stalls.
+		isDue := now > f.At || p.visitsNow >= f.N
 		if isActive(f, now) && isDue {
 			remaining := f.At + f.For - now
 			p.pending = slices.Delete(p.pending, i, i+1)
@@ -109,8 +112,9 @@ func (d *Director) drawRandomLength(f *fault.Fault, p *point, now time.Duration)
 	random := rand.NewPCG(p.hash+uint64(d.seed)*mix+uint64(p.visitsNow),
 		uint64(now)*mix+uint64(f.At))
 
-	// The chance falls to 1 in f.N as a point gets busier. With equal chances, heartbeats would
-	// get nearly all stalls, and elections hardly any.
+	// The chance of a stall falls with each draw at this point, down to 1 in f.N. With equal
+	// chances, frequent code such as heartbeats would get nearly all stalls, and rare code such as
+	// elections would get hardly any.
 	p.draws++
 	odds := min(f.N, initialOdds+p.draws/2)
 	if random.Uint64()%uint64(odds) != 0 {

@@ -8,7 +8,8 @@ type Explanation struct {
 	Quote contract.Quote   // the same source lines as data
 }
 
-// newExplanation returns an explanation about a node, with an empty text.
+// newExplanation returns an explanation about a node, with an empty text. Its quote is marked
+// InText, so that a report does not print the source lines a second time.
 func newExplanation(node string) Explanation {
 	return Explanation{Quote: contract.Quote{Node: node, InText: true,
 		Heading: contract.Say("goroutines of %s lock and wait here:", node)}}
@@ -30,7 +31,8 @@ func (e *Explanation) cite(s *Site) contract.Message {
 		return contract.Say("in %s", s.Func)
 	}
 	if !ContainsPlace(e.Quote.Lines, s.Op) {
-		line := contract.SourceLine{File: s.Op.File, Line: s.Op.Line, Func: s.Func, Code: s.Op.Code}
+		line := contract.SourceLine{File: s.Op.File, Line: s.Op.Line, Func: s.Func,
+			Code: s.Op.Code}
 		e.Quote.Lines = append(e.Quote.Lines, line)
 	}
 	return contract.Join("\n", contract.Say("in %s", s.Func), s.Op.sourceRow())

@@ -15,21 +15,24 @@ import (
 // Indices form an immutable linked list, newest first. A goroutine's list has one entry for each
 // map or slice that it has accessed at the current virtual time.
 type Index struct {
-	// Note is the place of the access. Note.What identifies the map or slice. Note.On lists the
-	// field that holds it, followed by the fields of its elements.
+	// Note describes the source line of the access. Its field What identifies the map or slice.
+	// Its field On lists the struct field in which the map or slice is stored, followed by the
+	// fields of the element type.
 	*Note
 	Value any    // the key
 	Older *Index // the next entry of the list, or nil
 }
 
-// Request is the Note.What of a special Index that records a client request instead of a key. Its
-// Value is the formatted argument of a replicated state machine's Submit or DoOp. A report uses it
-// to match the submission of a request with its execution.
+// Request identifies a special Index that records a client request instead of a key. In such an
+// entry, Note.What is Request, and Value is the formatted argument of a replicated state machine's
+// Submit or DoOp method. A report compares these values to match the submission of a request with
+// its execution.
 const Request = "request"
 
-// Find returns the entry of the list x that has the given What, or nil.
-func (x *Index) Find(what string) *Index {
-	for x != nil && x.What != what {
+// Find searches the list that starts at x for the access to the given map or slice, which is
+// identified as in Note.What. It returns nil if there is no such entry.
+func (x *Index) Find(collection string) *Index {
+	for x != nil && x.What != collection {
 		x = x.Older
 	}
 	return x
@@ -46,8 +49,8 @@ func (x *Index) without(entry *Index) *Index {
 	return &Index{Note: x.Note, Value: x.Value, Older: x.Older.without(entry)}
 }
 
-// BelongsTo reports whether the access is on the line of a note or, if the note is a return
-// statement, on any line of that statement.
+// BelongsTo reports whether the access x is on the source line that n describes. If n describes a
+// return statement, any line of that statement counts.
 func (x *Index) BelongsTo(n *Note) bool {
 	if n.File != x.File || n.Func != x.Func {
 		return false
@@ -77,7 +80,8 @@ func (o *Owner) RecordIndex(note *Note, key any) {
 	t.indices = &Index{Note: note, Value: key, Older: older.without(older.Find(note.What))}
 	t.indexedAt = now
 
-	// Some steps, such as a return, are recorded before their statement evaluates its indices.
+	// Some statements, such as a return, enter the journal before they evaluate their indices.
+	// Attach the new index to such a step afterwards.
 	last := d.journal.lastStepOf(t)
 	if last != nil && last.Kind != Write && t.indices.BelongsTo(last.Note) {
 		last.Indices = t.indices

@@ -9,14 +9,14 @@ import (
 	"6.824/labrpc"
 )
 
-// A Step is an entry of a run's journal. It is either one execution of a [Note] by a goroutine, or
-// a network event. For an event, only Message, At and Seq are set.
+// A Step is an entry of a run's journal. It is either one execution of a source line by a
+// goroutine, or a network event. For a network event, only Message, At and Seq are set.
 type Step struct {
-	*Note
-	Message *labrpc.Event
-	Owner   *Owner
-	Indices *Index     // the keys with which the goroutine has just accessed maps and slices
-	Op      *Operation // the client operation in progress, or nil
+	*Note                 // describes the executed source line
+	Message *labrpc.Event // the network event, or nil
+	Owner   *Owner        // the process or test client that executed the line
+	Indices *Index        // the keys with which the goroutine has just accessed maps and slices
+	Op      *Operation    // the client operation in progress, or nil
 	At      time.Duration
 
 	Seq int32 // the number of the step, from 1
@@ -26,7 +26,9 @@ type Step struct {
 	Task    int32 // the number of the goroutine, from 1
 	Channel int32 // the number of the channel that the step uses, from 1; 0 if unknown
 
-	True           bool // a condition's value or, with Channel, whether the step sends or closes
+	// True is the result of the condition, if the line is a condition. If Channel is set, True
+	// instead gives the direction: it is true for a send or a close, and false for a receive.
+	True           bool
 	AfterCrash     bool // whether the process had already crashed
 	InBoot         bool // whether the process was still starting
 	WritesDisk     bool // whether the goroutine wrote to the disk before its next step
@@ -46,8 +48,8 @@ type journal struct {
 // maxSteps bounds the memory of a journal to about 72 MB, not counting messages and indices.
 const maxSteps = 1 << 20
 
-// openJournals counts the directors that keep a journal. While it is zero, a note costs one atomic
-// load.
+// openJournals counts the directors that keep a journal. While it is zero, an instrumented line
+// costs one atomic load.
 var openJournals atomic.Int32
 
 // KeepJournal makes a new director record the steps of its run.
@@ -82,14 +84,14 @@ func (j *journal) lastStepOf(t *task) *Step {
 
 // compact drops most of the first n steps. It keeps:
 //
-//   - each process's last step at each note, so that the last write to every field stays known;
-//   - the latest steps of each note and the latest events of each RPC method, so that something
+//   - each process's last execution of each line, so that every field's last write stays known;
+//   - the latest steps of each line and the latest events of each RPC method, so that something
 //     rare, such as the move of a shard, stays complete.
 //
 // A wait that ended within these n steps is dropped, since it could be mistaken for a blocked
 // goroutine.
 func (j *journal) compact(n int) {
-	const keepLatest = 256 // per note, and per method
+	const keepLatest = 256 // per source line, and per RPC method
 	type ownerNote struct {
 		owner *Owner
 		note  *Note

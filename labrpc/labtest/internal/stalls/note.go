@@ -7,9 +7,11 @@ package stalls
 // The command and this package may be from different releases, so the fields and their formats
 // must not change.
 type Note struct {
-	Place         // the meaning of Place.What depends on Kind
-	Package, Func string
-	Handler       bool // whether this is the first line of an RPC handler; Kind is then empty
+	// Place gives the position and the text of the line. Place.What names the subject of the line,
+	// such as the written field or the called method. The Kind constants give the details.
+	Place
+	Package, Func string // the package and the function that contain the line
+	Handler       bool   // whether this is the first line of an RPC handler; Kind is then empty
 	Kind          Kind
 
 	// Helper marks a line that explains little by itself: it only copies values, or it is a
@@ -31,8 +33,9 @@ type Note struct {
 	On string
 }
 
-// FuncValue stands for a function without a name. It is the What of a function literal's [Begin]
-// note, and appears in Note.Calls for a call through a variable or a field.
+// FuncValue is the placeholder name of an anonymous function. The [Begin] note of a function
+// literal has FuncValue in Place.What. Note.Calls contains FuncValue if the line calls a function
+// through a variable or a field.
 const FuncValue = "func"
 
 // A Kind says what the line of a [Note] does.
@@ -52,6 +55,6 @@ const (
 	Loop      Kind = "loop"   // an iteration of a loop that may retry a request
 	Signal    Kind = "signal" // a statement that wakes a waiting goroutine and never blocks
 	Wait      Kind = "wait"   // the start of the operation What, which may block
-	Send      Kind = "send"   // an RPC to the method What, which is "" unless it is a constant
+	Send      Kind = "send"   // an RPC; What is the method's name if constant, and otherwise ""
 	Resume    Kind = "resume" // the end of a Wait or a Send
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// A Var identifies a variable that a [Note] reads or writes.
+// A Var identifies a variable that an instrumented source line reads or writes.
 type Var struct {
 	Name  string
 	Pos   int // the position of the declaration, which distinguishes variables of the same name
@@ -13,8 +13,8 @@ type Var struct {
 	// Part selects a part of a local variable: ".Term" for a field, "." for any element, and ""
 	// for the whole variable.
 	Part string
-	// Escapes means that the journal may miss writes to the variable, for example because its
-	// address is passed to another function.
+	// Escapes means that some writes to the variable may go unrecorded, for example because the
+	// variable's address is passed to another function.
 	Escapes bool
 }
 
@@ -25,7 +25,8 @@ const (
 	// NameOnly is the scope of a channel or a condition variable, of which only the name is known.
 	NameOnly Scope = iota
 	// StateScope is the scope of a field of a server's state, and of a package-level variable. A
-	// function with side effects also counts as such a variable, which each call writes.
+	// function with side effects is also modeled as a variable of this scope, and a call of the
+	// function counts as a write.
 	StateScope
 	// LocalScope is the scope of a local variable or a parameter.
 	LocalScope
@@ -43,7 +44,8 @@ func (v Var) Whole() Var {
 	return v
 }
 
-// ParseVars decodes Note.Reads or Note.On. The list's items have these forms:
+// ParseVars decodes a space-separated list of variables, as stored in a [Note]. The list's items
+// have these forms:
 //
 //	term#12       a field of the state, declared at position 12
 //	term#12?      the same, with Escapes set

@@ -7,7 +7,8 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// An Operation is one call from a test's client into the code under test, such as a clerk's Get.
+// An Operation is one call from a test's client into the code under test, such as a key/value Get.
+// BeginSeq and EndSeq locate the call in the journal, the run's log of executed lines.
 type Operation struct {
 	Func     string        // the name of the called method
 	At       time.Duration // when the call began
@@ -15,9 +16,9 @@ type Operation struct {
 	EndSeq   int32         // the journal's latest Step.Seq when the call returned; 0 until then
 }
 
-// operationTimeout is how long an operation may take without any fault, if the environment
-// variable [contract.Impatient] is set. It exceeds the 7 s by which the course's network may delay
-// an RPC.
+// operationTimeout is how long an operation may take while no fault is active. The timeout applies
+// only if the environment variable [contract.Impatient] is set. It exceeds the 7 s by which the
+// course's network may delay an RPC.
 const operationTimeout = 8 * time.Second
 
 // BeginOperation records that the calling goroutine begins an operation, and returns the function

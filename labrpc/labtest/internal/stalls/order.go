@@ -58,7 +58,8 @@ func (r *request) happensBefore(other *request) bool {
 
 // A prediction is the state of the analysis for a whole run.
 type prediction struct {
-	// channels is keyed by a pointer, which keeps the channel's address from being reused.
+	// channels holds the record of each Go channel, by address. The key is a pointer rather than a
+	// uintptr, so that the channel is not garbage collected and its address is not reused.
 	channels   map[unsafe.Pointer]*channel
 	siteIndex  map[*Site]int // each site's index in the clocks; nil after Director.Close
 	lastSerial uint32
@@ -77,14 +78,15 @@ type taskOrder struct {
 	clock        clock
 	claims       []claim          // the resources that the goroutine holds
 	sendingOn    []*channel       // the channels of its latest send, select or close
-	selection    *selectExecution // nil unless its last site precedes a select
+	selection    *selectExecution // the select that it is about to execute, or nil
 	lastReleased *Lock
 
 	// noLockSinceSite means that the goroutine has taken no lock since its last site, so the next
 	// acquisition can be attributed to that site.
 	noLockSinceSite bool
-	// inGroupWait means that the goroutine has called a method named Wait. That is taken to be a
-	// sync.WaitGroup's, unless the call takes a lock, as a sync.Cond's does.
+	// inGroupWait means that the goroutine has called a method named Wait, which is assumed to be
+	// sync.WaitGroup.Wait. If the call then takes a lock, the method was sync.Cond.Wait, and the
+	// flag is cleared.
 	inGroupWait bool
 }
 
@@ -111,7 +113,9 @@ func (t *task) syncClock() clock {
 	return t.clock
 }
 
-// updateOrderAt adds the happens-before edges that are known when a goroutine reaches a site.
+// updateOrderAt is called when the goroutine reaches a site, a point just before or after a
+// synchronizing operation. It adds the happens-before edges from the receivers of the goroutine's
+// latest sends, and then records the effect of the site's operation.
 func (t *task) updateOrderAt(site *Site) {
 	for _, ch := range t.sendingOn {
 		if ch.lastReceiver != nil {
@@ -121,7 +125,7 @@ func (t *task) updateOrderAt(site *Site) {
 	t.noLockSinceSite = true
 	t.selection = nil
 
-	switch site.Op.What {
+	switch opName := site.Op.What; opName {
 	case "select":
 		t.selection = &selectExecution{}
 		t.sendingOn = nil
@@ -139,8 +143,8 @@ func (t *task) updateOrderAt(site *Site) {
 	}
 }
 
-// recordSignal passes the goroutine's clock to the waiters of a sync.Cond with the lock l, which
-// may be nil.
+// recordSignal records that the goroutine signals a sync.Cond whose lock may be l. A goroutine
+// that later returns from Wait on that lock inherits the signaler's clock. l may be nil.
 func (t *task) recordSignal(l *Lock) {
 	if l != nil {
 		l.signalClock = l.signalClock.join(t.syncClock())
@@ -149,6 +153,8 @@ func (t *task) recordSignal(l *Lock) {
 
 // recordLock records that a goroutine has taken a lock.
 func (p *prediction) recordLock(t *task, l *Lock) {
+	// Find the name of the method that took the lock. The name is known only if the goroutine's
+	// last site directly precedes the call.
 	method := ""
 	if t.noLockSinceSite && !t.lastSite.After {
 		method = strings.ToLower(t.lastSite.Op.What)
@@ -204,8 +210,8 @@ func (t *task) dropClaim(l *Lock) {
 	}
 }
 
-// addRequest numbers a request, stamps it with its goroutine's clock and claims, and adds its edges
-// to the lock graph.
+// addRequest numbers a request, stamps it with its goroutine's clock and claims, and adds its
+// edges to the lock graph.
 func (p *prediction) addRequest(r *request) {
 	index, known := p.siteIndex[r.wanted.site]
 	if !known {

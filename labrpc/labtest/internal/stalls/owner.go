@@ -8,9 +8,9 @@ import (
 	"6.824/labrpc/labtest/internal/race"
 )
 
-// An Owner is what a goroutine belongs to: either a simulated process, or an actor, which is a
-// part of the test such as a client. It is stored in the goroutine's [goroutine.Group], and so is
-// inherited by new goroutines.
+// An Owner is the entity to which a goroutine belongs. It is either a simulated process or an
+// actor. An actor is a part of the test, such as a client. The Owner is stored in the goroutine's
+// [goroutine.Group], so new goroutines inherit it.
 type Owner struct {
 	Name         string
 	Group        goroutine.Group
@@ -23,7 +23,7 @@ type Owner struct {
 	Print func(text string)
 	// Panicked fails the run because the calling goroutine panicked.
 	Panicked func(value any)
-	// NoteTime shows the run's watchdog that virtual time is advancing.
+	// NoteTime reports the virtual time to the watchdog, which aborts a run whose time stops.
 	NoteTime func()
 	// NewSibling creates an actor with the owner's name, and moves the calling goroutine to it.
 	NewSibling func() *Owner
@@ -35,7 +35,7 @@ type Owner struct {
 	// copy. It is nil if the owner has no copies.
 	variables map[any]any
 	stopper   stopper                    // blocks the goroutines after a crash
-	lastSpin  atomic.Pointer[spinWakeup] // see [RecordSpin]
+	lastSpin  atomic.Pointer[spinWakeup] // the latest forced sleep of a spinning goroutine
 
 	// Director.mu guards the remaining fields.
 	hasVisitedSite bool
@@ -53,8 +53,8 @@ func Current() *Owner {
 // Alive reports whether o is an actor, or a process that has not crashed.
 func (o *Owner) Alive() bool { return o.Process == nil || o.Process.Alive() }
 
-// Enter makes o the owner of the calling goroutine. The director treats the goroutine as a new one
-// from then on.
+// Enter makes o the owner of the calling goroutine. It also discards the director's record of the
+// goroutine, so the director treats the goroutine as newly started.
 func (o *Owner) Enter() {
 	o.Group.Enter()
 	if d := o.Director; d != nil {
@@ -64,21 +64,24 @@ func (o *Owner) Enter() {
 	}
 }
 
-// MarkBooted records that the process has been set up, and may get requests from now on.
+// MarkBooted records that the process has been set up, and may receive RPCs from now on.
 func (o *Owner) MarkBooted() {
 	if d := o.Director; d != nil {
 		d.mu.Lock()
 		defer d.mu.Unlock()
+		// For the prediction of deadlocks, all lock and channel requests so far happen before any
+		// later ones.
 		o.bootRequests = o.allRequests
 		o.booted = true
 	}
 }
 
-// CatchesPanics reports whether a panic on one of o's goroutines should become a failure of the
-// run, which can be explained and shrunk, instead of ending the test binary.
+// CatchesPanics reports whether a panic on one of o's goroutines should fail the run instead of
+// ending the test binary. A failed run can be explained, and its faults can be minimized.
 //
-// Catching needs a call by reflection, whose synchronization could hide a data race. So under the
-// race detector, only runs with stalls catch panics.
+// To catch a panic, the goroutine's function must be called through package reflect, whose
+// internal synchronization could hide a data race. So under the race detector, only runs with
+// stalls catch panics.
 func (o *Owner) CatchesPanics() bool { return !race.Enabled || o.mayStall() }
 
 func (o *Owner) mayStall() bool { return o.Director != nil && o.Director.stallsEnabled }

@@ -8,14 +8,16 @@ import (
 	"6.824/labrpc"
 )
 
-// This file records executed lines, channel operations, disk writes and messages in the journal.
+// This file records executed lines, channel operations, disk writes and messages in a run's
+// journal. A step is an entry of the journal, and a note is the static description of a source
+// line.
 
 // taskJournal is the state that the journal needs for each goroutine.
 type taskJournal struct {
 	lastNote *Note // the note of the goroutine's latest step, or nil
 	lastSeq  int32 // the Seq of that step
 
-	indices   *Index
+	indices   *Index        // the keys of the goroutine's latest map and slice accesses
 	indexedAt time.Duration // when indices was last extended
 	operation *Operation    // the client operation in progress, or nil
 
@@ -23,7 +25,8 @@ type taskJournal struct {
 	crashedAt     time.Duration
 }
 
-// CurrentIfTraced is like [CurrentIfDirected], but returns nil at once if no run keeps a journal.
+// CurrentIfTraced returns the owner of the calling goroutine. It returns nil if no run in this
+// program keeps a journal, or if the goroutine's run has no director.
 func CurrentIfTraced() *Owner {
 	if openJournals.Load() == 0 {
 		return nil
@@ -69,8 +72,10 @@ func (d *Director) record(t *task, s Step) {
 }
 
 // recordChannel records which channel the calling goroutine is about to use, so that a report can
-// match a receive with its send. It adds a second step at the note of the operation, this time
-// with Step.Channel set.
+// match a receive with its send. sends is true for a send or a close, and false for a receive.
+//
+// The operation's source line is already in the journal, as the goroutine's latest step.
+// recordChannel adds a second step for the same line, with the channel's number and the direction.
 func recordChannel(ch reflect.Value, sends bool) {
 	if openJournals.Load() == 0 || isTimerChannel(ch) {
 		return
@@ -80,9 +85,11 @@ func recordChannel(ch reflect.Value, sends bool) {
 		if d.journal == nil || note == nil {
 			return
 		}
-		closes := sends && note.Kind == Enter && note.What == "close"
-		if note.Kind != Wait && note.What != "select" && !closes {
-			return // the operation has no note
+		opName := note.What
+		closes := sends && note.Kind == Enter && opName == "close"
+		isChannelOp := note.Kind == Wait || opName == "select" || closes
+		if !isChannelOp {
+			return // the latest step is from another line, so this operation was not recorded
 		}
 		numbers := d.journal.channelNumbers
 		address := ch.UnsafePointer()

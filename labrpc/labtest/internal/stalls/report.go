@@ -16,7 +16,8 @@ const maxStallsShown = 3
 func (s *Stall) Summary() contract.Message {
 	op := s.Site.Op.describe()
 	length := roundToThreeDigits(s.For)
-	if s.Site.After {
+	followsOp := s.Site.After
+	if followsOp {
 		return contract.Say("stalls in %s after %s, for %v", s.Site.Func, op, length)
 	}
 	return contract.Say("stalls in %s before %s, for %v", s.Site.Func, op, length)
@@ -32,8 +33,9 @@ func roundToThreeDigits(d time.Duration) time.Duration {
 
 // Report describes the last few stalls for a failure report: the lines between which each
 // goroutine stalled, and what its node did meanwhile. The latest stall comes first, since a short
-// report has room for only one. A source line is shown once, and not at all if quotes already
-// contains it. If there were no stalls, Report returns the zero message.
+// report has room for only one. Each source line is shown at most once. quotes holds the lines
+// that the failure report shows elsewhere, and Report omits those lines. If there were no stalls,
+// Report returns the zero message.
 func (d *Director) Report(now time.Duration, quotes []contract.Quote) contract.Message {
 	d.mu.Lock()
 	defer d.mu.Unlock()

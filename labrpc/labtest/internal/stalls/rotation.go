@@ -8,9 +8,12 @@ import (
 
 // A siteRotation collects the sites at which a stall is likely to expose a bug, so that scenarios
 // can target each site in turn.
+//
+// A site is a point in the source just before or after a synchronizing operation (Site.After tells
+// which). A stall deschedules a goroutine at a site.
 type siteRotation struct {
 	classes   map[string]siteClass // the highest class seen for each Site.Key
-	bootSites []string             // the result of BootSites, unsorted
+	bootSites []string             // the first sites of goroutines launched at start-up
 	turns     uint64               // the number of sites that NextSite has returned
 }
 
@@ -26,7 +29,8 @@ const (
 	// again, or to send on a channel. What it read under the lock may be stale after a stall.
 	betweenSections
 	// immediateRelock means that a goroutine is about to take a lock, and no time has passed since
-	// it called Lock at another site. Without a stall, nothing ever happens between the two.
+	// it called Lock at another site. Without a stall, nothing ever happens between the two
+	// critical sections.
 	immediateRelock
 )
 
@@ -36,19 +40,18 @@ func classifySite(t *task, site *Site, now time.Duration) siteClass {
 		if site.isLock() && t.lastLockSite != site && t.lastLockAt == now {
 			return immediateRelock
 		}
-		locksOrSends := site.isLock() || site.Op.What == "a send"
-		if locksOrSends && !site.After {
+		precedesLock := site.isLock() && !site.After
+		if precedesLock || site.precedesSend() {
 			return betweenSections
 		}
 	}
-	startsSomething := !site.After || t.previousSite == nil
-	if startsSomething && t.locksHeld == 0 && t.owner.Process != nil {
+	beginsOpOrGoroutine := !site.After || t.previousSite == nil
+	isServer := t.owner.Process != nil
+	if beginsOpOrGoroutine && t.locksHeld == 0 && isServer {
 		return outsideLock
 	}
 	return uninteresting
 }
-
-func (s *Site) isLock() bool { return s.Op.What == "Lock" || s.Op.What == "RLock" }
 
 // recordVisit adds the site that a goroutine has reached to the rotation, unless its class is
 // uninteresting. It also updates the boot sites and the goroutine's latest Lock site.
@@ -63,6 +66,8 @@ func (r *siteRotation) recordVisit(t *task, site *Site, now time.Duration) {
 		owner.hasVisitedSite = true
 		owner.firstVisitAt = now
 	}
+	// A site that follows its operation has the class outsideLock only if it is the goroutine's
+	// first site.
 	startsAtBoot := class == outsideLock && site.After && now == owner.firstVisitAt
 	if startsAtBoot && !slices.Contains(r.bootSites, site.Key) {
 		r.bootSites = append(r.bootSites, site.Key)
@@ -74,8 +79,8 @@ func (r *siteRotation) recordVisit(t *task, site *Site, now time.Duration) {
 	}
 }
 
-// BootSites returns the keys of the sites at the start of the goroutines that a process launched
-// during its start-up.
+// BootSites returns the sorted keys of the boot sites. A boot site is the first site of a
+// goroutine that was launched while its process was starting.
 func (d *Director) BootSites() []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -83,8 +88,9 @@ func (d *Director) BootSites() []string {
 }
 
 // turnsPerSeed is roughly how often a run calls [Director.NextSite], so that each seed continues
-// the rotation where the previous seed stopped. It is prime so that the rotation does not
-// correlate with setups that suites choose by seed modulo a small number.
+// the rotation where the previous seed stopped. Test suites often choose their setup from the seed
+// modulo a small number. The constant is prime so that the choice of site does not correlate with
+// the setup.
 const turnsPerSeed = 7
 
 // classOrder is the order in which the classes take turns. Immediate relocks get every other turn.

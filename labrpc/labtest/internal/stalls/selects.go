@@ -6,15 +6,15 @@ import (
 )
 
 // This file decides whether a send in a select statement can be a part of a predicted deadlock.
-// That requires that no other case ever becomes ready while the server runs, as in:
+// The send can block forever only if no other case becomes ready while the server runs, as in:
 //
 //	select {
 //	case applyCh <- msg:
 //	case <-rf.killed:
 //	}
 //
-// The analysis assumes that this holds if the other channels were never used until the server's
-// Kill method closed them. A select with a timer case never deadlocks.
+// The analysis assumes that the other cases never become ready if their channels stayed unused
+// until the server's Kill method closed them. A select with a timer case never deadlocks.
 
 // A selectExecution is one execution of a select statement.
 type selectExecution struct {
@@ -33,8 +33,9 @@ func (r *request) mayTakeOtherCase() bool {
 	return !allCasesKnown || !r.selection.endsOnlyByKill
 }
 
-// Kill calls stop, which shuts down the code of o's crashed process, and records which selects
-// stop unblocked by closing their channels.
+// Kill calls the function stop, which shuts down the code of o's crashed process. Kill compares
+// the channels of selects before and after that call. If all channels from which a select receives
+// were unused before the call and are closed after it, Kill sets the select's endsOnlyByKill.
 func (o *Owner) Kill(stop func()) {
 	d := o.Director
 	if d == nil {
@@ -51,8 +52,8 @@ func (o *Owner) Kill(stop func()) {
 	}
 }
 
-// idleSelects returns the selects in o's possible deadlocks whose receiving cases have never
-// been ready.
+// idleSelects examines the selects that are part of a possible deadlock in o. It returns those in
+// which no receive case was ever ready.
 func (d *Director) idleSelects(o *Owner) []*selectExecution {
 	d.mu.Lock()
 	defer d.mu.Unlock()

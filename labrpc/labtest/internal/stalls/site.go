@@ -9,28 +9,35 @@ import (
 	"6.824/labrpc/labtest/contract"
 )
 
-// Instrumented is set if the binary contains code with sites or notes.
+// Instrumented is true if the binary contains code that the lab command has instrumented.
 var Instrumented atomic.Bool
 
 // A Site is a point in the source at which a goroutine may stall. It lies directly before or after
 // a synchronizing operation, such as a call of Lock.
 type Site struct {
 	// Key names the site in stored fault schedules. For example, "raft.Raft.Start#2" is the second
-	// site in that method. A key has no line number, so that a seed keeps its history when the
-	// author adds a print statement.
+	// site in that method. A key has no line number, so that a seed still produces the same run
+	// after a print statement is added to the code.
 	Key   string
 	Func  string // the enclosing function
 	Op    Place  // the synchronizing operation
 	After bool   // whether the site follows Op, instead of preceding it
-	// Other is the neighboring statement, so that the site lies between Op and Other. A report
-	// describes a stall by the two operations around it, and falls back to Other if the second
-	// operation is unknown.
+	// Other is the statement on the other side of the site from Op: the next statement if After is
+	// true, and otherwise the previous statement. A report describes a stall by the synchronizing
+	// operations before and after it. If only Op is known, the report shows Other in place of the
+	// unknown operation.
 	Other Place
 }
 
+// isLock reports whether the site's operation is a call of Lock or RLock.
+func (s *Site) isLock() bool { return s.Op.What == "Lock" || s.Op.What == "RLock" }
+
+// precedesSend reports whether the site lies directly before a channel send.
+func (s *Site) precedesSend() bool { return !s.After && s.Op.What == "a send" }
+
 // A Place is a line of the source.
 type Place struct {
-	What string // what happens on the line, such as "Lock" or "a send"
+	What string // the name of the line's operation, such as "Lock" or "a send"
 	File string
 	Line int
 	Code string // the text of the line, which may be truncated
@@ -57,13 +64,13 @@ var translatablePhrases = map[string]contract.Message{
 
 // describe returns the text of [Place.String] as a translatable message.
 func (p Place) describe() contract.Message {
-	what, isPhrase := translatablePhrases[p.What]
+	label, isPhrase := translatablePhrases[p.What]
 	if name, deferred := strings.CutPrefix(p.What, "the deferred "); deferred {
-		what = contract.Say("the deferred %s", name)
+		label = contract.Say("the deferred %s", name)
 	} else if !isPhrase {
-		what = contract.Verbatim(p.What)
+		label = contract.Verbatim(p.What)
 	}
-	return contract.Say("%s (%s:%d)", what, p.File, p.Line)
+	return contract.Say("%s (%s:%d)", label, p.File, p.Line)
 }
 
 // sourceRow returns an indented row such as "  raft.go:12  rf.mu.Lock()".

@@ -7,8 +7,9 @@ import (
 )
 
 // A goroutine that spins on a lock would keep virtual time from advancing, so the simulator's
-// locks put it to sleep. This file remembers such a sleep, so that the busy-loop detection in
-// package standin/clock does not mistake it for the loop's own blocking.
+// locks put it to sleep. This file records such forced sleeps for package standin/clock, which
+// detects loops that never block. A loop whose only sleeps were forced must still count as a busy
+// loop.
 
 // A spinWakeup is the end of a spinning goroutine's sleep.
 type spinWakeup struct {
@@ -16,8 +17,7 @@ type spinWakeup struct {
 	unixNano    int64 // the virtual time
 }
 
-// RecordSpin records that the calling goroutine has just woken from a sleep that a lock imposed on
-// it for spinning.
+// RecordSpin records that the calling goroutine has just woken from a forced sleep.
 func RecordSpin() {
 	if o := Current(); o != nil {
 		o.lastSpin.Store(&spinWakeup{goroutineID: goroutine.ID(), unixNano: time.Now().UnixNano()})

@@ -15,12 +15,14 @@ type Stall struct {
 	Site    *Site
 	At, For time.Duration // the start time and the duration
 
-	visit         int // which visit of the site at time At stalled, counted from 1
+	// visit tells apart the visits of Site that happen at the same time At. It is 1 if the first
+	// of them stalled, 2 if the second did, and so on.
+	visit         int
 	owner         *Owner
 	from, to      Place         // the operations between which the goroutine stalled
 	blockedOthers bool          // whether another goroutine waited for a lock held by this one
 	done          chan struct{} // closed when the stall ends
-	activity      nodeActivity
+	activity      nodeActivity  // what the rest of the node did during the stall
 }
 
 func (s *Stall) end() time.Duration { return s.At + s.For }
@@ -40,7 +42,8 @@ func (o *Owner) Visit(site *Site) {
 	}
 }
 
-// visit does the bookkeeping for [Owner.Visit]. It returns the stall that begins, or nil.
+// visit records that the calling goroutine, whose owner is o, has reached a site, and decides
+// whether the goroutine stalls there. It returns the new stall, or nil.
 func (d *Director) visit(o *Owner, site *Site) *Stall {
 	select {
 	case <-d.world.Done():
@@ -71,11 +74,14 @@ func (d *Director) visit(o *Owner, site *Site) *Stall {
 	if length <= 0 {
 		return nil
 	}
+	// The site lies between its synchronizing operation, site.Op, and a neighboring statement,
+	// site.Other. The stall is bounded by these two lines until a second operation is known.
 	s := &Stall{Node: o.Name, Site: site, At: now, For: length, visit: point.visitsNow, owner: o,
 		from: site.Other, to: site.Op, done: make(chan struct{})}
-	if site.After {
+	followsOp := site.After
+	if followsOp {
 		s.from, s.to = site.Op, site.Other
-		t.unresolvedStall = s
+		t.unresolvedStall = s // the goroutine's next site may reveal the next operation
 	} else if t.previousSite != nil {
 		s.from = t.previousSite.Op
 	}
@@ -141,9 +147,10 @@ func (d *Director) Faults() fault.Schedule {
 	return schedule
 }
 
-// Gaps returns, as stall faults, the spans in which one goroutine was delayed while others could
-// run. These are the stalls that blocked no other goroutine, and the waits for a lock by
-// goroutines that had already visited an earlier site.
+// Gaps returns a stall fault for each span of time in which one goroutine was delayed while others
+// could run. There are two kinds of such spans. The first is a stall that blocked no other
+// goroutine. The second is a wait for a lock, unless that Lock call was the goroutine's first
+// synchronizing operation.
 func (d *Director) Gaps() fault.Schedule {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -7,16 +7,20 @@ import (
 )
 
 // A task is a director's record of one goroutine. Director.mu guards it.
+//
+// A site is a point in the source just before or after a synchronizing operation, such as Lock. A
+// goroutine may stall (be descheduled) at a site.
 type task struct {
 	owner  *Owner
-	number int32 // identifies the goroutine in the journal; see [Step]
+	number int32 // identifies the goroutine in the journal, the log of executed lines
 
 	lastSite     *Site         // the site that the goroutine visited last, or nil
 	previousSite *Site         // the site that it visited before lastSite, or nil
 	lastSiteAt   time.Duration // when it reached lastSite; set only if stalls are enabled
 	stall        *Stall        // the stall at lastSite, or nil
-	// unresolvedStall is the goroutine's latest stall until the next synchronizing operation after
-	// it is known, and then nil.
+	// A report names the operations before and after each stall. If the goroutine stalls just
+	// after an operation, the next operation is not known yet. unresolvedStall holds such a stall
+	// until moveTo completes it at a later site. At all other times it is nil.
 	unresolvedStall *Stall
 
 	lockWait     *lockWait     // nil unless the goroutine is waiting for a lock
@@ -24,11 +28,12 @@ type task struct {
 	lastLockSite *Site         // the site of its latest Lock call, or nil
 	lastLockAt   time.Duration // when it reached lastLockSite
 
-	taskJournal
-	taskOrder
+	taskJournal // state for recording executed lines
+	taskOrder   // state for predicting deadlocks
 }
 
-// currentTask returns the task of the calling goroutine, whose owner is o. d.mu must be held.
+// currentTask returns the task of the calling goroutine, and creates the task if necessary. o must
+// be the goroutine's owner. d.mu must be held.
 func (d *Director) currentTask(o *Owner) *task {
 	id := goroutine.ID()
 	t := d.tasks[id]
@@ -51,8 +56,8 @@ func withTask(f func(*Director, *task)) {
 	}
 }
 
-// moveTo records that the goroutine has reached a site. It also fills in the operations before and
-// after t.unresolvedStall, if the site reveals them.
+// moveTo records that the goroutine has reached a site. If the goroutine has an unresolved stall,
+// moveTo uses the new site to update the two lines between which that stall is reported.
 func (t *task) moveTo(site *Site) {
 	t.previousSite = t.lastSite
 	t.lastSite = site
@@ -62,14 +67,20 @@ func (t *task) moveTo(site *Site) {
 	if stall == nil {
 		return
 	}
+	precedesOp := !site.After
+	opName := site.Op.What
 	switch {
-	case !site.After:
+	case precedesOp:
+		// This is the first operation after the stall.
 		stall.to = site.Op
 		t.unresolvedStall = nil
-	case site.Op.What == stall.Site.Func:
-		// The stalled function has returned. Its caller's lines are more informative.
-		stall.from, stall.to = site.Op, site.Other
+	case opName == stall.Site.Func:
+		// The function in which the goroutine stalled has just returned. Report the stall at the
+		// caller's lines, which are more informative, and keep looking for the next operation.
+		call, nextStatement := site.Op, site.Other
+		stall.from, stall.to = call, nextStatement
 	default:
+		// Another operation has already completed. Keep the lines that the stall has.
 		t.unresolvedStall = nil
 	}
 }

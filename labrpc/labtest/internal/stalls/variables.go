@@ -10,7 +10,7 @@ import (
 // This file gives each simulated server private copies of the package-level variables, because the
 // 2026 edition of the course runs each server as a separate process. The lab command rewrites each
 // use of such a variable so that it goes through [Owner.Variable]. Clients and the test use the
-// originals, since they share one process in the course, too.
+// originals, because the course also runs the clients and the test in one process.
 
 // A Package describes a Go package whose variables are copied for each server.
 type Package struct {
@@ -43,7 +43,8 @@ func (o *Owner) InitializeVariables() {
 	//lint:ignore SA1019 the code under test uses this source
 	defer rand.Seed(rand.Int63())
 
-	// The map is complete before any code runs. So it needs no lock, which would hide data races.
+	// Fill the map before any of the server's code runs. The map is then read-only and needs no
+	// lock. A lock would add synchronization that could hide data races.
 	o.variables = map[any]any{}
 	for _, p := range packages {
 		for _, shared := range p.Variables {
@@ -71,6 +72,7 @@ func (o *Owner) Variable(shared any) any {
 // WithVariables calls f, which sees o's copies of the variables if o has any. o may be nil.
 func (o *Owner) WithVariables(f func()) {
 	if o != nil && o.variables != nil {
+		// Make o the owner of this goroutine while f runs, and then restore the previous owner.
 		if caller := Current(); caller != nil {
 			defer caller.Group.Enter()
 		}
@@ -87,7 +89,7 @@ func (o *Owner) BecomeServer(name string) *Owner {
 		return nil
 	}
 	o.InitializeVariables()
-	defer o.Group.Enter()
+	defer o.Group.Enter() // NewServer moves this goroutine to the new owner, so move it back
 	handlers := o.NewServer(name)
 	handlers.variables = o.variables
 	return handlers
