@@ -9,8 +9,8 @@ import (
 )
 
 // Added faults are the faults that a user adds to every scenario with -lab.inject. The functions
-// in this file summarize runs with such faults. Their parameter sums maps the name of each counter
-// to its total over those runs.
+// in this file summarize runs with such faults. Each takes a map, sums, which maps the name of
+// each counter to its total over those runs.
 
 // Keys of [Result.Counters] in a run with added faults.
 const (

@@ -82,7 +82,7 @@ func NewHistory(w *World, model porcupine.Model) *History {
 func (h *History) Invoke(client int, input any) (done func(output any)) {
 	op := &linear.Operation{Client: client, Input: input, Call: h.w.moment()}
 	h.mu.Lock()
-	n := h.calls[client] // A number shared by all clients would depend on the Go scheduler.
+	n := h.calls[client] // Number operations per client: a global sequence would depend on the Go scheduler.
 	op.N = n
 	h.calls[client]++
 	if !h.closed {

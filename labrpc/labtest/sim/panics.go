@@ -16,6 +16,7 @@ import (
 // This file turns the abnormal end of a goroutine into a failed check. The goroutine has either
 // panicked, or called a method of testing.T that exits it, such as FailNow (a [testexit.Cause]).
 
+// The hook lets event loops report their panics without importing this package.
 func init() { simulated.RunLoop = runLoop }
 
 // runLoop runs an event loop, and reports a panic to the world that its goroutine belongs to.

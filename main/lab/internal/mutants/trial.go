@@ -176,5 +176,5 @@ func (c *Campaign) earlyRoundLimit(base baseline, seeds int) time.Duration {
 // run out of memory because of earlier seeds. Such a crash counts only if a new process repeats
 // it.
 func mayBeSpuriousCrash(failed *runner.Failure) bool {
-	return failed.Died() && (failed.Class == runner.Exit || failed.Class == runner.Memory)
+	return failed.ProcessDied() && (failed.Class == runner.Exit || failed.Class == runner.Memory)
 }

@@ -81,7 +81,7 @@ func (f *file) inClientMethod() bool {
 // recordElement records an index into a map, slice or array that is part of a server's state. It
 // skips slices that grow by append, such as a log, whose indices shift when it is trimmed.
 func (f *file) recordElement(container, index ast.Expr) {
-	field := f.stateOf(container, true)
+	field := f.enclosingStateVar(container, true)
 	if field == nil || f.appendedTo[field] || !f.canWrapIndex(index) {
 		return
 	}
@@ -109,8 +109,8 @@ func (f *file) canWrapIndex(index ast.Expr) bool {
 	return f.hasFixedType(index) && !laterCallMayChange
 }
 
-// hasFixedType reports whether x is a variable, a composite literal, or a part of either. Unlike an
-// untyped constant, it then has the same type in any context.
+// hasFixedType reports whether x is a variable, a composite literal, or a part of either. Unlike
+// an untyped constant, it then has the same type in any context.
 func (f *file) hasFixedType(x ast.Expr) bool {
 	root := rootOf(x)
 	return f.variableOf(root) != nil || is[*ast.CompositeLit](root)

@@ -31,14 +31,14 @@ func (f *file) addReads(reads *varSet, root ast.Node, depth int) {
 			isCallee[n.Fun] = true
 			f.addCalleeReads(reads, n, depth)
 		case *ast.IndexExpr: // copying an element that is a struct reads all its fields
-			if !onlyFieldIsRead[n] && f.stateOf(n, false) != nil {
+			if !onlyFieldIsRead[n] && f.enclosingStateVar(n, false) != nil {
 				for _, field := range nestedFields(f.typeOf(n)) {
 					reads.add(f.stateKey(field))
 				}
 			}
 		case *ast.Ident, *ast.SelectorExpr:
 			x := n.(ast.Expr)
-			if field := f.stateOf(x, f.isReference(x)); field != nil {
+			if field := f.enclosingStateVar(x, f.isReference(x)); field != nil {
 				reads.add(f.stateKey(field))
 			}
 			onlyFieldIsRead[baseOf(x)] = !isCallee[x]

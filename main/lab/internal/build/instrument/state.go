@@ -96,8 +96,9 @@ func (p *packageInfo) recordAssignments(body *ast.BlockStmt, funcPos token.Pos) 
 	})
 }
 
-// holdsState reports whether the fields of x are state: x is a server, or points to a state struct.
-func (p *packageInfo) holdsState(x ast.Expr) bool {
+// isServerOrStatePointer reports whether the fields of x are state: x is a server, or points to a
+// state struct.
+func (p *packageInfo) isServerOrStatePointer(x ast.Expr) bool {
 	pointer, ok := p.typeOf(x).(*types.Pointer)
 	if !ok {
 		return p.serverTypes[p.typeOf(x)]
@@ -106,25 +107,26 @@ func (p *packageInfo) holdsState(x ast.Expr) bool {
 	return isStruct && p.stateTypes[pointer.Elem()]
 }
 
-// stateOf returns the innermost field of the state, or the package-level variable, that contains x.
-// For rf.log[i], that is the field log. It returns nil if x is not a part of the state.
+// enclosingStateVar returns the innermost field of the state, or the package-level variable, that
+// contains x. For rf.log[i], that is the field log. It returns nil if x is not a part of the
+// state.
 //
-// If indirect is true, stateOf examines the memory that x refers to instead of x itself. After m
-// := kv.data, the variable m is not state, but its map is.
-func (p *packageInfo) stateOf(x ast.Expr, indirect bool) *types.Var {
+// If indirect is true, enclosingStateVar examines the memory that x refers to instead of x itself.
+// After m := kv.data, the variable m is not state, but its map is.
+func (p *packageInfo) enclosingStateVar(x ast.Expr, indirect bool) *types.Var {
 	if v := p.variableOf(x); v != nil {
 		if p.isGlobal(v) {
 			return v
 		}
 		if original := p.aliasedBy(v); indirect && original != nil {
-			return p.stateOf(original, true)
+			return p.enclosingStateVar(original, true)
 		}
 	}
 	base := baseOf(x)
 	if base == nil {
 		return nil
 	}
-	outer := p.stateOf(base, indirect || is[*ast.StarExpr](x) || p.isReference(base))
+	outer := p.enclosingStateVar(base, indirect || is[*ast.StarExpr](x) || p.isReference(base))
 	selector, ok := x.(*ast.SelectorExpr)
 	if !ok || p.variableOf(selector.Sel) == nil {
 		return outer
@@ -135,11 +137,12 @@ func (p *packageInfo) stateOf(x ast.Expr, indirect bool) *types.Var {
 	return nil
 }
 
-// fieldsAreState is like holdsState, but if indirect is true, it also accepts a value receiver.
-// Such a receiver is a copy of a state struct, but the memory that its fields refer to is shared.
+// fieldsAreState is like isServerOrStatePointer, but if indirect is true, it also accepts a value
+// receiver. Such a receiver is a copy of a state struct, but the memory that its fields refer to
+// is shared.
 func (p *packageInfo) fieldsAreState(x ast.Expr, indirect bool) bool {
 	sharesMemory := indirect && p.isReceiver(x) && p.stateTypes[p.typeOf(x)]
-	return sharesMemory || p.holdsState(x)
+	return sharesMemory || p.isServerOrStatePointer(x)
 }
 
 // aliasedBy returns the expression that the local variable v aliases, such as kv.data after v :=
@@ -180,7 +183,7 @@ func (p *packageInfo) markEscaping(fn function) {
 			escaped = method.X
 		}
 
-		if v := p.stateOf(escaped, false); v != nil {
+		if v := p.enclosingStateVar(escaped, false); v != nil {
 			p.escaping[v] = true
 			for _, field := range nestedFields(v.Type()) {
 				p.escaping[field] = true

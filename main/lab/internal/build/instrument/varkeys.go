@@ -15,8 +15,8 @@ type varKey struct {
 	name  string
 	pos   token.Pos // the declaration, which distinguishes variables with the same name
 	scope scope
-	// part selects a part of a local variable: ".Term" for a field, "." for any element, and "" for
-	// the whole variable.
+	// part selects a part of a local variable: ".Term" for a field, "." for any element, and ""
+	// for the whole variable.
 	part string
 	// escapes reports whether some writes may go unrecorded, for example because the variable's
 	// address is passed to unknown code.
@@ -86,7 +86,7 @@ func (p *packageInfo) localKey(x ast.Expr) varKey {
 		}
 	}
 	v := p.variableOf(x)
-	isServerItself := p.isReceiver(x) && p.holdsState(x)
+	isServerItself := p.isReceiver(x) && p.isServerOrStatePointer(x)
 	if v == nil || v.IsField() || p.isGlobal(v) || isServerItself {
 		return varKey{}
 	}

@@ -35,12 +35,14 @@ func (f *file) writeNotes(node ast.Node) []note {
 			notes = append(notes, n)
 		}
 		local := f.localKey(w.target)
-		if !local.isZero() && f.variableOf(w.target) != nil && !f.holdsState(w.target) {
+		if !local.isZero() && f.variableOf(w.target) != nil &&
+			!f.isServerOrStatePointer(w.target) {
 			notes = append(notes, f.literalNotes(rootOf(w.value), local)...)
 		}
 	}
 	// A literal such as &Raft{term: 1} initializes state, wherever it occurs.
-	if x, ok := node.(ast.Expr); ok && f.holdsState(x) && !f.holdsState(baseOf(x)) {
+	if x, ok := node.(ast.Expr); ok && f.isServerOrStatePointer(x) &&
+		!f.isServerOrStatePointer(baseOf(x)) {
 		notes = append(notes, f.literalNotes(rootOf(x), varKey{})...)
 	}
 	return notes
@@ -61,7 +63,7 @@ func (f *file) noteForWrite(w write, node ast.Node) note {
 		n.label = rootName(w.target)
 	}
 
-	state := f.stateOf(w.target, w.isIndirect)
+	state := f.enclosingStateVar(w.target, w.isIndirect)
 	switch {
 	case f.isPartOfReply(w.target):
 		n.kind = replyNote
@@ -76,7 +78,7 @@ func (f *file) noteForWrite(w write, node ast.Node) note {
 
 	// A write to a whole struct of the state is also a write to each of its fields.
 	star, isDereference := w.target.(*ast.StarExpr)
-	replacesStruct := isDereference && f.holdsState(star.X)
+	replacesStruct := isDereference && f.isServerOrStatePointer(star.X)
 	if state != nil || replacesStruct {
 		written := f.typeOf(w.target)
 		if pointer, ok := written.(*types.Pointer); ok && w.isIndirect {

@@ -102,7 +102,8 @@ func (f *file) operandsModifiedBy(callee function, call *ast.CallExpr) []ast.Exp
 		if i >= len(operands) || !callee.writesThrough(param) {
 			continue
 		}
-		calleeRecords := f.holdsState(param) && f.stateOf(operands[i], true) != nil
+		calleeRecords := f.isServerOrStatePointer(param) &&
+			f.enclosingStateVar(operands[i], true) != nil
 		if !calleeRecords {
 			modified = append(modified, operands[i])
 		}
@@ -144,8 +145,8 @@ func (f *file) mayAssignState(n ast.Node) bool {
 	})
 }
 
-// possibleWrites returns the state that the code of body in the range [from, to) may write, and the
-// functions with side effects that it may call.
+// possibleWrites returns the state that the code of body in the range [from, to) may write, and
+// the functions with side effects that it may call.
 func (f *file) possibleWrites(body *ast.BlockStmt, from, to token.Pos) varSet {
 	var keys varSet
 	ast.Inspect(body, func(n ast.Node) bool {
@@ -156,7 +157,7 @@ func (f *file) possibleWrites(body *ast.BlockStmt, from, to token.Pos) varSet {
 			return n.End() > from // only the node's children can be in the range
 		}
 		for _, w := range f.writesOf(n) {
-			if field := f.stateOf(w.target, w.isIndirect); field != nil {
+			if field := f.enclosingStateVar(w.target, w.isIndirect); field != nil {
 				keys.add(f.stateKey(field))
 			}
 		}

@@ -98,8 +98,8 @@ func countCourseTest(results *grade.CourseSummary, tally *runner.Tally) {
 		results.StoppedEarly = append(results.StoppedEarly, tally.Job.Scenario.Name)
 		return
 	}
-	stoppedEarly := tally.Aborted || tally.OverBudget
-	if conclusiveSeeds(tally) > 0 && !stoppedEarly {
+	abortedOrOverBudget := tally.Aborted || tally.OverBudget
+	if conclusiveSeeds(tally) > 0 && !abortedOrOverBudget {
 		results.CourseTests++
 	}
 }

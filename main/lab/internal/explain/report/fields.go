@@ -67,7 +67,7 @@ func noteFields(out screen.Screen, f *runner.Failure) []contract.Field {
 
 	for _, hint := range f.Hints {
 		// SeeField holds a command that demonstrates the mistake, which must not be wrapped.
-		if hint.Label == runner.SeeField {
+		if hint.Label == runner.HintCommandLabel {
 			fields = append(fields, commandField(out, hint))
 			continue
 		}

@@ -23,7 +23,7 @@ func headline(out screen.Screen, f *runner.Failure) string {
 	if f.Headline != "" {
 		return f.Headline
 	}
-	if f.Died() {
+	if f.ProcessDied() {
 		return screen.Truncate(oneLineDescription(out, f), textWidth)
 	}
 	return out.Say("check %s", out.Words.Of(f.FirstCheck()))

@@ -121,7 +121,7 @@ func describeDifference(original *runner.Failure, wantDigest string, rerun testb
 
 	rerunDied := outcome.Reported == 0
 	if rerunDied {
-		if original.Died() {
+		if original.ProcessDied() {
 			return noDifference
 		}
 		return contract.Say("ended the process")

@@ -22,7 +22,7 @@ const maxEvidenceTraceBytes = 64 << 20
 // votes twice. It adds the most relevant finding that the report does not mention yet, with the
 // source lines involved. It may rerun the seed to record the trace and find those lines.
 func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
-	if f.Crashed() {
+	if f.PanickedOrDied() {
 		return
 	}
 	retraceViolation(ctx, f)

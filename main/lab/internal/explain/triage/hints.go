@@ -63,7 +63,8 @@ func (e *Explainer) addLikelyMistakes(guide *Guide, scenario testbin.Scenario, f
 	likeliest := guesses[0]
 	e.addMistake(f, "hint.usually", likeliest)
 	if command := guide.exampleCommand(likeliest.Mistake, scenario); command != "" {
-		f.Hints = append(f.Hints, contract.NewField(runner.SeeField, contract.Verbatim(command)))
+		f.Hints = append(f.Hints,
+			contract.NewField(runner.HintCommandLabel, contract.Verbatim(command)))
 	}
 	for _, guess := range guesses[1:] {
 		e.addMistake(f, "hint.or", guess)

@@ -56,7 +56,7 @@ func retraceViolation(ctx context.Context, f runner.FailedSeed) {
 // retraceCrash records the events that led to the death of the test process. A panic in the code
 // under test ends the process before it can write its trace.
 func retraceCrash(ctx context.Context, f runner.FailedSeed) {
-	if !f.Died() || f.Shrunk != nil {
+	if !f.ProcessDied() || f.Shrunk != nil {
 		return
 	}
 
@@ -117,7 +117,7 @@ func retraceBeginning(ctx context.Context, f runner.FailedSeed) {
 func retraceWithoutRaceDetector(ctx context.Context, f runner.FailedSeed) {
 	binary := f.Tally.Job.Binary
 	traceFile := f.Report().Trace
-	if binary.BuildWithoutRace == nil || f.Died() || traceFile == "" {
+	if binary.BuildWithoutRace == nil || f.ProcessDied() || traceFile == "" {
 		return
 	}
 

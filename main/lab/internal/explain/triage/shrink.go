@@ -28,7 +28,7 @@ func shrink(ctx context.Context, f runner.FailedSeed, opts testbin.ShrinkOptions
 		return // Every attempt would hang, or end without a verdict.
 	}
 	averageRunExceedsBudget := f.Tally.Wall > time.Duration(f.Tally.Done)*opts.Budget
-	if averageRunExceedsBudget && !f.Died() {
+	if averageRunExceedsBudget && !f.ProcessDied() {
 		f.Report().Add(contract.ShrunkField,
 			contract.Say("no: one run takes longer than -budget %v", opts.Budget))
 		return
@@ -82,9 +82,9 @@ func runShrinkProcess(ctx context.Context, f runner.FailedSeed,
 		case shrinkCtx.Err() != nil:
 			f.Report().Add(contract.ShrunkField,
 				contract.Say("no: the time ran out (a budget of %v)", opts.Budget))
-		case err != nil && !f.Died():
+		case err != nil && !f.ProcessDied():
 			f.MissingNote = contract.Say("shrinking has failed: %v", err)
-		case result.Suite == "" && !f.Died():
+		case result.Suite == "" && !f.ProcessDied():
 			f.MissingNote = contract.Say("shrinking has failed: %v",
 				contract.Say("the process exited without a result for this seed"))
 		}

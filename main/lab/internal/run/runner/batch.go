@@ -177,7 +177,7 @@ func (s *scheduler) accountForTime(b *batch) (jobStopped bool) {
 
 // addTimeout records that the job's time ran out during seed.
 func (s *scheduler) addTimeout(b *batch, seed int64) {
-	failure := processFailure(b.job, seed, Timeout, sim.TimeLimit,
+	failure := newProcessFailure(b.job, seed, Timeout, sim.TimeLimit,
 		contract.Say("its seeds have run for longer than %v", s.options.CPULimit))
 	s.updateSums(b, func(sums *Sums) {
 		sums.addAbortedSeed(b.job, failure)
@@ -194,7 +194,7 @@ func (s *scheduler) addCrash(b *batch, seed int64) {
 // addBadExit records that the process exited with an error although all its seeds passed. The
 // failure is attributed to the last seed.
 func (s *scheduler) addBadExit(b *batch) {
-	failure := processFailure(b.job, b.seeds.end()-1, Exit, testbin.CheckExitStatus.Name,
+	failure := newProcessFailure(b.job, b.seeds.end()-1, Exit, testbin.CheckExitStatus.Name,
 		contract.Say("every run passed, but the test failed (%v)\n%s",
 			b.outcome.ExitErr, crashExcerpt(b.outcome.Output)))
 	s.updateSums(b, func(sums *Sums) { sums.addFailure(b.job, failure) })

@@ -64,7 +64,7 @@ func (f FailedSeed) causeKeys() (key, keyWithoutLocation causeKey) {
 	key = causeKey{suite: f.Tally.Job.Scenario.Suite, kind: f.kind(), symptom: f.Symptom()}
 	key.symptom.SecondCheck = ""
 	keyWithoutLocation = key
-	if key.symptom.Location != "" && !f.Crashed() {
+	if key.symptom.Location != "" && !f.PanickedOrDied() {
 		key.symptom.FirstCheck = "" // One faulty line can violate several checks.
 		keyWithoutLocation.symptom.Location = ""
 	}

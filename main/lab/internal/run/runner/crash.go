@@ -55,7 +55,7 @@ func crashFailure(job Job, seed int64, outcome testbin.Outcome) Failure {
 	}
 
 	description := contract.Join("\n", status, crashExcerpt(outcome.Output))
-	failure := processFailure(job, seed, class, "", description)
+	failure := newProcessFailure(job, seed, class, "", description)
 	failure.KilledEachTime = outcome.KilledEachTime
 	failure.OutOfResources = killed.Starved(outcome.Output)
 	return failure

@@ -86,9 +86,9 @@ func FailureOf(result testbin.Result) *Failure {
 	}
 }
 
-// processFailure returns a failure that the test process could not report itself. The check is ""
-// if the process died.
-func processFailure(
+// newProcessFailure returns a failure that the test process could not report itself. The check is
+// "" if the process died.
+func newProcessFailure(
 	job Job, seed int64, class contract.Class, check string, description contract.Message,
 ) Failure {
 	report := &contract.Report{
@@ -133,7 +133,7 @@ func (f *Failure) FirstCheck() string {
 	if report := f.Report(); report.Then != nil { // Then is the run's second failure.
 		return report.Check
 	}
-	if !f.Died() {
+	if !f.ProcessDied() {
 		return cmp.Or(f.Check, f.Report().Check) // Early releases did not store f.Check.
 	}
 	switch f.Class {
@@ -159,33 +159,34 @@ func (f *Failure) ReproCommand() string {
 	return f.Command
 }
 
-// SeeField is the label of a hint that consists of a shell command.
-const SeeField contract.Label = "see"
+// HintCommandLabel is the label of a hint that consists of a shell command.
+const HintCommandLabel contract.Label = "see"
 
 // Commands returns all shell commands in the report and the hints, followed by f.Command.
 func (f *Failure) Commands() []string {
 	var commands []string
 	for _, field := range slices.Concat(f.Report().More, f.Hints) {
 		switch field.Label {
-		case contract.AgainField, contract.WholeField, SeeField:
+		case contract.AgainField, contract.WholeField, HintCommandLabel:
 			commands = append(commands, field.Text(nil))
 		}
 	}
 	return append(commands, f.Command)
 }
 
-// Died reports whether the test process ended before it could report the seed.
-func (f *Failure) Died() bool { return f.Check == "" && f.Report().Check == "" }
+// ProcessDied reports whether the test process ended before it could report the seed.
+func (f *Failure) ProcessDied() bool { return f.Check == "" && f.Report().Check == "" }
 
-// Crashed reports whether the code panicked or the test process died.
-func (f *Failure) Crashed() bool { return f.Died() || f.FirstCheck() == sim.NoPanic }
+// PanickedOrDied reports whether the code panicked or the test process died.
+func (f *Failure) PanickedOrDied() bool { return f.ProcessDied() || f.FirstCheck() == sim.NoPanic }
 
-// Frozen reports whether virtual time stopped advancing, as in a busy loop. Such a failure is only
-// detected by a timeout, so it is expensive to repeat and cannot be shrunk.
+// Frozen reports whether the simulator abandoned the run, because virtual time stopped or the run
+// exceeded its budget.
 func (f *Failure) Frozen() bool { return f.Class == contract.Freeze }
 
-// Hangs reports whether the run never finished, because it froze or reached its time limit.
-func (f *Failure) Hangs() bool { return f.Frozen() || f.Check == sim.TimeLimit }
+// FrozeOrTimedOut reports whether the run never finished, because it froze or reached its time
+// limit.
+func (f *Failure) FrozeOrTimedOut() bool { return f.Frozen() || f.Check == sim.TimeLimit }
 
 // OverBudget reports whether the run was aborted for its use of CPU time or memory. That depends
 // on the machine, so another run may be aborted at a different point, or not at all.

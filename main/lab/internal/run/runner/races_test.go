@@ -25,7 +25,7 @@ Goroutine 9 (running) created at:
 `
 	race := func(later, earlier int) *Failure {
 		what := crashExcerpt(fmt.Sprintf(report, later, earlier))
-		return new(processFailure(Job{}, 1, Race, "", what))
+		return new(newProcessFailure(Job{}, 1, Race, "", what))
 	}
 	require.Equal(t, race(32, 44).Symptom(), race(44, 32).Symptom())
 	require.NotEqual(t, race(32, 44).Symptom(), race(50, 60).Symptom())

@@ -75,10 +75,10 @@ func (f *Failure) kind() contract.Kind {
 	}
 
 	// Results from earlier releases have no kind, so it is derived from the class.
-	if f.Hangs() {
+	if f.FrozeOrTimedOut() {
 		return contract.Liveness
 	}
-	if f.Died() || f.Class == contract.Violation || f.Class == contract.Panic {
+	if f.ProcessDied() || f.Class == contract.Violation || f.Class == contract.Panic {
 		return contract.Safety
 	}
 	return contract.Setup
@@ -98,7 +98,7 @@ const (
 func (f *Failure) evidence() evidenceLevel {
 	report := f.Report()
 	symptom := f.Symptom()
-	crashesAtLine := f.Crashed() && symptom.Location != ""
+	crashesAtLine := f.PanickedOrDied() && symptom.Location != ""
 	hangsAtLine := symptom.FirstCheck == sim.NoDeadlock || symptom.FirstCheck == sim.TimeGoesOn
 	switch {
 	case crashesAtLine || hangsAtLine:

@@ -82,7 +82,7 @@ func TestCrashCostsOneSeed(t *testing.T) {
 	require.Equal(t, int64(1), storm.FirstFailure.Seed)
 	require.Contains(t, storm.FirstFailure.Text, "the process died (exit status 2)")
 	require.Contains(t, storm.FirstFailure.Text, "told to crash")
-	require.True(t, storm.FirstFailure.Died())
+	require.True(t, storm.FirstFailure.ProcessDied())
 	require.Equal(t, contract.Panic, storm.FirstFailure.Class)
 	require.Equal(t, int64(27*8), storm.Messages)
 }
@@ -137,7 +137,7 @@ func TestHangingScenarioStops(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, 1, tallies[0].Failed)
 		require.True(t, tallies[0].Stopped)
-		require.True(t, tallies[0].FirstFailure.Hangs())
+		require.True(t, tallies[0].FirstFailure.FrozeOrTimedOut())
 	}
 }
 

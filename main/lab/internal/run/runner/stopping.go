@@ -21,7 +21,7 @@ func (s *scheduler) reachedFailureLimit(tally *Tally) bool {
 		return false
 	}
 	// One hanging seed is enough, since the other seeds would probably hang too.
-	hangs := tally.FirstFailure != nil && tally.FirstFailure.Hangs()
+	hangs := tally.FirstFailure != nil && tally.FirstFailure.FrozeOrTimedOut()
 	return hangs || tally.CountedFailures() >= s.options.MaxFailures
 }
 

@@ -46,7 +46,7 @@ func (f *Failure) Symptom() Symptom {
 		symptom.Location = BlamedLocation(&report.Failure)
 	case f.Class == Race && raceLocation(message) != "":
 		symptom.Location = raceLocation(message)
-	case f.Crashed():
+	case f.PanickedOrDied():
 		symptom.Location = crashLocation(message)
 		if symptom.Location == "" {
 			symptom.Text = f.crashReason()
@@ -64,7 +64,7 @@ func isGenericCheck(name string) bool {
 func (f *Failure) crashReason() string {
 	message := f.Report().What.String()
 	lines := strings.Split(message, "\n")
-	if f.Died() && len(lines) > 1 {
+	if f.ProcessDied() && len(lines) > 1 {
 		return maskNumbers(lines[1]) // The first line gives only the exit status.
 	}
 	return message
