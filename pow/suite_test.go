@@ -374,28 +374,28 @@ func TestHalving(t *testing.T) { suite.Test(t) }
 func TestStalls(t *testing.T) { suite.Test(t) }
 
 // For a while, a peer's address leads to a node of another network.
-// The body is in powtest/mishaps.go: func otherNetwork.
+// The body is in powtest/operatorfaults.go: func otherNetwork.
 func TestOtherNetwork(t *testing.T) { suite.Test(t) }
 
 // A node is started on a disk that was written under other rules.
-// The body is in powtest/mishaps.go: func otherRules.
+// The body is in powtest/operatorfaults.go: func otherRules.
 func TestOtherRules(t *testing.T) { suite.Test(t) }
 
 // A peer shows a chain, loses its disk, and then has a shorter chain.
-// The body is in powtest/mishaps.go: func peerLosesChain.
+// The body is in powtest/operatorfaults.go: func peerLosesChain.
 func TestPeerLosesChain(t *testing.T) { suite.Test(t) }
 
 // A node's disk hangs: it stops with an error.
-// The body is in powtest/mishaps.go: func hungDisk.
+// The body is in powtest/operatorfaults.go: func hungDisk.
 func TestHungDisk(t *testing.T) { suite.Test(t) }
 
 // A payment that fits into no block is refused.
-// The body is in powtest/mishaps.go: func hugePayment.
+// The body is in powtest/operatorfaults.go: func hugePayment.
 func TestHugePayment(t *testing.T) { suite.Test(t) }
 
 // A random mix of late messages, wrong addresses, and hung, rotten, wiped and swapped disks; then
 // only three nodes are healed.
-// The body is in powtest/mishaps.go: func mishapSwarm.
+// The body is in powtest/operatorfaults.go: func operatorSwarm.
 func TestMishaps(t *testing.T) { suite.Test(t) }
 
 // Running nodes become peers, part, and become peers again; a removed peer's late answer is

@@ -26,11 +26,10 @@ type GateOrder struct {
 }
 
 func (g *Gate) Set(order *GateOrder) {
-	if g.ignoresStale && order.Epoch < g.order.Epoch {
-		return
+	if !g.ignoresStale || order.Epoch >= g.order.Epoch {
+		g.order = *order
 	}
-	g.order = *order
-	g.process.Report("order", g.order)
+	g.process.Report("order", g.order) // a report of the same state must not count as a change
 }
 
 func (g *Gate) Pass(_ int, passed *bool) { *passed = !g.order.Closed }
@@ -95,7 +94,7 @@ func (g gateRun) sendOrders(w *sim.World, a *sim.Actor) {
 
 	send("a", time.Millisecond, GateOrder{Epoch: 1})
 	if g.routine {
-		send("a", delay, GateOrder{Epoch: 1})
+		send("a", delay, GateOrder{Epoch: 0})
 		send("a", time.Millisecond, GateOrder{Epoch: 1})
 	}
 	a.Sleep(time.Second - delay - a.Now())

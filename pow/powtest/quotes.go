@@ -69,6 +69,9 @@ func (n *network) unconfirmed(i int, p Payment, depth int) sim.Breach {
 	drop, wasDropped := n.audits.dropped[t]
 	n.mu.Unlock()
 	if !isWireTx || !wasDropped {
+		// The suite does not know where the payment was lost. The last decisions about the pool
+		// were made minutes later, so the report quotes no field.
+		breach.Fields = []*regexp.Regexp{}
 		return breach
 	}
 	breach.What = contract.Say("%s. It was in block %d of %s, which then changed to a chain "+

@@ -5,6 +5,5 @@ import (
 	"6.824/main/agreement/internal/progress"
 )
 
-// checks is the set of all checks that this package can report. A check that is used in only one
-// file is declared in that file.
-var checks = sim.NewCheckSet(progress.MissedBlocksAreFetched)
+// This package declares no check of its own. The set lists the shared one that it reports.
+var _ = sim.NewCheckSet(progress.MissedBlocksAreFetched)

@@ -69,9 +69,6 @@ var (
 	})
 )
 
-// po is the paper's name for what Zab promises: primary order atomic broadcast.
-const po = "Junqueira et al. 2011, PO atomic broadcast"
-
 // checker checks the paper's properties on what the replicas report.
 type checker struct {
 	*agreetest.Cluster

@@ -181,7 +181,7 @@ func (f *Failure) ProcessDied() bool { return f.Check == "" && f.Report().Check 
 func (f *Failure) PanickedOrDied() bool { return f.ProcessDied() || f.FirstCheck() == sim.NoPanic }
 
 // Frozen reports whether the simulator abandoned the run, because virtual time stopped or the run
-// exceeded its budget.
+// exceeded its budget. Such a failure is expensive to repeat, and cannot be shrunk.
 func (f *Failure) Frozen() bool { return f.Class == contract.Freeze }
 
 // FrozeOrTimedOut reports whether the run never finished, because it froze or reached its time

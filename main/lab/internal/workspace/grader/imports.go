@@ -170,7 +170,8 @@ func isSolution(lab, importPath string) bool {
 var linknamePattern = regexp.MustCompile(`//go:linkname\s+\S+\s+(6\.\d+/[\w/]+)\.`)
 
 // linknamedPackages returns the packages of this library that the Go files in dir reach through
-// go:linkname, which needs no import. It ignores errors, since "go list" has just read the files.
+// the directive go:linkname, which needs no import. It ignores errors, since "go list" has just
+// read the files.
 func linknamedPackages(dir string) []string {
 	var packages []string
 	files, _ := os.ReadDir(dir)
