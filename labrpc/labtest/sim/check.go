@@ -126,9 +126,12 @@ var validKinds = []contract.Kind{
 // Add adds a check to the set, and returns it. It panics if the check lacks a name or a valid
 // kind, or if the set has a check of that name already.
 func (s *CheckSet) Add(c Check) Check {
-	if c.Name == "" || !slices.Contains(validKinds, c.Kind) {
-		panic(fmt.Sprintf("sim: the check %q needs a Name, and a Kind out of %v", c.Name,
-			validKinds))
+	if c.Name == "" {
+		panic("sim: a check needs a Name")
+	}
+	if !slices.Contains(validKinds, c.Kind) {
+		panic(fmt.Sprintf("sim: the check %q has the Kind %q, which is not one of %v",
+			c.Name, c.Kind, validKinds))
 	}
 	if _, exists := s.Lookup(c.Name); exists {
 		panic(fmt.Sprintf("sim: the check %q is declared twice", c.Name))

@@ -15,11 +15,15 @@ func TestAFailureHasTheClassAndPaperOfItsCheck(t *testing.T) {
 	fast := set.Add(Check{Name: "fast", Kind: contract.Cost, Paper: "§1"})
 	byValue := func(w *World) { w.FailCheck(fast, "slow") }
 	byName := func(w *World) { w.Violate("fast", "§1", "slow") }
+	misspelt := func(w *World) {
+		w.FailCheck(Check{Name: "fast", Kind: "cots", Paper: "§1"}, "slow")
+	}
 	for name, tc := range map[string]struct {
 		kinds Kinds
 		fail  func(*World)
 		want  contract.Kind
 	}{
+		"unknown kind":            {nil, misspelt, contract.Safety},
 		"by value":                {nil, byValue, contract.Cost},
 		"by value, overridden":    {Kinds{contract.Space: {"fast"}}, byValue, contract.Space},
 		"by name, in its suite":   {set.Kinds(), byName, contract.Cost},

@@ -36,7 +36,8 @@ func (w *World) Declare(kinds Kinds) {
 // classify returns a copy of check with the kind and flags that [World.Declare] gave it. If
 // several calls declared a kind for the check, the first call wins.
 func (c *checker) classify(check Check) Check {
-	if check.Kind == "" {
+	if !slices.Contains(validKinds, check.Kind) {
+		// The check has bypassed [CheckSet.Add]. A misspelt kind must not excuse its failures.
 		check.Kind = contract.Safety
 	}
 	for _, kinds := range slices.Backward(c.declared) {

@@ -82,7 +82,8 @@ func NewHistory(w *World, model porcupine.Model) *History {
 func (h *History) Invoke(client int, input any) (done func(output any)) {
 	op := &linear.Operation{Client: client, Input: input, Call: h.w.moment()}
 	h.mu.Lock()
-	n := h.calls[client] // Number operations per client: a global sequence would depend on the Go scheduler.
+	// Number operations per client: a global sequence would depend on the Go scheduler.
+	n := h.calls[client]
 	op.N = n
 	h.calls[client]++
 	if !h.closed {
