@@ -280,8 +280,8 @@ func printConfig(config shardctrler.Config) {
 		return
 	}
 	fmt.Println("configuration", config.Num)
-	t := table.New(table.Column{Head: "group"}, table.Column{Head: "servers"},
-		table.Column{Head: "shards"})
+	t := table.New(table.Column{Header: "group"}, table.Column{Header: "servers"},
+		table.Column{Header: "shards"})
 	for _, gid := range config.GIDs() {
 		var shards []string
 		for shard, owner := range config.Shards {
@@ -289,7 +289,7 @@ func printConfig(config shardctrler.Config) {
 				shards = append(shards, strconv.Itoa(shard))
 			}
 		}
-		t.Row(gid, strings.Join(config.Groups[gid], " "), strings.Join(shards, " "))
+		t.AddRow(gid, strings.Join(config.Groups[gid], " "), strings.Join(shards, " "))
 	}
 	t.Print(screen.Of(os.Stdout))
 }

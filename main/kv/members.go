@@ -41,12 +41,13 @@ func members(ctx context.Context, args []string) error {
 func listMembers(ctx context.Context, c *cluster.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	t := table.New(table.Column{Head: "server"}, table.Column{Head: "votes"},
-		table.Column{Head: "role"}, table.Column{Head: "address"}, table.Column{Head: "etcd API"},
-		table.Column{Head: "status page", Spare: true})
+	t := table.New(table.Column{Header: "server"}, table.Column{Header: "votes"},
+		table.Column{Header: "role"}, table.Column{Header: "address"},
+		table.Column{Header: "etcd API"},
+		table.Column{Header: "status page", Optional: true})
 	votes := map[string]string{kvproto.Voter: "yes", "": "?"}
 	for _, s := range c.Status(ctx) {
-		t.Row(s.Name, cmp.Or(votes[s.Membership], "no"), role(s), s.Addr, s.Etcd, s.HTTP)
+		t.AddRow(s.Name, cmp.Or(votes[s.Membership], "no"), role(s), s.Addr, s.Etcd, s.HTTP)
 	}
 	t.Print(screen.Of(os.Stdout))
 	return nil

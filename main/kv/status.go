@@ -27,16 +27,17 @@ func status(ctx context.Context, args []string) error {
 			return json.NewEncoder(os.Stdout).Encode(map[string]any{"cluster": c.Settings.Cluster,
 				"hash": c.Settings.Hash, "servers": servers})
 		}
-		columns := []table.Column{{Head: "server"}, {Head: "address"}, {Head: "role"}}
+		columns := []table.Column{{Header: "server"}, {Header: "address"}, {Header: "role"}}
 		for _, head := range []string{"term", "snapshot", "commit", "last", "bytes", "pid"} {
-			columns = append(columns, table.Column{Head: head, Right: true})
+			columns = append(columns, table.Column{Header: head, AlignRight: true})
 		}
 		t := table.New(columns...)
 		for _, s := range servers {
 			if s.Error != "" {
-				t.Row(s.Name, s.Addr, role(s))
+				t.AddRow(s.Name, s.Addr, role(s))
 			} else {
-				t.Row(s.Name, s.Addr, role(s), known(s.Term), known(s.Snapshot), known(s.Commit),
+				t.AddRow(s.Name, s.Addr, role(s), known(s.Term), known(s.Snapshot),
+					known(s.Commit),
 					known(s.Last), s.Bytes, s.PID)
 			}
 		}

@@ -216,14 +216,14 @@ func (p *plan) ready(ctx context.Context, c *cluster.Client) error {
 
 // printInstructions says what to type next. restart is the command that starts the first server.
 func (p *plan) printInstructions(servers []cluster.Status, restart string) {
-	t := table.New(table.Column{Head: "server"}, table.Column{Head: "pid", Right: true},
-		table.Column{Head: "address"}, table.Column{Head: "etcd API"},
-		table.Column{Head: "status page"})
+	t := table.New(table.Column{Header: "server"}, table.Column{Header: "pid", AlignRight: true},
+		table.Column{Header: "address"}, table.Column{Header: "etcd API"},
+		table.Column{Header: "status page"})
 	for _, s := range servers {
 		if s.HTTP != "" {
 			s.HTTP = "http://" + s.HTTP
 		}
-		t.Row(s.Name, s.PID, s.Addr, s.Etcd, s.HTTP)
+		t.AddRow(s.Name, s.PID, s.Addr, s.Etcd, s.HTTP)
 	}
 	t.Print(screen.Of(os.Stdout))
 	kv, etcd := program.Invocation("kv"), servers[0].Etcd
