@@ -57,7 +57,7 @@ func commandOf(entry any) (c command, size int, err error) {
 }
 
 // cutHeader returns the header of a command or snapshot, and the rest. Data without a header is
-// from release 4ec09759.
+// from release 2.
 func cutHeader(b []byte) (h header, rest []byte, err error) {
 	if len(b) == 0 || b[0] != headerMark {
 		return header{envelope: 2, machine: 1}, b, nil

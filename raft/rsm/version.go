@@ -21,7 +21,7 @@ import (
 // needs a new version, and so does a change in what a logged operation does.
 type Versioned[Result any] interface {
 	// Formats returns the version that the machine writes, from 1, and how it reads earlier ones.
-	// Data that release b045d1c has stored counts as version 0 if the map earlier has an entry for
+	// Data that release 1 has stored counts as version 0 if the map earlier has an entry for
 	// version 0, and otherwise as version 1.
 	Formats() (version int, earlier map[int]Format[Result])
 }

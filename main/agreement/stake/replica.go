@@ -18,7 +18,7 @@ type Config struct {
 	// SlotTime must leave room for a message and half a slot more, clocks that differ included.
 	SlotTime time.Duration
 	Trusted  Checkpoint // for one that joins late: a recent checkpoint from a friend
-	// UpgradeSlot is for a chain that began with release 4ec09759, which let deposits exceed funds
+	// UpgradeSlot is for a chain that began with release 2, which let deposits exceed funds
 	// and the last validator leave. Blocks before this slot may do so; stored blocks always may.
 	UpgradeSlot int
 }

@@ -92,10 +92,8 @@ func brokenSymbols(before, after *apidiff.Module) map[string]string {
 // names in it, and their replacement.
 func documentedBreaks(t *testing.T) (symbols []string) {
 	t.Helper()
-	page, err := os.ReadFile(filepath.Join(workTree, "main/docs/reference/upgrading.md"))
-	require.NoError(t, err)
 	rows := regexp.MustCompile("(?m)^[|] `([a-z/]+)` [|] (`[A-Z][^|]+) [|] [^|]+ [|]")
-	for _, row := range rows.FindAllStringSubmatch(string(page), -1) {
+	for _, row := range rows.FindAllStringSubmatch(upgradePage(t), -1) {
 		for name := range strings.SplitSeq(row[2], ", ") {
 			symbols = append(symbols, row[1]+"."+strings.Trim(name, "`"))
 		}

@@ -8,6 +8,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -35,7 +37,7 @@ var releases = []string{first, second, third, fourth, fifth, sixth,
 var latest = releases[len(releases)-1]
 
 var treeFlag = flag.String("tree", "", "run the programs and the release's tests with this "+
-	"`commit`, or this folder by its absolute path, instead of the working tree")
+	"`code` instead of the working tree: a release's number, a commit, or a folder's absolute path")
 
 // treeUnderTest returns the folder of the code whose behavior is compared with the releases.
 func treeUnderTest(t *testing.T) string {
@@ -46,9 +48,14 @@ func treeUnderTest(t *testing.T) string {
 	if filepath.IsAbs(*treeFlag) {
 		return *treeFlag
 	}
+	for i, commit := range releases {
+		if *treeFlag == strconv.Itoa(i+1) {
+			return checkout(t, commit)
+		}
+	}
 	// The cache of checkout must not keep a commit under the name of a branch.
 	commit, err := exec.Command("git", "rev-parse", "--verify", "--short=8", *treeFlag).Output()
-	require.NoError(t, err, "-tree=%s is neither a commit nor an absolute path", *treeFlag)
+	require.NoError(t, err, "-tree=%s is not a release, a commit or an absolute path", *treeFlag)
 	return checkout(t, strings.TrimSpace(string(commit)))
 }
 
@@ -57,6 +64,28 @@ func TestReleaseIsCounted(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join(workTree, "labrpc/labtest/contract/stored.go"))
 	require.NoError(t, err)
 	require.Contains(t, string(text), fmt.Sprintf("const Release = %d\n", len(releases)+1))
+}
+
+// Users look up the number of their release on the upgrade page.
+func TestReleasesAreDocumented(t *testing.T) {
+	page := upgradePage(t)
+	var want []string
+	for i, commit := range releases {
+		want = append(want, fmt.Sprintf("| %d | %s |", i+1, commit))
+	}
+	rows := regexp.MustCompile(`(?m)^[|] \d+ [|] \w+ [|]`)
+	require.Equal(t, want, rows.FindAllString(page, -1))
+
+	current := regexp.MustCompile(`describes release \d+`).FindString(page)
+	require.Equal(t, fmt.Sprintf("describes release %d", len(releases)+1), current)
+}
+
+// upgradePage returns the text of the manual's page on upgrading.
+func upgradePage(t *testing.T) string {
+	t.Helper()
+	page, err := os.ReadFile(filepath.Join(workTree, "main/docs/reference/upgrading.md"))
+	require.NoError(t, err)
+	return string(page)
 }
 
 // checkout returns a directory with the source of a release. It is kept in the user's cache,

@@ -59,7 +59,7 @@ func clash(l *link) string {
 		l.Addr, renameAdvice)
 }
 
-// verify calls Verify. A node of release 184a5fc5 lacks that method, and counts as agreeing.
+// verify calls Verify. A node of release 3 lacks that method, and counts as agreeing.
 func (ls *Links) verify(ctx context.Context, l *link) (VerifyReply, error) {
 	ls.mu.Lock()
 	args := &VerifyArgs{From: ls.cfg.Name, Instance: ls.instance, Overdue: l.overdue()}
