@@ -40,9 +40,13 @@ func files(t *testing.T, tree fs.FS, suffix string) map[string][]byte {
 	return found
 }
 
-var notInAnchor = regexp.MustCompile(`[^\pL\pN _-]`)
+var (
+	notInAnchor = regexp.MustCompile(`[^\pL\pN _-]`)
+	anchorTag   = regexp.MustCompile(`^<a id="(.+)">$`)
+)
 
-// outline returns the targets of a page's links and images, and GitHub's anchors for its headings.
+// outline returns the targets of a page's links and images, and its anchors: those that GitHub
+// gives to its headings, and those that it declares in HTML.
 func outline(source []byte) (links, anchors []string) {
 	seen := map[string]int{}
 	var visit func(ast.Node)
@@ -52,6 +56,10 @@ func outline(source []byte) (links, anchors []string) {
 			links = append(links, string(n.Destination))
 		case *ast.Image:
 			links = append(links, string(n.Destination))
+		case *ast.RawHTML:
+			if tag := anchorTag.FindSubmatch(n.Segments.Value(source)); tag != nil {
+				anchors = append(anchors, string(tag[1]))
+			}
 		case *ast.Heading:
 			title := strings.ToLower(string(n.Lines().Value(source)))
 			anchor := strings.ReplaceAll(notInAnchor.ReplaceAllString(title, ""), " ", "-")

@@ -43,7 +43,7 @@ func (d *Document) checkTranslation(english passage, chinese string) error {
 			got = append(got, block.Node.Kind().String())
 		}
 	} else {
-		want = structureOf(englishLinks(english.text, d.name))
+		want = structureOf(englishLinks(english.text))
 		got = structureOf(chinese)
 	}
 

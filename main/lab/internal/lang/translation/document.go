@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/yuin/goldmark/ast"
+
 	"6.824/labrpc/labtest/words"
 )
 
@@ -21,8 +23,9 @@ type Document struct {
 // A passage is a piece of an English document that is translated or copied as a whole.
 type passage struct {
 	text    string
-	isProse bool // false for passages that are copied unchanged, such as code blocks
-	line    int  // number of the first line in the English file
+	isProse bool   // false for passages that are copied unchanged, such as code blocks
+	line    int    // number of the first line in the English file
+	anchor  string // the name by which links refer to a heading; empty for other passages
 }
 
 // Read reads the named English document and its translation, if there is one.
@@ -74,18 +77,25 @@ func splitHints(text string) []passage {
 	return passages
 }
 
-// splitMarkdown returns a passage for each top-level Markdown block, except for HTML comments.
+// splitMarkdown returns a passage for each top-level Markdown block, except for HTML comments and
+// the link to the translation.
 func splitMarkdown(text string) []passage {
 	var passages []passage
-	for _, block := range Split([]byte(text)) {
-		if strings.HasPrefix(block.Text, "<!--") {
+	source := []byte(text)
+	anchors := headingAnchors{}
+	for _, block := range Split(source) {
+		if strings.HasPrefix(block.Text, "<!--") || block.IsLanguageLink() {
 			continue
 		}
-		passages = append(passages, passage{
+		next := passage{
 			text:    strings.TrimRight(block.Text, "\n"),
 			isProse: block.isProse(),
 			line:    block.Line,
-		})
+		}
+		if block.Node.Kind() == ast.KindHeading {
+			next.anchor = anchors.next(string(block.Node.Lines().Value(source)))
+		}
+		passages = append(passages, next)
 	}
 	return passages
 }
@@ -115,6 +125,8 @@ func (d *Document) untranslatedPassages() []passage {
 // comment with the hash of its English passage.
 //
 // People read translated Markdown directly, so its untranslated passages are included in English.
+// Each heading of a page follows the anchor of the English heading, so that links to it stay valid
+// however it is translated. A template (.md.txt) is not shown as a page, and needs no anchors.
 // For plain text, untranslated and repeated passages are omitted.
 func (d *Document) TranslationFile() string {
 	notice := "> " + words.ModelMade(words.Chinese) + " [English](" + path.Base(d.name) + ")"
@@ -127,6 +139,9 @@ func (d *Document) TranslationFile() string {
 		}
 		seen[id] = true
 
+		if passage.anchor != "" && path.Ext(d.name) == ".md" {
+			blocks = append(blocks, `<a id="`+passage.anchor+`"></a>`)
+		}
 		chinese := d.translations[id]
 		if passage.isProse && chinese != "" {
 			blocks = append(blocks, "<!-- "+id+" -->\n"+chineseLinks(chinese, d.name, d.tree))

@@ -62,7 +62,7 @@ func TestTranslationFollowsItsSource(t *testing.T) {
 	require.NoError(t, err)
 	file := d.TranslationFile()
 	for _, want := range []string{"由模型生成", "**现在**先读 [下一篇](b/TOUR.zh.md)和[代码](a.go)。",
-		"\n```text\n0.3s leads\n```\n", "[二](TOUR.md#a-tour)"} {
+		"\n```text\n0.3s leads\n```\n", "[二](#a-tour)"} {
 		require.Contains(t, file, want)
 	}
 	require.NotContains(t, file, "<!-- run")
@@ -102,6 +102,26 @@ func TestOtherStructureIsRefused(t *testing.T) {
 		require.Len(t, d.untranslatedPassages(), 1, "the others are taken")
 		require.ErrorContains(t, d.Import("@@ 01234567\n文"), `no passage "01234567"`)
 	}
+}
+
+func TestOnlyTheCommentsOfCommandsAreTranslated(t *testing.T) {
+	tree := fstest.MapFS{"a.md": {Data: []byte("    make test  # the quick tests\n    make\n")}}
+	for _, wrong := range []string{
+		"    make lint  # 快速测试\n    make",
+		"    make test\n    make  # 快速测试",
+		"    make test  # the quick tests\n    make",
+	} {
+		_, err := translate(t, tree, "a.md", wrong)
+		require.ErrorContains(t, err, "the translation of", wrong)
+	}
+
+	const chinese = "    make test  # 快速测试\n    make"
+	d, err := translate(t, tree, "a.md", chinese)
+	require.NoError(t, err)
+	tree["a.zh.md"] = &fstest.MapFile{Data: []byte(d.TranslationFile())}
+	d, err = Read(tree, "a.md")
+	require.NoError(t, err)
+	require.Equal(t, chinese+"\n", d.Chinese())
 }
 
 func TestHintsAreTranslatedByField(t *testing.T) {

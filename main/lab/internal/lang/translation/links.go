@@ -1,6 +1,7 @@
 package translation
 
 import (
+	"fmt"
 	"io/fs"
 	"path"
 	"regexp"
@@ -18,36 +19,50 @@ func mapLinks(markdown string, replace func(target string) string) string {
 	})
 }
 
-// chineseLinks adapts the links in markdown, a translated passage of the named English document,
-// for Chinese readers. In the translation of README.md, for example:
-//
-//   - run.md becomes run.zh.md, if that file exists in tree.
-//   - #install becomes README.md#install, because translated headings have different anchors.
-//   - README.md is unchanged, because the translation would otherwise link to itself.
+// isMarkdown reports whether the named file is a Markdown page, or the template of one.
+func isMarkdown(name string) bool {
+	return strings.HasSuffix(name, ".md") || strings.HasSuffix(name, ".md.txt")
+}
+
+// chineseLinks points the links in markdown, a translated passage of the named English document,
+// at the translations that exist in tree. For example, run.md#tours becomes run.zh.md#tours. The
+// anchor stays, because a translation has the anchors of its English headings.
 func chineseLinks(markdown, document string, tree fs.FS) string {
-	dir, base := path.Split(document)
 	return mapLinks(markdown, func(target string) string {
-		if strings.HasPrefix(target, "#") {
-			return base + target
-		}
-		isMarkdown := strings.HasSuffix(target, ".md") || strings.HasSuffix(target, ".md.txt")
-		if !isMarkdown || target == base {
+		file, _, _ := strings.Cut(target, "#")
+		if !isMarkdown(file) {
 			return target
 		}
-		if _, err := fs.Stat(tree, ChineseName(path.Join(dir, target))); err != nil {
+		_, err := fs.Stat(tree, ChineseName(path.Join(path.Dir(document), file)))
+		if err != nil {
 			return target
 		}
-		return ChineseName(target)
+		return ChineseName(file) + strings.TrimPrefix(target, file)
 	})
 }
 
-// englishLinks is the inverse of [chineseLinks]: it restores the link targets of the named English
-// document.
-func englishLinks(markdown, document string) string {
+// englishLinks is the inverse of [chineseLinks].
+func englishLinks(markdown string) string {
 	return mapLinks(markdown, func(target string) string {
-		if heading, ok := strings.CutPrefix(target, path.Base(document)+"#"); ok {
-			return "#" + heading
-		}
 		return strings.Replace(target, chineseInfix+"md", ".md", 1)
 	})
+}
+
+// headingAnchors counts how many headings of a page have had each anchor.
+type headingAnchors map[string]int
+
+// punctuation matches the characters of a heading that GitHub leaves out of its anchor.
+var punctuation = regexp.MustCompile(`[^\pL\pN _-]`)
+
+// next returns the anchor that GitHub gives to the page's next heading. "Who leads?" gets
+// "who-leads" the first time, and "who-leads-1" the second time.
+func (h headingAnchors) next(title string) string {
+	anchor := punctuation.ReplaceAllString(strings.ToLower(title), "")
+	anchor = strings.ReplaceAll(anchor, " ", "-")
+	earlier := h[anchor]
+	h[anchor]++
+	if earlier == 0 {
+		return anchor
+	}
+	return fmt.Sprintf("%s-%d", anchor, earlier)
 }

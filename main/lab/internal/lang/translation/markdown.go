@@ -56,10 +56,28 @@ func lineStart(node ast.Node, source []byte) int {
 // htmlTag matches an HTML tag or comment.
 var htmlTag = regexp.MustCompile(`(?s)<!--.*?-->|<[^>]*>`)
 
+// shellComment matches the comment after a command, which two or more spaces set off.
+var shellComment = regexp.MustCompile(` {2,}# .*`)
+
+// IsLanguageLink reports whether the block is the link from an English page to its translation.
+func (b Block) IsLanguageLink() bool { return strings.HasPrefix(b.Text, "[中文](") }
+
+// trimBlock removes the white space around a block, except for the indentation of a code block.
+func trimBlock(text string) string {
+	const codeIndent = "    "
+	trimmed := strings.TrimSpace(text)
+	if strings.HasPrefix(strings.TrimLeft(text, "\n"), codeIndent) {
+		return codeIndent + trimmed
+	}
+	return trimmed
+}
+
 // isProse reports whether a block has something to translate.
 func (b Block) isProse() bool {
 	switch b.Node.(type) {
-	case *ast.CodeBlock, *ast.FencedCodeBlock, *ast.ThematicBreak:
+	case *ast.CodeBlock:
+		return shellComment.MatchString(b.Text)
+	case *ast.FencedCodeBlock, *ast.ThematicBreak:
 		return false
 	case *ast.HTMLBlock:
 		return strings.TrimSpace(htmlTag.ReplaceAllString(b.Text, "")) != ""
@@ -111,7 +129,8 @@ func describeNode(node ast.Node, source []byte) []string {
 		}
 		return []string{"`" + strings.Join(code, " ") + "`"}
 	case *ast.CodeBlock, *ast.FencedCodeBlock:
-		return []string{"code " + strings.TrimSpace(string(node.Lines().Value(source)))}
+		code := strings.TrimSpace(string(node.Lines().Value(source)))
+		return []string{"code " + shellComment.ReplaceAllString(code, " # …")}
 	case *ast.HTMLBlock:
 		var tags []string
 		for _, tag := range htmlTag.FindAllString(string(node.Lines().Value(source)), -1) {

@@ -42,8 +42,8 @@ func Load(tree fs.FS, document string) (Passages, error) {
 	for i := range len(blocks) - 1 {
 		match := hashComment.FindStringSubmatch(strings.TrimSpace(blocks[i].Text))
 		if match != nil {
-			chinese := strings.TrimSpace(blocks[i+1].Text)
-			passages[match[1]] = englishLinks(chinese, document)
+			chinese := trimBlock(blocks[i+1].Text)
+			passages[match[1]] = englishLinks(chinese)
 		}
 	}
 	return passages, nil

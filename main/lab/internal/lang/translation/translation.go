@@ -8,7 +8,7 @@
 // The unit of translation is a passage, such as a paragraph or a heading. In the translated file,
 // each passage follows an HTML comment with the hash of the English passage. Editing the English
 // changes the hash, so the passage counts as untranslated again. Markdown code blocks are copied
-// from the English document.
+// from the English document, except for commands with comments, which are passages too.
 package translation
 
 import (

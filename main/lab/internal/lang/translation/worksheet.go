@@ -55,7 +55,7 @@ func (d *Document) Import(sheet string) error {
 
 	var errs []error
 	for i, header := range headers {
-		if err := d.addTranslation(header[1], strings.TrimSpace(texts[i+1])); err != nil {
+		if err := d.addTranslation(header[1], trimBlock(texts[i+1])); err != nil {
 			errs = append(errs, err)
 		}
 	}
@@ -80,7 +80,7 @@ func (d *Document) addTranslation(passageHash, chinese string) error {
 		}
 		return target
 	})
-	chinese = englishLinks(chinese, d.name)
+	chinese = englishLinks(chinese)
 	chinese = unwrapParagraph(chinese)
 
 	if err := d.checkTranslation(english, chinese); err != nil {

@@ -113,7 +113,7 @@ func readIndexBlocks(root string, lang words.Language) ([]string, error) {
 
 	var blocks []string
 	for _, block := range translation.Split(source) {
-		if strings.HasPrefix(block.Text, "[中文]") {
+		if block.IsLanguageLink() {
 			continue // skip the link to the Chinese version: the website has a language button
 		}
 		text := strings.TrimRight(translations.Translate(block.Text), "\n")
