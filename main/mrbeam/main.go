@@ -3,7 +3,7 @@
 //
 //	mrbeam [-runner prism] [-nreduce N] [-o DIR] [-nocombine] [-v] [BEAM'S FLAGS] APP FILE-OR-DIR...
 //
-// APP is the name of an application in mr/apps, or the path of a plugin, *.so, that exports Map
+// APP is words, an application in mr/apps, or the path of a plugin, *.so, that exports Map
 // and Reduce. A directory stands for all files below it. Files and DIR may also be URLs of a file
 // system that Beam supports (gs://, s3://); URLs of files are patterns. The output is in DIR, as
 // mr-out-0 and so on, identical to the output of mr.
@@ -25,6 +25,7 @@ import (
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/options/jobopts"
 
 	"6.824/main/internal/mrinput"
+	"6.824/main/internal/mrtext"
 	"6.824/main/mr/mrcmd"
 	"6.824/mr"
 
@@ -122,9 +123,9 @@ func parse(args []string) (name string, rest []string, err error) {
 	f.Init("mrbeam", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	f.Usage = func() {
-		fmt.Fprintf(f.Output(), "usage: %s\n\nAPP is %s. The runner is one of %s.\n\n"+
+		fmt.Fprintf(f.Output(), "usage: %s\n\nAPP is %s. The runner is one of %s.\n\n%s\n\n"+
 			"Most of these flags are Beam's:\n\n", synopsis, mrcmd.Apps(),
-			strings.Join(runnerNames, ", "))
+			strings.Join(runnerNames, ", "), mrtext.WordsHelp)
 		f.PrintDefaults()
 	}
 	if err = mrcmd.ParseFlags(f, args); err == nil && f.NArg() > 0 {

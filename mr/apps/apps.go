@@ -1,5 +1,10 @@
 // Package apps, a part of mr, provides the course's MapReduce applications, by name, and loads
 // others from plugins.
+//
+// The applications wc and indexer use the course's rule for words: a word is a run of characters
+// for which [unicode.IsLetter] is true. A combining mark is not a letter, so it ends a word and is
+// dropped. In decomposed text (NFD), "naïve" counts as "nai" and "ve". Scripts that write vowels
+// as marks, such as Devanagari, are split in the same way.
 package apps
 
 import (

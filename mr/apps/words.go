@@ -13,7 +13,7 @@ import (
 	"6.824/mr"
 )
 
-// wordCount counts the occurrences of each word. A word is a sequence of letters.
+// wordCount counts the occurrences of each word. See [words] for what a word is.
 var wordCount = mr.App{
 	Map: func(t *mr.Task, _, contents string) {
 		for word := range words(contents) {
@@ -41,7 +41,8 @@ func sum(values iter.Seq[string]) string {
 	return strconv.Itoa(n)
 }
 
-// words iterates over the words of a text. Invalid UTF-8 is not a letter.
+// words iterates over the words of a text, which are its runs of letters, as in the course.
+// Combining marks and invalid UTF-8 are not letters.
 func words(s string) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		start := -1

@@ -9,6 +9,18 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+// The course's rule for words splits them at combining marks, and the output must equal its own.
+func TestCombiningMarksEndAWord(t *testing.T) {
+	for _, name := range []string{"wc", "indexer"} {
+		mapf, _ := functions(t, name)
+		var keys []string
+		for _, pair := range mapf("file", "na\u00efve nai\u0308ve हिन्दी") {
+			keys = append(keys, pair.Key)
+		}
+		require.Equal(t, []string{"na\u00efve", "nai", "ve", "ह", "न", "द"}, keys, name)
+	}
+}
+
 // Whatever the files are called, an entry of the index is one line, from which the names can be
 // parsed.
 func TestIndexOfAnyNames(t *testing.T) {

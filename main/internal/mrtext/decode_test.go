@@ -61,8 +61,9 @@ func TestWords(t *testing.T) {
 	app, err := mrtext.Words()
 	require.NoError(t, err)
 	var words []string
-	_, err = app.CallMap("f", "我们用Go。Don't pay 3.50, cafe\u0301!\r\n",
+	_, err = app.CallMap("f", "我们用Go。Don't pay 3.50, cafe\u0301!\r\nहिन्दी",
 		func(key, _ string) { words = append(words, key) })
 	require.NoError(t, err)
-	require.Equal(t, []string{"我", "们", "用", "Go", "Don't", "pay", "3.50", "café"}, words)
+	want := []string{"我", "们", "用", "Go", "Don't", "pay", "3.50", "café", "हिन्दी"}
+	require.Equal(t, want, words)
 }

@@ -14,6 +14,11 @@ import (
 // WordsName is the name of the app that [Words] returns.
 const WordsName = "words"
 
+// WordsHelp tells the users of a command what the applications take for a word.
+const WordsHelp = `For wc and indexer, a word is a run of letters, as in the course. They split a
+word at a combining mark, such as a decomposed accent (NFD) or a vowel sign of
+Devanagari. The application words counts such words whole.`
+
 // Words returns wc with the word boundaries of Unicode (UAX #29). They use no dictionary: each
 // Chinese character is a word. Segments without a letter or a number are not counted.
 func Words() (mr.App, error) {

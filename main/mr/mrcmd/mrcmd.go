@@ -126,7 +126,8 @@ func Flags(synopsis string) *flag.FlagSet {
 	f := flag.NewFlagSet("", flag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	f.Usage = func() {
-		fmt.Fprintf(f.Output(), "usage: %s\n\nAPP is %s.\n\n", synopsis, Apps())
+		fmt.Fprintf(f.Output(), "usage: %s\n\nAPP is %s.\n\n%s\n\n", synopsis, Apps(),
+			mrtext.WordsHelp)
 		f.PrintDefaults()
 	}
 	return f
