@@ -95,7 +95,7 @@ func (j *job) checkOutputUnchanged(p *system.Process) {
 
 	// Show the change itself as the second clue, unless a clue already points to its line. A last
 	// step without a file is not the change, but belongs to another goroutine of p.
-	step := p.LastStep()
+	step := p.Last()
 	isShown := slices.ContainsFunc(clues, func(c clue) bool { return c.Step.Place == step.Place })
 	if !isShown && step.File != "" {
 		change := clue{

@@ -56,6 +56,6 @@ func (c clue) duplicates(earlier clue) bool {
 	if c.By == nil {
 		return false
 	}
-	isSameExit := c.isWorkerState && c.Step.Op == system.OpExit && c.Step == earlier.Step
+	isSameExit := c.isWorkerState && c.Step.Op == system.Exiting && c.Step == earlier.Step
 	return isSameExit || c.Action == earlier.Action
 }

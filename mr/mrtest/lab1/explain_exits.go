@@ -16,7 +16,7 @@ import (
 func (j *job) newExitClue(p *system.Process) clue {
 	_, status, reason := p.Exited()
 	exit := clue{Action: system.Action{By: p, At: j.Now()}, text: contract.Say("exits: %s", reason)}
-	if step := p.LastStep(); step.Op == system.OpExit {
+	if step := p.Last(); step.Op == system.Exiting {
 		exit.Step = step
 	}
 	if status != 0 {

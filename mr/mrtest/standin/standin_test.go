@@ -50,7 +50,7 @@ func (h host) start(name string, main func()) *program {
 func (p *program) wait() (status int, why string) {
 	<-p.Process().Done()
 	_, status, reason := p.process.Exited()
-	if step := p.process.LastStep(); step.Op == system.OpExit && step.Place.File != "" {
+	if step := p.process.Last(); step.Op == system.Exiting && step.Place.File != "" {
 		return status, reason.String() + " at " + step.Place.String()
 	}
 	return status, reason.String()

@@ -18,7 +18,7 @@ func (p *Process) Exit(status int, reason contract.Message) { p.exit(status, rea
 // ExitHere is like [Process.Exit], but also records the calling line of the code under test as the
 // process's last step.
 func (p *Process) ExitHere(status int, format string, args ...any) {
-	step := findCallSite().newStep(KindLookup, OpExit, "")
+	step := findCallSite().newStep(KindLookup, Exiting, "")
 	p.Locked(func() { p.lastStep = step })
 	p.exit(status, contract.Say(format, args...), step.Place)
 }

@@ -27,7 +27,7 @@ const (
 	OpReduce        = "Reduce"   // calls the application's Reduce
 	OpWrite         = "Write"    // writes to an open file
 	OpCloseListener = "unlisten" // closes a net.Listener
-	OpExit          = "exit"     // ends the process; see [Process.ExitHere]
+	Exiting         = "exit"     // ends the process; see [Process.ExitHere]
 )
 
 // A Kind is a class of steps.
@@ -53,7 +53,7 @@ func (s Step) Message() contract.Message {
 		what = contract.Say("the return of Map")
 	case s.Op == OpCloseListener:
 		what = contract.Say("Close of the listener")
-	case s.Op == OpExit:
+	case s.Op == Exiting:
 		what = contract.Say("its exit")
 	case s.File != "":
 		what = contract.Say("%s of %s", s.Op, s.File)
@@ -187,8 +187,8 @@ func (p *Process) Position() (contract.Message, Step) {
 	return contract.Say("after %s", step.Message()), step
 }
 
-// LastStep returns the most recent step that the process has begun.
-func (p *Process) LastStep() Step {
+// Last returns the most recent step that the process has begun.
+func (p *Process) Last() Step {
 	p.system.mu.Lock()
 	defer p.system.mu.Unlock()
 	return p.lastStep
