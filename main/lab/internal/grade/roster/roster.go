@@ -53,6 +53,10 @@ func Read(path string) (*Roster, error) {
 	if err != nil {
 		return nil, err
 	}
+	table, err = withoutMarkdown(table)
+	if err != nil {
+		return nil, err
+	}
 
 	roster := &Roster{header: table[0], rows: table[1:], system: detectSystem(table)}
 	roster.worksheet, _ = detectWorksheet(table)
