@@ -7,8 +7,11 @@ import (
 	"path"
 	"strings"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/main/internal/suggest"
+	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/run/testbin"
 )
 
@@ -98,7 +101,7 @@ func filterBuilds(builds []*BuiltSuite, pattern string, args []string) ([]*Built
 func (b *BuiltSuite) filterScenarios(pattern string) error {
 	var matching []testbin.Scenario
 	for _, scenario := range b.Scenarios {
-		for _, name := range b.acceptedNames(scenario) {
+		for _, name := range acceptedNames(scenario) {
 			ok, err := path.Match(pattern, name)
 			if err != nil {
 				return fmt.Errorf("%q: %w", pattern, err)
@@ -120,14 +123,15 @@ func (b *BuiltSuite) filterScenarios(pattern string) error {
 
 // acceptedNames returns all names by which a user may refer to scenario, such as TestBackup2B,
 // Backup2B, TestCourse/TestBackup2B, TestBackup3B and Backup3B.
-func (b *BuiltSuite) acceptedNames(scenario testbin.Scenario) []string {
-	nameInYear := b.Binary.NameInYear(scenario.Name) // the course renumbers its labs in some years
+func acceptedNames(scenario testbin.Scenario) []string {
+	newNumber := grade.LabNumberIn(course.RenumberingYear, scenario.Suite)
+	newName := contract.Renumbered(scenario.Name, newNumber)
 	return []string{
 		scenario.Name,
 		strings.TrimPrefix(scenario.Name, "Test"),
 		scenario.Test,
-		nameInYear,
-		strings.TrimPrefix(nameInYear, "Test"),
+		newName,
+		strings.TrimPrefix(newName, "Test"),
 	}
 }
 
