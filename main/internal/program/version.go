@@ -6,6 +6,8 @@ import (
 	"io"
 	"runtime"
 	"runtime/debug"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // version is set by the linker in make install and make dist.
@@ -28,10 +30,11 @@ func Version() string {
 	return "devel"
 }
 
-// PrintVersion prints the version of the command with this name.
+// PrintVersion prints the version of the command with this name, and the number of the release.
+// That number comes last, because scripts may rely on the positions of the other words.
 func PrintVersion(w io.Writer, name string) {
-	fmt.Fprintf(w, "%s %s %s %s/%s\n", name, Version(), runtime.Version(), runtime.GOOS,
-		runtime.GOARCH)
+	fmt.Fprintf(w, "%s %s %s %s/%s (release %d)\n", name, Version(), runtime.Version(),
+		runtime.GOOS, runtime.GOARCH, contract.Release)
 }
 
 // AnswerVersion prints the version if the first argument asks for it, and reports whether it did.
