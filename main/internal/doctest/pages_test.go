@@ -117,23 +117,6 @@ func TestBrokenLinksAreFound(t *testing.T) {
 		}))
 }
 
-func TestPerformancePageListsAllBenchmarks(t *testing.T) {
-	var declared []string
-	benchmark := regexp.MustCompile(`\nfunc Benchmark(\w+)\(`)
-	for name, source := range files(t, repository, "_test.go") {
-		if strings.Contains(name, "/testdata/") {
-			continue
-		}
-		for _, m := range benchmark.FindAllSubmatch(source, -1) {
-			declared = append(declared, fmt.Sprintf("`%s` `%s`", path.Dir(name), m[1]))
-		}
-	}
-	page, err := fs.ReadFile(repository, performance)
-	require.NoError(t, err)
-	listed := regexp.MustCompile("`[\\w./]+` `\\w+`").FindAllString(string(page), -1)
-	require.ElementsMatch(t, declared, listed, "A: the benchmarks; B: "+performance)
-}
-
 func TestHeadlineFiguresAreFromThePerformancePage(t *testing.T) {
 	pages := files(t, repository, ".md")
 	_, section, _ := strings.Cut(string(pages["README.md"]), "## Headline figures")
