@@ -97,6 +97,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 		abilities = append(abilities, Clients)
 	}
 	s := labtest.NewSuite("kvraft", abilities, opts...)
+	s.HasLeaders = true
 	s.Kinds = checks.Kinds()
 	// Added faults may keep a client away until its session has expired.
 	s.Kinds[contract.Scripted] = append(s.Kinds[contract.Scripted],

@@ -2,9 +2,11 @@ package labtest
 
 import (
 	"fmt"
+	"os"
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/checks"
 	"6.824/labrpc/labtest/sim"
 )
@@ -12,21 +14,34 @@ import (
 // Added faults are the faults that a user adds to every scenario with -lab.inject. This file
 // decides which of them a suite accepts, and records how much a run has tested under them.
 
-// exclusionReason returns why the faults of the named generator can't be added to the suite, or ""
-// if they can. A generator produces one type of fault, such as "pauses".
-func (s *Suite) exclusionReason(generator string) string {
-	switch generator {
+// exclusionReason returns why a setting of -lab.inject can't be used with the suite, or "" if it
+// can. The setting is crash=leader, or the name of a generator, such as "pauses".
+func (s *Suite) exclusionReason(setting string) string {
+	switch setting {
+	case fault.CrashLeaderSetting:
+		if !s.HasLeaders {
+			return "its suite knows of no leader (see labtest.Suite.HasLeaders). To crash any " +
+				"server, give a time, as in crash=1s"
+		}
 	case "bit-rot", "lost-disks", "mix-ups":
-		return "the lab assumes that a server keeps its identity and what it has synced. " +
-			"Scenarios such as TestOperatorSwarm inject this fault when it can be survived"
+		return "even correct code fails if any server can lose its identity or its synced data " +
+			"at any time. Only a scenario can inject this fault, at moments that it chooses"
 	case "disk-faults", "hung-disks", "zeroed-tails", "pauses", "clock-skew":
 		if !s.Has(Machines) {
-			return "the code is not declared to use its simulated machine's clock and " +
-				"disk. If it does, pass the option labtest.Can(labtest.Machines) where the suite " +
-				"is made; for a Suite literal, call labtest.Can(labtest.Machines)(suite)"
+			return "the code is not declared to use its simulated machine's clock and disk. " +
+				"If it does, pass the option labtest.Can(labtest.Machines) where the suite is " +
+				"made; for a Suite literal, call labtest.Can(labtest.Machines)(suite)"
 		}
 	}
-	return s.Excludes[generator]
+	return s.Excludes[setting]
+}
+
+// exitWithFaultHelp answers -lab.inject=help: it lists the faults that the suite takes, and exits.
+func (s *Suite) exitWithFaultHelp() {
+	takes := func(setting string) bool { return s.exclusionReason(setting) == "" }
+	fmt.Printf("%s takes these faults. Separate them by commas.\n%s\n",
+		s.Name, fault.AddedSettings(takes))
+	os.Exit(exitUsage) // With exit code 0, go test would hide the output.
 }
 
 // swarmGenerators returns the names of the generators from which -lab.inject=swarm draws a random
@@ -39,9 +54,17 @@ func (s *Suite) swarmGenerators() []string {
 // addedFaultsRefusal returns a message about the first added fault that the suite excludes, or ""
 // if the suite accepts them all.
 func (s *Suite) addedFaultsRefusal() string {
-	for _, name := range addedFaults.Named() {
+	settings := addedFaults.Named()
+	if addedFaults.CrashLeader {
+		settings = append(settings, fault.CrashLeaderSetting)
+	}
+	origin := ""
+	if variable, ok := flagVariables[injectFlag]; ok {
+		origin = variable + ": "
+	}
+	for _, name := range settings {
 		if reason := s.exclusionReason(name); reason != "" {
-			return fmt.Sprintf("%s does not take the fault %s: %s", s.Name, name, reason)
+			return fmt.Sprintf("%s%s does not take the fault %s: %s", origin, s.Name, name, reason)
 		}
 	}
 	return ""

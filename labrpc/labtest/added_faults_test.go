@@ -2,7 +2,9 @@ package labtest
 
 import (
 	"bytes"
+	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,6 +17,7 @@ import (
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/shrink"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 type Lives struct{ n int }
@@ -257,4 +260,49 @@ func TestHooksOfAStoppedScriptDoNoHarm(t *testing.T) {
 		}
 	}).run(false)
 	require.True(t, res.OK, res.Failure)
+}
+
+// Each group's leadership moves on every second, and nobody leads at first.
+func TestCrashLeaderCrashesWhoeverLeads(t *testing.T) {
+	const firstElection = 5 * time.Second
+	r := withFaults(t, "crash=leader", func(w *sim.World, _ func() int) {
+		leaderOf := func(group string) string {
+			return fmt.Sprintf("%s/%d", group, w.Now()/time.Second%4)
+		}
+		for _, group := range []string{"a", "b", "spared"} {
+			for i := range 4 {
+				m := w.AddMachine(fmt.Sprint(group, "/", i), func(*sim.Process) func() {
+					return nil
+				})
+				m.Start()
+				if group == "spared" {
+					m.Spare()
+				}
+			}
+			w.AddLeaderFinder(func(*sim.Actor) (string, bool) {
+				return leaderOf(group), w.Now() >= firstElection
+			})
+		}
+		w.OnEvent(func(e sim.Event) {
+			if e.Kind == trace.KindCrash {
+				group, _, _ := strings.Cut(e.Node, "/")
+				w.Require(e.Node == leaderOf(group), "only leaders crash", "", "%s", e.Node)
+				w.Count("crashes in " + group)
+			}
+		})
+		w.Sleep(firstElection + 29*time.Second)
+		w.Violate("the end", "", "so that the run has a case")
+	})
+	res := r.run(false)
+	require.Equal(t, "the end", res.Check)
+	require.Contains(t, res.Repro, "-lab.inject=crash=leader")
+	inA, inB := res.Counters["crashes in a"], res.Counters["crashes in b"]
+	require.Positive(t, min(inA, inB))
+	require.EqualValues(t, 10, inA+inB)
+	require.Zero(t, res.Counters["crashes in spared"])
+
+	shrunk := r.shrink(res).Case
+	require.Empty(t, shrunk.Faults)
+	again := r.suite.runCase(t, r.scenario, shrunk, "x.case")
+	require.Zero(t, again.Counters["crashes in a"], "a case has no faults but those that it lists")
 }

@@ -1,6 +1,7 @@
 package labtest
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -75,12 +76,27 @@ var unwrittenParts []contract.Part
 // addedFaults holds the value of -lab.inject: the faults to add to every scenario.
 var addedFaults fault.Added
 
+// injectFlag is the name of the flag that sets addedFaults.
+const injectFlag = "lab.inject"
+
+// noAddedFaults is the value of -lab.inject that adds nothing, whatever LAB_INJECT says.
+const noAddedFaults = "none"
+
+// wantsFaultHelp is set by -lab.inject=help. The answer depends on the suite, so it has to wait
+// until a test names one.
+var wantsFaultHelp bool
+
+// flagVariables maps each flag that was set from the environment to the name of its variable.
+var flagVariables = map[string]string{}
+
+// flagOrigin returns the name under which the user has set a flag: "-lab.seed" or "LAB_SEED".
+func flagOrigin(flagName string) string { return cmp.Or(flagVariables[flagName], "-"+flagName) }
+
 // exitUsage is the exit code with which package flag rejects a command line.
 const exitUsage = 2
 
 func init() {
-	flag.Func("lab.inject", "add these `faults` to each scenario; help lists them",
-		parseInjectFlag)
+	flag.Func(injectFlag, "add these `faults` to each scenario; help lists them", parseInjectFlag)
 	flag.Func("lab.quote", "let a report quote what a node ran at this `moment`, given as JSON",
 		func(moment string) error {
 			return json.Unmarshal([]byte(moment), &quote.RequestedMoment)
@@ -100,17 +116,32 @@ func parseUnwrittenFlag(name string) error {
 }
 
 // parseInjectFlag parses the value of -lab.inject. It exits instead of returning an error, because
-// package flag would then list all flags, and push the list of valid faults off the screen.
+// package flag would then list all flags, and push the error off the screen.
 func parseInjectFlag(faults string) error {
-	if faults == "help" {
-		fmt.Println(fault.AddedHelp())
-		os.Exit(exitUsage) // With exit code 0, go test would hide the output.
-	}
-	if err := addedFaults.Set(faults); err != nil {
-		fmt.Fprintf(os.Stderr, "-lab.inject=%s: %v\n", faults, err)
-		os.Exit(exitUsage)
+	switch faults {
+	case "help":
+		wantsFaultHelp = true
+	case noAddedFaults:
+		addedFaults = fault.Added{}
+	default:
+		if err := addedFaults.Set(faults); err != nil {
+			fmt.Fprintf(os.Stderr, "%s=%s: %v\n%[1]s=help lists the faults that this lab takes.\n",
+				flagOrigin(injectFlag), faults, err)
+			os.Exit(exitUsage)
+		}
 	}
 	return nil
+}
+
+// isFlagSet reports whether the named flag has been given a value.
+func isFlagSet(name string) bool {
+	found := false
+	flag.Visit(func(f *flag.Flag) {
+		if f.Name == name {
+			found = true
+		}
+	})
+	return found
 }
 
 // flagDefaultsOnce ensures that applyFlagDefaults changes the flags only once.
@@ -137,8 +168,8 @@ func applyFlagDefaults() {
 			setFlagFromVariable("lab.seed", "LAB_SEED", seed)
 			setFlagFromVariable("lab.seeds", "LAB_SEEDS", seeds)
 		}
-		if addedFaults.IsZero() {
-			setFlagFromVariable("lab.inject", "LAB_INJECT", faults)
+		if !isFlagSet(injectFlag) {
+			setFlagFromVariable(injectFlag, "LAB_INJECT", faults)
 		}
 	})
 }
@@ -149,6 +180,7 @@ func setFlagFromVariable(flagName, variable, value string) {
 	if value == "" {
 		return
 	}
+	flagVariables[flagName] = variable
 	if err := flag.Set(flagName, value); err != nil {
 		fmt.Fprintf(os.Stderr, "%s must be a number, not %q\n", variable, value)
 		os.Exit(exitUsage)
@@ -181,7 +213,7 @@ func validateSeedFlags() error {
 		badSeed := f.Name == "lab.seed" && *flags.seed < 1
 		badCount := f.Name == "lab.seeds" && *flags.seeds < 1
 		if badSeed || badCount {
-			err = fmt.Errorf("-%s must be 1 or more, not %s", f.Name, f.Value)
+			err = fmt.Errorf("%s must be 1 or more, not %s", flagOrigin(f.Name), f.Value)
 		}
 	})
 	return err

@@ -15,6 +15,7 @@ import (
 // totals when the last test ends. Scenarios are parallel tests, so all of them register before any
 // of them ends.
 type invocation struct {
+	hasScenario           atomic.Bool  // whether the test of any scenario has begun
 	hasViolation          atomic.Bool  // whether a run has failed a check
 	hasUnexplainedFailure atomic.Bool  // whether a test has failed without a failed run
 	skippedScenarios      atomic.Int64 // number of scenarios skipped because of -lab.inject
@@ -32,6 +33,7 @@ var thisInvocation = invocation{counterSums: map[string]int64{}}
 // register calls begin now, and calls end when t finishes, so the totals are not printed while t
 // is running. If that call of end returns false, t fails.
 func (in *invocation) register(t *testing.T) {
+	in.hasScenario.Store(true)
 	in.begin()
 	t.Cleanup(func() {
 		ok := in.end()

@@ -1,6 +1,7 @@
 package labtest
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -83,9 +84,9 @@ func runTestProcess(ctx context.Context, test string, extraArgs ...string) (stri
 	if err != nil {
 		return "", err
 	}
-	args := []string{"-test.run=" + gotest.Only(test)}
-	if !addedFaults.IsZero() {
-		args = append(args, "-lab.inject="+addedFaults.String())
+	args := []string{
+		"-test.run=" + gotest.Only(test),
+		"-lab.inject=" + cmp.Or(addedFaults.String(), noAddedFaults),
 	}
 	flag.Visit(func(f *flag.Flag) {
 		if isInheritedFlag(f.Name) {
@@ -103,7 +104,7 @@ func runTestProcess(ctx context.Context, test string, extraArgs ...string) (stri
 // isInheritedFlag reports whether the named flag is copied to the child process as it is.
 func isInheritedFlag(name string) bool {
 	switch name {
-	case "lab.apart", "lab.inject":
+	case "lab.apart", injectFlag:
 		// The child is already isolated, and runTestProcess passes -lab.inject separately.
 		return false
 	case "test.timeout", "test.short":

@@ -30,6 +30,9 @@ func ParallelMain(m *testing.M, suite *Suite) (code int) { return runMain(m, sui
 func runMain(m *testing.M, suite *Suite, parallel bool) int {
 	flag.Parse()
 	applyFlagDefaults()
+	if wantsFaultHelp && suite != nil {
+		suite.exitWithFaultHelp()
+	}
 	if os.Getenv(childVariable) != "" {
 		setUpChild()
 		return runInProcess(m)
@@ -82,6 +85,10 @@ func flagsNeedDirectOutput() bool {
 func runInProcess(m *testing.M) int {
 	thisInvocation.begin()
 	code := m.Run()
+	if !addedFaults.IsZero() && !*flags.list && !thisInvocation.hasScenario.Load() {
+		fmt.Printf("%s had no effect: it applies only to scenarios, and none was selected.\n",
+			flagOrigin(injectFlag))
+	}
 	// end prints the totals. It returns false if the faults of -lab.inject prevented all work, in
 	// which case the passing tests prove nothing.
 	ok := thisInvocation.end()

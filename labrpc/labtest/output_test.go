@@ -44,8 +44,23 @@ func TestOutputOfGoTest(t *testing.T) {
 		"virtual time; faults that hit: crash 12\n")
 	require.Regexp(t, `(?s)it is frail\n.*--- SKIP: TestIdle`, out) // TestGreen runs beside it
 	require.Regexp(t, `\nNothing was done .*\nadded faults: of 2 runs, .* skipped: 1\n$`, out)
-	require.Less(t, strings.Count(run(2, "-lab.inject=loss=1%"), "\n"), 30)
-	require.Contains(t, run(2, "-lab.inject=help"), "\n  one-way-cuts ")
+	require.Equal(t, "-lab.inject=dorp=1%: there is no fault \"dorp\"; did you mean drop?\n"+
+		"-lab.inject=help lists the faults that this lab takes.\n", run(2, "-lab.inject=dorp=1%"))
+	out = run(2, "-lab.inject=help")
+	require.Regexp(t, `(?s)^red takes these faults.*\n  one-way-cuts `, out)
+	require.NotRegexp(t, `pauses|bit-rot|crash=leader`, out)
+	require.Contains(t, run(1, "-test.run=Unit", "-lab.inject=swarm"), "-lab.inject had no effect")
+
+	t.Setenv("LAB_INJECT", "dorp=1%")
+	require.Regexp(t, `^LAB_INJECT=dorp=1%: .*\nLAB_INJECT=help `, run(2))
+	run(0, "-test.run=Green", "-lab.inject=none", "-lab.apart")
+	t.Setenv("LAB_INJECT", "crash=leader")
+	require.Contains(t, run(1, "-test.run=Green"), "LAB_INJECT: red does not take the fault")
+	t.Setenv("LAB_INJECT", "")
+	t.Setenv("LAB_SEEDS", "0")
+	require.Contains(t, run(1, "-test.run=Green"), "LAB_SEEDS must be 1 or more")
+	t.Setenv("LAB_SEEDS", "")
+
 	out = run(1, "-test.run=Green|Idle", "-lab.inject=pauses")
 	require.Equal(t, 1, strings.Count(out, "does not take the fault pauses: the code"), out)
 

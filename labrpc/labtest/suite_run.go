@@ -34,7 +34,7 @@ func (s *Suite) Run(t *testing.T) {
 	for _, sc := range s.Scenarios {
 		t.Run(sc.Name, func(t *testing.T) {
 			subtests = append(subtests, t)
-			beginTest(t)
+			s.beginTest(t)
 			s.runScenario(t, sc)
 		})
 	}
@@ -47,7 +47,7 @@ func (s *Suite) Run(t *testing.T) {
 // already or has called t.Setenv or t.Chdir.
 func (s *Suite) Test(t *testing.T) {
 	t.Helper()
-	beginTest(t)
+	s.beginTest(t)
 	claimed := claim(t.Name()) // Under [ParallelMain], only one process may run each test.
 	if !claimed {
 		t.Skip("another process runs it")
@@ -71,11 +71,14 @@ func (s *Suite) Test(t *testing.T) {
 // beginTest applies the defaults of the flags, and registers t so that the process prints its
 // totals only after t has ended. It also makes t parallel, so that other scenarios can use any
 // idle cores. It does nothing under -lab.list, whose output must stay in order.
-func beginTest(t *testing.T) {
+func (s *Suite) beginTest(t *testing.T) {
 	if *flags.list {
 		return
 	}
 	applyFlagDefaults()
+	if wantsFaultHelp {
+		s.exitWithFaultHelp()
+	}
 	thisInvocation.register(t)
 	tryParallel(t)
 }

@@ -78,6 +78,7 @@ func Suite[C Configuration](im Implementation[C], opts ...labtest.Option) *labte
 		abilities = append(abilities, Clients)
 	}
 	s := labtest.NewSuite("shardctrler", abilities, opts...)
+	s.HasLeaders = true
 	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{{Name: "4A", Adds: rsmtest.AboutRestarts}}
 	s.Narrate(storyteller)

@@ -11,6 +11,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/words"
 )
 
 // Added describes the faults that a user adds to a scenario from the command line, as in
@@ -25,6 +26,8 @@ type Added struct {
 	// Generators is a comma-separated list of [Generator] names. It may include "swarm", which
 	// stands for a random mix of generators.
 	Generators string
+	// CrashLeader is the setting "crash=leader". It is independent of Crash.
+	CrashLeader bool
 }
 
 // AddedUsage explains some of the notation of [Added].
@@ -40,19 +43,37 @@ const AddedUsage = `separate them by commas:
 // swarmName is the name under which users add a [Swarm].
 const swarmName = "swarm"
 
-// AddedHelp lists the settings of [Added], with a line for each.
+// CrashLeaderSetting is the setting that turns on [Added.CrashLeader].
+const CrashLeaderSetting = "crash=leader"
+
+// AddedHelp lists all settings of [Added], with a line for each.
 func AddedHelp() string {
-	help := `Separate the faults by commas. A lab refuses those that its model excludes.
-  drop=30%           lose this share of the requests and replies
-  delay=50ms         let each message take up to this long, which also reorders them
-  partition=2s       split the servers this often, for half of that time
-  crash=1s           crash a server this often, for half of that time
-  for=10s            end all added faults after this much virtual time, at the latest
-  swarm              a mix of the following faults that fit the lab, drawn from the seed`
-	for _, g := range append(Generators(), OptionalGenerators()...) {
-		help += fmt.Sprintf("\n  %-18s %s", g.Name, g.Doc)
+	return "Separate the faults by commas. Each lab takes only those that it must survive.\n" +
+		AddedSettings(func(string) bool { return true })
+}
+
+// AddedSettings lists the settings of [Added] that a lab takes, with a line for each. It calls
+// takes with [CrashLeaderSetting], and with the name of each generator.
+func AddedSettings(takes func(setting string) bool) string {
+	var lines []string
+	add := func(setting, doc string) {
+		lines = append(lines, fmt.Sprintf("  %-18s %s", setting, doc))
 	}
-	return help
+	add("drop=30%", "lose this share of the requests and replies")
+	add("delay=50ms", "let each message take up to this long, which also reorders them")
+	add("partition=2s", "split the servers this often, for half of that time")
+	add("crash=1s", "crash a server this often, for half of that time")
+	if takes(CrashLeaderSetting) {
+		add(CrashLeaderSetting, "crash whoever leads, every 3s, for half of that time")
+	}
+	add("for=10s", "end all added faults after this much virtual time, at the latest")
+	add(swarmName, "a mix of some of the following faults, drawn from the seed")
+	for _, g := range append(Generators(), OptionalGenerators()...) {
+		if takes(g.Name) {
+			add(g.Name, g.Doc)
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 // Named returns the names in a.Generators as a slice.
@@ -80,17 +101,16 @@ func (a *Added) timeSettings() []timeSetting {
 	}
 }
 
-// Set parses text, such as "drop=30%,crash=1s", and adds its settings to a. An error includes the
-// list of valid settings.
+// Set parses text, such as "drop=30%,crash=1s", and adds its settings to a.
 func (a *Added) Set(text string) error {
 	for setting := range strings.SplitSeq(text, ",") {
 		name, value, _ := strings.Cut(setting, "=")
 		if err := a.set(strings.TrimSpace(name), strings.TrimSpace(value)); err != nil {
-			return fmt.Errorf("%w\n%s", err, AddedHelp())
+			return err
 		}
 	}
 	if a.IsZero() {
-		return fmt.Errorf("it adds no fault\n%s", AddedHelp())
+		return errors.New("it adds no fault")
 	}
 	return nil
 }
@@ -100,12 +120,28 @@ func (a *Added) set(name, value string) error {
 	if name == "drop" {
 		return a.setDrop(value)
 	}
+	resemblesLeader := words.Near(value, []string{"leader"}) != nil
+	if name == "crash" && resemblesLeader {
+		return a.setCrashLeader(value)
+	}
 	for _, setting := range a.timeSettings() {
 		if setting.name == name {
 			return setting.set(value)
 		}
 	}
 	return a.addGenerator(name, value)
+}
+
+// setCrashLeader applies [CrashLeaderSetting]. value is "leader", or a misspelling of it.
+func (a *Added) setCrashLeader(value string) error {
+	if value != "leader" {
+		return fmt.Errorf("crash does not take %q; did you mean %s?", value, CrashLeaderSetting)
+	}
+	if a.CrashLeader {
+		return fmt.Errorf("%s is given twice", CrashLeaderSetting)
+	}
+	a.CrashLeader = true
+	return nil
 }
 
 // setDrop parses a percentage such as "30%", and stores it in a.Drop.
@@ -139,7 +175,7 @@ func (s timeSetting) set(value string) error {
 // addGenerator appends name to a.Generators. A generator takes no value.
 func (a *Added) addGenerator(name, value string) error {
 	if _, err := findGenerator(name); err != nil && name != swarmName {
-		return fmt.Errorf("there is no fault %q", name)
+		return a.unknownSetting(name)
 	}
 	if value != "" {
 		return fmt.Errorf("%s takes no value", name)
@@ -149,6 +185,24 @@ func (a *Added) addGenerator(name, value string) error {
 	}
 	a.Generators = strings.Join(append(a.Named(), name), ",")
 	return nil
+}
+
+// unknownSetting returns the error for a name that no setting has. It suggests the closest name.
+func (a *Added) unknownSetting(name string) error {
+	known := []string{"drop", swarmName}
+	for _, setting := range a.timeSettings() {
+		known = append(known, setting.name)
+	}
+	known = append(known, CrashLeaderSetting)
+	for _, g := range append(Generators(), OptionalGenerators()...) {
+		known = append(known, g.Name)
+	}
+
+	near := words.Near(name, known)
+	if len(near) == 0 {
+		return fmt.Errorf("there is no fault %q", name)
+	}
+	return fmt.Errorf("there is no fault %q; did you mean %s?", name, near[0])
 }
 
 // String formats a in the syntax that [Added.Set] parses.
@@ -161,6 +215,9 @@ func (a Added) String() string {
 		if *s.value > 0 {
 			settings = append(settings, s.name+"="+s.value.String())
 		}
+	}
+	if a.CrashLeader {
+		settings = append(settings, CrashLeaderSetting)
 	}
 	return strings.Join(settings, ",")
 }

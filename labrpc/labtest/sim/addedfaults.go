@@ -35,6 +35,7 @@ type addedFaults struct {
 	faults          []*fault.Fault      // the added faults so far
 	targets         []*Machine          // the machines that may get faults; nil means all
 	spared          map[string][]string // exempt machines, by kind of fault
+	leaderFinders   []leaderFinder      // one for each group of servers that has a leader
 	countersAtStart map[string]int64    // the run's counters when the added faults began
 
 	startLoad      func() (finish func())       // starts the load's clients; may be nil
@@ -132,6 +133,9 @@ func (w *World) startAddedFaults() {
 			w.endAddedFaults()
 		}
 	})
+	if a.CrashLeader {
+		w.spawn(leaderCrasher, w.crashLeaders)
+	}
 	if w.config.Plan != nil { // The plan's schedule already contains the added faults.
 		return
 	}

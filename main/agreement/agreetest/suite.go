@@ -49,6 +49,9 @@ type Protocol struct {
 	// Quorum returns how many of n replicas make progress. If it is nil, there are no scenarios
 	// for [AnyQuorum].
 	Quorum func(n int) int
+	// Leader begins to watch a new cluster, and returns a function that names its latest leader.
+	// It is nil if the protocol has no lasting leader. The added fault crash=leader needs it.
+	Leader func(*Cluster) func() string
 
 	named bool // the scenario at hand needs Named
 }
@@ -91,6 +94,7 @@ func (p Protocol) Suite(im Implementation, opts ...labtest.Option) *labtest.Suit
 		s.Kinds[kind] = append(s.Kinds[kind], names...)
 	}
 	s.Span = addedSpan
+	s.HasLeaders = p.Leader != nil
 	for _, sc := range slices.Concat(common(), p.quorumScenarios(), p.Scenarios) {
 		s.Add(sc.scenario(s, p, im))
 	}
@@ -123,6 +127,12 @@ func (sc Scenario) scenario(s *labtest.Suite, p Protocol, im Implementation) lab
 			w.HoldAddedFaults()
 			c := newCluster(w, s, p, im, replicas, sc.Breaks)
 			c.operations = cmp.Or(p.Operations, 300)
+			if p.Leader != nil {
+				latest := p.Leader(c)
+				w.AddLeaderFinder(func(*sim.Actor) (string, bool) {
+					return latest(), latest() != ""
+				})
+			}
 			w.OnRecovery(func() { c.Recover(nil) })
 			w.OnLoad(c.loadUnderAddedFaults)
 			sc.Run(c)

@@ -48,6 +48,7 @@ func (m machineTest) suite() *labtest.Suite {
 	// Two runs of a seed may differ in the bytes of their snapshots.
 	suite := labtest.NewSuite("machine", []labtest.Ability{labtest.Machines}, labtest.Strict(),
 		labtest.MayDiffer())
+	suite.HasLeaders = true
 	suite.Add(labtest.Scenario{
 		Name: "TestAlone", Doc: "reads, snapshots, chance and the clock change no answer",
 		Seeds: 5, Run: m.alone, Limit: machinecheck.MaxTime + time.Hour,

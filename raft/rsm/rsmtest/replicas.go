@@ -77,6 +77,7 @@ func NewReplicas(w *sim.World, name string, n int, start func(Peer) Server) *Rep
 			return server.Kill
 		}))
 	}
+	w.AddLeaderFinder(rs.Hunted)
 	return rs
 }
 

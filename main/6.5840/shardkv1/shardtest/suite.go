@@ -60,6 +60,7 @@ const (
 // Suite returns the suite for an implementation.
 func Suite[C Ctrler](im Implementation[C], opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("shardkv1", nil, opts...)
+	s.HasLeaders = true
 	s.Excludes = versiontest.Excludes()
 	s.Kinds = checks.Kinds()
 	s.Stages = stages

@@ -10,7 +10,7 @@ import (
 )
 
 // Trouble that leaves a majority connected often stops PBFT, which needs two thirds.
-var protocol = agreetest.Protocol{Name: "pbft", Watch: watch, Sizes: []int{4, 7},
+var protocol = agreetest.Protocol{Name: "pbft", Watch: watch, Leader: primary, Sizes: []int{4, 7},
 	Quorum:     quorum.Byzantine,
 	Operations: 100, Scenarios: append(scenarios, agreetest.Liars(quorum.ByzantineFaults, nil)...)}
 

@@ -37,6 +37,16 @@ func watchProgress(c *agreetest.Cluster) *deliveries {
 	return p
 }
 
+// watchLeader returns a function that names the latest leader, or returns "" before the first.
+func watchLeader(c *agreetest.Cluster) func() string {
+	p := watchProgress(c)
+	return func() string {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		return p.leader
+	}
+}
+
 // followers returns the replicas without the leader.
 func (p *deliveries) followers(c *agreetest.Cluster) []string {
 	p.mu.Lock()

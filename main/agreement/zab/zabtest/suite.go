@@ -19,7 +19,7 @@ var Reference = agreetest.Implementation{Start: func(p agreetest.Peer) (stop fun
 
 // Suite returns the suite for an implementation.
 func Suite(im agreetest.Implementation, opts ...labtest.Option) *labtest.Suite {
-	s := agreetest.Protocol{Name: "zab", Watch: watch, Sizes: []int{3, 5, 4},
+	s := agreetest.Protocol{Name: "zab", Watch: watch, Leader: watchLeader, Sizes: []int{3, 5, 4},
 		Quorum:    quorum.Majority,
 		Scenarios: append(scenarios, agreetest.Liars(func(int) int { return 0 }, delivered)...),
 	}.Suite(im, opts...)

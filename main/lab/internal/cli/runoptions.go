@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
 	"6.824/main/internal/goenv"
 	"6.824/main/lab/internal/run/sweep"
 	"6.824/main/lab/internal/workspace"
@@ -119,7 +120,14 @@ func (o *runOptions) parseInject(value string) error {
 		o.listFaults = true
 		return nil
 	}
-	return o.subject.InjectedFaults.Set(value)
+	if value == "none" {
+		o.subject.InjectedFaults = fault.Added{}
+		return nil
+	}
+	if err := o.subject.InjectedFaults.Set(value); err != nil {
+		return fmt.Errorf("%w\n-inject help lists the faults that the lab takes", err)
+	}
+	return nil
 }
 
 // parseWithout parses the value of -without, such as "persistence,snapshots".

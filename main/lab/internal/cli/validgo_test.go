@@ -184,6 +184,10 @@ func TestInjectedFaults(t *testing.T) {
 	correct := repository(t, "2022", "")
 	out, _ := onCode(t, command.Success, correct, "run", firstTest, "-inject=swarm", "-seeds=2")
 	require.Contains(t, out, "added faults: of 2 runs")
+	out, _ = onCode(t, command.Success, correct, "run", "raft", "-inject=help")
+	require.Contains(t, out, "raft takes these faults")
+	require.Contains(t, out, "crash=leader")
+	require.NotContains(t, out, "clock-skew")
 	for faults, why := range map[string]string{"drop=100%": "Nothing was done",
 		"bit-rot": "does not take the fault bit-rot"} {
 		_, errOut := onCode(t, command.CannotRun, correct, "run", firstTest, "-inject="+faults)

@@ -27,14 +27,18 @@ func settingBatches(ctx context.Context, bin binary, first int64, n int) ([]batc
 		return []batch{{dir: bin.dir, test: "*", seeds: n, faults: "random settings",
 			skip: "no scenario takes added faults"}}, nil
 	}
-	generators := []string{swarm}
+	candidates := []string{fault.CrashLeaderSetting}
 	for _, g := range append(fault.Generators(), fault.OptionalGenerators()...) {
-		taking, err := testsThatTake(ctx, bin, g.Name)
+		candidates = append(candidates, g.Name)
+	}
+	accepted := []string{swarm}
+	for _, setting := range candidates {
+		taking, err := testsThatTake(ctx, bin, setting)
 		if err != nil {
 			return nil, err
 		}
 		if slices.Equal(tests, taking) {
-			generators = append(generators, g.Name)
+			accepted = append(accepted, setting)
 		}
 	}
 	unit := time.Second
@@ -43,7 +47,7 @@ func settingBatches(ctx context.Context, bin binary, first int64, n int) ([]batc
 	}
 	var batches []batch
 	for seed := first; seed < first+int64(n); seed++ {
-		added := drawSetting(rand.New(rand.NewPCG(uint64(seed), 0)), unit, generators)
+		added := drawSetting(rand.New(rand.NewPCG(uint64(seed), 0)), unit, accepted)
 		batches = append(batches, batch{dir: bin.dir, test: tests[seed%int64(len(tests))],
 			first: seed, seeds: 1, faults: added.String()})
 	}
@@ -58,8 +62,8 @@ func testsThatTake(ctx context.Context, bin binary, faults string) ([]string, er
 }
 
 // drawSetting returns added faults, from mild to absurd and from short to long. Their times are
-// scaled by unit.
-func drawSetting(r *rand.Rand, unit time.Duration, generators []string) (a fault.Added) {
+// scaled by unit. accepted lists the settings without a number that the suite takes.
+func drawSetting(r *rand.Rand, unit time.Duration, accepted []string) (a fault.Added) {
 	// perhaps returns 0 in three of five cases.
 	perhaps := func(least, most time.Duration) time.Duration {
 		return time.Duration(r.IntN(5)/3) * sim.LogUniform(r, least, most).Round(time.Millisecond)
@@ -70,8 +74,12 @@ func drawSetting(r *rand.Rand, unit time.Duration, generators []string) (a fault
 		a.For = perhaps(unit/10, 100*unit)
 		a.Partition = perhaps(unit/50, 30*unit)
 		a.Crash = perhaps(unit/50, 30*unit)
-		for _, i := range r.Perm(len(generators))[:r.IntN(4)] {
-			a.Generators = strings.Join(append(a.Named(), generators[i]), ",")
+		for _, i := range r.Perm(len(accepted))[:r.IntN(4)] {
+			if accepted[i] == fault.CrashLeaderSetting {
+				a.CrashLeader = true
+			} else {
+				a.Generators = strings.Join(append(a.Named(), accepted[i]), ",")
+			}
 		}
 	}
 	return a

@@ -56,6 +56,7 @@ const Stops labtest.Ability = "stops"
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("rsm", nil, opts...)
+	s.HasLeaders = true
 	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{
 		{Name: "4A", Adds: replicas.AboutRestarts, Can: []labtest.Ability{Stops}},

@@ -82,6 +82,18 @@ func (b Binary) List(ctx context.Context, tests []string) ([]Scenario, error) {
 	return nil, startErrorf("%s has no scenarios", b.Package)
 }
 
+// FaultHelp returns the list of the faults that can be added to the suite of a scenario.
+func (b Binary) FaultHelp(ctx context.Context, scenario Scenario) (string, error) {
+	test, _, _ := strings.Cut(scenario.Test, "/")
+	args := []string{"-test.run", anyOfPattern([]string{test}), "-lab.inject=help"}
+	run := b.runListing(ctx, args)
+	// The exit status tells nothing: the binary exits with 2 after it has printed the list.
+	if run.stdout == "" {
+		return "", fmt.Errorf("%s -lab.inject=help: %v\n%s", b.Package, run.err, run.stderr)
+	}
+	return strings.TrimSpace(run.stdout), nil
+}
+
 // listArgs returns the arguments that make the binary list the scenarios of tests.
 func (b Binary) listArgs(tests []string) []string {
 	pattern := "."
