@@ -153,13 +153,13 @@ func (m *lateMessage) timelineLine(repliesSince int, isSuspect bool) trace.Told 
 	switch {
 	case !isSuspect:
 		text = contract.Say("gets a late message, perhaps harmless: %s, which %s sent at %s",
-			content, m.sender, trace.Stamp(m.sentAt))
+			content, m.sender, trace.ShortStamp(m.sentAt))
 	case repliesSince >= recentReplyLimit:
 		text = contract.Say("gets a late message (%d answers before the wrong answer): "+
-			"%s, which %s sent at %s", repliesSince, content, m.sender, trace.Stamp(m.sentAt))
+			"%s, which %s sent at %s", repliesSince, content, m.sender, trace.ShortStamp(m.sentAt))
 	default:
 		text = contract.Say("gets a late message, a possible cause: %s, which %s sent at %s",
-			content, m.sender, trace.Stamp(m.sentAt))
+			content, m.sender, trace.ShortStamp(m.sentAt))
 	}
 	return withText(trace.Told{At: m.arrivedAt, Who: m.receiver, Seq: m.seq, Blamed: isSuspect},
 		text)

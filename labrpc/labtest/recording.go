@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/wording"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 )
@@ -111,6 +113,9 @@ func (t *traceFile) Event(e *sim.Event, message *labrpc.Event) {
 	if isStall || e.Finding != "" {
 		line.Words = e.Words
 	}
+	if e.Kind == trace.KindInvoke {
+		line.Words = recordedCall(e)
+	}
 	t.buf = trace.AppendEvent(t.buf, &line)
 
 	if message == nil {
@@ -120,6 +125,15 @@ func (t *traceFile) Event(e *sim.Event, message *labrpc.Event) {
 		t.messages = slices.Clone(t.messages[maxMessages:])
 	}
 	t.messages = append(t.messages, sentMessage{seq: e.Seq, event: message})
+}
+
+// recordedCall returns the description of the operation that e begins, so that a page can show the
+// same text as the report. It returns nil if the suite does not describe its operations.
+func recordedCall(e *sim.Event) *contract.Message {
+	if describer, ok := e.State.(wording.CallDescriber); ok {
+		return &contract.Message{Text: wording.Shorten(describer.DescribeCall())}
+	}
+	return e.Words
 }
 
 // Step flushes the buffer if it is full. The simulator calls it at the end of each step.

@@ -80,7 +80,7 @@ func TestTraceOfAFailure(t *testing.T) {
 	require.Equal(t, trace.Told{At: got.Footer.At, Who: "BROKEN", Text: "silence",
 		Seq: got.Footer.Seq},
 		got.Story[len(got.Story)-1])
-	require.Equal(t, "isolate echo/0", got.Story[0].Text)
+	require.Equal(t, "echo/0 is disconnected", got.Story[0].Text)
 	require.Equal(t, "hears it again", got.Story[2].Text)
 }
 

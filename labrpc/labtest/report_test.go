@@ -103,7 +103,7 @@ func TestReportBeginsWithTheFirstBrokenRule(t *testing.T) {
 		"  then    the course's check: "
 	require.Contains(t, res.Failure, beginning+"it failed\n  paper   §1\n  when    2.000000s")
 	story, _ := r.story(&shrink.Case{Plan: sim.Plan{Faults: res.outcome.Injected}}, "")
-	require.Regexp(t, `(?s)2.000000s  BROKEN +the rule, but.*3.000000s.*BROKEN +the course`, story)
+	require.Regexp(t, `(?s)2.000s  BROKEN +the rule, but.*3.000s.*BROKEN +the course`, story)
 
 	shrunk := r.shrink(res)
 	require.NotNil(t, shrunk)
@@ -154,8 +154,8 @@ func TestASuiteThatTellsOfFaultsItself(t *testing.T) {
 		s.addEvent(e)
 	}
 	story := endStory(s, &result{violation: &sim.Violation{At: 4e9, Check: "rule"}}).Text(nil)
-	require.Equal(t, "1.000000s a opens 1.000000s a freezes 3.000000s a empties "+
-		"4.000000s b says Done 4.000000s BROKEN rule", strings.Join(strings.Fields(story), " "))
+	require.Equal(t, "1.000s a opens 1.000s a freezes 3.000s a empties "+
+		"4.000s b says Done 4.000s BROKEN rule", strings.Join(strings.Fields(story), " "))
 }
 
 func TestSuchASuiteHasAStoryWithoutShrinking(t *testing.T) {
@@ -167,7 +167,7 @@ func TestSuchASuiteHasAStoryWithoutShrinking(t *testing.T) {
 		w.Violate("rule", "", "it broke")
 	}}
 	res := (&runner{t: t, suite: &Suite{Name: "toy", TellsFaults: true}, scenario: sc}).run(false)
-	require.Regexp(t, `story +1.000000s +a +freezes\n.*BROKEN +rule`, res.Failure)
+	require.Regexp(t, `story +1.000s +a +freezes\n.*BROKEN +rule`, res.Failure)
 	require.NotContains(t, res.Failure, "\n  events ")
 }
 
@@ -183,7 +183,7 @@ func TestStoryKeepsTheLastMishapsOfTheBlamedOperation(t *testing.T) {
 	}
 	res := &result{violation: &sim.Violation{Blamed: []*linear.Operation{{Client: 1, N: 3}}}}
 	require.Regexp(t,
-		`calls put\n +\(3 lines left out\)\n>.* loses 3\n>.* loses 4\n>.* answered 3`,
+		`calls put\n +\(3 lines left out\)\n>.* loses 3\n>.* loses 4\n>.* returns from put with 3`,
 		endStory(s, res).Text(nil))
 }
 
@@ -201,7 +201,8 @@ func TestStoryKeepsTheBlamedOperation(t *testing.T) {
 		res := &result{violation: &sim.Violation{At: time.Minute, Check: "rule",
 			Blamed: []*linear.Operation{{Client: 1, N: 3}}}}
 		require.Regexp(t, `^ +\(6 lines left out\)\n`+
-			`>  3.000000s  client/1 \S+ put 3\n>  3.000000s  client/1 is answered 3\n`+
+			`>  3.000s  client/1 calls (put 3|Put\(3\))\n`+
+			`>  3.000s  client/1 returns from put 3 with 3\n`+
 			` +\(63 lines left out\)\n[^>]+$`, endStory(s, res).Text(nil))
 		require.NotContains(t, s.reportField(res, len(s.lines)).Text(nil), "left out")
 	}

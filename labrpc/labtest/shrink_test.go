@@ -170,13 +170,11 @@ func TestStoryOfAShrunkFailure(t *testing.T) {
 	r, shrunk := shrunkToy(t)
 	story, _ := r.story(shrunk.Case, "")
 	require.Equal(t, strings.TrimPrefix(`
-   0.092000s  FAULT    link toy/0 → toy/1 dropRequest=1, for 16ms
-   0.105000s  toy/0    is asked: put 22
-   0.108000s  over     link toy/0 → toy/1 dropRequest=1, for 16ms
-   0.155000s  FAULT    crash toy/0 keep
-   0.155000s  toy/0    crashes
-   0.155000s           the step in which it broke: crash toy/0 keep
-   0.155000s  BROKEN   what was acknowledged survives`, "\n"), story)
+   0.092s  FAULT    100% of requests from toy/0 to toy/1 are dropped (for 16ms)
+   0.105s  toy/0    gets the call Put(22)
+   0.108s  over     requests from toy/0 to toy/1 are no longer dropped
+   0.155s  FAULT    toy/0 crashes
+   0.155s  BROKEN   what was acknowledged survives`, "\n"), story)
 }
 
 // All that a report of a shrunk failure names is of the shrunk run.
@@ -532,7 +530,7 @@ func TestAStoryFitsOnAScreen(t *testing.T) {
 	}
 	text := endStory(s, &result{}).Text(nil)
 	require.LessOrEqual(t, strings.Count(text, "\n"), trace.Screenful+12)
-	require.Equal(t, 10, strings.Count(text, "FAULT    pause n, for 1s"),
+	require.Equal(t, 10, strings.Count(text, "FAULT    n is paused (for 1s)"),
 		"causes are never left out in favour of effects")
 	require.Contains(t, text, "lines left out")
 }

@@ -14,9 +14,9 @@ import (
 // A story is the timeline in a failure report. It is built from the events of a run, and has a
 // line for each event that a reader needs, such as a fault, a crash or a client's operation:
 //
-//	2.084000s  FAULT    crash c keep, for 234ms
-//	2.084000s  c        crashes
-//	3.875910s  client/1 calls get
+//	2.084s  FAULT    kv/0 crashes (for 234ms)
+//	2.318s  kv/0     restarts
+//	3.876s  client/1 calls Get("x")
 type story struct {
 	storyteller
 	lines []trace.Told
@@ -31,6 +31,9 @@ type story struct {
 	crashes    *crashTracker // finds lost disk writes; nil if the suite describes events
 	stallCount int           // number of goroutine stalls so far
 	showsCause bool          // whether a line shows a late message as a possible cause
+
+	// latestFault is the fault that has begun or ended most recently, as its event records it.
+	latestFault string
 
 	// backdated is the set of lines added by insertBackdated. A line is identified by the pointer
 	// to its message (the field Words), because insertions change the lines' indexes.
@@ -105,6 +108,12 @@ func (s *story) addEvent(e sim.Event) {
 		}
 	case trace.KindCrash:
 		s.addCrash(e)
+	case trace.KindRestart, trace.KindPause, trace.KindResume:
+		s.addMachineLine(e, standardLine(e))
+	case trace.KindBegan:
+		s.addFaultStart(e, e.Text)
+	case trace.KindEnded:
+		s.addFaultEnd(e, e.Text)
 	case trace.Shown:
 		s.addAnnotation(e)
 	default:
@@ -118,7 +127,15 @@ func (s *story) addCrash(e sim.Event) {
 	if s.crashes != nil {
 		appendsAtRisk = s.crashes.recordCrash(e)
 	}
-	s.addLine(crashLine(e, appendsAtRisk))
+	switch {
+	case e.IsExit():
+		s.addLine(eventLine(e, translatable(e, e.Text)))
+	case appendsAtRisk > 0:
+		s.addLine(eventLine(e, contract.Say(
+			"crashes, and can lose what it has not synced (appends: %d)", appendsAtRisk)))
+	default:
+		s.addMachineLine(e, eventLine(e, contract.Say("crashes")))
+	}
 }
 
 // addAnnotation adds a display-only event, of the kind [trace.Shown]. The Text of such an event is
@@ -128,9 +145,9 @@ func (s *story) addAnnotation(e sim.Event) {
 	case trace.Fields, trace.Sampled:
 		// Dumps of a server's state are too detailed for a story.
 	case trace.FaultBegan:
-		s.addLine(faultBeganLine(e, fmt.Sprint(e.State)))
+		s.addFaultStart(e, fmt.Sprint(e.State))
 	case trace.FaultEnded:
-		s.addLine(faultEndedLine(e, fmt.Sprint(e.State)))
+		s.addFaultEnd(e, fmt.Sprint(e.State))
 	case trace.Stalled:
 		s.stallCount++
 		line := eventLine(e, annotationText(e))

@@ -2,9 +2,11 @@ package labtest
 
 import (
 	"slices"
+	"strings"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/wording"
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
@@ -20,10 +22,17 @@ type operationID struct {
 	number uint64
 }
 
+// A pendingOperation is an operation that awaits its answer.
+type pendingOperation struct {
+	operationID
+	input any
+	call  contract.Message // the description of the call, such as Get("x")
+}
+
 // A clientIndex tracks what each client is doing, and which lines of the story belong to which
 // operation. All string keys are names of clients.
 type clientIndex struct {
-	pending     map[string]operationID        // the operation that awaits its answer
+	pending     map[string]pendingOperation   // the operation that awaits its answer
 	repliers    map[string][]string           // the servers that replied to the pending operation
 	queued      map[string][]contract.Message // replayed requests that have yet to begin
 	requestLine map[string]int                // the index of the latest replayed request's line
@@ -38,7 +47,7 @@ const maxAttemptLines = 2
 
 func newClientIndex() clientIndex {
 	return clientIndex{
-		pending:        map[string]operationID{},
+		pending:        map[string]pendingOperation{},
 		repliers:       map[string][]string{},
 		queued:         map[string][]contract.Message{},
 		requestLine:    map[string]int{},
@@ -49,10 +58,7 @@ func newClientIndex() clientIndex {
 // addReplayedRequest adds a request that comes from a saved case. If the client is busy, the line
 // is postponed until the client begins the request.
 func (s *story) addReplayedRequest(e sim.Event) {
-	text := contract.Say("is asked: %s", e.Text)
-	if fault.IsClient(e.Node) {
-		text = contract.Say("asks: %s", e.Text)
-	}
+	text := describeRequest(e)
 	if _, busy := s.clients.pending[e.Node]; busy {
 		s.clients.queued[e.Node] = append(s.clients.queued[e.Node], text)
 		return
@@ -61,14 +67,36 @@ func (s *story) addReplayedRequest(e sim.Event) {
 	s.addLine(eventLine(e, text))
 }
 
+// describeRequest describes an event of the kind [trace.KindAsked].
+func describeRequest(e sim.Event) contract.Message {
+	name, arg, _ := strings.Cut(e.Text, " ")
+	call := contract.Verbatim(wording.Request(name, []byte(arg)))
+	if e.Words != nil {
+		call = *e.Words
+	}
+	switch {
+	case e.Node == "":
+		return contract.Say("next step: %s", call)
+	case fault.IsClient(e.Node):
+		return contract.Say("calls %s", call)
+	}
+	return contract.Say("gets the call %s", call)
+}
+
 // addCall adds the beginning of an operation.
 func (s *story) addCall(e sim.Event) {
-	s.clients.pending[e.Node] = operationID{client: e.Node, number: e.N}
+	call := wording.Call(e.State)
+	if e.Words != nil { // The event carries its own description.
+		call = *e.Words
+	}
+	s.clients.pending[e.Node] = pendingOperation{
+		operationID: operationID{client: e.Node, number: e.N}, input: e.State, call: call,
+	}
 
 	var line trace.Told // stays empty if addReplayedRequest has added the line already
 	queue := s.clients.queued[e.Node]
 	if !s.replaysRequests {
-		line = minorLine(e, contract.Say("calls %+v", e.State))
+		line = minorLine(e, contract.Say("calls %s", call))
 	} else if len(queue) > 0 {
 		line = eventLine(e, queue[0])
 		s.clients.queued[e.Node] = queue[1:]
@@ -78,7 +106,12 @@ func (s *story) addCall(e sim.Event) {
 
 // addAnswer adds the end of an operation.
 func (s *story) addAnswer(e sim.Event) {
-	line := eventLine(e, describeAnswer(e, s.clients.repliers[e.Node]))
+	text := s.clients.pending[e.Node].describeAnswer(e)
+	_, gaveUp := e.State.(linear.Unknown)
+	if repliers := s.clients.repliers[e.Node]; len(repliers) == 1 && !gaveUp {
+		text = contract.Say("%s (answered by %s)", text, repliers[0])
+	}
+	line := eventLine(e, text)
 	line.Minor = !s.replaysRequests // Minor lines are dropped first from a long timeline.
 	s.addOperationLine(e, line)
 
@@ -86,23 +119,27 @@ func (s *story) addAnswer(e sim.Event) {
 	delete(s.clients.repliers, e.Node)
 }
 
-// describeAnswer says how an operation has ended. It names the server if only one has replied.
-func describeAnswer(e sim.Event, repliers []string) contract.Message {
-	var text contract.Message
-	switch {
-	case e.State == linear.Unknown{}:
-		return contract.Say("gives up without an answer")
-	case e.State != nil:
-		text = contract.Say("is answered %+v", e.State)
-	case e.Words != nil: // The event carries its own description.
-		text = *e.Words
-	default:
-		text = contract.Say("is answered")
+// describeAnswer says how op has ended, in the event e. It repeats the call, whose own line may be
+// far above or left out.
+func (op pendingOperation) describeAnswer(e sim.Event) contract.Message {
+	call := op.call
+	if call.IsZero() || op.number != e.N {
+		call = contract.Say("an earlier call")
+	} else if short := wording.Shorten(call.String()); short != call.String() {
+		call = contract.Verbatim(short)
 	}
-	if len(repliers) == 1 {
-		return contract.Say("%s (by %s)", text, repliers[0])
+
+	if _, gaveUp := e.State.(linear.Unknown); gaveUp {
+		return contract.Say("gives up on %s", call)
 	}
-	return text
+	if e.State == nil && e.Words != nil { // The event carries its own description.
+		return *e.Words
+	}
+	result := wording.Result(op.input, e.State)
+	if result.IsZero() {
+		return contract.Say("returns from %s", call)
+	}
+	return contract.Say("returns from %s with %s", call, result)
 }
 
 // addOperationLine adds line, and records that it belongs to the operation of e. If line is empty,
@@ -126,11 +163,11 @@ func (s *story) addNarration(e sim.Event) {
 		return
 	}
 	if op, busy := s.clients.pending[e.Node]; busy {
-		indexes := s.clients.operationLines[op]
+		indexes := s.clients.operationLines[op.operationID]
 		if len(indexes) > maxAttemptLines {
 			indexes = slices.Delete(indexes, 1, 2) // Keep the call, and drop the oldest attempt.
 		}
-		s.clients.operationLines[op] = append(indexes, len(s.lines))
+		s.clients.operationLines[op.operationID] = append(indexes, len(s.lines))
 	}
 	s.addLine(line)
 }

@@ -5,6 +5,7 @@ import (
 	"sort"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/wording"
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
@@ -84,10 +85,19 @@ func (s *story) addViolation(v *sim.Violation) {
 		s.lines = slices.Insert(s.lines, i, violationLine(earlier, text))
 	}
 	if e, ok := triggeringEvent(v); ok {
-		text := contract.Say("the step in which it broke: %s", e.BriefMessage())
-		s.addLine(withText(trace.Told{At: e.At, Seq: e.Seq}, text))
+		s.addLastStep(e)
 	}
 	s.lines = append(s.lines, violationLine(v, contract.Term(v.Check)))
+}
+
+// addLastStep adds a line for e, the event that triggered a violation, if e is an event of the
+// network or of a disk. Faults and the clients' operations have their lines already.
+func (s *story) addLastStep(e sim.Event) {
+	step := wording.Step(trace.Event{Kind: e.Kind, Node: e.Node, To: e.To, Method: e.Method})
+	if !step.IsZero() {
+		text := contract.Say("last step: %s", step)
+		s.addLine(withText(trace.Told{At: e.At, Seq: e.Seq}, text))
+	}
 }
 
 func violationLine(v *sim.Violation, text contract.Message) trace.Told {
@@ -145,7 +155,7 @@ func (s *story) reportField(res *result, maxLines int) contract.Field {
 	field := contract.Field{Label: contract.StoryField, Lines: trace.Lines(s.lines, maxLines)}
 	if res.violation == nil {
 		field.Lines = append(field.Lines, contract.Line{Message: contract.Say(
-			"%12s  (this time the check held: runs of this implementation differ)", "")})
+			"%9s  (this time the check held: runs of this implementation differ)", "")})
 	}
 	return field
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/wording"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 )
@@ -14,7 +15,7 @@ import (
 
 // eventLine returns a line with the given text, at the time and the machine of e.
 func eventLine(e sim.Event, text contract.Message) trace.Told {
-	line := trace.Told{At: e.At, Who: machineOf(e), Seq: e.Seq}
+	line := trace.Told{At: e.At, Who: wording.Name(machineOf(e)), Seq: e.Seq}
 	if text.IsZero() {
 		return line
 	}
@@ -39,10 +40,6 @@ func withText(line trace.Told, text contract.Message) trace.Told {
 // earlier events. For any other event it returns an empty line.
 func standardLine(e sim.Event) trace.Told {
 	switch e.Kind {
-	case trace.KindBegan:
-		return faultBeganLine(e, e.Text)
-	case trace.KindEnded:
-		return faultEndedLine(e, e.Text)
 	case trace.KindRestart: // A machine's first start is not worth a line.
 		return eventLine(e, contract.Say("restarts"))
 	case trace.KindPause:
@@ -60,61 +57,6 @@ func standardLine(e sim.Event) trace.Told {
 		return line
 	}
 	return trace.Told{}
-}
-
-// crashLine returns the line for a crash that may have lost the given number of disk appends.
-func crashLine(e sim.Event, appendsAtRisk int) trace.Told {
-	if e.IsExit() {
-		return eventLine(e, translatable(e, e.Text))
-	}
-	if appendsAtRisk > 0 {
-		return eventLine(e, contract.Say(
-			"crashes, and can lose what it has not synced (appends: %d)", appendsAtRisk))
-	}
-	return eventLine(e, contract.Say("crashes"))
-}
-
-// faultBeganLine returns the line for the beginning of a fault. faultText is the fault formatted
-// as a string.
-func faultBeganLine(e sim.Event, faultText string) trace.Told {
-	line := eventLine(e, describeFault(e, faultText))
-	line.Who = labelFaultBegan
-	return line
-}
-
-// faultEndedLine returns the line for the end of a fault. faultText is the fault formatted as a
-// string.
-func faultEndedLine(e sim.Event, faultText string) trace.Told {
-	line := minorLine(e, describeFault(e, faultText))
-	line.Who = labelFaultEnded
-	return line
-}
-
-// describeFault removes the start time from faultText, and moves the duration to the end. For
-// example, "2.000000s for 1s isolate a" becomes "isolate a, for 1s".
-func describeFault(e sim.Event, faultText string) contract.Message {
-	// The arguments of a fault's message are its start, an optional duration, and its effect.
-	args := translatable(e, faultText).Args
-	if args == nil {
-		return describeFaultText(faultText)
-	}
-	effect := args[len(args)-1]
-	hasDuration := len(args) == 3
-	if !hasDuration {
-		return effect
-	}
-	return contract.Say("%s, for %s", effect, args[1])
-}
-
-// describeFaultText is [describeFault] for an event that a scenario has recorded as plain text.
-func describeFaultText(faultText string) contract.Message {
-	_, rest, _ := strings.Cut(faultText, " ")
-	rest, hasDuration := strings.CutPrefix(rest, "for ")
-	if !hasDuration {
-		return contract.Verbatim(rest)
-	}
-	duration, effect, _ := strings.Cut(rest, " ")
-	return contract.Say("%s, for %s", effect, duration)
 }
 
 // annotationText returns the content of an annotation, an event that is recorded only for display.

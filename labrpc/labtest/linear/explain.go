@@ -10,6 +10,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/wording"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -149,7 +150,8 @@ func preferTranslatable(translatable contract.Message, text string) contract.Mes
 	return contract.Verbatim(text)
 }
 
-// formatOps formats one line per operation, with its client, times, input and output.
+// formatOps formats one line per operation, with its client, times, input and output. The times
+// keep their microseconds, which can decide whether two operations overlap.
 func (c *checker) formatOps(ops []porcupine.Operation) contract.Message {
 	var lines []contract.Message
 	for _, op := range ops {
@@ -161,8 +163,8 @@ func (c *checker) formatOps(ops []porcupine.Operation) contract.Message {
 				returnTime = trace.Stamp(original.Return.At)
 			}
 		}
-		lines = append(lines, contract.Say("  client %-3d %12s – %-12s  %s",
-			op.ClientId, callTime, returnTime, c.describeOp(op)))
+		lines = append(lines, contract.Say("  %-9s %10s – %-10s  %s",
+			wording.Name(ClientName(op.ClientId)), callTime, returnTime, c.describeOp(op)))
 	}
 	return contract.Join("\n", lines...)
 }
@@ -170,7 +172,10 @@ func (c *checker) formatOps(ops []porcupine.Operation) contract.Message {
 // describeOp describes the input and output of op.
 func (c *checker) describeOp(op porcupine.Operation) contract.Message {
 	if isOpen(op) {
-		return contract.Say("%+v, no answer yet", op.Input)
+		return contract.Say("%+v, no answer yet", wording.Call(op.Input))
+	}
+	if _, isCall := op.Input.(wording.CallDescriber); isCall {
+		return contract.Join(" → ", wording.Call(op.Input), wording.Result(op.Input, op.Output))
 	}
 	text := contract.Say("%+v → %+v", op.Input, op.Output)
 	if c.model.DescribeOperation == nil {

@@ -153,7 +153,8 @@ func (w *World) Unreliable(enabled bool) {
 // records them.
 func (w *World) traceOwnFault(transition string, f fault.Fault) {
 	if w.Traced() && f.Kind != fault.KindCrash && f.Kind != fault.KindPause {
-		words := fault.Fault{Kind: f.Kind, Nodes: f.Nodes}.Message()
+		f.At, f.For = 0, 0
+		words := f.Message()
 		w.Record(Event{Kind: trace.Shown, Text: transition, State: words.String(), Words: &words})
 	}
 }

@@ -79,6 +79,10 @@ func NewHistory(w *World, model porcupine.Model) *History {
 //
 // The call and the answer are recorded as the events "invoke" and "return", and [CountOperations]
 // counts the answers. Neither input nor output may be modified afterwards.
+//
+// Reports format input and output with %+v. To show them differently, give the input a method
+// DescribeCall() string, as in `Get("x")`, and optionally DescribeResult(output any) string, which
+// returns "" if the operation has no result.
 func (h *History) Invoke(client int, input any) (done func(output any)) {
 	op := &linear.Operation{Client: client, Input: input, Call: h.w.moment()}
 	h.mu.Lock()

@@ -249,7 +249,7 @@ func TestFailureShowsWhereItGoesWrong(t *testing.T) {
 	require.Contains(t, text, "in 42 of their 122 operations")
 	_, until, ok := strings.Cut(text, "All is well until this returns:\n")
 	require.True(t, ok, text)
-	require.Contains(t, strings.SplitN(until, "\n", 2)[0], "client 7")
+	require.Contains(t, strings.SplitN(until, "\n", 2)[0], "client/7")
 	require.Contains(t, strings.SplitN(until, "\n", 2)[0], "get(2) → 203")
 	require.Contains(t, text,
 		"By then 32 had been called; "+

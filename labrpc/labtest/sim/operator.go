@@ -6,6 +6,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/wording"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -67,8 +68,8 @@ func (s stage) Permits(f fault.Fault, node string) bool {
 	s.w.mu.Unlock()
 	for _, allows := range permits {
 		if !allows(f, node) {
-			s.w.Annotate(node, "is spared: the protocol need not survive %s now",
-				contract.Term(f.Kind))
+			s.w.Annotate(node, "is spared: the protocol need not survive this fault (%s) now",
+				wording.Fault(f).Label)
 			return false
 		}
 	}

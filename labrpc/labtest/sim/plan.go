@@ -1,11 +1,14 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"sync"
 	"time"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/wording"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -76,11 +79,28 @@ func (w *World) play(player Player) {
 	for i, op := range InOrder(w.config.Plan.Ops) {
 		w.Go(fmt.Sprintf("client/%06d", i), func(a *Actor) {
 			a.Sleep(max(0, op.At-w.Now()))
-			w.Record(Event{Kind: trace.KindAsked, Node: op.Node, Text: op.String()})
+			call := w.describeOperation(op)
+			w.Record(Event{Kind: trace.KindAsked, Node: op.Node, Text: op.String(), Words: &call})
 			do(a, op)
 		})
 	}
 	w.Sleep(max(0, w.config.Plan.Until-w.Now()) + time.Second) // Outlast Until, which ends the run.
+}
+
+// DescribeOperations sets how the timeline shows the operations of a replayed case. A [Player] may
+// call it before it returns. If describe returns "", the operation is shown by its name and its
+// argument, as in Put("x", "a").
+func (w *World) DescribeOperations(describe func(Operation) string) {
+	w.replay.describe = describe
+}
+
+// describeOperation shows op as a call.
+func (w *World) describeOperation(op Operation) contract.Message {
+	call := wording.Request(op.Op, op.Arg)
+	if w.replay.describe != nil {
+		call = cmp.Or(w.replay.describe(op), call)
+	}
+	return contract.Verbatim(call)
 }
 
 // Size declares a named size parameter of the scenario, such as the number of machines or files,

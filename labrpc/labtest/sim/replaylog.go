@@ -22,6 +22,8 @@ type replayLog struct {
 	sizes        map[string]int // the scenario's size parameters, such as the number of files
 	varied       bool           // whether the scenario chose its setup at random
 	stoppedAt    time.Duration  // when faults added by the user stopped the scenario, or 0
+
+	describe func(Operation) string // set by [World.DescribeOperations]; may be nil
 }
 
 // An ownFault is a fault that the scenario causes directly, as with [Machine.Crash].
@@ -56,8 +58,8 @@ func (w *World) NoteFault(active bool, f fault.Fault) {
 		w.replay.own = append(own, ownFault{Fault: f, began: now})
 		w.traceOwnFault(trace.FaultBegan, f)
 	case !active && wasActive:
+		w.traceOwnFault(trace.FaultEnded, own[i].Fault)
 		own[i].end(now)
-		w.traceOwnFault(trace.FaultEnded, f)
 	}
 }
 

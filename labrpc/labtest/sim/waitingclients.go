@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/internal/stalls"
+	"6.824/labrpc/labtest/internal/wording"
 	"6.824/labrpc/labtest/linear"
 )
 
@@ -65,6 +66,6 @@ func (w *World) awaitClients() {
 	})
 	if !allAnswered {
 		w.FailCheck(CheckNoRequestWaits, "%v after all faults have ended, %s still "+
-			"waits for an answer.", timeout, linear.ClientName(slices.Min(clients)))
+			"waits for an answer.", timeout, wording.Name(linear.ClientName(slices.Min(clients))))
 	}
 }

@@ -29,7 +29,8 @@ type Event struct {
 	State  json.RawMessage `json:"state,omitempty"`  // attached value, encoded by [AppendValue]
 
 	// Words holds the description in State as a translatable message, or is nil. It is used by
-	// annotations about a delayed goroutine ([Stalled]) or a broken rule ([Found]).
+	// annotations about a delayed goroutine ([Stalled]) or a broken rule ([Found]). In a
+	// [KindInvoke] event, it may show the operation as a call, such as Get("x").
 	Words *contract.Message `json:"words,omitempty"`
 	// Finding names the misbehavior that a [Found] annotation reports, such as "voted-twice".
 	Finding string `json:"finding,omitempty"`
@@ -64,6 +65,9 @@ func (e *Event) Stamp() string { return Stamp(e.At) }
 
 // Stamp formats a virtual time with six decimals, as in "1.250000s", so that columns line up.
 func Stamp(at time.Duration) string { return fmt.Sprintf("%.6fs", at.Seconds()) }
+
+// ShortStamp formats a virtual time with three decimals, as in "1.250s", for the text of a report.
+func ShortStamp(at time.Duration) string { return fmt.Sprintf("%.3fs", at.Seconds()) }
 
 // Printable converts s to one printable line. Each run of white space and unprintable characters
 // becomes a single space, or is removed if it is at either end.

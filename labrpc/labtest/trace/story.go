@@ -44,9 +44,19 @@ const BlameMark = ">"
 // Screenful is the usual line limit for the timeline of a whole run.
 const Screenful = 32
 
-// Tell prints up to maxLines lines of timeline to w, formatted by [Lines].
+// A timeColumn is the format of a timeline's first column.
+type timeColumn struct {
+	stamp func(time.Duration) string
+	width int
+}
+
+// blank returns the column's content in a line that has no time.
+func (c timeColumn) blank() string { return strings.Repeat(" ", c.width) }
+
+// Tell prints up to maxLines lines of timeline to w. They are formatted as by [Lines], except that
+// times have six decimals, as in a listing of the run's events.
 func Tell(w io.Writer, timeline []Told, maxLines int) {
-	for _, line := range Lines(timeline, maxLines) {
+	for _, line := range formatLines(timeline, maxLines, timeColumn{stamp: Stamp, width: 12}) {
 		fmt.Fprintln(w, line.Message)
 	}
 }
@@ -58,10 +68,15 @@ func Tell(w io.Writer, timeline []Told, maxLines int) {
 // ordinary lines, and then lines marked Minor. Output from the code under test is limited to a
 // third of maxLines, unless the other lines leave more room.
 func Lines(timeline []Told, maxLines int) []contract.Line {
+	return formatLines(timeline, maxLines, timeColumn{stamp: ShortStamp, width: 9})
+}
+
+func formatLines(timeline []Told, maxLines int, times timeColumn) []contract.Line {
 	var out []contract.Line
 	timeline, dropped := limitPrintedLines(timeline, maxLines)
 	if dropped > 0 {
-		note := contract.Say("%12s  (earlier printed lines are in the trace: %d)", "", dropped)
+		note := contract.Say("%s  (earlier printed lines are in the trace: %d)", times.blank(),
+			dropped)
 		out = append(out, contract.Line{Message: note})
 	}
 
@@ -80,11 +95,11 @@ func Lines(timeline []Told, maxLines int) []contract.Line {
 			omitted++
 			continue
 		}
-		out = appendGap(out, omitted)
+		out = appendGap(out, omitted, times)
 		omitted = 0
-		out = append(out, line.formatColumns(subjectWidth))
+		out = append(out, line.formatColumns(times, subjectWidth))
 	}
-	return appendGap(out, omitted)
+	return appendGap(out, omitted, times)
 }
 
 // limitPrintedLines limits the lines printed by the code under test to their share of maxLines, by
@@ -143,25 +158,25 @@ func selectLines(timeline []Told, maxLines int) []bool {
 }
 
 // appendGap appends a note with the number of omitted lines, unless that number is 0.
-func appendGap(out []contract.Line, omitted int) []contract.Line {
+func appendGap(out []contract.Line, omitted int, times timeColumn) []contract.Line {
 	if omitted == 0 {
 		return out
 	}
-	note := contract.Say("%12s  (%d lines left out)", "", omitted)
+	note := contract.Say("%s  (%d lines left out)", times.blank(), omitted)
 	if omitted == 1 {
-		note = contract.Say("%12s  (1 line left out)", "")
+		note = contract.Say("%s  (1 line left out)", times.blank())
 	}
 	return append(out, contract.Line{Message: note, Gap: true})
 }
 
 // formatColumns formats the time, subject and text of the line.
-func (t *Told) formatColumns(subjectWidth int) contract.Line {
-	stamp := Stamp(t.At)
+func (t *Told) formatColumns(times timeColumn, subjectWidth int) contract.Line {
+	stamp := times.stamp(t.At)
 	if t.Blamed {
-		stamp = fmt.Sprintf("%s%11s", BlameMark, stamp)
+		stamp = fmt.Sprintf("%s%*s", BlameMark, times.width-len(BlameMark), stamp)
 	}
 	message := contract.Message{
-		Key:  fmt.Sprintf("%%12s  %%-%ds %%s", subjectWidth), // for example "%12s  %-8s %s"
+		Key:  fmt.Sprintf("%%%ds  %%-%ds %%s", times.width, subjectWidth), // as in "%9s  %-8s %s"
 		Args: []contract.Message{contract.Verbatim(stamp), t.subject(subjectWidth), t.shortText()},
 	}
 	return contract.Line{

@@ -43,7 +43,7 @@ func (q *quoter) quoteHandler(call system.Call, baseline *system.Call) []execute
 
 func replyHeading(call system.Call) contract.Message {
 	return contract.Say("the coordinator answered %s of %s, at %s",
-		call.Name(), call.By.Name, trace.Stamp(call.Answered))
+		call.Name(), call.By.Name, trace.ShortStamp(call.Answered))
 }
 
 // locateMethod returns the first line of the coordinator's named method, or the zero Place.
@@ -92,10 +92,10 @@ func (q *quoter) quoteWrite(write executedLine, earlier []executedLine) {
 	})
 
 	heading := contract.Say("the coordinator changed %s outside of its handlers, at %s",
-		write.Writes, trace.Stamp(write.At))
+		write.Writes, trace.ShortStamp(write.At))
 	if write.call != nil {
 		heading = contract.Say("the coordinator changed %s for %s of %s, at %s",
-			write.Writes, write.call.Name(), write.call.By.Name, trace.Stamp(write.At))
+			write.Writes, write.call.Name(), write.call.By.Name, trace.ShortStamp(write.At))
 	}
 	q.addCoordinatorLines(heading, append(lastN(conditions, 1), write))
 }
@@ -210,7 +210,7 @@ func (q *quoter) quoteWhyDone() {
 	if len(deciding) == 0 { // quote the return statement of Done, and not a helper's line
 		deciding = filter(doneLines, func(line executedLine) bool { return line.Func == "Done" })
 	}
-	heading := contract.Say("Done returned true, at %s", trace.Stamp(doneAt))
+	heading := contract.Say("Done returned true, at %s", trace.ShortStamp(doneAt))
 	q.addCoordinatorLines(heading, lastN(deciding, 1))
 
 	mentioned := namesIn(doneLines)

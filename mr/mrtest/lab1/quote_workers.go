@@ -39,7 +39,7 @@ func (q *quoter) quoteLastCondition(worker *system.Process, at time.Duration) {
 	if line == nil {
 		return
 	}
-	heading := contract.Say("%s last decided, at %s", worker.Name, trace.Stamp(line.At))
+	heading := contract.Say("%s last decided, at %s", worker.Name, trace.ShortStamp(line.At))
 	q.add(worker.Name, heading, annotate(*line))
 }
 

@@ -79,7 +79,7 @@ func describeFailure(text contract.Message, clues []clue, rpcs rpcLog) (
 	for _, c := range clues {
 		line := c.sentence()
 		if c.By != nil {
-			line = contract.Say("at %s, %s", trace.Stamp(c.At), line)
+			line = contract.Say("at %s, %s", trace.ShortStamp(c.At), line)
 		}
 		lines = append(lines, line)
 
@@ -89,7 +89,7 @@ func describeFailure(text contract.Message, clues []clue, rpcs rpcLog) (
 		}
 		if len(taskRequests) == 0 {
 			lines = append(lines, contract.Say("its %s was answered at %s: %.200s",
-				request.Name(), trace.Stamp(request.Answered), request.Reply))
+				request.Name(), trace.ShortStamp(request.Answered), request.Reply))
 		}
 		taskRequests = append(taskRequests, *request)
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/wording"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -15,20 +16,12 @@ const maxStallsShown = 3
 // (raft.go:12), for 3ms".
 func (s *Stall) Summary() contract.Message {
 	op := s.Site.Op.describe()
-	length := roundToThreeDigits(s.For)
+	length := wording.Rounded(s.For)
 	followsOp := s.Site.After
 	if followsOp {
 		return contract.Say("stalls in %s after %s, for %v", s.Site.Func, op, length)
 	}
 	return contract.Say("stalls in %s before %s, for %v", s.Site.Func, op, length)
-}
-
-func roundToThreeDigits(d time.Duration) time.Duration {
-	unit := time.Nanosecond
-	for d/unit >= 1000 {
-		unit *= 10
-	}
-	return d.Round(unit)
 }
 
 // Report describes the last few stalls for a failure report: the lines between which each
@@ -65,7 +58,7 @@ func (d *Director) Report(now time.Duration, quotes []contract.Quote) contract.M
 					contract.SourceLine{File: p.File, Line: p.Line, Code: p.Code})
 			}
 		}
-		when := contract.Say("at %s, for %v", trace.Stamp(s.At), roundToThreeDigits(s.For))
+		when := contract.Say("at %s, for %v", trace.ShortStamp(s.At), wording.Rounded(s.For))
 		if s.blockedOthers {
 			when = contract.Say("%s, holding a lock that others wanted", when)
 		}

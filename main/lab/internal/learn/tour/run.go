@@ -120,7 +120,7 @@ func (r *Run) execute(record func(recipe []byte) (*trace.Trace, error)) error {
 func (r *Run) timeline() string {
 	const (
 		maxEventWidth = 100
-		detailsIndent = 23 // skips the columns for the time and the node
+		detailsIndent = 20 // skips the columns for the time and the node
 		detailsWidth  = 76
 	)
 
@@ -129,7 +129,9 @@ func (r *Run) timeline() string {
 		events[i].Text = screen.Truncate(events[i].Text, maxEventWidth)
 	}
 	var out strings.Builder
-	trace.Tell(&out, events, r.MaxLines)
+	for _, line := range trace.Lines(events, r.MaxLines) {
+		fmt.Fprintln(&out, line.Message)
+	}
 
 	if r.Details {
 		indent := strings.Repeat(" ", detailsIndent)

@@ -83,7 +83,7 @@ func TestTour(t *testing.T) {
 		require.Contains(t, string(recipe), `"case":"toy/TestX"`)
 		return recorded(1500*time.Millisecond, trace.Footer{OK: true}), nil
 	}))
-	require.Equal(t, strings.Replace(text, "old", "   1.500000s  n        wakes up", 1),
+	require.Equal(t, strings.Replace(text, "old", "   1.500s  n        wakes up", 1),
 		string(tour.Markdown()))
 
 	page, err := tour.Page()
