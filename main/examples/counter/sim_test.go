@@ -40,6 +40,33 @@ var model = porcupine.Model{
 	},
 }
 
+// randomClient returns a client that adds and reads at random, and records what it sees.
+func randomClient(w *sim.World, servers *rsmtest.Replicas, history *sim.History,
+	number int) sim.Client {
+	name := linear.ClientName(number)
+	client := newClient(servers.Dialer(name).Ends)
+	random := w.Rand(name)
+	request := func(*sim.Actor) {
+		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
+		defer cancel()
+		n := random.IntN(3)
+		call := client.Write
+		if n == 0 {
+			call = client.Read
+		}
+
+		done := history.Invoke(number, add(n))
+		sum, err := call(ctx, n)
+		if err != nil {
+			done(linear.Unknown{}) // It may have been executed, or may still be.
+			return
+		}
+		done(sum)
+	}
+	pause := sim.RandomPause(random, 50*time.Millisecond)
+	return sim.Client{Name: name, Pause: pause, Request: request}
+}
+
 func faults(w *sim.World) {
 	const span = 5 * time.Second
 	servers := rsmtest.NewReplicas(w, "counter", 3, func(p rsmtest.Peer) rsmtest.Server {
@@ -53,25 +80,11 @@ func faults(w *sim.World) {
 	servers.Start()
 	w.Inject(fault.Swarm(w.Rand("faults"), servers.Names(), span,
 		"flaky-links", "random-partitions", "churn"))
-	history, clients := sim.NewHistory(w, model), sim.NewWorkload(w)
+
+	history := sim.NewHistory(w, model)
+	clients := sim.NewWorkload(w)
 	clients.Start(3, func(number int) sim.Client {
-		name := linear.ClientName(number)
-		client, r := newClient(servers.Dialer(name).Ends), w.Rand(name)
-		request := func(a *sim.Actor) {
-			ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
-			defer cancel()
-			n, call := r.IntN(3), client.Write
-			if n == 0 {
-				call = client.Read
-			}
-			done := history.Invoke(number, add(n))
-			if sum, err := call(ctx, n); err == nil {
-				done(sum)
-			} else {
-				done(linear.Unknown{}) // it may have been executed, or may still be
-			}
-		}
-		return sim.Client{Name: name, Pause: sim.RandomPause(r, span/100), Request: request}
+		return randomClient(w, servers, history, number)
 	})
 	w.AtLeastInTen("operations", 300)
 	w.Sleep(span)

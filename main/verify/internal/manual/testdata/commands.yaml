@@ -12,6 +12,8 @@
     - go test ./labrpc -run Example -v
     - go test ./labrpc -run TestDropReply -v
     - go test ./raft -args -h
+    - go test ./raft -run TestBasicAgree2B -lab.seed=1 -lab.trace=/tmp/traces
+    - lab view /tmp/traces/raft-TestBasicAgree2B-seed1.jsonl -format shiviz -o /tmp/raft.log
     - {command: go test ./raft -run NAME, replace: [NAME, TestReElection2A]}
     - go test ./raft -run TestBackup2B -lab.seed=7
     - go test ./raft -v -run TestBackup2B -lab.seed=7
