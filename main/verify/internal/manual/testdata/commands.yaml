@@ -88,7 +88,6 @@
     - lab run raft -seeds 1000 -failfast
     - lab run raft -hints 2 -lang zh
     - {command: lab run raft -for 10m, append: -for 1s}
-    - {command: lab run mr -jobs 1, replace: [mr, mr/TestWordCount]}
     - {command: lab run -inject, append: crash=1s raft/TestBasicAgree2B -seeds 1}
     - {command: lab run -stalls, append: raft/TestBasicAgree2B -seeds 1}
     - {command: lab run raft -seeds 100000 -shard 3/16 -result results/3.jsonl, replace: [3/16, 1/1]}
