@@ -25,7 +25,10 @@ import (
 func init() {
 	suite.Add(labtest.Scenario{Name: "TestLostDisksSwarm", Run: lostDisksSwarm, Seeds: 20,
 		Doc: "while shards move, whole groups are wiped, restored, duplicated " +
-			"and given up"})
+			"and given up",
+		NoAddedFaults: "a backup is detected only if the controller answers in time"})
+	suite.Add(labtest.Scenario{Name: "TestWipedGroupsSwarm", Run: wipedGroupsSwarm, Seeds: 5,
+		Doc: "while shards move, whole groups are wiped, duplicated and given up"})
 	add := func(name string, run func(*site), doc string) {
 		suite.Add(labtest.Scenario{Name: name, Doc: doc, Seeds: 3, NoAddedFaults: byHand,
 			Run: func(w *sim.World) { run(newSite(w, "")) }})
@@ -47,6 +50,7 @@ func TestReplay(t *testing.T)         { suite.Test(t) }
 func TestRecentBackup(t *testing.T)   { suite.Test(t) }
 func TestRetiredGroup(t *testing.T)   { suite.Test(t) }
 
+func TestWipedGroupsSwarm(t *testing.T)   { suite.Test(t) }
 func TestAbandonedDisks(t *testing.T)     { suite.Test(t) }
 func TestBackupOfRecipient(t *testing.T)  { suite.Test(t) }
 func TestFollowerOfNewGroup(t *testing.T) { suite.Test(t) }
@@ -257,6 +261,9 @@ type careless struct {
 	acked, tried [shardctrler.NShards]int
 	backups      [4]*backup
 	twins        int
+
+	// pendingRepair ends the current mistake. It runs again if added faults interrupt it.
+	pendingRepair func()
 }
 
 // backup is a copy of a group's disk, with a standing that the group has had since.
@@ -266,23 +273,57 @@ type backup struct {
 }
 
 func lostDisksSwarm(w *sim.World) {
-	for _, what := range []string{"wiped", "restored", "given up", "retired", "twins"} {
+	w.AtLeastOverall("restored", 2)
+	o := newCareless(w)
+	o.makeMistakes(o.wipe, o.restore, o.restore, o.giveUp, o.retire, o.retire, o.twin)
+}
+
+// wipedGroupsSwarm is lostDisksSwarm without backups, so that it can take added faults.
+func wipedGroupsSwarm(w *sim.World) {
+	o := newCareless(w)
+	o.makeMistakes(o.wipe, o.giveUp, o.retire, o.retire, o.twin)
+}
+
+// newCareless starts a store, and returns its operator.
+func newCareless(w *sim.World) *careless {
+	for _, what := range []string{"wiped", "given up", "retired", "twins"} {
 		w.AtLeastOverall(what, 2)
 	}
 	w.AtLeastInTen("reads", 200)
+	w.HoldAddedFaults()
 	o := &careless{site: newSite(w, ""), rand: w.Rand("operator")}
 	for _, g := range o.groups[1:] {
 		g.limits.MaxRaftState = []int{-1, 500}[o.rand.IntN(2)]
 		g.swap(g.disks[0])
 	}
-	mistakes := []func(gid int){o.wipe, o.restore, o.restore, o.giveUp, o.retire, o.retire, o.twin}
+	w.OnRecovery(o.expectAllKeys)
+	return o
+}
+
+// makeMistakes makes a random series of the given mistakes, and then reads all keys.
+func (o *careless) makeMistakes(mistakes ...func(gid int)) {
 	for range 8 {
 		o.work()
 		mistakes[o.rand.IntN(len(mistakes))](1 + o.rand.IntN(3))
 	}
+	o.expectAllKeys()
+}
+
+// repair ends the current mistake, if there is one.
+func (o *careless) repair() {
+	if o.pendingRepair != nil {
+		o.pendingRepair()
+		o.pendingRepair = nil
+	}
+}
+
+// expectAllKeys checks that every key can be read. Added faults may have stopped the scenario in
+// the middle of a mistake, so it repairs that first.
+func (o *careless) expectAllKeys() {
+	o.repair()
 	o.admin.Join(soon(), map[int][]string{1: {"g1/0"}}) // in case all have left
 	for key := range o.acked {
-		require.True(w, o.read(o.newClient(), key, time.Minute), "key %d is unavailable", key)
+		require.True(o, o.read(o.newClient(), key, time.Minute), "key %d is unavailable", key)
 	}
 }
 
@@ -341,14 +382,17 @@ func (o *careless) wipe(gid int) {
 	}
 	o.work()
 	intact := g.swap(raft.MakePersister())
-	o.work()
-	empty := o.status(gid).Cluster
-	g.Crash()
-	o.Sleep(time.Second) // for a report that is on its way
-	if s := o.standing(gid); s.Cluster != empty {
-		g.swap(intact)
+	o.pendingRepair = func() {
+		empty := o.status(gid).Cluster
+		g.Crash()
+		o.Sleep(time.Second) // for a report that is on its way
+		if s := o.standing(gid); s.Cluster != empty {
+			g.swap(intact)
+		}
+		g.Start()
 	}
-	g.Start()
+	o.work()
+	o.repair()
 }
 
 // restore runs a group on a backup for a while, if the controller knows of a later state.
@@ -383,7 +427,8 @@ func (o *careless) giveUp(gid int) {
 		}
 	}
 	o.groups[gid].swap(raft.MakePersister())
-	o.acceptLoss(gid)
+	o.pendingRepair = func() { o.acceptLoss(gid) }
+	o.repair()
 }
 
 // retire lets a group leave, and deletes its disk as soon as that is allowed.
@@ -392,10 +437,13 @@ func (o *careless) retire(gid int) {
 	if o.Eventually(2*time.Second, func() bool { return o.dispensable(gid) }) {
 		o.Count("retired")
 		o.groups[gid].swap(raft.MakePersister())
-		o.Sleep(2 * time.Second)
-		// A group that joins before the controller knows its new disk is halted.
-		isKnown := func() bool { return o.standing(gid).Cluster == o.status(gid).Cluster }
-		require.True(o, o.Eventually(time.Minute, isKnown), "group %d stays unknown", gid)
+		o.pendingRepair = func() {
+			o.Sleep(2 * time.Second)
+			// A group that joins before the controller knows its new disk is halted.
+			isKnown := func() bool { return o.standing(gid).Cluster == o.status(gid).Cluster }
+			require.True(o, o.Eventually(time.Minute, isKnown), "group %d stays unknown", gid)
+		}
+		o.repair()
 	}
 }
 
@@ -410,11 +458,14 @@ func (o *careless) twin(gid int) {
 	o.twins++
 	o.must(o.admin.Move(soon(), o.rand.IntN(shardctrler.NShards), gid))
 	twin := newPair(o.World, fmt.Sprint("twin", o.twins), gid, o.ctrler)
+	o.pendingRepair = func() {
+		twin.Crash()
+		o.must(o.admin.Replace(soon(), gid, o.groups[gid].Names(0)))
+	}
 	o.must(o.admin.Replace(soon(), gid, twin.Names(0)))
 	o.must(o.admin.Move(soon(), o.rand.IntN(shardctrler.NShards), gid))
 	for key := range o.acked {
 		o.read(o.newClient(), key, 100*time.Millisecond)
 	}
-	twin.Crash()
-	o.must(o.admin.Replace(soon(), gid, o.groups[gid].Names(0)))
+	o.repair()
 }
