@@ -378,8 +378,8 @@ func onePartition(c *Cluster) {
 	c.Sleep(c.electionPause())
 	if putDone() || getDone() {
 		c.FailCheck(rsmtest.CheckMinorityCompletesNothing,
-			"Two of five servers, cut off from the others, have completed a put (%t) or a get "+
-				"(%t).", putDone(), getDone())
+			"Two of five servers are cut off from the others, so they must not answer clients. "+
+				"But they have (Put answered: %t, Get answered: %t).", putDone(), getDone())
 	}
 	inMajority.expect(when, func() {
 		inMajority.Get("1")
@@ -391,9 +391,9 @@ func onePartition(c *Cluster) {
 	late := c.asCourse() && !c.Eventually(4*time.Second, putDone) && !labtest.BadLuck(c.World)
 	if late || !c.Eventually(c.patience(), func() bool { return putDone() && getDone() }) {
 		c.FailCheck(rsmtest.CheckCompletesAfterHealing,
-			"A put and a get waited in the minority. %v after the partition ended, the put is "+
-				"completed: %t, the get: %t.", (c.Now() - healed).Truncate(time.Second),
-			putDone(), getDone())
+			"A Put and a Get were sent to the minority of a partition. %v after the partition "+
+				"ended, a client still waits (Put answered: %t, Get answered: %t).",
+			(c.Now() - healed).Truncate(time.Second), putDone(), getDone())
 	}
 	k.expect("the partition has ended", func() { k.Get("1") })
 }

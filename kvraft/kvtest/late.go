@@ -224,7 +224,8 @@ func largeValues(c *Cluster) {
 	expect("get", func() {
 		if got := k.ck.Get("k"); got != value {
 			c.FailCheck(rsmtest.CheckClientReadsWhatWasWritten,
-				"A client put %d bytes and got %d others.", len(value), len(got))
+				"A client put a value of %d bytes, but Get returned a different value, of %d "+
+					"bytes.", len(value), len(got))
 		}
 	})
 	if sent := c.Counter(countBytesOfClient); sent > 2*size*5/4 {

@@ -178,8 +178,8 @@ func (c *Cluster) waiting() contract.Message {
 	byID := func(a, b *clerk) int { return cmp.Compare(a.id, b.id) }
 	for _, k := range slices.SortedFunc(slices.Values(c.clerks), byID) {
 		if k.doing != nil {
-			list = append(list, contract.Say("%s since %v for %v", k.name,
-				k.began.Truncate(time.Millisecond), *k.doing))
+			list = append(list, contract.Say("%s has waited since %v for %s", k.name,
+				k.began.Truncate(time.Millisecond), k.doing.DescribeCall()))
 		}
 	}
 	return contract.Say("[%s]", contract.Join("; ", list...))

@@ -43,6 +43,6 @@ func (c *Cluster) replace(to raft.Members) {
 		return leader.(Changer).Change(ctx, to)
 	}) {
 		c.FailCheck(rsmtest.CheckServersCanBeReplaced,
-			"The servers could not be changed to %v within a minute.", to.Voters)
+			"The servers could not be changed to %v within a minute.", c.Names(to.Voters...))
 	}
 }

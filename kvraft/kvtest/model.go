@@ -39,6 +39,45 @@ func (o Op) Message() contract.Message {
 	return contract.Say("%s %q %q", o.Kind, o.Key, o.Value)
 }
 
+// DescribeCall returns the operation as reports show it, such as Put("x", "a").
+func (o Op) DescribeCall() string {
+	switch o.Kind {
+	case "get":
+		return fmt.Sprintf("Get(%q)", o.Key)
+	case "put":
+		return fmt.Sprintf("Put(%q, %q)", o.Key, o.Value)
+	case "append":
+		return fmt.Sprintf("Append(%q, %q)", o.Key, o.Value)
+	case "putif":
+		return fmt.Sprintf("PutIf(%q, %q, version=%d)", o.Key, o.Value, o.Version)
+	case "delete":
+		return fmt.Sprintf("DeleteIf(%q, version=%d)", o.Key, o.Version)
+	}
+	return o.String()
+}
+
+// DescribeResult returns an [Answer] to the operation as reports show it, or "" if the operation
+// has succeeded and returns nothing.
+func (o Op) DescribeResult(output any) string {
+	answer, _ := output.(Answer)
+	switch answer.Refused {
+	case "not found":
+		return "ErrNotFound"
+	case "version":
+		return "ErrVersion"
+	case notExecuted:
+		return "ctx.Err()"
+	}
+	var results []string
+	if o.ReadOnly() {
+		results = append(results, fmt.Sprintf("%q", answer.Value))
+	}
+	if answer.Version != 0 {
+		results = append(results, fmt.Sprintf("version=%d", answer.Version))
+	}
+	return strings.Join(results, ", ")
+}
+
 // Answer is the result of an operation.
 type Answer struct {
 	Value   string // the value that a get has read

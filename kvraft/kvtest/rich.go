@@ -248,7 +248,8 @@ func (c *Cluster) checkScan(pairs []kvraft.Pair, name func(int) string, atLeast 
 		round, err := strconv.Atoi(p.Value)
 		switch {
 		case err != nil || p.Key != name(i):
-			c.FailCheck(scansAreInOrder, "Pair %d of a scan is %+v.", i, p)
+			c.FailCheck(scansAreInOrder,
+				"A scan has returned an unexpected pair at position %d: %+v.", i, p)
 		case p.Version != int64(round):
 			c.FailCheck(rsmtest.CheckWriteHappensOnce.Citing("Ongaro's dissertation, §6.3"),
 				"After %d puts to %q, a scan has it at version %d.", round, p.Key, p.Version)
@@ -290,13 +291,14 @@ func deadlines(c *Cluster) {
 				began := c.Now()
 				if _, ok := k.do(ctx, op); ok {
 					c.FailCheck(rsmtest.CheckMinorityCompletesNothing,
-						"Two of five servers, cut off from the others, have completed %v.", op)
+						"Two of five servers, cut off from the others, have completed %v.",
+						op.DescribeCall())
 				}
 				cancel()
 				if took := c.Now() - began; took > patience+slack {
 					c.FailCheck(contextEndsOperation,
-						"The context of %v ended after %v, but it returned after %v.", op,
-						patience, took)
+						"The context of %v ended after %v, but it returned after %v.",
+						op.DescribeCall(), patience, took)
 				}
 				c.Count(countReturnedInTime)
 			}

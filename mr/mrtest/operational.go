@@ -139,7 +139,8 @@ func jobRestarted(c *cluster) {
 	c.main.Start()
 	c.AwaitDone()
 	if n := c.Counter(countWorkersThatGaveUp); n > 0 {
-		c.FailCheck(jobcheck.WorkersStayUntilJobIsOver, "%d left when it began again", n)
+		c.FailCheck(jobcheck.WorkersStayUntilJobIsOver,
+			"The coordinator began the job again, and %d of the workers gave up.", n)
 	}
 }
 

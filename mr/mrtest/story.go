@@ -13,10 +13,32 @@ func newNarrator() func(sim.Event) contract.Message {
 		if !ok {
 			return contract.Message{}
 		}
-		what := contract.Term(ch.What)
-		if ch.What != "over" && ch.What != "resumed" {
-			what = contract.Say("%v: %s, attempt %v of %s", ch.ID, what, ch.Attempt, ch.Worker)
-		}
-		return contract.Join(": ", what, contract.Verbatim(ch.Text))
+		return contract.Join(": ", describeChange(ch), contract.Verbatim(ch.Text))
 	}
+}
+
+// describeChange says what the coordinator does.
+func describeChange(ch mr.Change) contract.Message {
+	var action contract.Message
+	switch ch.What {
+	case "over":
+		return contract.Say("ends the job")
+	case "resumed":
+		return contract.Say("resumes the job")
+	case "handed out":
+		action = contract.Say("gives %v to %s", ch.ID, ch.Worker)
+	case "finished":
+		action = contract.Say("accepts %v from %s", ch.ID, ch.Worker)
+	case "refused":
+		action = contract.Say("refuses %v from %s", ch.ID, ch.Worker)
+	case "failed":
+		action = contract.Say("learns that %v failed at %s", ch.ID, ch.Worker)
+	case "committed":
+		action = contract.Say("commits the output of %v", ch.ID)
+	case "not committed":
+		action = contract.Say("fails to commit the output of %v", ch.ID)
+	default:
+		action = contract.Say("%v: %s", ch.ID, ch.What)
+	}
+	return contract.Say("%s (attempt %v)", action, ch.Attempt)
 }

@@ -16,7 +16,7 @@ import (
 var paymentMovesItsAmount = checks.Add(sim.Check{
 	Name:  "a payment moves exactly its amount and its fee",
 	Kind:  contract.Safety,
-	Paper: "§9",
+	Paper: "Bitcoin paper, §9",
 })
 
 // FullNode is a node with the protocol and the ledger of package pow, such as *pow.Node. It calls

@@ -17,7 +17,7 @@ var (
 	supplyFollowsSchedule = checks.Add(sim.Check{
 		Name:  "the supply follows the schedule",
 		Kind:  contract.Safety,
-		Paper: "§6",
+		Paper: "Bitcoin paper, §6",
 	})
 )
 
@@ -102,8 +102,8 @@ func halvings(n *network) {
 		}
 		if !ok || int64(s.Supply) != want {
 			n.FailCheck(supplyFollowsSchedule,
-				"%s has %d at height %d, the schedule says %d", n.names[i], s.Supply, s.Height,
-				want)
+				"On the chain of %s, all coins add up to %d at height %d, but the reward "+
+					"schedule gives %d.", n.names[i], s.Supply, s.Height, want)
 		}
 	}
 	n.AtLeast(countMoved, 100)

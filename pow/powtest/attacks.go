@@ -19,18 +19,18 @@ var (
 	paymentsReturnToPool = checks.Add(sim.Check{
 		Name:     "disconnected payments return to the pool",
 		Kind:     contract.Safety,
-		Paper:    "§5",
+		Paper:    "Bitcoin paper, §5",
 		Scripted: true,
 	})
 	nextBlockBreaksTie = checks.Add(sim.Check{
 		Name:  "the next block breaks a tie",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	chainDecidesConflict = checks.Add(sim.Check{
 		Name:  "the chain decides between two payments",
 		Kind:  contract.Safety,
-		Paper: "§2",
+		Paper: "Bitcoin paper, §2",
 	})
 	eclipsedNodeBelievesPeers = checks.Add(sim.Check{
 		Name: "an eclipsed node believes its peers",
@@ -102,14 +102,16 @@ func deepReorg(n *network) {
 	l.announce(f.chain.Block(e.Hash))
 	if !n.Eventually(n.settleBound(), func() bool { return n.tipIs(1, e) }) {
 		n.FailCheck(chainWithMostWorkIsBest,
-			"%v with work %v is not the tip, though %v has only %v", e.Hash, e.Work, old.Tip,
-			old.Work)
+			"The chain that ends with block %v has work %v, but the node stays at block %v, "+
+				"whose chain has only %v.", e.Hash, e.Work, old.Tip, old.Work)
 	}
 	n.Agree()
 	for i := range n.N {
 		n.View(i, func(_ *ledger.Chain, p *ledger.Pool) {
 			if p.Get(t.ID()) == nil {
-				n.FailCheck(paymentsReturnToPool, "%s has lost a payment", n.names[i])
+				n.FailCheck(paymentsReturnToPool,
+					"%s has abandoned a block, and has lost a payment that was in it.",
+					n.names[i])
 			}
 		})
 	}
@@ -178,7 +180,8 @@ func tieStays(n *network) {
 	for i := range n.N {
 		if now, _ := n.Tip(i); now.Hash != tip {
 			n.FailCheck(tieStaysWithBlockSeenFirst,
-				"%s has left %s for %s, which came later", n.names[i], short(tip), short(now.Hash))
+				"%s has switched from block %s to block %s, which has the same work and "+
+					"arrived later.", n.names[i], short(tip), short(now.Hash))
 		}
 	}
 	// The next block breaks the tie, whichever side it is on.
@@ -187,7 +190,9 @@ func tieStays(n *network) {
 	l.announce(next[0])
 	if !n.Eventually(n.settleBound(),
 		func() bool { now, _ := n.Tip(2); return now.Hash == next[0].Hash() }) {
-		n.FailCheck(nextBlockBreaksTie, "%v is not adopted", next[0].Hash())
+		n.FailCheck(nextBlockBreaksTie,
+			"Block %v extends one of two tied chains, but not all nodes have adopted it.",
+			next[0].Hash())
 	}
 	n.AtLeast(countReorgs, int64(n.N))
 }
@@ -263,7 +268,8 @@ func doublePay(n *network) {
 	n.exactlyOne(a, b)
 	if n.Confirmations(0, b.ID()) == 0 {
 		n.FailCheck(chainDecidesConflict,
-			"the one on the chain with more work has no confirmations")
+			"Of two conflicting payments, the one on the chain with more work has no "+
+				"confirmations.")
 	}
 	n.AtLeast(countDecided, 1)
 	n.AtLeast(countReorgs, int64(n.N))
@@ -287,12 +293,16 @@ func eclipse(n *network) {
 	l.announce(lie[4], 0)
 	believes := func() bool { tip, _ := n.Tip(0); return tip.Hash == lie[4].Hash() }
 	if !n.Eventually(n.settleBound(), believes) {
-		n.FailCheck(eclipsedNodeBelievesPeers, "it does not, so the scenario tests nothing")
+		n.FailCheck(eclipsedNodeBelievesPeers,
+			"A node whose only peers are attackers has not adopted their chain, so the "+
+				"scenario tests nothing.")
 	}
 	n.Count(countEclipsed)
 	n.Grow(1, 5)
 	if !believes() {
-		n.FailCheck(eclipsedNodeHearsNobodyElse, "it is at height %d", n.Height(0))
+		n.FailCheck(eclipsedNodeHearsNobodyElse,
+			"A node whose only peers are attackers has left their chain, and is at height %d.",
+			n.Height(0))
 	}
 	n.mu.Lock()
 	n.extraPeers = []string{n.names[1]}

@@ -10,7 +10,7 @@ import (
 var honestNodesConverge = checks.Add(sim.Check{
 	Name:  "honest nodes that can talk converge",
 	Kind:  contract.Liveness,
-	Paper: "§5",
+	Paper: "Bitcoin paper, §5",
 })
 
 // pollEvery is how often a scenario looks at its nodes.
@@ -81,12 +81,11 @@ func (n *network) Agree(nodes ...int) Hash {
 	var tips []contract.Message
 	for _, i := range nodes {
 		tip, _ := n.Tip(i)
-		tips = append(tips, contract.Say("%s %s at height %d", n.names[i], short(tip.Hash),
-			n.Height(i)))
+		tips = append(tips, contract.Say("%s has tip %s at height %d", n.names[i],
+			short(tip.Hash), n.Height(i)))
 	}
-	n.FailAndExit(honestNodesConverge,
-		"%d nodes have not agreed on a tip within %v: [%v]", len(nodes), n.settleBound(),
-		contract.Join(" ", tips...))
+	n.FailAndExit(honestNodesConverge, "%d nodes have not agreed on a tip within %v: %v",
+		len(nodes), n.settleBound(), contract.Join(", ", tips...))
 	return Hash{}
 }
 

@@ -15,17 +15,17 @@ var (
 	invalidBlockIsPunished = checks.Add(sim.Check{
 		Name:  "nodes refuse a block that breaks a rule, and ban its sender",
 		Kind:  contract.Safety,
-		Paper: "§5, step 5",
+		Paper: "Bitcoin paper, §5, step 5",
 	})
 	refusedByRightRule = checks.Add(sim.Check{
 		Name:  "a block is refused by the rule that it breaks",
 		Kind:  contract.Safety,
-		Paper: "§5, step 5",
+		Paper: "Bitcoin paper, §5, step 5",
 	})
 	invalidBlockLeavesTipAlone = checks.Add(sim.Check{
 		Name:  "an invalid block leaves the tip alone",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	mutatedBodyHasSameRoot = checks.Add(sim.Check{
 		Name:  "the mutated body has the same root",
@@ -40,7 +40,7 @@ var (
 	failedReorgRollsBack = checks.Add(sim.Check{
 		Name:  "a reorganization that fails is rolled back",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 )
 
@@ -143,22 +143,24 @@ func (n *network) refuses(k *badKit, c badCase, l *puppet) bool {
 	l.announce(child)
 	if !n.Eventually(n.settleBound(), func() bool { return n.bans(l.name) == n.N }) {
 		n.FailCheck(invalidBlockIsPunished,
-			"%d of %d nodes have refused a block with %q", n.bans(l.name), n.N, c.name)
+			"Only %d of %d nodes have banned the sender of a block with the defect %q.",
+			n.bans(l.name), n.N, c.name)
 		return false
 	}
 	for by, why := range n.oracle.reasons(l.name) {
 		n.Add(countRefusedBlocks, 1)
 		if !strings.Contains(why, c.rule.Name) {
 			n.FailCheck(refusedByRightRule,
-				"%s refuses %q not by %s, but by: %s", by, c.name, c.rule.Name, why)
+				"%s should refuse a block with the defect %q by the rule %s, but its reason "+
+					"is: %s", by, c.name, c.rule.Name, why)
 			return false
 		}
 	}
 	for i := range n.N {
 		if !n.tipIs(i, held) {
 			n.FailCheck(invalidBlockLeavesTipAlone,
-				"after %q, %s is at height %d and has left %v", c.name, n.names[i], n.Height(i),
-				held.Hash)
+				"After a block with the defect %q, %s is at height %d, and has left its tip %v.",
+				c.name, n.names[i], n.Height(i), held.Hash)
 			return false
 		}
 	}
@@ -192,7 +194,8 @@ func mutatedBody(n *network) {
 	mutant.Txs = append(append([]*ledger.Tx(nil), good.Txs...), good.Txs[2])
 	mutant.Seal()
 	if mutant.Hash() != good.Hash() {
-		n.FailCheck(mutatedBodyHasSameRoot, "%v, not %v",
+		n.FailCheck(mutatedBodyHasSameRoot,
+			"The Merkle root of the changed block is %v, but should still be %v.",
 			mutant.Header.MerkleRoot, good.Header.MerkleRoot)
 	}
 	f.add(good)
@@ -204,7 +207,9 @@ func mutatedBody(n *network) {
 	n.handTo(0, f, good)
 	if !n.Eventually(n.settleBound(),
 		func() bool { tip, _ := n.Tip(2); return tip.Hash == good.Hash() }) {
-		n.FailCheck(mutatedBodySparesHeader, "the honest body of %v is not accepted", good.Hash())
+		n.FailCheck(mutatedBodySparesHeader,
+			"After a corrupted copy of block %v, the genuine block is not accepted.",
+			good.Hash())
 	}
 	n.Count(countHonestBodiesAccepted)
 }
@@ -259,7 +264,8 @@ func badBelow(n *network) {
 	for i := range n.N {
 		if now, _ := n.Tip(i); now.Hash != tip {
 			n.FailCheck(failedReorgRollsBack,
-				"%s was at %s and is at %s, height %d", n.names[i], short(tip), short(now.Hash),
+				"After a fork with an invalid block, %s should be back at its tip %s, but is "+
+					"at block %s at height %d.", n.names[i], short(tip), short(now.Hash),
 				n.Height(i))
 		}
 	}

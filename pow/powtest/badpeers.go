@@ -22,7 +22,7 @@ var (
 	chainPassesMissingBody = checks.Add(sim.Check{
 		Name:  "the chain overtakes a header without a body",
 		Kind:  contract.Liveness,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	hugeRequestHasNoAnswer = checks.Add(sim.Check{
 		Name: "a huge request has no answer",
@@ -35,7 +35,7 @@ var (
 	namesHaveNoVote = checks.Add(sim.Check{
 		Name:  "names have no vote",
 		Kind:  contract.Safety,
-		Paper: "§4",
+		Paper: "Bitcoin paper, §4",
 	})
 )
 
@@ -159,7 +159,8 @@ func noBody(n *network) {
 	n.Grow(0, 15)
 	n.Agree()
 	if chain := n.Chain(0); chain[ghost.Txs[0].Height].Hash == ghost.Hash() {
-		n.FailCheck(chainPassesMissingBody, "%v is on the chain", ghost.Hash())
+		n.FailCheck(chainPassesMissingBody,
+			"Block %v is on the chain, although only its header was ever sent.", ghost.Hash())
 	}
 	n.AtLeast(requestBlocks.counter(), 1)
 }
@@ -215,7 +216,8 @@ func hugeMessages(n *network) {
 			(end.Call("Node.GetBlocks", &pow.GetBlocksArgs{Hashes: many}, &blocks) &&
 				len(blocks.Blocks) > 0) ||
 			(end.Call("Node.GetTxs", &pow.GetTxsArgs{IDs: many}, &txs) && len(txs.Txs) > 0) {
-			n.FailCheck(hugeRequestHasNoAnswer, "%s has answered one", n.names[i])
+			n.FailCheck(hugeRequestHasNoAnswer,
+				"%s has answered a request that lists far too many hashes.", n.names[i])
 		}
 		for _, b := range [][]byte{nil, {1}, bytes.Repeat([]byte{7}, 79),
 			bytes.Repeat([]byte{7}, 80), make([]byte, 200_000)} {
@@ -226,7 +228,8 @@ func hugeMessages(n *network) {
 		headers = pow.HeadersReply{}
 		if !end.Call("Node.GetHeaders", &pow.GetHeadersArgs{}, &headers) ||
 			len(headers.Headers) == 0 {
-			n.FailCheck(survivesBadRequests, "%s does not answer a valid one", n.names[i])
+			n.FailCheck(survivesBadRequests,
+				"After malformed requests, %s no longer answers a valid request.", n.names[i])
 		}
 		n.Count(countRequestsAnswered)
 	}
@@ -248,7 +251,8 @@ func sybilsTest(n *network) {
 	n.Grow(0, 3)
 	n.Agree()
 	if n.Chain(0)[1].Hash == fork[0].Hash() {
-		n.FailCheck(namesHaveNoVote, "the Sybils' chain has won")
+		n.FailCheck(namesHaveNoVote,
+			"A chain with less work has won, after an attacker sent it under many names.")
 	}
 	n.AtLeast(trace.KindSent, 16_000)
 }

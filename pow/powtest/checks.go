@@ -15,17 +15,17 @@ var (
 	chainWithMostWorkIsBest = checks.Add(sim.Check{
 		Name:  "the chain with the most work is the best",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	workCountsNotLength = checks.Add(sim.Check{
 		Name:  "work counts, not length",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	tieStaysWithBlockSeenFirst = checks.Add(sim.Check{
 		Name:  "a tie stays with the block seen first",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	staleRateFollowsFromDelay = checks.Add(sim.Check{
 		Name:  "the stale rate follows from the delay",
@@ -45,17 +45,17 @@ var (
 	nodeKeepsChainOnDisk = checks.Add(sim.Check{
 		Name:  "a node keeps its chain on its disk",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	catchesUpFromOnePeer = checks.Add(sim.Check{
 		Name:  "a node catches up from any one honest peer",
 		Kind:  contract.Liveness,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	confirmationsMatchChain = checks.Add(sim.Check{
 		Name:           "confirmations follow from the chain",
 		Kind:           contract.Safety,
-		Paper:          "§11",
+		Paper:          "Bitcoin paper, §11",
 		UnderAnyFaults: true,
 		Act:            &sim.Act{Func: "Confirmations"},
 	})
@@ -66,36 +66,36 @@ var (
 	peerThatLiesIsBanned = checks.Add(sim.Check{
 		Name:  "a peer that lies is banned",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	eachPaymentHappensOnce = checks.Add(sim.Check{
 		Name:           "each payment happens once",
 		Kind:           contract.Safety,
-		Paper:          "§2",
+		Paper:          "Bitcoin paper, §2",
 		UnderAnyFaults: true,
 	})
 	tipMovesToMoreWork = checks.Add(sim.Check{
 		Name:  "the tip moves to more work, and to nothing else",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	noMoneyIsMadeOrLost = checks.Add(sim.Check{
 		Name:           "no money is made or lost",
 		Kind:           contract.Safety,
-		Paper:          "§6",
+		Paper:          "Bitcoin paper, §6",
 		UnderAnyFaults: true,
 		Act:            &sim.Act{Fields: []*regexp.Regexp{balanceNames}},
 	})
 	honestPaymentConfirms = checks.Add(sim.Check{
 		Name:  "an honest payment confirms",
 		Kind:  contract.Liveness,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 		Act:   &sim.Act{Fields: []*regexp.Regexp{poolNames}},
 	})
 	validPaymentIsAccepted = checks.Add(sim.Check{
 		Name:  "a valid payment is accepted",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	closedFormIsRight = checks.Add(sim.Check{
 		Name:  "the closed form",
@@ -105,11 +105,11 @@ var (
 	oneGenesisBlock = checks.Add(sim.Check{
 		Name:  "all chains begin with one genesis block",
 		Kind:  contract.Safety,
-		Paper: "§3",
+		Paper: "Bitcoin paper, §3",
 	})
 	eachBlockNamesOneBefore = checks.Add(sim.Check{
 		Name:  "each block names the one before",
 		Kind:  contract.Safety,
-		Paper: "§3",
+		Paper: "Bitcoin paper, §3",
 	})
 )

@@ -16,7 +16,7 @@ var (
 	difficultyFollowsHashRate = checks.Add(sim.Check{
 		Name:  "difficulty follows the hash rate",
 		Kind:  contract.Safety,
-		Paper: "§4",
+		Paper: "Bitcoin paper, §4",
 	})
 	networkWasSplit = checks.Add(sim.Check{
 		Name: "the network was split",
@@ -160,7 +160,9 @@ func partition(n *network) {
 	a, _ := n.Tip(0)
 	b, _ := n.Tip(2)
 	if a == b {
-		n.FailCheck(networkWasSplit, "both halves have block %x", a.Hash)
+		n.FailCheck(networkWasSplit,
+			"Both sides of the partition have block %x, although they can't reach each other.",
+			a.Hash)
 	}
 	n.Net().Heal()
 	n.Agree()

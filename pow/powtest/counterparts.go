@@ -59,7 +59,7 @@ func counterpart(sc scenario) scenario {
 		sc.Doc = "an attacker's fork undoes a payment exactly if it has more work"
 		sc.Setup.Params, sc.Run = noRetarget(), func(n *network) { newRival(n).races() }
 	default:
-		sc.Skip = "it has no counterpart for pow's protocol"
+		sc.Skip = "it needs the RPCs of a ledger that was begun with lab new pow"
 	}
 	return sc
 }
@@ -99,8 +99,9 @@ func (r *rival) shows(e *headers.Entry) {
 	if !r.await(r.settleBound(), func() bool { return r.tipIs(0, r.best) }) {
 		tip, _ := r.Tip(0)
 		r.FailAndExit(chainWithMostWorkIsBest,
-			"%v with work %v is not the tip, though %v has only %v", r.best.Hash, r.best.Work[0],
-			short(tip.Hash), tip.Work)
+			"The chain that ends with block %v has work %v, but the node stays at block %v, "+
+				"whose chain has only %v.", r.best.Hash, r.best.Work[0], short(tip.Hash),
+			tip.Work)
 	}
 }
 

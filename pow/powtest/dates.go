@@ -15,17 +15,17 @@ var (
 	blockFromFutureWaits = checks.Add(sim.Check{
 		Name:  "a block from the future waits",
 		Kind:  contract.Safety,
-		Paper: "§3",
+		Paper: "Bitcoin paper, §3",
 	})
 	noBanForEarlyBlock = checks.Add(sim.Check{
 		Name:  "nobody is banned for a block that is early",
 		Kind:  contract.Safety,
-		Paper: "§3",
+		Paper: "Bitcoin paper, §3",
 	})
 	earlyBlockIsAcceptedLater = checks.Add(sim.Check{
 		Name:  "a block from the future is accepted when its time has come",
 		Kind:  contract.Liveness,
-		Paper: "§3",
+		Paper: "Bitcoin paper, §3",
 	})
 	timeWarpIsRefusedAsOne = checks.Add(sim.Check{
 		Name:  "a time warp is refused as one",
@@ -70,14 +70,17 @@ func timeTooNew(n *network) {
 		}
 	}
 	if n.bans("liar") > 0 {
-		n.FailCheck(noBanForEarlyBlock, "%d nodes have banned the peer", n.bans("liar"))
+		n.FailCheck(noBanForEarlyBlock,
+			"A peer has sent a block that was only dated too far ahead, and %d of the nodes "+
+				"have banned it.", n.bans("liar"))
 	}
 	n.AtLeast(requestHeaders.counter(), 1)
 	n.Sleep(early * time.Second)
 	l.announce(b)
 	if !n.Eventually(n.settleBound(),
 		func() bool { tip, _ := n.Tip(1); return tip.Hash == b.Hash() }) {
-		n.FailCheck(earlyBlockIsAcceptedLater, "%v is not", b.Hash())
+		n.FailCheck(earlyBlockIsAcceptedLater,
+			"The time of block %v has come, but the block is still not accepted.", b.Hash())
 	}
 	n.Agree()
 }

@@ -131,7 +131,9 @@ func orphanFlood(n *network) {
 	}
 	// Polls, and requests that were in flight, are allowed.
 	if more := l.Asked(requestHeaders) - asked; more > 10*n.N {
-		n.FailCheck(worklessHeaderIsIgnored, "%d requests followed fifty of them", more)
+		n.FailCheck(worklessHeaderIsIgnored,
+			"After fifty headers without proof of work, the nodes sent %d requests to their "+
+				"sender.", more)
 	}
 	for k := range 1000 {
 		b := &ledger.Block{Header: consensus.Header{Version: 4,
@@ -153,7 +155,8 @@ func orphanFlood(n *network) {
 		}
 	}
 	if asked := l.Asked(requestHeaders); asked > 500 {
-		n.FailCheck(floodIsNotAmplified, "the flooder got %d requests", asked)
+		n.FailCheck(floodIsNotAmplified,
+			"The nodes have sent %d requests to the peer that floods them.", asked)
 	}
 	n.AtLeast(trace.KindDelivered, 2000)
 	n.Mining(true, n.All()...)
@@ -204,7 +207,9 @@ func lowWorkFlood(n *network) {
 	// A node gives up after three messages, which have less work than any first period, and then
 	// leaves the peer alone for a while.
 	if more := l.Asked(requestHeaders) - asked; more > 8*n.N {
-		n.FailCheck(weakChainIsGivenUp, "%d requests in a minute", more)
+		n.FailCheck(weakChainIsGivenUp,
+			"The nodes still ask for a chain with too little work: %d requests in a minute.",
+			more)
 	}
 	n.expectNoBans("liar")
 	for i := range n.N {
@@ -254,8 +259,9 @@ func txFlood(n *network) {
 	for i := range n.N {
 		n.View(i, func(_ *ledger.Chain, p *ledger.Pool) {
 			if p.Bytes() > n.setup.Pool.MaxBytes {
-				n.FailCheck(poolIsBounded, "%s holds %d bytes of at most %d", n.names[i],
-					p.Bytes(), n.setup.Pool.MaxBytes)
+				n.FailCheck(poolIsBounded,
+					"The pool of %s holds %d bytes of payments, but its limit is %d.",
+					n.names[i], p.Bytes(), n.setup.Pool.MaxBytes)
 			}
 			if p.Bytes() > n.setup.Pool.MaxBytes*3/4 {
 				n.Count(countFullPools)
@@ -285,7 +291,8 @@ func falseInventory(n *network) {
 	// Nodes handle 200 announcements in ten seconds and ask at most once for each. The flood
 	// touches two such intervals.
 	if asked := l.Asked(requestTxs); asked > 410*n.N {
-		n.FailCheck(falseAnnouncementsAreCheap, "%d requests", asked)
+		n.FailCheck(falseAnnouncementsAreCheap,
+			"The nodes have sent %d requests for announced payments that don't exist.", asked)
 	}
 	n.AtLeast(requestTxs.counter(), int64(n.N))
 }

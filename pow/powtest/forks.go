@@ -14,12 +14,12 @@ var (
 	blocksReachAllNodes = checks.Add(sim.Check{
 		Name:  "blocks reach all nodes",
 		Kind:  contract.Liveness,
-		Paper: "§5, step 5",
+		Paper: "Bitcoin paper, §5, step 5",
 	})
 	oneChainRemains = checks.Add(sim.Check{
 		Name:  "one chain remains",
 		Kind:  contract.Liveness,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 )
 
@@ -46,7 +46,8 @@ func fork(n *network) {
 		miner.announce(b, nodes...)
 		for _, i := range nodes {
 			if !n.await(n.settleBound(), func() bool { return n.tipIs(i, found) }) {
-				n.FailCheck(chainWithMostWorkIsBest, "%s does not adopt %v", n.names[i],
+				n.FailCheck(chainWithMostWorkIsBest,
+					"%s does not adopt block %v, whose chain has the most work.", n.names[i],
 					found.Hash)
 			}
 		}

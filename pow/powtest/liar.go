@@ -16,7 +16,7 @@ import (
 var heavierChainIsAccepted = checks.Add(sim.Check{
 	Name:  "a valid chain with more work is accepted",
 	Kind:  contract.Liveness,
-	Paper: "§5",
+	Paper: "Bitcoin paper, §5",
 })
 
 // A lie is something that a stranger wants a node to believe.
@@ -184,7 +184,8 @@ func (l *liar) grows(miner string, k int) {
 // acceptsTwin is accepts for the chain that a lie would be without its one fault. A node that
 // ignores strangers believes no lie, but fails here.
 func (l *liar) acceptsTwin(chain []wire.Block) {
-	l.accepts(chain, contract.Say("the honest twin of a lie (%s)", l.audits.lie.what))
+	l.accepts(chain, contract.Say("the valid version of a chain that was a lie (%s)",
+		l.audits.lie.what))
 }
 
 // mark notes which blocks give a node away that believes a chain. The chain must break the given

@@ -2,6 +2,7 @@ package powtest
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"6.824/labrpc/labtest"
@@ -14,53 +15,53 @@ var (
 	minedBlockHasTimeOfMining = checks.Add(sim.Check{
 		Name:  "a mined block has the time of its mining",
 		Kind:  contract.Safety,
-		Paper: "§3",
+		Paper: "Bitcoin paper, §3",
 	})
 	minerKeepsToHashRate = checks.Add(sim.Check{
 		Name:  "a miner keeps to its hash rate",
 		Kind:  contract.Liveness,
-		Paper: "§4",
+		Paper: "Bitcoin paper, §4",
 		Act:   &sim.Act{},
 	})
 	weakBlockIsRefused = checks.Add(sim.Check{
 		Name:  "a block without enough work is refused",
 		Kind:  contract.Safety,
-		Paper: "§4",
+		Paper: "Bitcoin paper, §4",
 	})
 	changedOldBlockIsRefused = checks.Add(sim.Check{
 		Name:  "a changed old block is refused",
 		Kind:  contract.Safety,
-		Paper: "§3, §4",
+		Paper: "Bitcoin paper, §3, §4",
 	})
 	minerExcessRewardIsRefused = checks.Add(sim.Check{
 		Name:  "a miner's excess reward is refused",
 		Kind:  contract.Safety,
-		Paper: "§6",
+		Paper: "Bitcoin paper, §6",
 	})
 	fresherWeakChainIsRefused = checks.Add(sim.Check{
 		Name:  "a fresher chain with less work is refused",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	sybilsCountForNothing = checks.Add(sim.Check{
 		Name:  "names without work count for nothing",
 		Kind:  contract.Safety,
-		Paper: "§4",
+		Paper: "Bitcoin paper, §4",
 	})
 	falseDifficultyIsRefused = checks.Add(sim.Check{
 		Name:  "a false difficulty is refused",
 		Kind:  contract.Safety,
-		Paper: "§4",
+		Paper: "Bitcoin paper, §4",
 	})
 	longerWeakChainIsRefused = checks.Add(sim.Check{
 		Name:  "a longer chain with less work is refused",
 		Kind:  contract.Safety,
-		Paper: "§4, §5",
+		Paper: "Bitcoin paper, §4, §5",
 	})
 	smallRewardIsRefused = checks.Add(sim.Check{
 		Name:  "a reward that is too small is refused",
 		Kind:  contract.Safety,
-		Paper: "§6",
+		Paper: "Bitcoin paper, §6",
 	})
 )
 
@@ -90,8 +91,8 @@ func mineAlone(n *network) {
 	tip := tipOf(chain)
 	now := time.Now().UnixMilli()
 	n.Ensure(halfway <= tip.Time && tip.Time <= now, minedBlockHasTimeOfMining,
-		"%s has mined block %d between %d and %d, but its Time is %d", n.names[0],
-		tip.Height, halfway, now, tip.Time)
+		"%s has mined block %d between the times %d and %d, but the block's Time is %d",
+		n.names[0], tip.Height, halfway, now, tip.Time)
 
 	// A correct miner is off by a factor of two in less than one of ten million runs.
 	want := time.Duration(float64(tip.Difficulty) / n.rate() * float64(time.Second))
@@ -109,7 +110,8 @@ func mineAlone(n *network) {
 
 // lying completes a scenario in which node 0 is told a lie. Afterwards node 1 joins, and mines.
 func lying(told lie, tell func(*liar), sc scenario) scenario {
-	sc.Paper, sc.Seeds = told.Check.Paper, 3
+	sc.Paper = strings.TrimPrefix(told.Check.Paper, "Bitcoin paper, ") // as in all other scenarios
+	sc.Seeds = 3
 	sc.Setup.Nodes = 2
 	sc.Setup.Miners = 1
 	sc.Setup.Exactly = true

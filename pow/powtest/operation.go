@@ -92,7 +92,8 @@ func peersChange(n *network) {
 		n.Sleep(n.spacing() / 10)
 		if _, ok := n.agreed(n.All()); !ok || n.Height(0) != before+5 {
 			n.FailCheck(catchesUpFromOnePeer,
-				"new peers are at heights %d and %d", n.Height(0), n.Height(1))
+				"Two nodes have become peers, but are still at the heights %d and %d.",
+				n.Height(0), n.Height(1))
 		}
 		n.removePeer(0, n.names[1])
 		n.removePeer(1, n.names[0])
@@ -123,7 +124,8 @@ func banOutlastsPeer(n *network) {
 	n.addPeer(0, liar.name)
 	n.Sleep(time.Minute)
 	if liar.Asked(requestHeaders) > asked {
-		n.FailCheck(peerThatLiesIsBanned, "it is asked again after it was added again")
+		n.FailCheck(peerThatLiesIsBanned,
+			"A banned peer was removed and added again, and now the node sends it requests.")
 	}
 }
 
@@ -147,7 +149,8 @@ func blocksOnDisk(n *network) {
 	}
 	n.Confirmed(old, 10)
 	if n.submit(2, old) {
-		n.FailCheck(eachPaymentHappensOnce, "%s accepts one of long ago", n.names[2])
+		n.FailCheck(eachPaymentHappensOnce,
+			"%s accepts a payment again that was confirmed long ago.", n.names[2])
 	}
 	n.checkMoney()
 	n.AtLeast(countReorgs, 2)
@@ -160,7 +163,9 @@ func fastMiners(n *network) {
 	n.Sleep(expected * n.spacing())
 	n.Agree()
 	if got := n.Height(0); got < expected/4 || got > expected*5/2 {
-		n.FailCheck(chainGrowth, "%d blocks in the time for %d", got, expected)
+		n.FailCheck(chainGrowth,
+			"The chain has grown by %d blocks in a time in which about %d are expected.", got,
+			expected)
 	}
 }
 

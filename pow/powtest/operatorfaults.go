@@ -146,8 +146,8 @@ func hugePayment(n *network) {
 	if err := errors.Join(n.wallet(0).Sign(t), n.SubmitTx(0, t)); !errors.Is(err,
 		ledger.ErrPoolSize) {
 		n.FailCheck(hopelessPaymentIsRefused,
-			"Submit returns %v for %d bytes; blocks have %d", err, t.Size(),
-			n.Params.MaxBlockBytes)
+			"Submit returns %v for a payment of %d bytes, although a block holds at most %d.",
+			err, t.Size(), n.Params.MaxBlockBytes)
 	}
 }
 

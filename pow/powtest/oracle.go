@@ -17,37 +17,37 @@ var (
 	minerOwnBlocksAreValid = checks.Add(sim.Check{
 		Name:  "a miner's own blocks are valid",
 		Kind:  contract.Safety,
-		Paper: "§5, step 3",
+		Paper: "Bitcoin paper, §5, step 3",
 	})
 	nodeFindsValidChainOnDisk = checks.Add(sim.Check{
 		Name:  "a node finds a valid chain on its disk",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	crashTakesNothingBack = checks.Add(sim.Check{
 		Name:  "a crash takes nothing back",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	reorgStartsAtTip = checks.Add(sim.Check{
 		Name:  "a reorganization disconnects blocks from the tip down",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	onlyValidBlocksAreOnChain = checks.Add(sim.Check{
 		Name:  "only valid blocks are on a chain",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	nodeKnowsTip = checks.Add(sim.Check{
 		Name:  "a node knows its tip",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	supplyStaysWithinSchedule = checks.Add(sim.Check{
 		Name:  "the supply stays within the schedule",
 		Kind:  contract.Safety,
-		Paper: "§6",
+		Paper: "Bitcoin paper, §6",
 	})
 )
 
@@ -222,7 +222,9 @@ func (o *oracle) moved(e sim.Event, m move) (ok bool) {
 	}
 	if f.tip().work.Cmp(before) <= 0 {
 		o.violate(e, tipMovesToMoreWork,
-			contract.Say("from work %v to work %v at height %d", before, f.tip().work, m.Height))
+			contract.Say(
+				"it has switched from a chain with work %v to a chain with work %v and height "+
+					"%d", before, f.tip().work, m.Height))
 		return false
 	}
 	return true
@@ -251,8 +253,9 @@ func (o *oracle) compare(e sim.Event, m move) {
 	}
 	if f.total > schedule {
 		o.violate(e, supplyStaysWithinSchedule,
-			contract.Say("%d at height %d, where the schedule allows %d", f.total, m.Height,
-				schedule))
+			contract.Say(
+				"all coins add up to %d at height %d, but the reward schedule allows only %d",
+				f.total, m.Height, schedule))
 	}
 }
 

@@ -16,22 +16,22 @@ var (
 	honestPaymentIsAccepted = checks.Add(sim.Check{
 		Name:  "an honest payment is accepted",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	minerHasMoney = checks.Add(sim.Check{
 		Name:  "a miner has money",
 		Kind:  contract.Safety,
-		Paper: "§6",
+		Paper: "Bitcoin paper, §6",
 	})
 	oneDoubleSpendConfirms = checks.Add(sim.Check{
 		Name:  "of two payments of the same money exactly one confirms",
 		Kind:  contract.Safety,
-		Paper: "§2",
+		Paper: "Bitcoin paper, §2",
 	})
 	nodesAgreeOnDoubleSpend = checks.Add(sim.Check{
 		Name:  "all nodes confirm the same one of two conflicting payments",
 		Kind:  contract.Safety,
-		Paper: "§2",
+		Paper: "Bitcoin paper, §2",
 	})
 )
 
@@ -256,10 +256,13 @@ func (n *network) exactlyOne(a, b Payment) {
 		hasB := n.depth(i, b) > 0
 		if hasA == hasB {
 			n.FailCheck(oneDoubleSpendConfirms,
-				"at %s, both or none have: %t, %t", n.names[i], hasA, hasB)
+				"Exactly one of two conflicting payments must be confirmed at %s (the first "+
+					"is: %t, the second is: %t).", n.names[i], hasA, hasB)
 		}
 		if hasA != first {
-			n.FailCheck(nodesAgreeOnDoubleSpend, "%s and %s differ", n.names[0], n.names[i])
+			n.FailCheck(nodesAgreeOnDoubleSpend,
+				"%s and %s disagree on which of two conflicting payments is confirmed.",
+				n.names[0], n.names[i])
 		}
 	}
 	n.checkPools(a, b)
@@ -292,7 +295,8 @@ func returnAfterReorg(n *network) {
 	n.submit(0, a)
 	n.submit(2, b)
 	if !n.submit(2, alone) || !n.confirmedAt(2, alone, 1) {
-		n.FailCheck(honestPaymentConfirms, "it does not in the smaller half")
+		n.FailCheck(honestPaymentConfirms,
+			"A payment is not confirmed on the side of the partition that has fewer miners.")
 	}
 	// Wait until the other half is clearly ahead.
 	n.await(10*n.settleBound(), func() bool {
@@ -316,7 +320,8 @@ func lostReward(n *network) {
 	n.Mining(true, 3)
 	p := n.Pay(3, "shop", 20)
 	if !n.confirmedAt(3, p, 1) {
-		n.FailCheck(honestPaymentConfirms, "it does not in the smaller half")
+		n.FailCheck(honestPaymentConfirms,
+			"A payment is not confirmed on the side of the partition that has fewer miners.")
 	}
 	n.Mining(false, 3) // so that it never earns the money again
 	n.await(10*n.settleBound(), func() bool { return n.Height(0) > n.Height(2)+2 })

@@ -14,27 +14,27 @@ var (
 	historyAddsUpToBalance = checks.Add(sim.Check{
 		Name:  "the history adds up to the balance",
 		Kind:  contract.Safety,
-		Paper: "§2",
+		Paper: "Bitcoin paper, §2",
 	})
 	conflictsLeavePool = checks.Add(sim.Check{
 		Name:  "what conflicts with the chain leaves the pool",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	minerHasCoins = checks.Add(sim.Check{
 		Name:  "a miner has coins",
 		Kind:  contract.Safety,
-		Paper: "§6",
+		Paper: "Bitcoin paper, §6",
 	})
 	gossipReachesAll = checks.Add(sim.Check{
 		Name:  "all nodes hear of payments and blocks",
 		Kind:  contract.Liveness,
-		Paper: "§5, steps 1 and 4",
+		Paper: "Bitcoin paper, §5, steps 1 and 4",
 	})
 	poolWithRoomAccepts = checks.Add(sim.Check{
 		Name:  "a payment is accepted when there is room",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 )
 
@@ -82,7 +82,9 @@ func (n *network) checkPools(decided ...Payment) {
 		n.View(i, func(_ *ledger.Chain, p *ledger.Pool) {
 			for _, t := range decided {
 				if p.Get(t.(*ledger.Tx).ID()) != nil {
-					n.FailCheck(conflictsLeavePool, "%s has kept it", n.names[i])
+					n.FailCheck(conflictsLeavePool,
+						"%s has kept a payment in its pool that conflicts with its chain.",
+						n.names[i])
 				}
 			}
 		})
@@ -246,7 +248,9 @@ func noRoom(n *network) {
 	n.Sleep(5 * time.Second)
 	peer.offer([]*ledger.Tx{last})
 	if !n.Eventually(5*time.Second, func() bool { return waiting() == n.N }) {
-		n.FailCheck(poolWithRoomAccepts, "%d nodes of %d have it", waiting(), n.N)
+		n.FailCheck(poolWithRoomAccepts,
+			"The pools have room for a payment, but only %d of %d nodes have it.", waiting(),
+			n.N)
 	}
 	n.AtLeast(countRefusedForLackOfRoom, int64(n.N))
 }

@@ -30,13 +30,13 @@ var (
 	honestNodeIsNeverBanned = checks.Add(sim.Check{
 		Name:           "an honest node is never banned",
 		Kind:           contract.Safety,
-		Paper:          "§5",
+		Paper:          "Bitcoin paper, §5",
 		UnderAnyFaults: true,
 	})
 	truthfulPeerIsNotBanned = checks.Add(sim.Check{
 		Name:  "a peer that tells the truth is not banned",
 		Kind:  contract.Safety,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 )
 
@@ -219,7 +219,8 @@ func (n *network) bans(name string) int {
 // has banned an honest node.
 func (n *network) expectBans(name string, count int) {
 	if !n.Eventually(n.settleBound(), func() bool { return n.bans(name) >= count }) {
-		n.FailCheck(peerThatLiesIsBanned, "%d nodes have banned %s, not %d", n.bans(name), name,
+		n.FailCheck(peerThatLiesIsBanned,
+			"%d of the nodes have banned the peer %s, but %d should have.", n.bans(name), name,
 			count)
 	}
 	n.expectNoHonestBans()
@@ -229,7 +230,8 @@ func (n *network) expectBans(name string, count int) {
 func (n *network) expectNoHonestBans() {
 	for _, name := range n.names {
 		if k := n.bans(name); k > 0 {
-			n.FailCheck(honestNodeIsNeverBanned, "%d nodes have banned %s", k, name)
+			n.FailCheck(honestNodeIsNeverBanned,
+				"%d of the nodes have banned %s, which has not lied.", k, name)
 		}
 	}
 }
@@ -237,6 +239,7 @@ func (n *network) expectNoHonestBans() {
 // expectNoBans checks that no honest node has banned a puppet that told the truth.
 func (n *network) expectNoBans(name string) {
 	if k := n.bans(name); k > 0 {
-		n.FailCheck(truthfulPeerIsNotBanned, "%d nodes have banned %s", k, name)
+		n.FailCheck(truthfulPeerIsNotBanned,
+			"%d of the nodes have banned %s, which has not lied.", k, name)
 	}
 }

@@ -15,7 +15,7 @@ var (
 	raceWithTiesLost = checks.Add(sim.Check{
 		Name:  "a race with ties lost",
 		Kind:  contract.Safety,
-		Paper: "§11",
+		Paper: "Bitcoin paper, §11",
 	})
 	raceWithTiesWon = checks.Add(sim.Check{
 		Name:  "a race with ties won",
@@ -25,12 +25,12 @@ var (
 	raceOnTreeOfHeaders = checks.Add(sim.Check{
 		Name:  "a race on a tree of headers",
 		Kind:  contract.Safety,
-		Paper: "§5, §11",
+		Paper: "Bitcoin paper, §5, §11",
 	})
 	paperTableIsRight = checks.Add(sim.Check{
 		Name:  "the paper's table",
 		Kind:  contract.Safety,
-		Paper: "§11",
+		Paper: "Bitcoin paper, §11",
 	})
 )
 

@@ -29,15 +29,23 @@ func storyteller() func(sim.Event) contract.Message {
 		case pow.Started:
 			return contract.Say("starts with tip %s at height %d", short(m.Tip), m.Height)
 		case pow.Moved:
-			text := contract.Say("moves to tip %s at height %d", short(m.Tip), m.Height)
-			if n := len(m.Disconnected); n > 0 {
-				text = contract.Say("%s, a reorganization: disconnects %d blocks, connects %d",
-					text, n, len(m.Connected))
-			}
-			return text
+			return describeMove(m)
 		}
 		return contract.Message{}
 	}
+}
+
+// describeMove describes a move of a node's tip.
+func describeMove(m move) contract.Message {
+	switch len(m.Disconnected) {
+	case 0:
+		return contract.Say("moves to tip %s at height %d", short(m.Tip), m.Height)
+	case 1:
+		return contract.Say("switches to tip %s at height %d, abandoning 1 block", short(m.Tip),
+			m.Height)
+	}
+	return contract.Say("switches to tip %s at height %d, abandoning %d blocks", short(m.Tip),
+		m.Height, len(m.Disconnected))
 }
 
 // payment is what happens to a payment at a node. It is only shown, since no check needs it.

@@ -15,7 +15,7 @@ var (
 	blocksCannotBeWithheld = checks.Add(sim.Check{
 		Name:  "nobody can hold back blocks that others have",
 		Kind:  contract.Liveness,
-		Paper: "§5, step 4",
+		Paper: "Bitcoin paper, §5, step 4",
 	})
 	nobodyCanSilenceAnotherNode = checks.Add(sim.Check{
 		Name: "nobody can silence another node",
@@ -24,7 +24,7 @@ var (
 	blockReachesAllWhoLackIt = checks.Add(sim.Check{
 		Name:  "a block reaches all who lack it",
 		Kind:  contract.Liveness,
-		Paper: "§5, step 4",
+		Paper: "Bitcoin paper, §5, step 4",
 	})
 	orphanedPaymentsAreBounded = checks.Add(sim.Check{
 		Name: "orphaned payments are bounded",
@@ -37,7 +37,7 @@ var (
 	paymentRequestFailsOver = checks.Add(sim.Check{
 		Name:  "nodes request a payment from the next peer that has it",
 		Kind:  contract.Liveness,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 )
 
@@ -212,8 +212,9 @@ func orphanShare(n *network) {
 	for i := range n.N {
 		s, _ := n.Status(i)
 		if s.Orphans > n.setup.Limits.Orphans {
-			n.FailCheck(orphanedPaymentsAreBounded, "%s holds %d of at most %d", n.names[i],
-				s.Orphans, n.setup.Limits.Orphans)
+			n.FailCheck(orphanedPaymentsAreBounded,
+				"%s holds %d payments whose inputs it does not know, but its limit is %d.",
+				n.names[i], s.Orphans, n.setup.Limits.Orphans)
 		}
 	}
 	asked := peer.Asked(requestTxs)
@@ -223,7 +224,8 @@ func orphanShare(n *network) {
 		n.Confirmed(t, 1)
 	}
 	if more := peer.Asked(requestTxs) - asked; more > n.N {
-		n.FailCheck(orphansAreRequestedOnce, "%d requests for one payment", more)
+		n.FailCheck(orphansAreRequestedOnce,
+			"The nodes have sent %d more requests for a payment that they already hold.", more)
 	}
 	n.AtLeast(countConfirmed, 4)
 }
@@ -239,8 +241,9 @@ func falseOffer(n *network) {
 	n.Sleep(100 * time.Millisecond)
 	peer.offer([]*ledger.Tx{t})
 	if !n.Eventually(10*time.Second, func() bool { return peer.Asked(requestTxs) >= n.N }) {
-		n.FailCheck(paymentRequestFailsOver, "%d nodes of %d have asked", peer.Asked(requestTxs),
-			n.N)
+		n.FailCheck(paymentRequestFailsOver,
+			"A peer has not delivered a payment, and only %d of %d nodes have asked the next "+
+				"peer for it.", peer.Asked(requestTxs), n.N)
 	}
 	n.Confirmed(t, 1)
 	n.AtLeast(countStalled, int64(n.N))

@@ -86,7 +86,8 @@ func Suite[N Node](im Implementation[N], opts ...labtest.Option) *labtest.Suite 
 	}
 	for _, sc := range scenarios() {
 		if slices.Contains(sc.Needs, Protocol) && !s.Has(Protocol) {
-			sc.Skip = "it is for nodes that speak the protocol of package pow: see powtest.Adapt"
+			sc.Skip = "it needs the RPCs of the library's own ledger, " +
+				"which the lab does not ask for"
 		}
 		if slices.Contains(sc.Needs, wireFormat) && !s.Has(wireFormat) {
 			if s.Has(Protocol) {

@@ -15,12 +15,12 @@ var (
 	nodeDownloadsChainToEnd = checks.Add(sim.Check{
 		Name:  "a node downloads a chain to its end",
 		Kind:  contract.Liveness,
-		Paper: "§5, step 6",
+		Paper: "Bitcoin paper, §5, step 6",
 	})
 	caughtUpPeerIsFollowed = checks.Add(sim.Check{
 		Name:  "nodes follow a peer that was behind and has caught up",
 		Kind:  contract.Liveness,
-		Paper: "§5",
+		Paper: "Bitcoin paper, §5",
 	})
 	storedHeadersHaveWork = checks.Add(sim.Check{
 		Name: "only headers that have shown their work are stored",
@@ -112,7 +112,8 @@ func syncingPeer(n *network) {
 	peer.announce(next[0])
 	if !n.Eventually(n.settleBound(),
 		func() bool { tip, _ := n.Tip(1); return tip.Hash == next[0].Hash() }) {
-		n.FailCheck(caughtUpPeerIsFollowed, "they don't accept its block")
+		n.FailCheck(caughtUpPeerIsFollowed,
+			"A peer that was behind has caught up, but the nodes don't accept its new block.")
 	}
 	n.AtLeast(countRequestsToPeerThatIsBehind, 5)
 }

@@ -10,17 +10,17 @@ var (
 	forgedSignatureIsRefused = checks.Add(sim.Check{
 		Name:  "a forged signature is refused",
 		Kind:  contract.Safety,
-		Paper: "§2",
+		Paper: "Bitcoin paper, §2",
 	})
 	wrongAmountIsRefused = checks.Add(sim.Check{
 		Name:  "a payment of a wrong amount is refused",
 		Kind:  contract.Safety,
-		Paper: "§2",
+		Paper: "Bitcoin paper, §2",
 	})
 	doubleSpendIsRefused = checks.Add(sim.Check{
 		Name:  "a coin that is spent twice is refused",
 		Kind:  contract.Safety,
-		Paper: "§2, §5",
+		Paper: "Bitcoin paper, §2, §5",
 	})
 )
 

@@ -13,22 +13,22 @@ var (
 	chainQuality = checks.Add(sim.Check{
 		Name:  "chain quality",
 		Kind:  contract.Safety,
-		Paper: "Theorem 16",
+		Paper: "Garay, Kiayias and Leonardos, Theorem 16",
 	})
 	majorityLeavesNoQuality = checks.Add(sim.Check{
 		Name:  "a majority leaves no quality",
 		Kind:  contract.Safety,
-		Paper: "Theorem 16",
+		Paper: "Garay, Kiayias and Leonardos, Theorem 16",
 	})
 	prefixOfDepthKIsUndone = checks.Add(sim.Check{
 		Name:  "a prefix of depth k is undone",
 		Kind:  contract.Safety,
-		Paper: "Theorem 15",
+		Paper: "Garay, Kiayias and Leonardos, Theorem 15",
 	})
 	majorityUndoesAnyDepth = checks.Add(sim.Check{
 		Name:  "a majority undoes any depth",
 		Kind:  contract.Safety,
-		Paper: "§11",
+		Paper: "Bitcoin paper, §11",
 	})
 )
 
@@ -184,7 +184,9 @@ func commonPrefix(w *sim.World, r *rand.Rand) {
 	for _, k := range []int{6, 24} {
 		advanceClock(w)
 		if hits := races(r, .6, k, 1, 2000); hits < 1990 {
-			w.FailCheck(majorityUndoesAnyDepth, "%d of 2000 at depth %d", hits, k)
+			w.FailCheck(majorityUndoesAnyDepth,
+				"An attacker with most of the hash rate has won only %d of 2000 races from %d "+
+					"blocks behind.", hits, k)
 		}
 	}
 }

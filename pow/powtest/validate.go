@@ -33,7 +33,7 @@ func (o *oracle) apply(f *followed, b *ledger.Block, hash consensus.Hash,
 			b.Header.MerkleRoot)
 	}
 	if size := len(b.Append(nil)); size > p.MaxBlockBytes {
-		return contract.Say("it has %d bytes", size)
+		return contract.Say("it has %d bytes, which is more than a block may have", size)
 	}
 	l := link{hash: hash, header: b.Header,
 		work:  new(big.Int).Add(f.tip().work, bigWork(b.Header.Bits)),

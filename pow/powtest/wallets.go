@@ -10,7 +10,7 @@ import (
 var draftMatchesChainAndPool = checks.Add(sim.Check{
 	Name:  "a draft follows from the chain and the pool",
 	Kind:  contract.Safety,
-	Paper: "§2",
+	Paper: "Bitcoin paper, §2",
 	Act:   &sim.Act{Func: "Draft"},
 })
 

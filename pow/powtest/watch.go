@@ -15,12 +15,12 @@ var (
 	eachBlockAddsWork = checks.Add(sim.Check{
 		Name:  "each block adds work",
 		Kind:  contract.Safety,
-		Paper: "§4",
+		Paper: "Bitcoin paper, §4",
 	})
 	hashIdentifiesBlock = checks.Add(sim.Check{
 		Name:  "a hash identifies a block",
 		Kind:  contract.Safety,
-		Paper: "§3",
+		Paper: "Bitcoin paper, §3",
 	})
 )
 

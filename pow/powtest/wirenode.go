@@ -14,42 +14,42 @@ var (
 	noBlockWithoutHashRate = checks.Add(sim.Check{
 		Name:  "a node without hash rate finds no block",
 		Kind:  contract.Safety,
-		Paper: "§4",
+		Paper: "Bitcoin paper, §4",
 	})
 	minedBlockNamesMiner = checks.Add(sim.Check{
 		Name:  "a mined block names its miner",
 		Kind:  contract.Safety,
-		Paper: "§6",
+		Paper: "Bitcoin paper, §6",
 	})
 	minedBlockHasRightHeight = checks.Add(sim.Check{
 		Name:  "a mined block has the right height",
 		Kind:  contract.Safety,
-		Paper: "§3",
+		Paper: "Bitcoin paper, §3",
 	})
 	minedDifficultyIsRight = checks.Add(sim.Check{
 		Name:  "a mined block has the right difficulty",
 		Kind:  contract.Safety,
-		Paper: "§4",
+		Paper: "Bitcoin paper, §4",
 	})
 	minedBlockHasProofOfWork = checks.Add(sim.Check{
 		Name:  "a mined block has its proof of work",
 		Kind:  contract.Safety,
-		Paper: "§4",
+		Paper: "Bitcoin paper, §4",
 	})
 	minedBlockHasRightReward = checks.Add(sim.Check{
 		Name:  "a mined block has the right reward",
 		Kind:  contract.Safety,
-		Paper: "§6",
+		Paper: "Bitcoin paper, §6",
 	})
 	minedPaymentsAreValid = checks.Add(sim.Check{
 		Name:  "a mined block has only valid payments",
 		Kind:  contract.Safety,
-		Paper: "§2",
+		Paper: "Bitcoin paper, §2",
 	})
 	balancesFollowFromChain = checks.Add(sim.Check{
 		Name:           "balances follow from the chain",
 		Kind:           contract.Safety,
-		Paper:          "§2",
+		Paper:          "Bitcoin paper, §2",
 		UnderAnyFaults: true,
 		Act:            &sim.Act{Func: "Balance"},
 	})

@@ -19,7 +19,7 @@ var (
 	wrongBodyHasSameRoot = checks.Add(sim.Check{
 		Name:  "the wrong body has the same root",
 		Kind:  contract.Safety,
-		Paper: "§7",
+		Paper: "Bitcoin paper, §7",
 	})
 	wrongBodySparesHeader = checks.Add(sim.Check{
 		Name:  "a wrong body is not held against its header",
@@ -98,7 +98,8 @@ func wrongBodies(n *network) {
 		kind.spoil(&wrong)
 		wrong.Seal()
 		if kind.txs != nil && wrong.Hash() != good.Hash() {
-			n.FailCheck(wrongBodyHasSameRoot, "%s: %v, not %v",
+			n.FailCheck(wrongBodyHasSameRoot,
+				"With %s, the block's Merkle root is %v, but should still be %v.",
 				contract.Term(kind.name), wrong.Header.MerkleRoot, good.Header.MerkleRoot)
 		}
 		wrong.Header = good.Header
@@ -116,7 +117,8 @@ func wrongBodies(n *network) {
 			return ok && tip.Hash == good.Hash()
 		}) {
 			n.FailCheck(wrongBodySparesHeader,
-				"after one with %s the honest body is not accepted", contract.Term(kind.name))
+				"After a copy of a block with %s, the genuine block is not accepted.",
+				contract.Term(kind.name))
 			return
 		}
 	}

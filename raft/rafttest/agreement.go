@@ -232,8 +232,8 @@ func failNoAgree(c *Cluster) {
 	index, _, ok = c.Start(second, 30)
 	if !ok || index < 2 || index > 3 {
 		c.FailCheck(indicesCountCommands,
-			"The command should have been accepted at index 2 or 3. Accepted: %v, index: %d.",
-			ok, index)
+			"The leader should have accepted the command at index 2 or 3, but Start returned "+
+				"isLeader=%v and index %d.", ok, index)
 	}
 	c.One(1000, c.N, true)
 }
@@ -390,7 +390,7 @@ func (c *Cluster) allCalls() (n int) {
 func (c *Cluster) countElection(violate func(check sim.Check, format string, args ...any)) {
 	c.Leader()
 	if n := c.allCalls(); n < 1 || (n > 30 && !c.boundIsWaived()) {
-		violate(callsForElection, "The first election took %d calls, not 1 to 30.", n)
+		violate(callsForElection, "The first election took %d RPCs, but should take 1 to 30.", n)
 	}
 }
 
@@ -399,7 +399,9 @@ func (c *Cluster) countIdle(violate func(check sim.Check, format string, args ..
 	before := c.allCalls()
 	c.Sleep(time.Second)
 	if n := c.allCalls() - before; n > 3*20 {
-		violate(callsWhileIdle, "An idle second took %d calls, more than %d.", n, 3*20)
+		violate(callsWhileIdle,
+			"In one second without commands, the servers sent %d RPCs. The limit is %d.", n,
+			3*20)
 	}
 }
 
@@ -443,8 +445,8 @@ tries:
 		}
 		if took := c.allCalls() - before; took > bound && !c.boundIsWaived() {
 			c.FailCheck(callsForAgreement,
-				"Agreement on %d commands that were proposed at once took %d calls, more than %d.",
-				n+1, took, bound)
+				"Agreement on %d commands that were proposed at once took %d RPCs. The limit "+
+					"is %d.", n+1, took, bound)
 		}
 		c.Count(countChecked)
 		return true

@@ -126,8 +126,8 @@ func lostTail(c *Cluster) {
 		c.Sleep(time.Second)
 		if calls := c.Calls(i) - before; (!repaired && !c.service(i).failed()) || calls > 200 {
 			c.FailCheck(lostEntriesAreRepaired,
-				"%s has lost the end of its log, and was called %d times since. Repaired: %t.",
-				c.Servers[i], calls, repaired)
+				"%s has lost the end of its log. It must catch up or stop within 200 RPCs, but "+
+					"it has received %d (caught up: %t).", c.Servers[i], calls, repaired)
 		}
 	}
 }

@@ -96,17 +96,22 @@ func (c *Cluster) onEvents(counter string, match func(sim.Event) bool) {
 	})
 }
 
+// describeLeader puts the results of LeaderNow into a sentence.
+func (c *Cluster) describeLeader(leader, term int, found bool) contract.Message {
+	if !found {
+		return contract.Say("Now nobody leads.")
+	}
+	return contract.Say("Now %s leads, in term %d.", c.Servers[leader], term)
+}
+
 // expectTerm checks that a server still leads in the same term.
 func (c *Cluster) expectTerm(leader, term int, why string) {
 	now, t, ok := c.LeaderNow()
 	if !ok || now != leader || t != term {
 		paper := "Raft extended, §5.2"
-		successor := contract.Say("Now nobody leads.")
+		successor := c.describeLeader(now, t, ok)
 		if c.suite.Has(PreVotes) {
 			paper = "Ongaro's dissertation, §9.6"
-		}
-		if ok {
-			successor = contract.Say("Now %s leads, in term %d.", c.Servers[now], t)
 		}
 		c.violate(noElectionWithoutNeed.Citing(paper),
 			"%s led in term %d and should still lead: %s. %s",

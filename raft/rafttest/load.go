@@ -40,6 +40,9 @@ type Load struct {
 
 const (
 	registers = 3
+	// firstExtra is the number of the first client and register of the load under added faults.
+	// Reports show such a client as client/extra0, and so on.
+	firstExtra = 100_000
 	// answerBound is how long a client waits for an operation that a server has accepted.
 	answerBound = time.Second
 	// giveUp is how long a client looks for a server that accepts its operation.
@@ -118,7 +121,7 @@ func (c *Cluster) goOn() (finish func()) {
 			s.setStall(0)
 		}
 	}
-	return c.Load(Load{Gap: 100 * time.Millisecond, Reads: 0.5, first: 100_000}).Stop
+	return c.Load(Load{Gap: 100 * time.Millisecond, Reads: 0.5, first: firstExtra}).Stop
 }
 
 // awaitEnd waits until all clients of a workload have ended.

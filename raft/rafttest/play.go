@@ -13,6 +13,7 @@ import (
 // player returns the function that replays the operations of a recorded run: see [sim.Player].
 func (c *Cluster) player() func(*sim.Actor, sim.Operation) {
 	history := sim.NewHistory(c.World, registerModel())
+	c.DescribeOperations(c.describeOperation)
 	var clients atomic.Int64
 	return func(a *sim.Actor, o sim.Operation) {
 		client := int(clients.Add(1)) - 1 // each operation has a client of its own

@@ -89,7 +89,7 @@ func (c *Cluster) put(key, value int) (leader int) {
 			}
 		}
 	}
-	c.FailAndExit(agreementIsReached, "No leader could put a register within %v.",
+	c.FailAndExit(agreementIsReached, "No leader has committed a client's Put within %v.",
 		c.agreementBound())
 	return 0
 }

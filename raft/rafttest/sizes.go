@@ -128,9 +128,8 @@ func manyCandidates(c *Cluster) {
 		c.Sleep(c.electionPause())
 		if now, t, ok := c.LeaderNow(); !ok || now != leader || t != term {
 			c.FailCheck(noElectionWithoutNeed,
-				"%s led in term %d, and nothing has failed, but now the leader is server %d "+
-					"(found: %v) in term %d. A candidate must follow a leader of its term.",
-				c.Servers[leader], term, now, ok, t)
+				"%s led in term %d, and nothing has failed since. %s A candidate must follow a "+
+					"leader of its term.", c.Servers[leader], term, c.describeLeader(now, t, ok))
 		}
 		c.One(c.command(), c.N, true)
 		c.forgetLeader()

@@ -6,6 +6,7 @@ import (
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/raft"
+	"6.824/raft/internal/property"
 	"6.824/raft/rafttest/invariant"
 )
 
@@ -27,9 +28,10 @@ func newNarrator() func(sim.Event) contract.Message {
 			return describeReported(was, now)
 		case invariant.Applied:
 			if now.Snapshot {
-				return contract.Say("restores a snapshot up to %d", now.Index)
+				return contract.Say("restores a snapshot up to index %d", now.Index)
 			}
-			return contract.Say("applies %v at %d", now.Command, now.Index)
+			return contract.Say("applies %s at index %d", property.ShortCommand(now.Command),
+				now.Index)
 		}
 		return contract.Message{}
 	}
@@ -87,13 +89,13 @@ func describeReported(was, now raft.Transition) contract.Message {
 		role = contract.Say("is in term %d", now.Term)
 	}
 	if now.Log != nil && (now.LastIndex != was.LastIndex || now.LastTerm != was.LastTerm) {
-		log = contract.Say("has a log up to %d, of term %d", now.LastIndex, now.LastTerm)
+		log = contract.Say("has a log up to index %d (term %d)", now.LastIndex, now.LastTerm)
 	}
 	if now.CommitIndex != was.CommitIndex {
-		commit = contract.Say("commits up to %d", now.CommitIndex)
+		commit = contract.Say("commits up to index %d", now.CommitIndex)
 	}
 	if now.SnapshotIndex != was.SnapshotIndex {
-		snapshot = contract.Say("has a snapshot up to %d", now.SnapshotIndex)
+		snapshot = contract.Say("has a snapshot up to index %d", now.SnapshotIndex)
 	}
 	return contract.Join(", ", role, describeVote(was, now), log, commit, snapshot)
 }
@@ -114,9 +116,11 @@ func describeInferred(was, now raft.Transition) contract.Message {
 	}
 	if now.Log != nil {
 		if now.Role == raft.Leader {
-			log = contract.Say("sends entries up to %d, of term %d", now.LastIndex, now.LastTerm)
+			log = contract.Say("sends entries up to index %d (term %d)", now.LastIndex,
+				now.LastTerm)
 		} else {
-			log = contract.Say("accepts entries up to %d, of term %d", now.LastIndex, now.LastTerm)
+			log = contract.Say("accepts entries up to index %d (term %d)", now.LastIndex,
+				now.LastTerm)
 		}
 	}
 	if now.CommitIndex != was.CommitIndex {

@@ -181,8 +181,8 @@ func (s *service) admitAfterGap(m raft.ApplyMsg, applied, reached, covered int) 
 			"service has not got back. A snapshot must be saved with Raft's state, and each "+
 			"later save must keep it.", covered)
 	}
-	v := outOfOrder(contract.Say("%s has applied index %d (%v) after index %d: %s",
-		s.name, index, m.Command, applied, why))
+	v := outOfOrder(contract.Say("%s has applied index %d (%v) after index %d: %s", s.name,
+		index, property.ShortCommand(m.Command), applied, why))
 	if !c.toleratesDisorder() || !c.suite.Has(adapt.AcceptsResuming) {
 		c.report(v)
 		return false

@@ -39,8 +39,8 @@ func (c *Controller) audit(config Config) {
 	if before, known := c.seen[config.Num]; known {
 		if !equal(before, config) {
 			c.about(changed(config, before), false)(rsmtest.CheckConfigurationsNeverChange,
-				"%snumber %d was %v and is now %v", difference(config, before), config.Num,
-				brief(before), brief(config))
+				"%sQuery(%d) first returned %v, and now returns %v.", difference(config, before),
+				config.Num, brief(before), brief(config))
 		}
 		return
 	}
@@ -72,7 +72,8 @@ func checkValid(violate reporter, config Config) {
 		if !ok && gid == 0 {
 			violate(shardsHaveValidOwners, "shard %d has no group in %v", shard, brief(config))
 		} else if !ok {
-			violate(shardsHaveValidOwners, "shard %d belongs to %d in %v", shard, gid,
+			violate(shardsHaveValidOwners,
+				"shard %d belongs to group %d, which is not among the groups of %v", shard, gid,
 				brief(config))
 		}
 	}
@@ -145,8 +146,8 @@ func (c *Controller) minimal(before, after Config) {
 	}
 	if stayed != possible {
 		c.about(shardsField, false)(asFewShardsAsPossibleMove,
-			"from %v to %v only %d shards stayed where they were, but %d could have",
-			brief(before), brief(after), stayed, possible)
+			"Only %d shards stayed with their groups, but %d could have.\nBefore: %v\nAfter:  "+
+				"%v", stayed, possible, brief(before), brief(after))
 	}
 	c.Count(countRebalanced)
 }
@@ -165,7 +166,7 @@ func (c *Controller) follows(before, after Config) {
 	}
 	if moved > 1 {
 		c.about(shardsField, false)(moveMovesOneShard,
-			"from %v to %v no group has joined or left, but %d shards have moved", brief(before),
-			brief(after), moved)
+			"No group has joined or left, but %d shards have moved.\nBefore: %v\nAfter:  %v",
+			moved, brief(before), brief(after))
 	}
 }

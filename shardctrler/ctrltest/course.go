@@ -51,8 +51,8 @@ func basic(c *Controller) {
 		for _, was := range history {
 			if is := ck.Query(was.Num); !equal(is, was) {
 				c.about(changed(is, was), true)(rsmtest.CheckConfigurationsNeverChange,
-					"%snumber %d was %v, and without server %d it is %v", difference(is, was),
-					was.Num, brief(was), i, brief(is))
+					"%sQuery(%d) returned %v, but without ctrler/%d it returns %v.",
+					difference(is, was), was.Num, brief(was), i, brief(is))
 			}
 		}
 		c.Start(i)
@@ -155,7 +155,7 @@ func multi(c *Controller) {
 	c.Crash(leader)
 	if is := ck.Query(-1); !equal(is, want) {
 		violate(serversAgreeOnConfigs,
-			"%swithout server %d the latest is %v, and with all it was %v",
+			"%sWithout ctrler/%d, Query(-1) returns %v, but with all servers it returned %v.",
 			difference(is, want), leader, brief(is), brief(want))
 	}
 }
@@ -183,13 +183,14 @@ func (c *Controller) onlyMoves(before, after Config, gid int) {
 			moved++
 			if from != gid && to != gid {
 				violate(asFewShardsAsPossibleMove,
-					"from %v to %v, shard %d moved between two groups that stay",
-					brief(before), brief(after), shard)
+					"Shard %d has moved between two groups that neither joined nor "+
+						"left.\nBefore: %v\nAfter:  %v", shard, brief(before), brief(after))
 			}
 		}
 	}
 	if moved > len(before.Shards)/3+1 {
-		violate(asFewShardsAsPossibleMove, "from %v to %v, %d shards moved", brief(before),
-			brief(after), moved)
+		violate(asFewShardsAsPossibleMove,
+			"%d shards have moved, which is more than necessary.\nBefore: %v\nAfter:  %v", moved,
+			brief(before), brief(after))
 	}
 }

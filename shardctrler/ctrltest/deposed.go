@@ -52,8 +52,8 @@ func deposedLeader(c *Controller) {
 		c.Go(clientName(1), func(c *Controller) {
 			seen := reader.Query(-1)
 			c.Ensure(seen.Groups[len(gids)] != nil, querySeesEarlierChanges,
-				"group %d has joined, and then a client that knew the leader before is told %v",
-				len(gids), brief(seen))
+				"The Join of group %d has returned, but a later Query by a client of the old "+
+					"leader returns %v.", len(gids), brief(seen))
 		})
 		c.Sleep(300 * time.Millisecond)
 		c.Heal()
@@ -61,7 +61,8 @@ func deposedLeader(c *Controller) {
 		join(writer) // so a report can tell a lost join from an old answer: see joins
 		after := writer.Query(-1)
 		c.Ensure(after.Groups[gid] != nil, answeredIsCarriedOut,
-			"group %d has joined, by its client's account, and there is %v", gid, brief(after))
+			"The Join of group %d has returned, but that group is missing from %v.", gid,
+			brief(after))
 		writer.Leave([]int{gid})
 		c.Sleep(500 * time.Millisecond)
 	}

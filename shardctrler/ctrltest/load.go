@@ -79,7 +79,8 @@ func (l *load) count(late time.Duration) (Clerk[Config], Config) {
 // numbered returns a configuration that exists.
 func (c *Controller) numbered(ck Clerk[Config], num int) Config {
 	config := ck.Query(num)
-	c.Ensure(config.Num == num, configurationsAreNumbered, "number %d is %v", num, brief(config))
+	c.Ensure(config.Num == num, configurationsAreNumbered, "Query(%d) returns %v.", num,
+		brief(config))
 	return config
 }
 

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/anishathalye/porcupine"
+
+	"6.824/labrpc/labtest/contract"
 )
 
 // request is a client's request, as far as the model knows it.
@@ -15,7 +17,19 @@ type request struct {
 	Groups []int  // the groups that join or leave
 }
 
-func (r request) String() string { return fmt.Sprintf("%s %v", r.Kind, r.Groups) }
+// DescribeCall returns the request as reports show it.
+func (r request) DescribeCall() string {
+	groups := strings.ReplaceAll(fmt.Sprint(r.Groups), " ", ",")
+	switch r.Kind {
+	case "join":
+		return "Join(groups=" + groups + ")"
+	case "leave":
+		return "Leave(groups=" + groups + ")"
+	case "move":
+		return "Move(…)" // The model does not need its arguments.
+	}
+	return "Query(num=-1)"
+}
 
 // ReadOnly reports whether the request changes nothing, so that it can be ignored if it was never
 // answered.
@@ -25,6 +39,13 @@ func (r request) ReadOnly() bool { return r.Kind == "query" }
 type latest struct {
 	Num    int
 	Groups string // sorted
+}
+
+func (l latest) String() string { return l.Message().String() }
+
+// Message describes the configuration for reports.
+func (l latest) Message() contract.Message {
+	return contract.Say("configuration %d (groups %s)", l.Num, l.Groups)
 }
 
 // model is what clients may see: its state is the number of requests so far, and the groups.
@@ -45,9 +66,6 @@ var model = porcupine.Model{
 				func(gid int) bool { return slices.Contains(r.Groups, gid) }))
 		}
 		return true, now
-	},
-	DescribeOperation: func(input, output any) string {
-		return fmt.Sprintf("%v → %v", input, output)
 	},
 }
 

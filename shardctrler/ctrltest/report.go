@@ -4,19 +4,53 @@ import (
 	"regexp"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
-// brief formats a configuration without its servers, whose names say nothing new.
-func brief(c Config) string {
-	bare := Config{Num: c.Num, Shards: c.Shards, Groups: map[int][]string{}}
-	for gid := range c.Groups {
-		bare.Groups[gid] = nil
+// brief describes a configuration without its servers, whose names say nothing new. An example is
+// "configuration 2 (group 1: shards 0-8; group 2: shard 9)".
+func brief(c Config) contract.Message {
+	shardsOf := map[int][]int{}
+	for shard, gid := range c.Shards {
+		shardsOf[gid] = append(shardsOf[gid], shard)
 	}
-	return strings.ReplaceAll(bare.String(), " on ", "")
+	var owners []contract.Message
+	for _, gid := range c.GIDs() {
+		owners = append(owners, contract.Say("group %d: %s", gid, DescribeShards(shardsOf[gid])))
+	}
+	if unassigned := shardsOf[0]; len(unassigned) > 0 {
+		owners = append(owners, contract.Say("no group: %s", DescribeShards(unassigned)))
+	}
+	return contract.Say("configuration %d (%s)", c.Num, contract.Join("; ", owners...))
+}
+
+// DescribeShards names shards for a report, as in "shards 0-3,7". They must be in ascending order.
+func DescribeShards(shards []int) contract.Message {
+	switch len(shards) {
+	case 0:
+		return contract.Say("no shards")
+	case 1:
+		return contract.Say("shard %d", shards[0])
+	}
+	var text strings.Builder
+	for i, shard := range shards {
+		followsPrevious := i > 0 && shards[i-1] == shard-1
+		precedesNext := i+1 < len(shards) && shards[i+1] == shard+1
+		switch {
+		case followsPrevious && precedesNext:
+			continue
+		case followsPrevious:
+			text.WriteString("-")
+		case i > 0:
+			text.WriteString(",")
+		}
+		text.WriteString(strconv.Itoa(shard))
+	}
+	return contract.Say("shards %s", text.String())
 }
 
 // difference returns a line on the first way in which a configuration is not as it was. It is

@@ -118,13 +118,14 @@ func (c *Controller) same(ck Clerk[Config], history []Config) {
 	for num, was := range history {
 		is := ck.Query(num)
 		c.Ensure(equal(is, was) && is.Num == num, rsmtest.CheckConfigurationsNeverChange,
-			"%snumber %d was %v and is now %v", difference(is, was), num, brief(was), brief(is))
+			"%sQuery(%d) first returned %v, and now returns %v.", difference(is, was), num,
+			brief(was), brief(is))
 	}
 	latest := history[len(history)-1]
 	for _, num := range []int{-1, latest.Num + 1, latest.Num + 1000} {
 		is := ck.Query(num)
 		c.Ensure(equal(is, latest), latestConfigIsDefault,
-			"%sthe answer for %d is %v, and the latest is %v", difference(is, latest), num,
+			"%sQuery(%d) returns %v, but the latest is %v.", difference(is, latest), num,
 			brief(is), brief(latest))
 	}
 }
@@ -163,7 +164,7 @@ func (c *Controller) agree(ck Clerk[Config]) {
 		c.Sleep(100 * time.Millisecond)
 		is := ck.Query(-1)
 		c.Ensure(equal(is, want), serversAgreeOnConfigs,
-			"%swithout server %d the latest is %v, and with all it was %v",
+			"%sWithout ctrler/%d, Query(-1) returns %v, but with all servers it returned %v.",
 			difference(is, want), i, brief(is), brief(want))
 		c.Start(i)
 		c.Sleep(500 * time.Millisecond)
@@ -243,7 +244,8 @@ func moveHolds(c *Controller) {
 		want := before.Shards
 		want[shard] = 20
 		c.Ensure(after.Num == before.Num+1 && after.Shards == want, moveMovesOneShard,
-			"moving shard %d to 20 made %v of %v", shard, brief(after), brief(before))
+			"A Move of shard %d to group 20 must make one new configuration, in which no other "+
+				"shard moves.\nBefore: %v\nAfter:  %v", shard, brief(before), brief(after))
 		history = append(history, after)
 	}
 	ck.Leave([]int{10})
@@ -261,7 +263,9 @@ func refusals(c *Controller) {
 	ck.Leave([]int{1})
 	ck.Join(groups(1, 2))
 	want := c.expect(ck, 1, 2)
-	c.Ensure(want.Num == 1, invalidRequestHasNoEffect, "there is %v after one valid join", want)
+	c.Ensure(want.Num == 1, invalidRequestHasNoEffect,
+		"After one valid Join, the latest configuration should have number 1, but it is %v.",
+		brief(want))
 	for _, request := range []func(){
 		func() { ck.Join(groups(2, 3)) },
 		func() { ck.Join(map[int][]string{}) },
@@ -278,7 +282,8 @@ func refusals(c *Controller) {
 		request()
 		is := ck.Query(-1)
 		c.Ensure(equal(is, want), invalidRequestHasNoEffect,
-			"%sthere is %v after %v", difference(is, want), brief(is), brief(want))
+			"%sAn invalid request has changed the configuration.\nBefore: %v\nAfter:  %v",
+			difference(is, want), brief(want), brief(is))
 	}
 	ck.Join(groups(3))
 	c.expect(ck, 1, 2, 3)

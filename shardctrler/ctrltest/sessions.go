@@ -78,7 +78,7 @@ func (c *Controller) move(moves int, gap, late time.Duration) {
 					continue
 				default:
 					c.FailCheck(validRequestSucceeds,
-						"%s moves shard %d to group %d: %v", name, shard, a.gid, err)
+						"%s could not move shard %d to group %d: %v", name, shard, a.gid, err)
 				}
 				attempts[shard] = append(attempts[shard], a)
 			}
@@ -102,13 +102,14 @@ func (c *Controller) trace(first, last Config, ck Clerk[Config], attempts [][]at
 			}
 		}
 		c.Ensure(moved >= 0 && moved < len(attempts), oneConfigPerRequest,
-			"nobody requested %v, which follows %v", next, before)
+			"nobody requested %v, which follows %v", brief(next), brief(before))
 		left := attempts[moved]
 		for len(left) > 0 && left[0].gid != next.Shards[moved] && left[0].unclear {
 			left = left[1:] // never executed
 		}
 		c.Ensure(len(left) > 0 && left[0].gid == next.Shards[moved], configsKeepClientOrder,
-			"%v follows %v, and these moves of shard %d were left: %v", next, before, moved,
+			"%v follows %v, but that is not the next Move of shard %d that its client "+
+				"requested (still to come: %+v).", brief(next), brief(before), moved,
 			attempts[moved])
 		attempts[moved] = left[1:]
 		before = next
@@ -116,7 +117,7 @@ func (c *Controller) trace(first, last Config, ck Clerk[Config], attempts [][]at
 	for shard, left := range attempts {
 		for _, a := range left {
 			c.Ensure(a.unclear, answeredIsCarriedOut,
-				"shard %d never moved to group %d", shard, a.gid)
+				"A Move has returned, but shard %d never moved to group %d.", shard, a.gid)
 		}
 	}
 }

@@ -17,7 +17,18 @@ type request struct {
 	Value string
 }
 
-func (r request) String() string { return fmt.Sprintf("%s %q %q", r.Kind, r.Key, r.Value) }
+func (r request) String() string { return r.DescribeCall() }
+
+// DescribeCall returns the operation as reports show it, such as Put("x", "a").
+func (r request) DescribeCall() string {
+	switch r.Kind {
+	case "put":
+		return fmt.Sprintf("Put(%q, %q)", r.Key, r.Value)
+	case "append":
+		return fmt.Sprintf("Append(%q, %q)", r.Key, r.Value)
+	}
+	return fmt.Sprintf("Get(%q)", r.Key)
+}
 
 // ReadOnly reports whether the operation changes nothing, so that it can be ignored if it was
 // never answered.
@@ -54,8 +65,8 @@ func (r *recorded) Get(key string) string {
 		r.st.Count(countValuesChecked)
 		if got != want {
 			r.st.FailAndExit(rsmtest.CheckClientReadsWhatWasWritten,
-				"%sthe value of %q is %s, and %s was written", contract.Difference(got, want), key,
-				shorten(got), shorten(want))
+				"%sGet(%q) returned %s, but the value that was written is %s.",
+				contract.Difference(got, want), key, shorten(got), shorten(want))
 		}
 	}
 	r.st.writes.Check(r.st.World, r.name(), key, got)

@@ -65,11 +65,11 @@ func largeShard(st *Store) {
 	began := st.Now()
 	st.Move(shardOf("0"), to)
 	st.arrives(2*ideal+2*time.Second, largeShardUsesLinkSpeed,
-		"%d kB over %d kB/s", large>>10, rate>>10)
+		"a shard of %d kB, on a link of %d kB/s,", large>>10, rate>>10)
 	took := st.Now() - began
 	sent := st.Counter(countBytesBetweenGroups)
-	st.Ensure(sent <= large*5/4, largeShardIsSentOnce, "it has %d bytes, and %d were sent",
-		large, sent)
+	st.Ensure(sent <= large*5/4, largeShardIsSentOnce,
+		"The shard has %d bytes, but the groups sent %d to move it.", large, sent)
 	worst := l.Worst()
 	st.Ensure(worst <= unmovedBound, unmovedShardsAreServed,
 		"an operation on one of the keys %v took %v, while a large shard moved for %v", stay,
@@ -86,15 +86,17 @@ func largeShard(st *Store) {
 				Nodes: group.Names(leader), Mode: disk.Torn}})
 		}
 	}
-	st.arrives(2*ideal+st.healthy(), largeShardResumes, "%d kB over %d kB/s", large>>10, rate>>10)
+	st.arrives(2*ideal+st.healthy(), largeShardResumes,
+		"a shard of %d kB, on a link of %d kB/s,", large>>10, rate>>10)
 	again := st.Counter(countBytesBetweenGroups) - sent
 	st.Ensure(again <= large*3/2, largeShardResumes,
-		"it has %d bytes, and %d were sent, with %d crashes", large, again, crashes)
+		"The shard has %d bytes, but the groups sent %d to move it (crashes meanwhile: %d).",
+		large, again, crashes)
 	l.Stop()
 	for i := range large / part {
 		key, want := content(i)
 		st.Ensure(ck.Get(key) == want, rsmtest.CheckClientReadsWhatWasWritten,
-			"%q has another value after two moves", key)
+			"The value of the key %q has changed while its shard moved twice.", key)
 	}
 }
 
@@ -102,6 +104,6 @@ func largeShard(st *Store) {
 func (st *Store) arrives(within time.Duration, check sim.Check, format string, args ...any) {
 	config := st.Config()
 	arrived := st.Eventually(within, func() bool { return st.moves.settled(config) })
-	st.Ensure(arrived, check, "%s: not there after %v: %s", contract.Say(format, args...),
+	st.Ensure(arrived, check, "%s has not arrived after %v: %s", contract.Say(format, args...),
 		within, st.moves)
 }

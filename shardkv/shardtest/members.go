@@ -75,5 +75,6 @@ func (st *Store) replace(g, first int) {
 		return leader.(Changer).Change(ctx, to, group.Names(to.Voters...))
 	})
 	st.Ensure(ok, rsmtest.CheckServersCanBeReplaced,
-		"the servers of %s could not be changed to %v within a minute", group.Name, to.Voters)
+		"the servers of %s could not be changed to %v within a minute", group.Name,
+		group.Names(to.Voters...))
 }

@@ -59,8 +59,8 @@ func (m *monitor) observe(e sim.Event) {
 	key := [2]int64{int64(t.GID), t.Moves}
 	if was, seen := m.before[key]; seen && was != t {
 		m.w.FailBeyond(rsmtest.CheckGroupServersAgree,
-			"%s reports what follows +, and another server what follows -:\n%s", e.Node,
-			cmp.Diff(was, t))
+			"After the same number of changes, %s (lines with +) has a different state than "+
+				"another server of its group (lines with -):\n%s", e.Node, cmp.Diff(was, t))
 	}
 	m.before[key] = t
 	old := m.latest[t.GID]
@@ -70,10 +70,13 @@ func (m *monitor) observe(e sim.Event) {
 	m.latest[t.GID] = t
 	switch {
 	case t.Moves == old.Moves+1 && t.Num > old.Num+1:
-		m.w.FailBeyond(oneConfigAtATime, "%s: %s follows %s", e.Node, describe(t), describe(old))
+		m.w.FailBeyond(oneConfigAtATime,
+			"%s has gone from configuration %d straight to configuration %d.", e.Node, old.Num,
+			t.Num)
 	case t.Num < old.Num:
-		m.w.FailBeyond(configsAdoptedInOrder, "%s: %s follows %s", e.Node,
-			describe(t), describe(old))
+		m.w.FailBeyond(configsAdoptedInOrder,
+			"%s has gone from configuration %d straight to configuration %d.", e.Node, old.Num,
+			t.Num)
 	}
 	m.serves(e.Node, t)
 	for i, state := range t.States {
@@ -99,26 +102,11 @@ func (m *monitor) serves(node string, t shardkv.Transition) {
 		for gid, other := range m.latest {
 			if gid != t.GID && other.States[i] == shardkv.Serving {
 				m.w.FailBeyond(noTwoGroupsServeOneShard,
-					"shard %d: %s reports %s, and the last report of group %d was %s", i, node,
-					describe(t),
-					gid, describe(other))
+					"Two groups serve shard %d at the same time. %s reports that %s, while %s.",
+					i, node, describe(t), describe(other))
 			}
 		}
 	}
-}
-
-func describe(t shardkv.Transition) contract.Message {
-	var shards []contract.Message
-	for i, s := range t.States {
-		if s != shardkv.Absent {
-			shards = append(shards, contract.Say("%d %v", i, contract.Term(s.String())))
-		}
-	}
-	if shards == nil {
-		shards = append(shards, contract.Say("no shards"))
-	}
-	return contract.Say("group %d, transition %d, configuration %d: %s", t.GID, t.Moves, t.Num,
-		contract.Join(" ", shards...))
 }
 
 // settled reports whether all groups that report anything have adopted a configuration, serve the

@@ -98,10 +98,9 @@ func (o *owners) note(e *labrpc.Event, num int, shards assignment) {
 		o.w.FailWith(rsmtest.CheckConfigurationsNeverChange,
 			sim.Breach{Server: e.To, Method: e.Method,
 				What: contract.Say(
-					"%s%s told %s in %s that configuration %d assigns the shards to "+
+					"%s%s told %s in %s that configuration %d assigns the shards to the groups "+
 						"%v. An earlier reply had %v.", contract.Difference(shards, was), e.To,
-					e.From,
-					e.Method, num, shards, was)})
+					e.From, e.Method, num, shards, was)})
 	}
 	if num > o.latest && o.shows { // see owners.js in package view
 		o.w.Record(sim.Event{Kind: trace.Shown, Node: e.To, Text: "owners",

@@ -106,7 +106,8 @@ func fewSessions(st *Store) {
 				case errors.Is(err, context.DeadlineExceeded): // it was never sent
 					continue
 				default:
-					st.FailCheck(validOperationSucceeds, "%s appends: %v", name, err)
+					st.FailCheck(validOperationSucceeds, "An Append of %s has failed: %v", name,
+						err)
 				}
 				asked[i] = append(asked[i], w)
 			}
@@ -122,11 +123,13 @@ func fewSessions(st *Store) {
 		for _, w := range writes {
 			rest, done := strings.CutPrefix(left, w.text)
 			st.Ensure(done || w.unclear, writesKeepClientOrder,
-				"client %d appended %+v, and its key is %q", i, writes, value)
+				"client/%d appended %+v in this order, but the value of its key is %q.", i,
+				writes, value)
 			left = rest
 		}
 		st.Ensure(left == "", writesKeepClientOrder,
-			"client %d appended %+v, and its key is %q", i, writes, value)
+			"client/%d appended %+v in this order, but the value of its key is %q.", i, writes,
+			value)
 	}
 }
 
@@ -190,7 +193,8 @@ func lateLocks(st *Store) {
 	defer cancel()
 	err := kvraft.NewLock(st.client("client/last"), "0 lock", "last").Acquire(ctx)
 	st.Ensure(err == nil, releasedLockCanBeAcquired,
-		"all clients have released it, and an attempt of %v failed: %v", healthy, err)
+		"All clients have released the lock, but it could not be acquired within %v: %v",
+		healthy, err)
 }
 
 // forgotten has a client append to a key of a shard that keeps two sessions and drops the client's

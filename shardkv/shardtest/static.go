@@ -71,8 +71,8 @@ func staticShards(st *Store) {
 	bound := st.within(2 * time.Second)
 	if n, last := st.countAnswers(ks.readers(st.Ctrler)); n != half {
 		st.FailAndExit(onlyDeadGroupsKeysWait,
-			"%v after one of two groups died, gets of %d keys were answered, and the other has %d",
-			(st.Now() - died).Truncate(time.Millisecond), n, half)
+			"%v after one of two groups died, Gets of %d keys were answered, but the living "+
+				"group owns %d keys.", (st.Now() - died).Truncate(time.Millisecond), n, half)
 	} else if last > died+bound {
 		st.FailBeyond(onlyDeadGroupsKeysWait,
 			"%v after one of two groups died, gets of the other's keys were still waiting",

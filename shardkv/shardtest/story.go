@@ -1,9 +1,6 @@
 package shardtest
 
 import (
-	"fmt"
-	"strings"
-
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rafttest"
@@ -29,25 +26,15 @@ func storyteller() func(sim.Event) contract.Message {
 	}
 }
 
-// describeTransition describes what has changed.
+// describeTransition describes what has changed. It is empty if only the data of a shard has.
 func describeTransition(was, now shardkv.Transition) contract.Message {
-	var news []contract.Message
+	news := describeChanges(was, now)
 	if now.Num != was.Num {
-		news = append(news, contract.Say("group %d adopts configuration %d", now.GID, now.Num))
-	} else {
-		news = append(news, contract.Say("group %d", now.GID))
+		return contract.Join(", ",
+			contract.Say("group %d adopts configuration %d", now.GID, now.Num), news)
 	}
-	shards := map[shardkv.State][]string{}
-	for i, state := range now.States {
-		if state != was.States[i] {
-			shards[state] = append(shards[state], fmt.Sprint(i))
-		}
+	if news.IsZero() {
+		return news
 	}
-	for state := shardkv.Absent; state <= shardkv.Kept; state++ {
-		if len(shards[state]) > 0 {
-			news = append(news, contract.Say("%v %s", contract.Term(state.String()),
-				strings.Join(shards[state], " ")))
-		}
-	}
-	return contract.Join(", ", news...)
+	return contract.Say("group %d now %s", now.GID, news)
 }

@@ -270,7 +270,8 @@ func (k *Client) begin(o Op) (answered func(Answer)) {
 		// The course's tests don't see the network.
 		course := rule != &answersComeFromStore && rule != &errMaybeOnlyIfUnknown
 		c.FailWith(*rule, sim.Breach{Course: course, Server: clerk,
-			What: contract.Say("%s%s: %v returned %v, but %s.", differs, k.Name, o, a, how)})
+			What: contract.Say("%s%s: %v returned %v, but %s.", differs, k.Name,
+				o.DescribeCall(), a, how)})
 		if course {
 			runtime.Goexit() // as FailAndExit does
 		}
@@ -319,7 +320,7 @@ func (c *Clients) await(patience time.Duration, when string, over func() bool) {
 		var waited time.Duration
 		if late >= 0 {
 			k := c.all[late]
-			what = contract.Say("%s waits for the answer to %v", k.Name, k.doing)
+			what = contract.Say("%s waits for the answer to %v", k.Name, k.doing.DescribeCall())
 			waited = (c.Now() - max(k.began, began)).Truncate(time.Second)
 		}
 		c.mu.Unlock()

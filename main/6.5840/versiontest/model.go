@@ -31,6 +31,14 @@ func (o Op) Message() contract.Message {
 	return contract.Verbatim(fmt.Sprintf("get %q", o.Key))
 }
 
+// DescribeCall returns the operation as reports show it, such as Put("x", "a", version=3).
+func (o Op) DescribeCall() string {
+	if o.Put {
+		return fmt.Sprintf("Put(%q, %q, version=%d)", o.Key, o.Value, o.Version)
+	}
+	return fmt.Sprintf("Get(%q)", o.Key)
+}
+
 // An Answer is what the clerk returned.
 type Answer struct {
 	Err     rpc.Err

@@ -1,8 +1,6 @@
 package agreetest
 
 import (
-	"fmt"
-
 	"github.com/anishathalye/porcupine"
 
 	"6.824/labrpc/labtest/linear"
@@ -12,18 +10,11 @@ import (
 // model returns what clients must see: a register per key, whose reads and writes both return the
 // value that the register had.
 func model() porcupine.Model {
-	m := linear.Registers(func(op service.Op) string { return op.Key },
+	return linear.Registers(func(op service.Op) string { return op.Key },
 		func(old string, op service.Op) (next string, returnsOld bool) {
 			if op.Read {
 				return old, true
 			}
 			return op.Value, true
 		})
-	m.DescribeOperation = func(input, output any) string {
-		if input.(service.Op).Read {
-			return fmt.Sprintf("%v → %q", input, output)
-		}
-		return fmt.Sprintf("%v, was %q", input, output)
-	}
-	return m
 }

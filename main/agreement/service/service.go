@@ -30,6 +30,22 @@ func (o Op) String() string {
 	return fmt.Sprintf("write %s=%q", o.Key, o.Value)
 }
 
+// DescribeCall returns the operation as reports show it, such as Write("x", "a").
+func (o Op) DescribeCall() string {
+	if o.Read {
+		return fmt.Sprintf("Read(%q)", o.Key)
+	}
+	return fmt.Sprintf("Write(%q, %q)", o.Key, o.Value)
+}
+
+// DescribeResult returns the operation's result as reports show it. A write returns the old value.
+func (o Op) DescribeResult(output any) string {
+	if o.Read {
+		return fmt.Sprintf("%q", output)
+	}
+	return fmt.Sprintf("old=%q", output)
+}
+
 // Request is a client's operation. A client has one at a time; their numbers increase. The zero
 // Request is no operation: protocols fill gaps with it.
 type Request struct {

@@ -109,8 +109,9 @@ func (j *job) explainUnwrittenResult(reduce invocation) []clue {
 		return []clue{lostResult}
 	}
 	report := clue{
-		Action:     system.Action{By: reduce.By, Step: nextRPC.Step, At: nextRPC.Sent},
-		text:       contract.Say("next calls %s(%.80s)", nextRPC.Name(), nextRPC.Args),
+		Action: system.Action{By: reduce.By, Step: nextRPC.Step, At: nextRPC.Sent},
+		text: contract.Say("next calls %s(%s)", nextRPC.Name(),
+			describeFields(nextRPC.Args)),
 		textHasRPC: true,
 	}
 	return []clue{lostResult, report}

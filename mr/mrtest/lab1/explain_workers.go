@@ -118,8 +118,9 @@ func (j *job) newPositionClue(p *system.Process) clue {
 // newPendingRPCClue returns a clue such as "worker/1 calls Ask({}), which has not returned".
 func newPendingRPCClue(call system.Call) clue {
 	return clue{
-		Action:     system.Action{By: call.By, Step: call.Step, At: call.Sent},
-		text:       contract.Say("calls %s(%.80s), which has not returned", call.Name(), call.Args),
+		Action: system.Action{By: call.By, Step: call.Step, At: call.Sent},
+		text: contract.Say("calls %s(%s), which has not returned", call.Name(),
+			describeFields(call.Args)),
 		textHasRPC: true,
 		quote:      func(q *quoter) { q.quoteHandler(call, nil) },
 	}
@@ -128,8 +129,9 @@ func newPendingRPCClue(call system.Call) clue {
 // newLastReplyClue returns a clue such as `worker/1 last heard: Ask returned {"Wait":true}`.
 func newLastReplyClue(call system.Call) clue {
 	return clue{
-		Action:     system.Action{By: call.By, At: call.Answered},
-		text:       contract.Say("last heard: %s returned %.200s", call.Name(), call.Reply),
+		Action: system.Action{By: call.By, At: call.Answered},
+		text: contract.Say("last heard: %s returned %s", call.Name(),
+			describeReply(call.Reply)),
 		textHasRPC: true,
 		quote:      func(q *quoter) { q.quoteWhyNoTask(call) },
 	}

@@ -159,8 +159,9 @@ func (j *job) recordLateReport(event *labrpc.Event) {
 	}
 	call := j.system.Calls()[request.Call-1]
 	report := clue{
-		Action:       system.Action{By: call.By, At: call.Sent},
-		text:         contract.Say("calls after its freeze: %s(%.80s)", call.Name(), call.Args),
+		Action: system.Action{By: call.By, At: call.Sent},
+		text: contract.Say("calls after its freeze: %s(%s)", call.Name(),
+			describeFields(call.Args)),
 		fact:         contract.FactLateReport,
 		isInTimeline: true,
 		// Look the call up again when quoting, because it has no reply yet.

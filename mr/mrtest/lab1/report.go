@@ -51,7 +51,8 @@ func (j *job) reportFailure(check sim.Check, scope failureScope, text contract.M
 
 	if isFirstFailure && j.Traced() {
 		for _, call := range taskRequests {
-			reply := contract.Say("answers %s of %s: %s", call.Name(), call.By.Name, call.Reply)
+			reply := contract.Say("answers %s of %s: %s", call.Name(), call.By.Name,
+				describeReply(call.Reply))
 			j.addToTimeline(j.coordinator.Name(), call.Answered, reply)
 		}
 		for _, c := range clues {
@@ -88,8 +89,8 @@ func describeFailure(text contract.Message, clues []clue, rpcs rpcLog) (
 			continue
 		}
 		if len(taskRequests) == 0 {
-			lines = append(lines, contract.Say("its %s was answered at %s: %.200s",
-				request.Name(), trace.ShortStamp(request.Answered), request.Reply))
+			lines = append(lines, contract.Say("its %s was answered at %s: %s", request.Name(),
+				trace.ShortStamp(request.Answered), describeReply(request.Reply)))
 		}
 		taskRequests = append(taskRequests, *request)
 	}

@@ -102,7 +102,7 @@ func (o *Operator) settle(a *sim.Actor) {
 	become := func(c *cluster, voters []int) {
 		expect(a.Eventually(timeLimit,
 			func() bool { return c.change(a, raft.Members{Voters: voters}) == nil }),
-			"the voters could not be changed to %v", voters)
+			"the voters could not be changed to %v", namesOf(c.Servers, voters...))
 	}
 	for _, c := range o.clusters {
 		if c.changed {
@@ -194,9 +194,10 @@ func (o *Operator) Message() contract.Message {
 			case rf.Err() != nil:
 				line = contract.Say("\n%s has stopped: %v", s.Name(), rf.Err())
 			default:
-				line = contract.Say("\n%s is a %v in term %d, has committed %d of %d, voters %v",
-					s.Name(), contract.Term(st.Role.String()), st.Term, st.CommitIndex,
-					st.LastIndex, s.members.Voters)
+				line = contract.Say(
+					"\n%s is a %v in term %d, has committed %d of %d entries, and takes %v for "+
+						"the voters", s.Name(), contract.Term(st.Role.String()), st.Term,
+					st.CommitIndex, st.LastIndex, namesOf(c.Servers, s.members.Voters...))
 			}
 			lines = append(lines, line)
 		}

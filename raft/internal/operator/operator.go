@@ -84,6 +84,7 @@ const (
 // New starts an operator. probe returns when a single new client has been served.
 func New(w *sim.World, probe func(*sim.Actor), clusters ...Cluster) *Operator {
 	o := &Operator{w: w, probe: probe}
+	w.DescribeOperations(o.describeOperation)
 	isOperated := func(name string) bool {
 		return slices.ContainsFunc(clusters,
 			func(c Cluster) bool { return slices.Contains(c.Servers, name) })

@@ -34,6 +34,7 @@ var EntriesAreAppliedInOrder = Checks.Add(sim.Check{
 
 // AppliedOutOfOrder describes a violation of [EntriesAreAppliedInOrder].
 func AppliedOutOfOrder(server string, index int, command any, previousIndex int) contract.Message {
-	return contract.Say("%s has applied index %d (%v) after index %d. A server must apply every "+
-		"entry once, in log order, from index 1.", server, index, command, previousIndex)
+	return contract.Say(
+		"%s has applied index %d (%v) after index %d. A server must apply every entry once, in "+
+			"log order, from index 1.", server, index, ShortCommand(command), previousIndex)
 }

@@ -51,11 +51,12 @@ func (m *Monitor) apply(s *server, a Applied) {
 			applied{a.Command, a.Sum, Chain(m.history[a.Index-1].chain, a.Sum), s.name})
 	}
 	if first := m.history[a.Index]; first.sum != a.Sum {
+		own, other := property.DifferentCommands(a.Command, first.command)
 		m.fail(property.StateMachineSafety,
 			"%s%s", contract.Difference(a.Command, first.command),
-			contract.Say("%s has applied %v at index %d, where %s has applied %v. "+
-				"From here on their states differ.",
-				s.name, a.Command, a.Index, first.by, first.command))
+			contract.Say(
+				"%s has applied %v at index %d, where %s has applied %v. From here on their "+
+					"states differ.", s.name, own, a.Index, first.by, other))
 	}
 }
 

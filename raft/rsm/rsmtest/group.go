@@ -159,8 +159,8 @@ func (g *group) elected(among ...int) (leader int) {
 		return i >= 0
 	})
 	if !found {
-		g.FailAndExit(CheckLeaderIsElected,
-			"None of the servers %v leads within %v.", among, electionBound)
+		g.FailAndExit(CheckLeaderIsElected, "None of the servers %v leads within %v.",
+			g.Names(among...), electionBound)
 	}
 	return leader
 }
@@ -235,6 +235,6 @@ func (c *client) until(ask func(context.Context, *replica) error) error {
 			return err
 		}
 	}
-	c.g.FailAndExit(sim.CheckLiveness, "No answer within %v.", answerBound)
+	c.g.FailAndExit(sim.CheckLiveness, "A client has got no answer within %v.", answerBound)
 	return nil
 }

@@ -158,7 +158,8 @@ func crashInApply(w *sim.World) {
 	g.Crash(leader)
 	g.Sleep(50 * time.Millisecond)
 	if n := told(); n != 3 {
-		g.FailAndExit(killEndsAllWaitingCalls, "%d of 3 have returned.", n)
+		g.FailAndExit(killEndsAllWaitingCalls,
+			"After Kill, only %d of the 3 waiting calls have returned.", n)
 	}
 }
 
@@ -247,7 +248,9 @@ func snapshotOvertakes(w *sim.World) {
 	select {
 	case lines := <-seen:
 		if lines <= many {
-			g.FailAndExit(readSeesEarlierWrites, "It sees %d lines.", lines)
+			g.FailAndExit(readSeesEarlierWrites,
+				"A read sees only %d writes, although more had been answered before it began.",
+				lines)
 		}
 	default:
 		g.FailAndExit(snapshotUpdatesService, "A read still waits after 4 s.")
@@ -273,7 +276,9 @@ func readAfterRestart(w *sim.World) {
 		return r.Read(ctx, func() { seen = len(r.journal.read()) })
 	})
 	if seen != many {
-		g.FailAndExit(readSeesEarlierWrites, "It sees %d of %d operations.", seen, many)
+		g.FailAndExit(readSeesEarlierWrites,
+			"A read sees %d of the %d operations that had been answered before it began.", seen,
+			many)
 	}
 }
 
@@ -298,7 +303,9 @@ func sessionOrderRestored(w *sim.World) {
 		}
 	}
 	if len(lines) != 2*len(clients)-1 {
-		g.FailAndExit(oldestSessionIsDropped, "The lines are %q.", lines)
+		g.FailAndExit(oldestSessionIsDropped,
+			"Exactly one client should have lost its session, but these writes were accepted: "+
+				"%q.", lines)
 	}
 	g.agree(lines...)
 }

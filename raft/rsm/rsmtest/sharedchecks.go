@@ -61,7 +61,7 @@ var (
 	CheckRequestIsExecutedOnce = sim.Check{
 		Name:  "a request is executed once",
 		Kind:  contract.Safety,
-		Paper: "§8; Ongaro's dissertation, §6.3",
+		Paper: "Raft extended, §8; Ongaro's dissertation, §6.3",
 	}
 	CheckLockHasOneHolder = sim.Check{
 		Name: "a lock has one holder",

@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"testing"
@@ -85,9 +86,9 @@ func TestEveryKindHasALabelAStartAndAnEnd(t *testing.T) {
 	for _, kind := range fault.Kinds() {
 		require.Contains(t, faultKinds, kind)
 		text := Fault(fault.Fault{Kind: kind})
-		for _, part := range []string{text.Label.String(), text.Start.String(), text.End.String()} {
-			assert.NotEmpty(t, part, kind)
-			assert.NotContains(t, part, "%!", kind)
+		for _, part := range []fmt.Stringer{text.Label, text.Start, text.End} {
+			assert.NotEmpty(t, part.String(), kind)
+			assert.NotContains(t, part.String(), "%!", kind)
 		}
 		assert.NotEqual(t, text.Start, text.End, kind)
 	}

@@ -248,8 +248,8 @@ func onePartition(s *Store) {
 	s.Sleep(time.Second)
 	if wrote() || read() {
 		s.FailCheck(rsmtest.CheckMinorityCompletesNothing,
-			"Two of five servers, cut off from the others, have answered: put %v, get %v.",
-			wrote(), read())
+			"Two of five servers are cut off from the others, so they must not answer clients. "+
+				"But they have (Put answered: %t, Get answered: %t).", wrote(), read())
 	}
 	s.Expect(versiontest.Patience, when, func() {
 		in.Get("1")
@@ -260,7 +260,8 @@ func onePartition(s *Store) {
 	if !bound.Met(s.suite, s.Clients.World, 4*time.Second, wrote) ||
 		!s.Eventually(versiontest.Patience, func() bool { return wrote() && read() }) {
 		s.FailCheck(rsmtest.CheckCompletesAfterHealing,
-			"%v after the partition ended, some have no answer: put %v, get %v.",
+			"A Put and a Get were sent to the minority of a partition. %v after the partition "+
+				"ended, a client still waits (Put answered: %t, Get answered: %t).",
 			(s.Now() - healed).Round(time.Second), wrote(), read())
 	}
 	s.Unreliable(false)

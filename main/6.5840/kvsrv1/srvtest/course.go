@@ -87,13 +87,13 @@ func unreliableNet(c *versiontest.Clients) {
 				}
 				if err != rpc.ErrVersion {
 					c.FailCheck(soleMaybeWasExecuted,
-						"A second put at version %d returned %v.", version, err)
+						"A Put at version %d returned ErrMaybe, so a second one must return "+
+							"ErrVersion. It returned %v.", version, err)
 				}
 			}
 			if _, now, _ := k.Get("k"); now != version+1 {
 				c.FailCheck(versiontest.CheckPutMakesOneVersion,
-					"After a put at version %d there is %d.",
-					version, now)
+					"After a Put at version %d, the key has version %d.", version, now)
 			}
 		}
 	})

@@ -301,7 +301,8 @@ func oneGroup(st *Store) {
 	ks := st.write(20)
 	ks.check()
 	leader, _, found := st.groups[1].LeaderNow()
-	st.Ensure(found, groupHasLeader, "It has answered, and nobody leads.")
+	st.Ensure(found, groupHasLeader,
+		"Group 1 has answered clients, but none of its servers says that it is the leader.")
 	st.Inject(fault.Schedule{{Kind: fault.KindCrash, Nodes: st.groups[1].Names(leader)}})
 	ks.check()
 }
@@ -458,10 +459,11 @@ func waitForGroups(st *Store) {
 		ended := st.Go("administrator", func(*sim.Actor) { next = change(of) })
 		st.Sleep(away)
 		st.Ensure(!ended(), changeWaitsForAllGroups,
-			"It has ended, and group %d was down all the time.", group)
+			"ChangeConfigTo has returned, although it needs group %d, which was down all the "+
+				"time.", group)
 		st.launch(group)
 		bound.LocalLinks(st.suite, st.World)
-		const late = "%v after group %d came back, it has not."
+		const late = "%v after group %d came back, ChangeConfigTo has not returned."
 		st.Ensure(bound.Met(st.suite, st.World, limit, ended),
 			changeEnds.Citing("the course's bound"), late, limit, group)
 		st.Net().SetDefault(fault.Healthy)
@@ -528,7 +530,8 @@ func (st *Store) partitionRecovery(rounds, clients int, comesBack bool) {
 		st.within(patience, newControllerRecovers, next.Init)
 		config := next.Query()
 		st.Ensure(config.Num > before && int64(config.Num) >= stored.Load(), newControllerRecovers,
-			"Configuration %d was in force before, and is still.", config.Num)
+			"A new controller has not completed the interrupted change: Query returns "+
+				"configuration %d.", config.Num)
 		// With many lost messages, a second may be too short for c to store its goal.
 		inTime := func() bool { return int64(config.Num) >= c.goal.Load() }
 		st.Ensure(inTime() || (st.setup.Unreliable && bound.Met(st.suite, st.World, 0, inTime)),

@@ -76,6 +76,21 @@ func watch(w *sim.World) *monitor {
 	return m
 }
 
+// describe is like [Transition.Message], but says what each number is.
+func (t Transition) describe() contract.Message {
+	var shards []contract.Message
+	for i, state := range t.States {
+		if state != Absent || t.Nums[i] > 0 {
+			shards = append(shards, contract.Say("shard %d is %v (configuration %d)", i,
+				contract.Term(state.String()), t.Nums[i]))
+		}
+	}
+	if shards == nil {
+		shards = append(shards, contract.Say("no shards"))
+	}
+	return contract.Say("group %d: %s", t.GID, contract.Join(", ", shards...))
+}
+
 func (m *monitor) observe(node string, t Transition) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -83,7 +98,7 @@ func (m *monitor) observe(node string, t Transition) {
 	if was, seen := m.seen[key]; seen && was != t {
 		m.w.FailBeyond(rsmtest.CheckGroupServersAgree,
 			"%s%s reports %v, and another server has reported %v.",
-			contract.Difference(t, was), node, t, was)
+			contract.Difference(t.describe(), was.describe()), node, t.describe(), was.describe())
 	}
 	m.seen[key] = t
 	old, known := m.latest[t.GID]
@@ -93,7 +108,9 @@ func (m *monitor) observe(node string, t Transition) {
 	m.latest[t.GID] = t
 	for i, state := range t.States {
 		if t.Nums[i] < old.Nums[i] {
-			m.w.FailBeyond(groupForgetsNoConfiguration, "%s: %v follows %v.", node, t, old)
+			m.w.FailBeyond(groupForgetsNoConfiguration,
+				"At %s, shard %d has gone back from configuration %d to configuration %d.", node,
+				i, old.Nums[i], t.Nums[i])
 		}
 		if state != Serving || old.States[i] == Serving {
 			continue
@@ -101,8 +118,8 @@ func (m *monitor) observe(node string, t Transition) {
 		for gid, other := range m.latest {
 			if gid != t.GID && other.States[i] == Serving {
 				m.w.FailBeyond(oneGroupServesShard,
-					"Shard %d: %s reports %v, and the last report of group %d was %v.", i, node, t,
-					gid, other)
+					"%s serves shard %d since configuration %d, while group %d serves it since "+
+						"configuration %d.", node, i, t.Nums[i], gid, other.Nums[i])
 			}
 		}
 	}
@@ -131,7 +148,7 @@ func (m *monitor) Message() contract.Message {
 	defer m.mu.Unlock()
 	var all []contract.Message
 	for _, gid := range slices.Sorted(maps.Keys(m.latest)) {
-		all = append(all, m.latest[gid].Message())
+		all = append(all, m.latest[gid].describe())
 	}
 	if all == nil {
 		return contract.Say("no group reports its state")

@@ -2,6 +2,7 @@ package shardtest
 
 import (
 	"encoding/json"
+	"fmt"
 	"strings"
 
 	"6.824/labrpc/labtest/sim"
@@ -10,6 +11,7 @@ import (
 // player returns a function that repeats what clients and controllers asked for in a run, as far
 // as it is about groups that exist: see [sim.Player].
 func (st *Store) player() func(*sim.Actor, sim.Operation) {
+	st.DescribeOperations(describeOperation)
 	controllers := map[string]*Controller{st.admin.Name: st.admin}
 	controller := func(name string) *Controller {
 		if controllers[name] == nil {
@@ -43,4 +45,17 @@ func (st *Store) player() func(*sim.Actor, sim.Operation) {
 			client(a, o)
 		}
 	}
+}
+
+// describeOperation shows a controller's operation as a call: see [sim.World.DescribeOperations].
+func describeOperation(o sim.Operation) string {
+	switch o.Op {
+	case "init":
+		return "InitController()"
+	case "join":
+		return fmt.Sprintf("Join(group=%s)", o.Arg)
+	case "leave":
+		return fmt.Sprintf("Leave(group=%s)", o.Arg)
+	}
+	return ""
 }

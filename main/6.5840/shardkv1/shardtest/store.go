@@ -211,7 +211,9 @@ func (st *Store) settled() {
 		}
 	}
 	st.Ensure(st.Eventually(patience, func() bool { return st.moves.settled(config) }),
-		movedShardsAreDeleted, "%v after the last change: %v; %v", patience, config, st.moves)
+		movedShardsAreDeleted,
+		"%v after the last change, the shards have not finished moving.\nThe configuration is "+
+			"%v.\n%v", patience, config, st.moves)
 }
 
 // finds reports whether a group returns a value for a key. A group that does not answer counts as

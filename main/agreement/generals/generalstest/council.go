@@ -23,7 +23,7 @@ import (
 var messagesPerDecision = checks.Add(sim.Check{
 	Name:  "messages per decision",
 	Kind:  contract.Cost,
-	Paper: "§3, §4",
+	Paper: "The Byzantine Generals Problem, §3, §4",
 })
 
 // army says how many generals there are, and how many traitors they are configured to tolerate.

@@ -12,22 +12,22 @@ var (
 	roundsPerDecision = checks.Add(sim.Check{
 		Name:  "m+1 rounds",
 		Kind:  contract.Cost,
-		Paper: "§3: OM(m) invokes OM(m-1) … OM(0)",
+		Paper: "The Byzantine Generals Problem, §3: OM(m) invokes OM(m-1) … OM(0)",
 	})
 	loyalCommanderIsObeyed = checks.Add(sim.Check{
 		Name:  "IC2: loyal lieutenants obey a loyal commander",
 		Kind:  contract.Safety,
-		Paper: "§1",
+		Paper: "The Byzantine Generals Problem, §1",
 	})
 	lieutenantsAgree = checks.Add(sim.Check{
 		Name:  "IC1: loyal lieutenants obey the same order",
 		Kind:  contract.Safety,
-		Paper: "§1",
+		Paper: "The Byzantine Generals Problem, §1",
 	})
 	allDecide = checks.Add(sim.Check{
 		Name:  "all decide",
 		Kind:  contract.Liveness,
-		Paper: "§1",
+		Paper: "The Byzantine Generals Problem, §1",
 	})
 )
 

@@ -16,38 +16,38 @@ var (
 	AllReplicasCatchUp = Checks.Add(sim.Check{
 		Name:  "all replicas catch up",
 		Kind:  contract.Liveness,
-		Paper: "step ℓ.3.3",
+		Paper: "Zab, step ℓ.3.3",
 	})
 	MissedBlocksAreFetched = Checks.Add(sim.Check{
 		Name:  "replicas get the blocks that they missed",
 		Kind:  contract.Liveness,
-		Paper: "§2.2",
+		Paper: "Casper FFG, §2.2",
 	})
 	LeadersLeaveNoGaps = Checks.Add(sim.Check{
 		Name:  "leaders leave no gaps",
 		Kind:  contract.Liveness,
-		Paper: "§3",
+		Paper: "Paxos Made Simple, §3",
 	})
 	LeaderEmerges = Checks.Add(sim.Check{
 		Name:  "somebody tries to lead until somebody leads",
 		Kind:  contract.Liveness,
-		Paper: "§2.4",
+		Paper: "Paxos Made Simple, §2.4",
 	})
 	AllLearnChosenValue = Checks.Add(sim.Check{
 		Name:  "every server learns what is chosen",
 		Kind:  contract.Liveness,
-		Paper: "§2.3",
+		Paper: "Paxos Made Simple, §2.3",
 	})
 	HalfOfServersCannotDecide = Checks.Add(sim.Check{
 		Name:     "half of the servers can't decide",
 		Kind:     contract.Safety,
-		Paper:    "§2.2",
+		Paper:    "Paxos Made Simple, §2.2",
 		Scripted: true,
 	})
 	MajorityDecides = Checks.Add(sim.Check{
 		Name:  "a majority decides",
 		Kind:  contract.Liveness,
-		Paper: "§2.4",
+		Paper: "Paxos Made Simple, §2.4",
 	})
 	NoClientStarves = Checks.Add(sim.Check{
 		Name:  "a primary can't let one client wait for ever",
@@ -62,28 +62,28 @@ var (
 	FinalityGoesOn = Checks.Add(sim.Check{
 		Name:  "finality goes on",
 		Kind:  contract.Liveness,
-		Paper: "Theorem 2",
+		Paper: "Casper FFG, Theorem 2",
 	})
 	LiarsLoseDeposits = Checks.Add(sim.Check{
 		Name:  "liars lose their deposits",
 		Kind:  contract.Liveness,
-		Paper: "§2",
+		Paper: "Casper FFG, §2",
 	})
 	FinalityNeedsTwoThirds = Checks.Add(sim.Check{
 		Name:     "finality needs two thirds of the stake",
 		Kind:     contract.Safety,
-		Paper:    "§2",
+		Paper:    "Casper FFG, §2",
 		Scripted: true,
 	})
 	ChainGrowsWithoutFinality = Checks.Add(sim.Check{
 		Name:  "the chain grows without finality",
 		Kind:  contract.Liveness,
-		Paper: "§2.2",
+		Paper: "Casper FFG, §2.2",
 	})
 	EvidencePoolsNameCulprits = Checks.Add(sim.Check{
 		Name:  "the evidence pools name the culprits",
 		Kind:  contract.Liveness,
-		Paper: "Theorem 1",
+		Paper: "Casper FFG, Theorem 1",
 	})
 	DeepBlocksStay = Checks.Add(sim.Check{
 		Name:     "blocks that are deep in the chain stay",
@@ -97,17 +97,17 @@ var (
 	LeaderWithQuorumStays = Checks.Add(sim.Check{
 		Name:  "a leader with a quorum stays",
 		Kind:  contract.Liveness,
-		Paper: "step ℓ.3.3",
+		Paper: "Zab, step ℓ.3.3",
 	})
 	MajorityIsEnough = Checks.Add(sim.Check{
 		Name:  "a majority is enough",
 		Kind:  contract.Liveness,
-		Paper: "quorums",
+		Paper: "Zab, quorums",
 	})
 	DecisionNeedsMajority = Checks.Add(sim.Check{
 		Name:     "nobody decides without a majority",
 		Kind:     contract.Safety,
-		Paper:    "quorums",
+		Paper:    "Zab, quorums",
 		Scripted: true,
 	})
 )

@@ -20,12 +20,12 @@ var (
 	sameOrder = sim.Check{
 		Name:  "IC1: loyal lieutenants obey the same order",
 		Kind:  contract.Safety,
-		Paper: "§1",
+		Paper: "The Byzantine Generals Problem, §1",
 	}
 	loyalOrder = sim.Check{
 		Name:  "IC2: loyal lieutenants obey a loyal commander",
 		Kind:  contract.Safety,
-		Paper: "§1",
+		Paper: "The Byzantine Generals Problem, §1",
 	}
 )
 

@@ -19,5 +19,5 @@ var checks = sim.NewCheckSet(
 var votesSurviveCrashes = checks.Add(sim.Check{
 	Name:  "votes survive crashes",
 	Kind:  contract.Safety,
-	Paper: "§2.5",
+	Paper: "Paxos Made Simple, §2.5",
 })

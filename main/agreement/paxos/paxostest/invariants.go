@@ -17,57 +17,57 @@ var (
 	promisesSurviveCrashes = checks.Add(sim.Check{
 		Name:  "promises survive crashes",
 		Kind:  contract.Safety,
-		Paper: "§2.5",
+		Paper: "Paxos Made Simple, §2.5",
 	})
 	noBallotIsUsedTwice = checks.Add(sim.Check{
 		Name:  "no ballot is used twice",
 		Kind:  contract.Safety,
-		Paper: "§2.5",
+		Paper: "Paxos Made Simple, §2.5",
 	})
 	leaderHasPromises = checks.Add(sim.Check{
 		Name:  "a majority has promised the ballot of a leader",
 		Kind:  contract.Safety,
-		Paper: "§2.2, phase 2 (a)",
+		Paper: "Paxos Made Simple, §2.2, phase 2 (a)",
 	})
 	promisesAreMonotonic = checks.Add(sim.Check{
 		Name:  "promises never go back",
 		Kind:  contract.Safety,
-		Paper: "§2.2, P1a",
+		Paper: "Paxos Made Simple, §2.2, P1a",
 	})
 	ballotHasOneProposalPerSlot = checks.Add(sim.Check{
 		Name:  "a ballot has one proposal per slot",
 		Kind:  contract.Safety,
-		Paper: "§2.2",
+		Paper: "Paxos Made Simple, §2.2",
 	})
 	chosenValueIsKept = checks.Add(sim.Check{
 		Name:  "once a value is chosen, every higher ballot proposes it",
 		Kind:  contract.Safety,
-		Paper: "§2.2, P2c",
+		Paper: "Paxos Made Simple, §2.2, P2c",
 	})
 	acceptorsKeepPromises = checks.Add(sim.Check{
 		Name:  "acceptors ignore what they have promised to ignore",
 		Kind:  contract.Safety,
-		Paper: "§2.2, P1a",
+		Paper: "Paxos Made Simple, §2.2, P1a",
 	})
 	acceptedValuesWereProposed = checks.Add(sim.Check{
 		Name:  "only proposed values are accepted",
 		Kind:  contract.Safety,
-		Paper: "§2.1",
+		Paper: "Paxos Made Simple, §2.1",
 	})
 	onlyOneValueIsChosen = checks.Add(sim.Check{
 		Name:  "only one value is chosen",
 		Kind:  contract.Safety,
-		Paper: "§2.1",
+		Paper: "Paxos Made Simple, §2.1",
 	})
 	onlyChosenValuesAreLearned = checks.Add(sim.Check{
 		Name:  "only chosen values are learned",
 		Kind:  contract.Safety,
-		Paper: "§2.1",
+		Paper: "Paxos Made Simple, §2.1",
 	})
 	replicaStatesMatch = checks.Add(sim.Check{
 		Name:  "equal servers have equal states",
 		Kind:  contract.Safety,
-		Paper: "§3",
+		Paper: "Paxos Made Simple, §3",
 	})
 )
 

@@ -45,5 +45,5 @@ func show(q service.Request) contract.Message {
 	if q.Noop() {
 		return contract.Say("a no-op")
 	}
-	return contract.Verbatim(q.Op.String())
+	return contract.Verbatim(q.Op.DescribeCall())
 }

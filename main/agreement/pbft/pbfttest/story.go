@@ -21,8 +21,8 @@ func newNarrator() func(sim.Event) contract.Message {
 		case pbft.Suspected:
 			return contract.Say("suspects the primary, and wants view %d", s.View)
 		case pbft.Entered:
-			return contract.Say("enters view %d with %d requests of earlier ones", s.NewView.View,
-				len(s.NewView.O))
+			return contract.Say("enters view %d (requests from earlier views: %d)",
+				s.NewView.View, len(s.NewView.O))
 		}
 		return contract.Message{}
 	}

@@ -22,7 +22,7 @@ import (
 var trustedCheckpointStays = checks.Add(sim.Check{
 	Name:  "a trusted checkpoint stays",
 	Kind:  contract.Safety,
-	Paper: "§4.1",
+	Paper: "Casper FFG, §4.1",
 })
 
 // attacks returns the known attacks on proof of stake, each with what stops it.

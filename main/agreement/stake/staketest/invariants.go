@@ -18,47 +18,47 @@ var (
 	noSlashableVotes = checks.Add(sim.Check{
 		Name:  "a correct validator signs no slashable votes",
 		Kind:  contract.Safety,
-		Paper: "§2, Fig. 2",
+		Paper: "Casper FFG, §2, Fig. 2",
 	})
 	sourceIsJustified = checks.Add(sim.Check{
 		Name:  "links lead from justified checkpoints",
 		Kind:  contract.Safety,
-		Paper: "§2",
+		Paper: "Casper FFG, §2",
 	})
 	targetIsAncestor = checks.Add(sim.Check{
 		Name:  "a target is an ancestor of the votes for it",
 		Kind:  contract.Safety,
-		Paper: "§2",
+		Paper: "Casper FFG, §2",
 	})
 	justifiedByTwoThirds = checks.Add(sim.Check{
 		Name:  "two thirds of the stake justify a checkpoint",
 		Kind:  contract.Safety,
-		Paper: "§2, §3",
+		Paper: "Casper FFG, §2, §3",
 	})
 	forkChoiceRule = checks.Add(sim.Check{
 		Name:  "follow the chain with the highest justified checkpoint",
 		Kind:  contract.Safety,
-		Paper: "§2.2",
+		Paper: "Casper FFG, §2.2",
 	})
 	finalHasJustifiedChild = checks.Add(sim.Check{
 		Name:  "a final checkpoint has a justified direct child",
 		Kind:  contract.Safety,
-		Paper: "§2",
+		Paper: "Casper FFG, §2",
 	})
 	accountableSafety = checks.Add(sim.Check{
 		Name:  "accountable safety",
 		Kind:  contract.Safety,
-		Paper: "Theorem 1",
+		Paper: "Casper FFG, Theorem 1",
 	})
 	noConflictingFinality = checks.Add(sim.Check{
 		Name:  "no conflicting checkpoints are final",
 		Kind:  contract.Safety,
-		Paper: "Theorem 1",
+		Paper: "Casper FFG, Theorem 1",
 	})
 	evidenceIsValid = checks.Add(sim.Check{
 		Name:  "evidence names the guilty",
 		Kind:  contract.Safety,
-		Paper: "§2, Fig. 2",
+		Paper: "Casper FFG, §2, Fig. 2",
 	})
 )
 

@@ -13,11 +13,11 @@ var (
 	oneVotePerEpoch = checks.Add(sim.Check{
 		Name:  "one vote per epoch",
 		Kind:  contract.Safety,
-		Paper: "§3",
+		Paper: "Streamlet, §3",
 	})
 	notarizationNeedsQuorum = checks.Add(sim.Check{
 		Name:  "two thirds notarize a block",
 		Kind:  contract.Safety,
-		Paper: "§3",
+		Paper: "Streamlet, §3",
 	})
 )

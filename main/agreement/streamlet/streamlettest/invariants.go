@@ -13,22 +13,22 @@ var (
 	votesExtendLongestChain = checks.Add(sim.Check{
 		Name:  "votes extend a longest notarized chain",
 		Kind:  contract.Safety,
-		Paper: "§3",
+		Paper: "Streamlet, §3",
 	})
 	oneNotarizedBlockPerEpoch = checks.Add(sim.Check{
 		Name:  "one notarized block per epoch",
 		Kind:  contract.Safety,
-		Paper: "§3",
+		Paper: "Streamlet, §3",
 	})
 	threeEpochsFinalize = checks.Add(sim.Check{
 		Name:  "three consecutive epochs finalize a block",
 		Kind:  contract.Safety,
-		Paper: "§3",
+		Paper: "Streamlet, §3",
 	})
 	consistency = checks.Add(sim.Check{
 		Name:  "consistency",
 		Kind:  contract.Safety,
-		Paper: "§3",
+		Paper: "Streamlet, §3",
 	})
 )
 

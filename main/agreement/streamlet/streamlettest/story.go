@@ -17,8 +17,8 @@ func newNarrator() func(sim.Event) contract.Message {
 			return contract.Say("has %d votes for block %v of epoch %d: it is notarized",
 				s.Voters.Len(), s.Block, s.Epoch)
 		case streamlet.Finalized:
-			return contract.Say("takes %d blocks for final, up to that of epoch %d", len(s.Blocks),
-				s.Epoch)
+			return contract.Say("regards the chain up to epoch %d as final (blocks: %d)",
+				s.Epoch, len(s.Blocks))
 		}
 		return contract.Message{}
 	}

@@ -15,22 +15,22 @@ var (
 	noEpochIsPromisedTwice = checks.Add(sim.Check{
 		Name:  "no epoch is promised twice",
 		Kind:  contract.Safety,
-		Paper: "step f.1.2",
+		Paper: "Zab, step f.1.2",
 	})
 	oneLeaderPerEpoch = checks.Add(sim.Check{
 		Name:  "an epoch has one established leader",
 		Kind:  contract.Safety,
-		Paper: "step ℓ.1.2",
+		Paper: "Zab, step ℓ.1.2",
 	})
 	epochsAreMonotonic = checks.Add(sim.Check{
 		Name:  "epochs never go back",
 		Kind:  contract.Safety,
-		Paper: "steps f.1.2 and f.2.1",
+		Paper: "Zab, steps f.1.2 and f.2.1",
 	})
 	followsPromisedLeader = checks.Add(sim.Check{
 		Name:  "a replica follows only whom it has promised to",
 		Kind:  contract.Safety,
-		Paper: "step f.2.1",
+		Paper: "Zab, step f.2.1",
 	})
 	snapshotMatchesLog = checks.Add(sim.Check{
 		Name:  "a snapshot is the effect of its transactions",
@@ -40,7 +40,7 @@ var (
 	onlyLeaderBroadcasts = checks.Add(sim.Check{
 		Name:  "only the established leader broadcasts",
 		Kind:  contract.Safety,
-		Paper: "step ℓ.3.1",
+		Paper: "Zab, step ℓ.3.1",
 	})
 	primaryIntegrity = checks.Add(sim.Check{
 		Name:  "primary integrity",

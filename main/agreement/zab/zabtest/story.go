@@ -23,9 +23,9 @@ func newNarrator() func(sim.Event) contract.Message {
 			return contract.Say("has the history of epoch %d, up to %v (%s)", s.Epoch, s.Last,
 				s.How)
 		case zab.Broadcast:
-			return contract.Say("proposes %v: %v", s.Txn.Zxid, s.Txn.Request.Op)
+			return contract.Say("proposes %v: %v", s.Txn.Zxid, s.Txn.Request.Op.DescribeCall())
 		case zab.Delivered:
-			return contract.Say("delivers %v: %v", s.Txn.Zxid, s.Txn.Request.Op)
+			return contract.Say("delivers %v: %v", s.Txn.Zxid, s.Txn.Request.Op.DescribeCall())
 		}
 		return contract.Message{}
 	}

@@ -70,7 +70,8 @@ type counter struct {
 func (c *counter) DoOp(req any) any {
 	r, ok := req.(request)
 	if !ok && c.process.Alive() {
-		c.history.FailCheck(requestsAreUnchanged, "%s is to execute a %s.",
+		c.history.FailCheck(requestsAreUnchanged,
+			"DoOp of %s is called with a value of type %s, which no client has submitted.",
 			c.process.Name(), fmt.Sprintf("%T", req))
 		return nil
 	}
@@ -92,7 +93,8 @@ func (c *counter) Restore(state []byte) {
 	n, size := binary.Uvarint(state)
 	if (size != len(state) || size <= 0) && c.process.Alive() {
 		c.history.FailCheck(snapshotIsUnchanged,
-			"%s restores %d bytes: %x.", c.process.Name(), len(state), state)
+			"Restore of %s is called with %d bytes that Snapshot has not returned: %x.",
+			c.process.Name(), len(state), state)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

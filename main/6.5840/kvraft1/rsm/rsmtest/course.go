@@ -212,8 +212,8 @@ func (g *Group) checkSizes(times int) {
 	for i, size := range g.StateSizes() {
 		if size > times*g.limit {
 			g.FailAndExit(rsmtest.CheckRaftStateStaysSmall,
-				"maxraftstate is %d, and the Raft state of server %d has %d bytes.", g.limit, i,
-				size)
+				"maxraftstate is %d, but the Raft state of %s has %d bytes.", g.limit,
+				g.Servers[i], size)
 		}
 	}
 	if slices.Max(g.SnapshotSizes()) == 0 {

@@ -66,8 +66,8 @@ func killLeader(g *Group) {
 	submitters := g.start(requests, func(a *sim.Actor, c *client) { c.once(a, leader) })
 	g.Sleep(time.Duration(g.rand.IntN(2000)) * time.Microsecond)
 	if submitters.Ended() && g.Counter(sim.CountOperations) == before && g.elected() == leader {
-		g.FailAndExit(requestsAreAnswered,
-			"Server %d leads, and has refused all requests.", leader)
+		g.FailAndExit(requestsAreAnswered, "%s leads, but has refused all requests.",
+			g.Servers[leader])
 	}
 	g.Add(countInFlight, int64(len(submitters.Running())))
 	g.Crash()

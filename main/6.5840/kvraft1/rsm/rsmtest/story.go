@@ -32,7 +32,7 @@ func storyteller() func(sim.Event) contract.Message {
 			return contract.Say("executes request %d of client/%d as number %d", s.Request,
 				s.Client, s.Position)
 		case loaded:
-			return contract.Say("restores the state after %d requests", s.Requests)
+			return contract.Say("restores a snapshot (requests in it: %d)", s.Requests)
 		}
 		return leaders(e)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	kvtest "6.5840/kvtest1"
@@ -89,11 +90,13 @@ func (u *user) call(method string) (returned func()) {
 	u.Asks(method, u.name, asked{u.lock})()
 	n := u.calls
 	u.calls++
-	u.Record(sim.Event{Kind: trace.KindInvoke, Node: u.name, N: n, State: method + " " + u.lock})
+	call := contract.Verbatim(
+		fmt.Sprintf("%s%s(lock=%q)", strings.ToUpper(method[:1]), method[1:], u.lock))
+	u.Record(sim.Event{Kind: trace.KindInvoke, Node: u.name, N: n, State: method + " " + u.lock,
+		Words: &call})
 	return func() {
 		u.ExitIfOver()
-		words := contract.Say("returns from %s", method)
-		u.Record(sim.Event{Kind: trace.KindReturn, Node: u.name, N: n, Words: &words})
+		u.Record(sim.Event{Kind: trace.KindReturn, Node: u.name, N: n})
 	}
 }
 

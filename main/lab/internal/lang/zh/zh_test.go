@@ -2,6 +2,7 @@ package zh
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -12,6 +13,7 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/words"
+	"6.824/main/lab/internal/lang/zh/keys"
 )
 
 func TestTheCatalogsFitTheSource(t *testing.T) {
@@ -19,6 +21,17 @@ func TestTheCatalogsFitTheSource(t *testing.T) {
 	require.NoError(t, err)
 	if err := p.Check(); err != nil {
 		t.Errorf("%v\nSee main/docs/dev/translating.md.", err)
+	}
+}
+
+func TestEveryCheckNamesItsPaper(t *testing.T) {
+	found, err := keys.Find(os.DirFS("../../../../.."))
+	require.NoError(t, err)
+	bareSection := regexp.MustCompile(`^(§|Theorem|Fig|Phase|step)`)
+	for _, key := range found {
+		if key.Role == keys.Paper && bareSection.MatchString(key.Text) {
+			t.Errorf("%s:%d: %q does not name its paper", key.File, key.Line, key.Text)
+		}
 	}
 }
 
