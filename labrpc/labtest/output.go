@@ -2,7 +2,6 @@ package labtest
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -73,6 +72,9 @@ func printCaveatsAndSummary(t *testing.T, sc Scenario, results []*result) {
 	if testing.Verbose() && !cutShortNote.IsZero() {
 		fmt.Fprintln(t.Output(), cutShortNote)
 	}
+	if !testing.Verbose() && thisInvocation.hasViolation.Load() {
+		delete(sums, contract.Timed) // The caveat on speed would distract from the failure.
+	}
 	for _, caveat := range contract.Caveats(t.Name(), len(results), sums) {
 		_, isRepeat := firstPrintingTest.LoadOrStore(caveat.String(), t.Name())
 		if !isRepeat || testing.Verbose() {
@@ -104,12 +106,12 @@ func reportInconclusive(t *testing.T, results []*result) {
 
 // reportFailures fails t if any run has failed. For each failed check it prints a line such as:
 //
-//	2 of 10 seeds (3 7) broke "linearizability" (reported above)
+//	2 of 10 seeds (3 7) broke "linearizability"
 func reportFailures(t *testing.T, results []*result) {
 	t.Helper()
 	var failedChecks []string
 	seedsByCheck := map[string][]string{}
-	reportingTest := map[string]string{}
+	isReported := map[string]bool{}
 	for _, res := range results {
 		if res.OK {
 			continue
@@ -121,7 +123,8 @@ func reportFailures(t *testing.T, results []*result) {
 		}
 
 		check := res.firstFailedCheck()
-		reportingTest[check] = res.printOnce(t)
+		res.printOnce(t)
+		isReported[check] = isReported[check] || res.printed
 		if seedsByCheck[check] == nil {
 			failedChecks = append(failedChecks, check)
 		}
@@ -129,14 +132,11 @@ func reportFailures(t *testing.T, results []*result) {
 	}
 
 	for _, check := range failedChecks {
-		location := "above"
-		if check == sim.NotVacuous {
-			location = "at the end"
-		} else if testing.Verbose() { // Tools that use -v show each test's output separately.
-			location = "in " + reportingTest[check]
+		line := fmt.Sprintf("%s broke %q", describeFailedRuns(seedsByCheck[check], results), check)
+		if !isReported[check] {
+			line += " too; run this test alone for its report"
 		}
-		runs := describeFailedRuns(seedsByCheck[check], results)
-		fmt.Fprintf(t.Output(), "%s broke %q (reported %s)\n", runs, check, location)
+		fmt.Fprintln(t.Output(), line)
 	}
 }
 
@@ -156,11 +156,10 @@ func describeFailedRuns(seeds []string, results []*result) string {
 }
 
 // printOnce prints the report of a failed run, unless the same checks have been reported already.
-// A failure that -lab.shrink has minimized is printed even then. printOnce returns the name of the
-// first test that reported these checks.
-func (res *result) printOnce(t *testing.T) string {
+// A failure that -lab.shrink has minimized is printed even then.
+func (res *result) printOnce(t *testing.T) {
 	key := reportKey{suite: res.Suite, firstCheck: res.firstFailedCheck(), lastCheck: res.Check}
-	firstTest, isRepeat := firstPrintingTest.LoadOrStore(key, t.Name())
+	_, isRepeat := firstPrintingTest.LoadOrStore(key, t.Name())
 	if !isRepeat {
 		// Another worker process may have printed the report.
 		isRepeat = !claim(fmt.Sprint("the report of ", key))
@@ -172,11 +171,11 @@ func (res *result) printOnce(t *testing.T) string {
 		// Too little happened in this run. The cause is often a bug that another report explains
 		// better, so print this report last.
 		thisInvocation.deferReport(res.plainReport())
+		res.printed = true
 	case !isRepeat || isNewlyShrunk:
 		printNow(t, res.plainReport())
 		res.printed = true
 	}
-	return firstTest.(string)
 }
 
 // printNow prints text immediately. Without -v it bypasses t, whose output would appear only after
@@ -190,44 +189,4 @@ func printNow(t *testing.T, text string) {
 	default:
 		fmt.Println(text)
 	}
-}
-
-// plainReport formats the report of a failed run for a user of go test. Such a user may lack the
-// lab command, so plainReport also renders the trace as a web page.
-func (res *result) plainReport() string {
-	var text strings.Builder
-	text.WriteString(res.Report.Title.String() + "\n")
-	for _, field := range res.plainFields() {
-		if field.Label == contract.TraceField && res.Page == "" {
-			path := res.Report.Trace
-			text.WriteString(contract.NewField(field.Label, contract.Verbatim(path)).In(nil))
-			field = contract.NewField(contract.PageField, contract.Verbatim(renderPage(path)))
-		}
-
-		isCommand := field.Label == contract.AgainField || field.Label == contract.WholeField
-		if isCommand {
-			text.WriteString(field.In(nil))
-		} else {
-			text.WriteString(truncate(field.In(nil)))
-		}
-	}
-	return text.String()
-}
-
-// plainFields selects and orders the fields of plainReport.
-func (res *result) plainFields() []contract.Field {
-	report := *res.Report
-	report.More = nil // More holds the fields that follow the description of the failure.
-	for _, field := range res.Report.More {
-		if field.Label == contract.DigestField && res.isSavedCase {
-			continue // A regression test must pass whatever its digest is.
-		}
-		if field.Label == contract.AgainField {
-			// The command that reproduces the failure belongs on the first screen.
-			report.More = slices.Insert(report.More, 0, field)
-		} else {
-			report.More = append(report.More, field)
-		}
-	}
-	return report.Fields(nil)
 }

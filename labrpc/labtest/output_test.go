@@ -7,10 +7,12 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 )
 
 func TestOutputOfGoTest(t *testing.T) {
@@ -30,7 +32,9 @@ func TestOutputOfGoTest(t *testing.T) {
 
 	out := run(1)
 	require.Regexp(t, `^red/Test[AB] seed=1 failed\n  check   a rule\n  what    it read y+…y+\n`+
-		`  again   go test ./labrpc/labtest/testdata/red -run `, out)
+		`  test .*\n  story .*\n( {10}.*\n)+  again   go test ./labrpc/labtest/testdata/red -run `,
+		out)
+	require.Equal(t, 1, strings.Count(out, "run this test alone for its report"))
 	require.Equal(t, 1, strings.Count(out, "  check   "))
 	require.Equal(t, 2, strings.Count(out, `seed 1 broke "a rule"`))
 	require.Contains(t, out, "takes step 99")
@@ -38,6 +42,12 @@ func TestOutputOfGoTest(t *testing.T) {
 	require.Contains(t, out, "--- FAIL: TestUnit")
 	require.Less(t, strings.Count(out, "\n"), 50)
 	require.Less(t, len(out), 6000)
+
+	out = run(1, "-test.run=TestA$")
+	const rowsOfGoCommand = 2
+	require.LessOrEqual(t, countRows(out)+rowsOfGoCommand, 25, out)
+	require.NotRegexp(t, `\n  (when|trace) |alone`, out)
+	require.Regexp(t, `(?s)  when .*  story .*  trace `, run(1, "-test.v", "-test.run=TestA$"))
 
 	out = run(1, "-test.v", "-test.run=Green|Idle", "-lab.inject=crash=10s")
 	require.Contains(t, out, "all is well -- 2 seeds, 1 server, 0 RPCs, 0 bytes, 3m20s of "+
@@ -120,4 +130,13 @@ func TestDataRaceIsNotShortened(t *testing.T) {
 	output := "--- FAIL: TestA (0.00s)\nWARNING: DATA RACE\n" +
 		strings.Repeat("  raft.f()\n      raft.go:1 +0x1\n", 20)
 	require.Equal(t, output, shortenTestOutput(output))
+}
+
+func TestRunWithoutEventsHasNoTimeOfFailure(t *testing.T) {
+	sc := Scenario{Name: "TestAlone", Limit: time.Hour, Run: func(w *sim.World) {
+		w.Sleep(time.Minute)
+		w.Violate("a rule", "", "it broke")
+	}}
+	r := &runner{t: t, suite: &Suite{Name: "toy"}, scenario: sc, seed: 1}
+	require.NotContains(t, r.run(false).Failure, "  when ")
 }

@@ -7,6 +7,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/gotest"
+	"6.824/labrpc/labtest/internal/wording"
 	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
@@ -53,12 +54,18 @@ func newReport(title contract.Message, v *sim.Violation) *contract.Report {
 func newFullReport(runLabel string, v *sim.Violation, ev evidence) *contract.Report {
 	report := newReport(contract.Say("%s failed", runLabel), v)
 	first := firstViolation(v)
-	if first.At > 0 {
+	// The time helps to find the failure among the events. A run without servers may have none.
+	if first.At > 0 && len(first.Last) > 0 {
 		report.Add(contract.WhenField, contract.Say("%s of virtual time, after event %d",
-			trace.Stamp(first.At), first.Seq))
+			trace.ShortStamp(first.At), first.Seq))
 	}
-	activeFaults := messagesOf(first.Under)
-	lastEvents := messagesOf(first.Last)
+	var activeFaults, lastEvents []contract.Message
+	for _, f := range first.Under {
+		activeFaults = append(activeFaults, wording.ActiveFault(f))
+	}
+	for _, event := range first.Last {
+		lastEvents = append(lastEvents, event.Message())
+	}
 	report.Add(contract.UnderField, activeFaults...)
 	report.Add(contract.EventsField, lastEvents...)
 	report.Add(contract.AgainField, contract.Verbatim(ev.command))
@@ -75,15 +82,6 @@ func newFullReport(runLabel string, v *sim.Violation, ev evidence) *contract.Rep
 			contract.Say("%s  (edit it, and give it back with -lab.faults=FILE)", ev.schedulePath))
 	}
 	return report
-}
-
-// messagesOf returns the translatable description of each item.
-func messagesOf[T interface{ Message() contract.Message }](items []T) []contract.Message {
-	var messages []contract.Message
-	for _, item := range items {
-		messages = append(messages, item.Message())
-	}
-	return messages
 }
 
 // reproCommand returns the command that reproduces the run of r. The command must be run in the

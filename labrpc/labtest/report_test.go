@@ -101,7 +101,7 @@ func TestReportBeginsWithTheFirstBrokenRule(t *testing.T) {
 	res := r.run(false)
 	const beginning = "toy/TestTwo seed=1 failed\n  check   the rule\n  what    it broke\n" +
 		"  then    the course's check: "
-	require.Contains(t, res.Failure, beginning+"it failed\n  paper   §1\n  when    2.000000s")
+	require.Contains(t, res.Failure, beginning+"it failed\n  paper   §1\n  when    2.000s")
 	story, _ := r.story(&shrink.Case{Plan: sim.Plan{Faults: res.outcome.Injected}}, "")
 	require.Regexp(t, `(?s)2.000s  BROKEN +the rule, but.*3.000s.*BROKEN +the course`, story)
 

@@ -97,8 +97,8 @@ func TestViolationIsReportedOnceWithAllOneNeeds(t *testing.T) {
 	res := r.run(false)
 	require.False(t, res.OK)
 	for _, part := range []string{"silence", "§0", "echo/1 spoke", "seed=7", "-lab.seed=7",
-		"./labrpc/labtest", "TestViolationIsReportedOnceWithAllOneNeeds", ".jsonl", "delivered",
-		"faults.jsonl", "clients echo/0"} {
+		"./labrpc/labtest", "TestViolationIsReportedOnceWithAllOneNeeds", ".jsonl",
+		"echo/1 receives Say", "faults.jsonl", "clients are cut off from echo/0"} {
 		require.Contains(t, res.Failure, part)
 	}
 	require.NotContains(t, res.Failure, "never reached")

@@ -111,7 +111,7 @@ func TestSecondCtrlCKillsWorkers(t *testing.T) {
 }
 
 func TestCtrlCAfterFailure(t *testing.T) {
-	cmd, out, _ := start(t, "run", "./mine", forever)
+	cmd, out, _ := start(t, "run", "./mine", forever, "-v")
 	lines := bufio.NewScanner(out)
 	next := func() string {
 		for lines.Scan() && strings.Contains(lines.Text(), " · ") { // progress, on a slow machine
@@ -128,7 +128,7 @@ func TestCtrlCAfterFailure(t *testing.T) {
 }
 
 func TestClosedPipeCleansUp(t *testing.T) {
-	cmd, out, tmp := start(t, "run", "./mine", forever)
+	cmd, out, tmp := start(t, "run", "./mine", forever, "-v")
 	lines := bufio.NewScanner(out)
 	require.True(t, lines.Scan(), "whose code it tests")
 	require.True(t, lines.Scan(), "a failure")

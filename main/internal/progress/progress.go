@@ -25,9 +25,8 @@ const (
 // Meter shows a changing line of text below lines that stay. Until Stop, nothing else may write to
 // the screen.
 type Meter struct {
-	later sync.WaitGroup // see SayLater
-	s     screen.Screen
-	text  func(width int) string
+	s    screen.Screen
+	text func(width int) string
 
 	mu    sync.Mutex
 	drawn bool // the last line on the screen is the meter's
@@ -96,22 +95,10 @@ func (m *Meter) Say(format string, args ...any) {
 	m.redraw()
 }
 
-// SayLater is [Meter.Say] after some time, unless the meter has stopped by then.
-func (m *Meter) SayLater(after time.Duration, text string) {
-	m.later.Go(func() {
-		select {
-		case <-time.After(after):
-			m.Say("%s", text)
-		case <-m.stop:
-		}
-	})
-}
-
 // Stop stops the meter and erases its line.
 func (m *Meter) Stop() {
 	close(m.stop)
 	<-m.done
-	m.later.Wait()
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.erase()

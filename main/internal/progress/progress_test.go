@@ -84,16 +84,3 @@ func TestBar(t *testing.T) {
 	require.Equal(t, "████", Bar(4, 7))
 	require.Equal(t, strings.Repeat(" ", 4), Bar(4, -1))
 }
-
-func TestSayLaterOnlyWhileTheMeterRuns(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var out bytes.Buffer
-		m := Start(screen.Plain(&out), func(int) string { return "" })
-		m.SayLater(time.Second, "soon")
-		m.SayLater(time.Minute, "too late")
-		time.Sleep(1500 * time.Millisecond)
-		m.Stop()
-		time.Sleep(time.Hour)
-		require.Equal(t, "soon\n", out.String())
-	})
-}

@@ -1,6 +1,7 @@
 package quote
 
 import (
+	"fmt"
 	"reflect"
 	"regexp"
 	"slices"
@@ -83,20 +84,63 @@ func (j *journal) isRejectedPut(c *call) bool {
 	return err == "ErrVersion" || err == "ErrNoKey"
 }
 
-// summarizeReply returns the error code of a call's reply or, if there is none, the beginning of
-// the formatted reply.
+// summarizeReply returns the error code of a call's reply or, if there is none, the reply's first
+// fields, as in "OK=false Leader=2". An ellipsis stands for what is too long or too complex.
 func (j *journal) summarizeReply(c *call) contract.Message {
-	const maxRunes = 44
+	const maxLength = 44
 	body := j.body(c.reply)
 	if !body.IsValid() {
 		return contract.Say("no reply")
 	}
-	text := j.stringField(c.reply, errField)
-	if text == "" {
-		text = string(trace.AppendValue(nil, body.Interface(), maxRunes))
+	if err := j.stringField(c.reply, errField); err != "" {
+		return contract.Verbatim(joinWithin(strings.Fields(trace.Printable(err)), maxLength))
 	}
-	if runes := []rune(text); len(runes) > maxRunes {
-		text = string(runes[:maxRunes]) + "…"
+	if body.Kind() != reflect.Struct {
+		return contract.Verbatim(formatScalar(body))
 	}
-	return contract.Verbatim(trace.Printable(text))
+
+	var words []string
+	for _, f := range fieldsOf(body) {
+		isNested := reflect.Indirect(f.value).Kind() == reflect.Struct // Its fields follow.
+		if !isNested {
+			words = append(words, f.name+"="+formatScalar(f.value))
+		}
+	}
+	if len(words) == 0 {
+		return contract.Say("an empty reply")
+	}
+	return contract.Verbatim(joinWithin(words, maxLength))
+}
+
+// formatScalar formats a number, a bool, a short string or an empty collection, and returns an
+// ellipsis for any other value. It calls no method of v, which would run the code under test.
+func formatScalar(v reflect.Value) string {
+	const maxStringLength = 24
+	switch {
+	case v.CanInt():
+		return fmt.Sprint(v.Int())
+	case v.CanUint():
+		return fmt.Sprint(v.Uint())
+	case v.CanFloat():
+		return fmt.Sprint(v.Float())
+	case (v.Kind() == reflect.Map || v.Kind() == reflect.Slice) && v.Len() == 0:
+		return "{}"
+	case v.Kind() == reflect.Bool:
+		return fmt.Sprint(v.Bool())
+	case v.Kind() == reflect.String && v.Len() <= maxStringLength:
+		return fmt.Sprintf("%q", v.String())
+	}
+	return "…"
+}
+
+// joinWithin joins as many whole words as fit in maxLength bytes. An ellipsis replaces the others.
+func joinWithin(words []string, maxLength int) string {
+	length := 0
+	for i, word := range words {
+		length += len(word)
+		if length+i > maxLength {
+			return strings.Join(append(words[:i:i], "…"), " ")
+		}
+	}
+	return strings.Join(words, " ")
 }

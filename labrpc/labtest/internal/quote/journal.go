@@ -35,6 +35,9 @@ type journal struct {
 	requests []*call                         // client and cross-group calls, in sending order
 	bodies   map[*labrpc.Event]reflect.Value // the cache of decoded messages
 
+	// endsAtConditions keeps slices from following the values that conditions have read.
+	endsAtConditions bool
+
 	roles // the structure of a service built on Raft; zero until findRoles is called
 }
 

@@ -24,6 +24,7 @@ package quote
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"6.824/labrpc"
@@ -124,6 +125,8 @@ func Lines(steps []stalls.Step, f Failure) []contract.Quote {
 // the preface, if there is one, as the first quote. It returns the names of the rules that quoted
 // a line.
 func (q *quoter) applyRules() []string {
+	q.endsAtConditions = !q.mayBeWrongDecision()
+
 	var names []string
 	explained := false
 	for _, r := range rules() {
@@ -142,6 +145,16 @@ func (q *quoter) applyRules() []string {
 		q.quotes = slices.Insert(q.quotes, 0, contract.Quote{Heading: q.preface})
 	}
 	return names
+}
+
+// mayBeWrongDecision reports whether the failure may come from a condition that read a wrong
+// value. That is not so if a channel was used after it was closed, or if a handler replied without
+// saving its state. The last writes to the fields in the conditions would then only distract.
+func (f *Failure) mayBeWrongDecision() bool {
+	usesClosedChannel := f.IsPanic && strings.Contains(f.Description.String(), "closed channel")
+	namesSave := func(names *regexp.Regexp) bool { return names.MatchString("persist") }
+	repliedUnsaved := f.Method != "" && slices.ContainsFunc(f.Fields, namesSave)
+	return !usesClosedChannel && !repliedUnsaved
 }
 
 // addPreface appends a line to the preface. It ignores the zero message.

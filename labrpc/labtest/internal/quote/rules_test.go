@@ -1,9 +1,13 @@
 package quote
 
 import (
+	"fmt"
+	"reflect"
 	"regexp"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
@@ -47,6 +51,31 @@ func TestPanicRule(t *testing.T) {
 		panic:
 		  entry := rf.log[i]
 		  rf.log = rf.log[:prev] // last write to log, in truncate`)
+}
+
+func TestUnsavedVoteQuotesNoWriteToAnotherField(t *testing.T) {
+	r := newRun()
+	r.start("raft/1", "start").do(stalls.Write, "rf.log = longer", writes("log#1"))
+	c, h := r.call("raft/0", "raft/1", "Vote")
+	h.test("if args.Last >= len(rf.log) {", true, reads("log#1"))
+	h.do(stalls.Write, "rf.votedFor = id", writes("votedFor#2"))
+
+	f := Failure{Server: "raft/1", Method: c.event.Method, Act: fields("voted")}
+	require.Contains(t, fmt.Sprint(Lines(r.steps, f)), "rf.log = longer")
+	f.Fields = append(f.Fields, fields("persist").Fields...)
+	require.NotContains(t, fmt.Sprint(Lines(r.steps, f)), "rf.log = longer")
+}
+
+func TestReplyIsSummarizedInWholeFields(t *testing.T) {
+	type reply struct {
+		Kind          int
+		Rows          []int
+		Name, Comment string
+	}
+	c := &call{reply: &labrpc.Event{}}
+	j := newJournal(nil)
+	j.bodies[c.reply] = reflect.ValueOf(reply{Kind: 2, Name: "a", Comment: "it does not fit"})
+	require.Equal(t, `Kind=2 Rows=… Name="a" …`, j.summarizeReply(c).String())
 }
 
 func TestRequestRule(t *testing.T) {

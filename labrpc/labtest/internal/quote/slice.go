@@ -86,7 +86,8 @@ func (j *journal) slice(roots []dep) []dep {
 			continue
 		}
 		found = append(found, d)
-		if d.isLeaf || followed[d.index] || visits[d.Note] == maxVisitsPerLine {
+		isLeaf := d.isLeaf || j.endsAtConditions && d.isCondition()
+		if isLeaf || followed[d.index] || visits[d.Note] == maxVisitsPerLine {
 			continue
 		}
 		followed[d.index] = true

@@ -30,6 +30,9 @@ func labIn(t *testing.T, ctx context.Context, dir string,
 	t.Chdir(dir)
 	var out, errOut bytes.Buffer
 	status = Main(ctx, args, screen.Plain(&out), screen.Plain(&errOut))
+	if status == command.Failure {
+		checkRedScreen(t, args, out.String())
+	}
 	return status, out.String(), errOut.String()
 }
 
@@ -130,7 +133,7 @@ func TestList(t *testing.T) {
 	require.Contains(t, out, "lab run ./mine")
 	out, _ = lab(t, command.Success, "list", "raft")
 	require.Contains(t, out, "raft  6.824/raft: 1 scenario from the course, 2 more")
-	require.Regexp(t, `TestVotes +a stale candidate gets no vote +Raft extended §5.4.1 +5`, out)
+	require.Regexp(t, `TestVotes +a stale candidate gets no vote \(Raft extended §5.4.1\) +5`, out)
 }
 
 func TestErrors(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"6.824/main/internal/table"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/run/testbin"
 	"6.824/main/lab/internal/workspace"
 )
@@ -139,11 +140,11 @@ func printScenarios(out screen.Screen, suite *workspace.BuiltSuite) {
 		number.Plural(len(fromCourse), "scenario"), len(additional))
 
 	list := table.New(
-		table.Column{Header: "  scenario", MinWidth: 24},
-		table.Column{Header: "what it tests", MinWidth: 24},
-		table.Column{Header: "paper", MinWidth: 16},
+		table.Column{Header: "  scenario"},
+		table.Column{Header: "what it tests"},
 		table.Column{Header: "seeds", AlignRight: true},
 	)
+	docWidth := descriptionWidth(out, suite.Scenarios)
 	addSection := func(heading string, scenarios []testbin.Scenario) {
 		if len(scenarios) == 0 {
 			return
@@ -151,13 +152,34 @@ func printScenarios(out screen.Screen, suite *workspace.BuiltSuite) {
 		list.AddRow(table.Cell{Text: heading, Style: screen.Bold})
 		for _, scenario := range scenarios {
 			doc := scenario.Doc
+			if scenario.Paper != "" {
+				doc += " (" + scenario.Paper + ")"
+			}
 			if reason := suite.SkipReason(scenario); reason != "" {
 				doc = "skipped: " + reason
 			}
-			list.AddRow("  "+scenario.Name, strings.TrimSpace(doc), scenario.Paper, scenario.Seeds)
+			rows := strings.Split(screen.Wrap(strings.TrimSpace(doc), docWidth, "\n"), "\n")
+			list.AddRow("  "+scenario.Name, rows[0], scenario.Seeds)
+			for _, row := range rows[1:] {
+				list.AddRow("", row)
+			}
 		}
 	}
 	addSection("from the course", fromCourse)
 	addSection("more", additional)
 	list.Print(out)
+}
+
+// descriptionWidth returns the number of columns that the table of scenarios has left for their
+// descriptions.
+func descriptionWidth(out screen.Screen, scenarios []testbin.Scenario) int {
+	const (
+		minWidth     = 24
+		otherColumns = 11 // the indentation, two gaps, and the number of seeds
+	)
+	nameWidth := len("from the course")
+	for _, scenario := range scenarios {
+		nameWidth = max(nameWidth, screen.Columns(scenario.Name))
+	}
+	return max(minWidth, report.WidthOf(out)-nameWidth-otherColumns)
 }

@@ -138,11 +138,15 @@ func TestMapReduceFallsBackToProcesses(t *testing.T) {
 	change(t, dir, "mr/coordinator.go", `"os"`, `"os"; _ "os/exec"`,
 		"c.begin(Map, len(files))", "c.begin(Exit, 0)")
 	const why = "coordinator.go:10 imports os/exec, which has no stand-in"
-	out, _ := onCode(t, command.Failure, dir, "run", "mr", "-jobs=1", "-seeds=2")
+	out, _ := onCode(t, command.Failure, dir, "run", "mr", "-jobs=1", "-seeds=2", "-v")
 	require.Contains(t, out, ": mr\nmr runs as real processes, without seeds: "+why+"\n")
 	require.Contains(t, out, "--- FAIL: wc ")
 	require.Regexp(t,
 		`not the sequential one: it has 0 lines, want \d+; sorted, line 1 is ""`, out)
+	out, _ = onCode(t, command.Failure, dir, "run", "mr", "-failfast")
+	require.Regexp(t, `\nFAIL mr/\w+\n  what (?s:.*)-failfast: .* and [1-6] failed `, out)
+	require.NotContains(t, out, "Error Trace")
+	require.LessOrEqual(t, strings.Count(out, "\n"), 25, out)
 	for _, args := range [][]string{{"run"}, {"run", "mr", "-seed=5"}} {
 		_, errOut := onCode(t, command.CannotRun, dir, args...)
 		require.Regexp(t, regexp.QuoteMeta(why)+".* lab run mr -processes -code ", errOut)
@@ -179,7 +183,7 @@ func TestRealProcessesRunAgainAfterASignal(t *testing.T) {
 		if first, _ := os.Readlink(%[1]q); first == strconv.Itoa(os.Getppid()) {
 			syscall.Kill(os.Getpid(), syscall.SIGKILL)
 		}`, filepath.Join(t.TempDir(), "first")))
-	out, _ := onCode(t, command.Failure, dir, "run", "mr", "-processes")
+	out, _ := onCode(t, command.Failure, dir, "run", "mr", "-processes", "-v")
 	require.Regexp(t, `(?s)FAIL: job_count .*so the tests run again.*PASS: job_count `, out)
 }
 

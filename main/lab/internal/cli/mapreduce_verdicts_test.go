@@ -88,7 +88,7 @@ func TestWhatOnlyARunShowsFallsBackToProcesses(t *testing.T) {
 			os.WriteFile("mr-out-0", []byte("a 8\n"), 0o644)
 		}`, `"unix", socket)`, fmt.Sprintf(`"tcp", %q)`, address))
 	const why = "os.Stat of /proc/self at coordinator.go:38 is not simulated"
-	out, _ := onCode(t, command.Failure, dir, "run", "mr", "-jobs=1", "-seeds=2")
+	out, _ := onCode(t, command.Failure, dir, "run", "mr", "-jobs=1", "-seeds=2", "-v")
 	require.Contains(t, out, ": mr\nmr runs as real processes, without seeds: "+why+"\n")
 	require.Contains(t, out, "--- PASS: job_count ")
 	_, errOut := onCode(t, command.CannotRun, dir, "run", "mr/TestKills")

@@ -67,7 +67,7 @@ func TestNewProtocolIsRedUntilItsNodesAgree(t *testing.T) {
 	status, out, errOut := labIn(t, t.Context(), dir, "run", "./TestCalm", "-shrink=false")
 	require.Equal(t, command.Failure, status, out+errOut)
 	require.Contains(t, out, "linearizability")
-	require.Contains(t, out, "Stuck? -hints")
+	require.Contains(t, out, "or try -hints 1")
 	require.Regexp(t, `code .*\n +protocol.go:\d+`, out, "code that can't stall is quoted, too")
 	_, out, _ = labIn(t, t.Context(), dir, "list")
 	require.Regexp(t, `TestCalm +clients put and get`, out)

@@ -44,7 +44,7 @@ func TestReplayNamesTheLogLinesThatWereAdded(t *testing.T) {
 	tier.Long(t, buildsCode)
 	dir := withLoop(t, staysFollower)
 	out, _ := onCode(t, command.Failure, dir, "run", "raft/ReElection2A", "-seed=1", "-budget=1m")
-	require.Contains(t, out, "\n  log     no log lines: set Debug = true")
+	require.NotContains(t, out, "\n  log ")
 	change(t, dir, "raft/raft.go", `"bytes"`, `"bytes"; "log"`, "go rf.extra()",
 		`go rf.extra(); log.Print("hello")`)
 	again := regexp.MustCompile(`replay '?(.*\.case)`).FindStringSubmatch(out)

@@ -31,7 +31,7 @@ func TestRaceBetweenApplierAndHandlers(t *testing.T) {
 	require.Regexp(t, `server.go:\d+ +kvraft.\(\*KVServer\).applier\n`, out)
 	require.Contains(t, out, "no seed is sure to repeat this")
 	require.Contains(t, out, "has a data race, so the course's tests can fail")
-	require.NotRegexp(t, `created at|causes|process died|rsmtest`, out)
+	require.NotRegexp(t, `created at|  also  |process died|rsmtest`, out)
 }
 
 func TestRacesInRareBranchesOfRaft(t *testing.T) {
@@ -49,7 +49,7 @@ func TestRacesInRareBranchesOfRaft(t *testing.T) {
 			"-seeds=40", "-failfast")
 		require.Contains(t, out, "has a data race, so the course's tests can fail")
 		require.Regexp(t, `raft\.\(\*Raft\)\.(resetTimer|last)\n`, out)
-		require.NotContains(t, out, "beyond the course")
+		require.NotContains(t, out, "that we add")
 	}
 	onCode(t, command.Success, repository(t, "interleavings", ""), "run", "raft/DataRaces*",
 		"-race")

@@ -142,9 +142,11 @@ func (r *replayReporter) printResult(failure *runner.Failure) (truncated bool) {
 	if r.result.OK || r.options.verbose {
 		text = report.Full(out, failure)
 	} else {
-		const reservedRows = 3 // for the title, the path of the page, and the tip about -v
-		brief, omitsLines := report.Brief(out, failure, report.ScreenRows-reservedRows)
-		text = failure.Report().Title.In(out.Words) + "\n" + brief
+		const reservedRows = 3 // for the line on a mutant, the page's path, and the tip about -v
+		title := failure.Report().Title.In(out.Words) + "\n"
+		usedRows := report.CountRows(out, status+" "+title+report.Warnings(out, failure))
+		brief, omitsLines := report.Brief(out, failure, report.ScreenRows-reservedRows-usedRows)
+		text = title + brief
 		truncated = omitsLines || r.result.Unabridged != ""
 	}
 

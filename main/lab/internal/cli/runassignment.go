@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/here"
 	"6.824/main/lab/internal/explain/report"
 	"6.824/main/lab/internal/explain/steps"
@@ -82,22 +83,22 @@ func (r *runCommand) planAssignmentSteps() {
 	r.shard.jobs = a.progress.Plan(r.shard.jobs, a.includes)
 }
 
-// printStepResults prints the state of the steps if the run failed. It first marks the steps that
-// have a relapse as failed. A relapse is a failure from an earlier run that recurred when lab
-// rechecked it.
-func (r *runCommand) printStepResults(verdict *report.Verdict) {
+// formatNextStep returns the text that follows the verdict: the state of the steps, and the step
+// to work on next. It first marks the steps that have a relapse as failed. A relapse is a failure
+// from an earlier run that recurred when lab rechecked it.
+func (r *runCommand) formatNextStep(verdict *report.Verdict) string {
 	progress := r.assignment.progress
 	for _, relapse := range r.changes.Relapses {
 		progress.MarkFailed(relapse.Tally)
 	}
 
-	if verdict.Failed() {
-		progress.PrintOverview(r.out)
-	}
-	// After a relapse, the failure report may not be about the first failed step.
-	if r.changes.Relapses == nil {
-		progress.PrintFailedStep(r.out)
-	}
+	return report.Capture(r.out, func(out screen.Screen) {
+		if verdict.Short && verdict.Failed() {
+			progress.PrintBrief(out, r.describeModule())
+		} else {
+			progress.Print(out, r.describeModule())
+		}
+	})
 }
 
 // adaptVerdictToAssignment removes the information that the overview of the steps already shows
@@ -140,7 +141,12 @@ func (r *runCommand) printNextStepAfterProcesses(testErr error) {
 
 // printNextStep prints the learner's progress, and the step to work on next.
 func (r *runCommand) printNextStep() {
-	r.assignment.progress.Print(r.out, steps.Module{
+	r.assignment.progress.Print(r.out, r.describeModule())
+}
+
+// describeModule returns what the advice on the next step needs to know about the module.
+func (r *runCommand) describeModule() steps.Module {
+	return steps.Module{
 		Lab:             r.assignment.lab,
 		AssignmentFile:  r.assignmentFile(),
 		Race:            r.race,
@@ -150,7 +156,7 @@ func (r *runCommand) printNextStep() {
 			_, err := handout.ReadEarlier(r.subject.Project.Root, nextLab, "")
 			return err == nil
 		},
-	})
+	}
 }
 
 // assignmentFile returns the path of the assignment's text, relative to the working directory.

@@ -56,8 +56,8 @@ var (
 	processFlags = []string{"processes", "code", "race", "v"}
 
 	// fallbackFlags lists the flags that still allow an automatic fallback to real processes when
-	// a MapReduce cannot be simulated. Those not in processFlags only tune the simulation and its
-	// reports, so the fallback can safely ignore them.
+	// a MapReduce cannot be simulated. The fallback obeys processFlags and -failfast. The others
+	// only tune the simulation and its reports.
 	fallbackFlags = slices.Concat(processFlags, []string{
 		"jobs", "seeds", "failures", "failfast", "patience", "shrink", "budget", "hints", "lang",
 	})

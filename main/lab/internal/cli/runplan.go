@@ -123,7 +123,8 @@ func planJobs(built []*workspace.BuiltSuite, requested seedRange) ([]runner.Job,
 	for _, suite := range built {
 		for _, scenario := range suite.Scenarios {
 			if reason := suite.SkipReason(scenario); reason != "" {
-				skipped = append(skipped, testbin.Skip{Scenario: scenario.Name, Reason: reason})
+				skipped = append(skipped, testbin.Skip{Scenario: scenario.Name, Reason: reason,
+					IsOptional: testbin.IsOptional(scenario)})
 				continue
 			}
 

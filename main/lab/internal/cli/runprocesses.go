@@ -4,8 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/shell"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/killed"
 	"6.824/main/internal/progress"
 	"6.824/main/internal/screen"
@@ -60,45 +64,92 @@ func (r *runCommand) runAsProcesses(ctx context.Context, codeDir string) error {
 		return err
 	}
 
-	err = streamProcessTests(ctx, suite, ws.Out)
+	tests, err := r.runProcessTests(ctx, suite, ws.Out)
+	if errors.Is(err, testbin.ErrKilledExternally) {
+		fmt.Fprintln(ws.Out, r.out.Say("a process was ended from outside, so the tests run again"))
+		// Pause backs off by attempt number, so this is its longest delay.
+		const lastRetry = killed.Attempts - 1
+		if err := killed.Pause(ctx, lastRetry); err != nil {
+			return errInterrupted
+		}
+		tests, err = r.runProcessTests(ctx, suite, ws.Out)
+	}
 	if ctx.Err() != nil {
 		return errInterrupted
 	}
-	if err != nil {
-		return errFailed // The test output already shows the reason.
+	if tests == nil {
+		return err
 	}
-	if !suite.Binary.Race {
-		fmt.Fprintln(ws.Out, report.RaceReminder(r.out))
+	r.printProcessVerdict(ws.Out, tests, codeDir, err == nil)
+	if err != nil {
+		return errFailed
 	}
 	return nil
 }
 
-// streamProcessTests runs the tests, and prints their output as it arrives. If another program
-// kills one of the processes, it runs the tests once more.
-func streamProcessTests(ctx context.Context, suite *workspace.BuiltSuite,
-	out screen.Screen) error {
+// printProcessVerdict prints the results of testing the MapReduce in codeDir as real processes.
+func (r *runCommand) printProcessVerdict(out screen.Screen, tests *report.ProcessTests,
+	codeDir string, passed bool) {
+	counts := out.Say("of the course's tests, %d passed and %d failed as real processes",
+		len(tests.Passed), len(tests.Failed))
+	if passed {
+		if !r.race {
+			fmt.Fprintln(out, report.RaceReminder(out))
+		}
+		fmt.Fprintln(out, out.Say("%s: %s", out.Paint(screen.Good, out.Say("ok")), counts))
+		return
+	}
+
+	command := "lab run mr -processes -code " + shell.Path(codeDir)
+	if r.race {
+		command += " -race"
+	}
+	if !r.verbose {
+		tests.PrintFailure(out, command)
+	}
+	status := out.Paint(screen.Bad, out.Say("FAIL"))
+	if r.failFast {
+		status = out.Say("%s, stopped by -failfast", status)
+	}
+	fmt.Fprintln(out, out.Say("%s: %s", status, counts))
+}
+
+// runProcessTests runs the tests once. With -v, it prints their output as it arrives, and with
+// -failfast it ends all of them when one fails. The results are nil if the tests could not start.
+func (r *runCommand) runProcessTests(ctx context.Context, suite *workspace.BuiltSuite,
+	out screen.Screen) (*report.ProcessTests, error) {
 	meter := progress.StartTask(out, out.Say("running mr as real processes"))
 	defer meter.Stop()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
 
-	// All tests are subtests of one parent. Hide the parent's name, and lines such as "=== RUN".
+	// Tests that are ended early can't remove their files. The name is short, because the tests
+	// make Unix sockets below this directory.
+	tempDir, err := os.MkdirTemp("", "")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(tempDir)
+
+	binary := suite.Binary
+	binary.Env = append(slices.Clip(binary.Env), "TMPDIR="+tempDir)
+	// In this mode, each subtest prints its result when it ends, and not when its parent ends.
+	binary.Flags = append(slices.Clip(binary.Flags), "-test.v=test2json")
+
+	tests := &report.ProcessTests{}
 	parentTest := suite.Scenarios[0].Test
-	printLine := func(line string) {
-		line = strings.TrimSpace(line)
-		if !strings.HasPrefix(line, "=== ") {
+	willRerun := false
+	err = binary.RunVerbose(ctx, parentTest, func(line string) {
+		line = trace.Printable(line)
+		tests.Add(line)
+		// Hide the name of the parent test, and lines such as "=== RUN".
+		if r.verbose && !strings.HasPrefix(line, "=== ") {
 			meter.Say("%s", strings.Replace(line, parentTest+"/", "", 1))
 		}
-	}
-
-	err := suite.Binary.RunVerbose(ctx, parentTest, printLine)
-	if !errors.Is(err, testbin.ErrKilledExternally) {
-		return err
-	}
-
-	meter.Say("%s", out.Say("a process was ended from outside, so the tests run again"))
-	// Wait before the rerun. Pause backs off by attempt number, so this is its longest delay.
-	const lastRetry = killed.Attempts - 1
-	if err := killed.Pause(ctx, lastRetry); err != nil {
-		return err
-	}
-	return suite.Binary.RunVerbose(ctx, parentTest, printLine)
+		willRerun = willRerun || testbin.ReportsKill(line)
+		if r.failFast && len(tests.Failed) > 0 && !willRerun {
+			stop()
+		}
+	})
+	return tests, err
 }

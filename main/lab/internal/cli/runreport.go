@@ -25,8 +25,9 @@ func (r *runCommand) reportResults(ctx context.Context) error {
 	processResult := r.runSkippedMapReduce(ctx)
 
 	verdict := r.newVerdict(ctx, groups, processResult)
+	epilogue := report.Capture(r.out, r.warnIfNotUserCode)
 	if r.assignment != nil {
-		r.printStepResults(verdict)
+		epilogue += r.formatNextStep(verdict)
 		r.adaptVerdictToAssignment(verdict)
 	}
 	// Cross-check the failures against the original course tests in the user's repository.
@@ -40,8 +41,10 @@ func (r *runCommand) reportResults(ctx context.Context) error {
 		verdict.SaveDetails(r.out, r.ws.Traces)
 	})
 
-	printVerdictWithNote(r.out, verdict, r.shard.describe())
-	r.warnIfNotUserCode()
+	note := r.shard.describe()
+	verdict.OtherOutput = r.subject.Announced + r.retryNotices + note + epilogue
+	printVerdictWithNote(r.out, verdict, note)
+	fmt.Fprint(r.out, epilogue)
 	return verdict.Err()
 }
 
@@ -140,11 +143,10 @@ func printVerdictWithNote(out screen.Screen, verdict *report.Verdict, note strin
 
 // warnIfNotUserCode warns if the run tested our code although the user did not ask for that, which
 // usually means that lab was started in the wrong directory.
-func (r *runCommand) warnIfNotUserCode() {
+func (r *runCommand) warnIfNotUserCode(out screen.Screen) {
 	if r.subject.WantsReference() {
 		return
 	}
-	out := r.out
 	if allReferences(r.suites) {
 		fmt.Fprintln(out, out.Say("That was our reference, not your code: -code DIR tests yours."))
 	} else if r.subject.IsLibraryCode() {

@@ -1,11 +1,11 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"6.824/main/internal/progress"
 	"6.824/main/lab/internal/explain/report"
@@ -13,10 +13,6 @@ import (
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/workspace"
 )
-
-// previewDelay is how long the other seeds may keep running after the first failure, before lab
-// prints a preview of that failure.
-const previewDelay = 5 * time.Second
 
 // runSeeds runs the planned seeds, stores their results in r, and compares them with the previous
 // run. An interrupt is not an error, because the seeds that have finished still get a verdict.
@@ -68,7 +64,7 @@ func (r *runCommand) runJobs(ctx context.Context, status *seedProgress,
 
 	opts := r.runnerOptions()
 	opts.Clock = &status.clock
-	announce := r.newFailureAnnouncer(ctx, meter)
+	announce := r.newFailureAnnouncer(ctx, status, meter)
 	opts.Notify = func(job int, before, after runner.Snapshot) {
 		status.update(before, after)
 		if before.Failed == 0 && after.Failed > 0 {
@@ -80,8 +76,10 @@ func (r *runCommand) runJobs(ctx context.Context, status *seedProgress,
 	switch {
 	case r.timeLimit > 0:
 		search.OnRetry = func(job runner.Job) {
-			meter.Say("%s", r.out.Say("first %s/%s seed=%d, which failed last time",
-				job.Scenario.Suite, job.Scenario.Name, job.FirstSeed))
+			notice := r.out.Say("first %s/%s seed=%d, which failed last time",
+				job.Scenario.Suite, job.Scenario.Name, job.FirstSeed)
+			meter.Say("%s", notice)
+			r.retryNotices += notice + "\n"
 		}
 		r.tallies, err = search.Run(ctx, r.shard.jobs, opts)
 	case r.assignment != nil:
@@ -160,9 +158,10 @@ func (r *runCommand) canLimitRaceDetector() bool {
 	return !slices.ContainsFunc(r.shard.jobs, lastrun.HasUnresolvedRace)
 }
 
-// newFailureAnnouncer returns a function that prints a failure's headline above the progress line,
-// once for each check that fails.
-func (r *runCommand) newFailureAnnouncer(ctx context.Context,
+// newFailureAnnouncer returns a function that tells the user of a failure while the seeds still
+// run. The progress line names the first failure. With -v, a line is also printed for each check
+// that fails.
+func (r *runCommand) newFailureAnnouncer(ctx context.Context, status *seedProgress,
 	meter *progress.Meter) func(runner.Job, runner.Failure) {
 	announced := map[string]bool{}
 	return func(job runner.Job, failure runner.Failure) {
@@ -173,12 +172,11 @@ func (r *runCommand) newFailureAnnouncer(ctx context.Context,
 		announced[checkName] = true
 
 		failure.Headline = r.explainer.Hint(ctx, job.Scenario.Suite, checkName).Headline
-		meter.Say("%s", report.Announcement(r.out, job, &failure))
-
-		// The verdict has to wait for the slowest seed, so preview the first failure meanwhile.
 		if len(announced) == 1 {
-			heading := r.out.Say("The first failure, while the other seeds run:")
-			meter.SayLater(previewDelay, heading+"\n"+report.Minimal(r.out, &failure))
+			status.setFirstFailure(cmp.Or(failure.Headline, job.Scenario.Name))
+		}
+		if r.verbose {
+			meter.Say("%s", report.Announcement(r.out, job, &failure))
 		}
 	}
 }

@@ -20,14 +20,14 @@ func TestOwnTestsGiveASecondOpinion(t *testing.T) {
 		"missing()": fails + "  unconfirmed for TestBasicAgree2B: lab can't build the " +
 			"repository's own tests: ",
 		"": "\n\nfails our version of the course's test: TestBasicAgree2B (ours fails 2 of 2 " +
-			"seeds; the repository's own passed 10 seeds)\n\n",
+			"seeds; the repository's own passed 10 seeds)\n",
 	} {
 		dir := repository(t, "2022", "raft/raft.go", "rf.applyCh <- m",
 			"m.Command = -1; rf.applyCh <- m")
 		change(t, dir, "raft/test_test.go", "func TestOf",
 			"func TestBasicAgree2B(t *testing.T) { "+body+" }\n\nfunc TestOf")
 		out, _ := onCode(t, command.Failure, dir, "run", "raft/BasicAgree2B", "-seeds=2",
-			"-shrink=false", "-jobs=1")
+			"-shrink=false", "-jobs=1", "-v")
 		require.Contains(t, out, want)
 		if body == "" {
 			r := graded(t, dir, "raft", "-part=2B")
@@ -57,5 +57,5 @@ var slept bool
 func TestOf`)
 	out, _ := onCode(t, command.Failure, dir, "run", "raft/BasicAgree2B", "-seeds=1",
 		"-shrink=false", "-jobs=1")
-	require.Contains(t, out, " confirmed for TestBasicAgree2B")
+	require.Contains(t, out, "asks: TestBasicAgree2B (confirmed)\n")
 }

@@ -29,13 +29,14 @@ type seedProgress struct {
 	label     string        // optional text before the counts, such as "part 2C"
 	timeLimit time.Duration // duration of a run with -for; 0 if the number of seeds is fixed
 
-	mu           sync.Mutex // guards the counters below
+	mu           sync.Mutex // guards the fields below
 	finished     int        // number of finished seeds, including the failed seeds
 	failed       int
 	remaining    int
 	virtualTime  time.Duration
 	lostMessages int64
-	faultHits    int64 // number of messages, writes and processes affected by faults
+	faultHits    int64  // number of messages, writes and processes affected by faults
+	firstFailure string // short description of the first failure, or ""
 }
 
 // newSeedProgress returns the progress of a run of jobs that starts now.
@@ -63,6 +64,13 @@ func (p *seedProgress) update(before, after runner.Snapshot) {
 	p.virtualTime += after.Virtual - before.Virtual
 	p.lostMessages += after.Lost - before.Lost
 	p.faultHits += after.Faults - before.Faults
+}
+
+// setFirstFailure makes the progress line describe a failure, in place of the run's statistics.
+func (p *seedProgress) setFirstFailure(description string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.firstFailure = description
 }
 
 func (p *seedProgress) elapsed() time.Duration { return time.Since(p.start) }
@@ -98,6 +106,10 @@ func (p *seedProgress) statistics() string {
 	seeds := p.out.Say("%s/%s seeds", number.Count(p.finished), number.Count(total))
 	if p.timeLimit > 0 {
 		seeds = number.Seeds(p.finished).In(p.out.Words)
+	}
+	if p.firstFailure != "" {
+		failures := p.out.Say("%s (Ctrl-C to see): %s", number.Failures(p.failed), p.firstFailure)
+		return progress.Join(p.label, seeds, failures, p.describeSlowSeed())
 	}
 	return progress.Join(
 		p.label,

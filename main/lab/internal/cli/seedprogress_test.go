@@ -32,5 +32,10 @@ func TestWatchLine(t *testing.T) {
 		w.out.Words = zh.For("zh")
 		require.NotRegexp(t, "[a-z]", w.line(0))
 		require.Equal(t, 130, screen.Columns(w.line(130)), "the bar fills the line")
+
+		w.out.Words = nil
+		w.setFirstFailure("two leaders")
+		require.Equal(t, "0:02 · 320/1,020 seeds · 1 failure (Ctrl-C to see): two leaders",
+			w.line(0))
 	})
 }

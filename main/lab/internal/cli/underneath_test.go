@@ -16,7 +16,7 @@ func TestRaftUnderAFailingStoreIsTested(t *testing.T) {
 		out, _ := onCode(t, command.Failure, dir, "run", test, "-seed=1", "-shrink=false")
 		return out
 	}
-	require.Regexp(t, `\n  Raft    your Raft alone passed the tests`, run("kvraft/TestBasic3A"))
+	require.Regexp(t, `\n  Raft    your Raft alone passed \d+ of its`, run("kvraft/TestBasic3A"))
 
 	change(t, dir, "raft/raft.go", "rf.snapshot = rf.persister.ReadSnapshot()", "")
 	require.Regexp(t, `your Raft alone fails too .*: raft.go:\d+ \w+\n`+

@@ -144,8 +144,7 @@ func TestAppliedIndexThatSurvives(t *testing.T) {
 func TestRepeatedCommands(t *testing.T) {
 	tier.Long(t, buildsCode)
 	for again, want := range map[string]string{
-		"": "that ran to the end\n" +
-			"fails only what we add to the course's test: TestBasicAgree2B\n",
+		"":                "the course's tests that ran (1) would pass\n",
 		"m.Command = -1;": "\nfails what the course asks: TestBasicAgree2B\n",
 	} {
 		dir := repository(t, "2022", "raft/raft.go", "rf.applyCh <- m",

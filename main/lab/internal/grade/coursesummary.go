@@ -99,15 +99,7 @@ const (
 // failure. A failure that is contradicted by a second opinion does not count as failing the
 // course.
 func (s CourseSummary) Print(out screen.Screen, opinions ...Opinion) {
-	failed := slices.Clone(s.FailsCourse)
-	var contradicted []Opinion
-	for _, opinion := range opinions {
-		i := slices.Index(failed, opinion.Test)
-		if i >= 0 && opinion.Kind == Contradicted {
-			failed = slices.Delete(failed, i, i+1)
-			contradicted = append(contradicted, opinion)
-		}
-	}
+	failed, contradicted := s.applyOpinions(opinions)
 
 	fmt.Fprintln(out)
 	if len(failed) > 0 {
@@ -118,15 +110,8 @@ func (s CourseSummary) Print(out screen.Screen, opinions ...Opinion) {
 		s.printPassVerdict(out)
 	}
 
-	if s.HasRace {
-		fmt.Fprintln(out, out.Paint(screen.Bad,
-			out.Say("has a data race, so the course's tests can fail under go test -race")))
-	}
-	for _, opinion := range contradicted {
-		heading := out.Paint(screen.Bad, out.Say("fails our version of the course's test"))
-		detail := contract.Say("%s (%s)", opinion.Test, opinion.Text)
-		fmt.Fprintln(out, out.Say("%s: %s", heading, detail))
-	}
+	s.printRace(out)
+	printContradicted(out, contradicted)
 	if len(s.PartlyRun) > 0 {
 		fmt.Fprintln(out, out.Say("ran only in part: %s", abbreviateList(s.PartlyRun)))
 	}
@@ -138,6 +123,81 @@ func (s CourseSummary) Print(out screen.Screen, opinions ...Opinion) {
 	printFailedTests(out, out.Say("fails only what we add to the course's test"),
 		s.FailsAddedChecks)
 	printFailedTests(out, out.Say("fails beyond the course"), addedTests)
+}
+
+// PrintBrief is like [CourseSummary.Print], but usually needs one line. It mentions the failures
+// beyond the course only if there are no others.
+func (s CourseSummary) PrintBrief(out screen.Screen, opinions ...Opinion) {
+	failed, contradicted := s.applyOpinions(opinions)
+	switch {
+	case len(failed) > 0:
+		fmt.Fprintln(out, describeCourseFailures(out, failed, opinions))
+	case len(contradicted) > 0:
+		printContradicted(out, contradicted[:1])
+	case !s.HasRace && len(s.OverBudget) == 0:
+		fmt.Fprintln(out, s.describeFailuresBeyond(out))
+	}
+	s.printRace(out)
+	printFailedTests(out, out.Say("too costly to finish the course's test"), s.OverBudget)
+}
+
+// describeCourseFailures names the first of the course's tests that fail, counts the others, and
+// says whether a second opinion has confirmed any of them.
+func describeCourseFailures(out screen.Screen, failed []string, opinions []Opinion) string {
+	tests := failed[0]
+	if len(failed) > 1 {
+		tests = out.Say("%s and %d more", tests, len(failed)-1)
+	}
+	line := out.Say("%s: %s", out.Paint(screen.Bad, out.Say("fails what the course asks")), tests)
+	for _, kind := range []OpinionKind{Confirmed, Unconfirmed} {
+		if slices.ContainsFunc(opinions, func(o Opinion) bool { return o.Kind == kind }) {
+			return out.Say("%s (%s)", line, contract.Term(string(kind)))
+		}
+	}
+	return line
+}
+
+// describeFailuresBeyond says what is known about the course's tests if only our additions failed.
+func (s CourseSummary) describeFailuresBeyond(out screen.Screen) string {
+	switch {
+	case s.HasUnlisted || len(s.StoppedEarly) > 0:
+		return out.Say("fails a check that we add; the course's own tests have no verdict yet")
+	case s.CourseTests == 0:
+		return out.Say("fails a check that we add; none of the course's own tests ran")
+	}
+	return out.Say("fails only checks that we add; the course's tests that ran (%d) would pass",
+		s.CourseTests)
+}
+
+// applyOpinions splits s.FailsCourse into the tests that still count as failed, and the opinions
+// that contradict the others.
+func (s CourseSummary) applyOpinions(all []Opinion) (failed []string, contradicted []Opinion) {
+	failed = slices.Clone(s.FailsCourse)
+	for _, opinion := range all {
+		i := slices.Index(failed, opinion.Test)
+		if i >= 0 && opinion.Kind == Contradicted {
+			failed = slices.Delete(failed, i, i+1)
+			contradicted = append(contradicted, opinion)
+		}
+	}
+	return failed, contradicted
+}
+
+// printRace prints a line if any test found a data race.
+func (s CourseSummary) printRace(out screen.Screen) {
+	if s.HasRace {
+		fmt.Fprintln(out, out.Paint(screen.Bad,
+			out.Say("has a data race, so the course's tests can fail under go test -race")))
+	}
+}
+
+// printContradicted prints a line for each test that fails only in our version.
+func printContradicted(out screen.Screen, opinions []Opinion) {
+	for _, opinion := range opinions {
+		heading := out.Paint(screen.Bad, out.Say("fails our version of the course's test"))
+		detail := contract.Say("%s (%s)", opinion.Test, opinion.Text)
+		fmt.Fprintln(out, out.Say("%s: %s", heading, detail))
+	}
 }
 
 // printPassVerdict prints that the code passes the course, or which tests were stopped too early

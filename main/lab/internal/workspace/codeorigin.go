@@ -40,7 +40,8 @@ func (s *Subject) IsLibraryCode() bool { return s.origin == originLibrary }
 // announce prints a line that says which code is being tested, unless the subject is quiet.
 func (s *Subject) announce(out screen.Screen) {
 	if !s.Quiet {
-		fmt.Fprintln(out, s.announcement(out))
+		s.Announced = s.announcement(out) + "\n"
+		fmt.Fprint(out, s.Announced)
 	}
 }
 

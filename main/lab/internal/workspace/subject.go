@@ -30,6 +30,9 @@ type Subject struct {
 	InjectedFaults fault.Added     // -inject: the faults to add to every run
 	Quiet          bool            // don't print which code is tested
 
+	// Announced is the line that has told the user which code is tested, once it is printed.
+	Announced string
+
 	// These fields are set by Find.
 	Project      here.Project  // the project that contains the working directory
 	Repo         *course.Repo  // nil unless the code is a repository for MIT's course

@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/run/runner"
 )
@@ -31,16 +33,18 @@ func TestBriefKeepsTheCauseAndTheEndOfTheStory(t *testing.T) {
 		"  shrunk  the time ran out\n" +
 		numbered("story", "   step %d "+strings.Repeat("x ", 50), 40)}
 	require.Equal(t, "a rule", f.FirstCheck())
-	for _, rows := range []int{12, 24, 37} {
+	for _, rows := range []int{17, 24, 37} {
 		text, cut := Brief(out, f, rows)
 		require.True(t, cut)
-		require.LessOrEqual(t, CountRows(text), rows, text)
-		require.NotContains(t, text, "long …", "a sentence is cut")
-		require.Equal(t, CountRows(text), strings.Count(text, "\n"), "no line is too wide")
+		require.LessOrEqual(t, CountRows(out, text), rows, text)
+		require.Equal(t, 30*strings.Count(text, "observation"), strings.Count(text, "long"),
+			"a sentence is cut")
+		require.Equal(t, CountRows(out, text), strings.Count(text, "\n"), "no line is too wide")
 		require.Regexp(t, `^  check   a rule\n  what    observation 0 (.*\n)+`+
-			`  code    raft.go:0  x\+\+\n +raft.go:1  x\+\+\n  then    agreement: none\n`, text)
+			`  code    raft.go:0  x\+\+\n +raft.go:1  x\+\+\n  story (.*\n)+`+
+			`  then    agreement: none\n`, text)
 		require.Contains(t, text, "\n  again   lab replay x.case\n")
-		require.Equal(t, rows > 24, strings.Contains(text, "step 39"), text)
+		require.Contains(t, text, "step 39")
 		require.NotContains(t, text, "step 0")
 	}
 
@@ -80,29 +84,52 @@ created by your.code/raft.Make in goroutine 6
           goroutine 7 [running]:
             raft.go:77  raft.(*Raft).ticker
             raft.go:99  created by raft.Make
-  trace   x.jsonl
   again   lab run raft/TestX -seed 3
+  trace   x.jsonl
 `, text)
 }
 
 func TestShortStoryKeepsTheBlamedLines(t *testing.T) {
-	var story []contract.Line
-	for _, text := range []string{" a", "> call", " b", "> answer", " c", " d", " e", " BROKEN"} {
-		story = append(story, contract.Line{Message: contract.Verbatim(text),
-			Blamed: text[0] == '>'})
+	story := trace.Lines([]trace.Told{
+		{Who: "c/0", Text: "calls", Blamed: true},
+		{Who: "s/1", Text: "votes"},
+		{Who: "s/2", Text: "sleeps"},
+		{Who: "s/2", Text: "wakes"},
+		{Who: "BROKEN", Text: "rule"},
+	}, trace.Screenful)
+	report := &contract.Report{Failure: contract.Failure{Nodes: []string{"s/1"}}}
+	e := timelineExcerpt(out, report, story)
+	for n, want := range map[int]string{1: "calls", 2: "calls votes", 3: "calls votes wakes"} {
+		e.shown = n
+		got := regexp.MustCompile(`(?m)\w+$`).FindAllString(e.text(out), -1)
+		require.Equal(t, strings.Fields(want), got)
 	}
-	for n, want := range map[int]string{
-		3: "… e BROKEN",
-		5: "… > call > answer … BROKEN",
-		6: "… > call > answer … e BROKEN",
-	} {
-		got := contract.Field{Lines: truncateTimeline(story, n)}.Text(nil)
-		require.Equal(t, strings.Fields(want), strings.Fields(got))
+}
+
+func TestBriefNamesEveryQuotedFunctionAtAnyWidth(t *testing.T) {
+	quote := contract.Quote{Heading: contract.Verbatim("raft/0 decided:")}
+	for i := range 7 {
+		name := fmt.Sprint("f", i)
+		quote.Lines = append(quote.Lines, contract.SourceLine{File: "raft.go", Line: i, Func: name,
+			Code: strings.Repeat("x++; ", 15), Remark: contract.Verbatim("in " + name)})
+	}
+	f := &runner.Failure{StoredReport: &contract.Report{
+		Failure: contract.Failure{Code: []contract.Quote{quote}}}}
+	for _, width := range []int{80, 100} {
+		terminal := screen.Screen{Width: func() int { return width }}
+		text, _ := Brief(terminal, f, 9)
+		require.LessOrEqual(t, CountRows(terminal, text), 9, text)
+		for line := range strings.Lines(text) {
+			require.LessOrEqual(t, screen.Columns(line), width, text)
+		}
+		for _, line := range quote.Lines {
+			require.Contains(t, text, line.Func)
+		}
 	}
 }
 
 func TestALongLineOfAStoryIsWrapped(t *testing.T) {
-	long := strings.Repeat("so ", textWidth/3) + "the value"
+	long := strings.Repeat("so ", textWidth(out)/3) + "the value"
 	for _, blamed := range []bool{false, true} {
 		story := []contract.Field{{Label: contract.StoryField,
 			Lines: []contract.Line{{Message: contract.Verbatim(long), Blamed: blamed}}}}
@@ -131,7 +158,7 @@ func TestBriefWithoutAPageKeepsTheTraceBeforeTheEvents(t *testing.T) {
 
 func TestALongValueIsBrokenAndNotCut(t *testing.T) {
 	value := strings.Repeat("<1.2>", 50)
-	rows := strings.Split(wrapLine(value, textWidth), "\n")
+	rows := strings.Split(wrapLine(value, textWidth(out)), "\n")
 	require.Len(t, rows, 3)
 	require.Equal(t, value, strings.Join(rows, ""))
 }
@@ -144,4 +171,13 @@ func TestAHangKeepsItsMarkedMessageOnAFullScreen(t *testing.T) {
 		More:    []contract.Field{{Label: contract.StoryField, Lines: story}},
 	}})
 	require.Contains(t, text, "a late message")
+}
+
+func TestRunThatWasNotShrunkGetsTheStoryOfItsTrace(t *testing.T) {
+	report := &contract.Report{}
+	AddTimeline(report, &trace.Trace{Story: []trace.Told{
+		{Who: "s/1", Text: "votes"}, {Who: "BROKEN", Text: "rule"}, {Who: "s/1", Text: "goes on"},
+	}})
+	text, _ := Brief(out, &runner.Failure{StoredReport: report}, ScreenRows)
+	require.Regexp(t, `^  story .* votes\n$`, text)
 }

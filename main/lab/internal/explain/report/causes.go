@@ -1,80 +1,60 @@
 package report
 
 import (
-	"fmt"
-	"strconv"
+	"slices"
 	"strings"
 
-	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/run/runner"
 )
 
-// A causeRow is one line in the list of the causes of failure.
-type causeRow struct {
-	ordinal     string // the cause's number, set only in its first row
-	description string
-	position    string // the suspected source line, as "file:line"; may be ""
-}
-
-// printCauses prints a numbered list of the causes of failure, with their source positions aligned
-// on the right. Each group holds the failures that have one cause.
-func printCauses(out screen.Screen, groups []runner.Group) {
-	heading := out.Say("%d causes, in the order in which to fix them:", len(groups))
-	if len(groups) == 1 {
-		heading = out.Say("1 cause:")
-	}
-	fmt.Fprintf(out, "\n%s\n", heading)
-
-	rows := causeRows(out, groups)
-	widest := 0
-	for _, row := range rows {
-		widest = max(widest, screen.Columns(row.description))
-	}
-	for _, row := range rows {
-		fmt.Fprintln(out, row.format(widest))
-	}
-}
-
-// causeRows returns a row for each check that fails in each group. A run can continue after its
-// first failed check and fail a second check. These follow-up failures come last in each group.
-func causeRows(out screen.Screen, groups []runner.Group) []causeRow {
-	var rows []causeRow
-	for i, group := range groups {
-		for j, failures := range group.SplitByCheck() {
-			title := headline(out, failures[0].Failure)
-			seeds := number.Seeds(countFailedSeeds(failures))
-			row := causeRow{description: out.Say("%s (%s)", title, seeds)}
-			if j == 0 {
-				row.ordinal = strconv.Itoa(i + 1)
-				row.position = group[0].Location
-			}
-			rows = append(rows, row)
+// describeOtherFailures returns a line for each kind of failure that the report on the first
+// failure does not mention. Each group holds the failures that have one cause.
+//
+// A line names the test, and names a place in the code only for a crash or a data race. For other
+// failures, the first quoted line is where the bug became visible, which is often correct code.
+func describeOtherFailures(out screen.Screen, groups []runner.Group) []string {
+	describe := func(f runner.FailedSeed) string {
+		hasCertainPlace := f.PanickedOrDied() || f.Class == runner.Race
+		if hasCertainPlace && f.Location != "" {
+			return out.Say("%s (%s)", headline(out, f.Failure), f.Location)
 		}
+		return headline(out, f.Failure)
+	}
+	describeSecond := func(check string) string {
+		return out.Say("later in a run, this check fails: %s", out.Words.Of(check))
+	}
 
-		for _, failure := range group.FollowUpFailures(groups) {
-			name := out.Words.Of(failure.Symptom().SecondCheck)
-			row := causeRow{description: out.Say("later in a run, this check fails: %s", name)}
+	reported := groups[0][0]
+	isListed := map[string]bool{describe(reported): true}
+	if second := reported.Report().Then; second != nil {
+		isListed[describeSecond(second.Check)] = true
+	}
 
-			// Then describes the second failure. It can be nil if the run was minimized, because
-			// the shorter run may end before that failure.
-			if second := failure.Report().Then; second != nil {
-				row.position = runner.BlamedLocation(second)
-			}
-			rows = append(rows, row)
+	var lines []string
+	list := func(f runner.FailedSeed, description string) {
+		if !isListed[description] {
+			isListed[description] = true
+			lines = append(lines, out.Say("%s: %s", f.Tally.Job.Scenario.Name, description))
 		}
 	}
-	return rows
+	for _, f := range slices.Concat(groups...) {
+		list(f, describe(f))
+	}
+	for _, group := range groups {
+		for _, f := range group.FollowUpFailures(groups) {
+			list(f, describeSecond(f.Symptom().SecondCheck))
+		}
+	}
+	return lines
 }
 
-// format returns the row with its description padded to descriptionWidth columns. It uses less
-// padding if the line would otherwise be wider than [Width].
-func (r causeRow) format(descriptionWidth int) string {
-	prefix := fmt.Sprintf("%3s  ", r.ordinal)
-	suffix := "  " + r.position
-
-	available := Width - len(prefix) - screen.Columns(suffix)
-	padding := min(descriptionWidth, available) - screen.Columns(r.description)
-	line := prefix + r.description + strings.Repeat(" ", max(0, padding)) + suffix
-	return strings.TrimRight(line, " ")
+// formatOtherFailures formats the field "also" with the first count lines, and the number of the
+// remaining ones. It returns "" if there are no lines.
+func formatOtherFailures(out screen.Screen, lines []string, count int) string {
+	text := strings.Join(lines[:min(count, len(lines))], "\n")
+	if len(lines) > count {
+		text = out.Say("%s (and %d more)", text, len(lines)-count)
+	}
+	return out.Field(alsoField, wrapLines(text, textWidth(out)))
 }

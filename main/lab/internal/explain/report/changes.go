@@ -52,7 +52,9 @@ func (v *Verdict) printChanges(out screen.Screen) {
 	}
 	printHeadlines(out, screen.Good, out.Say("no longer seen:"), changes.Masked)
 	printHeadlines(out, screen.Bad, out.Say("new since the last run:"), changes.NewlyFailing)
-	printHeadlines(out, "", out.Say("still red:"), changes.StillFailing)
+	if !v.isOneScreen() { // The screen has just listed these failures.
+		printHeadlines(out, "", out.Say("still red:"), changes.StillFailing)
+	}
 	for _, relapse := range changes.Relapses {
 		relapse.print(out)
 	}
@@ -89,6 +91,6 @@ func printHeadlines(out screen.Screen, style screen.Style, heading string, headl
 	}
 	indent := screen.Columns(heading) + 1
 	newline := "\n" + strings.Repeat(" ", indent)
-	list := screen.Wrap(strings.Join(headlines, "; "), Width-indent, newline)
+	list := screen.Wrap(strings.Join(headlines, "; "), WidthOf(out)-indent, newline)
 	fmt.Fprintln(out, out.Paint(style, heading), list)
 }

@@ -20,8 +20,16 @@ func (v *Verdict) printCourseResults(out screen.Screen) {
 	if v.isComparableToCourse() {
 		v.printCourseFailures(out)
 	}
-	for _, caveat := range runner.Caveats(v.Tallies, out.Words) {
-		fmt.Fprintln(out, screen.Wrap(caveat, Width, "\n  "))
+
+	tallies := v.Tallies
+	if v.isOneScreen() {
+		// Keep only the caveats that put the line about the course's tests in doubt.
+		tallies = slices.DeleteFunc(slices.Clone(tallies), func(t *runner.Tally) bool {
+			return !t.MayBeSpurious() && t.Counters[contract.Unlucky] == 0
+		})
+	}
+	for _, caveat := range runner.Caveats(tallies, out.Words) {
+		fmt.Fprintln(out, screen.Wrap(caveat, WidthOf(out), "\n  "))
 	}
 }
 
@@ -61,7 +69,11 @@ func (v *Verdict) printCourseFailures(out screen.Screen) {
 		return
 	}
 
-	results.Print(out, opinions...)
+	if v.isOneScreen() {
+		results.PrintBrief(out, opinions...)
+	} else {
+		results.Print(out, opinions...)
+	}
 	for _, note := range v.Notes {
 		fmt.Fprintln(out, out.Say("note: %s", note))
 	}

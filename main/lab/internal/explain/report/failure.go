@@ -11,10 +11,6 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// ScreenRows is the target height, in terminal rows, of a standalone failure report, excluding
-// hints.
-const ScreenRows = 40
-
 // Full formats a failure's complete report, without its [Notes].
 func Full(out screen.Screen, f *runner.Failure) string {
 	return f.Report().Title.In(out.Words) + "\n" + formatFields(out, reportFields(out, f))
@@ -23,6 +19,11 @@ func Full(out screen.Screen, f *runner.Failure) string {
 // Notes formats the warnings and hints that follow a failure's report.
 func Notes(out screen.Screen, f *runner.Failure) string {
 	return formatFields(out, noteFields(out, f))
+}
+
+// Warnings formats the [Notes] of a failure without the hints.
+func Warnings(out screen.Screen, f *runner.Failure) string {
+	return formatFields(out, warningFields(out, f))
 }
 
 // WithoutCommands formats a scenario's first failure on one screen, in English, and leaves out the
@@ -50,7 +51,7 @@ func WithoutCommands(tally *runner.Tally) string {
 // shortened to about maxRows rows, unless the failing run was minimized.
 func ForGrade(out screen.Screen, f *runner.Failure, maxRows int) *contract.Report {
 	fields := reportFields(out, f)
-	if f.Shrunk == nil && CountRows(Full(out, f)) > maxRows {
+	if f.Shrunk == nil && CountRows(out, Full(out, f)) > maxRows {
 		fields = briefFields(out, f, maxRows)
 	}
 	fields = append(fields, noteFields(out, f)...)

@@ -11,7 +11,8 @@ import (
 
 // Labels of the fields that lab adds to the failure report of a test binary.
 const (
-	alsoField     contract.Label = "also" // other seeds that fail the same check
+	alsoField     contract.Label = "also" // other failures of the run
+	moreField     contract.Label = "more" // where to find what a short verdict leaves out
 	harmField     contract.Label = "harm" // what the bug could do to a user of the system
 	logField      contract.Label = "log"  // where to find the log output of the code under test
 	raftField     contract.Label = "Raft" // whether a service's underlying Raft passes its tests
@@ -53,18 +54,22 @@ func reportFields(out screen.Screen, f *runner.Failure) []contract.Field {
 	return fields
 }
 
-// noteFields returns the fields that follow a failure's report: warnings, such as that the failure
-// may not be reproducible, and then the hints.
-func noteFields(out screen.Screen, f *runner.Failure) []contract.Field {
-	raftResult := contract.Verbatim(wrapLine(f.RaftResult.In(out.Words), textWidth))
+// warningFields returns the warnings that follow a failure's report, such as that the failure may
+// not be reproducible.
+func warningFields(out screen.Screen, f *runner.Failure) []contract.Field {
+	raftResult := contract.Verbatim(wrapLine(f.RaftResult.In(out.Words), textWidth(out)))
 	raftCommand := contract.Verbatim(out.Pasteable(f.RaftCommand))
-	fields := []contract.Field{
+	return []contract.Field{
 		wrappedField(out, contract.NoteField, f.ReproWarning),
 		wrappedField(out, contract.NoteField, f.MissingNote),
 		contract.NewField(contract.NoteField, f.OriginNote),
 		contract.NewField(raftField, raftResult, raftCommand),
 	}
+}
 
+// noteFields returns the fields that follow a failure's report: the warnings, and then the hints.
+func noteFields(out screen.Screen, f *runner.Failure) []contract.Field {
+	fields := warningFields(out, f)
 	for _, hint := range f.Hints {
 		// SeeField holds a command that demonstrates the mistake, which must not be wrapped.
 		if hint.Label == runner.HintCommandLabel {
@@ -80,7 +85,7 @@ func noteFields(out screen.Screen, f *runner.Failure) []contract.Field {
 // wrappedField returns a field with text, translated and wrapped to the width of a report.
 func wrappedField(out screen.Screen, label contract.Label, text contract.Message) contract.Field {
 	const rightMargin = 2
-	wrapped := screen.Wrap(text.In(out.Words), textWidth-rightMargin, "\n")
+	wrapped := screen.Wrap(text.In(out.Words), textWidth(out)-rightMargin, "\n")
 	return contract.NewField(label, contract.Verbatim(wrapped))
 }
 

@@ -10,8 +10,8 @@ import (
 	"6.824/main/lab/internal/run/runner"
 )
 
-// Announcement returns the line that lab prints as soon as it finds a failure, in the form "FAIL
-// raft/TestBackup2B seed=7: HEADLINE".
+// Announcement returns the line that lab run -v prints as soon as it finds a failure, in the form
+// "FAIL raft/TestBackup2B seed=7: HEADLINE".
 func Announcement(out screen.Screen, job runner.Job, f *runner.Failure) string {
 	return out.Say("%s %s/%s seed=%d: %s", failLabel(out), job.Scenario.Suite, job.Scenario.Name,
 		f.Seed, headline(out, f))
@@ -24,7 +24,7 @@ func headline(out screen.Screen, f *runner.Failure) string {
 		return f.Headline
 	}
 	if f.ProcessDied() {
-		return screen.Truncate(oneLineDescription(out, f), textWidth)
+		return screen.Truncate(oneLineDescription(out, f), textWidth(out))
 	}
 	return out.Say("check %s", out.Words.Of(f.FirstCheck()))
 }
@@ -78,6 +78,8 @@ func describeFrequency(out screen.Screen, f runner.FailedSeed) string {
 	failed := number.Count(tally.Failed)
 	total := number.Seeds(tally.Done)
 	switch {
+	case f.Headline != "" && tally.Done == 1:
+		return f.Headline
 	case f.Headline != "":
 		return out.Say("%s (%s of %s)", f.Headline, number.Count(sameCheck), total)
 	case tally.OtherFailures == nil && isLowestSeed:

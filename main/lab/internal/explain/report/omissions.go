@@ -73,6 +73,14 @@ func (v *Verdict) printSkipped(out screen.Screen) {
 
 	// Exclude the scenarios without a test function, which printMissingTests reports.
 	skipped := slices.DeleteFunc(slices.Clone(v.Skipped), isMissingTest)
+	if v.Short && v.IsUserCode {
+		required := slices.DeleteFunc(slices.Clone(skipped), isOptional)
+		if n := len(skipped) - len(required); n > 0 {
+			printFaint(out, out.Say("skipped %s for optional features that your code does not "+
+				"have (-v names them)", number.Scenarios(n)))
+		}
+		skipped = required
+	}
 	for _, line := range SummarizeSkips(skipped) {
 		printFaint(out, out.Say("skipped %s", line))
 	}
@@ -127,6 +135,8 @@ func SummarizeSkips(skips []testbin.Skip) []string {
 	}
 	return lines
 }
+
+func isOptional(skip testbin.Skip) bool { return skip.IsOptional }
 
 func isMissingTest(skip testbin.Skip) bool { return skip.Reason == testbin.NoTest }
 

@@ -127,14 +127,6 @@ func findTriggeringEvent(report *contract.Report, run *trace.Trace) int {
 // pageTimeline returns the last lines of the run's timeline, translated and sorted by time.
 func pageTimeline(out screen.Screen, report *contract.Report,
 	run *trace.Trace) []playpage.TimelineEntry {
-	// An event's line, as built by [trace.Lines], has three format arguments: the time, the node
-	// and the text. Other lines are skipped.
-	const (
-		nodeArg   = 1
-		textArg   = 2
-		eventArgs = 3
-	)
-
 	var timeline []playpage.TimelineEntry
 	for _, line := range timelineLines(report, run) {
 		if len(line.Args) != eventArgs {
@@ -142,7 +134,7 @@ func pageTimeline(out screen.Screen, report *contract.Report,
 		}
 		timeline = append(timeline, playpage.TimelineEntry{
 			At:          line.At,
-			Node:        strings.TrimSpace(line.Args[nodeArg].In(out.Words)),
+			Node:        strings.TrimSpace(line.Args[subjectArg].In(out.Words)),
 			Text:        line.Args[textArg].In(out.Words),
 			StartsFault: line.Fault,
 		})

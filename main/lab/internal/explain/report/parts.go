@@ -94,6 +94,10 @@ func (v *Verdict) summarizePart(lab Lab, part string) partSummary {
 			continue
 		}
 
+		if testbin.IsOptional(scenario) {
+			continue
+		}
+
 		tally := v.findTally(lab, scenario)
 		lacksFeature := slices.ContainsFunc(tally.MissingFeatures(), isRequired)
 		summary.addScenario(scenario, tally, lacksFeature)

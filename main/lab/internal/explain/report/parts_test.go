@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/run/runner"
 	"6.824/main/lab/internal/run/testbin"
 )
@@ -50,11 +49,11 @@ func TestEachPartHasARow(t *testing.T) {
 	v := halfWritten()
 	require.Contains(t, rows(v), `part|verdict|seeds|scenarios passed|the course's tests
 raft
-|3A: leader election|ok|20|2 of 3|1 of 1 passed
+|3A: leader election|ok|20|2 of 2|1 of 1 passed
 |3B: log|ok|10|1 of 1|1 of 1 passed
 |3C: persistence|in part|10|1 of 2|1 of 2 passed
 |3D: log compaction|not written|0|0 of 1|0 of 1 passed
-|beyond: what goes wrong in practice|in part|20|0 of 3
+|beyond: what goes wrong in practice|in part|20|0 of 2
 Data races`)
 
 	v.Labs[0].Scenarios[2].Cause = contract.NoStalls
@@ -85,7 +84,7 @@ func TestRunOfOnePartClaimsNoOther(t *testing.T) {
 	v.Labs[0].Part, v.Labs[0].Scenarios = "2B", v.Labs[0].Scenarios[:4]
 	v.Tallies = v.Tallies[:3]
 	v.Tallies[1].Counters = nil
-	require.Contains(t, rows(v), "\nraft\n|3B: log|ok|30|3 of 4|1 of 1 passed\nData races")
+	require.Contains(t, rows(v), "\nraft\n|3B: log|ok|30|3 of 3|1 of 1 passed\nData races")
 }
 
 func TestNoPartIsCalledOKInARedRun(t *testing.T) {
@@ -104,7 +103,7 @@ func TestScenarioOfSeveralPartsCountsOnce(t *testing.T) {
 	v := Verdict{Tallies: []*runner.Tally{early, tally("TestSwarm", nil)}}
 	v.SetGuided(true)
 	require.Regexp(t, ` -without log,snapshots\n\|TestSwarm\|ok\|.*\n\w+\n\|TestSwarm\|`, rows(v))
-	require.Contains(t, v.describeOtherScenarios(screen.Plain(nil)), ": 1 passed.")
+	require.Equal(t, map[outcome]int{outcomePassed: 1}, v.countScenarios())
 	v.Tallies[1].Failed = 1
-	require.NotContains(t, v.describeOtherScenarios(screen.Plain(nil)), "passed")
+	require.Equal(t, map[outcome]int{outcomeFailed: 1}, v.countScenarios())
 }

@@ -1,103 +1,108 @@
 package report
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
-	"6.824/labrpc/labtest/contract"
-	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 )
 
-// shortReportRows is the target height of the failure report in a short verdict.
-const shortReportRows = 16
+// ScreenRows is the target height, in terminal rows, of all that a failed run or replay prints,
+// excluding the hints that the user has asked for.
+const ScreenRows = 25
 
-// printShort prints a failed run on one screen: the results per part, a line for each cause of
-// failure, and a brief report on the first cause.
+// printShort prints a failed run on one screen: a brief report on the failure to fix first, and
+// then a few lines about the run as a whole. The report gets all the rows that remain.
 func (v *Verdict) printShort(out screen.Screen) {
-	// A guided run (one that follows an assignment) prints its own overview instead.
-	if v.Labs != nil && !v.isGuided {
-		fmt.Fprintln(out)
-		v.printPartTable(out)
-	}
-	v.printCourseResults(out)
-	v.printFirstFailure(out)
-	v.printVacuous(out)
-	v.printMissingTests(out)
-	v.printSkippedChecks(out)
-	v.printChanges(out)
-
-	fmt.Fprintln(out)
-	if v.detailsFile != "" {
-		fmt.Fprintln(out, out.Say("Every cause in full: %s", v.detailsFile))
-	}
-	printFaint(out, screen.Wrap(v.describeOtherScenarios(out), Width, "\n"))
-	if v.Tip != "" {
-		printFaint(out, screen.Wrap(v.Tip, Width, "\n"))
-	}
-	fmt.Fprintln(out, v.summary(out))
+	footer := Capture(out, v.printFooter)
+	v.printFirstFailure(out, ScreenRows-CountRows(out, v.OtherOutput+footer))
+	fmt.Fprint(out, footer)
 }
 
-// printFirstFailure prints a brief report on the failure to fix first. If there are other
-// failures, it lists all causes above the report.
-func (v *Verdict) printFirstFailure(out screen.Screen) {
+// printFirstFailure prints a brief report on the failure to fix first, and names the others.
+func (v *Verdict) printFirstFailure(out screen.Screen, maxRows int) {
+	const maxOtherFailures = 3
+
 	groups := v.failureGroups()
 	if len(groups) == 0 {
 		return
 	}
-
 	first := groups[0][0]
-	failsSecondCheck := first.Symptom().SecondCheck != ""
-	if len(groups) > 1 || len(groups[0]) > 1 || failsSecondCheck {
-		printCauses(out, groups)
+	title := wrapParagraph(out, failureTitle(out, first)) + "\n"
+	maxRows -= CountRows(out, title+Warnings(out, first.Failure))
+
+	// The other failures get at most half of the rows that the essential lines leave.
+	spareRows := maxRows - CountRows(out, Minimal(out, first.Failure))
+	descriptions := describeOtherFailures(out, groups)
+	var others string
+	for count := maxOtherFailures; count > 0; count-- {
+		others = formatOtherFailures(out, descriptions, count)
+		if CountRows(out, others) <= spareRows/2 {
+			break
+		}
 	}
-	brief, _ := Brief(out, first.Failure, shortReportRows)
-	fmt.Fprintf(out, "\n%s\n%s%s", failureTitle(out, first), brief, Notes(out, first.Failure))
+
+	brief, _ := Brief(out, first.Failure, maxRows-CountRows(out, others))
+	fmt.Fprint(out, title, brief, Notes(out, first.Failure), others)
 }
 
-// describeOtherScenarios counts the scenarios that a short verdict does not list, and mentions the
-// flag that lists them.
-func (v *Verdict) describeOtherScenarios(out screen.Screen) string {
-	counts := v.countScenarios()
-	var clauses []contract.Message
-	if n := counts[outcomePassed]; n > 0 {
-		clauses = append(clauses, contract.Say("%s passed", number.Count(n)))
-	}
-	if n := counts[outcomeUndecided]; n > 0 {
-		clauses = append(clauses, contract.Say("%s undecided", number.Count(n)))
-	}
-	if n := len(v.Skipped); n > 0 {
-		clauses = append(clauses, contract.Say("%s skipped", number.Count(n)))
-	}
-
-	tip := contract.Say("-v prints all scenarios and whole reports.")
-	if len(clauses) == 0 {
-		return tip.In(out.Words)
-	}
-	return out.Say("Other scenarios: %s. %s", contract.Join(", ", clauses...), tip)
+// printFooter prints what follows the failure reports of a short verdict.
+func (v *Verdict) printFooter(out screen.Screen) {
+	fmt.Fprint(out, out.Field(moreField, v.describeDetails(out)))
+	v.printVacuous(out)
+	v.printCourseResults(out)
+	v.printChanges(out)
+	v.printMissingTests(out)
+	v.printUncheckedCounts(out)
+	fmt.Fprintln(out, wrapParagraph(out, v.summary(out)))
+	v.printInjectedFaults(out)
 }
 
-// SaveDetails writes the full reports, which a short verdict leaves out, to report.txt in dir.
-// [Verdict.Print] then names that file. SaveDetails does nothing unless v.Short is set. out
-// supplies only the language.
+// describeDetails says where to find what a short verdict leaves out.
+func (v *Verdict) describeDetails(out screen.Screen) string {
+	switch {
+	case v.detailsFile == "":
+		return out.Say("-v prints all scenarios and whole reports.")
+	case v.Tip != "":
+		return out.Say("%s  (or try -hints 1)", v.detailsFile)
+	}
+	return v.detailsFile
+}
+
+// SaveDetails writes the long form of a failed run's verdict to report.txt in dir. [Verdict.Print]
+// then names that file. SaveDetails does nothing unless v.Short is set. out supplies only the
+// language.
 func (v *Verdict) SaveDetails(out screen.Screen, dir string) {
-	if !v.Short {
+	if !v.isOneScreen() {
 		return
 	}
 
-	var text bytes.Buffer
-	out.Writer = &text
+	long := *v
+	long.Short = false
+	long.Labs = nil
 	out.Colour = false
-	v.printFullReports(out)
-	if text.Len() == 0 {
-		return
-	}
+	out.Width = func() int { return 0 }
+	text := Capture(out, func(out screen.Screen) {
+		long.printFullReports(out)
+		fmt.Fprintln(out)
+		v.printPartTable(out)
+		long.printCoverage(out)
+		long.printConclusion(out)
+	})
 
 	file := filepath.Join(dir, "report.txt")
-	if err := os.WriteFile(file, text.Bytes(), 0o644); err != nil {
+	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		return // The user can still get the full reports with -v.
 	}
 	v.detailsFile = file
+}
+
+// Capture returns the text that write would print on out.
+func Capture(out screen.Screen, write func(screen.Screen)) string {
+	var text strings.Builder
+	out.Writer = &text
+	write(out)
+	return text.String()
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // summary returns the result of the run in one line, such as "FAIL: 4 of 20 seeds failed, in 1 of
-// 2 scenarios; the seeds took 1.5s".
+// 2 scenarios".
 func (v *Verdict) summary(out screen.Screen) string {
 	totals := v.totals()
 	if v.Interrupted && totals.Done == 0 {
@@ -30,7 +30,9 @@ func (v *Verdict) summary(out screen.Screen) string {
 	case ProcessesFail:
 		clauses = append(clauses, contract.Say("mr fails as real processes"))
 	}
-	clauses = append(clauses, v.describeTimes(totals))
+	if !v.isOneScreen() {
+		clauses = append(clauses, v.describeTimes(totals))
+	}
 
 	status := v.withStopReason(v.status(out, totals))
 	return out.Say("%s: %s", status, contract.Join("; ", clauses...))
@@ -106,9 +108,6 @@ func (v *Verdict) describeTimes(totals runner.Sums) contract.Message {
 	if v.Elapsed == 0 {
 		return contract.Say("%s of virtual time in %s of one core%s",
 			virtual, number.Seconds(totals.Wall), raceSuffix)
-	}
-	if v.Failed() && v.Short {
-		return contract.Say("the seeds took %s%s", number.Seconds(v.Elapsed), raceSuffix)
 	}
 
 	seedRate := number.Rate(float64(totals.Done) / v.Elapsed.Seconds())

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/main/internal/number"
 	"6.824/main/internal/screen"
 )
 
@@ -19,51 +20,56 @@ type bestEffortCheck struct {
 var bestEffortChecks = []bestEffortCheck{
 	{
 		counters: contract.ShardOwners,
-		warning: contract.Say(
-			"that a shard has one owner, since no answer showed its group and configuration"),
+		warning: contract.Say("that a shard has one owner. lab could not tell from your " +
+			"replies which group answered, and in which configuration."),
 	},
 	{
 		counters: contract.ShardLeftovers,
-		warning: contract.Say(
-			"that old shards are deleted, since the store deletes none or compresses values"),
+		warning: contract.Say("that old shards are deleted. Your store seems to keep all of " +
+			"them, or to compress its values."),
 	},
 	{
 		counters: contract.GrantedVotes,
-		warning: contract.Say(
-			"the rules for voters, since each reply that grants a vote sets a second bool"),
+		warning: contract.Say("that servers vote correctly. Your replies to RequestVote set " +
+			"several bool fields, so lab can't tell whether a vote was granted."),
 	},
 	{
 		counters: contract.AcceptedEntries,
-		warning: contract.Say(
-			"that followers store entries, since Success comes with a second bool or a low index"),
+		warning: contract.Say("that followers store the entries that they accept. lab could " +
+			"not tell from your replies to AppendEntries which entries were accepted."),
 	},
 	{
 		counters: contract.DiskWrites,
 		warning: contract.Say(
-			"that votes and entries are saved in time, since lab saw no write to the Persister"),
+			"that votes and entries are saved in time. lab saw no write to the Persister."),
 	},
 	{
 		counters: contract.SavedLogs,
-		warning: contract.Say("the rules can't read %s",
-			contract.Term("the saved log (a slice of entries, encoded by labgob)")),
+		warning:  describeUnread("the saved log (a slice of entries, encoded by labgob)"),
 	},
 	{
 		counters: contract.SavedSnapshots,
-		warning: contract.Say("the log beside a snapshot: it has no-ops, " +
-			"or the service's bytes are not saved as such"),
+		warning: contract.Say("that the saved log fits the saved snapshot. lab can't compare " +
+			"them if your log has no-op entries, or if your Raft changes the snapshot's bytes."),
 	},
 }
 
-// printSkippedChecks prints a "not checked" warning for each kind of message or stored data that
-// the suite could not interpret, and for each best-effort check that was always skipped.
-func (v *Verdict) printSkippedChecks(out screen.Screen) {
+// describeUnread returns the warning about data that a suite could not interpret.
+func describeUnread(data string) contract.Message {
+	return contract.Say("the rules about %s. lab did not find data of that form in your code.",
+		contract.Term(data))
+}
+
+// skippedChecks returns a warning for each kind of message or stored data that the suite could not
+// interpret, and for each best-effort check that was always skipped.
+func (v *Verdict) skippedChecks(out screen.Screen) []string {
 	counters := v.totals().Counters
 
 	// A suite reports data that it cannot interpret with a counter named "unread: DATA".
 	var warnings []string
 	for name := range counters {
 		if data, ok := strings.CutPrefix(name, contract.Unread); ok {
-			warnings = append(warnings, out.Say("the rules can't read %s", contract.Term(data)))
+			warnings = append(warnings, describeUnread(data).In(out.Words))
 		}
 	}
 
@@ -77,7 +83,35 @@ func (v *Verdict) printSkippedChecks(out screen.Screen) {
 	}
 
 	slices.Sort(warnings)
-	for _, warning := range slices.Compact(warnings) {
-		printFaint(out, out.Say("not checked: %s", warning))
+	return slices.Compact(warnings)
+}
+
+// printSkippedChecks prints each check that could not be evaluated, with the reason.
+func (v *Verdict) printSkippedChecks(out screen.Screen) {
+	for _, warning := range v.skippedChecks(out) {
+		printFaint(out, wrapParagraph(out, out.Say("not checked: %s", warning)))
+	}
+}
+
+// printUncheckedCounts says in one line how much a failed run has left untested.
+func (v *Verdict) printUncheckedCounts(out screen.Screen) {
+	scenarios := v.countScenarios()[outcomeUndecided]
+	for _, skip := range v.Skipped {
+		isWholeLab := skip.Scenario == "" // The summary line names such a lab.
+		if !isWholeLab && !skip.IsOptional {
+			scenarios++
+		}
+	}
+
+	var parts []contract.Message
+	if scenarios > 0 {
+		parts = append(parts, contract.Say("%s (skipped or unfinished)",
+			number.Scenarios(scenarios)))
+	}
+	if len(v.skippedChecks(out)) > 0 {
+		parts = append(parts, contract.Say("some rules (-v says why)"))
+	}
+	if len(parts) > 0 {
+		printFaint(out, out.Say("not checked: %s", contract.Join(", ", parts...)))
 	}
 }

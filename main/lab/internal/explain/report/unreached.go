@@ -81,7 +81,7 @@ func describeGap(out screen.Screen, gap reach.Gap, root string) string {
 // b and 3 more". It prints nothing if there are no items.
 func printList(out screen.Screen, heading string, items []string, maxLines int) {
 	for count := len(items); count > 0; count-- {
-		lines := formatList(out, heading, items[:count], len(items)-count)
+		lines := formatList(out, heading, items[:count], len(items)-count, WidthOf(out))
 		if len(lines) <= maxLines {
 			fmt.Fprintln(out, strings.Join(lines, "\n"))
 			return
@@ -91,7 +91,7 @@ func printList(out screen.Screen, heading string, items []string, maxLines int) 
 
 // formatList lays out a heading, the items, and the number of omitted items. It breaks lines only
 // between items.
-func formatList(out screen.Screen, heading string, items []string, omitted int) []string {
+func formatList(out screen.Screen, heading string, items []string, omitted, width int) []string {
 	var lines []string
 	line := heading
 	for i, item := range items {
@@ -101,7 +101,7 @@ func formatList(out screen.Screen, heading string, items []string, omitted int) 
 			item = out.Say("%s and %d more", item, omitted)
 		}
 
-		if screen.Columns(line+" "+item) > Width {
+		if screen.Columns(line+" "+item) > width {
 			lines = append(lines, line)
 			line = " " // Together with the separator below, this indents by two spaces.
 		}

@@ -53,8 +53,12 @@ type Verdict struct {
 	// How to print the verdict.
 	Short bool     // print the failures on a single screen
 	Labs  []Lab    // suites to summarize per part (2A, 2B, ...); only with Short
-	Tip   string   // advice to print below the failures
+	Tip   string   // advice on -hints, to print below the failures
 	Notes []string // warnings about the user's code, printed only after a failure
+
+	// OtherOutput is what the command prints before and after the verdict. A short verdict leaves
+	// room for it on the screen.
+	OtherOutput string
 
 	detailsFile string // file with the full reports; set by SaveDetails
 	isGuided    bool   // the run followed the steps of an assignment; set by SetGuided
@@ -120,27 +124,34 @@ func (v *Verdict) Err() error {
 	return nil
 }
 
-// Print prints the table of results, the failure reports, and a summary line.
-func (v *Verdict) Print(out screen.Screen) {
-	if v.Failed() && v.Short {
-		v.printShort(out)
-	} else {
-		v.printLong(out)
-	}
-	v.printInjectedFaults(out)
-}
+// isOneScreen reports whether the verdict is that of a failed run, and must fit on one screen.
+func (v *Verdict) isOneScreen() bool { return v.Short && v.Failed() }
 
-// printLong prints the verdict with a full report on each failure.
-func (v *Verdict) printLong(out screen.Screen) {
+// Print prints the table of results, the failure reports, and a summary line. The short verdict of
+// a failed run has one brief report and no table.
+func (v *Verdict) Print(out screen.Screen) {
+	if v.isOneScreen() {
+		v.printShort(out)
+		return
+	}
 	if v.Failed() {
 		fmt.Fprintln(out) // Separate the table from the failures announced during the run.
 	}
+	v.printCoverage(out)
+	v.printFullReports(out)
+	v.printConclusion(out)
+}
+
+// printCoverage prints what the run has tested, and what it has not.
+func (v *Verdict) printCoverage(out screen.Screen) {
 	v.printTables(out)
 	v.printSkipped(out)
 	v.printMissingTests(out)
 	v.printSkippedChecks(out)
+}
 
-	v.printFullReports(out)
+// printConclusion prints what follows the full reports.
+func (v *Verdict) printConclusion(out screen.Screen) {
 	v.printVacuous(out)
 	if v.Failed() && v.Tip != "" {
 		fmt.Fprintln(out)
@@ -154,6 +165,7 @@ func (v *Verdict) printLong(out screen.Screen) {
 		v.printRaceReminder(out)
 	}
 	fmt.Fprintf(out, "\n%s\n", v.summary(out))
+	v.printInjectedFaults(out)
 }
 
 // printTables prints the results per part and per scenario.
@@ -177,7 +189,7 @@ func (v *Verdict) printInjectedFaults(out screen.Screen) {
 	// The counter Disturbed is the number of such seeds.
 	if totals.Counters[contract.Disturbed] > 0 {
 		line := contract.SumsOfAdded(totals.Counters, totals.Failed, len(v.Skipped))
-		fmt.Fprintln(out, screen.Wrap(line.In(out.Words), Width, "\n  "))
+		fmt.Fprintln(out, screen.Wrap(line.In(out.Words), WidthOf(out), "\n  "))
 	}
 }
 

@@ -57,7 +57,7 @@ func TestAScenarioThatFailsForTwoPartsCountsOnce(t *testing.T) {
 }
 
 func TestShortVerdictFitsOneScreen(t *testing.T) {
-	v := Verdict{Short: true, Elapsed: time.Second, Tip: "a tip",
+	v := Verdict{Short: true, Elapsed: time.Second, Tip: "a tip", OtherOutput: "testing\n",
 		Skipped: []testbin.Skip{{Scenario: "TestX", Reason: "no"}},
 		Tallies: []*runner.Tally{tally("TestGood", nil)}}
 	for i := range 30 {
@@ -72,15 +72,14 @@ func TestShortVerdictFitsOneScreen(t *testing.T) {
 	}
 	var out bytes.Buffer
 	v.Print(screen.Plain(&out))
-	require.LessOrEqual(t, CountRows(out.String()), ScreenRows, out.String())
-	require.Regexp(t, `^\nfails what the course asks: TestWithALongName00\n.*\n\n`+
-		`6 causes, in the order in which to fix them:\n(  \d  check rule \d \(5 seeds\)\n){6}\n`+
-		`FAIL raft/TestWithALongName00: .*\n  check   rule 0\n`, out.String())
-	for _, want := range []string{"the end\n",
-		"\nOther scenarios: 1 passed, 1 skipped. -v prints", "\nFAIL: 60 of 310 seeds failed",
-	} {
-		require.Contains(t, out.String(), want)
-	}
+	require.LessOrEqual(t, CountRows(screen.Plain(nil), v.OtherOutput+out.String()), ScreenRows,
+		out.String())
+	require.Regexp(t, `^FAIL raft/TestWithALongName00: .*\n  check   rule 0\n  what (.*\n)+`+
+		` +the end\n  again .*\n  also    TestWithALongName01: check rule 1\n`+
+		`.* rule 2\n.* rule 3 \(and 2 more\)\n  more    -v prints .*\n`+
+		`fails what the course asks: TestWithALongName00\n`+
+		`not checked: 1 scenario \(skipped or unfinished\)\n`+
+		`FAIL: 60 of 310 seeds failed, in 30 of 31 scenarios\n$`, out.String())
 }
 
 func TestMostTellingFailuresFirst(t *testing.T) {
@@ -204,8 +203,27 @@ func TestVerdictNamesWhatDidNotRunOrWasNotChecked(t *testing.T) {
 	}
 	require.Contains(t, printed(), "skips itself: TestA TestB TestC\n")
 	passed.Counters[contract.Unread+"votes"], passed.Counters["saved snapshots: can't tell"] = 1, 1
-	require.Contains(t, printed(), "not checked: the rules can't read votes\n", "in a red run")
-	require.Contains(t, printed(), "not checked: the log beside a snapshot", "in a red run")
+	require.Regexp(t, `\nnot checked: 3 scenarios .*, some rules `, printed(), "in a red run")
+	require.Contains(t, details(t, &v), "not checked: the rules about votes.")
+	require.Contains(t, details(t, &v), "not checked: that the saved log fits")
+}
+
+// details returns the file to which a short verdict refers.
+func details(t *testing.T, v *Verdict) string {
+	v.SaveDetails(screen.Plain(nil), t.TempDir())
+	require.Contains(t, printed(*v), "  more    "+v.detailsFile)
+	text, err := os.ReadFile(v.detailsFile)
+	require.NoError(t, err)
+	return string(text)
+}
+
+func TestOptionalScenariosShareOneLine(t *testing.T) {
+	v := Verdict{Short: true, IsUserCode: true, Tallies: []*runner.Tally{tally("TestGood", nil)},
+		Skipped: []testbin.Skip{{Scenario: "TestX", Reason: "no pre-vote", IsOptional: true}}}
+	require.Contains(t, printed(v), "skipped 1 scenario for optional features")
+	require.NotContains(t, printed(v), "pre-vote")
+	v.Short = false
+	require.Contains(t, printed(v), "skipped TestX: no pre-vote")
 }
 
 func TestAGistKeepsTheLinesOfItsObservationApart(t *testing.T) {
@@ -241,18 +259,16 @@ func TestALaterSeedWithAnotherSymptomIsReported(t *testing.T) {
 		v := Verdict{Short: true, Tallies: []*runner.Tally{failed},
 			Changes: Changes{Fixed: []string{"x", "y"}, StillFailing: []string{"z"}}}
 		v.Print(out)
-		require.Contains(t, b.String(), `
-  1  check no panic (1 seed)       raft.go:7 f
-  2  nothing was agreed (2 seeds)
-
-FAIL raft/TestA: 1 of 3 seeds failed like seed 3
+		require.Contains(t, b.String(), `FAIL raft/TestA: 1 of 3 seeds failed like seed 3
   check   no panic
   what    boom
             raft.go:7  raft.f
   重现    ./lab run -seed 3
+  also    TestA: nothing was agreed
+  more    -v prints all scenarios and whole reports.
 fixed since the last run: x; y
-still red: z
 `)
+		require.Contains(t, details(t, &v), "still red: z\n")
 	}
 }
 
@@ -267,21 +283,11 @@ func TestOneActIsOneCauseAndNoRuleIsHidden(t *testing.T) {
 		v.Tallies = append(v.Tallies, tally(fmt.Sprint("Test", i), &runner.Failure{Check: f.rule,
 			Duplicates: i, StoredReport: &contract.Report{Failure: contract.Failure{Code: code}}}))
 	}
-	var out bytes.Buffer
-	v.SaveDetails(screen.Plain(&out), t.TempDir())
-	v.Print(screen.Plain(&out))
-	require.Contains(t, out.String(), `
-  1  check a (4 seeds)  raft.go:7 commit
-     check b (2 seeds)
-  2  check a (4 seeds)  raft.go:9 commit
-`)
-	require.Contains(t, out.String(), "Every cause in full: "+v.detailsFile)
-	details, err := os.ReadFile(v.detailsFile)
-	require.NoError(t, err)
+	require.Contains(t, printed(v), "\n  also    Test1: check b\n  more ")
+	reports, _, _ := strings.Cut(details(t, &v), "\nscenario ")
 	require.Equal(t, []string{"Test0", "Test2", "Test1", "Test3"},
-		regexp.MustCompile(`Test\d`).FindAllString(string(details), -1))
-	require.Contains(t, string(details),
-		"3 seeds with the same check and place in the code: Test2")
+		regexp.MustCompile(`Test\d`).FindAllString(reports, -1))
+	require.Contains(t, reports, "3 seeds with the same check and place in the code: Test2")
 }
 
 func TestATestOfTheCourseIsNotCalledBeyondIt(t *testing.T) {
@@ -316,6 +322,12 @@ func TestCourseIsNotPassedWhileOneOfItsTestsIsUndecided(t *testing.T) {
 		tally("TestOurs", &runner.Failure{Check: "a"})}})
 	require.Contains(t, out, "tests of the course that were stopped early: Test2B\n")
 	require.NotContains(t, out, "passes what")
+
+	v := Verdict{Short: true, Tallies: []*runner.Tally{
+		tally("TestOurs", &runner.Failure{Check: "a"}), passed, stopped}}
+	require.Contains(t, printed(v), "the course's own tests have no verdict yet\n")
+	v.Tallies = v.Tallies[:2]
+	require.Contains(t, printed(v), "the course's tests that ran (1) would pass\n")
 }
 
 func TestFailureWithoutAPlaceIsNoSecondCause(t *testing.T) {
@@ -324,7 +336,7 @@ func TestFailureWithoutAPlaceIsNoSecondCause(t *testing.T) {
 		tally("TestA", &runner.Failure{Check: "a",
 			StoredReport: &contract.Report{Failure: contract.Failure{Code: code}}}),
 		tally("TestB", &runner.Failure{Check: "a"}), tally("TestC", &runner.Failure{Check: "c"})}}
-	require.Contains(t, rows(v), "|1|check a (2 seeds)|raft.go:7 f\n|2|check c (1 seed)\n")
+	require.Contains(t, rows(v), "|also|TestC: check c\n|more|")
 	v.Short = false
 	require.Contains(t, printed(v), "but perhaps another cause: TestB")
 }

@@ -42,13 +42,12 @@ var nextLab = map[string]string{
 	"shardkv":     "pow",
 }
 
-// Print tells the learner what to do next. It begins with the overview of all steps, unless
-// [Progress.PrintOverview] has already printed the overview.
+// Print prints the overview of all steps, and tells the learner what to do next.
 func (p *Progress) Print(out screen.Screen, module Module) {
-	if p.overviewPrinted {
-		fmt.Fprintln(out)
-	} else {
-		p.PrintOverview(out)
+	tested, toCome := p.overview(out)
+	fmt.Fprintln(out)
+	for _, line := range slices.Concat(tested, toCome) {
+		fmt.Fprintln(out, line)
 	}
 
 	next := p.nextStep()
@@ -56,13 +55,29 @@ func (p *Progress) Print(out screen.Screen, module Module) {
 		printFinished(out, module)
 		return
 	}
-
-	heading := out.Say("Next: part %s, step %d of %d: %s",
-		next.part.DisplayName, next.Number, len(next.part.Steps), next.Title)
-	fmt.Fprintln(out, out.Paint(screen.Bold, heading))
+	printHeading(out, next)
 	p.printWhatToRead(out, module, next)
 	printWhatToRun(out, module, next)
 	p.printReadingReminder(out, next)
+}
+
+// PrintBrief is the form of [Progress.Print] that follows a failure report. It prints no commands,
+// because the report has the command that repeats the failure.
+func (p *Progress) PrintBrief(out screen.Screen, module Module) {
+	tested, _ := p.overview(out)
+	fmt.Fprintln(out, strings.Join(tested, "   "))
+	if next := p.nextStep(); next != nil {
+		printHeading(out, next)
+		p.printWhatToRead(out, module, next)
+		p.printReadingReminder(out, next)
+	}
+}
+
+// printHeading names the step to work on next.
+func printHeading(out screen.Screen, next *step) {
+	heading := out.Say("Next: part %s, step %d of %d: %s",
+		next.part.DisplayName, next.Number, len(next.part.Steps), next.Title)
+	fmt.Fprintln(out, out.Paint(screen.Bold, heading))
 }
 
 // printWhatToRead points to the next step in the assignment's text. If a later step discusses the

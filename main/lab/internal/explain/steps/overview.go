@@ -1,7 +1,6 @@
 package steps
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 
@@ -11,42 +10,27 @@ import (
 	"6.824/main/lab/internal/learn/skeleton"
 )
 
-// PrintOverview lists the steps by their state. For example:
+// overview lists the steps by their state, with a line for each state. For example:
 //
 //	Green: 3A (step 1)
 //	Red: 3A (step 2), 3B
 //	Still to come: 3A (step 3), 3C
-func (p *Progress) PrintOverview(out screen.Screen) {
-	p.overviewPrinted = true
-
-	printLine := func(heading string, states ...state) {
-		if names := p.describeStepsIn(states...); len(names) > 0 {
-			fmt.Fprintln(out, out.Say("%s: %s", heading, contract.Join(", ", names...)))
+//
+// It returns the lines about the steps that have run, and the line about the others.
+func (p *Progress) overview(out screen.Screen) (tested, toCome []string) {
+	describe := func(heading string, states ...state) []string {
+		names := p.describeStepsIn(states...)
+		if len(names) == 0 {
+			return nil
 		}
+		return []string{out.Say("%s: %s", heading, contract.Join(", ", names...))}
 	}
-	fmt.Fprintln(out)
-	printLine(out.Paint(screen.Good, out.Say("Green")), passed)
-	printLine(out.Paint(screen.Bad, out.Say("Red")), failed)
-	printLine(out.Say("Could not be tested"), inconclusive)
-	printLine(out.Say("Still to come"), notRun, unimplemented)
-}
-
-// PrintFailedStep prints the title of the first failed step, and confirms that the preceding step
-// passed. Without this, a learner who just finished the preceding step might attribute the failure
-// report to it. It prints nothing unless there is a preceding step that passed.
-func (p *Progress) PrintFailedStep(out screen.Screen) {
-	current := p.firstStepIn(failed)
-	index := slices.Index(p.steps, current)
-	if index < 1 || p.steps[index-1].state != passed {
-		return
-	}
-
-	previous := p.steps[index-1]
-	success := out.Say("Step %d of part %s is green: %s",
-		previous.Number, previous.part.DisplayName, previous.Title)
-	failure := out.Say("The report below is about step %d of part %s: %s",
-		current.Number, current.part.DisplayName, current.Title)
-	fmt.Fprintf(out, "\n%s\n%s\n", out.Paint(screen.Good, success), failure)
+	tested = slices.Concat(
+		describe(out.Paint(screen.Good, out.Say("Green")), passed),
+		describe(out.Paint(screen.Bad, out.Say("Red")), failed),
+		describe(out.Say("Could not be tested"), inconclusive),
+	)
+	return tested, describe(out.Say("Still to come"), notRun, unimplemented)
 }
 
 // describeStepsIn names the steps that are in one of the given states, with one entry per part.

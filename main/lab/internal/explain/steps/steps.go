@@ -77,8 +77,6 @@ type Progress struct {
 	steps []*step
 	// introducedAt maps each feature to the index of the first step that tests it.
 	introducedAt map[contract.Part]int
-	// overviewPrinted records that PrintOverview has been called.
-	overviewPrinted bool
 }
 
 // New assigns the scenarios of a suite to the steps of the suite's assignment.

@@ -71,7 +71,9 @@ func follow(t *testing.T, change func(*testbin.Scenario),
 		[]byte("#### Step 2: Replace\n## Part 3A: Votes\r\n#### Step 2: `Replace`\r\n"+
 			"## Part networks: Networks\n#### Step 1: Be heard\n"), 0o644))
 	var out strings.Builder
-	p.PrintFailedStep(screen.Plain(&out))
+	if p.firstStepIn(failed) != nil {
+		p.PrintBrief(screen.Plain(&out), Module{AssignmentFile: "README.md"})
+	}
 	p.Print(screen.Screen{Writer: &out, Lab: "go tool lab"},
 		Module{Lab: "raft1", AssignmentFile: "README.md", SupportsCompare: true})
 	return strings.TrimSpace(reported), out.String()
@@ -88,9 +90,9 @@ func withoutLog(sc *testbin.Scenario) {
 func TestReportEndsWithTheEarliestRedStep(t *testing.T) {
 	reported, text := follow(t, written, "TestTwo2A", "TestThree2A", "TestLog2B")
 	require.Equal(t, "TestOne2A-log TestTwo2A-log", reported)
-	require.Equal(t, `
-Step 1 of part 3A is green: Elect
-The report below is about step 2 of part 3A: Replace
+	require.Equal(t, `Green: 3A (step 1)   Red: 3A (step 2), 3B
+Next: part 3A, step 2 of 3: Replace
+  read  README.md:3
 
 Green: 3A (step 1)
 Red: 3A (step 2), 3B

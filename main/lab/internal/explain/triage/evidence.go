@@ -82,7 +82,7 @@ func mentionsFinding(report *contract.Report, finding evidence.Finding) bool {
 
 // describeFinding returns the text of a finding, preceded by its virtual time.
 func describeFinding(finding evidence.Finding) contract.Message {
-	return contract.Say("at %s: %s", trace.Stamp(finding.At), finding.Text)
+	return contract.Say("at %s: %s", trace.ShortStamp(finding.At), finding.Text)
 }
 
 // quoteFinding reruns a failure to learn which source lines were executing at the moment of a

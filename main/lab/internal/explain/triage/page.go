@@ -121,10 +121,6 @@ func (e *Explainer) savePageAndLog(ctx context.Context, f runner.FailedSeed, bas
 	job := f.Tally.Job
 	sourceDir := cmp.Or(job.Binary.CodeDir, job.Binary.ModuleDir)
 	f.LogNote = SaveLog(run, basePath+".log")
-	if f.LogNote.IsZero() && sourceDir != "" {
-		f.LogNote = contract.Say("no log lines: set Debug = true if you have DPrintf, " +
-			"or call log.Printf; run it again")
-	}
 
 	pageFile := basePath + ".html"
 	page := Page{
@@ -137,6 +133,7 @@ func (e *Explainer) savePageAndLog(ctx context.Context, f runner.FailedSeed, bas
 		return err
 	}
 	replacePage(f.Failure, pageFile)
+	report.AddTimeline(f.Report(), run)
 	return nil
 }
 

@@ -79,8 +79,8 @@ func addRaftNote(f *runner.Failure, raftTallies []*runner.Tally) {
 		f.RaftResult = contract.Say("your Raft alone fails too (maybe a second bug): %s", location)
 		f.RaftCommand = first.Command
 	case len(raftTallies) > 0:
-		f.RaftResult = contract.Say("your Raft alone passed the tests that ended in time (%s); "+
-			"it may still have a bug", number.Count(len(raftTallies)))
+		f.RaftResult = contract.Say("your Raft alone passed %s of its tests, "+
+			"but may still have a bug", number.Count(len(raftTallies)))
 	default:
 		f.RaftResult = contract.Say(
 			"your Raft lies underneath, but lab could not test it alone here")

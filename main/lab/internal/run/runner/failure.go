@@ -50,7 +50,7 @@ type Failure struct {
 type Diagnosis struct {
 	Shrunk       *contract.Shrunk // minimized form of the failure
 	Page         string           // path of an HTML page that visualizes the run
-	LogNote      contract.Message // where to find the code's log output, or how to get some
+	LogNote      contract.Message // where to find the code's log output
 	ReproWarning contract.Message // warning that the failure may not be reproducible
 	MissingNote  contract.Message // note on the parts of the report that could not be produced
 	OriginNote   contract.Message // note that the faulty line belongs to an earlier lab

@@ -22,6 +22,10 @@ var ErrKilledExternally = errors.New("a process of the tests was ended from outs
 // process was killed.
 var killedPattern = regexp.MustCompile(`a process may have been ended from outside|^SIGQUIT: `)
 
+// ReportsKill reports whether a line of a test's output says that a process was killed from
+// outside.
+func ReportsKill(line string) bool { return killedPattern.MatchString(line) }
+
 // RunVerbose runs one ordinary Go test with -test.v, and calls onLine with each line of its
 // output. It returns an error if the test fails, which wraps [ErrKilledExternally] if a process
 // was killed from outside. Any processes that the test leaves behind are killed.
@@ -47,7 +51,7 @@ func (b Binary) RunVerbose(ctx context.Context, test string, onLine func(line st
 
 	sawKill := false
 	forEachLine(outputReader, func(line string) {
-		sawKill = sawKill || killedPattern.MatchString(line)
+		sawKill = sawKill || ReportsKill(line)
 		onLine(line)
 	})
 

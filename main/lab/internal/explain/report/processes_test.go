@@ -1,0 +1,44 @@
+package report
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/main/internal/screen"
+)
+
+func TestRealProcessesReportOnlyTheFirstFailure(t *testing.T) {
+	const output = "\x16" + `=== CONT  TestMR/wc
+    commands.go:283:
+        	Error Trace:	/cache/lab/mr/mrtest/commands.go:283
+        	            				/cache/lab/mr/mrtest/commands.go:91
+        	Error:      	exit status 1
+        	Test:       	TestMR/wc
+        	Messages:   	the coordinator
+=== NAME  TestMR/crash
+    commands.go:7: another failure
+=== NAME  TestMR/wc
+        no such file
+        no such file
+--- FAIL: TestMR/wc (1.00s)
+--- PASS: TestMR/job_count (1.00s)
+--- FAIL: TestMR/crash (1.00s)
+--- FAIL: TestMR (3.00s)
+FAIL
+`
+	var tests ProcessTests
+	for line := range strings.Lines(output) {
+		tests.Add(line)
+	}
+	require.Equal(t, []string{"job_count"}, tests.Passed)
+	require.Equal(t, `FAIL mr/wc
+  what    exit status 1
+          the coordinator
+          no such file
+  again   lab run mr
+  also    crash
+  more    -v prints all output of the tests and of your processes.
+`, Capture(out, func(out screen.Screen) { tests.PrintFailure(out, "lab run mr") }))
+}

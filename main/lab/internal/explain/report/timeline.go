@@ -1,0 +1,83 @@
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
+	"6.824/main/internal/screen"
+)
+
+// AddTimeline gives a report that has no timeline the last events before the failure, from the
+// run's trace. A test binary usually reports a timeline only for a run that it has shrunk.
+func AddTimeline(report *contract.Report, run *trace.Trace) {
+	if slices.ContainsFunc(report.More, hasLabel(contract.StoryField)) {
+		return
+	}
+	lines := beforeFailure(report, timelineLines(report, run))
+	lines = lines[max(0, len(lines)-trace.Screenful):]
+	report.More = append(report.More, contract.Field{Label: contract.StoryField, Lines: lines})
+}
+
+// beforeFailure returns the lines of a timeline that precede the first broken rule.
+func beforeFailure(report *contract.Report, lines []contract.Line) []contract.Line {
+	isBrokenRule := func(line contract.Line) bool { return subjectOf(line) == brokenRuleSubject }
+	if i := slices.IndexFunc(lines, isBrokenRule); i >= 0 {
+		lines = lines[:i]
+	}
+	// Linearizability is checked at the end of the run, long after the wrong answer.
+	if report.Check == sim.CheckLinearizable.Name {
+		for i, line := range slices.Backward(lines) {
+			if line.Blamed {
+				return lines[:i+1]
+			}
+		}
+	}
+	return lines
+}
+
+// timelineExcerpt returns an excerpt of a run's events. It prefers the events that the report
+// blames, then the faults and the events of the responsible nodes, and then the latest events.
+func timelineExcerpt(out screen.Screen, report *contract.Report, lines []contract.Line) *excerpt {
+	const indent = "           " // past the column of times
+
+	e := &excerpt{fromEnd: true}
+	for _, line := range beforeFailure(report, lines) {
+		if line.Gap {
+			continue
+		}
+
+		rank := ordinary
+		if line.Blamed {
+			rank = essential
+		} else if line.Fault || slices.Contains(report.Nodes, subjectOf(line)) {
+			rank = relevant
+		}
+		for row := range strings.SplitSeq(line.In(out.Words), "\n") {
+			row = wrapIndented(row, textWidth(out), indent)
+			e.lines = append(e.lines, excerptLine{text: row, importance: rank})
+		}
+	}
+	return e
+}
+
+// An event's line in a timeline, as built by trace.Lines, has three format arguments: the time,
+// the subject and the text.
+const (
+	subjectArg = 1
+	textArg    = 2
+	eventArgs  = 3
+)
+
+// brokenRuleSubject is the subject of the line of a timeline that names a broken rule.
+const brokenRuleSubject = "BROKEN"
+
+// subjectOf returns the untranslated subject of a line of a timeline, or "" if it is not an event.
+func subjectOf(line contract.Line) string {
+	if len(line.Args) != eventArgs {
+		return ""
+	}
+	return strings.TrimSpace(line.Args[subjectArg].String())
+}
