@@ -2,6 +2,7 @@ package kvtest
 
 import (
 	"context"
+	"encoding/json"
 	"time"
 
 	"6.824/labrpc/labtest/sim"
@@ -27,7 +28,19 @@ func (c *Cluster) player() func(*sim.Actor, sim.Operation) {
 	const usage = `get, put or append, with {"key":…,"value":…}; for the richer API also putif ` +
 		`or delete, with {"key":…,"version":…,"within":"2s"}`
 	newClient := func(id int) *replayedClient { return &replayedClient{id: id} }
+	c.DescribeOperations(describeConditionalWrite)
 	return sim.PlayClients(c.World, usage, newClient, c.play)
+}
+
+// describeConditionalWrite shows the operations whose names in a case are not those of their
+// methods: see [sim.World.DescribeOperations].
+func describeConditionalWrite(o sim.Operation) string {
+	var a asked
+	err := json.Unmarshal(o.Arg, &a)
+	if err != nil || (o.Op != "putif" && o.Op != "delete") {
+		return ""
+	}
+	return Op{Kind: o.Op, Key: a.Key, Value: a.Value, Version: a.Version}.DescribeCall()
 }
 
 // play executes an operation, and reports whether it is a valid one.

@@ -211,7 +211,8 @@ func (o *oracle) moved(e sim.Event, m move) (ok bool) {
 	for _, hash := range m.Disconnected {
 		if f.tip().hash != hash {
 			o.violate(e, reorgStartsAtTip,
-				contract.Say("it disconnects %v, but its tip was %v", hash, f.tip().hash))
+				contract.Say("it disconnects %v, but its tip was %v", short(hash),
+					short(f.tip().hash)))
 			return false
 		}
 		f.disconnect()
@@ -270,7 +271,8 @@ func (o *oracle) connect(f *followed, hashes []consensus.Hash, at time.Duration)
 		b := o.blocks[hash]
 		o.mu.Unlock()
 		if err := o.apply(f, b, hash, at); !err.IsZero() {
-			return contract.Say("block %v at height %d: %s", hash, len(f.chain), err)
+			return contract.Say("block %v at height %d is invalid: %s", short(hash),
+				len(f.chain), err)
 		}
 	}
 	return contract.Message{}

@@ -59,7 +59,7 @@ func (o *oracle) apply(f *followed, b *ledger.Block, hash consensus.Hash,
 		case i == 0:
 			reward = out.Int64()
 		case in.Cmp(out) < 0:
-			return contract.Say("transaction %v spends %v and pays %v", ids[i], in, out)
+			return contract.Say("transaction %v spends %v and pays %v", short(ids[i]), in, out)
 		default:
 			fees += new(big.Int).Sub(in, out).Int64()
 		}
@@ -83,8 +83,9 @@ func (o *oracle) spend(f *followed, l *link, t *ledger.Tx, id consensus.Hash) (s
 		c, ok := f.coins[prev]
 		if !ok {
 			return nil,
-				contract.Say("transaction %v spends %v:%d, which does not exist or is spent",
-					id, prev.Tx, prev.Index)
+				contract.Say(
+					"transaction %v spends output %d of transaction %v, which does not exist "+
+						"or is spent", short(id), prev.Index, short(prev.Tx))
 		}
 		if c.coinbase && height-c.height < p.CoinbaseMaturity {
 			return nil, contract.Say("it spends a coinbase of height %d", c.height)
@@ -92,7 +93,8 @@ func (o *oracle) spend(f *followed, l *link, t *ledger.Tx, id consensus.Hash) (s
 		if !o.signed[id] {
 			hash := t.SigHash(p)
 			if !ed25519.Verify(c.owner[:], hash[:], t.Inputs[k].Signature[:]) {
-				return nil, contract.Say("transaction %v is not signed by the coin's owner", id)
+				return nil, contract.Say("transaction %v is not signed by the coin's owner",
+					short(id))
 			}
 		}
 		sum.Add(sum, big.NewInt(c.value))
@@ -111,12 +113,12 @@ func (f *followed) pay(l *link, t *ledger.Tx, id consensus.Hash, coinbase bool) 
 	for k := range t.Outputs {
 		v := int64(t.Outputs[k].Value)
 		if v < 0 || v > consensus.MaxMoney {
-			return nil, contract.Say("transaction %v pays %d", id, v)
+			return nil, contract.Say("transaction %v pays %d", short(id), v)
 		}
 		sum.Add(sum, big.NewInt(v))
 		at := ledger.OutPoint{Tx: id, Index: uint32(k)}
 		if _, exists := f.coins[at]; exists {
-			return nil, contract.Say("transaction %v exists twice (BIP 30)", id)
+			return nil, contract.Say("transaction %v exists twice (BIP 30)", short(id))
 		}
 		f.coins[at] = coin{v, t.Outputs[k].Owner, len(f.chain), coinbase}
 		f.total += v

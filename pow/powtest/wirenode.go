@@ -66,8 +66,8 @@ type wireNode interface {
 const wireFormat labtest.Ability = "wire format"
 
 // notWired says why a scenario is skipped for other nodes.
-const notWired = "not tested for proof of work or against liars: the node lacks the wire format " +
-	"of today's lab new pow"
+const notWired = "not tested for proof of work or against liars: the node lacks the RPCs " +
+	"that the skeleton of lab new pow declares"
 
 // audits is what the suite remembers of the blocks that wired nodes have shown or were sent.
 type audits struct {

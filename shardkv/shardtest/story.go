@@ -26,7 +26,7 @@ func storyteller() func(sim.Event) contract.Message {
 	}
 }
 
-// describeTransition describes what has changed. It is empty if only the data of a shard has.
+// describeTransition describes what has changed.
 func describeTransition(was, now shardkv.Transition) contract.Message {
 	news := describeChanges(was, now)
 	if now.Num != was.Num {
@@ -34,7 +34,7 @@ func describeTransition(was, now shardkv.Transition) contract.Message {
 			contract.Say("group %d adopts configuration %d", now.GID, now.Num), news)
 	}
 	if news.IsZero() {
-		return news
+		return contract.Say("group %d applies a step of a hand-over", now.GID)
 	}
 	return contract.Say("group %d now %s", now.GID, news)
 }

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"cmp"
 	"fmt"
 	"sync"
 	"time"
@@ -87,20 +86,21 @@ func (w *World) play(player Player) {
 	w.Sleep(max(0, w.config.Plan.Until-w.Now()) + time.Second) // Outlast Until, which ends the run.
 }
 
-// DescribeOperations sets how the timeline shows the operations of a replayed case. A [Player] may
-// call it before it returns. If describe returns "", the operation is shown by its name and its
-// argument, as in Put("x", "a").
+// DescribeOperations adds a function that words operations of a replayed case for the timeline. A
+// [Player] may call it before it returns. An operation for which all such functions return "" is
+// shown by its name and its argument, as in Put("x", "a").
 func (w *World) DescribeOperations(describe func(Operation) string) {
-	w.replay.describe = describe
+	w.replay.describers = append(w.replay.describers, describe)
 }
 
 // describeOperation shows op as a call.
 func (w *World) describeOperation(op Operation) contract.Message {
-	call := wording.Request(op.Op, op.Arg)
-	if w.replay.describe != nil {
-		call = cmp.Or(w.replay.describe(op), call)
+	for _, describe := range w.replay.describers {
+		if call := describe(op); call != "" {
+			return contract.Verbatim(call)
+		}
 	}
-	return contract.Verbatim(call)
+	return contract.Verbatim(wording.Request(op.Op, op.Arg))
 }
 
 // Size declares a named size parameter of the scenario, such as the number of machines or files,

@@ -23,7 +23,7 @@ type replayLog struct {
 	varied       bool           // whether the scenario chose its setup at random
 	stoppedAt    time.Duration  // when faults added by the user stopped the scenario, or 0
 
-	describe func(Operation) string // set by [World.DescribeOperations]; may be nil
+	describers []func(Operation) string // the arguments of [World.DescribeOperations]
 }
 
 // An ownFault is a fault that the scenario causes directly, as with [Machine.Crash].

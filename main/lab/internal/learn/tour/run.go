@@ -119,7 +119,7 @@ func (r *Run) execute(record func(recipe []byte) (*trace.Trace, error)) error {
 // message of the failed check follows.
 func (r *Run) timeline() string {
 	const (
-		maxEventWidth = 100
+		maxEventWidth = 120
 		detailsIndent = 20 // skips the columns for the time and the node
 		detailsWidth  = 76
 	)
