@@ -149,7 +149,7 @@ func TestLateMessageBeforeAnyFailureIsMarked(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Regexp(t, `> +1\.000s +gate +gets a late message, a possible cause: `+
-				`Gate.Set {"Epoch":2,"Closed":true}, which a sent at 0\.(50|97)0s`,
+				`Gate.Set\(Epoch=2, Closed=true\), which a sent at 0\.(50|97)0s`,
 				run.report(t))
 		})
 	}

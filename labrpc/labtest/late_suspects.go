@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/wording"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 )
@@ -146,7 +147,8 @@ func (m *lateMessage) timelineLine(repliesSince int, isSuspect bool) trace.Told 
 		content = contract.Say("the reply to %s", m.Method)
 	}
 	if body := m.Body(); body != nil {
-		content = contract.Say("%s %s", content, trace.AppendValue(nil, body, maxShownItems))
+		fields := wording.Fields(trace.AppendValue(nil, body, maxShownItems))
+		content = contract.Say("%s(%s)", content, fields)
 	}
 
 	var text contract.Message

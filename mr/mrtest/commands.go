@@ -288,12 +288,20 @@ func (s *stage) appears(file string, within time.Duration) bool {
 // job runs a job.
 func (s *stage) job(app string, workers int) {
 	coordinator, others := s.start(app, workers)
-	require.NoError(s.t, coordinator.Wait(), "the coordinator")
+	s.checkCoordinatorExit(coordinator.Wait())
 	for _, w := range others {
 		if err := w.Wait(); !s.AnyExit {
 			require.NoError(s.t, err, "a worker")
 		}
 	}
+}
+
+// checkCoordinatorExit fails the test if the coordinator's process has ended with an error.
+func (s *stage) checkCoordinatorExit(err error) {
+	if err != nil && s.ctx.Err() != nil {
+		require.FailNow(s.t, "The job did not end in time, so the test killed the coordinator.")
+	}
+	require.NoError(s.t, err, "the coordinator")
 }
 
 // crash runs a job whose workers crash. Each of them is replaced.
@@ -318,7 +326,7 @@ func (s *stage) crash() {
 	err := coordinator.Wait()
 	cancel()
 	workers.Wait()
-	require.NoError(s.t, err, "the coordinator")
+	s.checkCoordinatorExit(err)
 }
 
 // crashScale shortens the pauses of the application crash to a tenth. That is long enough, and

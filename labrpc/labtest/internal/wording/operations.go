@@ -47,11 +47,24 @@ func Request(name string, arg []byte) string {
 	if len(method) > 0 {
 		method[0] = unicode.ToUpper(method[0])
 	}
-	return string(method) + "(" + arguments(arg) + ")"
+	return string(method) + "(" + arguments(arg, Shorten) + ")"
 }
 
-// arguments lists the members of a JSON object in their order. Any other text is left as it is.
-func arguments(object []byte) string {
+// Fields shows the fields of a message that is encoded in JSON, as in "Term=3, Log=…". A long
+// value is left out as a whole.
+func Fields(object []byte) string {
+	const longest = 24
+	return arguments(object, func(value string) string {
+		if len(value) > longest {
+			return "…"
+		}
+		return value
+	})
+}
+
+// arguments lists the members of a JSON object in their order, and passes each value through
+// abbreviate. Any other text is only shortened.
+func arguments(object []byte, abbreviate func(value string) string) string {
 	decoder := json.NewDecoder(bytes.NewReader(object))
 	opening, _ := decoder.Token()
 	if opening != json.Delim('{') {
@@ -67,7 +80,7 @@ func arguments(object []byte) string {
 		if !isName || err != nil {
 			return Shorten(string(object))
 		}
-		arg := Shorten(string(value))
+		arg := abbreviate(string(value))
 		needsNoName := value[0] == '"' && (name == "key" || name == "value")
 		if !needsNoName {
 			arg = name + "=" + arg

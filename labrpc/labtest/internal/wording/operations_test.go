@@ -18,6 +18,11 @@ func TestRequestsAreShownAsCalls(t *testing.T) {
 	}
 }
 
+func TestALongFieldIsLeftOutAsAWhole(t *testing.T) {
+	message := `{"View":3,"Log":[{"Put":0},{"Put":1},{"Put":2}],"Commit":52}`
+	assert.Equal(t, "View=3, Log=…, Commit=52", Fields([]byte(message)))
+}
+
 func TestOnlyExtraClientsAreRenamed(t *testing.T) {
 	assert.Equal(t, "client/extra5", Name("client/100005"))
 	for _, name := range []string{"client/5", "client/extra5", "client/admin", "raft/100005"} {

@@ -58,7 +58,7 @@ func TestReplayOfOwnRaft(t *testing.T) {
 	_, errOut := onCode(t, command.CannotRun, "", "replay", file)
 	require.Contains(t, errOut, "-code DIR says where")
 	out, _ := onCode(t, command.Success, repository(t, "2022", ""), "replay", file)
-	require.Contains(t, out, "put 0=42 at 1")
+	require.Contains(t, out, `Put("x", 42) at index 1`)
 	require.Contains(t, out, "not checked: Data races")
 	require.NotRegexp(t, "guessed|  warning|slow network", out)
 }
@@ -80,7 +80,7 @@ func TestReplayOfANewModule(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(module, name), text, 0o644))
 	}
 	out, _ = onCode(t, command.Success, module, "replay", file)
-	require.Contains(t, out, "put 0=42 at 1")
+	require.Contains(t, out, `Put("x", 42) at index 1`)
 	require.NotRegexp(t, "guessed|  warning", out)
 }
 

@@ -68,7 +68,7 @@ func TestOwnRaftIsShownAsItIs(t *testing.T) {
 	require.Equal(t, []int{term}, state(other).Log)
 	require.Equal(t, []int{1, 1, 2},
 		[]int{state(i).CommitIndex, state(i).MatchIndex[other], state(i).NextIndex[other]})
-	require.Contains(t, story, fmt.Sprintf("%s has a log up to 2, of term %d\n", leader, term))
+	require.Contains(t, story, fmt.Sprintf("%s has a log up to index 2 (term %d)\n", leader, term))
 
 	act("heal", "", nil)
 	require.Equal(t, "play.raft.follower", frame.Nodes[i].RoleKey)
