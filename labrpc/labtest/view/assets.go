@@ -20,14 +20,14 @@ var texts = words.MustLoad(pageFiles, "page/*.words")
 // panelScripts lists, in load order, the scripts for the panels that show the state of the nodes.
 // These scripts do not modify the DOM when they load, so other pages can reuse them through
 // [Panels].
-var panelScripts = []string{"model.js", "lens.js", "raft.js", "shards.js", "owners.js", "tasks.js",
-	"ledger.js", "agreement.js", "locks.js", "operations.js", "reports.js", "fields.js",
-	"printed.js", "stalls.js", "panels.js"}
+var panelScripts = []string{"model.js", "faults.js", "lens.js", "raft.js", "shards.js",
+	"owners.js", "tasks.js", "ledger.js", "agreement.js", "locks.js", "operations.js",
+	"reports.js", "fields.js", "printed.js", "stalls.js", "panels.js"}
 
 // pageScripts lists the scripts of the full viewer, in load order.
 var pageScripts = slices.Concat([]string{"data.js", "element.js"}, panelScripts,
-	[]string{"plane.js", "ink.js", "paint.js", "overview.js", "latency.js", "diagram.js",
-		"story.js", "legend.js", "filter.js", "main.js"})
+	[]string{"rows.js", "plane.js", "ink.js", "paint.js", "overview.js", "latency.js",
+		"diagram.js", "story.js", "legend.js", "filter.js", "toggles.js", "main.js"})
 
 // Style returns the viewer's style sheet. Callers of [WriteFrame] must substitute it for the
 // placeholder [StyleHere].
@@ -63,7 +63,7 @@ func Panels() string {
 		readAssets("element.js") +
 		"function viewerOf(data, choose) {\n" +
 		readAssets(panelScripts...) +
-		"return { run, lenses, tree, what, brief, faultInWords, serverFields };\n}\n"
+		"return { run, lenses, tree, what, brief, faults, faultInWords, serverFields };\n}\n"
 }
 
 // readAssets returns the concatenation of the named embedded files. It panics if one is missing.

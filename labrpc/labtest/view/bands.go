@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/wording"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -18,17 +20,23 @@ type Band struct {
 	Down     bool          // whether the band shows a crashed or paused node
 }
 
+// An eventRange holds the indexes of the events that begin and end a band. If no event ends the
+// band, end is the number of events.
+type eventRange struct{ begin, end int }
+
 // findBands sets d.Bands from the events that begin and end faults, crashes and pauses.
 func (d *Diagram) findBands() {
 	var endOfRun time.Duration
 	for i := range d.Events {
 		endOfRun = max(endOfRun, d.Events[i].At)
 	}
-	// begin adds a band and returns its index. The band initially extends to the end of the run,
-	// and is shortened if a later event ends it.
-	begin := func(band Band) int {
+	// begin adds a band that starts at event i, and returns its index. The band initially extends
+	// to the end of the run, and is shortened if a later event ends it.
+	begin := func(i int, band Band) int {
+		band.From = d.Events[i].At
 		band.To = endOfRun
 		d.Bands = append(d.Bands, band)
+		d.bandEvents = append(d.bandEvents, eventRange{begin: i, end: len(d.Events)})
 		return len(d.Bands) - 1
 	}
 
@@ -42,34 +50,52 @@ func (d *Diagram) findBands() {
 		node := laneName(e.Node)
 		switch kind, text := normalizeFault(e); kind {
 		case trace.KindBegan:
-			band := begin(Band{From: e.At, Text: text, Lanes: d.lanesMentionedIn(text)})
+			band := begin(i, Band{Text: text, Lanes: d.lanesMentionedIn(text)})
 			faultsByText[text] = append(faultsByText[text], band)
+			if isInstantaneous(text) {
+				d.endBand(band, i)
+			}
 		case trace.KindEnded:
 			if bands := faultsByText[text]; len(bands) > 0 {
-				d.Bands[bands[0]].To = e.At
+				d.endBand(bands[0], i)
 				faultsByText[text] = bands[1:]
 			}
 		case trace.KindCrash:
-			crashByNode[node] = begin(d.outageBand(i, "down"))
+			d.endOutage(pauseByNode, node, i) // A process that crashes never resumes.
+			crashByNode[node] = begin(i, d.outageBand(i, "down"))
 		case trace.KindPause:
-			pauseByNode[node] = begin(d.outageBand(i, "paused"))
+			pauseByNode[node] = begin(i, d.outageBand(i, "paused"))
 		case trace.KindStart, trace.KindRestart:
-			d.endOutage(crashByNode, node, e.At)
+			d.endOutage(crashByNode, node, i)
 		case trace.KindResume:
-			d.endOutage(pauseByNode, node, e.At)
+			d.endOutage(pauseByNode, node, i)
 		}
 	}
 }
 
-// outageBand returns a band that starts at event i, which is the crash or pause of a node.
-func (d *Diagram) outageBand(i int, text string) Band {
-	return Band{From: d.Events[i].At, Text: text, Lanes: []int{d.Lane[i]}, Down: true}
+// isInstantaneous reports whether a recorded fault is over as soon as it has begun. No event marks
+// the end of such a fault.
+func isInstantaneous(text string) bool {
+	f, ok := wording.ParseFault(text)
+	return ok && (f.Kind == fault.KindRestart || f.Kind == fault.KindBackup)
 }
 
-// endOutage ends the band that bandByNode holds for node, if any, and removes it from the map.
-func (d *Diagram) endOutage(bandByNode map[string]int, node string, end time.Duration) {
+// outageBand returns a band for event i, which is the crash or pause of a node.
+func (d *Diagram) outageBand(i int, text string) Band {
+	return Band{Text: text, Lanes: []int{d.Lane[i]}, Down: true}
+}
+
+// endBand ends the band with the given index at event i.
+func (d *Diagram) endBand(band, i int) {
+	d.Bands[band].To = d.Events[i].At
+	d.bandEvents[band].end = i
+}
+
+// endOutage ends the band that bandByNode holds for node, if any, at event i. It removes the band
+// from the map.
+func (d *Diagram) endOutage(bandByNode map[string]int, node string, i int) {
 	if band, ok := bandByNode[node]; ok {
-		d.Bands[band].To = end
+		d.endBand(band, i)
 		delete(bandByNode, node)
 	}
 }
@@ -97,9 +123,12 @@ func normalizeFault(e *trace.Event) (kind, text string) {
 func (d *Diagram) lanesMentionedIn(text string) []int {
 	isSeparator := func(r rune) bool { return strings.ContainsRune(" ,;|()[]{}→", r) }
 	words := strings.FieldsFunc(text, isSeparator)
+	for i, word := range words {
+		words[i] = strings.TrimSuffix(strings.TrimRight(word, ".:"), "'s")
+	}
 	var lanes []int
 	for i, name := range d.Lanes {
-		if slices.Contains(words, name) {
+		if slices.Contains(words, name) || slices.Contains(words, wording.Name(name)) {
 			lanes = append(lanes, i)
 		}
 	}

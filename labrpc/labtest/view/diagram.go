@@ -41,6 +41,7 @@ type Diagram struct {
 	// fail, or if that event is not among the drawn events.
 	Break int
 
+	bandEvents  []eventRange   // parallel to Bands
 	lang        words.Language // initial language of the web page
 	totalEvents int            // number of events in the run; Events may be only a prefix of them
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 
+	"6.824/labrpc/labtest/internal/wording"
 	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/words"
 )
@@ -15,6 +16,7 @@ import (
 var pageTemplate = template.Must(template.New("page.html").Funcs(template.FuncMap{
 	"seconds": trace.Stamp,
 	"commas":  formatThousands,
+	"what":    fallbackText,
 	"text":    textElement,
 }).ParseFS(pageFiles, "page/page.html"))
 
@@ -33,6 +35,8 @@ type templateData struct {
 	Script         template.JS
 	IsFrame        bool
 	Lang           words.Language
+	Summary        string          // first line of the violation's description
+	Details        string          // the rest of that description
 	Notes          []template.HTML // notes on what the page omits
 	FallbackEvents []trace.Event   // listed if JavaScript is disabled
 	TotalEvents    int             // number of events in the run
@@ -52,6 +56,7 @@ func (d *Diagram) writeHTML(w io.Writer, options pageOptions) error {
 	if err != nil {
 		return err
 	}
+	summary, details := d.violationText()
 	return pageTemplate.Execute(w, templateData{
 		Diagram:        d,
 		Data:           template.JS(dataJSON), // Safe, because json.Marshal escapes HTML.
@@ -59,6 +64,8 @@ func (d *Diagram) writeHTML(w io.Writer, options pageOptions) error {
 		Script:         options.script,
 		IsFrame:        options.isFrame,
 		Lang:           d.lang,
+		Summary:        summary,
+		Details:        details,
 		Notes:          d.omissionNotes(omittedPayloads, options.isFrame),
 		FallbackEvents: d.fallbackEvents(),
 		TotalEvents:    d.totalEvents,
@@ -101,6 +108,20 @@ func (d *Diagram) fallbackEvents() []trace.Event {
 		end = d.Break + 1
 	}
 	return d.Events[max(d.First, end-maxRows):end]
+}
+
+// fallbackText describes one of the events that [Diagram.fallbackEvents] returns.
+func fallbackText(e trace.Event) string {
+	kind, text := normalizeFault(&e)
+	switch {
+	case kind == trace.KindBegan:
+		return wording.RecordedFault(text).Start.String()
+	case kind == trace.KindEnded:
+		return wording.RecordedFault(text).End.String()
+	case kind == trace.KindInvoke && e.Words != nil:
+		return wording.Name(e.Node) + " calls " + e.Words.String()
+	}
+	return e.What()
 }
 
 // textElement returns an HTML span with the English text for key. The span's attributes let the

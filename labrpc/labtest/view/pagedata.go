@@ -2,7 +2,9 @@ package view
 
 import (
 	"encoding/json"
+	"strings"
 
+	"6.824/labrpc/labtest/internal/wording"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -13,8 +15,13 @@ type pageData struct {
 	Footer   *trace.Footer `json:"footer"`
 	Orders   []trace.Order `json:"orders"` // results of the linearizability checker
 	Timeline []trace.Told  `json:"told"`   // summary of the run for human readers
-	Bands    []Band        `json:"bands"`  // periods during which faults were active
+	Bands    []pageBand    `json:"bands"`  // periods during which faults were active
 	Lanes    []string      `json:"lanes"`  // names of the nodes and clients
+	Names    []string      `json:"names"`  // the same names as reports show them
+
+	Concerned []int          `json:"concerned"` // lanes that the violation is about
+	LeadUp    []trace.Told   `json:"leadUp"`    // the story just before the violation, in detail
+	Calls     map[int]string `json:"calls"`     // see [Diagram.calls]
 
 	FirstRow     int `json:"first"`  // first event to draw
 	ViolationRow int `json:"break"`  // event at which the violation is drawn, or Nowhere
@@ -61,11 +68,16 @@ func (d *Diagram) buildPageData() (data *pageData, omittedPayloads int) {
 		Footer:      d.Footer,
 		Orders:      d.Orders,
 		Timeline:    d.Told,
-		Bands:       d.Bands,
 		Lanes:       d.Lanes,
+		Concerned:   d.concernedLanes(),
+		LeadUp:      d.leadUp(),
+		Calls:       d.calls(),
 		SelectedRow: Nowhere,
 		Strings:     []string{""},
 		Values:      []json.RawMessage{json.RawMessage("null")},
+	}
+	for _, name := range d.Lanes {
+		data.Names = append(data.Names, wording.Name(name))
 	}
 	b := pageBuilder{
 		pageData:    data,
@@ -88,7 +100,8 @@ func (d *Diagram) buildPageData() (data *pageData, omittedPayloads int) {
 		previous = &d.Events[i]
 	}
 
-	data.ViolationRow = b.visibleRow(d.Break)
+	data.Bands = d.pageBands(eventOfRow)
+	data.ViolationRow = b.visibleRow(d.openingEvent())
 	// Select the last event at or before the requested time, if a time was requested.
 	if d.Select > 0 {
 		for i := d.First; i < len(d.Events) && d.Events[i].At <= d.Select; i++ {
@@ -97,6 +110,24 @@ func (d *Diagram) buildPageData() (data *pageData, omittedPayloads int) {
 	}
 	omittedPayloads = b.addPayloads()
 	return data, omittedPayloads
+}
+
+// calls describes each operation that is drawn, as in Get("x"), by the sequence number of its call.
+// The event has such words only for the labs' own types. For a user's type, the story has them.
+func (d *Diagram) calls() map[int]string {
+	calls := map[int]string{}
+	for _, line := range d.Story {
+		call, isCall := strings.CutPrefix(line.Text, "calls ")
+		if isCall && eventIndex(d.Trace, line.Seq) >= d.First {
+			calls[line.Seq] = call
+		}
+	}
+	for _, e := range d.Events[d.First:] {
+		if e.Kind == trace.KindInvoke && e.Words != nil {
+			calls[e.Seq] = e.Words.String()
+		}
+	}
+	return calls
 }
 
 // visibleRow returns the row of the event at index i, or Nowhere if the event is not drawn.

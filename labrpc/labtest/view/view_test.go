@@ -174,6 +174,34 @@ func TestPageOfALongRun(t *testing.T) {
 		"(the last 6 of 16 events, from 0.005000s on")
 }
 
+func TestPageOpensWithWhatTheViolationIsAbout(t *testing.T) {
+	story := []trace.Told{
+		{Seq: 1, Who: "kv/1", Text: "leads term 1"},
+		{Seq: 2, Who: "client/0", Text: "calls get"},
+		{Seq: 3, Who: "client/0", Text: "returns from get with 7"},
+	}
+	tr := &trace.Trace{Story: story, Events: []trace.Event{
+		{Seq: 0, Kind: trace.KindStart, Node: "a"},
+		{Seq: 1, Kind: trace.KindStart, Node: "kv/1"},
+		{Seq: 2, Kind: trace.KindInvoke, Node: "client/0"},
+		{Seq: 3, Kind: trace.KindReturn, Node: "client/0", At: ms},
+	}}
+
+	tr.Footer = &trace.Footer{Seq: 2, At: ms, Text: "a log is lost at kv/1.\nclient/0 waits"}
+	page := dataOf(t, write(t, "html", tr, 0))
+	require.Equal(t, []int{1}, page.Concerned)
+	require.Equal(t, 2, page.Break)
+	require.Equal(t, story[:1], page.LeadUp)
+	require.Equal(t, map[int]string{2: "get"}, page.Calls)
+
+	tr.Footer.Text = "client/0 read an old value"
+	tr.Footer.Failure = &contract.Failure{Nodes: []string{"a"}}
+	page = dataOf(t, write(t, "html", tr, 0))
+	require.Equal(t, []int{0, 2}, page.Concerned)
+	require.Equal(t, 3, page.Break, "the answer")
+	require.Equal(t, story, page.LeadUp)
+}
+
 func TestIncompleteRun(t *testing.T) {
 	tr := sample()
 	tr.Footer = nil
@@ -192,6 +220,9 @@ type data struct {
 	First       int
 	Break       int
 	Bands       []view.Band
+	Concerned   []int
+	LeadUp      []trace.Told
+	Calls       map[int]string
 }
 
 func dataOf(t *testing.T, page string) (d data) {

@@ -92,15 +92,16 @@ func (c *console) quiet(t testing.TB) {
 // today is the module with the labs since 2025.
 const today = "main/6.5840/"
 
-// record runs one seed of a scenario and returns its trace.
-func record(tb testing.TB, pkg, scenario string, seed int) string {
+// record runs one seed of a scenario and returns its trace. flags go to the test.
+func record(tb testing.TB, pkg, scenario string, seed int, flags ...string) string {
 	tb.Helper()
 	dir, module := tb.TempDir(), "."
 	if rest, ok := strings.CutPrefix(pkg, today); ok {
 		module, pkg = today, rest
 	}
-	command(tb, dir, "-C", module, "test", "./"+pkg, "-count=1", "-run", "^"+scenario+"$",
-		fmt.Sprintf("-lab.seed=%d", seed), "-lab.trace="+dir)
+	args := []string{"-C", module, "test", "./" + pkg, "-count=1", "-run", "^" + scenario + "$",
+		fmt.Sprintf("-lab.seed=%d", seed), "-lab.trace=" + dir}
+	command(tb, dir, append(args, flags...)...)
 	return only(tb, filepath.Join(dir, "*.jsonl"))
 }
 
@@ -217,6 +218,16 @@ func drawn(t testing.TB, tab context.Context) {
 	require.NoError(t, err)
 }
 
+// reveal opens parts of the page that are closed at first, by a click on their buttons.
+func reveal(t testing.TB, tab context.Context, ids ...string) {
+	t.Helper()
+	for _, id := range ids {
+		button := chromedp.CSS("button[aria-controls=" + id + "]")
+		require.NoError(t, chromedp.Do(tab, chromedp.Click(button)))
+		drawn(t, tab)
+	}
+}
+
 func text(t testing.TB, tab context.Context, selector string) string {
 	t.Helper()
 	s, err := chromedp.Run(tab, chromedp.Text(chromedp.CSS(selector)))
@@ -232,6 +243,7 @@ func TestFailure(t *testing.T) {
 	url, _ := page(t, recordMutant(t, "raft", "old-term-committed-by-counting"))
 	require.NoError(t, chromedp.Do(tab, open(url)))
 	shoot(t, tab, "failure")
+	reveal(t, tab, "state", "event", "more", "list")
 
 	require.Contains(t, text(t, tab, ".verdict h2"), "leaders commit by their own term's entries")
 	require.Contains(t, text(t, tab, ".verdict cite"), "§5.4.2")
@@ -348,6 +360,7 @@ func TestEveryLab(t *testing.T) {
 			url, _ := page(t, record(t, c.pkg, c.scenario, 1))
 			require.NoError(t, chromedp.Do(tab, open(url)))
 			require.Equal(t, "No violation", text(t, tab, ".verdict h2"))
+			reveal(t, tab, "state")
 			require.Equal(t, c.tabs,
 				eval[[]string](t, tab,
 					"[...document.querySelectorAll('#tabs button')].map(b => b.textContent)"))
@@ -381,7 +394,7 @@ func TestEveryLab(t *testing.T) {
 
 // namesWritten counts the pixels of the lanes' names.
 const namesWritten = `(() => {
-	const c = document.getElementById('diagram'), d = c.getContext('2d').getImageData(0, 30 * devicePixelRatio, 80 * devicePixelRatio, c.height - 60 * devicePixelRatio).data;
+	const c = document.getElementById('diagram'), d = c.getContext('2d').getImageData(0, 30 * devicePixelRatio, (plane.margin - 8) * devicePixelRatio, c.height - 60 * devicePixelRatio).data;
 	let n = 0;
 	for (let i = 4; i < d.length; i += 4) if (Math.abs(d[i] - d[0]) + Math.abs(d[i + 1] - d[1]) + Math.abs(d[i + 2] - d[2]) > 150) n++;
 	return n;

@@ -117,8 +117,9 @@ func TestChatShowsWhatBecameOfMessages(t *testing.T) {
 	require.Equal(t, "我想当第 3 任组长，投我一票好吗？", bubbles(t, tab, "", "words")[0])
 	require.Equal(t, "▶ 播放", text(t, tab, "#play"))
 	require.Contains(t, text(t, tab, "#legend"), "请求")
+	reveal(t, tab, "event")
 	require.Contains(t, text(t, tab, "#event"), "消息内容")
-	require.Contains(t, text(t, tab, "header"), "由模型生成")
+	require.Contains(t, text(t, tab, "footer"), "由模型生成")
 	said.quiet(t)
 }
 

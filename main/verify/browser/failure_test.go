@@ -185,3 +185,31 @@ func TestFailurePageOfALongShardedRun(t *testing.T) {
 	looksRight(t, tab, "failure-shards")
 	said.quiet(t)
 }
+
+func TestFailurePageOfAnOwnProtocol(t *testing.T) {
+	const partition = `"text":"0.000000s for 1s partition b | a c"`
+	history := "no order explains what the clients saw." +
+		strings.Repeat(`\n  client 0      0.018918s – 0.033855s     put 1001 → 0`, 14)
+	lines := []byte(`{"version":2,"suite":"protocol","scenario":"Test","seed":1}` + "\n")
+	for i, e := range []string{`"start","node":"a"`, `"start","node":"b"`, `"start","node":"c"`,
+		`"began",` + partition} {
+		lines = fmt.Appendf(lines, `{"seq":%d,"at":%[1]d,"kind":%s}`+"\n", i+1, e)
+	}
+	lines = fmt.Appendf(lines, `{"digest":"1","check":"a","text":"%s",`+
+		`"failure":{"check":"a","what":{"text":"%[1]s"}}}`+"\n", history)
+	file := filepath.Join(t.TempDir(), "run.jsonl")
+	require.NoError(t, os.WriteFile(file, lines, 0o644))
+	page := fileIn(t, labSays(t, "view", file), "html")
+	tab := start(t, 1366, 900)
+	defer listen(t, tab).quiet(t)
+	require.NoError(t, chromedp.Do(tab, open("file://"+page)))
+
+	requireInView(t, tab, "#fields pre")
+	const sides = `[...document.querySelectorAll('.sides > *')]
+		.map(side => [...side.querySelectorAll('.name')].map(name => name.textContent).join())`
+	require.Equal(t, []string{"a,c", "b"}, eval[[]string](t, tab, sides))
+	require.Contains(t, text(t, tab, "#moment"), "the network splits")
+	looksRight(t, tab, "failure-own")
+	press(t, tab, kb.ArrowLeft)
+	require.Equal(t, []string{"a,b,c"}, eval[[]string](t, tab, sides), "before the partition")
+}

@@ -37,6 +37,8 @@ func TestInsideTheServer(t *testing.T) {
 	tab := start(t, 1400, 1000)
 	console := listen(t, tab)
 	require.NoError(t, chromedp.Do(tab, open(pageOf(t, tr))))
+	reveal(t, tab, "state", "event")
+	require.NoError(t, chromedp.Do(tab, chromedp.Click(chromedp.CSS(".verdict summary"))))
 	lens := func(name string) string {
 		run(t, tab, `[...document.querySelectorAll('#tabs button')].find(b => b.textContent === '`+
 			name+`').click()`)
@@ -49,7 +51,7 @@ func TestInsideTheServer(t *testing.T) {
 	require.Contains(t, text(t, tab, "#story"), "raft/0 » "+markup)
 	require.Contains(t, text(t, tab, "#story"), "raft/0 stalls in Start")
 	require.Contains(t, text(t, tab, ".verdict"), tr.Footer.Stalls)
-	require.Contains(t, text(t, tab, "#event"), "isolate raft/0, since 0.200000s")
+	require.Contains(t, text(t, tab, "#event"), "raft/0 is disconnected, since 0.200000s")
 	require.Zero(t, eval[int](t, tab, "document.images.length"))
 	console.quiet(t)
 }

@@ -27,8 +27,8 @@ func below(t *testing.T, tab context.Context, selector string) float64 {
 }
 
 // TestFirstSight reads the page of a run that passed, as somebody who has never seen one: a line
-// that explains it, a legend, a story whose lines lead to events, and the state, all without
-// scrolling.
+// that explains it, a legend, a story whose lines lead to events, and after one click the state,
+// all without scrolling.
 func TestFirstSight(t *testing.T) {
 	path := record(t, "raft", "TestSwarm", 1)
 	for _, size := range [][2]int{{1400, 900}, {1280, 720}} {
@@ -39,6 +39,7 @@ func TestFirstSight(t *testing.T) {
 			require.NoError(t, chromedp.Do(tab, open(url)))
 			shoot(t, tab, fmt.Sprintf("first-%d", size[0]))
 			require.Contains(t, text(t, tab, "#hint"), "Each row is a node")
+			reveal(t, tab, "state")
 			require.Less(t, below(t, tab, "#lens tr:nth-child(4)"), 0.0, "the state is in sight")
 
 			legend := text(t, tab, "#legend")
@@ -54,9 +55,6 @@ func TestFirstSight(t *testing.T) {
 			require.Contains(t, text(t, tab, "#story a[aria-current]"), "becomes leader")
 			press(t, tab, "n")
 			require.NotContains(t, text(t, tab, "#story a[aria-current]"), "undefined")
-
-			require.NoError(t, chromedp.Do(tab, chromedp.Click(chromedp.CSS("#seen"))))
-			require.True(t, eval[bool](t, tab, "document.getElementById('hint').hidden"))
 			said.quiet(t)
 		})
 	}
@@ -96,13 +94,12 @@ func TestFilterHelp(t *testing.T) {
 	require.Regexp(t, `^[1-9][\d,]* events?$`, text(t, tab, "#matches"))
 }
 
-// TestLabels looks at the texts on the diagram: of a fault they say what it is, and none is
-// below a dot.
+// TestLabels looks at the texts on the diagram: none is below a dot.
 func TestLabels(t *testing.T) {
 	tab := start(t, 1400, 900)
 	url, _ := page(t, record(t, "pow", "TestPartition", 1))
 	require.NoError(t, chromedp.Do(tab, open(url)))
-	require.Equal(t, "cut a → b, for 9ms", eval[string](t, tab, "faultInWords('0.002s for 9ms cut a → b')"))
+	reveal(t, tab, "state")
 	press(t, tab, kb.End)
 	legible(t, tab)
 	require.LessOrEqual(t, eval[float64](t, tab,

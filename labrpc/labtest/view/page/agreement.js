@@ -256,13 +256,10 @@ lenses.push(
       segments: lane => {
         const out = [],
           r = replica(lane);
-        let role = '',
-          label = '';
         for (const i of lanes[lane]) {
           apply(r, i);
-          if (r.role === role && r.label === label) continue;
-          ({ role, label } = r);
-          out.push({ i, color: '--' + role, label, strong: role === 'leader' });
+          const { role, label } = r;
+          if (role) out.push({ i, color: '--' + role, label, strong: role === 'leader' });
         }
         return out;
       },

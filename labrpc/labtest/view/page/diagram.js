@@ -4,29 +4,45 @@ const diagram = (() => {
     spacer = document.getElementById('spacer');
   const canvas = document.getElementById('diagram');
   const { margin, x, y } = plane;
-  let segments = [],
-    bars = [],
-    arrows = 0,
+  let arrows = 0,
     hovered = null;
 
-  function layout(hidden) {
-    plane.setOrder(run.lanes.map((_, lane) => lane).filter(lane => !hidden.has(lane)));
-    if (!segments.length) {
-      const usable = lenses.filter(l => l.sees()),
-        telling = usable.find(l => l.segments);
-      segments = run.lanes.map((_, lane) => (telling ? telling.segments(lane) : []));
-      bars = usable
-        .flatMap(l => (l.bars ? l.bars() : []))
-        .filter(b => b.lane >= 0)
-        .sort((a, b) => a.from - b.from);
-      const next = new Map(); // on each lane
-      for (const bar of bars.toReversed()) {
-        bar.next = next.get(bar.lane) ?? -1;
-        next.set(bar.lane, bar.from);
-      }
-      scroll.style.height = `min(var(--most), ${plane.height() + 18}px)`;
-    }
+  const usable = lenses.filter(l => l.sees());
+  const segments = run.lanes.map((_, lane) => segmentsOf(lane));
+  const bars = usable
+    .flatMap(l => (l.bars ? l.bars() : []))
+    .filter(b => b.lane >= 0)
+    .sort((a, b) => a.from - b.from);
+  const next = new Map(); // on each lane
+  for (const bar of bars.toReversed()) {
+    bar.next = next.get(bar.lane) ?? -1;
+    next.set(bar.lane, bar.from);
+  }
+  scroll.style.setProperty('--lanes', run.lanes.length);
+
+  // segmentsOf returns the states of a node over time. A crash ends a state, and the node has none
+  // until it reports again.
+  function segmentsOf(lane) {
+    const reported = usable.find(l => l.segments)?.segments(lane) ?? [];
+    if (!reported.length) return [];
+    const blanks = lifeEvents[lane].map(i => ({
+      i,
+      fill: 'transparent',
+      label: '',
+      down: run.kind(i) === 'crash',
+    }));
+    const all = [...reported, ...blanks].sort((a, b) => a.i - b.i);
+    const looksSame = (a, b) => ['color', 'fill', 'label', 'down'].every(key => a[key] === b[key]);
+    return all.filter((segment, k) => k === 0 || !looksSame(segment, all[k - 1]));
+  }
+
+  // layout arranges the lanes so that those that matter for an event are in view.
+  function layout(i = view.sel) {
+    const lanes = [...run.lanes.keys()].filter(lane => !view.hidden.has(lane));
+    const bottomPadding = 4;
+    plane.setRows(laneRows.arrange(lanes, i, scroll.clientHeight - plane.head - bottomPadding));
     size();
+    scroll.scrollTop = 0;
   }
 
   function size() {
@@ -70,14 +86,15 @@ const diagram = (() => {
     g.font = ink.font;
     g.textBaseline = 'middle';
     paint.bands(g, W);
-    const labels = [...paint.states(g, W, segments, range), ...paint.spans(g, W, bars, range)];
+    const stateLabels = paint.states(g, W, segments, range);
+    const labels = [...paint.spans(g, W, bars, range), ...stateLabels];
     const [drawn, left] = paint.messages(g, range);
     arrows = drawn;
     paint.events(g, W, range);
     paint.rules(g, H);
     paint.labels(
       g,
-      labels.filter(([, , y]) => y > plane.head + 6),
+      labels.filter(([, , y]) => y > plane.head + 3),
     );
     if (hovered && hovered.order) paint.sequence(g, hovered.order());
     paint.head(g, W, ticks(W, range));
@@ -156,14 +173,7 @@ const diagram = (() => {
 
   // tip returns the tooltip for a point of the canvas.
   function tip(px, py) {
-    const row = Math.floor((py - plane.top) / 15),
-      t = plane.faultRows[row];
-    if (py >= plane.top && t) {
-      const band = t.findLast(b => plane.XAt(b.From) <= px);
-      return band
-        ? `${faultInWords(band.Text)}: ${seconds(band.From)} to ${seconds(band.To)}`
-        : '';
-    }
+    if (py < plane.head) return paint.faultsAt(px).map(fault => fault.start).join('\n');
     const i = hit(px, py),
       bar = barAt(px, py);
     return [
@@ -180,19 +190,20 @@ const diagram = (() => {
     draw();
   }
 
-  // show scrolls an event into view.
-  function show(i, middle = false) {
+  // isOutOfView reports whether the reader would have to scroll to see a lane.
+  function isOutOfView(lane) {
+    const py = y(lane) - scroll.scrollTop;
+    return plane.seen(lane) && (py < plane.head + 6 || py > scroll.clientHeight - 6);
+  }
+
+  // show brings an event into view. Unless it is told to jump, it moves as little as it can.
+  function show(i, jump = false) {
     const px = x(i),
-      room = plane.room(),
-      lane = run.lane[i];
-    if (middle || px < scroll.scrollLeft + 60 || px > scroll.scrollLeft + room - 60)
-      scroll.scrollLeft = px - room / 2;
-    if (plane.seen(lane)) {
-      const py = y(lane);
-      if (py < scroll.scrollTop + plane.head + 20) scroll.scrollTop = py - plane.head - 40;
-      else if (py > scroll.scrollTop + scroll.clientHeight - 30)
-        scroll.scrollTop = py - scroll.clientHeight + 50;
-    }
+      room = plane.room();
+    const moves = jump || px < scroll.scrollLeft + 40 || px > scroll.scrollLeft + room - 40;
+    if (moves || laneRows.subjects(i).some(isOutOfView)) layout(i);
+    // What led to a violation matters more than what followed it.
+    if (moves) scroll.scrollLeft = px - room * (i === run.broke ? 0.8 : 0.5);
     draw();
   }
 
@@ -213,12 +224,14 @@ const diagram = (() => {
 
   scroll.addEventListener('scroll', draw);
   new ResizeObserver(() => {
-    size();
-    draw();
+    layout();
+    show(Math.max(view.sel, run.first));
   }).observe(scroll);
   canvas.addEventListener('click', e => {
     const i = hit(e.offsetX, e.offsetY);
-    if (i >= 0) choose(i);
+    if (i < 0) return;
+    toggles.set('event', true);
+    choose(i);
   });
   canvas.addEventListener('mousemove', e => {
     canvas.title = tip(e.offsetX, e.offsetY);

@@ -9,7 +9,9 @@ function compile(text) {
     switch (name) {
       case 'node':
         tests.push(i =>
-          [run.lane[i], run.peer[i]].some(l => l >= 0 && run.lanes[l].toLowerCase().includes(v)),
+          [run.lane[i], run.peer[i]].some(
+            l => l >= 0 && `${run.lanes[l]} ${run.names[l]}`.toLowerCase().includes(v),
+          ),
         );
         break;
       case 'kind':
@@ -57,7 +59,7 @@ const vocabulary = (() => {
       seen[name].set(value, (seen[name].get(value) || 0) + 1);
   };
   for (let i = run.first; i < run.n; i++) {
-    if (run.lane[i] >= 0) count('node', run.lanes[run.lane[i]]);
+    if (run.lane[i] >= 0) count('node', run.names[run.lane[i]]);
     count('kind', run.kind(i));
     count('method', run.method(i));
     count('term', run.term(i));
@@ -125,7 +127,7 @@ function refilter() {
       (test ? say('view.no-match') : say('view.bad-term')) + ' ',
       ...suggest(text),
     );
-  diagram.layout(view.hidden);
+  diagram.layout();
   diagram.draw();
   listPanel(view.sel);
 }

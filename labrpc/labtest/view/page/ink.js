@@ -44,15 +44,13 @@ const ink = (() => {
   }
 
   // label writes a text with a halo, so that lines behind it do not disturb.
-  function label(g, text, x, y, color, width = Infinity) {
-    const shown = fit(g, text, width);
-    if (!shown) return;
+  function label(g, text, x, y, color) {
     g.strokeStyle = colors['--back'];
     g.lineWidth = 4;
     g.lineJoin = 'round';
-    g.strokeText(shown, x, y);
+    g.strokeText(text, x, y);
     g.fillStyle = color;
-    g.fillText(shown, x, y);
+    g.fillText(text, x, y);
   }
 
   return { font, read, fit, label, color: name => colors[name] };

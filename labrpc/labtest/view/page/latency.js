@@ -1,7 +1,6 @@
 // The plot of a run: each operation's latency over time, with the faults and the new leaders.
 
 /** @typedef {{from: number, to: number, label: string, bad?: boolean}} Interval open if to < 0 */
-/** @typedef {{From: number, To: number, Text: string, Down: boolean, Lanes?: number[]}} Period */
 
 const latency = (() => {
   const canvas = /** @type {HTMLCanvasElement} */ (document.getElementById('latency'));
@@ -9,8 +8,11 @@ const latency = (() => {
     top = 16,
     bottom = 14;
   const seeing = lenses.filter(l => l.sees());
-  /** @type {Interval[]} */
-  const ops = seeing.flatMap(l => l.latencies?.() ?? []);
+  /** @type {{name: string, intervals: Interval[]}[]} */
+  const series = seeing
+    .map(l => ({ name: l.plotted, intervals: l.latencies?.() ?? [] }))
+    .filter(s => s.intervals.length > 0);
+  const ops = series.flatMap(s => s.intervals);
   /** @type {{i: number, label: string}[]} */
   const leaders = seeing.flatMap(l => l.leaders?.() ?? []);
   /** @type {Period[]} */
@@ -20,6 +22,8 @@ const latency = (() => {
 
   /** @param {Interval} op */
   const took = op => run.at[op.to] - run.at[op.from];
+  /** @param {Interval} op */
+  const failed = op => op.bad || op.to < 0;
   /** @param {number} ns */
   const rounded = ns => (ns < 1e9 ? `${+(ns / 1e6).toPrecision(3)} ms` : inSeconds(ns));
   /** @param {number} ns */
@@ -42,24 +46,28 @@ const latency = (() => {
   function drawFaults(g) {
     for (const band of bands) {
       const x = X(band.From),
-        w = X(band.To) - x;
-      g.globalAlpha = band.Down ? 1 : 0.4; // faults that overlap add up
+        w = Math.max(1, X(band.To) - x);
       g.fillStyle = ink.color(band.Down ? '--faint' : '--fault');
       g.fillRect(x, band.Down ? top - 6 : top, w, band.Down ? 3 : height);
     }
+    // Faults that overlap add up. Fading them all keeps the darkest stretch from hiding its dots.
+    g.globalAlpha = 0.5;
+    g.fillStyle = ink.color('--back');
+    g.fillRect(left, top, width + 1, height);
     g.globalAlpha = 1;
   }
 
   /** @param {CanvasRenderingContext2D} g */
   function drawScales(g) {
     g.font = ink.font;
-    for (let power = least; power <= most; power++) {
+    const stride = Math.ceil((12 * (most - least)) / height); // A label is 12 px high.
+    for (let power = least; ops.length && power <= most; power += stride) {
       g.fillStyle = ink.color('--line');
       g.fillRect(left, Y(power), width, 1);
       g.fillStyle = ink.color('--faint');
       g.fillText(rounded(10 ** power), 0, Y(power) + 4);
     }
-    const gap = (span * 80) / width, // the least time between two labels
+    const gap = span * Math.max(44 / width, 1 / 12), // the least time between two labels
       unit = 10 ** Math.floor(Math.log10(gap)),
       step = unit * ([1, 2, 5].find(k => k * unit >= gap) ?? 10);
     for (let t = Math.ceil(t0 / step) * step; X(t) < left + width - 32; t += step)
@@ -74,7 +82,7 @@ const latency = (() => {
     g.fillStyle = ink.color('--accent');
     for (const op of ops) {
       const [x, y] = place(op);
-      if (op.bad || op.to < 0) g.stroke(new Path2D(`M${x - 3} ${y - 3} l6 6 m0 -6 l-6 6`));
+      if (failed(op)) g.stroke(new Path2D(`M${x - 3} ${y - 3} l6 6 m0 -6 l-6 6`));
       else g.fillRect(x - 1.5, y - 1.5, 3, 3);
     }
     g.fillStyle = ink.color('--bad');
@@ -82,6 +90,23 @@ const latency = (() => {
     g.fillStyle = ink.color('--fore');
     if (view.sel >= 0) g.fillRect(X(run.at[view.sel]), top, 1, height);
   }
+
+  /** Explains the signs that occur in this run, in the terms of its lab. */
+  function writeLegend() {
+    /** @type {(look: string, sign: string, name: string) => void} */
+    function add(look, sign, name) {
+      const text = element('span', { 'data-say': 'view.plot.' + name });
+      canvas.nextElementSibling?.append(element('span', { class: look }, sign, text));
+    }
+    // If a Raft has clients too, their name for the dots also covers the leader's commits.
+    const plotted = series.at(-1)?.name;
+    if (plotted) add('op', '■ ', plotted);
+    if (ops.some(failed)) add('bad-text', '× ', plotted + '.open');
+    if (leaders.length) add('led', '▼ ', 'leader');
+    if (bands.some(band => band.Down)) add('', '▬ ', 'down');
+    if (faults.all.length) add('shaded', '', 'fault');
+  }
+  writeLegend();
 
   function draw() {
     const g = canvas.getContext('2d'),
@@ -112,7 +137,7 @@ const latency = (() => {
     const t = t0 + ((offsetX - left) / width) * span;
     const active = bands
       .filter(b => b.From <= t && t <= b.To)
-      .map(b => (b.Down ? `${run.lanes[b.Lanes?.[0] ?? 0]} ${caption(b.Text)}` : b.Text));
+      .map(b => (b.Down ? `${run.lanes[b.Lanes?.[0] ?? 0]} ${caption(b.Text)}` : b.start));
     const leader = leaders.find(({ i }) => near([X(run.at[i]), top - 11]));
     return leader ?? { i: run.since(t), label: active.join('\n') };
   }

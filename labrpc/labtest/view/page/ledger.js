@@ -1,8 +1,13 @@
 // The ledger: the tree of blocks, and each node's tip in it.
 lenses.push(
   (() => {
-    const lanes = statesOf(s => 'Tip' in s && 'Height' in s && 'Connected' in s);
-    if (!lanes) return { name: 'Blocks', sees: () => false };
+    const isReport = s => s instanceof Object && 'Tip' in s && 'Height' in s && 'Connected' in s;
+    const reports = statesOf(isReport);
+    if (!reports) return { name: 'Blocks', sees: () => false };
+    // Only these reports say where a node's tip is. The others, such as a ban, leave Tip empty, and
+    // a block that the node has mined may be refused.
+    const hasTip = s => s.Kind === 'started' || s.Kind === 'moved';
+    const lanes = reports.map(list => list.filter(i => hasTip(run.state(i))));
     // Every block that a node connected; its parent was the node's tip at that moment.
     const blocks = new Map(),
       genesis = 'genesis';
@@ -35,24 +40,16 @@ lenses.push(
               .map(hash => ({ from: blocks.get(hash).first, to: i, label: short(hash) })),
           );
         }),
-      segments: lane => {
-        const out = [];
-        let tip = null;
-        for (const i of lanes[lane]) {
-          const s = run.state(i);
-          if (tipOf(s) === tip || s.Kind === 'banned') continue;
-          tip = tipOf(s);
-          out.push({
-            i,
-            fill: hue(tip),
-            label: `${s.Height} ${short(tip)}`,
-            strong: !!(s.Disconnected && s.Disconnected.length),
-          });
-        }
-        return out;
-      },
+      plotted: 'block',
+      segments: lane =>
+        lanes[lane].map(i => {
+          const s = run.state(i),
+            tip = tipOf(s);
+          const strong = s.Disconnected?.length > 0;
+          return { i, fill: hue(tip), label: `${s.Height} ${short(tip)}`, strong };
+        }),
       story: () =>
-        lanes.flat().flatMap(i => {
+        reports.flat().flatMap(i => {
           const s = run.state(i),
             back = s.Disconnected ? s.Disconnected.length : 0;
           if (back)
@@ -65,7 +62,7 @@ lenses.push(
               },
             ];
           if (s.Kind === 'banned') return [{ i, weight: 2, text: `bans ${s.Peer}` }];
-          return s.Kind === 'mined' ? [{ i, weight: 1, text: `mines height ${s.Height}` }] : [];
+          return s.Kind === 'mined' ? [{ i, weight: 1, text: `mines a block at height ${s.Height}` }] : [];
         }),
       legend: ({ line }) => [
         [true, say('view.sign.tip'), line('--accent', '', 4)],
@@ -73,9 +70,20 @@ lenses.push(
       ],
       say: i => {
         const s = run.state(i);
-        if (!s || !('Tip' in s) || !('Connected' in s)) return '';
-        const back = s.Disconnected ? s.Disconnected.length : 0;
-        return `${s.Kind}${back ? ` (reorg: ${back} taken back)` : ''}: tip ${short(tipOf(s))} at height ${s.Height}${s.Peer ? ', ' + s.Peer : ''}${s.Err ? ': ' + s.Err : ''}`;
+        if (!isReport(s)) return '';
+        const block = `${short(tipOf(s))} at height ${s.Height}`,
+          reason = s.Err ? ': ' + s.Err : '';
+        if (hasTip(s)) {
+          const back = s.Disconnected?.length;
+          return `${s.Kind}${back ? ` (reorg: ${back} taken back)` : ''}: tip ${block}`;
+        }
+        const sentences = {
+          mined: `mines block ${block}`,
+          banned: `bans ${s.Peer}`,
+          refused: `refuses what ${s.Peer} has sent`,
+          stalled: `gets no answer from ${s.Peer} in time`,
+        };
+        return (sentences[s.Kind] ?? s.Kind) + reason;
       },
       panel: i => {
         const tips = new Map();

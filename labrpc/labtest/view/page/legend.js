@@ -54,6 +54,7 @@ function drawLegend() {
       ['path', { d: 'M8 1L18 6L8 11Z', fill: 'var(--fore)' }],
     ],
     [run.bands.some(b => !b.Down), say('view.sign.fault'), box('--fault')],
+    [faults.all.some(f => f.groups), say('view.sign.partition'), line('--warn', '7 4')],
     [run.bands.some(b => b.Down), say('view.sign.down'), box('--down')],
     ...lenses.filter(l => l.sees() && l.legend).flatMap(l => l.legend({ line, dot, box })),
   ];

@@ -1,16 +1,17 @@
 // A lens shows a run in the terms of one lab. It is an object with
 //   name      of its tab
 //   sees()    whether it applies to this run
-//   segments(lane)  the node's states over time: {i, color, label}, each until the next
+//   segments(lane)  the node's state after each of its reports: {i, color, label}
 //   bars()    what takes time, such as an operation: {lane, from, to, label, bad, faint, point,
 //             tip, order, hollow}; to is -1 if it never ended
 //   latencies()  the operations that the plot shows: {from, to, label, bad}
+//   plotted   what those are: NAME of the texts view.plot.NAME and view.plot.NAME.open
 //   leaders() the events at which a node becomes leader: {i, label}
 //   panel(i)  an element: the state after event i
 //   say(i)    an event in the lab's words, or ''; asked of operations, and of events whose state
 //             is an object
-//   story()   what changed: {i, text, weight, look}; the lightest lines go first when there are
-//             too many
+//   story()   what changed: {i, text, weight, look, who}; the lightest lines go first when there
+//             are too many; who defaults to the event's node
 //   legend(shapes)  the lens's own signs: [whether it occurs, text, ...shapes]
 // Only name and sees are required.
 /** @type {any[]} */
@@ -49,17 +50,17 @@ function upTo(list, i) {
   return a;
 }
 
+// lifeEvents holds, for each lane, the events at which its node starts or crashes.
+const lifeEvents = run.lanes.map(() => []);
+for (let i = 0; i < run.n; i++)
+  if (run.lane[i] >= 0 && ['crash', 'start', 'restart'].includes(run.kind(i)))
+    lifeEvents[run.lane[i]].push(i);
+
 // wentDown returns the event at which a node crashed if it is down at event i, or else -1.
-const wentDown = (() => {
-  const crashes = run.lanes.map(() => []);
-  for (let i = 0; i < run.n; i++)
-    if (run.lane[i] >= 0 && ['crash', 'start', 'restart'].includes(run.kind(i)))
-      crashes[run.lane[i]].push(i);
-  return (lane, i) => {
-    const k = upTo(crashes[lane], i);
-    return k && run.kind(crashes[lane][k - 1]) === 'crash' ? crashes[lane][k - 1] : -1;
-  };
-})();
+function wentDown(lane, i) {
+  const latest = lifeEvents[lane][upTo(lifeEvents[lane], i) - 1];
+  return run.kind(latest) === 'crash' ? latest : -1;
+}
 
 // caption translates a heading or a tag. Numbers, and words without a text, stay as they are.
 function caption(english) {

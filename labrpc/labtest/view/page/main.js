@@ -15,6 +15,7 @@ function choose(i, scroll = true) {
   view.sel = i;
   if (view.reach) view.mask = run.reach(i, view.reach === 'past');
   if (self === top) history.replaceState(null, '', '#' + run.seq[i]); // a frame has no address
+  at('selected').replaceChildren(element('time', {}, seconds(run.at[i])), ' ', what(i));
   eventPanel(i);
   statePanel(i);
   listPanel(i);
@@ -75,18 +76,14 @@ function toggleAxis() {
   at('axis').setAttribute('aria-pressed', diagram.byTime());
 }
 
-function toggleChat() {
-  const on = at('app').classList.toggle('chatting');
-  at('chat').hidden = !on;
-  at('chats').setAttribute('aria-pressed', on);
-  if (on) chat.show({ run, tree, choose }, view.sel);
-}
+const toggleChat = () => toggles.toggle('chat');
 at('chat').append(chat.element);
 
 // The slash that focuses the filter must not be typed into it.
 let slash = false;
 function search() {
   slash = true;
+  toggles.set('more', true);
   at('filter').focus();
   at('filter').select();
 }
@@ -170,7 +167,6 @@ const buttons = {
   past: () => setReach('past'),
   future: () => setReach('future'),
   axis: toggleAxis,
-  chats: toggleChat,
   in: keys['+'],
   out: keys['-'],
   fit,
@@ -217,31 +213,11 @@ function menu(id, names, set, value) {
     ),
   );
 }
-menu('nodes', run.lanes, view.hidden, k => k);
+menu('nodes', run.names, view.hidden, k => k);
 menu('kinds', vocabulary.kind || [], view.off, k => vocabulary.kind[k]);
 
-// The hint is for first-time readers.
-const memory = {
-  get: () => {
-    try {
-      return localStorage.getItem('lab.seen');
-    } catch {
-      return null;
-    }
-  },
-  set: () => {
-    try {
-      localStorage.setItem('lab.seen', '1');
-    } catch {
-      /* a page from a file may have none */
-    }
-  },
-};
-at('hint').hidden = !!memory.get();
-at('seen').addEventListener('click', () => {
-  at('hint').hidden = true;
-  memory.set();
-});
+// The text around a frame refers to the nodes' states and to the selected event.
+if (at('whole')) for (const id of ['state', 'event']) toggles.set(id, true);
 
 if (!at('whole')) at('theme').before(language.button()); // a frame follows its page
 language.apply();
@@ -252,7 +228,6 @@ language.onChange(() => {
 
 document.documentElement.classList.add('js');
 at('app').hidden = false;
-diagram.layout(view.hidden);
 refilter();
 (() => {
   const wanted = location.hash ? run.seq.indexOf(Number(location.hash.slice(1))) : -1;

@@ -104,7 +104,11 @@ const run = (() => {
     orders: p.orders || [],
     bands: p.bands || [],
     told: p.told || [],
+    leadUp: p.leadUp || [],
+    calls: p.calls || {},
+    concerned: p.concerned || [],
     lanes: p.lanes,
+    names: p.names || p.lanes,
     seq,
     at,
     lane,
@@ -165,16 +169,27 @@ function brief(v, most = 80) {
   return s.length > most ? s.slice(0, most - 1) + '…' : s;
 }
 
+// crashWords describes a crash by its mode, which says what becomes of writes that are not synced.
+const crashWords = {
+  '': 'crashes',
+  keep: 'crashes',
+  lose: 'crashes, losing unsynced writes',
+  torn: 'crashes, losing some unsynced bytes',
+  zeros: 'crashes, and unsynced bytes turn to zeros',
+};
+
 // what describes an event in a few words.
 function what(i) {
   const [a, b] = run.isMessage(i) ? run.ends(i) : [-1, -1],
     kind = run.kind(i);
   if (run.method(i)) {
-    const way = (a >= 0 ? run.lanes[a] : '') + '→' + (b >= 0 ? run.lanes[b] : '');
+    const way = (a >= 0 ? run.names[a] : '') + '→' + (b >= 0 ? run.names[b] : '');
     return `${kind} ${way} ${run.method(i)}${run.isReply(i) ? ' reply' : ''} #${run.call(i)}${run.copy(i) ? ' copy ' + run.copy(i) : ''}${run.text(i) ? ' (' + run.text(i) + ')' : ''}`;
   }
-  if (kind === 'began' || kind === 'ended') return `fault ${kind}: ${faultInWords(run.text(i))}`;
-  const who = run.lane[i] >= 0 ? run.lanes[run.lane[i]] + ' ' : '';
+  const change = faults.changeAt(i);
+  if (change) return `fault ${change.begins ? 'began' : 'ended'}: ${change.text}`;
+  const who = run.lane[i] >= 0 ? run.names[run.lane[i]] + ' ' : '';
+  if (kind === 'crash') return who + (crashWords[run.text(i)] ?? run.text(i));
   const state = run.state(i);
   const said =
     (state !== null && typeof state === 'object') || kind === 'invoke' || kind === 'return'
@@ -184,9 +199,7 @@ function what(i) {
   return `${who}${run.isShown(i) ? '' : kind + ' '}${run.text(i)}${state !== null ? ' ' + brief(state) : ''}`;
 }
 
-// faultInWords is a fault's text without the time at which it begins: "0.002s for 9ms cut a → b".
-function faultInWords(text) {
-  const rest = text.replace(/^\S+ /, ''),
-    [, long, what] = /^for (\S+) (.*)$/s.exec(rest) || [];
-  return what ? `${what}, for ${long}` : rest;
+// faultInWords puts a fault of this run into ordinary words, given its notation in the trace.
+function faultInWords(notation) {
+  return faults.all.find(fault => fault.Text === notation)?.start ?? notation;
 }

@@ -60,22 +60,25 @@ lenses.push(
     const unanswered = op =>
       op.to < 0 ||
       (op.output && typeof op.output === 'object' && Object.keys(op.output).length === 0);
-    const asked = x =>
-      typeof x === 'string'
-        ? x
-        : typeof x !== 'object' || !x
-          ? brief(x)
-          : 'Kind' in x && 'Key' in x
-            ? [x.Kind, x.Key, x.Value ? JSON.stringify(x.Value) : '']
-                .filter(s => s !== '')
-                .join(' ')
-            : 'Put' in x && 'Key' in x
-              ? x.Put
-                ? `put ${x.Key}=${x.Value}${'Version' in x ? ' at version ' + x.Version : ''}`
-                : `get ${x.Key}`
-              : 'Kind' in x
-                ? `${x.Kind} ${brief(Object.fromEntries(Object.entries(x).filter(([k]) => k !== 'Kind')))}`
-                : brief(x);
+    // asCall shows the input of an operation as a call, such as Put("x", "a").
+    function asCall(input) {
+      if (typeof input === 'string') return input;
+      const isRegister = input instanceof Object && 'Put' in input && 'Key' in input;
+      const kind = isRegister ? (input.Put ? 'put' : 'get') : input?.Kind;
+      if (!kind || typeof kind !== 'string') return brief(input);
+      const args = [];
+      if ('Key' in input) {
+        args.push(brief(input.Key));
+        if (kind === 'put' || (kind !== 'get' && input.Value)) args.push(brief(input.Value ?? ''));
+        if (input.Version) args.push('version=' + input.Version);
+      } else {
+        for (const [name, value] of Object.entries(input))
+          if (name !== 'Kind' && value !== null) args.push(`${name}=${brief(value)}`);
+      }
+      return `${kind[0].toUpperCase()}${kind.slice(1)}(${args.join(', ')})`;
+    }
+    // The suite's own words are the best, but not every run has them.
+    const asked = op => run.calls[run.seq[op.from]] ?? asCall(op.input);
     const answered = op =>
       unanswered(op)
         ? '…'
@@ -88,7 +91,7 @@ lenses.push(
             : typeof op.output === 'object' && 'Value' in op.output
               ? op.output.Refused || JSON.stringify(op.output.Value)
               : brief(op.output, 60);
-    const label = op => `${asked(op.input)} → ${answered(op)}`;
+    const label = op => `${asked(op)} → ${answered(op)}`;
     // orderWith returns the longest partial linearization that contains an operation, as points.
     const orderWith = op => {
       if (op.group < 0) return [];
@@ -121,6 +124,7 @@ lenses.push(
           ? String(op.input.Key)
           : null,
       opAt: i => at.get(i),
+      plotted: 'operation',
       latencies: () =>
         ops.map(op => ({ ...op, to: unanswered(op) ? -1 : op.to, label: label(op) })),
       bars: () =>
@@ -147,7 +151,7 @@ lenses.push(
             i: op.to,
             weight: 5,
             look: 'bad',
-            text: `${asked(op.input)} → ${answered(op)} has no explanation`,
+            text: `${asked(op)} → ${answered(op)} has no explanation`,
           })),
       legend: ({ line }) => [
         [true, say('view.sign.operation'), line('--accent', '', 1)],
@@ -156,8 +160,8 @@ lenses.push(
       say: i =>
         at.has(i)
           ? run.kind(i) === 'invoke'
-            ? 'calls ' + asked(at.get(i).input)
-            : `${asked(at.get(i).input)} is answered ${answered(at.get(i))}`
+            ? 'calls ' + asked(at.get(i))
+            : `returns from ${label(at.get(i))}`
           : '',
       panel: i => {
         const row = op =>
@@ -175,8 +179,8 @@ lenses.push(
                     ? caption('left out')
                     : '–',
             ),
-            element('td', {}, jump(op.from, run.lanes[op.lane])),
-            element('td', {}, asked(op.input)),
+            element('td', {}, jump(op.from, run.names[op.lane])),
+            element('td', {}, asked(op)),
             element('td', { class: op.bad ? 'bad-text' : '' }, answered(op)),
             element('td', {}, seconds(run.at[op.from])),
             element('td', {}, op.to >= 0 ? seconds(run.at[op.to]) : '…'),

@@ -8,6 +8,7 @@ const overview = (() => {
   function draw(segments, bars) {
     const g = canvas.getContext('2d'),
       W = canvas.clientWidth;
+    if (!W) return; // Only a frame has an overview. Other pages have the plot.
     const X = t => ((t - t0) / (t1 - t0)) * (W - 2);
     const telling = plane.order().filter(lane => segments[lane].length);
     const rows = telling.length ? telling : plane.order(),

@@ -1,6 +1,6 @@
 // The layers of the diagram, from back to front.
 const paint = (() => {
-  const { margin, laneHeight, X, Y } = plane,
+  const { margin, X, Y } = plane,
     color = ink.color;
   const arrowsAtOnce = 5000,
     reachBeyond = 4000; // events
@@ -8,26 +8,49 @@ const paint = (() => {
   const alarms = new Set(['crash', 'violation', 'failed']),
     quiet = new Set(['report', 'shown']);
 
+  const stretches = faults.stretches();
+
+  // clipped returns the part of a period's extent that is on the canvas.
+  function clipped(period, W) {
+    const [from, to] = plane.extent(period);
+    return [Math.max(margin, from), Math.min(W, Math.max(to, from + 2))];
+  }
+
+  // A label goes beside its lane's line. Only if lanes are too low for that, it goes on the line.
+  const labelOffset = () => (plane.laneHeight() >= 21 ? 11 : 0);
+
   // bands shades the lanes of nodes that are down, paused or under a fault. Overlapping faults do
-  // not
-  // add up.
+  // not add up.
   function bands(g, W) {
-    const until = new Map();
+    const until = new Map(),
+      height = plane.laneHeight();
     for (const band of run.bands) {
-      const begin = plane.XAt(band.From);
-      const from = Math.max(margin, begin),
-        to = Math.min(W, Math.max(plane.XAt(band.To), begin + 2));
-      if (to < margin || from > W) continue;
+      const [from, to] = clipped(band, W);
+      if (to <= from) continue;
       g.fillStyle = color(band.Down ? '--down' : '--fault');
-      for (const lane of band.Lanes || []) {
+      for (const lane of faults.shadedLanes(band)) {
         if (!plane.seen(lane)) continue;
         const key = (band.Down ? 'down ' : '') + lane,
           start = Math.max(from, until.get(key) ?? 0);
         if (to <= start) continue;
-        g.fillRect(start, Y(lane) - laneHeight / 2 + 1, to - start, laneHeight - 2);
+        g.fillRect(start, Y(lane) - height / 2 + 1, to - start, height - 2);
         until.set(key, to);
       }
+      if (band.groups) partition(g, band, from, to);
     }
+  }
+
+  // partition draws a dashed line between neighbouring lanes that a partition separates.
+  function partition(g, fault, from, to) {
+    const order = plane.order();
+    g.strokeStyle = color('--warn');
+    g.lineWidth = 1;
+    g.setLineDash([7, 4]);
+    for (let row = 1; row < order.length; row++) {
+      if (!faults.cuts(fault, run.lanes[order[row - 1]], run.lanes[order[row]])) continue;
+      g.stroke(new Path2D(`M${from} ${Y(order[row]) - plane.laneHeight() / 2} H${to}`));
+    }
+    g.setLineDash([]);
   }
 
   // states draws the lanes, and on them the states of their nodes. It returns the labels.
@@ -58,8 +81,9 @@ const paint = (() => {
           Math.min(W, to) - from,
           s.strong ? 7 : 4,
         );
-        if (to - from > 7 * s.label.length + 4)
-          labels.push([s.label, from + 3, Y(lane) + 13, '--faint']);
+        const label = s.down ? caption('down') : s.label;
+        if (to - from > 7 * label.length + 4)
+          labels.push([label, from + 3, Y(lane) + labelOffset(), '--faint']);
       }
     }
     return labels;
@@ -90,7 +114,7 @@ const paint = (() => {
       labels.push([
         bar.label,
         from + 1,
-        Y(bar.lane) - 13,
+        Y(bar.lane) - labelOffset() - 1,
         bar.bad ? '--bad' : bar.faint ? '--faint' : '--fore',
         Math.min(W, next) - from - 6,
       ]);
@@ -247,27 +271,35 @@ const paint = (() => {
     g.stroke();
   }
 
+  // faultRow draws one bar for each stretch of the run with the same faults, the latest first. It
+  // uses their sentences if there is room, and otherwise their short labels.
+  function faultRow(g, W) {
+    for (const stretch of stretches) {
+      const [from, to] = clipped(stretch, W);
+      if (to <= from) continue;
+      g.fillStyle = color('--fault');
+      g.fillRect(from, plane.top, Math.max(1, to - from - 1), plane.faultHeight);
+      const active = stretch.active.toReversed(),
+        room = to - from - 8;
+      const sentences = active.map(fault => fault.start).join(' · '),
+        labels = [...new Set(active.map(fault => fault.label))].join(' · ');
+      const text = g.measureText(sentences).width <= room ? sentences : ink.fit(g, labels, room);
+      g.fillStyle = color('--fore');
+      g.fillText(text, from + 4, plane.top + plane.faultHeight / 2);
+    }
+  }
+
+  // faultsAt returns the faults whose bar is at a point of the row of faults.
+  function faultsAt(px) {
+    const stretch = stretches.findLast(s => plane.extent(s)[0] <= px);
+    return stretch && px <= plane.extent(stretch)[1] ? stretch.active : [];
+  }
+
   // head draws the time scale and the faults above the lanes.
   function head(g, W, ticks) {
     g.fillStyle = color('--back');
     g.fillRect(0, 0, W, plane.head);
-    plane.faultRows.forEach((row, r) =>
-      row.forEach((band, k) => {
-        const from = Math.max(margin, plane.XAt(band.From)),
-          to = Math.min(W, plane.XAt(band.To));
-        const next = k + 1 < row.length ? plane.XAt(row[k + 1].From) : Infinity;
-        if (Math.min(next, Math.max(to, from + 40)) < margin || from > W) return;
-        const y = plane.top + r * 15;
-        g.fillStyle = color('--fault');
-        g.fillRect(from, y, Math.max(2, to - from), 13);
-        g.fillStyle = color('--fore');
-        g.fillText(
-          ink.fit(g, faultInWords(band.Text), Math.min(W, next) - from - 6),
-          from + 3,
-          y + 7,
-        );
-      }),
-    );
+    faultRow(g, W);
     let free = margin;
     const broke = run.broke >= 0 ? X(run.broke) : -1,
       shown = broke >= margin && broke < W;
@@ -281,7 +313,7 @@ const paint = (() => {
     }
     if (shown) {
       g.fillStyle = color('--bad');
-      g.fillText('▼ broken', flag, 9);
+      g.fillText('▼ ' + say('view.broken'), flag, 9);
     }
   }
 
@@ -290,20 +322,38 @@ const paint = (() => {
     g.fillRect(0, 0, margin - 8, H);
     for (const lane of plane.order()) {
       if (Y(lane) < plane.head) continue;
-      const name = run.lanes[lane];
-      g.fillStyle = color(run.lane[view.sel] === lane ? '--accent' : '--fore');
+      const name = run.names[lane];
+      const isSelected = run.lane[view.sel] === lane,
+        isConcerned = run.concerned.includes(lane);
+      g.font = isSelected || isConcerned ? 'bold ' + ink.font : ink.font;
+      g.fillStyle = color(isConcerned ? '--bad' : isSelected ? '--accent' : '--fore');
       g.fillText(name.length > 15 ? '…' + name.slice(-14) : name, 6, Y(lane));
     }
+    g.font = ink.font;
     g.fillStyle = color('--panel');
     g.fillRect(0, 0, margin - 8, plane.head);
     g.fillStyle = color('--faint');
     g.fillText(plane.byTime() ? say('view.by-time') : say('view.by-event'), 6, 9);
-    if (plane.faultRows.length) g.fillText(say('view.faults'), 6, plane.top + 7);
+    if (faults.all.length) g.fillText(say('view.faults'), 6, plane.top + plane.faultHeight / 2);
   }
 
-  const labels = (g, all) => {
-    for (const [text, x, y, name, width] of all) ink.label(g, text, x, y, color(name), width);
-  };
+  // labels writes the texts, but for those that would overlap an earlier one.
+  function labels(g, all) {
+    const written = [];
+    for (const [whole, x, y, name, width = Infinity] of all) {
+      const text = ink.fit(g, whole, width);
+      if (!text) continue;
+      const end = x + g.measureText(text).width;
+      if (written.some(l => l.x < end && x < l.end && Math.abs(l.y - y) < 10)) continue;
+      written.push({ x, y, end });
+      if (!labelOffset()) {
+        g.fillStyle = color('--back');
+        g.fillRect(x - 1, y - 5, end - x + 2, 10);
+      }
+      ink.label(g, text, x, y, color(name));
+    }
+  }
+
   return {
     bands,
     states,
@@ -313,6 +363,7 @@ const paint = (() => {
     sequence,
     rules,
     head,
+    faultsAt,
     names,
     labels,
     reachBeyond,

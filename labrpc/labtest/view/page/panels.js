@@ -1,4 +1,4 @@
-// The panels below the diagram: the state after the selected event, the event, and its neighbours.
+// The panels that open on demand: the state after the selected event, the event, and its neighbours.
 
 // jump is a link to an event.
 function jump(i, label = '#' + run.seq[i]) {
@@ -64,15 +64,16 @@ function eventPanel(i) {
     row(
       say('view.event.message'),
       say('view.event.message.is', {
-        way: `${run.lanes[a] ?? '?'} → ${run.lanes[b] ?? '?'}`,
+        way: `${run.names[a] ?? '?'} → ${run.names[b] ?? '?'}`,
         method: run.isReply(i) ? say('view.event.reply', { method: run.method(i) }) : run.method(i),
         call: run.call(i),
         bytes: run.bytes(i),
       }),
       run.copy(i) ? say('view.event.copy', { n: run.copy(i) }) : '',
     );
-  } else if (run.lane[i] >= 0) row(say('view.event.node'), run.lanes[run.lane[i]]);
-  if (run.text(i) && !said.includes(run.text(i)) && !/^(began|ended)$/.test(run.kind(i)))
+  } else if (run.lane[i] >= 0) row(say('view.event.node'), run.names[run.lane[i]]);
+  const isFault = Boolean(faults.changeAt(i));
+  if (run.text(i) && !said.includes(run.text(i)) && !isFault)
     row(say('view.event.text'), run.text(i));
   if (run.term(i) !== null) row(say('view.event.term'), String(run.term(i)));
   if (run.cause[i] >= 0)
@@ -93,8 +94,8 @@ function eventPanel(i) {
     );
   const active = run.bands.filter(
     b =>
-      b.From <= run.at[i] &&
-      b.To >= run.at[i] &&
+      b.fromRow <= i &&
+      b.toRow >= i &&
       (!b.Lanes ||
         !b.Lanes.length ||
         b.Lanes.includes(run.lane[i]) ||
@@ -105,7 +106,7 @@ function eventPanel(i) {
       say('view.event.under'),
       active
         .slice(0, 6)
-        .map(b => ({ fault: b.Down ? b.Text : faultInWords(b.Text), time: seconds(b.From) }))
+        .map(b => ({ fault: b.Down ? b.Text : b.start, time: seconds(b.From) }))
         .map(values => say('view.event.since', values))
         .join('; '),
     );
@@ -113,7 +114,7 @@ function eventPanel(i) {
     ? run.consequences(i)
     : [];
   const content = run.isMessage(i) ? run.content(i) : null,
-    state = run.state(i);
+    state = isFault ? null : run.state(i);
   panel.replaceChildren(
     ...[
       element('h2', {}, `#${run.seq[i]} ${run.kind(i)}`),

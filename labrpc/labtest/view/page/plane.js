@@ -3,33 +3,27 @@
 // coordinates in the whole diagram, X and Y those on the canvas, which shows a part of it.
 const plane = (() => {
   const scroll = document.getElementById('scroll');
-  const margin = 118,
+  const isNarrow = innerWidth < 600;
+  const longestName = run.names.reduce((most, name) => Math.max(most, name.length), 8);
+  const margin = 20 + Math.ceil(6.7 * Math.min(longestName, 15)),
     top = 24,
-    laneHeight = 40,
+    faultHeight = 17,
     widest = 2e7; // px
   const last = Math.max(run.first, run.n - 1);
   const t0 = run.at[run.first] || 0,
     t1 = Math.max(run.at[last] || 0, t0 + 1);
   let byTime = false,
-    perEvent = 13,
+    perEvent = isNarrow ? 8 : 13,
+    laneHeight = 40,
     perNs = 1e-7,
     left = 0,
     above = 0;
   let order = [],
     rowOf = new Int32Array(run.lanes.length).fill(-1);
 
-  // Network faults stand above the lanes, in as few rows as possible.
-  const faultRows = [];
-  for (const band of run.bands.filter(b => !b.Down).sort((a, b) => a.From - b.From)) {
-    let row = faultRows.find(r => r[r.length - 1].To <= band.From);
-    if (!row && faultRows.length < 4) faultRows.push((row = []));
-    if (row) row.push(band);
-  }
-
   const x = i => (byTime ? (run.at[i] - t0) * perNs : (i - run.first) * perEvent) + 20;
-  const xAt = t =>
-    byTime ? (t - t0) * perNs + 20 : x(Math.min(last, Math.max(run.first, run.since(t))));
-  const head = top + faultRows.length * 15;
+  const xAt = t => (t - t0) * perNs + 20;
+  const head = top + (faults.all.length ? faultHeight + 1 : 0);
   const y = lane => head + rowOf[lane] * laneHeight + laneHeight / 2;
   const room = () => scroll.clientWidth - margin;
   const narrowest = () => (room() - 80) / (byTime ? t1 - t0 : Math.max(1, run.n - run.first));
@@ -37,28 +31,30 @@ const plane = (() => {
   return {
     margin,
     top,
-    laneHeight,
-    faultRows,
+    faultHeight,
     last,
     t0,
     t1,
     head,
     x,
     y,
-    xAt,
     room,
     X: i => x(i) - left,
     Y: lane => y(lane) - above,
     XAt: t => xAt(t) - left,
+    // extent returns the X at which a period begins and ends. It may outlast the run.
+    extent: ({ fromRow, toRow }) => [x(fromRow) - left, toRow < run.n ? x(toRow) - left : Infinity],
+    laneHeight: () => laneHeight,
     width: () => Math.min(widest, margin + x(last) + 60),
-    height: () => head + order.length * laneHeight + 8,
+    height: () => Math.floor(head + order.length * laneHeight),
     byTime: () => byTime,
     perNs: () => perNs,
     order: () => order,
     seen: lane => lane >= 0 && rowOf[lane] >= 0,
 
-    setOrder(lanes) {
-      order = lanes;
+    setRows(rows) {
+      order = rows.order;
+      laneHeight = rows.height;
       rowOf.fill(-1);
       order.forEach((lane, row) => {
         rowOf[lane] = row;

@@ -195,19 +195,12 @@ lenses.push(
         run.header.suite !== 'raft' && lenses.some(l => l.name === 'Operations' && l.sees())
           ? []
           : reigns().flatMap(commits),
-      segments: lane => {
-        const out = [];
-        let role = null,
-          term = null;
-        for (const i of lanes[lane]) {
-          const s = run.state(i);
-          if (s.Role === role && s.Term === term) continue;
-          out.push({ i, color: color(s.Role), label: 'T' + s.Term, strong: s.Role === 'leader' });
-          role = s.Role;
-          term = s.Term;
-        }
-        return out;
-      },
+      plotted: 'commit',
+      segments: lane =>
+        lanes[lane].map(i => {
+          const { Role, Term } = run.state(i);
+          return { i, color: color(Role), label: 'T' + Term, strong: Role === 'leader' };
+        }),
       story: () => {
         const out = [];
         lanes.forEach(list => {
@@ -218,7 +211,7 @@ lenses.push(
               before = String(was.Role).toLowerCase();
             if (role !== before && role === 'leader')
               out.push({ i, weight: 2, text: `becomes leader of term ${s.Term}` });
-            else if (role !== before && before === 'leader')
+            else if (role !== before && before === 'leader' && s.Event !== 'Make')
               out.push({ i, weight: 2, text: `steps down, in term ${s.Term}` });
             else if (role !== before && role === 'candidate')
               out.push({ i, weight: 1, text: `stands for election in term ${s.Term}` });

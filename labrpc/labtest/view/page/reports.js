@@ -1,9 +1,10 @@
 // Any other lab: the last report of each node.
 lenses.push(
   (() => {
-    const lanes = lenses.some(l => l.sees() && l.panel)
-      ? null
-      : statesOf((_, i) => !run.isShown(i) || run.text(i) !== 'fields');
+    // A report without contents leaves the node's last state in place.
+    const isState = (s, i) =>
+      Object.keys(s).length > 0 && !(run.isShown(i) && run.text(i) === 'fields');
+    const lanes = lenses.some(l => l.sees() && l.panel) ? null : statesOf(isState);
     return {
       name: 'Nodes',
       sees: () => lanes !== null,
@@ -11,7 +12,7 @@ lenses.push(
         element(
           'div',
           {},
-          lanes.map((reports, lane) => {
+          lanes.flatMap((reports, lane) => {
             const k = upTo(reports, i);
             if (!k) return '';
             const last = reports[k - 1];

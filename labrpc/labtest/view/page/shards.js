@@ -57,7 +57,7 @@ lenses.push(
       say: i => {
         const s = run.state(i);
         return s && s.States && 'GID' in s
-          ? `group ${s.GID} at configuration ${num(s)} serves ${held(s).join(' ') || 'nothing'}`
+          ? `is at configuration ${num(s)}, and serves the shards {${held(s).join(', ')}}`
           : '';
       },
       panel: i => {

@@ -3,36 +3,50 @@ const story = (() => {
   const most = 400; // lines
   const words = {
     crash: 'crashes',
-    restart: 'starts again',
-    pause: 'stands still',
-    resume: 'goes on',
+    restart: 'restarts',
+    pause: 'is paused',
+    resume: 'resumes',
   };
 
-  // told returns the lines that the run's suite has written.
-  const told = () =>
-    run.told.map(({ seq, who, text }) => {
-      const here = Math.max(run.first, upTo(run.seq, seq) - 1);
-      let i = here; // the event itself, and not what was shown after it
-      while (i > run.first && run.seq[i - 1] === seq && run.lanes[run.lane[i]] !== who) i--;
-      const look = { FAULT: 'fault', BROKEN: 'bad' }[who] || '';
-      return { i, look, who: look ? '' : who + ' ', text: (who === 'BROKEN' ? 'broken: ' : '') + text };
-    });
+  // fromSuite converts a line that the run's suite has written.
+  function fromSuite({ seq, who, text }) {
+    const isSubject = lane => run.lanes[lane] === who || run.names[lane] === who;
+    // The line belongs to the event itself, and not to what was shown after it.
+    let i = Math.max(run.first, upTo(run.seq, seq) - 1);
+    while (i > run.first && run.seq[i - 1] === seq && !isSubject(run.lane[i])) i--;
+    if (who === 'BROKEN') return { i, look: 'bad', who: '', text: 'broken: ' + text };
+    if (who === 'FAULT') return { i, look: 'fault', who: '', text };
+    return { i, who: run.names[run.laneNamed(who)] ?? who, text };
+  }
 
   // earlier returns the time of what an event tells in retrospect, if it does.
   const earlier = i => (run.call(i) ? `, at ${(run.call(i) / 1e9).toFixed(3)}s` : '');
 
-  // tell collects the lines. If there are too many, the lightest go first.
-  function tell() {
-    const lines = lenses.filter(l => l.sees() && l.story).flatMap(l => l.story());
+  // faultLine returns the line for the beginning or end of a fault.
+  const faultLine = (i, { begins, text }) =>
+    begins ? { i, weight: 3, look: 'fault', text } : { i, weight: 1, text };
+
+  // A fault that stops nodes is recorded twice: as the fault, and at each node. The fault says more
+  // about how it begins, and the nodes about how it ends.
+  function repeatsAnotherLine(i) {
+    const change = faults.changeAt(i);
+    if (change) return !change.begins && faults.stopsNodes(change.fault);
+    if (run.kind(i) !== 'crash' && run.kind(i) !== 'pause') return false;
+    const hitsNow = fault => fault.From === run.at[i] && fault.Lanes?.includes(run.lane[i]);
+    return faults.all.some(fault => faults.stopsNodes(fault) && hitsNow(fault));
+  }
+
+  // commonLines returns the lines that need no knowledge of the lab.
+  function commonLines() {
+    const lines = [];
     const started = new Set();
     for (let i = 0; i < run.n; i++) {
       const kind = run.kind(i),
         text = run.text(i);
       const own = run.isShown(i) && typeof run.state(i) === 'string' ? run.state(i) : ''; // injected by the scenario itself
-      if (kind === 'began' || (own && text === 'fault began'))
-        lines.push({ i, weight: 3, look: 'fault', text: faultInWords(own || text) });
-      else if (kind === 'ended' || (own && text === 'fault ended'))
-        lines.push({ i, weight: 1, text: 'over: ' + faultInWords(own || text) });
+      const change = faults.changeAt(i);
+      if (repeatsAnotherLine(i)) continue;
+      if (change) lines.push(faultLine(i, change));
       else if (kind === 'disk') lines.push({ i, weight: 3, look: 'fault', text });
       else if (own && text === 'steered') lines.push({ i, weight: 3, text: own + earlier(i) });
       else if (kind === 'crash' && text.startsWith('exits: ')) lines.push({ i, weight: 1, text });
@@ -47,21 +61,38 @@ const story = (() => {
         });
       }
     }
-    if (run.broke >= 0)
-      lines.push({ i: run.broke, weight: 9, look: 'bad', text: 'broken: ' + run.footer.check });
+    return lines;
+  }
+
+  // tell collects the lines. If there are too many, the lightest go first.
+  function tell() {
+    const ofLenses = lenses.filter(l => l.sees() && l.story).flatMap(l => l.story());
+    const lines = [...ofLenses, ...commonLines()];
+    // Just before a violation, the suite's lines add the events that have no line yet.
+    const key = line => `${run.seq[line.i]} ${run.lane[line.i]}`;
+    const covered = new Set(lines.map(key));
+    for (const line of run.leadUp.map(fromSuite))
+      if (!covered.has(key(line)) && !repeatsAnotherLine(line.i))
+        lines.push({ ...line, weight: 5 });
+    if (run.broke >= 0) {
+      const text = 'broken: ' + run.footer.check;
+      lines.push({ i: run.broke, weight: 9, look: 'bad', who: '', text });
+    }
     const seen = lines.filter(l => l.i >= run.first).sort((a, b) => a.i - b.i);
     for (let least = 2; seen.length > most && least < 5; least++) {
       const kept = seen.filter(l => l.weight >= least);
       if (kept.length) seen.splice(0, seen.length, ...kept);
     }
-    return seen.length <= most ? seen : seen.slice(-most);
+    // If there are still too many, the last ones stay, unless that would lose the violation.
+    const violation = run.broke < 0 ? seen.length : seen.findLastIndex(l => l.i === run.broke);
+    const start = Math.max(0, Math.min(seen.length - most, violation - most / 2));
+    return seen.slice(start, start + most);
   }
 
-  const lines = run.told.length ? told() : tell();
+  const lines = run.told.length ? run.told.map(fromSuite) : tell();
   const panel = document.querySelector('#story > div');
   const rows = lines.map(line => {
-    const lane = run.lane[line.i];
-    const who = line.who ?? (lane >= 0 && line.look !== 'bad' ? run.lanes[lane] + ' ' : '');
+    const who = line.who ?? run.names[run.lane[line.i]] ?? '';
     return element(
       'a',
       {
@@ -73,11 +104,10 @@ const story = (() => {
         },
       },
       element('time', {}, (run.at[line.i] / 1e9).toFixed(3) + 's'),
-      element('span', { title: who + line.text }, who + line.text),
+      element('span', { title: line.text }, who && [element('b', {}, who), ' '], line.text),
     );
   });
   panel.append(
-    element('h2', { 'data-say': 'view.story' }),
     rows.length
       ? element('ol', {}, ...rows.map(row => element('li', {}, row)))
       : element('p', { 'data-say': 'view.story.empty' }),
@@ -96,9 +126,12 @@ const story = (() => {
     });
     if (k < 0) return;
     const { offsetTop: top, offsetHeight: height } = rows[k];
-    if (top < panel.scrollTop || top + height > panel.scrollTop + panel.clientHeight)
-      panel.scrollTop = top - panel.clientHeight / 2;
+    if (top >= panel.scrollTop && top + height <= panel.scrollTop + panel.clientHeight) return;
+    // A violation goes to the bottom, below what led to it.
+    const above = i === run.broke ? panel.clientHeight - height - 4 : panel.clientHeight / 3;
+    panel.scrollTop = top - above;
   }
+  new ResizeObserver(() => mark(view.sel)).observe(panel);
 
   // step returns the event of the next or the previous line, or -1.
   function step(i, by) {

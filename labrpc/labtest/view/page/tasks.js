@@ -10,9 +10,13 @@ lenses.push(
     };
     const name = id => `${id.Phase} ${id.N}`;
     const ends = new Set(['finished', 'refused', 'failed', 'not committed']);
+    // A change of the whole job names no task: its ID is left at that of the first map task.
+    const jobChanges = { over: 'ends the job', resumed: 'resumes the job' };
+    const aboutJob = c => jobChanges[c.What] + (c.Text ? ': ' + c.Text : '');
     return {
       name: 'Tasks',
       sees: () => true,
+      plotted: 'task',
       latencies() {
         return this.bars();
       },
@@ -36,6 +40,7 @@ lenses.push(
           const worker = laneOf(c.Worker);
           if (worker < 0) continue;
           if (c.What === 'handed out') {
+            if (open[worker]?.attempt === c.Attempt) continue; // The request was repeated.
             end(worker, i, 'given up');
             open[worker] = {
               lane: worker,
@@ -55,20 +60,14 @@ lenses.push(
         changes.flatMap(i => {
           const c = run.state(i),
             phase = name(c.ID);
-          if (c.What === 'resumed' || c.What === 'over')
-            return [
-              {
-                i,
-                weight: 3,
-                text: `${c.What === 'over' ? 'the job is over' : 'resumes the job'}${c.Text ? ': ' + c.Text : ''}`,
-              },
-            ];
+          if (c.What in jobChanges) return [{ i, weight: 3, text: aboutJob(c) }];
+          const who = run.lanes[laneOf(c.Worker)] ?? c.Worker;
           if (c.What === 'handed out')
-            return [{ i, weight: 1, text: `hands ${phase} to ${c.Worker}` }];
+            return [{ i, weight: 1, who, text: `is given ${phase}` }];
           if (c.What === 'finished')
-            return [{ i, weight: 1, text: `${phase} is done by ${c.Worker}` }];
+            return [{ i, weight: 1, who, text: `has finished ${phase}` }];
           return ends.has(c.What)
-            ? [{ i, weight: 2, look: 'fault', text: `${phase} ${c.What}, ${c.Worker}` }]
+            ? [{ i, weight: 2, look: 'fault', who, text: `reports ${phase}: ${c.What}` }]
             : [];
         }),
       legend: ({ line }) => [
@@ -77,6 +76,7 @@ lenses.push(
       ],
       say: i => {
         const s = run.state(i);
+        if (s?.What in jobChanges) return aboutJob(s);
         return s && s.What && s.ID && 'Phase' in s.ID
           ? `${name(s.ID)} ${s.What}${s.Worker ? ', ' + s.Worker : ''}${s.Attempt !== '0.0' ? ', attempt ' + s.Attempt : ''}${s.Text ? ': ' + s.Text : ''}`
           : '';
@@ -86,7 +86,7 @@ lenses.push(
         let news = '';
         for (const j of changes.slice(0, upTo(changes, i))) {
           const c = run.state(j);
-          if (c.What === 'resumed' || c.What === 'over') {
+          if (c.What in jobChanges) {
             news = `${c.What} ${c.Text || ''} at ${seconds(run.at[j])}`;
             if (c.What === 'resumed') for (const t of tasks.values()) t.running.clear();
             continue;

@@ -12,8 +12,15 @@
   const servers = recorded.frameAt(steps.length - 1).frame.nodes.filter(n => !n.client);
   const isRaft = servers.length > 0 && servers.every(n => n.group === 'raft' && n.facts);
 
+  /** @type {(text: string) => HTMLElement} further lines, such as a history, keep their columns */
+  function paragraph(text) {
+    const [first, ...rest] = text.split('\n');
+    const isTable = rest.some(line => /\S {2,}\S/.test(line));
+    return isTable ? h('dd', {}, first, h('pre', {}, rest.join('\n'))) : h('dd', {}, text);
+  }
+
   /** @type {(fields: {label: string, text: string}[] | null) => HTMLElement[]} */
-  const rows = fields => (fields ?? []).flatMap(f => [h('dt', {}, f.label), h('dd', {}, f.text)]);
+  const rows = fields => (fields ?? []).flatMap(f => [h('dt', {}, f.label), paragraph(f.text)]);
 
   /** @type {(line: any) => HTMLElement} see Line in failure.go */
   function excerpt({ file, number, func, code, remark, before = [], after = [] }) {
@@ -58,16 +65,15 @@
   /** Says which moment this is, and which faults are active. */
   function showMoment() {
     const { step, frame: { now } } = session;
-    /** @type {{From: number, To: number, Text: string, Down: boolean}[]} */
-    const bands = run.bands;
-    const active = bands.filter(b => !b.Down && b.From <= now && (now < b.To || now === b.To &&
-      step === steps.length - 1));
+    /** @type {{From: number, start: string, kind?: string, groups?: string[][]}[]} */
+    const bands = recorded.faults.all;
+    /** @type {typeof bands} */
+    const active = recorded.faults.activeAt(steps[step]);
     const faults = new Set(active.map(b => {
       // The story has them in the reader's language, unless it has left some out.
-      const together = bands.filter(other => !other.Down && other.From === b.From);
+      const together = bands.filter(other => other.From === b.From);
       const said = story.filter(l => l.fault && l.at === b.From);
-      return said.length === together.length ? said[together.indexOf(b)].text
-        : recorded.faultInWords(b.Text);
+      return said.length === together.length ? said[together.indexOf(b)].text : b.start;
     }));
     const last = recorded.whole ? 'failure.end' : 'failure.cut';
     const end = failure.event < 0 ? last : 'failure.earlier';
@@ -75,8 +81,10 @@
     refill(byId('moment'), h('time', {}, (now / 1e9).toFixed(6) + 's'),
       h('b', { class: step === broke ? 'broke' : null }, name && say(name)),
       ...[...faults].map(text => h('span', { class: 'fault' }, '⚡ ' + text)));
-    // The trace does not say which links a fault cuts.
-    byId('links').style.visibility = faults.size ? 'hidden' : '';
+    // A scenario may record a fault without saying which links it cuts. And only Raft's ring has
+    // room for lines: the other picture draws a box around each side of a partition.
+    const isVague = active.some(b => !b.kind || (b.kind === 'partition' && !b.groups));
+    byId('links').style.visibility = isRaft && !isVague ? '' : 'hidden';
   }
 
   session.changed = () => {
@@ -165,9 +173,10 @@
   byId('scrub').addEventListener('input', () => go(Number(inputById('scrub').value)));
 
   session.lab.id = isRaft ? 'raft' : 'store';
-  // The report and the user's code know the nodes by their IDs.
+  // The report and the user's code know the nodes by these names.
   picture().cast = ({ id }) =>
-    ({ name: id, ...(id.endsWith('coordinator') ? { look: 'boss' } : {}) });
+    ({ name: run.names[run.laneNamed(id)] ?? id,
+      ...(id.endsWith('coordinator') ? { look: 'boss' } : {}) });
   // A message without plain words shows what it has.
   picture().reword = (usual, says) => (!usual.key.startsWith('chat.unknown') ? usual : {
     key: usual.key.replace('chat.', 'failure.'),

@@ -8,8 +8,7 @@ const recorded = (() => {
   const mostSought = 300; // of the latest messages, for those that are on their way
   const page = new DOMParser().parseFromString(given.viewer, 'text/html');
   const data = JSON.parse(page.getElementById('data')?.textContent ?? 'null');
-  const { run, lenses, brief, faultInWords, serverFields } =
-    /** @type {any} */ (viewerOf(data, () => {}));
+  const { run, lenses, brief, faults, serverFields } = /** @type {any} */ (viewerOf(data, () => {}));
   const talk = messagesOf(run);
   /** @type {string[]} */
   const lanes = run.lanes;
@@ -111,7 +110,8 @@ const recorded = (() => {
     const role = raft?.role ? say('view.label.' + raft.role) + (raft.guess ? '?' : '') : '';
     /** @type {Record<string, SceneNode['tone']>} */
     const tones = { leader: 'lead', candidate: 'busy' };
-    return { id, group: id.split('/')[0], client: id.startsWith('client'), can: [],
+    const group = id.includes('/') ? id.split('/')[0] : '';
+    return { id, group, client: id.startsWith('client'), can: [],
       state: exited ? 'up' : state, role: exited ? 'failure.exited' : role,
       tone: tones[raft?.role ?? ''], facts: raft?.facts };
   }
@@ -127,6 +127,19 @@ const recorded = (() => {
       sent: at, due, can: [], lost };
   }
 
+  /** @type {(i: number) => [string, string][]} the links between servers that faults have cut */
+  function cutsAt(i) {
+    /** @type {object[]} */
+    const active = faults.activeAt(i);
+    const servers = lanes.filter(name => !name.startsWith('client'));
+    /** @type {[string, string][]} */
+    const cuts = [];
+    for (const from of servers)
+      for (const to of servers)
+        if (active.some(fault => faults.cuts(fault, from, to))) cuts.push([from, to]);
+    return cuts;
+  }
+
   /** Returns the frame after a step, and the last message that it sends, delivers or loses. */
   function frameAt(/** @type {number} */ step) {
     const [i, before] = [steps[step], steps[step - 1] ?? run.first - 1];
@@ -139,13 +152,13 @@ const recorded = (() => {
     const messages = [...(message ? [message] : []), ...flying.map(m => messageOf(m, i))];
     /** @type {Frame} */
     const frame = { lab: '', setup: '', now: run.at[i], seq: run.seq[i], limit: 0, rewound: true,
-      nodes: seated.map(lane => nodeAt(lane, i)), messages, cuts: [], panels: [], actions: [],
-      done: 0, verdict: { state: 'ok' } };
+      nodes: seated.map(lane => nodeAt(lane, i)), messages, cuts: cutsAt(i), panels: [],
+      actions: [], done: 0, verdict: { state: 'ok' } };
     return { frame, message, events: events.slice(0, i + 1) };
   }
 
   return {
-    run, steps, broke, frameAt, brief, faultInWords, whole: Boolean(data.footer),
+    run, steps, broke, frameAt, brief, faults, whole: Boolean(data.footer),
     /** @type {(name: string) => any} a lens of the viewer, if it applies: see lens.js */
     lens: name => lenses.find((/** @type {any} */ l) => l.name === name && l.sees()),
     /** @type {(id: string) => {all: Record<string, any>, changed: object, read: number}} */
