@@ -78,7 +78,7 @@ func clickPlot(t *testing.T, tab context.Context, fraction float64) {
 func requireFirstView(t *testing.T, tab context.Context, lanes []string) {
 	t.Helper()
 	require.Subset(t, textsInView(t, tab), lanes)
-	requireInView(t, tab, ".verdict", "#latency", "#plot-legend", "#story")
+	requireInView(t, tab, ".verdict", "#plot", "#story")
 	require.Empty(t, eval[[]string](t, tab,
 		"['state', 'event', 'list', 'chat', 'more'].filter(id => at(id).checkVisibility())"))
 	require.True(t, eval[bool](t, tab, "document.documentElement.scrollWidth <= innerWidth"))

@@ -67,6 +67,7 @@ const latency = (() => {
       g.fillStyle = ink.color('--faint');
       g.fillText(rounded(10 ** power), 0, Y(power) + 4);
     }
+    g.fillStyle = ink.color('--faint');
     const gap = span * Math.max(44 / width, 1 / 12), // the least time between two labels
       unit = 10 ** Math.floor(Math.log10(gap)),
       step = unit * ([1, 2, 5].find(k => k * unit >= gap) ?? 10);
