@@ -137,6 +137,7 @@ func TestFirstViewOfEveryLab(t *testing.T) {
 				requireInView(t, tab, "#story a[aria-current]")
 				require.Contains(t, text(t, tab, ".verdict h2"), tr.Footer.Check)
 				require.Contains(t, text(t, tab, "#story a[aria-current]"), tr.Footer.Check)
+				require.Greater(t, eval[int](t, tab, "story.lines.length"), 5)
 				require.Contains(t, text(t, tab, "#plot-legend"), lab.plotted)
 				require.NotRegexp(t, `crash \S+ lose|partition \S+/|dropRequest|client/1000|view\.`,
 					text(t, tab, "#app"))

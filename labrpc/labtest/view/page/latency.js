@@ -102,7 +102,8 @@ const latency = (() => {
     // If a Raft has clients too, their name for the dots also covers the leader's commits.
     const plotted = series.at(-1)?.name;
     if (plotted) add('op', '■ ', plotted);
-    if (ops.some(failed)) add('bad-text', '× ', plotted + '.open');
+    const hasWrongAnswer = plotted === 'operation' && ops.some(op => op.bad);
+    if (ops.some(failed)) add('bad-text', '× ', hasWrongAnswer ? 'wrong' : plotted + '.open');
     if (leaders.length) add('led', '▼ ', 'leader');
     if (bands.some(band => band.Down)) add('', '▬ ', 'down');
     if (faults.all.length) add('shaded', '', 'fault');

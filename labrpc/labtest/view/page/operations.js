@@ -79,18 +79,19 @@ lenses.push(
     }
     // The suite's own words are the best, but not every run has them.
     const asked = op => run.calls[run.seq[op.from]] ?? asCall(op.input);
-    const answered = op =>
-      unanswered(op)
-        ? '…'
-        : op.output === null
-          ? 'ok'
-          : typeof op.output === 'object' && 'Err' in op.output && 'Version' in op.output
-            ? op.output.Version
-              ? `${JSON.stringify(op.output.Value)}, version ${op.output.Version}`
-              : op.output.Err
-            : typeof op.output === 'object' && 'Value' in op.output
-              ? op.output.Refused || JSON.stringify(op.output.Value)
-              : brief(op.output, 60);
+    function answered(op) {
+      const { output } = op;
+      if (unanswered(op)) return '…';
+      if (output === null) return 'ok';
+      if (typeof output !== 'object') return brief(output, 60);
+      const value = JSON.stringify(output.Value);
+      if ('Err' in output && 'Version' in output)
+        return output.Version ? `${value}, version ${output.Version}` : output.Err;
+      if ('Value' in output) return output.Refused || value;
+      if ('Num' in output && 'Groups' in output)
+        return `configuration ${output.Num}, groups ${output.Groups}`;
+      return brief(output, 60);
+    }
     const label = op => `${asked(op)} → ${answered(op)}`;
     // orderWith returns the longest partial linearization that contains an operation, as points.
     const orderWith = op => {

@@ -2,8 +2,8 @@
 // room for. The others follow below, where the reader can scroll to them.
 
 const laneRows = (() => {
-  // The heights of a lane, in pixels. Lanes get lower than is comfortable only to keep the servers
-  // and the subjects of the selected event in view.
+  // The heights of a lane, in pixels. Lanes get lower than is comfortable only to keep the servers,
+  // one client and the subjects of the selected event in view.
   const lowest = 14;
   const comfortable = 44;
   const highest = 110;
@@ -38,7 +38,8 @@ const laneRows = (() => {
     const distances = distancesFrom(i);
     const nearest = lanes.toSorted((a, b) => distances[a] - distances[b]);
     const shownSubjects = subjects(i).filter(lane => lanes.includes(lane));
-    const needed = new Set([...shownSubjects, ...nearest.filter(isServer)]);
+    const nearestClient = nearest.filter(lane => !isServer(lane)).slice(0, 1);
+    const needed = new Set([...shownSubjects, ...nearest.filter(isServer), ...nearestClient]);
     const byPriority = [...new Set([...needed, ...nearest])];
 
     const wanted = Math.max(needed.size, Math.floor(room / comfortable));

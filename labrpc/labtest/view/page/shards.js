@@ -31,6 +31,7 @@ lenses.push(
                 from: i,
                 to: k + 1 < list.length ? list[k + 1] : -1,
                 label: `configuration ${num(s)}: moving`,
+                hollow: true, // The server's role stays visible.
                 tip: brief(s.States, 200),
               });
           }),

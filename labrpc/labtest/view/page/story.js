@@ -64,7 +64,16 @@ const story = (() => {
     return lines;
   }
 
-  // tell collects the lines. If there are too many, the lightest go first.
+  // shorten drops lines if there are too many. Those just before the violation stay. Of the others,
+  // the lightest go first, and among equals the earliest.
+  function shorten(lines) {
+    const leadUp = lines.filter(l => l.i <= run.broke).slice(-30);
+    const byWeight = lines.toSorted((a, b) => b.weight - a.weight || b.i - a.i);
+    const kept = new Set([...leadUp, ...byWeight.slice(0, most)]);
+    return lines.filter(l => kept.has(l));
+  }
+
+  // tell collects the lines.
   function tell() {
     const ofLenses = lenses.filter(l => l.sees() && l.story).flatMap(l => l.story());
     const lines = [...ofLenses, ...commonLines()];
@@ -78,15 +87,7 @@ const story = (() => {
       const text = 'broken: ' + run.footer.check;
       lines.push({ i: run.broke, weight: 9, look: 'bad', who: '', text });
     }
-    const seen = lines.filter(l => l.i >= run.first).sort((a, b) => a.i - b.i);
-    for (let least = 2; seen.length > most && least < 5; least++) {
-      const kept = seen.filter(l => l.weight >= least);
-      if (kept.length) seen.splice(0, seen.length, ...kept);
-    }
-    // If there are still too many, the last ones stay, unless that would lose the violation.
-    const violation = run.broke < 0 ? seen.length : seen.findLastIndex(l => l.i === run.broke);
-    const start = Math.max(0, Math.min(seen.length - most, violation - most / 2));
-    return seen.slice(start, start + most);
+    return shorten(lines.filter(l => l.i >= run.first).sort((a, b) => a.i - b.i));
   }
 
   const lines = run.told.length ? run.told.map(fromSuite) : tell();
