@@ -39,10 +39,8 @@ func (d *Diagram) openingEvent() int {
 		return d.Break
 	}
 	concerned := d.concernedLanes()
-	// Any answer counts if the violation names nobody, and comes later than the event d.Break.
-	anyAnswerCounts := len(concerned) == 0 && d.Events[d.Break].At < d.Footer.At
 	for i := d.Break; i < len(d.Events) && d.Events[i].At <= d.Footer.At; i++ {
-		isSuspect := anyAnswerCounts || slices.Contains(concerned, d.Lane[i])
+		isSuspect := d.Unexplained(d.Events[i]) || slices.Contains(concerned, d.Lane[i])
 		if d.Events[i].Kind == trace.KindReturn && isSuspect {
 			return i
 		}

@@ -205,6 +205,8 @@ func TestFailurePageOfAnOwnProtocol(t *testing.T) {
 	require.NoError(t, chromedp.Do(tab, open("file://"+page)))
 
 	requireInView(t, tab, "#fields pre")
+	require.Zero(t, eval[int](t, tab,
+		"(e => e.scrollHeight - e.clientHeight)(document.querySelector('#fields pre'))"))
 	const sides = `[...document.querySelectorAll('.sides > *')]
 		.map(side => [...side.querySelectorAll('.name')].map(name => name.textContent).join())`
 	require.Equal(t, []string{"a,c", "b"}, eval[[]string](t, tab, sides))
