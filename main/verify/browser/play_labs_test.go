@@ -118,7 +118,7 @@ func TestPlayServices(t *testing.T) {
 	}
 	p.choose("client/0")
 	p.operate("fill", nil)
-	after(4*time.Second, `put "n" "20"done`)
+	after(4*time.Second, `Put("n", "20")done`)
 	require.Equal(t, "n20xa", p.text(`.lockers[data-key="kv/0"]`))
 	require.Equal(t, 3, p.count(".store .snapshot"))
 	p.operate("put", map[string]any{"key": "kv/1", "value": "<b>{x}"})

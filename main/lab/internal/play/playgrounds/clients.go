@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
@@ -52,19 +51,22 @@ func newClientPool(world *play.Playground, player play.Player,
 // plainValue is the valueOf function for services whose reads return nothing but the value.
 func plainValue(result any) string { return fmt.Sprint(result) }
 
+// A clientOperation is the input of a client's operation, in any of the suites.
+type clientOperation interface {
+	ReadOnly() bool
+	DescribeCall() string
+}
+
 // recordEvent updates the history when a client invokes an operation or receives its result.
 func (p *clientPool) recordEvent(event sim.Event) {
 	switch event.Kind {
 	case trace.KindInvoke:
-		operation := event.State.(interface{ ReadOnly() bool })
+		operation := event.State.(clientOperation)
 		req := &request{
 			client:      event.Node,
-			description: fmt.Sprint(operation),
+			description: operation.DescribeCall(),
 			isRead:      operation.ReadOnly(),
 			result:      play.Cell{Text: play.NewText("play.requests.waits")},
-		}
-		if req.isRead { // a read prints its unused value argument as ""
-			req.description = strings.TrimSuffix(req.description, ` ""`)
 		}
 		p.history = append(p.history, req)
 		p.latest[event.Node] = req

@@ -141,7 +141,7 @@ func TestStoreRetriesAndTakesSnapshots(t *testing.T) {
 	u.do("rejoin", "client/0", nil, 3*time.Second)
 	u.do("append", "client/1", args{"value": "a"}, time.Second)
 	u.do("get", "client/1", nil, time.Second)
-	require.Equal(t, `client/1|get "x"|"aaa"`, u.answer())
+	require.Equal(t, `client/1|Get("x")|"aaa"`, u.answer())
 
 	follower := u.with("follower").ID
 	u.do("crash", follower, nil, 0)
@@ -153,7 +153,7 @@ func TestStoreRetriesAndTakesSnapshots(t *testing.T) {
 	u.do("put", "client/1", args{"key": "<b>", "value": "东京"}, 0)
 	u.do("crash", u.with("leader").ID, nil, 3*time.Second)
 	u.do("get", "client/0", args{"key": "<b>"}, 3*time.Second)
-	require.Equal(t, `client/0|get "<b>"|"东京"`, u.answer())
+	require.Equal(t, `client/0|Get("<b>")|"东京"`, u.answer())
 	u.replays()
 }
 
@@ -171,7 +171,7 @@ func TestShardsMoveWithTheirKeys(t *testing.T) {
 	require.Equal(t, "100|3|0 1 2 3 4 7|||", u.table(keepers)[0])
 	u.do("leave", "", nil, 2*time.Second)
 	u.do("get", "client/0", args{"key": "a"}, time.Second)
-	require.Equal(t, `client/0|get "a"|"1b"`, u.answer())
+	require.Equal(t, `client/0|Get("a")|"1b"`, u.answer())
 	require.Equal(t, "100|4||||", u.table(keepers)[0])
 	u.replays()
 }
@@ -287,7 +287,7 @@ func TestPaxosSurvivesSilenceButNoLie(t *testing.T) {
 	u.do("tell", leader, args{"to": other, "says": "silence"}, 0)
 	u.do("write", "client/0", nil, 3*time.Second)
 	u.do("read", "client/1", nil, 3*time.Second)
-	require.Equal(t, `client/1|read x|"b"`, u.answer())
+	require.Equal(t, `client/1|Read("x")|"b"`, u.answer())
 	u.replays()
 
 	// If all are told the same lie they agree, but on a value that nobody has written.
@@ -315,7 +315,7 @@ func TestPBFTReplacesALyingPrimary(t *testing.T) {
 	}
 	require.Equal(t, "pbft/1", u.with("primary").ID)
 	u.do("read", "client/1", nil, 2*time.Second)
-	require.Equal(t, `client/1|read x|"forged!"`, u.answer())
+	require.Equal(t, `client/1|Read("x")|"forged!"`, u.answer())
 	u.replays()
 }
 
