@@ -165,6 +165,6 @@ func TestPlayServices(t *testing.T) {
 		p.visit(lab, "free")
 		p.choose("client/0")
 		p.operate("read", nil)
-		after(time.Second, `client/0read x"a"`)
+		after(time.Second, `client/0Read("x")"a"`)
 	}
 }
