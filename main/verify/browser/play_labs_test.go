@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -145,7 +146,7 @@ func TestPlayServices(t *testing.T) {
 	p.choose("client/0")
 	for _, op := range []string{"put", "append", "get"} {
 		p.operate(op, map[string]any{"key": "k"})
-		after(time.Second, op+` "k"`)
+		after(time.Second, strings.ToUpper(op[:1])+op[1:]+`("k"`)
 	}
 	require.Contains(t, p.text("#lens"), `"bb"`)
 
