@@ -62,7 +62,8 @@ lenses.push(
               },
             ];
           if (s.Kind === 'banned') return [{ i, weight: 2, text: `bans ${s.Peer}` }];
-          return s.Kind === 'mined' ? [{ i, weight: 1, text: `mines a block at height ${s.Height}` }] : [];
+          if (s.Kind !== 'mined') return [];
+          return [{ i, weight: 1, text: `mines a block at height ${s.Height}` }];
         }),
       legend: ({ line }) => [
         [true, say('view.sign.tip'), line('--accent', '', 4)],

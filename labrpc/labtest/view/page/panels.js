@@ -1,4 +1,4 @@
-// The panels that open on demand: the state after the selected event, the event, and its neighbours.
+// The panels that open on demand: the nodes' state, the selected event, and its neighbours.
 
 // jump is a link to an event.
 function jump(i, label = '#' + run.seq[i]) {

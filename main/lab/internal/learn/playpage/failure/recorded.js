@@ -8,7 +8,8 @@ const recorded = (() => {
   const mostSought = 300; // of the latest messages, for those that are on their way
   const page = new DOMParser().parseFromString(given.viewer, 'text/html');
   const data = JSON.parse(page.getElementById('data')?.textContent ?? 'null');
-  const { run, lenses, brief, faults, serverFields } = /** @type {any} */ (viewerOf(data, () => {}));
+  const { run, lenses, brief, faults, serverFields } =
+    /** @type {any} */ (viewerOf(data, () => {}));
   const talk = messagesOf(run);
   /** @type {string[]} */
   const lanes = run.lanes;
