@@ -30,7 +30,7 @@ func (s *Suite) exclusionReason(setting string) string {
 		if !s.Has(Machines) {
 			return "the code is not declared to use its simulated machine's clock and disk. " +
 				"If it does, pass the option labtest.Can(labtest.Machines) where the suite is " +
-				"made; for a Suite literal, call labtest.Can(labtest.Machines)(suite)"
+				"made; for a Suite literal, call labtest.Can(labtest.Machines)(&suite)"
 		}
 	}
 	return s.Excludes[setting]

@@ -17,7 +17,8 @@ import (
 // 2021).
 var byzantineKinds = map[string]*kind{
 	KindLie: {
-		doc:       "what these tell those is a little wrong; n chooses what, and how",
+		doc: "messages from the senders to the receivers are falsified; n selects " +
+			"which field changes, and how",
 		fields:    []fieldUse{required(fieldFrom), required(fieldTo), required(fieldN)},
 		byzantine: true,
 		check: func(f *Fault) error {
@@ -28,8 +29,8 @@ var byzantineKinds = map[string]*kind{
 		},
 	},
 	KindTwin: {
-		doc: "each of these nodes has a twin: a second one with its identity and an empty " +
-			"disk, named like it, with a ' at the end",
+		doc: "each node gets a twin, a second machine with the same identity and an " +
+			"empty disk; the twin's name ends in '",
 		fields:    []fieldUse{required(fieldNodes)},
 		byzantine: true,
 		begin: func(a *Active, f *Fault, node string) {

@@ -16,34 +16,36 @@ var Healthy = labrpc.Conditions{Delay: labrpc.Uniform(100*time.Microsecond, 2*ti
 // networkKinds defines the faults that lose, delay or block messages.
 var networkKinds = map[string]*kind{
 	KindPartition: {
-		doc: "names of different groups don't hear each other; one that is in several " +
-			"groups hears all of them, and one that is in none hears everybody",
+		doc: "no message gets from one group to another; a node that is in several " +
+			"groups reaches all of them, and a node that is in none reaches everybody",
 		fields:      []fieldUse{required(fieldGroups)},
 		applyToLink: cutBetweenGroups,
 	},
 	KindCut: {
-		doc:         "nothing gets from these to those: one way",
+		doc: "no message gets from the senders to the receivers; the other direction " +
+			"still works",
 		fields:      []fieldUse{required(fieldFrom), required(fieldTo)},
 		applyToLink: cutLink,
 	},
 	KindIsolate: {
-		doc:         "these nodes hear nobody, and nobody hears them",
+		doc:         "these nodes can neither send nor receive",
 		fields:      []fieldUse{required(fieldNodes)},
 		applyToLink: cutLink,
 	},
 	KindClients: {
-		doc:         "these nodes and the clients don't hear each other",
+		doc:         "these nodes are cut off from the clients, but not from other nodes",
 		fields:      []fieldUse{required(fieldNodes)},
 		applyToLink: cutClientLink,
 	},
 	KindHold: {
-		doc:          "what goes this way waits until the end, and then goes on in its order",
+		doc: "messages on the selected links are held until the end, and then " +
+			"delivered in order",
 		selectsLinks: true,
 		applyToLink:  holdLink,
 	},
 	KindLink: {
-		doc: "what goes this way is lost, duplicated, delayed, reordered, " +
-			"or waits for bandwidth",
+		doc: "messages on the selected links are lost, duplicated, delayed or " +
+			"reordered, or have limited bandwidth",
 		selectsLinks: true,
 		fields:       []fieldUse{required(fieldConditions)},
 		check:        checkConditions,

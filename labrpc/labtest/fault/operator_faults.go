@@ -52,8 +52,8 @@ var operatorKinds = map[string]*kind{
 		end:           (*Active).undoMistake,
 	},
 	KindWrongPeers: {
-		doc: "these nodes restart with to as their list of peers, " +
-			"and with the right one at the end",
+		doc: "these nodes restart with the receivers as their list of peers, and again " +
+			"with the right list at the end",
 		fields:        []fieldUse{required(fieldNodes), required(fieldTo)},
 		check:         func(f *Fault) error { return checkMachineNames(fieldTo, f.To) },
 		needsOperator: true,
@@ -61,8 +61,8 @@ var operatorKinds = map[string]*kind{
 		end:           (*Active).undoMistake,
 	},
 	KindMisroute: {
-		doc: "what these send to those reaches the machine in nodes instead, " +
-			"as when an address is reused",
+		doc: "messages from the senders to the receivers reach the machine in nodes " +
+			"instead, as when an address is reused",
 		fields:        []fieldUse{required(fieldFrom), required(fieldTo), required(fieldNodes)},
 		check:         func(f *Fault) error { return checkOneMachine(fieldNodes, f.Nodes) },
 		needsOperator: true,

@@ -10,8 +10,8 @@ import (
 // all machines would hide bugs in which a faulty minority keeps a healthy majority from making
 // progress.
 var quorumKind = &kind{
-	doc: "these nodes, the links among them and all links of clients are healed, while other " +
-		"faults outlast their time; at the end all faults end",
+	doc: "these nodes, the links among them and all links of clients are healed, " +
+		"and the faults elsewhere stay active; all faults stop at the end",
 	fields: []fieldUse{required(fieldNodes)},
 	begin:  (*Active).healQuorumMember,
 }

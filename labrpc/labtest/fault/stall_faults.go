@@ -19,14 +19,15 @@ func IsStall(f Fault) bool { return f.Kind == Stall || f.Kind == Stalls }
 // stallKinds defines the fields of these faults. The simulator implements their effects.
 var stallKinds = map[string]*kind{
 	Stall: {
-		doc: "the first goroutine of these nodes that comes to the site stands still until the " +
-			"end; of those that come exactly at the beginning, the n-th",
+		doc: "the first goroutine of these nodes to reach the site, a place in the " +
+			"code, is suspended until the end; if several reach it just as the fault " +
+			"begins, n selects one",
 		fields: []fieldUse{required(fieldNodes), required(fieldSite), optional(fieldN)},
 		check:  checkSingleStall,
 	},
 	Stalls: {
-		doc: "goroutines stand still at one in n visits of a site, and more often at its first " +
-			"visits, each for up to longest",
+		doc: "a goroutine is suspended at about one in n visits of a site, and more " +
+			"often at the site's first visits; longest is the maximum duration",
 		fields: []fieldUse{
 			optional(fieldNodes), optional(fieldSite), required(fieldN), required(fieldLongest),
 		},

@@ -120,7 +120,7 @@ func parseRecord(paragraph string) (record, error) {
 
 		name, value, ok := strings.Cut(trimmed, ":")
 		if !ok {
-			return nil, fmt.Errorf("%q is no field", trimmed)
+			return nil, fmt.Errorf("%q is not of the form NAME: VALUE", trimmed)
 		}
 		currentField = name
 		r[name] = append(r[name], strings.TrimSpace(value))
