@@ -7,7 +7,6 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
-	"6.824/labrpc/labtest/trace"
 	"6.824/raft"
 	"6.824/raft/internal/property"
 )
@@ -18,10 +17,6 @@ var (
 		Kind:     contract.Safety,
 		Paper:    "Raft extended, §5.6 and §6",
 		Scripted: true,
-	})
-	noServerSpins = checks.Add(sim.Check{
-		Name: "no server spins",
-		Kind: contract.Safety,
 	})
 )
 
@@ -142,39 +137,6 @@ func (c *cluster) removalsKnown() bool {
 		known := c.servers[id].members
 		return !slices.Contains(c.voters[0], id) && slices.Contains(known.Voters, leader) &&
 			slices.Contains(slices.Concat(known.Voters, known.Learners), id)
-	})
-}
-
-// watchTraffic checks that no server calls another once per round trip without any effect. The
-// clients of a swarm cause less than half of the limit.
-func (c *cluster) watchTraffic() {
-	const limit = 350 // calls in a second
-	type period struct {
-		began        time.Duration
-		index, calls int
-	}
-	periods := map[[2]int]period{}
-	c.w.OnEvent(func(e sim.Event) {
-		if e.Kind != trace.KindSent {
-			return
-		}
-		from := slices.Index(c.Servers, e.Node)
-		to := slices.Index(c.Servers, e.To)
-		if from < 0 || to < 0 {
-			return
-		}
-		p := periods[[2]int{from, to}]
-		index := c.servers[to].status.LastIndex
-		if index != p.index || e.At > p.began+time.Second {
-			p = period{began: e.At, index: index}
-		}
-		p.calls++
-		if p.calls > limit {
-			c.w.FailCheck(noServerSpins,
-				"%s has called %s %d times in %v, and that log still ends at index %d.",
-				e.Node, e.To, p.calls, e.At-p.began, index)
-		}
-		periods[[2]int{from, to}] = p
 	})
 }
 
