@@ -5,6 +5,7 @@ import (
 	"iter"
 	"maps"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -37,6 +38,8 @@ type journal struct {
 
 	// endsAtConditions keeps slices from following the values that conditions have read.
 	endsAtConditions bool
+	// onlyFields, if set, keeps the writes to all fields with other names out of slices.
+	onlyFields []*regexp.Regexp
 
 	roles // the structure of a service built on Raft; zero until findRoles is called
 }

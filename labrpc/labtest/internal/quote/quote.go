@@ -125,7 +125,7 @@ func Lines(steps []stalls.Step, f Failure) []contract.Quote {
 // the preface, if there is one, as the first quote. It returns the names of the rules that quoted
 // a line.
 func (q *quoter) applyRules() []string {
-	q.endsAtConditions = !q.mayBeWrongDecision()
+	q.narrowSlices()
 
 	var names []string
 	explained := false
@@ -147,14 +147,18 @@ func (q *quoter) applyRules() []string {
 	return names
 }
 
-// mayBeWrongDecision reports whether the failure may come from a condition that read a wrong
-// value. That is not so if a channel was used after it was closed, or if a handler replied without
-// saving its state. The last writes to the fields in the conditions would then only distract.
-func (f *Failure) mayBeWrongDecision() bool {
-	usesClosedChannel := f.IsPanic && strings.Contains(f.Description.String(), "closed channel")
+// narrowSlices leaves out the fields that the failure does not concern. Most failures may come
+// from any condition that read a wrong value. That is not so if a channel was used after it was
+// closed, or if a handler replied without saving a field.
+func (q *quoter) narrowSlices() {
+	usesClosedChannel := q.IsPanic && strings.Contains(q.Description.String(), "closed channel")
 	namesSave := func(names *regexp.Regexp) bool { return names.MatchString("persist") }
-	repliedUnsaved := f.Method != "" && slices.ContainsFunc(f.Fields, namesSave)
-	return !usesClosedChannel && !repliedUnsaved
+	repliedUnsaved := q.Method != "" && slices.ContainsFunc(q.Fields, namesSave)
+
+	q.endsAtConditions = usesClosedChannel || repliedUnsaved
+	if repliedUnsaved {
+		q.onlyFields = q.Fields
+	}
 }
 
 // addPreface appends a line to the preface. It ignores the zero message.

@@ -58,7 +58,7 @@ func TestUnsavedVoteQuotesNoWriteToAnotherField(t *testing.T) {
 	r.start("raft/1", "start").do(stalls.Write, "rf.log = longer", writes("log#1"))
 	c, h := r.call("raft/0", "raft/1", "Vote")
 	h.test("if args.Last >= len(rf.log) {", true, reads("log#1"))
-	h.do(stalls.Write, "rf.votedFor = id", writes("votedFor#2"))
+	h.do(stalls.Write, "rf.votedFor = id", writes("votedFor#2"), reads("log#1"))
 
 	f := Failure{Server: "raft/1", Method: c.event.Method, Act: fields("voted")}
 	require.Contains(t, fmt.Sprint(Lines(r.steps, f)), "rf.log = longer")
@@ -75,7 +75,7 @@ func TestReplyIsSummarizedInWholeFields(t *testing.T) {
 	c := &call{reply: &labrpc.Event{}}
 	j := newJournal(nil)
 	j.bodies[c.reply] = reflect.ValueOf(reply{Kind: 2, Name: "a", Comment: "it does not fit"})
-	require.Equal(t, `Kind=2 Rows=… Name="a" …`, j.summarizeReply(c).String())
+	require.Equal(t, `Kind=2 Rows={} Name="a" …`, j.summarizeReply(c).String())
 }
 
 func TestRequestRule(t *testing.T) {

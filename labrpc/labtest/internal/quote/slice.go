@@ -112,7 +112,7 @@ func (j *journal) directDeps(d dep) []dep {
 	var deps []dep
 	for _, next := range slices.Concat(j.controlDeps(d.step), values) {
 		entersRaft := j.inRaft(next.step) && !j.inRaft(d.step)
-		if !next.exists() || entersRaft {
+		if !next.exists() || entersRaft || j.writesOtherField(next.step) {
 			continue
 		}
 		if j.isBookkeeping(next.step) {
@@ -125,4 +125,18 @@ func (j *journal) directDeps(d dep) []dep {
 		deps = append(deps, next)
 	}
 	return deps
+}
+
+// writesOtherField reports whether s is a write that j.onlyFields excludes.
+func (j *journal) writesOtherField(s step) bool {
+	if j.onlyFields == nil || !s.isWrite() {
+		return false
+	}
+	for _, names := range j.onlyFields {
+		isNamed := func(v stalls.Var) bool { return names.MatchString(v.Name) }
+		if slices.ContainsFunc(s.targets(), isNamed) {
+			return false
+		}
+	}
+	return true
 }

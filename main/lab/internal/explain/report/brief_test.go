@@ -176,7 +176,9 @@ func TestAHangKeepsItsMarkedMessageOnAFullScreen(t *testing.T) {
 func TestRunThatWasNotShrunkGetsTheStoryOfItsTrace(t *testing.T) {
 	report := &contract.Report{}
 	AddTimeline(report, &trace.Trace{Story: []trace.Told{
-		{Who: "s/1", Text: "votes"}, {Who: "BROKEN", Text: "rule"}, {Who: "s/1", Text: "goes on"},
+		{At: 1, Who: "s/1", Text: "votes"},
+		{At: 2, Who: "s/1", Text: "goes on"},
+		{At: 1, Who: "BROKEN", Text: "rule"},
 	}})
 	text, _ := Brief(out, &runner.Failure{StoredReport: report}, ScreenRows)
 	require.Regexp(t, `^  story .* votes\n$`, text)

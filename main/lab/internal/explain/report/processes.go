@@ -25,9 +25,9 @@ var (
 	// captures the action and the subtest.
 	testHeader = regexp.MustCompile(`^(?:===|---) ([A-Z]+):?(?: \w+(?:/(\S+))?)?`)
 	// testNoise matches what packages testing and testify add to a message: positions in our test
-	// code, labels, and the test's name.
-	testNoise = regexp.MustCompile(
-		`^(\w+\.go:\d+:|Error:|Messages:|Error Trace:.*|Test:.*|\S*/\S+\.(go|s):\d+$|FAIL$) ?`)
+	// code, labels, the test's name, and the command line of the test binary.
+	testNoise = regexp.MustCompile(`^(.* -test\.run=.*|` +
+		`\w+\.go:\d+:|Error:|Messages:|Error Trace:.*|Test:.*|\S*/\S+\.(go|s):\d+$|FAIL$) ?`)
 )
 
 // Add reads the next line of the output.

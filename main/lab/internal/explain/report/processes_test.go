@@ -20,6 +20,7 @@ func TestRealProcessesReportOnlyTheFirstFailure(t *testing.T) {
 === NAME  TestMR/crash
     commands.go:7: another failure
 === NAME  TestMR/wc
+    commands.go:224: /cache/mr.test -test.run=^TestMR$:
         no such file
         no such file
 --- FAIL: TestMR/wc (1.00s)

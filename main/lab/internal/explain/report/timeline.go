@@ -25,7 +25,10 @@ func AddTimeline(report *contract.Report, run *trace.Trace) {
 func beforeFailure(report *contract.Report, lines []contract.Line) []contract.Line {
 	isBrokenRule := func(line contract.Line) bool { return subjectOf(line) == brokenRuleSubject }
 	if i := slices.IndexFunc(lines, isBrokenRule); i >= 0 {
-		lines = lines[:i]
+		// If the run went on, the broken rule may be listed after events that happened later.
+		brokenAt := lines[i].At
+		isLater := func(line contract.Line) bool { return line.At > brokenAt }
+		lines = slices.DeleteFunc(slices.Clone(lines[:i]), isLater)
 	}
 	// Linearizability is checked at the end of the run, long after the wrong answer.
 	if report.Check == sim.CheckLinearizable.Name {
