@@ -23,6 +23,6 @@ func TestRaftIsNotTestedTwiceInARun(t *testing.T) {
 			screen.Plain(nil))
 		return f.RaftResult.String()
 	}
-	require.Contains(t, said("../../build/course/testdata/interleavings"), "in time (1)")
+	require.Contains(t, said("../../build/course/testdata/interleavings"), "passed 1 of its tests")
 	require.Empty(t, said(""), "the store runs on our Raft")
 }
