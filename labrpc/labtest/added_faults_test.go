@@ -280,6 +280,7 @@ func TestCrashLeaderCrashesWhoeverLeads(t *testing.T) {
 				}
 			}
 			w.AddLeaderFinder(func(*sim.Actor) (string, bool) {
+				w.Count("searches")
 				return leaderOf(group), w.Now() >= firstElection
 			})
 		}
@@ -305,4 +306,5 @@ func TestCrashLeaderCrashesWhoeverLeads(t *testing.T) {
 	require.Empty(t, shrunk.Faults)
 	again := r.suite.runCase(t, r.scenario, shrunk, "x.case")
 	require.Zero(t, again.Counters["crashes in a"], "a case has no faults but those that it lists")
+	require.Equal(t, res.Counters["searches"], again.Counters["searches"])
 }

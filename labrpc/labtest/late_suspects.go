@@ -151,18 +151,20 @@ func (m *lateMessage) timelineLine(repliesSince int, isSuspect bool) trace.Told 
 		content = contract.Say("%s(%s)", content, fields)
 	}
 
+	sender := wording.Name(m.sender)
 	var text contract.Message
 	switch {
 	case !isSuspect:
 		text = contract.Say("gets a late message, perhaps harmless: %s, which %s sent at %s",
-			content, m.sender, trace.ShortStamp(m.sentAt))
+			content, sender, trace.ShortStamp(m.sentAt))
 	case repliesSince >= recentReplyLimit:
 		text = contract.Say("gets a late message (%d answers before the wrong answer): "+
-			"%s, which %s sent at %s", repliesSince, content, m.sender, trace.ShortStamp(m.sentAt))
+			"%s, which %s sent at %s", repliesSince, content, sender, trace.ShortStamp(m.sentAt))
 	default:
 		text = contract.Say("gets a late message, a possible cause: %s, which %s sent at %s",
-			content, m.sender, trace.ShortStamp(m.sentAt))
+			content, sender, trace.ShortStamp(m.sentAt))
 	}
-	return withText(trace.Told{At: m.arrivedAt, Who: m.receiver, Seq: m.seq, Blamed: isSuspect},
-		text)
+	line := trace.Told{At: m.arrivedAt, Seq: m.seq, Blamed: isSuspect}
+	line.Who = wording.Name(m.receiver)
+	return withText(line, text)
 }

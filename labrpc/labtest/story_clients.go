@@ -123,7 +123,9 @@ func (s *story) addAnswer(e sim.Event) {
 // far above or left out.
 func (op pendingOperation) describeAnswer(e sim.Event) contract.Message {
 	call := op.call
+	input := op.input
 	if call.IsZero() || op.number != e.N {
+		input = nil
 		call = contract.Say("an earlier call")
 	} else if short := wording.Shorten(call.String()); short != call.String() {
 		call = contract.Verbatim(short)
@@ -135,7 +137,7 @@ func (op pendingOperation) describeAnswer(e sim.Event) contract.Message {
 	if e.State == nil && e.Words != nil { // The event carries its own description.
 		return *e.Words
 	}
-	result := wording.Result(op.input, e.State)
+	result := wording.Result(input, e.State)
 	if result.IsZero() {
 		return contract.Say("returns from %s", call)
 	}

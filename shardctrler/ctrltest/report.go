@@ -19,7 +19,13 @@ func brief(c Config) contract.Message {
 		shardsOf[gid] = append(shardsOf[gid], shard)
 	}
 	var owners []contract.Message
-	for _, gid := range c.GIDs() {
+	gids := c.GIDs()
+	for _, gid := range c.Shards { // A faulty controller may leave shards to a group that is gone.
+		if gid != 0 && !slices.Contains(gids, gid) {
+			gids = append(gids, gid)
+		}
+	}
+	for _, gid := range gids {
 		owners = append(owners, contract.Say("group %d: %s", gid, DescribeShards(shardsOf[gid])))
 	}
 	if unassigned := shardsOf[0]; len(unassigned) > 0 {

@@ -169,7 +169,8 @@ func (c *checker) formatOps(ops []porcupine.Operation) contract.Message {
 	return contract.Join("\n", lines...)
 }
 
-// describeOp describes the input and output of op.
+// describeOp describes the input and output of op. An input's own method DescribeCall takes
+// precedence over the model's DescribeOperation, so that the story uses the same words.
 func (c *checker) describeOp(op porcupine.Operation) contract.Message {
 	if isOpen(op) {
 		return contract.Say("%+v, no answer yet", wording.Call(op.Input))

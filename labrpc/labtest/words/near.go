@@ -7,7 +7,7 @@ import (
 )
 
 // Near returns up to three names that resemble a mistyped name, the closest first: names that
-// contain it, and names within a few keystrokes.
+// contain it, and names within a few keystrokes. It ignores case, and the prefix "Test".
 func Near(name string, names []string) []string {
 	type guess struct {
 		name     string

@@ -1,6 +1,7 @@
 package paxostest
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -94,7 +95,13 @@ func rivals(c *agreetest.Cluster) {
 
 // leader returns a function that returns the latest replica to become leader, at first replica 0.
 func leader(c *agreetest.Cluster) func() string {
-	latest := c.Replicas[0]
+	latest := watchLeader(c)
+	return func() string { return cmp.Or(latest(), c.Replicas[0]) }
+}
+
+// watchLeader is like leader, but its function returns "" before the first election.
+func watchLeader(c *agreetest.Cluster) func() string {
+	latest := ""
 	c.OnEvent(func(e sim.Event) {
 		if _, ok := e.State.(paxos.Leads); ok {
 			latest = e.Node

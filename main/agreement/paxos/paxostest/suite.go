@@ -30,7 +30,7 @@ var Reference = Implementation{Start: func(p Peer) (stop func(), err error) {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := agreetest.Protocol{
 		Name: "paxos", Sizes: []int{3, 4, 5}, Scenarios: scenarios(), Quorum: quorum.Majority,
-		Leader: leader,
+		Leader: watchLeader,
 		Watch: func(c *agreetest.Cluster) {
 			m := newMonitor(len(c.Replicas), c.FailCheck, c.Count)
 			c.OnEvent(m.see)
