@@ -74,13 +74,16 @@ func (b Builder) BuildWasm(ctx context.Context, part string, progress *Progress)
 	return compressed.Bytes(), err
 }
 
-// noInlinePackages are compiled without inlining, which makes a download about 4% smaller. The
-// simulated network, Raft and the ledger keep inlining.
+// noInlinePackages are compiled without inlining, which makes a download smaller. The simulated
+// network, Raft and the ledger keep inlining.
 var noInlinePackages = []string{
 	"6.824/labrpc/labtest/...", "6.824/...test", "6.824/raft/rafttest/...",
 	"6.824/raft/internal/rules", "6.824/main/lab/internal/play/...", "6.824/raft/rsm/...",
-	"6.824/kvraft...", "6.824/shard...", "6.824/mr",
+	"6.824/kvraft...", "6.824/shard...", "6.824/mr/...",
 	"github.com/google/go-cmp/...", "html/template", "text/template/...",
+	"net/...", "vendor/...", "mime/...", "crypto/tls", "crypto/x509", "encoding/asn1", "math/big",
+	"compress/...", "encoding/json", "regexp/...", "log/...", "flag", "os/...", "syscall",
+	"testing", "runtime/pprof", "github.com/anishathalye/porcupine",
 }
 
 // build compiles the program with the given additional flags, and returns the binary.
