@@ -63,7 +63,7 @@ func Panels() string {
 		readAssets("element.js") +
 		"function viewerOf(data, choose) {\n" +
 		readAssets(panelScripts...) +
-		"return { run, lenses, tree, what, brief, faults, faultInWords, serverFields };\n}\n"
+		"return { run, lenses, tree, what, brief, faults, serverFields };\n}\n"
 }
 
 // readAssets returns the concatenation of the named embedded files. It panics if one is missing.

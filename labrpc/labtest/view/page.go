@@ -117,7 +117,7 @@ func fallbackText(e trace.Event) string {
 	case kind == trace.KindBegan:
 		return wording.RecordedFault(text).Start.String()
 	case kind == trace.KindEnded:
-		return wording.RecordedFault(text).End.String()
+		return faultEnding(text)
 	case kind == trace.KindInvoke && e.Words != nil:
 		return wording.Name(e.Node) + " calls " + e.Words.String()
 	}

@@ -43,12 +43,23 @@ func (d *Diagram) pageBands(eventOfRow []int) []pageBand {
 	return bands
 }
 
+// faultEnding describes the end of a recorded fault. A fault in a scenario's own words has no
+// sentence for its end, so those words are marked.
+func faultEnding(notation string) string {
+	ending := wording.RecordedFault(notation).End.String()
+	_, isKnown := wording.ParseFault(notation)
+	if !isKnown {
+		return "over: " + ending
+	}
+	return ending
+}
+
 // describeFault sets the fields that follow from b.Text, the fault as the trace has recorded it.
 func (b *pageBand) describeFault() {
 	text := wording.RecordedFault(b.Text)
 	b.Label = text.Label.String()
 	b.Start = text.Start.String()
-	b.End = text.End.String()
+	b.End = faultEnding(b.Text)
 
 	f, ok := wording.ParseFault(b.Text)
 	if !ok {

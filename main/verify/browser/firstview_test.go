@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -111,10 +112,11 @@ func TestFirstViewOfEveryLab(t *testing.T) {
 	const faults = "-lab.inject=partition=4s,crash=3s"
 	for _, lab := range []struct {
 		name, scenario, mutant string
-		plotted                string   // a word of the plot's legend
+		plotted                string   // a pattern for the plot's legend
 		servers                []string // which both runs have, at least
 	}{
-		{"raft", "TestBackup2B", "old-term-committed-by-counting", "leader", numbered(5, "raft/")},
+		{"raft", "TestBackup2B", "old-term-committed-by-counting", "to commit|of an operation",
+			numbered(5, "raft/")},
 		{"kvraft", "TestConcurrent3A", "leader-local", "operation", numbered(3, "kv/")},
 		{"shardctrler", "TestLinearizable", "retry-not-deduplicated", "operation",
 			numbered(3, "ctrler/")},
@@ -135,10 +137,13 @@ func TestFirstViewOfEveryLab(t *testing.T) {
 				shoot(t, tab, fmt.Sprintf("first-%s-%s-%d", lab.name, color, width))
 				requireFirstView(t, tab, servers)
 				requireInView(t, tab, "#story a[aria-current]")
-				require.Contains(t, text(t, tab, ".verdict h2"), tr.Footer.Check)
-				require.Contains(t, text(t, tab, "#story a[aria-current]"), tr.Footer.Check)
+				require.Equal(t, cmp.Or(tr.Footer.Check, "No violation"),
+					text(t, tab, ".verdict h2"))
+				if !tr.Footer.OK {
+					require.Contains(t, text(t, tab, "#story a[aria-current]"), tr.Footer.Check)
+				}
 				require.Greater(t, eval[int](t, tab, "story.lines.length"), 5)
-				require.Contains(t, text(t, tab, "#plot-legend"), lab.plotted)
+				require.Regexp(t, lab.plotted, text(t, tab, "#plot-legend"))
 				require.NotRegexp(t, `crash \S+ lose|partition \S+/|dropRequest|client/1000|view\.`,
 					text(t, tab, "#app"))
 				legible(t, tab)
@@ -172,5 +177,13 @@ func TestFirstViewOfALargeCluster(t *testing.T) {
 	onBothScreens(t, tab, url, func(int64) {
 		requireFirstView(t, tab, []string{"raft/3", "raft/40", "raft/79"})
 	})
-	onBothScreens(t, tab, url+"#35", func(int64) { requireFirstView(t, tab, []string{"raft/35"}) })
+	onBothScreens(t, tab, url+"#35", func(int64) {
+		requireFirstView(t, tab, []string{"raft/35"})
+		run(t, tab, "at('scroll').scrollTo(0, 200), refilter()")
+		reveal(t, tab, "more")
+		drawn(t, tab)
+		require.Equal(t, []int{0, 200},
+			eval[[]int](t, tab, "[at('scroll').scrollLeft, at('scroll').scrollTop]"),
+			"the diagram stays where the reader has scrolled to")
+	})
 }

@@ -42,7 +42,6 @@ const diagram = (() => {
     const bottomPadding = 4;
     plane.setRows(laneRows.arrange(lanes, i, scroll.clientHeight - plane.head - bottomPadding));
     size();
-    scroll.scrollTop = 0;
   }
 
   function size() {
@@ -201,7 +200,10 @@ const diagram = (() => {
     const px = x(i),
       room = plane.room();
     const moves = jump || px < scroll.scrollLeft + 40 || px > scroll.scrollLeft + room - 40;
-    if (moves || laneRows.subjects(i).some(isOutOfView)) layout(i);
+    if (moves || laneRows.subjects(i).some(isOutOfView)) {
+      layout(i);
+      scroll.scrollTop = 0;
+    }
     // What led to a violation matters more than what followed it.
     if (moves) scroll.scrollLeft = px - room * (i === run.broke ? 0.8 : 0.5);
     draw();
@@ -224,8 +226,12 @@ const diagram = (() => {
 
   scroll.addEventListener('scroll', draw);
   new ResizeObserver(() => {
+    // A narrower window must not lose the selected event, unless the reader has scrolled away.
+    const [px] = place(view.sel);
+    const isLost = scroll.clientWidth < px && px <= canvas.clientWidth;
     layout();
-    show(Math.max(view.sel, run.first));
+    if (isLost) show(view.sel);
+    draw();
   }).observe(scroll);
   canvas.addEventListener('click', e => {
     const i = hit(e.offsetX, e.offsetY);

@@ -45,9 +45,17 @@ const faults = (() => {
   function stretches() {
     const changes = new Set(all.flatMap(fault => [fault.fromRow, fault.toRow]));
     const rows = [...changes].sort((a, b) => a - b);
-    return rows
-      .map((fromRow, k) => ({ fromRow, toRow: rows[k + 1], active: activeAt(fromRow) }))
-      .filter(stretch => stretch.active.length > 0);
+    const found = [];
+    /** @type {Period[]} */
+    let active = [];
+    let begun = 0; // The faults are in the order in which they begin.
+    for (const [k, row] of rows.entries()) {
+      const begunBefore = begun;
+      while (all[begun]?.fromRow === row) begun++;
+      active = active.concat(all.slice(begunBefore, begun)).filter(fault => row < fault.toRow);
+      if (active.length) found.push({ fromRow: row, toRow: rows[k + 1], active });
+    }
+    return found;
   }
 
   /** @type {(patterns: string[] | undefined, name: string) => boolean} see fault.Among */
@@ -76,6 +84,8 @@ const faults = (() => {
    */
   function shadedLanes(period) {
     if (stopsNodes(period) || (period.senders && period.kind !== 'lie')) return [];
+    const members = period.groups?.flat() ?? [];
+    if (new Set(members).size < members.length) return []; // Groups that overlap are no sides.
     const largest = period.groups?.toSorted((a, b) => b.length - a.length)[0];
     return (period.Lanes ?? []).filter(lane => !isAmong(largest, run.lanes[lane]));
   }

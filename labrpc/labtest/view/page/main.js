@@ -9,6 +9,8 @@ const view = {
   dims: () => false,
 };
 
+const shownName = id => run.names[run.laneNamed(id)] ?? id;
+
 // choose selects an event.
 function choose(i, scroll = true) {
   if (i < run.first || i >= run.n) return;
@@ -20,7 +22,7 @@ function choose(i, scroll = true) {
   statePanel(i);
   listPanel(i);
   story.mark(i);
-  if (!at('chat').hidden) chat.show({ run, tree, choose }, i);
+  if (!at('chat').hidden) chat.show({ run, tree, choose, name: shownName }, i);
   if (scroll) diagram.show(i);
   else diagram.draw();
 }

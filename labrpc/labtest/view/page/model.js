@@ -198,8 +198,3 @@ function what(i) {
   if (said) return `${who}${said}`;
   return `${who}${run.isShown(i) ? '' : kind + ' '}${run.text(i)}${state !== null ? ' ' + brief(state) : ''}`;
 }
-
-// faultInWords puts a fault of this run into ordinary words, given its notation in the trace.
-function faultInWords(notation) {
-  return faults.all.find(fault => fault.Text === notation)?.start ?? notation;
-}

@@ -70,7 +70,8 @@ lenses.push(
       if ('Key' in input) {
         args.push(brief(input.Key));
         if (kind === 'put' || (kind !== 'get' && input.Value)) args.push(brief(input.Value ?? ''));
-        if (input.Version) args.push('version=' + input.Version);
+        const isVersionedPut = input.Put && 'Version' in input;
+        if (input.Version || isVersionedPut) args.push('version=' + input.Version);
       } else {
         for (const [name, value] of Object.entries(input))
           if (name !== 'Kind' && value !== null) args.push(`${name}=${brief(value)}`);
@@ -88,8 +89,7 @@ lenses.push(
       if ('Err' in output && 'Version' in output)
         return output.Version ? `${value}, version ${output.Version}` : output.Err;
       if ('Value' in output) return output.Refused || value;
-      if ('Num' in output && 'Groups' in output)
-        return `configuration ${output.Num}, groups ${output.Groups}`;
+      if ('Num' in output && 'Groups' in output) return `configuration ${output.Num}`;
       return brief(output, 60);
     }
     const label = op => `${asked(op)} → ${answered(op)}`;

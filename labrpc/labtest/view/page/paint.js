@@ -12,6 +12,7 @@ const paint = (() => {
 
   // clipped returns the part of a period's extent that is on the canvas.
   function clipped(period, W) {
+    if (period.toRow <= run.first) return [0, 0]; // It ended before the page begins.
     const [from, to] = plane.extent(period);
     return [Math.max(margin, from), Math.min(W, Math.max(to, from + 2))];
   }
@@ -40,9 +41,11 @@ const paint = (() => {
     }
   }
 
-  // partition draws a dashed line between neighbouring lanes that a partition separates.
+  // partition draws a dashed line between neighbouring lanes that a partition separates. It
+  // ignores lanes that still hear everybody, such as a bridge between the sides.
   function partition(g, fault, from, to) {
-    const order = plane.order();
+    const isCutOff = lane => run.lanes.some(other => faults.cuts(fault, run.lanes[lane], other));
+    const order = plane.order().filter(lane => fault.Lanes?.includes(lane) && isCutOff(lane));
     g.strokeStyle = color('--warn');
     g.lineWidth = 1;
     g.setLineDash([7, 4]);

@@ -95,7 +95,7 @@ function eventPanel(i) {
   const active = run.bands.filter(
     b =>
       b.fromRow <= i &&
-      b.toRow >= i &&
+      i < b.toRow &&
       (!b.Lanes ||
         !b.Lanes.length ||
         b.Lanes.includes(run.lane[i]) ||

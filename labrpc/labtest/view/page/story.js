@@ -26,14 +26,15 @@ const story = (() => {
   const faultLine = (i, { begins, text }) =>
     begins ? { i, weight: 3, look: 'fault', text } : { i, weight: 1, text };
 
+  const stopsByTime = Map.groupBy(faults.all.filter(faults.stopsNodes), fault => fault.From);
+
   // A fault that stops nodes is recorded twice: as the fault, and at each node. The fault says more
   // about how it begins, and the nodes about how it ends.
   function repeatsAnotherLine(i) {
     const change = faults.changeAt(i);
     if (change) return !change.begins && faults.stopsNodes(change.fault);
     if (run.kind(i) !== 'crash' && run.kind(i) !== 'pause') return false;
-    const hitsNow = fault => fault.From === run.at[i] && fault.Lanes?.includes(run.lane[i]);
-    return faults.all.some(fault => faults.stopsNodes(fault) && hitsNow(fault));
+    return (stopsByTime.get(run.at[i]) ?? []).some(fault => fault.Lanes?.includes(run.lane[i]));
   }
 
   // commonLines returns the lines that need no knowledge of the lab.
@@ -67,9 +68,9 @@ const story = (() => {
   // shorten drops lines if there are too many. Those just before the violation stay. Of the others,
   // the lightest go first, and among equals the earliest.
   function shorten(lines) {
-    const leadUp = lines.filter(l => l.i <= run.broke).slice(-30);
+    const latest = lines.filter(l => l.i <= run.broke).slice(-30);
     const byWeight = lines.toSorted((a, b) => b.weight - a.weight || b.i - a.i);
-    const kept = new Set([...leadUp, ...byWeight.slice(0, most)]);
+    const kept = new Set([...latest, ...byWeight.slice(0, most)]);
     return lines.filter(l => kept.has(l));
   }
 

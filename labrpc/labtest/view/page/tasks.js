@@ -66,9 +66,12 @@ lenses.push(
             return [{ i, weight: 1, who, text: `is given ${phase}` }];
           if (c.What === 'finished')
             return [{ i, weight: 1, who, text: `has finished ${phase}` }];
-          return ends.has(c.What)
-            ? [{ i, weight: 2, look: 'fault', who, text: `reports ${phase}: ${c.What}` }]
-            : [];
+          const setbacks = {
+            failed: { who, text: `fails at ${phase}` },
+            refused: { text: `refuses the report of ${who} on ${phase}` },
+            'not committed': { text: `can't commit the output of ${phase}` },
+          };
+          return c.What in setbacks ? [{ i, weight: 2, look: 'fault', ...setbacks[c.What] }] : [];
         }),
       legend: ({ line }) => [
         [true, say('view.sign.attempt'), line('--accent')],
