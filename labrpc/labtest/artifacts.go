@@ -56,14 +56,17 @@ func runName(suite, test, scenario string) string {
 	}, suite+"-"+displayName(scenario))
 }
 
+// noPagePrefix begins the text that a report shows in place of the path of a missing page.
+const noPagePrefix = "none: "
+
 // renderPage writes a web page beside a trace. It returns the page's path, for display in a
-// failure report. If the page can't be written, it returns "none: " followed by the error.
+// failure report. If the page can't be written, it returns noPagePrefix followed by the error.
 func renderPage(tracePath string) string {
 	pagePath := strings.TrimSuffix(tracePath, ".jsonl") + ".html"
 	var writeErr error
 	panicErr := catchPanic(func() { writeErr = writePage(pagePath, tracePath) })
 	if err := errors.Join(writeErr, panicErr); err != nil {
-		return "none: " + err.Error()
+		return noPagePrefix + err.Error()
 	}
 	return pagePath
 }

@@ -46,6 +46,7 @@ func TestOutputOfGoTest(t *testing.T) {
 	out = run(1, "-test.run=TestA$")
 	const rowsOfGoCommand = 2
 	require.LessOrEqual(t, countRows(out)+rowsOfGoCommand, 25, out)
+	require.Contains(t, out, "(shortened; -v shows more)")
 	require.NotRegexp(t, `\n  (when|trace) |alone`, out)
 	require.Regexp(t, `(?s)  when .*  story .*  trace `, run(1, "-test.v", "-test.run=TestA$"))
 

@@ -16,7 +16,7 @@ import (
 const (
 	screenColumns    = 80
 	maxReportRows    = 19
-	minTimelineLines = 5
+	minTimelineLines = 6 // including the note that it was shortened
 )
 
 // closingFields lists the fields that end a report, in their order: where the scenario is, how the
@@ -50,9 +50,13 @@ func (res *result) plainReport() string {
 		const totalsRows = 3 // The totals of -lab.inject end the output.
 		maxRows -= totalsRows
 	}
-	timeline := &fields[i]
-	for countRows(text) > maxRows && len(timeline.Lines) > minTimelineLines {
-		timeline.Lines = shortenTimeline(timeline.Lines)
+	// One note replaces the counts of omitted lines, which would become wrong.
+	isGap := func(line contract.Line) bool { return line.Gap }
+	events := slices.DeleteFunc(slices.Clone(fields[i].Lines), isGap)
+	note := contract.Line{Message: contract.Verbatim("(shortened; -v shows more)"), Gap: true}
+	for countRows(text) > maxRows && len(fields[i].Lines) > minTimelineLines {
+		fields[i].Lines = append([]contract.Line{note}, events...)
+		events = shortenTimeline(events)
 		text = formatPlainReport(res.Report.Title, fields)
 	}
 	return text
@@ -67,7 +71,13 @@ func (res *result) plainFields() []contract.Field {
 		fields = append(fields, contract.NewField(contract.PageField, page))
 	}
 
+	hasPage := slices.ContainsFunc(fields, func(f contract.Field) bool {
+		return f.Label == contract.PageField && !strings.HasPrefix(f.Text(nil), noPagePrefix)
+	})
 	fields = slices.DeleteFunc(fields, func(f contract.Field) bool {
+		if f.Label == contract.TraceField && !hasPage {
+			return false
+		}
 		if f.Label == contract.DigestField {
 			return res.isSavedCase // A regression test must pass whatever its digest is.
 		}
@@ -79,15 +89,17 @@ func (res *result) plainFields() []contract.Field {
 	return fields
 }
 
-// shortenTimeline returns lines without the earliest event that is not blamed for the failure. It
-// keeps the last line. It also removes the counts of omitted lines, which would become wrong.
-func shortenTimeline(lines []contract.Line) []contract.Line {
-	events := slices.DeleteFunc(slices.Clone(lines), func(l contract.Line) bool { return l.Gap })
-	if len(events) < len(lines) {
-		return events
+// shortenTimeline removes the earliest of the least important events. The last event and those
+// that are blamed for the failure matter most, then the latest events, and then the faults.
+func shortenTimeline(events []contract.Line) []contract.Line {
+	const latestEvents = minTimelineLines - 1
+
+	earlier := events[:max(0, len(events)-latestEvents)]
+	i := slices.IndexFunc(earlier, func(l contract.Line) bool { return !l.Blamed && !l.Fault })
+	if i < 0 {
+		isUnblamed := func(l contract.Line) bool { return !l.Blamed }
+		i = max(0, slices.IndexFunc(events[:len(events)-1], isUnblamed))
 	}
-	isUnblamed := func(l contract.Line) bool { return !l.Blamed }
-	i := max(0, slices.IndexFunc(events[:len(events)-1], isUnblamed))
 	return slices.Delete(events, i, i+1)
 }
 

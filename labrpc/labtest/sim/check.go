@@ -69,6 +69,9 @@ type Act struct {
 	// that the check is about, or a function that the code must call. The report quotes the last
 	// write or call for each.
 	Fields []*regexp.Regexp
+	// Save says that the check is about saving Fields to disk. If an RPC handler fails the check,
+	// the report quotes no writes to other fields.
+	Save bool
 }
 
 // Kinds lists names of checks by their kind. It classifies the checks that are reported by name,

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"runtime"
 	"slices"
 	"time"
@@ -70,7 +71,13 @@ func (w *World) Require(ok bool, check, paper, format string, args ...any) {
 
 // Errorf fails [CheckAssertion]. It lets testify's assertions take a World in place of a
 // testing.T.
-func (w *World) Errorf(format string, args ...any) { w.FailCheck(CheckAssertion, format, args...) }
+func (w *World) Errorf(format string, args ...any) {
+	if summary, ok := summarizeAssertion(fmt.Sprintf(format, args...)); ok {
+		w.FailCheck(CheckAssertion, "%s", summary)
+		return
+	}
+	w.FailCheck(CheckAssertion, format, args...)
+}
 
 // FailNow fails the run and exits the calling goroutine. Testify's package require calls it.
 func (w *World) FailNow() { w.FailAndExit(CheckAssertion, "FailNow was called") }

@@ -133,6 +133,7 @@ func (w *World) addQuotes(v *Violation, check Check, m stalls.Mark, b Breach) {
 	failure.Func = cmp.Or(b.Func, failure.Func)
 	if b.Fields != nil {
 		failure.Fields = b.Fields
+		failure.Save = false // It applies only to the check's own fields.
 	}
 	if len(v.Blamed) > 0 && v.Blamed[0].Answered {
 		failure.BlamedReturnAt = v.Blamed[0].Return.At

@@ -14,7 +14,7 @@ var VoteIsSaved = Checks.Add(sim.Check{
 	Kind:  contract.Safety,
 	Paper: "Raft extended, Figure 2",
 	Facts: []contract.Fact{contract.FactVoteNotSaved},
-	Act:   &sim.Act{Fields: []*regexp.Regexp{VoteField, SaveCall}},
+	Act:   &sim.Act{Fields: []*regexp.Regexp{VoteField, SaveCall}, Save: true},
 })
 
 // StoredBeforeAcknowledged requires a server to store an entry before its copy counts towards a
@@ -24,7 +24,7 @@ var StoredBeforeAcknowledged = Checks.Add(sim.Check{
 	Kind:  contract.Safety,
 	Paper: "Raft extended, Figure 2 and §5.3",
 	Facts: []contract.Fact{contract.FactEntriesNotSaved},
-	Act:   &sim.Act{Fields: []*regexp.Regexp{LogField, SaveCall}},
+	Act:   &sim.Act{Fields: []*regexp.Regexp{LogField, SaveCall}, Save: true},
 })
 
 // AcknowledgedStaysStored requires a server to keep an entry that it has acknowledged, in its log
@@ -39,7 +39,7 @@ var AcknowledgedStaysStored = Checks.Add(sim.Check{
 		contract.FactSnapshotSavedApart,
 		contract.FactMatchingTailDropped,
 	},
-	Act: &sim.Act{Fields: []*regexp.Regexp{LogField, SaveCall}},
+	Act: &sim.Act{Fields: []*regexp.Regexp{LogField, SaveCall}, Save: true},
 })
 
 // WhatIsOnDiskSurvives requires a server to restart with the log and the snapshot that it has

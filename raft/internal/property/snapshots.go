@@ -25,7 +25,7 @@ var SnapshotReplacesConflicts = Checks.Add(sim.Check{
 	Kind:  contract.Safety,
 	Paper: "Raft extended, §7 and Figure 13, 7",
 	Facts: []contract.Fact{contract.FactConflictingTailKept},
-	Act:   &sim.Act{Fields: []*regexp.Regexp{LogField, SaveCall}},
+	Act:   &sim.Act{Fields: []*regexp.Regexp{LogField, SaveCall}, Save: true},
 })
 
 // KeptConflictingLog describes a violation of [SnapshotReplacesConflicts]. index and term identify

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
@@ -133,11 +134,15 @@ func formatScalar(v reflect.Value) string {
 	return "…"
 }
 
-// joinWithin joins as many whole words as fit in maxLength bytes. An ellipsis replaces the others.
+// joinWithin joins as many whole words as fit in maxLength characters. An ellipsis replaces the
+// others. A first word that is too long is cut, since a text in Chinese has no spaces.
 func joinWithin(words []string, maxLength int) string {
 	length := 0
 	for i, word := range words {
-		length += len(word)
+		length += utf8.RuneCountInString(word)
+		if i == 0 && length > maxLength {
+			return string([]rune(word)[:maxLength]) + "…"
+		}
 		if length+i > maxLength {
 			return strings.Join(append(words[:i:i], "…"), " ")
 		}

@@ -69,6 +69,7 @@ type Act struct {
 	Channel bool             // whether the action is a channel send to the test
 	Request bool             // whether the action is sending the most frequent request
 	Fields  []*regexp.Regexp // patterns for the names of written fields, most important first
+	Save    bool             // whether the action includes saving those fields
 }
 
 // A rule finds the lines behind one class of failures. Each rule has a file rule_NAME.go.
@@ -152,8 +153,7 @@ func (q *quoter) applyRules() []string {
 // closed, or if a handler replied without saving a field.
 func (q *quoter) narrowSlices() {
 	usesClosedChannel := q.IsPanic && strings.Contains(q.Description.String(), "closed channel")
-	namesSave := func(names *regexp.Regexp) bool { return names.MatchString("persist") }
-	repliedUnsaved := q.Method != "" && slices.ContainsFunc(q.Fields, namesSave)
+	repliedUnsaved := q.Method != "" && q.Save
 
 	q.endsAtConditions = usesClosedChannel || repliedUnsaved
 	if repliedUnsaved {

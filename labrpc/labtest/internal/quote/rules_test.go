@@ -62,7 +62,7 @@ func TestUnsavedVoteQuotesNoWriteToAnotherField(t *testing.T) {
 
 	f := Failure{Server: "raft/1", Method: c.event.Method, Act: fields("voted")}
 	require.Contains(t, fmt.Sprint(Lines(r.steps, f)), "rf.log = longer")
-	f.Fields = append(f.Fields, fields("persist").Fields...)
+	f.Save = true
 	require.NotContains(t, fmt.Sprint(Lines(r.steps, f)), "rf.log = longer")
 }
 
@@ -76,6 +76,11 @@ func TestReplyIsSummarizedInWholeFields(t *testing.T) {
 	j := newJournal(nil)
 	j.bodies[c.reply] = reflect.ValueOf(reply{Kind: 2, Name: "a", Comment: "it does not fit"})
 	require.Equal(t, `Kind=2 Rows={} Name="a" …`, j.summarizeReply(c).String())
+}
+
+func TestLongFirstWordIsCutBetweenCharacters(t *testing.T) {
+	require.Equal(t, "不是领导者", joinWithin([]string{"不是领导者"}, 5))
+	require.Equal(t, "不是…", joinWithin([]string{"不是领导者"}, 2))
 }
 
 func TestRequestRule(t *testing.T) {
