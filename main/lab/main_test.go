@@ -19,8 +19,16 @@ import (
 	"6.824/labrpc/labtest/tier"
 )
 
-// start runs lab as a process with fake suites and a temporary directory of its own.
+// start starts the command that [prepare] returns.
 func start(t *testing.T, args ...string) (cmd *exec.Cmd, out io.ReadCloser, tmp string) {
+	t.Helper()
+	cmd, out, tmp = prepare(t, args...)
+	require.NoError(t, cmd.Start())
+	return cmd, out, tmp
+}
+
+// prepare returns a command that runs lab with fake suites and a temporary directory of its own.
+func prepare(t *testing.T, args ...string) (cmd *exec.Cmd, out io.ReadCloser, tmp string) {
 	t.Helper()
 	tmp = t.TempDir()
 	cmd = exec.Command(binary(t), args...)
@@ -29,7 +37,6 @@ func start(t *testing.T, args ...string) (cmd *exec.Cmd, out io.ReadCloser, tmp 
 		"LAB_RUNTIME=stock") // the seeded one would be compiled first
 	out, err := cmd.StdoutPipe()
 	require.NoError(t, err)
-	require.NoError(t, cmd.Start())
 	return cmd, out, tmp
 }
 
@@ -108,6 +115,24 @@ func TestSecondCtrlCKillsWorkers(t *testing.T) {
 	left, err := os.ReadDir(tmp)
 	require.NoError(t, err)
 	require.Empty(t, left)
+}
+
+func TestCtrlCReportsTheFailureOfTheProgressLine(t *testing.T) {
+	cmd, out, _ := prepare(t, "run", "./mine", forever)
+	cmd.Stderr = cmd.Stdout
+	require.NoError(t, cmd.Start())
+	lines := bufio.NewScanner(out)
+	for lines.Scan() {
+		if strings.Contains(lines.Text(), "(Ctrl-C to see)") {
+			break
+		}
+	}
+	require.NoError(t, cmd.Process.Signal(os.Interrupt))
+	text, err := io.ReadAll(out)
+	require.NoError(t, err)
+	cmd.Wait()
+	require.Equal(t, 1, cmd.ProcessState.ExitCode(), string(text))
+	require.Contains(t, string(text), "FAIL raft/TestQuorum2A")
 }
 
 func TestCtrlCAfterFailure(t *testing.T) {

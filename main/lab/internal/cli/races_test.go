@@ -46,10 +46,10 @@ func TestRacesInRareBranchesOfRaft(t *testing.T) {
 	} {
 		dir := repository(t, "interleavings", "raft/raft.go", changes...)
 		out, _ := onCode(t, command.Failure, dir, "run", "raft/DataRaces"+part, "-race",
-			"-seeds=40", "-failfast")
+			"-seeds=40", "-failfast", "-v") // Only -v lists the failures beyond the course.
 		require.Contains(t, out, "has a data race, so the course's tests can fail")
 		require.Regexp(t, `raft\.\(\*Raft\)\.(resetTimer|last)\n`, out)
-		require.NotContains(t, out, "that we add")
+		require.NotRegexp(t, "fails beyond the course|fails only what we add", out)
 	}
 	onCode(t, command.Success, repository(t, "interleavings", ""), "run", "raft/DataRaces*",
 		"-race")

@@ -201,8 +201,10 @@ func printBenchmarkFailure(out screen.Screen, binary testbin.Binary, failure run
 	printParagraph(out, contract.Say(
 		"No comparison, since %s fails in the run that measures, with seed %d:",
 		cmp.Or(binary.CodeDir, binary.Package), failure.Seed))
-	failure.Command = "" // The command would run the test's own scenario, not the benchmark.
-	fmt.Fprint(out, report.Minimal(out, &failure))
+	failure.Command = ""  // The command would run the test's own scenario, not the benchmark.
+	const headingRows = 4 // the paragraph above, and the lines that precede it
+	brief, _ := report.Brief(out, &failure, report.ScreenRows-headingRows)
+	fmt.Fprint(out, brief)
 }
 
 // runWithoutTraces runs jobs while it shows a progress line. Each job stops at its first failure.

@@ -80,7 +80,10 @@ func (r *runCommand) runAsProcesses(ctx context.Context, codeDir string) error {
 	if tests == nil {
 		return err
 	}
-	r.printProcessVerdict(ws.Out, tests, codeDir, err == nil)
+	if err != nil && !r.verbose {
+		tests.SaveOutput(ws.Traces)
+	}
+	r.printProcessVerdict(ws.Out, tests, codeDir, err)
 	if err != nil {
 		return errFailed
 	}
@@ -88,11 +91,12 @@ func (r *runCommand) runAsProcesses(ctx context.Context, codeDir string) error {
 }
 
 // printProcessVerdict prints the results of testing the MapReduce in codeDir as real processes.
+// runErr is the error with which the test binary ended.
 func (r *runCommand) printProcessVerdict(out screen.Screen, tests *report.ProcessTests,
-	codeDir string, passed bool) {
+	codeDir string, runErr error) {
 	counts := out.Say("of the course's tests, %d passed and %d failed as real processes",
 		len(tests.Passed), len(tests.Failed))
-	if passed {
+	if runErr == nil {
 		if !r.race {
 			fmt.Fprintln(out, report.RaceReminder(out))
 		}
@@ -108,7 +112,9 @@ func (r *runCommand) printProcessVerdict(out screen.Screen, tests *report.Proces
 		tests.PrintFailure(out, command)
 	}
 	status := out.Paint(screen.Bad, out.Say("FAIL"))
-	if r.failFast {
+	if len(tests.Failed) == 0 {
+		fmt.Fprintln(out, out.Say("the tests could not finish: %v", runErr))
+	} else if r.failFast {
 		status = out.Say("%s, stopped by -failfast", status)
 	}
 	fmt.Fprintln(out, out.Say("%s: %s", status, counts))
@@ -140,10 +146,11 @@ func (r *runCommand) runProcessTests(ctx context.Context, suite *workspace.Built
 	parentTest := suite.Scenarios[0].Test
 	willRerun := false
 	err = binary.RunVerbose(ctx, parentTest, func(line string) {
-		line = trace.Printable(line)
 		tests.Add(line)
+		isProgress := strings.HasPrefix(line, report.FramingMark+"=== ")
+		line = trace.Printable(line)
 		// Hide the name of the parent test, and lines such as "=== RUN".
-		if r.verbose && !strings.HasPrefix(line, "=== ") {
+		if r.verbose && !isProgress {
 			meter.Say("%s", strings.Replace(line, parentTest+"/", "", 1))
 		}
 		willRerun = willRerun || testbin.ReportsKill(line)

@@ -111,7 +111,9 @@ func (s CourseSummary) Print(out screen.Screen, opinions ...Opinion) {
 	}
 
 	s.printRace(out)
-	printContradicted(out, contradicted)
+	for _, opinion := range contradicted {
+		fmt.Fprintln(out, describeContradicted(out, opinion))
+	}
 	if len(s.PartlyRun) > 0 {
 		fmt.Fprintln(out, out.Say("ran only in part: %s", abbreviateList(s.PartlyRun)))
 	}
@@ -133,7 +135,11 @@ func (s CourseSummary) PrintBrief(out screen.Screen, opinions ...Opinion) {
 	case len(failed) > 0:
 		fmt.Fprintln(out, describeCourseFailures(out, failed, opinions))
 	case len(contradicted) > 0:
-		printContradicted(out, contradicted[:1])
+		line := describeContradicted(out, contradicted[0])
+		if len(contradicted) > 1 {
+			line = out.Say("%s and %d more", line, len(contradicted)-1)
+		}
+		fmt.Fprintln(out, line)
 	case !s.HasRace && len(s.OverBudget) == 0:
 		fmt.Fprintln(out, s.describeFailuresBeyond(out))
 	}
@@ -191,13 +197,11 @@ func (s CourseSummary) printRace(out screen.Screen) {
 	}
 }
 
-// printContradicted prints a line for each test that fails only in our version.
-func printContradicted(out screen.Screen, opinions []Opinion) {
-	for _, opinion := range opinions {
-		heading := out.Paint(screen.Bad, out.Say("fails our version of the course's test"))
-		detail := contract.Say("%s (%s)", opinion.Test, opinion.Text)
-		fmt.Fprintln(out, out.Say("%s: %s", heading, detail))
-	}
+// describeContradicted returns the line about a test that fails only in our version.
+func describeContradicted(out screen.Screen, opinion Opinion) string {
+	heading := out.Paint(screen.Bad, out.Say("fails our version of the course's test"))
+	detail := contract.Say("%s (%s)", opinion.Test, opinion.Text)
+	return out.Say("%s: %s", heading, detail)
 }
 
 // printPassVerdict prints that the code passes the course, or which tests were stopped too early

@@ -183,3 +183,11 @@ func TestRunThatWasNotShrunkGetsTheStoryOfItsTrace(t *testing.T) {
 	text, _ := Brief(out, &runner.Failure{StoredReport: report}, ScreenRows)
 	require.Regexp(t, `^  story .* votes\n$`, text)
 }
+
+func TestBriefShowsTheLastEventsOnlyWithoutAStory(t *testing.T) {
+	full := "raft/TestX seed=1 failed\n  check   a rule\n" + numbered("events", "event %d", 20)
+	text, _ := Brief(out, &runner.Failure{Text: full}, 5)
+	require.Contains(t, text, "event 19")
+	text, _ = Brief(out, &runner.Failure{Text: full + numbered("story", "step %d", 1)}, 5)
+	require.NotContains(t, text, "event")
+}

@@ -78,7 +78,7 @@ func newExcerpt(out screen.Screen, report *contract.Report, field contract.Field
 	text := field.Text(out.Words)
 	width := textWidth(out) - screen.Columns(cutMark)
 	switch field.Label {
-	case contract.StoryField:
+	case contract.StoryField, contract.EventsField:
 		return timelineExcerpt(out, report, field.Lines)
 	case contract.CodeField:
 		return codeExcerpt(out, report.Code)

@@ -1,7 +1,10 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,24 +19,34 @@ import (
 type ProcessTests struct {
 	Passed, Failed []string // the names of the tests that have ended
 
-	current string              // the test whose output is being read; "" for the parent test
-	logs    map[string][]string // the output of each test, without stack traces
+	current    string              // the test whose output is being read; "" for the parent test
+	logs       map[string][]string // the beginning of each test's output, without testNoise
+	crashes    map[string][]string // the same, from the test's first crash or data race on
+	output     strings.Builder     // all output
+	outputFile string              // the file in which the output is saved, or ""
 }
+
+// FramingMark begins the lines that package testing itself prints with -test.v=test2json.
+const FramingMark = "\x16"
 
 var (
 	// testHeader matches lines such as "=== RUN TestMR/wc" and "--- FAIL: TestMR/wc (1.2s)". It
 	// captures the action and the subtest.
 	testHeader = regexp.MustCompile(`^(?:===|---) ([A-Z]+):?(?: \w+(?:/(\S+))?)?`)
+	// crashStart matches the first line of Go's report on a crash or a data race.
+	crashStart = regexp.MustCompile(`^(panic: |fatal error: |WARNING: DATA RACE)`)
 	// testNoise matches what packages testing and testify add to a message: positions in our test
 	// code, labels, the test's name, and the command line of the test binary.
 	testNoise = regexp.MustCompile(`^(.* -test\.run=.*|` +
 		`\w+\.go:\d+:|Error:|Messages:|Error Trace:.*|Test:.*|\S*/\S+\.(go|s):\d+$|FAIL$) ?`)
 )
 
-// Add reads the next line of the output.
+// Add reads the next line of the output, as it was printed but without its newline.
 func (p *ProcessTests) Add(line string) {
+	line, isFraming := strings.CutPrefix(line, FramingMark)
+	p.output.WriteString(line + "\n")
 	line = trace.Printable(line)
-	if header := testHeader.FindStringSubmatch(line); header != nil {
+	if header := testHeader.FindStringSubmatch(line); isFraming && header != nil {
 		action := header[1]
 		p.current = header[2]
 		if p.current != "" && action == "PASS" {
@@ -46,25 +59,55 @@ func (p *ProcessTests) Add(line string) {
 
 	if p.logs == nil {
 		p.logs = map[string][]string{}
+		p.crashes = map[string][]string{}
 	}
-	log := p.logs[p.current]
 	line = testNoise.ReplaceAllString(line, "")
+	logs := p.logs
+	if len(p.crashes[p.current]) > 0 || crashStart.MatchString(line) {
+		logs = p.crashes
+	}
+	log := logs[p.current]
 	// Several workers often print the same line.
 	if line != "" && len(log) < ScreenRows && !slices.Contains(log, line) {
-		p.logs[p.current] = append(log, line)
+		logs[p.current] = append(log, line)
 	}
 }
 
-// PrintFailure prints the beginning of the first failed test's output, and names the other failed
+// SaveOutput writes all output to mr.log in dir. [ProcessTests.PrintFailure] then names that file.
+// If the file can't be written, PrintFailure suggests -v instead.
+func (p *ProcessTests) SaveOutput(dir string) {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return
+	}
+	file := filepath.Join(dir, "mr.log")
+	if err := os.WriteFile(file, []byte(p.output.String()), 0o644); err != nil {
+		return
+	}
+	p.outputFile = file
+}
+
+// explanation returns the lines that best explain why a test failed: a crash or a data race if
+// there was one, and otherwise the beginning of its output.
+func (p *ProcessTests) explanation(test string) []string {
+	// If a test itself panics, the panic is printed after the parent test's result.
+	for _, name := range []string{test, ""} {
+		if len(p.crashes[name]) > 0 {
+			return p.crashes[name]
+		}
+	}
+	return p.logs[test]
+}
+
+// PrintFailure prints an excerpt of the first failed test's output, and names the other failed
 // tests. command repeats the run.
 func (p *ProcessTests) PrintFailure(out screen.Screen, command string) {
 	const maxRows = 10
 
-	// The tests can also fail before the first one begins.
-	name, log := "mr", p.logs[""]
+	// If no test has failed, the test binary ended early, and its last output may say why.
+	name, log := "mr", p.explanation(p.current)
 	var others []string
 	if len(p.Failed) > 0 {
-		name, log = "mr/"+p.Failed[0], p.logs[p.Failed[0]]
+		name, log = "mr/"+p.Failed[0], p.explanation(p.Failed[0])
 		others = p.Failed[1:]
 	}
 	rows := strings.Split(wrapLines(strings.Join(log, "\n"), textWidth(out)), "\n")
@@ -72,10 +115,12 @@ func (p *ProcessTests) PrintFailure(out screen.Screen, command string) {
 		rows = append(rows[:maxRows], "…")
 	}
 
+	more := cmp.Or(p.outputFile,
+		out.Say("-v prints all output of the tests and of your processes."))
 	fmt.Fprintln(out, failLabel(out), name)
 	fmt.Fprint(out,
 		out.Field(contract.WhatField, strings.Join(rows, "\n")),
 		out.Command(contract.AgainField, command),
 		out.Field(alsoField, wrapLine(strings.Join(others, ", "), textWidth(out))),
-		out.Field(moreField, out.Say("-v prints all output of the tests and of your processes.")))
+		out.Field(moreField, more))
 }

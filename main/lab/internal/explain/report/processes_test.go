@@ -1,6 +1,7 @@
 package report
 
 import (
+	"os"
 	"strings"
 	"testing"
 
@@ -10,7 +11,7 @@ import (
 )
 
 func TestRealProcessesReportOnlyTheFirstFailure(t *testing.T) {
-	const output = "\x16" + `=== CONT  TestMR/wc
+	const output = `=== CONT  TestMR/wc
     commands.go:283:
         	Error Trace:	/cache/lab/mr/mrtest/commands.go:283
         	            				/cache/lab/mr/mrtest/commands.go:91
@@ -21,6 +22,7 @@ func TestRealProcessesReportOnlyTheFirstFailure(t *testing.T) {
     commands.go:7: another failure
 === NAME  TestMR/wc
     commands.go:224: /cache/mr.test -test.run=^TestMR$:
+        === MAP done
         no such file
         no such file
 --- FAIL: TestMR/wc (1.00s)
@@ -31,15 +33,36 @@ FAIL
 `
 	var tests ProcessTests
 	for line := range strings.Lines(output) {
-		tests.Add(line)
+		if strings.HasPrefix(line, "===") || strings.HasPrefix(line, "---") {
+			line = FramingMark + line
+		}
+		tests.Add(strings.TrimSuffix(line, "\n"))
 	}
 	require.Equal(t, []string{"job_count"}, tests.Passed)
 	require.Equal(t, `FAIL mr/wc
   what    exit status 1
           the coordinator
+          === MAP done
           no such file
   again   lab run mr
   also    crash
   more    -v prints all output of the tests and of your processes.
 `, Capture(out, func(out screen.Screen) { tests.PrintFailure(out, "lab run mr") }))
+}
+
+func TestRealProcessesReportALateCrashAndSaveAllOutput(t *testing.T) {
+	var tests ProcessTests
+	tests.Add(FramingMark + "=== RUN   TestMR/wc")
+	for i := range 2 * ScreenRows {
+		tests.Add(strings.Repeat("x", i))
+	}
+	tests.Add("fatal error: out of memory")
+	tests.SaveOutput(t.TempDir())
+
+	text := Capture(out, func(out screen.Screen) { tests.PrintFailure(out, "lab run mr") })
+	require.Contains(t, text, "  what    fatal error: out of memory\n")
+	require.Contains(t, text, "  more    "+tests.outputFile+"\n")
+	saved, err := os.ReadFile(tests.outputFile)
+	require.NoError(t, err)
+	require.Equal(t, 2*ScreenRows+2, strings.Count(string(saved), "\n"))
 }

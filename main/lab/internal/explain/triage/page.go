@@ -129,11 +129,13 @@ func (e *Explainer) savePageAndLog(ctx context.Context, f runner.FailedSeed, bas
 		SourceDir:    sourceDir,
 		ScenarioName: job.Binary.NameInYear(job.Scenario.Name),
 	}
-	if err := e.SavePage(ctx, pageFile, page, out); err != nil {
+	err = e.SavePage(ctx, pageFile, page, out)
+	// The page must come first, or it would show only the shortened timeline.
+	report.AddTimeline(f.Report(), run)
+	if err != nil {
 		return err
 	}
 	replacePage(f.Failure, pageFile)
-	report.AddTimeline(f.Report(), run)
 	return nil
 }
 

@@ -100,7 +100,7 @@ func (a *attempt) unrunnableResult(scenario testbin.Scenario) grade.Test {
 		result.SetResult(grade.Unchecked, "lab can't see the writes of its Persister")
 	case missing == powWireFormat:
 		result.SetResult(grade.Unwritten, "not tested for proof of work or against liars: "+
-			"the node lacks the wire format of today's lab new pow")
+			"the node lacks the RPCs that the skeleton of lab new pow declares")
 	case missing == rsmShutdown: // The test is required, so the result stays Unwritten.
 		return result
 	case scenario.Cause == contract.NoStalls:

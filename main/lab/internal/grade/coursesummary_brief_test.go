@@ -1,0 +1,19 @@
+package grade
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/main/internal/screen"
+)
+
+func TestBriefSummaryCountsFurtherContradictedTests(t *testing.T) {
+	var text strings.Builder
+	summary := CourseSummary{FailsCourse: []string{"TestA", "TestB"}}
+	summary.PrintBrief(screen.Plain(&text),
+		Opinion{Test: "TestA", Kind: Contradicted, Text: "yours passes"},
+		Opinion{Test: "TestB", Kind: Contradicted})
+	require.Contains(t, text.String(), "TestA (yours passes) and 1 more\n")
+}
