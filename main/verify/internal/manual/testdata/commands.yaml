@@ -353,6 +353,7 @@
     - go test -run '^$' -bench Failover -benchtime 9x
     - go test -run '^$' -bench /clients=64 -benchtime 7x -only 'ours|etcd-(batch|whole-yield)'
     - go test -C main/verify/browser -run 'PlayLooks|PlayScenes' -shots /tmp/shots
+    - go test -C main/verify/browser -run ReadmePicture -shots ../../docs
     - go test -C main/verify/browser -run '^$' -bench . -benchtime 5x
     - go test -C main/verify/browser -run '^$' -bench Play -benchtime 5x
 
