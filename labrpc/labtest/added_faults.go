@@ -20,7 +20,7 @@ func (s *Suite) exclusionReason(setting string) string {
 	switch setting {
 	case fault.CrashLeaderSetting:
 		if !s.HasLeaders {
-			return "its suite knows of no leader (see labtest.Suite.HasLeaders). To crash any " +
+			return "it has no leader, or its suite does not set HasLeaders. To crash any " +
 				"server, give a time, as in crash=1s"
 		}
 	case "bit-rot", "lost-disks", "mix-ups":

@@ -7,6 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 )
 
 func TestShortTimelineKeepsFaultsLongerThanOtherEvents(t *testing.T) {
@@ -22,4 +24,16 @@ func TestPlainReportWithoutAPageNamesTheTrace(t *testing.T) {
 	res.Report = &contract.Report{Trace: filepath.Join(t.TempDir(), "missing.jsonl")}
 	res.Report.Add(contract.TraceField, contract.Verbatim(res.Report.Trace))
 	require.Regexp(t, `  page    none: .*\n  trace `, res.plainReport())
+}
+
+func TestLeadUpIsTranslatableAndSkipsMinorStalls(t *testing.T) {
+	s := newStory(nil, false)
+	stall := contract.Say("stalls")
+	for range 100 {
+		s.addEvent(sim.Event{Kind: trace.Shown, Node: "a", Text: trace.Stalled, Words: &stall})
+	}
+	s.addViolation(&sim.Violation{})
+	lines := s.leadUp()
+	require.Len(t, lines, maxMajorStalls)
+	require.Contains(t, lines[0].In(contract.Translation{"stalls": "停顿"}), "停顿")
 }

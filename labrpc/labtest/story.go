@@ -27,10 +27,11 @@ type story struct {
 	// scenarioDescribesFaults is true if the scenario writes its own lines about faults.
 	scenarioDescribesFaults bool
 
-	clients    clientIndex
-	crashes    *crashTracker // finds lost disk writes; nil if the suite describes events
-	stallCount int           // number of goroutine stalls so far
-	showsCause bool          // whether a line shows a late message as a possible cause
+	clients     clientIndex
+	crashes     *crashTracker       // finds lost disk writes; nil if the suite describes events
+	stallCount  int                 // number of goroutine stalls so far
+	minorStalls []*contract.Message // the texts of the stalls after the first maxMajorStalls
+	showsCause  bool                // whether a line shows a late message as a possible cause
 
 	// latestFault is the fault that has begun or ended most recently, as its event records it.
 	latestFault string
@@ -152,6 +153,9 @@ func (s *story) addAnnotation(e sim.Event) {
 		s.stallCount++
 		line := eventLine(e, annotationText(e))
 		line.Minor = s.stallCount > maxMajorStalls
+		if line.Minor {
+			s.minorStalls = append(s.minorStalls, line.Words)
+		}
 		s.addLine(line)
 	case trace.Printed:
 		line := minorLine(e, contract.Say("» %s", annotationText(e)))

@@ -149,6 +149,25 @@ func (s *story) tail(res *result) contract.Field {
 	return unranked.reportField(res, storyTailLines)
 }
 
+// leadUp returns the last screenful of lines before the first broken rule. It leaves out minor
+// stalls, of which a run may have thousands.
+func (s *story) leadUp() []contract.Line {
+	isMinorStall := map[*contract.Message]bool{}
+	for _, text := range s.minorStalls {
+		isMinorStall[text] = true
+	}
+	var lines []trace.Told
+	for _, line := range s.lines {
+		if line.Who == labelViolation {
+			break
+		}
+		if !isMinorStall[line.Words] {
+			lines = append(lines, line)
+		}
+	}
+	return trace.Lines(lines[max(0, len(lines)-trace.Screenful):], trace.Screenful)
+}
+
 // reportField returns at most maxLines lines of a concluded story, as a field of a report. If the
 // run did not reproduce the failure, it appends a line that says so.
 func (s *story) reportField(res *result, maxLines int) contract.Field {

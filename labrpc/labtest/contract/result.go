@@ -50,7 +50,8 @@ type Result struct {
 	Unabridged string `json:"unabridged,omitempty"`
 	// Report is the structured form of Failure or Replayed. Earlier releases do not write it.
 	Report *Report `json:"report,omitempty"`
-	// WholeStory is the structured form of the complete timeline in Unabridged.
+	// WholeStory is the structured form of the complete timeline in Unabridged. For a failed seed
+	// whose report has no timeline, it holds the last events before the failure.
 	WholeStory []Line `json:"whole_story,omitempty"`
 
 	// Ran is the run's code coverage: the numbers of the instrumented blocks that it executed. It

@@ -172,7 +172,7 @@ func (q *quoter) skippedWrites() []finding {
 			return isSuspect && isCandidate && q.isOnServer(s)
 		})
 		return finding{step: condition,
-			heading: contract.Say("%s decided about %s", condition.node(), field.Name)}
+			heading: contract.Say("%s decided whether to change %s", condition.node(), field.Name)}
 	}
 	latest := lastOutside(step{})
 	return []finding{latest, lastOutside(latest.step)}

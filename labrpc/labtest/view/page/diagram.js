@@ -231,7 +231,7 @@ const diagram = (() => {
     const isLost = scroll.clientWidth < px && px <= canvas.clientWidth;
     layout();
     if (isLost) show(view.sel);
-    draw();
+    drawNow(); // Resizing has cleared the canvas, and draw would leave it blank for a frame.
   }).observe(scroll);
   canvas.addEventListener('click', e => {
     const i = hit(e.offsetX, e.offsetY);

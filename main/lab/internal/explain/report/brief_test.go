@@ -175,7 +175,7 @@ func TestAHangKeepsItsMarkedMessageOnAFullScreen(t *testing.T) {
 
 func TestRunThatWasNotShrunkGetsTheStoryOfItsTrace(t *testing.T) {
 	report := &contract.Report{}
-	AddTimeline(report, &trace.Trace{Story: []trace.Told{
+	AddTimeline(&runner.Failure{StoredReport: report}, &trace.Trace{Story: []trace.Told{
 		{At: 1, Who: "s/1", Text: "votes"},
 		{At: 2, Who: "s/1", Text: "goes on"},
 		{At: 1, Who: "BROKEN", Text: "rule"},
@@ -190,4 +190,14 @@ func TestBriefShowsTheLastEventsOnlyWithoutAStory(t *testing.T) {
 	require.Contains(t, text, "event 19")
 	text, _ = Brief(out, &runner.Failure{Text: full + numbered("story", "step %d", 1)}, 5)
 	require.NotContains(t, text, "event")
+}
+
+func TestShortStoryShowsNoFaultWithoutItsEnd(t *testing.T) {
+	f := &runner.Failure{StoredReport: &contract.Report{}, LeadUp: trace.Lines([]trace.Told{
+		{At: 1, Who: "FAULT", Text: "s/1 is disconnected"},
+		{At: 2, Who: "over", Text: "s/1 is reconnected"},
+		{At: 3, Who: "s/2", Text: "votes"},
+	}, trace.Screenful)}
+	AddTimeline(f, &trace.Trace{})
+	require.Contains(t, Minimal(out, f), "s/1 is reconnected")
 }

@@ -8,15 +8,21 @@ import (
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/run/runner"
 )
 
-// AddTimeline gives a report that has no timeline the last events before the failure, from the
-// run's trace. A test binary usually reports a timeline only for a run that it has shrunk.
-func AddTimeline(report *contract.Report, run *trace.Trace) {
+// AddTimeline gives a report that has no timeline the last events before the failure. A test
+// binary usually reports a timeline only for a run that it has shrunk. The events come from the
+// run's trace, which is in English, only if the binary has not sent them, as after a panic.
+func AddTimeline(f *runner.Failure, run *trace.Trace) {
+	report := f.Report()
 	if slices.ContainsFunc(report.More, hasLabel(contract.StoryField)) {
 		return
 	}
-	lines := beforeFailure(report, timelineLines(report, run))
+	lines := f.LeadUp
+	if lines == nil {
+		lines = beforeFailure(report, timelineLines(report, run))
+	}
 	lines = lines[max(0, len(lines)-trace.Screenful):]
 	report.More = append(report.More, contract.Field{Label: contract.StoryField, Lines: lines})
 }
@@ -52,10 +58,12 @@ func timelineExcerpt(out screen.Screen, report *contract.Report, lines []contrac
 			continue
 		}
 
+		// Without its end, a fault would seem to have lasted until the failure.
+		isFault := line.Fault || subjectOf(line) == faultEndSubject
 		rank := ordinary
 		if line.Blamed {
 			rank = essential
-		} else if line.Fault || slices.Contains(report.Nodes, subjectOf(line)) {
+		} else if isFault || slices.Contains(report.Nodes, subjectOf(line)) {
 			rank = relevant
 		}
 		for row := range strings.SplitSeq(line.In(out.Words), "\n") {
@@ -74,8 +82,11 @@ const (
 	eventArgs  = 3
 )
 
-// brokenRuleSubject is the subject of the line of a timeline that names a broken rule.
-const brokenRuleSubject = "BROKEN"
+// The subjects of the lines of a timeline that name a broken rule, and the end of a fault.
+const (
+	brokenRuleSubject = "BROKEN"
+	faultEndSubject   = "over"
+)
 
 // subjectOf returns the untranslated subject of a line of a timeline, or "" if it is not an event.
 func subjectOf(line contract.Line) string {

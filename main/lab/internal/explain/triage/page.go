@@ -131,7 +131,7 @@ func (e *Explainer) savePageAndLog(ctx context.Context, f runner.FailedSeed, bas
 	}
 	err = e.SavePage(ctx, pageFile, page, out)
 	// The page must come first, or it would show only the shortened timeline.
-	report.AddTimeline(f.Report(), run)
+	report.AddTimeline(f.Failure, run)
 	if err != nil {
 		return err
 	}

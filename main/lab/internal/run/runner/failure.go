@@ -27,6 +27,8 @@ type Failure struct {
 	// StoredReport is the structured report. Earlier releases did not write it, so read it through
 	// [Failure.Report].
 	StoredReport *contract.Report `json:"report,omitempty"`
+	// LeadUp holds the last events before the failure, if the report has no timeline.
+	LeadUp []contract.Line `json:"-"`
 	// legacyReport caches the report that is parsed from Text if none is stored.
 	legacyReport *contract.Report
 
@@ -79,6 +81,7 @@ func FailureOf(result testbin.Result) *Failure {
 		Class:        result.Class,
 		Check:        result.Check,
 		StoredReport: result.Report,
+		LeadUp:       result.WholeStory,
 		Text:         cmp.Or(result.Replayed, result.Failure),
 		Events:       result.Events,
 		Digest:       result.Digest,

@@ -215,7 +215,7 @@ func TestAnOpenCall(t *testing.T) {
 
 func TestAWriteThatIsOverdue(t *testing.T) {
 	expect(t, `
-		box/a decided about rows:
+		box/a decided whether to change rows:
 		if len(b.rows) >= b.limit { // true
 		b.rows = append(b.rows, n) // last write to rows
 		b.limit = (size + 1) / 2 // last write to limit`, func(w world) {
