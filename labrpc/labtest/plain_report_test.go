@@ -30,7 +30,8 @@ func TestLeadUpIsTranslatableAndSkipsMinorStalls(t *testing.T) {
 	s := newStory(nil, false)
 	stall := contract.Say("stalls")
 	for range 100 {
-		s.addEvent(sim.Event{Kind: trace.Shown, Node: "a", Text: trace.Stalled, Words: &stall})
+		s.addEvent(sim.Event{Kind: trace.Shown, Node: "a", Text: trace.Stalled,
+			State: "stalls", Words: &stall})
 	}
 	s.addViolation(&sim.Violation{})
 	lines := s.leadUp()

@@ -12,7 +12,6 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
-	"6.824/raft/rsm/rsmtest"
 	replicas "6.824/raft/rsm/rsmtest"
 )
 
@@ -210,7 +209,7 @@ func speed(s *Store) {
 		k.Get("x")
 	})
 	if took > most && !(s.asCourse() && labtest.BadLuck(s.Clients.World)) {
-		s.FailCheck(rsmtest.CheckOperationsAreFast,
+		s.FailCheck(replicas.CheckOperationsAreFast,
 			"A put took %v on average, more than %v. Does the leader wait for its next heartbeat?",
 			took, most.Truncate(time.Millisecond))
 	}
@@ -247,7 +246,7 @@ func onePartition(s *Store) {
 	read := s.Go(get.Name, func(*sim.Actor) { get.Get("1") })
 	s.Sleep(time.Second)
 	if wrote() || read() {
-		s.FailCheck(rsmtest.CheckMinorityCompletesNothing,
+		s.FailCheck(replicas.CheckMinorityCompletesNothing,
 			"Two of five servers are cut off from the others, so they must not answer clients. "+
 				"But they have (Put answered: %t, Get answered: %t).", wrote(), read())
 	}
@@ -259,7 +258,7 @@ func onePartition(s *Store) {
 	healed := s.Now()
 	if !bound.Met(s.suite, s.Clients.World, 4*time.Second, wrote) ||
 		!s.Eventually(versiontest.Patience, func() bool { return wrote() && read() }) {
-		s.FailCheck(rsmtest.CheckCompletesAfterHealing,
+		s.FailCheck(replicas.CheckCompletesAfterHealing,
 			"A Put and a Get were sent to the minority of a partition. %v after the partition "+
 				"ended, a client still waits (Put answered: %t, Get answered: %t).",
 			(s.Now() - healed).Round(time.Second), wrote(), read())
@@ -316,7 +315,7 @@ func snapshotSize(s *Store) {
 		if size == 0 {
 			violate = s.FailBeyond
 		}
-		violate(rsmtest.CheckSnapshotsAreSmall,
+		violate(replicas.CheckSnapshotsAreSmall,
 			"There is one key. After 800 small operations, a snapshot has %d bytes instead of "+
 				"1 to %d.",
 			size, most)

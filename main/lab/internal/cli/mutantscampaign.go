@@ -113,7 +113,8 @@ func (r *campaignReport) explainFailure(ctx context.Context, trial *mutants.Tria
 	}
 
 	// Omit the commands for reproducing the failure, because they would run the unmutated code.
-	return report.WithoutCommands(trial.Killer)
+	const verboseRows = 2 * report.ScreenRows
+	return report.WithoutCommands(trial.Killer, verboseRows)
 }
 
 // quotesMutatedFunction reports whether the source excerpts in the trial's failure report include

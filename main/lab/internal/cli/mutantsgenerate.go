@@ -227,7 +227,7 @@ func checkUnmutatedCode(ctx context.Context, campaign *mutants.Campaign, out scr
 	for _, tally := range tallies {
 		if tally.IsFailing() {
 			fmt.Fprintf(out, "%s\n%s the unmutated code fails, so no mutant was tried\n",
-				report.WithoutCommands(tally), out.Paint(screen.Bad, "FAIL:"))
+				report.WithoutCommands(tally, report.ScreenRows), out.Paint(screen.Bad, "FAIL:"))
 			return errFailed
 		}
 	}

@@ -260,7 +260,7 @@ func TestOtherEndingsAreReported(t *testing.T) {
 			flags: []string{"-lab.inject=drop=1%", "-lab.seeds=9"}, test: func(t *testing.T) {
 				suiteOf(9, func(*sim.World) { t.Error("oops") }).Test(t)
 			}},
-		"skew-without-Machines": {report: `call labtest.Can\(labtest.Machines\)\(suite\)`,
+		"skew-without-Machines": {report: `call labtest.Can\(labtest.Machines\)\(&suite\)`,
 			flags: []string{"-lab.inject=clock-skew"}, test: suiteOf(1, breakRule).Test},
 		"Errorf-on-the-parent": {report: "don't call t.Errorf", test: func(t *testing.T) {
 			suiteOf(1, func(*sim.World) { t.Error("oops") }).Run(t)

@@ -7,7 +7,6 @@ import (
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
-	"6.824/raft/rsm/rsmtest"
 	replicas "6.824/raft/rsm/rsmtest"
 )
 
@@ -211,12 +210,12 @@ func snapshots(g *Group) {
 func (g *Group) checkSizes(times int) {
 	for i, size := range g.StateSizes() {
 		if size > times*g.limit {
-			g.FailAndExit(rsmtest.CheckRaftStateStaysSmall,
+			g.FailAndExit(replicas.CheckRaftStateStaysSmall,
 				"maxraftstate is %d, but the Raft state of %s has %d bytes.", g.limit,
 				g.Servers[i], size)
 		}
 	}
 	if slices.Max(g.SnapshotSizes()) == 0 {
-		g.FailBeyond(rsmtest.CheckRaftStateStaysSmall, "No server has a snapshot.")
+		g.FailBeyond(replicas.CheckRaftStateStaysSmall, "No server has a snapshot.")
 	}
 }

@@ -14,7 +14,6 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
-	"6.824/raft/rsm/rsmtest"
 	replicas "6.824/raft/rsm/rsmtest"
 )
 
@@ -107,7 +106,7 @@ func (g *Group) elected() int { return g.Leader(Patience) }
 // successor waits until another server leads than the old leader, and returns its number.
 func (g *Group) successor(old int) (next int) {
 	if !g.Eventually(Patience, func() bool { next = g.elected(); return next != old }) {
-		g.FailAndExit(rsmtest.CheckLeaderIsElected,
+		g.FailAndExit(replicas.CheckLeaderIsElected,
 			"Two of three servers are connected, and none of them leads after %v.", Patience)
 	}
 	return next

@@ -26,10 +26,10 @@ func Warnings(out screen.Screen, f *runner.Failure) string {
 	return formatFields(out, warningFields(out, f))
 }
 
-// WithoutCommands formats a scenario's first failure on one screen, in English, and leaves out the
-// commands that reproduce the failure. A scenario can also fail as vacuous, if the situation that
+// WithoutCommands formats a scenario's first failure in about maxRows rows, in English, and leaves
+// out the commands that reproduce it. A scenario can also fail as vacuous, if the situation that
 // it tests occurred too rarely. The result then explains that instead.
-func WithoutCommands(tally *runner.Tally) string {
+func WithoutCommands(tally *runner.Tally, maxRows int) string {
 	out := screen.Plain(nil)
 	if tally.FirstFailure == nil {
 		return fmt.Sprintf("\n%s %s\n%s\n", failLabel(out), qualifiedName(tally),
@@ -42,7 +42,7 @@ func WithoutCommands(tally *runner.Tally) string {
 	failure.StoredReport = &report
 	failure.Command = ""
 
-	brief, _ := Brief(out, &failure, ScreenRows)
+	brief, _ := Brief(out, &failure, maxRows)
 	title := failureTitle(out, runner.FailedSeed{Tally: tally, Failure: &failure})
 	return "\n" + title + "\n" + brief
 }
