@@ -22,7 +22,8 @@ func TestAssertionIsSummarized(t *testing.T) {
 	summary, ok := summarizeAssertion(recorder.text)
 	require.True(t, ok)
 	require.Regexp(t,
-		`^Not equal:\nexpected: "a"\nactual  : "b"\nkey 7\n\(testify_test.go:\d+\)\nDiff:`, summary)
+		`^Not equal:\nexpected: "a"\nactual  : "b"\nkey 7\n\(testify_test.go:\d+\)\nDiff:`,
+		summary)
 
 	_, ok = summarizeAssertion("another message")
 	require.False(t, ok)

@@ -112,7 +112,7 @@ func (d *Diagram) buildPageData() (data *pageData, omittedPayloads int) {
 	return data, omittedPayloads
 }
 
-// calls describes each operation that is drawn, as in Get("x"), by the sequence number of its call.
+// calls describes each drawn operation, as in Get("x"), by the sequence number of its call.
 // The event has such words only for the labs' own types. For a user's type, the story has them.
 func (d *Diagram) calls() map[int]string {
 	calls := map[int]string{}

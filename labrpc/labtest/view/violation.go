@@ -22,7 +22,9 @@ func (d *Diagram) concernedLanes() []int {
 	}
 	summary, _ := d.violationText()
 	// A name without a number, such as "a", may be an ordinary word of the sentence.
-	isAmbiguous := func(lane int) bool { return !strings.ContainsAny(d.Lanes[lane], "/0123456789") }
+	isAmbiguous := func(lane int) bool {
+		return !strings.ContainsAny(d.Lanes[lane], "/0123456789")
+	}
 	lanes := slices.DeleteFunc(d.lanesMentionedIn(summary), isAmbiguous)
 	if d.Footer.Failure != nil {
 		lanes = append(lanes, d.lanesMentionedIn(strings.Join(d.Footer.Failure.Nodes, " "))...)

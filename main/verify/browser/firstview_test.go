@@ -144,7 +144,8 @@ func TestFirstViewOfEveryLab(t *testing.T) {
 				}
 				require.Greater(t, eval[int](t, tab, "story.lines.length"), 5)
 				require.Regexp(t, lab.plotted, text(t, tab, "#plot-legend"))
-				require.NotRegexp(t, `crash \S+ lose|partition \S+/|dropRequest|client/1000|view\.`,
+				require.NotRegexp(t,
+					`crash \S+ lose|partition \S+/|dropRequest|client/1000|view\.`,
 					text(t, tab, "#app"))
 				legible(t, tab)
 				for _, fraction := range []float64{0.3, 0.6, 0.9} {

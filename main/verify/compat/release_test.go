@@ -37,7 +37,7 @@ var releases = []string{first, second, third, fourth, fifth, sixth,
 var latest = releases[len(releases)-1]
 
 var treeFlag = flag.String("tree", "", "run the programs and the release's tests with this "+
-	"`code` instead of the working tree: a release's number, a commit, or a folder's absolute path")
+	"`code` instead of the working tree: a release's number, a commit, or an absolute path")
 
 // treeUnderTest returns the folder of the code whose behavior is compared with the releases.
 func treeUnderTest(t *testing.T) string {

@@ -4,8 +4,8 @@ lenses.push(
     const isReport = s => s instanceof Object && 'Tip' in s && 'Height' in s && 'Connected' in s;
     const reports = statesOf(isReport);
     if (!reports) return { name: 'Blocks', sees: () => false };
-    // Only these reports say where a node's tip is. The others, such as a ban, leave Tip empty, and
-    // a block that the node has mined may be refused.
+    // Only these reports say where a node's tip is. The others, such as a ban, leave Tip empty,
+    // and a block that the node has mined may be refused.
     const hasTip = s => s.Kind === 'started' || s.Kind === 'moved';
     const lanes = reports.map(list => list.filter(i => hasTip(run.state(i))));
     // Every block that a node connected; its parent was the node's tip at that moment.

@@ -43,7 +43,10 @@ const plane = (() => {
     Y: lane => y(lane) - above,
     XAt: t => xAt(t) - left,
     // extent returns the X at which a period begins and ends. It may outlast the run.
-    extent: ({ fromRow, toRow }) => [x(fromRow) - left, toRow < run.n ? x(toRow) - left : Infinity],
+    extent: ({ fromRow, toRow }) => [
+      x(fromRow) - left,
+      toRow < run.n ? x(toRow) - left : Infinity,
+    ],
     laneHeight: () => laneHeight,
     width: () => Math.min(widest, margin + x(last) + 60),
     height: () => Math.floor(head + order.length * laneHeight),

@@ -2,8 +2,8 @@
 // room for. The others follow below, where the reader can scroll to them.
 
 const laneRows = (() => {
-  // The heights of a lane, in pixels. Lanes get lower than is comfortable only to keep the servers,
-  // one client and the subjects of the selected event in view.
+  // The heights of a lane, in pixels. Lanes get lower than is comfortable only to keep the
+  // servers, one client and the subjects of the selected event in view.
   const lowest = 14;
   const comfortable = 44;
   const highest = 110;

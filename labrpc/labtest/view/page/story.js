@@ -28,8 +28,8 @@ const story = (() => {
 
   const stopsByTime = Map.groupBy(faults.all.filter(faults.stopsNodes), fault => fault.From);
 
-  // A fault that stops nodes is recorded twice: as the fault, and at each node. The fault says more
-  // about how it begins, and the nodes about how it ends.
+  // A fault that stops nodes is recorded twice: as the fault, and at each node. The fault says
+  // more about how it begins, and the nodes about how it ends.
   function repeatsAnotherLine(i) {
     const change = faults.changeAt(i);
     if (change) return !change.begins && faults.stopsNodes(change.fault);
@@ -65,8 +65,8 @@ const story = (() => {
     return lines;
   }
 
-  // shorten drops lines if there are too many. Those just before the violation stay. Of the others,
-  // the lightest go first, and among equals the earliest.
+  // shorten drops lines if there are too many. Those just before the violation stay. Of the
+  // others, the lightest go first, and among equals the earliest.
   function shorten(lines) {
     const latest = lines.filter(l => l.i <= run.broke).slice(-30);
     const byWeight = lines.toSorted((a, b) => b.weight - a.weight || b.i - a.i);

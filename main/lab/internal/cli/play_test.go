@@ -125,7 +125,7 @@ func TestOwnRaftInTrouble(t *testing.T) {
 		want    string
 		changes []string
 	}{
-		{"tight timeouts", command.Success, `(?s)put 0=42 at 1.*here it takes 5 ms`, []string{
+		{"tight timeouts", command.Success, `(?s)42\) at index 1.*here it takes 5 ms`, []string{
 			"votes := 1", "votes, began := 1, time.Now()",
 			call, call + " || time.Since(began) > 25*time.Millisecond"}},
 		{"a misspelt method", command.Success, `(?s)No leader for 7 s.*no such method`,
