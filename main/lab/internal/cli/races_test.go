@@ -48,7 +48,7 @@ func TestRacesInRareBranchesOfRaft(t *testing.T) {
 		out, _ := onCode(t, command.Failure, dir, "run", "raft/DataRaces"+part, "-race",
 			"-seeds=40", "-failfast", "-v") // Only -v lists the failures beyond the course.
 		require.Contains(t, out, "has a data race, so the course's tests can fail")
-		require.Regexp(t, `raft\.\(\*Raft\)\.(resetTimer|last)\n`, out)
+		require.Regexp(t, `raft\.\(\*Raft\)\.(resetTimer|last)\(\)\n`, out)
 		require.NotRegexp(t, "fails beyond the course|fails only what we add", out)
 	}
 	onCode(t, command.Success, repository(t, "interleavings", ""), "run", "raft/DataRaces*",
