@@ -24,7 +24,6 @@ package quote
 import (
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"6.824/labrpc"
@@ -149,14 +148,12 @@ func (q *quoter) applyRules() []string {
 }
 
 // narrowSlices leaves out the fields that the failure does not concern. Most failures may come
-// from any condition that read a wrong value. That is not so if a channel was used after it was
-// closed, or if a handler replied without saving a field.
+// from any condition that read a wrong value. That is not so if a handler replied without saving a
+// field.
 func (q *quoter) narrowSlices() {
-	usesClosedChannel := q.IsPanic && strings.Contains(q.Description.String(), "closed channel")
 	repliedUnsaved := q.Method != "" && q.Save
-
-	q.endsAtConditions = usesClosedChannel || repliedUnsaved
 	if repliedUnsaved {
+		q.endsAtConditions = true
 		q.onlyFields = q.Fields
 	}
 }

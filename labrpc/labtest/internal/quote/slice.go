@@ -86,7 +86,7 @@ func (j *journal) slice(roots []dep) []dep {
 			continue
 		}
 		found = append(found, d)
-		isLeaf := d.isLeaf || j.endsAtConditions && d.isCondition()
+		isLeaf := d.isLeaf || (j.endsAtConditions && d.isCondition())
 		if isLeaf || followed[d.index] || visits[d.Note] == maxVisitsPerLine {
 			continue
 		}
