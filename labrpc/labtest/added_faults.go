@@ -2,7 +2,6 @@ package labtest
 
 import (
 	"fmt"
-	"os"
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
@@ -34,14 +33,6 @@ func (s *Suite) exclusionReason(setting string) string {
 		}
 	}
 	return s.Excludes[setting]
-}
-
-// exitWithFaultHelp answers -lab.inject=help: it lists the faults that the suite takes, and exits.
-func (s *Suite) exitWithFaultHelp() {
-	takes := func(setting string) bool { return s.exclusionReason(setting) == "" }
-	fmt.Printf("%s takes these faults. Separate them by commas.\n%s\n",
-		s.Name, fault.AddedSettings(takes))
-	os.Exit(exitUsage) // With exit code 0, go test would hide the output.
 }
 
 // swarmGenerators returns the names of the generators from which -lab.inject=swarm draws a random

@@ -3,6 +3,7 @@ package labtest
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -82,10 +83,6 @@ const injectFlag = "lab.inject"
 // noAddedFaults is the value of -lab.inject that adds nothing, whatever LAB_INJECT says.
 const noAddedFaults = "none"
 
-// wantsFaultHelp is set by -lab.inject=help. The answer depends on the suite, so it has to wait
-// until a test names one.
-var wantsFaultHelp bool
-
 // flagVariables maps each flag that was set from the environment to the name of its variable.
 var flagVariables = map[string]string{}
 
@@ -120,13 +117,14 @@ func parseUnwrittenFlag(name string) error {
 func parseInjectFlag(faults string) error {
 	switch faults {
 	case "help":
-		wantsFaultHelp = true
+		requestFaultHelp()
 	case noAddedFaults:
 		addedFaults = fault.Added{}
 	default:
 		if err := addedFaults.Set(faults); err != nil {
+			mistake := errors.Unwrap(err)
 			fmt.Fprintf(os.Stderr, "%s=%s: %v\n%[1]s=help lists the faults that this lab takes.\n",
-				flagOrigin(injectFlag), faults, err)
+				flagOrigin(injectFlag), faults, mistake)
 			os.Exit(exitUsage)
 		}
 	}

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"os"
 	"testing"
-
-	"6.824/labrpc/labtest/fault"
 )
 
 // Main replaces m.Run in the TestMain of a package that has both unit tests and a suite. The unit
@@ -87,10 +85,6 @@ func flagsNeedDirectOutput() bool {
 func runInProcess(m *testing.M) int {
 	thisInvocation.begin()
 	code := m.Run()
-	if wantsFaultHelp { // No test has named a suite.
-		fmt.Println(fault.AddedHelp())
-		return exitUsage
-	}
 	if !addedFaults.IsZero() && !*flags.list && !thisInvocation.hasScenario.Load() {
 		fmt.Printf("%s had no effect: it applies only to scenarios, and none was selected.\n",
 			flagOrigin(injectFlag))

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -140,4 +141,11 @@ func TestRunWithoutEventsHasNoTimeOfFailure(t *testing.T) {
 	}}
 	r := &runner{t: t, suite: &Suite{Name: "toy"}, scenario: sc, seed: 1}
 	require.NotContains(t, r.run(false).Failure, "  when ")
+}
+
+func TestFaultHelpWithoutASuite(t *testing.T) {
+	cmd := exec.Command(os.Args[0], "-test.run=^$", "-lab.inject=help")
+	out, _ := cmd.CombinedOutput()
+	require.Equal(t, fault.AddedHelp()+"\n", string(out))
+	require.Equal(t, 2, cmd.ProcessState.ExitCode())
 }

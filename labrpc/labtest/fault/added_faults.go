@@ -64,7 +64,7 @@ func AddedSettings(takes func(setting string) bool) string {
 	add("partition=2s", "split the servers this often, for half of that time")
 	add("crash=1s", "crash a server this often, for half of that time")
 	if takes(CrashLeaderSetting) {
-		add(CrashLeaderSetting, "crash whoever leads, every 3s, for half of that time")
+		add(CrashLeaderSetting, "crash the leader every 3s, and restart it 1.5s later")
 	}
 	add("for=10s", "end all added faults after this much virtual time, at the latest")
 	add(swarmName, "a mix of some of the following faults, drawn from the seed")
@@ -101,8 +101,17 @@ func (a *Added) timeSettings() []timeSetting {
 	}
 }
 
-// Set parses text, such as "drop=30%,crash=1s", and adds its settings to a.
+// Set parses text, such as "drop=30%,crash=1s", and adds its settings to a. An error includes the
+// list of valid settings; [errors.Unwrap] returns it without that list.
 func (a *Added) Set(text string) error {
+	if err := a.setAll(text); err != nil {
+		return fmt.Errorf("%w\n%s", err, AddedHelp())
+	}
+	return nil
+}
+
+// setAll applies each of the comma-separated settings in text.
+func (a *Added) setAll(text string) error {
 	for setting := range strings.SplitSeq(text, ",") {
 		name, value, _ := strings.Cut(setting, "=")
 		if err := a.set(strings.TrimSpace(name), strings.TrimSpace(value)); err != nil {

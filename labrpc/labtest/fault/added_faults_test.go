@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -20,7 +21,7 @@ func TestAddedNotation(t *testing.T) {
 	for _, bad := range []string{"", "drop", "drop=30", "drop=101%", "drop=NaN%", "drop=-1%",
 		"loss=3%", "crash=1", "crash=1ns", "delay=2h", "for=1s", "crash=1s,crash=2s", "crash=1s,",
 		"pauses=1s", "swarm,swarm", "crash=leader,crash=leader", "partition=leader"} {
-		require.Error(t, new(Added).Set(bad), bad)
+		require.ErrorContains(t, new(Added).Set(bad), AddedHelp(), bad)
 	}
 }
 
@@ -35,5 +36,6 @@ func TestMisspeltFaultsGetASuggestion(t *testing.T) {
 	} {
 		require.ErrorContains(t, new(Added).Set(typed), "; did you mean "+meant+"?")
 	}
-	require.EqualError(t, new(Added).Set("meteorites"), `there is no fault "meteorites"`)
+	err := new(Added).Set("meteorites")
+	require.EqualError(t, errors.Unwrap(err), `there is no fault "meteorites"`)
 }
