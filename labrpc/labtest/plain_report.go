@@ -95,20 +95,13 @@ func shortenTimeline(events []contract.Line) []contract.Line {
 	const latestEvents = minTimelineLines - 1
 
 	earlier := events[:max(0, len(events)-latestEvents)]
-	i := slices.IndexFunc(earlier, func(l contract.Line) bool { return !l.Blamed && !isFault(l) })
+	isOrdinary := func(l contract.Line) bool { return !l.Blamed && !l.Fault && !l.FaultEnd }
+	i := slices.IndexFunc(earlier, isOrdinary)
 	if i < 0 {
 		isUnblamed := func(l contract.Line) bool { return !l.Blamed }
 		i = max(0, slices.IndexFunc(events[:len(events)-1], isUnblamed))
 	}
 	return slices.Delete(events, i, i+1)
-}
-
-// isFault reports whether a line of a timeline is the beginning or the end of a fault.
-func isFault(line contract.Line) bool {
-	isEndLabel := func(arg contract.Message) bool {
-		return strings.TrimSpace(arg.String()) == labelFaultEnded
-	}
-	return line.Fault || slices.ContainsFunc(line.Args, isEndLabel)
 }
 
 // formatPlainReport returns the text of a report. It truncates long fields, but never a command.

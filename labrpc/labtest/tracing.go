@@ -33,7 +33,7 @@ func (r *runner) startTrace(dir string) (*traceFile, error) {
 // The report gets a full screen of the timeline if the suite writes its own entries about faults,
 // or if a client got a wrong answer. Otherwise the report gets only the last lines. When results
 // go to another program (-lab.results), the report has those lines only if they show a possible
-// cause. If not, they go into res.WholeStory, so that the program can translate and show them.
+// cause. If not, they go into res.LeadUp, so that the program can translate and show them.
 func (r *runner) finishTrace(recording *traceFile, res *result) error {
 	recording.story.conclude(res)
 	failed := res.violation != nil
@@ -48,7 +48,7 @@ func (r *runner) finishTrace(recording *traceFile, res *result) error {
 		} else if printsReports() || recording.story.showsCause {
 			res.timeline = recording.story.tail(res)
 		} else {
-			res.WholeStory = recording.story.leadUp()
+			res.LeadUp = recording.story.leadUp()
 		}
 	}
 	return recording.close(newFooter(res.Digest, res.violation))
@@ -125,7 +125,7 @@ func (r *runner) traceFailure(dir string, failed *result) contract.Message {
 		if isSameViolation {
 			copyTracedDetails(first, v)
 			failed.traceErr = rerun.traceErr
-			failed.WholeStory = rerun.WholeStory
+			failed.LeadUp = rerun.LeadUp
 			return contract.Say("(The trace ends with the first rule that broke.)")
 		}
 	}
@@ -137,7 +137,7 @@ func (r *runner) traceFailure(dir string, failed *result) contract.Message {
 	if rerun.Digest == failed.Digest {
 		copyTracedDetails(failed.violation, rerun.violation)
 		failed.timeline = rerun.timeline
-		failed.WholeStory = rerun.WholeStory
+		failed.LeadUp = rerun.LeadUp
 	}
 	if rerun.traceErr != nil {
 		return contract.Message{}

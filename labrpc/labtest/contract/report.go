@@ -66,6 +66,8 @@ type Line struct {
 
 	At    time.Duration `json:"at,omitempty"`    // the virtual time of the event
 	Fault bool          `json:"fault,omitempty"` // whether the event is the beginning of a fault
+
+	FaultEnd bool `json:"fault_end,omitempty"` // whether the event is the end of a fault
 }
 
 // NewField returns a field with a line for each message that is not empty.

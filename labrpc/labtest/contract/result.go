@@ -50,9 +50,10 @@ type Result struct {
 	Unabridged string `json:"unabridged,omitempty"`
 	// Report is the structured form of Failure or Replayed. Earlier releases do not write it.
 	Report *Report `json:"report,omitempty"`
-	// WholeStory is the structured form of the complete timeline in Unabridged. For a failed seed
-	// whose report has no timeline, it holds the last events before the failure.
+	// WholeStory is the structured form of the complete timeline in Unabridged.
 	WholeStory []Line `json:"whole_story,omitempty"`
+	// LeadUp holds the last events before the failure, if Report has no timeline.
+	LeadUp []Line `json:"lead_up,omitempty"`
 
 	// Ran is the run's code coverage: the numbers of the instrumented blocks that it executed. It
 	// is nil if coverage was not recorded.

@@ -158,7 +158,7 @@ func TestLoadSkipsCommentsAndSaysWhatIsWrongWhere(t *testing.T) {
 		`{"at":"1s","kind":"lie","from":["a"],"to":["b"],"n":-1}`:    `from 1, not -1`,
 		`crash a`: `not JSON`,
 		`{"at":"1s","kind":"pause","nodes":["a"]} {}`: `not JSON`,
-		`[]`: `a fault can't be a array`,
+		`[]`: `a fault can't be an array`,
 		`{"at":"1s","kind":"pause","nodes":["` + strings.Repeat("x", jsonl.MaxLine) +
 			`"]}`: `longer than the limit of 1 MiB`,
 	} {

@@ -180,10 +180,11 @@ func (t *Told) formatColumns(times timeColumn, subjectWidth int) contract.Line {
 		Args: []contract.Message{contract.Verbatim(stamp), t.subject(subjectWidth), t.shortText()},
 	}
 	return contract.Line{
-		Message: message,
-		Blamed:  t.Blamed,
-		At:      t.At,
-		Fault:   t.Who == labelFaultBegan,
+		Message:  message,
+		Blamed:   t.Blamed,
+		At:       t.At,
+		Fault:    t.Who == labelFaultBegan,
+		FaultEnd: t.Who == labelFaultEnded,
 	}
 }
 

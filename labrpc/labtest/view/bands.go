@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/wording"
 	"6.824/labrpc/labtest/trace"
 )
@@ -77,7 +76,7 @@ func (d *Diagram) findBands() {
 // the end of such a fault.
 func isInstantaneous(text string) bool {
 	f, ok := wording.ParseFault(text)
-	return ok && (f.Kind == fault.KindRestart || f.Kind == fault.KindBackup)
+	return ok && f.Instant()
 }
 
 // outageBand returns a band for event i, which is the crash or pause of a node.

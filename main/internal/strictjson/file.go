@@ -13,7 +13,7 @@ import (
 
 	"6.824/labgob/format"
 	"6.824/labrpc/labtest/textfile"
-	"6.824/main/internal/suggest"
+	"6.824/labrpc/labtest/words"
 )
 
 // DecodeFile decodes the contents of a file, as any editor may have saved it, into the struct that
@@ -69,7 +69,7 @@ func compare(path string, read, kept []byte, t reflect.Type) (missing []string, 
 	absent := slices.DeleteFunc(slices.Sorted(maps.Keys(fields)),
 		func(name string) bool { return have[name] != nil })
 	for _, name := range slices.Sorted(maps.Keys(have)) {
-		if near := suggest.Near(name, absent); fields[name] == nil && len(near) > 0 {
+		if near := words.Near(name, absent); fields[name] == nil && len(near) > 0 {
 			return nil, fmt.Errorf("unknown field %.80q; did you mean %q?", join(path, name),
 				near[0])
 		}

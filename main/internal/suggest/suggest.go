@@ -1,4 +1,4 @@
-// Package suggest finds the names that a user may have meant by a mistyped name.
+// Package suggest reports a mistyped name, with the names that the user may have meant.
 package suggest
 
 import (
@@ -29,8 +29,5 @@ func (e *UnknownError) Error() string {
 // Unknown returns the [UnknownError] for a name that is not among the known names. what is the
 // kind of name, such as "lab".
 func Unknown(what, name string, known []string) error {
-	return &UnknownError{What: what, Name: name, Near: Near(name, known), Known: known}
+	return &UnknownError{What: what, Name: name, Near: words.Near(name, known), Known: known}
 }
-
-// Near returns up to three names that resemble a mistyped name, the closest first.
-func Near(name string, names []string) []string { return words.Near(name, names) }

@@ -394,9 +394,15 @@ func TestEveryLab(t *testing.T) {
 
 // namesWritten counts the pixels of the lanes' names.
 const namesWritten = `(() => {
-	const c = document.getElementById('diagram'), d = c.getContext('2d').getImageData(0, 30 * devicePixelRatio, (plane.margin - 8) * devicePixelRatio, c.height - 60 * devicePixelRatio).data;
+	const canvas = document.getElementById('diagram');
+	const inset = 30 * devicePixelRatio;
+	const width = (plane.margin - 8) * devicePixelRatio;
+	const d = canvas.getContext('2d').getImageData(0, inset, width, canvas.height - 2 * inset).data;
 	let n = 0;
-	for (let i = 4; i < d.length; i += 4) if (Math.abs(d[i] - d[0]) + Math.abs(d[i + 1] - d[1]) + Math.abs(d[i + 2] - d[2]) > 150) n++;
+	for (let i = 4; i < d.length; i += 4) {
+		const difference = channel => Math.abs(d[i + channel] - d[channel]);
+		if (difference(0) + difference(1) + difference(2) > 150) n++;
+	}
 	return n;
 })()`
 

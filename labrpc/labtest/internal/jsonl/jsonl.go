@@ -64,7 +64,11 @@ func rewordError(err error) error {
 		if subject == "" { // The line as a whole has the wrong type.
 			subject = "a fault"
 		}
-		return fmt.Errorf("%s can't be a %s", subject, typeErr.Value)
+		article := "a"
+		if typeErr.Value == "array" || typeErr.Value == "object" {
+			article = "an"
+		}
+		return fmt.Errorf("%s can't be %s %s", subject, article, typeErr.Value)
 	}
 	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
 		return fmt.Errorf("not JSON: %w", err)

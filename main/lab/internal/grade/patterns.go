@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/suggest"
 )
 
@@ -121,7 +122,7 @@ func (s Scheme) CheckTests(lab string, tests []string) error {
 			unknown := &suggest.UnknownError{
 				What:  "test",
 				Name:  pattern,
-				Near:  suggest.Near(pattern, tests),
+				Near:  words.Near(pattern, tests),
 				Known: []string{"see lab list " + lab},
 			}
 			return fmt.Errorf("%s, part %q: %w", lab, part.Name, unknown)

@@ -4,6 +4,7 @@ import (
 	"path"
 	"slices"
 
+	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/run/testbin"
 )
@@ -15,7 +16,7 @@ func (t *Tester) plan(mutant *Mutant) ([]batch, error) {
 	for _, name := range mutant.KilledBy {
 		i := indexOfScenario(t.Scenarios, name)
 		if i < 0 {
-			similar := suggest.Near(name, scenarioNames(t.Scenarios))
+			similar := words.Near(name, scenarioNames(t.Scenarios))
 			return nil, &suggest.UnknownError{What: "scenario", Name: name, Near: similar}
 		}
 		expected = append(expected, t.Scenarios[i])

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/build/course"
@@ -84,7 +85,7 @@ func selectRepoPackages(repo *course.Repo, args []string) (
 		return []string{pkg}, test, nil
 	}
 
-	suggestions := suggest.Near(arg, available)
+	suggestions := words.Near(arg, available)
 	if len(suggestions) == 0 {
 		suggestions = findRepoTest(repo, test)
 	}
@@ -109,7 +110,7 @@ func checkRepoTestExists(repo *course.Repo, pkg, test string) error {
 
 	suggestions := findRepoTest(repo, test)
 	if len(suggestions) == 0 {
-		suggestions = suggest.Near(test, tests)
+		suggestions = words.Near(test, tests)
 	}
 	return &suggest.UnknownError{
 		What:  "test",

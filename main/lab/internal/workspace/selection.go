@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/suites"
@@ -159,7 +160,7 @@ func (b *BuiltSuite) noMatchError(pattern string) error {
 	return &suggest.UnknownError{
 		What:  "scenario",
 		Name:  pattern,
-		Near:  suggest.Near(pattern, names),
+		Near:  words.Near(pattern, names),
 		Known: []string{"see lab list " + b.Name},
 	}
 }

@@ -59,7 +59,7 @@ func timelineExcerpt(out screen.Screen, report *contract.Report, lines []contrac
 		}
 
 		// Without its end, a fault would seem to have lasted until the failure.
-		isFault := line.Fault || subjectOf(line) == faultEndSubject
+		isFault := line.Fault || line.FaultEnd
 		rank := ordinary
 		if line.Blamed {
 			rank = essential
@@ -82,11 +82,8 @@ const (
 	eventArgs  = 3
 )
 
-// The subjects of the lines of a timeline that name a broken rule, and the end of a fault.
-const (
-	brokenRuleSubject = "BROKEN"
-	faultEndSubject   = "over"
-)
+// brokenRuleSubject is the subject of the lines of a timeline that name a broken rule.
+const brokenRuleSubject = "BROKEN"
 
 // subjectOf returns the untranslated subject of a line of a timeline, or "" if it is not an event.
 func subjectOf(line contract.Line) string {

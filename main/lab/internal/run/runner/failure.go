@@ -81,7 +81,7 @@ func FailureOf(result testbin.Result) *Failure {
 		Class:        result.Class,
 		Check:        result.Check,
 		StoredReport: result.Report,
-		LeadUp:       result.WholeStory,
+		LeadUp:       result.LeadUp,
 		Text:         cmp.Or(result.Replayed, result.Failure),
 		Events:       result.Events,
 		Digest:       result.Digest,
