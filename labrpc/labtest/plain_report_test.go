@@ -3,10 +3,12 @@ package labtest
 import (
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 )
@@ -37,4 +39,35 @@ func TestLeadUpIsTranslatableAndSkipsMinorStalls(t *testing.T) {
 	lines := s.leadUp()
 	require.Len(t, lines, maxMajorStalls)
 	require.Contains(t, lines[0].In(contract.Translation{"stalls": "停顿"}), "停顿")
+}
+
+func TestLeadUpKeepsBlamedLinesAndEndsAtTheBrokenRule(t *testing.T) {
+	s := newStory(nil, false)
+	for i := range 200 {
+		s.addLine(trace.Told{At: time.Duration(i), Who: "a", Text: "acts", Blamed: i == 0})
+	}
+	s.addViolation(&sim.Violation{At: 100})
+	lines := s.leadUp()
+	require.Equal(t, time.Duration(100), lines[len(lines)-1].At)
+	require.True(t, lines[0].Blamed)
+}
+
+func TestLeadUpTranslatesTheLinesOfTheSuite(t *testing.T) {
+	r := runner{suite: &Suite{}}
+	r.suite.Narrate(func() func(sim.Event) contract.Message {
+		return func(e sim.Event) contract.Message { return contract.Say("leads term %d", e.State) }
+	})
+	s := r.newStory(false)
+	s.addEvent(sim.Event{Kind: trace.KindReport, Node: "a", State: 2})
+	chinese := contract.Translation{"leads term %d": "领导任期 %[1]s"}
+	require.Contains(t, s.leadUp()[0].In(chinese), "领导任期 2")
+}
+
+func TestShortTimelineKeepsTheRestartAfterACrash(t *testing.T) {
+	s := newStory(nil, false)
+	crash := fault.Fault{Kind: fault.KindCrash, Nodes: []string{"a"}, For: time.Second}
+	s.addEvent(sim.Event{Kind: trace.KindEnded, Text: crash.String()})
+	s.addEvent(sim.Event{Kind: trace.KindRestart, Node: "a"})
+	events := append(s.leadUp(), make([]contract.Line, 10)...)
+	require.Regexp(t, ` a +restarts`, shortenTimeline(events)[0].String())
 }

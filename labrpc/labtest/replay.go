@@ -160,12 +160,8 @@ func (r *runner) rerunForTimeline(c *shrink.Case, failed *result) (short, whole 
 func (r *runner) runWithTimeline(c *shrink.Case, traceDir string) (*story, *result) {
 	var timeline *story
 	res := r.retryUntilFailure(c.Check, func() *result {
-		// Build a separate timeline that can be translated. The timeline in a trace file is only
-		// in English.
+		// The run may have no trace, so it needs a timeline of its own.
 		timeline = r.newStory(c.Played)
-		if r.suite.newTranslatableTeller != nil {
-			timeline.describeTranslatably = r.suite.newTranslatableTeller()
-		}
 
 		replayer := *r
 		replayer.plan = &c.Plan

@@ -78,6 +78,9 @@ func (r *runner) newStory(replaysRequests bool) *story {
 	}
 
 	s := newStory(tell, replaysRequests)
+	if err == nil && r.suite.newTranslatableTeller != nil {
+		err = catchPanic(func() { s.describeTranslatably = r.suite.newTranslatableTeller() })
+	}
 	s.panicErr = err
 	s.scenarioDescribesFaults = r.suite.TellsFaults
 	return s

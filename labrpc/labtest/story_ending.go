@@ -138,19 +138,25 @@ func (s *story) screenful(res *result) contract.Field {
 // storyTailLines is the number of lines that [story.tail] keeps.
 const storyTailLines = 10
 
-// tail returns the highlighted lines and the last lines of a concluded story. It clears the flag
-// Minor, which would make routine lines give way to lines about faults. A run that has not been
-// minimized has so many faults that they would take all the room.
+// tail returns the highlighted lines and the last lines of a concluded story.
 func (s *story) tail(res *result) contract.Field {
-	unranked := story{lines: slices.Clone(s.lines)}
-	for i := range unranked.lines {
-		unranked.lines[i].Minor = false
-	}
+	unranked := story{lines: withoutRanks(s.lines)}
 	return unranked.reportField(res, storyTailLines)
 }
 
-// leadUp returns the last screenful of lines before the first broken rule. It leaves out minor
-// stalls, of which a run may have thousands.
+// withoutRanks returns a copy of lines in which none is Minor. That flag would make routine lines
+// give way to lines about faults. A run that has not been minimized has so many faults that they
+// would take all the room.
+func withoutRanks(lines []trace.Told) []trace.Told {
+	lines = slices.Clone(lines)
+	for i := range lines {
+		lines[i].Minor = false
+	}
+	return lines
+}
+
+// leadUp returns a screenful of the lines before the first broken rule: the highlighted ones, and
+// the last ones. It leaves out minor stalls, of which a run may have thousands.
 func (s *story) leadUp() []contract.Line {
 	isMinorStall := map[*contract.Message]bool{}
 	for _, text := range s.minorStalls {
@@ -159,13 +165,15 @@ func (s *story) leadUp() []contract.Line {
 	var lines []trace.Told
 	for _, line := range s.lines {
 		if line.Who == labelViolation {
+			// If the run went on, the broken rule may be listed after events that happened later.
+			lines = slices.DeleteFunc(lines, func(l trace.Told) bool { return l.At > line.At })
 			break
 		}
 		if !isMinorStall[line.Words] {
 			lines = append(lines, line)
 		}
 	}
-	return trace.Lines(lines[max(0, len(lines)-trace.Screenful):], trace.Screenful)
+	return trace.Lines(withoutRanks(lines), trace.Screenful)
 }
 
 // reportField returns at most maxLines lines of a concluded story, as a field of a report. If the

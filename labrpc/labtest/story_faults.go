@@ -41,6 +41,7 @@ func (s *story) addMachineLine(e sim.Event, line trace.Told) {
 	switch {
 	case last.Who == labelFaultEnded:
 		*last = line
+		last.FaultEnd = true
 	case e.Kind == trace.KindCrash:
 		last.Seq = e.Seq // The crashTracker finds the line of a crash by this number.
 	}

@@ -35,6 +35,18 @@ func summarizeAssertion(text string) (summary string, ok bool) {
 	if i := slices.Index(problem, "Diff:"); i >= 0 {
 		problem, diff = problem[:i], problem[i:]
 	}
-	position := []string{"(" + path.Base(frames[0]) + ")"}
+	position := []string{"(" + assertionPosition(frames) + ")"}
 	return strings.Join(slices.Concat(problem, sections["Messages"], position, diff), "\n"), true
+}
+
+// assertionPosition returns the file and line of a failed assertion. The assertion may be in a
+// helper, so its callers in the same package follow. frames is the stack, innermost call first.
+func assertionPosition(frames []string) string {
+	var positions []string
+	for _, frame := range frames {
+		if path.Dir(frame) == path.Dir(frames[0]) {
+			positions = append(positions, path.Base(frame))
+		}
+	}
+	return strings.Join(positions, ", called at ")
 }

@@ -28,3 +28,11 @@ func TestAssertionIsSummarized(t *testing.T) {
 	_, ok = summarizeAssertion("another message")
 	require.False(t, ok)
 }
+
+func TestAssertionInAHelperNamesItsCaller(t *testing.T) {
+	var recorder assertionRecorder
+	helper := func() { require.Fail(&recorder, "wrong") }
+	helper()
+	summary, _ := summarizeAssertion(recorder.text)
+	require.Regexp(t, `\(testify_test.go:\d+, called at testify_test.go:\d+\)`, summary)
+}

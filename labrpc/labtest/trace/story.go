@@ -27,6 +27,8 @@ type Told struct {
 	Printed bool `json:"printed,omitempty"`
 	// Blamed marks the call or the answer of an operation that the failure report is about.
 	Blamed bool `json:"-"`
+	// FaultEnd marks a node's line that takes the place of an "over" line, such as a restart.
+	FaultEnd bool `json:"-"`
 	// Words is a translatable form of Text, or nil. It is not stored in files.
 	Words *contract.Message `json:"-"`
 }
@@ -184,7 +186,7 @@ func (t *Told) formatColumns(times timeColumn, subjectWidth int) contract.Line {
 		Blamed:   t.Blamed,
 		At:       t.At,
 		Fault:    t.Who == labelFaultBegan,
-		FaultEnd: t.Who == labelFaultEnded,
+		FaultEnd: t.FaultEnd || t.Who == labelFaultEnded,
 	}
 }
 

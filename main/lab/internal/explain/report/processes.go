@@ -38,7 +38,10 @@ var (
 	// testNoise matches what packages testing and testify add to a message: positions in our test
 	// code, labels, the test's name, and the command line of the test binary.
 	testNoise = regexp.MustCompile(`^(.* -test\.run=.*|` +
-		`\w+\.go:\d+:|Error:|Messages:|Error Trace:.*|Test:.*|\S*/\S+\.(go|s):\d+$|FAIL$) ?`)
+		`\w+\.go:\d+:|Error:|Messages:|Error Trace:.*|Test:.*|FAIL$) ?`)
+	// barePosition matches a further line of testify's "Error Trace". In the stack of a crash, such
+	// a line is the position of an inlined call.
+	barePosition = regexp.MustCompile(`^\S*/\S+\.(go|s):\d+$`)
 )
 
 // Add reads the next line of the output, as it was printed but without its newline.
@@ -65,6 +68,8 @@ func (p *ProcessTests) Add(line string) {
 	logs := p.logs
 	if len(p.crashes[p.current]) > 0 || crashStart.MatchString(line) {
 		logs = p.crashes
+	} else if barePosition.MatchString(line) {
+		return
 	}
 	log := logs[p.current]
 	// Several workers often print the same line.
@@ -86,13 +91,22 @@ func (p *ProcessTests) SaveOutput(dir string) {
 	p.outputFile = file
 }
 
-// explanation returns the lines that best explain why a test failed: a crash or a data race if
-// there was one, and otherwise the beginning of its output.
+// explanation returns the lines that best explain why a test failed: the beginning of its output,
+// and a crash or a data race if there was one.
 func (p *ProcessTests) explanation(test string) []string {
+	// The test's complaint comes first, since a crash may be harmless: a worker may panic when the
+	// coordinator has exited.
+	const complaintLines = 2
+	var complaint []string
+	if slices.Contains(p.Failed, test) {
+		log := p.logs[test]
+		complaint = log[:min(complaintLines, len(log))]
+	}
+
 	// If a test itself panics, the panic is printed after the parent test's result.
 	for _, name := range []string{test, ""} {
 		if len(p.crashes[name]) > 0 {
-			return p.crashes[name]
+			return slices.Concat(complaint, p.crashes[name])
 		}
 	}
 	return p.logs[test]

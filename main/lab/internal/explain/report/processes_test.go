@@ -66,3 +66,14 @@ func TestRealProcessesReportALateCrashAndSaveAllOutput(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, 2*ScreenRows+2, strings.Count(string(saved), "\n"))
 }
+
+func TestRealProcessesReportTheComplaintAndThePositionOfACrash(t *testing.T) {
+	lines := []string{"the output is wrong", "panic: dial unix", "mr.call(...)", "/mr/worker.go:42"}
+	var tests ProcessTests
+	tests.Add(FramingMark + "=== RUN   TestMR/wc")
+	for _, line := range lines {
+		tests.Add(line)
+	}
+	tests.Add(FramingMark + "--- FAIL: TestMR/wc (1.00s)")
+	require.Equal(t, lines, tests.explanation("wc"))
+}

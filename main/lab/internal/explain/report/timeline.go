@@ -22,8 +22,8 @@ func AddTimeline(f *runner.Failure, run *trace.Trace) {
 	lines := f.LeadUp
 	if lines == nil {
 		lines = beforeFailure(report, timelineLines(report, run))
+		lines = lines[max(0, len(lines)-trace.Screenful):]
 	}
-	lines = lines[max(0, len(lines)-trace.Screenful):]
 	report.More = append(report.More, contract.Field{Label: contract.StoryField, Lines: lines})
 }
 
