@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
-	"go/ast"
-	"go/parser"
 	"go/token"
 	"maps"
 	"os"
@@ -159,10 +157,11 @@ func (s suite) run(t *testing.T, tierName string, tests []string) reach {
 			}
 		}
 	}
+	declared := declaredChecks(t)
 	for file, blocks := range executed(t, profile) {
-		for _, c := range checksIn(t, file) {
+		for _, c := range sitesIn(t, file, declared) {
 			if slices.ContainsFunc(blocks, func(b block) bool { return b.has(c.condition) }) {
-				r.checks[c.name] = c.condition.String()
+				r.checks[c.check] = c.condition.String()
 			}
 		}
 	}
@@ -194,73 +193,4 @@ func executed(t *testing.T, profile string) map[string][]block {
 		}
 	}
 	return blocks
-}
-
-// A check is a place at which a suite may report a violation. A run makes the check if it gets to
-// the condition.
-type check struct {
-	name      string // the first argument if that is a string, and otherwise the place
-	condition token.Position
-}
-
-var (
-	// reporters are called when a check has failed.
-	reporters = regexp.MustCompile(`^((?i:violate|abort|breach)\w*|broke|blame|overlook|report)$`)
-	// deciders make a check themselves. A history is checked for linearizability.
-	deciders = regexp.MustCompile(`^(Require|NewHistory)$`)
-)
-
-// checksIn returns the checks in a file of the module.
-func checksIn(t *testing.T, file string) (all []check) {
-	files := token.NewFileSet()
-	tree, err := parser.ParseFile(files, filepath.Join(root, file), nil, 0)
-	require.NoError(t, err)
-	ast.PreorderStack(tree, nil, func(n ast.Node, around []ast.Node) bool {
-		call, ok := n.(*ast.CallExpr)
-		if !ok || len(call.Args) == 0 {
-			return true
-		}
-		var callee string
-		switch f := call.Fun.(type) {
-		case *ast.SelectorExpr:
-			callee = f.Sel.Name
-		case *ast.Ident:
-			callee = f.Name
-		case *ast.CallExpr: // the suites call only the functions that return a reporter this way
-			callee = "report"
-		}
-		c := check{files.Position(call.Pos()).String(), files.Position(call.Pos())}
-		if reporters.MatchString(callee) {
-			c.condition = files.Position(condition(around).Pos())
-		} else if !deciders.MatchString(callee) {
-			return true
-		}
-		args := call.Args
-		if callee == "Require" {
-			args = args[1:]
-		}
-		if name, ok := args[0].(*ast.BasicLit); ok && name.Kind == token.STRING {
-			c.name = name.Value
-		}
-		all = append(all, c)
-		return true
-	})
-	return all
-}
-
-// condition returns the innermost if or switch among the nodes around a call. Without one, it
-// returns the first statement of the call's block, which has returned early if all is well.
-func condition(around []ast.Node) ast.Node {
-	var innermost ast.Node
-	for _, n := range slices.Backward(around) {
-		switch n := n.(type) {
-		case *ast.IfStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
-			return n
-		case *ast.BlockStmt:
-			if innermost == nil && len(n.List) > 0 {
-				innermost = n.List[0]
-			}
-		}
-	}
-	return innermost
 }
