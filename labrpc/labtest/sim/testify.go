@@ -44,6 +44,7 @@ func summarizeAssertion(text string) (summary string, ok bool) {
 func assertionPosition(frames []string) string {
 	var positions []string
 	for _, frame := range frames {
+		frame = strings.TrimSpace(frame)
 		if path.Dir(frame) == path.Dir(frames[0]) {
 			positions = append(positions, path.Base(frame))
 		}
