@@ -89,7 +89,7 @@ func TestViolationIsReportedOnceWithAllOneNeeds(t *testing.T) {
 			w.Go("client", func(a *sim.Actor) {
 				a.Dial("echo/1").Call("Echo.Say", EchoArgs{"hello"}, &EchoReply{})
 				a.Sleep(time.Second)
-				w.Logf("never reached")
+				t.Error("the client went on after the violation")
 			})
 			w.Inject(fault.Schedule{{Kind: "clients", Nodes: []string{"echo/0"}}})
 			w.Sleep(time.Minute)
@@ -101,7 +101,6 @@ func TestViolationIsReportedOnceWithAllOneNeeds(t *testing.T) {
 		"echo/1 receives Say", "faults.jsonl", "clients are cut off from echo/0"} {
 		require.Contains(t, res.Failure, part)
 	}
-	require.NotContains(t, res.Failure, "never reached")
 }
 
 // Tests of one package may run the same suite, and other packages do. None overwrites the traces

@@ -128,7 +128,7 @@ func TestMapReduceReportNamesMistakesInRPCs(t *testing.T) {
 	} {
 		out, _ := onCode(t, command.Failure, dir, "run", "mr/TestWc", "-seed=1", "-hints=3")
 		require.Regexp(t, want, out)
-		require.NotContains(t, out, "after a timer")
+		require.NotRegexp(t, `outside\s+of\s+its\s+handlers`, out)
 	}
 }
 

@@ -63,8 +63,11 @@ func TestMapReduceFailureReplays(t *testing.T) {
 	change(t, dir, "labrpc/labrpc.go", "", "package labrpc\n\nfunc edited() {}\n")
 	out, _ := onCode(t, command.Failure, dir, "run", "mr/1", "-seeds=1")
 	require.Contains(t, out, "\nfails what the course asks: TestCrashWorker\n")
-	require.NotRegexp(t, `confirmed|labrpc|TestFreezes`, out)
+	require.NotRegexp(t, `confirmed|labrpc`, out)
 	replayed(t, out)
+
+	out, _ = onCode(t, command.Failure, dir, "run", "mr/1", "-seeds=1", "-shrink=false", "-v")
+	require.NotContains(t, out, "TestFreezes")
 }
 
 // This solution says Master, has no go.mod, and lists the inputs itself.

@@ -19,13 +19,15 @@ import (
 // can show which checks a tier has made.
 
 // A site is a place at which a suite may report a violation. A run makes the check if it gets to
-// the condition.
+// the condition. If a suite chooses a check only after it has found a failure, no passing run gets
+// there, in either tier.
 type site struct {
 	check     string // the check's variable; for a history of operations, its position
 	condition token.Position
 }
 
-// declaredChecks returns the names of the variables that declare a sim.Check in the six labs.
+// declaredChecks returns the names of the variables that declare a sim.Check in the six labs or
+// in the simulator.
 func declaredChecks(t *testing.T) map[string]bool {
 	declared := map[string]bool{}
 	readFile := func(file string, _ fs.DirEntry, err error) error {
@@ -44,13 +46,17 @@ func declaredChecks(t *testing.T) map[string]bool {
 	for lab := range checkers {
 		require.NoError(t, filepath.WalkDir(filepath.Join(root, lab), readFile))
 	}
+	require.NoError(t, filepath.WalkDir(filepath.Join(root, "labrpc/labtest/sim"), readFile))
 	return declared
 }
 
 func hasCheckLiteral(spec *ast.ValueSpec) bool {
 	for n := range ast.Preorder(spec) {
 		literal, ok := n.(*ast.CompositeLit)
-		if ok && literal.Type != nil && types.ExprString(literal.Type) == "sim.Check" {
+		if !ok || literal.Type == nil {
+			continue
+		}
+		if name := types.ExprString(literal.Type); name == "sim.Check" || name == "Check" {
 			return true
 		}
 	}
