@@ -79,6 +79,12 @@ func newMachine(t *testing.T) machine {
 // startServer starts the server of the prefix. The programs in the prefix end with it, after the
 // test or if the test is killed.
 func (m machine) startServer() {
+	// "--kill=0" sends no signal.
+	isRunning := func() bool { return m.command(m.wine.Server, "--kill=0").Run() == nil }
+	// With Debian's Wine, the first program in a new prefix chooses a random folder for the socket.
+	// This call must do that alone: two programs at once could each choose their own.
+	_ = isRunning()
+
 	server := m.command(m.wine.Server, "--foreground", "--persistent")
 	server.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGINT}
 	require.NoError(m, server.Start())
@@ -86,9 +92,8 @@ func (m machine) startServer() {
 		require.NoError(m, server.Process.Signal(os.Interrupt))
 		_ = server.Wait() // its status says nothing about the commands
 	})
-	// A program that finds no server would start one of its own. "--kill=0" sends no signal.
-	require.Eventually(m, func() bool { return m.command(m.wine.Server, "--kill=0").Run() == nil },
-		patience, poll)
+	// A program that finds no server would start one of its own.
+	require.Eventually(m, isRunning, patience, poll)
 }
 
 // onLinux runs a command of this machine, and returns its standard output.
