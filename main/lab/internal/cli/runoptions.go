@@ -125,7 +125,8 @@ func (o *runOptions) parseInject(value string) error {
 		return nil
 	}
 	if err := o.subject.InjectedFaults.Set(value); err != nil {
-		return fmt.Errorf("%w\n-inject help lists the faults that the lab takes", errors.Unwrap(err))
+		mistake := errors.Unwrap(err)
+		return fmt.Errorf("%w\n-inject help lists the faults that the lab takes", mistake)
 	}
 	return nil
 }
