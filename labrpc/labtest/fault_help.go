@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"regexp"
 	"runtime"
+	"time"
 
 	"6.824/labrpc/labtest/fault"
 )
@@ -49,6 +50,8 @@ func faultHelpFromChild() string {
 	}
 	child := exec.Command(self, os.Args[1:]...)
 	child.Env = append(os.Environ(), faultHelpVariable+"=1")
+	// A process that a test has left behind may keep the pipes open.
+	child.WaitDelay = time.Second
 	output, _ := child.Output() // The child fails even if it has answered.
 	answer := regexp.MustCompile(`.*` + regexp.QuoteMeta(faultHelpHeading) + `(  .*\n)+`)
 	return string(answer.Find(output))

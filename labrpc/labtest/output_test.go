@@ -149,3 +149,20 @@ func TestFaultHelpWithoutASuite(t *testing.T) {
 	require.Equal(t, fault.AddedHelp()+"\n", string(out))
 	require.Equal(t, 2, cmd.ProcessState.ExitCode())
 }
+
+func TestFaultHelpDoesNotWaitForAProcessLeftBehind(t *testing.T) {
+	if _, err := exec.LookPath("sh"); err != nil {
+		t.Skip(err)
+	}
+	if wantsFaultHelp {
+		// This process holds the output open until the outer test removes its folder.
+		left := exec.Command("sh", "-c", `while [ -d "$OUTER_FOLDER" ]; do sleep 1; done`)
+		left.Stdout = os.Stdout
+		require.NoError(t, left.Start())
+		return
+	}
+	t.Setenv("OUTER_FOLDER", t.TempDir())
+	cmd := exec.Command(os.Args[0], "-test.run="+t.Name(), "-lab.inject=help")
+	out, _ := cmd.CombinedOutput()
+	require.Equal(t, fault.AddedHelp()+"\n", string(out))
+}
