@@ -25,7 +25,7 @@
       append: -lab.seeds=1
     - {command: LAB_TIER=long go test ./raft -run TestLateVotes, append: -lab.seeds=1}
     - {command: LAB_TIER=full go test ./raft, append: -run TestBasicAgree2B}
-    - command: go test ./raft -run '^$' -bench '^BenchmarkRaft$' -benchtime 500ms
+    - command: go test ./raft -run '^$' -bench '^BenchmarkCommitLatency$' -benchtime 500ms
       append: -benchtime 1x
     - {command: go test ./kvraft, append: -run TestBasic3A}
     - {command: go test ./kvraft -run NAME, replace: [NAME, TestOnePartition3A]}
