@@ -22,13 +22,16 @@ func loadAPI(t *testing.T, dir string) *apidiff.Module {
 	if module := loadedAPIs[dir]; module != nil {
 		return module
 	}
-	mode := packages.NeedName | packages.NeedTypes | packages.NeedModule
+	// With NeedDeps, the types come from the source. Without it, Go compiles the whole release.
+	mode := packages.NeedName | packages.NeedTypes | packages.NeedModule |
+		packages.NeedImports | packages.NeedDeps
 	loaded, err := packages.Load(&packages.Config{Dir: dir, Mode: mode}, "./...")
 	require.NoError(t, err)
 	require.NotEmpty(t, loaded)
 	module := &apidiff.Module{Path: loaded[0].Module.Path}
 	for _, p := range loaded {
 		require.Empty(t, p.Errors)
+		require.False(t, p.IllTyped, "%s imports a package with errors", p.PkgPath)
 		if p.Name != "main" && !strings.Contains(p.PkgPath+"/", "/internal/") {
 			module.Packages = append(module.Packages, p.Types)
 		}
