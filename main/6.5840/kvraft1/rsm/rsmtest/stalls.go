@@ -18,12 +18,12 @@ func stalls() []scenario {
 		Paper: "§7, §8", Seeds: 16, Stalls: sim.LongStalls,
 		Doc: "the same with snapshots", Setup: setup{MaxRaftState: 500}, Run: stalled,
 	}, {
-		Name: "TestDataRaces4A", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
-		Doc: "goroutines run freely while leaders are deposed and servers restart",
+		Name: "TestDataRaces4A", Seeds: 4, Stalls: sim.FreeRun, Run: stalledThenKilled,
+		Doc: "goroutines run freely while leaders are deposed or killed, and servers restart",
 	}, {
 		Name: "TestDataRaces4C", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
-		Doc: "the same with snapshots", Parts: replicas.AboutSnapshots,
-		Setup: setup{MaxRaftState: 500},
+		Parts: replicas.AboutSnapshots, Setup: setup{MaxRaftState: 500},
+		Doc: "goroutines run freely while leaders are deposed and servers restore snapshots",
 	}}
 }
 
@@ -43,6 +43,23 @@ func stalled(g *Group) {
 	if g.limit > 0 {
 		restoreOften(g)
 	}
+}
+
+// stalledThenKilled is [stalled], and then kills the leader while calls of Submit wait. So the
+// search for data races reaches the code that makes those calls return, as TestShutdown4A does.
+func stalledThenKilled(g *Group) {
+	stalled(g)
+	if !g.suite.Has(Stops) {
+		return
+	}
+	// Unlike in [killLeader], the followers die first, so that requests wait in every seed.
+	leader := g.elected()
+	g.Crash(g.Others(leader)...)
+	submitters := g.start(4, func(a *sim.Actor, c *client) { c.once(a, leader) })
+	g.Sleep(20 * time.Millisecond)
+	g.Crash(leader)
+	// A call that does not return is no data race. TestShutdown4A reports it.
+	g.Eventually(afterKill, submitters.Ended)
 }
 
 // restoreOften restarts a follower again and again. A snapshot that does not match its index shows
