@@ -104,7 +104,7 @@ func scenarios() []scenario {
 			Run: stalled,
 			Doc: "goroutines stall while leaders are deposed and servers restart",
 		}, {
-			Name: "TestDataRaces", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
+			Name: "TestDataRaces", Seeds: 4, Stalls: sim.FreeRun, Run: stalledThenEmptied,
 			Setup: setup{History: true},
 			Doc:   "goroutines run freely while leaders are deposed and servers restart",
 		},
