@@ -9,8 +9,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"6.824/labgob/wal"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/pow"
 	"6.824/pow/consensus"
@@ -207,7 +209,7 @@ func (n *network) boot(i int, p *sim.Process) (stop func()) {
 	n.mu.Unlock()
 	made, err := n.im.make(peer)
 	switch {
-	case errors.Is(err, disk.ErrDisk):
+	case errors.Is(err, disk.ErrDisk), errors.Is(err, wal.ErrHung) && n.hangWasInjected(p.Name()):
 		n.Count(countFailedStarts)
 		n.nodes[i].Crash(disk.Keep) // until the disk works and somebody starts it again
 		return nil
@@ -242,6 +244,13 @@ func (n *network) boot(i int, p *sim.Process) (stop func()) {
 		n.running[i], n.kill[i] = made, stop
 	}
 	return stop
+}
+
+// hangWasInjected reports whether any fault of this run makes the disk of a node hang.
+func (n *network) hangWasInjected(name string) bool {
+	return slices.ContainsFunc(n.Injected(), func(f fault.Fault) bool {
+		return f.Kind == fault.KindHangDisk && fault.Among(f.Nodes, name)
+	})
 }
 
 // Node returns what runs on a machine, nil if that is down.
