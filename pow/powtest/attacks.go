@@ -194,6 +194,7 @@ func tieStays(n *network) {
 			"Block %v extends one of two tied chains, but not all nodes have adopted it.",
 			next[0].Hash())
 	}
+	n.Agree()
 	n.AtLeast(countReorgs, int64(n.N))
 }
 
@@ -263,6 +264,7 @@ func doublePay(n *network) {
 	l.serve(f.upTo(e, 0)...)
 	l.announce(f.chain.Block(e.Hash))
 	n.Eventually(n.settleBound(), func() bool { return n.tipIs(1, e) })
+	n.Agree() // Otherwise a slower node could extend the old chain, which might then win.
 	n.Mining(true, n.All()...)
 	n.SubmitTx(1, a)
 	n.exactlyOne(a, b)
