@@ -122,11 +122,17 @@ func badTxs(n *network) {
 	n.mustSubmit(0, good)
 	n.Confirmed(good, 1)
 	late := bad(func(t *ledger.Tx) { t.Outputs[0].Owner = thief }, true)
+	reorgsBefore, movesBefore := n.Counter(countReorgs), n.Counter(countMoved)
 	for range 20 {
 		liars["late"].offer([]*ledger.Tx{late})
 		n.Sleep(time.Second)
 	}
-	if asked := liars["late"].Asked(requestTxs); asked == 0 || asked > n.N {
+	allowed := n.N
+	if n.Counter(countReorgs) > reorgsBefore {
+		// On another branch the coins may be unspent, so each new tip is a reason to ask again.
+		allowed += int(n.Counter(countMoved) - movesBefore)
+	}
+	if asked := liars["late"].Asked(requestTxs); asked == 0 || asked > allowed {
 		n.FailCheck(refusedPaymentIsDropped, "%d nodes requested the same payment %d times", n.N,
 			asked)
 	}

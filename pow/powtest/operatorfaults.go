@@ -178,9 +178,23 @@ func operatorSwarm(n *network) {
 	n.Sleep(span)
 	healthy := n.All()[:n.N/2+1]
 	n.Inject(fault.OnlyQuorum(r, n.names, n.names[:len(healthy)]))
+	n.Sleep(n.pollEvery()) // until their faults have ended
+	for _, i := range healthy {
+		if n.gaveUpOnHungDisk(i) {
+			n.Mining(true, i)
+		}
+	}
 	n.Grow(0, 3)
 	n.Agree(healthy...)
 	n.Heal()
 	n.Mining(true, n.All()...) // restarts those that have given up on their disks
 	n.Agree()
+}
+
+// gaveUpOnHungDisk reports whether a node whose disk was made to hang has stopped with an error, or
+// has failed to start. Such a node waits for an operator to restart it, even if its disk recovers.
+func (n *network) gaveUpOnHungDisk(i int) bool {
+	machine := n.nodes[i]
+	hasStopped := !machine.Up() || n.oracle.hasFailed(machine.Process())
+	return hasStopped && n.hangWasInjected(machine.Name())
 }

@@ -63,6 +63,7 @@ type oracle struct {
 	follow map[string]*followed
 	signed map[consensus.Hash]bool      // transactions whose signatures are valid
 	banned map[string]map[string]string // the reason, by banned peer and banning node
+	failed map[*sim.Process]bool        // the processes that have stopped with an error
 }
 
 // followed is a node's chain and coins, as the oracle computes them.
@@ -104,7 +105,7 @@ type move struct {
 func newOracle(n *network) *oracle {
 	o := &oracle{net: n, start: time.Now(), blocks: map[consensus.Hash]*ledger.Block{},
 		follow: map[string]*followed{}, signed: map[consensus.Hash]bool{},
-		banned: map[string]map[string]string{}}
+		banned: map[string]map[string]string{}, failed: map[*sim.Process]bool{}}
 	n.OnEvent(func(e sim.Event) {
 		if m, ok := e.State.(move); ok && !n.Failed() {
 			o.check(e, m)
@@ -141,6 +142,9 @@ func (o *oracle) observer(p *sim.Process) func(pow.Event) {
 			}
 			o.banned[e.Peer][p.Name()] = m.Err
 		}
+		if e.Kind == pow.Failed {
+			o.failed[p] = true
+		}
 		o.mu.Unlock()
 		if e.Kind == pow.Failed { // the counter "failed" is the network's
 			o.net.Count(countStoppedNodes)
@@ -158,6 +162,13 @@ func (o *oracle) observer(p *sim.Process) func(pow.Event) {
 			logTipChange(p, e.Change)
 		}
 	}
+}
+
+// hasFailed reports whether the node in a process has stopped with an error.
+func (o *oracle) hasFailed(p *sim.Process) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.failed[p]
 }
 
 // check checks one event.
