@@ -23,7 +23,7 @@ var gate = []step{
 	command("lint", 110, "make lint lint-windows lint-darwin"),
 	command("lint-scripts", 20, "make lint-js lint-ci"),
 	command("api", 70, "make compat TESTFLAGS=-run=API").within("compat"),
-	command("soak-share", 30, soak+" -fixed=0 -fresh=2 -stalls=false -for=30s",
+	command("soak-share", 30, soak+" -fixed=0 -fresh=2 -plain=2 -stalls=false -for=30s",
 		"labgob", "labrpc", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow",
 		"main/agreement", "main/6.5840", "main/verify/internal/soak").within("soak"),
 	lint("6.5840", 5),
@@ -148,6 +148,7 @@ var long = inParts([]step{
 // need a program which .ci/install can't get.
 var optional = []step{
 	command("soak", 9000, soak),
+	command("soak-plain", 3500, soak+" -fixed=0 -fresh=0 -plain=100"),
 	command("race-reach", 300,
 		"go test -count=1 -timeout 60m ./main/verify/internal/witness -run=Reaches -reach"),
 	command("handouts", 600, "make check-install TESTFLAGS=-handouts"),

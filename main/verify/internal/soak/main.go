@@ -4,7 +4,8 @@
 //	go run ./main/verify/internal/soak [flags] [FOLDER...]
 //
 // Each scenario gets fixed seeds, which begin at 1, and fresh seeds with the added faults of swarm.
-// The fresh seeds are drawn from the commit. A costly scenario gets fewer of both: see -each.
+// Added faults excuse some checks, such as quotas, so -plain runs fresh seeds without them. The
+// fresh seeds are drawn from the commit. A costly scenario gets fewer of each kind: see -each.
 //
 // A folder is that of a reference, such as raft/rsm, or a pattern, such as main/agreement/*.
 // Without folders, all references run.
@@ -31,6 +32,7 @@ func main() {
 	s := &soak{root: ".", report: &report{out: os.Stdout}}
 	flag.IntVar(&s.fixed, "fixed", 100, "run seeds 1 to `N` without added faults")
 	flag.IntVar(&s.fresh, "fresh", 100, "run `N` fresh seeds with swarm")
+	flag.IntVar(&s.plain, "plain", 0, "also run `N` fresh seeds without added faults")
 	flag.IntVar(&s.settings, "settings", 0, "also run `N` fresh seeds per solution, the small "+
 		"ones included, each with random added faults and another scenario")
 	flag.Int64Var(&s.firstFresh, "first", 0, "the first fresh `seed` (default: from the commit)")
@@ -42,8 +44,7 @@ func main() {
 		"take the scenarios in an order drawn from the first fresh seed, and start none once "+
 			"the seeds have used this much CPU `time`")
 	flag.DurationVar(&s.budget, "each", 15*time.Second,
-		"end a scenario's fixed seeds, and its fresh ones, after about this much CPU `time`; "+
-			"0 runs all")
+		"end each range of a scenario's seeds after about this much CPU `time`; 0 runs all")
 	flag.IntVar(&s.jobs, "jobs", runtime.NumCPU(), "run `N` processes at a time")
 	flag.Parse()
 

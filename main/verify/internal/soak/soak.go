@@ -23,18 +23,18 @@ type soak struct {
 	root   string // the root of the clone
 	report *report
 
-	fixed, fresh, settings int
-	firstFresh             int64
-	scenarios              regexp.Regexp
-	stalls                 bool
-	timeLimit, budget      time.Duration
-	jobs                   int
+	fixed, fresh, plain, settings int
+	firstFresh                    int64
+	scenarios                     regexp.Regexp
+	stalls                        bool
+	timeLimit, budget             time.Duration
+	jobs                          int
 }
 
 // run soaks the solutions whose folders match the patterns, or all if there are none. Seeds that
 // fail go to the report. The error says why seeds could not be run.
 func (s *soak) run(ctx context.Context, patterns []string) (err error) {
-	if s.jobs < 1 || min(s.fixed, s.fresh, s.settings) < 0 {
+	if s.jobs < 1 || min(s.fixed, s.fresh, s.plain, s.settings) < 0 {
 		return errors.New("-jobs must be positive, and no number of seeds may be negative")
 	}
 	if s.budget < 0 || s.timeLimit < 0 {
@@ -73,7 +73,9 @@ func (s *soak) run(ctx context.Context, patterns []string) (err error) {
 	return errors.Join(append(notRun, s.report.end())...)
 }
 
-func (s *soak) soaksScenarios(sol solution) bool { return !sol.isSmall() && s.fixed+s.fresh > 0 }
+func (s *soak) soaksScenarios(sol solution) bool {
+	return !sol.isSmall() && s.fixed+s.fresh+s.plain > 0
+}
 
 func (s *soak) drawsSettings(sol solution) bool { return sol.takesSettings() && s.settings > 0 }
 
@@ -111,7 +113,7 @@ func (s *soak) runSolution(ctx context.Context, sol solution, scratch string) er
 
 // scenarioBatches returns the fixed and the fresh seeds of each scenario of a reference.
 func (s *soak) scenarioBatches(ctx context.Context, bin binary) ([]batch, error) {
-	plain, err := bin.list(ctx, "")
+	asWritten, err := bin.list(ctx, "")
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +126,9 @@ func (s *soak) scenarioBatches(ctx context.Context, bin binary) ([]batch, error)
 		fixed := batch{dir: bin.dir, test: test, first: 1, seeds: s.fixed}
 		fresh := batch{dir: bin.dir, test: test, first: s.firstFresh, seeds: s.fresh,
 			faults: swarm}
-		batches = append(batches, s.asListed(fixed, plain), s.asListed(fresh, underSwarm))
+		plain := batch{dir: bin.dir, test: test, first: s.firstFresh, seeds: s.plain}
+		batches = append(batches, s.asListed(fixed, asWritten), s.asListed(fresh, underSwarm),
+			s.asListed(plain, asWritten))
 	}
 	return batches, nil
 }

@@ -74,7 +74,7 @@ func soakPlanted(t *testing.T, timeLimit time.Duration) (string, error) {
 	tier.Long(t, "it builds a test binary")
 	var out strings.Builder
 	s := &soak{root: "testdata/planted", report: &report{out: &out}, timeLimit: timeLimit,
-		budget: time.Hour, fixed: 5, fresh: 4, firstFresh: 1000, jobs: 1,
+		budget: time.Hour, fixed: 5, fresh: 4, plain: 3, firstFresh: 1000, jobs: 1,
 		scenarios: *regexp.MustCompile("")}
 	err := s.run(t.Context(), nil)
 	return out.String(), err
@@ -85,6 +85,7 @@ func TestReportsEachRedSeedWithItsCommand(t *testing.T) {
 	require.NoError(t, err)
 	assert.Contains(t, out, "ok      . TestSound: seeds 1 to 5 (5)")
 	assert.Contains(t, out, "ok      . TestSound with swarm: seeds 1000 to 1003 (4)")
+	assert.Contains(t, out, "ok      . TestFrail: seeds 1000 to 1002 (3)")
 	assert.Contains(t, out, "skipped . TestFrail with swarm: it takes no added faults: it is frail")
 	assert.NotContains(t, out, "ok      . TestFrail with swarm")
 
@@ -98,9 +99,11 @@ func TestReportsEachRedSeedWithItsCommand(t *testing.T) {
 	assert.Equal(t, []string{
 		"-test.run=^TestRare$ -lab.seed=4",
 		"-test.run=^TestRare$ -lab.seed=1002 -lab.inject=swarm",
+		"-test.run=^TestRare$ -lab.seed=1002",
 		"-test.run=^TestExits$ -lab.seed=2",
 		"-test.run=^TestExits$ -lab.seed=5",
 		"-test.run=^TestNoVerdict$ -lab.seed=1001 -lab.inject=swarm",
+		"-test.run=^TestNoVerdict$ -lab.seed=1001",
 	}, commands, out)
 }
 
