@@ -60,7 +60,9 @@ have-go:
 	$(if $(shell command -v $(GO) 2>/dev/null),,$(error no Go on PATH: see https://go.dev/dl))
 
 # Compilers are faster if they collect less garbage, but tests are not. go vet is in make lint.
-GOTEST = $(GO) test -toolexec='env GOGC=off GOMEMLIMIT=512MiB' -vet=off -timeout $(TIMEOUT)
+# Results are not cached: the cache does not know what the child processes of a test read or build.
+GOTEST = $(GO) test -toolexec='env GOGC=off GOMEMLIMIT=512MiB' -vet=off -count=1 \
+         -timeout $(TIMEOUT)
 
 test: ## the quick tier of the root module's tests; with LAB_TIER=full, both tiers
 	@echo "$(GO) test $(PKG) $(if $(EXCEPT),(except $(EXCEPT)))"
@@ -160,16 +162,16 @@ today: ## the labs under the names that the course has for them today
 	cd main/6.5840 && $(GOTEST) ./... $(TESTFLAGS)
 
 browser: ## the viewer, the playground and the site in a real Chromium, which has to be on the path
-	cd main/verify/browser && CHROMIUM=required $(GOTEST) -count=1 $(TESTFLAGS)
+	cd main/verify/browser && CHROMIUM=required $(GOTEST) $(TESTFLAGS)
 
 kv: ## the stores as real processes
-	cd main/kv && $(GOTEST) -count=1 ./... $(TESTFLAGS)
+	cd main/kv && $(GOTEST) ./... $(TESTFLAGS)
 
 versus: ## the same requests to kv and to etcd, whose answers must be the same
-	cd main/kv/versus && $(GOTEST) -count=1 . $(TESTFLAGS)
+	cd main/kv/versus && $(GOTEST) . $(TESTFLAGS)
 
 crash: ## the real files, with a crash at every operation
-	cd main/verify/crash && $(GOTEST) -count=1 . $(TESTFLAGS)
+	cd main/verify/crash && $(GOTEST) . $(TESTFLAGS)
 
 FOR ?= 1s
 
@@ -181,10 +183,10 @@ beam: ## MapReduce as a pipeline of Apache Beam's, on its runner Prism
 	cd main/mrbeam && $(GOTEST) . $(TESTFLAGS)
 
 windows: ## the main job of each command under Wine 10: on the path, or in WINE and WINESERVER
-	$(GOTEST) -count=1 -v ./main/verify/internal/wine -wine $(TESTFLAGS)
+	$(GOTEST) -v ./main/verify/internal/wine -wine $(TESTFLAGS)
 
 slurm: ## a sweep on a Slurm of one host, with cancelled and requeued tasks; needs root
-	$(GOTEST) -count=1 -v ./main/verify/internal/slurm -slurm $(TESTFLAGS)
+	$(GOTEST) -v ./main/verify/internal/slurm -slurm $(TESTFLAGS)
 
 # go vet compiles every package, but needs only its types.
 anywhere: ## go vet for other platforms, and the same histories on other processors

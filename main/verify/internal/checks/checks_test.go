@@ -152,6 +152,32 @@ func TestPartsOfAStepRunEachTestOnce(t *testing.T) {
 	require.Equal(t, "TestC TestB/y TestA TestB/x", ran)
 }
 
+// Go's test cache does not know which files the child processes of a test read.
+func TestMakeTestSeesAChangeThatOnlyAChildProcessReads(t *testing.T) {
+	c := newClone(t)
+	code := `package p
+		import ("os/exec"; "testing")
+		func TestChild(t *testing.T) {
+			if err := exec.Command("cat", "old/file").Run(); err != nil {
+				t.Fatal(err)
+			}
+		}`
+	require.NoError(t, os.WriteFile(filepath.Join(c.root, "p_test.go"), []byte(code), 0o666))
+	makefile, err := os.ReadFile(filepath.Join(root, "Makefile"))
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(filepath.Join(c.root, "Makefile"), makefile, 0o666))
+	c.sh("echo 'module p' >go.mod")
+	steps := []step{command("test", 1, "make test")}
+	full := func(r *runner) error { return inTurn(t.Context(), r, steps) }
+
+	_, failed := c.check(full)
+	require.False(t, failed, c.out.String())
+
+	c.sh("rm old/file")
+	_, failed = c.check(full)
+	require.True(t, failed, c.out.String())
+}
+
 func TestStepIsSkippedUntilItsProgramIsThere(t *testing.T) {
 	c := newClone(t)
 	missing := errors.New("needs a program")

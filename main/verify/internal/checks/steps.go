@@ -104,7 +104,7 @@ var long = inParts([]step{
 		"shardkv/shardtest", "mr/mrtest", "pow/powtest", "main/lab/internal/build/instrument",
 		"main/lab/internal/build/course/testdata/mapreduce").within("explained"),
 	command("explained", 390, "make test PKG=./main/lab/internal/cli "+
-		"TESTFLAGS='-count=1 -run=TestExplained -explained'", "labrpc/labtest/internal/quote",
+		"TESTFLAGS='-run=TestExplained -explained'", "labrpc/labtest/internal/quote",
 		"main/lab/internal/explain", "main/lab/internal/build/instrument", "raft/internal/rules",
 		"main/lab/internal/cli/testdata/explained", "main/lab/internal/hints", "mr/mrtest/lab1",
 		"raft/internal/property", "hints.txt"),
