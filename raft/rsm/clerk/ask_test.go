@@ -222,13 +222,40 @@ func TestAskWaitsForABusyLeader(t *testing.T) {
 		busy := 3
 		f.answers(func(server int) clerk.Answer {
 			if busy--; busy >= 0 {
-				return clerk.Answer{Refusal: clerk.Busy, Leader: server}
+				return clerk.Answer{Refusal: clerk.Busy, Leader: server, Followers: true}
 			}
 			return clerk.Answer{Leader: server}
 		})
 		require.NoError(t, f.ask(0, 0, time.Second))
 		require.Equal(t, []int{2, 2, 2, 2}, f.since())
 	})
+}
+
+// A follower that gets no entries stays full of the reads that wait for them, while the other
+// servers may be well.
+func TestAskLeavesABusyFollower(t *testing.T) {
+	const leader, follower = 1, 2
+	for named, want := range map[int][]int{leader: {follower, leader}, -1: {follower, 0, leader}} {
+		withFakes(t, 3, func(f *fakes) {
+			for _, earlier := range []int{leader, follower} { // the client gets to know both
+				f.leads(earlier)
+				require.NoError(t, f.ask(0, 0, time.Second))
+			}
+			f.since()
+			f.answers(func(server int) clerk.Answer {
+				a := clerk.Answer{Refusal: clerk.WrongLeader, Leader: leader, Followers: true}
+				switch server {
+				case leader:
+					a.Refusal = ""
+				case follower:
+					a.Refusal, a.Leader = clerk.Busy, named
+				}
+				return a
+			})
+			require.NoError(t, f.ask(0, 0, time.Second))
+			require.Equal(t, want, f.since(), "the follower names %d as leader", named)
+		})
+	}
 }
 
 // A server that does not answer is soon given up, and is called only once, however long it takes.
