@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"6.824/labgob/wal"
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
@@ -191,10 +192,10 @@ func operatorSwarm(n *network) {
 	n.Agree()
 }
 
-// gaveUpOnHungDisk reports whether a node whose disk was made to hang has stopped with an error, or
-// has failed to start. Such a node waits for an operator to restart it, even if its disk recovers.
+// gaveUpOnHungDisk reports whether a node whose disk was made to hang has stopped for that reason,
+// or has failed to start. Such a node waits for an operator, even if its disk recovers.
 func (n *network) gaveUpOnHungDisk(i int) bool {
 	machine := n.nodes[i]
-	hasStopped := !machine.Up() || n.oracle.hasFailed(machine.Process())
-	return hasStopped && n.hangWasInjected(machine.Name())
+	gaveUp := !machine.Up() || errors.Is(n.oracle.failure(machine.Process()), wal.ErrHung)
+	return gaveUp && n.hangWasInjected(machine.Name())
 }

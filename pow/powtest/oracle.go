@@ -63,7 +63,7 @@ type oracle struct {
 	follow map[string]*followed
 	signed map[consensus.Hash]bool      // transactions whose signatures are valid
 	banned map[string]map[string]string // the reason, by banned peer and banning node
-	failed map[*sim.Process]bool        // the processes that have stopped with an error
+	failed map[*sim.Process]error       // the error with which the node in a process has stopped
 }
 
 // followed is a node's chain and coins, as the oracle computes them.
@@ -105,7 +105,7 @@ type move struct {
 func newOracle(n *network) *oracle {
 	o := &oracle{net: n, start: time.Now(), blocks: map[consensus.Hash]*ledger.Block{},
 		follow: map[string]*followed{}, signed: map[consensus.Hash]bool{},
-		banned: map[string]map[string]string{}, failed: map[*sim.Process]bool{}}
+		banned: map[string]map[string]string{}, failed: map[*sim.Process]error{}}
 	n.OnEvent(func(e sim.Event) {
 		if m, ok := e.State.(move); ok && !n.Failed() {
 			o.check(e, m)
@@ -143,7 +143,7 @@ func (o *oracle) observer(p *sim.Process) func(pow.Event) {
 			o.banned[e.Peer][p.Name()] = m.Err
 		}
 		if e.Kind == pow.Failed {
-			o.failed[p] = true
+			o.failed[p] = e.Err
 		}
 		o.mu.Unlock()
 		if e.Kind == pow.Failed { // the counter "failed" is the network's
@@ -164,8 +164,8 @@ func (o *oracle) observer(p *sim.Process) func(pow.Event) {
 	}
 }
 
-// hasFailed reports whether the node in a process has stopped with an error.
-func (o *oracle) hasFailed(p *sim.Process) bool {
+// failure returns the error with which the node in a process has stopped, or nil.
+func (o *oracle) failure(p *sim.Process) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.failed[p]
