@@ -222,7 +222,7 @@ func TestAskWaitsForABusyLeader(t *testing.T) {
 		busy := 3
 		f.answers(func(server int) clerk.Answer {
 			if busy--; busy >= 0 {
-				return clerk.Answer{Refusal: clerk.Busy, Leader: server, Followers: true}
+				return clerk.Answer{Refusal: clerk.Busy, Leader: server}
 			}
 			return clerk.Answer{Leader: server}
 		})
@@ -231,31 +231,47 @@ func TestAskWaitsForABusyLeader(t *testing.T) {
 	})
 }
 
-// A follower that gets no entries stays full of the reads that wait for them, while the other
-// servers may be well.
+// A follower that gets no entries, or applies none, stays full of the reads that wait for them,
+// while the other servers may be well.
 func TestAskLeavesABusyFollower(t *testing.T) {
-	const leader, follower = 1, 2
-	for named, want := range map[int][]int{leader: {follower, leader}, -1: {follower, 0, leader}} {
-		withFakes(t, 3, func(f *fakes) {
-			for _, earlier := range []int{leader, follower} { // the client gets to know both
-				f.leads(earlier)
-				require.NoError(t, f.ask(0, 0, time.Second))
+	const leader, follower = 1, 2 // The client calls the follower first.
+	namingAsLeader := func(named int) func(server int) clerk.Answer {
+		return func(server int) clerk.Answer {
+			switch server {
+			case leader:
+				return clerk.Answer{Leader: leader}
+			case follower:
+				return clerk.Answer{Refusal: clerk.Busy, Leader: named}
 			}
-			f.since()
-			f.answers(func(server int) clerk.Answer {
-				a := clerk.Answer{Refusal: clerk.WrongLeader, Leader: leader, Followers: true}
-				switch server {
-				case leader:
-					a.Refusal = ""
-				case follower:
-					a.Refusal, a.Leader = clerk.Busy, named
-				}
-				return a
-			})
-			require.NoError(t, f.ask(0, 0, time.Second))
-			require.Equal(t, want, f.since(), "the follower names %d as leader", named)
+			return clerk.Answer{Refusal: clerk.WrongLeader, Leader: leader}
+		}
+	}
+	for _, named := range []int{leader, -1} {
+		withFakes(t, 3, func(f *fakes) {
+			f.answers(namingAsLeader(named))
+			require.NoError(t, f.ask(0, 0, 2*time.Second))
+			require.Equal(t, []int{follower, 0, leader}, slices.Compact(f.since()))
+		})
+		// Requests with short deadlines must not all expire at the follower.
+		withFakes(t, 3, func(f *fakes) {
+			f.answers(namingAsLeader(named))
+			require.ErrorIs(t, f.ask(0, 0, 100*time.Millisecond), rsm.ErrBusy)
+			require.NoError(t, f.ask(0, 0, 100*time.Millisecond))
 		})
 	}
+}
+
+// A busy leader is the only server that can help, however long it stays busy.
+func TestAskStaysWithABusyLeader(t *testing.T) {
+	withFakes(t, 3, func(f *fakes) {
+		f.answers(func(server int) clerk.Answer {
+			return clerk.Answer{Refusal: clerk.Busy, Leader: server}
+		})
+		for range 2 {
+			require.ErrorIs(t, f.ask(0, 0, 5*time.Second), rsm.ErrBusy)
+		}
+		require.Equal(t, []int{2}, slices.Compact(f.since()))
+	})
 }
 
 // A server that does not answer is soon given up, and is called only once, however long it takes.

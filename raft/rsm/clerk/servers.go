@@ -211,9 +211,9 @@ func (s *Servers) setLeader(server int) {
 	s.leader = server
 }
 
-// suspect records that a server did not answer in time. If it is the last known leader, the next
-// request starts with another server. Otherwise, requests with short deadlines would all expire
-// while waiting for the same silent server.
+// suspect records that a server did not answer in time, or is busy and does not lead. If it is the
+// last known leader, the next request starts with another server. Otherwise, requests with short
+// deadlines would all expire while waiting for the same server.
 func (s *Servers) suspect(server int, timeout time.Duration) {
 	s.avoid(server, timeout)
 	s.mu.Lock()
