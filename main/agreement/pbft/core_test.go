@@ -184,6 +184,48 @@ func TestMissedOrder(t *testing.T) {
 	}
 }
 
+// A new view orders again what only some replicas have executed. If no replica can be spared, the
+// others need those replicas' commit messages, so these must ask for the prepares that they miss.
+func TestMissedPreparesOfAnExecutedRequest(t *testing.T) {
+	const ahead = 3
+	c := newCores(4)
+	c.lose = func(l letter) bool {
+		_, isCommit := l.Body.(*Commit)
+		return isCommit && l.To != ahead
+	}
+	c.ask(1, 0, 1, 2, 3)
+	require.Equal(t, -1, c.answered(0))
+	require.EqualValues(t, 1, c.replicas[ahead].executed)
+
+	c.replicas[0] = nil
+	c.lose = func(l letter) bool {
+		_, isPrepare := l.Body.(*Prepare)
+		return isPrepare && l.To == ahead
+	}
+	now := time.Second
+	advance := func(d time.Duration) {
+		now += d
+		for id := step.ID(1); id <= ahead; id++ {
+			if c.replicas[id].Deadline() <= now {
+				c.step(id, now, step.Event{From: id})
+			}
+		}
+		c.answered(now)
+	}
+	advance(0)
+	require.True(t, c.replicas[1].leads())
+	require.Zero(t, c.replicas[1].executed)
+
+	c.lose = func(letter) bool { return false }
+	for range 3 {
+		advance(100 * time.Millisecond)
+	}
+	for _, r := range c.replicas[1:] {
+		require.EqualValues(t, 1, r.executed)
+		require.EqualValues(t, 1, r.view)
+	}
+}
+
 // After a power failure, the replicas go on where they were, and then they are silent.
 func TestRestart(t *testing.T) {
 	c := newCores(4)

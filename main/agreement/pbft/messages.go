@@ -78,7 +78,7 @@ type Status struct {
 	View     uint64
 	Active   bool   // it has the view's NewView
 	Stable   uint64 // its last stable checkpoint
-	Executed uint64 // the last request that it has executed
+	Executed uint64 // it has executed all requests up to this one, and needs no votes on them
 	Last     uint64 // the last number for which it has an order in this view
 }
 

@@ -31,7 +31,7 @@ func (r *replica) progress() { r.retry, r.backoff = loop.Never, r.Timeout/4 }
 
 // schedule makes the replica ask in a while if something should happen until then.
 func (r *replica) schedule() {
-	switch open := !r.active || r.behind || len(r.waiting) > 0 || r.last > r.executed ||
+	switch open := !r.active || r.behind || len(r.waiting) > 0 || r.last > r.finished() ||
 		len(r.checkpoints) > 0; {
 	case !open:
 		r.retry = loop.Never
@@ -40,11 +40,23 @@ func (r *replica) schedule() {
 	}
 }
 
+// finished returns the number up to which this replica needs no more votes. A request that it has
+// executed in an earlier view must still prepare in this one: replicas that have not executed that
+// request may be unable to commit it without this replica's vote.
+func (r *replica) finished() uint64 {
+	for seq := r.stable.Seq + 1; seq <= min(r.executed, r.last); seq++ {
+		if s := r.slots[seq]; s == nil || !s.prepared {
+			return seq - 1
+		}
+	}
+	return r.executed
+}
+
 // ask asks the others for what this replica misses, and reminds the primary of requests.
 func (r *replica) ask() {
 	r.behind = false
 	r.broadcast(&Status{View: r.view, Active: r.active, Stable: r.stable.Seq,
-		Executed: r.executed, Last: r.last})
+		Executed: r.finished(), Last: r.last})
 	for _, w := range r.waiting {
 		if r.active && !r.leads() && !w.ordered {
 			r.out.Send(r.primary(), &w.Request)
