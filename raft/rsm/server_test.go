@@ -300,24 +300,29 @@ func TestReaderWaitsForItsIndex(t *testing.T) {
 		l.Raft().AppendEntries(&consensus.AppendEntriesArgs{Term: 1, LeaderID: 1, LeaderCommit: 1,
 			Entries: []consensus.Entry{others}}, new(consensus.AppendEntriesReply))
 	}
+	newTerm := func(l *loner) {
+		l.Raft().AppendEntries(&consensus.AppendEntriesArgs{Term: 2, LeaderID: 2},
+			new(consensus.AppendEntriesReply))
+	}
 	waits := errors.New("no answer")
 	for name, tc := range map[string]struct {
 		then  func(*loner)
 		want  error
 		later error // of a reader for which nothing is left to apply
 	}{
-		"applied": {func(l *loner) { l.commit(2, "b") }, nil, nil},
-		"behind":  {func(l *loner) { l.commit(1, "a") }, waits, nil},
-		"deposed": {func(l *loner) { l.roleChanged(5, false) }, waits, nil},
-		"removed": {remove, ErrWrongLeader, nil},
-		"killed":  {(*loner).Kill, ErrStopped, ErrStopped},
-		"no raft": {func(l *loner) { l.Raft().Kill() }, ErrStopped, ErrStopped},
+		"applied":  {func(l *loner) { l.commit(2, "b") }, nil, nil},
+		"behind":   {func(l *loner) { l.commit(1, "a") }, waits, nil},
+		"new term": {newTerm, ErrWrongLeader, nil},
+		"removed":  {remove, ErrWrongLeader, nil},
+		"killed":   {(*loner).Kill, ErrStopped, ErrStopped},
+		"no raft":  {func(l *loner) { l.Raft().Kill() }, ErrStopped, ErrStopped},
 	} {
 		withLoner(t, Config{}, func(l *loner) {
+			l.commit(0, "") // begins term 1
 			read := func(index int) error {
 				ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 				defer cancel()
-				r, served := &reader{index: index, done: make(chan error, 1)}, false
+				r, served := &reader{term: 1, index: index, done: make(chan error, 1)}, false
 				r.query = func() { served = true }
 				err := l.wait(ctx, r)
 				require.Equal(t, err == nil, served, name)
@@ -334,6 +339,23 @@ func TestReaderWaitsForItsIndex(t *testing.T) {
 			require.Empty(t, l.readers, name)
 		})
 	}
+}
+
+// An index that is committed will be applied, whoever leads.
+func TestReaderOfACommittedIndexOutlastsItsTerm(t *testing.T) {
+	var resumed chan struct{}
+	withLoner(t, Config{Gate: func() { <-resumed }}, func(l *loner) {
+		resumed = make(chan struct{})
+		l.commit(1, "a")
+		r := &reader{term: 1, index: 1, query: func() {}, done: make(chan error, 1)}
+		require.NoError(t, l.queue(r))
+		l.Raft().AppendEntries(&consensus.AppendEntriesArgs{Term: 2, LeaderID: 2},
+			new(consensus.AppendEntriesReply))
+		synctest.Wait()
+		require.Empty(t, r.done)
+		close(resumed)
+		require.NoError(t, <-r.done)
+	})
 }
 
 func TestFailedMachineStopsEverythingAndSaysWhy(t *testing.T) {

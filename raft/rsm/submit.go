@@ -93,6 +93,7 @@ func (s *Server[Op, Result]) roleChanged(term int, leader bool) {
 	if len(s.readers) > 0 && s.removed() {
 		s.failReaders(ErrWrongLeader)
 	}
+	s.failStranded()
 }
 
 // recall answers a request that is too large for this leader's log. An earlier leader with a
