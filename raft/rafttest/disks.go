@@ -115,10 +115,15 @@ func crashAtEveryWrite(c *Cluster) {
 }
 
 func powerFailures(c *Cluster) {
+	const rounds, operations = 6, 30
 	c.AtLeast(trace.KindCrash, 25)
-	c.AtLeast(sim.CountOperations, 30)
+	c.AtLeast(sim.CountOperations, operations)
 	l := c.Load(Load{Gap: 40 * time.Millisecond, Reads: 0.2})
-	for range 6 {
+	// Tiny limits let few operations through, so our own Raft may need further rounds.
+	needsMore := func() bool {
+		return !c.suite.Foreign && c.Counter(sim.CountOperations) < operations
+	}
+	for round := 0; round < rounds || (round < 2*rounds && needsMore()); round++ {
 		c.Leader()
 		c.Sleep(time.Duration(200+c.rand.IntN(300)) * time.Millisecond)
 		c.Inject(fault.Fault{Kind: fault.KindCrash,

@@ -136,28 +136,36 @@ func versions(c *Clients) {
 }
 
 func race(c *Clients) {
-	const clients, each = 8, 10
-	c.AtLeast(countConflicts, 20)
-	writers := sim.NewWorkload(c.World)
-	for range clients {
-		k := c.Client()
-		writers.Go(k.Name, func(*sim.Actor) {
-			for written := 0; written < each; {
-				if k.Put("k", k.Value(), k.Known("k")) == rpc.OK {
-					written++
-				} else {
-					c.Count(countConflicts)
-					k.Get("k")
-				}
-			}
-		})
+	const clients, each, conflicts, maxRounds = 8, 10, 20, 3
+	c.AtLeast(countConflicts, conflicts)
+	puts := 0
+	// A server that takes one request at a time may happen to serve the clients one by one.
+	for round := 0; round < maxRounds && c.Counter(countConflicts) < conflicts; round++ {
+		writers := sim.NewWorkload(c.World)
+		for range clients {
+			k := c.Client()
+			writers.Go(k.Name, func(*sim.Actor) { c.putRepeatedly(k, "k", each) })
+		}
+		c.await(Patience, Healthy, writers.Ended)
+		puts += clients * each
 	}
-	c.await(Patience, Healthy, writers.Ended)
 	k := c.Client()
 	c.Expect(Patience, Healthy, func() { k.Get("k") })
-	if v := k.Known("k"); v != clients*each {
+	if v := k.Known("k"); v != rpc.Tversion(puts) {
 		c.FailCheck(CheckPutMakesOneVersion, "%d puts returned OK, and the key has version %d.",
-			clients*each, v)
+			puts, v)
+	}
+}
+
+// putRepeatedly writes a key until n puts have succeeded. After a conflict, it reads the key again.
+func (c *Clients) putRepeatedly(k *Client, key string, n int) {
+	for written := 0; written < n; {
+		if k.Put(key, k.Value(), k.Known(key)) == rpc.OK {
+			written++
+		} else {
+			c.Count(countConflicts)
+			k.Get(key)
+		}
 	}
 }
 
