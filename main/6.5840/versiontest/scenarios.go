@@ -144,7 +144,12 @@ func race(c *Clients) {
 		writers := sim.NewWorkload(c.World)
 		for range clients {
 			k := c.Client()
-			writers.Go(k.Name, func(*sim.Actor) { c.putRepeatedly(k, "k", each) })
+			writers.Go(k.Name, func(*sim.Actor) {
+				if round > 0 { // otherwise its first put would conflict without any race
+					k.Get("k")
+				}
+				c.putRepeatedly(k, "k", each)
+			})
 		}
 		c.await(Patience, Healthy, writers.Ended)
 		puts += clients * each

@@ -41,6 +41,9 @@ type Reply[R any] interface {
 // that call's reply at any time. So a large request or reply is sent once, and gets all the time
 // that it needs. Ask relies on the network to report lost calls.
 //
+// After [Busy], Ask backs off and calls the same server again. If that server does not name itself
+// as the leader, Ask does so only during the request's first second.
+//
 // The errors are described with [ErrMaybe] and the variables beside it. Ask returns only their
 // causes: it is the Session that adds ErrMaybe.
 func Ask[R any, P Reply[R]](

@@ -261,6 +261,37 @@ func TestAskLeavesABusyFollower(t *testing.T) {
 	}
 }
 
+// The time that a read has spent in an outage is not held against a follower that is busy after it.
+func TestBusyFollowerGetsReadsAgainSoon(t *testing.T) {
+	withFakes(t, 3, func(f *fakes) {
+		read := func() error {
+			_, _, err := clerk.Ask[Reply](context.Background(), f.servers,
+				clerk.Request{Method: "Fake.Do", Args: &Args{}, Read: true})
+			return err
+		}
+		outageEnds := time.Now().Add(30 * time.Second)
+		busy := -1 // the first server to be called after the outage
+		f.answers(func(server int) clerk.Answer {
+			a := clerk.Answer{Leader: -1, Followers: true}
+			switch {
+			case time.Now().Before(outageEnds):
+				a.Refusal = clerk.WrongLeader
+			case busy < 0:
+				a.Refusal, busy = clerk.Busy, server
+			}
+			return a
+		})
+		require.NoError(t, read())
+
+		time.Sleep(11 * time.Second)
+		f.since()
+		for range 3 {
+			require.NoError(t, read())
+		}
+		require.Contains(t, f.since(), busy)
+	})
+}
+
 // A busy leader is the only server that can help, however long it stays busy.
 func TestAskStaysWithABusyLeader(t *testing.T) {
 	withFakes(t, 3, func(f *fakes) {

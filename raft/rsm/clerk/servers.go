@@ -196,8 +196,8 @@ func (s *Servers) first(read bool) int {
 	return s.leader
 }
 
-// avoid records that a call has lost some time waiting for a server that did not answer. Reads go
-// to other servers for ten times as long, so that a dead server costs a tenth of the time at most.
+// avoid records that a request has lost some time at a server that did not serve it. Reads go to
+// other servers for ten times as long, so that a dead server costs a tenth of the time at most.
 func (s *Servers) avoid(server int, lost time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -214,8 +214,8 @@ func (s *Servers) setLeader(server int) {
 // suspect records that a server did not answer in time, or is busy and does not lead. If it is the
 // last known leader, the next request starts with another server. Otherwise, requests with short
 // deadlines would all expire while waiting for the same server.
-func (s *Servers) suspect(server int, timeout time.Duration) {
-	s.avoid(server, timeout)
+func (s *Servers) suspect(server int, lost time.Duration) {
+	s.avoid(server, lost)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.leader == server {
