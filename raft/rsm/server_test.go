@@ -341,7 +341,7 @@ func TestReaderWaitsForItsIndex(t *testing.T) {
 	}
 }
 
-// An index that is committed will be applied, whoever leads.
+// A reader keeps waiting after a change of term if its index is already committed on this server.
 func TestReaderOfACommittedIndexOutlastsItsTerm(t *testing.T) {
 	var resumed chan struct{}
 	withLoner(t, Config{Gate: func() { <-resumed }}, func(l *loner) {

@@ -78,7 +78,7 @@ type Status struct {
 	View     uint64
 	Active   bool   // it has the view's NewView
 	Stable   uint64 // its last stable checkpoint
-	Executed uint64 // it has executed all requests up to this one, and needs no votes on them
+	Executed uint64 // its last executed request, or less if one must prepare again in this view
 	Last     uint64 // the last number for which it has an order in this view
 }
 
