@@ -66,3 +66,28 @@ func TestGapAfterARestartNamesItsCause(t *testing.T) {
 		require.Contains(t, o.Violation.Text, want)
 	}
 }
+
+// A flipped bit excuses a damaged snapshot on that server's backup, and on no other.
+func TestDamagedSnapshotOnABackup(t *testing.T) {
+	restore := func(server int) *sim.Outcome {
+		config := sim.Config{Seed: 1, Limit: time.Minute, Patience: time.Minute, MayLeak: true}
+		return sim.Run(t, config, func(w *sim.World) {
+			c := newCluster(w, &labtest.Suite{}, func(p Peer) Raft {
+				p.Persister.Save([]byte{byte(p.Process.Incarnation())}, []byte("damaged"))
+				return &idle{}
+			}, 2, setup{})
+			w.Inject(fault.Schedule{
+				{At: 1 * time.Second, Kind: fault.KindRot, Nodes: c.Names(0), For: time.Second},
+				{At: 3 * time.Second, Kind: fault.KindBackup, Nodes: c.Names(server)},
+				{At: 4 * time.Second, Kind: fault.KindOldDisk, Nodes: c.Names(server)},
+			})
+			c.Sleep(5 * time.Second)
+			assert.Equal(t, fault.KindOldDisk, c.nodes[server].Mistake())
+		})
+	}
+	require.Nil(t, restore(0).Violation)
+
+	violation := restore(1).Violation
+	require.NotNil(t, violation)
+	require.Contains(t, violation.Text, "raft/1 restarts with a saved snapshot")
+}
