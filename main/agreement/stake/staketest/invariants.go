@@ -68,6 +68,7 @@ type monitor struct {
 	c *agreetest.Cluster
 
 	blocks    map[auth.Digest]*stake.Block
+	checked   map[auth.Digest]bool     // the blocks that a validator has reported as added
 	votes     map[step.ID][]stake.Link // the links that each validator has signed
 	guilty    quorum.Set               // the validators that have signed slashable votes
 	justified map[stake.Checkpoint]bool
@@ -86,7 +87,7 @@ func watch(c *agreetest.Cluster) {
 		c: c, blocks: map[auth.Digest]*stake.Block{}, votes: map[step.ID][]stake.Link{},
 		justified: map[stake.Checkpoint]bool{}, links: map[stake.Link]bool{},
 		final: map[int]auth.Digest{}, latest: map[string]stake.Checkpoint{},
-		heads: map[string]auth.Digest{},
+		heads: map[string]auth.Digest{}, checked: map[auth.Digest]bool{},
 	}
 	c.OnEvent(m.see)
 }
@@ -96,6 +97,10 @@ func (m *monitor) see(e sim.Event) {
 	switch r := e.State.(type) {
 	case stake.Added:
 		m.added(r)
+	case restored:
+		for _, b := range r.Blocks {
+			m.blocks[b.Digest()] = b
+		}
 	case stake.Refused:
 		m.c.Count(countRefused)
 	case stake.Declined:
@@ -115,9 +120,10 @@ func (m *monitor) see(e sim.Event) {
 
 // added takes the votes of a new block.
 func (m *monitor) added(r stake.Added) {
-	if m.blocks[r.ID] != nil {
+	if m.checked[r.ID] {
 		return
 	}
+	m.checked[r.ID] = true
 	m.c.Count(countBlocks)
 	m.blocks[r.ID] = r.Block
 	for _, v := range r.Block.Votes {
@@ -262,8 +268,7 @@ func (m *monitor) follows(r stake.Head, who string) {
 	m.heads[who] = r.Block
 }
 
-// bypasses reports whether a chain is known not to contain a block. The monitor misses a block
-// whose proposer crashes between writing and reporting it.
+// bypasses reports whether a chain is known not to contain a block.
 func (m *monitor) bypasses(head, block auth.Digest) bool {
 	for want := m.blocks[block]; want != nil && head != block; head = m.blocks[head].Parent {
 		if b := m.blocks[head]; b == nil || b.Slot <= want.Slot {

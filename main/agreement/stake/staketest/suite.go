@@ -38,8 +38,11 @@ func (im Implementation) Replicated(slot time.Duration) agreetest.Implementation
 
 // start starts a validator on its machine.
 func (im Implementation) start(p agreetest.Peer, cfg stake.Config) (stop func(), err error) {
-	return p.Serve(stake.Start(p.Config, cfg.SlotTime, chaintest.Now,
-		func(written []stake.Record) step.Core[stake.Record] { return im.New(cfg, written) }))
+	boot := func(written []stake.Record) step.Core[stake.Record] {
+		reportRestored(p, written)
+		return im.New(cfg, written)
+	}
+	return p.Serve(stake.Start(p.Config, cfg.SlotTime, chaintest.Now, boot))
 }
 
 // Suite returns the suite for an implementation.
