@@ -112,6 +112,9 @@ func (c *core) tick(now time.Duration, out *step.Output[Record]) {
 	}
 	c.deadline = start + c.SlotTime
 	c.vote(out)
+	if c.slot%SlotsPerEpoch == 0 {
+		c.announce(out)
+	}
 }
 
 // now returns the state in which the head's chain is in the present epoch.

@@ -30,6 +30,17 @@ func (c *core) followVote(link Link, from step.ID, out *step.Output[Record]) {
 	}
 }
 
+// announce sends the block that has justified the latest checkpoint, if no vote tells of it and the
+// last epoch has justified nothing. A validator that has left neither leads nor votes, and may be
+// the only one to have that block. Without it, the others would wait for its votes for ever.
+func (c *core) announce(out *step.Output[Record]) {
+	epoch, justified := Epoch(c.slot), c.justified().Epoch
+	voted := c.last.Target.Epoch == epoch
+	if !voted && 0 < justified && justified < epoch-1 {
+		out.SendOthers(len(c.Genesis), c.ID, &Proposal{c.ID, c.justifier.Block})
+	}
+}
+
 // fetch asks a validator for the chain that ends with a block.
 func (c *core) fetch(want auth.Digest, from step.ID, out *step.Output[Record]) {
 	c.resumed = 0
