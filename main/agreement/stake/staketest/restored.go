@@ -28,3 +28,19 @@ func reportRestored(p agreetest.Peer, written []stake.Record) {
 		p.Observe(event)
 	}
 }
+
+// restores takes the blocks that nobody has reported. If one of them has justified a checkpoint,
+// that report is lost too. The monitor can't count the votes without it, so it accepts their link.
+func (m *monitor) restores(r restored) {
+	for _, b := range r.Blocks {
+		id := b.Digest()
+		if m.blocks[id] != nil {
+			continue
+		}
+		m.blocks[id] = b
+		for _, v := range b.Votes {
+			m.signed(v)
+			m.unsure = append(m.unsure, v.Link)
+		}
+	}
+}

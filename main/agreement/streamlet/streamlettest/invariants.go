@@ -6,6 +6,7 @@ import (
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/auth"
 	"6.824/main/agreement/internal/progress"
+	"6.824/main/agreement/quorum"
 	"6.824/main/agreement/streamlet"
 )
 
@@ -53,6 +54,8 @@ func watch(c *agreetest.Cluster) {
 			m.votes(r, e.Node)
 		case streamlet.Notarized:
 			m.notarizes(r, e.Node)
+		case restored:
+			m.restores(r)
 		case streamlet.Finalized:
 			m.finalizes(r, e.Node)
 		}
@@ -73,13 +76,23 @@ func (m *monitor) votes(r streamlet.Voted, who string) {
 	m.voted[who] = r.Epoch
 }
 
-// notarizes checks that two thirds have voted for a block, and that no epoch has two such blocks.
+// notarizes checks that two thirds have voted for a block.
 func (m *monitor) notarizes(r streamlet.Notarized, who string) {
 	m.longest[who] = max(m.longest[who], r.Length)
-	if 3*r.Voters.Len() < 2*len(m.c.Replicas) {
+	if !m.areTwoThirds(r.Voters) {
 		m.c.FailCheck(notarizationNeedsQuorum, "%s counts %d votes of %d",
 			who, r.Voters.Len(), len(m.c.Replicas))
 	}
+	m.add(r)
+}
+
+// areTwoThirds reports whether these players are enough to notarize a block.
+func (m *monitor) areTwoThirds(voters quorum.Set) bool {
+	return 3*voters.Len() >= 2*len(m.c.Replicas)
+}
+
+// add notes a notarized block, and checks that its epoch has no other.
+func (m *monitor) add(r streamlet.Notarized) {
 	if _, known := m.notarized[r.Block]; known {
 		return
 	}

@@ -45,6 +45,7 @@ func (im Implementation) Replicated(epoch time.Duration) agreetest.Implementatio
 func (im Implementation) start(p agreetest.Peer, cfg streamlet.Config) (stop func(), err error) {
 	return p.Serve(streamlet.Start(p.Config, cfg.EpochTime, chaintest.Now,
 		func(written []streamlet.Record) step.Core[streamlet.Record] {
+			reportRestored(p, written)
 			return im.New(cfg, written)
 		}))
 }
