@@ -40,3 +40,39 @@ func TestStoredChainRefusesOtherKeys(t *testing.T) {
 		require.ErrorIs(t, c.(step.Replayer).ReplayErr(), want)
 	}
 }
+
+// A leader's signature of a block would pass for its vote. So it signs no other block after a
+// restart, even if a longer chain has arrived just as its epoch began.
+func TestLeaderRemembersItsProposal(t *testing.T) {
+	const players, epoch = 4, 2
+	keys := auth.NewKeys(players, 1)
+	leader := Leader(epoch, players)
+	cfg := Config{ID: leader, Players: players, Keys: keys[leader], EpochTime: time.Second}
+	late := Record{Block: &Block{Parent: (&Block{}).Digest(), Epoch: 1}}
+	id := late.Block.Digest()
+	late.Block.Signature = keys[Leader(1, players)].Sign(id)
+	for voter := range step.ID(players) {
+		late.Votes = append(late.Votes, Vote{voter, id, keys[voter].Sign(id)})
+	}
+
+	var written []Record
+	proposed := map[auth.Digest]bool{}
+	for range 2 { // before and after a restart
+		c := New(cfg, written)
+		other := (leader + 1) % players
+		events := []step.Event{{From: other, Message: &Blocks{other, []Record{late}}}}
+		for i := 0; i < len(events); i++ {
+			var out step.Output[Record]
+			c.Step(epoch*time.Second, events[i], &out)
+			written = append(written, out.Records...)
+			for _, m := range out.Messages {
+				if m.To == leader {
+					events = append(events, step.Event{From: leader, Message: m.Body})
+				} else if p, ok := m.Body.(*Proposal); ok {
+					proposed[p.Block.Digest()] = true
+				}
+			}
+		}
+	}
+	require.Len(t, proposed, 1)
+}
