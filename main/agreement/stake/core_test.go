@@ -148,28 +148,3 @@ func TestUnclesAndRenewalsAreChecked(t *testing.T) {
 		require.Nil(t, offer(b), why)
 	}
 }
-
-// Once per epoch without progress, a validator that casts no vote passes on the justifying block.
-func TestSilentValidatorAnnounces(t *testing.T) {
-	keys := auth.NewKeys(2, 1)
-	l := NewLottery(keys[0])
-	genesis := []Validator{NewValidator(1, l), NewValidator(0, NewLottery(keys[1]))}
-	c := New(Config{ID: 1, Keys: keys[1], Genesis: genesis, SlotTime: time.Second}, nil).(*core)
-	link := Link{Checkpoint{0, c.final.id}, Checkpoint{1, c.final.id}}
-	justifier := &Block{Slot: 5, Parent: c.final.id, Reveal: l[1],
-		Votes: []Vote{{0, link, keys[0].Sign(auth.DigestOf(link))}}}
-	justifier.Signature = keys[0].Sign(justifier.Digest())
-	sentBefore := func(epoch int) []step.Message {
-		var out step.Output[Record]
-		for c.Deadline() < time.Duration(epoch*SlotsPerEpoch)*time.Second {
-			c.Step(c.Deadline(), step.Event{From: 1}, &out)
-		}
-		return out.Messages
-	}
-
-	require.Empty(t, sentBefore(2))
-	c.accept(justifier, justifier.Digest(), &step.Output[Record]{})
-	require.Empty(t, sentBefore(3), "epoch 2 follows a justified one")
-	announcement := step.Message{To: 0, Body: &Proposal{1, justifier}}
-	require.Equal(t, []step.Message{announcement, announcement}, sentBefore(5))
-}

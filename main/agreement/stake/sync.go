@@ -30,14 +30,15 @@ func (c *core) followVote(link Link, from step.ID, out *step.Output[Record]) {
 	}
 }
 
-// announce sends the block that has justified the latest checkpoint, if no vote tells of it and the
-// last epoch has justified nothing. A validator that has left neither leads nor votes, and may be
-// the only one to have that block. Without it, the others would wait for its votes for ever.
+// announce sends the block that has justified the latest checkpoint if the last epoch has justified
+// none, and the head if the last epoch has added no block to it. New blocks need not spread them:
+// while validators join and leave, each may follow a chain that waits for the others' votes, or on
+// which only the others lead.
 func (c *core) announce(out *step.Output[Record]) {
-	epoch, justified := Epoch(c.slot), c.justified().Epoch
-	voted := c.last.Target.Epoch == epoch
-	if !voted && 0 < justified && justified < epoch-1 {
-		out.SendOthers(len(c.Genesis), c.ID, &Proposal{c.ID, c.justifier.Block})
+	for _, n := range slices.Compact([]*node{c.justifier, c.head}) {
+		if n.parent != nil && Epoch(n.Slot) < Epoch(c.slot)-1 {
+			out.SendOthers(len(c.Genesis), c.ID, &Proposal{c.ID, n.Block})
+		}
 	}
 }
 
