@@ -30,10 +30,9 @@ func (c *core) followVote(link Link, from step.ID, out *step.Output[Record]) {
 	}
 }
 
-// announce sends the block that has justified the latest checkpoint if the last epoch has justified
-// none, and the head if the last epoch has added no block to it. New blocks need not spread them:
-// while validators join and leave, each may follow a chain that waits for the others' votes, or on
-// which only the others lead.
+// announce sends the justifier and the head, each if it is older than the last epoch. New blocks
+// may never spread them: while validators join and leave, each may follow a chain that waits for
+// the others' votes, or on which only the others lead.
 func (c *core) announce(out *step.Output[Record]) {
 	for _, n := range slices.Compact([]*node{c.justifier, c.head}) {
 		if n.parent != nil && Epoch(n.Slot) < Epoch(c.slot)-1 {

@@ -108,7 +108,7 @@ func (c *core) propose(out *step.Output[Record]) {
 	b := &Block{Parent: c.longest.id, Epoch: c.epoch, Requests: c.ledger.Next(c.requests())}
 	b.Signature = c.Keys.Sign(b.Digest())
 	c.proposed(b, c.ID, out) // its echo reaches the others
-	c.vote(out)              // before a longer chain can prevent it: the vote is the block's record
+	c.vote(out)              // before a longer chain can prevent it: the vote records the block
 }
 
 // proposed takes the first block of this epoch's leader, and echoes it.
