@@ -128,5 +128,5 @@ func TestStalls(t *testing.T) { suite.Test(t) }
 // Only with -race.
 
 // Goroutines run freely while leaders are deposed and servers restart.
-// The body is in ctrltest/stalls.go: func stalled.
+// The body is in ctrltest/stalls.go: func stalledThenEmptied.
 func TestDataRaces(t *testing.T) { suite.Test(t) }
