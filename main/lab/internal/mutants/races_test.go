@@ -50,25 +50,30 @@ func TestPlantedRaces(t *testing.T) {
 }
 
 // A handler that counts its calls without a lock fails the quick tier of each reference.
+//
+// The tests run on one processor, so that the result does not depend on the machine's load. The
+// increment must be the first statement of the RPC handler. Between two critical sections, the
+// lock would order handlers that run one after the other, and the detector would see no race.
 func TestScenariosFindRacesInHandlers(t *testing.T) {
 	for lab, handler := range map[string]string{
 		"raft": "Raft.AppendEntries", "kvraft": "KVServer.Write", "shardkv": "ShardKV.Write",
-		"shardctrler": "Server.Submit", "mr": "Coordinator.Report", "pow": "Node.Announce",
+		"shardctrler": "Service.Write", "mr": "Coordinator.Report", "pow": "Node.Announce",
 		"main/6.5840/kvraft1": "KVServer.Put", "main/6.5840/kvsrv1": "KVServer.Put",
 	} {
 		t.Run(lab, func(t *testing.T) {
 			dir := lab
 			if lab == "shardctrler" {
-				dir = "raft/rsm"
+				dir = "raft/rsm/clerk"
 			}
 			cmd := exec.Command("go", "test", "-race", "-vet=off", "-run=TestDataRaces",
-				"-overlay", countingCalls(t, dir, handler))
+				"-cpu=1", "-overlay", countingCalls(t, dir, handler))
 			cmd.Dir = filepath.Join("../../../..", lab)
 			cmd.Env = append(os.Environ(), tier.Variable+"=quick")
 			out, err := cmd.CombinedOutput()
 			require.Error(t, err, "the race was not found:\n%s", out)
-			require.Regexp(t, `by goroutine \d+:\n +6\..*`+filepath.Ext(handler)+`\(`,
-				string(out))
+			receiver, name, _ := strings.Cut(handler, ".")
+			frame := `6\.\S*\(\*` + receiver + `(\[.*\])?\)\.` + name + `\(`
+			require.Regexp(t, `by goroutine \d+:\n +`+frame, string(out))
 		})
 	}
 }
@@ -78,7 +83,7 @@ func countingCalls(t *testing.T, dir, method string) string {
 	receiver, name, _ := strings.Cut(method, ".")
 	declaration := regexp.MustCompile(`type ` + receiver + `(\[.*\])? struct ?\{`)
 	heading := regexp.MustCompile(`func \((\w+) \*` + receiver + `[^)]*\) ` + name + `\([^{]*\{`)
-	unkeyed := regexp.MustCompile(`(&` + receiver + `\{)(\w+,)`)
+	unkeyed := regexp.MustCompile(`(&` + receiver + `(?:\[.*\])?\{)(\w+[,.])`)
 	pattern, err := filepath.Abs(filepath.Join("../../../..", dir, "*.go"))
 	require.NoError(t, err)
 	files, err := filepath.Glob(pattern)
