@@ -376,7 +376,8 @@ func TestRemovedServerRefusesAConfirmedRead(t *testing.T) {
 	withHand(t, &memory{}, func(h *byHand) {
 		finish := func(reply readReply) *waiter {
 			w := newWaiter()
-			h.rf.mailbox.post(confirmedRead{w, reply})
+			h.unconfirmed.waiters[1] = w
+			h.rf.mailbox.post(confirmedRead{1, reply})
 			h.do()
 			require.True(t, w.answered())
 			return w

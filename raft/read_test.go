@@ -6,6 +6,9 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc"
+	"6.824/raft/consensus"
 )
 
 // A read index covers everything that was committed before. It needs no log entry, except for one
@@ -181,4 +184,41 @@ func TestReadIndexAtFollower(t *testing.T) {
 		_, err := away.ReadIndex(t.Context())
 		require.ErrorIs(t, err, ErrNotLeader)
 	})
+}
+
+// A leader that neither answers nor fails the call must not keep a read waiting after its term.
+// The service counts that read against its limit, and this server may be the next leader.
+func TestForwardedReadEndsWithItsTerm(t *testing.T) {
+	withHand(t, &memory{}, func(h *byHand) {
+		net := labrpc.NewNetwork(labrpc.Options{})
+		defer net.Cleanup()
+		release := make(chan struct{})
+		confirm := func(_ *readArgs, reply *readReply) {
+			<-release
+			*reply = readReply{OK: true, Index: 7}
+		}
+		server := labrpc.MakeServer()
+		server.AddService(labrpc.MakeServiceOf("Raft", []string{"ForwardedRead"}, confirm))
+		net.AddServer(1, server)
+		h.rf.peers[1] = net.Dial(0, 1)
+
+		h.do(heartbeat(1))
+		old := h.do(consensus.Read{})[0]
+		h.do(heartbeat(1))
+		require.False(t, old.answered())
+
+		nextTerm := consensus.Receive{From: 1,
+			Msg: &consensus.AppendEntriesArgs{Term: 2, LeaderID: 1}}
+		current := h.do(nextTerm, consensus.Read{})[1]
+		require.True(t, old.answered())
+		require.ErrorIs(t, old.err, ErrNotLeader)
+		require.False(t, current.answered())
+
+		close(release)
+		time.Sleep(time.Second)
+		h.do()
+		require.Zero(t, old.index, "the late reply has reached a waiter that may be in use again")
+		require.NoError(t, current.err)
+		require.Equal(t, 7, current.index)
+	}, func(c *Config) { c.ForwardReads = true })
 }
