@@ -107,6 +107,19 @@ type cell struct {
 	value   string
 	version int64
 	rich    bool // some client has seen versions, so reports show them
+	unread  bool // value contains an [unreadAppend], so no get in the history has returned it
+}
+
+// equalCells reports whether the rest of a history can't tell two states apart. All unread values
+// are alike: each contradicts every get, until a put or a delete replaces it.
+func equalCells(a, b any) bool {
+	x, _ := a.(cell)
+	y, _ := b.(cell)
+	if !x.unread || !y.unread {
+		return a == b
+	}
+	x.value = y.value
+	return x == y
 }
 
 func (s cell) String() string {
@@ -158,6 +171,9 @@ type guided struct {
 	before string
 }
 
+// unreadAppend is an append whose value no get has returned.
+type unreadAppend struct{ Op }
+
 // Model returns the store that a history of [Op]s and [Answer]s must be linearizable for. The
 // values that are written must be unique, and none may contain another.
 func Model() porcupine.Model { return model }
@@ -166,21 +182,28 @@ func Model() porcupine.Model { return model }
 var model = porcupine.Model{
 	Partition: partition,
 	Init:      func() any { return cell{} },
+	Equal:     equalCells,
 	Step: func(state, input, output any) (bool, any) {
 		if output == (Answer{Refused: notExecuted}) {
 			return true, state
 		}
 		now := state.(cell)
-		op, ok := input.(Op)
-		if !ok {
-			g := input.(guided)
-			if now.value != g.before {
+		var op Op
+		unread := false
+		switch in := input.(type) {
+		case guided:
+			if now.value != in.before {
 				return false, state
 			}
-			op = g.Op
+			op = in.Op
+		case unreadAppend:
+			op, unread = in.Op, true
+		default:
+			op = input.(Op)
 		}
 		next, want := now.step(op)
 		next.rich = now.rich || op.Rich
+		next.unread = next.unread || unread
 		got, answered := output.(Answer)
 		if !answered {
 			return true, next
@@ -208,8 +231,9 @@ func partition(history []porcupine.Operation) [][]porcupine.Operation {
 
 // simplify makes the history of one key easier to check, with the same result. Appended values are
 // unique (see clerk.value), so if a get has returned one, the text before it is the value to which
-// it was appended. And if a write has no answer and no get has returned its value, nobody can tell
-// whether it happened, unless clients see versions.
+// it was appended. If no get has returned it, its place among other such appends does not matter.
+// And if a write has no answer and no get has returned its value, nobody can tell whether it
+// happened, unless clients see versions.
 func simplify(ops []porcupine.Operation) []porcupine.Operation {
 	var seen []string
 	versions := false
@@ -232,6 +256,8 @@ func simplify(ops []porcupine.Operation) []porcupine.Operation {
 			continue
 		case op.Kind == "append" && found && op.Value != "":
 			o.Input = guided{op, before}
+		case op.Kind == "append" && !found:
+			o.Input = unreadAppend{op}
 		}
 		list = append(list, o)
 	}
