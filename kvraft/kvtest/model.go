@@ -231,7 +231,7 @@ func partition(history []porcupine.Operation) [][]porcupine.Operation {
 
 // simplify makes the history of one key easier to check, with the same result. Appended values are
 // unique (see clerk.value), so if a get has returned one, the text before it is the value to which
-// it was appended. If no get has returned it, its place among other such appends does not matter.
+// it was appended. If no get has returned it, no get depends on its place among such appends.
 // And if a write has no answer and no get has returned its value, nobody can tell whether it
 // happened, unless clients see versions.
 func simplify(ops []porcupine.Operation) []porcupine.Operation {
