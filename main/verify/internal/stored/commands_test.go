@@ -53,7 +53,13 @@ func TestWriteCommands(t *testing.T) {
 
 // Release 08ad94e6 is the first that stores the names of a command's fields.
 func TestCommandsOfRaftOpen(t *testing.T) {
-	withCluster(t, "testdata/commands/08ad94e6", func(t *testing.T, c *cluster) {
+	for _, release := range []string{"08ad94e6", "fe66a795"} {
+		t.Run(release, func(t *testing.T) { openCommands(t, "testdata/commands/"+release) })
+	}
+}
+
+func openCommands(t *testing.T, dir string) {
+	withCluster(t, dir, func(t *testing.T, c *cluster) {
 		applyCh := make(chan raft.ApplyMsg, 2*len(commands))
 		rf := c.startAlone(applyCh)
 		defer rf.Kill()

@@ -3,4 +3,6 @@
 // into a folder of the release, and run there:
 //
 //	go test -run 'TestWrite$' -write DIR
+//
+// TestWriteCommands and TestWriteUnsaved write testdata/commands and testdata/unsaved likewise.
 package stored
