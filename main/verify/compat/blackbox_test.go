@@ -23,13 +23,14 @@ var unbuildable = map[string]string{
 
 // failing has the latest release's tests that fail with the working tree, as FOLDER/NAME, each
 // with the reason.
-var failing = map[string]string{
-	"raft/rsm/clerk/TestRoundsAndPauses":                      shorterPauses,
-	"raft/rsm/clerk/TestCallerThatGivesUpLearnsOfTheOverload": shorterPauses,
-}
+var failing = map[string]string{}
 
-const shorterPauses = "it expects pauses after Busy that are five times those of 3be58358, and " +
-	"these made a crowd of clients slower than that release"
+// whiteBox has, by folder, the test files through which black-box tests check a package's internal
+// counters. They use unexported names, so they are taken from the tree under test.
+var whiteBox = map[string][]string{
+	"mr":  {"mr/export_test.go"},
+	"pow": {"pow/export_test.go", "pow/hardening_test.go"}, // the first calls the second
+}
 
 // TestBlackBox runs the latest release's black-box tests and examples with the tree under test. An
 // exception that is not needed fails too.
@@ -46,9 +47,28 @@ func TestBlackBox(t *testing.T) {
 	}
 	for _, dir := range slices.Sorted(maps.Keys(files)) {
 		t.Run(strings.ReplaceAll(dir, "/", "."), func(t *testing.T) {
-			checkPackage(t, releasedTests{release: release, tree: tree, dir: dir}, files[dir])
+			tests := releasedTests{release: release, tree: tree, dir: dir}
+			if whiteBox[dir] != nil {
+				tests.release = copyWithWhiteBox(t, tests)
+			}
+			checkPackage(t, tests, slices.Concat(files[dir], whiteBox[dir]))
 		})
 	}
+}
+
+// copyWithWhiteBox copies a package's folder from the release, adds the tree's files that whiteBox
+// lists, and returns the root of the copy.
+func copyWithWhiteBox(t *testing.T, tests releasedTests) (root string) {
+	t.Helper()
+	root = t.TempDir()
+	released := os.DirFS(filepath.Join(tests.release, tests.dir))
+	require.NoError(t, os.CopyFS(filepath.Join(root, tests.dir), released))
+	for _, file := range whiteBox[tests.dir] {
+		source, err := os.ReadFile(filepath.Join(tests.tree, file))
+		require.NoError(t, err)
+		require.NoError(t, os.WriteFile(filepath.Join(root, file), source, 0o666))
+	}
+	return root
 }
 
 // blackBoxFiles returns the files of the external test packages in a tree's libraries, by folder.

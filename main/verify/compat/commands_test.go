@@ -162,39 +162,7 @@ func (in installation) output(t *testing.T, o outcome, pattern string) string {
 
 // renamedTypes has the present names of the latest release's internal types with JSON tags. Empty
 // it when you add a release.
-var renamedTypes = map[string]string{
-	"agreetest.asked":       "operationArgs",
-	"ctrltest.asked":        "requestArg",
-	"grade.Standing":        "CourseSummary",
-	"grade.Ungraded":        "UngradedEntry",
-	"lastrun.Sighting":      "ViolationStats",
-	"lastrun.outcome":       "testHistory",
-	"lastrun.record":        "seedRecord",
-	"ledgerplay.branchView": "treeBlockView",
-	"ledgerplay.guessView":  "attemptView",
-	"ledgerplay.view":       "ledgerView",
-	"play.Flight":           "Message",
-	"playgrounds.box":       "shardView",
-	"playgrounds.contents":  "dataView",
-	"playgrounds.desk":      "serverView",
-	"playgrounds.extra":     "adversaryView",
-	"playgrounds.line":      "entryView",
-	"playgrounds.mrAttempt": "attemptView",
-	"playgrounds.mrCount":   "wordView",
-	"playgrounds.mrJob":     "jobPicture",
-	"playgrounds.mrTask":    "taskView",
-	"playgrounds.plan":      "configView",
-	"playgrounds.slip":      "requestView",
-	"playgrounds.team":      "groupView",
-	"playpage.Field":        "Paragraph",
-	"playpage.Line":         "SourceLine",
-	"playpage.Quote":        "CodeQuote",
-	"playpage.Told":         "TimelineEntry",
-	"rsmtest.asked":         "requestArg",
-	"runner.Part":           "BatchResult",
-	"site.stamped":          "stampEntry",
-	"sweep.line":            "record",
-}
+var renamedTypes = map[string]string{}
 
 // The script cannot make every optional field appear, so this compares the declarations.
 func TestDeclaredJSONFields(t *testing.T) {

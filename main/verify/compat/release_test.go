@@ -32,6 +32,7 @@ const (
 // releases lists all releases, the oldest first.
 var releases = []string{first, second, third, fourth, fifth, sixth,
 	"08ad94e6",
+	"fe66a795",
 }
 
 var latest = releases[len(releases)-1]
