@@ -63,8 +63,9 @@
 // # Mistakes and broken disks
 //
 // A node refuses to start on a damaged disk, or on one of another network or with other rules. It
-// stops with the reason in [Node.Err] if a write fails or hangs for a minute. A wiped or outdated
-// disk, or another node's, only costs the time to catch up. Peers of another network are ignored.
+// stops with the reason in [Node.Err] if a read or a write fails, or hangs for a minute. The call
+// that needed the disk returns an error, and so do all later ones. A wiped or outdated disk, or
+// another node's, only costs the time to catch up. Peers of another network are ignored.
 //
 // There is no peer discovery: a node talks only to the peers in its [Config], and to those of
 // [Node.AddPeer].

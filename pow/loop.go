@@ -1,6 +1,7 @@
 package pow
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -22,13 +23,21 @@ type event struct {
 func (n *Node) post(f func()) bool { return n.loop.Post(event{run: f}) }
 
 // onLoop has the loop run f, waits for f, and returns its error. If the node dies before f has
-// run, the error is [ErrDead].
+// run, the error is [ErrDead]. If the disk fails during f, whatever f has found is void: the error
+// then wraps both ErrDead and the disk's error.
 func (n *Node) onLoop(f func() error) error {
-	var err error
+	err := ErrDead
 	done := make(chan struct{})
-	posted := n.post(func() { err = f(); close(done) })
-	if !posted || !n.loop.Wait(done) {
-		return ErrDead
+	posted := n.post(func() {
+		err = f()
+		if failure := n.chain.Err(); failure != nil {
+			err = fmt.Errorf("%w: %w", ErrDead, failure)
+			return // the caller waits until turn has stopped the node, and has set Node.Err
+		}
+		close(done)
+	})
+	if posted {
+		n.loop.Wait(done)
 	}
 	return err
 }
@@ -91,7 +100,11 @@ func (n *Node) turn(now time.Duration, batch []event) (deadline time.Duration, o
 	return min(n.nextPoll, n.peerTimers.Next(), n.miner.batchEnd), true
 }
 
+// handle runs an event, unless the disk has failed: then the node stops at the end of the turn.
 func (n *Node) handle(e event) {
+	if n.chain.Err() != nil {
+		return
+	}
 	n.tasks.allowance = allowancePerEvent
 	e.run()
 }

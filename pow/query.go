@@ -30,7 +30,8 @@ func (n *Node) Status() (s Status, err error) {
 }
 
 // View calls f with the node's ledger, on the node's loop. f must not block, change anything or
-// keep its arguments. The error is [ErrDead].
+// keep its arguments. The error is [ErrDead], also if a read of the disk fails during f. What f
+// has found is then void.
 func (n *Node) View(f func(*ledger.Chain, *ledger.Pool)) error {
 	return n.onLoop(func() error { f(n.chain, n.pool); return nil })
 }

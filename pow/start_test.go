@@ -180,6 +180,58 @@ func TestFailedWriteStopsTheNode(t *testing.T) {
 	}
 }
 
+// Whichever read fails, the query that needs it gets an error, and the node has stopped by then.
+func TestFailedReadIsNoAnswer(t *testing.T) {
+	for name, query := range map[string]func(*rig) error{
+		"Confirmations": func(r *rig) error {
+			_, err := r.n.Confirmations(r.blocks["m1"].Txs[0].ID())
+			return err
+		},
+		"History": func(r *rig) error {
+			_, err := r.n.History(r.payer.Key())
+			return err
+		},
+		"View": func(r *rig) error {
+			return r.n.View(func(c *ledger.Chain, _ *ledger.Pool) {
+				c.Block(r.blocks["m1"].Hash())
+				c.Spent(r.blocks["m2"].Hash())
+			})
+		},
+	} {
+		for read := 1; read <= 4; read++ { // two blocks and their undo records
+			disk := &memoryDisk{}
+			onRig(t, Config{Disk: disk, CacheBytes: -1}, func(r *rig) {
+				r.branch("m", "g", 2)
+				r.give("m1 m2")
+				disk.failRead = disk.reads + read
+				err := query(r)
+				require.ErrorIs(r, err, ErrDead, name)
+				require.ErrorIs(r, err, errDisk, name)
+				require.ErrorIs(r, r.n.Err(), errDisk, name)
+				r.expect("failed")
+			})
+		}
+	}
+}
+
+// The calls share a turn of the loop with the failed read.
+func TestNothingIsAnsweredAfterAFailedRead(t *testing.T) {
+	disk := &memoryDisk{}
+	onRig(t, Config{Disk: disk, CacheBytes: -1}, func(r *rig) {
+		r.fund(1)
+		disk.failRead = disk.reads + 1
+		r.n.post(func() { time.Sleep(time.Second) })
+		synctest.Wait()
+		r.n.post(func() { r.n.chain.Block(r.blocks["m1"].Hash()) })
+		served := make(chan bool, 1)
+		go func() { served <- r.n.awaitUnsolicited(r.n.strangers, func() {}) }()
+		require.ErrorIs(r, r.n.Submit(r.txs["t1"]), ErrDead)
+		require.False(r, <-served)
+		require.Empty(r, r.pool())
+		r.expect("failed")
+	})
+}
+
 // The new tip is durable, but the snapshot of the coins after it fails.
 func TestFailedSnapshotAnnouncesNoTip(t *testing.T) {
 	onRig(t, Config{}, func(r *rig) {
@@ -189,7 +241,8 @@ func TestFailedSnapshotAnnouncesNoTip(t *testing.T) {
 		r.do(func() { r.n.chain, disk.failWrite = chain, disk.writes+4 })
 		r.branch("m", "g", 1)
 		r.join("a")
-		r.accept("m1")
+		block := ledger.Checked(rigParams(), r.blocks["m1"])
+		require.ErrorIs(r, r.n.onLoop(func() error { return r.n.acceptBlock(block) }), errDisk)
 		r.expect("failed")
 		require.Equal(r, 1, chain.Height())
 	})

@@ -79,7 +79,8 @@ func (c *Chain) TxIDs(b *Block) []consensus.Hash {
 
 // Confirmations returns the number of blocks from a transaction's block to the tip: 1 in the tip's
 // own block, 0 if the transaction is not on the active chain. Unless the transaction is
-// [Chain.Recent], it searches the blocks that are only on the disk.
+// [Chain.Recent], it searches the blocks that are only on the disk. If that fails, it returns 0,
+// and the chain stops: see [Chain.Err].
 func (c *Chain) Confirmations(tx consensus.Hash) int {
 	if e := c.txs[tx]; e != nil {
 		return c.Height() - e.Height + 1
@@ -155,7 +156,8 @@ type Movement struct {
 }
 
 // History returns all transactions of the active chain that paid an owner or spent the owner's
-// coins, the oldest first. It scans all blocks, and returns nil if the disk fails.
+// coins, the oldest first. It scans all blocks. If the disk fails, it returns nil, and the chain
+// stops: see [Chain.Err].
 func (c *Chain) History(owner Key) []Movement {
 	var history []Movement
 	for _, e := range c.active[1:] {

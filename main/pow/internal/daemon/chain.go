@@ -1,7 +1,6 @@
 package daemon
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -16,7 +15,6 @@ import (
 func (d *daemon) view(f func(*ledger.Chain, *ledger.Pool) (any, error)) (result any, err error) {
 	if dead := d.node.View(func(c *ledger.Chain, p *ledger.Pool) {
 		result, err = f(c, p)
-		err = cmp.Or(c.Err(), err)
 	}); dead != nil {
 		return nil, dead
 	}

@@ -77,7 +77,7 @@ type pooled struct {
 
 func (w *Wallet) nextStep() (s step, err error) {
 	const blocksAtOnce = 8 // they may have to be read on the node's loop
-	dead := w.node.View(func(c *ledger.Chain, p *ledger.Pool) {
+	err = w.node.View(func(c *ledger.Chain, p *ledger.Pool) {
 		s.fork = headers.Fork(cmp.Or(w.tip, c.At(0)), c.Tip())
 		s.entries = headers.After(s.fork, c.Tip(), blocksAtOnce)
 		for _, e := range s.entries {
@@ -88,9 +88,8 @@ func (w *Wallet) nextStep() (s step, err error) {
 				s.pool = append(s.pool, pooled{id, p.Get(id)})
 			}
 		}
-		err = c.Err()
 	})
-	return s, cmp.Or(dead, err)
+	return s, err
 }
 
 // rewind forgets the blocks above fork.
