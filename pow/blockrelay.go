@@ -57,6 +57,9 @@ func (n *Node) onAnnouncedHeader(from caller, raw []byte) {
 			return
 		}
 		if e, err = n.chain.AddHeader(&h, n.unixTime()); err != nil {
+			if from.verified {
+				n.onRefusedHeader(p, err)
+			}
 			return
 		}
 	}

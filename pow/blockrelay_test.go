@@ -33,7 +33,7 @@ func TestWhatAnAnnouncedHeaderCauses(t *testing.T) {
 		{block: "greedy5"},
 		{block: "lazy5"},
 		{block: "old4"},
-		{block: "new4"},
+		{block: "new4", fromPeer: "refused a"},
 	} {
 		for _, verified := range []bool{true, false} {
 			onRig(t, Config{Limits: Limits{GateDepth: 1}}, func(r *rig) {

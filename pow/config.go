@@ -40,7 +40,8 @@ type Config struct {
 	// CacheBytes bounds the blocks that stay in memory: see [ledger.Config].
 	CacheBytes int
 
-	Logger *slog.Logger // is warned of a torn log and of other networks; nil: slog.Default
+	// Logger is warned of a torn log, of other networks and of wrong clocks; nil: slog.Default.
+	Logger *slog.Logger
 
 	// Deprecated: Use Observe.
 	Observer func(Event)

@@ -67,6 +67,10 @@
 // that needed the disk returns an error, and so do all later ones. A wiped or outdated disk, or
 // another node's, only costs the time to catch up. Peers of another network are ignored.
 //
+// A node refuses blocks that are dated too far ahead of its clock, and warns once for each peer
+// that sends them. It can't tell whose clock is wrong. A node whose clock is ahead notices
+// nothing, but its peers name it in their warnings. A node reads the date only when it starts.
+//
 // There is no peer discovery: a node talks only to the peers in its [Config], and to those of
 // [Node.AddPeer].
 //

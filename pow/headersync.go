@@ -132,6 +132,7 @@ func (n *Node) storeHeaders(p *peer, hs []consensus.Header) error {
 			if class, ok := consensus.ClassOf(err); ok && class == consensus.Invalid {
 				n.ban(p, err)
 			}
+			n.onRefusedHeader(p, err)
 			n.requestBlocks(p) // of the headers before the refused one
 			return err
 		}

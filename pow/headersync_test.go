@@ -98,7 +98,7 @@ func TestHeaderFromTheFutureIsNoLie(t *testing.T) {
 		a := r.add("a")
 		r.ignore()
 		a.sendHeaders("m1 m2 m3 new4")
-		r.expect("a GetBlocks m1 m2 m3")
+		r.expect("refused a", "a GetBlocks m1 m2 m3")
 	})
 }
 
@@ -174,6 +174,7 @@ func TestRedownloadEndsAtTheFirstSurprise(t *testing.T) {
 		"a slow clock": func(r *rig, a *puppet) {
 			r.do(func() { r.n.cfg.Ahead = -time.Hour })
 			a.sendHeaders("m1 m2 m3 m4")
+			r.expect("refused a")
 		},
 		"an invalid block": func(r *rig, a *puppet) {
 			r.giveHeaders("m1 m2 m3 m4")

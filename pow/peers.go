@@ -27,6 +27,8 @@ type peer struct {
 	best        *headers.Entry // the best block that the peer is known to have, or nil
 	wantHeaders bool           // request headers again when the request in flight has ended
 
+	clockWarning clockWarning // about blocks that are dated too far ahead (clock.go)
+
 	// Transactions (txrelay.go).
 	txsToAnnounce      []consensus.Hash
 	nextTxAnnouncement time.Duration // no transactions are announced before this time
