@@ -9,7 +9,8 @@ import (
 )
 
 // Sync catches up with the node, and hands it those of the wallet's transactions that are neither
-// confirmed nor in its pool: the pool does not survive a restart.
+// confirmed nor in its pool. The pool does not survive a restart, evicts transactions, and may not
+// take all of them back after a reorganization.
 func (w *Wallet) Sync() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -17,6 +18,20 @@ func (w *Wallet) Sync() error {
 }
 
 func (w *Wallet) sync() error {
+	if err := w.catchUp(); err != nil {
+		return err
+	}
+	poolChanged := w.resubmit()
+	if poolChanged {
+		if err := w.catchUp(); err != nil {
+			return err
+		}
+	}
+	return w.flush()
+}
+
+// catchUp brings all records up to date with one state of the node.
+func (w *Wallet) catchUp() error {
 	for again := true; again; again = w.rescan {
 		if w.rescan && w.tip != nil {
 			w.rewind(w.tip.Ancestor(0))
@@ -27,12 +42,18 @@ func (w *Wallet) sync() error {
 		}
 	}
 	w.judge()
+	return nil
+}
+
+// resubmit hands the node the records that it lacks, and reports whether it has taken any.
+func (w *Wallet) resubmit() (taken bool) {
 	for _, r := range w.records {
-		if r.block == nil && !r.inPool && !r.dead {
-			r.inPool = w.node.Submit(r.tx) == nil // if not, it may be next time
+		if r.prospect != accepted && !r.dead {
+			err := w.node.Submit(r.tx) // after a refusal, the next sync tries again
+			taken = taken || err == nil
 		}
 	}
-	return w.flush()
+	return taken
 }
 
 // scan reads the blocks that the wallet has not seen, and the pool.
@@ -66,7 +87,7 @@ type step struct {
 	fork    *headers.Entry // the last block that the wallet has seen of the active chain
 	entries []*headers.Entry
 	blocks  []*ledger.Block
-	atTip   bool
+	atTip   bool     // the wallet has missed no block
 	pool    []pooled // if atTip
 }
 
@@ -75,6 +96,8 @@ type pooled struct {
 	tx *ledger.Tx
 }
 
+// nextStep returns the next blocks that the wallet has missed. If there are none, it returns the
+// pool, and assesses the records against the same state of the node.
 func (w *Wallet) nextStep() (s step, err error) {
 	const blocksAtOnce = 8 // they may have to be read on the node's loop
 	err = w.node.View(func(c *ledger.Chain, p *ledger.Pool) {
@@ -83,7 +106,9 @@ func (w *Wallet) nextStep() (s step, err error) {
 		for _, e := range s.entries {
 			s.blocks = append(s.blocks, c.Block(e.Hash))
 		}
-		if s.atTip = s.fork.Height+len(s.entries) == c.Height(); s.atTip {
+		s.atTip = w.tip == c.Tip()
+		if s.atTip {
+			w.assess(c, p)
 			for _, id := range p.IDs() {
 				s.pool = append(s.pool, pooled{id, p.Get(id)})
 			}
@@ -124,12 +149,9 @@ func (w *Wallet) connect(e *headers.Entry, b *ledger.Block) {
 }
 
 func (w *Wallet) notePool(pool []pooled) {
-	for _, r := range w.records {
-		r.inPool = false
-	}
 	for _, p := range pool {
 		if w.flowOf(p.tx).concerns {
-			w.learn(p.tx, p.id).inPool = true
+			w.learn(p.tx, p.id)
 		}
 	}
 }
@@ -148,7 +170,7 @@ func (w *Wallet) learn(t *ledger.Tx, id consensus.Hash) *record {
 func (w *Wallet) judge() {
 	for _, r := range w.records {
 		r.conflict, r.dead = nil, false
-		if r.block != nil || r.inPool {
+		if r.prospect == accepted {
 			continue
 		}
 		r.dead = r.tx.IsCoinbase()

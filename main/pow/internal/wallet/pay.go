@@ -48,7 +48,7 @@ func (w *Wallet) draft(to ledger.Output, subtractFee bool) (*ledger.Tx, error) {
 		return nil, err
 	}
 	var confirmed, waiting []ledger.Unspent
-	var immature ledger.Amount
+	var immature, pending ledger.Amount
 	coins := w.coins()
 	slices.SortStableFunc(coins, func(a, b Coin) int { return cmp.Compare(b.Value, a.Value) })
 	for _, c := range coins {
@@ -57,9 +57,11 @@ func (w *Wallet) draft(to ledger.Output, subtractFee bool) (*ledger.Tx, error) {
 		switch {
 		case c.Immature:
 			immature += c.Value
+		case !c.Trusted:
+			pending += c.Value
 		case c.Confirmations > 0:
 			confirmed = append(confirmed, u)
-		case c.Trusted:
+		default:
 			waiting = append(waiting, u)
 		}
 	}
@@ -74,6 +76,10 @@ func (w *Wallet) draft(to ledger.Output, subtractFee bool) (*ledger.Tx, error) {
 		t, err := fund(unconfirmed)
 		return err == nil && t.Size() <= maxBytes
 	}))
+	if errors.Is(err, pow.ErrFunds) && pending > 0 {
+		err = fmt.Errorf("%w; %v more are pending until blocks confirm the payments that wait",
+			err, pending)
+	}
 	switch {
 	case errors.Is(err, pow.ErrFunds) && immature > 0:
 		return nil, fmt.Errorf("%w; rewards of %v are immature until they have %d confirmations",

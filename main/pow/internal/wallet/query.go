@@ -8,13 +8,16 @@ import (
 	"6.824/pow/ledger"
 )
 
-// Coin is an output of the wallet that none of its transactions spends, unless that one is dead.
+// Coin is an output of the wallet, of an accepted or a deferred record. Only dead or displaced
+// records may spend it.
 type Coin struct {
 	ledger.OutPoint
 	ledger.Output
-	Confirmations int  // 0: it is in the pool
+	Confirmations int  // 0: it is in the pool, or waits for a place there
 	Immature      bool // a reward that can't be spent yet
-	Trusted       bool // it is confirmed, or comes from the wallet's own trusted coins
+	// Trusted means that the coin is confirmed, or is in the pool and comes from the wallet's own
+	// trusted coins, and that no displaced record spends it. Any other coin is pending.
+	Trusted bool
 }
 
 // Spendable reports whether the coin counts for the balance.
@@ -32,26 +35,32 @@ func (w *Wallet) Coins() ([]Coin, error) {
 
 func (w *Wallet) coins() (coins []Coin) {
 	spent, trusted := map[ledger.OutPoint]bool{}, map[consensus.Hash]bool{}
+	reserved := map[ledger.OutPoint]bool{} // for displaced records, which may yet be confirmed
 	for _, r := range w.records {
 		if r.dead {
 			continue
 		}
 		fromTrusted := true
 		for _, in := range r.tx.Inputs {
-			spent[in.Prev] = true
+			if r.prospect == displaced {
+				reserved[in.Prev] = true
+			} else {
+				spent[in.Prev] = true
+			}
 			_, own := w.own(in.Prev)
 			fromTrusted = fromTrusted && own && trusted[in.Prev.Tx]
 		}
-		trusted[r.id] = r.block != nil || fromTrusted
+		trusted[r.id] = r.block != nil || r.prospect == accepted && fromTrusted
 	}
 	for _, r := range w.records {
-		if r.block == nil && !r.inPool {
+		if r.prospect != accepted && r.prospect != deferred {
 			continue
 		}
 		for i, out := range r.tx.Outputs {
 			o, depth := ledger.OutPoint{Tx: r.id, Index: uint32(i)}, w.depth(r.block)
 			if w.keys[out.Owner] != nil && !spent[o] {
-				coins = append(coins, Coin{o, out, depth, w.immature(r), trusted[r.id]})
+				safe := trusted[r.id] && !reserved[o]
+				coins = append(coins, Coin{o, out, depth, w.immature(r), safe})
 			}
 		}
 	}

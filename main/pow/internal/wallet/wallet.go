@@ -35,10 +35,10 @@ type Wallet struct {
 
 // record is a transaction that pays the wallet, or spends its coins.
 type record struct {
-	tx     *ledger.Tx
-	id     consensus.Hash
-	block  *headers.Entry // on the active chain; nil: it is not confirmed
-	inPool bool
+	tx       *ledger.Tx
+	id       consensus.Hash
+	block    *headers.Entry // on the active chain; nil: it is not confirmed
+	prospect prospect
 
 	// If it is not confirmed:
 	conflict *headers.Entry // the lowest block that spends its inputs, or an ancestor's
