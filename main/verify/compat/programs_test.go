@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -23,39 +24,62 @@ const maxSlowdown = 1.5
 // each release since the sixth, whose API they use. What succeeds with a release must succeed with
 // the tree, and not much more slowly.
 func TestPrograms(t *testing.T) {
+	isPlain := func(name string) bool { return !isOverload(name) && !isScaling(name) }
+	compareRuns(t, isPlain, func(t *testing.T, _ string, now result, released []result) {
+		for i, then := range released {
+			if now.breaks(then) {
+				t.Errorf("it works less well than with %s", comparedReleases[i])
+			}
+		}
+	})
+}
+
+// comparedReleases are those with which the programs compile.
+var comparedReleases = releases[slices.Index(releases, sixth):]
+
+// compareRuns makes the selected runs with the tree under test and with the compared releases. It
+// calls check for each run in a subtest.
+func compareRuns(t *testing.T, selected func(name string) bool,
+	check func(t *testing.T, name string, now result, released []result)) {
 	tree := buildPrograms(t, treeUnderTest(t))
-	compared := releases[slices.Index(releases, sixth):]
-	released := map[string]programs{}
-	for _, release := range compared {
-		released[release] = buildPrograms(t, checkout(t, release))
+	var built []programs
+	for _, release := range comparedReleases {
+		built = append(built, buildPrograms(t, checkout(t, release)))
 	}
-	for name := range strings.FieldsSeq(tree.output(t)) {
+	names := strings.Fields(tree.output(t))
+	names = slices.DeleteFunc(names, func(name string) bool { return !selected(name) })
+	require.NotEmpty(t, names)
+	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
 			now := tree.run(t, name)
 			t.Logf("the tree: %v", now)
+			var released []result
 			succeeded := false
-			for _, release := range compared {
-				then := released[release].run(t, name)
-				t.Logf("%s: %v", release, then)
-				if now.breaks(then) {
-					t.Errorf("it works less well than with %s", release)
-				}
+			for i, release := range built {
+				then := release.run(t, name)
+				t.Logf("%s: %v", comparedReleases[i], then)
+				released = append(released, then)
 				succeeded = succeeded || then.Failure == ""
 			}
-			assert.True(t, succeeded, "it fails with every release, so it checks nothing")
+			require.True(t, succeeded, "it fails with every release, so it checks nothing")
+			check(t, name, now, released)
 		})
 	}
 }
 
 // A result is what a run of a program prints.
 type result struct {
-	Took    time.Duration
-	Failure string
+	Took     time.Duration
+	Failure  string
+	Answered int
 }
 
 func (r result) String() string {
 	if r.Failure != "" {
 		return "fails: " + r.Failure
+	}
+	if r.Answered > 0 {
+		return fmt.Sprintf("answers %d in time, and recovers in %v", r.Answered, r.Took)
 	}
 	return "takes " + r.Took.String()
 }

@@ -23,6 +23,8 @@ const timeLimit = 10 * time.Minute
 type outcome struct {
 	Took    time.Duration // virtual time, without the start of the servers
 	Failure string        // empty if the run has succeeded
+
+	Answered int // the writes that were answered in time, in a cell of the grid
 }
 
 func main() {
@@ -66,5 +68,5 @@ func measure(r run) outcome {
 	if err != nil {
 		return outcome{Failure: err.Error()}
 	}
-	return outcome{Took: time.Since(w.began)}
+	return outcome{Took: time.Since(w.began), Answered: w.answered}
 }

@@ -27,31 +27,20 @@ var wordCount = mr.Course("wc",
 func countWords(w *world) error {
 	const line = "fifteen-letters\n"
 	wordsPerFile := w.size / len(line)
-	text := []byte(strings.Repeat(line, wordsPerFile))
-	var inputs []string
-	for i := range w.operations() {
-		name := fmt.Sprint("input", i)
-		if err := os.WriteFile(name, text, 0o666); err != nil {
-			return err
-		}
-		inputs = append(inputs, name)
+	inputs, err := writeInputs(w.operations(), strings.Repeat(line, wordsPerFile))
+	if err != nil {
+		return err
 	}
 	dir, err := files.NewDir(".")
 	if err != nil {
 		return err
 	}
-	job := mr.Config{Files: inputs, Reduces: 1, Store: dir, ID: "job"}
-	coordinator, err := mr.NewCoordinator(job)
+	err = runJob(w, mr.Config{Files: inputs, Reduces: 1, Store: dir, ID: "job"}, wordCount)
 	if err != nil {
 		return err
 	}
-	w.serve("coordinator", coordinator)
-	err = w.eachClient(func(name string) error {
-		return mr.RunWorker(context.Background(), mr.WorkerConfig{Name: name, App: wordCount,
-			Coordinator: w.net.Dial(name, "coordinator"), Store: dir})
-	})
-	output, readErr := os.ReadFile(mr.OutputFile(0))
-	if err := errors.Join(err, coordinator.Err(), readErr); err != nil {
+	output, err := os.ReadFile(mr.OutputFile(0))
+	if err != nil {
 		return err
 	}
 	want := fmt.Sprintln(strings.TrimSpace(line), wordsPerFile*len(inputs))
@@ -59,4 +48,30 @@ func countWords(w *world) error {
 		return fmt.Errorf("the output is %q instead of %q", output, want)
 	}
 	return nil
+}
+
+// writeInputs writes n files with the same text into the current directory.
+func writeInputs(n int, text string) (names []string, err error) {
+	for i := range n {
+		name := fmt.Sprint("input", i)
+		if err := os.WriteFile(name, []byte(text), 0o666); err != nil {
+			return nil, err
+		}
+		names = append(names, name)
+	}
+	return names, nil
+}
+
+// runJob runs a job with the load's clients as its workers.
+func runJob(w *world, job mr.Config, app mr.App) error {
+	coordinator, err := mr.NewCoordinator(job)
+	if err != nil {
+		return err
+	}
+	w.serve("coordinator", coordinator)
+	err = w.eachClient(func(name string) error {
+		return mr.RunWorker(context.Background(), mr.WorkerConfig{Name: name, App: app,
+			Coordinator: w.net.Dial(name, "coordinator"), Store: job.Store})
+	})
+	return errors.Join(err, coordinator.Err())
 }

@@ -104,7 +104,8 @@ var programs = []struct {
 		{load{160, 1, miB}, onlyWAN}}},
 	{"kvraft-small-log", kvraftClerks(1000), []trial{oneSmall,
 		{load{64, 8, kiB}, anyLink},
-		{load{64, 1, 64 * kiB}, anyLink}}},
+		{load{64, 1, 64 * kiB}, anyLink},
+		{load{64, 32, 64 * kiB}, onlyWAN}}},
 	{"kvraft-large-log", kvraftClerks(miB), []trial{oneSmall,
 		{load{2000, 2, 16}, anyLink},
 		{load{33_000, 1, 16}, []link{lan}}, // twice MaxInFlight
@@ -142,6 +143,10 @@ var programs = []struct {
 	{"labrpc-no-callback", callWithoutCallback, []trial{oneSmall}},
 	{"mr", countWords, []trial{oneSmall,
 		{load{8, 4, 256 * kiB}, anyLink}}},
+	{"scaling", sortLines, []trial{
+		{load{2, 32, 256 * kiB}, []link{lan}},
+		{load{8, 32, 256 * kiB}, []link{lan}},
+		{load{32, 32, 256 * kiB}, []link{lan}}}},
 	{"pow", downloadBlocks, []trial{oneSmall,
 		{load{1, 160, 16}, anyLink},
 		{load{1, 5000, 16}, onlyWAN}}},
@@ -164,6 +169,9 @@ func allRuns() (runs []run) {
 				runs = append(runs, run{p.name, p.main, trial.load, link})
 			}
 		}
+	}
+	for _, cell := range grid {
+		runs = append(runs, cell.run())
 	}
 	return runs
 }

@@ -28,6 +28,8 @@ type world struct {
 	net   *labrpc.Network
 	value string    // has the load's size
 	began time.Time // when the servers were ready
+
+	answered int // the writes that were answered in time, in a cell of the grid
 }
 
 func newWorld(load load, link link) *world {

@@ -1,0 +1,65 @@
+package compat
+
+import (
+	"math"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func isOverload(name string) bool { return strings.HasPrefix(name, "overload/") }
+func isScaling(name string) bool  { return strings.HasPrefix(name, "scaling/") }
+
+// best returns the most answers and the shortest time of any result that is not a failure.
+func best(results []result) result {
+	b := result{Took: math.MaxInt64}
+	for _, r := range results {
+		if r.Failure == "" {
+			b.Answered, b.Took = max(b.Answered, r.Answered), min(b.Took, r.Took)
+		}
+	}
+	return b
+}
+
+const (
+	// minShare is the part of the best release's answers that the tree must give in each cell.
+	minShare = 0.9
+	// recoverySlack is the time for four of the slowest writes. Every release accepts so few
+	// whatever their deadlines, so it is luck how many of them are left when the load ends.
+	recoverySlack = 200 * time.Millisecond
+)
+
+// boundedByLog has the cells that need more bytes in flight than the log may hold. There, the best
+// release lets its log grow to many times MaxRaftState. Each has the share that must remain.
+var boundedByLog = map[string]float64{
+	"overload/fast-link/burst-0.5x-1s/950x1x64KiB/wan": 0.35,
+}
+
+// TestLoadOnService runs the grid of programs/overload.go. In each cell, the tree must answer
+// about as many writes in time as the best release, and then serve light traffic again as soon.
+func TestLoadOnService(t *testing.T) {
+	compareRuns(t, isOverload, func(t *testing.T, name string, now result, released []result) {
+		require.Empty(t, now.Failure)
+		then := best(released)
+		require.Positive(t, then.Answered)
+		share := float64(now.Answered) / float64(then.Answered)
+		if least, bounded := boundedByLog[name]; bounded {
+			assert.GreaterOrEqual(t, share, least, "the share of answers")
+			assert.Less(t, share, minShare, "the cell needs no exception")
+		} else {
+			assert.GreaterOrEqual(t, share, minShare, "the share of answers")
+		}
+		assert.LessOrEqual(t, now.Took, then.Took+recoverySlack, "the time to recover")
+	})
+}
+
+// TestLoadOnJob runs a MapReduce job with 2, 8 and 32 workers. With each number, the tree may take
+// only maxSlowdown times as long as the best release.
+func TestLoadOnJob(t *testing.T) {
+	compareRuns(t, isScaling, func(t *testing.T, _ string, now result, released []result) {
+		assert.False(t, now.breaks(best(released)), "it is much slower than the best release")
+	})
+}
