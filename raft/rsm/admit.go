@@ -12,8 +12,8 @@ import (
 // This file decides which calls a server accepts, and which get ErrBusy.
 
 // admit registers a waiter for a request, unless the server is overloaded. If the request would be
-// answered too late, admit tries again while the caller's deadline leaves time: at the beginning
-// of a burst, the server seems slower than it is.
+// answered too late, admit pauses and tries again while the caller's deadline leaves time: see
+// overload.go.
 func (s *Server[Op, Result]) admit(ctx context.Context, r Request, size int) (
 	w *waiter[Result], retry bool, err error,
 ) {
@@ -24,9 +24,11 @@ func (s *Server[Op, Result]) admit(ctx context.Context, r Request, size int) (
 	const callSize = 4 << 10 // approximate memory of a goroutine
 	fits := s.countPausing(r, 1, callSize+size) <= s.config.MaxInFlightBytes
 	defer s.countPausing(r, -1, callSize+size)
+	if !fits {
+		return nil, false, ErrBusy
+	}
 	due, _ := deadline.Of(ctx)
-	pause := time.Millisecond + time.Duration(s.nonce())%time.Millisecond // not all at once
-	for ; fits && 8*pause < time.Until(due); pause *= 2 {
+	for pause := range s.pauses(due) {
 		select {
 		case <-time.After(pause):
 		case <-s.rf.Done():
@@ -37,9 +39,6 @@ func (s *Server[Op, Result]) admit(ctx context.Context, r Request, size int) (
 			return w, retry, err
 		}
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.waiters.overload.refused()
 	return nil, false, ErrBusy
 }
 
@@ -108,7 +107,7 @@ func (s *Server[Op, Result]) checkQueue(w *waiter[Result]) error {
 	switch {
 	case s.waiters.bytes > 0 && s.waiters.bytes+w.size > s.config.MaxInFlightBytes:
 		return ErrBusy
-	case s.sheds(w) && s.tooSlowFor(w):
+	case s.tooSlowFor(w):
 		return errLate
 	}
 	return nil
@@ -125,54 +124,5 @@ func (s *Server[Op, Result]) checkCalls() error {
 	return nil
 }
 
-// fewWaiters is the number of requests that don't count as a queue, however long they take.
-const fewWaiters = 4
-
 // errLate means that a request would probably be answered too late. Its caller gets ErrBusy.
 var errLate = errors.New("late")
-
-// sheds reports whether the server may refuse w because of its deadline. tooSlowFor is only an
-// estimate, which would refuse some bursts that the server can take. So unless the service has
-// asked for a bound, the server first needs proof of an overload. s.mu is held.
-func (s *Server[Op, Result]) sheds(w *waiter[Result]) bool {
-	if w.deadline.IsZero() || len(s.waiters.byRequest) < fewWaiters {
-		return false
-	}
-	return s.config.Raft.MaxBacklogBytes > 0 || s.waiters.overload.affects(w.patience())
-}
-
-// tooSlowFor reports whether the caller of w may be gone before the answer. A server that accepted
-// all requests would, under overload, work only for such callers. s.mu is held.
-func (s *Server[Op, Result]) tooSlowFor(w *waiter[Result]) bool {
-	ws := &s.waiters
-	// The queue may use a third of the time to spare. A snapshot can make it take twice as long.
-	queueing := ws.pace.timeFor(len(ws.byRequest), ws.bytes) - ws.pace.least
-	return queueing > (w.patience()-ws.pace.least)/3
-}
-
-// pace describes the latest answers. gap and size are moving averages.
-type pace struct {
-	gap   float64       // the nanoseconds between two answers, without idle time
-	size  float64       // the bytes of a command
-	least time.Duration // the fastest answer since the server was idle
-	since time.Time     // the last answer, or the end of the last idle time
-}
-
-// answered records the answer to a command that had this place in the queue.
-func (p *pace) answered(began time.Time, size, place int) {
-	gap := time.Since(p.since)
-	span := float64(2 * max(place, fewWaiters)) // answers come in batches: average over two
-	p.gap += (float64(gap) - p.gap) / span
-	p.size += (float64(size) - p.size) / span
-	p.since = p.since.Add(gap)
-	if took := p.since.Sub(began); place == 1 || took < p.least {
-		p.least = took
-	}
-}
-
-// timeFor estimates the time for some commands, by their number or their size, whichever takes
-// longer. The estimate is right for a saturated server. For any other it is too high, and falls as
-// the load rises.
-func (p *pace) timeFor(commands, bytes int) time.Duration {
-	return time.Duration(p.gap * max(float64(commands), float64(bytes)/(p.size+entryOverhead)))
-}

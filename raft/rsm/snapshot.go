@@ -3,6 +3,7 @@ package rsm
 import (
 	"fmt"
 	"io"
+	"math"
 	"reflect"
 	"slices"
 
@@ -92,12 +93,26 @@ const (
 	smallBacklog = 16 << 10 // bytes
 )
 
+// quarterOfLog returns a quarter of the size that the log may reach under load: the course's eight
+// times MaxRaftState, but at least 8 MiB, or a small log would limit throughput.
+//
+// One quarter is for the applied entries that wait for a snapshot, and one for the backlog. A
+// follower needs the other two: it gets more entries before it learns that the last ones are
+// committed, and before its request for a pause arrives.
+func (c *Config) quarterOfLog() int {
+	if c.MaxRaftState <= 0 || c.MaxRaftState > math.MaxInt/2 {
+		return math.MaxInt
+	}
+	return 2 * max(c.MaxRaftState, 1<<20)
+}
+
 // snapshotDue reports whether the log has grown enough for a snapshot.
 func (s *Server[Op, Result]) snapshotDue(backlog int) bool {
 	if s.config.MaxRaftState <= 0 || s.logGrowth < max(s.config.MaxRaftState/2, 1) {
 		return false
 	}
-	if backlog > smallBacklog && backlog > s.logGrowth/backlogRatio {
+	mayGrow := s.config.hasOwnBound() || s.logGrowth < s.config.quarterOfLog()
+	if mayGrow && backlog > smallBacklog && backlog > s.logGrowth/backlogRatio {
 		return false
 	}
 	return s.shrunk || float64(s.logGrowth) >= s.config.LogRatio*float64(s.lastSize.Load())

@@ -14,13 +14,10 @@ type waiter[Result any] struct {
 	size     int // of the command in bytes
 	began    time.Time
 	deadline time.Time // the first caller's deadline; zero if there is none
-	place    int       // the number of waiters when it began, itself included
+	place    place     // the waiters when it began, itself included
 	out      outcome[Result]
 	done     chan struct{} // closed once out is set
 }
-
-// patience returns how long the first caller was willing to wait. w must have a deadline.
-func (w *waiter[Result]) patience() time.Duration { return w.deadline.Sub(w.began) }
 
 // wait returns the outcome, or the error of ctx if that ends first.
 func (w *waiter[Result]) wait(ctx context.Context) outcome[Result] {
@@ -56,8 +53,7 @@ type waiters[Result any] struct {
 	pausing      map[Request]int
 	pausingBytes int
 
-	pace     pace
-	overload overload
+	pace pace
 }
 
 func newWaiters[Result any]() waiters[Result] {
@@ -68,10 +64,7 @@ func newWaiters[Result any]() waiters[Result] {
 func (ws *waiters[Result]) add(w *waiter[Result]) {
 	ws.byRequest[w.request] = w
 	ws.bytes += w.size
-	w.place = len(ws.byRequest)
-	if w.place == 1 {
-		ws.pace.since = w.began
-	}
+	w.place = place{commands: len(ws.byRequest), bytes: ws.bytes}
 }
 
 // answer answers and removes the waiter of a request, if there is one.
@@ -83,23 +76,10 @@ func (ws *waiters[Result]) answer(r Request, out outcome[Result]) {
 	delete(ws.byRequest, r)
 	ws.bytes -= w.size
 	if out.err == nil {
-		ws.pace.answered(w.began, w.size, w.place)
-		ws.overload.answered()
-		if ws.lateForQueue(w) {
-			ws.overload.missed(w.patience())
-		}
+		ws.pace.answered(time.Since(w.began), w.place)
 	}
 	w.out = out
 	close(w.done)
-}
-
-// lateForQueue reports whether w, which is being answered, has missed a deadline that the server
-// would have met without a queue.
-func (ws *waiters[Result]) lateForQueue(w *waiter[Result]) bool {
-	if w.deadline.IsZero() || w.place <= fewWaiters {
-		return false
-	}
-	return time.Now().After(w.deadline) && w.patience() > ws.pace.least
 }
 
 // failAll answers all waiters with an error.

@@ -3,6 +3,9 @@ package rsm
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -12,7 +15,7 @@ import (
 	"6.824/raft"
 )
 
-// withBacklogBound makes a server refuse late requests without proof of an overload.
+// withBacklogBound makes a server treat every queue as an overload.
 var withBacklogBound = Config{MaxInFlight: 2000, Raft: raft.Config{MaxBacklogBytes: 1 << 20}}
 
 func TestOnlyRequestsThatWouldBeLateAreRefused(t *testing.T) {
@@ -27,7 +30,7 @@ func TestOnlyRequestsThatWouldBeLateAreRefused(t *testing.T) {
 		} {
 			s := &Server[string, int]{waiters: newWaiters[int](),
 				config: withBacklogBound}
-			s.waiters.pace.gap = float64(10 * time.Millisecond)
+			s.waiters.pace.latest, s.waiters.pace.place.commands = 10*time.Millisecond, 1
 			for session := range int64(1000) {
 				_, _, _ = s.register(ctx, Request{session, 1}, 0)
 			}
@@ -75,32 +78,129 @@ func (l *loner) burst(n int, patience time.Duration) (answered, refused int) {
 	return answered, refused
 }
 
-func TestDefaultServerRefusesLateRequestsOnlyDuringAnOverload(t *testing.T) {
-	hundredASecond := Config{Servers: only, Gate: func() { time.Sleep(10 * time.Millisecond) }}
-	withLoner(t, hundredASecond, func(l *loner) {
-		for range 50 { // the server learns its pace
+// withHundredASecond calls f with a server that has default settings, and has learned its pace.
+func withHundredASecond(t *testing.T, f func(*loner)) {
+	synctest.Test(t, func(t *testing.T) {
+		machine := &drain{perByte: 10 * time.Millisecond}
+		s := Start(machine, Config{Servers: only, Persister: raft.MakePersister()})
+		defer func() {
+			s.Kill()
+			requireAtRest(t, s)
+		}()
+		time.Sleep(time.Second)
+		l := &loner{Server: s}
+		for range 50 {
 			l.burst(1, time.Second)
 		}
-		answered, _ := l.burst(95, time.Second)
-		require.Equal(t, 95, answered, "a burst that needs almost all of its time")
+		f(l)
+	})
+}
 
-		_, refused := l.burst(300, time.Second)
-		require.Zero(t, refused, "nobody has missed a deadline yet")
-		time.Sleep(50 * time.Millisecond)
-		_, refused = l.burst(300, time.Second)
-		require.Equal(t, 300, refused, "the last burst is still being applied")
-		answered, _ = l.burst(300, 5*time.Second)
-		require.Equal(t, 300, answered, "callers with more time are not affected")
-
-		// The estimate refuses a part of each of these bursts, which must not prolong the overload.
-		l.burst(150, time.Second)
-		time.Sleep(500 * time.Millisecond)
-		for range 6 {
-			began := time.Now()
-			answered, _ = l.burst(80, time.Second)
-			time.Sleep(900*time.Millisecond - time.Since(began))
+func TestBurstMayUseAllOfItsTime(t *testing.T) {
+	withHundredASecond(t, func(l *loner) {
+		for _, before := range []int{0, 300} { // an overload leaves nothing behind
+			l.burst(before, time.Second)
+			answered, _ := l.burst(98, time.Second)
+			require.Equal(t, 98, answered, "after a burst of %d", before)
 		}
-		require.Equal(t, 80, answered, "the overload is over")
+	})
+}
+
+func TestRequestsThatWouldBeLateStayOutOfTheLog(t *testing.T) {
+	withHundredASecond(t, func(l *loner) {
+		before := l.Raft().Status().LastIndex
+		answered, refused := l.burst(3000, 1005*time.Millisecond) // which ends between two answers
+		require.InDelta(t, 100, answered, 2)
+		require.Equal(t, 3000, answered+refused)
+		require.Equal(t, answered, l.Raft().Status().LastIndex-before)
+	})
+}
+
+// The first burst makes the server keep its queue short, but the second loses nothing by that.
+func TestPatientBurstIsServedDuringAnOverload(t *testing.T) {
+	withHundredASecond(t, func(l *loner) {
+		go l.burst(300, time.Second)
+		time.Sleep(100 * time.Millisecond)
+		answered, _ := l.burst(300, 5*time.Second)
+		require.Equal(t, 300, answered)
+	})
+}
+
+// The server can't measure this gate's time as that of its machine, as with a slow disk or link.
+func TestOverloadIsFoundByItsSlowAnswers(t *testing.T) {
+	hundredASecond := Config{Servers: only, Gate: func() { time.Sleep(10 * time.Millisecond) }}
+	withLoner(t, hundredASecond, func(l *loner) {
+		l.burst(300, time.Second)
+		time.Sleep(50 * time.Millisecond)
+		_, refused := l.burst(300, time.Second)
+		require.Equal(t, 300, refused, "the first burst is still being applied")
+	})
+}
+
+func TestOverloadedServiceLosesItsLeader(t *testing.T) {
+	slow := func(c *Config) { c.Gate = func() { time.Sleep(10 * time.Millisecond) } }
+	inBubble(t, 3, slow, func(c *cluster) {
+		first := c.leader()
+		time.AfterFunc(3*time.Second, func() { c.isolate(first) })
+		errs := make([]error, 2400) // three times the capacity, for eight seconds
+		var callers sync.WaitGroup
+		for i := range errs {
+			s := c.servers[c.leader()]
+			callers.Go(func() {
+				ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+				defer cancel()
+				_, errs[i] = s.Propose(ctx, fmt.Sprint(i))
+			})
+			time.Sleep(10 * time.Millisecond / 3)
+		}
+		callers.Wait()
+		time.Sleep(time.Second)
+		done := c.done(c.leader(c.others(first)...))
+		answeredAtTheEnd, refused := 0, 0
+		for i, err := range errs {
+			executed := slices.Contains(done, fmt.Sprint(i))
+			if Refused(err) {
+				refused++
+				require.False(t, executed, "operation %d was refused", i)
+			}
+			if err == nil {
+				require.True(t, executed, "operation %d was answered", i)
+			}
+			if err == nil && i >= len(errs)-600 {
+				answeredAtTheEnd++
+			}
+		}
+		require.Greater(t, refused, 500)
+		require.Greater(t, answeredAtTheEnd, 180, "in the last two seconds")
+		for _, s := range c.servers {
+			s.Kill()
+			requireAtRest(t, s)
+		}
+	})
+}
+
+// Only a caller of Start can be refused because nothing is applied.
+func TestSlowMachineCausesNoWarningAboutStart(t *testing.T) {
+	stuck := Config{Servers: only, Gate: func() { time.Sleep(time.Minute) },
+		Raft: raft.Config{MaxBacklogBytes: 1}}
+	withLoner(t, stuck, func(l *loner) {
+		l.burst(3, 10*time.Second)
+		require.Empty(t, l.log.String())
+	})
+}
+
+// Such callers get their answer from a retry, which shares the first attempt.
+func TestDeadlineThatNoAnswerCanMeetIsNoOverload(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &Server[string, int]{waiters: newWaiters[int](),
+			config: Config{MaxInFlight: 100, MaxInFlightBytes: 100}}
+		s.waiters.pace.answered(time.Second, place{commands: 1})
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second/2)
+		defer cancel()
+		for session := range int64(100) {
+			_, _, err := s.register(ctx, Request{session, 1}, 0)
+			require.NoError(t, err)
+		}
 	})
 }
 

@@ -149,9 +149,9 @@ func (g *group) offerFor(phase time.Duration, clients []client,
 }
 
 // overloadWithDefaults offers ten times the capacity to a service that has set no bound. It
-// accepts everything at first, and so needs some time to work off requests that are too late.
+// accepts everything until its answers get slow, and needs some time to work those requests off.
 func (g *group) overloadWithDefaults(newClient func(name string) client) {
-	const recovery = 12 * patience
+	const recovery = 5 * patience
 	g.AtLeast("refused", 1000)
 	clients := g.newClients(newClient)
 	term := g.rafts[g.leader].Status().Term
