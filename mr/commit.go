@@ -23,16 +23,23 @@ const otherDirectory = "; do all workers use the coordinator's directory?"
 // replace an output. worker names the sender of the report, if any, in the [Change].
 //
 // commit reports whether the attempt still counts. If its file is gone or corrupt, the task is
-// re-executed. After any other error, each tick tries again.
+// re-executed. After any other error, each tick tries again. A commit that has to wait for a check
+// goes on when the check has ended.
 func (c *Coordinator) commit(o output, worker string) bool {
-	r := o.id.N
-	if c.committed[r] == o.attempt || slices.Contains(c.uncommitted, o) {
+	if c.committed[o.id.N] == o.attempt || slices.Contains(c.uncommitted, o) {
 		return true // a duplicate report
 	}
+	return c.settle(o, worker, c.verifyAndMove(o))
+}
+
+// settle acts on the result of a try to commit an output. See commit for worker and the result.
+func (c *Coordinator) settle(o output, worker string, err error) bool {
+	if !errors.Is(err, errUnverified) {
+		delete(c.checks, o)
+	}
 	ch := Change{What: "committed", ID: o.id, Attempt: o.attempt, Worker: worker}
-	err := c.verifyAndMove(o)
 	if err == nil {
-		c.committed[r] = o.attempt
+		c.committed[o.id.N] = o.attempt
 		c.table.Release(o.id)
 		c.observe(ch)
 		return true
@@ -54,23 +61,16 @@ func (c *Coordinator) commit(o output, worker string) bool {
 // verifyAndMove gives an output its final name, and verifies it before and after: see verify.go.
 func (c *Coordinator) verifyAndMove(o output) error {
 	from, to := c.fileOf(o), OutputFile(o.id.N)
-	err := c.verify(o, from)
-	if err != nil && !errors.Is(err, store.ErrNotExist) { // a missing file may have been renamed
-		return err
+	if moved := c.isChecking(o, to); !moved {
+		err := c.verify(o, from)
+		if err != nil && !errors.Is(err, store.ErrNotExist) { // the file may have been renamed
+			return err
+		}
+		if err := c.move(o); err != nil {
+			return err
+		}
 	}
-	delete(c.verified, from)
-	// Await gives up if the disk hangs, which would otherwise freeze the coordinator's loop.
-	err = wal.Await(int(c.checksums[o.id.N].Bytes), func() error {
-		return c.moveIntoPlace(from, to)
-	})
-	if err != nil {
-		delete(c.verified, to)
-		return err
-	}
-	err = c.verify(o, to)
-	if err == nil {
-		delete(c.verified, to)
-	}
+	err := c.verify(o, to)
 	if errors.Is(err, errCorrupt) {
 		return errors.Join(err, wal.Await(0, func() error { return c.cfg.Store.Remove(to) }))
 	}
@@ -97,15 +97,23 @@ func (c *Coordinator) redo(o output, err error) {
 // hold keeps the job from ending while an output is not in place. The job fails if that lasts for
 // too long, but the time of a verification counts only after an error.
 func (c *Coordinator) hold(o output, err error) {
+	verifying := errors.Is(err, errUnverified)
 	switch {
-	case !errors.Is(err, errUnverified):
-		c.failing[o] = true
-	case c.failing[o]:
-		return // the hold of that error is still in effect
-	default:
-		c.table.Release(o.id)
+	case !c.failing[o]:
+		c.table.Release(o.id) // restarts the time
+		c.failing[o] = !verifying
+	case verifying:
+		return // the hold of the error is still in effect
 	}
 	c.table.Hold(c.now, o.id, err.Error())
+}
+
+// move gives an output its final name. It gives up if the disk hangs, which would otherwise freeze
+// the coordinator's loop.
+func (c *Coordinator) move(o output) error {
+	return wal.Await(int(c.checksums[o.id.N].Bytes), func() error {
+		return c.moveIntoPlace(c.fileOf(o), OutputFile(o.id.N))
+	})
 }
 
 // moveIntoPlace renames a file and makes its new name durable. It also succeeds if only the new
@@ -122,11 +130,22 @@ func (c *Coordinator) moveIntoPlace(from, to string) error {
 	return syncErr
 }
 
-// retryCommits commits outputs that could not be moved before.
+// retryCommits commits outputs that could not be moved before, unless the job has failed.
 func (c *Coordinator) retryCommits() {
+	if c.table.Err() != nil {
+		return
+	}
 	outputs := c.uncommitted
 	c.uncommitted = nil
 	for _, o := range outputs {
+		c.commit(o, "")
+	}
+}
+
+// retryCommit continues the commit of an output, if one is in progress.
+func (c *Coordinator) retryCommit(o output) {
+	if i := slices.Index(c.uncommitted, o); i >= 0 {
+		c.uncommitted = slices.Delete(c.uncommitted, i, i+1)
 		c.commit(o, "")
 	}
 }

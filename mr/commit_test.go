@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -109,12 +110,14 @@ func TestDurabilityOrder(t *testing.T) {
 			d.log("over")
 		}
 	}
-	s.serve()
-	client := NewClient(s.addr, "")
-	defer client.Close()
-	err := RunWorker(t.Context(),
-		WorkerConfig{Name: "w", App: counting, Coordinator: client, Store: d})
-	require.NoError(t, err)
+	synctest.Test(t, func(t *testing.T) { // where a check is never slow
+		c, err := NewCoordinator(s.cfg)
+		require.NoError(t, err)
+		defer c.Kill()
+		err = RunWorker(t.Context(),
+			WorkerConfig{Name: "w", App: counting, Coordinator: direct{c}, Store: d})
+		require.NoError(t, err)
+	})
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	want := []string{

@@ -40,8 +40,9 @@
 // Durability: once the coordinator says that the job is over, the output survives crashes and
 // power failures. So does the output of each task that a journal lists as completed. The
 // coordinator compares each reduce task's output with its checksum before and after it publishes
-// the file, and when it resumes the job. It repeats the task of a corrupt file. An empty output's
-// checksum is that of a worker which computes none, so it is compared only on resuming.
+// the file, and when it resumes the job. It repeats the task of a corrupt file. So it reads all
+// output twice, up to 64 files at once, while the workers go on. An empty output's checksum is that
+// of a worker which computes none, so it is compared only on resuming.
 // Intermediate files are verified block by block before Reduce sees any of their contents.
 //
 // Mistakes and broken disks: a worker serves one job. If its disk hangs or replies don't reach it,

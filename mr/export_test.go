@@ -33,8 +33,9 @@ func (c *Coordinator) Miscounted() error {
 	case len(c.committed) != c.cfg.Reduces, len(c.uncommitted) > 0:
 		return fmt.Errorf("%d outputs are committed, and %d wait", len(c.committed),
 			len(c.uncommitted))
-	case len(c.verified) > 0:
-		return fmt.Errorf("the bytes of %d files count as verified", len(c.verified))
+	case len(c.checks) > 0, len(c.queued) > 0, c.readers != 0:
+		return fmt.Errorf("of %d checks, %d are queued and %d are running", len(c.checks),
+			len(c.queued), c.readers)
 	}
 	return nil
 }

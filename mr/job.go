@@ -1,6 +1,7 @@
 package mr
 
 import (
+	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -66,19 +67,25 @@ func NewCoordinator(cfg Config) (*Coordinator, error) {
 		cfg: cfg, started: time.Now(), loop: loop.New[event](cfg.Machine),
 		stopped: make(chan struct{}), committed: map[int]tasks.Attempt{},
 		checksums: map[int]Checksum{}, decoded: decoding.Agreement{},
-		failing: map[output]bool{}, verified: map[string]Checksum{},
+		failing: map[output]bool{}, checks: map[output]*check{},
 		job: Job{
 			ID: cfg.ID, App: cfg.App, Reduces: cfg.Reduces, Heartbeat: cfg.Tasks.Lease / 5,
 			Durable: cfg.Journal != nil,
 		},
 	}
+	var stopChecks context.CancelFunc
+	c.running, stopChecks = context.WithCancel(context.Background())
 	if err := c.restore(); err != nil {
+		stopChecks()
+		c.reading.Wait()
 		return nil, err
 	}
 	c.publish()
 	go func() {
 		defer close(c.stopped)
 		c.loop.Run(c.turn)
+		stopChecks()
+		c.reading.Wait()
 	}()
 	return c, nil
 }

@@ -164,8 +164,7 @@ func (c *Coordinator) restoreOutput(o output) (waiting bool) {
 	}
 	if !waiting {
 		c.earlier = slices.DeleteFunc(c.earlier, func(other string) bool { return other == name })
-		c.verified[name] = c.checksums[o.id.N]
-		c.commit(o, "") // its name may not be durable yet
+		c.settle(o, "", c.move(o)) // its name may not be durable yet
 	}
 	return waiting
 }

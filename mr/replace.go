@@ -31,6 +31,9 @@ func (c *Coordinator) listOutputs() ([]string, error) {
 // replaceEarlier puts this job's output in the place of an earlier job's, if all of it is there.
 // After an error the earlier output is in place, and the next call tries again.
 func (c *Coordinator) replaceEarlier() {
+	if c.readers > 0 {
+		return // the end of the last check brings another call
+	}
 	if len(c.earlier) > 0 && c.table.Over() && c.table.Err() == nil || c.replaceFailed {
 		c.tryToReplace()
 	}
@@ -55,7 +58,7 @@ func (c *Coordinator) tryToReplace() {
 		c.replaceFailed = true
 		return
 	}
-	clear(c.verified)
+	clear(c.checks)
 	if err == nil {
 		err = c.setAside()
 	}
@@ -89,6 +92,12 @@ func (c *Coordinator) waitingOutputs() (outputs []output, loss error) {
 			continue
 		}
 		outputs = append(outputs, o)
+		_ = c.verify(o, c.fileOf(o)) // starts all checks before any result is used
+	}
+	if c.readers > 0 {
+		return nil, errUnverified
+	}
+	for _, o := range outputs {
 		err := c.checkWaiting(o)
 		switch {
 		case isLost(err):

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -73,7 +74,7 @@ func TestOutputThatIsDamagedAtAnyStepIsRedone(t *testing.T) {
 					}
 					c := runOnDisk(t, d, Config{Reduces: 2, Journal: diskJournal{d}})
 					require.NoError(t, c.Err())
-					require.Empty(t, c.verified)
+					require.Empty(t, c.checks)
 					require.Zero(t, d.open)
 					outputs, steps = d.contents("mr-out-"), step.Load()
 				})
@@ -150,11 +151,11 @@ func TestSlowVerificationBlocksNoWorker(t *testing.T) {
 	}
 }
 
-// requirePromptReply requires that a call waits for two reads at most.
+// requirePromptReply requires that a call waits for no slow read.
 func requirePromptReply(t *testing.T, c *Coordinator) {
 	began := time.Now()
 	c.Heartbeat(&HeartbeatArgs{}, &HeartbeatReply{})
-	if waited := time.Since(began); waited > 10*time.Second {
+	if waited := time.Since(began); waited > 2*verifyBudget {
 		t.Errorf("a heartbeat has waited for %v", waited)
 	}
 }
@@ -174,4 +175,144 @@ func TestOutputWithoutAChecksumIsAccepted(t *testing.T) {
 	}
 	require.True(t, c.Done())
 	require.NoError(t, c.Err())
+}
+
+// readsOutput reports whether an operation of a memoryDisk is a check's read.
+func readsOutput(op string) bool {
+	return strings.HasPrefix(op, "Read mr-j-r") || strings.HasPrefix(op, "Read mr-out-")
+}
+
+// manyWords is an input that leaves none of the reduce tasks of runSlowly without output.
+func manyWords(reduces int) string {
+	var words strings.Builder
+	for i := range 20 * reduces {
+		fmt.Fprintln(&words, i)
+	}
+	return words.String()
+}
+
+// runSlowly runs a job in a bubble, on a disk that takes a second to write an output, and as long
+// to read it. It returns the time until the workers have left, and the most reads at once.
+func runSlowly(t *testing.T, d *memoryDisk, reduces, workers int) (took time.Duration, most int) {
+	reading, before := 0, d.before
+	d.before = func(op string) error {
+		switch {
+		case strings.HasPrefix(op, "Write mr-j-r"):
+			time.Sleep(time.Second)
+		case readsOutput(op):
+			d.edit(func() {
+				reading++
+				most = max(most, reading)
+			})
+			time.Sleep(time.Second)
+			d.edit(func() { reading-- })
+		}
+		return before(op)
+	}
+	s := &site{t: t, cfg: Config{Files: []string{"in"}, Reduces: reduces, Store: d, ID: "j"}}
+	began := time.Now()
+	c, err := s.runDirect(WorkerConfig{App: counting, Input: d.Open},
+		make([]time.Duration, workers)...)
+	require.NoError(t, err)
+	require.NoError(t, c.Miscounted())
+	require.Zero(t, d.open)
+	return time.Since(began), most
+}
+
+func TestJobScalesWithItsWorkers(t *testing.T) {
+	const reduces = 32
+	for _, earlier := range []string{"other", OutputFile(0)} {
+		for _, workers := range []int{2, 8, 32} {
+			synctest.Test(t, func(t *testing.T) {
+				d := newDisk(map[string]string{"in": manyWords(reduces), earlier: "old 1\n"})
+				took, _ := runSlowly(t, d, reduces, workers)
+				writing := reduces * time.Second / time.Duration(workers)
+				const lastChecks, polling = 2 * time.Second, time.Second
+				require.Less(t, took, writing+lastChecks+polling, "%d workers", workers)
+			})
+		}
+	}
+}
+
+// There are more outputs than readers, so checks are queued.
+func TestConcurrentChecksAreBoundedAndSurviveFaults(t *testing.T) {
+	const reduces = maxReaders + 20
+	input := manyWords(reduces)
+	for _, earlier := range []string{"other", OutputFile(0)} {
+		synctest.Test(t, func(t *testing.T) {
+			d := newDisk(map[string]string{"in": input, earlier: "old 1\n"})
+			var reads, damaged atomic.Int64
+			d.before = func(op string) error {
+				if !readsOutput(op) {
+					return nil
+				}
+				switch reads.Add(1) {
+				case 1:
+					n := damageWaiting(d, func(text string) string { return "x" + text[1:] })
+					damaged.Store(int64(n))
+				case 2, reduces + 30:
+					return errHiccup
+				}
+				return nil
+			}
+			_, most := runSlowly(t, d, reduces, reduces)
+			require.Equal(t, maxReaders, most)
+			require.Positive(t, damaged.Load())
+			var got []string
+			for _, text := range d.contents("mr-out-") {
+				got = slices.AppendSeq(got, strings.Lines(text))
+			}
+			want := slices.Sorted(strings.Lines(strings.ReplaceAll(input, "\n", " 1\n")))
+			slices.Sort(got)
+			require.Equal(t, want, got)
+		})
+	}
+}
+
+// The time of the check does not count against the coordinator's patience with a failing disk.
+func TestCheckThatHangsIsRepeated(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := newDisk(map[string]string{"in": "a\n"})
+		var hung atomic.Bool
+		d.before = func(op string) error {
+			if readsOutput(op) && !hung.Swap(true) {
+				<-t.Context().Done()
+			}
+			return nil
+		}
+		require.NoError(t, runOnDisk(t, d, Config{Reduces: 1}).Err())
+		require.Equal(t, "a 1\n", d.contents("mr-out-")[OutputFile(0)])
+	})
+}
+
+// The output is damaged while its coordinator is down.
+func TestCoordinatorThatDiesDuringACheckIsResumed(t *testing.T) {
+	for _, name := range []string{"mr-j-r0-1.2", OutputFile(0)} {
+		synctest.Test(t, func(t *testing.T) {
+			d := newDisk(map[string]string{"in": "a\n"})
+			cfg := Config{Files: []string{"in"}, Reduces: 1, Store: d, ID: "j",
+				Journal: diskJournal{d}}
+			c, err := NewCoordinator(cfg)
+			require.NoError(t, err)
+			d.before = func(op string) error {
+				if op == "Read "+name {
+					time.Sleep(time.Second)
+					c.Kill()
+					time.Sleep(time.Second)
+				}
+				return nil
+			}
+			err = RunWorker(t.Context(), WorkerConfig{Name: "first", App: counting, Store: d,
+				Coordinator: direct{c}, Input: d.Open, Patience: time.Millisecond})
+			require.ErrorIs(t, err, ErrNoCoordinator)
+			require.NoError(t, c.Close())
+			require.False(t, c.Done())
+			require.Zero(t, d.open, "Close waits for the checks")
+
+			d.before = func(string) error { return nil }
+			d.files[name] = "A 1\n"
+			require.NoError(t, runOnDisk(t, d, cfg).Err())
+			require.Equal(t, "a 1\n", d.contents("mr-out-")[OutputFile(0)])
+		})
+	}
 }
