@@ -26,11 +26,12 @@ type App struct {
 	// Map is called with a file's name and contents. It emits pairs through t.
 	Map func(t *Task, file, contents string)
 	// Reduce is called once per key, in the order of a reduce task's keys, and returns the key's
-	// value in the output. The values can be read only once, while it runs.
+	// value in the output. The values can be read only once, while it runs: a second loop over them
+	// fails the job, even if the first has stopped early. Only [Sequential] allows one.
 	Reduce func(t *Task, key string, values iter.Seq[string]) string
 
 	// Combine merges several values of a key into one before they leave the map task (§4.3). It
-	// must not change the result of Reduce.
+	// must not change the result of Reduce. Like Reduce, it may loop over the values only once.
 	Combine func(key string, values iter.Seq[string]) string
 	// Partition returns which of n reduce tasks gets a key (§4.1), from 0. The default is a hash.
 	Partition func(key string, n int) int

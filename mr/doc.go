@@ -51,6 +51,10 @@
 // coordinator stops with that reason. With an outdated journal or none, it repeats the forgotten
 // tasks, and keeps its workers.
 //
+// Input: a file may grow during a job. If it is truncated or replaced, the job fails and names it:
+// input.go. The check covers the file's size and its first and last 2 KiB; main/mr/README.md says
+// what that misses.
+//
 // Memory: a worker spills what a map task emits, and a reduce task merges streams, so a job may be
 // much larger than its workers' memory. What must fit is one input file, unless the app accepts
 // pieces; the values of one key, if the reduce function has the course's signature and so takes

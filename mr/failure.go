@@ -81,8 +81,11 @@ func (app App) combine() func(string, iter.Seq[string]) string {
 		return nil
 	}
 	return func(key string, values iter.Seq[string]) string {
-		defer blame("Combine", key)
-		return app.Combine(key, values)
+		value, err := app.combineOnce(key, values)
+		if err != nil {
+			panic(unwind{err})
+		}
+		return value
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"6.824/labrpc/loop"
 	"6.824/mr/internal/decoding"
+	"6.824/mr/internal/fingerprint"
 	"6.824/mr/store"
 	"6.824/mr/tasks"
 )
@@ -68,6 +69,7 @@ func NewCoordinator(cfg Config) (*Coordinator, error) {
 		stopped: make(chan struct{}), committed: map[int]tasks.Attempt{},
 		checksums: map[int]Checksum{}, decoded: decoding.Agreement{},
 		failing: map[output]bool{}, checks: map[output]*check{},
+		inputs: map[string]fingerprint.Fingerprint{}, mapped: map[int][]fingerprint.Fingerprint{},
 		job: Job{
 			ID: cfg.ID, App: cfg.App, Reduces: cfg.Reduces, Heartbeat: cfg.Tasks.Lease / 5,
 			Durable: cfg.Journal != nil,

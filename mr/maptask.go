@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"6.824/mr/internal/fingerprint"
 	"6.824/mr/shuffle"
 	"6.824/mr/tasks"
 )
@@ -43,8 +44,8 @@ func (w *worker) mapTask(at *attempt, t *Task) (err error) {
 		}
 	}
 	first := int64(0) // the number, within the split, of the piece's first record
-	for _, piece := range at.input {
-		n, err := w.mapPiece(at, t, piece, first)
+	for i, piece := range at.input {
+		n, err := w.mapPiece(at, t, piece, &at.fingerprints[i], first)
 		if err == nil && at.ctx.Err() != nil {
 			err = errVoid
 		}
@@ -75,8 +76,10 @@ func (w *worker) mapTask(at *attempt, t *Task) (err error) {
 }
 
 // mapPiece calls Map for the records of a piece, which are numbered from first. It leaves out
-// those that the coordinator says to skip (§4.6). It returns the number of records.
-func (w *worker) mapPiece(at *attempt, t *Task, piece Piece, first int64) (n int64, err error) {
+// those that the coordinator says to skip (§4.6). It returns the number of records. It checks the
+// file against version, and then updates that; see input.go.
+func (w *worker) mapPiece(at *attempt, t *Task, piece Piece, version *fingerprint.Fingerprint,
+	first int64) (n int64, err error) {
 	w.Gate("worker")
 	f, err := w.Input(piece.File)
 	if err != nil {
@@ -85,9 +88,20 @@ func (w *worker) mapPiece(at *attempt, t *Task, piece Piece, first int64) (n int
 	}
 	defer f.Close()
 	unreadable := func(err error) error {
-		return failed(tasks.Function, fmt.Errorf("can't read the input %v: %w", piece, err))
+		kind := tasks.Function
+		if errors.Is(err, fingerprint.ErrChanged) {
+			kind = tasks.Fatal
+		}
+		return failed(kind, fmt.Errorf("can't read the input %v: %w", piece, err))
 	}
-	input, err := w.App.pieceRecords(t, piece, f)
+	file, err := fingerprint.Cache(f)
+	if err == nil {
+		*version, err = w.checkInput(piece, file, *version)
+	}
+	if err != nil {
+		return 0, unreadable(err)
+	}
+	input, err := w.App.pieceRecords(t, piece, fingerprint.Prefix(file, version.Mapped))
 	if err != nil {
 		return 0, unreadable(err)
 	}
@@ -110,6 +124,9 @@ func (w *worker) mapPiece(at *attempt, t *Task, piece Piece, first int64) (n int
 		if err != nil {
 			return n, err
 		}
+	}
+	if err := version.Check(file); err != nil { // it may have been overwritten while it was read
+		return n, unreadable(err)
 	}
 	t.Count("map input bytes", int64(size))
 	return n, nil

@@ -6,6 +6,7 @@ import (
 	"hash/crc32"
 	"time"
 
+	"6.824/mr/internal/fingerprint"
 	"6.824/mr/tasks"
 )
 
@@ -45,6 +46,8 @@ type AskReply struct {
 	Input  Split   // of a map task
 	Err    string  // why the job has failed, or why this worker gets no work
 	Result *Result // of the job; nil until it is over
+
+	Fingerprints []fingerprint.Fingerprint // of the files of Input, one for each piece
 }
 
 // Result is the result of a job. The coordinator sends it to every worker.
@@ -114,6 +117,9 @@ type ReportArgs struct {
 	Failure  tasks.Failure // if not OK
 	Counters map[string]int64
 	Output   Checksum // of a reduce task
+
+	// Fingerprints describe the files that a map task has read, one for each piece. It may be nil.
+	Fingerprints []fingerprint.Fingerprint
 }
 
 // ReportReply is the reply to [ReportArgs].

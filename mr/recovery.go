@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 
+	"6.824/mr/internal/fingerprint"
 	"6.824/mr/internal/journal"
 	"6.824/mr/store"
 	"6.824/mr/tasks"
@@ -41,6 +42,12 @@ func (c *Coordinator) writeJournal() error {
 		if sum, ok := c.checksums[r.N]; ok && r.Op == tasks.OpDone && r.Phase == tasks.Reduce {
 			entries[i].Output = new(journal.Checksum(sum))
 		}
+		if r.Op == tasks.OpDone && r.Phase == tasks.Map {
+			for _, p := range c.mapped[r.N] {
+				in := journal.Input{Size: p.Size, Sum: p.Sum, Mapped: p.Mapped}
+				entries[i].Inputs = append(entries[i].Inputs, in)
+			}
+		}
 	}
 	return journal.Append(c.cfg.Journal, entries)
 }
@@ -52,6 +59,7 @@ func (c *Coordinator) restore() error {
 	if err != nil {
 		return err
 	}
+	c.takeFingerprints()
 	t := c.cfg.Tasks
 	t.Maps, t.Reduces, t.Incarnation = len(c.cfg.Splits), c.cfg.Reduces, incarnation
 	t.Hosts, t.Name, t.InRecord = c.cfg.Hosts, c.nameOf, c.mayBeInRecord
@@ -135,10 +143,18 @@ func (c *Coordinator) replay(e journal.Entry) error {
 	if e.Output != nil {
 		c.checksums[e.N] = Checksum(*e.Output)
 	}
-	if e.Op == tasks.OpDone && e.Phase == tasks.Map {
-		return c.decoded.Add(c.cfg.Splits[e.N].cutFiles(), e.Counters)
+	if e.Op != tasks.OpDone || e.Phase != tasks.Map {
+		return nil
 	}
-	return nil
+	var prints []fingerprint.Fingerprint
+	for _, in := range e.Inputs {
+		prints = append(prints, fingerprint.Fingerprint{Size: in.Size, Sum: in.Sum,
+			Mapped: in.Mapped, Origin: fingerprint.ThisTask})
+	}
+	if err := c.addFingerprints(e.N, prints); err != nil {
+		return err
+	}
+	return c.decoded.Add(c.cfg.Splits[e.N].cutFiles(), e.Counters)
 }
 
 // restoreOutput looks for an output that an earlier coordinator has accepted, and reports whether

@@ -63,9 +63,9 @@ func (w *worker) reduce(at *attempt, t *Task, m *shuffle.Merger, out io.Writer) 
 			continue
 		}
 		var value string
-		err := w.useRecord(at, n, func() error {
-			return catchPanic(n, func() { value = w.App.Reduce(t, m.Key(), m.Values()) },
-				"Reduce of the key %q", m.Key())
+		err := w.useRecord(at, n, func() (err error) {
+			value, err = w.App.reduceOnce(t, n, m.Key(), m.Values())
+			return err
 		})
 		if err != nil {
 			return err

@@ -25,7 +25,7 @@ func (s Split) String() string {
 }
 
 // Piece is a part of an input file: the lines that begin in the range [From, To) of its bytes. It
-// is the whole file if both are 0.
+// is the whole file if both are 0. A piece that begins beyond the end of its file fails the job.
 type Piece struct {
 	File string `json:"file"`
 	From int64  `json:"from,omitempty"`
@@ -167,22 +167,27 @@ func (s Split) cutFiles() (names []string) {
 	return names
 }
 
-// checkDecoding returns a report unchanged, or turned into a failure if it is that of a map task
-// that disagrees with earlier ones on whether a cut file is decoded; see package
-// internal/decoding. Only a report that is about to be accepted is checked, and added to
-// c.decoded.
-func (c *Coordinator) checkDecoding(r *ReportArgs) *ReportArgs {
+// checkAgreement returns a report unchanged, or turned into a failure if it is that of a map task
+// that disagrees with earlier ones on a cut file: on its version (see input.go), or on whether it
+// is decoded (see package internal/decoding). Only a report that is about to be accepted is
+// checked, and recorded.
+func (c *Coordinator) checkAgreement(r *ReportArgs) *ReportArgs {
 	holder := c.table.Holder(r.ID, r.Attempt)
 	valid := r.Job == c.job.ID && holder != "" && holder == r.Worker
 	if !valid || !r.OK || r.ID.Phase != tasks.Map {
 		return r
 	}
-	err := c.decoded.Add(c.cfg.Splits[r.ID.N].cutFiles(), r.Counters)
+	kind := tasks.Fatal
+	err := c.addFingerprints(r.ID.N, r.Fingerprints)
+	if err == nil {
+		kind = tasks.Function // another worker may agree
+		err = c.decoded.Add(c.cfg.Splits[r.ID.N].cutFiles(), r.Counters)
+	}
 	if err == nil {
 		return r
 	}
 	refused := *r
 	refused.OK = false
-	refused.Failure = tasks.Failure{Kind: tasks.Function, Record: noRecord, Reason: err.Error()}
+	refused.Failure = tasks.Failure{Kind: kind, Record: noRecord, Reason: err.Error()}
 	return &refused
 }

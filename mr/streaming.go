@@ -72,20 +72,17 @@ func StreamReduce(app App, in io.Reader, out, counters io.Writer) error {
 	direction := 0 // how each key compares with the next; 0 until two keys have been read
 	for p.err == nil {
 		key := p.key
-		var value string
-		err := catchPanic(0, func() {
-			value = app.Reduce(t, key, func(yield func(string) bool) {
-				for p.err == nil && p.key == key {
-					if !yield(p.value) {
-						break
-					}
-					p.next()
+		value, err := app.reduceOnce(t, 0, key, func(yield func(string) bool) {
+			for p.err == nil && p.key == key {
+				if !yield(p.value) {
+					break
 				}
-				if p.err != nil && p.err != io.EOF {
-					panic(unwind{p.err}) // Reduce must not return a result for only some values
-				}
-			})
-		}, "Reduce of the key %q", key)
+				p.next()
+			}
+			if p.err != nil && p.err != io.EOF {
+				panic(unwind{p.err}) // Reduce must not return a result for only some values
+			}
+		})
 		for p.err == nil && p.key == key { // values that Reduce did not read
 			p.next()
 		}

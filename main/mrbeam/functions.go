@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"sync/atomic"
 	"unsafe"
 
 	"github.com/apache/beam/sdks/v2/go/pkg/beam"
@@ -109,7 +110,12 @@ func (f *reduceFn) Setup() (err error) {
 
 func (f *reduceFn) ProcessElement(ctx context.Context, key []byte, values func(*[]byte) bool,
 	emit func(int64, Line)) error {
-	value, counters, err := f.app.CallReduce(string(key), stringsOf(values))
+	var loops atomic.Int64
+	value, counters, err := f.app.CallReduce(string(key), stringsOf(values, &loops))
+	if loops.Load() > 1 { // err may be a consequence of that
+		return fmt.Errorf("the Reduce of the key %q began a second loop over its values, "+
+			"which can be read only once: use one loop, or keep them with slices.Collect", key)
+	}
 	if err != nil {
 		return err
 	}
@@ -125,8 +131,12 @@ func (f *reduceFn) ProcessElement(ctx context.Context, key []byte, values func(*
 
 func partitionFn(p int64) (int64, int64) { return p, p }
 
-func stringsOf(values func(*[]byte) bool) iter.Seq[string] {
+// stringsOf returns an iterator that counts the loops over it. Only the first gets any values.
+func stringsOf(values func(*[]byte) bool, loops *atomic.Int64) iter.Seq[string] {
 	return func(yield func(string) bool) {
+		if loops.Add(1) > 1 {
+			return
+		}
 		for v := []byte(nil); values(&v); {
 			if !yield(string(v)) {
 				return

@@ -117,6 +117,7 @@ const (
 	Function FailureKind = iota // the job's fault: a function panicked or an input is unreadable
 	Storage                     // the worker's fault: it could not write
 	Lost                        // nobody's fault: the output of a map task is gone or torn
+	Fatal                       // the job's fault, which no further attempt can repair
 )
 
 // Failure describes why an attempt failed.

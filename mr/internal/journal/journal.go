@@ -46,10 +46,18 @@ type Header struct {
 	Files map[string]Checksum `json:"files,omitempty"` // see [Fingerprints]; may be nil
 }
 
-// Entry is a change of the table and, for a completed reduce task, the checksum of its output.
+// Entry is a change of the table, with what a completed task has written or read.
 type Entry struct {
 	tasks.Record
-	Output *Checksum `json:"output,omitempty"`
+	Output *Checksum `json:"output,omitempty"` // of a reduce task
+	Inputs []Input   `json:"inputs,omitempty"` // of a map task, by piece; older journals have none
+}
+
+// Input is the stored form of the fingerprint that a map task reports for a piece.
+type Input struct {
+	Size   int64  `json:"size"`
+	Sum    uint32 `json:"sum"`
+	Mapped int64  `json:"mapped"`
 }
 
 // Piece is the stored form of an mr.Piece: a file, or a range of its bytes.
