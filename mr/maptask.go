@@ -45,7 +45,11 @@ func (w *worker) mapTask(at *attempt, t *Task) (err error) {
 	}
 	first := int64(0) // the number, within the split, of the piece's first record
 	for i, piece := range at.input {
-		n, err := w.mapPiece(at, t, piece, &at.fingerprints[i], first)
+		version := new(fingerprint.Fingerprint)
+		if i < len(at.fingerprints) { // a user's own coordinator sends none
+			version = &at.fingerprints[i]
+		}
+		n, err := w.mapPiece(at, t, piece, version, first)
 		if err == nil && at.ctx.Err() != nil {
 			err = errVoid
 		}
