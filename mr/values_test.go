@@ -16,10 +16,16 @@ import (
 
 func countValues(values iter.Seq[string]) int { return len(slices.Collect(values)) }
 
+// divideCounts panics if its second loop gets no values.
+func divideCounts(values iter.Seq[string]) int {
+	first := countValues(values)
+	return first / countValues(values)
+}
+
 // secondLoops are ways to read values twice.
 var secondLoops = map[string]func(values iter.Seq[string]) int{
 	"two loops":          func(v iter.Seq[string]) int { return countValues(v) + countValues(v) },
-	"a division by zero": func(v iter.Seq[string]) int { return countValues(v) / countValues(v) },
+	"a division by zero": divideCounts,
 	"after a break": func(values iter.Seq[string]) int {
 		for range values {
 			break
@@ -40,7 +46,7 @@ var secondLoops = map[string]func(values iter.Seq[string]) int{
 	},
 	"recovering": func(values iter.Seq[string]) int {
 		defer func() { _ = recover() }()
-		return countValues(values) / countValues(values)
+		return divideCounts(values)
 	},
 	"on goroutines": func(values iter.Seq[string]) int {
 		var loops sync.WaitGroup
