@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/bubble"
 	"6.824/labrpc/labtest/internal/gotest"
 )
 
@@ -22,9 +23,9 @@ import (
 // isolatedVariable is the environment variable that marks such a child process.
 const isolatedVariable = "LAB_APART"
 
-// runLabelPattern matches the goroutine label of a run in a stack trace, and captures the suite,
-// the scenario and the seed. An example is `"lab": "raft/TestBackup2B seed=7"`.
-var runLabelPattern = regexp.MustCompile(`"lab": "([^"]+)/([^"/]+) seed=(\d+)"`)
+// runLabelPattern matches the label of a run, and captures the suite, the scenario and the seed. An
+// example is "raft/TestBackup2B seed=7".
+var runLabelPattern = regexp.MustCompile(`^(.+)/([^/]+) seed=(\d+)$`)
 
 // runIsolated runs a test in a child process. It returns a description of the failure, or "" if
 // the test passes. If the child dies during a simulation, runIsolated reruns that seed to record a
@@ -36,7 +37,7 @@ func runIsolated(ctx context.Context, test string) string {
 		return ""
 	}
 
-	label := runLabelPattern.FindStringSubmatch(output)
+	label := runLabelPattern.FindStringSubmatch(bubble.FirstLabel(output))
 	failedNormally := strings.Contains(output, "--- FAIL: ")
 	diedInRun := label != nil && !failedNormally
 	if !diedInRun {

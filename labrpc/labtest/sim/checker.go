@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/bubble"
 	"6.824/labrpc/labtest/linear"
 )
 
@@ -153,8 +154,8 @@ func (w *World) addFinalCheck(check func() *Violation) {
 }
 
 // finalVerdict makes the final checks of a run that has ended. It returns the violation to report,
-// or nil if the run passed. leaked describes the goroutines that are still blocked.
-func (w *World) finalVerdict(leaked string) *Violation {
+// or nil if the run passed. end describes the goroutines that are still blocked.
+func (w *World) finalVerdict(end bubble.Outcome) *Violation {
 	if v := w.checker.failure; v != nil {
 		v.Earlier = w.grading.postponed
 		return v
@@ -174,10 +175,13 @@ func (w *World) finalVerdict(leaked string) *Violation {
 	if name := w.unknownSize(); name != "" {
 		return w.violationAtEnd(CheckValidCase, "the scenario has no size %q", name)
 	}
-	if leaked != "" && !w.ending.cutShort { // A run that was cut short is expected to leak.
+	if end.Leaked != "" && !w.ending.cutShort { // A run that was cut short is expected to leak.
 		return w.violationAtEnd(checkNothingLeft,
 			"%v after every process was stopped these goroutines still wait. Let them end, or "+
-				"use the option labtest.MayLeak().%s", shutdownTime, leaked)
+				"use the option labtest.MayLeak().%s", shutdownTime, end.Leaked)
+	}
+	if !end.Unchecked.IsZero() && !w.ending.cutShort {
+		return w.violationAtEnd(CheckModelled, "%s", end.Unchecked)
 	}
 	return w.checkQuotas()
 }

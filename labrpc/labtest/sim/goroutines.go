@@ -5,6 +5,7 @@ import (
 	"runtime/debug"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/internal/bubble"
 	"6.824/labrpc/labtest/internal/goroutine"
 	"6.824/labrpc/labtest/internal/stalls"
 )
@@ -61,7 +62,7 @@ func (w *World) newOwner(name string, p *Process) *stalls.Owner {
 		name = fmt.Sprintf("%s.%d", name, p.incarnation)
 		owner.Restarted = p.incarnation > 1
 	}
-	owner.Group = goroutine.NewGroup(owner, "lab", w.bubble.Label, kind, name)
+	owner.Group = goroutine.NewGroup(owner, bubble.RunLabel, w.bubble.Label, kind, name)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.sched.groups = append(w.sched.groups, owner.Group)

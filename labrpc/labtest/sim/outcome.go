@@ -6,6 +6,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/bubble"
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/trace"
 )
@@ -23,7 +24,7 @@ type Outcome struct {
 	// [Config.MaxMemory].
 	OverBudget bool
 	// Unmodelled is true if the run was abandoned because the code did something that the
-	// simulator does not support.
+	// simulator does not support, or because the simulator does not work with this Go.
 	Unmodelled bool
 
 	Violation *Violation // the failure, or nil if the run passed
@@ -62,9 +63,9 @@ func (o *Outcome) Orders() (orders []trace.Order) {
 	return orders
 }
 
-// outcome makes the final checks of a run that has ended, and collects its results. leaked
+// outcome makes the final checks of a run that has ended, and collects its results. end
 // describes the goroutines that are still blocked.
-func (w *World) outcome(leaked string) *Outcome {
+func (w *World) outcome(end bubble.Outcome) *Outcome {
 	if !w.Failed() {
 		w.logMistakes()
 	}
@@ -77,7 +78,7 @@ func (w *World) outcome(leaked string) *Outcome {
 		clear(w.counters.overallQuotas)
 	}
 	w.countPendingHits()
-	violation := w.finalVerdict(leaked)
+	violation := w.finalVerdict(end)
 	// Warn about faults that had no effect because the code ignores the simulated clock or disk.
 	// Code written for the MIT course is exempt, since it has no access to a Process.
 	foundNoBug := violation == nil || violation.Check == NotVacuous

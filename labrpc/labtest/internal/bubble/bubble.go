@@ -6,7 +6,7 @@ package bubble
 
 import (
 	"context"
-	"os"
+	"runtime"
 	"runtime/pprof"
 	"sync"
 	"sync/atomic"
@@ -32,6 +32,8 @@ type Bubble struct {
 	steps       atomic.Int64 // number of calls of Step
 	isSuspended atomic.Bool  // whether the watchdog is suspended
 
+	hasUnreadableDumps atomic.Bool // whether the reader has failed to understand a goroutine dump
+
 	// pause lets the watchdog stop the run. If pause is not nil, Step blocks until the channel is
 	// closed. The channel is created outside the bubble, so virtual time does not advance during
 	// that wait.
@@ -41,15 +43,18 @@ type Bubble struct {
 	virtualTime atomic.Int64 // virtual nanoseconds from start to the latest call of NoteTime
 }
 
-// Outcome describes what went wrong in a bubble. It is zero if nothing did. At most one of Frozen
-// and Leaked is set.
+// Outcome describes what went wrong in a bubble. It is zero if nothing did. At most one of Frozen,
+// Leaked and Unchecked is set.
 type Outcome struct {
 	Frozen contract.Message // explanation of why virtual time stopped permanently
 	Leaked string           // stacks of the goroutines that were still blocked at the end
 
+	// Unchecked says why it is unknown whether the goroutines that were still blocked have leaked.
+	Unchecked contract.Message
+
 	// These fields classify the freeze.
 	OverBudget bool      // the watchdog itself stopped the run, for exceeding its Budget
-	Unmodelled bool      // the code may be correct, but waits for something outside the bubble
+	Unmodelled bool      // the code may be correct: the kit is unable to run it, or to judge it
 	Culprits   []Culprit // the source lines that Frozen blames, if any
 }
 
@@ -110,19 +115,18 @@ func (b *Bubble) Run(t *testing.T, f func()) Outcome {
 	go func() {
 		defer func() {
 			var outcome Outcome
-			// synctest.Test panics if goroutines remain blocked when f has returned.
-			if p := recover(); p != nil && !b.MayLeak {
-				outcome.Leaked = b.leakedStacks()
+			if p := recover(); p != nil {
+				outcome = b.explainPanic(p)
 			}
 			finishedVirtualTime.Add(b.virtualTime.Load())
 			runningBubbles.Delete(b)
 			finished <- outcome
 		}()
 		pprof.SetGoroutineLabels(
-			pprof.WithLabels(context.Background(), pprof.Labels("lab", b.Label)))
+			pprof.WithLabels(context.Background(), pprof.Labels(RunLabel, b.Label)))
 		synctest.Test(t, func(*testing.T) {
 			defer blockIfAbandoned()
-			b.id.Store(currentBubble())
+			b.identify()
 			b.start = time.Now().UnixNano()
 			f()
 		})
@@ -130,12 +134,17 @@ func (b *Bubble) Run(t *testing.T, f func()) Outcome {
 	return b.watch(finished)
 }
 
-// labelTracebacks makes the runtime include the labels of goroutines in tracebacks. The output of
-// a fatal panic then identifies the run that panicked.
-var labelTracebacks = sync.OnceFunc(func() {
-	settings := os.Getenv("GODEBUG")
-	if settings != "" {
-		settings += ","
+// explainPanic returns the outcome of a run in which synctest.Test has panicked with p. It does so
+// if it refuses to start a bubble, and if goroutines remain blocked at the end.
+func (b *Bubble) explainPanic(p any) Outcome {
+	hasStarted := b.id.Load() != nil
+	if !hasStarted {
+		return Outcome{Unmodelled: true, Frozen: contract.Say(
+			"Nothing was checked, because %s has refused to start the simulation: %v",
+			runtime.Version(), p)}
 	}
-	os.Setenv("GODEBUG", settings+"tracebacklabels=1")
-})
+	if b.MayLeak {
+		return Outcome{}
+	}
+	return b.findLeaks()
+}

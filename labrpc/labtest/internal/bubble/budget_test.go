@@ -88,7 +88,6 @@ func TestTimeThatMovesWithoutStepsDoesNotStandStill(t *testing.T) {
 // The runtime takes a goroutine out of its bubble while it collects garbage. Here, one with the
 // run's label has never been in the bubble.
 func TestLoopIsNamedWhileItIsOutOfItsBubble(t *testing.T) {
-	labelTracebacks()
 	var over atomic.Bool
 	defer over.Store(true)
 	pprof.Do(t.Context(), pprof.Labels("lab", t.Name()), func(context.Context) {

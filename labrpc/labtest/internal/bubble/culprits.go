@@ -22,11 +22,11 @@ const (
 
 // newCulprit returns a Culprit that blames g, at the source line of its stack frame f.
 func newCulprit(g *goroutine, f frame, role Role) Culprit {
-	node := g.actor
+	node := g.actor()
 	// A client's goroutine has an actor name. A server's goroutine has a process name such as
 	// "raft/0.2", in which the part before the dot names the machine.
-	if dot := strings.LastIndexByte(g.process, '.'); node == "" && dot >= 0 {
-		node = g.process[:dot]
+	if dot := strings.LastIndexByte(g.process(), '.'); node == "" && dot >= 0 {
+		node = g.process()[:dot]
 	}
 	return Culprit{Line: f.sourceLine(), Node: node, Role: role}
 }

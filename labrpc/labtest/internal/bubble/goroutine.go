@@ -20,10 +20,20 @@ type goroutine struct {
 	// blocked.
 	isDurablyBlocked bool
 
-	// The profiler labels that identify the goroutine's owner. Each may be empty.
-	runLabel string // the [Bubble.Label] of the run
-	actor    string // name of a scenario's activity, such as a client
-	process  string // simulated process, as "machine.N", where N counts its starts
+	labels map[string]string // the profiler labels, which identify the goroutine's owner
+}
+
+// actor returns the name of the scenario's activity that g belongs to, such as a client, or "".
+func (g *goroutine) actor() string { return g.labels["actor"] }
+
+// process returns the simulated process that g belongs to, or "". The form is "machine.N", where N
+// counts the machine's starts.
+func (g *goroutine) process() string { return g.labels["process"] }
+
+// isRunning reports whether g is running, with a legible call of the named function on its stack.
+func (g *goroutine) isRunning(function string) bool {
+	isCall := func(f frame) bool { return f.shortName() == function }
+	return g.state == "running" && slices.ContainsFunc(parseFrames(g.stack), isCall)
 }
 
 // hasCallTo reports whether the stack of g has a call of the named function.
@@ -86,14 +96,14 @@ func (g *goroutine) innermostUserFrame() (frame, bool) {
 // describeOwner names the actor, RPC handler or process that g belongs to, in a form that can
 // begin a sentence.
 func (g *goroutine) describeOwner() contract.Message {
-	if g.actor != "" {
-		return contract.Say("%q", g.actor)
+	if g.actor() != "" {
+		return contract.Say("%q", g.actor())
 	}
 	if g.hasCallTo("6.824/labrpc.(*Network).serve") {
 		return contract.Say("An RPC handler (goroutine %s)", g.id)
 	}
-	if g.process != "" {
-		return contract.Say("The process %s", g.process)
+	if g.process() != "" {
+		return contract.Say("The process %s", g.process())
 	}
 	return contract.Say("Goroutine %s", g.id)
 }

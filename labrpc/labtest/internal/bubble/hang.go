@@ -40,7 +40,7 @@ func (h *hang) inspect(b *Bubble, hasAdvanced bool) bool {
 	// Read the bubbles' progress counters before taking the dump. A bubble that is in the dump but
 	// has no counter is then known to have just started.
 	steps := stepsByBubble()
-	dump, isComplete := dumpGoroutines()
+	dump, isComplete := b.dumpGoroutines()
 	h.members = b.members(dump)
 	h.activeBubbles = countActiveBubbles(dump)
 	if !isComplete || hasAdvanced { // The dump may have missed the running goroutine.
@@ -112,6 +112,10 @@ func (h *hang) timeoutReason(patience time.Duration, current usage) contract.Mes
 
 // diagnose finds the cause of a hang that has timed out for the given reason.
 func (h *hang) diagnose(b *Bubble, reason contract.Message) Outcome {
+	if b.hasUnreadableDumps.Load() {
+		return Outcome{Unmodelled: true,
+			Frozen: contract.Join("", reason, describeUnreadableDumps())}
+	}
 	if g := h.externalWaiter(); g != nil && h.sinceAdvance >= b.Patience {
 		return Outcome{Unmodelled: true, Frozen: contract.Say("Virtual time can't pass "+
 			"while a goroutine waits for something outside of the simulation, as one "+

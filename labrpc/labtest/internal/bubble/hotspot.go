@@ -11,6 +11,9 @@ import (
 // work in that code.
 func (b *Bubble) describeHotSpot(numDumps int) contract.Message {
 	suspects := b.sampleByEntryFunction(numDumps)
+	if b.hasUnreadableDumps.Load() {
+		return describeUnreadableDumps()
+	}
 	if len(suspects) == 0 {
 		return contract.Message{}
 	}

@@ -1,6 +1,7 @@
 package bubble
 
 import (
+	"runtime"
 	"slices"
 	"strings"
 
@@ -38,42 +39,54 @@ func (b *Bubble) members(dump []goroutine) []goroutine {
 func (b *Bubble) membersInGC(dump []goroutine) []goroutine {
 	var members []goroutine
 	for _, g := range dump {
-		if g.bubble == "" && g.runLabel != "" && g.runLabel == b.Label {
+		if g.bubble == "" && b.Label != "" && g.labels[RunLabel] == b.Label {
 			members = append(members, g)
 		}
 	}
 	return members
 }
 
-// leakedStacks returns the stacks of the goroutines that are still blocked after the bubble has
-// ended, or "" if there are none.
+// findLeaks returns the outcome of a bubble that has ended while some of its goroutines were still
+// blocked.
 //
 // It ignores any actor that has a sleeping goroutine. Clients written for the course retry until
 // they succeed, and sleep between attempts. Virtual time stops at the end of the run, so the last
 // of those sleeps never returns.
-func (b *Bubble) leakedStacks() string {
-	dump, _ := dumpGoroutines()
+func (b *Bubble) findLeaks() Outcome {
+	dump, isComplete := b.dumpGoroutines()
 	members := b.members(dump)
 	ignoredActors := map[string]bool{Initializer: true}
 	for _, g := range members {
-		if g.actor != "" && g.state == "sleep" {
-			ignoredActors[g.actor] = true
+		if g.actor() != "" && g.state == "sleep" {
+			ignoredActors[g.actor()] = true
 		}
 	}
 
 	var stacks strings.Builder
 	for _, g := range members {
-		if !ignoredActors[g.actor] {
+		if !ignoredActors[g.actor()] {
 			stacks.WriteString("\n\n" + g.text)
 		}
 	}
-	return stacks.String()
+
+	switch {
+	case stacks.Len() > 0:
+		return Outcome{Leaked: stacks.String()}
+	case !isComplete:
+		return Outcome{Unchecked: contract.Say("Goroutines are still blocked after the run. The "+
+			"kit can't check whether they have leaked, since %s dumps more than %d MB of stacks.",
+			runtime.Version(), maxDumpBytes/megabyte)}
+	case len(members) == 0: // Package synctest has seen at least one.
+		return Outcome{Unchecked: contract.Say("Goroutines are still blocked after the run. %s",
+			describeUnreadableDumps())}
+	}
+	return Outcome{}
 }
 
 // DescribeActors describes the current position of each actor in the code under test, one per
 // line.
 func (b *Bubble) DescribeActors() contract.Message {
-	return b.describeMembers("\n%s is in %s", func(g goroutine) bool { return g.actor != "" })
+	return b.describeMembers("\n%s is in %s", func(g goroutine) bool { return g.actor() != "" })
 }
 
 // DescribeStarting describes the position of each process that is still starting, one per line.
@@ -88,7 +101,10 @@ func (b *Bubble) DescribeStarting(startFunc string) contract.Message {
 // test. format must have two verbs: one for the member's owner, such as its actor, and one for its
 // source position. It returns the results sorted and without duplicates.
 func (b *Bubble) describeMembers(format string, include func(goroutine) bool) contract.Message {
-	dump, _ := dumpGoroutines()
+	dump, _ := b.dumpGoroutines()
+	if b.hasUnreadableDumps.Load() {
+		return contract.Say("\n%s", describeUnreadableDumps())
+	}
 	var lines []contract.Message
 	for _, g := range b.members(dump) {
 		if f, ok := g.innermostUserFrame(); ok && include(g) {

@@ -85,8 +85,11 @@ func describeUserCalls(stack []uintptr) contract.Message {
 // the most goroutines of the bubble are found.
 func (b *Bubble) describeGoroutinePileUp() contract.Message {
 	const sampleSize = 2000 // Parsing every stack could take minutes.
-	dump, _ := dumpGoroutines()
+	dump, _ := b.dumpGoroutines()
 	members := b.members(dump)
+	if len(members) == 0 {
+		return contract.Message{}
+	}
 	countByLocation := map[string]int64{}
 	for _, g := range members[max(0, len(members)-sampleSize):] {
 		countByLocation[g.location().String()]++

@@ -19,7 +19,7 @@ type profile struct {
 
 // takeDump dumps the goroutines of b and adds them to the profile.
 func (p *profile) takeDump(b *Bubble) {
-	dump, _ := dumpGoroutines()
+	dump, _ := b.dumpGoroutines()
 	p.addDump(slices.Concat(b.members(dump), b.membersInGC(dump)))
 }
 
