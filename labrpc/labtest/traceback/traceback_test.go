@@ -1,6 +1,9 @@
 package traceback
 
 import (
+	"runtime/debug"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -32,4 +35,35 @@ func TestInDependency(t *testing.T) {
 	} {
 		require.Equal(t, want, Frame{Function: call[0], Place: call[1]}.InDependency(), call)
 	}
+}
+
+type list[T any] []T
+
+// each calls f from the body of a range loop, in a closure, in a method of a generic type.
+func (l list[T]) each(f func()) {
+	func() {
+		for range slices.Values(l) {
+			f()
+		}
+	}()
+}
+
+func TestEveryFrameOfARealStackIsParsed(t *testing.T) {
+	var stack string
+	list[int]{1}.each(func() { stack = string(debug.Stack()) })
+
+	var names []string
+	var frame Frame
+	lines := strings.Split(strings.TrimSpace(stack), "\n")
+	for pair := range slices.Chunk(lines[1:], 2) {
+		var ok bool
+		frame, ok = Parse(pair[0], pair[1])
+		require.True(t, ok, pair)
+		if strings.Contains(frame.Place, "traceback_test.go:") {
+			require.False(t, frame.InDependency(), pair)
+			names = append(names, frame.Name())
+		}
+	}
+	require.Equal(t, []string{t.Name(), "each", t.Name()}, slices.Compact(names), stack)
+	require.True(t, frame.Creates && frame.InDependency(), "package testing starts a test")
 }

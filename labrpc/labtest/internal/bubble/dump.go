@@ -25,6 +25,10 @@ var (
 // truncated, which happens only with tens of thousands of goroutines. The runtime stops the whole
 // process while it writes the dump.
 func (b *Bubble) dumpGoroutines() (dump []goroutine, isComplete bool) {
+	if b.hasUnreadableDumps.Load() {
+		return nil, true
+	}
+
 	const minBytes, typicalEntryBytes = 1 << 20, 2 << 10
 	labelTracebacks()
 	estimate := max(minBytes, runtime.NumGoroutine()*typicalEntryBytes)
@@ -50,9 +54,7 @@ func (b *Bubble) dumpGoroutines() (dump []goroutine, isComplete bool) {
 	hasOthers := len(dump) > 1 // Every test has at least the main goroutine beside its own.
 	if !hasCaller || !hasOthers || len(dump) < len(entries) {
 		b.noteUnreadableDump()
-	}
-	if b.hasUnreadableDumps.Load() {
-		return nil, isComplete
+		return nil, true
 	}
 	return dump, isComplete
 }

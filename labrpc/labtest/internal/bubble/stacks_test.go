@@ -1,6 +1,7 @@
 package bubble
 
 import (
+	"runtime/debug"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -36,4 +37,15 @@ func TestPanickedShowsTheCodeUnderTest(t *testing.T) {
 	for _, other := range []string{"", "no traceback", caught, caught + called[1:]} {
 		require.Equal(t, other, TrimPanicStack(other))
 	}
+}
+
+func TestRealPanicShowsTheCodeUnderTest(t *testing.T) {
+	defer func() {
+		require.NotNil(t, recover())
+		stack := string(debug.Stack())
+		require.Equal(t, "add", PanicLines(stack)[0].Func)
+		require.NotContains(t, TrimPanicStack(stack), "debug.Stack")
+	}()
+	var missing *counter
+	missing.add()
 }

@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -124,6 +126,32 @@ func TestLimitsOfTheSimulatorGiveNoVerdict(t *testing.T) {
 			require.NotContains(t, out, "0 of")
 		}
 	}
+}
+
+// An overlay adds a file to the kit that changes the headers in Go's goroutine dumps.
+func TestUnreadableDumpsGiveNoVerdict(t *testing.T) {
+	tier.Long(t, buildsCode)
+	added, err := filepath.Abs("testdata/unreadable.go.txt")
+	require.NoError(t, err)
+	target := filepath.Join(moduleDir, "labrpc/labtest/internal/bubble/unreadable.go")
+	overlay := filepath.Join(t.TempDir(), "overlay.json")
+	content := fmt.Appendf(nil, `{"Replace": {%q: %q}}`, target, added)
+	require.NoError(t, os.WriteFile(overlay, content, 0o644))
+	t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -overlay="+overlay)
+
+	onCode(t, command.Success, repository(t, "2022", ""), "run", firstTest)
+
+	// This code stops virtual time, and only a dump can show that it does not spin.
+	dir := withTimeout(t, "draw()", `var never = make(chan int)
+		func draw() int { go func() { <-never }(); return rand.Intn(300) }`,
+		`"sync"`, `"sync"; _ "expvar"`)
+	out, errOut := onCode(t, command.CannotRun, dir, "run", firstTest, "-patience=1s")
+	require.Regexp(t, `no verdict: .*goroutine dumps of `+runtime.Version(), errOut)
+	require.NotContains(t, out, "FAIL")
+	out, errOut = onCode(t, command.Failure, dir, "grade", "raft", "-part=2A", "-seeds=1")
+	require.Contains(t, out+errOut, "no grade")
+	require.Contains(t, out+errOut, runtime.Version())
+	require.NotContains(t, out, "0 of")
 }
 
 // Each of the runtime's settings leaves the verdict and the report as they are.

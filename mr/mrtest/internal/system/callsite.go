@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/traceback"
 )
 
 // A Place is a line of the code under test. The zero Place means that the line is unknown.
@@ -29,18 +30,10 @@ func (p Place) appendTo(m contract.Message) contract.Message {
 	return contract.Say("%s at %v", m, p)
 }
 
-// declaredFunc extracts the name of the declared function from a symbol name, and skips the
-// suffixes of closures. For example, it captures "Ask" in "mr.(*Coordinator).Ask.func1".
-var declaredFunc = regexp.MustCompile(`\.([^.]+?)(\.(func|gowrap|deferwrap)?\d+|-range\d+)*$`)
-
 // placeOf returns the line that a stack frame is executing.
 func placeOf(frame runtime.Frame) Place {
-	place := Place{File: frame.File, Line: frame.Line}
-	symbol := strings.ReplaceAll(frame.Function, "[...]", "") // drop type arguments
-	if match := declaredFunc.FindStringSubmatch(symbol); match != nil {
-		place.Func = match[1]
-	}
-	return place
+	name := traceback.Frame{Function: frame.Function}.Name()
+	return Place{File: frame.File, Line: frame.Line, Func: name}
 }
 
 // A callSite describes where the code under test makes a system call.

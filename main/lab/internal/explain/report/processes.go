@@ -29,6 +29,10 @@ type ProcessTests struct {
 // FramingMark begins the lines that package testing itself prints with -test.v=test2json.
 const FramingMark = "\x16"
 
+// errorMarks removes what Go 1.27 adds to a test's log in that mode: ^O and ^N around an error, and
+// a second ESC before each ESC.
+var errorMarks = strings.NewReplacer("\x0f", "", "\x0e", "", "\x1b\x1b", "\x1b")
+
 var (
 	// testHeader matches lines such as "=== RUN TestMR/wc" and "--- FAIL: TestMR/wc (1.2s)". It
 	// captures the action and the subtest.
@@ -47,6 +51,7 @@ var (
 // Add reads the next line of the output, as it was printed but without its newline.
 func (p *ProcessTests) Add(line string) {
 	line, isFraming := strings.CutPrefix(line, FramingMark)
+	line = errorMarks.Replace(line)
 	p.output.WriteString(line + "\n")
 	line = trace.Printable(line)
 	if header := testHeader.FindStringSubmatch(line); isFraming && header != nil {

@@ -2,6 +2,7 @@ package report
 
 import (
 	"os"
+	"os/exec"
 	"strings"
 	"testing"
 
@@ -76,4 +77,26 @@ func TestRealProcessesReportTheComplaintAndThePositionOfACrash(t *testing.T) {
 	}
 	tests.Add(FramingMark + "--- FAIL: TestMR/wc (1.00s)")
 	require.Equal(t, lines, tests.explanation("wc"))
+}
+
+func TestRealProcessesReadTheOutputOfThisGo(t *testing.T) {
+	const variable, complaint = "LAB_FAILING_CHILD", "\x1b[31mit is wrong"
+	if os.Getenv(variable) != "" {
+		t.Run("count", func(*testing.T) {})
+		t.Run("wc", func(t *testing.T) { t.Error(complaint) })
+		return
+	}
+	child := exec.Command(os.Args[0], "-test.v=test2json", "-test.run=^"+t.Name()+"$")
+	child.Env = append(os.Environ(), variable+"=1")
+	output, err := child.Output()
+	require.Error(t, err)
+
+	var tests ProcessTests
+	for line := range strings.SplitSeq(string(output), "\n") {
+		tests.Add(line)
+	}
+	require.Equal(t, []string{"count"}, tests.Passed)
+	require.Equal(t, []string{"wc"}, tests.Failed)
+	require.Equal(t, []string{"[31mit is wrong"}, tests.explanation("wc"))
+	require.Regexp(t, `\n +processes_test.go:\d+: \x1b\[31mit is wrong\n`, tests.output.String())
 }

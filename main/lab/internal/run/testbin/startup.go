@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/traceback"
 	"6.824/main/internal/interrupt"
 )
 
@@ -138,8 +139,6 @@ func innermostPID(pid int) int {
 var (
 	// mainStackPattern captures the frames of the main goroutine.
 	mainStackPattern = regexp.MustCompile(`(?m)^goroutine 1 .*\n((?:.+\n)+)`)
-	// framePattern captures the function and the position in "raft.init()\n\t/x/raft.go:12 +0x1c".
-	framePattern = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(.+:\d+)(?: .*)?$`)
 	// libraryFunction matches the functions of common standard packages and of the test harness.
 	libraryFunction = regexp.MustCompile(
 		`^((runtime|internal|sync|syscall|time|fmt|log|os|io|reflect|math)[./]|6\.824/labrpc)`)
@@ -149,10 +148,12 @@ var (
 func describeStack(dump string) string {
 	var calls []string
 	if stack := mainStackPattern.FindStringSubmatch(dump); stack != nil {
-		for _, frame := range framePattern.FindAllStringSubmatch(stack[1], -1) {
-			function, position := frame[1], frame[2]
-			if !libraryFunction.MatchString(function) {
-				calls = append(calls, fmt.Sprintf("%s (%s)", path.Base(function), position))
+		lines := strings.Split(stack[1], "\n")
+		for i := range len(lines) - 1 {
+			frame, ok := traceback.Parse(lines[i], lines[i+1])
+			if ok && !libraryFunction.MatchString(frame.Function) {
+				calls = append(calls,
+					fmt.Sprintf("%s (%s)", path.Base(frame.Function), frame.Place))
 			}
 		}
 	}

@@ -218,6 +218,42 @@ func TestWhoIsToBlameForABuild(t *testing.T) {
 	}
 }
 
+func TestWhoIsToBlameForARealBuild(t *testing.T) {
+	const module = "module m\n\ngo 1.26\n"
+	const needsModule = module + "require x.invalid/y v1.0.0\n"
+	const importsModule = `package m; import _ "x.invalid/y"`
+	tool, err := gotool.Find()
+	require.NoError(t, err)
+	build := func(goMod, source string) error {
+		dir, err := filepath.EvalSymlinks(t.TempDir())
+		require.NoError(t, err)
+		files := map[string]string{"go.mod": goMod, "m.go": source, "m_test.go": "package m"}
+		for name, text := range files {
+			require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
+		}
+		offline := tool.InGeneratedModule(dir, "GOPROXY=off")
+		err = offline.BuildTest(t.Context(), ".", filepath.Join(dir, "m.test"),
+			gotool.BuildOptions{})
+		require.Error(t, err)
+		a := &attempt{submission: &submission{scratch: dir}}
+		return a.classifyBuildError(err, dir)
+	}
+
+	undefined := build(module, "package m; var _ = x")
+	require.ErrorAs(t, undefined, new(studentError))
+	require.Regexp(t, undefinedPattern, undefined.Error())
+	require.ErrorAs(t, build(module, `package m; import _ "m"`), new(studentError))
+	require.ErrorAs(t, build(module+"go on", "package m"), new(studentError))
+
+	download := build(needsModule, importsModule)
+	require.Regexp(t, `(?s)^the go command failed.*GOPROXY=off`, download.Error())
+	require.ErrorContains(t, build(needsModule+"replace x.invalid/y => ./y", importsModule),
+		"needs a directory that was not handed in")
+	require.ErrorContains(t,
+		build(module, "package m; import _ \"embed\"\n//go:embed .config\nvar s string"),
+		"it embeds a hidden file")
+}
+
 func TestWhoIsToBlameForATest(t *testing.T) {
 	terms := Settings{CPULimit: time.Minute}
 	failed := func(text string) runner.Sums {
