@@ -1,5 +1,6 @@
-# Linux runs what must pass before a merge, and once a week every check. macOS and Windows run the
-# quick tier. See main/docs/dev/contributing.md.
+# Linux runs what must pass before a merge, and once a week every check. Linux, macOS and
+# Windows run the quick tier with the newest releases of two versions of Go.
+# See main/docs/dev/contributing.md.
 name: checks
 
 on:
@@ -48,14 +49,16 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [macos-latest, windows-latest]
+        os: [ubuntu-24.04, macos-latest, windows-latest]
+        go: ["1.26", "1.27"]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 40
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: ${{ matrix.go }}
+          check-latest: true
       - run: go test ./raft -race
       - if: ${{ !cancelled() }}
         run: go test ./... -timeout 30m
