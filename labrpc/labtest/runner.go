@@ -107,10 +107,13 @@ func (r *runner) hitShortenedTimeout(res *result) bool {
 }
 
 // isExpectedViolation reports whether the scenario is meant to violate a check
-// ([Scenario.Breaks]), and v is such a violation. A panic, or a problem of the test itself, does
-// not count.
+// ([Scenario.Breaks]), and v is such a violation. A panic, or a problem of the test itself or of
+// the simulator, does not count.
 func (r *runner) isExpectedViolation(v *sim.Violation) bool {
-	return r.scenario.Breaks && v != nil && v.Check != sim.NoPanic && sim.Shrinkable(v.Check)
+	if !r.scenario.Breaks || v == nil {
+		return false
+	}
+	return v.Check != sim.NoPanic && v.Check != contract.Modelled && sim.Shrinkable(v.Check)
 }
 
 // retryUntilFailure calls run until the run freezes or fails the named check, and returns the last

@@ -241,6 +241,8 @@ func TestBreaks(t *testing.T) {
 			switch w.Seed() {
 			case 2:
 				panic("a bug is a bug")
+			case 3:
+				w.FailCheck(sim.CheckModelled, "no verdict is no violation")
 			case 40:
 				w.Violate("the bound", "§1", "one fault too many")
 			}
@@ -248,7 +250,7 @@ func TestBreaks(t *testing.T) {
 	results := (&Suite{Name: "kit"}).runSeeds(t, sc, nil)
 	require.Less(t, len(results), 100)
 	for _, r := range results {
-		require.Equal(t, r.Seed != 2, r.OK, r.Seed)
+		require.Equal(t, r.Seed != 2 && r.Seed != 3, r.OK, r.Seed)
 		require.Equal(t, r.Seed == 40, r.Counters[countExpectedViolations] > 0, r.Seed)
 		require.Equal(t, map[string]int64{countExpectedViolations: 1}, r.Overall)
 	}

@@ -36,8 +36,8 @@ type Result struct {
 	Page string `json:"page,omitempty"`
 	// Repro is the command that reproduces the run.
 	Repro string `json:"repro"`
-	// Unmodelled, if not empty, describes an action of the code that the simulator does not
-	// support. OK is then false.
+	// Unmodelled, if not empty, describes an action of the code, or a version of Go, that the
+	// simulator does not support. OK is then false.
 	Unmodelled string `json:"unmodelled,omitempty"`
 
 	// Shrunk describes the smaller failing run that -lab.shrink found.

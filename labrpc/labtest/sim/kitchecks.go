@@ -65,7 +65,8 @@ var (
 	// parameter that the scenario does not have.
 	CheckValidCase = builtinChecks.Add(Check{Name: "the case makes sense", Kind: contract.Setup})
 
-	// CheckModelled fails when the code under test does something that can't be simulated.
+	// CheckModelled fails when the code under test does something that can't be simulated, and
+	// when the simulator is unable to judge a run with this version of Go.
 	CheckModelled = builtinChecks.Add(Check{Name: contract.Modelled, Kind: contract.Setup})
 
 	// CheckUsesWorld fails when a run uses the testing.T, which all seeds share, instead of its

@@ -8,7 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/internal/bubble"
 )
 
 // Echo is a service whose handler counts its calls; all nodes of the tests below run one.
@@ -154,6 +156,13 @@ func TestLeakingNodeIsNamed(t *testing.T) {
 	require.ErrorContains(t, res.Violation, "labtest.MayLeak()")
 	res, _ = runAs(t, Config{MayLeak: true}, leaky)
 	require.Nil(t, res.Violation)
+}
+
+func TestLeakThatCouldNotBeCheckedIsNoPass(t *testing.T) {
+	_, w := runOnce(t, func(*World) {})
+	v := w.finalVerdict(bubble.Outcome{Unchecked: contract.Verbatim("the dump is unreadable")})
+	require.ErrorContains(t, v, "the dump is unreadable")
+	require.Equal(t, contract.Modelled, v.Check)
 }
 
 func TestPausedNodeNeitherHearsNorSpeaks(t *testing.T) {

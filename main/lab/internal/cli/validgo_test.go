@@ -161,8 +161,12 @@ func TestSettingsOfTheRuntime(t *testing.T) {
 	wrong := withTimeout(t, "rand.Intn(300) + deep(1)",
 		"func deep(n int) int { return deep(n+1) }\n"+
 			"func init() { debug.SetMaxStack(1 << 20) }", `"sync"`, `"sync"; "runtime/debug"`)
+	oldBehavior := "GODEBUG=randseednop=1"
+	if strings.HasPrefix(runtime.Version(), "go1.26") { // With this one, Go 1.27 does not start.
+		oldBehavior += ",asynctimerchan=1"
+	}
 	for _, setting := range []string{"GOGC=off", "GOGC=10", "GOMEMLIMIT=32MiB", "GOMAXPROCS=64",
-		"GOTRACEBACK=none", "GOTRACEBACK=crash", "GODEBUG=asynctimerchan=1,randseednop=1",
+		"GOTRACEBACK=none", "GOTRACEBACK=crash", oldBehavior,
 		"GODEBUG=gctrace=1,inittrace=1,tracebackancestors=9", "GODEBUG=panicnil=1,randautoseed=0",
 		"GORACE=log_path=" + os.DevNull, "GOCOVERDIR=/nowhere", "GOTMPDIR=" + t.TempDir()} {
 		t.Run(filepath.Base(setting), func(t *testing.T) {

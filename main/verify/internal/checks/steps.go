@@ -77,7 +77,7 @@ var long = inParts([]step{
 	// The race detector would distort what these tests measure.
 	command("floods", 15, longTier+"make test PKG=./pow/internal/floodtest", "pow"),
 
-	// The quick tier with the next Go, and the long tests of what main/docs/dev/go-versions.md lists.
+	// The next Go runs the quick tier, and the long tests that main/docs/dev/go-versions.md lists.
 	command("next-go-labs", 200, withNextGo+"make test-labs", "labgob", "labrpc/labtest"),
 	command("next-go-commands", 350, withNextGo+"make test PKG=./main/...",
 		"main/lab/internal/build", "main/lab/internal/run", "main/lab/internal/workspace"),
@@ -86,7 +86,7 @@ var long = inParts([]step{
 		"make test PKG='./main/lab/internal/build/seeded ./main/lab/internal/run/runner'",
 		"main/lab/internal/build/seeded", "main/lab/internal/run/runner"),
 	command("next-go-cli", 300, longTier+withNextGo+"make test PKG=./main/lab/internal/cli "+
-		`TESTFLAGS="-run='GiveNoVerdict|SettingsOfTheRuntime|FallsBackToProcesses'" && `+
+		`TESTFLAGS="-run='GiveNoVerdict|FallsBack|OfTheRuntime/GO(DEBUG|TRACE)'" && `+
 		"NEWER_GO="+nextGo+" make test PKG=./main/lab/internal/cli TESTFLAGS=-run=NewerGo",
 		"main/lab/internal/build/seeded", "labrpc/labtest/internal/bubble"),
 
