@@ -23,8 +23,8 @@ import (
 // isolatedVariable is the environment variable that marks such a child process.
 const isolatedVariable = "LAB_APART"
 
-// runLabelPattern matches the label of a run, and captures the suite, the scenario and the seed. An
-// example is "raft/TestBackup2B seed=7".
+// runLabelPattern matches the label of a run, and captures the suite, the scenario and the seed.
+// An example is "raft/TestBackup2B seed=7".
 var runLabelPattern = regexp.MustCompile(`^(.+)/([^/]+) seed=(\d+)$`)
 
 // runIsolated runs a test in a child process. It returns a description of the failure, or "" if

@@ -8,8 +8,8 @@ import (
 // RunLabel is the name of the profiler label whose value is the [Bubble.Label] of a run.
 const RunLabel = "lab"
 
-// FirstLabel returns the [Bubble.Label] of the first goroutine in the traceback of a crash that has
-// one, or "" if none does. output may contain other text too.
+// FirstLabel returns the first [Bubble.Label] in the goroutine headers of a process's output, or
+// "" if there is none. After a crash, that is the label of the run that has crashed.
 func FirstLabel(output string) string {
 	for line := range strings.Lines(output) {
 		g, ok := parseGoroutine(line)

@@ -38,7 +38,8 @@ func TestUnknownHeaderIsRefused(t *testing.T) {
 func TestAnyLabelIsReadBack(t *testing.T) {
 	labelTracebacks()
 	for _, word := range []string{
-		"plain/a_1.2", "", "a b", "客户 😀", "a\n\nb\x00", `"\`, `a, lab: b`, `] {`, ` labels:{`, "}]:",
+		"plain/a_1.2", "", "a b", "客户 😀", "a\n\nb\x00", `"\`,
+		`a, lab: b`, `] {`, ` labels:{`, "}]:",
 	} {
 		pprof.Do(t.Context(), pprof.Labels(word, "value", RunLabel, word), func(context.Context) {
 			stack := string(debug.Stack())

@@ -29,8 +29,8 @@ type ProcessTests struct {
 // FramingMark begins the lines that package testing itself prints with -test.v=test2json.
 const FramingMark = "\x16"
 
-// errorMarks removes what Go 1.27 adds to a test's log in that mode: ^O and ^N around an error, and
-// a second ESC before each ESC.
+// errorMarks removes what Go 1.27 adds to a test's log in that mode: ^O and ^N around an error,
+// and a second ESC before each ESC.
 var errorMarks = strings.NewReplacer("\x0f", "", "\x0e", "", "\x1b\x1b", "\x1b")
 
 var (

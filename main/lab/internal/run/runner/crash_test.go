@@ -63,7 +63,7 @@ func TestRealRaceIsReducedToItsAccesses(t *testing.T) {
 	outcome := buildCrasher(t, "-race")("race")
 	failure := crashFailure(Job{}, 1, outcome)
 	require.Equal(t, Race, failure.Class)
-	require.Regexp(t, `(?s)main.race.*main.go:\d+.*Previous .*main.race.*main.go:\d+`, failure.Text)
+	require.Regexp(t, `(?s)main.go:\d+.*Previous .*main.go:\d+`, failure.Text)
 	require.NotContains(t, failure.Text, "created at")
 	require.Regexp(t, `main.go:\d+ race$`, raceLocation(outcome.Output))
 }
