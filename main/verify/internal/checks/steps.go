@@ -78,7 +78,8 @@ var long = inParts([]step{
 	command("floods", 15, longTier+"make test PKG=./pow/internal/floodtest", "pow"),
 
 	// The next Go runs the quick tier, and the long tests that main/docs/dev/go-versions.md lists.
-	command("next-go-labs", 200, withNextGo+"make test-labs", "labgob", "labrpc/labtest"),
+	command("next-go-labs", 200, withNextGo+"make test EXCEPT=./main/...",
+		"labgob", "labrpc/labtest"),
 	command("next-go-commands", 350, withNextGo+"make test PKG=./main/...",
 		"main/lab/internal/build", "main/lab/internal/run", "main/lab/internal/workspace"),
 	command("next-go-today", 70, withNextGo+"make today", "main/6.5840"),
