@@ -64,7 +64,7 @@ func (w *worker) reduce(at *attempt, t *Task, m *shuffle.Merger, out io.Writer) 
 		}
 		var value string
 		err := w.useRecord(at, n, func() (err error) {
-			value, err = w.App.reduceOnce(t, n, m.Key(), m.Values())
+			value, err = w.App.reduceOnce(t, n, m.Key(), &singleUse{values: m.Values()})
 			return err
 		})
 		if err != nil {

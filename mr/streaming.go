@@ -72,7 +72,7 @@ func StreamReduce(app App, in io.Reader, out, counters io.Writer) error {
 	direction := 0 // how each key compares with the next; 0 until two keys have been read
 	for p.err == nil {
 		key := p.key
-		value, err := app.reduceOnce(t, 0, key, func(yield func(string) bool) {
+		values := func(yield func(string) bool) {
 			for p.err == nil && p.key == key {
 				if !yield(p.value) {
 					break
@@ -82,7 +82,8 @@ func StreamReduce(app App, in io.Reader, out, counters io.Writer) error {
 			if p.err != nil && p.err != io.EOF {
 				panic(unwind{p.err}) // Reduce must not return a result for only some values
 			}
-		})
+		}
+		value, err := app.reduceOnce(t, 0, key, &singleUse{values: values, rewinds: true})
 		for p.err == nil && p.key == key { // values that Reduce did not read
 			p.next()
 		}

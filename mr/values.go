@@ -14,12 +14,28 @@ import (
 type singleUse struct {
 	values iter.Seq[string]
 	loops  atomic.Int64
+	// rewinds says that a loop which stops at the first value leaves all values for the next one.
+	rewinds bool
 }
 
 // all is the iterator for the user's function.
 func (s *singleUse) all(yield func(string) bool) {
-	if s.loops.Add(1) == 1 {
+	if s.loops.Add(1) > 1 {
+		return
+	}
+	if !s.rewinds {
 		s.values(yield)
+		return
+	}
+	advanced := false
+	for value := range s.values {
+		if !yield(value) {
+			break
+		}
+		advanced = true
+	}
+	if !advanced {
+		s.loops.CompareAndSwap(1, 0) // unless another loop has begun meanwhile
 	}
 }
 
@@ -37,8 +53,7 @@ func (s *singleUse) check(function, key string, err error) error {
 // reduceOnce calls Reduce for a key, which is the record with the given number. A panic or a second
 // loop over the values is an error.
 func (app App) reduceOnce(t *Task, record int64, key string,
-	values iter.Seq[string]) (value string, err error) {
-	once := &singleUse{values: values}
+	once *singleUse) (value string, err error) {
 	err = catchPanic(record, func() { value = app.Reduce(t, key, once.all) },
 		"Reduce of the key %q", key)
 	return value, once.check("Reduce", key, err)
