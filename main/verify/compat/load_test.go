@@ -56,10 +56,15 @@ func TestLoadOnService(t *testing.T) {
 	})
 }
 
-// TestLoadOnJob runs a MapReduce job with 2, 8 and 32 workers. With each number, the tree may take
-// only maxSlowdown times as long as the best release.
+// verification is the time that the coordinator may add to the job. It reads each output twice,
+// which takes up to 0.7 s for the last ones. Releases 6 and 7 read none.
+const verification = time.Second
+
+// TestLoadOnJob runs a MapReduce job with 2, 8 and 32 workers. The tree must gain as much from more
+// workers as the best release.
 func TestLoadOnJob(t *testing.T) {
 	compareRuns(t, isScaling, func(t *testing.T, _ string, now result, released []result) {
-		assert.False(t, now.breaks(best(released)), "it is much slower than the best release")
+		require.Empty(t, now.Failure)
+		assert.LessOrEqual(t, now.Took, best(released).Took+verification)
 	})
 }
