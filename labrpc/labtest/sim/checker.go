@@ -81,7 +81,18 @@ func (w *World) Failed() bool {
 //     check, the failure is postponed until the end of the run.
 //   - In a search for data races ([FreeRun]), only safety and setup checks count. Any other
 //     failure makes the run inconclusive.
-func (w *World) fail(check Check, b Breach) {
+func (w *World) fail(check Check, b Breach) { w.recordFailure(check, b, untilEnd) }
+
+// A validity says how long a failure may still become the verdict of its run.
+type validity int
+
+const (
+	untilEnd     validity = iota
+	evenAfterEnd          // for a failure that is known to have happened before the end
+)
+
+// recordFailure implements [World.fail].
+func (w *World) recordFailure(check Check, b Breach, valid validity) {
 	check = w.classify(check)
 	if w.sched.freeRun && !countsInFreeRun(check) {
 		check = CheckNotVacuous
@@ -100,7 +111,8 @@ func (w *World) fail(check Check, b Breach) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	postpone := w.grading.isCourseTest && !b.Course
-	if w.ending.ended || (postpone && w.grading.postponed != nil) {
+	isTooLate := w.ending.ended && valid == untilEnd
+	if isTooLate || (postpone && w.grading.postponed != nil) {
 		return
 	}
 	w.addQuotes(v, check, w.journalMark(), b)

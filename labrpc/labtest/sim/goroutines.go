@@ -2,7 +2,6 @@ package sim
 
 import (
 	"fmt"
-	"runtime/debug"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/bubble"
@@ -52,8 +51,8 @@ func (w *World) newOwner(name string, p *Process) *stalls.Owner {
 		NoteTime: w.bubble.NoteTime, DetectsRaces: w.sched.freeRun}
 	owner.NewSibling = func() *stalls.Owner { return w.newOwner(owner.Name, nil) }
 	owner.NewServer = w.newServerOwner
-	owner.Panicked = func(value any) {
-		w.reportPanic(contract.Say("a goroutine of %s", owner.Name), value, debug.Stack())
+	owner.Panicking = func(value any) (report func()) {
+		return w.notePanic(contract.Say("a goroutine of %s", owner.Name), value)
 	}
 	kind := "actor"
 	if p != nil {

@@ -5,7 +5,6 @@ import (
 	"runtime/debug"
 	"strings"
 
-	"6.824/labrpc/internal/simulated"
 	"6.824/labrpc/internal/testexit"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/bubble"
@@ -15,21 +14,6 @@ import (
 
 // This file turns the abnormal end of a goroutine into a failed check. The goroutine has either
 // panicked, or called a method of testing.T that exits it, such as FailNow (a [testexit.Cause]).
-
-// The hook lets event loops report their panics without importing this package.
-func init() { simulated.RunLoop = runLoop }
-
-// runLoop runs an event loop, and reports a panic to the world that its goroutine belongs to.
-func runLoop(run func()) {
-	if owner := stalls.Current(); owner != nil {
-		defer func() {
-			if cause := testexit.Or(recover()); cause != nil && owner.Alive() {
-				owner.Panicked(cause)
-			}
-		}()
-	}
-	run()
-}
 
 // catch recovers from a panic or detects a [testexit.Cause], and fails the run. It must be
 // deferred. where names the running code in the report, as in "the scenario".
@@ -78,13 +62,13 @@ func panicBreach(where contract.Message, value any, stack []byte) (Check, Breach
 	if advice := adviceOnTestingT(value); !advice.IsZero() {
 		return CheckUsesWorld, Breach{Course: true, What: advice}
 	}
+	calls := withoutRepeatedPanics(string(stack))
 	b := Breach{Course: true,
-		What: contract.Say("%s panicked: %v\n%s", where, value,
-			bubble.TrimPanicStack(string(stack)))}
+		What: contract.Say("%s panicked: %v\n%s", where, value, bubble.TrimPanicStack(calls))}
 	if owner := stalls.Current(); owner != nil && owner.Process != nil {
 		b.Server = owner.Name
 	}
-	b.Quotes = quote.Panic(b.Server, string(stack))
+	b.Quotes = quote.Panic(b.Server, calls)
 	return CheckNoPanic, b
 }
 

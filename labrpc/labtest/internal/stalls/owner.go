@@ -21,8 +21,8 @@ type Owner struct {
 
 	// Print records the owner's output in the trace. It is nil unless the run is traced.
 	Print func(text string)
-	// Panicked fails the run because the calling goroutine panicked.
-	Panicked func(value any)
+	// Panicking returns a function that fails the run with the calling goroutine's panic.
+	Panicking func(value any) (report func())
 	// NoteTime reports the virtual time to the watchdog, which aborts a run whose time stops.
 	NoteTime func()
 	// NewSibling creates an actor with the owner's name, and moves the calling goroutine to it.
@@ -96,6 +96,7 @@ func (o *Owner) CatchPanic() {
 	}
 	value := recover()
 	if value != nil && o.Alive() {
-		o.Panicked(value)
+		report := o.Panicking(value)
+		report()
 	}
 }
