@@ -54,7 +54,8 @@ func sleepEdits(file *ast.File) []edit.Edit {
 //
 // The first argument of Distinct is the minimum gap between results, in nanoseconds. A timestamp
 // is treated as an ID if it is only ever converted to a number, or if it is read in the
-// constructor of a clerk or a lock.
+// constructor of a clerk or a lock. The difference of two timestamps is no ID but a measurement,
+// which must agree with the timers.
 func timestampEdits(file *ast.File) []edit.Edit {
 	resolutions := findNumericConversions(file)
 	isTimeNow := func(node ast.Node) bool { return asTimeCall(file, node, "Now") != nil }
@@ -97,13 +98,20 @@ var methodResolutions = map[string]time.Duration{
 var timeZoneMethods = []string{"UTC", "Local", "In"}
 
 // findNumericConversions finds the expressions t in calls such as t.UnixNano() and
-// t.UTC().UnixNano(), and maps each to the resolution of the call.
+// t.UTC().UnixNano(), and maps each to the resolution of the call. It leaves out the operands of a
+// difference of two such calls.
 func findNumericConversions(file *ast.File) map[ast.Node]time.Duration {
 	resolutions := map[ast.Node]time.Duration{}
+	isMeasurement := map[ast.Node]bool{}
 	for node := range ast.Preorder(file) {
 		switch node := node.(type) {
+		case *ast.BinaryExpr:
+			left, right := timestampOf(node.X), timestampOf(node.Y)
+			if node.Op == token.SUB && left != nil && right != nil {
+				isMeasurement[left], isMeasurement[right] = true, true
+			}
 		case *ast.SelectorExpr:
-			if resolution, ok := methodResolutions[node.Sel.Name]; ok {
+			if resolution, ok := methodResolutions[node.Sel.Name]; ok && !isMeasurement[node.X] {
 				resolutions[node.X] = resolution
 			}
 		case *ast.CallExpr:
@@ -114,6 +122,19 @@ func findNumericConversions(file *ast.File) map[ast.Node]time.Duration {
 		}
 	}
 	return resolutions
+}
+
+// timestampOf returns t if expr is a call such as t.UnixNano(), and otherwise nil.
+func timestampOf(expr ast.Expr) ast.Expr {
+	call, ok := ast.Unparen(expr).(*ast.CallExpr)
+	if !ok {
+		return nil
+	}
+	method, ok := call.Fun.(*ast.SelectorExpr)
+	if !ok || methodResolutions[method.Sel.Name] == 0 {
+		return nil
+	}
+	return method.X
 }
 
 // variableResolution returns the coarsest resolution at which a variable is converted to a number

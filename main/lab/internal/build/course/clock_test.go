@@ -24,6 +24,8 @@ func TestWhatNeedsTheClock(t *testing.T) {
 		"id = time.Now().UTC().UnixNano()":                    "Distinct(1,",
 		"now := time.Now(); id = now.UnixMicro()":             "Distinct(1000,",
 		"now := time.Now(); last, id = now, now.Nanosecond()": "",
+		"d = time.Now().UnixNano() - start.UnixNano()":        "",
+		"id = time.Now().UnixNano() - epoch":                  "Distinct(1,",
 		"rf.heard = time.Now()":                               "",
 		"}; func MakeClerk() { id = time.Now().String()":      "Distinct(1000,",
 	} {
