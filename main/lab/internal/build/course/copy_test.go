@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/require"
 )
@@ -73,6 +74,42 @@ import "math/rand"
 `, text)
 			require.FileExists(t, filepath.Join(dir, copyModule, "util", "util.go"))
 			require.Contains(t, readFile(t, dir, copyModule, "go.mod"), "module your.code\n")
+		})
+	}
+}
+
+// A repository's own tests get the simulator's network, however their year imports labrpc.
+func TestOwnTestsUseTheSimulatedNetwork(t *testing.T) {
+	root, err := filepath.Abs("../../../../..")
+	require.NoError(t, err)
+	for name, c := range map[string]struct{ modFile, module, imported string }{
+		"2018":           {imported: "labrpc"},
+		"2020":           {imported: "../labrpc"},
+		"2022":           {"src/go.mod", "6.824", "6.824/labrpc"},
+		"2023":           {"src/go.mod", "6.5840", "6.5840/labrpc"},
+		"a lost go.mod":  {imported: "6.824/labrpc"},
+		"a go.mod above": {"go.mod", "example.com/me", "example.com/me/src/labrpc"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			header := "package raft; import \"" + c.imported + "\"; "
+			files := fstest.MapFS{
+				"src/raft/config.go": {Data: []byte(header + "var net = labrpc.MakeNetwork()")},
+				"src/raft/raft.go":   {Data: []byte(header + "var closed = labrpc.ErrClosed")},
+			}
+			if c.modFile != "" {
+				files[c.modFile] = &fstest.MapFile{Data: []byte("module " + c.module + "\n")}
+			}
+			dir, outDir := t.TempDir(), t.TempDir()
+			require.NoError(t, os.CopyFS(dir, files))
+			repo, err := Open(dir)
+			require.NoError(t, err)
+			kit := Kit{ModulePath: "6.824", Dir: root}
+			_, err = repo.WriteRepoTests(outDir, kit, "raft")
+			require.NoError(t, err)
+
+			copied := newModuleWriter(repo, kit, outDir).dirOfCopy(repo.Dir("raft"))
+			require.Contains(t, readFile(t, copied, "config.go"), `/standin/own/labrpc"`)
+			require.Contains(t, readFile(t, copied, "raft.go"), `"6.824/labrpc"`)
 		})
 	}
 }

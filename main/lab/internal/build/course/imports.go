@@ -70,6 +70,10 @@ func (w *moduleWriter) copyImports(dir string, file *ast.File) ([]edit.Edit, err
 			return nil, err
 		}
 		target := w.resolveImport(dir, oldPath)
+		if target.path == w.labrpcStandIn() && !usesNetwork(file) {
+			// The stand-in has only the course's names, and the library's own code needs more.
+			target.path = w.kit.ModulePath + "/labrpc"
+		}
 		w.recordImport(spec, target)
 
 		newText := strconv.Quote(target.path)
@@ -83,6 +87,17 @@ func (w *moduleWriter) copyImports(dir string, file *ast.File) ([]edit.Edit, err
 		edits = append(edits, replaceNode(spec.Path, newText))
 	}
 	return edits, nil
+}
+
+// labrpcStandIn returns the import path of the labrpc whose networks are the simulator's. The
+// repository's own tests must use it, or their messages would be neither seeded nor recorded.
+func (w *moduleWriter) labrpcStandIn() string {
+	return w.kit.ModulePath + repoTestsPackage + "/labrpc"
+}
+
+// usesNetwork reports whether file may use a name in which labrpc and its stand-in differ.
+func usesNetwork(file *ast.File) bool {
+	return hasIdent(file, "MakeNetwork") || hasIdent(file, "Network")
 }
 
 // recordImport adds a resolved import to w.imports.
@@ -118,6 +133,8 @@ func (w *moduleWriter) resolveImport(fromDir, importPath string) importTarget {
 	switch {
 	case dir == "":
 		return importTarget{path: importPath}
+	case w.usesRepoTests() && w.isLabrpcOrLabgob(dir) && filepath.Base(dir) == "labrpc":
+		return importTarget{path: w.labrpcStandIn()}
 	case w.isLabrpcOrLabgob(dir):
 		return importTarget{path: path.Join(w.kit.ModulePath, filepath.Base(dir))}
 	case !w.usesRepoTests() && looksLikeLabrpc(dir):
