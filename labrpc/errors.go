@@ -52,6 +52,9 @@ func (c *call) failure(err error) error {
 	if err == nil {
 		return nil
 	}
+	if c.end.net.expectsClosing && errors.Is(err, ErrClosed) {
+		err = expectedError{err}
+	}
 	r := c.route
 	if r == nil {
 		r = c.end.route.Load()
@@ -61,6 +64,14 @@ func (c *call) failure(err error) error {
 }
 
 var errDeleted = fmt.Errorf("%w: the end is deleted", ErrClosed)
+
+// An expectedError is an [ErrClosed] that a client need not log: see simulated.ExpectClosing.
+type expectedError struct{ error }
+
+func (e expectedError) Unwrap() error { return e.error }
+
+// Expected marks the type for clients, which can't name it.
+func (expectedError) Expected() {}
 
 // A lostError says that a call has no reply because a message was lost. There is one for each such
 // call, and most are never read.

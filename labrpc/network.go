@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"6.824/labrpc/internal/once"
+	"6.824/labrpc/internal/simulated"
 	"6.824/labrpc/internal/stale"
 )
 
@@ -66,7 +67,8 @@ type Network struct {
 	driver  driver
 	base    time.Time // the instant 0
 
-	staleReply func(error) // see stale.Watch; may be nil
+	staleReply     func(error) // see stale.Watch; may be nil
+	expectsClosing bool        // see simulated.ExpectClosing
 
 	policy atomic.Pointer[policy]
 	closed atomic.Bool
@@ -108,6 +110,7 @@ func NewNetwork(o Options) *Network {
 
 func init() {
 	stale.Watch = func(network any, report func(error)) { network.(*Network).staleReply = report }
+	simulated.ExpectClosing = func(network any) { network.(*Network).expectsClosing = true }
 }
 
 // Seed returns the network's seed.

@@ -8,13 +8,14 @@ import (
 )
 
 // Clerk is the course's client of a key/value store: its methods block until they succeed.
+// If its network is closed, they return void results, and the clerk logs that once.
 type Clerk struct{ Client Client }
 
 // Get returns the value of a key, or "" if the key does not exist.
 func (ck Clerk) Get(key string) string {
 	value, _, err := ck.Client.Get(untilDone(), key)
 	if !errors.Is(err, ErrNotFound) {
-		logError("Get", key, err)
+		ck.logError("Get", key, err)
 	}
 	return value
 }
@@ -22,20 +23,20 @@ func (ck Clerk) Get(key string) string {
 // Put sets the value of a key.
 func (ck Clerk) Put(key, value string) {
 	_, err := ck.Client.Put(untilDone(), key, value)
-	logError("Put", key, err)
+	ck.logError("Put", key, err)
 }
 
 // Append appends to the value of a key.
 func (ck Clerk) Append(key, value string) {
 	_, err := ck.Client.Append(untilDone(), key, value)
-	logError("Append", key, err)
+	ck.logError("Append", key, err)
 }
 
-// logError logs the errors that the course's API can't return: the key or value was too large, or
-// the session expired and nobody knows whether the write was executed.
-func logError(operation, key string, err error) {
-	if err != nil { // LogError's arguments cost an allocation
-		clerk.LogError(err, "operation failed", "operation", operation, "key", key)
+// logError logs the errors that the course's API can't return: the key or value was too large, the
+// network was closed, or the session expired and nobody knows whether the write was executed.
+func (ck Clerk) logError(operation, key string, err error) {
+	if err != nil { // Log's arguments cost an allocation
+		ck.Client.errorLog.Log(err, "operation failed", "operation", operation, "key", key)
 	}
 }
 

@@ -40,6 +40,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/internal/simulated"
 	"6.824/labrpc/internal/stale"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/bubble"
@@ -132,6 +133,7 @@ func (w *World) startNetwork() {
 	}
 	w.net = labrpc.NewNetwork(options)
 	stale.Watch(w.net, w.Mistaken) // Detect reused replies that keep an old value.
+	simulated.ExpectClosing(w.net)
 	w.net.SetDefault(fault.Healthy)
 	if !w.sched.freeRun {
 		w.net.Observe(w.recordNetworkEvent)
