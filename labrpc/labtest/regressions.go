@@ -135,6 +135,9 @@ func (s *Suite) runSavedCases(t *testing.T, sc Scenario, cases []regression) ([]
 
 		res := s.runCase(t, sc, saved.Case, saved.path)
 		if res.OK {
+			if res.stoppedEarly {
+				t.Log(res.Replayed)
+			}
 			continue
 		}
 		verdict := " fails again\n"

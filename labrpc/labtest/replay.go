@@ -6,7 +6,9 @@ import (
 	"testing"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/shrink"
+	"6.824/labrpc/labtest/trace"
 )
 
 // This file replays a case, which is a file that reproduces one failure. A case holds the seed,
@@ -31,10 +33,13 @@ func (s *Suite) replay(t *testing.T, sc Scenario, path string) {
 	if *flags.digest {
 		printDigest(t, res)
 	}
-	if res.OK {
-		t.Log(res.Replayed)
-	} else {
+	switch {
+	case !res.OK:
 		t.Error(res.plainReport())
+	case res.stoppedEarly && printsReports(): // A bare PASS would claim too much.
+		printNow(t, res.Replayed)
+	default:
+		t.Log(res.Replayed)
 	}
 	writeResult(t, &res.Result)
 }
@@ -57,6 +62,10 @@ func (s *Suite) validateCase(c *shrink.Case) error {
 
 // runCase runs c, which was read from path. The result has a report even if the run passes.
 func (s *Suite) runCase(t *testing.T, sc Scenario, c *shrink.Case, path string) *result {
+	if sc.ReplaysToEnd && !c.Played {
+		c = c.Clone()
+		c.Until = 0
+	}
 	r := &runner{
 		t:              t,
 		suite:          s,
@@ -68,10 +77,8 @@ func (s *Suite) runCase(t *testing.T, sc Scenario, c *shrink.Case, path string) 
 		reproOverride:  replayCommand(t.Name(), path),
 	}
 	var res *result
-	s.withWorldSlot(func() {
-		res = r.retryUntilFailure(c.Check,
-			func() *result { return r.runOnce(*flags.traceDir, nil) })
-	})
+	s.withWorldSlot(func() { res = r.runAttempts(c.Check) })
+	res.stoppedEarly = res.endedCleanly() && c.Until > 0 && res.outcome.Ended >= c.Until
 	r.reportCase(c, res)
 
 	if sc.Breaks { // The scenario is expected to violate the check.
@@ -94,6 +101,20 @@ func (s *Suite) runCase(t *testing.T, sc Scenario, c *shrink.Case, path string) 
 	return res
 }
 
+// runAttempts runs a case as often as [runner.retryUntilFailure] allows. The result is a passing
+// one only if no attempt has failed, whichever the check.
+func (r *runner) runAttempts(check string) *result {
+	var verdict *result
+	r.retryUntilFailure(check, func() *result {
+		attempt := r.runOnce(*flags.traceDir, nil)
+		if verdict == nil || verdict.endedCleanly() || !attempt.endedCleanly() {
+			verdict = attempt
+		}
+		return attempt
+	})
+	return verdict
+}
+
 // reportCase builds the report for a run of c. It stores the report in res.Report, and its text in
 // res.Replayed. The report of a failure includes a timeline of events. If that timeline is
 // abridged, reportCase also stores the complete timeline in res.WholeStory, and the text of the
@@ -109,10 +130,15 @@ func (r *runner) reportCase(c *shrink.Case, res *result) {
 	}
 
 	var shortTimeline, wholeTimeline contract.Field
-	if res.violation == nil {
+	switch {
+	case res.stoppedEarly:
+		res.Report.Check = c.Check
+		res.Report.Remark = contract.Say("holds until %s, where the case ends;\n"+
+			"the whole seed may still fail", trace.ShortStamp(res.outcome.Ended))
+	case res.violation == nil:
 		res.Report.Check = c.Check
 		res.Report.Remark = contract.Say("holds")
-	} else {
+	default:
 		if *flags.breakAt == 0 { // A second run would stop at the debugger's breakpoints again.
 			shortTimeline, wholeTimeline = r.rerunForTimeline(c, res)
 		}
@@ -121,7 +147,7 @@ func (r *runner) reportCase(c *shrink.Case, res *result) {
 			res.Report.Remark = contract.Say("(the file says %s)", contract.Term(c.Check))
 		}
 	}
-	res.Report.Add(contract.DigestField, compareDigests(c, res.Digest, res.violation != nil))
+	res.Report.Add(contract.DigestField, compareDigests(c, res))
 
 	command := contract.NewField(contract.AgainField, contract.Verbatim(r.reproOverride))
 	if wholeTimeline.Text(nil) != shortTimeline.Text(nil) {
@@ -131,7 +157,32 @@ func (r *runner) reportCase(c *shrink.Case, res *result) {
 		res.WholeStory = wholeTimeline.Lines
 	}
 	res.Report.More = append(res.Report.More, shortTimeline, command)
+	if res.stoppedEarly {
+		res.Report.Add(contract.WholeField, contract.Verbatim(r.wholeSeedCommand(c)))
+	}
 	res.Replayed = reportText(res.Report)
+}
+
+// wholeSeedCommand returns the command that runs the seed from which c was made.
+func (r *runner) wholeSeedCommand(c *shrink.Case) string {
+	seedRunner := *r
+	seedRunner.reproOverride = ""
+	command := reproCommand(&seedRunner)
+
+	// The flags that the case has brought along are still missing.
+	if *flags.reproCommand == "" {
+		for _, part := range c.Without {
+			command += " -lab.unwritten=" + string(part)
+		}
+		return command
+	}
+	if !c.Added.IsZero() {
+		command += " -inject " + shell.Quote(c.Added.String())
+	}
+	for _, part := range c.Without {
+		command += " -without " + string(part)
+	}
+	return command
 }
 
 // reportText returns report in English, without the final newline.
@@ -173,11 +224,18 @@ func (r *runner) runWithTimeline(c *shrink.Case, traceDir string) (*story, *resu
 }
 
 // compareDigests returns a message that compares a replay's digest (the hash of its events) with
-// the digest saved in c. failed says whether the replay failed a check.
-func compareDigests(c *shrink.Case, digest string, failed bool) contract.Message {
+// the digest saved in c.
+func compareDigests(c *shrink.Case, res *result) contract.Message {
+	digest := res.Digest
+	failed := res.violation != nil
+	// Code that runs on none of the simulator's machines may have a network of its own, too.
+	isRecorded := res.serverCount > 0 || res.Counters[trace.KindSent] > 0
 	switch {
 	case c.Digest == "":
 		return contract.Say("%s (the file has none)", digest)
+	case c.Digest == digest && !isRecorded:
+		return contract.Say("%s, as in the file; but no message was recorded,\n"+
+			"so the history may differ", digest)
 	case c.Digest == digest:
 		return contract.Say("%s, as in the file: this is the same history", digest)
 	case c.Release != contract.Release && failed:

@@ -109,7 +109,9 @@ func reproCommand(r *runner) string {
 // of the package under test.
 func replayCommand(test, path string) string {
 	if printsReports() { // The user ran go test directly, not through the lab command.
-		return gotest.Command("-run", gotest.Only(test), "-lab.replay="+filepath.ToSlash(path))
+		// Without -v, go test would hide that a passing replay has stopped early.
+		return gotest.Command("-v", "-run", gotest.Only(test),
+			"-lab.replay="+filepath.ToSlash(path))
 	}
 	if !filepath.IsAbs(path) {
 		path = "./" + filepath.ToSlash(filepath.Join(gotest.Package(), path))

@@ -25,6 +25,10 @@ type result struct {
 	printed     bool          // whether the report has been printed
 	isSavedCase bool          // whether the run is a regression test
 
+	// stoppedEarly is true if the run is a replay that reached the end of its case without a
+	// violation, and so has not run the rest of its scenario.
+	stoppedEarly bool
+
 	addedFaults    fault.Added    // the faults of -lab.inject
 	scenarioFaults fault.Schedule // the faults caused by the scenario's code; set only with -v
 	serverCount    int            // number of servers

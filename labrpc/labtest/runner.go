@@ -8,6 +8,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/repeat"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -127,8 +128,11 @@ func (r *runner) retryUntilFailure(check string, run func() *result) *result {
 
 	var res *result
 	for range attempts {
+		previous := res
 		res = run()
-		if res.isFrozen() || failedCheck(res.violation, check) {
+		// With the seeded runtime, a run that has repeated itself will do so again.
+		repeatsItself := repeat.Seeded() && previous != nil && previous.Digest == res.Digest
+		if res.isFrozen() || failedCheck(res.violation, check) || repeatsItself {
 			break
 		}
 	}

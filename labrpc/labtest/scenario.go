@@ -43,6 +43,10 @@ type Scenario struct {
 	// that the check works. With -lab.shrink, the test prints the smallest violating run that it
 	// finds.
 	Breaks bool
+	// ReplaysToEnd makes the replay of a saved failure run the scenario to its end. Without it, a
+	// replay stops soon after the time of that failure. It is for a scenario that checks little
+	// until its end, as an ordinary Go test does. It does not apply to a case that Play replays.
+	ReplaysToEnd bool
 	// Stalls selects how goroutines are delayed in code that the lab command has instrumented.
 	Stalls sim.Stalls
 	// Confirm, if not nil, is a slower version of Run with the inputs and speeds of the course's

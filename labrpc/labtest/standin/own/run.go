@@ -48,6 +48,8 @@ func Run(t *testing.T, suiteName string, tests []Test) {
 			Course: true, // The scenario is one of the course's tests.
 			Stalls: stallMode,
 			Run:    test.run,
+
+			ReplaysToEnd: true, // Only at its end is a test known to pass.
 		})
 	}
 	t.Cleanup(func() { currentWorld.Store(nil) })
