@@ -52,7 +52,7 @@ func (c *call) failure(err error) error {
 	if err == nil {
 		return nil
 	}
-	if c.end.net.expectsClosing && errors.Is(err, ErrClosed) {
+	if c.end.net.expectsTeardown && errors.Is(err, ErrClosed) {
 		err = expectedError{err}
 	}
 	r := c.route
@@ -65,7 +65,7 @@ func (c *call) failure(err error) error {
 
 var errDeleted = fmt.Errorf("%w: the end is deleted", ErrClosed)
 
-// An expectedError is an [ErrClosed] that a client need not log: see simulated.ExpectClosing.
+// An expectedError is an [ErrClosed] that a client need not log: see teardown.Expect.
 type expectedError struct{ error }
 
 func (e expectedError) Unwrap() error { return e.error }

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"6.824/labrpc/internal/once"
-	"6.824/labrpc/internal/simulated"
 	"6.824/labrpc/internal/stale"
+	"6.824/labrpc/internal/teardown"
 )
 
 // Options configure a network.
@@ -67,8 +67,8 @@ type Network struct {
 	driver  driver
 	base    time.Time // the instant 0
 
-	staleReply     func(error) // see stale.Watch; may be nil
-	expectsClosing bool        // see simulated.ExpectClosing
+	staleReply      func(error) // see stale.Watch; may be nil
+	expectsTeardown bool        // see teardown.Expect
 
 	policy atomic.Pointer[policy]
 	closed atomic.Bool
@@ -110,7 +110,7 @@ func NewNetwork(o Options) *Network {
 
 func init() {
 	stale.Watch = func(network any, report func(error)) { network.(*Network).staleReply = report }
-	simulated.ExpectClosing = func(network any) { network.(*Network).expectsClosing = true }
+	teardown.Expect = func(network any) { network.(*Network).expectsTeardown = true }
 }
 
 // Seed returns the network's seed.

@@ -147,7 +147,7 @@ func (r *runner) reportCase(c *shrink.Case, res *result) {
 			res.Report.Remark = contract.Say("(the file says %s)", contract.Term(c.Check))
 		}
 	}
-	res.Report.Add(contract.DigestField, compareDigests(c, res))
+	res.Report.Add(contract.DigestField, r.compareDigests(c, res))
 
 	command := contract.NewField(contract.AgainField, contract.Verbatim(r.reproOverride))
 	if wholeTimeline.Text(nil) != shortTimeline.Text(nil) {
@@ -225,15 +225,13 @@ func (r *runner) runWithTimeline(c *shrink.Case, traceDir string) (*story, *resu
 
 // compareDigests returns a message that compares a replay's digest (the hash of its events) with
 // the digest saved in c.
-func compareDigests(c *shrink.Case, res *result) contract.Message {
+func (r *runner) compareDigests(c *shrink.Case, res *result) contract.Message {
 	digest := res.Digest
 	failed := res.violation != nil
-	// Code that runs on none of the simulator's machines may have a network of its own, too.
-	isRecorded := res.serverCount > 0 || res.Counters[trace.KindSent] > 0
 	switch {
 	case c.Digest == "":
 		return contract.Say("%s (the file has none)", digest)
-	case c.Digest == digest && !isRecorded:
+	case c.Digest == digest && !r.hasRecordedHistory(res):
 		return contract.Say("%s, as in the file; but no message was recorded,\n"+
 			"so the history may differ", digest)
 	case c.Digest == digest:
@@ -247,4 +245,13 @@ func compareDigests(c *shrink.Case, res *result) contract.Message {
 	}
 	return contract.Say("%s, not %s as in the file: the file or the code has changed, "+
 		"and so has the history", digest, c.Digest)
+}
+
+// hasRecordedHistory reports whether the digest of res covers what the code did. A test of the
+// course may run its servers on a network of its own. Then only its log lines are events.
+func (r *runner) hasRecordedHistory(res *result) bool {
+	if r.suite.isCourseCode && res.serverCount == 0 {
+		return res.Counters[trace.KindSent] > 0
+	}
+	return res.Events > 0
 }

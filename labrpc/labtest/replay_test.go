@@ -74,11 +74,21 @@ func TestReplayFailsIfAnyAttemptFails(t *testing.T) {
 }
 
 func TestOnlyARecordedHistoryIsCalledTheSame(t *testing.T) {
-	sc := Scenario{Run: failAfterTwoSeconds}
-	c := caseEndingAt(time.Minute)
-	c.Digest = replayOn(t, sc, c).Digest
-
-	res := replayOn(t, sc, c)
-	require.Contains(t, res.Replayed, "no message was recorded")
-	require.NotContains(t, res.Replayed, "the same history")
+	logLine := func(w *sim.World) { w.Logf("a line") }
+	sendMessage := func(w *sim.World) { w.Dial("a", "b").Call("B.Ping", 1, new(int)) }
+	learners := []Option{Learners()}
+	for name, test := range map[string]struct {
+		run     func(*sim.World)
+		options []Option
+		want    string
+	}{
+		"no event":               {func(*sim.World) {}, nil, "no message was recorded"},
+		"an event":               {logLine, nil, "the same history"},
+		"course code that logs":  {logLine, learners, "no message was recorded"},
+		"course code that sends": {sendMessage, learners, "the same history"},
+	} {
+		sc, c := Scenario{Run: test.run}, caseEndingAt(time.Minute)
+		c.Digest = replayOn(t, sc, c, test.options...).Digest
+		require.Contains(t, replayOn(t, sc, c, test.options...).Replayed, test.want, name)
+	}
 }

@@ -538,6 +538,7 @@ func TestAStoryFitsOnAScreen(t *testing.T) {
 func TestACaseKeepsTheSetupThatItFailedIn(t *testing.T) {
 	run := func(w *sim.World) {
 		varies := w.Varies()
+		w.Logf("varies: %v", varies)
 		if w.Sleep(time.Second); varies {
 			w.Violate("only the usual setup works", "", "this is another")
 		}

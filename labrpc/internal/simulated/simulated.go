@@ -1,11 +1,6 @@
-// Package simulated connects the simulator with packages loop and labrpc, beyond their APIs.
-// Package sim replaces the functions that loop calls, so a program without sim does not link it.
+// Package simulated has what package loop needs of the simulator beyond the methods of a host.
+// Package sim replaces these functions, so that a program without it does not link it.
 package simulated
-
-// ExpectClosing tells a new *labrpc.Network that it belongs to a simulated run. Crashes and the end
-// of the run routinely cut off its clients, so its ErrClosed is not worth logging. Package labrpc
-// sets this function.
-var ExpectClosing func(network any)
 
 // RunLoop calls run. On a goroutine of a simulated world, a panic in run that no caller recovers
 // from fails that world's run, and ends only the goroutine.

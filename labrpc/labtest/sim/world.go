@@ -40,8 +40,8 @@ import (
 	"time"
 
 	"6.824/labrpc"
-	"6.824/labrpc/internal/simulated"
 	"6.824/labrpc/internal/stale"
+	"6.824/labrpc/internal/teardown"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/bubble"
 )
@@ -133,7 +133,7 @@ func (w *World) startNetwork() {
 	}
 	w.net = labrpc.NewNetwork(options)
 	stale.Watch(w.net, w.Mistaken) // Detect reused replies that keep an old value.
-	simulated.ExpectClosing(w.net)
+	teardown.Expect(w.net)
 	w.net.SetDefault(fault.Healthy)
 	if !w.sched.freeRun {
 		w.net.Observe(w.recordNetworkEvent)
