@@ -3,7 +3,7 @@
 package simulated
 
 // RunLoop calls run. On a goroutine of a simulated world, a panic in run that no caller recovers
-// from fails that world's run, and ends only the goroutine.
+// from fails that world's run, and does not end the process.
 var RunLoop = func(run func()) { run() }
 
 // QuietPace returns a function like the Pace of a simulated process, but whose calls don't count as

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"runtime"
 	"runtime/debug"
 	"strings"
 
@@ -34,12 +33,12 @@ func runLoop(run func()) {
 // passPanicOn raises a panic again, on top of an [unrecovered]. It must be deferred.
 func passPanicOn(owner *stalls.Owner) {
 	cause := testexit.Or(recover())
-	if cause == nil {
+	if cause == nil || !owner.Alive() { // A real process would no longer be running.
 		return
 	}
-	report := func() {} // A panic in a crashed process is ignored.
-	if owner.Alive() {
-		report = owner.Panicking(cause)
+	report := owner.Panicking(cause)
+	if report == nil {
+		return
 	}
 	if _, isExit := cause.(testexit.Cause); isExit { // No caller can stop that.
 		report()
@@ -52,21 +51,22 @@ func passPanicOn(owner *stalls.Owner) {
 // An unrecovered is a panic's value that notices that nobody has recovered from the panic.
 type unrecovered struct{ report func() }
 
-// Error fails the run, and ends the calling goroutine before Go can end the process.
+// Error fails the run, and blocks for ever, so that Go does not end the process. (At this point,
+// runtime.Goexit crashes Go 1.27.)
 func (u *unrecovered) Error() string {
 	u.report()
-	runtime.Goexit()
-	return ""
+	select {}
 }
 
 // notePanic describes the panic of the calling goroutine, and returns a function that fails the
 // run with it. Until that is called, the goroutine's deferred functions may wake the scenario,
 // which may return or fail another check. The panic came first, so it replaces that verdict.
+// notePanic returns nil if the run has ended already.
 func (w *World) notePanic(where contract.Message, value any) (report func()) {
-	check, breach := panicBreach(where, value, debug.Stack())
 	if w.isOver() {
-		return func() {}
+		return nil
 	}
+	check, breach := panicBreach(where, value, debug.Stack())
 	return func() { w.recordFailure(check, breach, evenAfterEnd) }
 }
 

@@ -21,7 +21,8 @@ type Owner struct {
 
 	// Print records the owner's output in the trace. It is nil unless the run is traced.
 	Print func(text string)
-	// Panicking returns a function that fails the run with the calling goroutine's panic.
+	// Panicking returns a function that fails the run with the calling goroutine's panic, or nil
+	// if the run has ended.
 	Panicking func(value any) (report func())
 	// NoteTime reports the virtual time to the watchdog, which aborts a run whose time stops.
 	NoteTime func()
@@ -95,8 +96,11 @@ func (o *Owner) CatchPanic() {
 		return
 	}
 	value := recover()
-	if value != nil && o.Alive() {
-		report := o.Panicking(value)
+	if value == nil || !o.Alive() {
+		return
+	}
+	report := o.Panicking(value)
+	if report != nil {
 		report()
 	}
 }
