@@ -39,6 +39,9 @@ func (s *Server[Op, Result]) admit(ctx context.Context, r Request, size int) (
 			return w, retry, err
 		}
 	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.waiters.lastRefusal = time.Now()
 	return nil, false, ErrBusy
 }
 

@@ -20,30 +20,40 @@ const manyBytes = 1 << 20
 // tooSlowFor reports whether the caller of w may be gone before the answer. s.mu is held.
 func (s *Server[Op, Result]) tooSlowFor(w *waiter[Result]) bool {
 	ws, pace := &s.waiters, &s.waiters.pace
-	queue := place{commands: len(ws.byRequest), bytes: ws.bytes}
-	if w.deadline.IsZero() || queue.commands == 0 {
+	inLog := queue{commands: len(ws.byRequest), bytes: ws.bytes}
+	if w.deadline.IsZero() || inLog.commands == 0 {
 		return false
 	}
-	short := queue.commands < fewWaiters
-	if short && s.config.hasOwnBound() {
-		return false
-	}
-	spare := w.deadline.Sub(w.began) - pace.least
-
 	// Under overload, the queue may use a third of the time to spare: a snapshot can make it take
-	// twice as long.
-	if len(ws.pausing) > 0 || s.config.hasOwnBound() {
-		return pace.longestWait(queue) > spare/3
+	// twice as long. A service with its own bound on the backlog always keeps to that.
+	spare := w.deadline.Sub(w.began) - pace.least
+	if s.config.hasOwnBound() {
+		return inLog.commands >= fewWaiters && pace.longestWait(inLog) > spare/3
 	}
-	// Otherwise it may use all of that time, so that a burst that fits is not held up. Until the
-	// answers slow down or the queue is large, only the applier's time is known to add up. And a
-	// wait that is shorter than the fastest answer does not count.
-	wait := pace.shortestWait(queue)
+	all := queue{inLog.commands + len(ws.pausing), inLog.bytes + ws.pausingBytes}
+	inLog, all = inLog.seenBy(w.size), all.seenBy(w.size)
+	retriesDue := time.Since(ws.lastRefusal) < 2*pace.least
+	if (len(ws.pausing) > 0 || retriesDue) && pace.longestWait(all) > spare {
+		return pace.longestWait(inLog) > spare/3
+	}
+
+	// Otherwise the queue may use all of that time, so that a burst can be served. longestWait
+	// would hold up an idle server, so it counts only if answers are slow or the queue is large.
+	wait := pace.shortestWait(inLog)
 	slowed := pace.latest-pace.least > max(spare/3, pace.least)
-	if !short && (slowed || queue.bytes >= manyBytes) {
-		wait = max(wait, pace.longestWait(queue))
+	if inLog.commands >= fewWaiters && (slowed || inLog.bytes >= manyBytes) {
+		wait = max(wait, pace.longestWait(inLog))
 	}
-	return wait > max(spare, pace.least)
+	return wait > max(spare, pace.least) // a wait of one round trip is no overload
+}
+
+// A queue is the length of a series of commands.
+type queue struct{ commands, bytes int }
+
+// seenBy returns the queue as far as it concerns a command of size bytes. Holding back a small
+// command does not relieve a link or a disk of the large ones.
+func (q queue) seenBy(size int) queue {
+	return queue{q.commands, int(min(int64(q.bytes), int64(q.commands)*int64(size)))}
 }
 
 // pauses returns the growing pauses between the attempts to admit a request whose caller waits
@@ -60,7 +70,7 @@ func (s *Server[Op, Result]) pauses(due time.Time) iter.Seq[time.Duration] {
 			return
 		}
 		for time.Until(due)-pause > reserve && yield(pause) {
-			// The queue lasts for a third of the time that is left, and must not run empty.
+			// A longer pause could let the log run empty: it has work for a third of the time left.
 			pause = min(pause*3/2, time.Until(due)/4)
 		}
 	}
@@ -68,42 +78,47 @@ func (s *Server[Op, Result]) pauses(due time.Time) iter.Seq[time.Duration] {
 
 // pace is what a server has measured of its own speed.
 type pace struct {
-	// applying is the time that the applier needs for an entry, as a moving average in
-	// nanoseconds. The applier writes it without s.mu.
-	applying atomic.Int64
-
+	gap    float64       // the nanoseconds between two answers, without idle time; a moving average
+	size   float64       // the bytes of a command; a moving average
 	least  time.Duration // the fastest answer since the server was idle
-	latest time.Duration // how long the latest answer took
-	place  place         // where the latest answer's request stood in the queue
+	latest time.Duration // how long the latest answer since then has taken
+	since  time.Time     // the last answer, or the end of the last idle time
+
+	// The applier writes these without s.mu.
+	applying  atomic.Int64  // the nanoseconds that it needs for an entry; a moving average
+	lastEntry time.Duration // the time that it has needed for the last entry
 }
 
-// A place is the length of the queue, up to and including a request.
-type place struct{ commands, bytes int }
-
-// applied records how long the applier has needed for an entry.
+// applied records how long the applier has needed for an entry. A single slow entry says nothing
+// about the next ones, so the faster of the last two counts.
 func (p *pace) applied(took time.Duration) {
 	const span = 4 // entries
-	p.applying.Add((int64(took) - p.applying.Load()) / span)
+	p.applying.Add((int64(min(took, p.lastEntry)) - p.applying.Load()) / span)
+	p.lastEntry = took
 }
 
-// answered records how long the answer to a request has taken.
-func (p *pace) answered(took time.Duration, at place) {
-	p.latest, p.place = took, at
-	if at.commands == 1 || took < p.least {
-		p.least = took
+// answered records the answer to a command that had this place in the queue.
+func (p *pace) answered(began time.Time, size, place int) {
+	gap := time.Since(p.since)
+	span := float64(2 * max(place, fewWaiters)) // answers come in batches: average over two
+	p.gap += (float64(gap) - p.gap) / span
+	p.size += (float64(size) - p.size) / span
+	p.since = p.since.Add(gap)
+	p.latest = p.since.Sub(began)
+	if place == 1 || p.latest < p.least {
+		p.least = p.latest
 	}
 }
 
 // shortestWait estimates the time that a queue adds to an answer if only the applier is slow.
-func (p *pace) shortestWait(queue place) time.Duration {
-	return time.Duration(p.applying.Load()) * time.Duration(queue.commands)
+func (p *pace) shortestWait(q queue) time.Duration {
+	return time.Duration(p.applying.Load()) * time.Duration(q.commands)
 }
 
-// longestWait estimates that time for a saturated server, at which a queue twice as long as the
-// latest, by number or by size, takes twice the time. For any other server it is too high.
-func (p *pace) longestWait(queue place) time.Duration {
-	byNumber := float64(queue.commands) / float64(max(p.place.commands, 1))
-	bySize := float64(queue.bytes) / float64(p.place.bytes+entryOverhead)
-	answer := time.Duration(float64(p.latest) * max(byNumber, bySize))
-	return max(answer-p.least, 0)
+// longestWait estimates that time by the number of the commands or by their size, whichever takes
+// longer. The estimate is right for a saturated server. For any other it is too high, and falls as
+// the load rises.
+func (p *pace) longestWait(q queue) time.Duration {
+	commands := max(float64(q.commands), float64(q.bytes)/(p.size+entryOverhead))
+	return time.Duration(p.gap*commands) - p.least
 }

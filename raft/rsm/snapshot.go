@@ -94,7 +94,7 @@ const (
 )
 
 // quarterOfLog returns a quarter of the size that the log may reach under load: the course's eight
-// times MaxRaftState, but at least 8 MiB, or a small log would limit throughput.
+// times MaxRaftState, but at least 8 MiB, so that a smaller MaxRaftState costs no throughput.
 //
 // One quarter is for the applied entries that wait for a snapshot, and one for the backlog. A
 // follower needs the other two: it gets more entries before it learns that the last ones are

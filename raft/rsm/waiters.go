@@ -14,7 +14,7 @@ type waiter[Result any] struct {
 	size     int // of the command in bytes
 	began    time.Time
 	deadline time.Time // the first caller's deadline; zero if there is none
-	place    place     // the waiters when it began, itself included
+	place    int       // the number of waiters when it began, itself included
 	out      outcome[Result]
 	done     chan struct{} // closed once out is set
 }
@@ -52,6 +52,7 @@ type waiters[Result any] struct {
 	// The calls that pause in admit, and may still become waiters.
 	pausing      map[Request]int
 	pausingBytes int
+	lastRefusal  time.Time // when the last of them gave up
 
 	pace pace
 }
@@ -64,7 +65,10 @@ func newWaiters[Result any]() waiters[Result] {
 func (ws *waiters[Result]) add(w *waiter[Result]) {
 	ws.byRequest[w.request] = w
 	ws.bytes += w.size
-	w.place = place{commands: len(ws.byRequest), bytes: ws.bytes}
+	w.place = len(ws.byRequest)
+	if w.place == 1 {
+		ws.pace.since, ws.pace.latest = w.began, 0
+	}
 }
 
 // answer answers and removes the waiter of a request, if there is one.
@@ -76,7 +80,7 @@ func (ws *waiters[Result]) answer(r Request, out outcome[Result]) {
 	delete(ws.byRequest, r)
 	ws.bytes -= w.size
 	if out.err == nil {
-		ws.pace.answered(time.Since(w.began), w.place)
+		ws.pace.answered(w.began, w.size, w.place)
 	}
 	w.out = out
 	close(w.done)

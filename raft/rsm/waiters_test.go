@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"6.824/raft"
@@ -30,7 +31,7 @@ func TestOnlyRequestsThatWouldBeLateAreRefused(t *testing.T) {
 		} {
 			s := &Server[string, int]{waiters: newWaiters[int](),
 				config: withBacklogBound}
-			s.waiters.pace.latest, s.waiters.pace.place.commands = 10*time.Millisecond, 1
+			s.waiters.pace.gap = float64(10 * time.Millisecond)
 			for session := range int64(1000) {
 				_, _, _ = s.register(ctx, Request{session, 1}, 0)
 			}
@@ -126,6 +127,62 @@ func TestPatientBurstIsServedDuringAnOverload(t *testing.T) {
 	})
 }
 
+// These callers keep the queue at more than a third of their time, but all of them fit.
+func TestOneImpatientCallerIsNoOverload(t *testing.T) {
+	withHundredASecond(t, func(l *loner) {
+		var callers sync.WaitGroup
+		for range 60 {
+			callers.Go(func() {
+				for range 10 {
+					answered, _ := l.burst(1, time.Second)
+					assert.Equal(t, 1, answered)
+				}
+			})
+		}
+		time.Sleep(time.Second)
+		_, refused := l.burst(1, 100*time.Millisecond)
+		require.Equal(t, 1, refused)
+		callers.Wait()
+	})
+}
+
+// admitted returns how many of 1000 requests at once get into the log.
+func admitted(s *Server[string, int], size int, patience time.Duration) (n int) {
+	s.config.MaxInFlight, s.config.MaxInFlightBytes = defaultMaxInFlight, defaultMaxInFlightBytes
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	for seq := range int64(1000) {
+		if _, _, err := s.register(ctx, Request{int64(size), seq}, size); err == nil {
+			n++
+		}
+	}
+	return n
+}
+
+func TestWhatHoldsUpABurst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		idle := func() *Server[string, int] {
+			s := &Server[string, int]{waiters: newWaiters[int]()}
+			s.waiters.pace = pace{gap: float64(time.Millisecond), size: 100, least: time.Millisecond}
+			return s
+		}
+		require.Equal(t, 1000, admitted(idle(), 100, time.Millisecond/2),
+			"a deadline that no answer can meet: a retry will share the first attempt")
+
+		s := idle()
+		s.waiters.pace.applied(time.Minute)
+		require.Equal(t, 1000, admitted(s, 100, time.Second), "after one slow entry")
+
+		s = idle()
+		s.waiters.pace.latest = time.Minute
+		require.Equal(t, 1000, admitted(s, 100, time.Second/2), "after an earlier slow answer")
+
+		s = idle()
+		require.Equal(t, 16, admitted(s, 64<<10, time.Second), "large commands on an unknown link")
+		require.Equal(t, 1000, admitted(s, 100, time.Second/2), "small commands behind them")
+	})
+}
+
 // The server can't measure this gate's time as that of its machine, as with a slow disk or link.
 func TestOverloadIsFoundByItsSlowAnswers(t *testing.T) {
 	hundredASecond := Config{Servers: only, Gate: func() { time.Sleep(10 * time.Millisecond) }}
@@ -186,21 +243,6 @@ func TestSlowMachineCausesNoWarningAboutStart(t *testing.T) {
 	withLoner(t, stuck, func(l *loner) {
 		l.burst(3, 10*time.Second)
 		require.Empty(t, l.log.String())
-	})
-}
-
-// Such callers get their answer from a retry, which shares the first attempt.
-func TestDeadlineThatNoAnswerCanMeetIsNoOverload(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := &Server[string, int]{waiters: newWaiters[int](),
-			config: Config{MaxInFlight: 100, MaxInFlightBytes: 100}}
-		s.waiters.pace.answered(time.Second, place{commands: 1})
-		ctx, cancel := context.WithTimeout(t.Context(), time.Second/2)
-		defer cancel()
-		for session := range int64(100) {
-			_, _, err := s.register(ctx, Request{session, 1}, 0)
-			require.NoError(t, err)
-		}
 	})
 }
 

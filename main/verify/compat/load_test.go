@@ -27,15 +27,17 @@ func best(results []result) result {
 const (
 	// minShare is the part of the best release's answers that the tree must give in each cell.
 	minShare = 0.9
-	// recoverySlack is the time for four of the slowest writes. Every release accepts so few
-	// whatever their deadlines, so it is luck how many of them are left when the load ends.
-	recoverySlack = 200 * time.Millisecond
+	// recoverySlack allows for two of the slowest writes, which may be under way at the end.
+	recoverySlack = 110 * time.Millisecond
 )
 
-// boundedByLog has the cells that need more bytes in flight than the log may hold. There, the best
-// release lets its log grow to many times MaxRaftState. Each has the share that must remain.
-var boundedByLog = map[string]float64{
-	"overload/fast-link/burst-0.5x-1s/950x1x64KiB/wan": 0.35,
+// givenUp has the cells that only another bound on the backlog wins, each with the share that must
+// remain. A fast link needs a backlog that is larger than the log may be, and a slow disk needs one
+// that is too small for any long link.
+var givenUp = map[string]float64{
+	"overload/fast-link/burst-0.5x-1s/950x1x64KiB/wan": 0.25,
+	"overload/slow-disk/steady-3x-1s/180x20x64KiB/lan": 0.6,
+	"overload/slow-disk/steady-3x-0s/180x20x64KiB/lan": 0.5,
 }
 
 // TestLoadOnService runs the grid of programs/overload.go. In each cell, the tree must answer
@@ -46,7 +48,7 @@ func TestLoadOnService(t *testing.T) {
 		then := best(released)
 		require.Positive(t, then.Answered)
 		share := float64(now.Answered) / float64(then.Answered)
-		if least, bounded := boundedByLog[name]; bounded {
+		if least, excepted := givenUp[name]; excepted {
 			assert.GreaterOrEqual(t, share, least, "the share of answers")
 			assert.Less(t, share, minShare, "the cell needs no exception")
 		} else {

@@ -20,16 +20,18 @@ type bottleneck struct {
 	name     string
 	link     link
 	apply    time.Duration // the time that the machine needs for a write
+	byteTime time.Duration // the time that a disk needs for a byte
 	size     int           // of a value
 	capacity float64       // writes per second
 }
 
 var (
-	slowMachine = bottleneck{"machine", lan, 20 * time.Millisecond, 16, 50}
-	farMachine  = bottleneck{"far-machine", wan, 5 * time.Millisecond, 16, 200}
-	largeValues = bottleneck{"large-values", lan, 50 * time.Millisecond, 64 * kiB, 20}
-	slowLink    = bottleneck{"slow-link", slow, 0, 64 * kiB, 19}
-	fastLink    = bottleneck{"fast-link", wan, 0, 64 * kiB, 1900}
+	slowMachine = bottleneck{"machine", lan, 20 * time.Millisecond, 0, 16, 50}
+	farMachine  = bottleneck{"far-machine", wan, 5 * time.Millisecond, 0, 16, 200}
+	largeValues = bottleneck{"large-values", lan, 50 * time.Millisecond, 0, 64 * kiB, 20}
+	slowLink    = bottleneck{"slow-link", slow, 0, 0, 64 * kiB, 19}
+	fastLink    = bottleneck{"fast-link", wan, 0, 0, 64 * kiB, 1900}
+	slowDisk    = bottleneck{"slow-disk", lan, 0, 250 * time.Nanosecond, 64 * kiB, 60}
 )
 
 // A pattern says when clients write. A period is the timeout, or a second if there is none.
@@ -74,6 +76,8 @@ var grid = []cell{
 	{slowLink, bursts, 0.8, 5 * time.Second},
 	{slowLink, steady, 6, time.Second},
 	{slowLink, oneBurst, 20, time.Second},
+	{slowDisk, steady, 3, time.Second},
+	{slowDisk, steady, 3, 0},
 	{fastLink, oneBurst, 0.1, time.Second},
 	{fastLink, oneBurst, 0.5, time.Second},
 }
@@ -135,8 +139,8 @@ func (c writer) write(value string, timeout time.Duration) bool {
 // offer runs a cell. Its time is that from the end of the load until a write is answered again.
 func (c cell) offer(w *world) error {
 	err := startService(w, "plodder", func(_ string, peers []*labrpc.ClientEnd, me int) replica {
-		config := rsm.Config{Servers: peers, Me: me, Persister: raft.MakePersister(),
-			MaxRaftState: miB}
+		persister := raft.NewPersister(&disk{byteTime: c.bottleneck.byteTime})
+		config := rsm.Config{Servers: peers, Me: me, Persister: persister, MaxRaftState: miB}
 		return &Plodder{clerk.NewService(&plodder{apply: c.bottleneck.apply}, config, seed)}
 	})
 	if err != nil {
