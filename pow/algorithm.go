@@ -76,7 +76,7 @@ func findProofOfWork(
 // from a peer: acceptBlock checks it and makes it the tip, and onNewTip calls broadcastBlock.
 func (n *Node) onProofOfWork(block *ledger.CheckedBlock) error {
 	err := n.acceptBlock(block)
-	// A block must be dated after its chain, which may be ahead of the clock.
+	// The node refuses its own block as too new if the chain's dates are far ahead of its clock.
 	n.warnOfClock(&n.ownClockWarning, n.cfg.Name, err)
 	if n.chain.Err() == nil { // the disk has not failed
 		n.observe(Event{Kind: Mined, Tip: n.chain.Tree().Get(block.Hash()), Err: err})

@@ -22,8 +22,8 @@ const (
 // miner. Each source has its own, so that none can use up the warning about another.
 type clockWarning struct{ mutedUntil time.Duration }
 
-// warnOfClock logs a warning if err refuses a block for being dated too far ahead, and the block
-// is the first such in a row from its source. It reports whether it has logged.
+// warnOfClock logs a warning if err refuses a block for being dated too far ahead, unless its
+// source has sent such a block within clockQuietTime. It reports whether it has logged.
 func (n *Node) warnOfClock(w *clockWarning, source string, err error) (logged bool) {
 	switch {
 	case !errors.Is(err, consensus.ErrTimeTooNew):

@@ -35,14 +35,14 @@ func (w *Wallet) Coins() ([]Coin, error) {
 
 func (w *Wallet) coins() (coins []Coin) {
 	spent, trusted := map[ledger.OutPoint]bool{}, map[consensus.Hash]bool{}
-	reserved := map[ledger.OutPoint]bool{} // for displaced records, which may yet be confirmed
+	reserved := map[ledger.OutPoint]bool{} // for records that can't be confirmed for now
 	for _, r := range w.records {
 		if r.dead {
 			continue
 		}
 		fromTrusted := true
 		for _, in := range r.tx.Inputs {
-			if r.prospect == displaced {
+			if r.prospect >= stranded {
 				reserved[in.Prev] = true
 			} else {
 				spent[in.Prev] = true

@@ -172,7 +172,7 @@ func TestRawTransactionFreesTheCoinsOfAStuckPayment(t *testing.T) {
 	stuck := bob.transaction(bob.pay(nobody, 60*coin))
 	miner.mine(13, nobody)
 	bob.follow(miner)
-	bob.expectMoney(0, 0)
+	bob.expectMoney(0, 50*coin)
 
 	rescue := &ledger.Tx{Inputs: []ledger.Input{{Prev: stuck.Inputs[0].Prev}},
 		Outputs: []ledger.Output{{Value: 49 * coin, Owner: bob.FirstKey()}}}
