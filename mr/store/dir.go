@@ -63,11 +63,23 @@ func OpenFile(path string) (Source, error) {
 	if err == nil && !info.Mode().IsRegular() {
 		err = fmt.Errorf("%s is %s, not a file", path, kindOf(info.Mode()))
 	}
+	if err == nil && info.Size() == 0 && hidesContents(f) {
+		err = fmt.Errorf("%s has contents but no size, like a file of /proc: use a copy", path)
+	}
 	if err != nil {
 		f.Close()
 		return nil, err
 	}
 	return source{f, info.Size()}, nil
+}
+
+// hidesContents reports whether a file that seems empty has a first byte, without having grown.
+func hidesContents(f *os.File) bool {
+	if n, _ := f.ReadAt(make([]byte, 1), 0); n == 0 {
+		return false
+	}
+	info, err := f.Stat()
+	return err == nil && info.Size() == 0
 }
 
 func kindOf(mode fs.FileMode) string {

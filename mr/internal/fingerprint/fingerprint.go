@@ -51,10 +51,11 @@ func (p Fingerprint) Check(f store.Source) error {
 		return fmt.Errorf("%w: it has %d bytes, and had %d", ErrChanged, f.Size(), size)
 	}
 	now, err := Take(f, p.Size)
-	if err == nil && now.Sum != p.Sum {
-		return fmt.Errorf("%w: it has other contents", ErrChanged)
+	if err != nil || now.Sum == p.Sum {
+		return err
 	}
-	return err
+	return fmt.Errorf("%w: it has other contents, or this worker sees another file of that name",
+		ErrChanged)
 }
 
 // readSample returns the sample of the first size bytes of f. It is all of them if they are few.
@@ -103,7 +104,7 @@ type endless struct{ file io.ReaderAt }
 func (e endless) ReadAt(b []byte, at int64) (int, error) {
 	n, err := e.file.ReadAt(b, at)
 	if n < len(b) && err == io.EOF {
-		err = fmt.Errorf("%w: it was truncated while it was read", ErrChanged)
+		err = fmt.Errorf("%w: it ends before its stated size", ErrChanged)
 	}
 	return n, err
 }
