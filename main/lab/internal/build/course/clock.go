@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -15,8 +16,11 @@ import (
 // clock advances while code computes, but the simulator's virtual clock advances only while all
 // goroutines are blocked. The inserted calls go to package labrpc/labtest/standin/clock, imported
 // as labclock.
-func (w *moduleWriter) clockEdits(file *ast.File) []edit.Edit {
-	if w.runsInRealTime() {
+//
+// The library's event loop is left alone. Its readings of the clock must agree with its timers.
+func (w *moduleWriter) clockEdits(dir string, file *ast.File) []edit.Edit {
+	isEventLoop := strings.HasSuffix(filepath.ToSlash(dir), "/labrpc/loop")
+	if w.runsInRealTime() || isEventLoop {
 		return nil
 	}
 	edits := slices.Concat(busyWaitEdits(file), sleepEdits(file), timestampEdits(file))
@@ -54,8 +58,7 @@ func sleepEdits(file *ast.File) []edit.Edit {
 //
 // The first argument of Distinct is the minimum gap between results, in nanoseconds. A timestamp
 // is treated as an ID if it is only ever converted to a number, or if it is read in the
-// constructor of a clerk or a lock. The difference of two timestamps is no ID but a measurement,
-// which must agree with the timers.
+// constructor of a clerk or a lock.
 func timestampEdits(file *ast.File) []edit.Edit {
 	resolutions := findNumericConversions(file)
 	isTimeNow := func(node ast.Node) bool { return asTimeCall(file, node, "Now") != nil }
@@ -98,20 +101,13 @@ var methodResolutions = map[string]time.Duration{
 var timeZoneMethods = []string{"UTC", "Local", "In"}
 
 // findNumericConversions finds the expressions t in calls such as t.UnixNano() and
-// t.UTC().UnixNano(), and maps each to the resolution of the call. It leaves out the operands of a
-// difference of two such calls.
+// t.UTC().UnixNano(), and maps each to the resolution of the call.
 func findNumericConversions(file *ast.File) map[ast.Node]time.Duration {
 	resolutions := map[ast.Node]time.Duration{}
-	isMeasurement := map[ast.Node]bool{}
 	for node := range ast.Preorder(file) {
 		switch node := node.(type) {
-		case *ast.BinaryExpr:
-			left, right := timestampOf(node.X), timestampOf(node.Y)
-			if node.Op == token.SUB && left != nil && right != nil {
-				isMeasurement[left], isMeasurement[right] = true, true
-			}
 		case *ast.SelectorExpr:
-			if resolution, ok := methodResolutions[node.Sel.Name]; ok && !isMeasurement[node.X] {
+			if resolution, ok := methodResolutions[node.Sel.Name]; ok {
 				resolutions[node.X] = resolution
 			}
 		case *ast.CallExpr:
@@ -122,19 +118,6 @@ func findNumericConversions(file *ast.File) map[ast.Node]time.Duration {
 		}
 	}
 	return resolutions
-}
-
-// timestampOf returns t if expr is a call such as t.UnixNano(), and otherwise nil.
-func timestampOf(expr ast.Expr) ast.Expr {
-	call, ok := ast.Unparen(expr).(*ast.CallExpr)
-	if !ok {
-		return nil
-	}
-	method, ok := call.Fun.(*ast.SelectorExpr)
-	if !ok || methodResolutions[method.Sel.Name] == 0 {
-		return nil
-	}
-	return method.X
 }
 
 // variableResolution returns the coarsest resolution at which a variable is converted to a number

@@ -24,8 +24,7 @@ func TestWhatNeedsTheClock(t *testing.T) {
 		"id = time.Now().UTC().UnixNano()":                    "Distinct(1,",
 		"now := time.Now(); id = now.UnixMicro()":             "Distinct(1000,",
 		"now := time.Now(); last, id = now, now.Nanosecond()": "",
-		"d = time.Now().UnixNano() - start.UnixNano()":        "",
-		"id = time.Now().UnixNano() - epoch":                  "Distinct(1,",
+		"id = time.Now().UnixNano() - epoch.UnixNano()":       "Distinct(1,",
 		"rf.heard = time.Now()":                               "",
 		"}; func MakeClerk() { id = time.Now().String()":      "Distinct(1000,",
 	} {
@@ -33,10 +32,11 @@ func TestWhatNeedsTheClock(t *testing.T) {
 			"package p; import \"time\"; func f() { "+code+" }", 0)
 		require.NoError(t, err)
 		added := ""
-		for _, e := range new(moduleWriter).clockEdits(file) {
+		for _, e := range new(moduleWriter).clockEdits("/src/raft", file) {
 			added += e.Text
 		}
 		require.Contains(t, added, want, code)
 		require.Equal(t, want == "", added == "", code)
+		require.Empty(t, new(moduleWriter).clockEdits("/copy/labrpc/loop", file), code)
 	}
 }

@@ -94,7 +94,7 @@ func (w *moduleWriter) codeEdits(dir string, file *ast.File) []edit.Edit {
 	return slices.Concat(
 		w.daemonEdits(dir, file),
 		w.rpcTypeAliasEdits(dir, file),
-		w.clockEdits(file),
+		w.clockEdits(dir, file),
 		w.playgroundGuardEdits(file),
 		w.logFileEdits(file),
 		commandAliasEdits(file),
