@@ -8,7 +8,6 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
-	"6.824/labrpc/labtest/internal/repeat"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -128,11 +127,8 @@ func (r *runner) retryUntilFailure(check string, run func() *result) *result {
 
 	var res *result
 	for range attempts {
-		previous := res
 		res = run()
-		// With the seeded runtime, a run that has repeated itself will do so again.
-		repeatsItself := repeat.Seeded() && previous != nil && previous.Digest == res.Digest
-		if res.isFrozen() || failedCheck(res.violation, check) || repeatsItself {
+		if res.isFrozen() || failedCheck(res.violation, check) {
 			break
 		}
 	}
