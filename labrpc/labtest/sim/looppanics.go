@@ -16,7 +16,8 @@ import (
 //
 // Go makes one more call on such a goroutine: before it ends the process, it calls the method
 // Error of each pending panic's value, to print it. So a loop's panic is raised again on top of an
-// [unrecovered]. A caller's recover returns the loop's own value, and discards both panics.
+// [unrecovered]. A caller's recover returns the loop's own value, and discards both panics. A
+// deferred function that never returns holds the panic up for ever, as on a real machine.
 
 // The hook lets event loops report their panics without importing this package.
 func init() { simulated.RunLoop = runLoop }
@@ -70,9 +71,14 @@ func (w *World) notePanic(where contract.Message, value any) (report func()) {
 	return func() { w.recordFailure(check, breach, evenAfterEnd) }
 }
 
+// passedOn marks the stack trace of a panic that has left a loop.
+const passedOn = "/sim.passPanicOn("
+
+func isLoopPanic(stack string) bool { return strings.Contains(stack, passedOn) }
+
 // withoutRepeatedPanics removes the panics of [passPanicOn] from the top of a stack trace, so that
 // the first panic in it is the loop's own.
 func withoutRepeatedPanics(stack string) string {
-	start := strings.LastIndex(stack, "/sim.passPanicOn(")
+	start := strings.LastIndex(stack, passedOn)
 	return stack[max(0, start):]
 }

@@ -70,6 +70,17 @@ func TestUnrecoveredPanicOfALoopFailsTheRun(t *testing.T) {
 			w.Sleep(time.Minute)
 		},
 		"a deferred function lets the scenario return": func(w *World) { awaitUnwinding(w) },
+		"an actor's deferred function lets the scenario return": func(w *World) {
+			stopped := make(chan struct{})
+			startLoop(w, func(run func()) {
+				w.Go("b", func(*Actor) {
+					defer time.Sleep(time.Millisecond)
+					defer close(stopped)
+					run()
+				})
+			}).Post(breakFragile)
+			<-stopped
+		},
 		"a deferred function lets the scenario fail": func(w *World) {
 			awaitUnwinding(w)
 			w.Violate("the loop goes on", "", "it has stopped")

@@ -52,7 +52,12 @@ func (w *World) reportNetworkPanic(where string, value any, stack []byte) {
 
 // reportPanic fails the run because the code named by where panicked with value.
 func (w *World) reportPanic(where contract.Message, value any, stack []byte) {
-	w.fail(panicBreach(where, value, stack))
+	valid := untilEnd
+	if isLoopPanic(string(stack)) { // It began before the end, or it would not have been passed on.
+		valid = evenAfterEnd
+	}
+	check, breach := panicBreach(where, value, stack)
+	w.recordFailure(check, breach, valid)
 }
 
 // panicBreach returns the failed check and the description for a panic or a [testexit.Cause] on
