@@ -163,7 +163,7 @@ func TestWhatHoldsUpABurst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		idle := func() *Server[string, int] {
 			s := &Server[string, int]{waiters: newWaiters[int]()}
-			s.waiters.pace = pace{gap: float64(time.Millisecond), size: 100, least: time.Millisecond}
+			s.waiters.pace = pace{gap: 1e6, size: 100, least: time.Millisecond}
 			return s
 		}
 		require.Equal(t, 1000, admitted(idle(), 100, time.Millisecond/2),
