@@ -32,6 +32,8 @@ func (s *Server[Op, Result]) tooSlowFor(w *waiter[Result]) bool {
 	}
 	all := queue{inLog.commands + len(ws.pausing), inLog.bytes + ws.pausingBytes}
 	inLog, all = inLog.seenBy(w.size), all.seenBy(w.size)
+	// There is an overload if requests pause, and not all of them can be served in time. Clients
+	// repeat a refused request, so it counts for two more round trips.
 	retriesDue := time.Since(ws.lastRefusal) < 2*pace.least
 	if (len(ws.pausing) > 0 || retriesDue) && pace.longestWait(all) > spare {
 		return pace.longestWait(inLog) > spare/3
