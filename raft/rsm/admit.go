@@ -28,6 +28,7 @@ func (s *Server[Op, Result]) admit(ctx context.Context, r Request, size int) (
 		return nil, false, ErrBusy
 	}
 	due, _ := deadline.Of(ctx)
+	patience := time.Until(due)
 	for pause := range s.pauses(due) {
 		select {
 		case <-time.After(pause):
@@ -41,7 +42,7 @@ func (s *Server[Op, Result]) admit(ctx context.Context, r Request, size int) (
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.waiters.lastRefusal = time.Now()
+	s.waiters.refused(patience)
 	return nil, false, ErrBusy
 }
 

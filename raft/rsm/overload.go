@@ -32,21 +32,37 @@ func (s *Server[Op, Result]) tooSlowFor(w *waiter[Result]) bool {
 	}
 	all := queue{inLog.commands + len(ws.pausing), inLog.bytes + ws.pausingBytes}
 	inLog, all = inLog.seenBy(w.size), all.seenBy(w.size)
-	// There is an overload if requests pause, and not all of them can be served in time. Clients
-	// repeat a refused request, so it counts for two more round trips.
-	retriesDue := time.Since(ws.lastRefusal) < 2*pace.least
-	if (len(ws.pausing) > 0 || retriesDue) && pace.longestWait(all) > spare {
+	// There is an overload if requests are being held back, and not all of them can be served in
+	// time. Otherwise the queue may use all of that time, so that a burst can be served.
+	holdsBack := len(ws.pausing) > 0 || time.Now().Before(ws.retriesUntil)
+	if holdsBack && ws.likelyWait(all, spare) > spare {
 		return pace.longestWait(inLog) > spare/3
 	}
+	return ws.likelyWait(inLog, spare) > max(spare, pace.least) // one round trip is no queue
+}
 
-	// Otherwise the queue may use all of that time, so that a burst can be served. longestWait
-	// would hold up an idle server, so it counts only if answers are slow or the queue is large.
-	wait := pace.shortestWait(inLog)
-	slowed := pace.latest-pace.least > max(spare/3, pace.least)
-	if inLog.commands >= fewWaiters && (slowed || inLog.bytes >= manyBytes) {
-		wait = max(wait, pace.longestWait(inLog))
+// likelyWait estimates the time that a queue adds to the answer for a caller with some time to
+// spare. It errs on the low side until the server has refused a request or answered too late.
+func (ws *waiters[Result]) likelyWait(q queue, spare time.Duration) time.Duration {
+	pace := &ws.pace
+	long := q.commands >= fewWaiters
+	late := long && pace.latest > max(spare, 2*pace.least)
+	switch {
+	case late || time.Now().Before(ws.retriesUntil):
+		// A client's own round trip may be as long as that between the servers.
+		return max(pace.shortestWait(q), pace.longestWait(q)+pace.least)
+	case long && q.bytes >= manyBytes:
+		// While Raft's windows grow, a link seems several times as slow as it is.
+		return max(pace.shortestWait(q), pace.longestWait(q)/3)
 	}
-	return wait > max(spare, pace.least) // a wait of one round trip is no overload
+	return pace.shortestWait(q)
+}
+
+// refused records that a request has got ErrBusy, whose caller was willing to wait for patience.
+func (ws *waiters[Result]) refused(patience time.Duration) {
+	if until := time.Now().Add(2 * patience); until.After(ws.retriesUntil) {
+		ws.retriesUntil = until
+	}
 }
 
 // A queue is the length of a series of commands.

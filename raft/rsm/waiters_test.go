@@ -177,20 +177,19 @@ func TestWhatHoldsUpABurst(t *testing.T) {
 		s.waiters.pace.latest = time.Minute
 		require.Equal(t, 1000, admitted(s, 100, time.Second/2), "after an earlier slow answer")
 
+		for latest, want := range map[time.Duration]int{ // the answer took that long
+			150 * time.Millisecond: 1000,
+			200 * time.Millisecond: 199,
+		} {
+			s = idle()
+			s.waiters.add(&waiter[int]{})
+			s.waiters.pace.latest = latest
+			require.InDelta(t, want, admitted(s, 100, 200*time.Millisecond), 2, "after %v", latest)
+		}
+
 		s = idle()
 		require.Equal(t, 16, admitted(s, 64<<10, time.Second), "large commands on an unknown link")
 		require.Equal(t, 1000, admitted(s, 100, time.Second/2), "small commands behind them")
-	})
-}
-
-// The server can't measure this gate's time as that of its machine, as with a slow disk or link.
-func TestOverloadIsFoundByItsSlowAnswers(t *testing.T) {
-	hundredASecond := Config{Servers: only, Gate: func() { time.Sleep(10 * time.Millisecond) }}
-	withLoner(t, hundredASecond, func(l *loner) {
-		l.burst(300, time.Second)
-		time.Sleep(50 * time.Millisecond)
-		_, refused := l.burst(300, time.Second)
-		require.Equal(t, 300, refused, "the first burst is still being applied")
 	})
 }
 

@@ -36,7 +36,7 @@ const (
 // that is too small for any long link.
 var givenUp = map[string]float64{
 	"overload/fast-link/burst-0.5x-1s/950x1x64KiB/wan": 0.25,
-	"overload/slow-disk/steady-3x-1s/180x20x64KiB/lan": 0.6,
+	"overload/slow-disk/steady-3x-1s/180x20x64KiB/lan": 0.5,
 	"overload/slow-disk/steady-3x-0s/180x20x64KiB/lan": 0.5,
 }
 

@@ -74,6 +74,7 @@ var grid = []cell{
 	{largeValues, steady, 6, time.Second},
 	{largeValues, oneBurst, 2, 10 * time.Second},
 	{slowLink, bursts, 0.8, 5 * time.Second},
+	{slowLink, steady, 1.2, time.Second},
 	{slowLink, steady, 6, time.Second},
 	{slowLink, oneBurst, 20, time.Second},
 	{slowDisk, steady, 3, time.Second},

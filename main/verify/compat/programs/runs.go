@@ -114,6 +114,7 @@ var programs = []struct {
 	{"kvraft-deadlines", kvraftWithDeadlines, []trial{oneSmall,
 		{load{64, 8, kiB}, anyLink},
 		{load{2000, 2, 16}, fastLinks},
+		{load{600, 4, kiB}, []link{slow}}, // most of what that link can take
 		{load{64, 8, 16 * kiB}, anyLink},
 		{load{64, 8, 64 * kiB}, fastLinks}}},
 	{"shardctrler", reconfigure, []trial{oneSmall,
