@@ -34,34 +34,20 @@ func (s *Server[Op, Result]) tooSlowFor(w *waiter[Result]) bool {
 	inLog, all = inLog.seenBy(w.size), all.seenBy(w.size)
 	// There is an overload if requests are being held back, and not all of them can be served in
 	// time. Otherwise the queue may use all of that time, so that a burst can be served.
-	holdsBack := len(ws.pausing) > 0 || time.Now().Before(ws.retriesUntil)
-	if holdsBack && ws.likelyWait(all, spare) > spare {
-		return pace.longestWait(inLog) > spare/3
+	afterRefusal := w.deadline.Before(ws.refusesUntil)
+	holdsBack := len(ws.pausing) > 0 || afterRefusal
+	if holdsBack && pace.likelyWait(all, spare, afterRefusal) > spare {
+		return max(pace.shortestWait(inLog), pace.longestWait(inLog)) > spare/3
 	}
-	return ws.likelyWait(inLog, spare) > max(spare, pace.least) // one round trip is no queue
+	wait := pace.likelyWait(inLog, spare, afterRefusal)
+	return wait > max(spare, pace.least) // one round trip is no queue
 }
 
-// likelyWait estimates the time that a queue adds to the answer for a caller with some time to
-// spare. It errs on the low side until the server has refused a request or answered too late.
-func (ws *waiters[Result]) likelyWait(q queue, spare time.Duration) time.Duration {
-	pace := &ws.pace
-	long := q.commands >= fewWaiters
-	late := long && pace.latest > max(spare, 2*pace.least)
-	switch {
-	case late || time.Now().Before(ws.retriesUntil):
-		// A client's own round trip may be as long as that between the servers.
-		return max(pace.shortestWait(q), pace.longestWait(q)+pace.least)
-	case long && q.bytes >= manyBytes:
-		// While Raft's windows grow, a link seems several times as slow as it is.
-		return max(pace.shortestWait(q), pace.longestWait(q)/3)
-	}
-	return pace.shortestWait(q)
-}
-
-// refused records that a request has got ErrBusy, whose caller was willing to wait for patience.
+// refused records that a request has paused in vain. Its caller was willing to wait for patience,
+// and will be back. Callers with much more time are not concerned.
 func (ws *waiters[Result]) refused(patience time.Duration) {
-	if until := time.Now().Add(2 * patience); until.After(ws.retriesUntil) {
-		ws.retriesUntil = until
+	if until := time.Now().Add(3 * patience); until.After(ws.refusesUntil) {
+		ws.refusesUntil = until
 	}
 }
 
@@ -76,7 +62,7 @@ func (q queue) seenBy(size int) queue {
 
 // pauses returns the growing pauses between the attempts to admit a request whose caller waits
 // until due. They take up to seven eighths of that time, so that ErrBusy still reaches the caller.
-// A service with its own bound on the backlog gives up after about a quarter.
+// A service with its own bound on the backlog gives up within a quarter of it.
 func (s *Server[Op, Result]) pauses(due time.Time) iter.Seq[time.Duration] {
 	reserve := time.Until(due) / 8
 	pause := time.Millisecond + time.Duration(s.nonce())%time.Millisecond // not all at once
@@ -139,4 +125,20 @@ func (p *pace) shortestWait(q queue) time.Duration {
 func (p *pace) longestWait(q queue) time.Duration {
 	commands := max(float64(q.commands), float64(q.bytes)/(p.size+entryOverhead))
 	return time.Duration(p.gap*commands) - p.least
+}
+
+// likelyWait estimates that time for a caller with some time to spare. It errs on the low side,
+// unless such a caller has just been refused or answered too late.
+func (p *pace) likelyWait(q queue, spare time.Duration, afterRefusal bool) time.Duration {
+	long := q.commands >= fewWaiters
+	late := long && p.latest > max(spare, 2*p.least)
+	switch {
+	case late || afterRefusal:
+		// Add the client's own round trip, which may be as long as that between the servers.
+		return max(p.shortestWait(q), p.longestWait(q)+p.least)
+	case long && q.bytes >= manyBytes:
+		// While Raft's windows grow, a link seems several times as slow as it is.
+		return max(p.shortestWait(q), p.longestWait(q)/3)
+	}
+	return p.shortestWait(q)
 }

@@ -52,7 +52,7 @@ type waiters[Result any] struct {
 	// The calls that pause in admit, and may still become waiters.
 	pausing      map[Request]int
 	pausingBytes int
-	retriesUntil time.Time // the callers of those that gave up may be back until then
+	refusesUntil time.Time // a recent refusal concerns the deadlines before this time
 
 	pace pace
 }

@@ -188,6 +188,18 @@ func TestWhatHoldsUpABurst(t *testing.T) {
 		}
 
 		s = idle()
+		s.waiters.refused(time.Millisecond)
+		require.Equal(t, 1000, admitted(s, 100, time.Second/2), "after a more impatient caller")
+		s = idle()
+		s.waiters.refused(time.Second / 2)
+		require.Equal(t, 500, admitted(s, 100, time.Second/2), "after an equally patient one")
+
+		s = &Server[string, int]{waiters: newWaiters[int]()}
+		s.waiters.pace.applying.Store(int64(10 * time.Millisecond))
+		s.countPausing(Request{}, 1, 0)
+		require.Equal(t, 100, admitted(s, 100, time.Second), "at a leader that has answered nobody")
+
+		s = idle()
 		require.Equal(t, 16, admitted(s, 64<<10, time.Second), "large commands on an unknown link")
 		require.Equal(t, 1000, admitted(s, 100, time.Second/2), "small commands behind them")
 	})

@@ -16,7 +16,8 @@ type Coin struct {
 	Confirmations int  // 0: it is in the pool, or waits for a place there
 	Immature      bool // a reward that can't be spent yet
 	// Trusted means that the coin is confirmed, or is in the pool and comes from the wallet's own
-	// trusted coins, and that no displaced record spends it. Any other coin is pending.
+	// trusted coins, and that no displaced or stranded record spends it. Any other coin is
+	// pending.
 	Trusted bool
 }
 
