@@ -123,7 +123,9 @@ func (f flood) run(t *testing.T) (largest int, took time.Duration) {
 		took = time.Since(began)
 		time.Sleep(5 * time.Second)
 		for i := range disks {
+			disks[i].mu.Lock()
 			largest = max(largest, disks[i].largest)
+			disks[i].mu.Unlock()
 		}
 	})
 	return largest, took

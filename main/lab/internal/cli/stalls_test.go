@@ -82,12 +82,19 @@ func TestDefaultSeedsFindInterleavings(t *testing.T) {
 	}
 }
 
-// replayed runs the case that a report names, and requires the same history.
-func replayed(t *testing.T, report string) string {
+// replayOf runs the case that a report names, which must fail again.
+func replayOf(t *testing.T, report string) string {
 	t.Helper()
 	again := regexp.MustCompile(`again +lab replay (\S+)`).FindStringSubmatch(report)
 	require.NotNil(t, again, report)
 	out, _ := onCode(t, command.Failure, "", "replay", again[1])
+	return out
+}
+
+// replayed is like replayOf, and requires the same history.
+func replayed(t *testing.T, report string) string {
+	t.Helper()
+	out := replayOf(t, report)
 	require.Contains(t, out, "this is the same history")
 	return out
 }
@@ -134,5 +141,7 @@ func TestOwnTestsStallOnRequest(t *testing.T) {
 		}`)
 	onCode(t, command.Success, dir, "run", "-own", "count")
 	out, _ := onCode(t, command.Failure, dir, "run", "-own", "count", "-stalls")
-	require.Contains(t, replayed(t, out), "stalled between atomic.LoadInt32 (count.go:4) and")
+	out = replayOf(t, out)
+	require.Contains(t, out, "stalled between atomic.LoadInt32 (count.go:4) and")
+	require.Contains(t, out, "as in the file; but no message was recorded")
 }
