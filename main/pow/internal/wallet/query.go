@@ -8,8 +8,8 @@ import (
 	"6.824/pow/ledger"
 )
 
-// Coin is an output of the wallet, of an accepted or a deferred record. Only dead or displaced
-// records may spend it.
+// Coin is an output of the wallet, of an accepted or a deferred record. Only dead, stranded or
+// displaced records may spend it.
 type Coin struct {
 	ledger.OutPoint
 	ledger.Output
