@@ -98,6 +98,7 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	}
 	s := labtest.NewSuite("kvraft", abilities, opts...)
 	s.HasLeaders = true
+	s.Targets = rafttest.Targets(rafttest.MakeServers("kv", 7)...)
 	s.Kinds = checks.Kinds()
 	// Added faults may keep a client away until its session has expired.
 	s.Kinds[contract.Scripted] = append(s.Kinds[contract.Scripted],

@@ -1,8 +1,10 @@
 package labtest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
@@ -12,6 +14,11 @@ import (
 
 // Added faults are the faults that a user adds to every scenario with -lab.inject. This file
 // decides which of them a suite accepts, and records how much a run has tested under them.
+
+// lacksMachines is the reason for refusing faults of clocks and disks.
+const lacksMachines = "the code is not declared to use its simulated machine's clock and disk. " +
+	"If it does, pass the option labtest.Can(labtest.Machines) where the suite is " +
+	"made; for a Suite literal, call labtest.Can(labtest.Machines)(&suite)"
 
 // exclusionReason returns why a setting of -lab.inject can't be used with the suite, or "" if it
 // can. The setting is crash=leader, or the name of a generator, such as "pauses".
@@ -27,12 +34,39 @@ func (s *Suite) exclusionReason(setting string) string {
 			"at any time. Only a scenario can inject this fault, at moments that it chooses"
 	case "disk-faults", "hung-disks", "zeroed-tails", "pauses", "clock-skew":
 		if !s.Has(Machines) {
-			return "the code is not declared to use its simulated machine's clock and disk. " +
-				"If it does, pass the option labtest.Can(labtest.Machines) where the suite is " +
-				"made; for a Suite literal, call labtest.Can(labtest.Machines)(&suite)"
+			return lacksMachines
 		}
 	}
 	return s.Excludes[setting]
+}
+
+// kindExclusionReason is [Suite.exclusionReason] for a fault that is aimed, or listed in a file. A
+// suite that excludes a generator also excludes the faults that only this generator makes.
+func (s *Suite) kindExclusionReason(f fault.Fault) string {
+	switch f.Kind {
+	case fault.KindLie, fault.KindTwin, fault.KindQuorum, fault.Stall, fault.Stalls:
+		return "only a scenario can inject this fault"
+	case fault.KindWipe, fault.KindBackup, fault.KindOldDisk, fault.KindRot, fault.KindWrongDisk,
+		fault.KindWrongPeers, fault.KindMisroute:
+		return s.exclusionReason("mix-ups")
+	case fault.KindSlowDisk, fault.KindCrashAtWrite:
+		if !s.Has(Machines) {
+			return lacksMachines
+		}
+	case fault.KindPause:
+		return s.exclusionReason("pauses")
+	case fault.KindSkew:
+		return s.exclusionReason("clock-skew")
+	case fault.KindHangDisk:
+		return s.exclusionReason("hung-disks")
+	case fault.KindFailWrites:
+		return s.exclusionReason("disk-faults")
+	case fault.KindLink:
+		if f.Link.Duplicate > 0 {
+			return s.exclusionReason("duplicates")
+		}
+	}
+	return ""
 }
 
 // swarmGenerators returns the names of the generators from which -lab.inject=swarm draws a random
@@ -49,13 +83,27 @@ func (s *Suite) addedFaultsRefusal() string {
 	if addedFaults.CrashLeader {
 		settings = append(settings, fault.CrashLeaderSetting)
 	}
-	origin := ""
-	if variable, ok := flagVariables[injectFlag]; ok {
-		origin = variable + ": "
+	refuse := func(name, reason string) string {
+		refusal := fmt.Sprintf("%s does not take the fault %s: %s", s.Name, name, reason)
+		if variable, ok := flagVariables[injectFlag]; ok {
+			return variable + ": " + refusal
+		}
+		return refusal
 	}
 	for _, name := range settings {
 		if reason := s.exclusionReason(name); reason != "" {
-			return fmt.Sprintf("%s%s does not take the fault %s: %s", origin, s.Name, name, reason)
+			return refuse(name, reason)
+		}
+	}
+	for _, aim := range addedFaults.Aims() {
+		reason := cmp.Or(s.kindExclusionReason(aim.Fault), s.allTargets().mistakeIn(aim))
+		if reason != "" {
+			return refuse(aim.Name, reason)
+		}
+	}
+	for _, f := range listedFaults {
+		if reason := cmp.Or(s.kindExclusionReason(f), s.Targets.unknownNameIn(f)); reason != "" {
+			return refuse(strconv.Quote(f.String()), reason)
 		}
 	}
 	return ""

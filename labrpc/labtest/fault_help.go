@@ -61,5 +61,7 @@ func faultHelpFromChild() string {
 func (s *Suite) exitWithFaultHelp() {
 	takes := func(setting string) bool { return s.exclusionReason(setting) == "" }
 	fmt.Println(s.Name + faultHelpHeading + fault.AddedSettings(takes))
+	takesKind := func(f fault.Fault) bool { return s.kindExclusionReason(f) == "" }
+	fmt.Println(fault.AimHelp(takesKind, s.allTargets().help()))
 	os.Exit(exitUsage)
 }

@@ -13,6 +13,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/gotest"
 	"6.824/labrpc/labtest/internal/quote"
 )
 
@@ -47,7 +48,7 @@ var flags = struct {
 	pageDir: flag.String("lab.page", "",
 		"write each run's page, with its plot of latencies, and its trace to this `directory`"),
 	faults: flag.String("lab.faults", "",
-		"inject the fault schedule of this `file` instead of the drawn ones"),
+		"inject the fault schedule of this `file` instead of the drawn ones, to replay a failure"),
 	results: flag.String("lab.results", "", "append one JSON line per run to this `file`"),
 	list:    flag.Bool("lab.list", false, "print one JSON line per scenario and run nothing"),
 	freezeTimeout: flag.Duration("lab.patience", 30*time.Second,
@@ -76,6 +77,9 @@ var unwrittenParts []contract.Part
 
 // addedFaults holds the value of -lab.inject: the faults to add to every scenario.
 var addedFaults fault.Added
+
+// listedFaults holds the faults in the file that addedFaults names.
+var listedFaults fault.Schedule
 
 // injectFlag is the name of the flag that sets addedFaults.
 const injectFlag = "lab.inject"
@@ -119,16 +123,27 @@ func parseInjectFlag(faults string) error {
 	case "help":
 		requestFaultHelp()
 	case noAddedFaults:
-		addedFaults = fault.Added{}
+		addedFaults, listedFaults = fault.Added{}, nil
 	default:
-		if err := addedFaults.Set(faults); err != nil {
-			mistake := errors.Unwrap(err)
+		if err := addFaults(faults); err != nil {
 			fmt.Fprintf(os.Stderr, "%s=%s: %v\n%[1]s=help lists the faults that this lab takes.\n",
-				flagOrigin(injectFlag), faults, mistake)
+				flagOrigin(injectFlag), faults, err)
 			os.Exit(exitUsage)
 		}
 	}
 	return nil
+}
+
+// addFaults adds settings to addedFaults, and reads the file of faults that they may name.
+func addFaults(settings string) (err error) {
+	if err := addedFaults.Set(settings); err != nil {
+		return errors.Unwrap(err)
+	}
+	if addedFaults.File != "" {
+		addedFaults.File = gotest.Locate(addedFaults.File)
+	}
+	listedFaults, err = addedFaults.Listed()
+	return err
 }
 
 // isFlagSet reports whether the named flag has been given a value.

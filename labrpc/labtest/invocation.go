@@ -69,6 +69,9 @@ func (in *invocation) end() bool {
 	}
 	in.deferredReports = nil
 
+	for _, line := range contract.MissedFaults(in.counterSums) {
+		fmt.Println(line)
+	}
 	noWorkWarning := contract.NothingDone(in.counterSums)
 	if !noWorkWarning.IsZero() && in.failedRuns == 0 {
 		fmt.Println(noWorkWarning)

@@ -99,12 +99,13 @@ func (c *cluster) enter(worker int, ph phase, what string) (leave func()) {
 			p.Name(), what, f[0])
 	}
 	c.onCall(worker, ph, what)
-	d := c.mapTime(worker)
+	d, event := c.mapTime(worker), jobcheck.EventMap
 	if ph == reducing {
-		d = c.reduceTime(worker)
+		d, event = c.reduceTime(worker), jobcheck.EventReduce
 	} else if c.setup.Poison {
 		d /= 25 // it is called for each line
 	}
+	c.Signal(event, p.Name(), coordinator)
 	time.Sleep(d)
 	p.GateOf("call")
 	return func() {

@@ -78,6 +78,7 @@ func newCluster(w *sim.World, suite *labtest.Suite, im Implementation, s setup) 
 		c.workers = append(c.workers, w.AddMachine(workerName(i),
 			func(p *sim.Process) func() { return c.bootWorker(i, p) }))
 	}
+	jobcheck.AddRoles(w, c.main, c.workers)
 	return c
 }
 

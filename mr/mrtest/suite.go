@@ -20,6 +20,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/sim"
 	"6.824/mr"
+	"6.824/mr/mrtest/internal/jobcheck"
 	"6.824/mr/store"
 )
 
@@ -105,6 +106,12 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("mr", append(im.abilities(), labtest.Machines), opts...)
 	const givesUp = "a coordinator whose disk does not work may give its job up"
 	s.Excludes = map[string]string{"disk-faults": givesUp, "hung-disks": givesUp}
+	const mostWorkers = 6
+	machines := []string{coordinator}
+	for i := range mostWorkers {
+		machines = append(machines, workerName(i))
+	}
+	s.Targets = jobcheck.Targets(machines)
 	s.Narrate(newNarrator)
 	s.Span = time.Minute // the job is the load
 	labtest.Fixture[setup, *cluster]{

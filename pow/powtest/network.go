@@ -129,6 +129,7 @@ func newNetwork(w *sim.World, im implementation, s setup) *network {
 		n.nodes = append(n.nodes,
 			w.AddMachine(name, func(p *sim.Process) func() { return n.boot(i, p) }))
 	}
+	n.addRoles()
 	if !n.can(Protocol) { // with pow's protocol, the oracle sees every new tip by itself
 		w.Go("watcher", n.watch)
 	}

@@ -153,6 +153,10 @@ func (o *oracle) observer(p *sim.Process) func(pow.Event) {
 		}
 		if len(m.Disconnected) > 0 {
 			o.net.Count(countReorgs)
+			o.net.Signal(eventReorg, p.Name())
+		}
+		if e.Kind == pow.Mined {
+			o.net.Signal(eventBlock, p.Name())
 		}
 		if e.Kind == pow.Started || e.Kind == pow.Moved || e.Kind == pow.Banned ||
 			e.Kind == pow.Mined {

@@ -68,6 +68,7 @@ func Suite[N Node](im Implementation[N], opts ...labtest.Option) *labtest.Suite 
 	// The empty name stands for each check that a scenario makes itself.
 	s.Kinds[contract.Scripted] = append(s.Kinds[contract.Scripted], "")
 	s.Span = loadSpan
+	s.Targets = targets()
 	// The scenarios of beyond mix all parts. The others run from the part that has their points.
 	s.Stages = []labtest.Stage{
 		{Name: "theft", Can: []labtest.Ability{Persistence, Retargeting, Payments, wireFormat}}}

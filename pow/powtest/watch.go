@@ -178,6 +178,7 @@ func (n *network) recordMove(p *sim.Process, before, after []Block) {
 	n.Count(countMoved)
 	if fork < len(before) {
 		n.Count(countReorgs)
+		n.Signal(eventReorg, p.Name())
 	}
 	if !p.Traced() {
 		return

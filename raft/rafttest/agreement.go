@@ -299,7 +299,7 @@ func (c *Cluster) reportNoStableLeader() {
 			"GetState says that a server leads, but its Start takes no command.")
 		return
 	}
-	c.FailCheck(termsHold, "Nothing has failed, but the leader changed too often.")
+	c.FailCheck(termsHold, "The test caused no fault, but the leader changed too often.")
 }
 
 func rejoin(c *Cluster) {

@@ -52,7 +52,7 @@ func initialElection(c *Cluster) {
 	c.Sleep(2 * c.electionPause())
 	if c.Term() != term || c.Leader() != leader {
 		c.violate(noElectionWithoutNeed,
-			"Nothing has failed, but the leader has changed or the term went from %d to %d. "+
+			"The test caused no fault, but the leader has changed or the term went from %d to %d. "+
 				"Heartbeats must prevent elections, and a candidate must "+
 				"follow a leader of its term.", term, c.Term())
 	}

@@ -15,6 +15,7 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rafttest"
 	"6.824/raft/rsm/rsmtest"
 	"6.824/shardctrler"
 )
@@ -79,6 +80,7 @@ func Suite[C Configuration](im Implementation[C], opts ...labtest.Option) *labte
 	}
 	s := labtest.NewSuite("shardctrler", abilities, opts...)
 	s.HasLeaders = true
+	s.Targets = rafttest.Targets(rafttest.MakeServers("ctrler", 5)...)
 	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{{Name: "4A", Adds: rsmtest.AboutRestarts}}
 	s.Narrate(storyteller)

@@ -75,3 +75,38 @@ func SetAside(sums map[string]int64) Message {
 	return Say("the script was cut short where added faults can fail correct code: %s",
 		Join("; ", checkNames...))
 }
+
+// MissedFaults returns a line for each fault of the user that never happened in some run, with the
+// reason. A long list is cut short.
+func MissedFaults(sums map[string]int64) []Message {
+	reasons := []struct {
+		prefix string
+		why    Message
+	}{
+		{checks.MissedName, Say("the scenario has no such machine")},
+		{checks.MissedSpared, Say("the scenario spares that machine this fault")},
+		{checks.MissedRole, Say("no running machine was seen in that role")},
+		{checks.MissedEvent, Say("its event did not happen to that machine, or can't be seen in " +
+			"this code")},
+		{checks.MissedTime, Say("the run or the added faults ended before its time")},
+	}
+	var lines []Message
+	for _, reason := range reasons {
+		for _, counter := range slices.Sorted(maps.Keys(sums)) {
+			fault, found := strings.CutPrefix(counter, reason.prefix)
+			switch {
+			case !found:
+			case sums[counter] == 1:
+				lines = append(lines, Say("never happened in 1 run: %s (%s)", fault, reason.why))
+			default:
+				lines = append(lines, Say("never happened in %d runs: %s (%s)", sums[counter],
+					fault, reason.why))
+			}
+		}
+	}
+	const maxLines = 10
+	if more := len(lines) - maxLines; more > 1 {
+		lines = append(lines[:maxLines], Say("%d more faults never happened", more))
+	}
+	return lines
+}

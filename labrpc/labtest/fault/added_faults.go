@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -28,6 +27,14 @@ type Added struct {
 	Generators string
 	// CrashLeader is the setting "crash=leader". It is independent of Crash.
 	CrashLeader bool
+	// Aimed is a comma-separated list of aimed faults, such as "isolate=leader@1s..4s": see
+	// [Added.Aims].
+	Aimed string
+	// File names a file of faults: see [Added.Listed].
+	File string
+	// Control is the setting "drop=0%". It adds no fault, but the run has the same phases as one
+	// with faults, so that the two can be compared.
+	Control bool
 }
 
 // AddedUsage explains some of the notation of [Added].
@@ -43,13 +50,17 @@ const AddedUsage = `separate them by commas:
 // swarmName is the name under which users add a [Swarm].
 const swarmName = "swarm"
 
+// fileSetting is the name of the setting that gives [Added.File].
+const fileSetting = "file"
+
 // CrashLeaderSetting is the setting that turns on [Added.CrashLeader].
 const CrashLeaderSetting = "crash=leader"
 
 // AddedHelp lists all settings of [Added], with a line for each.
 func AddedHelp() string {
 	return "Separate the faults by commas. Each lab takes only those that it must survive.\n" +
-		AddedSettings(func(string) bool { return true })
+		AddedSettings(func(string) bool { return true }) + "\n" +
+		AimHelp(func(Fault) bool { return true }, "  Each lab has its own names, roles and events.")
 }
 
 // AddedSettings lists the settings of [Added] that a lab takes, with a line for each. It calls
@@ -59,13 +70,14 @@ func AddedSettings(takes func(setting string) bool) string {
 	add := func(setting, doc string) {
 		lines = append(lines, fmt.Sprintf("  %-18s %s", setting, doc))
 	}
-	add("drop=30%", "lose this share of the requests and replies")
+	add("drop=30%", "lose this share of the requests and replies; 0% gives a run to compare with")
 	add("delay=50ms", "let each message take up to this long, which also reorders them")
 	add("partition=2s", "split the servers this often, for half of that time")
 	add("crash=1s", "crash a server this often, for half of that time")
 	if takes(CrashLeaderSetting) {
 		add(CrashLeaderSetting, "crash the leader every 3s, and restart it 1.5s later")
 	}
+	add(fileSetting+"=FILE", "add the faults that this file lists, one JSON object per line")
 	add("for=10s", "end all added faults after this much virtual time, at the latest")
 	add(swarmName, "a mix of some of the following faults, drawn from the seed")
 	for _, g := range append(Generators(), OptionalGenerators()...) {
@@ -77,8 +89,11 @@ func AddedSettings(takes func(setting string) bool) string {
 }
 
 // Named returns the names in a.Generators as a slice.
-func (a Added) Named() []string {
-	return strings.FieldsFunc(a.Generators, func(r rune) bool { return r == ',' })
+func (a Added) Named() []string { return splitList(a.Generators) }
+
+// splitList returns the elements of a comma-separated list, which may be empty.
+func splitList(list string) []string {
+	return strings.FieldsFunc(list, func(r rune) bool { return r == ',' })
 }
 
 // IsZero reports whether a adds no fault. It ignores a.For, which only limits other faults.
@@ -121,17 +136,25 @@ func (a *Added) setAll(text string) error {
 	if a.IsZero() {
 		return errors.New("it adds no fault")
 	}
+	if *a != (Added{For: a.For, Control: true}) { // Beside other faults, drop=0% means nothing.
+		a.Control = false
+	}
 	return nil
 }
 
 // set applies one setting. value is empty if the setting is only a name.
 func (a *Added) set(name, value string) error {
-	if name == "drop" {
+	switch {
+	case name == fileSetting:
+		return a.setFile(value)
+	case value == "" && isFileName(name):
+		return a.setFile(name)
+	case name+"="+value == CrashLeaderSetting:
+		return a.setCrashLeader()
+	case isAim(name, value):
+		return a.addAim(name, value)
+	case name == "drop":
 		return a.setDrop(value)
-	}
-	resemblesLeader := words.Near(value, []string{"leader"}) != nil
-	if name == "crash" && resemblesLeader {
-		return a.setCrashLeader(value)
 	}
 	for _, setting := range a.timeSettings() {
 		if setting.name == name {
@@ -141,11 +164,18 @@ func (a *Added) set(name, value string) error {
 	return a.addGenerator(name, value)
 }
 
-// setCrashLeader applies [CrashLeaderSetting]. value is "leader", or a misspelling of it.
-func (a *Added) setCrashLeader(value string) error {
-	if value != "leader" {
-		return fmt.Errorf("crash does not take %q; did you mean %s?", value, CrashLeaderSetting)
-	}
+// isAim reports whether a setting is an aimed fault. Four names also have a plain form, whose value
+// is only a number, as in crash=1s.
+func isAim(name, value string) bool {
+	_, isEffect := findEffect(name)
+	hasPlainForm := slices.Contains([]string{"drop", "delay", "partition", "crash"}, name)
+	isAmount := value == "" || isNumeric(value) || strings.HasSuffix(value, "%")
+	isPlain := isAmount && !strings.Contains(value, "@")
+	return isEffect && !(hasPlainForm && isPlain)
+}
+
+// setCrashLeader applies [CrashLeaderSetting].
+func (a *Added) setCrashLeader() error {
 	if a.CrashLeader {
 		return fmt.Errorf("%s is given twice", CrashLeaderSetting)
 	}
@@ -155,24 +185,23 @@ func (a *Added) setCrashLeader(value string) error {
 
 // setDrop parses a percentage such as "30%", and stores it in a.Drop.
 func (a *Added) setDrop(value string) error {
-	number, hasPercentSign := strings.CutSuffix(value, "%")
-	percent, err := strconv.ParseFloat(number, 64)
-	inRange := percent >= 0 && percent <= 100
-	if !hasPercentSign || err != nil || !inRange {
-		return fmt.Errorf("drop takes a share such as 30%%, at most 100%%, not %q", value)
+	percent, err := parsePercent("drop", value)
+	if err != nil {
+		return err
 	}
 	if a.Drop != 0 {
 		return errors.New("drop is given twice")
 	}
 	a.Drop = percent
+	a.Control = percent == 0
 	return nil
 }
 
 // set parses a duration such as "50ms", and stores it. A setting may be given only once.
 func (s timeSetting) set(value string) error {
-	duration, err := time.ParseDuration(value)
-	if err != nil || duration < s.minimum || duration > time.Hour {
-		return fmt.Errorf("%s takes a time from %v to 1h, not %q", s.name, s.minimum, value)
+	duration, err := parseTime(s.name, value, s.minimum)
+	if err != nil {
+		return err
 	}
 	if *s.value != 0 {
 		return fmt.Errorf("%s is given twice", s.name)
@@ -206,6 +235,9 @@ func (a *Added) unknownSetting(name string) error {
 	for _, g := range append(Generators(), OptionalGenerators()...) {
 		known = append(known, g.Name)
 	}
+	for _, e := range effects {
+		known = append(known, e.name)
+	}
 
 	near := words.Near(name, known)
 	if len(near) == 0 {
@@ -217,7 +249,7 @@ func (a *Added) unknownSetting(name string) error {
 // String formats a in the syntax that [Added.Set] parses.
 func (a Added) String() string {
 	settings := a.Named()
-	if a.Drop > 0 {
+	if a.Drop > 0 || a.Control {
 		settings = append(settings, fmt.Sprintf("drop=%v%%", a.Drop))
 	}
 	for _, s := range a.timeSettings() {
@@ -228,21 +260,24 @@ func (a Added) String() string {
 	if a.CrashLeader {
 		settings = append(settings, CrashLeaderSetting)
 	}
+	settings = append(settings, splitList(a.Aimed)...)
+	if a.File != "" {
+		settings = append(settings, fileSetting+"="+a.File)
+	}
 	return strings.Join(settings, ",")
 }
 
 // OnLinks returns the faults that apply a.Drop and a.Delay to all links. Their times are not set.
 func (a Added) OnLinks() Schedule {
-	const minDelay = 100 * time.Microsecond // as on a healthy link
 	var faults Schedule
-	add := func(c labrpc.Conditions) {
-		faults = append(faults, Fault{Kind: KindLink, Nodes: []string{"*"}, Link: &c})
+	add := func(c *labrpc.Conditions) {
+		faults = append(faults, Fault{Kind: KindLink, Nodes: []string{"*"}, Link: c})
 	}
 	if a.Drop > 0 {
-		add(labrpc.Conditions{DropRequest: a.Drop / 100, DropReply: a.Drop / 100})
+		add(dropping(a.Drop))
 	}
 	if a.Delay > 0 {
-		add(labrpc.Conditions{Delay: labrpc.Uniform(minDelay, a.Delay)})
+		add(delaying(a.Delay))
 	}
 	return faults
 }

@@ -20,7 +20,7 @@ func TestAddedNotation(t *testing.T) {
 
 	for _, bad := range []string{"", "drop", "drop=30", "drop=101%", "drop=NaN%", "drop=-1%",
 		"loss=3%", "crash=1", "crash=1ns", "delay=2h", "for=1s", "crash=1s,crash=2s", "crash=1s,",
-		"pauses=1s", "swarm,swarm", "crash=leader,crash=leader", "partition=leader"} {
+		"pauses=1s", "swarm,swarm", "crash=leader,crash=leader"} {
 		require.ErrorContains(t, new(Added).Set(bad), AddedHelp(), bad)
 	}
 }
@@ -30,8 +30,7 @@ func TestMisspeltFaultsGetASuggestion(t *testing.T) {
 		"paritition=2s": "partition",
 		"Drop=3%":       "drop",
 		"clock_skew":    "clock-skew",
-		"pause":         "pauses",
-		"crash=laeder":  "crash=leader",
+		"pausse":        "pauses",
 		"crash-leader":  "crash=leader",
 	} {
 		require.ErrorContains(t, new(Added).Set(typed), "; did you mean "+meant+"?")

@@ -1,7 +1,8 @@
 // Package fault describes the failures in a simulated world as data. A [Fault] is one failure with
 // a start time and a duration. A [Schedule] is a list of faults that can be printed, saved, edited
 // and replayed. A [Generator] makes random schedules, and [Swarm] mixes several generators.
-// [Active] applies faults to a [Stage], such as a simulated world.
+// An [Aim] is a fault that finds its victim during the run. [Active] applies faults to a [Stage],
+// such as a simulated world.
 //
 // # Kinds of faults
 //

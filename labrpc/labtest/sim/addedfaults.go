@@ -35,7 +35,8 @@ type addedFaults struct {
 	faults          []*fault.Fault      // the added faults so far
 	targets         []*Machine          // the machines that may get faults; nil means all
 	spared          map[string][]string // exempt machines, by kind of fault
-	leaderFinders   []leaderFinder      // one for each group of servers that has a leader
+	aims            []*aim              // the aimed faults, and those of the file
+	loadUntil       time.Duration       // the load runs at least until this time of the run
 	countersAtStart map[string]int64    // the run's counters when the added faults began
 
 	startLoad      func() (finish func())       // starts the load's clients; may be nil
@@ -98,7 +99,7 @@ func newAddedFaults(c *Config) *addedFaults {
 	a := &addedFaults{Added: c.Added, span: cmp.Or(c.Span, 10*time.Second), swarm: c.Swarm,
 		hasCustomSpan: c.Span != 0, limit: c.Limit, spared: map[string][]string{},
 		actors: map[*stalls.Owner]bool{}, waiting: map[*stalls.Owner]*linear.Operation{}}
-	a.begun.Store(c.Plan != nil) // A replayed plan already contains the added faults.
+	a.begun.Store(c.Plan != nil || a.Control) // A replayed plan already has the added faults.
 	return a
 }
 
@@ -126,16 +127,19 @@ func (w *World) startAddedFaults() {
 	if w.config.Plan != nil && w.config.Plan.Played { // A replay of saved requests has no script.
 		return
 	}
-	w.scheduleAt(w.Now()+cmp.Or(a.For, maxScriptSpans*a.span), "added faults over", func() {
+	w.startAddedAims()
+	w.startListedFaults()
+	deadline := w.Now() + cmp.Or(a.For, maxScriptSpans*a.span)
+	if a.For == 0 && a.startLoad == nil {
+		deadline = max(deadline, a.loadUntil)
+	}
+	w.scheduleAt(deadline, "added faults over", func() {
 		if a.For == 0 && a.checkProgress != nil && a.hasLoad() {
 			w.stopScript(TimeLimit)
 		} else {
 			w.endAddedFaults()
 		}
 	})
-	if a.CrashLeader {
-		w.spawn(leaderCrasher, w.crashLeaders)
-	}
 	if w.config.Plan != nil { // The plan's schedule already contains the added faults.
 		return
 	}
@@ -222,9 +226,9 @@ func (w *World) beginAddedFault(f fault.Fault) {
 		f.From = nil
 		f.To = nil
 	}
-	f = w.makeSurvivable(f)
 	f.At = w.Now()
 	f.Added = true
+	f = w.makeSurvivable(f)
 	a.begun.Store(true)
 	w.schedule(fault.Schedule{f}, "the user", beforeRun)
 }

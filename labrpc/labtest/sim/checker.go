@@ -105,6 +105,10 @@ func (w *World) recordFailure(check Check, b Breach, valid validity) {
 	if w.tryOverlook(check.Name, b.What.String()) || w.tryExcuse(check, b) {
 		return
 	}
+	if len(w.config.Faults) > 0 && !w.isOver() && w.isExcused(check, b) {
+		b.What = contract.Say("%s\nThe file of faults may have upset the scenario's script. To add "+
+			"faults without that risk, give the file to -lab.inject.", b.What)
+	}
 	v := w.violationNow(check, b)
 	v.Blamed = blamed
 

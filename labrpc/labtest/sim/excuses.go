@@ -29,7 +29,7 @@ func (w *World) isExcused(check Check, b Breach) bool {
 	case check.UnderAnyFaults:
 		return false
 	case check.Kind == contract.Liveness: // Progress is required only after all faults end.
-		return !w.added.healthy.Load()
+		return w.added == nil || !w.added.healthy.Load()
 	case check.Kind == contract.Setup: // Faults may keep a scenario from testing anything.
 		return check.Name == NotVacuous
 	case check.Kind != contract.Safety: // Faults raise the cost in messages, time and space.

@@ -54,9 +54,10 @@ func (w *World) hasSkippedSteps() bool {
 // code has no persistence. Otherwise it returns f unchanged.
 func (w *World) makeSurvivable(f fault.Fault) fault.Fault {
 	isCrash := f.Kind == fault.KindCrash || f.Kind == fault.KindCrashAtWrite
-	endsWithRestart := isCrash && f.For > 0
+	endsWithRestart := isCrash && (f.For > 0 || f.Added)
 	if endsWithRestart && w.SkipIfMissing(contract.Persistence) {
-		return fault.Fault{At: f.At, For: f.For, Kind: fault.KindIsolate, Nodes: f.Nodes}
+		return fault.Fault{At: f.At, For: f.For, Kind: fault.KindIsolate, Nodes: f.Nodes,
+			Added: f.Added}
 	}
 	return f
 }

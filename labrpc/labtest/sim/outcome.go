@@ -85,6 +85,9 @@ func (w *World) outcome(end bubble.Outcome) *Outcome {
 	if foundNoBug && !w.config.Learners {
 		w.countUnusedFacilities()
 	}
+	if violation == nil {
+		w.countMissedFaults()
+	}
 	if w.added != nil {
 		w.countRecovery(violation)
 	}

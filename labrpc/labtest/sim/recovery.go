@@ -70,7 +70,11 @@ func (w *World) addedFaultsBegun() bool { return w.added != nil && w.added.begun
 func (w *World) scriptIsStopped() bool { return w.added != nil && w.added.stopped.Load() }
 
 // inScript reports whether the calling goroutine belongs to the script, and so stops with it.
+// Without added faults, all goroutines do.
 func (w *World) inScript() bool {
+	if w.added == nil {
+		return true
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	isSystem, isActor := w.added.actors[stalls.Current()]
@@ -168,13 +172,13 @@ func (w *World) runRecovery(scriptIsComplete bool) {
 		return
 	}
 	a.recoveryActor.Store(stalls.Current())
-	w.scheduleAt(w.Now()+a.span+a.limit, "limit", func() {
+	end := max(w.Now()+a.span, a.loadUntil)
+	w.scheduleAt(end+a.limit, "limit", func() {
 		a.healthy.Store(true)
 		w.failTimeLimit(a.limit)
 	})
 	w.undoScript()
 	finish := func() {}
-	end := w.Now() + a.span
 	if a.startLoad != nil {
 		finish = a.startLoad()
 	}

@@ -64,6 +64,7 @@ type World struct {
 	cluster cluster
 	sched   scheduler
 	faults  injector
+	aiming  aiming
 	added   *addedFaults // the faults added by the user; nil if there are none
 	ending  ending
 
@@ -101,6 +102,7 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		cluster:  newCluster(c),
 		sched:    scheduler{freeRun: c.Stalls == FreeRun, servers: new(sync.Map)},
 		faults:   injector{override: overridingFaults(c)},
+		aiming:   aiming{roles: map[string][]finder{}},
 		added:    newAddedFaults(c),
 		ending:   ending{done: make(chan struct{})},
 		rec:      newRecorder(c),

@@ -10,6 +10,7 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
+	"6.824/mr/mrtest/internal/jobcheck"
 	"6.824/mr/mrtest/internal/memfs"
 	"6.824/mr/mrtest/internal/system"
 )
@@ -144,6 +145,7 @@ func newJob(w *sim.World, suite *labtest.Suite, code program, config setup) *job
 		worker := j.addMachine(fmt.Sprint("worker/", i), j.workDir, j.workerMain)
 		j.workers = append(j.workers, worker)
 	}
+	jobcheck.AddRoles(w, j.coordinator, j.workers)
 	return j
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
+	"6.824/mr/mrtest/internal/jobcheck"
 )
 
 // Socket is the name of the coordinator's socket. Since 2026 the course passes it as an argument.
@@ -78,6 +79,7 @@ func newSuite(code program, opts ...labtest.Option) *labtest.Suite {
 	opts = append([]labtest.Option{labtest.Learners()}, opts...)
 	suite := labtest.NewSuite("mr", nil, opts...)
 	suite.TellsFaults = true
+	suite.Targets = jobcheck.Targets([]string{"coordinator", "worker/0", "worker/1", "worker/2"})
 	suite.Stages = []labtest.Stage{{Name: "1"}}
 	suite.Span = time.Minute // there are no clients, so faults are spread over the job itself
 

@@ -6,6 +6,7 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/mr/mrtest/internal/jobcheck"
 	"6.824/mr/mrtest/internal/memfs"
 	"6.824/mr/mrtest/internal/system"
 )
@@ -84,6 +85,7 @@ func (j *job) workerMain(p *system.Process) {
 		step := p.Step(system.KindCompute, system.OpMap, "")
 		index := j.recordInvocation(p, step, j.identifyInput(file, contents), 0)
 		p.BeginOperation() // the next step ends the operation
+		j.Signal(jobcheck.EventMap, p.Name, j.coordinator.Name())
 		pairs := j.app.mapf(env, file, contents)
 		p.Step(system.KindCompute, system.OpMapReturn, "")
 		j.recordReturn(index, "")
@@ -94,6 +96,7 @@ func (j *job) workerMain(p *system.Process) {
 		index := j.recordInvocation(p, step, key, len(values))
 		endOperation := p.BeginOperation()
 		defer endOperation()
+		j.Signal(jobcheck.EventReduce, p.Name, j.coordinator.Name())
 		result := j.app.reducef(env, key, values)
 		j.recordReturn(index, key+" "+result)
 		return result

@@ -74,10 +74,12 @@ func (ms monitoredStorage) Append(b []byte) error {
 }
 
 func (ms monitoredStorage) Promote(state []byte) error {
+	ms.signalSnapshot()
 	return ms.observeWrite(nil, nil, func() error { return ms.Storage.Promote(state) })
 }
 
 func (ms monitoredStorage) Replace(state, snapshot []byte) error {
+	ms.signalNewSnapshot(snapshot)
 	return ms.observeWrite(state, snapshot, func() error {
 		return ms.Storage.Replace(state, snapshot)
 	})

@@ -78,6 +78,7 @@ func NewReplicas(w *sim.World, name string, n int, start func(Peer) Server) *Rep
 		}))
 	}
 	w.AddLeaderFinder(rs.Hunted)
+	rules.SignalCommits(w, rs.Servers, func() int { return len(rs.founders()) })
 	return rs
 }
 

@@ -31,3 +31,13 @@ const (
 	// after the faults.
 	RanUnproven = "runs without a check of progress"
 )
+
+// Prefixes of the counters for a user's faults that never happened, one for each reason. The rest
+// of a counter's name is the fault.
+const (
+	MissedTime   = "fault after the end: "
+	MissedEvent  = "fault without its event: "
+	MissedRole   = "fault without its role: "
+	MissedName   = "fault without its machine: "
+	MissedSpared = "fault on a spared machine: "
+)

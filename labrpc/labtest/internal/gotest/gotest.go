@@ -3,6 +3,7 @@
 package gotest
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -34,6 +35,19 @@ func FromRoot(file string) string {
 		return filepath.ToSlash(rel)
 	}
 	return file
+}
+
+// Locate returns the absolute path of a file that the user has named in a flag. go test runs in the
+// package's directory, but is usually typed in the module's root, so Locate tries both.
+func Locate(file string) string {
+	if filepath.IsAbs(file) {
+		return file
+	}
+	inPackage := filepath.Join(packageDir, file)
+	if _, err := os.Stat(inPackage); err == nil {
+		return inPackage
+	}
+	return filepath.Join(cmp.Or(moduleRoot(packageDir), packageDir), file)
 }
 
 // Command returns a shell command that runs go test with args on the package under test. It adds

@@ -38,6 +38,7 @@ type Implementation struct {
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("kvraft1", nil, opts...)
 	s.HasLeaders = true
+	s.Targets = rafttest.Targets()
 	s.Excludes = versiontest.Excludes()
 	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{

@@ -20,6 +20,7 @@ import (
 	"6.5840/versiontest"
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rafttest"
 	"6.824/raft/rsm/rsmtest"
 )
 
@@ -61,6 +62,7 @@ const (
 func Suite[C Ctrler](im Implementation[C], opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("shardkv1", nil, opts...)
 	s.HasLeaders = true
+	s.Targets = rafttest.Targets()
 	s.Excludes = versiontest.Excludes()
 	s.Kinds = checks.Kinds()
 	s.Stages = stages

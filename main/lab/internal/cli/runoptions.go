@@ -4,6 +4,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -128,7 +129,16 @@ func (o *runOptions) parseInject(value string) error {
 		mistake := errors.Unwrap(err)
 		return fmt.Errorf("%w\n-inject help lists the faults that the lab takes", mistake)
 	}
-	return nil
+	faults := &o.subject.InjectedFaults
+	if faults.File == "" {
+		return nil
+	}
+	var err error
+	if faults.File, err = filepath.Abs(faults.File); err != nil { // The tests run elsewhere.
+		return err
+	}
+	_, err = faults.Listed()
+	return err
 }
 
 // parseWithout parses the value of -without, such as "persistence,snapshots".

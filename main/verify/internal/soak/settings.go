@@ -41,13 +41,26 @@ func settingBatches(ctx context.Context, bin binary, first int64, n int) ([]batc
 			accepted = append(accepted, setting)
 		}
 	}
+	words, err := readAimWords(ctx, bin, tests[0])
+	if err != nil {
+		return nil, err
+	}
 	unit := time.Second
 	if strings.HasPrefix(bin.dir, "pow") {
 		unit *= 10 // A block takes that long.
 	}
 	var batches []batch
 	for seed := first; seed < first+int64(n); seed++ {
-		added := drawSetting(rand.New(rand.NewPCG(uint64(seed), 0)), unit, accepted)
+		r := rand.New(rand.NewPCG(uint64(seed), 0))
+		added := drawSetting(r, unit, accepted)
+		if r.IntN(2) == 0 { // Let the aimed faults meet a healthy system.
+			added = fault.Added{}
+		}
+		for added.IsZero() || r.IntN(2) == 0 {
+			if err := added.Set(words.draw(r, unit)); err != nil {
+				return nil, err
+			}
+		}
 		batches = append(batches, batch{dir: bin.dir, test: tests[seed%int64(len(tests))],
 			first: seed, seeds: 1, faults: added.String()})
 	}

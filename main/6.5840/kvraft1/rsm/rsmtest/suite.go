@@ -21,6 +21,7 @@ import (
 	tester "6.5840/tester1"
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rafttest"
 	"6.824/raft/rafttest/adapt"
 	replicas "6.824/raft/rsm/rsmtest"
 )
@@ -57,6 +58,7 @@ const Stops labtest.Ability = "stops"
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("rsm", nil, opts...)
 	s.HasLeaders = true
+	s.Targets = rafttest.Targets()
 	s.Kinds = checks.Kinds()
 	s.Stages = []labtest.Stage{
 		{Name: "4A", Adds: replicas.AboutRestarts, Can: []labtest.Ability{Stops}},

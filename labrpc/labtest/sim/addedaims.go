@@ -1,0 +1,144 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/internal/checks"
+)
+
+// This file starts the aimed faults and the file of faults that a user has added, and names the
+// user's faults that never happened.
+
+// leaderCrashes is the setting crash=leader. Its period, which [fault.AddedHelp] states, leaves
+// time for an election and for some work under the new leader.
+var leaderCrashes = fault.Aim{
+	Name:  fault.CrashLeaderSetting,
+	Fault: fault.Fault{Kind: fault.KindCrash, For: 1500 * time.Millisecond, Mode: disk.Lose},
+	Whom:  fault.RoleLeader,
+	Every: 3 * time.Second,
+}
+
+// startAddedAims starts the aimed faults of [Config.Added].
+func (w *World) startAddedAims() {
+	if w.added.CrashLeader {
+		w.startAddedAim(leaderCrashes, "added leader crashes") // Saved cases rely on this name.
+	}
+	for i, target := range w.added.Aims() {
+		w.startAddedAim(target, fmt.Sprintf("added aim %03d", i))
+		w.added.outlast(target.Fault)
+	}
+}
+
+// startAddedAim starts one aimed fault of the user, on an actor with the given name.
+func (w *World) startAddedAim(target fault.Aim, actor string) {
+	added := w.added
+	a := &aim{
+		Aim:    target,
+		actor:  actor,
+		isOver: added.ended.Load,
+		mayHit: func(machine string) bool { return w.mayGetAddedFault(target.Fault.Kind, machine) },
+		inject: func(f fault.Fault) {
+			// A replayed plan already contains the strikes. It still searches for victims, because
+			// that runs the servers' code, and so is part of the history.
+			if w.config.Plan == nil {
+				w.scheduleAt(w.Now()+strikeDelay, actor, func() { w.beginAddedFault(f) })
+			}
+		},
+		followsSetup: true,
+	}
+	added.aims = append(added.aims, a)
+	w.startAim(a, min(target.Every, added.span, cmp.Or(added.For, target.Every)))
+}
+
+// outlast extends the load, if necessary, until a fault that is due at a given time is over.
+func (a *addedFaults) outlast(f fault.Fault) {
+	if f.At == 0 {
+		return
+	}
+	if f.For == 0 && !f.Instant() { // It lasts to the end, so give it some time.
+		f.For = time.Second
+	}
+	a.loadUntil = max(a.loadUntil, f.At+f.For)
+}
+
+// startListedFaults schedules the faults in the file of [Config.Added].
+func (w *World) startListedFaults() {
+	added := w.added
+	if added.File == "" {
+		return
+	}
+	if plan := w.config.Plan; plan != nil { // The plan has the faults, and the file may be gone.
+		for _, f := range plan.Faults {
+			if f.Added {
+				added.outlast(f)
+			}
+		}
+		return
+	}
+	faults, err := added.Listed()
+	if err != nil {
+		w.FailCheck(checkValidSchedule, "%v", err)
+	}
+	for i, f := range faults {
+		a := &aim{Aim: fault.Aim{Fault: f, Name: f.String()}, obstacle: checks.MissedTime}
+		added.aims = append(added.aims, a)
+		added.outlast(f)
+		w.scheduleAt(f.At, fmt.Sprintf("added file %06d", i), func() { w.beginListedFault(a) })
+	}
+}
+
+// beginListedFault begins a fault of the user's file, unless the scenario lacks or spares one of
+// its machines.
+func (w *World) beginListedFault(a *aim) {
+	f := a.Fault
+	servers := w.serverNames()
+	named := slices.Concat(f.Nodes, f.From, f.To, slices.Concat(f.Groups...))
+	isSpared := func(machine string) bool {
+		return fault.Among(named, machine) && !w.mayGetAddedFault(f.Kind, machine)
+	}
+	switch {
+	case w.added.ended.Load():
+	case fault.Schedule{f}.Validate(servers) != nil:
+		w.noteObstacle(a, checks.MissedName)
+	case slices.ContainsFunc(servers, isSpared):
+		w.noteObstacle(a, checks.MissedSpared)
+	default:
+		a.struck = true
+		w.beginAddedFault(f)
+	}
+}
+
+// mayGetAddedFault reports whether a machine may get an aimed or listed fault of the given kind.
+func (w *World) mayGetAddedFault(kind, machine string) bool {
+	crashes := kind == fault.KindCrash || kind == fault.KindRestart ||
+		kind == fault.KindCrashAtWrite || kind == fault.KindFailWrites
+	if w.isSpared(kind, machine) || (crashes && w.isSpared(fault.KindCrash, machine)) {
+		return false
+	}
+	return slices.Contains(w.addedFaultTargets(allKinds), machine)
+}
+
+// countMissedFaults counts each fault of the user that never happened, under the reason.
+func (w *World) countMissedFaults() {
+	if w.config.Plan != nil {
+		return
+	}
+	for _, f := range w.config.Faults {
+		if f.At > w.ending.at {
+			w.Count(checks.MissedTime + f.String())
+		}
+	}
+	if w.added == nil {
+		return
+	}
+	for _, a := range w.added.aims {
+		if !a.struck {
+			w.Count(a.obstacle + a.Name)
+		}
+	}
+}

@@ -1,0 +1,51 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"time"
+
+	"6.824/labrpc/labtest/sim"
+)
+
+// aimWords are the words from which a suite lets users build aimed faults.
+type aimWords struct{ effects, roles, events []string }
+
+// readAimWords asks the suite of a test for its words.
+func readAimWords(ctx context.Context, bin binary, test string) (aimWords, error) {
+	// The exit status tells nothing: it is 2 after the help.
+	help, _ := bin.command(ctx, "-test.run=^"+test+"$", "-lab.inject=help").Output()
+	section := func(heading string) (words []string) {
+		// A row of a table has a word, and its description after several spaces.
+		table := regexp.MustCompile(heading + `.*\n(  \S+  .*\n)+`).Find(help)
+		for _, row := range regexp.MustCompile(`\n  ([^\s:]+)`).FindAllSubmatch(table, -1) {
+			words = append(words, string(row[1]))
+		}
+		return words
+	}
+	words := aimWords{section("WHAT is"), section("WHOM is"), section("EVENT is")}
+	if words.effects == nil || words.roles == nil {
+		return words, fmt.Errorf("-lab.inject=help lists no aimed faults:\n%s", help)
+	}
+	return words, nil
+}
+
+// draw returns an aimed fault, whose times are scaled by unit.
+func (w aimWords) draw(r *rand.Rand, unit time.Duration) string {
+	pick := func(words []string) string { return words[r.IntN(len(words))] }
+	someTime := func() string {
+		return sim.LogUniform(r, unit/20, 10*unit).Round(time.Millisecond).String()
+	}
+	effect := pick(w.effects)
+	start := someTime()
+	if w.events != nil && r.IntN(2) == 0 {
+		start = pick(w.events)
+	}
+	times := []string{"@" + start, "@" + start + "/" + someTime(), "/" + someTime()}
+	if effect != "restart" { // A restart takes no time.
+		times = append(times, "@"+start+"..", "@"+start+"..+"+someTime())
+	}
+	return effect + "=" + pick(w.roles) + pick(times)
+}
