@@ -50,7 +50,8 @@ var flags = struct {
 	faults: flag.String("lab.faults", "",
 		"inject the fault schedule of this `file` instead of the drawn ones, to replay a failure"),
 	results: flag.String("lab.results", "", "append one JSON line per run to this `file`"),
-	list:    flag.Bool("lab.list", false, "print one JSON line per scenario and run nothing"),
+	list: flag.Bool("lab.list", false, "print one JSON line per scenario instead of running it; "+
+		"other tests still run, unless -run leaves them out"),
 	freezeTimeout: flag.Duration("lab.patience", 30*time.Second,
 		"processor time without virtual progress after which a run counts as frozen; "+
 			"the bound on a whole run is a multiple of it"),

@@ -20,7 +20,8 @@ import (
 // one of them. Such a panic ends the process, so the remaining scenarios never run. The flag
 // -lab.apart prevents that by isolating each scenario in a child process.
 
-// isolatedVariable is the environment variable that marks such a child process.
+// isolatedVariable is the environment variable that marks such a child process. Its value is the
+// repetition of -count that the child runs.
 const isolatedVariable = "LAB_APART"
 
 // runLabelPattern matches the label of a run, and captures the suite, the scenario and the seed.
@@ -96,7 +97,8 @@ func runTestProcess(ctx context.Context, test string, extraArgs ...string) (stri
 	})
 
 	cmd := exec.CommandContext(ctx, self, append(args, extraArgs...)...)
-	cmd.Env = append(os.Environ(), isolatedVariable+"=1", "GOMAXPROCS=1")
+	repetition := strconv.Itoa(repetitionOf(test))
+	cmd.Env = append(os.Environ(), isolatedVariable+"="+repetition, "GOMAXPROCS=1")
 	var output []byte
 	withOneCore(func() { output, err = cmd.CombinedOutput() })
 	return string(output), err

@@ -102,6 +102,7 @@ func (s *Suite) runScenario(t *testing.T, sc Scenario) {
 	if sc.Run == nil && *flags.replay == "" {
 		t.Fatalf("the scenario %s has no function Run", sc.Name)
 	}
+	countRepetition(t)
 	if *flags.isolate && os.Getenv(isolatedVariable) == "" {
 		failure := runIsolated(t.Context(), t.Name())
 		if failure != "" {
@@ -172,9 +173,14 @@ func (s *Suite) runAndReportSeeds(t *testing.T, sc Scenario, faults fault.Schedu
 
 // runSeeds runs the seeds of sc that the flags and the test tier (quick or long) select. If too
 // little happened in those runs for a verdict, it runs the scenario's other seeds, one at a time,
-// until a verdict is possible. faults, if not nil, replaces the scenario's faults.
+// until a verdict is possible. A later repetition of -count runs new seeds instead. faults, if not
+// nil, replaces the scenario's faults.
 func (s *Suite) runSeeds(t *testing.T, sc Scenario, faults fault.Schedule) []*result {
 	selected, spare := s.selectTrials(t, sc)
+	if repetition := repetitionOf(t.Name()); repetition > 0 {
+		return s.runTrials(t, sc, faults, newTrials(t, repetition, selected, spare))
+	}
+
 	results := s.runTrials(t, sc, faults, selected)
 	for _, next := range spare {
 		if !needsMoreSeeds(sc, results) {

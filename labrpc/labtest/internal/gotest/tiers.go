@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"runtime"
@@ -22,6 +23,10 @@ func BothTiers(args ...string) string {
 	return TierVariable + "=full " + Command(args...)
 }
 
+// TypedPattern is the pattern that the user has given to -run, if the flag has since been set to
+// another one. Otherwise it is empty.
+var TypedPattern string
+
 var longTierNoteOnce sync.Once
 
 // NoteLongTier prints the command that reruns the selected tests with the long tier included. It
@@ -32,7 +37,8 @@ func NoteLongTier(t testing.TB) {
 	}
 	longTierNoteOnce.Do(func() {
 		var args []string
-		if pattern := flag.Lookup("test.run").Value.String(); pattern != "" {
+		pattern := cmp.Or(TypedPattern, flag.Lookup("test.run").Value.String())
+		if pattern != "" {
 			args = []string{"-run", pattern}
 		}
 		fmt.Fprintln(t.Output(), "more seeds and tests are in the long tier; to run them:",

@@ -15,6 +15,7 @@
     - go test ./raft -run TestBasicAgree2B -lab.seed=1 -lab.trace=/tmp/traces
     - lab view /tmp/traces/raft-TestBasicAgree2B-seed1.jsonl -format shiviz -o /tmp/raft.log
     - {command: go test ./raft -run NAME, replace: [NAME, TestReElection2A]}
+    - go test ./raft -run 3A
     - go test ./raft -run TestBackup2B -lab.seed=7
     - go test ./raft -v -run TestBackup2B -lab.seed=7
     - go test ./raft -v -run TestBackup2B -lab.seed=7 -lab.inject=drop=30%,crash=1s
