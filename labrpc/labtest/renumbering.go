@@ -76,9 +76,9 @@ func (s *Suite) translateFlag(name string, tests []string) bool {
 	return true
 }
 
-// translatePattern returns a pattern for those tests whose names in the course match typed. It also
-// describes their parts, as in "2A (3A in the course of 2024)". There are no parts if typed needs
-// no translation or has none.
+// translatePattern returns a pattern for those tests whose names in the course match typed. It
+// also describes their parts, as in "2A (3A in the course of 2024)". There are no parts if typed
+// needs no translation or has none.
 func (s *Suite) translatePattern(typed string, tests []string) (pattern string, parts []string) {
 	head, subtests, _ := strings.Cut(typed, "/")
 	wanted, err := regexp.Compile(head)
