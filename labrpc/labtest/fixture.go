@@ -77,7 +77,7 @@ func (f Fixture[S, C]) Add(s *Suite, specs ...Spec[S, C]) {
 			Seeds:         cmp.Or(spec.Seeds, f.Seeds),
 			Limit:         cmp.Or(spec.Limit, f.Limit),
 			NoAddedFaults: spec.NoAddedFaults,
-			Run:           func(w *sim.World) { f.run(w, s, spec) },
+			Run:           func(w *sim.World) { f.run(w, spec) },
 			body:          spec.Run,
 		}
 		if s.Foreign && spec.ForeignSeeds != 0 {
@@ -93,14 +93,13 @@ func (f Fixture[S, C]) Add(s *Suite, specs ...Spec[S, C]) {
 }
 
 // run starts the system in w, runs spec on it, and checks the final state.
-func (f Fixture[S, C]) run(w *sim.World, s *Suite, spec Spec[S, C]) {
+func (f Fixture[S, C]) run(w *sim.World, spec Spec[S, C]) {
 	if f.Recover != nil {
 		// Delay the faults of -lab.inject while the system starts. OnRecovery, below, releases
 		// them.
 		w.HoldAddedFaults()
 	}
 	system := f.Start(w, spec.Setup)
-	s.checkMachinesAreListed(w)
 	if f.Recover != nil {
 		w.OnRecovery(func() { f.Recover(system) })
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/fault"
-	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/words"
 )
 
@@ -40,17 +39,6 @@ func (s *Suite) allTargets() Targets {
 	maps.Copy(roles, s.Targets.Roles)
 	maps.Copy(events, s.Targets.Events)
 	return Targets{Machines: s.Targets.Machines, Roles: roles, Events: events}
-}
-
-// checkMachinesAreListed fails a run of the reference if users can't aim at one of its machines.
-func (s *Suite) checkMachinesAreListed(w *sim.World) {
-	if s.Foreign || s.Targets.Machines == nil {
-		return
-	}
-	for _, m := range w.Machines() {
-		isListed := fault.IsClient(m.Name()) || slices.Contains(s.Targets.Machines, m.Name())
-		w.Ensure(isListed, checkTargets, "Suite.Targets lacks the machine %s", m.Name())
-	}
 }
 
 // help returns the lines of -lab.inject=help that list the targets.

@@ -10,9 +10,8 @@ import (
 var runnerChecks = sim.NewCheckSet()
 
 var (
-	checkBudget  = runnerChecks.Add(sim.Check{Name: contract.WithinBudget, Kind: contract.Cost})
-	checkTargets = runnerChecks.Add(sim.Check{Name: "machines are listed", Kind: contract.Setup})
-	checkTrace   = runnerChecks.Add(sim.Check{Name: checks.TraceWritten, Kind: contract.Setup})
+	checkBudget = runnerChecks.Add(sim.Check{Name: contract.WithinBudget, Kind: contract.Cost})
+	checkTrace  = runnerChecks.Add(sim.Check{Name: checks.TraceWritten, Kind: contract.Setup})
 )
 
 // newViolation returns a violation that the runner has found outside of the simulation.

@@ -20,10 +20,11 @@ const (
 
 // targets lists what users can aim faults at.
 func targets() labtest.Targets {
-	const mostGroups = 20
+	const mostGroups, mostServers = 20, 2 * perGroup // with spares
 	machines := rafttest.MakeServers("ctrler", perGroup)
 	for g := range mostGroups {
-		machines = append(machines, rafttest.MakeServers(fmt.Sprint("g", gidOf(g)), mostPerGroup)...)
+		group := rafttest.MakeServers(fmt.Sprint("g", gidOf(g)), mostServers)
+		machines = append(machines, group...)
 	}
 	t := rafttest.Targets(machines...)
 	t.Roles = map[string]string{
