@@ -15,10 +15,20 @@ import (
 // Added faults are the faults that a user adds to every scenario with -lab.inject. This file
 // decides which of them a suite accepts, and records how much a run has tested under them.
 
-// lacksMachines is the reason for refusing faults of clocks and disks.
-const lacksMachines = "the code is not declared to use its simulated machine's clock and disk. " +
-	"If it does, pass the option labtest.Can(labtest.Machines) where the suite is " +
-	"made; for a Suite literal, call labtest.Can(labtest.Machines)(&suite)"
+// machineExclusionReason returns why the suite takes no faults of clocks and disks, and no pauses.
+// It returns "" if the suite takes them.
+func (s *Suite) machineExclusionReason() string {
+	switch {
+	case s.Has(Machines):
+		return ""
+	case s.isCourseCode:
+		return "the code for the course uses package time and a Persister, which such faults " +
+			"don't reach. You can delay a server's messages instead, as in hold=any@2s"
+	}
+	return "the code is not declared to use its simulated machine's clock and disk. " +
+		"If it does, pass the option labtest.Can(labtest.Machines) where the suite is " +
+		"made; for a Suite literal, call labtest.Can(labtest.Machines)(&suite)"
+}
 
 // exclusionReason returns why a setting of -lab.inject can't be used with the suite, or "" if it
 // can. The setting is crash=leader, or the name of a generator, such as "pauses".
@@ -33,9 +43,7 @@ func (s *Suite) exclusionReason(setting string) string {
 		return "even correct code fails if any server can lose its identity or its synced data " +
 			"at any time. Only a scenario can inject this fault, at moments that it chooses"
 	case "disk-faults", "hung-disks", "zeroed-tails", "pauses", "clock-skew":
-		if !s.Has(Machines) {
-			return lacksMachines
-		}
+		return cmp.Or(s.machineExclusionReason(), s.Excludes[setting])
 	}
 	return s.Excludes[setting]
 }
@@ -50,9 +58,7 @@ func (s *Suite) kindExclusionReason(f fault.Fault) string {
 		fault.KindWrongPeers, fault.KindMisroute:
 		return s.exclusionReason("mix-ups")
 	case fault.KindSlowDisk, fault.KindCrashAtWrite:
-		if !s.Has(Machines) {
-			return lacksMachines
-		}
+		return s.machineExclusionReason()
 	case fault.KindPause:
 		return s.exclusionReason("pauses")
 	case fault.KindSkew:
