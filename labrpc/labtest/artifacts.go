@@ -1,6 +1,9 @@
 package labtest
 
 import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -30,9 +33,57 @@ func traceDir() string {
 // processTraceDir returns the default directory for this process's traces.
 var processTraceDir = sync.OnceValue(trace.NewDir)
 
-// tracePath returns the path of a run's trace, such as dir/raft-TestBackup2B-seed7.jsonl.
+// tracePath returns the path of a run's trace, such as dir/raft-TestBackup2B-seed7.jsonl. If
+// a page of other faults has that name, it is extended, as in -seed7-drop-30-1f3a9c.jsonl.
 func tracePath(dir string, suite, test, scenario string, seed int64) string {
-	return filepath.Join(dir, fmt.Sprintf("%s-seed%d.jsonl", runName(suite, test, scenario), seed))
+	base := filepath.Join(dir, fmt.Sprintf("%s-seed%d", runName(suite, test, scenario), seed))
+	setting := faultSetting()
+	extended := base + "-" + settingInName(setting)
+	if fileExists(extended+".jsonl") || belongsToOtherPage(base, setting) {
+		return extended + ".jsonl"
+	}
+	return base + ".jsonl"
+}
+
+// faultSetting identifies the faults that the user has chosen, or is "" if there are none. A file
+// of faults is identified by its contents, since the user may edit it between two runs.
+func faultSetting() string {
+	setting := addedFaults.String()
+	if *flags.faults != "" {
+		contents, _ := os.ReadFile(*flags.faults) // An error has ended the test before its runs.
+		setting += fmt.Sprintf(" file %.4x", sha256.Sum256(contents))
+	}
+	return strings.TrimSpace(setting)
+}
+
+// settingInName returns a part of a file name that stands for a setting. It ends in a hash, since
+// different settings may have the same letters and digits.
+func settingInName(setting string) string {
+	words := slug(cmp.Or(setting, "no faults"))
+	return fmt.Sprintf("%.40s-%.3x", words, sha256.Sum256([]byte(setting)))
+}
+
+// belongsToOtherPage reports whether the path base, which lacks its extension, is that of a page
+// that may show another setting. The header of the page's trace says which setting that is.
+func belongsToOtherPage(base, setting string) bool {
+	hasPage := fileExists(base + ".html")
+	file, err := os.Open(base + ".jsonl")
+	if err != nil {
+		return hasPage
+	}
+	defer file.Close()
+	var header trace.Header
+	if err := json.NewDecoder(file).Decode(&header); err != nil {
+		return hasPage
+	}
+	// With -lab.page, the trace may be that of a concurrent run, whose page is still to come.
+	return header.Setting != setting && (hasPage || *flags.pageDir != "")
+}
+
+// fileExists reports whether there is a file at path.
+func fileExists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }
 
 // tracePath returns the path of the runner's trace in dir.

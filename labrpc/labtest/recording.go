@@ -87,6 +87,7 @@ func newTrace(path string, header trace.Header, s *story) (*traceFile, error) {
 	}
 	header.Version = trace.Version
 	t.writeLine(header)
+	t.flush() // Other processes read the header, to see whose file this is.
 	return t, nil
 }
 

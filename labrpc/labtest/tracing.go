@@ -22,6 +22,7 @@ func (r *runner) startTrace(dir string) (*traceFile, error) {
 		Doc:      r.scenario.Doc,
 		Paper:    r.scenario.Paper,
 		Again:    reproCommand(r),
+		Setting:  faultSetting(),
 	}
 	replaysRequests := r.plan != nil && r.plan.Played
 	return newTrace(r.tracePath(dir), header, r.newStory(replaysRequests))

@@ -27,6 +27,8 @@ type Header struct {
 	Doc      string `json:"doc,omitempty"`   // description of the scenario
 	Paper    string `json:"paper,omitempty"` // section of a paper on which the scenario is based
 	Again    string `json:"again,omitempty"` // shell command that reproduces the run
+	// Setting names the faults that the user has chosen with -lab.inject and -lab.faults.
+	Setting string `json:"setting,omitempty"`
 }
 
 // Content is the decoded payload of a message.
