@@ -3,6 +3,8 @@ package labtest
 import (
 	"flag"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -15,25 +17,29 @@ import (
 // totals when the last test ends. Scenarios are parallel tests, so all of them register before any
 // of them ends.
 type invocation struct {
-	hasScenario           atomic.Bool  // whether the test of any scenario has begun
+	scenarios             atomic.Int64 // number of scenarios whose test has begun
 	hasViolation          atomic.Bool  // whether a run has failed a check
 	hasUnexplainedFailure atomic.Bool  // whether a test has failed without a failed run
 	skippedScenarios      atomic.Int64 // number of scenarios skipped because of -lab.inject
 
-	mu              sync.Mutex       // guards the fields below
-	pending         int              // number of calls of begin without a matching end
-	deferredReports []string         // reports to print after all others
-	counterSums     map[string]int64 // the counters of all runs, summed by name
+	mu              sync.Mutex                  // guards the fields below
+	pending         int                         // number of calls of begin without a matching end
+	deferredReports []string                    // reports to print after all others
+	counterSums     map[string]int64            // the counters of all runs, summed by name
+	figures         map[string]contract.Figures // the figures of all runs, summed by suite
 	failedRuns      int
 }
 
 // thisInvocation is the invocation of the current process.
-var thisInvocation = invocation{counterSums: map[string]int64{}}
+var thisInvocation = invocation{
+	counterSums: map[string]int64{},
+	figures:     map[string]contract.Figures{},
+}
 
 // register calls begin now, and calls end when t finishes, so the totals are not printed while t
 // is running. If that call of end returns false, t fails.
 func (in *invocation) register(t *testing.T) {
-	in.hasScenario.Store(true)
+	in.scenarios.Add(1)
 	in.begin()
 	t.Cleanup(func() {
 		ok := in.end()
@@ -84,14 +90,31 @@ func (in *invocation) end() bool {
 		if in.hasUnexplainedFailure.Load() {
 			fmt.Println("A test has also failed through t, which these counts can't include.")
 		}
+		in.printFigures()
 	}
 	return noWorkWarning.IsZero()
 }
 
+// printFigures prints the figures of each suite, unless a run has failed and so ended early. The
+// caller holds in.mu.
+func (in *invocation) printFigures() {
+	if in.failedRuns > 0 {
+		return
+	}
+	for _, suite := range slices.Sorted(maps.Keys(in.figures)) {
+		if line := in.figures[suite].Line(suite); !line.IsZero() {
+			fmt.Println(line)
+		}
+	}
+}
+
 // addResults adds the runs of a scenario to the totals.
-func (in *invocation) addResults(results []*result) {
+func (in *invocation) addResults(suite string, results []*result) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
+	figures := in.figures[suite]
+	figures.Add(sumFigures(results))
+	in.figures[suite] = figures
 	for counter, n := range sumCounters(results) {
 		in.counterSums[counter] += n
 	}

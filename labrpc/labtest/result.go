@@ -2,7 +2,6 @@ package labtest
 
 import (
 	"slices"
-	"testing"
 	"time"
 
 	"6.824/labrpc/labtest/contract"
@@ -29,10 +28,9 @@ type result struct {
 	// violation, and so has not run the rest of its scenario.
 	stoppedEarly bool
 
-	addedFaults    fault.Added    // the faults of -lab.inject
-	scenarioFaults fault.Schedule // the faults caused by the scenario's code; set only with -v
-	serverCount    int            // number of servers
-	networkBytes   int64          // number of bytes that the network has carried
+	addedFaults  fault.Added // the faults of -lab.inject
+	serverCount  int         // number of servers
+	networkBytes int64       // number of bytes that the network has carried
 
 	// lateMessages tracks overtaken messages as possible causes of a failure. It is set only if
 	// the run builds a timeline of events, and the suite does not supply its own text for that
@@ -58,6 +56,8 @@ func newResult(r *runner, outcome *sim.Outcome) *result {
 			VirtualNS: outcome.Ended.Nanoseconds(),
 			Events:    outcome.Events,
 			Faults:    outcome.Hits,
+			Struck:    outcome.Struck,
+			Figures:   outcome.Figures,
 			Counters:  outcome.Counters,
 			Overall:   outcome.Overall,
 			Repro:     reproCommand(r),
@@ -67,9 +67,6 @@ func newResult(r *runner, outcome *sim.Outcome) *result {
 		serverCount:  len(outcome.Machines),
 		networkBytes: outcome.Bytes,
 		addedFaults:  r.addedFaults,
-	}
-	if printsReports() && testing.Verbose() {
-		res.scenarioFaults = outcome.Script(false).Own
 	}
 	if r.scenario.Breaks {
 		// Overall holds quotas: minimums for the sums of counters over all seeds. This scenario is

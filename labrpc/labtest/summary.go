@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 )
 
@@ -62,21 +62,13 @@ func describeClusterSizes(results []*result) string {
 	return fmt.Sprintf("%d to %s", smallest, pluralize(largest, "server"))
 }
 
-// describeFaultHits says how often each kind of fault had an effect, as in "crash 2, pause 1, 7
+// describeFaultHits says how many faults of each kind have struck, as in "crash 2, partition 1, 7
 // messages lost".
 func describeFaultHits(results []*result, lostMessages int64) string {
 	hits := map[string]int64{}
 	for _, res := range results {
-		for kind, n := range res.Faults {
+		for kind, n := range res.Struck {
 			hits[kind] += n
-		}
-		for _, f := range res.scenarioFaults {
-			// Add the faults that the scenario's own code caused, unless res.Faults already covers
-			// their kind. Skip restarts, because each one belongs to a crash that is counted.
-			isCounted := res.Faults[f.Kind] != 0 || f.Kind == fault.KindRestart
-			if !isCounted {
-				hits[f.Kind]++
-			}
 		}
 	}
 
@@ -91,6 +83,15 @@ func describeFaultHits(results []*result, lostMessages int64) string {
 		return "none"
 	}
 	return strings.Join(parts, ", ")
+}
+
+// sumFigures adds up the figures of results, which belong to one suite.
+func sumFigures(results []*result) contract.Figures {
+	var sum contract.Figures
+	for _, res := range results {
+		sum.Add(res.Figures)
+	}
+	return sum
 }
 
 // sumCounters adds up each counter over results.

@@ -117,6 +117,13 @@ func (c *cluster) enter(worker int, ph phase, what string) (leave func()) {
 	}
 }
 
+// repeatedCalls returns how many calls of a phase were for a file or key that has had one before.
+func (c *cluster) repeatedCalls(p phase) int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.calls[p].log) - len(c.calls[p].began)
+}
+
 // unmapped returns the files for which Map has not returned yet.
 func (c *cluster) unmapped() (files []string) {
 	c.mu.Lock()

@@ -157,6 +157,7 @@ func (c *cluster) Done() bool {
 	c.over, c.final = true, c.output()
 	c.mu.Unlock()
 	c.Count(countJobsDone)
+	c.jobIsOver()
 	return true
 }
 

@@ -47,6 +47,8 @@ type cluster struct {
 	// time.
 	onCall func(worker int, p phase, what string)
 
+	jobIsOver func() // see [jobcheck.TimeJob]
+
 	mu       sync.Mutex
 	coord    Coordinator          // nil while it is down
 	working  map[int]*sim.Process // workers that have not returned
@@ -94,6 +96,10 @@ func withoutMachines(w *sim.World, suite *labtest.Suite, im Implementation, s se
 		calls: [2]calls{newCalls(), newCalls()},
 	}
 	c.disarm()
+	c.jobIsOver = jobcheck.TimeJob(w,
+		// With a poisoned record, Map is called for each line, so its calls are not the tasks.
+		func() (int, bool) { return c.repeatedCalls(mapping), !s.Poison },
+		func() (int, bool) { return c.repeatedCalls(reducing), true })
 	w.Declare(checks.Kinds())
 	w.Declare(sim.Kinds{contract.Scripted: {jobcheck.WorkersStayUntilJobIsOver.Name}})
 	c.share.changed = c.checkFile
@@ -222,6 +228,7 @@ func (c *cluster) workerReturned(i int, err error, hasResult bool) {
 		c.FailCheck(workersLearnResult, "%s has exited without the job's result", m.Name())
 	default:
 		c.Count(countWorkersThatLeft)
+		c.jobIsOver() // nobody asks the coordinator if added faults have stopped the script
 	}
 }
 
@@ -284,16 +291,30 @@ func (c *cluster) finish() {
 	c.AwaitDone()
 	c.Sleep(lingerTime)
 	c.checkOutputUnchanged(finishedJobIsQuiet)
-	if c.main.Up() {
-		c.Add(fault.OwnCounter(fault.KindCrash), -1) // the next one is no fault
-	}
-	c.main.Crash(disk.Keep) // as the course's coordinator exits
+	c.stopCoordinator()
 	c.awaitWorkers()
 	if !c.setup.LocalDisks {
 		c.checkOutputUnchanged(finishedJobIsQuiet)
 	}
 	c.Add(countMapCalls, int64(len(c.calls[mapping].log)))
 	c.AtLeast(countJobsDone, 1)
+}
+
+// stopCoordinator stops the coordinator of a finished job, as the course's exits, so that the
+// remaining workers give up. If none remains in a run whose added faults have ended with the job,
+// it leaves that to the end of the run, so that the trace and its plot end with the work.
+func (c *cluster) stopCoordinator() {
+	needed := !c.EndOfWork()
+	for i := range c.workers {
+		needed = needed || c.isWorking(i)
+	}
+	if !needed {
+		return
+	}
+	if c.main.Up() {
+		c.Add(fault.OwnCounter(fault.KindCrash), -1) // the next one is no fault
+	}
+	c.main.Crash(disk.Keep)
 }
 
 // awaitWorkers waits until all workers have returned. Those that were not told to exit can tell

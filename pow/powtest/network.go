@@ -93,6 +93,7 @@ type network struct {
 	accounts   map[string]*pow.Wallet
 	watched    watched
 	audits     audits
+	undone     map[Hash]bool // the blocks that have left the chain of some node
 }
 
 func newNetwork(w *sim.World, im implementation, s setup) *network {
@@ -119,8 +120,10 @@ func newNetwork(w *sim.World, im implementation, s setup) *network {
 		running: make([]Node, s.Nodes), kill: make([]func(), s.Nodes),
 		mining:   make([]bool, s.Nodes),
 		accounts: map[string]*pow.Wallet{}, watched: newWatched(s.Nodes),
+		undone: map[Hash]bool{},
 	}
 	n.oracle, n.audits = newOracle(n), n.newAudits()
+	n.declareFigures()
 	for i := range n.N {
 		n.names = append(n.names, fmt.Sprintf("pow/%d", i))
 		n.mining[i] = i < s.Miners && s.Rate >= 0

@@ -180,6 +180,9 @@ func (n *network) recordMove(p *sim.Process, before, after []Block) {
 		n.Count(countReorgs)
 		n.Signal(eventReorg, p.Name())
 	}
+	for _, b := range before[fork:] {
+		n.undone[b.Hash] = true
+	}
 	if !p.Traced() {
 		return
 	}

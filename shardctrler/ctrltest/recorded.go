@@ -27,7 +27,11 @@ func (r *recorded) invoke(kind string, a requestArg) (answered func(any)) {
 	r.c.Asks(kind, r.name, a)()
 	if r.c.history == nil || (kind == "query" && a.Num != -1) {
 		// the model has the latest configuration only
-		return func(any) { r.c.ExitIfOver() }
+		timed := r.c.TimeOperation(sim.OperationsAnswered, r.c.Now())
+		return func(any) {
+			timed()
+			r.c.ExitIfOver()
+		}
 	}
 	q := request{Kind: kind}
 	if kind == "join" || kind == "leave" {

@@ -59,7 +59,23 @@ func newOwners(w *sim.World, ctrler *rsmtest.Replicas, groups []*rsmtest.Replica
 			o.read(e, reflect.ValueOf(e.Body()))
 		}
 	})
+	w.DeclareFigure("moved shards", o.countMoves)
 	return o
+}
+
+// countMoves returns how often a configuration has passed a shard from one group to another. It
+// reports false unless it has seen all configurations.
+func (o *owners) countMoves() (moves int, known bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for num, after := range o.configs {
+		for shard, from := range o.configs[num-1] {
+			if to := after[shard]; from != 0 && to != 0 && from != to {
+				moves++
+			}
+		}
+	}
+	return moves, o.latest > 0 && len(o.configs) == o.latest
 }
 
 // read takes note of the configurations in a part of a reply.

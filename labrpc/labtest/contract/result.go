@@ -16,6 +16,11 @@ type Result struct {
 
 	// Faults counts, for each kind of fault, the messages, writes and processes that it affected.
 	Faults map[string]int64 `json:"faults"`
+	// Struck counts the faults themselves, by kind: one partition is 1, however many messages it
+	// has dropped. Earlier releases do not write it.
+	Struck map[string]int64 `json:"struck,omitempty"`
+	// Figures say how the system has fared. Only a run with added faults has them.
+	Figures Figures `json:"figures,omitzero"`
 	// Counters holds the run's counters by name. They include a counter for each kind of network
 	// event.
 	Counters map[string]int64 `json:"counters"`

@@ -132,6 +132,30 @@ func (c *counters) hits() map[string]int64 {
 	return hits
 }
 
+// countStruck counts the faults of a finished run by kind, as a person would: a crash or a pause
+// once for each machine that it has stopped, and any other fault once, however many messages or
+// writes it has affected. It leaves out the injected faults of a kind that has had no effect.
+func (w *World) countStruck() map[string]int64 {
+	struck := w.counters.hits()
+	for kind := range struck {
+		isCountedByHits := isCrashOrPause(kind) || kind == fault.KindCrashAtWrite
+		if !isCountedByHits {
+			struck[kind] = w.counters.values[fault.BegunCounter(kind)]
+		}
+	}
+	for _, f := range w.replay.ownFaults(nil) {
+		if !isCrashOrPause(f.Kind) { // The hits include the scenario's own crashes and pauses.
+			struck[f.Kind]++
+		}
+	}
+	return struck
+}
+
+// isCrashOrPause reports whether a kind of fault crashes or pauses its machines at once.
+func isCrashOrPause(kind string) bool {
+	return kind == fault.KindCrash || kind == fault.KindRestart || kind == fault.KindPause
+}
+
 // unmetQuota returns the first quota that a finished run missed, and whether there is one.
 func (c *counters) unmetQuota() (Quota, bool) {
 	for _, q := range c.quotas {

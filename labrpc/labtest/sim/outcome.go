@@ -35,6 +35,8 @@ type Outcome struct {
 	Ended    time.Duration    // the virtual time at which the run ended
 	Counters map[string]int64 // the final values of the counters, by name
 	Hits     map[string]int64 // the number of affected messages and writes, by kind of fault
+	Struck   map[string]int64 // the number of faults that a person would count, by kind
+	Figures  contract.Figures // how the system has fared; set only under added faults
 	Quotas   []Quota          // the required minimums of counters in this run
 	Overall  map[string]int64 // the required minimums of counters' totals over all seeds
 	Machines []string         // the machines' names, without clients
@@ -99,6 +101,8 @@ func (w *World) outcome(end bubble.Outcome) *Outcome {
 		Bytes:     w.ending.bytes,
 		Counters:  w.counters.clone(),
 		Hits:      w.counters.hits(),
+		Struck:    w.countStruck(),
+		Figures:   w.collectFigures(),
 		Quotas:    w.counters.quotas,
 		Overall:   w.counters.overallQuotas,
 		Machines:  slices.DeleteFunc(slices.Clone(w.cluster.order), fault.IsClient),

@@ -72,6 +72,7 @@ type World struct {
 	rec       *recorder
 	observers observers
 	counters  counters
+	figures   figures
 	replay    replayLog
 
 	// The verdict.

@@ -40,6 +40,7 @@ func (j *job) declareDone(event contract.Message) {
 	j.filesAtDone = out.files
 	j.doneAt = j.Now()
 	close(j.done)
+	j.jobIsOver()
 	j.Annotate(j.coordinator.Name(), "%s", event) // adds a line to the report's timeline
 
 	if !j.app.isNondeterministic {

@@ -89,6 +89,17 @@ func (l jobLog) invocationsOf(function string) []invocation {
 	return filter(l.invocations, func(inv invocation) bool { return inv.function == function })
 }
 
+// repeatedCalls returns how many calls of a function were for a file or key that has had one
+// before.
+func (l jobLog) repeatedCalls(function string) int {
+	calls := l.invocationsOf(function)
+	items := map[workItem]bool{}
+	for _, inv := range calls {
+		items[inv.workItem] = true
+	}
+	return len(calls) - len(items)
+}
+
 // invocationBefore returns the last call that the action's process began before the action, or nil.
 func (l jobLog) invocationBefore(action system.Action) *invocation {
 	return findLast(l.invocations, func(inv invocation) bool {

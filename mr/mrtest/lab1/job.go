@@ -71,6 +71,7 @@ type job struct {
 	// pendingTimeout is set when the job has run out of time. It is reported later.
 	pendingTimeout *timeoutFailure
 
+	jobIsOver   func()                 // see [jobcheck.TimeJob]
 	done        chan struct{}          // closed when the coordinator declares the job done
 	doneAt      time.Duration          // when done was closed
 	filesAtDone map[string]*memfs.Node // the output files when done was closed
@@ -136,6 +137,9 @@ func newJob(w *sim.World, suite *labtest.Suite, code program, config setup) *job
 	j.system.OnChange = j.checkOutputUnchanged
 	j.system.OnExit = j.checkExit
 	j.startLog()
+	j.jobIsOver = jobcheck.TimeJob(w,
+		func() (int, bool) { return j.logSnapshot().repeatedCalls(system.OpMap), true },
+		func() (int, bool) { return j.logSnapshot().repeatedCalls(system.OpReduce), true })
 	w.Declare(checks.Kinds())
 	w.QuoteOnlyWaits()
 

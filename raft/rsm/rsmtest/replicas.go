@@ -45,6 +45,7 @@ func NewReplicas(w *sim.World, name string, n int, start func(Peer) Server) *Rep
 		w.Count(contract.UnusualSize)
 	}
 	rules.DeclareRoutineCalls(w)
+	rules.CountElections(w, rs.Servers)
 	monitor := rules.Watch(w, rs.Servers, rules.Options{})
 	for i, name := range rs.Servers {
 		rs.hosts = append(rs.hosts, &host{persister: raft.MakePersister()})

@@ -1,0 +1,36 @@
+package sim
+
+import (
+	"slices"
+	"time"
+
+	"6.824/labrpc/labtest/fault"
+)
+
+// EndOfWork says that the system has done all that it was given, as when a batch job is over.
+// Added faults ([Config.Added]) would then only hit an idle system, so they end. If none has begun
+// yet, they go on, since the run would otherwise have none. EndOfWork reports whether they end.
+// Any goroutine may call it, also repeatedly.
+func (w *World) EndOfWork() (faultsEnd bool) {
+	if !w.addedFaultsBegun() {
+		return false
+	}
+	// Wait a microsecond, so that a replay ends the faults between the same two events.
+	at := w.Now() + time.Microsecond
+	if w.replaysAddedFaultsAfter(at) {
+		return false
+	}
+	w.scheduleAt(at, "added faults over", w.endAddedFaults)
+	return true
+}
+
+// replaysAddedFaultsAfter reports whether the run replays a plan with an added fault that lasts
+// beyond the given time. The plan's failure may depend on that fault.
+func (w *World) replaysAddedFaultsAfter(at time.Duration) bool {
+	if w.config.Plan == nil {
+		return false
+	}
+	return slices.ContainsFunc(w.config.Plan.Faults, func(f fault.Fault) bool {
+		return f.Added && (f.At >= at || isActiveAt(f, at))
+	})
+}
