@@ -37,6 +37,7 @@ type runOptions struct {
 
 	// How to report the results.
 	resultFile   string
+	pageDir      string
 	shrink       bool // minimize the failing runs
 	shrinkBudget time.Duration
 	saveCases    bool // save the minimized runs as regression tests
@@ -104,6 +105,8 @@ func (o *runOptions) define(flags *flag.FlagSet) {
 
 	flags.StringVar(&o.resultFile, "result", "",
 		"write the results to `FILE`, for lab merge; a second start continues an interrupted run")
+	flags.StringVar(&o.pageDir, "page", "",
+		"write each seed's page, with its plot of latencies, and its trace to `DIR`")
 	flags.BoolVar(&o.shrink, "shrink", true, "shrink the failures that are printed in full")
 	flags.DurationVar(&o.shrinkBudget, "budget", time.Minute,
 		"spend at most this wall time on shrinking a failure; "+
@@ -184,6 +187,9 @@ func (o *runOptions) validate(flags *flag.FlagSet) error {
 	}
 	if err := o.validateModes(flags); err != nil {
 		return err
+	}
+	if err := o.preparePageDir(); err != nil {
+		return fmt.Errorf("run: -page: %w", err)
 	}
 
 	o.share = share

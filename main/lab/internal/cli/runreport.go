@@ -25,7 +25,7 @@ func (r *runCommand) reportResults(ctx context.Context) error {
 	processResult := r.runSkippedMapReduce(ctx)
 
 	verdict := r.newVerdict(ctx, groups, processResult)
-	epilogue := report.Capture(r.out, r.warnIfNotUserCode)
+	epilogue := report.Capture(r.out, r.printPages) + report.Capture(r.out, r.warnIfNotUserCode)
 	if r.assignment != nil {
 		epilogue += r.formatNextStep(verdict)
 		r.adaptVerdictToAssignment(verdict)

@@ -125,6 +125,8 @@ func (r *runCommand) runnerOptions() runner.Options {
 		MaxFailures:       r.maxFailures,
 		FailFast:          r.failFast,
 		Record:            r.shard.record,
+		PageDir:           r.pageDir,
+		OnPage:            func(path string) { r.pages = append(r.pages, path) },
 		RaceFirstSeedOnly: r.canLimitRaceDetector(),
 	}
 	if r.maxFailures == 0 || r.timeLimit > 0 {

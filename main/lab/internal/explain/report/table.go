@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 
 	"6.824/labrpc/labtest/contract"
@@ -69,7 +70,7 @@ func scenarioCells(out screen.Screen, tally *runner.Tally) []any {
 		number.Rate(tally.Rate()),
 		number.Count(tally.Messages),
 		number.Count(tally.Lost),
-		number.Count(tally.Faults),
+		number.Count(cmp.Or(tally.Struck, tally.Faults)), // Earlier releases have only Faults.
 	}
 }
 

@@ -3,6 +3,7 @@ package report
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -193,6 +194,26 @@ func (v *Verdict) printInjectedFaults(out screen.Screen) {
 	if totals.Counters[contract.Disturbed] > 0 {
 		line := contract.SumsOfAdded(totals.Counters, totals.Failed, len(v.Skipped))
 		fmt.Fprintln(out, screen.Wrap(line.In(out.Words), WidthOf(out), "\n  "))
+	}
+	if !v.Failed() { // A failure ends its run early.
+		v.printFigures(out)
+	}
+}
+
+// printFigures prints how each suite's system has fared under the faults of -inject.
+func (v *Verdict) printFigures(out screen.Screen) {
+	bySuite := map[string]contract.Figures{}
+	for _, tally := range v.Tallies {
+		suite := tally.Job.Scenario.Suite
+		figures := bySuite[suite]
+		figures.Add(tally.Figures)
+		bySuite[suite] = figures
+	}
+	for _, suite := range slices.Sorted(maps.Keys(bySuite)) {
+		figures := bySuite[suite].Line(suite)
+		for line := range strings.Lines(figures.In(out.Words)) {
+			fmt.Fprintln(out, screen.Wrap(strings.TrimSuffix(line, "\n"), WidthOf(out), "\n  "))
+		}
 	}
 }
 

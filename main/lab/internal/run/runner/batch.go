@@ -106,6 +106,7 @@ func (s *scheduler) runProcess(b *batch) error {
 		FirstSeed:      b.seeds.first,
 		Seeds:          b.seeds.count,
 		CPULimit:       b.cpuLimit,
+		PageDir:        s.options.PageDir,
 		NoRestartDelay: b.state.killsItself.Load(),
 	}
 	outcome, err := b.job.Binary.Run(ctx, request, func(result testbin.Result) {
@@ -132,6 +133,7 @@ func (s *scheduler) addResult(b *batch, result testbin.Result) {
 	if s.isInvalidated(b.state) {
 		return
 	}
+	s.keepPage(b.job, &result)
 	s.limitTraces(b.job, &result)
 	s.updateSums(b, func(sums *Sums) { sums.addResult(b.job, result) })
 

@@ -42,6 +42,11 @@ type Options struct {
 	// detector.
 	RaceFirstSeedOnly bool
 
+	// PageDir, if not empty, is the absolute path of a directory for the page and the trace of
+	// each seed. OnPage is then called with the path of each page. Calls do not overlap.
+	PageDir string
+	OnPage  func(path string)
+
 	// Clock, if not nil, tracks the seeds that are currently running.
 	Clock *Clock
 	// Notify, if not nil, is called after every seed with the job's index. Calls do not overlap.

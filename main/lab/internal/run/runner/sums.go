@@ -38,6 +38,10 @@ type Sums struct {
 	Faults int64 `json:"faults"`
 	// FaultsByKind breaks Faults down by the kind of fault.
 	FaultsByKind map[string]int64 `json:"hits,omitempty"`
+	// Struck is the number of the faults themselves. Earlier releases do not write it.
+	Struck int64 `json:"struck,omitempty"`
+	// Figures say how the system has fared under added faults.
+	Figures contract.Figures `json:"figures,omitzero"`
 	// Counters holds the scenario's event counters, such as the number of elections.
 	Counters map[string]int64 `json:"happened"`
 	// MinCounters holds the totals that some counters must reach for the scenario to be
@@ -71,9 +75,13 @@ func (s *Sums) addResult(job Job, result testbin.Result) {
 		Lost:          result.Lost(),
 		Faults:        result.Hits(),
 		FaultsByKind:  result.Faults,
+		Figures:       result.Figures,
 		Counters:      result.Counters,
 		MinCounters:   result.Overall,
 	})
+	for _, n := range result.Struck {
+		seedSums.Struck += n
+	}
 	// result.Untried is the reason why the seed was vacuous, if it was.
 	if result.Untried != "" {
 		seedSums.VacuousSeeds = 1
@@ -127,6 +135,8 @@ func (s *Sums) Add(other Sums) {
 	s.Messages += other.Messages
 	s.Lost += other.Lost
 	s.Faults += other.Faults
+	s.Struck += other.Struck
+	s.Figures.Add(other.Figures)
 	s.CoverageSeeds += other.CoverageSeeds
 
 	addCounts(s.Coverage, other.Coverage)

@@ -19,6 +19,40 @@ type traceUsage struct {
 	symptoms []Symptom // symptoms that have at least one trace
 }
 
+// keepPage reports the page that a seed has written to [Options.PageDir]. The investigation of a
+// failure replaces and deletes the files that its result names, so a failed result gets a copy of
+// its trace in the job's trace directory, and no page.
+func (s *scheduler) keepPage(job Job, result *testbin.Result) {
+	if s.options.PageDir == "" || result.Page == "" {
+		return
+	}
+	s.mu.Lock()
+	s.options.OnPage(result.Page)
+	s.mu.Unlock()
+
+	result.Page = ""
+	if result.OK || result.Report == nil {
+		return
+	}
+	original := result.Report.Trace
+	result.Report.Trace = filepath.Join(job.Binary.TraceDir, filepath.Base(original))
+	if err := copyFile(original, result.Report.Trace); err != nil {
+		result.Report.Trace = "" // The investigation records the trace again.
+	}
+}
+
+// copyFile copies a file, and creates the directory of the copy if necessary.
+func copyFile(from, to string) error {
+	contents, err := os.ReadFile(from)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
+		return err
+	}
+	return os.WriteFile(to, contents, 0o644)
+}
+
 // limitTraces adds the trace file of a failed seed to s.traces. It deletes the file instead if the
 // total would exceed [maxTraceBytes] and the same symptom already has a trace. It ignores files
 // outside the job's trace directory.

@@ -103,6 +103,9 @@ func (b Binary) batchCommand(ctx context.Context, batch Batch, resultPath string
 			fmt.Sprintf("-lab.seed=%d", batch.FirstSeed),
 			fmt.Sprintf("-lab.seeds=%d", batch.Seeds))
 	}
+	if batch.PageDir != "" {
+		args = append(args, "-lab.page="+batch.PageDir)
+	}
 	args = append(args, b.Flags...)
 	if b.ReproTemplate != "" {
 		args = append(args, "-lab.again="+b.ReproTemplate)

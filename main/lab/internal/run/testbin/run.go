@@ -16,6 +16,9 @@ type Batch struct {
 	// CPULimit, if positive, limits the CPU time of the process. It is enforced only if
 	// [MeasuresCPU] is true.
 	CPULimit time.Duration
+	// PageDir, if not empty, is the absolute path of a directory for the page and the trace of
+	// each seed.
+	PageDir string
 	// IsPlainGoTest is true for ordinary Go tests, which need not use labtest and report no
 	// results.
 	IsPlainGoTest bool
