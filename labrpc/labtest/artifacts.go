@@ -49,9 +49,11 @@ func tracePath(dir string, suite, test, scenario string, seed int64) string {
 // of faults is identified by its contents, since the user may edit it between two runs.
 func faultSetting() string {
 	setting := addedFaults.String()
-	if *flags.faults != "" {
-		contents, _ := os.ReadFile(*flags.faults) // An error has ended the test before its runs.
-		setting += fmt.Sprintf(" file %.4x", sha256.Sum256(contents))
+	for _, file := range []string{*flags.faults, addedFaults.File} {
+		if file != "" {
+			contents, _ := os.ReadFile(file) // An error has ended the test before its runs.
+			setting += fmt.Sprintf(" file %.4x", sha256.Sum256(contents))
+		}
 	}
 	return strings.TrimSpace(setting)
 }

@@ -52,7 +52,9 @@ func (w *World) startAddedAim(target fault.Aim, actor string) {
 		followsSetup: true,
 	}
 	added.aims = append(added.aims, a)
-	w.startAim(a, min(target.Every, added.span, cmp.Or(added.For, target.Every)))
+	period := target.Every
+	w.startAim(a, min(period, added.span, cmp.Or(added.For, period),
+		cmp.Or(added.firstWithin, period)))
 }
 
 // outlast extends the load, if necessary, until a fault that is due at a given time is over.

@@ -22,6 +22,7 @@ type addedFaults struct {
 	span          time.Duration // how long the load runs
 	hasCustomSpan bool          // whether span comes from [Config.Span], not from the default
 	swarm         []string      // the generators to mix if the user asks for "swarm"
+	firstWithin   time.Duration // the argument of [World.ExpectWork], or 0
 	limit         time.Duration // the time limit; it applies to script and recovery separately
 
 	held             atomic.Bool // the faults must not begin before [World.OnRecovery]
@@ -189,8 +190,8 @@ func (w *World) addPeriodically(kind string, period time.Duration,
 			w.scheduleAt(w.Now()+period, name, next)
 		}
 	}
-	first := r.Int64N(int64(min(period, a.span, cmp.Or(a.For, period))))
-	w.scheduleAt(w.Now()+time.Duration(first), name, next)
+	first := time.Duration(r.Int64N(int64(min(period, a.span, cmp.Or(a.For, period)))))
+	w.scheduleAt(w.Now()+first-a.headStart(first), name, next)
 }
 
 // addFromGenerators draws faults from the generators that the user named. Each call covers one
@@ -203,8 +204,13 @@ func (w *World) addFromGenerators() {
 	}
 	span := min(a.span, cmp.Or(a.For, a.span))
 	if nodes := w.addedFaultTargets(allKinds); nodes != nil {
-		for _, f := range a.DrawNamed(w.Rand(name), nodes, span, a.swarm) {
-			w.scheduleAt(w.Now()+f.At, name, func() { w.beginAddedFault(f) })
+		faults := a.DrawNamed(w.Rand(name), nodes, span, a.swarm)
+		var headStart time.Duration
+		if len(faults) > 0 {
+			headStart = a.headStart(faults.Sorted()[0].At)
+		}
+		for _, f := range faults {
+			w.scheduleAt(w.Now()+f.At-headStart, name, func() { w.beginAddedFault(f) })
 		}
 	}
 	w.scheduleAt(w.Now()+span, name, w.addFromGenerators)

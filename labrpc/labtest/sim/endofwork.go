@@ -34,3 +34,20 @@ func (w *World) replaysAddedFaultsAfter(at time.Duration) bool {
 		return f.Added && (f.At >= at || isActiveAt(f, at))
 	})
 }
+
+// ExpectWork says that the system's work may be over after d, which must be positive. The first
+// fault of each added setting then begins within that time. Call it during the setup.
+func (w *World) ExpectWork(d time.Duration) {
+	if w.added != nil {
+		w.added.firstWithin = d
+	}
+}
+
+// headStart returns how much earlier faults must begin if the first of them was drawn for the
+// given time from now.
+func (a *addedFaults) headStart(first time.Duration) time.Duration {
+	if a.firstWithin == 0 {
+		return 0
+	}
+	return first.Truncate(a.firstWithin)
+}

@@ -131,3 +131,19 @@ func TestAddedFaultsEndWithTheWork(t *testing.T) {
 	require.Positive(t, after)
 	require.EqualValues(t, 10, during+after, "a replay has all faults of its plan")
 }
+
+func TestFirstAddedFaultFallsWithinShortWork(t *testing.T) {
+	for _, faults := range []string{"crash=1m", "churn", "crash=any/1m"} {
+		for seed := range int64(5) {
+			config := Config{Seed: seed, Span: time.Minute}
+			require.NoError(t, config.Added.Set(faults))
+			o := Run(t, config, func(w *World) {
+				w.ExpectWork(100 * time.Millisecond)
+				startGreeters(w, "a")
+				w.Sleep(101 * time.Millisecond)
+			})
+			requireOK(t, o)
+			require.NotEmpty(t, o.Injected, "%s with seed %d", faults, seed)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package jobcheck
 
 import (
 	"sync"
+	"time"
 
 	"6.824/labrpc/labtest/sim"
 )
@@ -11,6 +12,7 @@ import (
 func TimeJob(w *sim.World, repeatedMaps, repeatedReduces func() (int, bool)) (jobIsOver func()) {
 	w.DeclareFigure("repeated map tasks", repeatedMaps)
 	w.DeclareFigure("repeated calls of Reduce", repeatedReduces)
+	w.ExpectWork(time.Second)
 	answered := w.TimeOperation("jobs done", w.Now())
 	return sync.OnceFunc(func() {
 		answered()
