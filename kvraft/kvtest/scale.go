@@ -228,8 +228,8 @@ func keepServing(c *Cluster, l *Load, before int, long time.Duration) {
 	for end := c.Now() + long; c.Now() < end; c.Sleep(20 * time.Millisecond) {
 		if leader, term, _ := c.LeaderNow(); term != before {
 			c.FailCheck(leadsDuringSnapshot,
-				"The test caused no fault, but the leader of term %d was replaced: now %s leads in "+
-					"term %d. Heartbeats must not wait for a disk.",
+				"The test caused no fault, but the leader of term %d was replaced: now %s "+
+					"leads in term %d. Heartbeats must not wait for a disk.",
 				before, c.Servers[leader], term)
 		}
 		for number := range l.Clients {

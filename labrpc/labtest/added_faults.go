@@ -51,6 +51,9 @@ func (s *Suite) exclusionReason(setting string) string {
 // kindExclusionReason is [Suite.exclusionReason] for a fault that is aimed, or listed in a file. A
 // suite that excludes a generator also excludes the faults that only this generator makes.
 func (s *Suite) kindExclusionReason(f fault.Fault) string {
+	if reason := s.Excludes[f.Kind]; reason != "" {
+		return reason
+	}
 	switch f.Kind {
 	case fault.KindLie, fault.KindTwin, fault.KindQuorum, fault.Stall, fault.Stalls:
 		return "only a scenario can inject this fault"

@@ -68,6 +68,8 @@ func TestAimedFaultsFindTheirVictimsAndTimes(t *testing.T) {
 		"isolate=leader":               {"1s n/1"}, // It waits for the first one.
 		"isolate=leader@6s..7s":        {"6s n/2"},
 		"isolate=leader@2s/4s":         {"2s n/1", "6s n/2"},
+		"isolate=leader@2s..7s/2s":     {"2s n/1", "4s n/1", "6s n/2"},
+		"isolate=leader@0s..900ms":     nil,
 		"isolate=leader@election":      {"1s n/1"},
 		"isolate=follower@election/3s": {"1s n/2", "5s n/3"},
 		"isolate=follower@tick":        {"2s n/2"}, // The first tick is the leader's.
@@ -102,8 +104,9 @@ func TestFaultsThatNeverHappenAreNamed(t *testing.T) {
 		"crash=n/4 (the scenario spares that machine this fault)",
 		"pause=nobody (no running machine was seen in that role)",
 		"pause=any@tock (its event did not happen to that machine, or can't be seen in this code)",
-		"30.000000s pause n/1 (the run or the added faults ended before its time)",
-		"pause=any@20s (the run or the added faults ended before its time)",
+		"30.000000s pause n/1 (its time fell into the setup, or after the end)",
+		"pause=any@20s (its time fell into the setup, or after the end)",
+		"isolate=leader (it met nothing that it could affect, such as a write)",
 	}, lines)
 
 	r := runRotation(t, "", nil)
@@ -134,7 +137,7 @@ func TestLateFaultsHappenAndAreReplayed(t *testing.T) {
 
 		saved, err := shrink.LoadFile(path)
 		require.NoError(t, err)
-		require.Equal(t, r.addedFaults, saved.Added)
+		require.Equal(t, r.addedFaults.Aimed, saved.Added.Aimed)
 		require.Len(t, saved.Faults, 1)
 		again := r.suite.runCase(t, r.scenario, saved, path)
 		require.Equal(t, "no restart", again.Check)
@@ -208,4 +211,38 @@ func TestWrongTargetsAreRefused(t *testing.T) {
 		require.Contains(t, refusal, test.refusal, test.faults)
 		require.Equal(t, test.refusal == "", refusal == "", refusal)
 	}
+}
+
+func TestLoadOutlastsTheFaults(t *testing.T) {
+	for faults, end := range map[string]time.Duration{
+		"pause=n/0@1s": 20, "pause=n/0@0s..40s": 40, "pause=n/0@tick..+40s": 45,
+		"pause=n/0@1s..30s/2s": 30, "pause=n/0/1h": 20, "drop=0%,load=3m": 180,
+	} {
+		res := runRotation(t, faults, func(w *sim.World) {
+			w.OnLoad(func() func() { return func() {} })
+		}).run(false)
+		require.True(t, res.OK, res.Failure)
+		require.InDelta(t, end*time.Second, res.Virtual(), 1.1*float64(time.Second), faults)
+	}
+}
+
+func TestFailureBeforeTheFirstStrikeCountsInAReplay(t *testing.T) {
+	r := runRotation(t, "crash=n/3@30s", func(w *sim.World) { w.Violate("liveness", "", "stuck") })
+	res := r.run(false)
+	require.Equal(t, "liveness", res.Check)
+	require.NotNil(t, r.shrink(res))
+}
+
+func TestSlowWriteEndsWithTheAddedFaults(t *testing.T) {
+	res := runRotation(t, "slow-disk:1h=n/0", func(w *sim.World) {
+		synced := make(chan error, 1)
+		volume := w.Machine("n/0").Process().Open()
+		go func() { synced <- volume.Replace(map[string][]byte{"file": {1}}) }()
+		w.OnLoad(func() func() { return func() {} })
+		w.OnRecovery(func() {
+			w.Sleep(2 * time.Second)
+			w.Require(len(synced) == 1, "liveness", "", "the write goes on")
+		})
+	}).run(false)
+	require.True(t, res.OK, res.Failure)
 }

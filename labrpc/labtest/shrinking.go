@@ -69,7 +69,7 @@ func (r *runner) shrink(res *result) *shrink.Result {
 			Test:     r.t.Name(),
 			Seed:     r.seed,
 			Without:  unwrittenParts,
-			Added:    r.addedFaults,
+			Added:    r.addedFaults.WithoutFile(),
 		},
 		Run:      func(c *shrink.Case) *sim.Outcome { return r.runCandidate(c, &timedOut) },
 		Progress: newShrinkProgressPrinter(),
@@ -86,6 +86,7 @@ func (r *runner) shrink(res *result) *shrink.Result {
 func (r *runner) runCandidate(c *shrink.Case, timedOut *atomic.Bool) *sim.Outcome {
 	candidate := *r
 	candidate.plan = &c.Plan
+	candidate.addedFaults = c.Added
 	candidate.scenario = withCancellation(r.scenario, timedOut)
 
 	var res *result

@@ -115,7 +115,7 @@ func (t Targets) hasMachine(name string) bool {
 	return slices.ContainsFunc(t.Machines, func(m string) bool { return fault.Matches(name, m) })
 }
 
-// describeUnknown says that word is not among the known ones, and names the nearest, if any is near.
+// describeUnknown says that word is not among the known ones, and names one that is near.
 func describeUnknown(what, word string, known []string) string {
 	unknown := fmt.Sprintf("it has no %s %q", what, word)
 	if near := words.Near(word, known); near != nil {

@@ -178,6 +178,11 @@ func (n *network) goOn() (finish func()) {
 		n.Add(contract.Work, n.Counter(countMoved)-moves)
 	}
 	return func() {
+		for _, i := range n.All() {
+			if n.gaveUpOnHungDisk(i) {
+				n.Mining(true, i) // restarts it, as an operator would
+			}
+		}
 		// A forged chain takes no time, so its difficulty may be far above the miners' hash rate.
 		slowdown := max(1, n.forgedDifficulty/n.difficulty())
 		n.growAt(0, 3, time.Duration(slowdown)*n.spacing())

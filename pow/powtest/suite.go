@@ -47,6 +47,7 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -69,6 +70,8 @@ func Suite[N Node](im Implementation[N], opts ...labtest.Option) *labtest.Suite 
 	s.Kinds[contract.Scripted] = append(s.Kinds[contract.Scripted], "")
 	s.Span = loadSpan
 	s.Targets = targets()
+	s.Excludes = map[string]string{fault.KindSkew: "a long skew leaves a clock minutes off, and " +
+		"nodes then refuse each other's blocks. The generator clock-skew makes brief ones"}
 	// The scenarios of beyond mix all parts. The others run from the part that has their points.
 	s.Stages = []labtest.Stage{
 		{Name: "theft", Can: []labtest.Ability{Persistence, Retargeting, Payments, wireFormat}}}

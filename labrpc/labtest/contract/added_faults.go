@@ -88,7 +88,8 @@ func MissedFaults(sums map[string]int64) []Message {
 		{checks.MissedRole, Say("no running machine was seen in that role")},
 		{checks.MissedEvent, Say("its event did not happen to that machine, or can't be seen in " +
 			"this code")},
-		{checks.MissedTime, Say("the run or the added faults ended before its time")},
+		{checks.MissedTime, Say("its time fell into the setup, or after the end")},
+		{checks.MissedEffect, Say("it met nothing that it could affect, such as a write")},
 	}
 	var lines []Message
 	for _, reason := range reasons {

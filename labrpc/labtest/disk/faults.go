@@ -23,6 +23,30 @@ func (d *Disk) SetRate(bytesPerSecond int) {
 	d.busyUntil = time.Time{}
 }
 
+// Repair ends all faults of the disk. A slow write that has begun ends within a second.
+func (d *Disk) Repair() {
+	d.CrashAtWrite(0, Keep)
+	d.FailWrites(0)
+	d.Hang(false)
+	d.SetLatency(labrpc.Dist{})
+	d.SetRate(0)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.repairs++
+}
+
+// sleepUnlessRepaired sleeps for delay, or until it notices a call of Repair.
+func (d *Disk) sleepUnlessRepaired(delay time.Duration) {
+	repairs := func() int {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		return d.repairs
+	}
+	for before := repairs(); delay > 0 && repairs() == before; delay -= time.Second {
+		time.Sleep(min(delay, time.Second))
+	}
+}
+
 // Hang sets whether the disk hangs. After Hang(true), every Sync and Replace blocks until
 // Hang(false) is called or the machine crashes.
 func (d *Disk) Hang(hung bool) {

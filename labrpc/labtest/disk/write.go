@@ -56,7 +56,7 @@ func (v *Volume) write(w Write, flushBytes int, apply func(*Write)) error {
 	}
 	wasDelayed := delay > 0
 	if wasDelayed {
-		time.Sleep(delay)
+		v.disk.sleepUnlessRepaired(delay)
 	}
 
 	if err := v.finishWrite(w, wasDelayed, apply); err != nil {

@@ -32,6 +32,8 @@ type Added struct {
 	Aimed string
 	// File names a file of faults: see [Added.Listed].
 	File string
+	// Load is a time of the run until which the usual load lasts, at least.
+	Load time.Duration
 	// Control is the setting "drop=0%". It adds no fault, but the run has the same phases as one
 	// with faults, so that the two can be compared.
 	Control bool
@@ -79,6 +81,7 @@ func AddedSettings(takes func(setting string) bool) string {
 	}
 	add(fileSetting+"=FILE", "add the faults that this file lists, one JSON object per line")
 	add("for=10s", "end all added faults after this much virtual time, at the latest")
+	add("load=30s", "keep the clients and the faults going until this time, at least")
 	add(swarmName, "a mix of some of the following faults, drawn from the seed")
 	for _, g := range append(Generators(), OptionalGenerators()...) {
 		if takes(g.Name) {
@@ -112,6 +115,7 @@ func (a *Added) timeSettings() []timeSetting {
 		{name: "delay", value: &a.Delay, minimum: time.Millisecond},
 		{name: "partition", value: &a.Partition, minimum: 10 * time.Millisecond},
 		{name: "crash", value: &a.Crash, minimum: 10 * time.Millisecond},
+		{name: "load", value: &a.Load, minimum: time.Nanosecond},
 		{name: "for", value: &a.For, minimum: 10 * time.Millisecond},
 	}
 }
@@ -136,7 +140,7 @@ func (a *Added) setAll(text string) error {
 	if a.IsZero() {
 		return errors.New("it adds no fault")
 	}
-	if *a != (Added{For: a.For, Control: true}) { // Beside other faults, drop=0% means nothing.
+	if *a != (Added{For: a.For, Load: a.Load, Control: true}) { // Beside other faults, drop=0% means nothing.
 		a.Control = false
 	}
 	return nil
@@ -170,7 +174,7 @@ func isAim(name, value string) bool {
 	_, isEffect := findEffect(name)
 	hasPlainForm := slices.Contains([]string{"drop", "delay", "partition", "crash"}, name)
 	isAmount := value == "" || isNumeric(value) || strings.HasSuffix(value, "%")
-	isPlain := isAmount && !strings.Contains(value, "@")
+	isPlain := isAmount && !strings.ContainsAny(value, "@/:")
 	return isEffect && !(hasPlainForm && isPlain)
 }
 
@@ -239,6 +243,9 @@ func (a *Added) unknownSetting(name string) error {
 		known = append(known, e.name)
 	}
 
+	if strings.Contains(name, "@") {
+		return fmt.Errorf("%q does not say what happens, as crash=%[1]s would", name)
+	}
 	near := words.Near(name, known)
 	if len(near) == 0 {
 		return fmt.Errorf("there is no fault %q", name)

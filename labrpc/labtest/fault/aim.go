@@ -25,6 +25,8 @@ type Aim struct {
 	// Every is the time from one strike to the next, or with an event the least such time. Zero
 	// means that the fault strikes once.
 	Every time.Duration
+	// Until, if not zero, is the time at which the last strike ends, at the latest.
+	Until time.Duration
 	// Name is what reports call the aim, such as "crash=leader@commit".
 	Name string
 }
@@ -76,15 +78,18 @@ const aimTimesHelp = `  (nothing)          as soon as possible, and for as long 
   @1s..4s  @1s..     from the first time to the second, or to the end
   @EVENT             at the first such event, for 1.5s
   @EVENT..+3s        the same for 3s
-  /2s                this often, for half of that time; it can follow any of the above`
+  /2s                this often, for half of that time; also after a time, as in @1s..9s/2s`
 
 // parseAim parses a setting such as "isolate=leader@1s..4s", which has been split at the sign =.
 func parseAim(what, value string) (Aim, error) {
 	aim := Aim{Name: what + "=" + value}
 	value, period := cutPeriod(value)
 	whom, when, hasTime := strings.Cut(value, "@")
-	if isNumeric(whom) && hasTime && (what == "drop" || what == "delay") {
+	if isNumeric(whom) && (what == "drop" || what == "delay") {
 		what, whom = what+":"+whom, "*" // The setting is like drop=30%@1s..4s.
+	}
+	if name, amount, found := strings.Cut(whom, ":"); found {
+		return aim, fmt.Errorf("an amount comes first, as in %s:%s=%s", what, amount, name)
 	}
 	if whom == "" || isNumeric(whom) {
 		return aim, fmt.Errorf("%s needs a name or a role, as in %[1]s=%s@2s", what, RoleAny)
@@ -110,6 +115,9 @@ func parseAim(what, value string) (Aim, error) {
 		if err := aim.setTimes(when); err != nil {
 			return aim, err
 		}
+	}
+	if aim.Every > 0 && aim.Fault.For >= aim.Every {
+		return aim, errors.New("a fault must be shorter than its period")
 	}
 	sample := aim.Against([]string{whom}, []string{"*"})
 	return aim, sample.Check()
@@ -149,8 +157,7 @@ func (a *Aim) setTimes(when string) error {
 
 	duration, isRelative := strings.CutPrefix(end, "+")
 	switch {
-	case end == "" && a.Every > 0:
-		return errors.New("a fault that lasts to the end can't have a period")
+	case end == "" && a.Every > 0: // The strikes go on to the end in any case.
 	case end == "":
 		a.Fault.For = 0
 	case isRelative:
@@ -158,9 +165,10 @@ func (a *Aim) setTimes(when string) error {
 	case a.On != "":
 		return fmt.Errorf("an event has no fixed time; for a duration, write @%s..+%s", a.On, end)
 	default:
-		var until time.Duration
-		until, err = parseTime(start+"..", end, a.Fault.At+time.Millisecond)
-		a.Fault.For = until - a.Fault.At
+		a.Until, err = parseTime(start+"..", end, a.Fault.At+time.Millisecond)
+		if a.Every == 0 {
+			a.Fault.For = a.Until - a.Fault.At
+		}
 	}
 	return err
 }
@@ -203,7 +211,7 @@ func (a *Added) addAim(what, value string) error {
 // AimHelp describes the notation of aimed faults. It lists the kinds of faults for which takes
 // returns true, followed by targets, which has a heading and lines for the names, roles and events.
 func AimHelp(takes func(Fault) bool, targets string) string {
-	lines := []string{"  Aim a fault with WHAT=WHOM and a time, as in crash=any@2s. WHAT is one of:"}
+	lines := []string{"  Aim a fault with WHAT=WHOM and a time, as in crash=any@2s. WHAT is:"}
 	for _, e := range effects {
 		name := e.name
 		if e.amount != "" {

@@ -43,7 +43,7 @@ type header struct {
 const (
 	releaseComment = "# saved by release %d of the library\n"
 	withoutComment = "# with -without %s\n"
-	addedComment   = "# with -inject "
+	addedComment   = "# with -inject %s\n"
 )
 
 // Save writes c to the file at path.
@@ -70,7 +70,7 @@ func (c *Case) WriteTo(w io.Writer) (int64, error) {
 		fmt.Fprintf(&buf, withoutComment, part)
 	}
 	if !c.Added.IsZero() {
-		fmt.Fprintf(&buf, "%s%s\n", addedComment, c.Added)
+		fmt.Fprintf(&buf, addedComment, c.Added)
 	}
 
 	var errs []error
@@ -186,9 +186,7 @@ type caseParser struct {
 func (p *caseParser) parseComment(line []byte) {
 	comment := string(line)
 	_, _ = fmt.Sscanf(comment, releaseComment, &p.release)
-	if settings, ok := strings.CutPrefix(comment, addedComment); ok {
-		p.injectSpec = strings.TrimSpace(settings) // The name of a file may have spaces within.
-	}
+	_, _ = fmt.Sscanf(comment, addedComment, &p.injectSpec)
 	var part contract.Part
 	if _, err := fmt.Sscanf(comment, withoutComment, &part); err == nil {
 		p.disabledParts = append(p.disabledParts, part)

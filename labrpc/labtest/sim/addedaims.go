@@ -30,7 +30,6 @@ func (w *World) startAddedAims() {
 	}
 	for i, target := range w.added.Aims() {
 		w.startAddedAim(target, fmt.Sprintf("added aim %03d", i))
-		w.added.outlast(target.Fault)
 	}
 }
 
@@ -43,6 +42,9 @@ func (w *World) startAddedAim(target fault.Aim, actor string) {
 		isOver: added.ended.Load,
 		mayHit: func(machine string) bool { return w.mayGetAddedFault(target.Fault.Kind, machine) },
 		inject: func(f fault.Fault) {
+			if target.Every == 0 {
+				added.outlast(w.Now() + f.For)
+			}
 			// A replayed plan already contains the strikes. It still searches for victims, because
 			// that runs the servers' code, and so is part of the history.
 			if w.config.Plan == nil {
@@ -57,29 +59,18 @@ func (w *World) startAddedAim(target fault.Aim, actor string) {
 		cmp.Or(added.firstWithin, period)))
 }
 
-// outlast extends the load, if necessary, until a fault that is due at a given time is over.
-func (a *addedFaults) outlast(f fault.Fault) {
-	if f.At == 0 {
-		return
-	}
-	if f.For == 0 && !f.Instant() { // It lasts to the end, so give it some time.
-		f.For = time.Second
-	}
-	a.loadUntil = max(a.loadUntil, f.At+f.For)
+// outlast extends the load, if necessary, until the given time of the run.
+func (a *addedFaults) outlast(until time.Duration) {
+	a.loadUntil.Store(int64(max(a.loadEnd(), until)))
 }
+
+// loadEnd returns the time until which the load must run, as far as that is known.
+func (a *addedFaults) loadEnd() time.Duration { return time.Duration(a.loadUntil.Load()) }
 
 // startListedFaults schedules the faults in the file of [Config.Added].
 func (w *World) startListedFaults() {
 	added := w.added
-	if added.File == "" {
-		return
-	}
-	if plan := w.config.Plan; plan != nil { // The plan has the faults, and the file may be gone.
-		for _, f := range plan.Faults {
-			if f.Added {
-				added.outlast(f)
-			}
-		}
+	if w.config.Plan != nil { // The plan has these faults.
 		return
 	}
 	faults, err := added.Listed()
@@ -89,7 +80,6 @@ func (w *World) startListedFaults() {
 	for i, f := range faults {
 		a := &aim{Aim: fault.Aim{Fault: f, Name: f.String()}, obstacle: checks.MissedTime}
 		added.aims = append(added.aims, a)
-		added.outlast(f)
 		w.scheduleAt(f.At, fmt.Sprintf("added file %06d", i), func() { w.beginListedFault(a) })
 	}
 }
@@ -139,8 +129,14 @@ func (w *World) countMissedFaults() {
 		return
 	}
 	for _, a := range w.added.aims {
-		if !a.struck {
+		// A pause holds messages back, but has hits only in code that has a gate.
+		kind := a.Fault.Kind
+		hasNoHits := w.Counter(fault.HitCounter(kind)) == 0 && kind != fault.KindPause
+		switch {
+		case !a.struck:
 			w.Count(a.obstacle + a.Name)
+		case hasNoHits && !w.hasSkippedSteps(): // Without persistence, a crash is an isolation.
+			w.Count(checks.MissedEffect + a.Name)
 		}
 	}
 }

@@ -25,6 +25,8 @@ type addedFaults struct {
 	firstWithin   time.Duration // the argument of [World.ExpectWork], or 0
 	limit         time.Duration // the time limit; it applies to script and recovery separately
 
+	loadUntil atomic.Int64 // the load runs at least until this time of the run
+
 	held             atomic.Bool // the faults must not begin before [World.OnRecovery]
 	begun            atomic.Bool // an added fault has begun
 	ended            atomic.Bool // the added faults are over
@@ -37,7 +39,6 @@ type addedFaults struct {
 	targets         []*Machine          // the machines that may get faults; nil means all
 	spared          map[string][]string // exempt machines, by kind of fault
 	aims            []*aim              // the aimed faults, and those of the file
-	loadUntil       time.Duration       // the load runs at least until this time of the run
 	countersAtStart map[string]int64    // the run's counters when the added faults began
 
 	startLoad      func() (finish func())       // starts the load's clients; may be nil
@@ -100,7 +101,10 @@ func newAddedFaults(c *Config) *addedFaults {
 	a := &addedFaults{Added: c.Added, span: cmp.Or(c.Span, 10*time.Second), swarm: c.Swarm,
 		hasCustomSpan: c.Span != 0, limit: c.Limit, spared: map[string][]string{},
 		actors: map[*stalls.Owner]bool{}, waiting: map[*stalls.Owner]*linear.Operation{}}
-	a.begun.Store(c.Plan != nil || a.Control) // A replayed plan already has the added faults.
+	// A replayed plan already contains the added faults. Only aimed and listed ones may come late.
+	mayComeLate := a.Aimed != "" || a.File != "" || a.Load > 0
+	a.begun.Store(a.Control || (c.Plan != nil && !mayComeLate))
+	a.outlast(a.LoadUntil())
 	return a
 }
 
@@ -132,7 +136,7 @@ func (w *World) startAddedFaults() {
 	w.startListedFaults()
 	deadline := w.Now() + cmp.Or(a.For, maxScriptSpans*a.span)
 	if a.For == 0 && a.startLoad == nil {
-		deadline = max(deadline, a.loadUntil)
+		deadline = max(deadline, a.loadEnd())
 	}
 	w.scheduleAt(deadline, "added faults over", func() {
 		if a.For == 0 && a.checkProgress != nil && a.hasLoad() {

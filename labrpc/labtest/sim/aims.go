@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -49,7 +50,10 @@ type aim struct {
 	obstacle string // why it has not struck: a prefix of a counter, such as [checks.MissedEvent]
 }
 
-// Aim starts an aimed fault, whose time counts from now. It strikes until stop is called, or once
+// hasExpired reports whether the time for the aim's strikes has passed.
+func (a *aim) hasExpired(now time.Duration) bool { return a.Until > 0 && now >= a.Until }
+
+// Aim starts an aimed fault, whose times count from now. It strikes until stop is called, or once
 // if it has no period. The strikes are injected as by [Actor.Inject]. If the aim has a period, but
 // neither a time nor an event, the first strike comes at a random time within that period.
 func (a *Actor) Aim(target fault.Aim) (stop func()) {
@@ -59,6 +63,9 @@ func (a *Actor) Aim(target fault.Aim) (stop func()) {
 	actor := fmt.Sprintf("aim %d of %s", len(w.aiming.aims), a.name)
 	w.mu.Unlock()
 	target.Fault.At += w.Now()
+	if target.Until > 0 {
+		target.Until += w.Now()
+	}
 	w.startAim(&aim{
 		Aim:    target,
 		actor:  actor,
@@ -101,7 +108,7 @@ func (w *World) startAim(a *aim, maxOffset time.Duration) {
 func (w *World) strikeOnTime(a *aim) {
 	actor := &Actor{World: w, name: a.actor}
 	actor.Sleep(a.due - w.Now())
-	for !a.isOver() {
+	for !a.isOver() && !a.hasExpired(w.Now()) {
 		victims := w.drawVictims(actor, a)
 		if victims == nil {
 			actor.Sleep(rolePollInterval)
@@ -126,7 +133,7 @@ func (w *World) aimsAt(event string) (ready []*aim) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, a := range w.aiming.aims {
-		isSpent := a.struck && a.Every == 0
+		isSpent := (a.struck && a.Every == 0) || a.hasExpired(w.Now())
 		if a.On == event && a.due <= w.Now() && !isSpent && !a.isOver() {
 			ready = append(ready, a)
 		}
@@ -165,7 +172,7 @@ func (w *World) strikeAtEvent(actor *Actor, a *aim, concerned []string) {
 		return
 	}
 	if w.faults.override == nil && a.Name != "" {
-		w.Annotate(victims[0], "is the target of %s", a.Name)
+		w.Annotate("", "%s strikes %s", a.Name, strings.Join(victims, " "))
 	}
 	w.strike(a, victims)
 }
@@ -182,5 +189,9 @@ func (w *World) strike(a *aim, victims []string) {
 	a.struck = true
 	a.due = w.Now() + a.Every
 	w.mu.Unlock()
-	a.inject(a.Against(victims, others))
+	f := a.Against(victims, others)
+	if a.Until > 0 && f.For > 0 {
+		f.For = min(f.For, max(a.Until-w.Now(), strikeDelay))
+	}
+	a.inject(f)
 }

@@ -106,8 +106,8 @@ func (w *World) recordFailure(check Check, b Breach, valid validity) {
 		return
 	}
 	if len(w.config.Faults) > 0 && !w.isOver() && w.isExcused(check, b) {
-		b.What = contract.Say("%s\nThe file of faults may have upset the scenario's script. To add "+
-			"faults without that risk, give the file to -lab.inject.", b.What)
+		b.What = contract.Say("%s\nThe file of faults may have upset the scenario's script. "+
+			"To add faults without that risk, give the file to -lab.inject.", b.What)
 	}
 	v := w.violationNow(check, b)
 	v.Blamed = blamed

@@ -78,9 +78,13 @@ func (w *World) schedule(s fault.Schedule, actor string, injectedAt moment) {
 		f := &s[i]
 		key := fmt.Sprintf("fault %s %06d", actor, first+i)
 		w.scheduleAt(f.At, key, func() {
-			if w.mayBegin(f) {
-				w.faults.active.Begin(f)
+			if !w.mayBegin(f) {
+				return
 			}
+			if f.Added && w.added != nil { // In a replay, nothing else says so.
+				w.added.begun.Store(true)
+			}
+			w.faults.active.Begin(f)
 		})
 		if f.For > 0 {
 			w.scheduleAt(f.At+f.For, key+" over", func() { w.faults.active.End(f) })

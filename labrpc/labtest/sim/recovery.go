@@ -3,9 +3,7 @@ package sim
 import (
 	"time"
 
-	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/internal/stalls"
 )
 
@@ -172,27 +170,20 @@ func (w *World) runRecovery(scriptIsComplete bool) {
 		return
 	}
 	a.recoveryActor.Store(stalls.Current())
-	end := max(w.Now()+a.span, a.loadUntil)
-	w.scheduleAt(end+a.limit, "limit", func() {
-		a.healthy.Store(true)
-		w.failTimeLimit(a.limit)
-	})
+	a.outlast(w.Now() + a.span)
+	w.limitRecovery()
 	w.undoScript()
 	finish := func() {}
 	if a.startLoad != nil {
 		finish = a.startLoad()
 	}
-	for w.Now() < end && !a.ended.Load() {
+	for w.Now() < a.loadEnd() && !a.ended.Load() {
 		w.Sleep(a.span / 10) // Poll, since the added faults may end early.
 	}
 
 	w.spawnAndWait(scenarioActor, w.endAddedFaults)
-	for _, m := range w.Machines() { // Clear all disk faults; a zero value disables each.
-		m.disk.CrashAtWrite(0, disk.Keep)
-		m.disk.FailWrites(0)
-		m.disk.Hang(false)
-		m.disk.SetLatency(labrpc.Dist{})
-		m.disk.SetRate(0)
+	for _, m := range w.Machines() {
+		m.disk.Repair()
 	}
 	w.undoScript() // Repeat this, since an actor of the script runs on until its next sleep.
 	w.Annotate("", "all faults have ended")
@@ -206,6 +197,18 @@ func (w *World) runRecovery(scriptIsComplete bool) {
 			endRun = w.end
 		}
 	}
+}
+
+// limitRecovery fails the run if it is still going on when the time limit has passed after the
+// load. An aimed fault may yet extend the load.
+func (w *World) limitRecovery() {
+	a := w.added
+	if deadline := a.loadEnd() + a.limit; w.Now() < deadline {
+		w.scheduleAt(deadline, "limit", w.limitRecovery)
+		return
+	}
+	a.healthy.Store(true)
+	w.failTimeLimit(a.limit)
 }
 
 // undoScript ends the scenario's own faults and hooks.

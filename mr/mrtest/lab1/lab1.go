@@ -79,7 +79,8 @@ func newSuite(code program, opts ...labtest.Option) *labtest.Suite {
 	opts = append([]labtest.Option{labtest.Learners()}, opts...)
 	suite := labtest.NewSuite("mr", nil, opts...)
 	suite.TellsFaults = true
-	suite.Targets = jobcheck.Targets([]string{"coordinator", "worker/0", "worker/1", "worker/2"})
+	suite.Targets = jobcheck.Targets(
+		[]string{"coordinator", "worker/0", "worker/1", "worker/2", "worker/3"})
 	suite.Stages = []labtest.Stage{{Name: "1"}}
 	suite.Span = time.Minute // there are no clients, so faults are spread over the job itself
 

@@ -39,5 +39,6 @@ const (
 	MissedEvent  = "fault without its event: "
 	MissedRole   = "fault without its role: "
 	MissedName   = "fault without its machine: "
+	MissedEffect = "fault without an effect: "
 	MissedSpared = "fault on a spared machine: "
 )

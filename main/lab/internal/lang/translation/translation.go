@@ -24,6 +24,7 @@ var Documents = []string{
 	"main/agreement/TOUR.md",
 	"main/docs/install.md",
 	"main/docs/run.md",
+	"main/docs/experiments.md",
 	"main/docs/failures.md",
 	"main/docs/labs.md",
 	"main/docs/glossary.md",

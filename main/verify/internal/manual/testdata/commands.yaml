@@ -60,6 +60,23 @@
     - {command: "LAB_INJECT=pauses,one-way-cuts LAB_SEEDS=2 go test ./kvraft", replace: [S=2, S=1]}
     - {command: lab run kvraft -inject swarm, append: -seeds 1}
 
+- name: experiments
+  not run: TestExperimentsShowWhatThePageSays runs them
+  steps:
+    - go test ./kvraft -v -run TestConcurrent3A -lab.seed=1 -lab.inject=drop=0%
+    - go test ./kvraft -v -run TestConcurrent3A -lab.seed=1 -lab.inject=drop=30%
+    - go test ./raft -v -run TestBasicAgree2B -lab.seed=1 -lab.inject=crash=leader/2s
+    - go test ./raft -v -run TestBasicAgree2B -lab.seed=1 -lab.inject=cut-to=leader@2s..6s
+    - go test ./kvraft -v -run TestConcurrent3A -lab.seed=1 -lab.inject=isolate=leader@1s..4s
+    - go test ./kvraft -v -run TestConcurrent3A -lab.seed=1 -lab.inject=crash=majority@1s..4s
+    - go test ./kvraft -v -run TestConcurrent3A -lab.seed=1 -lab.inject=slow-disk=follower
+    - go test ./kvraft -v -run TestBasic3A -lab.seed=1 -lab.inject=crash=leader@commit/1s
+    - go test ./shardctrler -v -run TestRandomRequests -lab.seed=1 -lab.inject=partition=leader@1s..4s
+    - go test ./shardkv -v -run TestJoinLeave -lab.seed=1 -lab.inject=crash=group@move..+3s
+    - go test ./shardkv -v -run TestJoinLeave -lab.seed=1 -lab.inject=crash=controller@5s..10s
+    - go test ./mr -v -run TestWordCount -lab.seed=1 -lab.inject=crash=worker@map
+    - go test ./pow -v -run TestConverge -lab.seed=1 -lab.inject=partition=minority@10s..100s
+
 - name: agreement
   in: $REPO
   steps:
