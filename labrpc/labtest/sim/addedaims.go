@@ -129,9 +129,11 @@ func (w *World) countMissedFaults() {
 		return
 	}
 	for _, a := range w.added.aims {
-		// A pause holds messages back, but has hits only in code that has a gate.
+		// These two may have an effect without a hit: a pause on the messages of code without a
+		// gate, and a slow disk on a write that outlasts it.
 		kind := a.Fault.Kind
-		hasNoHits := w.Counter(fault.HitCounter(kind)) == 0 && kind != fault.KindPause
+		hitsTell := kind != fault.KindPause && kind != fault.KindSlowDisk
+		hasNoHits := hitsTell && w.Counter(fault.HitCounter(kind)) == 0
 		switch {
 		case !a.struck:
 			w.Count(a.obstacle + a.Name)
