@@ -33,7 +33,10 @@ type Conditions struct {
 func (n *Network) Checkpoint() (restore func()) {
 	was := n.policy.Load()
 	return func() {
-		n.setPolicy(func(p *policy) { p.hooks, p.group = slices.Clip(was.hooks), was.group })
+		n.setPolicy(func(p *policy) {
+			p.hooks = slices.Clip(was.hooks)
+			p.group, p.groups = was.group, was.groups
+		})
 		n.SetDefault(*was.defaults)
 	}
 }
@@ -42,6 +45,7 @@ func (n *Network) Checkpoint() (restore func()) {
 // [Network.SetLink].
 func (n *Network) SetDefault(c Conditions) {
 	n.setPolicy(func(p *policy) { p.defaults, p.ideal = &c, c == Conditions{} })
+	n.tellOfLink("*", "*", c)
 	n.release(n.allLinks()...)
 }
 
@@ -54,6 +58,7 @@ func (n *Network) SetLink(from, to any, c Conditions) {
 	if l.own.Swap(&c) != nil {
 		n.setPolicy(func(p *policy) { p.links-- })
 	}
+	n.tellOfLink(l.from, l.to, c)
 	n.release(l)
 }
 
@@ -63,6 +68,7 @@ func (n *Network) ClearLink(from, to any) {
 	if l.own.Swap(nil) != nil {
 		n.setPolicy(func(p *policy) { p.links-- })
 	}
+	n.tellOfLink(l.from, l.to, Conditions{})
 	n.release(l)
 }
 
@@ -85,16 +91,23 @@ func (n *Network) Conditions(from, to any) Conditions {
 // the next Partition. Names in no group keep all their links. Other conditions still apply.
 func (n *Network) Partition(groups ...[]any) {
 	group := map[string]int{}
+	var members [][]string
 	for i, names := range groups {
+		var texts []string
 		for _, name := range names {
-			group[fmt.Sprint(name)] = i
+			text := fmt.Sprint(name)
+			group[text] = i
+			texts = append(texts, text)
+		}
+		if len(texts) > 0 {
+			members = append(members, texts)
 		}
 	}
-	n.setPolicy(func(p *policy) { p.group = group })
+	n.setPolicy(func(p *policy) { p.group, p.groups = group, members })
 }
 
 // Heal ends a partition.
-func (n *Network) Heal() { n.setPolicy(func(p *policy) { p.group = nil }) }
+func (n *Network) Heal() { n.setPolicy(func(p *policy) { p.group, p.groups = nil, nil }) }
 
 // Reliable turns the course's unreliable network off (true) or on (false). On an unreliable
 // network, requests take 0–26 ms, and requests and replies are lost with probability 1/10 each.
@@ -159,16 +172,44 @@ type policy struct {
 	longReordering bool
 	longDelays     bool
 	group          map[string]int // the groups of a partition, by name
+	groups         [][]string     // the members of each group that has any
 	hooks          []*hook
 	observer       func(Event)
 }
 
 func (n *Network) setPolicy(change func(*policy)) {
 	n.mu.Lock()
-	defer n.mu.Unlock()
-	p := *n.policy.Load()
+	was := n.policy.Load()
+	p := *was
 	change(&p)
 	n.policy.Store(&p)
+	n.mu.Unlock()
+	n.tellOfPolicy(was, &p)
+}
+
+// tellOfPolicy tells the watcher, if there is one, how the policy has changed.
+func (n *Network) tellOfPolicy(was, now *policy) {
+	if n.watcher == nil {
+		return
+	}
+	if !slices.EqualFunc(was.groups, now.groups, slices.Equal) {
+		n.watcher.Partitioned(now.groups)
+	}
+	if was.unreliable != now.unreliable || was.longReordering != now.longReordering {
+		n.watcher.ModesSet(now.unreliable, now.longReordering)
+	}
+	for _, h := range was.hooks {
+		if !slices.Contains(now.hooks, h) {
+			n.watcher.Unhooked(h)
+		}
+	}
+}
+
+// tellOfLink tells the watcher, if there is one, of a link's new conditions.
+func (n *Network) tellOfLink(from, to string, c Conditions) {
+	if n.watcher != nil {
+		n.watcher.LinkSet(from, to, c)
+	}
 }
 
 // separated reports whether a partition separates the two.

@@ -79,6 +79,9 @@ func (n *Network) inspect(m *message, p *policy) (v Verdict, original *message) 
 		Reply: m.isReply, OneWay: c.oneWay(), N: c.number, Body: body}
 	for _, h := range p.hooks {
 		x := h.see(&shown)
+		if n.watcher != nil && x != (Verdict{}) {
+			n.watcher.Judged(h, c.method, x)
+		}
 		v.Drop = v.Drop || x.Drop
 		v.Delay += x.Delay
 		v.Duplicates += max(x.Duplicates, 0)

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"6.824/labrpc/internal/direct"
 	"6.824/labrpc/internal/once"
 	"6.824/labrpc/internal/stale"
 	"6.824/labrpc/internal/teardown"
@@ -67,8 +68,9 @@ type Network struct {
 	driver  driver
 	base    time.Time // the instant 0
 
-	staleReply      func(error) // see stale.Watch; may be nil
-	expectsTeardown bool        // see teardown.Expect
+	staleReply      func(error)    // see stale.Watch; may be nil
+	expectsTeardown bool           // see teardown.Expect
+	watcher         direct.Watcher // see direct.Watch; may be nil
 
 	policy atomic.Pointer[policy]
 	closed atomic.Bool
@@ -111,6 +113,7 @@ func NewNetwork(o Options) *Network {
 func init() {
 	stale.Watch = func(network any, report func(error)) { network.(*Network).staleReply = report }
 	teardown.Expect = func(network any) { network.(*Network).expectsTeardown = true }
+	direct.Watch = func(network any, w direct.Watcher) { network.(*Network).watcher = w }
 }
 
 // Seed returns the network's seed.
@@ -170,7 +173,10 @@ func (n *Network) Enable(endname any, enabled bool) {
 	if e == nil {
 		return
 	}
-	e.enabled.Store(enabled)
+	wasEnabled := e.enabled.Swap(enabled)
+	if n.watcher != nil && enabled != wasEnabled {
+		n.watcher.EndSwitched(e.from, e.route.Load().link.to, enabled)
+	}
 	if !enabled {
 		n.driver.failCanceled(e.cancel(func(c *call) bool { return c.handlers > 0 }))
 	}

@@ -96,18 +96,10 @@ func (c *Cluster) crashAtWrite(i, k int, mode disk.CrashMode) {
 func (c *Cluster) Partition(groups ...[]int) {
 	c.Logf("partition: %v", groups)
 	names := make([][]any, len(groups))
-	part := fault.Fault{Kind: fault.KindPartition}
 	for k, g := range groups {
 		for _, i := range g {
 			names[k] = append(names[k], c.Servers[i])
 		}
-		if len(g) > 0 {
-			part.Groups = append(part.Groups, c.Names(g...))
-		}
-	}
-	c.NoteFault(false, fault.Fault{Kind: fault.KindPartition}) // the previous one
-	if len(part.Groups) > 1 {
-		c.NoteFault(true, part)
 	}
 	c.Net().Partition(names...)
 }
@@ -121,7 +113,6 @@ func (c *Cluster) Leader() int { return c.Replicas.Leader(c.patience()) }
 // HealAll ends all faults.
 func (c *Cluster) HealAll() {
 	c.Net().Heal()
-	c.NoteFault(false, fault.Fault{Kind: fault.KindPartition})
 	c.Unreliable(false)
 	c.Net().LongReordering(false)
 	c.Heal()

@@ -44,6 +44,7 @@ type drive struct {
 	writesToFail     int       // number of upcoming writes that fail; negative means all
 	writesUntilCrash int       // countdown to a crash during a write; 0 means none
 	crashMode        CrashMode // mode of the scheduled crash
+	replacements     int       // number of calls of Restore and Clear
 
 	// The numbers of hung writes, slow writes and crashes so far. Each count is passed to randFor,
 	// so that every occurrence gets different random numbers.
@@ -106,6 +107,7 @@ func (d *Disk) OnTouched(f func(kind string)) {
 func (d *Disk) Clear() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	d.replacements++
 	clear(d.files)
 	d.attachment = nil
 }

@@ -4,7 +4,21 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/internal/direct"
 )
+
+func init() {
+	direct.FaultsOfDisk = func(disk any) direct.DiskFaults { return disk.(*Disk).faults() }
+}
+
+// faults returns the faults that are set.
+func (d *Disk) faults() direct.DiskFaults {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return direct.DiskFaults{Latency: d.latency, Rate: d.rate, Hangs: d.hung,
+		FailsWrites: d.writesToFail != 0, CrashesSoon: d.writesUntilCrash > 0,
+		Replacements: d.replacements}
+}
 
 // SetLatency delays every Sync and Replace by a virtual duration drawn from latency. The zero Dist
 // removes the delay.

@@ -30,6 +30,7 @@ func (d *Disk) Restore(im Image) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.epoch++ // This invalidates the current Volume.
+	d.replacements++
 	clear(d.files)
 	for name, data := range im {
 		d.files[name] = newDurableFile(data)

@@ -68,6 +68,7 @@ func (w *World) updateLink(l link) {
 	}
 	if w.cluster.links.current[l] != c {
 		w.cluster.links.current[l] = c
+		w.direct.expectLink(l, c)
 		w.net.SetLink(l.from, l.to, c)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"6.824/labrpc"
+	"6.824/labrpc/internal/direct"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
@@ -43,6 +44,8 @@ type Machine struct {
 	disk *disk.Disk
 	pace atomic.Uint64 // math.Float64bits of the clock's rate
 	used atomic.Uint32 // the set of [facilities] that the machine's processes have used
+
+	diskFaults direct.DiskFaults // the disk's faults at the end of the last step, in a traced run
 
 	spared atomic.Bool // whether the machine is exempt from crashes added by the user
 	// keptDown and keptPaused record that the scenario has crashed or paused the machine, so that

@@ -40,6 +40,9 @@ func (w *World) finishStep() {
 	w.bubble.Step() // Report progress to the watchdog that detects frozen runs.
 	w.observers.printer.endStep(w)
 	w.recordChangedFields()
+	if w.Traced() {
+		w.direct.checkDisks()
+	}
 	if w.rec.hasPending() {
 		w.publish()
 	}

@@ -3,6 +3,7 @@ package sim
 import (
 	"slices"
 
+	"6.824/labrpc/internal/direct"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
@@ -93,6 +94,8 @@ func (s stage) Reboot(node string, change func() string) {
 		}
 		if text := change(); text != "" {
 			m.recordEvent(trace.KindDisk, contract.Term(text))
+			// This event tells of the new files, so the scenario must not be blamed for them.
+			m.diskFaults.Replacements = direct.FaultsOfDisk(m.disk).Replacements
 		}
 		if wasUp {
 			m.start()

@@ -42,7 +42,8 @@ type request struct {
 
 // NoteFault logs a fault that the scenario causes without [World.Inject], so that a replay can
 // repeat it. If active is true, f begins now. Otherwise the fault with the same Kind and Nodes
-// ends now. f.At and f.For are ignored. The methods of [Machine] call NoteFault themselves.
+// ends now. f.At and f.For are ignored. The methods of [Machine] call NoteFault themselves, and so
+// do the network's Partition, Heal, Reliable and LongReordering.
 func (w *World) NoteFault(active bool, f fault.Fault) {
 	now := w.moment()
 	w.mu.Lock()
@@ -61,6 +62,19 @@ func (w *World) NoteFault(active bool, f fault.Fault) {
 		w.traceOwnFault(trace.FaultEnded, own[i].Fault)
 		own[i].end(now)
 	}
+}
+
+// notedFaults returns the faults of [World.NoteFault] that have not ended.
+func (w *World) notedFaults() []fault.Fault {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	var faults []fault.Fault
+	for _, f := range w.replay.own {
+		if !f.hasEnded {
+			faults = append(faults, f.Fault)
+		}
+	}
+	return faults
 }
 
 // end marks the fault as ended. A crash that ends at the instant it began becomes a restart.

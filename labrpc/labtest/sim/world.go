@@ -40,6 +40,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/internal/direct"
 	"6.824/labrpc/internal/stale"
 	"6.824/labrpc/internal/teardown"
 	"6.824/labrpc/labtest/fault"
@@ -65,6 +66,7 @@ type World struct {
 	sched   scheduler
 	faults  injector
 	aiming  aiming
+	direct  directFaults
 	added   *addedFaults // the faults added by the user; nil if there are none
 	ending  ending
 
@@ -112,6 +114,7 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 		grading:  newGrading(c),
 	}
 	w.observers.inspector.enabled = c.Inspect && c.Recording != nil
+	w.direct = directFaults{w: w, links: map[link]labrpc.Conditions{}}
 	w.startNetwork()
 	w.faults.active = fault.NewActive(stage{w})
 	w.setUpDirector(c.Stalls)
@@ -140,6 +143,7 @@ func (w *World) startNetwork() {
 	w.net.SetDefault(fault.Healthy)
 	if !w.sched.freeRun {
 		w.net.Observe(w.recordNetworkEvent)
+		direct.Watch(w.net, &w.direct)
 	}
 }
 
@@ -149,7 +153,7 @@ func (w *World) Scenario() string { return w.config.Scenario }
 // Seed returns the run's seed.
 func (w *World) Seed() int64 { return w.config.Seed }
 
-// Net returns the world's network.
+// Net returns the world's network. Faults that a scenario sets on it appear in the run's trace.
 func (w *World) Net() *labrpc.Network { return w.net }
 
 // Now returns the virtual time since the world began.

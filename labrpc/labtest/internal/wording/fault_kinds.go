@@ -8,6 +8,14 @@ import (
 	"6.824/labrpc/labtest/fault"
 )
 
+// These kinds describe what a scenario's hook does to the messages that it selects. They occur
+// only in traces, and their Site is the method of the RPC.
+const (
+	HookDrops      = "hook-drops"
+	HookDelays     = "hook-delays"
+	HookDuplicates = "hook-duplicates"
+)
+
 // faultKinds has the wording of each kind of fault. A sentence should fit into one row of a story.
 // It leaves out a number that only selects a random choice, such as the bit that flips. A fault
 // that a scenario causes itself may have no fields but Kind and Nodes.
@@ -208,6 +216,22 @@ var faultKinds = map[string]func(f *fault.Fault) FaultText{
 			End:   contract.Say("goroutines are no longer delayed"),
 		}
 	},
+	HookDrops: func(f *fault.Fault) FaultText {
+		return hookFault(f, contract.Say("message loss"), contract.Say("dropped"))
+	},
+	HookDelays: func(f *fault.Fault) FaultText {
+		return hookFault(f, contract.Say("delays"), contract.Say("held back"))
+	},
+	HookDuplicates: func(f *fault.Fault) FaultText {
+		return hookFault(f, contract.Say("duplicates"), contract.Say("delivered twice"))
+	},
+}
+
+// hookFault describes a hook that has the given outcome for some messages of one RPC.
+func hookFault(f *fault.Fault, label, outcome contract.Message) FaultText {
+	selected := contract.Say("selected messages of %s", f.Site)
+	effect := linkEffect{label: label, traffic: selected, outcome: outcome}
+	return effect.describe(contract.Message{})
 }
 
 // partition describes a split of the network into groups.
@@ -248,6 +272,8 @@ func failingWrites(f *fault.Fault) contract.Message {
 		return contract.Say("the next disk write on %s fails", names(f.Nodes))
 	case f.N > 1:
 		return contract.Say("the next %d disk writes on %s fail", f.N, names(f.Nodes))
+	case f.N == 0: // The number is unknown.
+		return contract.Say("disk writes on %s fail", names(f.Nodes))
 	}
 	return contract.Say("all disk writes on %s fail", names(f.Nodes))
 }
