@@ -94,7 +94,8 @@ func TestPersistPartition3A(t *testing.T) { suite.Test(t) }
 // The body is in kvtest/course.go: func runMix.
 func TestPersistPartitionUnreliable3A(t *testing.T) { suite.Test(t) }
 
-// The same with seven servers and 15 clients that share keys (§8).
+// All servers restart, lost messages, changing partitions, seven servers, 15 clients that share
+// keys (§8).
 // The body is in kvtest/course.go: func runMix.
 func TestPersistPartitionUnreliableLinearizable3A(t *testing.T) { suite.Test(t) }
 
@@ -108,7 +109,7 @@ func TestSnapshotRPC3B(t *testing.T) { suite.Test(t) }
 // The body is in kvtest/course.go: func snapshotSize.
 func TestSnapshotSize3B(t *testing.T) { suite.Test(t) }
 
-// The same speed with snapshots (§8).
+// With snapshots, many appends, one after the other, take at most 33 ms each on average (§8).
 // The body is in kvtest/course.go: func speed.
 func TestSpeed3B(t *testing.T) { suite.Test(t) }
 
@@ -132,7 +133,8 @@ func TestSnapshotUnreliableRecover3B(t *testing.T) { suite.Test(t) }
 // The body is in kvtest/course.go: func runMix.
 func TestSnapshotUnreliableRecoverConcurrentPartition3B(t *testing.T) { suite.Test(t) }
 
-// The same with seven servers and 15 clients that share keys (§8).
+// All servers restart from snapshots, lost messages, changing partitions, seven servers, 15
+// clients that share keys (§8).
 // The body is in kvtest/course.go: func runMix.
 func TestSnapshotUnreliableRecoverConcurrentPartitionLinearizable3B(t *testing.T) { suite.Test(t) }
 
@@ -328,7 +330,7 @@ func TestSwarm(t *testing.T) { suite.Test(t) }
 // The body is in kvtest/stalls.go: func stalled.
 func TestStalls(t *testing.T) { suite.Test(t) }
 
-// The same with snapshots (§7, §8).
+// Goroutines stall while leaders are deposed and servers restart from snapshots (§7, §8).
 // The body is in kvtest/stalls.go: func stalled.
 func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }
 
@@ -338,6 +340,6 @@ func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }
 // The body is in kvtest/stalls.go: func stalled.
 func TestDataRaces3A(t *testing.T) { suite.Test(t) }
 
-// The same with snapshots.
+// Goroutines run freely while leaders are deposed and servers restart from snapshots.
 // The body is in kvtest/stalls.go: func stalled.
 func TestDataRaces3B(t *testing.T) { suite.Test(t) }

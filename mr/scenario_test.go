@@ -212,7 +212,7 @@ func TestHungJournal(t *testing.T) { suite.Test(t) }
 // The body is in mrtest/operational.go: func rottenJournal.
 func TestRottenJournal(t *testing.T) { suite.Test(t) }
 
-// The same job begins again without its journal: the workers go on.
+// A job begins again without its journal: the workers go on.
 // The body is in mrtest/operational.go: func jobRestarted.
 func TestJobRestarted(t *testing.T) { suite.Test(t) }
 

@@ -346,7 +346,8 @@ func TestRace(t *testing.T) { suite.Test(t) }
 // The body is in powtest/race.go: func nakamotoTable.
 func TestNakamotoTable(t *testing.T) { suite.Test(t) }
 
-// A selfish miner's revenue; the order of delivery decides γ (Eyal and Sirer, "Majority is not
+// A selfish miner with 40% of the hash power earns 48% to 57% of the blocks, depending on the
+// share γ of the others who see its block first in a tie (Eyal and Sirer, "Majority is not
 // Enough", equation 8).
 // The body is in powtest/selfish.go: func selfishMining.
 func TestSelfishMining(t *testing.T) { suite.Test(t) }

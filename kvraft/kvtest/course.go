@@ -77,7 +77,8 @@ func course() []scenario {
 			"all servers restart, lost messages, changing partitions, many clients",
 			unreliable, mix{clients: 5, crash: true, partitions: true}),
 		mixed("TestPersistPartitionUnreliableLinearizable3A",
-			"the same with seven servers and 15 clients that share keys",
+			"all servers restart, lost messages, changing partitions, "+
+				"seven servers, 15 clients that share keys",
 			setup{Servers: 7, Unreliable: true},
 			mix{clients: 15, crash: true, partitions: true, shared: true}),
 		{
@@ -95,7 +96,8 @@ func course() []scenario {
 			Stalls: sim.BriefStalls,
 		}, {
 			Name: "TestSpeed3B", Parts: rsmtest.AboutSnapshots,
-			Doc: "the same speed with snapshots", Paper: "§8",
+			Doc: "with snapshots, many appends, one after the other, " +
+				"take at most 33 ms each on average", Paper: "§8",
 			Course: true, Setup: setup{Servers: 3, MaxRaftState: limit}, Run: speed,
 		},
 		mixed("TestSnapshotRecover3B", "all servers restart from snapshots, one client", snapshots,
@@ -111,7 +113,8 @@ func course() []scenario {
 			"all servers restart from snapshots, lost messages, changing partitions, many clients",
 			both, mix{clients: 5, crash: true, partitions: true, stalls: sim.BriefStalls}),
 		mixed("TestSnapshotUnreliableRecoverConcurrentPartitionLinearizable3B",
-			"the same with seven servers and 15 clients that share keys",
+			"all servers restart from snapshots, lost messages, changing partitions, "+
+				"seven servers, 15 clients that share keys",
 			setup{Servers: 7, MaxRaftState: limit, Unreliable: true},
 			mix{clients: 15, crash: true, partitions: true, shared: true,
 				stalls: sim.BriefStalls}),

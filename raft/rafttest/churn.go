@@ -26,7 +26,7 @@ func churn() []scenario {
 			ForeignSeeds: longLogSeeds,
 		}, {
 			Name: "TestUnreliableChurn2C", Parts: aboutCrashes,
-			Doc:    "the same over a network that loses messages",
+			Doc:    "servers are isolated, crash and come back all the time, and messages are lost",
 			Paper:  "§5.5",
 			Course: true, Setup: setup{Servers: 5, Unreliable: true}, Run: churnServers,
 			Stalls: sim.BriefStalls, ForeignSeeds: longLogSeeds,

@@ -30,7 +30,8 @@ func disks() []scenario {
 			Setup: setup{Snapshots: true}, Run: crashAtEveryWrite,
 		}, {
 			Name: "TestCrashAtEveryChunk", Parts: aboutAll,
-			Doc:   "the same with snapshots that are large enough to be written in several pieces",
+			Doc: "servers crash in the middle of their kth write, for each k, " +
+				"with snapshots that are written in several pieces",
 			Paper: "§7", Needs: []labtest.Ability{Disk}, Seeds: 3,
 			Setup: setup{Snapshots: true, Pad: 200_000}, Run: crashAtEveryWrite,
 		}, {
@@ -39,8 +40,9 @@ func disks() []scenario {
 			Paper: "§5.1, Figure 2",
 			Setup: setup{Servers: 5, Snapshots: true}, Run: powerFailures,
 		}, {
-			Name:  "TestPowerFailuresWhileSaving",
-			Doc:   "the same while slow disks write snapshots, and entries between their pieces",
+			Name: "TestPowerFailuresWhileSaving",
+			Doc: "the power fails for all servers at once while slow disks write snapshots, " +
+				"and entries between their pieces",
 			Paper: "§5.1, §7", Seeds: 3, Needs: []labtest.Ability{labtest.Machines, Background},
 			Setup: setup{Servers: 5, Snapshots: true, Pad: 200_000},
 			Run: func(c *Cluster) {

@@ -22,8 +22,8 @@ func restarts() []scenario {
 			Seeds: 5, Run: func(c *Cluster) { votesSurvive(c, 0, 3) },
 		}, {
 			Name: "TestVoteSurvivesCrash2D", Parts: aboutAll,
-			Doc: "the same, with a snapshot and an empty log behind it, " +
-				"and with a log that is not empty",
+			Doc: "a server with a snapshot, and an empty log behind it or not, votes, crashes, " +
+				"and another candidate of the same term asks for its vote",
 			Paper: "§5.2, §7, Figure 2",
 			Seeds: 5, Setup: setup{Snapshots: true},
 			Run: func(c *Cluster) { votesSurvive(c, SnapshotInterval, SnapshotInterval+1) },
@@ -34,7 +34,7 @@ func restarts() []scenario {
 			Seeds: 5, Run: func(c *Cluster) { termsSurvive(c, 0) },
 		}, {
 			Name: "TestTermSurvivesCrash2D", Parts: aboutAll,
-			Doc:   "the same, when the leader learns of the term by sending a snapshot",
+			Doc:   "a leader learns of a new term by sending a snapshot, and crashes",
 			Paper: "§5.1, §7, Figure 13",
 			Seeds: 5, Setup: setup{Snapshots: true},
 			Run: func(c *Cluster) { termsSurvive(c, SnapshotInterval+2) },
@@ -46,7 +46,8 @@ func restarts() []scenario {
 			Seeds: 5, Run: func(c *Cluster) { lastCopy(c, 5) },
 		}, {
 			Name: "TestLastCopy2D", Parts: aboutAll,
-			Doc:   "the same, when the leader had to send that server a snapshot first",
+			Doc: "one of the two servers with a committed entry dies; the other, which needed a " +
+				"snapshot first, restarts or gets old messages: it must still have the entry",
 			Paper: "§7, Figure 13",
 			Seeds: 5, Setup: setup{Snapshots: true},
 			Run: func(c *Cluster) { lastCopy(c, SnapshotInterval+2) },

@@ -32,7 +32,7 @@ func snapshots() []scenario {
 			Run: func(c *Cluster) { compactAndFail(c, isCutOff) },
 		}, {
 			Name: "TestSnapshotInstallUnreliable2D", Parts: aboutSnapshots,
-			Doc:   "the same over a network that loses messages",
+			Doc:   "servers that were isolated need a snapshot, and messages are lost",
 			Paper: "§7", Course: true, Setup: setup{Snapshots: true, Unreliable: true},
 			Run: func(c *Cluster) { compactAndFail(c, isCutOff) },
 		}, {
@@ -42,7 +42,7 @@ func snapshots() []scenario {
 			Run: func(c *Cluster) { compactAndFail(c, crashes) },
 		}, {
 			Name: "TestSnapshotInstallUnCrash2D", Parts: aboutAll,
-			Doc:   "the same over a network that loses messages",
+			Doc:   "servers that crashed need a snapshot, and messages are lost",
 			Paper: "§7", Course: true, Setup: setup{Snapshots: true, Unreliable: true},
 			Run: func(c *Cluster) { compactAndFail(c, crashes) },
 		}, {

@@ -53,6 +53,6 @@ func TestRefusals(t *testing.T) { suite.Test(t) }
 // The body is in rsmtest/scenarios.go: func Suite.
 func TestStalls(t *testing.T) { suite.Test(t) }
 
-// The same with snapshots.
+// Goroutines stall while leaders are deposed and servers restart from snapshots.
 // The body is in rsmtest/scenarios.go: func Suite.
 func TestStallsWithSnapshots(t *testing.T) { suite.Test(t) }

@@ -18,14 +18,16 @@ func stalls() []scenario {
 	}, {
 		Name: "TestStallsWithSnapshots", Parts: rsmtest.AboutSnapshots,
 		Seeds: 20, Stalls: sim.LongStalls,
-		Doc: "the same with snapshots", Setup: setup{MaxRaftState: 1000, Groups: 2}, Run: stalled,
+		Doc:   "goroutines stall while shards move and servers restart from snapshots",
+		Setup: setup{MaxRaftState: 1000, Groups: 2}, Run: stalled,
 	}, {
 		Name: "TestDataRaces", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
 		Doc:   "goroutines run freely while shards move, leaders are deposed and servers restart",
 		Setup: setup{Groups: 2},
 	}, {
 		Name: "TestDataRacesWithSnapshots", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
-		Doc: "the same with snapshots", Parts: rsmtest.AboutSnapshots,
+		Doc:   "goroutines run freely while shards move and servers restart from snapshots",
+		Parts: rsmtest.AboutSnapshots,
 		Setup: setup{MaxRaftState: 1000, Groups: 2},
 	}}
 }

@@ -98,7 +98,7 @@ func Suite() *labtest.Suite {
 			Run: func(w *sim.World) { stalledJournal(w, -1) },
 		}, {
 			Name: "TestStallsWithSnapshots", Seeds: 8, Stalls: sim.LongStalls,
-			Doc: "the same with snapshots",
+			Doc: "goroutines stall while leaders are deposed and servers restart from snapshots",
 			Run: func(w *sim.World) { stalledJournal(w, 300) },
 		},
 	}}

@@ -63,7 +63,8 @@ func course() []scenario {
 			"all servers restart, lost messages, changing partitions, many clients", 0,
 			mix{clients: 5, crash: true, partitions: true, unreliable: true}),
 		mixed("TestPersistPartitionUnreliableLinearizable4B",
-			"the same with 7 servers, 15 clients and many keys", 0,
+			"all servers restart, lost messages, changing partitions, "+
+				"7 servers, 15 clients and many keys", 0,
 			mix{clients: 15, keys: 15, crash: true, partitions: true, unreliable: true}),
 		{Name: "TestSnapshotRPC4C", Parts: replicas.AboutSnapshots,
 			Paper: "§7", Course: true, Setup: setup{MaxRaftState: limit},
@@ -78,7 +79,8 @@ func course() []scenario {
 		{Name: "TestSpeed4C", Parts: replicas.AboutSnapshots,
 			Paper: "§8", Course: true, Setup: setup{MaxRaftState: limit},
 			Run: speed,
-			Doc: "the same speed with snapshots"},
+			Doc: "with snapshots, hundreds of puts, one after the other, " +
+				"take at most 33 ms each on average"},
 		mixed("TestSnapshotRecover4C", "all servers restart from snapshots, one client", limit,
 			mix{clients: 1, crash: true}),
 		mixed("TestSnapshotRecoverManyClients4C", "all servers restart from snapshots, 20 clients",
@@ -93,7 +95,8 @@ func course() []scenario {
 			mix{clients: 5, crash: true, partitions: true, unreliable: true,
 				stalls: sim.BriefStalls}),
 		mixed("TestSnapshotUnreliableRecoverConcurrentPartitionLinearizable4C",
-			"the same with 7 servers, 15 clients and many keys", limit,
+			"all servers restart from snapshots, lost messages, changing partitions, "+
+				"7 servers, 15 clients and many keys", limit,
 			mix{clients: 15, keys: 15, crash: true, partitions: true, unreliable: true,
 				stalls: sim.BriefStalls}),
 	}

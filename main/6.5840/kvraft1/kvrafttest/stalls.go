@@ -13,13 +13,15 @@ func stalls() []scenario {
 	}, {
 		Name: "TestStallsWithSnapshots", Parts: replicas.AboutSnapshots,
 		Paper: "§7, §8", Seeds: 24, Stalls: sim.LongStalls,
-		Doc: "the same with snapshots", Setup: setup{MaxRaftState: 400}, Run: stalled,
+		Doc:   "goroutines stall while leaders are deposed and servers restart from snapshots",
+		Setup: setup{MaxRaftState: 400}, Run: stalled,
 	}, {
 		Name: "TestDataRaces4B", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
 		Doc: "goroutines run freely while leaders are deposed and servers restart",
 	}, {
 		Name: "TestDataRaces4C", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
-		Doc: "the same with snapshots", Parts: replicas.AboutSnapshots,
+		Doc: "goroutines run freely while leaders are deposed " +
+			"and servers restart from snapshots", Parts: replicas.AboutSnapshots,
 		Setup: setup{MaxRaftState: 400},
 	}}
 }

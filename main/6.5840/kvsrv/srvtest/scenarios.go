@@ -25,7 +25,8 @@ func scenarios() []scenario {
 		{Name: "TestConcurrent2", Course: true, Doc: "five clients, each with a key of its own",
 			Stalls: sim.BriefStalls,
 			Run:    func(c *clients) { c.load(5) }},
-		{Name: "TestUnreliable2", Course: true, Doc: "the same, and messages are lost",
+		{Name: "TestUnreliable2", Course: true,
+			Doc:   "five clients, each with a key of its own, and messages are lost",
 			Parts: retries,
 			Run:   func(c *clients) { c.Unreliable(true); c.load(5) }},
 		{Name: "TestUnreliableOneKey2", Course: true, Parts: retries,
@@ -41,7 +42,7 @@ func scenarios() []scenario {
 		{Name: "TestDataRaces", Stalls: sim.FreeRun, Run: stalled,
 			Doc: "goroutines run freely while clients compete for keys"},
 		{Name: "TestDataRacesUnreliable", Parts: retries, Stalls: sim.FreeRun,
-			Doc: "the same, and messages are lost",
+			Doc: "goroutines run freely while clients compete for keys, and messages are lost",
 			Run: func(c *clients) { c.Unreliable(true); stalled(c) }},
 	}
 }

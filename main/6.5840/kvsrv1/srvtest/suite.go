@@ -46,7 +46,8 @@ func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
 	}, im.start, compete))
 	s.Add(versiontest.Scenario(labtest.Scenario{
 		Name: "TestDataRacesUnreliable", Seeds: 4, Stalls: sim.FreeRun,
-		Parts: []contract.Part{versiontest.Retries}, Doc: "the same, and messages are lost",
+		Parts: []contract.Part{versiontest.Retries},
+		Doc:   "goroutines run freely while clients compete for keys, and messages are lost",
 	}, im.start, func(c *versiontest.Clients) { c.Unreliable(true); compete(c) }))
 	s.LimitCourse()
 	return s

@@ -71,7 +71,7 @@ func fromCourse() []scenario {
 	}, {
 		Name: "TestManyJoinLeaveUnreliable5A", Run: manyGroups,
 		Setup: setup{Groups: 9, Unreliable: true},
-		Doc:   "the same on an unreliable network",
+		Doc:   "eight groups join one by one, and leave, on an unreliable network",
 	}, {
 		Name: "TestShutdown5A", Parts: rsmtest.AboutRestarts,
 		Run: shutdown,
@@ -125,7 +125,8 @@ func fromCourse() []scenario {
 	}, {
 		Name: "TestPartitionRecoveryUnreliableNoClerk5C", Run: partitions(3, 0), ForeignSeeds: 1,
 		Setup: setup{Groups: 1, Unreliable: true},
-		Doc:   "the same on an unreliable network",
+		Doc: "on an unreliable network, controllers lose their connections and come back, " +
+			"and no key is lost",
 	}, {
 		Name: "TestPartitionRecoveryReliableClerks5C", Run: partitions(5, 5),
 		Setup: setup{Groups: 1, ConfirmOnOneKey: true},
@@ -133,7 +134,8 @@ func fromCourse() []scenario {
 	}, {
 		Name: "TestPartitionRecoveryUnreliableClerks5C", Run: partitions(3, 5),
 		Setup: setup{Groups: 1, Unreliable: true, ConfirmOnOneKey: true},
-		Doc:   "the same on an unreliable network",
+		Doc: "on an unreliable network, controllers lose their connections and come back, " +
+			"and clients go on",
 	}}
 	for i := range all {
 		all[i].Course = true

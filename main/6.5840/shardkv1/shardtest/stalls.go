@@ -18,7 +18,8 @@ func stalls() []scenario {
 	}, {
 		Name: "TestStallsWithSnapshots", Parts: slices.Concat(rsmtest.AboutSnapshots, aboutRivals),
 		Seeds: 12, Stalls: sim.LongStalls,
-		Doc: "the same with snapshots", Setup: setup{MaxRaftState: 1000, Groups: 2}, Run: stalled,
+		Doc:   "goroutines stall while shards move and servers restart from snapshots",
+		Setup: setup{MaxRaftState: 1000, Groups: 2}, Run: stalled,
 	}, {
 		Name: "TestDataRaces5A", Seeds: 4, Stalls: sim.FreeRun, Parts: rsmtest.AboutSnapshots,
 		Doc:   "goroutines run freely while shards move, leaders are deposed and servers restart",
@@ -26,7 +27,8 @@ func stalls() []scenario {
 		Run:   func(st *Store) { reconfigure(st, st.admin) },
 	}, {
 		Name: "TestDataRaces5C", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
-		Doc: "the same with rival controllers", Parts: aboutRivals, Setup: setup{Groups: 2},
+		Doc:   "goroutines run freely while rival controllers move shards",
+		Parts: aboutRivals, Setup: setup{Groups: 2},
 	}}
 }
 

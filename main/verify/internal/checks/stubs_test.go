@@ -90,3 +90,12 @@ func declaredAt(t *testing.T, file string, line int) string {
 	t.Fatalf("%s:%d is in no function", file, line)
 	return ""
 }
+
+// Tests run in parallel, so a description may be printed after that of any other scenario.
+func TestDescriptionsStandAlone(t *testing.T) {
+	for lab, s := range references() {
+		for _, sc := range s.Scenarios {
+			require.NotRegexp(t, `^the same\b`, sc.Doc, "%s/%s", lab, sc.Name)
+		}
+	}
+}

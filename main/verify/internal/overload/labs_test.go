@@ -22,10 +22,10 @@ import (
 
 var suite = labtest.Suite{Name: "overload", Scenarios: []labtest.Scenario{
 	{Name: "TestRaft", Doc: "ten times what Raft can take", Run: overloadRaft, Seeds: 2},
-	{Name: "TestKVRaft", Doc: "the same for the store", Run: overloadKVRaft, Seeds: 2},
-	{Name: "TestDefaults", Doc: "the same with the default bounds", Run: overloadDefaults},
-	{Name: "TestShardCtrler", Doc: "the same for the controller", Run: overloadCtrler},
-	{Name: "TestShardKV", Doc: "the same for a replica group", Run: overloadShardKV, Seeds: 2},
+	{Name: "TestKVRaft", Doc: "an overload of the store", Run: overloadKVRaft, Seeds: 2},
+	{Name: "TestDefaults", Doc: "an overload with the default bounds", Run: overloadDefaults},
+	{Name: "TestShardCtrler", Doc: "an overload of the controller", Run: overloadCtrler},
+	{Name: "TestShardKV", Doc: "an overload of a replica group", Run: overloadShardKV, Seeds: 2},
 }}
 
 func TestRaft(t *testing.T)        { suite.Test(t) }

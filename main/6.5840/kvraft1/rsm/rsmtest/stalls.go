@@ -16,7 +16,8 @@ func stalls() []scenario {
 	}, {
 		Name: "TestStallsWithSnapshots", Parts: replicas.AboutSnapshots,
 		Paper: "§7, §8", Seeds: 16, Stalls: sim.LongStalls,
-		Doc: "the same with snapshots", Setup: setup{MaxRaftState: 500}, Run: stalled,
+		Doc:   "goroutines stall while leaders are deposed and servers restart from snapshots",
+		Setup: setup{MaxRaftState: 500}, Run: stalled,
 	}, {
 		Name: "TestDataRaces4A", Seeds: 4, Stalls: sim.FreeRun, Run: stalledThenKilled,
 		Doc: "goroutines run freely while leaders are deposed or killed, and servers restart",

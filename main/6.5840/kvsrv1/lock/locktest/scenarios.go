@@ -59,7 +59,7 @@ func scenarios() []scenario {
 		{Name: "TestDataRaces", Seeds: 4, Stalls: sim.FreeRun, Run: stalled,
 			Doc: "goroutines run freely while clients compete for a lock"},
 		{Name: "TestDataRacesUnreliable", Seeds: 4, Stalls: sim.FreeRun, Parts: aboutLosses,
-			Doc: "the same, and messages are lost",
+			Doc: "goroutines run freely while clients compete for a lock, and messages are lost",
 			Run: func(us *users) {
 				us.Unreliable(true)
 				stalled(us)
