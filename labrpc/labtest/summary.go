@@ -28,11 +28,11 @@ func summarize(sc Scenario, results []*result) string {
 	}
 
 	sums := sumCounters(results)
-	totals := []string{
-		pluralize(int64(len(results)), "seed"),
-		describeClusterSizes(results),
-		pluralize(sums[trace.KindSent], "RPC"),
-		pluralize(bytes, "byte"),
+	totals := []string{pluralize(int64(len(results)), "seed")}
+	hasServers := func(res *result) bool { return res.serverCount > 0 }
+	if sums[trace.KindSent] > 0 || slices.ContainsFunc(results, hasServers) {
+		totals = append(totals, describeClusterSizes(results),
+			pluralize(sums[trace.KindSent], "RPC"), pluralize(bytes, "byte"))
 	}
 	for _, unit := range workUnits {
 		if n, ok := sums[unit+"s"]; ok {

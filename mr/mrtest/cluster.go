@@ -91,7 +91,7 @@ func withoutMachines(w *sim.World, suite *labtest.Suite, im Implementation, s se
 	j *job) *cluster {
 	c := &cluster{
 		World: w, suite: suite, im: im, setup: s, job: j,
-		share: newShare(s.LocalDisks), rand: w.Rand("scenario"),
+		share: newShare(w, s.LocalDisks), rand: w.Rand("scenario"),
 		working: map[int]*sim.Process{}, failed: map[string]bool{}, seen: map[string]string{},
 		calls: [2]calls{newCalls(), newCalls()},
 	}

@@ -103,6 +103,7 @@ func repeatedRequests(c *cluster) {
 	sent := c.recordRequests()
 	again := func() {
 		c.Count(countRequestReplays)
+		c.Annotate("", "old requests arrive again")
 		sent.repeat(func(from string) *labrpc.ClientEnd { return c.World.Dial(from, coordinator) })
 	}
 	left := [2]func() int{
@@ -139,7 +140,7 @@ func concurrentCalls(c *cluster) {
 	var second Coordinator
 	m := c.AddMachine("mr/second", func(p *sim.Process) func() {
 		if second == nil {
-			second, _ = c.im.Coordinator(c.coordinatorEnv(p, newShare(false)))
+			second, _ = c.im.Coordinator(c.coordinatorEnv(p, newShare(c.World, false)))
 		}
 		return nil
 	})

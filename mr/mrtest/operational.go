@@ -48,7 +48,7 @@ func operationalFaults() []scenario {
 		},
 		{
 			Name: "TestJobRestarted", Run: jobRestarted,
-			Doc: "the same job begins again without its journal: the workers go on",
+			Doc: "a job begins again without its journal: the workers go on",
 		},
 		{
 			Name: "TestJobReplaced", Run: jobReplaced,

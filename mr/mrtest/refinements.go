@@ -70,6 +70,7 @@ func straggler(c *cluster) {
 		return 100 * time.Millisecond
 	}
 	c.Start()
+	c.Annotate(c.workers[slow].Name(), "is ten times slower than the others")
 	c.AwaitDone()
 	took := c.Now()
 	// With four equal workers: six rounds of map tasks, and two of reduce tasks with ten keys

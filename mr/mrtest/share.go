@@ -18,7 +18,8 @@ import (
 // share is the file system that all machines share. A file's contents are on the disk of the
 // machine that wrote it, so disk faults affect them.
 type share struct {
-	local bool // a file is available only while its machine is up
+	world *sim.World // whose story tells of the share's faults
+	local bool       // a file is available only while its machine is up
 
 	// before is called before each operation of a process, on the process's goroutine. It may
 	// pause or crash that process, or others. It may be nil.
@@ -55,8 +56,8 @@ type place struct {
 	machine *sim.Machine
 }
 
-func newShare(local bool) *share {
-	return &share{local: local, places: map[string]place{}, last: map[string]string{},
+func newShare(w *sim.World, local bool) *share {
+	return &share{world: w, local: local, places: map[string]place{}, last: map[string]string{},
 		folder: newFolder(), changed: func(string, []byte) {}}
 }
 
@@ -103,8 +104,14 @@ func (s *share) outputs() []string {
 	return slices.DeleteFunc(s.names("mr-out-"), func(name string) bool { return !isOutput(name) })
 }
 
-// lose deletes a file.
+// lose deletes a file, as a fault.
 func (s *share) lose(name string) {
+	s.world.Annotate("", "the file %s disappears", name)
+	s.remove(name)
+}
+
+// remove deletes a file.
+func (s *share) remove(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.places, name)
@@ -122,7 +129,11 @@ func (s *share) refusal(op operation, name string) error {
 	if s.refuse == nil {
 		return nil
 	}
-	return s.refuse(op, name)
+	err := s.refuse(op, name)
+	if err != nil {
+		s.world.Annotate("", "the file %s can't be written: %v", name, err)
+	}
+	return err
 }
 
 // latest returns the latest name that a machine gave a file, or "" if that file is gone.
@@ -138,6 +149,7 @@ func (s *share) latest(machine string) string {
 
 // spoil replaces a file's contents. The new ones are on the given machine.
 func (s *share) spoil(name string, contents []byte, on *sim.Machine) {
+	s.world.Annotate("", "the file %s is damaged", name)
 	v := on.Disk().Open()
 	if err := v.Replace(map[string][]byte{name: contents}); err != nil {
 		panic(err) // the disk is healthy, and nobody else uses it
@@ -299,7 +311,7 @@ func (m mount) Remove(name string) error {
 	if err := m.vol.Replace(change); err != nil { // a dead machine can't remove anything
 		return err
 	}
-	m.s.lose(name)
+	m.s.remove(name)
 	m.s.mu.Lock()
 	defer m.s.mu.Unlock()
 	m.s.folder.rename(name, "")

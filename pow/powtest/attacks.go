@@ -98,6 +98,8 @@ func deepReorg(n *network) {
 	for e.Work.Cmp(old.Work) <= 0 {
 		e = f.add(f.block(e, nil))
 	}
+	n.Annotate(l.name, "has mined %d blocks in secret, on the block at height %d",
+		e.Height-from.Height, from.Height)
 	l.serve(f.upTo(e, 0)...)
 	l.announce(f.chain.Block(e.Hash))
 	if !n.Eventually(n.settleBound(), func() bool { return n.tipIs(1, e) }) {
@@ -210,6 +212,8 @@ func withheld(n *network) {
 	for end := n.Now() + 15*time.Minute; n.Now() < end; n.Sleep(2 * time.Second) {
 		if n.rand.Float64() < 0.2/2 { // it finds a block every 20 s on average
 			secret = f.add(f.block(secret, nil))
+			n.Annotate(l.name, "mines block %s at height %d in secret", short(secret.Hash),
+				secret.Height)
 		}
 		var public *headers.Entry
 		n.View(0, func(c *ledger.Chain, _ *ledger.Pool) { public = c.Tip() })
@@ -261,6 +265,10 @@ func doublePay(n *network) {
 	for e.Work.Cmp(old.Work) <= 0 {
 		e = f.add(f.block(e, nil))
 	}
+	n.Annotate(l.name, "has mined %d blocks in secret, on the block at height %d",
+		e.Height-from.Height, from.Height)
+	n.Annotate(l.name, "spends the coin of payment %s again, in payment %s", short(a.ID()),
+		short(b.ID()))
 	l.serve(f.upTo(e, 0)...)
 	l.announce(f.chain.Block(e.Hash))
 	n.Eventually(n.settleBound(), func() bool { return n.tipIs(1, e) })

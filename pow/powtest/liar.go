@@ -138,7 +138,7 @@ const farAhead = 365 * 24 * time.Hour
 func (l *liar) newName() string { return fmt.Sprintf("stranger %012x", l.rand.Uint64()>>16) }
 
 // show adds to the run's story what the node is sent.
-func (l *liar) show(what contract.Message) { l.nodes[0].Process().Show("hears", heard{what}) }
+func (l *liar) show(what contract.Message) { l.remark(l.names[0], what) }
 
 // look checks the node's chain, and returns its tip.
 func (l *liar) look() Hash {

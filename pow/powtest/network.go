@@ -274,8 +274,13 @@ func (n *network) Mining(yes bool, nodes ...int) {
 		n.mining[i] = yes
 	}
 	n.mu.Unlock()
+	purpose := contract.Say("is restarted to stop its miner")
+	if yes {
+		purpose = contract.Say("is restarted to start its miner")
+	}
 	for _, i := range nodes {
 		if n.nodes[i].Up() {
+			n.remark(n.names[i], purpose)
 			n.nodes[i].Crash(disk.Keep)
 		}
 		n.nodes[i].Start()
@@ -287,7 +292,6 @@ func (n *network) wipe(nodes ...int) {
 	for _, i := range nodes {
 		n.nodes[i].Crash(disk.Keep)
 		n.nodes[i].Disk().Restore(disk.Image{})
-		n.nodes[i].Process().Show("hears", heard{contract.Say("loses its disk")})
 		delete(n.oracle.follow, n.names[i])
 	}
 	n.Sleep(transit)

@@ -86,6 +86,7 @@ func (l *puppet) count(what requestKind) {
 	l.mu.Unlock()
 	l.net.Count(what.counter())
 	if mute {
+		l.net.remark(l.name, contract.Say("leaves a request unanswered"))
 		<-l.silent
 	}
 }
@@ -138,6 +139,7 @@ func (l *puppet) GetBlocks(args *pow.GetBlocksArgs, reply *pow.BlocksReply) {
 	defer l.mu.Unlock()
 	if drip := l.drip; drip > 0 {
 		l.mu.Unlock()
+		l.net.remark(l.name, contract.Say("delays its answer by %v", drip))
 		time.Sleep(drip)
 		l.mu.Lock()
 		l.net.Count(countSlowAnswers)
@@ -193,6 +195,7 @@ func (l *puppet) say(args *pow.AnnounceArgs, to ...int) {
 
 // announce announces a block in the puppet's own name.
 func (l *puppet) announce(b *ledger.Block, to ...int) {
+	l.net.remark(l.name, contract.Say("announces block %s", short(b.Hash())))
 	l.say(&pow.AnnounceArgs{From: l.name, Header: b.Header.Append(nil)}, to...)
 }
 

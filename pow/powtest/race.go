@@ -269,6 +269,8 @@ func nakamotoTable(n *network) {
 		if got := Nakamoto(.1, z); math.Abs(got-want) > 6e-8 {
 			w.FailCheck(paperTableIsRight, "q=0.1 z=%d: %.7f, not %.7f", z, got, want)
 		}
+		w.Annotate("", "an attacker with 10%% overtakes %d confirmations with probability %.7f",
+			z, want)
 		w.Count(countRows)
 	}
 	w.AtLeast(countRows, 7)

@@ -3,6 +3,7 @@ package powtest
 import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/pow"
 	"6.824/pow/consensus"
 	"6.824/pow/ledger"
@@ -14,8 +15,8 @@ func storyteller() func(sim.Event) contract.Message {
 		if p, ok := e.State.(payment); ok {
 			return contract.Say("%s payment %s", contract.Term(p.What), short(p.ID))
 		}
-		if h, ok := e.State.(heard); ok {
-			return h.What
+		if e.Kind == trace.Shown && e.Text == remarkText && e.Words != nil {
+			return *e.Words
 		}
 		m, ok := e.State.(move)
 		if !ok {
@@ -54,8 +55,17 @@ type payment struct {
 	ID   consensus.Hash
 }
 
-// heard is what the scenario does to a node, such as sending it a lie. It is only shown, too.
-type heard struct{ What contract.Message }
+// remarkText is the Text of the events of [network.remark].
+const remarkText = "remark"
+
+// remark shows what the scenario does to a node or as a puppet, such as sending a lie. Unlike an
+// annotation, a remark is among the first lines to be dropped from a long story.
+func (n *network) remark(node string, what contract.Message) {
+	if n.Traced() {
+		n.Record(sim.Event{Kind: trace.Shown, Node: node, Text: remarkText, State: what.String(),
+			Words: &what})
+	}
+}
 
 // logSubmitted shows what a node has said to a payment.
 func (n *network) logSubmitted(i int, p Payment, err error) {

@@ -94,8 +94,7 @@ func (l *liar) slips(i int, way string, t wire.Tx) {
 	l.mu.Lock()
 	l.audits.falseTxs[t] = true
 	l.mu.Unlock()
-	l.nodes[i].Process().Show("hears", heard{contract.Say("is told a lie in %s: %s", way,
-		l.audits.lie.what)})
+	l.remark(l.names[i], contract.Say("is told a lie in %s: %s", way, l.audits.lie.what))
 	l.hands(i, way, t)
 }
 

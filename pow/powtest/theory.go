@@ -46,7 +46,8 @@ func theory() []scenario {
 			Doc:   "the paper's table is its Poisson approximation"}),
 		withoutNodes(scenario{Name: "TestSelfishMining", Run: selfishMining, Seeds: 1,
 			Paper: "Eyal and Sirer, \"Majority is not Enough\", equation 8",
-			Doc:   "a selfish miner's revenue; the order of delivery decides γ"}),
+			Doc: "a selfish miner with 40% of the hash power earns 48% to 57% of the blocks, " +
+				"depending on the share γ of the others who see its block first in a tie"}),
 		withoutNodes(scenario{Name: "TestForksAgainstDelay", Run: forksAgainstDelay, Seeds: 1,
 			Paper: "Decker and Wattenhofer",
 			Doc:   "the share of stale blocks of many miners follows from delay"}),

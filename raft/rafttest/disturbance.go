@@ -432,7 +432,9 @@ func leaderWithoutClients(c *Cluster) {
 		return true
 	}})
 	c.Sleep(time.Second)
+	cutOff := fault.Fault{Kind: fault.KindClients, Nodes: c.Names(leader)}
 	reachable = false
+	c.NoteFault(true, cutOff)
 	c.Sleep(2 * c.electionPause())
 	c.expectTerm(leader, term, "the other servers can reach it, though clients can't")
 	if c.suite.Has(Transfers) { // what an operator would do
@@ -446,6 +448,7 @@ func leaderWithoutClients(c *Cluster) {
 		}
 	}
 	reachable = true
+	c.NoteFault(false, cutOff)
 	c.Sleep(time.Second)
 	l.Stop()
 	c.Recover(c.electionBound())

@@ -107,3 +107,49 @@ func TestReportWithoutStateLeavesTheStateAlone(t *testing.T) {
 		require.NotContains(t, textsInView(t, tab), "0 genesis", c.next)
 	}
 }
+
+// storyOf opens the page of some events, and returns the lines of its story without their times.
+func storyOf(t *testing.T, tab context.Context, events ...trace.Event) []string {
+	t.Helper()
+	requireSoundPage(t, tab, pageOf(t, traceOf(events...)))
+	return eval[[]string](t, tab,
+		"[...document.querySelectorAll('#story li span')].map(e => e.textContent)")
+}
+
+func TestStoryTellsWhatTheRunIsAbout(t *testing.T) {
+	tab := start(t, 1366, 800)
+	defer listen(t, tab).quiet(t)
+	require.Empty(t, storyOf(t, tab), "without events")
+	require.Equal(t, []string{"revenue 0.48"},
+		storyOf(t, tab, trace.Event{Kind: trace.KindNote, Text: "revenue 0.48"}), "without nodes")
+
+	const (
+		serves = `{"GID":1,"Num":1,"Moves":1,"States":["serving","serving"]}`
+		gives  = `{"GID":1,"Num":2,"Moves":2,"States":["serving","leaving"]}`
+	)
+	require.Equal(t, []string{
+		"g1/0 takes configuration 1, as the first of group 1; serves shards 0, 1",
+		"g1/1 takes configuration 2, as the first of group 1; hands over shard 1",
+	}, storyOf(t, tab, reportOf("g1/0", serves), reportOf("g1/1", serves),
+		reportOf("g1/1", gives), reportOf("g1/0", gives)))
+
+	payment := func(node, what string) trace.Event {
+		return trace.Event{Kind: trace.Shown, Node: node, Text: "payment",
+			State: fmt.Appendf(nil, `{"What":%q,"ID":"ab"}`, what)}
+	}
+	require.Equal(t, []string{"n/1 confirms payment …ab", "n/0 takes back payment …ab",
+		"n/0 confirms payment …ab"},
+		storyOf(t, tab, reportOf("n/0", `{"Kind":"started","Tip":"","Height":0,"Connected":null}`),
+			payment("n/1", "confirms"), payment("n/0", "confirms"), payment("n/0", "takes back"),
+			payment("n/0", "confirms"), payment("n/1", "takes back")))
+}
+
+func TestRequestsAreLabelledWhereThereIsRoom(t *testing.T) {
+	tab := start(t, 1366, 800)
+	defer listen(t, tab).quiet(t)
+	url, _ := page(t, record(t, "raft", "TestReElection2A", 1))
+	require.NoError(t, chromedp.Do(tab, open(url)))
+	require.Contains(t, textsInView(t, tab), "AppendEntries")
+	run(t, tab, "diagram.zoom(0.1)")
+	require.NotContains(t, textsInView(t, tab), "AppendEntries")
+}

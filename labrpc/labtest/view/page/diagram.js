@@ -87,7 +87,8 @@ const diagram = (() => {
     paint.bands(g, W);
     const stateLabels = paint.states(g, W, segments, range);
     const labels = [...paint.spans(g, W, bars, range), ...stateLabels];
-    const [drawn, left] = paint.messages(g, range);
+    const [drawn, left, arrowLabels] = paint.messages(g, range);
+    labels.push(...arrowLabels);
     arrows = drawn;
     paint.events(g, W, range);
     paint.rules(g, H);

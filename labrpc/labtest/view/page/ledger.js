@@ -26,7 +26,33 @@ lenses.push(
       }
     }
     const short = hash => (hash === genesis ? hash : '…' + hash.slice(-8));
+    /** @type {(payment: {What: string, ID: string}) => string} */
+    const paymentText = ({ What, ID }) => `${What} payment ${short(ID)}`;
     const tipOf = s => (s.Height === 0 ? genesis : s.Tip);
+
+    /**
+     * Returns the lines about payments and the scenario's remarks. Of the nodes that do the same
+     * to a payment, only the first gets a line.
+     * @returns {{i: number, weight: number, text: string}[]}
+     */
+    function paymentsAndRemarks() {
+      const lines = [],
+        timesAtNode = new Map(),
+        mostTimes = new Map();
+      for (let i = 0; i < run.n; i++) {
+        if (!run.isShown(i)) continue;
+        if (run.text(i) === 'remark') lines.push({ i, weight: 1.5, text: run.state(i) });
+        if (run.text(i) !== 'payment') continue;
+        const text = paymentText(run.state(i)),
+          key = `${run.lane[i]} ${text}`,
+          times = (timesAtNode.get(key) ?? 0) + 1;
+        timesAtNode.set(key, times);
+        if (times <= (mostTimes.get(text) ?? 0)) continue;
+        mostTimes.set(text, times);
+        lines.push({ i, weight: 1.5, text });
+      }
+      return lines;
+    }
     return {
       name: 'Blocks',
       sees: () => true,
@@ -64,13 +90,14 @@ lenses.push(
           if (s.Kind === 'banned') return [{ i, weight: 2, text: `bans ${s.Peer}` }];
           if (s.Kind !== 'mined') return [];
           return [{ i, weight: 1, text: `mines a block at height ${s.Height}` }];
-        }),
+        }).concat(paymentsAndRemarks()),
       legend: ({ line }) => [
         [true, say('view.sign.tip'), line('--accent', '', 4)],
         [true, say('view.sign.height')],
       ],
       say: i => {
         const s = run.state(i);
+        if (run.text(i) === 'payment') return paymentText(s);
         if (!isReport(s)) return '';
         const block = `${short(tipOf(s))} at height ${s.Height}`,
           reason = s.Err ? ': ' + s.Err : '';

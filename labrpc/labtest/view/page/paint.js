@@ -135,12 +135,23 @@ const paint = (() => {
     g.fill();
   }
 
-  // messages draws an arrow per message; a lost one ends half way. It returns how many it drew and
-  // how
-  // many it skipped.
+  /**
+   * Returns the label of a request's arrow: its method, in the gap next to the sender's lane.
+   * @type {(method: string, x1: number, y1: number, x2: number, y2: number) => any[]}
+   */
+  function arrowLabel(method, x1, y1, x2, y2) {
+    const name = method.split('.').at(-1),
+      part = plane.laneHeight() / 2 / Math.abs(y2 - y1);
+    return [name, x1 + (x2 - x1) * part + 4, y1 + (y2 - y1) * part, '--request'];
+  }
+
+  // messages draws an arrow per message; a lost one ends half way. It returns how many it drew,
+  // how many it skipped, and the labels of the requests if there is room for them.
   function messages(g, [a, b]) {
     let drawn = 0,
       left = 0;
+    const labels = [],
+      hasRoom = labelOffset() > 0 && b - a < plane.room() / 4;
     const till = Math.min(run.n, b + reachBeyond);
     const every = Math.max(1, Math.ceil((till - a) / 3 / arrowsAtOnce));
     for (let i = a; i < till; i++) {
@@ -156,6 +167,9 @@ const paint = (() => {
         continue;
       }
       drawn++;
+      // The label of a lost request would hide the cross at its end.
+      if (hasRoom && c >= a && from !== to && !lost && !run.isReply(c) && !view.dims(c))
+        labels.push(arrowLabel(run.method(c), X(c), Y(from), X(i), Y(to)));
       g.globalAlpha = view.dims(c) && view.dims(i) ? 0.12 : 1;
       g.lineWidth = chosen ? 2.5 : 1;
       arrow(g, X(c), Y(from), X(i), Y(to), {
@@ -172,7 +186,7 @@ const paint = (() => {
       });
     }
     g.globalAlpha = 1;
-    return [drawn, left];
+    return [drawn, left, labels];
   }
 
   function arrow(g, x1, y1, x2, y2, how) {

@@ -16,6 +16,24 @@ lenses.push(
       s.States.map((x, k) => [x, k])
         .filter(([x]) => x === 'serving')
         .map(([, k]) => k);
+    const verbs = {
+      serving: 'serves',
+      awaiting: 'waits to receive',
+      leaving: 'hands over',
+      kept: 'keeps the unassigned',
+      frozen: 'freezes',
+    };
+    /**
+     * Describes the shards whose state differs, as in "hands over shards 3, 4".
+     * @type {(was: {States: string[]}, now: {States: string[]}) => string[]}
+     */
+    function changes(was, now) {
+      const verb = (s, shard) => verbs[s.States[shard]] ?? 'deletes';
+      const changed = [...now.States.keys()].filter(k => verb(now, k) !== verb(was, k));
+      return [...Map.groupBy(changed, k => verb(now, k))].map(
+        ([does, shards]) => `${does} shard${shards.length > 1 ? 's' : ''} ${shards.join(', ')}`,
+      );
+    }
     return {
       name: 'Shards',
       sees: () => true,
@@ -38,21 +56,20 @@ lenses.push(
         );
         return out;
       },
+      // The first server to report a change speaks for its group.
       story: () => {
         const out = [],
-          told = new Set();
-        lanes.forEach(list => {
-          let before = null;
-          for (const i of list) {
-            const s = run.state(i),
-              news = `takes configuration ${num(s)}, as the first of group ${s.GID}`;
-            if (num(s) !== before && before !== null && !told.has(news)) {
-              out.push({ i, weight: 2, text: news });
-              told.add(news);
-            }
-            before = num(s);
-          }
-        });
+          latest = new Map();
+        for (const i of lanes.flat().sort((a, b) => a - b)) {
+          const now = run.state(i),
+            was = latest.get(now.GID) ?? { Num: 0, Moves: 0, States: [] };
+          if (now.Moves <= was.Moves) continue; // Another server has been there already.
+          latest.set(now.GID, now);
+          const isNew = num(now) > num(was),
+            adoption = `takes configuration ${num(now)}, as the first of group ${now.GID}`,
+            news = [...(isNew ? [adoption] : []), ...changes(was, now)];
+          if (news.length) out.push({ i, weight: isNew ? 2 : 1.5, text: news.join('; ') });
+        }
         return out;
       },
       say: i => {

@@ -37,6 +37,9 @@ const story = (() => {
     return (stopsByTime.get(run.at[i]) ?? []).some(fault => fault.Lanes?.includes(run.lane[i]));
   }
 
+  // The suites of raft and kvraft also log their partitions, which have better lines as faults.
+  const repeatsPartition = /^(connected|partition): \[/;
+
   // commonLines returns the lines that need no knowledge of the lab.
   function commonLines() {
     const lines = [];
@@ -48,6 +51,7 @@ const story = (() => {
       const change = faults.changeAt(i);
       if (repeatsAnotherLine(i)) continue;
       if (change) lines.push(faultLine(i, change));
+      else if (kind === 'note' && !repeatsPartition.test(text)) lines.push({ i, weight: 2, text });
       else if (kind === 'disk') lines.push({ i, weight: 3, look: 'fault', text });
       else if (own && text === 'steered') lines.push({ i, weight: 3, text: own + earlier(i) });
       else if (kind === 'crash' && text.startsWith('exits: ')) lines.push({ i, weight: 1, text });
@@ -141,8 +145,12 @@ const story = (() => {
     return line ? line.i : -1;
   }
 
-  // opening is the event to show first: where the run broke, or else its first fault.
+  // A scenario often restarts a node at once only to change its settings.
+  const reboots = new Set(run.bands.filter(b => b.Down && b.From === b.To).map(b => b.fromRow));
+
+  // opening is the event to show first: where the run broke, or else its first real fault.
   const opening = (run.broke >= run.first && run.broke >= 0 && { i: run.broke }) ||
+    lines.find(l => l.look && !reboots.has(l.i)) ||
     lines.find(l => l.look) ||
     lines[0] || { i: run.first };
   return { lines, mark, step, opening: opening.i };
