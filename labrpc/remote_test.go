@@ -9,15 +9,15 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// direct is a Transport to a server in this process. It may cut the messages short.
-type direct struct {
+// directRemote is a Transport to a server in this process. It may cut the messages short.
+type directRemote struct {
 	server         *Server
 	refusal        error
 	request, reply int // the most bytes that get through, if positive
 	oneWay         []error
 }
 
-func (d *direct) Carry(method string, request []byte, done func([]byte, error)) {
+func (d *directRemote) Carry(method string, request []byte, done func([]byte, error)) {
 	cut := func(b []byte, most int) []byte {
 		if most > 0 {
 			b = b[:min(most, len(b))]
@@ -33,8 +33,8 @@ func (d *direct) Carry(method string, request []byte, done func([]byte, error)) 
 	go done(cut(reply, d.reply), err)
 }
 
-func remoteEnd(t *testing.T, receivers ...any) (*ClientEnd, *direct) {
-	d := &direct{server: MakeServer()}
+func remoteEnd(t *testing.T, receivers ...any) (*ClientEnd, *directRemote) {
+	d := &directRemote{server: MakeServer()}
 	for _, r := range receivers {
 		d.server.AddService(MakeService(r))
 	}

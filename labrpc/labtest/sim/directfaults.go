@@ -123,6 +123,9 @@ func (d *directFaults) Unhooked(hook any) { d.end(hook) }
 func (d *directFaults) checkDisks() {
 	for _, m := range d.w.Machines() {
 		was, now := m.diskFaults, direct.FaultsOfDisk(m.disk)
+		if was.CrashesSoon && !m.Up() { // Like an injected one, this fault ends with the restart.
+			now.CrashesSoon = true
+		}
 		if now == was {
 			continue
 		}

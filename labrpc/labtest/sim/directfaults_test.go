@@ -106,6 +106,12 @@ func TestDirectFaultsAreShown(t *testing.T) {
 			w.Sleep(time.Second)
 			require.ErrorIs(w, d.Open().Append("f", []byte("x")), disk.ErrDisk)
 		}, []string{"disk writes on a fail", "disk writes on a work again"}},
+		{"a crash in a write, which lasts while the machine is down", func(w *World) {
+			d := w.Machine("a").Disk()
+			d.CrashAtWrite(1, disk.Lose)
+			w.Sleep(time.Second)
+			require.ErrorIs(w, d.Open().Append("f", []byte("x")), disk.ErrCrashed)
+		}, []string{"a will crash during a disk write"}},
 		{"another disk", func(w *World) { w.Machine("a").Disk().Restore(nil) },
 			[]string{"a has its files replaced or erased by the scenario"}},
 	} {

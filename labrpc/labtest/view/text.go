@@ -24,11 +24,14 @@ func writeText(w io.Writer, d *Diagram) error {
 		// An annotation is an event that is recorded only for display. It has the same sequence
 		// number as the preceding event.
 		isAnnotation := i > 0 && d.Events[i-1].Seq == e.Seq
-		seq := ""
-		if !isAnnotation {
-			seq = strconv.Itoa(e.Seq)
+		seq, what := strconv.Itoa(e.Seq), e.What()
+		kind, _ := normalizeFault(e)
+		if isOwnFault := kind != e.Kind; isOwnFault { // It is listed like an injected fault.
+			what = kind + ": " + trace.Printable(fallbackText(*e))
+		} else if isAnnotation {
+			seq = ""
 		}
-		fmt.Fprintf(out, "%7s %12s  %s\n", seq, e.Stamp(), e.What())
+		fmt.Fprintf(out, "%7s %12s  %s\n", seq, e.Stamp(), what)
 		if content, ok := d.Contents[e.Seq]; ok && !isAnnotation {
 			fmt.Fprintf(out, "%22s %s\n", "", content)
 		}

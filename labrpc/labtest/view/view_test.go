@@ -271,3 +271,12 @@ func TestPageHoldsTheFirstBrokenRuleWhereverItIs(t *testing.T) {
 		}
 	}
 }
+
+func TestTextListsAFaultOfTheScenarioInWords(t *testing.T) {
+	tr := &trace.Trace{Events: []trace.Event{
+		{Seq: 7, Kind: trace.KindStart, Node: "a"},
+		{Seq: 7, Kind: trace.Shown, Text: trace.FaultBegan, State: []byte(`"0s partition a | b"`)},
+	}}
+	require.Regexp(t, `7 +0.000000s  began: the network splits into \{a\} and \{b\}`,
+		write(t, "text", tr, 0))
+}
