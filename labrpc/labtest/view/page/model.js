@@ -3,7 +3,7 @@
 const run = (() => {
   const p = data;
   // A run that only computes has no nodes, and maybe no events. Go encodes an empty list as null.
-  for (const list of ['lanes', 'seq', 'cause', 'lane', 'peer']) p[list] ??= [];
+  for (const key of Object.keys(p)) if (key !== 'footer') p[key] ??= [];
   const n = p.seq.length;
   const sums = (a, out) => {
     let x = 0;
