@@ -23,7 +23,7 @@ var Watch func(network any, w Watcher)
 
 // DiskFaults are the faults that are set on a disk.
 type DiskFaults struct {
-	Latency      any // a labrpc.Dist
+	Latency      any // a labrpc.Dist, or nil
 	Rate         int
 	Hangs        bool
 	FailsWrites  bool

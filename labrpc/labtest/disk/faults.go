@@ -15,9 +15,12 @@ func init() {
 func (d *Disk) faults() direct.DiskFaults {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return direct.DiskFaults{Latency: d.latency, Rate: d.rate, Hangs: d.hung,
-		FailsWrites: d.writesToFail != 0, CrashesSoon: d.writesUntilCrash > 0,
-		Replacements: d.replacements}
+	faults := direct.DiskFaults{Rate: d.rate, Hangs: d.hung, FailsWrites: d.writesToFail != 0,
+		CrashesSoon: d.writesUntilCrash > 0, Replacements: d.replacements}
+	if !d.latency.IsZero() { // The assignment allocates, and a traced run asks at every step.
+		faults.Latency = d.latency
+	}
+	return faults
 }
 
 // SetLatency delays every Sync and Replace by a virtual duration drawn from latency. The zero Dist

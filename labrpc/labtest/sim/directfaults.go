@@ -152,7 +152,7 @@ func describeDiskFaults(set direct.DiskFaults) []fault.Fault {
 			faults = append(faults, f)
 		}
 	}
-	latency := set.Latency.(labrpc.Dist)
+	latency, _ := set.Latency.(labrpc.Dist)
 	addIf(!latency.IsZero() || set.Rate > 0,
 		fault.Fault{Kind: fault.KindSlowDisk, Latency: latency, Rate: set.Rate})
 	addIf(set.Hangs, fault.Fault{Kind: fault.KindHangDisk})

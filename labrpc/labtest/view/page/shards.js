@@ -62,11 +62,11 @@ lenses.push(
           latest = new Map();
         for (const i of lanes.flat().sort((a, b) => a - b)) {
           const now = run.state(i),
-            was = latest.get(now.GID) ?? { Num: 0, Moves: 0, States: [] };
-          if (now.Moves <= was.Moves) continue; // Another server has been there already.
+            was = latest.get(now.GID) ?? { Num: 0, Moves: 0, States: [] },
+            isNew = num(now) > num(was);
+          if (!isNew && now.Moves <= was.Moves) continue; // Another server has reported it.
           latest.set(now.GID, now);
-          const isNew = num(now) > num(was),
-            adoption = `takes configuration ${num(now)}, as the first of group ${now.GID}`,
+          const adoption = `takes configuration ${num(now)}, as the first of group ${now.GID}`,
             news = [...(isNew ? [adoption] : []), ...changes(was, now)];
           if (news.length) out.push({ i, weight: isNew ? 2 : 1.5, text: news.join('; ') });
         }
