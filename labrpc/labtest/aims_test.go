@@ -192,6 +192,8 @@ func TestWrongTargetsAreRefused(t *testing.T) {
 		{listed, "crash=laeder", "did you mean leader?"},
 		{listed, "crash=primray@1s", "did you mean primary?"},
 		{listed, "crash=n/2@1s", `no role or machine "n/2"; did you mean n/0?`},
+		{listed, "crash=n@1s", "did you mean n/*?"},
+		{listed, "crash=leader/3", "write leader/3s; its machines are n/0 to n/1"},
 		{listed, "crash=any@prepar", "did you mean prepare?"},
 		{listed, "crash=any@lunchtime", `no event "lunchtime"`},
 		{listed, "slow-disk=any", "not declared to use its simulated machine"},

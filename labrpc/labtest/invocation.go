@@ -17,7 +17,7 @@ import (
 // totals when the last test ends. Scenarios are parallel tests, so all of them register before any
 // of them ends.
 type invocation struct {
-	scenarios             atomic.Int64 // number of scenarios whose test has begun
+	hasScenario           atomic.Bool  // whether the test of any scenario has begun
 	hasViolation          atomic.Bool  // whether a run has failed a check
 	hasUnexplainedFailure atomic.Bool  // whether a test has failed without a failed run
 	skippedScenarios      atomic.Int64 // number of scenarios skipped because of -lab.inject
@@ -39,7 +39,7 @@ var thisInvocation = invocation{
 // register calls begin now, and calls end when t finishes, so the totals are not printed while t
 // is running. If that call of end returns false, t fails.
 func (in *invocation) register(t *testing.T) {
-	in.scenarios.Add(1)
+	in.hasScenario.Store(true)
 	in.begin()
 	t.Cleanup(func() {
 		ok := in.end()

@@ -1,6 +1,7 @@
 package labtest
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -97,6 +98,14 @@ func (t Targets) mistakeIn(aim fault.Aim) string {
 	if mayBeName {
 		return ""
 	}
+	role, number, _ := strings.Cut(aim.Whom, "/")
+	switch {
+	case t.hasMachine(aim.Whom + "/*"):
+		return fmt.Sprintf("it has no machine %q; did you mean %[1]s/*?", aim.Whom)
+	case slices.Contains(roles, role):
+		return fmt.Sprintf("a role has no number. For a period, write %ss; its machines are %s",
+			role+"/"+number, cmp.Or(abridgeNames(t.Machines), "not listed"))
+	}
 	return describeUnknown("role or machine", aim.Whom, slices.Concat(roles, t.Machines))
 }
 
@@ -104,7 +113,8 @@ func (t Targets) mistakeIn(aim fault.Aim) string {
 func (t Targets) unknownNameIn(f fault.Fault) string {
 	for _, name := range slices.Concat(f.Nodes, f.From, f.To, slices.Concat(f.Groups...)) {
 		if t.Machines != nil && !fault.IsClient(name) && !t.hasMachine(name) {
-			return describeUnknown("machine", name, t.Machines)
+			return fmt.Sprintf("it has no machine %q. A file takes no roles, only %s", name,
+				abridgeNames(t.Machines))
 		}
 	}
 	return ""

@@ -105,7 +105,13 @@ func (c *cluster) enter(worker int, ph phase, what string) (leave func()) {
 	} else if c.setup.Poison {
 		d /= 25 // it is called for each line
 	}
-	c.Signal(event, p.Name(), coordinator)
+	if c.Awaits(event) {
+		c.Net().At(time.Now().Add(d/2), event+" at "+p.Name(), func() {
+			if p.Alive() {
+				c.Signal(event, p.Name(), coordinator)
+			}
+		})
+	}
 	time.Sleep(d)
 	p.GateOf("call")
 	return func() {

@@ -241,8 +241,7 @@ func (c *cluster) restart(m *sim.Machine, after time.Duration) {
 		over := c.over
 		c.mu.Unlock()
 		if !over {
-			m.Crash(disk.Keep)
-			m.Start()
+			m.Reboot()
 		}
 	})
 }

@@ -281,9 +281,10 @@ func (n *network) Mining(yes bool, nodes ...int) {
 	for _, i := range nodes {
 		if n.nodes[i].Up() {
 			n.remark(n.names[i], purpose)
-			n.nodes[i].Crash(disk.Keep)
+			n.nodes[i].Reboot()
+		} else {
+			n.nodes[i].Start()
 		}
-		n.nodes[i].Start()
 	}
 }
 

@@ -49,9 +49,10 @@ type drive struct {
 	// The numbers of hung writes, slow writes and crashes so far. Each count is passed to randFor,
 	// so that every occurrence gets different random numbers.
 	hungWrites uint64
-	repairs    int // number of calls of Repair
 	slowWrites uint64
 	crashes    uint64
+
+	repairs int // the number of calls of Repair
 }
 
 // Events holds the callbacks of a disk. They are called on the writing goroutine.

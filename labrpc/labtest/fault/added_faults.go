@@ -81,7 +81,7 @@ func AddedSettings(takes func(setting string) bool) string {
 	}
 	add(fileSetting+"=FILE", "add the faults that this file lists, one JSON object per line")
 	add("for=10s", "end all added faults after this much virtual time, at the latest")
-	add("load=30s", "keep the clients and the faults going until this time, at least")
+	add("load=30s", "keep the usual clients going until this time, at least")
 	add(swarmName, "a mix of some of the following faults, drawn from the seed")
 	for _, g := range append(Generators(), OptionalGenerators()...) {
 		if takes(g.Name) {
@@ -140,7 +140,8 @@ func (a *Added) setAll(text string) error {
 	if a.IsZero() {
 		return errors.New("it adds no fault")
 	}
-	if *a != (Added{For: a.For, Load: a.Load, Control: true}) { // Beside other faults, drop=0% means nothing.
+	// Beside other faults, drop=0% means nothing.
+	if *a != (Added{For: a.For, Load: a.Load, Control: true}) {
 		a.Control = false
 	}
 	return nil

@@ -101,12 +101,15 @@ func newAddedFaults(c *Config) *addedFaults {
 	a := &addedFaults{Added: c.Added, span: cmp.Or(c.Span, 10*time.Second), swarm: c.Swarm,
 		hasCustomSpan: c.Span != 0, limit: c.Limit, spared: map[string][]string{},
 		actors: map[*stalls.Owner]bool{}, waiting: map[*stalls.Owner]*linear.Operation{}}
-	// A replayed plan already contains the added faults. Only aimed and listed ones may come late.
-	mayComeLate := a.Aimed != "" || a.File != "" || a.Load > 0
-	a.begun.Store(a.Control || (c.Plan != nil && !mayComeLate))
+	hasPlan := c.Plan != nil // A replayed plan already contains the added faults.
+	a.begun.Store(a.Control || (hasPlan && !a.mayComeLate()))
 	a.outlast(a.LoadUntil())
 	return a
 }
+
+// mayComeLate reports whether the user, not the seed, has chosen the time of a fault. A saved case
+// has Load in place of File.
+func (a *addedFaults) mayComeLate() bool { return a.Aimed != "" || a.File != "" || a.Load > 0 }
 
 // scheduleAddedFaults lets the added faults begin just after the scenario has added its machines,
 // unless the scenario calls [World.HoldAddedFaults].

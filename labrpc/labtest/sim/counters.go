@@ -143,6 +143,10 @@ func (w *World) countStruck() map[string]int64 {
 			struck[kind] = w.counters.values[fault.BegunCounter(kind)]
 		}
 	}
+	struck[fault.KindCrash] -= w.counters.values[countReboots]
+	if struck[fault.KindCrash] == 0 {
+		delete(struck, fault.KindCrash)
+	}
 	for _, f := range w.replay.ownFaults(nil) {
 		if !isCrashOrPause(f.Kind) { // The hits include the scenario's own crashes and pauses.
 			struck[f.Kind]++

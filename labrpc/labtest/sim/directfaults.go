@@ -40,7 +40,10 @@ func (d *directFaults) Partitioned(groups [][]string) {
 		return
 	}
 	d.w.NoteFault(false, partition) // the previous one
-	if len(groups) > 1 && !hasFault(noted, fault.KindIsolate, "") {
+	isIsolated := func(group []string) bool {
+		return len(group) == 1 && hasFault(noted, fault.KindIsolate, group[0])
+	}
+	if len(groups) > 1 && !slices.ContainsFunc(groups, isIsolated) {
 		d.w.NoteFault(true, partition)
 	}
 }

@@ -8,11 +8,11 @@ import (
 )
 
 // EndOfWork says that the system has done all that it was given, as when a batch job is over.
-// Added faults ([Config.Added]) would then only hit an idle system, so they end. If none has begun
-// yet, they go on, since the run would otherwise have none. EndOfWork reports whether they end.
+// Added faults ([Config.Added]) would then only hit an idle system, so they end. Random ones go on if
+// none has begun yet, since the run would otherwise have none. EndOfWork reports whether they end.
 // Any goroutine may call it, also repeatedly.
 func (w *World) EndOfWork() (faultsEnd bool) {
-	if !w.addedFaultsBegun() {
+	if w.added == nil || (!w.addedFaultsBegun() && !w.added.mayComeLate()) {
 		return false
 	}
 	// Wait a microsecond, so that a replay ends the faults between the same two events.

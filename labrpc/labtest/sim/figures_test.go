@@ -94,6 +94,7 @@ func TestFaultsAreCountedAsAPersonWould(t *testing.T) {
 		w.Sleep(time.Second)
 		w.Heal()
 		w.Machine("a").Crash(disk.Keep)
+		w.Machine("b").Reboot()
 	})
 	requireOK(t, o)
 	require.Equal(t, map[string]int64{fault.KindPartition: 2, fault.KindCrash: 3,
@@ -125,6 +126,9 @@ func TestAddedFaultsEndWithTheWork(t *testing.T) {
 	during, after, o := crashesAround(t, config, time.Millisecond)
 	require.Zero(t, during)
 	require.EqualValues(t, 10, after, "the run would have no fault otherwise")
+
+	_, after, _ = crashesAround(t, Config{Added: fault.Added{Aimed: "crash=a@5s"}}, time.Second)
+	require.Zero(t, after, "it is reported as a fault that never happened")
 
 	config.Plan = &Plan{Faults: o.Injected}
 	during, after, _ = crashesAround(t, config, 3*time.Second)

@@ -161,6 +161,19 @@ func (m *Machine) Crash(mode disk.CrashMode) {
 	})
 }
 
+// Reboot crashes the machine without a loss of writes, and starts it again, as an operator would.
+// The printed count of faults leaves it out.
+func (m *Machine) Reboot() {
+	if m.Up() || m.w.added != nil { // Crash then counts a fault.
+		m.w.Count(countReboots)
+	}
+	m.Crash(disk.Keep)
+	m.Start()
+}
+
+// countReboots names the counter of the crashes that belong to [Machine.Reboot].
+const countReboots = "reboots"
+
 // Pause stops the machine as a long garbage collection or a live migration would: the process
 // keeps its state but handles no events (see [Process.Gate]), and messages to and from it wait.
 func (m *Machine) Pause() {

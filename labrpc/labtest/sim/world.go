@@ -141,9 +141,9 @@ func (w *World) startNetwork() {
 	stale.Watch(w.net, w.Mistaken) // Detect reused replies that keep an old value.
 	teardown.Expect(w.net)
 	w.net.SetDefault(fault.Healthy)
+	direct.Watch(w.net, &w.direct)
 	if !w.sched.freeRun {
 		w.net.Observe(w.recordNetworkEvent)
-		direct.Watch(w.net, &w.direct)
 	}
 }
 

@@ -103,7 +103,9 @@ var claims = map[string]func(e experiment){
 	},
 	"crash=leader@commit/1s": eachCrashCostsAClientItsReply,
 	"partition=leader@1s..4s": func(e experiment) {
-		require.Greater(e, e.number(elections), e.control().number(elections))
+		control := e.control()
+		require.Equal(e, control.number(elections)+1, e.number(elections))
+		require.Less(e, e.number("answered"), control.number("answered"))
 	},
 	"crash=group@move..+3s": func(e experiment) {
 		require.GreaterOrEqual(e, e.time(worst), 3*time.Second)

@@ -71,7 +71,7 @@
     - go test ./kvraft -v -run TestConcurrent3A -lab.seed=1 -lab.inject=crash=majority@1s..4s
     - go test ./kvraft -v -run TestConcurrent3A -lab.seed=1 -lab.inject=slow-disk=follower
     - go test ./kvraft -v -run TestBasic3A -lab.seed=1 -lab.inject=crash=leader@commit/1s
-    - go test ./shardctrler -v -run TestRandomRequests -lab.seed=1 -lab.inject=partition=leader@1s..4s
+    - go test ./shardctrler -v -run TestMoveHolds -lab.seed=1 -lab.inject=partition=leader@1s..4s
     - go test ./shardkv -v -run TestJoinLeave -lab.seed=1 -lab.inject=crash=group@move..+3s
     - go test ./shardkv -v -run TestJoinLeave -lab.seed=1 -lab.inject=crash=controller@5s..10s
     - go test ./mr -v -run TestWordCount -lab.seed=1 -lab.inject=crash=worker@map
