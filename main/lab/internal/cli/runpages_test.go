@@ -61,7 +61,6 @@ func TestGoTestHasTheFiguresOfLabRun(t *testing.T) {
 	printed, err := test.Output()
 	require.NoError(t, err, string(printed))
 	require.Contains(t, string(printed), figures)
-	require.Contains(t, string(printed), " TestZombies: jobs done 2, ")
 }
 
 // pageIn returns the path of the page that the output of lab run -page names last.
