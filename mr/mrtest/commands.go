@@ -40,8 +40,13 @@ type Commands struct {
 	AnyExit bool
 }
 
-// checkWithin bounds the real time of each check.
-const checkWithin = 100 * time.Second
+// The bounds on the real time of a check.
+const (
+	checkWithin = 100 * time.Second
+	// A third of the calls crash, and each crash may cost the course's timeout of 10 s. Correct
+	// code needs more than 100 s in one of a few hundred jobs, and this long in one of 400,000.
+	crashWithin = 180 * time.Second
+)
 
 // Check runs the checks of the course's test-mr.sh, each as a subtest.
 func (c Commands) Check(t *testing.T) {
@@ -74,7 +79,7 @@ const socketFile, startedFile = "sock", "../started"
 func (c Commands) checkAnySocket(t *testing.T) {
 	t.Helper()
 	all := &checker{Commands: c, inputsAbove: true}
-	s := all.newStage(t)
+	s := all.newStage(t, checkWithin)
 	ctx, cancel := context.WithCancel(s.ctx)
 	s.ctx = ctx
 	coordinator := s.run(s.Coordinator(ctx, s.files...))
@@ -88,13 +93,13 @@ func (c *checker) check(t *testing.T) {
 	t.Helper()
 	for _, app := range []string{"wc", "indexer"} {
 		t.Run(app, func(t *testing.T) {
-			s := c.stage(t)
+			s := c.stage(t, checkWithin)
 			s.job(app, 3)
 			s.requireSame(s.sequential(app), s.output(), notSequential)
 		})
 	}
 	t.Run("map parallelism", func(t *testing.T) {
-		s := c.stage(t)
+		s := c.stage(t, checkWithin)
 		s.job("mtiming", 2)
 		out := s.output()
 		require.Len(t, regexp.MustCompile(`(?m)^times-`).FindAllString(out, -1), 2,
@@ -102,19 +107,19 @@ func (c *checker) check(t *testing.T) {
 		require.Regexp(t, `(?m)^parallel-.* 2`, out, "map tasks did not run in parallel")
 	})
 	t.Run("reduce parallelism", func(t *testing.T) {
-		s := c.stage(t)
+		s := c.stage(t, checkWithin)
 		s.job("rtiming", 2)
 		out := s.output()
 		require.GreaterOrEqual(t, len(regexp.MustCompile(`(?m)^[a-z] 2`).FindAllString(out, -1)),
 			2, "reduce tasks did not run in parallel:\n%s", out)
 	})
 	t.Run("job count", func(t *testing.T) {
-		s := c.stage(t)
+		s := c.stage(t, checkWithin)
 		s.job("jobcount", 4)
 		require.Equal(t, "a 8\n", s.output(), "map tasks were not run once each")
 	})
 	t.Run("early exit", func(t *testing.T) {
-		s := c.stage(t)
+		s := c.stage(t, checkWithin)
 		coordinator, workers := s.start("early_exit", 3)
 		exited := make(chan string, 4)
 		var processes errgroup.Group
@@ -131,7 +136,7 @@ func (c *checker) check(t *testing.T) {
 		s.requireSame(s.sequential("early_exit"), then, notSequential)
 	})
 	t.Run("crash", func(t *testing.T) {
-		s := c.stage(t)
+		s := c.stage(t, crashWithin)
 		s.crash()
 		s.requireSame(s.sequential("nocrash"), s.output(), notSequential)
 	})
@@ -147,23 +152,23 @@ type stage struct {
 }
 
 // stage returns the stage of a check, which runs beside the others if it can.
-func (c *checker) stage(t *testing.T) *stage {
+func (c *checker) stage(t *testing.T, within time.Duration) *stage {
 	if !c.inTurn {
 		t.Parallel()
-		return c.newStage(t)
+		return c.newStage(t, within)
 	}
 	require.False(t, c.hung, "not run, since an earlier job has not ended")
-	s := c.newStage(t)
+	s := c.newStage(t, within)
 	t.Cleanup(func() { c.hung = s.ctx.Err() == context.DeadlineExceeded })
 	return s
 }
 
 // newStage makes the directory of a job, and its inputs.
-func (c *checker) newStage(t *testing.T) *stage {
+func (c *checker) newStage(t *testing.T, within time.Duration) *stage {
 	dir, err := os.MkdirTemp("", "mr") // not t.TempDir: the path of a socket must be short
 	require.NoError(t, err)
 	t.Cleanup(func() { os.RemoveAll(dir) })
-	ctx, cancel := context.WithTimeout(context.Background(), checkWithin)
+	ctx, cancel := context.WithTimeout(context.Background(), within)
 	t.Cleanup(cancel)
 	s := &stage{checker: c, t: t, ctx: ctx, dir: filepath.Join(dir, "mr-tmp")}
 	require.NoError(t, os.Mkdir(s.dir, 0o755))
