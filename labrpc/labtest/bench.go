@@ -60,6 +60,9 @@ func (s *Suite) scenarioToBench(b *testing.B, name string) Scenario {
 // benchSeed runs one seed, which must pass. It writes a trace to traceDir, unless traceDir is
 // empty.
 func (s *Suite) benchSeed(b *testing.B, sc Scenario, seed int64, traceDir string) *result {
+	if !runsTests {
+		panic("labtest: this program was built with the tag lab_notests")
+	}
 	b.Helper()
 	// The simulator requires a testing.T for package synctest, but reports nothing to it.
 	r := &runner{t: new(testing.T), suite: s, scenario: sc, seed: seed}

@@ -86,6 +86,9 @@ func (s *Suite) beginTest(t *testing.T) {
 // runScenario lists, skips, replays or runs sc, as the flags demand.
 func (s *Suite) runScenario(t *testing.T, sc Scenario) {
 	t.Helper()
+	if !runsTests {
+		panic("labtest: this program was built with the tag lab_notests")
+	}
 	sc = s.scenarioToRun(sc).withDefaultLimit()
 	sc.Skip = s.decideSkip(t, sc)
 	if *flags.list {

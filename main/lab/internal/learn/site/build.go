@@ -50,9 +50,9 @@ func (b Builder) BuildNative(ctx context.Context) (string, error) {
 // [catalog.Programs]. The result contains no file paths of this machine. It is compressed with
 // gzip, because many web hosts would serve it uncompressed.
 func (b Builder) BuildWasm(ctx context.Context, part string, progress *Progress) ([]byte, error) {
-	// The tag lab_noquotes omits the code that quotes source lines in failure reports. The tags
-	// part and part_NAME select the labs.
-	flags := []string{"-trimpath", "-tags=lab_noquotes,part,part_" + part}
+	// The tag lab_noquotes omits the code that quotes source lines in failure reports, and
+	// lab_notests the runner of go test. The tags part and part_NAME select the labs.
+	flags := []string{"-trimpath", "-tags=lab_noquotes,lab_notests,part,part_" + part}
 	for _, pattern := range noInlinePackages {
 		flags = append(flags, "-gcflags="+pattern+"=-l")
 	}
