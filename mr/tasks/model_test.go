@@ -253,6 +253,9 @@ func (m *model) failAttempt(o Order, f Failure) {
 		}
 	case Function:
 		task.failedOn[w.name] = true
+		if slices.Contains(task.skip, f.Record) {
+			return
+		}
 		task.failures++
 		if !m.blame(o.ID, f.Record, task.blamed, 2) && task.failures >= m.cfg.MaxFailures {
 			m.fail("%v failed %d times: %s", o.ID, task.failures, f.Reason)

@@ -285,3 +285,26 @@ func TestRecordThatOnceWasPassedTakesMoreDeaths(t *testing.T) {
 	}
 	require.Equal(t, []int64{1}, tab.Ask(0, "a", "", 1).Skip)
 }
+
+func TestBackupsPanicAtASkippedRecordIsNoFailure(t *testing.T) {
+	tab := New(Config{Maps: 2, Reduces: 1, Skip: true, MaxFailures: 2})
+	quick := tab.Ask(0, "quick", "", 1)
+	require.True(t, tab.Finish(0, quick.ID, quick.Attempt, nil))
+	now := time.Duration(0)
+	start := func() Order {
+		now += 2 * time.Second
+		return tab.Ask(now, fmt.Sprint("started at ", now), "", 1)
+	}
+	for record := range int64(3) {
+		panics := func(o Order) {
+			tab.Fail(now, o.ID, o.Attempt, Failure{Kind: Function, Record: record})
+		}
+		panics(start())
+		second, backup := start(), start()
+		require.NoError(t, tab.Err())
+		require.True(t, backup.Backup)
+		panics(second)
+		panics(backup)
+	}
+	require.Equal(t, []int64{0, 1, 2}, start().Skip)
+}

@@ -51,7 +51,8 @@ type Config struct {
 	Patience     time.Duration // fail the job if nobody can write for this long; default 3 leases
 
 	// Skip leaves out records at which a function panicked twice or two workers died (§4.6). It
-	// takes MaxFailures deaths if some attempt has got past the record.
+	// takes MaxFailures deaths if some attempt has got past the record. A record's panics count
+	// toward MaxFailures until it is skipped, so that must be at least 2.
 	Skip bool
 	// InRecord reports whether a careful attempt, whose worker is presumed dead, has begun its
 	// last announced record and has not returned from it. With nil, the table assumes so.
@@ -103,7 +104,7 @@ type Order struct {
 	Action  Action
 	ID      ID
 	Attempt Attempt
-	Skip    []int64   // records to leave out
+	Skip    []int64   // records to leave out, by the numbers that workers have given them
 	Inputs  []Attempt // of a reduce task: for each map task, the attempt whose output to read
 	Backup  bool      // another worker is running the task, too
 	Careful bool      // the task may have killed a worker: send a heartbeat before each record
