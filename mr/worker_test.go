@@ -145,6 +145,22 @@ func TestHeartbeatsAreSentDuringAttemptsOnly(t *testing.T) {
 	})
 }
 
+func TestHeartbeatsFollowANewLease(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		second := reduceOrder()
+		second.Job.Heartbeat = 100 * time.Millisecond
+		s := newScript(t, mapOrder(), second)
+		delays := map[string]time.Duration{"Map": 10, "Open mr-j-m0-0.1": 350}
+		s.before = func(step string) error {
+			time.Sleep(delays[step] * time.Millisecond)
+			return nil
+		}
+		s.mustRun()
+		require.Len(t, s.beats, 3)
+		require.Equal(t, []int64{100, 100}, s.pauses("Heartbeat"))
+	})
+}
+
 func TestOnlyAWholeAnswerVoidsAnAttempt(t *testing.T) {
 	for _, test := range []struct {
 		reply   HeartbeatReply
