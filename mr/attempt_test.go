@@ -47,9 +47,9 @@ func TestReportsAreExact(t *testing.T) {
 	for _, durable := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newScript(t, mapOrder(), reduceOrder())
-			for i := range s.orders {
+			for i, skip := range []int64{recordsPerPiece, 1} {
 				o := &s.orders[i]
-				o.Job.Durable, o.Order.Careful, o.Order.Skip = durable, true, []int64{int64(2 - i)}
+				o.Job.Durable, o.Order.Careful, o.Order.Skip = durable, true, []int64{skip}
 			}
 			s.cfg.Memory = 200 // for one key
 			require.Equal(t, []string{mapOutput, reduceOutput}, s.mustRun())
@@ -70,9 +70,29 @@ func TestReportsAreExact(t *testing.T) {
 			for _, beat := range s.beats {
 				announced = append(announced, beat.Record)
 			}
-			require.Equal(t, []int64{1, 2, 4, 1, 3}, announced)
+			require.Equal(t, []int64{1, 2, 2*recordsPerPiece + 1, 1, 3}, announced)
 		})
 	}
+}
+
+func TestBadRecordIsSkippedAfterAnEarlierFileHasGrown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		run := func(firstFile string, skip ...int64) ReportArgs {
+			s := newScript(t, mapOrder())
+			s.disk.files["in-0"], s.orders[0].Order.Skip = firstFile, skip
+			s.cfg.App.Map = func(t *Task, _, line string) {
+				if line == "c\n" {
+					panic("a bad record")
+				}
+				t.Count("good", 1)
+			}
+			s.mustRun()
+			return s.reports[0]
+		}
+		report := run("a\nb\n", run("a\n").Failure.Record)
+		require.True(t, report.OK, report.Failure.Reason)
+		require.EqualValues(t, 3, report.Counters["good"])
+	})
 }
 
 // atEachStep calls f with a new script for each step between an order and its report. steps are
@@ -237,7 +257,7 @@ func TestFunctionsAreBlamedForTheirOwnFaults(t *testing.T) {
 					panic("oh no")
 				}
 			}
-		}, 2},
+		}, recordsPerPiece},
 		`Reduce of the key "x" panicked: only Map may call Emit`: {func(app *App) {
 			app.Reduce = func(t *Task, key string, _ iter.Seq[string]) string {
 				t.Emit(key, "")
