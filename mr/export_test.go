@@ -4,12 +4,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
+
+	"6.824/mr/internal/limits"
 )
 
 // RunWorkerThen is RunWorker. Before it returns, it calls then with an error if the worker, whose
-// goroutines have ended, still counts an attempt or a file operation as in progress.
-func RunWorkerThen(ctx context.Context, cfg WorkerConfig, then func(miscounted error)) error {
+// goroutines have ended, still counts an attempt or a file operation as in progress. The worker
+// merges fanIn files at a time; 0 keeps the default.
+func RunWorkerThen(ctx context.Context, cfg WorkerConfig, fanIn int,
+	then func(miscounted error)) error {
 	w := newWorker(cfg)
+	if fanIn > 0 {
+		w.Store = limits.Store{Store: w.Store, FanIn: fanIn}
+	}
 	err := w.serve(ctx)
 	w.disk.Blocked() // an operation counts as blocked when two calls have seen it
 	switch blocked, _ := w.disk.Blocked(); {
@@ -39,3 +46,6 @@ func (c *Coordinator) Miscounted() error {
 	}
 	return nil
 }
+
+// ID returns the job's ID. A resumed job has that of its first coordinator.
+func (c *Coordinator) ID() string { return c.job.ID }
