@@ -238,6 +238,7 @@ func (m *model) failAttempt(o Order, f Failure) {
 		return
 	}
 	m.stats.Failed++
+	toldToSkip := slices.Contains(w.order.Skip, f.Record)
 	w.heard, w.order = m.now, Order{}
 	switch f.Kind {
 	case Lost:
@@ -253,7 +254,7 @@ func (m *model) failAttempt(o Order, f Failure) {
 		}
 	case Function:
 		task.failedOn[w.name] = true
-		if slices.Contains(task.skip, f.Record) {
+		if slices.Contains(task.skip, f.Record) && !toldToSkip {
 			return
 		}
 		task.failures++

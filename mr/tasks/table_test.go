@@ -308,3 +308,15 @@ func TestBackupsPanicAtASkippedRecordIsNoFailure(t *testing.T) {
 	}
 	require.Equal(t, []int64{0, 1, 2}, start().Skip)
 }
+
+// A user's own worker may ignore Order.Skip, or leave Failure.Record at 0.
+func TestFailuresAtARecordThatWasToBeSkippedFailTheJob(t *testing.T) {
+	tab := New(Config{Maps: 1, Reduces: 1, Skip: true})
+	for n := range uint64(6) {
+		require.NoError(t, tab.Err())
+		o := tab.Ask(0, "own", "", n+1)
+		tab.Fail(0, o.ID, o.Attempt, Failure{Kind: Function, Reason: "oh"})
+	}
+	require.ErrorContains(t, tab.Err(), "failed 4 times: oh")
+	require.Equal(t, []Record{{Op: OpSkip}}, tab.TakeRecords())
+}
