@@ -51,7 +51,8 @@ type swarm struct {
 
 	job    *swarmJob
 	splits []mr.Split
-	ended  bool // the job has succeeded, or has failed as it should
+	ended  bool              // the job has succeeded, or has failed as it should
+	output map[string]string // the files with which it has succeeded
 
 	coordinators map[*sim.Process]*mr.Coordinator
 	stopped      map[*sim.Process]bool // those that have ended by themselves
@@ -245,12 +246,13 @@ func (s *swarm) judge(c *mr.Coordinator) {
 		require.Empty(s, c.Result().Outputs)
 	default:
 		require.NoError(s, err, "the job fails")
-		exact := s.checkResult(j, c.Result())
-		if !exact {
+		s.output = s.outputs()
+		if exact := s.checkResult(j, c.Result()); exact {
+			require.Equal(s, j.output, s.output)
+		} else {
 			s.Count("jobs that skip good records")
-			j.output = s.outputs()
+			j.checkWithoutSuspects(s.World, s.output)
 		}
-		require.Equal(s, j.output, s.outputs())
 	}
 	s.ended = true
 }
@@ -260,7 +262,10 @@ func (s *swarm) judge(c *mr.Coordinator) {
 func (s *swarm) checkResult(j *swarmJob, r mr.Result) (exact bool) {
 	assert.ElementsMatch(s, slices.Collect(maps.Keys(j.output)), r.Outputs)
 	const skipped = "records skipped"
-	if j.maySkipGoodRecords() && r.Counters[skipped] > j.counters[skipped] {
+	if extra := r.Counters[skipped] - j.counters[skipped]; extra > 0 {
+		assert.LessOrEqual(s, extra, j.mostGoodRecordsSkipped(), "good records that are skipped")
+		assert.LessOrEqual(s, r.Counters["lines"], j.counters["lines"])
+		assert.LessOrEqual(s, r.Counters["keys"], j.counters["keys"])
 		return false
 	}
 	for _, name := range slices.Sorted(maps.Keys(j.counters)) {
@@ -301,7 +306,7 @@ func (s *swarm) close(earlier map[string]string) {
 	s.cutPower()
 	switch j := s.job; {
 	case !j.doomed():
-		require.Equal(s, j.output, s.outputs(), "the output after Close and a power failure")
+		require.Equal(s, s.output, s.outputs(), "the output after Close and a power failure")
 	case len(earlier) > 0:
 		require.Equal(s, earlier, s.outputs(), "the earlier output after a job has failed")
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"iter"
-	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -124,14 +123,6 @@ func drawJob(w *sim.World, name string) *swarmJob {
 // doomed reports whether the job must fail.
 func (j *swarmJob) doomed() bool {
 	return !slices.Contains([]flaw{flawless, panics, kills}, j.Flaw)
-}
-
-// maySkipGoodRecords reports whether faults have made a good record look deadly.
-func (j *swarmJob) maySkipGoodRecords() bool {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	most := slices.Max(slices.AppendSeq([]int{0}, maps.Values(j.interrupted)))
-	return j.Skip && most+int(j.badMarkers.Load()) >= 2
 }
 
 func (j *swarmJob) hasBadRecords() bool {
@@ -305,15 +296,7 @@ func (j *swarmJob) runModel(w *sim.World) {
 		}
 		return !isBad(function, record)
 	})
-	var names []string
-	for _, f := range j.files {
-		names = append(names, f.Name)
-	}
-	var out strings.Builder
-	counters, err := mr.Sequential(app, names, func(name string) (store.Source, error) {
-		return bytesSource{bytes.NewReader([]byte(j.texts[name]))}, nil
-	}, &out)
-	require.NoError(w, err)
+	out, counters := j.sequential(w, app)
 	if j.Flaw == flawless && j.Constructor != "Course" { // which has no counters
 		require.Equal(w, j.lines, counters["lines"])
 	}
@@ -323,12 +306,26 @@ func (j *swarmJob) runModel(w *sim.World) {
 	for r := range j.Reduces {
 		j.output[mr.OutputFile(r)] = ""
 	}
-	for line := range strings.Lines(out.String()) {
+	for line := range strings.Lines(out) {
 		if key, _, _ := strings.Cut(line, " "+j.Name+"="); key != badKey {
 			j.output[mr.OutputFile(j.partition(key, j.Reduces))] += line
 		}
 	}
-	require.Equal(w, out.String(), j.stream(w, app), "the output of streaming")
+	require.Equal(w, out, j.stream(w, app), "the output of streaming")
+}
+
+// sequential runs an app on the job's input, and returns the output and the counters.
+func (j *swarmJob) sequential(w *sim.World, app mr.App) (string, map[string]int64) {
+	var names []string
+	for _, f := range j.files {
+		names = append(names, f.Name)
+	}
+	var out strings.Builder
+	counters, err := mr.Sequential(app, names, func(name string) (store.Source, error) {
+		return bytesSource{bytes.NewReader([]byte(j.texts[name]))}, nil
+	}, &out)
+	require.NoError(w, err)
+	return out.String(), counters
 }
 
 // stream runs the job as Hadoop Streaming does, and returns the output in Sequential's format.
