@@ -95,6 +95,22 @@ func TestBadRecordIsSkippedAfterAnEarlierFileHasGrown(t *testing.T) {
 	})
 }
 
+func TestSkipsOfEarlierReleasesCountThroughThePieces(t *testing.T) {
+	for skip, want := range map[int64]string{
+		1: "a\nc\na", 2: "a\nb b\na", 3: "a\nb b\nc\n", 4: "a\nb b\nc\na",
+		recordsPerPiece: "a\nb b\na", 2 * recordsPerPiece: "a\nb b\nc\n",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newScript(t, mapOrder())
+			s.orders[0].Order.Skip = []int64{skip}
+			mapped := ""
+			s.cfg.App.Map = func(_ *Task, _, line string) { mapped += line }
+			s.mustRun()
+			require.Equal(t, want, mapped, "without record %d", skip)
+		})
+	}
+}
+
 // atEachStep calls f with a new script for each step between an order and its report. steps are
 // those of the undisturbed attempt.
 func atEachStep(t *testing.T, f func(t *testing.T, s *script, steps []string, n int)) {

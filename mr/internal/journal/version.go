@@ -13,7 +13,9 @@ import (
 //  2. Each map task has a list of pieces. The header may lack a version, as in version 1; the type
 //     of its input tells the two apart.
 //  3. The header has fingerprints of the input files.
-const version = 3
+//  4. A skipped record of a map task is numbered within its piece, from the piece's index times
+//     2^40. Older numbers count through the task's pieces. They are kept, and workers obey both.
+const version = 4
 
 // parseHeader converts a header of any known version to the latest. It also returns the function
 // that decodes the strings of the header's journal.
