@@ -1,8 +1,10 @@
 package pow_test
 
 import (
+	"errors"
 	"slices"
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
 
@@ -46,6 +48,30 @@ func TestPaymentMovesExactlyAmountAndFee(t *testing.T) {
 		_, err = payer.Pay(node, payee, 1, fee)
 		require.ErrorIs(t, err, pow.ErrDead)
 	}
+}
+
+// The node is busy while the payments arrive, so that it finds all of them in its mailbox.
+func TestConcurrentPaymentsSpendDifferentCoins(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const payments = 5
+		payer := pow.NewWallet(quickNet(), []byte("payer"))
+		node := startAlone(t, pow.Config{})
+		mint(t, node, payer, payments, payments)
+		busy := make(chan struct{})
+		go node.View(func(*ledger.Chain, *ledger.Pool) { <-busy })
+		synctest.Wait()
+
+		errs := make([]error, payments)
+		for i := range errs {
+			go func() { _, errs[i] = payer.Pay(node, ledger.Key{}, 1000, 10) }()
+		}
+		synctest.Wait()
+		close(busy)
+		synctest.Wait()
+
+		require.NoError(t, errors.Join(errs...))
+		require.Equal(t, payments, status(t, node).Pool)
+	})
 }
 
 func TestWalletDraftsNoInvalidAmounts(t *testing.T) {
