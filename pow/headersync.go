@@ -102,6 +102,7 @@ func (n *Node) onHeaders(p *peer, after *consensus.Hash, r *HeadersReply) {
 			return
 		}
 		p.updateBest(e)
+		p.presync = nil // another peer has overtaken it; what follows builds on a stored header
 		batch.headers, batch.continues = batch.headers[1:], false
 	}
 	if len(batch.headers) > 0 {

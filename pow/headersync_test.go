@@ -205,6 +205,21 @@ func TestPresyncSkipsHeadersThatHaveBeenStored(t *testing.T) {
 	}
 }
 
+// Another peer supplies all the headers meanwhile. That ends the presync, or it would be resumed.
+func TestPresyncEndsWhenItsHeadersHaveBeenStored(t *testing.T) {
+	for reply, then := range map[string]string{
+		"m9 m10": "", "m9 m10 m11 m12": "a GetHeaders m12",
+	} {
+		onPresync(t, Limits{}, func(r *rig, a *puppet) {
+			r.give(seq("m", 1, 12))
+			r.ignore()
+			a.sendHeaders(reply)
+			r.expect(then)
+			require.Nil(r, a.peer.presync)
+		})
+	}
+}
+
 // The work of two chains does not add up.
 func TestPresyncStartsOverOnAnotherChain(t *testing.T) {
 	onPresync(t, Limits{}, func(r *rig, a *puppet) {
