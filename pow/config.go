@@ -45,6 +45,8 @@ type Config struct {
 
 	// Deprecated: Use Observe.
 	Observer func(Event)
+
+	snapshotEvery int // see [ledger.Config]; only tests set it
 }
 
 // Peer is another node that this one talks to.

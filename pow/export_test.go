@@ -7,6 +7,9 @@ import (
 	"6.824/pow/internal/ratelimit"
 )
 
+// SetSnapshotEvery sets the number of blocks between the snapshots of a node's coins.
+func (c *Config) SetSnapshotEvery(blocks int) { c.snapshotEvery = blocks }
+
 // Miscounted compares the counters of a node that is at rest with what they count, and returns the
 // differences. openCalls is the number of the node's calls that the network has not ended yet.
 func (n *Node) Miscounted(openCalls int) error {

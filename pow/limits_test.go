@@ -18,21 +18,28 @@ import (
 )
 
 // referenceSuite returns the suite for the reference. In each run, the seed draws the limits of
-// the nodes, and at the end the nodes' counters are compared with what they count.
+// the nodes, and at the end the nodes' counters are compared with what they count. Only this suite
+// has TestFullSwarm.
 func referenceSuite() *labtest.Suite {
-	suiteOf := func(make func(pow.Config) (*pow.Node, error)) *labtest.Suite {
-		return powtest.Suite(powtest.Adapt(make), labtest.Strict(), labtest.Tiered(),
-			labtest.Can(powtest.Mishaps, powtest.Operation))
-	}
 	s := suiteOf(pow.Make)
 	for i, sc := range s.Scenarios {
 		s.Scenarios[i].Run = func(w *sim.World) {
-			r := newRun(w, drawLimits(w, sc.Name))
-			suiteOf(r.makeNode).Scenarios[i].Run(w)
+			r := newRun(w)
+			if sc.Name == "TestFullSwarm" { // each node draws all its settings
+				r.modeledSuite().Scenarios[i].Run(w)
+			} else {
+				r.limits = drawLimits(w, sc.Name)
+				suiteOf(r.makeNode).Scenarios[i].Run(w)
+			}
 			r.checkCounters()
 		}
 	}
 	return s
+}
+
+func suiteOf[N powtest.FullNode](make func(pow.Config) (N, error)) *labtest.Suite {
+	return powtest.Suite(powtest.Adapt(make), labtest.Strict(), labtest.Tiered(),
+		labtest.Can(powtest.Mishaps, powtest.Operation, "modeled"))
 }
 
 // limits are those of all nodes in one run. A zero field keeps the default. A scenario's few
@@ -145,9 +152,15 @@ type run struct {
 	world  *sim.World
 	limits limits
 
+	// Only for [modeledNode.Use].
+	wallets []*pow.Wallet
+	drafts  []*ledger.Tx // payments that were submitted to any node
+
 	mu    sync.Mutex
 	nodes map[string]*pow.Node     // by machine: the latest that has started
 	open  map[string]map[call]bool // by machine: the calls of that node that have not ended
+	// By machine: when each reply with headers has come, since a message last reached the machine.
+	replies map[string]map[reply][]time.Duration
 }
 
 // call identifies a call among those of one machine.
@@ -156,9 +169,15 @@ type call struct {
 	number uint64
 }
 
-func newRun(w *sim.World, l limits) *run {
-	r := &run{world: w, limits: l,
-		nodes: map[string]*pow.Node{}, open: map[string]map[call]bool{}}
+// reply identifies the sender and the contents of a reply.
+type reply struct {
+	from string
+	sum  uint64
+}
+
+func newRun(w *sim.World) *run {
+	r := &run{world: w, nodes: map[string]*pow.Node{}, open: map[string]map[call]bool{},
+		replies: map[string]map[reply][]time.Duration{}}
 	w.OnMessage(r.see)
 	return r
 }
@@ -190,6 +209,27 @@ func (r *run) see(e *labrpc.Event) {
 		open[call{e.To, e.N}] = true
 	case e.Kind == labrpc.Returned, e.Kind == labrpc.Failed:
 		delete(open, call{e.To, e.N})
+	case e.Kind == labrpc.Delivered:
+		delete(r.replies, e.To)
+	}
+	if e.Kind == labrpc.Returned && e.Method == "Node.GetHeaders" && open != nil {
+		r.checkRepeats(e)
+	}
+}
+
+// checkRepeats fails the run if a node downloads the same headers again and again. Only a message
+// to the node, a poll or a handshake is a reason to ask again, and the last two are seconds apart.
+func (r *run) checkRepeats(e *labrpc.Event) {
+	const most, span = 6, 3 * time.Second
+	if r.replies[e.From] == nil {
+		r.replies[e.From] = map[reply][]time.Duration{}
+	}
+	same := reply{e.To, e.Sum}
+	times := append(r.replies[e.From][same], r.world.Now())
+	r.replies[e.From][same] = times
+	if len(times) > most && r.world.Now()-times[len(times)-1-most] < span {
+		r.world.Violate("a node does not ask for the same headers for ever", "",
+			"%s has got the same headers from %s %d times within %v", e.From, e.To, most+1, span)
 	}
 }
 

@@ -416,6 +416,11 @@ func TestBlocksOnDisk(t *testing.T) { suite.Test(t) }
 // The body is in powtest/operation.go: func fastMiners.
 func TestFastMiners(t *testing.T) { suite.Test(t) }
 
+// The seed draws the settings, the users' calls, the operator's changes and the faults; a model
+// checks each answer.
+// The body is in powtest/fullswarm.go: func fullSwarm.
+func TestFullSwarm(t *testing.T) { suite.Test(t) }
+
 // Only with -race.
 
 // Goroutines run freely while blocks and payments arrive and nodes restart.

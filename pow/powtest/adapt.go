@@ -34,12 +34,13 @@ func Adapt[N FullNode](make func(pow.Config) (N, error)) Implementation[*Adapted
 	schedule := consensus.Lab()
 	return Implementation[*Adapted]{
 		Make: func(p Peer) (*Adapted, error) {
-			node, err := make(p.config())
+			cfg := p.config()
+			node, err := make(cfg)
 			if err != nil {
 				return nil, err
 			}
 			p.Serve(node)
-			return &Adapted{FullNode: node, peer: p}, nil
+			return &Adapted{FullNode: node, peer: p, limits: cfg.Limits}, nil
 		},
 		Supply: func(height int) int64 { // genesis pays nobody
 			return schedule.Supply(height) - schedule.Subsidy(0)
@@ -79,8 +80,9 @@ func (p Peer) config() pow.Config {
 // Adapted is a FullNode as the suite sees it: a [Payer].
 type Adapted struct {
 	FullNode
-	peer Peer
-	last []Block // what Chain returned last; only used in View
+	peer   Peer
+	limits pow.Limits
+	last   []Block // what Chain returned last; only used in View
 }
 
 // Chain implements [Node].

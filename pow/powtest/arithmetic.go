@@ -15,9 +15,10 @@ var (
 		Paper: "Bitcoin Core",
 	})
 	supplyFollowsSchedule = checks.Add(sim.Check{
-		Name:  "the supply follows the schedule",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §6",
+		Name:     "the supply follows the schedule",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §6",
+		Scripted: true,
 	})
 )
 

@@ -23,22 +23,26 @@ var (
 		Scripted: true,
 	})
 	nextBlockBreaksTie = checks.Add(sim.Check{
-		Name:  "the next block breaks a tie",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §5",
+		Name:     "the next block breaks a tie",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §5",
+		Scripted: true,
 	})
 	chainDecidesConflict = checks.Add(sim.Check{
-		Name:  "the chain decides between two payments",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §2",
+		Name:     "the chain decides between two payments",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §2",
+		Scripted: true,
 	})
 	eclipsedNodeBelievesPeers = checks.Add(sim.Check{
-		Name: "an eclipsed node believes its peers",
-		Kind: contract.Safety,
+		Name:     "an eclipsed node believes its peers",
+		Kind:     contract.Safety,
+		Scripted: true,
 	})
 	eclipsedNodeHearsNobodyElse = checks.Add(sim.Check{
-		Name: "an eclipsed node hears nobody else",
-		Kind: contract.Safety,
+		Name:     "an eclipsed node hears nobody else",
+		Kind:     contract.Safety,
+		Scripted: true,
 	})
 )
 
@@ -103,7 +107,7 @@ func deepReorg(n *network) {
 	l.serve(f.upTo(e, 0)...)
 	l.announce(f.chain.Block(e.Hash))
 	if !n.Eventually(n.settleBound(), func() bool { return n.tipIs(1, e) }) {
-		n.FailCheck(chainWithMostWorkIsBest,
+		n.FailCheck(scripted(chainWithMostWorkIsBest),
 			"The chain that ends with block %v has work %v, but the node stays at block %v, "+
 				"whose chain has only %v.", e.Hash, e.Work, old.Tip, old.Work)
 	}
@@ -181,7 +185,7 @@ func tieStays(n *network) {
 	}
 	for i := range n.N {
 		if now, _ := n.Tip(i); now.Hash != tip {
-			n.FailCheck(tieStaysWithBlockSeenFirst,
+			n.FailCheck(scripted(tieStaysWithBlockSeenFirst),
 				"%s has switched from block %s to block %s, which has the same work and "+
 					"arrived later.", n.names[i], short(tip), short(now.Hash))
 		}

@@ -13,19 +13,22 @@ import (
 
 var (
 	invalidBlockIsPunished = checks.Add(sim.Check{
-		Name:  "nodes refuse a block that breaks a rule, and ban its sender",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §5, step 5",
+		Name:     "nodes refuse a block that breaks a rule, and ban its sender",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §5, step 5",
+		Scripted: true,
 	})
 	refusedByRightRule = checks.Add(sim.Check{
-		Name:  "a block is refused by the rule that it breaks",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §5, step 5",
+		Name:     "a block is refused by the rule that it breaks",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §5, step 5",
+		Scripted: true,
 	})
 	invalidBlockLeavesTipAlone = checks.Add(sim.Check{
-		Name:  "an invalid block leaves the tip alone",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §5",
+		Name:     "an invalid block leaves the tip alone",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §5",
+		Scripted: true,
 	})
 	mutatedBodyHasSameRoot = checks.Add(sim.Check{
 		Name:  "the mutated body has the same root",
@@ -33,14 +36,16 @@ var (
 		Paper: "CVE-2012-2459",
 	})
 	mutatedBodySparesHeader = checks.Add(sim.Check{
-		Name:  "a mutated body is not held against its header",
-		Kind:  contract.Safety,
-		Paper: "CVE-2012-2459",
+		Name:     "a mutated body is not held against its header",
+		Kind:     contract.Safety,
+		Paper:    "CVE-2012-2459",
+		Scripted: true,
 	})
 	failedReorgRollsBack = checks.Add(sim.Check{
-		Name:  "a reorganization that fails is rolled back",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §5",
+		Name:     "a reorganization that fails is rolled back",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §5",
+		Scripted: true,
 	})
 )
 

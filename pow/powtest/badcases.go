@@ -150,6 +150,19 @@ func badCoinbases() []badCase {
 	}
 }
 
+// secondInputStolen is not among badCases, since each of those adds a peer to TestBadBlocks.
+var secondInputStolen = badCase{
+	name: "another's coin after the thief's own", rule: ledger.ErrSignature,
+	make: with(func(k *badKit) []*ledger.Tx {
+		split := k.pay(k.coin(0), 1, 1)
+		split.Outputs[1].Owner = k.mine.Key()
+		k.mine.Sign(split)
+		theft := k.pay([]ledger.OutPoint{{Tx: split.ID()}, {Tx: split.ID(), Index: 1}}, 2)
+		k.net.account("thief").Sign(theft)
+		return []*ledger.Tx{split, theft}
+	}),
+}
+
 func badSpends() []badCase {
 	return []badCase{
 		{name: "forged signature", rule: ledger.ErrSignature,

@@ -29,13 +29,15 @@ var (
 		Kind: contract.Safety,
 	})
 	survivesBadRequests = checks.Add(sim.Check{
-		Name: "a node survives malformed requests",
-		Kind: contract.Safety,
+		Name:     "a node survives malformed requests",
+		Kind:     contract.Safety,
+		Scripted: true,
 	})
 	namesHaveNoVote = checks.Add(sim.Check{
-		Name:  "names have no vote",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §4",
+		Name:     "names have no vote",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §4",
+		Scripted: true,
 	})
 )
 

@@ -18,9 +18,10 @@ var (
 		Paper: "Bitcoin paper, §5",
 	})
 	workCountsNotLength = checks.Add(sim.Check{
-		Name:  "work counts, not length",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §5",
+		Name:     "work counts, not length",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §5",
+		Scripted: true,
 	})
 	tieStaysWithBlockSeenFirst = checks.Add(sim.Check{
 		Name:  "a tie stays with the block seen first",
@@ -28,9 +29,10 @@ var (
 		Paper: "Bitcoin paper, §5",
 	})
 	staleRateFollowsFromDelay = checks.Add(sim.Check{
-		Name:  "the stale rate follows from the delay",
-		Kind:  contract.Safety,
-		Paper: "Decker and Wattenhofer, §IV",
+		Name:     "the stale rate follows from the delay",
+		Kind:     contract.Safety,
+		Paper:    "Decker and Wattenhofer, §IV",
+		Scripted: true,
 	})
 	chainGrowth = checks.Add(sim.Check{
 		Name:  "chain growth",
@@ -38,14 +40,16 @@ var (
 		Paper: `Garay, Kiayias and Leonardos, "The Bitcoin Backbone Protocol", Theorem 13`,
 	})
 	commonPrefixCheck = checks.Add(sim.Check{
-		Name:  "common prefix",
-		Kind:  contract.Safety,
-		Paper: "Garay, Kiayias and Leonardos, Theorem 15",
+		Name:     "common prefix",
+		Kind:     contract.Safety,
+		Paper:    "Garay, Kiayias and Leonardos, Theorem 15",
+		Scripted: true,
 	})
 	nodeKeepsChainOnDisk = checks.Add(sim.Check{
-		Name:  "a node keeps its chain on its disk",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §5",
+		Name:     "a node keeps its chain on its disk",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §5",
+		Scripted: true,
 	})
 	catchesUpFromOnePeer = checks.Add(sim.Check{
 		Name:  "a node catches up from any one honest peer",
@@ -64,9 +68,10 @@ var (
 		Kind: contract.Setup,
 	})
 	peerThatLiesIsBanned = checks.Add(sim.Check{
-		Name:  "a peer that lies is banned",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §5",
+		Name:     "a peer that lies is banned",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §5",
+		Scripted: true,
 	})
 	eachPaymentHappensOnce = checks.Add(sim.Check{
 		Name:           "each payment happens once",
@@ -93,9 +98,10 @@ var (
 		Act:   &sim.Act{Fields: []*regexp.Regexp{poolNames}},
 	})
 	validPaymentIsAccepted = checks.Add(sim.Check{
-		Name:  "a valid payment is accepted",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §5",
+		Name:     "a valid payment is accepted",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §5",
+		Scripted: true,
 	})
 	closedFormIsRight = checks.Add(sim.Check{
 		Name:  "the closed form",
@@ -113,3 +119,10 @@ var (
 		Paper: "Bitcoin paper, §3",
 	})
 )
+
+// scripted marks one use of a check as depending on the steps of its scenario, which added faults
+// may upset. The monitors' uses of the same check still count under such faults.
+func scripted(c sim.Check) sim.Check {
+	c.Scripted = true
+	return c
+}

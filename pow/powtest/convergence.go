@@ -14,17 +14,19 @@ import (
 
 var (
 	difficultyFollowsHashRate = checks.Add(sim.Check{
-		Name:  "difficulty follows the hash rate",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §4",
+		Name:     "difficulty follows the hash rate",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §4",
+		Scripted: true,
 	})
 	networkWasSplit = checks.Add(sim.Check{
 		Name: "the network was split",
 		Kind: contract.Setup,
 	})
 	nodeIsSilentAfterKill = checks.Add(sim.Check{
-		Name: "a node is silent after Kill",
-		Kind: contract.Safety,
+		Name:     "a node is silent after Kill",
+		Kind:     contract.Safety,
+		Scripted: true,
 	})
 )
 

@@ -41,7 +41,8 @@ func counterpart(sc scenario) scenario {
 		refuses("easy bits", "hard bits")
 	case "TestForgedSignature":
 		sc.Doc = "a peer pays with another's money"
-		refuses("forged signature", "signature forged after the valid one was seen", "stolen coin")
+		refuses("forged signature", "signature forged after the valid one was seen", "stolen coin",
+			secondInputStolen.name)
 	case "TestOverdraft":
 		sc.Doc = "a peer pays more than he owns, or less than 0"
 		refuses("overspend", "negative", "overflow")
@@ -98,7 +99,7 @@ func (r *rival) shows(e *headers.Entry) {
 	r.Sleep(r.spacing())
 	if !r.await(r.settleBound(), func() bool { return r.tipIs(0, r.best) }) {
 		tip, _ := r.Tip(0)
-		r.FailAndExit(chainWithMostWorkIsBest,
+		r.FailAndExit(scripted(chainWithMostWorkIsBest),
 			"The chain that ends with block %v has work %v, but the node stays at block %v, "+
 				"whose chain has only %v.", r.best.Hash, r.best.Work[0], short(tip.Hash),
 			tip.Work)
@@ -117,7 +118,7 @@ func (r *rival) kit() *badKit {
 // breaks shows each of some badCases on the tip, and on a fork. A valid chain follows each.
 func (r *rival) breaks(cases []string) {
 	r.shows(r.grown(r.best, 8))
-	for _, c := range badCases() {
+	for _, c := range append(badCases(), secondInputStolen) {
 		for depth := 0; depth < 2 && slices.Contains(cases, c.name); depth++ {
 			k := r.kit()
 			paid := k.pay(k.coin(0), 1)

@@ -5,6 +5,7 @@ import "6.824/pow"
 // The counters of this package. Scenarios use them to require that a run has tried what it claims
 // to test: see sim.World.AtLeast. Results store the names.
 const (
+	countAnswers                    = "answers"
 	countBaits                      = "baits"
 	countBalances                   = "balances"
 	countBanned                     = string(pow.Banned)

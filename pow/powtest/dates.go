@@ -13,9 +13,10 @@ import (
 
 var (
 	blockFromFutureWaits = checks.Add(sim.Check{
-		Name:  "a block from the future waits",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §3",
+		Name:     "a block from the future waits",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §3",
+		Scripted: true,
 	})
 	noBanForEarlyBlock = checks.Add(sim.Check{
 		Name:  "nobody is banned for a block that is early",

@@ -46,7 +46,7 @@ func fork(n *network) {
 		miner.announce(b, nodes...)
 		for _, i := range nodes {
 			if !n.await(n.settleBound(), func() bool { return n.tipIs(i, found) }) {
-				n.FailCheck(chainWithMostWorkIsBest,
+				n.FailCheck(scripted(chainWithMostWorkIsBest),
 					"%s does not adopt block %v, whose chain has the most work.", n.names[i],
 					found.Hash)
 			}
@@ -78,7 +78,7 @@ func fork(n *network) {
 	}
 	for i, own := range second {
 		if !n.tipIs(i, own) {
-			n.FailCheck(tieStaysWithBlockSeenFirst,
+			n.FailCheck(scripted(tieStaysWithBlockSeenFirst),
 				"%s has left %v for another block at height 2", n.names[i], own.Hash)
 		}
 	}

@@ -13,9 +13,10 @@ import (
 
 var (
 	minedBlockHasTimeOfMining = checks.Add(sim.Check{
-		Name:  "a mined block has the time of its mining",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §3",
+		Name:     "a mined block has the time of its mining",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §3",
+		Scripted: true,
 	})
 	minerKeepsToHashRate = checks.Add(sim.Check{
 		Name:  "a miner keeps to its hash rate",

@@ -54,6 +54,8 @@ type setup struct {
 	Apart  bool                      // nodes start without each other as peers
 
 	CacheBytes int // if not 0, disks are Seekers, and nodes hold that much of their blocks
+
+	Draw func(*rand.Rand) setup // if not nil, it replaces the whole setup
 }
 
 // small returns the parameters of a network whose blocks cost a few dozen hashes: the work is
@@ -101,6 +103,9 @@ func newNetwork(w *sim.World, im implementation, s setup) *network {
 		return &network{World: w}
 	}
 	w.DeclareActs(acts)
+	if s.Draw != nil {
+		s = s.Draw(w.Rand("setup"))
+	}
 	if s.Nodes == 0 {
 		s.Nodes = 4
 	}

@@ -16,8 +16,9 @@ import (
 )
 
 var nodeDoesWhatOperatorAsks = checks.Add(sim.Check{
-	Name: "a node does what its operator asks",
-	Kind: contract.Safety,
+	Name:     "a node does what its operator asks",
+	Kind:     contract.Safety,
+	Scripted: true,
 })
 
 // operable is a FullNode with the ability [Operation].

@@ -18,12 +18,14 @@ import (
 
 var (
 	wrongOrBrokenDiskStopsNode = checks.Add(sim.Check{
-		Name: "a wrong or broken disk stops a node",
-		Kind: contract.Safety,
+		Name:     "a wrong or broken disk stops a node",
+		Kind:     contract.Safety,
+		Scripted: true,
 	})
 	hopelessPaymentIsRefused = checks.Add(sim.Check{
-		Name: "a payment that can't confirm is refused",
-		Kind: contract.Safety,
+		Name:     "a payment that can't confirm is refused",
+		Kind:     contract.Safety,
+		Scripted: true,
 	})
 )
 

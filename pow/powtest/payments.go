@@ -14,24 +14,28 @@ import (
 
 var (
 	honestPaymentIsAccepted = checks.Add(sim.Check{
-		Name:  "an honest payment is accepted",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §5",
+		Name:     "an honest payment is accepted",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §5",
+		Scripted: true,
 	})
 	minerHasMoney = checks.Add(sim.Check{
-		Name:  "a miner has money",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §6",
+		Name:     "a miner has money",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §6",
+		Scripted: true,
 	})
 	oneDoubleSpendConfirms = checks.Add(sim.Check{
-		Name:  "of two payments of the same money exactly one confirms",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §2",
+		Name:     "of two payments of the same money exactly one confirms",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §2",
+		Scripted: true,
 	})
 	nodesAgreeOnDoubleSpend = checks.Add(sim.Check{
-		Name:  "all nodes confirm the same one of two conflicting payments",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §2",
+		Name:     "all nodes confirm the same one of two conflicting payments",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §2",
+		Scripted: true,
 	})
 )
 

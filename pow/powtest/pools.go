@@ -12,19 +12,22 @@ import (
 
 var (
 	historyAddsUpToBalance = checks.Add(sim.Check{
-		Name:  "the history adds up to the balance",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §2",
+		Name:     "the history adds up to the balance",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §2",
+		Scripted: true,
 	})
 	conflictsLeavePool = checks.Add(sim.Check{
-		Name:  "what conflicts with the chain leaves the pool",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §5",
+		Name:     "what conflicts with the chain leaves the pool",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §5",
+		Scripted: true,
 	})
 	minerHasCoins = checks.Add(sim.Check{
-		Name:  "a miner has coins",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §6",
+		Name:     "a miner has coins",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §6",
+		Scripted: true,
 	})
 	gossipReachesAll = checks.Add(sim.Check{
 		Name:  "all nodes hear of payments and blocks",
@@ -32,9 +35,10 @@ var (
 		Paper: "Bitcoin paper, §5, steps 1 and 4",
 	})
 	poolWithRoomAccepts = checks.Add(sim.Check{
-		Name:  "a payment is accepted when there is room",
-		Kind:  contract.Safety,
-		Paper: "Bitcoin paper, §5",
+		Name:     "a payment is accepted when there is room",
+		Kind:     contract.Safety,
+		Paper:    "Bitcoin paper, §5",
+		Scripted: true,
 	})
 )
 

@@ -46,7 +46,6 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest"
-	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 )
@@ -66,8 +65,6 @@ type Implementation[N Node] struct {
 func Suite[N Node](im Implementation[N], opts ...labtest.Option) *labtest.Suite {
 	s := labtest.NewSuite("pow", abilitiesOf[N](), opts...)
 	s.Kinds = checks.Kinds()
-	// The empty name stands for each check that a scenario makes itself.
-	s.Kinds[contract.Scripted] = append(s.Kinds[contract.Scripted], "")
 	s.Span = loadSpan
 	s.Targets = targets()
 	s.Excludes = map[string]string{fault.KindSkew: "a long skew leaves a clock minutes off, and " +
@@ -101,6 +98,9 @@ func Suite[N Node](im Implementation[N], opts ...labtest.Option) *labtest.Suite 
 			}
 		}
 		fixture.Add(s, sc)
+	}
+	if s.Has(modeled) {
+		fixture.Add(s, fullSwarmScenario())
 	}
 	return s
 }

@@ -22,9 +22,10 @@ var (
 		Paper: "Bitcoin paper, §7",
 	})
 	wrongBodySparesHeader = checks.Add(sim.Check{
-		Name:  "a wrong body is not held against its header",
-		Kind:  contract.Safety,
-		Paper: "CVE-2012-2459",
+		Name:     "a wrong body is not held against its header",
+		Kind:     contract.Safety,
+		Paper:    "CVE-2012-2459",
+		Scripted: true,
 	})
 )
 
