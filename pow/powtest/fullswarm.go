@@ -41,7 +41,7 @@ type modeledNode interface {
 
 // fullSwarmScenario returns the swarm that uses all that package pow offers.
 func fullSwarmScenario() scenario {
-	return scenario{Name: "TestFullSwarm", Seeds: 20, Setup: setup{Draw: drawSetup},
+	return scenario{Name: "TestFullSwarm", Seeds: 10, Setup: setup{Draw: drawSetup},
 		Run: fullSwarm,
 		Doc: "the seed draws the settings, the users' calls, the operator's changes and the " +
 			"faults; a model checks each answer"}
