@@ -157,9 +157,10 @@ type run struct {
 	drafts  []*ledger.Tx // payments that were submitted to any node
 
 	mu    sync.Mutex
-	nodes map[string]*pow.Node     // by machine: the latest that has started
-	open  map[string]map[call]bool // by machine: the calls of that node that have not ended
-	// By machine: when each reply with headers has come, since a message last reached the machine.
+	nodes map[string]*pow.Node // by machine: the latest that has started
+	// By machine: the calls of that node that have not ended, and when each was made.
+	open map[string]map[call]time.Duration
+	// By machine: when each reply with headers was asked for, since a message last reached the machine.
 	replies map[string]map[reply][]time.Duration
 }
 
@@ -176,7 +177,8 @@ type reply struct {
 }
 
 func newRun(w *sim.World) *run {
-	r := &run{world: w, nodes: map[string]*pow.Node{}, open: map[string]map[call]bool{},
+	r := &run{world: w, nodes: map[string]*pow.Node{},
+		open:    map[string]map[call]time.Duration{},
 		replies: map[string]map[reply][]time.Duration{}}
 	w.OnMessage(r.see)
 	return r
@@ -189,7 +191,7 @@ func (r *run) makeNode(cfg pow.Config) (*pow.Node, error) {
 	}
 	r.limits.apply(&cfg)
 	r.mu.Lock()
-	r.open[p.Name()] = map[call]bool{}
+	r.open[p.Name()] = map[call]time.Duration{}
 	r.mu.Unlock()
 	node, err := pow.Make(cfg)
 	r.mu.Lock()
@@ -204,30 +206,33 @@ func (r *run) see(e *labrpc.Event) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	open := r.open[e.From]
+	asked, wasOpen := open[call{e.To, e.N}]
 	switch {
 	case e.Kind == labrpc.Sent && !e.OneWay && open != nil:
-		open[call{e.To, e.N}] = true
+		open[call{e.To, e.N}] = r.world.Now()
 	case e.Kind == labrpc.Returned, e.Kind == labrpc.Failed:
 		delete(open, call{e.To, e.N})
 	case e.Kind == labrpc.Delivered:
 		delete(r.replies, e.To)
 	}
-	if e.Kind == labrpc.Returned && e.Method == "Node.GetHeaders" && open != nil {
-		r.checkRepeats(e)
+	if e.Kind == labrpc.Returned && e.Method == "Node.GetHeaders" && wasOpen {
+		r.checkRepeats(e, asked)
 	}
 }
 
 // checkRepeats fails the run if a node downloads the same headers again and again. Only a message
 // to the node, a poll or a handshake is a reason to ask again, and the last two are seconds apart.
-func (r *run) checkRepeats(e *labrpc.Event) {
+// It goes by the times of the requests, since held replies arrive all at once.
+func (r *run) checkRepeats(e *labrpc.Event, asked time.Duration) {
 	const most, span = 6, 3 * time.Second
 	if r.replies[e.From] == nil {
 		r.replies[e.From] = map[reply][]time.Duration{}
 	}
 	same := reply{e.To, e.Sum}
-	times := append(r.replies[e.From][same], r.world.Now())
+	times := append(r.replies[e.From][same], asked)
+	slices.Sort(times)
 	r.replies[e.From][same] = times
-	if len(times) > most && r.world.Now()-times[len(times)-1-most] < span {
+	if len(times) > most && times[len(times)-1]-times[len(times)-1-most] < span {
 		r.world.Violate("a node does not ask for the same headers for ever", "",
 			"%s has got the same headers from %s %d times within %v", e.From, e.To, most+1, span)
 	}

@@ -195,7 +195,7 @@ func (r *rival) races() {
 			honest = 0
 		}
 		got := r.Confirmations(0, paid.ID())
-		r.Ensure(got == honest, confirmationsMatchChain,
+		r.Ensure(got == honest, scripted(confirmationsMatchChain),
 			"%s says that a payment has %d confirmations; its own chain gives %d", r.names[0], got,
 			honest)
 	}

@@ -171,6 +171,7 @@ func (n *network) goOn() (finish func()) {
 	n.setup.Rate, n.setup.Miners = max(0, n.setup.Rate), n.N
 	n.setup.Apart, n.setup.Only = false, nil
 	n.strangers, n.receipts = true, nil // a script may forge payments, or draft one twice
+	n.isLoad = true
 	n.Mining(true, n.All()...)
 	moves := n.Counter(countMoved)
 	n.payAtRandom("new shop ", loadSpan)

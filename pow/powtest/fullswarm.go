@@ -34,8 +34,8 @@ const modeled labtest.Ability = "modeled"
 
 // A modeledNode draws its own settings whenever it starts.
 type modeledNode interface {
-	// Use makes a random call of the node's methods, and checks the result with a model. It
-	// reports whether it could, and calls changed after a change of the node's peers.
+	// Use tries a random call of the node's methods, and checks the result with a model. It reports
+	// whether the node has answered at once, and calls changed after a change of its peers.
 	Use(a *sim.Actor, changed func()) bool
 }
 

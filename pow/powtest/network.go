@@ -83,6 +83,7 @@ type network struct {
 	sigs      *ledger.SigCache
 	receipts  []receipt // one for each payment that the scenario has drafted
 	strangers bool      // accounts that the receipts lack may own money, as attackers do
+	isLoad    bool      // the load under added faults has begun
 
 	forgedDifficulty uint64 // the highest difficulty of a block from forge.grow
 

@@ -176,7 +176,11 @@ func (n *network) checkMoney() {
 			got := owned[account]
 			total += got
 			if want := paid[account]; got != want && !slices.Contains(n.names, account) {
-				n.FailCheck(eachPaymentHappensOnce,
+				check := eachPaymentHappensOnce
+				if !n.isLoad { // under added faults, a script may draft one payment twice
+					check = scripted(check)
+				}
+				n.FailCheck(check,
 					"at %s, the account %q owns %d; payments of %d have confirmed", n.names[i],
 					account, got, want)
 				return
