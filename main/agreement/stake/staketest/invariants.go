@@ -73,7 +73,6 @@ type monitor struct {
 	guilty    quorum.Set               // the validators that have signed slashable votes
 	justified map[stake.Checkpoint]bool
 	links     map[stake.Link]bool         // the links that have justified their targets
-	unsure    []stake.Link                // the links that may have; see [monitor.restores]
 	final     map[int]auth.Digest         // by height
 	latest    map[string]stake.Checkpoint // by validator: the latest justified one that it knows
 	heads     map[string]auth.Digest      // by validator: the end of the chain that it follows
@@ -99,7 +98,7 @@ func (m *monitor) see(e sim.Event) {
 	case stake.Added:
 		m.added(r)
 	case restored:
-		m.restores(r)
+		m.restores(r, e.Node)
 	case stake.Refused:
 		m.c.Count(countRefused)
 	case stake.Declined:
@@ -203,9 +202,7 @@ func (m *monitor) justifies(r stake.Justified, who string) {
 	}
 	m.c.Count(countJustified)
 	m.links[r.Link], m.justified[r.Link.Target] = true, true
-	toSource := func(l stake.Link) bool { return l.Target == r.Link.Source }
-	if s := r.Link.Source; s.Epoch > 0 && !m.justified[s] &&
-		!slices.ContainsFunc(m.unsure, toSource) {
+	if s := r.Link.Source; s.Epoch > 0 && !m.justified[s] {
 		m.c.FailCheck(sourceIsJustified, "%s: %v", who, r.Link)
 	}
 	var voters quorum.Set
@@ -313,12 +310,9 @@ func (m *monitor) stakeOf(some quorum.Set) (stake, total int) {
 func (m *monitor) finalizes(r stake.Finalized, who string) {
 	m.c.Count(progress.CountFinalized)
 	m.c.Count(progress.CountFinalizedBy(who))
-	toChild := func(l stake.Link) bool {
-		return l.Source == r.Checkpoint && l.Target.Epoch == r.Checkpoint.Epoch+1
-	}
-	direct := slices.ContainsFunc(m.unsure, toChild)
+	direct := false
 	for l := range m.links {
-		direct = direct || toChild(l)
+		direct = direct || l.Source == r.Checkpoint && l.Target.Epoch == r.Checkpoint.Epoch+1
 	}
 	if !direct {
 		m.c.FailCheck(finalHasJustifiedChild, "%s: %v", who, r.Checkpoint)

@@ -39,7 +39,7 @@ func (im Implementation) Replicated(slot time.Duration) agreetest.Implementation
 // start starts a validator on its machine.
 func (im Implementation) start(p agreetest.Peer, cfg stake.Config) (stop func(), err error) {
 	boot := func(written []stake.Record) step.Core[stake.Record] {
-		reportRestored(p, written)
+		reportRestored(p, cfg, written)
 		return im.New(cfg, written)
 	}
 	return p.Serve(stake.Start(p.Config, cfg.SlotTime, chaintest.Now, boot))

@@ -15,11 +15,12 @@ import (
 func TestFigures(t *testing.T) {
 	const epochs = 20
 	for _, n := range []int{4, 7, 10} {
-		messages := 0
+		messages, finalized := 0, 0
 		history := chaintest.Offline[streamlet.Record]{Sent: func(step.Message) { messages++ }}
 		history.Seen = func(event any) {
 			if e, ok := event.(streamlet.Finalized); ok {
 				require.Equal(t, int(history.Now/epoch), e.Epoch+1)
+				finalized++
 			}
 		}
 		for id := range step.ID(n) {
@@ -29,5 +30,6 @@ func TestFigures(t *testing.T) {
 		}
 		history.Run(epochs*epoch, epoch)
 		require.Equal(t, (epochs-1)*(n+1)*n*(n-1), messages, "n = %d", n)
+		require.Equal(t, (epochs-2)*n, finalized, "all blocks but the last, at %d players", n)
 	}
 }
