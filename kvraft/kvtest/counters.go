@@ -3,6 +3,7 @@ package kvtest
 // The counters of this package. Scenarios use them to require that a run has tried what it claims
 // to test: see sim.World.AtLeast. Results store the names.
 const (
+	countAskedAfterSnapshot    = "asked again after a snapshot"
 	countAskedAgain            = "asked again"
 	countBytesOfClient         = "bytes of the client"
 	countClientsCrashed        = "clients crashed"

@@ -50,6 +50,12 @@ func retries() []scenario {
 
 func unansweredRequests(c *Cluster) {
 	c.AtLeast(countAskedAgain, 12)
+	// Another Raft may never elect the server of the last round, but the reference must.
+	attempts := 1
+	if !c.suite.Foreign {
+		attempts = 16
+		c.AtLeast(countAskedAfterSnapshot, 1)
+	}
 	reader := c.Clerk()
 	away := 0
 	for round, step := range []struct {
@@ -78,8 +84,13 @@ func unansweredRequests(c *Cluster) {
 		}, meanwhile: func() {
 			c.fill(c.Others(away), 30)
 			c.Net().Heal()
-			c.Sleep(c.electionPause())
-			c.makeLeader(away)
+			for range attempts {
+				c.Sleep(c.electionPause())
+				if c.makeLeader(away) {
+					c.Count(countAskedAfterSnapshot)
+					break
+				}
+			}
 		}},
 	} {
 		if step.before != nil {
@@ -165,12 +176,12 @@ func (c *Cluster) append(clerks []*clerk, key string, values [][]string) *sim.Wo
 	return appending
 }
 
-// makeLeader isolates leaders for a while until a server leads. It gives up after some tries.
-func (c *Cluster) makeLeader(server int) {
+// makeLeader isolates leaders for a while until a server leads. It may give up, and return false.
+func (c *Cluster) makeLeader(server int) bool {
 	for range 8 {
 		leader := c.Leader()
 		if leader == server {
-			return
+			return true
 		}
 		c.Partition([]int{leader}, c.Others(leader))
 		c.Eventually(c.patience(), func() bool {
@@ -179,6 +190,8 @@ func (c *Cluster) makeLeader(server int) {
 		})
 		c.Net().Heal()
 	}
+	c.Annotate(c.Servers[server], "the scenario gives up making this server the leader")
+	return false
 }
 
 func oldRequests(c *Cluster) {
