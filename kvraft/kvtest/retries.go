@@ -178,6 +178,7 @@ func (c *Cluster) append(clerks []*clerk, key string, values [][]string) *sim.Wo
 
 // makeLeader isolates leaders for a while until a server leads. It may give up, and return false.
 func (c *Cluster) makeLeader(server int) bool {
+	elected := false // in the latest try
 	for range 8 {
 		leader := c.Leader()
 		if leader == server {
@@ -186,12 +187,15 @@ func (c *Cluster) makeLeader(server int) bool {
 		c.Partition([]int{leader}, c.Others(leader))
 		c.Eventually(c.patience(), func() bool {
 			next, _, ok := c.LeaderNow()
+			elected = ok && next == server
 			return ok && next != leader
 		})
 		c.Net().Heal()
 	}
-	c.Annotate(c.Servers[server], "the scenario gives up making this server the leader")
-	return false
+	if !elected {
+		c.Annotate(c.Servers[server], "the scenario gives up making this server the leader")
+	}
+	return elected
 }
 
 func oldRequests(c *Cluster) {
