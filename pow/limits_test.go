@@ -192,6 +192,7 @@ func (r *run) makeNode(cfg pow.Config) (*pow.Node, error) {
 	r.limits.apply(&cfg)
 	r.mu.Lock()
 	r.open[p.Name()] = map[call]time.Duration{}
+	delete(r.replies, p.Name()) // a node that starts asks each peer
 	r.mu.Unlock()
 	node, err := pow.Make(cfg)
 	r.mu.Lock()
