@@ -160,7 +160,7 @@ type run struct {
 	nodes map[string]*pow.Node // by machine: the latest that has started
 	// By machine: the calls of that node that have not ended, and when each was made.
 	open map[string]map[call]time.Duration
-	// By machine: when each reply with headers was asked for, since a message last reached the machine.
+	// By machine: when each reply with headers was asked for, since it last got a message.
 	replies map[string]map[reply][]time.Duration
 }
 

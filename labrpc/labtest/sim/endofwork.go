@@ -7,8 +7,8 @@ import (
 	"6.824/labrpc/labtest/fault"
 )
 
-// EndOfWork says that the system has done all that it was given, as when a batch job is over.
-// Added faults ([Config.Added]) would then only hit an idle system, so they end. Random ones go on if
+// EndOfWork says that the system has done all that it was given, as when a batch job is over. Added
+// faults ([Config.Added]) would then only hit an idle system, so they end. Random ones go on if
 // none has begun yet, since the run would otherwise have none. EndOfWork reports whether they end.
 // Any goroutine may call it, also repeatedly.
 func (w *World) EndOfWork() (faultsEnd bool) {
