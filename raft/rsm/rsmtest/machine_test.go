@@ -34,6 +34,11 @@ func firstViolation(t *testing.T, scenario func(*sim.World)) string {
 	return ""
 }
 
+// callsIn returns the number of operations that a report lists.
+func callsIn(report string) int {
+	return strings.Count(report, ".Apply(") + strings.Count(report, ".Read(")
+}
+
 func (v variant) test(keys int) machineTest {
 	return machineTest{machinecheck.NewSubject(v.newShelf, drawShelfOp(keys))}
 }
@@ -68,8 +73,7 @@ func TestEachMistakeIsNamedAndShownInAFewCalls(t *testing.T) {
 		t.Run(fmt.Sprint(v), func(t *testing.T) {
 			text := firstViolation(t, v.test(1000).alone)
 			assert.Regexp(t, "^"+want.text, text)
-			calls := strings.Count(text, ".Apply(") + strings.Count(text, ".Read(")
-			assert.LessOrEqual(t, calls, want.calls)
+			assert.LessOrEqual(t, callsIn(text), want.calls)
 		})
 	}
 }
@@ -84,7 +88,9 @@ func TestApplyMustNotCompareADrawnDeadlineWithTheClock(t *testing.T) {
 		applyChecksDeadline: "^Apply depends on the clock", inJSON: "^$",
 	} {
 		m := machineTest{machinecheck.NewSubject(v.newShelf, withDeadline)}
-		assert.Regexp(t, want, firstViolation(t, m.alone))
+		text := firstViolation(t, m.alone)
+		assert.Regexp(t, want, text)
+		assert.LessOrEqual(t, callsIn(text), 4)
 	}
 }
 
@@ -138,7 +144,8 @@ func TestADrawMayWaitForManyDistinctNumbers(t *testing.T) {
 		return shelfOp{}, false
 	}
 	r := rand.New(rand.NewPCG(1, 1))
-	ops, mistake := machinecheck.NewSubject(inJSON.newShelf, distinct).Draw(r, []uint64{7}, 1)
+	subject := machinecheck.NewSubject(inJSON.newShelf, distinct)
+	ops, mistake := subject.Draw(r, []uint64{7}, 1, func() {})
 	require.Nil(t, mistake)
 	assert.Len(t, ops, 1)
 }

@@ -1,6 +1,9 @@
 package machinecheck
 
-import "time"
+import (
+	"math/rand/v2"
+	"time"
+)
 
 // A Clock is the virtual time of a world in which nothing else happens.
 type Clock interface {
@@ -34,14 +37,31 @@ func longestPause(seed int64) time.Duration {
 	return minute
 }
 
-// sleep lets time pass, if there is a clock and it has that much left. Only shrinking uses it up.
-func (e *experiment) sleep(d time.Duration) {
-	if e.mistake != nil || e.clock == nil {
-		return
+// pass lets up to d pass, and returns how much. Only shrinking uses up the clock's time.
+func pass(clock Clock, d time.Duration) time.Duration {
+	if clock.Now()+d >= MaxTime {
+		return 0
 	}
-	d = min(d, longestPause(e.clock.Seed()))
-	if e.clock.Now()+d < MaxTime {
-		e.note("time.Sleep(%v)", d.Round(time.Second))
-		e.clock.Sleep(d)
+	d = min(d, longestPause(clock.Seed()))
+	clock.Sleep(d)
+	return d
+}
+
+// sleep lets time pass, as a call of the experiment.
+func (e *experiment) sleep(d time.Duration) {
+	if e.mistake == nil && e.clock != nil {
+		slept := pass(e.clock, d)
+		e.note("time.Sleep(%v)", slept.Round(time.Second))
+	}
+}
+
+// randomPauses returns a function that pauses at every fourth call, on average. Its pauses have one
+// order of magnitude, so that some trials suit a lease of a second, and others one of a week.
+func randomPauses(r *rand.Rand, clock Clock) func() {
+	bound := time.Second << r.IntN(20) // up to six days
+	return func() {
+		if r.IntN(4) == 0 {
+			pass(clock, time.Duration(r.Int64N(int64(bound))))
+		}
 	}
 }

@@ -6,6 +6,9 @@ import "math/rand/v2"
 type Operation struct {
 	Value
 	Read bool
+
+	seed    uint64 // with palette, the random numbers from which it was drawn
+	palette Palette
 }
 
 func (o Operation) method() string {
@@ -50,10 +53,11 @@ func (s *paletteSource) Uint64() uint64 {
 	return s.palette[n%uint64(len(s.palette))]
 }
 
-// Draw draws n operations.
-func (s *Subject) Draw(r *rand.Rand, p Palette, n int) ([]Operation, *Mistake) {
+// Draw draws n operations, and calls wait before each.
+func (s *Subject) Draw(r *rand.Rand, p Palette, n int, wait func()) ([]Operation, *Mistake) {
 	ops := make([]Operation, n)
 	for i := range ops {
+		wait()
 		seed := r.Uint64()
 		op, mistake := s.drawFrom(seed, p)
 		if mistake != nil {
@@ -81,5 +85,5 @@ func (s *Subject) drawFrom(seed uint64, p Palette) (Operation, *Mistake) {
 			"The operation %s can't be sent to a server: %v. Use exported fields.",
 			describe(op), err)
 	}
-	return Operation{value, read}, nil
+	return Operation{value, read, seed, p}, nil
 }

@@ -2,6 +2,7 @@ package machinecheck
 
 import (
 	"fmt"
+	"slices"
 
 	"6.824/labrpc/labtest/sim"
 )
@@ -33,6 +34,9 @@ func (e *experiment) fail(check sim.Check, format string, args ...any) {
 		e.mistake = newMistake(check, format, args...)
 	}
 }
+
+// unlisted returns an experiment whose calls and mistakes stay out of the report.
+func (e *experiment) unlisted() *experiment { return &experiment{subject: e.subject} }
 
 // report returns the mistake, with the calls that have led to it.
 func (e *experiment) report() *Mistake {
@@ -103,6 +107,13 @@ func (m machine) doAll(ops []Operation) (answers []Answer) {
 		answers = append(answers, m.do(op))
 	}
 	return answers
+}
+
+// repeats executes operations, and reports whether it gives the answers of an earlier time.
+func (m machine) repeats(ops []Operation, earlier []Answer) bool {
+	return slices.EqualFunc(ops, earlier, func(op Operation, answer Answer) bool {
+		return m.do(op).Equal(answer.Value)
+	})
 }
 
 // capture captures the state, and returns the function that encodes it.

@@ -9,34 +9,30 @@ type rule struct {
 	// atEachWrite says that a mistake may show only for a moment, such as between the release of a
 	// lock and its next use. The rule then also gets the trials of [trial.closeUps].
 	atEachWrite bool
-	// needsNewOperations says that the mistake may not show once the deadlines in the operations
-	// have passed: see [search.withNewOperations].
-	needsNewOperations bool
 }
 
 // ruleOfChance is the index of the one rule whose outcome may vary from try to try.
 const ruleOfChance = 1
 
-// rules returns all rules. Each relies on those before it, so the first that a machine breaks
-// names the method at fault.
-func rules() []rule {
-	return []rule{
-		{try: resultsCanBeSent},
-		ruleOfChance: {try: sameCallsSameAnswers},
-		{try: readChangesNothing},
-		{try: readIgnoresClock(day), needsNewOperations: true},
-		{try: applyIgnoresClock(day), needsNewOperations: true},
-		{try: readIgnoresClock(year)},
-		{try: applyIgnoresClock(year)},
-		{try: constructorIgnoresClock(day)},
-		{try: resultsStay},
-		{try: captureChangesNothing},
-		{try: snapshotIsWhole, atEachWrite: true},
-		{try: snapshotIgnoresClock(day)},
-		{try: restoreReplaces, atEachWrite: true},
-		{try: applySparesCapture},
-		{try: restoreSparesCapture},
-	}
+// rules has all rules. Each relies on those before it, so the first that a machine breaks names
+// the method at fault.
+var rules = []rule{
+	{try: resultsCanBeSent},
+	ruleOfChance: {try: sameCallsSameAnswers},
+	{try: readChangesNothing},
+	{try: readIgnoresClock(day)},
+	{try: applyIgnoresClock(day)},
+	{try: readIgnoresClock(year)},
+	{try: applyIgnoresClock(year)},
+	{try: constructorIgnoresClock(day)},
+	{try: resultsStay},
+	{try: captureChangesNothing},
+	{try: snapshotIsWhole, atEachWrite: true},
+	{try: secondSnapshotIsWhole},
+	{try: snapshotIgnoresClock(day)},
+	{try: restoreReplaces, atEachWrite: true},
+	{try: applySparesCapture},
+	{try: restoreSparesCapture},
 }
 
 func resultsCanBeSent(e *experiment, t trial) {
@@ -83,13 +79,30 @@ func readChangesNothing(e *experiment, t trial) {
 	}
 }
 
+// readIgnoresClock also finds a state that changes by itself, and tells the two apart by snapshots.
 func readIgnoresClock(pause time.Duration) func(*experiment, trial) {
 	return func(e *experiment, t trial) {
 		a := e.newMachine("a", t.writes(early, late))
 		reads := t.reads(probe)
 		before := a.doAll(reads)
+		old := e.unlisted().newMachine("twin", t.writes(early, late)).snapshot()
 		e.sleep(pause)
-		failIfClockMatters(a, reads, before, "Read")
+		if a.repeats(reads, before) {
+			return
+		}
+		answersAsBefore := func(snapshot []byte) bool {
+			b := e.unlisted().newMachine("b", nil)
+			b.restore(snapshot)
+			return b.repeats(reads, before)
+		}
+		a.e = e.unlisted()
+		if answersAsBefore(old) && !answersAsBefore(a.snapshot()) {
+			e.fail(OnlyApplyWrites, "A timer or a goroutine changes the state between calls: "+
+				"after a pause, both reads and snapshots differ. Apply and the constructor must "+
+				"start none. Let an operation that carries the time remove what has expired.")
+			return
+		}
+		e.failByClock("Read")
 	}
 }
 
@@ -102,20 +115,15 @@ func applyIgnoresClock(pause time.Duration) func(*experiment, trial) {
 		withoutPause := a.doAll(rest)
 		b := e.newMachine("b", t.writes(early))
 		e.sleep(pause)
-		failIfClockMatters(b, rest, withoutPause, "Apply")
+		if !b.repeats(rest, withoutPause) {
+			e.failByClock("Apply")
+		}
 	}
 }
 
-// failIfClockMatters blames a method unless a machine gives the answers of an earlier time.
-func failIfClockMatters(m machine, ops []Operation, earlier []Answer, method string) {
-	for i, op := range ops {
-		if !m.do(op).Equal(earlier[i].Value) {
-			m.e.fail(Deterministic, "%s depends on the clock: the same calls get other answers "+
-				"after a pause. Each replica has its own time, so put the time into the "+
-				"operation.", method)
-			return
-		}
-	}
+func (e *experiment) failByClock(method string) {
+	e.fail(Deterministic, "%s depends on the clock: the same calls get other answers after a "+
+		"pause. Each replica has its own time, so put the time into the operation.", method)
 }
 
 func constructorIgnoresClock(pause time.Duration) func(*experiment, trial) {
@@ -163,6 +171,23 @@ func snapshotIsWhole(e *experiment, t trial) {
 		e.fail(WholeSnapshot, "%s leaves out a part of the state, or Restore does not read it: a "+
 			"new machine with the snapshot answers differently. Look for a field that is missing "+
 			"or not exported.", a.instance.captureMethod())
+	}
+}
+
+// secondSnapshotIsWhole finds what one snapshot leaves behind for the next, such as an encoder.
+func secondSnapshotIsWhole(e *experiment, t trial) {
+	a := e.newMachine("a", t.writes(early))
+	a.snapshot()
+	a.execute(t.writes(late))
+	b := e.newMachine("b", nil)
+	b.restore(a.snapshot())
+	if _, differ := e.differ(a, b, t.ops(probe)); differ {
+		e.fail(WholeSnapshot, "A new machine with the snapshot answers differently.")
+	}
+	if e.mistake != nil {
+		e.mistake = newMistake(e.mistake.Check, "%s works only once: something goes wrong after "+
+			"a first snapshot. Look for an encoder, a buffer or a cache that it keeps.\n%s",
+			a.instance.captureMethod(), e.mistake.What)
 	}
 }
 

@@ -11,53 +11,42 @@ const (
 	shrinkCalls   = 60_000 // the calls of a machine that one phase of shrinking may make
 )
 
+// A timing says when a search draws its operations, which matters if they carry the time.
+type timing int
+
+const (
+	atOnce   timing = iota // all at one instant
+	anew                   // again before each experiment, so that no deadline has passed yet
+	overTime               // with pauses between them, so that deadlines pass within a trial
+)
+
 // A search tries the rules on a subject.
 type search struct {
 	subject *Subject
 	rand    *rand.Rand
 	clock   Clock // nil if no time may pass
-	rules   []rule
+	timing  timing
 	budget  int // the number of calls that shrinking may still make
-}
-
-func newSearch(s *Subject, r *rand.Rand, clock Clock) *search {
-	return &search{subject: s, rand: r, clock: clock, rules: rules()}
 }
 
 // Search tries all rules on random operations. It returns nil if the machine keeps them.
 func (s *Subject) Search(r *rand.Rand, clock Clock) *Mistake {
-	trials, mistake := s.drawTrials(r, searchTrials)
+	// A method that reads the clock breaks other rules too once deadlines have passed, and those
+	// would not name the cause. So new operations come first.
+	search := &search{subject: s, rand: r, clock: clock, timing: anew}
+	trials, mistake := search.drawTrials(searchTrials)
+	if mistake == nil {
+		mistake = search.run(trials)
+	}
+	if mistake != nil || !slices.ContainsFunc(trials, s.carriesTime) {
+		return mistake
+	}
+	search.timing = overTime
+	trials, mistake = search.drawTrials(searchTrials)
 	if mistake != nil {
 		return mistake
 	}
-	search := newSearch(s, r, clock)
-	if mistake := search.run(trials); mistake != nil {
-		return mistake
-	}
-	return search.withNewOperations()
-}
-
-// withNewOperations draws each trial just before its experiment, since an operation may have a
-// deadline such as "a minute from now". Time does not go back, so such a failure can't be shrunk.
-// The shortest of them is reported instead.
-func (s *search) withNewOperations() *Mistake {
-	for i, rule := range s.rules {
-		var shortest *experiment
-		for n := 0; rule.needsNewOperations && n < searchTrials; n++ {
-			trials, mistake := s.subject.drawTrials(s.rand, 1)
-			if mistake != nil {
-				return mistake
-			}
-			f := s.try(i, trials[0], 1)
-			if f != nil && (shortest == nil || len(f.experiment.calls) < len(shortest.calls)) {
-				shortest = f.experiment
-			}
-		}
-		if shortest != nil {
-			return shortest.report()
-		}
-	}
-	return nil
+	return search.run(trials)
 }
 
 // Explain looks for the reason that a replica has answered one of the probes wrongly, after a
@@ -66,14 +55,15 @@ func (s *Subject) Explain(r *rand.Rand, history, probes []Operation) *Mistake {
 	if known := s.explained.Load(); known != nil {
 		return known
 	}
-	trials, mistake := s.drawTrials(r, searchTrials)
+	search := &search{subject: s, rand: r, timing: atOnce}
+	trials, mistake := search.drawTrials(searchTrials)
 	if mistake != nil {
 		return mistake
 	}
 	for range searchTrials / 4 {
 		trials = append(trials, newTrial(r, history, probes))
 	}
-	return newSearch(s, r, nil).run(trials)
+	return search.run(trials)
 }
 
 // A failure is an experiment that has failed, with its input.
@@ -88,7 +78,7 @@ func (s *search) run(trials []trial) *Mistake {
 	if known != nil && s.failureOf(known.rule, trials) != nil {
 		return known
 	}
-	found := s.firstFailure(len(s.rules), trials)
+	found := s.firstFailure(len(rules), trials)
 	if found == nil {
 		return nil
 	}
@@ -100,7 +90,7 @@ func (s *search) run(trials []trial) *Mistake {
 
 // explain returns the mistake behind a failure, with a short list of calls.
 func (s *search) explain(found *failure) *Mistake {
-	further, mistake := s.subject.drawTrials(s.rand, furtherTrials)
+	further, mistake := s.drawTrials(furtherTrials)
 	if mistake != nil {
 		return mistake
 	}
@@ -141,7 +131,7 @@ func (s *search) firstFailure(n int, trials []trial) *failure {
 func (s *search) failureOf(rule int, trials []trial) *failure {
 	for _, whole := range trials {
 		all := []trial{whole}
-		if s.rules[rule].atEachWrite {
+		if rules[rule].atEachWrite {
 			all = append(whole.closeUps(), whole)
 		}
 		for _, t := range all {
@@ -157,7 +147,10 @@ func (s *search) failureOf(rule int, trials []trial) *failure {
 func (s *search) try(rule int, t trial, tries int) *failure {
 	for range tries {
 		e := &experiment{subject: s.subject, clock: s.clock}
-		s.rules[rule].try(e, t)
+		if s.timing == anew {
+			t, e.mistake = s.subject.redraw(t)
+		}
+		rules[rule].try(e, t)
 		s.budget -= len(e.calls)
 		if e.mistake != nil {
 			return &failure{rule, t, e}

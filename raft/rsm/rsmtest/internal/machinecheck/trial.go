@@ -74,15 +74,40 @@ func readsOf(ops []Operation) []Operation {
 }
 
 // drawTrials draws n trials. Their histories have from 1 to 256 operations.
-func (s *Subject) drawTrials(r *rand.Rand, n int) ([]trial, *Mistake) {
+func (s *search) drawTrials(n int) ([]trial, *Mistake) {
 	const probes = 32
 	trials := make([]trial, n)
 	for i := range trials {
-		ops, mistake := s.Draw(r, DrawPalette(r), probes+1<<r.IntN(9))
+		palette := DrawPalette(s.rand)
+		length := 1 << s.rand.IntN(9)
+		wait, firstProbe := func() {}, 0
+		if s.timing == overTime {
+			wait = randomPauses(s.rand, s.clock)
+			// Late probes show when things expire. Early ones are like those of a client whose
+			// clock is behind, and show what has been removed.
+			firstProbe = min(s.rand.IntN(2*length), length)
+		}
+		ops, mistake := s.subject.Draw(s.rand, palette, probes+length, wait)
 		if mistake != nil {
 			return nil, mistake
 		}
-		trials[i] = newTrial(r, ops[probes:], ops[:probes])
+		history := slices.Concat(ops[:firstProbe], ops[firstProbe+probes:])
+		trials[i] = newTrial(s.rand, history, ops[firstProbe:][:probes])
 	}
 	return trials, nil
+}
+
+// redraw returns a trial with the operations that its random numbers give at the present time.
+func (s *Subject) redraw(t trial) (again trial, mistake *Mistake) {
+	again = slices.Clone(t)
+	for i := 0; i < len(t) && mistake == nil; i++ {
+		again[i].op, mistake = s.drawFrom(t[i].op.seed, t[i].op.palette)
+	}
+	return again, mistake
+}
+
+// carriesTime reports whether a trial that was drawn some time ago has other operations if redrawn.
+func (s *Subject) carriesTime(t trial) bool {
+	again, _ := s.redraw(t) // a mistake leaves an empty operation, which differs
+	return !slices.EqualFunc(t, again, func(a, b step) bool { return a.op.Equal(b.op.Value) })
 }

@@ -65,18 +65,46 @@ func (v Value) String() string { return describe(v.decoded()) }
 // describe formats an operation or a result for a report.
 func describe(v any) string {
 	const limit = 400 // characters
-	text := fmt.Sprintf("%+v", v)
+	text := withTypes(reflect.ValueOf(&v).Elem())
 	if _, isString := v.(string); isString {
 		text = fmt.Sprintf("%q", v)
 	} else if hasAddress := strings.Contains(text, "0x"); hasAddress {
 		if b, err := json.Marshal(v); err == nil {
-			text = string(b)
+			text = typeName(v) + string(b)
 		}
 	}
 	if runes := []rune(text); len(runes) > limit {
 		return string(runes[:limit]) + "…"
 	}
 	return text
+}
+
+// withTypes is like %+v, but names the type of a value in an interface, also in a struct's fields.
+func withTypes(v reflect.Value) string {
+	if v.Kind() == reflect.Interface && !v.IsNil() && v.CanInterface() {
+		name, text := typeName(v.Interface()), withTypes(v.Elem())
+		if name != "" && !strings.HasPrefix(text, "{") {
+			text = "(" + text + ")"
+		}
+		return name + text
+	}
+	if v.Kind() != reflect.Struct || v.Type().Implements(reflect.TypeFor[fmt.Stringer]()) {
+		return fmt.Sprintf("%+v", v)
+	}
+	var fields []string
+	for i := range v.NumField() {
+		fields = append(fields, v.Type().Field(i).Name+":"+withTypes(v.Field(i)))
+	}
+	return "{" + strings.Join(fields, " ") + "}"
+}
+
+// typeName returns the name of the type that v has or points to, or "" if no package declares it.
+func typeName(v any) string {
+	value := reflect.Indirect(reflect.ValueOf(v))
+	if value.IsValid() && value.Type().PkgPath() != "" {
+		return value.Type().Name()
+	}
+	return ""
 }
 
 // A codec encodes the values of one type, and decodes them.

@@ -68,3 +68,23 @@ func TestAFieldThatIsNotSentIsNamed(t *testing.T) {
 		assert.ErrorContains(t, err, field)
 	}
 }
+
+func TestAValueInAnInterfaceIsShownWithItsType(t *testing.T) {
+	type create struct{ Name string }
+	type drop string
+	type envelope struct{ Op any }
+	for want, v := range map[string]any{
+		"create{Name:a}":              create{"a"},
+		"create(&{Name:a})":           &create{"a"},
+		"drop(a)":                     drop("a"),
+		"envelope{Op:create{Name:a}}": envelope{create{"a"}},
+		"envelope{Op:<nil>}":          envelope{},
+		"Duration(1s)":                time.Second,
+		`[{"Name":"a"}]`:              []*create{{"a"}},
+		`"a"`:                         "a",
+		"3":                           3,
+		"<nil>":                       nil,
+	} {
+		assert.Equal(t, want, describe(v))
+	}
+}
