@@ -35,9 +35,6 @@ func (e *experiment) fail(check sim.Check, format string, args ...any) {
 	}
 }
 
-// unlisted returns an experiment whose calls and mistakes stay out of the report.
-func (e *experiment) unlisted() *experiment { return &experiment{subject: e.subject} }
-
 // report returns the mistake, with the calls that have led to it.
 func (e *experiment) report() *Mistake {
 	m := *e.mistake

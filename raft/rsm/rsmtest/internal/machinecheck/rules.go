@@ -85,24 +85,25 @@ func readIgnoresClock(pause time.Duration) func(*experiment, trial) {
 		a := e.newMachine("a", t.writes(early, late))
 		reads := t.reads(probe)
 		before := a.doAll(reads)
-		old := e.unlisted().newMachine("twin", t.writes(early, late)).snapshot()
+		unlisted := &experiment{subject: e.subject} // its calls stay out of the report
+		old := unlisted.newMachine("twin", t.writes(early, late)).snapshot()
 		e.sleep(pause)
 		if a.repeats(reads, before) {
 			return
 		}
 		answersAsBefore := func(snapshot []byte) bool {
-			b := e.unlisted().newMachine("b", nil)
+			b := unlisted.newMachine("b", nil)
 			b.restore(snapshot)
 			return b.repeats(reads, before)
 		}
-		a.e = e.unlisted()
-		if answersAsBefore(old) && !answersAsBefore(a.snapshot()) {
+		now := machine{unlisted, a.name, a.instance}.snapshot()
+		if answersAsBefore(old) && !answersAsBefore(now) {
 			e.fail(OnlyApplyWrites, "A timer or a goroutine changes the state between calls: "+
 				"after a pause, both reads and snapshots differ. Apply and the constructor must "+
 				"start none. Let an operation that carries the time remove what has expired.")
-			return
+		} else {
+			e.failByClock("Read")
 		}
-		e.failByClock("Read")
 	}
 }
 

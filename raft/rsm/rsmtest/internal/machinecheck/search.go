@@ -31,8 +31,7 @@ type search struct {
 
 // Search tries all rules on random operations. It returns nil if the machine keeps them.
 func (s *Subject) Search(r *rand.Rand, clock Clock) *Mistake {
-	// A method that reads the clock breaks other rules too once deadlines have passed, and those
-	// would not name the cause. So new operations come first.
+	// New operations come first: with old ones, a use of the clock would break the wrong rule.
 	search := &search{subject: s, rand: r, clock: clock, timing: anew}
 	trials, mistake := search.drawTrials(searchTrials)
 	if mistake == nil {

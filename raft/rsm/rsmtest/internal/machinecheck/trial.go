@@ -83,8 +83,7 @@ func (s *search) drawTrials(n int) ([]trial, *Mistake) {
 		wait, firstProbe := func() {}, 0
 		if s.timing == overTime {
 			wait = randomPauses(s.rand, s.clock)
-			// Late probes show when things expire. Early ones are like those of a client whose
-			// clock is behind, and show what has been removed.
+			// Probes with late times show what expires, and those with early times what is gone.
 			firstProbe = min(s.rand.IntN(2*length), length)
 		}
 		ops, mistake := s.subject.Draw(s.rand, palette, probes+length, wait)
