@@ -179,6 +179,9 @@ func snapshotIsWhole(e *experiment, t trial) {
 func secondSnapshotIsWhole(e *experiment, t trial) {
 	a := e.newMachine("a", t.writes(early))
 	a.snapshot()
+	if e.mistake != nil {
+		return // no earlier snapshot is to blame
+	}
 	a.execute(t.writes(late))
 	b := e.newMachine("b", nil)
 	b.restore(a.snapshot())

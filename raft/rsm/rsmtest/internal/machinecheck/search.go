@@ -149,7 +149,9 @@ func (s *search) try(rule int, t trial, tries int) *failure {
 		if s.timing == anew {
 			t, e.mistake = s.subject.redraw(t)
 		}
-		rules[rule].try(e, t)
+		if e.mistake == nil {
+			rules[rule].try(e, t)
+		}
 		s.budget -= len(e.calls)
 		if e.mistake != nil {
 			return &failure{rule, t, e}
