@@ -171,5 +171,7 @@ func TestLeasesOfAnyTermExpire(t *testing.T) {
 
 func TestCorrectLeasesPass(t *testing.T) {
 	tier.Long(t, "it tries all rules twice in each seed")
-	assert.Empty(t, firstViolation(t, noFlaw.test(30*time.Second).alone))
+	m := noFlaw.test(30 * time.Second)
+	assert.Empty(t, firstViolation(t, m.alone))
+	assert.Zero(t, m.subject.LeftOut())
 }

@@ -1,9 +1,6 @@
 package machinecheck
 
-import (
-	"math/rand/v2"
-	"time"
-)
+import "time"
 
 // A Clock is the virtual time of a world in which nothing else happens.
 type Clock interface {
@@ -52,16 +49,5 @@ func (e *experiment) sleep(d time.Duration) {
 	if e.mistake == nil && e.clock != nil {
 		slept := pass(e.clock, d)
 		e.note("time.Sleep(%v)", slept.Round(time.Second))
-	}
-}
-
-// randomPauses returns a function that pauses at every fourth call, on average. Its pauses have one
-// order of magnitude, so that some trials suit a lease of a second, and others one of a week.
-func randomPauses(r *rand.Rand, clock Clock) func() {
-	bound := time.Second << r.IntN(20) // up to six days
-	return func() {
-		if r.IntN(4) == 0 {
-			pass(clock, time.Duration(r.Int64N(int64(bound))))
-		}
 	}
 }

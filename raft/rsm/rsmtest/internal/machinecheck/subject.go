@@ -9,7 +9,9 @@ package machinecheck
 
 import (
 	"math/rand/v2"
+	"sync"
 	"sync/atomic"
+	"time"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
@@ -25,6 +27,9 @@ type Subject struct {
 	// explained is the first mistake that was shrunk. All later failures report it too, since
 	// shrinking is the costly part of a test, and most seeds find the same mistake.
 	explained atomic.Pointer[Mistake]
+
+	mu      sync.Mutex
+	leftOut time.Duration // see [Subject.LeftOut]
 }
 
 // NewSubject returns the subject for the arguments of rsmtest.TestMachine.

@@ -73,7 +73,8 @@ func readsOf(ops []Operation) []Operation {
 	return slices.DeleteFunc(slices.Clone(ops), func(op Operation) bool { return !op.Read })
 }
 
-// drawTrials draws n trials. Their histories have from 1 to 256 operations.
+// drawTrials draws n trials. Their histories have from 1 to 256 operations. It returns fewer if
+// longer pauses would slow the machine down.
 func (s *search) drawTrials(n int) ([]trial, *Mistake) {
 	const probes = 32
 	trials := make([]trial, n)
@@ -82,7 +83,7 @@ func (s *search) drawTrials(n int) ([]trial, *Mistake) {
 		length := 1 << s.rand.IntN(9)
 		wait, firstProbe := func() {}, 0
 		if s.timing == overTime {
-			wait = randomPauses(s.rand, s.clock)
+			wait = randomPauses(s.rand, s.clock, pauseBound(i))
 			// Probes with late times show what expires, and those with early times what is gone.
 			firstProbe = min(s.rand.IntN(2*length), length)
 		}
@@ -92,6 +93,10 @@ func (s *search) drawTrials(n int) ([]trial, *Mistake) {
 		}
 		history := slices.Concat(ops[:firstProbe], ops[firstProbe+probes:])
 		trials[i] = newTrial(s.rand, history, ops[firstProbe:][:probes])
+		if s.timing == overTime && s.subject.slowedByPauses(trials[i]) {
+			s.subject.leaveOut(pauseBound(i))
+			return trials[:i], nil
+		}
 	}
 	return trials, nil
 }
