@@ -54,7 +54,7 @@ var labSpecs = map[string]labSpec{
 		suite: "6.824/pow/powtest",
 		stubbedFuncs: []string{
 			"protocolScenarios", "oracle.check", "network.checkHistory", "network.Confirmations",
-			"Adapted", "counterpart",
+			"Adapted", "counterpart", "fullSwarmScenario",
 		},
 	},
 	"kvsrv":   {suite: "6.5840/kvsrv1/srvtest"},
