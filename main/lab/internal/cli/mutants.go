@@ -141,14 +141,18 @@ func (c *mutantsCommand) testSuites(ctx context.Context, ws *workspace.Workspace
 		if err != nil {
 			return err
 		}
-		if len(selected) == 0 {
+		cases, err := c.selectCases(suite)
+		if err != nil {
+			return err
+		}
+		if len(selected)+len(cases) == 0 {
 			if mustMatch {
 				return noMutantsError(suite)
 			}
 			continue
 		}
 
-		result, err := c.testSuite(ctx, ws, suite, selected)
+		result, err := c.testSuite(ctx, ws, suite, selected, cases)
 		if err != nil {
 			return err
 		}
@@ -180,9 +184,19 @@ func (c *mutantsCommand) selectMutants(suite *workspace.BuiltSuite) ([]*mutants.
 	if err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(all, func(m *mutants.Mutant) bool {
-		return !c.filter.MatchString(m.File) && !c.filter.MatchString(m.Name)
-	}), nil
+	return slices.DeleteFunc(all, c.leavesOut), nil
+}
+
+// selectCases returns the suite's regression cases whose patch matches -run.
+func (c *mutantsCommand) selectCases(suite *workspace.BuiltSuite) ([]mutants.SavedCase, error) {
+	all, err := mutants.LoadCases(suite.Root, suite.Dir, suite.Scenarios)
+	return slices.DeleteFunc(all, func(saved mutants.SavedCase) bool {
+		return c.leavesOut(saved.Patch)
+	}), err
+}
+
+func (c *mutantsCommand) leavesOut(m *mutants.Mutant) bool {
+	return !c.filter.MatchString(m.File) && !c.filter.MatchString(m.Name)
 }
 
 func noMutantsError(suite *workspace.BuiltSuite) error {
@@ -193,10 +207,11 @@ func noMutantsError(suite *workspace.BuiltSuite) error {
 	return fmt.Errorf("mutants: no mutant of %s matches", suite.Name)
 }
 
-// testSuite runs one suite against the selected mutants. After an interrupt, it returns a report
-// on the mutants that have finished.
+// testSuite runs one suite against the selected mutants, and each of cases against its patch. After
+// an interrupt, it returns a report on those that have finished.
 func (c *mutantsCommand) testSuite(ctx context.Context, ws *workspace.Workspace,
-	suite *workspace.BuiltSuite, selected []*mutants.Mutant) (*mutantReport, error) {
+	suite *workspace.BuiltSuite, selected []*mutants.Mutant,
+	cases []mutants.SavedCase) (*mutantReport, error) {
 	tester, err := c.newTester(ws, suite)
 	if err != nil {
 		return nil, err
@@ -211,8 +226,9 @@ func (c *mutantsCommand) testSuite(ctx context.Context, ws *workspace.Workspace,
 		suite:    suite.Name,
 		total:    len(selected),
 		verdicts: slices.DeleteFunc(verdicts, func(v *mutants.Verdict) bool { return v == nil }),
-		elapsed:  time.Since(start),
 	}
+	result.checkCases(ctx, tester, cases)
+	result.elapsed = time.Since(start)
 
 	if c.saveSeeds {
 		if err := result.saveMissingSeeds(suite.Dir); err != nil {

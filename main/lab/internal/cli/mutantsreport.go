@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -27,6 +28,9 @@ type mutantReport struct {
 	verdicts []*mutants.Verdict // results of the mutants that finished
 	elapsed  time.Duration
 
+	goodCases int     // number of regression cases that fail on their patch, as they must
+	badCases  []error // one for each of the others
+
 	hints     hintScore // set only with -hints
 	seedsFile string    // the file to which -save added seeds, or ""
 }
@@ -38,8 +42,28 @@ func (r *mutantReport) failed() bool {
 			return true
 		}
 	}
+	if len(r.badCases) > 0 {
+		return true
+	}
 	hasUnsavedSeeds := len(r.missingSeeds()) > 0 && r.seedsFile == ""
 	return hasUnsavedSeeds || len(r.referenceFailures()) > 0 || len(r.hints.unlisted) > 0
+}
+
+// checkCases checks that each regression case fails on its patch, until ctx ends.
+func (r *mutantReport) checkCases(ctx context.Context, tester *mutants.Tester,
+	cases []mutants.SavedCase) {
+	for _, saved := range cases {
+		err := tester.CheckCase(ctx, saved)
+		if ctx.Err() != nil {
+			return
+		}
+		if err != nil {
+			err = fmt.Errorf("%s must fail on %s: %w", saved.Path, saved.Patch.File, err)
+			r.badCases = append(r.badCases, err)
+			continue
+		}
+		r.goodCases++
+	}
 }
 
 // missingSeeds returns the seeds that are needed to kill a mutant, but are not among the seeds
@@ -96,8 +120,19 @@ func (r *mutantReport) print(out screen.Screen, verbose bool) {
 		fmt.Fprintf(out, "\n%s the reference fails here as well, so this kills no mutant:\n%s",
 			out.Paint(screen.Bad, "ERROR"), out.Command(contract.AgainField, command))
 	}
+	r.printCases(out)
 	r.hints.print(out)
 	r.printSummary(out)
+}
+
+// printCases says whether the regression cases still find their bugs.
+func (r *mutantReport) printCases(out screen.Screen) {
+	for _, err := range r.badCases {
+		fmt.Fprintf(out, "\n%s %v\n", out.Paint(screen.Bad, "ERROR"), err)
+	}
+	if r.goodCases > 0 {
+		fmt.Fprintf(out, "\nSaved cases that fail on their patch: %d\n", r.goodCases)
+	}
 }
 
 // printTable prints a row for each mutant, with the scenario that killed it.

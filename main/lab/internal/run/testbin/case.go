@@ -28,6 +28,8 @@ type Case struct {
 
 	// Mutant is the patch file of the deliberate bug that caused the failure. See [SetCaseMutant].
 	Mutant string `json:"-"`
+	// FailsOn is a patch that must make a regression case fail, relative to the module's root.
+	FailsOn string `json:"-"`
 
 	// The remaining fields record how the test binary was built, as in [Binary].
 	CodeDir   string `json:"-"` // directory of the code under test
@@ -41,6 +43,7 @@ type Case struct {
 // The comments in a case file. Each prefix is followed by a value.
 const (
 	mutantPrefix = "# mutant "
+	patchPrefix  = "# fails on the patch "
 	codePrefix   = "# code "
 	modulePrefix = "# in the module "
 	yearPrefix   = "# with -year "
@@ -96,6 +99,8 @@ func (c *Case) parseComment(line string) error {
 		c.Graded = true
 	case strings.HasPrefix(line, mutantPrefix):
 		c.Mutant = strings.TrimPrefix(line, mutantPrefix)
+	case strings.HasPrefix(line, patchPrefix):
+		c.FailsOn = strings.TrimPrefix(line, patchPrefix)
 	case strings.HasPrefix(line, codePrefix):
 		c.CodeDir = strings.TrimPrefix(line, codePrefix)
 	case strings.HasPrefix(line, modulePrefix):

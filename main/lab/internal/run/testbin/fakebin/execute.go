@@ -53,6 +53,7 @@ func parseFlags(args []string) (options, error) {
 	flags.BoolVar(&opts.list, "lab.list", false, "")
 	// These flags are accepted and ignored.
 	flags.String("lab.again", "", "")
+	flags.String("lab.replay", "", "")
 	flags.String("lab.unwritten", "", "")
 	err := flags.Parse(args)
 	return opts, err
@@ -138,6 +139,7 @@ func (p Plan) result(scenario testbin.Scenario, seed int64) testbin.Result {
 		Scenario:  scenario.Name,
 		Seed:      seed,
 		OK:        !slices.Contains(p.Fail[scenario.Test], seed),
+		Digest:    "d1",
 		VirtualNS: int64(10 * time.Second),
 		WallNS:    int64(time.Millisecond),
 		Faults:    map[string]int64{"cut": 2},
