@@ -283,6 +283,7 @@ func (v *visit) query() {
 		v.expect("Status.Height", s.Height, b.height)
 		v.expect("Status.Supply", s.Supply, b.sum(func(*output) bool { return true }))
 		v.expect("Status.Pool", s.Pool, len(b.waiting))
+		v.verifyHeaders(s)
 	}
 	if hashes, err := v.Hashes(); v.answered(err) && v.cfg.HashRate == 0 {
 		v.expect("Hashes", hashes, 0)
