@@ -164,6 +164,8 @@ var optional = []step{
 	command("soak-plain", 3500, soak+" -fixed=0 -fresh=0 -plain=100"),
 	command("race-reach", 300,
 		"go test -count=1 -timeout 60m ./main/verify/internal/witness -run=Reaches -reach"),
+	command("coverage", 900,
+		"go test -count=1 -timeout 60m ./main/verify/internal/checks -v -run=Execute -coverage"),
 	command("handouts", 600, "make check-install TESTFLAGS=-handouts"),
 	command("slurm", 300, "make slurm").needing(slurm.Find),
 	vet("linux/386"),

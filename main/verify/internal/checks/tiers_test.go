@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
-	"go/token"
 	"maps"
 	"os"
 	"os/exec"
@@ -58,7 +57,7 @@ func TestQuickTierKeepsTheCourseEveryFaultAndEveryCheck(t *testing.T) {
 	}
 	for _, lab := range slices.Sorted(maps.Keys(checkers)) {
 		t.Run(lab, func(t *testing.T) {
-			s := buildSuite(t, lab)
+			s := buildSuite(t, lab, checkers[lab])
 			quick := s.run(t, "quick", s.tests)
 			var leftOut, drawing []string
 			for _, sc := range s.scenarios(t) {
@@ -91,16 +90,16 @@ func TestQuickTierKeepsTheCourseEveryFaultAndEveryCheck(t *testing.T) {
 	}
 }
 
-// A suite is the test binary of a reference, with coverage of its [checkers].
+// A suite is the test binary of a reference, with coverage of some packages.
 type suite struct {
 	binary, dir string
 	tests       []string // that run a scenario
 }
 
-func buildSuite(t *testing.T, lab string) suite {
+func buildSuite(t *testing.T, lab, covered string) suite {
 	s := suite{binary: filepath.Join(t.TempDir(), "suite.exe"), dir: filepath.Join(root, lab)}
 	build := exec.Command("go", "test", "-c", "-vet=off", "-o", s.binary, "-covermode=set",
-		"-coverpkg="+checkers[lab], "./"+lab)
+		"-coverpkg="+covered, "./"+lab)
 	build.Dir = root
 	out, err := build.CombinedOutput()
 	require.NoError(t, err, "%s", out)
@@ -158,39 +157,13 @@ func (s suite) run(t *testing.T, tierName string, tests []string) reach {
 		}
 	}
 	declared := declaredChecks(t)
-	for file, blocks := range executed(t, profile) {
+	for file, blocks := range readProfile(t, profile) {
 		for _, c := range sitesIn(t, file, declared) {
-			if slices.ContainsFunc(blocks, func(b block) bool { return b.has(c.condition) }) {
+			evaluates := func(b block) bool { return b.executed && b.has(c.condition) }
+			if slices.ContainsFunc(blocks, evaluates) {
 				r.checks[c.check] = c.condition.String()
 			}
 		}
 	}
 	return r
-}
-
-// A block is a range of statements in a coverage profile: a line and a column at each end.
-type block struct{ from, to [2]int }
-
-func (b block) has(p token.Position) bool {
-	at := []int{p.Line, p.Column}
-	return slices.Compare(b.from[:], at) <= 0 && slices.Compare(at, b.to[:]) < 0
-}
-
-// executed returns the blocks of a coverage profile that have run, by file.
-func executed(t *testing.T, profile string) map[string][]block {
-	text, err := os.ReadFile(profile)
-	require.NoError(t, err)
-	blocks := map[string][]block{}
-	for _, line := range strings.Split(strings.TrimSpace(string(text)), "\n")[1:] {
-		file, rest, _ := strings.Cut(strings.TrimPrefix(line, "6.824/"), ":")
-		var b block
-		var statements, count int
-		_, err := fmt.Sscanf(rest, "%d.%d,%d.%d %d %d", &b.from[0], &b.from[1], &b.to[0], &b.to[1],
-			&statements, &count)
-		require.NoError(t, err, line)
-		if count > 0 {
-			blocks[file] = append(blocks[file], b)
-		}
-	}
-	return blocks
 }
