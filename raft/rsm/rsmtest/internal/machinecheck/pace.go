@@ -28,9 +28,9 @@ func randomPauses(r *rand.Rand, clock Clock, bound time.Duration) func() {
 }
 
 // slowedByPauses reports whether a trial takes much longer than its operations at one instant. Only
-// real time shows that. A busy computer adds to it, so one fast try decides.
+// real time shows that. A busy computer can only add to it, so one fast try of many decides.
 func (s *Subject) slowedByPauses(t trial) bool {
-	const tries, factor, slack = 5, 3, 500 * time.Microsecond
+	const tries, factor, slack = 40, 3, 500 * time.Microsecond
 	instant, mistake := s.redraw(t)
 	if mistake != nil {
 		return false
