@@ -78,3 +78,17 @@ func TestAMachineThatLoopsStillGetsShortPauses(t *testing.T) {
 	m := bucket{tick: 100 * time.Millisecond, readRefills: true}.test()
 	assert.Regexp(t, "^Read changes the state", firstViolation(t, m.alone))
 }
+
+// A machine may count its ticks from the date at which virtual time begins.
+func TestNoOperationIsDrawnAfterYearsHavePassed(t *testing.T) {
+	tier.Long(t, "it tries all rules twice in each seed")
+	draw := func(r *rand.Rand) (take, bool) {
+		if time.Now().Year() > 2002 {
+			t.Error("an operation is drawn in", time.Now().Year())
+		}
+		return drawTake(r)
+	}
+	newBucket := func() *bucket { return &bucket{tick: 24 * time.Hour} }
+	m := machineTest{machinecheck.NewSubject(newBucket, draw)}
+	assert.Empty(t, firstViolation(t, m.alone))
+}

@@ -2,6 +2,7 @@ package machinecheck
 
 import (
 	"math/rand/v2"
+	"slices"
 	"syscall"
 	"time"
 )
@@ -27,29 +28,43 @@ func randomPauses(r *rand.Rand, clock Clock, bound time.Duration) func() {
 	}
 }
 
-// slowedByPauses reports whether a trial takes much longer than its operations at one instant. Only
-// real time shows that. A busy computer can only add to it, so one fast try of many decides.
-func (s *Subject) slowedByPauses(t trial) bool {
-	const tries, factor, slack = 40, 3, 500 * time.Microsecond
-	instant, mistake := s.redraw(t)
-	if mistake != nil {
-		return false
-	}
-	usual := s.timeOf(instant)
-	for range tries {
-		usual = min(usual, s.timeOf(instant))
-		if s.timeOf(t) <= factor*usual+slack {
+// timeLimit returns how long a machine may take for a trial with pauses, given some without. Only
+// real time shows that a machine is slow.
+func (s *Subject) timeLimit(withoutPauses []trial) time.Duration {
+	const factor, slack, noLimit = 3, 500 * time.Microsecond, time.Hour
+	longest := slices.MaxFunc(withoutPauses, func(a, b trial) int { return len(a) - len(b) })
+	usual := min(s.timeOf(longest, noLimit), s.timeOf(longest, noLimit))
+	return factor*usual + slack
+}
+
+// isSlow reports whether a trial takes longer than limit. A busy computer can only add to its time,
+// so one fast try of many decides.
+func (s *Subject) isSlow(t trial, limit time.Duration) bool {
+	const tries, patience = 40, 300 * time.Millisecond
+	var spent time.Duration
+	for try := 0; try < tries && (try < 2 || spent < patience); try++ {
+		took := s.timeOf(t, limit)
+		if took <= limit {
 			return false
 		}
+		spent += took
 	}
 	return true
 }
 
-// timeOf returns the real time in which a new machine executes a trial.
-func (s *Subject) timeOf(t trial) time.Duration {
+// timeOf returns the real time in which a new machine executes a trial, and restores its own
+// snapshot. It gives up once that is over limit.
+func (s *Subject) timeOf(t trial, limit time.Duration) time.Duration {
 	e := &experiment{subject: s} // the rules will find its mistake, if any
+	m := e.newMachine("a", nil)
 	begun := realTime()
-	e.newMachine("a", t.ops(early, late, probe))
+	for _, step := range t {
+		m.do(step.op)
+		if took := realTime().Sub(begun); took > limit {
+			return took
+		}
+	}
+	m.restore(m.snapshot())
 	return realTime().Sub(begun)
 }
 

@@ -22,8 +22,6 @@ var rules = []rule{
 	{try: readChangesNothing},
 	{try: readIgnoresClock(day)},
 	{try: applyIgnoresClock(day)},
-	{try: readIgnoresClock(year)},
-	{try: applyIgnoresClock(year)},
 	{try: constructorIgnoresClock(day)},
 	{try: resultsStay},
 	{try: captureChangesNothing},
@@ -33,7 +31,13 @@ var rules = []rule{
 	{try: restoreReplaces, atEachWrite: true},
 	{try: applySparesCapture},
 	{try: restoreSparesCapture},
+	{try: readIgnoresClock(year)},
+	{try: applyIgnoresClock(year)},
 }
+
+// firstRuleOfYears is the index of the first rule that lets years pass. These come last, since a
+// machine that counts ticks from a fixed date is slow with operations that are drawn afterwards.
+var firstRuleOfYears = len(rules) - 2
 
 func resultsCanBeSent(e *experiment, t trial) {
 	a := e.newMachine("a", nil)

@@ -3,6 +3,7 @@ package machinecheck
 import (
 	"math/rand/v2"
 	"slices"
+	"time"
 )
 
 const (
@@ -27,6 +28,9 @@ type search struct {
 	clock   Clock // nil if no time may pass
 	timing  timing
 	budget  int // the number of calls that shrinking may still make
+
+	// timeLimit is the real time that a machine may need for a trial that is drawn over time.
+	timeLimit time.Duration
 }
 
 // Search tries all rules on random operations. It returns nil if the machine keeps them.
@@ -34,18 +38,29 @@ func (s *Subject) Search(r *rand.Rand, clock Clock) *Mistake {
 	// New operations come first: with old ones, a use of the clock would break the wrong rule.
 	search := &search{subject: s, rand: r, clock: clock, timing: anew}
 	trials, mistake := search.drawTrials(searchTrials)
-	if mistake == nil {
-		mistake = search.run(trials)
-	}
-	if mistake != nil || !slices.ContainsFunc(trials, s.carriesTime) {
-		return mistake
-	}
-	search.timing = overTime
-	trials, mistake = search.drawTrials(searchTrials)
 	if mistake != nil {
 		return mistake
 	}
-	return search.run(trials)
+	if mistake := search.run(0, firstRuleOfYears, trials); mistake != nil {
+		return mistake
+	}
+	if slices.ContainsFunc(trials, s.carriesTime) {
+		if mistake := search.runOverTime(s.timeLimit(trials)); mistake != nil {
+			return mistake
+		}
+	}
+	search.timing = atOnce
+	return search.run(firstRuleOfYears, len(rules), trials)
+}
+
+// runOverTime tries the rules on trials within which time passes.
+func (s *search) runOverTime(timeLimit time.Duration) *Mistake {
+	s.timing, s.timeLimit = overTime, timeLimit
+	trials, mistake := s.drawTrials(searchTrials)
+	if mistake != nil {
+		return mistake
+	}
+	return s.run(0, firstRuleOfYears, trials)
 }
 
 // Explain looks for the reason that a replica has answered one of the probes wrongly, after a
@@ -62,7 +77,7 @@ func (s *Subject) Explain(r *rand.Rand, history, probes []Operation) *Mistake {
 	for range searchTrials / 4 {
 		trials = append(trials, newTrial(r, history, probes))
 	}
-	return search.run(trials)
+	return search.run(0, len(rules), trials)
 }
 
 // A failure is an experiment that has failed, with its input.
@@ -72,12 +87,13 @@ type failure struct {
 	experiment *experiment
 }
 
-func (s *search) run(trials []trial) *Mistake {
+// run tries the rules with the indexes from first up to end.
+func (s *search) run(first, end int, trials []trial) *Mistake {
 	known := s.subject.explained.Load()
 	if known != nil && s.failureOf(known.rule, trials) != nil {
 		return known
 	}
-	found := s.firstFailure(len(rules), trials)
+	found := s.firstFailure(first, end, trials)
 	if found == nil {
 		return nil
 	}
@@ -113,12 +129,12 @@ func (s *search) earlierFailure(f *failure, further []trial) *failure {
 	if byChance := s.try(ruleOfChance, f.trial, triesByChance); byChance != nil {
 		return byChance
 	}
-	return s.firstFailure(f.rule, append([]trial{f.trial}, further...))
+	return s.firstFailure(0, f.rule, append([]trial{f.trial}, further...))
 }
 
-// firstFailure returns a failure of the first rule that a trial breaks, of the first n rules.
-func (s *search) firstFailure(n int, trials []trial) *failure {
-	for rule := range n {
+// firstFailure returns a failure of the first rule that a trial breaks, from first up to end.
+func (s *search) firstFailure(first, end int, trials []trial) *failure {
+	for rule := first; rule < end; rule++ {
 		if f := s.failureOf(rule, trials); f != nil {
 			return f
 		}

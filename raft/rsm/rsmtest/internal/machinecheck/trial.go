@@ -93,8 +93,8 @@ func (s *search) drawTrials(n int) ([]trial, *Mistake) {
 		}
 		history := slices.Concat(ops[:firstProbe], ops[firstProbe+probes:])
 		trials[i] = newTrial(s.rand, history, ops[firstProbe:][:probes])
-		if s.timing == overTime && s.subject.slowedByPauses(trials[i]) {
-			s.subject.leaveOut(pauseBound(i))
+		if s.timing == overTime && s.subject.isSlow(trials[i], s.timeLimit) {
+			s.subject.leaveOut(min(pauseBound(i), longestPause(s.clock.Seed())))
 			return trials[:i], nil
 		}
 	}
