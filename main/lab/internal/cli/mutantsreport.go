@@ -101,7 +101,9 @@ func (r *mutantReport) referenceFailures() []string {
 // print prints a row per mutant, the problems, and a summary. If verbose is set, it also prints
 // the failure that killed each mutant.
 func (r *mutantReport) print(out screen.Screen, verbose bool) {
-	r.printTable(out)
+	if len(r.verdicts) > 0 {
+		r.printTable(out)
+	}
 	for _, verdict := range r.verdicts {
 		switch {
 		case verdict.Err != nil:
