@@ -53,9 +53,14 @@ func (n *Node) askIfRemoved() {
 }
 
 // removalOf returns the notice for a server whose removal is committed, or nil for a member.
-func (n *Node) removalOf(id int) *Removal {
+// lastTerm is that of the server's last entry.
+//
+// A cluster that still has its first members has removed nobody. But a stranger with entries has
+// got them from a leader that was adding it. That change is lost if a later term has committed.
+func (n *Node) removalOf(id, lastTerm int) *Removal {
 	c := n.configs.at(n.commitIndex)
-	if c.index == 0 || n.configs.hasSince(n.commitIndex, id) {
+	additionLost := len(c.Voters) > 0 && 0 < lastTerm && lastTerm < n.log.term(n.commitIndex)
+	if c.index == 0 && !additionLost || n.configs.hasSince(n.commitIndex, id) {
 		return nil
 	}
 	return &Removal{Index: n.commitIndex, Term: n.log.term(n.commitIndex), Members: c.encode()}

@@ -37,6 +37,25 @@ func TestLeaderTellsRemovedServer(t *testing.T) {
 	requireRemoved(t, c, 2)
 }
 
+// The entry that has added a learner is lost, and the cluster still has its first members.
+func TestLearnerOfLostChangeLearnsOfRemoval(t *testing.T) {
+	c := running(4, 3, Config{})
+	c.step(0, Propose{Data: []byte("x")})
+	c.settle()
+	c.cut[1], c.cut[2] = true, true
+	c.step(0, ChangeMembers{Members: Members{Voters: []int{0, 1, 2}, Learners: []int{3}}})
+	c.settle()
+	require.True(t, c.hosts[3].node.members().has(3))
+
+	clear(c.cut)
+	c.cut[0] = true
+	c.run(3 * time.Second)
+	for id := 1; id <= 2; id++ {
+		c.step(id, Propose{Data: []byte("y")})
+	}
+	requireRemoved(t, c, 3)
+}
+
 // TestAbsentServerLearnsOfRemoval: voter 2 and learner 3 are away while they are removed.
 func TestAbsentServerLearnsOfRemoval(t *testing.T) {
 	for name, meanwhile := range map[string]func(*cluster){

@@ -90,8 +90,10 @@ func (s *step) voteRequest(from int, m *RequestVoteArgs, reply RequestVoteReply)
 	}
 
 	committed, r := inForce(is)[0], reply.Removal
-	s.must((r != nil) == (committed.index > 0 && !mayBeMember(is, from)),
-		"exactly a server whose removal is committed is told of it")
+	outdated := m.LastLogTerm > 0 && m.LastLogTerm < is.Term(is.commitIndex)
+	mayHaveJoined := committed.index > 0 || len(committed.Voters) > 0 && outdated
+	s.must((r != nil) == (mayHaveJoined && !mayBeMember(is, from)),
+		"exactly a server that was removed, or whose addition was lost, is told of it")
 	s.must(r == nil || r.Index == is.commitIndex && r.Term == is.Term(r.Index) &&
 		bytes.Equal(r.Members, committed.encode()), "a notice describes the committed log")
 }
