@@ -117,12 +117,21 @@ func (b *Book) Names() (names []kvproto.Name) {
 	return names
 }
 
-// Ends returns the ends to those of Names that are in a group.
-func (b *Book) Ends(group int) (ends []*labrpc.ClientEnd) {
+// IDs returns the IDs of those of Names that are in a group.
+func (b *Book) IDs(group int) (ids []int) {
 	for _, name := range b.Names() {
 		if name.Group == group {
-			ends = append(ends, b.End(name.String()))
+			ids = append(ids, name.ID)
 		}
+	}
+	return ids
+}
+
+// Ends returns the ends to those of Names that are in a group.
+func (b *Book) Ends(group int) (ends []*labrpc.ClientEnd) {
+	dial := b.Dial(group)
+	for _, id := range b.IDs(group) {
+		ends = append(ends, dial(id))
 	}
 	return ends
 }

@@ -49,9 +49,10 @@ func (s *Server) startReplica(founders int, tuning Tuning) (replica, store.Servi
 		return ctrler, newPool(s.book.Edition, shards)
 	}
 	return shardkv.StartServer(peers, s.name.ID, persister, tuning.MaxLog, s.name.Group,
-		s.book.Ends(kvproto.Controller), s.book.End, func(c *shardkv.Config) {
+		nil, s.book.End, func(c *shardkv.Config) {
 			configure(&c.Config)
 			c.DialCtrler = s.book.Dial(kvproto.Controller)
+			c.ListCtrler = func() []int { return s.book.IDs(kvproto.Controller) }
 		}), newPool(s.book.Edition, shards)
 }
 
