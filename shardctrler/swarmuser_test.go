@@ -1,0 +1,181 @@
+package shardctrler_test
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm"
+	"6.824/raft/rsm/clerk"
+	sc "6.824/shardctrler"
+)
+
+// fate is what an answer claims about the execution of its request.
+type fate string
+
+const (
+	executed        fate = "executed" // with a result or a refusal
+	notExecuted     fate = "not executed"
+	perhapsExecuted fate = "perhaps executed"
+)
+
+type answer struct {
+	Fate    fate
+	Refusal string `json:",omitzero"` // the text of one of refusals
+	Value   any    `json:",omitzero"`
+}
+
+var refusals = []error{sc.ErrBadGroup, sc.ErrGroupExists, sc.ErrNoGroup, sc.ErrBadShard,
+	sc.ErrClaimed, sc.ErrWrongCluster}
+
+func asJSON(v any) []byte {
+	text, _ := json.Marshal(v)
+	return text
+}
+
+// A user makes one request after the other. It may share its client with other users.
+type user struct {
+	*swarm
+	actor  *sim.Actor
+	client *sc.Client
+	number int
+	seq    int
+	// A write that has returned ErrMaybe stays open in the history until the user's next write is
+	// answered. These functions end such writes.
+	doubtful []func(output any)
+}
+
+// noDeadline is the timeout of a request that has none.
+const noDeadline time.Duration = -1
+
+// act makes a random request, and after some writes a read that shows their effect.
+func (u *user) act() {
+	r := u.Rand(u.actor.Name())
+	q := u.drawRequest(r)
+	timeout := oneOf(r, noDeadline, sim.LogUniform(r, 100*time.Microsecond, 3*time.Second))
+	switch rare := r.IntN(50); {
+	case rare == 0:
+		u.askInVain(q)
+		return
+	case rare == 1:
+		u.client.Learn([]int{r.IntN(len(u.ctrler.Servers))})
+	case rare == 2:
+		timeout = 0
+	case len(u.doubtful) > 1: // each open write doubles the work of the checker
+		timeout = noDeadline
+	}
+	u.do(q, timeout)
+	if !q.ReadOnly() && r.IntN(2) == 0 {
+		u.do(request{Method: oneOf(r, query, query, locate, standings, dispensable), Num: -1,
+			GID: cmp.Or(q.GID, u.drawGID(r))}, noDeadline)
+	}
+}
+
+// do makes a request, and adds it to the history.
+func (u *user) do(q request, timeout time.Duration) {
+	u.seq++
+	q.User, q.Seq = u.number, u.seq
+	ctx := context.Background()
+	if timeout != noDeadline {
+		var cancel func()
+		ctx, cancel = context.WithTimeout(ctx, timeout)
+		defer cancel()
+	}
+	done := u.history.Invoke(u.number+maxUsers*len(u.doubtful), q)
+	value, err := q.send(ctx, u.client)
+	u.actor.Yield()
+	a := u.interpret(ctx, q, value, err)
+	if timeout == 0 {
+		require.Equal(u, notExecuted, a.Fate, "a request whose context has ended before")
+	}
+	u.Count("requests " + string(a.Fate))
+	if a.Fate == perhapsExecuted {
+		u.doubtful = append(u.doubtful, done)
+		return
+	}
+	done(a)
+	if a.Fate == executed && !q.ReadOnly() {
+		for _, end := range u.doubtful {
+			end(answer{Fate: perhapsExecuted})
+		}
+		u.doubtful = nil
+	}
+}
+
+// interpret returns what the results of a call claim. It fails if the error has no cause.
+func (u *user) interpret(ctx context.Context, q request, value any, err error) answer {
+	due, hasDeadline := ctx.Deadline()
+	require.False(u, hasDeadline && time.Now().After(due), "%s outlasts its deadline", q.Method)
+	timedOut := hasDeadline && time.Now().Equal(due) && errors.Is(err, context.DeadlineExceeded)
+	tooLarge := q.TooLarge && errors.Is(err, rsm.ErrTooLarge)
+	refusal := slices.IndexFunc(refusals, func(r error) bool { return errors.Is(err, r) })
+	switch {
+	case err == nil:
+		return answer{Fate: executed, Value: u.note(value)}
+	case errors.Is(err, sc.ErrMaybe):
+		hasCause := timedOut || tooLarge || errors.Is(err, clerk.ErrExpired)
+		require.True(u, hasCause && !q.ReadOnly(), "%s returns: %v", q.Method, err)
+		return answer{Fate: perhapsExecuted}
+	case refusal >= 0:
+		return answer{Fate: executed, Refusal: refusals[refusal].Error()}
+	}
+	require.True(u, timedOut || tooLarge, "%s returns: %v", q.Method, err)
+	return answer{Fate: notExecuted}
+}
+
+// note remembers what a result shows, and returns the part of it that the model can predict.
+func (u *user) note(value any) any {
+	u.cluster = cmp.Or(u.cluster, u.client.Cluster())
+	require.NotZero(u, u.cluster, "the controller's ID")
+	require.Equal(u, u.cluster, u.client.Cluster(), "the controller's ID")
+	switch v := value.(type) {
+	case int:
+		u.newest = max(u.newest, v)
+	case sc.Config:
+		u.newest = max(u.newest, v.Num)
+		u.seen = append(u.seen, v)
+	case int64:
+		require.True(u, v > 0 && !u.ids[v], "UniqueID returns %d", v)
+		u.ids[v] = true
+		return nil
+	}
+	return value
+}
+
+// askInVain sends a request with a client that has no servers, and with one that expects another
+// controller. The request stays out of the history, so the model notices if it has an effect.
+func (u *user) askInVain(q request) {
+	ctx, cancel := context.WithTimeout(context.Background(), 300*time.Millisecond)
+	defer cancel()
+	_, err := q.send(ctx, sc.NewClient(nil))
+	require.ErrorIs(u, err, sc.ErrNoServers)
+	stranger := u.newClient(u.actor.Name())
+	stranger.Expect(u.cluster + 1)
+	_, err = q.send(ctx, stranger)
+	u.actor.Yield()
+	refused := errors.Is(err, sc.ErrWrongCluster) || errors.Is(err, context.DeadlineExceeded)
+	require.True(u, refused, "%s for another controller returns: %v", q.Method, err)
+}
+
+// audit reads the whole state.
+func (u *user) audit() {
+	u.do(request{Method: query, Num: -1}, noDeadline)
+	for num := range u.newest {
+		u.do(request{Method: query, Num: num}, noDeadline)
+	}
+	for gid := 1; gid <= u.groups; gid++ {
+		u.do(request{Method: locate, GID: gid}, noDeadline)
+		u.do(request{Method: dispensable, GID: gid}, noDeadline)
+	}
+	u.do(request{Method: standings}, noDeadline)
+	u.do(request{Method: uniqueID}, noDeadline)
+}
+
+func userName(number int) string { return fmt.Sprint("client/", number) }
