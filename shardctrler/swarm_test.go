@@ -82,11 +82,12 @@ func runSwarm(w *sim.World) {
 	span := oneOf(r, 2*time.Second, 4*time.Second)
 	users := s.startUsers(r, span)
 	s.disturb(span)
-	s.Heal()
+	s.heal()
 	s.Ensure(s.Eventually(patience, s.changeMembers), sim.CheckLiveness,
 		"the members can't be changed to %v", s.members)
 	s.await(users)
 	s.auditAfterRestart()
+	s.stopStranded()
 	s.requireQuiet()
 	w.AtLeast(sim.CountOperations, 5)
 }
@@ -213,8 +214,8 @@ func (s *swarm) restartAll() {
 // atLeader calls f with the leader, if there is one, and reports whether f has succeeded.
 func (s *swarm) atLeader(f func(context.Context, *raft.Raft) error) bool {
 	leader, _, found := s.ctrler.LeaderNow()
-	rf, up := s.ctrler.Raft(leader).(*raft.Raft)
-	if !found || !up {
+	rf := s.raft(leader)
+	if !found || rf == nil {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
@@ -241,6 +242,23 @@ func (s *swarm) changeMembers() bool {
 	return changed
 }
 
+// heal ends all faults, and restarts the servers that have stopped after a failed write.
+func (s *swarm) heal() {
+	s.Heal()
+	for i, m := range s.Machines() {
+		if err := s.raft(i).Err(); err != nil {
+			require.ErrorIs(s, err, disk.ErrDisk, "%s has stopped", m.Name())
+			m.Reboot()
+		}
+	}
+}
+
+// raft returns the Raft of a server, or nil if the server is down.
+func (s *swarm) raft(i int) *raft.Raft {
+	rf, _ := s.ctrler.Raft(i).(*raft.Raft)
+	return rf
+}
+
 // await requires that users end. There are no faults.
 func (s *swarm) await(users *sim.Workload) {
 	s.Ensure(s.Eventually(patience, users.Ended), sim.CheckNoRequestWaits,
@@ -255,6 +273,20 @@ func (s *swarm) auditAfterRestart() {
 		(&user{swarm: s, actor: a, number: maxUsers - 1, client: s.clients[0]}).audit()
 	})
 	s.await(auditor)
+}
+
+// stopStranded shuts down the removed servers that know none of the voters. As the manual says,
+// they may never learn of their removal, and then keep asking for pre-votes.
+func (s *swarm) stopStranded() {
+	isVoter := func(i int) bool { return slices.Contains(s.members.Voters, i) }
+	for _, i := range s.ctrler.Others(slices.Concat(s.members.Voters, s.members.Learners)...) {
+		if rf := s.raft(i); rf != nil {
+			known, _ := rf.Members()
+			if !slices.ContainsFunc(known.Voters, isVoter) {
+				s.ctrler.Crash(i)
+			}
+		}
+	}
 }
 
 // requireQuiet requires that the network soon carries nothing but heartbeats.

@@ -43,13 +43,18 @@ func asJSON(v any) []byte {
 // A user makes one request after the other. It may share its client with other users.
 type user struct {
 	*swarm
-	actor  *sim.Actor
-	client *sc.Client
-	number int
-	seq    int
-	// A write that has returned ErrMaybe stays open in the history until the user's next write is
-	// answered. These functions end such writes.
-	doubtful []func(output any)
+	actor    *sim.Actor
+	client   *sc.Client
+	number   int
+	seq      int
+	doubtful []doubtfulWrite
+}
+
+// A doubtfulWrite has returned ErrMaybe. It stays open in the history until the user's next write
+// is answered.
+type doubtfulWrite struct {
+	request
+	done func(output any)
 }
 
 // noDeadline is the timeout of a request that has none.
@@ -97,15 +102,29 @@ func (u *user) do(q request, timeout time.Duration) {
 	}
 	u.Count("requests " + string(a.Fate))
 	if a.Fate == perhapsExecuted {
-		u.doubtful = append(u.doubtful, done)
+		u.doubtful = append(u.doubtful, doubtfulWrite{q, done})
 		return
 	}
 	done(a)
-	if a.Fate == executed && !q.ReadOnly() {
-		for _, end := range u.doubtful {
-			end(answer{Fate: perhapsExecuted})
+	if a.Fate == executed && !q.ReadOnly() && len(u.doubtful) > 0 {
+		u.resolveDoubts()
+	}
+}
+
+// resolveDoubts ends the doubtful writes, and reads what they may have changed. Otherwise the
+// checker would have to follow both possibilities of each until the end of the history.
+func (u *user) resolveDoubts() {
+	ended := u.doubtful
+	u.doubtful = nil
+	for _, w := range ended {
+		w.done(answer{Fate: perhapsExecuted})
+	}
+	u.do(request{Method: query, Num: -1}, noDeadline)
+	u.do(request{Method: standings}, noDeadline)
+	for _, w := range ended {
+		if w.Method == relocate {
+			u.do(request{Method: locate, GID: w.GID}, noDeadline)
 		}
-		u.doubtful = nil
 	}
 }
 
