@@ -55,6 +55,7 @@ type swarm struct {
 
 	mix    []method
 	groups int // the usual gids are 1 to groups
+	silent int // the gid of a group that reports no progress, as under an earlier release
 
 	// What the answers have shown so far.
 	cluster uint64
@@ -71,6 +72,7 @@ func runSwarm(w *sim.World) {
 		maxTransferBytes: oneOf(r, 0, 0, 1000),
 		maxSnapshotBytes: oneOf(r, 0, 0, 0, 700, 1<<20, 1<<20),
 		retires:          r.IntN(2) == 0,
+		silent:           oneOf(r, 0, 1, 1),
 		mix:              drawMix(r),
 		groups:           w.Size("groups", oneOf(r, 1, 2, 3, 3, 4, 4, 14))}
 	w.Permit(func(fault.Fault, string) bool { return false }) // see TestOperatorSwarm
@@ -148,6 +150,11 @@ func (s *swarm) disturb(span time.Duration) {
 	r := s.Rand("faults")
 	generators := append(fault.GeneratorNames(), "stragglers", "zeroed-tails", "hung-disks")
 	schedule := fault.Swarm(r, s.ctrler.Servers, span, generators...)
+	if r.IntN(2) == 0 {
+		schedule = append(schedule, fault.Fault{Kind: fault.KindLink, For: span,
+			Nodes: []string{"client*"},
+			Link:  &labrpc.Conditions{DropReply: 0.25, Duplicate: 0.1}})
+	}
 	s.Inject(slices.DeleteFunc(schedule, func(f fault.Fault) bool {
 		return f.Kind == fault.KindSkew && s.leaseDrift > 0 // leases need good clocks
 	}))
@@ -196,6 +203,9 @@ func (s *swarm) change(r *rand.Rand) {
 		})
 	default:
 		voters := oneOf(r, 1, 2, 3, 3, 4)
+		if r.IntN(2) == 0 { // replace as many as possible
+			order = append(s.ctrler.Others(s.members.Voters...), s.members.Voters...)
+		}
 		s.members = raft.Members{Voters: order[:voters], Learners: order[voters:][:r.IntN(2)]}
 		s.Annotate("", "the members are to be %v", s.members)
 		s.Signal(eventChange)
@@ -268,9 +278,14 @@ func (s *swarm) await(users *sim.Workload) {
 // auditAfterRestart reads the whole state, as the servers have it on their disks.
 func (s *swarm) auditAfterRestart() {
 	s.restartAll()
+	const number = maxUsers - 1
 	auditor := sim.NewWorkload(s.World)
-	auditor.Go(userName(maxUsers-1), func(a *sim.Actor) {
-		(&user{swarm: s, actor: a, number: maxUsers - 1, client: s.clients[0]}).audit()
+	auditor.Go(userName(number), func(a *sim.Actor) {
+		u := &user{swarm: s, actor: a, number: number, client: s.newClient(a.Name())}
+		if s.retires {
+			u.client.Learn(s.members.Voters)
+		}
+		u.audit()
 	})
 	s.await(auditor)
 }

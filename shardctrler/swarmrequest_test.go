@@ -125,6 +125,9 @@ func (s *swarm) drawRequest(r *rand.Rand) request {
 		q.GID = s.drawGID(r)
 		q.Standing = sc.Standing{Cluster: drawCluster(r), Steps: r.Int64N(int64(s.newest) + 3),
 			Done: recent(), Excused: oneOf(r, 0, recent())}
+		if q.GID == s.silent {
+			q.Standing = sc.Standing{Cluster: q.Standing.Cluster}
+		}
 	case claim, acceptLoss:
 		q.GID, q.Standing.Cluster = s.drawGID(r), drawCluster(r)
 	case query:

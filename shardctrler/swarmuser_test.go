@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -73,7 +75,10 @@ func (u *user) act() {
 		u.client.Learn([]int{r.IntN(len(u.ctrler.Servers))})
 	case rare == 2:
 		timeout = 0
-	case len(u.doubtful) > 1: // each open write doubles the work of the checker
+	case rare < 6:
+		u.finishMoves()
+	}
+	if len(u.doubtful) > 1 { // each open write doubles the work of the checker
 		timeout = noDeadline
 	}
 	u.do(q, timeout)
@@ -81,6 +86,21 @@ func (u *user) act() {
 		u.do(request{Method: oneOf(r, query, query, locate, standings, dispensable), Num: -1,
 			GID: cmp.Or(q.GID, u.drawGID(r))}, noDeadline)
 	}
+}
+
+// finishMoves reports that the first few groups have finished all their moves. Then it asks about
+// one of them, and claims it for a new cluster.
+func (u *user) finishMoves() {
+	r, groups := u.Rand(u.actor.Name()), min(u.groups, 4)
+	for gid := 1; gid <= groups; gid++ {
+		if gid != u.silent {
+			u.do(request{Method: report, GID: gid, Standing: sc.Standing{Cluster: 1, Steps: 2,
+				Done: u.newest, Excused: u.newest}}, noDeadline)
+		}
+	}
+	gid := oneOf(r, 1, 1+r.IntN(groups))
+	u.do(request{Method: dispensable, GID: gid}, noDeadline)
+	u.do(request{Method: report, GID: gid, Standing: sc.Standing{Cluster: 2}}, noDeadline)
 }
 
 // do makes a request, and adds it to the history.
@@ -160,12 +180,35 @@ func (u *user) note(value any) any {
 	case sc.Config:
 		u.newest = max(u.newest, v.Num)
 		u.seen = append(u.seen, v)
+		require.Equal(u, v.Shards, parseShards(v.String()), "the shards in %q", v)
 	case int64:
 		require.True(u, v > 0 && !u.ids[v], "UniqueID returns %d", v)
 		u.ids[v] = true
 		return nil
 	}
 	return value
+}
+
+// parseShards returns the owners of the shards by the text of Config.String, and -1 for a shard
+// that the text lacks.
+func parseShards(text string) (owners [sc.NShards]int) {
+	for shard := range owners {
+		owners[shard] = -1
+	}
+	for _, group := range strings.Split(text, " | ")[1:] {
+		words := strings.Fields(group)
+		gid, _ := strconv.Atoi(strings.TrimSuffix(words[0], ":")) // "unassigned" is 0
+		for shards := range strings.SplitSeq(words[1], ",") {
+			from, to := 0, -1
+			if n, _ := fmt.Sscanf(shards, "%d-%d", &from, &to); n == 1 {
+				to = from
+			}
+			for shard := from; shard <= to; shard++ {
+				owners[shard] = gid
+			}
+		}
+	}
+	return owners
 }
 
 // askInVain sends a request with a client that has no servers, and with one that expects another
