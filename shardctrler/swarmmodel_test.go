@@ -1,6 +1,7 @@
 package shardctrler_test
 
 import (
+	"hash/maphash"
 	"maps"
 	"math"
 	"reflect"
@@ -27,6 +28,21 @@ var swarmModel = porcupine.Model{
 	},
 	Step:  func(state, q, a any) (bool, any) { return state.(model).step(q.(request), a) },
 	Equal: reflect.DeepEqual,
+	Hash:  func(state any) uint64 { return state.(model).hash() },
+}
+
+var hashSeed = maphash.MakeSeed()
+
+// hash tells most states apart, which saves the checker from comparing them.
+func (m model) hash() uint64 {
+	sum := maphash.Comparable(hashSeed, m.latest().Shards) + uint64(len(m.configs))
+	for gid, s := range m.standings {
+		sum += maphash.Comparable(hashSeed, s) * uint64(gid)
+	}
+	for user, seq := range m.lastWrite {
+		sum += maphash.Comparable(hashSeed, [2]int{user, seq})
+	}
+	return sum
 }
 
 // step reports whether output is a correct answer to q, and returns the next state. A write with
