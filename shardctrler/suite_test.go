@@ -35,7 +35,7 @@ func reference(change func(*rsm.Config)) ctrltest.Implementation[shardctrler.Con
 func TestWithSnapshots(t *testing.T) {
 	t.Run("1kB", func(sub *testing.T) {
 		ctrltest.Run(sub, reference(func(c *rsm.Config) { c.MaxRaftState = 1 << 10 }), abilities,
-			labtest.Seeds(1), labtest.OnlyQuick("TestRestart", "TestLinearizable"))
+			labtest.Seeds(1), labtest.OnlyQuick("TestRestart"))
 	})
 }
 
