@@ -5,10 +5,12 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"6.824/labrpc/labtest/tier"
 	"6.824/raft/rsm/rsmtest"
 )
 
 func TestReplicasAgree(t *testing.T) {
+	tier.Long(t, "TestWholeSwarm has the same requests, and a model of their answers")
 	writes := []kind{join, join, leave, move, replace, relocate, claim, report, acceptLoss}
 	reads := []kind{query, query, locate, standings, dispensable}
 	kinds := append(writes, reads...)

@@ -23,7 +23,7 @@ import (
 
 func init() {
 	suite.Scenarios = append(suite.Scenarios, labtest.Scenario{
-		Name: "TestWholeSwarm", Seeds: 150, Run: runSwarm,
+		Name: "TestWholeSwarm", Seeds: 300, Run: runSwarm,
 		Doc: "the seed draws all requests, all settings, the operator's changes and the faults",
 	})
 }
