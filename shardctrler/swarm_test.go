@@ -69,7 +69,7 @@ func runSwarm(w *sim.World) {
 	s := &swarm{World: w, history: sim.NewHistory(w, swarmModel), ids: map[int64]bool{},
 		electionTimeout:  oneOf(r, 0, 0, 150*time.Millisecond),
 		leaseDrift:       oneOf(r, 0, 0, 0.05),
-		maxTransferBytes: oneOf(r, 0, 0, 1000),
+		maxTransferBytes: oneOf(r, 0, 0, 0, 1000),
 		maxSnapshotBytes: oneOf(r, 0, 0, 0, 700, 1<<20, 1<<20),
 		retires:          r.IntN(2) == 0,
 		silent:           oneOf(r, 0, 1, 1),

@@ -93,7 +93,7 @@ func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values
 
 // drawMix returns the methods of a run. Each is in the list as often as its weight says.
 func drawMix(r *rand.Rand) []method {
-	mix := []method{join, join, leave, query, report}
+	mix := []method{join, join, leave, leave, relocate, query, report}
 	for _, m := range slices.Concat(writes, reads) {
 		mix = append(mix, slices.Repeat([]method{m}, oneOf(r, 0, 1, 1, 3))...)
 	}
