@@ -84,7 +84,7 @@ func runSwarm(w *sim.World) {
 	span := oneOf(r, 2*time.Second, 4*time.Second)
 	users := s.startUsers(r, span)
 	s.disturb(span)
-	s.heal()
+	s.Heal()
 	s.Ensure(s.Eventually(patience, s.changeMembers), sim.CheckLiveness,
 		"the members can't be changed to %v", s.members)
 	s.await(users)
@@ -250,17 +250,6 @@ func (s *swarm) changeMembers() bool {
 		}
 	}
 	return changed
-}
-
-// heal ends all faults, and restarts the servers that have stopped after a failed write.
-func (s *swarm) heal() {
-	s.Heal()
-	for i, m := range s.Machines() {
-		if err := s.raft(i).Err(); err != nil {
-			require.ErrorIs(s, err, disk.ErrDisk, "%s has stopped", m.Name())
-			m.Reboot()
-		}
-	}
 }
 
 // raft returns the Raft of a server, or nil if the server is down.

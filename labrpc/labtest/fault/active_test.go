@@ -290,6 +290,18 @@ func TestFailedDiskIsReplacedAtTheEnd(t *testing.T) {
 	require.NoError(t, s.disks["b"].Open().Sync())
 }
 
+func TestFailedWriteIsRememberedIfTheScenarioHasEndedACrash(t *testing.T) {
+	s := newFakeStage("a")
+	endCrash := s.begin(Fault{Kind: "crash", Nodes: on("a"), Mode: disk.Lose})
+	s.Restart("a")
+	endFailures := s.begin(Fault{Kind: "failwrites", Nodes: on("a"), N: 1})
+	require.ErrorIs(t, s.disks["a"].Open().Sync(), disk.ErrDisk)
+	endCrash()
+	s.did = nil
+	endFailures()
+	require.Equal(t, []string{"crash a lose", "restart a"}, s.did)
+}
+
 func TestSlowDiskIsAsSlowAsTheLastSays(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeStage("a")

@@ -118,7 +118,10 @@ func (a *Active) restartUnlessKeptDown(node string) {
 // restart starts a machine, and pauses it at once if a pause fault is active.
 func (a *Active) restart(node string) {
 	now := a.stage.Now()
-	a.updateNode(node, func(state *nodeState) { *state = nodeState{restartedAt: now} })
+	isUp := a.stage.Up(node) // the scenario has started it, and a write may have failed since
+	a.updateNode(node, func(state *nodeState) {
+		*state = nodeState{restartedAt: now, writeFailed: isUp && state.writeFailed}
+	})
 	a.stage.Restart(node)
 	if a.hasFault(node, KindPause) {
 		a.stage.Pause(node)
