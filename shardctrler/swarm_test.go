@@ -88,8 +88,8 @@ func runSwarm(w *sim.World) {
 	s.Ensure(s.Eventually(patience, s.changeMembers), sim.CheckLiveness,
 		"the members can't be changed to %v", s.members)
 	s.await(users)
+	s.requireQuiet() // before the restart, which would end whatever a server keeps repeating
 	s.auditAfterRestart()
-	s.stopStranded()
 	s.requireQuiet()
 	w.AtLeast(sim.CountOperations, 5)
 }
@@ -293,8 +293,10 @@ func (s *swarm) stopStranded() {
 	}
 }
 
-// requireQuiet requires that the network soon carries nothing but heartbeats.
+// requireQuiet requires that the network soon carries nothing but heartbeats to the members.
 func (s *swarm) requireQuiet() {
+	s.stopStranded()
+	members := s.ctrler.Names(slices.Concat(s.members.Voters, s.members.Learners)...)
 	var heartbeats int
 	var others []string
 	s.OnMessage(func(e *labrpc.Event) {
@@ -302,14 +304,14 @@ func (s *swarm) requireQuiet() {
 			return
 		}
 		args, isAppend := e.Body().(*consensus.AppendEntriesArgs)
-		if isAppend && len(args.Entries) == 0 {
+		if isAppend && len(args.Entries) == 0 && slices.Contains(members, e.To) {
 			heartbeats++
 		} else {
 			others = append(others, e.From+" "+e.Method)
 		}
 	})
 	const window = time.Second
-	most := (len(s.ctrler.Servers) - 1) * int(window/shortHeartbeat+1)
+	most := (len(members) - 1) * int(window/shortHeartbeat+1)
 	for end := s.Now() + patience; s.Now() < end; {
 		heartbeats, others = 0, nil
 		s.Sleep(window)
