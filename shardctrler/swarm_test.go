@@ -4,6 +4,7 @@ import (
 	"context"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -43,6 +44,7 @@ type swarm struct {
 	ctrler  *rsmtest.Replicas
 	history *sim.History
 	clients []*sc.Client
+	open    map[rpc]bool // the clients' RPCs that have not ended
 
 	// The settings that all servers must share.
 	electionTimeout  time.Duration
@@ -80,6 +82,7 @@ func runSwarm(w *sim.World) {
 	s.ctrler.Founders = oneOf(r, 1, 2, 3, 3, 5)
 	s.members.Voters = s.ctrler.All()[:s.ctrler.Founders]
 	s.ctrler.Start()
+	s.trackCalls()
 
 	span := oneOf(r, 2*time.Second, 4*time.Second)
 	users := s.startUsers(r, span)
@@ -89,6 +92,7 @@ func runSwarm(w *sim.World) {
 		"the members can't be changed to %v", s.members)
 	s.await(users)
 	s.requireQuiet() // before the restart, which would end whatever a server keeps repeating
+	s.requireCallsEnded()
 	s.auditAfterRestart()
 	s.requireQuiet()
 	w.AtLeast(sim.CountOperations, 5)
@@ -262,6 +266,36 @@ func (s *swarm) raft(i int) *raft.Raft {
 func (s *swarm) await(users *sim.Workload) {
 	s.Ensure(s.Eventually(patience, users.Ended), sim.CheckNoRequestWaits,
 		"%v after the last fault, these users still wait: %v", patience, users.Running())
+}
+
+// rpc identifies a call on the network.
+type rpc struct {
+	from, to, method string
+	number           uint64
+}
+
+// trackCalls keeps s.open up to date.
+func (s *swarm) trackCalls() {
+	s.open = map[rpc]bool{}
+	s.OnMessage(func(e *labrpc.Event) {
+		if !strings.HasPrefix(e.From, "client") {
+			return
+		}
+		call := rpc{e.From, e.To, e.Method, e.N}
+		switch e.Kind {
+		case labrpc.Sent:
+			s.open[call] = true
+		case labrpc.Returned, labrpc.Failed:
+			delete(s.open, call)
+		}
+	})
+}
+
+// requireCallsEnded requires that no server keeps a client's RPC waiting. A user would not notice
+// that, since its client soon asks the next server.
+func (s *swarm) requireCallsEnded() {
+	s.Ensure(s.Eventually(patience, func() bool { return len(s.open) == 0 }),
+		sim.CheckNoRequestWaits, "these RPCs never end: %v", s.open)
 }
 
 // auditAfterRestart reads the whole state, as the servers have it on their disks.
