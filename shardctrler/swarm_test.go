@@ -54,6 +54,7 @@ type swarm struct {
 
 	members raft.Members // those that the operator has last asked for
 	retires bool         // the operator shuts down the servers that are no members
+	stopped bool         // stopStranded has shut down a server
 
 	mix    []method
 	groups int // the usual gids are 1 to groups
@@ -305,7 +306,7 @@ func (s *swarm) auditAfterRestart() {
 	auditor := sim.NewWorkload(s.World)
 	auditor.Go(userName(number), func(a *sim.Actor) {
 		u := &user{swarm: s, actor: a, number: number, client: s.newClient(a.Name())}
-		if s.retires {
+		if s.retires || s.stopped { // the founders may be down
 			u.client.Learn(s.members.Voters)
 		}
 		u.audit()
@@ -322,6 +323,7 @@ func (s *swarm) stopStranded() {
 			known, _ := rf.Members()
 			if !slices.ContainsFunc(known.Voters, isVoter) {
 				s.ctrler.Crash(i)
+				s.stopped = true
 			}
 		}
 	}
