@@ -30,9 +30,8 @@ func TestListedController(t *testing.T)          { suite.Test(t) }
 func (s *site) replaceCtrler() {
 	s.ctrler.replace()
 	s.Sleep(time.Second)
-	s.must(s.admin.Query(soon(), 0)) // the two clients learn of the new server
-	s.client = s.newClient()
-	s.expect("v")
+	s.must(s.admin.Query(soon(), 0)) // the reply names the new server
+	s.client.Learn([]int{1})
 	s.ctrler.Crash(0)
 }
 
