@@ -60,6 +60,8 @@ type swarm struct {
 	groups int // the usual gids are 1 to groups
 	silent int // the gid of a group that reports no progress, as under an earlier release
 
+	fewSessions bool // a server has started with a limit that the clients may reach
+
 	// What the answers have shown so far.
 	cluster uint64
 	newest  int // the highest number of a configuration
@@ -78,7 +80,7 @@ func runSwarm(w *sim.World) {
 		silent:           oneOf(r, 0, 1, 1),
 		mix:              drawMix(r),
 		groups:           w.Size("groups", oneOf(r, 1, 2, 3, 3, 4, 4, 14))}
-	w.Permit(func(fault.Fault, string) bool { return false }) // see TestOperatorSwarm
+	w.Permit(func(fault.Fault, string) bool { return false }) // TestOperatorSwarm has wrong disks
 	s.ctrler = rsmtest.NewReplicas(w, "ctrler", 5, s.boot)
 	s.ctrler.Founders = oneOf(r, 1, 2, 3, 3, 5)
 	s.members.Voters = s.ctrler.All()[:s.ctrler.Founders]
@@ -106,6 +108,7 @@ func (s *swarm) boot(p rsmtest.Peer) rsmtest.Server {
 		c.MaxRaftState = oneOf(r, c.MaxRaftState, -1, 1, 500, 500, 2000)
 		c.LogRatio = oneOf(r, 0, 0.5)
 		c.MaxSessions = oneOf(r, 0, 0, 0, 1, 2)
+		s.fewSessions = s.fewSessions || c.MaxSessions > 0
 		c.Raft.ElectionTimeout, c.Raft.LeaseDrift = s.electionTimeout, s.leaseDrift
 		c.Raft.MaxTransferBytes, c.Raft.MaxSnapshotBytes = s.maxTransferBytes, s.maxSnapshotBytes
 		c.Raft.Heartbeat = oneOf(r, 0, shortHeartbeat)
@@ -164,9 +167,9 @@ func (s *swarm) disturb(span time.Duration) {
 		return f.Kind == fault.KindSkew && s.leaseDrift > 0 // leases need good clocks
 	}))
 	end := s.Now() + span
-	changes := s.Size("periods", oneOf(r, 1, 2, 4, 6)) - 1
-	for range changes {
-		s.Sleep(span / time.Duration(changes+1))
+	periods := s.Size("periods", oneOf(r, 1, 2, 4, 6))
+	for range periods - 1 { // a change lies between each two
+		s.Sleep(span / time.Duration(periods))
 		stop := s.Self().Aim(drawAim(r))
 		s.change(r)
 		s.Sleep(50 * time.Millisecond)
@@ -306,10 +309,14 @@ func (s *swarm) auditAfterRestart() {
 	auditor := sim.NewWorkload(s.World)
 	auditor.Go(userName(number), func(a *sim.Actor) {
 		u := &user{swarm: s, actor: a, number: number, client: s.newClient(a.Name())}
-		if s.retires || s.stopped { // the founders may be down
+		foundersAreUp := !s.retires && !s.stopped
+		if !foundersAreUp {
 			u.client.Learn(s.members.Voters)
 		}
 		u.audit()
+		if foundersAreUp {
+			u.askAsStranger()
+		}
 	})
 	s.await(auditor)
 }
@@ -346,7 +353,7 @@ func (s *swarm) requireQuiet() {
 			others = append(others, e.From+" "+e.Method)
 		}
 	})
-	const window = time.Second
+	const window = 3 * time.Second
 	most := (len(members) - 1) * int(window/shortHeartbeat+1)
 	for end := s.Now() + patience; s.Now() < end; {
 		heartbeats, others = 0, nil

@@ -159,7 +159,8 @@ func (u *user) interpret(ctx context.Context, q request, value any, err error) a
 	case err == nil:
 		return answer{Fate: executed, Value: u.note(value)}
 	case errors.Is(err, sc.ErrMaybe):
-		hasCause := timedOut || tooLarge || errors.Is(err, clerk.ErrExpired)
+		expired := u.fewSessions && errors.Is(err, clerk.ErrExpired)
+		hasCause := timedOut || tooLarge || expired
 		require.True(u, hasCause && !q.ReadOnly(), "%s returns: %v", q.Method, err)
 		return answer{Fate: perhapsExecuted}
 	case refusal >= 0:
@@ -238,6 +239,15 @@ func (u *user) audit() {
 	}
 	u.do(request{Method: standings}, noDeadline)
 	u.do(request{Method: uniqueID}, noDeadline)
+}
+
+// askAsStranger expects another controller. All servers of the client must be up to refuse it.
+func (u *user) askAsStranger() {
+	stranger := u.newClient(u.actor.Name())
+	stranger.Expect(u.cluster + 1)
+	_, err := stranger.Query(context.Background(), -1)
+	u.actor.Yield()
+	require.ErrorIs(u, err, sc.ErrWrongCluster)
 }
 
 func userName(number int) string { return fmt.Sprint("client/", number) }
