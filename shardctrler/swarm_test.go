@@ -314,11 +314,18 @@ func (s *swarm) auditAfterRestart() {
 			u.client.Learn(s.members.Voters)
 		}
 		u.audit()
-		if foundersAreUp {
+		if foundersAreUp && !slices.ContainsFunc(s.ctrler.All()[:s.ctrler.Founders], s.leftEarly) {
 			u.askAsStranger()
 		}
 	})
 	s.await(auditor)
+}
+
+// leftEarly reports whether a server was removed before it learned the controller's ID. It can't
+// tell whether a request is meant for another controller.
+func (s *swarm) leftEarly(i int) bool {
+	isMember := slices.Contains(s.members.Voters, i) || slices.Contains(s.members.Learners, i)
+	return !isMember && s.raft(i).Identity().Cluster == 0
 }
 
 // stopStranded shuts down the removed servers that know none of the voters. As the manual says,
