@@ -1,0 +1,183 @@
+package swarm
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/kvraft"
+	"6.824/kvraft/store"
+	"6.824/labrpc/labtest/sim"
+	"6.824/raft/rsm"
+	"6.824/raft/rsm/clerk"
+	"6.824/shardkv"
+)
+
+// A doubtful write has ended with ErrMaybe, and is still open in the history.
+type doubtful struct {
+	writer
+	partition string
+	close     func(output any)
+}
+
+// A writer is the owner of a session. Its writes are executed in order.
+type writer struct {
+	client int
+	route  route
+}
+
+// do makes a request, and records it in the history.
+func (u *user) do(a *sim.Actor, q request) answer {
+	if q.Kind == lock {
+		u.useLock(a, q)
+		return answer{}
+	}
+	ctx, cancel := contextFor(q)
+	defer cancel()
+	if q.Kind == uniqueID {
+		u.checkUniqueID(ctx, a, q)
+		return answer{}
+	}
+	result, _ := u.record(ctx, a, q)
+	return result
+}
+
+func contextFor(q request) (context.Context, context.CancelFunc) {
+	ctx := context.Background()
+	if q.UntilRepair {
+		ctx = clerk.WithRetryUntilRepaired(ctx)
+	}
+	switch {
+	case q.Deadline == 0:
+		return ctx, func() {}
+	case q.Cancel && q.Deadline > 0:
+		ctx, cancel := context.WithCancel(ctx)
+		timer := time.AfterFunc(q.Deadline, cancel)
+		return ctx, func() { timer.Stop() }
+	}
+	return context.WithTimeout(ctx, q.Deadline)
+}
+
+func (u *user) record(ctx context.Context, a *sim.Actor, q request) (answer, error) {
+	w := &doubtful{writer: writer{q.Client, q.Route}, partition: u.partitionOf(q.Key)}
+	earlier := slices.Clone(u.inDoubt)
+	began := a.Now()
+	w.close = u.history.Invoke(u.id, q)
+	result, err := u.call(ctx, store.NewClient(u.serviceFor(q)), q)
+	a.Yield()
+	if q.Deadline != 0 && q.Route != atServer {
+		require.LessOrEqual(u, a.Now()-began, max(q.Deadline, 0), "the time of %s", q.DescribeCall())
+	}
+	result.Outcome = u.judge(ctx, q, err)
+	switch {
+	case result.Outcome == maybe:
+		u.Count(countMaybe)
+		u.inDoubt = append(u.inDoubt, w)
+		u.id += maxUsers
+		return result, err
+	case q.ReadOnly() || result.Outcome == tooLarge:
+	case result.Outcome == notExecuted:
+		u.Count(countNotExecuted)
+	default:
+		defer u.endDoubts(w, earlier)
+	}
+	w.close(result)
+	if result.Version > 0 || result.Outcome == notFound {
+		u.versions[q.Key] = result.Version
+	}
+	return result, err
+}
+
+// endDoubts closes those of the earlier writes that can't be executed after an answered one.
+func (s *Run) endDoubts(answered *doubtful, earlier []*doubtful) {
+	for _, w := range earlier {
+		i := slices.Index(s.inDoubt, w)
+		if i >= 0 && w.writer == answered.writer && w.partition == answered.partition {
+			s.inDoubt = slices.Delete(s.inDoubt, i, i+1)
+			w.close(answer{Outcome: maybe})
+		}
+	}
+}
+
+// call calls the method of a request.
+func (m *model) call(ctx context.Context, c store.Client, q request) (a answer, err error) {
+	key, value, query := m.expand(q.Key), m.expand(q.Value), q.Query
+	query.From, query.To = m.expand(q.From), m.expand(q.To)
+	switch q.Kind {
+	case get:
+		a.Value, a.Version, err = c.Get(ctx, key)
+	case scan:
+		a.Pairs, err = c.Scan(ctx, key, query.From, q.Limit)
+	case rangeQuery:
+		a.Pairs, a.Count, err = c.Range(ctx, query)
+	case put:
+		a.Version, err = c.Put(ctx, key, value)
+	case putIf:
+		a.Version, err = c.PutIf(ctx, key, value, q.Version)
+	case appendTo:
+		a.Version, err = c.Append(ctx, key, value)
+	case remove:
+		err = c.Delete(ctx, key)
+	case deleteIf:
+		err = c.DeleteIf(ctx, key, q.Version)
+	}
+	a.Value = m.abbreviate(a.Value)
+	for i, p := range a.Pairs {
+		a.Pairs[i].Key, a.Pairs[i].Value = m.abbreviate(p.Key), m.abbreviate(p.Value)
+	}
+	return a, err
+}
+
+// judge returns the outcome for an error. It fails the run if nothing explains the error, or if the
+// error leaves a doubt that it need not leave.
+func (s *Run) judge(ctx context.Context, q request, err error) outcome {
+	is := func(target error) bool { return errors.Is(err, target) }
+	lost := q.Route == otherCluster || q.Route == noServers
+	switch {
+	case is(kvraft.ErrMaybe):
+		require.False(s, q.ReadOnly() || lost || q.Deadline < 0, "%s: %v", q.DescribeCall(), err)
+	case is(shardkv.ErrNoPrefix):
+		return noPrefix
+	case is(kvraft.ErrTooLarge) && !is(rsm.ErrTooLarge):
+		return tooLarge
+	case err == nil || is(kvraft.ErrNotFound) || is(kvraft.ErrVersion):
+		emptyRange := q.To != "" && q.To <= q.From
+		require.False(s, lost && !emptyRange, "%s is answered %s", q.DescribeCall(), q.Route)
+		return outcomeOf(err)
+	}
+	explained := ctx.Err() != nil && is(ctx.Err()) ||
+		is(clerk.ErrExpired) && s.fewSessions ||
+		is(rsm.ErrTooLarge) && s.limited && strings.Contains(q.Value, padMark) ||
+		is(kvraft.ErrWrongCluster) && q.Route == otherCluster ||
+		is(kvraft.ErrNoServers) && q.Route == noServers ||
+		is(errUnavailable)
+	require.True(s, explained, "%s fails: %v", q.DescribeCall(), err)
+	if is(kvraft.ErrMaybe) {
+		return maybe
+	}
+	return notExecuted
+}
+
+// outcomeOf returns the outcome of a request that the store has executed.
+func outcomeOf(err error) outcome {
+	switch {
+	case errors.Is(err, kvraft.ErrNotFound):
+		return notFound
+	case errors.Is(err, kvraft.ErrVersion):
+		return wrongVersion
+	}
+	return success
+}
+
+func (s *Run) checkUniqueID(ctx context.Context, a *sim.Actor, q request) {
+	id, err := s.serviceFor(q).(*clerk.Client[store.Op, store.Result]).UniqueID(ctx)
+	a.Yield()
+	if s.judge(ctx, q, err) == success {
+		require.True(s, id > 0 && !s.uniqueIDs[id], "UniqueID returns %d", id)
+		s.uniqueIDs[id] = true
+	}
+}

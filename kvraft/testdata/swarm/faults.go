@@ -1,0 +1,121 @@
+package swarm
+
+import (
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"6.824/labrpc"
+	"6.824/labrpc/labtest/disk"
+	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/sim"
+)
+
+// longestDelay is the time by which the faults that are aimed at a change have begun.
+const longestDelay = 100 * ms
+
+var allUsers = []string{"client/*"}
+
+// memberNames returns the names of the members of services.
+func memberNames(services ...*Service) (names []string) {
+	for _, v := range services {
+		names = append(names, v.Names(idsOf(v.Members())...)...)
+	}
+	return names
+}
+
+// injectFaults injects a random mix of faults, which begin within span.
+func (s *Run) injectFaults(r *rand.Rand, span time.Duration) {
+	generators := append(fault.GeneratorNames(), "stragglers", "hung-disks")
+	if s.leaseDrift > 0 {
+		generators = slices.DeleteFunc(generators, func(g string) bool { return g == "clock-skew" })
+	}
+	v := OneOf(r, s.Services...)
+	if names := memberNames(v); len(names) > 1 && r.IntN(2) == 0 {
+		s.Inject(fault.VariedSwarm(r, names, span, 3, generators...))
+	}
+	servers := memberNames(s.Services...)
+	choices := []fault.Fault{
+		{Kind: fault.KindLink, From: servers, To: allUsers, Link: &labrpc.Conditions{DropReply: 0.5}},
+		{Kind: fault.KindLink, From: allUsers, To: servers, Link: &labrpc.Conditions{Duplicate: 0.5,
+			Reorder: 0.2, ReorderBy: labrpc.Uniform(ms, time.Second)}},
+		{Kind: fault.KindSlowDisk, Nodes: servers, Latency: labrpc.Uniform(5*ms, 40*ms)},
+		{Kind: fault.KindCrash, Nodes: memberNames(v), Mode: disk.Lose},
+	}
+	if other := OneOf(r, s.Services...); other != v { // all of a group, or only its leader
+		from := OneOf(r, memberNames(v), v.Names(v.leader()))
+		choices = append(choices, fault.Fault{Kind: fault.KindCut, From: from, To: other.Servers})
+	}
+	for _, f := range choices {
+		if r.IntN(4) == 0 {
+			f.At = sim.LogUniform(r, ms, span)
+			f.For = sim.LogUniform(r, span/4, 2*span)
+			s.Inject(fault.Schedule{f})
+		}
+	}
+}
+
+// faultsFor returns faults that are aimed at a change which is about to begin.
+func (s *Run) faultsFor(r *rand.Rand, c Change) (faults fault.Schedule) {
+	v := s.Services[OneOf(r, c.Services...)]
+	if c.Kind == Move || c.Kind == Join || c.Kind == Leave {
+		v = OneOf(r, v, OneOf(r, s.Services...))
+	}
+	if r.IntN(2) == 0 {
+		names := v.Names(v.up()...)
+		strike := fault.Strike(r, names, v.Servers[v.leader()])
+		strike.At = sim.LogUniform(r, 100*time.Microsecond, longestDelay)
+		faults = append(faults, strike)
+	}
+	if r.IntN(2) == 0 { // writes are executed before the change, and answered after it
+		groups := s.Services[min(1, len(s.Services)-1):]
+		faults = append(faults, fault.Fault{Kind: fault.KindCut, At: time.Microsecond,
+			For: sim.LogUniform(r, 150*ms, 600*ms), From: memberNames(groups...), To: allUsers})
+	}
+	if s.Shards != nil && r.IntN(3) == 0 { // the users can't find out about the change
+		faults = append(faults, fault.Fault{Kind: fault.KindCut, At: time.Microsecond,
+			For: sim.LogUniform(r, 500*ms, 2500*ms), From: allUsers, To: s.Services[0].Servers})
+	}
+	return faults
+}
+
+// aimAtEvent aims a fault at one kind of event, such as an election or a piece of a shard.
+func (s *Run) aimAtEvent(r *rand.Rand) (stop func()) {
+	event := OneOf(r, fault.EventElection, "Raft.InstallSnapshot", "KVServer.Open")
+	if s.Shards != nil {
+		event = OneOf(r, fault.EventElection, "Raft.InstallSnapshot", "ShardKV.Open",
+			"ShardKV.Install", "ShardKV.Install")
+	}
+	strike := OneOf(r, fault.Fault{Kind: fault.KindCrash, Mode: disk.Torn},
+		fault.Fault{Kind: fault.KindCrashAtWrite, Mode: disk.Lose, N: 1 + r.IntN(3)},
+		fault.Fault{Kind: fault.KindIsolate}, fault.Fault{Kind: fault.KindPause})
+	strike.For = sim.LogUniform(r, 20*ms, time.Second)
+	return s.Self().Aim(fault.Aim{Fault: strike, Whom: fault.RoleAny, On: event, Name: event,
+		Every: OneOf(r, 0, 2*strike.For)})
+}
+
+// starveFollower keeps the leader's entries from a follower, which still gets the answers to its
+// forwarded reads. Then the term ends, and perhaps the load with it.
+func (s *Run) starveFollower(r *rand.Rand, work *sim.Workload) {
+	v := s.Services[0]
+	if s.Shards != nil {
+		v = OneOf(r, s.Services[1:]...)
+	}
+	leader := v.leader()
+	followers := slices.DeleteFunc(idsOf(v.Members()), func(i int) bool { return i == leader })
+	if len(followers) == 0 {
+		return
+	}
+	starved := OneOf(r, followers...)
+	lag := sim.LogUniform(r, 100*ms, 300*ms)
+	crashed := OneOf(r, v.Names(leader), v.Names(slices.DeleteFunc(v.up(),
+		func(i int) bool { return i == starved })...))
+	s.Inject(fault.Schedule{
+		{Kind: fault.KindLink, At: time.Microsecond, For: lag + ms, From: v.Names(leader),
+			To: v.Names(starved), Link: &labrpc.Conditions{DropRequest: 1}},
+		{Kind: fault.KindCrash, At: lag, For: sim.LogUniform(r, ms, time.Second), Nodes: crashed}})
+	s.Sleep(lag)
+	if r.IntN(3) == 0 {
+		work.Stop()
+	}
+}

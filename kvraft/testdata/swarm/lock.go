@@ -1,0 +1,67 @@
+package swarm
+
+import (
+	"context"
+	"errors"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/kvraft"
+	"6.824/labrpc/labtest/sim"
+)
+
+// lockKey is in the first row, so it moves with other keys and shows in scans.
+const lockKey = "dlock"
+
+// useLock tries to acquire the lock until the request's deadline, and releases it.
+func (u *user) useLock(a *sim.Actor, q request) {
+	calls := lockCalls{u, a, q.Client}
+	l := kvraft.NewLock(calls, lockKey, u.name)
+	ctx, cancel := contextFor(q)
+	defer cancel()
+	err := l.Acquire(ctx)
+	a.Yield()
+	acquired := err == nil
+	if acquired {
+		require.Nil(u, u.holder, "%s acquires a lock that is held", u.name)
+		u.holder = u
+		a.Sleep(q.Deadline / 8)
+		u.holder = nil
+	}
+	ctx, cancel = contextFor(q)
+	defer cancel()
+	err = l.Release(ctx)
+	for errors.Is(err, kvraft.ErrMaybe) || ctx.Err() != nil && errors.Is(err, ctx.Err()) {
+		a.Sleep(10 * ms)
+		err = l.Release(context.Background())
+	}
+	if acquired {
+		require.NoError(u, err, "the holder's Release")
+	}
+	holder, _, _ := calls.Get(context.Background(), lockKey)
+	require.NotEqual(u, u.name, holder, "the holder after Release has returned %v", err)
+}
+
+// lockCalls is the store of a lock. It records the lock's calls in the history.
+type lockCalls struct {
+	user   *user
+	actor  *sim.Actor
+	client int
+}
+
+func (c lockCalls) Get(ctx context.Context, key string) (string, int64, error) {
+	a, err := c.user.record(ctx, c.actor, request{Kind: get, Key: key, Client: c.client})
+	return a.Value, a.Version, err
+}
+
+func (c lockCalls) PutIf(ctx context.Context, key, value string, version int64) (int64, error) {
+	q := request{Kind: putIf, Key: key, Value: value, Version: version, Client: c.client}
+	a, err := c.user.record(ctx, c.actor, q)
+	return a.Version, err
+}
+
+func (c lockCalls) DeleteIf(ctx context.Context, key string, version int64) error {
+	q := request{Kind: deleteIf, Key: key, Version: version, Client: c.client}
+	_, err := c.user.record(ctx, c.actor, q)
+	return err
+}
