@@ -184,5 +184,13 @@ func (s *swarmShards) Settle() {
 		})
 		s.Ensure(ready && err == nil, sim.CheckLiveness, "group %d has the status %+v, %v", gid,
 			status, err)
+		if !slices.Contains(s.joined, gid) {
+			dispensable := s.Eventually(swarm.Patience, func() bool {
+				ok, err := admin.Dispensable(ctx, gid)
+				s.Yield()
+				return ok || errors.Is(err, shardctrler.ErrNoGroup) // it has never joined
+			})
+			s.Ensure(dispensable, sim.CheckLiveness, "group %d has left, but is still needed", gid)
+		}
 	}
 }

@@ -55,28 +55,56 @@ func (s *Run) injectFaults(r *rand.Rand, span time.Duration) {
 	}
 }
 
-// faultsFor returns faults that are aimed at a change which is about to begin.
-func (s *Run) faultsFor(r *rand.Rand, c Change) (faults fault.Schedule) {
+// strike may aim a fault at the leader of a service that is about to change.
+func (s *Run) strike(r *rand.Rand, c Change) {
 	v := s.Services[OneOf(r, c.Services...)]
 	if c.Kind == Move || c.Kind == Join || c.Kind == Leave {
 		v = OneOf(r, v, OneOf(r, s.Services...))
 	}
 	if r.IntN(2) == 0 {
-		names := v.Names(v.up()...)
-		strike := fault.Strike(r, names, v.Servers[v.leader()])
-		strike.At = sim.LogUniform(r, 100*time.Microsecond, longestDelay)
-		faults = append(faults, strike)
+		f := fault.Strike(r, v.Names(v.up()...), v.Servers[v.leader()])
+		f.At = sim.LogUniform(r, 100*time.Microsecond, longestDelay)
+		s.Inject(fault.Schedule{f})
 	}
-	if r.IntN(2) == 0 { // writes are executed before the change, and answered after it
-		groups := s.Services[min(1, len(s.Services)-1):]
-		faults = append(faults, fault.Fault{Kind: fault.KindCut, At: time.Microsecond,
-			For: sim.LogUniform(r, 150*ms, 600*ms), From: memberNames(groups...), To: allUsers})
+}
+
+// loseReplies has writes executed just before a change, and their retries after it. The users may
+// then be unable to ask the controller where to go.
+func (s *Run) loseReplies(a *sim.Actor, r *rand.Rand, work *sim.Workload, key string) {
+	users := []*user{s.newUser(), s.newUser()}
+	for _, u := range users { // to open their sessions
+		u.askOnce(work, ms, request{Kind: putIf, Key: key, Client: u.client})
 	}
-	if s.Shards != nil && r.IntN(3) == 0 { // the users can't find out about the change
-		faults = append(faults, fault.Fault{Kind: fault.KindCut, At: time.Microsecond,
-			For: sim.LogUniform(r, 500*ms, 2500*ms), From: allUsers, To: s.Services[0].Servers})
+	a.Sleep(longestDelay / 2)
+	if work.Stopped() {
+		return
 	}
-	return faults
+	lostFor := sim.LogUniform(r, 120*ms, 400*ms)
+	cutFor := sim.LogUniform(r, 1500*ms, 2500*ms)
+	s.Inject(fault.Schedule{{Kind: fault.KindCut, At: time.Microsecond, For: lostFor,
+		From: memberNames(s.holders()...), To: allUsers}})
+	if s.Shards != nil && r.IntN(3) > 0 {
+		s.Inject(fault.Schedule{{Kind: fault.KindCut, At: time.Microsecond, For: cutFor,
+			From: allUsers, To: s.Services[0].Servers}})
+		s.healAt = max(s.healAt, s.Now()+cutFor)
+	}
+	for _, opener := range users {
+		u := s.newUser()
+		u.client = opener.client
+		q := u.draw(OneOf(r, put, appendTo, putIf, deleteIf, remove), key)
+		if q.Route == byClient && s.hasRoomForMaybe(key) && r.IntN(4) > 0 {
+			q.Deadline = sim.LogUniform(r, cutFor*2/3, cutFor)
+		}
+		u.askOnce(work, 10*time.Microsecond, q)
+	}
+}
+
+// holders returns the services that hold keys.
+func (s *Run) holders() []*Service {
+	if s.Shards == nil {
+		return s.Services
+	}
+	return s.Services[1:]
 }
 
 // aimAtEvent aims a fault at one kind of event, such as an election or a piece of a shard.
@@ -97,10 +125,7 @@ func (s *Run) aimAtEvent(r *rand.Rand) (stop func()) {
 // starveFollower keeps the leader's entries from a follower, which still gets the answers to its
 // forwarded reads. Then the term ends, and perhaps the load with it.
 func (s *Run) starveFollower(r *rand.Rand, work *sim.Workload) {
-	v := s.Services[0]
-	if s.Shards != nil {
-		v = OneOf(r, s.Services[1:]...)
-	}
+	v := OneOf(r, s.holders()...)
 	leader := v.leader()
 	followers := slices.DeleteFunc(idsOf(v.Members()), func(i int) bool { return i == leader })
 	if len(followers) == 0 {
@@ -114,7 +139,17 @@ func (s *Run) starveFollower(r *rand.Rand, work *sim.Workload) {
 		{Kind: fault.KindLink, At: time.Microsecond, For: lag + ms, From: v.Names(leader),
 			To: v.Names(starved), Link: &labrpc.Conditions{DropRequest: 1}},
 		{Kind: fault.KindCrash, At: lag, For: sim.LogUniform(r, ms, time.Second), Nodes: crashed}})
-	s.Sleep(lag)
+	for range 3 { // new users, since the others may all wait at the follower by now
+		key := s.drawKey(r)
+		writer, reader := s.newUser(), s.newUser()
+		writer.askOnce(work, ms, writer.draw(put, key))
+		q := request{Kind: get, Key: key, Client: reader.client}
+		if s.Shards == nil && r.IntN(2) == 0 {
+			q.Route, q.Server = atServer, starved
+		}
+		reader.askOnce(work, lag/4, q)
+		s.Sleep(lag / 3)
+	}
 	if r.IntN(3) == 0 {
 		work.Stop()
 	}

@@ -94,7 +94,10 @@ func (s *Run) startLoad(r *rand.Rand, span time.Duration) *sim.Workload {
 	work.Start(len(s.users), func(i int) sim.Client {
 		u := s.users[i]
 		return sim.Client{Name: u.name, Pause: sim.RandomPause(u.rand, gap),
-			Request: func(a *sim.Actor) { u.ask(a, u.draw(OneOf(u.rand, kinds...))) }}
+			Request: func(a *sim.Actor) {
+				k := OneOf(u.rand, kinds...)
+				u.ask(a, u.draw(k, s.drawKey(u.rand)))
+			}}
 	})
 	s.Go("timer", func(a *sim.Actor) {
 		a.Sleep(span)
@@ -130,6 +133,14 @@ func (u *user) ask(a *sim.Actor, q request) answer {
 	return u.do(a, q)
 }
 
+// askOnce adds a single request to the work, after a delay.
+func (u *user) askOnce(work *sim.Workload, delay time.Duration, q request) {
+	work.Go(u.name, func(a *sim.Actor) {
+		a.Sleep(delay)
+		u.ask(a, q)
+	})
+}
+
 func (s *Run) drawRow(r *rand.Rand) string { return string(OneOf(r, []byte(s.rows)...)) }
 
 func (s *Run) drawKey(r *rand.Rand) string {
@@ -139,10 +150,10 @@ func (s *Run) drawKey(r *rand.Rand) string {
 	return s.drawRow(r) + OneOf(r, "", "a", lastByteMark)
 }
 
-// draw returns a request of a kind.
-func (u *user) draw(k kind) request {
+// draw returns a request of a kind. Scans and locks ignore the key.
+func (u *user) draw(k kind, key string) request {
 	r := u.rand
-	q := request{Kind: k, Key: u.drawKey(r), Client: u.client}
+	q := request{Kind: k, Key: key, Client: u.client}
 	switch k {
 	case scan, rangeQuery:
 		u.drawQuery(&q)

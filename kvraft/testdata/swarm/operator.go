@@ -41,18 +41,22 @@ func (s *Run) operate(a *sim.Actor, work *sim.Workload, span time.Duration) {
 	r := s.Rand("operator")
 	pause := sim.RandomPause(r, span/time.Duration(1+len(s.Services)))
 	for a.Sleep(pause()); !work.Stopped(); a.Sleep(pause()) {
-		for _, c := range s.drawChanges(r) {
+		key := s.drawKey(r)
+		for _, c := range s.drawChanges(r, key) {
+			if c.Kind == Move || r.IntN(3) == 0 {
+				s.loseReplies(a, r, work, key)
+			}
 			if !work.Stopped() {
-				a.Inject(s.faultsFor(r, c))
+				s.strike(r, c)
 			}
 			s.change(a, c)
 		}
 	}
 }
 
-func (s *Run) drawChanges(r *rand.Rand) []Change {
+func (s *Run) drawChanges(r *rand.Rand, key string) []Change {
 	if s.Shards != nil && r.IntN(5) < 3 {
-		return s.Shards.Draw(r, s.drawKey(r))
+		return s.Shards.Draw(r, key)
 	}
 	i := OneOf(r, 0, r.IntN(len(s.Services)), r.IntN(len(s.Services)))
 	v := s.Services[i]
@@ -146,12 +150,11 @@ func (v *Service) atLeader(a *sim.Actor, call func(context.Context, Server) erro
 }
 
 // retire switches off the machines that are not members.
-func (v *Service) retire() (retired bool) {
+func (v *Service) retire() {
 	for _, i := range v.Others(idsOf(v.Members())...) {
-		retired = retired || v.server(i) != nil
+		v.switchedOn[i] = false
 		v.Crash(i)
 	}
-	return retired
 }
 
 // retireFormerServers switches off all machines that are not members. Then the store must work

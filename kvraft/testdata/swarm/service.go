@@ -39,13 +39,14 @@ type Service struct {
 	// SetMembers makes one attempt to change the members.
 	SetMembers func(ctx context.Context, leader Server, to raft.Members) error
 
-	usable int // how many of its machines may start
+	usable     int // how many of its machines may start
+	switchedOn [machinesPerService]bool
 
 	mu       sync.Mutex // the machines use these fields when they start
 	members  raft.Members
 	settings Settings
-	servers  []Server // the latest on each machine
-	booted   []Settings
+	servers  [machinesPerService]Server   // the latest on each machine
+	booted   [machinesPerService]Settings // with which it has started
 }
 
 // machinesPerService allows a change of three voters in which none stays.
@@ -54,8 +55,7 @@ const machinesPerService = 6
 // AddService adds a service whose servers boot starts.
 func (s *Run) AddService(name string, boot func(Peer) Server) *Service {
 	r := s.Rand("setup of " + name)
-	v := &Service{settings: s.drawSettings(r), usable: machinesPerService,
-		servers: make([]Server, machinesPerService), booted: make([]Settings, machinesPerService)}
+	v := &Service{settings: s.drawSettings(r), usable: machinesPerService}
 	if s.machines > 0 {
 		v.usable = s.machines - len(s.Machines())
 	}
@@ -111,9 +111,11 @@ func (v *Service) currentSettings() Settings {
 	return v.settings
 }
 
+// start switches machines on. It leaves alone those that only a fault keeps down.
 func (v *Service) start(servers []int) {
 	for _, i := range servers {
-		if i < v.usable {
+		if i < v.usable && !v.switchedOn[i] {
+			v.switchedOn[i] = true
 			v.Start(i)
 		}
 	}

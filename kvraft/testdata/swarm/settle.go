@@ -100,7 +100,7 @@ func (s *Run) noise(sent map[link]int) string {
 		switch toCtrler := s.Shards != nil && slices.Contains(s.Services[0].Servers, l.to); {
 		case toCtrler && !strings.HasPrefix(l.from, "client") && slices.Contains(
 			[]string{"Raft.AppendEntries", "Raft.ForwardedRead", "ShardCtrler.Read"}, l.method):
-			most = perTimer * (1 + 2*len(s.Services[1:])) // each query takes a round of heartbeats
+			most = perTimer * (1 + 2*len(s.holders())) // each query takes a round of heartbeats
 		case l.method == "Raft.AppendEntries":
 			most = perTimer
 		}
@@ -112,8 +112,21 @@ func (s *Run) noise(sent map[link]int) string {
 	return strings.Join(noisy, ", ")
 }
 
-// checkEachVoter lets the voters lead in turn, and reads all keys from each. Then it checks that
-// snapshots have bounded the logs.
+// checkLogSizes requires that snapshots have kept the logs of the idle servers short.
+func (s *Run) checkLogSizes() {
+	const fixed = 500 // bytes of Raft's state besides its entries
+	for _, v := range s.Services {
+		states, snapshots := v.StateSizes(), v.SnapshotSizes()
+		for _, i := range v.up() {
+			if c := v.booted[i]; c.MaxRaftState > 0 {
+				due := max(c.MaxRaftState, int(c.LogRatio*float64(snapshots[i])))
+				require.LessOrEqual(s, states[i], 2*due+fixed, "the log of %s", v.Servers[i])
+			}
+		}
+	}
+}
+
+// checkEachVoter lets the voters lead in turn, and reads all keys from each.
 func (s *Run) checkEachVoter() {
 	u := s.newUser()
 	for turn := range 3 {

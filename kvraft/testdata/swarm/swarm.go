@@ -74,6 +74,7 @@ type Run struct {
 	uniqueIDs map[int64]bool
 	holder    *user // of the lock
 	traffic   *traffic
+	healAt    time.Duration // the earliest end of a round's faults
 }
 
 func newRun(w *sim.World, build func(*Run) Store, machines int) *Run {
@@ -106,6 +107,7 @@ func (s *Run) run() {
 		}
 	}
 	s.checkQuiet()
+	s.checkLogSizes()
 	s.checkEachVoter()
 }
 
@@ -129,7 +131,7 @@ func (s *Run) disturbedRound(r *rand.Rand) {
 	}
 	s.Eventually(span, work.Stopped)
 	stop()
-	s.Sleep(longestDelay)
+	s.Sleep(max(longestDelay, s.healAt-s.Now()))
 	s.Heal()
 	s.settle(work)
 }
