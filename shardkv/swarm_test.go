@@ -50,6 +50,7 @@ func swarmStore(run *swarm.Run) swarm.Store {
 
 func (s *swarmShards) addGroup() {
 	gid, ctrler := len(s.services), s.services[0]
+	listed := s.Rand("ListCtrler").IntN(3) == 0
 	group := s.AddService(fmt.Sprint("g", gid), func(p swarm.Peer) swarm.Server {
 		var ends []*labrpc.ClientEnd
 		for _, name := range ctrler.Voters() {
@@ -59,6 +60,9 @@ func (s *swarmShards) addGroup() {
 			func(c *shardkv.Config) {
 				p.Configure(&c.Config)
 				c.DialCtrler = func(i int) *labrpc.ClientEnd { return p.Dial(ctrler.Servers[i]) }
+				if listed {
+					c.ListCtrler = func() []int { return ctrler.Members().Voters }
+				}
 				c.Observe = s.observe
 			})
 	})

@@ -11,6 +11,7 @@ import (
 
 	"6.824/kvraft"
 	"6.824/kvraft/store"
+	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
@@ -19,31 +20,22 @@ import (
 
 // A doubtful write has ended with ErrMaybe, and is still open in the history.
 type doubtful struct {
-	writer
-	partition string
-	close     func(output any)
-}
-
-// A writer is the owner of a session. Its writes are executed in order.
-type writer struct {
-	client int
-	route  route
+	operation
+	close func(answer)
 }
 
 // do makes a request, and records it in the history.
-func (u *user) do(a *sim.Actor, q request) answer {
-	if q.Kind == lock {
-		u.useLock(a, q)
-		return answer{}
-	}
+func (u *user) do(a *sim.Actor, q request) {
 	ctx, cancel := contextFor(q)
 	defer cancel()
-	if q.Kind == uniqueID {
+	switch q.Kind {
+	case lock:
+		u.useLock(ctx, a, q)
+	case uniqueID:
 		u.checkUniqueID(ctx, a, q)
-		return answer{}
+	default:
+		u.record(ctx, a, q)
 	}
-	result, _ := u.record(ctx, a, q)
-	return result
 }
 
 func contextFor(q request) (context.Context, context.CancelFunc) {
@@ -62,45 +54,84 @@ func contextFor(q request) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(ctx, q.Deadline)
 }
 
+// record makes a request of the store's API.
 func (u *user) record(ctx context.Context, a *sim.Actor, q request) (answer, error) {
-	w := &doubtful{writer: writer{q.Client, q.Route}, partition: u.partitionOf(q.Key)}
-	earlier := slices.Clone(u.inDoubt)
+	u.serial++
+	o := operation{q, u.serial}
 	began := a.Now()
-	w.close = u.history.Invoke(u.id, q)
-	result, err := u.call(ctx, store.NewClient(u.serviceFor(q)), q)
+	service := u.serviceFor(q)
+	unanswered := u.watchWrite(q)
+	done := u.invoke(o)
+	result, err := u.call(ctx, store.NewClient(service), q)
 	a.Yield()
 	if q.Deadline != 0 && q.Route != atServer {
 		require.LessOrEqual(u, a.Now()-began, max(q.Deadline, 0), "the time of %s", q.DescribeCall())
 	}
 	result.Outcome = u.judge(ctx, q, err)
+	if unanswered() && result.Outcome == notExecuted {
+		u.Errorf("%s has an unanswered RPC, but fails without ErrMaybe: %v", q.DescribeCall(), err)
+	}
 	switch {
+	case result.Outcome == maybe && q.isBarrier():
+		result.Outcome = notExecuted
 	case result.Outcome == maybe:
 		u.Count(countMaybe)
-		u.inDoubt = append(u.inDoubt, w)
+		u.inDoubt = append(u.inDoubt, doubtful{o, done})
 		u.id += maxUsers
 		return result, err
 	case q.ReadOnly() || result.Outcome == tooLarge:
 	case result.Outcome == notExecuted:
 		u.Count(countNotExecuted)
 	default:
-		defer u.endDoubts(w, earlier)
+		defer u.endDoubts(o)
 	}
-	w.close(result)
+	done(result)
 	if result.Version > 0 || result.Outcome == notFound {
 		u.versions[q.Key] = result.Version
 	}
 	return result, err
 }
 
-// endDoubts closes those of the earlier writes that can't be executed after an answered one.
-func (s *Run) endDoubts(answered *doubtful, earlier []*doubtful) {
-	for _, w := range earlier {
-		i := slices.Index(s.inDoubt, w)
-		if i >= 0 && w.writer == answered.writer && w.partition == answered.partition {
-			s.inDoubt = slices.Delete(s.inDoubt, i, i+1)
+// invoke adds an operation to the history, where it is open until done is called.
+func (u *user) invoke(o operation) (done func(answer)) {
+	partition := u.partitionOf(o.Key)
+	u.open[partition]++
+	end := u.history.Invoke(u.id, o)
+	return func(a answer) {
+		u.open[partition]--
+		end(a)
+	}
+}
+
+// watchWrite returns a function that reports whether an RPC of a write has had no reply. Its client
+// then can't know that the write is not executed. RPCs are told apart by their clients, so the
+// function reports false if the client has made other writes meanwhile.
+func (s *Run) watchWrite(q request) (unanswered func() bool) {
+	if q.ReadOnly() || q.Route != byClient {
+		return func() bool { return false }
+	}
+	c, name := s.clients[q.Client], linear.ClientName(q.Client)
+	ended := c.ended
+	alone := c.begun == ended
+	c.begun++
+	if alone {
+		s.traffic.takeUnansweredWrites(name)
+	}
+	return func() bool {
+		c.ended++
+		return alone && c.begun == ended+1 && s.traffic.takeUnansweredWrites(name) > 0
+	}
+}
+
+// endDoubts closes the writes that can't be executed after an answered one.
+func (s *Run) endDoubts(answered operation) {
+	s.inDoubt = slices.DeleteFunc(s.inDoubt, func(w doubtful) bool {
+		over := answered.follows(w.operation) && s.partitionOf(w.Key) == s.partitionOf(answered.Key)
+		if over {
 			w.close(answer{Outcome: maybe})
 		}
-	}
+		return over
+	})
 }
 
 // call calls the method of a request.
@@ -151,7 +182,7 @@ func (s *Run) judge(ctx context.Context, q request, err error) outcome {
 	}
 	explained := ctx.Err() != nil && is(ctx.Err()) ||
 		is(clerk.ErrExpired) && s.fewSessions ||
-		is(rsm.ErrTooLarge) && s.limited && strings.Contains(q.Value, padMark) ||
+		is(rsm.ErrTooLarge) && s.limits != nil && strings.Contains(q.Value, padMark) ||
 		is(kvraft.ErrWrongCluster) && q.Route == otherCluster ||
 		is(kvraft.ErrNoServers) && q.Route == noServers ||
 		is(errUnavailable)

@@ -26,13 +26,9 @@ func memberNames(services ...*Service) (names []string) {
 
 // injectFaults injects a random mix of faults, which begin within span.
 func (s *Run) injectFaults(r *rand.Rand, span time.Duration) {
-	generators := append(fault.GeneratorNames(), "stragglers", "hung-disks")
-	if s.leaseDrift > 0 {
-		generators = slices.DeleteFunc(generators, func(g string) bool { return g == "clock-skew" })
-	}
 	v := OneOf(r, s.Services...)
 	if names := memberNames(v); len(names) > 1 && r.IntN(2) == 0 {
-		s.Inject(fault.VariedSwarm(r, names, span, 3, generators...))
+		s.inject(fault.VariedSwarm(r, names, span, 3, s.generators()...)...)
 	}
 	servers := memberNames(s.Services...)
 	choices := []fault.Fault{
@@ -50,9 +46,45 @@ func (s *Run) injectFaults(r *rand.Rand, span time.Duration) {
 		if r.IntN(4) == 0 {
 			f.At = sim.LogUniform(r, ms, span)
 			f.For = sim.LogUniform(r, span/4, 2*span)
-			s.Inject(fault.Schedule{f})
+			s.inject(f)
 		}
 	}
+}
+
+func (s *Run) generators() []string {
+	names := append(fault.GeneratorNames(), "stragglers", "hung-disks")
+	return slices.DeleteFunc(names, // leases assume good clocks
+		func(name string) bool { return name == "clock-skew" && s.leaseDrift > 0 })
+}
+
+// inject injects faults, after it has adapted those of links to the setup.
+func (s *Run) inject(faults ...fault.Fault) {
+	for i, f := range faults {
+		if f.Link == nil {
+			continue
+		}
+		link := *f.Link
+		if link.Bandwidth > 0 { // a message that is under way stays slow after the fault's end
+			link.Bandwidth = max(link.Bandwidth, 10*len(s.pad))
+		}
+		if len(s.limits) > 1 {
+			link.Duplicate = 0
+		}
+		faults[i].Link = &link
+	}
+	s.Inject(faults)
+}
+
+// replayOldRequests has some old requests arrive again, within span.
+func (s *Run) replayOldRequests(work *sim.Workload, span time.Duration) {
+	if len(s.limits) > 1 {
+		return
+	}
+	work.Go("replayer", func(a *sim.Actor) {
+		r := s.Rand("replayer")
+		a.Sleep(sim.LogUniform(r, span/8, span))
+		s.replayer.Replay(a, r)
+	})
 }
 
 // strike may aim a fault at the leader of a service that is about to change.
@@ -66,6 +98,12 @@ func (s *Run) strike(r *rand.Rand, c Change) {
 		f.At = sim.LogUniform(r, 100*time.Microsecond, longestDelay)
 		s.Inject(fault.Schedule{f})
 	}
+	others := slices.DeleteFunc(slices.Clone(s.holders()), func(o *Service) bool { return o == v })
+	if len(others) > 0 && r.IntN(3) == 0 { // a shard arrives, and its sender does not learn of that
+		s.Inject(fault.Schedule{{Kind: fault.KindLink, At: time.Microsecond, From: memberNames(v),
+			To: memberNames(others...), For: sim.LogUniform(r, 200*ms, 1500*ms),
+			Link: &labrpc.Conditions{DropReply: 1}}})
+	}
 }
 
 // loseReplies has writes executed just before a change, and their retries after it. The users may
@@ -73,7 +111,7 @@ func (s *Run) strike(r *rand.Rand, c Change) {
 func (s *Run) loseReplies(a *sim.Actor, r *rand.Rand, work *sim.Workload, key string) {
 	users := []*user{s.newUser(), s.newUser()}
 	for _, u := range users { // to open their sessions
-		u.askOnce(work, ms, request{Kind: putIf, Key: key, Client: u.client})
+		u.askOnce(work, ms, barrier(key, u.client))
 	}
 	a.Sleep(longestDelay / 2)
 	if work.Stopped() {

@@ -2,6 +2,7 @@ package swarm
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -43,7 +44,7 @@ type request struct {
 	Key         string // or the prefix of a Scan; for a Range, see model.list
 	Value       string `json:",omitempty"`
 	Version     int64  `json:",omitempty"`
-	store.Query `json:",omitzero"`
+	store.Query `json:"Query,omitzero"`
 
 	Client      int
 	Route       route         `json:",omitempty"`
@@ -96,7 +97,10 @@ func (s *Run) startLoad(r *rand.Rand, span time.Duration) *sim.Workload {
 		return sim.Client{Name: u.name, Pause: sim.RandomPause(u.rand, gap),
 			Request: func(a *sim.Actor) {
 				k := OneOf(u.rand, kinds...)
-				u.ask(a, u.draw(k, s.drawKey(u.rand)))
+				q := u.draw(k, s.drawKey(u.rand))
+				if s.open[s.partitionOf(q.Key)] < mostSteady+len(s.inDoubt) {
+					u.ask(a, q)
+				}
 			}}
 	})
 	s.Go("timer", func(a *sim.Actor) {
@@ -122,15 +126,21 @@ const maxUsers = 1000
 
 func (s *Run) newUser() *user {
 	s.lastUser++
-	name := linear.ClientName(s.lastUser)
-	return &user{Run: s, name: name, id: s.lastUser, client: s.lastUser, rand: s.Rand(name),
+	return s.userNumbered(s.lastUser)
+}
+
+func (s *Run) userNumbered(n int) *user {
+	name := linear.ClientName(n)
+	return &user{Run: s, name: name, id: n, client: n, rand: s.Rand(name),
 		versions: map[string]int64{}}
 }
 
-// ask makes a request, and saves it for a replay.
-func (u *user) ask(a *sim.Actor, q request) answer {
-	a.Asks(opRequest, u.name, q)()
-	return u.do(a, q)
+// ask makes a request if there is room for it, and saves it for a replay.
+func (u *user) ask(a *sim.Actor, q request) {
+	if u.open[u.partitionOf(q.Key)] < mostOpen || q.isBarrier() {
+		a.Asks(opRequest, u.name, q)()
+		u.do(a, q)
+	}
 }
 
 // askOnce adds a single request to the work, after a delay.
@@ -138,6 +148,9 @@ func (u *user) askOnce(work *sim.Workload, delay time.Duration, q request) {
 	work.Go(u.name, func(a *sim.Actor) {
 		a.Sleep(delay)
 		u.ask(a, q)
+		if u.id > maxUsers { // it is in doubt
+			u.ask(a, barrier(q.Key, q.Client))
+		}
 	})
 }
 
@@ -167,7 +180,7 @@ func (u *user) draw(k kind, key string) request {
 		u.writes++
 		unique := fmt.Sprintf("<%d.%d>", u.id%maxUsers, u.writes)
 		q.Value = OneOf(r, "", "", unique, unique, unique, unique, unique+padMark)
-		if len(u.pad) >= hugePad {
+		if len(u.pad) >= hugePad || u.limits != nil {
 			q.Value = OneOf(r, q.Value, unique+padMark)
 		}
 	}
@@ -209,7 +222,7 @@ func (u *user) drawQuery(q *request) {
 
 func (u *user) drawContext(q *request) {
 	r := u.rand
-	q.UntilRepair = r.IntN(4) == 0
+	q.UntilRepair = r.IntN(2) == 0
 	q.Cancel = r.IntN(4) == 0
 	limit := OneOf(r, 0, 0, 0, 5*ms, 100*ms, 600*ms, 600*ms, 2000*ms)
 	switch {
@@ -222,10 +235,25 @@ func (u *user) drawContext(q *request) {
 	}
 }
 
-// hasRoomForMaybe reports whether few writes are in doubt in the partition of key. The check of a
-// history takes time exponential in their number.
+// The check of a history takes time exponential in the number of requests that are open at once in
+// a partition. These are the limits for those that are in doubt, for those of the steady users, and
+// for all.
+const (
+	mostInDoubt = 3
+	mostSteady  = 5
+	mostOpen    = 9
+)
+
+// hasRoomForMaybe reports whether few writes are in doubt in the partition of key.
 func (s *Run) hasRoomForMaybe(key string) bool {
-	const most = 3
-	others := func(w *doubtful) bool { return w.partition != s.partitionOf(key) }
-	return len(slices.DeleteFunc(slices.Clone(s.inDoubt), others)) < most
+	others := func(w doubtful) bool { return s.partitionOf(w.Key) != s.partitionOf(key) }
+	return len(slices.DeleteFunc(slices.Clone(s.inDoubt), others)) < mostInDoubt
 }
+
+// barrier returns a write that has no effect. Its answer ends the doubts about the earlier writes of
+// its session.
+func barrier(key string, client int) request {
+	return request{Kind: deleteIf, Key: key, Version: math.MaxInt64, Client: client}
+}
+
+func (q request) isBarrier() bool { return q.Version == math.MaxInt64 }

@@ -14,11 +14,9 @@ import (
 const lockKey = "dlock"
 
 // useLock tries to acquire the lock until the request's deadline, and releases it.
-func (u *user) useLock(a *sim.Actor, q request) {
+func (u *user) useLock(ctx context.Context, a *sim.Actor, q request) {
 	calls := lockCalls{u, a, q.Client}
 	l := kvraft.NewLock(calls, lockKey, u.name)
-	ctx, cancel := contextFor(q)
-	defer cancel()
 	err := l.Acquire(ctx)
 	a.Yield()
 	acquired := err == nil
@@ -28,7 +26,7 @@ func (u *user) useLock(a *sim.Actor, q request) {
 		a.Sleep(q.Deadline / 8)
 		u.holder = nil
 	}
-	ctx, cancel = contextFor(q)
+	ctx, cancel := contextFor(q)
 	defer cancel()
 	err = l.Release(ctx)
 	for errors.Is(err, kvraft.ErrMaybe) || ctx.Err() != nil && errors.Is(err, ctx.Err()) {

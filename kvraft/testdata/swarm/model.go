@@ -1,6 +1,7 @@
 package swarm
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -54,7 +55,7 @@ type model struct {
 	pad     string
 }
 
-// pairs is a state of the model, in the order of the keys. It is never modified.
+// pairs are in the order of their keys.
 type pairs []store.Pair
 
 // partitionOf returns the name of the set of keys whose history is checked together with that of
@@ -66,76 +67,113 @@ func (m *model) partitionOf(key string) string {
 	return key[:min(1, len(key))]
 }
 
+// An operation is a request in the history.
+type operation struct {
+	request
+	Serial int // orders the operations by their calls
+}
+
+// follows reports whether o comes after a write of the same session.
+func (o operation) follows(write operation) bool {
+	return o.Client == write.Client && o.Route == write.Route && o.Serial > write.Serial
+}
+
+// A state is never modified.
+type state struct {
+	pairs    pairs
+	answered *writeList // the answered writes so far
+}
+
+type writeList struct {
+	operation
+	earlier *writeList
+}
+
+// overtakes reports whether the list has a later write of a write's session.
+func (l *writeList) overtakes(write operation) bool {
+	for ; l != nil; l = l.earlier {
+		if l.follows(write) {
+			return true
+		}
+	}
+	return false
+}
+
 func (m *model) forPorcupine() porcupine.Model {
-	nondeterministic := porcupine.NondeterministicModel{
+	return porcupine.Model{
 		Partition: func(history []porcupine.Operation) [][]porcupine.Operation {
 			history = slices.DeleteFunc(slices.Clone(history), func(op porcupine.Operation) bool {
 				a, _ := op.Output.(answer)
 				return a.Outcome == notExecuted
 			})
-			return linear.ByKey(history, func(q any) string { return m.partitionOf(q.(request).Key) })
+			return linear.ByKey(history, func(o any) string { return m.partitionOf(o.(operation).Key) })
 		},
-		Init:  func() []any { return []any{pairs(nil)} },
-		Equal: func(a, b any) bool { return slices.Equal(a.(pairs), b.(pairs)) },
-		Step: func(state, input, output any) []any {
-			next, want := m.step(state.(pairs), input.(request))
-			switch got, answered := output.(answer); {
-			case got.Outcome == maybe:
-				return []any{state, next}
-			case !answered || got.equal(want):
-				return []any{next}
+		Init:          func() any { return state{} },
+		DescribeState: func(s any) string { return fmt.Sprintf("%+v", s.(state).pairs) },
+		// Porcupine compares only states after the same operations, which have the same writes.
+		Equal: func(a, b any) bool { return slices.Equal(a.(state).pairs, b.(state).pairs) },
+		Step: func(before, input, output any) (bool, any) {
+			s, o := before.(state), input.(operation)
+			got, answered := output.(answer)
+			inDoubt := !answered || got.Outcome == maybe
+			if inDoubt && s.answered.overtakes(o) { // this is the order in which it has no effect
+				return true, s
 			}
-			return nil
+			var want answer
+			s.pairs, want = m.step(s.pairs, o.request)
+			if !inDoubt && !o.ReadOnly() && got.Outcome != tooLarge {
+				s.answered = &writeList{o, s.answered}
+			}
+			return inDoubt || got.equal(want), s
 		},
 	}
-	return nondeterministic.ToModel()
 }
 
 // step executes a request.
-func (m *model) step(state pairs, q request) (pairs, answer) {
-	i, exists := slices.BinarySearchFunc(state, q.Key,
+func (m *model) step(stored pairs, q request) (pairs, answer) {
+	i, exists := slices.BinarySearchFunc(stored, q.Key,
 		func(p store.Pair, key string) int { return strings.Compare(p.Key, key) })
-	old, after := store.Pair{Key: q.Key}, state[i:]
+	old, after := store.Pair{Key: q.Key}, stored[i:]
 	if exists {
-		old, after = state[i], state[i+1:]
+		old, after = stored[i], stored[i+1:]
 	}
 	switch {
 	case q.Key == oversized || q.Value == oversized:
-		return state, answer{Outcome: tooLarge}
+		return stored, answer{Outcome: tooLarge}
 	case q.Kind == scan || q.Kind == rangeQuery:
-		return state, m.list(state, q)
+		return stored, m.list(stored, q)
 	case !exists && (q.Kind == get || q.Kind == remove || q.Kind == deleteIf):
-		return state, answer{Outcome: notFound}
+		return stored, answer{Outcome: notFound}
 	case !exists && q.Kind == putIf && q.Version != 0:
-		return state, answer{Outcome: notFound}
+		return stored, answer{Outcome: notFound}
 	case q.Kind == putIf && q.Version != old.Version:
-		return state, answer{Outcome: wrongVersion, Version: old.Version}
+		return stored, answer{Outcome: wrongVersion, Version: old.Version}
 	case q.Kind == deleteIf && q.Version != old.Version:
-		return state, answer{Outcome: wrongVersion}
+		return stored, answer{Outcome: wrongVersion}
 	case q.Kind == get:
-		return state, answer{Outcome: success, Value: old.Value, Version: old.Version}
+		return stored, answer{Outcome: success, Value: old.Value, Version: old.Version}
 	case q.Kind == remove || q.Kind == deleteIf:
-		return slices.Concat(state[:i], after), answer{Outcome: success}
+		return slices.Concat(stored[:i], after), answer{Outcome: success}
 	}
 	written := store.Pair{Key: q.Key, Value: q.Value, Version: old.Version + 1}
 	if q.Kind == appendTo {
 		written.Value = old.Value + q.Value
 	}
 	if m.size(written.Value) > store.MaxValue {
-		return state, answer{Outcome: tooLarge}
+		return stored, answer{Outcome: tooLarge}
 	}
-	next := slices.Concat(state[:i], pairs{written}, after)
+	next := slices.Concat(stored[:i], pairs{written}, after)
 	return next, answer{Outcome: success, Version: written.Version}
 }
 
 // list executes a Scan or a Range. The key of a Range is the first letter that all keys between its
 // bounds share, if there is one.
-func (m *model) list(state pairs, q request) answer {
+func (m *model) list(stored pairs, q request) answer {
 	empty := q.To != "" && q.To <= q.From
 	if m.sharded && q.Key == "" && !empty {
 		return answer{Outcome: noPrefix}
 	}
-	selected := slices.DeleteFunc(slices.Clone(state), func(p store.Pair) bool {
+	selected := slices.DeleteFunc(slices.Clone(stored), func(p store.Pair) bool {
 		return !strings.HasPrefix(p.Key, q.Key) || p.Key < q.From || q.To != "" && p.Key >= q.To
 	})
 	a := answer{Outcome: success}

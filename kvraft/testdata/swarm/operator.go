@@ -130,6 +130,7 @@ func (s *Run) apply(a *sim.Actor, c Change) {
 		v.mu.Lock()
 		v.members = c.Members
 		v.mu.Unlock()
+		v.changed = true
 	default:
 		s.Shards.Apply(c)
 		a.Yield()
@@ -160,9 +161,10 @@ func (v *Service) retire() {
 // retireFormerServers switches off all machines that are not members. Then the store must work
 // without the present leaders, while nothing restarts and so nobody is told of the members anew.
 func (s *Run) retireFormerServers(r *rand.Rand) {
-	if entry := s.Services[0]; len(entry.up()) > len(idsOf(entry.Members())) {
+	if entry := s.Services[0]; entry.changed {
+		entry.changed = false
 		s.Sleep(learningTime)
-		s.users = nil // an idle client may know only former servers
+		s.users = nil // an idle client may know only servers that are about to go
 		s.inDoubt = nil
 		clear(s.clients)
 	}

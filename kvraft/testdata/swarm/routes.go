@@ -16,7 +16,8 @@ import (
 
 // A client has the connections and sessions that one or more users share.
 type client struct {
-	remote store.Service
+	remote       store.Service
+	begun, ended int // writes by remote
 
 	// The session for writes at a server.
 	writing bool

@@ -21,16 +21,18 @@ type Server interface {
 type Peer struct {
 	rsmtest.Peer
 	Settings
-	leaseDrift float64
+	setup *setup
 }
 
 // Configure gives a server its settings.
 func (p Peer) Configure(c *rsm.Config) {
 	p.Simulated(c)
 	p.apply(c)
-	c.Raft.LeaseDrift = p.leaseDrift
+	c.Raft.LeaseDrift = p.setup.leaseDrift
 	p.CheckCapture(c)
-	p.DrawLimits()(c)
+	if len(p.setup.pad) < largePad { // which would need too many tiny messages
+		p.DrawLimits()(c)
+	}
 }
 
 // A Service is a replicated service, with spare machines.
@@ -39,7 +41,8 @@ type Service struct {
 	// SetMembers makes one attempt to change the members.
 	SetMembers func(ctx context.Context, leader Server, to raft.Members) error
 
-	usable     int // how many of its machines may start
+	changed    bool // its members, since former servers were last retired
+	usable     int  // how many of its machines may start
 	switchedOn [machinesPerService]bool
 
 	mu       sync.Mutex // the machines use these fields when they start
@@ -65,7 +68,7 @@ func (s *Run) AddService(name string, boot func(Peer) Server) *Service {
 	v.Replicas = rsmtest.NewReplicas(s.World, name, machinesPerService,
 		func(p rsmtest.Peer) rsmtest.Server {
 			settings := v.currentSettings()
-			server := boot(Peer{p, settings, s.leaseDrift})
+			server := boot(Peer{p, settings, &s.setup})
 			p.Serve(server, server.Raft())
 			v.mu.Lock()
 			defer v.mu.Unlock()

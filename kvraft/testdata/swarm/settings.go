@@ -15,29 +15,33 @@ type setup struct {
 	rows        string  // the first letters of the keys
 	concurrency int     // how many users there are
 	leaseDrift  float64 // which all servers must share
-	limited     bool    // the servers have a small MaxTransferBytes
-	fewSessions bool    // they may have a small MaxSessions
+	fewSessions bool    // the servers may have a small MaxSessions
+	// limits are the servers' values of MaxTransferBytes, if they have one. If there are several,
+	// the network makes no copies: a copy of a refused write could be executed. See
+	// clerk.ErrRefused.
+	limits []int
 }
 
-// The sizes of large values. The first lies between the two limits of Settings.MaxTransferBytes,
+// The sizes of large values. The first lies between the two of setup.limits,
 // the second needs several pieces when its shard moves, and two of the third exceed a scan.
 const (
 	smallPad = 2500
-	largePad = 20 << 10
+	largePad = 50 << 10
 	hugePad  = store.MaxValue/2 + 1
 )
 
 func drawSetup(r *rand.Rand) setup {
 	s := setup{rows: OneOf(r, "d", "de", "den"), concurrency: OneOf(r, 1, 2, 3, 4, 5),
-		leaseDrift: OneOf(r, 0, 0, 0.01), limited: r.IntN(4) == 0, fewSessions: r.IntN(3) == 0}
+		leaseDrift: OneOf(r, 0, 0, 0.01), fewSessions: r.IntN(3) == 0}
 	s.wide = r.IntN(2) == 0
 	if r.IntN(6) == 0 { // enough users for an overload
 		s.rows, s.concurrency, s.wide = "defghij", 14, false
 	}
-	size := OneOf(r, 20, smallPad, largePad)
+	size := OneOf(r, 20, 20, smallPad, largePad)
 	switch {
-	case s.limited:
-		size = OneOf(r, smallPad, smallPad, largePad)
+	case r.IntN(4) == 0: // a server accepts commands of a leader whose limit is up to 4 KiB higher
+		size = smallPad
+		s.limits = []int{smallPad - 1000, smallPad + 1000}[:OneOf(r, 1, 2, 2)]
 	case r.IntN(24) == 0:
 		size, s.rows, s.concurrency = hugePad, "d", 1
 	}
@@ -52,16 +56,16 @@ func drawSetup(r *rand.Rand) setup {
 // Settings are the options that an operator may change with a restart. The seed also draws those
 // of rsmtest.Peer.DrawLimits, which apply where these are zero.
 type Settings struct {
-	MaxRaftState     int     `json:",omitempty"`
-	LogRatio         float64 `json:",omitempty"`
-	MaxSessions      int     `json:",omitempty"`
-	MaxInFlight      int     `json:",omitempty"`
-	ForwardReads     bool    `json:",omitempty"`
-	MaxBacklogBytes  int     `json:",omitempty"`
-	MaxTransferBytes int     `json:",omitempty"`
-	SnapshotChunk    int     `json:",omitempty"`
-	SnapshotRate     int     `json:",omitempty"`
-	Upgraded         bool    `json:",omitempty"` // the machine has a later version: see rsm.Versioned
+	MaxRaftState     int                     `json:",omitempty"`
+	LogRatio         float64                 `json:",omitempty"`
+	MaxSessions      int                     `json:",omitempty"`
+	MaxInFlight      int                     `json:",omitempty"`
+	ForwardReads     bool                    `json:",omitempty"`
+	MaxBacklogBytes  int                     `json:",omitempty"`
+	MaxTransferBytes [machinesPerService]int `json:",omitzero"`
+	SnapshotChunk    int                     `json:",omitempty"`
+	SnapshotRate     int                     `json:",omitempty"`
+	Upgraded         bool                    `json:",omitempty"` // the machine has a later version: see rsm.Versioned
 }
 
 func (s *setup) drawSettings(r *rand.Rand) Settings {
@@ -71,8 +75,10 @@ func (s *setup) drawSettings(r *rand.Rand) Settings {
 	if s.fewSessions {
 		c.MaxSessions = OneOf(r, 0, 1, 2, 4)
 	}
-	if s.limited { // a server accepts a command of a leader whose limit is at most 4 KiB higher
-		c.MaxTransferBytes = OneOf(r, smallPad-1000, smallPad+1000)
+	for i := range c.MaxTransferBytes {
+		if s.limits != nil {
+			c.MaxTransferBytes[i] = OneOf(r, s.limits...)
+		}
 	}
 	if len(s.pad) >= smallPad { // tiny chunks and frequent snapshots would take too long
 		c.SnapshotChunk = len(s.pad)
@@ -88,7 +94,7 @@ func (s Settings) apply(c *rsm.Config) {
 	c.MaxInFlight = s.MaxInFlight
 	c.Raft.ForwardReads = s.ForwardReads
 	c.Raft.MaxBacklogBytes = s.MaxBacklogBytes
-	c.Raft.MaxTransferBytes = s.MaxTransferBytes
+	c.Raft.MaxTransferBytes = s.MaxTransferBytes[c.Me]
 	c.Raft.MaxSnapshotBytes = 1 << 30 // or MaxTransferBytes would prevent snapshots
 	c.Raft.SnapshotChunk = s.SnapshotChunk
 	c.Raft.SnapshotRate = s.SnapshotRate

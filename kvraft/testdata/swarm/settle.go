@@ -2,15 +2,12 @@ package swarm
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"6.824/labrpc"
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
 )
@@ -39,20 +36,20 @@ func (s *Run) settle(work *sim.Workload) {
 			require.NoError(s, v.server(i).Raft().Err(), "%s has stopped", v.Servers[i])
 		}
 	}
-	s.resolveDoubts()
+	s.await(s.wrapUp)
 }
 
-// resolveDoubts lets each client that has a write in doubt make another one.
-func (s *Run) resolveDoubts() {
+// wrapUp lets each client that has a write in doubt make another one. Then it tries some scans.
+func (s *Run) wrapUp(a *sim.Actor) {
 	u := s.newUser()
-	s.await(func(a *sim.Actor) {
-		for _, w := range slices.Clone(s.inDoubt) {
-			if slices.Contains(s.inDoubt, w) {
-				u.ask(a, request{Kind: putIf, Key: w.partition, Client: w.client, Route: w.route,
-					Server: s.Services[0].leader()})
-			}
-		}
-	})
+	for _, w := range slices.Clone(s.inDoubt) {
+		q := barrier(w.Key, w.Client)
+		q.Route, q.Server = w.Route, s.Services[0].leader()
+		u.ask(a, q)
+	}
+	for _, k := range []kind{scan, scan, rangeQuery, rangeQuery, rangeQuery} {
+		u.ask(a, u.draw(k, ""))
+	}
 }
 
 // await runs f as a client, which must end.
@@ -100,7 +97,7 @@ func (s *Run) noise(sent map[link]int) string {
 		switch toCtrler := s.Shards != nil && slices.Contains(s.Services[0].Servers, l.to); {
 		case toCtrler && !strings.HasPrefix(l.from, "client") && slices.Contains(
 			[]string{"Raft.AppendEntries", "Raft.ForwardedRead", "ShardCtrler.Read"}, l.method):
-			most = perTimer * (1 + 2*len(s.holders())) // each query takes a round of heartbeats
+			most = perTimer * (1 + 3*len(s.holders())) // each query takes a round of heartbeats
 		case l.method == "Raft.AppendEntries":
 			most = perTimer
 		}
@@ -141,62 +138,4 @@ func (s *Run) checkEachVoter() {
 			}
 		})
 	}
-}
-
-// A link is a kind of RPC from one machine to another.
-type link struct{ from, to, method string }
-
-// traffic follows the RPCs. It also signals each RPC's method as an event for aimed faults.
-type traffic struct {
-	mu   sync.Mutex
-	open map[rpc]bool
-	sent map[link]int
-}
-
-type rpc struct {
-	link
-	n uint64
-}
-
-func watchTraffic(w *sim.World) *traffic {
-	t := &traffic{open: map[rpc]bool{}, sent: map[link]int{}}
-	w.OnMessage(func(e *labrpc.Event) {
-		t.mu.Lock()
-		defer t.mu.Unlock()
-		call := rpc{link{e.From, e.To, e.Method}, e.N}
-		switch e.Kind {
-		case labrpc.Sent:
-			t.sent[call.link]++
-			if !e.OneWay {
-				t.open[call] = true
-			}
-		case labrpc.Returned, labrpc.Failed:
-			delete(t.open, call)
-		case labrpc.Delivered, labrpc.Replied:
-			if w.Awaits(e.Method) && e.N%3 == 0 {
-				w.Signal(e.Method, e.To)
-			}
-		}
-	})
-	return t
-}
-
-// openCalls describes the RPCs that have not ended.
-func (t *traffic) openCalls() (calls []string) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for c := range maps.Keys(t.open) {
-		calls = append(calls, fmt.Sprintf("%s from %s to %s (%d)", c.method, c.from, c.to, c.n))
-	}
-	slices.Sort(calls)
-	return calls
-}
-
-// takeSent returns the numbers of the RPCs since its last call.
-func (t *traffic) takeSent() map[link]int {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	sent := t.sent
-	t.sent = map[link]int{}
-	return sent
 }

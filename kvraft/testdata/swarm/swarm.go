@@ -10,6 +10,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"path"
+	"strconv"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -54,7 +56,8 @@ func Scenario(seeds int, build func(*Run) Store) labtest.Scenario {
 		Doc: "the seed draws the requests, all settings, the operator's changes and the faults",
 		Run: func(w *sim.World) { newRun(w, build, 0).run() },
 		Play: func(w *sim.World, nodes int) func(*sim.Actor, sim.Operation) {
-			return newRun(w, build, nodes).player()
+			s := newRun(w, build, nodes)
+			return s.replayer.Player(s.player())
 		}}
 }
 
@@ -68,8 +71,11 @@ type Run struct {
 
 	history   *sim.History
 	clients   map[int]*client
-	inDoubt   []*doubtful
+	inDoubt   []doubtful
+	serial    int // of the last operation
+	replayer  *rsmtest.Replayer
 	users     []*user
+	open      map[string]int // how many operations are open, by partition
 	lastUser  int
 	uniqueIDs map[int64]bool
 	holder    *user // of the lock
@@ -79,14 +85,18 @@ type Run struct {
 
 func newRun(w *sim.World, build func(*Run) Store, machines int) *Run {
 	s := &Run{World: w, machines: machines, setup: drawSetup(w.Rand("setup")),
-		clients: map[int]*client{}, uniqueIDs: map[int64]bool{}, traffic: watchTraffic(w)}
+		clients: map[int]*client{}, uniqueIDs: map[int64]bool{}, open: map[string]int{},
+		traffic: watchTraffic(w)}
 	w.Permit(func(fault.Fault, string) bool { return false }) // TestOperatorSwarm has wrong disks
 	s.Store = build(s)
 	s.model.sharded = s.Shards != nil
 	s.history = sim.NewHistory(w, s.model.forPorcupine())
-	for _, service := range s.Services {
-		service.start(service.Members().Voters)
+	var all []*rsmtest.Replicas
+	for _, v := range s.Services {
+		v.start(v.Members().Voters)
+		all = append(all, v.Replicas)
 	}
+	s.replayer = rsmtest.NewReplayer(w, all...)
 	return s
 }
 
@@ -121,8 +131,10 @@ const (
 // disturbedRound lets the users and the operator work under faults, and then ends the faults.
 func (s *Run) disturbedRound(r *rand.Rand) {
 	span := OneOf(r, 800*ms, 1500*ms, 2500*ms)
+	s.healAt = s.Now() + span
 	work := s.startLoad(r, span)
 	work.Go(OperatorName, func(a *sim.Actor) { s.operate(a, work, span) })
+	s.replayOldRequests(work, span)
 	s.injectFaults(r, span)
 	stop := s.aimAtEvent(r)
 	if r.IntN(2) == 0 {
@@ -144,7 +156,10 @@ const (
 
 // player returns the function that replays a saved case. The case has the restarts as faults.
 func (s *Run) player() func(*sim.Actor, sim.Operation) {
-	newUser := func(string) *user { return s.newUser() }
+	newUser := func(name string) *user {
+		n, _ := strconv.Atoi(path.Base(name)) // 0 for the operator
+		return s.userNumbered(n)
+	}
 	return sim.InTurn(newUser, func(a *sim.Actor, u *user, op sim.Operation) {
 		switch op.Op {
 		case opRequest:
