@@ -59,20 +59,17 @@ func (s *Run) generators() []string {
 
 // inject injects faults, after it has adapted those of links to the setup.
 func (s *Run) inject(faults ...fault.Fault) {
-	for i, f := range faults {
-		if f.Link == nil {
+	for _, f := range faults {
+		if f.Link != nil && f.Link.Duplicate > 0 && len(s.limits) > 1 {
 			continue
 		}
-		link := *f.Link
-		if link.Bandwidth > 0 { // a message that is under way stays slow after the fault's end
+		if f.Link != nil && f.Link.Bandwidth > 0 { // a message stays slow after the fault's end
+			link := *f.Link
 			link.Bandwidth = max(link.Bandwidth, 10*len(s.pad))
+			f.Link = &link
 		}
-		if len(s.limits) > 1 {
-			link.Duplicate = 0
-		}
-		faults[i].Link = &link
+		s.Inject(fault.Schedule{f})
 	}
-	s.Inject(faults)
 }
 
 // replayOldRequests has some old requests arrive again, within span.
@@ -87,29 +84,33 @@ func (s *Run) replayOldRequests(work *sim.Workload, span time.Duration) {
 	})
 }
 
-// strike may aim a fault at the leader of a service that is about to change.
-func (s *Run) strike(r *rand.Rand, c Change) {
+// strike aims faults at a service that is about to change.
+func (s *Run) strike(r *rand.Rand, work *sim.Workload, c Change) {
 	v := s.Services[OneOf(r, c.Services...)]
 	if c.Kind == Move || c.Kind == Join || c.Kind == Leave {
+		if others := without(s.holders(), v); len(others) > 0 && r.IntN(2) == 0 {
+			// A shard arrives, and its sender does not learn of that.
+			s.inject(fault.Fault{Kind: fault.KindLink, At: time.Microsecond, From: memberNames(v),
+				To: memberNames(others...), For: sim.LogUniform(r, 200*ms, 1500*ms),
+				Link: &labrpc.Conditions{DropReply: 1}})
+		}
 		v = OneOf(r, v, OneOf(r, s.Services...))
+	}
+	removed := without(idsOf(v.Members()), append(idsOf(c.Members), v.leader())...)
+	if c.Kind == setMembers && len(removed) > 0 && r.IntN(3) == 0 {
+		s.starve(r, work, v, removed[0], sim.LogUniform(r, 20*ms, 4*longestDelay))
 	}
 	if r.IntN(2) == 0 {
 		f := fault.Strike(r, v.Names(v.up()...), v.Servers[v.leader()])
 		f.At = sim.LogUniform(r, 100*time.Microsecond, longestDelay)
-		s.Inject(fault.Schedule{f})
-	}
-	others := slices.DeleteFunc(slices.Clone(s.holders()), func(o *Service) bool { return o == v })
-	if len(others) > 0 && r.IntN(3) == 0 { // a shard arrives, and its sender does not learn of that
-		s.Inject(fault.Schedule{{Kind: fault.KindLink, At: time.Microsecond, From: memberNames(v),
-			To: memberNames(others...), For: sim.LogUniform(r, 200*ms, 1500*ms),
-			Link: &labrpc.Conditions{DropReply: 1}}})
+		s.inject(f)
 	}
 }
 
 // loseReplies has writes executed just before a change, and their retries after it. The users may
 // then be unable to ask the controller where to go.
 func (s *Run) loseReplies(a *sim.Actor, r *rand.Rand, work *sim.Workload, key string) {
-	users := []*user{s.newUser(), s.newUser()}
+	users := []*user{s.newUser(), s.newUser(), s.newUser()}
 	for _, u := range users { // to open their sessions
 		u.askOnce(work, ms, barrier(key, u.client))
 	}
@@ -126,7 +127,9 @@ func (s *Run) loseReplies(a *sim.Actor, r *rand.Rand, work *sim.Workload, key st
 			From: allUsers, To: s.Services[0].Servers}})
 		s.healAt = max(s.healAt, s.Now()+cutFor)
 	}
-	for _, opener := range users {
+	stale := s.newUser() // its client still has the configuration from before the change
+	stale.readAfterWrite(work, lostFor+ms, request{Key: key, Client: users[0].client})
+	for _, opener := range users[1:] {
 		u := s.newUser()
 		u.client = opener.client
 		q := u.draw(OneOf(r, put, appendTo, putIf, deleteIf, remove), key)
@@ -160,35 +163,39 @@ func (s *Run) aimAtEvent(r *rand.Rand) (stop func()) {
 		Every: OneOf(r, 0, 2*strike.For)})
 }
 
-// starveFollower keeps the leader's entries from a follower, which still gets the answers to its
-// forwarded reads. Then the term ends, and perhaps the load with it.
-func (s *Run) starveFollower(r *rand.Rand, work *sim.Workload) {
+// endTermWithLag ends a term while a follower lags, and perhaps the load with it.
+func (s *Run) endTermWithLag(r *rand.Rand, work *sim.Workload) {
 	v := OneOf(r, s.holders()...)
-	leader := v.leader()
-	followers := slices.DeleteFunc(idsOf(v.Members()), func(i int) bool { return i == leader })
+	followers := without(idsOf(v.Members()), v.leader())
 	if len(followers) == 0 {
 		return
 	}
 	starved := OneOf(r, followers...)
 	lag := sim.LogUniform(r, 100*ms, 300*ms)
-	crashed := OneOf(r, v.Names(leader), v.Names(slices.DeleteFunc(v.up(),
-		func(i int) bool { return i == starved })...))
-	s.Inject(fault.Schedule{
-		{Kind: fault.KindLink, At: time.Microsecond, For: lag + ms, From: v.Names(leader),
-			To: v.Names(starved), Link: &labrpc.Conditions{DropRequest: 1}},
-		{Kind: fault.KindCrash, At: lag, For: sim.LogUniform(r, ms, time.Second), Nodes: crashed}})
-	for range 3 { // new users, since the others may all wait at the follower by now
-		key := s.drawKey(r)
-		writer, reader := s.newUser(), s.newUser()
-		writer.askOnce(work, ms, writer.draw(put, key))
-		q := request{Kind: get, Key: key, Client: reader.client}
-		if s.Shards == nil && r.IntN(2) == 0 {
-			q.Route, q.Server = atServer, starved
-		}
-		reader.askOnce(work, lag/4, q)
-		s.Sleep(lag / 3)
-	}
+	s.starve(r, work, v, starved, lag)
+	s.inject(fault.Fault{Kind: fault.KindCrash, At: lag, For: sim.LogUniform(r, ms, time.Second),
+		Nodes: OneOf(r, v.Names(v.leader()), v.Names(without(v.up(), starved)...))})
+	s.Sleep(lag)
 	if r.IntN(3) == 0 {
 		work.Stop()
 	}
+}
+
+// starve keeps the leader's entries from a follower, which still gets the answers to its forwarded
+// reads. New users write and then read, since the others may all wait at the follower.
+func (s *Run) starve(r *rand.Rand, work *sim.Workload, v *Service, i int, lag time.Duration) {
+	s.inject(fault.Fault{Kind: fault.KindLink, At: time.Microsecond, For: lag + ms,
+		From: v.Names(v.leader()), To: v.Names(i), Link: &labrpc.Conditions{DropRequest: 1}})
+	for n := range 3 {
+		reader := s.newUser()
+		q := request{Key: s.drawKey(r), Client: reader.client}
+		if s.Shards == nil && r.IntN(3) > 0 {
+			q.Route, q.Server = atServer, i
+		}
+		reader.readAfterWrite(work, ms+lag*time.Duration(n)/4, q)
+	}
+}
+
+func without[T comparable](list []T, unwanted ...T) []T {
+	return slices.DeleteFunc(slices.Clone(list), func(x T) bool { return slices.Contains(unwanted, x) })
 }

@@ -154,6 +154,21 @@ func (u *user) askOnce(work *sim.Workload, delay time.Duration, q request) {
 	})
 }
 
+// readAfterWrite adds a write of a key to the work, after a delay. When that has ended, another
+// client reads the key as q says.
+func (u *user) readAfterWrite(work *sim.Workload, delay time.Duration, q request) {
+	q.Kind = get
+	if q.Key != "" {
+		q.Kind = OneOf(u.rand, get, scan)
+	}
+	writer := u.newUser()
+	work.Go(u.name, func(a *sim.Actor) {
+		a.Sleep(delay)
+		writer.ask(a, request{Kind: put, Key: q.Key, Value: writer.name, Client: writer.client})
+		u.ask(a, q)
+	})
+}
+
 func (s *Run) drawRow(r *rand.Rand) string { return string(OneOf(r, []byte(s.rows)...)) }
 
 func (s *Run) drawKey(r *rand.Rand) string {

@@ -21,10 +21,10 @@ func (u *user) useLock(ctx context.Context, a *sim.Actor, q request) {
 	a.Yield()
 	acquired := err == nil
 	if acquired {
-		require.Nil(u, u.holder, "%s acquires a lock that is held", u.name)
-		u.holder = u
+		require.Empty(u, u.holder, "the holder of a lock that %s acquires", u.name)
+		u.holder = u.name
 		a.Sleep(q.Deadline / 8)
-		u.holder = nil
+		u.holder = ""
 	}
 	ctx, cancel := contextFor(q)
 	defer cancel()

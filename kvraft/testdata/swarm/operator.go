@@ -3,7 +3,6 @@ package swarm
 import (
 	"context"
 	"math/rand/v2"
-	"slices"
 	"time"
 
 	"6.824/labrpc/labtest/sim"
@@ -47,7 +46,7 @@ func (s *Run) operate(a *sim.Actor, work *sim.Workload, span time.Duration) {
 				s.loseReplies(a, r, work, key)
 			}
 			if !work.Stopped() {
-				s.strike(r, c)
+				s.strike(r, work, c)
 			}
 			s.change(a, c)
 		}
@@ -76,7 +75,7 @@ func (s *Run) drawChanges(r *rand.Rand, key string) []Change {
 func drawMembers(r *rand.Rand, old raft.Members) raft.Members {
 	order := r.Perm(machinesPerService)
 	if r.IntN(3) == 0 { // no voter stays
-		order = slices.DeleteFunc(order, func(i int) bool { return slices.Contains(old.Voters, i) })
+		order = without(order, old.Voters...)
 	}
 	voters := min(OneOf(r, 1, 2, 3, 3, 3, 3, 4, 5), len(order))
 	learners := min(OneOf(r, 0, 0, 1, 2), len(order)-voters)
@@ -191,4 +190,4 @@ func (s *Run) retireFormerServers(r *rand.Rand) {
 }
 
 // learningTime is how long the servers of groups may need to learn of the controller's members.
-const learningTime = 3 * time.Second
+const learningTime = 1500 * ms

@@ -78,7 +78,7 @@ type Run struct {
 	open      map[string]int // how many operations are open, by partition
 	lastUser  int
 	uniqueIDs map[int64]bool
-	holder    *user // of the lock
+	holder    string // of the lock
 	traffic   *traffic
 	healAt    time.Duration // the earliest end of a round's faults
 }
@@ -112,6 +112,9 @@ func (s *Run) run() {
 	for n := range rounds {
 		r := s.Rand(fmt.Sprint("round ", n))
 		s.disturbedRound(r)
+		if r.IntN(2) == 0 {
+			s.idleRound(r)
+		}
 		if n == rounds-1 || r.IntN(2) == 0 {
 			s.retireFormerServers(r)
 		}
@@ -139,11 +142,20 @@ func (s *Run) disturbedRound(r *rand.Rand) {
 	stop := s.aimAtEvent(r)
 	if r.IntN(2) == 0 {
 		s.Sleep(span / 2)
-		s.starveFollower(r, work)
+		s.endTermWithLag(r, work)
 	}
 	s.Eventually(span, work.Stopped)
 	stop()
 	s.Sleep(max(longestDelay, s.healAt-s.Now()))
+	s.Heal()
+	s.settle(work)
+}
+
+// idleRound ends a term under so few requests that none may follow and wake the servers.
+func (s *Run) idleRound(r *rand.Rand) {
+	work := sim.NewWorkload(s.World)
+	s.endTermWithLag(r, work)
+	s.Sleep(longestDelay)
 	s.Heal()
 	s.settle(work)
 }
