@@ -50,6 +50,8 @@
 //   - A minority completes nothing, and clients continue once there is a majority again:
 //     TestOnePartition3A, TestLeaderChangeIsNoticed, TestDeposedLeaderAnswers.
 //   - Versions, locks, scans and contexts: TestCounters, TestLocks, TestScans, TestDeadlines.
+//   - All operations and their errors, under random settings and changes of members:
+//     TestWholeSwarm, which runs only on this implementation.
 //
 // # Running it under faults
 //

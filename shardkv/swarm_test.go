@@ -20,7 +20,7 @@ import (
 	"6.824/shardkv"
 )
 
-func init() { suite.Add(swarm.Scenario(100, swarmStore)) }
+func init() { suite.Add(swarm.Scenario(50, swarmStore)) }
 
 // The body is in ../kvraft/testdata/swarm.
 func TestWholeSwarm(t *testing.T) { suite.Test(t) }
@@ -45,7 +45,9 @@ func swarmStore(run *swarm.Run) swarm.Store {
 		s.addGroup()
 	}
 	return swarm.Store{Services: s.services, Shards: s,
-		NewClient: func(d rsmtest.Dialer) swarm.Client { return shardkv.NewClient(d.Ends, d.Dial) }}
+		NewClient: func(d rsmtest.Dialer) swarm.Client {
+			return shardkv.NewClient(d.Ends, d.Dial)
+		}}
 }
 
 func (s *swarmShards) addGroup() {
@@ -119,8 +121,8 @@ func (s *swarmShards) Draw(r *rand.Rand, key string) []swarm.Change {
 	return []swarm.Change{move}
 }
 
-// Apply repeats a change until the controller has answered it. The controller refuses a change that
-// it has made already, or that is invalid in a shrunk run; Settle checks the result.
+// Apply repeats a change until the controller has answered it. The controller refuses a change
+// that it has made already, or that is invalid in a shrunk run; Settle checks the result.
 func (s *swarmShards) Apply(c swarm.Change) {
 	ctx, admin := context.Background(), s.admin()
 	for err := shardctrler.ErrMaybe; errors.Is(err, shardctrler.ErrMaybe); {

@@ -65,11 +65,15 @@ func (u *user) record(ctx context.Context, a *sim.Actor, q request) (answer, err
 	result, err := u.call(ctx, store.NewClient(service), q)
 	a.Yield()
 	if q.Deadline != 0 && q.Route != atServer {
-		require.LessOrEqual(u, a.Now()-began, max(q.Deadline, 0), "the time of %s", q.DescribeCall())
+		took := a.Now() - began
+		require.LessOrEqual(u, took, max(q.Deadline, 0), "the time of %s", q.DescribeCall())
 	}
 	result.Outcome = u.judge(ctx, q, err)
 	if unanswered() && result.Outcome == notExecuted {
 		u.Errorf("%s has an unanswered RPC, but fails without ErrMaybe: %v", q.DescribeCall(), err)
+	}
+	if len(u.limits) > 1 && q.Route == byClient && errors.Is(err, rsm.ErrTooLarge) {
+		result.Outcome = maybe // a copy that the network has made: see clerk.ErrRefused
 	}
 	switch {
 	case result.Outcome == maybe && q.isBarrier():
@@ -103,9 +107,9 @@ func (u *user) invoke(o operation) (done func(answer)) {
 	}
 }
 
-// watchWrite returns a function that reports whether an RPC of a write has had no reply. Its client
-// then can't know that the write is not executed. RPCs are told apart by their clients, so the
-// function reports false if the client has made other writes meanwhile.
+// watchWrite returns a function that reports whether an RPC of a write has had no reply. Its
+// client then can't know that the write is not executed. RPCs are told apart by their clients, so
+// the function reports false if the client has made other writes meanwhile.
 func (s *Run) watchWrite(q request) (unanswered func() bool) {
 	if q.ReadOnly() || q.Route != byClient {
 		return func() bool { return false }
@@ -125,8 +129,9 @@ func (s *Run) watchWrite(q request) (unanswered func() bool) {
 
 // endDoubts closes the writes that can't be executed after an answered one.
 func (s *Run) endDoubts(answered operation) {
+	partition := s.partitionOf(answered.Key)
 	s.inDoubt = slices.DeleteFunc(s.inDoubt, func(w doubtful) bool {
-		over := answered.follows(w.operation) && s.partitionOf(w.Key) == s.partitionOf(answered.Key)
+		over := answered.follows(w.operation) && s.partitionOf(w.Key) == partition
 		if over {
 			w.close(answer{Outcome: maybe})
 		}
@@ -163,8 +168,8 @@ func (m *model) call(ctx context.Context, c store.Client, q request) (a answer, 
 	return a, err
 }
 
-// judge returns the outcome for an error. It fails the run if nothing explains the error, or if the
-// error leaves a doubt that it need not leave.
+// judge returns the outcome for an error. It fails the run if nothing explains the error, or if
+// the error leaves a doubt that it need not leave.
 func (s *Run) judge(ctx context.Context, q request, err error) outcome {
 	is := func(target error) bool { return errors.Is(err, target) }
 	lost := q.Route == otherCluster || q.Route == noServers

@@ -31,10 +31,12 @@ func (s *Run) injectFaults(r *rand.Rand, span time.Duration) {
 		s.inject(fault.VariedSwarm(r, names, span, 3, s.generators()...)...)
 	}
 	servers := memberNames(s.Services...)
+	lossy := labrpc.Conditions{DropReply: 0.5}
+	disordered := labrpc.Conditions{Duplicate: 0.5, Reorder: 0.2,
+		ReorderBy: labrpc.Uniform(ms, time.Second)}
 	choices := []fault.Fault{
-		{Kind: fault.KindLink, From: servers, To: allUsers, Link: &labrpc.Conditions{DropReply: 0.5}},
-		{Kind: fault.KindLink, From: allUsers, To: servers, Link: &labrpc.Conditions{Duplicate: 0.5,
-			Reorder: 0.2, ReorderBy: labrpc.Uniform(ms, time.Second)}},
+		{Kind: fault.KindLink, From: servers, To: allUsers, Link: &lossy},
+		{Kind: fault.KindLink, From: allUsers, To: servers, Link: &disordered},
 		{Kind: fault.KindSlowDisk, Nodes: servers, Latency: labrpc.Uniform(5*ms, 40*ms)},
 		{Kind: fault.KindCrash, Nodes: memberNames(v), Mode: disk.Lose},
 	}
@@ -57,12 +59,9 @@ func (s *Run) generators() []string {
 		func(name string) bool { return name == "clock-skew" && s.leaseDrift > 0 })
 }
 
-// inject injects faults, after it has adapted those of links to the setup.
+// inject injects faults, on links that are fast enough for the values.
 func (s *Run) inject(faults ...fault.Fault) {
 	for _, f := range faults {
-		if f.Link != nil && f.Link.Duplicate > 0 && len(s.limits) > 1 {
-			continue
-		}
 		if f.Link != nil && f.Link.Bandwidth > 0 { // a message stays slow after the fault's end
 			link := *f.Link
 			link.Bandwidth = max(link.Bandwidth, 10*len(s.pad))
@@ -74,9 +73,6 @@ func (s *Run) inject(faults ...fault.Fault) {
 
 // replayOldRequests has some old requests arrive again, within span.
 func (s *Run) replayOldRequests(work *sim.Workload, span time.Duration) {
-	if len(s.limits) > 1 {
-		return
-	}
 	work.Go("replayer", func(a *sim.Actor) {
 		r := s.Rand("replayer")
 		a.Sleep(sim.LogUniform(r, span/8, span))
@@ -120,11 +116,11 @@ func (s *Run) loseReplies(a *sim.Actor, r *rand.Rand, work *sim.Workload, key st
 	}
 	lostFor := sim.LogUniform(r, 120*ms, 400*ms)
 	cutFor := sim.LogUniform(r, 1500*ms, 2500*ms)
-	s.Inject(fault.Schedule{{Kind: fault.KindCut, At: time.Microsecond, For: lostFor,
-		From: memberNames(s.holders()...), To: allUsers}})
+	s.inject(fault.Fault{Kind: fault.KindCut, At: time.Microsecond, For: lostFor,
+		From: memberNames(s.holders()...), To: allUsers})
 	if s.Shards != nil && r.IntN(3) > 0 {
-		s.Inject(fault.Schedule{{Kind: fault.KindCut, At: time.Microsecond, For: cutFor,
-			From: allUsers, To: s.Services[0].Servers}})
+		s.inject(fault.Fault{Kind: fault.KindCut, At: time.Microsecond, For: cutFor,
+			From: allUsers, To: s.Services[0].Servers})
 		s.healAt = max(s.healAt, s.Now()+cutFor)
 	}
 	stale := s.newUser() // its client still has the configuration from before the change
@@ -166,15 +162,17 @@ func (s *Run) aimAtEvent(r *rand.Rand) (stop func()) {
 // endTermWithLag ends a term while a follower lags, and perhaps the load with it.
 func (s *Run) endTermWithLag(r *rand.Rand, work *sim.Workload) {
 	v := OneOf(r, s.holders()...)
-	followers := without(idsOf(v.Members()), v.leader())
+	leader := v.leader()
+	followers := without(idsOf(v.Members()), leader)
 	if len(followers) == 0 {
 		return
 	}
 	starved := OneOf(r, followers...)
 	lag := sim.LogUniform(r, 100*ms, 300*ms)
 	s.starve(r, work, v, starved, lag)
+	allOthers := append(without(followers, starved), leader)
 	s.inject(fault.Fault{Kind: fault.KindCrash, At: lag, For: sim.LogUniform(r, ms, time.Second),
-		Nodes: OneOf(r, v.Names(v.leader()), v.Names(without(v.up(), starved)...))})
+		Nodes: OneOf(r, v.Names(leader), v.Names(allOthers...))})
 	s.Sleep(lag)
 	if r.IntN(3) == 0 {
 		work.Stop()
@@ -197,5 +195,6 @@ func (s *Run) starve(r *rand.Rand, work *sim.Workload, v *Service, i int, lag ti
 }
 
 func without[T comparable](list []T, unwanted ...T) []T {
-	return slices.DeleteFunc(slices.Clone(list), func(x T) bool { return slices.Contains(unwanted, x) })
+	isUnwanted := func(x T) bool { return slices.Contains(unwanted, x) }
+	return slices.DeleteFunc(slices.Clone(list), isUnwanted)
 }

@@ -251,8 +251,8 @@ func (u *user) drawContext(q *request) {
 }
 
 // The check of a history takes time exponential in the number of requests that are open at once in
-// a partition. These are the limits for those that are in doubt, for those of the steady users, and
-// for all.
+// a partition. These are the limits for those that are in doubt, for those of the steady users,
+// and for all.
 const (
 	mostInDoubt = 3
 	mostSteady  = 5
@@ -265,8 +265,8 @@ func (s *Run) hasRoomForMaybe(key string) bool {
 	return len(slices.DeleteFunc(slices.Clone(s.inDoubt), others)) < mostInDoubt
 }
 
-// barrier returns a write that has no effect. Its answer ends the doubts about the earlier writes of
-// its session.
+// barrier returns a write that has no effect. Its answer ends the doubts about the earlier writes
+// of its session.
 func barrier(key string, client int) request {
 	return request{Kind: deleteIf, Key: key, Version: math.MaxInt64, Client: client}
 }

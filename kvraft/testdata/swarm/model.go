@@ -106,7 +106,8 @@ func (m *model) forPorcupine() porcupine.Model {
 				a, _ := op.Output.(answer)
 				return a.Outcome == notExecuted
 			})
-			return linear.ByKey(history, func(o any) string { return m.partitionOf(o.(operation).Key) })
+			partition := func(o any) string { return m.partitionOf(o.(operation).Key) }
+			return linear.ByKey(history, partition)
 		},
 		Init:          func() any { return state{} },
 		DescribeState: func(s any) string { return fmt.Sprintf("%+v", s.(state).pairs) },
@@ -166,8 +167,8 @@ func (m *model) step(stored pairs, q request) (pairs, answer) {
 	return next, answer{Outcome: success, Version: written.Version}
 }
 
-// list executes a Scan or a Range. The key of a Range is the first letter that all keys between its
-// bounds share, if there is one.
+// list executes a Scan or a Range. The key of a Range is the first letter that all keys between
+// its bounds share, if there is one.
 func (m *model) list(stored pairs, q request) answer {
 	empty := q.To != "" && q.To <= q.From
 	if m.sharded && q.Key == "" && !empty {

@@ -16,14 +16,11 @@ type setup struct {
 	concurrency int     // how many users there are
 	leaseDrift  float64 // which all servers must share
 	fewSessions bool    // the servers may have a small MaxSessions
-	// limits are the servers' values of MaxTransferBytes, if they have one. If there are several,
-	// the network makes no copies: a copy of a refused write could be executed. See
-	// clerk.ErrRefused.
-	limits []int
+	limits      []int   // the servers' values of MaxTransferBytes, if they have any
 }
 
-// The sizes of large values. The first lies between the two of setup.limits,
-// the second needs several pieces when its shard moves, and two of the third exceed a scan.
+// The sizes of large values. The first lies between the two of setup.limits, the second needs
+// several pieces when its shard moves, and two of the third exceed a scan.
 const (
 	smallPad = 2500
 	largePad = 50 << 10
@@ -65,13 +62,14 @@ type Settings struct {
 	MaxTransferBytes [machinesPerService]int `json:",omitzero"`
 	SnapshotChunk    int                     `json:",omitempty"`
 	SnapshotRate     int                     `json:",omitempty"`
-	Upgraded         bool                    `json:",omitempty"` // the machine has a later version: see rsm.Versioned
+	Upgraded         bool                    `json:",omitempty"` // see rsm.Versioned
 }
 
 func (s *setup) drawSettings(r *rand.Rand) Settings {
 	c := Settings{MaxRaftState: OneOf(r, -1, 1, 500, 2000, 8000), LogRatio: OneOf(r, 0, 0.5, 3),
 		MaxInFlight: OneOf(r, 0, 0, 0, 3, 100), ForwardReads: r.IntN(3) > 0,
-		MaxBacklogBytes: OneOf(r, 0, 0, 0, 100), SnapshotRate: OneOf(r, 0, 0, 100*len(s.pad)+20000)}
+		MaxBacklogBytes: OneOf(r, 0, 0, 0, 100),
+		SnapshotRate:    OneOf(r, 0, 0, 100*len(s.pad)+20000)}
 	if s.fewSessions {
 		c.MaxSessions = OneOf(r, 0, 1, 2, 4)
 	}

@@ -55,11 +55,11 @@ func (s *Run) wrapUp(a *sim.Actor) {
 // await runs f as a client, which must end.
 func (s *Run) await(f func(*sim.Actor)) {
 	ended := s.Eventually(Patience, s.Go("client/last", f))
-	s.Ensure(ended, sim.CheckNoRequestWaits, "a request gets no answer, though all faults have ended")
+	s.Ensure(ended, sim.CheckNoRequestWaits, "a request gets no answer, without any fault")
 }
 
-// checkQuiet requires that an idle store logs nothing, elects nobody, and sends only heartbeats and
-// the groups' queries for the next configuration.
+// checkQuiet requires that an idle store logs nothing, elects nobody, and sends only heartbeats
+// and the groups' queries for the next configuration.
 func (s *Run) checkQuiet() {
 	statuses := func() (all []raft.Status) {
 		for _, v := range s.Services {
@@ -130,7 +130,8 @@ func (s *Run) checkEachVoter() {
 		s.await(func(a *sim.Actor) {
 			for i, v := range s.Services {
 				voters := v.Members().Voters
-				s.change(a, Change{Kind: transfer, Services: []int{i}, Server: voters[turn%len(voters)]})
+				next := voters[turn%len(voters)]
+				s.change(a, Change{Kind: transfer, Services: []int{i}, Server: next})
 			}
 			u.ask(a, request{Kind: get, Client: u.client})
 			for _, row := range s.rows {

@@ -1,6 +1,6 @@
-// Package swarm is the scenario TestWholeSwarm of the references kvraft and shardkv. The seed draws
-// the servers, their settings, the clients' requests, the operator's changes and the faults. One
-// model checks all answers and errors.
+// Package swarm is the scenario TestWholeSwarm of the references kvraft and shardkv. The seed
+// draws the servers, their settings, the clients' requests, the operator's changes and the faults.
+// One model checks all answers and errors.
 //
 // Only the tests of these two packages import it. It is in a testdata folder because two packages
 // can't share a _test.go file.

@@ -45,7 +45,7 @@ func watchTraffic(w *sim.World) *traffic {
 				delete(t.writes, e.From)
 			}
 		case labrpc.Returned:
-			t.writes[e.From] = slices.DeleteFunc(t.writes[e.From], func(w rpc) bool { return w == call })
+			t.writes[e.From] = without(t.writes[e.From], call)
 			delete(t.open, call)
 		case labrpc.Failed:
 			delete(t.open, call)

@@ -28,8 +28,8 @@ var (
 	// ErrRefused means that the servers can't execute the operation, and have not. Either the
 	// leader can't encode it for the log, or the error comes with one of these causes:
 	//
-	//   - rsm.ErrTooLarge, if all calls were answered. If the servers' limits differ and the network
-	//     duplicates a call, the copy may still be executed, until the client's next write is.
+	//   - rsm.ErrTooLarge, if all calls were answered. If the servers' limits differ, a copy that
+	//     the network has made of a call may still be executed, until the next write is answered.
 	//   - labrpc.ErrBadType, if the network can't carry the request, which has never left.
 	ErrRefused = errors.New("operation refused")
 
