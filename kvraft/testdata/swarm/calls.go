@@ -59,7 +59,7 @@ func (u *user) record(ctx context.Context, a *sim.Actor, q request) (answer, err
 	u.serial++
 	o := operation{q, u.serial}
 	began := a.Now()
-	service := u.serviceFor(q)
+	service := u.serviceFor(a, q)
 	unanswered := u.watchWrite(q)
 	done := u.invoke(o)
 	result, err := u.call(ctx, store.NewClient(service), q)
@@ -210,7 +210,7 @@ func outcomeOf(err error) outcome {
 }
 
 func (s *Run) checkUniqueID(ctx context.Context, a *sim.Actor, q request) {
-	id, err := s.serviceFor(q).(*clerk.Client[store.Op, store.Result]).UniqueID(ctx)
+	id, err := s.serviceFor(a, q).(*clerk.Client[store.Op, store.Result]).UniqueID(ctx)
 	a.Yield()
 	if s.judge(ctx, q, err) == success {
 		require.True(s, id > 0 && !s.uniqueIDs[id], "UniqueID returns %d", id)

@@ -47,19 +47,23 @@ type lockCalls struct {
 	client int
 }
 
+func (c lockCalls) record(ctx context.Context, q request) (answer, error) {
+	c.actor.Yield() // the lock may have slept
+	q.Client = c.client
+	return c.user.record(ctx, c.actor, q)
+}
+
 func (c lockCalls) Get(ctx context.Context, key string) (string, int64, error) {
-	a, err := c.user.record(ctx, c.actor, request{Kind: get, Key: key, Client: c.client})
+	a, err := c.record(ctx, request{Kind: get, Key: key})
 	return a.Value, a.Version, err
 }
 
 func (c lockCalls) PutIf(ctx context.Context, key, value string, version int64) (int64, error) {
-	q := request{Kind: putIf, Key: key, Value: value, Version: version, Client: c.client}
-	a, err := c.user.record(ctx, c.actor, q)
+	a, err := c.record(ctx, request{Kind: putIf, Key: key, Value: value, Version: version})
 	return a.Version, err
 }
 
 func (c lockCalls) DeleteIf(ctx context.Context, key string, version int64) error {
-	q := request{Kind: deleteIf, Key: key, Version: version, Client: c.client}
-	_, err := c.user.record(ctx, c.actor, q)
+	_, err := c.record(ctx, request{Kind: deleteIf, Key: key, Version: version})
 	return err
 }

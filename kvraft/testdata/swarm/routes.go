@@ -10,6 +10,7 @@ import (
 	"6.824/kvraft"
 	"6.824/kvraft/store"
 	"6.824/labrpc/labtest/linear"
+	"6.824/labrpc/labtest/sim"
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/service"
 )
@@ -26,7 +27,7 @@ type client struct {
 }
 
 // serviceFor returns the service that executes a request.
-func (s *Run) serviceFor(q request) store.Service {
+func (s *Run) serviceFor(a *sim.Actor, q request) store.Service {
 	entry := s.Services[0]
 	d := entry.Dialer(linear.ClientName(q.Client))
 	switch q.Route {
@@ -48,7 +49,7 @@ func (s *Run) serviceFor(q request) store.Service {
 	}
 	if q.Route == atServer {
 		server, _ := entry.server(q.Server).(*kvraft.KVServer)
-		return local{s, server, s.clients[q.Client]}
+		return local{s, a, server, s.clients[q.Client]}
 	}
 	return s.clients[q.Client].remote
 }
@@ -56,6 +57,7 @@ func (s *Run) serviceFor(q request) store.Service {
 // local executes operations in a server's own process. It makes one attempt at each.
 type local struct {
 	*Run
+	actor  *sim.Actor
 	server *kvraft.KVServer // nil if the machine is down
 	*client
 }
@@ -90,6 +92,7 @@ func (l local) Write(ctx context.Context, op store.Op) (store.Result, error) {
 	}
 	l.last.Seq++
 	result, err := l.server.Submit(ctx, l.last, op)
+	l.actor.Yield()
 	l.expired = errors.Is(err, rsm.ErrSessionExpired)
 	if err != nil && !rsm.Refused(err) && !errors.Is(err, rsm.ErrSessionDropped) {
 		err = fmt.Errorf("%w: %w", kvraft.ErrMaybe, err)
