@@ -13,6 +13,7 @@ import (
 	"6.824/kvraft/store"
 	"6.824/labrpc/labtest/linear"
 	"6.824/labrpc/labtest/sim"
+	"6.824/labrpc/labtest/trace"
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
 	"6.824/shardkv"
@@ -56,14 +57,18 @@ func contextFor(q request) (context.Context, context.CancelFunc) {
 
 // record makes a request of the store's API.
 func (u *user) record(ctx context.Context, a *sim.Actor, q request) (answer, error) {
+	if u.sharded && q.ReadOnly() {
+		u.awaitEqualRead(a, q)
+	}
 	u.serial++
 	o := operation{q, u.serial}
-	began := a.Now()
+	began, copies := a.Now(), u.Counter(trace.KindDuplicated)
 	service := u.serviceFor(a, q)
 	unanswered := u.watchWrite(q)
 	done := u.invoke(o)
 	result, err := u.call(ctx, store.NewClient(service), q)
 	a.Yield()
+	delete(u.reading, q.message())
 	if q.Deadline != 0 && q.Route != atServer {
 		took := a.Now() - began
 		require.LessOrEqual(u, took, max(q.Deadline, 0), "the time of %s", q.DescribeCall())
@@ -72,8 +77,9 @@ func (u *user) record(ctx context.Context, a *sim.Actor, q request) (answer, err
 	if unanswered() && result.Outcome == notExecuted {
 		u.Errorf("%s has an unanswered RPC, but fails without ErrMaybe: %v", q.DescribeCall(), err)
 	}
-	if len(u.limits) > 1 && q.Route == byClient && errors.Is(err, rsm.ErrTooLarge) {
-		result.Outcome = maybe // a copy that the network has made: see clerk.ErrRefused
+	copied := u.Counter(trace.KindDuplicated) > copies && q.Route == byClient
+	if copied && len(u.limits) > 1 && errors.Is(err, rsm.ErrTooLarge) {
+		result.Outcome = maybe // see clerk.ErrRefused
 	}
 	switch {
 	case result.Outcome == maybe && q.isBarrier():
@@ -94,6 +100,16 @@ func (u *user) record(ctx context.Context, a *sim.Actor, q request) (answer, err
 		u.versions[q.Key] = result.Version
 	}
 	return result, err
+}
+
+// awaitEqualRead waits until the client has no equal read in progress. Two such reads may get a
+// configuration together. Their RPCs would be alike, and the scheduler would decide which reply
+// goes to which.
+func (s *Run) awaitEqualRead(a *sim.Actor, q request) {
+	for s.reading[q.message()] {
+		a.Sleep(10 * ms)
+	}
+	s.reading[q.message()] = true
 }
 
 // invoke adds an operation to the history, where it is open until done is called.

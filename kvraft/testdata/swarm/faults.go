@@ -73,6 +73,9 @@ func (s *Run) inject(faults ...fault.Fault) {
 
 // replayOldRequests has some old requests arrive again, within span.
 func (s *Run) replayOldRequests(work *sim.Workload, span time.Duration) {
+	if len(s.limits) > 1 { // a write that was too large might be executed: see clerk.ErrRefused
+		return
+	}
 	work.Go("replayer", func(a *sim.Actor) {
 		r := s.Rand("replayer")
 		a.Sleep(sim.LogUniform(r, span/8, span))

@@ -56,6 +56,11 @@ type request struct {
 
 func (q request) ReadOnly() bool { return q.Kind == get || q.Kind == scan || q.Kind == rangeQuery }
 
+// message returns the fields that decide what a read's RPCs look like.
+func (q request) message() request {
+	return request{Kind: q.Kind, Key: q.Key, Query: q.Query, Client: q.Client}
+}
+
 // DescribeCall shows the request in reports.
 func (q request) DescribeCall() string {
 	call := fmt.Sprintf("%s(%q, %q, version %d)", q.Kind, q.Key, q.Value, q.Version)

@@ -2,6 +2,7 @@ package swarm
 
 import (
 	"fmt"
+	"hash/maphash"
 	"slices"
 	"strings"
 
@@ -58,6 +59,15 @@ type model struct {
 // pairs are in the order of their keys.
 type pairs []store.Pair
 
+var hashSeed = maphash.MakeSeed()
+
+func (ps pairs) hash() (sum uint64) {
+	for _, p := range ps {
+		sum += maphash.Comparable(hashSeed, p)
+	}
+	return sum
+}
+
 // partitionOf returns the name of the set of keys whose history is checked together with that of
 // key. They are all in one shard.
 func (m *model) partitionOf(key string) string {
@@ -113,6 +123,7 @@ func (m *model) forPorcupine() porcupine.Model {
 		DescribeState: func(s any) string { return fmt.Sprintf("%+v", s.(state).pairs) },
 		// Porcupine compares only states after the same operations, which have the same writes.
 		Equal: func(a, b any) bool { return slices.Equal(a.(state).pairs, b.(state).pairs) },
+		Hash:  func(s any) uint64 { return s.(state).pairs.hash() },
 		Step: func(before, input, output any) (bool, any) {
 			s, o := before.(state), input.(operation)
 			got, answered := output.(answer)

@@ -30,8 +30,8 @@ const (
 func drawSetup(r *rand.Rand) setup {
 	s := setup{rows: OneOf(r, "d", "de", "den"), concurrency: OneOf(r, 1, 2, 3, 4, 5),
 		leaseDrift: OneOf(r, 0, 0, 0.01), fewSessions: r.IntN(3) == 0}
-	s.wide = r.IntN(2) == 0
-	if r.IntN(6) == 0 { // enough users for an overload
+	s.wide = r.IntN(2) == 0 && len(s.rows) < 3 // more keys would take too long to check
+	if r.IntN(6) == 0 {                        // enough users for an overload
 		s.rows, s.concurrency, s.wide = "defghij", 14, false
 	}
 	size := OneOf(r, 20, 20, smallPad, largePad)

@@ -75,7 +75,8 @@ type Run struct {
 	serial    int // of the last operation
 	replayer  *rsmtest.Replayer
 	users     []*user
-	open      map[string]int // how many operations are open, by partition
+	open      map[string]int   // how many operations are open, by partition
+	reading   map[request]bool // see awaitEqualRead
 	lastUser  int
 	uniqueIDs map[int64]bool
 	holder    string // of the lock
@@ -86,7 +87,7 @@ type Run struct {
 func newRun(w *sim.World, build func(*Run) Store, machines int) *Run {
 	s := &Run{World: w, machines: machines, setup: drawSetup(w.Rand("setup")),
 		clients: map[int]*client{}, uniqueIDs: map[int64]bool{}, open: map[string]int{},
-		traffic: watchTraffic(w)}
+		reading: map[request]bool{}, traffic: watchTraffic(w)}
 	w.Permit(func(fault.Fault, string) bool { return false }) // TestOperatorSwarm has wrong disks
 	s.Store = build(s)
 	s.model.sharded = s.Shards != nil
