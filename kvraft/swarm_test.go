@@ -13,7 +13,7 @@ import (
 	"6.824/raft/rsm/rsmtest"
 )
 
-func init() { suite.Add(swarm.Scenario(50, swarmStore)) }
+func init() { suite.Add(swarm.Scenario(60, swarmStore)) }
 
 // The body is in testdata/swarm.
 func TestWholeSwarm(t *testing.T) { suite.Test(t) }
