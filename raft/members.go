@@ -49,8 +49,9 @@ func (rf *Raft) Change(ctx context.Context, to Members) error {
 
 // Members returns the members by this peer's log, which may lag behind, and the index of the entry
 // or snapshot that they are from, 0 if the cluster started with them. During a change they are the
-// new ones. A removed server returns the last members that it has heard of. The slices may be
-// appended to, but their elements must not be modified.
+// new ones. A server with [Status].Removed returns the last members that it has heard of. If a
+// voter has told it of them, the index is that voter's commit index, even for the first members.
+// The slices may be appended to, but their elements must not be modified.
 func (rf *Raft) Members() (m Members, index int) {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()

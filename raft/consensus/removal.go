@@ -11,7 +11,8 @@ import (
 //   - Once the removal is committed, the leader sends it the log for a little longer. Until then
 //     the leader sends it nothing, because the entry would only help it to win an election.
 //   - If the server misses those appends, it times out and asks for pre-votes. Any server that
-//     knows of the removal says so in its reply.
+//     knows of the removal says so in its reply. A learner whose addition was lost with its leader
+//     is told in this way, too.
 
 // leaving is what a leader keeps about a server that it has removed.
 type leaving struct {
@@ -52,8 +53,8 @@ func (n *Node) askIfRemoved() {
 	}
 }
 
-// removalOf returns the notice for a server whose removal is committed, or nil for a member.
-// lastTerm is that of the server's last entry.
+// removalOf returns the notice for a server that was removed or whose addition was lost, as far as
+// this node knows, or else nil. lastTerm is that of the server's last entry.
 //
 // A cluster that still has its first members has removed nobody. But a stranger with entries has
 // got them from a leader that was adding it. That change is lost if a later term has committed.
@@ -64,6 +65,17 @@ func (n *Node) removalOf(id, lastTerm int) *Removal {
 		return nil
 	}
 	return &Removal{Index: n.commitIndex, Term: n.log.term(n.commitIndex), Members: c.encode()}
+}
+
+// settleAddition makes an idle new leader append a no-op if a server that is no member has entries
+// that the leader lacks. They may add that server, until a commit of a later term rules them out.
+func (n *Node) settleAddition(from int, m *RequestVoteArgs) {
+	idle := n.role == Leader && n.log.lastIndex() < n.lead.termStart && n.transfer.to == nobody
+	lacksEntry := n.log.term(m.LastLogIndex) != m.LastLogTerm
+	mayCommit := m.LastLogTerm >= n.log.term(n.commitIndex)
+	if idle && lacksEntry && mayCommit && !n.configs.hasSince(n.commitIndex, from) {
+		n.appendOwn(Entry{Term: n.currentTerm, NoOp: true})
+	}
 }
 
 // learnRemoval handles the removal notice in a reply, if there is one. The sender may be behind,
@@ -88,7 +100,7 @@ func (n *Node) learnRemoval(m *RequestVoteReply) {
 	}
 }
 
-// removed reports whether this node knows that its removal is committed.
+// removed reports whether this node has committed its removal, or believes a notice.
 func (n *Node) removed() bool {
 	return n.removalNotice.index > 0 || n.wasMember && !n.configs.hasSince(n.commitIndex, n.cfg.ID)
 }

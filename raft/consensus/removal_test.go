@@ -49,11 +49,25 @@ func TestLearnerOfLostChangeLearnsOfRemoval(t *testing.T) {
 
 	clear(c.cut)
 	c.cut[0] = true
-	c.run(3 * time.Second)
-	for id := 1; id <= 2; id++ {
-		c.step(id, Propose{Data: []byte("y")})
-	}
+	c.run(3 * time.Second) // the new leader gets no command
 	requireRemoved(t, c, 3)
+}
+
+// The addition is committed, but the learner reaches only a voter that has missed it.
+func TestLaggingVoterDoesNotTellNewLearner(t *testing.T) {
+	c := running(4, 3, Config{})
+	c.cut[2] = true
+	require.NoError(t, c.change(t, []int{0, 1, 2}, 3))
+	c.cut = map[int]bool{0: true, 1: true}
+	answers := 0
+	c.seen = func(_ int, _ Status, out *Output) {
+		for _, r := range out.Replies {
+			require.Nil(t, r.Msg.(*RequestVoteReply).Removal)
+			answers++
+		}
+	}
+	c.run(3 * time.Second)
+	require.Positive(t, answers)
 }
 
 // TestAbsentServerLearnsOfRemoval: voter 2 and learner 3 are away while they are removed.

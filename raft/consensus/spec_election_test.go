@@ -79,7 +79,13 @@ func (s *step) voteRequest(from int, m *RequestVoteArgs, reply RequestVoteReply)
 		want.Term = m.Term
 	}
 	s.must(reply == want, "a free vote goes to an up-to-date candidate, unless there is a leader")
+	idle := is.role == Leader && was.log.lastIndex() < was.lead.termStart
+	undecided := m.LastLogTerm >= was.Term(was.commitIndex) &&
+		was.Term(m.LastLogIndex) != m.LastLogTerm
 	switch {
+	case idle && undecided && !mayBeMember(was, from) && was.transfer.to == nobody:
+		e, _ := is.Entry(was.lead.termStart)
+		s.must(e.NoOp && e.Data == nil, "an idle leader commits a no-op for a lost addition")
 	case m.PreVote || !listens:
 		s.must(s.unchanged(), "a pre-vote or an untimely request changes nothing")
 	case want.VoteGranted:

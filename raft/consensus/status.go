@@ -12,9 +12,9 @@ type Status struct {
 	Applied                     int // index of the last Apply that Take has returned
 	SnapshotIndex, SnapshotTerm int
 
-	// Removed says that the server is no longer a member, and knows that its removal is committed.
-	// After a restart, the server may have to learn that again. Removed becomes false again once
-	// the server is added back.
+	// Removed says that the server has learned that its removal is committed, or that its addition
+	// was lost. After a restart, it may have to learn that again. If the server is added back,
+	// Removed becomes false, but may be true until it hears from a leader: voters can lag behind.
 	Removed bool
 }
 
@@ -42,7 +42,7 @@ func (n *Node) Members() (now *Configuration, index int) {
 
 // KnownMembers is like Members, except at a server that has learned of its removal from a
 // [Removal] without receiving the entry. There it returns the members and the index of that
-// Removal.
+// Removal, which is above 0 even if the cluster started with these members.
 func (n *Node) KnownMembers() (now *Configuration, index int) {
 	if n.removalNotice.index > 0 {
 		return n.removalNotice.Configuration, n.removalNotice.index

@@ -53,7 +53,7 @@ func (a *Admin) Change(args *kvproto.ChangeArgs, reply *kvproto.ChangeReply) {
 // Status returns the server's state.
 func (s *Server) Status() kvproto.Status {
 	r := s.raft.Status()
-	members, _ := s.raft.Members()
+	members, membersAt := s.raft.Members()
 	status := kvproto.Status{Name: s.name.String(), Group: s.name.Group, Addr: s.own.Addr,
 		Etcd: s.own.Etcd, HTTP: s.own.HTTP, PID: os.Getpid(),
 		Role:     strings.ToLower(r.Role.String()),
@@ -65,12 +65,18 @@ func (s *Server) Status() kvproto.Status {
 		status.Leader = s.peer(r.Leader).String()
 	}
 	switch {
-	case r.Removed || s.book.Entries()[status.Name].Removed:
+	case isRemoved(r, membersAt, s.record.Founders == 0) || s.book.Entries()[status.Name].Removed:
 		status.Role, status.Leader = kvproto.Removed, ""
 	case r.Role != raft.Leader && !slices.Contains(members.Voters, s.name.ID):
 		status.Role = kvproto.Joining
 	}
 	return status
+}
+
+// isRemoved reports whether Raft's status shows a removal. If a server that has joined knows of it
+// from a voter and not from its own log, its addition may just be lost, so the book must decide.
+func isRemoved(r raft.Status, membersAt int, joined bool) bool {
+	return r.Removed && (!joined || membersAt <= r.CommitIndex)
 }
 
 // peer returns the name of a server of this one's group.
