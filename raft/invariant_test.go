@@ -20,6 +20,9 @@ func withMembersChecked(s *labtest.Suite) *labtest.Suite {
 			watchMembers(w)
 			sc.Run(w)
 		}
+		if sc.Play == nil {
+			continue
+		}
 		s.Scenarios[i].Play = func(w *sim.World, nodes int) func(*sim.Actor, sim.Operation) {
 			watchMembers(w)
 			return sc.Play(w, nodes)
@@ -98,8 +101,8 @@ func watchMembers(w *sim.World) {
 	})
 }
 
-// checkLastMembers checks that a server uses the last members in its log, even if a snapshot covers
-// their entry. It must then agree with the leader that has appended the log's last entry.
+// checkLastMembers checks that a server uses the last members in its log, even if a snapshot
+// covers their entry. It must then agree with the leader that has appended the log's last entry.
 func (m *membersWatcher) checkLastMembers(server string, t raft.Transition) {
 	members := m.inUse[server]
 	compare := func(index, term int) {
@@ -139,7 +142,8 @@ func (m *membersWatcher) checkChange(leader string, t raft.Transition) {
 	}
 	previous := m.inUse[leader]
 	hasEntry := func(id int) bool {
-		return m.stored[serverTerm{fmt.Sprint(path.Dir(leader), "/", id), t.Term}] >= previous.index
+		server := fmt.Sprint(path.Dir(leader), "/", id)
+		return m.stored[serverTerm{server, t.Term}] >= previous.index
 	}
 	if !isQuorum(previous.Configuration, hasEntry) {
 		m.FailCheck(property.OneChangeOfMembersAtTime,

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -43,6 +42,7 @@ type swarm struct {
 	requests int           // how many were made
 	waiting  map[int]call  // the calls that have not returned, by the IDs of their requests
 	calm     bool          // the faults have ended
+	listens  bool          // the network should fall quiet
 
 	leader      int         // the server that has led the latest term
 	ledTerm     map[int]int // by server, the latest term that it has led
@@ -50,8 +50,9 @@ type swarm struct {
 	committedBy map[int]int // by term, the highest commit index of its leader
 	quorums     []quorum    // of each report of the latest leader
 	sentAt      map[rpcID]time.Duration
-	answered    map[int]time.Duration // by server, when its latest answered AppendEntries was sent
-	noise       string                // the latest request that is not routine
+	answered    map[link]time.Duration // when the latest answered AppendEntries was sent
+	lastSent    map[link]time.Duration // when the latest request was sent
+	noise       string                 // the latest request that is not routine
 	proposals   []proposal
 	askedFor    map[string]int // by voters, the changes to them that were not refused
 	usedVoters  [][]int        // by any server
@@ -65,7 +66,8 @@ func newSwarm(w *sim.World, n int) *swarm {
 	s := &swarm{World: w, names: rafttest.MakeServers("raft", n), servers: make([]*swarmServer, n),
 		founders: min(n, oneOf(r, 1, 2, 3, 3, 3, 3, 4, 5)), waiting: map[int]call{},
 		ledTerm: map[int]int{}, committedBy: map[int]int{}, askedFor: map[string]int{},
-		sentAt: map[rpcID]time.Duration{}, answered: map[int]time.Duration{}}
+		sentAt: map[rpcID]time.Duration{}, answered: map[link]time.Duration{},
+		lastSent: map[link]time.Duration{}}
 	s.shared = raft.Config{Cluster: oneOf(r, "", "swarm"), ElectionTimeout: oneOf(r, 0, 200*ms),
 		LeaseDrift: oneOf(r, 0, 0, 0.05), MaxTransferBytes: oneOf(r, 0, 0, 1000),
 		MaxSnapshotBytes: oneOf(r, 0, 0, 500)}
@@ -115,34 +117,51 @@ func (s *swarm) see(e sim.Event) {
 
 // seeMessage notes the round trips of AppendEntries, and all traffic that an idle cluster lacks.
 func (s *swarm) seeMessage(e *labrpc.Event) {
-	id := rpcID{e.From, e.To, e.N}
-	switch {
-	case e.Kind == labrpc.Sent && s.calm && !s.isRoutine(e):
-		s.noise = fmt.Sprintf("%s calls %s at %s", e.From, e.Method, e.To)
-	case e.Kind == labrpc.Returned:
-		to := slices.Index(s.names, e.To)
-		s.answered[to] = max(s.answered[to], s.sentAt[id])
+	l := link{slices.Index(s.names, e.From), slices.Index(s.names, e.To)}
+	id := rpcID{l, e.N}
+	if e.Kind == labrpc.Returned {
+		s.answered[l] = max(s.answered[l], s.sentAt[id])
 	}
-	if e.Kind == labrpc.Sent && e.Method == "Raft.AppendEntries" {
+	if e.Kind != labrpc.Sent {
+		return
+	}
+	if s.listens && !s.isRoutine(l, e) {
+		s.noise = fmt.Sprintf("%s calls %s at %s, %v after its previous request",
+			e.From, e.Method, e.To, s.Now()-s.lastSent[l])
+	}
+	s.lastSent[l] = s.Now()
+	switch e.Method {
+	case "Raft.AppendEntries":
 		s.sentAt[id] = s.Now()
+	case "Raft.ForwardedRead":
+		s.servers[l.from].forwarded++
 	}
 }
+
+type link struct{ from, to int }
 
 type rpcID struct {
-	from, to string
-	n        uint64
+	link
+	n uint64
 }
 
-// isRoutine reports whether a request is a heartbeat for a member. As the manual says, a removed
-// server also keeps asking for pre-votes if all the voters that it knows have been replaced.
-func (s *swarm) isRoutine(e *labrpc.Event) bool {
+// isRoutine reports whether a request is a heartbeat for a member, and is due. As the manual says,
+// a server that is no member also keeps asking for pre-votes if all the voters that it knows have
+// been replaced, or if they don't include the leader, and that has been idle since its election.
+func (s *swarm) isRoutine(l link, e *labrpc.Event) bool {
+	sender := s.servers[l.from]
+	if s.Now()-s.lastSent[l] < cmp.Or(sender.config.Heartbeat, consensus.DefaultHeartbeat) {
+		return false
+	}
 	switch m := e.Body().(type) {
 	case *consensus.AppendEntriesArgs:
-		return len(m.Entries) == 0 && s.isMember(slices.Index(s.names, e.To))
+		return len(m.Entries) == 0 && s.isMember(l.to)
 	case *consensus.RequestVoteArgs:
-		known := s.servers[m.CandidateID].lastUsed()
-		servers := slices.Concat(known.Voters, known.Old, []int{m.CandidateID})
-		return m.PreVote && !slices.ContainsFunc(servers, s.isMember)
+		known := slices.Concat(sender.lastUsed().Voters, sender.lastUsed().Old)
+		leader := s.servers[s.leader].rf.Status()
+		missesIdleLeader := leader.LastTerm < leader.Term && !slices.Contains(known, s.leader)
+		allReplaced := !slices.ContainsFunc(known, s.isMember)
+		return m.PreVote && !s.isMember(l.from) && (allReplaced || missesIdleLeader)
 	}
 	return false
 }
@@ -156,9 +175,13 @@ func playSwarm(w *sim.World, nodes int) func(*sim.Actor, sim.Operation) {
 	return func(a *sim.Actor, o sim.Operation) {
 		c := call{operation: operation(o.Op), server: slices.Index(s.names, o.Node)}
 		w.Ensure(json.Unmarshal(o.Arg, &c.arguments) == nil, sim.CheckValidCase, "invalid: %v", o)
-		if c.operation == opSettle {
+		switch {
+		case c.operation == opSettle:
 			s.settle(a)
-		} else if c.server >= 0 {
+		case c.operation == opListen:
+			s.Heal()
+			s.listen(a)
+		case c.server >= 0:
 			s.perform(a, c)
 		}
 	}
@@ -181,6 +204,9 @@ func runSwarm(w *sim.World) {
 	w.Inject(fault.Schedule{{Kind: fault.KindLink, From: s.names, To: s.names,
 		Link: &labrpc.Conditions{Delay: labrpc.Uniform(0, s.delay)}}})
 	w.Sleep(500 * ms)
+	if s.founders >= 3 && r.IntN(5) < 2 {
+		s.loseFirstChange(w.Self(), r)
+	}
 	if r.IntN(2) == 0 {
 		w.Inject(fault.VariedSwarm(r, s.names, span, 8, generators...))
 	}
@@ -234,35 +260,53 @@ func drawDeadline(r *rand.Rand) time.Duration {
 	return oneOf(r, 0, 0, sim.LogUniform(r, 100*time.Microsecond, time.Second))
 }
 
-// settle ends the faults. Then all calls must end, all members must apply a new command and answer
-// reads, and the network must fall quiet.
+// patience is how long a cluster without faults may take to come to rest.
+const patience = 20 * time.Second
+
+// settle ends the faults. Then all calls must end, and the network must fall quiet, both before
+// and after all members have applied a new command. At last the idle members must answer all calls.
 func (s *swarm) settle(a *sim.Actor) {
-	const bound = 20 * time.Second
 	s.Heal()
 	s.calm = true
 	for _, m := range s.Machines() {
 		m.Start()
 	}
-	ended := a.Eventually(bound, func() bool { return len(s.waiting) == 0 })
+	ended := a.Eventually(patience, func() bool { return len(s.waiting) == 0 })
 	s.Ensure(ended, sim.CheckNoRequestWaits, "these calls don't return: %v", s.waiting)
-
-	before := s.committed
-	isBehind := func(id int) bool { return s.servers[id].applied < max(s.committed, before+1) }
-	quiet := a.Eventually(bound, func() bool {
-		if slices.ContainsFunc(s.memberIDs(), isBehind) { // an idle new leader commits nothing
-			s.perform(a, call{opOffer, s.leader, arguments{ID: math.MaxInt}})
-			a.Sleep(200 * ms)
-			return false
-		}
-		s.noise = ""
-		a.Sleep(time.Second) // longer than any election timeout
-		return s.noise == "" && !slices.ContainsFunc(s.memberIDs(), isBehind)
-	})
-	s.Ensure(quiet, sim.CheckLiveness, "a member stays behind, or the network is busy: %s", s.noise)
+	s.listen(a)
+	s.commitCommand(a)
+	s.listen(a)
 
 	for _, id := range s.memberIDs() {
 		s.servers[id].checkIdle(a)
 	}
+	for _, op := range []operation{opOffer, opStart, opPropose, opChange} {
+		s.checkOnlyLeaderAccepts(a, op)
+	}
+	s.commitCommand(a)
 	s.checkProposals()
 	s.checkVoters()
+	s.checkOnlyLeaderAccepts(a, opTransfer)
+}
+
+// listen checks that the network falls quiet for several seconds in a row.
+func (s *swarm) listen(a *sim.Actor) {
+	s.listens = true
+	quiet := a.Eventually(patience, func() bool {
+		s.noise = ""
+		return !a.Eventually(3*time.Second, func() bool { return s.noise != "" })
+	})
+	s.listens = false
+	s.Ensure(quiet, sim.CheckLiveness, "the network stays busy: %s", s.noise)
+}
+
+// commitCommand offers a command, and checks that all members apply the leader's whole log.
+func (s *swarm) commitCommand(a *sim.Actor) {
+	before := s.committed
+	isBehind := func(id int) bool {
+		return s.servers[id].applied < max(s.servers[s.leader].rf.Status().LastIndex, before+1)
+	}
+	s.perform(a, call{opOffer, s.leader, arguments{ID: s.requests + 1, Size: 10}})
+	caughtUp := func() bool { return !slices.ContainsFunc(s.memberIDs(), isBehind) }
+	s.Ensure(a.Eventually(patience, caughtUp), sim.CheckLiveness, "a member stays behind")
 }

@@ -32,6 +32,7 @@ const (
 	opKill          operation = "kill"
 	opKillWithError operation = "kill-with-error"
 	opWithhold      operation = "withhold"
+	opListen        operation = "listen"
 	opSettle        operation = "settle"
 )
 
@@ -100,11 +101,12 @@ func (s *swarm) ask(a *sim.Actor, op operation, server int, args arguments) {
 	})
 }
 
-// perform makes a call and checks its result.
-func (s *swarm) perform(a *sim.Actor, c call) {
+// perform makes a call, and checks and returns its result.
+func (s *swarm) perform(a *sim.Actor, c call) (err error) {
+	s.requests = max(s.requests, c.ID)
 	v := s.servers[c.server]
 	if v == nil || !v.process.Alive() {
-		return
+		return raft.ErrKilled
 	}
 	s.waiting[c.ID] = c
 	defer delete(s.waiting, c.ID)
@@ -115,15 +117,16 @@ func (s *swarm) perform(a *sim.Actor, c call) {
 		ctx = timed
 	}
 	s.Signal(string(c.operation), v.process.Name())
+	begun := v.begin(c)
 	switch c.operation {
 	case opStart, opPropose, opOffer:
-		v.propose(a, c)
+		err = v.propose(a, c)
 	case opRead:
-		v.read(ctx, a)
+		err = v.read(ctx, a)
 	case opTransfer:
-		v.transfer(ctx, a, c.To)
+		err = v.transfer(ctx, a, c.To)
 	case opChange:
-		v.change(ctx, a, c.Members)
+		err = v.change(ctx, a, c.Members)
 	case opSnapshot:
 		v.snapshot(c.Index)
 		a.Yield()
@@ -136,6 +139,8 @@ func (s *swarm) perform(a *sim.Actor, c call) {
 	default:
 		s.FailCheck(sim.CheckValidCase, "unknown operation %q", c.operation)
 	}
+	v.checkRefusal(begun, err)
+	return err
 }
 
 // returned waits until the model is up to date. It checks that a call has kept its deadline, and
@@ -172,7 +177,7 @@ type tenure struct {
 
 func (v *swarmServer) tenure() tenure { return tenure{v, v.roleReports.Load()} }
 
-func (v *swarmServer) propose(a *sim.Actor, c call) {
+func (v *swarmServer) propose(a *sim.Actor, c call) error {
 	p := proposal{call: c, tenure: v.tenure()}
 	var err error
 	accepted := false
@@ -192,6 +197,9 @@ func (v *swarmServer) propose(a *sim.Actor, c call) {
 	switch {
 	case c.operation == opStart:
 		require.False(v, accepted && (isUnregistered || isTooLarge), "%+v is accepted", c)
+		if !accepted && !isUnregistered && !isTooLarge {
+			err = errStartRefuses
+		}
 	case isUnregistered:
 		require.ErrorContains(v, err, "not registered")
 	case isTooLarge:
@@ -204,6 +212,7 @@ func (v *swarmServer) propose(a *sim.Actor, c call) {
 	}
 	p.refused = !accepted
 	v.proposals = append(v.proposals, p)
+	return err
 }
 
 // checkProposals compares the committed commands with what the servers have said about them.
@@ -219,19 +228,23 @@ func (s *swarm) checkProposals() {
 			lastCommitted[p.tenure] = max(lastCommitted[p.tenure], p.ID)
 		}
 	}
+	due := map[string]int{} // how often each command must be committed: empty ones repeat
 	for _, p := range s.proposals {
-		at := indices[label(p.command())]
+		command := label(p.command())
+		at := indices[command]
 		switch {
 		case p.refused:
 			require.True(s, p.Size == 0 || at == nil, "%+v is refused, but committed", p.call)
 		case p.operation == opOffer:
 			stillLeads := p.tenure == p.tenure.server.tenure() && !p.tenure.server.hasStopped()
 			if stillLeads || p.ID < lastCommitted[p.tenure] {
-				require.NotEmpty(s, at, "%+v is lost, but its leader has gone on", p.call)
+				due[command]++
 			}
 		case p.index <= s.committedBy[p.term] || (p.Size > 0 && at != nil):
 			require.Contains(s, at, p.index, "the index of %+v", p.call)
+			due[command]++
 		}
+		require.LessOrEqual(s, due[command], len(at), "%+v or an equal one is lost", p.call)
 		require.True(s, p.Size == 0 || len(at) <= 1, "%+v is committed at %v", p.call, at)
 	}
 }
@@ -240,6 +253,7 @@ func (s *swarm) checkProposals() {
 // lease, a leader must also have reached a quorum in the call: if not, the index is right by luck.
 func (v *swarmServer) read(ctx context.Context, a *sim.Actor) error {
 	before, began, first := v.committed, v.Now(), max(len(v.quorums)-1, 0)
+	forwarded := v.forwarded
 	index, err := v.rf.ReadIndex(ctx)
 	v.returned(ctx, a, err)
 	if err != nil {
@@ -249,8 +263,11 @@ func (v *swarmServer) read(ctx context.Context, a *sim.Actor) error {
 		"ReadIndex of %s returns %d, but the commit index has gone from %d to %d in the call.",
 		v.process.Name(), index, before, v.committed)
 	confirmed := slices.ContainsFunc(v.quorums[first:], func(q quorum) bool {
-		hasAnswered := func(id int) bool { return id == q.leader || v.answered[id] >= began }
-		return isQuorum(q.Configuration, hasAnswered)
+		hasAnswered := func(id int) bool {
+			return id == q.leader || v.answered[link{q.leader, id}] >= began
+		}
+		wasAsked := q.leader == v.id || v.forwarded > forwarded
+		return wasAsked && isQuorum(q.Configuration, hasAnswered)
 	})
 	require.True(v, confirmed || v.config.LeaseDrift > 0,
 		"ReadIndex of %s returns before a quorum has answered the leader", v.process.Name())
@@ -264,7 +281,7 @@ type quorum struct {
 	raft.Configuration
 }
 
-func (v *swarmServer) transfer(ctx context.Context, a *sim.Actor, to int) {
+func (v *swarmServer) transfer(ctx context.Context, a *sim.Actor, to int) error {
 	term, _ := v.rf.GetState()
 	err := v.rf.TransferLeadership(ctx, to)
 	v.returned(ctx, a, err, raft.ErrTransferring, raft.ErrTransferTimeout, raft.ErrNoPeer)
@@ -272,9 +289,10 @@ func (v *swarmServer) transfer(ctx context.Context, a *sim.Actor, to int) {
 		require.GreaterOrEqual(v, v.ledTerm[to], term, "the last term of a transfer's target")
 		v.Count(countTransfers)
 	}
+	return err
 }
 
-func (v *swarmServer) change(ctx context.Context, a *sim.Actor, to raft.Members) {
+func (v *swarmServer) change(ctx context.Context, a *sim.Actor, to raft.Members) error {
 	to = to.Sorted()
 	v.askedFor[fmt.Sprint(to.Voters)]++
 	first := max(len(v.used)-1, 0)
@@ -294,6 +312,7 @@ func (v *swarmServer) change(ctx context.Context, a *sim.Actor, to raft.Members)
 		}), "Change returns before %v is committed", to)
 		v.Count(countChanges)
 	}
+	return err
 }
 
 // checkVoters checks that no server has used voters of a change that was refused or undone.

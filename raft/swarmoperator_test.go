@@ -102,31 +102,56 @@ func (s *swarm) snapshotNearMembers(a *sim.Actor, r *rand.Rand, wait time.Durati
 	}
 }
 
-// strand separates the leader from most voters, but not from the other servers, and uses it while
-// the others go on. Without leases, the leader's clock is too slow to notice that in time.
-func (s *swarm) strand(a *sim.Actor, r *rand.Rand) {
-	const lasts = 900 * ms
-	old := s.leader
+// isolation is how long isolateLeader's faults last.
+const isolation = 900 * ms
+
+// isolateLeader separates the leader from the other voters, but not from the other servers.
+// Without leases, the leader's clock is too slow to notice that in time.
+func (s *swarm) isolateLeader(a *sim.Actor) (ok bool) {
 	var with, without []string
 	for id, name := range s.names {
-		if id == old || !slices.Contains(s.members.Voters, id) {
+		if id == s.leader || !slices.Contains(s.members.Voters, id) {
 			with = append(with, name)
 		} else {
 			without = append(without, name)
 		}
 	}
 	if len(without) == 0 {
-		return
+		return false
 	}
 	a.Inject(fault.Schedule{
-		{Kind: fault.KindPartition, For: lasts, Groups: [][]string{with, without}}})
+		{Kind: fault.KindPartition, For: isolation, Groups: [][]string{with, without}}})
 	if s.shared.LeaseDrift == 0 {
 		a.Inject(fault.Schedule{
-			{Kind: fault.KindSkew, For: lasts, Nodes: s.names.Names(old), Pace: 0.25}})
+			{Kind: fault.KindSkew, For: isolation, Nodes: s.names.Names(s.leader), Pace: 0.25}})
 	}
 	a.Sleep(ms)
+	return true
+}
+
+// loseFirstChange lets only new learners get the first change. The next leader gets no command.
+func (s *swarm) loseFirstChange(a *sim.Actor, r *rand.Rand) {
+	a.Eventually(time.Second, s.hasLeader)
+	s.ask(a, opPropose, s.leader, arguments{Size: 10})
+	a.Sleep(200 * ms)
+	s.isolateLeader(a)
+	learners := s.names.Others(s.members.Voters...)
+	to := raft.Members{Voters: s.members.Voters, Learners: learners[:1+r.IntN(len(learners))]}
+	s.ask(a, opChange, s.leader, arguments{Members: to})
+	a.Sleep(isolation)
+	s.Asks(string(opListen), "", arguments{})()
+	s.Heal()
+	s.listen(a)
+}
+
+// strand uses an isolated leader while the other voters go on.
+func (s *swarm) strand(a *sim.Actor, r *rand.Rand) {
+	old := s.leader
+	if !s.isolateLeader(a) {
+		return
+	}
 	s.ask(a, opChange, old, arguments{Members: s.drawLearners(r, s.members.Voters)})
-	a.Eventually(lasts-100*ms, func() bool { return s.leader != old })
+	a.Eventually(isolation-100*ms, func() bool { return s.leader != old })
 	s.ask(a, opPropose, s.leader, arguments{Size: 10})
 	for range 3 {
 		a.Sleep(sim.LogUniform(r, 10*ms, 60*ms))

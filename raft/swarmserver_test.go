@@ -42,6 +42,8 @@ type swarmServer struct {
 	rf          *raft.Raft
 	roleReports atomic.Int64
 	used        []usedMembers
+	calls       []begunCall // all that were made at this process
+	forwarded   int         // how many reads it has passed to a leader
 
 	applied int
 	states  map[int]uint64 // by index
