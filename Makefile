@@ -100,8 +100,11 @@ lint lint-modules: export GOGC ?= 400
 lint lint-modules: export GOMEMLIMIT ?= 3GiB
 lint: lint-race ## gofmt; go vet and staticcheck for the root module
 	@files=$$(gofmt -l */); test -z "$$files" || { echo "needs gofmt:"; echo "$$files"; exit 1; }
-	$(GO) vet $(PKG)
-	$(GO) run $(STATICCHECK) $(PKG)
+	$(GO) vet $(PKG) $(SHARED_TESTS)
+	$(GO) run $(STATICCHECK) $(PKG) $(SHARED_TESTS)
+
+# Test code that several packages import. The pattern ./... leaves out testdata.
+SHARED_TESTS = ./kvraft/testdata/swarm
 
 lint-race:
 	@! grep -rnE --include='*.go' '^[[:space:]]*//go:no(race|checkptr)|runtime\.Race[A-Z]' */ || \
