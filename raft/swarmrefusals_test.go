@@ -32,12 +32,18 @@ func (v *swarmServer) begin(c call) begunCall {
 func (v *swarmServer) checkRefusal(c begunCall, err error) {
 	hasOther := func(op operation) bool {
 		return slices.ContainsFunc(v.calls, func(o begunCall) bool {
-			return o.operation == op && o.ID != c.ID && o.status.Term >= c.status.Term
+			lastTerm := o.status.Term // in which the call may have been handled
+			if o.status.Role != raft.Leader {
+				lastTerm++
+			}
+			return o.operation == op && o.ID != c.ID && lastTerm >= c.status.Term
 		})
 	}
 	led := c.status.Role == raft.Leader && c.tenure == v.tenure() && !v.hasStopped()
 	mayNotLead := !led || hasOther(opTransfer)
-	mayBeFull := v.config.MaxBacklogBytes > 0 && c.applied < v.rf.Status().LastIndex
+	// Commands wait outside of the log during a transfer.
+	mayHaveBacklog := c.applied < v.rf.Status().LastIndex || hasOther(opTransfer)
+	mayBeFull := v.config.MaxBacklogBytes > 0 && mayHaveBacklog
 	isJoint := func(m usedMembers) bool { return m.Old != nil }
 	lacksTarget := func(m usedMembers) bool { return !slices.Contains(m.Voters, c.To) }
 	hasReason := true

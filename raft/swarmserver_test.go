@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"errors"
+	"hash/crc32"
 	"io"
 	"log/slog"
 	"strings"
@@ -277,8 +278,10 @@ type swarmSpool struct {
 	on swarmSpooler
 }
 
+// Sync takes a time that depends on the contents. Otherwise two spools could be done at the same
+// instant, and the scheduler would decide which comes first.
 func (s *swarmSpool) Sync() error {
-	time.Sleep(s.on.syncTime)
+	time.Sleep(s.on.syncTime + time.Duration(crc32.ChecksumIEEE(s.Bytes())%10_000))
 	return nil
 }
 

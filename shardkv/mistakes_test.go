@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -38,6 +39,7 @@ func init() {
 	add("TestDepartedRecipient", departedRecipient, "they do so after the group has left, too")
 	add("TestReplacedController", replacedController, "all follow the controller's new servers")
 	add("TestDifferentLimits", differentLimits, "shards move to a group with smaller limits")
+	add("TestRefusalAfterLostCall", refusalAfterLostCall, "another group may still get the write")
 }
 
 func TestWrongAddress(t *testing.T)          { suite.Test(t) }
@@ -50,6 +52,7 @@ func TestReplacedRecipient(t *testing.T)     { suite.Test(t) }
 func TestDepartedRecipient(t *testing.T)     { suite.Test(t) }
 func TestReplacedController(t *testing.T)    { suite.Test(t) }
 func TestDifferentLimits(t *testing.T)       { suite.Test(t) }
+func TestRefusalAfterLostCall(t *testing.T)  { suite.Test(t) }
 
 // site is a store with the groups 1 to 3. Group 1 has joined, and each shard has a key.
 type site struct {
@@ -211,7 +214,18 @@ func outdatedController(s *site) {
 	s.join(3, "g3/0") // number 2 again
 	s.must(s.admin.Leave(soon(), []int{1}))
 	s.Sleep(time.Second)
-	s.ctrler.restart(func() { s.ctrler.disks[0] = latest })
+	// The repair comes between two calls of group 1, which may be steps of one adoption.
+	var calls atomic.Int64
+	last := s.Rand("last call").Int64N(4)
+	heal := s.Net().Hook(func(m *labrpc.Message) labrpc.Verdict {
+		isCall := !m.Reply && m.From == "g1/0" && m.To == "ctrler/0"
+		return labrpc.Verdict{Drop: isCall && calls.Add(1) > last}
+	})
+	s.Sleep(time.Second)
+	s.ctrler.restart(func() {
+		s.ctrler.disks[0] = latest
+		heal()
+	})
 	s.expect("v")
 }
 
@@ -289,4 +303,22 @@ func differentLimits(s *site) {
 	_, err := s.client.Put(soon(), "9", large)
 	require.ErrorIs(s, err, shardkv.ErrTooLarge)
 	s.expect("v" + large + "!")
+}
+
+func refusalAfterLostCall(s *site) {
+	two := s.groups[2]
+	two.restart(func() {
+		two.disks[0], two.limits.Raft.MaxTransferBytes = raft.MakePersister(), 2000
+	})
+	s.Net().Hook(func(m *labrpc.Message) labrpc.Verdict {
+		return labrpc.Verdict{Drop: m.Method == "ShardKV.Write" && m.To == "g1/0"}
+	})
+	ended := s.Go("client/1", func(*sim.Actor) {
+		_, err := s.client.Put(soon(), "9", strings.Repeat("x", 5000))
+		require.ErrorIs(s, err, shardkv.ErrTooLarge)
+		require.ErrorIs(s, err, shardkv.ErrMaybe)
+	})
+	s.Sleep(100 * time.Millisecond)
+	s.join(2, "g2/0")
+	require.True(s, s.Eventually(time.Minute, ended))
 }

@@ -44,10 +44,18 @@ func swarmStore(run *swarm.Run) swarm.Store {
 	for range swarm.OneOf(run.Rand("groups"), 1, 2, 2, 2, 2, 2, 3, 3) {
 		s.addGroup()
 	}
-	return swarm.Store{Services: s.services, Shards: s,
-		NewClient: func(d rsmtest.Dialer) swarm.Client {
-			return shardkv.NewClient(d.Ends, d.Dial)
-		}}
+	return swarm.Store{Services: s.services, Shards: s, NewClient: s.newClient}
+}
+
+// newClient returns a client that gets the controller's servers as ends, or else as numbers.
+func (s *swarmShards) newClient(d rsmtest.Dialer) swarm.Client {
+	if d.Ends == nil || d.Rand.IntN(4) > 0 {
+		return shardkv.NewClient(d.Ends, d.Dial)
+	}
+	c := shardkv.NewClient(nil, d.Dial)
+	c.Follow(d.DialID)
+	c.Learn(s.services[0].Members().Voters)
+	return c
 }
 
 func (s *swarmShards) addGroup() {
@@ -57,6 +65,9 @@ func (s *swarmShards) addGroup() {
 		var ends []*labrpc.ClientEnd
 		for _, name := range ctrler.Voters() {
 			ends = append(ends, p.Dial(name))
+		}
+		if listed && p.Me%2 == 0 {
+			ends = nil
 		}
 		return shardkv.StartServer(p.Ends, p.Me, p.Persister, p.MaxRaftState, gid, ends, p.Dial,
 			func(c *shardkv.Config) {
@@ -122,7 +133,8 @@ func (s *swarmShards) Draw(r *rand.Rand, key string) []swarm.Change {
 }
 
 // Apply repeats a change until the controller has answered it. The controller refuses a change
-// that it has made already, or that is invalid in a shrunk run; Settle checks the result.
+// that it has made already, or that is invalid in a shrunk run. So its error is not checked, but
+// the result is, by checkChange and Settle.
 func (s *swarmShards) Apply(c swarm.Change) {
 	ctx, admin := context.Background(), s.admin()
 	for err := shardctrler.ErrMaybe; errors.Is(err, shardctrler.ErrMaybe); {
@@ -138,6 +150,23 @@ func (s *swarmShards) Apply(c swarm.Change) {
 			s.joined = append(s.joined, c.Services...)
 			slices.Sort(s.joined)
 			s.joined = slices.Compact(s.joined)
+		}
+	}
+	s.checkChange(admin, c)
+}
+
+// checkChange requires that a shard is assigned where it was moved, and that a group that has just
+// left is dispensable only if it has no shards.
+func (s *swarmShards) checkChange(admin *shardctrler.Client, c swarm.Change) {
+	ctx, gid := context.Background(), c.Services[0]
+	switch {
+	case c.Kind == swarm.Move && slices.Contains(s.joined, gid):
+		config, err := admin.Query(ctx, -1)
+		require.NoError(s, err)
+		require.Equal(s, gid, config.Shards[c.Shard], "the owner of the moved shard %d", c.Shard)
+	case c.Kind == swarm.Leave:
+		if dispensable, _ := admin.Dispensable(ctx, gid); dispensable {
+			require.Zero(s, s.transition(gid).States, "the shards of dispensable group %d", gid)
 		}
 	}
 }

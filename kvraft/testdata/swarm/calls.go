@@ -203,13 +203,20 @@ func (s *Run) judge(ctx context.Context, q request, err error) outcome {
 	}
 	explained := ctx.Err() != nil && is(ctx.Err()) ||
 		is(clerk.ErrExpired) && s.fewSessions ||
-		is(rsm.ErrTooLarge) && s.limits != nil && strings.Contains(q.Value, padMark) ||
+		is(kvraft.ErrTooLarge) && s.limits != nil && strings.Contains(q.Value, padMark) ||
 		is(kvraft.ErrWrongCluster) && q.Route == otherCluster ||
-		is(kvraft.ErrNoServers) && q.Route == noServers ||
 		is(errUnavailable)
+	if q.Route == noServers {
+		explained = is(kvraft.ErrNoServers)
+	}
 	require.True(s, explained, "%s fails: %v", q.DescribeCall(), err)
-	if is(kvraft.ErrMaybe) {
+	switch {
+	case is(kvraft.ErrMaybe):
 		return maybe
+	case is(kvraft.ErrTooLarge) && q.Route == byClient:
+		s.Count(countRefused)
+	case is(kvraft.ErrWrongCluster):
+		s.Count(countWrongCluster)
 	}
 	return notExecuted
 }

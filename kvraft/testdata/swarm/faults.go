@@ -149,6 +149,11 @@ func (s *Run) holders() []*Service {
 
 // aimAtEvent aims a fault at one kind of event, such as an election or a piece of a shard.
 func (s *Run) aimAtEvent(r *rand.Rand) (stop func()) {
+	if r.IntN(3) == 0 { // a snapshot is restored before the next one replaces it
+		crash := fault.Fault{Kind: fault.KindCrash, For: sim.LogUniform(r, ms, 20*ms)}
+		return s.Self().Aim(fault.Aim{Fault: crash, Whom: fault.RoleAny, On: eventSnapshot,
+			Name: eventSnapshot, Every: sim.LogUniform(r, 50*ms, 400*ms)})
+	}
 	event := OneOf(r, fault.EventElection, "Raft.InstallSnapshot", "KVServer.Open")
 	if s.Shards != nil {
 		event = OneOf(r, fault.EventElection, "Raft.InstallSnapshot", "ShardKV.Open",

@@ -152,8 +152,9 @@ func (u *user) ask(a *sim.Actor, q request) {
 func (u *user) askOnce(work *sim.Workload, delay time.Duration, q request) {
 	work.Go(u.name, func(a *sim.Actor) {
 		a.Sleep(delay)
+		id := u.id
 		u.ask(a, q)
-		if u.id > maxUsers { // it is in doubt
+		if inDoubt := u.id != id; inDoubt {
 			u.ask(a, barrier(q.Key, q.Client))
 		}
 	})
@@ -180,7 +181,7 @@ func (s *Run) drawKey(r *rand.Rand) string {
 	if r.IntN(20) == 0 {
 		return ""
 	}
-	return s.drawRow(r) + OneOf(r, "", "a", lastByteMark)
+	return s.drawRow(r) + OneOf(r, "", s.keySuffix, lastByteMark)
 }
 
 // draw returns a request of a kind. Scans and locks ignore the key.
@@ -192,7 +193,7 @@ func (u *user) draw(k kind, key string) request {
 		u.drawQuery(&q)
 	case putIf, deleteIf:
 		seen := u.versions[q.Key]
-		q.Version = OneOf(r, seen, seen, seen, seen+1, 0)
+		q.Version = OneOf(r, seen, seen, seen, seen, seen+1, 0, 0, -1)
 	case lock:
 		q.Key = lockKey
 	}
@@ -214,7 +215,8 @@ func (u *user) draw(k kind, key string) request {
 	case n == 0 && k == get:
 		q.Key = oversized
 	case n == 1:
-		q.Route, q.Deadline, q.UntilRepair = OneOf(r, otherCluster, noServers), 100*ms+1, false
+		q.Route = OneOf(r, otherCluster, noServers)
+		q.Deadline, q.UntilRepair = 100*ms+offbeat, false
 	case u.Shards == nil && q.ReadOnly() && n < 35:
 		q.Route, q.Server = atServer, OneOf(r, idsOf(u.Services[0].Members())...)
 	case u.Shards == nil && n < 12 && u.hasRoomForMaybe(q.Key):
@@ -227,16 +229,21 @@ func (u *user) drawQuery(q *request) {
 	r := u.rand
 	row := u.drawRow(r)
 	nextRow := string(row[0] + 1)
-	inRow := func() string { return row + OneOf(r, "", "a", "a\x00", lastByteMark) }
+	inRow := func() string {
+		return row + OneOf(r, "", u.keySuffix, u.keySuffix+"\x00", lastByteMark)
+	}
 	q.Key, q.From, q.Limit = row, inRow(), OneOf(r, -1, 0, 0, 1, 2)
 	if q.Kind == rangeQuery {
 		q.To = OneOf(r, inRow(), nextRow, nextRow)
 		q.Descending, q.KeysOnly, q.CountOnly = r.IntN(2) == 0, r.IntN(4) == 0, r.IntN(6) == 0
 	} else {
-		q.Key, q.From = OneOf(r, row, row, inRow()), OneOf(r, "", q.From)
+		q.Key, q.From = row+OneOf(r, "", "", u.keySuffix, lastByteMark), OneOf(r, "", q.From)
 	}
 	if (u.wide || u.sharded) && r.IntN(5) == 0 {
-		q.Key, q.From, q.To = "", OneOf(r, "", q.From), ""
+		q.Key, q.From = "", OneOf(r, "", q.From)
+		if q.Kind == rangeQuery {
+			q.To = OneOf(r, "", nextRow+u.keySuffix, string(row[0]+2))
+		}
 	}
 }
 

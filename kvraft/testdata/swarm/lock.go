@@ -19,8 +19,9 @@ func (u *user) useLock(ctx context.Context, a *sim.Actor, q request) {
 	l := kvraft.NewLock(calls, lockKey, u.name)
 	err := l.Acquire(ctx)
 	a.Yield()
-	acquired := err == nil
+	acquired, mayHold := err == nil, errors.Is(err, kvraft.ErrMaybe)
 	if acquired {
+		u.Count(countLocks)
 		require.Empty(u, u.holder, "the holder of a lock that %s acquires", u.name)
 		u.holder = u.name
 		a.Sleep(q.Deadline / 8)
@@ -35,6 +36,8 @@ func (u *user) useLock(ctx context.Context, a *sim.Actor, q request) {
 	}
 	if acquired {
 		require.NoError(u, err, "the holder's Release")
+	} else if !mayHold {
+		require.Error(u, err, "the Release of a lock that %s does not hold", u.name)
 	}
 	holder, _, _ := calls.Get(context.Background(), lockKey)
 	require.NotEqual(u, u.name, holder, "the holder after Release has returned %v", err)

@@ -46,6 +46,7 @@ func (a answer) equal(b answer) bool {
 const (
 	padMark      = "#" // stands for model.pad
 	lastByteMark = "~" // stands for the byte 0xff, which a saved case can't hold
+	longMark     = "+" // stands for all but the first byte of a key of the greatest length
 	oversized    = "!" // as a whole key or value, stands for one that is too large
 )
 
@@ -128,7 +129,9 @@ func (m *model) forPorcupine() porcupine.Model {
 			s, o := before.(state), input.(operation)
 			got, answered := output.(answer)
 			inDoubt := !answered || got.Outcome == maybe
-			if inDoubt && s.answered.overtakes(o) { // this is the order in which it has no effect
+			// A write is never executed after a later one of its session. So an order that puts a
+			// doubtful write there stands for the case that it was not executed.
+			if inDoubt && s.answered.overtakes(o) {
 				return true, s
 			}
 			var want answer
@@ -160,7 +163,7 @@ func (m *model) step(stored pairs, q request) (pairs, answer) {
 		return stored, answer{Outcome: notFound}
 	case q.Kind == putIf && q.Version != old.Version:
 		return stored, answer{Outcome: wrongVersion, Version: old.Version}
-	case q.Kind == deleteIf && q.Version != old.Version:
+	case q.Kind == deleteIf && q.Version >= 0 && q.Version != old.Version:
 		return stored, answer{Outcome: wrongVersion}
 	case q.Kind == get:
 		return stored, answer{Outcome: success, Value: old.Value, Version: old.Version}
@@ -200,7 +203,7 @@ func (m *model) list(stored pairs, q request) answer {
 		if q.KeysOnly {
 			p.Value = ""
 		}
-		size += m.size(p.Value) // no sum is so close to the limit that the keys would matter
+		size += len(m.expand(p.Key)) + m.size(p.Value) // the few bytes of encoding never matter
 		if q.CountOnly || i > 0 && (i == q.Limit || size > store.MaxValue) {
 			break
 		}
@@ -214,17 +217,24 @@ func (m *model) size(value string) int {
 	return len(value) + strings.Count(value, padMark)*(len(m.pad)-1)
 }
 
-var oversizedValue = strings.Repeat(oversized, store.MaxValue+1)
+var (
+	oversizedValue = strings.Repeat(oversized, store.MaxValue+1)
+	longSuffix     = strings.Repeat(longMark, store.MaxKey-1)
+)
 
 // expand returns the key or value that an abbreviation stands for.
 func (m *model) expand(s string) string {
 	if s == oversized {
 		return oversizedValue
 	}
-	return strings.ReplaceAll(strings.ReplaceAll(s, lastByteMark, "\xff"), padMark, m.pad)
+	s = strings.ReplaceAll(s, lastByteMark, "\xff")
+	s = strings.ReplaceAll(s, longMark, longSuffix)
+	return strings.ReplaceAll(s, padMark, m.pad)
 }
 
 // abbreviate undoes expand.
 func (m *model) abbreviate(s string) string {
-	return strings.ReplaceAll(strings.ReplaceAll(s, m.pad, padMark), "\xff", lastByteMark)
+	s = strings.ReplaceAll(s, m.pad, padMark)
+	s = strings.ReplaceAll(s, longSuffix, longMark)
+	return strings.ReplaceAll(s, "\xff", lastByteMark)
 }

@@ -49,6 +49,7 @@ func (s *Run) operate(a *sim.Actor, work *sim.Workload, span time.Duration) {
 				s.strike(r, work, c)
 			}
 			s.change(a, c)
+			s.Count(countChanges)
 		}
 	}
 }
@@ -88,7 +89,6 @@ func (s *Run) change(a *sim.Actor, c Change) {
 	upgrades := c.Settings.Upgraded && !v.currentSettings().Upgraded
 	a.Asks(opChange, OperatorName, c)()
 	s.apply(a, c)
-	s.Count(countChanges)
 	r := s.Rand("restarts")
 	switch {
 	case upgrades || c.Kind == configure && r.IntN(3) == 0: // all at once
@@ -142,7 +142,7 @@ func (v *Service) atLeader(a *sim.Actor, call func(context.Context, Server) erro
 	if leader == nil {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second+time.Nanosecond)
+	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second+offbeat)
 	defer cancel()
 	err := call(ctx, leader)
 	a.Yield()
@@ -157,8 +157,9 @@ func (v *Service) retire() {
 	}
 }
 
-// retireFormerServers switches off all machines that are not members. Then the store must work
-// without the present leaders, while nothing restarts and so nobody is told of the members anew.
+// retireFormerServers switches off all machines that are not members, and crashes the leaders. The
+// store must still work. No server restarts meanwhile, since a restart would give it the current
+// list of the controller's members, which it should have learned by itself.
 func (s *Run) retireFormerServers(r *rand.Rand) {
 	if entry := s.Services[0]; entry.changed {
 		entry.changed = false

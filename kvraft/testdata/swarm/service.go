@@ -21,16 +21,18 @@ type Server interface {
 type Peer struct {
 	rsmtest.Peer
 	Settings
-	setup *setup
+	run     *Run
+	service *Service
 }
 
 // Configure gives a server its settings.
 func (p Peer) Configure(c *rsm.Config) {
 	p.Simulated(c)
 	p.apply(c)
-	c.Raft.LeaseDrift = p.setup.leaseDrift
+	c.Raft.LeaseDrift = p.run.leaseDrift
 	p.CheckCapture(c)
-	if len(p.setup.pad) < largePad { // which would need too many tiny messages
+	p.watchSnapshots(&c.Raft)
+	if len(p.run.pad) < largePad { // which would need too many tiny messages
 		p.DrawLimits()(c)
 	}
 }
@@ -45,11 +47,12 @@ type Service struct {
 	usable     int  // how many of its machines may start
 	switchedOn [machinesPerService]bool
 
-	mu       sync.Mutex // the machines use these fields when they start
-	members  raft.Members
-	settings Settings
-	servers  [machinesPerService]Server   // the latest on each machine
-	booted   [machinesPerService]Settings // with which it has started
+	mu        sync.Mutex // the machines use these fields when they start
+	members   raft.Members
+	settings  Settings
+	servers   [machinesPerService]Server   // the latest on each machine
+	booted    [machinesPerService]Settings // with which it has started
+	snapshots map[snapshotID]snapshotSum
 }
 
 // machinesPerService allows a change of three voters in which none stays.
@@ -58,7 +61,8 @@ const machinesPerService = 6
 // AddService adds a service whose servers boot starts.
 func (s *Run) AddService(name string, boot func(Peer) Server) *Service {
 	r := s.Rand("setup of " + name)
-	v := &Service{settings: s.drawSettings(r), usable: machinesPerService}
+	v := &Service{settings: s.drawSettings(r), usable: machinesPerService,
+		snapshots: map[snapshotID]snapshotSum{}}
 	if s.machines > 0 {
 		v.usable = s.machines - len(s.Machines())
 	}
@@ -68,7 +72,7 @@ func (s *Run) AddService(name string, boot func(Peer) Server) *Service {
 	v.Replicas = rsmtest.NewReplicas(s.World, name, machinesPerService,
 		func(p rsmtest.Peer) rsmtest.Server {
 			settings := v.currentSettings()
-			server := boot(Peer{p, settings, &s.setup})
+			server := boot(Peer{p, settings, s, v})
 			p.Serve(server, server.Raft())
 			v.mu.Lock()
 			defer v.mu.Unlock()

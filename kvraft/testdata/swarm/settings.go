@@ -13,18 +13,18 @@ import (
 type setup struct {
 	model
 	rows        string  // the first letters of the keys
+	keySuffix   string  // with which a third of the keys end
 	concurrency int     // how many users there are
 	leaseDrift  float64 // which all servers must share
 	fewSessions bool    // the servers may have a small MaxSessions
 	limits      []int   // the servers' values of MaxTransferBytes, if they have any
 }
 
-// The sizes of large values. The first lies between the two of setup.limits, the second needs
-// several pieces when its shard moves, and two of the third exceed a scan.
+// The sizes of large values.
 const (
-	smallPad = 2500
-	largePad = 50 << 10
-	hugePad  = store.MaxValue/2 + 1
+	smallPad = 2500                 // above the lower of setup.limits, and below the higher
+	largePad = 50 << 10             // its shard moves in several pieces
+	hugePad  = store.MaxValue/2 + 1 // two such values don't fit into the result of a scan
 )
 
 func drawSetup(r *rand.Rand) setup {
@@ -36,11 +36,16 @@ func drawSetup(r *rand.Rand) setup {
 	}
 	size := OneOf(r, 20, 20, smallPad, largePad)
 	switch {
-	case r.IntN(4) == 0: // a server accepts commands of a leader whose limit is up to 4 KiB higher
+	case r.IntN(4) == 0:
+		// The limits are less than 4 KiB apart, so that followers accept all that a leader does.
 		size = smallPad
 		s.limits = []int{smallPad - 1000, smallPad + 1000}[:OneOf(r, 1, 2, 2)]
 	case r.IntN(24) == 0:
 		size, s.rows, s.concurrency = hugePad, "d", 1
+	}
+	s.keySuffix = "a"
+	if size == largePad { // other runs may have messages that are too small for such keys
+		s.keySuffix = longMark
 	}
 	var pad strings.Builder
 	for pad.Len() < size { // no two parts are alike

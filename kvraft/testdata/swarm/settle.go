@@ -69,20 +69,23 @@ func (s *Run) checkQuiet() {
 		}
 		return all
 	}
-	var noise string
-	for end := s.Now() + Patience; s.Now() < end; {
+	needed := OneOf(s.Rand("quiet spans"), 1, 1, 4) // in a row
+	var lastNoise string
+	for quiet, end := 0, s.Now()+Patience; quiet < needed; {
+		s.Ensure(quiet > 0 || s.Now() < end, sim.CheckLiveness,
+			"the idle store does not fall quiet: %s", lastNoise)
 		before := statuses()
 		s.traffic.takeSent()
 		s.Sleep(quietSpan)
-		noise = s.noise(s.traffic.takeSent())
+		noise := s.noise(s.traffic.takeSent())
 		if !slices.Equal(before, statuses()) {
 			noise = fmt.Sprintf("the servers go from %+v to %+v", before, statuses())
 		}
-		if noise == "" {
-			return
+		quiet++
+		if noise != "" {
+			quiet, lastNoise = 0, noise
 		}
 	}
-	s.FailAndExit(sim.CheckLiveness, "the idle store does not fall quiet: %s", noise)
 }
 
 // quietSpan is longer than the interval of anything that a server does regularly.
@@ -126,12 +129,19 @@ func (s *Run) checkLogSizes() {
 // checkEachVoter lets the voters lead in turn, and reads all keys from each.
 func (s *Run) checkEachVoter() {
 	u := s.newUser()
-	for turn := range 3 {
+	turns := 0
+	for _, v := range s.Services {
+		turns = max(turns, len(v.Voters()))
+	}
+	for turn := range turns {
 		s.await(func(a *sim.Actor) {
 			for i, v := range s.Services {
 				voters := v.Members().Voters
 				next := voters[turn%len(voters)]
-				s.change(a, Change{Kind: transfer, Services: []int{i}, Server: next})
+				for v.leader() != next {
+					s.change(a, Change{Kind: transfer, Services: []int{i}, Server: next})
+					a.Sleep(10 * ms)
+				}
 			}
 			u.ask(a, request{Kind: get, Client: u.client})
 			for _, row := range s.rows {

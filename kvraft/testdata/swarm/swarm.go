@@ -105,6 +105,9 @@ func (s *Run) run() {
 	s.AtLeastInTen(sim.CountOperations, 1000)
 	s.AtLeastInTen(countMaybe, 20)
 	s.AtLeastInTen(countNotExecuted, 10)
+	s.AtLeastInTen(countRefused, 1)
+	s.AtLeastInTen(countWrongCluster, 1)
+	s.AtLeastInTen(countLocks, 10)
 	s.AtLeastInTen(countChanges, 30)
 	if s.Shards != nil {
 		s.change(s.Self(), s.Shards.Draw(s.Rand("first join"), "")[0])
@@ -127,9 +130,12 @@ func (s *Run) run() {
 
 // The counters that show that the runs are not vacuous.
 const (
-	countMaybe       = "writes that may have been executed"
-	countNotExecuted = "writes that were not executed"
-	countChanges     = "changes"
+	countMaybe        = "writes that may have been executed"
+	countNotExecuted  = "writes that were not executed"
+	countRefused      = "writes that were refused for a server's limit"
+	countWrongCluster = "requests that failed with ErrWrongCluster"
+	countLocks        = "acquired locks"
+	countChanges      = "changes under faults"
 )
 
 // disturbedRound lets the users and the operator work under faults, and then ends the faults.
@@ -152,7 +158,8 @@ func (s *Run) disturbedRound(r *rand.Rand) {
 	s.settle(work)
 }
 
-// idleRound ends a term under so few requests that none may follow and wake the servers.
+// idleRound ends a term without the steady load. That load would hide a server that has forgotten
+// a waiting request, and only remembers it when the next one comes.
 func (s *Run) idleRound(r *rand.Rand) {
 	work := sim.NewWorkload(s.World)
 	s.endTermWithLag(r, work)
@@ -190,6 +197,10 @@ func (s *Run) player() func(*sim.Actor, sim.Operation) {
 }
 
 const ms = time.Millisecond
+
+// offbeat is added to a round deadline. Otherwise it could pass at the same instant as a timer of
+// the store, and the scheduler would decide which comes first.
+const offbeat = time.Nanosecond
 
 // OneOf draws one of the values.
 func OneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }

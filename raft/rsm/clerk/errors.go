@@ -18,6 +18,7 @@ var (
 	//   - The session has expired. That leaves doubt even after a single call, which the network
 	//     may have delivered twice: before the servers dropped the session, and after.
 	//   - rsm.ErrTooLarge, if a call is unanswered: it may reach a server with a higher limit.
+	//     The client of a sharded store assumes that of any earlier try that took several calls.
 	//   - labrpc.ErrBadType: the network can't carry the reply, which may be too large. The client
 	//     returns that once the other servers have confirmed that the failure is at their leader,
 	//     which it takes to be among its servers. While a server is silent, they may be unable to.
