@@ -33,6 +33,19 @@ func TestAnnouncementsOfTransactionsArePaced(t *testing.T) {
 	})
 }
 
+func TestTransactionsConfirmedInTheQueueAreNotAnnounced(t *testing.T) {
+	onRig(t, Config{}, func(r *rig) {
+		r.fund(8)
+		r.join("a")
+		r.submit(seq("t", 1, 3))
+		r.expect("a Announce t1 t2 t3")
+		r.submit(seq("t", 4, 8))
+		r.block("m2", "m1", r.with("t4 t5 t6 t7"))
+		r.give("m2")
+		r.expectAfter(txAnnouncementInterval, "a Announce t8")
+	})
+}
+
 func TestTransactionsAreRequestedInPortionsAndPassedOn(t *testing.T) {
 	onRig(t, Config{}, func(r *rig) {
 		r.fund(7)
