@@ -490,6 +490,32 @@ func TestAskLeavesFormerServers(t *testing.T) {
 	})
 }
 
+// Server 0 was the only voter, and has been replaced by former servers, of which 1 is down. No
+// request lasts long enough to turn to former servers by itself.
+func TestShortRequestsFindFormerServersThatHaveReturned(t *testing.T) {
+	withFakes(t, 4, func(f *fakes) {
+		for i := range 4 { // the client learns who is who
+			f.leads(3 - i)
+			require.NoError(t, f.ask(0, 0, time.Minute))
+		}
+		f.answers(func(int) clerk.Answer { return clerk.Answer{Voters: []int{0}} })
+		require.NoError(t, f.ask(0, 0, time.Minute))
+
+		f.answers(func(server int) clerk.Answer {
+			a := clerk.Answer{Leader: -1, Voters: []int{1, 2, 3}}
+			if server != 2 {
+				a.Refusal = clerk.WrongLeader
+			}
+			return a
+		})
+		f.net.SetLink("client", "1", labrpc.Conditions{Hold: true})
+		for range 2 {
+			f.ask(0, 0, time.Second/2)
+		}
+		require.NoError(t, f.ask(0, 0, time.Second/2))
+	})
+}
+
 func TestTooLargeIsNoRefusalWhileACallIsUnanswered(t *testing.T) {
 	withFakes(t, 3, func(f *fakes) {
 		var slow atomic.Bool
@@ -596,7 +622,7 @@ func TestAskFindsNewMembersThatHaveNoLeaderYet(t *testing.T) {
 				{}}[server]
 		})
 		require.NoError(t, f.ask(0, 0, time.Second))
-		require.Equal(t, []int{0, 0, 1}, f.since())
+		require.Equal(t, []int{0, 1}, f.since())
 	})
 }
 

@@ -95,6 +95,22 @@ func (s *Servers) markFormer(voters []int) {
 	}
 }
 
+// redirect records that a server is no voter by its own list. The client may have taken it for the
+// only one. So the listed servers are no longer former ones, and the next request starts with them.
+// Since the list may be out of date, no other server is ruled out.
+func (s *Servers) redirect(server int, voters []int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, number := range voters {
+		if i, known := s.index[number]; known {
+			s.former[i] = false
+		}
+	}
+	if s.leader == server {
+		s.leader = s.after(server, len(s.ends), votersOnly)
+	}
+}
+
 // all returns the ends of the known servers.
 func (s *Servers) all() []*labrpc.ClientEnd {
 	s.mu.Lock()
