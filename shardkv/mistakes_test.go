@@ -40,19 +40,21 @@ func init() {
 	add("TestReplacedController", replacedController, "all follow the controller's new servers")
 	add("TestDifferentLimits", differentLimits, "shards move to a group with smaller limits")
 	add("TestRefusalAfterLostCall", refusalAfterLostCall, "another group may still get the write")
+	add("TestWriteOfReplacedSession", writeOfReplacedSession, "it is not executed after the next")
 }
 
-func TestWrongAddress(t *testing.T)          { suite.Test(t) }
-func TestAddressInAnotherStore(t *testing.T) { suite.Test(t) }
-func TestWrongController(t *testing.T)       { suite.Test(t) }
-func TestOutdatedController(t *testing.T)    { suite.Test(t) }
-func TestDiskOfAnotherGroup(t *testing.T)    { suite.Test(t) }
-func TestRecreatedGroup(t *testing.T)        { suite.Test(t) }
-func TestReplacedRecipient(t *testing.T)     { suite.Test(t) }
-func TestDepartedRecipient(t *testing.T)     { suite.Test(t) }
-func TestReplacedController(t *testing.T)    { suite.Test(t) }
-func TestDifferentLimits(t *testing.T)       { suite.Test(t) }
-func TestRefusalAfterLostCall(t *testing.T)  { suite.Test(t) }
+func TestWrongAddress(t *testing.T)           { suite.Test(t) }
+func TestAddressInAnotherStore(t *testing.T)  { suite.Test(t) }
+func TestWrongController(t *testing.T)        { suite.Test(t) }
+func TestOutdatedController(t *testing.T)     { suite.Test(t) }
+func TestDiskOfAnotherGroup(t *testing.T)     { suite.Test(t) }
+func TestRecreatedGroup(t *testing.T)         { suite.Test(t) }
+func TestReplacedRecipient(t *testing.T)      { suite.Test(t) }
+func TestDepartedRecipient(t *testing.T)      { suite.Test(t) }
+func TestReplacedController(t *testing.T)     { suite.Test(t) }
+func TestDifferentLimits(t *testing.T)        { suite.Test(t) }
+func TestWriteOfReplacedSession(t *testing.T) { suite.Test(t) }
+func TestRefusalAfterLostCall(t *testing.T)   { suite.Test(t) }
 
 // site is a store with the groups 1 to 3. Group 1 has joined, and each shard has a key.
 type site struct {
@@ -321,4 +323,21 @@ func refusalAfterLostCall(s *site) {
 	s.Sleep(100 * time.Millisecond)
 	s.join(2, "g2/0")
 	require.True(s, s.Eventually(time.Minute, ended))
+}
+
+// writeOfReplacedSession delays a write until its client has replaced the idle session.
+func writeOfReplacedSession(s *site) {
+	heal := s.Net().Hook(func(m *labrpc.Message) labrpc.Verdict {
+		if m.Method == "ShardKV.Write" {
+			return labrpc.Verdict{Delay: 15 * time.Second}
+		}
+		return labrpc.Verdict{}
+	})
+	_, err := s.client.Append(within(100*time.Millisecond), "0", "late")
+	require.ErrorIs(s, err, shardkv.ErrMaybe)
+	heal()
+	s.Sleep(11 * time.Second)
+	s.fill(s.client, "!")
+	s.Sleep(5 * time.Second)
+	s.expect("v!")
 }
