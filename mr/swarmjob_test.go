@@ -59,6 +59,7 @@ type jobSettings struct {
 	Flaky       string // the function that panics or hangs at times
 
 	LineTime, BadTime time.Duration // how long a line and a bad record take
+	Spills            bool          // every worker, after every pair
 }
 
 // swarmJob is a job, with its model. Its input has lines of a value and some keys. Its output has,
@@ -94,7 +95,7 @@ func drawJob(w *sim.World, name string) *swarmJob {
 		Name: name, Reduces: w.Size("reduces of "+name, oneOf(r, 1, 1, 2, 2, 3, 3, 5, 70)),
 		MaxFailures: oneOf(r, 1, 1, 2, 3), Journal: r.IntN(3) > 0, Skip: coin(),
 		Lines: r.IntN(3) > 0, Pieces: coin(), Decode: coin(), Combine: coin(), Partition: coin(),
-		FirstValue: r.IntN(4) == 0, Grows: coin(),
+		FirstValue: r.IntN(4) == 0, Grows: coin(), Spills: r.IntN(3) == 0,
 		Constructor: oneOf(r, "", "", "Typed", "Course"),
 		Flaw: oneOf(r, flawless, flawless, flawless, panics, panics, panics, kills,
 			oneOf(r, unskipped, secondLoop, badPartition, missingInput, changedInput)),
@@ -198,7 +199,7 @@ func (j *swarmJob) drawSplits(r *rand.Rand) []mr.Split {
 
 // app returns the job's functions. Each begins with a call of enter, which gets the function's
 // name and its record or key. Map ignores the record if enter returns false.
-func (j *swarmJob) app(enter func(function, record string) bool) mr.App {
+func (j *swarmJob) app(atWorker bool, enter func(function, record string) bool) mr.App {
 	fold := func(values iter.Seq[string]) string {
 		var all []string
 		for v := range values {
@@ -210,6 +211,9 @@ func (j *swarmJob) app(enter func(function, record string) bool) mr.App {
 		return strings.Join(all, ",")
 	}
 	mapf := func(t *mr.Task, _, record string, emit func(key, value string)) {
+		if atWorker && isBad("Map", record) { // it may spill, and its output must not count
+			emit("partial", "0")
+		}
 		if !enter("Map", record) {
 			return
 		}
@@ -290,7 +294,7 @@ func isBad(function, record string) bool {
 // requires the same of the streaming engine.
 func (j *swarmJob) runModel(w *sim.World) {
 	skipped := int64(0)
-	app := j.app(func(function, record string) bool {
+	app := j.app(false, func(function, record string) bool {
 		if isBad(function, record) {
 			skipped++
 		}

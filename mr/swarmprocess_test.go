@@ -76,11 +76,17 @@ func (s *swarm) bootWorker(p *sim.Process) (stop func()) {
 	j, r := s.job, p.Rand("settings")
 	folder := mount{s, p, p.Open(), j}
 	files := &countingStore{Store: folder}
+	memory := oneOf(r, 0, 0, 1, 600, 2000)
+	if j.Spills {
+		memory = 1
+	}
 	var result mr.Result
 	cfg := mr.WorkerConfig{
 		Name: workerName(p), Host: p.Name(), Coordinator: p.Dial(coordinatorName), Gate: p.GateOf,
-		App:   j.app(func(function, record string) bool { return s.call(p, j, function, record) }),
-		Store: files, Memory: oneOf(r, 0, 0, 1, 600, 2000), Patience: oneOf(r, 0, time.Second),
+		App: j.app(true, func(function, record string) bool {
+			return s.call(p, j, function, record)
+		}),
+		Store: files, Memory: memory, Patience: oneOf(r, 0, time.Second),
 		Input: func(name string) (store.Source, error) {
 			if err := folder.wait(name); err != nil {
 				return nil, err

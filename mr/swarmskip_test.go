@@ -50,7 +50,7 @@ func (j *swarmJob) isSuspect(record string) bool {
 func (j *swarmJob) valuesWithout(w *sim.World, leftOut func(string) bool) map[string][]string {
 	model := swarmJob{jobSettings: j.jobSettings}
 	model.FirstValue, model.Lines = false, j.Lines || j.Pieces
-	out, _ := j.sequential(w, model.app(func(function, record string) bool {
+	out, _ := j.sequential(w, model.app(false, func(function, record string) bool {
 		return function != "Map" || !isBad(function, record) && !leftOut(record)
 	}))
 	values := map[string][]string{}

@@ -44,11 +44,12 @@ type swarm struct {
 	calm     bool          // the faults have ended
 	listens  bool          // the network should fall quiet
 
-	leader      int         // the server that has led the latest term
-	ledTerm     map[int]int // by server, the latest term that it has led
-	committed   int         // the highest commit index of any server
-	committedBy map[int]int // by term, the highest commit index of its leader
-	quorums     []quorum    // of each report of the latest leader
+	leader      int          // the server that has led the latest term
+	ledTerm     map[int]int  // by server, the latest term that it has led
+	committed   int          // the highest commit index of any server
+	committedBy map[int]int  // by term, the highest commit index of its leader
+	quorums     []quorum     // of each report of the latest leader
+	handedOver  map[int]bool // by term: its leader has sent TimeoutNow, and so has no lease
 	sentAt      map[rpcID]time.Duration
 	answered    map[link]time.Duration // when the latest answered AppendEntries was sent
 	lastSent    map[link]time.Duration // when the latest request was sent
@@ -67,7 +68,7 @@ func newSwarm(w *sim.World, n int) *swarm {
 		founders: min(n, oneOf(r, 1, 2, 3, 3, 3, 3, 4, 5)), waiting: map[int]call{},
 		ledTerm: map[int]int{}, committedBy: map[int]int{}, askedFor: map[string]int{},
 		sentAt: map[rpcID]time.Duration{}, answered: map[link]time.Duration{},
-		lastSent: map[link]time.Duration{}}
+		lastSent: map[link]time.Duration{}, handedOver: map[int]bool{}}
 	s.shared = raft.Config{Cluster: oneOf(r, "", "swarm"), ElectionTimeout: oneOf(r, 0, 200*ms),
 		LeaseDrift: oneOf(r, 0, 0, 0.05), MaxTransferBytes: oneOf(r, 0, 0, 1000),
 		MaxSnapshotBytes: oneOf(r, 0, 0, 500)}
@@ -133,6 +134,8 @@ func (s *swarm) seeMessage(e *labrpc.Event) {
 	switch e.Method {
 	case "Raft.AppendEntries":
 		s.sentAt[id] = s.Now()
+	case "Raft.TimeoutNow":
+		s.handedOver[e.Body().(*consensus.TimeoutNowArgs).Term] = true
 	case "Raft.ForwardedRead":
 		s.servers[l.from].forwarded++
 	}

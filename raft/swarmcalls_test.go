@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -253,7 +254,7 @@ func (s *swarm) checkProposals() {
 // lease, a leader must also have reached a quorum in the call: if not, the index is right by luck.
 func (v *swarmServer) read(ctx context.Context, a *sim.Actor) error {
 	before, began, first := v.committed, v.Now(), max(len(v.quorums)-1, 0)
-	forwarded := v.forwarded
+	forwarded, handedOver := v.forwarded, maps.Clone(v.handedOver)
 	index, err := v.rf.ReadIndex(ctx)
 	v.returned(ctx, a, err)
 	if err != nil {
@@ -269,7 +270,9 @@ func (v *swarmServer) read(ctx context.Context, a *sim.Actor) error {
 		wasAsked := q.leader == v.id || v.forwarded > forwarded
 		return wasAsked && isQuorum(q.Configuration, hasAnswered)
 	})
-	require.True(v, confirmed || v.config.LeaseDrift > 0,
+	// It is not known which leader has answered a forwarded read.
+	leased := v.config.LeaseDrift > 0 && (v.forwarded > forwarded || !handedOver[v.ledTerm[v.id]])
+	require.True(v, confirmed || leased,
 		"ReadIndex of %s returns before a quorum has answered the leader", v.process.Name())
 	v.Count(countReads)
 	return nil

@@ -15,10 +15,11 @@ import (
 // operate makes an operator's changes until the time end. In some runs none is meant to succeed.
 func (s *swarm) operate(a *sim.Actor, end time.Duration) {
 	r := s.Rand("operator")
-	actions := []func(*sim.Actor, *rand.Rand){s.kill, s.strand}
+	actions := []func(*sim.Actor, *rand.Rand){s.kill, s.strand, s.snapshotInARow}
 	if r.IntN(10) > 0 {
-		actions = append(actions, s.handOver, s.handOver, s.changeVoters, s.changeVoters,
-			s.changeVoters, s.changeLearners, s.changeLearners, s.changeLearners, s.changeLearners)
+		actions = append(actions, s.handOver, s.handOver, s.handOverInVain,
+			s.changeVoters, s.changeVoters, s.changeVoters,
+			s.changeLearners, s.changeLearners, s.changeLearners, s.changeLearners)
 	}
 	for s.Now() < end {
 		a.Sleep(sim.LogUniform(r, 20*ms, 300*ms))
@@ -45,6 +46,36 @@ func (s *swarm) handOver(a *sim.Actor, r *rand.Rand) {
 	}
 	a.Eventually(100*ms, func() bool { return s.leader == to })
 	s.changeVoters(a, r)
+}
+
+// handOverInVain asks for a transfer to a voter that is up to date, but does not hear of it.
+func (s *swarm) handOverInVain(a *sim.Actor, r *rand.Rand) {
+	to := s.members.Voters[0]
+	if to == s.leader {
+		to = oneOf(r, s.members.Voters...)
+	}
+	a.Inject(fault.Schedule{{Kind: fault.KindCut, For: isolation, From: s.names.Names(s.leader),
+		To: s.names.Names(to)}})
+	a.Sleep(time.Microsecond)
+	s.ask(a, opTransfer, s.leader, arguments{To: to})
+	for range 4 { // while the transfer is under way, and after it has failed
+		a.Sleep(isolation / 6)
+		s.ask(a, opRead, s.leader, arguments{})
+	}
+}
+
+// snapshotInARow asks a server for snapshots faster than its disk writes them, and restarts it.
+func (s *swarm) snapshotInARow(a *sim.Actor, r *rand.Rand) {
+	server := oneOf(r, s.memberIDs()...)
+	a.Inject(fault.Schedule{{Kind: fault.KindSlowDisk, For: 50 * ms, Nodes: s.names.Names(server),
+		Latency: labrpc.Constant(10 * ms)}})
+	last := s.servers[server].applied
+	for index := last - 3; index <= last; index++ {
+		a.Sleep(ms)
+		s.ask(a, opSnapshot, server, arguments{Index: index})
+	}
+	a.Sleep(100 * ms)
+	s.ask(a, opKill, server, arguments{})
 }
 
 // drawLearners returns members with the given voters, and some of the other servers as learners.

@@ -150,17 +150,32 @@ func badCoinbases() []badCase {
 	}
 }
 
-// secondInputStolen is not among badCases, since each of those adds a peer to TestBadBlocks.
-var secondInputStolen = badCase{
-	name: "another's coin after the thief's own", rule: ledger.ErrSignature,
-	make: with(func(k *badKit) []*ledger.Tx {
-		split := k.pay(k.coin(0), 1, 1)
-		split.Outputs[1].Owner = k.mine.Key()
-		k.mine.Sign(split)
-		theft := k.pay([]ledger.OutPoint{{Tx: split.ID()}, {Tx: split.ID(), Index: 1}}, 2)
-		k.net.account("thief").Sign(theft)
-		return []*ledger.Tx{split, theft}
-	}),
+// furtherThefts are not among badCases, since each of those adds a peer to TestBadBlocks.
+func furtherThefts() []badCase {
+	stolen := func(k *badKit, coin int) *ledger.Tx {
+		t := k.pay(k.coin(coin), 1)
+		k.net.account("thief").Sign(t)
+		return t
+	}
+	var second *ledger.Tx
+	return []badCase{
+		{name: "another's coin after the thief's own", rule: ledger.ErrSignature,
+			make: with(func(k *badKit) []*ledger.Tx {
+				split := k.pay(k.coin(0), 1, 1)
+				split.Outputs[1].Owner = k.mine.Key()
+				k.mine.Sign(split)
+				theft := k.pay([]ledger.OutPoint{{Tx: split.ID()}, {Tx: split.ID(), Index: 1}}, 2)
+				k.net.account("thief").Sign(theft)
+				return []*ledger.Tx{split, theft}
+			})},
+		{name: "two stolen coins", rule: ledger.ErrSignature,
+			make: with(func(k *badKit) []*ledger.Tx {
+				second = stolen(k, len(k.coins)-1)
+				return []*ledger.Tx{stolen(k, 0), second}
+			})},
+		{name: "the second of these alone", rule: ledger.ErrSignature,
+			make: one(func(*badKit) *ledger.Tx { return second })},
+	}
 }
 
 func badSpends() []badCase {

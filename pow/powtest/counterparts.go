@@ -42,7 +42,7 @@ func counterpart(sc scenario) scenario {
 	case "TestForgedSignature":
 		sc.Doc = "a peer pays with another's money"
 		refuses("forged signature", "signature forged after the valid one was seen", "stolen coin",
-			secondInputStolen.name)
+			"another's coin after the thief's own", "two stolen coins", "the second of these alone")
 	case "TestOverdraft":
 		sc.Doc = "a peer pays more than he owns, or less than 0"
 		refuses("overspend", "negative", "overflow")
@@ -118,7 +118,7 @@ func (r *rival) kit() *badKit {
 // breaks shows each of some badCases on the tip, and on a fork. A valid chain follows each.
 func (r *rival) breaks(cases []string) {
 	r.shows(r.grown(r.best, 8))
-	for _, c := range append(badCases(), secondInputStolen) {
+	for _, c := range append(badCases(), furtherThefts()...) {
 		for depth := 0; depth < 2 && slices.Contains(cases, c.name); depth++ {
 			k := r.kit()
 			paid := k.pay(k.coin(0), 1)
