@@ -42,7 +42,8 @@ func counterpart(sc scenario) scenario {
 	case "TestForgedSignature":
 		sc.Doc = "a peer pays with another's money"
 		refuses("forged signature", "signature forged after the valid one was seen", "stolen coin",
-			"another's coin after the thief's own", "two stolen coins", "the second of these alone")
+			"another's coin after the thief's own", "two stolen coins",
+			"the second of these alone")
 	case "TestOverdraft":
 		sc.Doc = "a peer pays more than he owns, or less than 0"
 		refuses("overspend", "negative", "overflow")

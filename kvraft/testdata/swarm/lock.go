@@ -20,6 +20,10 @@ func (u *user) useLock(ctx context.Context, a *sim.Actor, q request) {
 	err := l.Acquire(ctx)
 	a.Yield()
 	acquired, mayHold := err == nil, errors.Is(err, kvraft.ErrMaybe)
+	if mayHold && ctx.Err() != nil { // a call that sends nothing must not end the doubt
+		require.Error(u, l.Acquire(ctx), "an Acquire whose context has ended")
+		a.Yield()
+	}
 	if acquired {
 		u.Count(countLocks)
 		require.Empty(u, u.holder, "the holder of a lock that %s acquires", u.name)
@@ -34,9 +38,9 @@ func (u *user) useLock(ctx context.Context, a *sim.Actor, q request) {
 		a.Sleep(10 * ms)
 		err = l.Release(context.Background())
 	}
-	if acquired {
-		require.NoError(u, err, "the holder's Release")
-	} else if !mayHold {
+	if acquired || mayHold {
+		require.NoError(u, err, "the Release of a lock that %s may hold", u.name)
+	} else {
 		require.Error(u, err, "the Release of a lock that %s does not hold", u.name)
 	}
 	holder, _, _ := calls.Get(context.Background(), lockKey)
