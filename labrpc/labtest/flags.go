@@ -2,7 +2,6 @@ package labtest
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -14,7 +13,6 @@ import (
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/gotest"
-	"6.824/labrpc/labtest/internal/quote"
 )
 
 // flags holds the flags of every test binary that imports this package. On the command line of go
@@ -99,10 +97,7 @@ const exitUsage = 2
 
 func init() {
 	flag.Func(injectFlag, "add these `faults` to each scenario; help lists them", parseInjectFlag)
-	flag.Func("lab.quote", "let a report quote what a node ran at this `moment`, given as JSON",
-		func(moment string) error {
-			return json.Unmarshal([]byte(moment), &quote.RequestedMoment)
-		})
+	flag.String("lab.quote", "", "has no effect; earlier releases of lab pass it")
 	flag.Func("lab.unwritten", "do without this `part` of the lab, which is not written yet",
 		parseUnwrittenFlag)
 }

@@ -17,8 +17,9 @@ type Quote struct {
 	InText bool `json:"in_text,omitempty"`
 }
 
-// A Moment selects the code to quote: the lines that one node executed at one instant of a run.
-// The flag -lab.quote takes a Moment in JSON.
+// A Moment is one instant of a run, at one node.
+//
+// Deprecated: Reports quote only the lines that have led to the failure.
 type Moment struct {
 	Node string        `json:"node"`
 	At   time.Duration `json:"at"`

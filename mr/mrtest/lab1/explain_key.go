@@ -84,8 +84,8 @@ func (j *job) explainValueCount(out output, reduce invocation) []clue {
 }
 
 // explainUnwrittenResult explains a call of Reduce whose result is in no output file. If the worker
-// has sent no RPC since the call, it has not reported its task, so the report also quotes why the
-// coordinator considered the job done.
+// has sent no RPC since the call, it can't have reported the finished task. The report then also
+// quotes an RPC that it sent before it began, and why the coordinator considered the job done.
 //
 // Example: a worker forgets to rename its temporary file. The clues are `worker/1 calls Reduce for
 // "king", but no line of the output has that key` and `worker/1 next calls Report({"Task":7})`.
@@ -106,7 +106,7 @@ func (j *job) explainUnwrittenResult(reduce invocation) []clue {
 		},
 	}
 	if nextRPC == nil {
-		return []clue{lostResult}
+		return append(j.findCallBeforeWork(reduce), lostResult)
 	}
 	report := clue{
 		Action: system.Action{By: reduce.By, Step: nextRPC.Step, At: nextRPC.Sent},
@@ -115,4 +115,27 @@ func (j *job) explainUnwrittenResult(reduce invocation) []clue {
 		textHasRPC: true,
 	}
 	return []clue{lostResult, report}
+}
+
+// findCallBeforeWork finds an RPC that a worker sent after it got its task and before a call of Map
+// or Reduce, and for which the coordinator changed its state.
+//
+// Example: a worker reports its task first. The clue is
+// `worker/1 calls Report({"Task":7}) before it has done its task`.
+func (j *job) findCallBeforeWork(work invocation) []clue {
+	rpcs := j.rpcSnapshot()
+	request := rpcs.taskRequestOf(work)
+	call := rpcs.lastAnswered(work.By, work.At)
+	if request == nil || call.Step.Method == request.Step.Method {
+		return nil
+	}
+	if j.traceCoordinator(rpcs).hasIgnored(*call) {
+		return nil
+	}
+	return []clue{{
+		Action: system.Action{By: work.By, Step: call.Step, At: call.Sent},
+		text: contract.Say("calls %s(%s) before it has done its task", call.Name(),
+			describeFields(call.Args)),
+		textHasRPC: true,
+	}}
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
-	"6.824/labrpc/labtest/internal/stalls"
 )
 
 // This file finds the RPC that best shows why a run makes no progress.
@@ -34,12 +33,11 @@ type exchangeKey struct {
 	requestSum, replySum uint64
 }
 
-// stuckExchange returns the most suspicious exchange among the matching calls, or nil. It prefers
-// one that is repeated, then one that hangs, then one whose handler ran more lines, then the
-// latest. It ignores calls that are routine, such as heartbeats, or that returned more than
-// recentSpan ago.
-func (q *quoter) stuckExchange(match func(*call) bool) *exchange {
-	candidates := slices.DeleteFunc(q.findExchanges(match), func(e *exchange) bool {
+// stuckExchange returns the most suspicious exchange, or nil. It prefers one that is repeated, then
+// one that hangs, then the latest. It ignores calls that are routine, such as heartbeats, or that
+// returned more than recentSpan ago.
+func (q *quoter) stuckExchange() *exchange {
+	candidates := slices.DeleteFunc(q.findExchanges(), func(e *exchange) bool {
 		isOld := e.reply != nil && q.At-q.steps[e.returnedIndex].At >= recentSpan
 		return isOld || q.isRoutine(e.call)
 	})
@@ -50,31 +48,20 @@ func (q *quoter) stuckExchange(match func(*call) bool) *exchange {
 		return cmp.Or(
 			trueFirst(a.isRepeated, b.isRepeated),
 			trueFirst(a.reply == nil, b.reply == nil),
-			cmp.Compare(q.linesUntilReply(b.call), q.linesUntilReply(a.call)),
 			cmp.Compare(b.deliveredIndex, a.deliveredIndex))
 	})
 }
 
-// linesUntilReply counts the distinct lines that a call's handler ran. It is 0 without a reply.
-func (j *journal) linesUntilReply(c *call) int {
-	lines := map[*stalls.Note]bool{}
-	for s := range j.between(c.deliveredIndex, c.repliedIndex) {
-		if s.Task == c.handler.Task {
-			lines[s.Note] = true
-		}
-	}
-	return len(lines)
-}
-
-// findExchanges groups the matching calls into exchanges. It returns all repeated exchanges. For
+// findExchanges groups the server's calls into exchanges. It returns all repeated exchanges. For
 // each link, it also returns the exchange of the last call that either completed or is hanging. An
 // exchange may appear twice.
-func (q *quoter) findExchanges(match func(*call) bool) []*exchange {
+func (q *quoter) findExchanges() []*exchange {
 	lastOnLink := map[link]*exchange{}
 	byKey := map[exchangeKey]*exchange{}
 	for _, c := range q.calls {
 		hasSteps := c.handler.exists() || c.caller.exists()
-		if !hasSteps || c.OneWay || !match(c) {
+		involvesServer := q.Server == "" || c.To == q.Server || c.From == q.Server
+		if !hasSteps || c.OneWay || !involvesServer {
 			continue
 		}
 		if q.isHanging(c) {

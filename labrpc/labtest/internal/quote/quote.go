@@ -90,7 +90,6 @@ type rule struct {
 // that never calls [Lines].
 func rules() []rule {
 	return []rule{
-		momentRule,
 		panicRule,
 		requestRule,
 		handlerRule,

@@ -2,6 +2,7 @@ package quote
 
 import (
 	"cmp"
+	"slices"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
@@ -24,9 +25,9 @@ func handledHeading(c *call) contract.Message {
 }
 
 // explainHandler returns a finding for how a server handled the call c, which may be nil. The
-// headline (the quote's first line) is the last write to the reply, or else to the state, or else
-// the last condition. If the server executes its requests through Raft, use
-// [journal.explainExecution] instead.
+// headline (the quote's first line) is the last write to the reply, or a later condition that
+// skipped such a write. Otherwise it is the last write to the state, or else the last condition. If
+// the server executes its requests through Raft, use [journal.explainExecution] instead.
 func (q *quoter) explainHandler(c *call) finding {
 	if c == nil || !c.handler.exists() {
 		return finding{}
@@ -37,13 +38,11 @@ func (q *quoter) explainHandler(c *call) finding {
 	var replyWrite, stateWrite, decision step
 	for _, s := range steps {
 		switch {
+		case !replyWrite.exists() && slices.Contains(s.targets(), stalls.AnyReply):
+			replyWrite = s
 		case s.isReplyWrite():
 			setIfEmpty(&replyWrite, s)
-			if !checkNamesFields && q.Kind == contract.Safety {
-				f.related = append(f.related, dep{step: s, flowsIntoReply: true})
-			} else {
-				f.addRelated(s, localDistance)
-			}
+			f.addRelated(s, localDistance)
 		case s.isWrite() && !checkNamesFields:
 			setIfEmpty(&stateWrite, s)
 			f.addRelated(s, initDistance)
@@ -59,9 +58,9 @@ func (q *quoter) explainHandler(c *call) finding {
 }
 
 // stepsServing returns the steps that served the call c, the latest first, with only the last
-// execution of each line. These are normally the handler's steps. If another goroutine or a
-// callback wrote the reply, they are instead all steps that the server ran in the handler's
-// package at the time of the reply. end is always the handler's own last step.
+// execution of each line. These are normally the handler's steps. If another goroutine wrote the
+// reply, they are instead all steps that the server ran in the handler's package at the time of the
+// reply. end is always the handler's own last step.
 func (j *journal) stepsServing(c *call) (steps []step, end step) {
 	from, to := j.indexRangeAt(j.steps[max(c.deliveredIndex, c.repliedIndex)].At)
 	from = max(from, c.deliveredIndex)
@@ -74,11 +73,8 @@ func (j *journal) stepsServing(c *call) (steps []step, end step) {
 	inHandler := func(s step) bool { return inPackage(s) && s.Task == c.handler.Task }
 	end = first(j.between(c.deliveredIndex, to), inHandler)
 
-	callbackWrite := first(j.between(from, to), func(s step) bool {
-		return inPackage(s) && s.isReplyWrite() && j.entryOf(s).isClosureEntry()
-	})
 	serves := inPackage
-	if first(j.backFrom(end), step.isReplyWrite).exists() && !callbackWrite.exists() {
+	if first(j.backFrom(end), step.isReplyWrite).exists() {
 		serves = inHandler
 		from = c.deliveredIndex
 	}

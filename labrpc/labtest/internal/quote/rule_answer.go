@@ -51,10 +51,6 @@ func (q *quoter) quoteAnswer() {
 	case fault.IsClient(q.Server): // the check blames the clerk (the client library)
 		q.findRoles()
 		q.quoteFindings(a.result, q.explainExecution(c).brief())
-	case q.storingRequest(c) != nil:
-		store := q.storingRequest(c)
-		q.quoteFindings(finding{step: q.applicationSendStep(store), heading: contract.Say(
-			"%s stored the value that %s read", store.From, c.From)})
 	case hasHandler && !fault.IsClient(c.From): // a server acted on the reply
 		q.quoteFindings(q.explainHandler(c), a.result)
 	case hasHandler && a.isEarlierWrite:
@@ -66,19 +62,6 @@ func (q *quoter) quoteAnswer() {
 		q.quoteFindings(a.result)
 	case q.Server != "" || q.Reporter != "":
 		q.quoteLastWrites(cmp.Or(q.Server, q.Reporter))
-	default:
-		q.quoteMissingAnswer()
-	}
-}
-
-// quoteMissingAnswer handles a failure without any answer. If a client is still waiting, it treats
-// the failure as a liveness failure, since Safety is merely the default kind of a check.
-func (q *quoter) quoteMissingAnswer() {
-	q.quoteStuckClient()
-	clientHangs := slices.ContainsFunc(q.requests,
-		func(c *call) bool { return fault.IsClient(c.From) && q.isHanging(c) })
-	if len(q.quotedSteps) == 0 && clientHangs {
-		q.quoteFindings(q.explainNoProgress()...)
 	}
 }
 
@@ -143,41 +126,6 @@ func (j *journal) returnToTest(last step) finding {
 	return f
 }
 
-// storingRequest returns the request that stored the value returned by read. It applies only if
-// the server merely stores values for others, as the store of shard configurations does. A wrong
-// value is then the fault of the writer. storingRequest returns nil for other servers, if read is
-// nil, or if no such request is found.
-func (q *quoter) storingRequest(read *call) *call {
-	if read == nil || q.replyValue(read) == "" {
-		return nil
-	}
-	// A server counts as mere storage if its code is not instrumented, or if it is routinely
-	// polled.
-	isOnlyStorage := !read.handler.exists() || q.isRoutine(read)
-	if !isOnlyStorage {
-		return nil
-	}
-	return lastCall(q.calls, func(c *call) bool {
-		if c.deliveredIndex > read.repliedIndex || !sameGroup(c.To, read.To) ||
-			c.isBetweenPeers() {
-			return false
-		}
-		storesValue := q.keyOf(c) == q.keyOf(read) && q.requestValue(c) == q.replyValue(read)
-		return storesValue && !q.isRejectedPut(c) && q.sendStep(c).exists()
-	})
-}
-
-// applicationSendStep returns the step that sent the request of c. If that step is in a clerk
-// called from another package, it returns the step that called the clerk instead.
-func (j *journal) applicationSendStep(c *call) step {
-	send := j.sendStep(c)
-	site := first(j.callers(send), func(s step) bool { return s.Package != send.Package })
-	if send.isRPC() && site.exists() {
-		return site
-	}
-	return send
-}
-
 // lastReadOfKey returns the last completed read of a write's key, or else the write itself.
 func (j *journal) lastReadOfKey(write *call) *call {
 	read := lastCall(j.requests, func(c *call) bool {
@@ -198,4 +146,17 @@ func (q *quoter) quoteLastWrites(node string) {
 	f := writesAmong(steps)
 	f.heading = contract.Say("%s ran", node)
 	q.quoteFindings(f)
+}
+
+// writesAmong returns a finding, without a heading, for the writes among steps. The steps must be
+// ordered latest first, and the latest write becomes the first quoted line.
+func writesAmong(steps []step) finding {
+	var f finding
+	for _, s := range steps {
+		if s.isWrite() && len(f.related) < maxRoots {
+			setIfEmpty(&f.step, s)
+			f.addRelated(s, fieldDistance+len(f.related)) // earlier writes rank slightly lower
+		}
+	}
+	return f
 }

@@ -22,7 +22,7 @@ import (
 // a line that the server ran while restarting after the crash.
 var crashRule = rule{
 	name:         "crash",
-	applies:      func(q *quoter) bool { return RequestedMoment == nil && len(q.quotedSteps) > 0 },
+	applies:      func(q *quoter) bool { return len(q.quotedSteps) > 0 },
 	quote:        (*quoter).quoteTornSave,
 	isSupplement: true,
 }

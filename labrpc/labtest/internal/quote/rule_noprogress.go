@@ -44,13 +44,12 @@ func (q *quoter) quoteNoProgress() {
 // stuck RPC or, if there is none, for the skipped writes.
 func (q *quoter) explainNoProgress() []finding {
 	findings := q.blockedGoroutines()
-	e := q.stuckExchange(
-		func(c *call) bool { return q.Server == "" || c.To == q.Server || c.From == q.Server })
+	e := q.stuckExchange()
 	switch {
 	case e == nil:
 		findings = append(findings, q.skippedWrites()...)
 	case e.reply == nil:
-		findings = append(findings, q.ignoredMessage(e.call), q.hangingHandler(e.call))
+		findings = append(findings, q.hangingHandler(e.call))
 	default:
 		sides := q.explainExchange(e)
 		// A repeated RPC is the likely cause. Goroutines blocked in other packages are merely
@@ -64,27 +63,6 @@ func (q *quoter) explainNoProgress() []finding {
 	return findings
 }
 
-// ignoredMessage explains a hanging call when the servers talk to each other in one-way messages,
-// so that there are no replies to examine. It looks for a peer to which the call's server keeps
-// sending the same message. The finding shows the conditions that kept the peer from changing its
-// state in response.
-func (q *quoter) ignoredMessage(hanging *call) finding {
-	repeated := q.repeatedOneWayMessage(hanging)
-	if repeated == nil {
-		return finding{}
-	}
-	f := finding{heading: contract.Say("%s keeps getting the same %s from %s", repeated.To,
-		shortMethod(repeated.Method), repeated.From)}
-	steps, _ := q.stepsServing(repeated)
-	for _, s := range slices.Backward(steps) {
-		if s.skipsWrite() {
-			setIfEmpty(&f.step, s)
-			f.addRelated(s, guardDistance)
-		}
-	}
-	return f
-}
-
 // skipsWrite reports whether s is a condition whose outcome skipped a write to a field.
 func (s step) skipsWrite() bool {
 	skippedBranch := s.is(stalls.Condition) && !s.True
@@ -93,29 +71,4 @@ func (s step) skipsWrite() bool {
 	isField := func(v stalls.Var) bool { return v.Pos != 0 }
 	controlsWrite := s.isDecision() && slices.ContainsFunc(s.targets(), isField)
 	return controlsWrite && (skippedBranch || leftEarly)
-}
-
-// repeatedOneWayMessage returns the largest one-way message that the server of a hanging call kept
-// resending for at least stuckThreshold, and was still resending recently. It returns nil if there
-// is none. The largest message is chosen because smaller repeated messages are probably
-// heartbeats.
-func (q *quoter) repeatedOneWayMessage(hanging *call) *call {
-	var largest *call
-	firstSent := map[exchangeKey]*call{}
-	for _, c := range q.calls {
-		isLaterSend := c.From == hanging.To && c.sentIndex >= hanging.deliveredIndex
-		if !c.OneWay || !isLaterSend || !c.handler.exists() {
-			continue
-		}
-		key := exchangeKey{link: linkOf(c), requestSum: c.Sum}
-		if firstSent[key] == nil {
-			firstSent[key] = c
-		}
-		isRepeated := q.age(firstSent[key])-q.age(c) >= stuckThreshold && q.age(c) < recentSpan
-		isLargest := largest == nil || c.Bytes >= largest.Bytes
-		if isRepeated && isLargest {
-			largest = c
-		}
-	}
-	return largest
 }

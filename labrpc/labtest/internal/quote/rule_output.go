@@ -32,20 +32,7 @@ func (q *quoter) quoteOutput() {
 }
 
 // quoteResult quotes the last return from q.Func, the function that the check names.
-//
-// If that function sent RPCs about a shard, the reply to the last of them made it return. In that
-// case, quoteResult instead quotes how the function reacted to that reply, and how the server
-// produced the reply.
 func (q *quoter) quoteResult() {
-	op := q.last(func(s step) bool { return s.Func == q.Func }).Op
-	move := lastCall(q.requests,
-		func(c *call) bool { return op != nil && c.caller.Op == op && q.shardsOf(c) != nil })
-	if move != nil {
-		q.findRoles()
-		q.addPreface(q.shardHistory(move))
-		q.quoteFindings(q.explainReaction(move), q.explainExecution(move))
-		return
-	}
 	last := q.last(func(s step) bool {
 		returnsFromFunc := s.Func == q.Func && s.isReturn() && !q.entryOf(s).isClosureEntry()
 		return returnsFromFunc && q.isOnServer(s)
@@ -54,8 +41,7 @@ func (q *quoter) quoteResult() {
 	q.quoteFindings(q.withFieldWrites(f))
 }
 
-// quoteChannelOutput quotes the server's last send to the test. If a request triggered that send,
-// it also quotes the sending of the request.
+// quoteChannelOutput quotes the server's last send to the test.
 func (q *quoter) quoteChannelOutput() {
 	isInternal := q.channelsWithReceivers()
 	isOutput := func(s step) bool {
@@ -74,13 +60,7 @@ func (q *quoter) quoteChannelOutput() {
 		q.quoteFindings(q.withFieldWrites(f), blocked)
 		return
 	}
-
-	var trigger finding
-	request := lastCall(q.calls, func(c *call) bool { return c.To == send.node() })
-	if request != nil && request.handler.At == send.At {
-		trigger = q.explainRequest(request.Event)
-	}
-	q.quoteFindings(q.withFieldWrites(f), trigger)
+	q.quoteFindings(q.withFieldWrites(f))
 }
 
 // channelsWithReceivers returns the channels from which the code under test receives.

@@ -47,14 +47,14 @@ func (q *quoter) quoteStuckClient() {
 		findings = append(findings, q.explainRefusal(q.furthestTry(chain[len(chain)-2])))
 	}
 	// A refusal may also follow from how a controller last moved the shard to the group.
-	move := q.lastTransfer(c, step{})
+	move := q.lastTransfer(c)
 	if move != nil && move.caller.Op != nil && move.From != c.From {
 		findings = append(findings, q.explainReaction(move), q.explainExecution(move))
 	}
 	// Background goroutines come after the findings for the stuck call's handler and caller.
 	const pollersRank = 2
 	findings = slices.Insert(findings, min(pollersRank, len(findings)), q.explainPollers(c)...)
-	q.quoteFindings(append(q.explainStuckRaft(c), findings...)...)
+	q.quoteFindings(findings...)
 }
 
 // waitChain returns the first waiter, then a waiter that may be blocking the first, and so on.

@@ -19,22 +19,6 @@ var (
 	standstill  = Failure{Kind: contract.Liveness}
 )
 
-func TestMomentRule(t *testing.T) {
-	r := newRun()
-	g := r.start("raft/1", "vote")
-	g.test("if args.Term >= rf.term {", true)
-	g.do(stalls.Write, "rf.votedFor = id", writes("votedFor#1"))
-	RequestedMoment = &contract.Moment{Node: "raft/1", At: r.now}
-	defer func() { RequestedMoment = nil }()
-	r.sleep(time.Second)
-	g.do(stalls.Write, "rf.term++", writes("term#2"))
-
-	r.expect(t, wrongAnswer, "moment", `
-		raft/1 ran this in the step that "seen" describes:
-		  rf.votedFor = id // in vote
-		  if args.Term >= rf.term { // true`)
-}
-
 func TestPanicRule(t *testing.T) {
 	r := newRun()
 	r.start("raft/0", "truncate").do(stalls.Write, "rf.log = rf.log[:prev]", writes("log#1"))
@@ -193,27 +177,6 @@ func TestNoProgressRuleQuotesARepeatedCall(t *testing.T) {
 		  reply.Success = false // in Append`)
 }
 
-func TestNoProgressRuleFollowsAnIgnoredMessageToTheWriteBehindIt(t *testing.T) {
-	r := newRun()
-	r.start("b", "reset").do(stalls.Write, "n.next = 0", writes("next#1"))
-	_, h := r.call("client/0", "a", "Put")
-	h.do(stalls.Wait, "<-done")
-	for range 3 {
-		r.deliver(labrpc.Event{From: "a", To: "b", Method: "Copy", OneWay: true}, message{})
-		r.start("b", "Copy").test("if m.Seq == n.next {", false, reads("next#1"), writes("next#1"))
-		r.sleep(time.Second)
-	}
-
-	const want = `
-		b keeps getting the same Copy from a:
-		  if m.Seq == n.next { // false, in Copy
-		  n.next = 0 // last write to next, in reset
-		a has not answered Put of client/0, and got this far:
-		  <-done // in Put`
-	r.expect(t, standstill, "no progress", want)
-	r.expect(t, wrongAnswer, "answer", want) // the check's author has not declared its kind
-}
-
 func TestOutputRule(t *testing.T) {
 	r := newRun()
 	r.start("raft/0", "install").do(stalls.Write, "rf.applied = index", writes("applied#1"))
@@ -352,24 +315,6 @@ func TestAnswerRuleKeepsPostedClosuresApart(t *testing.T) {
 		  if op.IsWrite { // false`)
 }
 
-func TestAnswerRuleFollowsAStoredValueToItsWriter(t *testing.T) {
-	r := newRun()
-	useStore := func(client, fn string, request, reply message) {
-		g := r.start(client, fn)
-		g.do(stalls.Enter, "store."+fn+"()")
-		r.deliver(labrpc.Event{From: client, To: "store", Method: fn}, request).reply(reply)
-		g.do(stalls.Return, "return")
-	}
-	config := message{Key: "config", Value: "4"}
-	useStore("client/0", "Replace", config, message{Err: "OK"})
-	useStore("client/1", "Propose", config, message{Err: "ErrVersion"})
-	useStore("client/2", "Query", message{Key: "config"}, message{Value: "4"})
-
-	r.expect(t, wrongAnswer, "answer", `
-		client/0 stored the value that client/2 read:
-		  store.Replace() // in Replace`)
-}
-
 func TestAnswerRuleSaysWhereTheTrailEnds(t *testing.T) {
 	r := newRun()
 	r.start("kv/0", "DoOp")
@@ -389,4 +334,17 @@ func TestAFunctionThatChangedNothingIsNotQuoted(t *testing.T) {
 	r.start("kv/0", "tick").test("if kv.isIdle {", true)
 
 	r.expect(t, Failure{Kind: contract.Safety, Server: "kv/0"}, "", "")
+}
+
+func TestAValueThatNothingWroteLeadsToTheSkippedWrite(t *testing.T) {
+	r := newRun()
+	r.start("box/a", "Add").test("if n > b.limit {", false, writes("rows#1"))
+	c, h := r.call("client/0", "box/a", "Count")
+	h.do(stalls.Fill, "reply.N = len(b.rows)", reads("rows#1"))
+	c.reply(message{})
+
+	r.expect(t, wrongAnswer, "answer", `
+		box/a handled Count of client/0:
+		  reply.N = len(b.rows) // in Count
+		  if n > b.limit { // false, in Add`)
 }

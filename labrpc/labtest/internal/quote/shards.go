@@ -1,6 +1,7 @@
 package quote
 
 import (
+	"cmp"
 	"maps"
 	"reflect"
 	"regexp"
@@ -98,30 +99,16 @@ func isRetry(a, b *call) bool {
 }
 
 // lastTransfer returns the move that last brought subject's shard to the group that received
-// subject, or nil. The move is either a push, which the group received, or a pull, which the group
-// sent and whose reply carried the data.
-//
-// write is the executed line that stored the data of interest, and only moves before write count.
-// If write is the zero step, the moves before the reply to subject count, and a pull is preferred
-// to any push.
-func (q *quoter) lastTransfer(subject *call, write step) *call {
-	until := subject.repliedIndex
-	if write.exists() {
-		until = write.index
-	}
-	moves := q.movesOf(subject, until)
+// subject, or nil. It prefers a pull, which the group sent and whose reply carried the data, to a
+// push, which the group received.
+func (q *quoter) lastTransfer(subject *call) *call {
+	moves := q.movesOf(subject, subject.repliedIndex)
 	push := lastCall(moves, func(c *call) bool { return sameGroup(c.To, subject.To) })
 	pull := lastCall(moves, func(c *call) bool {
 		return sameGroup(c.From, subject.To) &&
 			slices.ContainsFunc(fieldsOf(q.body(c.reply)), bodyField.isCollection)
 	})
-	if pull == nil {
-		return push
-	}
-	if write.exists() && push != nil && push.deliveredIndex > pull.deliveredIndex {
-		return push
-	}
-	return pull
+	return cmp.Or(pull, push)
 }
 
 func (f bodyField) isCollection() bool {

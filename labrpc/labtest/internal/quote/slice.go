@@ -20,9 +20,6 @@ type dep struct {
 	// pinned allows the step to be quoted even if its line only copies a value. Such lines are
 	// normally omitted.
 	pinned bool
-	// flowsIntoReply means that the step's value flowed into the RPC reply that the failed check
-	// rejected.
-	flowsIntoReply bool
 	// isLeaf keeps the slice from following the step's own dependencies.
 	isLeaf bool
 	remark contract.Message // if set, replaces the usual comment beside the line
@@ -55,12 +52,6 @@ const (
 	// bookkeepingPenalty is added for a line that only keeps track of waiting RPC handlers or of
 	// the position in the Raft log.
 	bookkeepingPenalty = 24
-	// earlierRequestPenalty applies once the slice has reached the write that stored a wrong
-	// reply's value. It is added for that write's dependencies, which belong to an earlier request
-	// and so matter less.
-	earlierRequestPenalty = 24
-	// replyDivisor divides the distances along the data flow into a wrong reply.
-	replyDivisor = 4
 	// maxDistance is the distance at which a slice ends, even if the report has room left.
 	maxDistance = 45
 	// maxRoots bounds the number of steps at which a rule starts a slice.
@@ -100,26 +91,14 @@ func (j *journal) slice(roots []dep) []dep {
 // directDeps returns the direct dependencies of d, with their distances from the slice's root. If
 // d belongs to a service built on Raft, dependencies inside Raft are omitted.
 func (j *journal) directDeps(d dep) []dep {
-	values := j.valueDeps(d.step)
-	// Favor the data flow into a wrong reply, back to the write that stored the value.
-	if d.flowsIntoReply && !d.isWrite() {
-		for i := range values {
-			values[i].distance /= replyDivisor
-			values[i].flowsIntoReply = true
-		}
-	}
-
 	var deps []dep
-	for _, next := range slices.Concat(j.controlDeps(d.step), values) {
+	for _, next := range slices.Concat(j.controlDeps(d.step), j.valueDeps(d.step)) {
 		entersRaft := j.inRaft(next.step) && !j.inRaft(d.step)
 		if !next.exists() || entersRaft || j.writesOtherField(next.step) {
 			continue
 		}
 		if j.isBookkeeping(next.step) {
 			next.distance += bookkeepingPenalty
-		}
-		if d.isWrite() && d.flowsIntoReply && !j.analyzesService {
-			next.distance += earlierRequestPenalty
 		}
 		next.distance += d.distance
 		deps = append(deps, next)

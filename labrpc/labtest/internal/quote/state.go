@@ -14,8 +14,8 @@ import (
 // A service is a server built on Raft. Its applier is the goroutine that executes committed log
 // entries.
 
-// stateDeps returns the steps that produced the value of field seen by read. If a service's field
-// never changed, the result also has the condition that last skipped a write to the field.
+// stateDeps returns the steps that produced the value of field seen by read. If the field has never
+// changed, the result has the condition that last skipped a write to it, and its first value.
 func (j *journal) stateDeps(read step, field stalls.Var) []dep {
 	write := j.lastWrite(read, field, read.index)
 	if j.analyzesService && read.isElementAlias() && write.stringKeys() != nil {
@@ -24,25 +24,24 @@ func (j *journal) stateDeps(read step, field stalls.Var) []dep {
 		return nil
 	}
 	deps := j.writeDeps(read, field, j.writeSearchStart(read, field))
-	if !j.dataFields[field] || read.isWrite() {
+	if read.isWrite() {
 		return deps
 	}
-
-	deps = append(deps, j.snapshotDeps(read, write)...)
-	neverChanged := !write.exists() || write.inFirstBoot()
-	if neverChanged && !j.appliers[read.Task] {
+	if j.dataFields[field] {
+		deps = append(deps, j.snapshotDeps(read, write)...)
+	}
+	if neverChanged := !write.exists() || write.inFirstBoot(); neverChanged {
 		skipped := j.lastSkippedWrite(read, field)
 		deps = append(deps, dep{step: skipped, distance: fieldDistance, pinned: true})
 	}
 	return deps
 }
 
-// lastSkippedWrite returns the last condition before read at which the applier decided whether to
-// write field.
+// lastSkippedWrite returns the last condition before read that skipped a write to field.
 func (j *journal) lastSkippedWrite(read step, field stalls.Var) step {
 	return j.lastTargeting(field, read.index, func(s step) bool {
-		byApplier := s.Owner == read.Owner && j.appliers[s.Task]
-		return byApplier && s.isCondition() && j.mayBeSameElement(s, read, field)
+		isSkip := s.Owner == read.Owner && s.skipsWrite() && !s.inFirstBoot()
+		return isSkip && j.mayBeSameElement(s, read, field)
 	})
 }
 

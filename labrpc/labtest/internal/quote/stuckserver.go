@@ -8,9 +8,9 @@ import (
 )
 
 // This file finds out why a server built on Raft does not serve a call, for [stuckClientRule]. It
-// examines four parts of the server: the RPC handler, the applier (the goroutine that executes
-// committed log entries), the pollers (long-lived background goroutines), and Raft itself. Each
-// result is a finding, whose step becomes the headline (first line) of a quote.
+// examines three parts of the server: the RPC handler, the applier (the goroutine that executes
+// committed log entries), and the pollers (long-lived background goroutines). Each result is a
+// finding, whose step becomes the headline (first line) of a quote.
 
 // explainRefusal returns a finding for the line that chose a call's reply, or at which its handler
 // hangs.
@@ -180,25 +180,4 @@ func (q *quoter) lastPoll(steps []step, c *call, refusal finding) finding {
 	}
 	f.heading = contract.Say("%s last ran this in the background", newest.node())
 	return f
-}
-
-// explainStuckRaft returns findings for why Raft has not delivered a call's entry: a goroutine
-// that missed its wake-up, or an RPC that Raft repeats without effect.
-func (q *quoter) explainStuckRaft(c *call) []finding {
-	if !c.handler.exists() || q.handOff(c).exists() {
-		return nil
-	}
-	var findings []finding
-	for _, s := range q.finalSteps {
-		sleepsOnCond := s.isWait() && s.opName() == "Wait" && q.At-s.At >= stuckThreshold
-		if sleepsOnCond && s.Owner == c.handler.Owner && q.inRaft(s) {
-			findings = append(findings, q.missedWakeup(s))
-		}
-	}
-	e := q.stuckExchange(
-		func(other *call) bool { return other.isBetweenPeers() && sameGroup(other.To, c.To) })
-	if e != nil && e.isRepeated {
-		findings = append(findings, q.explainExchange(e)...)
-	}
-	return findings
 }

@@ -50,14 +50,13 @@ func (q *quoter) traceWrongValue(read, blamed *call) []finding {
 	case t.key != "" && !t.readExec.usesKey(t.key): // the reply does not come from the stored value
 		return []finding{t.readExec, q.explainWakeup(read), q.explainReaction(read).brief()}
 	case t.write == nil: // no write is known to be lost or repeated
-		origin := q.originOf(t.readExec, step{})
-		findings := []finding{origin, t.readExec}
+		findings := []finding{q.originOf(t.readExec, step{}), t.readExec}
 		// Unless the check names fields of the reply, the client library may have corrupted a
 		// correct reply.
 		if q.Fields == nil {
 			findings = append(findings, q.explainReaction(read).brief())
 		}
-		return t.withTransfer(read, origin, findings...)
+		return findings
 	case !t.writeExec.usesKey(t.key) && q.firstTry(t.write) == t.write: // the write never ran
 		return []finding{t.writeExec, q.explainWakeup(t.write), q.explainSend(t.write),
 			t.readExec.brief()}
@@ -99,7 +98,7 @@ func (t valueTrace) repeatedWrite() []finding {
 	if !origin.sameFunc(t.writeExec.step) || t.isSharded() {
 		findings = append(findings, origin)
 	}
-	return t.withTransfer(t.write, origin, findings...)
+	return findings
 }
 
 // changeBetweenTries describes what changed between the tries of a write that ran twice. It
@@ -148,7 +147,7 @@ func (t valueTrace) lostWrite() []finding {
 		findings = []finding{t.incompleteRestore(), t.readExec, t.writeExec.brief(),
 			t.explainWakeup(t.read)}
 	}
-	return t.withTransfer(t.read, origin, findings...)
+	return findings
 }
 
 // incompleteRestore returns a finding for the restore of a snapshot on the server that answered
@@ -163,25 +162,6 @@ func (t valueTrace) incompleteRestore() finding {
 		}
 	}
 	return f
-}
-
-// withTransfer checks whether the shard of c's key moved to c's group between t.write and origin,
-// the write that produced the data. If so, it appends to findings the code that sent the shard,
-// and adds the shard's history to the preface. Otherwise it returns findings unchanged.
-func (t valueTrace) withTransfer(c *call, origin finding, findings ...finding) []finding {
-	move := t.lastTransfer(c, origin.step)
-	if move == nil {
-		return findings
-	}
-	writeIsToGroup := t.write != nil && sameGroup(c.To, t.write.To)
-	if writeIsToGroup && move.deliveredIndex <= t.firstTry(t.write).sentIndex {
-		return findings
-	}
-	t.addPreface(t.shardHistory(c))
-	if sameGroup(move.From, c.To) { // the group pulled the shard, so the data was in the reply
-		return append(findings, t.explainExecution(move))
-	}
-	return append(findings, t.explainSend(move))
 }
 
 // originOf returns a finding for the write that produced the data which an execution read. If that

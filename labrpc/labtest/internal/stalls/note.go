@@ -38,6 +38,9 @@ type Note struct {
 // through a variable or a field.
 const FuncValue = "func"
 
+// AnyReply is in [Note.On] of a condition whose code may write to an RPC reply.
+var AnyReply = Var{Name: "<reply>"}
+
 // A Kind says what the line of a [Note] does.
 type Kind string
 

@@ -22,7 +22,7 @@ func TestLoopThatAllocatesIsNamed(t *testing.T) {
 	out, _ := onCode(t, command.Failure, withLoop(t, "all = append(all, make([]byte, 1<<20))"),
 		"run", "raft/ReElection2A", "-jobs=1")
 	require.Regexp(t, `MB were allocated in raft\.\(\*Raft\)\.extra\s+\(.*raft.go:\d+\)`, out)
-	require.NotRegexp(t, `what the course asks|would pass`, out)
+	require.NotRegexp(t, `fails? too|would pass`, out)
 }
 
 func TestRunOfCostlyCodeEnds(t *testing.T) {

@@ -34,10 +34,11 @@ import (
 
 var explained = flag.Bool("explained", false, "run TestExplained, which takes minutes")
 
-// The ratings of a report's first hint and of its quotes, the worst first.
+// The ratings of a report's first hint and of its quotes, the worst first. A report has "quoted" a
+// function that the mutant has changed, and is "exact" if it has quoted a line that is new.
 var (
 	hintRatings  = []string{"wrong", "none", "right"}
-	quoteRatings = []string{"missed", "quoted"}
+	quoteRatings = []string{"missed", "quoted", "exact"}
 )
 
 // No mutant of the small solutions is explained worse than testdata/explained records.
@@ -104,29 +105,33 @@ func rate(t *testing.T, ws *workspace.Workspace, suite *workspace.BuiltSuite,
 		hint, quote := "none", "missed"
 		if likely := guide.LikelyMistakes(v.Failure); len(likely) > 0 {
 			if seen := likely[0].Finding; seen != nil {
-				t.Log("evidence:", seen.Fact)
+				t.Log("evidence:", seen.Fact, seen.Text)
 			}
+			t.Log("hint:", likely[0].Name, likely[0].Text)
 			if hint = "wrong"; slices.Contains(likely[0].Mutants, v.Mutant.Name) {
 				hint = "right"
 			}
 		}
-		changed := changedFunctions(t, v.Mutant, tester.Suite.Root)
+		functions, lines := changesOf(t, v.Mutant, tester.Suite.Root)
 		for _, q := range v.Failure.Report().Code {
 			for _, l := range q.Lines {
-				if slices.Contains(changed, l.File+":"+l.Func) {
+				if slices.Contains(lines, fmt.Sprint(l.File, ":", l.Line)) {
+					quote = "exact"
+				} else if quote != "exact" && slices.Contains(functions, l.File+":"+l.Func) {
 					quote = "quoted"
 				}
 			}
 		}
-		row := fmt.Sprintf("%-5s %s %s\n", hint, quote, v.Mutant.Name)
-		t.Logf("%schanged: %s\n%s", row, changed, report.Full(out, v.Failure))
+		row := fmt.Sprintf("%-5s %-6s %s\n", hint, quote, v.Mutant.Name)
+		t.Logf("%schanged: %s\n%s", row, functions, report.Full(out, v.Failure))
 		rows = append(rows, row)
 	}
 	return rows
 }
 
-// changedFunctions returns the functions that a mutant changes or adds, as FILE:NAME.
-func changedFunctions(t *testing.T, m *mutants.Mutant, root string) (all []string) {
+// changesOf returns the functions that a mutant changes or adds, as FILE:NAME, and the lines whose
+// text is new in their file, as FILE:LINE.
+func changesOf(t *testing.T, m *mutants.Mutant, root string) (functions, lines []string) {
 	path, err := m.Patch.Overlay(root, t.TempDir())
 	require.NoError(t, err)
 	var overlay struct{ Replace map[string]string }
@@ -138,9 +143,14 @@ func changedFunctions(t *testing.T, m *mutants.Mutant, root string) (all []strin
 		for _, decl := range file.Decls {
 			fn, ok := decl.(*ast.FuncDecl)
 			if ok && !strings.Contains(before, after[fn.Pos()-1:fn.End()-1]) {
-				all = append(all, filepath.Base(original)+":"+fn.Name.Name)
+				functions = append(functions, filepath.Base(original)+":"+fn.Name.Name)
+			}
+		}
+		for i, line := range strings.Split(after, "\n") {
+			if !strings.Contains(before, strings.TrimSpace(line)+"\n") {
+				lines = append(lines, fmt.Sprint(filepath.Base(original), ":", i+1))
 			}
 		}
 	}
-	return all
+	return functions, lines
 }

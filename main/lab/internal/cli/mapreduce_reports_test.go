@@ -100,7 +100,7 @@ func TestMapReduceHasTheTimeLimitOfItsYear(t *testing.T) {
 	onCode(t, command.Success, dir, "run", "mr/TestWc", "-seeds=1")
 	out, _ := onCode(t, command.Failure, dir, "run", "mr/TestWc", "-seeds=1", "-year=2023")
 	require.Contains(t, out, "the course's test ends the job after 45s")
-	require.Contains(t, out, "fails what the course asks: TestWc")
+	require.Contains(t, out, "fails TestWc: the course's own test ")
 }
 
 func TestWorkersThatStayPassTheCourseOf2022(t *testing.T) {
@@ -108,7 +108,7 @@ func TestWorkersThatStayPassTheCourseOf2022(t *testing.T) {
 	out, _ := onCode(t, command.Failure, mapReduce(t, "workers-never-exit"), "run",
 		"mr/TestEarlyExit", "-seeds=1", "-v")
 	require.Contains(t, out, "workers exit when the job is over")
-	require.Contains(t, out, "we add to the course's test: TestEarlyExit")
+	require.Contains(t, out, "fails TestEarlyExit: only we test this")
 	requireStory(t, out, "in Worker")
 }
 

@@ -31,8 +31,8 @@ func TestRaceThatNeedsTinyInputsIsNotTheCourses(t *testing.T) {
 		}
 		if c.phase == Exit {`)
 	out, _ := onCode(t, command.Failure, dir, "run", "mr/TestWc", "-seeds=5", "-shrink=false")
-	require.Contains(t, out, "fails our version of the course's test: TestWc (ours fails ")
-	require.NotContains(t, out, "what the course asks")
+	require.Contains(t, out, "fails TestWc: the course's own test would pass (ours fails ")
+	require.NotContains(t, out, "fail too")
 	wc := graded(t, dir, "mr", "-part=1", "-seeds=5").Parts[0].Tests[0]
 	require.Equal(t, []any{"wc", true, "passed"},
 		[]any{wc.Name, wc.BeyondCourse, string(wc.Result)})
@@ -44,7 +44,7 @@ func TestOutputThatItsOwnerCannotReadFails(t *testing.T) {
 	change(t, dir, "mr/worker.go", "commit(out, name)", "out.Chmod(0o200); commit(out, name)")
 	out, _ := onCode(t, command.Failure, dir, "run", "mr/TestWc", "-seed=1", "-hints=3")
 	require.Regexp(t, `(?s)mr-out-0 can't be read by its owner.*Modes are octal`, out)
-	require.Contains(t, out, "fails what the course asks: TestWc")
+	require.Contains(t, out, "fails TestWc: the course's own test ")
 }
 
 func TestKillsAndFreezesCountAsFaults(t *testing.T) {

@@ -18,8 +18,7 @@ func TestPartIsRedWithItsOwnBug(t *testing.T) {
 	change(t, dir, "raft/raft.go", "rf.currentTerm != args.Term || !reply.VoteGranted",
 		"rf.role != candidate || !reply.VoteGranted")
 	out, _ := onCode(t, command.Failure, dir, "run", "raft/3A", "-seeds=1", "-v")
-	require.Contains(t, out, "\npasses what the course asks, in the 3 of its tests")
-	require.Regexp(t, "fails beyond the course: .*TestVotesOfEarlierTerm", out)
+	require.Regexp(t, `\nfails .*TestVotesOfEarlierTerm.* tests that ran \(3\) would pass`, out)
 	require.Regexp(t, `lab run raft/\w+ -seed 1 .* -without log,persistence,snapshots\n`, out)
 
 	file := regexp.MustCompile(`lab replay (\S+)`).FindStringSubmatch(out)[1]

@@ -17,6 +17,8 @@ var (
 	longOutputFlag = regexp.MustCompile(`^--?(v|hints|debug|compare)(=|$)`)
 	// reportField matches a field of a report with its continuation rows, and captures the label.
 	reportField = regexp.MustCompile(`(?m)^  (\w+) .*\n(?: {10}.*\n)*`)
+	// optionalField matches the fields that a report shows only if it has rows to spare.
+	optionalField = regexp.MustCompile(`\n  (paper|log) `)
 	// beforeReport matches the output up to the title of the report, which no table may precede.
 	beforeReport = regexp.MustCompile(`^(\S.*\n)*?FAIL .*\n( {5}.*\n)*  \w`)
 )
@@ -54,5 +56,9 @@ func checkRedScreen(t *testing.T, args []string, out string) {
 		}
 	}
 	assert.IsNonDecreasing(t, positions, "the order is %v:\n%s", order, out)
-	assert.LessOrEqual(t, rows, 25, "too many rows:\n%s", out)
+	maxRows := 35
+	if optionalField.MatchString(out) {
+		maxRows = 25
+	}
+	assert.LessOrEqual(t, rows, maxRows, "too many rows:\n%s", out)
 }

@@ -13,13 +13,13 @@ import (
 // The repository's own test is asked before lab run gives its verdict, and never for a grade.
 func TestOwnTestsGiveASecondOpinion(t *testing.T) {
 	tier.Long(t, buildsCode)
-	const fails = "\nfails what the course asks: TestBasicAgree2B\n"
+	const fails = "\nfails TestBasicAgree2B: the course's own test "
 	for body, want := range map[string]string{
-		"t.Fail()": fails + "  confirmed for TestBasicAgree2B: the repository's own test fails " +
+		"t.Fail()": fails + "fails too\n  TestBasicAgree2B: the repository's own test fails " +
 			"too: lab run raft/TestBasicAgree2B -seed 1 -code ",
-		"missing()": fails + "  unconfirmed for TestBasicAgree2B: lab can't build the " +
+		"missing()": fails + "may fail too\n  TestBasicAgree2B: lab can't build the " +
 			"repository's own tests: ",
-		"": "\n\nfails our version of the course's test: TestBasicAgree2B (ours fails 2 of 2 " +
+		"": fails + "would pass (ours fails 2 of 2 " +
 			"seeds; the repository's own passed 10 seeds)\n",
 	} {
 		dir := repository(t, "2022", "raft/raft.go", "rf.applyCh <- m",
@@ -57,5 +57,5 @@ var slept bool
 func TestOf`)
 	out, _ := onCode(t, command.Failure, dir, "run", "raft/BasicAgree2B", "-seeds=1",
 		"-shrink=false", "-jobs=1")
-	require.Contains(t, out, "asks: TestBasicAgree2B (confirmed)\n")
+	require.Contains(t, out, "fails TestBasicAgree2B: the course's own test fails too\n")
 }

@@ -27,8 +27,6 @@ type CourseSummary struct {
 	OverBudget []string `json:"-"`
 	// StoppedEarly lists the course tests that "lab run" stopped before their last seed.
 	StoppedEarly []string `json:"-"`
-	// FailsAddedChecks lists the course tests among [CourseSummary.FailsBeyond].
-	FailsAddedChecks []string `json:"-"`
 	// HasUnlisted is true if some failed tests were left out of the lists above, because the
 	// simulator itself may have caused their failures.
 	HasUnlisted bool `json:"-"`
@@ -51,19 +49,11 @@ func (s *CourseSummary) addTest(test Test) {
 	failed := test.Failed > 0 || test.Result == Unwritten
 	switch {
 	case test.BeyondCourse:
-		s.AddBeyond(test.Name, test.InCourse)
+		s.FailsBeyond = append(s.FailsBeyond, test.Name)
 	case test.InCourse && ranPartially:
 		s.PartlyRun = append(s.PartlyRun, test.Name)
 	case foundRace || (test.InCourse && failed):
 		s.FailsCourse = append(s.FailsCourse, test.Name)
-	}
-}
-
-// AddBeyond records a test whose failures are all beyond the course.
-func (s *CourseSummary) AddBeyond(test string, isCourseTest bool) {
-	s.FailsBeyond = append(s.FailsBeyond, test)
-	if isCourseTest {
-		s.FailsAddedChecks = append(s.FailsAddedChecks, test)
 	}
 }
 
@@ -95,83 +85,88 @@ const (
 	Unconfirmed  OpinionKind = "unconfirmed"  // The original test did not run, or is inconclusive.
 )
 
-// Print prints whether the code passes the course, followed by a line for each other category of
-// failure. A failure that is contradicted by a second opinion does not count as failing the
-// course.
+// Print prints the failed tests, grouped by whether the course's own tests would fail too, and then
+// what has left the result incomplete.
 func (s CourseSummary) Print(out screen.Screen, opinions ...Opinion) {
 	failed, contradicted := s.applyOpinions(opinions)
 
 	fmt.Fprintln(out)
-	if len(failed) > 0 {
-		printFailedTests(out, out.Say("fails what the course asks"), failed)
-		printOpinions(out, opinions, Confirmed)
-		printOpinions(out, opinions, Unconfirmed)
-	} else {
-		s.printPassVerdict(out)
-	}
-
+	printFailure(out, failed, maxListedTests, describeCourseFailure(opinions))
+	printReasons(out, opinions)
 	s.printRace(out)
 	for _, opinion := range contradicted {
-		fmt.Fprintln(out, describeContradicted(out, opinion))
+		printFailure(out, []string{opinion.Test}, 1, describeContradiction(opinion))
 	}
-	if len(s.PartlyRun) > 0 {
-		fmt.Fprintln(out, out.Say("ran only in part: %s", abbreviateList(s.PartlyRun)))
-	}
+	printFailure(out, s.FailsBeyond, maxListedTests, s.describeFailureBeyond())
 
-	addedTests := slices.DeleteFunc(slices.Clone(s.FailsBeyond), func(test string) bool {
-		return slices.Contains(s.FailsAddedChecks, test)
-	})
-	printFailedTests(out, out.Say("too costly to finish the course's test"), s.OverBudget)
-	printFailedTests(out, out.Say("fails only what we add to the course's test"),
-		s.FailsAddedChecks)
-	printFailedTests(out, out.Say("fails beyond the course"), addedTests)
+	s.printOverBudget(out)
+	if len(s.PartlyRun) > 0 {
+		fmt.Fprintln(out, out.Say("ran only in part: %s", abbreviate(s.PartlyRun, maxListedTests)))
+	}
+	if len(s.StoppedEarly) > 0 {
+		fmt.Fprintln(out, out.Say("tests of the course that were stopped early: %s",
+			abbreviate(s.StoppedEarly, maxListedTests)))
+	}
 }
 
-// PrintBrief is like [CourseSummary.Print], but usually needs one line. It mentions the failures
-// beyond the course only if there are no others.
+// PrintBrief is like [CourseSummary.Print], but prints only the most serious group of failures.
 func (s CourseSummary) PrintBrief(out screen.Screen, opinions ...Opinion) {
 	failed, contradicted := s.applyOpinions(opinions)
 	switch {
 	case len(failed) > 0:
-		fmt.Fprintln(out, describeCourseFailures(out, failed, opinions))
+		printFailure(out, failed, 1, describeCourseFailure(opinions))
 	case len(contradicted) > 0:
-		line := describeContradicted(out, contradicted[0])
-		if len(contradicted) > 1 {
-			line = out.Say("%s and %d more", line, len(contradicted)-1)
+		var tests []string
+		for _, opinion := range contradicted {
+			tests = append(tests, opinion.Test)
 		}
-		fmt.Fprintln(out, line)
+		printFailure(out, tests, 1, describeContradiction(contradicted[0]))
 	case !s.HasRace && len(s.OverBudget) == 0:
-		fmt.Fprintln(out, s.describeFailuresBeyond(out))
+		printFailure(out, s.FailsBeyond, 1, s.describeFailureBeyond())
 	}
 	s.printRace(out)
-	printFailedTests(out, out.Say("too costly to finish the course's test"), s.OverBudget)
+	s.printOverBudget(out)
 }
 
-// describeCourseFailures names the first of the course's tests that fail, counts the others, and
-// says whether a second opinion has confirmed any of them.
-func describeCourseFailures(out screen.Screen, failed []string, opinions []Opinion) string {
-	tests := failed[0]
-	if len(failed) > 1 {
-		tests = out.Say("%s and %d more", tests, len(failed)-1)
+// printFailure prints the verdict on some failed tests, of which it names maxListed. inCourse says
+// what the course's own tests would do. It prints nothing if there are no tests.
+func printFailure(out screen.Screen, tests []string, maxListed int, inCourse contract.Message) {
+	if len(tests) > 0 {
+		verdict := out.Paint(screen.Bad, out.Say("fails %s", abbreviate(tests, maxListed)))
+		fmt.Fprintln(out, out.Say("%s: %s", verdict, inCourse))
 	}
-	line := out.Say("%s: %s", out.Paint(screen.Bad, out.Say("fails what the course asks")), tests)
-	for _, kind := range []OpinionKind{Confirmed, Unconfirmed} {
-		if slices.ContainsFunc(opinions, func(o Opinion) bool { return o.Kind == kind }) {
-			return out.Say("%s (%s)", line, contract.Term(string(kind)))
-		}
-	}
-	return line
 }
 
-// describeFailuresBeyond says what is known about the course's tests if only our additions failed.
-func (s CourseSummary) describeFailuresBeyond(out screen.Screen) string {
+// describeCourseFailure says how certain it is that the course's own tests fail too.
+func describeCourseFailure(opinions []Opinion) contract.Message {
+	has := func(kind OpinionKind) bool {
+		return slices.ContainsFunc(opinions, func(o Opinion) bool { return o.Kind == kind })
+	}
 	switch {
-	case s.HasUnlisted || len(s.StoppedEarly) > 0:
-		return out.Say("fails a check that we add; the course's own tests have no verdict yet")
-	case s.CourseTests == 0:
-		return out.Say("fails a check that we add; none of the course's own tests ran")
+	case has(Confirmed):
+		return contract.Say("the course's own test fails too")
+	case has(Unconfirmed):
+		return contract.Say("the course's own test may fail too")
 	}
-	return out.Say("fails only checks that we add; the course's tests that ran (%d) would pass",
+	return contract.Say("the course's own test would fail too")
+}
+
+// describeContradiction is about a test that fails only in our version.
+func describeContradiction(opinion Opinion) contract.Message {
+	return contract.Say("the course's own test would pass (%s)", opinion.Text)
+}
+
+// describeFailureBeyond says what is known about the course's tests if our additions have failed.
+func (s CourseSummary) describeFailureBeyond() contract.Message {
+	switch {
+	case len(s.FailsCourse) > 0 || s.HasRace:
+		return contract.Say("only we test this")
+	case s.HasUnlisted || len(s.StoppedEarly) > 0 || s.hasIncompleteTests():
+		return contract.Say("only we test this, and the course's tests have no verdict yet")
+	case s.CourseTests == 0:
+		return contract.Say("only we test this, and none of the course's tests ran")
+	}
+	return contract.Say("only we test this, and the course's tests that ran (%d) would pass",
 		s.CourseTests)
 }
 
@@ -197,44 +192,20 @@ func (s CourseSummary) printRace(out screen.Screen) {
 	}
 }
 
-// describeContradicted returns the line about a test that fails only in our version.
-func describeContradicted(out screen.Screen, opinion Opinion) string {
-	heading := out.Paint(screen.Bad, out.Say("fails our version of the course's test"))
-	detail := contract.Say("%s (%s)", opinion.Test, opinion.Text)
-	return out.Say("%s: %s", heading, detail)
-}
-
-// printPassVerdict prints that the code passes the course, or which tests were stopped too early
-// to tell. It prints nothing if no course test ran, or if a data race, a failure or an incomplete
-// test leaves the verdict in doubt.
-func (s CourseSummary) printPassVerdict(out screen.Screen) {
-	if s.HasRace || s.HasUnlisted {
-		return
-	}
-	if len(s.StoppedEarly) > 0 {
-		fmt.Fprintln(out, out.Say("tests of the course that were stopped early: %s",
-			abbreviateList(s.StoppedEarly)))
-		return
-	}
-	if s.CourseTests > 0 && len(s.FailsCourse) == 0 && !s.hasIncompleteTests() {
-		fmt.Fprintln(out, out.Say("%s, in the %d of its tests that ran to the end",
-			out.Paint(screen.Good, out.Say("passes what the course asks")), s.CourseTests))
+func (s CourseSummary) printOverBudget(out screen.Screen) {
+	if len(s.OverBudget) > 0 {
+		heading := out.Paint(screen.Bad, out.Say("too costly to finish the course's test"))
+		fmt.Fprintln(out, out.Say("%s: %s", heading, abbreviate(s.OverBudget, maxListedTests)))
 	}
 }
 
-// printFailedTests prints heading and tests on one line, unless tests is empty.
-func printFailedTests(out screen.Screen, heading string, tests []string) {
-	if len(tests) > 0 {
-		fmt.Fprintln(out, out.Say("%s: %s", out.Paint(screen.Bad, heading), abbreviateList(tests)))
-	}
-}
-
-// printOpinions prints the second opinions of one kind. Tests with the same text share a line.
-func printOpinions(out screen.Screen, opinions []Opinion, kind OpinionKind) {
+// printReasons prints the second opinions that don't contradict a failure. Tests with the same text
+// share a line.
+func printReasons(out screen.Screen, opinions []Opinion) {
 	var texts []string
 	testsByText := map[string][]string{}
 	for _, opinion := range opinions {
-		if opinion.Kind != kind {
+		if opinion.Kind == Contradicted {
 			continue
 		}
 		if testsByText[opinion.Text] == nil {
@@ -243,19 +214,19 @@ func printOpinions(out screen.Screen, opinions []Opinion, kind OpinionKind) {
 		testsByText[opinion.Text] = append(testsByText[opinion.Text], opinion.Test)
 	}
 	for _, text := range texts {
-		tests := abbreviateList(testsByText[text])
-		fmt.Fprintln(out, " ", out.Say("%s for %s: %s", contract.Term(string(kind)), tests, text))
+		tests := abbreviate(testsByText[text], maxListedTests)
+		fmt.Fprintln(out, " ", out.Say("%s: %s", tests, text))
 	}
 }
 
 // maxListedTests is the largest number of test names that are spelled out in one line.
 const maxListedTests = 3
 
-// abbreviateList joins test names and shortens a long list, as in "A, B, C and 4 more".
-func abbreviateList(tests []string) contract.Message {
-	if len(tests) <= maxListedTests {
+// abbreviate joins up to maxListed test names and counts the others, as in "A, B and 4 more".
+func abbreviate(tests []string, maxListed int) contract.Message {
+	if len(tests) <= maxListed {
 		return contract.Verbatim(strings.Join(tests, ", "))
 	}
-	listed := strings.Join(tests[:maxListedTests], ", ")
-	return contract.Say("%s and %d more", listed, len(tests)-maxListedTests)
+	listed := strings.Join(tests[:maxListed], ", ")
+	return contract.Say("%s and %d more", listed, len(tests)-maxListed)
 }

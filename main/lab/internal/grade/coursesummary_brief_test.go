@@ -15,5 +15,6 @@ func TestBriefSummaryCountsFurtherContradictedTests(t *testing.T) {
 	summary.PrintBrief(screen.Plain(&text),
 		Opinion{Test: "TestA", Kind: Contradicted, Text: "yours passes"},
 		Opinion{Test: "TestB", Kind: Contradicted})
-	require.Contains(t, text.String(), "TestA (yours passes) and 1 more\n")
+	require.Contains(t, text.String(),
+		"fails TestA and 1 more: the course's own test would pass (yours passes)\n")
 }

@@ -91,7 +91,6 @@ func (r *Report) printCourseSummary(out screen.Screen) {
 	summary.FailsCourse = r.testNamesInYear(summary.FailsCourse)
 	summary.FailsBeyond = r.testNamesInYear(summary.FailsBeyond)
 	summary.PartlyRun = r.testNamesInYear(summary.PartlyRun)
-	summary.FailsAddedChecks = r.testNamesInYear(summary.FailsAddedChecks)
 	summary.Print(out, r.unconfirmedOpinions(out)...)
 }
 

@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"slices"
 	"strings"
 )
 
@@ -149,6 +150,13 @@ func (f *file) conditionNote(cond ast.Expr, s ast.Stmt) note {
 		n.scopeEnd = f.body.End()
 	}
 	n.targets = f.possibleWrites(f.fn.Body, cond.End(), n.scopeEnd)
+	writesReply := func(node ast.Node) bool {
+		isControlled := node != nil && cond.End() <= node.Pos() && node.Pos() < n.scopeEnd
+		return isControlled && slices.ContainsFunc(targetsOf(node), f.isPartOfReply)
+	}
+	if containsNode(f.fn.Body, writesReply) {
+		n.targets.add(replyKey)
+	}
 
 	// For compatibility with older releases of the library, the label lists the fields that the
 	// condition reads.

@@ -66,6 +66,9 @@ func (k varKey) String() string {
 // nameKey returns the key of a channel or a condition variable.
 func nameKey(x ast.Expr) varKey { return varKey{name: lastName(x), scope: nameOnly} }
 
+// replyKey stands for any part of an RPC reply among the variables that a condition controls.
+var replyKey = varKey{name: "<reply>", scope: nameOnly}
+
 func functionKey(name string) varKey { return varKey{name: name, scope: functionScope} }
 
 // stateKey returns the key of a field of the state, or of a package-level variable.

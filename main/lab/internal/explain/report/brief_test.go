@@ -36,7 +36,7 @@ func TestBriefKeepsTheCauseAndTheEndOfTheStory(t *testing.T) {
 	for _, rows := range []int{17, 24, 37} {
 		text, cut := Brief(out, f, rows)
 		require.True(t, cut)
-		require.LessOrEqual(t, CountRows(out, text), rows, text)
+		require.LessOrEqual(t, CountRows(out, text), rows+extraRows, text)
 		require.Equal(t, 30*strings.Count(text, "observation"), strings.Count(text, "long"),
 			"a sentence is cut")
 		require.Equal(t, CountRows(out, text), strings.Count(text, "\n"), "no line is too wide")
@@ -117,14 +117,45 @@ func TestBriefNamesEveryQuotedFunctionAtAnyWidth(t *testing.T) {
 		Failure: contract.Failure{Code: []contract.Quote{quote}}}}
 	for _, width := range []int{80, 100} {
 		terminal := screen.Screen{Width: func() int { return width }}
-		text, _ := Brief(terminal, f, 9)
-		require.LessOrEqual(t, CountRows(terminal, text), 9, text)
+		text, _ := Brief(terminal, f, 1)
+		require.LessOrEqual(t, CountRows(terminal, text), 1+extraRows, text)
 		for line := range strings.Lines(text) {
 			require.LessOrEqual(t, screen.Columns(line), width, text)
 		}
 		for _, line := range quote.Lines {
 			require.Contains(t, text, line.Func)
 		}
+		require.Contains(t, text, "not shown")
+	}
+}
+
+func TestThePageGetsWhatTheQuotedLinesLeave(t *testing.T) {
+	quote := contract.Quote{Heading: contract.Verbatim("raft/0 decided:")}
+	for i := range 7 {
+		quote.Lines = append(quote.Lines, contract.SourceLine{File: "raft.go", Line: i, Code: "x++"})
+	}
+	report := &contract.Report{Failure: contract.Failure{Code: []contract.Quote{quote}}}
+	report.Add(contract.PageField, contract.Verbatim("report.html"))
+	for rows, hasPage := range map[int]bool{-2: false, 3: true, 8: false, 9: true} {
+		text, _ := Brief(out, &runner.Failure{StoredReport: report}, rows)
+		require.Equal(t, 7, strings.Count(text, "x++"), text)
+		require.Equal(t, hasPage, strings.Contains(text, "report.html"), text)
+	}
+}
+
+func TestStoryPrefersFaultsAndThenEventsToPrintedLines(t *testing.T) {
+	story := trace.Lines([]trace.Told{
+		{Who: "FAULT", Text: "crash"},
+		{Who: "s/2", Text: "sleeps"},
+		{Who: "s/1", Text: "votes"},
+		{Who: "s/1", Text: "» hello", Printed: true},
+	}, trace.Screenful)
+	report := &contract.Report{Failure: contract.Failure{Nodes: []string{"s/1"}}}
+	e := timelineExcerpt(out, report, story)
+	for n, want := range map[int]string{1: "crash", 2: "crash votes", 3: "crash sleeps votes"} {
+		e.shown = n
+		got := regexp.MustCompile(`(?m)\w+$`).FindAllString(e.text(out), -1)
+		require.Equal(t, strings.Fields(want), got)
 	}
 }
 
@@ -166,10 +197,10 @@ func TestALongValueIsBrokenAndNotCut(t *testing.T) {
 func TestAHangKeepsItsMarkedMessageOnAFullScreen(t *testing.T) {
 	story := slices.Repeat([]contract.Line{{Message: contract.Verbatim("a step")}}, 20)
 	story[3] = contract.Line{Message: contract.Verbatim("> a late message"), Blamed: true}
-	text := Minimal(out, &runner.Failure{StoredReport: &contract.Report{
+	text, _ := Brief(out, &runner.Failure{StoredReport: &contract.Report{
 		Failure: contract.Failure{Kind: contract.Liveness},
 		More:    []contract.Field{{Label: contract.StoryField, Lines: story}},
-	}})
+	}}, 0)
 	require.Contains(t, text, "a late message")
 }
 
@@ -199,5 +230,7 @@ func TestShortStoryShowsNoFaultWithoutItsEnd(t *testing.T) {
 		{At: 3, Who: "s/2", Text: "votes"},
 	}, trace.Screenful)}
 	AddTimeline(f, &trace.Trace{})
-	require.Contains(t, Minimal(out, f), "s/1 is reconnected")
+	e := timelineExcerpt(out, f.Report(), f.LeadUp)
+	e.shown = 1
+	require.Contains(t, e.text(out), "s/1 is reconnected")
 }

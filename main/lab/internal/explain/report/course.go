@@ -92,7 +92,7 @@ func classifyFailure(results *grade.CourseSummary, tally *runner.Tally, opinion 
 
 	switch {
 	case tally.IsBeyondCourse() && opinion.Kind != grade.Contradicted:
-		results.AddBeyond(scenario.Name, scenario.Course)
+		results.FailsBeyond = append(results.FailsBeyond, scenario.Name)
 	case tally.Failed > 0 && tally.FirstFailure.OverBudget():
 		results.OverBudget = append(results.OverBudget, scenario.Name)
 	case tally.Failed > 0:

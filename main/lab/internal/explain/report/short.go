@@ -10,7 +10,7 @@ import (
 )
 
 // ScreenRows is the target height, in terminal rows, of all that a failed run or replay prints,
-// excluding the hints that the user has asked for.
+// excluding the hints that the user has asked for. See also [extraRows].
 const ScreenRows = 25
 
 // printShort prints a failed run on one screen: a brief report on the failure to fix first, and
@@ -33,13 +33,13 @@ func (v *Verdict) printFirstFailure(out screen.Screen, maxRows int) {
 	title := wrapParagraph(out, failureTitle(out, first)) + "\n"
 	maxRows -= CountRows(out, title+Warnings(out, first.Failure))
 
-	// The other failures get at most half of the rows that the essential lines leave.
-	spareRows := maxRows - CountRows(out, Minimal(out, first.Failure))
+	// The other failures get at most half of the rows that the needed lines leave.
+	spare := spareRows(out, first.Failure, maxRows)
 	descriptions := describeOtherFailures(out, groups)
 	var others string
 	for count := maxOtherFailures; count > 0; count-- {
 		others = formatOtherFailures(out, descriptions, count)
-		if CountRows(out, others) <= spareRows/2 {
+		if CountRows(out, others) <= spare/2 {
 			break
 		}
 	}

@@ -48,7 +48,8 @@ func beforeFailure(report *contract.Report, lines []contract.Line) []contract.Li
 }
 
 // timelineExcerpt returns an excerpt of a run's events. It prefers the events that the report
-// blames, then the faults and the events of the responsible nodes, and then the latest events.
+// blames, then the faults, then the events of the responsible nodes, and then the latest events. What
+// the code under test has printed comes last.
 func timelineExcerpt(out screen.Screen, report *contract.Report, lines []contract.Line) *excerpt {
 	const indent = "           " // past the column of times
 
@@ -61,10 +62,15 @@ func timelineExcerpt(out screen.Screen, report *contract.Report, lines []contrac
 		// Without its end, a fault would seem to have lasted until the failure.
 		isFault := line.Fault || line.FaultEnd
 		rank := ordinary
-		if line.Blamed {
+		switch {
+		case line.Blamed:
 			rank = essential
-		} else if isFault || slices.Contains(report.Nodes, subjectOf(line)) {
+		case isFault:
 			rank = relevant
+		case isPrinted(line):
+			rank = least
+		case slices.Contains(report.Nodes, subjectOf(line)):
+			rank = useful
 		}
 		for row := range strings.SplitSeq(line.In(out.Words), "\n") {
 			row = wrapIndented(row, textWidth(out), indent)
@@ -91,4 +97,9 @@ func subjectOf(line contract.Line) string {
 		return ""
 	}
 	return strings.TrimSpace(line.Args[subjectArg].String())
+}
+
+// isPrinted reports whether the code under test has printed a line of a timeline.
+func isPrinted(line contract.Line) bool {
+	return len(line.Args) == eventArgs && strings.HasPrefix(line.Args[textArg].String(), "» ")
 }

@@ -76,8 +76,8 @@ func TestShortVerdictFitsOneScreen(t *testing.T) {
 		out.String())
 	require.Regexp(t, `^FAIL raft/TestWithALongName00: .*\n  check   rule 0\n  what (.*\n)+`+
 		` +the end\n  again .*\n  also    TestWithALongName01: check rule 1\n`+
-		`.* rule 2\n.* rule 3 \(and 2 more\)\n  more    -v prints .*\n`+
-		`fails what the course asks: TestWithALongName00\n`+
+		`.* rule 2 \(and 3 more\)\n  more    -v prints .*\n`+
+		`fails TestWithALongName00: the course's own test would fail too\n`+
 		`not checked: 1 scenario \(skipped or unfinished\)\n`+
 		`FAIL: 60 of 310 seeds failed, in 30 of 31 scenarios\n$`, out.String())
 }
@@ -290,14 +290,13 @@ func TestOneActIsOneCauseAndNoRuleIsHidden(t *testing.T) {
 	require.Contains(t, reports, "3 seeds with the same check and place in the code: Test2")
 }
 
-func TestATestOfTheCourseIsNotCalledBeyondIt(t *testing.T) {
+func TestAddedChecksAndAddedScenariosShareAVerdict(t *testing.T) {
 	ours := tally("TestOurs", &runner.Failure{Check: "a"})
 	course := tally("Test2A", &runner.Failure{Check: "a"})
 	course.Job.Scenario.Course, course.Counters = true, map[string]int64{contract.BeyondCourse: 2}
 	var out bytes.Buffer
 	(&Verdict{Tallies: []*runner.Tally{ours, course}}).printCourseResults(screen.Plain(&out))
-	require.Contains(t, out.String(), "fails only what we add to the course's test: Test2A\n"+
-		"fails beyond the course: TestOurs\n")
+	require.Contains(t, out.String(), "fails TestOurs, Test2A: only we test this, and ")
 }
 
 func TestACheckThatFailsOnlyAfterAnotherIsListed(t *testing.T) {
@@ -321,11 +320,11 @@ func TestCourseIsNotPassedWhileOneOfItsTestsIsUndecided(t *testing.T) {
 	out := printed(Verdict{Tallies: []*runner.Tally{passed, stopped,
 		tally("TestOurs", &runner.Failure{Check: "a"})}})
 	require.Contains(t, out, "tests of the course that were stopped early: Test2B\n")
-	require.NotContains(t, out, "passes what")
+	require.NotContains(t, out, "would pass")
 
 	v := Verdict{Short: true, Tallies: []*runner.Tally{
 		tally("TestOurs", &runner.Failure{Check: "a"}), passed, stopped}}
-	require.Contains(t, printed(v), "the course's own tests have no verdict yet\n")
+	require.Contains(t, printed(v), "the course's tests have no verdict yet\n")
 	v.Tallies = v.Tallies[:2]
 	require.Contains(t, printed(v), "the course's tests that ran (1) would pass\n")
 }

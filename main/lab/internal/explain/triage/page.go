@@ -118,6 +118,8 @@ func (e *Explainer) savePageAndLog(ctx context.Context, f runner.FailedSeed, bas
 		basePath = strings.TrimSuffix(traceFile, ".jsonl")
 	}
 
+	addFailedCall(f.Report(), run)
+
 	job := f.Tally.Job
 	sourceDir := cmp.Or(job.Binary.CodeDir, job.Binary.ModuleDir)
 	f.LogNote = SaveLog(run, basePath+".log")

@@ -5,8 +5,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
+	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/lab/internal/run/runner"
@@ -109,6 +111,23 @@ func retraceBeginning(ctx context.Context, f runner.FailedSeed) {
 	report.What = contract.Say("Before the run was cut off: %s\n%s", cause.What, report.What)
 	report.Code = cause.Code
 	report.Locks = cause.Locks
+}
+
+// addFailedCall adds the first call that could never succeed to the report on a run that was cut
+// off or whose process died. The simulator reports such calls only if it ends the run itself.
+func addFailedCall(report *contract.Report, run *trace.Trace) {
+	endedByItself := HasFailureReport(run) && run.Footer.Check == report.Check
+	if endedByItself || report.Errors != nil {
+		return
+	}
+	for _, e := range run.Events {
+		causes := func(err error) bool { return strings.Contains(e.Text, err.Error()) }
+		mistakes := []error{labrpc.ErrBadType, labrpc.ErrNoMethod, labrpc.ErrNoService}
+		if e.Kind == trace.KindFailed && slices.ContainsFunc(mistakes, causes) {
+			report.Errors = []string{e.Method + ": " + trace.Printable(e.Text)}
+			return
+		}
+	}
 }
 
 // retraceWithoutRaceDetector adds the values of the servers' struct fields to the trace and the

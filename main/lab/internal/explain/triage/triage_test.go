@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/trace"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/gotool"
@@ -141,4 +142,19 @@ func TestALimitOfTheSimulatorConfirmsNothing(t *testing.T) {
 	} {
 		require.Equal(t, limit, mayBeSimulatorArtifact(&runner.Failure{Class: class}), class)
 	}
+}
+
+func TestRunThatWasCutOffNamesACallThatCannotSucceed(t *testing.T) {
+	run := &trace.Trace{Events: []trace.Event{
+		{Kind: trace.KindFailed, Method: "KV.Get", Text: "no reply: request lost: cut"},
+		{Kind: trace.KindFailed, Method: "KV.Put", Text: "wrong type: type not registered"},
+	}}
+	cutOff := &contract.Report{}
+	addFailedCall(cutOff, run)
+	require.Equal(t, "KV.Put: wrong type: type not registered", cutOff.Mistaken().String())
+
+	run.Footer = &trace.Footer{Failure: &contract.Failure{}}
+	ended := &contract.Report{}
+	addFailedCall(ended, run)
+	require.Empty(t, ended.Errors, "the simulator has found the call irrelevant")
 }

@@ -31,9 +31,6 @@ type Finding struct {
 	// BreaksRule is true if the behavior violates the protocol. Otherwise the behavior is only a
 	// symptom, which can also occur in correct code.
 	BreaksRule bool
-	// Moment identifies the node and time whose executing code a report should quote. It is zero
-	// if the fact cannot be attributed to a single event.
-	Moment contract.Moment
 
 	event int // the index of the occurrence in the trace's events
 }
@@ -105,7 +102,6 @@ func (a *analysis) newFinding(fact contract.Fact, event int, text contract.Messa
 		Text:       makePrintable(text),
 		At:         a.timeOf(event),
 		BreaksRule: fact.BreaksRule,
-		Moment:     a.momentOf(event),
 		event:      event,
 	}
 }
@@ -120,21 +116,6 @@ func (a *analysis) keepIfEarliest(f Finding) {
 		a.findings = slices.Delete(a.findings, i, i+1)
 	}
 	a.findings = append(a.findings, f)
-}
-
-// momentOf returns the node whose code ran in an event, and the time. The result is zero for the
-// last event, which stands for the whole run, and for a stall (an injected goroutine delay), whose
-// description already includes its source line.
-func (a *analysis) momentOf(event int) contract.Moment {
-	e := &a.Events[event]
-	if event == a.lastEvent() || e.Text == trace.Stalled {
-		return contract.Moment{}
-	}
-	node := machineName(e.Node)
-	if e.Kind == trace.KindDelivered || e.Kind == trace.KindReplied {
-		node = e.To
-	}
-	return contract.Moment{Node: node, At: e.At, Raft: true}
 }
 
 // machineName returns the machine of an event's node: "raft/0" for "raft/0 service".

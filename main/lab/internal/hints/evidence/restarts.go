@@ -37,7 +37,7 @@ func (s *serverHistory) restoredState(crashEvent int) (serverState, bool) {
 }
 
 // compareAcrossRestart adds a finding if the server lost its term, its snapshot or committed
-// entries in a crash, or restarted with lastApplied behind its snapshot.
+// entries in a crash.
 func (s *serverHistory) compareAcrossRestart(before, after serverState, restartEvent int) {
 	// This is not always a bug: a server need not persist a term in which it neither voted nor
 	// acknowledged entries.
@@ -54,10 +54,6 @@ func (s *serverHistory) compareAcrossRestart(before, after serverState, restartE
 	case known(after.lastIndex) && after.lastIndex < min(before.lastIndex, before.commitIndex):
 		s.addFinding(factEntriesLostInCrash, restartEvent,
 			"%s restarted without entry %d, which it had committed", s, after.lastIndex+1)
-	case known(after.lastApplied) && after.lastApplied < after.snapshotIndex:
-		s.addFinding(factRestartedBeforeSnapshot, restartEvent,
-			"%s restarted with a snapshot up to %d, but lastApplied = %d",
-			s, after.snapshotIndex, after.lastApplied)
 	}
 }
 

@@ -14,7 +14,6 @@ type serverState struct {
 	term          int
 	votedFor      int // negative if the server has not voted
 	commitIndex   int
-	lastApplied   int
 	snapshotIndex int    // the index of the last entry in the snapshot
 	lastIndex     int    // the index of the last entry in the log
 	lastTerms     []int  // the terms of the log's last entries; a trace omits the earlier ones
@@ -28,7 +27,6 @@ var unknownState = serverState{
 	term:          unknown,
 	votedFor:      unknown,
 	commitIndex:   unknown,
-	lastApplied:   unknown,
 	snapshotIndex: unknown,
 	lastIndex:     unknown,
 }
@@ -61,7 +59,6 @@ func readState(event int, serverFields object) serverState {
 		term:          fields.number(names.CurrentTerm),
 		votedFor:      fields.number(names.VotedFor),
 		commitIndex:   fields.number(names.CommitIndex),
-		lastApplied:   fields.number(names.LastApplied),
 		snapshotIndex: fields.number(names.SnapshotIndex),
 		lastIndex:     unknown,
 		matchIndex:    fields.numbers(names.MatchIndex),

@@ -29,7 +29,9 @@ func (s *serverHistory) examineElectionTimeouts() {
 		}
 		previous = voteRequest
 
-		if len(timeouts) == timeoutSampleSize && slices.Min(timeouts) == slices.Max(timeouts) {
+		isSample := len(timeouts) == timeoutSampleSize
+		allEqual := isSample && slices.Min(timeouts) == slices.Max(timeouts)
+		if allEqual && s.hasRival(voteRequest.term) {
 			s.addFinding(factTimeoutsAllEqual, voteRequest.sendEvent,
 				"%s stood for election again after %v, %d times", s, timeouts[0], len(timeouts))
 		}
@@ -121,4 +123,11 @@ func (s *serverHistory) mayResetTimer(msg arrival) bool {
 	isOutdated := known(msg.term) && msg.replyTerm > msg.term
 	isRefusedVote := msg.isVoteRequest() && msg.isRefused
 	return msg.to == s && !isOutdated && !isRefusedVote
+}
+
+// hasRival reports whether another server has stood for election in a term, too.
+func (s *serverHistory) hasRival(term int) bool {
+	return slices.ContainsFunc(s.nodes, func(other *serverHistory) bool {
+		return other != s && indexByTerm(other.firstVoteRequests())[term] != nil
+	})
 }

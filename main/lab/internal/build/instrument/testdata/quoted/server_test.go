@@ -1,8 +1,6 @@
 package quoted
 
 import (
-	"flag"
-	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -290,19 +288,6 @@ func TestWithoutAnActNothingIsQuoted(t *testing.T) {
 	expect(t, "", func(w world) {
 		w.call("Add", 1)
 		w.Sleep(time.Second)
-		w.fail(sim.Act{})
-	})
-}
-
-func TestAnyMomentCanBeQuoted(t *testing.T) {
-	defer func() { require.NoError(t, flag.Set("lab.quote", "null")) }()
-	expect(t, `
-		box/a ran this in the step that "seen" describes:
-		b.spare = 0`, func(w world) {
-		w.Sleep(time.Second)
-		require.NoError(w, flag.Set("lab.quote", fmt.Sprintf(`{"node":"box/a","at":%d}`, w.Now())))
-		w.on("box/a", (*Box).Doze)
-		w.call("Add", 1)
 		w.fail(sim.Act{})
 	})
 }
