@@ -117,8 +117,8 @@ func (j *job) explainUnwrittenResult(reduce invocation) []clue {
 	return []clue{lostResult, report}
 }
 
-// findCallBeforeWork finds an RPC that a worker sent after it got its task and before a call of Map
-// or Reduce, and for which the coordinator changed its state.
+// findCallBeforeWork finds an RPC that a worker sent after it got its task and before a call of
+// Map or Reduce, and for which the coordinator changed its state.
 //
 // Example: a worker reports its task first. The clue is
 // `worker/1 calls Report({"Task":7}) before it has done its task`.
@@ -129,7 +129,7 @@ func (j *job) findCallBeforeWork(work invocation) []clue {
 	if request == nil || call.Step.Method == request.Step.Method {
 		return nil
 	}
-	if j.traceCoordinator(rpcs).hasIgnored(*call) {
+	if !slices.ContainsFunc(j.traceCoordinator(rpcs).handlerAndBackgroundLines(*call), isWrite) {
 		return nil
 	}
 	return []clue{{

@@ -96,8 +96,8 @@ func (s *Servers) markFormer(voters []int) {
 }
 
 // redirect records that a server is no voter by its own list. The client may have taken it for the
-// only one. So the listed servers are no longer former ones, and the next request starts with them.
-// Since the list may be out of date, no other server is ruled out.
+// only one. So the listed servers are no longer former ones, and the next request starts with
+// them. Since the list may be out of date, no other server is ruled out.
 func (s *Servers) redirect(server int, voters []int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -33,9 +33,9 @@ type exchangeKey struct {
 	requestSum, replySum uint64
 }
 
-// stuckExchange returns the most suspicious exchange, or nil. It prefers one that is repeated, then
-// one that hangs, then the latest. It ignores calls that are routine, such as heartbeats, or that
-// returned more than recentSpan ago.
+// stuckExchange returns the most suspicious exchange, or nil. It prefers one that is repeated,
+// then one that hangs, then the latest. It ignores calls that are routine, such as heartbeats, or
+// that returned more than recentSpan ago.
 func (q *quoter) stuckExchange() *exchange {
 	candidates := slices.DeleteFunc(q.findExchanges(), func(e *exchange) bool {
 		isOld := e.reply != nil && q.At-q.steps[e.returnedIndex].At >= recentSpan

@@ -26,8 +26,8 @@ func handledHeading(c *call) contract.Message {
 
 // explainHandler returns a finding for how a server handled the call c, which may be nil. The
 // headline (the quote's first line) is the last write to the reply, or a later condition that
-// skipped such a write. Otherwise it is the last write to the state, or else the last condition. If
-// the server executes its requests through Raft, use [journal.explainExecution] instead.
+// skipped such a write. Otherwise it is the last write to the state, or else the last condition.
+// If the server executes its requests through Raft, use [journal.explainExecution] instead.
 func (q *quoter) explainHandler(c *call) finding {
 	if c == nil || !c.handler.exists() {
 		return finding{}
@@ -37,8 +37,9 @@ func (q *quoter) explainHandler(c *call) finding {
 	checkNamesFields := q.Fields != nil // if so, other writes and decisions are irrelevant
 	var replyWrite, stateWrite, decision step
 	for _, s := range steps {
+		decidesReply := !checkNamesFields && slices.Contains(s.targets(), stalls.AnyReply)
 		switch {
-		case !replyWrite.exists() && slices.Contains(s.targets(), stalls.AnyReply):
+		case decidesReply && !replyWrite.exists():
 			replyWrite = s
 		case s.isReplyWrite():
 			setIfEmpty(&replyWrite, s)
@@ -59,8 +60,8 @@ func (q *quoter) explainHandler(c *call) finding {
 
 // stepsServing returns the steps that served the call c, the latest first, with only the last
 // execution of each line. These are normally the handler's steps. If another goroutine wrote the
-// reply, they are instead all steps that the server ran in the handler's package at the time of the
-// reply. end is always the handler's own last step.
+// reply, they are instead all steps that the server ran in the handler's package at the time of
+// the reply. end is always the handler's own last step.
 func (j *journal) stepsServing(c *call) (steps []step, end step) {
 	from, to := j.indexRangeAt(j.steps[max(c.deliveredIndex, c.repliedIndex)].At)
 	from = max(from, c.deliveredIndex)

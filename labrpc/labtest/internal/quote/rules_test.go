@@ -338,6 +338,9 @@ func TestAFunctionThatChangedNothingIsNotQuoted(t *testing.T) {
 
 func TestAValueThatNothingWroteLeadsToTheSkippedWrite(t *testing.T) {
 	r := newRun()
+	boot := r.start("box/a", "Open")
+	boot.next.InBoot = true
+	boot.do(stalls.Write, "b.rows = make([]int, n)", writes("rows#1"))
 	r.start("box/a", "Add").test("if n > b.limit {", false, writes("rows#1"))
 	c, h := r.call("client/0", "box/a", "Count")
 	h.do(stalls.Fill, "reply.N = len(b.rows)", reads("rows#1"))
@@ -346,5 +349,6 @@ func TestAValueThatNothingWroteLeadsToTheSkippedWrite(t *testing.T) {
 	r.expect(t, wrongAnswer, "answer", `
 		box/a handled Count of client/0:
 		  reply.N = len(b.rows) // in Count
-		  if n > b.limit { // false, in Add`)
+		  if n > b.limit { // false, in Add
+		  b.rows = make([]int, n) // last write to rows, in Open`)
 }

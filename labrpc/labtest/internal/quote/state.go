@@ -14,8 +14,9 @@ import (
 // A service is a server built on Raft. Its applier is the goroutine that executes committed log
 // entries.
 
-// stateDeps returns the steps that produced the value of field seen by read. If the field has never
-// changed, the result has the condition that last skipped a write to it, and its first value.
+// stateDeps returns the steps that produced the value of field seen by read. If the field has
+// never changed, the result has the condition that last skipped a write to it, and its first
+// value.
 func (j *journal) stateDeps(read step, field stalls.Var) []dep {
 	write := j.lastWrite(read, field, read.index)
 	if j.analyzesService && read.isElementAlias() && write.stringKeys() != nil {
@@ -37,10 +38,11 @@ func (j *journal) stateDeps(read step, field stalls.Var) []dep {
 	return deps
 }
 
-// lastSkippedWrite returns the last condition before read that skipped a write to field.
+// lastSkippedWrite returns the last condition before read that skipped a write to field, which
+// has never changed.
 func (j *journal) lastSkippedWrite(read step, field stalls.Var) step {
 	return j.lastTargeting(field, read.index, func(s step) bool {
-		isSkip := s.Owner == read.Owner && s.skipsWrite() && !s.inFirstBoot()
+		isSkip := s.Owner == read.Owner && s.isCondition() && !s.inFirstBoot()
 		return isSkip && j.mayBeSameElement(s, read, field)
 	})
 }

@@ -100,7 +100,7 @@ func TestMapReduceHasTheTimeLimitOfItsYear(t *testing.T) {
 	onCode(t, command.Success, dir, "run", "mr/TestWc", "-seeds=1")
 	out, _ := onCode(t, command.Failure, dir, "run", "mr/TestWc", "-seeds=1", "-year=2023")
 	require.Contains(t, out, "the course's test ends the job after 45s")
-	require.Contains(t, out, "fails TestWc: the course's own test ")
+	require.Contains(t, out, "fails TestWc: the course checks this")
 }
 
 func TestWorkersThatStayPassTheCourseOf2022(t *testing.T) {

@@ -62,8 +62,8 @@ func TestMapReduceFailureReplays(t *testing.T) {
 	change(t, dir, "mr/mr_test.go", "", "package mr\n\nfunc TestCrashWorker(t *T) {}\n")
 	change(t, dir, "labrpc/labrpc.go", "", "package labrpc\n\nfunc edited() {}\n")
 	out, _ := onCode(t, command.Failure, dir, "run", "mr/1", "-seeds=1")
-	require.Contains(t, out, "\nfails TestCrashWorker: the course's own test ")
-	require.NotRegexp(t, `may fail too|fails too|labrpc`, out)
+	require.Contains(t, out, "\nfails TestCrashWorker: the course checks this")
+	require.NotRegexp(t, `fails too|labrpc`, out)
 	replayed(t, out)
 
 	out, _ = onCode(t, command.Failure, dir, "run", "mr/1", "-seeds=1", "-shrink=false", "-v")
@@ -102,7 +102,7 @@ func TestMapReduceKeepsItsLoopVariables(t *testing.T) {
 	onCode(t, command.Success, dir, "run", "mr/TestWc")
 	change(t, dir, "go.mod", "go 1.15", "go 1.22")
 	out, _ := onCode(t, command.Failure, dir, "run", "mr/TestWc", "-shrink=false")
-	require.Contains(t, out, "fails TestWc: the course's own test ")
+	require.Contains(t, out, "fails TestWc: the course checks this")
 }
 
 func TestMapReduceOf2026(t *testing.T) {

@@ -31,7 +31,7 @@ func TestRaceThatNeedsTinyInputsIsNotTheCourses(t *testing.T) {
 		}
 		if c.phase == Exit {`)
 	out, _ := onCode(t, command.Failure, dir, "run", "mr/TestWc", "-seeds=5", "-shrink=false")
-	require.Contains(t, out, "fails TestWc: the course's own test would pass (ours fails ")
+	require.Contains(t, out, "fails TestWc: the course's own test may pass (ours fails ")
 	require.NotContains(t, out, "fail too")
 	wc := graded(t, dir, "mr", "-part=1", "-seeds=5").Parts[0].Tests[0]
 	require.Equal(t, []any{"wc", true, "passed"},
@@ -44,7 +44,7 @@ func TestOutputThatItsOwnerCannotReadFails(t *testing.T) {
 	change(t, dir, "mr/worker.go", "commit(out, name)", "out.Chmod(0o200); commit(out, name)")
 	out, _ := onCode(t, command.Failure, dir, "run", "mr/TestWc", "-seed=1", "-hints=3")
 	require.Regexp(t, `(?s)mr-out-0 can't be read by its owner.*Modes are octal`, out)
-	require.Contains(t, out, "fails TestWc: the course's own test ")
+	require.Contains(t, out, "fails TestWc: the course checks this")
 }
 
 func TestKillsAndFreezesCountAsFaults(t *testing.T) {

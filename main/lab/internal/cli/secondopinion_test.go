@@ -13,13 +13,13 @@ import (
 // The repository's own test is asked before lab run gives its verdict, and never for a grade.
 func TestOwnTestsGiveASecondOpinion(t *testing.T) {
 	tier.Long(t, buildsCode)
-	const fails = "\nfails TestBasicAgree2B: the course's own test "
+	const fails = "\nfails TestBasicAgree2B: "
 	for body, want := range map[string]string{
-		"t.Fail()": fails + "fails too\n  TestBasicAgree2B: the repository's own test fails " +
-			"too: lab run raft/TestBasicAgree2B -seed 1 -code ",
-		"missing()": fails + "may fail too\n  TestBasicAgree2B: lab can't build the " +
-			"repository's own tests: ",
-		"": fails + "would pass (ours fails 2 of 2 " +
+		"t.Fail()": fails + "the course's own test fails too\n  TestBasicAgree2B: the " +
+			"repository's own test fails too: lab run raft/TestBasicAgree2B -seed 1 -code ",
+		"missing()": fails + "the course checks this, so its tests can fail too\n" +
+			"  TestBasicAgree2B: lab can't build the repository's own tests: ",
+		"": fails + "the course's own test may pass (ours fails 2 of 2 " +
 			"seeds; the repository's own passed 10 seeds)\n",
 	} {
 		dir := repository(t, "2022", "raft/raft.go", "rf.applyCh <- m",

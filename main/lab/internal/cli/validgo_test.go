@@ -229,6 +229,6 @@ func TestInjectedFaults(t *testing.T) {
 	onCode(t, command.Success, dir, "run", firstTest)
 	out, _ = onCode(t, command.Failure, dir, "run", firstTest, "-inject=crash=500ms", "-v")
 	require.Contains(t, out, " -inject crash=500ms")
-	require.NotContains(t, out, "the course's own test")
+	require.NotRegexp(t, `(?m)^fails |would pass`, out)
 	require.NotContains(t, out, "the history differs")
 }

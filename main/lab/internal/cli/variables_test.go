@@ -51,13 +51,13 @@ func TestServersOf2026HaveTheirOwnVariables(t *testing.T) {
 		return out
 	}
 	run(command.Success, "2026")
-	require.Contains(t, run(command.Failure, "2025"), ": the course's own test ")
+	require.Contains(t, run(command.Failure, "2025"), ": the course checks this")
 
 	change(t, dir, "registry/flags.go", "",
 		"package registry\n\nimport \"flag\"\n\nvar _ = flag.Bool(\"debug\", false, \"\")\n")
 	out := run(command.Failure, "2026")
 	require.Regexp(t, `(?s)may be lab's fault.*\(starts,\s+Server\).*imports\s+flag`, out)
-	require.NotContains(t, out, ": the course's own test ")
+	require.NotContains(t, out, ": the course checks this")
 }
 
 func TestVariablesInOtherIdiomsWorkIn2026(t *testing.T) {

@@ -109,7 +109,7 @@ func TestSendInMakeOfLaterYear(t *testing.T) {
 	out,
 		_ := onCode(t, command.Failure, dir, "run", "raft/Persist12C", "-seeds=1", "-shrink=false")
 	require.Contains(t, out, "Make returns")
-	require.Contains(t, out, "\nfails TestPersist12C: the course's own test ")
+	require.Contains(t, out, "\nfails TestPersist12C: the course checks this")
 }
 
 func TestHabitsOfStores(t *testing.T) {
@@ -145,7 +145,7 @@ func TestRepeatedCommands(t *testing.T) {
 	tier.Long(t, buildsCode)
 	for again, want := range map[string]string{
 		"":                "the course's tests that ran (1) would pass\n",
-		"m.Command = -1;": "\nfails TestBasicAgree2B: the course's own test ",
+		"m.Command = -1;": "\nfails TestBasicAgree2B: the course checks this",
 	} {
 		dir := repository(t, "2022", "raft/raft.go", "rf.applyCh <- m",
 			"rf.applyCh <- m;"+again+"rf.applyCh <- m")

@@ -85,17 +85,17 @@ const (
 	Unconfirmed  OpinionKind = "unconfirmed"  // The original test did not run, or is inconclusive.
 )
 
-// Print prints the failed tests, grouped by whether the course's own tests would fail too, and then
-// what has left the result incomplete.
+// Print prints the failed tests, grouped by whether the course's own tests would fail too, and
+// then what has left the result incomplete.
 func (s CourseSummary) Print(out screen.Screen, opinions ...Opinion) {
 	failed, contradicted := s.applyOpinions(opinions)
 
 	fmt.Fprintln(out)
-	printFailure(out, failed, maxListedTests, describeCourseFailure(opinions))
+	printFailure(out, failed, maxListedTests, describeCourseFailure(failed, opinions))
 	printReasons(out, opinions)
 	s.printRace(out)
 	for _, opinion := range contradicted {
-		printFailure(out, []string{opinion.Test}, 1, describeContradiction(opinion))
+		printContradicted(out, opinion)
 	}
 	printFailure(out, s.FailsBeyond, maxListedTests, s.describeFailureBeyond())
 
@@ -114,13 +114,9 @@ func (s CourseSummary) PrintBrief(out screen.Screen, opinions ...Opinion) {
 	failed, contradicted := s.applyOpinions(opinions)
 	switch {
 	case len(failed) > 0:
-		printFailure(out, failed, 1, describeCourseFailure(opinions))
+		printFailure(out, failed, 1, describeCourseFailure(failed, opinions))
 	case len(contradicted) > 0:
-		var tests []string
-		for _, opinion := range contradicted {
-			tests = append(tests, opinion.Test)
-		}
-		printFailure(out, tests, 1, describeContradiction(contradicted[0]))
+		printContradicted(out, contradicted...)
 	case !s.HasRace && len(s.OverBudget) == 0:
 		printFailure(out, s.FailsBeyond, 1, s.describeFailureBeyond())
 	}
@@ -137,23 +133,29 @@ func printFailure(out screen.Screen, tests []string, maxListed int, inCourse con
 	}
 }
 
-// describeCourseFailure says how certain it is that the course's own tests fail too.
-func describeCourseFailure(opinions []Opinion) contract.Message {
-	has := func(kind OpinionKind) bool {
-		return slices.ContainsFunc(opinions, func(o Opinion) bool { return o.Kind == kind })
-	}
+// describeCourseFailure says what is known about the course's own versions of some failed tests.
+func describeCourseFailure(failed []string, opinions []Opinion) contract.Message {
+	confirmed := slices.ContainsFunc(opinions, func(o Opinion) bool { return o.Kind == Confirmed })
 	switch {
-	case has(Confirmed):
-		return contract.Say("the course's own test fails too")
-	case has(Unconfirmed):
-		return contract.Say("the course's own test may fail too")
+	case !confirmed:
+		return contract.Say("the course checks this, so its tests can fail too")
+	case len(failed) > 1:
+		return contract.Say("at least one of the course's own tests fails too")
 	}
-	return contract.Say("the course's own test would fail too")
+	return contract.Say("the course's own test fails too")
 }
 
-// describeContradiction is about a test that fails only in our version.
-func describeContradiction(opinion Opinion) contract.Message {
-	return contract.Say("the course's own test would pass (%s)", opinion.Text)
+// printContradicted prints the verdict on tests that fail only in our version.
+func printContradicted(out screen.Screen, opinions ...Opinion) {
+	var tests []string
+	for _, opinion := range opinions {
+		tests = append(tests, opinion.Test)
+	}
+	inCourse := contract.Say("the course's own tests may pass")
+	if len(opinions) == 1 {
+		inCourse = contract.Say("the course's own test may pass (%s)", opinions[0].Text)
+	}
+	printFailure(out, tests, 1, inCourse)
 }
 
 // describeFailureBeyond says what is known about the course's tests if our additions have failed.
@@ -199,8 +201,8 @@ func (s CourseSummary) printOverBudget(out screen.Screen) {
 	}
 }
 
-// printReasons prints the second opinions that don't contradict a failure. Tests with the same text
-// share a line.
+// printReasons prints the second opinions that don't contradict a failure. Tests with the same
+// text share a line.
 func printReasons(out screen.Screen, opinions []Opinion) {
 	var texts []string
 	testsByText := map[string][]string{}

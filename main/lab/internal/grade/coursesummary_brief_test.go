@@ -16,5 +16,5 @@ func TestBriefSummaryCountsFurtherContradictedTests(t *testing.T) {
 		Opinion{Test: "TestA", Kind: Contradicted, Text: "yours passes"},
 		Opinion{Test: "TestB", Kind: Contradicted})
 	require.Contains(t, text.String(),
-		"fails TestA and 1 more: the course's own test would pass (yours passes)\n")
+		"fails TestA and 1 more: the course's own tests may pass\n")
 }

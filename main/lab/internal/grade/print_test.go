@@ -58,7 +58,7 @@ func TestAssignmentsGradeOmitsTheCourse(t *testing.T) {
 		r.Year, r.IsOwnAssignment = 2021, noCourse
 		var text strings.Builder
 		r.Print(screen.Plain(&text))
-		for _, said := range []string{"labs of 2021", "the course's own test", BeyondAPI} {
+		for _, said := range []string{"labs of 2021", "the course checks this", BeyondAPI} {
 			require.Equal(t, !noCourse, strings.Contains(text.String(), said), text.String())
 		}
 		require.Contains(t, r.SkippedNote(nil), "TestReads", "the teacher's table keeps it")

@@ -132,7 +132,7 @@ func TestBriefNamesEveryQuotedFunctionAtAnyWidth(t *testing.T) {
 func TestThePageGetsWhatTheQuotedLinesLeave(t *testing.T) {
 	quote := contract.Quote{Heading: contract.Verbatim("raft/0 decided:")}
 	for i := range 7 {
-		quote.Lines = append(quote.Lines, contract.SourceLine{File: "raft.go", Line: i, Code: "x++"})
+		quote.Lines = append(quote.Lines, contract.SourceLine{File: "a.go", Line: i, Code: "x++"})
 	}
 	report := &contract.Report{Failure: contract.Failure{Code: []contract.Quote{quote}}}
 	report.Add(contract.PageField, contract.Verbatim("report.html"))

@@ -77,7 +77,7 @@ func TestShortVerdictFitsOneScreen(t *testing.T) {
 	require.Regexp(t, `^FAIL raft/TestWithALongName00: .*\n  check   rule 0\n  what (.*\n)+`+
 		` +the end\n  again .*\n  also    TestWithALongName01: check rule 1\n`+
 		`.* rule 2 \(and 3 more\)\n  more    -v prints .*\n`+
-		`fails TestWithALongName00: the course's own test would fail too\n`+
+		`fails TestWithALongName00: the course checks this, so its tests can fail too\n`+
 		`not checked: 1 scenario \(skipped or unfinished\)\n`+
 		`FAIL: 60 of 310 seeds failed, in 30 of 31 scenarios\n$`, out.String())
 }

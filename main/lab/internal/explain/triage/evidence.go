@@ -17,7 +17,8 @@ const maxEvidenceTraceBytes = 64 << 20
 
 // addEvidence searches a failure's trace for a broken rule of the protocol, such as a server that
 // votes twice. It adds the most relevant one that the report does not mention yet. A mere symptom,
-// which correct code can show too, is left to the hints. It may rerun the seed to record the trace.
+// which correct code can show too, is left to the hints. It may rerun the seed to record the
+// trace.
 func (e *Explainer) addEvidence(ctx context.Context, f runner.FailedSeed) {
 	if f.PanickedOrDied() {
 		return

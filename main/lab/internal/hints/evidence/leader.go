@@ -129,8 +129,8 @@ func (l *leadership) examineMatchIndex(before, after serverState) bool {
 					"request of term %d", s, l.term, follower, match, l.lastArrival.term)
 			return false
 		}
-		// A wrong matchIndex at or below commitIndex can't commit anything. One that is too high by
-		// one may be right, since some code stores the number of matching entries there.
+		// A wrong matchIndex at or below commitIndex can't commit anything. One that is too high
+		// by one may be right, since some code stores the number of matching entries there.
 		if match > max(before.commitIndex, confirmed+1) && len(l.confirmedIndex) > 0 {
 			s.addFinding(factMatchBeyondReplies, after.event,
 				"%s had matchIndex[%d] = %d, but in term %d that server had confirmed only %d",
