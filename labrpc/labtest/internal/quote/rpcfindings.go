@@ -35,9 +35,10 @@ func (q *quoter) explainHandler(c *call) finding {
 	steps, end := q.stepsServing(c)
 	f := finding{heading: handledHeading(c), end: end}
 	checkNamesFields := q.Fields != nil // if so, other writes and decisions are irrelevant
+	mayLackWrite := !checkNamesFields || q.Kind == contract.Liveness
 	var replyWrite, stateWrite, decision step
 	for _, s := range steps {
-		decidesReply := !checkNamesFields && slices.Contains(s.targets(), stalls.AnyReply)
+		decidesReply := mayLackWrite && slices.Contains(s.targets(), stalls.AnyReply)
 		switch {
 		case decidesReply && !replyWrite.exists():
 			replyWrite = s

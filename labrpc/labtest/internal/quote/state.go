@@ -42,8 +42,8 @@ func (j *journal) stateDeps(read step, field stalls.Var) []dep {
 // has never changed.
 func (j *journal) lastSkippedWrite(read step, field stalls.Var) step {
 	return j.lastTargeting(field, read.index, func(s step) bool {
-		isSkip := s.Owner == read.Owner && s.isCondition() && !s.inFirstBoot()
-		return isSkip && j.mayBeSameElement(s, read, field)
+		isSkip := s.isCondition() && !s.inFirstBoot() && !j.isBookkeeping(s)
+		return isSkip && s.Owner == read.Owner && j.mayBeSameElement(s, read, field)
 	})
 }
 

@@ -145,14 +145,16 @@ func TestThePageGetsWhatTheQuotedLinesLeave(t *testing.T) {
 
 func TestStoryPrefersFaultsAndThenEventsToPrintedLines(t *testing.T) {
 	story := trace.Lines([]trace.Told{
-		{Who: "FAULT", Text: "crash"},
+		{Who: "FAULT", Text: "partition"},
+		{Who: "s/2", Text: "crashes"},
 		{Who: "s/2", Text: "sleeps"},
 		{Who: "s/1", Text: "votes"},
 		{Who: "s/1", Text: "» hello", Printed: true},
 	}, trace.Screenful)
 	report := &contract.Report{Failure: contract.Failure{Nodes: []string{"s/1"}}}
 	e := timelineExcerpt(out, report, story)
-	for n, want := range map[int]string{1: "crash", 2: "crash votes", 3: "crash sleeps votes"} {
+	for n, want := range map[int]string{2: "partition crashes", 3: "partition crashes votes",
+		4: "partition crashes sleeps votes"} {
 		e.shown = n
 		got := regexp.MustCompile(`(?m)\w+$`).FindAllString(e.text(out), -1)
 		require.Equal(t, strings.Fields(want), got)

@@ -60,14 +60,14 @@ func timelineExcerpt(out screen.Screen, report *contract.Report, lines []contrac
 		}
 
 		// Without its end, a fault would seem to have lasted until the failure.
-		isFault := line.Fault || line.FaultEnd
+		isFault := line.Fault || line.FaultEnd || says(line, "crashes") || says(line, "restarts")
 		rank := ordinary
 		switch {
 		case line.Blamed:
 			rank = essential
 		case isFault:
 			rank = relevant
-		case isPrinted(line):
+		case says(line, printedMark):
 			rank = least
 		case slices.Contains(report.Nodes, subjectOf(line)):
 			rank = useful
@@ -99,7 +99,10 @@ func subjectOf(line contract.Line) string {
 	return strings.TrimSpace(line.Args[subjectArg].String())
 }
 
-// isPrinted reports whether the code under test has printed a line of a timeline.
-func isPrinted(line contract.Line) bool {
-	return len(line.Args) == eventArgs && strings.HasPrefix(line.Args[textArg].String(), "» ")
+// printedMark begins the text of a line that the code under test has printed.
+const printedMark = "» "
+
+// says reports whether the untranslated text of a line of a timeline begins with prefix.
+func says(line contract.Line, prefix string) bool {
+	return len(line.Args) == eventArgs && strings.HasPrefix(line.Args[textArg].String(), prefix)
 }
