@@ -1,6 +1,9 @@
 package quote
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // panicRule extends the quote of a panic's traceback with the origins of the values that its lines
 // read. If an index is out of range, for example:
@@ -27,7 +30,8 @@ func (q *quoter) extendTraceback() {
 	var roots []dep
 	for _, frame := range traceback.Lines {
 		statement := first(q.backFrom(last), func(s step) bool {
-			return s.File == frame.File && s.Func == frame.Func && s.Line <= frame.Line
+			inFrame := s.File == frame.File && s.Func == frame.Func && s.Line <= frame.Line
+			return inFrame && !strings.HasPrefix(s.Code, "defer ") // which runs during the panic
 		})
 		roots = append(roots, dep{step: statement})
 	}

@@ -352,3 +352,23 @@ func TestAValueThatNothingWroteLeadsToTheSkippedWrite(t *testing.T) {
 		  if n > b.limit { // false, in Add
 		  b.rows = make([]int, n) // last write to rows, in Open`)
 }
+
+func TestPanicRuleSkipsDeferredCalls(t *testing.T) {
+	r := newRun()
+	g := r.start("raft/0", "apply")
+	g.do(stalls.Enter, "defer unlock()")
+	g.do(stalls.Local, "i := next - 1", writes("i@1"))
+	const code = "entry := rf.log[i]"
+	g.do(stalls.Enter, code, reads("i@1"))
+	g.do(stalls.Enter, "defer unlock()")
+	traceback := contract.Quote{Heading: contract.Verbatim("panic:"),
+		Lines: []contract.SourceLine{{File: "p.go", Line: r.lines[code],
+			Func: "apply", Code: code}}}
+
+	r.expect(t,
+		Failure{IsPanic: true, Task: g.next.Task, KnownQuotes: []contract.Quote{traceback}},
+		"panic", `
+		panic:
+		  entry := rf.log[i]
+		  i := next - 1`)
+}
