@@ -272,7 +272,7 @@ func uniqueIDs(w *sim.World) {
 }
 
 func removedServers(w *sim.World) {
-	s := newSite(w, "kv", 1, 2)
+	s := newSite(w, "kv", 1, 4)
 	c := s.client()
 	c.Follow(s.Dialer("client").DialID)
 	s.append(c, "a")
@@ -280,6 +280,15 @@ func removedServers(w *sim.World) {
 	s.append(c, "b")
 	s.changeTo(0)
 	s.expect(c, "ab")
+
+	// Of the voters that the client knows, only one answers, and it has missed its removal.
+	s.changeTo(1, 2, 3)
+	s.append(c, "c")
+	s.Crash(3)
+	s.changeTo(0)
+	s.Crash(1, 2)
+	s.Start(3)
+	s.expect(c, "abc")
 }
 
 // The follower's machine lags behind, so that a read waits there when the follower is removed.

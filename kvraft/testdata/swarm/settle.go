@@ -31,12 +31,22 @@ func (s *Run) settle(work *sim.Workload) {
 	if s.Shards != nil {
 		s.Shards.Settle()
 	}
+	// The end of a disk's fault restarts its machine, which may not have happened yet.
+	s.Eventually(ms, func() bool { return s.stopError() == nil })
+	require.NoError(s, s.stopError())
+	s.await(s.wrapUp)
+}
+
+// stopError returns why a server has stopped although its machine is up, or nil if none has.
+func (s *Run) stopError() error {
 	for _, v := range s.Services {
 		for _, i := range v.up() {
-			require.NoError(s, v.server(i).Raft().Err(), "%s has stopped", v.Servers[i])
+			if err := v.server(i).Raft().Err(); err != nil {
+				return fmt.Errorf("%s has stopped: %w", v.Servers[i], err)
+			}
 		}
 	}
-	s.await(s.wrapUp)
+	return nil
 }
 
 // wrapUp lets each client that has a write in doubt make another one. Then it tries some scans.
