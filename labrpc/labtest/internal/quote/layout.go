@@ -161,7 +161,7 @@ func (q *quoter) pickNearest(candidates []dep, limit int) []dep {
 		if q.analyzesService && best.distance > maxDistance { // the headlines suffice
 			break
 		}
-		picked = append(picked, best)
+		picked = append(picked, preferCondition(best, candidates))
 		candidates = slices.DeleteFunc(candidates,
 			func(d dep) bool { return d.sameLine(best.step) })
 		for i, d := range candidates {
@@ -172,6 +172,21 @@ func (q *quoter) pickNearest(candidates []dep, limit int) []dep {
 	}
 	slices.SortFunc(picked, func(a, b dep) int { return latestFirst(a.step, b.step) })
 	return picked
+}
+
+// preferCondition returns d, unless d is the initializer in "if x := f(); x {". It then returns
+// the condition among the candidates, so that the report shows the condition's value.
+func preferCondition(d dep, candidates []dep) dep {
+	if d.isWrite() || d.isCondition() {
+		return d
+	}
+	for _, other := range candidates {
+		follows := other.Task == d.Task && other.index > d.index
+		if follows && other.isCondition() && other.sameLine(d.step) {
+			return other
+		}
+	}
+	return d
 }
 
 // linesLeft returns how many more lines the report has room for.

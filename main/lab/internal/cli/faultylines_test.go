@@ -39,7 +39,7 @@ func TestScreenShowsAReportBeforeTheWork(t *testing.T) {
 	tier.Long(t, buildsCode)
 	dir := mapReduce(t, "")
 	change(t, dir, "mr/worker.go", "case Reduce:", "case Reduce: report(task)")
-	change(t, dir, "mr/worker.go", "commit(out, name)", "time.Sleep(time.Hour); commit(out, name)")
+	change(t, dir, "mr/worker.go", "commit(out, name)", "time.Sleep(3e9); commit(out, name)")
 	out, _ := onCode(t, command.Failure, dir, "run", "mr/TestWc", "-seed=1", "-shrink=false")
 	require.Regexp(t, `calls Report\(.*\) before\s+it\s+has\s+done\s+its\s+task`, out)
 }

@@ -17,8 +17,8 @@ var (
 	longOutputFlag = regexp.MustCompile(`^--?(v|hints|debug|compare)(=|$)`)
 	// reportField matches a field of a report with its continuation rows, and captures the label.
 	reportField = regexp.MustCompile(`(?m)^  (\w+) .*\n(?: {10}.*\n)*`)
-	// optionalField matches the fields that a report shows only if it has rows to spare.
-	optionalField = regexp.MustCompile(`\n  (paper|log) `)
+	// optionalField matches a field that a report shows only if it has rows to spare.
+	optionalField = regexp.MustCompile(`\n  paper `)
 	// beforeReport matches the output up to the title of the report, which no table may precede.
 	beforeReport = regexp.MustCompile(`^(\S.*\n)*?FAIL .*\n( {5}.*\n)*  \w`)
 )

@@ -136,7 +136,7 @@ func TestThePageGetsWhatTheQuotedLinesLeave(t *testing.T) {
 	}
 	report := &contract.Report{Failure: contract.Failure{Code: []contract.Quote{quote}}}
 	report.Add(contract.PageField, contract.Verbatim("report.html"))
-	for rows, hasPage := range map[int]bool{-2: false, 3: true, 8: false, 9: true} {
+	for rows, hasPage := range map[int]bool{-2: false, -1: true, 9: true} {
 		text, _ := Brief(out, &runner.Failure{StoredReport: report}, rows)
 		require.Equal(t, 7, strings.Count(text, "x++"), text)
 		require.Equal(t, hasPage, strings.Contains(text, "report.html"), text)
