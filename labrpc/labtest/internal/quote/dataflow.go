@@ -33,9 +33,24 @@ func (j *journal) valueDeps(consumer step) []dep {
 		// is hard to see in the source.
 		crossesGoroutines := source.writesCaptured() && source.Task != consumer.Task
 		d.pinned = decidesOnData || crossesGoroutines
+		if source.is(stalls.Local) && !consumer.isCondition() {
+			d.consumer = consumer
+			// In a service, such lines mostly select a shard or a table.
+			d.pinned = d.pinned || (!j.analyzesService && j.takesFromState(source))
+		}
 		deps = append(deps, d)
 	}
 	return deps
+}
+
+// takesFromState reports whether s reads a field of the server's state, directly or through an
+// accessor. Even if such a line only copies the value, it has chosen the field and the moment.
+func (j *journal) takesFromState(s step) bool {
+	isAccessor := func(result step) bool {
+		return result.isReturn() && result.Helper && slices.ContainsFunc(result.reads(), isField)
+	}
+	return slices.ContainsFunc(s.reads(), isField) ||
+		slices.ContainsFunc(j.calleeResults(s), isAccessor)
 }
 
 // localSources returns the steps that produced the values which consumer reads, except for writes

@@ -17,6 +17,8 @@ const (
 	exitNotTakenPenalty = 6
 	// noEffectPenalty is added for the guards of a step that only computes or tests a value.
 	noEffectPenalty = 8
+	// callSiteBonus is subtracted for the call of a function that has decided nothing itself.
+	callSiteBonus = 3
 )
 
 // A guardSearch collects the conditions on the way to one step.
@@ -67,7 +69,7 @@ func (g *guardSearch) addUnguardedCall(site step) {
 	if inStartup || hasFuncLiteral {
 		return
 	}
-	g.deps = append(g.deps, dep{step: site, distance: g.distance, pinned: true})
+	g.deps = append(g.deps, dep{step: site, distance: g.distance - callSiteBonus, pinned: true})
 	g.distance += outerGuardDistance
 }
 

@@ -39,16 +39,17 @@ func (f *finding) pin(s step, distance int) {
 }
 
 const (
-	maxLines       = 7 // the usual number of source lines in a report
+	maxLines       = 8 // the usual number of source lines in a report
 	secondaryLines = 3 // how many of them are reserved for a second finding
 
 	// A report on a service built on Raft has up to maxServiceFindings headlines, and room for at
 	// least minServiceDeps further lines.
+	usualServiceLines  = 7
 	maxServiceFindings = 5
 	minServiceDeps     = 5
 
 	// sameFuncPenalty is added for each quoted line of the same function, so that a report shows
-	// several functions.
+	// several functions. The line that computed a value of the quoted line is exempt.
 	sameFuncPenalty = 10
 )
 
@@ -102,7 +103,8 @@ func (q *quoter) quoteTogether(findings []finding) {
 		}
 	}
 	picked := map[int][]dep{}
-	for _, d := range q.pickNearest(candidates, max(maxLines-len(findings), minServiceDeps)) {
+	room := max(usualServiceLines-len(findings), minServiceDeps)
+	for _, d := range q.pickNearest(candidates, room) {
 		picked[d.findingIndex] = append(picked[d.findingIndex], d)
 	}
 	for i, f := range findings {
@@ -165,7 +167,7 @@ func (q *quoter) pickNearest(candidates []dep, limit int) []dep {
 		candidates = slices.DeleteFunc(candidates,
 			func(d dep) bool { return d.sameLine(best.step) })
 		for i, d := range candidates {
-			if d.sameFunc(best.step) {
+			if d.sameFunc(best.step) && !d.consumer.sameLine(best.step) {
 				candidates[i].distance += sameFuncPenalty
 			}
 		}

@@ -43,6 +43,11 @@ func (q *quoter) explainHandler(c *call) finding {
 		case decidesReply && !replyWrite.exists():
 			replyWrite = s
 		case s.isReplyWrite():
+			// "reply.Granted = true" says more than a "reply.Term = rf.term" that follows it.
+			isVerdict := len(s.reads()) == 0 && s.Calls == "" && !decision.exists()
+			if isVerdict && replyWrite.isReplyWrite() && len(replyWrite.reads()) > 0 {
+				replyWrite = s
+			}
 			setIfEmpty(&replyWrite, s)
 			f.addRelated(s, localDistance)
 		case s.isWrite() && !checkNamesFields:

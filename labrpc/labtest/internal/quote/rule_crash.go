@@ -81,7 +81,12 @@ func (j *journal) otherHalfOfSave(crash step) step {
 
 // areSeparateWrites reports whether two statements may each save a part of the state. One line
 // that runs twice saves a complete state each time, and a Sync only finishes the write before it.
+// If the earlier statement has saved both the state and the snapshot, the disk lacks neither.
 func areSeparateWrites(a, b step) bool {
+	earlier := slices.MinFunc([]step{a, b}, earliestFirst)
+	if earlier.calls("SaveStateAndSnapshot") {
+		return false
+	}
 	return !a.sameLine(b) && !a.calls("Sync") && !b.calls("Sync")
 }
 
@@ -104,8 +109,16 @@ func (j *journal) writesDisk(s step) bool {
 // before the write. That statement is usually s itself. But in Save(rf.encode()), s is the return
 // from encode, and the result is the line that calls Save.
 func (j *journal) savingStatement(s step) step {
-	if site := j.callSite(j.entryOf(s)); s.isReturn() && site.exists() {
-		return site
+	for s.isReturn() {
+		entry := j.entryOf(s)
+		if site := j.callSite(entry); site.exists() {
+			return site
+		}
+		if s.Calls != "" {
+			break
+		}
+		// The journal lacks the caller, as for the function clone in the course's Persister.
+		s = j.prev(entry)
 	}
 	return s
 }

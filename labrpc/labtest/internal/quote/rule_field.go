@@ -152,11 +152,9 @@ func (j *journal) depsAcrossRestart(write dep, field stalls.Var) []dep {
 	save := j.last(func(s step) bool {
 		return s.WritesDisk && s.node() == latest.node() && s.Owner != latest.Owner
 	})
-	save = j.savingStatement(save)
-	if save.isReturn() && save.Calls == "" { // the journal lacks the statement that saved
-		return deps
-	}
-	return append(deps, leaf(save, fieldDistance, contract.Say("the last save before the restart")))
+	return append(deps,
+		leaf(j.savingStatement(save), fieldDistance,
+			contract.Say("the last save before the restart")))
 }
 
 // skippedWrites returns two findings, either of which may be empty. The first is the last

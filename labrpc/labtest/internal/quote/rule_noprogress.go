@@ -67,8 +67,6 @@ func (q *quoter) explainNoProgress() []finding {
 func (s step) skipsWrite() bool {
 	skippedBranch := s.is(stalls.Condition) && !s.True
 	leftEarly := s.is(stalls.Exit) && s.True
-	// A target is a field or a function. Only a field has a declaration position.
-	isField := func(v stalls.Var) bool { return v.Pos != 0 }
 	controlsWrite := s.isDecision() && slices.ContainsFunc(s.targets(), isField)
 	return controlsWrite && (skippedBranch || leftEarly)
 }

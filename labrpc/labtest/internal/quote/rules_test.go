@@ -97,6 +97,18 @@ func TestHandlerRule(t *testing.T) {
 		  if args.Last >= len(rf.log) { // true`)
 }
 
+func TestHandlerRuleBeginsAtTheVerdict(t *testing.T) {
+	r := newRun()
+	c, h := r.call("raft/0", "raft/1", "Vote")
+	h.do(stalls.Fill, "reply.Granted = true", copies)
+	h.do(stalls.Fill, "reply.Term = rf.term", copies, reads("term#1"))
+	c.reply(message{})
+
+	r.expect(t, Failure{Server: "raft/1", Method: "Vote"}, "handler", `
+		raft/1 handled Vote of raft/0:
+		  reply.Granted = true // in Vote`)
+}
+
 func TestItemRuleQuotesTheCheckOfAFalsifiedField(t *testing.T) {
 	r := newRun()
 	g := r.start("pow/0", "valid")
@@ -224,6 +236,23 @@ func TestCrashRule(t *testing.T) {
 		kv/0 wrote data:
 		  kv.data = decode(b) // in restore
 		  disk.SaveLog(log) // the last save before the restart, in trim`)
+}
+
+// The course's Persister is not instrumented, but its function clone is.
+func TestCrashRuleLooksPastThePersister(t *testing.T) {
+	r := newRun()
+	g := r.start("kv/0", "trim")
+	g.do(stalls.Enter, "ps.SaveStateAndSnapshot(a, b)", calls("SaveStateAndSnapshot"))
+	g.enter("clone")
+	g.do(stalls.Return, "return x", saves, crashes)
+	g.fn = "trim"
+	g.do(stalls.Enter, "ps.SaveRaftState(a)", saves)
+	r.restart("kv/0", "restore").do(stalls.Write, "kv.data = decode(b)", writes("data#1"))
+
+	q, rules := r.explain(r.steps, Failure{Act: fields("data")})
+	require.Equal(t, []string{"field"}, rules, "the first write has saved everything")
+	crash := q.last(func(s step) bool { return s.CrashedInWrite })
+	require.Equal(t, "ps.SaveStateAndSnapshot(a, b)", q.savingStatement(crash).Code)
 }
 
 func TestAnswerRuleFollowsALostWriteToItsOverwrite(t *testing.T) {

@@ -23,6 +23,8 @@ type dep struct {
 	// isLeaf keeps the slice from following the step's own dependencies.
 	isLeaf bool
 	remark contract.Message // if set, replaces the usual comment beside the line
+	// consumer is set if the step assigns a local variable. It is the step that uses the variable.
+	consumer step
 	// findingIndex is the index of the finding that the dep belongs to, when several findings
 	// share a report.
 	findingIndex int
@@ -52,6 +54,9 @@ const (
 	// bookkeepingPenalty is added for a line that only keeps track of waiting RPC handlers or of
 	// the position in the Raft log.
 	bookkeepingPenalty = 24
+	// testedWritePenalty is added for a write whose value was only tested by a condition. In a
+	// service, such a write is often the cause, as in its table of duplicates.
+	testedWritePenalty = 4
 	// maxDistance is the distance at which a slice ends, even if the report has room left.
 	maxDistance = 45
 	// maxRoots bounds the number of steps at which a rule starts a slice.
@@ -99,6 +104,9 @@ func (j *journal) directDeps(d dep) []dep {
 		}
 		if j.isBookkeeping(next.step) {
 			next.distance += bookkeepingPenalty
+		}
+		if d.isCondition() && next.isWrite() && !j.analyzesService {
+			next.distance += testedWritePenalty
 		}
 		next.distance += d.distance
 		deps = append(deps, next)

@@ -136,3 +136,7 @@ func (s step) guards(other step) bool {
 
 // isState reports whether v belongs to a server's state, as opposed to being local.
 func isState(v stalls.Var) bool { return v.Scope == stalls.StateScope }
+
+// isField reports whether v is a field of a server's state, as opposed to a function with side
+// effects, which has no position.
+func isField(v stalls.Var) bool { return isState(v) && v.Pos != 0 }

@@ -96,6 +96,7 @@ func TestAFieldThatARestartForgets(t *testing.T) {
 	expect(t, `
 		box/a handled Take of client/0:
 		a.N = b.rows[i]
+		i := b.taken
 		b.rows = saved // at the restart
 		b.taken++ // taken had not been written since the restart
 		b.rows = append(b.rows, n) // wrote rows before the restart`, func(w world) {
@@ -112,6 +113,7 @@ func TestAPanicIsFollowedThroughALocalVariable(t *testing.T) {
 	expect(t, `
 		box/a panicked here:
 		a.N = b.rows[i]
+		i := b.taken
 		b.taken++ // last write to taken
 		b.rows = append(b.rows, n) // last write to rows
 		if len(b.rows) >= b.limit { // false
@@ -379,6 +381,7 @@ func TestACrashBetweenTwoWritesOfOneSave(t *testing.T) {
 		box/a handled Take of client/0:
 		a.N = b.rows[i]
 		b.taken++
+		i := b.taken
 		b.rows = saved // at the restart
 		b.rows = append(b.rows, n) // wrote rows before the restart`, func(w world) {
 		m := w.Machine("box/a")
