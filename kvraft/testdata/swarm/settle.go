@@ -21,13 +21,7 @@ func (s *Run) settle(work *sim.Workload) {
 	if !s.Eventually(Patience, work.Ended) {
 		s.FailAndExit(sim.CheckNoRequestWaits, "%v still wait", work.Running())
 	}
-	calls := s.traffic.openCalls()
-	ended := s.Eventually(Patience, func() bool {
-		open := s.traffic.openCalls()
-		calls = slices.DeleteFunc(calls, func(c string) bool { return !slices.Contains(open, c) })
-		return len(calls) == 0
-	})
-	s.Ensure(ended, sim.CheckNoRequestWaits, "these RPCs never end: %v", calls)
+	s.requireCallsEnd()
 	if s.Shards != nil {
 		s.Shards.Settle()
 	}
@@ -35,6 +29,27 @@ func (s *Run) settle(work *sim.Workload) {
 	s.Eventually(ms, func() bool { return s.stopError() == nil })
 	require.NoError(s, s.stopError())
 	s.await(s.wrapUp)
+}
+
+// requireCallsEnd requires that the servers answer the RPCs that are open now. A message that is
+// still on its way is not their fault: a large one on a thin link may outlast the fault by minutes.
+func (s *Run) requireCallsEnd() {
+	calls := s.traffic.openCalls()
+	var stuck []string
+	s.Eventually(Patience, func() bool {
+		stuck = nil
+		open := s.traffic.openCalls()
+		for call := range calls {
+			if inHandler, isOpen := open[call]; !isOpen {
+				delete(calls, call)
+			} else if inHandler {
+				stuck = append(stuck, call.String())
+			}
+		}
+		return len(calls) == 0
+	})
+	slices.Sort(stuck)
+	s.Ensure(len(stuck) == 0, sim.CheckNoRequestWaits, "these RPCs never end: %v", stuck)
 }
 
 // stopError returns why a server has stopped although its machine is up, or nil if none has.
