@@ -108,7 +108,7 @@ func TestWorkersThatStayPassTheCourseOf2022(t *testing.T) {
 	out, _ := onCode(t, command.Failure, mapReduce(t, "workers-never-exit"), "run",
 		"mr/TestEarlyExit", "-seeds=1", "-v")
 	require.Contains(t, out, "workers exit when the job is over")
-	require.Contains(t, out, "fails TestEarlyExit: only we test this")
+	require.Contains(t, out, "fails TestEarlyExit: the course has no such check")
 	requireStory(t, out, "in Worker")
 }
 

@@ -49,7 +49,7 @@ func TestRacesInRareBranchesOfRaft(t *testing.T) {
 			"-seeds=40", "-failfast", "-v") // Only -v lists the failures beyond the course.
 		require.Contains(t, out, "has a data race, so the course's tests can fail")
 		require.Regexp(t, `raft\.\(\*Raft\)\.(resetTimer|last)\(\)\n`, out)
-		require.NotContains(t, out, "only we test this")
+		require.NotContains(t, out, "the course has no such check")
 	}
 	onCode(t, command.Success, repository(t, "interleavings", ""), "run", "raft/DataRaces*",
 		"-race")

@@ -41,7 +41,7 @@ func TestRulesQuoteTheLines(t *testing.T) {
 			status, out, errOut := labIn(t, t.Context(), moduleDir, "run", "raft/"+tc.scenario,
 				"-code", dir, "-seeds=1", "-shrink=false", "-hints=3", "-v")
 			require.Equal(t, 1, status, "%s%s", out, errOut)
-			for _, want := range append(tc.want, tc.scenario+": only we test this") {
+			for _, want := range append(tc.want, tc.scenario+": the course has no such check") {
 				require.Contains(t, out, want)
 			}
 		})

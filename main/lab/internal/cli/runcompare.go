@@ -122,7 +122,7 @@ func (r *runCommand) requireCourseTestsPass(ctx context.Context,
 	allFinished := !slices.ContainsFunc(tallies, func(t *runner.Tally) bool { return t.Aborted })
 	if worst.IsBeyondCourse() && allFinished {
 		printParagraph(r.out, contract.Say(
-			"%s fails, but only we test this, so the comparison goes on.", test))
+			"%s fails, but the course has no such check, so the comparison goes on.", test))
 		fmt.Fprint(r.out, reproCommand)
 		return nil
 	}

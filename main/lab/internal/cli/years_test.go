@@ -144,7 +144,7 @@ func TestAppliedIndexThatSurvives(t *testing.T) {
 func TestRepeatedCommands(t *testing.T) {
 	tier.Long(t, buildsCode)
 	for again, want := range map[string]string{
-		"":                "the course's tests that ran (1) would pass\n",
+		"":                "its tests that ran (1) would pass\n",
 		"m.Command = -1;": "\nfails TestBasicAgree2B: the course checks this",
 	} {
 		dir := repository(t, "2022", "raft/raft.go", "rf.applyCh <- m",

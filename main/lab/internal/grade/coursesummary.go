@@ -162,13 +162,13 @@ func printContradicted(out screen.Screen, opinions ...Opinion) {
 func (s CourseSummary) describeFailureBeyond() contract.Message {
 	switch {
 	case len(s.FailsCourse) > 0 || s.HasRace:
-		return contract.Say("only we test this")
+		return contract.Say("the course has no such check")
 	case s.HasUnlisted || len(s.StoppedEarly) > 0 || s.hasIncompleteTests():
-		return contract.Say("only we test this, and the course's tests have no verdict yet")
+		return contract.Say("the course has no such check, and its tests were not run to their end")
 	case s.CourseTests == 0:
-		return contract.Say("only we test this, and none of the course's tests ran")
+		return contract.Say("the course has no such check, and none of its tests ran")
 	}
-	return contract.Say("only we test this, and the course's tests that ran (%d) would pass",
+	return contract.Say("the course has no such check, and its tests that ran (%d) would pass",
 		s.CourseTests)
 }
 

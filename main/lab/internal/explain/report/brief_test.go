@@ -147,14 +147,15 @@ func TestStoryPrefersFaultsAndThenEventsToPrintedLines(t *testing.T) {
 	story := trace.Lines([]trace.Told{
 		{Who: "FAULT", Text: "partition"},
 		{Who: "s/2", Text: "crashes"},
+		{Who: "s/1", Text: "asks"},
 		{Who: "s/2", Text: "sleeps"},
 		{Who: "s/1", Text: "votes"},
 		{Who: "s/1", Text: "» hello", Printed: true},
 	}, trace.Screenful)
 	report := &contract.Report{Failure: contract.Failure{Nodes: []string{"s/1"}}}
 	e := timelineExcerpt(out, report, story)
-	for n, want := range map[int]string{2: "partition crashes", 3: "partition crashes votes",
-		4: "partition crashes sleeps votes"} {
+	for n, want := range map[int]string{2: "crashes votes", 3: "partition crashes votes",
+		4: "partition crashes asks votes", 5: "partition crashes asks sleeps votes"} {
 		e.shown = n
 		got := regexp.MustCompile(`(?m)\w+$`).FindAllString(e.text(out), -1)
 		require.Equal(t, strings.Fields(want), got)

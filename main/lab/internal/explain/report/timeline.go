@@ -48,13 +48,17 @@ func beforeFailure(report *contract.Report, lines []contract.Line) []contract.Li
 }
 
 // timelineExcerpt returns an excerpt of a run's events. It prefers the events that the report
-// blames, then the faults, then the events of the responsible nodes, and then the latest events.
-// What the code under test has printed comes last.
+// blames, then the faults and the last event of a responsible node, then those nodes' other events,
+// and then the latest events. What the code under test has printed comes last.
 func timelineExcerpt(out screen.Screen, report *contract.Report, lines []contract.Line) *excerpt {
 	const indent = "           " // past the column of times
 
 	e := &excerpt{fromEnd: true}
-	for _, line := range beforeFailure(report, lines) {
+	lines = beforeFailure(report, lines)
+	isOfResponsible := func(line contract.Line) bool {
+		return slices.Contains(report.Nodes, subjectOf(line)) && !says(line, printedMark)
+	}
+	for i, line := range lines {
 		if line.Gap {
 			continue
 		}
@@ -69,7 +73,9 @@ func timelineExcerpt(out screen.Screen, report *contract.Report, lines []contrac
 			rank = relevant
 		case says(line, printedMark):
 			rank = least
-		case slices.Contains(report.Nodes, subjectOf(line)):
+		case isOfResponsible(line) && !slices.ContainsFunc(lines[i+1:], isOfResponsible):
+			rank = relevant // faults alone would not show the moment of the failure
+		case isOfResponsible(line):
 			rank = useful
 		}
 		for row := range strings.SplitSeq(line.In(out.Words), "\n") {

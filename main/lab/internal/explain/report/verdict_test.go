@@ -296,7 +296,7 @@ func TestAddedChecksAndAddedScenariosShareAVerdict(t *testing.T) {
 	course.Job.Scenario.Course, course.Counters = true, map[string]int64{contract.BeyondCourse: 2}
 	var out bytes.Buffer
 	(&Verdict{Tallies: []*runner.Tally{ours, course}}).printCourseResults(screen.Plain(&out))
-	require.Contains(t, out.String(), "fails TestOurs, Test2A: only we test this, and ")
+	require.Contains(t, out.String(), "fails TestOurs, Test2A: the course has no such check, and ")
 }
 
 func TestACheckThatFailsOnlyAfterAnotherIsListed(t *testing.T) {
@@ -324,9 +324,9 @@ func TestCourseIsNotPassedWhileOneOfItsTestsIsUndecided(t *testing.T) {
 
 	v := Verdict{Short: true, Tallies: []*runner.Tally{
 		tally("TestOurs", &runner.Failure{Check: "a"}), passed, stopped}}
-	require.Contains(t, printed(v), "the course's tests have no verdict yet\n")
+	require.Contains(t, printed(v), "its tests were not run to their end\n")
 	v.Tallies = v.Tallies[:2]
-	require.Contains(t, printed(v), "the course's tests that ran (1) would pass\n")
+	require.Contains(t, printed(v), "its tests that ran (1) would pass\n")
 }
 
 func TestFailureWithoutAPlaceIsNoSecondCause(t *testing.T) {
