@@ -44,6 +44,7 @@ func block(nodes ...*testNode) (resume func()) {
 }
 
 func TestBurstOfStartsWaitsForRoom(t *testing.T) {
+	t.Parallel()
 	withSmallBacklog(t, func(t *testing.T, c *cluster, leader, _, _ *testNode) {
 		var wg sync.WaitGroup
 		before := leader.Status().LastIndex
@@ -61,6 +62,7 @@ func TestBurstOfStartsWaitsForRoom(t *testing.T) {
 
 // A service may hold a lock in Start without which it, or another server's, applies nothing.
 func TestStartWaitsOnlyOnceForAServiceThatIsStuck(t *testing.T) {
+	t.Parallel()
 	for _, own := range []bool{true, false} {
 		withSmallBacklog(t, func(t *testing.T, c *cluster, leader, a, b *testNode) {
 			resume := block(map[bool][]*testNode{true: {leader}, false: {a, b}}[own]...)
@@ -85,6 +87,7 @@ func TestStartWaitsOnlyOnceForAServiceThatIsStuck(t *testing.T) {
 }
 
 func TestStuckFollowerHoldsUpNobodyAndTakesNoMore(t *testing.T) {
+	t.Parallel()
 	withSmallBacklog(t, func(t *testing.T, c *cluster, leader, a, _ *testNode) {
 		defer block(a)()
 		for range 200 {
@@ -114,6 +117,7 @@ func TestOfferIsRefusedOrCommitted(t *testing.T) {
 }
 
 func TestFullBacklogOfAnEarlierTermIsCommittedOrReplaced(t *testing.T) {
+	t.Parallel()
 	for _, replaced := range []bool{false, true} {
 		withSmallBacklog(t, func(t *testing.T, c *cluster, leader, a, _ *testNode) {
 			leader.cut(true)
@@ -156,6 +160,7 @@ func (s *ratedStorage) Replace(state, snapshot []byte) error {
 
 // Each of these writes takes longer than both ElectionTimeout and DiskTimeout.
 func TestLongWritesCauseNoElection(t *testing.T) {
+	t.Parallel()
 	inBubble(t, 3, func(t *testing.T, c *cluster) {
 		for _, n := range c.nodes {
 			n.ps = NewPersister(&ratedStorage{})

@@ -14,8 +14,12 @@ import (
 func TestMain(m *testing.M) { os.Exit(labtest.ParallelMain(m, suite)) }
 
 func TestFlagsTakeThePartsOfTodaysCourse(t *testing.T) {
+	t.Parallel()
 	run := func(args ...string) string {
-		out, err := exec.Command(os.Args[0], args...).CombinedOutput()
+		cmd := exec.Command(os.Args[0], args...)
+		// By default, the race detector sleeps for a second at the end of each process.
+		cmd.Env = append(os.Environ(), "GORACE=atexit_sleep_ms=0 "+os.Getenv("GORACE"))
+		out, err := cmd.CombinedOutput()
 		require.NoError(t, err, "%s", out)
 		return string(out)
 	}
