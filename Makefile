@@ -116,6 +116,7 @@ lint-modules: ## go vet and staticcheck for every nested module
 	  (cd $$m && $(GO) list -deps ./... tool >/dev/null && $(GO) vet ./... && \
 	    $(GO) run $(STATICCHECK) ./...) || failed=1; \
 	done; test -z "$$failed"
+	$(if $(filter main/peers%,$(MODULES)),cd main/peers && $(GO) vet $(ETCD36) .)
 
 # deadcode loads all code from source, in a fifth of the time of go vet for another platform.
 TYPECHECK = $(GO) run -exec 'env GOGC=400 GOMEMLIMIT=3GiB CGO_ENABLED=0 $(1)' $(DEADCODE)
@@ -150,8 +151,12 @@ stalls: ## the references of the labs in STALLED, while their goroutines stall
 	for lab in $(STALLED); do \
 	  $(GO) run ./main/lab run "$$lab/Stalls*" -stalls -seeds 8 || exit 1; done
 
+# Two releases of a library can't be in one program, so etcd's v3.6 has a go.mod of its own.
+ETCD36 = -modfile=etcd36.mod -tags=etcd36
+
 peers: ## our Raft and other libraries' side by side
 	cd main/peers && $(GO) test -run '^$$' -bench . -benchtime 7x
+	cd main/peers && $(GO) test $(ETCD36) -run '^$$' -bench . -benchtime 7x -only 'ours|etcd'
 
 foreign: foreign-libraries foreign-dragonboat ## other libraries' Rafts in our suite
 

@@ -153,7 +153,8 @@ var long = inParts([]step{
 	module("foreign-libraries", 420, "main/foreign", "raft/rafttest"),
 	module("foreign-dragonboat", 350, "main/foreign", "raft/rafttest"),
 	module("beam", 420, "main/mrbeam", "mr/apps"),
-	command("peers", 20, "cd main/peers && go test -race .", "main/peers"),
+	command("peers", 40, "cd main/peers && go test -race . && "+
+		"go test -race -modfile=etcd36.mod -tags=etcd36 .", "main/peers"),
 	command("anywhere-histories", 330, "make anywhere PLATFORMS=", "labgob", "labrpc"),
 })
 
