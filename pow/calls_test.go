@@ -198,7 +198,7 @@ func (v *visit) spend() {
 	}
 	v.sign(t, owners)
 	v.run.drafts = append(v.run.drafts, t)
-	v.submit(t)
+	v.submit(t, false)
 }
 
 // drawCoins returns up to three outputs, most of them free. It prefers those of the last payments,
@@ -240,12 +240,12 @@ func (v *visit) sign(t *ledger.Tx, keys []ledger.Key) {
 // resubmit submits a payment that was made earlier, at any node.
 func (v *visit) resubmit() {
 	if len(v.run.drafts) > 0 {
-		v.submit(oneOf(v.rand, v.run.drafts...))
+		v.submit(oneOf(v.rand, v.run.drafts...), true)
 	}
 }
 
 // submit checks the result of Submit, and that it says whether the payment is in the pool.
-func (v *visit) submit(t *ledger.Tx) {
+func (v *visit) submit(t *ledger.Tx, isOld bool) {
 	id := t.ID()
 	err := v.Submit(t)
 	if !v.answered(err) {
@@ -254,6 +254,13 @@ func (v *visit) submit(t *ledger.Tx) {
 	v.expectError("Submit", err, v.books.verdicts(t)...)
 	if pool, ok := v.waitingTxs(); ok {
 		waits := slices.ContainsFunc(pool, func(t *ledger.Tx) bool { return t.ID() == id })
+		// The children of an old payment may have waited as orphans. If they overfill the pool,
+		// they may be evicted together with their parent.
+		limits := v.books.limits
+		mayOverfill := v.books.bytes+t.Size()+limits.MaxTxBytes > limits.MaxBytes
+		if isOld && err == nil && mayOverfill {
+			return
+		}
 		v.expect("a payment's presence in the pool", waits, err == nil || v.books.waiting[id])
 	}
 }

@@ -21,7 +21,14 @@ func (s *Run) settle(work *sim.Workload) {
 	if !s.Eventually(Patience, work.Ended) {
 		s.FailAndExit(sim.CheckNoRequestWaits, "%v still wait", work.Running())
 	}
-	s.requireCallsEnd()
+	s.awaitSlowMessages()
+	calls := s.traffic.openCalls()
+	ended := s.Eventually(Patience, func() bool {
+		open := s.traffic.openCalls()
+		calls = slices.DeleteFunc(calls, func(c string) bool { return !slices.Contains(open, c) })
+		return len(calls) == 0
+	})
+	s.Ensure(ended, sim.CheckNoRequestWaits, "these RPCs never end: %v", calls)
 	if s.Shards != nil {
 		s.Shards.Settle()
 	}
@@ -31,25 +38,20 @@ func (s *Run) settle(work *sim.Workload) {
 	s.await(s.wrapUp)
 }
 
-// requireCallsEnd requires that the servers answer the RPCs that are open now. A message that is
-// still on its way is not their fault: a large one on a thin link may outlast the fault by minutes.
-func (s *Run) requireCallsEnd() {
-	calls := s.traffic.openCalls()
-	var stuck []string
-	s.Eventually(Patience, func() bool {
-		stuck = nil
-		open := s.traffic.openCalls()
-		for call := range calls {
-			if inHandler, isOpen := open[call]; !isOpen {
-				delete(calls, call)
-			} else if inHandler {
-				stuck = append(stuck, call.String())
-			}
+// awaitSlowMessages waits for the messages that would use up most of the patience on their way. A
+// large message on a thin link can outlast the link's fault by minutes.
+func (s *Run) awaitSlowMessages() {
+	longest := make(chan time.Duration, 1)
+	s.Net().At(time.Now(), "slow messages", func() {
+		var wait time.Duration
+		for _, e := range s.Net().InFlight() {
+			wait = max(wait, time.Until(e.Due))
 		}
-		return len(calls) == 0
+		longest <- wait
 	})
-	slices.Sort(stuck)
-	s.Ensure(len(stuck) == 0, sim.CheckNoRequestWaits, "these RPCs never end: %v", stuck)
+	if wait := <-longest; wait > Patience/2 {
+		s.Sleep(wait)
+	}
 }
 
 // stopError returns why a server has stopped although its machine is up, or nil if none has.

@@ -2,7 +2,7 @@ package swarm
 
 import (
 	"fmt"
-	"maps"
+	"slices"
 	"strings"
 	"sync"
 
@@ -16,7 +16,7 @@ type link struct{ from, to, method string }
 // traffic follows the RPCs. It also signals each RPC's method as an event for aimed faults.
 type traffic struct {
 	mu     sync.Mutex
-	open   map[rpc]bool // the calls that have not ended; true while a handler has the call
+	open   map[rpc]bool
 	sent   map[link]int
 	writes map[string][]rpc // without a reply, by client
 }
@@ -36,7 +36,7 @@ func watchTraffic(w *sim.World) *traffic {
 		case labrpc.Sent:
 			t.sent[call.link]++
 			if !e.OneWay {
-				t.open[call] = false
+				t.open[call] = true
 			}
 			if strings.HasSuffix(e.Method, ".Write") {
 				t.writes[e.From] = append(t.writes[e.From], call)
@@ -50,9 +50,6 @@ func watchTraffic(w *sim.World) *traffic {
 		case labrpc.Failed:
 			delete(t.open, call)
 		case labrpc.Delivered, labrpc.Replied:
-			if _, isOpen := t.open[call]; isOpen {
-				t.open[call] = e.Kind == labrpc.Delivered
-			}
 			if w.Awaits(e.Method) && e.N%3 == 0 { // not always the first
 				w.Signal(e.Method, e.To)
 			}
@@ -61,15 +58,15 @@ func watchTraffic(w *sim.World) *traffic {
 	return t
 }
 
-// openCalls returns the RPCs that have not ended, and for each whether a handler has it.
-func (t *traffic) openCalls() map[rpc]bool {
+// openCalls describes the RPCs that have not ended.
+func (t *traffic) openCalls() (calls []string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return maps.Clone(t.open)
-}
-
-func (c rpc) String() string {
-	return fmt.Sprintf("%s from %s to %s (%d)", c.method, c.from, c.to, c.n)
+	for c := range t.open {
+		calls = append(calls, fmt.Sprintf("%s from %s to %s (%d)", c.method, c.from, c.to, c.n))
+	}
+	slices.Sort(calls)
+	return calls
 }
 
 // takeSent returns the numbers of the RPCs since its last call.
