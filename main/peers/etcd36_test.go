@@ -10,8 +10,8 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// This file has what differs between etcd's releases, for v3.6, which etcd36.mod selects. It passes
-// entries and messages as values. etcd37_test.go is its counterpart, and has the comments.
+// This file has what differs between etcd's releases, for v3.6, which etcd36.mod selects. It
+// passes entries and messages as values. Its counterpart etcd37_test.go has the comments.
 
 const etcdRelease = "v3.6"
 
@@ -34,6 +34,8 @@ func asArgument(m *raftpb.Message) etcdMessage { return *m }
 
 func addressee(m *raftpb.Message) uint64 { return m.To }
 func termOf(e *raftpb.Entry) uint64      { return e.Term }
+
+func answersAppend(m *raftpb.Message) bool { return m.Type == raftpb.MsgAppResp }
 
 func firstSnapshot() raftpb.Snapshot {
 	return raftpb.Snapshot{Metadata: raftpb.SnapshotMetadata{

@@ -31,6 +31,8 @@ func asArgument(m *raftpb.Message) etcdMessage { return m }
 func addressee(m *raftpb.Message) uint64 { return m.GetTo() }
 func termOf(e *raftpb.Entry) uint64      { return e.GetTerm() }
 
+func answersAppend(m *raftpb.Message) bool { return m.GetType() == raftpb.MsgAppResp }
+
 // firstSnapshot returns the snapshot with which each node of a cluster of three begins.
 func firstSnapshot() *raftpb.Snapshot {
 	return &raftpb.Snapshot{Metadata: &raftpb.SnapshotMetadata{

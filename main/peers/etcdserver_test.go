@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"hash/crc32"
 	"runtime"
+	"slices"
 	"sync"
 	"testing"
 
@@ -14,8 +15,7 @@ import (
 )
 
 // etcdServers is a cluster of RawNodes with files and TCP. It does its work in the order of etcd's
-// own server (etcdserver/raft.go in v3.7.4). Where it departs from that server, it does less:
-// README.md has the list.
+// own server (etcdserver/raft.go in v3.7.4). README.md lists the differences.
 type etcdServers struct {
 	*waiting
 	servers [members]*etcdServer
@@ -119,22 +119,26 @@ func (s *etcdServer) loop() {
 
 // writeAndSend handles a Ready without AsyncStorageWrites. A leader sends before it writes.
 func (s *etcdServer) writeAndSend(ready *etcd.Ready) {
-	sendAll := func() {
-		for m := range pointers(ready.Messages) {
-			s.send(m)
-		}
-	}
 	leads := s.clients != nil
 	if leads {
-		sendAll()
+		s.sendAll(slices.Collect(pointers(ready.Messages)))
 	}
 	s.encode(ready.Entries)
 	s.sync()
 	must(persist(s.storage, ready))
 	if !leads {
-		sendAll()
+		s.sendAll(slices.Collect(pointers(ready.Messages)))
 	}
 	s.Advance(*ready)
+}
+
+// sendAll sends messages. Like etcd's server, it sends only the last of the responses to appends.
+func (s *etcdServer) sendAll(messages []*raftpb.Message) {
+	for i, m := range messages {
+		if !answersAppend(m) || !slices.ContainsFunc(messages[i+1:], answersAppend) {
+			s.send(m)
+		}
+	}
 }
 
 // dispatch handles a Ready with AsyncStorageWrites, where the writes are messages too.
@@ -155,7 +159,7 @@ func (s *etcdServer) dispatch(ready *etcd.Ready) {
 
 // writeAsync writes all waiting appends with one sync, and then delivers their responses.
 func (s *etcdServer) writeAsync() {
-	var batch []*raftpb.Message
+	var batch, toOthers []*raftpb.Message
 	for first := range s.appends {
 		batch = append(batch[:0], first)
 		for len(s.appends) > 0 {
@@ -166,15 +170,17 @@ func (s *etcdServer) writeAsync() {
 			must(s.storage.Append(m.Entries))
 		}
 		s.sync()
+		toOthers = toOthers[:0]
 		for _, m := range batch {
 			for response := range pointers(m.Responses) {
 				if addressee(response) == s.config.ID {
 					s.receive(response)
 				} else {
-					s.send(response)
+					toOthers = append(toOthers, response)
 				}
 			}
 		}
+		s.sendAll(toOthers)
 	}
 }
 

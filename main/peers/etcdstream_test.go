@@ -11,8 +11,8 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// A stream carries etcd's messages one way over TCP. As in etcd's rafthttp/stream.go, one goroutine
-// encodes them and flushes when no more are waiting, and another decodes them.
+// A stream carries etcd's messages one way over TCP. As in etcd's rafthttp/stream.go, one
+// goroutine encodes them and flushes when no more are waiting, and another decodes them.
 type stream struct {
 	queue   chan *raftpb.Message
 	running sync.WaitGroup
