@@ -26,7 +26,8 @@ func handledHeading(c *call) contract.Message {
 
 // explainHandler returns a finding for how a server handled the call c, which may be nil. The
 // headline (the quote's first line) is the last write to the reply, or a later condition that
-// skipped such a write. Otherwise it is the last write to the state, or else the last condition.
+// skipped such a write. Among the writes after the last decision, it prefers one of a constant.
+// Otherwise the headline is the last write to the state, or else the last condition.
 // If the server executes its requests through Raft, use [journal.explainExecution] instead.
 func (q *quoter) explainHandler(c *call) finding {
 	if c == nil || !c.handler.exists() {

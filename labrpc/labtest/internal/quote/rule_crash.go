@@ -84,7 +84,9 @@ func (j *journal) otherHalfOfSave(crash step) step {
 // If the earlier statement has saved both the state and the snapshot, the disk lacks neither.
 func areSeparateWrites(a, b step) bool {
 	earlier := slices.MinFunc([]step{a, b}, earliestFirst)
-	if earlier.calls("SaveStateAndSnapshot") {
+	// Since 2023, the course has only Save, and a second argument of nil stores no snapshot.
+	savesBoth := earlier.calls("Save") && !strings.Contains(earlier.Code, "nil")
+	if savesBoth || earlier.calls("SaveStateAndSnapshot") {
 		return false
 	}
 	return !a.sameLine(b) && !a.calls("Sync") && !b.calls("Sync")
@@ -114,11 +116,12 @@ func (j *journal) savingStatement(s step) step {
 		if site := j.callSite(entry); site.exists() {
 			return site
 		}
-		if s.Calls != "" {
+		// The journal lacks the caller, as for the function clone in the course's Persister.
+		previous := j.prev(entry)
+		if s.Calls != "" || !previous.exists() {
 			break
 		}
-		// The journal lacks the caller, as for the function clone in the course's Persister.
-		s = j.prev(entry)
+		s = previous
 	}
 	return s
 }

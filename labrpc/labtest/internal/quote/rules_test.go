@@ -253,6 +253,11 @@ func TestCrashRuleLooksPastThePersister(t *testing.T) {
 	require.Equal(t, []string{"field"}, rules, "the first write has saved everything")
 	crash := q.last(func(s step) bool { return s.CrashedInWrite })
 	require.Equal(t, "ps.SaveStateAndSnapshot(a, b)", q.savingStatement(crash).Code)
+
+	lone := r.start("kv/1", "clone")
+	lone.do(stalls.Return, "return y")
+	q, _ = r.explain(r.steps, Failure{Act: fields("data")})
+	require.True(t, q.savingStatement(q.at(q.end()-1)).exists(), "without an earlier step")
 }
 
 func TestAnswerRuleFollowsALostWriteToItsOverwrite(t *testing.T) {

@@ -67,7 +67,7 @@ func TestDefaultSeedsFindInterleavings(t *testing.T) {
 			`(?s)no possible deadlock.*rf.applyCh <- \*msg.*<-kv.applyCh.*kv.mu.Lock`},
 		{"interleavings", "waiter-after-start", "kvraft/Stalls", "stalled between"},
 		{"2022", "concurrent-starts", "raft/ConcurrentStarts2B", // only with stalls
-			`(?s)(for two|accepted) commands.*TestConcurrentStarts2B: the course has no such check`},
+			`(?s)(for two|accepted) commands.*TestConcurrentStarts2B: the course has no such`},
 		{"2022", "lock-order", "raft/ReliableChurn2C",
 			`it took in Start\n +raft.go:\d+  rf.logMu.Lock\(\).*\n +and waits for goroutine`},
 	} {

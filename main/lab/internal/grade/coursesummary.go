@@ -164,7 +164,8 @@ func (s CourseSummary) describeFailureBeyond() contract.Message {
 	case len(s.FailsCourse) > 0 || s.HasRace:
 		return contract.Say("the course has no such check")
 	case s.HasUnlisted || len(s.StoppedEarly) > 0 || s.hasIncompleteTests():
-		return contract.Say("the course has no such check, and its tests were not run to their end")
+		return contract.Say(
+			"the course has no such check, and its tests were not run to their end")
 	case s.CourseTests == 0:
 		return contract.Say("the course has no such check, and none of its tests ran")
 	}

@@ -48,8 +48,8 @@ func beforeFailure(report *contract.Report, lines []contract.Line) []contract.Li
 }
 
 // timelineExcerpt returns an excerpt of a run's events. It prefers the events that the report
-// blames, then the faults and the last event of a responsible node, then those nodes' other events,
-// and then the latest events. What the code under test has printed comes last.
+// blames, then the faults and the last event of a responsible node, then those nodes' other
+// events, and then the latest events. What the code under test has printed comes last.
 func timelineExcerpt(out screen.Screen, report *contract.Report, lines []contract.Line) *excerpt {
 	const indent = "           " // past the column of times
 
