@@ -92,7 +92,7 @@ func (r reference) worker(ctx context.Context, e mrtest.WorkerEnv) error {
 		Done: func(r mr.Result) { e.Done(r.Outputs, r.Counters) },
 	}
 	r.limits.apply(&cfg, e.Process)
-	return mr.RunWorkerThen(ctx, cfg, 0, func(miscounted error) {
+	return mr.RunWorkerWithFanIn(ctx, cfg, 0, func(miscounted error) {
 		r.checkAtRest(e.Process, miscounted, files.miscounted())
 	})
 }

@@ -98,7 +98,7 @@ func (s *swarm) bootWorker(p *sim.Process) (stop func()) {
 	fanIn := oneOf(r, 0, 2, 3)
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
-		err := mr.RunWorkerThen(ctx, cfg, fanIn, func(miscounted error) {
+		err := mr.RunWorkerWithFanIn(ctx, cfg, fanIn, func(miscounted error) {
 			reference{world: s.World}.checkAtRest(p, miscounted, files.miscounted())
 		})
 		p.GateOf("end")

@@ -23,7 +23,10 @@ var unbuildable = map[string]string{
 
 // failing has the latest release's tests that fail with the working tree, as FOLDER/NAME, each
 // with the reason.
-var failing = map[string]string{}
+var failing = map[string]string{
+	"raft/rsm/clerk/TestAskFindsNewMembersThatHaveNoLeaderYet": "it expects a second call to a " +
+		"server that has said that it is no voter; the request now succeeds without that call",
+}
 
 // whiteBox has, by folder, the test files through which black-box tests check a package's internal
 // counters. They use unexported names, so they are taken from the tree under test.
