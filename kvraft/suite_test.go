@@ -23,12 +23,9 @@ var suite = kvtest.Suite(kvtest.Implementation{
 		c.Follow(d.DialID)
 		return c
 	},
-}, labtest.Strict(), labtest.Tiered(), bulky, labtest.Can(rafttest.Operators),
+}, labtest.Strict(), labtest.Tiered(), labtest.Can(rafttest.Operators),
 	labtest.Can(kvtest.Expiry, kvtest.Ordered, kvtest.Large, kvtest.Prompt, kvtest.Members,
 		kvtest.FollowerReads, kvtest.Leases, kvtest.Background, labtest.Machines))
-
-// bulky has the scenarios that only the long tier runs: see main/docs/dev/testing.md.
-var bulky = labtest.Bulky("TestThousandsOfKeys")
 
 // withDefaultLimits has the scenarios for which the seed draws no limits.
 var withDefaultLimits = []string{

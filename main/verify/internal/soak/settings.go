@@ -56,8 +56,14 @@ func settingBatches(ctx context.Context, bin binary, first int64, n int) ([]batc
 		if r.IntN(2) == 0 { // Let the aimed faults meet a healthy system.
 			added = fault.Added{}
 		}
+		drawn := map[string]bool{} // A setting must not have a fault twice.
 		for added.IsZero() || r.IntN(2) == 0 {
-			if err := added.Set(words.draw(r, unit)); err != nil {
+			aim := words.draw(r, unit)
+			if drawn[aim] {
+				continue
+			}
+			drawn[aim] = true
+			if err := added.Set(aim); err != nil {
 				return nil, err
 			}
 		}
