@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/stalls"
 )
@@ -208,4 +209,11 @@ func (r *run) expect(t *testing.T, f Failure, wantRules, want string) {
 
 func fields(pattern string) Act {
 	return Act{Fields: []*regexp.Regexp{regexp.MustCompile(pattern)}}
+}
+
+// panicAt returns the failure for a panic of g at a line that it has run.
+func (g *goroutine) panicAt(code string) Failure {
+	traceback := contract.Quote{Heading: contract.Verbatim("panic:"),
+		Lines: []contract.SourceLine{{File: "p.go", Line: g.lines[code], Func: g.fn, Code: code}}}
+	return Failure{IsPanic: true, Task: g.next.Task, KnownQuotes: []contract.Quote{traceback}}
 }

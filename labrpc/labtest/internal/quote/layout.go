@@ -42,8 +42,8 @@ const (
 	maxLines       = 8 // the usual number of source lines in a report
 	secondaryLines = 3 // how many of them are reserved for a second finding
 
-	// A report on a service built on Raft has up to maxServiceFindings headlines, and room for at
-	// least minServiceDeps further lines.
+	// A report on a service built on Raft has usualServiceLines lines, or more if its headlines
+	// (up to maxServiceFindings) would leave room for fewer than minServiceDeps further lines.
 	usualServiceLines  = 7
 	maxServiceFindings = 5
 	minServiceDeps     = 5

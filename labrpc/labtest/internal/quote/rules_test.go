@@ -25,13 +25,8 @@ func TestPanicRule(t *testing.T) {
 	g := r.start("raft/0", "apply")
 	const code = "entry := rf.log[i]"
 	g.do(stalls.Enter, code, reads("log#1"))
-	traceback := contract.Quote{Heading: contract.Verbatim("panic:"),
-		Lines: []contract.SourceLine{{File: "p.go", Line: r.lines[code],
-			Func: "apply", Code: code}}}
 
-	r.expect(t,
-		Failure{IsPanic: true, Task: g.next.Task, KnownQuotes: []contract.Quote{traceback}},
-		"panic", `
+	r.expect(t, g.panicAt(code), "panic", `
 		panic:
 		  entry := rf.log[i]
 		  rf.log = rf.log[:prev] // last write to log, in truncate`)
@@ -395,13 +390,8 @@ func TestPanicRuleSkipsDeferredCalls(t *testing.T) {
 	const code = "entry := rf.log[i]"
 	g.do(stalls.Enter, code, reads("i@1"))
 	g.do(stalls.Enter, "defer unlock()")
-	traceback := contract.Quote{Heading: contract.Verbatim("panic:"),
-		Lines: []contract.SourceLine{{File: "p.go", Line: r.lines[code],
-			Func: "apply", Code: code}}}
 
-	r.expect(t,
-		Failure{IsPanic: true, Task: g.next.Task, KnownQuotes: []contract.Quote{traceback}},
-		"panic", `
+	r.expect(t, g.panicAt(code), "panic", `
 		panic:
 		  entry := rf.log[i]
 		  i := next - 1`)
