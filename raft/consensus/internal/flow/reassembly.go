@@ -73,7 +73,7 @@ func (r *reassembly) addAhead(f fragment, maxAhead int) (held bool) {
 	return true
 }
 
-// smallPart is the size in bytes below which a fragment is copied, so that tiny ones take little
+// smallPart is the size in bytes below which fragments are joined, so that tiny ones take little
 // more memory than their data.
 const smallPart = 1 << 10
 
@@ -84,7 +84,8 @@ func (r *reassembly) extend(offset int, data []byte) {
 		return
 	}
 	data = data[known:]
-	if last := len(r.parts) - 1; last >= 0 && len(data) < smallPart {
+	last := len(r.parts) - 1
+	if last >= 0 && len(data) < smallPart && len(r.parts[last]) < smallPart {
 		r.parts[last] = append(r.parts[last], data...)
 	} else {
 		r.parts = append(r.parts, slices.Clip(data))

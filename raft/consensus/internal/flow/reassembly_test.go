@@ -62,9 +62,18 @@ func TestTinyFragments(t *testing.T) {
 	for i := range size {
 		require.True(t, r.add(i, []byte{byte(i)}, i == size-1, 0))
 	}
-	require.Len(t, r.parts, 1)
+	require.Len(t, r.parts, size/smallPart+1)
 	require.Less(t, r.memory(), 2*size)
 	require.Len(t, r.data(), size)
+}
+
+func TestSmallFragmentDoesNotCopyALargeOne(t *testing.T) {
+	var r reassembly
+	large := make([]byte, smallPart)
+	r.add(0, large, false, 0)
+	r.add(len(large), []byte("end"), true, 0)
+	require.Same(t, &large[0], &r.parts[0][0])
+	require.Len(t, r.data(), len(large)+3)
 }
 
 func TestBytesAfterAGapHaveAnExactLimit(t *testing.T) {
