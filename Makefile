@@ -40,7 +40,7 @@ MODULES ?= $(sort $(dir $(shell find main -name go.mod -not -path '*/testdata/*'
 .PHONY: all test race bench cover lint lint-race lint-modules lint-js compat fmt mutants peers \
         stalls foreign today browser beam anywhere install dist check-install have-go help \
         kv versus crash torture smoke full lint-windows lint-darwin lint-ci windows \
-        foreign-libraries foreign-dragonboat install-lab test-labs slurm
+        foreign-libraries foreign-dragonboat install-lab test-labs slurm tours
 
 all: lint test
 
@@ -141,6 +141,11 @@ compat: ## programs written against a release still work, and its stored data op
 
 fmt: ## gofmt in place
 	gofmt -w */
+
+tours: ## writes the tours' excerpts and runs anew, in both languages; read the diff
+	$(GO) test -count=1 ./main/lab/internal/learn/tour -update
+	$(GO) test -count=1 -timeout $(TIMEOUT) ./main/lab/internal/cli -run Tours -update
+	$(GO) run ./main/lab/translate
 
 mutants: ## the suites against implementations with a known bug
 	$(GO) run ./main/lab mutants

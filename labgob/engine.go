@@ -8,14 +8,14 @@ import (
 
 // An engine decodes values of one wire type into one Go type.
 type engine struct {
-	info    *typeInfo
-	wire    *wireType
-	kind    kind          // of wire
-	fields  []fieldEngine // of a struct, in the sender's order
-	implied []fieldEngine // the fields that a named message may omit although gob sends them
-	key     *engine       // of a map
-	elem    *engine       // of an array, slice or map
-	matched bool          // of a struct: at least one field has a destination, or needs none
+	info            *typeInfo
+	wire            *wireType
+	kind            kind          // of wire
+	fields          []fieldEngine // of a struct, in the sender's order
+	omittedWhenZero []fieldEngine // see typeRef.omittedWhenZero
+	key             *engine       // of a map
+	elem            *engine       // of an array, slice or map
+	matched         bool          // of a struct: some field has a destination, or needs none
 }
 
 // A fieldEngine decodes a struct field.
@@ -128,8 +128,8 @@ func (c *compiler) build(eng *engine) (err error) {
 					in = in.Elem()
 				}
 			}
-			if f.implied {
-				eng.implied = append(eng.implied, *to)
+			if f.omittedWhenZero {
+				eng.omittedWhenZero = append(eng.omittedWhenZero, *to)
 			}
 		}
 	}

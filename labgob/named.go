@@ -13,12 +13,14 @@ import (
 // A named message is a codec's message with three differences:
 //
 //   - The value, and each value in an interface, follows the shape of its type.
-//   - A field does not follow its position. The first time, it follows twice the length of its
-//     name, the name, and its shape. The n-th such field, from 0, later follows the number 2n+1.
+//   - A field begins with its name, or with a number for that name, instead of its position.
 //   - Structs and arrays are omitted if they are zero, as other fields are. Gob always sends them,
 //     so the decoder acts as if they had been sent: a used variable's arrays are cleared.
 //
-// So it describes only the fields that it has, and each of them once.
+// So it describes only the fields that it has, and each of them once:
+//
+//	field = 2*len(name) name shape value  the first time in a message
+//	      | 2*n+1 value                   later, for the n-th field that was named, from 0
 
 // shapeBase plus a kind is the first byte of a shape. No other message begins with such a byte.
 const shapeBase = 0x90
@@ -72,7 +74,7 @@ func (e *encoder) namedFields(t *typeInfo, p unsafe.Pointer, depth int) error {
 	for i := range t.fields {
 		f, w := &t.fields[i], &t.wire.fields[i]
 		x := unsafe.Add(p, f.offset)
-		if f.empty(x) {
+		if f.isOmitted(x) {
 			continue
 		}
 		if n := slices.Index(e.names.fields, w); n >= 0 {
@@ -90,8 +92,9 @@ func (e *encoder) namedFields(t *typeInfo, p unsafe.Pointer, depth int) error {
 	return nil
 }
 
-// implied reports whether a named message may omit a field of this type although gob sends it.
-func (r *typeRef) implied() bool {
+// omittedWhenZero reports whether a named message may omit a field of this type although gob sends
+// it.
+func (r *typeRef) omittedWhenZero() bool {
 	switch {
 	case r.indir > 0:
 		return false
@@ -100,28 +103,28 @@ func (r *typeRef) implied() bool {
 	case r.len == 0:
 		return true
 	case r.elem.encKind == kindArray:
-		return r.elem.implied()
+		return r.elem.omittedWhenZero()
 	}
 	// An element never arrives as nil, and a type that encodes itself has its own zero.
 	return r.elem.indir == 0 && r.elem.encKind != kindMap && r.elem.encKind != kindOpaque
 }
 
-// empty reports whether a named message omits the field at p.
-func (r *typeRef) empty(p unsafe.Pointer) bool {
+// isOmitted reports whether a named message omits the field at p.
+func (r *typeRef) isOmitted(p unsafe.Pointer) bool {
 	switch {
-	case !r.implied():
+	case !r.omittedWhenZero():
 		p = r.deref(p)
 		return p == nil || r.omit(p, false)
 	case r.encKind == kindStruct:
 		return !slices.ContainsFunc(r.fields, func(f field) bool {
-			return !f.empty(unsafe.Add(p, f.offset))
+			return !f.isOmitted(unsafe.Add(p, f.offset))
 		})
 	case r.len > 0 && r.elem.encKind <= kindComplex: // as an element, -0.0 keeps its sign
 		memory := unsafe.Slice((*byte)(p), r.size)
 		return !slices.ContainsFunc(memory, func(b byte) bool { return b != 0 })
 	}
 	for i := range r.len {
-		if !r.elem.empty(unsafe.Add(p, i*r.stride)) {
+		if !r.elem.isOmitted(unsafe.Add(p, i*r.stride)) {
 			return false
 		}
 	}
@@ -134,7 +137,7 @@ func (eng *engine) decodeEmpty(p unsafe.Pointer) {
 	t := eng.info
 	switch {
 	case eng.kind == kindStruct:
-		for _, f := range eng.implied {
+		for _, f := range eng.omittedWhenZero {
 			f.engine.decodeEmpty(f.locate(p))
 		}
 	case eng.kind == kindBytes || eng.kind == kindSlice:

@@ -19,9 +19,9 @@ type wireType struct {
 }
 
 type wireField struct {
-	name    string
-	typ     *wireType
-	implied bool // see typeRef.implied; false in a stream
+	name            string
+	typ             *wireType
+	omittedWhenZero bool // see typeRef.omittedWhenZero; false in a stream
 }
 
 // link sets the component types of w, the wire type of t.
@@ -29,7 +29,7 @@ func (w *wireType) link(t *typeInfo) {
 	switch w.kind {
 	case kindStruct:
 		for _, f := range t.fields {
-			w.fields = append(w.fields, wireField{f.name, f.wire, f.implied()})
+			w.fields = append(w.fields, wireField{f.name, f.wire, f.omittedWhenZero()})
 		}
 	case kindMap:
 		w.key, w.elem = t.key.wire, t.elem.wire

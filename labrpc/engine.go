@@ -14,7 +14,8 @@ type engine struct {
 
 	// These belong to the engine's goroutine.
 	heap  heap
-	clock instant // the time, which stands still while the engine works
+	clock instant     // the time, which stands still while the engine works
+	timer *time.Timer // nil until the engine first sleeps
 }
 
 // run is the engine's goroutine.
@@ -26,7 +27,6 @@ func (g *engine) run() {
 		}
 	}()
 	defer n.rescue()
-	var timer *time.Timer
 	for {
 		n.options.Settle()
 		select {
@@ -44,36 +44,49 @@ func (g *engine) run() {
 			return
 		}
 		until := g.sleepsUntil()
-		if until != 0 && step != nil && n.options.Idle != nil {
-			n.options.Idle()
-		}
-		switch {
-		case until == 0:
+		if until == noSleep {
 			g.executeNext()
-		case step != nil && !g.outbox.rest(until):
-		case until == never:
-			<-g.outbox.bell
-		default:
-			if timer == nil {
-				timer = time.NewTimer(time.Duration(until - g.clock))
-				defer timer.Stop()
-			} else {
-				timer.Reset(time.Duration(until - g.clock))
+			continue
+		}
+		// If the outbox was empty, take has already told it how long the engine sleeps.
+		if step != nil {
+			if n.options.Idle != nil {
+				n.options.Idle()
 			}
-			select {
-			case <-timer.C:
-			case <-g.outbox.bell:
+			if stillEmpty := g.outbox.rest(until); !stillEmpty {
+				continue
 			}
 		}
+		g.sleepUntil(until)
 	}
 }
 
-// sleepsUntil returns the time of the next event, or 0 if it is due.
+// noSleep is the result of sleepsUntil if the next event is due.
+const noSleep instant = 0
+
+// sleepsUntil returns the time of the next event, or noSleep.
 func (g *engine) sleepsUntil() instant {
 	if first := g.heap.first(); first > g.clock {
 		return first
 	}
-	return 0
+	return noSleep
+}
+
+// sleepUntil lets virtual time pass until the given instant, or until the outbox rings its bell.
+func (g *engine) sleepUntil(until instant) {
+	if until == never {
+		<-g.outbox.bell
+		return
+	}
+	if wait := time.Duration(until - g.clock); g.timer == nil {
+		g.timer = time.NewTimer(wait)
+	} else {
+		g.timer.Reset(wait)
+	}
+	select {
+	case <-g.timer.C:
+	case <-g.outbox.bell:
+	}
 }
 
 // drain acts on all that was posted since the last event, in an order that does not depend on the
@@ -138,6 +151,9 @@ func (g *engine) windUp() {
 		g.drain(step)
 	}
 	g.heap = heap{}
+	if g.timer != nil {
+		g.timer.Stop()
+	}
 	pending := g.net.pending()
 	sortCalls(pending)
 	for _, c := range pending {

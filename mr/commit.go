@@ -58,7 +58,7 @@ func (c *Coordinator) settle(o output, worker string, err error) bool {
 	return true
 }
 
-// verifyAndMove gives an output its final name, and verifies it before and after: see verify.go.
+// verifyAndMove gives an output its final name, and verifies its checksum before and after.
 func (c *Coordinator) verifyAndMove(o output) error {
 	from, to := c.fileOf(o), OutputFile(o.id.N)
 	if moved := c.isChecking(o, to); !moved {

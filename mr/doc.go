@@ -33,7 +33,7 @@
 // files that it writes. A file gets its name by a rename, once it is complete. The coordinator
 // accepts one attempt per task, so nothing counts twice.
 //
-// Master failure: with a [Journal], a new coordinator resumes the job: recovery.go.
+// Master failure: with a [Journal], a new coordinator resumes the job: extra_recovery.go.
 //
 // # Guarantees and limits
 //
@@ -52,8 +52,8 @@
 // tasks, and keeps its workers.
 //
 // Input: a file may grow during a job. If it is truncated or replaced, the job fails and names it:
-// input.go. The check covers the file's size and its first and last 2 KiB; main/mr/README.md says
-// what that misses.
+// extra_input.go. The check covers the file's size and its first and last 2 KiB; main/mr/README.md
+// says what that misses.
 //
 // Memory: a worker spills what a map task emits, and a reduce task merges streams, so a job may be
 // much larger than its workers' memory. What must fit is one input file, unless the app accepts

@@ -21,7 +21,7 @@ func (w *worker) reduceTask(at *attempt, t *Task) (err error) {
 	for m, a := range at.order.Inputs {
 		names[m] = MapFile(id, m, a)
 	}
-	w.Gate("worker")
+	w.waitIfPaused()
 	merged, err := shuffle.Merge(w.Store, out+".merge", names, r)
 	if err != nil {
 		return w.lostInputs(at, names, err)
@@ -35,7 +35,7 @@ func (w *worker) reduceTask(at *attempt, t *Task) (err error) {
 	at.output = Checksum{}
 	err = w.reduce(at, t, merged, io.MultiWriter(f, &at.output))
 	if err == nil {
-		w.Gate("worker")
+		w.waitIfPaused()
 	}
 	if err = errors.Join(err, f.Close()); err != nil {
 		return w.lostInputs(at, names, errors.Join(err, w.Store.Remove(temp)))

@@ -168,8 +168,8 @@ func (s Split) cutFiles() (names []string) {
 }
 
 // checkAgreement returns a report unchanged, or turned into a failure if it is that of a map task
-// that disagrees with earlier ones on a cut file: on its version (see input.go), or on whether it
-// is decoded (see package internal/decoding). Only a report that is about to be accepted is
+// that disagrees with earlier ones on a cut file: on its version, or on whether it is
+// decoded (see package internal/decoding). Only a report that is about to be accepted is
 // checked, and recorded.
 func (c *Coordinator) checkAgreement(r *ReportArgs) *ReportArgs {
 	holder := c.table.Holder(r.ID, r.Attempt)

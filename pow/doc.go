@@ -24,20 +24,20 @@
 //
 // # The rest of the node
 //
-//	node.go       the node's state, its start and its end
-//	config.go     its configuration and limits
-//	loop.go       its event loop, and long computations outside the loop
-//	messages.go   the protocol
-//	serve.go      the RPC handlers
-//	requests.go   requests to peers, with timeouts and backoff
-//	peers.go      the state of each peer; adding and removing peers
-//	query.go      queries and events for the node's user
-//	wallet.go     making payments
+//	node.go            the node's state, its start and its end
+//	loop.go            its event loop, and long computations outside the loop
+//	messages.go        the protocol
+//	serve.go           the RPC handlers
+//	extra_config.go    its configuration and limits
+//	extra_requests.go  requests to peers, with timeouts and backoff
+//	extra_peers.go     the state of each peer; adding and removing peers
+//	extra_query.go     queries and events for the node's user
+//	extra_wallet.go    making payments
 //
 // # Hardening
 //
 // The paper leaves out attacks on a node's memory, disk and time. The algorithm can be read
-// without the defenses against them, which are in hardening.go and below internal:
+// without the defenses against them, which are in extra_hardening.go and below internal:
 //
 //	presync     stores a peer's headers only once they have shown enough work
 //	peerauth    recognizes which peer has sent a message

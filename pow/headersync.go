@@ -9,7 +9,7 @@ import (
 // list of hashes from its own chain, and the peer replies with the headers that follow them. The
 // node stores these headers, and then downloads their blocks as usual (blockrelay.go).
 //
-// On a first reading, skip presync and lowWorkUntil: they keep out cheap headers (hardening.go).
+// On a first reading, skip presync and lowWorkUntil: they keep out cheap headers.
 
 // requestHeaders asks p for the headers of its chain that this node lacks.
 func (n *Node) requestHeaders(p *peer) { n.requestHeadersAfter(p, nil) }

@@ -39,25 +39,14 @@
 //	mailbox.go    the queue of events
 //	waiter.go     the callers that wait for the results of events
 //	rpc.go        requests to and from other peers
-//	write.go      the write, a leader's background write, and disks that hang
+//	write.go      the write, and a leader's background write
 //	apply.go      delivery to the service
-//	command.go    the encoding of commands
 //	snapshot.go   the course's API: Snapshot
 //	persister.go  the course's Persister
-//	storage.go    the interface below the Persister, and its default in memory
 //	recover.go    how Make continues from the disk
 //
-// The other files and packages go beyond the course:
-//
-//	config.go          the settings of a peer
-//	admit.go           Offer, and the commands that wait under overload
-//	keepalive.go       heartbeats during a long write
-//	read.go            ReadIndex, at leaders and at followers
-//	members.go         changes of the members, leadership transfer, and a peer's identity
-//	observe.go         status and transitions, for observers
-//	spool.go           saves and loads snapshots outside the loop
-//	internal/journal   the records on the disk, and their recovery
-//	internal/identity  refuses wrong addresses, disks and settings
+// The files extra_*.go go beyond the course, and so do the internal packages: journal has the
+// records on the disk, and identity refuses wrong addresses, disks and settings.
 //
 // A leader sends its own entries while it writes them, and does not count itself before they are
 // durable: with a slow disk and fast followers, commands are committed without it.
@@ -67,25 +56,25 @@
 // Where the papers are in package consensus, and a scenario of package rafttest to watch it in.
 // First Raft extended:
 //
-//	§5.2     leader election           election.go     TestReElection2A
-//	§5.3     log replication           follower.go     TestBackup2B
-//	§5.4.2   entries of earlier terms  leader.go       TestFigure8Exactly
-//	§6       changes of the members    change.go       TestReplaceAll
-//	§7       log compaction            snapshot.go     TestSnapshotInstall2D
-//	§8       clients                   package rsm     package rsmtest
+//	§5.2     leader election           election.go        TestReElection2A
+//	§5.3     log replication           follower.go        TestBackup2B
+//	§5.4.2   entries of earlier terms  leader.go          TestFigure8Exactly
+//	§6       changes of the members    extra_change.go    TestReplaceAll
+//	§7       log compaction            snapshot.go        TestSnapshotInstall2D
+//	§8       clients                   package rsm        package rsmtest
 //
 // Then the dissertation:
 //
-//	§3.10    leadership transfer       transfer.go     TestTransferUnderLoad
-//	§4.2.1   new servers catch up      change.go       TestSlowNewcomer
-//	§4.2.3   removed servers           removal.go      TestRemovedServer
-//	§5.1.1   concurrent snapshots      package raft    TestLargeSnapshots
-//	§6.2     leaders without a quorum  leader.go       TestLeaderWithoutMajority
-//	§6.4     reads, at followers too   read.go         TestReadsUnderLeaderChange
-//	§6.4.1   reads by lease            lease.go        TestLeaseReads
-//	§9.6     pre-votes                 election.go     TestBridge
-//	§10.2    pipelined appends         progress.go     TestWideArea
-//	§10.2.1  the leader's disk         write.go        TestLeaderCrashesWriting
+//	§3.10    leadership transfer       extra_transfer.go  TestTransferUnderLoad
+//	§4.2.1   new servers catch up      extra_change.go    TestSlowNewcomer
+//	§4.2.3   removed servers           extra_removal.go   TestRemovedServer
+//	§5.1.1   concurrent snapshots      package raft       TestLargeSnapshots
+//	§6.2     leaders without a quorum  leader.go          TestLeaderWithoutMajority
+//	§6.4     reads, at followers too   extra_read.go      TestReadsUnderLeaderChange
+//	§6.4.1   reads by lease            extra_lease.go     TestLeaseReads
+//	§9.6     pre-votes                 election.go        TestBridge
+//	§10.2    pipelined appends         progress.go        TestWideArea
+//	§10.2.1  the leader's disk         write.go           TestLeaderCrashesWriting
 //
 // # Overload
 //

@@ -94,7 +94,7 @@ func (h *byHand) do(inputs ...any) (waiters []*waiter) {
 		return []any{answers, *h.node, h.node.Deadline(), h.identity.Err(), h.snapshotIO,
 			h.writing,
 			len(h.starts), len(h.requests), len(h.snapshots), len(h.reads), len(h.changes),
-			h.transfer, len(h.compactions), h.published}
+			h.transfer, h.compactions, h.published}
 	}
 	before := state()
 	synctest.Wait()
@@ -160,8 +160,13 @@ func TestEachCallerOfABatchGetsItsOwnAnswerOnce(t *testing.T) {
 		ws := h.do(consensus.Propose{}, consensus.Read{}, consensus.ChangeMembers{ID: 1,
 			Members: consensus.Servers(2)}, consensus.Transfer{To: 1}, consensus.Propose{},
 			consensus.Receive{From: 1, Msg: &consensus.AppendEntriesArgs{Term: 2, LeaderID: 1}})
-		require.Equal(t, []any{5, ErrNotLeader, ErrNotLeader, nil, 0, 1},
-			[]any{ws[0].index, ws[1].err, ws[2].err, ws[3].err, ws[4].index, ws[4].term})
+		start, read, change, transfer, lateStart := ws[0], ws[1], ws[2], ws[3], ws[4]
+		require.Equal(t, 5, start.index)
+		require.Equal(t, ErrNotLeader, read.err)
+		require.Equal(t, ErrNotLeader, change.err)
+		require.NoError(t, transfer.err, "its target leads")
+		require.Zero(t, lateStart.index, "a command is refused during a transfer")
+		require.Equal(t, 1, lateStart.term)
 		for _, w := range ws {
 			require.True(t, w.answered())
 		}
@@ -180,7 +185,7 @@ func TestLeaderWaitsForItsDiskOnlyOnceNothingElseGoesOn(t *testing.T) {
 		"all is applied":  {func(*byHand) {}, false},
 		"more is applied": {func(h *byHand) { h.acknowledge() }, false},
 		"a snapshot is taken": {func(h *byHand) {
-			h.queueCompaction(compaction{waiter: newWaiter()})
+			h.compactions.add(consensus.Compact{}, newWaiter())
 		}, true},
 		"an entry is not applied": {func(h *byHand) {
 			h.do(consensus.Propose{})
@@ -207,10 +212,14 @@ func TestLeaderWaitsForItsDiskOnlyOnceNothingElseGoesOn(t *testing.T) {
 			require.Equal(t, 1, h.count("the leader's disk hangs"))
 			tc.meanwhile(h)
 			h.do()
-			require.Equal(t, tc.waits, h.rf.Status().Role == Follower, name)
-			require.Equal(t, tc.waits, h.count("suspended") == 1 && h.count("resumed") == 1, name)
-			require.Equal(t, []bool{false, true, false}[:len(h.roles)], h.roles, name)
-			require.Equal(t, tc.waits, len(h.roles) == 3, name)
+			role, suspensions, reported := Leader, 0, []bool{false, true}
+			if tc.waits {
+				role, suspensions, reported = Follower, 1, []bool{false, true, false}
+			}
+			require.Equal(t, role, h.rf.Status().Role, name)
+			require.Equal(t, suspensions, h.count("suspended"), name)
+			require.Equal(t, suspensions, h.count("resumed"), name)
+			require.Equal(t, reported, h.roles, name)
 		})
 	}
 }
@@ -299,8 +308,12 @@ func TestEachWaitForTheDiskIsWatched(t *testing.T) {
 				wait(h, disk)
 				time.Sleep(hangTime)
 				require.Equal(t, !killed, h.rf.mailbox.serving(), name)
-				require.Equal(t, !killed, h.count("suspended") == 1, name)
-				require.Equal(t, !killed, h.count("resumed") == 1, name)
+				suspensions := 1
+				if killed {
+					suspensions = 0
+				}
+				require.Equal(t, suspensions, h.count("suspended"), name)
+				require.Equal(t, suspensions, h.count("resumed"), name)
 				require.Equal(t, []bool{false}, h.roles, name)
 			})
 		}
@@ -319,9 +332,7 @@ func TestOnlyTheFirstAndTheNewestSnapshotAreWritten(t *testing.T) {
 		}
 		ws := h.do(compact(1, 'a'), compact(2, 'b'), compact(4, 'c'), compact(3, 'd'),
 			compact(4, 'e'))
-		for _, c := range h.compactions[2:] {
-			require.Nil(t, c.Snapshot, "it is kept in vain")
-		}
+		require.Len(t, h.compactions.next.waiters, 4)
 		written := []byte{0}
 		for deadline := h.now; deadline == h.now; {
 			deadline, _ = h.turn(h.now, nil)

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 
 	"6.824/raft/consensus"
 )
@@ -35,18 +34,19 @@ func (rf *Raft) WriteSnapshot(index, size int, write func(io.Writer) error) erro
 	if index > rf.applier.sent() {
 		return nil
 	}
-	var failed error
+	var writeErr error
 	err := rf.saveSnapshot(index, size, func(w io.Writer) error {
-		failed = write(w)
-		return failed
+		writeErr = write(w)
+		return writeErr
 	})
-	switch {
-	case errors.Is(err, ErrTooLarge):
+	if errors.Is(err, ErrTooLarge) { // the log is not compacted, but the service can go on
 		rf.config.Logger.Error("raft: refused a snapshot", "index", index, "err", err)
-	case !rf.stopping():
-		return failed
+		return nil
 	}
-	return nil
+	if rf.stopping() { // write may have failed only because the peer has stopped
+		return nil
+	}
+	return writeErr
 }
 
 // saveSnapshot passes the service's snapshot to the driver, and waits until it is saved.
@@ -83,40 +83,48 @@ func (rf *Raft) checkSnapshotSize(size int) error {
 	return nil
 }
 
-// A compaction is a call of Snapshot that the node has not seen yet. The node may discard entries
-// only once the snapshot is on the disk, and the journal writes a large snapshot over many
+// A compaction is a snapshot of the service that the node has not seen yet. The node may discard
+// entries only once the snapshot is on the disk, and the journal writes a large snapshot over many
 // batches.
 type compaction struct {
 	consensus.Compact
-	waiter *waiter
+	waiters []*waiter // the callers of Snapshot with this snapshot, or with one that it supersedes
 }
 
-// queueCompaction adds a compaction to d.compactions. The first in that queue is being written.
-// The second is the one with the highest index, which supersedes all that come after it. Those
-// only keep their callers waiting, and drop their snapshots: a service may take snapshots faster
-// than the disk can write them.
-func (d *driver) queueCompaction(c compaction) {
-	if len(d.compactions) > 1 {
-		if second := &d.compactions[1]; c.Index > second.Index {
-			*second, c = c, *second
+// compactions has at most two snapshots, even if the service takes them faster than the disk can
+// write them. Both fields are nil if there is none.
+type compactions struct {
+	writing *compaction
+	next    *compaction // of all that have come since, the one with the highest index
+}
+
+// add queues the snapshot for which a caller waits.
+func (q *compactions) add(snapshot consensus.Compact, caller *waiter) {
+	switch {
+	case q.writing == nil:
+		q.writing = &compaction{snapshot, []*waiter{caller}}
+	case q.next == nil:
+		q.next = &compaction{snapshot, []*waiter{caller}}
+	default:
+		if snapshot.Index > q.next.Index {
+			q.next.Compact = snapshot
 		}
-		c.Snapshot = nil
+		q.next.waiters = append(q.next.waiters, caller)
 	}
-	d.compactions = append(d.compactions, c)
 }
 
-// compact steps the node with the first compaction in the queue, once its snapshot is staged.
+// compact steps the node with the compaction that is being written, once its snapshot is staged.
 func (d *driver) compact() {
-	if len(d.compactions) == 0 || d.writing != nil {
+	c := d.compactions.writing
+	if c == nil || d.writing != nil {
 		return
 	}
-	c := d.compactions[0]
 	if c.Index > d.node.Status().SnapshotIndex { // otherwise the node will ignore it
 		if ready := d.journal.Stage(c.Snapshot); !ready {
 			return
 		}
 	}
-	d.compactions = slices.Delete(d.compactions, 0, 1)
-	d.snapshots = append(d.snapshots, c.waiter)
+	d.compactions = compactions{writing: d.compactions.next}
+	d.snapshots = append(d.snapshots, c.waiters...)
 	d.node.Step(d.now, c.Compact)
 }

@@ -8,13 +8,12 @@ import (
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
 	"6.824/raft/rsm/service"
-	"6.824/shardctrler"
 )
 
 // This file has the work of a group's leader. A shard moves by three kinds of log entries, whose
 // effects are in states.go:
 //
-//  1. Both groups log the new configuration: fetchConfig, adopt.
+//  1. Both groups log the new configuration: adoptNext.
 //  2. The old owner sends the shard in pieces, and the new owner logs each: send, receive.
 //  3. When the new owner has all pieces, the old owner logs the deletion of its copy: handOver.
 //
@@ -23,8 +22,8 @@ import (
 // already, and repeats how far it has come. So a lost reply to the last piece only delays step 3:
 // the new owner serves the shard meanwhile, and the repeated piece does not undo its writes.
 //
-// The guard wraps these steps in checks for an operator's mistakes: see extra_migration.go. Unless
-// it finds one, it only calls them.
+// The guard looks for an operator's mistakes, such as a group that runs on a backup. Unless it
+// finds one, it allows every step, so you need not follow its calls.
 
 const (
 	// pollInterval is the interval at which a leader asks the controller for the next
@@ -32,16 +31,12 @@ const (
 	pollInterval = 100 * time.Millisecond
 	// retryInterval is the pause between two attempts to hand over a shard.
 	retryInterval = 15 * time.Millisecond
-	// applyDelay is the time given to the state machine to apply a batch of entries before anyone
-	// acts on its state. Otherwise a new leader, while it catches up, would send shards that
-	// earlier leaders handed over long ago, and the scheduler would decide how many.
-	applyDelay = 100 * time.Microsecond
 )
 
 // followConfigs adopts the configurations in order while this server leads. It runs until Kill.
 func (kv *ShardKV) followConfigs() {
 	kv.guard.start()
-	for clerk.Sleep(kv.ctx, applyDelay) == nil {
+	for kv.letMachineCatchUp() {
 		if kv.leads() && kv.advanceConfig(kv.view.Load()) {
 			continue // the next configuration may exist already
 		}
@@ -53,11 +48,15 @@ func (kv *ShardKV) followConfigs() {
 // advanceConfig adopts the configuration after that of v, once all moves of v are over. It reports
 // whether it has done so.
 func (kv *ShardKV) advanceConfig(v *view) bool {
-	if !settled(v.states) {
-		kv.commitEarlierEntries() // one of them may be the end of a move
+	if !settled(v.states) || kv.guard.halted(v) {
+		kv.commitEarlierEntries() // one of them may be the end of a move, or of the halt
 		return false
 	}
-	return kv.guard.fetchAndAdoptIfSafe(v) // fetchConfig for v.config.Num + 1, then adopt
+	err := kv.adoptNext(v)
+	if err != nil {
+		kv.guard.adoptionFailed(err)
+	}
+	return err == nil
 }
 
 // commitEarlierEntries has Raft commit what earlier leaders have logged. Raft does that only along
@@ -69,21 +68,22 @@ func (kv *ShardKV) commitEarlierEntries() {
 
 var errUpToDate = errors.New("the controller has no new configuration")
 
-// fetchConfig asks the controller for a configuration, and returns the log entry for it.
-func (kv *ShardKV) fetchConfig(ctrler *shardctrler.Client, num int) (entry op, err error) {
-	next, err := ctrler.Query(kv.ctx, num)
+// adoptNext asks the controller for the configuration after that of v, and logs it. It returns nil
+// when machine.configure has run.
+func (kv *ShardKV) adoptNext(v *view) error {
+	num := kv.guard.configToFetch(v) // v.config.Num + 1
+	next, err := kv.pinnedCtrler().Query(kv.ctx, num)
 	if err != nil {
-		return op{}, err
+		return err
 	}
 	if next.Num < num { // num does not exist, so this is the latest
 		kv.emptyPolls.Add(1)
-		return op{}, errUpToDate
+		return errUpToDate
 	}
-	return op{Kind: configure, Config: next}, nil
-}
-
-// adopt logs the entry of a configuration. It returns nil when machine.configure has run.
-func (kv *ShardKV) adopt(entry op) (err error) {
+	entry := op{Kind: configure, Config: next}
+	if err := kv.guard.approve(&entry); err != nil {
+		return err
+	}
 	_, err = kv.rsm.Propose(kv.ctx, entry)
 	return err
 }
@@ -92,13 +92,13 @@ func (kv *ShardKV) adopt(entry op) (err error) {
 // Once the new owner has the whole shard, handOver logs the deletion of this group's copy. Each
 // shard has its own goroutine for this, until Kill, so that no shard waits for another.
 func (kv *ShardKV) handOver(i int) {
-	for clerk.Sleep(kv.ctx, applyDelay) == nil { // lets the machine catch up; ends with Kill
+	for kv.letMachineCatchUp() { // until Kill
 		v := kv.view.Load()
 		if v.states[i] != Leaving {
 			kv.await(kv.leavingHint[i], noTimeout)
 			continue
 		}
-		if err := kv.guard.sendIfSafe(v, i); err != nil {
+		if err := kv.send(v, i); err != nil {
 			kv.pause(retryInterval)
 			continue
 		}
@@ -111,6 +111,9 @@ func (kv *ShardKV) handOver(i int) {
 // owner has the whole shard in its log. Each reply has the position to continue from, which skips
 // the pieces that an earlier leader has already sent.
 func (kv *ShardKV) send(v *view, i int) (err error) {
+	if !kv.guard.maySend(v) {
+		return errObsolete
+	}
 	if !kv.leads() {
 		return rsm.ErrWrongLeader
 	}
@@ -145,9 +148,29 @@ type installReply struct {
 	clerk.Answer
 }
 
-// receive handles the RPC Install, by which the new owner gets a piece of a shard. It logs the
-// piece, and replies when machine.install has run. It does not log a piece that this group already
-// has or can't accept yet.
+// Install is the RPC handler with which the new owner receives a piece of a shard. Unless the
+// guard refuses the piece, it leaves the work to receive.
+func (kv *ShardKV) Install(args *installArgs, reply *installReply) {
+	reply.Answer, reply.Err = clerk.AnswerOf(nil, kv.me, kv.rf), OK
+	if args.Shard < 0 || args.Shard >= nShards {
+		reply.Refusal = clerk.BadOp
+		return
+	}
+	v := *kv.view.Load()
+	if kv.guard.refusesPiece(&v, args, reply) {
+		return
+	}
+	if !kv.guard.sameCopy(&v, args) {
+		// The group's position in another copy of the shard means nothing to this sender. Have the
+		// piece logged, so that the guardedMachine decides between the copies.
+		v.arrived[args.Shard] = args.Piece.From
+	}
+	kv.receive(&v, args, reply)
+	kv.guard.confirmCopy(args, reply)
+}
+
+// receive logs a piece of a shard, and replies when machine.install has run. It does not log a
+// piece that this group already has or can't accept yet.
 func (kv *ShardKV) receive(v *view, args *installArgs, reply *installReply) {
 	switch {
 	case v.hasReceived(args.Shard, args.Num): // the reply to the last piece may have been lost

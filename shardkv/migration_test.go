@@ -21,7 +21,7 @@ func (r *rig) count(request string) int {
 
 func TestAdoptionChecksTheHistoryAndTheStandingFirst(t *testing.T) {
 	withRig(t, 1, func(r *rig) {
-		adopt := func() error { return r.kv.guard.adoptApproved(r.view()) }
+		adopt := func() error { return r.kv.adoptNext(r.view()) }
 		for num, requests := range [][]string{
 			{"query 1", "standings"},
 			{"query 2", "standings"},
@@ -49,7 +49,7 @@ func TestAdoptionChecksTheHistoryAndTheStandingFirst(t *testing.T) {
 // The controller's disks may be exchanged between any two requests.
 func TestNoRequestTrustsTheHistoryThatAnotherHasSeen(t *testing.T) {
 	withRig(t, 1, func(r *rig) {
-		adopt := func() error { return r.kv.guard.adoptApproved(r.view()) }
+		adopt := func() error { return r.kv.adoptNext(r.view()) }
 		review := func() error { return r.kv.guard.review(r.Context(), r.view()) }
 		forkAt := func(forked string) {
 			r.refuse = func(request string) clerk.Refusal {
@@ -80,7 +80,7 @@ func TestGroupWithoutAControllerTakesTheOneThatAnswers(t *testing.T) {
 			r.extend()
 			r.change(func(m *guardedMachine) { m.ctrler = 0 })
 			r.kv.ctrler.Expect(rigCtrler + 1)
-			require.NoError(r, r.kv.guard.adoptApproved(r.view()))
+			require.NoError(r, r.kv.adoptNext(r.view()))
 			require.EqualValues(r, rigCtrler, r.view().ctrler)
 			require.Equal(r, want, r.view().config.Num)
 		}

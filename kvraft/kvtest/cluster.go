@@ -32,7 +32,7 @@ type cluster struct {
 	first time.Duration // when the first leader was found, at least one election timeout
 	pause time.Duration // longer than an election takes; see measure
 
-	operator  *rsmtest.Operator // nil unless setup.Operated
+	operator  *rsmtest.Operator // nil unless setup.HasOperator
 	history   *sim.History
 	sequences rsmtest.Sequences
 	writes    rsmtest.Writes
@@ -53,10 +53,10 @@ func (c *Cluster) Go(name string, f func(*Cluster)) (ended func() bool) {
 
 func newCluster(w *sim.World, suite *labtest.Suite, im Implementation, s setup) *Cluster {
 	s.FollowerReads = s.FollowerReads || w.Seed()%2 == 0
-	if s.Varied && w.Varies() {
+	if s.RandomizeSize && w.Varies() {
 		_, s.MaxRaftState = rsmtest.Vary(w, s.MaxRaftState)
 	}
-	if s.Operated && suite.Has(Leases) && w.Rand("setup").IntN(2) == 0 {
+	if s.HasOperator && suite.Has(Leases) && w.Rand("setup").IntN(2) == 0 {
 		s.LeaseDrift = 0.01
 	}
 	start := func(p rsmtest.Peer) Server {
@@ -78,7 +78,7 @@ func newCluster(w *sim.World, suite *labtest.Suite, im Implementation, s setup) 
 	}
 	c.Unreliable(s.Unreliable)
 	c.Start()
-	if s.Operated {
+	if s.HasOperator {
 		c.operate(start)
 	}
 	return c

@@ -58,8 +58,8 @@ func (c *Cluster) Load(l Load) *Load {
 // faults have ended.
 func (l *Load) Stop() { l.workload.Stop() }
 
-// goOn starts the load under added faults.
-func (c *Cluster) goOn() (finish func()) {
+// startLoad starts the load under added faults.
+func (c *Cluster) startLoad() (finish func()) {
 	l := c.Load(Load{Gap: 100 * time.Millisecond})
 	return func() {
 		l.Stop()

@@ -96,16 +96,16 @@ func unansweredRequests(c *Cluster) {
 		if step.before != nil {
 			step.before()
 		}
-		if !c.unanswered(reader, fmt.Sprint(round), step.where, step.meanwhile) {
+		if !c.loseRepliesThenRetry(reader, fmt.Sprint(round), step.where, step.meanwhile) {
 			break
 		}
 	}
 	c.Recover(nil)
 }
 
-// unanswered has clients append, put and get without hearing the answers until meanwhile returns.
-// Then they ask again. It returns false if the operations were not executed before that.
-func (c *Cluster) unanswered(reader *clerk, round string, where contract.Message,
+// loseRepliesThenRetry has clients append, put and get without hearing the answers until meanwhile
+// returns. Then they ask again. It returns false if the operations were not executed before that.
+func (c *Cluster) loseRepliesThenRetry(reader *clerk, round string, where contract.Message,
 	meanwhile func()) bool {
 	const when = "a majority is up and connected"
 	appended := "append" + round
@@ -120,15 +120,15 @@ func (c *Cluster) unanswered(reader *clerk, round string, where contract.Message
 		names, values = append(names, k.name), append(values, k.value())
 	}
 	c.Inject(fault.Fault{Kind: fault.KindCut, From: []string{"kv*"}, To: names})
-	unanswered := sim.NewWorkload(c.World)
-	unanswered.Go(clerks[0].name, func(*sim.Actor) { clerks[0].Append(appended, values[0]) })
-	unanswered.Go(clerks[1].name, func(*sim.Actor) { clerks[1].Put(put, values[1]) })
-	unanswered.Go(clerks[2].name, func(*sim.Actor) { clerks[2].Get(got) })
-	var a, p string
-	read := func() { a, p = reader.Get(appended), reader.Get(put) }
+	pending := sim.NewWorkload(c.World)
+	pending.Go(clerks[0].name, func(*sim.Actor) { clerks[0].Append(appended, values[0]) })
+	pending.Go(clerks[1].name, func(*sim.Actor) { clerks[1].Put(put, values[1]) })
+	pending.Go(clerks[2].name, func(*sim.Actor) { clerks[2].Get(got) })
+	var afterAppend, afterPut string
+	read := func() { afterAppend, afterPut = reader.Get(appended), reader.Get(put) }
 	executed := c.Eventually(c.patience(), func() bool {
 		reader.expect(when, read)
-		return a != "" && p != ""
+		return afterAppend != "" && afterPut != ""
 	})
 	if !executed {
 		c.HealAll()
@@ -138,20 +138,20 @@ func (c *Cluster) unanswered(reader *clerk, round string, where contract.Message
 	reader.expect(when, func() { reader.Put(put, "later") })
 	meanwhile()
 	c.HealAll()
-	c.await(unanswered)
+	c.await(pending)
 
 	reader.expect("all faults have ended", func() {
 		read()
 		reader.Get(filler)
 	})
-	if a != values[0] || p != "later" {
+	if afterAppend != values[0] || afterPut != "later" {
 		c.Blame(values[0])
 		c.Blame(values[1])
 		c.FailAndExit(rsmtest.CheckRequestIsExecutedOnce,
 			"A client appended %s to a key, and another put %s into a second key. Then the "+
 				"second key was set to \"later\". The answers to both clients were lost, so "+
 				"they asked again, at %s. Now the keys are %q and %q.", values[0], values[1],
-			where, a, p)
+			where, afterAppend, afterPut)
 	}
 	return true
 }
@@ -167,8 +167,8 @@ func (c *Cluster) establishedClerks(clients int) (clerks []*clerk) {
 	return clerks
 }
 
-// append has each client append its value to a key.
-func (c *Cluster) append(clerks []*clerk, key string, values [][]string) *sim.Workload {
+// appendEach has each client append its value to a key.
+func (c *Cluster) appendEach(clerks []*clerk, key string, values [][]string) *sim.Workload {
 	appending := sim.NewWorkload(c.World)
 	for i, k := range clerks {
 		appending.Go(k.name, func(*sim.Actor) { k.Append(key, values[i][0]) })
@@ -265,7 +265,7 @@ func lostCommands(c *Cluster) {
 		// because the first one is in its log.
 		c.Inject(fault.Fault{Kind: fault.KindLink, From: []string{"client*"}, To: c.Names(old),
 			Link: &labrpc.Conditions{Duplicate: 1}})
-		appending := c.append(clerks, key, wrote)
+		appending := c.appendEach(clerks, key, wrote)
 		c.Eventually(c.electionPause()/2, func() bool { return len(waiting(old)) == clients })
 		c.Add(countLostCommands, int64(len(waiting(old))))
 		replacing := sim.NewWorkload(c.World)
@@ -312,7 +312,7 @@ func delayedCommit(c *Cluster) {
 			wrote[i] = []string{k.value()}
 		}
 		c.Crash(c.Others(c.Leader())...)
-		appending := c.append(clerks, key, wrote)
+		appending := c.appendEach(clerks, key, wrote)
 		c.Sleep(c.stretch(3 * time.Second))
 		c.Start()
 		c.await(appending)

@@ -135,8 +135,8 @@ type setup struct {
 	// Followers answer reads in every run, and not only if the seed is even.
 	FollowerReads bool
 	LeaseDrift    float64 // see Peer
-	Operated      bool    // there is an operator, and a second store
-	Varied        bool    // MaxRaftState depends on the seed: see rsmtest.Vary
+	HasOperator   bool    // there is an operator, and a second store
+	RandomizeSize bool    // MaxRaftState depends on the seed: see rsmtest.Vary
 	AnyValues     bool    // clients may write values that are not unique
 
 	mix mix // for runMix
@@ -156,13 +156,13 @@ func fixture(suite *labtest.Suite, im Implementation) labtest.Fixture[setup, *Cl
 			c.measure()
 			return c
 		},
-		Load:    (*Cluster).goOn,
+		Load:    (*Cluster).startLoad,
 		Recover: func(c *Cluster) { c.Recover(nil) },
 		Play: func(w *sim.World, s setup, nodes int) func(*sim.Actor, sim.Operation) {
 			s.Servers = nodes
 			s.MaxRaftState = cmp.Or(s.MaxRaftState, -1)
 			s.Unreliable = false // an unreliable network is among the recorded faults
-			if s.Operated {
+			if s.HasOperator {
 				s.Servers = max(nodes-otherServers, 1)
 			}
 			c := newCluster(w, suite, im, s)

@@ -22,25 +22,12 @@
 //
 // The transactions that wait for a block (§5, steps 1 and 2):
 //
-//	mempool.go     the mempool
-//	template.go    which transactions a miner puts into a block
-//	reorgpool.go   updating the mempool when the tip moves
-//	evict.go       eviction by fee rate
+//	mempool.go      the mempool
+//	template.go     which transactions a miner puts into a block
+//	reorgpool.go    updating the mempool when the tip moves
+//	extra_evict.go  eviction by fee rate
 //
-// Storage:
-//
-//	store.go       atomic commits: a crash leaves the old tip or the new one
-//	record.go      the records that commits consist of
-//	version.go     the first record of a file, with its version and network
-//	load.go        restoring the chain at the start
-//	bodies.go      which blocks stay in memory
-//	seek.go        reading the other blocks from the disk
-//
-// The rest:
-//
-//	amount.go      money, and sums that cannot overflow
-//	wire.go        the canonical encoding
-//	signatures.go  verifying signatures on all cores
-//	sigcache.go    verifying each signature only once
-//	query.go       queries for wallets
+// amount.go has money, and sums that cannot overflow. The other files, extra_*.go, are for
+// storage, the canonical encoding, faster checks of signatures, and wallets' queries. Storage
+// begins in extra_store.go, whose commits are atomic: a crash leaves the old tip or the new one.
 package ledger

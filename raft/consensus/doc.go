@@ -17,14 +17,11 @@
 //	Rules, all servers   node.go      commitTo, observeTerm
 //	Rules, followers     node.go      receive, tick
 //	Rules, candidates    election.go  campaign, handleVoteReply, tallyVotes
-//	Rules, leaders       leader.go    sendHeartbeat, propose, replicate, advanceCommit
+//	Rules, leaders       leader.go    sendHeartbeat, propose, sendEntries, advanceCommit
 //
-// Figure 13 is in snapshot.go, and ondisk.go keeps snapshots out of memory. The documentation of
-// package raft goes on, section by section.
-//
-// Loss detection, congestion control, reordering and reassembly are in neither paper. They are in
-// package internal/flow, which transport.go connects. You can skip both: all that Figure 2 needs
-// of them is that sendEntries sends the entries from nextIndex on.
+// Figure 13 is in snapshot.go. The files extra_*.go go beyond these two figures: the documentation
+// of package raft lists them, section by section. Loss detection, congestion control, reordering
+// and reassembly are in neither paper. They are in package internal/flow, which you can skip, too.
 //
 // Messages may be lost, delayed, duplicated and reordered, so each one is self-describing. A
 // message that no correct Raft would send is ignored; it never causes a panic.

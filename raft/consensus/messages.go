@@ -55,6 +55,9 @@ type AppendEntriesArgs struct {
 	Header string `json:"-"`
 }
 
+// last returns the index of the last entry.
+func (m *AppendEntriesArgs) last() int { return m.PrevLogIndex + len(m.Entries) }
+
 // EncodedSize implements labrpc.Sized.
 func (m *AppendEntriesArgs) EncodedSize() int { return messageOverhead + sizeOf(m.Entries) }
 

@@ -113,8 +113,8 @@ func (l *Load) Stop() {
 	l.c.awaitEnd(l.workload)
 }
 
-// goOn starts the load under added faults. Its clients and registers are not the scenario's.
-func (c *Cluster) goOn() (finish func()) {
+// startLoad starts the load under added faults. Its clients and registers are not the scenario's.
+func (c *Cluster) startLoad() (finish func()) {
 	c.Connect(c.All()...)
 	for i := range c.N {
 		if s := c.service(i); s != nil {

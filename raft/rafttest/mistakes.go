@@ -33,7 +33,7 @@ func mistakes() []scenario {
 			Paper: "§5.2", Needs: needs, Setup: setup{Servers: 3}, Run: shortPeerList,
 		}, {
 			Name: "TestForeignDisk", Doc: "a server restarts on the disk of another cluster",
-			Paper: "§5.3", Needs: needs, Setup: setup{Servers: 3, Operated: true},
+			Paper: "§5.3", Needs: needs, Setup: setup{Servers: 3, HasOperator: true},
 			Run: foreignDisk,
 		}, {
 			Name: "TestHungLeader", Doc: "the leader's disk hangs while snapshots are due",

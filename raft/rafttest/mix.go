@@ -18,20 +18,20 @@ func mixes() []scenario {
 		Name: "TestMix", Parts: aboutElections,
 		Doc: "rival candidates, stragglers, old requests and crashes at rare messages, " +
 			"in a random order",
-		Paper: "§5, §7", Seeds: 40, Setup: setup{Varied: true}, Run: mix,
+		Paper: "§5, §7", Seeds: 40, Setup: setup{RandomizeSize: true}, Run: mix,
 	}, {
 		Name: "TestStallsInTurn", Parts: aboutElections,
 		Doc:   "goroutines stand still at each site in turn, while the cluster goes through much",
-		Paper: "§5, §7", Seeds: 90, Stalls: sim.LongStalls, Setup: setup{Varied: true},
+		Paper: "§5, §7", Seeds: 90, Stalls: sim.LongStalls, Setup: setup{RandomizeSize: true},
 		Run: stallInTurn,
 	}}
 }
 
-// vary completes a setup that is Varied: three or five servers, with or without snapshots.
+// vary completes a setup with RandomizeSize: three or five servers, with or without snapshots.
 // Runs without them matter, since a snapshot can repair what a bug has done to a log. Any six
 // seeds in a row have each combination. No setup has snapshots if the Raft has none.
 func (s setup) vary(w *sim.World, suite *labtest.Suite) setup {
-	if s.Varied && w.Varies() {
+	if s.RandomizeSize && w.Varies() {
 		n := uint64(w.Seed()) % 6
 		s.Servers = []int{3, 3, 3, 3, 5, 5}[n]
 		s.Snapshots = n%2 == 1

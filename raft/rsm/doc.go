@@ -23,10 +23,8 @@
 //
 // A write enters the log in submit.go, waits in waiters.go, and is executed in apply.go, where
 // session.go filters out retries. open.go opens sessions. read.go and snapshot.go are the rest of
-// the lab. command.go encodes and decodes log entries. version.go and old.go read old data.
-// admit.go and overload.go refuse operations, and attempts.go tells whether one may be a retry.
-// unsaved.go deals with results that can't be encoded. In tests, audit.go checks a machine's
-// Capture, and auditrestore.go its Restore.
+// the lab. The files extra_*.go encode log entries, read old data, refuse operations under
+// overload, and check a machine in tests.
 //
 // # Sessions
 //

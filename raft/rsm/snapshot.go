@@ -14,7 +14,7 @@ import (
 type snapshot[Result any] struct {
 	Sessions []Session[Result] // least recently used first
 	Type     uint64            // see formats.typeHash
-	Unsaved  []Request         // the requests whose results are left out: see unsaved.go
+	Unsaved  []Request         // the requests whose results are left out: see extra_unsaved.go
 	Machine  []byte
 }
 
@@ -61,7 +61,7 @@ func (s *Server[Op, Result]) countEntry(size int) error {
 // scheduler. The backlog changes only in a turn of raft, which Config.Gate has waited for.
 func (s *Server[Op, Result]) compact() error {
 	backlog := min(s.rf.Backlog(), s.config.maxBacklog())
-	if s.saving.Load() || !s.snapshotDue(backlog) || s.inV1 { // old.go explains inV1
+	if s.saving.Load() || !s.snapshotDue(backlog) || s.inV1 { // extra_old.go explains inV1
 		return nil
 	}
 	if s.stopped() { // Kill may have come during a read

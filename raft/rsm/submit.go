@@ -1,7 +1,6 @@
 package rsm
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,7 +50,7 @@ func (s *Server[Op, Result]) replicate(ctx context.Context, c command, op *Op) o
 	if err != nil {
 		return outcome[Result]{err: err}
 	}
-	w, retry, err := s.admit(ctx, c.Request, len(encoded))
+	w, retry, err := s.admit(ctx, c.Request, len(encoded)) // adds a waiter, unless overloaded
 	switch {
 	case err != nil:
 		return outcome[Result]{err: err}
@@ -94,20 +93,6 @@ func (s *Server[Op, Result]) roleChanged(term int, leader bool) {
 		s.failReaders(ErrWrongLeader)
 	}
 	s.failStranded()
-}
-
-// recall answers a request that is too large for this leader's log. An earlier leader with a
-// higher limit may have executed the request: then recall returns the result from the session.
-// Otherwise it returns refusal.
-func (s *Server[Op, Result]) recall(ctx context.Context, r Request, refusal error) (
-	Result, error,
-) {
-	var result Result
-	err := s.Read(ctx, func() {
-		result, refusal = s.sessions.Recall(r, refusal)
-		refusal = cmp.Or(refusal, s.sessions.checkSaved(r))
-	})
-	return result, cmp.Or(err, refusal)
 }
 
 // nonce returns a random number that identifies a request without a session.

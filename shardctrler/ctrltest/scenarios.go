@@ -90,13 +90,13 @@ func scenarios() []scenario {
 			ForeignSeeds: 5, Run: restart,
 			Doc: "all servers crash, and come back with every configuration",
 		}, {
-			Name: "TestLinearizable", Setup: setup{History: true, Varied: true},
+			Name: "TestLinearizable", Setup: setup{History: true, RandomizeSize: true},
 			Seeds: 20, ForeignSeeds: 5,
 			Run: linearizable,
 			Doc: "clients join, leave, move and query under a random mix of faults, stragglers " +
 				"and old requests",
 		}, {
-			Name: "TestOperatorSwarm", Seeds: 5, Setup: setup{History: true, Operated: true},
+			Name: "TestOperatorSwarm", Seeds: 5, Setup: setup{History: true, HasOperator: true},
 			Run: operatorSwarm, Needs: []labtest.Ability{rafttest.Operators},
 			Doc: "random mistakes of an operator and bad disks; then only a quorum heals",
 		}, {

@@ -128,10 +128,10 @@ type scenario = labtest.Spec[setup, *Controller]
 
 // setup describes a controller.
 type setup struct {
-	History  bool // the clients' requests are recorded in a history, which must be linearizable
-	Sessions int  // how many sessions the servers keep; 0 means the implementation's default
-	Varied   bool // there are five servers with some seeds: see rsmtest.Vary
-	Operated bool // there is an operator, and a second controller
+	History       bool // the history of the clients' requests must be linearizable
+	Sessions      int  // how many sessions the servers keep; 0 means the implementation's default
+	RandomizeSize bool // there are five servers with some seeds: see rsmtest.Vary
+	HasOperator   bool // there is an operator, and a second controller
 }
 
 // fixture starts a controller for each scenario.
@@ -139,15 +139,15 @@ func fixture(suite *labtest.Suite, im implementation) labtest.Fixture[setup, *Co
 	return labtest.Fixture[setup, *Controller]{
 		Seeds: 10, Limit: 2 * time.Minute,
 		Start: func(w *sim.World, s setup) *Controller {
-			if n, _ := rsmtest.Vary(w, -1); s.Varied && w.Varies() {
+			if n, _ := rsmtest.Vary(w, -1); s.RandomizeSize && w.Varies() {
 				return newController(w, suite, im, s, n)
 			}
 			return newController(w, suite, im, s, servers)
 		},
-		Load:    (*Controller).goOn,
+		Load:    (*Controller).startLoad,
 		Recover: (*Controller).readBack,
 		Play: func(w *sim.World, s setup, nodes int) func(*sim.Actor, sim.Operation) {
-			if s.Operated {
+			if s.HasOperator {
 				nodes = max(nodes-servers, 1)
 			}
 			c := newController(w, suite, im, s, nodes)

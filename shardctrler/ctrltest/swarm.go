@@ -73,8 +73,8 @@ func (c *Controller) await(clients *sim.Workload) {
 // lastClient is above the numbers of all clients of a scenario.
 const lastClient = 2000
 
-// goOn starts the load under added faults.
-func (c *Controller) goOn() (finish func()) {
+// startLoad starts the load under added faults.
+func (c *Controller) startLoad() (finish func()) {
 	clients := sim.NewWorkload(c.World)
 	clients.Start(2, func(number int) sim.Client {
 		user := c.newUser(lastClient + 1 + number)

@@ -68,8 +68,8 @@ func (l *Load) Stop() {
 	l.st.await(l.workload)
 }
 
-// goOn starts the load under added faults: clients, and an operator who moves shards.
-func (st *Store) goOn() (finish func()) {
+// startLoad starts the load under added faults: clients, and an operator who moves shards.
+func (st *Store) startLoad() (finish func()) {
 	l := st.Load(Load{Keys: strings.Split("KLMNOPQRST", ""), // of each shard; no scenario has them
 		Clients: 3, Gap: 100 * time.Millisecond})
 	l.workload.Go("second operator", func(a *sim.Actor) {

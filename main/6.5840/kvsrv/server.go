@@ -15,8 +15,8 @@ type KVServer struct {
 	last   map[int64]write // by clerk
 }
 
-// A write is the latest one of a clerk. An earlier one can't come again: the clerk has had the
-// answer to it.
+// A write is the latest one of a clerk. An earlier one may still arrive, since the network delays
+// and duplicates messages. But nobody waits for its answer, so the server need not keep that.
 type write struct {
 	seq int
 	old string // the value before an Append

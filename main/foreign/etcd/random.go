@@ -4,14 +4,16 @@ import (
 	"crypto/rand"
 	"io"
 	"sync"
+	"sync/atomic"
 )
 
-// The library draws its election timeouts from crypto/rand. So that a run can be repeated, that
-// source belongs to the node that takes a step, and returns the numbers of its machine. Steps take
-// no time, so it does not matter that other nodes, also those of other runs, wait meanwhile.
+// The library draws its election timeouts from crypto/rand. So that a run can be repeated, init
+// replaces crypto/rand.Reader for the whole process. While a node takes a step, the new reader
+// returns the random numbers of that node's machine. Steps take no time, so it does not matter
+// that other nodes, also those of other runs, wait meanwhile.
 var drawing struct {
-	sync.Mutex
-	by *Raft
+	sync.Mutex // held during a step
+	by         atomic.Pointer[Raft]
 }
 
 type reader struct{ real io.Reader }
@@ -19,11 +21,12 @@ type reader struct{ real io.Reader }
 func init() { rand.Reader = reader{rand.Reader} }
 
 func (r reader) Read(b []byte) (int, error) {
-	if drawing.by == nil {
+	node := drawing.by.Load()
+	if node == nil {
 		return r.real.Read(b)
 	}
 	for i := range b {
-		b[i] = byte(drawing.by.rand.Uint32())
+		b[i] = byte(node.rand.Uint32())
 	}
 	return len(b), nil
 }
@@ -32,7 +35,7 @@ func (r reader) Read(b []byte) (int, error) {
 func (r *Raft) draw(step func()) {
 	drawing.Lock()
 	defer drawing.Unlock()
-	drawing.by = r
-	defer func() { drawing.by = nil }()
+	drawing.by.Store(r)
+	defer drawing.by.Store(nil)
 	step()
 }

@@ -32,7 +32,7 @@ var failing = map[string]string{
 // counters. They use unexported names, so they are taken from the tree under test.
 var whiteBox = map[string][]string{
 	"mr":  {"mr/export_test.go"},
-	"pow": {"pow/export_test.go", "pow/hardening_test.go"}, // the first calls the second
+	"pow": {"pow/export_test.go", "pow/extra_hardening_test.go"}, // the first calls the second
 }
 
 // TestBlackBox runs the latest release's black-box tests and examples with the tree under test. An

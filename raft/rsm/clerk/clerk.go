@@ -5,7 +5,7 @@
 // them at a server. The handlers only unpack a message and call package
 // [6.824/raft/rsm/service], which is the server's half.
 //
-// To read the code, begin with write.go.
+// To read the code, begin with write.go, and then read session.go and ask.go.
 package clerk
 
 import (

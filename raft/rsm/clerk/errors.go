@@ -64,10 +64,6 @@ var (
 	// errDropped means that the session has expired, and that the servers know that they have not
 	// executed the request.
 	errDropped = fmt.Errorf("%w before the request", ErrExpired)
-
-	// errNeedsNewSession stands for errDropped if the caller can't return an error. No copy of the
-	// write can be executed any more, so it is safe to begin it anew, with another number.
-	errNeedsNewSession = errors.New("the write needs a new session")
 )
 
 // errorOf returns the error of a final answer, or nil if the request was executed. settled says

@@ -27,10 +27,10 @@ type Answer struct {
 
 // operation is what the network has seen of an operation.
 type operation struct {
-	first   *Replicas // the first group that the clerk has asked
-	several bool      // the client has asked more than one server
-	last    labrpc.Event
-	lastAt  time.Duration
+	first         *Replicas // the first group that the clerk has asked
+	severalGroups bool      // the clerk has asked more than one group
+	last          labrpc.Event
+	lastAt        time.Duration
 }
 
 // NewCalls follows the calls to these groups from now on.
@@ -50,7 +50,7 @@ func NewCalls(w *sim.World, groups ...*Replicas) *Calls {
 		if op.first == nil {
 			op.first = g
 		}
-		op.several = op.several || g != op.first
+		op.severalGroups = op.severalGroups || g != op.first
 		if e.Reply {
 			op.last, op.lastAt = *e, w.Now()
 		}
@@ -72,7 +72,7 @@ func (c *Calls) Begin(client string) (answered func() Answer) {
 			return a
 		}
 		a.Server, a.Method = op.last.To, op.last.Method
-		if !op.several {
+		if !op.severalGroups {
 			a.Group = op.first
 		}
 		return a

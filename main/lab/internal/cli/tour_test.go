@@ -51,8 +51,7 @@ func TestTours(t *testing.T) {
 				return
 			}
 			require.Equal(t, readFile(t, file), string(read.Markdown()),
-				"if the change is intended: go test ./main/lab/internal/cli -run Tours/%s "+
-					"-update", lab.Name)
+				"if the change is intended, run make tours")
 			exercises := 0
 			for _, r := range read.Runs {
 				if r.Mutant != "" {

@@ -62,7 +62,7 @@ func (ls *Links) accept(from Target) error {
 		return nil
 	case from.Addr == "" || ls.isCut(from.Name):
 		return errors.New("it has ended the link")
-	case ls.count(true) >= maxInbound:
+	case ls.inboundCount() >= maxInbound:
 		return fmt.Errorf("it has %d inbound links already", maxInbound)
 	}
 	if err := errors.Join(CheckName(from.Name), CheckAddr(from.Addr)); err != nil {

@@ -2,8 +2,8 @@
 //
 // The node's protocol needs two nodes to add each other, while users expect one addnode to be
 // enough. So the node that dials says Hello with its own address, and the other dials back. Both
-// repeat their Hello, and are each other's peers for as long as it is answered, and each finds
-// that the other's link leads to itself, and not to another node of its name.
+// repeat their Hello, and they stay peers while it is answered. Each verifies that the link back
+// reaches this process, and not another node with the same name.
 package links
 
 import (
@@ -56,7 +56,10 @@ var ErrNotConnected = errors.New("no such node is connected")
 func New(cfg Config) (*Links, error) {
 	t, err := tcp.New(tcp.Config{Cluster: cfg.Network, Name: cfg.Name, Security: cfg.Security,
 		Logger: cfg.Logger})
-	return &Links{cfg: cfg, tcp: t, instance: rand.Text()}, err
+	if err != nil {
+		return nil, err
+	}
+	return &Links{cfg: cfg, tcp: t, instance: rand.Text()}, nil
 }
 
 // Serve answers other nodes until Close.
@@ -125,7 +128,7 @@ func (ls *Links) Connect(t Target) error {
 	if err := checkNotOwn(t, ls.cfg.Name); err != nil {
 		return err
 	}
-	if ls.find(t) == nil && ls.count(false) >= maxOutbound {
+	if ls.find(t) == nil && ls.outboundCount() >= maxOutbound {
 		return fmt.Errorf("the node has %d links already", maxOutbound)
 	}
 	if old := ls.find(Target{Name: t.Name}); old != nil && old.answered && old.Addr != t.Addr {
@@ -188,14 +191,16 @@ func (ls *Links) find(t Target) *link {
 	return nil
 }
 
-func (ls *Links) count(inbound bool) (n int) {
+func (ls *Links) inboundCount() (n int) {
 	for _, l := range ls.links {
-		if l.Inbound == inbound {
+		if l.Inbound {
 			n++
 		}
 	}
 	return n
 }
+
+func (ls *Links) outboundCount() int { return len(ls.links) - ls.inboundCount() }
 
 func (ls *Links) open(t Target, inbound bool) *link {
 	if ls.closed {

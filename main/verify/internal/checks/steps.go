@@ -29,6 +29,9 @@ var gate = []step{
 	command("soak-share", 30, soak+" -fixed=0 -fresh=2 -plain=2 -stalls=false -for=30s",
 		"labgob", "labrpc", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow",
 		"main/agreement", "main/6.5840", "main/verify/internal/soak").within("soak"),
+	command("tours", 120, longTier+"make test PKG=./main/lab/internal/cli "+
+		`TESTFLAGS="-run='TestTours/^(raft|kvraft|shardctrler|shardkv|mr|pow)$$'"`,
+		"labrpc", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow").within("cli-5"),
 	lint("6.5840", 5),
 	lint("verify/browser", 10),
 	lint("verify/compat", 5),
@@ -71,7 +74,7 @@ var long = inParts([]step{
 	race("commands", 240, "./main/...",
 		"./main/agreement/... ./main/lab/... ./main/verify/internal/overload"),
 	command("overload", 150, longTier+"make race PKG='./main/verify/internal/overload'",
-		"main/verify/internal/overload", "raft/rsm", "admit.go"),
+		"main/verify/internal/overload", "raft/rsm", "extra_admit.go"),
 	command("race-today", 900, longTier+"make today TESTFLAGS=-race", "main/6.5840").
 		split("^Test[A-M]", "^Test[N-P]"),
 	// The race detector would distort what these tests measure.
@@ -120,6 +123,8 @@ var long = inParts([]step{
 		"main/lab/internal/cli/testdata/explained", "main/lab/internal/hints", "mr/mrtest/lab1",
 		"raft/internal/property", "hints.txt"),
 
+	command("break-it", 300, "make test PKG=./main/lab/internal/learn/tour "+
+		"TESTFLAGS='-run=BreakIt -break'", "TOUR.md", "raft/testdata", "suite_test.go"),
 	command("tiers", 150,
 		"go test -count=1 -timeout 60m ./main/verify/internal/checks -run=Tier -tiers",
 		"suite_test.go", "raft/testdata", "labrpc/labtest/tiers.go", "labrpc/labtest/fault"),
@@ -134,9 +139,9 @@ var long = inParts([]step{
 	command("compat", 420, `make compat TESTFLAGS="-skip='TestPrograms|TestLoad|TestBlackBox'"`,
 		"main/verify/compat", "main/docs/reference/upgrading.md", "deprecated.go"),
 	command("compat-programs", 420, "make compat TESTFLAGS=-run=TestPrograms",
-		"main/verify/compat", "admit.go", "raft/consensus", "raft/rsm"),
+		"main/verify/compat", "extra_admit.go", "raft/consensus", "raft/rsm"),
 	command("compat-load", 200, "make compat TESTFLAGS=-run=TestLoad",
-		"main/verify/compat", "raft/rsm", "admit.go", "mr"),
+		"main/verify/compat", "raft/rsm", "extra_admit.go", "mr"),
 	command("compat-tests", 300, "make compat TESTFLAGS=-run=TestBlackBox", "main/verify/compat",
 		"deprecated.go"),
 	command("install", 340, "make check-install", "main/lab/install",

@@ -42,6 +42,9 @@ func codeLines(n ast.Node, source []byte) []string {
 	switch n.Kind() {
 	case ast.KindCodeBlock, ast.KindFencedCodeBlock:
 		block := strings.ReplaceAll(string(n.Lines().Value(source)), "\r", "")
+		if strings.HasPrefix(block, "git apply ") {
+			return nil // a tour's "Break it", which TestBreakItCommandsFail of package tour runs
+		}
 		return strings.Split(strings.ReplaceAll(block, "\\\n", " "), "\n")
 	case ast.KindCodeSpan:
 		var span string

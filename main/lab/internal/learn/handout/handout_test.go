@@ -33,20 +33,20 @@ var solved = map[string]string{
 // a function before you add it.
 var harmless = regexp.MustCompile(`^(` + strings.Join([]string{
 	`.*:(String|Error|Unwrap|MarshalText|UnmarshalText|init)`,
-	`raft/(persister|storage).go:.*`,                    // the course hands out the Persister
+	`raft/(persister|extra_storage).go:.*`,              // the course hands out the Persister
 	`raft/internal/(limits|operator|property|rules)/.*`, // parts of the suite
-	`raft/consensus/members.go:Check`,
-	`kvraft/lock.go:.*`, // a client of the store
+	`raft/consensus/extra_members.go:Check`,
+	`kvraft/extra_lock.go:.*`, // a client of the store
 	`raft/rsm/clerk/.*:(Sleep|ended)|raft/rsm/internal/deadline/.*:Of`,
 	`shardctrler/.*:(GIDs|shardsOf)`,
 	// A sequential MapReduce, and how it reads its input
-	`mr/(app|failure|sequential).go:.*|mr/internal/(memlimit|records)/.*`,
+	`mr/(app|extra_failure|sequential).go:.*|mr/internal/(memlimit|records)/.*`,
 	// The suite computes the first difficulty from Bitcoin's number formats.
 	`pow/consensus/(compact|hash|header|params|rule|uint256|work).go:.*`,
 	// Encodings and accessors of types that it names
-	`pow/ledger/((tx|wire).go:.*|mempool.go:Get|query.go:(Height|Confirmations))`,
-	`pow/ledger/(evict.go:(less|score|Before|SetIndex|Len|Less|Swap|Push|Pop))`,
-	`pow/ledger/sigcache.go:NewSigCache`,
+	`pow/ledger/((tx|extra_wire).go:.*|mempool.go:Get|extra_query.go:(Height|Confirmations))`,
+	`pow/ledger/(extra_evict.go:(less|score|Before|SetIndex|Len|Less|Swap|Push|Pop))`,
+	`pow/ledger/extra_signatures.go:NewSigCache`,
 }, "|") + `)$`)
 
 var function = regexp.MustCompile(`(?m)^func (?:\(.*?\) )?(\w+)`)

@@ -1,7 +1,9 @@
 package tour
 
 import (
+	"cmp"
 	"encoding/json"
+	"flag"
 	"os"
 	"os/exec"
 	"path"
@@ -51,24 +53,65 @@ func TestMutantsBreakTheExcerpts(t *testing.T) {
 	require.NotZero(t, claims)
 }
 
+// A breakIt is the block of commands below a "Break it".
+type breakIt struct{ patch, setting, lab, test string }
+
+var breakItCommands = regexp.MustCompile(`^git apply (\S+)\n` +
+	`(LAB_TIER=full )?go test \./(\w+) -run '\^(Test\w+)\$'\ngit apply -R (\S+)\n`)
+
+// breakIts returns those of all tours. Each must have the patch and the test of its paragraph.
+func breakIts(t *testing.T) (all []breakIt) {
+	tours, err := filepath.Glob(filepath.Join(repository, "*", File))
+	require.NoError(t, err)
+	for _, tour := range tours {
+		lab := filepath.Base(filepath.Dir(tour))
+		text := strings.ReplaceAll(readText(t, tour), "\r\n", "\n")
+		for _, rest := range strings.Split(text, "**Break it:**")[1:] {
+			paragraph, rest, _ := strings.Cut(rest, "\n\n")
+			commands := breakItCommands.FindStringSubmatch(strings.TrimPrefix(rest, "```text\n"))
+			require.NotNil(t, commands, "%s has no commands for%s", tour, paragraph)
+			b := breakIt{commands[1], strings.TrimSpace(commands[2]), commands[3], commands[4]}
+			require.Equal(t, lab, b.lab)
+			require.Equal(t, b.patch, commands[5], "the patch that is undone")
+			require.Equal(t, path.Join(lab, mutantLink.FindStringSubmatch(paragraph)[1]), b.patch)
+			require.Contains(t, paragraph, "`"+b.test+"`")
+			all = append(all, b)
+		}
+	}
+	require.NotEmpty(t, all)
+	return all
+}
+
 // A tour tells its reader to apply its patches with git, which is stricter than lab mutants.
 func TestGitAppliesAndUndoesThePatches(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip(err)
 	}
-	tours, err := filepath.Glob(filepath.Join(repository, "*", File))
-	require.NoError(t, err)
-	require.NotEmpty(t, tours)
-	for _, tour := range tours {
-		text := readText(t, tour)
-		lab := filepath.Base(filepath.Dir(tour))
-		for i, link := range mutantLink.FindAllStringSubmatch(text, -1) {
-			patch := path.Join(lab, link[1])
-			if i == 0 {
-				require.Contains(t, text, "\ngit apply "+patch+"\ngit apply -R "+patch+"\n")
-			}
-			t.Run(patch, func(t *testing.T) { applyAndUndo(t, patch) })
-		}
+	for _, b := range breakIts(t) {
+		t.Run(b.patch, func(t *testing.T) { applyAndUndo(t, b.patch) })
+	}
+}
+
+var runBreakIts = flag.Bool("break", false, `run the test of each "Break it" on its patch`)
+
+// The command has only the seeds of its tier, whereas lab mutants tries all of them.
+func TestBreakItCommandsFail(t *testing.T) {
+	if !*runBreakIts {
+		t.Skip("it builds a lab for each patch: add -break")
+	}
+	for _, b := range breakIts(t) {
+		t.Run(b.patch, func(t *testing.T) {
+			mutant := loadMutant(t, filepath.Join(repository, b.patch))
+			overlay, err := mutant.Patch.Overlay(repository, t.TempDir())
+			require.NoError(t, err)
+			test := exec.Command("go", "test", "-overlay", overlay, "./"+b.lab,
+				"-run", "^"+b.test+"$")
+			test.Dir = repository
+			test.Env = append(os.Environ(), cmp.Or(b.setting, "LAB_TIER=quick"))
+			out, err := test.CombinedOutput()
+			require.Error(t, err, "%s", out)
+			require.Contains(t, string(out), "--- FAIL: "+b.test+" ")
+		})
 	}
 }
 

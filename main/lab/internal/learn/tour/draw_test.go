@@ -39,7 +39,7 @@ func TestPictures(t *testing.T) {
 			now, err := os.ReadFile(file)
 			require.NoError(t, err)
 			require.Equal(t, string(now), string(drawn),
-				"%s: if its transcript has changed: go test ./main/lab/internal/learn/tour -update",
+				"%s: if its transcript has changed, run make tours",
 				file)
 		}
 	}

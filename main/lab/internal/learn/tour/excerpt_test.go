@@ -247,7 +247,7 @@ func TestExcerpts(t *testing.T) {
 				same++
 			}
 			t.Errorf("%s:%d: the quoted code has changed. Read the text around it, and then: "+
-				"go test ./main/lab/internal/learn/tour -update && go run ./main/lab/translate",
+				"make tours",
 				page, 1+strings.Count(text[:same], "\n"))
 		}
 	}

@@ -14,7 +14,6 @@
     - go test ./raft -args -h
     - go test ./raft -run TestBasicAgree2B -lab.seed=1 -lab.trace=/tmp/traces
     - lab view /tmp/traces/raft-TestBasicAgree2B-seed1.jsonl -format shiviz -o /tmp/raft.log
-    - {command: go test ./raft -run NAME, replace: [NAME, TestReElection2A]}
     - go test ./raft -run 3A
     - go test ./raft -run TestBackup2B -lab.seed=7
     - go test ./raft -v -run TestBackup2B -lab.seed=7
@@ -24,31 +23,24 @@
     - go test ./raft -run TestConcurrentStarts2B -lab.inject=drop=30%,delay=50ms,partition=2s,crash=1s
     - command: go test ./raft -v -run 2B -lab.inject=drop=30%,delay=50ms,partition=2s,crash=1s
       append: -lab.seeds=1
-    - {command: LAB_TIER=long go test ./raft -run TestLateVotes, append: -lab.seeds=1}
     - {command: LAB_TIER=full go test ./raft, append: -run TestBasicAgree2B}
     - command: go test ./raft -run '^$' -bench '^BenchmarkCommitLatency$' -benchtime 500ms
       append: -benchtime 1x
     - {command: go test ./kvraft, append: -run TestBasic3A}
-    - {command: go test ./kvraft -run NAME, replace: [NAME, TestOnePartition3A]}
     - go test ./kvraft -v -run TestConcurrent3A -lab.seeds=20
     - go test ./kvraft -v -run TestConcurrent3A -lab.seed=7 -lab.inject=drop=30%,crash=1s
     - go test ./kvraft -v -run TestConcurrent3A -lab.seed=1 -lab.inject=partition=4s,crash=3s -lab.page=/tmp/pages
     - go test ./kvraft -v -run TestSwarm -lab.seeds=100
     - {command: go test ./shardctrler, append: -run TestMulti}
-    - {command: go test ./shardctrler -run NAME, replace: [NAME, TestMulti]}
     - go test ./shardctrler -v -run TestMulti -lab.seeds=20
     - go test ./shardctrler -v -run TestMulti -lab.seed=7 -lab.inject=drop=30%,crash=1s
     - {command: go test ./shardkv, append: -run TestStaticShards}
-    - {command: go test ./shardkv -run NAME, replace: [NAME, TestStaticShards]}
     - go test ./shardkv -v -run TestConcurrent1 -lab.seeds=20
     - go test ./shardkv -v -run TestConcurrent1 -lab.seed=7 -lab.inject=drop=30%,crash=1s
-    - {command: LAB_TIER=long go test ./shardkv -run TestCutOffAtEachStep, append: -lab.seeds=1}
     - {command: go test ./mr, append: -run TestWordCount}
-    - {command: go test ./mr -run NAME, replace: [NAME, TestWordCount]}
     - go test ./mr -v -run TestWordCount -lab.seeds=20
     - go test ./mr -v -run TestWordCount -lab.seed=7 -lab.inject=drop=30%,crash=10s
     - {command: go test ./pow, append: -run TestConverge}
-    - {command: go test ./pow -run NAME, replace: [NAME, TestConverge]}
     - go test ./pow -v -run TestConverge -lab.seeds=20
     - go test ./pow -v -run TestConverge -lab.seed=7 -lab.inject=drop=30%,crash=10s
     - go test ./pow/powtest/internal/tinyledger -v -run TinyLedger/Attacker
@@ -317,9 +309,6 @@
   replace: [-update, -update=false]
   steps:
     - go test ./main/lab/internal/build/patch -run OursApply -update
-    - command: go test ./main/lab/internal/learn/tour -update && go run ./main/lab/translate
-      append: -todo
-    - {command: go test ./main/lab/internal/cli -run Tours -update, replace: [Tours, Tours/kvsrv]}
     - go test ./main/lab/internal/learn/traps -v
     - LAB_TIER=full go test ./main/lab/internal/learn/traps -v -run 'Caught/^lock$/reliable/trap'
 

@@ -12,7 +12,7 @@ import (
 )
 
 // This file keeps snapshots out of the event loop and out of memory, if the storage allows it. It
-// is the driver's half of consensus/ondisk.go, and none of it is in the papers.
+// is the driver's half of consensus/extra_ondisk.go, and none of it is in the papers.
 
 // A Spooler is a [Storage] that writes snapshots independently of the state. A peer on a Spooler
 // keeps no snapshot in memory, and its event loop never writes or reads a snapshot.

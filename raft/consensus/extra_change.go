@@ -140,6 +140,14 @@ func (n *Node) advanceChange() {
 	}
 }
 
+// retryOperatorRequests goes on with removals, a transfer and a change, at each heartbeat.
+func (n *Node) retryOperatorRequests() {
+	n.dropRemoved()
+	n.transfer.asked = false
+	n.sendTimeoutNow()
+	n.advanceChange()
+}
+
 // appendNextMembers appends the next configuration on the way to the wanted members, once it is
 // safe to do so: steps 2 to 4 of ChangeMembers.
 func (n *Node) appendNextMembers(current *Configuration) {

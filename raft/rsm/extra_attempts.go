@@ -1,6 +1,8 @@
 package rsm
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 
@@ -80,4 +82,18 @@ func (s *Server[Op, Result]) qualifyBusy(r Request, err error) error {
 		return err
 	}
 	return errBusyMaybe
+}
+
+// recall answers a request that is too large for this leader's log. An earlier leader with a
+// higher limit may have executed the request: then recall returns the result from the session.
+// Otherwise it returns refusal.
+func (s *Server[Op, Result]) recall(ctx context.Context, r Request, refusal error) (
+	Result, error,
+) {
+	var result Result
+	err := s.Read(ctx, func() {
+		result, refusal = s.sessions.Recall(r, refusal)
+		refusal = cmp.Or(refusal, s.sessions.checkSaved(r))
+	})
+	return result, cmp.Or(err, refusal)
 }

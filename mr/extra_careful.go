@@ -28,7 +28,7 @@ func (w *worker) useRecord(at *attempt, record int64, use func() error) error {
 	w.mark(at, false)
 	// Until the coordinator has this number, it would blame the previous record.
 	err := w.retry(func() (answered bool, err error) {
-		w.Gate("worker")
+		w.waitIfPaused()
 		return w.sendHeartbeat(at, HeartbeatArgs{Record: record + 1})
 	})
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 )
 
 // This file keeps commands out of a leader's log while its disk is behind or its backlog is full:
-// see section Overload in doc.go, and consensus/backlog.go. None of it is in the papers.
+// see section Overload in doc.go, and consensus/extra_backlog.go. None of it is in the papers.
 
 // ErrBusy means that a leader has refused a command because it has too many. It may accept the
 // command later.
@@ -67,8 +67,8 @@ const proposalSize = 32 // bytes, without the data
 // roomMade is the event that makes the driver look at the queue again.
 type roomMade struct{}
 
-// propose passes a command to the node, or queues it.
-func (d *driver) propose(p proposal) {
+// queueIfOverloaded queues a command unless the node may get it now, and reports whether it has.
+func (d *driver) queueIfOverloaded(p proposal) (queued bool) {
 	a := &d.admission
 	if p.waiter != nil {
 		a.starts++
@@ -76,11 +76,12 @@ func (d *driver) propose(p proposal) {
 	if len(a.queue) == 0 {
 		a.moved = d.now
 		if d.hasRoom(p) {
-			d.admit(p)
-			return
+			d.endWait(p)
+			return false
 		}
 	}
 	a.queue = append(a.queue, p)
+	return true
 }
 
 // hasRoom reports whether a command may be passed to the node now.
@@ -106,15 +107,13 @@ func (d *driver) maxBacklog() int {
 	return consensus.DefaultMaxBacklogBytes
 }
 
-// admit passes a command to the node.
-func (d *driver) admit(p proposal) {
+// endWait takes a command out of the counts of those that wait for the log.
+func (d *driver) endWait(p proposal) {
 	if p.waiter == nil {
 		d.rf.offered.Add(-int64(proposalSize + len(p.Data)))
 	} else {
 		d.admission.starts--
 	}
-	d.starts = append(d.starts, p.waiter)
-	d.node.Step(d.now, p.Propose)
 }
 
 // reportUnapplied tells the node how many committed bytes the service has not received, and
@@ -138,7 +137,8 @@ func (d *driver) admitQueued(unapplied int) {
 		a.refusing = false
 	}
 	for d.canAdmit() {
-		d.admit(a.queue[0])
+		d.endWait(a.queue[0])
+		d.propose(a.queue[0].Propose, a.queue[0].waiter)
 		a.queue[0] = proposal{}
 		a.queue, a.moved = a.queue[1:], d.now
 	}

@@ -27,7 +27,7 @@ type peer struct {
 	best        *headers.Entry // the best block that the peer is known to have, or nil
 	wantHeaders bool           // request headers again when the request in flight has ended
 
-	clockWarning clockWarning // about blocks that are dated too far ahead (clock.go)
+	clockWarning clockWarning // about blocks that are dated too far ahead (extra_clock.go)
 
 	// Transactions (txrelay.go).
 	txsToAnnounce      []consensus.Hash
@@ -36,7 +36,7 @@ type peer struct {
 	txsToRequest       []consensus.Hash
 	inventoryEntries   int // the number of entries of Node.inventory in which the peer occurs
 
-	// Requests and their backoff (requests.go).
+	// Requests and their backoff (extra_requests.go).
 	inFlight           [requestKinds]*request
 	openCalls          atomic.Int32  // RPCs that have not returned, including stalled ones
 	stalls             int           // unanswered requests in a row
@@ -46,7 +46,7 @@ type peer struct {
 	blocksBackoffUntil time.Duration // no blocks are requested before this time
 	onOtherNetwork     bool          // the last reply had another NetworkID
 
-	// Defenses (hardening.go).
+	// Defenses (extra_hardening.go).
 	bannedUntil      time.Duration
 	presync          *presync.State // nil unless the peer's chain is in presync or redownload
 	lowWorkUntil     time.Duration  // after a failed presync, no headers are requested until then

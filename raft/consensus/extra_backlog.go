@@ -58,3 +58,14 @@ func (n *Node) recordFull(p *progress, full bool) {
 		n.announceCommit()
 	}
 }
+
+// alive takes a sign of life for a heartbeat of the leader, or for a follower's reply to one.
+func (n *Node) alive(ev Alive) {
+	switch p := n.lead.peer(ev.From); {
+	case ev.Term != n.currentTerm:
+	case p != nil:
+		p.active = true
+	case n.leader != nobody && ev.From == n.leader:
+		n.heardFromLeader(ev.Term, ev.From)
+	}
+}

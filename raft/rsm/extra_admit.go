@@ -13,7 +13,7 @@ import (
 
 // admit registers a waiter for a request, unless the server is overloaded. If the request would be
 // answered too late, admit pauses and tries again while the caller's deadline leaves time: see
-// overload.go.
+// extra_overload.go.
 func (s *Server[Op, Result]) admit(ctx context.Context, r Request, size int) (
 	w *waiter[Result], retry bool, err error,
 ) {

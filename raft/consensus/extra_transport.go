@@ -20,73 +20,22 @@ func (c *Config) flow() flow.Config {
 
 // The leader's side.
 
-// sendEntries sends the entries from nextIndex on that are not in flight, as far as the link has
-// room. Each append has some entries, or part of one.
-func (n *Node) sendEntries(p *progress) {
-	mode := flow.Pipelined
-	if p.state == probing {
-		mode = flow.OneAtATime
-	}
-	for {
-		next, ok := p.sender.Next(n.now, flow.After(n.log.lastIndex()), mode)
-		if !ok {
-			return
-		}
-		room := min(p.sender.MessageSize(), n.cfg.MaxBatchBytes)
-		index := next.From.Index
-		first := n.log.slice(index, index)[0]
-		if next.From.Offset == 0 && len(first.Data) <= room && index < next.To.Index {
-			m := n.appendEntriesArgs(index-1, n.batch(index, next.To.Index-1, room))
-			n.sendAppend(p, m, flow.Span{From: next.From, To: flow.After(m.last())})
-			continue
-		}
-		part, carries := next.Cut(first.Data, room)
-		first.Data = part.Data
-		m := n.appendEntriesArgs(index-1, []Entry{first})
-		m.Offset, m.More = part.Offset, !part.Last
-		n.sendAppend(p, m, carries)
-	}
+// needsParts reports whether the first entry of next can't be sent whole in room bytes.
+func (n *Node) needsParts(next flow.Span, room int) bool {
+	index := next.From.Index
+	first := n.log.slice(index, index)[0]
+	return next.From.Offset != 0 || len(first.Data) > room || index >= next.To.Index
 }
 
-// batch returns the entries from index i to j, limited to size bytes but at least one entry.
-func (n *Node) batch(i, j, size int) []Entry {
-	all := n.log.slice(i, j)
-	for k := range all {
-		if size -= sizeOf(all[k : k+1]); k > 0 && size < 0 {
-			return all[:k:k]
-		}
-	}
-	return all
-}
-
-func (n *Node) sendEmpty(p *progress, m *AppendEntriesArgs) { n.sendAppend(p, m, flow.Span{}) }
-
-// sendAppend numbers m and sends it. carries is the part of the log that m contains.
-func (n *Node) sendAppend(p *progress, m *AppendEntriesArgs, carries flow.Span) {
-	m.Acked = p.state == probing && p.lostIndex > 0 && m.PrevLogIndex <= p.lostIndex &&
-		n.members().votes(p.id)
-	m.Seq = p.sender.Send(n.now, carries, sizeOf(m.Entries))
-	n.out.Messages = append(n.out.Messages, Send{p.id, m})
-	p.mustSend, p.commitSent = false, m.LeaderCommit
-}
-
-// sendChunks sends as much of the snapshot as the link has room for. A chunk serves as heartbeat,
-// but does not carry the round that reads wait for.
-func (n *Node) sendChunks(p *progress) {
-	for s := p.snapshot; ; {
-		next, ok := p.sender.Next(n.now, flow.After(0), flow.Pipelined)
-		if !ok {
-			return
-		}
-		chunk, carries := next.Cut(s.Data, min(p.sender.MessageSize(), n.cfg.SnapshotChunk))
-		n.out.Messages = append(n.out.Messages, Send{p.id, &InstallSnapshotArgs{
-			Term: n.currentTerm, LeaderID: n.cfg.ID,
-			LastIncludedIndex: s.Index, LastIncludedTerm: s.Term, Members: s.Members,
-			Offset: chunk.Offset, Data: chunk.Data, Done: chunk.Last,
-			Seq: p.sender.Send(n.now, carries, len(chunk.Data)),
-		}})
-		p.mustSend = n.lead.roundSent < n.lead.round
-	}
+// sendPart sends up to room bytes of the first entry of next.
+func (n *Node) sendPart(p *progress, next flow.Span, room int) {
+	index := next.From.Index
+	first := n.log.slice(index, index)[0]
+	part, carries := next.Cut(first.Data, room)
+	first.Data = part.Data
+	m := n.appendEntriesArgs(index-1, []Entry{first})
+	m.Offset, m.More = part.Offset, !part.Last
+	n.sendAppend(p, m, carries)
 }
 
 // recordReply records a reply of this term, and returns the progress of its sender and the request
@@ -146,9 +95,6 @@ func (n *Node) requestFailed(ev RequestFailed) {
 }
 
 // The follower's side.
-
-// last returns the index of the last entry.
-func (m *AppendEntriesArgs) last() int { return m.PrevLogIndex + len(m.Entries) }
 
 // isPart reports whether m carries part of an entry.
 func (m *AppendEntriesArgs) isPart() bool { return m.Offset != 0 || m.More }

@@ -1,0 +1,73 @@
+package raft
+
+import (
+	"fmt"
+	"time"
+
+	"6.824/labrpc/loop"
+	"6.824/raft/consensus"
+)
+
+// This file has all that a peer does differently in a simulation, or only for its tests.
+
+// A probe is a [Host] through which the references' suites reach into a peer: see internal/limits.
+type probe interface {
+	// Tune changes settings of the node that Config does not offer.
+	Tune(*consensus.Config)
+	// Miscounted reports a counter that differs from what it counts.
+	Miscounted(error)
+}
+
+// auditInTests compares the driver's counters with what they count, and tells a probe of any
+// difference. A counter that leaks does no harm at first, and then makes the peer busy for ever.
+func (d *driver) auditInTests() {
+	p, ok := d.rf.config.Host.(probe)
+	if !ok {
+		return
+	}
+	check := func(name string, counted, actual int) {
+		if counted != actual {
+			p.Miscounted(fmt.Errorf("counts %d %s, but has %d", counted, name, actual))
+		}
+	}
+	status, uncommitted := d.node.Status(), 0
+	for index := status.CommitIndex + 1; index <= status.LastIndex; index++ {
+		entry := consensus.Apply{Data: d.entry(index).Data}
+		uncommitted += entry.Size()
+	}
+	check("uncommitted bytes", d.node.Uncommitted(), uncommitted)
+
+	starts := 0
+	for _, queued := range d.admission.queue {
+		if queued.waiter != nil {
+			starts++
+		}
+	}
+	check("waiting calls of Start", d.admission.starts, starts)
+
+	a := d.rf.applier
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.idle {
+		check("unapplied bytes", int(a.bytes.Load()), 0)
+	}
+}
+
+// slowWrite is how long the last write must have taken to make another goroutine worthwhile.
+const slowWrite = 50 * time.Microsecond
+
+// diskMayBeSlow reports whether the next write may take long. On the real machine, any disk may
+// stall, even if it has always been fast, and a leader that waited for it would be deposed. In a
+// simulation, writes take no time unless the test has made the disk slow.
+func (d *driver) diskMayBeSlow() bool {
+	realDisk := d.rf.config.Host == loop.Real && !d.rf.mailbox.inMemory
+	return d.journal.LastWriteTime() > slowWrite || realDisk
+}
+
+// keepRunRepeatable lets virtual time pass after a background write that has taken none. The event
+// of its end would otherwise race with the other events of this instant.
+func (d *driver) keepRunRepeatable() {
+	if d.journal.LastWriteTime() == 0 {
+		time.Sleep(time.Nanosecond)
+	}
+}
