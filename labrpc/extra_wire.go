@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"6.824/labgob"
+	"6.824/labrpc/internal/stale"
 )
 
 // A body is the content of a message: the arguments or the reply, encoded.
@@ -136,4 +137,20 @@ func (w *wire) fresh(b []byte) any {
 		return nil
 	}
 	return p
+}
+
+// decode decodes a reply into the caller's variable, and reports an old value that survives there.
+func (c *call) decode(m *message) error {
+	labgob.CheckDefault(c.replyDest)
+	n, reply := c.end.net, reflect.Indirect(reflect.ValueOf(c.replyDest))
+	reused := n.staleReply != nil && reply.IsValid() && !reply.IsZero()
+	if err := m.wire.decode(m.payload, c.replyDest); err != nil {
+		return fmt.Errorf("reply: %w", err)
+	}
+	if reused {
+		if field := stale.In(reply, reflect.ValueOf(m.wire.fresh(m.payload))); field != "" {
+			n.staleReply(c.failure(field))
+		}
+	}
+	return nil
 }

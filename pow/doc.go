@@ -24,15 +24,11 @@
 //
 // # The rest of the node
 //
-//	node.go            the node's state, its start and its end
-//	loop.go            its event loop, and long computations outside the loop
-//	messages.go        the protocol
-//	serve.go           the RPC handlers
-//	extra_config.go    its configuration and limits
-//	extra_requests.go  requests to peers, with timeouts and backoff
-//	extra_peers.go     the state of each peer; adding and removing peers
-//	extra_query.go     queries and events for the node's user
-//	extra_wallet.go    making payments
+//	node.go      the node's state, its start and its end
+//	loop.go      its event loop, and long computations outside the loop
+//	messages.go  the protocol
+//	serve.go     the RPC handlers
+//	extra_*.go   settings, peers, requests with timeouts and backoff, queries, and the wallet
 //
 // # Hardening
 //

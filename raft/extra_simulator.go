@@ -53,21 +53,15 @@ func (d *driver) auditInTests() {
 	}
 }
 
-// slowWrite is how long the last write must have taken to make another goroutine worthwhile.
-const slowWrite = 50 * time.Microsecond
-
-// diskMayBeSlow reports whether the next write may take long. On the real machine, any disk may
-// stall, even if it has always been fast, and a leader that waited for it would be deposed. In a
-// simulation, writes take no time unless the test has made the disk slow.
-func (d *driver) diskMayBeSlow() bool {
-	realDisk := d.rf.config.Host == loop.Real && !d.rf.mailbox.inMemory
-	return d.journal.LastWriteTime() > slowWrite || realDisk
-}
-
 // keepRunRepeatable lets virtual time pass after a background write that has taken none. The event
 // of its end would otherwise race with the other events of this instant.
 func (d *driver) keepRunRepeatable() {
 	if d.journal.LastWriteTime() == 0 {
 		time.Sleep(time.Nanosecond)
 	}
+}
+
+// hasRealDisk reports whether the peer's disk is neither simulated nor in memory.
+func (d *driver) hasRealDisk() bool {
+	return d.rf.config.Host == loop.Real && !d.rf.mailbox.inMemory
 }

@@ -136,6 +136,14 @@ func (g *guard) sameCopy(v *view, args *installArgs) bool {
 	return v.receipts.match(args.Shard, args.Num, args.From)
 }
 
+// ignoreOtherCopy changes v if what has arrived is from another copy of the shard. That position
+// means nothing to this sender. So its piece is logged, and the guardedMachine decides.
+func (g *guard) ignoreOtherCopy(v *view, args *installArgs) {
+	if !g.sameCopy(v, args) {
+		v.arrived[args.Shard] = args.Piece.From
+	}
+}
+
 // confirmCopy withdraws a reply that lets the sender delete its copy, if another group has sent
 // the shard as well.
 func (g *guard) confirmCopy(args *installArgs, reply *installReply) {

@@ -23,7 +23,7 @@ import (
 // the new owner serves the shard meanwhile, and the repeated piece does not undo its writes.
 //
 // The guard looks for an operator's mistakes, such as a group that runs on a backup. Unless it
-// finds one, it allows every step, so you need not follow its calls.
+// finds one, it allows every step and changes nothing, so you need not follow its calls.
 
 const (
 	// pollInterval is the interval at which a leader asks the controller for the next
@@ -92,7 +92,7 @@ func (kv *ShardKV) adoptNext(v *view) error {
 // Once the new owner has the whole shard, handOver logs the deletion of this group's copy. Each
 // shard has its own goroutine for this, until Kill, so that no shard waits for another.
 func (kv *ShardKV) handOver(i int) {
-	for kv.letMachineCatchUp() { // until Kill
+	for kv.letMachineCatchUp() { // a short pause, so that runs repeat; false after Kill
 		v := kv.view.Load()
 		if v.states[i] != Leaving {
 			kv.await(kv.leavingHint[i], noTimeout)
@@ -160,11 +160,7 @@ func (kv *ShardKV) Install(args *installArgs, reply *installReply) {
 	if kv.guard.refusesPiece(&v, args, reply) {
 		return
 	}
-	if !kv.guard.sameCopy(&v, args) {
-		// The group's position in another copy of the shard means nothing to this sender. Have the
-		// piece logged, so that the guardedMachine decides between the copies.
-		v.arrived[args.Shard] = args.Piece.From
-	}
+	kv.guard.ignoreOtherCopy(&v, args)
 	kv.receive(&v, args, reply)
 	kv.guard.confirmCopy(args, reply)
 }

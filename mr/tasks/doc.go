@@ -16,11 +16,9 @@
 // worker was presumed dead, and the output of all others is ignored. Exported names say "running"
 // for in progress and "done" for completed.
 //
-//	types.go          the vocabulary: ID, Attempt, Order
-//	table.go          the states: handing out a task, its completion, the death of its worker
-//	pick.go           which task a worker gets: locality (§3.4) and backup tasks (§3.6)
-//	failures.go       failed attempts, lost outputs (§3.3); extra_badrecords.go has §4.6
-//	extra_stalled.go  workers that send heartbeats but make no progress
-//	extra_replay.go   the changes that must outlive the coordinator
-//	extra_stats.go    the state of the job, for people
+//	types.go     the vocabulary: ID, Attempt, Order
+//	table.go     the states: handing out a task, its completion, the death of its worker
+//	pick.go      which task a worker gets: locality (§3.4) and backup tasks (§3.6)
+//	failures.go  failed attempts, and lost outputs (§3.3)
+//	extra_*.go   bad records (§4.6), stalled workers, the journal's records, and statistics
 package tasks

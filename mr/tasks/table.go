@@ -155,7 +155,7 @@ func (t *Table) startAttempt(now time.Duration, id ID, name string) Order {
 	task.running = append(task.running,
 		execution{attempt: a, worker: name, started: now, backup: backup, record: noRecord})
 	t.phases[id.Phase].inProgress[id.N] = struct{}{}
-	// Skip and Careful serve to leave out bad input records (§4.6); see failures.go.
+	// Skip and Careful serve to leave out bad input records (§4.6), if the job asks for that.
 	o := Order{Action: Run, ID: id, Attempt: a, Skip: slices.Clone(task.skip), Backup: backup,
 		Careful: t.cfg.Skip && task.workerDied}
 	if id.Phase == Reduce {
@@ -251,7 +251,7 @@ func (t *Table) WorkerDied(name string) {
 	}
 	if w.busy {
 		t.stats.Expired++
-		t.blameDeath(w.order.ID, w.order.Attempt)
+		t.blameDeath(w.order.ID, w.order.Attempt) // only for §4.6: a death never fails the job
 	}
 	t.abandonAttempt(w)
 	delete(t.workers, name)

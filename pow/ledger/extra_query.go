@@ -17,9 +17,6 @@ func (c *Chain) Tree() *headers.Tree { return c.tree }
 // change it.
 func (c *Chain) UTXO() *UTXO { return c.utxo }
 
-// Tip returns the last block of the active chain.
-func (c *Chain) Tip() *headers.Entry { return c.active[len(c.active)-1] }
-
 // Height returns the height of the tip; that of genesis is 0.
 func (c *Chain) Height() int { return len(c.active) - 1 }
 

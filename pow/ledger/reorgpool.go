@@ -56,7 +56,7 @@ func (p *Pool) setAside(change Change) {
 func (p *Pool) Refill(n int) (more bool) {
 	n = min(n, len(p.returning))
 	for _, t := range p.returning[:n] {
-		_ = p.add(t, afterReorg) // a transaction that is invalid on the new chain is dropped
+		_ = p.add(t, afterReorg) // drops what is invalid on the new chain, or has no room
 	}
 	p.returning = p.returning[n:]
 	if len(p.returning) == 0 {

@@ -19,9 +19,9 @@
 //	Rules, candidates    election.go  campaign, handleVoteReply, tallyVotes
 //	Rules, leaders       leader.go    sendHeartbeat, propose, sendEntries, advanceCommit
 //
-// Figure 13 is in snapshot.go. The files extra_*.go go beyond these two figures: the documentation
-// of package raft lists them, section by section. Loss detection, congestion control, reordering
-// and reassembly are in neither paper. They are in package internal/flow, which you can skip, too.
+// Figure 13 is in snapshot.go. The files extra_*.go go beyond these two figures, and package
+// raft's documentation says which sections of the papers they cover. extra_transport.go connects
+// package internal/flow: loss detection, congestion control, reordering and reassembly.
 //
 // Messages may be lost, delayed, duplicated and reordered, so each one is self-describing. A
 // message that no correct Raft would send is ignored; it never causes a panic.

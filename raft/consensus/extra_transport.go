@@ -38,19 +38,6 @@ func (n *Node) sendPart(p *progress, next flow.Span, room int) {
 	n.sendAppend(p, m, carries)
 }
 
-// recordReply records a reply of this term, and returns the progress of its sender and the request
-// that it answers. The progress is nil if the reply must be ignored.
-func (n *Node) recordReply(from, seq int) (*progress, flow.Request) {
-	p := n.lead.peer(from)
-	if p == nil || seq <= p.staleSeq {
-		return nil, flow.Request{}
-	}
-	request := p.sender.Answered(n.now, seq)
-	p.active = p.active || request.Known()
-	p.answeredSend = max(p.answeredSend, request.SentAt())
-	return p, request
-}
-
 // appendDelivered tells the sender what has become of the entries of a request.
 func (p *progress) appendDelivered(request flow.Request, m *AppendEntriesReply) {
 	if p.state == replicating {

@@ -65,7 +65,7 @@ func (n *Node) forgetLeader() {
 // afterSnapshot returns the arguments of m without the entries that the snapshot covers. Those are
 // committed, so they match (§7).
 func (n *Node) afterSnapshot(m *AppendEntriesArgs) (prevLogIndex, prevLogTerm int, _ []Entry) {
-	entries := n.wholeEntries(m)
+	entries := n.wholeEntries(m) // m.Entries, unless m has only a part of a large entry
 	if skip := n.log.snapshotIndex - m.PrevLogIndex; skip > 0 {
 		return n.log.snapshotIndex, n.log.snapshotTerm, entries[min(skip, len(entries)):]
 	}

@@ -11,16 +11,11 @@ import (
 
 // This file decides which calls a server accepts, and which get ErrBusy.
 
-// admit registers a waiter for a request, unless the server is overloaded. If the request would be
-// answered too late, admit pauses and tries again while the caller's deadline leaves time: see
-// extra_overload.go.
-func (s *Server[Op, Result]) admit(ctx context.Context, r Request, size int) (
+// registerLater handles a request that would be answered too late. It pauses and calls register
+// again, while the caller's deadline leaves time: see extra_overload.go.
+func (s *Server[Op, Result]) registerLater(ctx context.Context, r Request, size int) (
 	w *waiter[Result], retry bool, err error,
 ) {
-	w, retry, err = s.register(ctx, r, size)
-	if err != errLate {
-		return w, retry, err
-	}
 	const callSize = 4 << 10 // approximate memory of a goroutine
 	fits := s.countPausing(r, 1, callSize+size) <= s.config.MaxInFlightBytes
 	defer s.countPausing(r, -1, callSize+size)
@@ -47,8 +42,8 @@ func (s *Server[Op, Result]) admit(ctx context.Context, r Request, size int) (
 	return nil, false, ErrBusy
 }
 
-// countPausing adds n calls of size bytes to those that pause in admit, and returns the bytes of
-// all of them. n is negative for calls that go on.
+// countPausing adds n calls of size bytes to those that pause in registerLater, and returns the
+// bytes of all of them. n is negative for calls that go on.
 func (s *Server[Op, Result]) countPausing(r Request, n, size int) (bytes int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -59,34 +54,6 @@ func (s *Server[Op, Result]) countPausing(r Request, n, size int) (bytes int) {
 	}
 	ws.pausingBytes += n * size
 	return ws.pausingBytes
-}
-
-// register returns the waiter for a request whose command has size bytes. If the request is in
-// flight already, the call is a retry: it shares the first attempt's waiter and log entry.
-func (s *Server[Op, Result]) register(ctx context.Context, r Request, size int) (
-	w *waiter[Result], retry bool, err error,
-) {
-	w = &waiter[Result]{request: r, size: size, began: time.Now(), done: make(chan struct{})}
-	w.deadline, _ = deadline.Of(ctx)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.auditWaiters()
-	s.noteInherited()
-	if first := s.waiters.byRequest[r]; first != nil {
-		if s.retries.Load() >= int64(s.config.MaxInFlight) {
-			return nil, false, ErrBusy
-		}
-		s.retries.Add(1)
-		return first, true, nil
-	}
-	if err := s.checkCalls(); err != nil {
-		return nil, false, err
-	}
-	if err := s.checkQueue(w); err != nil {
-		return nil, false, err
-	}
-	s.waiters.add(w)
-	return w, false, nil
 }
 
 // checkSize returns an error if a command, whose encoding has size bytes, is too large for the log.

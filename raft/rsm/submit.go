@@ -50,7 +50,10 @@ func (s *Server[Op, Result]) replicate(ctx context.Context, c command, op *Op) o
 	if err != nil {
 		return outcome[Result]{err: err}
 	}
-	w, retry, err := s.admit(ctx, c.Request, len(encoded)) // adds a waiter, unless overloaded
+	w, retry, err := s.register(ctx, c.Request, len(encoded))
+	if err == errLate { // only under overload
+		w, retry, err = s.registerLater(ctx, c.Request, len(encoded))
+	}
 	switch {
 	case err != nil:
 		return outcome[Result]{err: err}
@@ -65,7 +68,7 @@ func (s *Server[Op, Result]) replicate(ctx context.Context, c command, op *Op) o
 // appendToLog passes a request's command to Raft. s.mu is not held, since Raft's loop needs that
 // lock for roleChanged, and may run on this goroutine.
 func (s *Server[Op, Result]) appendToLog(r Request, encoded []byte) {
-	refusal := s.rf.Offer(encoded)
+	refusal := s.rf.Offer(encoded) // like Start, but does not wait for an index
 	if refusal == nil {
 		return
 	}
@@ -73,7 +76,7 @@ func (s *Server[Op, Result]) appendToLog(r Request, encoded []byte) {
 		s.failWithRaft() // which answers the waiter
 		return
 	}
-	// admit and checkSize have ruled out the other reasons.
+	// register and checkSize have ruled out the other reasons.
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.waiters.answer(r, outcome[Result]{err: ErrWrongLeader})

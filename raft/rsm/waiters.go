@@ -2,8 +2,9 @@ package rsm
 
 import (
 	"context"
-	"fmt"
 	"time"
+
+	"6.824/raft/rsm/internal/deadline"
 )
 
 // waiter stands for a request in flight. It is registered before the command is passed to raft, so
@@ -49,7 +50,7 @@ type waiters[Result any] struct {
 	byRequest map[Request]*waiter[Result]
 	bytes     int // total size of their commands
 
-	// The calls that pause in admit, and may still become waiters.
+	// The calls that pause in registerLater, and may still become waiters.
 	pausing      map[Request]int
 	pausingBytes int
 	refusesUntil time.Time // a recent refusal concerns the deadlines before this time
@@ -59,6 +60,34 @@ type waiters[Result any] struct {
 
 func newWaiters[Result any]() waiters[Result] {
 	return waiters[Result]{byRequest: map[Request]*waiter[Result]{}, pausing: map[Request]int{}}
+}
+
+// register returns the waiter for a request whose command has size bytes. If the request is in
+// flight already, the call is a retry: it shares the first attempt's waiter and log entry.
+func (s *Server[Op, Result]) register(ctx context.Context, r Request, size int) (
+	w *waiter[Result], retry bool, err error,
+) {
+	w = &waiter[Result]{request: r, size: size, began: time.Now(), done: make(chan struct{})}
+	w.deadline, _ = deadline.Of(ctx)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.auditWaiters()
+	s.noteInherited()
+	if first := s.waiters.byRequest[r]; first != nil {
+		if s.retries.Load() >= int64(s.config.MaxInFlight) {
+			return nil, false, ErrBusy
+		}
+		s.retries.Add(1)
+		return first, true, nil
+	}
+	if err := s.checkCalls(); err != nil {
+		return nil, false, err
+	}
+	if err := s.checkQueue(w); err != nil {
+		return nil, false, err
+	}
+	s.waiters.add(w)
+	return w, false, nil
 }
 
 // add adds w, whose request must not have a waiter yet.
@@ -90,19 +119,5 @@ func (ws *waiters[Result]) answer(r Request, out outcome[Result]) {
 func (ws *waiters[Result]) failAll(err error) {
 	for r := range ws.byRequest {
 		ws.answer(r, outcome[Result]{err: err})
-	}
-}
-
-// auditWaiters tells a reference's suite if bytes are counted although nothing is in flight. Such
-// a leak does no harm at first, and then makes the server busy for ever. s.mu is held.
-func (s *Server[Op, Result]) auditWaiters() {
-	ws := &s.waiters
-	atRest := len(ws.byRequest) == 0 && len(ws.pausing) == 0
-	if !atRest || (ws.bytes == 0 && ws.pausingBytes == 0) {
-		return
-	}
-	if probe, ok := s.config.Raft.Host.(interface{ Miscounted(error) }); ok {
-		probe.Miscounted(fmt.Errorf("counts %d bytes in flight and %d that pause, but has none",
-			ws.bytes, ws.pausingBytes))
 	}
 }

@@ -86,30 +86,3 @@ func (cs *calls) wait(ctx context.Context, timeout time.Duration) (*call, error)
 
 // allAnswered reports whether every call that was sent has had its reply.
 func (cs *calls) allAnswered() bool { return cs.replies == cs.sent }
-
-const (
-	// maxInFlight bounds the bytes in flight to one server. Without a bound, the calls to a server
-	// that never answers would pile up in memory.
-	maxInFlight = 64 << 20
-	// callSize approximates the memory of a call without its arguments.
-	callSize = 1 << 10
-)
-
-// reserve counts a call of size bytes as in flight to a server. It reports false, and counts
-// nothing, if the server has reached maxInFlight.
-func (s *Servers) reserve(server, size int) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.inFlight[server] >= maxInFlight {
-		return false
-	}
-	s.inFlight[server] += callSize + size
-	return true
-}
-
-// release undoes reserve when the call has ended.
-func (s *Servers) release(server, size int) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.inFlight[server] -= callSize + size
-}

@@ -37,10 +37,9 @@ func (ls *leaderSearch) noteFailure(c *call) error {
 	return nil
 }
 
-// handleUnusualRefusal records what a refusal says. It reports whether it has chosen the next
-// server, as it does after an answer from a busy server or from another cluster, or one that names
-// a new member or an unusable server as the leader.
-func (ls *leaderSearch) handleUnusualRefusal(c *call) (handled bool) {
+// handleBusyOrForeign records what a refusal says. It reports whether it has chosen the next
+// server, as it does after most answers from a busy server, or one from another cluster.
+func (ls *leaderSearch) handleBusyOrForeign(c *call) (handled bool) {
 	ls.refusedIn = c.took
 	ls.unusable.answered(c.server, c.answer)
 	if c.answer.Refusal == WrongCluster { // ignore the leader and the voters that it names
@@ -62,18 +61,11 @@ func (ls *leaderSearch) handleUnusualRefusal(c *call) (handled bool) {
 	if ls.busy && !leads {
 		ls.servers.suspect(c.server, min(age, minTimeout)) // the rest was lost elsewhere
 	}
-	switch leader, named := ls.servers.find(c.answer.Leader); {
-	case ls.busy && (leads || age < minTimeout): // ask the same server again
+	asksAgain := ls.busy && (leads || age < minTimeout)
+	if asksAgain {
 		ls.target = c.server
-	case named && leader >= ls.known: // the leader is a new member
-		ls.servers.setLeader(leader)
-		ls.begin()
-	case named && ls.unusable.hasBadType(leader):
-		ls.skip(c.server)
-	default:
-		return false
 	}
-	return true
+	return asksAgain
 }
 
 // maxLeaderless is how long a request looks for a leader among the voters only. After that, it
@@ -124,4 +116,131 @@ func (ls *leaderSearch) explain(err error) error {
 		return fmt.Errorf("%w; %w", err, ls.unusable.reason())
 	}
 	return err
+}
+
+// learn dials the voters that the client does not know yet. Later requests use them. The client
+// learns a server's number only from that server's reply, so it may dial a server that it already
+// has an end to. The second end does no harm.
+func (s *Servers) learn(voters []int) {
+	if len(voters) == 0 { // as in almost every reply
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, number := range voters {
+		if _, known := s.index[number]; known || s.dial == nil {
+			continue
+		}
+		if end := s.dial(number); end != nil {
+			s.index[number] = len(s.ends)
+			s.ends, s.inFlight = append(slices.Clip(s.ends), end), append(s.inFlight, 0)
+			s.avoidUntil, s.former = append(s.avoidUntil, time.Time{}), append(s.former, false)
+		}
+	}
+}
+
+// markFormer marks all known servers that are not among voters as former servers. The list must
+// come from a server that has executed a request, since the lists of other servers may be out of
+// date.
+func (s *Servers) markFormer(voters []int) {
+	if len(voters) == 0 {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, i := range s.index {
+		s.former[i] = true
+	}
+	// Two numbers have the same index if a new server has taken over a former server's address.
+	for _, number := range voters {
+		if i, known := s.index[number]; known {
+			s.former[i] = false
+		}
+	}
+}
+
+// redirect records that a server is no voter by its own list. The client may have taken it for the
+// only one. So the listed servers are no longer former ones, and the next request starts with
+// them. Since the list may be out of date, no other server is ruled out.
+func (s *Servers) redirect(server int, voters []int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, number := range voters {
+		if i, known := s.index[number]; known {
+			s.former[i] = false
+		}
+	}
+	if s.leader == server {
+		s.leader = s.after(server, len(s.ends), votersOnly)
+	}
+}
+
+// roundSize returns how many of the first n servers are candidates, but at least 1.
+func (s *Servers) roundSize(n int, among candidates) (size int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, former := range s.former[:n] {
+		if among == formerServersToo || !former {
+			size++
+		}
+	}
+	return max(size, 1)
+}
+
+// answered records what a server's reply says about the servers, and the duration of the call.
+func (s *Servers) answered(server int, a *Answer, size int, took time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.index[a.Server], s.followerReads = server, a.Followers
+	switch {
+	case size >= large:
+		// An outage delays all requests in flight, and must not be mistaken for a slow link. So
+		// each sample is the faster of two large requests that did not overlap in time.
+		perByte := max(took-s.rtt, 0) / time.Duration(size)
+		if time.Since(s.lastEnded) < took { // this request overlaps the last large one
+			s.lastPerByte = min(s.lastPerByte, perByte)
+			return
+		}
+		s.perByte = (s.perByte + min(s.lastPerByte, perByte)) / 2
+		s.lastPerByte, s.lastEnded = perByte, time.Now()
+	case took < s.rtt || s.rtt == 0:
+		s.rtt = took
+	default: // smoothed, so that one late reply does not delay the detection of failures
+		s.rtt += (took - s.rtt) / 8
+	}
+}
+
+// avoid records that a request has lost some time at a server that did not serve it. Reads go to
+// other servers for ten times as long, so that a dead server costs a tenth of the time at most.
+func (s *Servers) avoid(server int, lost time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.avoidUntil[server] = time.Now().Add(10 * lost)
+}
+
+const (
+	// maxInFlight bounds the bytes in flight to one server. Without a bound, the calls to a server
+	// that never answers would pile up in memory.
+	maxInFlight = 64 << 20
+	// callSize approximates the memory of a call without its arguments.
+	callSize = 1 << 10
+)
+
+// reserve counts a call of size bytes as in flight to a server. It reports false, and counts
+// nothing, if the server has reached maxInFlight.
+func (s *Servers) reserve(server, size int) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.inFlight[server] >= maxInFlight {
+		return false
+	}
+	s.inFlight[server] += callSize + size
+	return true
+}
+
+// release undoes reserve when the call has ended.
+func (s *Servers) release(server, size int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.inFlight[server] -= callSize + size
 }

@@ -129,7 +129,7 @@ func (p *storePicture) recordCommand(id entryID, data []byte) {
 // opCodec decodes a store.Op. The store itself encodes this type, so CodecFor cannot fail.
 var opCodec, _ = labgob.CodecFor(reflect.TypeFor[store.Op]())
 
-// decodeCommand decodes the data of a log entry; raft/rsm/extra_command.go defines the layout.
+// decodeCommand decodes the data of a log entry; raft/rsm/command.go defines the layout.
 // Only a write has a session and an operation.
 func decodeCommand(data []byte) (rsm.Request, store.Op) {
 	const numTagBytes = 2 // Raft and package rsm each prepend one byte that identifies the format
