@@ -9,15 +9,6 @@ import (
 	"6.824/labrpc/internal/stale"
 )
 
-// A body is the content of a message: the arguments or the reply, encoded.
-type body struct {
-	wire    *wire
-	payload []byte   // immutable
-	err     error    // instead of a payload: why the call is invalid, found by either side
-	sum     uint64   // fingerprint of the content, if the network is observed
-	small   [64]byte // has room for the payload of most messages
-}
-
 // Sized may be implemented by arguments that are often large. Their encoding then needs one
 // allocation, instead of one whenever the buffer has to grow.
 type Sized interface {

@@ -97,7 +97,8 @@ func (n *Node) broadcastBlock(tip *headers.Entry) {
 
 // acceptBlock gives a block to the ledger, which applies the paper's rules: the tip moves to the
 // valid chain with the most work, and stays where it is in a tie (ledger/reorg.go). A block with
-// no more work than the tip is only stored, "in case it becomes longer".
+// no more work than the tip is only stored, "in case it becomes longer"; usually the node fetches
+// just its header (requestBlocks).
 //
 // A CheckedBlock need not be valid: it carries the verdict of the checks that need no chain. The
 // error is the rule that the block breaks, or a failure of the disk, which n.chain.Err also

@@ -104,6 +104,13 @@ func (n *Node) requestBlocks(p *peer) {
 	}
 }
 
+// sendGetBlocks requests blocks from p. The reply goes to onBlocks.
+func (n *Node) sendGetBlocks(p *peer, hashes []consensus.Hash) {
+	req := &request{kind: blocksRequest, hashes: hashes}
+	args := &GetBlocksArgs{Hashes: hashes, From: n.cfg.Name, Pass: p.passes.Held()}
+	send(n, p, req, "Node.GetBlocks", args, func(r *BlocksReply) { n.onBlocks(p, req, r) })
+}
+
 // requestBlocksFromAll calls requestBlocks for every peer.
 func (n *Node) requestBlocksFromAll() {
 	for _, p := range n.peers {

@@ -31,13 +31,6 @@ func (n *Node) sendGetHeaders(p *peer, locator []consensus.Hash, onReply func(*H
 	})
 }
 
-// sendGetBlocks requests blocks from p. The reply goes to onBlocks.
-func (n *Node) sendGetBlocks(p *peer, hashes []consensus.Hash) {
-	req := &request{kind: blocksRequest, hashes: hashes}
-	args := &GetBlocksArgs{Hashes: hashes, From: n.cfg.Name, Pass: p.passes.Held()}
-	send(n, p, req, "Node.GetBlocks", args, func(r *BlocksReply) { n.onBlocks(p, req, r) })
-}
-
 // sendGetTxs requests transactions from p. The reply goes to processTxs.
 func (n *Node) sendGetTxs(p *peer, ids []consensus.Hash) {
 	req := &request{kind: txsRequest, hashes: ids}

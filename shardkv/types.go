@@ -18,7 +18,7 @@ const (
 	ErrWrongGroup  Err = "ErrWrongGroup"
 	ErrWrongLeader Err = "ErrWrongLeader"
 
-	errNotYet  Err = "ErrNotYet" // the group owns the shard but has not received it yet
+	errNotYet  Err = "ErrNotYet" // ask this group again: usually, the shard is still arriving
 	errExpired Err = "ErrExpired"
 	errDropped Err = "ErrDropped"
 )

@@ -50,9 +50,9 @@ type Config struct {
 	MaxFailures  int           // failures of one task that fail the job; default 4
 	Patience     time.Duration // fail the job if nobody can write for this long; default 3 leases
 
-	// Skip leaves out records at which a function panicked twice or two workers died (§4.6). It
-	// takes MaxFailures deaths if some attempt has got past the record. A record's panics count
-	// toward MaxFailures until it is skipped, so that must be at least 2.
+	// Skip leaves out records at which a function panicked twice, or two careful attempts died
+	// (§4.6). It takes MaxFailures deaths if some attempt has got past the record. A record's
+	// panics count toward MaxFailures until it is skipped, so that must be at least 2.
 	Skip bool
 	// InRecord reports whether a careful attempt, whose worker is presumed dead, has begun its
 	// last announced record and has not returned from it. With nil, the table assumes so.

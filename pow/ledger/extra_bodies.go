@@ -14,23 +14,6 @@ import (
 // indexed. For older blocks the chain keeps only their places in the log. So the chain's memory
 // grows with the headers and the unspent outputs, but not with the transactions of the past.
 
-// body is everything about a block but its header.
-type body struct {
-	contents      // empty once the block is evicted from memory
-	blockAt  span // the block's place in the log
-	undoAt   span // the place of its undo record; zero if the log has none
-	inputs   int  // the number of inputs of all its transactions
-	arrival  int  // counts from 1 in the order of arrival, which breaks ties; 0 for genesis
-	complete bool // all blocks below it are here, too
-}
-
-// contents is the large part of a body.
-type contents struct {
-	block *Block // nil for genesis
-	ids   []consensus.Hash
-	undo  *Undo // nil until the block is first connected, which proves it valid
-}
-
 // connectedOnce reports whether the block has an undo record.
 func (b *body) connectedOnce() bool { return b.undo != nil || b.undoAt.size > 0 }
 

@@ -97,18 +97,6 @@ func (c *Chain) Confirmations(tx consensus.Hash) int {
 // Recent reports whether a transaction is in one of the active blocks that are in memory.
 func (c *Chain) Recent(tx consensus.Hash) bool { return c.txs[tx] != nil }
 
-// confirmed reports whether t is on the active chain, without reading the disk. It misses t if t's
-// block has left the memory and all of t's outputs are spent. The mempool then takes t for an
-// orphan, as Bitcoin Core does.
-func (c *Chain) confirmed(t *Tx, id consensus.Hash) bool {
-	for i := range t.Outputs {
-		if _, ok := c.utxo.Coin(OutPoint{id, uint32(i)}); ok {
-			return true
-		}
-	}
-	return c.Recent(id)
-}
-
 // Unspent is a coin and the OutPoint that identifies it.
 type Unspent struct {
 	OutPoint

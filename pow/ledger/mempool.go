@@ -236,6 +236,18 @@ func (p *Pool) precheck(t *Tx, origin txOrigin) (*poolTx, []Coin, error) {
 	return n, s.spent, nil
 }
 
+// confirmed reports whether t is on the active chain, without reading the disk. It misses t if t's
+// block has left the memory and all of t's outputs are spent. The mempool then takes t for an
+// orphan, as Bitcoin Core does.
+func (c *Chain) confirmed(t *Tx, id consensus.Hash) bool {
+	for i := range t.Outputs {
+		if _, ok := c.utxo.Coin(OutPoint{id, uint32(i)}); ok {
+			return true
+		}
+	}
+	return c.Recent(id)
+}
+
 // Missing returns the first transaction that t spends from and that is neither on the chain nor in
 // the pool; ok is false if there is none. A spent output counts as missing unless its transaction
 // is [Chain.Recent].

@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"slices"
-	"time"
 
 	"6.824/raft/consensus/internal/flow"
 )
@@ -38,46 +37,10 @@ func (n *Node) sendPart(p *progress, next flow.Span, room int) {
 	n.sendAppend(p, m, carries)
 }
 
-// appendDelivered tells the sender what has become of the entries of a request.
-func (p *progress) appendDelivered(request flow.Request, m *AppendEntriesReply) {
-	if p.state == replicating {
-		p.sender.Delivered(request, m.Held, flow.Position{Index: m.Match + 1, Offset: m.Offset})
-	}
-}
-
 // chunkDelivered tells the sender what has become of the chunk of a request.
 func (p *progress) chunkDelivered(request flow.Request, m *InstallSnapshotReply) {
 	if p.state == sendingSnapshot && m.LastIncludedIndex == p.snapshot.Index {
 		p.sender.Delivered(request, m.Held, flow.Position{Offset: m.Offset})
-	}
-}
-
-// detectLosses schedules retransmissions.
-func (p *progress) detectLosses(now time.Duration) {
-	p.sender.DetectLosses(now)
-	if p.state != probing {
-		p.sender.ResendDiscarded()
-	}
-}
-
-// requestFailed handles a request that will get no reply.
-func (n *Node) requestFailed(ev RequestFailed) {
-	if n.role != Leader {
-		return
-	}
-	p := n.lead.peer(ev.To)
-	if p == nil {
-		return
-	}
-	switch m := ev.Msg.(type) {
-	case *AppendEntriesArgs:
-		if m.Term == n.currentTerm {
-			p.sender.Failed(m.Seq)
-		}
-	case *InstallSnapshotArgs:
-		if m.Term == n.currentTerm {
-			p.sender.Failed(m.Seq)
-		}
 	}
 }
 

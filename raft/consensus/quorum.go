@@ -2,7 +2,8 @@ package consensus
 
 import "slices"
 
-// members returns the configuration that this node uses.
+// members returns the configuration that this node uses. Without changes (§6), that has one set
+// of voters, which are all servers.
 func (n *Node) members() *Configuration { return n.configs.latest().Configuration }
 
 // quorumReached returns the largest value that a majority of the voters has reached, and in joint

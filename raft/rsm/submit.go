@@ -65,10 +65,11 @@ func (s *Server[Op, Result]) replicate(ctx context.Context, c command, op *Op) o
 	return w.wait(ctx)
 }
 
-// appendToLog passes a request's command to Raft. s.mu is not held, since Raft's loop needs that
-// lock for roleChanged, and may run on this goroutine.
+// appendToLog passes a request's command to Raft. Offer is Start without an index: it refuses
+// unless this server leads, and the waiter then gets ErrWrongLeader. s.mu is not held, since
+// Raft's loop needs that lock for roleChanged, and may run on this goroutine.
 func (s *Server[Op, Result]) appendToLog(r Request, encoded []byte) {
-	refusal := s.rf.Offer(encoded) // like Start, but does not wait for an index
+	refusal := s.rf.Offer(encoded)
 	if refusal == nil {
 		return
 	}
