@@ -9,8 +9,6 @@ import (
 	"6.824/raft/consensus"
 )
 
-// This file deals with a write that takes long, or does not return at all.
-
 // checkBackgroundWrite decides what to do about a background write that has taken longer than
 // DiskTimeout. The leader goes on as long as its followers commit entries without it, and the
 // service receives them. If that stops, or if snapshots or commands are held back, the driver
