@@ -29,8 +29,8 @@ var gate = []step{
 	command("soak-share", 30, soak+" -fixed=0 -fresh=2 -plain=2 -stalls=false -for=30s",
 		"labgob", "labrpc", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow",
 		"main/agreement", "main/6.5840", "main/verify/internal/soak").within("soak"),
-	command("tours", 120, longTier+"make test PKG=./main/lab/internal/cli "+
-		`TESTFLAGS="-run='TestTours/^(raft|kvraft|shardctrler|shardkv|mr|pow)$$'"`,
+	command("tours", 120, longTier+"go test -count=1 -timeout 60m ./main/lab/internal/cli "+
+		"-run='^TestTours$/^(raft|kvraft|shardctrler|shardkv|mr|pow)$'",
 		"labrpc", "raft", "kvraft", "shardctrler", "shardkv", "mr", "pow").within("cli-5"),
 	lint("6.5840", 5),
 	lint("verify/browser", 10),
