@@ -36,9 +36,9 @@ var notCounted = regexp.MustCompile(strings.Join([]string{
 	// The harnesses, and MapReduce's sample applications
 	`test/`, `/testdata/`, `/internal/(limits|operator|property|rules)/`, `^mr/apps/`,
 	// Forwarders and old formats
-	`/(deprecated|legacy|old|version1)\.go$`, `^mr/internal/journal/version\.go$`,
+	`/(deprecated|extra_legacy|extra_old|version1)\.go$`, `^mr/internal/journal/version\.go$`,
 	// Real sockets and folders
-	`^mr/(course|journalfile|network|statushost)\.go$`, `^mr/store/(dir|inputs|lock_|sync)`,
+	`^mr/(course|extra_network)\.go$`, `^mr/store/(dir|inputs|lock_|sync)`,
 	`^mr/internal/(transport/|memlimit/|journal/fingerprint)`, `^pow/blockfile/`,
 }, "|"))
 
