@@ -6,11 +6,6 @@ import (
 	"html/template"
 	"net"
 	"net/http"
-	"net/netip"
-	"net/url"
-	"os"
-	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -134,23 +129,3 @@ var statusPage = template.Must(template.New("status").Parse(`<!doctype html>
 {{end}}</table>
 {{with .Result.Counters}}<table><tr><th>counter<th>sum{{range $name, $n := .}}<tr><td>{{$name}}<td>{{$n}}{{end}}</table>{{end}}
 `))
-
-// onlyLocalNames refuses a request for any host but an IP address, localhost or this machine's
-// name. A foreign web page could otherwise point its own name at loopback, and read the pages (DNS
-// rebinding). The kv command has the same rule; no internal package is visible to both.
-func onlyLocalNames(pages http.Handler) http.Handler {
-	own, _ := os.Hostname()
-	names := []string{"", "localhost", own} // HTTP/1.0 needs no host
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		host := strings.TrimSuffix((&url.URL{Host: r.Host}).Hostname(), ".")
-		_, err := netip.ParseAddr(host)
-		isAddress := err == nil
-		isHost := func(name string) bool { return strings.EqualFold(name, host) }
-		if !isAddress && !slices.ContainsFunc(names, isHost) {
-			http.Error(w, "Ask for this page as localhost or by its IP address.",
-				http.StatusForbidden)
-			return
-		}
-		pages.ServeHTTP(w, r)
-	})
-}

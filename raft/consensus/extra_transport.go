@@ -19,22 +19,19 @@ func (c *Config) flow() flow.Config {
 
 // The leader's side.
 
-// needsParts reports whether the first entry of next can't be sent whole in room bytes.
-func (n *Node) needsParts(next flow.Span, room int) bool {
+// sendPartIfLarge sends up to room bytes of the first entry of next, unless it can be sent whole.
+func (n *Node) sendPartIfLarge(p *progress, next flow.Span, room int) (sent bool) {
 	index := next.From.Index
 	first := n.log.slice(index, index)[0]
-	return next.From.Offset != 0 || len(first.Data) > room || index >= next.To.Index
-}
-
-// sendPart sends up to room bytes of the first entry of next.
-func (n *Node) sendPart(p *progress, next flow.Span, room int) {
-	index := next.From.Index
-	first := n.log.slice(index, index)[0]
+	if next.From.Offset == 0 && len(first.Data) <= room && index < next.To.Index {
+		return false
+	}
 	part, carries := next.Cut(first.Data, room)
 	first.Data = part.Data
 	m := n.appendEntriesArgs(index-1, []Entry{first})
 	m.Offset, m.More = part.Offset, !part.Last
 	n.sendAppend(p, m, carries)
+	return true
 }
 
 // chunkDelivered tells the sender what has become of the chunk of a request.

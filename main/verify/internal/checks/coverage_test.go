@@ -38,7 +38,7 @@ var notCounted = regexp.MustCompile(strings.Join([]string{
 	// Forwarders and old formats
 	`/(deprecated|extra_legacy|extra_old|version1)\.go$`, `^mr/internal/journal/version\.go$`,
 	// Real sockets and folders
-	`^mr/(course|extra_network)\.go$`, `^mr/store/(dir|inputs|lock_|sync)`,
+	`^mr/(course|extra_journalfile|extra_network)\.go$`, `^mr/store/(dir|inputs|lock_|sync)`,
 	`^mr/internal/(transport/|memlimit/|journal/fingerprint)`, `^pow/blockfile/`,
 }, "|"))
 
