@@ -55,7 +55,7 @@ func TestOutputOfGoTest(t *testing.T) {
 	require.Contains(t, out, "all is well -- 2 seeds, 1 server, 0 RPCs, 0 bytes, 3m20s of "+
 		"virtual time; faults that hit: crash 12\n")
 	require.Regexp(t, `(?s)it is frail\n.*--- SKIP: TestIdle`, out) // TestGreen runs beside it
-	require.Regexp(t, `\nNothing was done .*\nadded faults: 0 of 2 runs .* skipped: 1\n$`, out)
+	require.Regexp(t, `\nNothing was done .*\nadded faults: of 2 runs, .* skipped: 1\n$`, out)
 	require.Equal(t, "-lab.inject=dorp=1%: there is no fault \"dorp\"; did you mean drop?\n"+
 		"-lab.inject=help lists the faults that this lab takes.\n", run(2, "-lab.inject=dorp=1%"))
 	out = run(2, "-lab.inject=help")

@@ -44,9 +44,9 @@ func NothingDone(sums map[string]int64) Message {
 // is the number of failed runs, and skipped is the number of scenarios that do not support added
 // faults.
 func SumsOfAdded(sums map[string]int64, failed, skipped int) Message {
-	parts := []Message{Say("added faults: %d of %d runs completed their scenario, %d were cut "+
-		"short by the faults, %d did nothing under the faults, and %d failed",
-		sums[checks.RanOwnSteps], sums[Disturbed], sums[checks.RanOnlyLoad],
+	parts := []Message{Say("added faults: of %d runs, %d ran all their own steps, %d were cut "+
+		"short and had at most the standard load, %d did nothing under the faults, and %d "+
+		"failed", sums[Disturbed], sums[checks.RanOwnSteps], sums[checks.RanOnlyLoad],
 		sums[checks.RanNothing], failed)}
 	if n := sums[checks.RanUnproven]; n > 0 {
 		parts = append(parts, Say("%d ended without a check of progress", n))
