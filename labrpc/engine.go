@@ -34,7 +34,7 @@ func (g *engine) run() {
 		default:
 		}
 		g.clock = g.instantOf(time.Now())
-		step := g.outbox.take(g.sleepsUntil())
+		step := g.outbox.take(g.wakeUpTime())
 		if step != nil && g.drain(step) {
 			continue
 		}
@@ -43,7 +43,7 @@ func (g *engine) run() {
 			ended = true
 			return
 		}
-		until := g.sleepsUntil()
+		until := g.wakeUpTime()
 		if until == noSleep {
 			g.executeNext()
 			continue
@@ -61,11 +61,11 @@ func (g *engine) run() {
 	}
 }
 
-// noSleep is the result of sleepsUntil if the next event is due.
+// noSleep is the result of wakeUpTime if the next event is due.
 const noSleep instant = 0
 
-// sleepsUntil returns the time of the next event, or noSleep.
-func (g *engine) sleepsUntil() instant {
+// wakeUpTime returns the time of the next event, or noSleep.
+func (g *engine) wakeUpTime() instant {
 	if first := g.heap.first(); first > g.clock {
 		return first
 	}
