@@ -251,3 +251,15 @@ func begunSearch(s *Servers, q Request) leaderSearch {
 	search.begin()
 	return search
 }
+
+// Another request may dial a new member at any time. A search that began before has no end for it.
+func TestRefusalNamesALeaderThatAnotherRequestHasDialed(t *testing.T) {
+	s := numbered(2)
+	s.Follow(func(int) *labrpc.ClientEnd { return &labrpc.ClientEnd{} })
+	search := begunSearch(s, Request{})
+	s.learn([]int{10, 11, 12})
+
+	search.refused(&call{server: 0, answer: &Answer{Server: 10, Leader: 12}})
+	require.Equal(t, 2, search.target)
+	require.Len(t, search.calls.ends, 3)
+}
