@@ -124,7 +124,7 @@ var long = inParts([]step{
 		"raft/internal/property", "hints.txt"),
 
 	command("break-it", 300, "make test PKG=./main/lab/internal/learn/tour "+
-		"TESTFLAGS='-run=BreakIt -break'", "TOUR.md", "suite_test.go", "shardkv/testdata"),
+		"TESTFLAGS='-run=BreakIt -break'", "TOUR.md", "suite_test.go", "seeds.txt"),
 	command("tiers", 150,
 		"go test -count=1 -timeout 60m ./main/verify/internal/checks -run=Tier -tiers",
 		"suite_test.go", "raft/testdata", "labrpc/labtest/tiers.go", "labrpc/labtest/fault"),

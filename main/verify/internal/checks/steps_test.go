@@ -114,7 +114,9 @@ func TestStepsHaveTheirOwnNamesAndInputsThatExist(t *testing.T) {
 		assert.False(t, names[s.name], s.name)
 		names[s.name] = true
 		for _, input := range s.inputs {
-			if _, err := os.Stat(path.Join(root, input)); err != nil {
+			ofLabs, err := fs.Glob(os.DirFS(root), "*/testdata/"+input) // which find skips
+			require.NoError(t, err)
+			if _, err := os.Stat(path.Join(root, input)); err != nil && len(ofLabs) == 0 {
 				find(t, input)
 			}
 		}
