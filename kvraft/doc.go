@@ -26,9 +26,9 @@
 // large value on a slow link is sent only once.
 //
 // The servers keep 65,536 sessions and drop the least recently used one. So a write can find its
-// session gone, but only if 65,536 other clients have written within seconds. Client then returns
-// [ErrMaybe]. Clerk, whose API has no errors, writes again if the servers know that the write was
-// not executed. Otherwise it logs the error and goes on.
+// session gone, but only if 65,536 other clients have written since its last use. Client then
+// returns [ErrMaybe]. Clerk, whose API has no errors, writes again if the servers know that the
+// write was not executed. Otherwise it logs the error and goes on.
 //
 // # Tests
 //

@@ -52,7 +52,7 @@
 //	                               assigned to another   └──────┘
 //
 // Every transition is an entry of the group's log: a configuration, the installation of a shard,
-// or its removal at the old owner. A duplicate or late entry finds another state or another
+// or its removal at the old owner. A duplicate or late entry finds another state, position or
 // configuration number, and does nothing.
 //
 // The old owner pushes a shard in pieces: bounded messages that become bounded entries of the new

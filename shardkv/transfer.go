@@ -46,7 +46,7 @@ func (t *transfer) deliver(p piece) (next cursor, err error) {
 	args, began := &installArgs{t.num, t.shard, p, t.to, t.from}, time.Now()
 	q := clerk.Request{Method: "ShardKV.Install", Args: args, Size: t.pieceSize, GiveUp: t.giveUp}
 	// Ask finds the recipient's leader, and repeats the call if the request or the reply is lost.
-	// It gives up only if the transfer is obsolete, or the recipient has new servers.
+	// It fails after a final refusal, or if the transfer is obsolete or the group has new servers.
 	reply, _, err := clerk.Ask[installReply](t.ctx, t.kv.groups.of(t.to.Group, t.names), q)
 	switch {
 	case err != nil:

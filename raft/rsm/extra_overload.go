@@ -8,8 +8,8 @@ import (
 
 // An entry in the log can't be taken back. A server that appended every request would, under
 // overload, work only for callers who have given up. So a request with a deadline enters the log
-// only if the queue there leaves it time. Otherwise it pauses in admit, where giving up costs
-// nothing.
+// only if the queue there leaves it time. Otherwise it pauses in registerLater, where giving up
+// costs nothing.
 
 // fewWaiters is the length below which a queue says nothing about a server's capacity.
 const fewWaiters = 4
