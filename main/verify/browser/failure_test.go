@@ -140,8 +140,9 @@ func TestFailurePageOfAStoreInChinese(t *testing.T) {
 }
 
 func TestFailurePageWithoutProgress(t *testing.T) {
-	code := planted(t, "raft/raft.go", "&& fresh &&", "&& fresh && false &&")
-	report := labSays(t, "run", "raft/TestInitialElection2A", "-seeds", "1", "-code", code)
+	// A server keeps its vote in later terms. That breaks a rule, which the row "seen" shows.
+	code := planted(t, "raft/raft.go", "= term, -1, follower", "= term, rf.votedFor, follower")
+	report := labSays(t, "run", "raft/TestReElection2A", "-seeds", "1", "-code", code)
 	tab := start(t, 1366, 900)
 	said := listen(t, tab)
 	require.NoError(t, chromedp.Do(tab, open("file://"+fileIn(t, report, "html"))))
