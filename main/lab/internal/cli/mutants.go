@@ -247,7 +247,7 @@ func (c *mutantsCommand) testSuite(ctx context.Context, ws *workspace.Workspace,
 func (c *mutantsCommand) newTester(ws *workspace.Workspace,
 	suite *workspace.BuiltSuite) (*mutants.Tester, error) {
 	checkGoTest := c.checkGoTest || c.saveSeeds
-	if checkGoTest && !isReference(suite) {
+	if checkGoTest && !suite.IsReference() {
 		return nil, fmt.Errorf("mutants: -quick and -save are only for the labs' references: lab "+
 			"builds %s with stalls and a seeded runtime, unlike go test", suite.Name)
 	}

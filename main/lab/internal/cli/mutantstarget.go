@@ -109,7 +109,7 @@ func (t *mutationTarget) goTool() gotool.Tool { return t.ws.ToolOf(t.suite.Suite
 // solutions, or a package without scenarios, subpackages are mutated even if no test imports them.
 func (t *mutationTarget) loadPackages(ctx context.Context) error {
 	suite := t.suite
-	isOurSolution := suite.Repo == nil && isReference(suite)
+	isOurSolution := suite.Repo == nil && suite.IsReference()
 	includeSubpackages := isOurSolution || !t.hasScenarios()
 
 	pattern := suite.ImportPath

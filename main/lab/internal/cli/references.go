@@ -11,15 +11,10 @@ import (
 // A reference is our own full solution of a lab, such as package raft. A full installation of lab
 // includes all references. A handout, the copy of this library for students, leaves some out.
 
-// isReference reports whether suite tests a reference. ConformanceDir is set only for references.
-func isReference(suite *workspace.BuiltSuite) bool {
-	return suite.ConformanceDir != ""
-}
-
 // allReferences reports whether every one of the suites tests a reference.
 func allReferences(built []*workspace.BuiltSuite) bool {
 	for _, suite := range built {
-		if !isReference(suite) {
+		if !suite.IsReference() {
 			return false
 		}
 	}

@@ -96,7 +96,7 @@ func (r *runCommand) labsToSummarize() []report.Lab {
 
 	var labs []report.Lab
 	for _, suite := range r.suites {
-		if isReference(suite) || suite.IsFiltered {
+		if suite.IsReference() || suite.IsFiltered {
 			continue
 		}
 		lab := report.Lab{Binary: suite.Binary, Scenarios: suite.Scenarios, Part: suite.Part}

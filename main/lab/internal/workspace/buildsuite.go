@@ -49,15 +49,12 @@ func (ws *Workspace) buildSuites(ctx context.Context, selected []suites.Suite,
 	return builds, nil
 }
 
-// isReference reports whether suite tests one of the library's reference implementations.
-func isReference(suite suites.Suite) bool { return suite.ConformanceDir != "" }
-
 // buildSuite builds the test binary of suite, and lists its scenarios. The binary is named after
 // id, which must be unique among the workspace's builds. In a module created by "lab new", it also
 // skips the scenarios for the parts of the lab that are not implemented yet.
 func (ws *Workspace) buildSuite(ctx context.Context, id int, suite suites.Suite,
 	opt gotool.BuildOptions) (*BuiltSuite, error) {
-	if isReference(suite) {
+	if suite.IsReference() {
 		if err := home.RequireSolutions(ws.Catalog.Root); err != nil {
 			return nil, err
 		}
@@ -104,7 +101,7 @@ func (ws *Workspace) describeBinary(id int, suite suites.Suite,
 		Sandboxed:     ws.useContainer,
 		ReproTemplate: suiteRerunCommand(suite, opt),
 	}
-	if !isReference(suite) {
+	if !suite.IsReference() {
 		binary.ModuleDir = suite.BuildDir
 	}
 	return binary
@@ -129,7 +126,7 @@ func (ws *Workspace) compile(ctx context.Context, built *BuiltSuite) error {
 	// A second binary without the race detector runs faster, and can inspect the servers' fields
 	// after a failure. Reference implementations don't need that binary, because they report their
 	// state themselves.
-	if opt.Race && !isReference(built.Suite) {
+	if opt.Race && !built.IsReference() {
 		built.Binary.BuildWithoutRace = lazyBuildWithoutRace(ctx, tool, built)
 	}
 	return nil
@@ -154,10 +151,10 @@ func lazyBuildWithoutRace(ctx context.Context, tool gotool.Tool,
 // runtime and the instrumentation only if opt.StallReferences is set.
 func (ws *Workspace) completeOptions(suite suites.Suite,
 	opt gotool.BuildOptions) gotool.BuildOptions {
-	if !isReference(suite) {
+	if !suite.IsReference() {
 		opt.StallReferences = false
 	}
-	opt.Instrumented = !isReference(suite) || opt.StallReferences
+	opt.Instrumented = !suite.IsReference() || opt.StallReferences
 	opt.Seeded = opt.Instrumented
 
 	opt.OnRuntimeFallback = warnAboutStockRuntime

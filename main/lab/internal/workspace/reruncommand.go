@@ -17,7 +17,7 @@ func suiteRerunCommand(suite suites.Suite, opt gotool.BuildOptions) string {
 	// "go test" does not use the deterministic runtime, and the default command works only at the
 	// root of the module.
 	goTestWorks := !opt.Seeded && suites.SameDir(suite.Root, ".")
-	isNamedReference := isReference(suite) && !suites.IsPathArg(suite.Name)
+	isNamedReference := suite.IsReference() && !suites.IsPathArg(suite.Name)
 	if goTestWorks && !isNamedReference {
 		return ""
 	}

@@ -3,7 +3,6 @@ package workspace
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -168,15 +167,11 @@ func (s *Subject) PathToRootPackage() string {
 		return "."
 	}
 	rel, err := filepath.Rel(s.cwd, s.Project.Root)
-	if err != nil || hasTestFiles(s.cwd) || !hasTestFiles(s.Project.Root) {
+	hasTests := func(dir string) bool { return len(suites.TestFileNames(dir)) > 0 }
+	if err != nil || hasTests(s.cwd) || !hasTests(s.Project.Root) {
 		return ""
 	}
 	return filepath.ToSlash(rel)
-}
-
-func hasTestFiles(dir string) bool {
-	names, _ := fs.Glob(os.DirFS(dir), "*_test.go") // fails only for a malformed pattern
-	return len(names) > 0
 }
 
 // MayBeUserCode reports whether the subject may be the user's code rather than the library's.

@@ -62,10 +62,4 @@ func findUpwards(fileName, dir, boundary string) string {
 	}
 }
 
-// isWithin reports whether path is root or lies below it.
-func isWithin(root, path string) bool {
-	rel, err := filepath.Rel(root, path)
-	return err == nil && filepath.IsLocal(rel)
-}
-
 func isHidden(entry fs.DirEntry) bool { return strings.HasPrefix(entry.Name(), ".") }

@@ -3,6 +3,8 @@ package course
 import (
 	"path/filepath"
 	"strings"
+
+	"6.824/main/lab/internal/build/gotool"
 )
 
 // A Repo is a student's repository with the course's labs.
@@ -89,7 +91,7 @@ func (r *Repo) LabAt(dir string) string {
 	var bestLab, bestDir string
 	for _, spec := range labSpecs {
 		labDir := r.Dir(spec.name)
-		if isWithin(labDir, dir) && len(labDir) > len(bestDir) {
+		if gotool.IsWithin(labDir, dir) && len(labDir) > len(bestDir) {
 			bestLab = r.LibraryLabName(spec.name)
 			bestDir = labDir
 		}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/main/lab/internal/build/gotool"
 )
 
 // In the course of 2026, each server is a separate process, so students may keep a server's state
@@ -87,7 +88,7 @@ func (r *Repo) preventsIsolation(importPath string) bool {
 // isServerPackage reports whether dir is in the repository and is not part of the course's test
 // harness.
 func (r *Repo) isServerPackage(dir string) bool {
-	return isWithin(r.root, dir) && !slices.Contains(harnessDirNames, filepath.Base(dir))
+	return gotool.IsWithin(r.root, dir) && !slices.Contains(harnessDirNames, filepath.Base(dir))
 }
 
 // reachableServerPackages returns the server packages among dirs and their transitive imports, in

@@ -133,7 +133,7 @@ func (t Tool) inputFiles(packages []dependency, overlay overlay) map[string]stri
 func (t Tool) stablePath(path string) string {
 	const placeholder = "\x00" // can't occur in a real path
 	isTemporaryModule := t.moduleKind == goenv.Written
-	if isTemporaryModule && isWithin(t.dir, path) {
+	if isTemporaryModule && IsWithin(t.dir, path) {
 		return placeholder + strings.TrimPrefix(path, t.dir)
 	}
 	return path

@@ -85,7 +85,7 @@ func (t Tool) List(ctx context.Context, patterns ...string) ([]Package, error) {
 // listCacheKey returns the cache key for the output of the go command with the given arguments,
 // and reports whether the output may be cached.
 func (t Tool) listCacheKey(ctx context.Context, args []string) (cache.Key, bool) {
-	if !isWithin(t.immutableRoot, t.dir) || goenv.Read().Flag("overlay") != "" {
+	if !IsWithin(t.immutableRoot, t.dir) || goenv.Read().Flag("overlay") != "" {
 		return cache.Key{}, false
 	}
 	digest := sha256.New()

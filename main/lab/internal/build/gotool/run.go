@@ -109,7 +109,7 @@ func (t Tool) runOnce(ctx context.Context, extraEnv, args []string) (
 func (t Tool) environ(extraEnv []string) []string {
 	// The user's go.work, -mod and -modfile settings must not apply inside the library's tree.
 	kind := t.moduleKind
-	if kind == goenv.Users && isWithin(t.libraryRoot, t.dir) {
+	if kind == goenv.Users && IsWithin(t.libraryRoot, t.dir) {
 		kind = goenv.Ours
 	}
 	// Less frequent garbage collection makes the compiler about 10% faster. This default comes

@@ -126,7 +126,7 @@ func (t Tool) prepareSeededRuntime(ctx context.Context, tempDir string) (
 
 	// A downloaded toolchain lies in the module cache, where the go command refuses overlays. Use
 	// such a toolchain through a symbolic link.
-	if isWithin(env.GOMODCACHE, env.GOROOT) {
+	if IsWithin(env.GOMODCACHE, env.GOROOT) {
 		link, err := linkToolchain(env.GOROOT, tempDir)
 		if err != nil {
 			return t, nil, err

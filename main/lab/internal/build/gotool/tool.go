@@ -82,8 +82,8 @@ func (t Tool) WithModFiles(modFileFor func(dir string) string) Tool {
 	return t
 }
 
-// isWithin reports whether path is root or lies below it. It returns false if root is "".
-func isWithin(root, path string) bool {
+// IsWithin reports whether path is root or lies below it. It returns false if root is "".
+func IsWithin(root, path string) bool {
 	if root == "" {
 		return false
 	}

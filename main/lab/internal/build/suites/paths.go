@@ -25,18 +25,13 @@ func SameDir(a, b string) bool {
 	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
 }
 
-// hasDirPrefix reports whether dir is root or lies below it. Both paths must be clean.
-func hasDirPrefix(dir, root string) bool {
-	return dir == root || strings.HasPrefix(dir, root+string(filepath.Separator))
-}
-
 func dirExists(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
 }
 
-// testFileNames returns the names of the _test.go files in dir.
-func testFileNames(dir string) []string {
+// TestFileNames returns the names of the _test.go files in dir.
+func TestFileNames(dir string) []string {
 	names, _ := fs.Glob(os.DirFS(dir), "*_test.go") // fails only for a malformed pattern
 	return names
 }

@@ -144,7 +144,7 @@ func splitDirArg(arg string) (dir, scenario string, err error) {
 	parent, last := filepath.Split(arg)
 	// Distinguish the name of a scenario from a mistyped directory.
 	mayBeScenario := strings.HasPrefix(last, "Test") || IsPattern(last) ||
-		len(testFileNames(parent)) > 0
+		len(TestFileNames(parent)) > 0
 	if !dirExists(filepath.Clean(parent)) || !mayBeScenario {
 		return "", "", fmt.Errorf("no directory %s", arg)
 	}
@@ -157,7 +157,7 @@ func (c *Catalog) resolveDir(ctx context.Context, dir string) (Suite, error) {
 	if err != nil {
 		return Suite{}, err
 	}
-	if c.nestedDir != "" && hasDirPrefix(abs, c.nestedDir) {
+	if gotool.IsWithin(c.nestedDir, abs) {
 		if err := c.LoadNestedModule(ctx); err != nil {
 			return Suite{}, err
 		}

@@ -51,10 +51,13 @@ func newSuite(name string, pkg gotool.Package) Suite {
 	return suite
 }
 
+// IsReference reports whether s tests one of the library's reference implementations.
+func (s Suite) IsReference() bool { return s.ConformanceDir != "" }
+
 // MutantsDir returns the directory of the package's mutants, which are patches that each introduce
 // a bug for the scenarios to detect.
 func (s Suite) MutantsDir() string {
-	if s.ConformanceDir != "" {
+	if s.IsReference() {
 		return filepath.Join(s.ConformanceDir, "mutants")
 	}
 	return filepath.Join(s.Dir, "mutants")

@@ -115,12 +115,12 @@ func isSuiteEntryPoint(callee *ast.SelectorExpr) bool {
 // RunsProcesses reports whether the package is a user's MapReduce whose test functions run it only
 // as real processes (mrtest.RunCourse), and never in the simulator (mrtest.Run or mrtest.Suite).
 func (s Suite) RunsProcesses() bool {
-	if s.ConformanceDir != "" {
+	if s.IsReference() {
 		return false // a reference implementation
 	}
 
 	var src strings.Builder
-	for _, name := range testFileNames(s.Dir) {
+	for _, name := range TestFileNames(s.Dir) {
 		text, _ := os.ReadFile(filepath.Join(s.Dir, name)) // the build will report an error
 		src.Write(text)
 	}

@@ -88,7 +88,7 @@ func (a *attempt) classifyCompilerOutput(output, dir string) error {
 	output, files := resolvePositions(output, dir)
 	pointsAtCode := isPackageError || len(files) > 0
 	pointsOutsideSubmission := slices.ContainsFunc(files, func(file string) bool {
-		return !isWithin(a.scratch, file)
+		return !gotool.IsWithin(a.scratch, file)
 	})
 
 	excerpt := firstLines(output, maxCompilerLines)

@@ -85,7 +85,7 @@ func (a *attempt) checkNoSolutionImported(packages []gotool.Package) error {
 	var studentPackages []string
 	for _, pkg := range slices.Backward(packages) {
 		imports[pkg.ImportPath] = pkg.Imports
-		if isWithin(a.scratch, pkg.Dir) {
+		if gotool.IsWithin(a.scratch, pkg.Dir) {
 			studentPackages = append(studentPackages, pkg.ImportPath)
 			imports[pkg.ImportPath] = slices.Concat(pkg.Imports, linknamedPackages(pkg.Dir))
 		}
@@ -105,7 +105,7 @@ func (a *attempt) checkNoSolutionImported(packages []gotool.Package) error {
 // from a directory other than the submission, this library, GOROOT and the module cache.
 func (a *attempt) checkSelfContained(packages []gotool.Package) error {
 	for _, pkg := range packages {
-		if isWithin(a.scratch, pkg.Dir) {
+		if gotool.IsWithin(a.scratch, pkg.Dir) {
 			continue
 		}
 		// Students' repositories have the same module paths as this library.
@@ -115,7 +115,7 @@ func (a *attempt) checkSelfContained(packages []gotool.Package) error {
 			return handin.Refuse("it imports %s, which was not handed in", pkg.ImportPath)
 		}
 		isThirdParty := !isCourseModule && pkg.Module != nil
-		if isThirdParty && pkg.Dir != "" && !isWithin(a.goModCache, pkg.Dir) {
+		if isThirdParty && pkg.Dir != "" && !gotool.IsWithin(a.goModCache, pkg.Dir) {
 			return handin.Refuse("it takes %s from outside of the submission", pkg.ImportPath)
 		}
 	}

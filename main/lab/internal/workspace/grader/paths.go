@@ -73,12 +73,6 @@ func resolvePath(dir, path string) string {
 	return filepath.Join(dir, path)
 }
 
-// isWithin reports whether path is dir or lies below it.
-func isWithin(dir, path string) bool {
-	rel, err := filepath.Rel(dir, path)
-	return err == nil && filepath.IsLocal(rel)
-}
-
 func pathExists(path string) bool {
 	_, err := os.Stat(path)
 	return err == nil

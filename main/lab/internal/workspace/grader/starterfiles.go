@@ -186,7 +186,7 @@ func (a *attempt) undefinedNames(buildErr error, buildDir string) []undefinedNam
 	var names []undefinedName
 	for _, groups := range undefinedPattern.FindAllStringSubmatch(compileErr.Output, -1) {
 		file := resolvePath(buildDir, groups[1])
-		if isWithin(a.copyDir(), file) {
+		if gotool.IsWithin(a.copyDir(), file) {
 			names = append(names, undefinedName{dir: filepath.Dir(file), name: groups[2]})
 		}
 	}
