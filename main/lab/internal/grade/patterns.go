@@ -123,7 +123,7 @@ func (s Scheme) CheckTests(lab string, tests []string) error {
 				What:  "test",
 				Name:  pattern,
 				Near:  words.Near(pattern, tests),
-				Known: []string{"see lab list " + lab},
+				Known: []string{"see lab list " + lab + " -code DIR"},
 			}
 			return fmt.Errorf("%s, part %q: %w", lab, part.Name, unknown)
 		}

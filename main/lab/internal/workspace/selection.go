@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/shell"
 	"6.824/labrpc/labtest/words"
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/build/course"
@@ -149,8 +150,8 @@ func (b *BuiltSuite) noMatchError(pattern string) error {
 		return fmt.Errorf("no scenario of %s matches %q; did you mean %q?", b.Name, pattern, glob)
 	}
 	if suites.IsPattern(pattern) {
-		return fmt.Errorf("no scenario of %s matches %q; lab list %[1]s lists them",
-			b.Name, pattern)
+		return fmt.Errorf("no scenario of %s matches %q; %s lists them",
+			b.Name, pattern, b.listCommand())
 	}
 
 	var names []string
@@ -161,6 +162,18 @@ func (b *BuiltSuite) noMatchError(pattern string) error {
 		What:  "scenario",
 		Name:  pattern,
 		Near:  words.Near(pattern, names),
-		Known: []string{"see lab list " + b.Name},
+		Known: []string{"see " + b.listCommand()},
 	}
+}
+
+// listCommand returns the command that lists b's scenarios, which depend on the code under test.
+func (b *BuiltSuite) listCommand() string {
+	command := "lab list " + shell.Quote(b.Name)
+	switch {
+	case b.Binary.CodeDir != "":
+		command += " -code " + shell.Path(b.Binary.CodeDir)
+	case b.IsReference() && !suites.IsPathArg(b.Name) && !suites.SameDir(b.Root, "."):
+		command += " -reference"
+	}
+	return command
 }

@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/labrpc/labtest/shell"
+	"6.824/main/lab/internal/build/suites"
 	"6.824/main/lab/internal/run/testbin"
 )
 
@@ -19,4 +21,25 @@ func TestScenarioIsFoundUnderEitherNumberInAnyYear(t *testing.T) {
 		require.NoError(t, filter(pattern))
 	}
 	require.ErrorContains(t, filter("TestBackup4B"), "did you mean TestBackup2B?")
+}
+
+// The scenarios of mr, for one, are others for a student's code than for the reference.
+func TestUnknownScenarioNamesTheListOfTheCodeUnderTest(t *testing.T) {
+	for command, built := range map[string]BuiltSuite{
+		"lab list mr -code " + shell.Path("my code"): {
+			Suite:  suites.Suite{Name: "mr"},
+			Binary: testbin.Binary{CodeDir: "my code"},
+		},
+		"lab list mr -reference": {
+			Suite: suites.Suite{Name: "mr", ConformanceDir: "mrtest", Root: t.TempDir()},
+		},
+		"lab list mr": {
+			Suite: suites.Suite{Name: "mr", ConformanceDir: "mrtest", Root: "."},
+		},
+		"lab list " + shell.Quote("./my raft"): {Suite: suites.Suite{Name: "./my raft"}},
+	} {
+		require.EqualError(t, built.filterScenarios("TestNone"),
+			`unknown scenario "TestNone"; known: see `+command)
+		require.ErrorContains(t, built.filterScenarios("None*"), "; "+command+" lists them")
+	}
 }
