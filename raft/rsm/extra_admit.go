@@ -3,6 +3,7 @@ package rsm
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"6.824/raft/internal/sizelimit"
@@ -98,3 +99,17 @@ func (s *Server[Op, Result]) checkCalls() error {
 
 // errLate means that a request would probably be answered too late. Its caller gets ErrBusy.
 var errLate = errors.New("late")
+
+// auditWaiters tells a reference's suite if bytes are counted although nothing is in flight. Such
+// a leak does no harm at first, and then makes the server busy for ever. s.mu is held.
+func (s *Server[Op, Result]) auditWaiters() {
+	ws := &s.waiters
+	atRest := len(ws.byRequest) == 0 && len(ws.pausing) == 0
+	if !atRest || (ws.bytes == 0 && ws.pausingBytes == 0) {
+		return
+	}
+	if probe, ok := s.config.Raft.Host.(interface{ Miscounted(error) }); ok {
+		probe.Miscounted(fmt.Errorf("counts %d bytes in flight and %d that pause, but has none",
+			ws.bytes, ws.pausingBytes))
+	}
+}
