@@ -2,6 +2,7 @@ package clerk
 
 import (
 	"context"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -262,4 +263,27 @@ func TestRefusalNamesALeaderThatAnotherRequestHasDialed(t *testing.T) {
 	search.refused(&call{server: 0, answer: &Answer{Server: 10, Leader: 12}})
 	require.Equal(t, 2, search.target)
 	require.Len(t, search.calls.ends, 3)
+}
+
+// The member may also be dialed while the refusal is handled. Whichever comes first, the search
+// must have an end for the server that it chooses.
+func TestRefusalNamesALeaderThatAnotherRequestIsDialing(t *testing.T) {
+	const members = 500
+	for range 100 {
+		s := numbered(2)
+		s.Follow(func(int) *labrpc.ClientEnd { return &labrpc.ClientEnd{} })
+		var other sync.WaitGroup
+		other.Go(func() {
+			for i := range members {
+				s.learn([]int{12 + i})
+			}
+		})
+		for len(s.all()) < 2+members {
+			search := begunSearch(s, Request{})
+			next := 10 + search.known
+			search.refused(&call{server: 0, answer: &Answer{Server: 10, Leader: next}})
+			require.Less(t, search.target, len(search.calls.ends))
+		}
+		other.Wait()
+	}
 }
