@@ -205,6 +205,8 @@ func TestNamesThatMeanNothing(t *testing.T) {
 			[]string{"TestGood2A"})
 		require.Equal(t, known, err == nil, name)
 	}
+	require.ErrorContains(t, parse("mr: [{part: A, tests: [Zombies]}]").CheckTests("mr", nil),
+		"see lab list mr -code DIR")
 	for tests, want := range map[string]string{`"*", wc, TestWc`: "", "wc, Kills": "Kills",
 		`"Test*"`: "Test*"} {
 		require.Equal(t, want,

@@ -149,14 +149,18 @@ func (b *BuiltSuite) noMatchError(pattern string) error {
 	if glob := strings.ReplaceAll(pattern, ".*", "*"); glob != pattern {
 		return fmt.Errorf("no scenario of %s matches %q; did you mean %q?", b.Name, pattern, glob)
 	}
-	if suites.IsPattern(pattern) {
-		return fmt.Errorf("no scenario of %s matches %q; %s lists them",
-			b.Name, pattern, b.listCommand())
-	}
 
 	var names []string
 	for _, scenario := range b.Scenarios {
 		names = append(names, b.Binary.NameInYear(scenario.Name))
+	}
+	if b.Binary.OwnTests { // which "lab list" does not show
+		return fmt.Errorf("no scenario of %s matches %q; known: %s",
+			b.Name, pattern, strings.Join(names, ", "))
+	}
+	if suites.IsPattern(pattern) {
+		return fmt.Errorf("no scenario of %s matches %q; %s lists them",
+			b.Name, pattern, b.listCommand())
 	}
 	return &suggest.UnknownError{
 		What:  "scenario",

@@ -43,3 +43,16 @@ func TestUnknownScenarioNamesTheListOfTheCodeUnderTest(t *testing.T) {
 		require.ErrorContains(t, built.filterScenarios("None*"), "; "+command+" lists them")
 	}
 }
+
+// "lab list" does not show a repository's own tests.
+func TestUnmatchedPatternNamesTheRepositorysOwnTests(t *testing.T) {
+	var own testbin.Scenario
+	own.Name = "TestMine"
+	built := BuiltSuite{
+		Suite:     suites.Suite{Name: "util"},
+		Binary:    testbin.Binary{CodeDir: "src", OwnTests: true},
+		Scenarios: []testbin.Scenario{own},
+	}
+	require.EqualError(t, built.filterScenarios("B*"),
+		`no scenario of util matches "B*"; known: TestMine`)
+}
