@@ -1,5 +1,5 @@
 # Linux runs what must pass before a merge, and once a week every check. Linux, macOS and
-# Windows run the quick tier with the newest releases of two versions of Go.
+# Windows run the quick tier with the newest release of Go 1.27.
 # See main/docs/dev/contributing.md.
 name: checks
 
@@ -26,8 +26,11 @@ jobs:
           fetch-depth: 0 # make compat builds the releases
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
-      # The image has Chromium, npm and ShellCheck. Chromium's sandbox needs user namespaces.
+          go-version: "1.27"
+      - uses: actions/setup-node@v7
+        with:
+          node-version: "26"
+      # The image has Chromium and ShellCheck. Chromium's sandbox needs user namespaces.
       - name: Prepare the machine
         run: |
           sudo apt-get update
@@ -50,14 +53,13 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, macos-latest, windows-latest]
-        go: ["1.26", "1.27"]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 40
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: ${{ matrix.go }}
+          go-version: "1.27"
           check-latest: true
       - run: go test ./raft -race
       - if: ${{ !cancelled() }}

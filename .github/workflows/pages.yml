@@ -24,7 +24,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
       - run: go run ./main/lab site -o _site
       - uses: actions/upload-pages-artifact@v5
         with:

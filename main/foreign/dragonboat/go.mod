@@ -1,6 +1,6 @@
 module 6.824/main/foreign/dragonboat
 
-go 1.26.0
+go 1.27.0
 
 require (
 	6.824 v0.0.0-00010101000000-000000000000
@@ -47,7 +47,7 @@ require (
 	golang.org/x/exp v0.0.0-20200513190911-00229845015e // indirect
 	golang.org/x/net v0.0.0-20211008194852-3b03d305991f // indirect
 	golang.org/x/sync v0.25.0 // indirect
-	golang.org/x/sys v0.49.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
 )
 
 replace 6.824 => ../../..

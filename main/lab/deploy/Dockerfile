@@ -1,6 +1,6 @@
 # An image with lab, Go, and all that is needed to build tests without a network. From the module's
 # root: docker build -t lab -f main/lab/deploy/Dockerfile .
-FROM golang:1.26
+FROM golang:1.27
 WORKDIR /src
 COPY . .
 ENV CGO_ENABLED=0 GOFLAGS=-buildvcs=false

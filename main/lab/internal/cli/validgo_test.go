@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -161,12 +162,8 @@ func TestSettingsOfTheRuntime(t *testing.T) {
 	wrong := withTimeout(t, "rand.Intn(300) + deep(1)",
 		"func deep(n int) int { return deep(n+1) }\n"+
 			"func init() { debug.SetMaxStack(1 << 20) }", `"sync"`, `"sync"; "runtime/debug"`)
-	oldBehavior := "GODEBUG=randseednop=1"
-	if strings.HasPrefix(runtime.Version(), "go1.26") { // With this one, Go 1.27 does not start.
-		oldBehavior += ",asynctimerchan=1"
-	}
 	for _, setting := range []string{"GOGC=off", "GOGC=10", "GOMEMLIMIT=32MiB", "GOMAXPROCS=64",
-		"GOTRACEBACK=none", "GOTRACEBACK=crash", oldBehavior,
+		"GOTRACEBACK=none", "GOTRACEBACK=crash", "GODEBUG=randseednop=1",
 		"GODEBUG=gctrace=1,inittrace=1,tracebackancestors=9", "GODEBUG=panicnil=1,randautoseed=0",
 		"GORACE=log_path=" + os.DevNull, "GOCOVERDIR=/nowhere", "GOTMPDIR=" + t.TempDir()} {
 		t.Run(filepath.Base(setting), func(t *testing.T) {
@@ -195,12 +192,12 @@ func TestLabrpcInAnotherFolder(t *testing.T) {
 	onCode(t, command.Success, dir, "run", firstTest)
 }
 
-// The step next-go runs this, with a lab that an older Go has built.
+// The code has a generic method, and its go.mod asks for the running Go, or for NEWER_GO if that
+// is set. See main/docs/dev/go-versions.md.
 func TestNewerGo(t *testing.T) {
-	newer := os.Getenv("NEWER_GO")
-	if newer == "" {
-		t.Skip("it needs NEWER_GO, such as go1.27.3")
-	}
+	tier.Long(t, buildsCode)
+	running, _, _ := strings.Cut(runtime.Version(), " ")
+	newer := cmp.Or(os.Getenv("NEWER_GO"), running)
 	t.Setenv("GOTOOLCHAIN", "auto")
 	dir := withTimeout(t, "rf.same(rand.Intn(300))",
 		"func (rf *Raft) same[T any](v T) T { return v }")

@@ -17,9 +17,6 @@ import (
 var gate = []step{
 	command("test", 380, "make test EXCEPT=./raft"),
 	command("raft", 120, "go test ./raft -race").within("race-raft"),
-	command("dumps", 60, withNextGo+
-		"make test PKG='./labrpc/labtest/internal/bubble ./labrpc/labtest/sim'").
-		within("next-go-labs"),
 	command("today", 40, "make today"),
 	command("smoke", 50, "make smoke"),
 	command("buttons", 35, "make browser TESTFLAGS=-run=TestGate").within("browser-5"),
@@ -79,20 +76,6 @@ var long = inParts([]step{
 		split("^Test[A-M]", "^Test[N-P]"),
 	// The race detector would distort what these tests measure.
 	command("floods", 15, longTier+"make test PKG=./pow/internal/floodtest", "pow"),
-
-	// The next Go runs the quick tier, and the long tests that main/docs/dev/go-versions.md lists.
-	command("next-go-labs", 200, withNextGo+"make test EXCEPT=./main/...",
-		"labgob", "labrpc/labtest"),
-	command("next-go-commands", 350, withNextGo+"make test PKG=./main/...",
-		"main/lab/internal/build", "main/lab/internal/run", "main/lab/internal/workspace"),
-	command("next-go-today", 70, withNextGo+"make today", "main/6.5840"),
-	command("next-go-runtime", 200, longTier+withNextGo+
-		"make test PKG='./main/lab/internal/build/seeded ./main/lab/internal/run/runner'",
-		"main/lab/internal/build/seeded", "main/lab/internal/run/runner"),
-	command("next-go-cli", 300, longTier+withNextGo+"make test PKG=./main/lab/internal/cli "+
-		`TESTFLAGS="-run='GiveNoVerdict|FallsBack|OfTheRuntime/GO(DEBUG|TRACE)'" && `+
-		"NEWER_GO="+nextGo+" make test PKG=./main/lab/internal/cli TESTFLAGS=-run=NewerGo",
-		"main/lab/internal/build/seeded", "labrpc/labtest/internal/bubble"),
 
 	mutants("raft", 110, "raft"),
 	mutants("raft/rsm", 30, "raft/rsm"),
@@ -209,13 +192,6 @@ func (s step) needing(check func() error) step {
 
 // soak is the command that runs each scenario of each reference with many seeds.
 const soak = "go run ./main/verify/internal/soak"
-
-// nextGo is the newer of the two versions of Go that the project is tested with. The go command
-// downloads it if necessary.
-const nextGo = "go1.27.3"
-
-// withNextGo begins a command that uses [nextGo] in place of the installed Go.
-const withNextGo = "GOTOOLCHAIN=" + nextGo + " "
 
 // longTier begins the command of a step whose quick tier is in the gate.
 const longTier = tier.Variable + "=long "

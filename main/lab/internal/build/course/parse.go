@@ -80,7 +80,7 @@ func PackageName(dir string) string {
 // parser understands.
 func (w *moduleWriter) explainSyntaxError(err error) error {
 	if list, ok := err.(scanner.ErrorList); ok && len(list) > 1 {
-		err = fmt.Errorf("%w, and %d more errors", list[0], len(list)-1)
+		err = fmt.Errorf("%w, and %d more errors", *list[0], len(list)-1)
 	}
 
 	parserVersion, _, _ := strings.Cut(runtime.Version(), " ")

@@ -11,16 +11,12 @@ import (
 	"strings"
 
 	"6.824/main/internal/goenv"
+	"6.824/main/lab/internal/build/gotool"
 )
 
-const (
-	// minGoVersion is the oldest Go version that the generated module may declare.
-	minGoVersion = "go1.26"
-
-	// sharedLoopVarVersion is the last Go version in which all iterations of a loop share one
-	// variable. Code from before Go modules was written for that behavior.
-	sharedLoopVarVersion = "1.21"
-)
+// sharedLoopVarVersion is the last Go version in which all iterations of a loop share one
+// variable. Code from before Go modules was written for that behavior.
+const sharedLoopVarVersion = "1.21"
 
 // requirementsFormat connects the generated module to the library and to the copy of the
 // repository. Its arguments are the two module paths, and the directory of the library.
@@ -129,7 +125,7 @@ func (w *moduleWriter) newestGoVersion() string {
 		effectiveModFile(w.repo.root, w.repo.boundary),
 		w.kit.goModFile(),
 	}
-	versions := []string{minGoVersion}
+	versions := []string{gotool.MinVersion}
 	for _, file := range files {
 		for _, args := range readDirectives(file, "go") {
 			versions = append(versions, "go"+args[0])

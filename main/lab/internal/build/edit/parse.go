@@ -5,14 +5,10 @@ import (
 	"go/parser"
 	"go/scanner"
 	"go/token"
-	"slices"
 )
 
-// Parse parses a user's Go file. Its parameters are those of [parser.ParseFile].
-//
-// The file may be written for a newer Go release than this program was built with. A parser older
-// than Go 1.27 reports generic methods as errors, but still builds a usable syntax tree. Parse
-// drops these errors and leaves the decision to the user's compiler.
+// Parse parses a user's Go file. Its parameters are those of [parser.ParseFile]. It returns what
+// it has understood, however many errors there are, and reports one error for each line at most.
 func Parse(fset *token.FileSet, filename string, src any) (*ast.File, error) {
 	const mode = parser.SkipObjectResolution | parser.AllErrors
 	file, err := parser.ParseFile(fset, filename, src, mode)
@@ -21,11 +17,6 @@ func Parse(fset *token.FileSet, filename string, src any) (*ast.File, error) {
 		return file, err
 	}
 
-	syntaxErrors = slices.DeleteFunc(syntaxErrors, isGenericMethodError)
 	syntaxErrors.RemoveMultiples()
 	return file, syntaxErrors.Err()
-}
-
-func isGenericMethodError(err *scanner.Error) bool {
-	return err.Msg == "method must have no type parameters"
 }

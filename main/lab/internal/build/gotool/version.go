@@ -9,7 +9,7 @@ import (
 )
 
 // MinVersion is the oldest Go release that can build this library.
-const MinVersion = "go1.26"
+const MinVersion = "go1.27"
 
 // releasePattern matches a release such as "go1.26.2" in the output of "go version".
 var releasePattern = regexp.MustCompile(`go1\.\d+(\.\d+)?`)

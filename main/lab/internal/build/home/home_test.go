@@ -88,7 +88,7 @@ func TestOldGoIsOneLine(t *testing.T) {
 		"test $GOTOOLCHAIN = local && echo go version go1.22.2 linux/amd64\n"), 0o755))
 	_, err = Find(t.Context())
 	require.EqualError(t, err,
-		fake+" is go1.22.2, which is too old: install Go 1.26 or later from https://go.dev/dl")
+		fake+" is go1.22.2, which is too old: install Go 1.27 or later from https://go.dev/dl")
 }
 
 func TestRedirectTakesAnyMachinesGoMod(t *testing.T) {

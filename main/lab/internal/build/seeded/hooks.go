@@ -28,11 +28,6 @@ const (
 // hooksByRelease lists the supported Go releases, with the hooks that are specific to each. These
 // hooks give maps a fixed hash function that does not depend on the CPU.
 var hooksByRelease = map[string][]hook{
-	"go1.26": {
-		replaceIn("runtime/alg.go", wholeFile, "package runtime",
-			`$0; import "internal/runtime/maps"`),
-		prependTo("runtime/alg.go", "alginit", "maps.LabFixHash(&hashkey); return"),
-	},
 	"go1.27": {
 		prependTo(mapsDir+"runtime_alg.go", "AlgInit", "LabFixHash(&hashkey); return"),
 	},

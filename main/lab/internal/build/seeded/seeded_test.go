@@ -85,14 +85,14 @@ func TestOneResultPerSeed(t *testing.T) {
 
 func TestUnknownToolchainIsRefused(t *testing.T) {
 	root := t.TempDir()
-	for _, version := range []string{"go1.25.4", "go1.99", "devel +abc", ""} {
+	for _, version := range []string{"go1.26.8", "go1.99", "devel +abc", ""} {
 		_, err := seeded.RuntimeFiles(root, version)
 		require.ErrorContains(t, err, "but not "+version)
 	}
 	file := filepath.Join(root, "src/context/context.go")
 	require.NoError(t, os.MkdirAll(filepath.Dir(file), 0o755))
 	require.NoError(t, os.WriteFile(file, []byte("package context\n"), 0o644))
-	for _, version := range []string{"go1.26.1 (Vendor 1)", "go1.27rc1", "go1.26.2-X:nodwarf5"} {
+	for _, version := range []string{"go1.27.1 (Vendor 1)", "go1.27rc1", "go1.27.2-X:nodwarf5"} {
 		_, err := seeded.RuntimeFiles(root, version)
 		require.ErrorContains(t, err, "context.go has no cancelCtx.propagateCancel")
 	}

@@ -23,7 +23,7 @@ func (c *Copy) arrangeLoosePackages(labs []string) error {
 		if course.IsLab(lab) {
 			err = c.movePackage(dir, path.Join(dir, "src", course.ExpectedLabDir(lab)))
 		} else {
-			goMod := "module example.com/" + lab + "\n\ngo 1.26\n"
+			goMod := "module example.com/" + lab + "\n\ngo 1.27\n"
 			err = c.writeFile(path.Join(dir, "go.mod"), strings.NewReader(goMod))
 		}
 		if err != nil {

@@ -72,7 +72,7 @@ func (a *attempt) classifyBuildError(err error, dir string) error {
 		}
 		return studentErrorf("%v", err)
 	}
-	if isError[*scanner.Error](err) || isError[scanner.ErrorList](err) {
+	if isError[scanner.Error](err) || isError[scanner.ErrorList](err) {
 		return studentErrorf("%v", err)
 	}
 	if isError[testbin.StartError](err) && !mayBeMachineFault(err) {
