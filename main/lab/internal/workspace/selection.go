@@ -142,7 +142,7 @@ func acceptedNames(scenario testbin.Scenario) []string {
 func (b *BuiltSuite) noMatchError(pattern string) error {
 	// A binary without the race detector does not list the scenarios that look for data races, so
 	// recognize a request for such a scenario from the pattern.
-	if strings.Contains(pattern, "DataRaces") && !b.Binary.Race {
+	if strings.Contains(pattern, "DataRaces") && !b.Binary.Race && !b.Binary.OwnTests {
 		return fmt.Errorf("%s needs -race", pattern)
 	}
 	// The user may have written a regular expression, as for "go test -run".

@@ -55,4 +55,5 @@ func TestUnmatchedPatternNamesTheRepositorysOwnTests(t *testing.T) {
 	}
 	require.EqualError(t, built.filterScenarios("B*"),
 		`no scenario of util matches "B*"; known: TestMine`)
+	require.ErrorContains(t, built.filterScenarios("*DataRaces"), "known: TestMine")
 }
