@@ -125,13 +125,12 @@ func parseAim(what, value string) (Aim, error) {
 
 // cutPeriod splits "kv/1/2s" into "kv/1" and "2s". Names have slashes too, but no unit of time.
 func cutPeriod(value string) (rest, period string) {
-	slash := strings.LastIndex(value, "/")
-	last := value[slash+1:]
+	rest, last, hasSlash := strings.CutLast(value, "/")
 	hasUnit := strings.ContainsFunc(last, unicode.IsLetter)
-	if slash < 0 || !isNumeric(last) || !hasUnit || strings.Contains(last, "@") {
+	if !hasSlash || !isNumeric(last) || !hasUnit || strings.Contains(last, "@") {
 		return value, ""
 	}
-	return value[:slash], last
+	return rest, last
 }
 
 // isNumeric reports whether text begins like a number, and so is no name.

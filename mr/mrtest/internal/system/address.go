@@ -101,16 +101,14 @@ func isUnmodelledNetwork(network string) bool {
 // splitHostPort parses a TCP address. For example, "localhost:1234" gives "127.0.0.1" and 1234. It
 // returns [memfs.ErrUnknown] for other hosts, IPv6 hosts, and named ports such as ":http".
 func splitHostPort(name string) (host string, port int, err error) {
-	colon := strings.LastIndexByte(name, ':')
-	if colon < 0 {
+	host, digits, hasPort := strings.CutLast(name, ":")
+	if !hasPort {
 		return "", 0, fmt.Errorf("address %s: missing port in address", name)
 	}
-	host = name[:colon]
 	if strings.Contains(host, ":") && host[0] != '[' {
 		return "", 0, fmt.Errorf("address %s: too many colons in address", name)
 	}
 
-	digits := name[colon+1:]
 	port, err = strconv.Atoi(digits)
 	if digits != "" && errors.Is(err, strconv.ErrSyntax) {
 		return "", 0, memfs.ErrUnknown

@@ -76,11 +76,7 @@ func temporary(call, dir, pattern string, create func(name string) error) (strin
 		return "", &PathError{Op: call, Path: pattern,
 			Err: errors.New("pattern contains path separator")}
 	}
-	prefix, suffix := pattern, ""
-	if star := strings.LastIndexByte(pattern, '*'); star >= 0 {
-		prefix = pattern[:star]
-		suffix = pattern[star+1:]
-	}
+	prefix, suffix, _ := strings.CutLast(pattern, "*")
 	dir = strings.TrimSuffix(cmp.Or(dir, TempDir()), "/")
 	for {
 		name := fmt.Sprintf("%s/%s%d%s", dir, prefix, system.Current().Draw(1<<32), suffix)
