@@ -77,7 +77,7 @@ func AddRequirements(ctx context.Context, moduleDir string) error {
 }
 
 // installLibrary replaces the module's .lab directory with library, and points go.mod at that
-// directory. It also adds a GitHub workflow if the module has none.
+// directory. It also adds or updates the module's GitHub workflow.
 func installLibrary(moduleDir string, library bundle.Files) error {
 	// Omit the bundled third-party modules. They are large, and the go command can download them.
 	library = maps.Clone(library)
@@ -98,6 +98,6 @@ func installLibrary(moduleDir string, library bundle.Files) error {
 	return errors.Join(
 		atomicfile.Save(filepath.Join(moduleDir, "go.sum"), goSum),
 		atomicfile.Save(filepath.Join(moduleDir, "go.mod"), goMod),
-		addWorkflow(moduleDir, isGraded),
+		updateWorkflow(moduleDir, isGraded),
 	)
 }

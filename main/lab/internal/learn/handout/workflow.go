@@ -4,12 +4,16 @@ import (
 	"bytes"
 	_ "embed"
 	"errors"
+	"fmt"
+	"go/version"
 	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 
+	"6.824/main/internal/atomicfile"
 	"6.824/main/lab/internal/build/bundle"
 	"6.824/main/lab/internal/build/gotool"
 )
@@ -35,13 +39,13 @@ func labWorkflow(moduleDir string) []byte {
 	return []byte(placeholders.Replace(workflowTemplate))
 }
 
-// addWorkflow writes [workflowFile] to a module that is the root of its repository. It does
-// nothing if the file already exists. Unless isGraded is set, the workflow omits the final grading
-// step.
-func addWorkflow(moduleDir string, isGraded bool) error {
-	_, err := os.Stat(filepath.Join(moduleDir, workflowFile))
-	if !errors.Is(err, fs.ErrNotExist) {
-		return nil
+// updateWorkflow writes [workflowFile] to a module that is the root of its repository. Unless
+// isGraded is set, the workflow omits the final grading step. A file that exists may have been
+// edited, so only its version of Go is updated.
+func updateWorkflow(moduleDir string, isGraded bool) error {
+	file := filepath.Join(moduleDir, workflowFile)
+	if _, err := os.Stat(file); !errors.Is(err, fs.ErrNotExist) {
+		return raiseGoVersion(file)
 	}
 
 	workflow := labWorkflow(".")
@@ -50,4 +54,27 @@ func addWorkflow(moduleDir string, isGraded bool) error {
 		workflow, _, _ = bytes.Cut(workflow, []byte(gradingStep))
 	}
 	return writeFiles(moduleDir, bundle.Files{workflowFile: workflow})
+}
+
+// goVersionSetting matches a workflow's choice of Go, such as go-version: "1.26.8". Its group is
+// the version without the patch level.
+var goVersionSetting = regexp.MustCompile(`go-version: *["']?(1\.\d+)(?:\.\w+)?["']?`)
+
+// raiseGoVersion replaces each version of Go in a workflow that is too old to build the library.
+func raiseGoVersion(file string) error {
+	workflow, err := os.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	raised := goVersionSetting.ReplaceAllFunc(workflow, func(setting []byte) []byte {
+		chosen := "go" + string(goVersionSetting.FindSubmatch(setting)[1])
+		if version.Compare(chosen, gotool.MinVersion) >= 0 {
+			return setting
+		}
+		return fmt.Appendf(nil, "go-version: %q", strings.TrimPrefix(gotool.MinVersion, "go"))
+	})
+	if bytes.Equal(raised, workflow) {
+		return nil
+	}
+	return atomicfile.Save(file, raised)
 }
