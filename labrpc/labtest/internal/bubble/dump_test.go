@@ -88,7 +88,7 @@ func TestUnreadableDumpNeitherPassesNorBlames(t *testing.T) {
 		"all headers":     {`(?m)^goroutine `, "thread "},
 		"one header":      {`(?m)^goroutine 1 `, "main "},
 		"name of bubble":  {`synctest bubble`, "group"},
-		"no labels":       {`( labels:| )\{"?lab.*\}`, ""},
+		"no labels":       {` \{lab.*\}`, ""},
 		"form of a frame": {`\.go:(\d+)`, ".go, line $1"},
 		"separator":       {`\n\n`, "\n--\n"},
 	} {

@@ -20,13 +20,11 @@ func FirstLabel(output string) string {
 	return ""
 }
 
-// parseGoroutine parses one entry of a dump, which consists of a stack below a header. Go 1.26 and
-// Go 1.27 write the same header like this:
+// parseGoroutine parses one entry of a dump, which consists of a stack below a header such as:
 //
-//	goroutine 7 [sleep (durable), synctest bubble 1 labels:{"actor": "a", "lab": "seed 1"}]:
 //	goroutine 7 [sleep (durable), synctest bubble 1] {actor: a, lab: "seed 1"}:
 //
-// It returns false if the header has neither form. The function avoids regular expressions, which
+// It returns false if the header has another form. The function avoids regular expressions, which
 // would be a hundred times slower, because the watchdog repeatedly parses thousands of entries.
 func parseGoroutine(entry string) (goroutine, bool) {
 	header, stack, _ := strings.Cut(entry, "\n")
@@ -61,14 +59,9 @@ func splitStatus(text string) (status, labels string, ok bool) {
 		return status, "", ok
 	}
 
-	status, isGo126 := strings.CutSuffix(status, " labels:")
-	if isGo126 {
-		labels, ok = strings.CutSuffix(labels, "}]:")
-		return status, labels, ok
-	}
-	status, isGo127 := strings.CutSuffix(status, "] ")
+	status, isClosed := strings.CutSuffix(status, "] ")
 	labels, ok = strings.CutSuffix(labels, "}:")
-	return status, labels, isGo127 && ok
+	return status, labels, isClosed && ok
 }
 
 // parseLabels parses a list such as `actor: a, lab: "seed 1"`.

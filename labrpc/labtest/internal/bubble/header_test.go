@@ -9,10 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestHeadersOfBothVersionsSayTheSame(t *testing.T) {
+func TestHeaderIsParsed(t *testing.T) {
 	const status = "[sleep (durable), 2 minutes, locked to thread, synctest bubble 1"
 	for _, header := range []string{
-		`goroutine 7 ` + status + ` labels:{"actor": "a", "lab": "seed 1"}]:`,
 		`goroutine 7 ` + status + `] {actor: a, lab: "seed 1"}:`,
 		`goroutine 7 gp=0xc0 m=nil ` + status + `] {actor: a, lab: "seed 1"}:`,
 	} {

@@ -118,7 +118,7 @@ func (w *moduleWriter) combinedGoSum() []byte {
 }
 
 // newestGoVersion returns the newest Go version that the repository or the library requires, in
-// the form "go1.26". For a repository without a go.mod, the installed version counts too.
+// the form "go1.27". For a repository without a go.mod, the installed version counts too.
 func (w *moduleWriter) newestGoVersion() string {
 	files := []string{
 		effectiveWorkFile(w.repo.root, w.repo.boundary),
