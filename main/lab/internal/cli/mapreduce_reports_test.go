@@ -48,7 +48,6 @@ func TestMapReduceReportLeadsToTheLine(t *testing.T) {
 			`(?s)story .* freezes .* wakes .* calls after its freeze: Report.* BROKEN.*` +
 				`usually A report that comes late`},
 		{"temporary-file-among-outputs", "TestKills", "ioutil.TempFile(", "beside the output"},
-		{"timeout-of-finished-tasks", "TestKills", "c.tasks[n] = idle", `Reduce for ".+" again`},
 	} {
 		t.Run(c.mutant, func(t *testing.T) {
 			out, _ := onCode(t, command.Failure, mapReduce(t, c.mutant), "run", "mr/"+c.test,
@@ -58,6 +57,17 @@ func TestMapReduceReportLeadsToTheLine(t *testing.T) {
 			require.NotRegexp(t, `FAULT|restarts`, out)
 		})
 	}
+}
+
+// This mutant fails in several ways, and the report finds its line only in a run that calls Reduce
+// twice for a key. Another version of Go may need another seed for that.
+func TestRepeatedReduceLeadsToTheLine(t *testing.T) {
+	tier.Long(t, buildsCode)
+	out, _ := onCode(t, command.Failure, mapReduce(t, "timeout-of-finished-tasks"), "run",
+		"mr/TestKills", "-seed=16", "-hints=3", "-v")
+	requireStory(t, out, "c.tasks[n] = idle")
+	require.Regexp(t, `Reduce for ".+" again`, out)
+	require.NotRegexp(t, `FAULT|restarts`, out)
 }
 
 func TestStoriesOfTheCoursesChecks(t *testing.T) {
