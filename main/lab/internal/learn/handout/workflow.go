@@ -56,22 +56,25 @@ func updateWorkflow(moduleDir string, isGraded bool) error {
 	return writeFiles(moduleDir, bundle.Files{workflowFile: workflow})
 }
 
-// goVersionSetting matches a workflow's choice of Go, such as go-version: "1.26.8". Its group is
-// the version without the patch level.
-var goVersionSetting = regexp.MustCompile(`go-version: *["']?(1\.\d+)(?:\.\w+)?["']?`)
+// goVersionSetting matches a workflow's choice of one version of Go, such as go-version: "1.26.8",
+// but no range or list. Its groups are the version without the patch level, and the value's end.
+var goVersionSetting = regexp.MustCompile(
+	`go-version: *["']?(1\.\d+)[\w.*-]*["']?([ \t]*(?:[#,}\r\n]|$))`)
 
 // raiseGoVersion replaces each version of Go in a workflow that is too old to build the library.
 func raiseGoVersion(file string) error {
 	workflow, err := os.ReadFile(file)
 	if err != nil {
-		return err
+		return nil // The module works without its workflow, so the update goes on.
 	}
 	raised := goVersionSetting.ReplaceAllFunc(workflow, func(setting []byte) []byte {
-		chosen := "go" + string(goVersionSetting.FindSubmatch(setting)[1])
+		groups := goVersionSetting.FindSubmatch(setting)
+		chosen, end := "go"+string(groups[1]), groups[2]
 		if version.Compare(chosen, gotool.MinVersion) >= 0 {
 			return setting
 		}
-		return fmt.Appendf(nil, "go-version: %q", strings.TrimPrefix(gotool.MinVersion, "go"))
+		needed := strings.TrimPrefix(gotool.MinVersion, "go")
+		return fmt.Appendf(nil, "go-version: %q%s", needed, end)
 	})
 	if bytes.Equal(raised, workflow) {
 		return nil
