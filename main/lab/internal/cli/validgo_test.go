@@ -196,7 +196,7 @@ func TestLabrpcInAnotherFolder(t *testing.T) {
 // is set. See main/docs/dev/go-versions.md.
 func TestNewerGo(t *testing.T) {
 	tier.Long(t, buildsCode)
-	running, _, _ := strings.Cut(runtime.Version(), " ")
+	running, _, _ := strings.Cut(runtime.Version(), "-") // as in go1.27.5-X:nojsonv2
 	newer := cmp.Or(os.Getenv("NEWER_GO"), running)
 	t.Setenv("GOTOOLCHAIN", "auto")
 	dir := withTimeout(t, "rf.same(rand.Intn(300))",
