@@ -56,25 +56,29 @@ func updateWorkflow(moduleDir string, isGraded bool) error {
 	return writeFiles(moduleDir, bundle.Files{workflowFile: workflow})
 }
 
-// goVersionSetting matches a workflow's choice of one version of Go, such as go-version: "1.26.8",
-// but no range or list. Its groups are the version without the patch level, and the value's end.
+// goVersionSetting matches a line that chooses one version of Go, such as go-version: "1.26.8".
+// Its groups are the key, the version without the patch level, and the rest of the line.
 var goVersionSetting = regexp.MustCompile(
-	`go-version: *["']?(1\.\d+)[\w.*-]*["']?([ \t]*(?:[#,}\r\n]|$))`)
+	`(?m)^( *go-version: +)["']?(1\.\d+)[\w.*-]*["']?([ \t]+#.*|[ \t\r]*)$`)
 
 // raiseGoVersion replaces each version of Go in a workflow that is too old to build the library.
+// It leaves a workflow with a matrix alone, since there the key may also exclude a job.
 func raiseGoVersion(file string) error {
 	workflow, err := os.ReadFile(file)
 	if err != nil {
 		return nil // The module works without its workflow, so the update goes on.
 	}
+	if bytes.Contains(workflow, []byte("matrix:")) {
+		return nil
+	}
 	raised := goVersionSetting.ReplaceAllFunc(workflow, func(setting []byte) []byte {
 		groups := goVersionSetting.FindSubmatch(setting)
-		chosen, end := "go"+string(groups[1]), groups[2]
+		key, chosen, rest := groups[1], "go"+string(groups[2]), groups[3]
 		if version.Compare(chosen, gotool.MinVersion) >= 0 {
 			return setting
 		}
 		needed := strings.TrimPrefix(gotool.MinVersion, "go")
-		return fmt.Appendf(nil, "go-version: %q%s", needed, end)
+		return fmt.Appendf(nil, "%s%q%s", key, needed, rest)
 	})
 	if bytes.Equal(raised, workflow) {
 		return nil
