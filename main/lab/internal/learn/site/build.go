@@ -82,7 +82,10 @@ var noInlinePackages = []string{
 	"6.824/kvraft...", "6.824/shard...", "6.824/mr/...",
 	"github.com/google/go-cmp/...", "html/template", "text/template/...",
 	"net/...", "vendor/...", "mime/...", "crypto/tls", "crypto/x509", "encoding/asn1", "math/big",
-	"compress/...", "encoding/json", "regexp/...", "log/...", "flag", "os/...", "syscall",
+	"crypto/internal/fips140/aes/...", "crypto/internal/fips140/bigmod",
+	"crypto/internal/fips140/ml...", "crypto/internal/fips140/nistec/...",
+	"crypto/internal/fips140/sha3", "encoding/gob", "encoding/json/...", "fmt", "reflect",
+	"compress/...", "regexp/...", "log/...", "flag", "os/...", "syscall",
 	"testing", "runtime/pprof", "github.com/anishathalye/porcupine",
 }
 
