@@ -20,6 +20,7 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -63,7 +64,7 @@ func TestPlaySize(t *testing.T) {
 	require.NotEmpty(t, programs)
 	for _, name := range programs {
 		t.Log(name, len(files[name].Data))
-		require.LessOrEqual(t, len(files[name].Data), 5_000_000, name)
+		assert.LessOrEqual(t, len(files[name].Data), 5_000_000, name)
 	}
 }
 

@@ -53,8 +53,9 @@ func (b Builder) BuildWasm(ctx context.Context, part string, progress *Progress)
 	// The tag lab_noquotes omits the code that quotes source lines in failure reports, and
 	// lab_notests the runner of go test. The tags part and part_NAME select the labs.
 	flags := []string{"-trimpath", "-tags=lab_noquotes,lab_notests,part,part_" + part}
-	for _, pattern := range noInlinePackages {
-		flags = append(flags, "-gcflags="+pattern+"=-l")
+	flags = append(flags, "-gcflags=all=-l")
+	for _, pattern := range inlinedPackages {
+		flags = append(flags, "-gcflags="+pattern+"=") // The last pattern that matches decides.
 	}
 	program, err := b.build(ctx, b.Tool.In(b.Root, BrowserEnv...), flags...)
 	if err != nil {
@@ -74,19 +75,13 @@ func (b Builder) BuildWasm(ctx context.Context, part string, progress *Progress)
 	return compressed.Bytes(), err
 }
 
-// noInlinePackages are compiled without inlining, which makes a download smaller. The simulated
-// network, Raft and the ledger keep inlining.
-var noInlinePackages = []string{
-	"6.824/labrpc/labtest/...", "6.824/...test", "6.824/raft/rafttest/...",
-	"6.824/raft/internal/rules", "6.824/main/lab/internal/play/...", "6.824/raft/rsm/...",
-	"6.824/kvraft...", "6.824/shard...", "6.824/mr/...",
-	"github.com/google/go-cmp/...", "html/template", "text/template/...",
-	"net/...", "vendor/...", "mime/...", "crypto/tls", "crypto/x509", "encoding/asn1", "math/big",
-	"crypto/internal/fips140/aes/...", "crypto/internal/fips140/bigmod",
-	"crypto/internal/fips140/ml...", "crypto/internal/fips140/nistec/...",
-	"crypto/internal/fips140/sha3", "encoding/gob", "encoding/json/...", "fmt", "reflect",
-	"compress/...", "regexp/...", "log/...", "flag", "os/...", "syscall",
-	"testing", "runtime/pprof", "github.com/anishathalye/porcupine",
+// inlinedPackages are the inner loops: the runtime, the simulated network, Raft, the ledger, and
+// the protocols with their signatures. All other packages are compiled without inlining, which
+// makes a download smaller.
+var inlinedPackages = []string{
+	"runtime", "internal/...", "sync/...", "math", "math/bits", "encoding/binary", "unicode/utf8",
+	"crypto/internal/...", "6.824/labgob", "6.824/labrpc", "6.824/labrpc/loop", "6.824/raft",
+	"6.824/raft/consensus", "6.824/pow/...", "6.824/main/agreement/...",
 }
 
 // build compiles the program with the given additional flags, and returns the binary.
