@@ -75,9 +75,9 @@ func (b Builder) BuildWasm(ctx context.Context, part string, progress *Progress)
 	return compressed.Bytes(), err
 }
 
-// inlinedPackages are the inner loops: the runtime, the simulated network, Raft, the ledger, and
-// the protocols with their signatures. All other packages are compiled without inlining, which
-// makes a download smaller.
+// inlinedPackages have the inner loops: the runtime, the encoder, the simulated network and Raft's
+// core, and the ledger and the protocols with their signatures and harnesses. All other packages
+// are compiled without inlining, which makes a download smaller.
 var inlinedPackages = []string{
 	"runtime", "internal/...", "sync/...", "math", "math/bits", "encoding/binary", "unicode/utf8",
 	"crypto/internal/...", "6.824/labgob", "6.824/labrpc", "6.824/labrpc/loop", "6.824/raft",
