@@ -358,7 +358,7 @@
     - go test -run '^$' -bench Throughput -benchtime 7x
     - go test -run '^$' -bench Keys -benchtime 3x
     - go test -run '^$' -bench Failover -benchtime 9x
-    - go test -run '^$' -bench /clients=64 -benchtime 7x -only 'ours|etcd-(batch|whole-yield)'
+    - go test -modfile=etcd36.mod -tags=etcd36 -run '^$' -bench /clients=64 -benchtime 7x -only 'ours|etcd-(server|whole)'
     - go test -C main/verify/browser -run 'PlayLooks|PlayScenes' -shots /tmp/shots
     - go test -C main/verify/browser -run ReadmePicture -shots ../../docs
     - go test -C main/verify/browser -run '^$' -bench . -benchtime 5x
