@@ -20,7 +20,7 @@ func TestFoldersOfReleasesOpen(t *testing.T) {
 	for _, name := range []string{"184a5fc5/plain", "184a5fc5/sharded", "599c6425/plain",
 		"599c6425/sharded", "33380b72/plain", "33380b72/sharded", "3be58358/plain",
 		"3be58358/sharded", "08ad94e6/plain", "08ad94e6/sharded", "fe66a795/plain",
-		"fe66a795/sharded"} {
+		"fe66a795/sharded", "5710c6de/plain", "5710c6de/sharded"} {
 		t.Run(name, func(t *testing.T) {
 			release, name, _ := strings.Cut(name, "/")
 			u := newUser(t)

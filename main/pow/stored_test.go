@@ -15,7 +15,7 @@ import (
 // The folder is that of a release's node, which has mined 12 blocks for its own wallet.
 func TestFolderOfReleaseOpens(t *testing.T) {
 	for _, release := range []string{"184a5fc5", "599c6425", "33380b72", "3be58358", "08ad94e6",
-		"fe66a795"} {
+		"fe66a795", "5710c6de"} {
 		t.Run(release, func(t *testing.T) { openFolderOf(t, release) })
 	}
 }

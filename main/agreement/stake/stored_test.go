@@ -21,6 +21,7 @@ func TestStoredChainGoesOn(t *testing.T) {
 	t.Run("184a5fc5", func(t *testing.T) { continueChain(t, "184a5fc5.wal", 11) })
 	t.Run("08ad94e6", func(t *testing.T) { continueChain(t, "08ad94e6.wal", 10) })
 	t.Run("fe66a795", func(t *testing.T) { continueChain(t, "fe66a795.wal", 10) })
+	t.Run("5710c6de", func(t *testing.T) { continueChain(t, "5710c6de.wal", 10) })
 }
 
 func continueChain(t *testing.T, file string, blocks int) {

@@ -96,7 +96,7 @@ func TestWrite(t *testing.T) {
 }
 
 func TestDisksOfReleasesOpen(t *testing.T) {
-	for _, release := range []string{"4ec09759", "184a5fc5", "08ad94e6", "fe66a795"} {
+	for _, release := range []string{"4ec09759", "184a5fc5", "08ad94e6", "fe66a795", "5710c6de"} {
 		t.Run(release, func(t *testing.T) { openDisks(t, filepath.Join("testdata", release)) })
 	}
 }

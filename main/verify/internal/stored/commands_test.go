@@ -53,7 +53,7 @@ func TestWriteCommands(t *testing.T) {
 
 // Release 08ad94e6 is the first that stores the names of a command's fields.
 func TestCommandsOfRaftOpen(t *testing.T) {
-	for _, release := range []string{"08ad94e6", "fe66a795"} {
+	for _, release := range []string{"08ad94e6", "fe66a795", "5710c6de"} {
 		t.Run(release, func(t *testing.T) { openCommands(t, "testdata/commands/"+release) })
 	}
 }

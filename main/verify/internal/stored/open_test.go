@@ -32,7 +32,7 @@ type release struct {
 var releases = []release{{"b045d1c", 1, 3}, {"4ec09759", 1, 1}, {"184a5fc5", 8034371, 7322155},
 	{"599c6425", 10630696, 4391135}, {"33380b72", 9196666, 15100608},
 	{"3be58358", 14799293, 13085889}, {"08ad94e6", 8329908, 1418247},
-	{"fe66a795", 12703347, 14280355}}
+	{"fe66a795", 12703347, 14280355}, {"5710c6de", 16498499, 10136321}}
 
 func eachRelease(t *testing.T, f func(context.Context, *cluster, release)) {
 	for _, r := range releases {

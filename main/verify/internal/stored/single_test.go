@@ -16,7 +16,7 @@ import (
 // course's API: a put and an append for each of 100 keys, and the joins of five groups.
 func TestSingleServersOpen(t *testing.T) {
 	for _, release := range []string{"184a5fc5", "599c6425", "33380b72", "3be58358", "08ad94e6",
-		"fe66a795"} {
+		"fe66a795", "5710c6de"} {
 		t.Run(release, func(t *testing.T) { openSingleServers(t, "testdata/single/"+release) })
 	}
 }
