@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -28,6 +29,9 @@ var fakeTree = func() string {
 func labIn(t *testing.T, ctx context.Context, dir string,
 	args ...string) (status int, stdout, stderr string) {
 	t.Chdir(dir)
+	if len(args) > 0 && args[0] == "grade" && !hasBubblewrap() {
+		args = slices.Insert(slices.Clone(args), 1, "-contain=false")
+	}
 	var out, errOut bytes.Buffer
 	status = Main(ctx, args, screen.Plain(&out), screen.Plain(&errOut))
 	if status == command.Failure {

@@ -17,7 +17,6 @@ import (
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grade/handin"
 	"6.824/main/lab/internal/run/sweep"
-	"6.824/main/lab/internal/run/testbin"
 	"6.824/main/lab/internal/workspace"
 	"6.824/main/lab/internal/workspace/grader"
 )
@@ -96,6 +95,9 @@ func (c *gradeCommand) run(ctx context.Context, out screen.Screen) error {
 	if err != nil {
 		return err
 	}
+	if err := c.setUpContainment(ctx); err != nil {
+		return err
+	}
 	c.grader.HasSuite = func(lab string) bool { return hasSuite(ctx, ws.Catalog, lab) }
 	book, partial, err := host.gradeAll(ctx, submissions, stored)
 	if err != nil {
@@ -117,7 +119,6 @@ func (c *gradeCommand) configureGrader() {
 	c.grader = grader.Grader{
 		Settings:     c.policy.Settings,
 		Workers:      c.jobs,
-		Sandboxed:    c.useSandbox,
 		Hints:        c.policy.hints.level,
 		FeedbackRoot: c.feedbackDir,
 		Outputs:      excludedFiles,
@@ -137,14 +138,9 @@ func (c *gradeCommand) configureGrader() {
 	}
 }
 
-// checkEnvironment checks that the sandbox works and that the grades can be saved. Grading a class
-// can take hours, so these errors must be detected before grading starts.
+// checkEnvironment checks that the grades can be saved. Grading a class can take hours, so such
+// errors must be detected before grading starts.
 func (c *gradeCommand) checkEnvironment() error {
-	if c.useSandbox {
-		if err := testbin.CheckSandbox(); err != nil {
-			return fmt.Errorf("-contain: %w", err)
-		}
-	}
 	if c.feedbackDir != "" {
 		if err := c.createFeedbackDir(); err != nil {
 			return fmt.Errorf("-o: %w", err)

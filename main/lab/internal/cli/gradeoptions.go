@@ -29,7 +29,7 @@ type gradeOptions struct {
 	// How to grade it.
 	policy       gradingPolicy
 	jobs         int
-	useSandbox   bool
+	containment  containmentFlag
 	shrinkBudget time.Duration // time limit for minimizing one failing run
 	deadline     time.Duration // time limit for the whole command; 0 means none
 
@@ -52,8 +52,9 @@ func (o *gradeOptions) define(flags *flag.FlagSet) {
 	o.policy.define(flags, gradeMemoryMB)
 	flags.BoolVar(&o.policy.Race, "race", goenv.Read().Race(), "enable the race detector")
 	flags.IntVar(&o.jobs, "jobs", defaultJobs(), "run `N` processes at a time, on one core each")
-	flags.BoolVar(&o.useSandbox, "contain", false,
-		"run submissions without network and without your files, by bubblewrap")
+	flags.Var(&o.containment, "contain",
+		"run the tests in bubblewrap; -contain=user: as other users, for root in a container; "+
+			"-contain=false: with your rights (default: true, except for one folder without -seed)")
 	flags.DurationVar(&o.shrinkBudget, "budget", 30*time.Second,
 		"spend at most this wall time on shrinking a failure, one per part; 0 shrinks none")
 	flags.DurationVar(&o.deadline, "deadline", 0,

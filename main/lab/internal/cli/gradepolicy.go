@@ -5,6 +5,8 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +16,7 @@ import (
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grade/gradescope"
+	"6.824/main/lab/internal/run/sandbox"
 	"6.824/main/lab/internal/workspace/grader"
 )
 
@@ -24,6 +27,8 @@ type gradingPolicy struct {
 	onlyPart   string // the only part to grade, such as "2B"; "" grades all parts
 	visibility string // when Gradescope shows the results to students
 	hints      *hintFlags
+
+	secretWasArgument bool // whether the secret itself was on the command line
 
 	// The rubric is a YAML file that lists the parts of each lab, with their points and tests.
 	rubricFile string // "" selects the built-in rubric
@@ -38,7 +43,8 @@ func (p *gradingPolicy) define(flags *flag.FlagSet, defaultMemoryMB int64) {
 		"(default: the latest for Gradescope, else the code's own)")
 	flags.IntVar(&p.Seeds, "seeds", 0, "run `N` seeds per test (default: as the parts say)")
 	flags.StringVar(&p.Secret, "seed", "",
-		"derive the seeds from `SECRET`, a long random text (default: seeds begin with 1)")
+		"derive the seeds from `SECRET`, a long random text; - reads it from standard input "+
+			"(default: seeds begin with 1)")
 	flags.StringVar(&p.visibility, "visibility", "",
 		"`WHEN` Gradescope shows the results: "+strings.Join(gradescope.Visibilities, ", "))
 	flags.DurationVar(&p.CPULimit, "limit", 5*time.Minute,
@@ -61,6 +67,9 @@ func (p *gradingPolicy) validate(flags *flag.FlagSet) error {
 		return fmt.Errorf("%s: %w", flags.Name(), err)
 	}
 
+	if err := p.loadSecret(); err != nil {
+		return fmt.Errorf("%s: -seed: %w", flags.Name(), err)
+	}
 	// With an unset shell variable, -seed "$SECRET" would silently grade with the public seeds.
 	if isFlagSet(flags, "seed") && p.Secret == "" {
 		return fmt.Errorf("%s: -seed is empty", flags.Name())
@@ -76,6 +85,23 @@ func (p *gradingPolicy) validate(flags *flag.FlagSet) error {
 		return fmt.Errorf("%s: %w", flags.Name(), err)
 	}
 	return nil
+}
+
+// loadSecret reads the secret from standard input if -seed is "-", and hides it from other
+// processes.
+func (p *gradingPolicy) loadSecret() error {
+	if p.Secret == "" {
+		return nil
+	}
+	p.secretWasArgument = p.Secret != "-"
+	if !p.secretWasArgument {
+		text, err := io.ReadAll(os.Stdin)
+		if err != nil {
+			return err
+		}
+		p.Secret = strings.TrimRight(string(text), "\n") // as the shell does for "$(cat FILE)"
+	}
+	return sandbox.HideSecret(&p.Secret)
 }
 
 // loadRubric parses the rubric into p.Scheme, and restricts it to the part that -part selects.

@@ -64,6 +64,7 @@ func (c *gradescopeCommand) run(ctx context.Context, args []string, out screen.S
 	autograder := gradescope.Autograder{
 		Lab:        c.policy.Lab,
 		SchemeYAML: c.policy.rubricText,
+		Secret:     c.policy.Secret,
 		Timeout:    c.timeout,
 		Flags:      c.flagsToForward(),
 		Program:    executable,
@@ -95,14 +96,13 @@ func (c *gradescopeCommand) validate() error {
 
 // flagsToForward returns the flags that the autograder passes to "lab grade", such as "-seeds=20".
 func (c *gradescopeCommand) flagsToForward() []string {
-	// These flags configure the zip file itself.
-	notForwarded := []string{"o", "timeout", "parts"}
+	// These flags configure the zip file itself, or become files in it.
+	notForwarded := []string{"o", "timeout", "parts", "seed"}
 
 	var args []string
 	c.flags.VisitAll(func(f *flag.Flag) {
-		// For a number, 0 means unset. But -seed takes any text as its secret, even "0".
 		value := f.Value.String()
-		isUnset := value == "" || (value == "0" && f.Name != "seed")
+		isUnset := value == "" || value == "0"
 		if !isUnset && !slices.Contains(notForwarded, f.Name) {
 			args = append(args, "-"+f.Name+"="+value)
 		}

@@ -58,6 +58,12 @@ func TestServersOf2026HaveTheirOwnVariables(t *testing.T) {
 	out := run(command.Failure, "2026")
 	require.Regexp(t, `(?s)may be lab's fault.*\(starts,\s+Server\).*imports\s+flag`, out)
 	require.NotContains(t, out, ": the course checks this")
+
+	out, _ = onCode(t, command.Failure, dir, "grade", "raft", "-year=2026", "-part=3A", "-seeds=1",
+		"-budget=0")
+	require.Contains(t, out, "undecided, since it fails, but here the servers share")
+	require.Contains(t, out, "between 0 and 15 points")
+	require.NotContains(t, out, ": the course checks this")
 }
 
 func TestVariablesInOtherIdiomsWorkIn2026(t *testing.T) {

@@ -36,6 +36,10 @@ type CourseSummary struct {
 
 // addTest records the result of a test.
 func (s *CourseSummary) addTest(test Test) {
+	if test.isDoubtfulFailure() {
+		s.HasUnlisted = true
+		return
+	}
 	foundRace := test.Class == runner.Race
 	if foundRace {
 		s.HasRace = true

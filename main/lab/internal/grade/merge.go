@@ -32,7 +32,7 @@ func Merge(shares []*ClassResults) (Gradebook, error) {
 				UngradedEntry{Name: name, Reason: "not graded yet"})
 		}
 	}
-	return book, nil
+	return book, checkOneRuntime(book.Reports)
 }
 
 // checkMergeable returns an error unless the files are distinct shares of the same grading run.

@@ -104,7 +104,8 @@ func (r *Report) unconfirmedOpinions(out screen.Screen) []Opinion {
 	var opinions []Opinion
 	for _, part := range r.Parts {
 		for _, test := range part.Tests {
-			if test.InCourse && test.Failed > 0 && !test.BeyondCourse {
+			failsCourse := test.InCourse && test.Failed > 0 && !test.BeyondCourse
+			if failsCourse && !test.isDoubtfulFailure() {
 				opinions = append(opinions, Opinion{
 					Test: part.testNameInYear(test.Name),
 					Kind: Unconfirmed,

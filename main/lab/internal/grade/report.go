@@ -57,6 +57,8 @@ type Report struct {
 	IsOwnAssignment bool `json:"no_course,omitempty"`
 	// ProblemInLang is Problem translated into Lang, or "" if Lang is English.
 	ProblemInLang string `json:"problem_in_lang,omitempty"`
+	// Runtime is the Go runtime on which the tests ran. Releases up to 9 did not record it.
+	Runtime Runtime `json:"runtime,omitempty"`
 }
 
 // LocalizedProblem returns Problem in the student's language.
@@ -151,6 +153,11 @@ func (t *Test) SetResult(result Result, format string, args ...any) {
 	t.translatableReason = &reason
 }
 
+// isDoubtfulFailure reports whether the test has failed, but the simulator may be the cause.
+func (t *Test) isDoubtfulFailure() bool {
+	return t.Result == Unchecked && t.Failed > 0 && !t.BeyondCourse
+}
+
 // reasonIn returns [Test.Reason] in lang, or in English if there is no translation.
 func (t *Test) reasonIn(lang contract.Translation) string {
 	// The message is stale if Reason was changed after SetResult.
@@ -171,7 +178,7 @@ const (
 	Unfinished Result = "unfinished" // Time ran out.
 	Unwritten  Result = "unwritten"  // The tested feature is not implemented yet.
 	Blocked    Result = "blocked"    // The test did not run, because a prerequisite failed.
-	Unchecked  Result = "unchecked"  // No bug was found, but some checks were impossible.
+	Unchecked  Result = "unchecked"  // A check was impossible, or a failure may be our fault.
 	Skipped    Result = "skipped"    // The test is for another year or API, and does not count.
 )
 

@@ -98,8 +98,11 @@ func (ws *Workspace) describeBinary(id int, suite suites.Suite,
 		Scratch:       ws.Scratch,
 		TraceDir:      filepath.Join(ws.Traces, traceSubdir),
 		MemoryLimit:   ws.memoryLimit,
-		Sandboxed:     ws.useContainer,
+		Sandbox:       ws.sandbox,
 		ReproTemplate: suiteRerunCommand(suite, opt),
+	}
+	if ws.sandbox != nil {
+		binary.Scratch = ws.sandbox.ResultDir()
 	}
 	if !suite.IsReference() {
 		binary.ModuleDir = suite.BuildDir
@@ -119,6 +122,10 @@ func (ws *Workspace) compile(ctx context.Context, built *BuiltSuite) error {
 	}
 
 	opt.OnBlocks = func(blocks []instrument.Block) { built.Binary.Blocks = blocks }
+	opt.OnRuntimeFallback = func(reason error) {
+		built.Binary.StockRuntime = true
+		warnAboutStockRuntime(reason)
+	}
 	if err := tool.BuildTest(ctx, built.ImportPath, built.Binary.Path, opt); err != nil {
 		return err
 	}

@@ -80,7 +80,10 @@ func (h *Host) workspaceFor(target grader.Target) *Workspace {
 	ws.Out = screen.Plain(io.Discard)
 	ws.bypassCache = true
 	ws.memoryLimit = h.grader.MemoryMB * bytesPerMB
-	ws.useContainer = h.grader.Sandboxed
+	ws.sandbox = target.Sandbox
+	if target.Sandbox.Contains() {
+		ws.Tool = ws.Tool.ConfinedTo(target.Scratch, ws.Catalog.Root)
+	}
 	return ws
 }
 
@@ -117,8 +120,8 @@ func (h *Host) buildAsProcesses(ctx context.Context, target grader.Target, reaso
 
 	binary := withShortHangTimeout(built.Binary)
 	binary.MemoryLimit = ws.memoryLimit
-	binary.Sandboxed = ws.useContainer
-	binary.Scratch = ws.Scratch
+	binary.Sandbox = ws.sandbox
+	binary.Dir = target.Repo.Dir("mr") // The code may write there, even in a sandbox.
 	return &grader.BuildResult{
 		Binary:        binary,
 		Scenarios:     built.Scenarios,

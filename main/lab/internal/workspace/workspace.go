@@ -20,6 +20,7 @@ import (
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/home"
 	"6.824/main/lab/internal/build/suites"
+	"6.824/main/lab/internal/run/sandbox"
 	"6.824/main/lab/internal/run/testbin"
 )
 
@@ -41,7 +42,7 @@ type Workspace struct {
 
 	// These fields are set only for grading.
 	memoryLimit    int64             // bytes per test process, or 0 for no limit
-	useContainer   bool              // whether test processes run in a container
+	sandbox        *sandbox.Box      // runs the test processes
 	onBuildWarning func(text string) // if not nil, receives warnings about the build
 
 	// bypassCache disables the cache of test binaries. Builds with injected bugs would only fill

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"6.824/main/lab/internal/build/edit"
+	"6.824/main/lab/internal/build/gotool"
 )
 
 // This file decides what each import in a student's code refers to after the code is copied: a
@@ -143,7 +144,7 @@ func (w *moduleWriter) resolveImport(fromDir, importPath string) importTarget {
 		return importTarget{path: w.kit.ModulePath + "/labrpc"}
 	case w.sharesTypesWithSuite() && slices.Contains(sharedTypePackages, w.repo.packagePath(dir)):
 		return importTarget{path: module5840 + "/" + w.repo.packagePath(dir)}
-	case hasSources(dir):
+	case gotool.IsWithin(w.repo.root, dir) && hasSources(dir): // an import path may have ".."
 		return importTarget{path: w.importPathOfCopy(dir), sourceDir: dir}
 	default:
 		return importTarget{path: importPath}

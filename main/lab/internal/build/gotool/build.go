@@ -52,6 +52,9 @@ func (t Tool) BuildTest(ctx context.Context, pkg, out string, opt BuildOptions) 
 		}
 	}
 
+	if err := t.checkConfined(ctx, pkg, opt); err != nil {
+		return err
+	}
 	if opt.Instrumented {
 		return t.buildInstrumented(ctx, pkg, out, opt)
 	}

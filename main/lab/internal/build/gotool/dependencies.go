@@ -38,6 +38,12 @@ type moduleInfo struct {
 	Replace   *struct{ Path, Version string } // Version is "" if the replacement is a directory
 }
 
+// isLocal reports whether the module is in a local directory, as opposed to being downloaded.
+func (m *moduleInfo) isLocal() bool {
+	isReplacedByDir := m.Replace != nil && m.Replace.Version == ""
+	return m.Version == "" || isReplacedByDir
+}
+
 // plainImportPath returns the import path without the suffix that "go list" adds to a package that
 // is recompiled for a test, as in "a/b [a/b.test]".
 func (d dependency) plainImportPath() string {
@@ -51,11 +57,7 @@ func (d dependency) isTestMain() bool { return strings.HasSuffix(d.ImportPath, "
 // isLocal reports whether the package is in a local directory, as opposed to being standard,
 // downloaded or generated.
 func (d dependency) isLocal() bool {
-	if d.Module == nil || d.isTestMain() {
-		return false
-	}
-	isReplacedByDir := d.Module.Replace != nil && d.Module.Replace.Version == ""
-	return d.Module.Version == "" || isReplacedByDir
+	return d.Module != nil && !d.isTestMain() && d.Module.isLocal()
 }
 
 // sourceFiles returns the names of the package's Go, assembly, C and embedded files.

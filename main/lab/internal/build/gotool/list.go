@@ -36,7 +36,10 @@ const packageFields = "ImportPath,Dir,Name,Doc,Imports,TestImports,XTestImports,
 type Module struct{ Path, Dir string }
 
 // A PackageError says why a package could not be loaded.
-type PackageError struct{ Err string }
+type PackageError struct {
+	Pos string // the position of the import, or ""
+	Err string
+}
 
 // HasTests reports whether the package has test files.
 func (p Package) HasTests() bool { return len(p.TestGoFiles)+len(p.XTestGoFiles) > 0 }

@@ -26,6 +26,8 @@ type Tool struct {
 	immutableRoot string                  // set by [Tool.WithImmutableRoot]
 	progress      *Progress               // set by [Tool.WithProgress]
 	modFileFor    func(dir string) string // set by [Tool.WithModFiles]
+
+	untrustedDir, trustedDir string // set by [Tool.ConfinedTo]
 }
 
 // Find returns a tool for the go command on PATH.

@@ -28,6 +28,7 @@ const MinTimeout = 90 * time.Second
 type Autograder struct {
 	Lab        string
 	Flags      []string      // additional flags for "lab grade"
+	Secret     string        // secret from which the seeds are derived, or ""
 	SchemeYAML []byte        // grading scheme, in the format of the flag -parts
 	Timeout    time.Duration // the assignment's time limit in Gradescope
 	Program    []byte        // Linux build of the lab command, with this library embedded
@@ -63,6 +64,7 @@ func (a Autograder) Write(w io.Writer) error {
 		{name: "setup.sh", mode: 0o755, data: withUnixNewlines(setupScript)},
 		{name: "run_autograder", mode: 0o755, data: withUnixNewlines(runScript)},
 		{name: "settings.sh", mode: 0o644, data: settings},
+		{name: "secret.txt", mode: 0o600, data: []byte(a.Secret)},
 		{name: "parts.yaml", mode: 0o644, data: a.SchemeYAML},
 		{name: "not-graded.json", mode: 0o644, data: fallback.Bytes()},
 		{name: "lab", mode: 0o755, data: a.Program},

@@ -70,14 +70,12 @@ func TestScriptsAlwaysLeaveAResult(t *testing.T) {
 	}
 	var b bytes.Buffer
 	a := Autograder{Lab: "raft", Flags: []string{"-part=it's $A"}, Timeout: 10 * time.Minute,
-		Program: []byte(fakeLab), GoVersion: "go1.0.0"}
+		Secret: "made up", Program: []byte(fakeLab), GoVersion: "go1.0.0"}
 	require.NoError(t, a.Write(&b))
 	archive, err := zip.NewReader(bytes.NewReader(b.Bytes()), int64(b.Len()))
 	require.NoError(t, err)
-	root, err := os.MkdirTemp("/tmp", "autograder ") // the user nobody must get there
-	require.NoError(t, err)
-	defer os.RemoveAll(root)
-	require.NoError(t, os.Chmod(root, 0o755))
+	root := filepath.Join(t.TempDir(), "auto grader")
+	require.NoError(t, os.Mkdir(root, 0o755))
 	require.NoError(t, os.CopyFS(filepath.Join(root, "source"), archive))
 	bash := func(script string) (int, string) {
 		cmd := exec.Command("bash", "-ec", script)
@@ -90,11 +88,14 @@ func TestScriptsAlwaysLeaveAResult(t *testing.T) {
 	require.Zero(t, status, out)
 
 	const seven = `echo '{"score":7}' >results.json; exit 1`
+	const isCalledRight = `[[ -z $SECRET && $* = *"it's \$A"*"-seed - "* && $* != *"made up"* &&
+		$(cat) = "made up" ]] &&
+		[[ $UID != 0 || $* = *-contain=user* && $(stat -c %a ../..) = 700 ]] && `
 	for script, want := range map[string]float64{
-		`[[ $UID != 0 && -z $SECRET && $* = *"it's \$A"* ]] && ` + seven: 7,
-		`echo '{"sco' >results.json; kill -9 $$`:                         0,
-		"exit 2":                                                         0,
-		"exit 0":                                                         0,
+		isCalledRight + seven:                    7,
+		`echo '{"sco' >results.json; kill -9 $$`: 0,
+		"exit 2":                                 0,
+		"exit 0":                                 0,
 	} {
 		require.NoError(t,
 			os.WriteFile(filepath.Join(root, "submission", "do"), []byte(script), 0o600))

@@ -10,6 +10,7 @@ import (
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/shell"
 	"6.824/main/lab/internal/build/instrument"
+	"6.824/main/lab/internal/run/sandbox"
 )
 
 // A Binary is a compiled test binary, together with the settings for running it. Methods that
@@ -53,8 +54,10 @@ type Binary struct {
 	// which [LimitsMemory] is true. It also turns on a limit for file sizes. It is ignored with
 	// the race detector, which needs too much memory.
 	MemoryLimit int64
-	// Sandboxed runs each process in a sandbox. See [CheckSandbox].
-	Sandboxed bool
+	// Sandbox, if not nil, runs each process. It is set for a submission that is being graded.
+	Sandbox *sandbox.Box
+	// StockRuntime is true if the binary has Go's unmodified runtime in place of the seeded one.
+	StockRuntime bool
 
 	// Blocks lists the instrumented blocks of the user's code. The coverage data in
 	// [contract.Result.Ran] identifies blocks of this list.

@@ -26,12 +26,10 @@ func (b Binary) newCommand(ctx context.Context, args ...string) *exec.Cmd {
 	if b.MemoryLimit > 0 && !b.Race {
 		program, args = withResourceLimits(program, args, b.MemoryLimit)
 	}
-	if b.Sandboxed {
-		program, args = b.withSandbox(program, args)
-	}
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir = b.Dir
 	cmd.Env = b.environ()
+	b.Sandbox.Confine(cmd)
 	return cmd
 }
 
@@ -41,7 +39,9 @@ func (b Binary) newGroupCommand(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := b.newCommand(ctx, args...)
 	cmd.Cancel = func() error { return procgroup.Stop(cmd.Process) }
 	cmd.WaitDelay = stopTimeout
-	procgroup.Detach(cmd)
+	if cmd.SysProcAttr == nil { // Otherwise the sandbox starts a session, which is also a group.
+		procgroup.Detach(cmd)
+	}
 	return cmd
 }
 
@@ -53,9 +53,10 @@ var incompatibleDebugSetting = regexp.MustCompile(
 // environ returns the environment of a test process, including extra. A sandboxed process inherits
 // nothing from our environment, which may contain secrets.
 func (b Binary) environ(extra ...string) []string {
-	base := []string{"PATH=/usr/bin:/bin", "HOME=/tmp", "TMPDIR=/tmp"}
-	var debugSettings []string
-	if !b.Sandboxed {
+	var base, debugSettings []string
+	if b.Sandbox != nil {
+		base = b.Sandbox.Environ()
+	} else {
 		base = os.Environ()
 		debugSettings = strings.Split(os.Getenv("GODEBUG"), ",")
 		debugSettings = slices.DeleteFunc(debugSettings, incompatibleDebugSetting.MatchString)

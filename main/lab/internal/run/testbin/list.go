@@ -126,9 +126,11 @@ func (b Binary) runListing(ctx context.Context, args []string) listingRun {
 	killed.Retry(ctx, func() bool {
 		var stdout prefixBuffer
 		var stderr outputBuffer
-		cmd := b.newCommand(ctx, args...)
-		cmd.Stdout = &stdout
-		err := b.runWithStartupLimits(cmd, &stderr)
+		err := b.Sandbox.Use(b.TraceDir, func() error {
+			cmd := b.newCommand(ctx, args...)
+			cmd.Stdout = &stdout
+			return b.runWithStartupLimits(cmd, &stderr)
+		})
 
 		run = listingRun{stdout: stdout.String(), stderr: stderr.String(), err: err}
 		run.wasKilled = !errors.Is(err, errStuck) && killed.FromOutside(err, run.stderr)

@@ -57,6 +57,17 @@ type resultKey struct {
 // outcome has the exit status and output of the last process. Its CPU and wall times exclude the
 // seeds that were interrupted and run again.
 func (b Binary) Run(ctx context.Context, batch Batch, onResult func(Result)) (Outcome, error) {
+	var outcome Outcome
+	err := b.Sandbox.Use(b.TraceDir, func() (err error) {
+		outcome, err = b.runWithRestarts(ctx, batch, onResult)
+		return err
+	})
+	return outcome, err
+}
+
+func (b Binary) runWithRestarts(
+	ctx context.Context, batch Batch, onResult func(Result),
+) (Outcome, error) {
 	var (
 		reportingAttempt      = map[resultKey]int{} // attempt in which each result first arrived
 		reported              int
@@ -72,6 +83,7 @@ func (b Binary) Run(ctx context.Context, batch Batch, onResult func(Result)) (Ou
 			reportingAttempt[key] = attempt
 			reported++
 			killsSinceResult = 0
+			b.dropForeignPaths(&result)
 			onResult(result)
 		})
 

@@ -104,7 +104,7 @@ func (b Binary) runWithStartupLimits(cmd *exec.Cmd, stderr *outputBuffer) error 
 		}
 	}
 
-	if b.Sandboxed {
+	if b.Sandbox.Contains() {
 		pid = innermostPID(pid)
 	}
 	quitProcess(pid)

@@ -30,6 +30,10 @@ func ReportsKill(line string) bool { return killedPattern.MatchString(line) }
 // output. It returns an error if the test fails, which wraps [ErrKilledExternally] if a process
 // was killed from outside. Any processes that the test leaves behind are killed.
 func (b Binary) RunVerbose(ctx context.Context, test string, onLine func(line string)) error {
+	return b.Sandbox.Use(b.TraceDir, func() error { return b.runVerbose(ctx, test, onLine) })
+}
+
+func (b Binary) runVerbose(ctx context.Context, test string, onLine func(line string)) error {
 	args := append([]string{"-test.v", "-test.run", "^" + test + "$"}, b.Flags...)
 	cmd := b.newGroupCommand(ctx, args...)
 	outputReader, outputWriter := io.Pipe()

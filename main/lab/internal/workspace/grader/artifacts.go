@@ -45,15 +45,15 @@ func (s *submission) removeArtifacts(paths []string) error {
 	return errors.Join(errs...)
 }
 
-// savedArtifactPath returns the path that a temporary artifact gets in the feedback folder.
+// savedArtifactPath returns the path that a temporary artifact gets when it is saved.
 func (s *submission) savedArtifactPath(temporary string) string {
-	return s.feedbackDir() + strings.TrimPrefix(temporary, s.artifactDir())
+	return s.savedArtifactDir() + strings.TrimPrefix(temporary, s.artifactDir())
 }
 
-// saveArtifacts moves the new artifacts to the feedback folder, and removes this machine's paths
-// from their content.
+// saveArtifacts moves the new artifacts to where they are kept. In the feedback folder, it removes
+// this machine's paths from their content.
 func (a *attempt) saveArtifacts() error {
-	if a.FeedbackRoot == "" {
+	if !a.movesArtifacts() {
 		return nil
 	}
 	if _, err := os.Stat(a.artifactDir()); errors.Is(err, fs.ErrNotExist) {
@@ -61,14 +61,17 @@ func (a *attempt) saveArtifacts() error {
 	}
 	defer os.RemoveAll(a.artifactDir())
 
-	replacer := a.portablePaths()
+	replacer, dirMode := a.portablePaths(), fs.FileMode(0o755)
+	if a.FeedbackRoot == "" { // The traces, which quote the code, go to a shared temporary folder.
+		replacer, dirMode = a.savedArtifactPaths(), 0o700
+	}
 	return filepath.WalkDir(a.artifactDir(),
 		func(path string, entry fs.DirEntry, err error) error {
 			if err != nil || !entry.Type().IsRegular() {
 				return err
 			}
 			dest := a.savedArtifactPath(path)
-			if err := os.MkdirAll(filepath.Dir(dest), 0o755); err != nil {
+			if err := os.MkdirAll(filepath.Dir(dest), dirMode); err != nil {
 				return err
 			}
 			return atomicfile.Replace(dest, func(w io.Writer) error {

@@ -35,6 +35,9 @@ type attempt struct {
 	notes   []string     // lines for [grade.Report.Note]
 	remarks []string     // lines for [grade.Report.Remarks]
 
+	buildDir string        // directory in which the go command has built the tests
+	runtime  grade.Runtime // runtime of the tests, once they are built
+
 	// These fields are set by running the tests.
 	tallies   []*runner.Tally
 	tests     []grade.Test
@@ -51,6 +54,7 @@ func (s *submission) gradeLab(ctx context.Context, lab string) (*grade.Report, e
 		lab:        lab,
 		isGrading:  true,
 		remarks:    slices.Clone(s.entry.Remarks),
+		runtime:    grade.NoRuntime,
 		failures:   map[string]*grade.Failure{},
 	}
 	runErr := a.buildAndTest(ctx)
@@ -75,7 +79,11 @@ func (s *submission) gradeLab(ctx context.Context, lab string) (*grade.Report, e
 
 	portable := report.ReplacePaths(a.portablePaths().Replace)
 	portable.Submission = filepath.Base(report.Submission)
-	if err := a.writeFeedback(portable); err != nil {
+	if a.FeedbackRoot == "" {
+		if err := a.saveArtifacts(); err != nil {
+			return nil, err
+		}
+	} else if err := a.writeFeedback(portable); err != nil {
 		return nil, fatalFlagError("-o", err)
 	}
 	if s.Portable {
@@ -96,6 +104,9 @@ func (a *attempt) buildAndTest(ctx context.Context) error {
 	initialState := *a
 	built, err := a.build(ctx)
 	if err != nil {
+		return err
+	}
+	if err := a.recordRuntime(ctx, built); err != nil {
 		return err
 	}
 	if built.ProcessReason != "" {
@@ -136,6 +147,7 @@ func (a *attempt) newReport() *grade.Report {
 	report.Hints = a.Hints
 	report.Lang = a.Lang
 	report.Digest = a.digest
+	report.Runtime = a.runtime
 	report.Remarks = a.remarks
 	report.Caveats = runner.Caveats(a.tallies, a.translation())
 	report.Note = strings.TrimSpace(strings.Join(a.notes, "\n"))

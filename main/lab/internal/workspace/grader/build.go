@@ -9,6 +9,7 @@ import (
 
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/run/sandbox"
 	"6.824/main/lab/internal/run/testbin"
 )
 
@@ -21,6 +22,8 @@ type Target struct {
 	Dir      string // directory in which the go command runs; the Host creates it for a Repo
 	Scratch  string // directory for temporary files
 	TraceDir string // directory for the traces of failures
+	// Sandbox, if not nil, must run every process of the code.
+	Sandbox *sandbox.Box
 	// ProcessReason, if not "", forces a MapReduce submission to run as real processes and gives
 	// the reason.
 	ProcessReason string
@@ -77,6 +80,7 @@ func (a *attempt) build(ctx context.Context) (*BuildResult, error) {
 	if built.ProcessReason != "" {
 		a.notes = append(a.notes, "it ran as real processes, without seeds: "+built.ProcessReason)
 	}
+	a.buildDir = target.Dir
 	a.configureBinary(built)
 	return built, nil
 }
@@ -98,6 +102,7 @@ func (a *attempt) prepareTarget() (Target, error) {
 		Dir:           a.codeDir(),
 		Scratch:       a.scratch,
 		TraceDir:      a.artifactDir(),
+		Sandbox:       a.box,
 		ProcessReason: a.processReason,
 	}
 	if !course.IsLab(a.lab) {

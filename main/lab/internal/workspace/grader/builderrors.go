@@ -62,6 +62,9 @@ func (a *attempt) classifyBuildError(err error, dir string) error {
 	if compileErr, ok := errors.AsType[*gotool.BuildError](err); ok {
 		return a.classifyCompilerOutput(compileErr.Output, dir)
 	}
+	if isError[*gotool.EscapeError](err) {
+		return handin.Refuse("%v", err)
+	}
 	if apiErr, ok := errors.AsType[course.APIError](err); ok {
 		return studentErrorf("it does not build\n%s", apiErr.Error())
 	}
@@ -155,6 +158,11 @@ func (a *attempt) confirmStudentError(ctx context.Context, studentErr error, out
 			return err
 		}
 		goTool = goTool.InGeneratedModule(dir)
+	}
+	if a.box.Contains() {
+		if err := goTool.ConfinedTo(a.scratch, a.LibraryDir).CheckConfined(ctx, "."); err != nil {
+			return studentErr
+		}
 	}
 	if _, err := goTool.Output(ctx, "build", "."); err != nil {
 		return studentErr

@@ -20,6 +20,9 @@ func (g *Grader) OpenClass(
 	ctx context.Context, class string, share sweep.Share, resultPath string,
 ) ([]handin.Entry, *grade.ClassResults, error) {
 	scratch := filepath.Join(g.Scratch, "class")
+	if err := os.MkdirAll(scratch, 0o700); err != nil { // Submissions may run as other users.
+		return nil, nil, err
+	}
 	entries, err := handin.List(ctx, class, scratch, g.Outputs, g.Roster)
 	if err != nil {
 		return nil, nil, fmt.Errorf("-class: %w", err)
@@ -110,12 +113,13 @@ func (g *Grader) gradeEntry(
 	}
 	defer os.RemoveAll(s.scratch)
 
-	// Reuse the stored reports if the submission is unchanged. That cannot be verified for reports
-	// without a digest of the submitted files.
+	// Reuse the stored reports if the submission is unchanged. Those of earlier releases are not
+	// reused, since they may be of another runtime.
 	if stored := results.ReportsOf(entry.Name); len(stored) > 0 && stored[0].Digest != "" {
 		isUnchanged := stored[0].Digest == s.digest
 		hasSameWording := stored[0].Hints == g.Hints && stored[0].Lang == g.Lang
-		if isUnchanged && hasSameWording && s.isFeedbackCurrent(stored) {
+		hasRuntime := stored[0].Runtime != ""
+		if isUnchanged && hasSameWording && hasRuntime && s.isFeedbackCurrent(stored) {
 			return stored, nil
 		}
 		if !isUnchanged {
@@ -126,6 +130,12 @@ func (g *Grader) gradeEntry(
 		}
 	}
 
+	s.results = results
+	s.box, err = g.Containment.NewBox(s.scratch, s.copyDir())
+	if err != nil {
+		return nil, err
+	}
+	defer s.box.Close()
 	reports, err := s.gradeAllLabs(ctx)
 	if err != nil {
 		return reports, err

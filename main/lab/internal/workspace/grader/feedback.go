@@ -96,7 +96,7 @@ func (s *submission) isFeedbackCurrent(reports []*grade.Report) bool {
 		}
 		sameWording := saved.Hints == report.Hints && saved.Lang == report.Lang
 		samePoints := saved.Points == report.Points && saved.MaxPoints == report.MaxPoints
-		if !sameWording || !samePoints {
+		if !sameWording || !samePoints || saved.Runtime != report.Runtime {
 			return false
 		}
 	}
@@ -168,9 +168,6 @@ func (s *submission) removeFeedback(reports []*grade.Report) error {
 // writeFeedback replaces the lab's feedback with report and its artifacts. It removes old
 // artifacts only after the new feedback is complete.
 func (a *attempt) writeFeedback(report *grade.Report) error {
-	if a.FeedbackRoot == "" {
-		return nil
-	}
 	if err := os.MkdirAll(a.feedbackDir(), 0o755); err != nil {
 		return err
 	}

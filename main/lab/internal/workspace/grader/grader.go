@@ -14,6 +14,7 @@ import (
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grade/handin"
 	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/sandbox"
 )
 
 // A Host provides the services that grading shares with "lab run".
@@ -39,10 +40,12 @@ type Grader struct {
 	// Deadline, if not zero, is the time after which unfinished tests earn no points.
 	Deadline time.Time
 
-	Hints     int    // number of hints that the Host adds to a failure
-	Lang      string // language of failures and feedback, or "" for English
-	Workers   int    // number of concurrent test processes
-	Sandboxed bool   // whether test processes run in a sandbox
+	Hints   int    // number of hints that the Host adds to a failure
+	Lang    string // language of failures and feedback, or "" for English
+	Workers int    // number of concurrent test processes
+
+	// Containment says how submissions are kept from the machine and from each other.
+	Containment sandbox.Policy
 
 	// FeedbackRoot is the directory in which each student's feedback folder is created. If it is
 	// "", no feedback is written.
@@ -68,7 +71,7 @@ type Grader struct {
 	Scratch    string      // directory for temporary files
 	TraceDir   string      // directory for the traces of failures, if no feedback is written
 
-	goRoot, goModCache string // set by [Grader.loadGoDirs]
+	goRoot, goModCache, goVersion string // set by [Grader.loadGoEnv]
 }
 
 // imposedYear returns the year whose tests every submission gets, or 0 if the year is inferred.

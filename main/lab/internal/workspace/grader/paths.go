@@ -8,21 +8,20 @@ import (
 	"strings"
 )
 
-// loadGoDirs asks the go command for GOROOT and GOMODCACHE, unless they are already known.
-func (g *Grader) loadGoDirs(ctx context.Context) error {
+// loadGoEnv asks the go command for its directories and version, unless they are already known.
+func (g *Grader) loadGoEnv(ctx context.Context) error {
 	if g.goRoot != "" {
 		return nil
 	}
-	output, err := g.Tool.Output(ctx, "env", "GOROOT", "GOMODCACHE")
+	output, err := g.Tool.Output(ctx, "env", "GOROOT", "GOMODCACHE", "GOVERSION")
 	if err != nil {
 		return err
 	}
-	root, modCache, ok := strings.Cut(output, "\n")
-	if !ok {
-		return fmt.Errorf("go env: no module cache beside %s", root)
+	values := strings.Split(output, "\n")
+	if len(values) != 3 {
+		return fmt.Errorf("go env: unexpected output %q", output)
 	}
-	g.goRoot = root
-	g.goModCache = modCache
+	g.goRoot, g.goModCache, g.goVersion = values[0], values[1], values[2]
 	return nil
 }
 
@@ -47,12 +46,23 @@ func (s *submission) feedbackDir() string {
 	return absolutePath(filepath.Join(s.FeedbackRoot, s.entry.FeedbackDir))
 }
 
-// artifactDir returns the directory to which failed tests write traces, replay files and pages. If
-// there is a feedback folder, this directory is temporary, and the files are later moved to the
-// feedback folder.
-func (s *submission) artifactDir() string {
+// savedArtifactDir returns the directory that keeps the traces, replay files and pages of failed
+// tests.
+func (s *submission) savedArtifactDir() string {
 	if s.FeedbackRoot == "" {
 		return filepath.Join(s.TraceDir, s.entry.FeedbackDir)
+	}
+	return s.feedbackDir()
+}
+
+// movesArtifacts reports whether tests write their artifacts to a temporary directory, from which
+// they are later moved to [submission.savedArtifactDir].
+func (s *submission) movesArtifacts() bool { return s.FeedbackRoot != "" || s.box.Contains() }
+
+// artifactDir returns the directory to which failed tests write traces, replay files and pages.
+func (s *submission) artifactDir() string {
+	if !s.movesArtifacts() {
+		return s.savedArtifactDir()
 	}
 	return filepath.Join(s.scratch, "evidence")
 }

@@ -27,13 +27,14 @@ func (a *attempt) localizePaths(text string) string {
 	if a.entry.IsTransient { // The submission has no path that a command could refer to.
 		submissionArg = "DIR"
 	}
-	if a.FeedbackRoot != "" {
-		for _, file := range a.caseFiles {
-			saved := shell.Path(a.savedArtifactPath(file))
-			replace("lab replay "+shell.Path(file), "lab replay "+saved+" -code "+submissionArg)
+	for _, file := range a.caseFiles {
+		command := "lab replay " + shell.Path(a.savedArtifactPath(file))
+		if a.FeedbackRoot != "" { // Otherwise the case file names the code.
+			command += " -code " + submissionArg
 		}
-		replace(a.artifactDir(), a.feedbackDir())
+		replace("lab replay "+shell.Path(file), command)
 	}
+	replace(a.artifactDir(), a.savedArtifactDir())
 
 	hasOriginalLayout := a.files != nil && !a.files.LayoutChanged && !a.entry.IsTransient
 	if hasOriginalLayout {
@@ -49,6 +50,17 @@ func (a *attempt) localizePaths(text string) string {
 	replace(a.copyDir(), a.originalPath())
 	replace(a.scratch+separator, "")
 	return strings.NewReplacer(pairs...).Replace(text)
+}
+
+// savedArtifactPaths returns a replacer that gives artifacts their saved paths in plain text, JSON
+// and HTML.
+func (a *attempt) savedArtifactPaths() *strings.Replacer {
+	var pairs []string
+	saved := escapedForms(a.savedArtifactDir())
+	for i, temporary := range escapedForms(a.artifactDir()) {
+		pairs = append(pairs, temporary, saved[i])
+	}
+	return strings.NewReplacer(pairs...)
 }
 
 // portablePaths returns a replacer that removes this machine's paths from plain text, JSON and

@@ -9,6 +9,7 @@ import (
 
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grade/handin"
+	"6.824/main/lab/internal/run/sandbox"
 )
 
 // A submission is one student's entry while it is being graded. It is built and run in a private
@@ -20,6 +21,10 @@ type submission struct {
 	files   *handin.Copy // the copy, or nil if unpacking was refused
 	digest  string       // hash of the copied files
 	refusal error        // reason why unpacking was refused, or nil
+
+	// These fields are nil if [Grader.Open] only builds the code.
+	box     *sandbox.Box        // runs the tests
+	results *grade.ClassResults // the grades of the other submissions
 }
 
 // unpack copies entry into a new temporary directory, which the caller must remove. The argument
@@ -28,7 +33,7 @@ type submission struct {
 func (g *Grader) unpack(
 	ctx context.Context, entry handin.Entry, labs []string,
 ) (*submission, error) {
-	if err := g.loadGoDirs(ctx); err != nil {
+	if err := g.loadGoEnv(ctx); err != nil {
 		return nil, err
 	}
 	scratch, err := makeScratchDir(g.Scratch)

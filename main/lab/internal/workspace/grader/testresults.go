@@ -53,6 +53,11 @@ func testResult(tally *runner.Tally, stopReason contract.Message) grade.Test {
 		setResultByCoverage(&test, tally)
 	}
 
+	if failures > 0 && tally.MayBeSpurious() {
+		test.SetResult(grade.Unchecked,
+			"it fails, but here the servers share package-level variables")
+	}
+
 	if first := tally.FirstFailure; first != nil {
 		test.Class = first.Class
 		test.Check = first.Check
