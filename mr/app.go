@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"6.824/mr/internal/records"
+	"6.824/mr/tasks"
 )
 
 // KeyValue is a pair emitted by a map function of the course.
@@ -49,6 +50,8 @@ type App struct {
 	// order mark. One task maps all of a converted file, in batches of lines if the app allows
 	// Pieces.
 	Decode func(t *Task, file string, r *bufio.Reader) (io.Reader, error)
+	// Encoding names what Decode does. All workers of a job must have the same Name and Encoding.
+	Encoding string
 }
 
 // Task is the context in which an App's functions are called. It must only be used by the
@@ -71,6 +74,10 @@ func (t *Task) Emit(key, value string) {
 func (t *Task) Count(counter string, n int64) {
 	t.counters[strings.Clone(counter)] += n // a substring would keep its record in memory
 }
+
+// Fail ends the calling function, and fails the job with err. Unlike after a panic, the task is
+// not repeated and the record is not skipped.
+func (t *Task) Fail(err error) { panic(unwind{failed(tasks.Fatal, err)}) }
 
 // Course returns an App made of functions with the course's signatures.
 func Course(name string, mapf func(file, contents string) []KeyValue,

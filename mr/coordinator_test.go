@@ -20,7 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/freeport"
-	"6.824/mr/internal/decoding"
+	"6.824/mr/internal/fingerprint"
 	"6.824/mr/tasks"
 )
 
@@ -226,7 +226,7 @@ func TestOnlyWorkersOfTheJobGetWork(t *testing.T) {
 	})
 }
 
-func TestOnlyAnAcceptedReportDecidesOnDecoding(t *testing.T) {
+func TestOnlyAnAcceptedReportDecidesOnTheVersion(t *testing.T) {
 	for i, change := range []func(*ReportArgs){
 		func(r *ReportArgs) { r.Job = "k" },
 		func(r *ReportArgs) { r.Worker = "b" },
@@ -236,27 +236,16 @@ func TestOnlyAnAcceptedReportDecidesOnDecoding(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			h := newByHand(t, nil, true)
 			h.config.Files, h.config.Splits = nil, []Split{{{"in", 0, 1}}, {{"in", 1, 2}}}
-			decoded := map[string]int64{decoding.Counter("in"): 1}
 			r := h.mustStart().next("a")
-			r.Counters = nil
+			r.Fingerprints = []fingerprint.Fingerprint{{Size: 2, Sum: 1}}
 			change(&r)
 			require.False(t, h.report(r))
 			h.WorkerDied("a")
 			for range 2 {
 				r = h.next("c")
-				r.Counters = decoded
+				r.Fingerprints = []fingerprint.Fingerprint{{Size: 2, Sum: 2}}
 				require.True(t, h.report(r), i)
 			}
-			// Nor do the other records of the journal.
-			r = h.next("c")
-			r.OK, r.Failure.Kind = false, tasks.Lost
-			r.Failure.Lost = []tasks.Input{{Map: 0, Attempt: h.ask("d").Order.Inputs[0]}}
-			h.report(r)
-			r = h.mustStart().next("c")
-			r.Counters = decoded
-			require.True(t, h.report(r))
-			h.complete(2)
-			require.True(t, h.mustStart().Done())
 		})
 	}
 }

@@ -45,15 +45,14 @@
 // of a worker which computes none, so it is compared only on resuming.
 // Intermediate files are verified block by block before Reduce sees any of their contents.
 //
-// Mistakes and broken disks: a worker serves one job. If its disk hangs or replies don't reach it,
-// another worker gets its task, too, after a lease. A coordinator refuses a damaged journal, and
-// the journal of a job with other input. If a write to the journal hangs for a minute, the
-// coordinator stops with that reason. With an outdated journal or none, it repeats the forgotten
-// tasks, and keeps its workers.
+// Mistakes and broken disks: a worker serves one job, and the first worker fixes the job's app. If
+// a worker's disk hangs or replies don't reach it, another worker gets its task, too, after a
+// lease. A coordinator refuses a damaged journal, and the journal of a job with other input. If a
+// write to the journal hangs for a minute, the coordinator stops with that reason. With an
+// outdated journal or none, it repeats the forgotten tasks, and keeps its workers.
 //
-// Input: a file may grow during a job. If it is truncated or replaced, the job fails and names it:
-// extra_input.go. The check covers the file's size and its first and last 2 KiB; main/mr/README.md
-// says what that misses.
+// Input: a file may grow during a job. If it is truncated, edited or replaced, the job fails and
+// names it: extra_input.go. main/mr/README.md says what the check misses.
 //
 // Memory: a worker spills what a map task emits, and a reduce task merges streams, so a job may be
 // much larger than its workers' memory. What must fit is one input file, unless the app accepts

@@ -5,17 +5,22 @@ import (
 	"fmt"
 	"slices"
 
+	"6.824/labgob/wal"
 	"6.824/labrpc/loop"
 	"6.824/mr/internal/fingerprint"
 	"6.824/mr/store"
+	"6.824/mr/tasks"
 )
 
 // All pieces of a file, and all attempts at a piece, must see the same version of the file. So the
 // order for a map task has a fingerprint for each piece, which the worker checks before and after
 // it reads the piece. The coordinator takes the fingerprints when it starts. For a file that it
 // can't see, the first task that is accepted sets the fingerprint.
+//
+// A fingerprint covers only the ends of a file. So for a file of its own machine, the coordinator
+// also checks a stamp before it accepts a map task.
 
-// takeFingerprints takes the first fingerprint of each input file.
+// takeFingerprints takes the first fingerprint and the stamp of each input file.
 func (c *Coordinator) takeFingerprints() {
 	for _, p := range slices.Concat(c.cfg.Splits...) {
 		c.inputs[p.File] = fingerprint.Fingerprint{Size: max(p.To, c.inputs[p.File].Size)}
@@ -23,6 +28,7 @@ func (c *Coordinator) takeFingerprints() {
 	if c.cfg.Machine != loop.Real { // a simulation must not depend on this machine's files
 		return
 	}
+	c.stamps = store.Stamp(c.cfg.inputFiles())
 	for name := range c.inputs {
 		f, err := store.OpenFile(name)
 		if err != nil {
@@ -39,13 +45,52 @@ func (c *Coordinator) takeFingerprints() {
 
 // fingerprintsOf returns the fingerprints for the pieces of a map task.
 func (c *Coordinator) fingerprintsOf(m int) (prints []fingerprint.Fingerprint) {
-	if earlier := c.mapped[m]; earlier != nil {
-		return earlier
-	}
-	for _, p := range c.cfg.Splits[m] {
-		prints = append(prints, c.inputs[p.File])
+	for i, p := range c.cfg.Splits[m] {
+		version := c.inputs[p.File]
+		if earlier := c.mapped[m]; earlier != nil {
+			version = earlier[i]
+		}
+		version.Undecoded = c.undecoded[p.File]
+		prints = append(prints, version)
 	}
 	return prints
+}
+
+// checkVersions returns a report unchanged, or turned into a failure of the job if it is that of a
+// map task whose input has changed. Only a report that is about to be accepted is checked, and
+// recorded.
+func (c *Coordinator) checkVersions(r *ReportArgs) *ReportArgs {
+	holder := c.table.Holder(r.ID, r.Attempt)
+	valid := r.Job == c.job.ID && holder != "" && holder == r.Worker
+	if !valid || !r.OK || r.ID.Phase != tasks.Map {
+		return r
+	}
+	err := c.checkStamps(c.cfg.Splits[r.ID.N])
+	if err == nil {
+		err = c.addFingerprints(r.ID.N, r.Fingerprints)
+	}
+	if err == nil {
+		return r
+	}
+	refused := *r
+	refused.OK = false
+	refused.Failure = tasks.Failure{Kind: tasks.Fatal, Record: noRecord, Reason: err.Error()}
+	return &refused
+}
+
+// checkStamps returns an error if a file of the split has changed, or if its disk hangs.
+func (c *Coordinator) checkStamps(s Split) error {
+	if len(c.stamps) == 0 {
+		return nil
+	}
+	return wal.Await(0, func() error {
+		for _, p := range s {
+			if err := c.stamps.Check(p.File); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }
 
 // addFingerprints records what a map task has read. It returns an error if another task has read a

@@ -96,6 +96,11 @@ func (j *logJob) overwrite(text string) {
 	require.NoError(j.t, os.WriteFile(j.files[0], []byte(text), 0o644))
 }
 
+// append makes the log grow.
+func (j *logJob) append(text string) {
+	require.NoError(j.t, writeSynced(j.files[0], os.O_APPEND, []byte(text)))
+}
+
 // replace puts another file in the place of the log.
 func (j *logJob) replace(text string) {
 	require.NoError(j.t, os.WriteFile(j.dir.Path("next"), []byte(text), 0o644))
@@ -159,6 +164,25 @@ func TestInputThatChangesBeforeItIsMappedFailsTheJob(t *testing.T) {
 	}
 }
 
+// The fingerprint stays as it is, so only the stamp shows the change.
+func TestEditInTheMiddleFailsTheJob(t *testing.T) {
+	edited := logOf("old", logLines/2-1) + "new\n" + logOf("old", logLines/2)
+	for name, change := range map[string]func(*logJob){
+		"in place":           func(j *logJob) { j.overwrite(edited) },
+		"replaced":           func(j *logJob) { j.replace(edited) },
+		"replaced by longer": func(j *logJob) { j.replace(edited + "more\n") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				j := newLogJob(t, layout{cut: true}, logLines)
+				require.NoError(t, os.Chtimes(j.files[0], time.Time{}, time.Unix(1, 0)))
+				j.when("finished", tasks.Map, func() { change(j) })
+				j.requireChanged(0)
+			})
+		})
+	}
+}
+
 func TestInputThatChangesWhileItIsReadFailsTheJob(t *testing.T) {
 	for name, text := range otherLogs {
 		t.Run(name, func(t *testing.T) {
@@ -214,14 +238,13 @@ func TestDeletedInputFailsTheJob(t *testing.T) {
 func TestInputMayGrow(t *testing.T) {
 	for _, lines := range []int{8, logLines} {
 		eachLayout(t, lines, func(t *testing.T, l layout, j *logJob) {
-			open, grown := j.worker.Input, 0
+			open := j.worker.Input
 			var mu sync.Mutex
 			j.worker.Input = func(name string) (store.Source, error) {
 				defer time.Sleep(100 * time.Millisecond) // all tasks begin before one ends
 				mu.Lock()
 				defer mu.Unlock()
-				grown += 2000
-				j.replace(logOf("old", lines) + logOf("new", grown))
+				j.append(logOf("new", 2000))
 				return open(name)
 			}
 			ms := time.Millisecond

@@ -1,6 +1,7 @@
 package mr
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -38,7 +39,7 @@ func (c *Coordinator) writeJournal() error {
 	}
 	entries := make([]journal.Entry, len(records))
 	for i, r := range records {
-		entries[i].Record = r
+		entries[i].Record, entries[i].App = r, c.app
 		if sum, ok := c.checksums[r.N]; ok && r.Op == tasks.OpDone && r.Phase == tasks.Reduce {
 			entries[i].Output = new(journal.Checksum(sum))
 		}
@@ -140,6 +141,7 @@ func (c *Coordinator) replay(e journal.Entry) error {
 	if err := c.table.Replay(e.Record); err != nil {
 		return err
 	}
+	c.app = cmp.Or(c.app, e.App)
 	if e.Output != nil {
 		c.checksums[e.N] = Checksum(*e.Output)
 	}
@@ -151,10 +153,12 @@ func (c *Coordinator) replay(e journal.Entry) error {
 		prints = append(prints, fingerprint.Fingerprint{Size: in.Size, Sum: in.Sum,
 			Mapped: in.Mapped, Origin: fingerprint.ThisTask})
 	}
-	if err := c.addFingerprints(e.N, prints); err != nil {
-		return err
+	for _, p := range c.cfg.Splits[e.N] {
+		if isOlder := e.App == (journal.App{}); isOlder && !p.whole() {
+			c.undecoded[p.File] = true // journal.Begin has dropped the decoded pieces
+		}
 	}
-	return c.decoded.Add(c.cfg.Splits[e.N].cutFiles(), e.Counters)
+	return c.addFingerprints(e.N, prints)
 }
 
 // restoreOutput looks for an output that an earlier coordinator has accepted, and reports whether

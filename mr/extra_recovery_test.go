@@ -301,7 +301,7 @@ func TestOldJournalOfAnotherJobIsRefused(t *testing.T) {
 
 func TestNewerJournalIsLeftUntouched(t *testing.T) {
 	s := releasedSite(t, "4ec09759")
-	newer := wal.AppendLine(nil, []byte(`{"version":5,"input":"another type"}`))
+	newer := wal.AppendLine(nil, []byte(`{"version":6,"input":"another type"}`))
 	require.NoError(t, s.cfg.Journal.Reset(newer))
 	_, err := NewCoordinator(s.cfg)
 	require.ErrorIs(t, err, format.ErrNewer)

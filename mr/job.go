@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"6.824/labrpc/loop"
-	"6.824/mr/internal/decoding"
 	"6.824/mr/internal/fingerprint"
 	"6.824/mr/store"
 	"6.824/mr/tasks"
@@ -26,7 +25,7 @@ type Config struct {
 	Reduces int         // number of reduce tasks: the paper's R
 	Store   store.Store // holds the intermediate and output files
 
-	App string // the app that workers must have; "" accepts any
+	App string // the app that workers must have; with "", the first worker decides
 	ID  string // unique among the jobs of a folder; letters and digits, part of file names
 
 	Journal Journal              // makes the job survive the coordinator; may be nil
@@ -67,7 +66,7 @@ func NewCoordinator(cfg Config) (*Coordinator, error) {
 	c := &Coordinator{
 		cfg: cfg, started: time.Now(), loop: loop.New[event](cfg.Machine),
 		stopped: make(chan struct{}), committed: map[int]tasks.Attempt{},
-		checksums: map[int]Checksum{}, decoded: decoding.Agreement{},
+		checksums: map[int]Checksum{}, undecoded: map[string]bool{},
 		failing: map[output]bool{}, checks: map[output]*check{},
 		inputs: map[string]fingerprint.Fingerprint{}, mapped: map[int][]fingerprint.Fingerprint{},
 		job: Job{
@@ -132,14 +131,16 @@ func (c *Coordinator) Close() error {
 	if c.cfg.Journal != nil && !succeeded {
 		return nil
 	}
-	names, err := c.cfg.Store.List("mr-" + c.job.ID + "-")
+	var err error
+	if !succeeded { // first, since the intermediate files show that the output is partial
+		err = c.removePartialOutput()
+	}
+	names, listErr := c.cfg.Store.List("mr-" + c.job.ID + "-")
+	err = errors.Join(err, listErr)
 	for _, name := range names {
 		if temporaryName.MatchString(name) { // with a short ID, other files may have the prefix
 			err = errors.Join(err, c.cfg.Store.Remove(name))
 		}
-	}
-	if !succeeded {
-		err = errors.Join(err, c.removePartialOutput())
 	}
 	if c.release != nil {
 		err = errors.Join(err, c.release())
@@ -180,19 +181,22 @@ func (cfg *Config) check() error {
 
 // spec returns the job's [Job.Spec], which does not depend on how files are divided among tasks.
 func (cfg *Config) spec() string {
-	var files []string
-	for _, p := range slices.Concat(cfg.Splits...) {
-		files = append(files, p.File)
-	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "%d %q", cfg.Reduces, slices.Compact(files)))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%d %q", cfg.Reduces, cfg.inputFiles()))
 	return fmt.Sprintf("%x", sum[:8])
+}
+
+// inputFiles returns the names of the input files, once for consecutive pieces.
+func (cfg *Config) inputFiles() (names []string) {
+	for _, p := range slices.Concat(cfg.Splits...) {
+		names = append(names, p.File)
+	}
+	return slices.Compact(names)
 }
 
 // finalResult returns the result of the job, which must be over.
 func (c *Coordinator) finalResult() *Result {
 	if c.result == nil {
 		c.result = &Result{Counters: c.table.Counters()}
-		decoding.RemoveCounters(c.result.Counters)
 		for r := 0; r < c.cfg.Reduces && c.table.Err() == nil; r++ {
 			c.result.Outputs = append(c.result.Outputs, OutputFile(r))
 		}

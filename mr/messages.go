@@ -16,12 +16,12 @@ import (
 
 // Version is the version of the messages and of the intermediate files. Workers of another version
 // get no work.
-const Version = 5
+const Version = 6
 
 // Job is what a worker must know about a job.
 type Job struct {
 	ID        string // part of the names of the job's files
-	App       string // "" accepts workers with any app
+	App       string // "" if the first worker decides
 	Reduces   int
 	Heartbeat time.Duration // the interval at which busy workers say that they are alive
 	Durable   bool          // map output must survive a power failure: there is a journal
@@ -30,12 +30,13 @@ type Job struct {
 
 // AskArgs is a worker's request for work.
 type AskArgs struct {
-	Version int
-	Worker  string // unique among all workers that ever lived
-	Host    string
-	App     string
-	N       uint64 // numbers the requests, from 1; a retransmission keeps its number
-	Spec    string // the Job.Spec of the job that the worker serves; "" before the first reply
+	Version  int
+	Worker   string // unique among all workers that ever lived
+	Host     string
+	App      string
+	Encoding string // see [App]; "raw" or "" if the app decodes nothing
+	N        uint64 // numbers the requests, from 1; a retransmission keeps its number
+	Spec     string // the Job.Spec of the job that the worker serves; "" before the first reply
 }
 
 // AskReply is the reply to [AskArgs].

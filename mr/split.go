@@ -1,14 +1,13 @@
 package mr
 
 import (
+	"errors"
 	"fmt"
 	"io"
 
-	"6.824/mr/internal/decoding"
 	"6.824/mr/internal/memlimit"
 	"6.824/mr/internal/records"
 	"6.824/mr/store"
-	"6.824/mr/tasks"
 )
 
 // Split is the input of a map task (§3.1, step 1): pieces of files, which are mapped in order.
@@ -136,16 +135,18 @@ func (p Piece) read(f store.Source) (string, error) {
 
 // pieceRecords returns the records of a piece of the file f. Decoding can't begin in the middle of
 // a file. So if the app decodes f, the first piece has all records, and the other pieces have
-// none.
-func (app App) pieceRecords(t *Task, p Piece, f store.Source) (records.Seq, error) {
+// none. That would lose or repeat text if another piece has been mapped undecoded.
+func (app App) pieceRecords(t *Task, p Piece, f store.Source,
+	undecoded bool) (records.Seq, error) {
 	text, err := app.decode(t, p.File, io.NewSectionReader(f, 0, f.Size()))
-	if text != nil && !p.whole() {
-		t.Count(decoding.Counter(p.File), 1)
-	}
 	format := app.recordFormat()
 	switch {
 	case err != nil:
 		return nil, err
+	case text != nil && undecoded:
+		return nil, errors.New("an earlier release has mapped a piece of it without decoding. " +
+			"Resume the job with the -encoding that it began with (raw, if its release had no " +
+			"such flag), or remove the journal to start over")
 	case text != nil && p.From > 0:
 		return records.None, nil
 	case text != nil:
@@ -155,39 +156,4 @@ func (app App) pieceRecords(t *Task, p Piece, f store.Source) (records.Seq, erro
 	}
 	contents, err := p.read(f)
 	return format.OfString(contents), err
-}
-
-// cutFiles returns the names of the files of which the split has only a part.
-func (s Split) cutFiles() (names []string) {
-	for _, p := range s {
-		if !p.whole() {
-			names = append(names, p.File)
-		}
-	}
-	return names
-}
-
-// checkAgreement returns a report unchanged, or turned into a failure if it is that of a map task
-// that disagrees with earlier ones on a cut file: on its version, or on whether it is
-// decoded (see package internal/decoding). Only a report that is about to be accepted is
-// checked, and recorded.
-func (c *Coordinator) checkAgreement(r *ReportArgs) *ReportArgs {
-	holder := c.table.Holder(r.ID, r.Attempt)
-	valid := r.Job == c.job.ID && holder != "" && holder == r.Worker
-	if !valid || !r.OK || r.ID.Phase != tasks.Map {
-		return r
-	}
-	kind := tasks.Fatal
-	err := c.addFingerprints(r.ID.N, r.Fingerprints)
-	if err == nil {
-		kind = tasks.Function // another worker may agree
-		err = c.decoded.Add(c.cfg.Splits[r.ID.N].cutFiles(), r.Counters)
-	}
-	if err == nil {
-		return r
-	}
-	refused := *r
-	refused.OK = false
-	refused.Failure = tasks.Failure{Kind: kind, Record: noRecord, Reason: err.Error()}
-	return &refused
 }

@@ -11,10 +11,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
 
-	"6.824/mr/internal/decoding"
+	"6.824/mr/internal/journal"
 	"6.824/mr/store"
 	"6.824/mr/tasks"
 )
@@ -150,49 +151,29 @@ func TestPieceOfATruncatedFile(t *testing.T) {
 	require.Equal(t, text, all.String())
 }
 
-func TestPiecesOfAFileAreDecodedAlike(t *testing.T) {
-	for _, test := range []struct{ decodes, reversed bool }{
-		{false, false}, {false, true}, {true, false}, {true, true},
-	} {
-		t.Run(fmt.Sprintf("%+v", test), func(t *testing.T) {
-			t.Parallel()
-			s := newSite(t, "a\nb\n")
-			file := s.files[0]
-			s.cfg.Files, s.cfg.Splits = nil, []Split{{{file, 0, 2}}, {{file, 2, 4}}}
-			if test.reversed {
-				slices.Reverse(s.cfg.Splits)
-			}
-			s.cfg.Journal = s.journal()
-			run := func(app App) *Coordinator {
-				c, server := s.serve()
-				s.work(t.Context(), app)
-				server.Close()
-				require.True(t, c.Done())
-				require.NoError(t, c.Close())
-				return c
-			}
-			// decodeAs returns an app that decodes its first piece or not, and then the others.
-			decodeAs := func(first, others bool) App {
-				app, next := counting, first
-				app.Decode = func(_ *Task, _ string, r *bufio.Reader) (text io.Reader, _ error) {
-					if next {
-						text = r
-					}
-					next = others
-					return text, nil
-				}
-				return app
-			}
-			began, other, want := test.decodes, !test.decodes, "an earlier piece of "+file
-			require.ErrorContains(t, run(decodeAs(began, other)).Err(), want, "within a run")
-			require.ErrorContains(t, run(decodeAs(other, other)).Err(), want, "after resuming")
+// The earlier release has mapped the second piece as plain bytes, and recorded no encoding.
+func TestFileThatWasPartlyMappedIsNotDecoded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSite(t, "a\nb\n")
+		file := s.files[0]
+		s.cfg.Files, s.cfg.Splits = nil, []Split{{{file, 0, 2}}, {{file, 2, 4}}}
+		s.cfg.Journal = diskJournal{newDisk(nil)}
+		c, err := NewCoordinator(s.cfg)
+		require.NoError(t, err)
+		require.NoError(t, c.Close())
+		done := tasks.Record{Op: tasks.OpDone, Phase: tasks.Map, N: 1, Attempt: 1}
+		require.NoError(t, journal.Append(s.cfg.Journal, []journal.Entry{{Record: done}}))
 
-			c := run(decodeAs(began, began))
-			require.NoError(t, c.Err())
-			require.Equal(t, "a 1\nb 1\n", s.output())
-			require.NotContains(t, c.Counters(), decoding.Counter(file))
-		})
-	}
+		app := counting
+		app.Decode = func(_ *Task, _ string, r *bufio.Reader) (io.Reader, error) { return r, nil }
+		_, err = s.runDirect(WorkerConfig{App: app}, 0)
+		require.ErrorContains(t, err, file)
+		require.ErrorContains(t, err, "mapped a piece of it without decoding")
+
+		_, err = s.runDirect(WorkerConfig{App: counting}, 0)
+		require.NoError(t, err)
+		require.Equal(t, "a 1\nb 1\n", s.output())
+	})
 }
 
 func TestStreamingDecodesOnce(t *testing.T) {
@@ -244,19 +225,4 @@ func TestCutReportsUnusableInput(t *testing.T) {
 	_, err = Cut(s.files, 1,
 		func(string) (store.Source, error) { return unclosable{memory{new(bytes.Reader)}}, nil })
 	require.ErrorIs(t, err, errHiccup)
-}
-
-// A file that one task maps as a whole may be decoded differently the next time.
-func TestOnlyCutFilesMustBeDecodedAlike(t *testing.T) {
-	split := Split{{File: "whole"}, {"first", 0, 1}, {"second", 1, 2}}
-	require.Equal(t, []string{"first", "second"}, split.cutFiles())
-	var app App
-	app.Decode = func(_ *Task, _ string, r *bufio.Reader) (io.Reader, error) { return r, nil }
-	task := &Task{counters: map[string]int64{}}
-	for _, p := range split {
-		_, err := app.pieceRecords(task, p, memory{new(bytes.Reader)})
-		require.NoError(t, err)
-	}
-	require.Equal(t, map[string]int64{decoding.Counter("first"): 1, decoding.Counter("second"): 1},
-		task.counters)
 }

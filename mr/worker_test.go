@@ -48,7 +48,7 @@ func TestIdleWorkerAsksLessAndLessOften(t *testing.T) {
 		require.Equal(t, []int64{50, 100, 200, 400, 500, 500, 0, 50, 100}, s.pauses("Ask"))
 		for i, args := range s.asks {
 			require.Equal(t, AskArgs{Version: Version, Worker: "w", Host: "h", App: "app",
-				N: uint64(i + 1), Spec: "spec"[:4*min(i, 1)]}, args)
+				Encoding: "raw", N: uint64(i + 1), Spec: "spec"[:4*min(i, 1)]}, args)
 		}
 	})
 }

@@ -26,6 +26,8 @@ type Fingerprint struct {
 	Sum    uint32
 	Origin Origin
 	Mapped int64 // for ThisTask: the size of the file when it was mapped
+
+	Undecoded bool // in an order: an earlier release has mapped a piece of the file as plain bytes
 }
 
 // Origin says who has taken the fingerprint that a map task gets.

@@ -21,12 +21,17 @@ var quiet = slog.New(slog.DiscardHandler)
 func job() Header {
 	return Header{Job: "first", App: "a\xff\\n", Reduces: 2,
 		Input: [][]Piece{{{File: "a\xff"}, {"b", 0, 5}}, {{"b", 5, 9}}, {{File: "c"}}},
-		Files: map[string]Checksum{"a\xff": {1, 1}, "b": {9, 2}, "c": {3, 3}}}
+		Files: map[string]File{"a\xff": file(1, 1, 0), "b": file(9, 2, 5), "c": file(3, 3, 0)}}
+}
+
+func file(size int64, sum uint32, modified int64) File {
+	return File{Checksum: Checksum{size, sum}, Modified: modified}
 }
 
 func done(phase tasks.Phase, n int) Entry {
 	return Entry{Record: tasks.Record{Op: tasks.OpDone, Phase: phase, N: n, Attempt: 7,
-		Counters: map[string]int64{"\xff\\n": 1}}, Output: &Checksum{4, 5}}
+		Counters: map[string]int64{"\xff\\n": 1}}, Output: &Checksum{4, 5},
+		App: App{Name: "a\xff\\n", Encoding: "raw"}}
 }
 
 func begun(t *testing.T, h Header, entries ...Entry) *memoryJournal {
@@ -63,9 +68,11 @@ func TestOnlyTheSameJobResumes(t *testing.T) {
 		"fewer reduce tasks": {change: func(h *Header) { h.Reduces-- }},
 		"another order":      {change: func(h *Header) { slices.Reverse(h.Input) }},
 		"other splits":       {change: func(h *Header) { h.Input[0][1].To++ }},
-		"other contents":     {change: func(h *Header) { h.Files["a\xff"] = Checksum{1, 2} }},
-		"another size":       {change: func(h *Header) { h.Files["b"] = Checksum{8, 2} }},
-		"an unmapped file":   {func(h *Header) { h.Files["c"] = Checksum{} }, true},
+		"other contents":     {change: func(h *Header) { h.Files["a\xff"] = file(1, 2, 0) }},
+		"another size":       {change: func(h *Header) { h.Files["b"] = file(8, 2, 5) }},
+		"another time":       {change: func(h *Header) { h.Files["b"] = file(9, 2, 6) }},
+		"a time at last":     {func(h *Header) { h.Files["a\xff"] = file(1, 1, 6) }, true},
+		"an unmapped file":   {func(h *Header) { h.Files["c"] = File{} }, true},
 		"an unreadable file": {func(h *Header) { delete(h.Files, "b") }, true},
 	} {
 		j := begun(t, job(), done(tasks.Reduce, 2), done(tasks.Map, -1), done(tasks.Map, 3),
@@ -85,7 +92,7 @@ func TestOnlyTheSameJobResumes(t *testing.T) {
 func TestLatestFingerprintsAreKept(t *testing.T) {
 	first := job()
 	delete(first.Files, "b")
-	first.Files["c"] = Checksum{}
+	first.Files["c"] = File{}
 	j := begun(t, first, done(tasks.Map, 1))
 	h, _, err := Begin(j, job(), quiet)
 	require.NoError(t, err)
@@ -94,7 +101,7 @@ func TestLatestFingerprintsAreKept(t *testing.T) {
 
 func TestFingerprintCoversTheSizeAndBothEnds(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "in")
-	of := func(text []byte, most int64) Checksum {
+	of := func(text []byte, most int64) File {
 		require.NoError(t, os.WriteFile(path, text, 0o644))
 		sum, err := fingerprint(path, most)
 		require.NoError(t, err)
@@ -105,9 +112,14 @@ func TestFingerprintCoversTheSizeAndBothEnds(t *testing.T) {
 		text, changed := make([]byte, 7), make([]byte, 7)
 		changed[i] = 1
 		require.NotEqual(t, of(text, 100), of(changed, 100))
-		require.Equal(t, i >= 2 && i < 5, of(text, 4) == of(changed, 4), i)
+		require.Equal(t, i >= 2 && i < 5, of(text, 4).Sum == of(changed, 4).Sum, i)
 	}
-	require.Equal(t, map[string]Checksum{path: of([]byte("text"), 100)},
+	require.Zero(t, of(make([]byte, 7), 8).Modified, "the checksum covers it")
+	modified := of(make([]byte, 7), 6).Modified
+	info, err := os.Stat(path)
+	require.NoError(t, err)
+	require.Equal(t, info.ModTime().UnixNano(), modified)
+	require.Equal(t, map[string]File{path: of([]byte("text"), 100)},
 		Fingerprints([][]Piece{{{path, 0, 2}, {File: path + "-missing"}}, {{path, 2, 4}}}))
 }
 
@@ -123,9 +135,32 @@ func TestEveryVersionIsRewrittenAsTheLatest(t *testing.T) {
 			h, _, err := Begin(j, Header{App: want.App, Input: want.Input}, quiet)
 			require.NoError(t, err)
 			want.Version, want.Incarnation = version, want.Incarnation+1
-			want.Files = map[string]Checksum{}
+			want.Files = map[string]File{}
 			require.Equal(t, want, h)
 		}
+	}
+}
+
+func TestTasksThatAnEarlierReleaseMayHaveMisreadAreRepeated(t *testing.T) {
+	older := func(phase tasks.Phase, n int, counter string) Entry {
+		e := done(phase, n)
+		e.App, e.Counters = App{}, map[string]int64{counter: 1}
+		return e
+	}
+	skip := older(tasks.Map, 1, "words")
+	skip.Op = tasks.OpSkip
+	for counter, doubtful := range map[string]bool{
+		`input warning: "b" is not UTF-8`: true, "mr: decoded piece of b": true, "words": false,
+	} {
+		want := []Entry{older(tasks.Map, 0, "words"), skip, older(tasks.Map, 1, counter),
+			older(tasks.Reduce, 0, "words")}
+		j := begun(t, job(), want...)
+		if doubtful {
+			want = want[:2]
+		}
+		_, got, err := Begin(j, job(), quiet)
+		require.NoError(t, err)
+		require.Equal(t, want, got, counter)
 	}
 }
 

@@ -43,14 +43,21 @@ type Header struct {
 	Reduces     int       `json:"reduces"`
 	Input       [][]Piece `json:"input"` // by map task
 
-	Files map[string]Checksum `json:"files,omitempty"` // see [Fingerprints]; may be nil
+	Files map[string]File `json:"files,omitempty"` // see [Fingerprints]; may be nil
 }
 
 // Entry is a change of the table, with what a completed task has written or read.
 type Entry struct {
 	tasks.Record
+	App    App       `json:"app,omitzero"`     // zero before the first worker, and up to version 4
 	Output *Checksum `json:"output,omitempty"` // of a reduce task
 	Inputs []Input   `json:"inputs,omitempty"` // of a map task, by piece; older journals have none
+}
+
+// App is what all workers of a job have in common.
+type App struct {
+	Name     string `json:"name"`
+	Encoding string `json:"encoding"` // never ""
 }
 
 // Input is the stored form of the fingerprint that a map task reports for a piece.
@@ -103,6 +110,7 @@ func Begin(s Storage, job Header, log *slog.Logger) (Header, []Entry, error) {
 			return job, nil, err
 		}
 		maps.Copy(old.Files, job.Files)
+		entries = withoutDoubtfulTasks(entries, log)
 		job = old
 		job.Incarnation++
 	}
@@ -187,6 +195,7 @@ func (h Header) mapStrings(f func(string) string) Header {
 // mapStrings returns the entry with f applied to all of its strings.
 func (e Entry) mapStrings(f func(string) string) Entry {
 	e.Counters = mapKeys(e.Counters, f)
+	e.App = App{Name: f(e.App.Name), Encoding: f(e.App.Encoding)}
 	return e
 }
 

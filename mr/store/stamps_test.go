@@ -1,0 +1,48 @@
+package store_test
+
+import (
+	"errors"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/mr/store"
+)
+
+func TestStampShowsEveryChangeButGrowth(t *testing.T) {
+	earlier := time.Now().Add(-time.Hour)
+	put := func(name, text string, modified time.Time) error {
+		return errors.Join(os.WriteFile(name, []byte(text), 0o644),
+			os.Chtimes(name, modified, modified))
+	}
+	replace := func(text string) error {
+		return errors.Join(put("next", text, earlier), os.Rename("next", "in"))
+	}
+	for name, c := range map[string]struct {
+		change  func() error
+		allowed bool
+	}{
+		"as it was":          {func() error { return nil }, true},
+		"grown":              {func() error { return put("in", "old more", time.Now()) }, true},
+		"edited":             {change: func() error { return put("in", "new", time.Now()) }},
+		"truncated":          {change: func() error { return put("in", "o", earlier) }},
+		"replaced":           {change: func() error { return replace("new") }},
+		"replaced by longer": {change: func() error { return replace("old more") }},
+		"removed":            {change: func() error { return os.Remove("in") }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			require.NoError(t, put("in", "old", earlier))
+			stamps := store.Stamp([]string{"in", "elsewhere"})
+			require.NoError(t, c.change())
+			require.NoError(t, stamps.Check("elsewhere"))
+			if c.allowed {
+				require.NoError(t, stamps.CheckAll())
+			} else {
+				require.ErrorContains(t, stamps.CheckAll(), "in has changed during the job")
+			}
+		})
+	}
+}
