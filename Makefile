@@ -134,9 +134,15 @@ lint-ci: ## ShellCheck for the scripts of CI, and actionlint for the workflow
 	shellcheck .ci/run .ci/install .ci/smoke main/mrbeam/worker.sh
 	$(GO) run $(ACTIONLINT)
 
-compat: ## programs written against a release still work, and its stored data opens
+# The packages that have the files of releases among their other test data.
+STORED = ./raft ./mr ./pow/ledger ./pow/powtest/tinypow ./main/pow ./main/agreement/stake \
+         ./main/lab/internal/cli
+
+compat: ## stored data of every release opens, and what the last one's docs show still works
 	$(if $(TESTFLAGS),,$(GOTEST) ./main/verify/internal/stored)
+	$(if $(TESTFLAGS),,LAB_TIER=full $(GOTEST) $(STORED) -run 'OfRelease|^TestStored')
 	$(if $(TESTFLAGS),,cd main/6.5840 && $(GOTEST) ./internal/stored)
+	$(if $(TESTFLAGS),,cd main/kv && $(GOTEST) . -run OfRelease)
 	cd main/verify/compat && $(GO) test -count=1 -timeout $(TIMEOUT) . $(TESTFLAGS)
 
 fmt: ## gofmt in place

@@ -13,7 +13,7 @@ import (
 
 // Release 5710c6de is the first whose journals have the fingerprints of what a map task has read,
 // and number a skipped record within its piece. Its job has skipped the only record of in-1.
-func TestJobWithSkippedRecordResumes(t *testing.T) {
+func TestJobOfReleaseWithSkippedRecordResumes(t *testing.T) {
 	for name, lost := range map[string]bool{"whole": false, "a map task's output is lost": true} {
 		t.Run(name, func(t *testing.T) {
 			s := releasedSite(t, "5710c6de")

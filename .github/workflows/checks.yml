@@ -23,18 +23,18 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # make compat builds the releases
+          fetch-depth: 0 # make compat builds the last release
       - uses: actions/setup-go@v7
         with:
           go-version: "1.27"
       - uses: actions/setup-node@v7
         with:
           node-version: "26"
-      # The image has Chromium and ShellCheck. Chromium's sandbox needs user namespaces.
+      # The image has Chromium and ShellCheck. Chromium and bubblewrap need user namespaces.
       - name: Prepare the machine
         run: |
           sudo apt-get update
-          sudo apt-get install -y --no-install-recommends qemu-user
+          sudo apt-get install -y --no-install-recommends qemu-user bubblewrap
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - if: env.FULL == 'false'
         run: .ci/run

@@ -15,7 +15,7 @@ const (
 
 // Release is the sequence number of this release of the library. A case records it, because
 // replaying the case with another release may produce different events.
-const Release = 9
+const Release = 10
 
 // Renamed returns the current name of a scenario, given a former name. It returns any other name
 // unchanged. Stored cases and users' test functions may still contain former names.

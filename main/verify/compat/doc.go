@@ -1,4 +1,4 @@
-// Package compat tests that programs written against a release keep working. It takes the releases
-// from the git history and compares their API, commands and behavior with the working tree's. Run
+// Package compat tests that what the last release's user docs show keeps working: their names, the
+// example programs, and the modules from lab new. It takes that release from the git history. Run
 // it with make compat.
 package compat

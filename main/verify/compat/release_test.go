@@ -3,14 +3,11 @@ package compat
 import (
 	"archive/zip"
 	"bytes"
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"strconv"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -19,46 +16,9 @@ import (
 // workTree is the root of the code under test.
 const workTree = "../../.."
 
-// The releases that a test names, by commit.
-const (
-	first  = "b045d1c"
-	second = "4ec09759"
-	third  = "184a5fc5"
-	fourth = "599c6425"
-	fifth  = "33380b72"
-	sixth  = "3be58358"
-)
-
-// releases lists all releases, the oldest first.
-var releases = []string{first, second, third, fourth, fifth, sixth,
-	"08ad94e6",
-	"fe66a795",
-}
-
-var latest = releases[len(releases)-1]
-
-var treeFlag = flag.String("tree", "", "run the programs and the release's tests with this "+
-	"`code` instead of the working tree: a release's number, a commit, or an absolute path")
-
-// treeUnderTest returns the folder of the code whose behavior is compared with the releases.
-func treeUnderTest(t *testing.T) string {
-	t.Helper()
-	if *treeFlag == "" {
-		return workTree
-	}
-	if filepath.IsAbs(*treeFlag) {
-		return *treeFlag
-	}
-	for i, commit := range releases {
-		if *treeFlag == strconv.Itoa(i+1) {
-			return checkout(t, commit)
-		}
-	}
-	// The cache of checkout must not keep a commit under the name of a branch.
-	commit, err := exec.Command("git", "rev-parse", "--verify", "--short=8", *treeFlag).Output()
-	require.NoError(t, err, "-tree=%s is not a release, a commit or an absolute path", *treeFlag)
-	return checkout(t, strings.TrimSpace(string(commit)))
-}
+// releases lists all releases by commit, the oldest first.
+var releases = []string{"b045d1c", "4ec09759", "184a5fc5", "599c6425", "33380b72", "3be58358",
+	"08ad94e6", "fe66a795", "5710c6de"}
 
 // Saved cases tell releases apart by this number.
 func TestReleaseIsCounted(t *testing.T) {
@@ -69,7 +29,7 @@ func TestReleaseIsCounted(t *testing.T) {
 
 // Users look up the number of their release on the upgrade page.
 func TestReleasesAreDocumented(t *testing.T) {
-	page := upgradePage(t)
+	page := string(upgradePage(t, workTree))
 	var want []string
 	for i, commit := range releases {
 		want = append(want, fmt.Sprintf("| %d | %s |", i+1, commit))
@@ -81,18 +41,21 @@ func TestReleasesAreDocumented(t *testing.T) {
 	require.Equal(t, fmt.Sprintf("describes release %d", len(releases)+1), current)
 }
 
-// upgradePage returns the text of the manual's page on upgrading.
-func upgradePage(t *testing.T) string {
+const upgradePath = "main/docs/reference/upgrading.md"
+
+// upgradePage returns the text of a tree's page on upgrading.
+func upgradePage(t *testing.T, root string) []byte {
 	t.Helper()
-	page, err := os.ReadFile(filepath.Join(workTree, "main/docs/reference/upgrading.md"))
+	page, err := os.ReadFile(filepath.Join(root, upgradePath))
 	require.NoError(t, err)
-	return string(page)
+	return page
 }
 
-// checkout returns a directory with the source of a release. It is kept in the user's cache,
-// because Go reuses compiled packages only if their path stays the same.
-func checkout(t *testing.T, release string) string {
+// lastRelease returns a directory with the source of the last release. It is kept in the user's
+// cache, because Go reuses compiled packages only if their path stays the same.
+func lastRelease(t *testing.T) string {
 	t.Helper()
+	release := releases[len(releases)-1]
 	cache, err := os.UserCacheDir()
 	require.NoError(t, err)
 	cache = filepath.Join(cache, "6.824-releases")

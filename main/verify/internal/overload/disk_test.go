@@ -1,17 +1,16 @@
-package main
+//go:build !race
+
+package overload
 
 import (
 	"bytes"
 	"sync"
-	"sync/atomic"
 	"time"
 )
 
-// A disk is a raft.Storage in memory whose syncs take time, or never end.
+// A disk is a raft.Storage in memory whose syncs take time.
 type disk struct {
-	syncTime time.Duration // how long each sync takes
-	byteTime time.Duration // in addition, for each byte that the sync makes durable
-	hung     atomic.Bool
+	byteTime time.Duration // for each byte that a sync makes durable
 
 	mu                      sync.Mutex
 	state, snapshot, staged []byte
@@ -31,10 +30,7 @@ func (d *disk) Sync() error {
 	writeTime := time.Duration(d.unsynced) * d.byteTime
 	d.unsynced = 0
 	d.mu.Unlock()
-	time.Sleep(d.syncTime + writeTime)
-	if d.hung.Load() {
-		select {}
-	}
+	time.Sleep(writeTime)
 	return nil
 }
 

@@ -1,0 +1,113 @@
+//go:build !race
+
+package overload
+
+import (
+	"context"
+	"encoding/json"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"6.824/labrpc"
+	"6.824/raft"
+	"6.824/raft/rsm"
+	"6.824/raft/rsm/clerk"
+)
+
+// A plodder is a state machine that takes its time. It counts the writes, and keeps no values.
+type plodder struct {
+	N     int
+	apply time.Duration
+}
+
+// free is the one value that takes no time.
+const free = "free"
+
+func (p *plodder) Apply(value string) int {
+	if value != free {
+		time.Sleep(p.apply)
+	}
+	p.N++
+	return p.N
+}
+
+func (p *plodder) Read(string) int               { return p.N }
+func (p *plodder) Restore(snapshot []byte) error { return json.Unmarshal(snapshot, p) }
+func (p *plodder) Capture() func() ([]byte, error) {
+	now := *p
+	return func() ([]byte, error) { return json.Marshal(now) }
+}
+
+// Plodder is a replica. Its name is that of the RPC service.
+type Plodder struct{ *clerk.Service[string, int] }
+
+var plodders = []string{"plodder/0", "plodder/1", "plodder/2"}
+
+func dialPlodders(net *labrpc.Network, from string) (ends []*labrpc.ClientEnd) {
+	for _, to := range plodders {
+		ends = append(ends, net.Dial(from, to))
+	}
+	return ends
+}
+
+// startPlodders starts the replicas, which draw the same random numbers in every run.
+func startPlodders(t *testing.T, net *labrpc.Network, b bottleneck) {
+	var peers []*raft.Raft
+	for me, name := range plodders {
+		seeded := func() *rand.Rand { return rand.New(rand.NewPCG(uint64(me), 0)) }
+		server := &Plodder{clerk.NewService(&plodder{apply: b.apply}, rsm.Config{
+			Servers: dialPlodders(net, name), Me: me, MaxRaftState: miB,
+			Persister: raft.NewPersister(&disk{byteTime: b.byteTime}),
+			Rand:      seeded(), Raft: raft.Config{Rand: seeded()},
+		})}
+		t.Cleanup(server.Kill)
+		serve(net, name, server, server.Raft())
+		peers = append(peers, server.Raft())
+	}
+	electSecond(t, peers)
+}
+
+// electSecond makes server 1 lead, so that a run does not depend on who wins the first election.
+// Clients try server 0 first, so they have to search for the leader.
+func electSecond(t *testing.T, peers []*raft.Raft) {
+	time.Sleep(5 * time.Second)
+	winner := slices.IndexFunc(peers, func(rf *raft.Raft) bool {
+		_, isLeader := rf.GetState()
+		return isLeader
+	})
+	require.GreaterOrEqual(t, winner, 0, "no leader was elected")
+	// Two transfers make the last step the same, whichever server was elected.
+	for next := range 2 {
+		if winner != next {
+			require.NoError(t, peers[winner].TransferLeadership(t.Context(), next))
+			winner = next
+			time.Sleep(time.Second)
+		}
+	}
+}
+
+// A writer is a client of the plodders.
+type writer struct {
+	*clerk.Client[string, int]
+	ctx context.Context
+}
+
+func newWriter(t *testing.T, net *labrpc.Network, name string) writer {
+	return writer{clerk.NewClient[string, int]("Plodder", dialPlodders(net, name)), t.Context()}
+}
+
+// write reports whether a write was answered in time. A timeout of 0 is none.
+func (w writer) write(value string, timeout time.Duration) bool {
+	ctx := w.ctx
+	if timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, timeout)
+		defer cancel()
+	}
+	_, err := w.Write(ctx, value)
+	return err == nil
+}
