@@ -57,9 +57,6 @@ type Options struct {
 
 	// Callback, if not nil, is called in place of the callback of [ClientEnd.Go], and must run it.
 	Callback func(done func(error), err error)
-
-	// Deprecated: Check the error of [ClientEnd.Do] for [ErrClosed].
-	Closed func() // called by Call and Do before they return because the network is closed
 }
 
 // A Network connects client ends to servers. It is safe for concurrent use.

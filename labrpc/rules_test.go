@@ -272,7 +272,6 @@ func TestOptionsAreToldWhatHappens(t *testing.T) {
 		Mistaken:      func(error) { got.add("mistaken") },
 		Undeliverable: func(error) { got.add("undeliverable") },
 		Callback:      func(done func(error), err error) { got.add("callback"); done(err) },
-		Closed:        func() { got.add("closed") },
 	}
 	inBothModes(t, o, func(t *testing.T, n *Network) {
 		serveInbox(n, "b")
@@ -291,7 +290,6 @@ func TestOptionsAreToldWhatHappens(t *testing.T) {
 		require.Equal(t, []string{"serving b", "undeliverable"}, got.take())
 		n.Cleanup()
 		require.ErrorIs(t, e.Do("inbox.Add", 1, new(int)), ErrClosed)
-		require.Equal(t, []string{"closed"}, got.take())
 	})
 }
 

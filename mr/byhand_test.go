@@ -111,7 +111,7 @@ func (h *byHand) complete(n int) (r ReportArgs) {
 }
 
 func (h *byHand) heartbeat(r ReportArgs, blocked bool) (reply HeartbeatReply) {
-	h.Beat(&HeartbeatArgs{Worker: r.Worker, Job: r.Job, ID: r.ID, Attempt: r.Attempt,
+	h.Heartbeat(&HeartbeatArgs{Worker: r.Worker, Job: r.Job, ID: r.ID, Attempt: r.Attempt,
 		Blocked: blocked}, &reply)
 	return reply
 }

@@ -142,24 +142,29 @@ func TestLeaseEndsAtTheFirstTickAfterTheLastHeartbeat(t *testing.T) {
 func TestDeadWorkersTaskIsAvailableAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newByHand(t, nil, false).mustStart()
-		for _, died := range []func(string){h.WorkerDied, h.Gone} {
-			r := h.next("a")
-			died("a")
-			require.False(t, h.report(r))
-		}
+		r := h.next("a")
+		h.WorkerDied("a")
+		require.False(t, h.report(r))
 	})
+}
+
+// pausingHost is a machine with an accurate clock, which takes the pauses that it receives.
+type pausingHost chan time.Duration
+
+func (pausingHost) Pace() float64 { return 1 }
+
+func (pauses pausingHost) Gate() {
+	if len(pauses) > 0 {
+		time.Sleep(<-pauses)
+	}
 }
 
 // While the machine is paused for longer than a lease, calls arrive in the least helpful order.
 func TestBatchIsHandledAsAWhole(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newByHand(t, nil, true)
-		pauses := make(chan time.Duration, 1)
-		h.config.Gate = func() {
-			if len(pauses) > 0 {
-				time.Sleep(<-pauses)
-			}
-		}
+		pauses := make(pausingHost, 1)
+		h.config.Machine = pauses
 		h.mustStart().complete(2)
 		r := h.next("a")
 		synctest.Wait()
@@ -215,13 +220,17 @@ func TestOnlyWorkersOfTheJobGetWork(t *testing.T) {
 			require.Equal(t, fits, reply.Order.Action == tasks.Wait, args)
 		}
 		for i, change := range []func(){
-			func() { h.config.Files, h.config.Pieces = nil, []Piece{{"in", 0, 1}, {"in", 1, 2}} },
+			func() {
+				h.config.Files, h.config.Splits = nil, []Split{{{"in", 0, 1}}, {{"in", 1, 2}}}
+			},
 			func() { h.config.Splits = []Split{{{File: "other"}}} },
-			func() { h.config.Splits, h.config.Reduces = nil, 3 },
+			func() {
+				h.config.Splits, h.config.Reduces = []Split{{{"in", 0, 1}}, {{"in", 1, 2}}}, 3
+			},
 		} {
 			change()
 			require.Equal(t, i == 0, h.mustStart().ask("a").Job.Spec == spec, i)
-			require.Equal(t, 2-len(h.config.Splits), h.Stats().Total[tasks.Map])
+			require.Equal(t, len(h.config.Splits), h.Stats().Total[tasks.Map])
 		}
 	})
 }
@@ -278,13 +287,6 @@ func TestNumberOfMapTasksIsBounded(t *testing.T) {
 		require.Equal(t, n == maxInputs, cfg.check() == nil, n)
 		require.Equal(t, n == maxInputs, reply.check() == nil, n)
 	}
-}
-
-func TestMachineTakesPrecedenceOverGate(t *testing.T) {
-	machine := new(gatedHost)
-	cfg := Config{Machine: machine, Gate: func() {}}
-	cfg.upgrade()
-	require.Same(t, machine, cfg.Machine)
 }
 
 func TestErrorsNameTheInputOfMapTasks(t *testing.T) {

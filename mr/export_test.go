@@ -8,15 +8,9 @@ import (
 	"6.824/mr/internal/limits"
 )
 
-// RunWorkerThen is RunWorker. Before it returns, it calls then with an error if the worker, whose
-// goroutines have ended, still counts an attempt or a file operation as in progress. The tests of
-// the last release call it, when make compat runs them.
-func RunWorkerThen(ctx context.Context, cfg WorkerConfig, then func(miscounted error)) error {
-	return RunWorkerWithFanIn(ctx, cfg, 0, then)
-}
-
-// RunWorkerWithFanIn is RunWorkerThen for a worker that merges fanIn files at a time; 0 keeps the
-// default.
+// RunWorkerWithFanIn is RunWorker for a worker that merges fanIn files at a time; 0 keeps the
+// default. Before it returns, it calls then with an error if the worker, whose goroutines have
+// ended, still counts an attempt or a file operation as in progress.
 func RunWorkerWithFanIn(ctx context.Context, cfg WorkerConfig, fanIn int,
 	then func(miscounted error)) error {
 	w := newWorker(cfg)

@@ -25,14 +25,11 @@ var greeting = fmt.Sprintf("6.824 mr %d", Version)
 // environment variable MR_TOKEN. It must have at least 16 characters.
 func Token() string { return os.Getenv("MR_TOKEN") }
 
-// SplitAddress returns the network and address for package net. An address with a slash or a
-// backslash, or without a colon, is the path of a Unix socket. Any other is host:port.
-func SplitAddress(address string) (network, addr string) { return transport.SplitAddress(address) }
-
-// Listen listens at an address, as in [SplitAddress]. It replaces the socket of a dead
-// coordinator, but not a socket that is in use. Over TCP, only workers with the same token can
-// connect. To a Unix socket, only its owner can. On Windows, or if a path is too long for a
-// socket, a file at the path leads a [Client] to a port of the loopback interface.
+// Listen listens at an address. One with a slash or a backslash, or without a colon, is the path of
+// a Unix socket, and any other is host:port. Listen replaces the socket of a dead coordinator, but
+// not a socket that is in use. Over TCP, only workers with the same token can connect. To a Unix
+// socket, only its owner can. On Windows, or if a path is too long for a socket, a file at the path
+// leads a [Client] to a port of the loopback interface.
 func Listen(address, token string) (net.Listener, error) {
 	return transport.Listen(address, token)
 }
@@ -55,8 +52,8 @@ func (s *Server) Close() error { return s.server.Close() }
 // Client calls a coordinator over a network. It reconnects when necessary.
 type Client struct{ client transport.Client }
 
-// NewClient returns a client of the coordinator at an address, as in [SplitAddress]. It connects
-// on the first call. Over TCP it needs the coordinator's token.
+// NewClient returns a client of the coordinator at an address, as in [Listen]. It connects on the
+// first call. Over TCP it needs the coordinator's token.
 func NewClient(address, token string) *Client {
 	return &Client{*transport.NewClient(address, token, greeting)}
 }

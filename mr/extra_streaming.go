@@ -83,7 +83,7 @@ func StreamReduce(app App, in io.Reader, out, counters io.Writer) error {
 				panic(unwind{p.err}) // Reduce must not return a result for only some values
 			}
 		}
-		value, err := app.reduceOnce(t, 0, key, &singleUse{values: values, rewinds: true})
+		value, err := app.reduceOnce(t, 0, key, &singleUse{values: values})
 		for p.err == nil && p.key == key { // values that Reduce did not read
 			p.next()
 		}

@@ -14,28 +14,12 @@ import (
 type singleUse struct {
 	values iter.Seq[string]
 	loops  atomic.Int64
-	// rewinds says that a loop which stops at the first value leaves all values for the next one.
-	rewinds bool
 }
 
 // all is the iterator for the user's function.
 func (s *singleUse) all(yield func(string) bool) {
-	if s.loops.Add(1) > 1 {
-		return
-	}
-	if !s.rewinds {
+	if s.loops.Add(1) == 1 {
 		s.values(yield)
-		return
-	}
-	advanced := false
-	for value := range s.values {
-		if !yield(value) {
-			break
-		}
-		advanced = true
-	}
-	if !advanced {
-		s.loops.CompareAndSwap(1, 0) // unless another loop has begun meanwhile
 	}
 }
 

@@ -34,17 +34,11 @@ type Config struct {
 	Machine loop.Host            // the machine that the coordinator runs on; default [loop.Real]
 	Log     *slog.Logger         // default: none
 	Observe func(Change)         // called for each change; may call anything but Close; may be nil
-
-	// Deprecated: Use Splits.
-	Pieces []Piece
-	// Deprecated: Use Machine.
-	Gate func()
 }
 
 // NewCoordinator starts a coordinator. It resumes the job in the journal, if there is one. The
 // error lists everything that is wrong with the configuration, or is a [store.InputError].
 func NewCoordinator(cfg Config) (*Coordinator, error) {
-	cfg.upgrade()
 	if err := cfg.check(); err != nil {
 		return nil, err
 	}

@@ -202,27 +202,7 @@ func TestSmallFilesShareTasksEvenly(t *testing.T) {
 
 func TestNumberOfPiecesIsTheNearestToTheirSize(t *testing.T) {
 	for size := range int64(50) {
-		pieces, err := Cut([]string{"f"}, 10, inMemory(strings.Repeat("x", int(size))))
-		require.NoError(t, err)
+		pieces := cut(File{"f", size}, 10)
 		require.Len(t, pieces, int(max(1, (size+4)/10)), size)
 	}
-}
-
-// unclosable is a file whose Close fails.
-type unclosable struct{ memory }
-
-func (unclosable) Close() error { return errHiccup }
-
-func TestCutReportsUnusableInput(t *testing.T) {
-	s := newSite(t, "ab")
-	pieces, err := Cut(s.files, 1, nil)
-	require.NoError(t, err)
-	require.Equal(t, []Piece{{s.files[0], 0, 1}, {s.files[0], 1, 2}}, pieces)
-	_, err = Cut(s.files, 0, nil)
-	require.ErrorContains(t, err, "at least one byte")
-	_, err = Cut([]string{s.dir.Path("missing")}, 1, nil)
-	require.ErrorIs(t, err, store.ErrNotExist)
-	_, err = Cut(s.files, 1,
-		func(string) (store.Source, error) { return unclosable{memory{new(bytes.Reader)}}, nil })
-	require.ErrorIs(t, err, errHiccup)
 }

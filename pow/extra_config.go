@@ -43,9 +43,6 @@ type Config struct {
 	// Logger is warned of a torn log, of other networks and of wrong clocks; nil: slog.Default.
 	Logger *slog.Logger
 
-	// Deprecated: Use Observe.
-	Observer func(Event)
-
 	snapshotEvery int // see [ledger.Config]; only tests set it
 }
 

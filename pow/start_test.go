@@ -131,14 +131,9 @@ func TestStartedEvent(t *testing.T) {
 		require.NoError(r, start(func(*Config) {}))
 		require.Equal(r, fewest, disk.reads)
 
-		for _, change := range []func(*Config){
-			func(c *Config) { c.Observer = observe },
-			func(c *Config) { c.Observe, c.Observer = observe, func(Event) {} },
-		} {
-			require.NoError(r, start(change))
-			require.Equal(r, []*ledger.Block{r.blocks["m1"], r.blocks["m2"]},
-				events[0].Change.Connected)
-		}
+		require.NoError(r, start(func(c *Config) { c.Observe = observe }))
+		require.Equal(r, []*ledger.Block{r.blocks["m1"], r.blocks["m2"]},
+			events[0].Change.Connected)
 		for disk.failRead = disk.reads; disk.failRead > 0; disk.failRead-- {
 			require.ErrorIs(r, start(func(c *Config) { c.Observe = observe }), errDisk)
 			require.Empty(r, events)

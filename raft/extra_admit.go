@@ -25,7 +25,7 @@ var ErrBusy = errors.New("too many operations in flight")
 // [Config].ObserveRole reports the end of its leadership. That report may come before Offer
 // returns.
 func (rf *Raft) Offer(command Raw) error {
-	if err := sizelimit.Check(rf.config.MaxTransferBytes, 1+len(command), nil); err != nil {
+	if err := sizelimit.Check(rf.config.MaxTransferBytes, 1+len(command)); err != nil {
 		return err
 	}
 	if _, isLeader := rf.GetState(); !isLeader {

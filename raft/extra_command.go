@@ -55,18 +55,6 @@ func encodeCommand(c any) ([]byte, error) {
 	return bytes.Clone(b), nil // exactly as long as needed, since the log keeps it
 }
 
-// sizeWithoutNames returns the size that the encoding of a command has without its fields' names.
-func sizeWithoutNames(c any, encoded []byte) int {
-	if encoded[0] != namedTag {
-		return len(encoded)
-	}
-	plain, err := commandCodec.Append(nil, &command{c})
-	if err != nil {
-		return len(encoded)
-	}
-	return len(plain)
-}
-
 func tagged(tag byte, b []byte) []byte {
 	return append(append(make([]byte, 0, 1+len(b)), tag), b...)
 }

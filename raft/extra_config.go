@@ -35,10 +35,10 @@ type Config struct {
 	// peer, so that both have time for clients. If the log outgrows the snapshot meanwhile, the
 	// next snapshot is sent faster. The default is 64 MiB.
 	SnapshotRate int
-	// MaxTransferBytes is the maximum size of an encoded command, without up to 4 KiB for the
-	// names of its fields. Start refuses larger ones. It bounds what a faulty leader can make this
-	// peer buffer. All peers should have the same limit: a peer that is sent a larger command stops
-	// with [ErrSettings]. The default is 1 GiB.
+	// MaxTransferBytes is the maximum size of an encoded command, with the names of its fields.
+	// Start refuses larger ones. It bounds what a faulty leader can make this peer buffer. All
+	// peers should have the same limit: a peer that is sent a larger command stops with
+	// [ErrSettings]. The default is 1 GiB.
 	MaxTransferBytes int
 	// MaxSnapshotBytes is the same for a snapshot. Once the service's state is larger, the log is
 	// no longer compacted. The default is MaxTransferBytes if that is set, and otherwise no limit.

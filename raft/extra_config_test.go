@@ -30,23 +30,3 @@ func TestEachSettingHasItsDefault(t *testing.T) {
 		MaxSnapshotBytes: 5, Host: host, Logger: logger, MaxOfferedBytes: 6}
 	require.Equal(t, want, complete(want), "what is set stays")
 }
-
-func TestOptionsOfEarlierReleasesSetTheirFields(t *testing.T) {
-	want := Config{Rand: rand.New(rand.NewPCG(1, 1)), ElectionTimeout: 1, Heartbeat: 2,
-		SnapshotChunk: 3, Host: &testHost{}, Logger: slog.New(slog.DiscardHandler)}
-	var got Config
-	for _, option := range []Option{WithTiming(1, 2), WithSnapshotChunk(3), WithRand(want.Rand),
-		WithHost(want.Host), WithLogger(want.Logger)} {
-		option(&got)
-	}
-	require.Equal(t, want, got)
-
-	var calls []int
-	for i := range 2 {
-		WithObserver(func(tr Transition) { calls = append(calls, tr.From+i) })(&got)
-		WithRoleObserver(func(term int, _ bool) { calls = append(calls, term+i) })(&got)
-	}
-	got.Observe(Transition{From: 10})
-	got.ObserveRole(20, true)
-	require.Equal(t, []int{10, 11, 20, 21}, calls)
-}

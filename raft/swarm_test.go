@@ -15,8 +15,8 @@ import (
 	"6.824/labrpc/labtest/sim"
 	"6.824/raft"
 	"6.824/raft/consensus"
+	"6.824/raft/internal/invariant"
 	"6.824/raft/rafttest"
-	"6.824/raft/rafttest/invariant"
 )
 
 // withWholeSwarm adds the scenario that uses all that the reference offers.

@@ -19,9 +19,9 @@ import (
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/raft"
+	"6.824/raft/internal/invariant"
 	"6.824/raft/internal/limits"
 	"6.824/raft/rafttest"
-	"6.824/raft/rafttest/invariant"
 )
 
 // The events of a server at which a swarm aims faults, besides the calls.

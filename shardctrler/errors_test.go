@@ -87,9 +87,6 @@ func TestEveryRefusalReachesTheCaller(t *testing.T) {
 			}
 			servers, _ := c.Locate(t.Context(), 1)
 			require.Nil(t, servers)
-			var reply QueryReply
-			require.NoError(t, ends[0].Do("ShardCtrler.Query", &QueryArgs{}, &reply))
-			require.Zero(t, reply.Config)
 		})
 	}
 }
@@ -110,28 +107,11 @@ func TestClerkLogsEachErrorBeforeItReturns(t *testing.T) {
 	require.Equal(t, 4, strings.Count(logged.String(), ErrNoServers.Error()))
 }
 
-// The first releases have clients that call the handler Query.
-func TestOldAndNewQueriesAgree(t *testing.T) {
+func TestFirstConfigurationHasAnEmptyMapOfGroups(t *testing.T) {
 	withServer(t, newExtended(), func(t *testing.T, ends []*labrpc.ClientEnd) {
-		c := NewClient(ends)
-		first, err := c.Query(t.Context(), -1)
+		first, err := NewClient(ends).Query(t.Context(), -1)
 		require.NoError(t, err)
 		require.Equal(t, Config{Groups: map[int][]string{}}, first)
-		for gid := 1; gid <= 2; gid++ {
-			_, err := c.Join(t.Context(), map[int][]string{gid: {"a"}})
-			require.NoError(t, err)
-		}
-		for _, num := range []int{-1, 1, 2, 3} {
-			want, err := c.Query(t.Context(), num)
-			require.NoError(t, err)
-			var reply QueryReply
-			require.NoError(t, ends[0].Do("ShardCtrler.Query", &QueryArgs{num}, &reply))
-			require.Equal(t, want, reply.Config)
-			var read clerk.ResultReply[result]
-			require.NoError(t, ends[0].Do("ShardCtrler.Read",
-				&clerk.ReadArgs[op]{Op: op{Kind: query, Num: num}}, &read))
-			require.Equal(t, read.Answer, reply.Answer)
-		}
 	})
 }
 

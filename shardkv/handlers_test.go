@@ -252,14 +252,6 @@ func TestViewWakesWhoeverHasWork(t *testing.T) {
 	})
 }
 
-func TestDeprecatedOptionsChangeTheConfig(t *testing.T) {
-	var c Config
-	WithConfig(func(c *rsm.Config) { c.MaxSessions = 3 })(&c)
-	require.Equal(t, 3, c.MaxSessions)
-	WithObserver(func(Transition) {})(&c)
-	require.NotNil(t, c.Observe)
-}
-
 // After a restored controller, two groups may send one shard for one configuration. A group that
 // is told that its copy has arrived deletes it, so it must be the copy that the recipient has.
 func TestOnlyTheCopyThatIsServedIsConfirmed(t *testing.T) {

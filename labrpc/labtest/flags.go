@@ -97,7 +97,6 @@ const exitUsage = 2
 
 func init() {
 	flag.Func(injectFlag, "add these `faults` to each scenario; help lists them", parseInjectFlag)
-	flag.String("lab.quote", "", "has no effect; earlier releases of lab pass it")
 	flag.Func("lab.unwritten", "do without this `part` of the lab, which is not written yet",
 		parseUnwrittenFlag)
 }

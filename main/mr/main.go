@@ -23,9 +23,9 @@ import (
 	"runtime"
 	"time"
 
+	"6.824/main/internal/mrcmd"
 	"6.824/main/internal/mrinput"
 	"6.824/main/internal/mrtext"
-	"6.824/main/mr/mrcmd"
 	"6.824/mr"
 )
 
@@ -51,7 +51,6 @@ func run(args []string) error {
 	worker := f.String("worker", "",
 		"be a worker of the coordinator at `ADDRESS`; a job starts its workers with this")
 	workerName := f.String("name", "", "with -worker: its `NAME`")
-	f.StringVar(workerName, "called", "", "deprecated: use -name `NAME`")
 	name, app, rest, err := mrcmd.Parse(f, args)
 	if err != nil {
 		return err

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"6.824/main/mr/mrcmd"
+	"6.824/main/internal/mrcmd"
 	"6.824/mr"
 )
 

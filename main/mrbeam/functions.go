@@ -11,7 +11,7 @@ import (
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/io/filesystem"
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/register"
 
-	"6.824/main/mr/mrcmd"
+	"6.824/main/internal/mrcmd"
 	"6.824/mr"
 	"6.824/mr/shuffle"
 )

@@ -13,9 +13,9 @@ import (
 	"github.com/apache/beam/sdks/v2/go/pkg/beam"
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/core/metrics"
 
+	"6.824/main/internal/mrcmd"
 	"6.824/main/internal/mrinput"
 	"6.824/main/internal/mrtext"
-	"6.824/main/mr/mrcmd"
 )
 
 // A job is what the command line asks for. Its paths are as they were typed.

@@ -24,9 +24,9 @@ import (
 	"github.com/apache/beam/sdks/v2/go/pkg/beam"
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/options/jobopts"
 
+	"6.824/main/internal/mrcmd"
 	"6.824/main/internal/mrinput"
 	"6.824/main/internal/mrtext"
-	"6.824/main/mr/mrcmd"
 	"6.824/mr"
 
 	_ "github.com/apache/beam/sdks/v2/go/pkg/beam/io/filesystem/s3"

@@ -16,9 +16,9 @@ import (
 	"os"
 	"time"
 
+	"6.824/main/internal/mrcmd"
 	"6.824/main/internal/mrinput"
 	"6.824/main/internal/mrtext"
-	"6.824/main/mr/mrcmd"
 	"6.824/mr"
 	"6.824/mr/store"
 	"6.824/mr/tasks"

@@ -19,9 +19,9 @@ import (
 
 	"6.824/labgob/wal/inuse"
 	"6.824/main/internal/command"
+	"6.824/main/internal/mrcmd"
 	"6.824/main/internal/mrinput"
 	"6.824/main/internal/mrtext"
-	"6.824/main/mr/mrcmd"
 	"6.824/mr"
 	"6.824/mr/store"
 )

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/textfile"
-	"6.824/pow/blockfile"
+	"6.824/main/pow/internal/blockfile"
 	"6.824/pow/consensus"
 	"6.824/pow/headers"
 )

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/labtest/textfile"
-	"6.824/pow/blockfile"
+	"6.824/main/pow/internal/blockfile"
 	"6.824/pow/consensus"
 )
 

@@ -135,7 +135,6 @@ func (c *cluster) coordinatorEnv(p *sim.Process, s *share) CoordinatorEnv {
 	vol := p.Open()
 	return CoordinatorEnv{
 		Process: p, Files: c.files, Reduces: c.setup.Reduces, Skip: c.setup.Skip,
-		Node:  c.Machine(p.Name()),
 		Store: mount{s, p, c.Machine(p.Name()), vol}, Journal: journal{vol},
 		Hosts: func(m int) []string { return []string{c.workers[m%len(c.workers)].Name()} },
 	}
@@ -167,7 +166,7 @@ func (c *cluster) bootWorker(i int, p *sim.Process) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	hasResult := false
 	env := WorkerEnv{
-		Process: p, Node: c.workers[i], End: p.Dial(coordinator), App: c.app(i),
+		Process: p, End: p.Dial(coordinator), App: c.app(i),
 		Store: mount{c.share, p, c.workers[i], p.Open()},
 		Input: func(name string) (store.Source, error) {
 			p.GateOf("disk")

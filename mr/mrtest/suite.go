@@ -45,9 +45,6 @@ type CoordinatorEnv struct {
 	Journal mr.Journal           // outlives the coordinator
 	Hosts   func(m int) []string // the hosts that have the input of a map task
 	Skip    bool                 // skip bad records
-
-	// Deprecated: Use Process.
-	Node *sim.Machine
 }
 
 // WorkerEnv is the environment of a worker.
@@ -61,9 +58,6 @@ type WorkerEnv struct {
 	// Done must be called with the job's result if the implementation has the ability Results:
 	// the names of the output files and the sums of the counters.
 	Done func(outputs []string, counters map[string]int64)
-
-	// Deprecated: Use Process.
-	Node *sim.Machine
 }
 
 // Rand returns the worker's own source of random numbers.
@@ -76,9 +70,6 @@ type Implementation struct {
 	// Worker works until the context ends or the job is over. It may also return if a call to the
 	// coordinator fails, or with an error; the suite then starts another worker.
 	Worker func(context.Context, WorkerEnv) error
-
-	// Deprecated: Use [labtest.Can].
-	Beats, Journals, Rebuilds, Backups, Skips, Locates bool
 }
 
 // Abilities beyond the course's lab. An implementation has those that it claims with
@@ -103,7 +94,7 @@ const (
 
 // Suite returns the suite for an implementation.
 func Suite(im Implementation, opts ...labtest.Option) *labtest.Suite {
-	s := labtest.NewSuite("mr", append(im.abilities(), labtest.Machines), opts...)
+	s := labtest.NewSuite("mr", []labtest.Ability{labtest.Machines}, opts...)
 	const givesUp = "a coordinator whose disk does not work may give its job up"
 	s.Excludes = map[string]string{"disk-faults": givesUp, "hung-disks": givesUp}
 	const mostWorkers = 6

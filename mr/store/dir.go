@@ -13,10 +13,7 @@ import (
 )
 
 // Dir is a folder of this machine's file system.
-type Dir struct {
-	path   string
-	synced bool // see Synced
-}
+type Dir struct{ path string }
 
 // NewDir returns the folder at path, which it creates if need be.
 func NewDir(path string) (*Dir, error) {
@@ -108,9 +105,6 @@ func (d *Dir) Create(name string) (Sink, error) {
 	f, err := os.OpenFile(d.Path(name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	if err != nil {
 		return nil, err
-	}
-	if d.synced {
-		return syncedFile{f}, nil
 	}
 	return f, nil
 }

@@ -107,17 +107,6 @@ func TestReadFileReturnsAllOrAnError(t *testing.T) {
 	}
 }
 
-func TestOnlySyncedFoldersSyncOnClose(t *testing.T) {
-	d := dir(t)
-	for name, d := range map[string]*Dir{"plain": d, "synced": d.Synced()} {
-		f, err := d.Create(name)
-		require.NoError(t, err)
-		_, syncs := f.(syncedFile)
-		require.Equal(t, name == "synced", syncs)
-		require.NoError(t, f.Close())
-	}
-}
-
 func TestNoOperationLeavesAFileOpen(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("open files can't be listed on this system")

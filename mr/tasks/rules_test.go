@@ -23,7 +23,6 @@ type history struct {
 	asked   map[string]uint64
 	orders  []Order // all that were given, and invalid ones
 	journal []Record
-	old     bool // calls use the deprecated names
 }
 
 func newHistory(t *testing.T, seed uint64) *history {
@@ -36,7 +35,7 @@ func newHistory(t *testing.T, seed uint64) *history {
 	if r.IntN(2) == 0 {
 		cfg.Hosts = func(m int) []string { return [][]string{{"b"}, {"a", "b"}, {"a"}, nil}[m] }
 	}
-	return &history{t: t, r: r, table: New(cfg), model: newModel(cfg), old: seed%4 == 0,
+	return &history{t: t, r: r, table: New(cfg), model: newModel(cfg),
 		names: []string{"a", "b", "c", "d", "e"}[:1+r.IntN(5)], asked: map[string]uint64{},
 		orders: []Order{{}, {ID: ID{Map, cfg.Maps}, Attempt: 1}, {ID: ID{Reduce, -1}, Attempt: 1},
 			{ID: ID{Reduce + 1, 0}, Attempt: 1}}}
@@ -78,12 +77,9 @@ func (h *history) askAgain(name string) {
 }
 
 func (h *history) heartbeat(name string) {
-	o, record, beat := h.order(name), h.r.Int64N(4), h.table.Heartbeat
-	if h.old {
-		beat = h.table.Beat
-	}
-	h.equal(h.model.heartbeat(name, o, record), beat(h.model.now, name, o.ID, o.Attempt, record),
-		"Heartbeat")
+	o, record := h.order(name), h.r.Int64N(4)
+	h.equal(h.model.heartbeat(name, o, record),
+		h.table.Heartbeat(h.model.now, name, o.ID, o.Attempt, record), "Heartbeat")
 }
 
 func (h *history) block(name string) {
@@ -120,11 +116,7 @@ func (h *history) redo(name string) {
 	if task := h.model.tasks[o.ID]; task != nil && h.r.IntN(2) == 0 {
 		o.Attempt = task.accepted
 	}
-	if want := h.model.redo(o, reason); h.old {
-		h.table.Undo(o.ID, o.Attempt)
-	} else {
-		h.equal(want, h.table.Redo(o.ID, o.Attempt, reason), "Redo")
-	}
+	h.equal(h.model.redo(o, reason), h.table.Redo(o.ID, o.Attempt, reason), "Redo")
 }
 
 func (h *history) holdOrRelease(string) {
@@ -139,11 +131,8 @@ func (h *history) holdOrRelease(string) {
 }
 
 func (h *history) die(name string) {
-	if h.model.died(name); h.old {
-		h.table.Gone(name)
-	} else {
-		h.table.WorkerDied(name)
-	}
+	h.model.died(name)
+	h.table.WorkerDied(name)
 }
 
 func (h *history) tick(string) {
@@ -163,12 +152,7 @@ func (h *history) restart() {
 func (h *history) check() {
 	tab := h.table
 	got := view{Stats: tab.Stats(), Workers: tab.Workers(), Counters: tab.Counters(),
-		Over: tab.Over(), Err: tab.Err()}
-	if h.old {
-		got.Records = tab.Journal()
-	} else {
-		got.Records = tab.TakeRecords()
-	}
+		Over: tab.Over(), Err: tab.Err(), Records: tab.TakeRecords()}
 	h.journal = append(h.journal, got.Records...)
 	for _, id := range h.model.ids {
 		got.Done = append(got.Done, tab.Done(id))
@@ -184,7 +168,6 @@ func (h *history) check() {
 		holder = w.name
 	}
 	h.equal(holder, tab.Holder(o.ID, o.Attempt), "Holder")
-	h.equal(holder != "" || h.model.isAccepted(o), tab.Accepts(o.ID, o.Attempt), "Accepts")
 }
 
 // run makes calls until shortly after the job is over. Each history has its own mix of calls.

@@ -207,7 +207,7 @@ func (n *network) boot(i int, p *sim.Process) (stop func()) {
 	peer := Peer{
 		Name: p.Name(), Disk: p.Open(), Rand: p.Rand("pow"), Process: p,
 		Difficulty: n.difficulty(), Spacing: n.spacing(), Period: n.period(),
-		net: n, served: &served, Me: i, Machine: n.Machine(p.Name()),
+		net: n, served: &served,
 	}
 	for _, name := range n.peersOf(i) {
 		peer.Peers = append(peer.Peers, Neighbor{name, p.Dial(name)})

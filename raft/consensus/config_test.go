@@ -28,10 +28,7 @@ func TestNewValidates(t *testing.T) {
 		"invalid ID -3":   func(c *Config, _ *Restored) { c.Members.Learners = []int{-3} },
 		"LeaseDrift 0.5":  func(c *Config, _ *Restored) { c.LeaseDrift = 0.5 },
 		"LeaseDrift -0.1": func(c *Config, _ *Restored) { c.LeaseDrift = -0.1 },
-		"no peer 1 in a cluster of 1": func(c *Config, _ *Restored) {
-			c.Peers, c.Members = 1, Members{}
-		},
-		"Rand is nil": func(c *Config, _ *Restored) { c.Rand = nil },
+		"Rand is nil":     func(c *Config, _ *Restored) { c.Rand = nil },
 		"Heartbeat 100ms must be less than ElectionTimeout 100ms": func(c *Config, _ *Restored) {
 			c.ElectionTimeout = 100 * time.Millisecond
 		},
@@ -98,10 +95,8 @@ func TestEachLimitIsExact(t *testing.T) {
 		"largest member": func(c *Config, _ *Restored, d int) {
 			c.Members.Voters = []int{maxServer + d}
 		},
-		"least vote":     func(_ *Config, r *Restored, d int) { r.VotedFor = nobody - d },
-		"largest vote":   func(_ *Config, r *Restored, d int) { r.VotedFor = maxServer + d },
-		"Peers":          func(c *Config, _ *Restored, d int) { c.Peers, c.ID = 3, 2+d },
-		"negative Peers": func(c *Config, _ *Restored, d int) { c.Peers = -d },
+		"least vote":   func(_ *Config, r *Restored, d int) { r.VotedFor = nobody - d },
+		"largest vote": func(_ *Config, r *Restored, d int) { r.VotedFor = maxServer + d },
 		"Heartbeat": func(c *Config, _ *Restored, d int) {
 			c.Heartbeat = DefaultElectionTimeout - 1 + time.Duration(d)
 		},
@@ -129,14 +124,14 @@ func TestEachLimitIsExact(t *testing.T) {
 
 func TestEachSettingHasItsDefault(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
-	want := Config{Rand: r, Members: Servers(2), Peers: 2,
+	want := Config{Rand: r, Members: Servers(2),
 		ElectionTimeout: DefaultElectionTimeout, Heartbeat: DefaultHeartbeat,
 		CommitDelay: DefaultCommitDelay, MaxInflight: DefaultMaxInflight,
 		MaxInflightBytes: DefaultMaxInflightBytes, MaxBatchBytes: DefaultMaxBatchBytes,
 		SnapshotChunk: DefaultSnapshotChunk, SnapshotRate: DefaultSnapshotRate,
 		MaxTransferBytes: DefaultMaxTransferBytes, MaxSnapshotBytes: DefaultMaxTransferBytes,
 		TailBytes: DefaultTailBytes, MaxBacklogBytes: DefaultMaxBacklogBytes}
-	got := Config{Rand: r, Peers: 2}
+	got := Config{Rand: r, Members: Servers(2)}
 	require.NoError(t, got.complete())
 	require.Equal(t, want, got)
 

@@ -6,8 +6,8 @@ import (
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
 	"6.824/raft"
+	"6.824/raft/internal/invariant"
 	"6.824/raft/internal/property"
-	"6.824/raft/rafttest/invariant"
 )
 
 // newNarrator returns a function that describes, for a run's timeline, the changes of a server's

@@ -20,13 +20,12 @@ func (s *Server[Op, Result]) registerLater(ctx context.Context, r Request, size 
 	const callSize = 4 << 10 // approximate memory of a goroutine
 	fits := s.countPausing(r, 1, callSize+size) <= s.config.MaxInFlightBytes
 	defer s.countPausing(r, -1, callSize+size)
-	due, _ := deadline.Of(ctx)
-	pauses := s.pauses(due) // every late call draws one number, which a seed's history relies on
 	if !fits {
 		return nil, false, ErrBusy
 	}
+	due, _ := deadline.Of(ctx)
 	patience := time.Until(due)
-	for pause := range pauses {
+	for pause := range s.pauses(due) {
 		select {
 		case <-time.After(pause):
 		case <-s.rf.Done():
@@ -59,10 +58,9 @@ func (s *Server[Op, Result]) countPausing(r Request, n, size int) (bytes int) {
 
 // checkSize returns an error if a command, whose encoding has size bytes, is too large for the log.
 // Only the leader says so, since its limit is the one that counts.
-func (s *Server[Op, Result]) checkSize(c command, op *Op, size int) error {
+func (s *Server[Op, Result]) checkSize(size int) error {
 	const tag = 1 // the byte that Raft adds
-	withoutNames := func() int { return tag + s.operations.sizeWithoutNames(c, op) }
-	tooLarge := sizelimit.Check(s.config.maxCommand(), tag+size, withoutNames)
+	tooLarge := sizelimit.Check(s.config.maxCommand(), tag+size)
 	if tooLarge == nil {
 		return nil
 	}

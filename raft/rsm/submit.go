@@ -45,7 +45,7 @@ func (s *Server[Op, Result]) replicate(ctx context.Context, c command, op *Op) o
 	c.header = s.formats.header()
 	encoded, err := s.operations.encode(c, op)
 	if err == nil {
-		err = s.checkSize(c, op, len(encoded))
+		err = s.checkSize(len(encoded))
 	}
 	if err != nil {
 		return outcome[Result]{err: err}

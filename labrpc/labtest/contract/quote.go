@@ -3,7 +3,6 @@ package contract
 import (
 	"fmt"
 	"strings"
-	"time"
 )
 
 // A Quote is a group of related lines from the code under test, which a failure report shows.
@@ -15,16 +14,6 @@ type Quote struct {
 	// InText is true if these lines already appear elsewhere in the report, for example in the
 	// description of a deadlock. They are then left out of the report's section "code".
 	InText bool `json:"in_text,omitempty"`
-}
-
-// A Moment is one instant of a run, at one node.
-//
-// Deprecated: Reports quote only the lines that have led to the failure.
-type Moment struct {
-	Node string        `json:"node"`
-	At   time.Duration `json:"at"`
-	// Raft is true to quote the node's Raft code, and false to quote the service built on Raft.
-	Raft bool `json:"raft,omitempty"`
 }
 
 // A SourceLine is a line of the code under test, or a condition that spans several lines.

@@ -39,16 +39,6 @@ type Added struct {
 	Control bool
 }
 
-// AddedUsage explains some of the notation of [Added].
-//
-// Deprecated: Use [AddedHelp].
-const AddedUsage = `separate them by commas:
-  drop=30%      lose this share of the requests and replies
-  delay=50ms    let each message take up to this long, which also reorders them
-  partition=2s  split the servers this often, for half of that time
-  crash=1s      crash a server this often, for half of that time
-  for=10s       end these faults after this much virtual time (default 1m)`
-
 // swarmName is the name under which users add a [Swarm].
 const swarmName = "swarm"
 

@@ -10,7 +10,7 @@ import (
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
-	"6.824/main/agreement/byzantine"
+	"6.824/main/agreement/internal/byzantine"
 	"6.824/main/agreement/step"
 )
 

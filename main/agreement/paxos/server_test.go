@@ -9,10 +9,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/main/agreement/internal/steptest"
 	"6.824/main/agreement/paxos"
 	"6.824/main/agreement/service"
 	"6.824/main/agreement/step"
-	"6.824/main/agreement/step/steptest"
 )
 
 // delta is the time that each message takes.

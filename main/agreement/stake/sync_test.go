@@ -9,8 +9,8 @@ import (
 
 	"6.824/labrpc/labtest/tier"
 	"6.824/main/agreement/auth"
+	"6.824/main/agreement/internal/steptest"
 	"6.824/main/agreement/step"
-	"6.824/main/agreement/step/steptest"
 )
 
 // In each epoch of a stall, a validator passes on its justifier, and a head that is not growing.

@@ -6,7 +6,7 @@ import (
 	"go.etcd.io/raft/v3"
 
 	"6.824/labrpc/labtest"
-	"6.824/main/foreign/known"
+	"6.824/main/foreign/internal/known"
 	"6.824/raft/rafttest"
 )
 

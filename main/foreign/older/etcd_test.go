@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"6.824/labrpc/labtest"
-	"6.824/main/foreign/known"
+	"6.824/main/foreign/internal/known"
 	"6.824/raft/rafttest"
 )
 

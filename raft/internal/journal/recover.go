@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"runtime"
 
 	"6.824/labgob/format"
 	"6.824/labgob/wal"
@@ -47,27 +46,12 @@ func (got *Recovered) Torn() bool { return got.Size < got.StoredSize }
 // recoverDisk reads and decodes the state on a disk.
 func recoverDisk(disk Storage) (Recovered, error) {
 	state, snapshot := disk.State(), disk.Snapshot()
-	err := cmp.Or(wal.CheckRead(disk, "the state", state, statedSize(disk.StateSize)),
-		wal.CheckRead(disk, "the snapshot", snapshot, statedSize(disk.SnapshotSize)))
+	err := cmp.Or(wal.CheckRead(disk, "the state", state, disk.StateSize()),
+		wal.CheckRead(disk, "the snapshot", snapshot, disk.SnapshotSize()))
 	if err != nil {
 		return Recovered{}, fmt.Errorf("raft: %w", err)
 	}
 	return recoverState(state, snapshot)
-}
-
-// statedSize returns size(), or 0 if the call panics because the Storage leaves the method to an
-// embedded nil interface. Programs written for earlier releases do that, since those releases
-// never called the size methods here. A panic that the Storage raises itself may report a failed
-// disk, and is passed on.
-func statedSize(size func() int) int {
-	defer func() {
-		switch p := recover().(type) {
-		case nil, runtime.Error:
-		default:
-			panic(p)
-		}
-	}()
-	return size()
 }
 
 // recoverState decodes a persisted state. It drops a torn tail, and returns a

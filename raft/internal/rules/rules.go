@@ -31,7 +31,7 @@ import (
 
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
-	"6.824/raft/rafttest/invariant"
+	"6.824/raft/internal/invariant"
 )
 
 // Options describes the service that runs on the Raft.

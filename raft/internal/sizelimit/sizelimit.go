@@ -1,5 +1,4 @@
-// Package sizelimit applies raft.Config.MaxTransferBytes to commands. A command is stored with the
-// names of its fields, but the limit is about its data, so the names don't count.
+// Package sizelimit applies raft.Config.MaxTransferBytes to commands.
 package sizelimit
 
 import (
@@ -11,20 +10,15 @@ import (
 // ErrTooLarge means that a command exceeds the limit. Package raft exports it.
 var ErrTooLarge = errors.New("raft: too large")
 
-// maxNameBytes is the most that names may add to a command without counting.
+// maxNameBytes is the most by which a stored command may exceed the limit: releases 7 to 9 did not
+// count the names of its fields.
 const maxNameBytes = 4 << 10
 
-// WithNames returns the size of the largest command that a limit allows, with its names.
+// WithNames returns the size of the largest command that a log may hold under a limit.
 func WithNames(limit int) int { return min(limit, math.MaxInt-maxNameBytes) + maxNameBytes }
 
-// Check returns an error that wraps [ErrTooLarge] if a command of size bytes exceeds the limit. If
-// the command has names, withoutNames returns the size of its encoding without them; otherwise it
-// is nil.
-func Check(limit, size int, withoutNames func() int) error {
-	namesMatter := size > limit && size <= WithNames(limit)
-	if namesMatter && withoutNames != nil {
-		size = withoutNames()
-	}
+// Check returns an error that wraps [ErrTooLarge] if a command of size bytes exceeds the limit.
+func Check(limit, size int) error {
 	if size > limit {
 		return fmt.Errorf("%w: its size of %d bytes exceeds MaxTransferBytes, %d", ErrTooLarge,
 			size, limit)

@@ -9,7 +9,6 @@ import (
 	"log/slog"
 	"math"
 	"math/rand/v2"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -326,24 +325,4 @@ func TestNetworkThatClosesDuringAWriteLeavesItInDoubt(t *testing.T) {
 		require.ErrorIs(t, err, clerk.ErrMaybe)
 		require.ErrorIs(t, err, labrpc.ErrClosed)
 	})
-}
-
-func TestWaitForDisksStillRetriesUntilItsContextEnds(t *testing.T) {
-	text := logged(func() {
-		synctest.Test(t, func(t *testing.T) {
-			_, client, _ := startChores(t, 1, corruptDisk)
-			ctx := clerk.WaitForDisks(forSeconds(t, 1))
-			_, err := client.Read(ctx, chore{})
-			require.ErrorIs(t, err, context.DeadlineExceeded)
-			require.ErrorIs(t, err, clerk.ErrUnreadable)
-		})
-	})
-	require.Equal(t, 1, strings.Count(text, "still trying"))
-}
-
-func TestComplainStillLogsTheError(t *testing.T) {
-	text := logged(func() {
-		clerk.Complain(errors.New("lost"), "Put", "key", "k")
-	})
-	require.Contains(t, text, "msg=Put key=k err=lost")
 }

@@ -53,7 +53,7 @@ func NewReplicas(w *sim.World, name string, n int, start func(Peer) Server) *Rep
 			storage := monitor.Storage(process, rafttest.NewStorage(process.Open()))
 			h := &host{process: process, persister: raft.NewPersister(storage)}
 			p := Peer{Me: i, Persister: h.persister, Process: process, Join: i >= rs.Founders,
-				Node: w.Machine(name), replicas: rs, host: h}
+				replicas: rs, host: h}
 			peers := process.Peers(rs.founders())
 			if at := slices.Index(peers, name); at >= 0 {
 				p.Me = at

@@ -37,9 +37,6 @@ type Peer struct {
 
 	replicas *Replicas
 	host     *host
-
-	// Deprecated: Use Process.
-	Node *sim.Machine
 }
 
 // Serve registers the receivers' methods as RPC handlers. One of the receivers should be the

@@ -16,12 +16,6 @@ import (
 // blocked. The oldest wait comes first, since the others may be its consequences. The last two
 // findings, which may be empty, cover killed servers and the function named by the failed check.
 func (q *quoter) blockedGoroutines() []finding {
-	// Code instrumented by an earlier release records neither function entries nor the ends of
-	// waits, so a finished wait would look like a blocked goroutine.
-	recordsEntries := q.last(func(s step) bool { return s.is(stalls.Begin) }).exists()
-	if !recordsEntries {
-		return nil
-	}
 	// Each goroutine costs a search of the journal, and thousands may have leaked.
 	const maxExaminedPerLine = 16
 	examined := map[*stalls.Note]int{}

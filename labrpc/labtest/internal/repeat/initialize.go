@@ -16,8 +16,7 @@ type initRuntime interface {
 }
 
 // initHooks gives access to those functions. The patch declares them as methods of runtime.Frames,
-// so that a type assertion can detect them. initHooks is nil if the runtime is unpatched, or was
-// patched by an older release of the lab command.
+// so that a type assertion can detect them. initHooks is nil if the runtime is unpatched.
 var initHooks, _ = any(new(runtime.Frames)).(initRuntime)
 
 // reinitializedPackages returns the packages that each run initializes again. The first call,

@@ -20,8 +20,6 @@ type Note struct {
 	// Until is the last line of the statement or function literal. For a condition, it is the last
 	// line of the code that the condition controls.
 	Until int
-	// Origin is unused. Code instrumented by earlier releases still sets it.
-	Origin string
 
 	// Reads lists the variables that the line reads, separated by spaces. See [ParseVars].
 	Reads string

@@ -15,8 +15,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/auth"
-	"6.824/main/agreement/byzantine"
 	"6.824/main/agreement/generals"
+	"6.824/main/agreement/internal/byzantine"
 	"6.824/main/agreement/step"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"6.824/main/agreement/internal/steptest"
 	"6.824/main/agreement/step"
-	"6.824/main/agreement/step/steptest"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata with the actual output")

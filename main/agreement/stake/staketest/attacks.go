@@ -11,7 +11,7 @@ import (
 	"6.824/main/agreement/agreetest"
 	"6.824/main/agreement/auth"
 	"6.824/main/agreement/chain"
-	"6.824/main/agreement/chain/chaintest"
+	"6.824/main/agreement/internal/chaintest"
 	"6.824/main/agreement/internal/progress"
 	"6.824/main/agreement/quorum"
 	"6.824/main/agreement/service"

@@ -6,7 +6,7 @@ import (
 	"6.824/labrpc/labtest/disk"
 	"6.824/labrpc/labtest/fault"
 	"6.824/main/agreement/agreetest"
-	"6.824/main/agreement/chain/chaintest"
+	"6.824/main/agreement/internal/chaintest"
 	"6.824/main/agreement/internal/progress"
 )
 

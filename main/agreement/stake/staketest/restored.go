@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"6.824/main/agreement/agreetest"
-	"6.824/main/agreement/chain/chaintest"
+	"6.824/main/agreement/internal/chaintest"
 	"6.824/main/agreement/stake"
 	"6.824/main/agreement/step"
 )

@@ -9,7 +9,7 @@ import (
 
 	"6.824/labrpc/labtest"
 	"6.824/main/agreement/agreetest"
-	"6.824/main/agreement/chain/chaintest"
+	"6.824/main/agreement/internal/chaintest"
 	"6.824/main/agreement/quorum"
 	"6.824/main/agreement/stake"
 	"6.824/main/agreement/step"

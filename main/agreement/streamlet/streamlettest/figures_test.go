@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"6.824/main/agreement/chain/chaintest"
+	"6.824/main/agreement/internal/chaintest"
 	"6.824/main/agreement/step"
 	"6.824/main/agreement/streamlet"
 )

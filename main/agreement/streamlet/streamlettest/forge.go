@@ -1,7 +1,7 @@
 package streamlettest
 
 import (
-	"6.824/main/agreement/chain/chaintest"
+	"6.824/main/agreement/internal/chaintest"
 	"6.824/main/agreement/step"
 	"6.824/main/agreement/streamlet"
 )

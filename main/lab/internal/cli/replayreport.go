@@ -71,11 +71,6 @@ func (r *replayReporter) newFailure() *runner.Failure {
 	verbose := r.options.verbose
 	failure := runner.FailureOf(r.result)
 
-	// Code that uses an earlier release of this library returns its report only as text.
-	if verbose && failure.StoredReport == nil && r.result.Unabridged != "" {
-		failure.Text = r.result.Unabridged
-	}
-
 	fields := failure.Report().More // shares its elements with the report, which is edited in place
 	for i, field := range fields {
 		switch {

@@ -27,7 +27,7 @@ import (
 const root = "../../../.."
 
 // shared has the checks and hints that suites have in common.
-var shared = []string{root + "/main/agreement/agreetest", root + "/main/agreement/chain/chaintest",
+var shared = []string{root + "/main/agreement/agreetest", root + "/main/agreement/internal/chaintest",
 	root + "/main/6.5840/versiontest",
 	root + "/raft/internal/operator", root + "/labrpc/labtest"}
 
@@ -169,7 +169,7 @@ func TestHintsNeedEvidence(t *testing.T) {
 	require.Equal(t, []string{"early", "late"}, likely("typical", sign,
 		evidence.Finding{Fact: "early", BreaksRule: true},
 		evidence.Finding{Fact: "late", BreaksRule: true}))
-	require.ErrorContains(t, b.add("Mistake: m\nText: t\nReport: (\nMutants:"), "the mistake m")
+	require.ErrorContains(t, b.add("Mistake: m\nText: t\nTypical: (\nMutants:"), "the mistake m")
 }
 
 // Rewording a message or renaming a check must not silently turn a hint off.
@@ -179,7 +179,6 @@ func TestEverySignNamesWhatExists(t *testing.T) {
 		book := load(t, dir)
 		for _, m := range book.Mistakes {
 			for _, s := range m.ReportPatterns {
-				assert.Nil(t, s.legacy, "%s: use Typical, not Report", m.Name)
 				assert.True(t, s.Check == "" || book.HintFor(s.Check) != nil, "no check %q",
 					s.Check)
 				assert.True(t, slices.ContainsFunc(messages,
@@ -206,7 +205,6 @@ func TestSigns(t *testing.T) {
 		"Typical: value z & value [-":          "",
 		"Typical: check other & key the boot":  "",
 		"Typical: check no panic & key absent": "",
-		`Report: ^no panic: the \w+`:           "no panic: the boot", // of an earlier release
 	} {
 		b := &Book{}
 		require.NoError(t, b.add("Mistake: m\nText: t\nMutants:\n"+field))

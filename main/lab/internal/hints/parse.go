@@ -32,9 +32,8 @@ import (
 // impact, Rule states the violated rule, and From lists the mistakes that can cause it.
 //
 // In a mistake, Text describes the bug, and Mutants lists the deliberately buggy solutions that
-// contain it. Three optional fields say how to recognize it: Evidence lists facts to look for in
-// the trace, Typical is a [ReportPattern], and Report is the legacy form of Typical, a regular
-// expression. Typical and Report may be repeated.
+// contain it. Two optional fields say how to recognize it: Evidence lists facts to look for in the
+// trace, and Typical, which may be repeated, is a [ReportPattern].
 func (b *Book) parse(text string, translations translation.Passages) error {
 	for paragraph := range strings.SplitSeq(text, "\n\n") {
 		r, err := parseRecord(paragraph)
@@ -149,6 +148,6 @@ func (r record) isMistake() bool {
 	if r["Mistake"] == nil || r["Mutants"] == nil {
 		return false
 	}
-	needsText := r.text("Evidence") != "" || r.text("Typical") != "" || r.text("Report") != ""
+	needsText := r.text("Evidence") != "" || r.text("Typical") != ""
 	return !needsText || r.text("Text") != ""
 }

@@ -2,7 +2,6 @@ package hints
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"6.824/labrpc/labtest/contract"
@@ -21,10 +20,6 @@ type ReportPattern struct {
 	Key    string   // a prefix of the English format string of a message in the report
 	Node   string   // the name of a node that is an argument of one of the messages
 	Values []string // substrings of untranslated arguments, such as Go's error texts
-
-	// legacy, if not nil, replaces the conditions above. It comes from the "Report" field used by
-	// earlier releases, and is matched against the English text "CHECK: REPORT TEXT".
-	legacy *regexp.Regexp
 }
 
 // parseReportPatterns returns the patterns in the record of a mistake.
@@ -36,13 +31,6 @@ func parseReportPatterns(r record) ([]ReportPattern, error) {
 			return nil, err
 		}
 		patterns = append(patterns, p)
-	}
-	for _, value := range r["Report"] {
-		legacy, err := regexp.Compile(value)
-		if err != nil {
-			return nil, err
-		}
-		patterns = append(patterns, ReportPattern{legacy: legacy})
 	}
 	return patterns, nil
 }
@@ -76,9 +64,6 @@ func parseReportPattern(value string) (ReportPattern, error) {
 // the zero message if it does not match. The excerpt comes from the first condition that is set,
 // in the order Key, Values, Check, Node.
 func (p ReportPattern) match(f Failure) contract.Message {
-	if p.legacy != nil {
-		return contract.Verbatim(p.legacy.FindString(f.Check + ": " + f.ReportText.String()))
-	}
 	if p.Check != "" && p.Check != f.Check {
 		return contract.Message{}
 	}

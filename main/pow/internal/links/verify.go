@@ -2,11 +2,8 @@ package links
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
-
-	"6.824/labrpc"
 )
 
 // A node keeps one link for each name. A second node of that name could call it, but would never
@@ -59,16 +56,13 @@ func clash(l *link) string {
 		l.Addr, renameAdvice)
 }
 
-// verify calls Verify. A node of release 3 lacks that method, and counts as agreeing.
+// verify calls Verify.
 func (ls *Links) verify(ctx context.Context, l *link) (VerifyReply, error) {
 	ls.mu.Lock()
 	args := &VerifyArgs{From: ls.cfg.Name, Instance: ls.instance, Overdue: l.overdue()}
 	ls.mu.Unlock()
 	reply := &VerifyReply{}
-	switch err := l.call(ctx, "Greeter.Verify", args, reply); {
-	case errors.Is(err, labrpc.ErrNoMethod):
-		return VerifyReply{}, nil
-	case err != nil:
+	if err := l.call(ctx, "Greeter.Verify", args, reply); err != nil {
 		return VerifyReply{}, err
 	}
 	return *reply, nil

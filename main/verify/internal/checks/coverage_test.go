@@ -36,10 +36,10 @@ var notCounted = regexp.MustCompile(strings.Join([]string{
 	// The harnesses, and MapReduce's sample applications
 	`test/`, `/testdata/`, `/internal/(limits|operator|property|rules)/`, `^mr/apps/`,
 	// Forwarders and old formats
-	`/(deprecated|extra_legacy|extra_old|version1)\.go$`, `^mr/internal/journal/version\.go$`,
+	`/(extra_legacy|extra_old|version1)\.go$`, `^mr/internal/journal/version\.go$`,
 	// Real sockets and folders
 	`^mr/(course|extra_journalfile|extra_network)\.go$`, `^mr/store/(dir|inputs|lock_|sync)`,
-	`^mr/internal/(transport/|memlimit/|journal/fingerprint)`, `^pow/blockfile/`,
+	`^mr/internal/(transport/|memlimit/|journal/fingerprint)`,
 }, "|"))
 
 func TestScenariosExecuteTheirReference(t *testing.T) {

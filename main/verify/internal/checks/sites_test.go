@@ -114,7 +114,7 @@ func condition(around []ast.Node) ast.Node {
 // The comparison of the tiers would pass without a word if it overlooked most checks.
 func TestSitesOfChecksAreFound(t *testing.T) {
 	declared := declaredChecks(t)
-	files, err := fs.Glob(os.DirFS(root), "raft/rafttest/invariant/*.go")
+	files, err := fs.Glob(os.DirFS(root), "raft/internal/invariant/*.go")
 	require.NoError(t, err)
 	var found []string
 	for _, file := range files {

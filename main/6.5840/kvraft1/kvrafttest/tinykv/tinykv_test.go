@@ -3,10 +3,10 @@ package tinykv_test
 import (
 	"testing"
 
+	"6.5840/internal/anyraft"
 	"6.5840/kvraft1/kvrafttest"
 	"6.5840/kvraft1/kvrafttest/tinykv"
 	"6.5840/kvraft1/rsm/rsmtest/tinyrsm"
-	"6.5840/kvraft1/rsm/rsmtest/tinyrsm/anyraft"
 	"6.5840/raftapi"
 	tester "6.5840/tester1"
 	"6.824/labrpc/labtest"

@@ -44,12 +44,14 @@ func (e *BuildError) FirstMessage() string {
 // the directory of out. If the package does not compile, the error is a [*BuildError].
 func (t Tool) BuildTest(ctx context.Context, pkg, out string, opt BuildOptions) error {
 	opt.listDependencies = t.newDependencyLister(ctx, pkg, opt)
-	if opt.Instrumented || opt.Seeded {
-		// If "go list" fails, the steps below fall back to a plain build. But if it was killed,
-		// for example for lack of memory, the failure is transient, so report it instead.
-		if _, err := opt.listDependencies(); errors.Is(err, killed.Err) {
-			return err
-		}
+	// If "go list" fails, the steps below fall back to a plain build. But if it was killed, for
+	// example for lack of memory, the failure is transient, so report it instead.
+	packages, err := opt.listDependencies()
+	if errors.Is(err, killed.Err) {
+		return err
+	}
+	if err := checkRelease(packages); err != nil {
+		return err
 	}
 
 	if err := t.checkConfined(ctx, pkg, opt); err != nil {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"6.824/main/lab/internal/build/instrument"
 )
@@ -128,7 +127,7 @@ func (inst *instrumenter) instrumentPackage(pkg dependency) error {
 	if inst.opt.wantsCoverage(pkg.ImportPath) {
 		blocks = &inst.blocks
 	}
-	detail := inst.opt.supportedDetail()
+	detail := instrument.Notes
 	if inst.hasUserCode && IsTinySolution(pkg.ImportPath) {
 		detail = instrument.NoNotes // failure reports should quote only the user's code
 	}
@@ -149,32 +148,5 @@ func (inst *instrumenter) addTexts(files map[string][]byte) {
 // wantsCoverage reports whether a package gets coverage marks. Builds with the race detector get
 // none, because the marks would hide data races.
 func (opt BuildOptions) wantsCoverage(importPath string) bool {
-	if opt.OnBlocks == nil || opt.Race || opt.Debug {
-		return false
-	}
-	// The user's module may depend on a version of this library that predates coverage.
-	_, isSupported := opt.findDependency(instrument.CoverPackage)
-	return isSupported && isUserCode(importPath)
-}
-
-// supportedDetail returns the most detailed level of recording that is supported by the version of
-// this library in the test binary. Newer versions are recognized by a source file that older
-// versions lack.
-func (opt BuildOptions) supportedDetail() instrument.Detail {
-	journal, ok := opt.findDependency(instrument.JournalPackage)
-	if ok && slices.Contains(journal.GoFiles, instrument.IndexFile) {
-		return instrument.Indices
-	}
-	return instrument.Notes
-}
-
-// findDependency returns the package of the test binary that has the given import path.
-func (opt BuildOptions) findDependency(importPath string) (dependency, bool) {
-	packages, _ := opt.listDependencies() // writeInstrumentedOverlay has checked the error
-	for _, pkg := range packages {
-		if pkg.ImportPath == importPath {
-			return pkg, true
-		}
-	}
-	return dependency{}, false
+	return opt.OnBlocks != nil && !opt.Race && !opt.Debug && isUserCode(importPath)
 }

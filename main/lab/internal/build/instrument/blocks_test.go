@@ -23,7 +23,7 @@ func TestMarks(t *testing.T) {
 		const head = "package p\nfunc f() {"
 		blocks := []Block{{}} // of another package
 		changed, err := Package(map[string][]byte{"a.go": []byte(head + body + "; g()}")},
-			&blocks, Indices)
+			&blocks, Notes)
 		require.NoError(t, err)
 		text := string(changed["a.go"])
 		require.Contains(t, text, "func f() { labcover.Mark(1); ")

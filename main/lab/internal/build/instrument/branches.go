@@ -5,7 +5,6 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
-	"strings"
 )
 
 // This file inserts the notes that record a function's control flow: its entry, its conditions,
@@ -98,11 +97,8 @@ func (f *file) noteFor(loop *ast.ForStmt) {
 }
 
 // noteRetryLoop records each iteration of a loop that makes an RPC, or of an unconditional loop in
-// a client's method. It does nothing below the detail level [Indices].
+// a client's method.
 func (f *file) noteRetryLoop(loop ast.Stmt, body *ast.BlockStmt) {
-	if f.detail < Indices {
-		return
-	}
 	forLoop, ok := loop.(*ast.ForStmt)
 	isClientLoop := ok && forLoop.Cond == nil && f.inClientMethod()
 	makesRPC := containsNode(body, func(n ast.Node) bool {
@@ -157,15 +153,5 @@ func (f *file) conditionNote(cond ast.Expr, s ast.Stmt) note {
 	if containsNode(f.fn.Body, writesReply) {
 		n.targets.add(replyKey)
 	}
-
-	// For compatibility with older releases of the library, the label lists the fields that the
-	// condition reads.
-	var fields []string
-	for _, key := range n.reads {
-		if key.scope == stateScope {
-			fields = append(fields, key.name)
-		}
-	}
-	n.label = strings.Join(fields, " ")
 	return n
 }

@@ -8,8 +8,8 @@ import (
 	"slices"
 )
 
-// This file inserts the calls for the detail level [Indices], which let a failure report follow
-// one client operation through a key/value store. They record:
+// This file inserts the calls that let a failure report follow one client operation through a
+// key/value store. They record:
 //
 //   - which element of a map or slice a line uses: m[k] becomes m[labstall.Index(note, k)];
 //   - the argument of Submit and of DoOp, because the library between the two is not instrumented;
@@ -19,9 +19,6 @@ import (
 // must be called for the nodes of a function in preorder, because it also tracks the positions
 // that canWrapIndex needs.
 func (f *file) noteIndices(n ast.Node) {
-	if f.detail < Indices {
-		return
-	}
 	switch n := n.(type) {
 	case ast.Stmt:
 		for _, part := range immediateNodes(n) {
@@ -47,7 +44,7 @@ func (f *file) noteIndices(n ast.Node) {
 
 // recordDoOpRequest records the parameter of the current function, if that function is DoOp.
 func (f *file) recordDoOpRequest() {
-	if f.detail < Indices || f.fn.Name.Name != "DoOp" {
+	if f.fn.Name.Name != "DoOp" {
 		return
 	}
 	params := parameters(f.fn.Type.Params)
@@ -61,7 +58,7 @@ func (f *file) recordDoOpRequest() {
 // recordClientOperation records the start and end of each call to the current function, if the
 // function is an exported method of a client, such as Clerk.Get.
 func (f *file) recordClientOperation() {
-	if f.detail == Indices && f.inClientMethod() && f.fn.Name.IsExported() {
+	if f.inClientMethod() && f.fn.Name.IsExported() {
 		f.insert(f.fn.Body.Lbrace+1, fmt.Sprintf("defer labstall.Operation(%q)(); ", f.fn.Name))
 	}
 }

@@ -19,24 +19,14 @@ import (
 	"strings"
 )
 
-// The user's module may depend on an older release of the library. To find out whether a release
-// supports the detail level [Indices], check whether its JournalPackage, which records executed
-// lines, contains a file named IndexFile.
-const (
-	JournalPackage = "6.824/labrpc/labtest/internal/stalls"
-	IndexFile      = "index.go"
-)
-
 // A Detail says how much an instrumented package records for failure reports.
 type Detail int
 
 const (
 	// NoNotes records nothing. It is for packages that the user has not written.
 	NoNotes Detail = iota
-	// Notes records the executed lines.
+	// Notes records the executed lines, map keys and the operations of clients.
 	Notes
-	// Indices also records map keys and the operations of clients.
-	Indices
 )
 
 // Package instruments the files of a package, and returns those that have changed. Both maps are

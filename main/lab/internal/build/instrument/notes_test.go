@@ -177,10 +177,5 @@ func TestIndicesChangeNeitherTypesNorTheOrderOfEvaluation(t *testing.T) {
 	} {
 		source := "package p\nfunc (r *R) f(k int) { " + code + " }" + declarations
 		assert.Equal(t, wrapped, strings.Contains(instrumented(t, source), ".Index("), code)
-
-		// The kit of an earlier release has no such function.
-		old, err := Package(map[string][]byte{"a.go": []byte(source)}, nil, Notes)
-		require.NoError(t, err)
-		assert.NotContains(t, string(old["a.go"]), ".Index(")
 	}
 }

@@ -8,10 +8,9 @@ import (
 // simulatedSync is the simulator's replacement for package sync.
 const simulatedSync = "6.824/labrpc/labtest/standin/sync"
 
-// isSyncPackage reports whether an import path is that of package sync or of a replacement.
+// isSyncPackage reports whether an import path is that of package sync or of its replacement.
 func isSyncPackage(path string) bool {
-	const aliasPackage = "6.824/raft/rafttest/adapt/sync"
-	return path == "sync" || path == aliasPackage || path == simulatedSync
+	return path == "sync" || path == simulatedSync
 }
 
 // replaceSync makes the file use the simulator's locks. A goroutine that waits for a lock of the
@@ -19,7 +18,7 @@ func isSyncPackage(path string) bool {
 // while it held the lock would never resume.
 func (f *file) replaceSync() {
 	for _, spec := range f.Imports {
-		if path := importPath(spec); isSyncPackage(path) && path != simulatedSync {
+		if importPath(spec) == "sync" {
 			f.replace(spec.Path.Pos(), spec.Path.Value, strconv.Quote(simulatedSync))
 		}
 	}

@@ -30,20 +30,10 @@ func cachePath(job runner.Job, key any) (string, error) {
 	}
 
 	// Each of these settings changes what a seed does or checks, so it needs a separate record.
-	// Unused settings stay out of the key, which keeps the files of earlier releases valid.
 	binary := job.Binary
-	if len(binary.SuppressedFeatures) > 0 {
-		key = []any{key, binary.SuppressedFeatures}
-	}
-	if binary.ExtraFaults != "" {
-		key = []any{key, binary.ExtraFaults}
-	}
-	if binary.Year != 0 {
-		key = []any{key, binary.Year}
-	}
-
 	codeDir := cmp.Or(binary.CodeDir, binary.Dir)
-	identity := fmt.Sprintln(codeDir, binary.OwnTests, binary.Stalls, job.Scenario.Suite, key)
+	identity := fmt.Sprintln(codeDir, binary.OwnTests, binary.Stalls, binary.SuppressedFeatures,
+		binary.ExtraFaults, binary.Year, job.Scenario.Suite, key)
 	hash := sha256.Sum256([]byte(identity))
 	return filepath.Join(dir, "seeds", fmt.Sprintf("%x.json", hash[:cacheNameBytes])), nil
 }

@@ -27,7 +27,7 @@ type ViolationStats struct {
 	Seed int64 `json:"-"`
 	// Failed is the number of seeds that violated the check.
 	Failed int `json:"failed"`
-	// Total is the number of seeds that ran, or 0 in a record from an earlier release.
+	// Total is the number of seeds that ran.
 	Total int `json:"of"`
 	// RelapseSeed is the seed of the latest [Relapse], or 0.
 	RelapseSeed int64 `json:"late"`
@@ -43,12 +43,6 @@ func loadHistory(path string) history {
 	var h history
 	if err := readJSON(path, &h); err != nil || h == nil {
 		return history{}
-	}
-	for test, past := range h {
-		if past.Stats == nil { // Earlier releases did not write this field.
-			past.Stats = map[string]ViolationStats{}
-			h[test] = past
-		}
 	}
 	return h
 }

@@ -176,11 +176,5 @@ func parseList(output string) ([]Scenario, error) {
 			scenarios[i].Course = courseTestName.MatchString(scenario.Name)
 		}
 	}
-	// Binaries built with earlier releases do not report LongStalls, so infer it from the names.
-	if !slices.ContainsFunc(scenarios, func(s Scenario) bool { return s.LongStalls }) {
-		for i, scenario := range scenarios {
-			scenarios[i].LongStalls = strings.HasPrefix(scenario.Name, "TestStalls")
-		}
-	}
 	return scenarios, lines.Err()
 }

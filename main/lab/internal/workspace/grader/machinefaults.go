@@ -82,10 +82,7 @@ func (s Settings) checkMachineFault(test string, sums runner.Sums) error {
 // failureMessages returns the failure messages of a test. It omits the source code that the report
 // quotes, because code that handles an error such as a full disk may contain its message.
 func failureMessages(failure *runner.Failure) string {
-	report := failure.StoredReport
-	if report == nil { // Binaries from earlier releases report only text.
-		return failure.Text
-	}
+	report := failure.Report()
 	text := report.What.String()
 	if report.Then != nil {
 		text += "\n" + report.Then.What.String()

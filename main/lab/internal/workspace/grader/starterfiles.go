@@ -52,10 +52,6 @@ var substitutes = []substitute{
 		pkg: "mr", file: "rpc.go", names: []string{"ExampleArgs", "ExampleReply"},
 		source: "package mr\ntype ExampleArgs struct{ X int }\ntype ExampleReply struct{ Y int }",
 	},
-	{
-		pkg: "pow", file: "block.go", names: []string{"Block", "Payment"},
-		source: legacyBlockFile,
-	},
 }
 
 // persisterMethods are the methods that the course's Persister has but the one in our starter code
@@ -80,17 +76,6 @@ func (p *Persister) Copy() *Persister {
 	defer p.mu.Unlock()
 	return &Persister{state: p.state, snapshot: p.snapshot}
 }`
-
-// legacyBlockFile is a starter file that the proof-of-work lab had in earlier releases.
-const legacyBlockFile = `package pow
-type Hash = [32]byte
-type Block struct{ Prev Hash }
-type Payment struct {
-	From, To string
-	Amount   int64
-}
-const Reward = 50
-func Supply(height int) int64 { return Reward * int64(height) }`
 
 // buildWithStarterFiles builds target. If the build fails on undefined names that have
 // substitutes, it adds those substitutes and builds again.

@@ -77,7 +77,7 @@
       replace: [run.html, $WORK/run.html]
     - {command: lab run pbft, append: -seeds 1}
     - go run ./main/lab list stake
-    - go run ./main/lab replay main/agreement/byzantine/testdata/regressions/TestRaft-election-safety-seed2.case
+    - go run ./main/lab replay main/agreement/internal/byzantine/testdata/regressions/TestRaft-election-safety-seed2.case
     - go run ./main/lab replay main/agreement/paxos/testdata/regressions/TestOneLiarTooMany-two-values-chosen.case
 
 - name: references

@@ -3,9 +3,9 @@ package tinyrsm_test
 import (
 	"testing"
 
+	"6.5840/internal/anyraft"
 	"6.5840/kvraft1/rsm/rsmtest"
 	"6.5840/kvraft1/rsm/rsmtest/tinyrsm"
-	"6.5840/kvraft1/rsm/rsmtest/tinyrsm/anyraft"
 	"6.5840/raftapi"
 	"6.824/labrpc/labtest"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc/labtest/fault"
-	"6.824/main/agreement/byzantine"
+	"6.824/main/agreement/internal/byzantine"
 )
 
 // A campaign is the same for the same numbers, is valid, ends in time, and hits no link between

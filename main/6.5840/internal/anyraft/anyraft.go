@@ -1,4 +1,4 @@
-// Package anyraft, for suites, has a Raft that is not the reference's, for services that run on
+// Package anyraft has a Raft that is not the reference's, for tests of services that run on
 // any: tinyraft with the methods of raftapi.
 package anyraft
 

@@ -1,4 +1,0 @@
-package powtest
-
-// Deprecated: Use [Implementation].
-type Maker func(Peer) (Node, error)
