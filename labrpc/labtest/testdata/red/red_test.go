@@ -51,7 +51,7 @@ func suite() *labtest.Suite {
 		w.AddMachine("a", func(*sim.Process) func() { return nil }).Start()
 		for i := range 100 {
 			w.Sleep(time.Second)
-			w.Steer("a", "takes step %d", i)
+			w.Annotate("a", "takes step %d", i)
 		}
 	}
 	red := func(w *sim.World) {
