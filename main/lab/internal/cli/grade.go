@@ -130,6 +130,7 @@ func (c *gradeCommand) configureGrader() {
 		StrictYear:    c.gradesClass() || c.forGradescope(),
 		UseLatestYear: c.forGradescope(),
 	}
+	c.grader.ArchiveEncoding = c.archiveEncoding
 	if c.deadline > 0 {
 		c.grader.Deadline = time.Now().Add(c.deadline)
 	}

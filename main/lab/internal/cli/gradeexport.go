@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"6.824/main/internal/atomicfile"
+	"6.824/main/internal/charset"
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/grade"
@@ -30,6 +31,8 @@ type gradeExporter struct {
 	uploadFile   string
 	uploadColumn string
 	roster       *roster.Roster // set by prepare; nil without -roster
+
+	rosterEncoding charset.Encoding
 }
 
 func (e *gradeExporter) define(flags *flag.FlagSet) {
@@ -41,6 +44,8 @@ func (e *gradeExporter) define(flags *flag.FlagSet) {
 		"write a page with the points per part and the most common failures to `FILE`")
 	flags.StringVar(&e.rosterFile, "roster", "",
 		"match the submissions with the students in `FILE`: a CSV of Canvas, Moodle or your own")
+	flags.Var(&e.rosterEncoding, "roster-encoding",
+		"the roster is not UTF-8, but in the encoding `NAME`, such as gbk or windows-1252")
 	flags.StringVar(&e.uploadFile, "upload", "",
 		"write the roster with the points to `FILE`, for Canvas or Moodle to import")
 	flags.StringVar(&e.uploadColumn, "column", "",
@@ -91,11 +96,13 @@ func (e *gradeExporter) readRoster() error {
 		return errors.New("-column needs -upload")
 	case e.uploadFile != "" && e.rosterFile == "":
 		return errors.New("-upload needs -roster")
+	case !e.rosterEncoding.IsUTF8() && e.rosterFile == "":
+		return errors.New("-roster-encoding needs -roster")
 	case e.rosterFile == "":
 		return nil
 	}
 
-	students, err := roster.Read(e.rosterFile)
+	students, err := roster.Read(e.rosterFile, e.rosterEncoding)
 	if err != nil {
 		return fmt.Errorf("-roster %s: %w", e.rosterFile, err)
 	}

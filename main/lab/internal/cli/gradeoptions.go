@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"6.824/main/internal/charset"
 	"6.824/main/internal/goenv"
 	"6.824/main/internal/suggest"
 	"6.824/main/lab/internal/build/course"
@@ -25,6 +26,8 @@ type gradeOptions struct {
 	codePath  string // a single submission
 	classPath string // a directory or an archive with many submissions
 	shardSpec string // the portion of the class to grade, such as "2/4"
+
+	archiveEncoding charset.Encoding
 
 	// How to grade it.
 	policy       gradingPolicy
@@ -48,6 +51,8 @@ func (o *gradeOptions) define(flags *flag.FlagSet) {
 		"grade each submission in `DIR`, which may be an export of Canvas or Moodle, or a .zip")
 	flags.StringVar(&o.shardSpec, "shard", "",
 		"with -class, grade only share `I/N` of the submissions; env: see lab run")
+	flags.Var(&o.archiveEncoding, "archive-encoding",
+		"file names in archives are not UTF-8, but in the encoding `NAME`, such as gbk or cp850")
 
 	o.policy.define(flags, gradeMemoryMB)
 	flags.BoolVar(&o.policy.Race, "race", goenv.Read().Race(), "enable the race detector")

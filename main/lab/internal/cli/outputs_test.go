@@ -62,6 +62,10 @@ func TestEarlierExportsInTheClassAreReplaced(t *testing.T) {
 			o := gradeCommand{gradeOptions: gradeOptions{classPath: ".", gradescopeFile: "e",
 				exporter: gradeExporter{csvFile: "a", junitFile: "b",
 					htmlFile: "c", uploadFile: "d", rosterFile: "roster"}}}
+			if name == "GBK" {
+				require.ErrorContains(t, o.checkFiles(), "-roster-encoding gbk")
+				require.NoError(t, o.exporter.rosterEncoding.Set("gbk"))
+			}
 			require.NoError(t, o.checkFiles())
 			book := grade.Gradebook{
 				Reports: []*grade.Report{{Submission: "ann", Lab: "raft", MaxPoints: 1}}}

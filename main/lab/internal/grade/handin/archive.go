@@ -93,6 +93,7 @@ func (c *Copy) admitMember(ctx context.Context, destDir, rawName string) (string
 		return "", err
 	}
 	if isHiddenPath(name) {
+		c.noteIfEscaped(name) // It may only seem hidden: a character may end in a backslash.
 		return "", nil
 	}
 	return path.Join(destDir, name), nil

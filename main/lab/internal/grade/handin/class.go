@@ -11,7 +11,7 @@ import (
 	"regexp"
 	"slices"
 
-	"golang.org/x/text/encoding"
+	"6.824/main/internal/charset"
 )
 
 // A Roster looks up the author of a submission in the list of students, and reports the strength
@@ -34,23 +34,28 @@ type readDirFunc func(dir string) ([]fs.DirEntry, error)
 // List returns all entries of a class, sorted by file name. The class is a folder or a zip file; a
 // zip file needs the temporary directory scratch. Hidden entries are marked as ignored, and so are
 // those in outputs, which lists the lab command's own output and input files. The roster may be
-// nil.
+// nil. The encoding is that of names which are not UTF-8. It is an error if the name of a
+// submission can't be decoded, since that names its author.
 func List(
 	ctx context.Context, class, scratch string, outputs []string, roster Roster,
+	encoding charset.Encoding,
 ) ([]Entry, error) {
 	var classZip *zippedClass
 	if info, err := os.Stat(class); err == nil && info.Mode().IsRegular() {
-		classZip, err = openZippedClass(ctx, class, scratch, roster)
+		classZip, err = openZippedClass(ctx, class, scratch, encoding)
 		if err != nil {
 			return nil, err
 		}
 	}
-	entries, err := readEntries(class, classZip, roster)
+	entries, err := readEntries(class, classZip, encoding)
 	if err != nil {
 		return nil, err
 	}
 	for i, entry := range entries {
 		entries[i].IgnoreReason = reasonToIgnore(entry.Path, outputs)
+		if entries[i].IgnoreReason == "" && isEscaped(filepath.Base(entry.Name)) {
+			return nil, fmt.Errorf("%s: %s", entry.Name, encodingAdvice)
+		}
 	}
 	entries = mergeUploads(entries, roster)
 
@@ -63,7 +68,7 @@ func List(
 
 // readEntries returns an entry for each file and folder of class. If the class is a folder,
 // classZip is nil.
-func readEntries(class string, classZip *zippedClass, roster Roster) ([]Entry, error) {
+func readEntries(class string, classZip *zippedClass, encoding charset.Encoding) ([]Entry, error) {
 	root := class
 	readDir := os.ReadDir
 	if classZip != nil {
@@ -80,20 +85,9 @@ func readEntries(class string, classZip *zippedClass, roster Roster) ([]Entry, e
 		return nil, err
 	}
 
-	// The names in a zipped class are already decoded. A folder may come from an unzip program
-	// that left the names in a legacy encoding.
-	var codePage encoding.Encoding
-	if classZip == nil {
-		var names []string
-		for _, file := range files {
-			names = append(names, file.Name())
-		}
-		codePage = detectCodePage(names, roster)
-	}
-
 	var entries []Entry
 	for _, file := range files {
-		entry := NewEntry(filepath.Join(class, wrapper, decodePath(file.Name(), codePage)))
+		entry := NewEntry(filepath.Join(class, wrapper, decodeUnixPath(file.Name(), encoding)))
 		entry.Path = filepath.Join(dir, file.Name())
 		entry.classZip = classZip
 		target, err := os.Stat(entry.Path) // This follows links. Unpack reports any error later.

@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+
+	"6.824/main/internal/charset"
 )
 
 // The limits on one submission, including the content of all its archives.
@@ -33,8 +35,8 @@ type Copy struct {
 	// LayoutChanged is true if the layout differs from the original, as after unpacking an
 	// archive.
 	LayoutChanged bool
-	// Omitted lists the files that were not copied although the code may need them, each with the
-	// reason.
+	// Omitted lists the files that were not copied, or not under their own names, although the
+	// code may need them, each with the reason.
 	Omitted []string
 	// ArchiveErrors holds an error message for each nested archive that could not be unpacked.
 	ArchiveErrors []string
@@ -42,6 +44,8 @@ type Copy struct {
 	// to them.
 	SkippedArchives []string
 
+	encoding     charset.Encoding             // of names that are not UTF-8
+	hasEscaped   bool                         // whether Omitted has a name that can't be decoded
 	fileHashes   map[string][sha256.Size]byte // hash of each file's content, by name
 	pendingLinks map[string]string            // target of each unresolved link, by name
 
@@ -104,6 +108,7 @@ func (c *Copy) reserveBytes(size int64) error {
 // ignores other types of file, and calls open only if it needs the content.
 func (c *Copy) add(name string, info fs.FileInfo, open func() (io.ReadCloser, error)) error {
 	const maxFileMB = maxFileBytes >> 20
+	c.noteIfEscaped(name)
 	switch {
 	case info.IsDir():
 		return refuseIfBadName(name, os.MkdirAll(c.diskPath(name), 0o755))

@@ -28,20 +28,19 @@ func BaseName(submission string) string {
 // equivalent on macOS or Windows compare equal.
 func FoldName(name string) string { return strings.ToLower(norm.NFC.String(name)) }
 
-// printableName converts name to UTF-8, and replaces control characters with underscores.
+// printableName escapes what is not UTF-8, and replaces control characters with underscores.
 func printableName(name string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || r == '\uFEFF' {
 			return '_'
 		}
 		return r
-	}, decodePath(name, nil))
+	}, escapeInvalid(name))
 }
 
 // localName cleans a path from an archive, and converts it to forward slashes. It refuses a path
 // that points outside the submission, such as "../x".
 func localName(raw string) (string, error) {
-	// Decode first, because the second byte of a Chinese character may look like a backslash.
 	name := path.Clean(strings.ReplaceAll(printableName(raw), `\`, "/"))
 	if name == "/" { // Some zip files have an entry for their root.
 		return ".", nil

@@ -79,7 +79,7 @@ func saved(t *testing.T, archive string) string {
 func unpack(t *testing.T, from string) (*Copy, error) {
 	around := t.TempDir()
 	c, err := Unpack(t.Context(), NewEntry(from), filepath.Join(around, "copy"), []string{"raft"},
-		nil)
+		nil, noFlag)
 	written, _ := os.ReadDir(around)
 	require.Len(t, written, 1, "something was written beside the copy")
 	return c, err
@@ -96,7 +96,7 @@ func TestCodeIsFoundInEveryForm(t *testing.T) {
 		{files{"src/raft/raft.go": code, "__MACOSX/raft/a.go": other, ".git/raft/a.go": other},
 			"src/raft"},
 		{files{`src\raft\raft.go`: code}, "src/raft"},
-		{files{"\xc0\xee\xd5\x5c/raft/raft.go": code}, "李誠/raft"},
+		{files{"\xc0\xee/raft/raft.go": code}, "⁇C0EE/raft"},
 		{files{"raft.go": code}, "src/raft"},
 		{files{"raft/raft.go": code, "raft/go.mod": "module m", "raft/vendor/raft/a.go": other},
 			"raft"},
@@ -198,8 +198,9 @@ func TestLinksLeadNowhereElse(t *testing.T) {
 
 func TestEveryEntryIsListed(t *testing.T) {
 	class := files{".DS_Store": "", "Li.ZIP": "", "fb/x": "", "li/x": "", "notes.txt": "",
-		"\xcd\xf5.tar.gz": ""}.folder(t)
-	entries, err := List(t.Context(), class, "", []string{filepath.Join(class, "fb"), ""}, nil)
+		"王.tar.gz": ""}.folder(t)
+	entries, err := List(t.Context(), class, "", []string{filepath.Join(class, "fb"), ""}, nil,
+		noFlag)
 	require.NoError(t, err)
 	var got []string
 	for _, e := range entries {
@@ -215,7 +216,7 @@ func TestOutputsInAClass(t *testing.T) {
 		require.Equal(t, ok, CheckFeedback(class, filepath.Join(class, dir)) == nil, dir)
 	}
 	entries, err := List(t.Context(), class, "",
-		[]string{class + "/out/fb", class + "/li/grades.csv"}, nil)
+		[]string{class + "/out/fb", class + "/li/grades.csv"}, nil, noFlag)
 	require.NoError(t, err)
 	require.Empty(t, entries[0].IgnoreReason)
 	require.Equal(t, "it is lab's own output or input", entries[1].IgnoreReason)

@@ -18,14 +18,14 @@ const (
 // addSymlink records a symbolic link from an archive.
 func (c *Copy) addSymlink(name, target string) {
 	if !path.IsAbs(target) {
-		target = path.Join(path.Dir(name), printableName(target))
+		target = path.Join(path.Dir(name), c.unixName(target))
 	}
 	c.pendingLinks[name] = target
 }
 
 // diskLinkTarget resolves a symbolic link on disk, and returns the path that its target will have
 // within the Copy once the folder root is copied to destDir. It returns "" if the link is broken.
-func diskLinkTarget(link, root, destDir string) string {
+func (c *Copy) diskLinkTarget(link, root, destDir string) string {
 	target, err := filepath.EvalSymlinks(link)
 	if err != nil {
 		return ""
@@ -34,7 +34,7 @@ func diskLinkTarget(link, root, destDir string) string {
 	if err != nil {
 		return ""
 	}
-	return path.Join(destDir, printableName(filepath.ToSlash(relative)))
+	return path.Join(destDir, c.unixName(filepath.ToSlash(relative)))
 }
 
 // resolveLinks replaces the pending links by copies of their targets. Links whose target is not in

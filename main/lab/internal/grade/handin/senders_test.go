@@ -13,14 +13,16 @@ func nobody(string, Sender) Evidence { return Unknown }
 
 // describe returns a line for each submission of a class: its name, its sender and its files.
 func describe(t *testing.T, class string) (lines []string) {
-	entries, err := List(t.Context(), class, filepath.Join(t.TempDir(), "class"), nil, nobody)
+	entries, err := List(t.Context(), class, filepath.Join(t.TempDir(), "class"), nil, nobody,
+		noFlag)
 	require.NoError(t, err)
 	for _, e := range entries {
 		if e.IgnoreReason != "" {
 			continue
 		}
 		var has string
-		if c, err := Unpack(t.Context(), e, t.TempDir(), []string{"raft"}, nil); err != nil {
+		c, err := Unpack(t.Context(), e, t.TempDir(), []string{"raft"}, nil, noFlag)
+		if err != nil {
 			has = "refused"
 		} else {
 			has = strings.Join(c.fileNames(), " ")
@@ -96,7 +98,8 @@ func TestExportsAreReadBySender(t *testing.T) {
 
 func TestStudentKeepsOneName(t *testing.T) {
 	name := func(class string, roster Roster) [2]string {
-		entries, err := List(t.Context(), class, filepath.Join(t.TempDir(), "class"), nil, roster)
+		entries, err := List(t.Context(), class, filepath.Join(t.TempDir(), "class"), nil, roster,
+			noFlag)
 		require.NoError(t, err)
 		require.Len(t, entries, 1)
 		return [2]string{entries[0].FeedbackDir, entries[0].Sender.Student}
@@ -140,7 +143,7 @@ func TestDamagedExportIsNotGradedInPart(t *testing.T) {
 		files{"../ann.go": code}.zip(t):                  "leads out",
 	} {
 		_, err := List(t.Context(), saved(t, text), filepath.Join(t.TempDir(), "class"),
-			nil, nil)
+			nil, nil, noFlag)
 		require.ErrorContains(t, err, want)
 	}
 }

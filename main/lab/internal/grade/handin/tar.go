@@ -53,7 +53,7 @@ func (c *Copy) addTarMembers(ctx context.Context, stream io.Reader, destDir stri
 func (c *Copy) addTarMember(
 	ctx context.Context, header *tar.Header, content io.Reader, destDir string,
 ) error {
-	name, err := c.admitMember(ctx, destDir, header.Name)
+	name, err := c.admitMember(ctx, destDir, c.unixName(header.Name))
 	if err != nil {
 		return err
 	}
@@ -66,7 +66,7 @@ func (c *Copy) addTarMember(
 		c.addSymlink(name, header.Linkname)
 		return nil
 	case tar.TypeLink: // The target of a hard link is relative to the root of the archive.
-		c.pendingLinks[name] = path.Join(destDir, printableName(header.Linkname))
+		c.pendingLinks[name] = path.Join(destDir, c.unixName(header.Linkname))
 		return nil
 	default:
 		open := func() (io.ReadCloser, error) { return io.NopCloser(content), nil }

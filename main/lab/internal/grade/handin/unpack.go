@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"syscall"
+
+	"6.824/main/internal/charset"
 )
 
 const (
@@ -18,14 +20,18 @@ const (
 
 // Unpack copies entry into dir, which must be an absolute path, and skips the paths in outputs. It
 // stops unpacking nested archives as soon as the code of one of labs is found. If the submission
-// is at fault, the error is a [Refusal].
-func Unpack(ctx context.Context, entry Entry, dir string, labs, outputs []string) (*Copy, error) {
+// is at fault, the error is a [Refusal]. The encoding is that of names which are not UTF-8.
+func Unpack(
+	ctx context.Context, entry Entry, dir string, labs, outputs []string,
+	encoding charset.Encoding,
+) (*Copy, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err
 	}
 	c := &Copy{
 		Dir:           dir,
 		LayoutChanged: entry.Files != nil,
+		encoding:      encoding,
 		fileHashes:    map[string][sha256.Size]byte{},
 		pendingLinks:  map[string]string{},
 	}
@@ -147,7 +153,7 @@ func (c *Copy) placeSingleFile(file File) string {
 	}
 	c.LayoutChanged = true
 	c.Omitted = append(c.Omitted, "its author's other files, if there are any")
-	return printableName(filepath.Base(file.Path))
+	return c.unixName(filepath.Base(file.Path))
 }
 
 // addFolder copies the tree at root into destDir, without hidden files and the paths in excluded.
@@ -184,12 +190,12 @@ func (c *Copy) addFolder(ctx context.Context, root, destDir string, excluded []s
 
 		// Even names on disk need cleaning, because some programs unzip a\b as a single name.
 		relative, _ := filepath.Rel(root, file)
-		name, err := localName(destDir + "/" + printableName(relative))
+		name, err := localName(destDir + "/" + c.unixName(relative))
 		if err != nil {
 			return err
 		}
 		if info.Mode()&fs.ModeSymlink != 0 {
-			c.pendingLinks[name] = diskLinkTarget(file, root, destDir)
+			c.pendingLinks[name] = c.diskLinkTarget(file, root, destDir)
 			return nil
 		}
 		return c.addFromDisk(name, info, file)

@@ -11,6 +11,8 @@ import (
 	"os"
 	"strings"
 	"unicode/utf8"
+
+	"6.824/main/internal/charset"
 )
 
 const (
@@ -31,11 +33,11 @@ func (c *Copy) addZip(ctx context.Context, file *os.File, destDir string) error 
 	if err != nil {
 		return err
 	}
-	decodeZipNames(archive.File, nil)
+	decodeZipNames(archive.File, c.encoding)
 	return c.addZipMembers(ctx, archive.File, destDir)
 }
 
-// addZipMembers adds members, whose names must already be UTF-8. If their number or their declared
+// addZipMembers adds members, whose names are already decoded. If their number or their declared
 // sizes exceed the limits on a submission, it fails before it writes anything.
 func (c *Copy) addZipMembers(ctx context.Context, members []*zip.File, destDir string) error {
 	if len(members) > maxEntries {
@@ -104,22 +106,15 @@ func isZipDir(member *zip.File) bool {
 	return member.Mode().IsDir() || strings.HasSuffix(member.Name, `\`)
 }
 
-// decodeZipNames converts the names of members to UTF-8. The roster, which may be nil, helps to
-// detect their encoding.
-func decodeZipNames(members []*zip.File, roster Roster) {
-	var undecoded []*zip.File
-	var rawNames []string
+// decodeZipNames converts the names of members to UTF-8. The encoding applies to every name that
+// the zip file does not declare as UTF-8: the GBK bytes of 谢强 are also valid UTF-8, for лǿ.
+func decodeZipNames(members []*zip.File, encoding charset.Encoding) {
 	for _, member := range members {
 		if name := unicodePath(member); name != "" {
 			member.Name = name
-		} else if member.NonUTF8 || !utf8.ValidString(member.Name) {
-			undecoded = append(undecoded, member)
-			rawNames = append(rawNames, member.Name)
+		} else if member.NonUTF8 {
+			member.Name = decodePath(member.Name, encoding)
 		}
-	}
-	codePage := detectCodePage(rawNames, roster)
-	for _, member := range undecoded {
-		member.Name = decodePath(member.Name, codePage)
 	}
 }
 

@@ -46,11 +46,12 @@ func TestHugeMemberAffectsOnlyItsSubmission(t *testing.T) {
 		headers = append(headers, sized(fmt.Sprint("many/", i), maxFileBytes))
 	}
 	scratch := t.TempDir()
-	entries, err := List(t.Context(), saved(t, claiming(t, headers...)), scratch, nil, nil)
+	entries, err := List(t.Context(), saved(t, claiming(t, headers...)), scratch, nil, nil, noFlag)
 	require.NoError(t, err)
 	got := map[string]string{}
 	for _, e := range entries {
-		if c, err := Unpack(t.Context(), e, t.TempDir(), []string{"raft"}, nil); err != nil {
+		c, err := Unpack(t.Context(), e, t.TempDir(), []string{"raft"}, nil, noFlag)
+		if err != nil {
 			require.ErrorAs(t, err, new(*Refusal))
 			got[e.FeedbackDir] = err.Error()
 		} else {
@@ -89,7 +90,7 @@ func TestUnicodePathNamesAMember(t *testing.T) {
 	h.Extra = binary.LittleEndian.AppendUint32([]byte{0x75, 0x70, byte(5 + len(name)), 0, 1},
 		crc32.ChecksumIEEE([]byte(raw)))
 	h.Extra = append(h.Extra, name...)
-	entries, err := List(t.Context(), saved(t, claiming(t, h)), t.TempDir(), nil, nil)
+	entries, err := List(t.Context(), saved(t, claiming(t, h)), t.TempDir(), nil, nil, noFlag)
 	require.NoError(t, err)
 	require.Equal(t, name, filepath.Base(entries[0].Name))
 }
@@ -102,16 +103,7 @@ func TestZippedClassMayListAFolderTwice(t *testing.T) {
 		require.NoError(t, err)
 	}
 	require.NoError(t, w.Close())
-	entries, err := List(t.Context(), saved(t, b.String()), t.TempDir(), nil, nil)
+	entries, err := List(t.Context(), saved(t, b.String()), t.TempDir(), nil, nil, noFlag)
 	require.NoError(t, err)
 	require.Len(t, entries, 1)
-}
-
-func TestWordsInUTF8AreNotTakenForGBK(t *testing.T) {
-	const chinese = "\xd5\xc5\xc8\xfd" // 张三
-	for _, name := range []string{"Иван", "Γιώργος", "Хетæгкаты", "Олексíй"} {
-		for _, names := range [][]string{{name}, {name, chinese}} {
-			require.Equal(t, name, decodePath(name, detectCodePage(names, nil)))
-		}
-	}
 }

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"6.824/main/internal/charset"
 	"6.824/main/lab/internal/build/course"
 )
 
@@ -31,13 +32,13 @@ const verifiedSizeFactor = 20
 // openZippedClass opens the zip file at zipPath and verifies its checksums, so that a damaged
 // download is noticed before anything is graded.
 func openZippedClass(
-	ctx context.Context, zipPath, root string, roster Roster,
+	ctx context.Context, zipPath, root string, encoding charset.Encoding,
 ) (*zippedClass, error) {
 	archive, err := zip.OpenReader(zipPath)
 	if err != nil {
 		return nil, fmt.Errorf("%s is neither a folder nor a complete .zip: %w", zipPath, err)
 	}
-	decodeZipNames(archive.File, roster)
+	decodeZipNames(archive.File, encoding)
 
 	var bytesToVerify uint64
 	if info, err := os.Stat(zipPath); err == nil {

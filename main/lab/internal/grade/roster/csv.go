@@ -1,7 +1,6 @@
 package roster
 
 import (
-	"bytes"
 	"encoding/csv"
 	"errors"
 	"fmt"
@@ -10,14 +9,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode/utf8"
-
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
-	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"6.824/labrpc/labtest/textfile"
-	"6.824/main/lab/internal/grade/handin"
+	"6.824/main/internal/charset"
 )
 
 // This file reads CSV as spreadsheets write it, with their encodings and their escapes.
@@ -25,36 +19,29 @@ import (
 // maxFileBytes limits the size of a roster.
 const maxFileBytes = 64 << 20
 
-// readText reads a file in any encoding that Excel uses for tables. It returns UTF-8 with Unix
-// line endings.
-func readText(path string) (string, error) {
+// readText returns the text of a file in UTF-8, with Unix line endings.
+func readText(path string, encoding charset.Encoding) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return "", err
 	}
 	defer file.Close()
-	data, err := io.ReadAll(io.LimitReader(textfile.Decode(file), maxFileBytes+1))
+	data, err := io.ReadAll(io.LimitReader(file, maxFileBytes+1))
 	switch {
 	case err != nil:
 		return "", err
 	case len(data) > maxFileBytes:
 		return "", fmt.Errorf("it has more than %d MB", maxFileBytes>>20)
-	case textfile.Binary(data) != "" || bytes.IndexByte(data, 0) >= 0:
+	case textfile.Binary(data) != "":
 		return "", errors.New("it is not text; save it as CSV")
-	case !utf8.Valid(data):
-		data = decodeLegacy(data)
 	}
-	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(data)), nil
-}
-
-// decodeLegacy converts data to UTF-8 from GBK or Windows-1252, whichever is more likely.
-func decodeLegacy(data []byte) []byte {
-	var codePage encoding.Encoding = charmap.Windows1252
-	if handin.IsGBK(string(data)) {
-		codePage = simplifiedchinese.GB18030
+	text, err := encoding.Of(data).Decode(string(data))
+	if err != nil {
+		return "", fmt.Errorf("%w; save it as CSV in UTF-8, or name its encoding, as in "+
+			"-roster-encoding gbk for a Chinese Windows, or windows-1252 for a Western one", err)
 	}
-	text, _ := codePage.NewDecoder().Bytes(data) // Invalid bytes are replaced, not reported.
-	return text
+	text = strings.TrimPrefix(text, "\uFEFF")
+	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), nil
 }
 
 // parseRows parses text as CSV. It tolerates quotes inside a cell, as in Robert "Bob" Li, but not

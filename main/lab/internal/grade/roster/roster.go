@@ -14,6 +14,7 @@ import (
 	"errors"
 	"slices"
 
+	"6.824/main/internal/charset"
 	"6.824/main/lab/internal/grade/handin"
 )
 
@@ -43,9 +44,10 @@ var (
 	identityHeaders = slices.Concat(idHeaders, nameHeaders, firstNameHeaders, lastNameHeaders)
 )
 
-// Read reads a roster. It detects the file's encoding, separator and format.
-func Read(path string) (*Roster, error) {
-	text, err := readText(path)
+// Read reads a roster, which is in the given encoding unless it has a byte order mark. It detects
+// the file's separator and format.
+func Read(path string, encoding charset.Encoding) (*Roster, error) {
+	text, err := readText(path, encoding)
 	if err != nil {
 		return nil, err
 	}

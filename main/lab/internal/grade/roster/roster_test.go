@@ -12,15 +12,20 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/unicode"
 
+	"6.824/main/internal/charset"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grade/export"
 	"6.824/main/lab/internal/grade/handin"
 )
 
-func read(t *testing.T, text string) (*Roster, error) {
+func read(t *testing.T, text string) (*Roster, error) { return readAs(t, text, "utf-8") }
+
+func readAs(t *testing.T, text, encodingName string) (*Roster, error) {
+	var e charset.Encoding
+	require.NoError(t, e.Set(encodingName))
 	path := filepath.Join(t.TempDir(), "roster.csv")
 	require.NoError(t, os.WriteFile(path, []byte(text), 0o644))
-	return Read(path)
+	return Read(path, e)
 }
 
 func mustRead(t *testing.T, text string) *Roster {
@@ -29,22 +34,36 @@ func mustRead(t *testing.T, text string) *Roster {
 	return r
 }
 
-func TestRostersAsExcelSavesThem(t *testing.T) {
-	in := func(e encoding.Encoding, text string) string {
-		text, err := e.NewEncoder().String(text)
+func TestRosterNeedsAMarkOrAFlagUnlessItIsUTF8(t *testing.T) {
+	for _, c := range []struct {
+		encoding   encoding.Encoding
+		flag, name string
+	}{
+		{simplifiedchinese.GBK, "gbk", "张三"},
+		{charmap.Windows1252, "windows-1252", "Jürgen Müller"},
+		{unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), "utf-16le", "Ann"},
+		{unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), "", "张三"},
+	} {
+		text, err := c.encoding.NewEncoder().String("ID\tName\r\n1\t" + c.name + "\r\n")
 		require.NoError(t, err)
-		return text
+		r, err := read(t, text)
+		if c.flag != "" {
+			require.ErrorContains(t, err, "-roster-encoding gbk")
+			r, err = readAs(t, text, c.flag)
+		}
+		require.NoError(t, err)
+		require.Equal(t, c.name+" (1)", r.students[0].String())
 	}
-	utf16 := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)
+}
+
+func TestRostersAsExcelSavesThem(t *testing.T) {
 	for text, want := range map[string]string{
 		"\uFEFFStudent ID,Name\r\n007,\"Doe, Jane\"\r\n,\r\n": "Doe, Jane (007)",
 		"id,name\n7.0,Ann":                                             "Ann (7)",
 		"sep=;\nName;ID\nDoe, Jane;'007":                               "Doe, Jane (007)",
 		"Class of 2024\n\nid,name\n=\"007\",Robert \"Bob\" Li":         `Robert "Bob" Li (007)`,
 		"First name,Surname,Email\nJane,Doe,j@example.com":             "Jane Doe (j@example.com)",
-		in(utf16, "学号\t姓名\r\n2021001\t张三\r\n"):                         "张三 (2021001)",
-		in(simplifiedchinese.GBK, "学号,姓名\r\n2021001,张三\r\n"):           "张三 (2021001)",
-		in(charmap.Windows1252, "ID;Name\r\n1;Jürgen Müller\r\n"):      "Jürgen Müller (1)",
+		"学号\t姓名\r\n2021001\t张三\r\n":                                    "张三 (2021001)",
 		"id,name,section\n1,Ann,Monday\n1,Ann,Friday\nid,name,section": "Ann (1)",
 	} {
 		r := mustRead(t, text)

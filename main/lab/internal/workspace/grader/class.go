@@ -23,7 +23,7 @@ func (g *Grader) OpenClass(
 	if err := os.MkdirAll(scratch, 0o700); err != nil { // Submissions may run as other users.
 		return nil, nil, err
 	}
-	entries, err := handin.List(ctx, class, scratch, g.Outputs, g.Roster)
+	entries, err := handin.List(ctx, class, scratch, g.Outputs, g.Roster, g.ArchiveEncoding)
 	if err != nil {
 		return nil, nil, fmt.Errorf("-class: %w", err)
 	}

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"time"
 
+	"6.824/main/internal/charset"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/grade"
@@ -57,6 +58,8 @@ type Grader struct {
 	Outputs []string
 	// Roster helps to interpret the names of submissions. It may be nil.
 	Roster handin.Roster
+	// ArchiveEncoding is the encoding of file names that are not UTF-8.
+	ArchiveEncoding charset.Encoding
 	// OrphanedFeedback is set by [Grader.OpenClass] to the feedback folders whose submissions are
 	// gone.
 	OrphanedFeedback []string

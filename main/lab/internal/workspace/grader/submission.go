@@ -43,7 +43,7 @@ func (g *Grader) unpack(
 
 	s := &submission{Grader: g, entry: entry, scratch: scratch}
 	excluded := append([]string{g.Scratch, g.TraceDir}, g.Outputs...)
-	s.files, err = handin.Unpack(ctx, entry, s.copyDir(), labs, excluded)
+	s.files, err = handin.Unpack(ctx, entry, s.copyDir(), labs, excluded, g.ArchiveEncoding)
 	if isError[*handin.Refusal](err) {
 		s.refusal = err
 		return s, nil
