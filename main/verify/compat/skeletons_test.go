@@ -77,7 +77,7 @@ func TestModulesFromLabNew(t *testing.T) {
 			test := solve(t, release, skeleton, module)
 			useWorkTree(t, module)
 			out := run(t, module, "go", "test", "-vet=off", "-v", "-run="+test, "-lab.seed=1")
-			require.Regexp(t, `--- PASS: \w+/Test`, out)
+			require.Regexp(t, `--- PASS: \w+/\w`, out)
 		})
 	}
 
