@@ -46,7 +46,8 @@ func gradeRafts(b *testing.B, n int) {
 	}
 	var errOut strings.Builder
 	status := Main(b.Context(), []string{"grade", "raft", "-class", class, "-part=2A", "-seeds=1",
-		"-jobs=1", "-o", out, "-result", filepath.Join(out, "grades.jsonl")},
+		"-jobs=1", "-o", out, "-result", filepath.Join(out, "grades.jsonl"),
+		"-contain=false"}, // The CPU time of a process in bubblewrap does not reach getrusage.
 		screen.Plain(io.Discard), screen.Plain(&errOut))
 	require.Zero(b, status, errOut.String())
 }

@@ -188,7 +188,7 @@
     - lab grade raft -part 2A -seeds 1 -hints 3 -code DIR
     - lab grade raft -year 2022 -code DIR
     - {command: lab grade -json, in: $WORK/6.824/src/raft}
-    - lab grade raft -class submissions -seed "$(cat secret.txt)"
+    - lab grade raft -class submissions -seed - <secret.txt
     - command: lab grade raft -class submissions -year 2024 -o feedback -result grades.jsonl -csv grades.csv
       append: -part 3A -seeds 1
     - command: lab grade raft -class submissions.zip -year 2024 -roster gradebook.csv -csv grades.csv -upload upload.csv -column "Lab 3"
