@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"6.824/labrpc/tcp/sameuser"
 	"6.824/mr/tasks"
 )
 
@@ -78,9 +79,10 @@ func (c *Coordinator) publish() {
 }
 
 // ServeStatus serves the status page on a port of the loopback interface until stop is called. It
-// refuses a request for a host name other than localhost and this machine's own.
+// refuses a request for a host name other than localhost and this machine's own. On Linux, it
+// refuses other users than root and those in the environment variable LAB_TRUST.
 func ServeStatus(port string, c *Coordinator) (stop func(), err error) {
-	l, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", port))
+	l, err := sameuser.Listen(net.JoinHostPort("127.0.0.1", port))
 	if err != nil {
 		return nil, fmt.Errorf("status page: %w", err)
 	}

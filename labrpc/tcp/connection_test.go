@@ -16,10 +16,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc"
+	"6.824/labrpc/tcp/sameuser"
 )
 
 // pipe returns both sides of a connection in memory.
 func pipe(t *testing.T) (here, there net.Conn) {
+	t.Setenv(sameuser.Variable, "all") // its ends belong to no user
 	here, there = net.Pipe()
 	t.Cleanup(func() { here.Close(); there.Close() })
 	return here, there

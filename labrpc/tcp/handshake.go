@@ -100,6 +100,9 @@ func (n *Node) greet(raw net.Conn, name string) (*conn, error) {
 	if answer.Refused != "" {
 		return nil, fmt.Errorf("the server has %w: %s", ErrRefused, printable(answer.Refused))
 	}
+	if err := n.config.checkUser(raw); err != nil {
+		return nil, err
+	}
 	if err := n.checkGreeting(answer); err != nil {
 		return nil, err
 	}
@@ -122,7 +125,13 @@ func (n *Node) welcome(raw net.Conn) (*conn, Caller, error) {
 		raw = tls.Server(raw, config)
 	}
 	c := newConn(raw, n.config.Timeout)
-	caller, err := n.admit(c)
+	var caller Caller
+	err := n.config.checkUser(plain)
+	isStranger := err != nil
+	if !isStranger {
+		caller, err = n.admit(c)
+		isStranger = errors.As(err, new(tls.RecordHeaderError))
+	}
 	answer := greeting{Version: version, Cluster: n.config.Cluster, From: n.config.Name}
 	if err == nil {
 		if err = answer.write(raw); err != nil {
@@ -130,7 +139,7 @@ func (n *Node) welcome(raw net.Conn) (*conn, Caller, error) {
 		}
 		return c, caller, err
 	}
-	if errors.As(err, new(tls.RecordHeaderError)) {
+	if isStranger {
 		raw, answer = plain, greeting{Version: version} // a stranger learns no names
 	}
 	if err = explainTLS(err); errors.Is(err, ErrRefused) {

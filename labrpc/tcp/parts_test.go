@@ -385,7 +385,7 @@ func TestHandshakeThatBreaksKeepsNoSlot(t *testing.T) {
 		func(c net.Conn) error { _, _, err := n.welcome(c); return err },
 		func(c net.Conn) error { _, err := n.greet(c, "s"); return err },
 	} {
-		here, there := net.Pipe()
+		here, there := pipe(t)
 		go greeting{Version: version, From: "s"}.write(there)
 		require.ErrorIs(t, side(&packets{Conn: here, err: io.ErrShortWrite}), io.ErrShortWrite)
 		require.Zero(t, len(n.peers))

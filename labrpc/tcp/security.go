@@ -7,6 +7,8 @@ import (
 	"net"
 	"net/netip"
 	"strings"
+
+	"6.824/labrpc/tcp/sameuser"
 )
 
 // ErrExposed means that an address is not on loopback, and nothing would protect its traffic.
@@ -14,7 +16,9 @@ var ErrExposed = errors.New(
 	"any address but loopback needs certificates, or an explicit -insecure")
 
 // Security says which addresses a process may use, for peers, clients and status pages alike. The
-// zero Security allows only loopback, where it trusts every local process.
+// zero Security allows only loopback. On Linux, it also refuses callers and servers that belong to
+// another user than root and those in the environment variable LAB_TRUST. On other systems, it
+// trusts every local process.
 type Security struct {
 	// Certs makes all connections use mutual TLS, and allows any address.
 	Certs *Certs
@@ -23,6 +27,9 @@ type Security struct {
 	Insecure bool
 }
 
+// isLocal reports whether s relies on loopback, and on the users at the ends of a connection.
+func (s Security) isLocal() bool { return s.Certs == nil && !s.Insecure }
+
 // Check returns an error unless addr is a "host:port" that may be used. It looks up no names: of
 // those, only "localhost" counts as loopback.
 func (s Security) Check(addr string) error {
@@ -30,7 +37,7 @@ func (s Security) Check(addr string) error {
 	if err != nil {
 		return err
 	}
-	if s.Certs != nil || s.Insecure || strings.EqualFold(host, "localhost") {
+	if !s.isLocal() || strings.EqualFold(host, "localhost") {
 		return nil
 	}
 	if ip, err := netip.ParseAddr(host); err != nil || !ip.IsLoopback() {
@@ -40,7 +47,7 @@ func (s Security) Check(addr string) error {
 }
 
 // Listen listens on addr, if that may be used. The listener is plain TCP: pass it to [Node.Serve],
-// or to a server that uses [Security.ServerTLS].
+// or to a server that uses [Security.ServerTLS]. It accepts no connection of a refused user.
 func (s Security) Listen(addr string) (net.Listener, error) {
 	if err := s.Check(addr); err != nil {
 		return nil, err
@@ -52,7 +59,22 @@ func (s Security) Listen(addr string) (net.Listener, error) {
 	if err := s.Check(resolved.String()); err != nil { // localhost may lead anywhere
 		return nil, err
 	}
+	if s.isLocal() {
+		return sameuser.Listen(resolved.String())
+	}
 	return net.Listen("tcp", resolved.String())
+}
+
+// checkUser returns an error if s refuses the user at the other end of a connection.
+func (s Security) checkUser(c net.Conn) error {
+	if !s.isLocal() {
+		return nil
+	}
+	err := sameuser.Check(c)
+	if errors.As(err, new(sameuser.Refusal)) {
+		return fmt.Errorf("%w: %w", ErrRefused, err)
+	}
+	return err
 }
 
 // ServerTLS returns the configuration for a server that accepts the certificates of the cluster,

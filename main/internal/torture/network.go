@@ -9,6 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"6.824/labrpc/tcp/sameuser"
 )
 
 // A network has a proxy in front of each server. It learns who calls from the greeting of package
@@ -43,7 +45,7 @@ func (n *network) disturb(t *linkFault) (end func() bool) {
 
 // listen starts the proxy for a server, and returns its address.
 func (n *network) listen(name, target string) (string, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := sameuser.Listen("127.0.0.1:0") // the server takes all callers for this process
 	if err != nil {
 		return "", err
 	}

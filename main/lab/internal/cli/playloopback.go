@@ -9,18 +9,20 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"6.824/labrpc/tcp/sameuser"
 )
 
 // defaultPort is the playground's preferred port. A fixed port keeps the user's saved links valid
 // from one "lab play" to the next.
 const defaultPort = 6824
 
-// listenOnLoopback listens on the given port of 127.0.0.1. If that port is [defaultPort] and is
-// not available, it listens on any free port instead.
+// listenOnLoopback listens for this user on the given port of 127.0.0.1. If that port is
+// [defaultPort] and is not available, it listens on any free port instead.
 func listenOnLoopback(port int) (net.Listener, error) {
-	listener, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
+	listener, err := sameuser.Listen(net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 	if err != nil && port == defaultPort {
-		return net.Listen("tcp", "127.0.0.1:0")
+		return sameuser.Listen("127.0.0.1:0")
 	}
 	return listener, err
 }

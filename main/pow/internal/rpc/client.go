@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"6.824/labrpc/tcp"
+	"6.824/labrpc/tcp/sameuser"
 )
 
 // The files in a node's folder that a client reads.
@@ -42,8 +43,13 @@ func Open(dir, addr string, security tcp.Security) (*Client, error) {
 		}
 	}
 	c := &Client{dir: dir, addr: addr, security: security}
-	c.http.Transport = &http.Transport{TLSClientConfig: security.ClientTLS(),
-		DisableKeepAlives: true}
+	transport := &http.Transport{TLSClientConfig: security.ClientTLS(), DisableKeepAlives: true}
+	if security == (tcp.Security{}) { // a dead node's port may be anybody's by now
+		transport.DialContext = func(ctx context.Context, _, addr string) (net.Conn, error) {
+			return sameuser.Dial(ctx, addr)
+		}
+	}
+	c.http.Transport = transport
 	c.http.CheckRedirect = func(*http.Request, []*http.Request) error {
 		return http.ErrUseLastResponse // the cookie goes nowhere else
 	}
