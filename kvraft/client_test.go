@@ -106,7 +106,7 @@ func TestOperationsEndWithTheirContext(t *testing.T) {
 	require.ErrorIs(t, err, context.DeadlineExceeded)
 }
 
-// Without servers, Client returns an error, and Clerk, whose API has none, returns at all.
+// Without servers, Client returns an error, and Clerk, whose API has none, panics.
 func TestNoServers(t *testing.T) {
 	c := kvraft.NewClient(nil)
 	_, _, err := c.Get(t.Context(), "k")
@@ -115,6 +115,7 @@ func TestNoServers(t *testing.T) {
 	require.ErrorIs(t, err, kvraft.ErrNoServers)
 	require.NotErrorIs(t, err, kvraft.ErrMaybe)
 	ck := kvraft.MakeClerk(nil)
-	ck.Append("k", "v")
-	require.Empty(t, ck.Get("k"))
+	require.PanicsWithError(t, `the clerk's Append of key "k": the list of servers is empty`,
+		func() { ck.Append("k", "v") })
+	require.Panics(t, func() { ck.Get("k") })
 }

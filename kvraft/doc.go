@@ -28,7 +28,7 @@
 // The servers keep 65,536 sessions and drop the least recently used one. So a write can find its
 // session gone, but only if 65,536 other clients have written since its last use. Client then
 // returns [ErrMaybe]. Clerk, whose API has no errors, writes again if the servers know that the
-// write was not executed. Otherwise it logs the error and goes on.
+// write was not executed. Otherwise it panics.
 //
 // # Tests
 //

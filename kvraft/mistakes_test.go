@@ -226,7 +226,7 @@ func oversized(w *sim.World) {
 	_, err := c.Put(soon(), "k", large)
 	require.ErrorIs(w, err, kvraft.ErrTooLarge)
 	require.NotErrorIs(w, err, kvraft.ErrMaybe)
-	kvraft.MakeClerk(s.ends()).Put("k", large) // logs the refusal, and returns
+	require.Panics(w, func() { kvraft.MakeClerk(s.ends()).Put("k", large) })
 	s.append(c, "a")
 	s.expect(c, "a")
 	require.Empty(w, kvraft.MakeClerk(s.ends()).Get(strings.Repeat("k", kvraft.MaxKey+1)))
@@ -248,9 +248,15 @@ func clerkLosesSession(w *sim.World) {
 	ck := kvraft.MakeClerk(s.Dialer("client/1").Ends)
 	ck.Append("k", "a")
 	s.append(s.client(), "b")
-	ck.Append("k", "c")                                       // dropped between two writes
-	s.interrupted("client/1", func() { ck.Append("k", "d") }, // dropped during a write
-		func() { s.append(s.client(), "e") })
+	ck.Append("k", "c") // dropped between two writes
+	droppedDuringAWrite := func() {
+		defer func() {
+			reason, _ := recover().(error)
+			require.ErrorIs(w, reason, kvraft.ErrMaybe)
+		}()
+		ck.Append("k", "d")
+	}
+	s.interrupted("client/1", droppedDuringAWrite, func() { s.append(s.client(), "e") })
 	s.expect(s.client(), "abcde")
 }
 

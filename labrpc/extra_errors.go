@@ -52,9 +52,6 @@ func (c *call) failure(err error) error {
 	if err == nil {
 		return nil
 	}
-	if c.end.net.expectsTeardown && errors.Is(err, ErrClosed) {
-		err = expectedError{err}
-	}
 	r := c.route
 	if r == nil {
 		r = c.end.route.Load()
@@ -64,14 +61,6 @@ func (c *call) failure(err error) error {
 }
 
 var errDeleted = fmt.Errorf("%w: the end is deleted", ErrClosed)
-
-// An expectedError is an [ErrClosed] that a client need not log: see teardown.Expect.
-type expectedError struct{ error }
-
-func (e expectedError) Unwrap() error { return e.error }
-
-// Expected marks the type for clients, which can't name it.
-func (expectedError) Expected() {}
 
 // A lostError says that a call has no reply because a message was lost. There is one for each such
 // call, and most are never read.
@@ -112,15 +101,17 @@ func (n *Network) logOnce(err error, more ...any) {
 // call it, so that the stack shows the cause.
 func (n *Network) handlerAborted(c *call, s *Server, cause any) error {
 	host, stack := c.route.host, debug.Stack()
+	deleted := host.server.Load() != s
 	report := cause != nil && n.options.Panicked != nil
-	if report && host.server.Load() == s { // a deleted server's panics do not matter
+	if report && !deleted { // a deleted server's panics do not matter
 		n.options.Panicked(c.method+" at "+host.name, cause, stack)
 	}
+	expected := cause == nil && deleted // a clerk ends its goroutine when its machine has crashed
 	if cause == nil {
 		cause = "the handler ended its goroutine"
 	}
 	err := fmt.Errorf("%w: %v", ErrPanic, cause)
-	if !report {
+	if !report && !expected {
 		n.logOnce(fmt.Errorf("labrpc: %s at %s: %w", c.method, host.name, err),
 			"stack", string(stack))
 	}

@@ -13,7 +13,6 @@ import (
 	"6.824/labrpc/internal/direct"
 	"6.824/labrpc/internal/once"
 	"6.824/labrpc/internal/stale"
-	"6.824/labrpc/internal/teardown"
 )
 
 // Options configure a network.
@@ -65,9 +64,8 @@ type Network struct {
 	driver  driver
 	base    time.Time // the instant 0
 
-	staleReply      func(error)    // see stale.Watch; may be nil
-	expectsTeardown bool           // see teardown.Expect
-	watcher         direct.Watcher // see direct.Watch; may be nil
+	staleReply func(error)    // see stale.Watch; may be nil
+	watcher    direct.Watcher // see direct.Watch; may be nil
 
 	policy atomic.Pointer[policy]
 	closed atomic.Bool
@@ -109,7 +107,6 @@ func NewNetwork(o Options) *Network {
 
 func init() {
 	stale.Watch = func(network any, report func(error)) { network.(*Network).staleReply = report }
-	teardown.Expect = func(network any) { network.(*Network).expectsTeardown = true }
 	direct.Watch = func(network any, w direct.Watcher) { network.(*Network).watcher = w }
 }
 

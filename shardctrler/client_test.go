@@ -12,7 +12,7 @@ import (
 	"6.824/raft/rsm"
 )
 
-// Without servers, Client returns an error, and Clerk, whose API has none, returns at all.
+// Without servers, Client returns an error, and Clerk, whose API has none, panics.
 func TestNoServers(t *testing.T) {
 	c := NewClient(nil)
 	_, err := c.Query(t.Context(), -1)
@@ -21,8 +21,9 @@ func TestNoServers(t *testing.T) {
 	require.ErrorIs(t, err, ErrNoServers)
 	require.NotErrorIs(t, err, ErrMaybe)
 	ck := MakeClerk(nil)
-	ck.Join(map[int][]string{1: {"a"}})
-	require.Zero(t, ck.Query(-1))
+	require.PanicsWithError(t, "the clerk's Join: the list of servers is empty",
+		func() { ck.Join(map[int][]string{1: {"a"}}) })
+	require.Panics(t, func() { ck.Query(-1) })
 }
 
 // An operator's requests are carried out, and last through a restart from the log or a snapshot.

@@ -91,20 +91,25 @@ func TestEveryRefusalReachesTheCaller(t *testing.T) {
 	}
 }
 
-func TestClerkLogsEachErrorBeforeItReturns(t *testing.T) {
+func TestClerkLogsAnInvalidChangeAndReturns(t *testing.T) {
 	var logged strings.Builder
 	defer log.SetOutput(log.Writer()) // SetDefault redirects it
 	defer slog.SetDefault(slog.Default())
 	slog.SetDefault(slog.New(slog.NewTextHandler(&logged, nil)))
-	ck := MakeClerk(nil)
-	for request, call := range map[string]func(){
-		"Query": func() { ck.Query(-1) }, "Join": func() { ck.Join(nil) },
-		"Leave": func() { ck.Leave(nil) }, "Move": func() { ck.Move(0, 1) },
-	} {
-		call()
-		require.Contains(t, logged.String(), "request="+request)
-	}
-	require.Equal(t, 4, strings.Count(logged.String(), ErrNoServers.Error()))
+	withServer(t, newExtended(), func(t *testing.T, ends []*labrpc.ClientEnd) {
+		ck := MakeClerk(ends)
+		ck.Join(map[int][]string{1: {"a"}})
+		for want, call := range map[error]func(){
+			ErrBadGroup:    func() { ck.Join(nil) },
+			ErrGroupExists: func() { ck.Join(map[int][]string{1: {"b"}}) },
+			ErrNoGroup:     func() { ck.Leave([]int{2}) },
+			ErrBadShard:    func() { ck.Move(NShards, 1) },
+		} {
+			call()
+			require.Contains(t, logged.String(), want.Error())
+		}
+		require.Equal(t, 1, ck.Query(-1).Num)
+	})
 }
 
 func TestFirstConfigurationHasAnEmptyMapOfGroups(t *testing.T) {

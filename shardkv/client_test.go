@@ -130,7 +130,7 @@ func TestClient(t *testing.T) {
 	require.ErrorIs(t, err, ErrTooLarge)
 }
 
-// Without a controller, Client returns an error, and Clerk, whose API has none, returns at all.
+// Without a controller, Client returns an error, and Clerk, whose API has none, panics.
 func TestNoServers(t *testing.T) {
 	c := NewClient(nil, nil)
 	_, _, err := c.Get(t.Context(), "k")
@@ -139,6 +139,7 @@ func TestNoServers(t *testing.T) {
 	require.ErrorIs(t, err, ErrNoServers)
 	require.NotErrorIs(t, err, ErrMaybe)
 	ck := MakeClerk(nil, nil)
-	ck.Append("k", "v")
-	require.Empty(t, ck.Get("k"))
+	require.PanicsWithError(t, `the clerk's Append of key "k": the list of servers is empty`,
+		func() { ck.Append("k", "v") })
+	require.Panics(t, func() { ck.Get("k") })
 }

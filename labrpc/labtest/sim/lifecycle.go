@@ -54,9 +54,7 @@ func (m *Machine) start() {
 	if m.w.config.Learners && !m.w.sched.freeRun {
 		m.staggerStart()
 	}
-	m.w.cluster.booting.Store(p, m.w.Now())
 	stop := p.boot()
-	m.w.cluster.booting.Delete(p)
 	p.owner.Load().MarkBooted()
 	if stop == nil {
 		stop = func() {}

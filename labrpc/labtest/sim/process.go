@@ -51,6 +51,9 @@ func newProcess(m *Machine, incarnation int) *Process {
 // boot runs the machine's boot function, and returns its result. Unless the machine is a client,
 // boot first initializes the process's own copies of the tested code's package-level variables.
 func (p *Process) boot() (stop func()) {
+	w := p.machine.w
+	w.cluster.booting.Store(p, w.Now())
+	defer w.cluster.booting.Delete(p) // A clerk ends its goroutine if the machine crashes.
 	defer p.catch("the boot of %s")
 	if !fault.IsClient(p.Name()) {
 		p.owner.Load().InitializeVariables()

@@ -42,7 +42,6 @@ import (
 	"6.824/labrpc"
 	"6.824/labrpc/internal/direct"
 	"6.824/labrpc/internal/stale"
-	"6.824/labrpc/internal/teardown"
 	"6.824/labrpc/labtest/fault"
 	"6.824/labrpc/labtest/internal/bubble"
 )
@@ -139,7 +138,6 @@ func (w *World) startNetwork() {
 	}
 	w.net = labrpc.NewNetwork(options)
 	stale.Watch(w.net, w.Mistaken) // Detect reused replies that keep an old value.
-	teardown.Expect(w.net)
 	w.net.SetDefault(fault.Healthy)
 	direct.Watch(w.net, &w.direct)
 	if !w.sched.freeRun {

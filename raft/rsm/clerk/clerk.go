@@ -11,63 +11,30 @@ package clerk
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
-	"slices"
-	"sync/atomic"
+	"runtime"
 	"time"
-	"unicode/utf8"
 
 	"6.824/labrpc"
 	"6.824/raft/rsm/internal/deadline"
 )
 
-// An ErrorLog logs the errors of one clerk, whose API can't return them. Its zero value is ready
-// for use, and it is safe for concurrent use.
-type ErrorLog struct{ isClosed atomic.Bool }
-
-// Log is like [LogError], but also logs the first error of a closed network: the clerk then
-// returns a result that no server has given. It does not in a run of package labtest, which closes
-// the network only when it has no more use for results.
-func (l *ErrorLog) Log(err error, what string, about ...any) {
+// Abort ends a call of one of the course's clerks that has no true result, and whose API can't
+// return the error. It never returns. It panics with err, unless the network is closed.
+//
+// In that case it blocks for ever, like a clerk that keeps trying: the course's tests leave calls
+// behind when they clean up. A testing/synctest bubble, such as a simulated run, can't end while a
+// goroutine is blocked, so there Abort ends the goroutine with [runtime.Goexit].
+func Abort(err error) {
 	if !errors.Is(err, labrpc.ErrClosed) {
-		LogError(err, what, about...)
-		return
+		panic(err)
 	}
-	if _, isExpected := errors.AsType[expectedError](err); isExpected {
-		return
+	now := time.Now()
+	if inBubble := now == now.Round(0); inBubble { // only its clock has no monotonic reading
+		runtime.Goexit()
 	}
-	wasClosed := l.isClosed.Swap(true)
-	if !wasClosed {
-		logError(err, "the network is closed: this result of the clerk is void, as are later ones",
-			about)
-	}
-}
-
-// An expectedError is how the network of a simulated run says that it was closed.
-type expectedError interface {
-	error
-	Expected()
-}
-
-// LogError logs an error that the course's API can't return, unless it is that of a closed
-// network. For that error, see [ErrorLog].
-func LogError(err error, what string, about ...any) {
-	if err != nil && !errors.Is(err, labrpc.ErrClosed) {
-		logError(err, what, about)
-	}
-}
-
-// logError logs err, and shortens the long texts in about.
-func logError(err error, what string, about []any) {
-	const most = 100 // characters of a text, such as a key that is too large
-	about = append(slices.Clip(about), "err", err)
-	for i, value := range about {
-		if text, ok := value.(string); ok && utf8.RuneCountInString(text) > most {
-			about[i] = fmt.Sprintf("%.*s… (%d bytes)", most, text, len(text))
-		}
-	}
-	slog.Error(what, about...)
+	slog.Warn("the network is closed, so a call of a clerk never returns", "err", err)
+	select {}
 }
 
 // Sleep sleeps for d, or returns the context's error if that ends first.

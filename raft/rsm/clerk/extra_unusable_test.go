@@ -84,9 +84,6 @@ func TestClerkOfTheCourseWaitsForTheOperator(t *testing.T) {
 	}
 }
 
-func TestOnlyUnexpectedErrorsAreComplainedAbout(t *testing.T) {
-	for _, err := range []error{nil, labrpc.ErrClosed, clerk.ErrMaybe} {
-		text := logged(func() { clerk.LogError(err, "Put", "key", "k") })
-		require.Equal(t, err == clerk.ErrMaybe, strings.Contains(text, "msg=Put key=k err="))
-	}
+func TestAbortPanicsWithTheReason(t *testing.T) {
+	require.PanicsWithValue(t, clerk.ErrMaybe, func() { clerk.Abort(clerk.ErrMaybe) })
 }
