@@ -1,5 +1,6 @@
 // Package store, a part of kvraft and shardkv, is the key/value store that they replicate: as one
-// [Map], and as one Map per shard. [Client] and [Clerk] are the client APIs of both.
+// [Map], and as one Map per shard. [Client] and [Clerk] are the client APIs of both. This package
+// is not a stable API.
 package store
 
 import (

@@ -1,5 +1,5 @@
 // Package apps, a part of mr, provides the course's MapReduce applications, by name, and loads
-// others from plugins.
+// others from plugins. This package is not a stable API.
 //
 // The applications wc and indexer use the course's rule for words: a word is a run of characters
 // for which [unicode.IsLetter] is true. A combining mark is not a letter, so it ends a word and is

@@ -1,7 +1,7 @@
 // Package shuffle, a part of mr, connects map and reduce: it groups, combines, sorts and
 // partitions what a map task emits, in bounded memory, and merges the outputs of all map tasks
 // into one stream, sorted by key (MapReduce, OSDI'04, §3.1, §4.1–4.3). A map task writes through a
-// [Collector], and a reduce task reads through a [Merger].
+// [Collector], and a reduce task reads through a [Merger]. This package is not a stable API.
 //
 // The output of a map task is one file with a region per reduce task, sorted by key. The index of
 // the regions comes last, so a torn file never passes for a complete one:

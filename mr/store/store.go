@@ -1,6 +1,6 @@
 // Package store, a part of mr, abstracts the file system that holds a job's files: input,
 // intermediate files and output. A job needs only the few operations of [Store]; [Dir] implements
-// them on a real folder.
+// them on a real folder. This package is not a stable API.
 package store
 
 import (

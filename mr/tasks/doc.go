@@ -1,7 +1,7 @@
 // Package tasks, a part of mr, is the coordinator's table of map and reduce tasks: the "master
 // data structures" of the paper (MapReduce, OSDI'04, §3.2). It is a pure state machine without a
 // clock, files or a network. Its methods are told what happened and when, and return what to do
-// about it. The same calls always give the same answers.
+// about it. The same calls always give the same answers. This package is not a stable API.
 //
 // A task is in one of the paper's three states:
 //

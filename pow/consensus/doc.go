@@ -1,7 +1,7 @@
 // Package consensus, a part of pow, implements Bitcoin's consensus arithmetic, bit for bit:
 // headers, proof of work, difficulty, timestamps, block rewards, and Merkle roots. It has no
 // clock, disk, network or floating point, and never panics on input. The current time is a
-// parameter, in Unix seconds.
+// parameter, in Unix seconds. This package is not a stable API.
 //
 // Read it in this order:
 //

@@ -1,7 +1,7 @@
 // Package headers, a part of pow, checks and stores block headers without their bodies: as a
 // [Chain] if there are no forks, about as fast as they can be hashed, and as a [Tree] if there may
 // be some. A light client needs no more (whitepaper, section 8), and a full node requests bodies
-// only after the headers have shown their work.
+// only after the headers have shown their work. This package is not a stable API.
 package headers
 
 import "6.824/pow/consensus"

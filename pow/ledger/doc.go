@@ -1,7 +1,7 @@
 // Package ledger, a part of pow, records who owns what: transactions, blocks of them, the set of
 // unspent outputs that a chain of blocks leads to, and reorganizations from one chain to another.
 // It is a plain state machine for one goroutine, without a clock or a network; only signatures are
-// verified on all cores, within a call. Its storage is a [Disk].
+// verified on all cores, within a call. Its storage is a [Disk]. This package is not a stable API.
 //
 // The design is Bitcoin's (whitepaper, sections 2, 5 and 6), with two simplifications: an output
 // is locked to an Ed25519 key instead of a script, and a coinbase has a form of its own instead of

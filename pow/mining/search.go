@@ -1,5 +1,5 @@
 // Package mining, a part of pow, searches for the nonce with which a header's hash meets its
-// target: the work in proof of work.
+// target: the work in proof of work. This package is not a stable API.
 //
 // The double SHA-256 of 80 bytes takes three runs of SHA-256's compression function, over 64 bytes
 // each: the first 64 bytes of the header; the last 16, padded; and the first hash, padded. The

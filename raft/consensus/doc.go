@@ -2,7 +2,7 @@
 // writes, messages and committed entries come out. It is meant to be read alongside Figure 2 of
 // "In Search of an Understandable Consensus Algorithm (Extended Version)" by Ongaro and
 // Ousterhout; section numbers refer to that paper, and "dissertation" to Ongaro's "Consensus:
-// Bridging Theory and Practice".
+// Bridging Theory and Practice". This package is not a stable API.
 //
 // A [Node] has no goroutines, clock, disk or network. Its driver, package raft, passes each event
 // and the current time to [Node.Step], and then calls [Node.Take] for the resulting work: first

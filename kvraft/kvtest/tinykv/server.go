@@ -1,7 +1,8 @@
 // Package tinykv, for study, is a key/value service as a student writes it on top of their own
 // Raft, here tinyraft: one mutex, a map, the latest request of each client, and all operations in
 // the log. Read Do, apply and execute. The package shares no code with the reference. The suite
-// kvtest must accept it, and must reject the bugs in its folder mutants.
+// kvtest must accept it, and must reject the bugs in its folder mutants. This package is not a
+// stable API.
 //
 // StartServer and MakeClerk take what the course gives them, and random numbers and a gate, which
 // make runs repeatable.

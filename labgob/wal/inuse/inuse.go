@@ -1,6 +1,6 @@
 // Package inuse, a part of files, mr and the commands, waits for a file that is open elsewhere.
-// Windows refuses to rename, replace or remove such a file, even if it is only being read, as
-// by another of our commands or by a virus scanner.
+// Windows refuses to rename, replace or remove such a file, even if it is only being read, as by
+// another of our commands or by a virus scanner. This package is not a stable API.
 package inuse
 
 import (

@@ -1,4 +1,5 @@
-// Package waltest, for suites, checks that the reader of a log keeps the rule of package wal.
+// Package waltest checks that the reader of a log keeps the rule of package wal. This package is
+// not a stable API.
 package waltest
 
 import (

@@ -1,5 +1,5 @@
-// Package contract, for tools, defines the data exchanged between test binaries built on labtest
-// and the programs that run them, such as the lab command.
+// Package contract defines the data exchanged between test binaries built on labtest and the
+// programs that run them, such as the lab command. This package is not a stable API.
 //
 // With the flag -lab.list, a test binary prints one [Scenario] per line, in JSON. With
 // -lab.results, it writes one [Result] per run. The result of a failed run includes a [Report].

@@ -1,6 +1,6 @@
-// Package cover, for adapters, records which basic blocks of a user's code are executed. The lab
-// command numbers the blocks and inserts a call of [Mark] into each one. The package is exported
-// only so that the instrumented code can import it.
+// Package cover records which basic blocks of a user's code are executed. The lab command numbers
+// the blocks and inserts a call of [Mark] into each one. The package is exported only so that the
+// instrumented code can import it. This package is not a stable API.
 //
 // Go's own coverage counts per process. A test process performs many simulated runs, one per
 // random seed, and this package reports the coverage of each run separately.

@@ -1,6 +1,6 @@
-// Package disk, for suites, simulates a machine's disk: a set of named files whose contents are
-// guaranteed to survive a crash only after a sync. Writes can be made to take time, hang, fail, or
-// be interrupted by a crash.
+// Package disk simulates a machine's disk: a set of named files whose contents are guaranteed to
+// survive a crash only after a sync. Writes can be made to take time, hang, fail, or be
+// interrupted by a crash.
 //
 // The [Disk] outlives crashes. A process accesses the disk through a [Volume]. When the process
 // dies, its volume is fenced off: all further writes through that volume fail.

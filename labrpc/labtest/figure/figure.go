@@ -1,6 +1,6 @@
-// Package figure, for suites, measures the performance of an implementation in a simulation.
-// Samples are added to the counters of the run, from which "lab run -compare" computes their
-// means.
+// Package figure measures the performance of an implementation in a simulation. Samples are added
+// to the counters of the run, from which "lab run -compare" computes their means. This package is
+// not a stable API.
 package figure
 
 import (

@@ -1,6 +1,6 @@
-// Package freeport, for suites, reserves loopback TCP ports for servers that bind them later, or
-// that bind them again after a restart. A server that keeps its listener open does not need this
-// package, and can listen on port 0.
+// Package freeport reserves loopback TCP ports for servers that bind them later, or that bind them
+// again after a restart. A server that keeps its listener open does not need this package, and can
+// listen on port 0.
 //
 // The ports that the system assigns for port 0 are ephemeral: while the server is down, any
 // outgoing connection may take its port. This package therefore chooses ports outside the

@@ -1,6 +1,6 @@
-// Package hunt, for suites, provides fault injectors that watch a run and inject a fault, called a
-// strike, when it is most likely to expose a bug. [Hunter] targets the leader, and [Rare] targets
-// rare kinds of messages.
+// Package hunt provides fault injectors that watch a run and inject a fault, called a strike, when
+// it is most likely to expose a bug. [Hunter] targets the leader, and [Rare] targets rare kinds of
+// messages. This package is not a stable API.
 package hunt
 
 import (

@@ -1,5 +1,6 @@
-// Package shell, for tools, quotes the commands that reports print, so that a user can paste them
-// into a shell. On Windows it targets cmd, PowerShell and Git Bash, and elsewhere POSIX shells.
+// Package shell quotes the commands that reports print, so that a user can paste them into a
+// shell. On Windows it targets cmd, PowerShell and Git Bash, and elsewhere POSIX shells. This
+// package is not a stable API.
 package shell
 
 import (

@@ -1,6 +1,7 @@
-// Package shrink, for suites, minimizes a failing run. It removes faults, client operations and
-// machines, and weakens what remains, for as long as the same check still fails. The result is a
-// [Case], which is saved as a small text file that can be edited and run again.
+// Package shrink minimizes a failing run. It removes faults, client operations and machines, and
+// weakens what remains, for as long as the same check still fails. The result is a [Case], which
+// is saved as a small text file that can be edited and run again. This package is not a stable
+// API.
 package shrink
 
 import (

@@ -1,8 +1,8 @@
-// Package stall, for adapters, is called by the code that the lab command instruments. It is
-// public only so that such code can import it. In a simulation, code takes no time, so nothing
-// would ever happen between a server's Unlock and its next Lock. The command therefore inserts
-// sites, at which a goroutine may stall (be descheduled for some virtual time). See
-// main/docs/reference/stalls.md.
+// Package stall is called by the code that the lab command instruments. It is public only so that
+// such code can import it. In a simulation, code takes no time, so nothing would ever happen
+// between a server's Unlock and its next Lock. The command therefore inserts sites, at which a
+// goroutine may stall (be descheduled for some virtual time). See main/docs/reference/stalls.md.
+// This package is not a stable API.
 package stall
 
 import (

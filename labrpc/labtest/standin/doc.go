@@ -1,6 +1,6 @@
-// Package standin, for adapters, groups replacements for packages that the code under test uses.
-// The lab command substitutes them in its own copy of that code, so that a program written for real
-// time runs in virtual time, and is reproducible from a seed.
+// Package standin groups replacements for packages that the code under test uses. The lab command
+// substitutes them in its own copy of that code, so that a program written for real time runs in
+// virtual time, and is reproducible from a seed. This package is not a stable API.
 //
 //	sync      replaces sync, with locks that let virtual time advance
 //	deadlock  replaces github.com/sasha-s/go-deadlock, with the same locks

@@ -1,6 +1,6 @@
-// Package textfile, for tools, reads line-based files as editors and shells save them: in UTF-8 or
-// UTF-16, with or without a byte order mark, with any line ending, and with blank lines. It
-// rejects binary and oversized files without reading them in full.
+// Package textfile reads line-based files as editors and shells save them: in UTF-8 or UTF-16,
+// with or without a byte order mark, with any line ending, and with blank lines. It rejects binary
+// and oversized files without reading them in full. This package is not a stable API.
 //
 // Every test suite depends on this package, so it imports only the standard library.
 package textfile

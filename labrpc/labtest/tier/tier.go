@@ -1,6 +1,7 @@
-// Package tier, for suites, divides tests into a quick tier, which a plain "go test" runs, and a
-// long tier of slower tests. A simulated test runs once for each of many random seeds, so its
-// seeds can be divided between the tiers too. The environment variable LAB_TIER selects what runs:
+// Package tier divides tests into a quick tier, which a plain "go test" runs, and a long tier of
+// slower tests. This package is not a stable API. A simulated test runs once for each of many
+// random seeds, so its seeds can be divided between the tiers too. The environment variable
+// LAB_TIER selects what runs:
 //
 //	quick  the quick tier (the default)
 //	full   both tiers

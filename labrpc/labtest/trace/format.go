@@ -1,5 +1,5 @@
-// Package trace, for tools, defines the files in which simulated runs are recorded. It serves
-// programs that display, compare or search those files.
+// Package trace defines the files in which simulated runs are recorded. It serves programs that
+// display, compare or search those files. This package is not a stable API.
 //
 // A trace file has one JSON object per line. It begins with a [Header], followed by an [Event] for
 // everything that happened. If the run completed, the file also has the linearizability checker's

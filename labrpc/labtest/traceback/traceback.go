@@ -1,5 +1,5 @@
-// Package traceback, for tools, parses the stack frames that Go prints in a panic, a goroutine dump
-// or a data race report.
+// Package traceback parses the stack frames that Go prints in a panic, a goroutine dump or a data
+// race report. This package is not a stable API.
 package traceback
 
 import (

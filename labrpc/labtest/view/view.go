@@ -1,5 +1,5 @@
-// Package view, for tools, renders a recorded run as an interactive web page, as text, or in the
-// formats of ShiViz and Chrome's trace viewer.
+// Package view renders a recorded run as an interactive web page, as text, or in the formats of
+// ShiViz and Chrome's trace viewer. This package is not a stable API.
 //
 // All formats are based on the run's space-time diagram (Lamport, "Time, Clocks, and the Ordering
 // of Events"). In that [Diagram], each node and client has a time axis, called a lane, and each

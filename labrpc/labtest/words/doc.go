@@ -1,5 +1,5 @@
-// Package words, for tools, provides the short texts of web pages and commands in English and
-// Chinese.
+// Package words provides the short texts of web pages and commands in English and Chinese. This
+// package is not a stable API.
 //
 // The texts are stored in files named NAME.words, next to the code that embeds them:
 //

@@ -1,6 +1,6 @@
-// Package kvsrv, for study, is a key/value store on a single server, the course's second lab in
-// 2024. Values have no versions. So a clerk repeats a request until there is an answer, and the
-// server executes each write once. Since 2025 the lab is that of package kvsrv1.
+// Package kvsrv is a key/value store on a single server, the course's second lab in 2024. Values
+// have no versions. So a clerk repeats a request until there is an answer, and the server executes
+// each write once. Since 2025 the lab is that of package kvsrv1.
 //
 // Package srvtest is the suite, and its tinysrv the same store as a student might write it, with
 // the mistakes that students make.

@@ -1,5 +1,5 @@
-// Package kvsrv, for study, is a key/value store on a single server, the course's second lab since
-// 2025. The network loses requests and replies, and yet no put happens twice.
+// Package kvsrv is a key/value store on a single server, the course's second lab since 2025. The
+// network loses requests and replies, and yet no put happens twice.
 //
 // The trick is a version: the number of times that a key was written. A put names the version that
 // it replaces, and the server refuses any other. So a client may send a put as often as it likes,

@@ -1,5 +1,5 @@
-// Package kvtest, for suites, tests key/value stores with versioned values: on one server,
-// replicated, or sharded. A [Test] has the network, the clerks and their operations' history.
+// Package kvtest tests key/value stores with versioned values: on one server, replicated, or
+// sharded. A [Test] has the network, the clerks and their operations' history.
 package kvtest
 
 import (

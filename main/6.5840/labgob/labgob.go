@@ -1,4 +1,4 @@
-// Package labgob, for solutions, is [6.824/labgob] under its name in the course since 2023.
+// Package labgob is [6.824/labgob] under its name in the course since 2023.
 package labgob
 
 import (

@@ -1,4 +1,4 @@
-// Package labrpc, for solutions, is [6.824/labrpc] under its name in the course since 2023.
+// Package labrpc is [6.824/labrpc] under its name in the course since 2023.
 package labrpc
 
 import "6.824/labrpc"

@@ -1,4 +1,4 @@
-// Package models, for suites, has the model of the key/value store for porcupine.
+// Package models has the model of the key/value store for porcupine.
 package models
 
 import (

@@ -1,4 +1,4 @@
-// Package raft, for solutions, is [6.824/raft] with the signatures of the labs of 2025.
+// Package raft is [6.824/raft] with the signatures of the labs of 2025.
 package raft
 
 import (

@@ -1,4 +1,4 @@
-// Package raftapi, for solutions, is what the course's tests and services see of any Raft.
+// Package raftapi is what the course's tests and services see of any Raft.
 package raftapi
 
 import "6.824/raft"

@@ -1,7 +1,7 @@
-// Package shardkv, for study, is a key/value store that is divided among groups of servers, the
-// course's last lab since 2025. Groups join and leave, and shards move between them, while clients
-// go on. In contrast to package 6.824/shardkv, the groups know nothing of configurations:
-// controllers move the shards, and any controller may die or lose its connection at any moment.
+// Package shardkv is a key/value store that is divided among groups of servers, the course's last
+// lab since 2025. Groups join and leave, and shards move between them, while clients go on. In
+// contrast to package 6.824/shardkv, the groups know nothing of configurations: controllers move
+// the shards, and any controller may die or lose its connection at any moment.
 //
 // # A change
 //

@@ -1,5 +1,5 @@
-// Package tester, for suites, starts, stops and connects the servers and clients of a test, as the
-// course's package of that name does, on our network.
+// Package tester starts, stops and connects the servers and clients of a test, as the course's
+// package of that name does, on our network.
 //
 // A [Config] has groups of servers ([ServerGrp]), numbered from [GRP0], and clients ([Clnt]). A
 // function [FstartServer] makes the services of a server each time that it starts. A server that

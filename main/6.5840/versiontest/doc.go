@@ -1,6 +1,7 @@
-// Package versiontest, for suites, tests key/value stores whose values have versions, as the
-// course has them since 2025: a put names the version that it replaces, and a clerk that can't
-// know whether its put was executed returns ErrMaybe. The suites of all such stores share it.
+// Package versiontest tests key/value stores whose values have versions, as the course has them
+// since 2025: a put names the version that it replaces, and a clerk that can't know whether its
+// put was executed returns ErrMaybe. The suites of all such stores share it. This package is not a
+// stable API.
 //
 // [Scenarios] are for any store, and need a function that starts one:
 //

@@ -1,6 +1,7 @@
-// Package agreetest, for suites, is what the suites of all state-machine protocols of the table
-// have in common: a cluster of replicas with clients in a simulated world, the scenarios that
-// every such protocol must pass, and the check that what the clients saw is linearizable.
+// Package agreetest is what the suites of all state-machine protocols of the table have in common:
+// a cluster of replicas with clients in a simulated world, the scenarios that every such protocol
+// must pass, and the check that what the clients saw is linearizable. This package is not a stable
+// API.
 //
 // The suite of a protocol, such as paxostest, adds the invariants of its paper and scenarios of
 // its own.

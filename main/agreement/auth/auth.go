@@ -1,6 +1,7 @@
 // Package auth, for study, lets participants prove who has said what, which protocols need once
 // somebody may lie: with signatures, which convince third parties, and with MACs, which convince
-// only the receiver and cost a hundredth (Castro, Liskov 1999, §5).
+// only the receiver and cost a hundredth (Castro, Liskov 1999, §5). This package is not a stable
+// API.
 package auth
 
 import (

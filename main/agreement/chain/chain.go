@@ -1,5 +1,6 @@
 // Package chain, for study, is what the table's blockchains have in common: clients' requests wait
 // in a pool until a block takes them in, and are executed and answered once the block is final.
+// This package is not a stable API.
 package chain
 
 import (

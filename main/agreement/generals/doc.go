@@ -1,6 +1,7 @@
 // Package generals, for study, solves the problem of the Byzantine generals (Lamport, Shostak,
-// Pease: "The Byzantine Generals Problem", 1982). A commander sends an order to its lieutenants,
-// and some of the generals are traitors. Two conditions must hold (§1):
+// Pease: "The Byzantine Generals Problem", 1982). This package is not a stable API. A commander
+// sends an order to its lieutenants, and some of the generals are traitors. Two conditions must
+// hold (§1):
 //
 //   - IC1: all loyal lieutenants obey the same order.
 //   - IC2: if the commander is loyal, every loyal lieutenant obeys the order that it sends.

@@ -1,6 +1,6 @@
 // Package paxos, for study, replicates a state machine with multi-Paxos, as §3 of Lamport's "Paxos
 // Made Simple" (2001) describes it. Section numbers refer to that paper. Begin with package synod,
-// which is §2: Paxos for a single value, in 150 lines.
+// which is §2: Paxos for a single value, in 150 lines. This package is not a stable API.
 //
 // The idea: requests are put in order by numbering slots, and each slot is a Paxos of its own for
 // the request in it. What costs a round trip in each of them, phase 1, needs no value. So a new

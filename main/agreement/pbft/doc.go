@@ -1,6 +1,7 @@
 // Package pbft, for study, is Practical Byzantine Fault Tolerance: n replicas execute the same
 // requests in the same order, and clients get right answers, though f < n/3 of them may lie, in an
-// asynchronous network (Castro, Liskov, OSDI 1999; "the thesis" is Castro 2001).
+// asynchronous network (Castro, Liskov, OSDI 1999; "the thesis" is Castro 2001). This package is
+// not a stable API.
 //
 // The replicas move through views. The primary of view v is replica v mod n. It gives each request
 // a sequence number with a pre-prepare message. The backups repeat to each other what they were

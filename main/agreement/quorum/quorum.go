@@ -1,4 +1,5 @@
-// Package quorum, for study, counts votes, and says how many are enough.
+// Package quorum, for study, counts votes, and says how many are enough. This package is not a
+// stable API.
 package quorum
 
 import (

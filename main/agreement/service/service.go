@@ -1,5 +1,5 @@
 // Package service, for study, is what all state-machine protocols of the table replicate: a set of
-// named registers, and the clients that use them.
+// named registers, and the clients that use them. This package is not a stable API.
 //
 // A write returns the value that it has replaced. So what clients see says almost by itself in
 // which order the replicas have executed their operations.

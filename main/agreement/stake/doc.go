@@ -1,6 +1,6 @@
 // Package stake, for study, is proof of stake in its two halves: a chain whose blocks are made by
 // a lottery among the owners of a currency, and votes that make it final (Buterin, Griffith,
-// "Casper the Friendly Finality Gadget", 2017).
+// "Casper the Friendly Finality Gadget", 2017). This package is not a stable API.
 //
 // # The idea
 //

@@ -1,4 +1,5 @@
-// Package step, for study, runs protocols that are written as pure step functions.
+// Package step, for study, runs protocols that are written as pure step functions. This package is
+// not a stable API.
 //
 // A [Core] is one participant of a protocol: a replica or a client. It has no goroutines, clock,
 // disk or network. Each event goes to its Step, which answers with records to write, messages to

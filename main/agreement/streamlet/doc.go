@@ -1,6 +1,6 @@
 // Package streamlet, for study, is Streamlet, perhaps the simplest protocol that is still a
 // blockchain (Chan, Shi, "Streamlet: Textbook Streamlined Blockchains", 2020): compare it with
-// package stake.
+// package stake. This package is not a stable API.
 //
 // # The idea
 //

@@ -1,6 +1,6 @@
 // Package zab, for study, is Zab, the atomic broadcast of ZooKeeper (Junqueira, Reed, Serafini:
 // "Zab: High-performance broadcast for primary-backup systems", DSN 2011), as a replicated set of
-// registers.
+// registers. This package is not a stable API.
 //
 // One replica, the primary, turns requests into transactions and broadcasts them. What it sends
 // may build on everything it has sent before, committed or not. So a new primary must not begin

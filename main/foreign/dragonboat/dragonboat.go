@@ -1,5 +1,6 @@
 // Package dragonboat has github.com/lni/dragonboat with the API of the course's Raft, without
-// snapshots. It is a module of its own, since the library brings a database.
+// snapshots. It is a module of its own, since the library brings a database. This package is not a
+// stable API.
 package dragonboat
 
 import (

@@ -1,4 +1,5 @@
-// Package etcd, for adapters, has go.etcd.io/raft/v3 with the course's Raft API.
+// Package etcd has go.etcd.io/raft/v3 with the course's Raft API. This package is not a stable
+// API.
 package etcd
 
 import (

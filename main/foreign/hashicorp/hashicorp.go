@@ -1,4 +1,5 @@
-// Package hashicorp, for adapters, has github.com/hashicorp/raft with the course's Raft API.
+// Package hashicorp has github.com/hashicorp/raft with the course's Raft API. This package is not
+// a stable API.
 package hashicorp
 
 import (

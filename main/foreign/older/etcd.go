@@ -1,6 +1,6 @@
-// Package older, for adapters, has the Raft of early versions of etcd with the API of the
-// course's, without snapshots. It is a module of its own, since these versions have another module
-// path, and bugs that the suite should find.
+// Package older has the Raft of early versions of etcd with the API of the course's, without
+// snapshots. It is a module of its own, since these versions have another module path, and bugs
+// that the suite should find. This package is not a stable API.
 package older
 
 import (

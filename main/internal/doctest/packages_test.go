@@ -1,12 +1,10 @@
 package doctest
 
 import (
-	"go/doc"
 	"go/parser"
 	"go/token"
 	"io/fs"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -15,53 +13,45 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// firstSentence returns the first sentence of the documentation of the package in dir.
-func firstSentence(t *testing.T, dir string) string {
-	t.Helper()
-	names, err := fs.Glob(repository, dir+"/*.go")
-	require.NoError(t, err)
-	for _, name := range names {
-		source, err := fs.ReadFile(repository, name)
-		require.NoError(t, err)
+// importable returns the first paragraph of the documentation of each package that another module
+// can import, on one line and by the package's folder.
+func importable(t *testing.T) map[string]string {
+	paragraphs := map[string]string{}
+	for name, source := range files(t, repository, ".go") {
+		dir := path.Dir(name)
+		isHidden := slices.ContainsFunc(strings.Split(dir, "/"), func(part string) bool {
+			return part == "internal" || part == "testdata"
+		})
+		if isHidden || strings.HasSuffix(name, "_test.go") {
+			continue
+		}
 		file, err := parser.ParseFile(token.NewFileSet(), name, source,
 			parser.PackageClauseOnly|parser.ParseComments)
 		require.NoError(t, err)
-		if file.Doc != nil && !strings.HasSuffix(name, "_test.go") {
-			return new(doc.Package).Synopsis(file.Doc.Text())
+		if file.Name.Name != "main" {
+			first, _, _ := strings.Cut(file.Doc.Text(), "\n\n")
+			paragraphs[dir] += strings.Join(strings.Fields(first), " ")
 		}
 	}
-	return ""
+	require.NotEmpty(t, paragraphs)
+	return paragraphs
 }
 
-func TestPublicPackagesAreOnThePageOrSayWhomTheyAreFor(t *testing.T) {
-	const name = "main/docs/reference/packages.md"
+func TestEachPackageIsListedOrSaysThatItIsNotStable(t *testing.T) {
+	const name, warning = "main/docs/reference/packages.md", "not a stable API"
 	page, err := fs.ReadFile(repository, name)
 	require.NoError(t, err)
-	var linked, phrases []string
+	listed := map[string]bool{}
 	links, _ := outline(page)
 	for _, link := range links {
-		linked = append(linked, path.Join(path.Dir(name), link))
-	}
-	for _, m := range regexp.MustCompile(`(?m)^\| "(.+?)" \|`).FindAllSubmatch(page, -1) {
-		phrases = append(phrases, string(m[1]))
+		listed[path.Join(path.Dir(name), link)] = true
 	}
 
-	api, err := fs.ReadFile(repository, "main/verify/compat/api.txt")
-	require.NoError(t, err)
-	public := regexp.MustCompile(`(?m)^package (\S+)`).FindAllSubmatch(api, -1)
-	require.NotEmpty(t, public)
-	for _, m := range public {
-		dir, inRoot := strings.CutPrefix(string(m[1]), "6.824/")
-		if !inRoot {
-			dir = "main/" + dir // module 6.5840
+	for dir, paragraph := range importable(t) {
+		if listed[dir] {
+			assert.NotContains(t, paragraph, warning, "%s is in %s", dir, name)
+		} else {
+			assert.Contains(t, paragraph, warning, "%s is not in %s", dir, name)
 		}
-		if slices.Contains(linked, dir) {
-			continue
-		}
-		sentence := firstSentence(t, dir)
-		says := func(phrase string) bool { return strings.Contains(sentence, phrase) }
-		assert.True(t, slices.ContainsFunc(phrases, says),
-			"%s is not in %s, so its first sentence needs one of %q: %q",
-			dir, name, phrases, sentence)
 	}
 }

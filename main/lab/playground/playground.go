@@ -1,5 +1,5 @@
-// Package playground, for adapters, connects a student's Raft to the interactive playground. Only
-// code that lab generates should import it.
+// Package playground connects a student's Raft to the interactive playground. Only code that lab
+// generates should import it. This package is not a stable API.
 //
 // To test a student's Raft, lab generates an adapter: a test that calls package rafttest. For "lab
 // play -code", the adapter imports this package instead, which has the same entry point but runs

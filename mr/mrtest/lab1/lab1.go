@@ -1,5 +1,6 @@
 // Package lab1 is the conformance suite for a MapReduce with the course's API. It simulates the
-// coordinator and the workers as processes that share files and call each other with net/rpc.
+// coordinator and the workers as processes that share files and call each other with net/rpc. This
+// package is not a stable API.
 //
 // The code under test must use the replacements for os, net and other standard packages in
 // mr/mrtest/standin. The command "lab run" rewrites a copy of the code to do so. Under plain

@@ -1,6 +1,6 @@
-// Package standin, for adapters, holds the packages that lab puts into its copy of a MapReduce for
-// the course, so that its processes run in the simulator and touch nothing real. They are exported
-// only for that.
+// Package standin holds the packages that lab puts into its copy of a MapReduce for the course, so
+// that its processes run in the simulator and touch nothing real. They are exported only for that.
+// This package is not a stable API.
 //
 //	process                what the rewritten code calls: variables, goroutines and sleeps
 //	os, ioutil, filepath   files, as on Linux

@@ -1,6 +1,6 @@
 // Package tinymr, for study, is MapReduce as a student of the course writes it: one mutex, a
 // timeout after which a task is given to another worker, one file per map and reduce task, and a
-// rename for every file that others read.
+// rename for every file that others read. This package is not a stable API.
 //
 // Read coordinator.go first, then worker.go. The steps that comments name are those of the paper's
 // §3.1 and Figure 1.

@@ -1,5 +1,5 @@
 // Package tinypow, for study, is a proof-of-work ledger as a good student writes it in a weekend,
-// and shows how the suite powtest is attached to one.
+// and shows how the suite powtest is attached to one. This package is not a stable API.
 //
 // It has accounts instead of coins, keeps the balances after each block beside it, sends blocks
 // whole, and handles everything on one loop. It shares no code and no message with package pow,

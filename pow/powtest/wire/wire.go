@@ -1,5 +1,5 @@
-// Package wire, for solutions, is the ledger lab's format of blocks, payments and messages. The
-// skeleton uses it, so that the suite powtest can read a node's blocks, and send it false ones.
+// Package wire is the ledger lab's format of blocks, payments and messages. The skeleton uses it,
+// so that the suite powtest can read a node's blocks, and send it false ones.
 //
 // It says only how things are written down. Finding a proof of work, and judging what others send,
 // is the node's job. A chain is valid if, and only if, it begins with [Genesis] and each later

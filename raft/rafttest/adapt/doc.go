@@ -1,4 +1,5 @@
-// Package adapt, for adapters, lets the suites run against Rafts that were not written for them.
+// Package adapt lets the suites run against Rafts that were not written for them. This package is
+// not a stable API.
 //
 // Code written for the course's labs has types of its own: a Persister, which is its disk, and an
 // ApplyMsg, often with more fields than the course's. Over the years the course has changed their

@@ -1,7 +1,7 @@
-// Package names, for adapters, lists what people call the fields of Raft's messages and servers:
-// the names in the paper's Figures 2 and 13, and their usual variations. The suites, the lab
-// command and the playground use it to read other people's code, and it is exported only for that.
-// [Classify] identifies the kind of a request by these names.
+// Package names lists what people call the fields of Raft's messages and servers: the names in the
+// paper's Figures 2 and 13, and their usual variations. The suites, the lab command and the
+// playground use it to read other people's code, and it is exported only for that. [Classify]
+// identifies the kind of a request by these names. This package is not a stable API.
 //
 // The page of a run has a generated copy: after a change, run the tests here with -update.
 package names

@@ -1,6 +1,7 @@
 // Package tinyraft, for study, is a Raft as a student writes it from Figure 2: one mutex, a
 // goroutine per call, a ticker, an applier. It elects leaders, replicates, backs up fast, takes
 // snapshots, and does nothing else. Read raft.go, election.go, append.go, apply.go and log.go.
+// This package is not a stable API.
 //
 // It also tests the test suite, rafttest. The suite must accept tinyraft, which shares no code
 // with package raft, and must reject each of the mistakes in the folder mutants.

@@ -1,6 +1,7 @@
 // Package service, a part of rsm, is the server's half of the services on raft/rsm: it checks that
 // a request is meant for this cluster, and executes it. Package clerk has the client's half, the
-// messages between the two halves, and the RPC handlers that call this package.
+// messages between the two halves, and the RPC handlers that call this package. This package is
+// not a stable API.
 package service
 
 import (

@@ -1,6 +1,6 @@
-// Package clock, for adapters, compensates for the fact that executing code takes no virtual time.
-// Correct programs may rely on a clock that advances while they run, so "lab run -code" inserts
-// calls of this package into its copy of the code under test.
+// Package clock compensates for the fact that executing code takes no virtual time. Correct
+// programs may rely on a clock that advances while they run, so "lab run -code" inserts calls of
+// this package into its copy of the code under test. This package is not a stable API.
 package clock
 
 import (

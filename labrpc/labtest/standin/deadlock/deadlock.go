@@ -1,7 +1,7 @@
-// Package deadlock, for adapters, replaces github.com/sasha-s/go-deadlock in the code that
-// "lab run -code" tests. The original does not work in a simulation: it shares timers between runs,
-// and stops virtual time while a goroutine waits for a lock. This package offers the same names,
-// backed by the simulator's locks. The simulator reports deadlocks itself.
+// Package deadlock replaces github.com/sasha-s/go-deadlock in the code that "lab run -code" tests.
+// The original does not work in a simulation: it shares timers between runs, and stops virtual
+// time while a goroutine waits for a lock. This package offers the same names, backed by the
+// simulator's locks. The simulator reports deadlocks itself. This package is not a stable API.
 package deadlock
 
 import (

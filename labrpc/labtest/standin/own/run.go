@@ -1,6 +1,6 @@
-// Package own, for adapters, runs a course repository's own tests in the simulator, as requested
-// by "lab run -own". In virtual time, tests that take minutes finish in seconds, and a failure can
-// be reproduced from its seed.
+// Package own runs a course repository's own tests in the simulator, as requested by "lab run
+// -own". In virtual time, tests that take minutes finish in seconds, and a failure can be
+// reproduced from its seed. This package is not a stable API.
 //
 // The tests need no changes. The lab command redirects their imports of testing, labrpc and
 // porcupine to the subpackages of this package. [Run] then runs each test as a scenario on the

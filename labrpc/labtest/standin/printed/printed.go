@@ -1,6 +1,7 @@
-// Package printed, for adapters, replaces the printing functions in the lab command's copy of the
-// code under test. The output still reaches its original destination, and is also recorded in the
-// trace of the run. Reports can then show each printed line next to the events that surrounded it.
+// Package printed replaces the printing functions in the lab command's copy of the code under
+// test. The output still reaches its original destination, and is also recorded in the trace of
+// the run. Reports can then show each printed line next to the events that surrounded it. This
+// package is not a stable API.
 package printed
 
 import (

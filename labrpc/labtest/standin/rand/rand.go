@@ -1,6 +1,7 @@
-// Package rand, for adapters, replaces crypto/rand in the code that "lab run -code" tests. Clients
-// written for the course draw their IDs from crypto/rand. This package draws from math/rand, which
-// the simulator seeds for each run, so that failures are reproducible. Never use it for secrets.
+// Package rand replaces crypto/rand in the code that "lab run -code" tests. Clients written for
+// the course draw their IDs from crypto/rand. This package draws from math/rand, which the
+// simulator seeds for each run, so that failures are reproducible. Never use it for secrets. This
+// package is not a stable API.
 package rand
 
 import (

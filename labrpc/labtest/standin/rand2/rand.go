@@ -1,6 +1,6 @@
-// Package rand, for adapters, replaces math/rand/v2 in the code that "lab run -code" tests. The
-// global generator of math/rand/v2 cannot be seeded. This package draws from math/rand instead,
-// which the simulator seeds for each run, so that failures are reproducible.
+// Package rand replaces math/rand/v2 in the code that "lab run -code" tests. The global generator
+// of math/rand/v2 cannot be seeded. This package draws from math/rand instead, which the simulator
+// seeds for each run, so that failures are reproducible. This package is not a stable API.
 package rand
 
 import (

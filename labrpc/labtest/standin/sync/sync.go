@@ -1,5 +1,5 @@
-// Package sync, for adapters, replaces the standard package sync in the code that "lab run -code"
-// tests.
+// Package sync replaces the standard package sync in the code that "lab run -code" tests. This
+// package is not a stable API.
 //
 // Many students hold a lock while they send on a channel, sleep or call a peer. In real time that
 // is merely slow. In a simulation it would hang, because virtual time stands still while a

@@ -1,6 +1,6 @@
-// Package lock, for study, is a lock that the clients of a key/value store share, from the
-// course's lab kvsrv1. It needs nothing but puts that name the version that they replace, so it
-// works on any store with an IKVClerk: on one server, on a replicated store, on a sharded one.
+// Package lock is a lock that the clients of a key/value store share, from the course's lab
+// kvsrv1. It needs nothing but puts that name the version that they replace, so it works on any
+// store with an IKVClerk: on one server, on a replicated store, on a sharded one.
 //
 // There is no lease. If a client dies while it holds the lock, or while it acquires it, the lock
 // may stay taken for ever.

@@ -1,5 +1,5 @@
-// Package rpc, for solutions, has the messages between the clerks and servers of a key/value store
-// whose values have versions.
+// Package rpc has the messages between the clerks and servers of a key/value store whose values
+// have versions.
 package rpc
 
 // An Err is the result of an operation.

@@ -1,5 +1,5 @@
-// Package shardcfg, for solutions, has the configurations of a sharded key/value store: which
-// group of servers has which shard.
+// Package shardcfg has the configurations of a sharded key/value store: which group of servers has
+// which shard.
 package shardcfg
 
 import (

@@ -1,5 +1,5 @@
-// Package shardctrler, for study, has the controller of a sharded key/value store. It decides
-// nothing: it is told which configuration comes next, and moves the shards.
+// Package shardctrler has the controller of a sharded key/value store. It decides nothing: it is
+// told which configuration comes next, and moves the shards.
 //
 // Any number of controllers may run at a time, and each may die or lose its connection at any
 // moment. They agree through a [record] in a store with versions, and each step of a change may be

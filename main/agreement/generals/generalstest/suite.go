@@ -1,6 +1,6 @@
 // Package generalstest is the conformance suite of the Byzantine generals: the two conditions of
 // interactive consistency hold with as many traitors as the algorithms promise to tolerate,
-// whatever these do, and fail with one more.
+// whatever these do, and fail with one more. This package is not a stable API.
 //
 // The traitors are drawn by package byzantine: they have twins, lie, and are silent. Loyal
 // generals always reach each other, and in time, since that is what the paper assumes.

@@ -1,6 +1,7 @@
 // Package paxostest is the conformance suite for multi-Paxos: the scenarios that all protocols for
 // replicated state machines must pass, and those that only Paxos has. After every event it checks
-// the invariants of "Paxos Made Simple" on what the servers report; see invariants.go.
+// the invariants of "Paxos Made Simple" on what the servers report; see invariants.go. This
+// package is not a stable API.
 package paxostest
 
 import (

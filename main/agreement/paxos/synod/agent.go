@@ -1,5 +1,6 @@
 // Package synod, for study, is Paxos for one value: §2 of Lamport's "Paxos Made Simple" (2001).
-// Section numbers refer to that paper. Package paxos decides many values by the same rules.
+// Section numbers refer to that paper. Package paxos decides many values by the same rules. This
+// package is not a stable API.
 //
 // [Agent] plays all three roles of the algorithm: agent.go has the proposer's two phases beside
 // the acceptor's answers to them. Testdata/duel.txt shows why the algorithm need not end (§2.4):

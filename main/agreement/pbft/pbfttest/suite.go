@@ -1,4 +1,4 @@
-// Package pbfttest is the conformance suite of package pbft.
+// Package pbfttest is the conformance suite of package pbft. This package is not a stable API.
 package pbfttest
 
 import (

@@ -1,5 +1,5 @@
 // Package staketest is the conformance suite of package stake: a chain of slot leaders that
-// "Casper the Friendly Finality Gadget" makes final.
+// "Casper the Friendly Finality Gadget" makes final. This package is not a stable API.
 package staketest
 
 import (

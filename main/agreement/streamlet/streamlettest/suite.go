@@ -1,4 +1,5 @@
-// Package streamlettest is the conformance suite of package streamlet.
+// Package streamlettest is the conformance suite of package streamlet. This package is not a
+// stable API.
 package streamlettest
 
 import (

@@ -1,5 +1,6 @@
 // Package zabtest is the conformance suite for Zab. Replicas under test report the events of
-// package zab, and the suite checks the properties of the paper on them, after every event.
+// package zab, and the suite checks the properties of the paper on them, after every event. This
+// package is not a stable API.
 package zabtest
 
 import (

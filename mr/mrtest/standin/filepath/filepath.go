@@ -1,5 +1,5 @@
-// Package filepath, for adapters, stands in for the standard library's: see package standin. Paths
-// have slashes on every platform, so that a seed has the same history on all.
+// Package filepath stands in for the standard library's: see package standin. Paths have slashes
+// on every platform, so that a seed has the same history on all. This package is not a stable API.
 package filepath
 
 import (

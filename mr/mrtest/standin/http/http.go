@@ -1,5 +1,5 @@
-// Package http, for adapters, stands in for the standard library's: see package standin. It only
-// passes connections on to a server of package rpc.
+// Package http stands in for the standard library's: see package standin. It only passes
+// connections on to a server of package rpc. This package is not a stable API.
 package http
 
 import (

@@ -1,4 +1,5 @@
-// Package ioutil, for adapters, stands in for the standard library's: see package standin.
+// Package ioutil stands in for the standard library's: see package standin. This package is not a
+// stable API.
 package ioutil
 
 import (

@@ -1,5 +1,5 @@
-// Package log, for adapters, stands in for the standard library's: see package standin. Each
-// process has its own standard logger, and Fatal ends only the calling process.
+// Package log stands in for the standard library's: see package standin. Each process has its own
+// standard logger, and Fatal ends only the calling process. This package is not a stable API.
 package log
 
 import (

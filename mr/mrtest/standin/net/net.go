@@ -1,5 +1,6 @@
-// Package net, for adapters, stands in for the standard library's: see package standin. Its
-// connections carry only the calls of package rpc, and have no methods Read and Write.
+// Package net stands in for the standard library's: see package standin. Its connections carry
+// only the calls of package rpc, and have no methods Read and Write. This package is not a stable
+// API.
 package net
 
 import "6.824/mr/mrtest/internal/system"

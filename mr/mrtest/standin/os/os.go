@@ -1,4 +1,5 @@
-// Package os, for adapters, stands in for the standard library's: see package standin.
+// Package os stands in for the standard library's: see package standin. This package is not a
+// stable API.
 package os
 
 import (

@@ -1,5 +1,5 @@
-// Package process, for adapters, is called by the code that lab rewrites, so that several
-// processes of it can run in one.
+// Package process is called by the code that lab rewrites, so that several processes of it can run
+// in one. This package is not a stable API.
 package process
 
 import (

@@ -1,6 +1,6 @@
-// Package labrpc, for adapters, replaces 6.824/labrpc in a course repository's tests, when
-// [own.Run] runs them in the simulator. A test that calls MakeNetwork gets a handle on the
-// simulator's existing network instead of a new network.
+// Package labrpc replaces 6.824/labrpc in a course repository's tests, when [own.Run] runs them in
+// the simulator. A test that calls MakeNetwork gets a handle on the simulator's existing network
+// instead of a new network. This package is not a stable API.
 package labrpc
 
 import (

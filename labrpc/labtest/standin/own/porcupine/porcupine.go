@@ -1,7 +1,7 @@
-// Package porcupine, for adapters, replaces the linearizability checker
-// github.com/anishathalye/porcupine in a course repository's tests, when [own.Run] runs them in the
-// simulator. A check can take very long, so the tests give it a timeout. In virtual time that
-// timeout would never expire, so this package runs the check in real time.
+// Package porcupine replaces the linearizability checker github.com/anishathalye/porcupine in a
+// course repository's tests, when [own.Run] runs them in the simulator. A check can take very
+// long, so the tests give it a timeout. In virtual time that timeout would never expire, so this
+// package runs the check in real time. This package is not a stable API.
 package porcupine
 
 import (

@@ -1,5 +1,5 @@
-// Package testing, for adapters, replaces the standard package testing in a course repository's
-// tests, when [own.Run] runs them in the simulator.
+// Package testing replaces the standard package testing in a course repository's tests, when
+// [own.Run] runs them in the simulator. This package is not a stable API.
 package testing
 
 import (

@@ -1,7 +1,8 @@
 // Package tinykv, for study, is a replicated key/value store with versions as a student writes it,
 // on the student's own replicated state machine, tinyrsm. It shares no code with the reference, to
 // show that the suite kvrafttest accepts any correct store. The folder mutants has the mistakes
-// that students make, as patches, to show that the suite accepts nothing else.
+// that students make, as patches, to show that the suite accepts nothing else. This package is not
+// a stable API.
 package tinykv
 
 import (

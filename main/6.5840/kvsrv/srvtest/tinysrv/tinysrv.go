@@ -2,6 +2,7 @@
 // a number for each write, and name the one before it, whose reply the server can forget. It
 // shares no code with the reference, to show that the suite srvtest accepts any correct store. The
 // folder mutants has students' mistakes, as patches, to show that the suite accepts nothing else.
+// This package is not a stable API.
 package tinysrv
 
 import (

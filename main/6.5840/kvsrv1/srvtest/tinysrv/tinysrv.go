@@ -1,7 +1,8 @@
 // Package tinysrv, for study, is a key/value store on one server as a student writes it: a map of
 // values, a map of versions, and a clerk that counts its tries. It shares no code with the
 // reference, to show that the suite srvtest accepts any correct store. The folder mutants has the
-// mistakes that students make, as patches, to show that the suite accepts nothing else.
+// mistakes that students make, as patches, to show that the suite accepts nothing else. This
+// package is not a stable API.
 package tinysrv
 
 import (

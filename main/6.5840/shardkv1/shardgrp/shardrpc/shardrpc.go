@@ -1,6 +1,6 @@
-// Package shardrpc, for solutions, has the messages by which a controller moves a shard from one
-// group to another. Each names the configuration that moves it, and the group that it is meant
-// for: GID, unless that is 0.
+// Package shardrpc has the messages by which a controller moves a shard from one group to another.
+// Each names the configuration that moves it, and the group that it is meant for: GID, unless that
+// is 0.
 package shardrpc
 
 import (

@@ -1,7 +1,8 @@
 // Package tinyshard, for study, is a sharded key/value store as a student of the course writes it:
 // a map with a mutex on Raft, a controller that keeps the current and the next configuration under
 // two keys, and clerks that try one server after the other. It shares no code with the reference.
-// The suite shardtest must accept it, and must reject the mistakes in its folder mutants.
+// The suite shardtest must accept it, and must reject the mistakes in its folder mutants. This
+// package is not a stable API.
 package tinyshard
 
 import (

@@ -1,7 +1,7 @@
 // Package tinyrsm, for study, is the course's replicated state machine as a student writes it: one
 // mutex, and a channel for each request that waits at its index in the log. It runs on any Raft
 // with the methods of raftapi. The folder mutants has the mistakes that students make, as patches,
-// to show that the suite rsmtest finds them.
+// to show that the suite rsmtest finds them. This package is not a stable API.
 package tinyrsm
 
 import (

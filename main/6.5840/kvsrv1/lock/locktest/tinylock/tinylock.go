@@ -1,6 +1,6 @@
 // Package tinylock, for study, is a lock on a key/value store as a student writes it: the key
 // holds the word "free" or the name of a client. The folder mutants has the mistakes that students
-// make, as patches, to show that the suite locktest finds them.
+// make, as patches, to show that the suite locktest finds them. This package is not a stable API.
 package tinylock
 
 import (
