@@ -26,6 +26,14 @@ func NewEnd(from, to string, t Transport) *ClientEnd {
 	return &ClientEnd{name: from, from: from, remote: &remote{Transport: t, to: to}}
 }
 
+// RemoteName returns the name of the server behind an end that [NewEnd] has made, or else "".
+func (e *ClientEnd) RemoteName() string {
+	if e.remote == nil {
+		return ""
+	}
+	return e.remote.to
+}
+
 // A remote is the destination of an end made by NewEnd: a server in another process.
 type remote struct {
 	Transport

@@ -10,6 +10,10 @@ import (
 
 // This file has all that a peer does differently in a simulation, or only for its tests.
 
+// NewCoursePersister returns a Persister on a simulated disk that stands in for the course's:
+// unlike with [NewPersister], a majority of empty servers founds a cluster.
+func NewCoursePersister(s Storage) *Persister { return &Persister{disk: s} }
+
 // A probe is a [Host] through which the references' suites reach into a peer: see internal/limits.
 type probe interface {
 	// Tune changes settings of the node that Config does not offer.

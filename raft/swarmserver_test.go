@@ -86,7 +86,7 @@ func (s *swarm) boot(id int, p *sim.Process) (stop func()) {
 	}
 	applyCh := oneOf(r, nil, make(chan raft.ApplyMsg))
 	s.Signal(eventBoot, p.Name())
-	v.rf = raft.Make(peers, id, raft.NewPersister(storage), applyCh,
+	v.rf = raft.Make(peers, id, raft.NewCoursePersister(storage), applyCh,
 		func(c *raft.Config) { *c = v.config })
 	p.Serve(v.rf)
 	if p.Alive() {
@@ -131,7 +131,7 @@ func (v *swarmServer) startMistaken(peers []*labrpc.ClientEnd, storage raft.Stor
 	} else {
 		id = (id + 1) % swarmServers
 	}
-	rf := raft.Make(peers, id, raft.NewPersister(storage), nil, func(c *raft.Config) {
+	rf := raft.Make(peers, id, raft.NewCoursePersister(storage), nil, func(c *raft.Config) {
 		c.Cluster, c.Join, c.Logger = cluster, id >= len(peers), v.config.Logger
 	})
 	defer rf.Kill()

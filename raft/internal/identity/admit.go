@@ -69,9 +69,11 @@ func (c *Checker) admit(e envelope, msg consensus.Message) bool {
 			"MaxTransferBytes or MaxSnapshotBytes is %d here", ErrSettings, e.from, size, limit)
 		return false
 	}
-	switch msg.(type) {
-	case *consensus.RequestVoteArgs, *consensus.RequestVoteReply:
+	switch m := msg.(type) {
+	case *consensus.RequestVoteArgs:
 		return c.now >= c.abstainUntil
+	case *consensus.RequestVoteReply:
+		return c.now >= c.abstainUntil && c.admitVote(e.from, m)
 	}
 	return true
 }
@@ -141,7 +143,7 @@ func (c *Checker) sameCluster(h *header) bool {
 
 // checkLongerList returns an error if this server must stop, because an operator has tried to add
 // servers to a cluster by a longer list of peers. The new servers take themselves for founders. If
-// they are a majority of that list, they found a second cluster, however the old servers object.
+// they are a majority of that list, and that is enough, they found a second cluster.
 func (c *Checker) checkLongerList(h *header, isReply bool) error {
 	if h.nameSum != c.nameSum || !h.cluster.final || c.sameCluster(h) {
 		return nil

@@ -29,6 +29,8 @@ type Checker struct {
 	salt    int64         // a random number, for newClusterNumber
 	peers   map[int]*peer // by server
 
+	founding founding
+
 	// How the record differs from the stored one.
 	mustSave       bool // by a change that justifies a write of its own
 	shouldSave     bool // by higher watermarks, which can wait for a write that happens anyway
@@ -66,6 +68,7 @@ func NewChecker(r Record, node *consensus.Node, config Config) *Checker {
 		// seed gives the same timeouts with and without this package.
 		salt: int64(node.Deadline()),
 	}
+	c.founding.grants = map[int]grant{}
 	c.syncMembers() // the stored watermarks may be older than the stored members
 	if config.LeaseDrift > 0 {
 		c.lease = leaseSettings{config.ElectionTimeout, config.LeaseDrift}
@@ -94,6 +97,7 @@ func (c *Checker) BeforeWrite() {
 	if c.record.cluster.final {
 		return
 	}
+	c.logAwaited()
 	if s := c.node.Status(); s.Role == consensus.Leader {
 		id := clusterID{c.record.cluster.number, c.node.Term(s.CommitIndex) == s.Term}
 		if id.number == 0 {

@@ -12,7 +12,7 @@
 //
 // The driver in package raft calls [Resolve] at the start, and then uses one [Checker], which
 // keeps these data up to date (checker.go) and decides whether consensus may see a message
-// (admit.go). main/docs/reference/operating.md lists the mistakes and their effects.
+// (admit.go, founding.go). main/docs/reference/operating.md lists the mistakes and their effects.
 package identity
 
 import (
@@ -37,6 +37,9 @@ var (
 type Config struct {
 	Server int // the peer's own ID
 	Peers  int // the length of its list of peers
+
+	MajorityFounds bool                    // as in the course; otherwise see founding.go
+	NameOf         func(server int) string // for the log
 
 	// The fields of the same names in raft.Config, with their defaults filled in.
 	Cluster                            string

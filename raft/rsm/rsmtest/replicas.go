@@ -51,7 +51,7 @@ func NewReplicas(w *sim.World, name string, n int, start func(Peer) Server) *Rep
 		rs.hosts = append(rs.hosts, &host{persister: raft.MakePersister()})
 		rs.machines = append(rs.machines, w.AddMachine(name, func(process *sim.Process) func() {
 			storage := monitor.Storage(process, rafttest.NewStorage(process.Open()))
-			h := &host{process: process, persister: raft.NewPersister(storage)}
+			h := &host{process: process, persister: raft.NewCoursePersister(storage)}
 			p := Peer{Me: i, Persister: h.persister, Process: process, Join: i >= rs.Founders,
 				replicas: rs, host: h}
 			peers := process.Peers(rs.founders())

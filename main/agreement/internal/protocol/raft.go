@@ -29,7 +29,8 @@ func bootRaft(w *sim.World, n int) Cluster {
 	for i, name := range c.names {
 		w.AddMachine(name, func(p *sim.Process) (stop func()) {
 			server := kvraft.StartKVServer(c.ends(p.Dial), i,
-				raft.NewPersister(rafttest.NewStorage(p.Open())), -1, func(cfg *rsm.Config) {
+				raft.NewCoursePersister(rafttest.NewStorage(p.Open())), -1,
+				func(cfg *rsm.Config) {
 					cfg.Rand, cfg.Logger = p.Rand("rsm"), slog.New(slog.DiscardHandler)
 					cfg.Gate = func() { p.GateOf("service") }
 					cfg.Raft.Rand, cfg.Raft.Host = p.Rand("raft"), p
