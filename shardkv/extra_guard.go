@@ -1,7 +1,6 @@
 package shardkv
 
 import (
-	"context"
 	"errors"
 	"maps"
 	"slices"
@@ -21,20 +20,17 @@ import (
 // The guard's replicated state is in a guardedMachine.
 type guard struct {
 	*ShardKV
-	recorded  atomic.Pointer[recorded] // nil until the controller was asked
+	recorded  atomic.Pointer[recorded] // nil at the start: see extra_restart.go
 	trouble   atomic.Pointer[error]    // what the last review has found, if anything
 	refusedAt atomic.Int64             // the last configuration in which errOtherCopy has occurred
 	reviews   reviews                  // belongs to the goroutine of followConfigs
 }
 
-// start ends the halt with which a server starts, if all is well or the controller does not answer.
+// start ends the halt with which a server starts, if all is well. If nobody can tell, reviewIfDue
+// goes on asking.
 func (g *guard) start() {
-	ctx, cancel := context.WithTimeout(g.ctx, standingTimeout)
-	defer cancel()
-	if _, err := g.lookUpStandings(ctx, g.ctrler); err != nil {
-		g.recorded.Store(&recorded{})
-	}
-	g.reviews = reviews{sure: time.Now()}
+	g.seekStanding()
+	g.reviews.sure = time.Now()
 }
 
 // mayAct reports whether this server may serve, send, receive and adopt anything under v.

@@ -61,7 +61,7 @@ type GroupStatus struct {
 	Num     int            // the configuration that the group has adopted
 	States  [nShards]State // of the shards under that configuration
 	Halted  bool           // the group serves no shard, whatever its state
-	Trouble string         // why the group can't go on without an operator; "" if it can
+	Trouble string         // why the group can't go on by itself; "" if it can
 	// Lost says that the trouble is a loss of data, which [shardctrler.Client.AcceptLoss] ends.
 	Lost bool
 }

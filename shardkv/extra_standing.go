@@ -39,8 +39,7 @@ func isLoss(err error) bool {
 const (
 	// reviewInterval is how often a leader compares its group with its standing, and reports.
 	reviewInterval = time.Second
-	// standingTimeout bounds the wait for the controller at a server's start, and in a review.
-	// A group must work while the controller is down.
+	// standingTimeout bounds one wait for the controller, at a server's start or in a review.
 	standingTimeout = 2 * time.Second
 )
 
@@ -50,14 +49,14 @@ type recorded struct {
 	ctrler uint64 // the controller's ID
 }
 
-// halted reports whether this server must not act on v. That is so for a moment after each start,
-// until the server has asked for the group's standing, and has applied its log.
+// halted reports whether this server must not act on v. That is so after each start, until the
+// server knows the group's standing, and has applied its log.
 func (g *guard) halted(v *view) bool {
 	r := g.recorded.Load()
 	switch {
-	case r == nil:
+	case r.isMissingFor(v):
 		return true
-	case r.Cluster == 0, v.ctrler != 0 && v.ctrler != r.ctrler:
+	case r.Cluster == 0:
 		return false
 	}
 	return r.Cluster != g.rf.Identity().Cluster || g.outdated(v, r.Standing) ||
@@ -109,11 +108,15 @@ func (g *guard) checkStanding(ctx context.Context) (map[int]shardctrler.Standing
 	return all, err
 }
 
+// ownStanding returns how far this server has come, if it has finished configuration done.
+func (g *guard) ownStanding(done int) shardctrler.Standing {
+	return shardctrler.Standing{Cluster: g.rf.Identity().Cluster,
+		Excused: g.view.Load().excused, Steps: g.machine.steps.Load(), Done: done}
+}
+
 // report tells the controller that this cluster is the group, and has finished configuration done.
 func (g *guard) report(ctx context.Context, done int) error {
-	own := shardctrler.Standing{Cluster: g.rf.Identity().Cluster,
-		Excused: g.view.Load().excused, Steps: g.machine.steps.Load(), Done: done}
-	s, err := g.pinnedCtrler().Report(ctx, g.gid, own)
+	s, err := g.pinnedCtrler().Report(ctx, g.gid, g.ownStanding(done))
 	if errors.Is(err, shardctrler.ErrClaimed) {
 		return errWiped
 	}
@@ -127,15 +130,18 @@ func (g *guard) report(ctx context.Context, done int) error {
 type reviews struct {
 	last     time.Time // of the last review
 	reported time.Time // of the last review that had progress to report
-	failures int       // in a row; each gives the next review more time, since links may be slow
+	failures int       // of reviews, or of searches for the standing, in a row
 	sure     time.Time // when a follower last had no reason to look up the standing, or did so
 }
 
-// lookUpIfDue looks up the standing at intervals while a follower has none, or one that halts it.
-// Otherwise it would serve or halt by mistake if it came to lead while the controller is down.
+// timeout returns the time for the next review. Each failure doubles it, since links may be slow.
+func (r *reviews) timeout() time.Duration { return standingTimeout << min(r.failures, 2) }
+
+// lookUpIfDue looks up the standing at intervals while a follower has one that halts it. Otherwise
+// it would halt by mistake if it came to lead while the controller is down.
 func (g *guard) lookUpIfDue() {
 	g.trouble.Store(nil) // a finding of an earlier term may be out of date in the next
-	if g.recorded.Load().ctrler == 0 || g.halted(g.view.Load()) {
+	if g.halted(g.view.Load()) {
 		if time.Since(g.reviews.sure) < reviewInterval {
 			return
 		}
@@ -151,6 +157,11 @@ func (g *guard) lookUpIfDue() {
 // for Status.
 func (g *guard) reviewIfDue() {
 	r, v, s := &g.reviews, g.view.Load(), g.recorded.Load()
+	if s.isMissingFor(v) {
+		g.ctrler.Expect(v.ctrler)
+		g.seekStanding()
+		return
+	}
 	if !g.leads() {
 		g.lookUpIfDue()
 		return
@@ -162,7 +173,7 @@ func (g *guard) reviewIfDue() {
 	if !due || v.config.Num == 0 && !g.halted(v) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(g.ctx, standingTimeout<<min(r.failures, 2))
+	ctx, cancel := context.WithTimeout(g.ctx, r.timeout())
 	defer cancel()
 	err := g.review(ctx, v)
 	if r.last = time.Now(); progress {

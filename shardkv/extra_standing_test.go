@@ -27,8 +27,8 @@ func TestGroupIsHaltedWhileItFallsShortOfItsStanding(t *testing.T) {
 			outdated := s.Steps > rigSteps || s.Done > max(3, s.Excused) ||
 				unexcused && s.Steps > 1
 			require.Equal(r, outdated, r.kv.guard.outdated(v, s), "%v", n)
-			applies := s.Cluster != 0 && (v.ctrler == 0 || v.ctrler == rigCtrler)
-			halted := applies && (s.Cluster != own || outdated || unexcused)
+			foreign := v.ctrler != 0 && v.ctrler != rigCtrler
+			halted := foreign || s.Cluster != 0 && (s.Cluster != own || outdated || unexcused)
 			require.Equal(r, halted, r.kv.guard.halted(v), "%v", n)
 			superseded := v.excused >= 3 && s.Done >= 3
 			require.Equal(r, !halted && !superseded, r.kv.guard.maySend(v), "%v", n)
@@ -36,7 +36,7 @@ func TestGroupIsHaltedWhileItFallsShortOfItsStanding(t *testing.T) {
 	})
 }
 
-func TestServerStartsHaltedUntilItHasAskedTheController(t *testing.T) {
+func TestServerStartsHaltedUntilItKnowsItsStanding(t *testing.T) {
 	withRig(t, 1, func(r *rig) {
 		r.place(1)
 		r.haltIf(true)
@@ -45,10 +45,39 @@ func TestServerStartsHaltedUntilItHasAskedTheController(t *testing.T) {
 		r.kv.guard.start()
 		require.Equal(r, &recorded{r.standings[2], rigCtrler}, r.kv.guard.recorded.Load())
 
+		r.place(1)
 		r.refuse = r.hang
 		r.kv.guard.recorded.Store(nil)
 		require.Equal(r, standingTimeout, took(r.kv.guard.start))
-		require.False(r, r.kv.guard.halted(r.view()), "a group must work without the controller")
+		require.Equal(r, 2*standingTimeout, took(r.kv.guard.reviewIfDue), "the link may be slow")
+		require.True(r, r.kv.guard.halted(r.view()))
+		require.ErrorIs(r, *r.kv.guard.trouble.Load(), errUnchecked)
+		r.fail()
+		r.kv.guard.reviewIfDue()
+		require.False(r, r.kv.guard.halted(r.view()))
+		require.Nil(r, r.kv.guard.trouble.Load())
+	})
+}
+
+func TestWhatAServerTellsOneThatStarts(t *testing.T) {
+	withRig(t, 2, func(r *rig) {
+		r.place(3)
+		told := func() *recorded {
+			r.kv.guard.recorded.Store(nil)
+			r.kv.guard.askPeers()
+			return r.kv.guard.recorded.Load()
+		}
+		r.stand(shardctrler.Standing{Done: 2})
+		own := shardctrler.Standing{Cluster: r.cluster(), Steps: rigSteps, Done: 2}
+		require.Equal(r, &recorded{own, rigCtrler}, told(), "its own progress")
+		r.haltIf(true)
+		require.Equal(r, &recorded{r.standings[2], rigCtrler}, told(), "the reason for its halt")
+
+		r.place(3)
+		r.change(func(m *guardedMachine) { m.ctrler = 0 })
+		require.Nil(r, told(), "it has applied nothing")
+		r.follower.guard.recorded.Store(nil)
+		require.Nil(r, told(), "it has restarted too")
 	})
 }
 
@@ -287,21 +316,18 @@ func TestReviewsDoNotOverlap(t *testing.T) {
 func TestWhenAFollowerLooksUpItsStanding(t *testing.T) {
 	withRig(t, 2, func(r *rig) {
 		combinations(func(n []int) {
-			due, halted, unknown := n[0] == 1, n[1] == 1, n[1] == 2
+			due, halted := n[0] == 1, n[1] == 1
 			r.place(3)
-			if r.haltIf(halted); unknown {
-				r.follower.guard.recorded.Store(&recorded{})
-			}
+			r.haltIf(halted)
 			r.standings[2] = shardctrler.Standing{Cluster: r.cluster(), Steps: 1}
 			r.follower.guard.trouble.Store(&errWiped)
 			follower := r.follower.guard
 			follower.reviews = reviews{sure: ago(due)}
 			follower.reviewIfDue()
 			require.Nil(r, r.follower.guard.trouble.Load())
-			unsure := halted || unknown
-			require.Equal(r, unsure && due, r.follower.guard.recorded.Load().Steps == 1, "%v", n)
-			require.Equal(r, !unsure || due, follower.reviews.sure.Equal(time.Now()), "%v", n)
+			require.Equal(r, halted && due, r.follower.guard.recorded.Load().Steps == 1, "%v", n)
+			require.Equal(r, !halted || due, follower.reviews.sure.Equal(time.Now()), "%v", n)
 			require.Subset(r, []string{"standings"}, r.asked())
-		}, 2, 3)
+		}, 2, 2)
 	})
 }

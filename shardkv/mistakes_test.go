@@ -199,7 +199,8 @@ func wrongController(s *site) {
 	s.must(admin.Join(soon(), map[int][]string{2: {"g2/0"}}))
 	g.restart(func() { g.limits.MaxRaftState = 1 }) // the ID must survive a snapshot
 	g.restart(func() { g.ctrler = other })
-	s.expect("v")
+	s.expectUnavailable("0")
+	require.Contains(s, s.status(1).Trouble, "waits for its controller")
 	g.restart(func() { g.ctrler = s.ctrler })
 	s.join(3, "g3/0")
 	s.expect("v")
