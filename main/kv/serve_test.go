@@ -94,20 +94,19 @@ func TestMistakesLoseNothing(t *testing.T) {
 
 // growByList stores a key at a single server, and stops it. It returns the flags with which a
 // server starts as one of three.
-func growByList(t *testing.T, u *user) (flagsOf func(name string) string, newcomers string) {
+func growByList(t *testing.T, u *user) (flagsOf func(name string) string) {
 	alone := u.serve("-data s0 -etcd off -name s0 -peers s0=" + u.servers)
 	u.ok("put key kept")
 	require.Zero(t, u.signal(alone, syscall.SIGTERM))
-	newcomers = fmt.Sprintf("s1=%s,s2=%s", freeAddr(t), freeAddr(t))
-	peers := "s0=" + u.servers + "," + newcomers
+	peers := fmt.Sprintf("s0=%s,s1=%s,s2=%s", u.servers, freeAddr(t), freeAddr(t))
 	return func(name string) string {
 		return fmt.Sprintf("-etcd off -data %s -name %[1]s -peers %s", name, peers)
-	}, newcomers
+	}
 }
 
 func TestNewcomersOfALongerListStop(t *testing.T) {
 	u := newUser(t)
-	flagsOf, _ := growByList(t, u)
+	flagsOf := growByList(t, u)
 	require.Contains(t, u.serve(flagsOf("s0")).output(), "kv members add")
 	require.Contains(t, u.run(command.Failure, "serve "+flagsOf("s1")), "kv members add")
 
@@ -116,17 +115,16 @@ func TestNewcomersOfALongerListStop(t *testing.T) {
 	require.Equal(t, "kept\n", u.ok("get key"))
 }
 
-func TestOldServerStopsBesideASecondStore(t *testing.T) {
+func TestNewcomersOfALongerListFoundNoSecondStore(t *testing.T) {
 	u := newUser(t)
-	flagsOf, newcomers := growByList(t, u)
-	otherSpelling := strings.NewReplacer("s0=127.0.0.1", "s0=localhost").Replace
-	s1, s2 := u.serve(otherSpelling(flagsOf("s1"))), u.serve(otherSpelling(flagsOf("s2")))
-	u.ok("put key new -servers " + newcomers)
-	require.Contains(t, u.run(command.Failure, "serve "+flagsOf("s0")), "a second store")
-
-	u.signal(s1, syscall.SIGTERM)
-	u.signal(s2, syscall.SIGTERM)
+	flagsOf := growByList(t, u)
+	newcomers := []*process{u.serve(flagsOf("s1")), u.serve(flagsOf("s2"))}
+	u.ready(newcomers[0], "waiting_for=[s0]")
 	u.serve(flagsOf("s0"))
+	for _, s := range newcomers {
+		require.Equal(t, command.Failure, u.wait(s))
+		require.Contains(t, s.output(), "kv members add")
+	}
 	require.Equal(t, "kept\n", u.ok("get key"))
 }
 
