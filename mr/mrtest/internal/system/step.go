@@ -187,8 +187,7 @@ func (p *Process) Position() (contract.Message, Step) {
 	return contract.Say("after %s", step.Message()), step
 }
 
-// Last returns the most recent step that the process has begun. This method and [Exiting] keep
-// their names because make compat compiles a released test that uses them.
+// Last returns the most recent step that the process has begun.
 func (p *Process) Last() Step {
 	p.system.mu.Lock()
 	defer p.system.mu.Unlock()
