@@ -29,7 +29,7 @@ func (p Policy) checkBubblewrap() error {
 		return fmt.Errorf("install bubblewrap, the Linux program %s", bubblewrap)
 	}
 	if output, err := probe.CombinedOutput(); err != nil {
-		return fmt.Errorf("bubblewrap does not work here; allow it to make user namespaces (%v: %s)",
+		return fmt.Errorf("bubblewrap fails here; allow it to make user namespaces (%v: %s)",
 			err, strings.TrimSpace(string(output)))
 	}
 	return nil

@@ -41,7 +41,7 @@ func (p Policy) Prepare(scratch string) error {
 	return nil
 }
 
-// existingPrivate returns the private files and folders that exist, as absolute paths without links.
+// existingPrivate returns the private files and folders that exist, with absolute, real paths.
 func (p Policy) existingPrivate() []string {
 	var paths []string
 	for _, path := range p.Private {

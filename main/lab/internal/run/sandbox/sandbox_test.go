@@ -111,7 +111,8 @@ func TestLinksAndPipesAreRemoved(t *testing.T) {
 		box := m.newBox()
 		odd := "closed\xff"
 		require.Equal(t, "done\n", m.shell(box, `mkdir "$2" && ln -s "$1" "$2/link" &&
-			chmod 100 "$2" && ln -s "$1" ../traces/link && mkfifo pipe && echo done`, m.private, odd))
+			chmod 100 "$2" && ln -s "$1" ../traces/link && mkfifo pipe && echo done`,
+			m.private, odd))
 		for _, name := range []string{"own/" + odd + "/link", "traces/link", "own/pipe"} {
 			_, err := os.Lstat(filepath.Join(box.dir, name))
 			require.ErrorIs(t, err, os.ErrNotExist)
