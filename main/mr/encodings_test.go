@@ -27,16 +27,19 @@ func TestEncodings(t *testing.T) {
 	put("short", packed.String()[:packed.Len()-4])
 	put("late", strings.Repeat("\n", 100_000)+"\xce\xd2\xc3\xc7")
 
-	out, errs, status := mrIn(t, dir, "-split", "1", "wc", "wide", "packed", "late")
+	out, errs, status := mrIn(t, dir, "-split", "1", "-textonly", "wc", "wide", "packed", "late")
 	require.Zero(t, status, errs)
-	require.Contains(t, out, "map           4 tasks")
+	require.Contains(t, out, "map           3 tasks")
 	require.Equal(t, "café 400000\n", lines(t, filepath.Join(dir, "mr-out-*")))
-	require.Contains(t, errs, `warning: "late" is not UTF-8`)
-	require.Equal(t, 1, strings.Count(out+errs, "warning"))
+	require.Contains(t, errs, "not read (not text in utf-8):\n  late\n")
+
+	_, errs, status = mrIn(t, dir, "-skip", "wc", "late")
+	require.Equal(t, 1, status)
+	require.Contains(t, errs, "late: it is not text in utf-8; name its encoding, as in -encoding")
+	require.Equal(t, "café 400000\n", lines(t, filepath.Join(dir, "mr-out-*")))
 
 	_, errs, status = mrIn(t, dir, "words", "-encoding", "gbk", "late")
 	require.Zero(t, status, errs)
-	require.NotContains(t, errs, "warning")
 	require.Equal(t, "们 1\n我 1\n", lines(t, filepath.Join(dir, "mr-out-*")))
 
 	_, errs, status = mrIn(t, dir, "wc", "short")

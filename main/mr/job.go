@@ -10,7 +10,6 @@ import (
 
 	"6.824/main/internal/mrcmd"
 	"6.824/main/internal/mrinput"
-	"6.824/main/internal/mrtext"
 	"6.824/mr"
 	"6.824/mr/store"
 	"6.824/mr/tasks"
@@ -86,8 +85,7 @@ func (j *job) run(ctx context.Context) (err error) {
 	j.out = dir.Path(".")
 	remove() // before printing: "| head" may kill this process
 	if closed == nil {
-		counters := mrtext.Warn(os.Stderr, c.Counters())
-		j.summary(c.Stats(), counters, mapped.Sub(began), time.Since(began), workers.died())
+		j.summary(c.Stats(), c.Counters(), mapped.Sub(began), time.Since(began), workers.died())
 	}
 	return closed
 }

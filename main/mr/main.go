@@ -1,7 +1,7 @@
 // Mr runs a whole MapReduce job on this machine: a coordinator, and worker processes.
 //
 //	mr [-workers N] [-nreduce R] [-o DIR] [-split MB] [-nocombine] [-skip] [-patience DURATION]
-//	   [-encoding NAME] APP FILE-OR-DIR...
+//	   [-encoding NAME] [-textonly] APP FILE-OR-DIR...
 //	mr -streaming map|reduce APP
 //
 // APP is words, an application in mr/apps, or the path of a plugin, *.so, that exports Map
@@ -40,6 +40,8 @@ func run(args []string) error {
 	reduces := f.Int("nreduce", 10, "`number` of reduce tasks, and so of output files")
 	out := f.String("o", ".", "the `DIR` for the output")
 	encoding := mrcmd.EncodingFlag(f)
+	textOnly := f.Bool("textonly", false,
+		"leave out, and name, the files that are not text in the encoding")
 	nocombine := f.Bool("nocombine", false, mrcmd.NoCombineHelp)
 	skip := f.Bool("skip", false, mrcmd.SkipHelp)
 	patience := f.Duration("patience", 30*time.Second,
@@ -60,7 +62,7 @@ func run(args []string) error {
 	}
 	switch {
 	case *streaming == "map":
-		return mrtext.StreamMap(app, os.Getenv("mapreduce_map_input_file"), os.Stdin, os.Stdout,
+		return mr.StreamMap(app, os.Getenv("mapreduce_map_input_file"), os.Stdin, os.Stdout,
 			os.Stderr)
 	case *streaming == "reduce":
 		return mr.StreamReduce(app, os.Stdin, os.Stdout, os.Stderr)
@@ -76,10 +78,15 @@ func run(args []string) error {
 		return mrcmd.Usagef("-split must be 0 or more, not %d", *split)
 	case *patience <= 0:
 		return mrcmd.Usagef("-patience must be more than 0, not %v", *patience)
+	case *textOnly && app.Decode == nil:
+		return mrcmd.Usagef("-textonly does not go with -encoding raw, a plugin's default")
 	case len(rest) == 0:
 		return mrcmd.Usagef("no input files")
 	}
 	names, err := mrinput.Find(context.Background(), rest, *out, os.Stderr)
+	if err == nil && *textOnly {
+		names, err = mrtext.TextFiles(app, names, os.Stderr)
+	}
 	if err != nil {
 		return mrcmd.Usage(err)
 	}

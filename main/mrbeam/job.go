@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -15,7 +14,7 @@ import (
 
 	"6.824/main/internal/mrcmd"
 	"6.824/main/internal/mrinput"
-	"6.824/main/internal/mrtext"
+	"6.824/mr/store"
 )
 
 // A job is what the command line asks for. Its paths are as they were typed.
@@ -67,6 +66,7 @@ func (j *job) runIn(ctx context.Context, dir outputDir) error {
 			return err
 		}
 	}
+	stamps := store.Stamp(j.files)
 	result, err := e.execute(ctx, j.pipeline())
 	if err != nil {
 		return fmt.Errorf("the job failed on %s: %s", e.runner, cause(err))
@@ -77,6 +77,10 @@ func (j *job) runIn(ctx context.Context, dir outputDir) error {
 	case async:
 		fmt.Printf("%s: %d files, submitted to %s\n", j.appName, len(j.files), e.runner)
 	case attended:
+		err = stamps.CheckAll()
+		if err != nil {
+			return err
+		}
 		// It is too late for an interrupt now, since stopping halfway would leave a mix.
 		err = dir.publishManifest(context.WithoutCancel(ctx))
 		if err != nil {
@@ -108,7 +112,7 @@ func printCounters(result beam.PipelineResult) {
 	for _, c := range result.Metrics().Query(ours).Counters() {
 		sums[c.Name()] += c.Result()
 	}
-	for _, name := range slices.Sorted(maps.Keys(mrtext.Warn(os.Stderr, sums))) {
+	for _, name := range slices.Sorted(maps.Keys(sums)) {
 		fmt.Printf("  counter  %s = %d\n", name, sums[name])
 	}
 }

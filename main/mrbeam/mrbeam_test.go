@@ -53,7 +53,7 @@ func mrbeam(t *testing.T, dir string, args ...string) (stdout, stderr string, st
 }
 
 // input creates files below dir/in: in two directories, one of them empty, with words that are not
-// ASCII and bytes that are not UTF-8.
+// ASCII.
 func input(t *testing.T, dir string) (files []string) {
 	t.Helper()
 	for i, name := range []string{"a.txt", "empty", "sub/c.txt", "sub/d d.txt", "z"} {
@@ -62,7 +62,7 @@ func input(t *testing.T, dir string) (files []string) {
 		case "empty":
 			text = ""
 		case "z":
-			text = "caf\xe9 \xff\xfe \xc3\xa9t\xc3\xa9 \x00 été"
+			text = "été"
 		}
 		path := filepath.Join("in", name)
 		require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, path)), 0o755))
@@ -114,11 +114,22 @@ func TestJob(t *testing.T) {
 				"in/a.txt")
 			stdout, stderr, status := mrbeam(t, dir, args...)
 			require.Zero(t, status, stderr)
-			require.Equal(t, "warning: \"in/z\" is not text: it has NUL bytes\n", stderr)
+			require.Empty(t, stderr)
 			require.Contains(t, stdout, c.app+": 5 files on prism in ")
 			requireOutput(t, c.app, dir, out, 4, files...)
 		})
 	}
+}
+
+func TestInputThatIsNotTextNeedsAFlag(t *testing.T) {
+	dir, out := t.TempDir(), t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "z"), []byte("caf\xe9 \x00 été"), 0o644))
+	_, stderr, status := mrbeam(t, dir, "-encoding", "raw", "-nreduce", "2", "-o", out, "wc", "z")
+	require.Zero(t, status, stderr)
+	_, stderr, status = mrbeam(t, dir, "-o", out, "indexer", "z")
+	require.Equal(t, 1, status)
+	require.Contains(t, stderr, "z: it is not text in utf-8")
+	requireOutput(t, "wc", dir, out, 2, "z")
 }
 
 // With an empty input, all output files exist and are empty.

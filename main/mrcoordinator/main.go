@@ -13,12 +13,10 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"os"
 	"time"
 
 	"6.824/main/internal/mrcmd"
 	"6.824/main/internal/mrinput"
-	"6.824/main/internal/mrtext"
 	"6.824/mr"
 	"6.824/mr/store"
 	"6.824/mr/tasks"
@@ -32,7 +30,8 @@ func run(args []string) error {
 	out := f.String("o", ".",
 		"the `DIR` for output and intermediate files, which all workers must share")
 	name := f.String("app", "",
-		"accept only workers with this `APP`; if it allows that, large files are cut")
+		"accept only workers with this `APP`, not that of the first worker;\n"+
+			"if it allows that, large files are cut")
 	split := f.Int("split", 32, "with -app: cut input files larger than this many `MB`; 0: never")
 	listen := f.String("listen", mr.Socket(),
 		"the `ADDRESS` to listen at: the path of a Unix socket, or host:port")
@@ -53,10 +52,12 @@ func run(args []string) error {
 		return mrcmd.Usagef("no input files")
 	}
 	files, err := mr.Stat(f.Args()) // so that a missing file is an error now, not in a worker
+	if err == nil {
+		err = mrinput.CheckFinished(f.Args())
+	}
 	if err != nil {
 		return mrcmd.Usage(err)
 	}
-	mrinput.WarnOfUnfinishedJobs(os.Stderr, f.Args(), *out)
 	var app mr.App
 	if *name != "" {
 		if app, err = mrcmd.Lookup(*name, ""); err != nil {
@@ -125,7 +126,7 @@ func coordinate(ctx context.Context, cfg mr.Config, out, journal, listen,
 	}
 	result := c.Result()
 	slog.Info("the job is over", "maps", c.Stats().Total[tasks.Map],
-		"outputs", len(result.Outputs), "counters", mrtext.Warn(os.Stderr, result.Counters))
+		"outputs", len(result.Outputs), "counters", result.Counters)
 	return c.Err()
 }
 

@@ -21,7 +21,6 @@ import (
 	"6.824/main/internal/command"
 	"6.824/main/internal/mrcmd"
 	"6.824/main/internal/mrinput"
-	"6.824/main/internal/mrtext"
 	"6.824/mr"
 	"6.824/mr/store"
 )
@@ -48,12 +47,19 @@ func run(args []string) error {
 	}
 	defer unlock()
 	out := mr.OutputFile(0)
-	if err := dir.CheckInputs(files, func(name string) bool { return name == out }); err != nil {
+	// If this process is killed, the next job in the folder removes a file of this name.
+	temp := mr.ReduceFile("sequential", 0, 0) + ".tmp"
+	replaced := func(name string) bool { return name == out || name == temp }
+	if err := dir.CheckInputs(files, replaced); err != nil {
 		return mrcmd.Usagef("%w; mrsequential writes to the working directory", err)
 	}
-	mrinput.WarnOfUnfinishedJobs(os.Stderr, files, "")
-	// If this process is killed, the next coordinator in the folder removes a file of this name.
-	temp := mr.ReduceFile(mr.NewID(), 0, 0) + ".tmp"
+	if err := mrinput.CheckFinished(files); err != nil {
+		return mrcmd.Usage(err)
+	}
+	stamps := store.Stamp(files)
+	if err := dir.Remove(temp); err != nil {
+		return err
+	}
 	f, err := dir.Create(temp)
 	if err != nil {
 		return err
@@ -68,9 +74,8 @@ func run(args []string) error {
 		os.Remove(temp)
 		os.Exit(command.Interrupted)
 	}()
-	counters, err := mr.Sequential(app, files, store.OpenFile, f)
-	mrtext.Warn(os.Stderr, counters)
-	if err = errors.Join(err, f.Close()); err == nil {
+	_, err = mr.Sequential(app, files, store.OpenFile, f)
+	if err = errors.Join(err, f.Close(), stamps.CheckAll()); err == nil {
 		err = store.SyncFile(temp) // or a power failure could lose the earlier output too
 	}
 	if err == nil {

@@ -101,8 +101,8 @@ func Apps() string {
 func EncodingFlag(f *flag.FlagSet) *string { return f.String("encoding", "", encodingHelp) }
 
 const encodingHelp = "`NAME` of the input's encoding, such as gbk, shift_jis or windows-1252;\n" +
-	"gzip, UTF-16 and byte order marks are recognized anyway. auto: the rest is UTF-8;\n" +
-	"raw: decode nothing (default auto; for a plugin raw, with warnings)"
+	"gzip and byte order marks are recognized anyway. auto: the rest is UTF-8;\n" +
+	"raw: pass any bytes as they are (default auto; for a plugin raw)"
 
 // Lookup returns the app for a value of APP and a value of -encoding.
 func Lookup(name, encoding string) (app mr.App, err error) {

@@ -43,8 +43,8 @@ type finder struct {
 
 // Find returns the files in args and below the directories in args, sorted, and each once however
 // its directory is spelled. It prints to notes what it leaves out of those directories: links,
-// special files, work files of jobs, and earlier output in the directory out. It also prints the
-// warnings of [WarnOfUnfinishedJobs].
+// special files, work files of jobs, and earlier output in the directory out. It returns an
+// error if the input is the output of an unfinished job; see [CheckFinished].
 func Find(ctx context.Context, args []string, out string, notes io.Writer) ([]string, error) {
 	f := finder{skipped: map[string][]string{}}
 	f.out, _ = os.Stat(out)
@@ -62,7 +62,9 @@ func Find(ctx context.Context, args []string, out string, notes io.Writer) ([]st
 	}
 	files := distinct(f.files)
 	f.print(notes, files)
-	WarnOfUnfinishedJobs(notes, files, out)
+	if err := CheckFinished(files); err != nil {
+		return nil, err
+	}
 	if len(files) == 0 && f.skipped[ownOutput] != nil {
 		return nil, fmt.Errorf("no files in %v but the output of an earlier job: "+
 			"to read that, give this job another output directory with -o", args)
@@ -104,6 +106,7 @@ func (f *finder) walk(ctx context.Context, dir string) error {
 	if err := cmp.Or(err, statErr, ctx.Err()); err != nil {
 		return err
 	}
+	found := len(f.files)
 	for _, e := range entries {
 		path, why := filepath.Join(dir, e.Name()), ""
 		switch {
@@ -125,6 +128,9 @@ func (f *finder) walk(ctx context.Context, dir string) error {
 			continue
 		}
 		f.skipped[why] = append(f.skipped[why], path)
+	}
+	if len(f.files) == found && !os.SameFile(info, f.out) { // its output may be yet to come
+		return checkNoJob(dir, dir)
 	}
 	return nil
 }

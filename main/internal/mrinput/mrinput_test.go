@@ -2,6 +2,7 @@ package mrinput_test
 
 import (
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,8 +15,8 @@ import (
 
 func TestFind(t *testing.T) {
 	t.Chdir(t.TempDir())
-	require.NoError(t, os.MkdirAll("in/sub", 0o755))
-	for _, name := range strings.Fields(`a in/a in/.hidden in/sub/b in/mr-out-0
+	require.NoError(t, errors.Join(os.MkdirAll("in/sub", 0o755), os.Mkdir("done", 0o755)))
+	for _, name := range strings.Fields(`a in/a in/.hidden in/sub/b in/mr-out-0 done/mr-out-0
 		in/mr-20240101-notes in/mr-01234567-m0-1.1 in/mr-01234567-running`) {
 		require.NoError(t, os.WriteFile(name, nil, 0o644))
 	}
@@ -28,7 +29,7 @@ func TestFind(t *testing.T) {
 	const all, work = "in/.hidden in/a in/mr-20240101-notes ", "in/mr-01234567-m0-1.1 " +
 		"in/mr-01234567-running "
 	for _, c := range []struct{ args, out, read, named string }{
-		{"in", "out", all + "in/mr-out-0 in/sub/b", work + "in/ln"},
+		{"done", "out", "done/mr-out-0", ""},
 		{"in", "in", all + "in/sub/b", "in/mr-out-0 " + work + "in/ln"},
 		{"in", abs, all + "in/sub/b", "in/mr-out-0 " + work + "in/ln"},
 		{"in link", "deep/..", all + "in/sub/b", "in/mr-out-0 " + work + "in/ln"},
@@ -55,34 +56,32 @@ func TestFind(t *testing.T) {
 	require.Len(t, files, 2, "deep/../a is in/a")
 }
 
-func TestOutputOfAKilledJobGetsAWarning(t *testing.T) {
+func TestOutputOfAnUnfinishedJobIsRefused(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for _, name := range strings.Fields(`whole/mr-out-0 early/a early/mr-01234567-running
-		part/mr-out-0 part/mr-out-1 part/mr-01234567-r2-1.1 moved/mr-01234567.earlier-0`) {
+	for _, name := range strings.Fields(`whole/mr-out-0 whole/mr-probe-1 early/a
+		early/mr-01234567-running part/mr-out-0 part/mr-out-1 part/mr-01234567-r2-1.1
+		moved/mr-01234567.earlier-0`) {
 		require.NoError(t, os.MkdirAll(filepath.Dir(name), 0o755))
 		require.NoError(t, os.WriteFile(name, nil, 0o644))
 	}
-	const part = "warning: part/mr-out-* may be incomplete: a job that writes there is running " +
-		"or was killed\n"
-	for _, c := range []struct{ args, out, want string }{
-		{"whole early", "early", ""},
-		{"part", "new", part},
-		{"part/mr-out-0 part/mr-out-1", "new", part},
-		{"part/mr-out-0", "./part/", part},
-		{"whole", "part", part},
-		{"whole", "moved",
-			"warning: moved/mr-out-* may be incomplete: a job was killed while it " +
-				"replaced them; the earlier files that it had moved are moved/mr-*.earlier-*\n"},
-	} {
-		var notes strings.Builder
-		_, err := mrinput.Find(t.Context(), strings.Fields(c.args), c.out, &notes)
-		require.NoError(t, err, c)
-		warnings := ""
-		for line := range strings.Lines(notes.String()) {
-			if strings.HasPrefix(line, "warning") {
-				warnings += filepath.ToSlash(line)
-			}
+	cases := []struct{ args, out, refused string }{
+		{"whole early", "new", ""},
+		{"whole", "part", ""},
+		{"whole moved", "moved", ""},
+		{"part", "new", "part/mr-out-0"},
+		{"whole part/mr-out-1", "new", "part/mr-out-1"},
+		{"whole moved", "new", "moved"},
+	}
+	if os.Symlink("part/mr-out-1", "link") == nil {
+		cases = append(cases, struct{ args, out, refused string }{"link", "new", "link"})
+	}
+	for _, c := range cases {
+		_, err := mrinput.Find(t.Context(), strings.Fields(c.args), c.out, io.Discard)
+		if c.refused == "" {
+			require.NoError(t, err, c)
+		} else {
+			want := filepath.FromSlash(c.refused) + " is the output of an unfinished job"
+			require.ErrorContains(t, err, want, c)
 		}
-		require.Equal(t, c.want, warnings, c)
 	}
 }

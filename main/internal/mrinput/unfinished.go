@@ -2,51 +2,44 @@ package mrinput
 
 import (
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"6.824/mr"
 )
 
-// WarnOfUnfinishedJobs names the directories whose output may be incomplete, since they have the
-// work files of a job that has not ended. It looks at the directory of each input file that is a
-// job's output, and at the directory out unless that is "".
-func WarnOfUnfinishedJobs(w io.Writer, files []string, out string) {
-	var dirs []string
-	if out != "" {
-		dirs = append(dirs, out)
-	}
+// CheckFinished returns an error if one of the files is, or links to, the output of a job that has
+// not ended. Such a job's work files are still in its directory.
+func CheckFinished(files []string) error {
+	checked := map[string]bool{}
 	for _, file := range files {
-		if dir, name := filepath.Split(file); mr.IsOutputFile(name) {
-			dirs = append(dirs, dir)
+		target := file
+		if _, err := os.Readlink(file); err == nil {
+			target = resolve(file)
 		}
-	}
-	seen := map[string]bool{}
-	for _, dir := range slices.Compact(dirs) {
-		dir = Clean(dir)
-		if seen[resolve(dir)] {
+		dir, name := filepath.Split(target)
+		if !mr.IsOutputFile(name) || checked[dir] {
 			continue
 		}
-		seen[resolve(dir)] = true
-		entries, _ := os.ReadDir(dir) // out need not exist
-		var output, work, aside bool
-		for _, e := range entries {
-			output = output || mr.IsOutputFile(e.Name())
-			work = work || isWorkFile(e.Name())
-			aside = aside || mr.IsWorkFile(e.Name()) && strings.Contains(e.Name(), ".earlier-")
-		}
-		outputs := filepath.Join(dir, "mr-out-*")
-		switch {
-		case aside:
-			fmt.Fprintf(w, "warning: %s may be incomplete: a job was killed while it replaced "+
-				"them; the earlier files that it had moved are %s\n", outputs,
-				filepath.Join(dir, "mr-*.earlier-*"))
-		case output && work:
-			fmt.Fprintf(w, "warning: %s may be incomplete: a job that writes there is running "+
-				"or was killed\n", outputs)
+		checked[dir] = true
+		if err := checkNoJob(Clean(dir), file); err != nil {
+			return err
 		}
 	}
+	return nil
+}
+
+// checkNoJob returns an error about the input if dir has the work files of a job.
+func checkNoJob(dir, input string) error {
+	entries, err := os.ReadDir(dir)
+	for _, e := range entries {
+		// A probe is written before a job begins, and no later job removes it.
+		if isWorkFile(e.Name()) && !strings.Contains(e.Name(), "-probe") {
+			return fmt.Errorf("%s is the output of an unfinished job, which has left work files "+
+				"such as %s. Wait for that job, or run it again with -o %s. If you know that the "+
+				"output is whole, remove the work files", input, filepath.Join(dir, e.Name()), dir)
+		}
+	}
+	return err
 }

@@ -5,108 +5,70 @@ package mrtext
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
 	"strings"
-	"unicode/utf8"
-
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/htmlindex"
-	"golang.org/x/text/encoding/ianaindex"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/encoding/unicode/utf32"
 
 	"6.824/labrpc/labtest/textfile"
+	"6.824/main/internal/charset"
 	"6.824/mr"
 )
 
-// Decoding returns an app that reads its input as -encoding says, and warns of files that it
-// probably misreads. By default a plugin gets the bytes of its files: it may decode them itself.
+// Decoding returns an app that reads its input as -encoding says, and fails the job at a file that
+// is not such text. By default a plugin gets the bytes of its files: it may decode them itself.
 func Decoding(app mr.App, name string, plugin bool) (mr.App, error) {
-	name = strings.ToLower(name)
-	d := decoder{name: name}
-	switch name {
-	case "raw":
+	var encoding charset.Encoding
+	switch name = strings.ToLower(name); {
+	case name == "raw", name == "" && plugin:
 		return app, nil
-	case "", "auto":
-	default:
-		var err error
-		if d.encoding, err = lookup(name); err != nil {
-			return app, err
+	case name != "" && name != "auto":
+		if err := encoding.Set(name); err != nil {
+			return app, fmt.Errorf("-encoding %s: %w, or auto or raw", name, err)
 		}
 	}
-	if name != "" || !plugin {
-		app.Decode = d.decode
+	app.Encoding = encoding.String()
+	app.Decode = func(_ *mr.Task, _ string, in *bufio.Reader) (io.Reader, error) {
+		return decode(in, encoding)
 	}
-	mapf, decodes := app.Map, app.Decode != nil
+	mapf := app.Map
 	app.Map = func(t *mr.Task, file, contents string) {
-		switch problem := d.problem(contents); {
-		case problem == "":
-		case decodes:
-			warn(t, file, problem)
-		default:
-			warn(t, file, "is not UTF-8 text: give a plugin -encoding auto, NAME or raw")
+		if err := charset.CheckUTF8(contents); err != nil { // decode has seen only the start
+			t.Fail(fmt.Errorf("can't read the input %s: %w", cmp.Or(file, "stream"), advise(err)))
 		}
 		mapf(t, file, contents)
 	}
 	return app, nil
 }
 
-// lookup returns the encoding with a name of the web or of IANA; nil for UTF-8.
-func lookup(name string) (encoding.Encoding, error) {
-	e, err := htmlindex.Get(name)
-	if err != nil || e == encoding.Replacement {
-		e, _ = ianaindex.IANA.Encoding(name) // nil if unknown or unsupported
-	}
-	switch e {
-	case nil, encoding.Replacement:
-		return nil, fmt.Errorf("unknown -encoding %q; try auto, raw, gbk, gb18030, big5, "+
-			"shift_jis, euc-kr, windows-1252 or utf-16le", name)
-	case unicode.UTF8:
-		return nil, nil
-	}
-	return e, nil
-}
-
-// decoder has the encoding of files that don't identify their own.
-type decoder struct {
-	name     string
-	encoding encoding.Encoding // nil: UTF-8
-}
-
 const gzipMagic = "\x1f\x8b\x08"
 
-// decode is an [mr.App.Decode].
-func (d decoder) decode(t *mr.Task, file string, in *bufio.Reader) (text io.Reader, err error) {
+// decode unpacks and converts a file, as an [mr.App.Decode] does. The encoding is that of a file
+// without a byte order mark.
+func decode(in *bufio.Reader, encoding charset.Encoding) (io.Reader, error) {
 	start, err := peek(in)
-	if err == nil && bytes.HasPrefix(start, []byte(gzipMagic)) {
+	packed := bytes.HasPrefix(start, []byte(gzipMagic))
+	if err == nil && packed {
 		var z *gzip.Reader
 		if z, err = gzip.NewReader(in); err != nil {
 			return nil, explain(err)
 		}
 		in = bufio.NewReader(unzipped{z})
-		text = in
 		start, err = peek(in)
 	}
-	begins := func(mark string) bool { return bytes.HasPrefix(start, []byte(mark)) }
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	case begins("\xff\xfe\x00\x00"), begins("\x00\x00\xfe\xff"):
-		return utf32.UTF32(utf32.BigEndian, utf32.UseBOM).NewDecoder().Reader(in), nil
-	case textfile.UTF16(start) != nil:
-		return textfile.Decode(in), nil
-	case textfile.Binary(start) != "":
-		warn(t, file, "is "+textfile.Binary(start))
-	case d.encoding != nil && !begins("\ufeff"):
-		if looksLikeUTF8(start) {
-			warn(t, file, "looks like UTF-8, but was read as "+d.name)
-		}
-		return d.encoding.NewDecoder().Reader(in), nil
 	}
-	return text, nil
+	if format := textfile.Binary(start); format != "" {
+		return nil, fmt.Errorf("%w, but %s; %s", charset.ErrNotText, format, binaryAdvice)
+	}
+	encoding = encoding.Of(start)
+	if encoding.IsUTF8() && !packed {
+		return nil, nil
+	}
+	return advised{encoding.Reader(in)}, nil
 }
 
 func peek(in *bufio.Reader) ([]byte, error) {
@@ -117,29 +79,23 @@ func peek(in *bufio.Reader) ([]byte, error) {
 	return start, err
 }
 
-// looksLikeUTF8 reports whether the start of a file is valid UTF-8 and more than ASCII.
-func looksLikeUTF8(start []byte) (multibyte bool) {
-	for utf8.FullRune(start) {
-		r, size := utf8.DecodeRune(start)
-		if r == utf8.RuneError {
-			return false
-		}
-		start, multibyte = start[size:], multibyte || size > 1
+const binaryAdvice = "-encoding raw passes any bytes, and mr -textonly leaves out such files"
+
+// advise adds the flags that help to a [charset.ErrNotText].
+func advise(err error) error {
+	if !errors.Is(err, charset.ErrNotText) {
+		return err
 	}
-	return multibyte
+	return fmt.Errorf("%w; name its encoding, as in -encoding gbk, windows-1252 or utf-16le; %s",
+		err, binaryAdvice)
 }
 
-// problem says what is wrong with decoded text, "" if nothing.
-func (d decoder) problem(text string) string {
-	switch {
-	case strings.IndexByte(text, 0) >= 0:
-		return notText
-	case !utf8.ValidString(text):
-		return "is not UTF-8: name its encoding, as in -encoding gbk or -encoding windows-1252"
-	case d.encoding != nil && strings.Contains(text, "\ufffd"):
-		return "is not valid " + d.name
-	}
-	return ""
+// advised reads decoded text, with errors that name the flags.
+type advised struct{ r io.Reader }
+
+func (a advised) Read(b []byte) (int, error) {
+	n, err := a.r.Read(b)
+	return n, advise(err)
 }
 
 // unzipped reads a gzip file, with errors that say so.

@@ -1,6 +1,10 @@
 package mrtext_test
 
 import (
+	"compress/gzip"
+	"errors"
+	"io"
+	"os"
 	"strings"
 	"testing"
 
@@ -10,51 +14,60 @@ import (
 	"6.824/mr"
 )
 
+func packed(t *testing.T, text string) string {
+	var b strings.Builder
+	z := gzip.NewWriter(&b)
+	_, err := io.WriteString(z, text)
+	require.NoError(t, errors.Join(err, z.Close()))
+	return b.String()
+}
+
 func TestWhatMapGets(t *testing.T) {
+	t.Chdir(t.TempDir())
 	echo := mr.App{Map: func(t *mr.Task, _, contents string) { t.Emit(contents, "") }}
 	for _, c := range []struct {
-		encoding, file, text, warning string
+		encoding, file, text, refusal string
 		plugin                        bool
 	}{
-		{file: "\ufeffé", text: "é"},
+		{file: "\ufeffé\ufffd", text: "é\ufffd"},
 		{file: "\xff\xfe\x11\x62", text: "我"},
-		{file: "\xfe\xff\x62\x11", text: "我", encoding: "gbk"},
 		{file: "\ufeff我", text: "我", encoding: "gbk"},
-		{file: "c\x00a\x00t\x00", text: "cat"},
-		{file: "\xff\xfe\x00\x00\x11\x62\x00\x00", text: "我"},
 		{file: "\xce\xd2", text: "我", encoding: "GBK"},
-		{file: "\xce\xd2", text: "我", encoding: "cp936"},
-		{file: "\xce\xd2", text: "\xce\xd2", warning: "is not UTF-8: name its encoding"},
-		{file: "\xce", text: "\ufffd", encoding: "gbk", warning: "is not valid gbk"},
-		{file: "é", text: "Ã©", encoding: "latin1", warning: "looks like UTF-8"},
-		{file: "PK\x03\x04\x00", text: "PK\x03\x04\x00", warning: "is a zip archive"},
-		{file: "\x00\x00", text: "\x00\x00", warning: "is not text"},
+		{file: packed(t, "\xce\xd2"), text: "我", encoding: "gbk"},
+		{file: packed(t, "\xce\xd2"), refusal: "in utf-8; name its encoding"},
+		{file: strings.Repeat(" ", 5000) + "\xce\xd2", refusal: "in utf-8; name its encoding"},
+		{file: "c\x00a\x00t\x00", refusal: "in utf-8; name its encoding"},
+		{file: "\xce", encoding: "gbk", refusal: "in gbk; name its encoding"},
+		{file: "PK\x03\x04", encoding: "latin1", refusal: "but a zip archive"},
 		{file: "\xff\xfea\x00", text: "\xff\xfea\x00", encoding: "raw"},
-		{file: "\xff\xfea\x00", text: "\xff\xfea\x00", plugin: true, warning: "is not UTF-8 text"},
+		{file: "\xff\xfea\x00", text: "\xff\xfea\x00", plugin: true},
 		{file: "\xff\xfea\x00", text: "a", plugin: true, encoding: "auto"},
 	} {
 		app, err := mrtext.Decoding(echo, c.encoding, c.plugin)
 		require.NoError(t, err)
-		var text, warnings strings.Builder
-		counters, err := app.CallMap("f", c.file, func(key, _ string) { text.WriteString(key) })
-		require.NoError(t, err)
-		require.Equal(t, c.text, text.String())
-		require.Empty(t, mrtext.Warn(&warnings, counters))
-		if c.warning == "" {
-			require.Empty(t, warnings.String())
+		var text, streamed strings.Builder
+		_, err = app.CallMap("f", c.file, func(key, _ string) { text.WriteString(key) })
+		streamErr := mr.StreamMap(app, "f", strings.NewReader(c.file), &streamed, io.Discard)
+		if c.refusal == "" {
+			require.NoError(t, errors.Join(err, streamErr))
+			require.Equal(t, c.text, text.String())
+			require.Equal(t, c.text+"\t\n", streamed.String())
 		} else {
-			require.Regexp(t, `^warning: "f" `+c.warning+".*\n$", warnings.String())
+			require.ErrorContains(t, err, "the input f: it is not text")
+			require.ErrorContains(t, err, c.refusal)
+			require.ErrorContains(t, streamErr, c.refusal)
+			require.ErrorContains(t, err, "-encoding raw")
 		}
 
-		var out, stderr strings.Builder
-		require.NoError(t, mrtext.StreamMap(app, "f", strings.NewReader(c.file), &out, &stderr))
-		require.Equal(t, c.text+"\t\n", out.String())
-		require.Equal(t, warnings.String(), stderr.String())
+		if app.Decode != nil {
+			require.NoError(t, os.WriteFile("f", []byte(c.file), 0o644))
+			texts, err := mrtext.TextFiles(app, []string{"f"}, io.Discard)
+			require.NoError(t, err)
+			require.Equal(t, c.refusal == "", len(texts) == 1, "%.20q", c.file)
+		}
 	}
-	for _, name := range []string{"klingon", "utf-7", "iso-2022-kr"} {
-		_, err := mrtext.Decoding(echo, name, false)
-		require.ErrorContains(t, err, "unknown -encoding")
-	}
+	_, err := mrtext.Decoding(echo, "klingon", false)
+	require.ErrorContains(t, err, "-encoding klingon: unknown encoding")
 }
 
 func TestWords(t *testing.T) {
