@@ -12,15 +12,15 @@ import (
 // byteOrderMark is the character that may begin a text file to indicate its encoding.
 const byteOrderMark = '\ufeff'
 
-// sniffSize is the number of bytes at the start of a file that are used to detect its format.
-const sniffSize = 512
-
-// Decode returns a reader for the text of r in UTF-8, without a leading byte order mark. Input
-// that looks like UTF-16 is converted. Any other input is assumed to be UTF-8 already.
+// Decode returns a reader for the text of r, without a leading byte order mark. It converts UTF-16
+// that has such a mark to UTF-8, and leaves any other input as it is.
 func Decode(r io.Reader) *bufio.Reader {
 	in := peeker{Reader: bufio.NewReader(r)}
-	if order := UTF16(in.peek(sniffSize)); order != nil {
-		in.Reader = bufio.NewReader(&utf16Reader{in: in, order: order})
+	switch string(in.peek(codeUnitSize)) {
+	case "\xff\xfe":
+		in.Reader = bufio.NewReader(&utf16Reader{in: in, order: binary.LittleEndian})
+	case "\xfe\xff":
+		in.Reader = bufio.NewReader(&utf16Reader{in: in, order: binary.BigEndian})
 	}
 	const mark = string(byteOrderMark)
 	if string(in.peek(len(mark))) == mark {
@@ -29,43 +29,11 @@ func Decode(r io.Reader) *bufio.Reader {
 	return in.Reader
 }
 
-// UTF16 returns the byte order of the file whose first bytes are head, or nil if the file does not
-// look like UTF-16. To be recognized, the text must have a byte order mark or be mostly ASCII.
-func UTF16(head []byte) binary.ByteOrder {
-	head = head[:min(len(head), sniffSize)]
-	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
-		if looksLikeUTF16(head, order) {
-			return order
-		}
-	}
-	return nil
-}
-
 // The sizes of UTF-16 characters, in bytes.
 const (
 	codeUnitSize      = 2
 	surrogatePairSize = 4
 )
-
-// looksLikeUTF16 reports whether data is plausible UTF-16 text in the given byte order.
-func looksLikeUTF16(data []byte, order binary.ByteOrder) bool {
-	units := len(data) / codeUnitSize
-	if units == 0 {
-		return false
-	}
-	asciiUnits := 0
-	for i := range units {
-		unit := order.Uint16(data[i*codeUnitSize:])
-		if unit < '\t' { // These control characters indicate binary data.
-			return false
-		}
-		if unit < utf8.RuneSelf {
-			asciiUnits++
-		}
-	}
-	isMostlyASCII := asciiUnits > max(1, units/2)
-	return isMostlyASCII || order.Uint16(data) == byteOrderMark
-}
 
 // A utf16Reader converts UTF-16 to UTF-8. Unpaired surrogates and an odd final byte become U+FFFD.
 type utf16Reader struct {

@@ -1,6 +1,6 @@
-// Package textfile reads line-based files as editors and shells save them: in UTF-8 or UTF-16,
-// with or without a byte order mark, with any line ending, and with blank lines. It rejects binary
-// and oversized files without reading them in full. This package is not a stable API.
+// Package textfile reads line-based files as editors and shells save them: in UTF-8, or in UTF-16
+// with a byte order mark, with any line ending, and with blank lines. It rejects other encodings,
+// and binary and oversized files without reading them in full. This package is not a stable API.
 //
 // Every test suite depends on this package, so it imports only the standard library.
 package textfile
@@ -13,9 +13,15 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"unicode/utf8"
 )
 
 const mebibyte = 1 << 20
+
+// sniffSize is the number of bytes at the start of a file that show whether it is binary.
+const sniffSize = 512
+
+var errNotText = errors.New("this is not text in UTF-8, or in UTF-16 with a byte order mark")
 
 // Limits holds the maximum sizes that a [Scanner] accepts.
 type Limits struct {
@@ -86,7 +92,7 @@ func checkIsText(head []byte) error {
 	// Check only the first line, because a power failure may leave zeros at the end of a log.
 	firstLine, _, _ := bytes.Cut(head, []byte("\n"))
 	if bytes.IndexByte(firstLine, 0) >= 0 {
-		return errors.New("this is not text in UTF-8 or UTF-16")
+		return errNotText
 	}
 	return nil
 }
@@ -133,11 +139,22 @@ func (s *Scanner) scanLine() bool {
 	return true
 }
 
+// checkLine reports whether the current line is text, and ends the scan if it is not. A comment is
+// exempt: those of a case file have paths, which may be any bytes.
+func (s *Scanner) checkLine() bool {
+	line := s.Bytes()
+	isText := utf8.Valid(line) && bytes.IndexByte(line, 0) < 0
+	if !isText && line[0] != '#' {
+		s.err = fmt.Errorf("line %d: %w", s.lineNumber, errNotText)
+	}
+	return s.err == nil
+}
+
 // Scan advances to the next line that is not blank, and reports whether there is one.
 func (s *Scanner) Scan() bool {
 	for s.scanLine() {
 		if len(s.Bytes()) > 0 {
-			return true
+			return s.checkLine()
 		}
 	}
 	return false
@@ -147,9 +164,9 @@ func (s *Scanner) Scan() bool {
 // no line ending and is not valid JSON. A writer leaves such a line if it is killed in the middle
 // of a record.
 func (s *Scanner) ScanRecord() bool {
-	for s.Scan() {
-		if s.hasLineEnding || json.Valid(s.Bytes()) {
-			return true
+	for s.scanLine() {
+		if len(s.Bytes()) > 0 && (s.hasLineEnding || json.Valid(s.Bytes())) {
+			return s.checkLine()
 		}
 	}
 	return false
@@ -177,7 +194,7 @@ func ReadFile(path string) ([]byte, error) {
 
 	var text []byte
 	s := NewScanner(f, Limits{Line: maxSize, File: maxSize})
-	for s.scanLine() {
+	for s.scanLine() && s.checkLine() {
 		text = append(text, s.lines.Bytes()...)
 		text = append(text, '\n')
 	}

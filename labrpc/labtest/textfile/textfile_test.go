@@ -17,7 +17,7 @@ import (
 )
 
 func wide(order binary.ByteOrder, text string) string {
-	b, _ := binary.Append(nil, order, utf16.Encode([]rune(text)))
+	b, _ := binary.Append(nil, order, utf16.Encode([]rune("\ufeff"+text)))
 	return string(b)
 }
 
@@ -34,9 +34,9 @@ func TestEveryWayToSaveAFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "file")
 	for _, ending := range []string{"\n", "\r\n", "\r"} {
 		whole := strings.ReplaceAll(text, "\n", ending)
-		for _, s := range []string{whole, "\ufeff" + whole, strings.TrimSuffix(whole, ending)} {
+		for _, s := range []string{whole, strings.TrimSuffix(whole, ending)} {
 			little, big := wide(binary.LittleEndian, s), wide(binary.BigEndian, s)
-			for _, s := range []string{s, little, big} {
+			for _, s := range []string{s, "\ufeff" + s, little, big} {
 				lines, err := records(iotest.OneByteReader(strings.NewReader(s)))
 				require.NoError(t, err, "%q", s)
 				require.Equal(t, []string{"2 one é中😀", `4 {"two":2}`}, lines, "%q", s)
@@ -51,7 +51,7 @@ func TestEveryWayToSaveAFile(t *testing.T) {
 }
 
 func TestTornRecordIsSkipped(t *testing.T) {
-	for _, text := range []string{"{}\n{\"a\":", "{}\n\x00\x00\x00",
+	for _, text := range []string{"{}\n{\"a\":", "{}\n\x00\x00\x00", "{}\n\"\xe6\x88",
 		wide(binary.LittleEndian, "{}\n{") + "}"} {
 		lines, err := records(strings.NewReader(text))
 		require.NoError(t, err)
@@ -60,11 +60,15 @@ func TestTornRecordIsSkipped(t *testing.T) {
 }
 
 func TestRefusals(t *testing.T) {
+	const notText = "this is not text in UTF-8, or in UTF-16 with a byte order mark"
 	longest := strings.Repeat("x", 20)
 	for text, want := range map[string]string{
 		longest + "\r\n" + longest + "x\n": "line 2: longer than the limit of 20 bytes",
 		strings.Repeat("\n", 1001):         "the file is larger than the limit of 1000 bytes",
-		"\x00\x00\x00\x00":                 "this is not text in UTF-8 or UTF-16",
+		"\x00\x00\x00\x00":                 notText,
+		"{\x00}\x00\n\x00":                 notText,
+		"# caf\xe9\n\"caf\xe9\"\n":         "line 2: " + notText,
+		"{}\n\x00\n{}\n":                   "line 2: " + notText,
 		"\x1f\x8b\x08\x00":                 "this is a gzip archive: unpack it first",
 	} {
 		_, err := records(strings.NewReader(text))
