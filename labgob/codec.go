@@ -98,21 +98,6 @@ func (c *Codec) Decode(b []byte, v any) error { return c.decode(b, v, false) }
 // DecodeShared is like Decode, but a []byte in the value that makes up most of b is not copied.
 func (c *Codec) DecodeShared(b []byte, v any) error { return c.decode(b, v, true) }
 
-// Convert is like DecodeShared, for a variable whose type has replaced T. Besides the fields that
-// this type lacks, it drops those that have another kind of type there, at any depth. A value in an
-// interface is decoded as by Decode.
-func (c *Codec) Convert(b []byte, v any) error {
-	r, p, err := destination(v)
-	if err != nil {
-		return err
-	}
-	eng, err := cachedEngine(engineKey{c.info.wire, r.typeInfo, skipRetyped})
-	if err != nil {
-		return err
-	}
-	return eng.decodeMessage(b, r.alloc(p), true)
-}
-
 // AppendLength appends the number that precedes the elements of a slice or a string. It is for
 // callers that write a large value in pieces.
 func AppendLength(dst []byte, n int) []byte { return appendUint(dst, uint64(n)) }

@@ -51,10 +51,14 @@
 //
 // # Warnings
 //
-// Two mistakes are common and hard to find. The package logs a warning through [log/slog]
+// Three mistakes are hard to find. The package logs a warning through [log/slog]
 // the first time it sees each:
 //   - a lower-case field in a type that is sent: gob omits the field;
+//   - a field beside an embedded type that encodes itself, such as time.Time: the struct inherits
+//     that method, so gob sends only the embedded value;
 //   - decoding into a variable that is not zero: gob omits zero fields, so old values remain.
+//
+// A [LossCheck] turns the first two into errors.
 //
 // # Why this is not a wrapper around encoding/gob
 //

@@ -134,6 +134,9 @@ func (e *encoder) leaf(t *typeInfo, p unsafe.Pointer) error {
 	case kindBytes:
 		e.buf = appendBytes(e.buf, *(*[]byte)(p))
 	case kindOpaque:
+		if t.embeddedEncoder != nil && !e.hashing {
+			t.warnInheritedEncoder(p)
+		}
 		b, err := t.marshal(p)
 		switch {
 		case err == nil:

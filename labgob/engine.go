@@ -36,16 +36,7 @@ type hop struct {
 type engineKey struct {
 	wire *wireType
 	info *typeInfo
-	rule fieldRule
 }
-
-// A fieldRule says what happens to a field whose destination has another kind of type.
-type fieldRule uint8
-
-const (
-	refuseRetyped fieldRule = iota // as gob does
-	skipRetyped                    // see Codec.Convert
-)
 
 // A compiler builds engines. By gob's rules, a field is decoded into the field of the same
 // name, promoted ones included, or skipped if there is none. A signed integer can be
@@ -55,11 +46,10 @@ const (
 type compiler struct {
 	engines map[engineKey]*engine // complete or under construction, as types can be recursive
 	depth   int
-	rule    fieldRule
 }
 
 func (c *compiler) engine(w *wireType, t *typeInfo) (*engine, error) {
-	key := engineKey{w, t, c.rule}
+	key := engineKey{w, t}
 	if eng := c.engines[key]; eng != nil {
 		return eng, nil
 	}
@@ -113,10 +103,6 @@ func (c *compiler) build(eng *engine) (err error) {
 			eng.matched = true
 			to := &eng.fields[i]
 			to.engine, err = c.engine(f.typ, typeRefOf(dst.Type).typeInfo)
-			if err != nil && c.rule == skipRetyped {
-				err = nil
-				continue
-			}
 			if err != nil {
 				return inField(t, f.name, err)
 			}
@@ -155,7 +141,7 @@ func checkSettable(t reflect.Type, index []int) error {
 // compile returns the engine for key together with all engines that it uses. If one of them
 // fails, it returns none.
 func compile(key engineKey) (map[engineKey]*engine, error) {
-	c := compiler{engines: map[engineKey]*engine{}, rule: key.rule}
+	c := compiler{engines: map[engineKey]*engine{}}
 	if _, err := c.engine(key.wire, key.info); err != nil {
 		return nil, err
 	}
@@ -165,13 +151,10 @@ func compile(key engineKey) (map[engineKey]*engine, error) {
 // engines caches the engines of all codecs: it maps an engineKey to an *engine.
 var engines sync.Map
 
-// engineFor returns the engine that decodes w, the wire type of a Go type, into t.
+// engineFor returns the engine that decodes w, the wire type of a Go type, into t. It compiles
+// each engine once.
 func engineFor(w *wireType, t *typeInfo) (*engine, error) {
-	return cachedEngine(engineKey{wire: w, info: t})
-}
-
-// cachedEngine returns the engine for key, which it compiles once.
-func cachedEngine(key engineKey) (*engine, error) {
+	key := engineKey{w, t}
 	if eng, ok := engines.Load(key); ok {
 		return eng.(*engine), nil
 	}

@@ -209,38 +209,6 @@ func TestSkippedValueNeedsNoRegisteredType(t *testing.T) {
 	}
 }
 
-func TestConvertDropsOnlyRetypedFields(t *testing.T) {
-	type (
-		oldRow struct {
-			Kept  int
-			Other []int
-		}
-		newRow struct {
-			Kept  int8
-			Other []string
-		}
-		before struct {
-			A, B []int
-			Rows map[string][]oldRow
-		}
-		after struct {
-			A, B []string
-			Rows map[string][]*newRow
-		}
-	)
-	c := codecFor[before](t)
-	v := before{[]int{1}, []int{2}, map[string][]oldRow{"k": {{3, []int{4}}}}}
-	for _, b := range [][]byte{appendTo(t, c, v), named(t, v)} {
-		var got after
-		require.NoError(t, c.Convert(b, &got))
-		require.Equal(t, after{Rows: map[string][]*newRow{"k": {{Kept: 3}}}}, got)
-		require.ErrorContains(t, c.Decode(b, &got), "cannot decode")
-		require.ErrorContains(t, c.Convert(b, new(int)), "cannot decode")
-	}
-	v.Rows["k"][0].Kept = 300
-	require.ErrorContains(t, c.Convert(named(t, v), new(after)), "overflows")
-}
-
 func TestNextProcessReadsTypesThatOnlyGobKnows(t *testing.T) {
 	type (
 		plain   struct{ X int }

@@ -68,9 +68,14 @@ type typeInfo struct {
 	hash    uint64       // of the name and structure; the same in every process
 	lower   []string     // names of lower-case fields, which are not sent
 
+	// For a LossCheck.
+	unsent          []int  // indexes of lower-case fields, channels and functions
+	embeddedEncoder *field // of a struct that encodes itself: where it may inherit that from
+	lossy           bool   // a value may have a field that is not sent, at any depth
+
 	reg     atomic.Pointer[registration] // set once the type is known to be registered
 	codec   atomic.Pointer[Codec]        // set on first use
-	warned  atomic.Bool                  // the fields in lower have been reported
+	warned  atomic.Bool                  // the fields that are not sent have been reported
 	checked atomic.Bool                  // warned is true for this type and all its components
 }
 
@@ -157,6 +162,9 @@ func (b typeBuilder) build(info *typeInfo) {
 	}
 	if info.enc != marshalerNone {
 		info.encKind = kindOpaque
+		if info.kind == kindStruct {
+			info.embeddedEncoder = b.findEmbeddedEncoder(info)
+		}
 		if info.dec != marshalerNone {
 			info.kind = kindOpaque
 			return // the components do not matter
@@ -175,9 +183,11 @@ func (b typeBuilder) build(info *typeInfo) {
 			switch {
 			case !isExported(f.Name):
 				if f.Name != "_" {
-					info.lower = append(info.lower, f.Name)
+					info.lower, info.unsent = append(info.lower, f.Name), append(info.unsent, i)
 				}
-			case !isChanOrFunc(f.Type):
+			case isChanOrFunc(f.Type):
+				info.unsent = append(info.unsent, i)
+			default:
 				info.fields = append(info.fields, field{b.ref(f.Type), f.Name, i, int(f.Offset)})
 			}
 		}
@@ -259,6 +269,7 @@ func (b typeBuilder) finish() {
 	for _, t := range b {
 		t.walk(map[*typeInfo]bool{}, func(c *typeInfo) {
 			t.dynamic = t.dynamic || c.kind == kindInterface
+			t.lossy = t.lossy || c.mayLose()
 			t.mutable = t.mutable || c.encPtr || c.text
 			switch {
 			case t.err != nil || c.bad == "":

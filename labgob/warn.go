@@ -92,6 +92,17 @@ func (t *typeInfo) warnLowerCaseIn(seen map[*typeInfo]bool) {
 	t.components(func(c *typeRef) { c.warnLowerCaseIn(seen) })
 }
 
+// warnInheritedEncoder logs a warning if the struct at p loses a field because it has inherited its
+// encoding method, once per type.
+func (t *typeInfo) warnInheritedEncoder(p unsafe.Pointer) {
+	if t.warned.Load() {
+		return
+	}
+	if name := t.lostBesideEncoder(p); name != "" && t.warned.CompareAndSwap(false, true) {
+		warn(name, "field is not sent or saved: "+inheritsEncoder, "field", name)
+	}
+}
+
 // CheckDefault logs a warning if the variable that v points to is not zero. It should be
 // zero before a value is decoded into it: the sender omits zero fields, so the variable
 // keeps whatever these fields held. CheckDefault examines numbers, strings and booleans,

@@ -22,6 +22,9 @@ var (
 	storedCodecV1, _ = labgob.CodecFor(reflect.TypeFor[[]Config]())
 )
 
+// MayDrop implements rsm.Dropper. Snapshots store fields by position, and have their own versions.
+func (m *extended) MayDrop() []string { return []string{"*"} }
+
 // Formats implements rsm.Versioned. In earlier versions, op and result lack their last fields. In
 // version 1, a snapshot is only a []Config.
 func (m *extended) Formats() (int, map[int]rsm.Format[result]) {

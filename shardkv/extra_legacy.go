@@ -25,6 +25,9 @@ type upgrader struct {
 	clientsV0   *[nShards]clientsV0 // valid while finishUpgrade is set
 }
 
+// MayDrop implements rsm.Dropper. Snapshots store fields by position, and have their own versions.
+func (m *upgrader) MayDrop() []string { return []string{"*"} }
+
 // Formats implements rsm.Versioned. In version 2, op and stored only lack their last fields.
 func (m *upgrader) Formats() (int, map[int]rsm.Format[result]) {
 	return 3, map[int]rsm.Format[result]{

@@ -23,8 +23,8 @@
 //
 // A write enters the log in submit.go, waits in waiters.go, and is executed in apply.go, where
 // session.go filters out retries. open.go opens sessions. read.go and snapshot.go are the rest of
-// the lab, and command.go has the log's entries. The files extra_*.go read old data, refuse
-// operations under overload, check a machine in tests, and wrap a B-tree.
+// the lab, and command.go has the log's entries. The files extra_*.go read old data, notice lost
+// fields, refuse operations under overload, check a machine in tests, and wrap a B-tree.
 //
 // # Sessions
 //

@@ -42,7 +42,7 @@ func (s *Server[Op, Result]) checksum(sessions *Sessions[Result], state captured
 	if err != nil {
 		return 0
 	}
-	b, _, _ := envelope(s.formats.header(), 0, sessions, 0)
+	b, _, _ := envelope(s.formats.header(), machineType{}, sessions, 0)
 	_, _ = sum.Write(b)
 	_ = catchPanic(func() error {
 		_, write, err := state()

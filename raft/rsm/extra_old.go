@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"reflect"
 	"slices"
 
 	"6.824/labgob"
@@ -70,7 +71,7 @@ func cutHeader(b []byte) (h header, rest []byte, err error) {
 		}
 		*field, b = int(v), b[size:]
 	}
-	return h, b, format.Check("rsm envelope", h.envelope, envelopeWithUnsaved)
+	return h, b, format.Check("rsm envelope", h.envelope, envelopeWithFields)
 }
 
 // firstNamed is the first envelope that stores fields by name, and not by position.
@@ -80,6 +81,25 @@ const firstNamed = 4
 type snapshotV3[Result any] struct {
 	Sessions []Session[Result]
 	Machine  []byte
+}
+
+// decodeOldSnapshot decodes a snapshot of any envelope, whose results have the type Result.
+func decodeOldSnapshot[Result any](envelope int, b []byte) (snap snapshot[Result], err error) {
+	stored := reflect.TypeFor[snapshotV3[Result]]()
+	switch {
+	case envelope == 1:
+		stored = reflect.TypeFor[snapshotV1[Result]]()
+	case envelope >= firstNamed:
+		return decodeCurrent[Result](b)
+	}
+	codec, err := labgob.CodecFor(stored)
+	if err == nil {
+		err = codec.DecodeShared(b, &snap)
+	}
+	if envelope == 1 {
+		renumber(snap.Sessions)
+	}
+	return snap, err
 }
 
 // In version 1 of the envelope, a session's ID is the index of the entry that opened it, and

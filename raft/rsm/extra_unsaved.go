@@ -8,15 +8,16 @@ import (
 )
 
 // A session keeps its last result, which may be one that can't be encoded, such as an error of
-// errors.New. That must not prevent snapshots. So a snapshot leaves the result out, and lists its
-// request as unsaved. The session itself stays: all replicas must agree on which requests they
-// execute. Only a retry of that request is answered differently, with errUnsaved.
+// errors.New, or one that would lose a field. That must not prevent snapshots. So a snapshot leaves
+// the result out, and lists its request as unsaved. The session itself stays: all replicas must
+// agree on which requests they execute. Only a retry of that request is answered differently, with
+// errUnsaved. The same goes for a result that does not fit the machine's next version.
 
-// envelopeWithUnsaved is the version of a snapshot that lists such requests. All other data keeps
-// envelopeVersion.
+// envelopeWithUnsaved is the version of a snapshot that lists such requests, but no fields. Data
+// with neither keeps envelopeVersion.
 const envelopeWithUnsaved = 5
 
-var errUnsaved = fmt.Errorf("%w: it was executed, but its result could not be encoded", ErrStale)
+var errUnsaved = fmt.Errorf("%w: it was executed, but its result could not be kept", ErrStale)
 
 func (s *Session[Result]) lastRequest() Request { return Request{s.ID, s.Seq} }
 
@@ -42,9 +43,9 @@ func (ss *Sessions[Result]) checkSaved(last Request) error {
 
 // partialEnvelope is envelope without the results that can't be encoded.
 func partialEnvelope[Result any](
-	h header, typeHash uint64, sessions *Sessions[Result], size int,
+	h header, m machineType, sessions *Sessions[Result], size int,
 ) (before, after []byte, err error) {
-	snap := snapshot[Result]{Type: typeHash}
+	snap := snapshot[Result]{Type: m.hash, Fields: m.fields}
 	zeroFits := canEncode(Session[Result]{})
 	for session := range sessions.Since(0) {
 		last := session.lastRequest()
@@ -66,7 +67,39 @@ func canEncode[Result any](session Session[Result]) bool {
 	if err == nil {
 		_, err = codec.AppendNamed(nil, session)
 	}
-	return err == nil
+	return err == nil && labgob.NewLossCheck[Result]().Check(&session.Last) == nil
+}
+
+// convertResults converts the results in a snapshot by the names of their fields. It leaves out
+// each result that would lose a nonzero field.
+func convertResults[To, From any](from snapshot[From]) snapshot[To] {
+	to := withZeroResults[To](from)
+	for i, session := range from.Sessions {
+		var converted Session[To]
+		if convertByName(session, &converted) == nil {
+			to.Sessions[i] = converted
+		} else {
+			to.Unsaved = append(to.Unsaved, session.lastRequest())
+		}
+	}
+	return to
+}
+
+// convertByName encodes from, and decodes it into the variable that to points to.
+func convertByName(from, to any) error {
+	writer, err := labgob.CodecFor(reflect.TypeOf(from))
+	if err != nil {
+		return err
+	}
+	reader, err := labgob.CodecFor(reflect.TypeOf(to))
+	if err != nil {
+		return err
+	}
+	b, err := writer.AppendNamed(nil, from)
+	if err != nil {
+		return err
+	}
+	return reader.Decode(b, to)
 }
 
 // noResult stands in for a type of which not even the zero value can be encoded. Zero fields are
@@ -75,7 +108,8 @@ type noResult bool
 
 // withZeroResults converts a snapshot to another type of results, all of which are zero.
 func withZeroResults[To, From any](from snapshot[From]) snapshot[To] {
-	to := snapshot[To]{Type: from.Type, Unsaved: from.Unsaved, Machine: from.Machine}
+	to := snapshot[To]{Type: from.Type, Unsaved: from.Unsaved, Fields: from.Fields,
+		Machine: from.Machine}
 	for _, s := range from.Sessions {
 		to.Sessions = append(to.Sessions, Session[To]{ID: s.ID, Used: s.Used, Seq: s.Seq})
 	}

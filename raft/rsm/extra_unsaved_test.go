@@ -88,6 +88,8 @@ func TestSnapshotsLeaveOutResultsThatCannotBeEncoded(t *testing.T) {
 	}
 	type unexported struct{ n int }
 	testUnsaved(t, withError{Err: errors.New("no")}, withError{N: 7}, nil)
+	type halfExported struct{ N, n int }
+	testUnsaved(t, halfExported{7, 1}, halfExported{N: 7}, nil)
 	testUnsaved(t, errors.New("no"), nil, nil)
 	testUnsaved[any](t, unregistered{}, 7, nil)
 	testUnsaved(t, []*int{nil}, []*int{new(7)}, nil)

@@ -2,8 +2,6 @@ package rsm
 
 import (
 	"bytes"
-	"encoding"
-	"encoding/gob"
 	"errors"
 	"fmt"
 	"reflect"
@@ -50,8 +48,8 @@ type Format[Result any] struct {
 // NewFormat returns the format of a version whose operations and results had the types OldOp and
 // OldResult. apply executes such an operation on the current machine, and restore reads that
 // version's snapshot. The results in the snapshot's sessions are converted to Result by the names
-// of their fields. A field that Result lacks, or has with another kind of type, is dropped, but
-// not from a value in an interface. A Format belongs to one replica.
+// of their fields. A result with a nonzero field that does not fit Result is left out, so that a
+// retry of its operation fails with [ErrStale]. A Format belongs to one replica.
 func NewFormat[OldOp, OldResult, Result any](
 	apply func(OldOp) Result, restore func(snapshot []byte) error,
 ) Format[Result] {
@@ -66,17 +64,17 @@ func NewFormat[OldOp, OldResult, Result any](
 
 // formats has the formats that a replica reads.
 type formats[Result any] struct {
-	version  int // of current
-	current  Format[Result]
-	earlier  map[int]Format[Result]
-	typeHash uint64 // of the machine's type, with its exported fields at any depth
-	unnamed  bool   // recover has found data from before firstNamed
+	version int // of current
+	current Format[Result]
+	earlier map[int]Format[Result]
+	machine machineType
+	unnamed bool // recover has found data from before firstNamed
 }
 
 func newFormats[Op, Result any](m Machine[Op, Result]) formats[Result] {
 	version, earlier := formatsOf(m)
 	return formats[Result]{version, NewFormat[Op, Result](m.Apply, m.Restore), earlier,
-		labgob.Fingerprint(reflect.Zero(reflect.PointerTo(reflect.TypeOf(m))).Interface()), false}
+		machineTypeOf(m), false}
 }
 
 // of returns the format of a command or snapshot that has the header h.
@@ -127,9 +125,11 @@ func unreadable(err error) bool {
 }
 
 func (fs *formats[Result]) checkSnapshot(b []byte) error {
-	h, f, snap, err := fs.readSnapshot(b)
+	h, f, snap, err := fs.readSnapshot(b, ownDisk)
 	fs.unnamed = err == nil && h.envelope < firstNamed
-	if err != nil || snap.Type == 0 || snap.Type == fs.typeHash {
+	sameHash := snap.Type == 0 || snap.Type == fs.machine.hash
+	sameFields := snap.Fields == nil || reflect.DeepEqual(snap.Fields, fs.machine.fields)
+	if err != nil || (sameHash && sameFields) {
 		return err
 	}
 	return catchPanic(func() error { return f.restore(bytes.Clone(snap.Machine)) })
@@ -146,33 +146,4 @@ func (fs *formats[Result]) checkCommand(b raft.Raw) error {
 		_, err = f.decode(c.op)
 	}
 	return err
-}
-
-// differOnlyInFields reports whether two types are structs that are encoded by their fields, or
-// slices or maps of the same depth around such structs.
-func differOnlyInFields(a, b reflect.Type) bool {
-	const deepest = 16 // a type such as T []T has no end
-	for range deepest {
-		switch {
-		case a.Kind() == reflect.Pointer:
-			a = a.Elem()
-		case b.Kind() == reflect.Pointer:
-			b = b.Elem()
-		case a.Kind() != b.Kind() || encodesItself(a) || encodesItself(b):
-			return false
-		case a.Kind() == reflect.Slice, a.Kind() == reflect.Map && a.Key() == b.Key():
-			a, b = a.Elem(), b.Elem()
-		default:
-			return a.Kind() == reflect.Struct
-		}
-	}
-	return false
-}
-
-func encodesItself(t reflect.Type) bool {
-	switch reflect.New(t).Interface().(type) {
-	case gob.GobEncoder, encoding.BinaryMarshaler:
-		return true
-	}
-	return false
 }

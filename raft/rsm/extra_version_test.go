@@ -24,7 +24,7 @@ func TestStoredLayout(t *testing.T) {
 	require.NoError(t, format.CheckLayout(1, commandV1{}, snapshotV1[int]{}))
 	require.NoError(t, format.CheckLayout(2, snapshotV3[int]{}))
 	require.NoError(t, format.CheckLayout(3, snapshotV3[int]{}))
-	require.NoError(t, format.CheckLayout(envelopeWithUnsaved, snapshot[int]{}))
+	require.NoError(t, format.CheckLayout(envelopeWithFields, snapshot[int]{}))
 }
 
 // Version 2 of a machine inserts a field into its operations and its results.
@@ -173,23 +173,37 @@ type (
 	}
 )
 
-func TestFormatLetsAResultChangeItsFields(t *testing.T) {
+func TestFormatLetsAResultChangeItsZeroFields(t *testing.T) {
 	for _, envelope := range []int{firstNamed - 1, envelopeVersion} {
-		b := storedResult(t, envelope, receiptV1{"a", "b", 1, 2, []amountV2{{3, 4}}})
+		b := storedResult(t, envelope, receiptV1{Widened: 2, Parts: []amountV2{{N: 4}}})
 		snap, err := decodeSnapshot[receiptV1, receipt](envelope, b)
 		require.NoError(t, err, "envelope %d", envelope)
 		require.Equal(t, receipt{Widened: 2, Parts: []amountV1{{4}}}, snap.Sessions[0].Last)
+		require.Empty(t, snap.Unsaved)
 	}
 }
 
-func TestResultIsNeverDroppedAsAWhole(t *testing.T) {
+// requireLeftOut checks that the session of an old result stays, but without that result.
+func requireLeftOut[Result, Old any](t *testing.T, old Old) {
 	for _, envelope := range []int{firstNamed - 1, envelopeVersion} {
-		b := storedResult(t, envelope, 5)
-		_, err := decodeSnapshot[int, amountV1](envelope, b)
-		require.Error(t, err, "envelope %d", envelope)
-		_, err = decodeSnapshot[int, uint](envelope, b)
-		require.Error(t, err, "envelope %d", envelope)
+		snap, err := decodeSnapshot[Old, Result](envelope, storedResult(t, envelope, old))
+		require.NoError(t, err, "%+v, envelope %d", old, envelope)
+		require.Equal(t, []Session[Result]{{ID: 1, Used: 1, Seq: 1}}, snap.Sessions)
+		require.Equal(t, []Request{{1, 1}}, snap.Unsaved, "%+v, envelope %d", old, envelope)
 	}
+}
+
+func TestResultThatWouldLoseAFieldIsLeftOut(t *testing.T) {
+	for _, old := range []receiptV1{
+		{Removed: "a", Widened: 1}, {Renamed: "b"}, {Retyped: 1}, {Parts: []amountV2{{3, 4}}},
+	} {
+		requireLeftOut[receipt](t, old)
+	}
+	requireLeftOut[amountV1](t, 5)
+	requireLeftOut[uint](t, 5)
+	requireLeftOut[int8](t, 500)
+	requireLeftOut[amountV1](t, time.Unix(1, 0))
+	requireLeftOut[time.Time](t, amountV1{1})
 }
 
 func TestResultLosesNoFieldThatItsFormatLacks(t *testing.T) {
@@ -230,8 +244,15 @@ func TestMachineRemovesAField(t *testing.T) {
 
 			s := alone(t, &feeless{}, disk, limit)
 			got, err := s.Submit(t.Context(), Request{id, 1}, amountV1{5}) // a repetition
+			if fromLog := limit < 0; fromLog {
+				require.NoError(t, err)
+				require.Equal(t, amountV1{4}, got)
+			} else {
+				require.ErrorIs(t, err, ErrStale, "the stored result has a fee")
+			}
+			got, err = s.Submit(t.Context(), Request{id, 2}, amountV1{1})
 			require.NoError(t, err)
-			require.Equal(t, amountV1{4}, got)
+			require.Equal(t, amountV1{5}, got)
 		})
 	}
 }
@@ -240,7 +261,7 @@ func TestNewerEnvelopeIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disk := raft.MakePersister()
 		s := alone(t, &sumV1{}, disk, -1)
-		s.Raft().Start(raft.Raw(header{envelopeWithUnsaved + 1, 1}.append(nil)))
+		s.Raft().Start(raft.Raw(header{envelopeWithFields + 1, 1}.append(nil)))
 		synctest.Wait()
 		require.ErrorIs(t, s.Err(), format.ErrNewer)
 		require.ErrorIs(t, alone(t, &sumV1{}, disk, -1).Raft().OpenErr(), format.ErrNewer)
@@ -288,7 +309,7 @@ func TestEachVersionHasItsOwnFormat(t *testing.T) {
 		{3, []int{1}, [5]int{1, 1, none, 3, none}},
 		{3, []int{0, 2, 4}, [5]int{0, none, 2, 3, none}},
 	} {
-		fs := formats[int]{tc.version, of(tc.version), map[int]Format[int]{}, 0, false}
+		fs := formats[int]{tc.version, of(tc.version), map[int]Format[int]{}, machineType{}, false}
 		for _, version := range tc.earlier {
 			fs.earlier[version] = of(version)
 		}
@@ -328,7 +349,7 @@ func TestDiskIsCheckedAsAWhole(t *testing.T) {
 	fs := newFormats(&sumV1{})
 	good := append(fs.header().append(nil), 0, 0, 0) // opens a session
 	newer := append(header{envelopeVersion, 2}.append(nil), 0, 0, 0)
-	state, _, err := envelope(fs.header(), 0, NewSessions[amountV1](0), 0)
+	state, _, err := envelope(fs.header(), machineType{}, NewSessions[amountV1](0), 0)
 	require.NoError(t, err)
 	for bad := range 4 {
 		for _, unreadable := range [][]byte{newer, good[:1]} {

@@ -117,7 +117,7 @@ func TestOperationThatCannotBeDecodedIsRefused(t *testing.T) {
 }
 
 func TestResultTypeThatCannotBeEncodedIsAnError(t *testing.T) {
-	_, _, err := envelope(header{}, 0, NewSessions[[]chan int](0), 1)
+	_, _, err := envelope(header{}, machineType{}, NewSessions[[]chan int](0), 1)
 	require.Error(t, err)
 	_, err = decodeSnapshot[[]chan int, int](firstNamed-1, []byte{0})
 	require.Error(t, err)

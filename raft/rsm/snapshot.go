@@ -13,8 +13,9 @@ import (
 // snapshot is the content of a snapshot: the machine's state, and the sessions at the same index.
 type snapshot[Result any] struct {
 	Sessions []Session[Result] // least recently used first
-	Type     uint64            // see formats.typeHash
+	Type     uint64            // see machineType.hash
 	Unsaved  []Request         // the requests whose results are left out: see extra_unsaved.go
+	Fields   stateFields       // of the machine: see extra_fields.go
 	Machine  []byte
 }
 
@@ -153,11 +154,12 @@ func (s *Server[Op, Result]) save(index int, sessions *Sessions[Result], state c
 		return fmt.Errorf("rsm: encoding the machine's state: %w", err)
 	}
 	h := s.formats.header()
-	before, after, err := envelope(h, s.formats.typeHash, sessions, size)
+	before, after, err := envelope(h, s.formats.machine, sessions, size)
 	if err != nil {
-		s.config.Logger.Warn("the snapshot leaves out results that can't be encoded; return an "+
-			"error as a string or a code", "server", s.config.Me, "index", index, "err", err)
-		before, after, err = partialEnvelope(h, s.formats.typeHash, sessions, size)
+		s.config.Logger.Warn("the snapshot leaves out results that can't be encoded; use "+
+			"exported fields, and return an error as a string or a code",
+			"server", s.config.Me, "index", index, "err", err)
+		before, after, err = partialEnvelope(h, s.formats.machine, sessions, size)
 	}
 	if err != nil {
 		return err
@@ -195,10 +197,15 @@ func (c *counter) Write(b []byte) (int, error) {
 // envelope returns this package's part of a snapshot, such as the sessions: the bytes before and
 // after the machine's state, which has size bytes. The state is streamed between the two.
 func envelope[Result any](
-	h header, typeHash uint64, sessions *Sessions[Result], size int,
+	h header, m machineType, sessions *Sessions[Result], size int,
 ) (before, after []byte, err error) {
-	snap := snapshot[Result]{Sessions: slices.Collect(sessions.Since(0)), Type: typeHash}
+	snap := snapshot[Result]{Sessions: slices.Collect(sessions.Since(0)), Type: m.hash,
+		Fields: m.fields}
+	loss := labgob.NewLossCheck[Result]()
 	for i := range snap.Sessions {
+		if err := loss.Check(&snap.Sessions[i].Last); err != nil {
+			return nil, nil, err
+		}
 		if last := snap.Sessions[i].lastRequest(); sessions.isUnsaved(last) {
 			snap.Unsaved = append(snap.Unsaved, last)
 		}
@@ -208,7 +215,10 @@ func envelope[Result any](
 
 // encodeAround returns the bytes of a snapshot before and after a machine's state of size bytes.
 func (snap snapshot[Result]) encodeAround(h header, size int) (before, after []byte, err error) {
-	if len(snap.Unsaved) > 0 {
+	switch {
+	case len(snap.Fields) > 0:
+		h.envelope = envelopeWithFields
+	case len(snap.Unsaved) > 0:
 		h.envelope = envelopeWithUnsaved
 	}
 	codec, err := labgob.CodecFor(reflect.TypeFor[snapshot[Result]]())
@@ -232,33 +242,20 @@ func (snap snapshot[Result]) encodeAround(h header, size int) (before, after []b
 }
 
 // decodeSnapshot decodes a snapshot after its header. Its results were stored with the type Old.
-// It drops the fields of Old that do not fit Result, and refuses data that fits neither.
-func decodeSnapshot[Old, Result any](envelope int, b []byte) (snap snapshot[Result], err error) {
-	stored := reflect.TypeFor[snapshotV3[Old]]()
-	switch {
-	case envelope == 1:
-		stored = reflect.TypeFor[snapshotV1[Old]]()
-	case envelope >= firstNamed:
-		// Fields may be added within a version, so Result may have stored ones that Old lacks.
-		stored = reflect.TypeFor[snapshot[Old]]()
+// It leaves out the results that do not fit Result, and refuses data that fits neither type.
+func decodeSnapshot[Old, Result any](envelope int, b []byte) (snapshot[Result], error) {
+	// Fields may be added within a version, so Result may have stored ones that Old lacks.
+	if envelope >= firstNamed {
 		current, err := decodeCurrent[Result](b)
-		if err == nil || stored == reflect.TypeOf(current) {
+		if err == nil || reflect.TypeFor[Old]() == reflect.TypeFor[Result]() {
 			return current, err
 		}
 	}
-	codec, err := labgob.CodecFor(stored)
-	switch {
-	case err != nil:
-		return snap, err
-	case differOnlyInFields(reflect.TypeFor[Old](), reflect.TypeFor[Result]()):
-		err = codec.Convert(b, &snap)
-	default: // Convert would drop each result as a whole if its type has changed
-		err = codec.DecodeShared(b, &snap)
+	old, err := decodeOldSnapshot[Old](envelope, b)
+	if same, ok := any(old).(snapshot[Result]); ok || err != nil {
+		return same, err
 	}
-	if envelope == 1 {
-		renumber(snap.Sessions)
-	}
-	return snap, err
+	return convertResults[Result](old), nil
 }
 
 // decodeCurrent decodes a snapshot with named fields, all of which must fit Result.
@@ -272,7 +269,7 @@ func decodeCurrent[Result any](b []byte) (snap snapshot[Result], err error) {
 }
 
 // readSnapshot decodes all of a snapshot but the machine's state, which f restores.
-func (fs *formats[Result]) readSnapshot(b []byte) (
+func (fs *formats[Result]) readSnapshot(b []byte, from snapshotSource) (
 	h header, f Format[Result], snap snapshot[Result], err error,
 ) {
 	if h, b, err = cutHeader(b); err == nil {
@@ -281,12 +278,15 @@ func (fs *formats[Result]) readSnapshot(b []byte) (
 	if err == nil {
 		snap, err = f.snapshot(h.envelope, b)
 	}
+	if err == nil && h.machine == fs.version {
+		err = fs.machine.checkFields(snap.Fields, snap.Machine, from)
+	}
 	return h, f, snap, err
 }
 
 // restore replaces the state with that of a snapshot.
 func (s *Server[Op, Result]) restore(b []byte) error {
-	h, f, snap, err := s.formats.readSnapshot(b)
+	h, f, snap, err := s.formats.readSnapshot(b, anyServer)
 	if err != nil {
 		return err
 	}

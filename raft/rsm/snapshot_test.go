@@ -27,7 +27,7 @@ func encodeSnapshot[Result any](
 	if err != nil {
 		return nil, err
 	}
-	before, after, err := envelope(h, 0, all, len(machine))
+	before, after, err := envelope(h, machineType{}, all, len(machine))
 	return slices.Concat(before, machine, after), err
 }
 
@@ -41,7 +41,7 @@ func TestEnvelopeIsTheEncodingOfASnapshot(t *testing.T) {
 			got, err := encodeSnapshot(h, all, func() ([]byte, error) { return machine, nil })
 			require.NoError(t, err)
 			want, err := codec.AppendNamed(h.append(nil),
-				snapshot[string]{slices.Collect(all.Since(0)), 0, nil, machine})
+				snapshot[string]{slices.Collect(all.Since(0)), 0, nil, nil, machine})
 			require.NoError(t, err)
 			require.True(t, bytes.Equal(want, got), "%d sessions, %d bytes", sessions, size)
 

@@ -40,7 +40,7 @@ type order struct {
 type (
 	ticketV1 struct {
 		Number int
-		Name   string
+		Note   string // always empty
 		Err    error
 	}
 	ticketV2 struct {
@@ -83,7 +83,7 @@ type dispenserV1 struct{ *dispenser }
 
 func (d dispenserV1) Apply(o order) ticketV1 {
 	number, err := d.dispense(o)
-	return ticketV1{number, o.Name, err}
+	return ticketV1{Number: number, Err: err}
 }
 
 // dispenserV2 is also a Streamer, and a Shrinker that asks for early snapshots.

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"encoding/json"
 
 	"6.824/labrpc"
@@ -16,9 +15,7 @@ func (t *total) Apply(n int) int { t.N += n; return t.N }
 func (t *total) Read(int) int    { return t.N }
 func (t *total) Restore(snapshot []byte) error {
 	*t = total{}
-	d := json.NewDecoder(bytes.NewReader(snapshot))
-	d.DisallowUnknownFields() // or a renamed field would restart as zero
-	return d.Decode(t)
+	return json.Unmarshal(snapshot, t)
 }
 func (t *total) Capture() func() ([]byte, error) {
 	now := *t // Apply goes on while the snapshot is encoded

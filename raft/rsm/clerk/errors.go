@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"6.824/labrpc"
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/internal/errs"
 	"6.824/raft/rsm/service"
@@ -23,6 +24,7 @@ var (
 	//     returns that once the other servers have confirmed that the failure is at their leader,
 	//     which it takes to be among its servers. While a server is silent, they may be unable to.
 	//     The client then goes on slowly, until the context ends.
+	//   - labrpc.ErrBadType, at once, if the result would lose a field: see service.ErrBadResult.
 	//   - [ErrUnreadable] or [ErrWrongCluster].
 	ErrMaybe = errs.ErrMaybe
 
@@ -31,7 +33,8 @@ var (
 	//
 	//   - rsm.ErrTooLarge, if all calls were answered. If the servers' limits differ, a copy that
 	//     the network has made of a call may still be executed, until the next write is answered.
-	//   - labrpc.ErrBadType, if the network can't carry the request, which has never left.
+	//   - labrpc.ErrBadType, if the network can't carry the request, or the operation would lose
+	//     a field. The request has never left.
 	ErrRefused = errors.New("operation refused")
 
 	// ErrExpired means that the session is unknown, or has executed a later operation. The next
@@ -76,6 +79,8 @@ func errorOf(a *Answer, settled bool) (err error) {
 		err = ErrExpired
 	case Dropped:
 		err = errDropped
+	case BadResult:
+		err = labrpc.ErrBadType
 	case TooLarge:
 		err = rsm.ErrTooLarge
 		if settled { // otherwise a copy may still reach a server with a higher limit

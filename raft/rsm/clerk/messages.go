@@ -54,12 +54,13 @@ const (
 	Dropped      Refusal = "session expired before the request"
 	TooLarge     Refusal = "operation too large"
 	BadOp        Refusal = "bad operation"
+	BadResult    Refusal = "bad result" // the operation was executed, unlike with the others
 )
 
 // Answer is embedded in every reply. It identifies the server, the leader, and the refusal, if
 // any.
 type Answer struct {
-	Refusal Refusal // "" if the operation was executed, whatever its result
+	Refusal Refusal // "" if the reply has the operation's result, whatever that is
 	Server  int
 	Leader  int // as far as Server knows, -1 if none
 	// Followers says that followers answer reads, too, and not only the leader.
@@ -71,7 +72,7 @@ type Answer struct {
 	Unreadable string
 	// Cluster is the ID of Server's cluster, or 0 if it does not know it yet.
 	Cluster uint64
-	// Reason explains TooLarge and BadOp to people, for example with the size and the limit.
+	// Reason explains the last three refusals to people, for example with the size and the limit.
 	Reason string `json:",omitempty"`
 }
 
@@ -98,6 +99,8 @@ func AnswerOf(err error, me int, rf *raft.Raft) Answer {
 		a.Refusal = Busy
 	case errors.Is(err, rsm.ErrBadOp):
 		a.Refusal, a.Reason = BadOp, err.Error()
+	case errors.Is(err, service.ErrBadResult):
+		a.Refusal, a.Reason = BadResult, err.Error()
 	default:
 		a.Refusal = WrongLeader
 	}

@@ -9,6 +9,9 @@ import (
 // Write executes an operation once. If it may have been executed but its result is unknown, the
 // error wraps [ErrMaybe].
 func (c *Client[Op, Result]) Write(ctx context.Context, op Op) (result Result, err error) {
+	if err := c.checkWhole(&op); err != nil {
+		return result, err
+	}
 	err = c.session.Do(ctx, func(number rsm.Request) (sent int, err error) {
 		result, sent, err = c.sendUntilAnswered(ctx, number, op)
 		return sent, err

@@ -7,8 +7,10 @@ package service
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
+	"6.824/labgob"
 	"6.824/raft"
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/internal/deadline"
@@ -46,11 +48,16 @@ func (to Addressee) Context() context.Context {
 // ErrWrongCluster means that a request is meant for other servers: see [Addressee].
 var ErrWrongCluster = errors.New("wrong cluster or group")
 
+// ErrBadResult means that an operation was executed, but its result would lose a field on the way
+// to a client: see [labgob.LossCheck].
+var ErrBadResult = errors.New("the result can't be sent")
+
 // Server is one server of a replicated service.
 type Server[Op, Result any] struct {
 	machine       Machine[Op, Result]
 	rsm           *rsm.Server[Op, Result]
 	followerReads bool
+	loss          labgob.LossCheck[Result]
 }
 
 // Start starts a server. It applies each change to the configuration first.
@@ -59,7 +66,8 @@ func Start[Op, Result any](machine Machine[Op, Result], config rsm.Config,
 	for _, f := range change {
 		f(&config)
 	}
-	return &Server[Op, Result]{machine, rsm.Start(machine, config), config.Raft.ForwardReads}
+	return &Server[Op, Result]{machine, rsm.Start(machine, config), config.Raft.ForwardReads,
+		labgob.NewLossCheck[Result]()}
 }
 
 // Raft returns the server's Raft peer. The peer stops with the server. Once its Done is closed,
@@ -91,7 +99,11 @@ func (s *Server[Op, Result]) Write(to Addressee, r rsm.Request, op Op) (result R
 	if err := s.accept(to); err != nil {
 		return result, err
 	}
-	return s.rsm.Submit(to.Context(), r, op)
+	result, err = s.rsm.Submit(to.Context(), r, op)
+	if err == nil {
+		err = s.checkResult(&result)
+	}
+	return result, err
 }
 
 // Read executes a read-only operation, and stores its result. Reads are linearizable and write
@@ -100,7 +112,21 @@ func (s *Server[Op, Result]) Read(to Addressee, op *Op, result *Result) error {
 	if err := s.accept(to); err != nil {
 		return err
 	}
-	return s.rsm.Read(context.Background(), func() { *result = s.machine.Read(*op) })
+	err := s.rsm.Read(context.Background(), func() { *result = s.machine.Read(*op) })
+	if err != nil {
+		return err
+	}
+	return s.checkResult(result)
+}
+
+// checkResult returns ErrBadResult, and clears the result, if a client would not get all of it.
+func (s *Server[Op, Result]) checkResult(result *Result) error {
+	if err := s.loss.Check(result); err != nil {
+		var none Result
+		*result = none
+		return fmt.Errorf("%w: %w", ErrBadResult, err)
+	}
+	return nil
 }
 
 // UniqueID returns a positive number that no server returns again.

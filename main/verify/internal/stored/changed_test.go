@@ -112,11 +112,7 @@ func (m *mirror[Op, State]) Capture() func() ([]byte, error) {
 	return func() ([]byte, error) { return json.Marshal(m) }
 }
 
-func (m *mirror[Op, State]) Restore(b []byte) error {
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.DisallowUnknownFields()
-	return d.Decode(m)
-}
+func (m *mirror[Op, State]) Restore(b []byte) error { return json.Unmarshal(b, m) }
 
 func startMirror[Op, State any](t *testing.T, m *mirror[Op, State], disk *raft.Persister,
 	limit int) *rsm.Server[Op, Op] {
