@@ -1,12 +1,17 @@
 package machinecheck
 
-import "math/rand/v2"
+import (
+	"cmp"
+	"math/rand/v2"
+	"reflect"
+)
 
 // An Operation is an argument for Apply or for Read.
 type Operation struct {
 	Value
 	Read bool
 
+	drawn   any    // what draw has returned; no machine gets it
 	seed    uint64 // with palette, the random numbers from which it was drawn
 	palette Palette
 }
@@ -20,6 +25,17 @@ func (o Operation) method() string {
 
 // String returns the call that executes the operation.
 func (o Operation) String() string { return o.method() + "(" + o.Value.String() + ")" }
+
+// A drawnCall is the call that executes an operation as it was drawn.
+type drawnCall Operation
+
+func (c drawnCall) String() string { return Operation(c).method() + "(" + describe(c.drawn) + ")" }
+
+// changedField returns the path of a field that does not arrive as it was drawn, or "".
+func (o Operation) changedField() string {
+	return changedField(reflect.ValueOf(o.drawn), reflect.ValueOf(o.decoded()),
+		cmp.Or(typeName(o.drawn), "op"))
+}
 
 // A Palette is the random numbers that the author's function gets while it draws the operations of
 // one run. If they are few, operations meet at the same keys, however many keys there are, and
@@ -85,5 +101,5 @@ func (s *Subject) drawFrom(seed uint64, p Palette) (Operation, *Mistake) {
 			"The operation %s can't be sent to a server: %v. Use exported fields.",
 			describe(op), err)
 	}
-	return Operation{value, read, seed, p}, nil
+	return Operation{value, read, op, seed, p}, nil
 }

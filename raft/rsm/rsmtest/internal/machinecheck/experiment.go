@@ -90,10 +90,14 @@ func (m machine) answer(op Operation, copyOf copier) Answer {
 		return Answer{}
 	}
 	answer, mistake := m.instance.answer(op, copyOf)
+	var call fmt.Stringer = op
+	if m.instance.asDrawn {
+		call = drawnCall(op)
+	}
 	if mistake == nil {
-		m.e.note("%s.%v  // returns %v", m.name, op, answer)
+		m.e.note("%s.%v  // returns %v", m.name, call, answer)
 	} else {
-		m.e.note("%s.%v", m.name, op)
+		m.e.note("%s.%v", m.name, call)
 	}
 	m.e.mistake = mistake
 	return answer

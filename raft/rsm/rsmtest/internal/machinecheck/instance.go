@@ -18,6 +18,7 @@ type Instance struct {
 	machine     snapshotter
 	apply, read func(op any) (result any)
 	restored    bool // Restore has been called
+	asDrawn     bool // it gets operations as they were drawn, and not as they are decoded
 }
 
 // snapshotter has the methods of a machine that don't depend on its types.
@@ -38,8 +39,12 @@ func (in *Instance) execute(op Operation) (result any, mistake *Mistake) {
 	if op.Read {
 		method = in.read
 	}
+	argument := op.decoded()
+	if in.asDrawn {
+		argument = copyAsDrawn(op.drawn)
+	}
 	mistake = in.call(op.method(), func() error {
-		result = method(op.decoded())
+		result = method(argument)
 		return nil
 	})
 	return result, mistake

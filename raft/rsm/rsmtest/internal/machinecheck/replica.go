@@ -88,6 +88,9 @@ func (r *Replica) Capture() func() ([]byte, error) {
 	}
 }
 
+// MayDrop implements rsm.Dropper. No snapshot outlives the test.
+func (r *Replica) MayDrop() []string { return []string{"*"} }
+
 // Restore implements rsm.Machine.
 func (r *Replica) Restore(snapshot []byte) error {
 	r.ref.mu.Lock()

@@ -1,6 +1,10 @@
 package machinecheck
 
-import "time"
+import (
+	"slices"
+	"strings"
+	"time"
+)
 
 // A rule tries one thing that replication relies on, and fails the experiment if that does not
 // hold.
@@ -19,6 +23,7 @@ const ruleOfChance = 1
 var rules = []rule{
 	{try: resultsCanBeSent},
 	ruleOfChance: {try: sameCallsSameAnswers},
+	{try: operationsArriveWhole},
 	{try: readChangesNothing},
 	{try: readIgnoresClock(day)},
 	{try: applyIgnoresClock(day)},
@@ -72,6 +77,28 @@ func answersVary(in *Instance, read Operation) bool {
 		}
 	}
 	return false
+}
+
+// operationsArriveWhole finds a machine that tells an operation from its decoded copy. In all other
+// rules, machines get only such copies, as replicas do.
+func operationsArriveWhole(e *experiment, t trial) {
+	ops := t.ops(early, late, probe)
+	var changed []string
+	for _, op := range ops {
+		if field := op.changedField(); field != "" && !slices.Contains(changed, field) {
+			changed = append(changed, field)
+		}
+	}
+	if changed == nil {
+		return
+	}
+	drawn := e.newMachine("drawn", nil)
+	drawn.instance.asDrawn = true
+	if _, differ := e.differ(drawn, e.newMachine("decoded", nil), ops); differ {
+		e.fail(Encodable, "Encoding changes %s, and the machine answers differently for that. An "+
+			"empty slice and a pointer to a zero value arrive as nil, so say in another field "+
+			"whether a value is set.", strings.Join(changed, ", "))
+	}
 }
 
 func readChangesNothing(e *experiment, t trial) {

@@ -2,7 +2,6 @@ package machinecheck
 
 import (
 	"bytes"
-	"cmp"
 	"encoding"
 	"encoding/gob"
 	"encoding/json"
@@ -32,8 +31,8 @@ func newValue(c codec, v any) (Value, error) {
 	if err != nil {
 		return Value{}, err
 	}
-	if field := unsentField(reflect.ValueOf(v)); field != "" {
-		return Value{}, fmt.Errorf("labgob leaves out the field %s", field)
+	if err := c.checkLoss(v); err != nil {
+		return Value{}, err
 	}
 	_, err = c.decode(value.encoded)
 	return value, err
@@ -111,6 +110,7 @@ func typeName(v any) string {
 type codec interface {
 	encode(v any) ([]byte, error)
 	decode(b []byte) (any, error)
+	checkLoss(v any) error
 }
 
 type codecOf[T any] struct{}
@@ -136,50 +136,12 @@ func (codecOf[T]) decode(b []byte) (any, error) {
 	return m.Value, err
 }
 
+func (codecOf[T]) checkLoss(v any) error { return labgob.NewLossCheck[T]().Check(new(as[T](v))) }
+
 // as returns the T in v. If T is an interface, v may be nil.
 func as[T any](v any) T {
 	t, _ := v.(T)
 	return t
-}
-
-// unsentField returns the name of a field in v that has a value which labgob silently leaves out,
-// or "" if there is none. labgob must have encoded v, which is then free of cycles.
-func unsentField(v reflect.Value) string {
-	switch v.Kind() {
-	case reflect.Pointer, reflect.Interface:
-		return unsentField(v.Elem())
-	case reflect.Struct:
-		return unsentInStruct(v)
-	case reflect.Slice, reflect.Array, reflect.Map:
-		if encodesItself(v.Type()) {
-			return ""
-		}
-		for key, element := range v.Seq2() {
-			if name := cmp.Or(unsentField(key), unsentField(element)); name != "" {
-				return name
-			}
-		}
-	}
-	return ""
-}
-
-func unsentInStruct(v reflect.Value) string {
-	if encodesItself(v.Type()) {
-		return ""
-	}
-	for i := range v.NumField() {
-		field := v.Field(i)
-		if field.IsZero() {
-			continue
-		}
-		if !field.CanInterface() || field.Kind() == reflect.Chan || field.Kind() == reflect.Func {
-			return v.Type().String() + "." + v.Type().Field(i).Name
-		}
-		if name := unsentField(field); name != "" {
-			return name
-		}
-	}
-	return ""
 }
 
 func encodesItself(t reflect.Type) bool {
