@@ -4,6 +4,7 @@ import (
 	"net"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // grpcScheme matches the addresses that gRPC accepts besides HOST:PORT.
@@ -22,14 +23,24 @@ func validAddress(address string) bool {
 	return err == nil && number != 0
 }
 
-// onAnotherMachine reports whether an address is known not to belong to this machine.
-func onAnotherMachine(address string) bool {
+// isTunnel reports whether an endpoint is a Unix socket. Job servers listen on TCP, so such a
+// socket is the near end of a tunnel.
+func isTunnel(endpoint string) bool { return strings.HasPrefix(endpoint, "unix:") }
+
+// onAnotherMachine reports whether an endpoint is known not to belong to this machine.
+func onAnotherMachine(endpoint string) bool {
+	ips := lookup(endpoint)
+	return isTunnel(endpoint) || len(ips) > 0 && !slices.ContainsFunc(ips, mayBeOwn)
+}
+
+// lookup returns the IP addresses of a HOST:PORT, or none if they are not known.
+func lookup(address string) []net.IP {
 	host, _, err := net.SplitHostPort(address)
 	if err != nil || grpcScheme.MatchString(address) {
-		return false
+		return nil
 	}
-	ips, err := net.LookupIP(host)
-	return err == nil && !slices.ContainsFunc(ips, mayBeOwn)
+	ips, _ := net.LookupIP(host)
+	return ips
 }
 
 // mayBeOwn reports whether ip belongs to this machine, or the system does not tell.

@@ -28,7 +28,7 @@ func TestCombinationsOfFlags(t *testing.T) {
 		{"environment_type=LOOPBAK", ".", "-environment_type must be"},
 		{"environment_type=loopback endpoint=127.0.0.1:1 async=true", ".", "workers that outlive"},
 		{"environment_type=LOOPBACK endpoint=192.0.2.1:1", ".", "on this machine"},
-		{"environment_type=LOOPBACK endpoint=unix:///prism", ".", ""},
+		{"environment_type=LOOPBACK endpoint=unix:///prism", ".", "on this machine"},
 		{"endpoint=http://127.0.0.1:1", ".", "must be HOST:PORT"},
 		{"endpoint=127.0.0.1:1", ".", "workers in containers"},
 		{"runner=universal endpoint=127.0.0.1:1", ".", "can't write to a local directory"},
@@ -93,6 +93,7 @@ func TestPrismOnAnotherMachineCallsItselfLocalhost(t *testing.T) {
 	service := newJobService("192.0.2.1:8073")
 	require.True(t, service.isAt("localhost:8073"))
 	require.False(t, service.isAt("localhost:8098"))
+	require.False(t, service.isAt("localhost:73"))
 }
 
 func TestStandardInputNeedsOwnProcess(t *testing.T) {

@@ -9,6 +9,8 @@ import (
 	"github.com/apache/beam/sdks/v2/go/pkg/beam"
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/options/jobopts"
 	"github.com/apache/beam/sdks/v2/go/pkg/beam/util/grpcx"
+
+	"6.824/labrpc/labtest/freeport"
 )
 
 // cancelTimeout is how long a job service may take to cancel a job.
@@ -19,17 +21,21 @@ const cancelTimeout = 10 * time.Second
 func (e engine) execute(ctx context.Context, p *beam.Pipeline) (beam.PipelineResult, error) {
 	*jobopts.EnvironmentType = string(e.environment)
 	*jobopts.JobName = jobopts.GetJobName()
-	if e.embedded || e.environment == loopback {
-		// Each run of Beam leaves an empty file in the temporary directory.
-		temp, err := os.MkdirTemp("", "mrbeam-")
+	if e.environment == loopback {
+		address, stop, err := startPool()
 		if err != nil {
 			return nil, err
 		}
-		defer os.RemoveAll(temp)
-		os.Setenv("TMPDIR", temp)
+		defer stop()
+		*jobopts.EnvironmentType, *jobopts.EnvironmentConfig = string(external), address
+		*jobopts.WorkerBinary = os.DevNull // Beam would compile one, which nobody runs.
 	}
 	if e.embedded {
-		endpoint, err := startPrism()
+		port, err := freeport.Reserve(1) // An outgoing connection could hold any other on ::1.
+		if err != nil {
+			return nil, err
+		}
+		endpoint, err := startPrism(port)
 		if err != nil {
 			return nil, err
 		}

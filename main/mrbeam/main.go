@@ -2,6 +2,7 @@
 // that runs such pipelines. README.md says what has been tested on which engine.
 //
 //	mrbeam [-runner prism] [-nreduce N] [-o DIR] [-nocombine] [-v] [BEAM'S FLAGS] APP FILE-OR-DIR...
+//	mrbeam -serve PORT
 //
 // APP is words, an application in mr/apps, or the path of a plugin, *.so, that exports Map
 // and Reduce. A directory stands for all files below it. Files and DIR may also be URLs of a file
@@ -19,6 +20,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"math"
 	"strings"
 
 	"github.com/apache/beam/sdks/v2/go/pkg/beam"
@@ -46,6 +48,8 @@ var (
 		mrcmd.NoCombineHelp)
 	encoding = mrcmd.EncodingFlag(flag.CommandLine)
 	verbose  = flag.Bool("v", false, "show the log of Prism in this process")
+	serve    = flag.Int("serve", 0,
+		"run no job, but be a Prism for your jobs, on this `PORT` of loopback")
 )
 
 func run(args []string) error {
@@ -59,6 +63,14 @@ func run(args []string) error {
 	// In a worker started by an engine this does not return. A worker has no APP argument: the
 	// name is in the functions that it receives.
 	beam.Init()
+	if *serve != 0 {
+		if name != "" || *serve < 0 || *serve > math.MaxUint16 {
+			return mrcmd.Usagef("-serve takes a port from 1 to 65535, and no APP")
+		}
+		return mrcmd.Interruptible(func(ctx context.Context) error {
+			return servePrism(ctx, *serve)
+		})
+	}
 	var jobErr error
 	err = mrcmd.Interruptible(func(ctx context.Context) error {
 		j, err := newJob(ctx, name, rest)

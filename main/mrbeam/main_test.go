@@ -25,6 +25,7 @@ const (
 	asCommand       role = "mrbeam"
 	asBoot          role = "boot"
 	asServer        role = "server"
+	asFarMachine    role = "far"   // It serves Prism behind a tunnel, in a network of its own.
 	asProbe         role = "probe" // It only tries to set up its namespaces.
 	asIsolatedTests role = "tests" // It runs the tests in its network namespace.
 )
@@ -47,8 +48,10 @@ func TestMain(m *testing.M) {
 	case asBoot:
 		boot()
 	case asServer:
-		serve()
+		serveUnchanged()
 		return
+	case asFarMachine:
+		beFarMachine()
 	case asProbe:
 		must(enableLoopback())
 		must(hide(os.TempDir()))
@@ -67,8 +70,8 @@ func must(err error) {
 	}
 }
 
-// serve runs Beam's unchanged job server, on all interfaces, until the standard input ends.
-func serve() {
+// serveUnchanged runs Beam's own job server until the standard input ends.
+func serveUnchanged() {
 	port, err := strconv.Atoi(os.Args[1])
 	must(err)
 	_, err = beamprism.CreateJobServer(context.Background(), beamprism.Options{Port: port})

@@ -246,6 +246,8 @@ func TestBadUse(t *testing.T) {
 		{"-template_location there wc in", "need -runner dataflow", 2},
 		{"-resource_hints fast wc in", "-resource_hints: ", 2},
 		{"-job_name été wc in", "-job_name must be printable ASCII", 2},
+		{"-serve 8073 wc in", "-serve takes a port", 2},
+		{"-serve 65536", "-serve takes a port", 2},
 		{"-worker wc in", "-worker is for engines", 2},
 		{"-environment_type PROCESS wc in", "PROCESS needs -environment_config", 2},
 		{"-environment_type PROCESS -environment_config boot wc in", "syntax error", 2},

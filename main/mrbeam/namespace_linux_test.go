@@ -8,6 +8,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"6.824/labrpc/tcp/sameuser/usertest"
 )
 
 // rerunIsolated runs the tests in a new network namespace and exits with their status. It returns
@@ -29,13 +31,22 @@ func rerunIsolated() error {
 func isolated(r role) *exec.Cmd {
 	cmd := exec.Command("/proc/self/exe", os.Args[1:]...)
 	cmd.Env = append(os.Environ(), r.env())
+	users := 1
+	if os.Getuid() == 0 {
+		users = usertest.Stranger + 1
+	}
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNET,
-		UidMappings: []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}},
+		UidMappings: []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: users}},
 		GidMappings: []syscall.SysProcIDMap{{HostID: os.Getgid(), Size: 1}},
 		Pdeathsig:   syscall.SIGKILL,
 	}
 	return cmd
+}
+
+// giveOwnNetwork makes a command start in a new network namespace.
+func giveOwnNetwork(cmd *exec.Cmd) {
+	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
 }
 
 // enableLoopback brings up the only interface of a new network namespace.

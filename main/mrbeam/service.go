@@ -2,10 +2,14 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"net"
 	"os"
+	"slices"
+	"strings"
+	"sync/atomic"
 	"time"
 
 	jobpb "github.com/apache/beam/sdks/v2/go/pkg/beam/model/jobmanagement_v1"
@@ -13,6 +17,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/credentials/insecure"
+
+	"6.824/labrpc/tcp/sameuser"
 )
 
 // A jobService is the server at -endpoint. Beam neither cancels a job nor returns its ID before it
@@ -22,6 +28,8 @@ type jobService struct {
 	// jobID holds one value, which is empty until the job has started. Taking it out delays the
 	// start, so a cancellation can't overtake it.
 	jobID chan string
+	// refusal is set if the server belongs to a user who is not trusted.
+	refusal atomic.Pointer[sameuser.Refusal]
 }
 
 func newJobService(endpoint string) *jobService {
@@ -36,17 +44,32 @@ func (s *jobService) client() (*grpc.ClientConn, error) {
 	if !grpcScheme.MatchString(target) {
 		target = "passthrough:///" + target
 	}
-	return grpc.NewClient(target,
+	options := []grpc.DialOption{
 		grpc.WithUnaryInterceptor(s.recordID),
 		grpc.WithTransportCredentials(insecure.NewCredentials()),
-		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(math.MaxInt32)))
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(math.MaxInt32)),
+	}
+	if slices.ContainsFunc(lookup(s.endpoint), net.IP.IsLoopback) {
+		options = append(options, grpc.WithContextDialer(s.dialLoopback))
+	}
+	return grpc.NewClient(target, options...)
+}
+
+// dialLoopback notes a refusal, which gRPC would only retry.
+func (s *jobService) dialLoopback(ctx context.Context, address string) (net.Conn, error) {
+	conn, err := sameuser.Dial(ctx, address)
+	if refusal, ok := errors.AsType[sameuser.Refusal](err); ok {
+		s.refusal.Store(&refusal)
+	}
+	return conn, err
 }
 
 // isAt reports whether an address that Beam dials means this service. Prism calls itself localhost
 // when it asks for the worker's binary, even to a command on another machine.
 func (s *jobService) isAt(address string) bool {
-	_, port, err := net.SplitHostPort(s.endpoint)
-	return address == s.endpoint || (err == nil && address == "localhost:"+port)
+	port, isLocalhost := strings.CutPrefix(address, "localhost:")
+	mayBeItsPort := isTunnel(s.endpoint) || strings.HasSuffix(s.endpoint, ":"+port)
+	return address == s.endpoint || isLocalhost && mayBeItsPort
 }
 
 // dial stands in for [grpcx.Dial]. It waits for a server that may still be starting, and says so.
@@ -62,6 +85,10 @@ func (s *jobService) dial(ctx context.Context, endpoint string,
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	for state := conn.GetState(); state != connectivity.Ready; state = conn.GetState() {
+		if refusal := s.refusal.Load(); refusal != nil {
+			conn.Close()
+			return nil, fmt.Errorf("the job service at %s: %w", endpoint, refusal)
+		}
 		if state == connectivity.TransientFailure {
 			fmt.Fprintf(os.Stderr, "waiting up to %.0f s for a job service at %s\n",
 				timeout.Seconds(), endpoint)

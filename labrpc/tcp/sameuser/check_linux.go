@@ -117,7 +117,8 @@ func addrPort(addr net.Addr) netip.AddrPort {
 // owner returns the user who owns a socket that has a file.
 func (s socket) owner() (uid uint32, err error) {
 	if shared, ok := sharedID(); ok && s.UID == shared {
-		return 0, unknownUser(fmt.Errorf("all users outside this namespace have the ID %d", shared))
+		reason := fmt.Errorf("all users outside this namespace have the ID %d", shared)
+		return 0, unknownUser(reason)
 	}
 	return s.UID, nil
 }

@@ -1,4 +1,4 @@
-// Package usertest lets a test open sockets as another user of the machine. It is not a stable API.
+// Package usertest lets a test open sockets as another user. It is not a stable API.
 package usertest
 
 import (
