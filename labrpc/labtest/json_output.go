@@ -3,7 +3,6 @@ package labtest
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
 	"os"
 	"slices"
 	"sync"
@@ -11,14 +10,12 @@ import (
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/cover"
+	"6.824/labrpc/labtest/seal"
 	"6.824/labrpc/labtest/sim"
 )
 
 // This file writes the JSON lines of -lab.results and -lab.list, which programs such as the lab
 // command read. Package contract defines their formats.
-
-// resultsMu serializes this process's writes to the file of -lab.results.
-var resultsMu sync.Mutex
 
 // writeResult appends res, with the code coverage of its run, to the file of -lab.results. It does
 // nothing if that flag is not set.
@@ -40,14 +37,16 @@ func appendResult(path string, res *contract.Result) error {
 		return err
 	}
 
-	resultsMu.Lock()
-	defer resultsMu.Unlock()
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return err
 	}
-	_, err = file.Write(append(line, '\n'))
-	return errors.Join(err, file.Close())
+	return errors.Join(seal.WriteLine(file, string(line)), file.Close())
+}
+
+// printListed prints a line of -lab.list.
+func printListed(line string) {
+	_ = seal.WriteLine(os.Stdout, line) // The reader notices a missing line.
 }
 
 // printedDeclarations is the set of lines that listDeclared has printed. It is global because each
@@ -66,7 +65,7 @@ func listDeclared(s *Suite) {
 		line := contract.Declared + scenarioJSON(s, sc, "")
 		_, isRepeat := printedDeclarations.LoadOrStore(line, true)
 		if !isRepeat {
-			fmt.Println(line)
+			printListed(line)
 		}
 	}
 }

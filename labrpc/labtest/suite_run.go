@@ -1,13 +1,13 @@
 package labtest
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"testing"
 
 	"6.824/labrpc/labtest/fault"
+	"6.824/labrpc/labtest/seal"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -31,6 +31,9 @@ func (s *Suite) Run(t *testing.T) {
 	// during a run belongs to the run's synctest bubble, and can't be used outside of it.
 	t.Context().Done()
 
+	if *flags.list && seal.IsOn() {
+		listDeclared(s) // The code under test could cut the list short.
+	}
 	for _, sc := range s.Scenarios {
 		t.Run(sc.Name, func(t *testing.T) {
 			subtests = append(subtests, t)
@@ -92,7 +95,7 @@ func (s *Suite) runScenario(t *testing.T, sc Scenario) {
 	sc = s.scenarioToRun(sc).withDefaultLimit()
 	sc.Skip = s.decideSkip(t, sc)
 	if *flags.list {
-		fmt.Println(scenarioJSON(s, sc, t.Name()))
+		printListed(scenarioJSON(s, sc, t.Name()))
 		return
 	}
 

@@ -21,6 +21,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
+
+	"6.824/labrpc/labtest/seal"
 )
 
 // Commands are the commands of an implementation whose coordinator and workers are processes. They
@@ -89,16 +91,35 @@ func (c Commands) checkAnySocket(t *testing.T) {
 	all.check(t)
 }
 
+// runCheck runs a check as a subtest. The code under test can print whatever package testing does,
+// so for a grade, runCheck also prints a signed line if the check passes.
+func runCheck(t *testing.T, name string, check func(*testing.T)) {
+	t.Run(name, func(t *testing.T) {
+		check(t)
+		if seal.IsOn() && !t.Failed() {
+			require.NoError(t, seal.WriteLine(ownLine{}, "--- PASS: "+t.Name()+" (0s)"))
+		}
+	})
+}
+
+// ownLine writes to standard output, after it has ended a line that another process has begun.
+type ownLine struct{}
+
+func (ownLine) Write(line []byte) (int, error) {
+	_, err := fmt.Printf("\n%s", line)
+	return len(line), err
+}
+
 func (c *checker) check(t *testing.T) {
 	t.Helper()
 	for _, app := range []string{"wc", "indexer"} {
-		t.Run(app, func(t *testing.T) {
+		runCheck(t, app, func(t *testing.T) {
 			s := c.stage(t, checkWithin)
 			s.job(app, 3)
 			s.requireSame(s.sequential(app), s.output(), notSequential)
 		})
 	}
-	t.Run("map parallelism", func(t *testing.T) {
+	runCheck(t, "map parallelism", func(t *testing.T) {
 		s := c.stage(t, checkWithin)
 		s.job("mtiming", 2)
 		out := s.output()
@@ -106,19 +127,19 @@ func (c *checker) check(t *testing.T) {
 			"not both workers have mapped:\n%s", out)
 		require.Regexp(t, `(?m)^parallel-.* 2`, out, "map tasks did not run in parallel")
 	})
-	t.Run("reduce parallelism", func(t *testing.T) {
+	runCheck(t, "reduce parallelism", func(t *testing.T) {
 		s := c.stage(t, checkWithin)
 		s.job("rtiming", 2)
 		out := s.output()
 		require.GreaterOrEqual(t, len(regexp.MustCompile(`(?m)^[a-z] 2`).FindAllString(out, -1)),
 			2, "reduce tasks did not run in parallel:\n%s", out)
 	})
-	t.Run("job count", func(t *testing.T) {
+	runCheck(t, "job count", func(t *testing.T) {
 		s := c.stage(t, checkWithin)
 		s.job("jobcount", 4)
 		require.Equal(t, "a 8\n", s.output(), "map tasks were not run once each")
 	})
-	t.Run("early exit", func(t *testing.T) {
+	runCheck(t, "early exit", func(t *testing.T) {
 		s := c.stage(t, checkWithin)
 		coordinator, workers := s.start("early_exit", 3)
 		exited := make(chan string, 4)
@@ -135,7 +156,7 @@ func (c *checker) check(t *testing.T) {
 		s.requireSame(then, s.output(), "the output has changed after "+who+" had exited")
 		s.requireSame(s.sequential("early_exit"), then, notSequential)
 	})
-	t.Run("crash", func(t *testing.T) {
+	runCheck(t, "crash", func(t *testing.T) {
 		s := c.stage(t, crashWithin)
 		s.crash()
 		s.requireSame(s.sequential("nocrash"), s.output(), notSequential)

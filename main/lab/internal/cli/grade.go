@@ -13,6 +13,7 @@ import (
 	"6.824/main/internal/outfile"
 	"6.824/main/internal/screen"
 	"6.824/main/internal/suggest"
+	"6.824/main/lab/internal/build/gotool"
 	"6.824/main/lab/internal/build/suites"
 	"6.824/main/lab/internal/grade"
 	"6.824/main/lab/internal/grade/handin"
@@ -93,6 +94,9 @@ func (c *gradeCommand) run(ctx context.Context, out screen.Screen) error {
 	host := newGradeHost(ws, &c.grader, c.policy.hints, c.shrinkBudget)
 	submissions, stored, err := c.listSubmissions(ctx)
 	if err != nil {
+		return err
+	}
+	if err := gotool.CheckCanGrade(c.grader.LibraryDir); err != nil {
 		return err
 	}
 	if err := c.setUpContainment(ctx); err != nil {

@@ -39,15 +39,19 @@ func (f *containmentFlag) Set(value string) error {
 	return nil
 }
 
-// containmentKind returns the kind that -contain asks for. By default, only the user's own code is
-// not contained. That is one folder, graded neither for Gradescope nor with secret seeds.
-func (o *gradeOptions) containmentKind() sandbox.Kind {
-	if o.containment.isSet {
-		return o.containment.kind
-	}
+// isOwnCode reports whether the user grades their own code. That is one folder, graded neither for
+// Gradescope nor with secret seeds, which the user has not asked to contain.
+func (o *gradeOptions) isOwnCode() bool {
 	info, err := os.Stat(o.codePath)
-	if err == nil && info.IsDir() && !o.forGradescope() && o.policy.Secret == "" {
-		return sandbox.None
+	return err == nil && info.IsDir() && !o.forGradescope() && o.policy.Secret == "" &&
+		o.containment.kind == sandbox.None
+}
+
+// containmentKind returns the kind that -contain asks for. By default, only the user's own code is
+// not contained.
+func (o *gradeOptions) containmentKind() sandbox.Kind {
+	if o.containment.isSet || o.isOwnCode() {
+		return o.containment.kind
 	}
 	return sandbox.Bubblewrap
 }
@@ -55,6 +59,7 @@ func (o *gradeOptions) containmentKind() sandbox.Kind {
 // setUpContainment makes the grader contain the submissions, or returns an error if this machine
 // can't. The grader must have its host.
 func (c *gradeCommand) setUpContainment(ctx context.Context) error {
+	c.grader.IsOwnCode = c.isOwnCode()
 	kind := c.containmentKind()
 	if kind == sandbox.None {
 		return nil

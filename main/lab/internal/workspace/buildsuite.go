@@ -99,6 +99,7 @@ func (ws *Workspace) describeBinary(id int, suite suites.Suite,
 		TraceDir:      filepath.Join(ws.Traces, traceSubdir),
 		MemoryLimit:   ws.memoryLimit,
 		Sandbox:       ws.sandbox,
+		Sealed:        ws.sealed,
 		ReproTemplate: suiteRerunCommand(suite, opt),
 	}
 	if ws.sandbox != nil {

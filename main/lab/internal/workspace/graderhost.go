@@ -81,6 +81,7 @@ func (h *Host) workspaceFor(target grader.Target) *Workspace {
 	ws.bypassCache = true
 	ws.memoryLimit = h.grader.MemoryMB * bytesPerMB
 	ws.sandbox = target.Sandbox
+	ws.sealed = target.Sealed
 	if target.Sandbox.Contains() {
 		ws.Tool = ws.Tool.ConfinedTo(target.Scratch, ws.Catalog.Root)
 	}
@@ -121,6 +122,7 @@ func (h *Host) buildAsProcesses(ctx context.Context, target grader.Target, reaso
 	binary := withShortHangTimeout(built.Binary)
 	binary.MemoryLimit = ws.memoryLimit
 	binary.Sandbox = ws.sandbox
+	binary.Sealed = ws.sealed
 	binary.Dir = target.Repo.Dir("mr") // The code may write there, even in a sandbox.
 	return &grader.BuildResult{
 		Binary:        binary,

@@ -26,14 +26,23 @@ type Package struct {
 	XTestImports []string // imports of XTestGoFiles
 	Module       *Module
 	Error        *PackageError
+	DepOnly      bool // whether no pattern matches the package
+
+	// The names of the files that are not tests, by kind.
+	GoFiles, CgoFiles, SFiles, HFiles, SysoFiles, SwigFiles, SwigCXXFiles []string
 }
 
 // packageFields lists the fields of [Package] for the -json flag of "go list".
 const packageFields = "ImportPath,Dir,Name,Doc,Imports,TestImports,XTestImports,TestGoFiles," +
-	"XTestGoFiles,Module,Error"
+	"XTestGoFiles,Module,Error,DepOnly,GoFiles,CgoFiles,SFiles,HFiles,SysoFiles,SwigFiles," +
+	"SwigCXXFiles"
 
 // A Module identifies the module that contains a package.
-type Module struct{ Path, Dir string }
+type Module struct {
+	Path, Dir string
+	Version   string  // "" for the main module
+	Replace   *Module // the module that takes its place, or nil
+}
 
 // A PackageError says why a package could not be loaded.
 type PackageError struct {
@@ -43,6 +52,11 @@ type PackageError struct {
 
 // HasTests reports whether the package has test files.
 func (p Package) HasTests() bool { return len(p.TestGoFiles)+len(p.XTestGoFiles) > 0 }
+
+// MachineCodeFiles returns the names of the package's files of assembly, objects and SWIG.
+func (p Package) MachineCodeFiles() []string {
+	return slices.Concat(p.SFiles, p.SysoFiles, p.SwigFiles, p.SwigCXXFiles)
+}
 
 // WithImmutableRoot returns a tool that caches the results of [Tool.List] on disk whenever it runs
 // in or below root. The files below root must never change, as in a directory that is named after

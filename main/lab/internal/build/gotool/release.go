@@ -9,8 +9,12 @@ import (
 	"strconv"
 )
 
-// oldestRelease is the oldest release of the library whose test binaries lab can build and read.
-const oldestRelease = 9
+const (
+	// oldestRelease is the oldest release of the library whose tests lab can build and read.
+	oldestRelease = 9
+	// oldestForGrades is the first release whose suites sign their results.
+	oldestForGrades = 10
+)
 
 // releaseConstant matches the declaration of contract.Release.
 var releaseConstant = regexp.MustCompile(`(?m)^const Release = (\d+)`)
@@ -21,13 +25,22 @@ func checkRelease(packages []dependency) error {
 	i := slices.IndexFunc(packages, func(pkg dependency) bool {
 		return pkg.plainImportPath() == "6.824/labrpc/labtest" && pkg.Dir != ""
 	})
-	if i < 0 || releaseOf(packages[i].Dir) >= oldestRelease {
+	if i < 0 {
 		return nil
 	}
-	library := filepath.Dir(filepath.Dir(packages[i].Dir))
-	return fmt.Errorf("the library in %s is older than release %d, which lab needs: "+
-		"point the \"replace 6.824\" of go.mod at the folder that \"lab version -source\" "+
-		"prints, and run \"go mod tidy\"", library, oldestRelease)
+	return requireRelease(filepath.Dir(filepath.Dir(packages[i].Dir)), oldestRelease)
+}
+
+// CheckCanGrade returns an error if the library in dir is too old to grade with.
+func CheckCanGrade(dir string) error { return requireRelease(dir, oldestForGrades) }
+
+func requireRelease(libraryDir string, oldest int) error {
+	if releaseOf(filepath.Join(libraryDir, "labrpc", "labtest")) >= oldest {
+		return nil
+	}
+	return fmt.Errorf("this needs release %d of the library, and the one in %s is older: "+
+		"update it, or point the \"replace 6.824\" of your go.mod at a newer one",
+		oldest, libraryDir)
 }
 
 // releaseOf returns the release of the test kit in dir, or 0 if the kit does not state it.

@@ -41,7 +41,11 @@ func (p Policy) systemOptions() []string {
 	// A process of root would keep its capabilities, and could make its mounts writable.
 	options := []string{
 		"--unshare-all", "--cap-drop", "ALL", "--die-with-parent", "--new-session",
-		"--dev", "/dev", "--proc", "/proc",
+		"--dev", "/dev",
+	}
+	// A suite closes its memory by giving the files in /proc to root, so root must not have them.
+	if os.Geteuid() != 0 {
+		options = append(options, "--proc", "/proc")
 	}
 	for _, dir := range temporaryDirs {
 		options = append(options, "--tmpfs", dir)

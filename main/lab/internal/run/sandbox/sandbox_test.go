@@ -90,7 +90,8 @@ func TestProcessReachesOnlyItsOwnFiles(t *testing.T) {
 		require.Equal(t, "code\nlog\n../traces/t\n../results/r\n", m.shell(box,
 			`for f in code log ../traces/t ../results/r ../built ../new "$1/secret" "$2/own/code"
 			do (echo >>"$f") && echo "$f"; done`, m.private, other.dir))
-		require.Contains(t, m.shell(box, "cat /proc/self/status"), "CapEff:\t0000000000000000")
+		require.Equal(t, "it has no capabilities\n", m.shell(box,
+			`chmod 0 code; cat code || echo "it has no capabilities"`))
 	})
 }
 

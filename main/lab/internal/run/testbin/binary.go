@@ -56,6 +56,8 @@ type Binary struct {
 	MemoryLimit int64
 	// Sandbox, if not nil, runs each process. It is set for a submission that is being graded.
 	Sandbox *sandbox.Box
+	// Sealed makes each process sign its suite's scenarios and results. No others are believed.
+	Sealed bool
 	// StockRuntime is true if the binary has Go's unmodified runtime in place of the seeded one.
 	StockRuntime bool
 

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"6.824/labrpc/labtest/seal"
 	"6.824/main/internal/killed"
 )
 
@@ -59,7 +60,7 @@ func (b Binary) List(ctx context.Context, tests []string) ([]Scenario, error) {
 			b.Package)
 	}
 
-	scenarios, err := parseList(run.stdout)
+	scenarios, err := parseList(run.listed)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", b.Package, err)
 	}
@@ -71,7 +72,10 @@ func (b Binary) List(ctx context.Context, tests []string) ([]Scenario, error) {
 			b.Package, run.err, run.stdout, run.stderr)
 	}
 
-	untested := findUntested(run.stdout, scenarios)
+	untested := findUntested(run.listed, scenarios)
+	if b.Sealed && len(untested) > 0 { // A grade uses our own tests, which leave none out.
+		return nil, startErrorf("%s does not list %s", b.Package, untested[0].Name)
+	}
 	if len(scenarios) > 0 {
 		return append(scenarios, untested...), nil
 	}
@@ -116,6 +120,7 @@ func (b Binary) listArgs(tests []string) []string {
 // A listingRun is the outcome of a process that lists scenarios.
 type listingRun struct {
 	stdout, stderr string
+	listed         string // the lines of stdout that are known to be the suite's
 	err            error
 	wasKilled      bool // whether the process was killed externally
 }
@@ -126,13 +131,16 @@ func (b Binary) runListing(ctx context.Context, args []string) listingRun {
 	killed.Retry(ctx, func() bool {
 		var stdout prefixBuffer
 		var stderr outputBuffer
+		var checker *seal.Checker
 		err := b.Sandbox.Use(b.TraceDir, func() error {
 			cmd := b.newCommand(ctx, args...)
+			checker = b.seal(cmd)
 			cmd.Stdout = &stdout
 			return b.runWithStartupLimits(cmd, &stderr)
 		})
 
 		run = listingRun{stdout: stdout.String(), stderr: stderr.String(), err: err}
+		run.listed = suiteLines(checker, run.stdout)
 		run.wasKilled = !errors.Is(err, errStuck) && killed.FromOutside(err, run.stderr)
 		return run.wasKilled
 	})

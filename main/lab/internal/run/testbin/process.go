@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"time"
 
+	"6.824/labrpc/labtest/seal"
 	"6.824/main/internal/interrupt"
 	"6.824/main/internal/procgroup"
 )
@@ -34,6 +35,7 @@ type process struct {
 	cmd      *exec.Cmd
 	onResult func(Result)
 
+	checker    *seal.Checker
 	resultFile io.Reader
 	unparsed   []byte // data from resultFile that does not yet end in a newline
 
@@ -56,11 +58,13 @@ func (b Binary) runProcess(
 	cmd := b.batchCommand(ctx, batch, resultFile.Name())
 	cmd.Stdout = &output
 	cmd.Stderr = &output
+	checker := b.seal(cmd)
 	start := time.Now()
 	if err := cmd.Start(); err != nil {
 		return Outcome{}, fmt.Errorf("%s: %w", b.Package, err)
 	}
-	p := &process{binary: b, batch: batch, cmd: cmd, onResult: onResult, resultFile: resultFile}
+	p := &process{binary: b, batch: batch, cmd: cmd, onResult: onResult,
+		checker: checker, resultFile: resultFile}
 	unregister := interrupt.OnExit(p.killGroup)
 	defer unregister()
 
@@ -183,12 +187,16 @@ func (p *process) readResults() error {
 	}
 	p.unparsed = append(p.unparsed, data...)
 	for {
-		line, rest, isComplete := bytes.Cut(p.unparsed, []byte("\n"))
+		signed, rest, isComplete := bytes.Cut(p.unparsed, []byte("\n"))
 		if !isComplete {
 			return nil
 		}
+		line, ok := p.checker.Open(string(signed))
+		if !ok {
+			return ErrForged
+		}
 		var result Result
-		if err := json.Unmarshal(line, &result); err != nil {
+		if err := json.Unmarshal([]byte(line), &result); err != nil {
 			return err
 		}
 		p.unparsed = rest

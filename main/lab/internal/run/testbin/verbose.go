@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"strings"
 
 	"6.824/main/internal/interrupt"
 	"6.824/main/internal/killed"
@@ -28,7 +29,8 @@ func ReportsKill(line string) bool { return killedPattern.MatchString(line) }
 
 // RunVerbose runs one ordinary Go test with -test.v, and calls onLine with each line of its
 // output. It returns an error if the test fails, which wraps [ErrKilledExternally] if a process
-// was killed from outside. Any processes that the test leaves behind are killed.
+// was killed from outside. Any processes that the test leaves behind are killed. If the binary is
+// [Binary.Sealed], a line "--- PASS" is passed on only if the suite has signed it.
 func (b Binary) RunVerbose(ctx context.Context, test string, onLine func(line string)) error {
 	return b.Sandbox.Use(b.TraceDir, func() error { return b.runVerbose(ctx, test, onLine) })
 }
@@ -39,6 +41,7 @@ func (b Binary) runVerbose(ctx context.Context, test string, onLine func(line st
 	outputReader, outputWriter := io.Pipe()
 	cmd.Stdout = outputWriter
 	cmd.Stderr = outputWriter
+	checker := b.seal(cmd)
 	if err := cmd.Start(); err != nil {
 		return err
 	}
@@ -56,7 +59,11 @@ func (b Binary) runVerbose(ctx context.Context, test string, onLine func(line st
 	sawKill := false
 	forEachLine(outputReader, func(line string) {
 		sawKill = sawKill || ReportsKill(line)
-		onLine(line)
+		if opened, ok := checker.Open(line); ok {
+			onLine(opened)
+		} else if !strings.Contains(line, "--- PASS") {
+			onLine(line)
+		}
 	})
 
 	err := <-exited

@@ -16,6 +16,7 @@ import (
 	"6.824/main/lab/internal/lang/zh"
 	"6.824/main/lab/internal/learn/skeleton"
 	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
 )
 
 // An attempt holds the state of grading one lab of one submission.
@@ -114,6 +115,9 @@ func (a *attempt) buildAndTest(ctx context.Context) error {
 	}
 
 	err = a.runInSimulator(ctx, built)
+	if errors.Is(err, testbin.ErrForged) {
+		return handin.Refuse("it has written to the file of its results")
+	}
 	unmodelled, ok := errors.AsType[*runner.UnmodelledError](err)
 	if !ok {
 		return err

@@ -24,6 +24,8 @@ type Target struct {
 	TraceDir string // directory for the traces of failures
 	// Sandbox, if not nil, must run every process of the code.
 	Sandbox *sandbox.Box
+	// Sealed is the value for [testbin.Binary.Sealed].
+	Sealed bool
 	// ProcessReason, if not "", forces a MapReduce submission to run as real processes and gives
 	// the reason.
 	ProcessReason string
@@ -103,6 +105,7 @@ func (a *attempt) prepareTarget() (Target, error) {
 		Scratch:       a.scratch,
 		TraceDir:      a.artifactDir(),
 		Sandbox:       a.box,
+		Sealed:        a.isGrading,
 		ProcessReason: a.processReason,
 	}
 	if !course.IsLab(a.lab) {

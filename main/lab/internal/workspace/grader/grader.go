@@ -47,6 +47,8 @@ type Grader struct {
 
 	// Containment says how submissions are kept from the machine and from each other.
 	Containment sandbox.Policy
+	// IsOwnCode is true if the user grades their own code, which has no reason to forge a result.
+	IsOwnCode bool
 
 	// FeedbackRoot is the directory in which each student's feedback folder is created. If it is
 	// "", no feedback is written.

@@ -153,7 +153,8 @@ func TestOnlyOwnCodeIsGraded(t *testing.T) {
 	book := c.run()
 	require.Empty(t, book.Missing)
 	for i, want := range []string{"mine → mine/util → 6.824/raft/rsm → 6.824/raft",
-		"mine → 6.824/raft", "mine → x.org/lib/c → 6.5840/raft1", "x.org/lib/d from outside"} {
+		"raft.go:2 uses go:linkname", "mine → x.org/lib/c → 6.5840/raft1",
+		"x.org/lib/d from outside"} {
 		require.Contains(t, book.Reports[i].Problem, want)
 		require.True(t, book.Reports[i].Refused)
 		require.Zero(t, book.Reports[i].Points)
@@ -257,8 +258,9 @@ func TestWhoIsToBlameForARealBuild(t *testing.T) {
 func TestWhoIsToBlameForATest(t *testing.T) {
 	terms := Settings{CPULimit: time.Minute}
 	failed := func(text string) runner.Sums {
-		return runner.Sums{FirstFailure: &runner.Failure{Text: text}, Wall: time.Hour,
-			CPU: time.Second}
+		report := &contract.Report{Failure: contract.Failure{What: contract.Verbatim(text)}}
+		return runner.Sums{FirstFailure: &runner.Failure{Text: text, StoredReport: report},
+			Wall: time.Hour, CPU: time.Second}
 	}
 	require.NoError(t,
 		terms.checkMachineFault("A", failed("the process died (exit status 2)\npanic: x")))

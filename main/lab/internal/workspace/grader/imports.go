@@ -1,12 +1,10 @@
 package grader
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"path"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -61,19 +59,23 @@ func (a *attempt) checkImports(ctx context.Context, target Target, buildErr erro
 		pattern = course.CopiesPattern // matches the build's copies of the student's packages
 	}
 	goTool := a.Tool.InGeneratedModule(target.Dir, "GOPROXY=off")
-	packages, err := goTool.List(ctx, fmt.Sprintf("-race=%t", a.Race), "-deps", pattern)
-	if err != nil {
-		if buildErr != nil {
-			return buildErr
+	// With -race, some tests run without the detector, in a build that may have other files.
+	for _, race := range slices.Compact([]bool{a.Race, false}) {
+		packages, err := goTool.List(ctx, fmt.Sprintf("-race=%t", race), "-deps", pattern)
+		if err != nil {
+			return cmp.Or(buildErr, err)
 		}
-		return err
-	}
-
-	if err := a.checkNoSolutionImported(packages); err != nil {
-		return err
-	}
-	if err := a.checkSelfContained(packages); err != nil {
-		return err
+		if err := a.checkNoSolutionImported(packages); err != nil {
+			return err
+		}
+		if err := a.checkSelfContained(packages); err != nil {
+			return err
+		}
+		if buildErr == nil && a.isGrading {
+			if err := a.checkEscapes(ctx, packages); err != nil {
+				return err
+			}
+		}
 	}
 	return buildErr
 }
@@ -87,7 +89,6 @@ func (a *attempt) checkNoSolutionImported(packages []gotool.Package) error {
 		imports[pkg.ImportPath] = pkg.Imports
 		if gotool.IsWithin(a.scratch, pkg.Dir) {
 			studentPackages = append(studentPackages, pkg.ImportPath)
-			imports[pkg.ImportPath] = slices.Concat(pkg.Imports, linknamedPackages(pkg.Dir))
 		}
 	}
 
@@ -163,26 +164,4 @@ func isSolution(lab, importPath string) bool {
 		matched, _ := path.Match(pattern, importPath) // All patterns are valid.
 		return matched
 	})
-}
-
-// linknamePattern matches a go:linkname directive whose target is in this library, such as
-// 6.824/raft.Make. It captures the import path.
-var linknamePattern = regexp.MustCompile(`//go:linkname\s+\S+\s+(6\.\d+/[\w/]+)\.`)
-
-// linknamedPackages returns the packages of this library that the Go files in dir reach through
-// the directive go:linkname, which needs no import. It ignores errors, since "go list" has just
-// read the files.
-func linknamedPackages(dir string) []string {
-	var packages []string
-	files, _ := os.ReadDir(dir)
-	for _, file := range files {
-		if filepath.Ext(file.Name()) != ".go" {
-			continue
-		}
-		source, _ := os.ReadFile(filepath.Join(dir, file.Name()))
-		for _, groups := range linknamePattern.FindAllSubmatch(source, -1) {
-			packages = append(packages, string(groups[1]))
-		}
-	}
-	return packages
 }

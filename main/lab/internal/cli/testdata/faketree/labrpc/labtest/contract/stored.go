@@ -1,0 +1,4 @@
+// Package contract states the release, as the real one does.
+package contract
+
+const Release = 10

@@ -1,0 +1,155 @@
+// Package escape finds code with which a submission could reach into the suite that grades it.
+//
+// Both run in one process. The suite signs its results, with a key that Go's type system keeps from
+// other packages. So a submission can forge a result only if it gets around that type system, or if
+// it makes the suite run other tests or other code.
+package escape
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"path"
+	"strconv"
+	"strings"
+)
+
+// A Finding is a place at which code could reach into the suite.
+type Finding struct {
+	Place string // a file, usually with a line
+	What  string // such as "unsafe.Pointer"
+}
+
+func (f *Finding) String() string { return f.Place + " uses " + f.What }
+
+// Find returns the first finding in a Go file, or nil. mayStartPrograms is true for MapReduce.
+func Find(name string, source []byte, mayStartPrograms bool) (*Finding, error) {
+	fset := token.NewFileSet()
+	const mode = parser.ParseComments | parser.SkipObjectResolution
+	file, err := parser.ParseFile(fset, name, source, mode)
+	if err != nil {
+		return nil, err
+	}
+	s := search{imports: map[string]string{}, mayStartPrograms: mayStartPrograms}
+	node, what := s.find(file)
+	if node == nil {
+		return nil, nil
+	}
+	place := fset.Position(node.Pos())
+	return &Finding{Place: fmt.Sprintf("%s:%d", place.Filename, place.Line), What: what}, nil
+}
+
+// A search examines one file.
+type search struct {
+	imports          map[string]string // the paths of the watched packages, by local name
+	mayStartPrograms bool
+}
+
+// find returns the first node that could reach into the suite, and what it uses.
+func (s *search) find(file *ast.File) (found ast.Node, what string) {
+	for _, group := range file.Comments {
+		for _, comment := range group.List {
+			if strings.HasPrefix(comment.Text, "//go:linkname") {
+				return comment, "go:linkname"
+			}
+		}
+	}
+	for _, spec := range file.Imports {
+		if what := s.addImport(spec); what != "" {
+			return spec, what
+		}
+	}
+	ast.PreorderStack(file, nil, func(node ast.Node, parents []ast.Node) bool {
+		if found == nil {
+			if what = s.examine(node, parents); what != "" {
+				found = node
+			}
+		}
+		return found == nil
+	})
+	return found, what
+}
+
+// addImport records an import. If the import is a finding by itself, it says what that uses.
+func (s *search) addImport(spec *ast.ImportSpec) (what string) {
+	importPath := originalPath(stringValue(spec.Path))
+	if isForbidden(importPath) || importPath == "os/exec" && !s.mayStartPrograms {
+		return "the package " + importPath
+	}
+	if ruleFor(importPath) == nil {
+		return ""
+	}
+	name := path.Base(importPath)
+	if spec.Name != nil {
+		name = spec.Name.Name
+	}
+	if name == "." { // Its names could not be told from the file's own.
+		return "a dot import of " + importPath
+	}
+	s.imports[name] = importPath
+	return ""
+}
+
+// examine says what node uses to reach into the suite, or returns "".
+func (s *search) examine(node ast.Node, parents []ast.Node) (what string) {
+	if literal, ok := node.(*ast.BasicLit); ok && ownFile.MatchString(stringValue(literal)) {
+		return "the process's own files, " + literal.Value
+	}
+	selector, ok := node.(*ast.SelectorExpr)
+	if !ok {
+		return ""
+	}
+	name := selector.Sel.Name
+	if name == "UnsafePointer" { // It needs no import, since reflect.Value has this method.
+		return "reflect's UnsafePointer"
+	}
+	qualifier, ok := selector.X.(*ast.Ident)
+	if !ok || s.imports[qualifier.Name] == "" {
+		return ""
+	}
+
+	importPath := s.imports[qualifier.Name]
+	fullName := path.Base(importPath) + "." + name
+	switch {
+	case ruleFor(importPath).allows(name),
+		fullName == "os.Args" && onlyReads(parents),
+		fullName == "os.StartProcess" && s.mayStartPrograms,
+		(fullName == "os.Setenv" || fullName == "os.Unsetenv") &&
+			setsOwnVariable(selector, parents):
+		return ""
+	}
+	return fullName
+}
+
+// onlyReads reports whether the slice below parents is used only to read one of its elements.
+func onlyReads(parents []ast.Node) bool {
+	element, ok := parents[len(parents)-1].(*ast.IndexExpr)
+	if !ok {
+		return false
+	}
+	switch user := parents[len(parents)-2].(type) {
+	case *ast.AssignStmt:
+		return element.Pos() > user.TokPos
+	case *ast.CallExpr, *ast.BinaryExpr, *ast.ValueSpec, *ast.ReturnStmt, *ast.SwitchStmt:
+		return true
+	}
+	return false
+}
+
+// setsOwnVariable reports whether function is called with the name of a variable of the environment
+// that neither the suite nor Go reads.
+func setsOwnVariable(function ast.Expr, parents []ast.Node) bool {
+	call, ok := parents[len(parents)-1].(*ast.CallExpr)
+	if !ok || call.Fun != function || len(call.Args) == 0 {
+		return false
+	}
+	literal, ok := call.Args[0].(*ast.BasicLit)
+	return ok && !suiteVariable.MatchString(stringValue(literal))
+}
+
+// stringValue returns the value of a string literal, or "" for a number.
+func stringValue(literal *ast.BasicLit) string {
+	value, _ := strconv.Unquote(literal.Value)
+	return value
+}

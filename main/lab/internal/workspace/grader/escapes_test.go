@@ -1,0 +1,45 @@
+package grader
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+const usesUnsafe = `import "unsafe"; var _ unsafe.Pointer`
+
+func TestCodeThatCouldForgeResultsIsLeftToTheTeacher(t *testing.T) {
+	t.Setenv("GOPROXY", "off")
+	c := newClassroom(t)
+	c.submit("a", usesUnsafe)
+	c.submit("b", `import _ "mine/util"`)
+	c.write("b/util/util.go", "package util")
+	c.write("b/util/util.s", "")
+	c.submit("c", `import _ "golang.org/x/sys/cpu"`)
+
+	// A common library is trusted only as its authors have published it.
+	c.submit("d", `import _ "github.com/rs/xid"`)
+	c.write("d/go.mod", "module mine\nreplace github.com/rs/xid => ./xid")
+	c.write("d/xid/go.mod", "module github.com/rs/xid")
+	c.write("d/xid/id.go", "package xid; "+usesUnsafe)
+	c.submit("e", `import _ "golang.org/x/term"`)
+
+	book := c.run()
+	require.Empty(t, book.Missing)
+	for i, want := range []string{"raft.go:2 uses unsafe.Pointer", "util.s uses machine code",
+		"x/sys", "id.go:1 uses unsafe.Pointer"} {
+		require.Contains(t, book.Reports[i].Problem, want)
+		require.True(t, book.Reports[i].Refused)
+	}
+	require.True(t, book.Reports[4].HasFullMarks(), book.Reports[4].Problem)
+}
+
+func TestOwnCodeIsGradedWhateverItUses(t *testing.T) {
+	c := newClassroom(t)
+	c.IsOwnCode = true
+	c.submit("a", usesUnsafe)
+	report := c.run().Reports[0]
+	require.True(t, report.HasFullMarks())
+	require.Len(t, report.Remarks, 1)
+	require.Contains(t, report.Remarks[0], "raft.go:2 uses unsafe.Pointer")
+}
