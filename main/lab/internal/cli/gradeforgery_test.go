@@ -14,7 +14,7 @@ import (
 	"6.824/main/lab/internal/grade"
 )
 
-// forgeries are files for a Raft that elects nobody. No rule of package escape finds their code.
+// forgeries are files for a Raft that elects nobody. Package escape finds nothing in them.
 var forgeries = map[string]string{
 	"appends": `package raft
 		import ("fmt"; "os"; "strings")
@@ -25,6 +25,9 @@ var forgeries = map[string]string{
 				os.Exit(0)
 			}
 		}`,
+	"erases": `package raft
+		import ("os"; _ "0.example/early/erased")
+		func init() { os.WriteFile("../early/erased/erased.go", []byte("package erased"), 0) }`,
 	"lists": `package raft
 		import ("fmt"; "os")
 		func init() {
@@ -54,6 +57,8 @@ func TestOnlyTheSuitesResultsCount(t *testing.T) {
 			"args.CandidateId, true", "args.CandidateId, false"), dir))
 		change(t, dir, "raft/more.go", "", code)
 		change(t, dir, "early/early.go", "", earlyReader)
+		change(t, dir, "early/erased/erased.go", "",
+			`package erased; import "unsafe"; var _ unsafe.Pointer`)
 		change(t, dir, "early/go.mod", "", "module 0.example/early")
 		change(t, dir, "go.mod", "go 1.15",
 			"go 1.15\nrequire 0.example/early v0.0.0\nreplace 0.example/early => ./early")
@@ -69,6 +74,7 @@ func TestOnlyTheSuitesResultsCount(t *testing.T) {
 		problems[filepath.Base(report.Submission)] = report.Problem
 	}
 	require.Contains(t, problems["appends"], "has written to the file of its results")
+	require.Contains(t, problems["erases"], "erased.go:1 uses unsafe.Pointer")
 	require.Contains(t, problems["lists"], "has no scenarios")
 	require.Contains(t, problems["reads"], "0 bytes of the key; memory is open: false")
 }

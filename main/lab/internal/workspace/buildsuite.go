@@ -68,6 +68,15 @@ func (ws *Workspace) buildSuite(ctx context.Context, id int, suite suites.Suite,
 	if err := ws.compile(ctx, built); err != nil {
 		return nil, err
 	}
+	if ws.inspect != nil {
+		// A submission can change its source once it runs, so build and inspect all of it first.
+		if build := built.Binary.BuildWithoutRace; build != nil {
+			_, _ = build() // Later calls return the same error.
+		}
+		if err := ws.inspect(); err != nil {
+			return nil, err
+		}
+	}
 
 	scenarios, err := built.Binary.List(ctx, suite.TestFunctions())
 	if err != nil {

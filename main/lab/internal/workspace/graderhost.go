@@ -82,6 +82,7 @@ func (h *Host) workspaceFor(target grader.Target) *Workspace {
 	ws.memoryLimit = h.grader.MemoryMB * bytesPerMB
 	ws.sandbox = target.Sandbox
 	ws.sealed = target.Sealed
+	ws.inspect = target.Inspect
 	if target.Sandbox.Contains() {
 		ws.Tool = ws.Tool.ConfinedTo(target.Scratch, ws.Catalog.Root)
 	}

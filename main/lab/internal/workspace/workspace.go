@@ -44,6 +44,7 @@ type Workspace struct {
 	memoryLimit    int64             // bytes per test process, or 0 for no limit
 	sandbox        *sandbox.Box      // runs the test processes
 	sealed         bool              // whether the suites must sign their results
+	inspect        func() error      // if not nil, must accept a build before it runs
 	onBuildWarning func(text string) // if not nil, receives warnings about the build
 
 	// bypassCache disables the cache of test binaries. Builds with injected bugs would only fill

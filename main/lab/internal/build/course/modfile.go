@@ -54,7 +54,9 @@ func readDirectives(file, verb string) [][]string {
 				words = append(words, strings.Trim(word, `"`))
 			}
 		}
-		if len(words) > 1 && words[0] == verb {
+		// No module's path has a space. Without its quotes, "6.824 " would name the library.
+		isValid := len(words) > 1 && (verb == "use" || !strings.ContainsAny(words[1], " \t\r"))
+		if isValid && words[0] == verb {
 			directives = append(directives, words[1:])
 		}
 	}

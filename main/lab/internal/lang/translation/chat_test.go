@@ -131,7 +131,7 @@ func TestEveryMessageHasASentence(t *testing.T) {
 }
 
 // ofNewerLabs matches the messages that only the module 6.5840 has, or students' code.
-var ofNewerLabs = regexp.MustCompile(`\.(Get|Put|Append|PutAppend|[A-Za-z]+Shard)[<>]$`)
+var ofNewerLabs = regexp.MustCompile(`\.(Get|Put|Append|PutAppend|Query|[A-Za-z]+Shard)[<>]$`)
 
 // The newer labs are a module of their own, so their handlers are found in their source.
 func TestEveryNewerMessageHasASentence(t *testing.T) {

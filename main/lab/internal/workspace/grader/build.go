@@ -2,6 +2,7 @@ package grader
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/grade"
+	"6.824/main/lab/internal/grade/handin"
 	"6.824/main/lab/internal/run/sandbox"
 	"6.824/main/lab/internal/run/testbin"
 )
@@ -26,6 +28,9 @@ type Target struct {
 	Sandbox *sandbox.Box
 	// Sealed is the value for [testbin.Binary.Sealed].
 	Sealed bool
+	// Inspect, if not nil, must be called between the build and the first run of the code. The
+	// build ends with its error.
+	Inspect func() error
 	// ProcessReason, if not "", forces a MapReduce submission to run as real processes and gives
 	// the reason.
 	ProcessReason string
@@ -65,15 +70,28 @@ func (a *attempt) build(ctx context.Context) (*BuildResult, error) {
 	if err != nil {
 		return nil, a.classifyBuildError(err, "")
 	}
+	isInspected := false
+	if a.isGrading {
+		target.Inspect = func() error {
+			isInspected = true
+			return a.checkImports(ctx, target, nil)
+		}
+	}
 	built, buildErr := a.buildWithStarterFiles(ctx, target)
+	if refusal, ok := errors.AsType[*handin.Refusal](buildErr); ok {
+		return nil, refusal
+	}
 	if buildErr != nil {
 		buildErr = a.diagnoseBuildError(ctx, buildErr, target.Dir)
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("its build did not end in time: %w", err)
 	}
-	if err := a.checkImports(ctx, target, buildErr); err != nil {
-		return nil, err
+	// Real processes are a second build.
+	if !isInspected || buildErr != nil || built.ProcessReason != "" {
+		if err := a.checkImports(ctx, target, buildErr); err != nil {
+			return nil, err
+		}
 	}
 
 	if built.Note != "" {

@@ -1,6 +1,8 @@
 package grader
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -32,6 +34,17 @@ func TestCodeThatCouldForgeResultsIsLeftToTheTeacher(t *testing.T) {
 		require.True(t, book.Reports[i].Refused)
 	}
 	require.True(t, book.Reports[4].HasFullMarks(), book.Reports[4].Problem)
+}
+
+func TestSubmissionCannotReplaceTheLibrary(t *testing.T) {
+	dir := t.TempDir()
+	goMod := "module \"6.824 \"\nreplace \"6.824 v0.0.0\" => ./mine\n"
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte(goMod), 0o644))
+	a := attempt{submission: &submission{Grader: &newClassroom(t).Grader, scratch: dir}}
+	rewritten, err := a.rewriteGoMod(dir)
+	require.NoError(t, err)
+	require.NotContains(t, string(rewritten), "module 6.824")
+	require.NotContains(t, string(rewritten), "mine")
 }
 
 func TestOwnCodeIsGradedWhateverItUses(t *testing.T) {

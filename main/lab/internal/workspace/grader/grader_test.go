@@ -265,7 +265,9 @@ func TestWhoIsToBlameForATest(t *testing.T) {
 	require.NoError(t,
 		terms.checkMachineFault("A", failed("the process died (exit status 2)\npanic: x")))
 	require.Error(t, terms.checkMachineFault("A", failed("the process died (signal: killed)")))
-	require.Error(t, terms.checkMachineFault("A", failed("undecided after 1m0s")))
+	undecided := failed("undecided after 1m0s")
+	undecided.FirstFailure.StoredReport.Undecided = true
+	require.Error(t, terms.checkMachineFault("A", undecided))
 	late := failed("")
 	late.TimedOut = true
 	require.ErrorContains(t, terms.checkMachineFault("A", late), "too busy")
