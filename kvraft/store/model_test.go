@@ -3,8 +3,6 @@ package store
 import (
 	"context"
 	"errors"
-	"log"
-	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -204,25 +202,21 @@ func TestEveryFailureReachesTheCaller(t *testing.T) {
 	}
 }
 
-func TestClerkLogsEachErrorBeforeItReturns(t *testing.T) {
-	var logged strings.Builder
-	defer log.SetOutput(log.Writer()) // SetDefault redirects it
-	defer slog.SetDefault(slog.Default())
-	slog.SetDefault(slog.New(slog.NewTextHandler(&logged, nil)))
+func TestClerkPanicsUnlessItHasATrueResult(t *testing.T) {
 	ck := Clerk{NewClient(local{&Map{}})}
 	require.Empty(t, ck.Get("k"))
 	ck.Put("k", "a")
 	ck.Append("k", "b")
 	require.Equal(t, "ab", ck.Get("k"))
-	require.Empty(t, logged.String(), "a missing key is no error in the course's API")
+	require.Empty(t, ck.Get(strings.Repeat("k", MaxKey+1)), "such a key never exists")
 
 	ck = Clerk{NewClient(fixed{outcome: TooLarge})}
 	for operation, call := range map[string]func(){
 		"Get": func() { ck.Get("k") }, "Put": func() { ck.Put("k", "") },
 		"Append": func() { ck.Append("k", "") },
 	} {
-		call()
-		require.Contains(t, logged.String(), "operation="+operation+" key=k")
+		require.PanicsWithError(t, "the clerk's "+operation+` of key "k": `+ErrTooLarge.Error(),
+			call)
 	}
 }
 
