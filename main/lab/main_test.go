@@ -40,6 +40,15 @@ func prepare(t *testing.T, args ...string) (cmd *exec.Cmd, out io.ReadCloser, tm
 	return cmd, out, tmp
 }
 
+// requireCleanedUp requires that lab has left nothing in tmp but its empty directory for traces.
+func requireCleanedUp(t *testing.T, tmp string) {
+	t.Helper()
+	require.NoError(t, os.Remove(filepath.Join(tmp, "lab.trace-"+strconv.Itoa(os.Getuid()))))
+	left, err := os.ReadDir(tmp)
+	require.NoError(t, err)
+	require.Empty(t, left)
+}
+
 // asLab names the environment variable that makes this binary lab.
 const asLab = "LAB_TEST_AS_LAB"
 
@@ -86,9 +95,7 @@ func TestCtrlCPrintsResults(t *testing.T) {
 			require.Equal(t, 130, cmd.ProcessState.ExitCode())
 			require.Regexp(t, `TestQuorum2A +ok so far`, string(text))
 			require.Contains(t, string(text), "\nok so far, interrupted: ")
-			left, err := os.ReadDir(tmp)
-			require.NoError(t, err)
-			require.Empty(t, left)
+			requireCleanedUp(t, tmp)
 		})
 	}
 }
@@ -112,9 +119,7 @@ func TestSecondCtrlCKillsWorkers(t *testing.T) {
 	require.Equal(t, 130, cmd.ProcessState.ExitCode())
 	require.Eventually(t, func() bool { return syscall.Kill(worker, 0) == syscall.ESRCH },
 		10*time.Second, 10*time.Millisecond)
-	left, err := os.ReadDir(tmp)
-	require.NoError(t, err)
-	require.Empty(t, left)
+	requireCleanedUp(t, tmp)
 }
 
 func TestCtrlCReportsTheFailureOfTheProgressLine(t *testing.T) {
@@ -161,9 +166,7 @@ func TestClosedPipeCleansUp(t *testing.T) {
 	require.NoError(t, cmd.Process.Signal(syscall.SIGPIPE)) // as its next line would
 	cmd.Wait()
 	require.Positive(t, cmd.ProcessState.ExitCode(), "it ended by itself")
-	left, err := os.ReadDir(tmp)
-	require.NoError(t, err)
-	require.Empty(t, left)
+	requireCleanedUp(t, tmp)
 }
 
 func TestKilledShareResumes(t *testing.T) {

@@ -32,7 +32,9 @@ const (
 var processDirName = regexp.MustCompile(`^\d{4}-\d{6}-\d+$`)
 
 // NewDir returns the path of a directory for this process's traces, without creating it. The path
-// is unique to the process, and lies below lab.trace-UID in [os.TempDir].
+// is unique to the process, and lies below lab.trace-UID in [os.TempDir]. Reports quote the user's
+// source, so NewDir creates that parent, and closes it to other users. Files below it may
+// therefore have any mode.
 //
 // NewDir also cleans up after earlier processes. It removes directories that are a week old, and
 // the oldest traces beyond a total of 256 MB. It keeps any directory that appears in this
@@ -44,15 +46,25 @@ func NewDir() string {
 	return filepath.Join(root, name)
 }
 
-// userDir returns the directory for all traces of a user. The temporary directory is shared, so if
-// another user has taken the name, userDir appends -2, -3 and so on.
+// userDir returns the directory for all traces of a user, which only that user can enter. The
+// temporary directory is shared, so if the name is taken by a link or by another user, userDir
+// appends -2, -3 and so on.
 func userDir(uid int) string {
+	const private = 0o700
+
+	// An error recurs when a trace is written, and is reported then.
+	_ = os.MkdirAll(os.TempDir(), private)
+
 	// The user ID is -1 on Windows.
 	base := filepath.Join(os.TempDir(), fmt.Sprintf("lab.trace-%d", max(uid, 0)))
 	dir := base
 	for suffix := 2; ; suffix++ {
+		if err := os.Mkdir(dir, private); !errors.Is(err, fs.ErrExist) {
+			return dir
+		}
 		info, err := os.Lstat(dir)
-		if err != nil || (info.IsDir() && ownedBy(info, uid)) {
+		if err == nil && info.IsDir() && ownedBy(info, uid) {
+			_ = os.Chmod(dir, private) // The owner can do this, if the file system has modes.
 			return dir
 		}
 		dir = fmt.Sprintf("%s-%d", base, suffix)
