@@ -1,5 +1,5 @@
-# Publishes lab site to GitHub Pages. The site shows solutions of the labs, so a push publishes it
-# only if the repository has the variable PAGES=true. See main/docs/playground.md.
+# Publishes lab site to GitHub Pages. A push publishes it only if the repository has the variable
+# PAGES=true. TOURS=true adds the tours, which show solutions. See main/docs/playground.md.
 name: pages
 
 on:
@@ -25,7 +25,7 @@ jobs:
       - uses: actions/setup-go@v7
         with:
           go-version: "1.27"
-      - run: go run ./main/lab site -o _site
+      - run: go run ./main/lab site -o _site -tours=${{ vars.TOURS == 'true' }}
       - uses: actions/upload-pages-artifact@v5
         with:
           path: _site

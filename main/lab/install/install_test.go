@@ -117,7 +117,7 @@ func TestInstall(t *testing.T) {
 			test -s licenses/golang.org/x/sync/LICENSE
 			test -s licenses/google.golang.org/grpc/LICENSE`)
 		u := u.offline(t, "dist/bin")
-		u.run(t, 0, withoutCompiler+"lab site -tours=false -o public && diff -r public dist/site")
+		u.run(t, 0, withoutCompiler+"lab site -o public && diff -r public dist/site")
 		tryCommands(t, u)
 	})
 	t.Run("library", func(t *testing.T) { tryLibrary(t, u.offline(t, "bin")) })

@@ -40,7 +40,7 @@ func playSite(tb testing.TB) fstest.MapFS {
 		dir, files := *builtSite, fstest.MapFS{}
 		if dir == "" {
 			dir = filepath.Join(tb.TempDir(), "site")
-			command(tb, tb.TempDir(), "run", "./main/lab", "site", "-tours=false", "-o", dir)
+			command(tb, tb.TempDir(), "run", "./main/lab", "site", "-o", dir)
 		}
 		require.NoError(tb, fs.WalkDir(os.DirFS(dir), ".",
 			func(name string, d fs.DirEntry, err error) error {

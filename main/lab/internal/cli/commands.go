@@ -186,7 +186,7 @@ var subcommands = []*subcommand{
 		synopsis: "-o DIR [flags]",
 		define:   defineSite,
 		help: []helpLine{
-			{args: "-o DIR", doc: "write the assignments, playground and tours as a site"},
+			{args: "-o DIR", doc: "write the assignments and the playground as a site"},
 		},
 	},
 	{

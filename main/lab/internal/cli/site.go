@@ -20,11 +20,12 @@ import (
 	"6.824/main/lab/internal/play/catalog"
 )
 
-// defineSite defines "lab site", which writes the playground, the assignments and the tours
-// (tutorials with recorded example runs) as static files that any web host can serve.
+// defineSite defines "lab site", which writes the playground and the assignments as static files
+// that any web host can serve. On request it adds the tours: tutorials that quote our solutions.
 func defineSite(flags *flag.FlagSet) action {
 	dir := flags.String("o", "", "write the files to `DIR`")
-	withTours := flags.Bool("tours", true, "record the tours and the table, which takes minutes")
+	withTours := flags.Bool("tours", false,
+		"add the tours, which show solutions of the labs, and the table; this takes minutes")
 	resolveLang := words.Flag(flags)
 
 	return func(ctx context.Context, _ []string, out screen.Screen) error {
@@ -44,7 +45,8 @@ func defineSite(flags *flag.FlagSet) action {
 		if err != nil {
 			return err
 		}
-		if err := files.Write(*dir); err != nil {
+		oldTours := slices.Collect(maps.Keys(frontpage.SimulationPages()))
+		if err := files.Write(*dir, oldTours...); err != nil {
 			return fmt.Errorf("site: -o: %w", err)
 		}
 		fmt.Fprintln(out, filepath.Join(*dir, "index.html"))

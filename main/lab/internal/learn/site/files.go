@@ -2,6 +2,7 @@ package site
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -39,8 +40,9 @@ func CheckDir(dir string) error {
 }
 
 // Write writes the website to dir. It overwrites a previously generated website and removes that
-// website's outdated WebAssembly programs. Other files in dir are left alone.
-func (f Files) Write(dir string) error {
+// website's outdated WebAssembly programs, as well as those of the optional files that f lacks.
+// Other files in dir are left alone.
+func (f Files) Write(dir string, optional ...string) error {
 	oldPrograms, err := fs.Glob(os.DirFS(dir), ProgramPath("*"))
 	if err != nil {
 		return err
@@ -59,11 +61,12 @@ func (f Files) Write(dir string) error {
 		}
 	}
 
-	for _, name := range oldPrograms {
+	for _, name := range slices.Concat(oldPrograms, optional) {
 		if f[name] != nil {
 			continue
 		}
-		if err := os.Remove(filepath.Join(dir, name)); err != nil {
+		err := os.Remove(filepath.Join(dir, name))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}

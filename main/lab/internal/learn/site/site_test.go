@@ -87,11 +87,15 @@ func survive(t *testing.T, program string, s *catalog.Setup, open play.Command,
 func TestWrite(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "my site")
 	require.NoError(t, CheckDir(dir))
-	require.NoError(t, Files{ManifestPath: nil, "play/labs-1.wasm.gz": {1}}.Write(dir))
+	const tour = "tours/raft.html"
+	first := Files{ManifestPath: nil, "play/labs-1.wasm.gz": {1}, tour: {1}}
+	require.NoError(t, first.Write(dir, tour, "tours/mr.html"))
+	require.FileExists(t, filepath.Join(dir, tour))
 	mine := filepath.Join(dir, "notes.txt")
 	require.NoError(t, os.WriteFile(mine, nil, 0o644))
 	require.NoError(t, CheckDir(dir))
-	require.NoError(t, Files{ManifestPath: nil, "play/labs-2.wasm.gz": {2}}.Write(dir))
+	require.NoError(t, Files{ManifestPath: nil, "play/labs-2.wasm.gz": {2}}.Write(dir, tour))
+	require.NoFileExists(t, filepath.Join(dir, tour))
 	require.NoFileExists(t, filepath.Join(dir, "play/labs-1.wasm.gz"))
 	require.FileExists(t, filepath.Join(dir, "play/labs-2.wasm.gz"))
 	require.FileExists(t, mine)
