@@ -25,16 +25,10 @@ const (
 	mutexWait     = "labMutexWait(addr, $0)"
 )
 
-// hooksByRelease lists the supported Go releases, with the hooks that are specific to each. These
-// hooks give maps a fixed hash function that does not depend on the CPU.
-var hooksByRelease = map[string][]hook{
-	"go1.27": {
-		prependTo(mapsDir+"runtime_alg.go", "AlgInit", "LabFixHash(&hashkey); return"),
-	},
-}
+// releases lists the Go releases for which the hooks have been reviewed and tested.
+var releases = []string{"go1.27", "go1.28"}
 
-// commonHooks apply to every supported release.
-var commonHooks = []hook{
+var hooks = []hook{
 	// Add state to each goroutine and each bubble.
 	appendTo("runtime/runtime2.go", "g", "lab labG"),
 	appendTo("runtime/synctest.go", "synctestBubble", "lab labRun"),
@@ -79,6 +73,9 @@ var commonHooks = []hook{
 	replaceIn(timeFile, "timer.maybeAdd", "t.rand = cheaprand()", "if LabRun() == 0 { $0 }"),
 	prependTo(timeFile, "timerWhen.less",
 		"if tw.when == other.when { return tw.labRank() < other.labRank() }"),
+
+	// Give maps a fixed hash function that does not depend on the CPU.
+	prependTo(mapsDir+"runtime_alg.go", "AlgInit", "LabFixHash(&hashkey); return"),
 
 	// Make the iteration order of maps reproducible, even if their keys are pointers.
 	prependTo(randFile, "rand", "if LabSeeded() { return labSalt() }"),

@@ -8,7 +8,7 @@
 // labrpc/labtest/internal/repeat sets the seed.
 //
 // To support another Go release, review what has changed around the hooks, add the release to
-// hooksByRelease, and run this package's tests with that release, with and without -race.
+// releases, and run this package's tests with that release, with and without -race.
 package seeded
 
 import (
@@ -30,14 +30,13 @@ var addedFiles embed.FS
 // returns an error if the release is not supported, or if a hook can't be applied to the source.
 func RuntimeFiles(goroot, goVersion string) (map[string]string, error) {
 	release, _, _ := strings.Cut(goVersion, " ") // drop a suffix such as "X:jsonv2"
-	releaseHooks, ok := hooksByRelease[version.Lang(release)]
-	if !ok {
-		supported := strings.Join(slices.Sorted(maps.Keys(hooksByRelease)), " and ")
+	if !slices.Contains(releases, version.Lang(release)) {
+		supported := strings.Join(releases, " and ")
 		return nil, fmt.Errorf("lab can seed %s, but not %s", supported, goVersion)
 	}
 
 	hooksByFile := map[string][]hook{}
-	for _, h := range slices.Concat(commonHooks, releaseHooks) {
+	for _, h := range hooks {
 		path := filepath.Join(goroot, "src", h.file)
 		hooksByFile[path] = append(hooksByFile[path], h)
 	}
