@@ -23,7 +23,7 @@ const stopAtFailure = -1
 type replayCommand struct {
 	flags       *flag.FlagSet
 	hints       *hintFlags
-	codeDir     string // -code: overrides the code directory recorded in the case
+	codeDir     string // -code: the code to run the case on, or ""
 	pageFile    string // -o: path of the HTML page, or ""
 	race        bool
 	verbose     bool
@@ -37,7 +37,7 @@ func defineReplay(flags *flag.FlagSet) action {
 	flags.BoolVar(&c.race, "race", goenv.Read().Race(), "enable the race detector")
 	flags.StringVar(&c.pageFile, "o", "", "write a page to step through the run to `PAGE.html`")
 	flags.StringVar(&c.codeDir, "code", "",
-		"run the case on the code in `DIR`, not on that which it names")
+		"run the case on the code in `DIR`, not on yours in this folder")
 	flags.BoolVar(&c.verbose, "v", false, "print the whole report, not one screen")
 	flags.BoolVar(&c.debug, "debug", false,
 		"open Delve just before the failing event, and print a launch configuration for VS Code")
@@ -72,13 +72,19 @@ func (c *replayCommand) run(ctx context.Context, args []string, out screen.Scree
 	if err != nil {
 		return fmt.Errorf("replay: %w", err)
 	}
-	codeDir := cmp.Or(c.codeDir, saved.header.CodeDir, saved.header.ModuleDir)
-	if err := c.checkPageFile(path, codeDir); err != nil {
-		return err
+	if saved.isFromPlayground() {
+		if err := c.checkPageFile(path, c.codeDir); err != nil {
+			return err
+		}
+		return c.replayPlaygroundCase(ctx, source, out)
 	}
 
-	if saved.isFromPlayground() {
-		return c.replayPlaygroundCase(ctx, source, out)
+	if err := workspace.ChooseCaseCode(ctx, &saved.header, c.codeDir); err != nil {
+		return fmt.Errorf("replay: %w", err)
+	}
+	codeDir := cmp.Or(saved.header.CodeDir, saved.header.ModuleDir)
+	if err := c.checkPageFile(path, codeDir); err != nil {
+		return err
 	}
 	return c.replayTestCase(ctx, saved, out)
 }
@@ -113,17 +119,13 @@ func (c *replayCommand) checkPageFile(casePath, codeDir string) error {
 func (c *replayCommand) replayTestCase(ctx context.Context, saved caseFile,
 	out screen.Screen) error {
 	header := &saved.header
-	if c.codeDir != "" {
-		header.CodeDir = c.codeDir
-		header.Mutant = ""
-		// Graded selects the build method of "lab grade", which accepts any directory layout. It
-		// cannot be used if the case comes from one of the repository's own tests.
-		header.Graded = !header.OwnTests
-	}
 	if c.debug && header.Mutant != "" {
 		return fmt.Errorf("replay: -debug would show the source without the mutant: apply %s, "+
 			"and remove the line that names it from the case", header.Mutant)
 	}
+
+	announcement := workspace.DescribeCaseCode(*header, out) + "\n"
+	fmt.Fprint(out, announcement)
 
 	buildOpts := gotool.BuildOptions{Race: c.race, Debug: c.debug}
 	ws, built, restorePaths, err := workspace.OpenCase(ctx, header, buildOpts, out)
@@ -146,9 +148,14 @@ func (c *replayCommand) replayTestCase(ctx context.Context, saved caseFile,
 		return fmt.Errorf("replay: %w", saved.notRunError(outcome.Output))
 	}
 
+	if result.OK && result.Untried != "" {
+		return fmt.Errorf("replay: no verdict: %s", result.Untried)
+	}
+
 	reporter := &replayReporter{
 		options:      c,
 		out:          out,
+		announcement: announcement,
 		ws:           ws,
 		explainer:    c.hints.newExplainer(ws.Catalog),
 		restorePaths: restorePaths,

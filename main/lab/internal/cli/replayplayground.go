@@ -13,6 +13,7 @@ import (
 	"6.824/labrpc/labtest/textfile"
 	"6.824/main/internal/atomicfile"
 	"6.824/main/internal/screen"
+	"6.824/main/lab/internal/build/here"
 	"6.824/main/lab/internal/learn/site"
 	"6.824/main/lab/internal/play"
 	"6.824/main/lab/internal/play/catalog"
@@ -73,9 +74,14 @@ func (c *replayCommand) runPlaygroundCase(ctx context.Context, source string,
 	if err != nil {
 		return nil, err
 	}
-	setup, err := findPlaygroundSetup(caseText, c.codeDir)
+	setup, codeDir, err := findPlaygroundSetup(caseText, c.codeDir)
 	if err != nil {
 		return nil, err
+	}
+	if codeDir == "" {
+		fmt.Fprintln(out, out.Say("testing the library's code: %s", "playground"))
+	} else {
+		fmt.Fprintln(out, out.Say("testing your code in %s: %s", codeDir, "playground"))
 	}
 
 	ws, err := workspace.InSourceTree(ctx, out)
@@ -83,7 +89,7 @@ func (c *replayCommand) runPlaygroundCase(ctx context.Context, source string,
 		return nil, err
 	}
 	defer ws.Close()
-	executable, err := buildNativePlayground(ctx, ws, c.codeDir)
+	executable, err := buildNativePlayground(ctx, ws, codeDir)
 	if err != nil {
 		return nil, err
 	}
@@ -138,23 +144,27 @@ func readPlaygroundCase(source string) (string, error) {
 	return string(text), err
 }
 
-// findPlaygroundSetup returns the cluster configuration named in a case. codeDir must be set if
-// and only if the case was saved with the user's own Raft.
-func findPlaygroundSetup(caseText, codeDir string) (*catalog.Setup, error) {
+// findPlaygroundSetup returns the cluster configuration named in a case. If the case was saved
+// with the user's own Raft, it also returns the directory of that code: codeDir, or else the
+// project in the working directory.
+func findPlaygroundSetup(caseText, codeDir string) (*catalog.Setup, string, error) {
 	labs := append([]*catalog.Lab{catalog.StudentRaft}, catalog.Labs...)
 	setup, parseErr := play.SetupOf(labs, caseText)
 	if parseErr != nil {
-		return nil, parseErr
+		return nil, "", parseErr
 	}
 
 	needsUserCode := setup == &catalog.StudentRaft.Setups[0] // StudentRaft has only one setup.
 	if needsUserCode && codeDir == "" {
-		return nil, errors.New("the case is of your own Raft: -code DIR says where that is")
+		if project := here.Working(); project.IsUsers() {
+			return setup, project.Root, nil
+		}
+		return nil, "", errors.New("the case is of your own Raft: -code DIR says where that is")
 	}
 	if !needsUserCode && codeDir != "" {
-		return nil, errors.New("-code goes only with a case that was saved in lab play -code")
+		return nil, "", errors.New("-code goes only with a case that was saved in lab play -code")
 	}
-	return setup, nil
+	return setup, codeDir, nil
 }
 
 // buildNativePlayground builds the playground with the Raft in codeDir, or with our reference

@@ -23,6 +23,8 @@ type replayReporter struct {
 	ws        *workspace.Workspace
 	explainer *triage.Explainer
 
+	// announcement is the line that has said whose code is tested.
+	announcement string
 	// restorePaths replaces the paths of lab's temporary copy of the code with the user's paths.
 	restorePaths func(text string) string
 
@@ -73,15 +75,12 @@ func (r *replayReporter) newFailure() *runner.Failure {
 
 	fields := failure.Report().More // shares its elements with the report, which is edited in place
 	for i, field := range fields {
-		switch {
-		case field.Label == contract.StoryField && verbose && r.result.WholeStory != nil:
-			// Show the complete timeline.
-			fields[i].Lines = r.result.WholeStory
-		case field.Label == contract.AgainField && r.options.codeDir != "":
-			// The repro command must use the same code as this replay.
-			command := field.Text(nil) + " -code " + shell.Path(r.options.codeDir)
-			fields[i] = contract.NewField(field.Label, contract.Verbatim(command))
+		if field.Label == contract.StoryField && verbose && r.result.WholeStory != nil {
+			fields[i].Lines = r.result.WholeStory // Show the complete timeline.
 		}
+	}
+	if r.options.codeDir != "" { // The repro command must use the same code as this replay.
+		failure.ExtendReproCommand(" -code " + shell.Path(r.options.codeDir))
 	}
 	return failure
 }
@@ -139,7 +138,8 @@ func (r *replayReporter) printResult(failure *runner.Failure) (truncated bool) {
 	} else {
 		const reservedRows = 3 // for the line on a mutant, the page's path, and the tip about -v
 		title := failure.Report().Title.In(out.Words) + "\n"
-		usedRows := report.CountRows(out, status+" "+title+report.Warnings(out, failure))
+		usedRows := report.CountRows(out,
+			r.announcement+status+" "+title+report.Warnings(out, failure))
 		brief, omitsLines := report.Brief(out, failure, report.ScreenRows-reservedRows-usedRows)
 		text = title + brief
 		truncated = omitsLines || r.result.Unabridged != ""

@@ -1,28 +1,24 @@
 package workspace
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"path"
-	"path/filepath"
 	"strings"
 
 	"6.824/main/internal/screen"
 	"6.824/main/lab/internal/build/course"
 	"6.824/main/lab/internal/build/gotool"
-	"6.824/main/lab/internal/build/here"
-	"6.824/main/lab/internal/build/home"
-	"6.824/main/lab/internal/build/suites"
 	"6.824/main/lab/internal/run/testbin"
 	"6.824/main/lab/internal/workspace/grader"
 )
 
 // A case is a file that records a failed run, so that "lab replay" can repeat it. This file
-// rebuilds the code that a case was recorded with. The record's field Case has the form
-// "suite/scenario".
+// builds the code for that.
 
-// OpenCase builds the code that a case was recorded with. It updates record.Test if the scenario
+// OpenCase builds the code that [ChooseCaseCode] has chosen. It updates record.Test if the scenario
 // has a different test name in the new binary.
 //
 // The build may use a temporary copy of the code. The returned function restorePaths replaces the
@@ -43,7 +39,7 @@ func OpenCase(ctx context.Context, record *testbin.Case, opt gotool.BuildOptions
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	if debugOriginal {
+	if record.CodeDir != "" && !record.OwnTests {
 		updateTestName(record, builds[0].Scenarios)
 	}
 	return ws, builds, func(text string) string { return text }, nil
@@ -55,16 +51,13 @@ func openCaseInPlace(ctx context.Context, record *testbin.Case, opt gotool.Build
 	if record.OwnTests && !record.Graded {
 		return OpenRepoTests(ctx, record.CodeDir, []string{path.Dir(record.Name)}, opt, out)
 	}
+	lab, _, _ := strings.Cut(record.Name, "/")
 	if record.CodeDir != "" || record.Graded {
-		lab, _, _ := strings.Cut(record.Name, "/")
 		return openCourseRepo(ctx, record.CodeDir, record.Year, []string{lab}, opt, out)
 	}
-
-	root, err := findCaseModule(ctx, *record)
-	if err != nil {
-		return nil, nil, err
-	}
-	return openSuites(ctx, []string{caseSuiteArg(*record, root)}, opt, out)
+	// If the library has moved the package, the name of the lab finds it.
+	suite := cmp.Or(packageDir(record.ModuleDir, *record), lab)
+	return openSuites(ctx, []string{suite}, opt, out)
 }
 
 // openGradedCase implements [OpenCase] for a case that "lab grade" recorded. It builds the
@@ -105,46 +98,7 @@ func updateTestName(record *testbin.Case, scenarios []testbin.Scenario) {
 	record.Test = path.Join(path.Dir(scenarios[0].Test), path.Base(record.Test))
 }
 
-// caseSuiteArg returns the argument that selects the suite of a case. That is the directory of the
-// case's package, if the module at root or its nested module has that package, and otherwise the
-// name of the lab.
-func caseSuiteArg(record testbin.Case, root string) string {
-	for _, moduleDir := range []string{root, filepath.Join(root, suites.NestedModuleDir)} {
-		if dir := filepath.Join(moduleDir, record.Package); home.IsDir(dir) {
-			return dir
-		}
-	}
-	lab, _, _ := strings.Cut(record.Name, "/")
-	return lab
-}
-
 func isCourseRepo(dir string) bool {
 	_, err := course.Open(dir)
 	return err == nil
-}
-
-// findCaseModule returns the root of the module that contains the package of a case. It tries the
-// module that the case names, then the module of the working directory, and then the library.
-func findCaseModule(ctx context.Context, record testbin.Case) (string, error) {
-	if home.IsDir(record.ModuleDir) {
-		return record.ModuleDir, nil
-	}
-
-	cwd, err := os.Getwd()
-	if err != nil {
-		return "", err
-	}
-	project, _ := here.Find(cwd) // errors concern course repositories, which don't matter here
-	isInModule := project.Kind == here.UserModule || project.Kind == here.Library
-	if isInModule && home.IsDir(filepath.Join(project.Root, record.Package)) {
-		return project.Root, nil
-	}
-
-	isFromLibrary := record.ModuleDir == "" ||
-		filepath.Base(record.ModuleDir) == suites.NestedModule
-	if !isFromLibrary {
-		return "", fmt.Errorf("replay: the case is of the code in %s, which is gone: "+
-			"run this in the folder of that code", record.ModuleDir)
-	}
-	return home.FindForModule(ctx, cwd)
 }

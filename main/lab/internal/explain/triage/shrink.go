@@ -56,6 +56,9 @@ func shrink(ctx context.Context, f runner.FailedSeed, opts testbin.ShrinkOptions
 		return
 	}
 	f.ReplaceReport(result)
+	if result.Shrunk != nil {
+		f.ExtendReproCommand(f.Tally.Job.Binary.ReplayArgs())
+	}
 	f.Shrunk = result.Shrunk
 	f.Page = result.Page
 }

@@ -249,6 +249,6 @@ func replayCase(
 	if hasReport {
 		rule.Check = failure.FirstCheck()
 	}
-	command := "lab replay " + shell.Path(caseFile)
+	command := "lab replay " + shell.Path(caseFile) + binary.ReplayArgs()
 	return &Relapse{Rule: rule, ReproCommand: command, Tally: tally}, false
 }

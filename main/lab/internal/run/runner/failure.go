@@ -162,6 +162,17 @@ func (f *Failure) ReproCommand() string {
 	return f.Command
 }
 
+// ExtendReproCommand appends args, which begin with a space, to the report's own command that
+// reproduces the run.
+func (f *Failure) ExtendReproCommand(args string) {
+	fields := f.Report().More
+	for i, field := range fields {
+		if field.Label == contract.AgainField {
+			fields[i] = contract.NewField(field.Label, contract.Verbatim(field.Text(nil)+args))
+		}
+	}
+}
+
 // HintCommandLabel is the label of a hint that consists of a shell command.
 const HintCommandLabel contract.Label = "see"
 

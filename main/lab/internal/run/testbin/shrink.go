@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/shell"
+	"6.824/main/lab/internal/build/here"
 )
 
 // ShrinkOptions configure [Binary.Shrink].
@@ -55,6 +57,15 @@ func isRegularFileIn(dir, file string) bool {
 	}
 	info, err := os.Lstat(file)
 	return err == nil && info.Mode().IsRegular()
+}
+
+// ReplayArgs returns what "lab replay FILE" needs in the working directory in order to test this
+// binary's code, with a leading space. That is nothing, unless the user has other code there.
+func (b Binary) ReplayArgs() string {
+	if code := cmp.Or(b.CodeDir, b.ModuleDir); here.Working().Rivals(code) {
+		return " -code " + shell.Path(code)
+	}
+	return ""
 }
 
 // Replay runs a case file written by [Binary.Shrink]. If the case cannot be run, the result has no
