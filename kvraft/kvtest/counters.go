@@ -21,7 +21,7 @@ const (
 	countRoundsWritten         = "rounds written"
 	countScans                 = "scans"
 	countSnapshotsSaved        = "snapshots saved"
-	countSnapshotsSent         = "snapshots sent"
+	countSnapshotsSent         = "snapshots sent, by an RPC with Snap in its name"
 	countUnclearAppends        = "unclear appends"
 	countUnclearOperations     = "unclear operations"
 	countWaitedAtDeposedLeader = "waited at a deposed leader"

@@ -28,8 +28,11 @@ func (r *runner) simConfig(isTraced bool) sim.Config {
 		Patience:  *flags.freezeTimeout,
 		CheckTime: r.linearizabilityTimeout,
 
-		MayLeak:   r.suite.MayLeak,
-		Learners:  r.suite.isCourseCode,
+		MayLeak:  r.suite.MayLeak,
+		Learners: r.suite.isCourseCode,
+
+		MayNeverStall: r.suite.Foreign,
+
 		Daemons:   r.suite.Since(firstYearWithoutKill),
 		Course:    r.continuesAfterViolation(),
 		Kinds:     r.suite.Kinds,

@@ -8,6 +8,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/labrpc/labtest/contract"
+	"6.824/labrpc/labtest/sim"
 	"6.824/raft/internal/property"
 	"6.824/raft/internal/rules"
 	"6.824/raft/rafttest/names"
@@ -93,6 +94,11 @@ func (t *tape) appends() []labrpc.Message {
 func (t *tape) replayAsLeader(c *Cluster, term int) {
 	appends := t.appends()
 	if len(appends) == 0 {
+		lacksTerm := func(m labrpc.Message) bool { return !rules.HasFields(m.Body, names.Term) }
+		if slices.ContainsFunc(t.requests, lacksTerm) {
+			c.FailCheck(sim.CheckNotVacuous, "the suite could not read a leader's requests. It "+
+				"knows their term by the name Term.")
+		}
 		return
 	}
 	m := slices.MinFunc(appends, func(a, b labrpc.Message) int {

@@ -163,6 +163,7 @@ func votesAreOnDisk(c *Cluster) {
 		}
 	}
 	c.Recover(c.electionBound())
+	c.requireReadableVotes(c.suite.Has(courseCode))
 }
 
 // crashWhileVoting makes servers vote for the same candidate in one term, for another in the next,

@@ -65,6 +65,7 @@ func installs() []scenario {
 }
 
 func crashDuringInstall(c *Cluster, leaderToo bool) {
+	requireSeen := c.watchInstalls()
 	c.AtLeast(countCrashedInInstall, 3)
 	c.AtLeastInTen(countSnapshotsInstalled, 10)
 	// Crash the target at the given step of the next install: the delivery or the reply of one of
@@ -115,6 +116,7 @@ func crashDuringInstall(c *Cluster, leaderToo bool) {
 		c.One(c.command(), c.N, true)
 	}
 	c.Recover(c.electionBound())
+	requireSeen()
 }
 
 func snapshotAfterRestart(c *Cluster) {
@@ -134,6 +136,7 @@ func snapshotAfterRestart(c *Cluster) {
 }
 
 func lateSnapshots(c *Cluster) {
+	requireSeen := c.watchInstalls()
 	c.AtLeastInTen(countLateSnapshots, 30)
 	c.AtLeastInTen(countSnapshotsInstalled, 20)
 	r := c.Rand("late")
@@ -158,6 +161,7 @@ func lateSnapshots(c *Cluster) {
 	l.Stop()
 	c.Sleep(2500 * time.Millisecond)
 	c.Recover(c.electionBound())
+	requireSeen()
 }
 
 func snapshotOverConflicts(c *Cluster) {
@@ -205,6 +209,7 @@ func snapshotWhileApplying(c *Cluster) {
 // snapshotBehindLog sends a follower a snapshot that is late: by then, the leader has committed
 // later entries with the follower's help. Then the leader dies, and only the follower has them.
 func snapshotBehindLog(c *Cluster) {
+	requireSeen := c.watchInstalls()
 	c.AtLeast(countCommitsConcealed, 4)
 	if !c.suite.Has(FlowControl) { // with it, a leader may keep entries for such a follower
 		c.AtLeastInTen(countDeliveredAgain, 20)
@@ -261,6 +266,7 @@ func snapshotBehindLog(c *Cluster) {
 		c.Restart(leader)
 	}
 	c.Recover(c.electionBound())
+	requireSeen()
 }
 
 func followerCompactedFurther(c *Cluster) {

@@ -155,6 +155,7 @@ func lateVotes(c *Cluster) {
 	}
 	remove()
 	c.Recover(c.agreementBound())
+	c.requireReadableVotes(false)
 }
 
 func lostReplies(c *Cluster) {

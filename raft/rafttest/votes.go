@@ -62,9 +62,10 @@ func votesAfterHeartbeat(c *Cluster) {
 // win that term, but no later one.
 func (c *Cluster) oneElection(candidate int, delay time.Duration, asked func(term int)) {
 	old := c.Leader()
-	first, called := 0, false
+	first, called, unreadable := 0, false, false
 	remove := c.Net().Hook(func(m *labrpc.Message) (v labrpc.Verdict) {
 		term, asks := asksForVote(m)
+		unreadable = unreadable || (!asks && !m.Reply && likelyKind(m) == names.VoteRPC)
 		switch {
 		case m.From != c.Servers[candidate]:
 			v.Drop = asks || (!m.Reply && likelyKind(m) == names.PreVoteRPC)
@@ -80,7 +81,7 @@ func (c *Cluster) oneElection(candidate int, delay time.Duration, asked func(ter
 	})
 	back := c.takeDown(old)
 	for end := c.Now() + 3*c.electionPause(); c.Now() < end; c.Sleep(electionPoll) {
-		if first == 0 { // or the requests can't be read
+		if first == 0 {
 			continue
 		}
 		if !called {
@@ -95,4 +96,7 @@ func (c *Cluster) oneElection(candidate int, delay time.Duration, asked func(ter
 	}
 	remove()
 	back()
+	if first == 0 && unreadable {
+		c.failToReadBallot()
+	}
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"6.824/labrpc"
-	"6.824/labrpc/labtest/sim"
 	"6.824/raft/internal/rules"
 	"6.824/raft/rafttest/names"
 )
@@ -88,9 +87,7 @@ func (c *Cluster) learnBallot() *ballot {
 	defer remove()
 	c.Leader()
 	if !b.args.IsValid() || !b.reply.IsValid() {
-		c.FailCheck(sim.CheckNotVacuous, "the suite could not read a request for a vote, or its "+
-			"reply. It knows their fields by the names of Figure 2: Term, CandidateId, "+
-			"LastLogIndex, LastLogTerm; Term, VoteGranted.")
+		c.failToReadBallot()
 		return nil
 	}
 	return b

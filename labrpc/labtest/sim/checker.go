@@ -206,6 +206,7 @@ func (w *World) finalVerdict(end bubble.Outcome) *Violation {
 // nil. The minimums apply only to the unmodified scenario, with its own faults and all its steps.
 func (w *World) checkQuotas() *Violation {
 	counts := w.counters.all()
+	w.waiveQuotaOfStalls()
 	quota, unmet := w.counters.unmetQuota()
 	if !unmet {
 		return nil

@@ -31,6 +31,9 @@ type Config struct {
 	// Learners is true if the code under test was written for the MIT course. Such code does not
 	// use a [Process], and draws from the global source of math/rand, which the run then seeds.
 	Learners bool
+	// MayNeverStall is true if the code under test need not have a place where it could stall. Code
+	// that runs wholly on a loop has none.
+	MayNeverStall bool
 	// Daemons is true if the servers have no Kill method. It applies only if Learners is set. A
 	// crash then stops their goroutines immediately.
 	Daemons bool

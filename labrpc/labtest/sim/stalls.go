@@ -80,6 +80,15 @@ func (w *World) Stall(span time.Duration, nodes ...string) {
 		N: visitsPerStall, Nodes: nodes, Longest: longest}})
 }
 
+// waiveQuotaOfStalls drops the quota of [World.Stall] if the code had no place to stall. Stalls
+// can't harm such code, so the run has tested all that there is.
+func (w *World) waiveQuotaOfStalls() {
+	if w.config.MayNeverStall && w.sched.stalling && !w.sched.director.HasVisits() {
+		w.counters.quotas = slices.DeleteFunc(w.counters.quotas,
+			func(q Quota) bool { return q.Counter == fault.HitCounter(fault.Stall) })
+	}
+}
+
 // StallAtOneSite is like [World.Stall], but uses a single site. On each of the nodes, the next one
 // to three goroutines that reach the site are suspended until span has passed. All other
 // goroutines run normally, so the state can change a lot in the meantime.

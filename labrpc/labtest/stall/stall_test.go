@@ -83,6 +83,26 @@ func TestStallsAreData(t *testing.T) {
 	require.Nil(t, run(t, c, counting).Violation, "it fails without stalls")
 }
 
+func TestCodeWithoutSitesNeedNotStall(t *testing.T) {
+	withoutSites := func(w *sim.World) {
+		w.Stall(time.Second)
+		w.Sleep(time.Second)
+	}
+	siteTooLate := func(w *sim.World) {
+		withoutSites(w)
+		w.AddMachine("s", func(*sim.Process) func() {
+			stall.At(site("late", "Lock", 1))
+			return nil
+		}).Start()
+		w.Sleep(time.Second)
+	}
+	c := sim.Config{Seed: 1, Stalls: sim.LongStalls}
+	require.Equal(t, sim.NotVacuous, run(t, c, withoutSites).Violation.Check)
+	c.MayNeverStall = true
+	require.Nil(t, run(t, c, withoutSites).Violation)
+	require.Equal(t, sim.NotVacuous, run(t, c, siteTooLate).Violation.Check)
+}
+
 func TestShrunkToTheStallThatMatters(t *testing.T) {
 	with := func(p *sim.Plan) *sim.Outcome {
 		return run(t, sim.Config{Seed: 1, Stalls: sim.LongStalls, Plan: p}, counting)

@@ -164,6 +164,9 @@ func (m *Monitor) checkSender(from *server, r *request, e *labrpc.Event) {
 	for _, in := range r.unreadable {
 		m.markUnreadable(in)
 	}
+	if r.kind == names.UnknownRPC {
+		m.unknownMethod = r.method
+	}
 	// Unless term 0 has a leader, an entry of that term is the placeholder at the start of a log.
 	if r.hasTermZeroEntry && r.term != 0 && !m.termZeroHasEntries {
 		m.markUnreadable(inputEntries)

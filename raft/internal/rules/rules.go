@@ -58,6 +58,8 @@ type Monitor struct {
 	openCalls  map[callID]*call // the requests that have arrived and are not yet answered
 	pending    *violation       // the run's first violation, which is reported when its step ends
 
+	unknownMethod string // a method whose requests the monitor could not classify, or ""
+
 	electionHistory
 	logHistory
 	commitHistory

@@ -51,3 +51,30 @@ func (m *Monitor) isUnimplemented(in input) bool {
 	}
 	return false
 }
+
+// WhyVotesAreUnchecked says what has kept the rules from checking the votes of this run, and how
+// to change that. It returns the zero message if nothing has. needsDisk includes the rule that a
+// vote is saved.
+func (m *Monitor) WhyVotesAreUnchecked(needsDisk bool) contract.Message {
+	if m.stopped.Load() {
+		return contract.Message{}
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	switch {
+	case m.unknownMethod != "":
+		return contract.Say("the RPC %s may carry votes, and the rules can't read it. They know "+
+			"RequestVote, AppendEntries and InstallSnapshot, with the fields of Figures 2 and 13.",
+			m.unknownMethod)
+	case m.unreadable[inputVoteRequests]:
+		return contract.Say("the rules can't tell votes from pre-votes. Give the arguments of " +
+			"RequestVote no bool field but PreVote.")
+	case m.unreadable[inputVoteReplies] || !m.coverage[contract.GrantedVotes.Checked]:
+		return contract.Say("the rules could not read that a vote was granted. Let " +
+			"Raft.RequestVote say so in VoteGranted, the only bool field of its reply.")
+	case needsDisk && !m.sawSave:
+		return contract.Say("the rules saw no write to the Persister. Save through its methods, " +
+			"and test with lab run.")
+	}
+	return contract.Message{}
+}

@@ -39,6 +39,13 @@ func (d *Director) pointAt(node, site string) *point {
 	return p
 }
 
+// HasVisits reports whether any goroutine has reached a site at which it could stall.
+func (d *Director) HasVisits() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return len(d.points) > 0
+}
+
 // AddFault registers a valid fault of kind [fault.Stall] (one stall) or [fault.Stalls] (a period
 // of random stalls). Neither kind adds a start or end event to the simulation. A run's history
 // therefore stays the same if its random stalls are replaced by the equivalent single stalls.

@@ -108,6 +108,10 @@ func field(message reflect.Value, name string) (v reflect.Value) {
 	return v
 }
 
+// knownRPCs tells the author of an unreadable RPC what the suite looks for.
+const knownRPCs = " (Get and Put with Key; FreezeShard, InstallShard and DeleteShard with Shard " +
+	"and Num)"
+
 // sent notes a request.
 func (o *owners) sent(e *labrpc.Event, kind string, args reflect.Value) {
 	q := request{holding: holding{gid: group(e.To)}, kind: kind}
@@ -136,7 +140,7 @@ func (o *owners) sent(e *labrpc.Event, kind string, args reflect.Value) {
 		}
 	default: // it may be a way to install a shard
 		o.unknown = true
-		o.w.Count(contract.Unread + "the groups' RPC " + e.Method)
+		o.w.Count(contract.Unread + "the groups' RPC " + e.Method + knownRPCs)
 		return
 	}
 	o.calls[call{e.From, e.To, e.N}] = q

@@ -66,5 +66,5 @@ func TestOwnersSayWhatTheyCannotRead(t *testing.T) {
 		call("Get")
 	})
 	require.Nil(t, o.Violation)
-	require.EqualValues(t, 1, o.Counters[contract.Unread+"the groups' RPC Hoarder.Pull"])
+	require.EqualValues(t, 1, o.Counters[contract.Unread+"the groups' RPC Hoarder.Pull"+knownRPCs])
 }

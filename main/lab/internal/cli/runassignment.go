@@ -14,6 +14,7 @@ import (
 	"6.824/main/lab/internal/learn/handout"
 	"6.824/main/lab/internal/learn/skeleton"
 	"6.824/main/lab/internal/run/runner"
+	"6.824/main/lab/internal/run/testbin"
 	"6.824/main/lab/internal/workspace"
 )
 
@@ -112,7 +113,10 @@ func (r *runCommand) adaptVerdictToAssignment(verdict *report.Verdict) {
 	}
 	if verdict.Short {
 		_, skipped := planJobs(r.assignment.extraSuites, seedRange{})
-		verdict.Skipped = slices.Concat(skipped, r.ws.SkipReasons)
+		obstacles := slices.DeleteFunc(slices.Clone(r.skipped), func(skip testbin.Skip) bool {
+			return !testbin.IsObstacle(skip.Reason)
+		})
+		verdict.Skipped = slices.Concat(obstacles, skipped, r.ws.SkipReasons)
 	}
 }
 

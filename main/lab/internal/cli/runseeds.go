@@ -91,6 +91,13 @@ func (r *runCommand) runJobs(ctx context.Context, status *seedProgress,
 		return err
 	}
 
+	// An assignment has done this for each step. Shares, -seed and -for fix what is to run.
+	if r.assignment == nil && !r.isMergeable() && r.seeds.first == 0 && r.timeLimit == 0 {
+		if err := runner.RetryUnchecked(ctx, r.tallies, opts); err != nil {
+			return err
+		}
+	}
+
 	// With user-chosen seeds, the situation that a scenario tests may never occur, so TopUp runs
 	// extra seeds where necessary. The default seeds get no extra seeds, because "go test" relies
 	// on them alone.

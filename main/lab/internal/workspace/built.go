@@ -95,6 +95,20 @@ func (b *BuiltSuite) disableParts(parts []contract.Part) {
 	}
 }
 
+// explainObstacles marks the scenarios that a solution of a lab should run, but that lab had to
+// skip. It leaves out those of the parts that are unwritten or turned off.
+func (b *BuiltSuite) explainObstacles() {
+	if b.Binary.CodeDir == "" && b.skeletonLab() == "" {
+		return
+	}
+	missing := slices.Concat(b.UnwrittenParts, b.Binary.DisabledFeatures)
+	for i, scenario := range b.Scenarios {
+		if !slices.ContainsFunc(missing, scenario.About.Has) {
+			testbin.ExplainObstacle(&b.Scenarios[i])
+		}
+	}
+}
+
 // injectFaults adds faults to all runs, and skips the scenarios that don't support added faults.
 // It returns an error if the suite rejects the faults.
 func (b *BuiltSuite) injectFaults(ctx context.Context, faults fault.Added) error {

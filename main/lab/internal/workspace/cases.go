@@ -18,8 +18,8 @@ import (
 // A case is a file that records a failed run, so that "lab replay" can repeat it. This file
 // builds the code for that.
 
-// OpenCase builds the code that [ChooseCaseCode] has chosen. It updates record.Test if the scenario
-// has a different test name in the new binary.
+// OpenCase builds the code that [ChooseCaseCode] has chosen. It updates record.Test if the
+// scenario has a different test name in the new binary.
 //
 // The build may use a temporary copy of the code. The returned function restorePaths replaces the
 // copy's paths in a text with the original paths.

@@ -38,6 +38,7 @@ func (s *Subject) Open(ctx context.Context, opt gotool.BuildOptions,
 			ws.Close()
 			return nil, nil, err
 		}
+		built.explainObstacles()
 	}
 	return ws, builds, nil
 }

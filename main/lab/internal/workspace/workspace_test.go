@@ -48,10 +48,10 @@ func TestSuiteOfACase(t *testing.T) {
 	root, err := home.Find(t.Context())
 	require.NoError(t, err)
 	c := testbin.Case{Name: "raft/TestFigure82C", Package: "./raft"}
-	require.Equal(t, filepath.Join(root, "raft"), caseSuiteArg(c, root))
-	require.Equal(t, "raft", caseSuiteArg(c, t.TempDir()))
+	require.Equal(t, filepath.Join(root, "raft"), packageDir(root, c))
+	require.Empty(t, packageDir(t.TempDir(), c))
 	c = testbin.Case{Name: "lock/TestTwoLocks", Package: "./kvsrv1/lock/locktest/tinylock"}
-	require.Equal(t, filepath.Join(root, suites.NestedModuleDir, c.Package), caseSuiteArg(c, root))
+	require.Equal(t, filepath.Join(root, suites.NestedModuleDir, c.Package), packageDir(root, c))
 }
 
 func TestMutantsMeetOneVariantInAnyOrderOfSubtests(t *testing.T) {

@@ -22,7 +22,29 @@ func (v *Verdict) Omissions() []contract.Message {
 	if missing := describeMissingFeatures(v.Tallies); !missing.IsZero() && !v.isGuided {
 		omissions = append(omissions, missing)
 	}
+	if n := v.countUnchecked(); n > 0 && !allInconclusive(v.totals()) {
+		omissions = append(omissions,
+			contract.Say("%s could not check this code", number.Scenarios(n)))
+	}
 	return omissions
+}
+
+// countUnchecked returns the number of scenarios that could not check their subject in this code.
+func (v *Verdict) countUnchecked() int {
+	// An assignment runs some scenarios once for each of its parts.
+	unchecked := map[testbin.Scenario]bool{}
+	for _, tally := range v.Tallies {
+		if tally.CouldNotCheck() {
+			unchecked[tally.Job.Scenario] = true
+		}
+	}
+	count := len(unchecked)
+	for _, skip := range v.Skipped {
+		if testbin.IsObstacle(skip.Reason) {
+			count++
+		}
+	}
+	return count
 }
 
 // featureNames holds the translatable names of the features that a lab may still lack.
@@ -67,7 +89,7 @@ func (v *Verdict) printSkipped(out screen.Screen) {
 		printFaint(out, out.Say("%s could not be tried: too little happened with this "+
 			"implementation to test anything", number.Seeds(seeds)))
 		for _, line := range SummarizeSkips(v.inconclusiveScenarios()) {
-			printFaint(out, out.Say("not tried %s", line))
+			printFaint(out, wrapParagraph(out, out.Say("not tried %s", line)))
 		}
 	}
 

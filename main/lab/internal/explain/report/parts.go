@@ -34,6 +34,7 @@ type partSummary struct {
 	courseUndecided int // number of course tests that were stopped before a verdict
 
 	failed             bool // whether any scenario failed
+	unchecked          bool // whether any scenario could not check this code
 	unfinished         bool // whether any scenario has not passed all of its seeds
 	unimplemented      bool // whether a scenario was skipped because the code lacks a feature
 	requiredIncomplete bool // whether a required scenario did not run in full
@@ -124,6 +125,7 @@ func (s *partSummary) addScenario(sc testbin.Scenario, tally *runner.Tally, lack
 	s.scenarios++
 	s.seeds += conclusiveSeeds(tally)
 	s.failed = s.failed || tally.IsFailing()
+	s.unchecked = s.unchecked || tally.CouldNotCheck() || testbin.IsObstacle(sc.Skip)
 	s.unfinished = s.unfinished || !tally.OK()
 	s.unimplemented = s.unimplemented || sc.Cause == contract.Unwritten
 
@@ -157,6 +159,8 @@ func (s *partSummary) verdict(out screen.Screen) table.Cell {
 		return table.Cell{Text: out.Say("not written"), Style: screen.Faint}
 	case s.seeds == 0:
 		return table.Cell{Text: out.Say("not tested"), Style: screen.Faint}
+	case s.unchecked:
+		return table.Cell{Text: out.Say("incomplete")}
 	case s.unfinished:
 		return table.Cell{Text: out.Say("ok so far")}
 	case s.requiredIncomplete || s.unimplemented:

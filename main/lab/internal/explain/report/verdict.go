@@ -116,6 +116,8 @@ func (v *Verdict) Err() error {
 			strings.Join(v.BrokenLabs, ", "))
 	case allInconclusive(totals):
 		return errors.New("no seed could be tried")
+	case v.countUnchecked() > 0:
+		return errors.New("some scenarios could not check this code; the lines above say why")
 	}
 
 	// The faults added by -inject can be so severe that the system does no work at all.

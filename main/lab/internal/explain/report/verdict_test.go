@@ -130,9 +130,14 @@ func TestSeedsThatCouldNotBeTried(t *testing.T) {
 	require.Regexp(t, `TestAll +not tried `, out.String())
 	require.Contains(t, out.String(), "13 seeds could not be tried")
 	require.Contains(t, out.String(), "\nnot tried TestAll: nobody voted\n")
-	require.Contains(t, out.String(), "\nok: 7 seeds of 2 scenarios, and 13 not tried; ")
+	require.Contains(t, out.String(), "\nincomplete: no failure in 7 seeds of 2 scenarios, "+
+		"and 13 not tried; 1 scenario could not check this code; ")
+	require.Error(t, v.Err())
+	v.Tallies = []*runner.Tally{some}
+	require.Regexp(t, "^ok: 7 seeds of 1 scenario, and 3 not tried; ",
+		v.summary(screen.Plain(&out)))
 	require.NoError(t, v.Err())
-	v.Tallies = v.Tallies[1:]
+	v.Tallies = []*runner.Tally{all}
 	require.Regexp(t, "^no verdict: 0 seeds", v.summary(screen.Plain(&out)))
 	require.Error(t, v.Err())
 

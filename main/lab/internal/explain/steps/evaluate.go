@@ -40,10 +40,14 @@ func (p *Progress) lacksRequiredFeature(index int, tallies []*runner.Tally) bool
 }
 
 // isInconclusive reports whether the step's tests passed without sufficiently exercising the code.
-// That is the case if a required scenario was skipped or vacuous, or if all scenarios were
-// vacuous. A scenario is vacuous if the situation that it tests never occurred.
+// That is the case if a required scenario was skipped or vacuous, if any could not check this
+// code, or if all were vacuous. A scenario is vacuous if the situation that it tests never
+// occurred.
 func (s *step) isInconclusive(tallies []*runner.Tally) bool {
 	if slices.ContainsFunc(s.scenarios, s.isRequiredButSkipped) {
+		return true
+	}
+	if slices.ContainsFunc(tallies, (*runner.Tally).CouldNotCheck) {
 		return true
 	}
 

@@ -135,6 +135,9 @@ func (r *planRunner) run(ctx context.Context,
 	}
 
 	tallies, err := runSubset(ctx, r.plan, pending, opts)
+	if err == nil {
+		err = runner.RetryUnchecked(ctx, tallies, opts)
+	}
 	for i, tally := range tallies {
 		r.results[pending[i]] = tally
 	}

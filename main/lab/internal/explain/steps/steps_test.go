@@ -176,13 +176,13 @@ func TestStepWithATestThatTriedNothingIsNotGreen(t *testing.T) {
 	scenarios := []testbin.Scenario{{Test: "TestA"}, {Test: "TestB"}, {Test: "TestC"}}
 	p := New([]skeleton.Part{{Steps: []skeleton.Step{{Tests: []string{"TestA", "Test[BC]"}}}}},
 		scenarios)
-	for untried, want := range []state{inconclusive, passed} { // only TestA is named
+	for untried, want := range []state{passed, passed, inconclusive} { // of TestB's two seeds
 		var tallies []*runner.Tally
 		for _, sc := range scenarios {
-			tallies = append(tallies, &runner.Tally{Job: runner.Job{Scenario: sc, Seeds: 1},
-				Sums: runner.Sums{Done: 1}})
+			tallies = append(tallies, &runner.Tally{Job: runner.Job{Scenario: sc, Seeds: 2},
+				Sums: runner.Sums{Done: 2}})
 		}
-		tallies[untried].VacuousSeeds = 1
+		tallies[1].VacuousSeeds = untried
 		require.Equal(t, want, p.evaluateStep(0, tallies))
 	}
 }

@@ -85,6 +85,9 @@ func (s *Sums) addResult(job Job, result testbin.Result) {
 	// result.Untried is the reason why the seed was vacuous, if it was.
 	if result.Untried != "" {
 		seedSums.VacuousSeeds = 1
+		if isExcused(job, result) {
+			seedSums.Counters[excusedSeeds] = 1
+		}
 	}
 	if !result.OK {
 		failure := FailureOf(result)

@@ -18,6 +18,16 @@ func TopUp(ctx context.Context, tallies []*Tally, options Options) error {
 	return policy.Run(ctx, tallies, Options{Workers: options.Workers, FailFast: options.FailFast})
 }
 
+// RetryUnchecked runs extra seeds of each scenario that could not check its subject, since a few
+// seeds may all miss it by chance. It uses the same options as [TopUp].
+func RetryUnchecked(ctx context.Context, tallies []*Tally, options Options) error {
+	if AnyFailed(tallies) {
+		return nil // The verdict is certain.
+	}
+	policy := TopUpPolicy{NeedsMoreSeeds: (*Tally).CouldNotCheck, MaxRounds: 5, SeedsPerRound: 4}
+	return policy.Run(ctx, tallies, Options{Workers: options.Workers, FailFast: options.FailFast})
+}
+
 // A TopUpPolicy decides which scenarios get extra seeds, and how many.
 type TopUpPolicy struct {
 	NeedsMoreSeeds func(*Tally) bool // reports whether the scenario needs another round

@@ -14,6 +14,13 @@ import (
 // DisableFlag returns the flag that tells a test binary not to use feature.
 func DisableFlag(feature contract.Part) string { return "-lab.unwritten=" + string(feature) }
 
+// LacksFeatures reports whether b runs without some feature, for either reason.
+func (b Binary) LacksFeatures() bool {
+	return slices.ContainsFunc(b.Flags, func(flag string) bool {
+		return strings.HasPrefix(flag, DisableFlag(""))
+	})
+}
+
 // WithoutFeatures returns a copy of b in which the given features are disabled, whether the code
 // implements them or not. [Binary.ReproTemplate] must be a "lab run" command, because a flag is
 // appended to it.

@@ -9,11 +9,34 @@ import (
 // starter code of earlier releases lack it.
 const WireFormat = "wire format"
 
+// The reasons for skipping a scenario that lab can't run on a solution of a lab as it is written.
+const (
+	unseenWrites = "lab can't see the writes of your Persister. Assign to its fields directly, " +
+		"and only in its methods."
+	uninstrumented = "lab can't make your goroutines stall. A warning above names the obstacle."
+)
+
+// ExplainObstacle replaces the reason for skipping a scenario if lab could not adapt the code to
+// it. The code must be a solution of a lab, which can't opt out of such a scenario.
+func ExplainObstacle(scenario *Scenario) {
+	switch {
+	case scenario.Cause == contract.NoAbility && scenario.Ability == "disk":
+		scenario.Skip = unseenWrites
+		scenario.Cause = ""
+	case scenario.Cause == contract.NoStalls:
+		scenario.Skip = uninstrumented
+	}
+}
+
+// IsObstacle reports whether reason was set by [ExplainObstacle].
+func IsObstacle(reason string) bool { return reason == unseenWrites || reason == uninstrumented }
+
 // IsCoverageGap reports whether scenario is skipped although a complete solution of the assignment
-// would run it. That happens if its test is missing, if the code could not be instrumented to
-// delay its goroutines, or if the code lacks [WireFormat].
+// would run it. That happens if its test is missing, if the code could not be instrumented, or
+// if the code lacks [WireFormat].
 func IsCoverageGap(scenario Scenario) bool {
 	return scenario.Skip == NoTest ||
+		IsObstacle(scenario.Skip) ||
 		scenario.Cause == contract.NoStalls ||
 		scenario.Ability == WireFormat
 }
