@@ -1,10 +1,8 @@
 package labgob
 
 import (
-	"bytes"
 	"fmt"
 	"reflect"
-	"slices"
 	"unsafe"
 )
 
@@ -151,11 +149,13 @@ func (t *typeInfo) lostBesideEncoder(p unsafe.Pointer) string {
 
 // sameBytesInAnyOrder allows for a method that encodes a map in its random order.
 func sameBytesInAnyOrder(a, b []byte) bool {
-	if len(a) != len(b) || bytes.Equal(a, b) {
-		return len(a) == len(b)
+	if len(a) != len(b) {
+		return false
 	}
-	a, b = bytes.Clone(a), bytes.Clone(b)
-	slices.Sort(a)
-	slices.Sort(b)
-	return bytes.Equal(a, b)
+	var surplus [256]int // of each byte, in a over b
+	for i := range a {
+		surplus[a[i]]++
+		surplus[b[i]]--
+	}
+	return surplus == [256]int{}
 }

@@ -3,6 +3,7 @@ package machinecheck
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"6.824/labrpc/labtest/sim"
 )
@@ -12,6 +13,7 @@ import (
 type experiment struct {
 	subject *Subject
 	clock   Clock
+	pause   time.Duration // that of the rule
 	calls   []call
 	mistake *Mistake
 }

@@ -9,7 +9,8 @@ import (
 // A rule tries one thing that replication relies on, and fails the experiment if that does not
 // hold.
 type rule struct {
-	try func(*experiment, trial)
+	try   func(*experiment, trial)
+	pause time.Duration // for a rule that lets time pass
 	// atEachWrite says that a mistake may show only for a moment, such as between the release of a
 	// lock and its next use. The rule then also gets the trials of [trial.closeUps].
 	atEachWrite bool
@@ -19,30 +20,31 @@ type rule struct {
 const ruleOfChance = 1
 
 // rules has all rules. Each relies on those before it, so the first that a machine breaks names
-// the method at fault.
-var rules = []rule{
+// the method at fault. The table calls no function, so that the linker can leave it out of the
+// playground.
+var rules = [...]rule{
 	{try: resultsCanBeSent},
 	ruleOfChance: {try: sameCallsSameAnswers},
 	{try: operationsArriveWhole},
 	{try: readChangesNothing},
-	{try: readIgnoresClock(day)},
-	{try: applyIgnoresClock(day)},
-	{try: constructorIgnoresClock(day)},
+	{try: readIgnoresClock, pause: day},
+	{try: applyIgnoresClock, pause: day},
+	{try: constructorIgnoresClock, pause: day},
 	{try: resultsStay},
 	{try: captureChangesNothing},
 	{try: snapshotIsWhole, atEachWrite: true},
 	{try: secondSnapshotIsWhole},
-	{try: snapshotIgnoresClock(day)},
+	{try: snapshotIgnoresClock, pause: day},
 	{try: restoreReplaces, atEachWrite: true},
 	{try: applySparesCapture},
 	{try: restoreSparesCapture},
-	{try: readIgnoresClock(year)},
-	{try: applyIgnoresClock(year)},
+	{try: readIgnoresClock, pause: year},
+	{try: applyIgnoresClock, pause: year},
 }
 
 // firstRuleOfYears is the index of the first rule that lets years pass. These come last, since a
 // machine that counts ticks from a fixed date is slow with operations that are drawn afterwards.
-var firstRuleOfYears = len(rules) - 2
+const firstRuleOfYears = len(rules) - 2
 
 func resultsCanBeSent(e *experiment, t trial) {
 	a := e.newMachine("a", nil)
@@ -111,45 +113,41 @@ func readChangesNothing(e *experiment, t trial) {
 }
 
 // readIgnoresClock also finds a state that changes by itself, and tells the two apart by snapshots.
-func readIgnoresClock(pause time.Duration) func(*experiment, trial) {
-	return func(e *experiment, t trial) {
-		a := e.newMachine("a", t.writes(early, late))
-		reads := t.reads(probe)
-		before := a.doAll(reads)
-		unlisted := &experiment{subject: e.subject} // its calls stay out of the report
-		old := unlisted.newMachine("twin", t.writes(early, late)).snapshot()
-		e.sleep(pause)
-		if a.repeats(reads, before) {
-			return
-		}
-		answersAsBefore := func(snapshot []byte) bool {
-			b := unlisted.newMachine("b", nil)
-			b.restore(snapshot)
-			return b.repeats(reads, before)
-		}
-		now := machine{unlisted, a.name, a.instance}.snapshot()
-		if answersAsBefore(old) && !answersAsBefore(now) {
-			e.fail(OnlyApplyWrites, "A timer or a goroutine changes the state between calls: "+
-				"after a pause, both reads and snapshots differ. Apply and the constructor must "+
-				"start none. Let an operation that carries the time remove what has expired.")
-		} else {
-			e.failByClock("Read")
-		}
+func readIgnoresClock(e *experiment, t trial) {
+	a := e.newMachine("a", t.writes(early, late))
+	reads := t.reads(probe)
+	before := a.doAll(reads)
+	unlisted := &experiment{subject: e.subject} // its calls stay out of the report
+	old := unlisted.newMachine("twin", t.writes(early, late)).snapshot()
+	e.sleep(e.pause)
+	if a.repeats(reads, before) {
+		return
+	}
+	answersAsBefore := func(snapshot []byte) bool {
+		b := unlisted.newMachine("b", nil)
+		b.restore(snapshot)
+		return b.repeats(reads, before)
+	}
+	now := machine{unlisted, a.name, a.instance}.snapshot()
+	if answersAsBefore(old) && !answersAsBefore(now) {
+		e.fail(OnlyApplyWrites, "A timer or a goroutine changes the state between calls: "+
+			"after a pause, both reads and snapshots differ. Apply and the constructor must "+
+			"start none. Let an operation that carries the time remove what has expired.")
+	} else {
+		e.failByClock("Read")
 	}
 }
 
 // applyIgnoresClock pauses a machine between two operations, which changes both the time at which
 // it gets the later ones and the time between them.
-func applyIgnoresClock(pause time.Duration) func(*experiment, trial) {
-	return func(e *experiment, t trial) {
-		a := e.newMachine("a", t.writes(early))
-		rest := t.ops(late, probe)
-		withoutPause := a.doAll(rest)
-		b := e.newMachine("b", t.writes(early))
-		e.sleep(pause)
-		if !b.repeats(rest, withoutPause) {
-			e.failByClock("Apply")
-		}
+func applyIgnoresClock(e *experiment, t trial) {
+	a := e.newMachine("a", t.writes(early))
+	rest := t.ops(late, probe)
+	withoutPause := a.doAll(rest)
+	b := e.newMachine("b", t.writes(early))
+	e.sleep(e.pause)
+	if !b.repeats(rest, withoutPause) {
+		e.failByClock("Apply")
 	}
 }
 
@@ -158,15 +156,13 @@ func (e *experiment) failByClock(method string) {
 		"pause. Each replica has its own time, so put the time into the operation.", method)
 }
 
-func constructorIgnoresClock(pause time.Duration) func(*experiment, trial) {
-	return func(e *experiment, t trial) {
-		a := e.newMachine("a", nil)
-		e.sleep(pause)
-		b := e.newMachine("b", nil)
-		if _, differ := e.differ(a, b, t.ops(early, late, probe)); differ {
-			e.fail(Deterministic, "Apply or Read uses what the constructor has taken from the "+
-				"clock, such as a first ID or a random seed. Each replica starts at its own time.")
-		}
+func constructorIgnoresClock(e *experiment, t trial) {
+	a := e.newMachine("a", nil)
+	e.sleep(e.pause)
+	b := e.newMachine("b", nil)
+	if _, differ := e.differ(a, b, t.ops(early, late, probe)); differ {
+		e.fail(Deterministic, "Apply or Read uses what the constructor has taken from the "+
+			"clock, such as a first ID or a random seed. Each replica starts at its own time.")
 	}
 }
 
@@ -226,18 +222,16 @@ func secondSnapshotIsWhole(e *experiment, t trial) {
 	}
 }
 
-func snapshotIgnoresClock(pause time.Duration) func(*experiment, trial) {
-	return func(e *experiment, t trial) {
-		a := e.newMachine("a", t.writes(early, late))
-		b := e.newMachine("b", t.writes(early, late))
-		e.sleep(pause)
-		c := e.newMachine("c", nil)
-		c.restore(a.snapshot())
-		if _, differ := e.differ(b, c, t.ops(probe)); differ {
-			e.fail(Deterministic, "%s or Restore depends on the clock: after a pause, a snapshot "+
-				"has another state. Only Apply may remove what has expired.",
-				a.instance.captureMethod())
-		}
+func snapshotIgnoresClock(e *experiment, t trial) {
+	a := e.newMachine("a", t.writes(early, late))
+	b := e.newMachine("b", t.writes(early, late))
+	e.sleep(e.pause)
+	c := e.newMachine("c", nil)
+	c.restore(a.snapshot())
+	if _, differ := e.differ(b, c, t.ops(probe)); differ {
+		e.fail(Deterministic, "%s or Restore depends on the clock: after a pause, a snapshot "+
+			"has another state. Only Apply may remove what has expired.",
+			a.instance.captureMethod())
 	}
 }
 

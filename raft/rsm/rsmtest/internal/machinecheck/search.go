@@ -161,7 +161,7 @@ func (s *search) failureOf(rule int, trials []trial) *failure {
 // try runs an experiment until it fails. It returns nil if it has passed all tries.
 func (s *search) try(rule int, t trial, tries int) *failure {
 	for range tries {
-		e := &experiment{subject: s.subject, clock: s.clock}
+		e := &experiment{subject: s.subject, clock: s.clock, pause: rules[rule].pause}
 		if s.timing == anew {
 			t, e.mistake = s.subject.redraw(t)
 		}
