@@ -55,3 +55,20 @@ func TestSequentialFailsIfItsInputIsReplaced(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "mr-out-0", string(earlier))
 }
+
+// Otherwise mr-out-* would be a mix of two jobs. A refusal would fail the course's test-mr.sh of
+// 2020, which runs mrsequential beside the output of its previous test.
+func TestSequentialReplacesAllEarlierOutput(t *testing.T) {
+	dir := folderWith(t, "in", "mr-out-0", "mr-out-7", "mr-out-notes")
+	sequential := filepath.Join(binDir(t), "mrsequential")
+	for _, input := range []string{"missing", "mr-out-7"} {
+		out, err := sh(t, dir, sequential, "wc", input)
+		require.Error(t, err, out)
+		require.FileExists(t, filepath.Join(dir, "mr-out-7"))
+	}
+	out, err := sh(t, dir, sequential, "wc", "in")
+	require.NoError(t, err, out)
+	require.NoFileExists(t, filepath.Join(dir, "mr-out-7"))
+	require.FileExists(t, filepath.Join(dir, "mr-out-notes"))
+	require.FileExists(t, filepath.Join(dir, "mr-out-0"))
+}

@@ -1,5 +1,6 @@
 // Mrsequential runs a MapReduce job in one process, without tasks or workers, and writes its
-// output to mr-out-0. That defines the correct output of any other way to run the job.
+// output to mr-out-0, in place of all earlier output. That defines the correct output of any other
+// way to run the job.
 //
 //	mrsequential [-encoding NAME] APP FILE...
 //
@@ -9,12 +10,9 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"os"
 	"os/signal"
 	"runtime"
-	"slices"
-	"strings"
 	"syscall"
 
 	"6.824/labgob/wal/inuse"
@@ -49,7 +47,7 @@ func run(args []string) error {
 	out := mr.OutputFile(0)
 	// If this process is killed, the next job in the folder removes a file of this name.
 	temp := mr.ReduceFile("sequential", 0, 0) + ".tmp"
-	replaced := func(name string) bool { return name == out || name == temp }
+	replaced := func(name string) bool { return mr.IsOutputFile(name) || name == temp }
 	if err := dir.CheckInputs(files, replaced); err != nil {
 		return mrcmd.Usagef("%w; mrsequential writes to the working directory", err)
 	}
@@ -84,17 +82,16 @@ func run(args []string) error {
 	if err != nil {
 		return errors.Join(err, os.Remove(temp))
 	}
-	warnOfOtherOutputs(dir)
-	return store.SyncFile(out)
+	return errors.Join(store.SyncFile(out), removeOtherOutputs(dir))
 }
 
-// warnOfOtherOutputs names the rest of an earlier job's output, which mr-out-* would match too.
-func warnOfOtherOutputs(dir *store.Dir) {
-	names, _ := dir.List("mr-out-") // it is only a warning
-	names = slices.DeleteFunc(names,
-		func(name string) bool { return !mr.IsOutputFile(name) || name == mr.OutputFile(0) })
-	if len(names) > 0 {
-		fmt.Fprintf(os.Stderr, "warning: the output is only mr-out-0; an earlier job left %s\n",
-			strings.Join(names, ", "))
+// removeOtherOutputs removes the rest of an earlier job's output, which mr-out-* would match too.
+func removeOtherOutputs(dir *store.Dir) error {
+	names, err := dir.List("mr-out-")
+	for _, name := range names {
+		if mr.IsOutputFile(name) && name != mr.OutputFile(0) {
+			err = errors.Join(err, dir.Remove(name))
+		}
 	}
+	return err
 }
