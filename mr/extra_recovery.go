@@ -202,14 +202,18 @@ func checksumOf(s store.Store, name string) (c Checksum, err error) {
 
 // removeLeftovers removes the intermediate and temporary files of other jobs. Those jobs must have
 // been killed, because two jobs can't use one folder at the same time. Earlier output that a
-// killed job has set aside stays until this job has succeeded.
+// killed job has set aside stays until this job has succeeded. If the folder has output, so does
+// one of the other files, which shows that this output may be partial.
 func (c *Coordinator) removeLeftovers() error {
 	names, err := c.cfg.Store.List("mr-")
+	keepOne := slices.ContainsFunc(names, IsOutputFile)
 	for _, name := range names {
-		if m := temporaryName.FindStringSubmatch(name); m != nil && m[1] != c.job.ID {
+		m := temporaryName.FindStringSubmatch(name)
+		switch isLeftover := m != nil && m[1] != c.job.ID; {
+		case asideName.MatchString(name), isLeftover && keepOne:
+			c.aside, keepOne = append(c.aside, name), false
+		case isLeftover:
 			err = errors.Join(err, c.cfg.Store.Remove(name))
-		} else if asideName.MatchString(name) {
-			c.aside = append(c.aside, name)
 		}
 	}
 	return err

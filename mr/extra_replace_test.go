@@ -86,6 +86,23 @@ func TestEarlierOutputStaysUntilTheNewIsWhole(t *testing.T) {
 	s.requireReplaced(c)
 }
 
+// Work files are how the next job of a chain knows that the output may be partial.
+func TestPartialOutputKeepsAWorkFileUntilAJobSucceeds(t *testing.T) {
+	s := newSite(t, "a b c d e f g")
+	s.killBeforeLastReduce()
+	partial := s.contents("mr-out-")
+	require.NotEmpty(t, partial)
+
+	s.cfg.ID = "second"
+	require.NoError(t, s.killBeforeLastReduce().Close())
+	require.Equal(t, partial, s.contents("mr-out-"))
+	require.Len(t, s.contents("mr-"), len(partial)+1)
+
+	s.cfg.ID = "third"
+	c, _ := s.run(counting)
+	s.requireReplaced(c)
+}
+
 func TestResumedJobKeepsTheOutputOfAJobInBetween(t *testing.T) {
 	s := newSite(t, "a b c d e f g")
 	s.cfg.Journal = s.journal()
