@@ -18,7 +18,7 @@ import (
 // can't see, the first task that is accepted sets the fingerprint.
 //
 // A fingerprint covers only the ends of a file. So for a file of its own machine, the coordinator
-// also checks a stamp before it accepts a map task.
+// also checks a stamp (extra_stamps.go) before it accepts a map task, and the job's last task.
 
 // takeFingerprints takes the first fingerprint and the stamp of each input file.
 func (c *Coordinator) takeFingerprints() {
@@ -28,18 +28,9 @@ func (c *Coordinator) takeFingerprints() {
 	if c.cfg.Machine != loop.Real { // a simulation must not depend on this machine's files
 		return
 	}
-	c.stamps = store.Stamp(c.cfg.inputFiles())
-	for name := range c.inputs {
-		f, err := store.OpenFile(name)
-		if err != nil {
-			continue
-		}
-		first, err := fingerprint.Take(f, f.Size())
-		f.Close()
-		if err == nil {
-			first.Origin = fingerprint.Coordinator
-			c.inputs[name] = first
-		}
+	c.stamps = Stamp(filesOf(c.cfg.Splits))
+	for name, s := range c.stamps.byPath {
+		c.inputs[name] = s.print
 	}
 }
 
@@ -56,18 +47,21 @@ func (c *Coordinator) fingerprintsOf(m int) (prints []fingerprint.Fingerprint) {
 	return prints
 }
 
-// checkVersions returns a report unchanged, or turned into a failure of the job if it is that of a
-// map task whose input has changed. Only a report that is about to be accepted is checked, and
-// recorded.
+// checkVersions returns a report unchanged, or turned into a failure of the job if an input has
+// changed. Only a report that is about to be accepted is checked, and recorded.
 func (c *Coordinator) checkVersions(r *ReportArgs) *ReportArgs {
 	holder := c.table.Holder(r.ID, r.Attempt)
 	valid := r.Job == c.job.ID && holder != "" && holder == r.Worker
-	if !valid || !r.OK || r.ID.Phase != tasks.Map {
+	if !valid || !r.OK {
 		return r
 	}
-	err := c.checkStamps(c.cfg.Splits[r.ID.N])
-	if err == nil {
-		err = c.addFingerprints(r.ID.N, r.Fingerprints)
+	var err error
+	if r.ID.Phase == tasks.Map {
+		if err = c.checkStamps(c.cfg.Splits[r.ID.N]); err == nil {
+			err = c.addFingerprints(r.ID.N, r.Fingerprints)
+		}
+	} else if isLast := c.table.Stats().Done[tasks.Reduce] == c.cfg.Reduces-1; isLast {
+		err = c.checkStamps(c.cfg.Splits...)
 	}
 	if err == nil {
 		return r
@@ -78,19 +72,12 @@ func (c *Coordinator) checkVersions(r *ReportArgs) *ReportArgs {
 	return &refused
 }
 
-// checkStamps returns an error if a file of the split has changed, or if its disk hangs.
-func (c *Coordinator) checkStamps(s Split) error {
-	if len(c.stamps) == 0 {
+// checkStamps returns an error if a file of the splits has changed, or if its disk hangs.
+func (c *Coordinator) checkStamps(splits ...Split) error {
+	if len(c.stamps.byPath) == 0 {
 		return nil
 	}
-	return wal.Await(0, func() error {
-		for _, p := range s {
-			if err := c.stamps.Check(p.File); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+	return wal.Await(0, func() error { return c.stamps.check(filesOf(splits)) })
 }
 
 // addFingerprints records what a map task has read. It returns an error if another task has read a

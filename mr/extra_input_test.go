@@ -183,6 +183,23 @@ func TestEditInTheMiddleFailsTheJob(t *testing.T) {
 	}
 }
 
+func TestInputThatChangesAfterItIsMappedFailsTheJob(t *testing.T) {
+	for name, change := range map[string]func(*logJob){
+		"replaced":              func(j *logJob) { j.replace(logOf("new", logLines)) },
+		"overwritten by longer": func(j *logJob) { j.overwrite(otherLogs["longer"]) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				j := newLogJob(t, layout{}, logLines)
+				j.writeEarlierOutput()
+				j.when("finished", tasks.Map, func() { change(j) })
+				require.NoError(t, j.requireChanged(0).Close())
+				require.Equal(t, earlierOutput, j.contents("mr-"))
+			})
+		})
+	}
+}
+
 func TestInputThatChangesWhileItIsReadFailsTheJob(t *testing.T) {
 	for name, text := range otherLogs {
 		t.Run(name, func(t *testing.T) {

@@ -205,7 +205,7 @@ type localStore interface {
 // checkFolder returns an error if the job would remove or overwrite one of its inputs, or its
 // journal. It can tell only for a store and a journal that are on this machine.
 func (cfg *Config) checkFolder() error {
-	inputs := cfg.inputFiles()
+	inputs := filesOf(cfg.Splits)
 	if j, ok := cfg.Journal.(*JournalFile); ok {
 		if err := j.checkInputs(inputs); err != nil {
 			return err

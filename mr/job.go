@@ -175,13 +175,13 @@ func (cfg *Config) check() error {
 
 // spec returns the job's [Job.Spec], which does not depend on how files are divided among tasks.
 func (cfg *Config) spec() string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%d %q", cfg.Reduces, cfg.inputFiles()))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%d %q", cfg.Reduces, filesOf(cfg.Splits)))
 	return fmt.Sprintf("%x", sum[:8])
 }
 
-// inputFiles returns the names of the input files, once for consecutive pieces.
-func (cfg *Config) inputFiles() (names []string) {
-	for _, p := range slices.Concat(cfg.Splits...) {
+// filesOf returns the names of the files in splits, once for consecutive pieces.
+func filesOf(splits []Split) (names []string) {
+	for _, p := range slices.Concat(splits...) {
 		names = append(names, p.File)
 	}
 	return slices.Compact(names)

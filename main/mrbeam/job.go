@@ -14,7 +14,7 @@ import (
 
 	"6.824/main/internal/mrcmd"
 	"6.824/main/internal/mrinput"
-	"6.824/mr/store"
+	"6.824/mr"
 )
 
 // A job is what the command line asks for. Its paths are as they were typed.
@@ -66,7 +66,7 @@ func (j *job) runIn(ctx context.Context, dir outputDir) error {
 			return err
 		}
 	}
-	stamps := store.Stamp(j.files)
+	stamps := mr.Stamp(j.files)
 	result, err := e.execute(ctx, j.pipeline())
 	if err != nil {
 		return fmt.Errorf("the job failed on %s: %s", e.runner, cause(err))
@@ -77,7 +77,7 @@ func (j *job) runIn(ctx context.Context, dir outputDir) error {
 	case async:
 		fmt.Printf("%s: %d files, submitted to %s\n", j.appName, len(j.files), e.runner)
 	case attended:
-		err = stamps.CheckAll()
+		err = stamps.Check()
 		if err != nil {
 			return err
 		}

@@ -54,7 +54,7 @@ func run(args []string) error {
 	if err := mrinput.CheckFinished(files); err != nil {
 		return mrcmd.Usage(err)
 	}
-	stamps := store.Stamp(files)
+	stamps := mr.Stamp(files)
 	if err := dir.Remove(temp); err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func run(args []string) error {
 		os.Exit(command.Interrupted)
 	}()
 	_, err = mr.Sequential(app, files, store.OpenFile, f)
-	if err = errors.Join(err, f.Close(), stamps.CheckAll()); err == nil {
+	if err = errors.Join(err, f.Close(), stamps.Check()); err == nil {
 		err = store.SyncFile(temp) // or a power failure could lose the earlier output too
 	}
 	if err == nil {

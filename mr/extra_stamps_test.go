@@ -1,4 +1,4 @@
-package store_test
+package mr
 
 import (
 	"errors"
@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-
-	"6.824/mr/store"
 )
 
 func TestStampShowsEveryChangeButGrowth(t *testing.T) {
@@ -30,18 +28,19 @@ func TestStampShowsEveryChangeButGrowth(t *testing.T) {
 		"truncated":          {change: func() error { return put("in", "o", earlier) }},
 		"replaced":           {change: func() error { return replace("new") }},
 		"replaced by longer": {change: func() error { return replace("old more") }},
+		"longer in place":    {change: func() error { return put("in", "new more", time.Now()) }},
 		"removed":            {change: func() error { return os.Remove("in") }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			require.NoError(t, put("in", "old", earlier))
-			stamps := store.Stamp([]string{"in", "elsewhere"})
+			stamps := Stamp([]string{"in", "elsewhere"})
 			require.NoError(t, c.change())
-			require.NoError(t, stamps.Check("elsewhere"))
+			require.NoError(t, stamps.check([]string{"elsewhere"}))
 			if c.allowed {
-				require.NoError(t, stamps.CheckAll())
+				require.NoError(t, stamps.Check())
 			} else {
-				require.ErrorContains(t, stamps.CheckAll(), "in has changed during the job")
+				require.ErrorContains(t, stamps.Check(), "in has changed during the job")
 			}
 		})
 	}
