@@ -28,8 +28,7 @@ type App struct {
 	Map func(t *Task, file, contents string)
 	// Reduce is called once per key, in the order of a reduce task's keys, and returns the key's
 	// value in the output. The values can be read only once, while it runs: a second loop over them
-	// fails the job, even if the first has stopped early. [Sequential] allows one, and so does
-	// [StreamReduce] after a loop that has stopped at the first value.
+	// fails the job, even if the first has stopped early. [Sequential] allows one.
 	Reduce func(t *Task, key string, values iter.Seq[string]) string
 
 	// Combine merges several values of a key into one before they leave the map task (§4.3). It

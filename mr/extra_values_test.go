@@ -80,14 +80,8 @@ func TestSecondLoopInReduceFailsTheJob(t *testing.T) {
 				return strconv.Itoa(loops(values))
 			}
 			requireSecondLoopFails(t, "Reduce", "a a a", WorkerConfig{App: app})
-			var out strings.Builder
-			err := StreamReduce(app, strings.NewReader("a\t1\na\t1\n"), &out, io.Discard)
-			if name == "after a break" { // which loses no value there
-				require.NoError(t, err)
-				require.Equal(t, "a\t2\n", out.String())
-			} else {
-				require.ErrorContains(t, err, "second loop")
-			}
+			err := StreamReduce(app, strings.NewReader("a\t1\na\t1\n"), io.Discard, io.Discard)
+			require.ErrorContains(t, err, "second loop")
 		})
 	}
 }
