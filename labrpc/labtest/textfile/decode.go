@@ -35,7 +35,8 @@ const (
 	surrogatePairSize = 4
 )
 
-// A utf16Reader converts UTF-16 to UTF-8. Unpaired surrogates and an odd final byte become U+FFFD.
+// A utf16Reader converts UTF-16 to UTF-8. What is invalid stays so: an unpaired surrogate or an odd
+// final byte becomes the byte 0xFF.
 type utf16Reader struct {
 	in    peeker
 	order binary.ByteOrder
@@ -49,7 +50,11 @@ func (u *utf16Reader) Read(b []byte) (int, error) {
 			break
 		}
 		r, size := u.decodeRune(next)
-		u.out.WriteRune(r)
+		if utf8.ValidRune(r) {
+			u.out.WriteRune(r)
+		} else {
+			u.out.WriteByte(0xff)
+		}
 		u.in.Discard(size)
 	}
 	if u.out.Len() == 0 {
@@ -59,9 +64,10 @@ func (u *utf16Reader) Read(b []byte) (int, error) {
 }
 
 // decodeRune returns the first character of data, which must not be empty, and its size in bytes.
+// If there is none, r is not a valid rune.
 func (u *utf16Reader) decodeRune(data []byte) (r rune, size int) {
 	if len(data) < codeUnitSize {
-		return utf8.RuneError, len(data)
+		return -1, len(data)
 	}
 	first := rune(u.order.Uint16(data))
 	if len(data) >= surrogatePairSize {

@@ -68,6 +68,7 @@ func TestRefusals(t *testing.T) {
 		"\x00\x00\x00\x00":                 notText,
 		"{\x00}\x00\n\x00":                 notText,
 		"# caf\xe9\n\"caf\xe9\"\n":         "line 2: " + notText,
+		"\xff\xfe\x00\xd8\n\x00":           "line 1: " + notText, // half of a surrogate pair
 		"{}\n\x00\n{}\n":                   "line 2: " + notText,
 		"\x1f\x8b\x08\x00":                 "this is a gzip archive: unpack it first",
 	} {
