@@ -302,7 +302,7 @@
     - prepare: cp -R "$FIXTURES/interleavings" "$WORK/6.824"
     - lab play raft -code ~/6.824/src
     - {command: lab play -code, append: $WORK/6.824/src raft -build}
-    - {command: lab site -o public, append: -tours=false}
+    - lab site -o public
 
 - name: upkeep
   in: $REPO
