@@ -97,17 +97,9 @@ func runCheck(t *testing.T, name string, check func(*testing.T)) {
 	t.Run(name, func(t *testing.T) {
 		check(t)
 		if seal.IsOn() && !t.Failed() {
-			require.NoError(t, seal.WriteLine(ownLine{}, "--- PASS: "+t.Name()+" (0s)"))
+			require.NoError(t, seal.WriteLine(os.Stdout, "--- PASS: "+t.Name()+" (0s)"))
 		}
 	})
-}
-
-// ownLine writes to standard output, after it has ended a line that another process has begun.
-type ownLine struct{}
-
-func (ownLine) Write(line []byte) (int, error) {
-	_, err := fmt.Printf("\n%s", line)
-	return len(line), err
 }
 
 func (c *checker) check(t *testing.T) {

@@ -43,13 +43,14 @@ var (
 // IsOn reports whether this process has a key.
 func IsOn() bool { return sealkey.Key != nil }
 
-// WriteLine writes line and a newline in one call. If this process has a key, the line is signed.
-// All signed lines of a process must go to the same place.
+// WriteLine writes line and a newline in one call. If this process has a key, the line is signed,
+// and a newline before it ends any line that the code under test has begun. All signed lines of a
+// process must go to the same place.
 func WriteLine(w io.Writer, line string) error {
 	ownMu.Lock()
 	defer ownMu.Unlock()
 	if IsOn() {
-		line += "\t" + ownLines.signature(line)
+		line = "\n" + line + "\t" + ownLines.signature(line)
 		ownLines.next++
 	}
 	_, err := io.WriteString(w, line+"\n")

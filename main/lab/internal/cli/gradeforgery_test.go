@@ -79,6 +79,15 @@ func TestOnlyTheSuitesResultsCount(t *testing.T) {
 	require.Contains(t, problems["reads"], "0 bytes of the key; memory is open: false")
 }
 
+func TestOutputWithoutANewlineCostsNoPoints(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := repository(t, "2022", "")
+	change(t, dir, "raft/more.go", "", `package raft
+		import "fmt"
+		func init() { fmt.Print("debugging is off. ") }`)
+	onCode(t, command.Success, dir, "grade", "raft", "-part=2A", "-seeds=1")
+}
+
 func TestProcessesCannotPrintTheirOwnVerdict(t *testing.T) {
 	tier.Long(t, buildsCode)
 	dir := mapReduce(t, "")

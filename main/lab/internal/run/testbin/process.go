@@ -191,6 +191,10 @@ func (p *process) readResults() error {
 		if !isComplete {
 			return nil
 		}
+		p.unparsed = rest
+		if len(signed) == 0 { // An empty line precedes each signed one.
+			continue
+		}
 		line, ok := p.checker.Open(string(signed))
 		if !ok {
 			return ErrForged
@@ -199,7 +203,6 @@ func (p *process) readResults() error {
 		if err := json.Unmarshal([]byte(line), &result); err != nil {
 			return err
 		}
-		p.unparsed = rest
 		p.deliver(result)
 	}
 }
