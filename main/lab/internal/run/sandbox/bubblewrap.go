@@ -24,7 +24,7 @@ var temporaryDirs = []string{"/tmp", "/var/tmp", "/dev/shm"}
 // checkBubblewrap runs an empty command in bubblewrap.
 func (p Policy) checkBubblewrap() error {
 	probe := exec.Command("/bin/sh", "-c", ":")
-	wrap(probe, bubblewrap, p.systemOptions()...)
+	wrap(probe, bubblewrap, p.systemOptions(probe.Path)...)
 	if probe.Err != nil {
 		return fmt.Errorf("install bubblewrap, the Linux program %s", bubblewrap)
 	}
@@ -37,14 +37,17 @@ func (p Policy) checkBubblewrap() error {
 
 // systemOptions returns the options for a process that has no network, sees no other processes,
 // and has only the system's files and empty temporary folders.
-func (p Policy) systemOptions() []string {
+func (p Policy) systemOptions(executable string) []string {
 	// A process of root would keep its capabilities, and could make its mounts writable.
 	options := []string{
 		"--unshare-all", "--cap-drop", "ALL", "--die-with-parent", "--new-session",
 		"--dev", "/dev",
 	}
-	// A suite closes its memory by giving the files in /proc to root, so root must not have them.
-	if os.Geteuid() != 0 {
+	// A suite closes its memory by giving the files in /proc to root. So root gets only the link
+	// that os.Executable reads.
+	if os.Geteuid() == 0 {
+		options = append(options, "--symlink", executable, "/proc/self/exe")
+	} else {
 		options = append(options, "--proc", "/proc")
 	}
 	for _, dir := range temporaryDirs {
@@ -69,8 +72,8 @@ func (p Policy) systemOptions() []string {
 }
 
 // bubblewrapOptions returns the options for a process of the box that starts in workDir.
-func (b *Box) bubblewrapOptions(workDir string) []string {
-	options := append(b.policy.systemOptions(), "--ro-bind", b.dir, b.dir)
+func (b *Box) bubblewrapOptions(workDir, executable string) []string {
+	options := append(b.policy.systemOptions(executable), "--ro-bind", b.dir, b.dir)
 	for _, dir := range append([]string{b.ResultDir()}, b.writable...) {
 		options = append(options, "--bind", dir, dir)
 	}

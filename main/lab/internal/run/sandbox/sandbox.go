@@ -148,15 +148,16 @@ func (b *Box) leave() error {
 	return errors.Join(errs...)
 }
 
-// Confine changes cmd so that it runs in the box. It must be started within [Box.Use].
-func (b *Box) Confine(cmd *exec.Cmd) {
+// Confine changes cmd so that it runs in the box. It must be started within [Box.Use]. executable
+// is the program that cmd runs in the end, which it may start through a shell.
+func (b *Box) Confine(cmd *exec.Cmd, executable string) {
 	if !b.Contains() {
 		return
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.policy.Kind == Bubblewrap {
-		wrap(cmd, bubblewrap, b.bubblewrapOptions(cmd.Dir)...)
+		wrap(cmd, bubblewrap, b.bubblewrapOptions(cmd.Dir, executable)...)
 		return
 	}
 	runAs(cmd, b.userID)

@@ -70,7 +70,7 @@ func (m *machine) shell(box *Box, script string, args ...string) string {
 	require.NoError(m.t, box.Use(filepath.Join(box.dir, "traces"), func() (err error) {
 		cmd := exec.Command("/bin/sh", append([]string{"-c", script + "\ntrue", "sh"}, args...)...)
 		cmd.Dir, cmd.Env = filepath.Join(box.dir, "own"), box.Environ()
-		box.Confine(cmd)
+		box.Confine(cmd, cmd.Path)
 		output, err = cmd.Output()
 		return err
 	}))
@@ -92,6 +92,13 @@ func TestProcessReachesOnlyItsOwnFiles(t *testing.T) {
 			do (echo >>"$f") && echo "$f"; done`, m.private, other.dir))
 		require.Equal(t, "it has no capabilities\n", m.shell(box,
 			`chmod 0 code; cat code || echo "it has no capabilities"`))
+	})
+}
+
+func TestProcessFindsItsExecutable(t *testing.T) {
+	forEachKind(t, func(t *testing.T, m *machine) {
+		require.Equal(t, "found\n", m.shell(m.newBox(),
+			"[ /proc/self/exe -ef /bin/sh ] && echo found"))
 	})
 }
 

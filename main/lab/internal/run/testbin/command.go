@@ -22,14 +22,15 @@ const (
 
 // newCommand returns a command that runs the binary with its resource limits and its sandbox.
 func (b Binary) newCommand(ctx context.Context, args ...string) *exec.Cmd {
-	program := cmp.Or(b.noRacePath, b.Path)
+	executable := cmp.Or(b.noRacePath, b.Path)
+	program := executable
 	if b.MemoryLimit > 0 && !b.Race {
 		program, args = withResourceLimits(program, args, b.MemoryLimit)
 	}
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir = b.Dir
 	cmd.Env = b.environ()
-	b.Sandbox.Confine(cmd)
+	b.Sandbox.Confine(cmd, executable)
 	return cmd
 }
 
