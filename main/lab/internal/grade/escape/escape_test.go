@@ -37,6 +37,7 @@ func TestWaysIntoTheSuiteAreFound(t *testing.T) {
 		`import "testing"; var f = testing.Main`:    "testing.Main",
 
 		`import "os"; var _ = os.Setenv("LAB_INJECT", "")`:      "os.Setenv",
+		`import "golang.org/x/sys/unix"; var f = unix.Read`:     "unix.Read",
 		`import "6.824/pow/powtest"; var f = powtest.Run[Node]`: "powtest.Run",
 	} {
 		assert.Equal(t, want, find(t, code, false), code)
@@ -50,6 +51,7 @@ func TestHonestCodeIsNoFinding(t *testing.T) {
 		`import "os"; var log, _ = os.Create(os.Args[0] + ".log")`,
 		`import "os"; var level, _ = os.Getenv("VERBOSE"), os.Setenv("TZ", "UTC")`,
 		`import "syscall"; var _ = syscall.Flock(1, syscall.LOCK_EX)`,
+		`import "syscall"; var _, _ = syscall.Mkdir("out", 0o777), syscall.Access("out", 0)`,
 		`import "flag"; var debug = flag.Bool("debug", false, "")`,
 		`import "testing"; type config struct{ t *testing.T }`,
 		`import "6.824/pow/powtest"; type Node struct{ powtest.Peer }`,

@@ -27,14 +27,23 @@ func allBut(names string) *rule { return &rule{regexp.MustCompile(`^(` + names +
 
 func (r *rule) allows(name string) bool { return r.names.MatchString(name) == r.areLegal }
 
-var standardRules = map[string]*rule{
+const unixPackage = "golang.org/x/sys/unix"
+
+// systemCallRule allows constants, plain types, and calls that neither open a file, nor read from
+// one, nor map memory. Loggers use the ioctls to find out whether they write to a terminal.
+var systemCallRule = only(`[A-Z][A-Z0-9_]+|Errno|Signal|SysProcAttr|WaitStatus|RawConn|` +
+	`(Stat|Flock)_t|Rusage|Rlimit|Time(val|spec)|Exit|Kill|` +
+	`Get(env|[pt]id|ppid|e?[ug]id|wd|pagesize|rusage|rlimit|timeofday)|` +
+	`Access|[FL]?[sS]tat|Chmod|Mkdir|Mkfifo|Rmdir|Rename|Unlink|Umask|` +
+	`Flock|FcntlFlock|Sync|Fsync|Fdatasync|SetsockoptInt|IoctlGet(Termios|Winsize)`)
+
+var packageRules = map[string]*rule{
 	// These can read and write the suite's memory, or take its key first.
 	"unsafe":        only(`Sizeof|Alignof|Offsetof`),
 	"reflect":       allBut(`NewAt|SliceAt`),
 	"runtime/debug": allBut(`WriteHeapDump`),
-	"syscall": only(`[A-Z][A-Z0-9_]+|Errno|Signal|SysProcAttr|WaitStatus|Stat_t|Rusage|Rlimit|` +
-		`Time(val|spec)|Get(env|[pt]id|ppid|e?[ug]id|rusage|rlimit|timeofday)|Exit|Kill|` +
-		`Flock|Fsync|Rename|Unlink|Umask`),
+	"syscall":       systemCallRule,
+	unixPackage:     systemCallRule,
 
 	// These can change which tests run, and under which faults.
 	"os":      allBut(`Args|Setenv|Unsetenv|Clearenv|NewFile|StartProcess`),
@@ -51,7 +60,7 @@ func ruleFor(importPath string) *rule {
 	if (module == "6.824" || module == "6.5840") && strings.HasSuffix(importPath, "test") {
 		return suiteRule
 	}
-	return standardRules[importPath]
+	return packageRules[importPath]
 }
 
 // originalPath returns the import path that the build has replaced by a stand-in for MapReduce.
@@ -77,6 +86,7 @@ var commonModule = regexp.MustCompile(`^(` + strings.Join([]string{
 	`github\.com/(sirupsen/logrus|rs/zerolog|golang/glog|charmbracelet/log|lmittmann/tint)`,
 	`github\.com/(fatih/color|gookit/color|mattn/go-isatty|mattn/go-colorable)`,
 	`github\.com/(google/uuid|gofrs/uuid|rs/xid|petermattis/goid|cespare/xxhash)`,
+	`github\.com/sasha-s/go-deadlock`,
 	`github\.com/(stretchr/testify|samber/lo|emirpasic/gods|google/btree|tidwall/btree)`,
 	`go\.uber\.org/(zap|atomic|multierr)`,
 	`golang\.org/x/(crypto|exp|sync|term|text|time)`,
@@ -84,5 +94,7 @@ var commonModule = regexp.MustCompile(`^(` + strings.Join([]string{
 	`k8s\.io/klog`,
 }, "|") + `)(/v\d+)?$`)
 
-// IsCommon reports whether a module's published code, and what that imports, needs no search.
-func IsCommon(modulePath string) bool { return commonModule.MatchString(modulePath) }
+// IsCommon reports whether a package's published code, and what that imports, needs no search.
+func IsCommon(modulePath, importPath string) bool {
+	return commonModule.MatchString(modulePath) || importPath == unixPackage // which has a rule
+}

@@ -63,7 +63,8 @@ func (s *escapeSearch) search(ctx context.Context, v visit) (*escape.Finding, er
 	}
 	s.seen[v] = true
 
-	isVouched := (v.isVouched || escape.IsCommon(pkg.Module.Path)) && s.isAsPublished(ctx, pkg)
+	isCommon := escape.IsCommon(pkg.Module.Path, pkg.ImportPath)
+	isVouched := (v.isVouched || isCommon) && s.isAsPublished(ctx, pkg)
 	if !isVouched {
 		if finding, err := s.searchFiles(pkg); finding != nil || err != nil {
 			return finding, err

@@ -25,6 +25,13 @@ func TestCodeThatCouldForgeResultsIsLeftToTheTeacher(t *testing.T) {
 	c.write("d/xid/go.mod", "module github.com/rs/xid")
 	c.write("d/xid/id.go", "package xid; "+usesUnsafe)
 	c.submit("e", `import _ "golang.org/x/term"`)
+	// A copy that can't be compared may still ask for the terminal, as logrus does.
+	c.submit("f", `import _ "github.com/rs/xid"`)
+	c.write("f/go.mod", "module mine\nreplace github.com/rs/xid => ./xid")
+	c.write("f/xid/go.mod", "module github.com/rs/xid")
+	c.write("f/xid/id.go", "package xid")
+	c.write("f/xid/id_linux.go",
+		`package xid; import "golang.org/x/sys/unix"; var _ = unix.IoctlGetTermios`)
 
 	book := c.run()
 	require.Empty(t, book.Missing)
@@ -33,7 +40,9 @@ func TestCodeThatCouldForgeResultsIsLeftToTheTeacher(t *testing.T) {
 		require.Contains(t, book.Reports[i].Problem, want)
 		require.True(t, book.Reports[i].Refused)
 	}
-	require.True(t, book.Reports[4].HasFullMarks(), book.Reports[4].Problem)
+	for _, report := range book.Reports[4:] {
+		require.True(t, report.HasFullMarks(), report.Problem)
+	}
 }
 
 func TestSubmissionCannotReplaceTheLibrary(t *testing.T) {
