@@ -96,6 +96,9 @@ func (s *search) examine(node ast.Node, parents []ast.Node) (what string) {
 	if literal, ok := node.(*ast.BasicLit); ok && ownFile.MatchString(stringValue(literal)) {
 		return "the process's own files, " + literal.Value
 	}
+	if isLen(node) && isDeclaredInPackage(parents) { // See onlyReads.
+		return "a len of its own"
+	}
 	selector, ok := node.(*ast.SelectorExpr)
 	if !ok {
 		return ""
@@ -113,22 +116,30 @@ func (s *search) examine(node ast.Node, parents []ast.Node) (what string) {
 	fullName := path.Base(importPath) + "." + name
 	switch {
 	case ruleFor(importPath).allows(name),
-		fullName == "os.Args" && onlyReads(parents),
+		fullName == "os.Args" && onlyReads(selector, parents),
 		fullName == "os.StartProcess" && s.mayStartPrograms,
-		(fullName == "os.Setenv" || fullName == "os.Unsetenv") &&
-			setsOwnVariable(selector, parents):
+		namedSetter.MatchString(fullName) && setsOwnSetting(selector, parents):
 		return ""
 	}
 	return fullName
 }
 
-// onlyReads reports whether the slice below parents is used only to read one of its elements.
-func onlyReads(parents []ast.Node) bool {
-	element, ok := parents[len(parents)-1].(*ast.IndexExpr)
-	if !ok {
-		return false
+// onlyReads reports whether slice is used only to read its length or its elements.
+func onlyReads(slice ast.Expr, parents []ast.Node) bool {
+	switch user := parents[len(parents)-1].(type) {
+	case *ast.RangeStmt:
+		return user.X == slice
+	case *ast.CallExpr:
+		return isLen(user.Fun) && onlyCallsLen(parents[1])
+	case *ast.IndexExpr:
+		return isOnlyRead(user, parents[len(parents)-2])
 	}
-	switch user := parents[len(parents)-2].(type) {
+	return false
+}
+
+// isOnlyRead reports whether parent neither assigns to element nor takes its address.
+func isOnlyRead(element ast.Expr, parent ast.Node) bool {
+	switch user := parent.(type) {
 	case *ast.AssignStmt:
 		return element.Pos() > user.TokPos
 	case *ast.CallExpr, *ast.BinaryExpr, *ast.ValueSpec, *ast.ReturnStmt, *ast.SwitchStmt:
@@ -137,15 +148,45 @@ func onlyReads(parents []ast.Node) bool {
 	return false
 }
 
-// setsOwnVariable reports whether function is called with the name of a variable of the environment
-// that neither the suite nor Go reads.
-func setsOwnVariable(function ast.Expr, parents []ast.Node) bool {
+func isLen(node ast.Node) bool {
+	name, ok := node.(*ast.Ident)
+	return ok && name.Name == "len"
+}
+
+// onlyCallsLen reports whether declaration uses the name len only in calls, and so does not hide
+// the built-in function.
+func onlyCallsLen(declaration ast.Node) bool {
+	otherUses := 0
+	for node := range ast.Preorder(declaration) {
+		if call, ok := node.(*ast.CallExpr); ok && isLen(call.Fun) {
+			otherUses--
+		} else if isLen(node) {
+			otherUses++
+		}
+	}
+	return otherUses == 0
+}
+
+// isDeclaredInPackage reports whether the name below parents is declared at the top of a file.
+func isDeclaredInPackage(parents []ast.Node) bool {
+	switch parent := parents[len(parents)-1].(type) {
+	case *ast.FuncDecl:
+		return parent.Recv == nil
+	case ast.Spec:
+		return parents[len(parents)-2] == parents[1]
+	}
+	return false
+}
+
+// setsOwnSetting reports whether function is called with the name of a flag, or of a variable of
+// the environment, that neither the suite nor Go reads.
+func setsOwnSetting(function ast.Expr, parents []ast.Node) bool {
 	call, ok := parents[len(parents)-1].(*ast.CallExpr)
 	if !ok || call.Fun != function || len(call.Args) == 0 {
 		return false
 	}
 	literal, ok := call.Args[0].(*ast.BasicLit)
-	return ok && !suiteVariable.MatchString(stringValue(literal))
+	return ok && !suiteSetting.MatchString(stringValue(literal))
 }
 
 // stringValue returns the value of a string literal, or "" for a number.

@@ -75,8 +75,10 @@ var (
 	// ownFile matches the paths through which a process reaches its own memory and descriptors,
 	// and the flag that names the file of results.
 	ownFile = regexp.MustCompile(`^/proc/?$|^/proc/(self|thread-self|%)|^/dev/fd\b|lab\.results`)
-	// suiteVariable matches the variables of the environment that the suites or Go read.
-	suiteVariable = regexp.MustCompile(`(?i)^(LAB|MRTEST|MR_|GO)`)
+	// namedSetter matches the functions that can change the setting that they are given by name.
+	namedSetter = regexp.MustCompile(`^(os\.(Setenv|Unsetenv)|flag\.(Set|Lookup))$`)
+	// suiteSetting matches the flags and variables of the environment that the suites or Go read.
+	suiteSetting = regexp.MustCompile(`(?i)^(LAB|MRTEST|MR_|GO|test\.)`)
 )
 
 // commonModule matches well-known libraries that use what a submission may not, but don't offer it
