@@ -39,12 +39,17 @@ func (f *containmentFlag) Set(value string) error {
 	return nil
 }
 
-// isOwnCode reports whether the user grades their own code. That is one folder, graded neither for
-// Gradescope nor with secret seeds, which the user has not asked to contain.
+// isOwnCode reports whether the user grades code that they trust as their own. That is one folder,
+// graded with -contain=false, or else without -contain, -gradescope and secret seeds.
 func (o *gradeOptions) isOwnCode() bool {
 	info, err := os.Stat(o.codePath)
-	return err == nil && info.IsDir() && !o.forGradescope() && o.policy.Secret == "" &&
-		o.containment.kind == sandbox.None
+	if err != nil || !info.IsDir() {
+		return false
+	}
+	if o.containment.isSet {
+		return o.containment.kind == sandbox.None
+	}
+	return !o.forGradescope() && o.policy.Secret == ""
 }
 
 // containmentKind returns the kind that -contain asks for. By default, only the user's own code is

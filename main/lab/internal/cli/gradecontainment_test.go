@@ -38,6 +38,7 @@ func TestOnlyOnesOwnFolderIsNotContained(t *testing.T) {
 		require.Equal(t, sandbox.Bubblewrap, options.containmentKind())
 		require.NoError(t, options.containment.Set("false"))
 		require.Equal(t, sandbox.None, options.containmentKind())
+		require.Equal(t, options.codePath == dir, options.isOwnCode())
 	}
 }
 
