@@ -8,8 +8,8 @@ import (
 	"6.824/labrpc/labtest/trace"
 )
 
-// Releases up to commit 599c6425 stored a failure report only as text, and test binaries built
-// with them still do. This file recovers the structure from such a text:
+// Releases up to commit 599c6425 stored a failure report only as text. This file recovers the
+// structure from such a text:
 //
 //	TestBackup2B seed=7 failed
 //	  check   one vote per term
