@@ -315,11 +315,11 @@ func (j *labelledJournal) Apply(op labelled) int {
 	return j.journal.Apply(op.AFieldWithARatherLongName)
 }
 
-func TestNamesOfFieldsDoNotCountTowardsTheLimit(t *testing.T) {
+func TestLimitCountsTheWholeCommand(t *testing.T) {
 	const limit = 1000
-	// The command has a tag, a header of 3 bytes, a nonce of 10, and two more numbers. Without
-	// names, the operation has a field's number, a length of 3 bytes, and an end.
-	const overhead = 1 + 3 + 10 + 2 + 5
+	// The command has a tag, a header of 3 bytes, a nonce of 10, and two more numbers. The
+	// operation has a field's number, a length of 3 bytes, an end, and 27 bytes for the name.
+	const overhead = 1 + 3 + 10 + 2 + 5 + 27
 	synctest.Test(t, func(t *testing.T) {
 		s := Start(&labelledJournal{}, Config{Servers: only, Persister: raft.MakePersister(),
 			Raft: raft.Config{MaxTransferBytes: limit}})
