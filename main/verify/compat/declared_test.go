@@ -96,7 +96,7 @@ func members(t types.Type) (found []string) {
 	return found
 }
 
-// declared returns the names that a tree offers to users. modules has the folders of its libraries.
+// declared returns the names that a tree offers to users. modules has its libraries' folders.
 func declared(t *testing.T, root string, modules []string) names {
 	n := names{}
 	eachFile(t, root, isSource, n.addSettings)
