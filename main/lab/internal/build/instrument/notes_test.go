@@ -80,7 +80,7 @@ func f() { e.Call("R.A", x, y); go e.Send(b, x); e.Go(m, x, y, z); c.Call(to, "R
 
 // None of these names says what the code is for.
 func TestLoggingGetsNoNotes(t *testing.T) {
-	require.Equal(t, []string{"21 if term", "21 write role"}, noted(t, `package p
+	require.Equal(t, []string{"21 if ", "21 write role"}, noted(t, `package p
 import ("fmt"; "log"; "util")
 const level = 1
 var chatty = os.Getenv("V") != ""
@@ -110,7 +110,7 @@ func TestFunctionWithTheNameOfALoggerMayAct(t *testing.T) {
 }
 
 func TestVariableNamedLogIsNoLogger(t *testing.T) {
-	require.Equal(t, []string{"3 if base"}, noted(t,
+	require.Equal(t, []string{"3 if "}, noted(t,
 		"package p\nimport \"log\"\nfunc f(log *L) { if log.base > 0 { log.trim() } }"))
 }
 

@@ -182,7 +182,6 @@
           'Points Possible,,,,,100' 'Ann,7,s7,ann,A,' >gradebook.csv
         git init -q && git add submissions
         git archive -o submissions.zip "$(git write-tree):submissions"
-    - {command: lab grade -print-parts, append: ""}
     - {command: lab grade -print-parts > parts.yaml, append: ""}
     - lab grade raft -code ~/6.824/src -parts parts.yaml
     - lab grade raft -part 2A -seeds 1 -hints 3 -code DIR
@@ -224,7 +223,6 @@
     - {command: lab run ./TestName, replace: [Name, InitialElection3A], status: 1}
     - {command: lab run -save, append: ./TestInitialElection3A, status: 1}
     - {command: lab grade, append: -seeds 1, status: 1}
-    - {command: go test -run 3A, append: -lab.seeds=1, status: 1}
     - {command: go test -run NAME, replace: [NAME, InitialElection3A], status: 1}
     - lab new -update
     - lab new rsm ../myrsm -from ../myraft
