@@ -10,10 +10,11 @@ import (
 	"6.824/main/lab/internal/play"
 )
 
-// A digest covers the bytes of log entries and the fields of messages, and both have changed.
+// A digest covers the bytes of log entries, the fields of messages and the names of types, and all
+// of these have changed.
 var changedDigests = map[string]string{
-	"cc278dae21bffebcaf2dc913c30b8ff4": "86ad6c8306af075d7c38761511a47ecc", // raft
-	"76180487eed8b1947500623f45b18c27": "cd62c11b54562967cfb0401d6af71862", // store
+	"cc278dae21bffebcaf2dc913c30b8ff4": "a8d82d64f9f0692976a6a0e2db7e196c", // raft
+	"76180487eed8b1947500623f45b18c27": "51a37e245b277f43e2ca0862b47a160d", // store
 }
 
 // That release's engine made the links. Each line has the digest that it gave, and the link.
