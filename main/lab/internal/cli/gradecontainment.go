@@ -67,6 +67,8 @@ func (c *gradeCommand) setUpContainment(ctx context.Context) error {
 	c.grader.IsOwnCode = c.isOwnCode()
 	kind := c.containmentKind()
 	if kind == sandbox.None {
+		// With -contain=false, the code is somebody else's.
+		c.grader.Containment.KeepsEnvironment = !c.containment.isSet
 		return nil
 	}
 	if kind == sandbox.OwnUser && c.policy.secretWasArgument {

@@ -15,7 +15,7 @@ import (
 // A Kind is a way to contain processes.
 type Kind int
 
-// The kinds of containment. None of them passes on our environment.
+// The kinds of containment.
 const (
 	None       Kind = iota // Processes have our rights.
 	Bubblewrap             // Each process gets its own namespaces.
@@ -27,6 +27,8 @@ type Policy struct {
 	Kind Kind
 	// Private lists files and folders that no submission may read. They need not exist.
 	Private []string
+	// KeepsEnvironment is for the user's own code, which may read their debugging variables.
+	KeepsEnvironment bool
 }
 
 // Prepare returns an error if this machine can't enforce the policy. The folders of all boxes must
@@ -86,7 +88,10 @@ func (b *Box) Contains() bool { return b != nil && b.policy.Kind != None }
 // ResultDir returns the folder for files that we create, and to which a process writes.
 func (b *Box) ResultDir() string { return filepath.Join(b.dir, "results") }
 
-// Environ returns the whole environment of a process in the box.
+// KeepsEnvironment reports whether processes inherit our environment, as they do without a box.
+func (b *Box) KeepsEnvironment() bool { return b == nil || b.policy.KeepsEnvironment }
+
+// Environ returns the whole environment of a process that does not inherit ours.
 func (b *Box) Environ() []string {
 	temp := "/tmp"
 	if !b.Contains() {

@@ -55,7 +55,7 @@ var incompatibleDebugSetting = regexp.MustCompile(
 // nothing from our environment, which may contain secrets.
 func (b Binary) environ(extra ...string) []string {
 	var base, debugSettings []string
-	if b.Sandbox != nil {
+	if !b.Sandbox.KeepsEnvironment() {
 		base = b.Sandbox.Environ()
 	} else {
 		base = os.Environ()
