@@ -34,8 +34,9 @@ func (m *machineType) checkFields(stored stateFields, state []byte, from snapsho
 	if len(lost) == 0 {
 		return nil
 	}
-	return fmt.Errorf("the state has the fields %q, which %v lacks; if Restore reads them or they "+
-		"are not needed, give the machine the method MayDrop() []string { return %#v }",
+	return fmt.Errorf("the state has the fields %q, which %v lacks; to keep their values, bring "+
+		"the old names back, if only in JSON tags; to lose them, or if Restore reads them "+
+		"itself, give the machine the method MayDrop() []string { return %#v }",
 		lost, m.typ, slices.Concat(m.mayDrop, lost))
 }
 

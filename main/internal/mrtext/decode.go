@@ -86,8 +86,8 @@ func advise(err error) error {
 	if !errors.Is(err, charset.ErrNotText) {
 		return err
 	}
-	return fmt.Errorf("%w; name its encoding, as in -encoding gbk, windows-1252 or utf-16le; %s",
-		err, binaryAdvice)
+	return fmt.Errorf("%w; name its encoding, as in -encoding gbk, windows-1252 or utf-16le, if "+
+		"all inputs have it, and otherwise convert the file to UTF-8; %s", err, binaryAdvice)
 }
 
 // advised reads decoded text, with errors that name the flags.

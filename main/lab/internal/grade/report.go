@@ -76,6 +76,10 @@ func (r Report) ReplacePaths(replace func(string) string) *Report {
 	r.Problem = replace(r.Problem)
 	r.ProblemInLang = replace(r.ProblemInLang)
 	r.Note = replace(r.Note)
+	r.Remarks = slices.Clone(r.Remarks)
+	for i, remark := range r.Remarks {
+		r.Remarks[i] = replace(remark)
+	}
 
 	r.Parts = slices.Clone(r.Parts)
 	for i := range r.Parts {

@@ -27,7 +27,8 @@ import (
 const root = "../../../.."
 
 // shared has the checks and hints that suites have in common.
-var shared = []string{root + "/main/agreement/agreetest", root + "/main/agreement/internal/chaintest",
+var shared = []string{root + "/main/agreement/agreetest",
+	root + "/main/agreement/internal/chaintest",
 	root + "/main/6.5840/versiontest",
 	root + "/raft/internal/operator", root + "/labrpc/labtest"}
 

@@ -64,4 +64,5 @@ func TestOwnCodeIsGradedWhateverItUses(t *testing.T) {
 	require.True(t, report.HasFullMarks())
 	require.Len(t, report.Remarks, 1)
 	require.Contains(t, report.Remarks[0], "raft.go:2 uses unsafe.Pointer")
+	require.NotContains(t, report.Remarks[0], c.Scratch)
 }
