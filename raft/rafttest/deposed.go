@@ -96,6 +96,7 @@ func (t *tape) replayAsLeader(c *Cluster, term int) {
 	if len(appends) == 0 {
 		lacksTerm := func(m labrpc.Message) bool { return !rules.HasFields(m.Body, names.Term) }
 		if slices.ContainsFunc(t.requests, lacksTerm) {
+			c.Count(contract.SubjectUnread)
 			c.FailCheck(sim.CheckNotVacuous, "the suite could not read a leader's requests. It "+
 				"knows their term by the name Term.")
 		}

@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 
 	"6.824/labrpc"
+	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 )
 
@@ -18,6 +19,7 @@ func (c *Cluster) requireReadableVotes(needsDisk bool) {
 		return
 	}
 	if why := c.rules.WhyVotesAreUnchecked(needsDisk); !why.IsZero() {
+		c.Count(contract.SubjectUnread)
 		c.FailCheck(sim.CheckNotVacuous, "%s", why)
 	}
 }
@@ -25,6 +27,9 @@ func (c *Cluster) requireReadableVotes(needsDisk bool) {
 // failToReadBallot makes the run inconclusive, since the suite can't read the messages of an
 // election.
 func (c *Cluster) failToReadBallot() {
+	if !c.Lacks(contract.Log) { // Until then, a request needs no fields for the log.
+		c.Count(contract.SubjectUnread)
+	}
 	c.FailCheck(sim.CheckNotVacuous, "the suite could not read a request for a vote, or its "+
 		"reply. It knows their fields by the names of Figure 2: Term, CandidateId, "+
 		"LastLogIndex, LastLogTerm; Term, VoteGranted.")
@@ -41,6 +46,7 @@ func (c *Cluster) watchInstalls() (requireSeen func()) {
 	})
 	return func() {
 		if c.suite.Foreign && !seen.Load() { // For our own Raft, quotas over all seeds see to it.
+			c.Count(contract.SubjectUnread)
 			c.FailCheck(sim.CheckNotVacuous, "the suite saw no RPC that carries a snapshot. It "+
 				"knows one by the letters Snap in its name, as in InstallSnapshot.")
 		}

@@ -103,6 +103,9 @@ const (
 	// Unread is a prefix of keys. The rest of the key names a part of the code under test that
 	// some checks could not interpret. Those checks were skipped.
 	Unread = "unread: "
+	// SubjectUnread is not 0 if the run is inconclusive because the scenario could not read what
+	// it is about, in a part of the lab that is written.
+	SubjectUnread = "subject unread"
 )
 
 // Keys of [Result.Counters] that count network events. They equal trace.KindSent and so on, which

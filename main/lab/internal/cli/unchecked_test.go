@@ -74,6 +74,14 @@ func TestUnwrittenPartsLeaveNothingUnchecked(t *testing.T) {
 	require.NotContains(t, out, "could not check this code")
 }
 
+func TestUnwrittenPartExcusesNoOtherPart(t *testing.T) {
+	tier.Long(t, buildsCode)
+	dir := repository(t, "interleavings", "raft/raft.go", "CandidateId", "Applicant")
+	out, _ := onCode(t, command.CannotRun, without(t, dir, contract.Snapshots), "run",
+		"raft/TestVotes*", "-seed=1")
+	require.Regexp(t, `^incomplete: .* 2 scenarios could not check this code`, finalLine(out))
+}
+
 func TestStepIsNotGreenIfVotesAreUnreadable(t *testing.T) {
 	tier.Long(t, buildsCode)
 	repo := without(t, repository(t, "interleavings", "raft/raft.go", "VoteGranted", "Aye"),

@@ -13,12 +13,19 @@ const excusedSeeds = "not tried, with added faults or missing parts"
 // isExcused reports whether a vacuous seed may be due to added faults, or to a part of the lab
 // that is unwritten or turned off, rather than to the code that is there.
 func isExcused(job Job, result testbin.Result) bool {
+	if result.Counters[contract.SubjectUnread] > 0 {
+		return false
+	}
+	if job.Binary.ExtraFaults != "" {
+		return true
+	}
+	// A scenario may miss a quota for lack of such data. Suites count only written parts so.
 	for name := range result.Counters {
-		if strings.HasPrefix(name, contract.Unread) { // Suites count only written parts so.
+		if strings.HasPrefix(name, contract.Unread) {
 			return false
 		}
 	}
-	return job.Binary.ExtraFaults != "" || job.Binary.LacksFeatures()
+	return job.Binary.LacksFeatures()
 }
 
 // CouldNotCheck reports whether the scenario has run to its end, but could not check its subject
