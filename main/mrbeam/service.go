@@ -87,7 +87,7 @@ func (s *jobService) dial(ctx context.Context, endpoint string,
 	for state := conn.GetState(); state != connectivity.Ready; state = conn.GetState() {
 		if refusal := s.refusal.Load(); refusal != nil {
 			conn.Close()
-			return nil, fmt.Errorf("the job service at %s: %w", endpoint, refusal)
+			return nil, fmt.Errorf("the job service at %s: %w", endpoint, *refusal)
 		}
 		if state == connectivity.TransientFailure {
 			fmt.Fprintf(os.Stderr, "waiting up to %.0f s for a job service at %s\n",
