@@ -168,6 +168,8 @@ func TestOutputAmongTheInput(t *testing.T) {
 func TestPlugin(t *testing.T) {
 	dir := t.TempDir()
 	input(t, dir)
+	notText := []byte("\xe9 \xff\xfe")
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "in", "z"), notText, 0o644))
 	so := filepath.Join(dir, "bytes.so")
 	build := []string{"build", "-buildmode=plugin", "-o", so}
 	if info, _ := debug.ReadBuildInfo(); slices.Contains(info.Settings,
@@ -198,6 +200,7 @@ func TestPlugin(t *testing.T) {
 
 	t.Run("relative path", func(t *testing.T) {
 		c := newCluster(t)
+		require.NoError(t, os.WriteFile(filepath.Join(c.dir, "in", "z"), notText, 0o644))
 		relative, err := filepath.Rel(c.dir, so)
 		require.NoError(t, err)
 		c.start("-nreduce", "1", relative, "in/z").requireExit(0)

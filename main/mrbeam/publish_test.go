@@ -68,13 +68,23 @@ func TestLateWriter(t *testing.T) {
 	require.NoFileExists(t, dir.path(parts[0].Temp))
 }
 
+func TestReplacedInputIsNotPublished(t *testing.T) {
+	c := newStoppedCluster(t)
+	before := contents(t, c.out)
+	job, gate := c.startBlocked("-environment_type", "LOOPBACK") // which replaces its input
+	require.NoError(t, gate.Close())
+	require.Contains(t, job.requireExit(1), "gate has changed during the job")
+	require.Equal(t, before, contents(t, c.out))
+}
+
 // A mix is reported, and stays marked until a job succeeds.
 func TestPublishingFails(t *testing.T) {
 	c := newStoppedCluster(t)
-	job, gate := c.startBlocked("-environment_type", "LOOPBACK", "-nreduce", "3")
+	job := c.start("-environment_type", "LOOPBACK", "-nreduce", "3", "wc", "in")
+	c.awaitDialing(job)
 	obstacle := filepath.Join(c.out, "mr-out-2")
 	require.NoError(t, os.Mkdir(obstacle, 0o755))
-	require.NoError(t, gate.Close())
+	c.startServer()
 	require.Contains(t, job.requireExit(1), "may be a mix of old and new files")
 	require.NoError(t, os.Remove(obstacle))
 
@@ -82,9 +92,11 @@ func TestPublishingFails(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(c.dir, "bad.gz"), truncated, 0o644))
 	_, stderr, status := mrbeam(t, c.dir, "-o", "out", "wc", "bad.gz")
 	require.Equal(t, 1, status)
-	require.Contains(t, stderr, "may be incomplete")
 	require.Contains(t, stderr, "the job failed")
 	require.Len(t, glob(t, filepath.Join(c.out, "mr-*-publishing")), 1)
+	_, stderr, status = mrbeam(t, c.dir, "-o", "next", "wc", "out/mr-out-0")
+	require.NotZero(t, status)
+	require.Contains(t, stderr, "is the output of an unfinished job")
 
 	c.start("-environment_type", "LOOPBACK", "wc", "in").requireExit(0)
 	requireOutput(t, "wc", c.dir, "out", 2, c.files...)
