@@ -300,7 +300,7 @@
     - prepare: cp -R "$FIXTURES/interleavings" "$WORK/6.824"
     - lab play raft -code ~/6.824/src
     - {command: lab play -code, append: $WORK/6.824/src raft -build}
-    - lab site -o public
+    - {command: lab site -o public, append: ""}
 
 - name: upkeep
   in: $REPO
