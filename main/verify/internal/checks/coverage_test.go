@@ -34,7 +34,7 @@ var coverageGoals = []coverageGoal{
 // notCounted matches the files that are no part of a reference, or that no simulation can reach.
 var notCounted = regexp.MustCompile(strings.Join([]string{
 	// The harnesses, and MapReduce's sample applications
-	`test/`, `/testdata/`, `/internal/(limits|operator|property|rules)/`, `^mr/apps/`,
+	`test/`, `/testdata/`, `/internal/(invariant|limits|operator|property|rules)/`, `^mr/apps/`,
 	// Forwarders and old formats
 	`/(extra_legacy|extra_old|version1)\.go$`, `^mr/internal/journal/version\.go$`,
 	// Real sockets and folders

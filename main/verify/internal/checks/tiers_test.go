@@ -26,7 +26,8 @@ var compareTiers = flag.Bool("tiers", false, "compare the tiers of the reference
 
 // checkers has, for each reference, the packages with its suite's checks.
 var checkers = map[string]string{
-	"raft":        "./raft/rafttest/...,./raft/internal/rules,./raft/internal/operator",
+	"raft": "./raft/rafttest/...,./raft/internal/invariant,./raft/internal/rules," +
+		"./raft/internal/operator",
 	"kvraft":      "./kvraft/kvtest,./raft/rsm/rsmtest,./raft/internal/operator",
 	"shardctrler": "./shardctrler/ctrltest,./raft/rsm/rsmtest",
 	"shardkv":     "./shardkv/shardtest,./raft/rsm/rsmtest,./raft/internal/operator",
