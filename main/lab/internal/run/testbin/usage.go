@@ -39,6 +39,9 @@ const clockTick = 10 * time.Millisecond
 
 // usageOf returns the usage of a process and its descendants, or zero if the process is gone.
 func usageOf(pid int) usage {
+	if !MeasuresCPU { // Wine shows its host's /proc, in which the number is another process's.
+		return usage{}
+	}
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
 		return usage{}
