@@ -2,93 +2,89 @@ package tcp
 
 import (
 	"bufio"
-	"encoding/binary"
-	"io"
+	"context"
+	"errors"
 	"net"
 	"sync/atomic"
 	"time"
-
-	"github.com/hashicorp/yamux"
 )
 
-// maxLanes bounds the methods that one connection can call.
-const maxLanes = 64
+var errSilent = errors.New("the other side is silent")
 
-// A conn is a connection as yamux uses it.
+// A conn is one side of a lane's connection.
 type conn struct {
 	net.Conn
-	timeout time.Duration
-	in      *bufio.Reader
-	heard   atomic.Bool // something was read since watch has looked
-	held    []byte      // the header of a yamux frame whose body is yet to be written
+	in           *bufio.Reader // of the conn itself
+	ours, theirs time.Duration // the two sides' timeouts
+
+	reading atomic.Bool
+	alive   atomic.Bool // the other side has shown life since watch last looked
 }
 
 // newConn returns a connection whose handshake must end within the timeout.
-func newConn(c net.Conn, timeout time.Duration) *conn {
-	_ = c.SetDeadline(time.Now().Add(timeout)) // if it is closed, the handshake fails anyway
-	return &conn{Conn: c, timeout: timeout, in: bufio.NewReaderSize(c, maxGreeting)}
+func newConn(raw net.Conn, timeout time.Duration) *conn {
+	_ = raw.SetDeadline(time.Now().Add(timeout)) // if it is closed, the handshake fails anyway
+	c := &conn{Conn: raw, ours: timeout}
+	c.in = bufio.NewReaderSize(c, maxGreeting)
+	return c
 }
 
+// Read takes any bytes for a sign of life.
 func (c *conn) Read(p []byte) (int, error) {
-	n, err := c.in.Read(p)
+	c.reading.Store(true)
+	n, err := c.Conn.Read(p)
+	c.reading.Store(false)
 	if n > 0 {
-		c.heard.Store(true)
+		c.alive.Store(true)
 	}
 	return n, err
 }
 
-// Write joins the header and the body of a yamux frame, which come in two calls, and so saves a
-// system call and a packet per frame. By yamux's spec.md, a header has 12 bytes: the second is the
-// type, 0 for data, and the last four are the body's size.
+// Write takes its own success for a sign of life while this side holds the other back, and so
+// can't hear it.
 func (c *conn) Write(p []byte) (int, error) {
-	if len(c.held) == 0 && len(p) == 12 && p[1] == 0 && binary.BigEndian.Uint32(p[8:]) > 0 {
-		c.held = append(c.held, p...)
-		return len(p), nil
+	n, err := c.Conn.Write(p)
+	if n > 0 && !c.reading.Load() {
+		c.alive.Store(true)
 	}
-	frame := append(c.held, p...)
-	c.held = frame[:0]
-	if _, err := c.Conn.Write(frame); err != nil {
-		return 0, err
-	}
-	return len(p), nil
+	return n, err
 }
 
-// multiplex ends the handshake, and starts one side of a session: yamux.Client or yamux.Server.
-func (c *conn) multiplex(
-	side func(io.ReadWriteCloser, *yamux.Config) (*yamux.Session, error),
-) (*yamux.Session, error) {
+// exchange follows the handshake. It sends the frames of out and runs receive, until either fails,
+// the other side is silent, or ctx ends. It returns the reason, and waits for neither.
+func (c *conn) exchange(ctx context.Context, out *outbox,
+	receive func(context.Context, *bufio.Reader) error) error {
 	if err := c.SetDeadline(time.Time{}); err != nil {
-		return nil, err
+		return err
 	}
-	config := yamux.DefaultConfig()
-	config.AcceptBacklog = maxLanes
-	config.LogOutput = io.Discard
-	// yamux's own keep-alive takes a slow link for dead, since its pings wait behind the data.
-	config.EnableKeepAlive = false
-	config.ConnectionWriteTimeout = max(time.Minute, c.timeout)
-	session, err := side(c, config)
-	if err == nil {
-		go c.watch(session)
-	}
-	return session, err
+	ctx, end := context.WithCancelCause(ctx)
+	go func() { end(receive(ctx, c.in)) }()
+	go func() { end(out.drain(c)) }()
+	end(c.watch(ctx, out))
+	return context.Cause(ctx)
 }
 
-// watch pings the other side, and ends the session when nothing arrives for the timeout. It counts
-// ticks, so a pause of this process is not mistaken for silence.
-func (c *conn) watch(session *yamux.Session) {
-	const ticks = 4
-	ticker := time.NewTicker(max(c.timeout/ticks, time.Millisecond))
+// minTick bounds the pings that the other side can ask for.
+const minTick = 10 * time.Millisecond
+
+// watch pings the other side, until that has shown no life for the timeout or ctx ends. It counts
+// ticks, so a pause of this process is not mistaken for silence. Pings are not answered, since a
+// side that holds the other back does not read them.
+func (c *conn) watch(ctx context.Context, out *outbox) error {
+	tick := max(min(c.ours, c.theirs)/4, minTick)
+	ticker := time.NewTicker(tick)
 	defer ticker.Stop()
-	for silent := 0; silent < ticks; {
+	for silence := time.Duration(0); silence < c.ours; {
 		select {
-		case <-session.CloseChan():
-			return
+		case <-ctx.Done():
+			return context.Cause(ctx)
 		case <-ticker.C:
 		}
-		if silent++; c.heard.Swap(false) {
-			silent = 0
+		silence += tick
+		if c.alive.Swap(false) {
+			silence = 0
 		}
-		go session.Ping() // any bytes count as an answer
+		out.ping()
 	}
-	session.Close()
+	return errSilent
 }

@@ -12,7 +12,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hashicorp/yamux"
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc"
@@ -64,20 +63,20 @@ func TestOnlyAClientWithoutAClusterTalksToAnother(t *testing.T) {
 
 func TestCallerChecksWhoAnswers(t *testing.T) {
 	for _, c := range []struct{ to, answer, want string }{
-		{"s", `{"labrpc":2,"cluster":"a","from":"s"}`, ""},
-		{"", `{"labrpc":2,"cluster":"a","from":"t"}`, ""},
-		{"s", `{"labrpc":2,"cluster":"a","from":"t"}`, `peer "t" answers`},
-		{"", `{"labrpc":2,"cluster":"a"}`, "a client answers"},
-		{"s", `{"labrpc":2,"cluster":"b","from":"s"}`, "meets cluster"},
-		{"s", `{"labrpc":3,"cluster":"a","from":"s"}`, "meets version"},
-		{"s", `{"labrpc":2,"cluster":"a","from":"s","refused":"full"}`, "full"},
-		{"s", `{"labrpc":2,"cluster":"a","from":"two words"}`, "does not speak"},
+		{"s", `{"labrpc":3,"cluster":"a","from":"s"}`, ""},
+		{"", `{"labrpc":3,"cluster":"a","from":"t"}`, ""},
+		{"s", `{"labrpc":3,"cluster":"a","from":"t"}`, `peer "t" answers`},
+		{"", `{"labrpc":3,"cluster":"a"}`, "a client answers"},
+		{"s", `{"labrpc":3,"cluster":"b","from":"s"}`, "meets cluster"},
+		{"s", `{"labrpc":4,"cluster":"a","from":"s"}`, "meets version"},
+		{"s", `{"labrpc":3,"cluster":"a","from":"s","refused":"full"}`, "full"},
+		{"s", `{"labrpc":3,"cluster":"a","from":"two words"}`, "does not speak"},
 		{"s", "hello", "does not speak"},
 	} {
 		here, there := pipe(t)
 		go io.Copy(io.Discard, there)
 		go io.WriteString(there, c.answer+"\n")
-		_, err := newNode(t, Config{Cluster: "a"}).greet(here, c.to)
+		_, err := newNode(t, Config{Cluster: "a"}).greet(here, greeting{To: c.to})
 		if c.want == "" {
 			require.NoError(t, err, c.answer)
 			continue
@@ -113,11 +112,11 @@ func TestOnlyErrorsThatARetryWontCureAreRefusals(t *testing.T) {
 // The server reads on for a moment, since closing with unread data might discard its answer.
 func TestRefusedCallerIsToldWhyAndLoggedButABrokenOneIsNot(t *testing.T) {
 	const linger = 100 * time.Millisecond
-	for says, refused := range map[string]bool{`{"labrpc":3}` + "\n": true, "{": false} {
+	for says, refused := range map[string]bool{`{"labrpc":4}` + "\n": true, "{": false} {
 		synctest.Test(t, func(t *testing.T) {
 			n, log := logging(t, Config{Name: "s", Cluster: "a"})
 			here, there := pipe(t)
-			n.greeting.take()
+			n.handshakes <- struct{}{}
 			go n.serveConn(there, &Services{})
 			_, err := io.WriteString(here, says)
 			require.NoError(t, err)
@@ -133,7 +132,7 @@ func TestRefusedCallerIsToldWhyAndLoggedButABrokenOneIsNot(t *testing.T) {
 			require.ErrorIs(t, err, io.EOF)
 			require.Equal(t, want, time.Since(start))
 			require.Equal(t, refused, log.count("refused a connection") == 1)
-			require.Zero(t, len(n.greeting)+len(n.clients))
+			require.Zero(t, len(n.handshakes)+len(n.clients.ends))
 		})
 	}
 }
@@ -178,105 +177,72 @@ func TestServerBoundsItsHandshakesAndPausesAfterAFailedAccept(t *testing.T) {
 		l, start := make(lobby), time.Now()
 		go n.Serve(l, Services{})
 		l <- errors.New("too many open files")
-		for range 2 { // the slots are free again
-			var callers [3]net.Conn
-			for i := range callers {
-				here, there := pipe(t)
-				callers[i] = here
-				l <- there
-			}
-			for i, want := range []time.Duration{0, patience, patience} {
-				_, err := callers[2-i].Read(make([]byte, 1))
-				require.ErrorIs(t, err, io.EOF)
-				require.Equal(t, maxBackoff+want, time.Since(start))
-			}
-			start = start.Add(patience)
+		var callers [3]net.Conn
+		for i := range callers {
+			here, there := pipe(t)
+			callers[i] = here
+			l <- there
+		}
+		for i, want := range []time.Duration{patience, patience, 2 * patience} { // the last waits
+			_, err := callers[i].Read(make([]byte, 1))
+			require.ErrorIs(t, err, io.EOF)
+			require.Equal(t, maxBackoff+want, time.Since(start))
 		}
 		require.Equal(t, 1, log.count("too many open files"))
 		l <- net.ErrClosed
 	})
 }
 
-// connect returns a session with a node, and a channel that is closed when the node has ended it.
-func connect(t *testing.T, n *Node) (*yamux.Session, chan bool) {
+// connect returns the caller's side of a lane to a node, after the handshake.
+func connect(t *testing.T, n *Node, echo *Echo, g greeting) (*conn, error) {
 	here, there := pipe(t)
-	n.greeting.take()
-	ended := make(chan bool)
-	go func() {
-		defer close(ended)
-		n.serveConn(there, &Services{Clients: serverOf(new(Echo))})
-	}()
-	c, err := newNode(t, Config{}).greet(here, "s")
-	require.NoError(t, err)
-	mux, err := c.multiplex(yamux.Client)
-	require.NoError(t, err)
-	return mux, ended
+	n.handshakes <- struct{}{}
+	go n.serveConn(there, &Services{Clients: serverOf(echo)})
+	g.Version = version
+	return newNode(t, Config{}).greet(here, g)
 }
 
-func TestServerEndsAConnectionWithOneLaneTooMany(t *testing.T) {
-	n := newNode(t, Config{Name: "s"})
-	mux, ended := connect(t, n)
-	for range maxLanes {
-		stream, err := mux.OpenStream()
-		require.NoError(t, err)
-		_, err = stream.Write(frame{call: 1}.append(frame{}.append(nil)))
-		require.NoError(t, err)
-		_, err = readFrame(bufio.NewReader(stream), 1000, nil)
-		require.NoError(t, err)
+func TestServerRefusesAMethodsNameThatIsTooLong(t *testing.T) {
+	for extra, want := range []error{nil, ErrRefused} {
+		_, err := connect(t, newNode(t, Config{Name: "s"}), new(Echo),
+			greeting{Method: strings.Repeat("m", maxMethod+extra)})
+		require.ErrorIs(t, err, want)
 	}
-	mux.OpenStream() // may fail, if the server is fast
-	<-ended
-	<-mux.CloseChan()
-	require.Empty(t, n.clients)
 }
 
-func TestConnectionEndsWithAnyOfItsLanes(t *testing.T) {
+func TestOnlyABadFrameIsLoggedWhenAConnectionEnds(t *testing.T) {
 	for _, f := range []frame{{code: 99}, {}} {
-		n, log := logging(t, Config{Name: "s"})
-		mux, ended := connect(t, n)
-		stream, err := mux.OpenStream()
-		require.NoError(t, err)
-		stream.Write(f.append(nil)) // may fail, if the server is fast
-		stream.Close()
-		<-ended
-		require.Equal(t, f.code != 0, log.count("closed the connection of a client") == 1)
-
-		s := newSession(&link{node: n, ctx: n.ctx})
-		<-mux.CloseChan()
-		s.start(mux)
-		require.NoError(t, s.enqueue("m", nil, nil))
-		<-s.ctx.Done()
-		require.ErrorIs(t, context.Cause(s.ctx), yamux.ErrSessionShutdown)
+		synctest.Test(t, func(t *testing.T) {
+			n, log := logging(t, Config{Name: "s"})
+			c, err := connect(t, n, new(Echo), greeting{})
+			require.NoError(t, err)
+			_, err = c.Write(f.append(nil))
+			require.NoError(t, errors.Join(err, c.Close()))
+			synctest.Wait()
+			require.Equal(t, f.code != 0, log.count("closed a connection of a client") == 1)
+			require.Empty(t, n.clients.ends)
+		})
 	}
 }
 
-func TestSessionIsSetUpForSlowLinks(t *testing.T) {
-	here, _ := pipe(t)
-	var got *yamux.Config
-	side := func(_ io.ReadWriteCloser, c *yamux.Config) (*yamux.Session, error) {
-		got = c
-		return nil, io.ErrShortWrite
-	}
-	for timeout, want := range map[time.Duration]time.Duration{
-		1: time.Minute, time.Hour: time.Hour,
-	} {
-		_, err := newConn(here, timeout).multiplex(side)
-		require.ErrorIs(t, err, io.ErrShortWrite)
-		require.Equal(t, []any{maxLanes, io.Discard, false, want}, []any{got.AcceptBacklog,
-			got.LogOutput, got.EnableKeepAlive, got.ConnectionWriteTimeout})
-	}
-	here.Close()
-	_, err := newConn(here, 1).multiplex(side)
-	require.ErrorIs(t, err, io.ErrClosedPipe)
-}
+// These are the very lines that release 9 says, which speaks version 2.
+func TestOlderReleaseIsRefusedInBothDirections(t *testing.T) {
+	const want = "version 2 of the protocol meets version 3: the two sides run different releases"
+	n := newNode(t, Config{Cluster: "a", Name: "s"})
+	here, there := pipe(t)
+	go n.welcome(there)
+	go io.WriteString(here, `{"labrpc":2,"cluster":"a","from":"t","to":"s"}`+"\n")
+	answer, err := readGreeting(bufio.NewReader(here))
+	require.NoError(t, err)
+	require.Contains(t, answer.Refused, want)
 
-func TestOnlyBytesCountAsASignOfLife(t *testing.T) {
-	c := &conn{in: bufio.NewReader(strings.NewReader("x"))}
-	for _, want := range []bool{true, false} {
-		_, err := c.Read(make([]byte, 1))
-		require.Equal(t, want, err == nil)
-		require.Equal(t, want, c.heard.Swap(false))
-	}
+	here, there = pipe(t)
+	go io.Copy(io.Discard, there)
+	go io.WriteString(there, `{"labrpc":2,"cluster":"a","from":"t",`+
+		`"refused":"version 3 of the protocol meets version 2"}`+"\n")
+	_, err = n.greet(here, n.introduce())
+	require.ErrorIs(t, err, ErrRefused)
+	require.ErrorContains(t, err, want)
 }
 
 func TestCallerLogsOnlyFailuresThatARetryWontCure(t *testing.T) {
@@ -305,7 +271,7 @@ func TestAddressIsCheckedBeforeItIsDialled(t *testing.T) {
 
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	_, err = n.links[n.Dial("s", addr)].connect(ctx)
+	_, err = n.links[n.Dial("s", addr)].connect(ctx, "m")
 	require.ErrorIs(t, err, context.Canceled)
 }
 
@@ -314,7 +280,8 @@ func TestBackoffStartsOverAfterAConnectionThatHasLasted(t *testing.T) {
 	echo, server, addr := serveEcho(t, Config{})
 	n := newNode(t, Config{})
 	end := n.Dial("s", addr)
-	l := n.links[end]
+	l, err := n.links[end].laneOf("Echo.Wait")
+	require.NoError(t, err)
 	l.backoff = maxBackoff
 	done := begin(end, 0)
 	echo.awaitWaiting(t, 1)
@@ -322,7 +289,7 @@ func TestBackoffStartsOverAfterAConnectionThatHasLasted(t *testing.T) {
 	server.Close()
 	require.ErrorIs(t, <-done, labrpc.ErrLost)
 	require.Equal(t, minBackoff, l.backoff)
-	require.Nil(t, l.session)
+	require.Nil(t, l.out)
 }
 
 func TestHangupAndCloseHaveTakenEffectWhenTheyReturn(t *testing.T) {
@@ -343,10 +310,10 @@ func (rigid) SetDeadline(time.Time) error { return io.ErrClosedPipe }
 func TestConnectionThatBreaksAfterItsHandshakeKeepsNoSlot(t *testing.T) {
 	n := newNode(t, Config{Name: "s"})
 	here, there := pipe(t)
-	go newNode(t, Config{}).greet(here, "s")
-	n.greeting.take()
+	go newNode(t, Config{}).greet(here, greeting{Version: version})
+	n.handshakes <- struct{}{}
 	n.serveConn(rigid{there}, &Services{})
-	require.Zero(t, len(n.greeting)+len(n.clients))
+	require.Zero(t, len(n.handshakes)+len(n.clients.ends))
 }
 
 func TestListenRefusesAPortThatCannotExist(t *testing.T) {

@@ -18,12 +18,14 @@ const (
 	maxMethod   = 256 // bytes of a method's name
 )
 
-// A frame is a request, a reply, or the name of a lane's method.
+// A frame is a request, a reply or a ping.
 type frame struct {
 	call    uint64 // 0 if no reply is wanted
 	code    byte   // of a reply: 0, or 1 + the index of its error in remoteErrors
 	payload []byte
 }
+
+func (f frame) isPing() bool { return f.call == 0 && len(f.payload) == 0 }
 
 // remoteErrors are the errors that a server can report.
 var remoteErrors = []error{

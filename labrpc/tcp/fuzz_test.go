@@ -3,8 +3,6 @@ package tcp
 import (
 	"bufio"
 	"bytes"
-	"context"
-	"io"
 	"strings"
 	"testing"
 
@@ -14,8 +12,8 @@ import (
 )
 
 func FuzzGreeting(f *testing.F) {
-	f.Add([]byte(`{"labrpc":2,"cluster":"demo","from":"0","to":"1"}` + "\n"))
-	f.Add([]byte(`{"labrpc":2,"refused":"\u001b"}` + "\n"))
+	f.Add([]byte(`{"labrpc":3,"from":"0","timeout":9,"to":"1","end":"e","method":"A.B"}` + "\n"))
+	f.Add([]byte(`{"labrpc":3,"refused":"\u001b"}` + "\n"))
 	f.Add([]byte("\x16\x03\x01"))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		g, err := readGreeting(bufio.NewReaderSize(bytes.NewReader(b), maxGreeting))
@@ -65,25 +63,17 @@ func (r *recorder) Carry(_ string, request []byte, _ func([]byte, error)) {
 	r.request = bytes.Clone(request)
 }
 
-// script is a stream whose caller sends some bytes, and closes.
-type script struct {
-	io.Reader
-	io.Writer
-}
-
-func (script) Close() error { return nil }
-
 // FuzzLane sends any bytes on a lane, and any request to the decoder behind it.
 func FuzzLane(f *testing.F) {
 	var r recorder
 	labrpc.NewEnd("a", "b", &r).Send("", &Tree{"t", []*Tree{{Any: 1}}, map[int]float64{1: 2}, "s"})
-	named := frame{payload: []byte("Tree.Count")}.append(nil)
-	f.Add(frame{call: 1, payload: r.request}.append(named), r.request)
+	f.Add(frame{call: 1, payload: r.request}.append(frame{}.append(nil)), r.request)
 	n, server := newNode(f, Config{Name: "s"}), serverOf(new(Tree))
 	f.Fuzz(func(t *testing.T, stream, request []byte) {
-		ln := &servedLane{node: n, services: &Services{Clients: server}}
-		caller := script{bytes.NewReader(stream), io.Discard}
-		require.Error(t, ln.serve(context.Background(), caller))
+		ln := servedLaneOf(t, n, "Tree.Count", server)
+		defer ln.out.close()
+		defer ln.leave()
+		require.Error(t, ln.serve(t.Context(), bufio.NewReader(bytes.NewReader(stream))))
 
 		reply, err := server.Handle("Tree.Count", request, false,
 			func(_, _ any) error { return nil })

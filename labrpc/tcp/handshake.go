@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	version     = 2
+	version     = 3
 	maxGreeting = 4096 // bytes
 	maxCluster  = 256  // bytes of a cluster's name
 )
@@ -22,8 +22,20 @@ type greeting struct {
 	Version int    `json:"labrpc"`
 	Cluster string `json:"cluster"`
 	From    string `json:"from,omitempty"`
-	To      string `json:"to,omitempty"`
+	Timeout int64  `json:"timeout,omitempty"` // nanoseconds
+
+	// Only a caller says these.
+	To     string `json:"to,omitempty"`
+	End    string `json:"end,omitempty"`
+	Method string `json:"method,omitempty"`
+
 	Refused string `json:"refused,omitempty"`
+}
+
+// introduce returns what a node says of itself, as a caller or as a server.
+func (n *Node) introduce() greeting {
+	return greeting{Version: version, Cluster: n.config.Cluster, From: n.config.Name,
+		Timeout: int64(n.config.Timeout)}
 }
 
 var errForeign = fmt.Errorf("%w: the other side does not speak this protocol", ErrRefused)
@@ -54,7 +66,8 @@ func acceptsAny(name, cluster string) bool { return name == "" && cluster == "" 
 func (n *Node) checkGreeting(g greeting) error {
 	switch {
 	case g.Version != version:
-		return fmt.Errorf("%w: version %d of the protocol meets version %d", ErrRefused,
+		return fmt.Errorf("%w: version %d of the protocol meets version %d: "+
+			"the two sides run different releases, so upgrade the older one", ErrRefused,
 			g.Version, version)
 	case acceptsAny(g.From, g.Cluster) || acceptsAny(n.config.Name, n.config.Cluster):
 	case g.Cluster != n.config.Cluster:
@@ -82,22 +95,20 @@ func identify(g greeting, c net.Conn) (Caller, error) {
 	return holder, nil
 }
 
-// greet is the caller's side of the handshake with the peer of that name, or with any.
-func (n *Node) greet(raw net.Conn, name string) (*conn, error) {
+// greet is the caller's side of the handshake with the peer g.To, or with any.
+func (n *Node) greet(raw net.Conn, g greeting) (*conn, error) {
 	if config := n.config.ClientTLS(); config != nil {
 		raw = tls.Client(raw, config)
 	}
 	c := newConn(raw, n.config.Timeout)
-	err := greeting{Version: version, Cluster: n.config.Cluster, From: n.config.Name, To: name}.
-		write(raw)
-	if err != nil {
+	if err := g.write(raw); err != nil {
 		return nil, explainTLS(err)
 	}
 	answer, err := readGreeting(c.in)
 	if err != nil {
 		return nil, explainTLS(err)
 	}
-	if answer.Refused != "" {
+	if answer.Refused != "" && answer.Version == version { // else checkGreeting says more
 		return nil, fmt.Errorf("the server has %w: %s", ErrRefused, printable(answer.Refused))
 	}
 	if err := n.config.checkUser(raw); err != nil {
@@ -110,34 +121,35 @@ func (n *Node) greet(raw net.Conn, name string) (*conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !server.Peer || name != "" && server.Name != name {
+	if !server.Peer || g.To != "" && server.Name != g.To {
 		return nil, fmt.Errorf("%w: %v answers at the address of peer %q", ErrRefused,
-			server, name)
+			server, g.To)
 	}
+	c.theirs = time.Duration(answer.Timeout)
 	return c, nil
 }
 
-// welcome is the server's side of the handshake. Unless it returns an error, the caller has a slot
-// in n.slotsOf.
-func (n *Node) welcome(raw net.Conn) (*conn, Caller, error) {
+// welcome is the server's side of the handshake. Unless it returns an error, the lane has joined
+// its roster.
+func (n *Node) welcome(raw net.Conn) (*conn, *servedLane, error) {
 	plain := raw
 	if config := n.config.ServerTLS(); config != nil {
 		raw = tls.Server(raw, config)
 	}
 	c := newConn(raw, n.config.Timeout)
-	var caller Caller
+	var ln *servedLane
 	err := n.config.checkUser(plain)
 	isStranger := err != nil
 	if !isStranger {
-		caller, err = n.admit(c)
+		ln, err = n.admit(c)
 		isStranger = errors.As(err, new(tls.RecordHeaderError))
 	}
-	answer := greeting{Version: version, Cluster: n.config.Cluster, From: n.config.Name}
+	answer := n.introduce()
 	if err == nil {
 		if err = answer.write(raw); err != nil {
-			n.slotsOf(caller).free()
+			ln.leave()
 		}
-		return c, caller, err
+		return c, ln, err
 	}
 	if isStranger {
 		raw, answer = plain, greeting{Version: version} // a stranger learns no names
@@ -149,35 +161,30 @@ func (n *Node) welcome(raw net.Conn) (*conn, Caller, error) {
 		_ = plain.SetReadDeadline(time.Now().Add(100 * time.Millisecond))
 		_, _ = io.CopyN(io.Discard, plain, maxGreeting)
 	}
-	return nil, Caller{}, err
+	return nil, nil, err
 }
 
-// admit reads a caller's greeting, and takes a slot for it unless it returns an error.
-func (n *Node) admit(c *conn) (Caller, error) {
+// admit reads a caller's greeting, and returns the lane that it asks for.
+func (n *Node) admit(c *conn) (*servedLane, error) {
 	g, err := readGreeting(c.in)
 	if err != nil {
-		return Caller{}, err
+		return nil, err
 	}
 	if err := n.checkGreeting(g); err != nil {
-		return Caller{}, err
+		return nil, err
 	}
 	caller, err := identify(g, c.Conn)
 	switch {
 	case err != nil:
+		return nil, err
 	case g.To != "" && g.To != n.config.Name:
-		err = fmt.Errorf("%w: peer %q was called at the address of peer %.64q", ErrRefused,
+		return nil, fmt.Errorf("%w: peer %q was called at the address of peer %.64q", ErrRefused,
 			n.config.Name, g.To)
-	case !n.slotsOf(caller).take():
-		err = fmt.Errorf("%w: more than %d connections", ErrRefused, n.config.MaxConnections)
+	case len(g.Method) > maxMethod:
+		return nil, errForeign
 	}
-	return caller, err
-}
-
-func (n *Node) slotsOf(c Caller) slots {
-	if c.Peer {
-		return n.peers
-	}
-	return n.clients
+	c.theirs = time.Duration(g.Timeout)
+	return n.newServedLane(caller, g)
 }
 
 // explainTLS turns the errors of TLS that a retry won't cure into refusals.

@@ -57,7 +57,15 @@ type laneCaller struct {
 	net.Conn
 	lane  *servedLane
 	echo  *Echo
-	ended chan error // the result of serve
+	ended chan error // why the connection has ended
+}
+
+// servedLaneOf returns the server's side of a client's lane.
+func servedLaneOf(t *testing.T, n *Node, method string, server *labrpc.Server) *servedLane {
+	ln, err := n.newServedLane(Caller{}, greeting{Method: method})
+	require.NoError(t, err)
+	ln.services = &Services{Clients: server}
+	return ln
 }
 
 func openLane(ctx context.Context, t *testing.T, n *Node, method string) *laneCaller {
@@ -65,11 +73,29 @@ func openLane(ctx context.Context, t *testing.T, n *Node, method string) *laneCa
 	t.Cleanup(func() { here.Close() })
 	c := &laneCaller{Conn: here, ended: make(chan error, 1),
 		echo: &Echo{heard: make(chan string, 1), release: make(chan struct{})}}
-	c.lane = &servedLane{node: n, services: &Services{Clients: serverOf(c.echo)},
-		backlog: &backlog{limit: 1 << 20}}
-	go func() { c.ended <- c.lane.serve(ctx, there) }()
-	c.send(t, frame{payload: []byte(method)})
+	c.lane = servedLaneOf(t, n, method, serverOf(c.echo))
+	served := newConn(there, patience)
+	served.theirs = patience
+	go func() {
+		defer there.Close()
+		defer c.lane.out.close()
+		c.ended <- served.exchange(ctx, c.lane.out, c.lane.serve)
+	}()
 	return c
+}
+
+// stalledLink returns a link that does not connect before the test ends.
+func stalledLink(t *testing.T, n *Node) *link {
+	return n.links[n.DialFunc("s", func() string { <-t.Context().Done(); return "" })]
+}
+
+// reading returns a reader of some frames.
+func reading(frames ...frame) *bufio.Reader {
+	var b []byte
+	for _, f := range frames {
+		b = f.append(b)
+	}
+	return bufio.NewReader(bytes.NewReader(b))
 }
 
 // send sends a frame, and waits until the server has done all that it can.
@@ -194,12 +220,12 @@ func TestLaneEndsWithItsConnectionThoughItsHandlersHang(t *testing.T) {
 	})
 }
 
-func TestLaneRefusesANameThatIsTooLong(t *testing.T) {
-	for extra, want := range []error{io.EOF, ErrRefused} {
-		ln := &servedLane{node: newNode(t, Config{})}
-		name := frame{payload: make([]byte, maxMethod+extra)}.append(nil)
-		require.ErrorIs(t, ln.serve(t.Context(), script{bytes.NewReader(name), io.Discard}), want)
-	}
+func TestPingIsNoRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, log := logging(t, Config{})
+		openLane(t.Context(), t, n, "Echo.Hear").send(t, frame{})
+		require.Zero(t, log.count("dropped"))
+	})
 }
 
 // claim is a service whose requests all name the same sender.
@@ -240,25 +266,24 @@ func TestRequestIsAllowedIfItsSenderAndAllowAgree(t *testing.T) {
 func TestOnlyRefusedCallsAreLoggedByTheCaller(t *testing.T) {
 	for _, kind := range remoteErrors {
 		n, log := logging(t, Config{})
-		s, reply := newSession(&link{node: n, ctx: n.ctx}), failure(1, kind).append(nil)
-		require.ErrorIs(t, s.receive(bytes.NewReader(append(reply, reply...)), &lane{}), io.EOF)
+		ln, reply := &lane{link: &link{node: n}}, failure(1, kind)
+		require.ErrorIs(t, ln.receive(t.Context(), reading(reply, reply)), io.EOF)
 		require.Equal(t, map[error]int{ErrRefused: 1}[kind], log.count("a call was refused"))
 	}
 }
 
 func TestOnlyCallsHaveNumbersAndCountAsPending(t *testing.T) {
-	n := newNode(t, Config{})
-	s, want := newSession(&link{node: n, ctx: n.ctx}), []byte(nil)
+	l, want := stalledLink(t, newNode(t, Config{})), []byte(nil)
 	for _, call := range []uint64{0, 1, 0, 2} {
 		var done func([]byte, error)
 		if call > 0 {
 			done = func([]byte, error) {}
 		}
-		require.NoError(t, s.enqueue("m", nil, done))
+		require.NoError(t, l.enqueue("m", nil, done))
 		want = frame{call: call}.append(want)
 	}
-	require.Equal(t, want, s.lanes["m"].out.take(nil))
-	require.Len(t, s.abandon(), 2)
+	require.Equal(t, want, l.lanes["m"].out.take(nil))
+	require.Len(t, l.lanes["m"].pending, 2)
 }
 
 func TestClosedOutboxKeepsNothing(t *testing.T) {
@@ -302,17 +327,19 @@ func TestContendedOutboxPassesOnEachFrameOnce(t *testing.T) {
 	require.Nil(t, o.frames)
 }
 
-func TestContendedLinkHasOneSession(t *testing.T) {
-	n, hold, errs := newNode(t, Config{}), make(chan string), make(chan error, 3)
+func TestContendedLinkHasOneConnectionPerMethod(t *testing.T) {
+	n, hold, errs := newNode(t, Config{}), make(chan string), make(chan error, 5)
 	end := n.DialFunc("s", func() string { return <-hold })
 	l := n.links[end]
 	call := func() { l.Carry("m", nil, func(_ []byte, err error) { errs <- err }) }
 	contendtest.Run(&l.mu, call, call)
-	require.EqualValues(t, 2, l.session.calls)
+	require.EqualValues(t, 2, l.lanes["m"].calls)
+	contendtest.Run(&l.lanes["m"].mu, call, call)
+	require.EqualValues(t, 4, l.lanes["m"].calls)
 
-	// The session ends while another call begins.
-	contendtest.Run(&l.mu, func() { close(hold) }, call)
-	for range 3 {
+	// The attempt to connect ends while another call begins.
+	contendtest.Run(&l.lanes["m"].mu, func() { close(hold) }, call)
+	for range 5 {
 		require.ErrorContains(t, <-errs, "is not known")
 	}
 }

@@ -16,7 +16,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hashicorp/yamux"
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc"
@@ -24,25 +23,6 @@ import (
 )
 
 // The tests in this file use no socket, so they can run in virtual time.
-
-// yamux shares its timers between sessions, so this test needs real time. A busy machine may end
-// the session late, but hardly with each of ever longer timeouts.
-func TestSessionEndsAtTheTickThatCompletesTheTimeout(t *testing.T) {
-	for timeout := 40 * time.Millisecond; timeout < 20*time.Second; timeout *= 2 {
-		here, there := net.Pipe()
-		go io.Copy(io.Discard, there)
-		start := time.Now()
-		session, err := newConn(here, timeout).multiplex(yamux.Client)
-		require.NoError(t, err)
-		<-session.CloseChan()
-		took := time.Since(start)
-		require.GreaterOrEqual(t, took, timeout)
-		if took < timeout+timeout/4 {
-			return
-		}
-	}
-	t.Fatal("every session has outlasted its timeout")
-}
 
 // packets is a connection that keeps its writes.
 type packets struct {
@@ -56,23 +36,19 @@ func (p *packets) Write(b []byte) (int, error) {
 	return len(b), p.err
 }
 
-func TestOnlyAHeaderOfDataWaitsForItsBody(t *testing.T) {
-	header := func(kind, size byte) string { return string([]byte{1: kind, 11: size}) }
-	p := new(packets)
-	c, want := &conn{Conn: p}, []string{}
-	for _, writes := range [][]string{{header(0, 1), "x"}, {header(0, 0)}, {header(1, 5)},
-		{header(0, 12), header(0, 12)}, {header(0, 1) + "x"}, {"short"}} {
-		for _, w := range writes {
-			n, err := io.WriteString(c, w)
-			require.NoError(t, err)
-			require.Equal(t, len(w), n)
-		}
-		want = append(want, strings.Join(writes, ""))
-		require.Equal(t, want, p.all)
-	}
-	p.err = io.ErrClosedPipe
-	_, err := io.WriteString(c, "x")
-	require.ErrorIs(t, err, p.err)
+func TestPingIsSentOnlyInPlaceOfOtherFramesAndTakesNoRoom(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o, f := newOutbox(1), frame{call: 1}
+		o.ping()
+		require.True(t, o.add(f, false))
+		require.Equal(t, f.append(nil), o.take(nil))
+		taken := make(chan []byte, 1)
+		go func() { taken <- o.take(nil) }()
+		synctest.Wait()
+		require.Empty(t, taken)
+		o.ping()
+		require.Equal(t, make([]byte, frameHeader), <-taken)
+	})
 }
 
 func TestOutboxHoldsExactlyItsLimit(t *testing.T) {
@@ -186,9 +162,9 @@ func TestLimitsAreInclusive(t *testing.T) {
 		n := newNode(t, Config{MaxMessage: 10, MaxCalls: 3})
 		require.Equal(t, ok, n.checkSize(make([]byte, 10+extra)) == nil, "message")
 		accepts := func(count int, method func(i int) string) (err error) {
-			s := newSession(&link{node: n, ctx: n.ctx})
+			l := stalledLink(t, n)
 			for i := range count {
-				err = s.enqueue(method(i), nil, func([]byte, error) {})
+				err = l.enqueue(method(i), nil, func([]byte, error) {})
 			}
 			return err
 		}
@@ -200,27 +176,27 @@ func TestLimitsAreInclusive(t *testing.T) {
 	}
 }
 
-func TestCallEndsOnceThoughItsReplyFollowsTheEndOfItsSession(t *testing.T) {
-	n := newNode(t, Config{})
-	s := newSession(&link{node: n, ctx: n.ctx})
-	ends := make([]int, 3)
-	for i := range ends {
-		require.NoError(t, s.enqueue("m", nil, func([]byte, error) { ends[i]++ }))
-		require.NoError(t, s.enqueue("m", nil, nil))
+func TestCallEndsOnceThoughItsReplyFollowsTheEndOfItsConnection(t *testing.T) {
+	l := stalledLink(t, newNode(t, Config{}))
+	ends := make([]int, 4)
+	call := func(i int) {
+		require.NoError(t, l.enqueue("m", nil, func([]byte, error) { ends[i]++ }))
 	}
-	reply := func(call uint64) {
-		require.ErrorIs(t, s.receive(bytes.NewReader(frame{call: call}.append(nil)), s.lanes["m"]),
-			io.EOF)
+	for i := range 3 {
+		call(i)
+		require.NoError(t, l.enqueue("m", nil, nil))
 	}
-	reply(2)
-	reply(2)
-	require.Equal(t, []int{0, 1, 0}, ends)
-	for _, done := range s.abandon() {
-		done(nil, labrpc.ErrLost)
-	}
-	reply(1)
-	require.Equal(t, []int{1, 1, 1}, ends)
-	require.False(t, s.lanes["m"].out.add(frame{}, false), "the lane is still open")
+	ln := l.lanes["m"]
+	require.ErrorIs(t, ln.receive(t.Context(), reading(frame{call: 2}, frame{call: 2})), io.EOF)
+	require.Equal(t, []int{0, 1, 0, 0}, ends)
+	out := ln.out
+	ln.fail(labrpc.ErrLost, 0)
+	require.False(t, out.add(frame{}, false), "the outbox is still open")
+
+	ln.out = newOutbox(1) // the next connection
+	call(3)
+	require.ErrorIs(t, ln.receive(t.Context(), reading(frame{call: 1})), io.EOF)
+	require.Equal(t, []int{1, 1, 1, 0}, ends)
 }
 
 func TestEndWithoutAServerBacksOffAndDropsMessages(t *testing.T) {
@@ -254,13 +230,8 @@ func TestEndWithoutAServerBacksOffAndDropsMessages(t *testing.T) {
 func TestLaneHandlesNoMoreRequestsThanItsLimitsAllow(t *testing.T) {
 	for want, c := range map[int32]Config{3: {MaxCalls: 3, MaxQueue: 3000}, 1: {MaxQueue: 1}} {
 		synctest.Test(t, func(t *testing.T) {
-			echo := &Echo{release: make(chan struct{})}
-			ln := &servedLane{node: newNode(t, c), services: &Services{Clients: serverOf(echo)},
-				backlog: &backlog{limit: 1 << 20}}
-			here, there := net.Pipe()
-			defer here.Close()
-			go ln.serve(t.Context(), there)
-			s := frame{payload: []byte("Echo.Wait")}.append(nil)
+			here := openLane(t.Context(), t, newNode(t, c), "Echo.Wait")
+			echo, s := here.echo, []byte(nil)
 			end := labrpc.NewEnd("", "", carrier(func(request []byte) {
 				s = frame{call: 1, payload: request}.append(s)
 			}))
@@ -383,12 +354,12 @@ func TestHandshakeThatBreaksKeepsNoSlot(t *testing.T) {
 	n := newNode(t, Config{Name: "s"})
 	for _, side := range []func(net.Conn) error{
 		func(c net.Conn) error { _, _, err := n.welcome(c); return err },
-		func(c net.Conn) error { _, err := n.greet(c, "s"); return err },
+		func(c net.Conn) error { _, err := n.greet(c, n.introduce()); return err },
 	} {
 		here, there := pipe(t)
 		go greeting{Version: version, From: "s"}.write(there)
 		require.ErrorIs(t, side(&packets{Conn: here, err: io.ErrShortWrite}), io.ErrShortWrite)
-		require.Zero(t, len(n.peers))
+		require.Empty(t, n.peers.ends)
 		here.Close()
 	}
 }

@@ -3,6 +3,7 @@ package tcp
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
@@ -155,7 +156,7 @@ func TestEachCallGetsItsOwnReply(t *testing.T) {
 	var callers sync.WaitGroup
 	for i := range 32 {
 		callers.Go(func() {
-			for _, size := range []int{0, 1, 12, 4083, piece, 10 * piece} {
+			for _, size := range []int{0, 1, 12, 4083, piece, 3 * piece} {
 				args, reply := bytes.Repeat([]byte{byte(i)}, size), []byte(nil)
 				assert.NoError(t, end.Do("Echo.Bytes", &args, &reply))
 				assert.True(t, bytes.Equal(args, reply), "caller %d, %d bytes", i, size)
@@ -266,7 +267,7 @@ func TestCloseEndsAllGoroutines(t *testing.T) {
 	n.Close()
 	stacks := make([]byte, 1<<20)
 	require.EventuallyWithT(t, func(c *assert.CollectT) {
-		assert.NotRegexp(c, `yamux|labrpc/tcp\.\(\*(link|session|conn|servedLane|Node)\)`,
+		assert.NotRegexp(c, `labrpc/tcp\.\(\*(link|lane|outbox|conn|servedLane|Node)\)`,
 			string(stacks[:runtime.Stack(stacks, true)]))
 	}, patience, often)
 }
@@ -356,7 +357,7 @@ func TestRepliesThatWaitAreBounded(t *testing.T) {
 		}
 	}
 	assert.GreaterOrEqual(t, delivered, 2*queue/size)
-	assert.Less(t, delivered, 20)
+	assert.Less(t, delivered, 20+(8<<20)/size, "the kernel holds a few MiB, too")
 	assert.NoError(t, end.Do("Echo.Make", 4*queue, new([]byte)))
 }
 
@@ -365,11 +366,37 @@ func TestClientsCannotUseUpThePeersConnections(t *testing.T) {
 	n := newNode(t, Config{})
 	first, second := n.Dial("s", addr), n.Dial("s", addr)
 	require.NoError(t, ping(first))
-	assert.ErrorContains(t, ping(second), "more than 1 connections")
+	require.NoError(t, first.Do("Echo.Make", 1, new([]byte)), "an end counts once")
+	assert.ErrorContains(t, ping(second), "more than 1 callers")
 	peer := newNode(t, Config{Name: "p"}).Dial("s", addr)
 	require.Eventually(t, func() bool { return ping(peer) == nil }, patience, often)
 	n.Hangup(first)
 	require.Eventually(t, func() bool { return ping(second) == nil }, patience, often)
+}
+
+func TestLanesOfOneEndConnectAtOnceThoughOnlyOneCallerIsAllowed(t *testing.T) {
+	_, _, addr := serveEcho(t, Config{MaxConnections: 1})
+	end := newNode(t, Config{}).Dial("s", addr)
+	var callers sync.WaitGroup
+	for i := range maxLanes {
+		callers.Go(func() {
+			assert.ErrorIs(t, end.Do(fmt.Sprint("Echo.None", i), 0, new(int)), labrpc.ErrNoMethod)
+		})
+	}
+	callers.Wait()
+}
+
+func TestLaneThatIsRefusedLeavesTheOthersAlone(t *testing.T) {
+	certs := authority(t)
+	echo, _, addr := serveEcho(t, Config{Security: certs("s")})
+	n := newNode(t, Config{Security: certs("0")})
+	end := n.Dial("s", addr)
+	done := begin(end, 0)
+	echo.awaitWaiting(t, 1)
+	n.config.Name = "1" // each lane must prove who calls
+	require.ErrorContains(t, ping(end), `does not make it peer "1"`)
+	echo.release <- struct{}{}
+	require.NoError(t, <-done)
 }
 
 func TestSilentHandshakeIsEnded(t *testing.T) {

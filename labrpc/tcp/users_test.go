@@ -31,8 +31,7 @@ func TestOtherUserLearnsOnlyTheReason(t *testing.T) {
 		require.Equal(t, greeting{Version: version, Refused: answer.Refused}, answer)
 	}
 	t.Setenv(sameuser.Variable, "54321")
-	require.Equal(t, greeting{Version: version, Cluster: "private", From: "s"},
-		greetAsStranger(t, addr))
+	require.Equal(t, node.introduce(), greetAsStranger(t, addr))
 }
 
 func TestInsecureAdmitsOtherUsers(t *testing.T) {
@@ -44,7 +43,7 @@ func TestInsecureAdmitsOtherUsers(t *testing.T) {
 }
 
 func TestOtherUsersServerGetsNoCall(t *testing.T) {
-	addr := usertest.Listen(t, `{"labrpc":2,"from":"s"}`+"\n")
+	addr := usertest.Listen(t, `{"labrpc":3,"from":"s"}`+"\n")
 	err := ping(newNode(t, Config{}).Dial("s", addr))
 	require.ErrorIs(t, err, ErrRefused)
 	require.ErrorContains(t, err, "does not trust user 54321")
