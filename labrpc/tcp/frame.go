@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/bits"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
 
 	"6.824/labrpc"
@@ -39,18 +41,33 @@ func (f frame) append(b []byte) []byte {
 	return append(b, f.payload...)
 }
 
-// readFrame reads a frame with a payload of at most limit bytes. The payload may use buf.
-func readFrame(r *bufio.Reader, limit int, buf []byte) (frame, error) {
+// spareFrames has frames by the bit length of their last payload's size. So a small request whose
+// handler waits does not keep a large buffer.
+var spareFrames [33]sync.Pool
+
+// recycle lets readFrame reuse a frame that it has returned, and its payload.
+func (f *frame) recycle() {
+	if cap(f.payload) <= mostKept {
+		spareFrames[bits.Len(uint(len(f.payload)))].Put(f)
+	}
+}
+
+// readFrame reads a frame with a payload of at most limit bytes.
+func readFrame(r *bufio.Reader, limit int) (*frame, error) {
 	header, err := r.Peek(frameHeader)
 	if err != nil {
-		return frame{}, err
+		return nil, err
 	}
-	size := int64(binary.BigEndian.Uint32(header))
-	f := frame{call: binary.BigEndian.Uint64(header[4:]), code: header[12], payload: buf[:0]}
-	if size > int64(limit) || int(f.code) > len(remoteErrors) {
-		return frame{}, fmt.Errorf("%w: a frame with code %d and %d bytes, where %d are allowed",
-			ErrRefused, f.code, size, limit)
+	size, code := binary.BigEndian.Uint32(header), header[12]
+	if int64(size) > int64(limit) || int(code) > len(remoteErrors) {
+		return nil, fmt.Errorf("%w: a frame with code %d and %d bytes, where %d are allowed",
+			ErrRefused, code, size, limit)
 	}
+	f, ok := spareFrames[bits.Len32(size)].Get().(*frame)
+	if !ok {
+		f = new(frame)
+	}
+	*f = frame{call: binary.BigEndian.Uint64(header[4:]), code: code, payload: f.payload[:0]}
 	_, err = r.Discard(frameHeader)
 	// Don't trust size: grow the buffer as data arrives.
 	for have := 0; have < int(size) && err == nil; have = len(f.payload) {

@@ -37,8 +37,10 @@ func FuzzFrame(f *testing.F) {
 	f.Add(failure(1, labrpc.ErrPanic).append(nil))
 	f.Add([]byte("\x03\xff\xff\xff\x00\x00\x00\x00\x00\x00\x00\x01\x00 a size that is not true"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		got, err := readFrame(bufio.NewReader(bytes.NewReader(b)), 64<<20, nil)
-		require.LessOrEqual(t, cap(got.payload), 4*len(b)+2*piece)
+		got, err := readFrame(bufio.NewReader(bytes.NewReader(b)), 64<<20)
+		if got != nil {
+			require.LessOrEqual(t, cap(got.payload), 4*len(b)+2*piece)
+		}
 		if err == nil {
 			require.True(t, bytes.HasPrefix(b, got.append(nil)))
 			require.Equal(t, got.code != 0, got.err() != nil)

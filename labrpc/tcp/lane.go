@@ -97,9 +97,8 @@ func (ln *lane) fail(err error, lasted time.Duration) {
 // receive passes replies to their calls until a read fails.
 func (ln *lane) receive(_ context.Context, in *bufio.Reader) error {
 	node := ln.link.node
-	var buf []byte
 	for {
-		f, err := readFrame(in, max(node.config.MaxMessage, maxGreeting), reuse(buf))
+		f, err := readFrame(in, max(node.config.MaxMessage, maxGreeting))
 		if err != nil {
 			return err
 		}
@@ -110,8 +109,9 @@ func (ln *lane) receive(_ context.Context, in *bufio.Reader) error {
 		if err = f.err(); errors.Is(err, ErrRefused) {
 			node.warn("a call was refused", err)
 		}
-		if buf = f.payload; done != nil {
+		if done != nil {
 			done(f.payload, err)
 		}
+		f.recycle()
 	}
 }

@@ -125,7 +125,7 @@ func TestCallGetsOneReplyAndAMessageNone(t *testing.T) {
 				if call == 0 {
 					continue
 				}
-				reply, err := readFrame(in, 1000, nil)
+				reply, err := readFrame(in, 1000)
 				require.NoError(t, err)
 				require.Equal(t, call, reply.call)
 				require.ErrorIs(t, reply.err(), c.want)
@@ -154,7 +154,7 @@ func TestLaneRunsNoCallsWhileItsRepliesAreNotTaken(t *testing.T) {
 		require.Len(t, ran, 4, "a one-way message makes no reply")
 		in := bufio.NewReader(caller)
 		for range 5 {
-			reply, err := readFrame(in, 1000, nil)
+			reply, err := readFrame(in, 1000)
 			require.NoError(t, errors.Join(err, reply.err()))
 		}
 		synctest.Wait()

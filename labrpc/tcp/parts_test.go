@@ -114,15 +114,15 @@ func TestBacklogHoldsExactlyItsLimit(t *testing.T) {
 }
 
 func TestFrameIsReadWholeOrNotAtAll(t *testing.T) {
-	read := func(b []byte, limit int) (frame, error) {
-		return readFrame(bufio.NewReader(bytes.NewReader(b)), limit, nil)
+	read := func(b []byte, limit int) (*frame, error) {
+		return readFrame(bufio.NewReader(bytes.NewReader(b)), limit)
 	}
 	for _, kind := range remoteErrors {
 		f := failure(7, fmt.Errorf("%w: why", kind))
 		b := f.append(nil)
 		got, err := read(b, len("why"))
 		require.NoError(t, err)
-		require.Equal(t, f, got)
+		require.Equal(t, f, *got)
 		require.ErrorIs(t, got.err(), kind)
 		require.Equal(t, kind == ErrRefused || kind == labrpc.ErrLost,
 			errors.Is(got.err(), labrpc.ErrLost))
@@ -135,6 +135,28 @@ func TestFrameIsReadWholeOrNotAtAll(t *testing.T) {
 	}
 	_, err := read(frame{code: byte(len(remoteErrors) + 1)}.append(nil), 1)
 	require.ErrorIs(t, err, ErrRefused)
+}
+
+func TestRecycledFrameIsReusedOnlyForAPayloadOfAboutItsSize(t *testing.T) {
+	reused := func(first, second int) bool {
+		for range 20 { // a pool may drop what it gets
+			a, err := readFrame(reading(frame{7, 1, make([]byte, first)}), first)
+			require.NoError(t, err)
+			a.recycle()
+			want := frame{call: 8, payload: bytes.Repeat([]byte("x"), second)}
+			b, err := readFrame(reading(want), second)
+			require.NoError(t, err)
+			require.Equal(t, want, *b)
+			if a == b {
+				return true
+			}
+		}
+		return false
+	}
+	require.True(t, reused(1000, 600))
+	require.True(t, reused(600, 1000))
+	require.False(t, reused(1000, 500))
+	require.False(t, reused(mostKept+1, mostKept+1))
 }
 
 // A broken connection may work later, but a foreign program will not learn the protocol.
@@ -242,7 +264,7 @@ func TestLaneHandlesNoMoreRequestsThanItsLimitsAllow(t *testing.T) {
 			var replies atomic.Int32
 			go func() {
 				for in := bufio.NewReader(here); ; replies.Add(1) {
-					if f, err := readFrame(in, 100, nil); err != nil || f.err() != nil {
+					if f, err := readFrame(in, 100); err != nil || f.err() != nil {
 						return
 					}
 				}
@@ -312,7 +334,7 @@ func TestOnlyALargeReplyIsLostToAFullBacklog(t *testing.T) {
 			go ln.reply(frame{call: 1, payload: make([]byte, size)})
 			synctest.Wait()
 			ln.out.take(nil)
-			f, err := readFrame(bufio.NewReader(bytes.NewReader(ln.out.take(nil))), size, nil)
+			f, err := readFrame(bufio.NewReader(bytes.NewReader(ln.out.take(nil))), size)
 			require.NoError(t, err)
 			require.ErrorIs(t, f.err(), want)
 			require.EqualValues(t, 1, ln.backlog.bytes.Load())
@@ -340,7 +362,7 @@ func TestEachCallerGetsTheServerThatIsMeantForIt(t *testing.T) {
 			}
 			s := Services{Peers: server(c.peers), Clients: server(c.clients)}
 			ln := &servedLane{services: &s, caller: caller, method: "Echo.Text"}
-			_, err := ln.dispatch(frame{call: 1, payload: request})
+			_, err := ln.dispatch(&frame{call: 1, payload: request})
 			require.Equal(t, want == "", errors.Is(err, ErrRefused), "%+v, %v: %v", c, caller, err)
 			if want != "" {
 				served := map[string]*labrpc.Server{"peers": s.Peers, "clients": s.Clients}[want]

@@ -376,14 +376,14 @@ func TestClientsCannotUseUpThePeersConnections(t *testing.T) {
 
 func TestLanesOfOneEndConnectAtOnceThoughOnlyOneCallerIsAllowed(t *testing.T) {
 	_, _, addr := serveEcho(t, Config{MaxConnections: 1})
-	end := newNode(t, Config{}).Dial("s", addr)
-	var callers sync.WaitGroup
+	n, errs := newNode(t, Config{}), make(chan error, maxLanes)
+	l := n.links[n.Dial("s", addr)]
 	for i := range maxLanes {
-		callers.Go(func() {
-			assert.ErrorIs(t, end.Do(fmt.Sprint("Echo.None", i), 0, new(int)), labrpc.ErrNoMethod)
-		})
+		l.Carry(fmt.Sprint("Echo.None", i), requestOf(0), func(_ []byte, err error) { errs <- err })
 	}
-	callers.Wait()
+	for range maxLanes {
+		require.ErrorIs(t, <-errs, labrpc.ErrNoMethod)
+	}
 }
 
 func TestLaneThatIsRefusedLeavesTheOthersAlone(t *testing.T) {
