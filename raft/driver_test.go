@@ -279,7 +279,7 @@ func TestEachWaitForTheDiskIsWatched(t *testing.T) {
 	for name, wait := range map[string]func(*byHand, *hangingStorage){
 		"a write": func(h *byHand, _ *hangingStorage) {
 			h.do(consensus.Receive{From: 1, Msg: &consensus.AppendEntriesArgs{Term: 1, LeaderID: 1,
-				Entries: []consensus.Entry{{Term: 1}}}})
+				Entries: consensus.EntriesOf(consensus.Entry{Term: 1})}})
 		},
 		"the sync after a start": func(h *byHand, _ *hangingStorage) {
 			h.now = time.Second
@@ -326,7 +326,7 @@ func TestOnlyTheFirstAndTheNewestSnapshotAreWritten(t *testing.T) {
 	withHand(t, disk, func(h *byHand) {
 		entries := []consensus.Entry{{Term: 1}, {Term: 1}, {Term: 1}, {Term: 1}}
 		h.do(consensus.Receive{From: 1, Msg: &consensus.AppendEntriesArgs{Term: 1, LeaderID: 1,
-			Entries: entries, LeaderCommit: 4}})
+			Entries: consensus.EntriesOf(entries...), LeaderCommit: 4}})
 		compact := func(index int, mark byte) any {
 			return consensus.Compact{Index: index, Snapshot: bytes.Repeat([]byte{mark}, 100<<10)}
 		}
@@ -399,7 +399,7 @@ func TestRemovedServerRefusesAConfirmedRead(t *testing.T) {
 		require.ErrorIs(t, finish(readReply{}).err, ErrNotLeader)
 		others := consensus.Entry{Term: 1, NoOp: true, Data: []byte{2, 1, 2, 0, 0}}
 		h.do(consensus.Receive{From: 1, Msg: &consensus.AppendEntriesArgs{Term: 1, LeaderID: 1,
-			Entries: []consensus.Entry{others}, LeaderCommit: 1}})
+			Entries: consensus.EntriesOf(others), LeaderCommit: 1}})
 		require.ErrorIs(t, finish(readReply{true, 7}).err, ErrNotLeader)
 		require.Len(t, h.roles, 2, "a new term, and the removal")
 		members, index := h.rf.Members()

@@ -18,25 +18,29 @@ import (
 var ErrBusy = errors.New("too many operations in flight")
 
 // Offer is like [Raft.Propose] for a service that recognizes its commands when they are applied,
-// and needs no index. It does not wait, so the peer receives concurrent commands in larger
-// batches. It returns [ErrBusy] if [Config].MaxOfferedBytes are waiting for the log already.
+// and needs no index. It never waits for room in the log, and returns [ErrBusy] if
+// [Config].MaxOfferedBytes are waiting for that already.
 //
 // If Offer returns nil, the command will be committed, unless this peer stops or
 // [Config].ObserveRole reports the end of its leadership. That report may come before Offer
 // returns.
 func (rf *Raft) Offer(command Raw) error {
-	if err := sizelimit.Check(rf.config.MaxTransferBytes, 1+len(command)); err != nil {
+	data := encodedCommand{rawTag, command}
+	if err := sizelimit.Check(rf.config.MaxTransferBytes, data.size()); err != nil {
 		return err
+	}
+	if _, _, ok := rf.gather(data); ok {
+		return nil
 	}
 	if _, isLeader := rf.GetState(); !isLeader {
 		return rf.notLeaderErr()
 	}
-	size := int64(proposalSize + 1 + len(command))
+	size := int64(proposalSize + data.size())
 	if rf.offered.Add(size)-size >= int64(rf.config.MaxOfferedBytes) {
 		rf.offered.Add(-size)
 		return ErrBusy
 	}
-	rf.mailbox.postAndRun(event{input: consensus.Propose{Data: tagged(rawTag, command)}})
+	rf.mailbox.postAndRun(event{input: consensus.Propose{Data: data.joined()}})
 	return nil
 }
 
@@ -91,7 +95,7 @@ func (d *driver) hasRoom(p proposal) bool {
 	if p.waiter == nil && d.node.Transferring() {
 		return false
 	}
-	return d.node.HasRoom(len(p.Data), d.maxBacklog())
+	return d.node.HasRoom(p.Data, d.maxBacklog())
 }
 
 // maxBacklog returns the bound on the leader's backlog. Start has no way to say "busy", and its
@@ -133,7 +137,7 @@ func (d *driver) reportUnapplied() (bytes int) {
 // what the node was told at the beginning of the batch.
 func (d *driver) admitQueued(unapplied int) {
 	a := &d.admission
-	if a.refusing && unapplied == 0 && d.node.HasRoom(0, d.maxBacklog()) {
+	if a.refusing && unapplied == 0 && d.node.HasRoom(nil, d.maxBacklog()) {
 		a.refusing = false
 	}
 	for d.canAdmit() {

@@ -221,7 +221,7 @@ func TestKeepAliveOfAStrangerHasNoEffect(t *testing.T) {
 func TestStartWaitsWhileTheServiceCatchesUp(t *testing.T) {
 	inBubble(t, 1, func(t *testing.T, c *cluster) {
 		n := c.nodes[0]
-		e := consensus.Entry{Term: 1, Data: tagged(rawTag, tenth)}
+		e := consensus.Entry{Term: 1, Data: encodedCommand{rawTag, tenth}.joined()}
 		storeLog(t, n.ps, slices.Repeat([]consensus.Entry{e}, 100))
 		n.change = func(c *Config) { c.MaxBacklogBytes = smallBacklog }
 		n.onApply = func(ApplyMsg) { time.Sleep(50 * time.Millisecond) }

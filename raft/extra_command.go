@@ -6,10 +6,10 @@ import (
 	"sync"
 
 	"6.824/labgob"
+	"6.824/raft/consensus"
 )
 
-// Raw is a command that is already encoded, and is stored in the log as it is. A Raw in an
-// [ApplyMsg] aliases the log, and must not be modified.
+// Raw is a command that is already encoded, and is stored in the log as it is.
 type Raw []byte
 
 // The first byte of a command in the log, unless labgob has encoded it without names.
@@ -34,36 +34,64 @@ var commandCodec = func() *labgob.Codec {
 // scratch has buffers for commands of unknown size.
 var scratch = sync.Pool{New: func() any { return new([]byte) }}
 
-// encodeCommand returns the log's representation of a command.
-func encodeCommand(c any) ([]byte, error) {
+// An encodedCommand is the log's representation of a command, in two parts. The body of a command
+// with a tag is the caller's memory.
+type encodedCommand struct {
+	tag  byte // 0 if there is none
+	body []byte
+}
+
+func (c encodedCommand) size() int { return min(int(c.tag), 1) + len(c.body) }
+
+func (c encodedCommand) appendTo(b []byte) []byte {
+	if c.tag != 0 {
+		b = append(b, c.tag)
+	}
+	return append(b, c.body...)
+}
+
+// joined returns the command in memory that its caller no longer has.
+func (c encodedCommand) joined() []byte {
+	if c.tag == 0 {
+		return c.body
+	}
+	return c.appendTo(make([]byte, 0, c.size()))
+}
+
+func encodeCommand(c any) (encodedCommand, error) {
 	encode := commandCodec.AppendNamed
 	switch c := c.(type) {
 	case nil, int, string: // types that can't change
 		encode = commandCodec.Append
 	case Raw:
-		return tagged(rawTag, c), nil
+		return encodedCommand{rawTag, c}, nil
 	case []byte: // a common command that needs no encoding
-		return tagged(bytesTag, c), nil
+		return encodedCommand{bytesTag, c}, nil
 	}
 	buf := scratch.Get().(*[]byte)
 	defer scratch.Put(buf)
 	b, err := encode((*buf)[:0], &command{c})
 	if err != nil {
-		return nil, err
+		return encodedCommand{}, err
 	}
 	*buf = b
-	return bytes.Clone(b), nil // exactly as long as needed, since the log keeps it
+	return encodedCommand{body: bytes.Clone(b)}, nil
 }
 
-func tagged(tag byte, b []byte) []byte {
-	return append(append(make([]byte, 0, 1+len(b)), tag), b...)
+// rawOf returns the command of an entry, uncopied, or nil unless that is of type Raw.
+func rawOf(e consensus.Entry) Raw {
+	if e.NoOp || len(e.Data) == 0 || e.Data[0] != rawTag {
+		return nil
+	}
+	return e.Data[1:]
 }
 
+// decodeCommand returns a command that shares no memory with its encoding.
 func decodeCommand(b []byte) (any, error) {
 	if len(b) > 0 {
 		switch b[0] {
 		case rawTag:
-			return Raw(b[1:len(b):len(b)]), nil
+			return Raw(bytes.Clone(b[1:])), nil
 		case bytesTag:
 			return bytes.Clone(b[1:]), nil
 		}

@@ -143,8 +143,9 @@ func (o *observer) reportRole(leads bool) {
 
 // A trigger is what the node was stepped with before an output. Only observers need it.
 type trigger struct {
-	batch  []event
-	ticked bool // a tick followed the batch
+	commands int // from the intake
+	batch    []event
+	ticked   bool // a tick followed the batch
 }
 
 // ownWrite is the trigger of an output that follows from the end of the previous output's write.
@@ -152,9 +153,14 @@ var ownWrite = trigger{batch: []event{{input: consensus.Written{}}}}
 
 // String returns the text of [Transition].Event, as in "Start*3, Tick".
 func (t trigger) String() string {
-	names := make([]string, 0, len(t.batch)+1)
+	names := make([]string, 0, t.commands+len(t.batch)+1)
+	for range t.commands {
+		names = append(names, eventName(consensus.Propose{}))
+	}
 	for _, e := range t.batch {
-		if _, isHint := e.input.(roomMade); !isHint { // its place depends on the scheduler
+		switch e.input.(type) {
+		case roomMade, commandsGathered: // their places depend on the scheduler
+		default:
 			names = append(names, eventName(e.input))
 		}
 	}

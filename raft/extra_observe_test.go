@@ -107,7 +107,7 @@ func TestTransitionOfInstalledSnapshot(t *testing.T) {
 	for i := range entries {
 		entries[i].Term = 1
 	}
-	ask(&consensus.AppendEntriesArgs{Term: 1, LeaderID: 1, Entries: entries})
+	ask(&consensus.AppendEntriesArgs{Term: 1, LeaderID: 1, Entries: consensus.EntriesOf(entries...)})
 	ask(&consensus.InstallSnapshotArgs{Term: 2, LeaderID: 1, LastIncludedIndex: 3,
 		LastIncludedTerm: 2, Data: []byte("s"), Done: true})
 	require.Len(t, seen, 2)
@@ -196,7 +196,7 @@ func TestOnlyChangesAreReported(t *testing.T) {
 	withHand(t, &memory{}, func(h *byHand) {
 		appendOf := func(term, commit int, entries ...consensus.Entry) any {
 			return consensus.Receive{From: 1, Msg: &consensus.AppendEntriesArgs{Term: term,
-				LeaderID: 1, Entries: entries, LeaderCommit: commit}}
+				LeaderID: 1, Entries: consensus.EntriesOf(entries...), LeaderCommit: commit}}
 		}
 		two := consensus.Entry{Term: 1, NoOp: true, Data: []byte{2, 0, 1, 0, 0}}
 		for i, step := range []struct {

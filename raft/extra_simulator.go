@@ -34,13 +34,6 @@ func (d *driver) auditInTests() {
 			p.Miscounted(fmt.Errorf("counts %d %s, but has %d", counted, name, actual))
 		}
 	}
-	status, uncommitted := d.node.Status(), 0
-	for index := status.CommitIndex + 1; index <= status.LastIndex; index++ {
-		entry := consensus.Apply{Data: d.entry(index).Data}
-		uncommitted += entry.Size()
-	}
-	check("uncommitted bytes", d.node.Uncommitted(), uncommitted)
-
 	starts := 0
 	for _, queued := range d.admission.queue {
 		if queued.waiter != nil {

@@ -81,6 +81,7 @@ func (d *driver) stopWatchdog() {
 }
 
 func (rf *Raft) suspend() {
+	rf.intake.close()
 	rf.mu.Lock()
 	before, killed := rf.status, rf.killed
 	rf.status.Role, rf.status.Leader = Follower, -1

@@ -55,7 +55,7 @@ func TestWaiterLentAtTheEndOfAPeriodIsWoken(t *testing.T) {
 func TestMembersComeWithTheirIndex(t *testing.T) {
 	d := stillLoop(t, MakePersister(), quiet)
 	d.node.Step(0, consensus.Receive{From: 1, Msg: &consensus.AppendEntriesArgs{Term: 1,
-		Entries: []consensus.Entry{{Term: 1, NoOp: true, Data: []byte{2, 0, 1, 0, 0}}}}})
+		Entries: consensus.EntriesOf(consensus.Entry{Term: 1, NoOp: true, Data: []byte{2, 0, 1, 0, 0}})}})
 	var members Members
 	var index int
 	locktest.Interrupt(&d.rf.mu, func() { members, index = d.rf.Members() },
@@ -74,12 +74,12 @@ func TestApplierIsIdleOnlyWithAnEmptyQueue(t *testing.T) {
 		}
 		locktest.Interrupt(&a.mu, first, second)
 		require.False(t, a.idle)
-		require.Len(t, append(taken, a.queue...), 2)
+		require.Equal(t, noOps(1, 2), append(taken, a.queue...))
 	}
 }
 
 func TestSnapshotReplacesTheQueueAtOnce(t *testing.T) {
-	a, snapshot := newApplier(nil, nil), []consensus.Apply{{Index: 9, Snapshot: []byte{}}}
+	a, snapshot := newApplier(nil, nil), []consensus.Apply{{LastIndex: 9, Snapshot: []byte{}}}
 	a.add(noOps(1, 2))
 	var taken []consensus.Apply
 	locktest.Interrupt(&a.mu, func() { a.add(snapshot) }, func() { a.take(); taken = a.batch })

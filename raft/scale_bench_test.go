@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"sync"
@@ -19,7 +20,7 @@ func BenchmarkScale(b *testing.B) {
 		c := newCluster(b, 1+l.followers, labrpc.MakeNetwork(), 0)
 		defer c.cleanup()
 		for _, n := range c.nodes[1:] { // so server 0 has to catch up
-			old := consensus.Entry{Term: 1, Data: tagged(rawTag, make([]byte, l.size))}
+			old := consensus.Entry{Term: 1, Data: bytes.Repeat([]byte{rawTag}, 1+l.size)}
 			storeLog(b, n.ps, slices.Repeat([]consensus.Entry{old}, l.stored))
 		}
 		c.nodes[0].cut(true)

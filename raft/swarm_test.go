@@ -158,7 +158,7 @@ func (s *swarm) isRoutine(l link, e *labrpc.Event) bool {
 	}
 	switch m := e.Body().(type) {
 	case *consensus.AppendEntriesArgs:
-		return len(m.Entries) == 0 && s.isMember(l.to)
+		return m.Entries.Count == 0 && s.isMember(l.to)
 	case *consensus.RequestVoteArgs:
 		known := slices.Concat(sender.lastUsed().Voters, sender.lastUsed().Old)
 		leader := s.servers[s.leader].rf.Status()

@@ -354,7 +354,7 @@ func (s *swarm) requireQuiet() {
 			return
 		}
 		args, isAppend := e.Body().(*consensus.AppendEntriesArgs)
-		if isAppend && len(args.Entries) == 0 && slices.Contains(members, e.To) {
+		if isAppend && args.Entries.Count == 0 && slices.Contains(members, e.To) {
 			heartbeats++
 		} else {
 			others = append(others, e.From+" "+e.Method)

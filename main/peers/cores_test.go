@@ -85,7 +85,9 @@ func startOurCore(t testing.TB) cluster {
 					leader.Step(now, consensus.Receive{From: id, Msg: r.Msg})
 				}
 				for i := 0; n == leader && i < len(out.Apply); i++ {
-					w.applied(out.Apply[i].Data)
+					for _, e := range out.Apply[i].Entries.All() {
+						w.applied(e.Data)
+					}
 				}
 				n.Recycle(out)
 			}

@@ -6,46 +6,37 @@ package consensus
 // applied yet. A leader with too many takes no commands, and a follower with too many asks the
 // leader to pause. Both only delay entries, so neither has an effect on safety.
 
-// backlog has the sizes in bytes of the two parts of a node's backlog.
+// backlog is the part of a node's backlog that is committed. [Node.Uncommitted] is the rest.
 type backlog struct {
-	uncommitted int  // the entries after commitIndex
-	unapplied   int  // the committed entries that the service has not applied
-	full        bool // the last Unapplied event has reached MaxBacklogBytes
+	unapplied int  // bytes of the committed entries that the service has not applied
+	full      bool // the last Unapplied event has reached MaxBacklogBytes
 }
 
-func (b *backlog) commit(bytes int) {
-	b.uncommitted -= bytes
-	b.unapplied += bytes
-}
-
-// Unapplied reports the total [Apply.Size] of the entries that earlier outputs have passed to the
+// Unapplied reports the total size of the entries that earlier outputs have passed to the
 // service, and that it has not applied yet. A driver that bounds the backlog begins each batch of
 // events with it.
 type Unapplied struct{ Bytes int }
 
 func (Unapplied) event() {}
 
-// Size returns the number of bytes with which a counts in the backlog.
-func (a *Apply) Size() int { return entryOverhead + len(a.Data) }
-
 // Uncommitted returns the size in bytes of the entries that are not known to be committed.
-func (n *Node) Uncommitted() int { return n.backlog.uncommitted }
+func (n *Node) Uncommitted() int { return n.log.size(n.commitIndex+1, n.log.lastIndex()) }
 
-// HasRoom reports whether a command of size bytes may be proposed now. If not, the driver should
+// HasRoom reports whether a command may be proposed now. If not, the driver should
 // hold it back: the leader's backlog has reached maxBacklog bytes, or its next write is large
 // enough. The first entry of a term always has room, since the leader needs it to commit the
 // backlog (§5.4.2).
-func (n *Node) HasRoom(size, maxBacklog int) bool {
+func (n *Node) HasRoom(command []byte, maxBacklog int) bool {
 	if n.role != Leader || n.log.lastIndex() < n.lead.termStart {
 		return true
 	}
-	if n.backlog.uncommitted+n.backlog.unapplied >= maxBacklog {
+	if n.Uncommitted()+n.backlog.unapplied >= maxBacklog {
 		return false
 	}
 	// Half of the backlog is written while the other half travels. A write beyond
 	// MaxInflightBytes would not be done in parallel: see takeWrites.
-	unwritten := n.lead.unwritten
-	staysParallel := unwritten+entryOverhead+size <= n.cfg.MaxInflightBytes
+	unwritten, size := n.lead.unwritten, Entry{Term: n.currentTerm, Data: command}.Size()
+	staysParallel := unwritten+size <= n.cfg.MaxInflightBytes
 	return unwritten == 0 || (unwritten < maxBacklog/2 && staysParallel)
 }
 

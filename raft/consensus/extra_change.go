@@ -116,14 +116,19 @@ func (n *Node) undoChange(err error) {
 	n.advanceChange()
 }
 
+// changingMembers reports whether a leader has a change to complete.
+func (n *Node) changingMembers() bool {
+	current := n.configs.latest()
+	return n.lead.change.active || current.Old != nil || current.index > n.commitIndex
+}
+
 // advanceChange takes the next step of a change, if that step is due. It also completes a change
 // that an earlier leader has left unfinished, so that removed servers can learn of their removal.
 func (n *Node) advanceChange() {
-	l, current := &n.lead, n.configs.latest()
-	stable := current.Old == nil && current.index <= n.commitIndex
-	if n.role != Leader || stable && !l.change.active {
+	if n.role != Leader || !n.changingMembers() {
 		return
 	}
+	l, current := &n.lead, n.configs.latest()
 	switch {
 	case n.log.term(n.commitIndex) != n.currentTerm: // step 1 of ChangeMembers
 		if n.log.lastIndex() < l.termStart && n.transfer.to == nobody {

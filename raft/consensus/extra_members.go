@@ -156,12 +156,11 @@ func (cs configurations) hasSince(index, id int) bool {
 
 // write returns the configurations after the log was truncated before index, and entries were
 // appended.
-func (cs configurations) write(index int, entries []Entry) configurations {
+func (cs configurations) write(index int, entries Entries) configurations {
 	for len(cs) > 1 && cs.latest().index >= index {
 		cs = cs[:len(cs)-1]
 	}
-	for i := range entries {
-		e := &entries[i]
+	for i, e := range entries.All() {
 		if !e.changesMembers() {
 			continue
 		}

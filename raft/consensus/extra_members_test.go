@@ -54,10 +54,10 @@ func TestConfigurationsAreThoseOfTheLog(t *testing.T) {
 		c := Configuration{Members: Members{Voters: []int{id}}}
 		entries = append(entries, Entry{NoOp: id != voters[i], Data: c.encode()})
 	}
-	all := configurations{{&Configuration{Members: Servers(1)}, 0}}.write(1, entries)
+	all := configurations{{&Configuration{Members: Servers(1)}, 0}}.write(1, EntriesOf(entries...))
 	for first := range voters {
 		for last := first; last < len(voters); last++ {
-			cs := all.compact(first).write(last+1, nil)
+			cs := all.compact(first).write(last+1, Entries{})
 			require.Len(t, cs, voters[last]-voters[first]+1)
 			for index := first; index <= last; index++ {
 				require.Equal(t, slices.Index(voters, voters[index]), cs.at(index).index)

@@ -49,7 +49,7 @@ func TestSavedSnapshotIsInstalledOnlyIfItIsStillNeeded(t *testing.T) {
 	commit := func(count int) func(onDisk) {
 		entries := []Entry{{Term: 1}, {Term: 1}}[:count]
 		return func(n onDisk) {
-			n.step(Receive{Msg: &AppendEntriesArgs{Term: 1, Entries: entries,
+			n.step(Receive{Msg: &AppendEntriesArgs{Term: 1, Entries: EntriesOf(entries...),
 				LeaderCommit: count}})
 		}
 	}

@@ -1,5 +1,7 @@
 package consensus
 
+import "iter"
+
 // Status is a snapshot of a node's state.
 type Status struct {
 	ID                          int
@@ -58,5 +60,16 @@ func (n *Node) Entry(index int) (e Entry, ok bool) {
 	if index <= n.log.snapshotIndex || index > n.log.lastIndex() {
 		return Entry{}, false
 	}
-	return n.log.slice(index, index)[0], true
+	return n.log.entry(index), true
+}
+
+// Log yields the entries after the snapshot.
+func (n *Node) Log() iter.Seq[Entries] {
+	return n.log.parts(n.log.snapshotIndex+1, n.log.lastIndex())
+}
+
+// LogSize returns the number of the entries after the snapshot, and their bytes.
+func (n *Node) LogSize() (count, bytes int) {
+	first, last := n.log.snapshotIndex+1, n.log.lastIndex()
+	return last + 1 - first, n.log.size(first, last)
 }

@@ -1,8 +1,6 @@
 package consensus
 
 import (
-	"slices"
-
 	"6.824/raft/consensus/internal/flow"
 )
 
@@ -22,13 +20,13 @@ func (c *Config) flow() flow.Config {
 // sendPartIfLarge sends up to room bytes of the first entry of next, unless it can be sent whole.
 func (n *Node) sendPartIfLarge(p *progress, next flow.Span, room int) (sent bool) {
 	index := next.From.Index
-	first := n.log.slice(index, index)[0]
+	first := n.log.entry(index)
 	if next.From.Offset == 0 && len(first.Data) <= room && index < next.To.Index {
 		return false
 	}
 	part, carries := next.Cut(first.Data, room)
 	first.Data = part.Data
-	m := n.appendEntriesArgs(index-1, []Entry{first})
+	m := n.appendEntriesArgs(index-1, EntriesOf(first))
 	m.Offset, m.More = part.Offset, !part.Last
 	n.sendAppend(p, m, carries)
 	return true
@@ -48,9 +46,9 @@ func (m *AppendEntriesArgs) isPart() bool { return m.Offset != 0 || m.More }
 
 // wholeEntries returns the entries of m. If m has only a part of an entry that the log lacks, it
 // returns none: m then acts as a heartbeat, and reorder appends the entry once it has all parts.
-func (n *Node) wholeEntries(m *AppendEntriesArgs) []Entry {
-	if m.isPart() && n.log.term(m.PrevLogIndex+1) != m.Entries[0].Term {
-		return nil
+func (n *Node) wholeEntries(m *AppendEntriesArgs) Entries {
+	if m.isPart() && n.log.term(m.PrevLogIndex+1) != m.Entries.First().Term {
+		return Entries{}
 	}
 	return m.Entries
 }
@@ -62,7 +60,7 @@ func (n *Node) reorder(from int, m *AppendEntriesArgs, reply *AppendEntriesReply
 		return
 	}
 	appended := reply.Success && (!m.isPart() || reply.Match > m.PrevLogIndex)
-	if !appended && len(m.Entries) > 0 {
+	if !appended && m.Entries.Count > 0 {
 		reply.Held = n.hold(m)
 	}
 	for next := n.nextHeld(); next != nil; next = n.nextHeld() {
@@ -76,16 +74,15 @@ func (n *Node) reorder(from int, m *AppendEntriesArgs, reply *AppendEntriesReply
 
 // hold buffers a copy of m, and reports whether there was room.
 func (n *Node) hold(m *AppendEntriesArgs) bool {
-	last := m.Entries[len(m.Entries)-1]
+	last := m.Entries.after(m.Entries.Count - 1).First()
 	a := flow.Append{
 		PrevLogIndex: m.PrevLogIndex, PrevLogTerm: m.PrevLogTerm,
-		LastIndex: m.last(), LastTerm: last.Term, Size: sizeOf(m.Entries),
+		LastIndex: m.last(), LastTerm: last.Term, Size: m.Entries.Size(),
 	}
 	if m.isPart() {
 		a.Part = &flow.Fragment{Offset: m.Offset, Data: last.Data, Last: !m.More}
 	}
 	held := *m
-	held.Entries = slices.Clone(m.Entries)
 	return n.receiver.Hold(n.now, &held, a, n.matched)
 }
 
@@ -93,7 +90,9 @@ func (n *Node) hold(m *AppendEntriesArgs) bool {
 func (n *Node) nextHeld() *AppendEntriesArgs {
 	m, whole, ok := n.receiver.Next(&n.log, n.matched)
 	if ok && m.isPart() {
-		m.Entries[0].Data, m.Offset, m.More = whole, 0, false
+		e := m.Entries.First()
+		e.Data = whole
+		m.Entries, m.Offset, m.More = EntriesOf(e), 0, false
 	}
 	return m
 }

@@ -32,7 +32,7 @@ func TestReorderBufferIsBounded(t *testing.T) {
 	send := func(index int, size, offset int, more bool) *AppendEntriesReply {
 		return call[*AppendEntriesReply](n, &AppendEntriesArgs{
 			Term: 1, LeaderID: 0, PrevLogIndex: index - 1, PrevLogTerm: min(index-1, 1), Seq: 7,
-			Entries: []Entry{{Term: 1, Data: make([]byte, size)}}, Offset: offset, More: more,
+			Entries: EntriesOf(Entry{Term: 1, Data: make([]byte, size)}), Offset: offset, More: more,
 		})
 	}
 	require.True(t, send(3, 60, 0, false).Held)
@@ -49,7 +49,7 @@ func TestReorderBufferIsBounded(t *testing.T) {
 	require.Equal(t, []int{1, 7}, []int{r.Match, r.Seq})
 	require.Equal(t, 3, send(2, 60, 0, false).Match, "including the one that was held")
 	require.Zero(t, heldAppends(n))
-	require.Len(t, n.log.entries[0].Data, 660)
+	require.Len(t, n.log.entry(1).Data, 660)
 }
 
 // TestFaultyLeaderIsBounded: a leader that never finishes what it sends can't make a follower
@@ -60,7 +60,7 @@ func TestFaultyLeaderIsBounded(t *testing.T) {
 	data := make([]byte, size)
 	part := func(prev, prevTerm, term, offset int) {
 		call[*AppendEntriesReply](n, &AppendEntriesArgs{Term: 1, PrevLogIndex: prev,
-			PrevLogTerm: prevTerm, Entries: []Entry{{Term: term, Data: data}}, Offset: offset,
+			PrevLogTerm: prevTerm, Entries: EntriesOf(Entry{Term: term, Data: data}), Offset: offset,
 			More: true})
 	}
 	chunk := func(index, offset int, data string, done bool) *InstallSnapshotReply {
@@ -83,10 +83,10 @@ func TestFaultyLeaderIsBounded(t *testing.T) {
 	n.now += DefaultElectionTimeout + 1
 	require.True(t, chunk(7, 0, "state", true).Installed)
 	early := &AppendEntriesArgs{Term: 1, PrevLogIndex: 8, PrevLogTerm: 1,
-		Entries: []Entry{{Term: 1, Data: make([]byte, window/2)}}}
+		Entries: EntriesOf(Entry{Term: 1, Data: make([]byte, window/2)})}
 	require.True(t, call[*AppendEntriesReply](n, early).Held, "the old ones make room")
 	next := &AppendEntriesArgs{Term: 1, PrevLogIndex: 7, PrevLogTerm: 1,
-		Entries: []Entry{{Term: 1}}}
+		Entries: EntriesOf(Entry{Term: 1})}
 	require.Equal(t, 9, call[*AppendEntriesReply](n, next).Match)
 }
 
@@ -94,17 +94,17 @@ func TestFaultyLeaderIsBounded(t *testing.T) {
 // retransmitted. It may have crashed before its acknowledgement arrived.
 func TestPartOfKnownEntry(t *testing.T) {
 	n := newFollower(t, Config{})
-	part := &AppendEntriesArgs{Term: 1, Entries: []Entry{{Term: 1, Data: []byte("ab")}},
+	part := &AppendEntriesArgs{Term: 1, Entries: EntriesOf(Entry{Term: 1, Data: []byte("ab")}),
 		More: true}
-	rest := &AppendEntriesArgs{Term: 1, Entries: []Entry{{Term: 1, Data: []byte("cd")}}, Offset: 2}
+	rest := &AppendEntriesArgs{Term: 1, Entries: EntriesOf(Entry{Term: 1, Data: []byte("cd")}), Offset: 2}
 	require.Zero(t, call[*AppendEntriesReply](n, part).Match)
 	require.Equal(t, 1, call[*AppendEntriesReply](n, rest).Match)
 	for _, m := range []Message{part, rest} {
 		restarted, err := New(n.cfg,
-			Restored{HardState: HardState{n.currentTerm, n.votedFor}, Entries: n.log.entries})
+			Restored{HardState: HardState{n.currentTerm, n.votedFor}, Entries: n.log.list()})
 		require.NoError(t, err)
 		require.Equal(t, 1, call[*AppendEntriesReply](restarted, m).Match)
-		require.Equal(t, "abcd", string(restarted.log.entries[0].Data))
+		require.Equal(t, "abcd", string(restarted.log.entry(1).Data))
 		require.Zero(t, heldAppends(restarted))
 	}
 }
@@ -114,13 +114,13 @@ func TestPartOfHeldEntry(t *testing.T) {
 	n := newFollower(t, Config{})
 	second := AppendEntriesArgs{
 		Term: 1, PrevLogIndex: 1, PrevLogTerm: 1,
-		Entries: []Entry{{Term: 1, Data: []byte("abcd")}},
+		Entries: EntriesOf(Entry{Term: 1, Data: []byte("abcd")}),
 	}
 	part := second
-	part.Entries, part.More = []Entry{{Term: 1, Data: []byte("ab")}}, true
+	part.Entries, part.More = EntriesOf(Entry{Term: 1, Data: []byte("ab")}), true
 	require.True(t, call[*AppendEntriesReply](n, &second).Held)
 	require.True(t, call[*AppendEntriesReply](n, &part).Held)
-	first := &AppendEntriesArgs{Term: 1, Entries: []Entry{{Term: 1}}}
+	first := &AppendEntriesArgs{Term: 1, Entries: EntriesOf(Entry{Term: 1})}
 	require.Equal(t, 2, call[*AppendEntriesReply](n, first).Match)
 }
 
@@ -131,12 +131,12 @@ func TestIncompleteDataIsDropped(t *testing.T) {
 		Data: []byte("abc")}
 	entries := []Entry{{Term: 1}, {Term: 1}}
 	for name, m := range map[string]Message{
-		"entries":  &AppendEntriesArgs{Term: 1, LeaderID: 0, Entries: entries, LeaderCommit: 2},
+		"entries":  &AppendEntriesArgs{Term: 1, LeaderID: 0, Entries: EntriesOf(entries...), LeaderCommit: 2},
 		"new term": &RequestVoteArgs{Term: 2, CandidateID: 0, Transfer: true},
 	} {
 		n := newFollower(t, Config{})
 		require.Equal(t, 3, call[*InstallSnapshotReply](n, chunk).Offset)
-		early := &AppendEntriesArgs{Term: 1, PrevLogIndex: 9, PrevLogTerm: 1, Entries: entries}
+		early := &AppendEntriesArgs{Term: 1, PrevLogIndex: 9, PrevLogTerm: 1, Entries: EntriesOf(entries...)}
 		require.True(t, call[*AppendEntriesReply](n, early).Held)
 		require.Positive(t, heldChunks(n))
 		call[Message](n, m)
@@ -167,7 +167,7 @@ func TestAppendsAreFilledUpToTheirLimit(t *testing.T) {
 		c.step(0, commands...)
 		got := make([][]int, len(c.inflight))
 		for i, p := range c.inflight {
-			for _, e := range p.msg.(*AppendEntriesArgs).Entries {
+			for _, e := range p.msg.(*AppendEntriesArgs).Entries.All() {
 				got[i] = append(got[i], len(e.Data))
 			}
 		}
@@ -200,7 +200,7 @@ func TestAppendsAreUsedInAnyOrder(t *testing.T) {
 			require.Equal(t, data, string(e.Data))
 		}
 		for _, p := range sent {
-			require.LessOrEqual(t, len(p.msg.(*AppendEntriesArgs).Entries[0].Data), 2)
+			require.LessOrEqual(t, len(p.msg.(*AppendEntriesArgs).Entries.First().Data), 2)
 		}
 	}
 }

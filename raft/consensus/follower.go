@@ -23,14 +23,14 @@ func (n *Node) handleAppendEntries(from int, m *AppendEntriesArgs) *AppendEntrie
 		// 3. If an existing entry conflicts with a new one, delete it and all that follow (§5.3).
 		// Nothing else is deleted: a delayed append must not remove what a later one has added.
 		known := n.log.countKnown(prevLogIndex, entries)
-		index, missing := prevLogIndex+known+1, entries[known:]
-		if len(missing) > 0 && index <= n.log.lastIndex() {
+		index, missing := prevLogIndex+known+1, entries.after(known)
+		if missing.Count > 0 && index <= n.log.lastIndex() {
 			n.truncateLog(index)
 		}
 
 		// 4. Append the entries that are not in the log yet.
 		n.appendLog(missing)
-		n.matched = max(n.matched, prevLogIndex+len(entries))
+		n.matched = max(n.matched, prevLogIndex+entries.Count)
 		reply.Success = true
 	}
 
@@ -64,10 +64,10 @@ func (n *Node) forgetLeader() {
 
 // afterSnapshot returns the arguments of m without the entries that the snapshot covers. Those are
 // committed, so they match (§7).
-func (n *Node) afterSnapshot(m *AppendEntriesArgs) (prevLogIndex, prevLogTerm int, _ []Entry) {
+func (n *Node) afterSnapshot(m *AppendEntriesArgs) (prevLogIndex, prevLogTerm int, _ Entries) {
 	entries := n.wholeEntries(m) // m.Entries, unless m has only a part of a large entry
 	if skip := n.log.snapshotIndex - m.PrevLogIndex; skip > 0 {
-		return n.log.snapshotIndex, n.log.snapshotTerm, entries[min(skip, len(entries)):]
+		return n.log.snapshotIndex, n.log.snapshotTerm, entries.after(skip)
 	}
 	return m.PrevLogIndex, m.PrevLogTerm, entries
 }
@@ -97,14 +97,15 @@ func (n *Node) checkLostEntry(m *AppendEntriesArgs) {
 func (n *Node) nobodyElseLeads(term int) bool { return term < 1 || n.leadsIn(term) }
 
 func (m *AppendEntriesArgs) malformed() bool {
-	return m.PrevLogIndex < 0 || m.PrevLogTerm < 0 || m.isPart() && len(m.Entries) != 1
+	return m.PrevLogIndex < 0 || m.PrevLogTerm < 0 || !m.Entries.wellFormed() ||
+		m.isPart() && m.Entries.Count != 1
 }
 
 // plausible reports whether a leader can have these entries after prevLogIndex: their terms are in
 // order, and they contradict nothing that is committed.
-func (n *Node) plausible(prevLogIndex int, entries []Entry) bool {
+func (n *Node) plausible(prevLogIndex int, entries Entries) bool {
 	term := max(n.log.term(prevLogIndex), 1)
-	for i, e := range entries {
+	for i, e := range entries.All() {
 		index := prevLogIndex + 1 + i
 		if e.Term < term || e.Term > n.currentTerm ||
 			index <= n.commitIndex && n.log.term(index) != e.Term {

@@ -17,12 +17,12 @@ func TestSnapshotSupersedesUnwrittenEntries(t *testing.T) {
 		Restored{HardState: HardState{VotedFor: nobody}})
 	require.NoError(t, err)
 	n.Step(0, Receive{From: 1, Msg: &AppendEntriesArgs{Term: 1, LeaderID: 1,
-		Entries: []Entry{{Term: 1}, {Term: 1}, {Term: 1}}}})
+		Entries: EntriesOf(Entry{Term: 1}, Entry{Term: 1}, Entry{Term: 1})}})
 	n.Step(0, Receive{From: 2, Msg: &InstallSnapshotArgs{Term: 2, LeaderID: 2,
 		LastIncludedIndex: 2, LastIncludedTerm: 2, Data: []byte("s"), Done: true}})
 	out := n.Take(false)
 	require.Equal(t, &Snapshot{Index: 2, Term: 2, Data: []byte("s")}, out.Snapshot)
-	require.Empty(t, out.Entries)
+	require.Zero(t, out.Entries)
 	require.Zero(t, out.First)
 	require.Equal(t, 2, n.Status().LastIndex)
 }
@@ -35,7 +35,7 @@ func TestLogIsAList(t *testing.T) {
 	for range 2000 {
 		last := len(terms) - 1
 		shared := l.slice(l.base+1, last)
-		copied := slices.Clone(shared)
+		copied := slices.Clone(shared.Encoded)
 		index := l.snapshotIndex + 1 + r.IntN(last-l.snapshotIndex+1)
 		switch r.IntN(6) {
 		case 0:
@@ -63,11 +63,10 @@ func TestLogIsAList(t *testing.T) {
 				terms = append(terms, max(terms[len(terms)-1]+r.IntN(2), 1))
 				entries = append(entries, Entry{Term: terms[len(terms)-1]})
 			}
-			l.write(index, entries)
+			l.write(index, EntriesOf(entries...))
 			changed = min(cmp.Or(changed, index), index)
 		}
-		require.True(t, slices.EqualFunc(copied, shared,
-			func(a, b Entry) bool { return a.Term == b.Term }), "a message has changed")
+		require.Equal(t, copied, shared.Encoded, "a message has changed")
 		require.Equal(t, []int{len(terms) - 1, changed, changed, -1, -1}, []int{l.lastIndex(),
 			l.changed, l.unwritten, l.term(l.base - 1), l.term(len(terms))})
 		i := l.base + r.IntN(len(terms)-l.base)
@@ -79,18 +78,6 @@ func TestLogIsAList(t *testing.T) {
 		if i > l.snapshotIndex {
 			require.Equal(t, max(slices.Index(terms, term), l.snapshotIndex+1), l.firstOf(i))
 		}
-	}
-}
-
-// The log grows geometrically, and only when it is full.
-func TestLogIsRarelyCopied(t *testing.T) {
-	var l log
-	for index := 1; index <= 5000; index++ {
-		before := cap(l.entries)
-		l.write(index, make([]Entry, 1))
-		after := cap(l.entries)
-		require.True(t, index <= before && after == before || index > before && after >= 2*before,
-			"entry %d changes the capacity from %d to %d", index, before, after)
 	}
 }
 
@@ -111,13 +98,13 @@ func TestEntryIsOnlyWhatFollowsTheSnapshot(t *testing.T) {
 func TestRecycledOutputIsEmptyAndBounded(t *testing.T) {
 	for size, kept := range map[int]int{4096: 4096, 4097: 0} {
 		n, used := newFollower(t, Config{}), make([]Apply, 1, size)
-		used[0].Data = []byte("a")
+		used[0].Entries = EntriesOf(Entry{})
 		n.Recycle(Output{Apply: used})
 		n.Take(false)
 		next := n.Take(false).Apply
 		require.Empty(t, next)
 		require.Equal(t, kept, cap(next))
-		require.True(t, kept == 0 || used[0].Data == nil, "it keeps a command alive")
+		require.True(t, kept == 0 || used[0].Entries.Encoded == nil, "it keeps a command alive")
 		require.Zero(t, cap(n.Take(false).Apply), "two outputs share memory")
 	}
 }

@@ -44,7 +44,7 @@ type AppendEntriesArgs struct {
 	LeaderID     int
 	PrevLogIndex int
 	PrevLogTerm  int
-	Entries      []Entry
+	Entries      Entries
 	LeaderCommit int
 	Round        int  // round of the read protocol that a reply acknowledges (dissertation §6.4)
 	Seq          int  // sequence number on the link from leader to peer; echoed in the reply
@@ -56,10 +56,10 @@ type AppendEntriesArgs struct {
 }
 
 // last returns the index of the last entry.
-func (m *AppendEntriesArgs) last() int { return m.PrevLogIndex + len(m.Entries) }
+func (m *AppendEntriesArgs) last() int { return m.PrevLogIndex + m.Entries.Count }
 
 // EncodedSize implements labrpc.Sized.
-func (m *AppendEntriesArgs) EncodedSize() int { return messageOverhead + sizeOf(m.Entries) }
+func (m *AppendEntriesArgs) EncodedSize() int { return messageOverhead + m.Entries.Size() }
 
 // messageOverhead is more than the encoded size of an append without entries.
 const messageOverhead = 100

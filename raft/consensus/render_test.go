@@ -87,7 +87,7 @@ func messageText(msg, request Message) string {
 		}
 		return fmt.Sprintf("%s %s: term %d", name, answer, m.Term)
 	case *AppendEntriesArgs:
-		entries := entriesText(m.PrevLogIndex+1, m.Entries)
+		entries := entriesText(m.PrevLogIndex+1, m.Entries.List())
 		if m.Offset > 0 {
 			entries += fmt.Sprintf(" (from byte %d)", m.Offset)
 		}
@@ -163,8 +163,8 @@ func consequences(id int, before, after Status, out *Output) (lines []string) {
 	if out.Changed > 0 && out.Changed <= before.LastIndex {
 		say("truncates its log before %d", out.Changed)
 	}
-	if len(out.Entries) > 0 {
-		say("writes %s", entriesText(out.First, out.Entries))
+	if out.Entries.Count > 0 {
+		say("writes %s", entriesText(out.First, out.Entries.List()))
 	}
 	if after.Role != before.Role || after.Term != before.Term {
 		say("becomes %s in term %d", after.Role, after.Term)
@@ -182,11 +182,11 @@ func consequences(id int, before, after Status, out *Output) (lines []string) {
 		}
 	}
 	var applied []string
-	for _, a := range out.Apply {
+	for _, a := range oneByOne(out.Apply) {
 		if a.Snapshot != nil {
 			applied = append(applied, fmt.Sprintf("the snapshot up to %d %q", a.Index, a.Snapshot))
 		} else {
-			applied = append(applied, entryText(a.Index, Entry{a.Term, a.Data, a.NoOp}))
+			applied = append(applied, entryText(a.Index, a.Entry))
 		}
 	}
 	if len(applied) > 0 {

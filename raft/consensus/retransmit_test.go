@@ -27,7 +27,7 @@ func newLossyCluster(t *testing.T) (c *cluster, lost []packet) {
 
 func entriesFor2(p packet) bool {
 	m, ok := p.msg.(*AppendEntriesArgs)
-	return ok && p.to == 2 && len(m.Entries) > 0
+	return ok && p.to == 2 && m.Entries.Count > 0
 }
 
 // TestRetransmitAfterFailures: when several requests fail together, the leader retransmits one of

@@ -30,7 +30,7 @@ func (s *step) sameLog() bool {
 func (s *step) appendRequest(from int, m *AppendEntriesArgs, reply AppendEntriesReply) {
 	was, is, prev := s.was, s.is, m.PrevLogIndex
 	part := m.Offset != 0 || m.More
-	wellFormed := prev >= 0 && m.PrevLogTerm >= 0 && (!part || len(m.Entries) == 1)
+	wellFormed := prev >= 0 && m.PrevLogTerm >= 0 && (!part || m.Entries.Count == 1)
 	if !s.fromLeader(from, m.Term, wellFormed) {
 		s.must(reply == AppendEntriesReply{Term: was.currentTerm, PrevLogIndex: prev} &&
 			heldAppends(is) > 0 == s.held, "a refused request is neither numbered nor held")
@@ -50,8 +50,8 @@ func (s *step) appendRequest(from int, m *AppendEntriesArgs, reply AppendEntries
 		"exactly a server that lacks an acknowledged entry stops")
 	want := AppendEntriesReply{Term: m.Term, Seq: m.Seq, Round: m.Round, Match: was.matched}
 	end, sound, differs := max(prev, was.log.snapshotIndex), matches, false
-	for i, term := end-prev, max(was.Term(end), 1); sound && i < len(m.Entries); i++ {
-		e := m.Entries[i]
+	for i, term := end-prev, max(was.Term(end), 1); sound && i < m.Entries.Count; i++ {
+		e := m.Entries.List()[i]
 		end++
 		differs = differs || was.Term(end) != e.Term
 		sound = term <= e.Term && e.Term <= m.Term && !(differs && end <= was.commitIndex)
@@ -61,7 +61,7 @@ func (s *step) appendRequest(from int, m *AppendEntriesArgs, reply AppendEntries
 	case sound && differs:
 		want.Success, want.Match = true, end
 		last, _ := is.Entry(end)
-		s.must(is.log.lastIndex() == end && bytes.Equal(last.Data, m.Entries[end-prev-1].Data),
+		s.must(is.log.lastIndex() == end && bytes.Equal(last.Data, m.Entries.List()[end-prev-1].Data),
 			"new entries replace those that conflict, and all after them")
 	case sound:
 		want.Success, want.Match = true, max(was.matched, end)
@@ -74,7 +74,7 @@ func (s *step) appendRequest(from int, m *AppendEntriesArgs, reply AppendEntries
 			want.ConflictIndex++
 		}
 	}
-	want.Held = !sound && len(m.Entries) > 0 && sizeOf(m.Entries) <= is.cfg.MaxInflightBytes
+	want.Held = !sound && m.Entries.Count > 0 && m.Entries.Size() <= is.cfg.MaxInflightBytes
 	s.must(reply == want, "an append succeeds if it continues the log, or else names the conflict")
 	s.must(sound && differs || s.sameLog(), "only new entries change the log")
 }
@@ -103,7 +103,7 @@ func (s *step) installRequest(from int, m *InstallSnapshotArgs, reply InstallSna
 		is.commitIndex == index && is.matched == index,
 		"an install keeps the entries after the snapshot if the log has its last entry")
 	s.savesSnapshot(index, term)
-	s.must(len(s.out.Apply) == 1 && s.out.Apply[0].Index == index &&
+	s.must(len(s.out.Apply) == 1 && s.out.Apply[0].LastIndex == index &&
 		s.out.Apply[0].Snapshot != nil, "the service gets an installed snapshot")
 }
 
@@ -131,7 +131,7 @@ func (s *step) compact(ev Compact) {
 		}
 		if p.id != is.cfg.ID && p.state != probing && p.sender.Responsive(is.now) &&
 			was.log.base <= has && has < base &&
-			sizeOf(was.log.slice(has+1, ev.Index)) <= max(len(ev.Snapshot), is.cfg.TailBytes) {
+			was.log.size(has+1, ev.Index) <= max(len(ev.Snapshot), is.cfg.TailBytes) {
 			base = has
 		}
 	}

@@ -13,7 +13,7 @@ func checkedTake(n *Node, writing bool) (Output, error) {
 	s.writes(&out, writing)
 	s.must(n.wasMember == (s.was.wasMember || slices.ContainsFunc(n.configs,
 		func(c indexedConfig) bool { return c.has(n.cfg.ID) })), "a member remembers that it was")
-	s.must(len(out.Apply) == 0 || n.Status().Applied == out.Apply[len(out.Apply)-1].Index,
+	s.must(len(out.Apply) == 0 || n.Status().Applied == out.Apply[len(out.Apply)-1].LastIndex,
 		"Applied is the last index that was taken")
 	s.must(n.role == Leader || len(s.out.Messages) == 0, "only a leader replicates")
 	s.must(n.lead.roundSent == n.lead.round, "a new round is sent at once")
@@ -44,10 +44,10 @@ func (s *step) writes(out *Output, writing bool) {
 		was.lead.unwritten <= is.cfg.MaxInflightBytes),
 		"exactly a leader's own entries are written in parallel, unless they are too many")
 	if first == 0 || out.Parallel && writing {
-		s.must(out.First == 0 && out.Entries == nil && is.log.unwritten == first,
+		s.must(out.First == 0 && out.Entries.Count == 0 && is.log.unwritten == first,
 			"entries wait for a busy disk")
 	} else {
-		s.must(out.First == first && first+len(out.Entries) == is.log.lastIndex()+1 &&
+		s.must(out.First == first && first+out.Entries.Count == is.log.lastIndex()+1 &&
 			is.log.unwritten == 0, "all unwritten entries are written, once")
 	}
 	if out.HardState != nil || out.Snapshot != nil || out.First > 0 {
@@ -70,7 +70,7 @@ func (s *step) replicates(was, p *progress) {
 		}
 		switch m := sent.Msg.(type) {
 		case *AppendEntriesArgs:
-			s.must(len(m.Entries) > 0 || appends == 0 && (newRound || was.mustSend && chunks == 0),
+			s.must(m.Entries.Count > 0 || appends == 0 && (newRound || was.mustSend && chunks == 0),
 				"an empty append is sent only if a message is due, and there is no other")
 			appends++
 			s.describesLog(p, m)
@@ -105,16 +105,16 @@ func (s *step) describesLog(p *progress, m *AppendEntriesArgs) {
 		"an append describes the leader")
 	s.must(m.Acked == (p.state == probing && p.lostIndex > 0 && m.PrevLogIndex <= p.lostIndex &&
 		n.members().votes(p.id)), "only a voter that has lost an entry is told to stop")
-	if len(m.Entries) == 0 {
+	if m.Entries.Count == 0 {
 		s.must(m.PrevLogIndex == max(p.nextIndex-1, n.log.base), "a heartbeat precedes nextIndex")
 		return
 	}
 	s.must(m.PrevLogIndex >= p.nextIndex-1 && p.state != sendingSnapshot,
 		"entries are sent from nextIndex on")
-	s.must(len(m.Entries[0].Data) <= n.cfg.MaxBatchBytes &&
-		(len(m.Entries) == 1 || sizeOf(m.Entries) <= n.cfg.MaxBatchBytes), "an append is bounded")
-	for i, e := range m.Entries {
-		own := n.log.entries[m.PrevLogIndex+i-n.log.base]
+	s.must(len(m.Entries.List()[0].Data) <= n.cfg.MaxBatchBytes &&
+		(m.Entries.Count == 1 || m.Entries.Size() <= n.cfg.MaxBatchBytes), "an append is bounded")
+	for i, e := range m.Entries.List() {
+		own := n.log.entry(m.PrevLogIndex + 1 + i)
 		s.must(e.Term == own.Term && bytes.HasPrefix(own.Data[m.Offset:], e.Data) &&
 			m.More == (m.Offset+len(e.Data) < len(own.Data)), "an append has the log's entries")
 	}

@@ -3,6 +3,7 @@ package consensus
 import (
 	"fmt"
 	"maps"
+	"math"
 	"runtime"
 	"slices"
 	"time"
@@ -23,6 +24,7 @@ type step struct {
 
 func beginStep(n *Node) *step {
 	was := *n
+	was.log.entries.list = slices.Clone(n.log.entries.list)
 	if n.isCandidate() {
 		was.votes = maps.Clone(n.votes)
 	}
@@ -75,6 +77,8 @@ func checkedStep(n *Node, now time.Duration, ev Event) error {
 		s.changeMembers(ev)
 	case Written:
 		s.written(ev)
+		s.must(s.was.Reserve(math.MaxInt).Room == 0 || n.log.lastIndex() == s.was.log.lastIndex(),
+			"a write leaves the reserved indices free")
 	case StepDown:
 		s.must(s.was.role == Follower && s.unchanged() ||
 			s.was.role != Follower && s.steppedDown(),
@@ -145,7 +149,7 @@ func (s *step) anyRole() {
 	leads := is.role == Leader
 	s.must(leads == (is.leader == is.cfg.ID) && leads == (is.lead.peers != nil),
 		"exactly a leader takes itself for the leader, and has a leader's state")
-	s.must(is.backlog.uncommitted == sizeOf(is.log.slice(is.commitIndex+1, is.log.lastIndex())),
+	s.must(is.Uncommitted() == is.log.slice(is.commitIndex+1, is.log.lastIndex()).Size(),
 		"the backlog counts the uncommitted entries")
 	s.must(!is.isCandidate() || is.leader == nobody, "a candidate knows no leader")
 	s.must(is.hardChanged || is.currentTerm == was.currentTerm && is.votedFor == was.votedFor,
@@ -182,7 +186,7 @@ func (s *step) anyRole() {
 func (s *step) configurationsOfLog() {
 	l, want := &s.is.log, s.is.configs[1:]
 	s.must(s.is.configs[0].index <= l.snapshotIndex, "the first configuration is the snapshot's")
-	for i, e := range l.entries[l.snapshotIndex-l.base:] {
+	for i, e := range l.list() {
 		if !e.NoOp {
 			continue
 		}

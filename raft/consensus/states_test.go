@@ -28,7 +28,7 @@ func TestEachSmallAppendFollowsTheSpec(t *testing.T) {
 					require.NoError(t, err)
 					n.commitTo(commit)
 					require.NoError(t, checkedStep(n, 1, Receive{Msg: &AppendEntriesArgs{Term: 3,
-						PrevLogIndex: prev, PrevLogTerm: prevTerm, Entries: entries,
+						PrevLogIndex: prev, PrevLogTerm: prevTerm, Entries: EntriesOf(entries...),
 						LeaderCommit: 3, Acked: len(entries) == 1}}))
 				}
 			}

@@ -56,14 +56,14 @@ func TestWriteOfEarlierTerm(t *testing.T) {
 func TestBacklogIsBounded(t *testing.T) {
 	_, node, _ := leadsWriting(t)
 	for range 2 {
-		node.Step(node.now, Propose{make([]byte, 30)})
+		node.Step(node.now, Propose{make([]byte, 36)})
 		out := node.Take(true)
 		require.True(t, out.Parallel)
-		require.Empty(t, out.Entries, "there is one write at a time")
+		require.Zero(t, out.Entries, "there is one write at a time")
 		require.NotEmpty(t, out.Messages)
 	}
-	node.Step(node.now, Propose{make([]byte, 30)})
+	node.Step(node.now, Propose{make([]byte, 36)})
 	out := node.Take(true)
 	require.False(t, out.Parallel)
-	require.Len(t, out.Entries, 3)
+	require.Equal(t, 3, out.Entries.Count)
 }

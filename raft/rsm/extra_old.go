@@ -17,7 +17,10 @@ import (
 
 // decodeOld is decode for any entry. A replica gets here only if it has old data, or data that it
 // can't read.
-func (s *Server[Op, Result]) decodeOld(m raft.ApplyMsg) (e entry[Result], err error) {
+func (s *Server[Op, Result]) decodeOld(m message) (e entry[Result], err error) {
+	if m.raw != nil {
+		m.Command = m.raw
+	}
 	if e.command, e.size, err = commandOf(m.Command); err != nil {
 		return e, err
 	}

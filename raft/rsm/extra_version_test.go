@@ -384,12 +384,12 @@ func TestSnapshotOfVersion1AndEntriesOfVersion2(t *testing.T) {
 	require.NoError(t, err)
 	withLoner(t, Config{MaxSessions: 2}, func(l *loner) {
 		apply := func(command any) {
-			require.NoError(t, l.apply(raft.ApplyMsg{CommandValid: true,
+			require.NoError(t, l.applyMsg(raft.ApplyMsg{CommandValid: true,
 				CommandIndex: l.applied + 1,
 				Command:      command}))
 		}
 		sessions := func() []Session[int] { return slices.Collect(l.sessions.Since(0)) }
-		require.NoError(t, l.apply(raft.ApplyMsg{SnapshotValid: true, SnapshotIndex: 20,
+		require.NoError(t, l.applyMsg(raft.ApplyMsg{SnapshotValid: true, SnapshotIndex: 20,
 			Snapshot: old}))
 		require.True(t, l.inV1)
 		require.Equal(t, []Session[int]{{7, 7, 1, 10}, {3, 8, 2, 20}}, sessions())

@@ -79,7 +79,7 @@ func (l *loner) entry(index int, op string) raft.ApplyMsg {
 func (l *loner) commit(last int, op string) {
 	e := consensus.Entry{Term: 1, Data: append([]byte{0xff}, l.entry(1, op).Command.(raft.Raw)...)}
 	l.Raft().AppendEntries(&consensus.AppendEntriesArgs{Term: 1, LeaderID: 1, LeaderCommit: last,
-		Entries: slices.Repeat([]consensus.Entry{e}, last)}, new(consensus.AppendEntriesReply))
+		Entries: consensus.EntriesOf(slices.Repeat([]consensus.Entry{e}, last)...)}, new(consensus.AppendEntriesReply))
 }
 
 func TestSettingsHaveDefaultsAndReachRaft(t *testing.T) {
@@ -180,7 +180,7 @@ func TestOnlyNewMessagesAreAppliedAndCounted(t *testing.T) {
 			{l.entry(5, "c"), "s", 5, 0},
 			{l.entry(6, "d"), "sd", 6, one},
 		} {
-			require.NoError(t, l.apply(step.ApplyMsg))
+			require.NoError(t, l.applyMsg(step.ApplyMsg))
 			require.Equal(t, []any{step.done, step.applied, step.growth, step.done == ""},
 				[]any{strings.Join(l.journal.done, ""), l.applied, l.logGrowth, l.shrunk},
 				"step %d", i)
@@ -298,7 +298,7 @@ func TestReaderWaitsForItsIndex(t *testing.T) {
 	remove := func(l *loner) {
 		others := consensus.Entry{Term: 1, NoOp: true, Data: []byte{2, 1, 2, 0, 0}}
 		l.Raft().AppendEntries(&consensus.AppendEntriesArgs{Term: 1, LeaderID: 1, LeaderCommit: 1,
-			Entries: []consensus.Entry{others}}, new(consensus.AppendEntriesReply))
+			Entries: consensus.EntriesOf(others)}, new(consensus.AppendEntriesReply))
 	}
 	newTerm := func(l *loner) {
 		l.Raft().AppendEntries(&consensus.AppendEntriesArgs{Term: 2, LeaderID: 2},
@@ -488,4 +488,13 @@ func TestCriticalSectionsHaveNoGaps(t *testing.T) {
 		interrupt(pair[0], pair[1])
 		require.Zero(t, len(s.waiters.byRequest))
 	}
+}
+
+// applyMsg applies a message in the form in which raft's NextRaw would return it.
+func (l *loner) applyMsg(m raft.ApplyMsg) error {
+	raw, isRaw := m.Command.(raft.Raw)
+	if isRaw {
+		m.Command = nil
+	}
+	return l.apply(message{m, raw})
 }

@@ -9,8 +9,12 @@ import (
 // A typeInfo caches what [AppendValue] needs to know about a type, since reflection is slow.
 type typeInfo struct {
 	useStringer bool        // whether values are shown by their String method
+	isPacked    bool        // whether the type is a packed
 	fields      []fieldInfo // exported fields, if the type is a struct
 }
+
+// A packed is a struct that holds an encoding, and is shown by the value that this stands for.
+type packed interface{ TraceValue() any }
 
 // A fieldInfo describes an exported field of a struct.
 type fieldInfo struct {
@@ -31,6 +35,7 @@ func typeInfoOf(t reflect.Type) *typeInfo {
 	}
 	info := &typeInfo{useStringer: shouldUseStringer(t)}
 	if t.Kind() == reflect.Struct {
+		info.isPacked = t.Implements(reflect.TypeFor[packed]())
 		info.fields = exportedFields(t)
 	}
 	typeInfoCache.Store(t, info)

@@ -12,7 +12,8 @@ import (
 
 // AppendValue appends v to dst as JSON that is meant for human readers:
 //
-//   - A struct is shown by its exported fields. Other values use their String method, if any.
+//   - A struct is shown by its exported fields, or by the result of a method TraceValue() any.
+//     Other values use their String method, if any.
 //   - A struct inside an interface also gets the field "_", with the name of its type.
 //   - Bytes that hold a labgob-encoded command are shown decoded. Other bytes are shown as text
 //     or in hexadecimal.
@@ -52,6 +53,9 @@ func (e *valueEncoder) appendWithInfo(dst []byte, v reflect.Value, info *typeInf
 		if text, ok := callString(v); ok {
 			return e.appendText(dst, text)
 		}
+	}
+	if info.isPacked {
+		return e.appendValue(dst, reflect.ValueOf(v.Interface().(packed).TraceValue()), depth+1)
 	}
 	if v.CanInt() || v.CanUint() || v.CanFloat() {
 		return appendNumber(dst, v)

@@ -39,6 +39,9 @@ func NewReader(b []byte) *Reader { return &Reader{rest: b} }
 // Failed reports whether a read has met malformed input, or the end of the input.
 func (r *Reader) Failed() bool { return r.failed }
 
+// Fail records that what was read is malformed.
+func (r *Reader) Fail() { r.failed = true }
+
 // Len returns the number of unread bytes.
 func (r *Reader) Len() int { return len(r.rest) }
 

@@ -54,8 +54,8 @@ func (c *Checker) admit(e envelope, msg consensus.Message) bool {
 	switch m := msg.(type) {
 	case *consensus.AppendEntriesArgs:
 		e.leaderTerm = m.Term
-		if len(m.Entries) == 1 && (m.More || m.Offset > 0) {
-			size = m.Offset + len(m.Entries[0].Data)
+		if m.Entries.Count == 1 && (m.More || m.Offset > 0) {
+			size = m.Offset + len(m.Entries.First().Data)
 		}
 	case *consensus.InstallSnapshotArgs:
 		e.leaderTerm = m.Term

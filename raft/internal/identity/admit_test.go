@@ -219,12 +219,12 @@ func TestPresentLeaderMustKeepToTheLimits(t *testing.T) {
 			return slices.Repeat([]consensus.Entry{{Data: make([]byte, size+beyond)}}, count)
 		}
 		for m, limited := range map[consensus.Message]bool{
-			&appendArgs{Term: leads, Entries: entries(1, 10), More: true}: true,
-			&appendArgs{Term: leads, Entries: entries(1, 9), Offset: 1}:   true,
-			&chunkArgs{Term: leads, Data: []byte{0}, Offset: 19 + beyond}: true,
-			&appendArgs{Term: leads, Entries: entries(1, 10)}:             false,
-			&appendArgs{Term: leads, Entries: entries(2, 10), More: true}: false,
-			&appendArgs{Term: leads, More: true}:                          false,
+			&appendArgs{Term: leads, Entries: consensus.EntriesOf(entries(1, 10)...), More: true}: true,
+			&appendArgs{Term: leads, Entries: consensus.EntriesOf(entries(1, 9)...), Offset: 1}:   true,
+			&chunkArgs{Term: leads, Data: []byte{0}, Offset: 19 + beyond}:                         true,
+			&appendArgs{Term: leads, Entries: consensus.EntriesOf(entries(1, 10)...)}:             false,
+			&appendArgs{Term: leads, Entries: consensus.EntriesOf(entries(2, 10)...), More: true}: false,
+			&appendArgs{Term: leads, More: true}:                                                  false,
 		} {
 			s := newServer(3, Record{cluster: final})
 			*HeaderOf(m) = s.from(0).encode()

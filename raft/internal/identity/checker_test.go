@@ -80,7 +80,7 @@ func (s *server) configure(voters, learners, old []byte) {
 	}
 	s.node.Step(0, consensus.Receive{Msg: &consensus.AppendEntriesArgs{Term: term,
 		PrevLogIndex: lastIndex, PrevLogTerm: 1,
-		Entries: []consensus.Entry{{Term: term, NoOp: true, Data: data}}}})
+		Entries: consensus.EntriesOf(consensus.Entry{Term: term, NoOp: true, Data: data})}})
 	s.BeforeWrite()
 }
 

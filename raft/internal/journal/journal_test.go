@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"iter"
 	"math/rand/v2"
 	"slices"
 	"sync/atomic"
@@ -28,13 +29,24 @@ func openDisk(t testing.TB, store Storage) *testDisk {
 	return &testDisk{j, got.Restored, got.Torn()}
 }
 
+func (d *testDisk) Log() iter.Seq[consensus.Entries] {
+	return func(yield func(consensus.Entries) bool) { yield(consensus.EntriesOf(d.Entries...)) }
+}
+
+func (d *testDisk) LogSize() (count, bytes int) {
+	for _, e := range d.Entries {
+		bytes += e.Size()
+	}
+	return len(d.Entries), bytes
+}
+
 // change applies out to the state in memory, and then saves it.
 func (d *testDisk) change(out consensus.Output) error {
 	if out.HardState != nil {
 		d.HardState = *out.HardState
 	}
-	if len(out.Entries) > 0 {
-		d.Entries = append(slices.Clip(d.Entries[:out.First-d.SnapshotIndex-1]), out.Entries...)
+	if out.Entries.Count > 0 {
+		d.Entries = append(slices.Clip(d.Entries[:out.First-d.SnapshotIndex-1]), out.Entries.List()...)
 	}
 	if s := out.Snapshot; s != nil {
 		d.Entries = d.Entries[min(s.Index-d.SnapshotIndex, len(d.Entries)):]
@@ -43,8 +55,7 @@ func (d *testDisk) change(out consensus.Output) error {
 	if out.HardState == nil && out.Snapshot == nil && out.First == 0 {
 		return nil
 	}
-	if _, err := d.Prepare(&out, d.SnapshotIndex+len(d.Entries),
-		func(i int) consensus.Entry { return d.Entries[i-d.SnapshotIndex-1] }); err != nil {
+	if _, err := d.Prepare(&out, d); err != nil {
 		return err
 	}
 	if err := d.Begin(); err != nil {
@@ -102,14 +113,14 @@ func TestJournalRandomly(t *testing.T) {
 					out.First -= r.IntN(min(5, last-d.SnapshotIndex) + 1)
 				}
 				for range 1 + r.IntN(4) {
-					out.Entries = append(out.Entries,
+					out.Entries.Add(
 						consensus.Entry{Term: term, Data: make([]byte, r.IntN(1<<r.IntN(9))),
 							NoOp: r.IntN(9) == 0})
 				}
 			}
 			if r.IntN(20) == 0 { // compaction, or an install from far ahead
 				last = d.SnapshotIndex + len(d.Entries)
-				out.First, out.Entries = 0, nil
+				out.First, out.Entries = 0, consensus.Entries{}
 				index := d.SnapshotIndex + 1 + r.IntN(last-d.SnapshotIndex+5)
 				if index <= last {
 					term = d.Entries[index-d.SnapshotIndex-1].Term
@@ -119,7 +130,9 @@ func TestJournalRandomly(t *testing.T) {
 			}
 			require.NoError(t, d.change(out))
 			require.Equal(t, store.StateSize(), d.size)
-			require.LessOrEqual(t, d.size-d.sizes.total, max(d.size/2, minGarbage)+2048, "garbage")
+			count, live := d.LogSize()
+			live += count * recordOverhead
+			require.LessOrEqual(t, d.size-live, max(d.size/2, minGarbage)+2048, "garbage")
 			if r.IntN(10) == 0 {
 				requireSame(t, d.Restored, store)
 				d = openDisk(t, store)
@@ -139,7 +152,7 @@ func TestJournalWritesBatchAtOnce(t *testing.T) {
 	entries := []consensus.Entry{{Term: 2, Data: []byte("a")}, {Term: 2, Data: []byte("b")}}
 	require.NoError(t,
 		d.change(consensus.Output{HardState: &consensus.HardState{Term: 2, VotedFor: -1}, First: 1,
-			Entries: entries}))
+			Entries: consensus.EntriesOf(entries...)}))
 	require.Equal(t, []int32{1, 1, 1}, s.counts())
 	require.NoError(t,
 		d.change(consensus.Output{Snapshot: &consensus.Snapshot{Index: 1, Term: 2}}))
@@ -157,7 +170,7 @@ func TestJournalReportsWriteErrors(t *testing.T) {
 	s.fail = nil
 	require.NoError(t, d.change(hard))
 	s.fail = full
-	require.ErrorIs(t, d.change(consensus.Output{First: 1, Entries: make([]consensus.Entry, 1)}),
+	require.ErrorIs(t, d.change(consensus.Output{First: 1, Entries: consensus.EntriesOf(make([]consensus.Entry, 1)...)}),
 		full, "of Append")
 }
 
@@ -172,11 +185,11 @@ func TestJournalCollectsGarbage(t *testing.T) {
 		return list
 	}
 	require.NoError(t, d.change(consensus.Output{HardState: &consensus.HardState{Term: 1},
-		First: 1, Entries: entries(50, 1)}))
+		First: 1, Entries: consensus.EntriesOf(entries(50, 1)...)}))
 	live := d.size
 	for i := range 2000 {
 		out := consensus.Output{HardState: &consensus.HardState{Term: i + 2}, First: 41,
-			Entries: entries(10, i+2)}
+			Entries: consensus.EntriesOf(entries(10, i+2)...)}
 		require.NoError(t, d.change(out))
 		require.LessOrEqual(t, d.disk.Storage.StateSize(), 2*live+2000)
 		require.NoError(t,
@@ -195,7 +208,7 @@ func TestStateIsCompact(t *testing.T) {
 	const n = 100
 	for i := range n {
 		require.NoError(t, d.change(consensus.Output{First: i + 1,
-			Entries: []consensus.Entry{{Term: 3, Data: make([]byte, 20)}}}))
+			Entries: consensus.EntriesOf(consensus.Entry{Term: 3, Data: make([]byte, 20)})}))
 	}
 	require.LessOrEqual(t, store.StateSize(), 40+n*(20+17))
 }

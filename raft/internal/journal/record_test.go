@@ -20,8 +20,8 @@ const noSnapshot = "\x00\x00\x00" + "\x00\x00\x00\x00"
 // Each version's bodies are read as their grammar says. A body that lacks its last byte is
 // malformed, and so is one with half an entry more.
 func TestEachKindOfBodyIsRead(t *testing.T) {
-	hard, entries := &consensus.HardState{Term: 3, VotedFor: 1}, []consensus.Entry{
-		{Term: 2, Data: []byte("x"), NoOp: true}}
+	hard, entries := &consensus.HardState{Term: 3, VotedFor: 1}, consensus.EntriesOf(
+		consensus.Entry{Term: 2, Data: []byte("x"), NoOp: true})
 	const vote, entry = "\x03\x02", "\x02\x03x"
 	base := func(version int, members, identity []byte) record {
 		return record{kindBase, version, Base{members: members}, hard, identity, 1, entries}

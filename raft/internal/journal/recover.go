@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"6.824/labgob/format"
 	"6.824/labgob/wal"
@@ -36,7 +37,8 @@ type Recovered struct {
 	Size       int // of the complete records, in bytes; 0 if the disk is empty
 	StoredSize int // the same with a torn record at the end, if there is one
 
-	base Base
+	base    Base
+	appends int // see Journal
 }
 
 // Torn reports whether the state ends with a record that a crash has left incomplete. Such a
@@ -116,27 +118,26 @@ func (got *Recovered) add(n int, rec record) error {
 	if rec.first == 0 {
 		return nil
 	}
+	if rec.kind != kindBase {
+		got.appends++
+	}
 	last := got.SnapshotIndex + len(got.Entries)
 	if rec.first <= got.SnapshotIndex || rec.first > last+1 {
 		return fmt.Errorf("entries from index %d, but the log spans %d to %d", rec.first,
 			got.SnapshotIndex+1, last)
 	}
-	kept := got.Entries[:rec.first-got.SnapshotIndex-1]
+	kept := slices.Grow(got.Entries[:rec.first-got.SnapshotIndex-1], rec.entries.Count)
 	term := got.SnapshotTerm
 	if len(kept) > 0 {
 		term = kept[len(kept)-1].Term
 	}
-	for i, e := range rec.entries {
+	for i, e := range rec.entries.All() {
 		if e.Term < term || e.Term > got.Term {
 			return fmt.Errorf("entry %d has term %d, between term %d and the current term %d",
 				rec.first+i, e.Term, term, got.Term)
 		}
-		term = e.Term
+		term, kept = e.Term, append(kept, e)
 	}
-	if len(kept) == 0 {
-		got.Entries = rec.entries
-	} else {
-		got.Entries = append(kept, rec.entries...)
-	}
+	got.Entries = kept
 	return nil
 }

@@ -25,13 +25,13 @@ func aState(t *testing.T) (store *memory, steps []consensus.Restored, starts []i
 	starts = []int{0}
 	for _, out := range []consensus.Output{
 		{HardState: &consensus.HardState{Term: 1, VotedFor: 0}},
-		{First: 1, Entries: []consensus.Entry{entry(1, "one"), entry(1, "two"),
-			entry(1, "three")}},
+		{First: 1, Entries: consensus.EntriesOf(entry(1, "one"), entry(1, "two"),
+			entry(1, "three"))},
 		{Snapshot: &consensus.Snapshot{Index: 2, Term: 1, Data: []byte("one and two")}},
 		{HardState: &consensus.HardState{Term: 2, VotedFor: -1}, First: 3,
-			Entries: []consensus.Entry{entry(2, "drei"), {Term: 2, NoOp: true}}},
+			Entries: consensus.EntriesOf(entry(2, "drei"), consensus.Entry{Term: 2, NoOp: true})},
 		{HardState: &consensus.HardState{Term: 3, VotedFor: 2}},
-		{First: 5, Entries: []consensus.Entry{entry(3, "five")}},
+		{First: 5, Entries: consensus.EntriesOf(entry(3, "five"))},
 	} {
 		require.NoError(t, d.change(out))
 		if out.Snapshot != nil {
@@ -175,7 +175,7 @@ func TestTornRecordIsCut(t *testing.T) {
 	require.True(t, d.torn)
 	requireRestored(t, steps[len(steps)-2], d.Restored)
 	require.NoError(t, d.change(consensus.Output{First: 5,
-		Entries: []consensus.Entry{{Term: 3, Data: []byte("another five")}}}))
+		Entries: consensus.EntriesOf(consensus.Entry{Term: 3, Data: []byte("another five")})}))
 	requireSame(t, d.Restored, store)
 	require.NoError(t,
 		d.change(consensus.Output{HardState: &consensus.HardState{Term: 4, VotedFor: 1}}))
@@ -187,7 +187,7 @@ func TestTornRecordIsCut(t *testing.T) {
 func TestTornRecordOfRecords(t *testing.T) {
 	t.Parallel()
 	inner, err := changeRecord(nil, nil,
-		&consensus.Output{First: 1, Entries: []consensus.Entry{{Term: 1, Data: []byte("x")}}})
+		&consensus.Output{First: 1, Entries: consensus.EntriesOf(consensus.Entry{Term: 1, Data: []byte("x")})})
 	require.NoError(t, err)
 	for name, data := range map[string][]byte{
 		"records":      bytes.Repeat(inner, 1000),
@@ -198,7 +198,7 @@ func TestTornRecordOfRecords(t *testing.T) {
 		hard := consensus.HardState{Term: 1, VotedFor: 0}
 		require.NoError(t, d.change(consensus.Output{HardState: &hard}))
 		entries := []consensus.Entry{{Term: 1, Data: data}}
-		require.NoError(t, d.change(consensus.Output{First: 1, Entries: entries}))
+		require.NoError(t, d.change(consensus.Output{First: 1, Entries: consensus.EntriesOf(entries...)}))
 		state := store.State()
 		got, err := recoverState(state[:len(state)-1], nil)
 		require.NoError(t, err, name)
@@ -214,7 +214,7 @@ func FuzzRecover(f *testing.F) {
 	for i := range 4 {
 		if err := d.change(consensus.Output{HardState: &consensus.HardState{Term: i, VotedFor: i},
 			First:   i + 1,
-			Entries: []consensus.Entry{{Term: i, Data: []byte("data")}}}); err != nil {
+			Entries: consensus.EntriesOf(consensus.Entry{Term: i, Data: []byte("data")})}); err != nil {
 			f.Fatal(err)
 		}
 	}

@@ -54,7 +54,7 @@ func readBodyV1(b []byte) (r record, err error) {
 	if r.first > 0 {
 		count, r.entries = in.Int(), readEntries(in)
 	}
-	if in.Failed() || in.Len() > 0 || count != len(r.entries) {
+	if in.Failed() || in.Len() > 0 || count != r.entries.Count {
 		return r, fmt.Errorf("malformed body, %d bytes before its end", in.Len())
 	}
 	return r, nil

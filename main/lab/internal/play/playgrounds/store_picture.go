@@ -91,7 +91,7 @@ func (p *storePicture) recordEntries(message *labrpc.Event) {
 		return
 	}
 	args := message.Body().(*consensus.AppendEntriesArgs)
-	for i, entry := range args.Entries {
+	for i, entry := range args.Entries.All() {
 		id := entryID{index: args.PrevLogIndex + 1 + i, term: entry.Term}
 		if entry.NoOp {
 			p.entries[id] = entryView{requestView: requestView{Op: "noop"}}

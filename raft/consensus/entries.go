@@ -1,0 +1,145 @@
+package consensus
+
+import (
+	"encoding/binary"
+	"iter"
+	"math/bits"
+)
+
+// Entry is a log entry: a command and the term in which a leader received it. Data is immutable.
+type Entry struct {
+	Term int
+	Data []byte
+	// NoOp says that a leader has appended the entry itself, and that the service ignores it. With
+	// data, the entry is a new [Configuration]. Without, it only gives the leader an entry of its
+	// own term to commit (§8).
+	NoOp bool
+}
+
+func (e *Entry) changesMembers() bool { return e.NoOp && len(e.Data) > 0 }
+
+// Entries is a sequence of entries. They have the same encoding in the log, in messages and on the
+// disk, so an entry is encoded once, and a batch moves from place to place with one copy:
+//
+//	entry = term 2*length+noOp data     the numbers are varints
+type Entries struct {
+	Count   int
+	Encoded []byte
+}
+
+// EntriesOf returns the sequence of these entries.
+func EntriesOf(list ...Entry) (es Entries) {
+	for _, e := range list {
+		es.Add(e)
+	}
+	return es
+}
+
+// ParseEntries returns the entries that are encoded in b, and whether b is well-formed.
+func ParseEntries(b []byte) (es Entries, ok bool) {
+	es.Encoded = b
+	for len(b) > 0 {
+		_, _, _, end := locate(b)
+		if end == 0 {
+			return Entries{}, false
+		}
+		es.Count, b = es.Count+1, b[end:]
+	}
+	return es, true
+}
+
+// Add appends an entry.
+func (es *Entries) Add(e Entry) {
+	length := uint64(len(e.Data)) << 1
+	if e.NoOp {
+		length |= 1
+	}
+	b := binary.AppendUvarint(binary.AppendUvarint(es.Encoded, uint64(e.Term)), length)
+	es.Count, es.Encoded = es.Count+1, append(b, e.Data...)
+}
+
+// Size returns the number of bytes that e adds to [Entries].
+func (e Entry) Size() int { return varintSize(e.Term) + varintSize(2*len(e.Data)) + len(e.Data) }
+
+func varintSize(v int) int { return (bits.Len64(uint64(v)|1) + 6) / 7 }
+
+// Size returns the number of bytes of the encoding.
+func (es Entries) Size() int { return len(es.Encoded) }
+
+// Next removes the first entry and returns it. Its data alias the encoding. If that is empty or
+// malformed, the entry is zero.
+func (es *Entries) Next() Entry {
+	term, noOp, start, end := locate(es.Encoded)
+	e := Entry{Term: term, NoOp: noOp}
+	if start < end {
+		e.Data = es.Encoded[start:end:end]
+	}
+	es.Count, es.Encoded = es.Count-1, es.Encoded[end:]
+	return e
+}
+
+// First returns the first entry.
+func (es Entries) First() Entry { return es.Next() }
+
+// All yields the entries with their positions, from 0.
+func (es Entries) All() iter.Seq2[int, Entry] {
+	return func(yield func(int, Entry) bool) {
+		rest := es
+		for i := range es.Count {
+			if !yield(i, rest.Next()) {
+				return
+			}
+		}
+	}
+}
+
+// List returns the entries as a slice.
+func (es Entries) List() (list []Entry) {
+	parsed, _ := ParseEntries(es.Encoded) // a message may be malformed
+	for _, e := range parsed.All() {
+		list = append(list, e)
+	}
+	return list
+}
+
+// TraceValue returns what the traces of a simulation show in place of the encoding.
+func (es Entries) TraceValue() any { return es.List() }
+
+// after returns the entries that follow the first n.
+func (es Entries) after(n int) Entries {
+	for range min(n, es.Count) {
+		es.Next()
+	}
+	return es
+}
+
+// wellFormed reports whether the encoding has Count entries and nothing else.
+func (es Entries) wellFormed() bool {
+	parsed, ok := ParseEntries(es.Encoded)
+	return ok && parsed.Count == es.Count
+}
+
+// locate decodes the entry at the beginning of b, whose data are b[start:end]. All results are zero
+// if there is no whole entry.
+func locate(b []byte) (term int, noOp bool, start, end int) {
+	t, n := uvarint(b)
+	if n <= 0 {
+		return 0, false, 0, 0
+	}
+	length, m := uvarint(b[n:])
+	if start = n + m; m <= 0 || length>>1 > uint64(len(b)-start) {
+		return 0, false, 0, 0
+	}
+	return int(t), length&1 != 0, start, start + int(length>>1)
+}
+
+// uvarint is [binary.Uvarint], but faster for the usual numbers of one or two bytes.
+func uvarint(b []byte) (value uint64, size int) {
+	if len(b) > 0 && b[0] < 0x80 {
+		return uint64(b[0]), 1
+	}
+	if len(b) > 1 && b[1] < 0x80 {
+		return uint64(b[0]&0x7f) | uint64(b[1])<<7, 2
+	}
+	return binary.Uvarint(b)
+}

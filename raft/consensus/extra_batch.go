@@ -1,0 +1,47 @@
+package consensus
+
+// A driver may gather commands while the node is busy, and tell their callers the index at once.
+// The node then appends all of them in one step. None of this is in the papers.
+
+// ProposeBatch is a [Propose] for each entry, without a result. The entries must have the term and
+// the room of a [Reservation], and must be the first event of their batch. The node copies them.
+type ProposeBatch struct{ Entries Entries }
+
+func (ProposeBatch) event() {}
+
+// A Reservation promises that the commands of the next [ProposeBatch] get the indices after
+// LastIndex, if the node still leads in Term.
+type Reservation struct {
+	Term, LastIndex int
+	Room            int // the most bytes of entries; 0 if the node promises nothing
+}
+
+// Reserve returns the reservation that holds while the node is stepped with nothing but Written and
+// StepDown. Its room is within that of [Node.HasRoom].
+func (n *Node) Reserve(maxBacklog int) Reservation {
+	// During a change of the members, a leader may append its own entries at any commit.
+	if n.role != Leader || n.Transferring() || n.changingMembers() {
+		return Reservation{}
+	}
+	room := min(maxBacklog-n.Uncommitted()-n.backlog.unapplied,
+		min(maxBacklog/2, n.cfg.MaxInflightBytes)-n.lead.unwritten, largeBatch-1)
+	return Reservation{n.currentTerm, n.log.lastIndex(), max(room, 0)}
+}
+
+func (n *Node) proposeBatch(entries Entries) {
+	if n.leadsIn(entries.First().Term) {
+		n.appendLog(entries)
+		n.lead.unwritten += entries.Size()
+	}
+}
+
+// encode returns one entry for appendLog. The next call reuses its memory, if the log has copied it.
+func (n *Node) encode(e Entry) Entries {
+	if e.Size() >= largeBatch {
+		return EntriesOf(e)
+	}
+	one := Entries{Encoded: n.scratch[:0]}
+	one.Add(e)
+	n.scratch = one.Encoded
+	return one
+}

@@ -1,0 +1,170 @@
+package consensus
+
+import (
+	"bytes"
+	"iter"
+	"slices"
+	"sort"
+)
+
+// blocks is to the log what a []Entry would be, with positions from 0. But it keeps the entries
+// encoded, in blocks of about a MiB. So the garbage collector has no pointer to follow for each
+// entry, and a long log is never copied to make room.
+//
+// Bytes that were appended never change, since messages and pending writes may alias them.
+type blocks struct {
+	list  []block // none is empty
+	count int     // of all entries
+	bytes int     // of all entries
+}
+
+type block struct {
+	first   int // the position of its first entry
+	offset  int // the bytes of all earlier blocks
+	encoded []byte
+	starts  []int // of its entries, in encoded
+}
+
+const (
+	blockSize = 1 << 20
+	// largeBatch is the size from which appended entries become a block of their own, uncopied.
+	largeBatch = blockSize / 2
+)
+
+// append appends entries. Only if they are a large batch does it keep their memory.
+func (bs *blocks) append(entries Entries) {
+	if entries.Count == 0 {
+		return
+	}
+	b := bs.blockFor(entries.Size())
+	for rest := entries; rest.Count > 0; rest.Next() {
+		b.starts = append(b.starts, len(b.encoded)+entries.Size()-rest.Size())
+	}
+	if entries.Size() >= largeBatch {
+		b.encoded = entries.Encoded[:entries.Size():entries.Size()]
+	} else {
+		b.encoded = append(b.encoded, entries.Encoded...)
+	}
+	bs.count += entries.Count
+	bs.bytes += entries.Size()
+}
+
+// blockFor returns the last block, after making it ready for a batch of size bytes.
+func (bs *blocks) blockFor(size int) *block {
+	last := len(bs.list) - 1
+	if last < 0 || size >= largeBatch || len(bs.list[last].encoded)+size > blockSize {
+		next := block{first: bs.count, offset: bs.bytes}
+		if last >= 0 && size < largeBatch { // it will have about as many entries as the last
+			next.starts = make([]int, 0, len(bs.list[last].starts)*9/8)
+		}
+		bs.list, last = append(bs.list, next), last+1
+	}
+	b := &bs.list[last]
+	if size < largeBatch && len(b.encoded)+size > cap(b.encoded) {
+		room := min(2*(bs.bytes+size), blockSize) // a short log needs little memory
+		b.encoded = append(make([]byte, 0, room), b.encoded...)
+	}
+	return b
+}
+
+// truncate keeps the first count entries.
+func (bs *blocks) truncate(count int) {
+	if count == bs.count {
+		return
+	}
+	i := bs.find(count)
+	b := &bs.list[i]
+	end := b.start(count)
+	bs.count, bs.bytes = count, b.offset+end
+	if count > b.first {
+		b.encoded, b.starts = slices.Clip(b.encoded[:end]), slices.Clip(b.starts[:count-b.first])
+		i++
+	}
+	clear(bs.list[i:])
+	bs.list = bs.list[:i]
+}
+
+// from returns the entries from a position on, without the memory of the others.
+func (bs *blocks) from(position int) (rest blocks) {
+	for part := range bs.parts(position, bs.count) {
+		if rest.count == 0 && part.Size() >= largeBatch { // append would keep all of its block
+			part.Encoded = bytes.Clone(part.Encoded)
+		}
+		rest.append(part)
+	}
+	return rest
+}
+
+// at returns the entry at a position.
+func (bs *blocks) at(position int) Entry {
+	b := &bs.list[bs.find(position)]
+	return b.slice(position, position+1).First()
+}
+
+// term returns the term of the entry at a position, faster than at.
+func (bs *blocks) term(position int) int {
+	b := &bs.list[bs.find(position)]
+	term, _ := uvarint(b.encoded[b.starts[position-b.first]:])
+	return int(term)
+}
+
+// size returns the bytes of the entries with from ≤ position < to.
+func (bs *blocks) size(from, to int) int { return bs.offset(to) - bs.offset(from) }
+
+// parts yields the entries with from ≤ position < to, one block at a time.
+func (bs *blocks) parts(from, to int) iter.Seq[Entries] {
+	return func(yield func(Entries) bool) {
+		for next := from; next < to; {
+			b := &bs.list[bs.find(next)]
+			part := b.slice(next, min(to, b.first+len(b.starts)))
+			if !yield(part) {
+				return
+			}
+			next += part.Count
+		}
+	}
+}
+
+// slice returns the entries with from ≤ position < to. It copies only those of several blocks.
+func (bs *blocks) slice(from, to int) (all Entries) {
+	for part := range bs.parts(from, to) {
+		if part.Count == to-from {
+			return part
+		}
+		if all.Count == 0 {
+			all.Encoded = make([]byte, 0, bs.size(from, to))
+		}
+		all.Count, all.Encoded = all.Count+part.Count, append(all.Encoded, part.Encoded...)
+	}
+	return all
+}
+
+// find returns the number of the block that has a position.
+func (bs *blocks) find(position int) int {
+	if last := len(bs.list) - 1; position >= bs.list[last].first { // the usual case
+		return last
+	}
+	return sort.Search(len(bs.list), func(i int) bool { return bs.list[i].first > position }) - 1
+}
+
+// offset returns the bytes of all entries before a position.
+func (bs *blocks) offset(position int) int {
+	if position == bs.count {
+		return bs.bytes
+	}
+	b := &bs.list[bs.find(position)]
+	return b.offset + b.start(position)
+}
+
+// start returns where in b the entry at a position begins, or would begin.
+func (b *block) start(position int) int {
+	if i := position - b.first; i < len(b.starts) {
+		return b.starts[i]
+	}
+	return len(b.encoded)
+}
+
+func (b *block) slice(from, to int) Entries {
+	end := b.start(to)
+	return Entries{to - from, b.encoded[b.start(from):end:end]}
+}
