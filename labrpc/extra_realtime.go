@@ -154,7 +154,7 @@ func (s *spareCalls) get() *call {
 }
 
 func (s *spareCalls) put(c *call) {
-	const most = 64 << 10 // bytes: a rare large request does not pin its memory
+	const most = 1 << 20 // bytes: a rare large request does not pin its memory
 	buf := c.request.payload[:0]
 	*c = call{}
 	if cap(buf) <= most {

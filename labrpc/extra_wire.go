@@ -33,7 +33,7 @@ func (c *call) encode(args any) {
 		}
 		// Under the race detector, slices.Grow would allocate and fill the room twice.
 		if size := w.sizeOf(args); size > cap(buf) {
-			buf = make([]byte, 0, size)
+			buf = make([]byte, 0, max(size, 2*cap(m.payload)))
 		}
 		err = m.encode(w, buf, args)
 	}

@@ -198,7 +198,7 @@ func TestCallIsReusedOnlyIfNothingRefersToIt(t *testing.T) {
 func TestReusedCallBringsOnlyASmallBuffer(t *testing.T) {
 	n := MakeNetwork()
 	defer n.Cleanup()
-	for size, kept := range map[int]bool{64 << 10: true, 64<<10 + 1: false} {
+	for size, kept := range map[int]bool{1 << 20: true, 1<<20 + 1: false} {
 		reused := false
 		for try := 0; try < 100 && !reused; try++ { // a pool may forget
 			old := &call{request: message{body: body{payload: make([]byte, size)}}}

@@ -77,9 +77,11 @@ func (m *memory) append(b []byte) {
 		m.chunks[n-1] = append(last, b[:room]...)
 		b = b[room:]
 	}
-	if len(b) > 0 {
-		c := make([]byte, 0, max(len(b), min(max(m.size, minChunk), maxChunk)))
-		m.chunks = append(m.chunks, append(c, b...))
+	switch size := min(max(m.size, minChunk), maxChunk); {
+	case len(b) >= size:
+		m.chunks = append(m.chunks, bytes.Clone(b)) // unlike make, this need not clear the memory
+	case len(b) > 0:
+		m.chunks = append(m.chunks, append(make([]byte, 0, size), b...))
 	}
 }
 

@@ -4,6 +4,9 @@ import (
 	"encoding/binary"
 	"iter"
 	"math/bits"
+	"slices"
+
+	"6.824/raft/internal/codec"
 )
 
 // Entry is a log entry: a command and the term in which a leader received it. Data is immutable.
@@ -39,7 +42,7 @@ func EntriesOf(list ...Entry) (es Entries) {
 func ParseEntries(b []byte) (es Entries, ok bool) {
 	es.Encoded = b
 	for len(b) > 0 {
-		_, _, _, end := locate(b)
+		end := headOf(b).end
 		if end == 0 {
 			return Entries{}, false
 		}
@@ -69,12 +72,9 @@ func (es Entries) Size() int { return len(es.Encoded) }
 // Next removes the first entry and returns it. Its data alias the encoding. If that is empty or
 // malformed, the entry is zero.
 func (es *Entries) Next() Entry {
-	term, noOp, start, end := locate(es.Encoded)
-	e := Entry{Term: term, NoOp: noOp}
-	if start < end {
-		e.Data = es.Encoded[start:end:end]
-	}
-	es.Count, es.Encoded = es.Count-1, es.Encoded[end:]
+	h := headOf(es.Encoded)
+	e := h.entry(es.Encoded)
+	es.Count, es.Encoded = es.Count-1, es.Encoded[h.end:]
 	return e
 }
 
@@ -84,11 +84,13 @@ func (es Entries) First() Entry { return es.Next() }
 // All yields the entries with their positions, from 0.
 func (es Entries) All() iter.Seq2[int, Entry] {
 	return func(yield func(int, Entry) bool) {
-		rest := es
+		b := es.Encoded
 		for i := range es.Count {
-			if !yield(i, rest.Next()) {
+			h := headOf(b)
+			if !yield(i, h.entry(b)) {
 				return
 			}
+			b = b[h.end:]
 		}
 	}
 }
@@ -119,27 +121,48 @@ func (es Entries) wellFormed() bool {
 	return ok && parsed.Count == es.Count
 }
 
-// locate decodes the entry at the beginning of b, whose data are b[start:end]. All results are zero
-// if there is no whole entry.
-func locate(b []byte) (term int, noOp bool, start, end int) {
-	t, n := uvarint(b)
-	if n <= 0 {
-		return 0, false, 0, 0
+// appendStarts appends to starts where each entry begins, if the first begins at offset.
+func (es Entries) appendStarts(starts []int, offset int) []int {
+	starts = slices.Grow(starts, es.Count)
+	for at := 0; at < len(es.Encoded); at += headOf(es.Encoded[at:]).end {
+		starts = append(starts, offset+at)
 	}
-	length, m := uvarint(b[n:])
-	if start = n + m; m <= 0 || length>>1 > uint64(len(b)-start) {
-		return 0, false, 0, 0
-	}
-	return int(t), length&1 != 0, start, start + int(length>>1)
+	return starts
 }
 
-// uvarint is [binary.Uvarint], but faster for the usual numbers of one or two bytes.
-func uvarint(b []byte) (value uint64, size int) {
-	if len(b) > 0 && b[0] < 0x80 {
-		return uint64(b[0]), 1
+// A head is the decoded numbers of an entry.
+type head struct {
+	term       int
+	noOp       bool
+	start, end int // of the data, from the beginning of the entry
+}
+
+// headOf decodes the head of the entry at the beginning of b. It is zero if b has no whole entry.
+func headOf(b []byte) head {
+	var term, length uint64
+	var start int
+	switch {
+	case len(b) >= 2 && b[0]|b[1] < 0x80: // these two cases are the usual ones, and only save time
+		term, length, start = uint64(b[0]), uint64(b[1]), 2
+	case len(b) >= 3 && b[0]|b[2] < 0x80:
+		term, length, start = uint64(b[0]), uint64(b[1]&0x7f)|uint64(b[2])<<7, 3
+	default:
+		in := codec.NewReader(b)
+		term, length = in.Uvarint(), in.Uvarint()
+		if start = len(b) - in.Len(); in.Failed() {
+			return head{}
+		}
 	}
-	if len(b) > 1 && b[1] < 0x80 {
-		return uint64(b[0]&0x7f) | uint64(b[1])<<7, 2
+	if length>>1 > uint64(len(b)-start) {
+		return head{}
 	}
-	return binary.Uvarint(b)
+	return head{int(term), length&1 != 0, start, start + int(length>>1)}
+}
+
+// entry returns the entry at the beginning of b, whose head is h.
+func (h head) entry(b []byte) Entry {
+	if h.start == h.end {
+		return Entry{Term: h.term, NoOp: h.noOp}
+	}
+	return Entry{h.term, b[h.start:h.end:h.end], h.noOp}
 }

@@ -1,5 +1,7 @@
 package consensus
 
+import "bytes"
+
 // A driver may gather commands while the node is busy, and tell their callers the index at once.
 // The node then appends all of them in one step. None of this is in the papers.
 
@@ -16,6 +18,9 @@ type Reservation struct {
 	Room            int // the most bytes of entries; 0 if the node promises nothing
 }
 
+// maxReserved bounds the memory that a driver needs for gathering, in bytes.
+const maxReserved = 512 << 10
+
 // Reserve returns the reservation that holds while the node is stepped with nothing but Written and
 // StepDown. Its room is within that of [Node.HasRoom].
 func (n *Node) Reserve(maxBacklog int) Reservation {
@@ -24,18 +29,21 @@ func (n *Node) Reserve(maxBacklog int) Reservation {
 		return Reservation{}
 	}
 	room := min(maxBacklog-n.Uncommitted()-n.backlog.unapplied,
-		min(maxBacklog/2, n.cfg.MaxInflightBytes)-n.lead.unwritten, largeBatch-1)
+		min(maxBacklog/2, n.cfg.MaxInflightBytes)-n.lead.unwritten, maxReserved)
 	return Reservation{n.currentTerm, n.log.lastIndex(), max(room, 0)}
 }
 
 func (n *Node) proposeBatch(entries Entries) {
 	if n.leadsIn(entries.First().Term) {
+		if entries.Size() >= largeBatch { // the log would keep the driver's memory
+			entries.Encoded = bytes.Clone(entries.Encoded)
+		}
 		n.appendLog(entries)
 		n.lead.unwritten += entries.Size()
 	}
 }
 
-// encode returns one entry for appendLog. The next call reuses its memory, if the log has copied it.
+// encode returns one entry for appendLog. The next call reuses its memory if the log copies that.
 func (n *Node) encode(e Entry) Entries {
 	if e.Size() >= largeBatch {
 		return EntriesOf(e)

@@ -8,7 +8,7 @@ import (
 )
 
 // blocks is to the log what a []Entry would be, with positions from 0. But it keeps the entries
-// encoded, in blocks of about a MiB. So the garbage collector has no pointer to follow for each
+// encoded, many in each block of memory. So the garbage collector has no pointer to follow for each
 // entry, and a long log is never copied to make room.
 //
 // Bytes that were appended never change, since messages and pending writes may alias them.
@@ -26,9 +26,10 @@ type block struct {
 }
 
 const (
-	blockSize = 1 << 20
 	// largeBatch is the size from which appended entries become a block of their own, uncopied.
-	largeBatch = blockSize / 2
+	largeBatch = 2 << 10
+	// fullBlock is the size from which a block takes no more small batches.
+	fullBlock = 32 << 10
 )
 
 // append appends entries. Only if they are a large batch does it keep their memory.
@@ -36,35 +37,19 @@ func (bs *blocks) append(entries Entries) {
 	if entries.Count == 0 {
 		return
 	}
-	b := bs.blockFor(entries.Size())
-	for rest := entries; rest.Count > 0; rest.Next() {
-		b.starts = append(b.starts, len(b.encoded)+entries.Size()-rest.Size())
+	isLarge, last := entries.Size() >= largeBatch, len(bs.list)-1
+	if isLarge || last < 0 || len(bs.list[last].encoded) >= fullBlock {
+		bs.list, last = append(bs.list, block{first: bs.count, offset: bs.bytes}), last+1
 	}
-	if entries.Size() >= largeBatch {
-		b.encoded = entries.Encoded[:entries.Size():entries.Size()]
+	b := &bs.list[last]
+	b.starts = entries.appendStarts(b.starts, len(b.encoded))
+	if isLarge {
+		b.encoded = slices.Clip(entries.Encoded)
 	} else {
 		b.encoded = append(b.encoded, entries.Encoded...)
 	}
 	bs.count += entries.Count
 	bs.bytes += entries.Size()
-}
-
-// blockFor returns the last block, after making it ready for a batch of size bytes.
-func (bs *blocks) blockFor(size int) *block {
-	last := len(bs.list) - 1
-	if last < 0 || size >= largeBatch || len(bs.list[last].encoded)+size > blockSize {
-		next := block{first: bs.count, offset: bs.bytes}
-		if last >= 0 && size < largeBatch { // it will have about as many entries as the last
-			next.starts = make([]int, 0, len(bs.list[last].starts)*9/8)
-		}
-		bs.list, last = append(bs.list, next), last+1
-	}
-	b := &bs.list[last]
-	if size < largeBatch && len(b.encoded)+size > cap(b.encoded) {
-		room := min(2*(bs.bytes+size), blockSize) // a short log needs little memory
-		b.encoded = append(make([]byte, 0, room), b.encoded...)
-	}
-	return b
 }
 
 // truncate keeps the first count entries.
@@ -104,8 +89,7 @@ func (bs *blocks) at(position int) Entry {
 // term returns the term of the entry at a position, faster than at.
 func (bs *blocks) term(position int) int {
 	b := &bs.list[bs.find(position)]
-	term, _ := uvarint(b.encoded[b.starts[position-b.first]:])
-	return int(term)
+	return headOf(b.encoded[b.starts[position-b.first]:]).term
 }
 
 // size returns the bytes of the entries with from ≤ position < to.

@@ -21,14 +21,14 @@ func (bs *blocks) memory() (bytes int) {
 // handed out.
 func TestBlocksAreAList(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
-	data := make([]byte, 2*blockSize)
+	data := make([]byte, 2*fullBlock)
 	for i := range data {
 		data[i] = byte(i % 251)
 	}
 	var bs blocks
 	var list []Entry
 	mostBlocks := 0
-	for range 200 {
+	for range 600 {
 		from := r.IntN(len(list) + 1)
 		to := min(from+r.IntN(8), len(list))
 		shared, want := bs.slice(from, to), EntriesOf(list[from:to]...)
@@ -42,7 +42,7 @@ func TestBlocksAreAList(t *testing.T) {
 		default:
 			var batch Entries
 			for range r.IntN(4) {
-				e := Entry{Term: r.IntN(300), Data: data[r.IntN(9):][:1+r.IntN(blockSize>>r.IntN(7))]}
+				e := Entry{Term: r.IntN(300), Data: data[r.IntN(9):][:1+r.IntN(fullBlock>>r.IntN(12))]}
 				batch.Add(e)
 				list = append(list, e)
 			}
@@ -57,27 +57,25 @@ func TestBlocksAreAList(t *testing.T) {
 			got := bs.at(i)
 			require.True(t, got.Term == e.Term && bs.term(i) == e.Term && bytes.Equal(got.Data, e.Data))
 		}
-		require.LessOrEqual(t, bs.memory(), 3*bs.bytes+blockSize)
+		require.LessOrEqual(t, bs.memory(), 2*bs.bytes+64*len(bs.list))
 		mostBlocks = max(mostBlocks, len(bs.list))
 	}
 	require.Greater(t, mostBlocks, 4)
 }
 
-// A short log needs little memory, and a long one is not copied.
-func TestOnlyTheFirstBlockIsCopiedToGrow(t *testing.T) {
+// However long the log is, an append copies at most one small block.
+func TestALongLogIsNotCopiedToGrow(t *testing.T) {
 	var bs blocks
-	batch, copied := EntriesOf(Entry{Term: 1, Data: make([]byte, 1000)}), 0
-	for bs.bytes < 5*blockSize {
+	batch := EntriesOf(Entry{Term: 1, Data: make([]byte, 1000)})
+	for bs.bytes < 10*fullBlock {
 		before := slices.Clone(bs.list)
 		bs.append(batch)
 		for i, b := range before {
-			if &b.encoded[0] != &bs.list[i].encoded[0] {
-				copied += len(b.encoded)
-			}
+			moved := &b.encoded[0] != &bs.list[i].encoded[0]
+			require.True(t, !moved || i == len(before)-1 && len(b.encoded) < fullBlock)
 		}
-		require.LessOrEqual(t, bs.memory(), min(2*bs.bytes, bs.bytes+blockSize*11/10))
 	}
-	require.Less(t, copied, 2*blockSize)
+	require.Len(t, bs.list, 10)
 }
 
 func TestCompactionFreesALargeBlock(t *testing.T) {
