@@ -48,10 +48,12 @@ func (Unencodable) GobEncode() ([]byte, error) { panic("unencodable") }
 
 type Pointer *Pointer
 
-// Large is Sized.
+// Large is a Sized, but only by pointer.
 type Large struct{ X int }
 
-func (l *Large) EncodedSize() int { return l.X }
+type Sized interface{ Size() int }
+
+func (l *Large) Size() int { return l.X }
 
 // logged returns a buffer that collects the log.
 func logged(t *testing.T) *syncBuffer {

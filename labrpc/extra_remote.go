@@ -136,7 +136,11 @@ func appendTyped(dst []byte, v any) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	dst, err = w.codec.AppendNamed(slices.Grow(dst, 256+w.sizeOf(v)), v)
+	dst = slices.Grow(dst, 256)
+	if w.packed {
+		return w.encode(dst, v)
+	}
+	dst, err = w.codec.AppendNamed(dst, v)
 	return dst, unsendable(v, err)
 }
 

@@ -9,13 +9,6 @@ import (
 	"6.824/labrpc/internal/stale"
 )
 
-// Sized may be implemented by arguments that are often large. Their encoding then needs one
-// allocation, instead of one whenever the buffer has to grow.
-type Sized interface {
-	// EncodedSize returns the approximate size of the encoded value in bytes.
-	EncodedSize() int
-}
-
 // encode fills in the request of c, with the arguments or with the reason why it can't be sent.
 func (c *call) encode(args any) {
 	m := &c.request
@@ -30,10 +23,6 @@ func (c *call) encode(args any) {
 		buf := m.payload // a spare call brings a buffer
 		if buf == nil {
 			buf = m.small[:0]
-		}
-		// Under the race detector, slices.Grow would allocate and fill the room twice.
-		if size := w.sizeOf(args); size > cap(buf) {
-			buf = make([]byte, 0, max(size, 2*cap(m.payload)))
 		}
 		err = m.encode(w, buf, args)
 	}
@@ -64,6 +53,7 @@ func (m *message) encode(w *wire, buf []byte, v any) (err error) {
 type wire struct {
 	typ     reflect.Type // not a pointer
 	pointer bool         // the sender's values are pointers to typ
+	packed  bool         // a pointer to typ is a packed
 	codec   *labgob.Codec
 }
 
@@ -87,21 +77,18 @@ func wireFor(t reflect.Type) (*wire, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %v cannot be sent: %w", ErrBadType, t, err)
 	}
-	w, _ := wires.LoadOrStore(t, &wire{base, base != t, codec})
+	isPacked := reflect.PointerTo(base).Implements(reflect.TypeFor[packed]())
+	w, _ := wires.LoadOrStore(t, &wire{base, base != t, isPacked, codec})
 	return w.(*wire), nil
-}
-
-// sizeOf returns the size that v states if it is [Sized], or 0.
-func (w *wire) sizeOf(v any) int {
-	if s, ok := v.(Sized); ok && !(w.pointer && reflect.ValueOf(v).IsNil()) {
-		return max(s.EncodedSize(), 0)
-	}
-	return 0
 }
 
 // encode appends the encoding of v to dst.
 func (w *wire) encode(dst []byte, v any) (b []byte, err error) {
-	b, err = w.codec.Append(dst, v)
+	if w.packed {
+		b, err = w.pack(dst, v)
+	} else {
+		b, err = w.codec.Append(dst, v)
+	}
 	return b, unsendable(v, err)
 }
 
@@ -115,7 +102,12 @@ func unsendable(v any, err error) error {
 
 // decode decodes b into the value that v points to.
 func (w *wire) decode(b []byte, v any) (err error) {
-	if err = w.codec.Decode(b, v); err != nil {
+	if w.packed {
+		err = w.unpack(b, v)
+	} else {
+		err = w.codec.Decode(b, v)
+	}
+	if err != nil {
 		err = fmt.Errorf("%w: cannot decode a %v into a %T: %w", ErrBadType, w.typ, v, err)
 	}
 	return err

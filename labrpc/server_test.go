@@ -96,22 +96,41 @@ func TestHandlerOfAnInterfaceGetsTheTypeThatWasSentIfItFits(t *testing.T) {
 	})
 }
 
-// sized is Sized as a value.
-type sized struct{ X int }
+// Letter is a packed.
+type Letter struct{ B byte }
 
-func (s sized) EncodedSize() int { return s.X }
+func (l *Letter) AppendPacked(b []byte) []byte { return append(b, l.B) }
 
-func TestBufferHasTheSizeThatTheArgumentsState(t *testing.T) {
-	n := MakeNetwork()
-	defer n.Cleanup()
-	for args, least := range map[any]int{&Large{999}: 999, sized{999}: 999, sized{-1}: 0} {
-		c := newCall(n.Dial("a", "b"), "", args, new(int))
-		require.NoError(t, c.request.err)
-		require.GreaterOrEqual(t, cap(c.request.payload), least)
-		b, err := appendTyped(nil, args)
-		require.NoError(t, err)
-		require.GreaterOrEqual(t, cap(b), least)
+func (l *Letter) Unpack(b []byte) error {
+	if len(b) != 1 {
+		return errors.New("not one byte")
 	}
+	l.B = b[0]
+	return nil
+}
+
+type letters struct{}
+
+func (letters) Next(args Letter, reply *Letter)          { reply.B = args.B + 1 }
+func (letters) Other(_ *struct{ B byte }, reply *Letter) {}
+
+func TestPackedMessageEncodesItself(t *testing.T) {
+	inBothModes(t, Options{Mistaken: func(error) {}}, func(t *testing.T, n *Network) {
+		n.AddServer("b", serverOf(letters{}))
+		end := n.Dial("a", "b")
+		for _, args := range []any{Letter{'a'}, &Letter{'a'}, new(&Letter{'a'})} {
+			var reply Letter
+			require.NoError(t, end.Do("letters.Next", args, &reply))
+			require.Equal(t, Letter{'b'}, reply)
+			remote, err := appendTyped(nil, args)
+			require.NoError(t, err)
+			require.Equal(t, "a", string(remote))
+		}
+		require.EqualValues(t, 3*2, n.GetTotalBytes())
+		require.ErrorIs(t, end.Do("letters.Next", (*Letter)(nil), new(Letter)), ErrBadType)
+		require.ErrorIs(t, end.Do("letters.Other", Letter{}, new(Letter)), ErrBadType)
+		require.ErrorIs(t, end.Do("letters.Next", Letter{}, new(struct{ B byte })), ErrBadType)
+	})
 }
 
 func TestEachProblemIsReportedOnceAndInOnePlace(t *testing.T) {

@@ -29,7 +29,7 @@ const (
 	// largeBatch is the size from which appended entries become a block of their own, uncopied.
 	largeBatch = 2 << 10
 	// fullBlock is the size from which a block takes no more small batches.
-	fullBlock = 32 << 10
+	fullBlock = 30 << 10
 )
 
 // append appends entries. Only if they are a large batch does it keep their memory.
@@ -37,11 +37,8 @@ func (bs *blocks) append(entries Entries) {
 	if entries.Count == 0 {
 		return
 	}
-	isLarge, last := entries.Size() >= largeBatch, len(bs.list)-1
-	if isLarge || last < 0 || len(bs.list[last].encoded) >= fullBlock {
-		bs.list, last = append(bs.list, block{first: bs.count, offset: bs.bytes}), last+1
-	}
-	b := &bs.list[last]
+	isLarge := entries.Size() >= largeBatch
+	b := bs.blockFor(isLarge)
 	b.starts = entries.appendStarts(b.starts, len(b.encoded))
 	if isLarge {
 		b.encoded = slices.Clip(entries.Encoded)
@@ -50,6 +47,22 @@ func (bs *blocks) append(entries Entries) {
 	}
 	bs.count += entries.Count
 	bs.bytes += entries.Size()
+}
+
+// blockFor returns the block for the next batch, which may be a new one.
+func (bs *blocks) blockFor(isLarge bool) *block {
+	next := block{first: bs.count, offset: bs.bytes}
+	if !isLarge && len(bs.list) > 0 {
+		last := &bs.list[len(bs.list)-1]
+		if len(last.encoded) < fullBlock {
+			return last
+		}
+		// Only the first block begins small, so that a short log needs little memory.
+		next.encoded = make([]byte, 0, fullBlock+largeBatch)
+		next.starts = make([]int, 0, min(len(last.starts)+16, fullBlock/8))
+	}
+	bs.list = append(bs.list, next)
+	return &bs.list[len(bs.list)-1]
 }
 
 // truncate keeps the first count entries.

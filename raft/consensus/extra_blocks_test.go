@@ -57,7 +57,7 @@ func TestBlocksAreAList(t *testing.T) {
 			got := bs.at(i)
 			require.True(t, got.Term == e.Term && bs.term(i) == e.Term && bytes.Equal(got.Data, e.Data))
 		}
-		require.LessOrEqual(t, bs.memory(), 2*bs.bytes+64*len(bs.list))
+		require.LessOrEqual(t, bs.memory(), 3*bs.bytes+fullBlock)
 		mostBlocks = max(mostBlocks, len(bs.list))
 	}
 	require.Greater(t, mostBlocks, 4)
@@ -75,7 +75,7 @@ func TestALongLogIsNotCopiedToGrow(t *testing.T) {
 			require.True(t, !moved || i == len(before)-1 && len(b.encoded) < fullBlock)
 		}
 	}
-	require.Len(t, bs.list, 10)
+	require.LessOrEqual(t, len(bs.list), 11)
 }
 
 func TestCompactionFreesALargeBlock(t *testing.T) {

@@ -13,7 +13,7 @@ type onDisk struct{ *Node }
 
 func (n onDisk) step(ev Event) Output {
 	n.Step(n.now, ev)
-	return n.Take(false)
+	return *n.Take(false)
 }
 
 func (n onDisk) chunk(index, offset int, data string, done bool) Output {

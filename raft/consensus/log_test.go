@@ -99,7 +99,7 @@ func TestRecycledOutputIsEmptyAndBounded(t *testing.T) {
 	for size, kept := range map[int]int{4096: 4096, 4097: 0} {
 		n, used := newFollower(t, Config{}), make([]Apply, 1, size)
 		used[0].Entries = EntriesOf(Entry{})
-		n.Recycle(Output{Apply: used})
+		n.Recycle(&Output{Apply: used})
 		n.Take(false)
 		next := n.Take(false).Apply
 		require.Empty(t, next)

@@ -58,12 +58,6 @@ type AppendEntriesArgs struct {
 // last returns the index of the last entry.
 func (m *AppendEntriesArgs) last() int { return m.PrevLogIndex + m.Entries.Count }
 
-// EncodedSize implements labrpc.Sized.
-func (m *AppendEntriesArgs) EncodedSize() int { return messageOverhead + m.Entries.Size() }
-
-// messageOverhead is more than the encoded size of an append without entries.
-const messageOverhead = 100
-
 // AppendEntriesReply answers an AppendEntriesArgs. It is self-describing, so delayed and
 // duplicated replies are harmless.
 type AppendEntriesReply struct {

@@ -9,8 +9,8 @@ import (
 func checkedTake(n *Node, writing bool) (Output, error) {
 	s := beginStep(n)
 	out := n.Take(writing)
-	s.out = added(&s.was.out, &out)
-	s.writes(&out, writing)
+	s.out = added(s.was.out, out)
+	s.writes(out, writing)
 	s.must(n.wasMember == (s.was.wasMember || slices.ContainsFunc(n.configs,
 		func(c indexedConfig) bool { return c.has(n.cfg.ID) })), "a member remembers that it was")
 	s.must(len(out.Apply) == 0 || n.Status().Applied == out.Apply[len(out.Apply)-1].LastIndex,
@@ -31,7 +31,7 @@ func checkedTake(n *Node, writing bool) (Output, error) {
 		s.replicates(s.was.lead.peer(p.id), p)
 	}
 	s.must(n.Deadline() == due, "the deadline is that of the first timer")
-	return out, s.err("Take")
+	return *out, s.err("Take")
 }
 
 func (s *step) writes(out *Output, writing bool) {

@@ -24,6 +24,7 @@ type step struct {
 
 func beginStep(n *Node) *step {
 	was := *n
+	was.out = new(*n.out)
 	was.log.entries.list = slices.Clone(n.log.entries.list)
 	if n.isCandidate() {
 		was.votes = maps.Clone(n.votes)
@@ -58,7 +59,7 @@ func (s *step) err(input any) error {
 func checkedStep(n *Node, now time.Duration, ev Event) error {
 	s := beginStep(n)
 	n.Step(now, ev)
-	s.out = added(&s.was.out, &n.out)
+	s.out = added(s.was.out, n.out)
 	s.must(n.now == max(s.was.now, now), "the clock never goes back")
 	switch ev := ev.(type) {
 	case Tick:

@@ -83,6 +83,10 @@ func (r *Reader) Uint32() uint32 {
 
 // Uvarint reads an unsigned varint.
 func (r *Reader) Uvarint() uint64 {
+	if b := r.rest; len(b) > 0 && b[0] < 0x80 && !r.failed { // most numbers are small
+		r.rest = b[1:]
+		return uint64(b[0])
+	}
 	v, n := binary.Uvarint(r.rest)
 	if r.failed || n <= 0 {
 		r.failed = true

@@ -1,0 +1,40 @@
+package labrpc
+
+import (
+	"errors"
+	"reflect"
+)
+
+// A packed is a pointer to a message that encodes itself, as Raft's appends do. Unlike a message
+// that labgob encodes, it can be received only by the same type.
+type packed interface {
+	// AppendPacked appends the encoding to b. Equal values have equal encodings.
+	AppendPacked(b []byte) []byte
+	// Unpack replaces the value. b is untrusted, may be from another build, and is not retained.
+	Unpack(b []byte) error
+}
+
+// pack appends the encoding of v, whose type is packed or leads to one.
+func (w *wire) pack(dst []byte, v any) ([]byte, error) {
+	value := reflect.ValueOf(v)
+	if p, ok := v.(packed); ok && w.pointer && !value.IsNil() {
+		return p.AppendPacked(dst), nil
+	}
+	for value.Kind() == reflect.Pointer {
+		value = value.Elem()
+	}
+	if !value.IsValid() {
+		return dst, errors.New("a nil pointer")
+	}
+	copied := reflect.New(w.typ)
+	copied.Elem().Set(value)
+	return copied.Interface().(packed).AppendPacked(dst), nil
+}
+
+// unpack decodes what pack has appended into the value that v points to.
+func (w *wire) unpack(b []byte, v any) error {
+	if p, ok := v.(packed); ok && reflect.TypeOf(v).Elem() == w.typ {
+		return p.Unpack(b)
+	}
+	return errors.New("only its own type can decode it")
+}
