@@ -22,10 +22,10 @@
 //     commands again.
 //   - Safety, including that of ReadIndex, does not depend on timing. Only progress does. The
 //     exception is [Config].LeaseDrift, which is off unless you set it.
-//   - Start may wait for a disk write in progress, and under overload. Apart from that, only
-//     Snapshot, ReadIndex, TransferLeadership and Change wait for the disk or the network. All
-//     methods return when the peer is killed, or its disk hangs: see [ErrDiskHung]. The exception
-//     is a Snapshot that is writing to a [Spooler].
+//   - Start usually returns at once, but may wait for a disk write, and under overload. Apart from
+//     that, only Snapshot, ReadIndex, TransferLeadership and Change wait for the disk or the
+//     network. All methods return when the peer is killed, or its disk hangs: see [ErrDiskHung].
+//     The exception is a Snapshot that is writing to a [Spooler].
 //   - Wrong addresses, disks and settings are refused, as far as they can be detected: see
 //     main/docs/reference/operating.md.
 //
@@ -91,8 +91,12 @@
 //     gets a snapshot.
 //   - During a long write, such as that of one huge command, a timer sends the heartbeats.
 //
-// [Raft.Offer] and [Raft.Next] use the same two queues as Start and applyCh, but don't switch
-// goroutines for each command. Package rsm uses them.
+// # Batches
+//
+// Little is done for each command. Start and [Raft.Offer] copy it into the intake, where it gets
+// its index and its only encoding ([consensus.Entries]). The log, the messages, the records on the
+// disk and the queue of the service then pass on whole batches of these bytes. A service that takes
+// them with [Raft.NextRaw], as package rsm does, needs no channel and no allocation either.
 //
 // # Determinism
 //

@@ -28,8 +28,8 @@ type block struct {
 const (
 	// largeBatch is the size from which appended entries become a block of their own, uncopied.
 	largeBatch = 2 << 10
-	// fullBlock is the size from which a block takes no more small batches.
-	fullBlock = 30 << 10
+	// fullBlock is the size up to which a block takes small batches.
+	fullBlock = 16 << 10
 )
 
 // append appends entries. Only if they are a large batch does it keep their memory.
@@ -37,32 +37,19 @@ func (bs *blocks) append(entries Entries) {
 	if entries.Count == 0 {
 		return
 	}
-	isLarge := entries.Size() >= largeBatch
-	b := bs.blockFor(isLarge)
+	isLarge, last := entries.Size() >= largeBatch, len(bs.list)-1
+	if isLarge || last < 0 || len(bs.list[last].encoded)+entries.Size() > fullBlock {
+		bs.list, last = append(bs.list, block{first: bs.count, offset: bs.bytes}), last+1
+	}
+	b := &bs.list[last]
 	b.starts = entries.appendStarts(b.starts, len(b.encoded))
 	if isLarge {
 		b.encoded = slices.Clip(entries.Encoded)
 	} else {
-		b.encoded = append(b.encoded, entries.Encoded...)
+		b.add(entries.Encoded)
 	}
 	bs.count += entries.Count
 	bs.bytes += entries.Size()
-}
-
-// blockFor returns the block for the next batch, which may be a new one.
-func (bs *blocks) blockFor(isLarge bool) *block {
-	next := block{first: bs.count, offset: bs.bytes}
-	if !isLarge && len(bs.list) > 0 {
-		last := &bs.list[len(bs.list)-1]
-		if len(last.encoded) < fullBlock {
-			return last
-		}
-		// Only the first block begins small, so that a short log needs little memory.
-		next.encoded = make([]byte, 0, fullBlock+largeBatch)
-		next.starts = make([]int, 0, min(len(last.starts)+16, fullBlock/8))
-	}
-	bs.list = append(bs.list, next)
-	return &bs.list[len(bs.list)-1]
 }
 
 // truncate keeps the first count entries.
@@ -151,6 +138,14 @@ func (bs *blocks) offset(position int) int {
 	}
 	b := &bs.list[bs.find(position)]
 	return b.offset + b.start(position)
+}
+
+// add copies a small batch into b, which grows faster than it would by append.
+func (b *block) add(encoded []byte) {
+	if size := len(b.encoded) + len(encoded); size > cap(b.encoded) {
+		b.encoded = append(make([]byte, 0, min(4*size, fullBlock)), b.encoded...)
+	}
+	b.encoded = append(b.encoded, encoded...)
 }
 
 // start returns where in b the entry at a position begins, or would begin.

@@ -57,7 +57,7 @@ func TestBlocksAreAList(t *testing.T) {
 			got := bs.at(i)
 			require.True(t, got.Term == e.Term && bs.term(i) == e.Term && bytes.Equal(got.Data, e.Data))
 		}
-		require.LessOrEqual(t, bs.memory(), 3*bs.bytes+fullBlock)
+		require.LessOrEqual(t, bs.memory(), 4*bs.bytes)
 		mostBlocks = max(mostBlocks, len(bs.list))
 	}
 	require.Greater(t, mostBlocks, 4)
