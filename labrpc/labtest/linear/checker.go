@@ -22,7 +22,7 @@ type checker struct {
 	firstPanic atomic.Value // contract.Message that describes the model's first panic
 
 	// abortCtx is canceled if the model's Step calls runtime.Goexit. The search must then be
-	// abandoned, because porcupine would wait forever for the goroutine that exited.
+	// abandoned, because the goroutine that exited will never report a result.
 	abortCtx context.Context
 	abort    context.CancelFunc
 }

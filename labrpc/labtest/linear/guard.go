@@ -13,7 +13,7 @@ var stepExited = contract.Say(
 	"Step has ended its goroutine, as t.Fatal does. Let it return false.")
 
 // guardModel returns a copy of model whose functions recover from panics, and record the first
-// panic in c.firstPanic. This is needed because porcupine calls the functions on its own
+// panic in c.firstPanic. This is needed because a search calls the functions on its own
 // goroutines, where an unrecovered panic would end the process. A step that panics counts as
 // illegal.
 func (c *checker) guardModel(model porcupine.Model) porcupine.Model {

@@ -1,5 +1,6 @@
 // Package linear checks whether a history of concurrent client operations is linearizable, and
-// explains any violation. The search itself is done by github.com/anishathalye/porcupine.
+// explains any violation. It takes the models of github.com/anishathalye/porcupine, and uses the
+// same search algorithm.
 package linear
 
 import (

@@ -11,7 +11,7 @@ import (
 
 // This file implements a pruned search for histories with many open (unanswered) operations.
 //
-// In porcupine's plain search, each open operation can double the work, even if no client observed
+// In the plain search, each open operation can double the work, even if no client observed
 // its effect, as with a write that was overwritten. The pruned search adds an end marker after all
 // answered operations. It places an open operation before the marker only if
 //

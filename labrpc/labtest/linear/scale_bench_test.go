@@ -9,6 +9,7 @@ import (
 )
 
 // BenchmarkScale checks histories of the usual size, and with one dimension ten times as large.
+// The search is exponential in overlap, and an explanation bisects the history.
 func BenchmarkScale(b *testing.B) {
 	model := register
 	model.Partition = func(ops []porcupine.Operation) (parts [][]porcupine.Operation) {

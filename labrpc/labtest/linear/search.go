@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 	"sync/atomic"
-	"time"
 
 	"github.com/anishathalye/porcupine"
 )
@@ -15,28 +14,28 @@ type searchMode int
 
 const (
 	resultOnly searchMode = iota // only whether the history is linearizable
-	withOrders                   // also the longest linearizations, complete or partial
+	withOrders                   // also the longest linearizations; for one partition only
 )
 
 // A searchOutcome is the outcome of a search for a linearization.
 type searchOutcome struct {
 	result   porcupine.CheckResult
-	info     porcupine.LinearizationInfo // set only in the mode withOrders
-	isPruned bool                        // whether the search skipped redundant orders
+	paths    []*path // set only in the mode withOrders
+	isPruned bool    // whether the search skipped redundant orders
 }
 
 // orders returns the complete and partial linearizations that the search found.
 func (s searchOutcome) orders() [][]porcupine.Operation {
 	var orders [][]porcupine.Operation
-	for _, order := range slices.Concat(s.info.PartialLinearizationsOperations()...) {
+	for _, p := range s.paths {
+		order := p.operations()
 		if s.isPruned {
 			order = removeEndMarker(order)
 		}
 		unmarkTies(order)
 		orders = append(orders, order)
 	}
-	// Sort for a deterministic result, because porcupine collects the orders in a map.
-	slices.SortFunc(orders, func(a, b []porcupine.Operation) int {
+	slices.SortStableFunc(orders, func(a, b []porcupine.Operation) int {
 		return slices.CompareFunc(a, b, func(x, y porcupine.Operation) int {
 			return cmp.Or(cmp.Compare(x.Call, y.Call), cmp.Compare(x.ClientId, y.ClientId),
 				cmp.Compare(x.Return, y.Return))
@@ -74,7 +73,7 @@ const (
 	maxStepsPerRound      = 4_000_000 // the step limit beyond which the rounds end
 )
 
-// alternateSearches runs porcupine's plain search, the pruned search, or both. The pruned search,
+// alternateSearches runs the plain search, the pruned search, or both. The pruned search,
 // [checker.searchPruned], skips orders in which an unanswered operation has no visible effect.
 //
 // If many operations are open (unanswered), either search can be far faster than the other. So the
@@ -84,7 +83,7 @@ const (
 func (c *checker) alternateSearches(parts [][]porcupine.Operation, mode searchMode) searchOutcome {
 	ops := slices.Concat(parts...)
 	if countOpen(ops) <= maxOpenForPlainSearch {
-		return c.searchWindowsFirst(c.model, c.model, parts, mode)
+		return c.searchParts(c.model, c.model, parts, mode)
 	}
 	steps := int64(initialStepsPerOp * len(ops))
 	for {
@@ -96,7 +95,7 @@ func (c *checker) alternateSearches(parts [][]porcupine.Operation, mode searchMo
 		}
 		steps *= stepGrowthFactor
 		if steps > maxStepsPerRound {
-			return c.searchWindowsFirst(c.model, c.model, parts, mode)
+			return c.searchParts(c.model, c.model, parts, mode)
 		}
 	}
 }
@@ -107,21 +106,20 @@ type stepLimit struct {
 	illegalPerStep int64 // this many rejected steps count as one step; 0 is treated as 1
 }
 
-// searchWithLimit looks for a linearization of each partition under model. If the search exceeds
-// limit, finished is false and the outcome is not reliable.
-func (c *checker) searchWithLimit(limit stepLimit, model porcupine.Model,
-	parts [][]porcupine.Operation, mode searchMode) (outcome searchOutcome, finished bool) {
+// apply returns a copy of model that rejects every step once the limit is exceeded, which ends a
+// search quickly. exceeded reports whether that has happened.
+func (l stepLimit) apply(model porcupine.Model) (limited porcupine.Model, exceeded func() bool) {
 	// The budget is measured in rejected steps. An accepted step or a comparison costs fullCost.
 	const illegalCost = 1
-	fullCost := max(limit.illegalPerStep, 1)
+	fullCost := max(l.illegalPerStep, 1)
 	var budget atomic.Int64
-	budget.Store(limit.steps * fullCost)
+	budget.Store(l.steps * fullCost)
 
-	limited := model
+	limited = model
 	limited.StepContext = func(ctx context.Context, state, input, output any) (bool, any) {
 		remaining := budget.Add(-illegalCost)
 		if remaining < 0 {
-			return false, nil // Once every step is illegal, porcupine gives up quickly.
+			return false, nil
 		}
 		legal, next := model.StepContext(ctx, state, input, output)
 		if legal {
@@ -133,38 +131,75 @@ func (c *checker) searchWithLimit(limit stepLimit, model porcupine.Model,
 		budget.Add(-fullCost)
 		return model.Equal(a, b)
 	}
-
-	outcome = c.searchWindowsFirst(model, limited, parts, mode)
-	return outcome, budget.Load() >= 0
+	return limited, func() bool { return budget.Load() < 0 }
 }
 
-// runPorcupine runs porcupine on the given partitions. The result is Unknown if the checker's
-// deadline passes or the checker is aborted.
-func (c *checker) runPorcupine(model porcupine.Model, parts [][]porcupine.Operation,
-	mode searchMode) searchOutcome {
-	timeout := time.Until(c.deadline)
-	if timeout <= 0 || c.abortCtx.Err() != nil {
-		return searchOutcome{result: porcupine.Unknown}
+// searchWithLimit looks for a linearization of each partition under model. If the search exceeds
+// limit, finished is false and the outcome is not reliable.
+func (c *checker) searchWithLimit(limit stepLimit, model porcupine.Model,
+	parts [][]porcupine.Operation, mode searchMode) (outcome searchOutcome, finished bool) {
+	limited, exceeded := limit.apply(model)
+	outcome = c.searchParts(model, limited, parts, mode)
+	return outcome, !exceeded()
+}
+
+// searchParts searches the partitions concurrently until one fails. The result is Unknown if the
+// checker's deadline passes or the checker is aborted.
+//
+// A long partition is first searched window by window, with windowModel. If that fails, the whole
+// partition is searched with fullModel. There are two models because fullModel may enforce a step
+// limit, which the windows must not use up.
+func (c *checker) searchParts(windowModel, fullModel porcupine.Model,
+	parts [][]porcupine.Operation, mode searchMode) searchOutcome {
+	ctx, cancel := context.WithDeadline(c.abortCtx, c.deadline)
+	defer cancel()
+	outcomes := make(chan searchOutcome, len(parts))
+	for _, part := range parts {
+		part := slices.Clone(part) // The goroutine may outlive this call.
+		go func() {
+			useWindows := mode == resultOnly && len(part) > windowSize
+			if useWindows && linearizesByWindows(ctx, windowModel, part) {
+				outcomes <- searchOutcome{result: porcupine.Ok}
+				return
+			}
+			outcomes <- searchWhole(ctx, fullModel, part, mode)
+		}()
 	}
 
-	// porcupine has no parameter for a history that is already partitioned. So pass a nil history,
-	// and a Partition function that returns parts.
-	model.Partition = func([]porcupine.Operation) [][]porcupine.Operation { return parts }
-	done := make(chan searchOutcome, 1)
-	go func() {
-		var outcome searchOutcome
-		if mode == withOrders {
-			outcome.result, outcome.info = porcupine.CheckOperationsVerbose(model, nil, timeout)
-		} else {
-			outcome.result = porcupine.CheckOperationsTimeout(model, nil, timeout)
+	outcome := searchOutcome{result: porcupine.Ok}
+	for range parts {
+		select {
+		case outcome = <-outcomes:
+		case <-ctx.Done(): // The model's Step may never return.
+			outcome = searchOutcome{result: porcupine.Unknown}
 		}
-		done <- outcome
-	}()
-
-	select {
-	case outcome := <-done:
-		return outcome
-	case <-c.abortCtx.Done():
-		return searchOutcome{result: porcupine.Unknown}
+		if outcome.result != porcupine.Ok {
+			break
+		}
 	}
+	return outcome
+}
+
+// searchWhole looks for a linearization of one partition, without windows.
+func searchWhole(ctx context.Context, model porcupine.Model, part []porcupine.Operation,
+	mode searchMode) searchOutcome {
+	w := newWalk(model, part)
+	if mode == resultOnly {
+		return searchOutcome{result: w.extendTo(ctx, len(part))}
+	}
+	w.longest = map[*event]*path{}
+	outcome := searchOutcome{result: w.extendTo(ctx, len(part))}
+	switch outcome.result {
+	case porcupine.Ok:
+		outcome.paths = []*path{w.path}
+	case porcupine.Illegal:
+		isListed := map[*path]bool{nil: true}
+		for e := w.unplaced.next; e != w.unplaced; e = e.next {
+			if p := w.longest[e]; !isListed[p] {
+				isListed[p] = true
+				outcome.paths = append(outcome.paths, p)
+			}
+		}
+	}
+	return outcome
 }

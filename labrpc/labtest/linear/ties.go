@@ -12,7 +12,7 @@ import (
 // A tie is a pair of operations by one client in which the second is called at the same timestamp
 // at which the first returns.
 //
-// The two operations must be linearized in that order, but porcupine treats them as concurrent.
+// The two operations must be linearized in that order, but a walk treats them as concurrent.
 // Shifting a timestamp could wrongly order the operations of other clients as well. So this file
 // wraps the model. The wrapper rejects the second operation until the first has been placed in the
 // linearization.
@@ -99,7 +99,7 @@ type tieState struct {
 	state any // state of the wrapped model
 	// latestTie holds, for each client, the number of the latest tie that has begun. A tie begins
 	// when its first operation is placed. Equal and Hash can ignore this map, because it is
-	// determined by the set of placed operations, and porcupine already compares those sets.
+	// determined by the set of placed operations, and a walk already compares those sets.
 	latestTie map[int]int
 }
 

@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"testing"
 	"time"
+	"weak"
 
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
@@ -34,7 +35,7 @@ func TestWindowsAgreeWithPorcupine(t *testing.T) {
 		history[at].Input, history[at].Output = 0, history[at-seed%4].Output
 		ops, c := toPorcupine(history), newChecker(register, time.Minute)
 		legal := porcupine.CheckOperations(register, ops)
-		require.Equal(t, legal, c.linearizesByWindows(c.model, ops), "seed %d", seed)
+		require.Equal(t, legal, linearizesByWindows(t.Context(), c.model, ops), "seed %d", seed)
 		seen[legal]++
 	}
 	require.Greater(t, min(seen[true], seen[false]), 5)
@@ -53,16 +54,27 @@ func TestLateAnswerRevisesAnEarlyWindow(t *testing.T) {
 	require.Same(t, last, Judge(register, history, time.Minute).Wrong)
 }
 
-func TestMemoryGrowsWithTheHistory(t *testing.T) {
-	allocated := func(n int) uint64 {
-		history := busyRegister(1, n, 2, 0)
-		var before, after runtime.MemStats
-		runtime.ReadMemStats(&before)
-		require.Zero(t, Judge(register, history, time.Minute))
-		runtime.ReadMemStats(&after)
-		return after.TotalAlloc - before.TotalAlloc
-	}
-	require.Less(t, allocated(30_000), 15*allocated(3000))
+func TestWindowsLetGoOfEarlierStates(t *testing.T) {
+	const n = 5 * windowSize
+	var states []weak.Pointer[[64]byte]
+	kept := 0
+	model := porcupine.Model{Init: func() any { return nil },
+		Step: func(_, _, _ any) (bool, any) {
+			state := new([64]byte)
+			states = append(states, weak.Make(state))
+			if len(states) == n {
+				runtime.GC()
+				for _, s := range states {
+					if s.Value() != nil {
+						kept++
+					}
+				}
+			}
+			return true, state
+		}}
+	require.Zero(t, Judge(model, busyRegister(1, n, 1, 0), time.Minute))
+	require.Positive(t, kept)
+	require.LessOrEqual(t, kept, windowSize)
 }
 
 func TestSlowPartDoesNotHideAnIllegalOne(t *testing.T) {
