@@ -73,9 +73,9 @@ func findProofOfWork(
 // Step 4: "When a node finds a proof-of-work, it broadcasts the block to all nodes."
 
 // onProofOfWork handles a block that this node has mined. The block takes the same way as a block
-// from a peer: acceptBlock checks it and makes it the tip, and onNewTip calls broadcastBlock.
+// from a peer: acceptBlocks checks it and makes it the tip, and onNewTip calls broadcastBlock.
 func (n *Node) onProofOfWork(block *ledger.CheckedBlock) error {
-	err := n.acceptBlock(block)
+	err := n.acceptBlocks(block)
 	// The node refuses its own block as too new if the chain's dates are far ahead of its clock.
 	n.warnOfClock(&n.ownClockWarning, n.cfg.Name, err)
 	if n.chain.Err() == nil { // the disk has not failed
@@ -86,7 +86,7 @@ func (n *Node) onProofOfWork(block *ledger.CheckedBlock) error {
 }
 
 // broadcastBlock announces a new tip to all peers. The peers download the block (blockrelay.go)
-// and call acceptBlock, which broadcasts it to their own peers.
+// and call acceptBlocks, which broadcasts it to their own peers.
 func (n *Node) broadcastBlock(tip *headers.Entry) {
 	for _, p := range n.peers {
 		n.announceTip(p, tip)
@@ -95,16 +95,16 @@ func (n *Node) broadcastBlock(tip *headers.Entry) {
 
 // Step 5: "Nodes accept the block only if all transactions in it are valid and not already spent."
 
-// acceptBlock gives a block to the ledger, which applies the paper's rules: the tip moves to the
+// acceptBlocks gives blocks to the ledger, which applies the paper's rules: the tip moves to the
 // valid chain with the most work, and stays where it is in a tie (ledger/reorg.go). A block with
 // no more work than the tip is only stored, "in case it becomes longer"; usually the node fetches
-// just its header (requestBlocks).
+// just its header (requestBlocks). There is one block, unless the node is catching up.
 //
 // A CheckedBlock need not be valid: it carries the verdict of the checks that need no chain. The
-// error is the rule that the block breaks, or a failure of the disk, which n.chain.Err also
+// error is the rule that a block breaks, or a failure of the disk, which n.chain.Err also
 // reports and which stops the node.
-func (n *Node) acceptBlock(block *ledger.CheckedBlock) error {
-	change, err := n.chain.AddChecked(block, n.unixTime())
+func (n *Node) acceptBlocks(blocks ...*ledger.CheckedBlock) error {
+	change, err := n.chain.AddChecked(n.unixTime(), blocks...)
 	if n.chain.Err() == nil && len(change.Connected) > 0 {
 		n.onNewTip(change)
 	}

@@ -20,7 +20,7 @@ import (
 //	                  ── headers ──▶           onHeaders
 //	                                         only if the sender's chain has more work:
 //	Node.GetBlocks    ◀── GetBlocks ──         requestBlocks
-//	                  ── blocks ──▶            onBlocks, processBlocks, acceptBlock
+//	                  ── blocks ──▶            onBlocks, processBlocks, acceptBlocks
 
 // announceTip sends the header of the tip to p, unless p is known to have that block: p.best
 // is the block with the most work that p has shown, and p has all ancestors of p.best, too.
@@ -137,47 +137,55 @@ func (n *Node) onBlocks(p *peer, req *request, r *BlocksReply) {
 		p.best = n.lastComplete(p.best)
 		n.requestHeaders(p)
 	}
-	n.processBlocks(p, req, req.hashes, r.Blocks)
+	n.processBlocks(p, req, r.Blocks)
 }
 
-// processBlocks decodes blocks[0], verifies its signatures, passes it to acceptBlock, and
-// continues with the remaining blocks. Their hashes must occur in expected, in the same order.
-// Decoding and verifying may take long, so runTask may run them outside the loop. It then calls
-// its last argument on the loop: read each such function as the next statement.
-func (n *Node) processBlocks(p *peer, req *request, expected []consensus.Hash, blocks [][]byte) {
-	finish := func() {
-		n.endRequest(p, req)
-		n.requestBlocksFromAll()
+// processBlocks decodes the blocks of a reply, verifies their signatures, and passes them to
+// acceptBlocks. Decoding and verifying may take long, so runTask may run them outside the loop. It
+// then calls its last argument on the loop: read each such function as the next statement.
+func (n *Node) processBlocks(p *peer, req *request, encoded [][]byte) {
+	var blocks []*ledger.CheckedBlock
+	var decodeErr error
+	decode := func() { blocks, decodeErr = decodeBlocks(n.cfg.Params, encoded, req.hashes) }
+	size := 0
+	for _, b := range encoded {
+		size += len(b)
 	}
-	if len(blocks) == 0 {
-		finish()
-		return
-	}
-	var block *ledger.CheckedBlock
-	var err error
-	decode := func() { block, err = ledger.DecodeChecked(n.cfg.Params, blocks[0]) }
-	size := min(len(blocks[0]), n.cfg.Params.MaxBlockBytes)
 	n.runTask(&n.tasks.blocks, costOfBytes(size), decode, func() {
-		if err == nil && !slices.Contains(expected, block.Hash()) {
-			err = consensus.Broken(ledger.ErrDecode, "block %v was not asked for", block.Hash())
-		}
-		if err != nil {
-			n.ban(p, err)
-			finish()
-			return
-		}
-		rest := expected[slices.Index(expected, block.Hash())+1:]
-		signatures := n.chain.Signatures(block) // Verify caches its results for acceptBlock
+		signatures := n.chain.Signatures(blocks...) // Verify caches its results for acceptBlocks
 		n.runTask(&n.tasks.blocks, signatures.Len(), signatures.Verify, func() {
-			err := n.acceptBlock(block)
-			if senderIsToBlame(err) {
+			err := n.acceptBlocks(blocks...)
+			switch {
+			case n.chain.Err() != nil:
+				return
+			case senderIsToBlame(err):
 				n.ban(p, err)
-				finish()
-			} else if n.chain.Err() == nil {
-				n.processBlocks(p, req, rest, blocks[1:])
+			case decodeErr != nil:
+				n.ban(p, decodeErr)
 			}
+			n.endRequest(p, req)
+			n.requestBlocksFromAll()
 		})
 	})
+}
+
+// decodeBlocks decodes blocks whose hashes must occur in expected, in the same order. With an
+// error, it returns the blocks before the wrong one.
+func decodeBlocks(params *consensus.Params, encoded [][]byte,
+	expected []consensus.Hash) (blocks []*ledger.CheckedBlock, err error) {
+	for _, b := range encoded {
+		block, err := ledger.DecodeChecked(params, b)
+		if err != nil {
+			return blocks, err
+		}
+		i := slices.Index(expected, block.Hash())
+		if i < 0 {
+			return blocks,
+				consensus.Broken(ledger.ErrDecode, "block %v was not asked for", block.Hash())
+		}
+		blocks, expected = append(blocks, block), expected[i+1:]
+	}
+	return blocks, nil
 }
 
 // poll makes up for lost announcements. From time to time, the node repeats its own announcements

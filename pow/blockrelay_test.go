@@ -122,7 +122,39 @@ func TestPeersShareADownload(t *testing.T) {
 		require.Equal(r, PeerStatus{Name: "p0", Headers: 30, Blocks: 0}, all[0])
 
 		peers[0].sendBlocks("m1 m2")
-		r.expect("moved m1", "moved m4", "p0 GetBlocks m17 m18", "p1 GetBlocks m19 m20")
+		r.expect("moved m4", "p0 GetBlocks m17 m18", "p1 GetBlocks m19 m20")
+	})
+}
+
+// A node that catches up must not wait for its disk after each block.
+func TestBlocksOfAReplyShareASync(t *testing.T) {
+	disk := &memoryDisk{}
+	onRig(t, Config{Disk: disk}, func(r *rig) {
+		r.branch("m", "g", 4)
+		r.giveHeaders(seq("m", 1, 4))
+		a := r.join("a")
+		a.announce("m4")
+		r.expect("a GetBlocks m1 m2 m3 m4")
+		before := disk.syncs
+		a.sendBlocks("m1 m2 m3 m4")
+		r.expect("moved m4")
+		require.Equal(r, 1, disk.syncs-before)
+	})
+}
+
+// A block that the node has got meanwhile hides neither the valid blocks after it nor the lie.
+func TestReplyWithAKnownAValidAndAnInvalidBlock(t *testing.T) {
+	onRig(t, Config{}, func(r *rig) {
+		r.branch("m", "g", 2)
+		r.block("m3", "m2", greedy)
+		r.branch("m", "m3", 4)
+		r.giveHeaders(seq("m", 1, 4))
+		a := r.join("a")
+		a.announce("m4")
+		r.give("m1")
+		a.sendBlocks("m1 m2 m3 m4")
+		r.expect("moved m2", "refused a", "banned a")
+		require.NotErrorIs(r, r.events[1].Err, consensus.ErrBadPrev, "it is about m3, not m4")
 	})
 }
 

@@ -293,7 +293,7 @@ func (r *rig) withoutWork(name, original string) {
 func (r *rig) accept(blocks string) {
 	r.do(func() {
 		for _, name := range strings.Fields(blocks) {
-			_ = r.n.acceptBlock(ledger.Checked(r.n.cfg.Params, r.blocks[name]))
+			_ = r.n.acceptBlocks(ledger.Checked(r.n.cfg.Params, r.blocks[name]))
 		}
 	})
 }

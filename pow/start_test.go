@@ -21,6 +21,7 @@ import (
 type memoryDisk struct {
 	files               map[string][]byte
 	writes, reads       int
+	syncs               int
 	failWrite, failRead int
 }
 
@@ -41,7 +42,11 @@ func (d *memoryDisk) Append(file string, b []byte) error {
 	return d.Replace(map[string][]byte{file: append(d.files[file], b...)})
 }
 
-func (d *memoryDisk) Sync() error          { return d.Replace(nil) }
+func (d *memoryDisk) Sync() error {
+	d.syncs++
+	return d.Replace(nil)
+}
+
 func (d *memoryDisk) Size(file string) int { return len(d.files[file]) }
 
 func (d *memoryDisk) Read(file string) ([]byte, bool) {
@@ -237,7 +242,8 @@ func TestFailedSnapshotAnnouncesNoTip(t *testing.T) {
 		r.branch("m", "g", 1)
 		r.join("a")
 		block := ledger.Checked(rigParams(), r.blocks["m1"])
-		require.ErrorIs(r, r.n.onLoop(func() error { return r.n.acceptBlock(block) }), errDisk)
+		accept := func() error { return r.n.acceptBlocks(block) }
+		require.ErrorIs(r, r.n.onLoop(accept), errDisk)
 		r.expect("failed")
 		require.Equal(r, 1, chain.Height())
 	})

@@ -160,7 +160,7 @@ func (p *player) mine(names []string) {
 			p.mu.Lock()
 			p.names[b.Hash()] = fmt.Sprintf("%d-%s", n.chain.Height()+1, n.cfg.Name)
 			p.mu.Unlock()
-			return n.acceptBlock(ledger.Checked(n.cfg.Params, b))
+			return n.acceptBlocks(ledger.Checked(n.cfg.Params, b))
 		}))
 	}
 	time.Sleep(time.Minute)

@@ -122,14 +122,24 @@ func (p *Pool) Signatures(t *Tx) (*Signatures, error) {
 	return s, nil
 }
 
-// Signatures returns the signatures of a block. It omits transactions that spend coins which do
-// not exist at the tip, as in blocks of a branch: those are verified when the branch is connected.
-func (c *Chain) Signatures(k *CheckedBlock) *Signatures {
+// Signatures returns the signatures of some blocks, the lowest first. It omits transactions that
+// spend coins which neither exist at the tip nor come from these blocks, as in blocks of a branch:
+// those are verified when the branch is connected.
+func (c *Chain) Signatures(blocks ...*CheckedBlock) *Signatures {
 	s := &Signatures{params: c.cfg.Params, cache: c.cfg.Sigs}
-	if k.err != nil {
-		return s
+	made := map[consensus.Hash]*Tx{}
+	for _, k := range blocks {
+		if k.err != nil {
+			break // as AddChecked does
+		}
+		s.addBlock(k, c.utxo, made)
 	}
-	made := make(map[consensus.Hash]*Tx, len(k.ids)) // earlier transactions of the block
+	return s
+}
+
+// addBlock adds the transactions of a block whose coins are in utxo, or are outputs of the earlier
+// transactions in made. It enters the block's own transactions in made.
+func (s *Signatures) addBlock(k *CheckedBlock, utxo *UTXO, made map[consensus.Hash]*Tx) {
 next:
 	for i, t := range k.block.Txs {
 		made[k.ids[i]] = t
@@ -139,7 +149,7 @@ next:
 			if from := made[prev.Tx]; from != nil &&
 				int64(prev.Index) < int64(len(from.Outputs)) {
 				spent[n].Owner = from.Outputs[prev.Index].Owner
-			} else if coin, ok := c.utxo.Coin(prev); ok {
+			} else if coin, ok := utxo.Coin(prev); ok {
 				spent[n] = coin
 			} else {
 				continue next
@@ -149,7 +159,6 @@ next:
 			s.add(t, k.ids[i], spent)
 		}
 	}
-	return s
 }
 
 // checkSignatures checks that the owner of each spent coin has signed.

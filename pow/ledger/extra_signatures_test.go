@@ -70,9 +70,20 @@ func TestSignaturesInAdvance(t *testing.T) {
 	bad, known = w.chain.cfg.Sigs.verdict(next.ID())
 	require.True(t, known)
 	require.Equal(t, 1, bad)
-	_, err = w.chain.AddChecked(checked, late)
+	_, err = w.chain.AddChecked(late, checked)
 	require.ErrorIs(t, err, ErrSignature)
 	require.ErrorContains(t, err, "input 1 of "+next.ID().String())
+}
+
+// Otherwise the node would verify on its loop what a reply's later blocks spend from earlier ones.
+func TestSignaturesInAdvanceSpanBlocks(t *testing.T) {
+	w := newWorld(t)
+	tip := w.grow(w.chain.Tip(), 5)
+	pay := w.pay(alice, outs(w.coinbase(w.chain.At(1))), Output{50 * coin, bob.key})
+	next := w.pay(bob, outs(OutPoint{Tx: pay.ID()}), Output{50 * coin, alice.key})
+	first, second := Checked(w.p, w.build(tip, 0, pay)), Checked(w.p, w.build(tip, 0, next))
+	require.Zero(t, w.chain.Signatures(second).Len())
+	require.Equal(t, 2, w.chain.Signatures(first, second).Len())
 }
 
 // TestTrueCause: the error for a block that is refused because of its ancestors contains their

@@ -281,3 +281,18 @@ func TestRecoveredTipSurvivesPowerFailure(t *testing.T) {
 		require.Equal(t, shown.Tip().Hash, c.Tip().Hash, "killed in write %d", at)
 	}
 }
+
+func TestChainThatCatchesUpWritesASnapshotOnlyNearTheEnd(t *testing.T) {
+	source, d := newWorld(t), newDisk()
+	tip := source.grow(source.chain.Tip(), 20)
+	w := openWorld(t, source.p, d)
+	for height := 1; height <= tip.Height; height++ {
+		_, err := w.chain.AddHeader(&tip.Ancestor(height).Header, late)
+		require.NoError(t, err)
+	}
+	for height := 1; height <= tip.Height; height++ {
+		w.add(source.chain.Block(tip.Ancestor(height).Hash))
+		nearTheEnd := tip.Height-height < w.chain.cfg.SnapshotEvery
+		require.Equal(t, nearTheEnd, d.files[coinsFile] != nil, "at height %d", height)
+	}
+}

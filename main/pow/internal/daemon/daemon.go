@@ -44,6 +44,10 @@ func Params() *consensus.Params {
 	return p.WithGenesis(consensus.LabEpoch, 0x1f0fffff)
 }
 
+// limits differ from the defaults for a node that catches up. Most blocks of this network are
+// nearly empty, and each reply with blocks costs a round trip and a sync.
+var limits = pow.Limits{Poll: 2 * time.Second, Blocks: 128}
+
 // Config describes a node. Where a name or an address is empty, that of the last start holds.
 type Config struct {
 	Dir       string
@@ -182,7 +186,7 @@ func (d *daemon) startNode() (err error) {
 		Params: d.params, Name: d.settings.Name, Disk: d.disk, Logger: d.cfg.Logger,
 		Rand:     rand.New(rand.NewChaCha8(seed)),
 		HashRate: d.cfg.HashRate, Payout: d.wallet.FirstKey(),
-		Limits: pow.Limits{Poll: 2 * time.Second}, Observe: d.observe, OmitChain: true,
+		Limits: limits, Observe: d.observe, OmitChain: true,
 	})
 	d.wallet.Attach(d.node)
 	return err
