@@ -6,7 +6,9 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"runtime"
 	"slices"
+	"sync"
 
 	"6.824/mr/internal/fingerprint"
 	"6.824/mr/store"
@@ -25,12 +27,30 @@ type stamp struct {
 // Stamp returns the stamps of those paths that lead to a readable file.
 func Stamp(paths []string) Stamps {
 	stamps := Stamps{map[string]stamp{}}
-	for _, path := range paths {
-		if s, err := takeStamp(path); err == nil {
-			stamps.byPath[path] = s
+	taken, errs := forEachFile(paths, takeStamp)
+	for i, path := range paths {
+		if errs[i] == nil {
+			stamps.byPath[path] = taken[i]
 		}
 	}
 	return stamps
+}
+
+// forEachFile returns the results of f for all paths. It uses all cores, since no worker can begin
+// before the job has looked at each of its files.
+func forEachFile[T any](paths []string, f func(path string) (T, error)) ([]T, []error) {
+	results, errs := make([]T, len(paths)), make([]error, len(paths))
+	var running sync.WaitGroup
+	cores := runtime.GOMAXPROCS(0)
+	for core := range min(cores, len(paths)) {
+		running.Go(func() {
+			for i := core; i < len(paths); i += cores {
+				results[i], errs[i] = f(paths[i])
+			}
+		})
+	}
+	running.Wait()
+	return results, errs
 }
 
 func takeStamp(path string) (s stamp, err error) {

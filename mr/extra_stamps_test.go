@@ -2,6 +2,7 @@ package mr
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"testing"
 	"time"
@@ -44,4 +45,20 @@ func TestStampShowsEveryChangeButGrowth(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestStatKeepsTheOrderOfFilesAndNamesTheFirstMissingOne(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var names []string
+	var want []File
+	for size := range 50 {
+		name := fmt.Sprint("in", size)
+		require.NoError(t, os.WriteFile(name, make([]byte, size), 0o644))
+		names, want = append(names, name), append(want, File{name, int64(size)})
+	}
+	files, err := Stat(names)
+	require.NoError(t, err)
+	require.Equal(t, want, files)
+	_, err = Stat(append(names, "first", "second"))
+	require.ErrorContains(t, err, "first")
 }

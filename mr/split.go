@@ -1,6 +1,7 @@
 package mr
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -91,16 +92,15 @@ func Splits(files []File, size int64) []Split {
 
 // Stat returns the names and sizes of files of this machine, after opening each of them once.
 func Stat(names []string) ([]File, error) {
-	files := make([]File, len(names))
-	for i, name := range names {
+	files, errs := forEachFile(names, func(name string) (File, error) {
 		f, err := store.OpenFile(name)
 		if err != nil {
-			return nil, fmt.Errorf("input: %w", err)
+			return File{}, err
 		}
-		files[i] = File{name, f.Size()}
-		if err := f.Close(); err != nil {
-			return nil, fmt.Errorf("input: %w", err)
-		}
+		return File{name, f.Size()}, f.Close()
+	})
+	if err := cmp.Or(errs...); err != nil {
+		return nil, fmt.Errorf("input: %w", err)
 	}
 	return files, nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 )
 
@@ -70,10 +71,6 @@ func (e *InputError) Error() string {
 // followLinks returns a path, the symbolic links that it leads to, and the file at their end.
 func followLinks(path string) []string {
 	steps := []string{path}
-	end, err := filepath.EvalSymlinks(path) // on Windows, this also expands short names
-	if err != nil {
-		return steps
-	}
 	for range 255 { // more than any system follows
 		target, err := os.Readlink(path)
 		if err != nil {
@@ -84,5 +81,10 @@ func followLinks(path string) []string {
 		}
 		path, steps = target, append(steps, target)
 	}
-	return append(steps, end)
+	if runtime.GOOS == "windows" { // where a file may also have a short name
+		if end, err := filepath.EvalSymlinks(path); err == nil {
+			steps = append(steps, end)
+		}
+	}
+	return steps
 }
