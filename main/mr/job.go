@@ -71,7 +71,7 @@ func (j *job) run(ctx context.Context) (err error) {
 	mapped, err := j.watch(ctx, c, workers, bars)
 	bars.stop()
 	// Workers go first, since c.Close removes the files that they write.
-	workers.close(err == nil)
+	workers.close()
 	c.Kill()
 	server.Close()
 	closed := c.Close()

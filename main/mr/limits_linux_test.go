@@ -60,7 +60,7 @@ func TestOneLargeFile(t *testing.T) {
 		"line": 1 << 10, "next": 1 << 10, "of": 2 << 10, "one": 1 << 10, "the": 1 << 10,
 		"very": 1 << 10,
 	}, 256<<10)
-	require.Contains(t, said, "map           9 tasks")
+	require.Contains(t, said, "map          10 tasks")
 }
 
 // The same with a limit of 256 MB for all three processes together.
@@ -70,7 +70,7 @@ func TestLittleMemory(t *testing.T) {
 		"a": 2 << 10, "file": 1 << 10, "large": 1 << 10, "line": 1 << 10, "of": 1 << 10,
 		"very": 1 << 10,
 	}, 80<<10)
-	require.NotContains(t, said, "map           5 tasks")
+	require.NotContains(t, said, "map           6 tasks")
 }
 
 // indexer needs the whole file, so its job does not start. A worker finds wc's line too long.

@@ -47,7 +47,7 @@ func run(args []string) error {
 	patience := f.Duration("patience", 30*time.Second,
 		"give up after `DURATION` if no worker can write, as on a full disk")
 	split := f.Int("split", 32, "cut input files larger than this many `MB` if the app allows it "+
-		"(0: never); pieces are smaller if memory is short")
+		"(0: never); pieces are smaller if memory is short, or a worker would be idle")
 	streaming := f.String("streaming", "",
 		"be a mapper or reducer of Hadoop Streaming: `map|reduce`")
 	worker := f.String("worker", "",
@@ -105,7 +105,7 @@ func run(args []string) error {
 	perWorker := workerMemory(memory, *workers)
 	size := int64(0)
 	if app.Pieces {
-		size = min(int64(*split)<<20, perWorker/8)
+		size = pieceSize(files, *workers, min(int64(*split)<<20, perWorker/8))
 	}
 	j := &job{
 		app: name, files: files, splits: mr.Splits(files, size), out: *out,

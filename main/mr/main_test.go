@@ -45,7 +45,7 @@ func TestMain(m *testing.M) {
 }
 
 // mrIn runs the command in dir.
-func mrIn(t *testing.T, dir string, args ...string) (stdout, stderr string, status int) {
+func mrIn(t testing.TB, dir string, args ...string) (stdout, stderr string, status int) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
@@ -330,7 +330,7 @@ func TestHopelessWorkers(t *testing.T) {
 		err = p.fill(0)
 	}
 	require.ErrorContains(t, err, "the last one said: no luck")
-	p.close(false)
+	p.close()
 	require.GreaterOrEqual(t, p.died(), maxDeathsInARow)
 	require.Len(t, dead, p.died())
 	require.Subset(t, dead, []string{"worker1", "worker2", "worker3"})

@@ -10,7 +10,6 @@ import (
 	"os/exec"
 	"strings"
 	"sync"
-	"time"
 
 	"6.824/main/internal/mrcmd"
 	"6.824/mr"
@@ -124,18 +123,14 @@ func (p *pool) ended(name string, err error, output string) {
 	}
 }
 
-// close waits until all workers have ended. If the job is over, the coordinator tells the workers
-// so, and they get a moment to exit by themselves. Otherwise close stops them at once.
-func (p *pool) close(jobIsOver bool) {
+// close stops all workers, and waits until they have ended. It does not wait for them to hear that
+// the job is over: an idle worker asks only twice a second.
+func (p *pool) close() {
 	p.mu.Lock()
 	p.closed = true
 	p.mu.Unlock()
-	if !jobIsOver {
-		p.stop()
-	}
-	defer time.AfterFunc(2*time.Second, p.stop).Stop()
-	p.running.Wait()
 	p.stop()
+	p.running.Wait()
 }
 
 // died returns how many workers have died.
