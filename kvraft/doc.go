@@ -35,7 +35,7 @@
 // The scenarios of package kvtest check all of this over many seeds, and `lab mutants kvraft`
 // shows that each scenario finds the bug it is meant for:
 //
-//   - Linearizability: porcupine checks the history of every scenario. TestReadAtDeposedLeader,
+//   - Linearizability: the kit checks the history of every scenario. TestReadAtDeposedLeader,
 //     TestReadAtPausedLeader, TestReadAtNewLeader, TestReadWithLateAcks, TestReplacedReads,
 //     TestReadAtFollower and TestReadByLease look for stale reads.
 //   - Exactly-once writes: TestUnansweredRequests, TestOldRequests, TestReplacedCommands,

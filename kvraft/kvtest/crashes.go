@@ -165,7 +165,7 @@ func (c *Cluster) fill(servers []int, appends int) {
 	k.expectAs("a majority is up and connected", func(c *Cluster) {
 		for range appends {
 			k.Append(filler, k.value())
-			// Appends that touch in time count as concurrent. If one got lost, porcupine would try
+			// Appends that touch in time count as concurrent. If one got lost, the check would try
 			// all their orders to explain the failure.
 			c.Sleep(time.Millisecond)
 		}

@@ -1,6 +1,6 @@
 // Package kvtest is a conformance suite for key/value services with the course's API: servers that
 // replicate a store, and clerks that put, append and get. Each scenario runs with many seeds in a
-// simulated world (package labtest), and porcupine decides whether the results that concurrent
+// simulated world (package labtest), and a checker decides whether the results that concurrent
 // clients saw are linearizable.
 //
 // This test runs the suite against an implementation:

@@ -67,7 +67,7 @@ func registerModel() porcupine.Model {
 }
 
 // withoutUnreadPuts drops the unanswered puts whose value no get has returned. Values are unique,
-// so such a put makes no difference, and porcupine's time is exponential in their number.
+// so such a put makes no difference, and the check's time is exponential in their number.
 func withoutUnreadPuts(history []porcupine.Operation) []porcupine.Operation {
 	read := map[int]bool{}
 	for _, op := range history {

@@ -122,7 +122,7 @@ func (m *model) forPorcupine() porcupine.Model {
 		},
 		Init:          func() any { return state{} },
 		DescribeState: func(s any) string { return fmt.Sprintf("%+v", s.(state).pairs) },
-		// Porcupine compares only states after the same operations, which have the same writes.
+		// The check compares only states after the same operations, which have the same writes.
 		Equal: func(a, b any) bool { return slices.Equal(a.(state).pairs, b.(state).pairs) },
 		Hash:  func(s any) uint64 { return s.(state).pairs.hash() },
 		Step: func(before, input, output any) (bool, any) {

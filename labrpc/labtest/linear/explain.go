@@ -34,11 +34,12 @@ func (c *checker) explainViolation(ops []porcupine.Operation) Verdict {
 	if i := c.smallestIllegalPart(parts); i >= 0 {
 		part = originalOps(parts[i], ops)
 	} else if c.searchJointly(parts) != porcupine.Illegal {
-		// The violation was not found again before the deadline, so there are no details.
-		return Verdict{What: contract.Say(
-			"no order of the %d operations explains what the clients saw", len(ops))}
+		return withoutDetails(ops)
 	}
-	violationTime := c.firstViolationTime(part)
+	violationTime, ok := c.firstViolationTime(part)
+	if !ok {
+		return withoutDetails(ops)
+	}
 	prefix := historyUpTo(part, violationTime)
 
 	headline := contract.Say("no order explains what the clients saw in their %d operations.",
@@ -87,9 +88,15 @@ func originalOps(part, ops []porcupine.Operation) []porcupine.Operation {
 		func(op porcupine.Operation) bool { return !inPart[op.Metadata] })
 }
 
+// withoutDetails is the verdict on a history whose violation could not be located in time.
+func withoutDetails(ops []porcupine.Operation) Verdict {
+	return Verdict{What: contract.Say(
+		"no order of the %d operations explains what the clients saw", len(ops))}
+}
+
 // firstViolationTime returns the timestamp of the earliest return after which the history is no
-// longer linearizable. ops as a whole must not be linearizable.
-func (c *checker) firstViolationTime(ops []porcupine.Operation) int64 {
+// longer linearizable. ops as a whole must not be linearizable. ok is false if a search times out.
+func (c *checker) firstViolationTime(ops []porcupine.Operation) (timestamp int64, ok bool) {
 	var returnTimes []int64
 	for _, op := range ops {
 		if !isOpen(op) {
@@ -97,10 +104,13 @@ func (c *checker) firstViolationTime(ops []porcupine.Operation) int64 {
 		}
 	}
 	slices.Sort(returnTimes)
+	ok = true
 	i := sort.Search(len(returnTimes)-1, func(i int) bool {
-		return c.checkHistory(historyUpTo(ops, returnTimes[i])) == porcupine.Illegal
+		result := c.checkHistory(historyUpTo(ops, returnTimes[i]))
+		ok = ok && result != porcupine.Unknown
+		return result == porcupine.Illegal
 	})
-	return returnTimes[i]
+	return returnTimes[i], ok
 }
 
 // opsReturningAt returns the operations that return at the given timestamp.

@@ -63,9 +63,10 @@ func (c *checker) findOrder(part, ops []porcupine.Operation) (trace.Order, bool)
 	// There is no complete linearization. order.Breaks lists the operations with the earliest
 	// impossible answers, and order.Partial lists other partial linearizations.
 	originals := originalOps(part, ops)
-	firstWrong := opsReturningAt(originals, c.firstViolationTime(originals))
-	for _, op := range answeredOps(firstWrong) {
-		order.Breaks = append(order.Breaks, op.traceID())
+	if timestamp, ok := c.firstViolationTime(originals); ok {
+		for _, op := range answeredOps(opsReturningAt(originals, timestamp)) {
+			order.Breaks = append(order.Breaks, op.traceID())
+		}
 	}
 	order.Partial = alternativeOrders(outcome.orders(), covered)
 	return order, true

@@ -155,3 +155,10 @@ func TestExplanationIsAlwaysTheSame(t *testing.T) {
 		require.Equal(t, first, Check(swap, history, time.Minute))
 	}
 }
+
+// A search that has timed out says nothing about its prefix, so no operation can be blamed.
+func TestNoViolationIsLocatedAfterTheDeadline(t *testing.T) {
+	ops := toPorcupine(busyRegister(1, 20, 2, 0))
+	_, ok := newChecker(register, -time.Second).firstViolationTime(ops)
+	require.False(t, ok)
+}

@@ -20,7 +20,7 @@ import (
 const CountOperations = "operations"
 
 // A History records the calls and answers of concurrent clients, in virtual time. After the run,
-// the library porcupine checks that the history is linearizable. That means that each operation
+// package linear checks that the history is linearizable. That means that each operation
 // appears to take effect at a single instant between its call and its return. The run also fails
 // if this check times out.
 type History struct {

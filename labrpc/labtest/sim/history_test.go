@@ -181,7 +181,7 @@ func TestUndecidedIsAFailure(t *testing.T) {
 	})
 	require.ErrorContains(t, v, "undecided after 300ms")
 	require.ErrorContains(t, v, "61 operations, 0 without an answer (partitions: 1)")
-	require.Less(t, time.Since(began), 5*time.Second,
+	require.Less(t, time.Since(began), 15*time.Second, // a busy machine gets 21 times as long
 		"the patience is of real time, and it counts")
 }
 

@@ -27,7 +27,7 @@ import (
 type Clerk = kvtest.IKVClerk
 
 // Clients are all clients of a store in one run. What they do is recorded, and what they see is
-// checked: at once as far as possible (see certain), and by porcupine after the run.
+// checked: at once as far as possible (see certain), and as a whole after the run.
 type Clients struct {
 	*sim.World
 	clerk   func(client string) Clerk

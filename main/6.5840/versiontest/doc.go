@@ -22,5 +22,5 @@
 //	// crash, partition, …
 //	l.Finish(versiontest.Patience, "all servers are connected again")
 //
-// What clients see is checked, at once as far as possible, and by porcupine after the run.
+// What clients see is checked, at once as far as possible, and as a whole after the run.
 package versiontest

@@ -1,4 +1,4 @@
-// Client operations: intervals from call to answer, and the linearization that porcupine found.
+// Client operations: intervals from call to answer, and the linearization that was found.
 lenses.push(
   (() => {
     const ops = [],

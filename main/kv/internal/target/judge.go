@@ -14,7 +14,7 @@ import (
 )
 
 // Judge implements [torture.System]. All servers must catch up. Then it reads every key once more,
-// and porcupine decides on the whole history.
+// and package linear decides on the whole history.
 func (s *Store) Judge(ctx context.Context) torture.Verdict {
 	if err := s.retry(ctx, s.allCaughtUp); err != nil {
 		return torture.Verdict{Check: "every server catches up", Failure: err.Error()}

@@ -14,7 +14,7 @@ const (
 	clients = 8 // every other client uses etcd's API
 	hotKeys = 3 // that they compete for
 	// A hot key makes way for a new one after so many operations, or so many writes without an
-	// answer. The time that porcupine needs grows exponentially with the latter.
+	// answer. The time that the check needs grows exponentially with the latter.
 	mostUses, mostUnknown = 300, 3
 )
 

@@ -1,5 +1,5 @@
 // Package target adapts the store to package torture: it starts servers, runs clients, and checks
-// their history with Porcupine.
+// their history with package linear.
 package target
 
 import (
