@@ -25,10 +25,10 @@ func BenchmarkCall(b *testing.B) {
 
 // BenchmarkFirstCalls calls one or two methods of a new end.
 func BenchmarkFirstCalls(b *testing.B) {
-	certs := authority(b)
-	for name, security := range map[string]Security{"plain": {}, "tls": certs("s")} {
+	for _, security := range []Security{{}, authority(b)("s")} {
 		for methods := 1; methods <= 2; methods++ {
-			b.Run(fmt.Sprint(name, "/", methods), func(b *testing.B) {
+			name := fmt.Sprintf("tls=%t/methods=%d", security.Certs != nil, methods)
+			b.Run(name, func(b *testing.B) {
 				_, _, addr := serveEcho(b, Config{Security: security})
 				n := newNode(b, Config{Security: security})
 				for b.Loop() {
