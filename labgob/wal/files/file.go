@@ -18,17 +18,57 @@ type file struct {
 
 	size, durable atomic.Int64 // of the contents
 
+	mu     sync.Mutex // held to change the next two fields, or to read them beside the writer
+	tail   []byte     // the end of the contents that is not in its place, but left to the header
+	tailAt int64      // its offset in the contents, unless it is empty
+
 	// These belong to the writer.
-	length int64 // on disk, with header and zeros
-	batch  batch // what is not synced yet
-	buf    []byte
+	length  int64  // on disk, with header and zeros
+	batch   batch  // what is not synced yet
+	carried []byte // the contents before the batch that are durable only in the header
+	buf     []byte
 }
 
 // largeAppend is the size in bytes from which an append is not worth writing zeros ahead of.
 const largeAppend = 64 << 10
 
 func (f *file) append(b []byte) error {
-	at := contentsAt + f.batch.end
+	tailAt := f.batch.end - int64(len(f.tail))
+	if f.canCarry(len(b)) {
+		f.setTail(append(f.tail, b...), tailAt)
+	} else {
+		if err := f.write(f.tail, tailAt); err != nil {
+			return err
+		}
+		if err := f.write(b, f.batch.end); err != nil {
+			return err
+		}
+		f.setTail(f.tail[:0], 0)
+	}
+	f.batch.add(b)
+	f.size.Store(f.batch.end)
+	return nil
+}
+
+// canCarry reports whether the header can carry the batch with n more bytes. Their place must
+// exist, so that repair needs no free space.
+func (f *file) canCarry(n int) bool {
+	allInTail := f.batch.end-f.batch.start <= int64(len(f.tail))
+	return allInTail && len(f.tail)+n <= maxCarried && contentsAt+f.batch.end+int64(n) <= f.length
+}
+
+func (f *file) setTail(tail []byte, at int64) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.tail, f.tailAt = tail, at
+}
+
+// write writes contents to their place, and zeros after them if the file has to grow.
+func (f *file) write(b []byte, offset int64) error {
+	if len(b) == 0 {
+		return nil
+	}
+	at := contentsAt + offset
 	if _, err := f.WriteAt(b, at); err != nil {
 		return err
 	}
@@ -42,24 +82,38 @@ func (f *file) append(b []byte) error {
 			f.length += ahead
 		}
 	}
-	f.batch.add(b)
-	f.size.Store(f.batch.end)
 	return nil
 }
 
 // sync makes the batch durable, and begins the next.
 func (f *file) sync() error {
-	f.buf = f.batch.header(f.buf)
+	stated, carried := f.batch, f.carried
+	if len(f.tail) > 0 {
+		stated, carried = emptyBatch(f.batch.end), f.tail
+	}
+	f.buf = stated.header(f.buf, carried)
 	if _, err := f.WriteAt(f.buf, 0); err != nil {
 		return err
 	}
 	if err := f.SyncData(); err != nil {
 		return err
 	}
-	f.batch = emptyBatch(f.batch.end)
+	f.batch, f.carried = emptyBatch(f.batch.end), append(f.carried[:0], f.tail...)
 	f.size.Store(f.batch.end)
 	f.durable.Store(f.batch.end)
 	return nil
+}
+
+// read fills p with the contents from an offset on, which must exist.
+func (f *file) read(p []byte, offset int64) error {
+	f.mu.Lock()
+	if len(f.tail) > 0 && offset+int64(len(p)) > f.tailAt {
+		onDisk := max(f.tailAt-offset, 0)
+		copy(p[onDisk:], f.tail[offset+onDisk-f.tailAt:])
+		p = p[:onDisk]
+	}
+	f.mu.Unlock()
+	return readAt(f, p, contentsAt+offset)
 }
 
 // inspect finds out where the contents end. It changes nothing on disk.
@@ -68,7 +122,7 @@ func (f *file) inspect() error {
 	if err := readAt(f, sector, 0); err != nil {
 		return err
 	}
-	stated, err := parseHeader(sector)
+	stated, carried, err := parseHeader(sector)
 	if err != nil {
 		return err
 	}
@@ -77,7 +131,7 @@ func (f *file) inspect() error {
 		return damage(f.length, fmt.Errorf("%w: the file ends, but %d bytes were synced",
 			wal.ErrIncomplete, contentsAt+stated.start))
 	}
-	f.batch = emptyBatch(stated.start)
+	f.batch, f.carried = emptyBatch(stated.start), carried
 	err = f.each(stated.start, min(stated.end, has), func(p []byte, _ int64) error {
 		f.batch.add(p)
 		return nil
@@ -93,8 +147,11 @@ func (f *file) inspect() error {
 	return nil
 }
 
-// repair makes what inspect has found durable, with only zeros after it.
+// repair makes what inspect has found durable in its place, with only zeros after it.
 func (f *file) repair() error {
+	if err := f.write(f.carried, f.batch.start-int64(len(f.carried))); err != nil {
+		return err
+	}
 	// After a failed sync, Linux keeps the data in its cache, but never tries to write it again.
 	err := f.each(f.batch.start, f.batch.end, func(p []byte, at int64) error {
 		_, err := f.WriteAt(p, at)

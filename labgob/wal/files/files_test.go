@@ -3,6 +3,7 @@ package files
 import (
 	"bufio"
 	"bytes"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -112,18 +113,40 @@ func TestLockEndsWithItsProcess(t *testing.T) {
 	require.ErrorIs(t, err, ErrLocked, "within a process, too")
 }
 
-// memoryFile is a file that is only inspected.
+// A memoryFile is a File that counts its writes.
 type memoryFile struct {
-	File
-	bytes []byte
+	bytes  []byte
+	writes int
 }
 
-func (m memoryFile) ReadAt(p []byte, at int64) (int, error) {
+func (m *memoryFile) ReadAt(p []byte, at int64) (int, error) {
 	return bytes.NewReader(m.bytes).ReadAt(p, at)
 }
 
+func (m *memoryFile) WriteAt(p []byte, at int64) (int, error) {
+	m.writes++
+	m.bytes = append(m.bytes, make([]byte, max(int(at)+len(p)-len(m.bytes), 0))...)
+	return copy(m.bytes[at:], p), nil
+}
+
+func (*memoryFile) SyncData() error { return nil }
+func (*memoryFile) Close() error    { return nil }
+
+// reopen recovers a file as Open does, and returns it with its contents.
+func reopen(disk *memoryFile) (f *file, contents []byte, err error) {
+	f = &file{File: disk, length: int64(len(disk.bytes))}
+	if err := f.inspect(); err != nil {
+		return nil, nil, err
+	}
+	if err := f.repair(); err != nil {
+		return nil, nil, err
+	}
+	contents = make([]byte, f.size.Load())
+	return f, contents, f.read(contents, 0)
+}
+
 func inspect(b []byte) (size int, err error) {
-	f := &file{File: memoryFile{bytes: b}, length: int64(len(b))}
+	f := &file{File: &memoryFile{bytes: b}, length: int64(len(b))}
 	err = f.inspect()
 	return int(f.batch.end), err
 }
@@ -184,7 +207,7 @@ func TestLostEndIsDamage(t *testing.T) {
 
 func TestNewerFileIsLeftAlone(t *testing.T) {
 	path := t.TempDir()
-	newer, err := wal.End(append(wal.Begin(nil), magic+"\x02 and more"...), 0)
+	newer, err := wal.End(append(wal.Begin(nil), magic+"\x03 and more"...), 0)
 	require.NoError(t, err)
 	names := []string{"a.wal", "a.wal-new"}
 	for _, name := range names {
@@ -233,34 +256,55 @@ func TestReadsDuringReplacements(t *testing.T) {
 func FuzzInspect(f *testing.F) {
 	b := emptyBatch(1)
 	b.add([]byte("bc"))
-	f.Add(b.header(nil)[wal.Overhead-1:][:headerBody], []byte("abc"))
+	for _, carried := range []string{"", "a"} {
+		body, _ := wal.First(b.header(nil, []byte(carried)))
+		f.Add(body, []byte("abc"))
+	}
 	f.Fuzz(func(t *testing.T, body, contents []byte) {
 		file, _ := wal.End(append(wal.Begin(nil), body...), 0)
 		file = append(append(file, zeros[:contentsAt]...)[:contentsAt], contents...)
-		if size, err := inspect(file); err == nil {
-			require.LessOrEqual(t, size, len(contents))
+		disk := &memoryFile{bytes: file}
+		_, first, err := reopen(disk)
+		if err != nil {
+			require.Zero(t, disk.writes)
+			return
 		}
+		require.LessOrEqual(t, len(first), len(contents))
+		require.Len(t, disk.bytes, len(file))
+		_, second, err := reopen(disk)
+		require.NoError(t, err)
+		require.Equal(t, first, second)
 	})
 }
 
-// BenchmarkSync appends 200 bytes and syncs, beside a plain file with fsync.
+// BenchmarkSync appends a batch and syncs, beside a plain file with fsync. A log is replaced after
+// every 500 batches, as by a compaction.
 func BenchmarkSync(b *testing.B) {
-	record := bytes.Repeat([]byte{7}, 200)
-	b.Run("files", func(b *testing.B) {
-		d := open(b, b.TempDir())
-		for b.Loop() {
-			require.NoError(b, d.Append("a", record))
-			require.NoError(b, d.Sync())
-		}
-	})
-	b.Run("plain", func(b *testing.B) {
-		f, err := os.Create(filepath.Join(b.TempDir(), "a"))
-		require.NoError(b, err)
-		defer f.Close()
-		for b.Loop() {
-			_, err := f.Write(record)
+	for _, size := range []int{120, 7 << 10, 110 << 10} {
+		batch := bytes.Repeat([]byte{7}, size)
+		b.Run(fmt.Sprint("files/bytes=", size), func(b *testing.B) {
+			d := open(b, b.TempDir())
+			for n := 0; b.Loop(); n++ {
+				if n%500 == 0 {
+					require.NoError(b, d.Replace(map[string][]byte{"a": nil}))
+				}
+				require.NoError(b, d.Append("a", batch))
+				require.NoError(b, d.Sync())
+			}
+		})
+		b.Run(fmt.Sprint("plain/bytes=", size), func(b *testing.B) {
+			f, err := os.OpenFile(filepath.Join(b.TempDir(), "a"),
+				os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 			require.NoError(b, err)
-			require.NoError(b, f.Sync())
-		}
-	})
+			defer f.Close()
+			for n := 0; b.Loop(); n++ {
+				if n%500 == 0 {
+					require.NoError(b, os.Truncate(f.Name(), 0))
+				}
+				_, err := f.Write(batch)
+				require.NoError(b, err)
+				require.NoError(b, f.Sync())
+			}
+		})
+	}
 }

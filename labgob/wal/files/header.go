@@ -23,13 +23,20 @@ import (
 // The header is one record of package wal, and lies within one sector, which a disk writes whole
 // or not at all:
 //
-//	"6.824wal" version (1 byte) start end filled (8 bytes each) checksum (4 bytes)
+//	"6.824wal" version (1 byte) start end filled (8 bytes each) checksum (4 bytes) carried
 //
-// Numbers are little-endian. Later versions must keep the record up to its version.
+// While the last appends fit into that sector, the header carries them, and a sync writes nothing
+// else. Its batch is then empty, and the carried bytes are the contents just before start. The
+// first append that does not fit writes them to their place. The header of that sync still carries
+// them, since it may survive without the other sectors.
+//
+// Numbers are little-endian. The version is 1 if nothing is carried, and otherwise 2. Later
+// versions must keep the record up to its version.
 const (
 	magic         = "6.824wal"
-	formatVersion = 1
-	headerBody    = len(magic) + 1 + 3*8 + 4
+	formatVersion = 2
+	headerBody    = len(magic) + 1 + 3*8 + 4 // without the carried bytes
+	maxCarried    = sectorSize - wal.Overhead - headerBody
 	sectorSize    = 512
 	contentsAt    = 4096 // so that the header has a page of its own
 )
@@ -64,37 +71,46 @@ func (b *batch) add(p []byte) {
 }
 
 // header returns the header of a file whose last batch is b, reusing the memory of buf.
-func (b *batch) header(buf []byte) []byte {
-	buf = append(append(wal.Begin(buf[:0]), magic...), formatVersion)
+func (b *batch) header(buf, carried []byte) []byte {
+	buf = append(append(wal.Begin(buf[:0]), magic...), versionFor(carried))
 	for _, n := range [...]int64{b.start, b.end, b.filled} {
 		buf = le.AppendUint64(buf, uint64(n))
 	}
-	buf, _ = wal.End(le.AppendUint32(buf, b.sum), 0) // it is not too large
+	buf = append(le.AppendUint32(buf, b.sum), carried...)
+	buf, _ = wal.End(buf, 0) // it is not too large
 	return buf
 }
 
+func versionFor(carried []byte) byte {
+	if len(carried) == 0 {
+		return 1
+	}
+	return formatVersion
+}
+
 // parseHeader parses the first sector of a file.
-func parseHeader(sector []byte) (b batch, err error) {
+func parseHeader(sector []byte) (b batch, carried []byte, err error) {
 	body, err := wal.First(sector)
 	if err != nil {
-		return b, fmt.Errorf("header: %w", err)
+		return b, nil, fmt.Errorf("header: %w", err)
 	}
 	rest, ok := bytes.CutPrefix(body, []byte(magic))
 	if !ok || len(rest) == 0 {
-		return b, damage(0, errors.New("not a header"))
+		return b, nil, damage(0, errors.New("not a header"))
 	}
 	if err := format.Check("log file", int(rest[0]), formatVersion); err != nil {
-		return b, err
+		return b, nil, err
 	}
-	if len(body) != headerBody {
-		return b, damage(0, fmt.Errorf("header of %d bytes, want %d", len(body), headerBody))
+	carried = body[min(headerBody, len(body)):]
+	if len(body) < headerBody || rest[0] != versionFor(carried) {
+		return b, nil, damage(0, fmt.Errorf("header v%d of %d bytes", rest[0], len(body)))
 	}
 	number := func(i int) int64 { return int64(le.Uint64(rest[1+8*i:])) }
 	b = batch{start: number(0), end: number(1), filled: number(2), sum: le.Uint32(rest[25:])}
-	if b.start < 0 || b.end < b.start || b.end > math.MaxInt-contentsAt {
-		return b, damage(0, fmt.Errorf("header with a batch from %d to %d", b.start, b.end))
+	if b.start < int64(len(carried)) || b.end < b.start || b.end > math.MaxInt-contentsAt {
+		return b, nil, damage(0, fmt.Errorf("header with a batch from %d to %d", b.start, b.end))
 	}
-	return b, nil
+	return b, carried, nil
 }
 
 func damage(offset int64, err error) error {

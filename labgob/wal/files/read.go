@@ -13,7 +13,7 @@ import (
 func (d *Dir) Read(name string) (b []byte, ok bool) {
 	err := d.read(name, func(f *file) error {
 		b = make([]byte, f.size.Load())
-		return d.failedRead(name, readAt(f, b, contentsAt))
+		return d.failedRead(name, f.read(b, 0))
 	})
 	if err != nil {
 		return nil, false
@@ -28,7 +28,7 @@ func (d *Dir) ReadAt(name string, p []byte, offset int64) error {
 			return fmt.Errorf("reading %d bytes at %d of %s, which has %d: %w", len(p), offset,
 				d.join(name+logSuffix), size, io.ErrUnexpectedEOF)
 		}
-		return d.failedRead(name, readAt(f, p, contentsAt+offset))
+		return d.failedRead(name, f.read(p, offset))
 	})
 }
 

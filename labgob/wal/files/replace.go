@@ -23,7 +23,7 @@ func (d *Dir) replace(files map[string][]byte) error {
 	for _, name := range names {
 		whole := emptyBatch(int64(len(files[name])))
 		header := make([]byte, contentsAt)
-		whole.header(header)
+		whole.header(header, nil)
 		if err := d.prepare(name+logSuffix, header, files[name]); err != nil {
 			return err
 		}

@@ -82,6 +82,11 @@ func writeFiles(d *disk, p *promises) error {
 		add("a", sizes...)
 		durable(dir.Sync)
 	}
+	// The header carries these until they don't fit: at a batch's first append, or at a later one.
+	for _, sizes := range [][]int{{600}, {200}, {200}, {200}, {50}, {50, 5000, 50}, {50}} {
+		add("a", sizes...)
+		durable(dir.Sync)
+	}
 	add("a", 6000) // and never synced
 	replace(contents{"a": data(5000)})
 	add("a", 13_000)
