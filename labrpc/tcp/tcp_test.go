@@ -379,7 +379,7 @@ func TestLanesOfOneEndConnectAtOnceThoughOnlyOneCallerIsAllowed(t *testing.T) {
 	n, errs := newNode(t, Config{}), make(chan error, maxLanes)
 	l := n.links[n.Dial("s", addr)]
 	for i := range maxLanes {
-		l.Carry(fmt.Sprint("Echo.None", i), requestOf(0), func(_ []byte, err error) { errs <- err })
+		l.Carry(fmt.Sprint("Echo.No", i), requestOf(0), func(_ []byte, err error) { errs <- err })
 	}
 	for range maxLanes {
 		require.ErrorIs(t, <-errs, labrpc.ErrNoMethod)
