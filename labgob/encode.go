@@ -122,7 +122,7 @@ func (e *encoder) leaf(t *typeInfo, p unsafe.Pointer) error {
 	case kindInt:
 		e.buf = appendInt(e.buf, t.loadInt(p))
 	case kindUint:
-		e.buf = appendUint(e.buf, t.loadUint(p))
+		e.buf = appendUint(e.buf, loadUint(p, t.size))
 	case kindFloat:
 		e.buf = appendFloat(e.buf, t.loadFloat(p))
 	case kindComplex:
@@ -165,31 +165,34 @@ func (e *encoder) structFields(t *typeInfo, p unsafe.Pointer, depth int) error {
 		e.text(t, p)
 		return nil
 	}
-	last := -1
-	for i := range t.fields {
-		f := &t.fields[i]
+	buf, fields, last := e.buf, t.fields, -1
+	for i := range fields {
+		f := &fields[i]
 		x := unsafe.Add(p, f.offset)
-		if f.indir > 0 {
-			if x = f.deref(x); x == nil {
-				continue
-			}
-		}
-		if f.encKind == kindInt && depth <= maxDepth { // most fields: spare them three calls
-			if n := f.loadInt(x); n != 0 {
-				e.buf, last = appendInt(appendUint(e.buf, uint64(i-last)), n), i
+		if size := f.intSize; size > 0 && depth <= maxDepth {
+			if n := loadUint(x, size); n != 0 {
+				buf = appendUint(buf, uint64(i-last))
+				last = i
+				if f.encKind == kindInt {
+					buf = appendInt(buf, signed(n, size))
+				} else {
+					buf = appendUint(buf, n)
+				}
 			}
 			continue
 		}
-		if f.omit(x, e.hashing) {
+		r := f.typeRef
+		if x = r.deref(x); x == nil || r.omit(x, e.hashing) {
 			continue
 		}
-		e.buf = appendUint(e.buf, uint64(i-last))
+		e.buf = appendUint(buf, uint64(i-last))
 		last = i
-		if err := e.value(f.typeInfo, x, depth); err != nil {
+		if err := e.value(r.typeInfo, x, depth); err != nil {
 			return inField(t, f.name, err)
 		}
+		buf = e.buf
 	}
-	e.buf = append(e.buf, 0)
+	e.buf = append(buf, 0)
 	return nil
 }
 

@@ -28,8 +28,8 @@ type fieldEngine struct {
 // A hop is one step of the path to a field of a struct. Each hop but the last leads to an embedded
 // struct, or to a pointer to an embedded struct.
 type hop struct {
-	offset int
-	ref    *typeRef
+	offset  int
+	pointer *typeRef // the field's type if that is a pointer, or else nil
 }
 
 // An engineKey identifies an engine.
@@ -109,10 +109,12 @@ func (c *compiler) build(eng *engine) (err error) {
 			in := t.typ
 			for _, k := range dst.Index {
 				x := in.Field(k)
-				to.path = append(to.path, hop{int(x.Offset), typeRefOf(x.Type)})
+				h := hop{offset: int(x.Offset)}
 				if in = x.Type; in.Kind() == reflect.Pointer {
+					h.pointer = typeRefOf(in)
 					in = in.Elem()
 				}
+				to.path = append(to.path, h)
 			}
 			if f.omittedWhenZero {
 				eng.omittedWhenZero = append(eng.omittedWhenZero, *to)

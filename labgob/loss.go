@@ -115,7 +115,7 @@ func (b typeBuilder) findEmbeddedEncoder(t *typeInfo) *field {
 		}
 		ref := b.ref(f.Type)
 		if has, _ := implements(ref.typ, method); has {
-			return &field{ref, f.Name, f.Index[0], int(f.Offset)}
+			return new(newField(f, ref))
 		}
 	}
 	return nil

@@ -67,8 +67,9 @@ func (t *typeInfo) loadInterface(p unsafe.Pointer) any {
 	return *(*any)(p)
 }
 
-func (t *typeInfo) loadUint(p unsafe.Pointer) uint64 {
-	switch t.size {
+// loadUint returns the bits of the number at p, which takes size bytes.
+func loadUint(p unsafe.Pointer, size int) uint64 {
+	switch size {
 	case 1:
 		return uint64(*(*uint8)(p))
 	case 2:
@@ -80,16 +81,19 @@ func (t *typeInfo) loadUint(p unsafe.Pointer) uint64 {
 	}
 }
 
-func (t *typeInfo) loadInt(p unsafe.Pointer) int64 {
-	unused := 64 - 8*t.size
-	return int64(t.loadUint(p)<<unused) >> unused
+// signed returns the integer of size bytes that has the bits x.
+func signed(x uint64, size int) int64 {
+	unused := 64 - 8*size
+	return int64(x<<unused) >> unused
 }
+
+func (t *typeInfo) loadInt(p unsafe.Pointer) int64 { return signed(loadUint(p, t.size), t.size) }
 
 func (t *typeInfo) loadFloat(p unsafe.Pointer) float64 {
 	if t.size == 4 {
-		return float64(math.Float32frombits(uint32(t.loadUint(p))))
+		return float64(math.Float32frombits(uint32(loadUint(p, t.size))))
 	}
-	return math.Float64frombits(t.loadUint(p))
+	return math.Float64frombits(loadUint(p, t.size))
 }
 
 // isZero reports whether the number, string or boolean at p is zero.
@@ -102,7 +106,7 @@ func (t *typeInfo) isZero(p unsafe.Pointer) bool {
 	case kindComplex:
 		return t.loadComplex(p) == 0
 	default:
-		return t.loadUint(p) == 0
+		return loadUint(p, t.size) == 0
 	}
 }
 
@@ -130,38 +134,41 @@ func (r *typeRef) alloc(p unsafe.Pointer) unsafe.Pointer {
 // locate returns the address of the destination in the struct at p. It allocates embedded structs
 // on the way.
 func (f *fieldEngine) locate(p unsafe.Pointer) unsafe.Pointer {
-	for i := range f.path {
-		h := &f.path[i]
-		p = h.ref.alloc(unsafe.Add(p, h.offset))
+	for _, h := range f.path {
+		p = unsafe.Add(p, h.offset)
+		if h.pointer != nil {
+			p = h.pointer.alloc(p)
+		}
 	}
 	return p
 }
 
 // storeNumber sets the number at p to the one that gob encodes as x.
 func (t *typeInfo) storeNumber(p unsafe.Pointer, x uint64) error {
+	size := t.size
 	switch t.kind {
 	case kindBool:
 		x = min(x, 1)
 	case kindInt:
 		i := toInt(x)
-		if unused := 64 - 8*t.size; i<<unused>>unused != i {
+		if signed(uint64(i), size) != i {
 			return t.overflowError(i)
 		}
 		x = uint64(i)
 	case kindUint:
-		if unused := 64 - 8*t.size; x<<unused>>unused != x {
+		if unused := 64 - 8*size; x<<unused>>unused != x {
 			return t.overflowError(x)
 		}
 	case kindFloat:
 		f := toFloat(x)
-		if x = math.Float64bits(f); t.size == 4 {
+		if x = math.Float64bits(f); size == 4 {
 			if abs := math.Abs(f); math.MaxFloat32 < abs && abs <= math.MaxFloat64 {
 				return t.overflowError(f)
 			}
 			x = uint64(math.Float32bits(float32(f)))
 		}
 	}
-	switch t.size {
+	switch size {
 	case 1:
 		*(*uint8)(p) = uint8(x)
 	case 2:

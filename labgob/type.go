@@ -91,6 +91,20 @@ type field struct {
 	name   string
 	index  int
 	offset int
+
+	// intSize is the size in bytes of an integer or a boolean that is not behind a pointer, and 0
+	// for any other field. Most fields are of that sort, and are read without a look at their type.
+	intSize int
+}
+
+// newField describes f, which is of type r.
+func newField(f reflect.StructField, r *typeRef) field {
+	x := field{typeRef: r, name: f.Name, index: f.Index[0], offset: int(f.Offset)}
+	isInteger := r.encKind == kindInt || r.encKind == kindUint || r.encKind == kindBool
+	if isInteger && r.indir == 0 {
+		x.intSize = r.size
+	}
+	return x
 }
 
 // typeRefs maps every reflect.Type seen so far to its *typeRef. Types that differ only in
@@ -188,7 +202,7 @@ func (b typeBuilder) build(info *typeInfo) {
 			case isChanOrFunc(f.Type):
 				info.unsent = append(info.unsent, i)
 			default:
-				info.fields = append(info.fields, field{b.ref(f.Type), f.Name, i, int(f.Offset)})
+				info.fields = append(info.fields, newField(f, b.ref(f.Type)))
 			}
 		}
 		if len(info.fields) == 0 && t.NumField() > 0 {
