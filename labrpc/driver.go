@@ -46,7 +46,7 @@ type driver interface {
 func (n *Network) startDriver() {
 	switch {
 	case n.options.Settle != nil:
-		g := &engine{net: n, outbox: newOutbox(), workers: workers{net: n}}
+		g := &engine{net: n, outbox: newOutbox(), workers: workers{net: n}, base: n.base.UnixNano()}
 		n.driver = g
 		go g.run()
 	case n.options.Unordered:

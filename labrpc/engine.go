@@ -9,8 +9,9 @@ import (
 // when all other goroutines are blocked. These reach it through the outbox.
 type engine struct {
 	net     *Network
-	*outbox // has the driver's resume and failCanceled
-	workers // has its startHandler
+	*outbox       // has the driver's resume and failCanceled
+	workers       // has its startHandler
+	base    int64 // Network.base in Unix nanoseconds
 
 	// These belong to the engine's goroutine.
 	heap  heap
@@ -27,23 +28,27 @@ func (g *engine) run() {
 		}
 	}()
 	defer n.rescue()
+	settle, out := n.options.Settle, g.outbox
 	for {
-		n.options.Settle()
+		settle()
 		select {
-		case <-g.outbox.bell: // clear the bell: whatever rang it is already in the outbox
+		case <-out.bell: // clear the bell: whatever rang it is already in the outbox
 		default:
 		}
-		g.clock = g.instantOf(time.Now())
-		step := g.outbox.take(g.wakeUpTime())
-		if step != nil && g.drain(step) {
-			continue
+		g.clock = instant(time.Now().UnixNano() - g.base)
+		until := g.wakeUpTime()
+		step := out.take(until)
+		if step != nil {
+			if again := g.drain(step); again {
+				continue
+			}
+			until = g.wakeUpTime()
 		}
 		if n.closed.Load() {
 			g.windUp()
 			ended = true
 			return
 		}
-		until := g.wakeUpTime()
 		if until == noSleep {
 			g.executeNext()
 			continue
@@ -53,7 +58,7 @@ func (g *engine) run() {
 			if n.options.Idle != nil {
 				n.options.Idle()
 			}
-			if stillEmpty := g.outbox.rest(until); !stillEmpty {
+			if stillEmpty := out.rest(until); !stillEmpty {
 				continue
 			}
 		}
@@ -96,18 +101,35 @@ func (g *engine) drain(s *step) (again bool) {
 	for _, x := range s.callbacks {
 		g.heap.push(max(x.due, g.clock), nil, x.timer)
 	}
-	slices.SortStableFunc(s.resumed,
+	if len(s.resumed) > 0 {
+		g.arriveNow(s.resumed)
+	}
+	if len(s.sent) > 0 {
+		p := g.net.policy.Load() // one for all messages, even if a hook changes a setting
+		g.send(s.sent, p)
+		again = len(p.hooks) > 0
+	}
+	if len(s.canceled) > 0 {
+		g.timeOut(s.canceled)
+	}
+	return again
+}
+
+// arriveNow schedules the messages that links have released, in the order of the links.
+func (g *engine) arriveNow(resumed [][]*message) {
+	slices.SortStableFunc(resumed,
 		func(a, b []*message) int { return a[0].link().compare(b[0].link().linkName) })
-	for _, m := range slices.Concat(s.resumed...) {
+	for _, m := range slices.Concat(resumed...) {
 		g.arriveAt(g.clock, m)
 	}
-	p := g.net.policy.Load() // one for all messages, even if a hook changes a setting
-	g.send(s.sent, p)
-	sortCalls(s.canceled)
-	for _, c := range s.canceled {
+}
+
+// timeOut makes canceled calls fail, in the order of their links and numbers.
+func (g *engine) timeOut(canceled []*call) {
+	sortCalls(canceled)
+	for _, c := range canceled {
 		g.net.timeOut(c)
 	}
-	return len(s.sent) > 0 && len(p.hooks) > 0
 }
 
 // send sorts simultaneous messages, and only then numbers and sends them, since the number of a
@@ -165,7 +187,7 @@ func (g *engine) windUp() {
 // which is cheaper than [time.Time.Sub].
 func (g *engine) instantOf(t time.Time) instant {
 	if s := t.Unix(); s >= 0 && s < 1<<33 {
-		return instant(t.UnixNano() - g.net.base.UnixNano())
+		return instant(t.UnixNano() - g.base)
 	}
 	return instant(t.Sub(g.net.base))
 }

@@ -136,7 +136,7 @@ func TestHeap(t *testing.T) {
 			h.push(x.due, x.message, x.timer)
 		}
 		slices.SortFunc(want, func(x, y entry) int {
-			if x.before(&y) {
+			if x.before(y) {
 				return -1
 			}
 			return 1

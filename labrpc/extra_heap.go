@@ -35,7 +35,7 @@ type timerEvent struct {
 	err      error
 }
 
-func (x *entry) isCallback() bool { return x.timer != nil && x.timer.callback != nil }
+func (x entry) isCallback() bool { return x.timer != nil && x.timer.callback != nil }
 
 // A heap is a priority queue of events. It is not safe for concurrent use.
 type heap struct {
@@ -45,16 +45,21 @@ type heap struct {
 
 // first returns the time of the first event, or never.
 func (h *heap) first() instant {
-	if len(h.entries) == 0 {
-		return never
+	if e := h.entries; len(e) > 0 {
+		return e[0].due
 	}
-	return h.entries[0].due
+	return never
 }
 
-func (x *entry) before(y *entry) bool {
+func (x entry) before(y entry) bool {
 	if x.due != y.due {
 		return x.due < y.due
 	}
+	return x.winsTie(y)
+}
+
+// winsTie is before for two entries of one instant.
+func (x entry) winsTie(y entry) bool {
 	if back := x.isCallback(); back != y.isCallback() {
 		return back
 	} else if back && x.timer.key != y.timer.key {
@@ -64,16 +69,17 @@ func (x *entry) before(y *entry) bool {
 }
 
 func (h *heap) push(due instant, m *message, o *timerEvent) {
-	h.pushed++
-	x := entry{due, h.pushed, m, o}
-	h.entries = append(h.entries, x)
-	e, i := h.entries, len(h.entries)-1
+	x := entry{due, h.pushed + 1, m, o}
+	e := append(h.entries, entry{})
+	h.entries, h.pushed = e, x.order
+	i := len(e) - 1
 	for i > 0 {
 		up := (i - 1) / 2
-		if !x.before(&e[up]) {
+		parent := e[up]
+		if !x.before(parent) {
 			break
 		}
-		e[i], i = e[up], up
+		e[i], i = parent, up
 	}
 	e[i] = x
 }
@@ -81,20 +87,22 @@ func (h *heap) push(due instant, m *message, o *timerEvent) {
 func (h *heap) pop() entry {
 	e := h.entries
 	first, last := e[0], len(e)-1
-	x := e[last]
-	e[last] = entry{}
-	e = e[:last]
-	h.entries = e
-	for i := 0; last > 0; {
-		down := 2*i + 1
-		if down+1 < last && e[down+1].before(&e[down]) {
-			down++
+	x, i := e[last], 0
+	for down := 1; down < last; down = 2*i + 1 {
+		child := e[down]
+		if down+1 < last {
+			if right := e[down+1]; right.before(child) {
+				child = right
+				down++
+			}
 		}
-		if down >= last || !e[down].before(&x) {
-			e[i] = x
+		if !child.before(x) {
 			break
 		}
-		e[i], i = e[down], down
+		e[i], i = child, down
 	}
+	e[i] = x
+	e[last] = entry{}
+	h.entries = e[:last]
 	return first
 }

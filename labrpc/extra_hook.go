@@ -201,7 +201,7 @@ func (n *Network) withdraw(m *message) {
 	h := n.scheduled()
 	h.entries = slices.DeleteFunc(h.entries, func(x entry) bool { return x.message == m })
 	slices.SortFunc(h.entries, func(a, b entry) int { // a sorted list is a heap
-		if a.before(&b) {
+		if a.before(b) {
 			return -1
 		}
 		return 1

@@ -105,7 +105,7 @@ func TestEventsAreOrderedByTimeThenKindThenKey(t *testing.T) {
 	}
 	for i, x := range sorted {
 		for j, y := range sorted {
-			require.Equal(t, i < j, x.before(&y), "entries %d and %d", i, j)
+			require.Equal(t, i < j, x.before(y), "entries %d and %d", i, j)
 		}
 	}
 }

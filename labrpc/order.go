@@ -61,22 +61,22 @@ func (o *outbox) take(until instant) *step {
 		o.until = until
 		return nil
 	}
-	s := o.step
-	o.step, o.last = o.last, s
-	o.step.reset()
+	s, next := o.step, o.last
+	next.reset()
+	o.step, o.last = next, s
 	o.filled, o.until = false, 0
 	return s
 }
 
 // reset empties a step for reuse. It does not keep the memory of a large one.
 func (s *step) reset() {
-	if len(s.sent)+len(s.callbacks) > 1000 {
-		*s = step{}
-		return
+	sent, callbacks := s.sent, s.callbacks
+	if len(sent)+len(callbacks) > 1000 {
+		sent, callbacks = nil, nil
 	}
-	clear(s.sent)
-	clear(s.callbacks)
-	*s = step{sent: s.sent[:0], callbacks: s.callbacks[:0]}
+	clear(sent)
+	clear(callbacks)
+	*s = step{sent: sent[:0], callbacks: callbacks[:0]}
 }
 
 // rest registers that the engine is going to sleep. It reports false if there is something to do.
@@ -175,7 +175,7 @@ func (c *call) join(d *call) {
 }
 
 // cohort returns the cohort of the call that x ends, or nil.
-func (x *entry) cohort() *call {
+func (x entry) cohort() *call {
 	switch {
 	case x.message != nil && x.message.isReply:
 		return x.message.call.cohort
