@@ -44,14 +44,15 @@ func (a *Active) Observe(e *labrpc.Event) {
 	switch e.Kind {
 	case labrpc.Sent, labrpc.Replied, labrpc.Dropped, labrpc.ReplyDropped, labrpc.Duplicated,
 		labrpc.Held:
-		for _, hit := range a.networkHits(e) {
+		var room [8]string // on the stack
+		for _, hit := range a.appendHits(room[:0], e) {
 			a.stage.Count(HitCounter(hit))
 		}
 	}
 }
 
-// networkHits returns the kinds of faults, and the effects, that [Active.Observe] counts for e.
-func (a *Active) networkHits(e *labrpc.Event) []string {
+// appendHits appends the kinds of faults, and the effects, that [Active.Observe] counts for e.
+func (a *Active) appendHits(hits []string, e *labrpc.Event) []string {
 	from, to := e.From, e.To
 	if e.Reply { // From and To name the caller and the server, even in a reply.
 		from, to = to, from
@@ -61,7 +62,6 @@ func (a *Active) networkHits(e *labrpc.Event) []string {
 	defer a.mu.Unlock()
 	// A fault of [KindQuorum] exempts some links from other faults.
 	shielded := isShielded(a.quorumLocked(), from, to)
-	var hits []string
 	for _, f := range a.faults {
 		if isHitByModeOrRoute(f.Fault, e) {
 			hits = append(hits, f.Kind)
@@ -70,15 +70,16 @@ func (a *Active) networkHits(e *labrpc.Event) []string {
 			continue
 		}
 
-		var conditions labrpc.Conditions // the conditions that this fault alone causes
-		f.spec.applyToLink(f.Fault, from, to, &conditions)
-		effects := possibleEffects(&conditions, e)
-		if len(effects) > 0 {
-			hits = append(hits, f.Kind)
+		a.caused = labrpc.Conditions{}
+		f.spec.applyToLink(f.Fault, from, to, &a.caused)
+		withEffects := appendEffects(hits, &a.caused, e)
+		if len(withEffects) == len(hits) {
+			continue
 		}
 		if f.Kind == KindLink {
-			hits = append(hits, effects...)
+			hits = withEffects
 		}
+		hits = append(hits, f.Kind)
 	}
 	return hits
 }
@@ -100,9 +101,8 @@ func isHitByModeOrRoute(f *Fault, e *labrpc.Event) bool {
 	return false
 }
 
-// possibleEffects names the effects that the conditions c may have had on the message of e.
-func possibleEffects(c *labrpc.Conditions, e *labrpc.Event) []string {
-	var effects []string
+// appendEffects appends the effects that the conditions c may have had on the message of e.
+func appendEffects(effects []string, c *labrpc.Conditions, e *labrpc.Event) []string {
 	addIf := func(applies bool, effect string) {
 		if applies {
 			effects = append(effects, effect)

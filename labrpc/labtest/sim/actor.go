@@ -2,11 +2,13 @@ package sim
 
 import (
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"sync/atomic"
 	"time"
 
 	"6.824/labrpc"
+	"6.824/labrpc/internal/testexit"
 	"6.824/labrpc/labtest/contract"
 )
 
@@ -69,9 +71,8 @@ func (w *World) Yield() { w.sleep(scenarioActor, 0) }
 
 // A wakeUp records the end of an actor's sleep.
 type wakeUp struct {
-	actor  string
-	at     time.Time
-	number int // position among all wake-ups of the run, from 1
+	actor string
+	at    time.Time
 }
 
 // sleep blocks the actor with the given name for d of virtual time.
@@ -83,25 +84,22 @@ func (w *World) sleep(actor string, d time.Duration) {
 		w.exitIfEnded()
 		return
 	}
-	w.mu.Lock()
 	at := time.Now().Add(d)
-	wakeUpsBefore := w.sched.lastWakeUp.number
-	w.mu.Unlock()
+	wakeUpsBefore := w.sched.wakeUps.Load()
 	woken := make(chan struct{})
 	w.net.At(at, "wake "+actor, func() {
 		// Two goroutines must not wake under the same name at the same instant, or the Go
 		// scheduler would decide which continues first. Such wake-ups have equal keys, and so are
 		// adjacent in the event queue. It therefore suffices to check the previous one.
 		last := w.sched.lastWakeUp
-		anotherWokeMeanwhile := last.number > wakeUpsBefore
+		number := w.sched.wakeUps.Add(1)
+		anotherWokeMeanwhile := number > wakeUpsBefore+1
 		if anotherWokeMeanwhile && last.actor == actor && last.at.Equal(at) {
 			w.FailCheck(CheckOneHistory, "Two goroutines sleep as %q until the same instant, and "+
 				"the scheduler decides who goes on first. Start each with World.Go, and let it "+
 				"sleep by its own handle.", actor)
 		}
-		w.mu.Lock()
-		w.sched.lastWakeUp = wakeUp{actor: actor, at: at, number: w.sched.lastWakeUp.number + 1}
-		w.mu.Unlock()
+		w.sched.lastWakeUp = wakeUp{actor: actor, at: at}
 		close(woken)
 	})
 	w.await(woken)
@@ -172,7 +170,14 @@ func (a *Actor) Ask(calls ...func()) (answered []bool) {
 	returned := make([]atomic.Bool, len(calls))
 	for i, call := range calls {
 		go func() {
-			defer a.catch(contract.Term("a node that was asked"))
+			defer func() { // This is catch, which is too slow for each call that returns.
+				if returned[i].Load() {
+					return
+				}
+				if cause := testexit.Or(recover()); cause != nil {
+					a.reportPanic(contract.Term("a node that was asked"), cause, debug.Stack())
+				}
+			}()
 			a.jitter()
 			call()
 			returned[i].Store(true)

@@ -103,7 +103,7 @@ func (e *Event) describe(prefix contract.Message, separator string) contract.Mes
 
 // AppendDigest appends an encoding of e to b, as input to the hash that identifies the run. The
 // encoding covers all fields except Words, Finding and Lost.
-func (e *Event) AppendDigest(b []byte) []byte {
+func (e Event) AppendDigest(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(e.Seq))
 	b = binary.AppendVarint(b, int64(e.At))
 	b = appendString(b, e.Kind)

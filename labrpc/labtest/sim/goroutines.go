@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"sync/atomic"
 
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/internal/bubble"
@@ -19,9 +20,11 @@ type scheduler struct {
 	servers syncMap           // maps a server's name to the *stalls.Owner of its handlers
 	groups  []goroutine.Group // the goroutines of each process and of each actor
 
-	actors     int           // the number of actors that have not returned
-	idle       chan struct{} // closed when the last actor returns; nil unless Wait is blocked
-	lastWakeUp wakeUp        // the most recent wake-up of an actor; written under World.mu
+	actors int           // the number of actors that have not returned
+	idle   chan struct{} // closed when the last actor returns; nil unless Wait is blocked
+
+	wakeUps    atomic.Int64 // the number of sleeps that have ended
+	lastWakeUp wakeUp       // the most recent of them; only the network's event loop uses it
 }
 
 // Calling returns the process that the calling goroutine belongs to, or nil. A goroutine that runs

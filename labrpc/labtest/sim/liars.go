@@ -87,7 +87,7 @@ func (w *World) falsifyMessage(m *labrpc.Message) labrpc.Verdict {
 	}
 	e := Event{At: w.Now(), Kind: trace.KindLie, Node: from}.Described(
 		contract.Say("to %s, %s: %s", to, m.Method, change))
-	w.rec.addCause(&e, nil)
+	w.rec.addCause(e, nil)
 	return pass
 }
 

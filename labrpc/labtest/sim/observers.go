@@ -20,7 +20,7 @@ type observers struct {
 // OnMessage registers a callback for each network event. The callback is called immediately, so it
 // sees the delivery of a request before the handler runs. Unlike a [labrpc.Network.Hook], the
 // callback can't change the message. The message is decoded only on demand. The callback must not
-// block or retain the event. Only the scenario and its actors may call OnMessage.
+// block, or modify or retain the event. Only the scenario and its actors may call OnMessage.
 func (w *World) OnMessage(callback func(*labrpc.Event)) {
 	w.observers.onMessage = append(w.observers.onMessage, callback)
 }
@@ -31,21 +31,19 @@ func (w *World) Inspectable() bool { return w.config.Inspect }
 
 // Traced reports whether the run is recorded for display. Display-only events are recorded only in
 // such a run.
-func (w *World) Traced() bool { return w.rec.recording != nil || w.rec.displaySink != nil }
+func (w *World) Traced() bool { return w.config.Recording != nil || w.config.Shown != nil }
 
 // finishStep waits until all goroutines are blocked, and then publishes the events of the step.
 // Only the network's event loop calls it, so the events get a single total order.
 func (w *World) finishStep() {
 	synctest.Wait()
 	w.bubble.Step() // Report progress to the watchdog that detects frozen runs.
-	w.observers.printer.endStep(w)
-	w.recordChangedFields()
 	if w.Traced() {
+		w.observers.printer.endStep(w)
+		w.recordChangedFields()
 		w.direct.checkDisks()
 	}
-	if w.rec.hasPending() {
-		w.publish()
-	}
+	w.publish()
 }
 
 // beforeIdle is called before virtual time advances. In interactive runs and for students' code,
@@ -53,7 +51,7 @@ func (w *World) finishStep() {
 // the time of the send instead of at the next event.
 func (w *World) beforeIdle() {
 	isStudentCode := w.config.Learners
-	if (w.observers.isLive || isStudentCode) && w.rec.hasPending() {
+	if w.observers.isLive || isStudentCode {
 		w.publish()
 	}
 }

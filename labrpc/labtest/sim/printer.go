@@ -100,13 +100,12 @@ func (w *World) printerOf(name string) func(text string) {
 	}
 }
 
-// endStep records any line that still lacks its newline. It is called after each event.
+// endStep records any line that still lacks its newline. It is called after each event of a
+// traced run.
 func (p *printer) endStep(w *World) {
-	if w.Traced() {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		p.endLine(w)
-	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.endLine(w)
 }
 
 // decorationPattern matches the text to strip from a line: ANSI escape sequences, and a leading
@@ -139,5 +138,5 @@ func (p *printer) endLine(w *World) {
 	}
 	p.recorded++
 	p.dropped = 0
-	w.rec.add(&e)
+	w.rec.add(e)
 }

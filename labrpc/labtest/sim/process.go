@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"runtime"
 	"sync/atomic"
@@ -30,8 +31,8 @@ type Process struct {
 
 	dead atomic.Bool // set with machine.mu held
 	// gate is closed when the pause ends. It is nil while the process is not paused.
-	gate     atomic.Pointer[chan struct{}]
-	gateName string // the prefix of the keys that order the events of GateOf
+	gate atomic.Pointer[chan struct{}]
+	turn turn // of the goroutines that call Gate
 
 	// Guarded by machine.mu.
 	ends       []*labrpc.ClientEnd // the RPC endpoints that the process has dialed
@@ -44,7 +45,7 @@ func newProcess(m *Machine, incarnation int) *Process {
 	return &Process{
 		machine: m, incarnation: incarnation,
 		server: labrpc.MakeServer(), done: make(chan struct{}),
-		gateName: "gate " + m.name + " ",
+		turn: newTurn(m.name, ""),
 	}
 }
 
@@ -160,23 +161,40 @@ func (p *Process) Traced() bool { return p.machine.w.Traced() }
 // process would start a new batch while the service built on it was still handling the previous
 // batch. The Go scheduler would then decide whether the service's results are part of the new
 // batch.
-func (p *Process) Gate() { p.GateOf("") }
+func (p *Process) Gate() { p.passGate(p.turn) }
 
 // GateOf is like [Process.Gate], for additional goroutines of the process, each with its own name.
 // Goroutines that arrive together continue in the order of their names.
-func (p *Process) GateOf(name string) {
-	p.machine.markUsed(usesGate)
-	w := p.machine.w
+func (p *Process) GateOf(name string) { p.passGate(newTurn(p.machine.name, name)) }
+
+// A turn lets a goroutine wait at a gate for an event of its own. It can be used again.
+type turn struct {
+	key   string        // orders the event among those of its instant
+	come  chan struct{} // has a value for each event that has happened
+	event func()
+}
+
+// newTurn returns a turn for the named goroutine of a machine.
+func newTurn(machine, name string) turn {
+	come := make(chan struct{}, math.MaxInt32) // The event never blocks, and this takes no memory.
+	return turn{key: "gate " + machine + " " + name, come: come,
+		event: func() { come <- struct{}{} }}
+}
+
+// passGate implements [Process.Gate].
+func (p *Process) passGate(t turn) {
+	m := p.machine
+	m.markUsed(usesGate)
+	w := m.w
 	if w.sched.freeRun { // A search for data races neither orders nor pauses goroutines.
 		runtime.Gosched()
 		return
 	}
 	// The end of a pause wakes all goroutines at once, so loop to put them in order again.
 	for {
-		myTurn := make(chan struct{})
-		w.net.At(time.Now(), p.gateName+name, func() { close(myTurn) })
+		w.net.At(time.Now(), t.key, t.event)
 		select {
-		case <-myTurn:
+		case <-t.come:
 		case <-w.ending.done:
 			return
 		}

@@ -18,14 +18,14 @@ func (w *World) Record(e Event) {
 	if e.At == 0 {
 		e.At = w.Now()
 	}
-	w.rec.add(&e)
+	w.rec.add(e)
 }
 
 // recordEngineEvent records an event caused by the simulator itself, such as the start of a fault.
 // It is ordered before the nodes' reactions to it.
 func (w *World) recordEngineEvent(kind string, description contract.Message) {
 	e := Event{At: w.Now(), Kind: kind}.Described(description)
-	w.rec.addCause(&e, nil)
+	w.rec.addCause(e, nil)
 }
 
 // Logf records a formatted message, which appears in the trace and in failure reports.
@@ -59,21 +59,22 @@ func (w *World) recordNetworkEvent(e labrpc.Event) {
 	if w.sched.stalling {
 		w.sched.director.Observe(&e)
 	}
-	if w.sched.director != nil && w.Traced() {
+	isTraced := w.Traced()
+	if isTraced && w.sched.director != nil {
 		w.sched.director.RecordMessage(&e)
 	}
+	w.observers.message = e // Passing &e to a callback would move e to the heap.
 	for _, callback := range w.observers.onMessage {
-		w.observers.message = e // Taking &e would move e to the heap, even without callbacks.
 		callback(&w.observers.message)
 	}
 	w.counters.network[e.Kind]++
 	var message *labrpc.Event // set only if the trace needs the message's body
 	hasNewBody := e.Kind == labrpc.Sent || e.Kind == labrpc.Replied || e.Kind == labrpc.Tampered
-	if w.Traced() && hasNewBody {
+	if isTraced && hasNewBody {
 		message = new(labrpc.Event)
 		*message = e
 	}
-	w.rec.addCause(&Event{
+	w.rec.addCause(Event{
 		At: w.Now(), Kind: e.Kind.String(), Node: e.From, To: e.To, Method: e.Method,
 		N: e.N, Copy: e.Copy, Bytes: e.Bytes, Sum: e.Sum, Text: e.Why, Lost: e.Lost,
 	}, message)

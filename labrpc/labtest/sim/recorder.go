@@ -64,16 +64,16 @@ func newRecorder(c *Config) *recorder {
 }
 
 // add queues e in the lane of e.Node. e.At must be set. It does not block.
-func (r *recorder) add(e *Event) { r.put(e, e.Node, nil) }
+func (r *recorder) add(e Event) { r.put(e, e.Node, nil) }
 
 // addCause queues a network or fault event in the lane "". message may be nil.
-func (r *recorder) addCause(e *Event, message *labrpc.Event) { r.put(e, "", message) }
+func (r *recorder) addCause(e Event, message *labrpc.Event) { r.put(e, "", message) }
 
-// put queues a copy of e in the given lane, unless the recorder is closed.
-func (r *recorder) put(e *Event, lane string, message *labrpc.Event) {
+// put queues e in the given lane, unless the recorder is closed.
+func (r *recorder) put(e Event, lane string, message *labrpc.Event) {
 	r.mu.Lock()
 	if !r.closed {
-		r.pending = append(r.pending, pendingEvent{Event: *e, lane: lane, message: message})
+		r.pending = append(r.pending, pendingEvent{Event: e, lane: lane, message: message})
 	}
 	r.mu.Unlock()
 }
@@ -92,26 +92,14 @@ func (r *recorder) isClosed() bool {
 	return r.closed
 }
 
-// hasPending reports whether any events are queued.
-func (r *recorder) hasPending() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return len(r.pending) > 0
-}
-
 // flush numbers and publishes the queued events. If a sink adds more events, the same call
 // publishes them afterwards.
 func (r *recorder) flush() {
-	for r.hasPending() {
-		r.mu.Lock()
-		events := r.pending
-		r.pending, r.spareBuffer = r.spareBuffer, nil
-		r.mu.Unlock()
+	for events := r.take(); len(events) > 0; events = r.take() {
 		sortEvents(events)
 		for i := range events {
-			r.publish(&events[i].Event, events[i].message)
+			r.publish(&events[i])
 		}
-		clear(events)
 		r.spareBuffer = events[:0]
 		if r.recording != nil {
 			r.recording.Step()
@@ -119,30 +107,59 @@ func (r *recorder) flush() {
 	}
 }
 
-// publish hands an event to its consumers. An event of the kind [trace.Shown] is only for display:
-// it gets no number of its own, and reaches neither the digest nor the checks.
-func (r *recorder) publish(e *Event, message *labrpc.Event) {
+// take empties the queue, and returns its events.
+func (r *recorder) take() []pendingEvent {
+	r.mu.Lock()
+	events := r.pending
+	if len(events) > 0 {
+		r.pending, r.spareBuffer = r.spareBuffer, nil
+	}
+	r.mu.Unlock()
+	return events
+}
+
+// publish hands an event to its consumers.
+//
+// The race detector checks each access to an event on the heap, and none to a local variable. So
+// the event is copied once, and passed on by value.
+func (r *recorder) publish(p *pendingEvent) {
+	e := p.Event
 	if e.Kind == trace.Shown {
-		e.Seq = max(0, r.seq-1) // Share the number of the preceding event.
-		if r.recording != nil {
-			r.recording.Event(e, nil)
-		}
-		if r.displaySink != nil {
-			r.displaySink(*e)
-		}
+		r.show(&p.Event)
 		return
 	}
-	sinks := r.assignSeq(e)
+
+	r.mu.Lock()
+	e.Seq = r.seq
+	r.seq = e.Seq + 1
+	r.recent[e.Seq%maxRecentEvents] = e
+	sinks := r.sinks
+	r.mu.Unlock()
+
 	if r.recording != nil {
-		r.recording.Event(e, message)
+		p.Seq = e.Seq
+		r.recording.Event(&p.Event, p.message)
 	}
-	r.unhashed = e.AppendDigest(r.unhashed)
-	if len(r.unhashed) >= hashBatchSize {
-		r.hash.Write(r.unhashed)
-		r.unhashed = r.unhashed[:0]
+	unhashed := e.AppendDigest(r.unhashed)
+	if len(unhashed) >= hashBatchSize {
+		r.hash.Write(unhashed)
+		unhashed = unhashed[:0]
 	}
+	r.unhashed = unhashed
 	for _, sink := range sinks {
-		sink(*e)
+		sink(e)
+	}
+}
+
+// show publishes an event of the kind [trace.Shown], which is only for display. It gets no number
+// of its own, and reaches neither the digest nor the checks.
+func (r *recorder) show(e *Event) {
+	e.Seq = max(0, r.seq-1) // Share the number of the preceding event.
+	if r.recording != nil {
+		r.recording.Event(e, nil)
+	}
+	if r.displaySink != nil {
+		r.displaySink(*e)
 	}
 }
 
@@ -172,17 +189,10 @@ func sortEvents(events []pendingEvent) {
 
 // before reports whether a sorts before b, by time and then by lane.
 func (a *pendingEvent) before(b *pendingEvent) bool {
-	return a.At < b.At || (a.At == b.At && a.lane < b.lane)
-}
-
-// assignSeq sets e.Seq, adds e to the recent events, and returns the sinks that must receive it.
-func (r *recorder) assignSeq(e *Event) []func(Event) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	e.Seq = r.seq
-	r.seq++
-	r.recent[e.Seq%maxRecentEvents] = *e
-	return r.sinks
+	if x, y := a.At, b.At; x != y {
+		return x < y
+	}
+	return a.lane < b.lane
 }
 
 // digest returns the hash over all events published so far.

@@ -14,7 +14,7 @@ func record(events ...Event) (*recorder, []string) {
 	var lines []string
 	r.sinks = append(r.sinks, func(e Event) { lines = append(lines, e.Node+":"+e.Text) })
 	for _, e := range events {
-		r.add(&e)
+		r.add(e)
 	}
 	r.flush()
 	return r, lines
@@ -39,13 +39,13 @@ func TestChecksCanBeAddedWhileEventsFlow(t *testing.T) {
 	w := &World{rec: newRecorder(&Config{})}
 	var engine sync.WaitGroup
 	engine.Go(func() {
-		w.rec.add(&Event{Text: "early"})
+		w.rec.add(Event{Text: "early"})
 		w.rec.flush()
 	})
 	var last string
 	w.OnEvent(func(e Event) { last = e.Text })
 	engine.Wait()
-	w.rec.add(&Event{Text: "late"})
+	w.rec.add(Event{Text: "late"})
 	w.rec.flush()
 	require.Equal(t, "late", last)
 }
@@ -54,9 +54,9 @@ func TestCausesComeBeforeConsequences(t *testing.T) {
 	r := newRecorder(&Config{})
 	var kinds []string
 	r.sinks = append(r.sinks, func(e Event) { kinds = append(kinds, e.Kind) })
-	r.add(&Event{Node: "a", Kind: "report"})
-	r.addCause(&Event{Node: "z", Kind: "delivered"}, nil)
-	r.add(&Event{Node: "a", Kind: "earlier", At: -time.Second})
+	r.add(Event{Node: "a", Kind: "report"})
+	r.addCause(Event{Node: "z", Kind: "delivered"}, nil)
+	r.add(Event{Node: "a", Kind: "earlier", At: -time.Second})
 	r.flush()
 	require.Equal(t, []string{"earlier", "delivered", "report"}, kinds)
 }
@@ -67,11 +67,11 @@ func TestSinkMayRecord(t *testing.T) {
 	r.sinks = append(r.sinks, func(e Event) {
 		seqs = append(seqs, e.Seq)
 		if e.Kind == "cause" {
-			r.add(&Event{Kind: "consequence"})
+			r.add(Event{Kind: "consequence"})
 		}
 	})
-	r.add(&Event{Kind: "cause"})
-	r.add(&Event{Kind: "other"})
+	r.add(Event{Kind: "cause"})
+	r.add(Event{Kind: "other"})
 	r.flush()
 	require.Equal(t, []int{0, 1, 2}, seqs)
 	require.Equal(t, "consequence", r.last()[2].Kind)

@@ -58,6 +58,7 @@ type World struct {
 
 	// The state of the simulation.
 	start   time.Time // the virtual time at which the run began
+	startNs int64     // start in Unix nanoseconds
 	net     *labrpc.Network
 	bubble  *bubble.Bubble
 	streams map[string]*rand.Rand // the streams of random numbers, by name
@@ -99,6 +100,7 @@ func newWorld(c *Config, b *bubble.Bubble) *World {
 	w := &World{
 		config:   *c,
 		start:    time.Now(),
+		startNs:  time.Now().UnixNano(),
 		bubble:   b,
 		streams:  map[string]*rand.Rand{},
 		cluster:  newCluster(c),
@@ -157,7 +159,7 @@ func (w *World) Net() *labrpc.Network { return w.net }
 // Now returns the virtual time since the world began.
 func (w *World) Now() time.Duration {
 	// time.Since is slow without a monotonic clock, which a synctest bubble lacks.
-	return time.Duration(time.Now().UnixNano() - w.start.UnixNano())
+	return time.Duration(time.Now().UnixNano() - w.startNs)
 }
 
 // Rand returns the named stream of random numbers, which is determined by the seed and the name.
