@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"6.824/labgob"
 	"6.824/labrpc/labtest/contract"
 	"6.824/raft/internal/property"
 )
@@ -17,7 +18,7 @@ type Applied struct {
 }
 
 // Chain adds a command to the fingerprint of a sequence, which begins as 0.
-func Chain(chain, sum uint64) uint64 { return link(chain, 0, sum) }
+func Chain(chain, sum uint64) uint64 { return labgob.Fingerprint([3]uint64{chain, 0, sum}) }
 
 // applied describes the command at an index.
 type applied struct {

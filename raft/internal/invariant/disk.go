@@ -82,17 +82,17 @@ func (m *Monitor) describeChangedVote(s *server, t raft.Transition) contract.Mes
 
 // checkMonotonic checks what must never decrease while a server is up.
 func (m *Monitor) checkMonotonic(s *server, t raft.Transition) {
-	for _, x := range []struct {
-		what        contract.Message
-		before, now int
-	}{
-		{contract.Term("commit index"), s.last.CommitIndex, t.CommitIndex},
-		{contract.Term("last applied index"), s.last.Applied, t.Applied},
-		{contract.Term("snapshot's index"), s.last.SnapshotIndex, t.SnapshotIndex},
-	} {
-		if x.now < x.before {
-			m.fail(property.CommitIndicesNeverGoBack,
-				"The %s of %s was %d and is %d now.", x.what, s.name, x.before, x.now)
-		}
+	fail := func(what contract.Message, before, now int) {
+		m.fail(property.CommitIndicesNeverGoBack,
+			"The %s of %s was %d and is %d now.", what, s.name, before, now)
+	}
+	if t.CommitIndex < s.last.CommitIndex {
+		fail(contract.Term("commit index"), s.last.CommitIndex, t.CommitIndex)
+	}
+	if t.Applied < s.last.Applied {
+		fail(contract.Term("last applied index"), s.last.Applied, t.Applied)
+	}
+	if t.SnapshotIndex < s.last.SnapshotIndex {
+		fail(contract.Term("snapshot's index"), s.last.SnapshotIndex, t.SnapshotIndex)
 	}
 }

@@ -8,7 +8,7 @@ import (
 // checkAppendOnly checks that a leader never overwrites or deletes entries in its log; it only
 // appends new ones (Leader Append-Only: Figure 3, §5.3).
 func (m *Monitor) checkAppendOnly(s *server, t raft.Transition) {
-	if !leads(s.last) || t.Term != s.last.Term || t.Log == nil {
+	if !s.wasLeader() || t.Term != s.last.Term || t.Log == nil {
 		return
 	}
 	if t.From <= s.last.LastIndex {

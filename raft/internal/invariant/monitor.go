@@ -12,11 +12,11 @@
 package invariant
 
 import (
+	"hash/maphash"
 	"math"
 	"strconv"
 	"sync"
 
-	"6.824/labgob"
 	"6.824/labrpc/labtest/contract"
 	"6.824/labrpc/labtest/sim"
 	"6.824/labrpc/labtest/trace"
@@ -195,15 +195,18 @@ func (m *Monitor) transition(s *server, t raft.Transition) {
 func leads(t raft.Transition) bool { return t.Role == raft.Leader }
 
 // wasLeader reports whether the server led at its previous report in this incarnation.
-func (s *server) wasLeader() bool { return s.reports && leads(s.last) }
+func (s *server) wasLeader() bool { return s.reports && s.last.Role == raft.Leader }
 
 // wasLeaderOf is like wasLeader, but also requires that report to be of the given term.
 func (s *server) wasLeaderOf(term int) bool { return s.wasLeader() && s.last.Term == term }
 
-// link continues a hash chain.
+// link continues the hash chain of a log. Chains differ between processes, so only their equality
+// may matter.
 func link(chain uint64, term int, sum uint64) uint64 {
-	return labgob.Fingerprint([3]uint64{chain, uint64(term), sum})
+	return maphash.Comparable(chainSeed, [3]uint64{chain, uint64(term), sum})
 }
+
+var chainSeed = maphash.MakeSeed()
 
 // Acknowledge records that a client knows the entry at index to be committed.
 func (m *Monitor) Acknowledge(index int) {
