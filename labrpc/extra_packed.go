@@ -3,6 +3,7 @@ package labrpc
 import (
 	"errors"
 	"reflect"
+	"slices"
 )
 
 // A packed is a pointer to a message that encodes itself, as Raft's appends do. Unlike a message
@@ -12,6 +13,14 @@ type packed interface {
 	AppendPacked(b []byte) []byte
 	// Unpack replaces the value. b is untrusted, may be from another build, and is not retained.
 	Unpack(b []byte) error
+}
+
+// isPacked reports whether a pointer to t is a packed. A struct that embeds a type may have the
+// methods of that, which would lose its other fields.
+func isPacked(t reflect.Type) bool {
+	embeds := t.Kind() == reflect.Struct && slices.ContainsFunc(reflect.VisibleFields(t),
+		func(f reflect.StructField) bool { return f.Anonymous })
+	return !embeds && reflect.PointerTo(t).Implements(reflect.TypeFor[packed]())
 }
 
 // pack appends the encoding of v, whose type is packed or leads to one.

@@ -77,8 +77,7 @@ func wireFor(t reflect.Type) (*wire, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %v cannot be sent: %w", ErrBadType, t, err)
 	}
-	isPacked := reflect.PointerTo(base).Implements(reflect.TypeFor[packed]())
-	w, _ := wires.LoadOrStore(t, &wire{base, base != t, isPacked, codec})
+	w, _ := wires.LoadOrStore(t, &wire{base, base != t, isPacked(base), codec})
 	return w.(*wire), nil
 }
 

@@ -114,6 +114,18 @@ type letters struct{}
 func (letters) Next(args Letter, reply *Letter)          { reply.B = args.B + 1 }
 func (letters) Other(_ *struct{ B byte }, reply *Letter) {}
 
+func TestStructThatEmbedsAPackedMessageKeepsItsFields(t *testing.T) {
+	type signed struct {
+		Letter
+		By string
+	}
+	b, err := appendTyped(nil, &signed{Letter{'a'}, "me"})
+	require.NoError(t, err)
+	var got signed
+	require.NoError(t, decodeTyped(b, &got))
+	require.Equal(t, signed{Letter{'a'}, "me"}, got)
+}
+
 func TestPackedMessageEncodesItself(t *testing.T) {
 	inBothModes(t, Options{Mistaken: func(error) {}}, func(t *testing.T, n *Network) {
 		n.AddServer("b", serverOf(letters{}))

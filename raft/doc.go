@@ -93,7 +93,7 @@
 //
 // # Batches
 //
-// Little is done for each command. Start and [Raft.Offer] copy it into the intake, where it gets
+// Commands are handled in batches. Start and [Raft.Offer] copy one into the intake, where it gets
 // its index and its only encoding ([consensus.Entries]). The log, the messages, the records on the
 // disk and the queue of the service then pass on whole batches of these bytes. A service that takes
 // them with [Raft.NextRaw], as package rsm does, needs no channel and no allocation either.

@@ -12,12 +12,16 @@ import (
 //
 // A command that finds no room goes through the mailbox instead, as an event of its own.
 type intake struct {
-	// mu is held by the driver while it steps the node through a batch, since the node may then
-	// append entries of its own, or stop leading.
 	mu       sync.Mutex
 	reserved consensus.Reservation
 	entries  consensus.Entries
 	command  []byte // scratch space
+	stopped  bool   // the peer has stopped
+
+	// While the driver steps a leader's node, that may append entries of its own, or stop leading.
+	// So the intake is paused for that moment, and callers wait.
+	paused  bool
+	resumed sync.Cond
 }
 
 // commandsGathered is the event that wakes the driver for the first command in the intake.
@@ -25,7 +29,7 @@ type commandsGathered struct{}
 
 // gather adds a command to the intake if that has room, and returns the command's index and term.
 func (rf *Raft) gather(c encodedCommand) (index, term int, ok bool) {
-	if rf.offered.Load() > 0 || rf.stopping() { // it must not overtake an offer in the mailbox
+	if rf.offered.Load() > 0 { // it must not overtake an offer in the mailbox
 		return 0, 0, false
 	}
 	index, term, count := rf.intake.add(c)
@@ -39,8 +43,12 @@ func (rf *Raft) gather(c encodedCommand) (index, term int, ok bool) {
 func (in *intake) add(c encodedCommand) (index, term, count int) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
+	for in.paused && !in.stopped {
+		in.resumed.L = &in.mu
+		in.resumed.Wait()
+	}
 	room := in.reserved.Room - in.entries.Size()
-	if c.size() >= room {
+	if in.stopped || c.size() >= room {
 		return 0, 0, 0
 	}
 	in.command = c.appendTo(in.command[:0])
@@ -59,26 +67,39 @@ func (in *intake) close() {
 	in.reserved.Room = 0
 }
 
-// emptyIntake passes the gathered commands to the node, and returns their number. Callers then wait
-// until reopenIntake.
-func (d *driver) emptyIntake() (commands int) {
-	in := &d.rf.intake
+// stop makes the intake refuse all commands, and releases its callers.
+func (in *intake) stop() {
 	in.mu.Lock()
-	if commands = in.entries.Count; commands > 0 {
-		d.node.Step(d.now, consensus.ProposeBatch{Entries: in.entries})
-		in.entries = consensus.Entries{Encoded: in.entries.Encoded[:0]}
-	}
-	return commands
+	defer in.mu.Unlock()
+	in.stopped = true
+	in.resumed.Broadcast()
 }
 
-// reopenIntake lets callers go on. They find room only if they would overtake no command that waits
-// for it, and only at a peer that has published its leadership.
-func (d *driver) reopenIntake() {
+// pauseIntake pauses a leader's intake, passes its commands to the node, and returns their number.
+func (d *driver) pauseIntake() (commands int) {
 	in := &d.rf.intake
-	defer in.mu.Unlock()
-	in.reserved = d.node.Reserve(d.maxBacklog())
-	published := d.published.Role == Leader && d.published.Term == in.reserved.Term
-	if !published || d.admission.holdsBack() {
-		in.reserved.Room = 0
+	in.mu.Lock()
+	gathered := in.entries
+	in.entries = consensus.Entries{Encoded: gathered.Encoded[:0]}
+	in.paused = d.published.Role == Leader || in.reserved.Room > 0
+	in.mu.Unlock()
+	if gathered.Count > 0 {
+		d.node.Step(d.now, consensus.ProposeBatch{Entries: gathered})
 	}
+	return gathered.Count
+}
+
+// resumeIntake reserves the next indices, and lets callers go on. They find room only if they would
+// overtake no command that waits for it, and only at a peer that has published its leadership.
+func (d *driver) resumeIntake() {
+	reserved := d.node.Reserve(d.maxBacklog())
+	published := d.published.Role == Leader && d.published.Term == reserved.Term
+	if !published || d.admission.holdsBack() {
+		reserved.Room = 0
+	}
+	in := &d.rf.intake
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.reserved, in.paused = reserved, false
+	in.resumed.Broadcast()
 }

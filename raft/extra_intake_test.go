@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -124,4 +125,17 @@ func TestACommandOfNextIsNoPartOfTheLog(t *testing.T) {
 	clear(msg.Command.(Raw))
 	log := slices.Collect(d.node.Log())
 	require.True(t, bytes.HasSuffix(log[0].Encoded, []byte("command")))
+}
+
+// The driver may be held up while the intake is paused, for example by a logger.
+func TestKillReleasesTheCallersOfAPausedIntake(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := leadingAlone(t)
+		d.pauseIntake()
+		refused := make(chan error)
+		go func() { refused <- d.rf.Offer(Raw("x")) }()
+		synctest.Wait()
+		d.rf.Kill()
+		require.ErrorIs(t, <-refused, ErrKilled)
+	})
 }

@@ -21,10 +21,12 @@ type Entry struct {
 
 func (e *Entry) changesMembers() bool { return e.NoOp && len(e.Data) > 0 }
 
-// Entries is a sequence of entries. They have the same encoding in the log, in messages and on the
-// disk, so an entry is encoded once, and a batch moves from place to place with one copy:
+// Entries is Figure 2's entries[]. The entries are encoded in the same way in the log, in messages
+// and on the disk, so a batch moves from place to place with one copy. Each has three parts:
 //
-//	entry = term 2*length+noOp data     the numbers are varints
+//   - Term, as a varint;
+//   - twice the length of Data, plus 1 for a no-op, as a varint;
+//   - Data.
 type Entries struct {
 	Count   int
 	Encoded []byte
@@ -69,9 +71,9 @@ func varintSize(v int) int { return (bits.Len64(uint64(v)|1) + 6) / 7 }
 // Size returns the number of bytes of the encoding.
 func (es Entries) Size() int { return len(es.Encoded) }
 
-// Next removes the first entry and returns it. Its data alias the encoding. If that is empty or
+// PopFirst removes the first entry and returns it. Its data alias the encoding. If that is empty or
 // malformed, the entry is zero.
-func (es *Entries) Next() Entry {
+func (es *Entries) PopFirst() Entry {
 	h := headOf(es.Encoded)
 	e := h.entry(es.Encoded)
 	es.Count, es.Encoded = es.Count-1, es.Encoded[h.end:]
@@ -79,7 +81,7 @@ func (es *Entries) Next() Entry {
 }
 
 // First returns the first entry.
-func (es Entries) First() Entry { return es.Next() }
+func (es Entries) First() Entry { return es.PopFirst() }
 
 // All yields the entries with their positions, from 0.
 func (es Entries) All() iter.Seq2[int, Entry] {
@@ -107,10 +109,13 @@ func (es Entries) List() (list []Entry) {
 // TraceValue returns what the traces of a simulation show in place of the encoding.
 func (es Entries) TraceValue() any { return es.List() }
 
-// after returns the entries that follow the first n.
+// after returns the entries that follow the first n, and does not keep the memory of those alive.
 func (es Entries) after(n int) Entries {
 	for range min(n, es.Count) {
-		es.Next()
+		es.PopFirst()
+	}
+	if n > 0 {
+		es.Encoded = slices.Clone(es.Encoded)
 	}
 	return es
 }

@@ -21,8 +21,9 @@ type Reservation struct {
 // maxReserved bounds the memory that a driver needs for gathering, in bytes.
 const maxReserved = 512 << 10
 
-// Reserve returns the reservation that holds while the node is stepped with nothing but Written and
-// StepDown. Its room is within that of [Node.HasRoom].
+// Reserve reserves the next indices, if the leader will append nothing itself before the next batch
+// of events. Until then, the driver may step it only with Written and StepDown. The room is within
+// that of [Node.HasRoom].
 func (n *Node) Reserve(maxBacklog int) Reservation {
 	// During a change of the members, a leader may append its own entries at any commit.
 	if n.role != Leader || n.Transferring() || n.changingMembers() {

@@ -23,6 +23,7 @@ type block struct {
 	offset  int // the bytes of all earlier blocks
 	encoded []byte
 	starts  []int // of its entries, in encoded
+	isBatch bool  // it is one large batch, and takes no other
 }
 
 const (
@@ -38,8 +39,9 @@ func (bs *blocks) append(entries Entries) {
 		return
 	}
 	isLarge, last := entries.Size() >= largeBatch, len(bs.list)-1
-	if isLarge || last < 0 || len(bs.list[last].encoded)+entries.Size() > fullBlock {
-		bs.list, last = append(bs.list, block{first: bs.count, offset: bs.bytes}), last+1
+	if isLarge || last < 0 || !bs.list[last].hasRoom(entries.Size()) {
+		next := block{first: bs.count, offset: bs.bytes, isBatch: isLarge}
+		bs.list, last = append(bs.list, next), last+1
 	}
 	b := &bs.list[last]
 	b.starts = entries.appendStarts(b.starts, len(b.encoded))
@@ -140,10 +142,12 @@ func (bs *blocks) offset(position int) int {
 	return b.offset + b.start(position)
 }
 
+func (b *block) hasRoom(size int) bool { return !b.isBatch && len(b.encoded)+size <= fullBlock }
+
 // add copies a small batch into b, which grows faster than it would by append.
 func (b *block) add(encoded []byte) {
 	if size := len(b.encoded) + len(encoded); size > cap(b.encoded) {
-		b.encoded = append(make([]byte, 0, min(4*size, fullBlock)), b.encoded...)
+		b.encoded = append(make([]byte, 0, min(2*size, fullBlock)), b.encoded...)
 	}
 	b.encoded = append(b.encoded, encoded...)
 }

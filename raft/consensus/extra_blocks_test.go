@@ -57,7 +57,7 @@ func TestBlocksAreAList(t *testing.T) {
 			got := bs.at(i)
 			require.True(t, got.Term == e.Term && bs.term(i) == e.Term && bytes.Equal(got.Data, e.Data))
 		}
-		require.LessOrEqual(t, bs.memory(), 4*bs.bytes)
+		require.LessOrEqual(t, bs.memory(), 2*bs.bytes)
 		mostBlocks = max(mostBlocks, len(bs.list))
 	}
 	require.Greater(t, mostBlocks, 4)
@@ -86,4 +86,13 @@ func TestCompactionFreesALargeBlock(t *testing.T) {
 		rest := bs.from(position)
 		require.NotSame(t, &bs.slice(position, 3).Encoded[0], &rest.list[0].encoded[0])
 	}
+}
+
+func TestSmallBatchesBetweenLargeOnesWasteLittleMemory(t *testing.T) {
+	var bs blocks
+	for range 100 {
+		bs.append(EntriesOf(Entry{Term: 1, Data: make([]byte, largeBatch)}))
+		bs.append(EntriesOf(Entry{Term: 1, Data: make([]byte, 10)}))
+	}
+	require.Less(t, bs.memory(), bs.bytes*11/10)
 }

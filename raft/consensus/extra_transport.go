@@ -72,7 +72,7 @@ func (n *Node) reorder(from int, m *AppendEntriesArgs, reply *AppendEntriesReply
 	reply.Offset = n.receiver.Offset(n.matched)
 }
 
-// hold buffers a copy of m, and reports whether there was room.
+// hold keeps m until it fits the log, and reports whether there was room.
 func (n *Node) hold(m *AppendEntriesArgs) bool {
 	last := m.Entries.after(m.Entries.Count - 1).First()
 	a := flow.Append{

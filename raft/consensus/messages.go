@@ -39,6 +39,8 @@ type Removal struct {
 // AppendEntriesArgs replicates entries and serves as heartbeat (Figure 2). An entry that is too
 // large for one message is split: Entries then has only that entry, with the part of its data that
 // starts at Offset.
+//
+// A new field, here or in the reply, must also be listed in extra_packed.go.
 type AppendEntriesArgs struct {
 	Term         int
 	LeaderID     int

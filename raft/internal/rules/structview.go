@@ -85,13 +85,21 @@ func (v structView) entry(indexName, termName *names.Pattern) (entry, bool) {
 	return entry{index: index, term: term}, hasIndex && hasTerm
 }
 
-// nonScalarValues returns the values of the fields that may hold entries or a snapshot.
+// nonScalarValues returns the values of the fields that may hold entries or a snapshot. Entries
+// that are encoded, as the reference's are, are returned as the list that a trace shows.
 func (v structView) nonScalarValues() []reflect.Value {
 	var values []reflect.Value
 	for _, f := range v.fields {
-		if !isScalar(f.Type) {
-			values = append(values, v.valueOf(f))
+		if isScalar(f.Type) {
+			continue
 		}
+		value := v.valueOf(f)
+		if value.Kind() == reflect.Struct && value.CanInterface() {
+			if encoded, ok := reflect.TypeAssert[interface{ TraceValue() any }](value); ok {
+				value = reflect.ValueOf(encoded.TraceValue())
+			}
+		}
+		values = append(values, value)
 	}
 	return values
 }

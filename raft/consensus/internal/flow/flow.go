@@ -32,7 +32,8 @@ type Config struct {
 	SnapshotRate     int
 }
 
-// EntryOverhead approximates the size of an encoded entry without its data.
+// EntryOverhead approximates the size of an encoded entry without its data, while the entry is
+// still in parts.
 const EntryOverhead = 8
 
 const never = time.Duration(math.MaxInt64)
