@@ -28,7 +28,7 @@ type Active struct {
 	sentByLiars map[messageClass][]any // recent truthful messages, as material for [Active.Lie]
 	mistakes    map[string]*mistake    // each machine's current wrong disk or peer list
 	backups     map[string]disk.Image  // the latest backup, by machine
-	caused      labrpc.Conditions      // by one fault alone; reused by appendHits, to avoid allocations
+	caused      labrpc.Conditions      // by one fault alone; appendHits reuses the memory
 }
 
 // An activeFault is a fault with the definition of its kind.
