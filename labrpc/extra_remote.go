@@ -34,6 +34,17 @@ func (e *ClientEnd) RemoteName() string {
 	return e.remote.to
 }
 
+// Expect says that a method will soon be called. A [Transport] that has a method Expect too may
+// then connect ahead of that call. Nothing is sent, and an end of a [Network] does nothing.
+func (e *ClientEnd) Expect(method string) {
+	if e.remote == nil {
+		return
+	}
+	if t, ok := e.remote.Transport.(interface{ Expect(method string) }); ok {
+		t.Expect(method)
+	}
+}
+
 // A remote is the destination of an end made by NewEnd: a server in another process.
 type remote struct {
 	Transport

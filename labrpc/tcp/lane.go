@@ -37,12 +37,9 @@ func (ln *lane) enqueue(request []byte, done func([]byte, error)) error {
 	config := &ln.link.node.config
 	ln.mu.Lock()
 	defer ln.mu.Unlock()
+	ln.open()
 	if ln.out == nil {
-		if time.Now().Before(ln.retryAt) {
-			return ln.err
-		}
-		ln.out = newOutbox(config.MaxQueue)
-		go ln.run(ln.out)
+		return ln.err
 	}
 	f := frame{payload: request}
 	if done != nil {
@@ -56,6 +53,14 @@ func (ln *lane) enqueue(request []byte, done func([]byte, error)) error {
 		ln.pending[f.call] = done
 	}
 	return nil
+}
+
+// open begins to connect, unless the lane has done so or is backing off. The caller holds ln.mu.
+func (ln *lane) open() {
+	if ln.out == nil && !time.Now().Before(ln.retryAt) {
+		ln.out = newOutbox(ln.link.node.config.MaxQueue)
+		go ln.run(ln.out)
+	}
 }
 
 // run makes a connection, uses it until it ends, and then fails its calls.

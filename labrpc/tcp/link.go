@@ -38,6 +38,17 @@ func (l *link) Carry(method string, request []byte, done func([]byte, error)) {
 	}
 }
 
+// Expect begins to connect the lane of a method. See [labrpc.ClientEnd.Expect].
+func (l *link) Expect(method string) {
+	ln, err := l.laneOf(method)
+	if err != nil || l.ctx.Err() != nil {
+		return // the call itself will fail
+	}
+	ln.mu.Lock()
+	defer ln.mu.Unlock()
+	ln.open()
+}
+
 func (l *link) enqueue(method string, request []byte, done func([]byte, error)) error {
 	if err := l.node.checkSize(request); err != nil {
 		return fmt.Errorf("%w (%w)", err, labrpc.ErrNotSent)

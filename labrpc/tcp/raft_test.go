@@ -80,3 +80,13 @@ func TestRaftSendsASnapshotOverASlowLinkOnce(t *testing.T) {
 	assert.True(t, string(snapshot) == string(msg.Snapshot))
 	assert.Less(t, r.carried.Load(), int64(len(snapshot))*3/2)
 }
+
+// Otherwise a new leader's first heartbeat would wait for a handshake, which can take longer than
+// an election timeout.
+func TestRaftCandidateConnectsForItsAppends(t *testing.T) {
+	_, _, addr := serveEcho(t, Config{}) // no Raft answers there, so the candidate never wins
+	r := newRelay(t, addr)
+	makeRaft(t, []*labrpc.ClientEnd{nil, newNode(t, Config{}).Dial("", r.addr)}, 0,
+		func(*raft.Config) {})
+	require.Eventually(t, func() bool { return r.connections.Load() == 2 }, patience, often)
+}
