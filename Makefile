@@ -166,8 +166,8 @@ stalls: ## the references of the labs in STALLED, while their goroutines stall
 ETCD36 = -modfile=etcd36.mod -tags=etcd36
 
 peers: ## our Raft and other libraries' side by side
-	cd main/peers && $(GO) test -run '^$$' -bench . -benchtime 7x
-	cd main/peers && $(GO) test $(ETCD36) -run '^$$' -bench . -benchtime 7x -only 'ours|etcd'
+	cd main/peers && $(GO) test -run '^$$' -bench "Durable|Propose" -benchtime 15x
+	cd main/peers && $(GO) test $(ETCD36) -run '^$$' -bench "Durable|Propose" -benchtime 15x -only 'ours|etcd'
 
 foreign: foreign-libraries foreign-dragonboat ## other libraries' Rafts in our suite
 

@@ -356,7 +356,8 @@
     - go test -run '^$' -bench Throughput -benchtime 7x
     - go test -run '^$' -bench Keys -benchtime 3x
     - go test -run '^$' -bench Failover -benchtime 9x
-    - go test -modfile=etcd36.mod -tags=etcd36 -run '^$' -bench /clients=64 -benchtime 7x -only 'ours|etcd-(server|whole)'
+    - go test -modfile=etcd36.mod -tags=etcd36 -run '^$' -benchtime 15x -bench '(Durable|Propose)/clients=64' -only 'ours|etcd-(server|whole)'
+    - go test -run '^$' -bench Cost -benchtime 5x -only '^ours$|etcd-server$' -cost.files -cost.clients 1024 -cost.commands 200000
     - go test -C main/verify/browser -run 'PlayLooks|PlayScenes' -shots /tmp/shots
     - go test -C main/verify/browser -run ReadmePicture -shots ../../docs
     - go test -C main/verify/browser -run '^$' -bench . -benchtime 5x
