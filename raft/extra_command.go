@@ -9,7 +9,8 @@ import (
 	"6.824/raft/consensus"
 )
 
-// Raw is a command that is already encoded, and is stored in the log as it is.
+// Raw is a command that is already encoded, and is stored in the log as it is. A Raw in an
+// [ApplyMsg] may alias the log, and must not be modified.
 type Raw []byte
 
 // The first byte of a command in the log, unless labgob has encoded it without names.

@@ -55,12 +55,17 @@ func ParseEntries(b []byte) (es Entries, ok bool) {
 
 // Add appends an entry.
 func (es *Entries) Add(e Entry) {
-	length := uint64(len(e.Data)) << 1
+	es.Count++
+	es.Encoded = append(e.appendHead(es.Encoded, len(e.Data)), e.Data...)
+}
+
+// appendHead appends what precedes the data of e, if those have size bytes.
+func (e *Entry) appendHead(b []byte, size int) []byte {
+	length := uint64(size) << 1
 	if e.NoOp {
 		length |= 1
 	}
-	b := binary.AppendUvarint(binary.AppendUvarint(es.Encoded, uint64(e.Term)), length)
-	es.Count, es.Encoded = es.Count+1, append(b, e.Data...)
+	return binary.AppendUvarint(binary.AppendUvarint(b, uint64(e.Term)), length)
 }
 
 // Size returns the number of bytes that e adds to [Entries].

@@ -1,6 +1,8 @@
 package consensus
 
 import (
+	"bytes"
+
 	"6.824/raft/consensus/internal/flow"
 )
 
@@ -88,13 +90,21 @@ func (n *Node) hold(m *AppendEntriesArgs) bool {
 
 // nextHeld returns a held append with whole entries that continues the log, or nil.
 func (n *Node) nextHeld() *AppendEntriesArgs {
-	m, whole, ok := n.receiver.Next(&n.log, n.matched)
+	m, parts, ok := n.receiver.Next(&n.log, n.matched)
 	if ok && m.isPart() {
-		e := m.Entries.First()
-		e.Data = whole
-		m.Entries, m.Offset, m.More = EntriesOf(e), 0, false
+		m.Entries, m.Offset, m.More = joinParts(m.Entries.First(), parts), 0, false
 	}
 	return m
+}
+
+// joinParts returns the entry e, with these parts in place of its data.
+func joinParts(e Entry, parts [][]byte) Entries {
+	size := 0
+	for _, part := range parts {
+		size += len(part)
+	}
+	head := e.appendHead(nil, size)
+	return Entries{1, bytes.Join(append([][]byte{head}, parts...), nil)}
 }
 
 // reassemble holds a chunk, and returns the snapshot if that completes it.

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"bytes"
 	"testing"
 	"time"
 
@@ -75,7 +76,8 @@ func TestHeldAppendsAreDeliveredInOrder(t *testing.T) {
 		require.True(t, h.hold(a))
 	}
 	for prev := 1; prev <= 4; prev++ {
-		a, data, ok := h.Next(log, prev)
+		a, parts, ok := h.Next(log, prev)
+		data := bytes.Join(parts, nil)
 		require.True(t, ok)
 		require.Equal(t, prev, a.PrevLogIndex)
 		require.Equal(t, prev == 2, len(data) == 5)

@@ -65,9 +65,9 @@ func (r *Receiver[M]) Hold(now time.Duration, msg M, m Append, matched int) bool
 }
 
 // Next removes and returns an append that continues the log, if there is one. If msg has only a
-// part of its entry, whole is all of the data. Next drops the appends that the log already covers,
+// part of its entry, parts has all of the data. Next drops the appends that the log already covers,
 // and those that contradict it. matched is as in Hold.
-func (r *Receiver[M]) Next(log Log, matched int) (msg M, whole []byte, ok bool) {
+func (r *Receiver[M]) Next(log Log, matched int) (msg M, parts [][]byte, ok bool) {
 	for len(r.list) > 0 {
 		a := r.list[0]
 		covered, fits := log.Has(a.LastIndex, a.LastTerm), log.Has(a.PrevLogIndex, a.PrevLogTerm)
@@ -78,7 +78,7 @@ func (r *Receiver[M]) Next(log Log, matched int) (msg M, whole []byte, ok bool) 
 		}
 		r.remove(0)
 		if !covered && fits && !a.partial {
-			return a.msg, a.parts.data(), true
+			return a.msg, a.parts.parts, true
 		}
 	}
 	return msg, nil, false
