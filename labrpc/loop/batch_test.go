@@ -39,9 +39,10 @@ func TestCallerHandlesItsEventOnlyOnARealAndIdleLoop(t *testing.T) {
 		"a batch":      func(l *Loop[int]) { l.busy = true },
 		"an event":     func(l *Loop[int]) { l.Post(0) },
 		"load":         func(l *Loop[int]) { l.usual++ },
+		"a trial":      func(l *Loop[int]) { l.turns = 63 },
 	} {
 		l, batches := byHand(Real)
-		l.usual = 2
+		l.usual = 3
 		change(l)
 		require.True(t, l.PostAndRun(1))
 		require.Equal(t, obstacle == "", len(*batches) == 1, obstacle)
@@ -225,6 +226,17 @@ func TestTimerThatResetsItselfAtOnceLetsEventsIn(t *testing.T) {
 }
 
 // The wall clock may be set while a node runs, but not in a bubble.
+func TestAnEventThatStandsForManyCountsAsLoad(t *testing.T) {
+	l, _ := byHand(Real)
+	l.turn = func(time.Duration, []int) (time.Duration, bool) {
+		l.Weigh(7)
+		return Never, true
+	}
+	l.PostAndRun(1)
+	require.Equal(t, 8, l.usual)
+	require.Zero(t, l.weight)
+}
+
 func TestClockIsMonotonicWhereverItCanBe(t *testing.T) {
 	require.False(t, newClock(Real).wall)
 	synctest.Test(t, func(t *testing.T) { require.True(t, newClock(Real).wall) })
@@ -243,7 +255,7 @@ func TestSendersThatAreReadyJoinABatch(t *testing.T) {
 				defer l.Close()
 				go l.Run(l.turn)
 				synctest.Wait()
-				l.usual = 2
+				l.usual = 4
 				for i := range senders {
 					go post(l, i)
 				}
