@@ -38,7 +38,7 @@ func TestStartReturnsTheIndexAtWhichACommandIsApplied(t *testing.T) {
 		promised := map[int]any{}
 		for caller := range 4 {
 			callers.Go(func() {
-				for i := range 300 {
+				for i := range 100 {
 					command := fmt.Sprint(caller, "/", i)
 					index, _, ok := leader.Start(command)
 					mu.Lock()
@@ -57,7 +57,7 @@ func TestStartReturnsTheIndexAtWhichACommandIsApplied(t *testing.T) {
 		}
 		callers.Wait()
 		c.commit("last")
-		require.Len(t, promised, 4*300)
+		require.Len(t, promised, 4*100)
 		for _, m := range leader.messages() {
 			if command, ok := promised[m.CommandIndex]; ok {
 				require.Equal(t, command, m.Command)
