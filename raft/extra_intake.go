@@ -60,6 +60,13 @@ func (in *intake) add(c encodedCommand) (index, term, count int) {
 	return in.reserved.LastIndex + in.entries.Count, in.reserved.Term, in.entries.Count
 }
 
+// count returns the number of commands beyond the first, whose event is in the mailbox.
+func (in *intake) count() int {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return max(in.entries.Count-1, 0)
+}
+
 // close makes the intake refuse commands until the end of the next batch.
 func (in *intake) close() {
 	in.mu.Lock()

@@ -226,15 +226,25 @@ func TestTimerThatResetsItselfAtOnceLetsEventsIn(t *testing.T) {
 }
 
 // The wall clock may be set while a node runs, but not in a bubble.
-func TestAnEventThatStandsForManyCountsAsLoad(t *testing.T) {
+func TestRequestsOutsideOfTheMailboxCountAsLoad(t *testing.T) {
 	l, _ := byHand(Real)
-	l.turn = func(time.Duration, []int) (time.Duration, bool) {
-		l.Weigh(7)
-		return Never, true
-	}
+	l.CountAlso(func() int { return 7 })
 	l.PostAndRun(1)
 	require.Equal(t, 8, l.usual)
-	require.Zero(t, l.weight)
+}
+
+// In a bubble no time passes, so only the size of the batch can end the wait.
+func TestABatchWaitsWhileItGrowsButNotForEver(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for most, want := range map[int]int{10: 10, 1000: 256} {
+			l, _ := byHand(Real)
+			count := 0
+			l.CountAlso(func() int { count = min(count+1, most); return count })
+			l.usual = 4
+			l.yieldToSenders()
+			require.Equal(t, want, count)
+		}
+	})
 }
 
 func TestClockIsMonotonicWhereverItCanBe(t *testing.T) {
