@@ -60,11 +60,11 @@ func (in *intake) add(c encodedCommand) (index, term, count int) {
 	return in.reserved.LastIndex + in.entries.Count, in.reserved.Term, in.entries.Count
 }
 
-// count returns the number of commands beyond the first, whose event is in the mailbox.
+// count returns the number of commands in the intake.
 func (in *intake) count() int {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	return max(in.entries.Count-1, 0)
+	return in.entries.Count
 }
 
 // close makes the intake refuse commands until the end of the next batch.

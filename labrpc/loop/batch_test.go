@@ -39,10 +39,10 @@ func TestCallerHandlesItsEventOnlyOnARealAndIdleLoop(t *testing.T) {
 		"a batch":      func(l *Loop[int]) { l.busy = true },
 		"an event":     func(l *Loop[int]) { l.Post(0) },
 		"load":         func(l *Loop[int]) { l.usual++ },
-		"a trial":      func(l *Loop[int]) { l.turns = 63 },
+		"a trial":      func(l *Loop[int]) { l.turns = 255 },
 	} {
 		l, batches := byHand(Real)
-		l.usual = 3
+		l.usual = 7
 		change(l)
 		require.True(t, l.PostAndRun(1))
 		require.Equal(t, obstacle == "", len(*batches) == 1, obstacle)
@@ -240,7 +240,7 @@ func TestABatchWaitsWhileItGrowsButNotForEver(t *testing.T) {
 			l, _ := byHand(Real)
 			count := 0
 			l.CountAlso(func() int { count = min(count+1, most); return count })
-			l.usual = 4
+			l.usual = 8
 			l.yieldToSenders()
 			require.Equal(t, want, count)
 		}
@@ -265,7 +265,7 @@ func TestSendersThatAreReadyJoinABatch(t *testing.T) {
 				defer l.Close()
 				go l.Run(l.turn)
 				synctest.Wait()
-				l.usual = 4
+				l.usual = 8
 				for i := range senders {
 					go post(l, i)
 				}
