@@ -226,9 +226,12 @@ func TestTimerThatResetsItselfAtOnceLetsEventsIn(t *testing.T) {
 }
 
 // The wall clock may be set while a node runs, but not in a bubble.
-func TestRequestsOutsideOfTheMailboxCountAsLoad(t *testing.T) {
+func TestAnEventThatStandsForManyCountsAsLoad(t *testing.T) {
 	l, _ := byHand(Real)
-	l.CountAlso(func() int { return 7 })
+	l.turn = func(time.Duration, []int) (time.Duration, bool) {
+		l.Weigh(7)
+		return Never, true
+	}
 	l.PostAndRun(1)
 	require.Equal(t, 8, l.usual)
 }
@@ -239,7 +242,7 @@ func TestABatchWaitsWhileItGrowsButNotForEver(t *testing.T) {
 		for most, want := range map[int]int{10: 10, 1000: 256} {
 			l, _ := byHand(Real)
 			count := 0
-			l.CountAlso(func() int { count = min(count+1, most); return count })
+			l.WatchArrivals(func() int { count = min(count+1, most); return count })
 			l.usual = 8
 			l.yieldToSenders()
 			require.Equal(t, want, count)

@@ -9,9 +9,13 @@ import (
 // batch saves more time than that costs, above all if it ends with a sync. In a simulation, the
 // host's gate waits for all events of an instant instead.
 
-// CountAlso is for a node that gathers requests outside of the mailbox, and posts one event for all
-// of them. count returns their number, so that the loop sees its load. Call it before [Loop.Run].
-func (l *Loop[E]) CountAlso(count func() int) { l.elsewhere = count }
+// Weigh says that the current batch counts as n more events, because an event stands for many
+// requests. That tells the loop that it is under load. Call it from turn only.
+func (l *Loop[E]) Weigh(n int) { l.weight += n }
+
+// WatchArrivals is for a node that gathers requests outside of the mailbox, and posts one event for
+// all of them. Under load, the next batch waits while count grows. Call it before [Loop.Run].
+func (l *Loop[E]) WatchArrivals(count func() int) { l.arrivals = count }
 
 // gathers reports whether the next batch should wait for more events. Without load, that only wakes
 // another processor, so it is tried just now and then. The caller holds l.mu.
@@ -36,7 +40,7 @@ func (l *Loop[E]) yieldToSenders() {
 	const enough, patience = 256, 200 * time.Microsecond
 	began := time.Now()
 	for before := 0; time.Since(began) < patience; yieldBriefly() {
-		count := l.elsewhere()
+		count := l.arrivals()
 		if count <= before || count >= enough {
 			return
 		}
