@@ -107,7 +107,8 @@ func TestTransitionOfInstalledSnapshot(t *testing.T) {
 	for i := range entries {
 		entries[i].Term = 1
 	}
-	ask(&consensus.AppendEntriesArgs{Term: 1, LeaderID: 1, Entries: consensus.EntriesOf(entries...)})
+	ask(&consensus.AppendEntriesArgs{Term: 1, LeaderID: 1,
+		Entries: consensus.EntriesOf(entries...)})
 	ask(&consensus.InstallSnapshotArgs{Term: 2, LeaderID: 1, LastIncludedIndex: 3,
 		LastIncludedTerm: 2, Data: []byte("s"), Done: true})
 	require.Len(t, seen, 2)

@@ -55,7 +55,8 @@ func TestWaiterLentAtTheEndOfAPeriodIsWoken(t *testing.T) {
 func TestMembersComeWithTheirIndex(t *testing.T) {
 	d := stillLoop(t, MakePersister(), quiet)
 	d.node.Step(0, consensus.Receive{From: 1, Msg: &consensus.AppendEntriesArgs{Term: 1,
-		Entries: consensus.EntriesOf(consensus.Entry{Term: 1, NoOp: true, Data: []byte{2, 0, 1, 0, 0}})}})
+		Entries: consensus.EntriesOf(
+			consensus.Entry{Term: 1, NoOp: true, Data: []byte{2, 0, 1, 0, 0}})}})
 	var members Members
 	var index int
 	locktest.Interrupt(&d.rf.mu, func() { members, index = d.rf.Members() },

@@ -9,7 +9,8 @@ import (
 // The encoding is a part of the format on the disk.
 func TestEncodingOfEntries(t *testing.T) {
 	list := []Entry{
-		{Term: 2, Data: []byte("x"), NoOp: true}, {Term: 300}, {Term: 1 << 14, Data: make([]byte, 64)},
+		{Term: 2, Data: []byte("x"), NoOp: true}, {Term: 300},
+		{Term: 1 << 14, Data: make([]byte, 64)},
 	}
 	entries := EntriesOf(list...)
 	want := "\x02\x03x" + "\xac\x02\x00" + "\x80\x80\x01\x80\x01" + string(list[2].Data)

@@ -42,7 +42,8 @@ func TestBlocksAreAList(t *testing.T) {
 		default:
 			var batch Entries
 			for range r.IntN(4) {
-				e := Entry{Term: r.IntN(300), Data: data[r.IntN(9):][:1+r.IntN(fullBlock>>r.IntN(12))]}
+				e := Entry{Term: r.IntN(300),
+					Data: data[r.IntN(9):][:1+r.IntN(fullBlock>>r.IntN(12))]}
 				batch.Add(e)
 				list = append(list, e)
 			}
@@ -55,7 +56,8 @@ func TestBlocksAreAList(t *testing.T) {
 		require.Equal(t, len(list), bs.count)
 		for i, e := range list {
 			got := bs.at(i)
-			require.True(t, got.Term == e.Term && bs.term(i) == e.Term && bytes.Equal(got.Data, e.Data))
+			require.True(t, got.Term == e.Term && bs.term(i) == e.Term &&
+				bytes.Equal(got.Data, e.Data))
 		}
 		require.LessOrEqual(t, bs.memory(), 2*bs.bytes)
 		mostBlocks = max(mostBlocks, len(bs.list))

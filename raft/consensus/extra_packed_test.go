@@ -61,7 +61,8 @@ func TestTruncatedOrLaterPackedMessageIsRefused(t *testing.T) {
 }
 
 func FuzzUnpack(f *testing.F) {
-	f.Add((&AppendEntriesArgs{Term: 300, Header: "h", Entries: EntriesOf(Entry{})}).AppendPacked(nil))
+	f.Add((&AppendEntriesArgs{Term: 300, Header: "h",
+		Entries: EntriesOf(Entry{})}).AppendPacked(nil))
 	f.Add((&AppendEntriesReply{Term: -1, Full: true, Header: "h"}).AppendPacked(nil))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		for _, typ := range packedTypes {

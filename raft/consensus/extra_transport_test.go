@@ -32,7 +32,8 @@ func TestReorderBufferIsBounded(t *testing.T) {
 	send := func(index int, size, offset int, more bool) *AppendEntriesReply {
 		return call[*AppendEntriesReply](n, &AppendEntriesArgs{
 			Term: 1, LeaderID: 0, PrevLogIndex: index - 1, PrevLogTerm: min(index-1, 1), Seq: 7,
-			Entries: EntriesOf(Entry{Term: 1, Data: make([]byte, size)}), Offset: offset, More: more,
+			Entries: EntriesOf(Entry{Term: 1, Data: make([]byte, size)}), Offset: offset,
+			More: more,
 		})
 	}
 	require.True(t, send(3, 60, 0, false).Held)
@@ -60,8 +61,9 @@ func TestFaultyLeaderIsBounded(t *testing.T) {
 	data := make([]byte, size)
 	part := func(prev, prevTerm, term, offset int) {
 		call[*AppendEntriesReply](n, &AppendEntriesArgs{Term: 1, PrevLogIndex: prev,
-			PrevLogTerm: prevTerm, Entries: EntriesOf(Entry{Term: term, Data: data}), Offset: offset,
-			More: true})
+			PrevLogTerm: prevTerm, Entries: EntriesOf(Entry{Term: term, Data: data}),
+			Offset: offset,
+			More:   true})
 	}
 	chunk := func(index, offset int, data string, done bool) *InstallSnapshotReply {
 		return call[*InstallSnapshotReply](n, &InstallSnapshotArgs{Term: 1,
@@ -96,7 +98,8 @@ func TestPartOfKnownEntry(t *testing.T) {
 	n := newFollower(t, Config{})
 	part := &AppendEntriesArgs{Term: 1, Entries: EntriesOf(Entry{Term: 1, Data: []byte("ab")}),
 		More: true}
-	rest := &AppendEntriesArgs{Term: 1, Entries: EntriesOf(Entry{Term: 1, Data: []byte("cd")}), Offset: 2}
+	rest := &AppendEntriesArgs{Term: 1, Entries: EntriesOf(Entry{Term: 1, Data: []byte("cd")}),
+		Offset: 2}
 	require.Zero(t, call[*AppendEntriesReply](n, part).Match)
 	require.Equal(t, 1, call[*AppendEntriesReply](n, rest).Match)
 	for _, m := range []Message{part, rest} {
@@ -131,12 +134,14 @@ func TestIncompleteDataIsDropped(t *testing.T) {
 		Data: []byte("abc")}
 	entries := []Entry{{Term: 1}, {Term: 1}}
 	for name, m := range map[string]Message{
-		"entries":  &AppendEntriesArgs{Term: 1, LeaderID: 0, Entries: EntriesOf(entries...), LeaderCommit: 2},
+		"entries": &AppendEntriesArgs{Term: 1, LeaderID: 0, Entries: EntriesOf(entries...),
+			LeaderCommit: 2},
 		"new term": &RequestVoteArgs{Term: 2, CandidateID: 0, Transfer: true},
 	} {
 		n := newFollower(t, Config{})
 		require.Equal(t, 3, call[*InstallSnapshotReply](n, chunk).Offset)
-		early := &AppendEntriesArgs{Term: 1, PrevLogIndex: 9, PrevLogTerm: 1, Entries: EntriesOf(entries...)}
+		early := &AppendEntriesArgs{Term: 1, PrevLogIndex: 9, PrevLogTerm: 1,
+			Entries: EntriesOf(entries...)}
 		require.True(t, call[*AppendEntriesReply](n, early).Held)
 		require.Positive(t, heldChunks(n))
 		call[Message](n, m)

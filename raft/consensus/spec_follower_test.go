@@ -61,7 +61,8 @@ func (s *step) appendRequest(from int, m *AppendEntriesArgs, reply AppendEntries
 	case sound && differs:
 		want.Success, want.Match = true, end
 		last, _ := is.Entry(end)
-		s.must(is.log.lastIndex() == end && bytes.Equal(last.Data, m.Entries.List()[end-prev-1].Data),
+		s.must(is.log.lastIndex() == end &&
+			bytes.Equal(last.Data, m.Entries.List()[end-prev-1].Data),
 			"new entries replace those that conflict, and all after them")
 	case sound:
 		want.Success, want.Match = true, max(was.matched, end)

@@ -79,7 +79,8 @@ func (l *loner) entry(index int, op string) raft.ApplyMsg {
 func (l *loner) commit(last int, op string) {
 	e := consensus.Entry{Term: 1, Data: append([]byte{0xff}, l.entry(1, op).Command.(raft.Raw)...)}
 	l.Raft().AppendEntries(&consensus.AppendEntriesArgs{Term: 1, LeaderID: 1, LeaderCommit: last,
-		Entries: consensus.EntriesOf(slices.Repeat([]consensus.Entry{e}, last)...)}, new(consensus.AppendEntriesReply))
+		Entries: consensus.EntriesOf(slices.Repeat([]consensus.Entry{e}, last)...)},
+		new(consensus.AppendEntriesReply))
 }
 
 func TestSettingsHaveDefaultsAndReachRaft(t *testing.T) {

@@ -215,16 +215,17 @@ func TestPresentLeaderMustKeepToTheLimits(t *testing.T) {
 	type chunkArgs = consensus.InstallSnapshotArgs
 	for i := range 3 * 2 {
 		leads, beyond := term-1+i/2, i%2
-		entries := func(count, size int) []consensus.Entry {
-			return slices.Repeat([]consensus.Entry{{Data: make([]byte, size+beyond)}}, count)
+		entries := func(count, size int) consensus.Entries {
+			one := []consensus.Entry{{Data: make([]byte, size+beyond)}}
+			return consensus.EntriesOf(slices.Repeat(one, count)...)
 		}
 		for m, limited := range map[consensus.Message]bool{
-			&appendArgs{Term: leads, Entries: consensus.EntriesOf(entries(1, 10)...), More: true}: true,
-			&appendArgs{Term: leads, Entries: consensus.EntriesOf(entries(1, 9)...), Offset: 1}:   true,
-			&chunkArgs{Term: leads, Data: []byte{0}, Offset: 19 + beyond}:                         true,
-			&appendArgs{Term: leads, Entries: consensus.EntriesOf(entries(1, 10)...)}:             false,
-			&appendArgs{Term: leads, Entries: consensus.EntriesOf(entries(2, 10)...), More: true}: false,
-			&appendArgs{Term: leads, More: true}:                                                  false,
+			&appendArgs{Term: leads, Entries: entries(1, 10), More: true}: true,
+			&appendArgs{Term: leads, Entries: entries(1, 9), Offset: 1}:   true,
+			&chunkArgs{Term: leads, Data: []byte{0}, Offset: 19 + beyond}: true,
+			&appendArgs{Term: leads, Entries: entries(1, 10)}:             false,
+			&appendArgs{Term: leads, Entries: entries(2, 10), More: true}: false,
+			&appendArgs{Term: leads, More: true}:                          false,
 		} {
 			s := newServer(3, Record{cluster: final})
 			*HeaderOf(m) = s.from(0).encode()

@@ -46,7 +46,8 @@ func (d *testDisk) change(out consensus.Output) error {
 		d.HardState = *out.HardState
 	}
 	if out.Entries.Count > 0 {
-		d.Entries = append(slices.Clip(d.Entries[:out.First-d.SnapshotIndex-1]), out.Entries.List()...)
+		d.Entries = append(slices.Clip(d.Entries[:out.First-d.SnapshotIndex-1]),
+			out.Entries.List()...)
 	}
 	if s := out.Snapshot; s != nil {
 		d.Entries = d.Entries[min(s.Index-d.SnapshotIndex, len(d.Entries)):]
@@ -170,7 +171,9 @@ func TestJournalReportsWriteErrors(t *testing.T) {
 	s.fail = nil
 	require.NoError(t, d.change(hard))
 	s.fail = full
-	require.ErrorIs(t, d.change(consensus.Output{First: 1, Entries: consensus.EntriesOf(make([]consensus.Entry, 1)...)}),
+	require.ErrorIs(t,
+		d.change(consensus.Output{First: 1,
+			Entries: consensus.EntriesOf(make([]consensus.Entry, 1)...)}),
 		full, "of Append")
 }
 

@@ -187,7 +187,8 @@ func TestTornRecordIsCut(t *testing.T) {
 func TestTornRecordOfRecords(t *testing.T) {
 	t.Parallel()
 	inner, err := changeRecord(nil, nil,
-		&consensus.Output{First: 1, Entries: consensus.EntriesOf(consensus.Entry{Term: 1, Data: []byte("x")})})
+		&consensus.Output{First: 1,
+			Entries: consensus.EntriesOf(consensus.Entry{Term: 1, Data: []byte("x")})})
 	require.NoError(t, err)
 	for name, data := range map[string][]byte{
 		"records":      bytes.Repeat(inner, 1000),
@@ -198,7 +199,8 @@ func TestTornRecordOfRecords(t *testing.T) {
 		hard := consensus.HardState{Term: 1, VotedFor: 0}
 		require.NoError(t, d.change(consensus.Output{HardState: &hard}))
 		entries := []consensus.Entry{{Term: 1, Data: data}}
-		require.NoError(t, d.change(consensus.Output{First: 1, Entries: consensus.EntriesOf(entries...)}))
+		require.NoError(t,
+			d.change(consensus.Output{First: 1, Entries: consensus.EntriesOf(entries...)}))
 		state := store.State()
 		got, err := recoverState(state[:len(state)-1], nil)
 		require.NoError(t, err, name)
@@ -213,8 +215,9 @@ func FuzzRecover(f *testing.F) {
 	d := openDisk(f, store)
 	for i := range 4 {
 		if err := d.change(consensus.Output{HardState: &consensus.HardState{Term: i, VotedFor: i},
-			First:   i + 1,
-			Entries: consensus.EntriesOf(consensus.Entry{Term: i, Data: []byte("data")})}); err != nil {
+			First: i + 1,
+			Entries: consensus.EntriesOf(
+				consensus.Entry{Term: i, Data: []byte("data")})}); err != nil {
 			f.Fatal(err)
 		}
 	}

@@ -26,7 +26,8 @@ func TestJournalStagesSnapshots(t *testing.T) {
 		for range 200 {
 			last := d.SnapshotIndex + len(d.Entries)
 			out := consensus.Output{First: last + 1,
-				Entries: consensus.EntriesOf(consensus.Entry{Term: 1, Data: make([]byte, r.IntN(1000))})}
+				Entries: consensus.EntriesOf(
+					consensus.Entry{Term: 1, Data: make([]byte, r.IntN(1000))})}
 			switch {
 			case r.IntN(40) == 0:
 				requireSame(t, d.Restored, store)
@@ -114,7 +115,8 @@ func TestChunksFitTheDiskAfterASlowWrite(t *testing.T) {
 				d := openDisk(t, storage)
 				write := func(size int) {
 					require.NoError(t, d.change(consensus.Output{First: len(d.Entries) + 1,
-						Entries: consensus.EntriesOf(consensus.Entry{Term: 1, Data: make([]byte, size)})}))
+						Entries: consensus.EntriesOf(
+							consensus.Entry{Term: 1, Data: make([]byte, size)})}))
 				}
 				require.NoError(t, d.change(consensus.Output{
 					HardState: &consensus.HardState{Term: 1}}))
