@@ -114,6 +114,9 @@ func (es Entries) List() (list []Entry) {
 // TraceValue returns what the traces of a simulation show in place of the encoding.
 func (es Entries) TraceValue() any { return es.List() }
 
+// SetTraceValue is the inverse of TraceValue, for a simulated server that lies.
+func (es *Entries) SetTraceValue(list any) { *es = EntriesOf(list.([]Entry)...) }
+
 // after returns the entries that follow the first n, and does not keep the memory of those alive.
 func (es Entries) after(n int) Entries {
 	for range min(n, es.Count) {

@@ -54,6 +54,9 @@ func falsify(body any, n int, earlier []any) string {
 		}
 		value.Set(old)
 	}
+	if part.store != nil {
+		part.store()
+	}
 	name := strings.TrimPrefix(part.path, ".")
 	return fmt.Sprintf("%s is %s, not %s", name, describeValue(value), before)
 }
@@ -62,6 +65,25 @@ func falsify(body any, n int, earlier []any) string {
 type messagePart struct {
 	path  string // the selectors that lead to the value, such as ".Entries[0].Term"
 	value reflect.Value
+	store func() // encodes the value again if it is a part of an encoded field; otherwise nil
+}
+
+// An encoded is a pointer to a field that holds an encoding, such as the entries of Raft's appends.
+type encoded interface {
+	TraceValue() any
+	SetTraceValue(any)
+}
+
+// appendEncodedParts appends the parts of the value that an encoded field stands for.
+func appendEncodedParts(parts []messagePart, path string, field encoded) []messagePart {
+	decoded := reflect.ValueOf(field.TraceValue())
+	value := reflect.New(decoded.Type()).Elem()
+	value.Set(decoded)
+	for _, part := range appendParts(nil, path, value) {
+		part.store = func() { field.SetTraceValue(value.Interface()) }
+		parts = append(parts, part)
+	}
+	return parts
 }
 
 // earlierValue searches the earlier messages, newest first, for a value of this part that differs
@@ -92,6 +114,11 @@ func appendParts(parts []messagePart, path string, v reflect.Value) []messagePar
 		}
 		return appendParts(parts, path, v.Elem())
 	case reflect.Struct:
+		if v.CanSet() {
+			if field, ok := reflect.TypeAssert[encoded](v.Addr()); ok {
+				return appendEncodedParts(parts, path, field)
+			}
+		}
 		for i := range v.NumField() {
 			if member := v.Type().Field(i); member.IsExported() {
 				parts = appendParts(parts, path+"."+member.Name, v.Field(i))

@@ -83,6 +83,9 @@ func (p phrase) fits(message, request reflect.Type) bool {
 			if at.Kind() == reflect.Pointer {
 				at = at.Elem()
 			}
+			if packed, ok := reflect.Zero(at).Interface().(interface{ TraceValue() any }); ok {
+				at = reflect.TypeOf(packed.TraceValue())
+			}
 			if at.Kind() != reflect.Struct {
 				return step != "length" && step != "keys"
 			}

@@ -13,8 +13,8 @@ import (
 // A digest covers the bytes of log entries, the fields of messages and the names of types, and all
 // of these have changed.
 var changedDigests = map[string]string{
-	"cc278dae21bffebcaf2dc913c30b8ff4": "a8d82d64f9f0692976a6a0e2db7e196c", // raft
-	"76180487eed8b1947500623f45b18c27": "51a37e245b277f43e2ca0862b47a160d", // store
+	"cc278dae21bffebcaf2dc913c30b8ff4": "42dabac927e75447c8d751ff33e0d8fe", // raft
+	"76180487eed8b1947500623f45b18c27": "d27f92a20507f57e180a8ef894901058", // store
 }
 
 // That release's engine made the links. Each line has the digest that it gave, and the link.
