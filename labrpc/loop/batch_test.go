@@ -42,7 +42,7 @@ func TestCallerHandlesItsEventOnlyOnARealAndIdleLoop(t *testing.T) {
 		"a trial":      func(l *Loop[int]) { l.turns = 255 },
 	} {
 		l, batches := byHand(Real)
-		l.usual = 7
+		l.usual = 2
 		change(l)
 		require.True(t, l.PostAndRun(1))
 		require.Equal(t, obstacle == "", len(*batches) == 1, obstacle)

@@ -20,7 +20,7 @@ func (l *Loop[E]) WatchArrivals(count func() int) { l.arrivals = count }
 // gathers reports whether the next batch should wait for more events. Without load, that only wakes
 // another processor, so it is tried just now and then. The caller holds l.mu.
 func (l *Loop[E]) gathers() bool {
-	const loaded, trialPeriod = 8, 256 // events in a batch; batches
+	const loaded, trialPeriod = 3, 256 // events in a batch; batches
 	return l.usual >= loaded || l.turns%trialPeriod == trialPeriod-1
 }
 
