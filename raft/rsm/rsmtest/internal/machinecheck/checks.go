@@ -45,6 +45,10 @@ var (
 		Name: "a captured state does not change",
 		Kind: contract.Safety,
 	})
+	InvariantsHold = checks.Add(sim.Check{
+		Name: "the machine's invariants hold",
+		Kind: contract.Safety,
+	})
 	ReplicasAgree = checks.Add(sim.Check{
 		Name: "replicas answer like one machine",
 		Kind: contract.Safety,

@@ -17,6 +17,7 @@ type Instance struct {
 	subject     *Subject
 	machine     snapshotter
 	apply, read func(op any) (result any)
+	watcher     watcher
 	restored    bool // Restore has been called
 	asDrawn     bool // it gets operations as they were drawn, and not as they are decoded
 }

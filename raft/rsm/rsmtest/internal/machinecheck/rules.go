@@ -38,6 +38,7 @@ var rules = [...]rule{
 	{try: restoreReplaces, atEachWrite: true},
 	{try: applySparesCapture},
 	{try: restoreSparesCapture},
+	{try: invariantsHold},
 	{try: readIgnoresClock, pause: year},
 	{try: applyIgnoresClock, pause: year},
 }

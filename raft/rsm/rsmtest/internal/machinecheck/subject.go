@@ -3,8 +3,9 @@
 // instances of the machine differently in one respect, and then compares their answers.
 //
 // rules.go has these experiments, search.go runs them on random operations, and shrink.go shortens
-// one that has failed. Only instance.go calls the machine. For a test with a cluster, referee.go
-// and replica.go compare the replicas, and ask the rules to explain a difference.
+// one that has failed. invariant.go has the experiment for the author's own rules. Only instance.go
+// calls the machine. For a test with a cluster, referee.go and replica.go compare the replicas, and
+// ask the rules to explain a difference.
 package machinecheck
 
 import (
@@ -20,9 +21,10 @@ import (
 
 // A Subject is a machine under test, and the way to draw its operations.
 type Subject struct {
-	newInstance  func() *Instance
-	draw         func(*rand.Rand) (op any, read bool)
-	ops, results codec
+	newInstance   func() *Instance
+	draw          func(*rand.Rand) (op any, read bool)
+	ops, results  codec
+	hasInvariants bool
 
 	// explained is the first mistake that was shrunk. All later failures report it too, since
 	// shrinking is the costly part of a test, and most seeds find the same mistake.
@@ -35,13 +37,14 @@ type Subject struct {
 // NewSubject returns the subject for the arguments of rsmtest.TestMachine.
 func NewSubject[M service.Machine[Op, Result], Op, Result any](
 	newMachine func() M, draw func(*rand.Rand) (op Op, read bool),
+	all ...func(M, []Call[Op, Result]) error,
 ) *Subject {
-	s := &Subject{ops: codecOf[Op]{}, results: codecOf[Result]{}}
+	s := &Subject{ops: codecOf[Op]{}, results: codecOf[Result]{}, hasInvariants: len(all) > 0}
 	s.draw = func(r *rand.Rand) (any, bool) { return draw(r) }
 	s.newInstance = func() *Instance {
 		m := newMachine()
 		return &Instance{
-			subject: s, machine: m,
+			subject: s, machine: m, watcher: &invariants[M, Op, Result]{all: all, machine: m},
 			apply: func(op any) any { return m.Apply(as[Op](op)) },
 			read:  func(op any) any { return m.Read(as[Op](op)) },
 		}
