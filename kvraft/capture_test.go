@@ -8,14 +8,14 @@ import (
 	"6.824/kvraft/store"
 	"6.824/labrpc/labtest"
 	"6.824/raft/rsm"
-	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // StartKVServer streams its snapshots. Other services on a store.Map use its Capture.
 func TestMapWithoutStreaming(t *testing.T) {
 	testSnapshots(t, func(p kvtest.Peer, c rsm.Config) *kvraft.KVServer {
 		return &kvraft.KVServer{
-			Service: clerk.NewService(&store.Map{}, c, p.Simulated, p.CheckCapture)}
+			Service: service.Start(&store.Map{}, c, p.Simulated, p.CheckCapture)}
 	})
 }
 
@@ -42,7 +42,7 @@ func (m *lockedMap) Capture() func() ([]byte, error) {
 func TestApplyMayWaitForTheEncoder(t *testing.T) {
 	testSnapshots(t, func(p kvtest.Peer, c rsm.Config) *kvraft.KVServer {
 		m := &lockedMap{lock: make(chan struct{}, 1)}
-		return &kvraft.KVServer{Service: clerk.NewService(m, c, p.Simulated)}
+		return &kvraft.KVServer{Service: service.Start(m, c, p.Simulated)}
 	})
 }
 

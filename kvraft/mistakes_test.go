@@ -20,6 +20,7 @@ import (
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
 	"6.824/raft/rsm/rsmtest"
+	"6.824/raft/rsm/service"
 	"6.824/shardctrler"
 )
 
@@ -313,13 +314,13 @@ func removedReader(w *sim.World) {
 	follower := (leader + 1) % 3
 	lagging[follower].Store(true)
 	s.append(s.client(), "a")
-	var reply clerk.ResultReply[store.Result]
+	var reply service.ResultReply[store.Result]
 	ended := w.Go("client/1", func(a *sim.Actor) {
-		a.Dial(s.Servers[follower]).Call("KVServer.Read", &clerk.ReadArgs[store.Op]{}, &reply)
+		a.Dial(s.Servers[follower]).Call("KVServer.Read", &service.ReadArgs[store.Op]{}, &reply)
 	})
 	require.False(w, w.Eventually(time.Second, ended), "the read does not wait")
 	s.changeTo(leader, (leader+2)%3)
 	require.True(w, w.Eventually(time.Second, ended), "the read still waits")
-	require.Equal(w, clerk.WrongLeader, reply.Refusal)
+	require.Equal(w, service.WrongLeader, reply.Refusal)
 	w.Sleep(5 * time.Second)
 }

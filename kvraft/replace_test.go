@@ -18,7 +18,7 @@ import (
 	"6.824/labrpc"
 	"6.824/raft"
 	"6.824/raft/rsm"
-	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // BenchmarkReplace replaces one of three servers, in real time, while 64 clients read and write a
@@ -66,7 +66,7 @@ func filledDisks(b *testing.B, keys, size int) []*raft.Persister {
 				Version: 1}))
 		}
 		disks[id] = raft.MakePersister()
-		server := &kvraft.KVServer{Service: clerk.NewService(m, rsm.Config{Me: id,
+		server := &kvraft.KVServer{Server: service.Start(m, rsm.Config{Me: id,
 			Servers: s.dial(id, 3), Persister: disks[id], MaxRaftState: 1, Logger: silent})}
 		s.servers = append(s.servers, server)
 		srv := labrpc.MakeServer()
@@ -136,8 +136,8 @@ func (s *replicas) leader() int {
 	}
 }
 
-// service is what clients got from a store during some time.
-type service struct {
+// served is what clients got from a store during some time.
+type served struct {
 	rate  float64       // operations per second
 	pause time.Duration // the longest that a client waited
 	term  int
@@ -146,7 +146,7 @@ type service struct {
 
 // replaceUnder replaces a follower while clients repeat an operation.
 func (s *replicas) replaceUnder(b *testing.B, clients int,
-	operate func(*rand.Rand, *kvraft.Client) error) (before, during service) {
+	operate func(*rand.Rand, *kvraft.Client) error) (before, during served) {
 	var (
 		running sync.WaitGroup
 		ready   sync.WaitGroup // clients that have had no answer yet
@@ -177,13 +177,13 @@ func (s *replicas) replaceUnder(b *testing.B, clients int,
 			}
 		})
 	}
-	measure := func(f func()) service {
+	measure := func(f func()) served {
 		done.Store(0)
 		pause.Store(0)
 		began := time.Now()
 		f()
 		took := time.Since(began)
-		return service{float64(done.Load()) / took.Seconds(), time.Duration(pause.Load()),
+		return served{float64(done.Load()) / took.Seconds(), time.Duration(pause.Load()),
 			s.servers[s.leader()].Raft().Status().Term, took}
 	}
 	ready.Wait()

@@ -9,8 +9,8 @@ import (
 	"6.824/kvraft/store"
 	"6.824/kvraft/testdata/swarm"
 	"6.824/raft/rsm"
-	"6.824/raft/rsm/clerk"
 	"6.824/raft/rsm/rsmtest"
+	"6.824/raft/rsm/service"
 )
 
 func init() { suite.Add(swarm.Scenario(60, swarmStore)) }
@@ -24,7 +24,7 @@ func swarmStore(run *swarm.Run) swarm.Store {
 			return kvraft.StartKVServer(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.Configure)
 		}
 		config := rsm.Config{Servers: p.Ends, Me: p.Me, Persister: p.Persister, Service: "kvraft"}
-		return &kvraft.KVServer{Service: clerk.NewService(&secondVersion{}, config, p.Configure)}
+		return &kvraft.KVServer{Service: service.Start(&secondVersion{}, config, p.Configure)}
 	})
 	return swarm.Store{Services: []*swarm.Service{servers},
 		NewClient: func(d rsmtest.Dialer) swarm.Client { return kvraft.NewClient(d.Ends) }}

@@ -14,20 +14,20 @@ import (
 	"6.824/labrpc"
 	"6.824/raft"
 	"6.824/raft/rsm"
-	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // withServer runs f in a simulation, with the ends of a controller that is one server of m.
-func withServer(t *testing.T, m clerk.Machine[op, result],
+func withServer(t *testing.T, m service.Machine[op, result],
 	f func(*testing.T, []*labrpc.ClientEnd)) {
 	synctest.Test(t, func(t *testing.T) {
 		net := labrpc.NewNetwork(labrpc.Options{Settle: synctest.Wait})
 		defer net.Cleanup()
-		service := clerk.NewService(m, rsm.Config{Servers: []*labrpc.ClientEnd{nil},
+		server := service.Start(m, rsm.Config{Servers: []*labrpc.ClientEnd{nil},
 			Persister: raft.MakePersister(), MaxRaftState: -1, Service: "shardctrler"})
-		defer service.Kill()
+		defer server.Kill()
 		s := labrpc.MakeServer()
-		s.AddService(labrpc.MakeService(&ShardCtrler{Service: service}))
+		s.AddService(labrpc.MakeService(&ShardCtrler{Server: server}))
 		net.AddServer("server", s)
 		f(t, []*labrpc.ClientEnd{net.Dial("admin", "server")})
 	})
@@ -148,8 +148,8 @@ func TestClientLearnsOfNewServersAndMendsAMissingMap(t *testing.T) {
 		defer net.Cleanup()
 		s := labrpc.MakeServer()
 		s.AddService(labrpc.MakeServiceOf("ShardCtrler", []string{"Read"},
-			func(_ *clerk.ReadArgs[op], reply *clerk.ResultReply[result]) {
-				reply.Answer = clerk.Answer{Cluster: 1, Voters: []int{0, 7}}
+			func(_ *service.ReadArgs[op], reply *service.ResultReply[result]) {
+				reply.Answer = service.Answer{Cluster: 1, Voters: []int{0, 7}}
 				reply.Result.Config = &Config{}
 			}))
 		net.AddServer("server", s)

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"6.824/labgob"
-	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // The kinds of requests beyond the course's. Each names the fields of op that it uses.
@@ -35,7 +35,7 @@ func newExtended() *extended {
 }
 
 // withExtras returns the state machine of a new server.
-func withExtras() clerk.Machine[op, result] {
+func withExtras() service.Machine[op, result] {
 	type machine struct{ *extended } // each snapshot has a hash of the name of this type
 	return &machine{newExtended()}
 }
@@ -63,7 +63,7 @@ func (m *extended) Apply(o op) (r result) {
 	return r
 }
 
-// Read implements clerk.Machine.
+// Read implements service.Machine.
 func (m *extended) Read(o op) result {
 	if refusal, ok := m.checkPin(o); !ok {
 		return refusal

@@ -61,7 +61,7 @@ func (kv *ShardKV) yieldIfCutOff(v *view, timeout time.Duration) bool {
 		}
 		ctx, cancel := context.WithTimeout(kv.ctx, timeout*time.Duration(len(followers)+1))
 		args := &probeArgs{service.Addressee{Cluster: v.ctrler, Group: kv.gid}, gid, timeout}
-		reply, _, err := clerk.Ask[clerk.Answer](ctx, clerk.New(followers),
+		reply, _, err := clerk.Ask[service.Answer](ctx, clerk.New(followers),
 			clerk.Request{Method: "ShardKV.Probe", Args: args})
 		cancel()
 		// Probe again: an outage of all servers may have ended just before the follower's probe.
@@ -122,7 +122,7 @@ func (kv *ShardKV) reaches(gid int, timeout time.Duration) bool {
 	ctx, cancel = context.WithTimeout(kv.ctx, timeout)
 	defer cancel()
 	args := &probeArgs{To: service.Addressee{Cluster: v.ctrler, Group: gid}, GID: gid}
-	_, _, err = clerk.Ask[clerk.Answer](ctx, kv.groups.of(gid, names),
+	_, _, err = clerk.Ask[service.Answer](ctx, kv.groups.of(gid, names),
 		clerk.Request{Method: "ShardKV.Probe", Args: args})
 	return err == nil
 }
@@ -136,7 +136,7 @@ type probeArgs struct {
 
 // Probe is the RPC handler for two questions. If GID is this server's group, Probe succeeds if
 // this server leads. Otherwise it succeeds if this server reaches that group, or the controller.
-func (kv *ShardKV) Probe(args *probeArgs, reply *clerk.Answer) {
+func (kv *ShardKV) Probe(args *probeArgs, reply *service.Answer) {
 	var err error
 	switch own := args.GID == kv.gid; {
 	case kv.guard.misaddressed(args.To, kv.view.Load()):
@@ -144,7 +144,7 @@ func (kv *ShardKV) Probe(args *probeArgs, reply *clerk.Answer) {
 	case own && !kv.leads(), !own && !kv.reaches(args.GID, min(args.Timeout, maxProbe)):
 		err = rsm.ErrWrongLeader
 	}
-	*reply = clerk.AnswerOf(err, kv.me, kv.rf)
+	*reply = service.AnswerOf(err, kv.me, kv.rf)
 }
 
 // followers returns the ends to the other voters.

@@ -9,7 +9,6 @@ import (
 
 	"6.824/kvraft/store"
 	"6.824/raft/rsm"
-	"6.824/raft/rsm/clerk"
 	"6.824/raft/rsm/service"
 	"6.824/shardctrler"
 )
@@ -114,11 +113,11 @@ func (g *guard) refusesPiece(v *view, args *installArgs, reply *installReply) bo
 	switch halted := g.halted(v); {
 	case g.misaddressed(args.To, v),
 		v.config.Num == args.Num && v.config.Shards[args.Shard] != g.gid:
-		reply.Refusal = clerk.WrongCluster
+		reply.Refusal = service.WrongCluster
 	case halted && g.leads():
 		reply.Err = errNotYet
 	case halted:
-		reply.Refusal = clerk.WrongLeader
+		reply.Refusal = service.WrongLeader
 	case v.hasReceived(args.Shard, args.Num) && !g.sameCopy(v, args):
 		reply.Err = errNotThisCopy
 	default:

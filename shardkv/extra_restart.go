@@ -63,7 +63,7 @@ func (g *guard) askPeers() bool {
 type standingReply struct {
 	Standing shardctrler.Standing
 	Ctrler   uint64
-	clerk.Answer
+	service.Answer
 }
 
 // Standing is the RPC handler with which a server tells another of its group what that one must
@@ -84,5 +84,5 @@ func (kv *ShardKV) Standing(to *service.Addressee, reply *standingReply) {
 	default:
 		reply.Standing, reply.Ctrler = g.ownStanding(r.Done), v.ctrler
 	}
-	reply.Answer = clerk.AnswerOf(err, kv.me, kv.rf)
+	reply.Answer = service.AnswerOf(err, kv.me, kv.rf)
 }

@@ -69,7 +69,7 @@ type GroupStatus struct {
 // Status asks the leader among some servers for the state of their group gid, until ctx ends.
 func (c *Client) Status(ctx context.Context, gid int, servers []string) (GroupStatus, error) {
 	r := c.router
-	reply, _, err := clerk.Ask[clerk.ResultReply[GroupStatus]](ctx, r.groups.of(gid, servers),
+	reply, _, err := clerk.Ask[service.ResultReply[GroupStatus]](ctx, r.groups.of(gid, servers),
 		clerk.Request{Method: "ShardKV.Status",
 			Args: &service.Addressee{Cluster: r.ctrler.Cluster(), Group: gid}})
 	if err != nil {
@@ -79,7 +79,7 @@ func (c *Client) Status(ctx context.Context, gid int, servers []string) (GroupSt
 }
 
 // Status is the RPC handler for [Client.Status].
-func (kv *ShardKV) Status(to *service.Addressee, reply *clerk.ResultReply[GroupStatus]) {
+func (kv *ShardKV) Status(to *service.Addressee, reply *service.ResultReply[GroupStatus]) {
 	err := kv.rsm.Read(context.Background(), func() {})
 	v := kv.view.Load()
 	if kv.guard.misaddressed(*to, v) {
@@ -87,7 +87,7 @@ func (kv *ShardKV) Status(to *service.Addressee, reply *clerk.ResultReply[GroupS
 	} else if !kv.leads() { // with ForwardReads, a follower can read, but knows of no trouble
 		err = rsm.ErrWrongLeader
 	}
-	reply.Answer = clerk.AnswerOf(err, kv.me, kv.rf)
+	reply.Answer = service.AnswerOf(err, kv.me, kv.rf)
 	if err != nil {
 		return
 	}

@@ -8,6 +8,7 @@ import (
 
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 	"6.824/shardctrler"
 )
 
@@ -301,7 +302,7 @@ func TestReviewKeepsItsFinding(t *testing.T) {
 func TestReviewsDoNotOverlap(t *testing.T) {
 	withRig(t, 1, func(r *rig) {
 		r.place(2, Leaving)
-		r.refuse = func(request string) clerk.Refusal {
+		r.refuse = func(request string) service.Refusal {
 			if len(r.requests) > 1 { // the first is the look-up at the start
 				return r.hang(request)
 			}

@@ -39,7 +39,7 @@ func TestInstallInEveryState(t *testing.T) {
 			})
 			r.haltIf(halted)
 			type outcome struct {
-				Refusal clerk.Refusal
+				Refusal service.Refusal
 				Err     Err
 				Next    cursor
 				Logged  int
@@ -47,9 +47,9 @@ func TestInstallInEveryState(t *testing.T) {
 			want, arrived := outcome{Err: OK}, num == 1 || num == 2 && state == Serving
 			switch {
 			case num == 2 && state != Awaiting && state != Serving:
-				want.Refusal = clerk.WrongCluster
+				want.Refusal = service.WrongCluster
 			case kv != r.kv && (halted || !arrived):
-				want.Refusal = clerk.WrongLeader
+				want.Refusal = service.WrongLeader
 			case halted, num == 3:
 				want.Err = errNotYet
 			case arrived && known:
@@ -76,7 +76,7 @@ func TestInstallInEveryState(t *testing.T) {
 	})
 }
 
-type clientReply = clerk.ResultReply[result]
+type clientReply = service.ResultReply[result]
 
 func (r *rig) open(kv *ShardKV) (reply clientReply) {
 	kv.Open(&openArgs{}, &reply)
@@ -84,14 +84,14 @@ func (r *rig) open(kv *ShardKV) (reply clientReply) {
 }
 
 func (r *rig) put(kv *ShardKV, session, seq int64, value string) (reply clientReply) {
-	kv.Write(&clerk.WriteArgs[store.Op]{Request: rsm.Request{Session: session, Seq: seq},
+	kv.Write(&service.WriteArgs[store.Op]{Request: rsm.Request{Session: session, Seq: seq},
 		Op: store.Op{Kind: store.Put, Key: keyOf(0), Value: value}}, &reply)
 	return reply
 }
 
 func (r *rig) get(kv *ShardKV, to service.Addressee) (reply clientReply) {
 	o := store.Op{Kind: store.Get, Key: keyOf(0)}
-	kv.Read(&clerk.ReadArgs[store.Op]{Op: o, To: to}, &reply)
+	kv.Read(&service.ReadArgs[store.Op]{Op: o, To: to}, &reply)
 	return reply
 }
 
@@ -102,7 +102,7 @@ func TestClientRequestsInEveryState(t *testing.T) {
 			state, halted := State(n[0]), n[1] == 1
 			r.place(2, state)
 			r.haltIf(halted)
-			require.Equal(r, clerk.WrongLeader, r.open(r.follower).Refusal)
+			require.Equal(r, service.WrongLeader, r.open(r.follower).Refusal)
 			opened := r.open(r.kv)
 			replies := []clientReply{opened,
 				r.put(r.kv, opened.Result.Session, 1, "v"), r.get(r.kv, service.Addressee{})}
@@ -148,14 +148,14 @@ func TestRefusedReadHasNoResult(t *testing.T) {
 	withRig(t, 1, func(r *rig) {
 		r.place(1, Serving)
 		reply := r.get(r.kv, service.Addressee{Group: 3})
-		require.Equal(r, clerk.WrongCluster, reply.Refusal)
+		require.Equal(r, service.WrongCluster, reply.Refusal)
 		require.Zero(r, reply.Result)
 		r.haltIf(true)
 		r.kv.Kill()
 		require.Error(r, r.kv.ctx.Err())
 		require.Error(r, r.kv.rsm.Err())
 		reply = r.get(r.kv, service.Addressee{})
-		require.Equal(r, clerk.WrongLeader, reply.Refusal)
+		require.Equal(r, service.WrongLeader, reply.Refusal)
 		require.Zero(r, reply.Result)
 	})
 }
@@ -167,31 +167,31 @@ func TestWritesOfEverySizeAndAge(t *testing.T) {
 		r.place(2, Serving, Awaiting)
 		dropped, session := r.open(r.kv).Result.Session, r.open(r.kv).Result.Session
 		r.change(func(m *guardedMachine) { m.shards[0].sessions.Trim(1) })
-		require.Equal(r, clerk.Dropped, r.put(r.kv, dropped, 1, "v").Refusal)
+		require.Equal(r, service.Dropped, r.put(r.kv, dropped, 1, "v").Refusal)
 		for _, value := range []string{"v", large} {
 			reply := r.put(r.kv, session, 2, value)
 			require.Equal(r, done(1), reply.Result)
 			require.Empty(r, reply.Refusal)
-			require.Equal(r, clerk.Expired, r.put(r.kv, session, 1, value).Refusal)
-			require.Equal(r, clerk.Expired, r.put(r.kv, session+1, 1, value).Refusal)
+			require.Equal(r, service.Expired, r.put(r.kv, session, 1, value).Refusal)
+			require.Equal(r, service.Expired, r.put(r.kv, session+1, 1, value).Refusal)
 		}
-		require.Equal(r, clerk.TooLarge, r.put(r.kv, session, 3, large).Refusal)
+		require.Equal(r, service.TooLarge, r.put(r.kv, session, 3, large).Refusal)
 		var opened clientReply
 		r.kv.propose(service.Addressee{}, op{Kind: open, Op: store.Op{Value: large}}, &opened)
-		require.Equal(r, clerk.TooLarge, opened.Refusal, "only a write has a session")
+		require.Equal(r, service.TooLarge, opened.Refusal, "only a write has a session")
 		r.excuse(3)
 		require.Equal(r, refused(errNotYet, 2), r.put(r.kv, session, 2, large).Result)
 
 		var reply installReply
 		r.kv.Install(&installArgs{Num: 2, Shard: 1,
 			Piece: piece{Pairs: []store.Pair{{Value: large}}}}, &reply)
-		require.Equal(r, clerk.TooLarge, reply.Refusal)
+		require.Equal(r, service.TooLarge, reply.Refusal)
 	})
 }
 
 func TestStatusInEveryState(t *testing.T) {
 	withRig(t, 2, func(r *rig) {
-		status := func(kv *ShardKV) (reply clerk.ResultReply[GroupStatus]) {
+		status := func(kv *ShardKV) (reply service.ResultReply[GroupStatus]) {
 			kv.Status(&service.Addressee{Group: 2}, &reply)
 			return reply
 		}
@@ -213,7 +213,7 @@ func TestStatusInEveryState(t *testing.T) {
 			}
 			require.Equal(r, want, status(r.kv).Result, "%v", n)
 		}, 2, 3, 3, 2, 3)
-		require.Equal(r, clerk.WrongLeader, status(r.follower).Refusal)
+		require.Equal(r, service.WrongLeader, status(r.follower).Refusal)
 		require.Zero(r, status(r.follower).Result)
 	})
 }

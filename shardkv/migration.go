@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"6.824/raft/rsm"
-	"6.824/raft/rsm/clerk"
 	"6.824/raft/rsm/service"
 )
 
@@ -145,15 +144,15 @@ type installArgs struct {
 type installReply struct {
 	Err  Err
 	Next cursor
-	clerk.Answer
+	service.Answer
 }
 
 // Install is the RPC handler with which the new owner receives a piece of a shard. Unless the
 // guard refuses the piece, it leaves the work to receive.
 func (kv *ShardKV) Install(args *installArgs, reply *installReply) {
-	reply.Answer, reply.Err = clerk.AnswerOf(nil, kv.me, kv.rf), OK
+	reply.Answer, reply.Err = service.AnswerOf(nil, kv.me, kv.rf), OK
 	if args.Shard < 0 || args.Shard >= nShards {
-		reply.Refusal = clerk.BadOp
+		reply.Refusal = service.BadOp
 		return
 	}
 	v := *kv.view.Load()
@@ -172,7 +171,7 @@ func (kv *ShardKV) receive(v *view, args *installArgs, reply *installReply) {
 	case v.hasReceived(args.Shard, args.Num): // the reply to the last piece may have been lost
 		reply.Next.End = true
 	case !kv.leads():
-		reply.Refusal = clerk.WrongLeader
+		reply.Refusal = service.WrongLeader
 	case v.config.Num < args.Num:
 		reply.Err = errNotYet
 		signal(kv.configHint)
@@ -181,6 +180,6 @@ func (kv *ShardKV) receive(v *view, args *installArgs, reply *installReply) {
 	default:
 		r, err := kv.rsm.Propose(context.Background(), op{Kind: install, Shard: args.Shard,
 			Num: args.Num, Piece: args.Piece, Origin: args.From})
-		reply.Next, reply.Err, reply.Answer = r.Next, r.Err, clerk.AnswerOf(err, kv.me, kv.rf)
+		reply.Next, reply.Err, reply.Answer = r.Next, r.Err, service.AnswerOf(err, kv.me, kv.rf)
 	}
 }

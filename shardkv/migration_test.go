@@ -10,7 +10,7 @@ import (
 
 	"6.824/kvraft/store"
 	"6.824/labrpc"
-	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 	"6.824/shardctrler"
 )
 
@@ -52,7 +52,7 @@ func TestNoRequestTrustsTheHistoryThatAnotherHasSeen(t *testing.T) {
 		adopt := func() error { return r.kv.adoptNext(r.view()) }
 		review := func() error { return r.kv.guard.review(r.Context(), r.view()) }
 		forkAt := func(forked string) {
-			r.refuse = func(request string) clerk.Refusal {
+			r.refuse = func(request string) service.Refusal {
 				r.forked = request == forked
 				return ""
 			}
@@ -147,7 +147,7 @@ func TestOnlyProblemsThatNeedAnOperatorAreLogged(t *testing.T) {
 		require.Zero(r, logs())
 		r.fail("query 2")
 		require.Zero(r, logs())
-		r.refuse = func(string) clerk.Refusal { return clerk.WrongCluster }
+		r.refuse = func(string) service.Refusal { return service.WrongCluster }
 		require.Equal(r, 1, logs())
 		r.fail()
 		r.extend()

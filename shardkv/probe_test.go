@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc"
-	"6.824/raft/rsm/clerk"
 	"6.824/raft/rsm/service"
 )
 
@@ -53,15 +52,15 @@ func TestProbeOfEachParty(t *testing.T) {
 			case 2:
 				succeeds, requests = kv == r.kv, nil
 			}
-			var reply clerk.Answer
+			var reply service.Answer
 			kv.Probe(&probeArgs{GID: gid, Timeout: minProbe}, &reply)
 			require.Equal(r, succeeds, reply.Refusal == "", "%v", n)
 			require.Equal(r, requests, r.asked(), "%v", n)
 		}, 4, 2, 2, 2)
 
-		var reply clerk.Answer
+		var reply service.Answer
 		r.kv.Probe(&probeArgs{To: service.Addressee{Group: 3}, GID: 2}, &reply)
-		require.Equal(r, clerk.WrongCluster, reply.Refusal)
+		require.Equal(r, service.WrongCluster, reply.Refusal)
 	})
 }
 
@@ -95,7 +94,7 @@ func TestLeaderYieldsOnlyToAFollowerThatDoesBetter(t *testing.T) {
 				r.cut(r.follower, "3/0")
 			}
 			if recovers { // between the leader's probe and that of the follower
-				r.refuse = func(string) clerk.Refusal {
+				r.refuse = func(string) service.Refusal {
 					if len(r.requests) == 6 {
 						heal()
 					}

@@ -16,7 +16,6 @@ import (
 	"6.824/kvraft/store"
 	"6.824/labrpc"
 	"6.824/raft"
-	"6.824/raft/rsm/clerk"
 	"6.824/raft/rsm/service"
 	"6.824/shardctrler"
 )
@@ -38,7 +37,7 @@ type rig struct {
 	moved     map[int][]string // the servers of groups that are not where configs has them
 
 	// refuse, if set, decides whether a stub refuses a request. It may block.
-	refuse func(request string) clerk.Refusal
+	refuse func(request string) service.Refusal
 	// install and serve answer the requests that the stubs of groups do not refuse.
 	install func(*installArgs) installReply
 	serve   func() result
@@ -156,26 +155,26 @@ func (r *rig) timeline() []string {
 // fail makes the stubs refuse these requests for good, and no others.
 func (r *rig) fail(requests ...string) {
 	r.sleep(0)
-	r.refuse = func(request string) clerk.Refusal {
+	r.refuse = func(request string) service.Refusal {
 		if slices.Contains(requests, request) {
-			return clerk.BadOp
+			return service.BadOp
 		}
 		return ""
 	}
 }
 
 // hang is a refuse that does not answer.
-func (r *rig) hang(string) clerk.Refusal {
+func (r *rig) hang(string) service.Refusal {
 	<-r.Context().Done()
-	return clerk.BadOp
+	return service.BadOp
 }
 
 // cut makes the calls from kv to a server fail at once, until heal is called.
 func (r *rig) cut(kv *ShardKV, to string) (heal func()) {
 	return r.net.Hook(func(m *labrpc.Message) labrpc.Verdict {
-		reply, ok := m.Body.(interface{ Answered() *clerk.Answer })
+		reply, ok := m.Body.(interface{ Answered() *service.Answer })
 		if ok && m.From == serversOf(2)[kv.me] && m.To == to {
-			reply.Answered().Refusal = clerk.BadOp
+			reply.Answered().Refusal = service.BadOp
 		}
 		return labrpc.Verdict{}
 	})
@@ -285,11 +284,11 @@ func (r *rig) addStubs() {
 }
 
 // answer notes a request to a stub, and returns the stub's answer.
-func (r *rig) answer(request string, to service.Addressee) clerk.Answer {
+func (r *rig) answer(request string, to service.Addressee) service.Answer {
 	r.requests = append(r.requests, stubRequest{request, time.Now()})
-	a := clerk.Answer{Cluster: rigCtrler}
+	a := service.Answer{Cluster: rigCtrler}
 	if to.Cluster != 0 && to.Cluster != rigCtrler {
-		a.Refusal = clerk.WrongCluster
+		a.Refusal = service.WrongCluster
 	} else if r.refuse != nil {
 		a.Refusal = r.refuse(request)
 	}
@@ -309,11 +308,11 @@ func (g groupStub) Install(args *installArgs, reply *installReply) {
 	reply.Answer = a
 }
 
-func (g groupStub) Probe(args *probeArgs, reply *clerk.Answer) {
+func (g groupStub) Probe(args *probeArgs, reply *service.Answer) {
 	*reply = g.r.answer("probe at "+g.name, args.To)
 }
 
-func (g groupStub) Read(args *clerk.ReadArgs[store.Op], reply *clerk.ResultReply[result]) {
+func (g groupStub) Read(args *service.ReadArgs[store.Op], reply *service.ResultReply[result]) {
 	if reply.Answer = g.r.answer("read at "+g.name, args.To); reply.Refusal == "" {
 		reply.Result = g.r.serve()
 	}
@@ -333,7 +332,7 @@ type (
 		Config    *shardctrler.Config
 		Standings *map[int]shardctrler.Standing
 	}
-	ctrlerReply = clerk.ResultReply[ctrlerResult]
+	ctrlerReply = service.ResultReply[ctrlerResult]
 )
 
 // The kinds of ctrlerOp.
@@ -341,7 +340,7 @@ const queryKind, locateKind, reportKind = 4, 7, 9
 
 type ctrlerStub struct{ r *rig }
 
-func (c ctrlerStub) Open(_ *clerk.OpenArgs, reply *clerk.OpenReply) {
+func (c ctrlerStub) Open(_ *service.OpenArgs, reply *service.OpenReply) {
 	reply.Session, reply.Cluster = 1, rigCtrler
 }
 
@@ -352,7 +351,7 @@ func (c ctrlerStub) checkPin(o ctrlerOp, reply *ctrlerReply) {
 	}
 }
 
-func (c ctrlerStub) Read(args *clerk.ReadArgs[ctrlerOp], reply *ctrlerReply) {
+func (c ctrlerStub) Read(args *service.ReadArgs[ctrlerOp], reply *ctrlerReply) {
 	defer c.checkPin(args.Op, reply)
 	switch r, o := c.r, args.Op; o.Kind {
 	case queryKind:
@@ -373,7 +372,7 @@ func (c ctrlerStub) Read(args *clerk.ReadArgs[ctrlerOp], reply *ctrlerReply) {
 	}
 }
 
-func (c ctrlerStub) Write(args *clerk.WriteArgs[ctrlerOp], reply *ctrlerReply) {
+func (c ctrlerStub) Write(args *service.WriteArgs[ctrlerOp], reply *ctrlerReply) {
 	r, o := c.r, args.Op
 	defer c.checkPin(o, reply)
 	if o.Kind != reportKind {

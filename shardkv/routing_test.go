@@ -11,6 +11,7 @@ import (
 
 	"6.824/kvraft/store"
 	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // withRouter calls f with a router that knows configuration 1, in which shard 0 has an owner.
@@ -86,8 +87,8 @@ func TestClientWaitsForAnUnassignedShard(t *testing.T) {
 
 // Whatever keeps a group from executing a request, the client finds the shard's new place.
 func TestStuckRequestFollowsItsShard(t *testing.T) {
-	for refusal, tries := range map[clerk.Refusal]int{
-		"": triesPerCheck, clerk.WrongLeader: roundsPerGroup, clerk.WrongCluster: 1,
+	for refusal, tries := range map[service.Refusal]int{
+		"": triesPerCheck, service.WrongLeader: roundsPerGroup, service.WrongCluster: 1,
 	} {
 		for _, move := range []struct {
 			from, to int
@@ -95,8 +96,8 @@ func TestStuckRequestFollowsItsShard(t *testing.T) {
 		}{{1, 3, "3/0"}, {3, 1, "1/0"}, {1, 1, "new"}} {
 			withRouter(t, move.from, func(r *rig, c *router) {
 				stuck := fmt.Sprintf("read at %d/0", move.from)
-				r.refuse = func(request string) clerk.Refusal {
-					return map[string]clerk.Refusal{stuck: refusal}[request]
+				r.refuse = func(request string) service.Refusal {
+					return map[string]service.Refusal{stuck: refusal}[request]
 				}
 				if refusal == "" {
 					r.reply(slices.Repeat([]result{refused(errNotYet, 1)}, tries)...)
@@ -112,12 +113,12 @@ func TestStuckRequestFollowsItsShard(t *testing.T) {
 }
 
 func TestLastingRefusalReachesTheCaller(t *testing.T) {
-	for refusal, want := range map[clerk.Refusal]error{
-		clerk.WrongCluster: ErrWrongCluster, clerk.BadOp: clerk.ErrRefused,
+	for refusal, want := range map[service.Refusal]error{
+		service.WrongCluster: ErrWrongCluster, service.BadOp: clerk.ErrRefused,
 	} {
 		withRouter(t, 1, func(r *rig, c *router) {
-			r.refuse = func(request string) clerk.Refusal {
-				return map[string]clerk.Refusal{"read at 1/0": refusal}[request]
+			r.refuse = func(request string) service.Refusal {
+				return map[string]service.Refusal{"read at 1/0": refusal}[request]
 			}
 			require.ErrorIs(r, r.read(c, time.Second), want)
 			require.Equal(r, 1, r.count("read at 1/0"))
@@ -129,7 +130,7 @@ func TestLastingRefusalReachesTheCaller(t *testing.T) {
 func TestStuckRequestGoesOnWhileTheControllerIsDown(t *testing.T) {
 	withRouter(t, 1, func(r *rig, c *router) {
 		r.reply(slices.Repeat([]result{refused(errNotYet, 1)}, triesPerCheck)...)
-		r.refuse = func(request string) clerk.Refusal {
+		r.refuse = func(request string) service.Refusal {
 			if request == "query -1" {
 				return r.hang(request)
 			}

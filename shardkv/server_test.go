@@ -10,7 +10,6 @@ import (
 
 	"6.824/labrpc"
 	"6.824/raft"
-	"6.824/raft/rsm/clerk"
 	"6.824/raft/rsm/service"
 	"6.824/shardctrler"
 )
@@ -38,22 +37,22 @@ func withLeaders(t *testing.T, f func(*testing.T, *deployment, map[int]*ShardKV)
 func TestMisdirectedRequestsAreRefused(t *testing.T) {
 	withLeaders(t, func(t *testing.T, _ *deployment, leaders map[int]*ShardKV) {
 		kv := leaders[1]
-		refusals := func(to service.Addressee, shard int) []clerk.Refusal {
-			var opened clerk.ResultReply[result]
+		refusals := func(to service.Addressee, shard int) []service.Refusal {
+			var opened service.ResultReply[result]
 			kv.Open(&openArgs{Shard: shard, To: to}, &opened)
 			var installed installReply
 			kv.Install(&installArgs{Num: 1, Shard: shard, To: to}, &installed)
-			var status clerk.ResultReply[GroupStatus]
+			var status service.ResultReply[GroupStatus]
 			kv.Status(&to, &status)
-			return []clerk.Refusal{opened.Refusal, installed.Refusal, status.Refusal}
+			return []service.Refusal{opened.Refusal, installed.Refusal, status.Refusal}
 		}
 		last := kv.rf.Status().LastIndex
 		for _, to := range []service.Addressee{{Group: 2}, {Cluster: kv.ctrler.Cluster() + 1}} {
-			require.Equal(t, slices.Repeat([]clerk.Refusal{clerk.WrongCluster}, 3),
+			require.Equal(t, slices.Repeat([]service.Refusal{service.WrongCluster}, 3),
 				refusals(to, 0))
 		}
 		for _, shard := range []int{-1, nShards} {
-			require.Equal(t, []clerk.Refusal{clerk.BadOp, clerk.BadOp, ""},
+			require.Equal(t, []service.Refusal{service.BadOp, service.BadOp, ""},
 				refusals(service.Addressee{}, shard))
 		}
 		require.Equal(t, last, kv.rf.Status().LastIndex)
@@ -61,7 +60,7 @@ func TestMisdirectedRequestsAreRefused(t *testing.T) {
 		// A sender that names no group must not be told that the shard has arrived at group 2.
 		var reply installReply
 		leaders[2].Install(&installArgs{Num: 1}, &reply)
-		require.Equal(t, clerk.WrongCluster, reply.Refusal)
+		require.Equal(t, service.WrongCluster, reply.Refusal)
 	})
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // withTransfer calls f with a transfer to group 3, and with a function that delivers a piece which
@@ -27,9 +27,9 @@ func withTransfer(t *testing.T, f func(r *rig, tr *transfer, repeat func())) {
 }
 
 // refuseInstalls makes the server 3/0 refuse all pieces.
-func (r *rig) refuseInstalls(why clerk.Refusal) {
-	r.refuse = func(request string) clerk.Refusal {
-		return map[string]clerk.Refusal{"install at 3/0": why}[request]
+func (r *rig) refuseInstalls(why service.Refusal) {
+	r.refuse = func(request string) service.Refusal {
+		return map[string]service.Refusal{"install at 3/0": why}[request]
 	}
 }
 
@@ -58,7 +58,7 @@ func TestSizeOfPiecesAdaptsToTheLink(t *testing.T) {
 func TestPiecesShrinkUntilTheyFitIntoTheLog(t *testing.T) {
 	withTransfer(t, func(r *rig, tr *transfer, repeat func()) {
 		for size := minPiece / 2; size > 0; size /= 2 {
-			r.refuseInstalls(clerk.TooLarge)
+			r.refuseInstalls(service.TooLarge)
 			require.Zero(r, took(repeat))
 			require.Equal(r, size, tr.pieceSize)
 			r.fail()
@@ -66,7 +66,7 @@ func TestPiecesShrinkUntilTheyFitIntoTheLog(t *testing.T) {
 			require.NoError(r, err)
 			require.Equal(r, size, tr.pieceSize, "it has grown again")
 		}
-		r.refuseInstalls(clerk.TooLarge)
+		r.refuseInstalls(service.TooLarge)
 		require.Equal(r, pollInterval, took(repeat))
 		require.Equal(r, []int{minPiece, maxPiece}, []int{tr.pieceSize, tr.sizeLimit})
 		require.Len(r, r.logs, 1)
@@ -77,13 +77,13 @@ func TestPiecesShrinkUntilTheyFitIntoTheLog(t *testing.T) {
 // recipient's servers are.
 func TestRecipientIsLookedUpAfterRepeatedFailures(t *testing.T) {
 	for name, c := range map[string]struct {
-		refusal     clerk.Refusal
+		refusal     service.Refusal
 		tries, logs int
 		took        time.Duration
 	}{
 		"not ready": {"", 50, 0, 50 * retryInterval},
-		"refuses":   {clerk.BadOp, 2, 1, 2 * pollInterval},
-		"no leader": {clerk.WrongLeader, 2, 0, 5 * time.Millisecond},
+		"refuses":   {service.BadOp, 2, 1, 2 * pollInterval},
+		"no leader": {service.WrongLeader, 2, 0, 5 * time.Millisecond},
 	} {
 		withTransfer(t, func(r *rig, tr *transfer, repeat func()) {
 			r.answerInstalls(errNotYet)
@@ -123,7 +123,7 @@ func TestTransferEndsOnceItIsObsolete(t *testing.T) {
 		"deposed":  func(r *rig) { r.lead(r.follower, r.kv) },
 		"moved on": func(r *rig) { r.place(3, Leaving) },
 	} {
-		for _, refusal := range []clerk.Refusal{"", clerk.WrongLeader} {
+		for _, refusal := range []service.Refusal{"", service.WrongLeader} {
 			withRig(t, 2, func(r *rig) {
 				r.leave()
 				r.answerInstalls(errNotYet)

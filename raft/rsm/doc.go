@@ -34,6 +34,6 @@
 // earlier attempt was applied is no longer known, unless the error is [ErrSessionDropped]. In this
 // way short-lived clients leave a bounded amount of state behind, however many there are.
 //
-// Package service executes clients' requests on a Server. Package clerk has the client (numbering,
-// retries, and the handling of expired sessions), the messages, and the RPC handlers for them.
+// Package service has the RPC handlers that execute clients' requests on a Server. Package clerk
+// has the client: numbering, retries, and the handling of expired sessions.
 package rsm

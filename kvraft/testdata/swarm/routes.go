@@ -84,11 +84,14 @@ func (l local) Write(ctx context.Context, op store.Op) (store.Result, error) {
 	l.writing = true
 	defer func() { l.writing = false }()
 	if l.expired || l.last.Session == 0 {
-		session, err := l.server.Server.Open(service.Addressee{}, l.last.Session)
-		if err != nil {
-			return store.Result{}, l.mark(err)
+		var opened service.OpenReply
+		l.server.Open(&service.OpenArgs{Closes: l.last.Session}, &opened)
+		if opened.Refusal == service.WrongLeader || opened.Refusal == service.Busy {
+			return store.Result{}, errUnavailable
+		} else if opened.Refusal != "" {
+			return store.Result{}, errors.New(string(opened.Refusal))
 		}
-		l.last = rsm.Request{Session: session}
+		l.last = rsm.Request{Session: opened.Session}
 	}
 	l.last.Seq++
 	result, err := l.server.Submit(ctx, l.last, op)

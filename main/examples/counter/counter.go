@@ -6,6 +6,7 @@ import (
 	"6.824/labrpc"
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // total is the state machine. Its operation is a number to add, and its result the new total.
@@ -23,11 +24,11 @@ func (t *total) Capture() func() ([]byte, error) {
 }
 
 // Counter is one replica. The embedded service has its RPC handlers.
-type Counter struct{ *clerk.Service[int, int] }
+type Counter struct{ *service.Server[int, int] }
 
 func newCounter(c rsm.Config) *Counter {
 	c.MaxRaftState = 4096 // bytes of log between two snapshots
-	return &Counter{clerk.NewService(&total{}, c)}
+	return &Counter{service.Start(&total{}, c)}
 }
 
 // newClient returns a client that finds the leader, retries, and adds each number exactly once.

@@ -6,7 +6,7 @@ package kvproto
 import (
 	"time"
 
-	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // Settings are fixed when a cluster is made, and the same at all its servers.
@@ -112,5 +112,5 @@ type ChangeArgs struct {
 type ChangeReply struct {
 	Error string
 	Late  bool // the change has not ended in time, and may still be made
-	clerk.Answer
+	service.Answer
 }

@@ -9,6 +9,13 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+// upgrade takes those steps of the page on upgrading that the examples need.
+var upgrade = strings.NewReplacer(
+	`"6.824/raft/rsm/clerk"`, `"6.824/raft/rsm/clerk"; "6.824/raft/rsm/service"`,
+	"clerk.Service", "service.Server",
+	"clerk.NewService", "service.Start",
+).Replace
+
 // The release's own tests have shown that its README and its guide quote the code of these two
 // packages. Here that code is a user's, in another module.
 func TestExamplesPass(t *testing.T) {
@@ -22,7 +29,7 @@ func TestExamplesPass(t *testing.T) {
 	examples := []string{"main/examples/counter", "labrpc/labtest/twophase"}
 	for _, dir := range examples {
 		copyCode(t, filepath.Join(module, path.Base(dir)), filepath.Join(release, dir), all,
-			importCopy)
+			func(code string) string { return upgrade(importCopy(code)) })
 	}
 	write(t, filepath.Join(module, "go.sum"), read(t, filepath.Join(release, "go.sum")))
 	write(t, filepath.Join(module, "go.mod"), read(t, filepath.Join(release, "go.mod")))

@@ -7,7 +7,7 @@ import (
 )
 
 // Request describes an RPC, which any server of the service may answer. The session and number of
-// a write are not here, but in Args: see [WriteArgs].
+// a write are not here, but in Args: see [service.WriteArgs].
 type Request struct {
 	Method string // for example "KVServer.Write"
 	Args   any
@@ -26,7 +26,7 @@ type Request struct {
 // a method Size() int that returns its approximate size in bytes.
 type Reply[R any] interface {
 	*R
-	Answered() *Answer
+	Answered() *service.Answer
 }
 
 // Ask sends a request until a server executes it or refuses it for good. It begins with the last
@@ -41,8 +41,8 @@ type Reply[R any] interface {
 // that call's reply at any time. So a large request or reply is sent once, and gets all the time
 // that it needs. Ask relies on the network to report lost calls.
 //
-// After [Busy], Ask backs off and calls the same server again. If that server does not name itself
-// as the leader, Ask does so only during the request's first second.
+// After [service.Busy], Ask backs off and calls the same server again. If that server does not
+// name itself as the leader, Ask does so only during the request's first second.
 //
 // The errors are described with [ErrMaybe] and the variables beside it. Ask returns only their
 // causes: it is the Session that adds ErrMaybe.
@@ -78,7 +78,7 @@ func askLikelyLeader[R any, P Reply[R]](ctx context.Context, search *leaderSearc
 		search.timedOut(timeout)
 	case c.err != nil: // the request or its reply was lost
 		err = search.failed(c)
-	case !c.answer.final(): // the server is busy, or is not the leader
+	case !isFinal(c.answer): // the server is busy, or is not the leader
 		search.refused(c)
 	default:
 		return c.reply.(P), search.conclude(c)
@@ -87,4 +87,22 @@ func askLikelyLeader[R any, P Reply[R]](ctx context.Context, search *leaderSearc
 		return nil, search.explain(err)
 	}
 	return nil, errTryAgain
+}
+
+// isFinal reports whether the request was executed, or refused for a reason that every other
+// server would give, too.
+func isFinal(a *service.Answer) bool {
+	switch a.Refusal {
+	case service.WrongLeader, service.Busy, service.WrongCluster:
+		return false
+	}
+	return true
+}
+
+// sizeOf returns the approximate size of an operation or a reply in bytes, or 0 if it is small.
+func sizeOf(v any) int {
+	if sized, ok := v.(interface{ Size() int }); ok {
+		return sized.Size()
+	}
+	return 0
 }

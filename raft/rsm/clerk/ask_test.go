@@ -15,6 +15,7 @@ import (
 	"6.824/labrpc"
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // Fake is a server with configurable answers.
@@ -27,12 +28,12 @@ type Fake struct {
 type Reply struct {
 	Content string
 	Extra   any
-	clerk.Answer
+	service.Answer
 }
 
 // otherBuild stands for the answer of a server whose types differ from the client's. The client
 // gets labrpc.ErrBadType.
-var otherBuild = clerk.Answer{Reason: "other build"}
+var otherBuild = service.Answer{Reason: "other build"}
 
 // Do returns a number of bytes.
 func (s *Fake) Do(args *Args, reply *Reply) {
@@ -57,7 +58,7 @@ type fakes struct {
 	servers *clerk.Servers
 
 	mu     sync.Mutex
-	answer func(server int) clerk.Answer
+	answer func(server int) service.Answer
 	calls  []int // the servers that were called
 }
 
@@ -82,7 +83,7 @@ func withFakes(t *testing.T, n int, f func(*fakes)) {
 	})
 }
 
-func (f *fakes) called(server int) clerk.Answer {
+func (f *fakes) called(server int) service.Answer {
 	f.mu.Lock()
 	f.calls = append(f.calls, server)
 	answer := f.answer
@@ -94,15 +95,15 @@ func (f *fakes) called(server int) clerk.Answer {
 
 // leads makes the servers answer as if one of them were the leader.
 func (f *fakes) leads(leader int) {
-	f.answers(func(server int) clerk.Answer {
+	f.answers(func(server int) service.Answer {
 		if server == leader {
-			return clerk.Answer{Leader: leader}
+			return service.Answer{Leader: leader}
 		}
-		return clerk.Answer{Refusal: clerk.WrongLeader, Leader: leader}
+		return service.Answer{Refusal: service.WrongLeader, Leader: leader}
 	})
 }
 
-func (f *fakes) answers(answer func(server int) clerk.Answer) {
+func (f *fakes) answers(answer func(server int) service.Answer) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.answer = answer
@@ -151,11 +152,11 @@ func TestAskRemembersTheLeader(t *testing.T) {
 func TestAskSpreadsReads(t *testing.T) {
 	withFakes(t, 3, func(f *fakes) {
 		silent := -1
-		f.answers(func(server int) clerk.Answer {
+		f.answers(func(server int) service.Answer {
 			if server == silent {
 				time.Sleep(time.Minute)
 			}
-			return clerk.Answer{Leader: 2, Followers: true}
+			return service.Answer{Leader: 2, Followers: true}
 		})
 		read := func() time.Duration {
 			began := time.Now()
@@ -209,8 +210,8 @@ func TestAskNeverSpins(t *testing.T) {
 		require.Less(t, len(f.since()), 3*120, "three calls every 100 ms")
 	})
 	withFakes(t, 2, func(f *fakes) { // not even if two servers take each other for the leader
-		f.answers(func(server int) clerk.Answer {
-			return clerk.Answer{Refusal: clerk.WrongLeader, Leader: 1 - server}
+		f.answers(func(server int) service.Answer {
+			return service.Answer{Refusal: service.WrongLeader, Leader: 1 - server}
 		})
 		require.ErrorIs(t, f.ask(0, 0, 10*time.Second), context.DeadlineExceeded)
 		require.Less(t, len(f.since()), 2*120)
@@ -220,11 +221,11 @@ func TestAskNeverSpins(t *testing.T) {
 func TestAskWaitsForABusyLeader(t *testing.T) {
 	withFakes(t, 3, func(f *fakes) {
 		busy := 3
-		f.answers(func(server int) clerk.Answer {
+		f.answers(func(server int) service.Answer {
 			if busy--; busy >= 0 {
-				return clerk.Answer{Refusal: clerk.Busy, Leader: server}
+				return service.Answer{Refusal: service.Busy, Leader: server}
 			}
-			return clerk.Answer{Leader: server}
+			return service.Answer{Leader: server}
 		})
 		require.NoError(t, f.ask(0, 0, time.Second))
 		require.Equal(t, []int{2, 2, 2, 2}, f.since())
@@ -235,15 +236,15 @@ func TestAskWaitsForABusyLeader(t *testing.T) {
 // while the other servers may be well.
 func TestAskLeavesABusyFollower(t *testing.T) {
 	const leader, follower = 1, 2 // The client calls the follower first.
-	namingAsLeader := func(named int) func(server int) clerk.Answer {
-		return func(server int) clerk.Answer {
+	namingAsLeader := func(named int) func(server int) service.Answer {
+		return func(server int) service.Answer {
 			switch server {
 			case leader:
-				return clerk.Answer{Leader: leader}
+				return service.Answer{Leader: leader}
 			case follower:
-				return clerk.Answer{Refusal: clerk.Busy, Leader: named}
+				return service.Answer{Refusal: service.Busy, Leader: named}
 			}
-			return clerk.Answer{Refusal: clerk.WrongLeader, Leader: leader}
+			return service.Answer{Refusal: service.WrongLeader, Leader: leader}
 		}
 	}
 	for _, named := range []int{leader, -1} {
@@ -271,13 +272,13 @@ func TestBusyFollowerGetsReadsAgainSoon(t *testing.T) {
 		}
 		outageEnds := time.Now().Add(30 * time.Second)
 		busy := -1 // the first server to be called after the outage
-		f.answers(func(server int) clerk.Answer {
-			a := clerk.Answer{Leader: -1, Followers: true}
+		f.answers(func(server int) service.Answer {
+			a := service.Answer{Leader: -1, Followers: true}
 			switch {
 			case time.Now().Before(outageEnds):
-				a.Refusal = clerk.WrongLeader
+				a.Refusal = service.WrongLeader
 			case busy < 0:
-				a.Refusal, busy = clerk.Busy, server
+				a.Refusal, busy = service.Busy, server
 			}
 			return a
 		})
@@ -295,8 +296,8 @@ func TestBusyFollowerGetsReadsAgainSoon(t *testing.T) {
 // A busy leader is the only server that can help, however long it stays busy.
 func TestAskStaysWithABusyLeader(t *testing.T) {
 	withFakes(t, 3, func(f *fakes) {
-		f.answers(func(server int) clerk.Answer {
-			return clerk.Answer{Refusal: clerk.Busy, Leader: server}
+		f.answers(func(server int) service.Answer {
+			return service.Answer{Refusal: service.Busy, Leader: server}
 		})
 		for range 2 {
 			require.ErrorIs(t, f.ask(0, 0, 5*time.Second), rsm.ErrBusy)
@@ -311,11 +312,11 @@ func TestAskLeavesASilentServer(t *testing.T) {
 		f.leads(2)
 		require.NoError(t, f.ask(0, 0, time.Second))
 		f.since()
-		f.answers(func(server int) clerk.Answer {
+		f.answers(func(server int) service.Answer {
 			if server == 2 {
 				time.Sleep(time.Minute)
 			}
-			return clerk.Answer{Refusal: clerk.WrongLeader, Leader: 2}
+			return service.Answer{Refusal: service.WrongLeader, Leader: 2}
 		})
 		require.ErrorIs(t, f.ask(0, 0, 30*time.Second), context.DeadlineExceeded)
 		calls := f.since()
@@ -328,9 +329,9 @@ func TestAskLeavesASilentServer(t *testing.T) {
 		require.Less(t, time.Since(began), 1100*time.Millisecond)
 	})
 	withFakes(t, 3, func(f *fakes) { // it was only slow
-		f.answers(func(server int) clerk.Answer {
+		f.answers(func(server int) service.Answer {
 			time.Sleep(20 * time.Second)
-			return clerk.Answer{}
+			return service.Answer{}
 		})
 		require.NoError(t, f.ask(0, 0, 21*time.Second))
 		require.Len(t, f.since(), 3)
@@ -342,14 +343,14 @@ func TestAskWithShortDeadlines(t *testing.T) {
 	withFakes(t, 3, func(f *fakes) {
 		f.leads(2)
 		require.NoError(t, f.ask(0, 0, time.Second))
-		f.answers(func(server int) clerk.Answer {
+		f.answers(func(server int) service.Answer {
 			if server == 2 {
 				time.Sleep(time.Minute)
 			}
 			if server == 0 {
-				return clerk.Answer{Leader: 0}
+				return service.Answer{Leader: 0}
 			}
-			return clerk.Answer{Refusal: clerk.WrongLeader, Leader: 0}
+			return service.Answer{Refusal: service.WrongLeader, Leader: 0}
 		})
 		require.ErrorIs(t, f.ask(0, 0, 100*time.Millisecond), context.DeadlineExceeded)
 		for range 3 {
@@ -362,9 +363,9 @@ func TestAskWithShortDeadlines(t *testing.T) {
 func TestAskWhenAllHang(t *testing.T) {
 	const size = 4 << 20
 	withFakes(t, 3, func(f *fakes) {
-		f.answers(func(server int) clerk.Answer {
+		f.answers(func(server int) service.Answer {
 			time.Sleep(time.Minute)
-			return clerk.Answer{Leader: server}
+			return service.Answer{Leader: server}
 		})
 		for range 60 {
 			require.ErrorIs(t, f.ask(size, 0, 50*time.Millisecond), context.DeadlineExceeded)
@@ -410,9 +411,9 @@ func TestAskOverThinLinks(t *testing.T) {
 func TestAskAfterAnOutage(t *testing.T) {
 	const large = 1 << 20
 	withFakes(t, 3, func(f *fakes) {
-		f.answers(func(int) clerk.Answer {
+		f.answers(func(int) service.Answer {
 			time.Sleep(30 * time.Second)
-			return clerk.Answer{Leader: 2}
+			return service.Answer{Leader: 2}
 		})
 		var delayed sync.WaitGroup
 		for range 10 {
@@ -421,11 +422,11 @@ func TestAskAfterAnOutage(t *testing.T) {
 		delayed.Wait()
 		f.leads(2)
 		require.NoError(t, f.ask(0, 0, time.Minute))
-		f.answers(func(server int) clerk.Answer {
+		f.answers(func(server int) service.Answer {
 			if server == 2 {
 				time.Sleep(4 * time.Minute)
 			}
-			return clerk.Answer{Leader: server}
+			return service.Answer{Leader: server}
 		})
 		began := time.Now()
 		require.NoError(t, f.ask(large, 0, time.Hour))
@@ -465,10 +466,10 @@ func TestAskLeavesFormerServers(t *testing.T) {
 			require.NoError(t, f.ask(0, 0, time.Minute))
 		}
 		leader := n - 1
-		f.answers(func(server int) clerk.Answer {
-			a := clerk.Answer{Leader: leader, Voters: []int{n - 3, n - 2, n - 1}}
+		f.answers(func(server int) service.Answer {
+			a := service.Answer{Leader: leader, Voters: []int{n - 3, n - 2, n - 1}}
 			if server != leader {
-				a.Refusal = clerk.WrongLeader
+				a.Refusal = service.WrongLeader
 			}
 			return a
 		})
@@ -498,13 +499,13 @@ func TestShortRequestsFindFormerServersThatHaveReturned(t *testing.T) {
 			f.leads(3 - i)
 			require.NoError(t, f.ask(0, 0, time.Minute))
 		}
-		f.answers(func(int) clerk.Answer { return clerk.Answer{Voters: []int{0}} })
+		f.answers(func(int) service.Answer { return service.Answer{Voters: []int{0}} })
 		require.NoError(t, f.ask(0, 0, time.Minute))
 
-		f.answers(func(server int) clerk.Answer {
-			a := clerk.Answer{Leader: -1, Voters: []int{1, 2, 3}}
+		f.answers(func(server int) service.Answer {
+			a := service.Answer{Leader: -1, Voters: []int{1, 2, 3}}
 			if server != 2 {
-				a.Refusal = clerk.WrongLeader
+				a.Refusal = service.WrongLeader
 			}
 			return a
 		})
@@ -519,11 +520,11 @@ func TestShortRequestsFindFormerServersThatHaveReturned(t *testing.T) {
 func TestTooLargeIsNoRefusalWhileACallIsUnanswered(t *testing.T) {
 	withFakes(t, 3, func(f *fakes) {
 		var slow atomic.Bool
-		f.answers(func(int) clerk.Answer {
+		f.answers(func(int) service.Answer {
 			if slow.Swap(false) {
 				time.Sleep(time.Minute)
 			}
-			return clerk.Answer{Refusal: clerk.TooLarge}
+			return service.Answer{Refusal: service.TooLarge}
 		})
 		require.ErrorIs(t, f.ask(0, 0, time.Hour), clerk.ErrRefused)
 		slow.Store(true)
@@ -538,10 +539,10 @@ func TestAskGoesStraightToALeaderThatHasJustJoined(t *testing.T) {
 		dial := func(number int) *labrpc.ClientEnd { return f.net.Dial("c", fmt.Sprint(number)) }
 		f.servers = clerk.New([]*labrpc.ClientEnd{dial(0), dial(1), dial(2)})
 		f.servers.Follow(dial)
-		f.answers(func(server int) clerk.Answer {
-			a := clerk.Answer{Leader: 3, Voters: []int{3}}
+		f.answers(func(server int) service.Answer {
+			a := service.Answer{Leader: 3, Voters: []int{3}}
 			if server != a.Leader {
-				a.Refusal = clerk.WrongLeader
+				a.Refusal = service.WrongLeader
 			}
 			return a
 		})
@@ -555,14 +556,14 @@ func TestAskGoesStraightToALeaderThatHasJustJoined(t *testing.T) {
 
 // Each round asks each server once. The pause between rounds doubles, up to a limit.
 func TestRoundsAndPauses(t *testing.T) {
-	for name, answer := range map[string]func(server int) clerk.Answer{
-		"no leader": func(int) clerk.Answer {
-			return clerk.Answer{Refusal: clerk.WrongLeader, Leader: -1}
+	for name, answer := range map[string]func(server int) service.Answer{
+		"no leader": func(int) service.Answer {
+			return service.Answer{Refusal: service.WrongLeader, Leader: -1}
 		},
-		"itself": func(i int) clerk.Answer {
-			return clerk.Answer{Refusal: clerk.WrongLeader, Leader: i}
+		"itself": func(i int) service.Answer {
+			return service.Answer{Refusal: service.WrongLeader, Leader: i}
 		},
-		"busy": func(int) clerk.Answer { return clerk.Answer{Refusal: clerk.Busy} },
+		"busy": func(int) service.Answer { return service.Answer{Refusal: service.Busy} },
 	} {
 		withFakes(t, 3, func(f *fakes) {
 			f.answers(answer)
@@ -585,10 +586,10 @@ func TestWhatAReplyTeachesTheNextRequest(t *testing.T) {
 	for _, read := range []bool{false, true} {
 		for _, followers := range []bool{false, true} {
 			withFakes(t, 3, func(f *fakes) {
-				f.answers(func(server int) clerk.Answer {
-					a := clerk.Answer{Leader: -1, Followers: followers, Voters: []int{0, 1}}
+				f.answers(func(server int) service.Answer {
+					a := service.Answer{Leader: -1, Followers: followers, Voters: []int{0, 1}}
 					if server != 1 {
-						a.Refusal, a.Voters = clerk.WrongLeader, []int{2}
+						a.Refusal, a.Voters = service.WrongLeader, []int{2}
 					}
 					return a
 				})
@@ -617,8 +618,8 @@ func TestAskFindsNewMembersThatHaveNoLeaderYet(t *testing.T) {
 		dial := func(number int) *labrpc.ClientEnd { return f.net.Dial("c", fmt.Sprint(number)) }
 		f.servers = clerk.New([]*labrpc.ClientEnd{dial(0)})
 		f.servers.Follow(dial)
-		f.answers(func(server int) clerk.Answer {
-			return []clerk.Answer{{Refusal: clerk.WrongLeader, Leader: -1, Voters: []int{1}},
+		f.answers(func(server int) service.Answer {
+			return []service.Answer{{Refusal: service.WrongLeader, Leader: -1, Voters: []int{1}},
 				{}}[server]
 		})
 		require.NoError(t, f.ask(0, 0, time.Second))
@@ -629,7 +630,7 @@ func TestAskFindsNewMembersThatHaveNoLeaderYet(t *testing.T) {
 // A lost call moves the request on at once, and keeps later reads away from its server.
 func TestLostCallIsNotWaitedFor(t *testing.T) {
 	withFakes(t, 3, func(f *fakes) {
-		f.answers(func(int) clerk.Answer { return clerk.Answer{Followers: true} })
+		f.answers(func(int) service.Answer { return service.Answer{Followers: true} })
 		require.NoError(t, f.ask(0, 0, time.Second))
 		f.net.DeleteServer("0")
 		lost := 0
@@ -648,12 +649,12 @@ func TestTimeoutOfALargeRequestDoubles(t *testing.T) {
 	withFakes(t, 3, func(f *fakes) {
 		began := time.Now()
 		var calls []time.Duration
-		f.answers(func(int) clerk.Answer {
+		f.answers(func(int) service.Answer {
 			f.mu.Lock()
 			calls = append(calls, time.Since(began).Truncate(time.Second))
 			f.mu.Unlock()
 			time.Sleep(time.Minute)
-			return clerk.Answer{Refusal: clerk.TooLarge}
+			return service.Answer{Refusal: service.TooLarge}
 		})
 		_, _, err := clerk.Ask[Reply](context.Background(), f.servers,
 			clerk.Request{Method: "Fake.Do", Args: &Args{}, Size: 1e6, Read: true})

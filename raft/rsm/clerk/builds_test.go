@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"6.824/labrpc"
-	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // roles are the numbers of three servers. The client can't exchange messages with odd.
@@ -38,19 +38,19 @@ func withRoles(t *testing.T, f func(t *testing.T, f *fakes, r roles, isNew bool)
 }
 
 // answer returns what a server says if it takes leader for the leader.
-func (r roles) answer(server, leader int) clerk.Answer {
+func (r roles) answer(server, leader int) service.Answer {
 	switch server {
 	case r.odd:
 		return otherBuild
 	case leader:
-		return clerk.Answer{Leader: leader}
+		return service.Answer{Leader: leader}
 	}
-	return clerk.Answer{Refusal: clerk.WrongLeader, Leader: leader}
+	return service.Answer{Refusal: service.WrongLeader, Leader: leader}
 }
 
 func TestFollowerOfAnotherBuildIsNotTakenForASlowLeader(t *testing.T) {
 	withRoles(t, func(t *testing.T, f *fakes, r roles, _ bool) {
-		f.answers(func(server int) clerk.Answer {
+		f.answers(func(server int) service.Answer {
 			if server == r.a {
 				time.Sleep(20 * time.Second)
 			}
@@ -62,7 +62,7 @@ func TestFollowerOfAnotherBuildIsNotTakenForASlowLeader(t *testing.T) {
 
 func TestFollowerOfAnotherBuildIsNotTakenForAnUnreachableLeader(t *testing.T) {
 	withRoles(t, func(t *testing.T, f *fakes, r roles, _ bool) {
-		f.answers(func(server int) clerk.Answer { return r.answer(server, r.a) })
+		f.answers(func(server int) service.Answer { return r.answer(server, r.a) })
 		f.net.SetLink("client", fmt.Sprint(r.a), labrpc.Conditions{Cut: true})
 		time.AfterFunc(20*time.Second, func() {
 			f.net.SetLink("client", fmt.Sprint(r.a), labrpc.Conditions{})
@@ -74,7 +74,7 @@ func TestFollowerOfAnotherBuildIsNotTakenForAnUnreachableLeader(t *testing.T) {
 func TestLeaderOfAnotherBuildMayHaveBeenDeposed(t *testing.T) {
 	t.Run("a follower does not know yet", func(t *testing.T) {
 		withRoles(t, func(t *testing.T, f *fakes, r roles, _ bool) {
-			f.answers(func(server int) clerk.Answer {
+			f.answers(func(server int) service.Answer {
 				return r.answer(server, map[int]int{r.a: r.a, r.b: r.odd}[server])
 			})
 			require.NoError(t, f.ask(0, 0, time.Minute))
@@ -83,7 +83,7 @@ func TestLeaderOfAnotherBuildMayHaveBeenDeposed(t *testing.T) {
 	t.Run("during its call", func(t *testing.T) {
 		withRoles(t, func(t *testing.T, f *fakes, r roles, _ bool) {
 			leader := r.odd
-			f.answers(func(server int) clerk.Answer {
+			f.answers(func(server int) service.Answer {
 				if server == r.odd {
 					leader = r.a
 				}
@@ -97,7 +97,7 @@ func TestLeaderOfAnotherBuildMayHaveBeenDeposed(t *testing.T) {
 // The reply of the former leader is still on its way.
 func TestCallInFlightOutlivesALeaderOfAnotherBuild(t *testing.T) {
 	withRoles(t, func(t *testing.T, f *fakes, r roles, _ bool) {
-		f.answers(func(server int) clerk.Answer {
+		f.answers(func(server int) service.Answer {
 			if server == r.a {
 				time.Sleep(20 * time.Second)
 				return r.answer(server, r.a)
@@ -110,7 +110,7 @@ func TestCallInFlightOutlivesALeaderOfAnotherBuild(t *testing.T) {
 
 func TestClientGivesUpAtALeaderOfAnotherBuild(t *testing.T) {
 	withRoles(t, func(t *testing.T, f *fakes, r roles, isNew bool) {
-		f.answers(func(server int) clerk.Answer { return r.answer(server, r.odd) })
+		f.answers(func(server int) service.Answer { return r.answer(server, r.odd) })
 		err := f.ask(0, 0, 100*time.Millisecond)
 		require.ErrorIs(t, err, labrpc.ErrBadType)
 		require.NotErrorIs(t, err, context.DeadlineExceeded)
@@ -118,7 +118,7 @@ func TestClientGivesUpAtALeaderOfAnotherBuild(t *testing.T) {
 	})
 	t.Run("a server is down", func(t *testing.T) {
 		withRoles(t, func(t *testing.T, f *fakes, r roles, isNew bool) {
-			f.answers(func(server int) clerk.Answer { return r.answer(server, r.odd) })
+			f.answers(func(server int) service.Answer { return r.answer(server, r.odd) })
 			f.net.DeleteServer(fmt.Sprint(r.b))
 			began := time.Now()
 			err := f.ask(0, 0, 10*time.Second)
@@ -133,7 +133,7 @@ func TestClientGivesUpAtALeaderOfAnotherBuild(t *testing.T) {
 // The failure may be a reply that is too large, which costs the leader much for each call.
 func TestClientWithoutProofRetriesSlowly(t *testing.T) {
 	withRoles(t, func(t *testing.T, f *fakes, r roles, _ bool) {
-		f.answers(func(server int) clerk.Answer { return r.answer(server, r.odd) })
+		f.answers(func(server int) service.Answer { return r.answer(server, r.odd) })
 		f.net.DeleteServer(fmt.Sprint(r.b))
 		require.ErrorIs(t, f.ask(0, 0, time.Minute), labrpc.ErrBadType)
 		require.Less(t, count(f.since(), r.odd), 60)

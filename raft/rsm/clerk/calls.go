@@ -6,6 +6,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/raft/rsm/internal/deadline"
+	"6.824/raft/rsm/service"
 )
 
 // calls are the RPCs of one request, at most one to each server at a time.
@@ -23,8 +24,8 @@ type calls struct {
 type call struct {
 	server int
 	reply  any
-	answer *Answer // in reply
-	err    error   // if there is no reply
+	answer *service.Answer // in reply
+	err    error           // if there is no reply
 	took   time.Duration
 }
 

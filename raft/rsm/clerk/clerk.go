@@ -1,9 +1,8 @@
 // Package clerk is the client's half of the services on raft/rsm: it finds the server that can
 // answer a request ([Ask]), and executes each write exactly once ([Session]). [Client] does both.
 //
-// The package also has the protocol: the messages, and [Service], the RPC handlers that receive
-// them at a server. The handlers only unpack a message and call package
-// [6.824/raft/rsm/service], which is the server's half.
+// Package [6.824/raft/rsm/service] is the server's half, and has the messages. For a service over
+// TCP, use package [6.824/raft/replicated], which sets up both halves.
 //
 // To read the code, begin with write.go, and then read session.go and ask.go.
 package clerk

@@ -71,17 +71,17 @@ var (
 
 // errorOf returns the error of a final answer, or nil if the request was executed. settled says
 // that no other copy of the request can change anything.
-func errorOf(a *Answer, settled bool) (err error) {
+func errorOf(a *service.Answer, settled bool) (err error) {
 	switch a.Refusal {
 	case "":
 		return nil
-	case Expired:
+	case service.Expired:
 		err = ErrExpired
-	case Dropped:
+	case service.Dropped:
 		err = errDropped
-	case BadResult:
+	case service.BadResult:
 		err = labrpc.ErrBadType
-	case TooLarge:
+	case service.TooLarge:
 		err = rsm.ErrTooLarge
 		if settled { // otherwise a copy may still reach a server with a higher limit
 			err = fmt.Errorf("%w: %w", ErrRefused, err)

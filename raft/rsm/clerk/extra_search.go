@@ -9,6 +9,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/raft/rsm"
+	"6.824/raft/rsm/service"
 )
 
 // troubles is what a search has learned of overload, of former members, and of servers that can't
@@ -42,7 +43,7 @@ func (ls *leaderSearch) noteFailure(c *call) error {
 func (ls *leaderSearch) handleBusyOrForeign(c *call) (handled bool) {
 	ls.refusedIn = c.took
 	ls.unusable.answered(c.server, c.answer)
-	if c.answer.Refusal == WrongCluster { // ignore the leader and the voters that it names
+	if c.answer.Refusal == service.WrongCluster { // ignore the leader and the voters that it names
 		ls.skip(c.server)
 		return true
 	}
@@ -50,7 +51,7 @@ func (ls *leaderSearch) handleBusyOrForeign(c *call) (handled bool) {
 	if voters := c.answer.Voters; len(voters) > 0 && !slices.Contains(voters, c.answer.Server) {
 		ls.servers.redirect(c.server, voters)
 	}
-	ls.answered, ls.busy = true, c.answer.Refusal == Busy
+	ls.answered, ls.busy = true, c.answer.Refusal == service.Busy
 	leads := c.answer.Leader == c.answer.Server
 	age := time.Since(ls.began)
 	if ls.busy {
@@ -188,7 +189,7 @@ func (s *Servers) roundSize(n int, among candidates) (size int) {
 }
 
 // answered records what a server's reply says about the servers, and the duration of the call.
-func (s *Servers) answered(server int, a *Answer, size int, took time.Duration) {
+func (s *Servers) answered(server int, a *service.Answer, size int, took time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.index[a.Server], s.followerReads = server, a.Followers

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"6.824/labrpc"
+	"6.824/raft/rsm/service"
 )
 
 // WithRetryUntilRepaired returns a context for one operation whose caller has no way to return
@@ -53,11 +54,11 @@ type unusableServers struct {
 }
 
 // answered records what a server's answer says about it.
-func (u *unusableServers) answered(server int, a *Answer) {
+func (u *unusableServers) answered(server int, a *service.Answer) {
 	switch {
 	case a.Unreadable != "":
 		u.add(server, fmt.Errorf("%w at server %d: %s", ErrUnreadable, a.Server, a.Unreadable))
-	case a.Refusal == WrongCluster:
+	case a.Refusal == service.WrongCluster:
 		u.add(server, fmt.Errorf("%w: server %d of cluster %x answered", ErrWrongCluster, a.Server,
 			a.Cluster))
 	case a.Leader < 0:

@@ -13,6 +13,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // logged returns what f writes to the default logger.
@@ -26,9 +27,9 @@ func logged(f func()) string {
 	return text.String()
 }
 
-var unusable = map[error]clerk.Answer{
-	clerk.ErrUnreadable:   {Refusal: clerk.WrongLeader, Leader: -1, Unreadable: "rotten"},
-	clerk.ErrWrongCluster: {Refusal: clerk.WrongCluster, Voters: []int{7}},
+var unusable = map[error]service.Answer{
+	clerk.ErrUnreadable:   {Refusal: service.WrongLeader, Leader: -1, Unreadable: "rotten"},
+	clerk.ErrWrongCluster: {Refusal: service.WrongCluster, Voters: []int{7}},
 }
 
 func (f *fakes) askWith(ctx context.Context, giveUp func() bool) (sent int, err error) {
@@ -45,11 +46,11 @@ func TestUnusableServersAreReported(t *testing.T) {
 			withFakes(t, 3, func(f *fakes) {
 				f.servers.Follow(func(int) *labrpc.ClientEnd { panic("a stranger is believed") })
 				began := time.Now()
-				f.answers(func(server int) clerk.Answer {
+				f.answers(func(server int) service.Answer {
 					if server < count || server == 2 && time.Since(began) < 2*time.Millisecond {
 						return answer
 					}
-					return clerk.Answer{Refusal: clerk.WrongLeader, Leader: -1}
+					return service.Answer{Refusal: service.WrongLeader, Leader: -1}
 				})
 				if count == 2 { // server 2, which is asked first, must be sound from the start
 					time.Sleep(time.Second)
@@ -74,7 +75,7 @@ func TestClerkOfTheCourseWaitsForTheOperator(t *testing.T) {
 	for want, answer := range unusable {
 		text := logged(func() {
 			withFakes(t, 3, func(f *fakes) {
-				f.answers(func(int) clerk.Answer { return answer })
+				f.answers(func(int) service.Answer { return answer })
 				time.AfterFunc(time.Second, func() { f.leads(1) })
 				_, err := f.askWith(clerk.WithRetryUntilRepaired(context.Background()), nil)
 				require.NoError(t, err)

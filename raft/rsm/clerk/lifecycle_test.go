@@ -57,7 +57,9 @@ func (m *chores) Capture() func() ([]byte, error) { panic("snapshots are off") }
 func (m *chores) Restore([]byte) error            { panic("snapshots are off") }
 
 // Chores is a server of that machine.
-type Chores struct{ *clerk.Service[chore, receipt] }
+type Chores struct {
+	*service.Server[chore, receipt]
+}
 
 type (
 	choreServer = service.Server[chore, receipt]
@@ -82,7 +84,7 @@ func startChores(t *testing.T, n int, change ...func(*rsm.Config)) (
 		config := rsm.Config{Servers: dialAll(fmt.Sprint(me)), Me: me,
 			Persister: raft.MakePersister(), Logger: slog.New(slog.DiscardHandler)}
 		config.Raft.Rand = rand.New(rand.NewPCG(1, uint64(me)))
-		s := &Chores{clerk.NewService(&chores{}, config, change...)}
+		s := &Chores{service.Start(&chores{}, config, change...)}
 		t.Cleanup(s.Kill)
 		rpcs := labrpc.MakeServer()
 		rpcs.AddService(labrpc.MakeService(s))
@@ -104,9 +106,10 @@ func forSeconds(t *testing.T, seconds int) context.Context {
 
 func firstRequest(t *testing.T, s *choreServer) rsm.Request {
 	t.Helper()
-	session, err := s.Open(service.Addressee{}, 0)
-	require.NoError(t, err)
-	return rsm.Request{Session: session, Seq: 1}
+	var opened service.OpenReply
+	s.Open(&service.OpenArgs{}, &opened)
+	require.Empty(t, opened.Refusal)
+	return rsm.Request{Session: opened.Session, Seq: 1}
 }
 
 // requireWrite checks that a write succeeds, and is the nth that the machine has executed.
@@ -120,13 +123,17 @@ func requireWrite(t *testing.T, c *choreClient, nth int) {
 // requireServerStopped checks that all requests fail. Change is Raft's, and has Raft's error.
 func requireServerStopped(t *testing.T, s *choreServer, ofChange error) {
 	t.Helper()
-	var anyone service.Addressee
 	request := rsm.Request{Session: 1, Seq: 1}
+	var opened service.OpenReply
+	var written, read service.ResultReply[receipt]
+	s.Open(&service.OpenArgs{}, &opened)
+	s.Write(&service.WriteArgs[chore]{Request: request}, &written)
+	s.Read(&service.ReadArgs[chore]{}, &read)
+	unique := uniqueID(s, service.Addressee{})
+	for i, a := range []service.Answer{opened.Answer, written.Answer, read.Answer, unique.Answer} {
+		require.Equal(t, service.WrongLeader, a.Refusal, "handler %d", i)
+	}
 	errs := map[string]error{}
-	_, errs["Open"] = s.Open(anyone, 0)
-	_, errs["Write"] = s.Write(anyone, request, chore{})
-	errs["Read"] = s.Read(anyone, &chore{}, &receipt{})
-	_, errs["UniqueID"] = s.UniqueID(anyone)
 	_, errs["Submit"] = s.Submit(t.Context(), request, chore{})
 	_, errs["ReadAll"] = s.ReadAll(t.Context(), []chore{{}})
 	for method, err := range errs {
@@ -229,12 +236,14 @@ func TestServerAnswersAfterTheDeadlineOfARequestsOwnContext(t *testing.T) {
 		require.Equal(t, []receipt{written}, read)
 
 		late := service.Addressee{Within: -1}
-		session, err := s.Open(late, 0)
-		require.NoError(t, err)
-		_, err = s.Write(late, rsm.Request{Session: session, Seq: 1}, chore{Takes: time.Second})
-		require.NoError(t, err)
-		_, err = s.UniqueID(late)
-		require.NoError(t, err)
+		var opened service.OpenReply
+		s.Open(&service.OpenArgs{To: late}, &opened)
+		require.Empty(t, opened.Refusal)
+		var reply service.ResultReply[receipt]
+		s.Write(&service.WriteArgs[chore]{Request: rsm.Request{Session: opened.Session, Seq: 1},
+			Op: chore{Takes: time.Second}, To: late}, &reply)
+		require.Empty(t, reply.Refusal)
+		require.Empty(t, uniqueID(s, late).Refusal)
 	})
 }
 

@@ -11,6 +11,7 @@ import (
 	"6.824/raft"
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // A slip is an operation and a result, whose second field is never sent.
@@ -27,13 +28,13 @@ func (c *cashier) Apply(s slip) slip {
 func (c *cashier) Read(s slip) slip { return slip{c.total, s.Amount / 101} }
 
 // Cashier is the only server of such a service.
-type Cashier struct{ *clerk.Service[slip, slip] }
+type Cashier struct{ *service.Server[slip, slip] }
 
 func TestNoFieldIsLostBetweenClientAndMachine(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := labrpc.NewNetwork(labrpc.Options{Settle: synctest.Wait})
 		defer net.Cleanup()
-		s := &Cashier{clerk.NewService[slip, slip](&cashier{},
+		s := &Cashier{service.Start[slip, slip](&cashier{},
 			rsm.Config{Servers: []*labrpc.ClientEnd{nil}, Persister: raft.MakePersister()})}
 		defer s.Kill()
 		rpcs := labrpc.MakeServer()

@@ -14,6 +14,7 @@ import (
 	"6.824/labrpc/tcp"
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // A Doubler answers an operation with twice its text, if it is server 1.
@@ -22,20 +23,20 @@ type Doubler struct {
 	executed *atomic.Int64
 }
 
-func (d *Doubler) Open(_ *clerk.OpenArgs, reply *clerk.OpenReply) {
+func (d *Doubler) Open(_ *service.OpenArgs, reply *service.OpenReply) {
 	reply.Session, reply.Server = 1, d.me
 }
 
-func (d *Doubler) Read(args *clerk.ReadArgs[string], reply *clerk.ResultReply[string]) {
-	reply.Answer = clerk.Answer{Server: d.me, Leader: 1, Refusal: clerk.WrongLeader}
+func (d *Doubler) Read(args *service.ReadArgs[string], reply *service.ResultReply[string]) {
+	reply.Answer = service.Answer{Server: d.me, Leader: 1, Refusal: service.WrongLeader}
 	if d.me == 1 {
 		d.executed.Add(1)
 		reply.Result, reply.Refusal = args.Op+args.Op, ""
 	}
 }
 
-func (d *Doubler) Write(args *clerk.WriteArgs[string], reply *clerk.ResultReply[string]) {
-	d.Read(&clerk.ReadArgs[string]{Op: args.Op}, reply)
+func (d *Doubler) Write(args *service.WriteArgs[string], reply *service.ResultReply[string]) {
+	d.Read(&service.ReadArgs[string]{Op: args.Op}, reply)
 }
 
 func TestMessageThatIsTooLargeIsNotRetried(t *testing.T) {
@@ -77,7 +78,7 @@ func TestMessageThatIsTooLargeIsNotRetried(t *testing.T) {
 
 func TestCallerThatGivesUpLearnsOfTheOverload(t *testing.T) {
 	withFakes(t, 3, func(f *fakes) {
-		f.answers(func(int) clerk.Answer { return clerk.Answer{Refusal: clerk.Busy} })
+		f.answers(func(int) service.Answer { return service.Answer{Refusal: service.Busy} })
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
 		sent, err := f.askWith(ctx, nil)
@@ -91,8 +92,8 @@ func TestCallerThatGivesUpLearnsOfTheOverload(t *testing.T) {
 // A call takes 2 ms here. The longer it takes to send a large request, the less often it is sent.
 func TestLargeRequestIsRetriedLessOften(t *testing.T) {
 	withFakes(t, 1, func(f *fakes) {
-		f.answers(func(int) clerk.Answer {
-			return clerk.Answer{Refusal: clerk.WrongLeader, Leader: -1}
+		f.answers(func(int) service.Answer {
+			return service.Answer{Refusal: service.WrongLeader, Leader: -1}
 		})
 		sent := func(size int) int {
 			ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)

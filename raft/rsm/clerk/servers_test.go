@@ -11,6 +11,7 @@ import (
 
 	"6.824/labrpc"
 	"6.824/raft/internal/locktest"
+	"6.824/raft/rsm/service"
 )
 
 const ms = time.Millisecond
@@ -19,7 +20,7 @@ const ms = time.Millisecond
 func numbered(n int) *Servers {
 	s := New(make([]*labrpc.ClientEnd, n))
 	for i := range n {
-		s.answered(i, &Answer{Server: 10 + i}, 0, 0)
+		s.answered(i, &service.Answer{Server: 10 + i}, 0, 0)
 	}
 	return s
 }
@@ -31,7 +32,7 @@ func TestTimeoutFollowsSmallRequests(t *testing.T) {
 	for _, step := range []struct{ took, want time.Duration }{
 		{800 * ms, 800 * ms}, {1600 * ms, 900 * ms}, {600 * ms, 600 * ms},
 	} {
-		s.answered(0, &Answer{}, large-1, step.took)
+		s.answered(0, &service.Answer{}, large-1, step.took)
 		require.Equal(t, 2*step.want, s.timeout(0, 0))
 	}
 	for timeouts, want := range map[int]time.Duration{0: 2 * ms, 1: 4 * ms, 10: 2048 * ms,
@@ -44,7 +45,7 @@ func TestTimeoutFollowsSmallRequests(t *testing.T) {
 func TestTimeoutFollowsLargeRequests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := numbered(1)
-		s.answered(0, &Answer{}, 0, ms)
+		s.answered(0, &service.Answer{}, 0, ms)
 		for i, step := range []struct{ perByte, overlap, want time.Duration }{
 			{9000, 0, 1000}, {9000, 0, 5000}, {3000, 1, 5000}, {9000, 1, 5000}, {9000, 0, 4000},
 			{2000, 0, 3000},
@@ -52,7 +53,7 @@ func TestTimeoutFollowsLargeRequests(t *testing.T) {
 			took := ms + large*step.perByte
 			s.lastEnded = time.Now()
 			time.Sleep(took - step.overlap)
-			s.answered(0, &Answer{}, large, took)
+			s.answered(0, &service.Answer{}, large, took)
 			require.Equal(t, []time.Duration{step.want, ms}, []time.Duration{s.perByte, s.rtt},
 				"step %d", i)
 			require.Equal(t, step.overlap == 0, s.lastEnded.Equal(time.Now()))
@@ -63,7 +64,7 @@ func TestTimeoutFollowsLargeRequests(t *testing.T) {
 func TestOnlyUnknownVotersAreDialed(t *testing.T) {
 	ends := make([]*labrpc.ClientEnd, 2, 3)
 	s, dialed := New(ends), []int{}
-	s.answered(1, &Answer{Server: 11}, 0, 0)
+	s.answered(1, &service.Answer{Server: 11}, 0, 0)
 	s.learn([]int{12})
 	require.Equal(t, 2, len(s.all()), "it can't dial")
 	s.Follow(func(number int) *labrpc.ClientEnd {
@@ -103,7 +104,7 @@ func TestSilentServerIsAvoidedForTenTimesItsDelay(t *testing.T) {
 		s := numbered(3)
 		s.setLeader(1)
 		require.Equal(t, 1, s.first(true), "followers don't answer reads")
-		s.answered(0, &Answer{Server: 10, Followers: true}, 0, 0)
+		s.answered(0, &service.Answer{Server: 10, Followers: true}, 0, 0)
 		reads := func() []int { return []int{s.first(true), s.first(true), s.first(true)} }
 		s.suspect(0, ms)
 		s.suspect(2, 2*ms)
@@ -133,7 +134,7 @@ func TestBytesInFlightAreBounded(t *testing.T) {
 func TestNoCallBeginsWhileAReplyWaits(t *testing.T) {
 	cs := begunSearch(numbered(2), Request{}).calls
 	cs.done <- &call{}
-	cs.start(t.Context(), 1, newCall[Answer]())
+	cs.start(t.Context(), 1, newCall[service.Answer]())
 	require.Zero(t, cs.sent)
 }
 
@@ -181,7 +182,7 @@ func TestDeadlineCountsFromItsExactTime(t *testing.T) {
 		cancel()
 		require.ErrorIs(t, Sleep(canceled, time.Hour), context.Canceled)
 		for _, ctx := range []context.Context{ctx, canceled} {
-			_, sent, err := Ask[Answer](ctx, numbered(1), Request{})
+			_, sent, err := Ask[service.Answer](ctx, numbered(1), Request{})
 			require.Error(t, err)
 			require.Zero(t, sent)
 		}
@@ -237,11 +238,11 @@ func TestOnlyItsOwnSilenceMakesAClientLeaveItsLeader(t *testing.T) {
 func TestFollowersAreAskedAgainAfterEachFailure(t *testing.T) {
 	s, u := numbered(3), unusableServers{}
 	u.add(0, labrpc.ErrBadType)
-	u.answered(1, &Answer{Leader: 10})
+	u.answered(1, &service.Answer{Leader: 10})
 	u.add(1, labrpc.ErrBadType)
 	require.NoError(t, u.proof(s, 3))
 	for leader, want := range map[int]error{-1: nil, 11: labrpc.ErrBadType, 12: nil} {
-		u.answered(2, &Answer{Leader: leader})
+		u.answered(2, &service.Answer{Leader: leader})
 		require.Equal(t, want, u.proof(s, 3), "leader %d", leader)
 	}
 }
@@ -260,7 +261,7 @@ func TestRefusalNamesALeaderThatAnotherRequestHasDialed(t *testing.T) {
 	search := begunSearch(s, Request{})
 	s.learn([]int{10, 11, 12})
 
-	search.refused(&call{server: 0, answer: &Answer{Server: 10, Leader: 12}})
+	search.refused(&call{server: 0, answer: &service.Answer{Server: 10, Leader: 12}})
 	require.Equal(t, 2, search.target)
 	require.Len(t, search.calls.ends, 3)
 }
@@ -281,7 +282,7 @@ func TestRefusalNamesALeaderThatAnotherRequestIsDialing(t *testing.T) {
 		for len(s.all()) < 2+members {
 			search := begunSearch(s, Request{})
 			next := 10 + search.known
-			search.refused(&call{server: 0, answer: &Answer{Server: 10, Leader: next}})
+			search.refused(&call{server: 0, answer: &service.Answer{Server: 10, Leader: next}})
 			require.Less(t, search.target, len(search.calls.ends))
 		}
 		other.Wait()

@@ -27,7 +27,7 @@ func (s *sum) Capture() func() ([]byte, error) { panic("snapshots are off") }
 func (s *sum) Restore([]byte) error            { panic("snapshots are off") }
 
 // Sum is the only server of such a service.
-type Sum struct{ *clerk.Service[int, int] }
+type Sum struct{ *service.Server[int, int] }
 
 // withSum calls f in virtual time, with a server that leads and an end to it.
 func withSum(t *testing.T, f func(*testing.T, *Sum, []*labrpc.ClientEnd)) {
@@ -35,7 +35,7 @@ func withSum(t *testing.T, f func(*testing.T, *Sum, []*labrpc.ClientEnd)) {
 		net := labrpc.NewNetwork(labrpc.Options{Settle: synctest.Wait})
 		defer net.Cleanup()
 		net.SetDefault(labrpc.Conditions{Delay: labrpc.Constant(time.Millisecond)})
-		s := &Sum{clerk.NewService(&sum{}, rsm.Config{Servers: []*labrpc.ClientEnd{nil},
+		s := &Sum{service.Start(&sum{}, rsm.Config{Servers: []*labrpc.ClientEnd{nil},
 			Persister: raft.MakePersister()})}
 		defer s.Kill()
 		rpcs := labrpc.MakeServer()
@@ -48,33 +48,46 @@ func withSum(t *testing.T, f func(*testing.T, *Sum, []*labrpc.ClientEnd)) {
 
 func TestNoRequestForAnotherClusterIsExecuted(t *testing.T) {
 	withSum(t, func(t *testing.T, s *Sum, _ []*labrpc.ClientEnd) {
-		var own service.Addressee
-		session, err := s.Server.Open(own, 0)
-		require.NoError(t, err)
-		own.Cluster = s.Raft().Identity().Cluster
-		for name, request := range map[string]func(service.Addressee) (int64, error){
-			"Open":     func(to service.Addressee) (int64, error) { return s.Server.Open(to, 0) },
-			"UniqueID": s.Server.UniqueID,
-			"Write": func(to service.Addressee) (int64, error) {
-				n, err := s.Server.Write(to, rsm.Request{Session: session, Seq: 1}, 1)
-				return int64(n), err
+		var opened service.OpenReply
+		s.Open(&service.OpenArgs{}, &opened)
+		own, first := opened.Cluster, rsm.Request{Session: opened.Session, Seq: 1}
+		type reply = service.ResultReply[int]
+		for name, request := range map[string]func(service.Addressee) reply{
+			"Open": func(to service.Addressee) reply {
+				var r service.OpenReply
+				s.Open(&service.OpenArgs{To: to}, &r)
+				return reply{Result: int(r.Session), Answer: r.Answer}
 			},
-			"Read": func(to service.Addressee) (int64, error) {
-				var n int
-				err := s.Server.Read(to, new(1), &n)
-				return int64(n), err
+			"UniqueID": func(to service.Addressee) reply {
+				r := uniqueID(s.Server, to)
+				return reply{Result: int(r.Result), Answer: r.Answer}
+			},
+			"Write": func(to service.Addressee) (r reply) {
+				s.Write(&service.WriteArgs[int]{Request: first, Op: 1, To: to}, &r)
+				return r
+			},
+			"Read": func(to service.Addressee) (r reply) {
+				s.Read(&service.ReadArgs[int]{Op: 1, To: to}, &r)
+				return r
 			},
 		} {
 			last := s.Raft().Status().LastIndex
-			n, err := request(service.Addressee{Cluster: own.Cluster + 1})
-			require.ErrorIs(t, err, clerk.ErrWrongCluster, name)
-			require.Zero(t, n, name)
+			r := request(service.Addressee{Cluster: own + 1})
+			require.Equal(t, service.WrongCluster, r.Refusal, name)
+			require.Zero(t, r.Result, name)
 			require.Equal(t, last, s.Raft().Status().LastIndex, name)
-			n, err = request(own)
-			require.NoError(t, err, name)
-			require.Positive(t, n, name)
+			r = request(service.Addressee{Cluster: own})
+			require.Empty(t, r.Refusal, name)
+			require.Positive(t, r.Result, name)
 		}
 	})
+}
+
+func uniqueID[Op, Result any](s *service.Server[Op, Result], to service.Addressee) (
+	reply service.ResultReply[int64],
+) {
+	s.UniqueID(&to, &reply)
+	return reply
 }
 
 func TestClientInTheServersProcessSharesItsSessions(t *testing.T) {
@@ -98,8 +111,8 @@ func TestClientInTheServersProcessSharesItsSessions(t *testing.T) {
 // Two first requests may reach different clusters. The client keeps to the one that answers first.
 func TestAnswerOfASecondClusterIsDiscarded(t *testing.T) {
 	withSum(t, func(t *testing.T, s *Sum, ends []*labrpc.ClientEnd) {
-		_, err := s.Server.UniqueID(service.Addressee{}) // the first commit fixes the cluster's ID
-		require.NoError(t, err)
+		first := uniqueID(s.Server, service.Addressee{}) // the first commit fixes the cluster's ID
+		require.Empty(t, first.Refusal)
 		c, other := clerk.NewClient[int, int]("Sum", ends), s.Raft().Identity().Cluster+1
 		time.AfterFunc(time.Millisecond/2, func() { c.Expect(other) })
 		n, err := c.Read(t.Context(), 1)
@@ -114,27 +127,27 @@ func TestEachErrorOfAServerHasItsMeaningAtTheClient(t *testing.T) {
 	retried := context.DeadlineExceeded
 	for _, test := range []struct {
 		server, client error
-		refusal        clerk.Refusal
+		refusal        service.Refusal
 		refused        bool
 	}{
-		{rsm.ErrBusy, retried, clerk.Busy, true},
-		{rsm.ErrBadOp, clerk.ErrRefused, clerk.BadOp, true},
-		{rsm.ErrTooLarge, clerk.ErrRefused, clerk.TooLarge, true},
-		{rsm.ErrWrongLeader, retried, clerk.WrongLeader, false},
-		{rsm.ErrStopped, retried, clerk.WrongLeader, false},
-		{rsm.ErrSessionExpired, clerk.ErrExpired, clerk.Expired, false},
-		{rsm.ErrSessionDropped, clerk.ErrExpired, clerk.Dropped, false},
-		{rsm.ErrStale, clerk.ErrExpired, clerk.Expired, false},
+		{rsm.ErrBusy, retried, service.Busy, true},
+		{rsm.ErrBadOp, clerk.ErrRefused, service.BadOp, true},
+		{rsm.ErrTooLarge, clerk.ErrRefused, service.TooLarge, true},
+		{rsm.ErrWrongLeader, retried, service.WrongLeader, false},
+		{rsm.ErrStopped, retried, service.WrongLeader, false},
+		{rsm.ErrSessionExpired, clerk.ErrExpired, service.Expired, false},
+		{rsm.ErrSessionDropped, clerk.ErrExpired, service.Dropped, false},
+		{rsm.ErrStale, clerk.ErrExpired, service.Expired, false},
 	} {
-		var answer clerk.Answer
+		var answer service.Answer
 		wrapped := fmt.Errorf("wrapped: %w", test.server)
 		withSum(t, func(_ *testing.T, s *Sum, _ []*labrpc.ClientEnd) {
-			answer = s.Answer(wrapped)
+			answer = service.AnswerOf(wrapped, 0, s.Raft())
 		})
 		require.Equal(t, test.refusal, answer.Refusal, test.server)
 		require.Equal(t, test.refused, rsm.Refused(wrapped), test.server)
 		withFakes(t, 1, func(f *fakes) {
-			f.answers(func(int) clerk.Answer { return answer })
+			f.answers(func(int) service.Answer { return answer })
 			err := f.ask(0, 0, time.Second)
 			require.ErrorIs(t, err, test.client, test.server)
 			require.True(t, test.refused || !errors.Is(err, clerk.ErrRefused), test.server)
@@ -175,7 +188,7 @@ func TestClientKeepsToTheClusterOfItsFirstAnswer(t *testing.T) {
 // Old is a server of a release without cluster IDs, which has been joined by server 1.
 type Old struct{}
 
-func (*Old) Read(_ *clerk.ReadArgs[int], reply *clerk.ResultReply[int]) {
+func (*Old) Read(_ *service.ReadArgs[int], reply *service.ResultReply[int]) {
 	reply.Voters = []int{0,
 		1}
 }
@@ -196,48 +209,49 @@ func TestAnswerWithoutAClusterIsAccepted(t *testing.T) {
 
 // A server that does not know its cluster yet finds out if it leads, and else sends the client on.
 func TestAddresseeIsCheckedBeforeTheFirstCommit(t *testing.T) {
-	for servers, want := range map[int]error{1: clerk.ErrWrongCluster, 3: rsm.ErrWrongLeader} {
+	refusals := map[int]service.Refusal{1: service.WrongCluster, 3: service.WrongLeader}
+	for servers, want := range refusals {
 		synctest.Test(t, func(t *testing.T) {
 			s := service.Start(&sum{}, rsm.Config{},
 				func(c *rsm.Config) { c.Servers = make([]*labrpc.ClientEnd, servers) })
 			defer s.Kill()
 			time.Sleep(time.Second)
-			_, err := s.UniqueID(service.Addressee{Cluster: 7})
-			require.ErrorIs(t, err, want)
+			require.Equal(t, want, uniqueID(s, service.Addressee{Cluster: 7}).Refusal)
 			s.Kill()
-			_, err = s.UniqueID(service.Addressee{Cluster: 7})
-			require.Equal(t, servers > 1, errors.Is(err, rsm.ErrStopped))
+			require.Equal(t, want, uniqueID(s, service.Addressee{Cluster: 7}).Refusal)
 		})
 	}
 }
 
 func TestAnswerDescribesItsServer(t *testing.T) {
 	withSum(t, func(t *testing.T, s *Sum, _ []*labrpc.ClientEnd) {
-		require.Zero(t, s.Answer(nil))
+		require.Zero(t, service.AnswerOf(nil, 0, s.Raft()))
 		require.NoError(t, s.Change(t.Context(),
 			raft.Members{Voters: []int{0}, Learners: []int{1}}))
-		require.Equal(t, clerk.Answer{Refusal: clerk.WrongCluster, Voters: []int{0},
-			Cluster: s.Raft().Identity().Cluster}, s.Answer(clerk.ErrWrongCluster))
+		require.Equal(t, service.Answer{Refusal: service.WrongCluster, Voters: []int{0},
+			Cluster: s.Raft().Identity().Cluster},
+			service.AnswerOf(clerk.ErrWrongCluster, 0, s.Raft()))
 
 		disk := raft.MakePersister()
 		disk.SaveRaftState([]byte("not the state of a Raft"))
-		broken := clerk.NewService(&sum{}, rsm.Config{Me: 2, Persister: disk,
+		broken := service.Start(&sum{}, rsm.Config{Me: 2, Persister: disk,
 			Logger: slog.New(slog.DiscardHandler), Raft: raft.Config{ForwardReads: true}})
 		defer broken.Kill()
-		var opened clerk.OpenReply
-		broken.Open(&clerk.OpenArgs{}, &opened)
-		require.Equal(t, clerk.Answer{Refusal: clerk.WrongLeader, Server: 2, Leader: -1,
+		var opened service.OpenReply
+		broken.Open(&service.OpenArgs{}, &opened)
+		require.Equal(t, service.Answer{Refusal: service.WrongLeader, Server: 2, Leader: -1,
 			Followers: true, Unreadable: broken.Raft().Err().Error()}, opened.Answer)
-		var written, read clerk.ResultReply[int]
-		var unique clerk.ResultReply[int64]
-		broken.Write(&clerk.WriteArgs[int]{Request: rsm.Request{Session: 1, Seq: 1}}, &written)
-		broken.Read(&clerk.ReadArgs[int]{}, &read)
+		var written, read service.ResultReply[int]
+		var unique service.ResultReply[int64]
+		broken.Write(&service.WriteArgs[int]{Request: rsm.Request{Session: 1, Seq: 1}}, &written)
+		broken.Read(&service.ReadArgs[int]{}, &read)
 		broken.UniqueID(&service.Addressee{}, &unique)
-		for _, got := range []clerk.Answer{written.Answer, read.Answer, unique.Answer} {
+		for _, got := range []service.Answer{written.Answer, read.Answer, unique.Answer} {
 			require.Equal(t, opened.Answer, got)
 		}
 	})
-	require.Equal(t, 3, (&clerk.ResultReply[int]{}).Size()+(&clerk.ResultReply[sized]{}).Size())
+	require.Zero(t, new(service.ResultReply[int]).Size())
+	require.Equal(t, 3, new(service.ResultReply[sized]).Size())
 }
 
 type sized struct{}

@@ -11,6 +11,7 @@ import (
 
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // opener assigns session IDs, and records which sessions were closed.
@@ -107,7 +108,7 @@ func TestSessionIsReplacedAfterTenIdleSeconds(t *testing.T) {
 // A write is repeated in a new session only if it was certainly not executed, and if its caller
 // has no way to return an error.
 func TestDroppedWriteIsRepeatedOnlyForAClerkOfTheCourse(t *testing.T) {
-	for _, refusal := range []clerk.Refusal{clerk.Dropped, clerk.Expired} {
+	for _, refusal := range []service.Refusal{service.Dropped, service.Expired} {
 		for _, course := range []bool{false, true} {
 			withFakes(t, 1, func(f *fakes) {
 				ctx, s := context.Background(), clerk.NewSession((&opener{}).open)
@@ -115,12 +116,12 @@ func TestDroppedWriteIsRepeatedOnlyForAClerkOfTheCourse(t *testing.T) {
 					ctx = clerk.WithRetryUntilRepaired(ctx)
 				}
 				err := s.Do(ctx, func(r rsm.Request) (int, error) {
-					f.answers(func(int) clerk.Answer {
-						return map[int64]clerk.Answer{1: {Refusal: refusal}}[r.Session]
+					f.answers(func(int) service.Answer {
+						return map[int64]service.Answer{1: {Refusal: refusal}}[r.Session]
 					})
 					return f.askWith(ctx, nil)
 				})
-				require.Equal(t, course && refusal == clerk.Dropped, err == nil)
+				require.Equal(t, course && refusal == service.Dropped, err == nil)
 			})
 		}
 	}

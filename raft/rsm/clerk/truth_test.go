@@ -15,6 +15,7 @@ import (
 	"6.824/labrpc"
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // A fate is what happens to one call of a write.
@@ -66,9 +67,9 @@ func (o *scriptedOp) UnmarshalBinary(b []byte) error {
 // Scripted is a server that gives each call its fate.
 type Scripted struct{ script *script }
 
-func (s *Scripted) Open(_ *clerk.OpenArgs, reply *clerk.OpenReply) { reply.Session = 1 }
+func (s *Scripted) Open(_ *service.OpenArgs, reply *service.OpenReply) { reply.Session = 1 }
 
-func (s *Scripted) Write(args *clerk.WriteArgs[scriptedOp], reply *clerk.ResultReply[int]) {
+func (s *Scripted) Write(args *service.WriteArgs[scriptedOp], reply *service.ResultReply[int]) {
 	if args.Op.fate == late {
 		time.Sleep(time.Minute)
 	}
@@ -77,17 +78,17 @@ func (s *Scripted) Write(args *clerk.WriteArgs[scriptedOp], reply *clerk.ResultR
 	reply.Leader = -1
 	switch args.Op.fate {
 	case busy:
-		reply.Refusal = clerk.Busy
+		reply.Refusal = service.Busy
 	case wrongCluster:
-		reply.Refusal = clerk.WrongCluster
+		reply.Refusal = service.WrongCluster
 	case expired:
-		reply.Refusal = clerk.Expired
+		reply.Refusal = service.Expired
 	case tooLarge:
 		if !s.script.executed { // otherwise the session has the result
-			reply.Refusal = clerk.TooLarge
+			reply.Refusal = service.TooLarge
 		}
 	case deposed, late:
-		reply.Refusal, s.script.executed = clerk.WrongLeader, true
+		reply.Refusal, s.script.executed = service.WrongLeader, true
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"6.824/raft/rsm"
+	"6.824/raft/rsm/service"
 )
 
 // Write executes an operation once. If it may have been executed but its result is unknown, the
@@ -26,15 +27,15 @@ func (c *Client[Op, Result]) Write(ctx context.Context, op Op) (result Result, e
 // request again in both cases, so a write may reach the log many times. By its number, the servers
 // execute only the first copy, and give that copy's result to the others: see rsm.Sessions.Do.
 //
-// The request arrives at [Service.Write], or at the server's own handler of that name.
+// The request arrives at [service.Server.Write].
 func (c *Client[Op, Result]) sendUntilAnswered(ctx context.Context, number rsm.Request, op Op) (
 	result Result, sent int, err error,
 ) {
-	args := &WriteArgs[Op]{Request: number, Op: op, To: c.to()}
+	args := &service.WriteArgs[Op]{Request: number, Op: op, To: c.to()}
 	rpc := Request{Method: c.write, Args: args, To: &args.To, Size: sizeOf(&args.Op)}
 	search := c.newSearch(rpc)
 	for {
-		reply, err := askLikelyLeader[ResultReply[Result]](ctx, &search)
+		reply, err := askLikelyLeader[service.ResultReply[Result]](ctx, &search)
 		switch err {
 		case errTryAgain: // a message was lost or is late, or that server is not the leader
 			continue // with the same args, and so with the same number

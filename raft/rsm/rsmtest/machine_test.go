@@ -18,6 +18,7 @@ import (
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
 	"6.824/raft/rsm/rsmtest/internal/machinecheck"
+	"6.824/raft/rsm/service"
 )
 
 // firstViolation returns the text of the first violation in five seeds, or "".
@@ -160,14 +161,14 @@ func TestAnAnswerFromAnOlderStateIsNotLinearizable(t *testing.T) {
 }
 
 type shelfServer struct {
-	*clerk.Service[shelfOp, shelfResult]
+	*service.Server[shelfOp, shelfResult]
 }
 
 // withCheckCapture is a scenario in which each server falls behind once.
 func (v variant) withCheckCapture(w *sim.World) {
 	servers := NewReplicas(w, "shelf", 3, func(p Peer) Server {
 		config := rsm.Config{Servers: p.Ends, Me: p.Me, Persister: p.Persister, MaxRaftState: 2000}
-		s := &shelfServer{clerk.NewService(v.newShelf(), config, p.Simulated, p.CheckCapture)}
+		s := &shelfServer{service.Start(v.newShelf(), config, p.Simulated, p.CheckCapture)}
 		p.Serve(s, s.Raft())
 		return s
 	})

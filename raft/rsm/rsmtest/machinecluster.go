@@ -12,6 +12,7 @@ import (
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
 	"6.824/raft/rsm/rsmtest/internal/machinecheck"
+	"6.824/raft/rsm/service"
 )
 
 // This file has the servers, clients and faults of TestMachine's scenario TestReplicated. The
@@ -28,7 +29,7 @@ type machineCluster struct {
 
 // machine is the type of the servers, and so the name of their service.
 type machine struct {
-	*clerk.Service[machinecheck.Request, machinecheck.Reply]
+	*service.Server[machinecheck.Request, machinecheck.Reply]
 }
 
 // patienceAfterFaults is the time in which healthy servers must answer, and must catch up.
@@ -63,7 +64,7 @@ const restoredWhileRunning = "restored while running"
 func (c *machineCluster) startServer(p Peer) Server {
 	config := rsm.Config{Servers: p.Ends, Me: p.Me, Persister: p.Persister, MaxRaftState: 2000}
 	replica := c.referee.NewReplica(p.Process.Name(), func() { c.w.Count(restoredWhileRunning) })
-	server := &machine{clerk.NewService(replica, config, p.Simulated)}
+	server := &machine{service.Start(replica, config, p.Simulated)}
 	p.Serve(server, server.Raft())
 	return server
 }

@@ -1,19 +1,17 @@
-// Package service, a part of rsm, is the server's half of the services on raft/rsm: it checks that
-// a request is meant for this cluster, and executes it. Package clerk has the client's half, the
-// messages between the two halves, and the RPC handlers that call this package. This package is
-// not a stable API.
+// Package service is the server's half of the services on raft/rsm: the RPC handlers, which are in
+// this file, and their messages. Package clerk is the client's half.
+//
+// [Start] runs a server on any network and disk, such as the simulator's. For TCP and real files,
+// use package [6.824/raft/replicated], which calls it.
 package service
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"time"
 
 	"6.824/labgob"
 	"6.824/raft"
 	"6.824/raft/rsm"
-	"6.824/raft/rsm/internal/deadline"
 )
 
 // Machine is a replicated state machine that also answers read-only operations.
@@ -24,35 +22,10 @@ type Machine[Op, Result any] interface {
 	Read(op Op) Result
 }
 
-// Addressee names the servers that a request is meant for. Other servers refuse the request: an
-// address may be wrong, or may have been reused. A field that is 0 matches all servers.
-type Addressee struct {
-	Cluster uint64 // see raft.Identity; in a sharded store, that of its controller
-	Group   int    // in a sharded store, the gid
-
-	// Within is how long the client will still wait. An overloaded server whose queue is too long
-	// for that refuses a write with rsm.ErrBusy.
-	Within time.Duration `json:",omitempty"`
-}
-
-// Context returns the context of a request that has just arrived. It never ends: a late answer is
-// harmless, and the two clocks may differ. It tells [rsm.Server] and the clients of package clerk
-// how long the request's client will wait, and so does a context that is derived from it.
-func (to Addressee) Context() context.Context {
-	if to.Within == 0 {
-		return context.Background()
-	}
-	return deadline.OfClient(time.Now().Add(to.Within))
-}
-
-// ErrWrongCluster means that a request is meant for other servers: see [Addressee].
-var ErrWrongCluster = errors.New("wrong cluster or group")
-
-// ErrBadResult means that an operation was executed, but its result would lose a field on the way
-// to a client: see [labgob.LossCheck].
-var ErrBadResult = errors.New("the result can't be sent")
-
-// Server is one server of a replicated service.
+// Server is one server of a replicated service. It checks that a request is meant for this
+// cluster, and leaves the rest to an [rsm.Server].
+//
+// Embed it in a type of your own: the name of that type is the name by which clients call it.
 type Server[Op, Result any] struct {
 	machine       Machine[Op, Result]
 	rsm           *rsm.Server[Op, Result]
@@ -82,77 +55,42 @@ func (s *Server[Op, Result]) Change(ctx context.Context, to raft.Members) error 
 // Kill stops the server.
 func (s *Server[Op, Result]) Kill() { s.rsm.Kill() }
 
-// FollowersRead reports whether all servers answer reads: see raft.Config.ForwardReads.
-func (s *Server[Op, Result]) FollowersRead() bool { return s.followerReads }
-
-// Open opens a session: see [rsm.Server.Open].
-func (s *Server[Op, Result]) Open(to Addressee, closes int64) (session int64, err error) {
-	if err := s.accept(to); err != nil {
-		return 0, err
-	}
-	return s.rsm.Open(to.Context(), closes)
-}
-
-// Write executes an operation that changes something, once. It checks the addressee, and leaves
-// the rest to [rsm.Server.Submit].
-func (s *Server[Op, Result]) Write(to Addressee, r rsm.Request, op Op) (result Result, err error) {
-	if err := s.accept(to); err != nil {
-		return result, err
-	}
-	result, err = s.rsm.Submit(to.Context(), r, op)
+// Open is the RPC handler that opens a session: see [rsm.Server.Open].
+func (s *Server[Op, Result]) Open(args *OpenArgs, reply *OpenReply) {
+	err := s.accept(args.To)
 	if err == nil {
-		err = s.checkResult(&result)
+		reply.Session, err = s.rsm.Open(args.To.Context(), args.Closes)
 	}
-	return result, err
+	reply.Answer = s.answer(err)
 }
 
-// Read executes a read-only operation, and stores its result. Reads are linearizable and write
-// nothing to the log.
-func (s *Server[Op, Result]) Read(to Addressee, op *Op, result *Result) error {
-	if err := s.accept(to); err != nil {
-		return err
+// Write is the RPC handler for an operation that changes something. It replies when the operation
+// is committed and the machine has executed it, or when this server no longer leads.
+func (s *Server[Op, Result]) Write(args *WriteArgs[Op], reply *ResultReply[Result]) {
+	err := s.accept(args.To)
+	if err == nil {
+		reply.Result, err = s.rsm.Submit(args.To.Context(), args.Request, args.Op)
 	}
-	err := s.rsm.Read(context.Background(), func() { *result = s.machine.Read(*op) })
-	if err != nil {
-		return err
-	}
-	return s.checkResult(result)
+	s.complete(reply, err)
 }
 
-// checkResult returns ErrBadResult, and clears the result, if a client would not get all of it.
-func (s *Server[Op, Result]) checkResult(result *Result) error {
-	if err := s.loss.Check(result); err != nil {
-		var none Result
-		*result = none
-		return fmt.Errorf("%w: %w", ErrBadResult, err)
+// Read is the RPC handler for a read-only operation. It calls the machine once this server has
+// applied every entry that was committed before the request arrived. Nothing is logged.
+func (s *Server[Op, Result]) Read(args *ReadArgs[Op], reply *ResultReply[Result]) {
+	err := s.accept(args.To)
+	if err == nil {
+		err = s.rsm.Read(context.Background(), func() { reply.Result = s.machine.Read(args.Op) })
 	}
-	return nil
+	s.complete(reply, err)
 }
 
-// UniqueID returns a positive number that no server returns again.
-func (s *Server[Op, Result]) UniqueID(to Addressee) (int64, error) {
-	if err := s.accept(to); err != nil {
-		return 0, err
+// UniqueID is the RPC handler that returns a positive number which no server returns again.
+func (s *Server[Op, Result]) UniqueID(to *Addressee, reply *ResultReply[int64]) {
+	err := s.accept(*to)
+	if err == nil {
+		reply.Result, err = s.rsm.UniqueID(to.Context())
 	}
-	return s.rsm.UniqueID(to.Context())
-}
-
-// Submit is [Server.Write] for a client in the server's own process, which needs no addressee and
-// may have a deadline.
-func (s *Server[Op, Result]) Submit(ctx context.Context, r rsm.Request, op Op) (Result, error) {
-	return s.rsm.Submit(ctx, r, op)
-}
-
-// ReadAll is [Server.Read] for clients in the server's own process. It executes many operations
-// with one confirmation by Raft. All of them must have been requested before the call.
-func (s *Server[Op, Result]) ReadAll(ctx context.Context, ops []Op) ([]Result, error) {
-	results := make([]Result, len(ops))
-	err := s.rsm.Read(ctx, func() {
-		for i, op := range ops {
-			results[i] = s.machine.Read(op)
-		}
-	})
-	return results, err
+	reply.Answer = s.answer(err)
 }
 
 // accept returns an error unless this server knows that a request is meant for its cluster.
@@ -174,4 +112,29 @@ func (s *Server[Op, Result]) accept(to Addressee) error {
 		return rsm.ErrWrongLeader
 	}
 	return ErrWrongCluster
+}
+
+// complete adds the answer to the reply of an operation that has ended with err.
+func (s *Server[Op, Result]) complete(reply *ResultReply[Result], err error) {
+	if err == nil {
+		err = s.checkResult(&reply.Result)
+	}
+	reply.Answer = s.answer(err)
+}
+
+// checkResult returns ErrBadResult, and clears the result, if a client would not get all of it.
+func (s *Server[Op, Result]) checkResult(result *Result) error {
+	if err := s.loss.Check(result); err != nil {
+		var none Result
+		*result = none
+		return fmt.Errorf("%w: %w", ErrBadResult, err)
+	}
+	return nil
+}
+
+// answer returns this server's answer to a request that has ended with err.
+func (s *Server[Op, Result]) answer(err error) Answer {
+	a := AnswerOf(err, s.Raft().Status().ID, s.Raft())
+	a.Followers = s.followerReads
+	return a
 }

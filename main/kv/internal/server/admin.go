@@ -12,7 +12,7 @@ import (
 	"6.824/main/internal/kvproto"
 	"6.824/raft"
 	"6.824/raft/rsm"
-	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // Admin has the RPC handlers for what is not the store's business.
@@ -47,7 +47,7 @@ func (a *Admin) Change(args *kvproto.ChangeArgs, reply *kvproto.ChangeReply) {
 	case err != nil:
 		reply.Error, err = err.Error(), nil
 	}
-	reply.Answer = clerk.AnswerOf(err, a.s.name.ID, a.s.raft)
+	reply.Answer = service.AnswerOf(err, a.s.name.ID, a.s.raft)
 }
 
 // Status returns the server's state.

@@ -9,6 +9,7 @@ import (
 	"6.824/kvraft/store"
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // local executes the requests that a server of an unsharded store gets by the etcd API. It tries
@@ -22,7 +23,7 @@ type local struct {
 	next    *batch // waits for that one; may be nil
 }
 
-type reply = clerk.ResultReply[store.Result]
+type reply = service.ResultReply[store.Result]
 
 // A batch is reads that share one confirmation by the leader.
 type batch struct {
@@ -62,7 +63,7 @@ func (l *local) Read(ctx context.Context, o store.Op) (store.Result, error) {
 		return b.results[i], nil
 	}
 	r, _, err := clerk.Ask[reply](ctx, l.servers, clerk.Request{Method: "KVServer.Read",
-		Args: &clerk.ReadArgs[store.Op]{Op: o}})
+		Args: &service.ReadArgs[store.Op]{Op: o}})
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -106,7 +107,7 @@ func (s session) Write(ctx context.Context, o store.Op) (result store.Result, er
 			}
 			sent++ // the session makes it safe to send the request again
 		}
-		args := &clerk.WriteArgs[store.Op]{Request: request, Op: o}
+		args := &service.WriteArgs[store.Op]{Request: request, Op: o}
 		r, n, err := clerk.Ask[reply](ctx, s.servers, clerk.Request{Method: "KVServer.Write",
 			Args: args, To: &args.To, Size: o.Size()})
 		if err == nil {

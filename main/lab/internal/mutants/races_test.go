@@ -56,14 +56,14 @@ func TestPlantedRaces(t *testing.T) {
 // lock would order handlers that run one after the other, and the detector would see no race.
 func TestScenariosFindRacesInHandlers(t *testing.T) {
 	for lab, handler := range map[string]string{
-		"raft": "Raft.AppendEntries", "kvraft": "KVServer.Write", "shardkv": "ShardKV.Write",
-		"shardctrler": "Service.Write", "mr": "Coordinator.Report", "pow": "Node.Announce",
+		"raft": "Raft.AppendEntries", "kvraft": "Server.Write", "shardkv": "ShardKV.Write",
+		"shardctrler": "Server.Write", "mr": "Coordinator.Report", "pow": "Node.Announce",
 		"main/6.5840/kvraft1": "KVServer.Put", "main/6.5840/kvsrv1": "KVServer.Put",
 	} {
 		t.Run(lab, func(t *testing.T) {
 			dir := lab
-			if lab == "shardctrler" {
-				dir = "raft/rsm/clerk"
+			if handler == "Server.Write" {
+				dir = "raft/rsm/service"
 			}
 			cmd := exec.Command("go", "test", "-race", "-vet=off", "-run=TestDataRaces",
 				"-cpu=1", "-overlay", countingCalls(t, dir, handler))

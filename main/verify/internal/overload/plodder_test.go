@@ -16,6 +16,7 @@ import (
 	"6.824/raft"
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // A plodder is a state machine that takes its time. It counts the writes, and keeps no values.
@@ -43,7 +44,7 @@ func (p *plodder) Capture() func() ([]byte, error) {
 }
 
 // Plodder is a replica. Its name is that of the RPC service.
-type Plodder struct{ *clerk.Service[string, int] }
+type Plodder struct{ *service.Server[string, int] }
 
 var plodders = []string{"plodder/0", "plodder/1", "plodder/2"}
 
@@ -59,7 +60,7 @@ func startPlodders(t *testing.T, net *labrpc.Network, b bottleneck) {
 	var peers []*raft.Raft
 	for me, name := range plodders {
 		seeded := func() *rand.Rand { return rand.New(rand.NewPCG(uint64(me), 0)) }
-		server := &Plodder{clerk.NewService(&plodder{apply: b.apply}, rsm.Config{
+		server := &Plodder{service.Start(&plodder{apply: b.apply}, rsm.Config{
 			Servers: dialPlodders(net, name), Me: me, MaxRaftState: miB,
 			Persister: raft.NewPersister(&disk{byteTime: b.byteTime}),
 			Rand:      seeded(), Raft: raft.Config{Rand: seeded()},

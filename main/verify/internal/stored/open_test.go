@@ -19,6 +19,7 @@ import (
 	"6.824/labgob/format"
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 	"6.824/shardctrler"
 	"6.824/shardkv"
 )
@@ -81,9 +82,9 @@ func (c *cluster) checkReplicas(ctx context.Context, ck client, names ...string)
 
 // retry repeats the first client's last write, and returns the result.
 func retry[R any](ctx context.Context, c *cluster, group, method string, session int64) R {
-	args := &clerk.WriteArgs[store.Op]{Request: rsm.Request{Session: session, Seq: rounds},
+	args := &service.WriteArgs[store.Op]{Request: rsm.Request{Session: session, Seq: rounds},
 		Op: store.Op{Kind: store.Append, Key: firstKey, Value: "9"}}
-	reply, _, err := clerk.Ask[clerk.ResultReply[R]](ctx, clerk.New(c.ends(group)),
+	reply, _, err := clerk.Ask[service.ResultReply[R]](ctx, clerk.New(c.ends(group)),
 		clerk.Request{Method: method, Args: args})
 	require.NoError(c.t, err)
 	return reply.Result

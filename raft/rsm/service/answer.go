@@ -1,46 +1,18 @@
-package clerk
+package service
 
 import (
 	"errors"
 
 	"6.824/raft"
 	"6.824/raft/rsm"
-	"6.824/raft/rsm/service"
 )
 
-// OpenArgs requests a new session. The same log entry closes session Closes, unless that is 0.
-type OpenArgs struct {
-	Closes int64
-	To     service.Addressee
-}
+// ErrWrongCluster means that a request is meant for other servers: see [Addressee].
+var ErrWrongCluster = errors.New("wrong cluster or group")
 
-// OpenReply answers an OpenArgs.
-type OpenReply struct {
-	Session int64
-	Answer
-}
-
-// WriteArgs are the arguments of Service.Write.
-type WriteArgs[Op any] struct {
-	Request rsm.Request
-	Op      Op
-	To      service.Addressee
-}
-
-// ReadArgs are the arguments of Service.Read.
-type ReadArgs[Op any] struct {
-	Op Op
-	To service.Addressee
-}
-
-// ResultReply is the reply to a read or a write.
-type ResultReply[Result any] struct {
-	Result Result
-	Answer
-}
-
-// Size returns the approximate size of the reply in bytes.
-func (r *ResultReply[Result]) Size() int { return sizeOf(&r.Result) }
+// ErrBadResult means that an operation was executed, but its result would lose a field on the way
+// to a client: see [labgob.LossCheck].
+var ErrBadResult = errors.New("the result can't be sent")
 
 // Refusal is the reason that a server refused a request.
 type Refusal string
@@ -99,7 +71,7 @@ func AnswerOf(err error, me int, rf *raft.Raft) Answer {
 		a.Refusal = Busy
 	case errors.Is(err, rsm.ErrBadOp):
 		a.Refusal, a.Reason = BadOp, err.Error()
-	case errors.Is(err, service.ErrBadResult):
+	case errors.Is(err, ErrBadResult):
 		a.Refusal, a.Reason = BadResult, err.Error()
 	default:
 		a.Refusal = WrongLeader
@@ -108,19 +80,5 @@ func AnswerOf(err error, me int, rf *raft.Raft) Answer {
 }
 
 // Answered returns a. A reply that embeds an Answer inherits this method, and so satisfies
-// [Reply].
+// [6.824/raft/rsm/clerk.Reply].
 func (a *Answer) Answered() *Answer { return a }
-
-// final reports whether the request was executed, or refused for a reason that every other server
-// would give, too.
-func (a *Answer) final() bool {
-	return a.Refusal != WrongLeader && a.Refusal != Busy && a.Refusal != WrongCluster
-}
-
-// sizeOf returns the approximate size of an operation or a reply in bytes, or 0 if it is small.
-func sizeOf(v any) int {
-	if sized, ok := v.(interface{ Size() int }); ok {
-		return sized.Size()
-	}
-	return 0
-}
