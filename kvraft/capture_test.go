@@ -15,7 +15,7 @@ import (
 func TestMapWithoutStreaming(t *testing.T) {
 	testSnapshots(t, func(p kvtest.Peer, c rsm.Config) *kvraft.KVServer {
 		return &kvraft.KVServer{
-			Service: service.Start(&store.Map{}, c, p.Simulated, p.CheckCapture)}
+			Server: service.Start(&store.Map{}, c, p.Simulated, p.CheckCapture)}
 	})
 }
 
@@ -42,7 +42,7 @@ func (m *lockedMap) Capture() func() ([]byte, error) {
 func TestApplyMayWaitForTheEncoder(t *testing.T) {
 	testSnapshots(t, func(p kvtest.Peer, c rsm.Config) *kvraft.KVServer {
 		m := &lockedMap{lock: make(chan struct{}, 1)}
-		return &kvraft.KVServer{Service: service.Start(m, c, p.Simulated)}
+		return &kvraft.KVServer{Server: service.Start(m, c, p.Simulated)}
 	})
 }
 

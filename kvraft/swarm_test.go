@@ -24,7 +24,7 @@ func swarmStore(run *swarm.Run) swarm.Store {
 			return kvraft.StartKVServer(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.Configure)
 		}
 		config := rsm.Config{Servers: p.Ends, Me: p.Me, Persister: p.Persister, Service: "kvraft"}
-		return &kvraft.KVServer{Service: service.Start(&secondVersion{}, config, p.Configure)}
+		return &kvraft.KVServer{Server: service.Start(&secondVersion{}, config, p.Configure)}
 	})
 	return swarm.Store{Services: []*swarm.Service{servers},
 		NewClient: func(d rsmtest.Dialer) swarm.Client { return kvraft.NewClient(d.Ends) }}
