@@ -86,7 +86,8 @@ func TestOffersKeepTheirOrder(t *testing.T) {
 	})
 }
 
-// leadingAlone returns the driver of a cluster of one, whose turns the test takes.
+// leadingAlone returns the driver of a cluster of one, whose turns the test takes. Call it in a
+// bubble: in real time, a write that happens to be slow sends the next one to the background.
 func leadingAlone(t *testing.T) *driver {
 	d := stillLoop(t, MakePersister())
 	d.rf.peers, d.rf.mailbox.inMemory = d.rf.peers[:1], true
@@ -100,31 +101,35 @@ func leadingAlone(t *testing.T) *driver {
 }
 
 func TestCommandsOfABatchNeedNoAllocation(t *testing.T) {
-	d, command := leadingAlone(t), make(Raw, 20)
-	const batch = 1000
-	applied := 0
-	allocations := testing.AllocsPerRun(20, func() {
-		for range batch {
-			_ = d.rf.Offer(command)
-		}
-		d.turn(d.now, nil)
-		for _, raw, _ := d.rf.NextRaw(); raw != nil; _, raw, _ = d.rf.NextRaw() {
-			applied++
-		}
+	synctest.Test(t, func(t *testing.T) {
+		d, command := leadingAlone(t), make(Raw, 20)
+		const batch = 1000
+		applied := 0
+		allocations := testing.AllocsPerRun(20, func() {
+			for range batch {
+				_ = d.rf.Offer(command)
+			}
+			d.turn(d.now, nil)
+			for _, raw, _ := d.rf.NextRaw(); raw != nil; _, raw, _ = d.rf.NextRaw() {
+				applied++
+			}
+		})
+		require.Equal(t, 21*batch, applied)
+		require.Less(t, allocations, float64(batch/50))
 	})
-	require.Equal(t, 21*batch, applied)
-	require.Less(t, allocations, float64(batch/50))
 }
 
 // The log keeps many commands in one block, which a single command must not keep alive.
 func TestACommandOfNextIsNoPartOfTheLog(t *testing.T) {
-	d := leadingAlone(t)
-	require.NoError(t, d.rf.Offer(Raw("command")))
-	d.turn(d.now, nil)
-	msg, _ := d.rf.Next()
-	clear(msg.Command.(Raw))
-	log := slices.Collect(d.node.Log())
-	require.True(t, bytes.HasSuffix(log[0].Encoded, []byte("command")))
+	synctest.Test(t, func(t *testing.T) {
+		d := leadingAlone(t)
+		require.NoError(t, d.rf.Offer(Raw("command")))
+		d.turn(d.now, nil)
+		msg, _ := d.rf.Next()
+		clear(msg.Command.(Raw))
+		log := slices.Collect(d.node.Log())
+		require.True(t, bytes.HasSuffix(log[0].Encoded, []byte("command")))
+	})
 }
 
 // The driver may be held up while the intake is paused, for example by a logger.
