@@ -15,12 +15,16 @@ type packed interface {
 	Unpack(b []byte) error
 }
 
-// isPacked reports whether a pointer to t is a packed. A struct that embeds a type may have the
+// isPacked reports whether a pointer to t is a packed. A struct that embeds a packed has the
 // methods of that, which would lose its other fields.
 func isPacked(t reflect.Type) bool {
-	embeds := t.Kind() == reflect.Struct && slices.ContainsFunc(reflect.VisibleFields(t),
-		func(f reflect.StructField) bool { return f.Anonymous })
-	return !embeds && reflect.PointerTo(t).Implements(reflect.TypeFor[packed]())
+	hasMethods := func(t reflect.Type) bool {
+		methods := reflect.TypeFor[packed]()
+		return t.Implements(methods) || reflect.PointerTo(t).Implements(methods)
+	}
+	embedsOne := t.Kind() == reflect.Struct && slices.ContainsFunc(reflect.VisibleFields(t),
+		func(f reflect.StructField) bool { return f.Anonymous && hasMethods(f.Type) })
+	return !embedsOne && reflect.PointerTo(t).Implements(reflect.TypeFor[packed]())
 }
 
 // pack appends the encoding of v, whose type is packed or leads to one.

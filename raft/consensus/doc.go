@@ -11,17 +11,17 @@
 // Figure 2 is implemented in:
 //
 //	State, all servers   node.go      currentTerm, votedFor, log, commitIndex, lastApplied
-//	State, leaders       progress.go  nextIndex, matchIndex
+//	State, leaders       leader.go    nextIndex, matchIndex
 //	RequestVote RPC      election.go  handleRequestVote
 //	AppendEntries RPC    follower.go  handleAppendEntries
 //	Rules, all servers   node.go      commitTo, observeTerm
 //	Rules, followers     node.go      receive, tick
 //	Rules, candidates    election.go  campaign, handleVoteReply, tallyVotes
-//	Rules, leaders       leader.go    sendHeartbeat, propose, sendEntries, advanceCommit
+//	Rules, leaders       leader.go    leaderTick, propose, replicate, advanceCommit
 //
-// Figure 13 is in snapshot.go. The files extra_*.go go beyond these two figures, and package
-// raft's documentation says which sections of the papers they cover. extra_transport.go connects
-// package internal/flow: loss detection, congestion control, reordering and reassembly.
+// Figure 13 is in snapshot.go. The files extra_*.go go beyond these two figures, and a reader can
+// skip them: they wrap the rules (extra_step.go), and keep their state in Node.ext and
+// progress.link. Package raft's documentation says which sections of the papers they cover.
 //
 // Messages may be lost, delayed, duplicated and reordered, so each one is self-describing. A
 // message that no correct Raft would send is ignored; it never causes a panic.

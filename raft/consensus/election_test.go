@@ -57,7 +57,7 @@ func TestDeniedPreVotesOfEarlierRound(t *testing.T) {
 	c.boot()
 	c.timeout(0)
 	n := c.hosts[0].node
-	earlier := n.voteRequest.Round
+	earlier := n.candidate.request.Round
 	c.now += 2 * DefaultElectionTimeout
 	c.step(0, Tick{})
 	deny := func(round int) Role {
@@ -66,8 +66,8 @@ func TestDeniedPreVotesOfEarlierRound(t *testing.T) {
 		}
 		return n.role
 	}
-	for _, round := range []int{earlier, n.voteRequest.Round - 1, n.voteRequest.Round + 1} {
+	for _, round := range []int{earlier, n.candidate.request.Round - 1, n.candidate.request.Round + 1} {
 		require.Equal(t, PreCandidate, deny(round))
 	}
-	require.Equal(t, Follower, deny(n.voteRequest.Round))
+	require.Equal(t, Follower, deny(n.candidate.request.Round))
 }

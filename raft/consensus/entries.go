@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"bytes"
 	"encoding/binary"
 	"iter"
 	"math/bits"
@@ -19,8 +20,6 @@ type Entry struct {
 	NoOp bool
 }
 
-func (e *Entry) changesMembers() bool { return e.NoOp && len(e.Data) > 0 }
-
 // Entries is Figure 2's entries[]. The entries are encoded in the same way in the log, in messages
 // and on the disk, so a batch moves from place to place with one copy. Each has three parts:
 //
@@ -35,9 +34,23 @@ type Entries struct {
 // EntriesOf returns the sequence of these entries.
 func EntriesOf(list ...Entry) (es Entries) {
 	for _, e := range list {
+		es.Encoded = slices.Grow(es.Encoded, e.Size())
 		es.Add(e)
 	}
 	return es
+}
+
+// join returns the entries of all parts. It copies them only if there are several parts.
+func join(parts iter.Seq[Entries]) (all Entries) {
+	encoded := make([][]byte, 0, 4)
+	for part := range parts {
+		all.Count, all.Encoded = all.Count+part.Count, part.Encoded
+		encoded = append(encoded, part.Encoded)
+	}
+	if len(encoded) > 1 {
+		all.Encoded = bytes.Join(encoded, nil)
+	}
+	return all
 }
 
 // ParseEntries returns the entries that are encoded in b, and whether b is well-formed.
@@ -126,12 +139,6 @@ func (es Entries) after(n int) Entries {
 		es.Encoded = slices.Clone(es.Encoded)
 	}
 	return es
-}
-
-// wellFormed reports whether the encoding has Count entries and nothing else.
-func (es Entries) wellFormed() bool {
-	parsed, ok := ParseEntries(es.Encoded)
-	return ok && parsed.Count == es.Count
 }
 
 // appendStarts appends to starts where each entry begins, if the first begins at offset.

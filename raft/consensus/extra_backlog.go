@@ -22,6 +22,14 @@ func (Unapplied) event() {}
 // Uncommitted returns the size in bytes of the entries that are not known to be committed.
 func (n *Node) Uncommitted() int { return n.log.size(n.commitIndex+1, n.log.lastIndex()) }
 
+// unwrittenBytes returns the size of the entries that the disk was not given yet.
+func (n *Node) unwrittenBytes() int {
+	if n.log.unwritten == 0 {
+		return 0
+	}
+	return n.log.size(n.log.unwritten, n.log.lastIndex())
+}
+
 // HasRoom reports whether a command may be proposed now. If not, the driver should
 // hold it back: the leader's backlog has reached maxBacklog bytes, or its next write is large
 // enough. The first entry of a term always has room, since the leader needs it to commit the
@@ -30,12 +38,12 @@ func (n *Node) HasRoom(command []byte, maxBacklog int) bool {
 	if n.role != Leader || n.log.lastIndex() < n.lead.termStart {
 		return true
 	}
-	if n.Uncommitted()+n.backlog.unapplied >= maxBacklog {
+	if n.Uncommitted()+n.ext.backlog.unapplied >= maxBacklog {
 		return false
 	}
 	// Half of the backlog is written while the other half travels. A write beyond
-	// MaxInflightBytes would not be done in parallel: see takeWrites.
-	unwritten, size := n.lead.unwritten, Entry{Term: n.currentTerm, Data: command}.Size()
+	// MaxInflightBytes would not be done in parallel: see afterTake.
+	unwritten, size := n.unwrittenBytes(), Entry{Term: n.currentTerm, Data: command}.Size()
 	staysParallel := unwritten+size <= n.cfg.MaxInflightBytes
 	return unwritten == 0 || (unwritten < maxBacklog/2 && staysParallel)
 }
@@ -44,19 +52,8 @@ func (n *Node) HasRoom(command []byte, maxBacklog int) bool {
 // snapshot once those are compacted. If a commit may depend on the peer, the leader soon asks it
 // again.
 func (n *Node) recordFull(p *progress, full bool) {
-	p.full = full
+	p.link.full = full
 	if full && n.commitIndex < n.log.lastIndex() {
-		n.announceCommit()
-	}
-}
-
-// alive takes a sign of life for a heartbeat of the leader, or for a follower's reply to one.
-func (n *Node) alive(ev Alive) {
-	switch p := n.lead.peer(ev.From); {
-	case ev.Term != n.currentTerm:
-	case p != nil:
-		p.active = true
-	case n.leader != nobody && ev.From == n.leader:
-		n.heardFromLeader(ev.Term, ev.From)
+		n.scheduleAnnouncement()
 	}
 }

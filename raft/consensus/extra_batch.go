@@ -29,8 +29,8 @@ func (n *Node) Reserve(maxBacklog int) Reservation {
 	if n.role != Leader || n.Transferring() || n.changingMembers() {
 		return Reservation{}
 	}
-	room := min(maxBacklog-n.Uncommitted()-n.backlog.unapplied,
-		min(maxBacklog/2, n.cfg.MaxInflightBytes)-n.lead.unwritten, maxReserved)
+	room := min(maxBacklog-n.Uncommitted()-n.ext.backlog.unapplied,
+		min(maxBacklog/2, n.cfg.MaxInflightBytes)-n.unwrittenBytes(), maxReserved)
 	return Reservation{n.currentTerm, n.log.lastIndex(), max(room, 0)}
 }
 
@@ -39,18 +39,6 @@ func (n *Node) proposeBatch(entries Entries) {
 		if entries.Size() >= largeBatch { // the log would keep the driver's memory
 			entries.Encoded = bytes.Clone(entries.Encoded)
 		}
-		n.appendLog(entries)
-		n.lead.unwritten += entries.Size()
+		n.log.append(entries)
 	}
-}
-
-// encode returns one entry for appendLog. The next call reuses its memory if the log copies that.
-func (n *Node) encode(e Entry) Entries {
-	if e.Size() >= largeBatch {
-		return EntriesOf(e)
-	}
-	one := Entries{Encoded: n.scratch[:0]}
-	one.Add(e)
-	n.scratch = one.Encoded
-	return one
 }

@@ -111,20 +111,6 @@ func (bs *blocks) parts(from, to int) iter.Seq[Entries] {
 	}
 }
 
-// slice returns the entries with from ≤ position < to. It copies only those of several blocks.
-func (bs *blocks) slice(from, to int) (all Entries) {
-	for part := range bs.parts(from, to) {
-		if part.Count == to-from {
-			return part
-		}
-		if all.Count == 0 {
-			all.Encoded = make([]byte, 0, bs.size(from, to))
-		}
-		all.Count, all.Encoded = all.Count+part.Count, append(all.Encoded, part.Encoded...)
-	}
-	return all
-}
-
 // find returns the number of the block that has a position.
 func (bs *blocks) find(position int) int {
 	if last := len(bs.list) - 1; position >= bs.list[last].first { // the usual case
@@ -163,4 +149,17 @@ func (b *block) start(position int) int {
 func (b *block) slice(from, to int) Entries {
 	end := b.start(to)
 	return Entries{to - from, b.encoded[b.start(from):end:end]}
+}
+
+// entry returns the entry at index i.
+func (l *log) entry(i int) Entry { return l.entries.at(l.position(i)) }
+
+// size returns the bytes of the entries from index i to j, inclusive.
+func (l *log) size(i, j int) int { return l.entries.size(l.position(i), l.position(j+1)) }
+
+// batch returns the entries from index i to j, limited to size bytes but at least one entry.
+func (l *log) batch(i, j, size int) Entries {
+	// Entry i is always taken. more is how many of the following ones fit, too.
+	more := sort.Search(j-i, func(k int) bool { return l.size(i, i+k+1) > size })
+	return l.slice(i, i+more)
 }

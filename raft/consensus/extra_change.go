@@ -28,6 +28,9 @@ type ChangeMembers struct {
 // already. The leader removes the learners that it has added, and answers with [ErrCanceled].
 type CancelChange struct{ ID uint64 }
 
+func (ChangeMembers) event() {}
+func (CancelChange) event()  {}
+
 // MembersChanged answers a ChangeMembers.
 type MembersChanged struct {
 	ID  uint64
@@ -60,7 +63,7 @@ type memberChange struct {
 	target int           // the last index of the present round; 0 if none has begun
 	began  time.Duration // when the present round began
 
-	// confirm is the round of appends (see leaderState.round) that the resulting voters must
+	// confirm is the round of appends (see readQueue) that the resulting voters must
 	// answer in step 3. It is 0 until the new voters have caught up.
 	confirm int
 }
@@ -80,9 +83,9 @@ func (n *Node) changeMembers(ev ChangeMembers) {
 	switch {
 	case n.role != Leader:
 		err = ErrNotLeader
-	case n.lead.change.active && n.lead.change.err == nil || n.members().Old != nil:
+	case n.ext.lead.change.active && n.ext.lead.change.err == nil || n.members().Old != nil:
 		err = ErrChanging
-	case n.transfer.to != nobody:
+	case n.Transferring():
 		err = ErrTransferring
 	default:
 		err = ev.Check()
@@ -92,18 +95,17 @@ func (n *Node) changeMembers(ev ChangeMembers) {
 		return
 	}
 	before := n.members().Members
-	if c := n.lead.change; c.active { // this change replaces one that is being undone
+	if c := n.ext.lead.change; c.active { // this change replaces one that is being undone
 		before = c.before
 		n.endChange(c.err)
 	}
-	n.lead.change = memberChange{
+	n.ext.lead.change = memberChange{
 		active: true, id: ev.ID, askedAt: n.now, before: before, to: ev.Sorted(),
 	}
-	n.advanceChange()
 }
 
 func (n *Node) cancelChange(id uint64) {
-	c := &n.lead.change
+	c := &n.ext.lead.change
 	if c.active && c.id == id && !slices.Equal(n.members().Voters, c.to.Voters) {
 		n.undoChange(ErrCanceled)
 	}
@@ -111,33 +113,33 @@ func (n *Node) cancelChange(id uint64) {
 
 // undoChange gives up a change, and removes the learners that it has added.
 func (n *Node) undoChange(err error) {
-	c := &n.lead.change
+	c := &n.ext.lead.change
 	c.err, c.to = err, c.before
 	n.advanceChange()
 }
 
 // changingMembers reports whether a leader has a change to complete.
 func (n *Node) changingMembers() bool {
-	current := n.configs.latest()
-	return n.lead.change.active || current.Old != nil || current.index > n.commitIndex
+	current := n.ext.members.configs.latest()
+	return n.ext.lead.change.active || current.Old != nil || current.index > n.commitIndex
 }
 
 // advanceChange takes the next step of a change, if that step is due. It also completes a change
 // that an earlier leader has left unfinished, so that removed servers can learn of their removal.
 func (n *Node) advanceChange() {
-	if n.role != Leader || !n.changingMembers() {
+	if !n.changingMembers() {
 		return
 	}
-	l, current := &n.lead, n.configs.latest()
+	l, current := &n.ext.lead, n.ext.members.configs.latest()
 	switch {
 	case n.log.term(n.commitIndex) != n.currentTerm: // step 1 of ChangeMembers
-		if n.log.lastIndex() < l.termStart && n.transfer.to == nobody {
+		if n.log.lastIndex() < n.lead.termStart && !n.Transferring() {
 			n.appendOwn(Entry{Term: n.currentTerm, NoOp: true})
 		}
 	case current.index > n.commitIndex: // wait: only one configuration may be uncommitted
 	case current.Old == nil && current.Equal(l.change.to):
 		n.endChange(l.change.err)
-	case n.transfer.to != nobody: // wait: a new entry could make the target lose its election
+	case n.Transferring(): // wait: a new entry could make the target lose its election
 	case current.Old != nil: // step 5
 		n.appendMembers(Configuration{Members: current.Members})
 	default:
@@ -145,18 +147,10 @@ func (n *Node) advanceChange() {
 	}
 }
 
-// retryOperatorRequests goes on with removals, a transfer and a change, at each heartbeat.
-func (n *Node) retryOperatorRequests() {
-	n.dropRemoved()
-	n.transfer.asked = false
-	n.sendTimeoutNow()
-	n.advanceChange()
-}
-
 // appendNextMembers appends the next configuration on the way to the wanted members, once it is
 // safe to do so: steps 2 to 4 of ChangeMembers.
 func (n *Node) appendNextMembers(current *Configuration) {
-	c := &n.lead.change
+	c := &n.ext.lead.change
 	unknown := slices.DeleteFunc(slices.Clone(c.to.Voters), func(id int) bool {
 		return slices.Contains(current.Voters, id) || slices.Contains(current.Learners, id)
 	})
@@ -182,7 +176,7 @@ func (n *Node) appendNextMembers(current *Configuration) {
 // prepareVoters advances steps 2 and 3, and reports whether the wanted voters can take over. An
 // error says why they never will.
 func (n *Node) prepareVoters(current *Configuration) (done bool, err error) {
-	c := &n.lead.change
+	c := &n.ext.lead.change
 	if slices.Equal(current.Voters, c.to.Voters) {
 		return true, nil
 	}
@@ -193,12 +187,11 @@ func (n *Node) prepareVoters(current *Configuration) (done bool, err error) {
 		if done, err := n.catchUp(current); !done {
 			return false, err
 		}
-		c.confirm = n.lead.nextRound()
+		c.confirm = n.ext.lead.reads.nextRound()
 	}
 	confirmed := 0
 	for _, id := range c.to.Voters {
-		p := n.lead.peer(id)
-		if id == n.cfg.ID || p.round >= c.confirm && p.matchIndex >= c.target && !n.silent(id, 1) {
+		if id == n.cfg.ID || n.hasConfirmed(n.lead.peer(id)) {
 			confirmed++
 		} else if !current.votes(id) {
 			return false, nil
@@ -207,10 +200,16 @@ func (n *Node) prepareVoters(current *Configuration) (done bool, err error) {
 	return confirmed >= majority(c.to.Voters), nil
 }
 
+// hasConfirmed reports whether a resulting voter has done what step 3 asks for.
+func (n *Node) hasConfirmed(p *progress) bool {
+	c := &n.ext.lead.change
+	return p.link.round >= c.confirm && p.matchIndex >= c.target && !n.silent(p.id, 1)
+}
+
 // checkSilence returns an error if a new voter, or too many of those that stay, have been silent
 // for too long.
 func (n *Node) checkSilence(current *Configuration) error {
-	c := &n.lead.change
+	c := &n.ext.lead.change
 	if n.now <= c.askedAt+quorumTimeouts*n.cfg.ElectionTimeout {
 		return nil // they may have been started just now
 	}
@@ -231,19 +230,22 @@ func (n *Node) checkSilence(current *Configuration) error {
 
 // silent reports whether a member has not answered for so many election timeouts.
 func (n *Node) silent(id, timeouts int) bool {
-	silence := n.now - n.lead.peer(id).sender.HeardAt()
-	return id != n.cfg.ID && silence > time.Duration(timeouts)*n.cfg.ElectionTimeout
+	if id == n.cfg.ID {
+		return false
+	}
+	silence := n.now - n.lead.peer(id).link.sender.HeardAt()
+	return silence > time.Duration(timeouts)*n.cfg.ElectionTimeout
 }
 
 // catchUp begins the next round of catching up if one is due, and reports whether the new voters
 // have almost the whole log.
 func (n *Node) catchUp(current *Configuration) (done bool, err error) {
-	c := &n.lead.change
+	c := &n.ext.lead.change
 	if c.target == 0 {
 		c.rounds, c.target, c.began = c.rounds+1, n.log.lastIndex(), n.now
 	}
 	for _, id := range c.to.Voters {
-		if !current.votes(id) && n.lead.peer(id).matchIndex < c.target {
+		if id != n.cfg.ID && !current.votes(id) && n.lead.peer(id).matchIndex < c.target {
 			return false, nil
 		}
 	}
@@ -274,14 +276,16 @@ func countDifferent(a, b []int) (count int) {
 
 // appendMembers appends a configuration, which takes effect at once.
 func (n *Node) appendMembers(c Configuration) {
-	n.appendOwn(Entry{Term: n.currentTerm, NoOp: true, Data: c.encode()})
+	index := n.appendOwn(Entry{Term: n.currentTerm, NoOp: true, Data: c.encode()})
+	n.readMembers(n.ext.members.configs, index)
+	n.syncPeers()
 }
 
 // endChange reports the result of the change in progress, if there is one.
 func (n *Node) endChange(err error) {
-	if n.lead.change.active {
-		n.out.MembersChanged = append(n.out.MembersChanged, MembersChanged{n.lead.change.id, err})
-		n.lead.change = memberChange{}
+	if n.ext.lead.change.active {
+		n.out.MembersChanged = append(n.out.MembersChanged, MembersChanged{n.ext.lead.change.id, err})
+		n.ext.lead.change = memberChange{}
 	}
 }
 
@@ -289,8 +293,8 @@ func (n *Node) endChange(err error) {
 // committed. Until then it leads a cluster that it does not belong to, and does not count itself
 // (§6). A further change that it was asked for in the meantime fails.
 func (n *Node) leaveOnceReplaced() {
-	if current := n.configs.latest(); n.role == Leader && current.index <= n.commitIndex &&
-		!current.votes(n.cfg.ID) {
-		n.stepDown()
+	current := n.ext.members.configs.latest()
+	if current.index <= n.commitIndex && !current.votes(n.cfg.ID) {
+		n.becomeFollower(nobody)
 	}
 }

@@ -254,7 +254,7 @@ func TestNewVoterCatchesUpInRounds(t *testing.T) {
 			c.step(0, ChangeMembers{Members: Servers(4)})
 			c.settle()
 			n := c.hosts[0].node
-			change, p := &n.lead.change, n.lead.peer(3)
+			change, p := &n.ext.lead.change, n.lead.peer(3)
 			for round := 1; ; round++ {
 				require.Equal(t, round, change.rounds)
 				require.Equal(t, n.log.lastIndex(), change.target)
@@ -277,10 +277,10 @@ func TestNewVoterCatchesUpInRounds(t *testing.T) {
 // the log and must have answered lately, and after the new voters had caught up.
 func TestVotersAreConfirmedBeforeTheyTakeOver(t *testing.T) {
 	for name, spoil := range map[string]func(*Node, *progress){
-		"an earlier round": func(_ *Node, p *progress) { p.round-- },
+		"an earlier round": func(_ *Node, p *progress) { p.link.round-- },
 		"a shorter log":    func(_ *Node, p *progress) { p.matchIndex-- },
 		"silent": func(n *Node, p *progress) {
-			p.sender = flow.NewSender(n.cfg.flow(), n.now-DefaultElectionTimeout-1, 0)
+			p.link.sender = flow.NewSender(n.cfg.flow(), n.now-DefaultElectionTimeout-1, 0)
 		},
 	} {
 		for _, tc := range []struct {
@@ -292,8 +292,8 @@ func TestVotersAreConfirmedBeforeTheyTakeOver(t *testing.T) {
 			c.step(0, ChangeMembers{Members: Servers(4)})
 			n := c.hosts[0].node
 			for _, p := range n.lead.peers {
-				p.round = n.lead.change.confirm
-				p.sender = flow.NewSender(n.cfg.flow(), n.now-DefaultElectionTimeout, 0)
+				p.link.round = n.ext.lead.change.confirm
+				p.link.sender = flow.NewSender(n.cfg.flow(), n.now-DefaultElectionTimeout, 0)
 				if slices.Contains(tc.spoiled, p.id) {
 					spoil(n, p)
 				}
@@ -318,7 +318,7 @@ func TestUndoneChangesLeaveNoLearners(t *testing.T) {
 	require.Equal(t, []MembersChanged{{1, ErrCanceled}, {2, ErrCanceled}}, *done)
 	require.True(t, c.hosts[0].node.members().Equal(Servers(3)))
 	c.step(0, CancelChange{})
-	require.Zero(t, c.hosts[0].node.lead.change, "there is nothing to cancel")
+	require.Zero(t, c.hosts[0].node.ext.lead.change, "there is nothing to cancel")
 }
 
 func TestChangeFailsEvenIfNobodyAnswers(t *testing.T) {

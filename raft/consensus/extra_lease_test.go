@@ -59,7 +59,7 @@ func TestPromisesAndLeasesEndOnTime(t *testing.T) {
 			leader, answered := c.hosts[0].node, c.now
 			c.now = answered + DefaultElectionTimeout/2 - early
 			c.step(0, Read{})
-			require.Equal(t, drift > 0 && early > 0, len(leader.lead.reads) == 0)
+			require.Equal(t, drift > 0 && early > 0, len(leader.ext.lead.reads.pending) == 0)
 			c.now = answered + DefaultElectionTimeout - early
 			c.step(1, Receive{From: 2, Msg: &RequestVoteArgs{Term: 2, LastLogTerm: 2}})
 			require.Equal(t, early == 0, c.hosts[1].node.votedFor == 2)

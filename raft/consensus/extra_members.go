@@ -154,6 +154,14 @@ func (cs configurations) hasSince(index, id int) bool {
 	return cs[i].has(id)
 }
 
+// encodedAt returns what a snapshot up to index says of the members: see Snapshot.Members.
+func (cs configurations) encodedAt(index int) []byte {
+	if c := cs.at(index); c.index > 0 {
+		return c.encode()
+	}
+	return nil
+}
+
 // write returns the configurations after the log was truncated before index, and entries were
 // appended.
 func (cs configurations) write(index int, entries Entries) configurations {
@@ -171,6 +179,8 @@ func (cs configurations) write(index int, entries Entries) configurations {
 	}
 	return cs
 }
+
+func (e *Entry) changesMembers() bool { return e.NoOp && len(e.Data) > 0 }
 
 // compact drops the configurations before the one that is in force at a snapshot's index.
 func (cs configurations) compact(index int) configurations {

@@ -7,7 +7,7 @@ import (
 	"6.824/raft/consensus/internal/flow"
 )
 
-// With Config.SnapshotsOnDisk, a node holds a snapshot only while it transfers one, and never has
+// With Options.SnapshotsOnDisk, a node holds a snapshot only while it transfers one, and never has
 // its driver wait for one to be written. None of this is in the papers.
 //
 // A follower that has received all chunks asks the driver to save them, and meanwhile goes on as
@@ -51,41 +51,45 @@ func (Saved) event()        {}
 func (Loaded) event()       {}
 func (CompactSaved) event() {}
 
-// spoolChunk buffers a chunk, and asks the driver to save the snapshot once it is complete. It
-// reports whether the reply must wait for that save.
-func (n *Node) spoolChunk(m *InstallSnapshotArgs, reply *InstallSnapshotReply) (waits bool) {
-	index, term := m.LastIncludedIndex, m.LastIncludedTerm
-	if n.incoming == nil || index > n.incoming.index {
-		n.incoming = nil
-		chunk := flow.Fragment{Offset: m.Offset, Data: m.Data, Last: m.Done}
-		reply.Held, reply.Offset = n.receiver.HoldChunk(n.now, index, term, chunk)
-		if parts, done := n.receiver.TakeParts(); done {
-			n.incoming = &Incoming{index, term, m.Members, parts}
+// spoolChunk buffers a chunk, and asks the driver to save the snapshot once it is complete.
+func (n *Node) spoolChunk(m *InstallSnapshotArgs, chunk flow.Fragment, r *InstallSnapshotReply) {
+	in, index, term := &n.ext.inbound, m.LastIncludedIndex, m.LastIncludedTerm
+	if in.saving == nil || index > in.saving.index {
+		in.saving = nil
+		r.Held, r.Offset = in.receiver.HoldChunk(n.now, index, term, chunk)
+		if parts, done := in.receiver.TakeParts(); done {
+			in.saving = &Incoming{index, term, m.Members, parts}
 		}
 	}
-	waits = n.incoming != nil && index == n.incoming.index
-	if waits {
-		n.out.Save = n.incoming
+	if n.isSaving(index) {
+		n.out.Save = in.saving
 	}
-	return waits
+}
+
+// isSaving reports whether the driver is saving the snapshot that ends at index. Replies to its
+// chunks wait for that.
+func (n *Node) isSaving(index int) bool {
+	saving := n.ext.inbound.saving
+	return saving != nil && saving.index == index
 }
 
 // saved installs a snapshot, unless the term has changed or the log has caught up meanwhile.
 func (n *Node) saved(ev Saved) {
 	in := ev.in
-	if in == nil || in != n.incoming {
+	if in == nil || in != n.ext.inbound.saving {
 		return
 	}
-	n.incoming = nil
+	n.ext.inbound.saving = nil
 	if n.role == Follower && in.index > n.commitIndex {
-		n.install(in.index, in.term, ev.data, in.members)
+		n.install(in.index, in.term, ev.data)
+		n.adoptMembers(in.members)
 	}
 }
 
 // requestLoad asks the driver for the snapshot that a peer needs. It does not ask for a peer that
 // seems to be down, since the snapshot would stay in memory until that peer returns.
 func (n *Node) requestLoad(p *progress) {
-	if p.sender.Responsive(n.now) {
+	if p.link.sender.Responsive(n.now) {
 		n.out.Load = n.snapshot()
 	}
 }
@@ -94,9 +98,9 @@ func (n *Node) requestLoad(p *progress) {
 // by now, but loading again each time could go on forever.
 func (n *Node) loaded(ev Loaded) {
 	for _, p := range n.lead.peers {
-		newer := ev.Index > p.matchIndex && (p.snapshot == nil || ev.Index > p.snapshot.Index)
-		if p.id != n.cfg.ID && newer && p.needsSnapshot(n.log.base) &&
-			p.sender.Responsive(n.now) {
+		l := &p.link
+		newer := ev.Index > p.matchIndex && (l.snapshot == nil || ev.Index > l.snapshot.Index)
+		if newer && p.needsSnapshot(n.tailStart()) && l.sender.Responsive(n.now) {
 			p.startSnapshot(&ev.Snapshot)
 		}
 	}

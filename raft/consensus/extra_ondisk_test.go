@@ -41,7 +41,7 @@ func TestLastChunkIsAnsweredAfterTheSave(t *testing.T) {
 	out = n.step(in.Saved())
 	require.Equal(t, &Snapshot{Index: 5, Term: 1, Data: []byte("abcdef")}, out.Snapshot)
 	require.Nil(t, n.log.snapshot, "the snapshot stays in memory")
-	require.Nil(t, n.incoming, "its chunks stay in memory")
+	require.Nil(t, n.ext.inbound.saving, "its chunks stay in memory")
 	require.True(t, n.chunk(5, 3, "def", true).Replies[0].Msg.(*InstallSnapshotReply).Installed)
 }
 
@@ -100,9 +100,9 @@ func TestSnapshotIsLoadedOnlyForAPeerThatCanUseIt(t *testing.T) {
 	}
 	sending := func(index int) (indexes [3]int) {
 		c.step(0, Loaded{Snapshot{Index: index, Term: 1, Data: []byte("state")}})
-		for id, p := range n.lead.peers {
-			if p.snapshot != nil {
-				indexes[id] = p.snapshot.Index
+		for _, p := range n.lead.peers {
+			if p.link.snapshot != nil {
+				indexes[p.id] = p.link.snapshot.Index
 			}
 		}
 		return indexes

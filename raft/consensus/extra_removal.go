@@ -14,6 +14,12 @@ import (
 //     knows of the removal says so in its reply. A learner whose addition was lost with its leader
 //     is told in this way, too.
 
+// Removal tells a server that it is no member as of a committed entry.
+type Removal struct {
+	Index, Term int    // of that entry
+	Members     []byte // the encoded configuration after it
+}
+
 // leaving is what a leader keeps about a server that it has removed.
 type leaving struct {
 	index int           // of the first configuration without the server
@@ -25,20 +31,23 @@ type leaving struct {
 	committedAt time.Duration
 }
 
+// withholdsFrom reports whether a server gets no requests, because its removal is not committed.
+func (n *Node) withholdsFrom(p *progress) bool { return p.link.leaving.index > n.commitIndex }
+
 // dropRemoved stops sending to removed servers that know of their removal, or take too long.
 func (n *Node) dropRemoved() {
 	n.lead.peers = slices.DeleteFunc(n.lead.peers, func(p *progress) bool {
-		l := &p.leaving
+		l := &p.link.leaving
 		if l.index == 0 {
 			return false
 		}
 		if l.index <= min(p.matchIndex, n.commitIndex) {
 			l.committedAt = min(l.committedAt, n.now)
 		}
-		knows := p.answeredSend > l.committedAt
+		knows := p.link.answeredSend > l.committedAt
 		done := knows || n.now > l.since+silentTimeouts*n.cfg.ElectionTimeout
 		if done {
-			n.lead.retire(p)
+			n.disconnect(p)
 		}
 		return done
 	})
@@ -47,9 +56,8 @@ func (n *Node) dropRemoved() {
 // askIfRemoved lets a server without a vote, which hears from no leader, find out whether it was
 // removed. It asks for pre-votes only to get the replies: it stays a follower, and counts nothing.
 func (n *Node) askIfRemoved() {
-	if n.wasMember {
-		clear(n.votes)
-		n.beginRound(n.currentTerm+1, campaignPreVote)
+	if n.ext.members.wasMember {
+		n.beginRound(n.currentTerm+1, true)
 	}
 }
 
@@ -59,9 +67,9 @@ func (n *Node) askIfRemoved() {
 // A cluster that still has its first members has removed nobody. But a stranger with entries has
 // got them from a leader that was adding it. That change is lost if a later term has committed.
 func (n *Node) removalOf(id, lastTerm int) *Removal {
-	c := n.configs.at(n.commitIndex)
+	c := n.ext.members.configs.at(n.commitIndex)
 	additionLost := len(c.Voters) > 0 && 0 < lastTerm && lastTerm < n.log.term(n.commitIndex)
-	if c.index == 0 && !additionLost || n.configs.hasSince(n.commitIndex, id) {
+	if c.index == 0 && !additionLost || n.ext.members.configs.hasSince(n.commitIndex, id) {
 		return nil
 	}
 	return &Removal{Index: n.commitIndex, Term: n.log.term(n.commitIndex), Members: c.encode()}
@@ -70,10 +78,10 @@ func (n *Node) removalOf(id, lastTerm int) *Removal {
 // settleAddition makes an idle new leader append a no-op if a server that is no member has entries
 // that the leader lacks. They may add that server, until a commit of a later term rules them out.
 func (n *Node) settleAddition(from int, m *RequestVoteArgs) {
-	idle := n.role == Leader && n.log.lastIndex() < n.lead.termStart && n.transfer.to == nobody
+	idle := n.role == Leader && n.log.lastIndex() < n.lead.termStart && !n.Transferring()
 	lacksEntry := n.log.term(m.LastLogIndex) != m.LastLogTerm
 	mayCommit := m.LastLogTerm >= n.log.term(n.commitIndex)
-	if idle && lacksEntry && mayCommit && !n.configs.hasSince(n.commitIndex, from) {
+	if idle && lacksEntry && mayCommit && !n.ext.members.configs.hasSince(n.commitIndex, from) {
 		n.appendOwn(Entry{Term: n.currentTerm, NoOp: true})
 	}
 }
@@ -90,17 +98,18 @@ func (n *Node) learnRemoval(m *RequestVoteReply) {
 	}
 	if n.log.Has(r.Index, r.Term) {
 		n.commitTo(r.Index)
-	} else if r.Index > n.removalNotice.index {
+	} else if r.Index > n.ext.members.notice.index {
 		if c, err := decodeConfiguration(r.Members); err == nil {
-			n.removalNotice = indexedConfig{&c, r.Index}
+			n.ext.members.notice = indexedConfig{&c, r.Index}
 		}
 	}
 	if n.removed() {
-		n.stepDown()
+		n.becomeFollower(nobody)
 	}
 }
 
 // removed reports whether this node has committed its removal, or believes a notice.
 func (n *Node) removed() bool {
-	return n.removalNotice.index > 0 || n.wasMember && !n.configs.hasSince(n.commitIndex, n.cfg.ID)
+	m := &n.ext.members
+	return m.notice.index > 0 || m.wasMember && !m.configs.hasSince(n.commitIndex, n.cfg.ID)
 }

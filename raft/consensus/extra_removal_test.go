@@ -154,7 +154,7 @@ func TestSilentRemovedServerIsDropped(t *testing.T) {
 		c.step(0, ChangeMembers{Members: Servers(2)})
 		c.settle()
 		n := c.hosts[0].node
-		limit := n.lead.peer(2).leaving.since + silentTimeouts*DefaultElectionTimeout
+		limit := n.lead.peer(2).link.leaving.since + silentTimeouts*DefaultElectionTimeout
 		c.run(limit - c.now - DefaultHeartbeat)
 		c.now = limit + late
 		c.step(0, Tick{})
@@ -181,7 +181,7 @@ func TestTransferOutlivesTheProgressOfItsTarget(t *testing.T) {
 	c.step(0, ChangeMembers{Members: Servers(2)})
 	c.run(time.Second)
 	n := c.hosts[0].node
-	n.transfer = transferState{to: 2, due: c.now + DefaultElectionTimeout}
+	n.ext.transfer = transfer{to: 2, due: c.now + DefaultElectionTimeout}
 	c.run(time.Second)
-	require.True(t, n.leadsIn(1) && n.transfer.to == nobody)
+	require.True(t, n.leadsIn(1) && n.ext.transfer.to == nobody)
 }

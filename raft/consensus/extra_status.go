@@ -30,7 +30,7 @@ func (n *Node) Status() Status {
 		Removed: n.removed(),
 	}
 	if n.role == Leader {
-		s.Unwritten = s.LastIndex - n.lead.peer(n.cfg.ID).matchIndex
+		s.Unwritten = s.LastIndex - n.lead.durable
 	}
 	return s
 }
@@ -38,7 +38,7 @@ func (n *Node) Status() Status {
 // Members returns the configuration that the node uses, and the index of the entry or snapshot
 // that it is from, 0 if the cluster started with it. The configuration must not be modified.
 func (n *Node) Members() (now *Configuration, index int) {
-	latest := n.configs.latest()
+	latest := n.ext.members.configs.latest()
 	return latest.Configuration, latest.index
 }
 
@@ -46,8 +46,8 @@ func (n *Node) Members() (now *Configuration, index int) {
 // [Removal] without receiving the entry. There it returns the members and the index of that
 // Removal, which is above 0 even if the cluster started with these members.
 func (n *Node) KnownMembers() (now *Configuration, index int) {
-	if n.removalNotice.index > 0 {
-		return n.removalNotice.Configuration, n.removalNotice.index
+	if notice := n.ext.members.notice; notice.index > 0 {
+		return notice.Configuration, notice.index
 	}
 	return n.Members()
 }

@@ -34,21 +34,20 @@ func TestLogIsAList(t *testing.T) {
 	terms, changed := []int{0}, 0 // by index, compacted ones included
 	for range 2000 {
 		last := len(terms) - 1
-		shared := l.slice(l.base+1, last)
+		shared := l.slice(l.snapshotIndex+1, last)
 		copied := slices.Clone(shared.Encoded)
 		index := l.snapshotIndex + 1 + r.IntN(last-l.snapshotIndex+1)
 		switch r.IntN(6) {
 		case 0:
 			l.changed, l.unwritten, changed = 0, 0, 0
 		case 1:
-			term, tail, base := terms[last]+1, r.IntN(index+2), index
+			term := terms[last] + 1
 			if index <= last && r.IntN(4) > 0 {
-				term, base = terms[index], min(max(tail, l.base), index)
+				term = terms[index]
 			} else {
 				terms = append(terms[:index], term)
 			}
-			l.compact(index, term, nil, tail)
-			require.Equal(t, base, l.base)
+			l.compact(index, term, nil)
 			if changed > 0 {
 				changed = max(changed, index+1)
 			}
@@ -63,13 +62,13 @@ func TestLogIsAList(t *testing.T) {
 				terms = append(terms, max(terms[len(terms)-1]+r.IntN(2), 1))
 				entries = append(entries, Entry{Term: terms[len(terms)-1]})
 			}
-			l.write(index, EntriesOf(entries...))
+			l.replaceFrom(index, EntriesOf(entries...))
 			changed = min(cmp.Or(changed, index), index)
 		}
 		require.Equal(t, copied, shared.Encoded, "a message has changed")
 		require.Equal(t, []int{len(terms) - 1, changed, changed, -1, -1}, []int{l.lastIndex(),
-			l.changed, l.unwritten, l.term(l.base - 1), l.term(len(terms))})
-		i := l.base + r.IntN(len(terms)-l.base)
+			l.changed, l.unwritten, l.term(l.snapshotIndex - 1), l.term(len(terms))})
+		i := l.snapshotIndex + r.IntN(len(terms)-l.snapshotIndex)
 		term := terms[i]
 		require.Equal(t, term, l.term(i))
 		require.Equal(t, i <= l.snapshotIndex, l.Has(i, term+1))

@@ -1,36 +1,55 @@
 package consensus
 
-import "slices"
+import (
+	"math"
+	"slices"
+)
 
-// members returns the configuration that this node uses. Without changes (§6), that has one set
-// of voters, which are all servers.
-func (n *Node) members() *Configuration { return n.configs.latest().Configuration }
+// voters are the servers whose votes count: one set of IDs, which usually has all servers. While
+// the members are being changed there are two sets, and a quorum needs a majority of each (§6).
+type voters [][]int
 
-// quorumReached returns the largest value that a majority of the voters has reached, and in joint
-// consensus a majority of the old voters, too (§6). For matchIndex it is the N of Figure 2: "there
-// exists an N such that a majority of matchIndex[i] ≥ N".
-func (n *Node) quorumReached(value func(server int) int) int {
-	reached := maxIndex
-	for _, voters := range n.members().sets() {
-		n.values = n.values[:0]
-		for _, id := range voters {
-			n.values = append(n.values, value(id))
+func (v voters) has(id int) bool {
+	return slices.ContainsFunc(v, func(set []int) bool { return slices.Contains(set, id) })
+}
+
+// others returns the voters except one, in order.
+func (v voters) others(except int) []int {
+	all := slices.Concat(v...)
+	slices.Sort(all)
+	return slices.DeleteFunc(slices.Compact(all), func(id int) bool { return id == except })
+}
+
+// quorumReached returns the largest value that a quorum has reached. For matchIndex it is the N of
+// Figure 2: "there exists an N such that a majority of matchIndex[i] ≥ N".
+func (v voters) quorumReached(value func(id int) int) int {
+	reached := math.MaxInt
+	for _, set := range v {
+		values := make([]int, 0, 8)
+		for _, id := range set {
+			values = append(values, value(id))
 		}
-		slices.Sort(n.values)
-		reached = min(reached, n.values[len(voters)-majority(voters)])
+		slices.Sort(values)
+		reached = min(reached, values[len(set)-majority(set)])
 	}
 	return reached
 }
 
 // isQuorum reports whether the servers for which is returns true are a quorum.
-func (n *Node) isQuorum(is func(server int) bool) bool {
-	return n.quorumReached(func(id int) int {
-		if is(id) {
-			return 1
+func (v voters) isQuorum(is func(id int) bool) bool {
+	for _, set := range v {
+		count := 0
+		for _, id := range set {
+			if is(id) {
+				count++
+			}
 		}
-		return 0
-	}) == 1
+		if count < majority(set) {
+			return false
+		}
+	}
+	return true
 }
 
-// majority returns the size of a majority of voters.
-func majority(voters []int) int { return len(voters)/2 + 1 }
+// majority returns the size of a majority of a set.
+func majority(set []int) int { return len(set)/2 + 1 }

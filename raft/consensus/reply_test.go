@@ -21,20 +21,20 @@ func TestRefusalOfEarlierTerm(t *testing.T) {
 	c.now += DefaultElectionTimeout
 	c.step(0, Tick{})
 	c.inflight = nil
-	seq := n.lead.peer(1).sender.LastSeq()
+	seq := n.lead.peer(1).link.sender.LastSeq()
 	for _, old := range []Message{
 		&AppendEntriesArgs{Term: 1, Seq: seq}, &InstallSnapshotArgs{Term: 1, Seq: seq},
 	} {
 		c.step(0, Receive{From: 1, Msg: call[Message](c.hosts[1].node, old)})
 		require.False(t, n.leased(), "%T", old)
-		require.False(t, n.lead.peer(1).active, "%T", old)
+		require.False(t, n.lead.peer(1).link.active, "%T", old)
 	}
 }
 
 func TestDuplicateRepliesAreNoQuorum(t *testing.T) {
 	c := running(3, 3, Config{})
 	n := c.hosts[0].node
-	again := &AppendEntriesReply{Term: 1, Success: true, Seq: n.lead.peer(1).sender.LastSeq()}
+	again := &AppendEntriesReply{Term: 1, Success: true, Seq: n.lead.peer(1).link.sender.LastSeq()}
 	c.cut[0] = true
 	for range 10 {
 		c.step(0, Receive{From: 1, Msg: again})
@@ -122,11 +122,11 @@ func TestLeaderUsesAnyReplyByTheSpec(t *testing.T) {
 		near := func(values ...int) int { return values[r.IntN(len(values))] - 1 + r.IntN(3) }
 		for i := 0; i < 40 && n.role == Leader; i++ {
 			p := n.lead.peer(1 + r.IntN(2))
-			seq := near(p.sender.LastSeq(), p.matchSeq, p.staleSeq)
+			seq := near(p.link.sender.LastSeq(), p.link.matchSeq, p.link.staleSeq)
 			index := near(p.matchIndex, p.nextIndex, n.log.lastIndex(), n.commitIndex)
 			prev := near(p.nextIndex-1, p.matchIndex)
 			var ev Event = Receive{From: p.id, Msg: &AppendEntriesReply{Term: 4, Seq: seq,
-				Success: r.IntN(2) == 0, Match: index, Round: near(n.lead.round),
+				Success: r.IntN(2) == 0, Match: index, Round: near(n.ext.lead.reads.round),
 				PrevLogIndex: prev, ConflictIndex: r.IntN(6), ConflictTerm: r.IntN(5)}}
 			switch r.IntN(12) {
 			case 0:

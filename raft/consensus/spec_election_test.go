@@ -7,19 +7,27 @@ import (
 	"slices"
 )
 
+type campaignKind int
+
+const (
+	campaignPreVote campaignKind = iota
+	campaignElection
+	campaignTransfer
+)
+
 func (s *step) tick() {
 	was, is := s.was, s.is
-	s.must((is.transfer.to != nobody) == (was.transfer.to != nobody && is.now < was.transfer.due),
+	s.must((is.ext.transfer.to != nobody) == (was.ext.transfer.to != nobody && is.now < was.ext.transfer.due),
 		"a transfer ends when it is due")
 	switch {
 	case was.role == Leader:
 		s.leaderTick()
 	case is.now >= was.electionDue:
 		s.campaigns(campaignPreVote)
-	case was.role != Follower && is.now >= was.voteRetryDue:
-		s.must(is.Status() == was.Status() && is.voteRequest == was.voteRequest,
+	case was.role != Follower && is.now >= was.candidate.retryDue:
+		s.must(is.Status() == was.Status() && is.candidate.request == was.candidate.request,
 			"a repeated request is of the same round")
-		s.asksVoters(func(id int) bool { return was.votes[id] == noAnswer })
+		s.asksVoters(func(id int) bool { return was.candidate.votes[id] == noAnswer })
 	default:
 		s.must(s.unchanged(), "an early tick changes nothing")
 	}
@@ -32,7 +40,7 @@ func (s *step) campaigns(kind campaignKind) {
 	role, term, vote := Candidate, was.currentTerm+1, me
 	mayLead := slices.ContainsFunc(inForce(was), func(c indexedConfig) bool { return c.votes(me) })
 	switch {
-	case isRemoved(was) || was.currentTerm == math.MaxInt || !mayLead && !was.wasMember:
+	case isRemoved(was) || was.currentTerm == math.MaxInt || !mayLead && !was.ext.members.wasMember:
 		s.must(s.steppedDown() && len(s.out.Messages) == 0, "a stranger does not campaign")
 		return
 	case !mayLead:
@@ -45,8 +53,8 @@ func (s *step) campaigns(kind campaignKind) {
 	}
 	s.must(is.role == role && is.currentTerm == term && is.votedFor == vote && is.leader == nobody,
 		"only an election, and no pre-vote, begins a term")
-	s.must(is.voteRequest.Round > 0 && *is.voteRequest == RequestVoteArgs{
-		Term: was.currentTerm + 1, CandidateID: me, Round: is.voteRequest.Round,
+	s.must(is.candidate.request.Round > 0 && *is.candidate.request == RequestVoteArgs{
+		Term: was.currentTerm + 1, CandidateID: me, Round: is.candidate.request.Round,
 		LastLogIndex: was.log.lastIndex(), LastLogTerm: was.log.lastTerm(),
 		PreVote: kind == campaignPreVote, Transfer: kind == campaignTransfer,
 	}, "a request for votes describes the candidate")
@@ -57,16 +65,16 @@ func (s *step) asksVoters(chosen func(id int) bool) {
 	var want []Send
 	for _, id := range s.is.members().servers() {
 		if s.is.members().votes(id) && chosen(id) {
-			want = append(want, Send{id, s.is.voteRequest})
+			want = append(want, Send{id, s.is.candidate.request})
 		}
 	}
 	s.must(slices.Equal(want, s.out.Messages), "exactly the voters without an answer are asked")
-	s.must(s.is.voteRetryDue == s.is.now+s.is.cfg.Heartbeat, "they are asked again in a heartbeat")
+	s.must(s.is.candidate.retryDue == s.is.now+s.is.cfg.Heartbeat, "they are asked again in a heartbeat")
 }
 
 func (s *step) voteRequest(from int, m *RequestVoteArgs, reply RequestVoteReply) {
 	was, is := s.was, s.is
-	promised := is.now < was.heardAt+was.cfg.ElectionTimeout &&
+	promised := is.now < was.follower.heardAt+was.cfg.ElectionTimeout &&
 		(was.leader != nobody || was.cfg.LeaseDrift > 0)
 	listens := m.Term >= max(was.currentTerm, 1) && (was.role != Leader && !promised || m.Transfer)
 	upToDate := cmp.Or(cmp.Compare(m.LastLogTerm, was.log.lastTerm()),
@@ -83,7 +91,7 @@ func (s *step) voteRequest(from int, m *RequestVoteArgs, reply RequestVoteReply)
 	undecided := m.LastLogTerm >= was.Term(was.commitIndex) &&
 		was.Term(m.LastLogIndex) != m.LastLogTerm
 	switch {
-	case idle && undecided && !mayBeMember(was, from) && was.transfer.to == nobody:
+	case idle && undecided && !mayBeMember(was, from) && was.ext.transfer.to == nobody:
 		e, _ := is.Entry(was.lead.termStart)
 		s.must(e.NoOp && e.Data == nil, "an idle leader commits a no-op for a lost addition")
 	case m.PreVote || !listens:
@@ -105,7 +113,7 @@ func (s *step) voteRequest(from int, m *RequestVoteArgs, reply RequestVoteReply)
 }
 
 func answersRound(n *Node, m *RequestVoteReply) bool {
-	return n.voteRequest != nil && (m.Round == 0 || m.Round == n.voteRequest.Round)
+	return n.candidate.request != nil && (m.Round == 0 || m.Round == n.candidate.request.Round)
 }
 
 func (s *step) voteReply(from int, m *RequestVoteReply) {
@@ -133,12 +141,12 @@ func (s *step) voteReply(from int, m *RequestVoteReply) {
 		return
 	}
 	if m.VoteGranted {
-		was.votes[from] = granted
-	} else if was.votes[from] != granted { // a vote can't be taken back
-		was.votes[from] = denied
+		was.candidate.votes[from] = granted
+	} else if was.candidate.votes[from] != granted { // a vote can't be taken back
+		was.candidate.votes[from] = denied
 	}
 	quorum := func(v vote) bool {
-		return agree(was.members(), func(id int) bool { return was.votes[id] == v })
+		return agree(was.members(), func(id int) bool { return was.candidate.votes[id] == v })
 	}
 	switch {
 	case quorum(granted) && was.role == PreCandidate:
@@ -148,13 +156,13 @@ func (s *step) voteReply(from int, m *RequestVoteReply) {
 	case quorum(denied):
 		s.must(s.steppedDown(), "a quorum of denials ends the round")
 	default:
-		s.must(s.unchanged() && is.votes[from] == was.votes[from], "an answer is recorded")
+		s.must(s.unchanged() && is.candidate.votes[from] == was.candidate.votes[from], "an answer is recorded")
 	}
 }
 
 func (s *step) removalNotice(m *RequestVoteReply) {
 	was, is, r := s.was, s.is, m.Removal
-	commit, notice := was.commitIndex, was.removalNotice.index
+	commit, notice := was.commitIndex, was.ext.members.notice.index
 	if r.Term >= 1 && is.leader == nobody && answersRound(is, m) {
 		if r.Index <= was.log.snapshotIndex || was.Term(r.Index) == r.Term {
 			commit = max(commit, r.Index)
@@ -163,7 +171,7 @@ func (s *step) removalNotice(m *RequestVoteReply) {
 		}
 		s.must(!isRemoved(is) || is.role == Follower, "a removed server gives up")
 	}
-	s.must(is.commitIndex == commit && is.removalNotice.index == notice,
+	s.must(is.commitIndex == commit && is.ext.members.notice.index == notice,
 		"a server without a leader commits the entry of a notice, or else believes the notice")
 }
 

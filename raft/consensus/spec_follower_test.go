@@ -12,11 +12,11 @@ func (s *step) fromLeader(from, term int, wellFormed bool) bool {
 		return false
 	}
 	s.must(is.role == Follower && is.currentTerm == term && is.leader == from &&
-		is.heardAt == is.now && s.timerReset(), "a leader is followed")
-	s.must(is.transfer.to == nobody && is.removalNotice.index == 0,
+		is.follower.heardAt == is.now && s.timerReset(), "a leader is followed")
+	s.must(is.ext.transfer.to == nobody && is.ext.members.notice.index == 0,
 		"a leader's request ends a transfer, and overrules a notice of removal")
 	if term > was.currentTerm {
-		was.matched, was.leaderCommit, s.held = 0, 0, false
+		was.follower.matched, was.follower.leaderCommit, s.held = 0, 0, false
 	}
 	return true
 }
@@ -24,22 +24,39 @@ func (s *step) fromLeader(from, term int, wellFormed bool) bool {
 func (s *step) sameLog() bool {
 	was, is := &s.was.log, &s.is.log
 	return is.lastIndex() == was.lastIndex() && is.lastTerm() == was.lastTerm() &&
-		is.snapshotIndex == was.snapshotIndex && is.changed == was.changed
+		is.snapshotIndex == was.snapshotIndex && s.is.out.Changed == s.was.out.Changed
+}
+
+// possible reports whether a leader of m's term can have its entries.
+func (s *step) possible(m *AppendEntriesArgs) bool {
+	was, term := s.was, max(m.PrevLogTerm, 1)
+	for i, e := range m.Entries.List() {
+		index := m.PrevLogIndex + 1 + i
+		settled := index <= was.commitIndex ||
+			m.Term == was.currentTerm && index <= was.follower.matched
+		if e.Term < term || e.Term > m.Term ||
+			settled && index >= was.log.snapshotIndex && was.Term(index) != e.Term {
+			return false
+		}
+		term = e.Term
+	}
+	return len(m.Entries.List()) == m.Entries.Count
 }
 
 func (s *step) appendRequest(from int, m *AppendEntriesArgs, reply AppendEntriesReply) {
 	was, is, prev := s.was, s.is, m.PrevLogIndex
 	part := m.Offset != 0 || m.More
-	wellFormed := prev >= 0 && m.PrevLogTerm >= 0 && (!part || m.Entries.Count == 1)
+	wellFormed := prev >= 0 && m.PrevLogTerm >= 0 && (!part || m.Entries.Count == 1) &&
+		prev <= maxIndex && s.possible(m)
 	if !s.fromLeader(from, m.Term, wellFormed) {
 		s.must(reply == AppendEntriesReply{Term: was.currentTerm, PrevLogIndex: prev} &&
 			heldAppends(is) > 0 == s.held, "a refused request is neither numbered nor held")
 		return
 	}
 	s.must(reply.Term == m.Term && reply.Seq == m.Seq && reply.Round == m.Round &&
-		reply.Match == is.matched, "a reply names its request, and the matching part of the log")
-	s.must(is.leaderCommit == max(was.leaderCommit, m.LeaderCommit) &&
-		is.commitIndex == max(was.commitIndex, min(is.leaderCommit, is.matched)),
+		reply.Match == is.follower.matched, "a reply names its request, and the matching part of the log")
+	s.must(is.follower.leaderCommit == max(was.follower.leaderCommit, m.LeaderCommit) &&
+		is.commitIndex == max(was.commitIndex, min(is.follower.leaderCommit, is.follower.matched)),
 		"a follower commits what it shares of its leader's committed log")
 	if s.held || part { // the log may take other entries than those of m
 		return
@@ -48,50 +65,47 @@ func (s *step) appendRequest(from int, m *AppendEntriesArgs, reply AppendEntries
 	matches := prev < was.log.snapshotIndex || was.Term(prev) == m.PrevLogTerm
 	s.must((s.out.Err != nil) == (m.Acked && !matches) || was.out.Err != nil,
 		"exactly a server that lacks an acknowledged entry stops")
-	want := AppendEntriesReply{Term: m.Term, Seq: m.Seq, Round: m.Round, Match: was.matched}
-	end, sound, differs := max(prev, was.log.snapshotIndex), matches, false
-	for i, term := end-prev, max(was.Term(end), 1); sound && i < m.Entries.Count; i++ {
-		e := m.Entries.List()[i]
+	want := AppendEntriesReply{Term: m.Term, Seq: m.Seq, Round: m.Round, Match: was.follower.matched}
+	end, differs := max(prev, was.log.snapshotIndex), false
+	for i := end - prev; matches && i < m.Entries.Count; i++ {
 		end++
-		differs = differs || was.Term(end) != e.Term
-		sound = term <= e.Term && e.Term <= m.Term && !(differs && end <= was.commitIndex)
-		term = e.Term
+		differs = differs || was.Term(end) != m.Entries.List()[i].Term
 	}
 	switch {
-	case sound && differs:
+	case matches && differs:
 		want.Success, want.Match = true, end
 		last, _ := is.Entry(end)
 		s.must(is.log.lastIndex() == end &&
 			bytes.Equal(last.Data, m.Entries.List()[end-prev-1].Data),
 			"new entries replace those that conflict, and all after them")
-	case sound:
-		want.Success, want.Match = true, max(was.matched, end)
+	case matches:
+		want.Success, want.Match = true, max(was.follower.matched, end)
 	case prev > was.log.lastIndex():
 		want.PrevLogIndex, want.ConflictIndex = prev, was.log.lastIndex()+1
-	case !matches:
+	default:
 		want.PrevLogIndex, want.ConflictTerm = prev, was.Term(prev)
 		want.ConflictIndex = was.log.snapshotIndex + 1
 		for want.ConflictIndex < prev && was.Term(want.ConflictIndex) != want.ConflictTerm {
 			want.ConflictIndex++
 		}
 	}
-	want.Held = !sound && m.Entries.Count > 0 && m.Entries.Size() <= is.cfg.MaxInflightBytes
+	want.Held = !matches && m.Entries.Count > 0 && m.Entries.Size() <= is.cfg.MaxInflightBytes
 	s.must(reply == want, "an append succeeds if it continues the log, or else names the conflict")
-	s.must(sound && differs || s.sameLog(), "only new entries change the log")
+	s.must(matches && differs || s.sameLog(), "only new entries change the log")
 }
 
 func (s *step) installRequest(from int, m *InstallSnapshotArgs, reply InstallSnapshotReply) {
 	was, is, index, term := s.was, s.is, m.LastIncludedIndex, m.LastIncludedTerm
-	if !s.fromLeader(from, m.Term, true) {
+	if !s.fromLeader(from, m.Term, term >= 1 && term <= m.Term && index <= maxIndex) {
 		s.must(reply == InstallSnapshotReply{Term: was.currentTerm}, "a refusal is not numbered")
 		return
 	}
 	bare := InstallSnapshotReply{Term: m.Term, Seq: m.Seq, LastIncludedIndex: index,
 		Installed: index <= is.commitIndex}
-	if index > was.commitIndex && term >= 1 && term <= m.Term && index <= maxIndex {
+	if index > was.commitIndex {
 		bare.Held, bare.Offset = reply.Held, reply.Offset
 	}
-	s.must(reply == bare, "only a chunk of a possible and useful snapshot is held")
+	s.must(reply == bare, "only a chunk of a useful snapshot is held")
 	if index <= was.commitIndex || !reply.Installed {
 		s.must(s.sameLog() && is.commitIndex == was.commitIndex, "only an install changes the log")
 		return
@@ -100,8 +114,8 @@ func (s *step) installRequest(from int, m *InstallSnapshotArgs, reply InstallSna
 	if was.Term(index) == term {
 		last = was.log.lastIndex()
 	}
-	s.must(reply.Held && reply.Offset == 0 && is.log.lastIndex() == last && is.log.base == index &&
-		is.commitIndex == index && is.matched == index,
+	s.must(reply.Held && reply.Offset == 0 && is.log.lastIndex() == last &&
+		is.commitIndex == index && is.follower.matched == index,
 		"an install keeps the entries after the snapshot if the log has its last entry")
 	s.savesSnapshot(index, term)
 	s.must(len(s.out.Apply) == 1 && s.out.Apply[0].LastIndex == index &&
@@ -109,7 +123,7 @@ func (s *step) installRequest(from int, m *InstallSnapshotArgs, reply InstallSna
 }
 
 func (s *step) savesSnapshot(index, term int) {
-	saved, members := s.out.Snapshot, s.is.configs[0]
+	saved, members := s.out.Snapshot, s.is.ext.members.configs[0]
 	s.must(saved != nil && saved.Index == index && saved.Term == term &&
 		s.is.log.snapshotIndex == index && s.is.log.snapshotTerm == term &&
 		(members.index == 0 && saved.Members == nil ||
@@ -127,16 +141,16 @@ func (s *step) compact(ev Compact) {
 	base := ev.Index
 	for _, p := range was.lead.peers {
 		has := p.matchIndex
-		if p.snapshot != nil {
-			has = p.snapshot.Index
+		if p.link.snapshot != nil {
+			has = p.link.snapshot.Index
 		}
-		if p.id != is.cfg.ID && p.state != probing && p.sender.Responsive(is.now) &&
-			was.log.base <= has && has < base &&
-			was.log.size(has+1, ev.Index) <= max(len(ev.Snapshot), is.cfg.TailBytes) {
+		if p.link.state != probing && p.link.sender.Responsive(is.now) &&
+			was.tailStart() <= has && has < base &&
+			was.sizeOf(has, ev.Index) <= max(len(ev.Snapshot), is.cfg.TailBytes) {
 			base = has
 		}
 	}
-	s.must(is.log.base == base && is.log.baseTerm == was.Term(base) &&
+	s.must(is.tailStart() == base && sentTerm(is, base) == sentTerm(was, base) &&
 		is.log.lastIndex() == was.log.lastIndex(),
-		"the log keeps exactly the tail that a responsive follower needs, if that is small")
+		"a leader keeps exactly the tail that a responsive follower needs, if that is small")
 }

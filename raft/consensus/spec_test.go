@@ -27,9 +27,9 @@ func beginStep(n *Node) *step {
 	was.out = new(*n.out)
 	was.log.entries.list = slices.Clone(n.log.entries.list)
 	if n.isCandidate() {
-		was.votes = maps.Clone(n.votes)
+		was.candidate.votes = maps.Clone(n.candidate.votes)
 	}
-	was.lead.reads, was.lead.peers = slices.Clone(n.lead.reads), slices.Clone(n.lead.peers)
+	was.ext.lead.reads.pending, was.lead.peers = slices.Clone(n.ext.lead.reads.pending), slices.Clone(n.lead.peers)
 	for i, p := range was.lead.peers {
 		was.lead.peers[i] = new(*p)
 	}
@@ -148,7 +148,8 @@ func (s *step) receive(ev Receive) {
 func (s *step) anyRole() {
 	was, is := s.was, s.is
 	leads := is.role == Leader
-	s.must(leads == (is.leader == is.cfg.ID) && leads == (is.lead.peers != nil),
+	s.must(leads == (is.leader == is.cfg.ID) && leads == (is.lead.termStart > 0) &&
+		leads == (is.ext.lead.term > 0),
 		"exactly a leader takes itself for the leader, and has a leader's state")
 	s.must(is.Uncommitted() == is.log.slice(is.commitIndex+1, is.log.lastIndex()).Size(),
 		"the backlog counts the uncommitted entries")
@@ -157,36 +158,42 @@ func (s *step) anyRole() {
 		"a new term or vote is written")
 	s.must(was.role != Leader || leads || s.timerReset(), "a deposed leader waits for a timeout")
 	s.must(is.Status().Removed == isRemoved(is), "Removed means that the removal is committed")
+	s.must(is.ext.members.wasMember == (was.ext.members.wasMember ||
+		slices.ContainsFunc(is.ext.members.configs,
+			func(c indexedConfig) bool { return c.has(is.cfg.ID) })),
+		"a member remembers that it was")
 	if s.timerReset() && is.members() == was.members() {
 		least := is.now + is.cfg.ElectionTimeout
-		if !is.members().has(is.cfg.ID) {
+		if !is.members().votes(is.cfg.ID) {
 			least += is.cfg.ElectionTimeout
 		}
 		s.must(least <= is.electionDue && is.electionDue < least+is.cfg.ElectionTimeout,
-			"a member's timeout is in [T, 2T), and any other server's in [2T, 3T)")
+			"a voter's timeout is in [T, 2T), and any other server's in [2T, 3T)")
 	}
 	if is.currentTerm > was.currentTerm && (is.leader == nobody || leads) {
-		s.must(is.matched == 0 && is.leaderCommit == 0 && is.incoming == nil &&
+		s.must(is.follower.matched == 0 && is.follower.leaderCommit == 0 && is.ext.inbound.saving == nil &&
 			heldAppends(is)+heldChunks(is) == 0, "what a leader has sent ends with its term")
 	}
-	if t := was.transfer; t.to != nobody && is.transfer.to == nobody {
-		s.must(s.out.Transferred != nil && is.transfer.due == never &&
+	if t := was.ext.transfer; t.to != nobody && is.ext.transfer.to == nobody {
+		s.must(s.out.Transferred != nil && is.ext.transfer.due == never &&
 			*s.out.Transferred == TransferDone{t.to, is.leader == t.to && is.role == Follower &&
-				s.timerReset() && is.heardAt == is.now}, "a transfer succeeds if its target leads")
+				s.timerReset() && is.follower.heardAt == is.now}, "a transfer succeeds if its target leads")
 	}
-	if len(s.out.Apply) > 0 || is.log.changed > 0 || s.out.Snapshot != nil {
+	if len(s.out.Apply) > 0 || is.out.Changed > 0 || s.out.Snapshot != nil {
 		s.configurationsOfLog()
 	}
 	if is.currentTerm > was.currentTerm || !leads {
-		s.must(len(s.out.Reads) >= len(was.lead.reads), "reads end with the leadership")
-		s.must(!was.lead.change.active || len(s.out.MembersChanged) > 0,
+		s.must(len(s.out.Reads) >= len(was.ext.lead.reads.pending), "reads end with the leadership")
+		s.must(!was.ext.lead.change.active || len(s.out.MembersChanged) > 0,
 			"a change ends with the leadership")
 	}
 }
 
 func (s *step) configurationsOfLog() {
-	l, want := &s.is.log, s.is.configs[1:]
-	s.must(s.is.configs[0].index <= l.snapshotIndex, "the first configuration is the snapshot's")
+	s.must(slices.EqualFunc(s.is.voters, s.is.members().sets(), slices.Equal),
+		"the voters are those of the latest configuration")
+	l, want := &s.is.log, s.is.ext.members.configs[1:]
+	s.must(s.is.ext.members.configs[0].index <= l.snapshotIndex, "the first configuration is the snapshot's")
 	for i, e := range l.list() {
 		if !e.NoOp {
 			continue
@@ -212,8 +219,19 @@ func (s *step) seesTerm(term int) {
 
 func (s *step) unchanged() bool {
 	return s.is.Status() == s.was.Status() && !s.timerReset() && len(s.out.Messages) == 0 &&
-		s.is.heardAt == s.was.heardAt && s.is.hardChanged == s.was.hardChanged
+		s.is.follower.heardAt == s.was.follower.heardAt && s.is.hardChanged == s.was.hardChanged
 }
+
+// matchIndex is that of a peer, or the leader's own.
+func matchIndex(n *Node, id int) int {
+	if id == n.cfg.ID {
+		return n.lead.durable
+	}
+	return n.lead.peer(id).matchIndex
+}
+
+// sentTerm is Term for a leader, which may still send the entries of its tail.
+func sentTerm(n *Node, index int) int { return n.logAfter(index).term(index) }
 
 func (s *step) timerReset() bool { return s.is.electionDue != s.was.electionDue }
 
@@ -238,7 +256,7 @@ func agree(c *Configuration, yes func(id int) bool) bool {
 
 // inForce returns the last committed configuration, and all later ones.
 func inForce(n *Node) configurations {
-	cs := n.configs
+	cs := n.ext.members.configs
 	for len(cs) > 1 && cs[1].index <= n.commitIndex {
 		cs = cs[1:]
 	}
@@ -250,5 +268,5 @@ func mayBeMember(n *Node, id int) bool {
 }
 
 func isRemoved(n *Node) bool {
-	return n.removalNotice.index > 0 || n.wasMember && !mayBeMember(n, n.cfg.ID)
+	return n.ext.members.notice.index > 0 || n.ext.members.wasMember && !mayBeMember(n, n.cfg.ID)
 }

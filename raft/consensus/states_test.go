@@ -71,13 +71,14 @@ func TestEachRoleFollowsTheSpec(t *testing.T) {
 func TestCandidateThatMayNotGoOnBecomesAFollower(t *testing.T) {
 	for _, spoil := range []func(*Node){
 		func(n *Node) { n.currentTerm = math.MaxInt },
-		func(n *Node) { n.configs[0].Members = Members{[]int{1}, []int{0}} },
+		func(n *Node) { n.ext.members.configs[0].Members = Members{[]int{1}, []int{0}} },
 	} {
 		c := newCluster(3, Config{})
 		c.boot()
 		c.timeout(0)
 		n := c.hosts[0].node
 		spoil(n)
+		n.voters = n.members().sets()
 		c.now = n.electionDue
 		c.step(0, Tick{})
 		require.Equal(t, Follower, n.role)

@@ -4,25 +4,25 @@ package consensus
 // slower of disk and network, and not both (dissertation §10.2.1). It may even commit an entry
 // that it has not written yet, if the followers are a quorum.
 
-// takeWrites moves the changes of term, vote and log to out. The output is Parallel only if the
-// changes are nothing but entries that this leader has appended in its term, and not too many.
-func (n *Node) takeWrites(out *Output, writing bool) {
-	out.Changed, n.log.changed = n.log.changed, 0
-	out.Parallel = n.role == Leader && !n.hardChanged && out.Snapshot == nil &&
-		(n.log.unwritten == 0 || n.log.unwritten >= n.lead.termStart) &&
-		n.lead.unwritten <= n.cfg.MaxInflightBytes
-	if n.hardChanged {
-		hard := HardState{n.currentTerm, n.votedFor}
-		out.HardState, n.hardChanged = &hard, false
+// takeWrites moves the changes of term, vote and log to the output. That is Parallel only if the
+// changes are nothing but entries that this leader has appended in its term.
+func (n *Node) takeWrites(writing bool) {
+	out := n.out
+	onlyOwnEntries := n.log.unwritten == 0 || n.log.unwritten >= n.lead.termStart
+	out.Parallel = n.role == Leader && onlyOwnEntries && !n.hardChanged && out.Snapshot == nil
+	if out.Parallel && writing { // entries that arrive during a write share the next one
+		return
 	}
-	// Entries that arrive during a write share the next one.
-	if n.log.unwritten > 0 && !(out.Parallel && writing) {
-		out.First, n.log.unwritten = n.log.unwritten, 0
-		out.Entries = n.log.slice(out.First, n.log.lastIndex())
+	if n.hardChanged {
+		out.HardState = &HardState{n.currentTerm, n.votedFor}
+		n.hardChanged = false
+	}
+	if n.log.unwritten > 0 {
+		out.First, out.Entries = n.log.unwritten, n.log.slice(n.log.unwritten, n.log.lastIndex())
+		n.log.unwritten = 0
 	}
 	if out.HardState != nil || out.Snapshot != nil || out.First > 0 {
 		out.Written = Written{n.currentTerm, n.log.lastIndex()}
-		n.lead.unwritten = 0
 	}
 }
 
@@ -30,11 +30,8 @@ func (n *Node) takeWrites(out *Output, writing bool) {
 // earlier term: another leader may have replaced those entries since, and the entries that are at
 // their indices now may not be durable.
 func (n *Node) written(ev Written) {
-	if !n.leadsIn(ev.Term) {
-		return
-	}
-	if p := n.lead.peer(n.cfg.ID); ev.LastIndex > p.matchIndex {
-		p.matchIndex = ev.LastIndex
+	if n.leadsIn(ev.Term) && ev.LastIndex > n.lead.durable {
+		n.lead.durable = ev.LastIndex
 		n.advanceCommit()
 	}
 }

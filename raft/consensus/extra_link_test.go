@@ -11,18 +11,20 @@ import (
 // TestStaleSuccessWhileProbing: a delayed reply that confirms an earlier part of the log does not
 // cause the latest probe to be sent again.
 func TestStaleSuccessWhileProbing(t *testing.T) {
-	p := newFollower(t, Config{}).newProgress(0)
-	p.probe(10)
-	seq := p.sender.Send(0, flow.Span{From: flow.After(9), To: flow.After(12)}, 30)
-	p.recordMatch(5)
-	require.Equal(t, probing, p.state)
-	require.Equal(t, flow.After(12), p.sender.First())
-	request := p.sender.Answered(1, seq)
-	p.recordMatch(12)
-	p.sender.Delivered(request, true, flow.After(12))
-	require.Equal(t, replicating, p.state)
-	require.Equal(t, flow.After(12), p.sender.First())
-	require.Equal(t, 12, p.matchIndex)
+	n := newFollower(t, Config{})
+	p := &progress{nextIndex: 10}
+	n.connect(p)
+	seq := p.link.sender.Send(0, flow.Span{From: flow.After(9), To: flow.After(12)}, 30)
+	p.matchIndex = 5
+	n.followProgress(p, true)
+	require.Equal(t, probing, p.link.state)
+	require.Equal(t, flow.After(12), p.link.sender.First())
+	request := p.link.answered(1, seq)
+	p.matchIndex, p.nextIndex = 12, 13
+	n.followProgress(p, true)
+	p.link.sender.Delivered(request, true, flow.After(12))
+	require.Equal(t, replicating, p.link.state)
+	require.Equal(t, flow.After(12), p.link.sender.First())
 }
 
 // TestTail: a leader retains the compacted entries that a follower still needs, unless they are
@@ -40,7 +42,7 @@ func TestTail(t *testing.T) {
 		c.settle()
 		c.step(0, Compact{3, []byte("snapshot")})
 		n := c.hosts[0].node
-		require.Equal(t, retained, n.log.base == 1, "%d bytes", 2*size)
+		require.Equal(t, retained, n.tailStart() == 1, "%d bytes", 2*size)
 		require.Equal(t, 3, n.Status().SnapshotIndex)
 		_, ok := n.Entry(2)
 		require.False(t, ok, "callers don't see the tail")

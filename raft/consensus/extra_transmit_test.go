@@ -22,8 +22,8 @@ func call[R Message](n *Node, m Message) R {
 	return replies[len(replies)-1].Msg.(R)
 }
 
-func heldAppends(n *Node) int { bytes, _ := n.receiver.Memory(); return bytes }
-func heldChunks(n *Node) int  { _, bytes := n.receiver.Memory(); return bytes }
+func heldAppends(n *Node) int { bytes, _ := n.ext.inbound.receiver.Memory(); return bytes }
+func heldChunks(n *Node) int  { _, bytes := n.ext.inbound.receiver.Memory(); return bytes }
 
 // TestReorderBufferIsBounded: appends that arrive out of order are held while there is room, and
 // refused beyond that, so that the leader retransmits them. The next entry is always accepted.
