@@ -99,6 +99,10 @@ func (s *Run) strike(r *rand.Rand, work *sim.Workload, c Change) {
 	if c.Kind == setMembers && len(removed) > 0 && r.IntN(3) == 0 {
 		s.starve(r, work, v, removed[0], sim.LogUniform(r, 20*ms, 4*longestDelay))
 	}
+	added := without(idsOf(c.Members), idsOf(v.Members())...)
+	if c.Kind == setMembers && len(added) > 0 && r.IntN(2) == 0 {
+		s.slowDown(r, work, v, added[0])
+	}
 	if r.IntN(2) == 0 {
 		f := fault.Strike(r, v.Names(v.up()...), v.Servers[v.leader()])
 		f.At = sim.LogUniform(r, 100*time.Microsecond, longestDelay)
@@ -187,18 +191,33 @@ func (s *Run) endTermWithLag(r *rand.Rand, work *sim.Workload) {
 	}
 }
 
+// slowDown lets a server lag while it is being added. Meanwhile it gets reads.
+func (s *Run) slowDown(r *rand.Rand, work *sim.Workload, v *Service, i int) {
+	lag := sim.LogUniform(r, 100*ms, 2*time.Second)
+	s.inject(fault.Fault{Kind: fault.KindLink, At: time.Microsecond, For: lag,
+		From: v.Names(v.leader()), To: v.Names(i),
+		Link: &labrpc.Conditions{Delay: labrpc.Uniform(lag/40, lag/10)}})
+	s.readAt(r, work, i, lag/2)
+}
+
 // starve keeps the leader's entries from a follower, which still gets the answers to its forwarded
-// reads. New users write and then read, since the others may all wait at the follower.
+// reads.
 func (s *Run) starve(r *rand.Rand, work *sim.Workload, v *Service, i int, lag time.Duration) {
 	s.inject(fault.Fault{Kind: fault.KindLink, At: time.Microsecond, For: lag + ms,
 		From: v.Names(v.leader()), To: v.Names(i), Link: &labrpc.Conditions{DropRequest: 1}})
+	s.readAt(r, work, i, lag)
+}
+
+// readAt has new users write within span, and then read, mostly at one server. The other users may
+// all be waiting there.
+func (s *Run) readAt(r *rand.Rand, work *sim.Workload, i int, span time.Duration) {
 	for n := range 3 {
 		reader := s.newUser()
 		q := request{Key: s.drawKey(r), Client: reader.client}
 		if s.Shards == nil && r.IntN(3) > 0 {
 			q.Route, q.Server = atServer, i
 		}
-		reader.readAfterWrite(work, ms+lag*time.Duration(n)/4, q)
+		reader.readAfterWrite(work, ms+span*time.Duration(n)/4, q)
 	}
 }
 

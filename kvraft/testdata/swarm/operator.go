@@ -33,6 +33,9 @@ type Change struct {
 	Settings Settings     `json:",omitzero"`
 	Server   int          `json:",omitempty"` // that is to lead
 	Shard    int          `json:",omitempty"`
+	// GiveUp is the deadline of a single attempt at new members, after which the operator goes back
+	// to the old ones. 0 means that the operator tries until the change has succeeded.
+	GiveUp time.Duration `json:",omitempty"`
 }
 
 // operate makes changes until the work stops, each with faults that are aimed at it.
@@ -64,6 +67,9 @@ func (s *Run) drawChanges(r *rand.Rand, key string) []Change {
 	switch c.Kind {
 	case setMembers:
 		c.Members = drawMembers(r, v.Members())
+		if r.IntN(3) == 0 {
+			c.GiveUp = sim.LogUniform(r, 20*ms, time.Second)
+		}
 	case configure:
 		c.Settings = s.drawSettings(r)
 		c.Settings.Upgraded = v.currentSettings().Upgraded || r.IntN(3) == 0
@@ -116,14 +122,18 @@ func (s *Run) apply(a *sim.Actor, c Change) {
 		v.settings = c.Settings
 		v.mu.Unlock()
 	case transfer:
-		v.atLeader(a, func(ctx context.Context, leader Server) error {
+		v.atLeader(a, requestTime, func(ctx context.Context, leader Server) error {
 			return leader.Raft().TransferLeadership(ctx, c.Server)
 		})
 	case setMembers:
 		v.start(idsOf(c.Members))
-		for !v.atLeader(a, func(ctx context.Context, leader Server) error {
+		set := func(ctx context.Context, leader Server) error {
 			return v.SetMembers(ctx, leader, c.Members)
-		}) {
+		}
+		if c.GiveUp > 0 && !v.atLeader(a, c.GiveUp, set) {
+			c.Members = v.Members()
+		}
+		for !v.atLeader(a, requestTime, set) {
 			a.Sleep(50 * ms)
 		}
 		v.mu.Lock()
@@ -136,13 +146,17 @@ func (s *Run) apply(a *sim.Actor, c Change) {
 	}
 }
 
-// atLeader calls the leader, and reports whether that has succeeded.
-func (v *Service) atLeader(a *sim.Actor, call func(context.Context, Server) error) bool {
+// requestTime is the usual deadline of an operator's request.
+const requestTime = 3 * time.Second
+
+// atLeader calls the leader, and reports whether that has succeeded in time.
+func (v *Service) atLeader(a *sim.Actor, limit time.Duration,
+	call func(context.Context, Server) error) bool {
 	leader := v.server(v.leader())
 	if leader == nil {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second+offbeat)
+	ctx, cancel := context.WithTimeout(context.Background(), limit+offbeat)
 	defer cancel()
 	err := call(ctx, leader)
 	a.Yield()
