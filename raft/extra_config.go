@@ -92,9 +92,9 @@ type Config struct {
 	// it must not block, and may call no methods of the peer but GetState, Status, Err and Kill.
 	Observe func(Transition)
 	// ObserveRole is called whenever the peer enters another term, and when it gains or loses
-	// leadership, also when a leader fails or its disk hangs, and when [Status].Removed changes.
-	// The rules of Observe apply. A service uses it to tell its clients at once that a command may
-	// never be committed.
+	// leadership, also when a leader fails or its disk hangs. It is called, too, when the peer no
+	// longer knows a leader, and when [Status].Removed changes. The rules of Observe apply. A
+	// service uses it to tell its clients at once that a command may never be committed.
 	ObserveRole func(term int, leads bool)
 	// Logger receives fatal errors at the error level, and elections and snapshots at the debug
 	// level. The default is slog.Default().

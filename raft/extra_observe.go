@@ -94,7 +94,8 @@ func (o *observer) report(s Status, out *consensus.Output, cause trigger) {
 	}
 	before, first := o.status, !o.begun
 	o.status, o.begun = s, true
-	if s.Term != before.Term || (s.Role == Leader) != o.leads || s.Removed != before.Removed {
+	isCutOff := s.Leader < 0 && before.Leader >= 0 || s.Removed != before.Removed
+	if s.Term != before.Term || (s.Role == Leader) != o.leads || isCutOff {
 		o.reportRole(s.Role == Leader)
 	}
 	if s.Role != before.Role || s.Term != before.Term || out.Snapshot != nil {

@@ -27,9 +27,9 @@ var (
 // ReadIndex waits for a round of heartbeats. The error is [ErrNotLeader] if this peer is not the
 // leader, or loses leadership, which takes a partitioned leader an election timeout; [ErrKilled];
 // or that of ctx. With [Config].ForwardReads, a follower asks the leader, and returns ErrNotLeader
-// if it gets no confirmation before its term changes, or has been removed. If the term changes
-// later, but before the follower has learned that the index is committed, call ReadIndex again: an
-// idle new leader commits nothing.
+// if it gets no confirmation before its term changes, or has been removed. If it loses its
+// leader later, but before it has learned that the index is committed, call ReadIndex again: an
+// idle new leader commits nothing, and a server that is no member gets no entries.
 func (rf *Raft) ReadIndex(ctx context.Context) (int, error) {
 	w, err := rf.submit(ctx, consensus.Read{})
 	if err != nil {

@@ -83,8 +83,8 @@ func (s *Server[Op, Result]) appendToLog(r Request, encoded []byte) {
 	s.waiters.answer(r, outcome[Result]{err: ErrWrongLeader})
 }
 
-// roleChanged is called by raft when its term or role changes, or when this server is removed from
-// the cluster. The entries that a deposed leader has appended may still be committed, but that
+// roleChanged is called by raft when its term or role changes, or when this server is left without
+// a leader. The entries that a deposed leader has appended may still be committed, but that
 // server can't tell. So roleChanged fails their waiters, and the clients ask the new leader.
 func (s *Server[Op, Result]) roleChanged(term int, leader bool) {
 	s.mu.Lock()
@@ -93,9 +93,6 @@ func (s *Server[Op, Result]) roleChanged(term int, leader bool) {
 		s.waiters.failAll(ErrWrongLeader)
 	}
 	s.term, s.leader = term, leader
-	if len(s.readers) > 0 && s.removed() {
-		s.failReaders(ErrWrongLeader)
-	}
 	s.failStranded()
 }
 
