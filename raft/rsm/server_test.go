@@ -314,6 +314,7 @@ func TestReaderWaitsForItsIndex(t *testing.T) {
 		"applied":  {func(l *loner) { l.commit(2, "b") }, nil, nil},
 		"behind":   {func(l *loner) { l.commit(1, "a") }, waits, nil},
 		"new term": {newTerm, ErrWrongLeader, nil},
+		"silence":  {func(*loner) {}, ErrWrongLeader, nil},
 		"removed":  {remove, ErrWrongLeader, nil},
 		"killed":   {(*loner).Kill, ErrStopped, ErrStopped},
 		"no raft":  {func(l *loner) { l.Raft().Kill() }, ErrStopped, ErrStopped},
@@ -321,7 +322,11 @@ func TestReaderWaitsForItsIndex(t *testing.T) {
 		withLoner(t, Config{}, func(l *loner) {
 			l.commit(0, "") // begins term 1
 			read := func(index int) error {
-				ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+				patience := time.Second
+				if tc.want == waits { // only while the server has a leader
+					patience = consensus.DefaultElectionTimeout / 3
+				}
+				ctx, cancel := context.WithTimeout(context.Background(), patience)
 				defer cancel()
 				r, served := &reader{term: 1, index: index, done: make(chan error, 1)}, false
 				r.query = func() { served = true }
