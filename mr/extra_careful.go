@@ -22,6 +22,7 @@ import (
 
 // useRecord calls use, which passes a record to Map or Reduce. Records are counted from 0.
 func (w *worker) useRecord(at *attempt, record int64, use func() error) error {
+	w.disk.Advance()
 	if !at.order.Careful {
 		return use()
 	}

@@ -93,13 +93,7 @@ type HeartbeatArgs struct {
 	Job     string
 	ID      tasks.ID
 	Attempt tasks.Attempt
-
-	// Record is the record that the worker will use next, counted from 1. It is 0 unless the
-	// attempt is careful; see [tasks.Order].
-	Record int64
-	// Blocked says that the worker has been waiting for one and the same file operation since its
-	// previous heartbeat.
-	Blocked bool
+	tasks.Progress
 }
 
 // HeartbeatReply is the reply to [HeartbeatArgs].

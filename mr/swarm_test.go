@@ -56,11 +56,14 @@ type swarm struct {
 
 	coordinators map[*sim.Process]*mr.Coordinator
 	stopped      map[*sim.Process]bool // those that have ended by themselves
+	hung         map[*sim.Process]bool // those whose function waits for closing
+	closing      chan struct{}         // closed, and replaced, when the operator closes a job
 }
 
 func runSwarm(w *sim.World) {
 	r := w.Rand("swarm")
 	s := &swarm{World: w, folder: map[string]*sharedFile{}, stopped: map[*sim.Process]bool{},
+		hung: map[*sim.Process]bool{}, closing: make(chan struct{}),
 		coordinators: map[*sim.Process]*mr.Coordinator{},
 		latency:      oneOf(r, 50*time.Microsecond, 2*time.Millisecond),
 		readTime:     oneOf(r, 0, 0, 70*time.Millisecond, 900*time.Millisecond)}
@@ -286,7 +289,11 @@ func (s *swarm) awaitEnd() {
 // earlier is the output that was in the folder before the job.
 func (s *swarm) close(earlier map[string]string) {
 	c := s.coordinators[s.main.Process()]
-	s.Sleep(time.Minute) // longer than a function hangs
+	close(s.closing)
+	s.closing = make(chan struct{})
+	clear(s.hung)
+	s.job.hangsLeft = 0
+	s.Sleep(time.Minute)
 	for _, m := range s.workers {
 		s.Ensure(s.stopped[m.Process()], sim.CheckLiveness, "%s does not leave", m.Name())
 	}

@@ -127,9 +127,23 @@ func (m mount) Rename(from, to string) error {
 		m.folder[to] = f
 		if mr.IsOutputFile(to) {
 			m.checkUnmixed()
+		} else if mr.IsWorkFile(to) && !strings.Contains(to, ".earlier-") {
+			m.rot(to)
 		}
 		return nil
 	})
+}
+
+// rot may flip a bit of a work file that has just got its name.
+func (m mount) rot(name string) {
+	f, r := m.folder[name], m.Rand("rot")
+	if m.owner.rotsLeft == 0 || len(f.contents) == 0 || r.IntN(2) == 0 {
+		return
+	}
+	m.owner.rotsLeft--
+	m.Annotate("", "the file %s is damaged", name)
+	f.contents = slices.Clone(f.contents)
+	f.contents[r.IntN(len(f.contents))] ^= 1
 }
 
 func (m mount) Sync(name string) error {

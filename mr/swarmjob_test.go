@@ -60,6 +60,10 @@ type jobSettings struct {
 
 	LineTime, BadTime time.Duration // how long a line and a bad record take
 	Spills            bool          // every worker, after every pair
+
+	HangTime  time.Duration // how long Flaky hangs at most; 0 is until the job has ended
+	FlakyOdds int           // one in this many calls of Flaky panics or hangs, while any are left
+	LongOdds  int           // one in this many values is longer than any block or buffer
 }
 
 // swarmJob is a job, with its model. Its input has lines of a value and some keys. Its output has,
@@ -74,6 +78,7 @@ type swarmJob struct {
 	counters map[string]int64  // the model's counters
 
 	panicsLeft, hangsLeft int
+	rotsLeft              int             // how many more work files get a wrong bit
 	panicked              map[string]bool // the records at which Flaky has panicked
 	opens                 int             // of input files
 	diskErrors            atomic.Int64
@@ -103,6 +108,10 @@ func drawJob(w *sim.World, name string) *swarmJob {
 		LineTime: oneOf[time.Duration](r, 2, 50, 100) * time.Millisecond,
 		BadTime:  oneOf(r, 0, 2*time.Second, 2*time.Second),
 	}
+	extremes := w.Rand("extremes of " + name)
+	j.HangTime = oneOf(extremes, 20*time.Second, 5*time.Minute, 0, 0)
+	j.FlakyOdds, j.LongOdds = oneOf(extremes, 1, 6, 6), oneOf(extremes, 5, 150, 150, 150, 150)
+	j.rotsLeft = oneOf(extremes, 0, 0, 1, 4)
 	j.panicsLeft = j.MaxFailures - 1
 	switch {
 	case j.doomed():
@@ -139,8 +148,8 @@ func (j *swarmJob) addFile(r *rand.Rand, name string, flawed bool) {
 	var lines []string
 	for i := range n {
 		value := oneOf(r, "", "same", "same", fmt.Sprint(name, ":", i), fmt.Sprint("é", i))
-		if r.IntN(150) == 0 {
-			value = strings.Repeat("long", 20_000) // more than any block or buffer
+		if r.IntN(j.LongOdds) == 0 {
+			value = strings.Repeat("long", 20_000)
 		}
 		line := value + "|" + oneOf(r, "", "a", "a|a", "a b|東京", fmt.Sprint("k", r.IntN(9)))
 		if flawed && j.hasBadRecords() && i%6 == 5 {

@@ -148,7 +148,7 @@ func (s *swarm) call(p *sim.Process, j *swarmJob, function, record string) bool 
 		return false
 	case bad:
 		panic(unskipped)
-	case function != j.Flaky || r.IntN(6) > 0:
+	case function != j.Flaky || r.IntN(j.FlakyOdds) > 0:
 		return true
 	case j.panicsLeft > 0 && !j.panicked[record]: // a second panic would have the record skipped
 		j.panicsLeft--
@@ -157,9 +157,34 @@ func (s *swarm) call(p *sim.Process, j *swarmJob, function, record string) bool 
 			return false
 		}
 		panic("a flaky function")
-	case j.hangsLeft > 0:
+	case j.hangsLeft > 0 && j.HangTime > 0:
 		j.hangsLeft--
-		pass(sim.LogUniform(r, time.Second, 20*time.Second))
+		s.hang(p, time.After(sim.LogUniform(r, time.Second, j.HangTime)))
+	case j.hangsLeft > 0 && s.hungWorkers()+1 < len(s.workers): // somebody must do the work
+		j.hangsLeft--
+		s.hung[p] = true
+		s.hang(p, nil)
 	}
 	return true
+}
+
+// hang blocks a worker's function until end, or until the operator closes a job.
+func (s *swarm) hang(p *sim.Process, end <-chan time.Time) {
+	s.Count("hangs")
+	select {
+	case <-end:
+	case <-s.closing:
+	case <-p.Done():
+	}
+	p.GateOf("call")
+}
+
+// hungWorkers returns how many workers are in a call that does not return by itself.
+func (s *swarm) hungWorkers() (n int) {
+	for _, m := range s.workers {
+		if s.hung[m.Process()] {
+			n++
+		}
+	}
+	return n
 }

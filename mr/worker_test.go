@@ -138,8 +138,8 @@ func TestHeartbeatsAreSentDuringAttemptsOnly(t *testing.T) {
 		require.Equal(t, []int64{1001, 4004, 1001, 1001, 1001}, s.pauses("Heartbeat"))
 		for i, beat := range s.beats {
 			o := s.orders[min(i/2, 1)].Order
-			require.Equal(t,
-				HeartbeatArgs{Worker: "w", Job: "j", ID: o.ID, Attempt: 9, Blocked: i > 2}, beat)
+			require.Equal(t, HeartbeatArgs{Worker: "w", Job: "j", ID: o.ID, Attempt: 9,
+				Blocked: i > 2, Quiet: time.Duration(max(0, i-2)) * 1001 * time.Millisecond}, beat)
 		}
 		require.Equal(t, 1, strings.Count(s.log.String(), "slow or hangs"))
 	})

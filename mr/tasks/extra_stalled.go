@@ -1,34 +1,76 @@
 package tasks
 
 import (
+	"math"
 	"slices"
 	"time"
 )
 
-// stalled reports whether a worker still sends messages, but has made no progress for a lease: its
-// disk hangs, or the coordinator's replies don't reach it. Progress is a new request for work, or
-// a heartbeat of a running attempt that is not blocked. Another worker runs a backup of a stalled
-// worker's task. The stalled worker's attempt stays valid, since the worker may only be slow.
-func (t *Table) stalled(w *worker) bool { return w.lastHeard-w.lastProgress >= t.cfg.Lease }
+// Heartbeats bring a problem of their own: a worker whose task hangs still sends them. So they also
+// report progress, and a task on which no attempt makes any is given to one more worker. The
+// attempts that hang stay valid, since they may only be slow.
 
-// Blocked is [Table.Heartbeat] for a worker that has been waiting for one and the same file
-// operation since its previous heartbeat. The worker counts as alive, but not as making progress.
-func (t *Table) Blocked(now time.Duration, name string, id ID, a Attempt) bool {
-	w := t.workers[name]
-	if w == nil {
-		return false
-	}
-	w.lastHeard = max(w.lastHeard, now)
-	return t.Holder(id, a) == name
+// Progress is what a heartbeat says about its attempt. The zero Progress means that all is well.
+type Progress struct {
+	// Record is the record that the worker will use next, counted from 1. It is 0 unless the
+	// attempt is careful; see [Order].
+	Record int64
+	// Blocked says that the worker has been waiting for one and the same file operation since its
+	// previous heartbeat.
+	Blocked bool
+	// Quiet is how long the attempt has not read, written, emitted or begun a record.
+	Quiet time.Duration
 }
 
-// stalledTask chooses a task in progress of which the named worker runs a backup, because all
-// workers that run the task are stalled. Of several such tasks it chooses the lowest number.
+// noteProgress records what a heartbeat says about a running attempt.
+func (t *Table) noteProgress(now time.Duration, id ID, e *execution, p Progress) {
+	e.quiet = p.Quiet
+	if p.Record > 0 {
+		e.record = max(e.record, p.Record-1) // heartbeats may be reordered
+		t.task(id).reached = max(t.task(id).reached, e.record)
+	}
+	if !p.Blocked {
+		t.workers[e.worker].lastProgress = now
+	}
+}
+
+// stalled reports whether a worker still sends messages, but has made no progress for a lease: its
+// disk hangs, or the coordinator's replies don't reach it. Progress is a new request for work, or
+// a heartbeat of a running attempt that is not blocked.
+func (t *Table) stalled(w *worker) bool { return w.lastHeard-w.lastProgress >= t.cfg.Lease }
+
+// quietGrowth is by how much each further quiet attempt at a task prolongs the wait for them.
+const quietGrowth = 10
+
+// hangs reports whether every attempt at a task is on a stalled worker, or has been quiet for too
+// long. A function that hangs can't be told from one that computes for long, so the wait grows
+// quickly: a lease for one quiet attempt, ten for two, and so on. It is never less than what makes
+// a straggler.
+func (t *Table) hangs(task *taskState, usual time.Duration) bool {
+	attempts, shortest := 0, time.Duration(math.MaxInt64)
+	for _, e := range task.running {
+		if !t.stalled(t.workers[e.worker]) {
+			attempts++
+			shortest = min(shortest, e.quiet)
+		}
+	}
+	wait := float64(t.cfg.Lease) * math.Pow(quietGrowth, float64(attempts-1))
+	return float64(shortest) >= max(wait, t.cfg.BackupFactor*float64(usual))
+}
+
+// stalledTask chooses a task that hangs, of which the named worker runs a backup. Of several such
+// tasks it chooses the lowest number.
 func (t *Table) stalledTask(p Phase, name string) (n int, ok bool) {
-	progressing := func(e execution) bool { return !t.stalled(t.workers[e.worker]) }
-	for i := range t.phases[p].inProgress {
-		task := &t.phases[p].tasks[i]
-		if slices.ContainsFunc(task.running, progressing) || t.leaveToOthers(task, name) {
+	ph := &t.phases[p]
+	usual, _ := ph.durations.median()
+	for i := range ph.inProgress {
+		task := &ph.tasks[i]
+		if !t.hangs(task, usual) {
+			continue
+		}
+		// As in leaveToOthers, except that a quiet worker may never come for the task.
+		if slices.Contains(task.failedOn, name) &&
+			t.anyHealthy(slices.Concat(task.failedOn, t.quietWorkers())...) {
 			continue
 		}
 		if !ok || i < n {
@@ -36,6 +78,16 @@ func (t *Table) stalledTask(p Phase, name string) (n int, ok bool) {
 		}
 	}
 	return n, ok
+}
+
+// quietWorkers returns the workers whose attempts have been quiet for a lease, in any order.
+func (t *Table) quietWorkers() (names []string) {
+	for name, w := range t.workers {
+		if w.busy && t.execution(w.order.ID, w.order.Attempt).quiet >= t.cfg.Lease {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // anyHealthy reports whether a worker, other than the excepted ones, is healthy: neither stalled

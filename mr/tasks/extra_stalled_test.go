@@ -16,9 +16,9 @@ func TestOnlyStalledWorkersShareTheirTask(t *testing.T) {
 			case "deaf":
 				tab.Ask(now, "a", "", 1)
 			case "blocked":
-				require.True(t, tab.Blocked(now, "a", a.ID, a.Attempt))
+				require.True(t, tab.Heartbeat(now, "a", a.ID, a.Attempt, Progress{Blocked: true}))
 			case "slow":
-				tab.Heartbeat(now, "a", a.ID, a.Attempt, 0)
+				tab.Heartbeat(now, "a", a.ID, a.Attempt, Progress{})
 			}
 			tab.Tick(now)
 			b := tab.Ask(now, "b", "", uint64(now+1))
@@ -35,7 +35,7 @@ func TestFailedTaskDoesNotWaitForStalledWorker(t *testing.T) {
 	tab.Finish(1, a.ID, a.Attempt, nil) // a never hears the reply
 	tab.Fail(1, b.ID, b.Attempt, Failure{Record: -1})
 	require.Equal(t, Wait, tab.Ask(2, "b", "", 2).Action)
-	tab.Heartbeat(10, "a", a.ID, a.Attempt, 0)
+	tab.Heartbeat(10, "a", a.ID, a.Attempt, Progress{})
 	require.Equal(t, Run, tab.Ask(10, "b", "", 3).Action)
 }
 
@@ -46,4 +46,15 @@ func TestFailedTaskDoesNotWaitForFullDisk(t *testing.T) {
 	b := tab.Ask(2, "b", "", 1)
 	tab.Fail(3, b.ID, b.Attempt, Failure{Kind: Storage})
 	require.Equal(t, Run, tab.Ask(4, "a", "", 2).Action)
+}
+
+func TestHungTaskGoesToAWorkerOnWhichItHasFailed(t *testing.T) {
+	tab := New(Config{Maps: 1, Reduces: 1, Lease: 10})
+	a := tab.Ask(0, "a", "", 1)
+	tab.Fail(1, a.ID, a.Attempt, Failure{Record: -1})
+	b := tab.Ask(1, "b", "", 1)
+	tab.Heartbeat(10, "b", b.ID, b.Attempt, Progress{Quiet: 9})
+	require.Equal(t, Wait, tab.Ask(10, "a", "", 2).Action)
+	tab.Heartbeat(11, "b", b.ID, b.Attempt, Progress{Quiet: 10})
+	require.Equal(t, Run, tab.Ask(11, "a", "", 3).Action)
 }

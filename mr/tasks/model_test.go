@@ -41,6 +41,7 @@ type modelWorker struct {
 	request                  uint64
 	heard, progress, started time.Duration
 	order                    Order // zero while the worker is idle
+	quiet                    time.Duration
 	record                   int64
 	cantWrite                bool
 }
@@ -128,11 +129,30 @@ func (m *model) choices(name, host string) (ids []ID, local bool) {
 	slices.SortStableFunc(slow, func(a, b ID) int {
 		return cmp.Compare(m.running(a)[0].started, m.running(b)[0].started)
 	})
-	stalled := where(suitable, func(id ID) bool {
-		return !slices.ContainsFunc(m.running(id), m.progressing)
+	hung := where(phase, func(id ID) bool {
+		excluded := maps.Clone(m.tasks[id].failedOn)
+		for other, w := range m.workers {
+			excluded[other] = excluded[other] || w.order.Action == Run && w.quiet >= m.cfg.Lease
+		}
+		return m.hangs(id) && (!m.tasks[id].failedOn[name] || !m.healthyBesides(excluded))
 	})
-	backups := append(slow, stalled...)
+	backups := append(slow, hung...)
 	return backups[:min(1, len(backups))], false
+}
+
+func (m *model) hangs(id ID) bool {
+	running := m.running(id)
+	hopeful := slices.DeleteFunc(slices.Clone(running),
+		func(w *modelWorker) bool { return !m.progressing(w) })
+	wait := m.cfg.Lease
+	for range len(hopeful) - 1 {
+		wait *= 10
+	}
+	if took := slices.Sorted(slices.Values(m.took[id.Phase])); len(took) > 0 {
+		wait = max(wait, time.Duration(m.cfg.BackupFactor)*took[len(took)/2])
+	}
+	return len(running) > 0 &&
+		!slices.ContainsFunc(hopeful, func(w *modelWorker) bool { return w.quiet < wait })
 }
 
 func (m *model) straggles(id ID) bool {
@@ -180,7 +200,7 @@ func (m *model) ask(name, host string, n uint64, pick ID) Order {
 	if local {
 		m.stats.Local++
 	}
-	w.order, w.started, w.record = o, m.now, -1
+	w.order, w.started, w.quiet, w.record = o, m.now, 0, -1
 	return o
 }
 
@@ -196,13 +216,17 @@ func (m *model) hear(name string, o Order) *modelWorker {
 	return w
 }
 
-func (m *model) heartbeat(name string, o Order, record int64) bool {
+func (m *model) heartbeat(name string, o Order, p Progress) bool {
 	w := m.hear(name, o)
-	if w != nil {
-		w.progress, w.record = m.now, max(w.record, record-1)
-		m.tasks[o.ID].reached = max(m.tasks[o.ID].reached, w.record)
+	if w == nil {
+		return false
 	}
-	return w != nil
+	if !p.Blocked {
+		w.progress = m.now
+	}
+	w.quiet, w.record = p.Quiet, max(w.record, p.Record-1)
+	m.tasks[o.ID].reached = max(m.tasks[o.ID].reached, w.record)
+	return true
 }
 
 func (m *model) isAccepted(o Order) bool {

@@ -77,15 +77,16 @@ func (h *history) askAgain(name string) {
 }
 
 func (h *history) heartbeat(name string) {
-	o, record := h.order(name), h.r.Int64N(4)
-	h.equal(h.model.heartbeat(name, o, record),
-		h.table.Heartbeat(h.model.now, name, o.ID, o.Attempt, record), "Heartbeat")
+	quiet := []time.Duration{0, 0, 5, 10, 50, 100, 1000}[h.r.IntN(7)]
+	h.beat(name, Progress{Record: h.r.Int64N(4), Quiet: quiet})
 }
 
-func (h *history) block(name string) {
+func (h *history) block(name string) { h.beat(name, Progress{Blocked: true}) }
+
+func (h *history) beat(name string, p Progress) {
 	o := h.order(name)
-	h.equal(h.model.hear(name, o) != nil, h.table.Blocked(h.model.now, name, o.ID, o.Attempt),
-		"Blocked")
+	h.equal(h.model.heartbeat(name, o, p),
+		h.table.Heartbeat(h.model.now, name, o.ID, o.Attempt, p), "Heartbeat")
 }
 
 func (h *history) finish(name string) {

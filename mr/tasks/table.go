@@ -60,7 +60,8 @@ type execution struct {
 	worker  string
 	started time.Duration
 	backup  bool
-	record  int64 // the last input record that the worker has announced, from 0; or noRecord
+	record  int64         // the last input record that the worker has announced, from 0; or noRecord
+	quiet   time.Duration // as of the latest heartbeat; see [Progress]
 }
 
 // worker is the state of a live worker. A worker runs at most one attempt.
@@ -212,9 +213,8 @@ func (t *Table) complete(id ID, a Attempt, counters map[string]int64) {
 }
 
 // Heartbeat records that a worker is alive and running an attempt, and reports whether the attempt
-// can still be accepted. record is 0, except in a careful attempt (see [Order]): there it is 1
-// plus the number of the input record that the worker will use next.
-func (t *Table) Heartbeat(now time.Duration, name string, id ID, a Attempt, record int64) bool {
+// can still be accepted.
+func (t *Table) Heartbeat(now time.Duration, name string, id ID, a Attempt, p Progress) bool {
 	if w := t.workers[name]; w != nil {
 		w.lastHeard = max(w.lastHeard, now)
 	}
@@ -222,11 +222,7 @@ func (t *Table) Heartbeat(now time.Duration, name string, id ID, a Attempt, reco
 	if e == nil || e.worker != name {
 		return false
 	}
-	if record > 0 {
-		e.record = max(e.record, record-1) // heartbeats may be reordered
-		t.task(id).reached = max(t.task(id).reached, e.record)
-	}
-	t.workers[name].lastProgress = now
+	t.noteProgress(now, id, e, p)
 	return true
 }
 

@@ -36,17 +36,17 @@ func TestRepeatedRequests(t *testing.T) {
 	require.Equal(t, first, tab.Ask(1, "a", "", 7), "the answer may have been lost")
 	second := tab.Ask(2, "a", "", 8)
 	require.NotEqual(t, first.Attempt, second.Attempt)
-	require.False(t, tab.Heartbeat(2, "a", first.ID, first.Attempt, 0),
+	require.False(t, tab.Heartbeat(2, "a", first.ID, first.Attempt, Progress{}),
 		"a new request abandons the old attempt")
 	require.Equal(t, Order{}, tab.Ask(3, "a", "", 7), "a late duplicate")
-	require.True(t, tab.Heartbeat(3, "a", second.ID, second.Attempt, 0),
+	require.True(t, tab.Heartbeat(3, "a", second.ID, second.Attempt, Progress{}),
 		"a late duplicate must not abandon the attempt")
 }
 
 func TestSilentWorkers(t *testing.T) {
 	tab := New(Config{Maps: 1, Reduces: 1, Lease: 10 * time.Second})
 	a := tab.Ask(0, "a", "", 1)
-	require.True(t, tab.Heartbeat(8*time.Second, "a", a.ID, a.Attempt, 0))
+	require.True(t, tab.Heartbeat(8*time.Second, "a", a.ID, a.Attempt, Progress{}))
 	tab.Tick(17 * time.Second)
 	require.Equal(t, Wait, tab.Ask(17*time.Second, "b", "", 1).Action)
 	tab.Tick(18 * time.Second)
@@ -107,8 +107,9 @@ func TestDeathsAtARecord(t *testing.T) {
 		o := tab.Ask(now, name, "", 1)
 		require.Equal(t, n > 0, o.Careful)
 		require.Empty(t, o.Skip)
-		require.True(t, tab.Heartbeat(now, name, o.ID, o.Attempt, record))
-		require.True(t, tab.Heartbeat(now, name, o.ID, o.Attempt, record/2), "a late heartbeat")
+		require.True(t, tab.Heartbeat(now, name, o.ID, o.Attempt, Progress{Record: record}))
+		require.True(t, tab.Heartbeat(now, name, o.ID, o.Attempt, Progress{Record: record / 2}),
+			"a late heartbeat")
 		now += time.Second
 		tab.Tick(now)
 	}
@@ -234,7 +235,7 @@ func TestNonsense(t *testing.T) {
 	tab := New(Config{Maps: 1, Reduces: 1})
 	for _, id := range []ID{{Map, -1}, {Map, 1}, {Reduce, 7}, {Phase(9), 0}, {Phase(-1), 0}} {
 		require.False(t, tab.Finish(0, id, 1, nil))
-		require.False(t, tab.Heartbeat(0, "nobody", id, 1, 0))
+		require.False(t, tab.Heartbeat(0, "nobody", id, 1, Progress{}))
 		tab.Fail(0, id, 1, Failure{Kind: Lost, Lost: []Input{{-5, 0}, {99, 1}}})
 		tab.Redo(id, 1, "")
 	}
@@ -280,7 +281,7 @@ func TestRecordThatOnceWasPassedTakesMoreDeaths(t *testing.T) {
 	for _, announced := range []int64{0, 3, 2, 2, 2, 2} {
 		o := tab.Ask(0, "a", "", 1)
 		require.Empty(t, o.Skip)
-		tab.Heartbeat(0, "a", o.ID, o.Attempt, announced)
+		tab.Heartbeat(0, "a", o.ID, o.Attempt, Progress{Record: announced})
 		tab.WorkerDied("a")
 	}
 	require.Equal(t, []int64{1}, tab.Ask(0, "a", "", 1).Skip)

@@ -46,7 +46,7 @@ type Config struct {
 	Lease        time.Duration // a worker silent for this long is presumed dead; default 10 s
 	BackupFactor float64       // back up a task that runs this many times the median; default 3
 	BackupAfter  time.Duration // but never before the task has run this long; default 1 s
-	NoBackups    bool          // disables backups, except for workers that are stalled
+	NoBackups    bool          // disables backups, except of tasks that seem to hang
 	MaxFailures  int           // failures of one task that fail the job; default 4
 	Patience     time.Duration // fail the job if nobody can write for this long; default 3 leases
 

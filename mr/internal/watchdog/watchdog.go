@@ -1,12 +1,15 @@
-// Package diskwatch tells a worker that its disk hangs. A worker's heartbeats go on while its task
-// is blocked in a file operation. They must say so, or the worker would keep the task forever.
+// Package watchdog tells a worker that its task hangs. A worker's heartbeats go on while its task
+// is blocked, in a file operation or in a function of the job. They must say so, or the worker
+// would keep the task forever.
 //
-// The worker does all its file operations through a [Watch], and calls [Watch.Blocked] before each
-// heartbeat.
-package diskwatch
+// The worker does all its file operations through a [Watch], and calls [Watch.Advance] for its
+// other steps. Before each heartbeat, it calls [Watch.Blocked] and [Watch.Quiet].
+package watchdog
 
 import (
+	"sync"
 	"sync/atomic"
+	"time"
 
 	"6.824/mr/store"
 )
@@ -15,18 +18,41 @@ import (
 // use.
 type Watch struct {
 	begun, ended atomic.Int64
+	advanced     atomic.Bool // there was a step since the latest call of Quiet
 
-	// These belong to the caller of Blocked. Operations are numbered from 1.
-	previous int64 // the latest operation that a call found in progress
-	reported int64 // the latest operation that was reported as blocked
+	mu         sync.Mutex
+	previous   int64     // the latest operation, from 1, that Blocked found in progress
+	reported   int64     // the latest operation that was reported as blocked
+	quietSince time.Time // when Quiet last found a new step
+}
+
+// Advance records a step of the task, such as a record or an emitted pair. Each read or write of
+// a file is a step, too.
+func (w *Watch) Advance() {
+	if !w.advanced.Load() { // far cheaper than a store, and this runs for every pair
+		w.advanced.Store(true)
+	}
+}
+
+// Quiet returns how long the task has gone without a step. It is too low by up to the time between
+// two calls.
+func (w *Watch) Quiet() time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if advanced := w.advanced.Swap(false); advanced || w.quietSince.IsZero() {
+		w.quietSince = time.Now()
+	}
+	return time.Since(w.quietSince)
 }
 
 // Store returns s with its operations counted, including those on the files that it opens.
 func (w *Watch) Store(s store.Store) store.Store { return watchedStore{s, w} }
 
 // Blocked reports whether one operation has been in progress since the previous call of Blocked,
-// and whether this is the first report of that operation. Only one goroutine may call it.
+// and whether this is the first report of that operation.
 func (w *Watch) Blocked() (blocked, first bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	n := w.begun.Load()
 	if n <= w.ended.Load() {
 		return false, false
@@ -97,6 +123,7 @@ type watchedSource struct {
 
 func (f watchedSource) ReadAt(b []byte, offset int64) (int, error) {
 	defer f.watch.begin().end()
+	f.watch.Advance()
 	return f.Source.ReadAt(b, offset)
 }
 
@@ -107,6 +134,7 @@ type watchedSink struct {
 
 func (f watchedSink) Write(b []byte) (int, error) {
 	defer f.watch.begin().end()
+	f.watch.Advance()
 	return f.Sink.Write(b)
 }
 

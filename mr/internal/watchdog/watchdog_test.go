@@ -1,8 +1,10 @@
-package diskwatch
+package watchdog
 
 import (
 	"errors"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -63,4 +65,25 @@ func TestOperationIsBlockedFromTheSecondLookUntilItEnds(t *testing.T) {
 			}
 		}
 	}
+}
+
+// A careful attempt keeps trying to create or rename its marker, even while Map hangs.
+func TestOnlyStepsReadsAndWritesEndTheQuiet(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var w Watch
+		s := w.Store(disk(func() error { return nil }))
+		source, _ := s.Open("f")
+		sink, _ := s.Create("f")
+		require.Zero(t, w.Quiet())
+		for _, step := range []func(){
+			w.Advance, func() { source.ReadAt(nil, 0) }, func() { sink.Write(nil) },
+		} {
+			time.Sleep(time.Minute)
+			s.Create("marker")
+			s.Rename("marker", "marker.idle")
+			require.Equal(t, time.Minute, w.Quiet())
+			step()
+			require.Zero(t, w.Quiet())
+		}
+	})
 }
