@@ -53,14 +53,28 @@ func (g *guard) checkRead(to service.Addressee, r *result, err error) error {
 	return err
 }
 
-// configToFetch prepares the query for the configuration to log after v, and returns its number.
-func (g *guard) configToFetch(v *view) int {
+// fetch is configureEntry for a group that is not halted, from a controller that the group can
+// trust.
+func (g *guard) fetch(v *view, num int) (op, error) {
+	if g.halted(v) {
+		g.commitEarlierEntries() // one of them may be the end of the halt
+		return op{}, errHalted
+	}
 	g.ctrler.Expect(v.ctrler) // a group without a configuration belongs to no controller yet
 	if v.lacksController() {
-		return v.config.Num
+		num = v.config.Num
 	}
-	return v.config.Num + 1
+	entry, err := g.configureEntry(g.pinnedCtrler(), num)
+	if errors.Is(err, errUpToDate) {
+		g.emptyPolls.Add(1)
+	}
+	if err == nil {
+		err = g.approve(&entry)
+	}
+	return entry, err
 }
+
+var errHalted = errors.New("the group is halted")
 
 // lacksController reports whether the group has its configuration from entries of an earlier
 // version, which name no controller. The group then logs that configuration again, in order to add
@@ -94,17 +108,30 @@ func equalConfigs(a, b shardctrler.Config) bool {
 		maps.EqualFunc(a.Groups, b.Groups, slices.Equal)
 }
 
-// adoptionFailed logs why the group has adopted no configuration, if that needs an operator.
-func (g *guard) adoptionFailed(err error) {
+// notAdopted runs whenever a server has adopted no configuration. It logs the reason if that needs
+// an operator, and reviews the group's standing from time to time.
+func (g *guard) notAdopted(err error) {
 	if errors.Is(err, ErrWrongCluster) || errors.Is(err, rsm.ErrTooLarge) {
 		g.logOnce("shardkv: can't follow the controller", err)
 	}
+	g.reviewIfDue()
 }
 
 // maySend reports whether the Leaving shards of v may be sent. Those of a configuration that other
 // disks have finished may not: they are empty or outdated.
 func (g *guard) maySend(v *view) bool {
 	return !g.halted(v) && v.config.Num > min(v.excused, g.recorded.Load().Done)
+}
+
+// receive is ShardKV.receive, unless the piece must be refused.
+func (g *guard) receive(latest *view, args *installArgs, reply *installReply) {
+	v := *latest
+	if g.refusesPiece(&v, args, reply) {
+		return
+	}
+	g.ignoreOtherCopy(&v, args)
+	g.ShardKV.receive(&v, args, reply)
+	g.confirmCopy(args, reply)
 }
 
 // refusesPiece reports whether this server must neither take nor confirm a piece. If so, it puts
@@ -150,12 +177,12 @@ func (g *guard) confirmCopy(args *installArgs, reply *installReply) {
 // copyRefused ends a transfer whose recipient has another copy of the shard. This group keeps its
 // own, which may be the better one, unless the operator has accepted its loss.
 func (g *guard) copyRefused(t *transfer) (next cursor, err error) {
-	if t.num <= g.view.Load().excused {
+	if t.view.config.Num <= g.view.Load().excused {
 		return cursor{End: true}, nil
 	}
 	// A deposed leader is refused, too, if its successor has sent the shard again since.
-	if g.rsm.Read(t.ctx, func() {}) == nil && !t.obsolete() {
-		g.refusedAt.Store(int64(t.num))
+	if g.rsm.Read(t.ctx, func() {}) == nil && !t.obsolete() && !t.halted() {
+		g.refusedAt.Store(int64(t.view.config.Num))
 		g.logOnce("shardkv: the group can't hand over a shard", errOtherCopy)
 		g.pause(reviewInterval)
 	}

@@ -1,8 +1,6 @@
 package shardkv
 
 import (
-	"bytes"
-	"io"
 	"sync/atomic"
 
 	"6.824/kvraft/store"
@@ -17,8 +15,10 @@ const (
 
 // guardedMachine wraps a machine with the replicated part of the guard. It sees each entry first,
 // and passes it on unchanged unless an operator has made a mistake.
-type guardedMachine struct {
-	machine
+type guardedMachine struct{ machine }
+
+// guardRecord is the replicated state of the guard.
+type guardRecord struct {
 	guardState
 	// steps is 1 plus the number of entries that Apply has executed. Old disks have fewer steps
 	// than the group has reported.
@@ -126,35 +126,14 @@ func (m *guardedMachine) recreate(i, num int) {
 	}
 }
 
-// Capture implements rsm.Machine.
-func (m *guardedMachine) Capture() func() ([]byte, error) {
-	write := m.Stream()
-	return func() ([]byte, error) {
-		var b bytes.Buffer
-		err := write(&b)
-		return b.Bytes(), err
-	}
+// saveTo adds the record to a snapshot.
+func (r *guardRecord) saveTo(s *stored) {
+	s.Ctrler, s.Excused, s.Stamp, s.Receipts = r.ctrler, r.excused, r.stamp, r.receipts
+	s.Steps = r.steps.Load()
 }
 
-// Stream implements rsm.Streamer.
-func (m *guardedMachine) Stream() func(io.Writer) error {
-	s, shards := m.capture()
-	s.Ctrler, s.Excused, s.Stamp, s.Receipts = m.ctrler, m.excused, m.stamp, m.receipts
-	s.Steps = m.steps.Load()
-	return func(w io.Writer) error { return s.encode(w, shards) }
-}
-
-// Restore implements rsm.Machine.
-func (m *guardedMachine) Restore(b []byte) error {
-	var s stored
-	if err := storedCodec.Decode(b, &s); err != nil {
-		return err
-	}
-	if err := m.restore(s); err != nil {
-		return err
-	}
-	m.guardState, m.finishUpgrade = guardState{s.Ctrler, s.Excused, s.Stamp, s.Receipts}, nil
-	m.steps.Store(max(s.Steps, 1))
-	m.publish(m.view())
-	return nil
+// loadFrom replaces the record with that of a snapshot.
+func (r *guardRecord) loadFrom(s *stored) {
+	r.guardState, r.finishUpgrade = guardState{s.Ctrler, s.Excused, s.Stamp, s.Receipts}, nil
+	r.steps.Store(max(s.Steps, 1))
 }

@@ -1,31 +1,60 @@
 package shardkv
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
 	"6.824/labrpc"
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/clerk"
+	"6.824/raft/rsm/service"
 )
 
 // tuning is what a transfer learns about its link and its recipient. With it, the transfer chooses
 // the size of its pieces, and copes with a recipient that is slow or at new addresses.
 type tuning struct {
-	pieceSize int           // for the next piece, in bytes
-	sizeLimit int           // maxPiece, or less if the recipient's log refuses such entries
-	roundTrip time.Duration // the shortest time that a piece has taken
+	size      int           // of the next piece, in bytes; 0 means minPiece
+	sizeLimit int           // 0 means maxPiece; it is less if the recipient's log refuses such entries
+	roundTrip time.Duration // the shortest time that a piece has taken; 0 before the first
 
 	notReady      int // replies that the recipient has not adopted the configuration
 	failures      int // failed attempts to reach the recipient
 	failedLookups int // queries for the recipient's servers that the controller has not answered
 }
 
-var untuned = tuning{pieceSize: minPiece, sizeLimit: maxPiece, roundTrip: math.MaxInt64}
+func (t *tuning) pieceSize() int { return cmp.Or(t.size, minPiece) }
+
+// call calls Install. It finds the recipient's leader, and repeats the call if the request or the
+// reply is lost. If the piece is worth another attempt, with another size or at other servers, the
+// reply asks for the same piece again.
+func (t *transfer) call(args *installArgs) (installReply, error) {
+	if t.halted() {
+		return installReply{}, errObsolete
+	}
+	args.To = service.Addressee{Cluster: t.view.ctrler, Group: t.gid}
+	args.From = origin{t.kv.gid, t.view.stamp}
+	q := clerk.Request{Method: "ShardKV.Install", Args: args, Size: t.pieceSize(), GiveUp: t.giveUp}
+	ctx, began := clerk.WithRetryUntilRepaired(t.ctx), time.Now()
+	reply, _, err := clerk.Ask[installReply](ctx, t.kv.groups.of(t.gid, t.names), q)
+	switch {
+	case err != nil:
+		return installReply{Err: OK, Next: args.Piece.From}, t.prepareRetry(err)
+	case reply.Err == OK:
+		t.adaptSize(time.Since(began))
+	case reply.Err == errNotThisCopy:
+		next, err := t.kv.guard.copyRefused(t)
+		return installReply{Err: OK, Next: next}, err
+	default:
+		t.noteNotReady()
+	}
+	return *reply, nil
+}
+
+func (t *transfer) halted() bool { return t.kv.guard.halted(t.kv.view.Load()) }
 
 // The size of a piece, in bytes, adapts to the link: it doubles if the last piece took less than
 // fastTransfer beyond the round trip, and halves if it took more than slowTransfer.
@@ -38,30 +67,31 @@ const (
 
 // adaptSize sets the size of the next piece from the time that the last piece took.
 func (t *transfer) adaptSize(took time.Duration) {
-	t.roundTrip = min(t.roundTrip, took)
-	size := t.pieceSize
+	t.roundTrip = min(cmp.Or(t.roundTrip, took), took)
+	size := t.pieceSize()
 	switch {
 	case took-t.roundTrip < fastTransfer:
 		size *= 2
 	case took-t.roundTrip > slowTransfer:
 		size = max(size/2, minPiece)
 	}
-	t.pieceSize = min(size, t.sizeLimit)
+	t.size = min(size, cmp.Or(t.sizeLimit, maxPiece))
 }
 
 // prepareRetry takes the error of a piece. It returns nil if the piece is worth another attempt,
 // with another size or at other servers.
 func (t *transfer) prepareRetry(err error) error {
+	tooLarge := errors.Is(err, rsm.ErrTooLarge) || errors.Is(err, labrpc.ErrNotSent)
 	switch {
 	case errors.Is(err, clerk.ErrNoAnswer): // see giveUp
-	case (errors.Is(err, rsm.ErrTooLarge) || errors.Is(err, labrpc.ErrNotSent)) && t.pieceSize > 1:
-		t.sizeLimit = t.pieceSize / 2
-		t.pieceSize = t.sizeLimit
+	case tooLarge && t.pieceSize() > 1:
+		t.sizeLimit = t.pieceSize() / 2
+		t.size = t.sizeLimit
 	case errors.Is(err, clerk.ErrRefused):
-		t.kv.logOnce(fmt.Sprintf("shardkv: group %d refuses shard %d", t.to.Group, t.shard), err)
+		t.kv.logOnce(fmt.Sprintf("shardkv: group %d refuses shard %d", t.gid, t.shard), err)
 		t.kv.pause(pollInterval)
 		t.noteFailure()
-		t.pieceSize, t.sizeLimit = minPiece, maxPiece
+		t.size, t.sizeLimit = minPiece, maxPiece
 	default:
 		return err
 	}
@@ -71,7 +101,7 @@ func (t *transfer) prepareRetry(err error) error {
 // giveUp is called when a round of calls to all of the recipient's servers has failed. It reports
 // whether to stop calling those servers.
 func (t *transfer) giveUp() bool {
-	if t.obsolete() {
+	if t.obsolete() || t.halted() {
 		return true
 	}
 	before := t.names
@@ -106,7 +136,7 @@ const lookupTimeout = 200 * time.Millisecond
 func (t *transfer) lookUpServers() {
 	ctx, cancel := context.WithTimeout(t.kv.ctx, lookupTimeout<<min(t.failedLookups/4, 4))
 	defer cancel()
-	names, err := t.kv.ctrler.Locate(ctx, t.to.Group)
+	names, err := t.kv.ctrler.Locate(ctx, t.gid)
 	if err != nil {
 		t.failedLookups++
 	}

@@ -232,16 +232,22 @@ func TestControllerHearsOnlyOfAChangeThatHasSucceeded(t *testing.T) {
 	})
 }
 
+func TestOnlyTheLoggedControllerMayAnswer(t *testing.T) {
+	withRig(t, 1, func(r *rig) {
+		r.change(func(m *guardedMachine) { m.ctrler = rigCtrler + 1 })
+		require.EqualValues(r, rigCtrler+1, r.kv.ctrler.Cluster())
+	})
+}
+
 func TestViewWakesWhoeverHasWork(t *testing.T) {
 	withRig(t, 1, func(r *rig) {
 		var seen []Transition
 		var v view
-		v.ctrler, v.states = rigCtrler+1, [nShards]State{0, 1, 2, 3, 4}
+		v.states = [nShards]State{0, 1, 2, 3, 4}
 		for _, transitions := range []int64{5, 5, 7, 6} {
 			v.transitions = transitions
 			hinted(r.kv.configHint)
 			r.kv.publish(v, func(t Transition) { seen = append(seen, t) })
-			require.Equal(r, v.ctrler, r.kv.ctrler.Cluster())
 			require.True(r, hinted(r.kv.configHint))
 			for i, state := range v.states {
 				require.Equal(r, state == Leaving, hinted(r.kv.leavingHint[i]), "%v", state)

@@ -50,6 +50,8 @@ type machine struct {
 	owners  [nShards]int    // the last group that each shard was assigned to, 0 for none
 	shards  [nShards]*shard // nil if Absent
 	publish func(view)      // called whenever anything but the content of a shard changes
+
+	guardRecord // beyond the lab; only guardedMachine changes it
 }
 
 // Apply executes a committed log entry, on every server of the group. Whether the group serves a

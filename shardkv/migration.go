@@ -7,6 +7,7 @@ import (
 
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/service"
+	"6.824/shardctrler"
 )
 
 // This file has the work of a group's leader. A shard moves by three kinds of log entries, whose
@@ -34,28 +35,49 @@ const (
 
 // followConfigs adopts the configurations in order while this server leads. It runs until Kill.
 func (kv *ShardKV) followConfigs() {
-	kv.guard.start()
-	for kv.letMachineCatchUp() {
-		if kv.leads() && kv.advanceConfig(kv.view.Load()) {
+	for kv.letMachineCatchUp() { // a short pause, so that runs repeat; false after Kill
+		err := kv.adoptNext(kv.view.Load())
+		if err == nil {
 			continue // the next configuration may exist already
 		}
-		kv.guard.reviewIfDue()
+		kv.guard.notAdopted(err)
 		kv.await(kv.configHint, pollInterval)
 	}
 }
 
-// advanceConfig adopts the configuration after that of v, once all moves of v are over. It reports
-// whether it has done so.
-func (kv *ShardKV) advanceConfig(v *view) bool {
-	if !settled(v.states) || kv.guard.halted(v) {
-		kv.commitEarlierEntries() // one of them may be the end of a move, or of the halt
-		return false
+var (
+	errMoving   = errors.New("shards of the present configuration are still moving")
+	errUpToDate = errors.New("the controller has no new configuration")
+)
+
+// adoptNext asks the controller for the configuration after that of v, once all moves of v are
+// over, and logs it. It returns nil when machine.configure has run.
+func (kv *ShardKV) adoptNext(v *view) error {
+	if !kv.leads() {
+		return rsm.ErrWrongLeader
 	}
-	err := kv.adoptNext(v)
+	if !settled(v.states) {
+		kv.commitEarlierEntries() // one of them may be the end of a move
+		return errMoving
+	}
+	entry, err := kv.guard.fetch(v, v.config.Num+1) // calls configureEntry
 	if err != nil {
-		kv.guard.adoptionFailed(err)
+		return err
 	}
-	return err == nil
+	_, err = kv.rsm.Propose(kv.ctx, entry)
+	return err
+}
+
+// configureEntry asks the controller for configuration num, and returns the entry that adopts it.
+func (kv *ShardKV) configureEntry(ctrler *shardctrler.Client, num int) (op, error) {
+	next, err := ctrler.Query(kv.ctx, num)
+	if err != nil {
+		return op{}, err
+	}
+	if next.Num < num { // num does not exist, so this is the latest
+		return op{}, errUpToDate
+	}
+	return op{Kind: configure, Config: next}, nil
 }
 
 // commitEarlierEntries has Raft commit what earlier leaders have logged. Raft does that only along
@@ -65,39 +87,18 @@ func (kv *ShardKV) commitEarlierEntries() {
 	kv.rsm.Read(kv.ctx, func() {})
 }
 
-var errUpToDate = errors.New("the controller has no new configuration")
-
-// adoptNext asks the controller for the configuration after that of v, and logs it. It returns nil
-// when machine.configure has run.
-func (kv *ShardKV) adoptNext(v *view) error {
-	num := kv.guard.configToFetch(v) // v.config.Num + 1
-	next, err := kv.pinnedCtrler().Query(kv.ctx, num)
-	if err != nil {
-		return err
-	}
-	if next.Num < num { // num does not exist, so this is the latest
-		kv.emptyPolls.Add(1)
-		return errUpToDate
-	}
-	entry := op{Kind: configure, Config: next}
-	if err := kv.guard.approve(&entry); err != nil {
-		return err
-	}
-	_, err = kv.rsm.Propose(kv.ctx, entry)
-	return err
-}
-
 // handOver sends shard i to its new owner whenever the shard is Leaving and this server leads.
 // Once the new owner has the whole shard, handOver logs the deletion of this group's copy. Each
 // shard has its own goroutine for this, until Kill, so that no shard waits for another.
 func (kv *ShardKV) handOver(i int) {
-	for kv.letMachineCatchUp() { // a short pause, so that runs repeat; false after Kill
+	for kv.letMachineCatchUp() {
 		v := kv.view.Load()
 		if v.states[i] != Leaving {
 			kv.await(kv.leavingHint[i], noTimeout)
 			continue
 		}
-		if err := kv.send(v, i); err != nil {
+		sent := kv.guard.maySend(v) && kv.send(v, i) == nil
+		if !sent {
 			kv.pause(retryInterval)
 			continue
 		}
@@ -110,9 +111,6 @@ func (kv *ShardKV) handOver(i int) {
 // owner has the whole shard in its log. Each reply has the position to continue from, which skips
 // the pieces that an earlier leader has already sent.
 func (kv *ShardKV) send(v *view, i int) (err error) {
-	if !kv.guard.maySend(v) {
-		return errObsolete
-	}
 	if !kv.leads() {
 		return rsm.ErrWrongLeader
 	}
@@ -121,7 +119,7 @@ func (kv *ShardKV) send(v *view, i int) (err error) {
 		if t.obsolete() {
 			return errObsolete
 		}
-		next, err = t.deliver(v.leaving[i].cut(next, t.pieceSize))
+		next, err = t.deliver(next)
 		if err != nil {
 			return err
 		}
@@ -147,21 +145,14 @@ type installReply struct {
 	service.Answer
 }
 
-// Install is the RPC handler with which the new owner receives a piece of a shard. Unless the
-// guard refuses the piece, it leaves the work to receive.
+// Install is the RPC handler with which the new owner receives a piece of a shard.
 func (kv *ShardKV) Install(args *installArgs, reply *installReply) {
 	reply.Answer, reply.Err = service.AnswerOf(nil, kv.me, kv.rf), OK
 	if args.Shard < 0 || args.Shard >= nShards {
 		reply.Refusal = service.BadOp
 		return
 	}
-	v := *kv.view.Load()
-	if kv.guard.refusesPiece(&v, args, reply) {
-		return
-	}
-	kv.guard.ignoreOtherCopy(&v, args)
-	kv.receive(&v, args, reply)
-	kv.guard.confirmCopy(args, reply)
+	kv.guard.receive(kv.view.Load(), args, reply) // calls kv.receive
 }
 
 // receive logs a piece of a shard, and replies when machine.install has run. It does not log a

@@ -30,20 +30,37 @@ type stored struct {
 
 var storedCodec, _ = labgob.CodecFor(reflect.TypeFor[stored]())
 
-// capture returns the machine's state for [stored.encode], which runs on another goroutine while
-// the machine goes on. So the shards are copies.
-func (m *machine) capture() (s stored, shards [nShards]*shard) {
+// Capture implements rsm.Machine.
+func (m *machine) Capture() func() ([]byte, error) {
+	write := m.Stream()
+	return func() ([]byte, error) {
+		var b bytes.Buffer
+		err := write(&b)
+		return b.Bytes(), err
+	}
+}
+
+// Stream is Capture for a snapshot that need not fit into memory. The function that it returns runs
+// on another goroutine while the machine goes on, so that gets copies of the shards.
+func (m *machine) Stream() func(io.Writer) error {
+	var shards [nShards]*shard
 	for i, sh := range m.shards {
 		if sh != nil {
 			shards[i] = sh.copy()
 		}
 	}
-	return stored{Config: m.config, Owners: m.owners, States: m.states, Arrived: m.arrived,
-		Moves: m.transitions}, shards
+	s := stored{Config: m.config, Owners: m.owners, States: m.states, Arrived: m.arrived,
+		Moves: m.transitions}
+	m.guardRecord.saveTo(&s)
+	return func(w io.Writer) error { return s.encode(w, shards) }
 }
 
-// restore replaces the machine's state with that of a snapshot. If it fails, it changes nothing.
-func (m *machine) restore(s stored) error {
+// Restore replaces the machine's state with that of a snapshot. If it fails, it changes nothing.
+func (m *machine) Restore(b []byte) error {
+	var s stored
+	if err := storedCodec.Decode(b, &s); err != nil {
+		return err
+	}
 	var shards [nShards]*shard
 	for i, state := range s.States {
 		if state == Absent {
@@ -56,6 +73,8 @@ func (m *machine) restore(s stored) error {
 	}
 	m.config, m.owners, m.states, m.transitions = s.Config, s.Owners, s.States, s.Moves
 	m.shards, m.arrived = shards, s.Arrived
+	m.guardRecord.loadFrom(&s)
+	m.publish(m.view())
 	return nil
 }
 

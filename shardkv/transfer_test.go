@@ -18,10 +18,10 @@ func withTransfer(t *testing.T, f func(r *rig, tr *transfer, repeat func())) {
 		r.leave()
 		tr := r.kv.newTransfer(r.view(), 0)
 		f(r, tr, func() {
-			p := pieceOf(0, 1, 1)
-			next, err := tr.deliver(p)
+			from := pieceOf(0, 1, 1).From
+			next, err := tr.deliver(from)
 			require.NoError(r, err)
-			require.Equal(r, p.From, next)
+			require.Equal(r, from, next)
 		})
 	})
 }
@@ -50,7 +50,7 @@ func TestSizeOfPiecesAdaptsToTheLink(t *testing.T) {
 			{-slowTransfer - 1, 16}, {0, 8},
 		} {
 			tr.adaptSize(roundTrip + c.beyond)
-			require.Equal(r, c.size*minPiece, tr.pieceSize, "%v", i)
+			require.Equal(r, c.size*minPiece, tr.pieceSize(), "%v", i)
 		}
 	})
 }
@@ -60,15 +60,15 @@ func TestPiecesShrinkUntilTheyFitIntoTheLog(t *testing.T) {
 		for size := minPiece / 2; size > 0; size /= 2 {
 			r.refuseInstalls(service.TooLarge)
 			require.Zero(r, took(repeat))
-			require.Equal(r, size, tr.pieceSize)
+			require.Equal(r, size, tr.pieceSize())
 			r.fail()
-			_, err := tr.deliver(piece{})
+			_, err := tr.deliver(cursor{})
 			require.NoError(r, err)
-			require.Equal(r, size, tr.pieceSize, "it has grown again")
+			require.Equal(r, size, tr.pieceSize(), "it has grown again")
 		}
 		r.refuseInstalls(service.TooLarge)
 		require.Equal(r, pollInterval, took(repeat))
-		require.Equal(r, []int{minPiece, maxPiece}, []int{tr.pieceSize, tr.sizeLimit})
+		require.Equal(r, []int{minPiece, maxPiece}, []int{tr.pieceSize(), tr.sizeLimit})
 		require.Len(r, r.logs, 1)
 	})
 }

@@ -27,7 +27,6 @@ func (m *machine) view() view {
 // publish makes the machine's new view visible to the other goroutines, and wakes those that may
 // have work. observe may be nil.
 func (kv *ShardKV) publish(v view, observe func(Transition)) {
-	kv.ctrler.Expect(v.ctrler) // no other controller may answer this group
 	previous := kv.view.Swap(&v)
 	if observe != nil && v.transitions != previous.transitions {
 		observe(Transition{kv.gid, v.transitions, v.config.Num, v.states})
