@@ -14,9 +14,14 @@ type Clerk struct {
 	id, seq int64
 }
 
-// MakeClerk creates a client. It draws the client's id from r, so no other client may have the
-// same source.
-func MakeClerk(servers []*labrpc.ClientEnd, r *rand.Rand) *Clerk {
+// MakeClerk creates a client. It is the course's constructor.
+func MakeClerk(servers []*labrpc.ClientEnd) *Clerk {
+	return &Clerk{servers: servers, id: rand.Int64()}
+}
+
+// MakeSimulatedClerk is MakeClerk for a run that must repeat. It draws the client's id from r, so
+// no other client may have the same source.
+func MakeSimulatedClerk(servers []*labrpc.ClientEnd, r *rand.Rand) *Clerk {
 	return &Clerk{servers: servers, id: r.Int64()}
 }
 

@@ -65,10 +65,15 @@ type waiter struct {
 	reply       chan Reply // buffered, so that apply never blocks
 }
 
-// StartServer starts a server, as the course's StartKVServer does. The last three arguments are
-// for the simulator: r and pace go to the Raft, and the server calls gate before it applies a
-// message.
-func StartServer(peers []*labrpc.ClientEnd, me int, persister *raft.Persister, maxraftstate int,
+// StartKVServer starts a server. It is the course's constructor.
+func StartKVServer(peers []*labrpc.ClientEnd, me int, persister *raft.Persister,
+	maxraftstate int) *Server {
+	return StartSimulated(peers, me, persister, maxraftstate, tinyraft.NewRand(), func() {})
+}
+
+// StartSimulated is StartKVServer for a run that must repeat: r and pace go to the Raft, and the
+// server calls gate before it applies a message.
+func StartSimulated(peers []*labrpc.ClientEnd, me int, persister *raft.Persister, maxraftstate int,
 	r *rand.Rand, gate func(), pace ...tinyraft.Pace) *Server {
 	kv := &Server{
 		persister: persister, limit: maxraftstate, quit: make(chan struct{}),
@@ -76,7 +81,7 @@ func StartServer(peers []*labrpc.ClientEnd, me int, persister *raft.Persister, m
 	}
 	kv.load(persister.ReadSnapshot())
 	applyCh := make(chan raft.ApplyMsg)
-	kv.rf = tinyraft.Make(peers, me, persister, applyCh, r, pace...)
+	kv.rf = tinyraft.MakeSimulated(peers, me, persister, applyCh, r, pace...)
 	go kv.applier(applyCh, gate)
 	return kv
 }

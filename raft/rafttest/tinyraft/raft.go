@@ -72,10 +72,19 @@ type Raft struct {
 	snapshotSentAt []time.Time // when the peer was last sent a snapshot
 }
 
-// Make starts a peer. The peer draws its election timeouts from r, which nobody else may use. An
-// optional pace replaces the default timeouts.
-func Make(peers []*labrpc.ClientEnd, me int, persister *raft.Persister, applyCh chan raft.ApplyMsg,
-	r *rand.Rand, pace ...Pace) *Raft {
+// Make starts a peer. It is the course's constructor.
+func Make(peers []*labrpc.ClientEnd, me int, persister *raft.Persister,
+	applyCh chan raft.ApplyMsg) *Raft {
+	return MakeSimulated(peers, me, persister, applyCh, NewRand())
+}
+
+// NewRand returns a source of random numbers that differs from call to call.
+func NewRand() *rand.Rand { return rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())) }
+
+// MakeSimulated is Make for a run that must repeat. The peer draws its election timeouts from r,
+// which nobody else may use. An optional pace replaces the default timeouts.
+func MakeSimulated(peers []*labrpc.ClientEnd, me int, persister *raft.Persister,
+	applyCh chan raft.ApplyMsg, r *rand.Rand, pace ...Pace) *Raft {
 	rf := &Raft{peers: peers, me: me, persister: persister, applyCh: applyCh, rand: r,
 		pace: defaultPace, votedFor: -1}
 	if len(pace) > 0 {

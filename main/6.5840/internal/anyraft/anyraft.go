@@ -21,7 +21,7 @@ type Raft struct {
 func Make(p rsmtest.Peer, applyCh chan raftapi.ApplyMsg) *Raft {
 	ch := make(chan raftapi.ApplyMsg)
 	go relay(ch, applyCh, p.Process.Done())
-	return &Raft{tinyraft.Make(p.Ends, p.Me, p.Persister, ch, p.Rand()), p.Persister}
+	return &Raft{tinyraft.MakeSimulated(p.Ends, p.Me, p.Persister, ch, p.Rand()), p.Persister}
 }
 
 // PersistBytes returns the size of the persisted log and state.

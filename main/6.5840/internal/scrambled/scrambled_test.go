@@ -146,19 +146,19 @@ func raftSuite(s *scrambler) *labtest.Suite {
 				p.ApplyCh <- scrambled(s, m)
 			}
 		}()
-		return &Raft{tinyraft.Make(p.Ends, p.Me, p.Persister, applyCh, p.Rand()), s}
+		return &Raft{tinyraft.MakeSimulated(p.Ends, p.Me, p.Persister, applyCh, p.Rand()), s}
 	}})
 }
 
 func storeSuite(s *scrambler) *labtest.Suite {
 	return kvtest.Suite(kvtest.Implementation{
 		Server: func(p kvtest.Peer) kvtest.Server {
-			kv := tinykv.StartServer(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.Rand(), p.Gate)
+			kv := tinykv.StartSimulated(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.Rand(), p.Gate)
 			p.Serve(kv, kv.Raft())
 			return kv
 		},
 		Clerk: func(d kvtest.Dialer) kvtest.Clerk {
-			return storeClerk{tinykv.MakeClerk(d.Ends, d.Rand), s}
+			return storeClerk{tinykv.MakeSimulatedClerk(d.Ends, d.Rand), s}
 		},
 	})
 }
@@ -166,7 +166,7 @@ func storeSuite(s *scrambler) *labtest.Suite {
 func ctrlerSuite(s *scrambler) *labtest.Suite {
 	return ctrltest.Suite(ctrltest.Implementation[tinyctrler.Config]{
 		Server: func(p ctrltest.Peer) ctrltest.Server {
-			sc := tinyctrler.StartServer(p.Ends, p.Me, p.Persister, p.Rand(), p.Gate)
+			sc := tinyctrler.StartSimulated(p.Ends, p.Me, p.Persister, p.Rand(), p.Gate)
 			p.Serve(sc, sc.Raft())
 			return sc
 		},
@@ -179,7 +179,7 @@ func ctrlerSuite(s *scrambler) *labtest.Suite {
 func shardSuite(s *scrambler) *labtest.Suite {
 	return shardtest.Suite(shardtest.Implementation{
 		Server: func(p shardtest.Peer) shardtest.Server {
-			kv := tinyshard.Start(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.GID, p.Ctrlers,
+			kv := tinyshard.StartSimulated(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.GID, p.Ctrlers,
 				p.Dial, p.Gate)
 			p.Serve(kv, kv.Raft())
 			return kv

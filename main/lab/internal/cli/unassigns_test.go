@@ -13,9 +13,8 @@ import (
 
 // asInTheSkeleton gives the small controller the skeleton's package, signature and Raft.
 var asInTheSkeleton = strings.NewReplacer("package tinyctrler", "package shardctrler",
-	`"math/rand/v2"`, "", `"6.824/raft/rafttest/tinyraft"`, "",
-	"r *rand.Rand,", "", "gate func(), pace ...tinyraft.Pace", "", ", r, pace...", "",
-	"applier(applyCh, gate)", "applier(applyCh, func() {})", "tinyraft.", "raft.")
+	`"6.824/raft/rafttest/tinyraft"`, "", "tinyraft.NewRand()", "nil", ", pace ...tinyraft.Pace", "",
+	"tinyraft.MakeSimulated", "raft.Make", ", r, pace...", "", "tinyraft.", "raft.")
 
 // The assignment, unlike the course, says whose the shards are when the last group has left. A
 // grade checks that, although it does not use the module's test.

@@ -38,16 +38,13 @@ func adopt(t *testing.T, dir, pkg, from string, files ...string) {
 func addShards(t *testing.T, dir string) string {
 	adopt(t, dir, "shardctrler", "shardctrler/ctrltest/tinyctrler", "server.go", "clerk.go")
 	change(t, dir, "shardctrler/server.go", "package tinyctrler", "package shardctrler",
-		`"math/rand/v2"`, "", `"6.824/raft/rafttest/tinyraft"`, "",
-		", r *rand.Rand,\n\tgate func(), pace ...tinyraft.Pace", "", "applier(applyCh, gate)",
-		"applier(applyCh, func() {})", "tinyraft.Make(", "raft.Make(", ", r, pace...", "",
+		`"6.824/raft/rafttest/tinyraft"`, "", "tinyraft.NewRand()", "nil",
+		", pace ...tinyraft.Pace", "", "tinyraft.MakeSimulated(", "raft.Make(", ", r, pace...", "",
 		"*tinyraft.Raft", "*raft.Raft", "*tinyraft.Raft", "*raft.Raft")
 	change(t, dir, "shardctrler/clerk.go", "package tinyctrler", "package shardctrler")
 
 	adopt(t, dir, "shardkv", "shardkv/shardtest/tinyshard", "server.go", "clerk.go")
-	change(t, dir, "shardkv/server.go", "func Start(", "func StartServer(",
-		", gate func(), change ...func(*raft.Config)", "", ", change...", "",
-		"applier(applyCh, gate)", "applier(applyCh, func() {})")
+	change(t, dir, "shardkv/server.go", ", change ...func(*raft.Config)", "", ", change...", "")
 	change(t, dir, "shardkv/clerk.go", `"context"`, `"math/rand"`,
 		"shardctrler.Client", "shardctrler.Clerk", "NewClient", "MakeClerk",
 		"ck.ctrler.UniqueID(context.Background())", "rand.Int63(), nil",

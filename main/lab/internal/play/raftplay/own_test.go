@@ -24,7 +24,7 @@ import (
 func tinyEngine(t *testing.T) *play.Engine {
 	start, err := NewStudentLab(func(peers []*labrpc.ClientEnd, me int, persister *raft.Persister,
 		applyCh chan raft.ApplyMsg) *tinyraft.Raft {
-		return tinyraft.Make(peers, me, persister, applyCh, sim.Calling().Rand("raft"))
+		return tinyraft.MakeSimulated(peers, me, persister, applyCh, sim.Calling().Rand("raft"))
 	}, Roles{{"follower", 0}, {"candidate", 1}, {"leader", 2}})
 	require.NoError(t, err)
 	e := NewStudentEngine(t, start)
