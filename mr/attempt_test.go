@@ -64,7 +64,8 @@ func TestReportsAreExact(t *testing.T) {
 						"intermediate bytes": int64(len(s.disk.files[mapOutput]))}},
 				{Worker: "w", Job: "j", ID: s.orders[1].Order.ID, Attempt: 9, OK: true,
 					Counters: map[string]int64{"reduce keys": 3, "records skipped": 1},
-					Output:   Checksum{8, crc32.Checksum([]byte(text), castagnoli)}},
+					Output: Checksum{Bytes: 8,
+						Sum: crc32.Checksum([]byte(text), crc32.MakeTable(crc32.Castagnoli))}},
 			}, s.reports)
 			var announced []int64
 			for _, beat := range s.beats {

@@ -164,7 +164,7 @@ func TestBatchIsHandledAsAWhole(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newByHand(t, nil, true)
 		pauses := make(pausingHost, 1)
-		h.config.Machine = pauses
+		h.config.Host = pauses
 		h.mustStart().complete(2)
 		r := h.next("a")
 		synctest.Wait()
@@ -352,6 +352,6 @@ func TestManyWorkersAreListedAfterEachTick(t *testing.T) {
 			c.Ask(&AskArgs{Version: Version, Worker: fmt.Sprint(i), N: 1}, &AskReply{})
 		}
 		time.Sleep(c.cfg.Tasks.Lease / 4)
-		require.Len(t, c.snapshot().Workers, workers)
+		require.Len(t, c.status.get().Workers, workers)
 	})
 }

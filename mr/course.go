@@ -43,7 +43,8 @@ func MakeCoordinator(files []string, nReduce int) *Coordinator {
 	c, err := makeCoordinator(files, nReduce)
 	if err != nil {
 		slog.Error("can't start a coordinator", "err", err)
-		return &Coordinator{published: snapshot{Over: true, Err: err}}
+		c = new(Coordinator)
+		c.outcome.Store(&outcome{err: err})
 	}
 	return c
 }

@@ -37,12 +37,11 @@ func (c *Coordinator) Miscounted() error {
 	switch {
 	case s.Done != s.Total, s.Running != [2]int{}:
 		return fmt.Errorf("of %v tasks, %v are done and %v are running", s.Total, s.Done, s.Running)
-	case len(c.committed) != c.cfg.Reduces, len(c.uncommitted) > 0:
+	case len(c.committed) != c.cfg.Reduces, len(c.postponed.outputs) > 0:
 		return fmt.Errorf("%d outputs are committed, and %d wait", len(c.committed),
-			len(c.uncommitted))
-	case len(c.checks) > 0, len(c.queued) > 0, c.readers != 0:
-		return fmt.Errorf("of %d checks, %d are queued and %d are running", len(c.checks),
-			len(c.queued), c.readers)
+			len(c.postponed.outputs))
+	case c.verifier.Len() > 0, c.verifier.Busy():
+		return fmt.Errorf("%d checks are left, or one is running", c.verifier.Len())
 	}
 	return nil
 }

@@ -9,7 +9,6 @@ import (
 	"6.824/labrpc/loop"
 	"6.824/mr/internal/fingerprint"
 	"6.824/mr/store"
-	"6.824/mr/tasks"
 )
 
 // All pieces of a file, and all attempts at a piece, must see the same version of the file. So the
@@ -20,84 +19,78 @@ import (
 // A fingerprint covers only the ends of a file. So for a file of its own machine, the coordinator
 // also checks a stamp (extra_stamps.go) before it accepts a map task, and the job's last task.
 
-// takeFingerprints takes the first fingerprint and the stamp of each input file.
-func (c *Coordinator) takeFingerprints() {
-	for _, p := range slices.Concat(c.cfg.Splits...) {
-		c.inputs[p.File] = fingerprint.Fingerprint{Size: max(p.To, c.inputs[p.File].Size)}
+// inputVersions is the coordinator's knowledge of the versions of the input files.
+type inputVersions struct {
+	splits    []Split
+	files     map[string]fingerprint.Fingerprint // by name
+	mapped    map[int][]fingerprint.Fingerprint  // by map task: what its accepted attempt has read
+	stamps    Stamps                             // of the files that are on this machine
+	undecoded map[string]bool                    // the cut files of which an earlier release has mapped plain bytes
+}
+
+// newInputVersions takes the first fingerprint and the stamp of each input file.
+func newInputVersions(splits []Split, host loop.Host) *inputVersions {
+	v := &inputVersions{splits: splits, files: map[string]fingerprint.Fingerprint{},
+		mapped: map[int][]fingerprint.Fingerprint{}, undecoded: map[string]bool{}}
+	for _, p := range slices.Concat(splits...) {
+		v.files[p.File] = fingerprint.Fingerprint{Size: max(p.To, v.files[p.File].Size)}
 	}
-	if c.cfg.Machine != loop.Real { // a simulation must not depend on this machine's files
-		return
+	if host == loop.Real { // a simulation must not depend on this machine's files
+		v.stamps = Stamp(filesOf(splits))
 	}
-	c.stamps = Stamp(filesOf(c.cfg.Splits))
-	for name, s := range c.stamps.byPath {
-		c.inputs[name] = s.print
+	for name, s := range v.stamps.byPath {
+		v.files[name] = s.print
 	}
+	return v
 }
 
 // fingerprintsOf returns the fingerprints for the pieces of a map task.
-func (c *Coordinator) fingerprintsOf(m int) (prints []fingerprint.Fingerprint) {
-	for i, p := range c.cfg.Splits[m] {
-		version := c.inputs[p.File]
-		if earlier := c.mapped[m]; earlier != nil {
+func (v *inputVersions) fingerprintsOf(m int) (prints []fingerprint.Fingerprint) {
+	for i, p := range v.splits[m] {
+		version := v.files[p.File]
+		if earlier := v.mapped[m]; earlier != nil {
 			version = earlier[i]
 		}
-		version.Undecoded = c.undecoded[p.File]
+		version.Undecoded = v.undecoded[p.File]
 		prints = append(prints, version)
 	}
 	return prints
 }
 
-// checkVersions returns a report unchanged, or turned into a failure of the job if an input has
-// changed. Only a report that is about to be accepted is checked, and recorded.
-func (c *Coordinator) checkVersions(r *ReportArgs) *ReportArgs {
-	holder := c.table.Holder(r.ID, r.Attempt)
-	valid := r.Job == c.job.ID && holder != "" && holder == r.Worker
-	if !valid || !r.OK {
-		return r
+// checkMapped records what a map task has read. It returns an error if an input has changed.
+func (v *inputVersions) checkMapped(m int, prints []fingerprint.Fingerprint) error {
+	if err := v.checkStamps(v.splits[m]); err != nil {
+		return err
 	}
-	var err error
-	if r.ID.Phase == tasks.Map {
-		if err = c.checkStamps(c.cfg.Splits[r.ID.N]); err == nil {
-			err = c.addFingerprints(r.ID.N, r.Fingerprints)
-		}
-	} else if isLast := c.table.Stats().Done[tasks.Reduce] == c.cfg.Reduces-1; isLast {
-		err = c.checkStamps(c.cfg.Splits...)
-	}
-	if err == nil {
-		return r
-	}
-	refused := *r
-	refused.OK = false
-	refused.Failure = tasks.Failure{Kind: tasks.Fatal, Record: noRecord, Reason: err.Error()}
-	return &refused
+	return v.addFingerprints(m, prints)
 }
 
 // checkStamps returns an error if a file of the splits has changed, or if its disk hangs.
-func (c *Coordinator) checkStamps(splits ...Split) error {
-	if len(c.stamps.byPath) == 0 {
+func (v *inputVersions) checkStamps(splits ...Split) error {
+	if len(v.stamps.byPath) == 0 {
 		return nil
 	}
-	return wal.Await(0, func() error { return c.stamps.check(filesOf(splits)) })
+	return wal.Await(0, func() error { return v.stamps.check(filesOf(splits)) })
 }
 
 // addFingerprints records what a map task has read. It returns an error if another task has read a
 // piece of another version of the same file.
-func (c *Coordinator) addFingerprints(m int, prints []fingerprint.Fingerprint) error {
-	if len(prints) != len(c.cfg.Splits[m]) {
+func (v *inputVersions) addFingerprints(m int, prints []fingerprint.Fingerprint) error {
+	if len(prints) != len(v.splits[m]) {
 		return nil // a user's own worker takes none
 	}
-	for i, p := range c.cfg.Splits[m] {
+	for i, p := range v.splits[m] {
 		if p.whole() {
 			continue
 		}
 		seen := fingerprint.Fingerprint{Size: prints[i].Size, Sum: prints[i].Sum,
 			Origin: fingerprint.OtherTask}
-		if first := c.inputs[p.File]; first.Origin == fingerprint.OtherTask && first != seen {
+		if first := v.files[p.File]; first.Origin == fingerprint.OtherTask && first != seen {
 			return fmt.Errorf("%s: %w", p.File, fingerprint.ErrChanged)
 		}
-		c.inputs[p.File] = seen
+		v.files[p.File] = seen
 	}
-	c.mapped[m] = prints
+	v.mapped[m] = prints
 	return nil
 }
 

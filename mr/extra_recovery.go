@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
-	"io"
 	"slices"
 
 	"6.824/mr/internal/fingerprint"
 	"6.824/mr/internal/journal"
+	"6.824/mr/internal/verify"
 	"6.824/mr/store"
 	"6.824/mr/tasks"
 )
@@ -31,6 +31,18 @@ type Journal interface {
 	Remove() error
 }
 
+// saveChanges writes the journal, if there is one. If that fails, it stops the coordinator, ends
+// the job with the reason, and reports false.
+func (c *Coordinator) saveChanges() bool {
+	err := c.writeJournal()
+	if err != nil {
+		c.Kill()
+		c.outcome.Store(&outcome{c.Result(), err})
+		c.observe(Change{What: "over", Text: err.Error()})
+	}
+	return err == nil
+}
+
 // writeJournal appends the table's changes to the journal, if there is one.
 func (c *Coordinator) writeJournal() error {
 	records := c.table.TakeRecords()
@@ -44,7 +56,7 @@ func (c *Coordinator) writeJournal() error {
 			entries[i].Output = new(journal.Checksum(sum))
 		}
 		if r.Op == tasks.OpDone && r.Phase == tasks.Map {
-			for _, p := range c.mapped[r.N] {
+			for _, p := range c.inputs.mapped[r.N] {
 				in := journal.Input{Size: p.Size, Sum: p.Sum, Mapped: p.Mapped}
 				entries[i].Inputs = append(entries[i].Inputs, in)
 			}
@@ -53,24 +65,9 @@ func (c *Coordinator) writeJournal() error {
 	return journal.Append(c.cfg.Journal, entries)
 }
 
-// restore makes the table of tasks, replays the journal into it, and cleans up after earlier
+// restore replays the entries of the journal into the table, and cleans up after earlier
 // coordinators. For a new job, there is nothing to replay.
-func (c *Coordinator) restore() error {
-	incarnation, entries, err := c.beginIncarnation()
-	if err != nil {
-		return err
-	}
-	c.takeFingerprints()
-	t := c.cfg.Tasks
-	t.Maps, t.Reduces, t.Incarnation = len(c.cfg.Splits), c.cfg.Reduces, incarnation
-	t.Hosts, t.Name, t.InRecord = c.cfg.Hosts, c.nameOf, c.mayBeInRecord
-	if t.Incarnation > 1 {
-		// If the journal is an outdated copy, an earlier coordinator had the same incarnation, and
-		// its workers and files may still exist. Number attempts from an arbitrary point, so that
-		// they don't repeat that coordinator's.
-		t.CountFrom = crc32.ChecksumIEEE(fmt.Append(nil, c.cfg.ID, c.started.UnixNano())) >> 1
-	}
-	c.table = tasks.New(t)
+func (c *Coordinator) restore(entries []journal.Entry) error {
 	if err := c.removeLeftovers(); err != nil {
 		return err
 	}
@@ -79,7 +76,7 @@ func (c *Coordinator) restore() error {
 			return fmt.Errorf("journal: %w", err)
 		}
 	}
-	if c.earlier, err = c.listOutputs(); err != nil {
+	if err := c.earlier.find(); err != nil {
 		return err
 	}
 	var waiting []output
@@ -89,22 +86,22 @@ func (c *Coordinator) restore() error {
 			waiting = append(waiting, o)
 		}
 	}
-	if len(c.earlier) == 0 {
+	if !c.earlier.inPlace() {
 		for _, o := range waiting {
 			c.commit(o, "")
 		}
 	}
 	c.replaceEarlier()
-	if incarnation > 1 {
+	if incarnation := c.cfg.Tasks.Incarnation; incarnation > 1 {
 		c.observe(Change{What: "resumed",
 			Text: fmt.Sprintf("incarnation %d, %v", incarnation, c.table.Stats().Done)})
 	}
 	return c.writeJournal()
 }
 
-// beginIncarnation reads the journal, and returns this coordinator's incarnation and the entries
+// beginIncarnation reads the journal, sets this coordinator's incarnation, and returns the entries
 // of its predecessors. A resumed job keeps the ID and the splits that it began with.
-func (c *Coordinator) beginIncarnation() (incarnation uint32, entries []journal.Entry, err error) {
+func (c *Coordinator) beginIncarnation() (entries []journal.Entry, err error) {
 	head := journal.Header{Job: c.cfg.ID, App: c.cfg.App, Reduces: c.cfg.Reduces,
 		Input: convertSplits[[]journal.Piece](c.cfg.Splits)}
 	// With another kind of journal, as in a simulation, the input may not be on this machine.
@@ -113,7 +110,7 @@ func (c *Coordinator) beginIncarnation() (incarnation uint32, entries []journal.
 	}
 	head, entries, err = journal.Begin(c.cfg.Journal, head, c.cfg.Log)
 	if err != nil {
-		return 0, nil, err
+		return nil, err
 	}
 	// A job of the first release may have divided the same files differently. Config.Hosts then
 	// describes other map tasks than the journal's.
@@ -122,7 +119,26 @@ func (c *Coordinator) beginIncarnation() (incarnation uint32, entries []journal.
 		c.cfg.Splits, c.cfg.Hosts = splits, nil
 	}
 	c.job.ID, c.job.Spec = head.Job, c.cfg.spec()
-	return head.Incarnation, entries, nil
+	c.cfg.Tasks.Incarnation = head.Incarnation
+	if head.Incarnation > 1 {
+		// If the journal is an outdated copy, an earlier coordinator had the same incarnation, and
+		// its workers and files may still exist. Number attempts from an arbitrary point, so that
+		// they don't repeat that coordinator's.
+		start := fmt.Append(nil, c.cfg.ID, c.started.UnixNano())
+		c.cfg.Tasks.CountFrom = crc32.ChecksumIEEE(start) >> 1
+	}
+	return entries, nil
+}
+
+// initExtensions sets up the extensions' state. It needs the job's ID and splits, which
+// beginIncarnation may change.
+func (c *Coordinator) initExtensions() {
+	c.inputs = newInputVersions(c.cfg.Splits, c.cfg.Host)
+	c.checksums = map[int]Checksum{}
+	c.verifier = verify.New(c.cfg.Store, c.cfg.Host,
+		func(e verify.Ended[output]) { c.loop.Post(e) })
+	c.postponed = postponedCommits{failing: map[output]bool{}}
+	c.earlier = earlierFiles{store: c.cfg.Store, job: c.job.ID}
 }
 
 // convertSplits converts splits to the journal's types, or back.
@@ -155,10 +171,10 @@ func (c *Coordinator) replay(e journal.Entry) error {
 	}
 	for _, p := range c.cfg.Splits[e.N] {
 		if isOlder := e.App == (journal.App{}); isOlder && !p.whole() {
-			c.undecoded[p.File] = true // journal.Begin has dropped the decoded pieces
+			c.inputs.undecoded[p.File] = true // journal.Begin has dropped the decoded pieces
 		}
 	}
-	return c.addFingerprints(e.N, prints)
+	return c.inputs.addFingerprints(e.N, prints)
 }
 
 // restoreOutput looks for an output that an earlier coordinator has accepted, and reports whether
@@ -166,10 +182,10 @@ func (c *Coordinator) replay(e journal.Entry) error {
 // missing, or its checksum is not the journal's, the task is re-executed.
 func (c *Coordinator) restoreOutput(o output) (waiting bool) {
 	name := c.fileOf(o)
-	sum, err := checksumOf(c.cfg.Store, name)
+	sum, err := verify.ChecksumOf(c.cfg.Store, name)
 	if waiting = !errors.Is(err, store.ErrNotExist); !waiting {
 		name = OutputFile(o.id.N)
-		sum, err = checksumOf(c.cfg.Store, name)
+		sum, err = verify.ChecksumOf(c.cfg.Store, name)
 	}
 	// A journal of version 1 has no checksums.
 	if want, known := c.checksums[o.id.N]; err == nil && known && sum != want {
@@ -182,39 +198,16 @@ func (c *Coordinator) restoreOutput(o output) (waiting bool) {
 		c.table.Redo(o.id, o.attempt, err.Error())
 		return false
 	}
-	if !waiting {
-		c.earlier = slices.DeleteFunc(c.earlier, func(other string) bool { return other == name })
-		c.settle(o, "", c.move(o)) // its name may not be durable yet
+	if waiting {
+		return true
 	}
-	return waiting
-}
-
-// checksumOf returns the checksum of a file.
-func checksumOf(s store.Store, name string) (c Checksum, err error) {
-	f, err := s.Open(name)
+	c.earlier.exclude(name)
+	err = c.move(o) // its name may not be durable yet
+	c.observeCommit(o, "", err)
 	if err != nil {
-		return c, err
+		c.postpone(o, err)
+	} else {
+		c.markCommitted(o)
 	}
-	defer f.Close()
-	_, err = io.Copy(&c, io.NewSectionReader(f, 0, f.Size()))
-	return c, err
-}
-
-// removeLeftovers removes the intermediate and temporary files of other jobs. Those jobs must have
-// been killed, because two jobs can't use one folder at the same time. Earlier output that a
-// killed job has set aside stays until this job has succeeded. If the folder has output, so does
-// one of the other files, which shows that this output may be partial.
-func (c *Coordinator) removeLeftovers() error {
-	names, err := c.cfg.Store.List("mr-")
-	keepOne := slices.ContainsFunc(names, IsOutputFile)
-	for _, name := range names {
-		m := temporaryName.FindStringSubmatch(name)
-		switch isLeftover := m != nil && m[1] != c.job.ID; {
-		case asideName.MatchString(name), isLeftover && keepOne:
-			c.aside, keepOne = append(c.aside, name), false
-		case isLeftover:
-			err = errors.Join(err, c.cfg.Store.Remove(name))
-		}
-	}
-	return err
+	return false
 }

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
-	"regexp"
+	"log/slog"
 	"slices"
 	"strings"
 
 	"6.824/labgob/wal"
+	"6.824/mr/internal/verify"
 	"6.824/mr/store"
 	"6.824/mr/tasks"
 )
@@ -19,33 +19,91 @@ import (
 // earlier files aside, commits all outputs, and removes the earlier files once the job has
 // succeeded. So the files mr-out-* are never a mix of two jobs, and no crash loses both results.
 
-// asideFile returns the name that an earlier output file has while this job replaces it.
-func (c *Coordinator) asideFile(name string) string {
-	return "mr-" + c.job.ID + ".earlier-" + strings.TrimPrefix(name, "mr-out-")
+// earlierFiles is the output of earlier jobs in the store.
+type earlierFiles struct {
+	store store.Store
+	job   string // the ID of the job that replaces them
+
+	names    []string // the files that are still in place
+	replaced []string // the former names of those that this coordinator has set aside
+	aside    []string // the files to remove once the job has succeeded
+	tryAgain bool     // the last try to replace them has failed, or has run out of time
 }
 
-// listOutputs returns the names of the output files in the store.
-func (c *Coordinator) listOutputs() ([]string, error) {
-	names, err := c.cfg.Store.List("mr-out-")
-	return slices.DeleteFunc(names, func(name string) bool { return !IsOutputFile(name) }), err
+// find takes all output files in the store for earlier ones.
+func (e *earlierFiles) find() (err error) {
+	e.names, err = listOutputs(e.store)
+	return err
+}
+
+// exclude notes that an output file is this job's own.
+func (e *earlierFiles) exclude(name string) {
+	e.names = slices.DeleteFunc(e.names, func(other string) bool { return other == name })
+}
+
+// inPlace reports whether earlier files have the names of output files.
+func (e *earlierFiles) inPlace() bool { return len(e.names) > 0 }
+
+// asideFile returns the name that an earlier output file has while this job replaces it.
+func (e *earlierFiles) asideFile(name string) string {
+	return "mr-" + e.job + ".earlier-" + strings.TrimPrefix(name, "mr-out-")
+}
+
+// setAside renames all earlier output files, or after an error none.
+func (e *earlierFiles) setAside() error {
+	for _, name := range e.names {
+		switch err := rename(e.store, name, e.asideFile(name)); {
+		case err == nil:
+			e.replaced = append(e.replaced, name)
+		case !errors.Is(err, store.ErrNotExist): // the user may have moved it meanwhile
+			return errors.Join(err, e.putBack())
+		}
+	}
+	for _, name := range e.replaced {
+		e.aside = append(e.aside, e.asideFile(name))
+	}
+	e.names = nil
+	return nil
+}
+
+// putBack undoes setAside.
+func (e *earlierFiles) putBack() error {
+	var errs error
+	e.replaced = slices.DeleteFunc(e.replaced, func(name string) bool {
+		err := rename(e.store, e.asideFile(name), name)
+		if err != nil {
+			errs = errors.Join(errs,
+				fmt.Errorf("the earlier %s is now %s: %w", name, e.asideFile(name), err))
+		} else if !slices.Contains(e.names, name) {
+			e.names = append(e.names, name)
+		}
+		return err == nil
+	})
+	return errs
+}
+
+// removeAside removes the files that were set aside, for good.
+func (e *earlierFiles) removeAside(log *slog.Logger) {
+	for _, name := range e.aside {
+		if err := wal.Await(0, func() error { return e.store.Remove(name) }); err != nil {
+			log.Warn("can't remove an earlier output", "err", err)
+		}
+	}
+	e.aside, e.replaced = nil, nil
 }
 
 // replaceEarlier puts this job's output in the place of an earlier job's, if all of it is there.
 // After an error the earlier output is in place, and the next call tries again.
 func (c *Coordinator) replaceEarlier() {
-	if c.readers > 0 {
+	if c.verifier.Busy() {
 		return // the end of the last check brings another call
 	}
-	if len(c.earlier) > 0 && c.table.Over() && c.table.Err() == nil || c.replaceFailed {
+	succeeded := func() bool { return c.table.Over() && c.table.Err() == nil }
+	if c.earlier.inPlace() && succeeded() || c.earlier.tryAgain {
 		c.tryToReplace()
 	}
-	if len(c.aside) > 0 && c.table.Over() && c.table.Err() == nil {
-		for _, name := range c.aside {
-			if err := wal.Await(0, func() error { return c.cfg.Store.Remove(name) }); err != nil {
-				c.cfg.Log.Warn("can't remove an earlier output", "err", err)
-			}
-		}
-		c.aside, c.replaced = nil, nil
+	if succeeded() {
+		c.earlier.removeAside(c.cfg.Log)
 	}
 }
 
@@ -53,31 +111,31 @@ func (c *Coordinator) replaceEarlier() {
 // the job from ending by a hold on the first reduce task.
 func (c *Coordinator) tryToReplace() {
 	first := output{id: tasks.ID{Phase: tasks.Reduce}}
-	c.replaceFailed = false
+	c.earlier.tryAgain = false
 	outputs, err := c.waitingOutputs()
-	if errors.Is(err, errUnverified) {
+	if errors.Is(err, verify.ErrPending) {
 		c.hold(first, err)
-		c.replaceFailed = true
+		c.earlier.tryAgain = true
 		return
 	}
-	clear(c.checks)
+	c.verifier.ForgetAll()
 	if err == nil {
-		err = c.setAside()
+		err = c.earlier.setAside()
 	}
 	if err != nil && !isLost(err) {
 		c.cfg.Log.Warn("can't replace the earlier output", "err", err)
 		c.hold(first, err)
-		c.replaceFailed = c.table.Err() == nil
+		c.earlier.tryAgain = c.table.Err() == nil
 		return
 	}
 	c.table.Release(first.id)
-	delete(c.failing, first)
+	delete(c.postponed.failing, first)
 	if err != nil { // tasks are re-executed
 		return
 	}
 	// Rename all files before the first sync, which is slow. commit repeats a rename that fails.
 	for _, o := range outputs {
-		c.rename(c.fileOf(o), OutputFile(o.id.N))
+		rename(c.cfg.Store, c.fileOf(o), OutputFile(o.id.N))
 	}
 	for _, o := range outputs {
 		c.commit(o, "")
@@ -90,14 +148,14 @@ func (c *Coordinator) waitingOutputs() (outputs []output, loss error) {
 	for r := range c.cfg.Reduces {
 		id := tasks.ID{Phase: tasks.Reduce, N: r}
 		o := output{id, c.table.Done(id)}
-		if c.committed[r] == o.attempt || slices.Contains(c.uncommitted, o) {
+		if c.committed[r] == o.attempt || c.postponed.has(o) {
 			continue
 		}
 		outputs = append(outputs, o)
 		_ = c.verify(o, c.fileOf(o)) // starts all checks before any result is used
 	}
-	if c.readers > 0 {
-		return nil, errUnverified
+	if c.verifier.Busy() {
+		return nil, verify.ErrPending
 	}
 	for _, o := range outputs {
 		err := c.checkWaiting(o)
@@ -126,112 +184,7 @@ func (c *Coordinator) checkWaiting(o output) error {
 	})
 }
 
-// setAside renames all earlier output files, or after an error none.
-func (c *Coordinator) setAside() error {
-	for _, name := range c.earlier {
-		switch err := c.rename(name, c.asideFile(name)); {
-		case err == nil:
-			c.replaced = append(c.replaced, name)
-		case !errors.Is(err, store.ErrNotExist): // the user may have moved it meanwhile
-			return errors.Join(err, c.putBack())
-		}
-	}
-	for _, name := range c.replaced {
-		c.aside = append(c.aside, c.asideFile(name))
-	}
-	c.earlier = nil
-	return nil
-}
-
-// putBack undoes setAside.
-func (c *Coordinator) putBack() error {
-	var errs error
-	c.replaced = slices.DeleteFunc(c.replaced, func(name string) bool {
-		err := c.rename(c.asideFile(name), name)
-		if err != nil {
-			errs = errors.Join(errs,
-				fmt.Errorf("the earlier %s is now %s: %w", name, c.asideFile(name), err))
-		} else if !slices.Contains(c.earlier, name) {
-			c.earlier = append(c.earlier, name)
-		}
-		return err == nil
-	})
-	return errs
-}
-
-// removePartialOutput removes the output of a job that has not succeeded, which could pass for the
-// whole, and leaves the earlier output in place.
-func (c *Coordinator) removePartialOutput() error {
-	names, err := c.listOutputs()
-	for _, name := range names {
-		if !slices.Contains(c.earlier, name) {
-			err = errors.Join(err, c.cfg.Store.Remove(name))
-		}
-	}
-	return errors.Join(err, c.putBack())
-}
-
 // rename renames a file. It gives up if the disk hangs.
-func (c *Coordinator) rename(from, to string) error {
-	return wal.Await(0, func() error { return c.cfg.Store.Rename(from, to) })
-}
-
-// Which files of a folder belong to jobs. A job touches no others, and never one of its inputs.
-
-var (
-	outputName = regexp.MustCompile(`^mr-out-[0-9]+$`)
-	// temporaryName matches [MapFile], [ReduceFile], and the files from which workers make those.
-	temporaryName = regexp.MustCompile(
-		`^mr-([A-Za-z0-9]+)-[mr][0-9]+-[0-9]+\.[0-9]+` +
-			`(\.(tmp|marker|idle|spill[0-9]+|merge[.0-9]*))*$`)
-	asideName = regexp.MustCompile(`^mr-[A-Za-z0-9]+\.earlier-[0-9]+$`)
-)
-
-// IsOutputFile reports whether a file's name is that of a job's output, as from [OutputFile]. A
-// job that succeeds replaces all such files in its folder.
-func IsOutputFile(name string) bool { return outputName.MatchString(name) }
-
-// IsWorkFile reports whether a file's name is that of an intermediate or temporary file of a job.
-// A job removes such files from its folder.
-func IsWorkFile(name string) bool {
-	return temporaryName.MatchString(name) || asideName.MatchString(name)
-}
-
-// localStore is a store.Dir, or a store that embeds one.
-type localStore interface {
-	CheckInputs(paths []string, replaced func(name string) bool) error
-}
-
-// checkFolder returns an error if the job would remove or overwrite one of its inputs, or its
-// journal. It can tell only for a store and a journal that are on this machine.
-func (cfg *Config) checkFolder() error {
-	inputs := filesOf(cfg.Splits)
-	if j, ok := cfg.Journal.(*JournalFile); ok {
-		if err := j.checkInputs(inputs); err != nil {
-			return err
-		}
-		inputs = append(inputs, j.path)
-	}
-	dir, ok := cfg.Store.(localStore)
-	if !ok {
-		return nil
-	}
-	return dir.CheckInputs(inputs,
-		func(name string) bool { return IsOutputFile(name) || IsWorkFile(name) })
-}
-
-// checkInputs returns an error if writing the journal would overwrite one of the inputs.
-func (j *JournalFile) checkInputs(inputs []string) error {
-	for _, path := range []string{j.path, j.tempPath()} {
-		written, err := os.Stat(path)
-		if err != nil {
-			continue
-		}
-		for _, name := range inputs {
-			if input, err := os.Stat(name); err == nil && os.SameFile(input, written) {
-				return fmt.Errorf("the journal %s would overwrite the input %s", j.path, name)
-			}
-		}
-	}
-	return nil
+func rename(s store.Store, from, to string) error {
+	return wal.Await(0, func() error { return s.Rename(from, to) })
 }

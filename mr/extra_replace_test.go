@@ -176,7 +176,7 @@ func TestCrashWhileReplacing(t *testing.T) {
 		}
 		kinds := map[bool]bool{}
 		for name, text := range earlierOutput {
-			aside, moved := files[c.asideFile(name)]
+			aside, moved := files[c.earlier.asideFile(name)]
 			now, there := files[name]
 			require.True(t, moved && aside == text || there && now == text, "%s is lost", name)
 			if there {

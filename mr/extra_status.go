@@ -2,14 +2,17 @@ package mr
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"html/template"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
 	"6.824/labrpc/tcp/sameuser"
+	"6.824/mr/internal/verify"
 	"6.824/mr/tasks"
 )
 
@@ -35,6 +38,30 @@ func (c *Coordinator) observe(ch Change) {
 	}
 }
 
+// observeReport observes what the table has made of a report.
+func (c *Coordinator) observeReport(r *ReportArgs, accepted bool) {
+	ch := Change{What: "refused", ID: r.ID, Attempt: r.Attempt, Worker: r.Worker}
+	if accepted {
+		ch.What = "finished"
+	} else if !r.OK {
+		ch.What, ch.Text = "failed", r.Failure.Reason
+	}
+	c.observe(ch)
+}
+
+// observeCommit observes the result of a try to commit an output.
+func (c *Coordinator) observeCommit(o output, worker string, err error) {
+	if errors.Is(err, verify.ErrPending) {
+		return
+	}
+	ch := Change{What: "committed", ID: o.id, Attempt: o.attempt, Worker: worker}
+	if err != nil {
+		c.cfg.Log.Warn("can't move an output into place", "task", c.nameOf(o.id), "err", err)
+		ch.What, ch.Text = "not committed", err.Error()
+	}
+	c.observe(ch)
+}
+
 // nameOf describes a task in errors.
 func (c *Coordinator) nameOf(id tasks.ID) string {
 	if id.Phase == tasks.Map && id.N >= 0 && id.N < len(c.cfg.Splits) {
@@ -43,39 +70,54 @@ func (c *Coordinator) nameOf(id tasks.ID) string {
 	return id.String()
 }
 
-// snapshot is what goroutines other than the loop's see of the job.
+// statusBoard shows the table of tasks to goroutines other than the loop's.
+type statusBoard struct {
+	mu   sync.Mutex
+	last snapshot
+	tick time.Duration // the coordinator's nextTick when the workers were listed
+}
+
 type snapshot struct {
-	Over    bool
-	Err     error
 	Stats   tasks.Stats
 	Workers []tasks.WorkerView
-	Result  Result
-	tick    time.Duration // the coordinator's nextTick when Workers was listed
 }
 
-func (c *Coordinator) snapshot() snapshot {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.published
+func (b *statusBoard) get() snapshot {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.last
 }
 
-// publish updates the snapshot.
-func (c *Coordinator) publish() {
-	c.mu.Lock()
-	c.published.Stats = c.table.Stats()
+func (b *statusBoard) update(t *tasks.Table, tick time.Duration) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.last.Stats = t.Stats()
 	// Listing all workers after each of their calls is quadratic, so many are listed once a tick.
-	if len(c.published.Workers) < 32 || c.published.tick != c.nextTick {
-		c.published.Workers, c.published.tick = c.table.Workers(), c.nextTick
+	if len(b.last.Workers) < 32 || b.tick != tick {
+		b.last.Workers, b.tick = t.Workers(), tick
 	}
-	ended := c.table.Over() && !c.published.Over
-	if ended {
-		c.published.Over, c.published.Err = true, c.table.Err()
-		c.published.Result = *c.finalResult()
-	}
-	c.mu.Unlock()
-	if ended { // without the lock, since observers may call the accessors
+}
+
+// publish updates the status board and then, if the job is over, sets its outcome. So whoever sees
+// the end also sees the final statistics.
+func (c *Coordinator) publish() {
+	c.status.update(c.table, c.nextTick)
+	if c.table.Over() && !c.Done() {
+		c.outcome.Store(&outcome{*c.finalResult(), c.table.Err()})
 		c.observe(Change{What: "over"})
 	}
+}
+
+// Stats returns the state of the job.
+func (c *Coordinator) Stats() tasks.Stats { return c.status.get().Stats }
+
+// Idle reports whether no worker has been heard from for a while. A program whose job is over can
+// then exit: no worker is left that still has to be told so.
+func (c *Coordinator) Idle() bool {
+	silence := 2 * max(c.job.Heartbeat, maxPollInterval)
+	return !slices.ContainsFunc(c.status.get().Workers, func(w tasks.WorkerView) bool {
+		return time.Since(c.started)-w.Seen < silence
+	})
 }
 
 // ServeStatus serves the status page on a port of the loopback interface until stop is called. It
@@ -100,7 +142,8 @@ func ServeStatus(port string, c *Coordinator) (stop func(), err error) {
 // StatusPage returns a handler for a page that shows the state of the job.
 func (c *Coordinator) StatusPage() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		view := statusView{c.snapshot(), c.job, time.Since(c.started)}
+		view := statusView{Over: c.Done(), Err: c.Err(), Result: c.Result(),
+			snapshot: c.status.get(), Job: c.job, Now: time.Since(c.started)}
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
 		statusPage.Execute(w, view)
 	})
@@ -108,8 +151,11 @@ func (c *Coordinator) StatusPage() http.Handler {
 
 type statusView struct {
 	snapshot
-	Job Job
-	Now time.Duration
+	Over   bool
+	Err    error
+	Result Result
+	Job    Job
+	Now    time.Duration
 }
 
 // Silent returns how long ago a worker was last heard from.

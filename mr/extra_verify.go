@@ -2,110 +2,113 @@ package mr
 
 import (
 	"cmp"
-	"context"
 	"errors"
-	"fmt"
-	"io"
 	"slices"
-	"time"
 
 	"6.824/labgob/wal"
+	"6.824/mr/internal/verify"
 	"6.824/mr/store"
 )
 
 // An output is compared with its checksum twice. The check before its rename keeps a damaged file
 // from being published. The check after the rename finds damage that was done in between, before
-// the job can end. Each check reads its file on a goroutine of its own, so that neither workers nor
-// other outputs wait for it. Those goroutines only read: the loop acts on their results.
+// the job can end. A commit that has to wait for a check, or that meets an error, is postponed.
 
-var (
-	errCorrupt    = errors.New("is corrupt")
-	errUnverified = errors.New("the output is not verified yet")
-)
-
-const (
-	maxReaders  = 64        // checks that run at once, each with an open file and a buffer
-	verifyChunk = 256 << 10 // bytes per read
-
-	// The loop waits a moment for each check, so that a small output is in place when its report is
-	// answered. After verifyBudget of such waits in all, each takes minVerifyWait at most.
-	verifyBudget  = 50 * time.Millisecond
-	minVerifyWait = time.Millisecond
-)
-
-// check is the comparison of an output's file, under one of its names, with its checksum.
-type check struct {
-	output output
-	name   string
-	err    error // the result; errUnverified until the loop has it
-}
-
-// checkEnded is the event that brings the loop the result of a check.
-type checkEnded struct {
-	check *check
-	err   error
-}
-
-// verify returns nil if the named file has the checksum of an output. It returns errUnverified
-// while the check is queued or running. The caller deletes c.checks[o] once it has used the result.
-//
-// A zero checksum matches any file: it may come from a worker that computes none.
-func (c *Coordinator) verify(o output, name string) error {
-	if c.checksums[o.id.N] == (Checksum{}) {
-		return nil
-	}
-	if c.isChecking(o, name) {
-		return c.checks[o].err
-	}
-	k := &check{output: o, name: name, err: errUnverified}
-	c.checks[o] = k
-	if c.readers < maxReaders {
-		c.startCheck(k)
-	} else {
-		c.queued = append(c.queued, k)
-	}
-	return k.err
-}
-
-// isChecking reports whether an output has a check under the given name, ended or not.
-func (c *Coordinator) isChecking(o output, name string) bool {
-	return c.checks[o] != nil && c.checks[o].name == name
-}
-
-// startCheck starts a check and waits a moment for its result. A later result comes as an event.
-func (c *Coordinator) startCheck(k *check) {
-	began, wait := time.Now(), max(minVerifyWait, verifyBudget-c.verifyWaited)
-	waiting, cancel := context.WithTimeout(context.Background(), wait)
-	defer cancel()
-	want, result := c.checksums[k.output.id.N], make(chan error)
-	c.reading.Go(func() {
-		err := compareFile(c.running, c.cfg.Store, k.name, want)
-		if time.Since(began) < wait { // in a simulation, the scheduler must not decide a tie
-			select {
-			case result <- err:
-				return
-			case <-waiting.Done():
-			}
+// verifyAndMove gives an output its final name, and verifies its checksum before and after. It
+// returns [verify.ErrPending] while a check runs. The next call goes on from there.
+func (c *Coordinator) verifyAndMove(o output) (err error) {
+	defer func() {
+		if !errors.Is(err, verify.ErrPending) {
+			c.verifier.Forget(o)
 		}
-		c.loop.Post(checkEnded{k, err})
-	})
-	select {
-	case k.err = <-result:
-	case <-waiting.Done():
-		c.readers++
-		c.cfg.Machine.Gate() // if the check is slow because of a pause, start no more during it
+	}()
+	from, to := c.fileOf(o), OutputFile(o.id.N)
+	if moved := c.verifier.Has(o, to); !moved {
+		err := c.verify(o, from)
+		if err != nil && !errors.Is(err, store.ErrNotExist) { // the file may have been renamed
+			return err
+		}
+		if err := c.move(o); err != nil {
+			return err
+		}
 	}
-	c.verifyWaited += time.Since(began)
+	err = c.verify(o, to)
+	if errors.Is(err, verify.ErrCorrupt) {
+		return errors.Join(err, wal.Await(0, func() error { return c.cfg.Store.Remove(to) }))
+	}
+	return err
 }
 
-// endChecks continues the commits whose checks have ended in a batch, and starts queued checks.
-func (c *Coordinator) endChecks(batch []event) {
+// verify compares the named file with the checksum of an output.
+func (c *Coordinator) verify(o output, name string) error {
+	return c.verifier.Verify(o, name, c.checksums[o.id.N])
+}
+
+// move is moveIntoPlace, but gives up if the disk hangs, which would freeze the coordinator's loop.
+func (c *Coordinator) move(o output) error {
+	return wal.Await(int(c.checksums[o.id.N].Bytes), func() error { return c.moveIntoPlace(o) })
+}
+
+// isLost reports whether err says that an output must be written again.
+func isLost(err error) bool {
+	return errors.Is(err, store.ErrNotExist) || errors.Is(err, verify.ErrCorrupt)
+}
+
+// postponedCommits is the commits that have to be tried again.
+type postponedCommits struct {
+	outputs []output
+	failing map[output]bool // the outputs whose commit has met an error
+}
+
+func (p *postponedCommits) has(o output) bool { return slices.Contains(p.outputs, o) }
+
+// postpone has a commit tried again at each tick, and when its check has ended.
+func (c *Coordinator) postpone(o output, err error) {
+	c.hold(o, err)
+	c.postponed.outputs = append(c.postponed.outputs, o)
+}
+
+// hold keeps the job from ending while an output is not in place. The job fails if that lasts for
+// too long, but the time of a verification counts only after an error.
+func (c *Coordinator) hold(o output, err error) {
+	verifying := errors.Is(err, verify.ErrPending)
+	switch {
+	case !c.postponed.failing[o]:
+		c.table.Release(o.id) // restarts the time
+		c.postponed.failing[o] = !verifying
+	case verifying:
+		return // the hold of the error is still in effect
+	}
+	c.table.Hold(c.now, o.id, err.Error())
+}
+
+// retryCommits commits outputs that could not be moved before, unless the job has failed.
+func (c *Coordinator) retryCommits() {
+	if c.table.Err() != nil {
+		return
+	}
+	outputs := c.postponed.outputs
+	c.postponed.outputs = nil
+	for _, o := range outputs {
+		c.commit(o, "")
+	}
+}
+
+// retryCommit continues the commit of an output, if one is in progress.
+func (c *Coordinator) retryCommit(o output) {
+	if i := slices.Index(c.postponed.outputs, o); i >= 0 {
+		c.postponed.outputs = slices.Delete(c.postponed.outputs, i, i+1)
+		c.commit(o, "")
+	}
+}
+
+// continueCommits continues the commits whose checks have ended in a batch, and starts queued
+// checks.
+func (c *Coordinator) continueCommits(batch []event) {
 	var ended []output
 	for _, e := range batch {
-		if e, ok := e.(checkEnded); ok {
-			c.readers--
-			e.check.err = e.err
-			ended = append(ended, e.check.output)
+		if e, ok := e.(verify.Ended[output]); ok {
+			ended = append(ended, c.verifier.End(e))
 		}
 	}
 	// Checks that end at the same time are posted in any order.
@@ -113,60 +116,7 @@ func (c *Coordinator) endChecks(batch []event) {
 	for _, o := range ended {
 		c.retryCommit(o)
 	}
-	for len(c.queued) > 0 && c.readers < maxReaders {
-		k := c.queued[0]
-		c.queued = c.queued[1:]
-		c.startCheck(k)
-		c.retryCommit(k.output)
+	for o := range c.verifier.StartQueued {
+		c.retryCommit(o)
 	}
-}
-
-// compareFile returns nil if a file has the wanted checksum. It gives up if ctx ends or the disk
-// hangs, but not if the disk is only slow.
-func compareFile(ctx context.Context, s store.Store, name string, want Checksum) error {
-	var sum Checksum
-	for sum.Bytes < want.Bytes {
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		stage, cancel := context.WithTimeout(ctx, 5*time.Second) // far less than Await allows
-		err := wal.Await(verifyChunk, func() error {
-			return extendChecksum(stage, &sum, s, name, want.Bytes)
-		})
-		cancel()
-		if err != nil {
-			return err
-		}
-	}
-	if sum != want {
-		return fmt.Errorf("%s %w", name, errCorrupt)
-	}
-	return nil
-}
-
-// extendChecksum adds the next chunks of a file to sum, until the file or ctx ends. A file that has
-// another size than the given one is corrupt.
-func extendChecksum(ctx context.Context, sum *Checksum, s store.Store, name string,
-	size int64) error {
-	f, err := s.Open(name)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	if f.Size() != size {
-		return fmt.Errorf("%s %w: it has %d bytes instead of %d", name, errCorrupt, f.Size(), size)
-	}
-	rest := io.NewSectionReader(f, sum.Bytes, size-sum.Bytes)
-	buf := make([]byte, min(size, verifyChunk))
-	for sum.Bytes < size {
-		chunk := buf[:min(size-sum.Bytes, verifyChunk)]
-		if _, err := io.ReadFull(rest, chunk); err != nil {
-			return err
-		}
-		sum.Write(chunk)
-		if ctx.Err() != nil {
-			break
-		}
-	}
-	return nil
 }

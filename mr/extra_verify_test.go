@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"6.824/mr/internal/verify"
 )
 
 // runOnDisk runs a job with one worker, who calls the coordinator directly.
@@ -74,7 +76,7 @@ func TestOutputThatIsDamagedAtAnyStepIsRedone(t *testing.T) {
 					}
 					c := runOnDisk(t, d, Config{Reduces: 2, Journal: diskJournal{d}})
 					require.NoError(t, c.Err())
-					require.Empty(t, c.checks)
+					require.Zero(t, c.verifier.Len())
 					require.Zero(t, d.open)
 					outputs, steps = d.contents("mr-out-"), step.Load()
 				})
@@ -121,7 +123,7 @@ func TestOutputThatIsDamagedWhileItWaitsIsNeverPublished(t *testing.T) {
 func TestSlowVerificationBlocksNoWorker(t *testing.T) {
 	var words strings.Builder
 	for i := range 8 {
-		fmt.Fprintln(&words, strings.Repeat(string(rune('a'+i)), verifyChunk-100))
+		fmt.Fprintln(&words, strings.Repeat(string(rune('a'+i)), verify.Chunk-100))
 	}
 	for _, earlier := range []string{"other", OutputFile(0)} {
 		for _, renames := range []bool{true, false} {
@@ -155,7 +157,7 @@ func TestSlowVerificationBlocksNoWorker(t *testing.T) {
 func requirePromptReply(t *testing.T, c *Coordinator) {
 	began := time.Now()
 	c.Heartbeat(&HeartbeatArgs{}, &HeartbeatReply{})
-	if waited := time.Since(began); waited > 2*verifyBudget {
+	if waited := time.Since(began); waited > 2*verify.Budget {
 		t.Errorf("a heartbeat has waited for %v", waited)
 	}
 }
@@ -236,7 +238,7 @@ func TestJobScalesWithItsWorkers(t *testing.T) {
 
 // There are more outputs than readers, so checks are queued.
 func TestConcurrentChecksAreBoundedAndSurviveFaults(t *testing.T) {
-	const reduces = maxReaders + 20
+	const reduces = verify.MaxReaders + 20
 	input := manyWords(reduces)
 	for _, earlier := range []string{"other", OutputFile(0)} {
 		synctest.Test(t, func(t *testing.T) {
@@ -256,7 +258,7 @@ func TestConcurrentChecksAreBoundedAndSurviveFaults(t *testing.T) {
 				return nil
 			}
 			_, most := runSlowly(t, d, reduces, reduces)
-			require.Equal(t, maxReaders, most)
+			require.Equal(t, verify.MaxReaders, most)
 			require.Positive(t, damaged.Load())
 			var got []string
 			for _, text := range d.contents("mr-out-") {

@@ -1,7 +1,6 @@
 package mr
 
 import (
-	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -11,7 +10,6 @@ import (
 	"time"
 
 	"6.824/labrpc/loop"
-	"6.824/mr/internal/fingerprint"
 	"6.824/mr/store"
 	"6.824/mr/tasks"
 )
@@ -31,7 +29,7 @@ type Config struct {
 	Journal Journal              // makes the job survive the coordinator; may be nil
 	Hosts   func(m int) []string // see [tasks.Config]
 	Tasks   tasks.Config         // timeouts and limits; the coordinator sets the other fields
-	Machine loop.Host            // the machine that the coordinator runs on; default [loop.Real]
+	Host    loop.Host            // the machine that the coordinator runs on; default [loop.Real]
 	Log     *slog.Logger         // default: none
 	Observe func(Change)         // called for each change; may call anything but Close; may be nil
 }
@@ -42,108 +40,70 @@ func NewCoordinator(cfg Config) (*Coordinator, error) {
 	if err := cfg.check(); err != nil {
 		return nil, err
 	}
-	for _, file := range cfg.Files {
-		cfg.Splits = append(cfg.Splits, Split{{File: file}})
-	}
+	cfg.setDefaults()
 	if err := cfg.checkFolder(); err != nil {
 		return nil, err
 	}
-	if cfg.Log == nil {
-		cfg.Log = slog.New(slog.DiscardHandler)
-	}
-	if cfg.Machine == nil {
-		cfg.Machine = loop.Real
-	}
-	if cfg.Tasks.Lease == 0 {
-		cfg.Tasks.Lease = 10 * time.Second
-	}
 	c := &Coordinator{
-		cfg: cfg, started: time.Now(), loop: loop.New[event](cfg.Machine),
+		cfg: cfg, started: time.Now(), loop: loop.New[event](cfg.Host),
 		stopped: make(chan struct{}), committed: map[int]tasks.Attempt{},
-		checksums: map[int]Checksum{}, undecoded: map[string]bool{},
-		failing: map[output]bool{}, checks: map[output]*check{},
-		inputs: map[string]fingerprint.Fingerprint{}, mapped: map[int][]fingerprint.Fingerprint{},
 		job: Job{
 			ID: cfg.ID, App: cfg.App, Reduces: cfg.Reduces, Heartbeat: cfg.Tasks.Lease / 5,
 			Durable: cfg.Journal != nil,
 		},
 	}
-	var stopChecks context.CancelFunc
-	c.running, stopChecks = context.WithCancel(context.Background())
-	if err := c.restore(); err != nil {
-		stopChecks()
-		c.reading.Wait()
+	history, err := c.beginIncarnation() // empty for a new job
+	if err != nil {
+		return nil, err
+	}
+	t := c.cfg.Tasks
+	t.Maps, t.Reduces, t.Hosts = len(c.cfg.Splits), c.cfg.Reduces, c.cfg.Hosts
+	t.Name, t.InRecord = c.nameOf, c.mayBeInRecord
+	c.table = tasks.New(t)
+	c.initExtensions()
+	if err := c.restore(history); err != nil {
+		c.verifier.Close()
 		return nil, err
 	}
 	c.publish()
 	go func() {
 		defer close(c.stopped)
 		c.loop.Run(c.turn)
-		stopChecks()
-		c.reading.Wait()
+		c.verifier.Close()
 	}()
 	return c, nil
 }
 
+// outcome is how a job has ended.
+type outcome struct {
+	result Result
+	err    error
+}
+
 // Done reports whether the job is over: all output is there, or it has failed (see Err).
-func (c *Coordinator) Done() bool { return c.snapshot().Over }
+func (c *Coordinator) Done() bool { return c.outcome.Load() != nil }
 
 // Err returns why the job has failed, or nil if it has not.
-func (c *Coordinator) Err() error { return c.snapshot().Err }
-
-// Stats returns the state of the job.
-func (c *Coordinator) Stats() tasks.Stats { return c.snapshot().Stats }
+func (c *Coordinator) Err() error {
+	if o := c.outcome.Load(); o != nil {
+		return o.err
+	}
+	return nil
+}
 
 // Result returns the result of the job, or its zero value while the job is not over.
-func (c *Coordinator) Result() Result { return c.snapshot().Result }
+func (c *Coordinator) Result() Result {
+	if o := c.outcome.Load(); o != nil {
+		return o.result
+	}
+	return Result{}
+}
 
 // Counters returns the counters of the [Result].
 func (c *Coordinator) Counters() map[string]int64 { return c.Result().Counters }
 
-// Idle reports whether no worker has been heard from for a while. A program whose job is over can
-// then exit: no worker is left that still has to be told so.
-func (c *Coordinator) Idle() bool {
-	silence := 2 * max(c.job.Heartbeat, maxPollInterval)
-	return !slices.ContainsFunc(c.snapshot().Workers, func(w tasks.WorkerView) bool {
-		return time.Since(c.started)-w.Seen < silence
-	})
-}
-
 // Kill stops the coordinator as a crash would: an unfinished job stays unfinished.
 func (c *Coordinator) Kill() { c.loop.Close() }
-
-// Close stops the coordinator and removes the job's intermediate files. If the job has failed or
-// is unfinished, Close removes its partial output as well; an earlier job's output stays. But with
-// a journal, all files of such a job stay, so that another coordinator can resume it.
-func (c *Coordinator) Close() error {
-	if c.loop == nil {
-		return nil
-	}
-	c.Kill()
-	<-c.stopped
-	succeeded := c.Done() && c.Err() == nil
-	if c.cfg.Journal != nil && !succeeded {
-		return nil
-	}
-	var err error
-	if !succeeded { // first, since the intermediate files show that the output is partial
-		err = c.removePartialOutput()
-	}
-	names, listErr := c.cfg.Store.List("mr-" + c.job.ID + "-")
-	err = errors.Join(err, listErr)
-	for _, name := range names {
-		if temporaryName.MatchString(name) { // with a short ID, other files may have the prefix
-			err = errors.Join(err, c.cfg.Store.Remove(name))
-		}
-	}
-	if c.release != nil {
-		err = errors.Join(err, c.release())
-	}
-	if c.cfg.Journal != nil {
-		err = errors.Join(err, c.cfg.Journal.Remove())
-	}
-	return err
-}
 
 // validID matches the ID of a job.
 var validID = regexp.MustCompile(`^[A-Za-z0-9]+$`)
@@ -173,6 +133,21 @@ func (cfg *Config) check() error {
 	return errors.Join(errs...)
 }
 
+func (cfg *Config) setDefaults() {
+	for _, file := range cfg.Files {
+		cfg.Splits = append(cfg.Splits, Split{{File: file}})
+	}
+	if cfg.Log == nil {
+		cfg.Log = slog.New(slog.DiscardHandler)
+	}
+	if cfg.Host == nil {
+		cfg.Host = loop.Real
+	}
+	if cfg.Tasks.Lease == 0 {
+		cfg.Tasks.Lease = 10 * time.Second
+	}
+}
+
 // spec returns the job's [Job.Spec], which does not depend on how files are divided among tasks.
 func (cfg *Config) spec() string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%d %q", cfg.Reduces, filesOf(cfg.Splits)))
@@ -196,13 +171,4 @@ func (c *Coordinator) finalResult() *Result {
 		}
 	}
 	return c.result
-}
-
-// stopWith stops a coordinator that can't continue.
-func (c *Coordinator) stopWith(err error) {
-	c.Kill()
-	c.mu.Lock()
-	c.published.Err, c.published.Over = err, true
-	c.mu.Unlock()
-	c.observe(Change{What: "over", Text: err.Error()})
 }

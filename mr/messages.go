@@ -3,10 +3,10 @@ package mr
 import (
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"time"
 
 	"6.824/mr/internal/fingerprint"
+	"6.824/mr/internal/verify"
 	"6.824/mr/tasks"
 )
 
@@ -123,20 +123,8 @@ type ReportReply struct {
 	Accepted bool // the attempt's output is the output of the task
 }
 
-// Checksum is the size and checksum of an output file.
-type Checksum struct {
-	Bytes int64  `json:"bytes"`
-	Sum   uint32 `json:"sum"` // CRC-32C
-}
-
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
-
-// Write adds b to the checksum.
-func (c *Checksum) Write(b []byte) (int, error) {
-	c.Bytes += int64(len(b))
-	c.Sum = crc32.Update(c.Sum, castagnoli, b)
-	return len(b), nil
-}
+// Checksum is the size (Bytes) and the CRC-32C (Sum) of an output file. Writing to it extends it.
+type Checksum = verify.Checksum
 
 // The names of all files but the final output contain the job and the attempt, so two attempts
 // never write the same file (§3.3).

@@ -91,7 +91,7 @@ func offer(t *testing.T, workers int, interval time.Duration) (r loadResult) {
 		main := w.AddMachine("coordinator", func(p *sim.Process) func() {
 			var err error
 			c, err = NewCoordinator(Config{Files: slices.Repeat([]string{"in"}, loadTasks),
-				Reduces: 1, Store: shared, ID: "j", Machine: p,
+				Reduces: 1, Store: shared, ID: "j", Host: p,
 				Journal: meteredJournal{diskJournal{shared}, p.Open(), &r},
 				Tasks:   tasks.Config{Lease: time.Second}})
 			require.NoError(w, err)

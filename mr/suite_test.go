@@ -62,7 +62,7 @@ func (r reference) coordinator(e mrtest.CoordinatorEnv) (mrtest.Coordinator, err
 	c, err := mr.NewCoordinator(mr.Config{
 		Files: e.Files, Reduces: e.Reduces, Store: files, Journal: e.Journal, Hosts: e.Hosts,
 		ID: fmt.Sprintf("j%d", e.Process.Incarnation()), Tasks: tasks.Config{Skip: e.Skip},
-		Machine: e.Process,
+		Host: e.Process,
 		Observe: func(ch mr.Change) {
 			e.Process.Report(ch.What, ch)
 			if c := started.Load(); c != nil && ch.What == "over" && c.Err() == nil {

@@ -20,7 +20,7 @@ func (s *swarm) bootCoordinator(p *sim.Process) (stop func()) {
 	j, r := s.job, p.Rand("settings")
 	folder := mount{s, p, p.Open(), j}
 	cfg := mr.Config{
-		Splits: s.splits, Reduces: j.Reduces, Store: folder, App: j.Name, Machine: p,
+		Splits: s.splits, Reduces: j.Reduces, Store: folder, App: j.Name, Host: p,
 		ID: fmt.Sprint(j.Name, "c", p.Incarnation()),
 		Tasks: tasks.Config{
 			Skip: j.Skip, MaxFailures: j.MaxFailures, NoBackups: r.IntN(5) == 0,

@@ -20,5 +20,5 @@
 //	table.go     the states: handing out a task, its completion, the death of its worker
 //	pick.go      which task a worker gets: locality (§3.4) and backup tasks (§3.6)
 //	failures.go  failed attempts, and lost outputs (§3.3)
-//	extra_*.go   bad records (§4.6), stalled workers, the journal's records, and statistics
+//	extra_*.go   faulty functions and disks, bad records (§4.6), hangs, the journal, statistics
 package tasks

@@ -23,6 +23,12 @@ const (
 	OpSkip Op = "skip" // a record of the input is to be left out
 )
 
+// journal records that an attempt was accepted, or that its output is lost.
+func (t *Table) journal(op Op, id ID, a Attempt) {
+	t.changes = append(t.changes,
+		Record{Op: op, Phase: id.Phase, N: id.N, Attempt: a, Counters: t.task(id).counters})
+}
+
 // TakeRecords returns the changes since the last call.
 func (t *Table) TakeRecords() []Record {
 	records := t.changes

@@ -22,22 +22,27 @@ type Progress struct {
 	Quiet time.Duration
 }
 
+// health is what is known about a live worker's ability to work.
+type health struct {
+	progressed time.Duration // see [Table.stalled]
+	cantWrite  bool          // the worker has failed to write, and has completed no task since
+}
+
 // noteProgress records what a heartbeat says about a running attempt.
 func (t *Table) noteProgress(now time.Duration, id ID, e *execution, p Progress) {
-	e.quiet = p.Quiet
-	if p.Record > 0 {
-		e.record = max(e.record, p.Record-1) // heartbeats may be reordered
-		t.task(id).reached = max(t.task(id).reached, e.record)
-	}
+	p.Record = max(p.Record, e.progress.Record) // heartbeats may be reordered
+	e.progress = p
+	records := &t.task(id).records
+	records.reached = max(records.reached, p.Record-1)
 	if !p.Blocked {
-		t.workers[e.worker].lastProgress = now
+		t.workers[e.worker].health.progressed = now
 	}
 }
 
 // stalled reports whether a worker still sends messages, but has made no progress for a lease: its
 // disk hangs, or the coordinator's replies don't reach it. Progress is a new request for work, or
 // a heartbeat of a running attempt that is not blocked.
-func (t *Table) stalled(w *worker) bool { return w.lastHeard-w.lastProgress >= t.cfg.Lease }
+func (t *Table) stalled(w *worker) bool { return w.lastHeard-w.health.progressed >= t.cfg.Lease }
 
 // quietGrowth is by how much each further quiet attempt at a task prolongs the wait for them.
 const quietGrowth = 10
@@ -51,7 +56,7 @@ func (t *Table) hangs(task *taskState, usual time.Duration) bool {
 	for _, e := range task.running {
 		if !t.stalled(t.workers[e.worker]) {
 			attempts++
-			shortest = min(shortest, e.quiet)
+			shortest = min(shortest, e.progress.Quiet)
 		}
 	}
 	wait := float64(t.cfg.Lease) * math.Pow(quietGrowth, float64(attempts-1))
@@ -69,8 +74,8 @@ func (t *Table) stalledTask(p Phase, name string) (n int, ok bool) {
 			continue
 		}
 		// As in leaveToOthers, except that a quiet worker may never come for the task.
-		if slices.Contains(task.failedOn, name) &&
-			t.anyHealthy(slices.Concat(task.failedOn, t.quietWorkers())...) {
+		if task.faults.occurredOn(name) &&
+			t.anyHealthy(slices.Concat(task.faults.workers, t.quietWorkers())...) {
 			continue
 		}
 		if !ok || i < n {
@@ -83,7 +88,7 @@ func (t *Table) stalledTask(p Phase, name string) (n int, ok bool) {
 // quietWorkers returns the workers whose attempts have been quiet for a lease, in any order.
 func (t *Table) quietWorkers() (names []string) {
 	for name, w := range t.workers {
-		if w.busy && t.execution(w.order.ID, w.order.Attempt).quiet >= t.cfg.Lease {
+		if w.busy && t.execution(w.order.ID, w.order.Attempt).progress.Quiet >= t.cfg.Lease {
 			names = append(names, name)
 		}
 	}
@@ -94,7 +99,7 @@ func (t *Table) quietWorkers() (names []string) {
 // nor known to be unable to write.
 func (t *Table) anyHealthy(except ...string) bool {
 	for name, w := range t.workers {
-		if !w.cantWrite && !t.stalled(w) && !slices.Contains(except, name) {
+		if !w.health.cantWrite && !t.stalled(w) && !slices.Contains(except, name) {
 			return true
 		}
 	}

@@ -20,6 +20,17 @@ type Stats struct {
 	Skipped              int    // records left out
 }
 
+// countAttempt counts the attempt that a worker at host has just been given.
+func (t *Table) countAttempt(o Order, host string) {
+	t.stats.Attempts++
+	switch {
+	case o.Backup:
+		t.stats.Backups++
+	case o.ID.Phase == Map && t.cfg.Hosts != nil && slices.Contains(t.cfg.Hosts(o.ID.N), host):
+		t.stats.Local++
+	}
+}
+
 // Stats returns the present state of the job.
 func (t *Table) Stats() Stats {
 	s := t.stats
@@ -32,20 +43,6 @@ func (t *Table) Stats() Stats {
 
 // Done returns the accepted attempt at a task, or 0 if there is none yet.
 func (t *Table) Done(id ID) Attempt { return t.task(id).accepted }
-
-// Counters returns the job's counters: their sums over all done tasks, each counted once however
-// often it was attempted (§4.9).
-func (t *Table) Counters() map[string]int64 {
-	sums := map[string]int64{}
-	for p := range t.phases {
-		for i := range t.phases[p].tasks {
-			for name, n := range t.phases[p].tasks[i].counters {
-				sums[name] += n
-			}
-		}
-	}
-	return sums
-}
 
 // WorkerView describes a live worker.
 type WorkerView struct {

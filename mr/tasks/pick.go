@@ -30,7 +30,6 @@ func (t *Table) takeIdle(p Phase, name, host string) (n int, ok bool) {
 	ph := &t.phases[p]
 	if q := ph.idleAt[host]; q != nil {
 		if n, ok = t.take(p, q, name); ok {
-			t.stats.Local++
 			return n, true
 		}
 	}
@@ -57,12 +56,6 @@ func (t *Table) take(p Phase, q *queue, name string) (int, bool) {
 	return 0, false
 }
 
-// leaveToOthers reports whether a task has failed on the named worker, and a healthy worker exists
-// on which it has not. The fault may lie with the machine, so the healthy worker should try first.
-func (t *Table) leaveToOthers(task *taskState, name string) bool {
-	return slices.Contains(task.failedOn, name) && t.anyHealthy(task.failedOn...)
-}
-
 // straggler chooses a task in progress of which the named worker runs a backup (§3.6). It is the
 // task that has run longest, provided that it has run much longer than the median of its phase and
 // has no backup yet.
@@ -76,7 +69,7 @@ func (t *Table) straggler(now time.Duration, p Phase, name string) (n int, ok bo
 	longest := time.Duration(-1)
 	for i := range ph.inProgress {
 		task := &ph.tasks[i]
-		if len(task.running) != 1 || slices.Contains(task.failedOn, name) {
+		if len(task.running) != 1 || task.faults.occurredOn(name) {
 			continue
 		}
 		// The lowest number wins a tie, so that Go's random order of iteration does not matter.

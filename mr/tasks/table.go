@@ -12,16 +12,16 @@ type Table struct {
 	phases   [2]phase           // indexed by Map and Reduce
 	workers  map[string]*worker // the workers that are presumed alive, by name
 	attempts uint32             // how many attempts this table has started
-	stats    Stats
-	changes  []Record // for the journal: the changes that TakeRecords has not returned yet
-	failure  error    // why the job has failed
+	failure  error              // why the job has failed
 
 	// uncommitted holds the completed reduce tasks whose output could not be renamed yet, each
 	// with the time of the first failed rename. See [Table.Hold].
 	uncommitted map[ID]time.Duration
 
-	writesFailing      bool          // a worker could not write, and no task has completed since
-	writesFailingSince time.Duration // the time of the first such failure
+	// Beyond the lab:
+	stats   Stats
+	changes []Record // for the journal: the changes that TakeRecords has not returned yet
+	writes  failingWrites
 }
 
 // phase is all map tasks, or all reduce tasks.
@@ -37,31 +37,24 @@ type phase struct {
 // taskState is a row of the table. A task is completed if it has an accepted attempt, in progress
 // if it has running attempts, and otherwise idle.
 type taskState struct {
-	accepted Attempt          // the attempt whose output counts; 0 if there is none
-	running  []execution      // more than one if the task has a backup
-	queued   bool             // the task waits in its phase's queue of idle tasks
-	counters map[string]int64 // reported by the accepted attempt
+	accepted  Attempt          // the attempt whose output counts; 0 if there is none
+	running   []execution      // more than one if the task has a backup
+	queued    bool             // the task waits in its phase's queue of idle tasks
+	counters  map[string]int64 // reported by the accepted attempt
+	timesLost int              // how often the task's output was lost
 
-	// What has gone wrong with the task so far. See failures.go.
-	failures       int           // attempts that failed because of the job's functions or input
-	timesLost      int           // how often the task's output was lost
-	workerDied     bool          // a worker died while running the task
-	failedOn       []string      // the workers that reported such a failure
-	recordFailures map[int64]int // how often each record caused a panic
-	reached        int64         // the highest record that an attempt has announced
-	skip           []int64       // the records to leave out, sorted
-
-	deaths map[int64][]Attempt // the attempts that have died in each record
+	// Beyond the lab:
+	faults  functionFaults
+	records badRecords
 }
 
 // execution is a running attempt.
 type execution struct {
-	attempt Attempt
-	worker  string
-	started time.Duration
-	backup  bool
-	record  int64         // the last input record that the worker has announced, from 0; or noRecord
-	quiet   time.Duration // as of the latest heartbeat; see [Progress]
+	attempt  Attempt
+	worker   string
+	started  time.Duration
+	backup   bool
+	progress Progress // as the worker's heartbeats report it
 }
 
 // worker is the state of a live worker. A worker runs at most one attempt.
@@ -70,9 +63,7 @@ type worker struct {
 	lastRequest uint64        // the number of the worker's latest request for work
 	order       Order         // the answer to that request
 	busy        bool          // the worker is running the attempt in order
-
-	lastProgress time.Duration // see [Table.stalled]
-	cantWrite    bool          // the worker has failed to write, and has completed no task since
+	health      health
 }
 
 // New returns the table of a job that has not begun: all tasks are idle.
@@ -105,7 +96,7 @@ func (t *Table) Ask(now time.Duration, name, host string, n uint64) Order {
 		return Order{Action: Wait} // a late duplicate: nobody waits for the answer
 	}
 	if n > w.lastRequest {
-		w.lastProgress = now // a new request: the previous answer has reached the worker
+		w.health.progressed = now // the previous answer has reached the worker
 	}
 	if n == w.lastRequest && w.busy {
 		return w.order // a retransmission
@@ -139,7 +130,10 @@ func (t *Table) assign(now time.Duration, name, host string) Order {
 	if !ok {
 		return Order{Action: Wait} // the worker must stay: a task may become idle again
 	}
-	return t.startAttempt(now, ID{p, n}, name)
+	o := t.startAttempt(now, ID{p, n}, name)
+	o.Skip, o.Careful = t.badRecordsOf(o.ID) // §4.6
+	t.countAttempt(o, host)
+	return o
 }
 
 // startAttempt starts an attempt at a task, on the named worker. The attempt is a backup if the
@@ -148,17 +142,11 @@ func (t *Table) startAttempt(now time.Duration, id ID, name string) Order {
 	task := t.task(id)
 	backup := len(task.running) > 0
 	t.attempts++
-	t.stats.Attempts++
-	if backup {
-		t.stats.Backups++
-	}
 	a := newAttempt(t.cfg.Incarnation, t.cfg.CountFrom+t.attempts)
 	task.running = append(task.running,
-		execution{attempt: a, worker: name, started: now, backup: backup, record: noRecord})
+		execution{attempt: a, worker: name, started: now, backup: backup})
 	t.phases[id.Phase].inProgress[id.N] = struct{}{}
-	// Skip and Careful serve to leave out bad input records (§4.6), if the job asks for that.
-	o := Order{Action: Run, ID: id, Attempt: a, Skip: slices.Clone(task.skip), Backup: backup,
-		Careful: t.cfg.Skip && task.workerDied}
+	o := Order{Action: Run, ID: id, Attempt: a, Backup: backup}
 	if id.Phase == Reduce {
 		// These are the paper's locations of the intermediate files (§3.2): a file's name follows
 		// from its map task and attempt.
@@ -190,7 +178,7 @@ func (t *Table) Finish(now time.Duration, id ID, a Attempt,
 	}
 	w := t.workers[e.worker]
 	w.lastHeard = max(w.lastHeard, now)
-	w.cantWrite, t.writesFailing = false, false // see writeFailed
+	t.writeSucceeded(w)
 	t.phases[id.Phase].durations.add(now - e.started)
 	for _, e := range task.running { // all attempts end, not only the accepted one
 		t.workers[e.worker].busy = false
@@ -198,8 +186,7 @@ func (t *Table) Finish(now time.Duration, id ID, a Attempt,
 	task.running = nil
 	delete(t.phases[id.Phase].inProgress, id.N)
 	t.complete(id, a, maps.Clone(counters))
-	t.changes = append(t.changes,
-		Record{Op: OpDone, Phase: id.Phase, N: id.N, Attempt: a, Counters: task.counters})
+	t.journal(OpDone, id, a)
 	return true
 }
 
@@ -278,6 +265,20 @@ func (t *Table) Over() bool {
 
 // Err returns why the job has failed, or nil if it has not.
 func (t *Table) Err() error { return t.failure }
+
+// Counters returns the job's counters: their sums over all done tasks, each counted once however
+// often it was attempted (§4.9).
+func (t *Table) Counters() map[string]int64 {
+	sums := map[string]int64{}
+	for p := range t.phases {
+		for i := range t.phases[p].tasks {
+			for name, n := range t.phases[p].tasks[i].counters {
+				sums[name] += n
+			}
+		}
+	}
+	return sums
+}
 
 // Holder returns the worker that runs an attempt, or "" if the attempt is not running.
 func (t *Table) Holder(id ID, a Attempt) string {

@@ -217,7 +217,7 @@ type row struct {
 func durable(t *Table) (rows [2][]row) {
 	for p := range t.phases {
 		for _, k := range t.phases[p].tasks {
-			rows[p] = append(rows[p], row{k.accepted, k.counters, k.skip})
+			rows[p] = append(rows[p], row{k.accepted, k.counters, k.records.skip})
 		}
 	}
 	return rows

@@ -65,7 +65,7 @@ func startCoordinator(env mrtest.CoordinatorEnv) (mrtest.Coordinator, error) {
 		Store:   env.Store,
 		Journal: env.Journal,
 		Hosts:   env.Hosts,
-		Machine: env.Process,
+		Host:    env.Process,
 		Observe: func(change mr.Change) { env.Process.Report(change.What, change) },
 	})
 }

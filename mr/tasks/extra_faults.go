@@ -1,0 +1,67 @@
+package tasks
+
+import (
+	"slices"
+	"time"
+)
+
+// When to give up: attempts that fail because of the job's functions, or of the workers' disks.
+
+// functionFaults counts the attempts at a task that the job's functions or input have failed.
+type functionFaults struct {
+	count   int      // without the panics at records that are now skipped
+	workers []string // those that have reported one
+}
+
+func (f *functionFaults) occurredOn(worker string) bool {
+	return slices.Contains(f.workers, worker)
+}
+
+// functionFailed handles an attempt that failed on the named worker because a function of the job
+// panicked, or the input was unreadable. The job fails if that happens too often to one task.
+func (t *Table) functionFailed(id ID, name string, f Failure) {
+	task := t.task(id)
+	if !task.faults.occurredOn(name) {
+		task.faults.workers = append(task.faults.workers, name)
+	}
+	ordered := t.workers[name].order.Skip
+	if slices.Contains(task.records.skip, f.Record) && !slices.Contains(ordered, f.Record) {
+		return // the attempt began before the record was skipped, as a backup may
+	}
+	task.faults.count++
+	skipped := t.blameRecord(id, f.Record)
+	if f.TooLarge && !t.leaveToOthers(task, name) { // another worker may have more memory
+		t.failJob("%s: %s", t.cfg.Name(id), f.Reason)
+	} else if !skipped && task.faults.count >= t.cfg.MaxFailures {
+		t.failJob("%s failed %d times: %s", t.cfg.Name(id), task.faults.count, f.Reason)
+	}
+}
+
+// leaveToOthers reports whether a task has failed on the named worker, and a healthy worker exists
+// on which it has not. The fault may lie with the machine, so the healthy worker should try first.
+func (t *Table) leaveToOthers(task *taskState, name string) bool {
+	return task.faults.occurredOn(name) && t.anyHealthy(task.faults.workers...)
+}
+
+// failingWrites says whether a worker has failed to write since a task was last completed.
+type failingWrites struct {
+	failing bool
+	since   time.Duration // the time of the first such failure
+}
+
+// writeFailed handles an attempt that failed because worker w could not write. The job fails if
+// writes have been failing for longer than [Config].Patience and no healthy worker is left.
+func (t *Table) writeFailed(now time.Duration, id ID, w *worker, f Failure) {
+	w.health.cantWrite = true
+	if !t.writes.failing {
+		t.writes = failingWrites{failing: true, since: now}
+	}
+	if now-t.writes.since > t.cfg.Patience && !t.anyHealthy() {
+		t.failJob("no worker could write for %v: %s: %s", t.cfg.Patience, t.cfg.Name(id), f.Reason)
+	}
+}
+
+// writeSucceeded handles an attempt whose output worker w has written.
+func (t *Table) writeSucceeded(w *worker) {
+	w.health.cantWrite, t.writes = false, failingWrites{}
+}
