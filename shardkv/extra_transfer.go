@@ -18,7 +18,7 @@ import (
 // the size of its pieces, and copes with a recipient that is slow or at new addresses.
 type tuning struct {
 	size      int           // of the next piece, in bytes; 0 means minPiece
-	sizeLimit int           // 0 means maxPiece; it is less if the recipient's log refuses such entries
+	sizeLimit int           // less than maxPiece if the recipient refuses that; 0 means maxPiece
 	roundTrip time.Duration // the shortest time that a piece has taken; 0 before the first
 
 	notReady      int // replies that the recipient has not adopted the configuration

@@ -17,7 +17,9 @@ func run(t *testing.T, pace []tinyraft.Pace, opts ...labtest.Option) {
 			p.Serve(kv, kv.Raft())
 			return kv
 		},
-		Clerk: func(d kvtest.Dialer) kvtest.Clerk { return tinykv.MakeSimulatedClerk(d.Ends, d.Rand) },
+		Clerk: func(d kvtest.Dialer) kvtest.Clerk {
+			return tinykv.MakeSimulatedClerk(d.Ends, d.Rand)
+		},
 	}, opts...)
 }
 

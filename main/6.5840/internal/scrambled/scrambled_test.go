@@ -179,8 +179,8 @@ func ctrlerSuite(s *scrambler) *labtest.Suite {
 func shardSuite(s *scrambler) *labtest.Suite {
 	return shardtest.Suite(shardtest.Implementation{
 		Server: func(p shardtest.Peer) shardtest.Server {
-			kv := tinyshard.StartSimulated(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.GID, p.Ctrlers,
-				p.Dial, p.Gate)
+			kv := tinyshard.StartSimulated(p.Ends, p.Me, p.Persister, p.MaxRaftState, p.GID,
+				p.Ctrlers, p.Dial, p.Gate)
 			p.Serve(kv, kv.Raft())
 			return kv
 		},
