@@ -2,32 +2,12 @@
 // shardctrler assigns the shards to groups. Groups join and leave, and shards move between them,
 // while clients continue to read and write.
 //
-// # Guarantees
-//
-//   - Linearizability of each key, across all moves of its shard. Reads do not use the log.
-//   - Exactly-once writes: a retried write takes effect once, even if one group executed the first
-//     attempt and the retry reaches another. A client has a session with each shard that it writes
-//     to, and sessions move with their shard.
-//   - Durability: the old owner of a shard keeps its copy until the new owner has the shard in its
-//     log, and then deletes it. A shard that a configuration leaves unassigned is kept.
-//   - A reconfiguration blocks only the shards that move, each until it has arrived and
-//     independently of the others.
-//   - The servers of a group can be replaced while it runs: see [ShardKV.Change].
-//   - A wrong address loses nothing: requests and shards name their store and their group, and
-//     other servers refuse them. A group follows only the controller of its first configuration.
-//   - A group whose disks have less than it has reported to the controller is halted, until the
-//     latest disks are back or the operator accepts the loss: see [GroupStatus]. A loss goes
-//     unnoticed if the group has reported nothing since the backup, or a restored controller has
-//     forgotten the reports. A server whose controller does not answer at its start serves
-//     unchecked until it does. main/docs/reference/services.md has all exceptions.
-//   - No copy of a shard is deleted because another copy has arrived.
-//   - A bounded log: a snapshot replaces the log when Raft's state approaches maxraftstate.
-//
 // # Files
 //
-// A shard's move is in migration.go, for what a group's leader does, and in states.go, for what
-// its log entries do. The files extra_*.go go beyond the course's lab: most of them are the guard
-// against an operator's mistakes.
+// A shard's move is in migration.go and transfer.go, for what a group's leader does, and in
+// states.go, for what its log entries do. machine.go has the replicated state, shard.go a shard and
+// its pieces, and view.go the copy of the state that the leader reads. The files extra_*.go go
+// beyond the course's lab: most of them are the guard against an operator's mistakes.
 //
 // # Life cycle of a shard
 //
@@ -66,6 +46,27 @@
 // Groups cannot deadlock. Among all groups, consider those at the lowest configuration n. They
 // wait only for groups at n or later. Such a group sends the shards that n takes from it, and
 // accepts the shards that n gives to it, or has done both before it moved on.
+//
+// # Guarantees
+//
+//   - Linearizability of each key, across all moves of its shard. Reads do not use the log.
+//   - Exactly-once writes: a retried write takes effect once, even if one group executed the first
+//     attempt and the retry reaches another. A client has a session with each shard that it writes
+//     to, and sessions move with their shard.
+//   - Durability: the old owner of a shard keeps its copy until the new owner has the shard in its
+//     log, and then deletes it. A shard that a configuration leaves unassigned is kept.
+//   - A reconfiguration blocks only the shards that move, each until it has arrived and
+//     independently of the others.
+//   - The servers of a group can be replaced while it runs: see [ShardKV.Change].
+//   - A wrong address loses nothing: requests and shards name their store and their group, and
+//     other servers refuse them. A group follows only the controller of its first configuration.
+//   - A group whose disks have less than it has reported to the controller is halted, until the
+//     latest disks are back or the operator accepts the loss: see [GroupStatus]. A loss goes
+//     unnoticed if the group has reported nothing since the backup, or a restored controller has
+//     forgotten the reports. A server whose controller does not answer at its start serves
+//     unchecked until it does. main/docs/reference/services.md has all exceptions.
+//   - No copy of a shard is deleted because another copy has arrived.
+//   - A bounded log: a snapshot replaces the log when Raft's state approaches maxraftstate.
 //
 // # Tests
 //

@@ -53,28 +53,29 @@ func (g *guard) checkRead(to service.Addressee, r *result, err error) error {
 	return err
 }
 
-// fetch is configureEntry for a group that is not halted, from a controller that the group can
-// trust.
-func (g *guard) fetch(v *view, num int) (op, error) {
+// query returns configuration num to a group that is not halted, from a controller that the group
+// can trust.
+func (g *guard) query(v *view, num int) (shardctrler.Config, error) {
 	if g.halted(v) {
 		g.commitEarlierEntries() // one of them may be the end of the halt
-		return op{}, errHalted
+		return shardctrler.Config{}, errHalted
 	}
 	g.ctrler.Expect(v.ctrler) // a group without a configuration belongs to no controller yet
 	if v.lacksController() {
 		num = v.config.Num
 	}
-	entry, err := g.configureEntry(g.pinnedCtrler(), num)
-	if errors.Is(err, errUpToDate) {
+	config, err := g.pinnedCtrler().Query(g.ctx, num)
+	if err == nil && config.Num < num { // num does not exist, so this is the latest
 		g.emptyPolls.Add(1)
+		err = errUpToDate
 	}
-	if err == nil {
-		err = g.approve(&entry)
-	}
-	return entry, err
+	return config, err
 }
 
-var errHalted = errors.New("the group is halted")
+var (
+	errHalted   = errors.New("the group is halted")
+	errUpToDate = errors.New("the controller has no new configuration")
+)
 
 // lacksController reports whether the group has its configuration from entries of an earlier
 // version, which name no controller. The group then logs that configuration again, in order to add
@@ -123,15 +124,13 @@ func (g *guard) maySend(v *view) bool {
 	return !g.halted(v) && v.config.Num > min(v.excused, g.recorded.Load().Done)
 }
 
-// receive is ShardKV.receive, unless the piece must be refused.
-func (g *guard) receive(latest *view, args *installArgs, reply *installReply) {
-	v := *latest
-	if g.refusesPiece(&v, args, reply) {
-		return
+// admitsPiece reports whether a piece may be received under v, which it may change.
+func (g *guard) admitsPiece(v *view, args *installArgs, reply *installReply) bool {
+	if g.refusesPiece(v, args, reply) {
+		return false
 	}
-	g.ignoreOtherCopy(&v, args)
-	g.ShardKV.receive(&v, args, reply)
-	g.confirmCopy(args, reply)
+	g.ignoreOtherCopy(v, args)
+	return true
 }
 
 // refusesPiece reports whether this server must neither take nor confirm a piece. If so, it puts

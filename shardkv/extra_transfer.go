@@ -28,16 +28,15 @@ type tuning struct {
 
 func (t *tuning) pieceSize() int { return cmp.Or(t.size, minPiece) }
 
-// call calls Install. It finds the recipient's leader, and repeats the call if the request or the
-// reply is lost. If the piece is worth another attempt, with another size or at other servers, the
-// reply asks for the same piece again.
-func (t *transfer) call(args *installArgs) (installReply, error) {
+// ask is [clerk.Ask] for a piece. If that is worth another attempt, with another size or at other
+// servers, the reply asks for the same piece again.
+func (t *transfer) ask(method string, args *installArgs) (installReply, error) {
 	if t.halted() {
 		return installReply{}, errObsolete
 	}
 	args.To = service.Addressee{Cluster: t.view.ctrler, Group: t.gid}
 	args.From = origin{t.kv.gid, t.view.stamp}
-	q := clerk.Request{Method: "ShardKV.Install", Args: args, Size: t.pieceSize(), GiveUp: t.giveUp}
+	q := clerk.Request{Method: method, Args: args, Size: t.pieceSize(), GiveUp: t.giveUp}
 	ctx, began := clerk.WithRetryUntilRepaired(t.ctx), time.Now()
 	reply, _, err := clerk.Ask[installReply](ctx, t.kv.groups.of(t.gid, t.names), q)
 	switch {
@@ -67,7 +66,7 @@ const (
 
 // adaptSize sets the size of the next piece from the time that the last piece took.
 func (t *transfer) adaptSize(took time.Duration) {
-	t.roundTrip = min(cmp.Or(t.roundTrip, took), took)
+	t.roundTrip = max(min(cmp.Or(t.roundTrip, took), took), 1)
 	size := t.pieceSize()
 	switch {
 	case took-t.roundTrip < fastTransfer:

@@ -51,7 +51,7 @@ type machine struct {
 	shards  [nShards]*shard // nil if Absent
 	publish func(view)      // called whenever anything but the content of a shard changes
 
-	guardRecord // beyond the lab; only guardedMachine changes it
+	guardRecord // beyond the lab: see guardedMachine
 }
 
 // Apply executes a committed log entry, on every server of the group. Whether the group serves a

@@ -7,7 +7,6 @@ import (
 
 	"6.824/raft/rsm"
 	"6.824/raft/rsm/service"
-	"6.824/shardctrler"
 )
 
 // This file has the work of a group's leader. A shard moves by three kinds of log entries, whose
@@ -35,7 +34,7 @@ const (
 
 // followConfigs adopts the configurations in order while this server leads. It runs until Kill.
 func (kv *ShardKV) followConfigs() {
-	for kv.letMachineCatchUp() { // a short pause, so that runs repeat; false after Kill
+	for kv.isAliveAfterPause() {
 		err := kv.adoptNext(kv.view.Load())
 		if err == nil {
 			continue // the next configuration may exist already
@@ -45,10 +44,7 @@ func (kv *ShardKV) followConfigs() {
 	}
 }
 
-var (
-	errMoving   = errors.New("shards of the present configuration are still moving")
-	errUpToDate = errors.New("the controller has no new configuration")
-)
+var errMoving = errors.New("shards of the present configuration are still moving")
 
 // adoptNext asks the controller for the configuration after that of v, once all moves of v are
 // over, and logs it. It returns nil when machine.configure has run.
@@ -60,24 +56,16 @@ func (kv *ShardKV) adoptNext(v *view) error {
 		kv.commitEarlierEntries() // one of them may be the end of a move
 		return errMoving
 	}
-	entry, err := kv.guard.fetch(v, v.config.Num+1) // calls configureEntry
+	next, err := kv.guard.query(v, v.config.Num+1) // the controller's Query
 	if err != nil {
+		return err // most often, there is no such configuration yet
+	}
+	entry := op{Kind: configure, Config: next}
+	if err := kv.guard.approve(&entry); err != nil {
 		return err
 	}
 	_, err = kv.rsm.Propose(kv.ctx, entry)
 	return err
-}
-
-// configureEntry asks the controller for configuration num, and returns the entry that adopts it.
-func (kv *ShardKV) configureEntry(ctrler *shardctrler.Client, num int) (op, error) {
-	next, err := ctrler.Query(kv.ctx, num)
-	if err != nil {
-		return op{}, err
-	}
-	if next.Num < num { // num does not exist, so this is the latest
-		return op{}, errUpToDate
-	}
-	return op{Kind: configure, Config: next}, nil
 }
 
 // commitEarlierEntries has Raft commit what earlier leaders have logged. Raft does that only along
@@ -91,7 +79,7 @@ func (kv *ShardKV) commitEarlierEntries() {
 // Once the new owner has the whole shard, handOver logs the deletion of this group's copy. Each
 // shard has its own goroutine for this, until Kill, so that no shard waits for another.
 func (kv *ShardKV) handOver(i int) {
-	for kv.letMachineCatchUp() {
+	for kv.isAliveAfterPause() {
 		v := kv.view.Load()
 		if v.states[i] != Leaving {
 			kv.await(kv.leavingHint[i], noTimeout)
@@ -152,7 +140,11 @@ func (kv *ShardKV) Install(args *installArgs, reply *installReply) {
 		reply.Refusal = service.BadOp
 		return
 	}
-	kv.guard.receive(kv.view.Load(), args, reply) // calls kv.receive
+	v := *kv.view.Load()
+	if kv.guard.admitsPiece(&v, args, reply) {
+		kv.receive(&v, args, reply)
+		kv.guard.confirmCopy(args, reply)
+	}
 }
 
 // receive logs a piece of a shard, and replies when machine.install has run. It does not log a

@@ -35,7 +35,9 @@ func (t *transfer) obsolete() bool {
 // next piece starts. If the recipient has not taken the piece, that is from.
 func (t *transfer) deliver(from cursor) (next cursor, err error) {
 	piece := t.view.leaving[t.shard].cut(from, t.pieceSize())
-	reply, err := t.call(&installArgs{Num: t.view.config.Num, Shard: t.shard, Piece: piece})
+	args := &installArgs{Num: t.view.config.Num, Shard: t.shard, Piece: piece}
+	// ask finds the recipient's leader, and repeats the call if the request or the reply is lost.
+	reply, err := t.ask("ShardKV.Install", args)
 	switch {
 	case err != nil:
 		return from, err

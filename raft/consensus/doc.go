@@ -17,11 +17,15 @@
 //	Rules, all servers   node.go      commitTo, observeTerm
 //	Rules, followers     node.go      receive, tick
 //	Rules, candidates    election.go  campaign, handleVoteReply, tallyVotes
-//	Rules, leaders       leader.go    leaderTick, propose, replicate, advanceCommit
+//	Rules, leaders       leader.go    propose, replicate, handleAppendReply, advanceCommit
 //
-// Figure 13 is in snapshot.go. The files extra_*.go go beyond these two figures, and a reader can
-// skip them: they wrap the rules (extra_step.go), and keep their state in Node.ext and
-// progress.link. Package raft's documentation says which sections of the papers they cover.
+// Figure 13 is in snapshot.go, and write.go says what must be on the disk when. election.go and
+// leader.go each begin with the steps of an election and of a commit. [Entries] is only a compact
+// []Entry, so entries.go can be skipped.
+//
+// So can the files extra_*.go, which go beyond the two figures: they wrap the rules
+// (extra_step.go), and keep their state in Node.ext and progress.link. Package raft's documentation
+// says which sections of the papers they cover.
 //
 // Messages may be lost, delayed, duplicated and reordered, so each one is self-describing. A
 // message that no correct Raft would send is ignored; it never causes a panic.

@@ -157,9 +157,9 @@ func (l *log) entry(i int) Entry { return l.entries.at(l.position(i)) }
 // size returns the bytes of the entries from index i to j, inclusive.
 func (l *log) size(i, j int) int { return l.entries.size(l.position(i), l.position(j+1)) }
 
-// batch returns the entries from index i to j, limited to size bytes but at least one entry.
-func (l *log) batch(i, j, size int) Entries {
-	// Entry i is always taken. more is how many of the following ones fit, too.
-	more := sort.Search(j-i, func(k int) bool { return l.size(i, i+k+1) > size })
-	return l.slice(i, i+more)
+// lastWithin returns the last index up to j such that the entries from i on have at most size
+// bytes, or else i.
+func (l *log) lastWithin(i, j, size int) int {
+	others := min(j, l.lastIndex()) - i
+	return i + sort.Search(others, func(k int) bool { return l.size(i, i+k+1) > size })
 }

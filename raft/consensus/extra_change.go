@@ -210,6 +210,9 @@ func (n *Node) hasConfirmed(p *progress) bool {
 // for too long.
 func (n *Node) checkSilence(current *Configuration) error {
 	c := &n.ext.lead.change
+	if !n.ext.isTick { // replies may be waiting, which the driver passes in before its tick
+		return nil
+	}
 	if n.now <= c.askedAt+quorumTimeouts*n.cfg.ElectionTimeout {
 		return nil // they may have been started just now
 	}

@@ -235,7 +235,7 @@ func TestChangeWaitsForSilentServersUpToALimit(t *testing.T) {
 		done := c.results()
 		c.step(0, ChangeMembers{Members: Members{Voters: tc.voters}})
 		c.run(limit - c.now)
-		n.now = limit
+		n.now, n.ext.isTick = limit, true
 		_, err := n.prepareVoters(n.members())
 		require.NoError(t, err, name)
 		require.Empty(t, *done, name)
@@ -325,4 +325,15 @@ func TestChangeFailsEvenIfNobodyAnswers(t *testing.T) {
 	c := running(2, 1, Config{})
 	c.cut[1] = true
 	require.Equal(t, ErrBehind, c.change(t, []int{0, 1}))
+}
+
+// After a long write, the replies that have arrived meanwhile come before the tick.
+func TestSilenceIsJudgedOnlyAtATick(t *testing.T) {
+	c := running(4, 3, Config{})
+	c.cut[3] = true
+	c.step(0, ChangeMembers{Members: Servers(4)})
+	c.settle()
+	c.now += (quorumTimeouts + 1) * DefaultElectionTimeout
+	c.step(0, Unapplied{})
+	require.NoError(t, c.hosts[0].node.ext.lead.change.err)
 }

@@ -8,7 +8,7 @@ func (n *Node) beforeReceive(ev Receive) Message {
 	}
 	switch m := ev.Msg.(type) {
 	case *RequestVoteArgs:
-		if m.Term < 1 || n.upholdsLease() && !m.Transfer {
+		if m.Term < 1 || n.upholdsLease() && (m.PreVote || !m.Transfer) {
 			denial := &RequestVoteReply{Term: n.currentTerm, PreVote: m.PreVote, Round: m.Round}
 			n.reply(ev.Ref, n.afterReceive(ev, denial))
 			return nil

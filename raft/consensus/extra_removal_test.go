@@ -185,3 +185,13 @@ func TestTransferOutlivesTheProgressOfItsTarget(t *testing.T) {
 	c.run(time.Second)
 	require.True(t, n.leadsIn(1) && n.ext.transfer.to == nobody)
 }
+
+func TestNoticeOfAnImpossibleIndexCommitsNothing(t *testing.T) {
+	c := running(3, 3, Config{})
+	c.step(1, Compact{1, nil})
+	c.cut[1] = true
+	c.timeout(1)
+	c.step(1, Receive{From: 0, Msg: &RequestVoteReply{PreVote: true,
+		Removal: &Removal{Index: math.MinInt, Term: 1}}})
+	require.Equal(t, 1, c.hosts[1].node.commitIndex)
+}

@@ -11,7 +11,8 @@ import (
 
 // extensions is the state of all extensions.
 type extensions struct {
-	committed int // commitIndex as of the last step
+	committed int  // commitIndex as of the last step
+	isTick    bool // the present step is a Tick
 
 	members  membership
 	transfer transfer
@@ -49,6 +50,7 @@ func (n *Node) startExtensions(restored Restored) {
 // beforeStep handles the events and timers of the extensions. It returns the event for the rules,
 // which ignore one that they don't know.
 func (n *Node) beforeStep(event Event) Event {
+	_, n.ext.isTick = event.(Tick)
 	switch ev := event.(type) {
 	case Tick:
 		n.tickExtensions()
@@ -169,7 +171,7 @@ func (n *Node) followLog() {
 		}
 	}
 	if s := out.Snapshot; s != nil {
-		out.Changed = n.log.afterCompaction(out.Changed)
+		out.Changed = n.log.firstKept(out.Changed)
 		m := &n.ext.members
 		m.configs = m.configs.compact(s.Index)
 		s.Members = m.configs.encodedAt(s.Index)

@@ -1,5 +1,7 @@
 package consensus
 
+import "bytes"
+
 // A leader keeps compacted entries in memory for followers that are up and still need them.
 // Without this tail, a follower that is slower than the service takes snapshots would be sent one
 // after the other, forever. The tail is a log of its own, which ends where the node's log begins.
@@ -18,6 +20,13 @@ func (n *Node) logAfter(index int) *log {
 		return &n.ext.lead.tail
 	}
 	return &n.log
+}
+
+// appendAfter is appendEntriesArgs for an index that may be in the tail.
+func (n *Node) appendAfter(prevLogIndex int, entries Entries) *AppendEntriesArgs {
+	m := n.appendEntriesArgs(prevLogIndex, entries)
+	m.PrevLogTerm = n.logAfter(prevLogIndex).term(prevLogIndex)
+	return m
 }
 
 // keepTail runs before a snapshot of size bytes replaces the log up to index.
@@ -43,6 +52,7 @@ func (n *Node) keepTail(index, size int) {
 		tail.entries = old.entries.from(old.position(start + 1))
 	}
 	for part := range n.log.parts(tail.lastIndex()+1, index) {
+		part.Encoded = bytes.Clone(part.Encoded) // or else it may keep a larger block alive
 		tail.append(part)
 	}
 	n.ext.lead.tail = tail

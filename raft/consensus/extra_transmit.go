@@ -1,51 +1,62 @@
 package consensus
 
-import "6.824/raft/consensus/internal/flow"
+import (
+	"iter"
+
+	"6.824/raft/consensus/internal/flow"
+)
 
 // The rules say what a peer lacks, and this file turns that into requests. The peer's sender knows
 // what is in flight already, what is lost, and for how much the link has room.
 
-// transmitEntries sends entries from nextIndex up to last.
-func (n *Node) transmitEntries(p *progress, last int) {
-	if n.withholdsFrom(p) || p.link.full {
-		return
+// unsent yields the first and the last index of each batch of whole entries to send now. The caller
+// must transmit it. An entry that is too large for one request is not yielded, but sent in parts.
+func (n *Node) unsent(p *progress) iter.Seq2[int, int] {
+	return func(yield func(first, last int) bool) {
+		for {
+			first, last, ok := n.nextBatch(p)
+			if !ok || !yield(first, last) {
+				return
+			}
+		}
 	}
+}
+
+// nextBatch is one step of unsent.
+func (n *Node) nextBatch(p *progress) (first, last int, ok bool) {
 	mode := flow.Pipelined
 	if p.link.state == probing {
 		mode = flow.OneAtATime
 	}
-	for {
-		next, ok := p.link.sender.Next(n.now, flow.After(last), mode)
+	for !n.withholdsFrom(p) && !p.link.full {
+		next, ok := p.link.sender.Next(n.now, flow.After(n.log.lastIndex()), mode)
 		if !ok {
-			return
+			break
 		}
-		m, carries := n.nextAppend(next, min(p.link.sender.MessageSize(), n.cfg.MaxBatchBytes))
+		room := min(p.link.sender.MessageSize(), n.cfg.MaxBatchBytes)
+		first := next.From.Index
+		source := n.logAfter(first - 1)
+		e := source.entry(first)
+		if next.From.Offset == 0 && len(e.Data) <= room && first < next.To.Index {
+			return first, source.lastWithin(first, next.To.Index-1, room), true
+		}
+		part, carries := next.Cut(e.Data, room)
+		e.Data = part.Data
+		m := n.appendAfter(first-1, EntriesOf(e))
+		m.Offset, m.More = part.Offset, !part.Last
 		n.sendAppend(p, m, carries)
 	}
+	return 0, 0, false
 }
 
-// nextAppend returns a request with about room bytes from the beginning of next, and the part of
-// the log that it carries: whole entries, or a part of one.
-func (n *Node) nextAppend(next flow.Span, room int) (*AppendEntriesArgs, flow.Span) {
-	index := next.From.Index
-	source := n.logAfter(index - 1)
-	m := n.appendEntriesArgs(index-1, Entries{})
-	m.PrevLogTerm = source.term(index - 1)
-	first := source.entry(index)
-	if next.From.Offset == 0 && len(first.Data) <= room && index < next.To.Index {
-		m.Entries = source.batch(index, min(next.To.Index-1, source.lastIndex()), room)
-		return m, flow.Span{From: next.From, To: flow.After(m.last())}
+// transmit sends a request with whole entries, or without any.
+func (n *Node) transmit(p *progress, m *AppendEntriesArgs) {
+	var carries flow.Span
+	if m.Entries.Count > 0 {
+		carries = flow.Span{From: flow.After(m.PrevLogIndex), To: flow.After(m.last())}
 	}
-	part, carries := next.Cut(first.Data, room)
-	first.Data = part.Data
-	m.Entries, m.Offset, m.More = EntriesOf(first), part.Offset, !part.Last
-	return m, carries
-}
-
-// transmitHeartbeat sends a request without entries.
-func (n *Node) transmitHeartbeat(p *progress, m *AppendEntriesArgs) {
 	if !n.withholdsFrom(p) {
-		n.sendAppend(p, m, flow.Span{})
+		n.sendAppend(p, m, carries)
 	}
 }
 
@@ -72,7 +83,9 @@ func (n *Node) transmitSnapshot(p *progress) {
 	if p.link.state == sendingSnapshot {
 		n.sendChunks(p)
 	} else if !needsOne {
-		n.transmitEntries(p, n.log.lastIndex())
+		for first, last := range n.unsent(p) {
+			n.transmit(p, n.appendAfter(first-1, n.logAfter(first-1).slice(first, last)))
+		}
 	}
 }
 

@@ -18,7 +18,7 @@ func (n *Node) handleAppendEntries(from int, m *AppendEntriesArgs) *AppendEntrie
 	n.heardFromLeader(m.Term, from)
 	f := &n.follower
 	reply := &AppendEntriesReply{Term: n.currentTerm}
-	prevLogIndex, prevLogTerm, entries := n.afterSnapshot(m)
+	prevLogIndex, prevLogTerm, entries := n.skipCompacted(m)
 
 	// 2. Reply false if the log has no entry of prevLogTerm at prevLogIndex (§5.3).
 	if n.log.term(prevLogIndex) != prevLogTerm {
@@ -56,9 +56,9 @@ func (n *Node) heardFromLeader(term, leader int) {
 	n.resetElectionTimer()
 }
 
-// afterSnapshot returns the arguments of m without the entries that the snapshot covers. Those are
+// skipCompacted returns the arguments of m without the entries that the snapshot covers. Those are
 // committed, so they match (§7).
-func (n *Node) afterSnapshot(m *AppendEntriesArgs) (prevLogIndex, prevLogTerm int, _ Entries) {
+func (n *Node) skipCompacted(m *AppendEntriesArgs) (prevLogIndex, prevLogTerm int, _ Entries) {
 	if skip := n.log.snapshotIndex - m.PrevLogIndex; skip > 0 {
 		return n.log.snapshotIndex, n.log.snapshotTerm, m.Entries.after(skip)
 	}

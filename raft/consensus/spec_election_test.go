@@ -76,7 +76,8 @@ func (s *step) voteRequest(from int, m *RequestVoteArgs, reply RequestVoteReply)
 	was, is := s.was, s.is
 	promised := is.now < was.follower.heardAt+was.cfg.ElectionTimeout &&
 		(was.leader != nobody || was.cfg.LeaseDrift > 0)
-	listens := m.Term >= max(was.currentTerm, 1) && (was.role != Leader && !promised || m.Transfer)
+	listens := m.Term >= max(was.currentTerm, 1) &&
+		(was.role != Leader && !promised || m.Transfer && !m.PreVote)
 	upToDate := cmp.Or(cmp.Compare(m.LastLogTerm, was.log.lastTerm()),
 		cmp.Compare(m.LastLogIndex, was.log.lastIndex())) >= 0
 	free := m.Term > was.currentTerm ||
