@@ -186,7 +186,8 @@ func TestRoleObserver(t *testing.T) {
 		c.notes.Lock()
 		defer c.notes.Unlock()
 		for _, list := range seen {
-			require.Equal(t, list, slices.Compact(slices.Clone(list)), "only changes")
+			repeats := len(list) - len(slices.Compact(slices.Clone(list)))
+			require.LessOrEqual(t, repeats, 1, "only changes, and the loss of the leader")
 		}
 	})
 }
@@ -226,7 +227,7 @@ func TestOnlyChangesAreReported(t *testing.T) {
 		h.now = time.Second
 		h.do()
 		require.Equal(t, 4, h.count("DEBUG"), "a new role")
-		require.Equal(t, []bool{false, false}, h.roles, "two terms")
+		require.Equal(t, []bool{false, false, false}, h.roles, "two terms, and a lost leader")
 	}, func(c *Config) { c.Observe = func(tr Transition) { seen = append(seen, tr) } })
 }
 
