@@ -111,12 +111,11 @@
 //
 // The state is a sequence of checksummed records. Each batch appends one, so the cost of a write
 // depends on the size of the change, and not on that of the log. The state is rewritten when the
-// log is compacted, atomically with the snapshot, and when half of it has become garbage. By then,
-// a large snapshot is already on disk: it was written in chunks, between and with the records, or
-// beside them on a [Spooler]. An incomplete record or zeros at the end are a torn write: it is
-// dropped, with a warning. Any other damage is a [CorruptError]. If a write fails, the peer stops
-// as if it had crashed, and [Raft.Err] returns the reason. Package raftfiles is a [Storage] in
-// real files.
+// log is compacted, atomically with the snapshot, and when half of it has become garbage. On a
+// [Spooler], the snapshot is on the disk by then: it was written beside the records. An incomplete
+// record or zeros at the end are a torn write: it is dropped, with a warning. Any other damage is a
+// [CorruptError]. If a write fails, the peer stops as if it had crashed, and [Raft.Err] returns the
+// reason. Package raftfiles is a [Storage] and a Spooler in real files.
 //
 // # Running it under faults
 //

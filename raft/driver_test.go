@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"reflect"
 	"runtime"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -94,7 +93,7 @@ func (h *byHand) do(inputs ...any) (waiters []*waiter) {
 		return []any{answers, *h.node, h.node.Deadline(), h.identity.Err(), h.snapshotIO,
 			h.writing,
 			len(h.starts), len(h.requests), len(h.snapshots), len(h.reads), len(h.changes),
-			h.transfer, h.compactions, h.published}
+			h.transfer, h.published}
 	}
 	before := state()
 	synctest.Wait()
@@ -185,7 +184,7 @@ func TestLeaderWaitsForItsDiskOnlyOnceNothingElseGoesOn(t *testing.T) {
 		"all is applied":  {func(*byHand) {}, false},
 		"more is applied": {func(h *byHand) { h.acknowledge() }, false},
 		"a snapshot is taken": {func(h *byHand) {
-			h.compactions.add(consensus.Compact{}, newWaiter())
+			h.do(consensus.Compact{Index: 1})
 		}, true},
 		"an entry is not applied": {func(h *byHand) {
 			h.do(consensus.Propose{})
@@ -248,15 +247,12 @@ func TestOnlyItsOwnEndCompletesABackgroundWrite(t *testing.T) {
 		h.do(consensus.Propose{})
 		h.acknowledge()
 		earlier := h.writing
-		ws := h.do(consensus.Compact{Index: 1}, consensus.Propose{})
+		h.do(consensus.Propose{})
 		require.Same(t, earlier, h.writing, "there is one write at a time")
-		require.False(t, ws[0].answered())
-		time.Sleep(2 * disk.latency)
-		h.do()
+		require.True(t, h.do(consensus.Compact{Index: 1})[0].answered())
 		h.do(consensus.Propose{})
 		h.rf.mailbox.post(earlier)
 		h.do()
-		require.True(t, ws[0].answered())
 		require.NotNil(t, h.writing)
 		require.Equal(t, 1, h.rf.Status().Unwritten)
 	})
@@ -320,31 +316,23 @@ func TestEachWaitForTheDiskIsWatched(t *testing.T) {
 	}
 }
 
-// A snapshot of many chunks is written without further events, and only if it is needed.
-func TestOnlyTheFirstAndTheNewestSnapshotAreWritten(t *testing.T) {
+func TestOnlyTheNewestSnapshotOfABatchIsWritten(t *testing.T) {
 	disk := &memory{}
 	withHand(t, disk, func(h *byHand) {
 		entries := []consensus.Entry{{Term: 1}, {Term: 1}, {Term: 1}, {Term: 1}}
 		h.do(consensus.Receive{From: 1, Msg: &consensus.AppendEntriesArgs{Term: 1, LeaderID: 1,
 			Entries: consensus.EntriesOf(entries...), LeaderCommit: 4}})
 		compact := func(index int, mark byte) any {
-			return consensus.Compact{Index: index, Snapshot: bytes.Repeat([]byte{mark}, 100<<10)}
+			return consensus.Compact{Index: index, Snapshot: []byte{mark}}
 		}
 		ws := h.do(compact(1, 'a'), compact(2, 'b'), compact(4, 'c'), compact(3, 'd'),
 			compact(4, 'e'))
-		require.Len(t, h.compactions.next.waiters, 4)
-		written := []byte{0}
-		for deadline := h.now; deadline == h.now; {
-			deadline, _ = h.turn(h.now, nil)
-			written = append(written, append(disk.Snapshot(), 0)[0])
-		}
-		require.Equal(t, "\x00ac", string(slices.Compact(written)))
 		ws = append(ws, h.do(compact(4, 'f'))...)
-		require.Empty(t, disk.staged)
+		require.Equal(t, "c", string(disk.Snapshot()))
 		for _, w := range ws {
 			require.True(t, w.answered())
 		}
-		require.Equal(t, 2, h.count("snapshot=1")+h.count("snapshot=4"), "each is logged")
+		require.Equal(t, 1, h.count("snapshot=4"), "it is logged")
 	})
 }
 

@@ -11,9 +11,8 @@ import (
 
 // checkBackgroundWrite decides what to do about a background write that has taken longer than
 // DiskTimeout. The leader goes on as long as its followers commit entries without it, and the
-// service receives them. If that stops, or if snapshots or commands are held back, the driver
-// waits for the write. The watchdog then suspends the peer at once, so that another server can
-// lead.
+// service receives them. If that stops, or if commands are held back, the driver waits for the
+// write. The watchdog then suspends the peer at once, so that another server can lead.
 func (d *driver) checkBackgroundWrite() error {
 	w, limit := d.writing, d.rf.config.DiskTimeout
 	if w == nil || time.Now().Before(w.due) {
@@ -31,7 +30,7 @@ func (d *driver) checkBackgroundWrite() error {
 		w.checked, w.mustApply = time.Now(), d.node.Status().LastIndex
 		d.rf.config.Logger.Warn("raft: the leader's disk hangs", "for", limit+time.Since(w.due))
 	}
-	if d.compactions.writing != nil || d.admission.holdsBack() {
+	if d.admission.holdsBack() {
 		return d.awaitBackgroundWrite()
 	}
 	return nil

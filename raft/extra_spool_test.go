@@ -27,12 +27,8 @@ func (s *faultyStorage) unless(step string, do func() error) error {
 	return do()
 }
 
-func (s *faultyStorage) Stage(offset int, b []byte) error {
-	return s.unless("Stage", func() error { return s.memory.Stage(offset, b) })
-}
-
-func (s *faultyStorage) Promote(state []byte) error {
-	return s.unless("Promote", func() error { return s.memory.Promote(state) })
+func (s *faultyStorage) Replace(state, snapshot []byte) error {
+	return s.unless("Replace", func() error { return s.memory.Replace(state, snapshot) })
 }
 
 func (s *faultyStorage) Snapshot() []byte {
@@ -115,7 +111,7 @@ func (c *cluster) requireRecovers(n *testNode, disk *faultyStorage) {
 
 func TestPeerStopsIfItCannotSaveItsSnapshot(t *testing.T) {
 	for spooling, steps := range map[bool][]string{
-		false: {"Stage", "Promote"}, true: {"Spool", "Write", "Sync", "Promote"},
+		false: {"Replace"}, true: {"Spool", "Write", "Sync", "Promote"},
 	} {
 		for _, step := range steps {
 			t.Run(fmt.Sprint(step, "/spooling=", spooling), func(t *testing.T) {

@@ -11,7 +11,8 @@ import (
 var ErrDead = errors.New("the server has crashed")
 
 // Storage is what a [Persister] stores its data on: the state, which is an append-only file, and
-// the service's snapshot. Only Raft interprets the state.
+// the service's snapshot. Only Raft interprets the state. A peer's log waits while Replace writes a
+// snapshot, so a Storage for large snapshots should also be a [Spooler].
 //
 // Methods that write are called by one goroutine at a time, the others concurrently. No method may
 // modify or retain its arguments. Returned slices belong to the caller. A Storage whose reads can
@@ -31,13 +32,6 @@ type Storage interface {
 	// snapshot replaces it.
 	Replace(state, snapshot []byte) error
 
-	// Stage writes a part of the next snapshot. offset is 0 or the end of the previous part. At
-	// offset 0, Stage drops all earlier parts. The next Sync makes the part durable.
-	Stage(offset int, part []byte) error
-	// Promote is Replace with what was staged as the snapshot. The time that it takes must not
-	// depend on the snapshot's size.
-	Promote(state []byte) error
-
 	State() []byte
 	Snapshot() []byte
 	StateSize() int    // in bytes
@@ -52,12 +46,8 @@ type memory struct {
 	mu       sync.Mutex
 	chunks   [][]byte // only the last has spare capacity
 	size     int      // of all chunks
-	snapshot parts
-	staged   parts
+	snapshot []byte   // never modified in place
 }
-
-// parts is a snapshot in pieces. Neither the list nor the bytes are modified in place.
-type parts [][]byte
 
 // Chunks grow with the state, so that small states waste little memory.
 const minChunk, maxChunk = 512, 64 << 10
@@ -93,27 +83,8 @@ func (m *memory) Replace(state, snapshot []byte) error {
 	m.chunks, m.size = nil, 0
 	m.append(state)
 	if snapshot != nil {
-		m.snapshot = parts{bytes.Clone(snapshot)}
+		m.snapshot = bytes.Clone(snapshot)
 	}
-	return nil
-}
-
-func (m *memory) Stage(offset int, part []byte) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if offset == 0 {
-		m.staged = nil
-	}
-	m.staged = append(m.staged, bytes.Clone(part))
-	return nil
-}
-
-func (m *memory) Promote(state []byte) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.chunks, m.size = nil, 0
-	m.append(state)
-	m.snapshot, m.staged = m.staged, nil
 	return nil
 }
 
@@ -126,7 +97,7 @@ func (m *memory) State() []byte {
 func (m *memory) Snapshot() []byte {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return bytes.Join(m.snapshot, nil)
+	return append([]byte{}, m.snapshot...)
 }
 
 func (m *memory) StateSize() int {
@@ -138,11 +109,7 @@ func (m *memory) StateSize() int {
 func (m *memory) SnapshotSize() int {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	size := 0
-	for _, p := range m.snapshot {
-		size += len(p)
-	}
-	return size
+	return len(m.snapshot)
 }
 
 // copyTo makes to, which must be empty, an independent copy of m.

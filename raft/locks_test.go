@@ -12,14 +12,12 @@ import (
 // A copy of a disk in memory stands for a crash, so it must have all of a write or nothing.
 func TestWritesToMemoryAreAtomic(t *testing.T) {
 	for after, write := range map[string]func(*memory) error{
-		"ab old":  func(m *memory) error { return m.Append([]byte("b")) },
-		"cd new":  func(m *memory) error { return m.Replace([]byte("cd"), []byte("new")) },
-		"ef next": func(m *memory) error { return m.Promote([]byte("ef")) },
+		"ab old": func(m *memory) error { return m.Append([]byte("b")) },
+		"cd new": func(m *memory) error { return m.Replace([]byte("cd"), []byte("new")) },
 	} {
 		for _, writeFirst := range []bool{false, true} {
 			var m, c memory
 			require.NoError(t, m.Replace([]byte("a"), []byte("old")))
-			require.NoError(t, m.Stage(0, []byte("next")))
 			first, second := func() { m.copyTo(&c) }, func() { _ = write(&m) }
 			if writeFirst {
 				first, second = second, first

@@ -2,7 +2,6 @@ package raft
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"sync"
@@ -162,23 +161,6 @@ func BenchmarkMemoryAppend(b *testing.B) {
 	}
 }
 
-// A staged snapshot replaces the present one only with Promote, and offset 0 starts it anew.
-func TestMemoryStagesSnapshots(t *testing.T) {
-	ps := MakePersister()
-	ps.Save([]byte("old state"), []byte("old"))
-	s, part := ps.storage(), []byte("ne")
-	require.NoError(t, s.Stage(0, []byte("abandoned")))
-	require.NoError(t, s.Stage(0, part))
-	clear(part)
-	require.NoError(t, s.Stage(2, []byte("w")))
-	require.Equal(t, "old", string(ps.ReadSnapshot()))
-
-	require.NoError(t, s.Promote([]byte("state")))
-	require.Equal(t, "state", string(ps.ReadRaftState()))
-	require.Equal(t, "new", string(ps.ReadSnapshot()))
-	require.Equal(t, 3, ps.SnapshotSize())
-}
-
 // Appends share chunks, which waste at most as much as the state has, within limits.
 func TestMemoryWastesLittle(t *testing.T) {
 	var m memory
@@ -190,6 +172,4 @@ func TestMemoryWastesLittle(t *testing.T) {
 		require.Less(t, cap(last)-len(last), min(max(m.size, minChunk), maxChunk))
 	}
 	require.Less(t, len(m.chunks), 16)
-	require.NoError(t, errors.Join(m.Stage(0, []byte("once")), m.Promote(nil), m.Promote(nil)))
-	require.Zero(t, m.StateSize()+m.SnapshotSize(), "what was promoted is no longer staged")
 }

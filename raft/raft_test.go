@@ -261,11 +261,6 @@ func (s *slowStorage) Replace(state, snapshot []byte) error {
 	return s.memory.Replace(state, snapshot)
 }
 
-func (s *slowStorage) Promote(state []byte) error {
-	s.Sync()
-	return s.memory.Promote(state)
-}
-
 func TestAgreement(t *testing.T) {
 	inBubble(t, 3, func(t *testing.T, c *cluster) {
 		c.startAll()

@@ -69,6 +69,7 @@ func newCluster(w *sim.World, suite *labtest.Suite, im Implementation, s setup) 
 		pause: coursePause, history: sim.NewHistory(w, s.model()),
 		Replicas: rsmtest.NewReplicas(w, "kv", s.Servers, start),
 	}}
+	c.Spools = s.Spools
 	c.calls = rsmtest.NewCalls(w, c.Replicas)
 	if s.LeaseDrift > 0 { // leases assume better clocks
 		w.SpareFrom(fault.KindSkew, c.Servers...)

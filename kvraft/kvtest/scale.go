@@ -57,7 +57,7 @@ func scale() []scenario {
 			Name: "TestLargeSnapshots", Paper: "§7; Ongaro's dissertation, §5.1.1", Seeds: 3,
 			Doc:   "disks need a second for a snapshot, and meanwhile clients hardly wait",
 			Needs: []labtest.Ability{Background, Large, labtest.Machines},
-			Setup: setup{MaxRaftState: 20_000}, Run: largeSnapshots,
+			Setup: setup{MaxRaftState: 20_000, Spools: true}, Run: largeSnapshots,
 		},
 	}
 }

@@ -138,6 +138,7 @@ type setup struct {
 	HasOperator   bool    // there is an operator, and a second store
 	RandomizeSize bool    // MaxRaftState depends on the seed: see rsmtest.Vary
 	AnyValues     bool    // clients may write values that are not unique
+	Spools        bool    // see rsmtest.Replicas
 
 	mix mix // for runMix
 }

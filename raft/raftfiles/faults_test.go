@@ -109,13 +109,29 @@ var history = []struct {
 	{func(s *Storage) error { return s.Replace([]byte("a"), []byte("one")) }, "a one"},
 	{func(s *Storage) error { return cmp.Or(s.Append([]byte("b")), s.Sync()) }, "ab one"},
 	{func(s *Storage) error { return s.Replace([]byte("c"), nil) }, "c one"},
-	{func(s *Storage) error { return s.Stage(0, []byte("dropped")) }, "c one"},
-	{func(s *Storage) error { return s.Stage(0, []byte("tw")) }, "c one"},
-	{func(s *Storage) error { return s.Stage(2, []byte("o")) }, "c one"},
-	{func(s *Storage) error { return s.Promote([]byte("d")) }, "d two"},
-	{func(s *Storage) error { return s.Promote([]byte("e")) }, "e "},
+	{func(s *Storage) error { return spooled(s, "dropped", discard) }, "c one"},
+	{func(s *Storage) error { return spooled(s, "two", promote("d")) }, "d two"},
+	{func(s *Storage) error { return spooled(s, "", promote("e")) }, "e "},
 	{func(s *Storage) error { return s.Replace([]byte("f"), []byte("three")) }, "f three"},
 	{func(s *Storage) error { return s.Replace([]byte("g"), []byte{}) }, "g "},
+}
+
+// spooled writes a spool, and passes it to end.
+func spooled(s *Storage, data string, end func(*spool) error) error {
+	next := s.newSpool()
+	if _, err := next.Write([]byte(data)); err != nil {
+		return err
+	}
+	return end(next)
+}
+
+func discard(s *spool) error {
+	s.Discard()
+	return nil
+}
+
+func promote(state string) func(*spool) error {
+	return func(s *spool) error { return s.Promote([]byte(state)) }
 }
 
 func contents(s *Storage) string { return string(s.State()) + " " + string(s.Snapshot()) }
@@ -163,7 +179,7 @@ func replay(t *testing.T, disk *memFS) (possible []string, err error) {
 		require.NoError(t, s.Err(), "a write has hidden its error")
 		require.Equal(t, step.want, got)
 		require.Equal(t, len(got)-1, s.StateSize()+s.SnapshotSize())
-		require.LessOrEqual(t, len(s.snapshots.Names()), 2, "one present, one staged")
+		require.LessOrEqual(t, len(s.snapshots.Names()), 1)
 	}
 	require.Empty(t, s.snapshots.Names())
 	require.NotNil(t, s.Snapshot(), "nil is a failed read")
@@ -176,7 +192,7 @@ func TestOpenReportsAnyFailureAndReusesNoName(t *testing.T) {
 		s, err := OpenFS(disk, "dir")
 		require.NoError(t, err)
 		require.NoError(t, errors.Join(s.Replace([]byte("a"), []byte("one")),
-			s.Stage(0, []byte("unused")), s.Close()))
+			spooled(s, "unused", (*spool).Sync), s.Close()))
 		disk.calls, disk.failAt = 0, failAt
 		s, err = OpenFS(disk, "dir")
 		failed, disk.failAt = disk.calls >= failAt, 0
@@ -186,11 +202,8 @@ func TestOpenReportsAnyFailureAndReusesNoName(t *testing.T) {
 			continue
 		}
 		require.Equal(t, 1, s.StateSize())
-		require.NoError(t, s.Stage(0, []byte("two")))
+		require.NoError(t, spooled(s, "two", (*spool).Sync))
 		require.Equal(t, "a one", contents(s))
-		for _, offset := range []int{2, 4} {
-			require.Error(t, s.Stage(offset, nil), "a gap or an overlap")
-		}
 		require.NoError(t, s.Close())
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"os"
 	"runtime"
 	"testing"
 	"time"
@@ -74,4 +75,22 @@ func TestRefusedSnapshotsLeaveNothing(t *testing.T) {
 	rf.Kill()
 	require.NoError(t, s.Close())
 	require.Len(t, s.snapshots.Names(), 1)
+}
+
+// Earlier releases could write a snapshot in chunks between the records. The process that wrote
+// this directory was killed after the first chunk of its second snapshot.
+func TestCrashBetweenTheChunksOfASnapshotLosesNothing(t *testing.T) {
+	path := t.TempDir()
+	require.NoError(t, os.CopyFS(path, os.DirFS("testdata/half-a-snapshot")))
+	s := mustOpen(t, path)
+	require.Len(t, s.snapshots.Names(), 1)
+	applyCh := make(chan raft.ApplyMsg)
+	rf := raft.Make(make([]*labrpc.ClientEnd, 1), 0, raft.NewPersister(s), applyCh,
+		func(c *raft.Config) { c.DiskTimeout = time.Hour })
+	t.Cleanup(rf.Kill)
+	require.NoError(t, rf.Err())
+	require.Equal(t, "after the first", string((<-applyCh).Snapshot))
+	require.Eventually(t, func() bool { _, _, leads := rf.Start(1); return leads },
+		time.Minute, 10*time.Millisecond)
+	require.Equal(t, "second", (<-applyCh).Command)
 }

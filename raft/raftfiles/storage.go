@@ -34,7 +34,6 @@ type Storage struct {
 	state     *files.Dir
 	snapshots *files.Dir
 	removing  sync.WaitGroup
-	staged    *spool // the snapshot of Stage; only the methods that write use it
 
 	switching sync.RWMutex // keeps readers of the state out while its file is replaced
 
@@ -110,8 +109,7 @@ func (s *Storage) Append(b []byte) error {
 	return nil
 }
 
-// Sync implements [raft.Storage]. It syncs only the state. A staged snapshot is synced as it grows
-// and by Promote, which is enough because a crash before Promote drops that snapshot anyway.
+// Sync implements [raft.Storage]. It syncs only the state.
 func (s *Storage) Sync() error { return s.state.Sync() }
 
 // Replace implements [raft.Storage].
@@ -127,31 +125,6 @@ func (s *Storage) Replace(state, snapshot []byte) error {
 		return err
 	}
 	return next.Promote(state)
-}
-
-// Stage implements [raft.Storage].
-func (s *Storage) Stage(offset int, b []byte) error {
-	if offset == 0 {
-		if s.staged != nil {
-			s.staged.Discard()
-		}
-		s.staged = s.newSpool()
-	}
-	if s.staged == nil || offset != s.staged.size {
-		return fmt.Errorf("raftfiles: offset %d does not continue the staged snapshot", offset)
-	}
-	_, err := s.staged.Write(b)
-	return err
-}
-
-// Promote implements [raft.Storage].
-func (s *Storage) Promote(state []byte) error {
-	staged := s.staged
-	s.staged = nil
-	if staged == nil {
-		return s.replace(state, part{})
-	}
-	return staged.Promote(state)
 }
 
 // replace replaces the state, and makes a durable snapshot the present one.

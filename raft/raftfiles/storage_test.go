@@ -54,7 +54,6 @@ func TestOnlyThePresentSnapshotIsKept(t *testing.T) {
 			spool.Discard()
 		}
 	}
-	require.Error(t, s.Stage(5, large))
 	require.NoError(t, s.Close())
 	require.Equal(t, []string{"2", "4"}, s.snapshots.Names())
 

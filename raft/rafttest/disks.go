@@ -33,7 +33,8 @@ func disks() []scenario {
 			Doc: "servers crash in the middle of their kth write, for each k, " +
 				"with snapshots that are written in several pieces",
 			Paper: "§7", Needs: []labtest.Ability{Disk}, Seeds: 3,
-			Setup: setup{Snapshots: true, Pad: 200_000}, Run: crashAtEveryWrite,
+			Setup: setup{Snapshots: true, Pad: 200_000, Spool: time.Millisecond},
+			Run:   crashAtEveryWrite,
 		}, {
 			Name: "TestPowerFailures", Parts: aboutCrashes,
 			Doc:   "the power fails for all servers at once, again and again, under load",
@@ -44,7 +45,7 @@ func disks() []scenario {
 			Doc: "the power fails for all servers at once while slow disks write snapshots, " +
 				"and entries between their pieces",
 			Paper: "§5.1, §7", Seeds: 3, Needs: []labtest.Ability{labtest.Machines, Background},
-			Setup: setup{Servers: 5, Snapshots: true, Pad: 200_000},
+			Setup: setup{Servers: 5, Snapshots: true, Pad: 200_000, Spool: time.Millisecond},
 			Run: func(c *Cluster) {
 				c.Inject(fault.Fault{Kind: fault.KindSlowDisk, Nodes: c.Names(), Rate: 2 << 20})
 				powerFailures(c)

@@ -62,7 +62,8 @@ func machines() []scenario {
 			Doc:   "a disk needs a second for a snapshot, and its server goes on meanwhile",
 			Paper: "§7; Ongaro's dissertation, §5.1.1",
 			Seeds: 3, Needs: []labtest.Ability{labtest.Machines, Background},
-			Setup: setup{Snapshots: true, Pad: largeSnapshot}, Run: largeSnapshots,
+			Setup: setup{Snapshots: true, Pad: largeSnapshot, Spool: time.Millisecond},
+			Run:   largeSnapshots,
 		},
 	}
 }

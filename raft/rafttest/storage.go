@@ -15,7 +15,7 @@ func NewStorage(v *disk.Volume) raft.Storage { return storage{v} }
 
 type storage struct{ v *disk.Volume }
 
-const stateFile, snapshotFile, stagedFile = "raft-state", "snapshot", "next-snapshot"
+const stateFile, snapshotFile = "raft-state", "snapshot"
 
 func (s storage) Append(b []byte) error { return ofTheDead(s.v.Append(stateFile, b)) }
 func (s storage) Sync() error           { return ofTheDead(s.v.Sync()) }
@@ -26,20 +26,6 @@ func (s storage) Replace(state, snapshot []byte) error {
 		files[snapshotFile] = snapshot
 	}
 	return ofTheDead(s.v.Replace(files))
-}
-
-func (s storage) Stage(offset int, part []byte) error {
-	if offset == 0 && s.v.Size(stagedFile) > 0 {
-		if err := s.v.Replace(map[string][]byte{stagedFile: nil}); err != nil {
-			return ofTheDead(err)
-		}
-	}
-	return ofTheDead(s.v.Append(stagedFile, part))
-}
-
-func (s storage) Promote(state []byte) error {
-	files := map[string][]byte{stateFile: orEmpty(state)}
-	return ofTheDead(s.v.Rename(stagedFile, snapshotFile, files))
 }
 
 // ofTheDead wraps the errors of a server that has crashed in [raft.ErrDead].

@@ -19,9 +19,9 @@ import (
 
 // A sizedDisk is a raft.Storage that keeps only the size of its state, and the largest so far.
 type sizedDisk struct {
-	mu               sync.Mutex
-	size, largest    int
-	snapshot, staged []byte
+	mu            sync.Mutex
+	size, largest int
+	snapshot      []byte
 }
 
 func (d *sizedDisk) Append(b []byte) error {
@@ -42,11 +42,6 @@ func (d *sizedDisk) Replace(state, snapshot []byte) error {
 	return d.Append(state)
 }
 
-func (d *sizedDisk) Stage(offset int, part []byte) error {
-	d.staged = append(d.staged[:offset], part...)
-	return nil
-}
-
 func (d *sizedDisk) Snapshot() []byte {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -59,10 +54,9 @@ func (d *sizedDisk) StateSize() int {
 	return d.size
 }
 
-func (d *sizedDisk) Promote(state []byte) error { return d.Replace(state, d.staged) }
-func (d *sizedDisk) Sync() error                { return nil }
-func (d *sizedDisk) State() []byte              { return nil }
-func (d *sizedDisk) SnapshotSize() int          { return len(d.Snapshot()) }
+func (d *sizedDisk) Sync() error       { return nil }
+func (d *sizedDisk) State() []byte     { return nil }
+func (d *sizedDisk) SnapshotSize() int { return len(d.Snapshot()) }
 
 // A drain is a machine that takes some time for each byte of an operation, and keeps nothing.
 type drain struct {

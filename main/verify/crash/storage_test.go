@@ -55,20 +55,12 @@ func writeStorage(d *disk, p *promises) error {
 	state = data(50)
 	durable(func() error { return s.Replace(state, nil) })
 
-	next := data(10_000)
-	try(func() error { return s.Stage(0, data(3000)) }) // and dropped
-	try(func() error { return s.Stage(0, next[:6000]) })
-	add(10)
-	try(func() error { return s.Stage(6000, next[6000:]) })
-	state, snapshot = data(60), next
-	durable(func() error { return s.Promote(state) })
-
 	for _, promote := range []bool{false, true} {
 		spool, failed := s.Spool()
 		if err = cmp.Or(err, failed); err != nil {
 			return err
 		}
-		next = data(12_000)
+		next := data(12_000)
 		try(func() error { _, err := spool.Write(next); return err })
 		add(20)
 		try(spool.Sync)

@@ -221,14 +221,13 @@ func diskOn(s Storage) Disk {
 }
 
 // memory is the simplest Storage.
-type memory struct{ state, snapshot, staged []byte }
+type memory struct{ state, snapshot []byte }
 
-func (m *memory) Sync() error                { return nil }
-func (m *memory) Promote(state []byte) error { return m.Replace(state, m.staged) }
-func (m *memory) State() []byte              { return bytes.Clone(m.state) }
-func (m *memory) Snapshot() []byte           { return bytes.Clone(m.snapshot) }
-func (m *memory) StateSize() int             { return len(m.state) }
-func (m *memory) SnapshotSize() int          { return len(m.snapshot) }
+func (m *memory) Sync() error       { return nil }
+func (m *memory) State() []byte     { return bytes.Clone(m.state) }
+func (m *memory) Snapshot() []byte  { return bytes.Clone(m.snapshot) }
+func (m *memory) StateSize() int    { return len(m.state) }
+func (m *memory) SnapshotSize() int { return len(m.snapshot) }
 
 func (m *memory) Append(b []byte) error {
 	m.state = append(m.state, b...)
@@ -240,11 +239,6 @@ func (m *memory) Replace(state, snapshot []byte) error {
 	if snapshot != nil {
 		m.snapshot = bytes.Clone(snapshot)
 	}
-	return nil
-}
-
-func (m *memory) Stage(offset int, part []byte) error {
-	m.staged = append(m.staged[:offset], part...)
 	return nil
 }
 

@@ -54,7 +54,11 @@ func (m *Monitor) Storage(p *sim.Process, storage raft.Storage) raft.Storage {
 		s.incarnation++
 		s.repliedTerm = 0
 	}
-	return monitoredStorage{Storage: storage, monitor: m, process: p}
+	monitored := monitoredStorage{Storage: storage, monitor: m, process: p}
+	if _, ok := storage.(raft.Spooler); ok {
+		return monitoredSpooler{monitored}
+	}
+	return monitored
 }
 
 // A monitoredStorage is a raft.Storage that reports its writes to a monitor.
@@ -73,16 +77,29 @@ func (ms monitoredStorage) Append(b []byte) error {
 	return ms.observeWrite(nil, nil, func() error { return ms.Storage.Append(b) })
 }
 
-func (ms monitoredStorage) Promote(state []byte) error {
-	ms.signalSnapshot()
-	return ms.observeWrite(nil, nil, func() error { return ms.Storage.Promote(state) })
-}
-
 func (ms monitoredStorage) Replace(state, snapshot []byte) error {
 	ms.signalNewSnapshot(snapshot)
 	return ms.observeWrite(state, snapshot, func() error {
 		return ms.Storage.Replace(state, snapshot)
 	})
+}
+
+// A monitoredSpooler is the monitoredStorage of a raft.Spooler.
+type monitoredSpooler struct{ monitoredStorage }
+
+func (ms monitoredSpooler) Spool() (raft.Spool, error) {
+	spool, err := ms.Storage.(raft.Spooler).Spool()
+	return monitoredSpool{spool, ms.monitoredStorage}, err
+}
+
+type monitoredSpool struct {
+	raft.Spool
+	on monitoredStorage
+}
+
+func (s monitoredSpool) Promote(state []byte) error {
+	s.on.signalSnapshot()
+	return s.on.observeWrite(nil, nil, func() error { return s.Spool.Promote(state) })
 }
 
 // observeWrite calls write, and tells the monitor what the disk holds afterwards. A nil state

@@ -17,7 +17,7 @@ import (
 
 // slowpoke is a raft.Storage in memory whose last write can be cut short.
 type slowpoke struct {
-	raft.Storage    // panics: no large snapshots
+	raft.Storage    // panics
 	state, snapshot []byte
 }
 

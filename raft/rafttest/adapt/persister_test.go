@@ -78,7 +78,7 @@ func (*telling) TellsSaved() {}
 
 // file is a raft.Storage of one file.
 type file struct {
-	raft.Storage // panics: no large snapshots
+	raft.Storage // panics
 	v            *disk.Volume
 }
 

@@ -22,6 +22,7 @@ type Replicas struct {
 	rafttest.Servers
 	Name     string // the name of the service
 	Founders int    // how many servers the service starts with; the others join it later
+	Spools   bool   // the disks are raft.Spoolers, as for large snapshots; set it before Start
 	World    *sim.World
 	machines []*sim.Machine
 
@@ -50,7 +51,7 @@ func NewReplicas(w *sim.World, name string, n int, start func(Peer) Server) *Rep
 	for i, name := range rs.Servers {
 		rs.hosts = append(rs.hosts, &host{persister: raft.MakePersister()})
 		rs.machines = append(rs.machines, w.AddMachine(name, func(process *sim.Process) func() {
-			storage := monitor.Storage(process, rafttest.NewStorage(process.Open()))
+			storage := monitor.Storage(process, rs.openDisk(process))
 			h := &host{process: process, persister: raft.NewCoursePersister(storage)}
 			p := Peer{Me: i, Persister: h.persister, Process: process, Join: i >= rs.Founders,
 				replicas: rs, host: h}
@@ -81,6 +82,13 @@ func NewReplicas(w *sim.World, name string, n int, start func(Peer) Server) *Rep
 	w.AddLeaderFinder(rs.Hunted)
 	rules.SignalCommits(w, rs.Servers, func() int { return len(rs.founders()) })
 	return rs
+}
+
+func (rs *Replicas) openDisk(p *sim.Process) raft.Storage {
+	if rs.Spools {
+		return rafttest.NewSpooler(p.Open(), time.Millisecond, p.Rand("spool"))
+	}
+	return rafttest.NewStorage(p.Open())
 }
 
 func (rs *Replicas) founders() []string { return rs.Servers[:min(rs.Founders, len(rs.Servers))] }

@@ -12,9 +12,9 @@ import (
 type disk struct {
 	byteTime time.Duration // for each byte that a sync makes durable
 
-	mu                      sync.Mutex
-	state, snapshot, staged []byte
-	unsynced                int // bytes
+	mu              sync.Mutex
+	state, snapshot []byte
+	unsynced        int // bytes
 }
 
 func (d *disk) Append(b []byte) error {
@@ -44,16 +44,6 @@ func (d *disk) Replace(state, snapshot []byte) error {
 	d.mu.Unlock()
 	return d.Sync()
 }
-
-func (d *disk) Stage(offset int, part []byte) error {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.staged = append(d.staged[:offset], part...)
-	d.unsynced += len(part)
-	return nil
-}
-
-func (d *disk) Promote(state []byte) error { return d.Replace(state, d.read(&d.staged)) }
 
 func (d *disk) State() []byte     { return d.read(&d.state) }
 func (d *disk) Snapshot() []byte  { return d.read(&d.snapshot) }

@@ -91,9 +91,7 @@ func (m *meter) wrote(bytes int, err error) error {
 	return err
 }
 
-func (m *meter) Append(b []byte) error        { return m.wrote(len(b), m.Storage.Append(b)) }
-func (m *meter) Promote(b []byte) error       { return m.wrote(len(b), m.Storage.Promote(b)) }
-func (m *meter) Stage(at int, b []byte) error { return m.wrote(len(b), m.Storage.Stage(at, b)) }
+func (m *meter) Append(b []byte) error { return m.wrote(len(b), m.Storage.Append(b)) }
 func (m *meter) Replace(state, snapshot []byte) error {
 	return m.wrote(len(state)+len(snapshot), m.Storage.Replace(state, snapshot))
 }
